@@ -132,6 +132,24 @@ static void after_words(struct cli *c, const struct request *r, const struct val
     }
 }
 
+/* After a plan that was shown, only those that no plan has. */
+static void result_warnings_print(
+    struct cli *c, const struct request *r, const struct value *result)
+{
+    const struct value *all = value_get(result, "warnings");
+    struct value *shown = value_list();
+
+    for (size_t i = 0; value_is(all, VALUE_LIST) && i < all->n; i++) {
+        const char *detail = value_get_text(all->v[i], "detail");
+        if (!r->warned ||
+            (detail && (strcmp(detail, "unasked") == 0 || strcmp(detail, "not-active") == 0)))
+            value_add(shown, value_clone(all->v[i]));
+    }
+    fflush(c->out.f);
+    warnings_print(&c->err, shown);
+    value_free(shown);
+}
+
 static int finished(struct cli *c, struct request *r, struct report *report, struct value *result)
 {
     consent_notify(c, r, result);
@@ -142,12 +160,15 @@ static int finished(struct cli *c, struct request *r, struct report *report, str
     value_make_printable(result);
     if (!report->started && !value_get_text(result, "change")) {
         screen_printf(&c->out, "nothing to change\n");
+        result_warnings_print(c, r, result);
         return view_apply.exit(result);
     }
+    if (value_get_bool(result, "repeated", false))
+        screen_printf(
+            &c->out, "this idempotency key was used before; the result of that request:\n");
     report_finish(report, result);
     guests_print(&c->out, value_get(result, "guests"));
-    if (!r->warned)
-        warnings_print(&c->err, value_get(result, "warnings"));
+    result_warnings_print(c, r, result);
     notes_print(&c->err, report->planned);
     confirm_print(&c->out, value_get(result, "confirm"));
     after_words(c, r, result);
@@ -241,7 +262,7 @@ int change_make(struct cli *c, struct client *client, struct request *r, enum ch
 }
 
 /* Programs get the answer of a change that changes nothing. */
-static void nothing_unused(struct cli *c)
+static void nothing_selected(struct cli *c, const char *text)
 {
     struct value *result = value_map();
 
@@ -250,7 +271,7 @@ static void nothing_unused(struct cli *c)
     value_set(result, "nodes", value_list());
     value_set(result, "warnings", value_list());
     if (c->output->is_for_people)
-        screen_printf(&c->out, "no vale is unused\n");
+        screen_printf(&c->out, "%s\n", text);
     else
         c->output->print(&c->out, &view_apply, result);
     value_free(result);
@@ -269,8 +290,8 @@ int run_change(struct cli *c, const struct invocation *in)
         code = names_of_unused(c, &client, &r);
     else if (patterns)
         code = names_expand(c, &client, &r);
-    if (code == EXIT_DONE && r.wants_unused && value_get(r.params, "docs")->n == 0)
-        nothing_unused(c);
+    if (code == EXIT_DONE && patterns && value_get(r.params, "docs")->n == 0)
+        nothing_selected(c, r.wants_unused ? "no vale is unused" : "nothing to change");
     else if (code == EXIT_DONE)
         code = given(in, O_DRY_RUN) ? plan_only(c, &client, &r)
                                     : change_make(c, &client, &r,

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 
 /* What every command takes. */
-static const uint64_t options_common = O_BIT(O_HELP) | O_BIT(O_SOCKET) | O_BIT(O_COLOR);
+static const option_set options_common = O_BIT(O_HELP) | O_BIT(O_SOCKET) | O_BIT(O_COLOR);
 
 static bool is_named(const char *name, const char *word)
 {

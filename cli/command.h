@@ -54,6 +54,8 @@ enum option_id { /* in the order in which help shows them */
     O_NODES,       /* set: where it shall stand from now on */
     O_TO,          /* move: the new node */
     O_UNSET,
+    O_IF_PRESENT,
+    O_WHERE,
     O_STATS,
     O_SNIPPET,
     O_AT,
@@ -65,6 +67,10 @@ enum option_id { /* in the order in which help shows them */
     O_OPENMETRICS,
     O_KIND,
     O_NAME,
+    O_BY,
+    O_BEFORE,
+    O_AFTER,
+    O_CURRENT,
     O_CLUSTER_NAME,
     O_NODE_NAME,
     O_JOIN_NAME,
@@ -96,6 +102,7 @@ enum option_id { /* in the order in which help shows them */
     O_TAKE,
     O_WITH_ADMITTED,
     O_LOST,
+    O_IDEMPOTENCY_KEY,
     O_NO_WAIT,
     O_TIMEOUT,
     O_OUTPUT,
@@ -107,7 +114,8 @@ enum option_id { /* in the order in which help shows them */
     O_COUNT
 };
 
-#define O_BIT(id) (UINT64_C(1) << (id))
+typedef unsigned __int128 option_set;
+#define O_BIT(id) ((option_set)1 << (id))
 
 struct option {
     const char *name;
@@ -140,7 +148,7 @@ struct command {
     const char *about;   /* what else help and man page say; may be NULL */
     const char *example; /* lines that can be typed as they are, "karctl …" */
     struct argument arguments[ARGUMENTS_MAX + 1];
-    uint64_t options;             /* bits of enum option_id beside those of every command */
+    option_set options;           /* bits of enum option_id beside those of every command */
     const struct kind_info *kind; /* whose objects and fields; NULL: none */
     /* FIELDS_ENTRIES: only lists of maps, whose entries are added or removed. */
     enum field_use { FIELDS_NONE, FIELDS_CREATE, FIELDS_SET, FIELDS_ENTRIES } fields;

@@ -25,14 +25,17 @@ void kinds_to_commands(struct command *ret);
 #define LISTING (O_BIT(O_NODE_FILTER) | O_BIT(O_OUTPUT) | O_BIT(O_WATCH))
 #define SHOWING (O_BIT(O_NODE_OF) | O_BIT(O_OUTPUT) | O_BIT(O_WATCH))
 #define PREVIEWING (O_BIT(O_DRY_RUN) | O_BIT(O_VERBOSE))
-#define CHANGING                                                                                  \
+#define CHANGING_ONCE                                                                             \
     (O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_PROVISIONAL) | O_BIT(O_NO_WAIT) | \
         O_BIT(O_CONFIRM) | O_BIT(O_TIMEOUT) | PREVIEWING | O_BIT(O_OUTPUT))
-#define EDITING (CHANGING & ~(PREVIEWING | O_BIT(O_OUTPUT)))
+/* For commands whose documents follow from their arguments alone. */
+#define CHANGING (CHANGING_ONCE | O_BIT(O_IDEMPOTENCY_KEY) | O_BIT(O_CURRENT))
+#define EDITING (CHANGING_ONCE & ~(PREVIEWING | O_BIT(O_OUTPUT)))
 
 /* A command that adds entries to the object's lists of maps, or removes them. */
-#define ENTRIES_COMMAND(op_)                                                           \
-    .arguments = {{"NAME", OF_OBJECT}}, .options = CHANGING, .fields = FIELDS_ENTRIES, \
-    .run = run_change, .method = "change.apply", .build = build_object, .op = (op_)
+#define ENTRIES_COMMAND(op_, options_)                                                            \
+    .arguments = {{"NAME", OF_OBJECT}}, .options = CHANGING | (options_),                         \
+    .fields = FIELDS_ENTRIES, .run = run_change, .method = "change.apply", .build = build_object, \
+    .op = (op_)
 
 #endif

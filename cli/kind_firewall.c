@@ -84,9 +84,10 @@ static const struct command commands[] = {
         .about = "--in and --out replace all rules of that direction. To keep the others, use "
                  "add-rule.",
         .example = "karctl firewall set https --in tcp=443 --in udp=443"},
-    {"add-rule", .help = "add rules to a firewall", ENTRIES_COMMAND("add"),
+    {"add-rule", .help = "add rules to a firewall", ENTRIES_COMMAND("add", 0),
         .example = "karctl firewall add-rule https --in tcp=8080-8090,from=10.0.0.0/8"},
-    {"remove-rule", .help = "remove rules from a firewall", ENTRIES_COMMAND("remove"),
+    {"remove-rule", .help = "remove rules from a firewall",
+        ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
         .about = "Established connections continue. The last outbound rule cannot be removed this "
                  "way, because everything could then go out.",
         .example = "karctl firewall remove-rule https --in tcp=8080-8090,from=10.0.0.0/8"},

@@ -73,7 +73,7 @@ static const struct command commands[] = {
             "continues the move.",
         .example = "karctl port move web1 --to n2\nkarctl port move web1 --to n2 --timeout 1h",
         .arguments = {{"NAME", OF_OBJECT}},
-        .options = (CHANGING & ~O_BIT(O_CONFIRM)) | O_BIT(O_NODE_OF) | O_BIT(O_TO),
+        .options = (CHANGING_ONCE & ~O_BIT(O_CONFIRM)) | O_BIT(O_NODE_OF) | O_BIT(O_TO),
         .run = run_move,
         .method = "port.move",
         .build = build_move,

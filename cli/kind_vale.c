@@ -57,7 +57,7 @@ static const struct command commands[] = {
         .about = "Lists them first. A fast switch on several nodes is deleted only if it is unused "
                  "on all of them. With --node, such switches are skipped.",
         .example = "karctl vale destroy-unused --dry-run\nkarctl vale destroy-unused --node n2",
-        .options = CHANGING | O_BIT(O_NODE_FILTER),
+        .options = CHANGING_ONCE | O_BIT(O_NODE_FILTER),
         .run = run_change,
         .method = "change.apply",
         .build = build_unused,

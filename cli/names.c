@@ -84,11 +84,14 @@ static int expand_one(struct cli *c, struct client *client, struct request *r,
     int code = EXIT_DONE;
 
     value_set_text(params, "kind", kind);
+    if (value_get(r->params, "current"))
+        value_set_bool(params, "current", true);
     if (client_call(client, "object.list", params, CLIENT_WAIT_MS, &a, &e) < 0) {
         code = cli_fail(c, &e);
     } else if (a.error) {
         code = cli_fail_answer(c, r, a.error);
-    } else if (add_fitting(r, doc, value_get(a.result, "objects"), docs) == 0) {
+    } else if (add_fitting(r, doc, value_get(a.result, "objects"), docs) == 0 &&
+               !value_get(doc, "if_present")) {
         err_set(&e, ERR_NOT_FOUND,
             what("no %s%s%s matches %s", kind, node ? " on" : "", node ? node : "",
                 value_get_text(doc, "name")),
@@ -105,7 +108,14 @@ int names_expand(struct cli *c, struct client *client, struct request *r)
     const struct value *typed = value_get(r->params, "docs");
     struct value *docs = value_list();
     int code = EXIT_DONE;
+    struct err e;
 
+    if (value_get(r->params, "idempotency_key")) {
+        err_set(&e, ERR_USAGE, "--idempotency-key cannot be used with a pattern",
+            "a repeated command would match other objects",
+            fix("name the objects, or use --if-present"));
+        code = cli_fail(c, &e);
+    }
     for (size_t i = 0; i < typed->n && code == EXIT_DONE; i++) {
         if (is_pattern(typed->v[i]))
             code = expand_one(c, client, r, typed->v[i], docs);

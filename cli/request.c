@@ -12,6 +12,8 @@ int request_build(const struct invocation *in, FILE *stdin_, struct request *ret
 {
     *ret = (struct request){.method = in->command->method, .params = value_map(), .stdin_ = stdin_};
     in->command->build(in, ret);
+    if (given(in, O_CURRENT))
+        value_set_bool(ret->params, "current", true);
     return ret->errs.n ? -(int)ret->errs.v[0].code : 0;
 }
 
@@ -66,10 +68,30 @@ void build_nothing(const struct invocation *in, struct request *r)
     (void)r;
 }
 
+/* The KEY=VALUE pairs of a repeated option, as a map. */
+static void set_pairs(const struct invocation *in, struct request *r, enum option_id id,
+    const char *param, const char *noun, const char *example)
+{
+    struct value *map = given(in, id) ? value_set(r->params, param, value_map()) : NULL;
+    const char *text;
+
+    for (size_t i = 0; (text = given_each(in, id, &i));) {
+        size_t n = strcspn(text, "=");
+        char *key = mem_strndup(text, n);
+        if (n > 0 && text[n] && text[n + 1])
+            value_set_text(map, key, text + n + 1);
+        else
+            err_set(errs_add(&r->errs), ERR_USAGE, what("%.64s is not %s", text, noun), NULL,
+                fix("write %s, such as --%s %s", options[id].value, options[id].name, example));
+        free(key);
+    }
+}
+
 void build_list(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "kind", in->command->kind->name);
     value_set_text(r->params, "node", given_text(in, O_NODE_FILTER));
+    set_pairs(in, r, O_WHERE, "where", "a filter", "mtu=9000");
     if (!given(in, O_NODE_FILTER) && !in->command->kind->is_managed)
         value_set_bool(r->params, "everywhere", true);
 }
@@ -155,19 +177,7 @@ void build_token_create(const struct invocation *in, struct request *r)
         value_set_int(r->params, "expires_s", given_number(in, O_EXPIRES, 0) / 1000);
     if (given(in, O_USES))
         value_set_int(r->params, "uses", given_number(in, O_USES, 1));
-    struct value *labels = given(in, O_TOKEN_LABEL) ? value_set(r->params, "labels", value_map())
-                                                    : NULL;
-    const char *text;
-    for (size_t i = 0; (text = given_each(in, O_TOKEN_LABEL, &i));) {
-        size_t n = strcspn(text, "=");
-        char *key = mem_strndup(text, n);
-        if (n > 0 && text[n] && text[n + 1])
-            value_set_text(labels, key, text + n + 1);
-        else
-            err_set(errs_add(&r->errs), ERR_USAGE, what("%.64s is not a label", text), NULL,
-                fix("write LABEL=VALUE, such as --label rack=a"));
-        free(key);
-    }
+    set_pairs(in, r, O_TOKEN_LABEL, "labels", "a label", "rack=a");
 }
 
 void build_token_list(const struct invocation *in, struct request *r)
@@ -236,6 +246,8 @@ void build_history(const struct invocation *in, struct request *r)
         value_set_int(r->params, "limit", given_number(in, O_LIMIT, 0));
     value_set_text(r->params, "kind", info ? info->name : kind);
     value_set_text(r->params, "name", given_text(in, O_NAME));
+    value_set_text(r->params, "by", given_text(in, O_BY));
+    value_set_text(r->params, "before", given_text(in, O_BEFORE));
 }
 
 void build_history_show(const struct invocation *in, struct request *r)
@@ -263,6 +275,7 @@ void build_watch(const struct invocation *in, struct request *r)
     struct value *kinds = NULL;
     const char *kind;
 
+    value_set_text(r->params, "after", given_text(in, O_AFTER));
     for (size_t i = 0; (kind = given_each(in, O_KIND, &i));) {
         const struct kind_info *info = schema_kind(kind);
         if (!kinds)
@@ -278,6 +291,7 @@ void build_watch(const struct invocation *in, struct request *r)
 void request_set_consent(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "message", given_text(in, O_MESSAGE));
+    value_set_text(r->params, "idempotency_key", given_text(in, O_IDEMPOTENCY_KEY));
     if (given(in, O_YES))
         value_set_bool(r->params, "yes", true);
     if (given(in, O_FORCE))
@@ -405,6 +419,8 @@ void build_object(const struct invocation *in, struct request *r)
         else
             r->wants_cluster = true;
         set_nodes(in, doc);
+        if (given(in, O_IF_PRESENT))
+            value_set_bool(doc, "if_present", true);
         if (strcmp(op, "create") == 0)
             place_new(r, doc, argument(in, i));
         if (spec)

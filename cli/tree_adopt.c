@@ -1,13 +1,13 @@
 /* tree_adopt.c: the rows of adopt and release: interfaces that other programs made. */
 #include "cli/kind.h"
 
-#define ADOPT(k)                                                                        \
-    .kind = &schema_kinds[k], .arguments = {{"NAME", OF_TEXT}},                         \
-    .options = CHANGING | O_BIT(O_NODE_ON), .run = run_adopt, .method = "change.apply", \
+#define ADOPT(k)                                                                             \
+    .kind = &schema_kinds[k], .arguments = {{"NAME", OF_TEXT}},                              \
+    .options = CHANGING_ONCE | O_BIT(O_NODE_ON), .run = run_adopt, .method = "change.apply", \
     .build = build_object, .op = "create"
-#define RELEASE(k)                                                                        \
-    .kind = &schema_kinds[k], .arguments = {{"NAME", OF_OBJECT}},                         \
-    .options = CHANGING | O_BIT(O_NODE_OF), .run = run_release, .method = "change.apply", \
+#define RELEASE(k)                                                                             \
+    .kind = &schema_kinds[k], .arguments = {{"NAME", OF_OBJECT}},                              \
+    .options = CHANGING_ONCE | O_BIT(O_NODE_OF), .run = run_release, .method = "change.apply", \
     .build = build_object, .op = "delete"
 
 const struct command adopt_commands[] = {

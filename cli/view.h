@@ -142,4 +142,7 @@ extern const struct view view_plan_untimed; /* of a command that has no --confir
 /* Of a port on a node: "connected", "standby", "elsewhere" or "disconnected"; NULL: not known. */
 const char *guest_text(const struct value *port, const char *node);
 
+/* An entry of `conflicts` or `pending`. */
+void conflict_print(struct screen *s, const struct value *c);
+
 #endif

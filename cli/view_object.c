@@ -575,6 +575,14 @@ static void lines_of_guests(struct table *t, const struct value *object)
                 (long long)value_get_int(usage, "free", 0)));
 }
 
+static void print_other_edits(struct screen *s, const struct value *edits)
+{
+    if (!edits)
+        return;
+    screen_printf(s, "\n");
+    conflict_print(s, edits);
+}
+
 /* `raw` has the texts with their line ends. */
 static void print_details(struct screen *s, const struct value *object, const struct value *raw)
 {
@@ -608,6 +616,8 @@ static void print_details(struct screen *s, const struct value *object, const st
             err_text_format(&text, "%s%s%s", id_short(id, short_id), rev ? ", revision " : "",
                 id_short(rev, short_rev)));
     lines_print(s, &t);
+    print_other_edits(s, value_get(object, "conflict"));
+    print_other_edits(s, value_get(object, "pending"));
     if (kind && s->wide)
         print_fields(s, kind, object);
     print_counters(s, value_get(object, "counters"));

@@ -526,27 +526,31 @@ static bool lost_by_refusal(const struct value *losers)
     return all;
 }
 
-static void print_edits(struct screen *s, const struct value *list, const char *others)
+void conflict_print(struct screen *s, const struct value *c)
 {
-    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
-        const struct value *c = list->v[i], *edits = value_get(c, others);
-        const char *fix_ = value_get_text(c, "fix");
-        bool waiting = strcmp(others, "waiting") == 0;
-        struct buf title = BUF_INIT;
-        thing_to_title(c, &title);
-        screen_style(s, waiting ? STYLE_PLAIN : STYLE_WARN, "%s %s\n", buf_cstr(&title),
-            waiting                  ? "has an edit that is waiting for the quorum"
-            : lost_by_refusal(edits) ? "has an edit that was rejected"
-                                     : "has concurrent edits");
-        buf_done(&title);
-        print_edit(s, "in effect", value_get(c, "winner"));
-        for (size_t k = 0; value_is(edits, VALUE_LIST) && k < edits->n; k++) {
-            print_edit(s, waiting ? "pending" : "not applied", edits->v[k]);
-            print_alternative(s, edits->v[k]);
-        }
-        if (fix_)
-            screen_printf(s, "  fix: %s\n", fix_);
+    bool waiting = value_get(c, "waiting") != NULL;
+    const struct value *edits = value_get(c, waiting ? "waiting" : "losers");
+    const char *fix_ = value_get_text(c, "fix");
+    struct buf title = BUF_INIT;
+    thing_to_title(c, &title);
+    screen_style(s, waiting ? STYLE_PLAIN : STYLE_WARN, "%s %s\n", buf_cstr(&title),
+        waiting                  ? "has an edit that is waiting for the quorum"
+        : lost_by_refusal(edits) ? "has an edit that was rejected"
+                                 : "has concurrent edits");
+    buf_done(&title);
+    print_edit(s, "in effect", value_get(c, "winner"));
+    for (size_t k = 0; value_is(edits, VALUE_LIST) && k < edits->n; k++) {
+        print_edit(s, waiting ? "pending" : "not applied", edits->v[k]);
+        print_alternative(s, edits->v[k]);
     }
+    if (fix_)
+        screen_printf(s, "  fix: %s\n", fix_);
+}
+
+static void print_edits(struct screen *s, const struct value *list)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        conflict_print(s, list->v[i]);
 }
 
 static void print_objects(struct screen *s, const struct value *list)
@@ -566,7 +570,8 @@ static void print_objects(struct screen *s, const struct value *list)
     }
 }
 
-static const char *const conflict_lists[] = {"conflicts", "not_admitted", "leftovers", "pending"};
+static const char *const conflict_lists[] = {
+    "conflicts", "not_admitted", "collisions", "leftovers", "pending"};
 
 static void print_conflicts(struct screen *s, const struct value *result)
 {
@@ -576,10 +581,11 @@ static void print_conflicts(struct screen *s, const struct value *result)
         const struct value *list = value_get(result, conflict_lists[i]);
         n += value_is(list, VALUE_LIST) ? list->n : 0;
     }
-    print_edits(s, value_get(result, "conflicts"), "losers");
+    print_edits(s, value_get(result, "conflicts"));
     print_objects(s, value_get(result, "not_admitted"));
+    print_objects(s, value_get(result, "collisions"));
     print_objects(s, value_get(result, "leftovers"));
-    print_edits(s, value_get(result, "pending"), "waiting");
+    print_edits(s, value_get(result, "pending"));
     if (n == 0)
         screen_printf(s, "no conflicts\n");
 }

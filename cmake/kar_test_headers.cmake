@@ -17,7 +17,7 @@ endfunction()
 # Packages and old releases are prepared by the build: not beside real timers, and not in a VM.
 function(kar_header_targets file result)
     kar_header_words(${file} "${KAR_COMMENT}packages: " packages)
-    kar_header_words(${file} "^release_build " releases)
+    kar_header_words(${file} "^ *release_build " releases)
     set(targets programs)
     foreach(package IN LISTS packages)
         if(NOT TARGET fetch_${package})

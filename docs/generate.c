@@ -41,8 +41,16 @@ static void add_says(const char *refuses, const char *warns, const char *why, st
     add_messages("error", refuses, ret);
     buf_add_str(ret, refuses && warns ? "<br>" : "");
     add_messages("warning", warns, ret);
-    buf_printf(ret, " | %c%s |\n", toupper((unsigned char)why[0]), why + 1);
+    buf_printf(ret, " | %c%s |", toupper((unsigned char)why[0]), why + 1);
 }
+
+static const char *const merge_texts[] = {[MERGE_UNSTATED] = "",
+    [MERGE_IMPOSSIBLE] = "",
+    [MERGE_CLAIM] = "claim",
+    [MERGE_ADMISSION] = "conflict",
+    [MERGE_AUDIT] = "collision",
+    [MERGE_STATE] = "state",
+    [MERGE_TOLERATED] = "tolerated"};
 
 /* The rules that look at objects of this kind alone; kind < 0: those that look at several. */
 static void add_rules(int kind, struct buf *ret)
@@ -54,13 +62,15 @@ static void add_rules(int kind, struct buf *ret)
         if (kind < 0 ? !several : rule->kinds != 1u << kind)
             continue;
         if (n++ == 0)
-            buf_printf(ret, "\n## %s\n\n| rule | %smessage | reason |\n|---|%s---|---|\n",
+            buf_printf(ret,
+                "\n## %s\n\n| rule | %smessage | reason | concurrent |\n|---|%s---|---|---|\n",
                 kind < 0 ? "Several kinds" : schema_kinds[kind].name, kind < 0 ? "kinds | " : "",
                 kind < 0 ? "---|" : "");
         buf_printf(ret, "| `%s` | ", rule->name);
         if (kind < 0)
             add_kinds(rule->kinds, ret);
         add_says(rule->refuses, rule->warns, rule->why, ret);
+        buf_printf(ret, " %s |\n", merge_texts[rule->merge]);
     }
 }
 
@@ -77,7 +87,13 @@ static void rules_to_markdown(struct buf *ret)
         "requires confirmation (`--yes`). Each message names the conflicting object and a fix.\n\n"
         "The first tables check the configuration, with the same result on every node. "
         "[The last table](#on-a-host) checks the host: every affected node validates the change "
-        "against its own interfaces.\n");
+        "against its own interfaces.\n\n"
+        "Changes to different objects on two nodes can each pass a rule and break it together. The "
+        "column *concurrent* has the result. **claim**: the quorum rejects one change. "
+        "**conflict**: one object is `conflicted` or `blocked`. **collision**: both stay in "
+        "effect, and one is `degraded` and listed by `karctl conflicts`. **state**: the object "
+        "lacks something that it depends on, as after a deletion. **tolerated**: the limit is "
+        "exceeded.\n");
     for (int kind = -1; kind < KIND_COUNT; kind++)
         add_rules(kind, ret);
     buf_add_str(ret, "\n## On a host\n\n| kinds | message | reason |\n|---|---|---|\n");
@@ -86,6 +102,7 @@ static void rules_to_markdown(struct buf *ret)
         buf_add_str(ret, "| ");
         add_kinds(t->kinds, ret);
         add_says(t->refuses, t->warns, t->why, ret);
+        buf_add_str(ret, "\n");
     }
 }
 

@@ -152,7 +152,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-label* _NAME_
 		Record the objects under NAME; \-\-prune deletes only objects recorded under it (default: the path of the file or directory on this host).
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl apply -f net.yaml -m 'storage network'
@@ -387,7 +387,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*, *\-\-tso*, *\-\-gso*, *\-\-gro*, *\-\-lro*, *\-\-rx\-checksum*, *\-\-tx\-checksum*, *\-\-scatter\-gather*, *\-\-tunnel\-offload*, *\-\-vlan\-offload*, *\-\-channels*, *\-\-rx\-ring*, *\-\-tx\-ring*, *\-\-adaptive\-rx*, *\-\-adaptive\-tx*, *\-\-rx\-usecs*, *\-\-tx\-usecs*, *\-\-rx\-frames*, *\-\-tx\-frames*, *\-\-rps*, *\-\-xps*, *\-\-irq\-affinity*, *\-\-sriov\-vfs*, *\-\-vf*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl nic set eth1 --mtu 9000
@@ -417,7 +417,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl nic delete eth1
@@ -429,7 +429,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl bond list
@@ -442,7 +442,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl bond show up0
@@ -458,7 +458,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl bond create up0 --node n1 --members eth1,eth2
@@ -473,7 +473,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl bond set up0 --members eth1,eth2,eth3
@@ -502,7 +502,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl bond rename up0 trunk0
@@ -516,7 +516,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl bond delete up0
@@ -528,7 +528,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl vlan list
@@ -541,7 +541,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl vlan show storage
@@ -555,7 +555,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-parent*, *\-\-tag*, *\-\-protocol*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vlan create storage --parent eth1 --tag 110 --address 10.0.110.1/24
@@ -570,7 +570,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vlan set storage --mtu 9000
@@ -599,7 +599,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vlan rename storage san
@@ -613,7 +613,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vlan delete storage
@@ -625,7 +625,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl loopback list
@@ -638,7 +638,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl loopback show vtep
@@ -654,7 +654,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl loopback create vtep --node n1,n2 --address n1=10.255.0.1/32 --address n2=10.255.0.2/32
@@ -668,7 +668,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl loopback set vtep --address n1=10.255.0.1/32,2001:db8::1/128
@@ -696,7 +696,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl loopback rename vtep vtep0
@@ -710,7 +710,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl loopback delete vtep
@@ -722,7 +722,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl firewall list
@@ -735,7 +735,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl firewall show https
@@ -751,7 +751,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl firewall create https --in tcp=80,443 --in tcp=22,icmp,from=192.0.2.0/24
@@ -768,7 +768,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl firewall set https --in tcp=443 --in udp=443
@@ -779,7 +779,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl firewall add-rule https --in tcp=8080-8090,from=10.0.0.0/8
@@ -792,7 +792,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl firewall remove-rule https --in tcp=8080-8090,from=10.0.0.0/8
@@ -820,7 +820,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl firewall rename https frontend
@@ -832,7 +832,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl firewall delete https
@@ -844,7 +844,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl router list
@@ -857,7 +857,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl router show acme
@@ -873,7 +873,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-exit*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-vni*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl router create acme --node all --exit host
@@ -890,7 +890,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-exit*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward address=198.51.100.101,to=10.1.0.12
@@ -901,7 +901,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-forward*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl router add-forward acme --forward tcp=8080,to=10.1.0.12:80
@@ -912,7 +912,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-forward*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl router remove-forward acme --forward tcp=8080,to=10.1.0.12:80
@@ -940,7 +940,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl router rename acme globex
@@ -952,7 +952,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl router delete acme
@@ -964,7 +964,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl overlay list
@@ -979,7 +979,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-for* _PROGRAM_
 		Print only the configuration for libvirt, libvirt\-interface, proxmox, qemu or qemu\-9\.2.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl overlay show tenant1
@@ -995,7 +995,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl overlay create tenant1 --vni 5001 --endpoint node=n1,vlan=storage --endpoint address=10.0.110.9
@@ -1009,7 +1009,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl overlay set tenant1 --mtu 1400
@@ -1023,7 +1023,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl overlay import tenant1 hosts.json
@@ -1051,7 +1051,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl overlay rename tenant1 red
@@ -1077,7 +1077,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl overlay delete tenant1
@@ -1089,7 +1089,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl switch list
@@ -1105,7 +1105,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-for* _PROGRAM_
 		Print only the configuration for libvirt, libvirt\-interface, proxmox, qemu or qemu\-9\.2.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl switch show br0
@@ -1141,7 +1141,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch create br0 --uplink storage --dry-run
@@ -1156,7 +1156,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch set br0 --stp --stp-priority 4096
@@ -1185,7 +1185,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch rename lan office
@@ -1199,7 +1199,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch delete br0
@@ -1227,7 +1227,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl vale show fast
@@ -1274,7 +1274,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-vlan*, *\-\-overlay*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*, *\-\-backend*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vale create fast
@@ -1290,7 +1290,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-vlan*, *\-\-overlay*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vale set fast --vlan guests
@@ -1319,7 +1319,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vale rename fast lane
@@ -1333,7 +1333,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl vale delete fast
@@ -1360,7 +1360,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl port list
@@ -1375,7 +1375,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-for* _PROGRAM_
 		Print only the configuration for libvirt, libvirt\-interface, proxmox, qemu or qemu\-9\.2.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl port show web1
@@ -1390,7 +1390,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-mirror*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl port create web1 --switch br0 --type tap --owner web1
@@ -1407,7 +1407,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-mirror*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl port set web1 --vlan 30
@@ -1435,7 +1435,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl port rename web1 web2
@@ -1467,7 +1467,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl port delete web1
@@ -1480,7 +1480,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl route list
@@ -1493,7 +1493,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl route show spine
@@ -1509,7 +1509,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-metric*, *\-\-table*.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl route create lab --to 10.20.0.0/16 --via 10.0.1.254
@@ -1525,7 +1525,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-metric*, *\-\-table*.
 
-	Common options: *\-\-nodes*, *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl route set spine --metric 200
@@ -1554,7 +1554,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl route rename spine fabric
@@ -1566,7 +1566,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl route delete spine
@@ -1586,7 +1586,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-vni\-range*, *\-\-vni\-pool*, *\-\-subnet\-pool*, *\-\-switches\-per\-node\-max*, *\-\-vlan\-tags\-unique*, *\-\-probe\-targets*, *\-\-history\-days*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl cluster set --switches-per-node-max 200
@@ -1604,7 +1604,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl cluster rename NEW \[options\]*
 	Rename the cluster.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl cluster rename production
@@ -1616,7 +1616,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl node list
@@ -1628,7 +1628,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl node show n1
@@ -1639,7 +1639,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Fields (see *\-\-help*): *\-\-label*, *\-\-role*, *\-\-management*.
 
-	Common options: *\-\-unset*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl node set n1 --label rack=a --role uplink=eno1
@@ -1673,7 +1673,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Equivalent to node set \-\-label\. An empty value removes the label\.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl node label n1 rack=a tier=db
@@ -1814,7 +1814,13 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-name* _NAME_
 		Only the object with this name.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	*\-\-by* _AUTHOR_
+		Only changes by this author.
+
+	*\-\-before* _CHANGE_
+		Only changes older than CHANGE.
+
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl history --limit 10
@@ -1847,7 +1853,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Records a new change that restores the previous values of the fields that CHANGE set\. Other fields keep their current values\. Requires \-\-force if one of these fields was changed again since\.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl undo 7f3a12c0 -m 'wrong parent'
@@ -1861,7 +1867,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-at* _CHANGE_
 		Use the configuration as it was right after CHANGE.
 
-	Common options: *\-\-output*.
+	Common options: *\-\-current*, *\-\-output*.
 
 	```
 	karctl export > net.yaml
@@ -1874,6 +1880,9 @@ A change that touches the management interface, an SSH session, the default rout
 
 	*\-\-kind* _KIND_
 		Only this kind of object.
+
+	*\-\-after* _CURSOR_
+		Resume after the event that has this cursor in \-o json.
 
 	Common options: *\-\-output*.
 
@@ -1938,11 +1947,11 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl conflicts \[COMMAND\] \[options\]*
-	List concurrent edits, name and VNI collisions, and references to removed nodes.
+	List concurrent edits, objects that collide, and references to removed nodes.
 
 	Shows the command that resolves each conflict, and the edits that wait for the quorum\. Exits with 1 if a conflict is unresolved\.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl conflicts
@@ -1959,7 +1968,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-take* _CHANGE_
 		Use the version from CHANGE instead of the current one.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl conflicts resolve vlan storage
@@ -2162,6 +2171,15 @@ A change that touches the management interface, an SSH session, the default rout
 *\-\-unset* _FIELD_
 	Reset a field to its default; may be repeated.
 
+*\-\-if\-present*
+	Succeed if it is already absent.
+
+*\-\-where* _FIELD=VALUE_
+	List only objects whose field has or contains VALUE; may be repeated.
+
+*\-\-current*
+	First get all acknowledged changes; exit with 4 if this node is cut off.
+
 *\-\-dry\-run*
 	Show the plan and change nothing.
 
@@ -2182,6 +2200,9 @@ A change that touches the management interface, an SSH session, the default rout
 
 *\-\-confirm* _TIME_
 	Roll the change back unless karctl confirm is run within TIME: 60s, 5m.
+
+*\-\-idempotency\-key* _KEY_
+	A unique text; repeating the command with it, on any node, has the effect only once.
 
 *\-\-no\-wait*
 	Exit when the change is stored, without waiting for the nodes to apply it.

@@ -12,6 +12,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "gossip/vector.h"
 #include "schema/action.h"
 
 enum {
@@ -124,6 +125,41 @@ uint64_t history_count(const struct history *h)
     return h->collected + h->n - h->remnants;
 }
 
+uint64_t history_last_seq(const struct history *h, const node_id *origin, uint64_t stream)
+{
+    const struct stream_key key = {*origin, stream};
+    return (uintptr_t)map_get(&h->streams, &key, sizeof(key));
+}
+
+bool history_each_stream(const struct history *h, size_t *cursor, struct change_place *ret)
+{
+    struct stream_key key;
+    const void *bytes;
+    void *seq;
+    if (!map_each(&h->streams, cursor, &bytes, NULL, &seq))
+        return false;
+    memcpy(&key, bytes, sizeof(key));
+    *ret = (struct change_place){key.origin, key.stream, (uintptr_t)seq};
+    return true;
+}
+
+const struct history_row *history_of_request(const struct history *h, const char *key)
+{
+    const change_id *id = map_get_str(&h->requests, key);
+    return id ? history_find(h, id) : NULL;
+}
+
+static void index_stream_and_request(struct history *h, const struct change *c)
+{
+    const struct stream_key stream = {c->origin, c->stream};
+    const char *key = c->ops_n && !c->notes ? value_get_text(c->ops[0].request, "key") : NULL;
+    const struct history_row *known = key ? history_of_request(h, key) : NULL;
+    if (c->seq > history_last_seq(h, &c->origin, c->stream))
+        map_set(&h->streams, &stream, sizeof(stream), (void *)(uintptr_t)c->seq);
+    if (key && strlen(key) == 2 * ID_BYTES && (!known || known->hlc < c->hlc))
+        free(map_set_str(&h->requests, key, mem_dup(&c->id, sizeof(c->id))));
+}
+
 void history_add_at(struct history *h, const struct change *c, uint32_t at)
 {
     index_reserve(h);
@@ -146,6 +182,7 @@ void history_add_at(struct history *h, const struct change *c, uint32_t at)
     map_set(&h->bytes, c->origin.b, sizeof(c->origin.b), (void *)(uintptr_t)bytes);
     VEC_PUSH(h, row);
     row_settle(h);
+    index_stream_and_request(h, c);
 }
 
 uint64_t history_bytes(const struct history *h, const node_id *origin)
@@ -273,6 +310,8 @@ void history_done(struct history *h)
     free(h->v);
     free(h->by_id);
     map_done(&h->bytes);
+    map_done(&h->streams);
+    map_done_with(&h->requests, free);
     map_done_with(&h->authors, free);
     *h = (struct history){0};
 }
@@ -391,6 +430,8 @@ struct value *change_docs_short(const struct change *c)
         value_set_text(doc, "op", change_op_text(&c->ops[i]));
         value_set_text(doc, "kind", schema_kinds[c->ops[i].object->kind].name);
         value_set_text(doc, "name", c->ops[i].object->name);
+        value_set_text(doc, "id", ID_TEXT(&c->ops[i].object->id));
+        value_set_text(doc, "rev", ID_TEXT(&c->ops[i].rev));
     }
     return docs;
 }

@@ -4,7 +4,7 @@
 
 #include "base/map.h"
 #include "intent/change.h"
-#include "intent/intent.h"
+#include "intent/ledger.h"
 
 struct agent;
 
@@ -29,6 +29,8 @@ struct history { /* in the order of (hlc, origin, stream, seq) */
     struct id_block *ids; /* where the rows' objects lie; the newest block */
     struct map authors;   /* text → the same text */
     struct map bytes;     /* node_id → of all changes that it made, as a pointer */
+    struct map streams;   /* struct stream_key → its last sequence number, as a pointer */
+    struct map requests;  /* hash of an idempotency key → change_id of its latest change */
     uint64_t collected;   /* changes, by the checkpoint */
     size_t remnants;      /* of them, those that have a row */
     uint64_t ops;         /* of the other rows */
@@ -42,6 +44,12 @@ void history_add_at(struct history *h, const struct change *c, uint32_t at);
 uint64_t history_count(const struct history *h);
 /* How long all changes of this node are together. */
 uint64_t history_bytes(const struct history *h, const node_id *origin);
+/* The greatest sequence number among the rows of a stream; 0: it has none. */
+uint64_t history_last_seq(const struct history *h, const node_id *origin, uint64_t stream);
+/* The same for each stream, from *cursor = 0. */
+bool history_each_stream(const struct history *h, size_t *cursor, struct change_place *ret);
+/* The latest change whose member `request` has this `key`. NULL: there is none. */
+const struct history_row *history_of_request(const struct history *h, const char *key);
 /* Before rows are read by their place. It moves them, and yields. */
 void history_order(struct history *h);
 /* Up to `max` rows (at least 1) of an object, or of any if it is NULL, the newest first. Returns

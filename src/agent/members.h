@@ -68,6 +68,11 @@ struct cluster_member {
     bool leaving;                     /* its removal waits for the ledger */
     time_ms gave_up_until; /* so long it is shown that it says we were removed with --lost */
     bool knows_us_out;     /* it has shown the slot that removes us */
+
+    /* For edit_lease/holder.c. */
+    time_ms lease_failed_at;     /* when it last failed as the grantor; 0: never */
+    struct change_place overdue; /* a change of it that a lease waited for in vain; seq 0: none */
+    uint64_t overdue_slot;
 };
 struct members { /* in the order in which they became known */
     struct cluster_member **v;

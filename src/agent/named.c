@@ -58,12 +58,14 @@ static int refuse_several(const struct asked *q, struct err *e)
 {
     struct words names = {{0}};
     const struct object *first = local_names(q->a->intent, q->kind, q->name, &names);
-    return err_set(e, ERR_NOT_FOUND,
+    int r = err_set(e, ERR_NOT_FOUND,
         what("%s %.64s exists on several nodes", q->kind->name, q->name),
         why("the name matches %s", words_text(&names)),
         offer(fix("specify the node, as in %s/%.64s", first ? first->nodes.names[0] : "NODE",
                   q->name),
             action_list(q->kind->kind, NULL)));
+    err_detail(e, "ambiguous");
+    return r;
 }
 
 /* All interfaces share one name space: the object of another kind that has the name. */
@@ -76,7 +78,7 @@ static const struct object *namesake(const struct asked *q)
     return o;
 }
 
-static int refuse_missing(const struct asked *q, struct err *e)
+static int explain_missing(const struct asked *q, struct err *e)
 {
     struct words names = {{0}};
     const char *what_ = q->kind->kind == KIND_NIC
@@ -96,6 +98,13 @@ static int refuse_missing(const struct asked *q, struct err *e)
             q->kind->kind == KIND_CLUSTER ? NULL : action_list(q->kind->kind, NULL)));
 }
 
+static int refuse_missing(const struct asked *q, struct err *e)
+{
+    int r = explain_missing(q, e);
+    err_detail(e, DETAIL_ABSENT);
+    return r;
+}
+
 /* A node was named, and the object is not that node's alone: a change would be one of all. */
 static int refuse_wide(const struct object *o, const char *node, struct err *e)
 {
@@ -111,6 +120,7 @@ static int refuse_wide(const struct object *o, const char *node, struct err *e)
         fix("omit the node to change the whole object; its list of nodes can be changed, and a "
             "value for %s alone is written %s=VALUE",
             node, node));
+    err_detail(e, "spans-nodes");
     buf_done(&where);
     return r;
 }

@@ -41,10 +41,12 @@ static int refuse_other_nodes(const struct object *o, const char *asked, struct 
 
 static int refuse_not_local(const struct object *shared, const char *node, struct err *e)
 {
-    return err_set(e, ERR_NOT_FOUND,
+    int r = err_set(e, ERR_NOT_FOUND,
         what("%s on %s has no settings of its own", shared->name, node),
         why("its settings come from %s, which several nodes share", TITLE_OF(shared)),
         fix("omit the node to delete the shared object, or remove %s from its nodes", node));
+    err_detail(e, DETAIL_ABSENT);
+    return r;
 }
 
 int named_nic_find(const struct agent *a, const char *name, const char *node, const char *verb,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "schema/value.h"
 
 void node_names_add(struct node_names *l, const char *name)
 {
@@ -17,6 +18,14 @@ bool node_names_have(const struct node_names *l, const char *name)
         if (strcmp(l->v[i], name) == 0)
             return true;
     return false;
+}
+
+struct value *node_names_value(const struct node_names *l)
+{
+    struct value *list = l->n ? value_list() : NULL;
+    for (size_t i = 0; i < l->n; i++)
+        value_add(list, value_text(l->v[i]));
+    return list;
 }
 
 void node_names_done(struct node_names *l)

@@ -43,6 +43,19 @@ bool sink_skips(void *ctx, struct value *event)
     return true;
 }
 
+static void discard_result(void *ctx, struct value *result)
+{
+    (void)ctx;
+    value_free(result);
+}
+
+static void discard_errors(void *ctx, const struct errs *errs, const struct errs *warnings)
+{
+    (void)ctx, (void)errs, (void)warnings;
+}
+
+const struct agent_sink sink_discards = {NULL, sink_skips, discard_result, discard_errors};
+
 void store_failed(int result, const struct err *e, struct err *ret)
 {
     if (e)

@@ -31,6 +31,8 @@ void deferred_replies_done(struct agent *a);
 struct agent_task *sink_fail(const struct agent_sink *sink, const struct err *e);
 /* The `event` of a sink that only waits for the end. */
 bool sink_skips(void *ctx, struct value *event);
+/* For a request whose outcome does not matter. */
+extern const struct agent_sink sink_discards;
 /* Why a commit that came back with `result` < 0 is not durable; e: what the store says, or NULL. */
 void store_failed(int result, const struct err *e, struct err *ret);
 

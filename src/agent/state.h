@@ -131,6 +131,7 @@ struct agent {
     struct tunnels *tunnels;
     struct gateways *gateways;
     struct duplicates *duplicates;
+    struct collisions *collisions;
     struct lacp_watch *lacp;
     struct carriers *carriers;
     struct lost_nics *lost_nics;
@@ -150,6 +151,7 @@ struct agent {
     time_ms self_at, self_last; /* node_self.c: our own object is looked at; was changed */
     struct {
         unsigned merges; /* in a row */
+        bool is_merge;   /* of the last draft */
     } self_edit;
     struct ip login; /* converge/management.c: where who set this node up is logged in */
 
@@ -168,6 +170,9 @@ struct agent {
     time_ms hand_back_at;                            /* membership/take_over.c */
     struct agent_vale *vale;                         /* converge/vale.c */
     struct guest_service *guest_service;             /* converge/guest_service.c */
+    struct edit_leases *edit_leases;                 /* edit_lease/holder.c */
+    struct grantor *grantor;                         /* edit_lease/grantor.c */
+    struct fresh_read *fresh_reads;                  /* edit_lease/fresh_read.c: in progress */
     struct jobs *jobs;                               /* changes/job.h */
     bool jobs_look;                                  /* one may be over already */
     struct sampler *sampler;                         /* monitor/sampler.h */

@@ -26,16 +26,17 @@ struct agent_sink {
 struct agent_task;
 
 struct agent_change_ask {
-    struct value *docs;  /* a list of documents; taken over. NULL: an undo */
-    const char *undo;    /* hexadecimal prefix of the id of the change to undo */
-    bool dry;            /* only say what would be done */
-    const char *message; /* NULL: empty; copied like all texts here */
-    const char *author;  /* never NULL */
-    bool force, yes;     /* what rules allow only so; warnings are accepted */
-    bool provisional;    /* counts before its claims are granted, until they are refused */
-    bool wait, progress; /* answer when the nodes are done; stream events meanwhile */
-    time_ms timeout_ms;  /* of waiting */
-    int64_t confirm_s;   /* put back unless confirmed within; 0: final at once */
+    struct value *docs;          /* a list of documents; taken over. NULL: an undo */
+    const char *undo;            /* hexadecimal prefix of the id of the change to undo */
+    bool dry;                    /* only say what would be done */
+    const char *message;         /* NULL: empty; copied like all texts here */
+    const char *author;          /* never NULL */
+    bool force, yes;             /* what rules allow only so; warnings are accepted */
+    bool provisional;            /* counts before its claims are granted, until they are refused */
+    bool wait, progress;         /* answer when the nodes are done; stream events meanwhile */
+    time_ms timeout_ms;          /* of waiting */
+    int64_t confirm_s;           /* put back unless confirmed within; 0: final at once */
+    const char *idempotency_key; /* NULL: none */
 };
 
 struct agent_confirm_ask { /* copied */
@@ -58,14 +59,26 @@ enum agent_watch_types {
 };
 
 struct agent_watch_ask {
-    unsigned types; /* set of enum agent_watch_types */
-    unsigned kinds; /* set of 1 << enum kind: what object and drift events are about */
+    unsigned types;    /* set of enum agent_watch_types */
+    unsigned kinds;    /* set of 1 << enum kind: what object and drift events are about */
+    const char *after; /* the cursor of an event; NULL: from now on */
 };
 
 struct agent_history_ask {
     unsigned limit;
-    const struct kind_info *kind; /* NULL: any */
-    const char *name;             /* NULL: any */
+    const struct kind_info *kind;       /* NULL: any */
+    const char *name, *author, *origin; /* NULL: any */
+    const object_id *object;            /* NULL: any */
+    const char *before;                 /* prefix of a change's ID; NULL: begin with the newest */
+    time_ms since;                      /* wall; 0: any */
+};
+
+struct agent_list_ask { /* any member may be NULL or 0 */
+    const struct kind_info *kind;
+    const char *node, *source;
+    const struct value *where; /* a map from fields of the kind to values */
+    const object_id *after;
+    unsigned limit;
 };
 
 struct agent_check_ask { /* what a node asks about a change that it is going to make */
@@ -76,6 +89,10 @@ struct agent_check_ask { /* what a node asks about a change that it is going to 
     uint64_t slot;              /* the last of the ledger there */
     bool force;
 };
+
+enum lease_method { LEASE_ACQUIRE, LEASE_RELEASE, LEASE_FENCE };
+enum { LEASE_KEYS_MAX = 100000 }; /* several for each operation of the largest change */
+#define LEASE_TERM_MAX ((INT64_C(1) << 53) - 1)
 
 enum { API_MACS_MAX = 10000, API_MACS_OTHERWISE = 1000 }; /* rows of one answer */
 
@@ -158,8 +175,8 @@ struct agent_api {
     struct http_site *site; /* the web server beside the agent; NULL: none */
 
     int (*info)(void *ctx, struct value **ret, struct err *e);
-    int (*object_list)(void *ctx, const struct kind_info *kind, const char *node,
-        struct value **ret, struct err *e);
+    int (*object_list)(
+        void *ctx, const struct agent_list_ask *ask, struct value **ret, struct err *e);
     int (*object_show)(void *ctx, const struct kind_info *kind, const char *name, const char *node,
         struct value **ret, struct err *e);
     int (*nic_list)(void *ctx, const char *node, struct value **ret, struct err *e);
@@ -245,6 +262,13 @@ struct agent_api {
         void *ctx, const char *change, time_ms timeout_ms, const struct agent_sink *sink);
     struct agent_task *(*change_check)(
         void *ctx, const struct agent_check_ask *ask, const struct agent_sink *sink);
+    /* Edit leases, with the method's checked parameters. */
+    struct agent_task *(*lease)(void *ctx, enum lease_method method, const node_id *from,
+        const struct value *params, const struct agent_sink *sink);
+    /* Waits until this node is current, or has the change (may be NULL). Unless it fails at once,
+     * the sink is called later. */
+    struct agent_task *(*catch_up)(
+        void *ctx, bool current, const char *change, const struct agent_sink *sink);
     /* Another node's end of tunnels (a list of objects' ids, for the call): docs/api.md. */
     struct agent_task *(*overlay_hold)(
         void *ctx, const node_id *from, const struct value *objects, const struct agent_sink *sink);

@@ -5,6 +5,7 @@
 enum {
     WAIT_MS_DEFAULT = 30000,
     WAIT_MS_MAX = 3600000,
+    IDEMPOTENCY_KEY_MAX = 255,
     PREFIX_MIN = 4, /* hexadecimal digits of a change's id */
     PREFIX_MAX = 2 * HASH_BYTES,
     CHECK_TEXTS_MAX = 1024,    /* of up to VALUE_TEXT_MAX: more than the longest change */
@@ -13,8 +14,11 @@ enum {
 };
 
 #define PARAMS_OF_A_CHANGE                                                        \
-    {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX,                         \
-        "reason for the change, kept in the history"},                            \
+    PARAMS_OF_FRESHNESS,                                                          \
+        {"idempotency_key", VALUE_TEXT, false, 1, IDEMPOTENCY_KEY_MAX,            \
+            "unique text; a repeated request with it returns the first result"},  \
+        {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX,                     \
+            "reason for the change, kept in the history"},                        \
         {"author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX,                       \
             "author in the history; default: the caller's user name"},            \
         {"force", VALUE_BOOL, false, 0, 0, "override safety checks"},             \
@@ -53,6 +57,7 @@ static void run_change(struct api_call *call, struct value *params, bool dry)
         .docs = api_take(params, "docs"),
         .undo = value_get_text(params, "change"),
         .dry = dry,
+        .idempotency_key = value_get_text(params, "idempotency_key"),
         .message = value_get_text(params, "message"),
         .author = author ? author : api_peer(call)->user,
         .force = value_get_bool(params, "force", false),

@@ -13,11 +13,19 @@ static const struct method_param list_params[] = {
     {"limit", VALUE_INT, false, 1, LIST_MAX, "maximum number of changes; default: 100"},
     {"kind", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only changes to objects of this kind"},
     {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only changes to objects with this name"},
+    {"object", VALUE_TEXT, false, 0, 0, "only changes to the object with this full ID"},
+    {"by", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX, "only changes by this author"},
+    {"origin", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only changes that this node accepted"},
+    {"since", VALUE_TEXT, false, 1, 64, "only changes at or after this time"},
+    {"before", VALUE_TEXT, false, PREFIX_MIN, PREFIX_MAX,
+        "only changes before this one: the member next of the previous page"},
+    PARAMS_OF_FRESHNESS,
     {NULL},
 };
 
 static const struct method_param show_params[] = {
     {"change", VALUE_TEXT, true, PREFIX_MIN, PREFIX_MAX, "ID of the change, or a prefix of it"},
+    PARAMS_OF_FRESHNESS,
     {NULL},
 };
 
@@ -33,6 +41,7 @@ static const struct method_param export_params[] = {
     {"kinds", VALUE_LIST, false, 1, 2 * KIND_COUNT, "only these kinds; default: all"},
     {"at", VALUE_TEXT, false, PREFIX_MIN, PREFIX_MAX,
         "export the configuration after this change; default: the current one"},
+    PARAMS_OF_FRESHNESS,
     {NULL},
 };
 
@@ -46,9 +55,23 @@ static void run_list(struct api_call *call, struct value *params)
         .limit = (unsigned)value_get_int(params, "limit", LIST_DEFAULT),
         .kind = kind,
         .name = value_get_text(params, "name"),
+        .author = value_get_text(params, "by"),
+        .origin = value_get_text(params, "origin"),
+        .before = value_get_text(params, "before"),
     };
     struct value *v = NULL;
     struct err e = {0};
+    const char *since = value_get_text(params, "since");
+    object_id object;
+    if (!api_object_id(call, params, "object", &object, &ask.object))
+        return;
+    if (since && time_wall_parse(since, &ask.since) < 0) {
+        err_set(&e, ERR_SYNTAX, what("%s is not a time", since), NULL,
+            fix("write it in UTC, as 2026-01-31T12:00:00.000Z"));
+        err_at(&e, "/since");
+        api_fail(call, &e);
+        return;
+    }
     int r = a->history_list(a->ctx, &ask, &v, &e);
     api_answer(call, r, v, &e);
 }

@@ -7,6 +7,12 @@ static const struct method_param list_params[] = {
     {"kind", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only objects of this kind"},
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only objects that are configured on this node"},
     {"everywhere", VALUE_BOOL, false, 0, 0, "with kind: include the live state of the other nodes"},
+    {"source", VALUE_TEXT, false, 1, SOURCE_MAX, "only objects with this source"},
+    {"where", VALUE_MAP, false, 0, 16,
+        "with kind: only objects whose fields have or contain these values"},
+    {"limit", VALUE_INT, false, 1, 10000, "size of a page; pages are ordered by ID"},
+    {"after", VALUE_TEXT, false, 0, 0, "the member next of the previous page"},
+    PARAMS_OF_FRESHNESS,
     {NULL},
 };
 
@@ -15,6 +21,7 @@ static const struct method_param show_params[] = {
     {"name", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "name of the object"},
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX,
         "the object's node, if the name exists on several nodes"},
+    PARAMS_OF_FRESHNESS,
     {NULL},
 };
 
@@ -27,7 +34,16 @@ static void run_list(struct api_call *call, struct value *params)
     struct value *v = NULL;
     struct err e = {0};
     const char *node = value_get_text(params, "node");
-    int r = a->object_list(a->ctx, kind, node, &v, &e);
+    const struct value *where = value_get(params, "where");
+    struct agent_list_ask ask = {.kind = kind,
+        .node = node,
+        .source = value_get_text(params, "source"),
+        .where = value_is(where, VALUE_MAP) ? where : NULL,
+        .limit = (unsigned)value_get_int(params, "limit", 0)};
+    object_id after;
+    if (!api_object_id(call, params, "after", &after, &ask.after))
+        return;
+    int r = a->object_list(a->ctx, &ask, &v, &e);
     if (r == 0 && kind && !node && value_get_bool(params, "everywhere", false) &&
         !api_peer(call)->is_node) {
         struct agent_sink sink = api_sink(call);
@@ -58,6 +74,7 @@ static void hint_kind(struct agent_api *a, const struct kind_info *asked, const 
                 action_param(action_param(action_call(NULL, "object.show", "kind", kind->name),
                                  "name", value_text(name)),
                     "node", node ? value_text(node) : NULL)));
+        err_detail(e, as.detail);
         return;
     }
 }

@@ -55,9 +55,11 @@ const struct method method_drift_list = {
     .run = run_drift,
 };
 
+static const struct method_param conflicts_params[] = {PARAMS_OF_FRESHNESS, {NULL}};
+
 const struct method method_conflicts_list = {
     .name = "conflicts.list",
     .help = "list concurrent edits, name and VNI collisions, and references to removed nodes",
-    .params = no_params,
+    .params = conflicts_params,
     .run = run_conflicts,
 };

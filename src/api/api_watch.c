@@ -9,6 +9,7 @@ static const struct method_param watch_params[] = {
     {"types", VALUE_LIST, false, 1, 8,
         "any of object, change, drift, nic, member and confirm; default: all"},
     {"kinds", VALUE_LIST, false, 1, 2 * KIND_COUNT, "limit object and drift events to these kinds"},
+    {"after", VALUE_TEXT, false, 1, 64, "resume after the event with this cursor"},
     {NULL},
 };
 
@@ -65,7 +66,7 @@ static int words_to_set(const struct value *list, const char *param, unsigned (*
 static void run_watch(struct api_call *call, struct value *params)
 {
     struct agent_api *a = api_agent(call);
-    struct agent_watch_ask ask = {0};
+    struct agent_watch_ask ask = {.after = value_get_text(params, "after")};
     struct err e = {0};
     if (words_to_set(
             value_get(params, "types"), "types", type_bit, ERR_FIELD_RANGE, &ask.types, &e) ||

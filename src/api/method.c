@@ -20,6 +20,9 @@ struct api_call {
     api_send_fn send;
     void *ctx;
     struct agent_task *task;
+    const struct method *delayed; /* with `params`: it runs once the node has caught up */
+    struct value *params;
+    struct value *unasked; /* the nodes that could not be asked then; for the result */
     bool endless;
     bool inside; /* run has not returned: the call stays allocated until then */
     bool over;
@@ -52,6 +55,9 @@ const struct method *const api_methods[] = {
     &method_host_release,
     &method_host_take_over,
     &method_inventory,
+    &method_lease_acquire,
+    &method_lease_fence,
+    &method_lease_release,
     &method_metrics,
     &method_nic_list,
     &method_nic_show,
@@ -115,6 +121,8 @@ static void line_write(
 static void call_free(struct api_call *call)
 {
     value_free(call->id);
+    value_free(call->params);
+    value_free(call->unasked);
     free(call);
 }
 
@@ -153,6 +161,8 @@ static bool call_send(struct api_call *call, const char *member, struct value *b
 
 void api_reply(struct api_call *call, struct value *result)
 {
+    if (call->unasked && !value_get(result, "unasked"))
+        value_set(result, "unasked", value_clone(call->unasked));
     call_send(call, "result", result, true);
 }
 
@@ -274,6 +284,21 @@ bool api_kind(struct api_call *call, const struct value *params, const char *par
     }
     *ret_kind = kind;
     return true;
+}
+
+bool api_object_id(struct api_call *call, const struct value *params, const char *param,
+    object_id *storage, const object_id **ret_id)
+{
+    const char *text = value_get_text(params, param);
+    struct err e;
+    *ret_id = text ? storage : NULL;
+    if (!text || hex_decode(text, storage->b, ID_BYTES) == 0)
+        return true;
+    err_set(&e, ERR_SYNTAX, what("%s is not the ID of an object", param),
+        why("an ID has %d hexadecimal digits", 2 * ID_BYTES), fix("pass it on as it was returned"));
+    err_at(&e, "/%s", param);
+    api_fail(call, &e);
+    return false;
 }
 
 static const char *type_text(enum value_type t)
@@ -418,6 +443,34 @@ static bool ask_elsewhere(struct api_call *call, const struct method *m, const s
     return true;
 }
 
+static void on_caught_up(void *ctx, struct value *result)
+{
+    struct api_call *call = ctx;
+    call->unasked = api_take(result, "unasked");
+    value_free(result);
+    call->task = NULL;
+    call->inside = true;
+    call->delayed->run(call, call->params);
+    call->inside = false;
+    if (call->over)
+        call_free(call);
+}
+
+/* Returns whether the method has to wait for PARAMS_OF_FRESHNESS. */
+static bool catch_up_first(
+    struct api_call *call, const struct method *m, const struct value *params)
+{
+    const struct agent_sink sink = {call, sink_event, on_caught_up, sink_fail};
+    const char *change = value_get_text(params, "includes");
+    bool current = value_get_bool(params, "current", false);
+    if (!current && !change)
+        return false;
+    call->delayed = m;
+    call->params = value_clone(params);
+    api_wait(call, call->agent->catch_up(call->agent->ctx, current, change, &sink));
+    return true;
+}
+
 static void params_from_session(
     const struct api_peer *peer, const struct method *m, struct value *params)
 {
@@ -471,7 +524,7 @@ static int request_run(struct api_call *call, struct value *request, struct err 
         call->endless = m->endless;
         if (call->peer.is_browser)
             params_from_session(&call->peer, m, params);
-        if (!ask_elsewhere(call, m, params))
+        if (!ask_elsewhere(call, m, params) && !catch_up_first(call, m, params))
             m->run(call, params);
     }
     value_free(params);

@@ -109,5 +109,9 @@ void api_wait(struct api_call *call, struct agent_task *task);
  * and returns false. */
 bool api_kind(struct api_call *call, const struct value *params, const char *param,
     const struct kind_info **ret_kind);
+/* Reads a parameter that is the full ID of an object. *ret_id is `storage`, or NULL if the
+ * parameter is absent. A malformed one fails the call and returns false. */
+bool api_object_id(struct api_call *call, const struct value *params, const char *param,
+    object_id *storage, const object_id **ret_id);
 
 #endif

@@ -34,5 +34,13 @@ extern const struct method method_watch;
 extern const struct method method_web_link, method_web_revoke;
 extern const struct method method_why;
 extern const struct method method_yaml_parse;
+extern const struct method method_lease_acquire, method_lease_fence, method_lease_release;
+
+/* method.c runs a method with these only after the node has caught up. */
+/* clang-format off */
+#define PARAMS_OF_FRESHNESS \
+    {"current", VALUE_BOOL, false, 0, 0, "first get all acknowledged changes; fail if this node is cut off"}, \
+    {"includes", VALUE_TEXT, false, 2 * HASH_BYTES, 2 * HASH_BYTES, "first wait up to 5 s for the change with this full ID"}
+/* clang-format on */
 
 #endif

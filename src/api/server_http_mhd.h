@@ -5,8 +5,8 @@
 #include "api/http_site.h"
 
 enum {
-    HTTP_ANONYMOUS_MAX = 48,   /* connections without a session or API token */
-    HTTP_SIGNED_IN_MAX = 192,  /* a browser opens 6 */
+    HTTP_ANONYMOUS_MAX = 256,  /* connections without a session or API token */
+    HTTP_SIGNED_IN_MAX = 256,  /* a browser opens 6 */
     HTTP_ANONYMOUS_MS = 10000, /* to send a whole request */
     HTTP_SIGNED_IN_MS = 120000,
 };

@@ -124,6 +124,8 @@ struct err {
 
 /* The detail of a warning that karctl asks about on a terminal, and that never needs `yes`. */
 #define DETAIL_ADVISORY "advisory"
+/* Of ERR_NOT_FOUND: no object of the kind has the name. */
+#define DETAIL_ABSENT "absent"
 
 struct err_text {
     char s[ERR_TEXT_MAX];

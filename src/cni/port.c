@@ -11,7 +11,6 @@
 enum {
     CHANGE_WAIT_MS = 30000,
     CALL_WAIT_MS = 45000,
-    CREATE_ATTEMPTS = 5, /* nodes without a reserve may draw the same address at the same time */
 };
 
 static int call(struct agent_session *s, const char *method, struct value *params,
@@ -121,16 +120,11 @@ static struct value *doc_add(struct value *docs, const char *op, const char *nam
 
 int port_create(struct agent_session *s, const struct cni_request *r, struct err *e)
 {
-    const unsigned attempts = value_get(r->spec, "address") ? 1 : CREATE_ATTEMPTS;
-    int result = -ERR_ADDRESS_TAKEN;
-    for (unsigned i = 0; i < attempts && result == -ERR_ADDRESS_TAKEN; i++) {
-        struct value *docs = value_list(), *doc = doc_add(docs, "create", r->attachment.port);
-        value_add(value_set(doc, "nodes", value_list()), value_text(s->node));
-        value_set(doc, "spec", value_clone(r->spec));
-        value_set_text(doc, "source", r->attachment.source);
-        result = apply(s, docs, "a container starts on this node", e);
-    }
-    return result;
+    struct value *docs = value_list(), *doc = doc_add(docs, "create", r->attachment.port);
+    value_add(value_set(doc, "nodes", value_list()), value_text(s->node));
+    value_set(doc, "spec", value_clone(r->spec));
+    value_set_text(doc, "source", r->attachment.source);
+    return apply(s, docs, "a container starts on this node", e);
 }
 
 int port_delete(struct agent_session *s, const struct cni_attachment *a, struct err *e)

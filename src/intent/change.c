@@ -36,6 +36,7 @@ void change_free(struct change *c)
         value_free(c->ops[i].confirm);
         value_free(c->ops[i].api_token);
         value_free(c->ops[i].reserve);
+        value_free(c->ops[i].request);
     }
     free(c->raws);
     free(c->ops);

@@ -66,6 +66,7 @@ struct op {
     struct value *confirm;   /* owned; confirm_mark.h; NULL: none */
     struct value *api_token; /* owned; api_token.h; NULL: none */
     struct value *reserve;   /* owned; first operation only; reserve.h; NULL: none */
+    struct value *request;   /* owned; first operation only: its idempotency key; NULL: none */
     bool forced;             /* first operation only: made with --force, so no node guards it */
     rev_id rev;              /* derived: BLAKE2b-128(change id ‖ index as 4 bytes big-endian) */
     uint8_t *raw;            /* derived: the operation's bytes, what the leaf is made of */

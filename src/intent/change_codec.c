@@ -123,6 +123,8 @@ static struct value *op_to_value(const struct op *op)
         value_set(map, "api_token", value_clone(op->api_token));
     if (op->reserve)
         value_set(map, "reserve", value_clone(op->reserve));
+    if (op->request)
+        value_set(map, "request", value_clone(op->request));
     if (op->forced)
         value_set_bool(map, "forced", true);
     if (op->lineage.created)
@@ -249,6 +251,8 @@ static int op_from_value(const struct value *v, struct op *op, struct err *e)
         op->confirm = value_clone(value_get(v, "confirm"));
     if (value_is(value_get(v, "reserve"), VALUE_MAP))
         op->reserve = value_clone(value_get(v, "reserve"));
+    if (value_is(value_get(v, "request"), VALUE_MAP))
+        op->request = value_clone(value_get(v, "request"));
     op->forced = value_get_bool(v, "forced", false);
     if (op->type == OP_DELETE) {
         r = deleted_decode(object, &op->object, e);
@@ -301,6 +305,7 @@ int change_op_encode(const struct op *op, struct buf *ret, size_t *values, struc
     value_free(back.confirm);
     value_free(back.api_token);
     value_free(back.reserve);
+    value_free(back.request);
     return r;
 }
 

@@ -2,13 +2,13 @@
  *
  * Pure. A revision is live until an operation that lists it as a base is applied. An object
  * normally has one live revision, but concurrent edits leave several: the greatest (HLC, origin,
- * revision) is shown and rendered, and the others are listed as a conflict until an edit
- * supersedes them all. A pending or rejected revision supersedes nothing and ranks below all
- * committed ones: a pending edit leaves the object unchanged, and an object with only such a
- * revision exists but is not admitted. A put wins over a concurrent delete. Applying is idempotent
- * and commutative, also between a change and its ledger entry: a base that has not arrived yet is
- * recorded as superseded. Not thread-safe, even for readers, because reading completes indexes
- * lazily. */
+ * revision) is shown and rendered, and the others are listed as a conflict until a resolution
+ * supersedes them all (conflict.h). A pending or rejected revision supersedes nothing and ranks
+ * below all committed ones: a pending edit leaves the object unchanged, and an object with only
+ * such a revision exists but is not admitted. A put wins over a concurrent delete. Applying is
+ * idempotent and commutative, also between a change and its ledger entry: a base that has not
+ * arrived yet is recorded as superseded. Not thread-safe, even for readers, because reading
+ * completes indexes lazily. */
 #ifndef KAR_INTENT_INTENT_H
 #define KAR_INTENT_INTENT_H
 
@@ -81,9 +81,9 @@ const struct object *intent_find(const struct intent *in, enum kind kind, const 
     const char *node, bool *ret_ambiguous);
 const struct object *intent_get(const struct intent *in, const object_id *id);
 const struct entry *intent_entry(const struct intent *in, const object_id *id);
-/* Every live revision of it, the winner first: what an edit supersedes. Returns how many. A
- * node's pending removal is left out: the ledger carries it out regardless, and the object has to
- * go with the member. */
+/* Every live revision of it, the winner first: what a deletion or a resolution supersedes. Returns
+ * how many. A node's pending removal is left out: the ledger carries it out regardless, and the
+ * object has to go with the member. */
 size_t intent_bases(const struct intent *in, const object_id *id, rev_id ret[CHANGE_BASES_MAX]);
 
 /* Every existing object, ordered by kind (admission order), then rank (created HLC, origin), id.

@@ -162,6 +162,10 @@ struct requirement requirement_unmet(
     struct requirement r = {0};
     if (is_unmet(&u, kind->since))
         return (struct requirement){"kind", NULL, kind->since};
+    for (size_t i = 0; i < ARRAY_LEN(uses) && !r.field; i++)
+        if (uses[i].kinds & 1u << o->kind && is_unmet(&u, uses[i].requirement.since) &&
+            uses[i].applies(&u))
+            r = uses[i].requirement;
     for (const struct field *f = kind->fields; f->name && !r.field; f++) {
         const struct value *v = value_get(o->spec, f->name);
         if (v && is_unmet(&u, f->since) && matters(&u, f))
@@ -169,9 +173,5 @@ struct requirement requirement_unmet(
         else if (v && (f->fields || f->newer_values))
             r = unmet_within(&u, f, v);
     }
-    for (size_t i = 0; i < ARRAY_LEN(uses) && !r.field; i++)
-        if (uses[i].kinds & 1u << o->kind && is_unmet(&u, uses[i].requirement.since) &&
-            uses[i].applies(&u))
-            r = uses[i].requirement;
     return r;
 }

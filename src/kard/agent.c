@@ -49,6 +49,9 @@
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
+#include "agent/edit_lease/fresh_read.h"
+#include "agent/edit_lease/grantor.h"
+#include "agent/edit_lease/holder.h"
 #include "agent/ledger/own_reserve.h"
 #include "agent/ledger/queue.h"
 #include "agent/ledger/vote.h"
@@ -198,6 +201,8 @@ static struct agent_api api_table(struct agent *a)
         .vale_survey = agent_vale_survey,
         .is_elsewhere = agent_is_elsewhere,
         .ask = agent_ask_for_user,
+        .lease = agent_lease,
+        .catch_up = agent_catch_up,
         .change_check = agent_change_check,
         .change_state = agent_change_state,
         .confirm = agent_confirm,
@@ -443,7 +448,17 @@ static const struct part parts[] = {
         .deadline = check_serve_deadline,
         .stop = check_serve_done,
         .done = checking_done},
-    {.make = agent_calls_make, .stop = agent_calls_done},
+    {.make = agent_calls_make,
+        .work = agent_calls_work,
+        .deadline = agent_calls_deadline,
+        .stop = agent_calls_done},
+    {.make = grantor_make, .work = grantor_work, .deadline = grantor_deadline},
+    {.make = edit_leases_make,
+        .work = edit_leases_work,
+        .deadline = edit_leases_deadline,
+        .stop = edit_leases_stop,
+        .done = edit_leases_done},
+    {.work = fresh_reads_work, .deadline = fresh_reads_deadline, .stop = fresh_reads_stop},
     {.make = watches_make, .stop = watches_done},
     {.make = jobs_make, .work = jobs_work, .deadline = jobs_deadline, .stop = jobs_done},
     {.work = port_moves_work, .deadline = port_moves_deadline, .stop = port_moves_stop},

@@ -307,20 +307,20 @@ static void takes_of_bond(struct site *s, const struct object *o)
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"bond-fields", RULE_OBJECT, K(BOND), rule_bond_fields,
+    {"bond-fields", RULE_OBJECT, K(BOND), rule_bond_fields, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… in mode … does not support …",
         .why = "LACP and `min_links` apply to 802.3ad, `hash_policy` to the modes that use a transmit hash, "
                "and `primary` to those with an active member; three modes have no ARP monitor"},
-    {"bond-monitor", RULE_SITE, K(BOND), rule_bond_monitor,
+    {"bond-monitor", RULE_SITE, K(BOND), rule_bond_monitor, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… of … is invalid on …",
         .why = "a bond uses either the MII monitor, with delays that are multiples of `miimon`, or the ARP "
                "monitor, with one to six IPv4 targets"},
-    {"bond-members", RULE_SITE, K(BOND), rule_bond_members,
+    {"bond-members", RULE_SITE, K(BOND), rule_bond_members, .merge = MERGE_AUDIT,
         .refuses = "… cannot be a member of … on …\n… can never have a link on …\n"
                    "… cannot be the primary of … on …",
         .why = "a member is a NIC, or a bond of NICs, that no other object uses or configures; `min_links` "
                "cannot exceed the number of members, and `primary` must be a member"},
-    {"member-used", RULE_SITE, K(NIC) | K(VLAN) | K(OVERLAY) | K(SWITCH) | K(PORT), rule_member_used,
+    {"member-used", RULE_SITE, K(NIC) | K(VLAN) | K(OVERLAY) | K(SWITCH) | K(PORT), rule_member_used, .merge = MERGE_AUDIT,
         .refuses = "… is a member of … on …",
         .why = "the bond handles all traffic of its members, so VLANs, switches and settings belong on the "
                "bond"},

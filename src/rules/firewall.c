@@ -83,7 +83,7 @@ static void takes_of_firewall(struct site *s, const struct object *o)
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"reference", RULE_OBJECT, K(FIREWALL) | K(OVERLAY) | K(PORT), rule_reference,
+    {"reference", RULE_OBJECT, K(FIREWALL) | K(OVERLAY) | K(PORT), rule_reference, .merge = MERGE_STATE,
         .refuses = "there is no …\n… has no subnet",
         .why = "a router, firewall or mirror port exists before another object names it; in a firewall rule, an "
                "overlay stands for its subnets"},
@@ -91,20 +91,20 @@ static const struct rule rows[] = {
         .refuses = "… is in use",
         .why = "a router or firewall is deleted after the objects that name it, or together with them; so is an "
                "overlay that a firewall rule names"},
-    {"firewall-nodes", RULE_OBJECT, K(FIREWALL), rule_firewall_nodes,
+    {"firewall-nodes", RULE_OBJECT, K(FIREWALL), rule_firewall_nodes, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… cannot be limited to some nodes",
         .why = "a firewall applies wherever a port or an overlay names it"},
-    {"firewall-rules", RULE_OBJECT, K(FIREWALL), rule_firewall_rules,
+    {"firewall-rules", RULE_OBJECT, K(FIREWALL), rule_firewall_rules, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many rules\na rule of … allows no protocol",
         .why = "a firewall has at most 4096 rules in each direction, and rules can only allow"},
-    {"firewall-size", RULE_OBJECT, K(FIREWALL), rule_firewall_size,
+    {"firewall-size", RULE_OBJECT, K(FIREWALL), rule_firewall_size, .merge = MERGE_TOLERATED,
         .refuses = "… is too large",
         .why = "the rules of one direction have at most 16384 combinations of a peer and a port range, and need "
                "at most 64 lookups"},
-    {"firewall-count", RULE_OBJECT, K(OVERLAY) | K(PORT), rule_firewall_count,
+    {"firewall-count", RULE_OBJECT, K(OVERLAY) | K(PORT), rule_firewall_count, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many firewalls",
         .why = "a port and its overlay each name at most 8 firewalls"},
-    {"port-guest", RULE_OBJECT, K(PORT), rule_port_guest,
+    {"port-guest", RULE_OBJECT, K(PORT), rule_port_guest, .merge = MERGE_STATE,
         .refuses = "… on a fast switch does not support …\n"
                    "… has too many addresses\n"
                    "the IPv6 address of … cannot be chosen\n"
@@ -112,7 +112,7 @@ static const struct rule rows[] = {
                    "… has the same MAC address as its guest",
         .why = "fast switches bypass the kernel's filters; a guest has one address of each IP family and at most "
                "16 shared ones; the guard drops tagged frames"},
-    {"port-mirror", RULE_OBJECT, K(PORT), rule_port_mirror,
+    {"port-mirror", RULE_OBJECT, K(PORT), rule_port_mirror, .merge = MERGE_AUDIT,
         .refuses = "… cannot be mirrored to …",
         .why = "the copies go to another port on the same nodes, which is not on a fast switch and is not "
                "mirrored itself"},

@@ -13,7 +13,7 @@ void rule_gossip_vlans(struct rules *r);
         .warns = "… still floods unknown unicast", \
         .why = "an endpoint outside the cluster does not gossip, so its guests are reached by static entries or " \
                "by flooding"}, \
-    {"overlay-gossip-vlans", RULE_SITE, K_SWITCHES, rule_gossip_vlans, \
+    {"overlay-gossip-vlans", RULE_SITE, K_SWITCHES, rule_gossip_vlans, .merge = MERGE_AUDIT, \
         .refuses = "… cannot carry the VLANs of … on …", \
         .why = "addresses that are learned by gossip have no VLAN"}
 /* clang-format on */

@@ -91,10 +91,10 @@ static const struct rule rows[] = {
     {"nic-overridden", RULE_CHANGE, K(NIC), rule_overridden,
         .warns = "… does not apply to …",
         .why = "a node's own nic object overrides a shared one for the same interface entirely"},
-    {"nic-cpus", RULE_SITE, K(NIC), rule_cpus,
+    {"nic-cpus", RULE_SITE, K(NIC), rule_cpus, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… cannot contain … on …",
         .why = "`rps`, `xps` and `irq_affinity` are lists of CPUs"},
-    {"nic-vfs", RULE_OBJECT, K(NIC), rule_vfs,
+    {"nic-vfs", RULE_OBJECT, K(NIC), rule_vfs, .merge = MERGE_AUDIT,
         .refuses = "VF … of … is not unique",
         .why = "a virtual function is listed once, and its MAC address is used once"},
 };

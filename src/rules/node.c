@@ -221,7 +221,7 @@ const struct kind_rules rules_of_cluster = {.rows = RULE_ROWS(cluster_rows)};
 
 /* clang-format off */
 static const struct rule node_rows[] = {
-    {"role-name", RULE_SITE, K(NODE), rule_role_name,
+    {"role-name", RULE_SITE, K(NODE), rule_role_name, .merge = MERGE_AUDIT,
         .refuses = "the name … is taken on …",
         .why = "a reference to the name would be ambiguous"},
     {"roles", RULE_MOVE, K(NODE), rule_roles, tell_roles,

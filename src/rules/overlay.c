@@ -590,14 +590,14 @@ static const struct rule fixed[] = {
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"overlay-form", RULE_OBJECT, K(OVERLAY), rule_overlay_form,
+    {"overlay-form", RULE_OBJECT, K(OVERLAY), rule_overlay_form, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has both a VLAN and an underlay\n"
                    "… has no VLAN or underlay\n"
                    "the endpoint of … on … has no VLAN\n"
                    "endpoint … of … has neither node nor address\n"
                    "endpoint … of … has a VLAN but no node",
         .why = "an endpoint on a node uses exactly one VLAN or underlay; an external VTEP has only an address"},
-    {"overlay-ends", RULE_OBJECT, K(OVERLAY), rule_overlay_ends,
+    {"overlay-ends", RULE_OBJECT, K(OVERLAY), rule_overlay_ends, .merge = MERGE_STATE,
         .refuses = "… has only one endpoint\n"
                    "no endpoint of … is on a node of this cluster\n"
                    "two endpoints of … are on …\n"
@@ -607,10 +607,10 @@ static const struct rule rows[] = {
                "addresses must be distinct and of one IP family"},
     OVERLAY_STATIC_RULES,
     OVERLAY_ENCAPSULATION_RULES,
-    {"overlay-subnet", RULE_OBJECT, K(OVERLAY), rule_overlay_subnet,
+    {"overlay-subnet", RULE_OBJECT, K(OVERLAY), rule_overlay_subnet, .merge = MERGE_STATE,
         .refuses = "the endpoints of … on … and … cannot reach each other",
         .why = "endpoints on VLANs must share a subnet; routed endpoints use `underlay`"},
-    {"overlay-underlay", RULE_SITE, K(OVERLAY), rule_overlay_underlay,
+    {"overlay-underlay", RULE_SITE, K(OVERLAY), rule_overlay_underlay, .merge = MERGE_STATE,
         .refuses = "there is no VLAN … on …\n"
                    "… cannot run over …\n"
                    "… has no static address on …\n"
@@ -618,37 +618,37 @@ static const struct rule rows[] = {
                    "… cannot be the underlay of …",
         .why = "an endpoint uses a VLAN with a static address, or a NIC, bond, switch or loopback interface "
                "as its `underlay`"},
-    {"overlay-loop", RULE_SITE, K_SWITCHES, rule_overlay_loop,
+    {"overlay-loop", RULE_SITE, K_SWITCHES, rule_overlay_loop, .merge = MERGE_AUDIT,
         .refuses = "… would run over itself on …",
         .why = "an overlay cannot be the uplink of the switch that carries its tunnel packets"},
     {"overlay-bare-underlay", RULE_CHANGE, K(OVERLAY), rule_overlay_bare,
         .warns = "… runs directly over …, not over a VLAN",
         .why = "tunnel packets share the interface with all other traffic"},
-    {"overlay-known", RULE_OBJECT, K(OVERLAY), rule_overlay_known,
+    {"overlay-known", RULE_OBJECT, K(OVERLAY), rule_overlay_known, .merge = MERGE_STATE,
         .refuses = "… has no configured address on …",
         .warns = "… has no configured address on …",
         .why = "every node must know the address of every endpoint; a point-to-point tunnel is rejected "
                "without it, and a larger overlay starts without that endpoint"},
-    {"overlay-mtu", RULE_SITE, K(OVERLAY) | (K_CARRIERS & K_WITH_GATEWAY), rule_overlay_mtu,
+    {"overlay-mtu", RULE_SITE, K(OVERLAY) | (K_CARRIERS & K_WITH_GATEWAY), rule_overlay_mtu, .merge = MERGE_AUDIT,
         .refuses = "MTU … of … is too large for its underlay on …",
         .why = "the tunnel adds 50 bytes to each frame, 70 over IPv6"},
-    {"overlay-encrypt", RULE_OBJECT, K(OVERLAY), rule_overlay_encrypt,
+    {"overlay-encrypt", RULE_OBJECT, K(OVERLAY), rule_overlay_encrypt, .merge = MERGE_AUDIT,
         .refuses = "… cannot be encrypted with …\n… and … are encrypted over different addresses of …",
         .why = "WireGuard carries unicast VXLAN between nodes of the cluster, in one session for each pair of nodes"},
     {"overlay-decrypt", RULE_CHANGE, K(OVERLAY), rule_overlay_decrypt,
         .warns = "… will no longer be encrypted", .why = "a document without `encrypt` turns encryption off"},
     OVERLAY_LEARNING_RULES,
-    {"overlay-port-addresses", RULE_OBJECT, K(OVERLAY), rule_overlay_port_addresses,
+    {"overlay-port-addresses", RULE_OBJECT, K(OVERLAY), rule_overlay_port_addresses, .merge = MERGE_AUDIT,
         .refuses = "… cannot keep address …",
         .why = "kar renumbers the ports of a new subnet only where it has assigned the address"},
-    {"overlay-vni", RULE_OBJECT, K_WITH_VNI, rule_overlay_vni,
+    {"overlay-vni", RULE_OBJECT, K_WITH_VNI, rule_overlay_vni, .merge = MERGE_CLAIM,
         .refuses = "VNI … is taken\n"
                    "there is no VNI pool …\n"
                    "no VNI is left for …\n"
                    "no VNI is left in pool … for …",
         .why = "a VNI is unique in the cluster; `auto` allocates a free one from `vni_range`, and the name of "
                "a pool allocates one from that pool"},
-    {"overlay-tunnel", RULE_OBJECT, K(OVERLAY), rule_overlay_tunnel,
+    {"overlay-tunnel", RULE_OBJECT, K(OVERLAY), rule_overlay_tunnel, .merge = MERGE_CLAIM,
         .refuses = "… and … are already connected by a tunnel",
         .why = "two endpoints can have only one point-to-point tunnel; overlays that use `nodes` instead of "
                "`endpoints` can share them"},

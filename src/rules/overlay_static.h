@@ -10,7 +10,7 @@ void rule_overlay_remote_port(struct rules *r);
 
 /* clang-format off */
 #define OVERLAY_STATIC_RULES \
-    {"overlay-static", RULE_OBJECT, K(OVERLAY), rule_overlay_static, \
+    {"overlay-static", RULE_OBJECT, K(OVERLAY), rule_overlay_static, .merge = MERGE_IMPOSSIBLE, \
         .refuses = "… has too many static entries\n" \
                    "the endpoint … of a static entry is not an IPv… address\n" \
                    "… has two endpoints in …\n" \
@@ -18,7 +18,7 @@ void rule_overlay_remote_port(struct rules *r);
         .warns = "… does not forward gratuitous ARP between nodes", \
         .why = "a MAC address is behind one endpoint, and an IP address has one MAC address; a switch that " \
                "answers ARP for static entries also suppresses announcements"}, \
-    {"overlay-remote-port", RULE_OBJECT, K(OVERLAY), rule_overlay_remote_port, \
+    {"overlay-remote-port", RULE_OBJECT, K(OVERLAY), rule_overlay_remote_port, .merge = MERGE_IMPOSSIBLE, \
         .refuses = "the endpoint of … on … has a UDP port\n" \
                    "the endpoint … has two UDP ports\n" \
                    "… cannot learn addresses behind UDP port … of …", \

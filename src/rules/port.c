@@ -202,16 +202,16 @@ static bool port_isolated(const struct judge *j, const struct object *o, struct 
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"port-switch", RULE_SITE, K(PORT), rule_port_switch,
+    {"port-switch", RULE_SITE, K(PORT), rule_port_switch, .merge = MERGE_STATE,
         .refuses = "… cannot be attached to …",
         .why = "a port is attached to a switch or an overlay"},
-    {"port-fields", RULE_OBJECT, K(PORT), rule_port_fields,
+    {"port-fields", RULE_OBJECT, K(PORT), rule_port_fields, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… of type … does not support …\n"
                    "MTU … of … is too large for a TAP\n"
                    "… cannot be direct\n"
                    "the veth peer of … has the same name as the port",
         .why = "some fields apply only to certain port types, and the kernel limits the MTU of a TAP"},
-    {"port-vlans", RULE_SITE, K(PORT), rule_port_vlans,
+    {"port-vlans", RULE_SITE, K(PORT), rule_port_vlans, .merge = MERGE_AUDIT,
         .refuses = "VLAN … of … is both untagged and tagged\n"
                    "… has VLANs, but its switch has VLAN filtering off",
         .why = "a VLAN is either tagged or untagged on a port, and requires a switch with `vlan_filtering`"},
@@ -219,13 +219,13 @@ static const struct rule rows[] = {
         .warns = "VLAN … does not reach … on …",
         .why = "the host has a VLAN interface with this tag on the switch's uplink, and Linux delivers the "
                "frames to that interface instead"},
-    {"port-mac", RULE_SITE, K(PORT), rule_port_mac,
+    {"port-mac", RULE_SITE, K(PORT), rule_port_mac, .merge = MERGE_AUDIT,
         .refuses = "MAC address … is taken on …",
         .why = "two ports with the same MAC address on one switch would receive each other's frames"},
-    {"port-address", RULE_OBJECT, K(PORT), rule_port_address,
+    {"port-address", RULE_OBJECT, K(PORT), rule_port_address, .merge = MERGE_AUDIT,
         .refuses = "… cannot have address …",
         .why = "a guest's address is in its overlay's subnet, and is not that of the gateway or an endpoint"},
-    {"port-address-taken", RULE_OBJECT, K(PORT), rule_port_address_taken,
+    {"port-address-taken", RULE_OBJECT, K(PORT), rule_port_address_taken, .merge = MERGE_AUDIT,
         .refuses = "MAC address … is taken in …\naddress … is taken in …",
         .why = "the guests of an overlay have different addresses, except those that all of them list under `shared`"},
 };

@@ -206,24 +206,24 @@ static void takes_of_route(struct site *s, const struct object *o)
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"route-taken", RULE_SITE, K(ROUTE), rule_route_taken,
+    {"route-taken", RULE_SITE, K(ROUTE), rule_route_taken, .merge = MERGE_ADMISSION,
         .refuses = "… has two routes to … with metric …",
         .why = "the kernel has one route per destination, table and metric; for ECMP, list several next hops "
                "in one route"},
-    {"route-gateway", RULE_SITE, K(ROUTE), rule_route_gateway,
+    {"route-gateway", RULE_SITE, K(ROUTE), rule_route_gateway, .merge = MERGE_AUDIT,
         .refuses = "… has two routes to … with metric …",
         .why = "the gateway of an interface creates a default route with metric 1024; for a VLAN, the metric "
                "is 1024 plus its tag"},
-    {"route-to", RULE_SITE, K(ROUTE), rule_route_to,
+    {"route-to", RULE_SITE, K(ROUTE), rule_route_to, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… is not a valid route destination",
         .why = "a destination is a network address, without host bits"},
-    {"route-family", RULE_SITE, K(ROUTE), rule_route_family,
+    {"route-family", RULE_SITE, K(ROUTE), rule_route_family, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has an … destination and an … next hop on …",
         .why = "IPv4 and IPv6 need separate routes"},
-    {"route-self", RULE_SITE, K(ROUTE), rule_route_self,
+    {"route-self", RULE_SITE, K(ROUTE), rule_route_self, .merge = MERGE_AUDIT,
         .refuses = "next hop … of … is a local address on …",
         .why = "a next hop must be another host"},
-    {"route-via", RULE_SITE, K(ROUTE), rule_route_via,
+    {"route-via", RULE_SITE, K(ROUTE), rule_route_via, .merge = MERGE_STATE,
         .refuses = "… has … next hops on …\n"
                    "… lists next hop … twice on …\n"
                    "next hop … of … has no interface on …\n"

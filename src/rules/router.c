@@ -213,10 +213,10 @@ static bool router_lost_claims(const struct judge *j, const struct object *o, st
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"router-count", RULE_OBJECT, K(ROUTER), rule_router_count,
+    {"router-count", RULE_OBJECT, K(ROUTER), rule_router_count, .merge = MERGE_TOLERATED,
         .refuses = "the cluster would have too many routers",
         .why = "a cluster has at most 4096 routers"},
-    {"router-exit", RULE_OBJECT, K(ROUTER), rule_router_exit,
+    {"router-exit", RULE_OBJECT, K(ROUTER), rule_router_exit, .merge = MERGE_STATE,
         .refuses = "… with the exit … does not support …\n"
                    "… has too many values for …\n"
                    "… cannot be an exit node of …\n"
@@ -225,35 +225,35 @@ static const struct rule rows[] = {
                    "… cannot be the gateway of …",
         .why = "an exit switch needs exit nodes and an address; `address`, `gateway` and `nat: false` need an exit "
                "switch"},
-    {"router-switch", RULE_SITE, K(ROUTER), rule_router_switch,
+    {"router-switch", RULE_SITE, K(ROUTER), rule_router_switch, .merge = MERGE_STATE,
         .refuses = "there is no switch … on …",
         .why = "every exit node needs the exit switch"},
-    {"router-address", RULE_OBJECT, K(ROUTER), rule_router_address,
+    {"router-address", RULE_OBJECT, K(ROUTER), rule_router_address, .merge = MERGE_CLAIM,
         .refuses = "address … is taken",
         .why = "the outside and floating addresses of a router are unique in the cluster"},
-    {"router-forwards", RULE_OBJECT, K(ROUTER), rule_router_forwards,
+    {"router-forwards", RULE_OBJECT, K(ROUTER), rule_router_forwards, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many forwards\nforward … of … is invalid\nforwards … and … of … conflict",
         .warns = "… is in no subnet of …",
         .why = "an outside port or floating address leads to one guest of the router"},
-    {"router-host-ports", RULE_OBJECT, K(ROUTER), rule_router_host_ports,
+    {"router-host-ports", RULE_OBJECT, K(ROUTER), rule_router_host_ports, .merge = MERGE_AUDIT,
         .refuses = "… port … of the hosts is taken",
         .warns = "… takes over the SSH port of a host",
         .why = "with `exit: host`, all routers and the host itself share the ports of the host's addresses"},
-    {"routed-fields", RULE_OBJECT, K(OVERLAY), rule_routed_fields,
+    {"routed-fields", RULE_OBJECT, K(OVERLAY), rule_routed_fields, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… cannot have both a router and …",
         .why = "an overlay with a router learns by gossip, and has no endpoints outside the cluster"},
-    {"routed-nodes", RULE_OBJECT, K(ROUTER) | K(OVERLAY), rule_routed_nodes,
+    {"routed-nodes", RULE_OBJECT, K(ROUTER) | K(OVERLAY), rule_routed_nodes, .merge = MERGE_STATE,
         .refuses = "… would be on … without …",
         .warns = "… would be on … without …",
         .why = "a router and its overlays are on the same nodes; add a node to the router first, and remove it "
                "from the router last"},
-    {"routed-underlay", RULE_OBJECT, K(OVERLAY), rule_routed_underlay,
+    {"routed-underlay", RULE_OBJECT, K(OVERLAY), rule_routed_underlay, .merge = MERGE_AUDIT,
         .refuses = "… and … differ in their …",
         .why = "the overlays of a router have the same underlay and the same value of `encrypt`"},
-    {"routed-subnets", RULE_OBJECT, K(ROUTER) | K(OVERLAY), rule_routed_subnets,
+    {"routed-subnets", RULE_OBJECT, K(ROUTER) | K(OVERLAY), rule_routed_subnets, .merge = MERGE_AUDIT,
         .refuses = "subnet … of … overlaps …",
         .why = "subnets are unique within a router; without a router or with `nat: false`, in the cluster"},
-    {"tenant-uplink", RULE_SITE, K(OVERLAY) | K(SWITCH) | K(VALE), rule_tenant_uplink,
+    {"tenant-uplink", RULE_SITE, K(OVERLAY) | K(SWITCH) | K(VALE), rule_tenant_uplink, .merge = MERGE_AUDIT,
         .refuses = "… cannot be the uplink of … on …",
         .why = "the router and firewalls of an overlay serve only the overlay's own ports"},
 };

@@ -201,7 +201,7 @@ static void tell_gathered(struct rules *r)
     }
 }
 
-static void rules_done(struct rules *r)
+void rules_done(struct rules *r)
 {
     for (size_t i = 0; i < r->gathers.n; i++) {
         struct gather *g = &r->gathers.v[i];

@@ -25,4 +25,10 @@ int rules_check(const struct intent *before, const struct intent *after,
     const struct ledger *ledger, const struct op *ops, size_t ops_n,
     const struct rules_options *opt, struct errs *errs, struct errs *warnings);
 
+/* Finds the objects on a node (NULL: on any) that collide with another one, which only concurrent
+ * changes bring about. `found` gets each object once, with the rule's error; of two that have the
+ * same value, the one of lower rank. */
+void rules_audit(const struct intent *in, const struct ledger *ledger, const char *node,
+    void (*found)(void *ctx, const struct object *o, const struct err *e), void *ctx);
+
 #endif

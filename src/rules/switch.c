@@ -190,24 +190,24 @@ static void takes_of_switch(struct site *s, const struct object *o)
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"uplink-kind", RULE_SITE, K(SWITCH), rule_uplink_kind,
+    {"uplink-kind", RULE_SITE, K(SWITCH), rule_uplink_kind, .merge = MERGE_STATE,
         .refuses = "… cannot be the uplink of … on …",
         .why = "an uplink is a NIC, a bond, a VLAN on one of these, or an overlay"},
-    {"uplink-taken", RULE_SITE, K(SWITCH) | K(PORT), rule_uplink_taken,
+    {"uplink-taken", RULE_SITE, K(SWITCH) | K(PORT), rule_uplink_taken, .merge = MERGE_ADMISSION,
         .refuses = "… is attached to another switch on …",
         .why = "an interface can be attached to only one switch"},
     {"uplink-carries-vlans", RULE_SITE, K(SWITCH), rule_uplink_carries_vlans,
         .warns = "VLAN … does not reach … on …",
         .why = "Linux delivers tagged frames to a VLAN interface on the uplink instead of the switch, but "
                "ports of the switch use this tag"},
-    {"switches-max", RULE_SITE, K(SWITCH) | K(OVERLAY), rule_switches_max,
+    {"switches-max", RULE_SITE, K(SWITCH) | K(OVERLAY), rule_switches_max, .merge = MERGE_TOLERATED,
         .refuses = "… would have more than … switches",
         .why = "the cluster's `switches_per_node_max` limits the switches of a node, including those of "
                "overlays"},
-    {"switch-filtering", RULE_SITE, K(SWITCH), rule_switch_filtering,
+    {"switch-filtering", RULE_SITE, K(SWITCH), rule_switch_filtering, .merge = MERGE_AUDIT,
         .refuses = "… needs VLAN filtering on …",
         .why = "ports of the switch have VLANs, which require VLAN filtering"},
-    {"uplink-vlans", RULE_OBJECT, K(SWITCH), rule_uplink_vlans,
+    {"uplink-vlans", RULE_OBJECT, K(SWITCH), rule_uplink_vlans, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has uplink_vlans without VLAN filtering",
         .why = "restricting the VLANs of the uplink requires VLAN filtering"},
 };

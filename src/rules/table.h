@@ -22,6 +22,18 @@ enum rule_type {
     RULE_SITE,   /* a state on one node; once per object and node */
 };
 
+/* What happens if changes that each passed a rule on a state break it together. Every such rule
+ * that refuses has to say so. */
+enum rule_merge {
+    MERGE_UNSTATED,
+    MERGE_IMPOSSIBLE, /* it is about one object, and edits of one object are never mixed */
+    MERGE_CLAIM,      /* the ledger grants the value to one object */
+    MERGE_ADMISSION,  /* one of the objects is conflicted or blocked (admission.h) */
+    MERGE_AUDIT,      /* both stay in effect, and rules_audit reports the collision */
+    MERGE_STATE,     /* a dependency, which may also disappear later: the object's state shows it */
+    MERGE_TOLERATED, /* a limit that a few objects more do not break */
+};
+
 struct rules;
 struct gather;
 
@@ -35,6 +47,7 @@ struct rule {
     /* For docs/rules.md: the first sentence of each refusal and of each warning, a line each, where
      * "…" stands for any text; NULL: none. And why the rule is there. */
     const char *refuses, *warns, *why;
+    enum rule_merge merge;
 };
 
 struct rule_rows {
@@ -133,6 +146,9 @@ struct rules {
 int rules_run(const struct rule *only, const struct intent *before, const struct intent *after,
     const struct ledger *ledger, const struct op *ops, size_t ops_n,
     const struct rules_options *opt, struct errs *errs, struct errs *warnings);
+
+/* Frees what a run has gathered. */
+void rules_done(struct rules *r);
 
 /* Report. field: below the document ("/spec/tag"); "" is the document itself. They return the
  * error, for err_detail and the like; NULL if there are too many to keep it. */

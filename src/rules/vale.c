@@ -112,7 +112,8 @@ static void rule_vale_parent(struct rules *r)
 /* Whether the change leaves the vale's parent on this node as it was. */
 static bool keeps_parent(const struct rules *r, const struct object *vale)
 {
-    const struct object *was = intent_get(r->intents[BEFORE], &vale->id);
+    const struct subject *s = rules_subject(r, &vale->id);
+    const struct object *was = s ? s->before : vale;
     const struct object *had = was && intent_on_node(r->intents[BEFORE], was, r->node)
                                    ? vale_parent(r->intents[BEFORE], was, r->node)
                                    : NULL;
@@ -323,22 +324,22 @@ static void takes_of_vale(struct site *s, const struct object *o)
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"vale-name", RULE_OBJECT, K(VALE) | K(PORT), rule_vale_name,
+    {"vale-name", RULE_OBJECT, K(VALE) | K(PORT), rule_vale_name, .merge = MERGE_STATE,
         .refuses = "… cannot be named …",
         .why = "`valeNAME:` must fit into an interface name, and netmap allows only letters, digits and `_` in the "
                "names of its switches and its own ports"},
-    {"vale-one-parent", RULE_SITE, K(VALE), rule_vale_one_parent,
+    {"vale-one-parent", RULE_SITE, K(VALE), rule_vale_one_parent, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has two parents on …",
         .why = "a fast switch has no spanning tree, so bridging a VLAN and an overlay could form a loop"},
-    {"vale-parent", RULE_SITE, K(VALE), rule_vale_parent,
+    {"vale-parent", RULE_SITE, K(VALE), rule_vale_parent, .merge = MERGE_STATE,
         .refuses = "… cannot be the parent of … on …",
         .why = "the parent is an overlay of that node, or a VLAN on a NIC or a bond; never the NIC itself, which "
                "would lose its address"},
-    {"vale-parent-used", RULE_SITE, K(VALE), rule_vale_parent_used,
+    {"vale-parent-used", RULE_SITE, K(VALE), rule_vale_parent_used, .merge = MERGE_AUDIT,
         .refuses = "… cannot be the parent of … on …",
         .why = "a switch, an overlay or another fast switch uses that VLAN, or the overlay is the uplink of a "
                "switch"},
-    {"under-vale", RULE_SITE, K(NODE) | K(OVERLAY) | K(SWITCH) | K(ROUTE), rule_under_vale,
+    {"under-vale", RULE_SITE, K(NODE) | K(OVERLAY) | K(SWITCH) | K(ROUTE), rule_under_vale, .merge = MERGE_AUDIT,
         .refuses = "… is the parent of … on …",
         .why = "the parent VLAN of a fast switch carries no other traffic, and cannot become the management "
                "interface; a parent overlay cannot become the uplink of a switch"},
@@ -349,19 +350,19 @@ static const struct rule rows[] = {
     {"vale-second-parent", RULE_SITE, K(VALE), rule_vale_second_parent,
         .warns = "… is a second parent VLAN on …",
         .why = "the host cannot use a parent VLAN, and a guest on two fast switches can bridge their networks"},
-    {"vale-backend", RULE_OBJECT, K(VALE), rule_vale_backend,
+    {"vale-backend", RULE_OBJECT, K(VALE), rule_vale_backend, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… with the netmap backend does not support …",
         .why = "only the embedded backend has these settings"},
-    {"vale-cpus", RULE_SITE, K(VALE), rule_vale_cpus,
+    {"vale-cpus", RULE_SITE, K(VALE), rule_vale_cpus, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… cannot use … CPUs on …",
         .why = "a fast switch has at most 16 workers, and the netmap backend polls on one CPU"},
-    {"port-attachment", RULE_OBJECT, K(PORT), rule_port_attachment,
+    {"port-attachment", RULE_OBJECT, K(PORT), rule_port_attachment, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… is not attached to a switch\n"
                    "… of type … requires a fast switch\n"
                    "… is on a fast switch and cannot have the field …",
         .why = "a port is attached either to a switch, which supports VLANs, or to a fast switch, which "
                "supports shared-memory ports"},
-    {"port-vale", RULE_SITE, K(PORT), rule_port_vale,
+    {"port-vale", RULE_SITE, K(PORT), rule_port_vale, .merge = MERGE_STATE,
         .refuses = "there is no fast switch … on …\n"
                    "… does not support ports of type …",
         .why = "vhost-user and memif ports require the embedded backend, and netmap ports the netmap backend"},

@@ -306,10 +306,10 @@ static bool vlan_isolated(const struct judge *j, const struct object *o, struct 
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"vlan-tag", RULE_SITE, K(VLAN), rule_vlan_tag,
+    {"vlan-tag", RULE_SITE, K(VLAN), rule_vlan_tag, .merge = MERGE_ADMISSION,
         .refuses = "VLAN tag … is taken on …",
         .why = "a tag is unique on a node, or on each parent if the cluster has `vlan_tags_unique: parent`"},
-    {"vlan-parent", RULE_SITE, K(VLAN), rule_vlan_parent,
+    {"vlan-parent", RULE_SITE, K(VLAN), rule_vlan_parent, .merge = MERGE_STATE,
         .refuses = "… cannot be the parent of … on …",
         .why = "the parent is a NIC, a bond, a VLAN (at most three tags deep) or a switch, but not the switch "
                "whose uplink the VLAN is"},
@@ -317,7 +317,7 @@ static const struct rule rows[] = {
         .warns = "VLAN … no longer reaches … on …",
         .why = "Linux delivers tagged frames to a VLAN interface on the uplink instead of the switch, but "
                "ports of the switch use this tag"},
-    {"vlan-mtu", RULE_SITE, K(VLAN) | K(NIC) | K(BOND), rule_vlan_mtu,
+    {"vlan-mtu", RULE_SITE, K(VLAN) | K(NIC) | K(BOND), rule_vlan_mtu, .merge = MERGE_AUDIT,
         .refuses = "MTU … of … exceeds the MTU of its parent on …",
         .why = "the parent cannot send frames larger than its own MTU"},
 };

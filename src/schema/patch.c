@@ -56,15 +56,17 @@ static int refuse_absent(const struct field *f, const struct value *entry, struc
     int r = err_set(e, ERR_NOT_FOUND, what("%s has no entry %.120s", f->name, buf_cstr(&text)),
         why("an entry is removed only if all of its members match"),
         fix("give the entry exactly as the object shows it"));
+    err_detail(e, "entry-absent");
     buf_done(&text);
     return r;
 }
 
 static int edit_list(const struct field *f, struct value *spec, const struct value *entries,
-    bool removes, struct err *e)
+    enum patch_mode mode, struct err *e)
 {
     const struct value *was = value_get(spec, f->name);
-    for (size_t i = 0; removes && i < entries->n; i++)
+    bool removes = mode != PATCH_ADD;
+    for (size_t i = 0; mode == PATCH_REMOVE && i < entries->n; i++)
         if (!list_has(was, entries->v[i]))
             return refuse_absent(f, entries->v[i], e);
     struct value *list = value_list();
@@ -80,7 +82,7 @@ static int edit_list(const struct field *f, struct value *spec, const struct val
 
 /* Entries are compared in their normal form. */
 static int edit_field(const struct kind_info *kind, const struct field *f, struct value *spec,
-    const struct value *raw, bool removes, struct err *e)
+    const struct value *raw, enum patch_mode mode, struct err *e)
 {
     struct errs errs = {0};
     struct check c = {.kind = kind, .errs = &errs};
@@ -89,7 +91,7 @@ static int edit_field(const struct kind_info *kind, const struct field *f, struc
     if (r < 0)
         *e = errs.v[0];
     else if (entries)
-        r = edit_list(f, spec, entries, removes, e);
+        r = edit_list(f, spec, entries, mode, e);
     value_free(entries);
     buf_done(&c.at);
     errs_done(&errs);
@@ -97,7 +99,7 @@ static int edit_field(const struct kind_info *kind, const struct field *f, struc
 }
 
 int patch_entries(const struct kind_info *kind, struct value *spec, const struct value *entries,
-    bool removes, struct err *e)
+    enum patch_mode mode, struct err *e)
 {
     int r = 0;
     for (size_t i = 0; r == 0 && value_is(entries, VALUE_MAP) && i < entries->n; i++) {
@@ -108,7 +110,7 @@ int patch_entries(const struct kind_info *kind, struct value *spec, const struct
             return err_set(e, ERR_FIELD_TYPE, what("%s cannot be edited by entry", f->name),
                 why("the field is not a list with one value for all nodes"),
                 fix("set the whole field"));
-        r = edit_field(kind, f, spec, entries->v[i], removes, e);
+        r = edit_field(kind, f, spec, entries->v[i], mode, e);
     }
     return r;
 }

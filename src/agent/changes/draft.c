@@ -15,7 +15,9 @@
 #include "agent/changes/clock.h"
 #include "agent/changes/confirm.h"
 #include "agent/changes/confirm_gate.h"
+#include "agent/changes/draft_docs.h"
 #include "agent/changes/encrypt_check.h"
+#include "agent/changes/idempotency.h"
 #include "agent/changes/lacp_sides.h"
 #include "agent/changes/version_gate.h"
 #include "agent/converge/converge.h"
@@ -29,7 +31,6 @@
 #include "agent/stream.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/diff.h"
 #include "intent/lineage.h"
 #include "intent/reserve.h"
 #include "intent/scope.h"
@@ -516,12 +517,8 @@ void draft_managed_docs(struct agent *a, struct draft *d)
 {
     for (size_t i = 0; i < d->change->ops_n; i++) {
         const object_id *id = &d->change->ops[i].object->id;
-        struct diff diff = {0};
-        if (op_is_placeholder(&d->change->ops[i]))
-            continue;
-        diff_objects(intent_get(a->intent, id), intent_get(d->after, id), &diff);
-        value_add(d->docs, diff_to_value(&diff));
-        diff_done(&diff);
+        if (!op_is_placeholder(&d->change->ops[i]))
+            value_add(d->docs, docs_entry(intent_get(a->intent, id), intent_get(d->after, id)));
     }
 }
 
@@ -543,7 +540,11 @@ static int draft_marked(
 {
     *d = (struct draft){.change = change_new(), .docs = value_list(), .plan = "0000"};
     struct err e = {0};
-    if (agent_is_member(a, &e) < 0 || agent_clock_gate(a, ask->force, &e) < 0)
+    if (agent_is_member(a, &e) < 0 || idempotency_recall(a, ask, d, &e) < 0)
+        return draft_err(d, &e);
+    if (d->repeated)
+        return 0;
+    if (agent_clock_gate(a, ask->force, &e) < 0)
         return draft_err(d, &e);
     d->by_operator = true;
     d->provisional = ask->provisional;
@@ -563,6 +564,7 @@ static int draft_marked(
         d->change->ops[0].forced = ask->force;
     if (d->change->ops_n && request)
         d->change->ops[0].confirm = value_clone(request);
+    idempotency_record(ask, d);
     int r = draft_judge(a, d);
     /* With a request it is the second draft of the same documents. */
     if (r == 0 && !d->dry && !request && confirm_gate(a, d->change, &e) < 0)
@@ -575,7 +577,7 @@ static int draft_marked(
 int draft_make(struct agent *a, const struct draft_ask *ask, struct draft *ret)
 {
     int r = draft_marked(a, ask, NULL, ret);
-    if (r < 0 || !ask->confirm_s || ret->change->ops_n == 0)
+    if (r < 0 || !ask->confirm_s || ret->repeated || ret->change->ops_n == 0)
         return r;
     struct errs old = {0};
     struct value *request = confirm_request(a, ret, ask->confirm_s, &old);
@@ -635,6 +637,7 @@ void draft_done(struct draft *d)
     admission_done(&d->verdicts);
     slot_done(&d->slot);
     guests_done(&d->guests);
+    lease_keys_done(&d->keys);
     free(d->doc_of_op);
     value_free_big(d->docs);
     value_free_big(d->node);

@@ -6,6 +6,7 @@
 #define KAR_AGENT_CHANGES_DRAFT_H
 
 #include "agent/changes/vm_names.h"
+#include "agent/edit_lease/keys.h"
 #include "agent/state.h"
 
 enum { PLAN_ID_TEXT = 5 };
@@ -24,12 +25,15 @@ struct draft {
     struct value *node;       /* {node, operations, disruptive} of the answer */
     size_t operations_n;
     bool disruptive, provisional;
-    bool by_operator;        /* of documents or an undo, not of the agents */
-    bool gated;              /* of an agent's own change: it passes changes/confirm_gate.h */
-    bool forced;             /* --force, once a node checks it against its kernel */
-    bool undoes;             /* its documents are those of an undo */
-    bool new_line;           /* it removes lost acceptors, and this node decides that alone */
-    bool dry;                /* is not going to be committed: what it makes would have other ids */
+    bool by_operator;       /* of documents or an undo, not of the agents */
+    bool gated;             /* of an agent's own change: it passes changes/confirm_gate.h */
+    bool forced;            /* --force, once a node checks it against its kernel */
+    bool undoes;            /* its documents are those of an undo */
+    bool new_line;          /* it removes lost acceptors, and this node decides that alone */
+    bool dry;               /* is not going to be committed: what it makes would have other ids */
+    bool draws;             /* kar chose an address or a subnet that the ledger has yet to grant */
+    bool repeated;          /* `change` is the stored one of an earlier request with the same key */
+    struct lease_keys keys; /* changes/draft_keys.h */
     char plan[PLAN_ID_TEXT]; /* the same documents on the same state have the same */
     struct errs errs, warnings;
     size_t rules_from, rules_to; /* which of the warnings are the rules' */
@@ -40,6 +44,7 @@ struct draft_ask {
     const struct value *docs; /* NULL: undo */
     const char *undo;
     const char *author, *message;
+    const char *idempotency_key; /* may be NULL */
     bool force, provisional;
     bool dry;          /* only to be shown */
     int64_t confirm_s; /* 0: no confirmation time */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/changes/draft_keys.h"
 #include "agent/changes/draft_pools.h"
 #include "agent/ledger/own_reserve.h"
 #include "agent/ledger/quorum.h"
@@ -415,8 +416,10 @@ static void draw(struct drawing *x, struct port *p)
         draw_mac(x, p);
     if (!lacks_ip(p) || x->d->errs.n)
         return;
-    if (from_reserves(n, is_ours, &c) ||
-        guest_pool_pick(&n->pool, &n->cursor, availability, n, &c.ip) ||
+    bool is_own = from_reserves(n, is_ours, &c);
+    if (!is_own)
+        draft_keys_draw(x->d, n->pool.overlay->name);
+    if (is_own || guest_pool_pick(&n->pool, &n->cursor, availability, n, &c.ip) ||
         from_reserves(n, is_obtainable, &c) || (x->d->provisional && from_reserves(n, is_any, &c)))
         set_ip(x, p, &c.ip);
     else

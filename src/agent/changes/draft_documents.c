@@ -12,6 +12,9 @@
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
 #include "agent/changes/draft_addresses.h"
+#include "agent/changes/draft_bases.h"
+#include "agent/changes/draft_docs.h"
+#include "agent/changes/draft_keys.h"
 #include "agent/changes/draft_pools.h"
 #include "agent/members.h"
 #include "agent/named.h"
@@ -20,7 +23,7 @@
 #include "base/mem.h"
 #include "base/nearest.h"
 #include "base/yield.h"
-#include "intent/diff.h"
+#include "intent/conflict.h"
 #include "intent/lineage.h"
 #include "intent/nic.h"
 #include "intent/words.h"
@@ -38,7 +41,8 @@ static const struct {
 } doc_members[] = {
     {"op", VALUE_TEXT}, {"kind", VALUE_TEXT}, {"name", VALUE_TEXT}, {"node", VALUE_TEXT},
     {"rev", VALUE_TEXT}, {"take", VALUE_TEXT}, {"to", VALUE_TEXT}, {"source", VALUE_TEXT},
-    {"spec", VALUE_MAP}, {"nodes", VALUE_NULL}, /* text or list: nodes_parse tells */
+    {"if_present", VALUE_BOOL}, {"spec", VALUE_MAP},
+    {"nodes", VALUE_NULL}, /* text or list: nodes_parse tells */
 };
 
 struct doc {
@@ -48,6 +52,7 @@ struct doc {
     const struct value *v;
     enum doc_op op;
     bool adds, removes; /* DOC_SET: the spec has entries of lists, not whole values */
+    bool if_present;    /* an object or entry that is absent already is no error */
     const struct kind_info *kind;
     const char *name, *node, *rev, *take;
     const char *to;             /* its name from now on; NULL: it keeps the one that it has */
@@ -70,6 +75,11 @@ struct doc {
 static bool doc_wrong_type(struct doc *doc, const char *at, const char *key, const struct value *v)
 {
     bool map = strcmp(key, "spec") == 0, word = v->type == VALUE_INT || v->type == VALUE_BOOL;
+    if (strcmp(key, "if_present") == 0) {
+        doc_refuse(doc, at, ERR_FIELD_TYPE, what("%s must be true or false", key), NULL,
+            fix("write %s: true", key));
+        return false;
+    }
     doc_refuse(doc, at, ERR_FIELD_TYPE, what("%s must be %s", key, map ? "a map" : "a string"),
         map    ? "spec maps each field to its value"
         : word ? "without quotes, the value is a number or a boolean"
@@ -89,8 +99,8 @@ static bool doc_unknown_member(struct doc *doc, const char *at, const char *key)
     if (kind && schema_field(kind->fields, key))
         incremental.best = NULL;
     doc_refuse(doc, at, ERR_FIELD_UNKNOWN, what("unknown document member %.64s", key),
-        why("a document has kind, name, nodes and spec, and optionally op, node, rev, take, to and "
-            "source"),
+        why("a document has kind, name, nodes and spec, and optionally op, node, rev, take, to, "
+            "source and if_present"),
         incremental.best ? fix("did you mean %s?", incremental.best)
                          : fix("put the object's fields under spec"));
     return false;
@@ -162,6 +172,12 @@ static bool doc_read(struct doc *doc)
             why("a source label has at most %d bytes", SOURCE_MAX), fix("use a shorter label"));
         return false;
     }
+    doc->if_present = value_get_bool(doc->v, "if_present", false);
+    if (ok && doc->if_present && doc->op != DOC_DELETE && !doc->removes) {
+        doc_refuse(doc, "/if_present", ERR_FIELD_CONFLICT,
+            what("if_present requires the op delete or remove"), NULL, fix("omit if_present"));
+        return false;
+    }
     if (doc->op == DOC_PRUNE)
         return ok;
     doc->kind = kind ? schema_kind(kind) : NULL;
@@ -231,6 +247,15 @@ static bool doc_find(struct doc *doc)
                 ? named_find(
                       doc->a, doc->kind, doc->name, doc->node, doc_ops[doc->op], &doc->live, &e)
                 : named_find_put(doc->a, doc->kind, doc->v, &doc->live, &e);
+    if (doc->live)
+        draft_keys_object(doc->d, doc->live);
+    else if (r < 0)
+        draft_keys_absent(doc->d, doc->name, doc->node ? doc->node : doc->a->node);
+    if (doc->if_present && (r < 0 ? strcmp(e.detail, DETAIL_ABSENT) == 0 : !doc->live)) {
+        value_add(doc->d->docs, docs_entry_absent(doc->kind->name, doc->name));
+        doc->d->keys.barrier = true; /* it may have just been created for any node */
+        return false;
+    }
     if (r < 0) {
         err_at(&e, "/docs/%zu/name", doc->index);
         *errs_add(&doc->d->errs) = e;
@@ -418,7 +443,10 @@ static struct value *doc_whole(const struct doc *doc)
         s = value_clone(doc->taken ? doc->taken->spec : doc->live->spec);
         struct err e = {0};
         const struct nodes *nodes = &(doc->taken ? doc->taken : doc->live)->nodes;
-        int r = doc->adds || doc->removes ? patch_entries(doc->kind, s, spec, doc->removes, &e)
+        enum patch_mode mode = doc->adds         ? PATCH_ADD
+                               : doc->if_present ? PATCH_REMOVE_IF_PRESENT
+                                                 : PATCH_REMOVE;
+        int r = doc->adds || doc->removes ? patch_entries(doc->kind, s, spec, mode, &e)
                                           : patch_spec(doc->kind, nodes, s, spec, &e);
         if (r < 0) {
             err_at(&e, "/docs/%zu/spec", doc->index);
@@ -460,54 +488,25 @@ static void draft_op_from(struct draft *d, size_t index)
     d->doc_of_op[n - 1] = index;
 }
 
-static void doc_answer(struct doc *doc, const struct object *after)
-{
-    struct diff diff = {0};
-    diff_objects(doc->live, after, &diff);
-    value_add(doc->d->docs, diff_to_value(&diff));
-    diff_done(&diff);
-}
-
 static void doc_delete(struct doc *doc)
 {
     rev_id bases[CHANGE_BASES_MAX];
-    size_t n = intent_bases(doc->a->intent, &doc->live->id, bases);
+    size_t n = draft_bases(doc->a, doc->d, doc->v, doc->index, doc->live, NULL, bases);
     change_add_delete(doc->d->change, &doc->live->id, doc->kind->kind, doc->live->name, bases, n);
     draft_op_from(doc->d, doc->index);
-    doc_answer(doc, NULL);
+    value_add(doc->d->docs, docs_entry(doc->live, NULL));
 }
 
-/* Whether a put would leave everything as it is: the same object, not refused, nothing to settle.
- */
+/* Whether a put would leave everything as it is: the same object, not refused. */
 static bool doc_changes_nothing(const struct doc *doc, const struct object *o)
 {
     const struct entry *entry = doc->live ? intent_entry(doc->a->intent, &doc->live->id) : NULL;
     bool moves = doc->prunes && o->source &&
                  (!doc->live || !doc->live->source || strcmp(doc->live->source, o->source) != 0);
-    return entry && !moves && entry->revs_n == 1 && entry_status(entry) != CHANGE_REFUSED &&
+    return entry && !moves && entry_status(entry) != CHANGE_REFUSED &&
            strcmp(o->name, doc->live->name) == 0 && nodes_equal(&o->nodes, &doc->live->nodes) &&
            value_equal(o->spec, doc->live->spec) && !lineage_needs_put(doc->a->intent, doc->live) &&
            !draft_addresses_are_outdated(doc->a, doc->live);
-}
-
-/* An edit that waits would be gone without a word: this one names it and does not have what it
- * asked for. */
-static void warn_of_waiting(struct doc *doc)
-{
-    const struct entry *entry = doc->live ? intent_entry(doc->a->intent, &doc->live->id) : NULL;
-    char title[OBJECT_TITLE];
-    for (size_t i = 1; entry && i < entry->revs_n; i++) {
-        const struct revision *r = entry->revs[i];
-        if (r->standing != CHANGE_PENDING || r->type != OP_PUT || r->object == doc->taken)
-            continue;
-        struct err *w = errs_add(&doc->d->warnings);
-        err_set(w, ERR_BUSY, what("%s has a pending edit", object_title(doc->live, title)),
-            why("change %.8s still waits for the quorum, and this change replaces it",
-                ID_TEXT(&r->change)),
-            offer(fix("review the pending change before you replace it"),
-                action_call(NULL, "history.show", "change", what("%.8s", ID_TEXT(&r->change)))));
-        err_at(w, "/docs/%zu", doc->index);
-    }
 }
 
 static void doc_put(struct doc *doc)
@@ -532,14 +531,14 @@ static void doc_put(struct doc *doc)
         rename_keep(doc->a->intent, doc->live, o);
     const char *source = doc->source ? doc->source : doc->live ? doc->live->source : NULL;
     o->source = source ? mem_strdup(source) : NULL;
-    doc_answer(doc, o);
-    if (doc_changes_nothing(doc, o)) {
+    struct value *entry = value_add(doc->d->docs, docs_entry(doc->live, o));
+    rev_id bases[CHANGE_BASES_MAX];
+    size_t n = doc->live ? draft_bases(doc->a, doc->d, doc->v, doc->index, doc->live, o, bases) : 0;
+    if (n == 1 && doc_changes_nothing(doc, o)) {
+        value_set_text(entry, "rev", ID_TEXT(&bases[0]));
         object_free(o);
         return;
     }
-    warn_of_waiting(doc);
-    rev_id bases[CHANGE_BASES_MAX];
-    size_t n = doc->live ? intent_bases(doc->a->intent, &doc->live->id, bases) : 0;
     change_add_put(doc->d->change, o, bases, n);
     draft_op_from(doc->d, doc->index);
 }
@@ -556,8 +555,8 @@ void draft_add_edit(const struct agent *a, struct draft *d, const struct object 
     struct object *taken, size_t index)
 {
     rev_id bases[CHANGE_BASES_MAX];
-    doc_answer(&(struct doc){.d = d, .live = live}, taken);
-    size_t n = intent_bases(a->intent, &live->id, bases);
+    value_add(d->docs, docs_entry(live, taken));
+    size_t n = conflict_edit_bases(a->intent, taken, bases);
     change_add_put(d->change, taken, bases, n);
     draft_op_from(d, index);
 }
@@ -617,6 +616,7 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
     } later = {0}; /* what needs to know all others */
     struct map named = MAP_INIT;
     bool prunes = docs_prune(docs);
+    d->keys.barrier |= prunes; /* it depends on objects that it does not name */
     for (size_t i = 0; i < docs->n; i++) {
         yield();
         struct doc doc = {.a = a, .d = d, .index = i, .v = docs->v[i], .prunes = prunes};
@@ -640,7 +640,7 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
         if (later.v[i].op == DOC_PRUNE)
             doc_prune(&later.v[i], &named);
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
-        if (later.v[i].op != DOC_PRUNE)
+        if (later.v[i].op != DOC_PRUNE && later.v[i].live)
             doc_followers(&later.v[i]);
     if (d->errs.n == 0)
         draft_pools_assign(a, d);

@@ -3,10 +3,11 @@
 
 #include <string.h>
 
+#include "agent/changes/draft_docs.h"
+#include "agent/changes/draft_keys.h"
 #include "agent/ledger/quorum.h"
 #include "base/mem.h"
 #include "intent/assign.h"
-#include "intent/diff.h"
 
 static bool has_same_pools(const struct object *a, const struct object *b)
 {
@@ -36,10 +37,7 @@ static bool same_member(const struct value *a, const struct value *b, const char
 void draft_answer_again(
     struct draft *d, const struct object *live, const struct object *o, size_t *cursor)
 {
-    struct diff diff = {0};
-    diff_objects(live, o, &diff);
-    struct value *v = diff_to_value(&diff);
-    diff_done(&diff);
+    struct value *v = docs_entry(live, o);
     for (; *cursor < d->docs->n; ++*cursor) {
         struct value *was = d->docs->v[*cursor];
         if (same_member(was, v, "name") && same_member(was, v, "kind") &&
@@ -65,8 +63,10 @@ void draft_pools_assign(const struct agent *a, struct draft *d)
         /* An unrelated edit does not wait for the quorum because some node lacks an address. */
         bool draws = !runs || !has_same_pools(live, o) || quorum_is_reached(a);
         x = x ? x : assigner_new(a->intent, a->ledger, d->change);
-        if (assigner_fill(x, i, runs ? live : NULL, draws))
-            draft_answer_again(d, live, o, &cursor);
+        if (!assigner_fill(x, i, runs ? live : NULL, draws))
+            continue;
+        draft_answer_again(d, live, o, &cursor);
+        draft_keys_draw(d, "");
     }
     assigner_free(x);
 }

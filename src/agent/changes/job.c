@@ -1,7 +1,5 @@
-/* job.c: changes under way: queue, check, commit, wait, answer.
- *
- * The one place where a draft becomes true: batch with change, slot and clock, durable first, then
- * the intent in memory. Whoever asked may leave at any time; what was accepted goes on. */
+/* job.c: the queue of jobs, and their wait for the result. changes/job_commit.c has the steps up to
+ * the commit. The caller may leave at any time; an accepted change continues. */
 #include "agent/changes/job.h"
 
 #include <stdlib.h>
@@ -9,9 +7,8 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/affected_nodes.h"
-#include "agent/changes/confirm_gate.h"
-#include "agent/changes/draft_commit.h"
 #include "agent/changes/job_answer.h"
+#include "agent/changes/job_commit.h"
 #include "agent/changes/job_end.h"
 #include "agent/changes/withdraw.h"
 #include "agent/converge/converge.h"
@@ -22,273 +19,17 @@
 #include "agent/converge/vale.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/vote.h"
-#include "agent/ledger/voter_incarnation.h"
-#include "agent/peers/protocol.h"
 #include "agent/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
-#include "base/point.h"
 #include "base/yield.h"
+#include "intent/claim_range.h"
 #include "intent/vale.h"
-#include "schema/action.h"
 
 /* udhcpc(8) sends a request three times, three seconds apart. */
 enum { JOB_LEASE_MS = 10000 };
-enum { JOB_REMOVAL_MS = 5000 }; /* as long as it takes to find acceptors dead */
-
-/* --- commit ----------------------------------------------------------------------------------- */
-
-static void job_progress_plan(struct agent *a, struct job *j)
-{
-    if (!j->ask.progress || !j->task.heard)
-        return;
-    struct value *v = job_plan_value(a, j);
-    value_set_text(v, "type", "plan");
-    value_set_text(v, "change", ID_TEXT(&j->draft.change->id));
-    j->task.sink.event(j->task.sink.ctx, v);
-}
-
-/* A removal is answered once it is decided, if that is a matter of a moment: the next command may
- * build on it. */
-static bool removal_is_incremental(const struct agent *a, const struct job *j)
-{
-    const struct change *c = j->draft.change;
-    return ledger_change_status(a->ledger, c) == CHANGE_PENDING && change_removes(c) &&
-           ledger_term(a->ledger)->slot && !a->join.deferred_reply && quorum_is_reached(a);
-}
-
-static void on_committed(void *ctx, int result, const struct err *e)
-{
-    struct job *j = ctx;
-    struct agent *a = j->agent;
-    a->voter_incarnation->signing = false;
-    if (result < 0) {
-        struct err failed = {0};
-        store_failed(result, e, &failed);
-        agent_log(a, LOG_ERROR, "cannot store a change: %s (%s)", failed.what, failed.why);
-        job_fail_one(a, j, &failed);
-        return;
-    }
-    POINT("change-stored");
-    job_enter(j, JOB_CONVERGING);
-    j->committed = agent_now(a);
-    if (j->founding) {
-        a->identity = *j->founding;
-        a->founded = true;
-    }
-    if (!a->closing) /* first: a small change reports progress as soon as it is accepted */
-        job_progress_plan(a, j);
-    draft_accept(a, &j->draft);
-    POINT("change-told");
-    if (j->founding)
-        agent_gossip_start(a);
-    if (a->closing)
-        return; /* jobs_done answers */
-    if (!j->ask.wait) {
-        if (removal_is_incremental(a, j))
-            j->deadline = j->committed + JOB_REMOVAL_MS;
-        else
-            job_done(a, j, false);
-        return;
-    }
-    if (j->ask.timeout_ms >= 0)
-        j->deadline = j->committed + j->ask.timeout_ms;
-    others_ask(a, j);
-}
-
-static void job_index(const struct agent *a, struct job *j)
-{
-    const struct change *c = j->draft.change;
-    for (size_t i = 0; i < c->ops_n; i++) {
-        const struct op *op = &c->ops[i];
-        const struct field *fields = schema_kinds[op->object->kind].fields;
-        map_set(&j->ops, op->object->id.b, ID_BYTES, &c->ops[i]);
-        if (op->type == OP_PUT && schema_field(fields, "dhcp") &&
-            object_bool(op->object, "dhcp", a->node))
-            VEC_PUSH(&j->leased, op);
-    }
-}
-
-static void job_commit(struct agent *a, struct job *j, struct store_batch *b)
-{
-    job_enter(j, JOB_COMMITTING);
-    job_index(a, j);
-    if (j->ask.wait)
-        others_find(a, j, j->draft.after);
-    batch_draft(b, &j->draft);
-    a->voter_incarnation->signing = j->draft.slot.number != 0;
-    POINT("change-drafted");
-    a->store->ops->commit(a->store, b, on_committed, j);
-}
 
 /* --- queue ------------------------------------------------------------------------------------ */
-
-/* Somebody's traffic stops or goes elsewhere, or the host may be cut off. What else is worth
- * knowing is told, and asks nobody: who is always asked always says yes. */
-static bool warning_asks(const struct err *w)
-{
-    return (w->code == ERR_IN_USE || w->code == ERR_CONFIRM_NEEDED || w->code == ERR_MANAGEMENT) &&
-           strcmp(w->detail, DETAIL_ADVISORY) != 0;
-}
-
-/* The first warning that is to be confirmed, NULL: none. One that was not kept counts as such. */
-static const struct err *job_asks(const struct job *j)
-{
-    const struct errs *w = &j->draft.warnings;
-    for (size_t i = 0; i < w->n; i++)
-        if (warning_asks(&w->v[i]))
-            return &w->v[i];
-    return w->dropped ? &w->v[0] : NULL;
-}
-
-static void fail_unconfirmed(struct agent *a, struct job *j, const struct err *first)
-{
-    const struct errs *w = &j->draft.warnings;
-    struct err e;
-    err_set(&e, ERR_CONFIRM_NEEDED,
-        what("the change has %zu warning%s to accept", w->n + w->dropped, w->n == 1 ? "" : "s"),
-        why("%s", first->what),
-        offer(fix("review the warnings before you continue"), action_repeat("yes")));
-    job_fail_one(a, j, &e);
-}
-
-/* What `make` wants; into the batch goes what is to be committed with it. */
-static int job_draft_made(struct agent *a, struct job *j, struct store_batch *b)
-{
-    struct err e = {0};
-    j->draft = (struct draft){.change = change_new(), .docs = value_list(), .plan = "0000"};
-    int r = j->make(a, &j->draft, b, j->make_ctx, &e);
-    if (r == 0 && j->draft.gated && !j->ask.dry)
-        r = confirm_gate(a, j->draft.change, &e);
-    if (r < 0 && j->draft.errs.n == 0)
-        *errs_add(&j->draft.errs) = e;
-    return r;
-}
-
-/* The same, with what the gates need beside. */
-static int job_draft_judged(struct agent *a, struct job *j)
-{
-    struct store_batch b = {0};
-    int r = job_draft_made(a, j, &b);
-    store_batch_done(&b);
-    if (r == 0)
-        draft_managed_show(a, &j->draft);
-    j->draft.dry = j->ask.dry;
-    return r;
-}
-
-static int job_draft(struct agent *a, struct job *j)
-{
-    struct draft_ask ask = {
-        .docs = j->ask.docs,
-        .undo = j->ask.undo,
-        .author = j->ask.author,
-        .message = j->ask.message,
-        .force = j->ask.force,
-        .provisional = j->ask.provisional,
-        .dry = j->ask.dry,
-        .confirm_s = j->ask.confirm_s,
-    };
-    j->generation = a->generation;
-    return j->make ? job_draft_judged(a, j) : draft_make(a, &ask, &j->draft);
-}
-
-/* --- checking --------------------------------------------------------------------------------- */
-
-static void fail_moved(struct agent *a, struct job *j)
-{
-    struct err e;
-    err_set(&e, ERR_BUSY,
-        what("the same objects were edited while the nodes were validating this change"),
-        why("validation was restarted %d times", JOB_ROUNDS_MAX),
-        offer(fix("review the recent changes, then try again"),
-            action_call(NULL, "history.list", NULL, NULL)));
-    err_detail(&e, "concurrent-edit");
-    job_fail_one(a, j, &e);
-}
-
-/* The intent moved while the nodes were asked: this node judges the documents again. The others'
- * word holds for the same operations (each validates again before it programs); about others they
- * are asked again, a few times. false: the job has ended, or asks again. */
-static bool job_draft_again(struct agent *a, struct job *j)
-{
-    struct draft old = j->draft;
-    if (job_draft(a, j) < 0) {
-        draft_done(&old);
-        job_fail(a, j, &j->draft.errs);
-        return false;
-    }
-    bool same = draft_is_same(&old, &j->draft);
-    draft_done(&old);
-    if (same)
-        draft_kernel(a, &j->draft);
-    else if (j->asked.rounds < JOB_ROUNDS_MAX)
-        asked_start(a, j);
-    else
-        fail_moved(a, j);
-    return same;
-}
-
-/* All have spoken: the refusal, the plan, or the commit. true: it goes on. */
-static bool job_checked(struct agent *a, struct job *j)
-{
-    struct draft *d = &j->draft;
-    if (!j->ask.dry && j->generation != a->generation && !job_draft_again(a, j))
-        return true;
-    asked_judge(a, j);
-    if (d->errs.n) {
-        job_fail(a, j, &d->errs);
-    } else if (j->ask.dry) {
-        job_answer(a, j, job_plan_value(a, j));
-    } else if (d->change->ops_n == 0) {
-        job_done(a, j, false);
-    } else if (job_asks(j) && !j->ask.yes) {
-        fail_unconfirmed(a, j, job_asks(j));
-    } else {
-        struct store_batch b = {0};
-        job_commit(a, j, &b);
-        return true;
-    }
-    return false;
-}
-
-/* The nodes are asked. true: it goes on. */
-static bool job_check(struct agent *a, struct job *j)
-{
-    job_enter(j, JOB_CHECKING);
-    asked_start(a, j);
-    return !asked_over(j) || job_checked(a, j);
-}
-
-/* A change of the agents' own: judged by nobody but here. */
-static bool job_start_made(struct agent *a, struct job *j)
-{
-    struct store_batch b = {0};
-    int r = job_draft_made(a, j, &b);
-    if (r == 0 && j->draft.change->ops_n) {
-        job_commit(a, j, &b);
-        return true;
-    }
-    store_batch_done(&b);
-    if (r == 0)
-        job_done(a, j, false);
-    else
-        job_fail(a, j, &j->draft.errs);
-    return false;
-}
-
-/* From the request to the refusal, the commit, or the questions to other nodes. true: it goes on.
- */
-static bool job_start(struct agent *a, struct job *j)
-{
-    if (j->make && !j->judged)
-        return job_start_made(a, j);
-    if (job_draft(a, j) < 0) {
-        job_fail(a, j, &j->draft.errs);
-        return false;
-    }
-    return job_check(a, j);
-}
 
 bool jobs_committing(const struct agent *a)
 {
@@ -298,25 +39,31 @@ bool jobs_committing(const struct agent *a)
     return false;
 }
 
-/* A change is judged against a host that is as it should be: that of a moment ago is made first,
- * while its journal is on its way to the store too. Not for ever: something may never come to rest.
- */
-static time_ms job_rests_until(const struct agent *a, const struct job *j)
+/* When the job can take its next step towards the commit; TIME_NEVER: it waits for an event.
+ *
+ * A change is validated against a host that has applied the previous one. Not for ever: the kernel
+ * may never come to rest. */
+static time_ms job_due(const struct agent *a, const struct job *j)
 {
-    return j->make || converge_at_rest(a) ? j->started : j->started + JOB_REST_MS;
+    time_ms since = j->started;
+    if (j->state != JOB_QUEUED && (j->state != JOB_CHECKING || !asked_over(j)))
+        return TIME_NEVER;
+    if (j->lease && (since = edit_lease_ready_at(j->lease)) == TIME_NEVER)
+        return TIME_NEVER;
+    return j->make || j->validated || converge_at_rest(a) ? since : since + JOB_REST_MS;
 }
 
 /* The first that waits for its turn: to be committed, then to be drafted. */
-static struct job *jobs_next(const struct agent *a)
+static struct job *jobs_next(const struct agent *a, time_ms now)
 {
     struct job *queued = NULL;
-    for (size_t i = a->jobs->n; i-- > 0;)
-        if (a->jobs->v[i]->state == JOB_QUEUED)
-            queued = a->jobs->v[i];
-    for (size_t i = 0; i < a->jobs->n; i++)
-        if (a->jobs->v[i]->state == JOB_CHECKING && asked_over(a->jobs->v[i]))
-            return a->jobs->v[i];
-    return queued && job_rests_until(a, queued) <= agent_now(a) ? queued : NULL;
+    for (size_t i = 0; i < a->jobs->n; i++) {
+        struct job *j = a->jobs->v[i];
+        if (j->state == JOB_CHECKING && job_due(a, j) <= now)
+            return j;
+        queued = !queued && j->state == JOB_QUEUED ? j : queued;
+    }
+    return queued && job_due(a, queued) <= now ? queued : NULL;
 }
 
 /* The first plan that all nodes have spoken of. */
@@ -351,6 +98,7 @@ struct agent_task *agent_change(
     }
     struct job *j = job_new(a, sink);
     job_take_ask(j, ask);
+    j->needs_lease = !ask->dry;
     VEC_PUSH(a->jobs, j);
     /* A dry one only reads: it waits for no turn, only for other nodes. */
     return !ask->dry || job_start(a, j) ? &j->task : NULL;
@@ -425,6 +173,13 @@ struct agent_task *job_plan(struct agent *a, job_make_fn make, void *ctx,
         return NULL;
     j->ask.dry = j->judged = true;
     return job_start(a, j) ? &j->task : NULL;
+}
+
+struct agent_task *job_with_lease(struct agent_task *queued)
+{
+    if (queued)
+        ((struct job *)queued)->needs_lease = true;
+    return queued;
 }
 
 bool jobs_found(const struct agent *a)
@@ -535,7 +290,7 @@ static bool job_is_over(struct agent *a, const struct job *j)
 {
     if (j->state == JOB_CONVERGING && !j->ask.wait && ID_IS_ZERO(&j->awaits) &&
         j->deadline != TIME_NEVER)
-        return !removal_is_incremental(a, j);
+        return !job_awaits_decision(a, j);
     if (j->state == JOB_CONVERGING && !quorum_is_reached(a) &&
         ledger_change_status(a->ledger, j->draft.change) == CHANGE_PENDING)
         return true; /* nobody can say more now */
@@ -551,13 +306,15 @@ static bool job_refused(struct agent *a, struct job *j)
     if (!d || d->granted)
         return false;
     refusal_explain(&d->refusal, a->intent, c, &e);
+    j->retries = j->draft.draws && !j->ask.provisional && d->refusal.reason == REFUSAL_TAKEN &&
+                 claim_is_range(d->refusal.claim.type) && j->attempts < JOB_ATTEMPTS_MAX;
     job_withdraw(a, j, &e);
     return true;
 }
 
 void job_look(struct agent *a, struct job *j)
 {
-    if (converge_at_rest(a) && job_is_over(a, j))
+    if (converge_at_rest(a) && job_is_over(a, j) && !job_refused(a, j))
         job_done(a, j, false);
 }
 
@@ -646,9 +403,9 @@ bool jobs_work(struct agent *a)
     }
     bool asked = asked_work(a);
     bool busy = a->stopping || jobs_committing(a) || agent_ledger_committing(a);
-    struct job *next = busy ? jobs_planned(a) : jobs_next(a);
+    struct job *next = busy ? jobs_planned(a) : jobs_next(a, now);
     if (next && next->state == JOB_CHECKING)
-        job_checked(a, next);
+        job_continue(a, next);
     else if (next)
         job_start(a, next);
     return asked || next != NULL;
@@ -660,8 +417,8 @@ time_ms jobs_deadline(const struct agent *a)
     for (size_t i = 0; i < a->jobs->n; i++) {
         const struct job *j = a->jobs->v[i];
         time_ms due = job_waits(j) ? j->deadline : TIME_NEVER;
-        if (j->state == JOB_QUEUED && job_rests_until(a, j) > now)
-            due = job_rests_until(a, j);
+        if (!job_waits(j) && job_due(a, j) > now)
+            due = job_due(a, j);
         time_ms lease = job_lease_until(a, j);
         if (lease > now && lease < due)
             due = lease;

@@ -6,18 +6,21 @@
  * progress of its change is also a job: AWAITING the change, then CONVERGING.
  *
  * Changes are drafted and committed one at a time, so each is validated against all earlier ones.
- * Any number can be in preflight on other nodes (changes/preflight.h) or converging. Changes that
- * affect no other node keep their order of arrival. */
+ * Any number can be converging, or CHECKING: waiting for their edit lease (edit_lease/holder.h) and
+ * for validation by other nodes (changes/preflight.h). Edits of one object keep their order of
+ * arrival. */
 #ifndef KAR_AGENT_CHANGES_JOB_H
 #define KAR_AGENT_CHANGES_JOB_H
 
 #include "agent/changes/draft.h"
 #include "agent/changes/preflight.h"
 #include "agent/changes/rollout.h"
+#include "agent/edit_lease/holder.h"
 
-/* A change that others move under is shown to the nodes anew so often at most; it waits so long
- * for the kernel to be at rest. */
-enum { JOB_ROUNDS_MAX = 3, JOB_REST_MS = 2000 };
+enum {
+    JOB_REST_MS = 2000,    /* the longest wait for the kernel to be at rest */
+    JOB_ATTEMPTS_MAX = 16, /* to get an address that kar chooses */
+};
 
 enum job_state {
     JOB_QUEUED,
@@ -47,11 +50,17 @@ struct job {
     struct draft draft;
     uint64_t generation;      /* of the agent, when it was drafted */
     struct asked_nodes asked; /* what the nodes that it touches say of it */
-    change_id awaits;         /* the change that is asked about; zero: it is our own */
-    struct others others;     /* the other nodes that it touches */
-    bool here;                /* it touches this one; known where others are */
-    struct err refused;       /* WITHDRAWING: why */
-    struct map ops;           /* object id → its operation, once the draft is sealed */
+    bool validated;           /* `asked` is about this draft, or an equivalent one */
+    bool needs_lease;
+    struct edit_lease *lease;  /* until the commit; NULL: none */
+    struct node_names unasked; /* the nodes that the lease did not cover */
+    unsigned attempts;         /* that the ledger has rejected */
+    bool retries;              /* WITHDRAWING: it is queued again afterwards */
+    change_id awaits;          /* the change that is asked about; zero: it is our own */
+    struct others others;      /* the other nodes that it touches */
+    bool here;                 /* it touches this one; known where others are */
+    struct err refused;        /* WITHDRAWING: why */
+    struct map ops;            /* object id → its operation, once the draft is sealed */
     struct {
         const struct op **v; /* those of objects that may ask for a lease */
         size_t n, cap;
@@ -88,6 +97,9 @@ struct agent_task *job_make_judged(struct agent *a, job_make_fn make, void *ctx,
 /* The same, but only the plan of it is made, at once, as with documents. */
 struct agent_task *job_plan(struct agent *a, job_make_fn make, void *ctx,
     void (*free_ctx)(void *ctx), const struct agent_sink *sink);
+/* Makes a job that one of these has just queued take an edit lease; NULL is passed through. Its
+ * `make` may then run several times, and what it puts into its batch is lost. */
+struct agent_task *job_with_lease(struct agent_task *queued);
 /* How far a change is on this node: answered when it is settled, or in timeout_ms. */
 struct agent_task *job_await(
     struct agent *a, const change_id *id, time_ms timeout_ms, const struct agent_sink *sink);

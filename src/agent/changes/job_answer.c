@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "agent/changes/affected_nodes.h"
+#include "agent/changes/draft_docs.h"
 #include "agent/changes/risks.h"
 #include "agent/changes/unplugged.h"
 #include "agent/confirmation.h"
@@ -19,6 +20,8 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/port_address.h"
+#include "intent/words.h"
+#include "schema/action.h"
 
 static void notices_gather(struct value *nodes, struct value *answer)
 {
@@ -203,6 +206,52 @@ static bool job_is_here(const struct agent *a, const struct job *j)
     return false;
 }
 
+/* A new object overwrites nothing, and the operations on nodes report absent ones themselves. */
+static bool depends_on_unasked(const struct job *j)
+{
+    const struct draft *d = &j->draft;
+    bool depends = j->ask.idempotency_key || d->change->ops_n == 0;
+    if (d->errs.n)
+        return d->errs.v[0].code == ERR_NOT_FOUND || d->errs.v[0].code == ERR_STALE ||
+               d->errs.v[0].code == ERR_EXISTS || d->errs.v[0].code == ERR_REF_UNKNOWN;
+    for (size_t i = 0; i < d->change->ops_n; i++)
+        depends |= d->change->ops[i].bases_n > 0;
+    return depends && !j->make;
+}
+
+void job_warn_of_unasked(const struct agent *a, const struct job *j, struct errs *warnings)
+{
+    struct words names = {0};
+    bool all_older = true;
+    if (j->unasked.n == 0 || !depends_on_unasked(j))
+        return;
+    for (size_t i = 0; i < j->unasked.n; i++) {
+        words_add(&names, j->unasked.v[i]);
+        all_older &= member_lacks_level(members_named(a->members, j->unasked.v[i]), LEVEL_0_4);
+    }
+    struct err *w = errs_add(warnings);
+    err_set(w, ERR_NODE_OFFLINE,
+        what("%s could not be asked for concurrent edits", words_text(&names)),
+        all_older ? why("versions before 0.4 do not take turns with other nodes")
+                  : why("an edit of the same object there may be unknown here, and would become a "
+                        "conflict"),
+        all_older ? offer(fix("send changes only to upgraded nodes"), action_list(KIND_NODE, NULL))
+                  : offer(fix("check for conflicts when all nodes are in sync again"),
+                        action_call(NULL, "conflicts.list", NULL, NULL)));
+    err_detail(w, "unasked");
+}
+
+static struct value *result_warnings(const struct agent *a, const struct job *j)
+{
+    struct value *list = errs_to_value(&j->draft.warnings);
+    struct errs unasked = {0};
+    job_warn_of_unasked(a, j, &unasked);
+    if (unasked.n)
+        value_add(list, err_to_value(&unasked.v[0]));
+    errs_done(&unasked);
+    return list;
+}
+
 struct value *job_result_value(struct agent *a, const struct job *j, bool timed_out)
 {
     const struct draft *d = &j->draft;
@@ -212,12 +261,16 @@ struct value *job_result_value(struct agent *a, const struct job *j, bool timed_
     if (changed)
         value_set_int(v, "seq", (int64_t)d->change->seq);
     value_set_text(v, "plan", d->plan);
-    value_set(v, "docs", value_clone(d->docs));
+    struct value *warnings = result_warnings(a, j);
+    value_set(v, "docs", docs_result(a, d, warnings));
     if (changed && job_is_here(a, j))
         value_add(nodes, node_value(a, j));
     others_values(j, nodes);
     value_set(v, "nodes", nodes);
-    value_set(v, "warnings", errs_to_value(&d->warnings));
+    value_set(v, "warnings", warnings);
+    value_set(v, "unasked", node_names_value(&j->unasked));
+    if (d->repeated)
+        value_set_bool(v, "repeated", true);
     if (changed)
         notices_set(j, v);
     value_set(v, "guests", guest_addresses_of_change(a, d->change));

@@ -9,6 +9,8 @@
 struct value *job_plan_value(struct agent *a, const struct job *j);
 /* change.apply. */
 struct value *job_result_value(struct agent *a, const struct job *j, bool timed_out);
+/* Adds a warning if nodes could not be asked and that matters to the outcome. */
+void job_warn_of_unasked(const struct agent *a, const struct job *j, struct errs *warnings);
 /* change.state: of a change that another node made. */
 struct value *job_state_value(struct agent *a, const struct job *j, bool timed_out);
 

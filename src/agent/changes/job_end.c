@@ -16,10 +16,11 @@ void jobs_make(struct agent *a)
 
 static const bool allowed[JOB_STATES][JOB_STATES] = {
     [JOB_QUEUED] = {[JOB_CHECKING] = true, [JOB_COMMITTING] = true},
-    [JOB_CHECKING] = {[JOB_COMMITTING] = true},
+    [JOB_CHECKING] = {[JOB_COMMITTING] = true, [JOB_CONVERGING] = true},
     [JOB_COMMITTING] = {[JOB_CONVERGING] = true},
     [JOB_AWAITING] = {[JOB_CONVERGING] = true},
     [JOB_CONVERGING] = {[JOB_WITHDRAWING] = true},
+    [JOB_WITHDRAWING] = {[JOB_QUEUED] = true},
 };
 
 void job_enter(struct job *j, enum job_state s)
@@ -45,13 +46,34 @@ struct job *job_new(struct agent *a, const struct agent_sink *sink)
     return j;
 }
 
-static void job_free(struct job *j)
+static void attempt_done(struct job *j)
 {
+    edit_lease_release(j->lease, NULL);
+    node_names_done(&j->unasked);
     asked_done(&j->asked);
     others_done(&j->others);
     draft_done(&j->draft);
     map_done(&j->ops);
     free(j->leased.v);
+}
+
+void job_requeue(struct job *j)
+{
+    job_enter(j, JOB_QUEUED);
+    attempt_done(j);
+    *j = (struct job){.task = j->task,
+        .agent = j->agent,
+        .state = j->state,
+        .ask = j->ask,
+        .needs_lease = true,
+        .attempts = j->attempts + 1,
+        .started = j->started,
+        .deadline = TIME_NEVER};
+}
+
+static void job_free(struct job *j)
+{
+    attempt_done(j);
     if (j->founding)
         crypto_wipe(j->founding, sizeof(*j->founding));
     free(j->founding);
@@ -59,6 +81,7 @@ static void job_free(struct job *j)
         j->make_free(j->make_ctx);
     value_free_big(j->ask.docs);
     free((char *)j->ask.undo);
+    free((char *)j->ask.idempotency_key);
     free((char *)j->ask.message);
     free((char *)j->ask.author);
     free(j);
@@ -68,6 +91,7 @@ void job_take_ask(struct job *j, const struct agent_change_ask *ask)
 {
     j->ask = *ask;
     j->ask.undo = copy(ask->undo);
+    j->ask.idempotency_key = copy(ask->idempotency_key);
     j->ask.message = copy(ask->message);
     j->ask.author = copy(ask->author);
 }

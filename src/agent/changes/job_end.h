@@ -8,6 +8,8 @@ struct job *job_new(struct agent *a, const struct agent_sink *sink);
 /* Copies the texts, takes the documents over. */
 void job_take_ask(struct job *j, const struct agent_change_ask *ask);
 void job_enter(struct job *j, enum job_state s);
+/* Begins anew with its documents. */
+void job_requeue(struct job *j);
 
 /* The end of every job: one answer, if somebody still listens; then it is gone. */
 void job_fail(struct agent *a, struct job *j, const struct errs *errs);

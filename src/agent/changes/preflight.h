@@ -6,9 +6,9 @@
  *     └─► check_node_start (here)                                                 │
  *   errors, warnings, operations of all ◄──────── {node, errors, warnings} ◄──────┘
  *
- * Nothing is stored or locked meanwhile, so other changes proceed. If the intent has changed, the
- * draft is rebuilt before it is committed (changes/job.c). A node that is unreachable or does not
- * respond is `waiting`; gossip/call.h has the timeout. */
+ * Nothing is stored meanwhile, and changes of other objects proceed. If the intent has changed, the
+ * draft is rebuilt before it is committed (changes/job_commit.c). A node that is unreachable or
+ * does not respond is `waiting`; gossip/call.h has the timeout. */
 #ifndef KAR_AGENT_CHANGES_PREFLIGHT_H
 #define KAR_AGENT_CHANGES_PREFLIGHT_H
 

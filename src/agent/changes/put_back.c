@@ -6,6 +6,7 @@
 #include "agent/change_log.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/conflict.h"
 #include "intent/lineage.h"
 #include "intent/scope.h"
 #include "intent/undo.h"
@@ -100,7 +101,10 @@ static void restore_object(const struct agent *a, const struct confirmation *x,
                                             : object_clone(before->object);
     if (!in_effect(a, id))
         pin_vni(x->request, o);
-    struct op *op = change_add_put(ret, o, bases, intent_bases(a->intent, id, bases));
+    size_t n = conflict_edit_bases(a->intent, o, bases);
+    if (!intent_superseded(a->intent, made))
+        n = bases_add(bases, n, &made->rev);
+    struct op *op = change_add_put(ret, o, bases, n);
     if (!after || value_equal(o->spec, before->object->spec))
         op->lineage = lineage_of(earlier, before);
 }

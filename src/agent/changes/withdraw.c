@@ -76,7 +76,10 @@ static void withdraw_end(struct withdrawal *w)
     for (size_t i = 0; i < a->jobs->n; i++) {
         struct job *j = a->jobs->v[i];
         if (j->state == JOB_WITHDRAWING && ID_EQ(&j->draft.change->id, &w->refused)) {
-            job_fail_one(a, j, &j->refused);
+            if (j->retries && j->task.heard && !a->stopping)
+                job_requeue(j);
+            else
+                job_fail_one(a, j, &j->refused);
             break;
         }
     }
@@ -118,5 +121,5 @@ void job_withdraw(struct agent *a, struct job *j, const struct err *why)
     const struct change *c = j->draft.change;
     struct agent_sink sink = {
         .ctx = withdrawal_new(a, c), .event = sink_skips, .done = on_done, .fail = on_fail};
-    job_make(a, withdraw_make, withdrawal_new(a, c), withdrawal_free, &sink);
+    job_with_lease(job_make(a, withdraw_make, withdrawal_new(a, c), withdrawal_free, &sink));
 }

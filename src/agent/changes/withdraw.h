@@ -5,6 +5,8 @@
  *
  *   CONVERGING ── rejected ──► WITHDRAWING ── reverted, durable ──► reply
  *
+ * If kar chose the value that was taken, the job is queued again instead of the reply.
+ *
  * If no caller is waiting (there was no quorum, or --no-wait), the change stays and is listed as a
  * conflict, because it may be the only copy of a user's work. */
 #ifndef KAR_AGENT_CHANGES_WITHDRAW_H

@@ -10,6 +10,7 @@
 
 #include "agent/converge/arp_watch.h"
 #include "agent/converge/carrier.h"
+#include "agent/converge/collisions.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/detached.h"
 #include "agent/converge/dns.h"
@@ -46,6 +47,7 @@ void agent_health_make(struct agent *a)
     tunnels_make(a);
     gateways_make(a);
     duplicates_make(a);
+    collisions_make(a);
     lacp_make(a);
     carriers_make(a);
     lost_nics_make(a);
@@ -108,6 +110,7 @@ void agent_health_rest(struct agent *a)
     a->health->moved |= a->health->kernel;
     a->health->kernel = false;
     bool news = links_look(a);
+    news |= a->health->ailments.n && collisions_look(a);
     news |= a->health->ailments.n && (a->health->moved || a->health->tunnels.n); /* may be cured */
     if (lacp_forget_released(a) || news) { /* before the change that caused it is answered */
         a->health->judge = true;
@@ -172,6 +175,7 @@ static void judge(struct agent *a)
     for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);)
         ((struct ailment *)p)->noted = (struct ill){.state = OBJ_PENDING};
     lost_nics_judge(a); /* of equal states the first counts: causes before their effects */
+    collisions_judge(a);
     carriers_judge(a);
     firewall_judge(a);
     detached_judge(a);
@@ -231,6 +235,7 @@ bool agent_health_work(struct agent *a)
     h->judge |= lacp_look(a);
     h->judge |= learning_look(a);
     h->judge |= guest_service_look(a);
+    h->judge |= collisions_look(a);
     h->judge |= dns_look(a);
     h->judge |= detached_look(a);
     if (!h->judge)
@@ -246,7 +251,7 @@ time_ms agent_health_deadline(const struct agent *a)
         return TIME_NEVER;
     const time_ms looks[] = {tunnels_deadline(a), gateways_deadline(a), duplicates_deadline(a),
         lacp_deadline(a), lost_nics_deadline(a), arp_watch_deadline(a), vlan_watches_deadline(a),
-        detached_deadline(a)};
+        detached_deadline(a), collisions_deadline(a)};
     time_ms next = TIME_NEVER;
     for (size_t i = 0; i < ARRAY_LEN(looks); i++)
         next = looks[i] < next ? looks[i] : next;
@@ -258,6 +263,7 @@ void agent_health_done(struct agent *a)
     tunnels_done(a);
     gateways_done(a);
     carriers_done(a);
+    collisions_done(a);
     lost_nics_done(a);
     arp_watch_done(a);
     vlan_watches_done(a);

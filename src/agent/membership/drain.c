@@ -67,7 +67,8 @@ static struct agent_task *drain_begin(
         .force = ask->force,
         .dry = ask->dry};
     return ask->dry ? job_plan(a, drain_make, j, drain_job_free, sink)
-                    : job_make_awaited(a, drain_make, j, drain_job_free, ask->timeout_ms, sink);
+                    : job_with_lease(job_make_awaited(
+                          a, drain_make, j, drain_job_free, ask->timeout_ms, sink));
 }
 
 struct agent_task *agent_node_drain(

@@ -25,6 +25,8 @@
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vni_reuse.h"
+#include "agent/edit_lease/fresh_read.h"
+#include "agent/edit_lease/holder.h"
 #include "agent/ledger/queue.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/vote.h"
@@ -87,6 +89,8 @@ static void forget_cluster(struct agent *a)
 {
     struct intent *was = a->intent;
     agent_log(a, LOG_INFO, "this node has left its cluster; the host's network is unchanged");
+    fresh_reads_stop(a);
+    edit_leases_stop(a);
     agent_gossip_done(a);
     agent_calls_done(a);
     check_serve_done(a);

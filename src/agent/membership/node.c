@@ -15,6 +15,7 @@
 #include "agent/reply.h"
 #include "base/mem.h"
 #include "gossip/join.h"
+#include "intent/conflict.h"
 #include "intent/ends.h"
 #include "intent/node_rename.h"
 #include "intent/words.h"
@@ -69,7 +70,7 @@ int draft_admission(struct agent *a, struct draft *d, const struct member_record
 void draft_put(const struct agent *a, struct draft *d, struct object *taken)
 {
     rev_id bases[CHANGE_BASES_MAX];
-    size_t n = intent_bases(a->intent, &taken->id, bases);
+    size_t n = conflict_edit_bases(a->intent, taken, bases);
     change_add_put(d->change, taken, bases, n);
 }
 
@@ -341,7 +342,7 @@ static struct agent_task *node_job_begin(struct agent *a, const struct agent_nod
     j->dry = ask->dry;
     j->with_admitted = ask->with_admitted;
     return ask->dry ? job_plan(a, make, j, node_job_free, sink)
-                    : job_make(a, make, j, node_job_free, sink);
+                    : job_with_lease(job_make(a, make, j, node_job_free, sink));
 }
 
 struct agent_task *agent_node_rename(

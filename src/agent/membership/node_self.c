@@ -19,6 +19,7 @@
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "gossip/join.h"
+#include "intent/conflict.h"
 
 /* What stands in our object, which any member may write; false: it does not even name us. */
 static bool self_reads(const struct agent *a, struct member_record *ret)
@@ -136,6 +137,18 @@ static struct object *self_object(const struct agent *a, const struct member_rec
     return ret;
 }
 
+/* Supersedes kard's own earlier edits too, but leaves an operator's conflicting edit listed. */
+static void self_put(struct agent *a, struct draft *d, struct object *after, bool merges)
+{
+    rev_id all[CHANGE_BASES_MAX], bases[CHANGE_BASES_MAX];
+    size_t all_n = intent_bases(a->intent, &after->id, all);
+    size_t n = conflict_edit_bases(a->intent, after, bases);
+    for (size_t i = 1; i < all_n; i++)
+        if (merges || edits_are_automatic(a, &after->id, &all[i], &all[0], NULL))
+            n = bases_add(bases, n, &all[i]);
+    change_add_put(d->change, after, bases, n);
+}
+
 static int self_make(
     struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e)
 {
@@ -147,7 +160,7 @@ static int self_make(
         return err_set(e, ERR_STALE, what("this node's object is up to date"), NULL, NULL);
     session_key_sign(&a->identity.key, &is.session, signature);
     const struct revision *rival = self_rival(a);
-    a->self_edit.merges = rival ? a->self_edit.merges + 1 : 0;
+    a->self_edit.is_merge = rival != NULL;
     if (rival && !value_get(rival->object->spec, "management"))
         management_find(a, management);
     struct object *after = rival ? object_clone(rival->object)
@@ -168,13 +181,14 @@ static int self_make(
                                         : what("addresses of node %.63s updated", after->name);
     if (pause_is_over(a) && !rival) /* that may be a new pause */
         pause_forget(after->spec);
-    draft_put(a, d, after);
+    self_put(a, d, after, rival != NULL);
     return draft_managed(a, d, "kard", said, e);
 }
 
 static void self_done(void *ctx, struct value *result)
 {
-    (void)ctx;
+    struct agent *a = ctx;
+    a->self_edit.merges = a->self_edit.is_merge ? a->self_edit.merges + 1 : 0;
     value_free(result);
 }
 
@@ -211,8 +225,8 @@ bool agent_self_work(struct agent *a)
     if (!a->gossip || agent_is_member(a, NULL) < 0 || !self_differs(a, &is, management))
         return true;
     a->self_last = agent_now(a);
-    job_make(a, self_make, NULL, NULL,
-        &(struct agent_sink){.ctx = a, .event = sink_skips, .done = self_done, .fail = self_fail});
+    job_with_lease(job_make(a, self_make, NULL, NULL,
+        &(struct agent_sink){.ctx = a, .event = sink_skips, .done = self_done, .fail = self_fail}));
     return true;
 }
 

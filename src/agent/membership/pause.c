@@ -96,7 +96,8 @@ static struct agent_task *pause_begin(
     j->force = ask->force;
     j->dry = ask->dry;
     return ask->dry ? job_plan(a, pause_make, j, pause_job_free, sink)
-                    : job_make_awaited(a, pause_make, j, pause_job_free, ask->timeout_ms, sink);
+                    : job_with_lease(job_make_awaited(
+                          a, pause_make, j, pause_job_free, ask->timeout_ms, sink));
 }
 
 struct agent_task *agent_node_pause(

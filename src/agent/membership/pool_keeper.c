@@ -280,9 +280,9 @@ bool pool_keeper_work(struct agent *a)
         return true;
     }
     k->busy = true;
-    job_make(a, edit_make, NULL, NULL,
+    job_with_lease(job_make(a, edit_make, NULL, NULL,
         &(struct agent_sink){
-            .ctx = a, .event = sink_skips, .done = edit_done, .fail = edit_failed});
+            .ctx = a, .event = sink_skips, .done = edit_done, .fail = edit_failed}));
     return true;
 }
 

@@ -216,6 +216,7 @@ struct agent_task *agent_node_replace(
     j->author = mem_strdup(ask->author);
     j->message = mem_strdup(ask->message ? ask->message : "");
     j->force = ask->force;
-    return ask->dry ? job_plan(a, replace_make, j, replace_job_free, sink)
-                    : job_make_judged(a, replace_make, j, replace_job_free, ask, sink);
+    return ask->dry
+               ? job_plan(a, replace_make, j, replace_job_free, sink)
+               : job_with_lease(job_make_judged(a, replace_make, j, replace_job_free, ask, sink));
 }

@@ -40,6 +40,8 @@
     X(pool_assigned_addresses, gauge, "kind name id pool", "Addresses of the pool that are assigned to nodes.") \
     X(guest_addresses, gauge, "name id state", "IPv4 addresses that an overlay has for guests: used, reserved by nodes, or free.") \
     X(conflicts, gauge, "", "Objects with unresolved concurrent edits.") \
+    X(edit_leases_waiting, gauge, "", "Requests on this node that wait for their turn.") \
+    X(unserialised_changes, counter, "", "Changes that this node accepted while another node could not be asked for concurrent edits.") \
     X(unconfirmed_changes, gauge, "", "Changes that are waiting for confirmation.") \
     X(overdue_rollbacks, gauge, "", "Changes whose confirmation timer has expired and that are not rolled back yet.") \
     X(reconcile_converged, gauge, "", "Whether the kernel matches this node's configuration.") \

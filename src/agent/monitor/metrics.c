@@ -22,6 +22,7 @@
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_end.h"
 #include "agent/converge/vale.h"
+#include "agent/edit_lease/holder.h"
 #include "agent/ledger/quorum.h"
 #include "agent/maintenance.h"
 #include "agent/members.h"
@@ -163,6 +164,8 @@ static void read_ledger(struct agent *a, struct exposition *x)
     exposition_add(x, M_ledger_available, quorum_is_reached(a), NULL);
     exposition_add(x, M_ledger_pending_objects, pending, NULL);
     exposition_add(x, M_conflicts, conflicts, NULL);
+    exposition_add(x, M_edit_leases_waiting, edit_lease_stats(a).waiting, NULL);
+    exposition_add(x, M_unserialised_changes, edit_lease_stats(a).unserialised, NULL);
 }
 
 static void read_confirmations(struct agent *a, struct exposition *x)

@@ -16,6 +16,8 @@
 #include "base/mem.h"
 #include "schema/action.h"
 
+enum { REPEAT_MS = 20, REPEAT_FOR_MS = 15000, REPEAT_BYTES_MAX = 64 << 10 };
+
 /* What one node answers another. */
 static const struct {
     const char *name;
@@ -28,6 +30,9 @@ static const struct {
     {"drift.list", false},
     {"host.import", false},
     {"inventory", false},
+    {"lease.acquire", false},
+    {"lease.fence", false},
+    {"lease.release", false},
     {"nic.list", false},
     {"nic.show", false},
     {"node.rebuild", true},
@@ -56,7 +61,17 @@ struct served { /* a question of another node, under way */
     uint64_t number;
 };
 
+/* One of the agent's own requests, kept to be sent again if the other node has too many. */
+struct repeatable {
+    node_id to;
+    struct buf line;
+    time_ms first_at;
+    time_ms again_at; /* TIME_NEVER: it is in flight */
+};
+
 struct agent_calls {
+    struct map repeatable; /* by number */
+    time_ms again_at;      /* the earliest of them */
     uint64_t last;
     struct map asked;      /* number → who waits */
     struct served *served; /* others' questions under way here */
@@ -65,12 +80,13 @@ struct agent_calls {
 void agent_calls_make(struct agent *a)
 {
     a->calls = PART_NEW(a, struct agent_calls);
+    a->calls->again_at = TIME_NEVER;
 }
 
 /* --- asking ----------------------------------------------------------------------------------- */
 
 /* After a start, a member that has long been off is suspect at first. */
-static bool may_answer(const struct agent *a, const struct cluster_member *m)
+bool agent_may_ask(const struct agent *a, const struct cluster_member *m)
 {
     struct member_life life;
     if (!member_is_reached(m))
@@ -86,7 +102,7 @@ bool agent_is_elsewhere(void *ctx, const char *node, bool reached)
     const struct cluster_member *m = o ? members_named(a->members, o->name) : NULL;
     if (!o || strcmp(o->name, a->node) == 0)
         return false;
-    return !reached || may_answer(a, m);
+    return !reached || agent_may_ask(a, m);
 }
 
 static int may_ask(
@@ -105,11 +121,75 @@ static int may_ask(
 /* Set in the numbers of questions that are a user's. */
 static const uint64_t FOR_USER = UINT64_C(1) << 63;
 
+/* By its ID, which tells nodes of one name apart, or by its name. */
+static const struct cluster_member *member_of(const struct agent *a, const char *node)
+{
+    node_id id;
+    const struct cluster_member *m = hex_decode(node, id.b, ID_BYTES) == 0
+                                         ? members_find(a->members, &id)
+                                         : NULL;
+    const struct object *o = m ? NULL : intent_node(a->intent, node);
+    return o ? members_named(a->members, o->name) : m;
+}
+
+static void send_line(struct agent *a, const node_id *to, uint64_t number, const struct buf *line)
+{
+    agent_gossip_event(a,
+        &(struct gossip_event){
+            .type = GE_CALL, .node = *to, .number = number, .bytes = line->p, .bytes_n = line->n});
+}
+
+static void repeatable_free(void *p)
+{
+    struct repeatable *r = p;
+    if (r)
+        buf_done(&r->line);
+    free(r);
+}
+
+/* Returns whether the request will be sent again. */
+static bool repeat_later(struct agent *a, uint64_t number)
+{
+    struct repeatable *r = map_get(&a->calls->repeatable, &number, sizeof(number));
+    time_ms now = agent_now(a);
+    if (!r || now - r->first_at >= REPEAT_FOR_MS)
+        return false;
+    r->again_at = now + REPEAT_MS + (now - r->first_at) / 8;
+    if (r->again_at < a->calls->again_at)
+        a->calls->again_at = r->again_at;
+    return true;
+}
+
+bool agent_calls_work(struct agent *a)
+{
+    const void *key;
+    void *p;
+    if (a->calls->again_at == TIME_NEVER || a->calls->again_at > agent_now(a))
+        return false;
+    a->calls->again_at = TIME_NEVER;
+    for (size_t i = 0; map_each(&a->calls->repeatable, &i, &key, NULL, &p);) {
+        struct repeatable *r = p;
+        uint64_t number;
+        memcpy(&number, key, sizeof(number));
+        if (r->again_at <= agent_now(a)) {
+            r->again_at = TIME_NEVER;
+            send_line(a, &r->to, number, &r->line);
+        } else if (r->again_at < a->calls->again_at) {
+            a->calls->again_at = r->again_at;
+        }
+    }
+    return true;
+}
+
+time_ms agent_calls_deadline(const struct agent *a)
+{
+    return a->calls->again_at;
+}
+
 static struct agent_task *ask(struct agent *a, const char *node, const char *method,
     const struct value *params, uint64_t for_user, const struct agent_sink *sink)
 {
-    const struct object *o = intent_node(a->intent, node);
-    const struct cluster_member *m = o ? members_named(a->members, o->name) : NULL;
+    const struct cluster_member *m = member_of(a, node);
     struct err e = {0};
     if (may_ask(a, node, m, &e) < 0)
         return sink_fail(sink, &e);
@@ -124,10 +204,12 @@ static struct agent_task *ask(struct agent *a, const char *node, const char *met
     uint64_t number = ++a->calls->last | for_user;
     map_set(&a->calls->asked, &number, sizeof(number), x);
     deferred_reply_named(x, node);
-    agent_gossip_event(
-        a, &(struct gossip_event){
-               .type = GE_CALL, .node = m->is.id, .number = number, .bytes = b.p, .bytes_n = b.n});
-    buf_done(&b);
+    send_line(a, &m->is.id, number, &b);
+    const struct repeatable r = {m->is.id, b, agent_now(a), TIME_NEVER};
+    if (for_user || b.n > REPEAT_BYTES_MAX)
+        buf_done(&b);
+    else
+        map_set(&a->calls->repeatable, &number, sizeof(number), mem_dup(&r, sizeof(r)));
     return deferred_reply_task(x);
 }
 
@@ -197,6 +279,9 @@ void agent_call_unanswered(const struct agent *a, const char *node, int code, st
 
 void agent_call_answered(struct agent *a, uint64_t number, int code, const struct buf *answer)
 {
+    if (code == -ERR_BUSY && repeat_later(a, number))
+        return;
+    repeatable_free(map_remove(&a->calls->repeatable, &number, sizeof(number)));
     struct deferred_reply *x = map_remove(&a->calls->asked, &number, sizeof(number));
     struct value *v = NULL;
     struct err e = {0};
@@ -303,5 +388,6 @@ void agent_calls_done(struct agent *a)
         served_free(a->calls->served);
     }
     map_done(&a->calls->asked);
-    a->calls->asked = MAP_INIT;
+    map_done_with(&a->calls->repeatable, repeatable_free);
+    a->calls->asked = a->calls->repeatable = MAP_INIT;
 }

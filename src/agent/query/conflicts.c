@@ -1,9 +1,10 @@
 /* conflicts.c: conflicts that need an operator, each with the actions that resolve it.
  *
  *   conflicts      edits unaware of each other, and edits that the ledger refused: the object is as
- *                  the winner says, the others are kept until an edit names them
+ *                  the winner says, the others are kept until it is resolved
  *   pending        edits that wait for the ledger
  *   not_admitted   objects that lost a claim or a name, or that stand on nothing
+ *   collisions     objects that are in effect although they break a rule together
  *   leftovers      objects that name a node which is no member
  *
  * Of the whole cluster, from intent and ledger alone, so that every node answers the same; only the
@@ -12,12 +13,14 @@
 
 #include "agent/change_log.h"
 #include "agent/converge/object_state.h"
+#include "agent/members.h"
 #include "agent/named.h"
 #include "agent/query/objects.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/leftover.h"
 #include "intent/words.h"
+#include "rules/rules.h"
 #include "schema/action.h"
 
 enum { JUDGED_MAX = 2000000 }; /* objects times nodes: beyond, only what stands here is judged */
@@ -150,6 +153,14 @@ static struct value *edits(const struct agent *a, bool waiting)
     return list;
 }
 
+void conflicts_add_to_object(const struct agent *a, const struct entry *entry, struct value *object)
+{
+    if (entry->revs_n < 2)
+        return;
+    value_set(object, "conflict", edits_of(a, entry, false));
+    value_set(object, "pending", edits_of(a, entry, true));
+}
+
 void conflicts_add_open(const struct agent *a, struct value *list)
 {
     const struct entry *entry;
@@ -232,6 +243,21 @@ static struct value *leftovers(const struct agent *a)
     return list;
 }
 
+struct collision_list {
+    const struct verdicts *verdicts;
+    struct value *list;
+};
+
+static void on_collision(void *ctx, const struct object *o, const struct err *e)
+{
+    const struct collision_list *x = ctx;
+    if (admission_verdict(x->verdicts, &o->id)) /* it is listed as not admitted */
+        return;
+    struct value *v = value_add(x->list, title_value(o));
+    value_set_text(v, "state", object_state_text(OBJ_DEGRADED));
+    value_set(v, "reason", err_to_value(e));
+}
+
 int agent_conflicts(void *ctx, struct value **ret, struct err *e)
 {
     struct agent *a = ctx;
@@ -246,6 +272,9 @@ int agent_conflicts(void *ctx, struct value **ret, struct err *e)
     value_set(*ret, "conflicts", edits(a, false));
     value_set(*ret, "pending", edits(a, true));
     value_set(*ret, "not_admitted", not_admitted(a, &verdicts));
+    struct collision_list collisions = {&verdicts, value_set(*ret, "collisions", value_list())};
+    if (a->members->n > 1)
+        rules_audit(a->intent, a->ledger, all ? NULL : a->node, on_collision, &collisions);
     value_set(*ret, "leftovers", leftovers(a));
     admission_done(&verdicts);
     return 0;

@@ -43,29 +43,44 @@ static bool change_concerns(const struct change *c, const struct agent_history_a
     return false;
 }
 
+static bool row_matches(
+    const struct agent *a, const struct history_row *row, const struct agent_history_ask *ask)
+{
+    return !row->remnant && (!ask->object || history_row_concerns(row, ask->object)) &&
+           (!ask->author || strcmp(row->author, ask->author) == 0) &&
+           (!ask->origin || strcmp(members_name(a->members, &row->origin), ask->origin) == 0);
+}
+
 int agent_history_list(
     void *ctx, const struct agent_history_ask *ask, struct value **ret, struct err *e)
 {
     struct agent *a = ctx;
-    struct value *list = value_list();
+    const struct history_row *before = NULL;
     history_order(a->history);
-    for (size_t i = a->history->n; i-- > 0 && list->n < ask->limit;) {
+    int r = ask->before ? history_prefix(a->history, ask->before, &before, e) : 0;
+    if (r < 0) {
+        err_at(e, "/before");
+        return r;
+    }
+    struct value *result = value_map(), *list = value_set(result, "changes", value_list());
+    for (size_t i = before ? (size_t)(before - a->history->v) : a->history->n;
+         i-- > 0 && hlc_wall(a->history->v[i].hlc) >= ask->since;) {
         struct change *c;
-        if (a->history->v[i].remnant)
+        if (!row_matches(a, &a->history->v[i], ask))
             continue;
-        int r = history_load(a, &a->history->v[i], &c, e);
-        if (r < 0) {
-            value_free(list);
+        if (list->n == ask->limit) {
+            value_set_text(result, "next", value_get_text(list->v[list->n - 1], "change"));
+            break;
+        }
+        if ((r = history_load(a, &a->history->v[i], &c, e)) < 0) {
+            value_free(result);
             return r;
         }
-        if (change_concerns(c, ask)) {
-            struct value *v = value_add(list, change_head(a, c));
-            value_set(v, "docs", change_docs_short(c));
-        }
+        if (change_concerns(c, ask))
+            value_set(value_add(list, change_head(a, c)), "docs", change_docs_short(c));
         change_free(c);
     }
-    *ret = value_map();
-    value_set(*ret, "changes", list);
+    *ret = result;
     return 0;
 }
 
@@ -76,6 +91,7 @@ static struct value *op_to_value(const struct op *op)
     value_set_text(v, "op", change_op_text(op));
     value_set_text(v, "kind", schema_kinds[op->object->kind].name);
     value_set_text(v, "name", op->object->name);
+    value_set_text(v, "id", ID_TEXT(&op->object->id));
     value_set_text(v, "rev", ID_TEXT(&op->rev));
     struct value *bases = value_set(v, "bases", value_list());
     for (size_t i = 0; i < op->bases_n; i++)

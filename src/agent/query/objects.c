@@ -1,4 +1,5 @@
 /* objects.c: objects as the API shows them: what is wanted, its state, what the kernel has. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/change_log.h"
@@ -16,6 +17,7 @@
 #include "agent/query/firewall_counters.h"
 #include "agent/query/guest_config.h"
 #include "agent/query/kernel_view.h"
+#include "agent/query/object_page.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
@@ -124,6 +126,7 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     if (vni)
         value_set_int(v, "vni", vni);
     value_set(v, "status", status_value(a, o));
+    conflicts_add_to_object(a, entry, v);
     if (port_spans_nodes(o))
         value_set_text(v, "guest_node", presence_guest_node(a, o));
     value_set(v, "guest", guest_addresses_value(a, o));
@@ -173,23 +176,28 @@ static struct value *fixed_fields(const struct object *o)
 }
 
 int agent_object_list(
-    void *ctx, const struct kind_info *kind, const char *node, struct value **ret, struct err *e)
+    void *ctx, const struct agent_list_ask *ask, struct value **ret, struct err *e)
 {
     struct agent *a = ctx;
     struct live live = {0};
-    int r = agent_node_known(a, node, e);
+    struct object_page page;
+    int r = agent_node_known(a, ask->node, e);
+    if (r == 0)
+        r = object_filter_check(ask, e);
     if (r == 0)
         r = live_open(a, &live, e);
     if (r < 0)
         return r;
     struct value *list = value_list();
-    const struct object *o;
-    for (size_t i = 0; (o = intent_each(a->intent, kind ? (int)kind->kind : -1, &i));)
-        if (!node || intent_on_node(a->intent, o, node))
-            value_add(list, object_value_of(a, o, &live));
+    object_page_select(a->intent, ask, &page);
+    for (size_t i = 0; i < page.n; i++)
+        value_add(list, object_value_of(a, page.v[i], &live));
     live_done(&live);
     *ret = value_map();
     value_set(*ret, "objects", list);
+    if (page.has_more)
+        value_set_text(*ret, "next", ID_TEXT(&page.v[page.n - 1]->id));
+    free(page.v);
     return 0;
 }
 

@@ -19,6 +19,9 @@ struct value *member_absence(
     const struct agent *a, const struct cluster_member *m, bool with_actions);
 /* query/conflicts.c: adds a row like those of `not_active` for each open conflict. */
 void conflicts_add_open(const struct agent *a, struct value *list);
+/* Sets `conflict` and `pending`, as rows of conflicts.list, if the object has other revisions. */
+void conflicts_add_to_object(
+    const struct agent *a, const struct entry *entry, struct value *object);
 
 /* The answer of `status`, which leaves out this node's faults while it is drained. */
 struct value *status_of(struct agent *a, bool with_own_faults);
@@ -27,7 +30,7 @@ struct value *status_of(struct agent *a, bool with_own_faults);
 /* An object as the API shows it, without `live`. */
 struct value *object_with_status(struct agent *a, const struct object *o);
 int agent_object_list(
-    void *ctx, const struct kind_info *kind, const char *node, struct value **ret, struct err *e);
+    void *ctx, const struct agent_list_ask *ask, struct value **ret, struct err *e);
 int agent_object_show(void *ctx, const struct kind_info *kind, const char *name, const char *node,
     struct value **ret, struct err *e);
 /* query/objects_elsewhere.c */

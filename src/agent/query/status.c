@@ -18,6 +18,7 @@
 #include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
+#include "agent/edit_lease/holder.h"
 #include "agent/ledger/quorum.h"
 #include "agent/maintenance.h"
 #include "agent/members.h"
@@ -307,6 +308,8 @@ struct value *status_of(struct agent *a, bool with_own_faults)
     value_set(v, "catching_up", catch_up_value(a));
     value_set(v, "removed_says", denied_by(a));
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
+    const struct cluster_member *grantor = edit_lease_grantor(a);
+    value_set_text(v, "lease_grantor", grantor ? grantor->name : NULL);
     value_set(v, "released_vnis", vni_reuse_value(a));
     value_set(v, "unprotected", protection_value(a));
     value_set(v, "exits", exits_value(a));

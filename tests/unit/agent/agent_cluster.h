@@ -4,6 +4,8 @@
 #ifndef KAR_TEST_AGENT_CLUSTER_H
 #define KAR_TEST_AGENT_CLUSTER_H
 
+#include "agent/members.h"
+#include "agent/state.h"
 #include "gossip/step.h"
 #include "test_agent.h"
 
@@ -239,6 +241,16 @@ static inline int open_cluster(void **state)
     join(1, 0);
     join(2, 1);
     return 0;
+}
+
+/* Until the next status arrives, no node asks another for an edit lease, so changes can race. */
+static inline void suspend_leases(void)
+{
+    for (unsigned i = 0; i < NODES; i++)
+        for (unsigned k = 0; k < NODES; k++)
+            if (k != i)
+                members_find(c.node[i].t.agent->members, &c.node[k].t.agent->identity.self)
+                    ->level = LEVEL_0_3;
 }
 
 #define ALONE(f) cmocka_unit_test_setup_teardown(f, open_all, close_all)

@@ -83,7 +83,7 @@ static const struct value *warning_of(struct test_agent *t, const char *name)
     return NULL;
 }
 
-/* Both sides edited lan: the later one is in force, the other is kept until an edit knows both. */
+/* Both sides edited lan: the later one is in force, the other is kept until it is resolved. */
 static void test_edits_at_once(void **state)
 {
     struct test_agent *t = *state;
@@ -109,8 +109,10 @@ static void test_edits_at_once(void **state)
     assert_non_null(
         strstr(text_at(warning_of(t, "lan"), "fix"), "conflicts resolve switch n1/lan"));
 
-    /* The same document as the one in force is an edit now: it settles the matter. */
     v = must(t, "change.apply", APPLY("{'kind':'switch','name':'lan','spec':{'ageing_s':3}}"));
+    expect_text(v, "warnings/0/detail", "open-conflict");
+    assert_int_equal(count_at(must(t, "conflicts.list", NULL), "conflicts"), 1);
+    v = must(t, "change.apply", APPLY("{'op':'set','kind':'switch','name':'lan'}"));
     assert_int_equal(strlen(text_at(v, "change")), 64);
     assert_int_equal(count_at(must(t, "conflicts.list", NULL), "conflicts"), 0);
     assert_true(value_get_bool(must(t, "status", NULL), "converged", false));

@@ -10,6 +10,7 @@ struct race {
 static void race_run(struct race *r, const char *of_n2, const char *of_n3)
 {
     *r = (struct race){.lost = -1};
+    suspend_leases();
     test_begin(&c.node[1].t, &r->call[0], "change.apply", of_n2);
     test_begin(&c.node[2].t, &r->call[1], "change.apply", of_n3);
     for (int i = 0; (!r->call[0].answer || !r->call[1].answer) && i < 60000; i++)
@@ -92,6 +93,7 @@ static void test_nobody_waits(void **state)
 {
     struct race r = {0};
     (void)state;
+    suspend_leases();
     test_begin(&c.node[1].t, &r.call[0], "change.apply",
         "{'wait':false,'docs':[{'kind':'switch','name':'lan','nodes':'all','spec':{}}]}");
     test_begin(&c.node[2].t, &r.call[1], "change.apply",
@@ -105,12 +107,39 @@ static void test_nobody_waits(void **state)
     race_end(&r);
 }
 
+/* The two names hash to the same subnet. */
+static void test_a_chosen_value_is_chosen_again(void **state)
+{
+    struct race r = {0};
+    (void)state;
+    does(0, "change.apply",
+        APPLY("{'kind':'nic','name':'eth1','nodes':'all','spec':{'address_pool':'198.51.100.0/"
+              "24'}}"));
+    does(0, "change.apply",
+        APPLY("{'op':'set','kind':'cluster','name':'lab','spec':{'subnet_pool':'10.9.0.0/23'}}"));
+    pass(2000);
+    suspend_leases();
+    for (unsigned i = 0; i < 2; i++)
+        test_begin(&c.node[1 + i].t, &r.call[i], "change.apply",
+            what("{'wait':false,'idempotency_key':'%u','docs':[{'op':'create','kind':'overlay','"
+                 "name':'o%u',"
+                 "'spec':{'underlay':'eth1','subnet':'auto'}}]}",
+                i, i));
+    pass(5000);
+    assert_true(at(r.call[0].answer, "result") && at(r.call[1].answer, "result"));
+    expect_nothing_left(0);
+    assert_int_equal(count_at(does(0, "object.list", "{'kind':'overlay'}"), "objects"), 2);
+    assert_int_equal(count_at(does(0, "history.list", "{'kind':'overlay'}"), "changes"), 4);
+    race_end(&r);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_a_creation_that_lost),
         THREE(test_an_edit_that_lost),
         THREE(test_nobody_waits),
+        THREE(test_a_chosen_value_is_chosen_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -42,8 +42,10 @@ static int fake_info(void *ctx, struct value **ret, struct err *e)
 }
 
 static int fake_object_list(
-    void *ctx, const struct kind_info *kind, const char *node, struct value **ret, struct err *e)
+    void *ctx, const struct agent_list_ask *ask, struct value **ret, struct err *e)
 {
+    const struct kind_info *kind = ask->kind;
+    const char *node = ask->node;
     (void)e;
     ((struct fake *)ctx)->calls++;
     *ret = value_map();

@@ -13,6 +13,7 @@
 #include "overlay_cases.h"
 #include "pool_cases.h"
 #include "route_cases.h"
+#include "rules/admission.h"
 #include "silent.h"
 #include "tenant_cases.h"
 #include "vale_cases.h"
@@ -295,6 +296,59 @@ static void names_of_rules_are_unique(void **state)
             assert_string_not_equal(rule->name, other->name);
 }
 
+/* --- concurrent changes --- */
+
+static void count_collision(void *ctx, const struct object *o, const struct err *e)
+{
+    (void)o;
+    assert_string_equal(e->detail, "collision");
+    ++*(size_t *)ctx;
+}
+
+/* The change takes effect without its check, as if it had been made before its rival arrived. */
+static bool is_reported_when_merged(const struct rules_case *c, enum rule_merge merge)
+{
+    struct world w;
+    struct verdicts v;
+    size_t before = 0, after = 0;
+    world_open(&w);
+    give(&w, c->given);
+    struct change *change = change_of(&w, c);
+    rules_audit(w.in, w.ledger, NULL, count_collision, &before);
+    intent_apply(w.in, change);
+    rules_audit(w.in, w.ledger, NULL, count_collision, &after);
+    admission_judge(w.in, w.ledger, NULL, &v);
+    bool reported = merge == MERGE_AUDIT ? after > before : v.by_id.n > 0;
+    admission_done(&v);
+    change_free(change);
+    world_close(&w);
+    return reported;
+}
+
+static void concurrent_violations_are_reported(void **state)
+{
+    (void)state;
+    size_t hidden = 0;
+    const struct rule *rule;
+    const struct rules_case *c;
+    for (struct rule_cursor at = {0}; (rule = rules_each(&at));) {
+        if (rule->refuses && (rule->type == RULE_OBJECT || rule->type == RULE_SITE) &&
+            rule->merge == MERGE_UNSTATED)
+            fail_msg("%s does not say what concurrent changes lead to", rule->name);
+        for (size_t k = 0; (c = case_at(k)); k++) {
+            if ((rule->merge != MERGE_AUDIT && rule->merge != MERGE_ADMISSION) ||
+                strcmp(c->rule, rule->name) != 0 || count_says(c) == 0 ||
+                c->says[0].code[0] == 'W' || is_reported_when_merged(c, rule->merge))
+                continue;
+            if (strstr(c->says[0].at, "/management")) /* in the other order it only needs consent */
+                continue;
+            print_message("    case %zu of %s is not reported: %s\n", k, rule->name, c->says[0].at);
+            hidden++;
+        }
+    }
+    assert_int_equal(hidden, 0);
+}
+
 /* --- docs/rules.md --- */
 
 /* Operators search the page for the text of a message, so here the wording is the subject. */
@@ -332,6 +386,7 @@ int main(void)
         cmocka_unit_test(refusals_and_warnings_are_exact),
         cmocka_unit_test(what_is_right_passes_in_silence),
         cmocka_unit_test(every_rule_has_a_case),
+        cmocka_unit_test(concurrent_violations_are_reported),
         cmocka_unit_test(names_of_rules_are_unique),
         cmocka_unit_test(the_table_has_what_rules_say),
     };

@@ -45,6 +45,7 @@ function Progress({ change }: { change: string }) {
       />
       <div class="review">
         <Callout problem={problem ?? data?.reason ?? ours?.problem} />
+        <Callout problem={ours?.unasked} warning />
         {finished ? (
           <Result record={data} states={states} />
         ) : (

@@ -14,11 +14,14 @@ interface Rollout {
   results: NodeResult[];
   running: boolean;
   problem?: Problem;
+  /** Nodes could not be asked for concurrent edits. */
+  unasked?: Problem;
 }
 
 interface Answer {
   change?: string | null;
   nodes?: NodeResult[];
+  warnings?: Problem[];
 }
 
 type Progress = { type: "plan"; change: string } | ({ type: "progress" } & NodeResult);
@@ -57,12 +60,12 @@ export async function apply(request: Request, plan: Plan | undefined, onAccepted
     go("applying", { change });
   }
   try {
-    const { change, nodes = [] } = await send(request, plan, (event) => {
+    const { change, nodes = [], warnings } = await send(request, plan, (event) => {
       if (event.type === "plan") accept(event.change);
       else update({ results: [event, ...(state?.results ?? []).filter(({ node }) => node !== event.node)] });
     });
     if (!state) accept(change);
-    update({ results: nodes, running: false });
+    update({ results: nodes, running: false, unasked: warnings?.find(({ detail }) => detail === "unasked") });
     announcement.value = `State of the change: ${worstOf(nodes.map((node) => node.state))}.`;
     if (!change) await refreshCluster();
   } catch (error) {

@@ -5,6 +5,7 @@ import type { LiveObject } from "../api/readings";
 import { toYaml } from "../change/yaml";
 import { href, params, setParams, view } from "../frame/router";
 import { deselect, focusDetails, selected } from "../frame/selection";
+import { Conflicts, type Conflict } from "../history/Conflicts";
 import { guests, health } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { ratePeriodMs } from "../live/rates";
@@ -35,7 +36,7 @@ function Body({ item }: { item: Item }) {
   const node = chosen ?? item.on.find((one) => !health.value.away.has(one)) ?? item.on[0] ?? "";
   const tab = tabsOf(item).find((one) => one === params.value.tab) ?? "View";
   const Tab = TABS[tab];
-  const { data, problem } = useQuery<LiveObject>(
+  const { data, problem } = useQuery<LiveObject & { conflict?: Conflict }>(
     "object.show",
     item.objectId ? { kind: item.kind, name: item.name, node: node || undefined } : undefined,
     { on: ["change", "object"], everyMs: tab === "Stats" ? ratePeriodMs.value : 10_000 },
@@ -63,6 +64,7 @@ function Body({ item }: { item: Item }) {
         )}
       </div>
       <Callout problem={problem} />
+      {data?.conflict && <Conflicts rows={[data.conflict]} />}
       <Tab
         key={params.value.to}
         item={item}

@@ -94,7 +94,12 @@ story(
       await user.fill({ "MAC ageing time (s)": "11" });
       await user.apply("Apply to 2 nodes");
       await user.see("waiting", user.panel("Nodes"));
+      await user.see(/n3 could not be asked for concurrent edits/);
       await lab.lab("heal", "n3");
+      await user.open("Switches");
+      await user.choose("lan", "View");
+      await user.see("Keep this version…");
+      await user.inspect("conflict-in-details");
       await user.open("History");
       await user.click("Conflicts 1");
       await user.inspect("conflicts");

@@ -1,5 +1,5 @@
 /* Settings that nodes before version 0.3 would not apply. */
-#include "intent/newer.h"
+#include "intent/requirement.h"
 
 #include "world.h"
 
@@ -14,7 +14,8 @@ static void only_a_list_of_cpus_is_new(void **state)
         struct world w;
         world_open(&w);
         world_do(&w, what("vale fast nodes=n1 cpu=%s", rows[i].cpu));
-        assert_int_equal(newer_settings_used(w.in), rows[i].is_new);
+        const struct object *o = intent_find(w.in, KIND_VALE, "fast", NULL, NULL);
+        assert_int_equal(requirement_unmet(w.in, o, "n2", LEVEL_0_2).field != NULL, rows[i].is_new);
         world_close(&w);
     }
 }

@@ -1,0 +1,76 @@
+/* collisions.c: see converge/collisions.h. The audit reads all objects, so it runs apart from
+ * changes, and the more seldom the longer it takes. */
+#include "agent/converge/collisions.h"
+
+#include <stdlib.h>
+
+#include "agent/converge/health.h"
+#include "agent/members.h"
+#include "base/mem.h"
+#include "rules/rules.h"
+
+enum {
+    DELAY_MS = 1000,
+    DELAY_PER_COST = 100, /* the audit takes at most 1 % of the time */
+    CHEAP_MS = 20,
+    COLLISIONS_MAX = 1024, /* conflicts.list has all */
+};
+
+struct collisions {
+    struct collision {
+        object_id object;
+        struct err reason;
+    } * v;
+    size_t n, cap;
+    uint64_t audited; /* the agent's generation + 1; 0: never */
+    time_ms due, cost_ms;
+};
+
+void collisions_make(struct agent *a)
+{
+    a->collisions = PART_NEW(a, struct collisions);
+    a->collisions->due = TIME_NEVER;
+}
+
+static void on_found(void *ctx, const struct object *o, const struct err *e)
+{
+    struct collisions *l = ctx;
+    if (l->n < COLLISIONS_MAX)
+        VEC_PUSH(l, ((struct collision){o->id, *e}));
+}
+
+bool collisions_look(struct agent *a)
+{
+    struct collisions *l = a->collisions;
+    if (l->audited == a->generation + 1 || a->members->n < 2)
+        return false;
+    time_ms now = agent_now(a);
+    size_t had = l->n;
+    if (l->due == TIME_NEVER) /* the reply to a repair should not report the collision */
+        l->due = had && l->cost_ms <= CHEAP_MS ? now : now + DELAY_MS + DELAY_PER_COST * l->cost_ms;
+    if (now < l->due)
+        return false;
+    l->n = 0;
+    l->audited = a->generation + 1;
+    l->due = TIME_NEVER;
+    rules_audit(a->intent, a->ledger, a->node, on_found, l);
+    l->cost_ms = agent_now(a) - now;
+    return had || l->n;
+}
+
+void collisions_judge(struct agent *a)
+{
+    for (size_t i = 0; i < a->collisions->n; i++)
+        health_note(a, &a->collisions->v[i].object, OBJ_DEGRADED, &a->collisions->v[i].reason);
+}
+
+time_ms collisions_deadline(const struct agent *a)
+{
+    return a->collisions->due;
+}
+
+void collisions_done(struct agent *a)
+{
+    free(a->collisions->v);
+    *a->collisions = (struct collisions){.due = TIME_NEVER};
+}

@@ -1,0 +1,151 @@
+/* fences.c: see edit_lease/fences.h. */
+#include "agent/edit_lease/fences.h"
+
+#include <stdlib.h>
+
+#include "agent/edit_lease/protocol.h"
+#include "agent/peers/call.h"
+#include "agent/reply.h"
+#include "base/mem.h"
+
+enum {
+    ASKING_MAX = 256,
+    WAIT_MS = 3500,      /* for a member's response; a little more than CALL_SILENCE_MS */
+    WAIT_AGAIN_MS = 250, /* for one that has failed to respond before */
+    TERM_NODE_BITS = 24, /* a term is a counter, followed by the start of the grantor's ID */
+};
+
+struct fence {
+    struct agent *agent;
+    struct fences *all;
+    node_id member;
+    enum { FENCE_DUE, FENCE_ASKING, FENCE_ACCEPTED, FENCE_FAILED } state;
+    struct agent_task *task;
+    time_ms at;         /* of the last request or failure */
+    time_ms wait_until; /* 0: grants have not begun to wait */
+};
+
+void fences_begin(struct agent *a, struct fences *f)
+{
+    const uint8_t *id = a->identity.self.b;
+    int64_t counter = (f->rival >> TERM_NODE_BITS) % (LEASE_TERM_MAX >> TERM_NODE_BITS) + 1;
+    f->term = counter << TERM_NODE_BITS | id[0] << 16 | id[1] << 8 | id[2];
+    f->rival = 0;
+}
+
+static void fence_finish(struct fence *x, bool accepted)
+{
+    x->task = NULL;
+    x->state = accepted ? FENCE_ACCEPTED : FENCE_FAILED;
+    x->at = agent_now(x->agent);
+    x->all->asking--;
+    x->all->changed = true;
+}
+
+static void on_response(void *ctx, struct value *result)
+{
+    struct fence *x = ctx;
+    struct fences *f = x->all;
+    int64_t term = value_get_int(result, "term", 0);
+    if (term == f->term)
+        head_table_report(&f->heads, &x->member, value_get(result, "heads"));
+    else if (term > f->rival && term <= LEASE_TERM_MAX)
+        f->rival = term;
+    fence_finish(x, term == f->term);
+    value_free(result);
+}
+
+static void on_failure(void *ctx, const struct errs *errs, const struct errs *warnings)
+{
+    (void)errs, (void)warnings;
+    fence_finish(ctx, false);
+}
+
+static void fence_send(struct agent *a, struct fence *x)
+{
+    const struct agent_sink sink = {x, sink_skips, on_response, on_failure};
+    struct value *params = value_map();
+    value_set_int(params, "term", x->all->term);
+    x->state = FENCE_ASKING;
+    x->all->asking++;
+    struct agent_task *task = lease_call(a, &x->member, LEASE_FENCE, params, &sink);
+    if (x->state == FENCE_ASKING)
+        x->task = task;
+}
+
+static struct fence *fence_of(struct agent *a, struct fences *f, const node_id *member)
+{
+    struct fence *x = map_get(&f->by_member, member->b, ID_BYTES);
+    if (!x) {
+        x = MEM_NEW(struct fence);
+        *x = (struct fence){.agent = a, .all = f, .member = *member};
+        map_set(&f->by_member, member->b, ID_BYTES, x);
+    }
+    return x;
+}
+
+time_ms fences_advance(struct agent *a, struct fences *f)
+{
+    time_ms now = agent_now(a), until = 0;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        if (!lease_member_takes_part(a, m))
+            continue;
+        struct fence *x = fence_of(a, f, &m->is.id);
+        if (m->moved_at > x->at)
+            fences_repeat(f, &m->is.id);
+        if (x->state == FENCE_FAILED && lease_member_may_be_retried(a, m, x->at)) {
+            x->state = FENCE_DUE;
+            x->wait_until = now + WAIT_AGAIN_MS;
+        }
+        if (!x->wait_until)
+            x->wait_until = now + WAIT_MS;
+        if (x->state == FENCE_DUE && f->asking < ASKING_MAX)
+            fence_send(a, x);
+        if ((x->state == FENCE_DUE || x->state == FENCE_ASKING) && x->wait_until > until)
+            until = x->wait_until;
+    }
+    return until > now ? until : 0;
+}
+
+void fences_repeat(struct fences *f, const node_id *member)
+{
+    struct fence *x = map_get(&f->by_member, member->b, ID_BYTES);
+    if (!x || x->state == FENCE_DUE || x->state == FENCE_ASKING)
+        return;
+    x->state = FENCE_DUE;
+    x->wait_until = 0;
+}
+
+void fences_write_unasked(const struct agent *a, const struct fences *f, struct value *grant)
+{
+    struct value *list = NULL;
+    int64_t unreachable = 0;
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        const struct fence *x = map_get(&f->by_member, m->is.id.b, ID_BYTES);
+        if (m->is.removed || (x && x->state == FENCE_ACCEPTED && lease_member_takes_part(a, m)))
+            continue;
+        unreachable += !member_is_reached(m) || !member_lacks_level(m, LEVEL_0_4);
+        list = list ? list : value_set(grant, "unasked", value_list());
+        if (list->n < LEASE_UNASKED_MAX)
+            value_add(list, value_text(m->name));
+    }
+    if (unreachable)
+        value_set_int(grant, "unreachable", unreachable);
+}
+
+static void fence_free(void *p)
+{
+    struct fence *x = p;
+    if (x->task)
+        deferred_reply_forget((struct deferred_reply *)x->task);
+    free(x);
+}
+
+void fences_end(struct fences *f)
+{
+    map_done_with(&f->by_member, fence_free);
+    head_table_done(&f->heads);
+    *f = (struct fences){.rival = f->rival > f->term ? f->rival : f->term};
+}

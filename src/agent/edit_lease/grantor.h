@@ -1,0 +1,21 @@
+/* grantor.h: grants edit leases in the order of the requests.
+ *
+ * Any node does so when it is asked. All of its state is in memory, and is rebuilt from the members
+ * (fences.h). */
+#ifndef KAR_AGENT_EDIT_LEASE_GRANTOR_H
+#define KAR_AGENT_EDIT_LEASE_GRANTOR_H
+
+#include "agent/state.h"
+
+void grantor_make(struct agent *a);
+struct agent_task *grantor_acquire(struct agent *a, const node_id *from, const struct value *params,
+    const struct agent_sink *sink);
+void grantor_release(struct agent *a, const node_id *from, const struct value *params);
+/* This node has accepted the term. If it is another grantor's, its own ends. */
+void grantor_follow(struct agent *a, int64_t term);
+bool grantor_work(struct agent *a);
+time_ms grantor_deadline(const struct agent *a);
+/* Ends the term. Waiting requests are told to ask again. */
+void grantor_stop(struct agent *a);
+
+#endif

@@ -1,0 +1,36 @@
+/* protocol.c: see edit_lease/protocol.h. */
+#include "agent/edit_lease/protocol.h"
+
+#include "agent/peers/call.h"
+
+enum { RETRY_MIN_MS = 1000, RETRY_MAX_MS = 15000 };
+
+bool lease_member_takes_part(const struct agent *a, const struct cluster_member *m)
+{
+    return ID_EQ(&m->is.id, &a->identity.self) ||
+           (agent_may_ask(a, m) && !m->diverged && !member_lacks_level(m, LEVEL_0_4));
+}
+
+/* In a large cluster, two members seldom exchange packets. */
+bool lease_member_may_be_retried(
+    const struct agent *a, const struct cluster_member *m, time_ms failed_at)
+{
+    struct member_life life;
+    bool heard = a->gossip && gossip_member(a->gossip, &m->is.id, &life) &&
+                 life.heard != TIME_NEVER && life.heard > failed_at;
+    return m->moved_at > failed_at ||
+           agent_now(a) >= failed_at + (heard ? RETRY_MIN_MS : RETRY_MAX_MS);
+}
+
+struct agent_task *lease_call(struct agent *a, const node_id *to, enum lease_method method,
+    struct value *params, const struct agent_sink *sink)
+{
+    static const char *const names[] = {[LEASE_ACQUIRE] = "lease.acquire",
+        [LEASE_RELEASE] = "lease.release",
+        [LEASE_FENCE] = "lease.fence"};
+    struct agent_task *task = ID_EQ(to, &a->identity.self)
+                                  ? a->api.lease(a, method, to, params, sink)
+                                  : agent_ask(a, ID_TEXT(to), names[method], params, sink);
+    value_free(params);
+    return task;
+}

@@ -1,0 +1,25 @@
+/* protocol.h: what the grantor and the holders of edit leases share (docs/adr/0066). */
+#ifndef KAR_AGENT_EDIT_LEASE_PROTOCOL_H
+#define KAR_AGENT_EDIT_LEASE_PROTOCOL_H
+
+#include "agent/members.h"
+#include "agent/state.h"
+
+enum {
+    LEASE_POLL_MS = 2000,   /* a request that has to wait gets a response after this time */
+    LEASE_MS = 5000,        /* then a lease that blocks another is revoked */
+    LEASE_ASKING_MAX = 16,  /* requests of one node that wait at the grantor */
+    LEASE_UNASKED_MAX = 32, /* names in a grant */
+};
+
+/* Whether the member, which may be this node, is reachable and supports leases. */
+bool lease_member_takes_part(const struct agent *a, const struct cluster_member *m);
+/* Whether a member whose request failed at this time is worth another. */
+bool lease_member_may_be_retried(
+    const struct agent *a, const struct cluster_member *m, time_ms failed_at);
+/* Sends a request to a member, or to this node. Takes `params` over. The sink may be called before
+ * it returns, and the returned task is then gone. */
+struct agent_task *lease_call(struct agent *a, const node_id *to, enum lease_method method,
+    struct value *params, const struct agent_sink *sink);
+
+#endif
