@@ -144,6 +144,16 @@ else()
     sim_test(sim_address_broken address_run broken)
 endif()
 
+# Concurrent edits of one object, while holders and grantors of leases die.
+cluster_program(edits_run SOURCES cluster_crypto.c ledger_world.c edits_run.c
+    WRAP ${cluster_cheap} lease_keys_wait_for stream_head_is_applied conflict_edit_bases edit_lease_commit)
+if(KAR_SANITIZE)
+    sim_soak(sim_edits 3 20 edits_run SEEDS)
+else()
+    sim_soak(sim_edits 20 300 edits_run SEEDS)
+    sim_test(sim_edits_broken edits_run broken)
+endif()
+
 # VNIs that change hands while nodes are stopped, paused, cut off or restored.
 cluster_program(vni_run SOURCES cluster_crypto.c ledger_world.c vni_run.c
     WRAP ${cluster_cheap} vni_reuse_fact)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# lint.sh format|shellcheck|clang-tidy|analyzer [N/OF]: runs a linter on the tracked files, or on every
+# lint.sh format|shellcheck|flake8|clang-tidy|analyzer [N/OF]: runs a linter on the tracked files, or on every
 # OFth of them. With KAR_CHANGED_ONLY, on those that differ from the upstream branch (else from main), or
 # if none does, on those of the last commit.
 #
@@ -64,7 +64,8 @@ shellcheck)
     settings=$(shellcheck --version && cat .shellcheckrc) || exit 1
     { files | xargs -r grep -lE '^#!.*(sh|bash)$'; files '*.sh'; } | sort -u | for_each shellcheck_one
     ;;
+flake8) files '*.py' | xargs -r flake8 --max-line-length 120 --extend-ignore E203 ;;
 clang-tidy) clang_tidy '-clang-analyzer-*' ;;
 analyzer) clang_tidy '' ;;
-*) echo "usage: $0 format|shellcheck|clang-tidy|analyzer [N/OF]" >&2 && exit 2 ;;
+*) echo "usage: $0 format|shellcheck|flake8|clang-tidy|analyzer [N/OF]" >&2 && exit 2 ;;
 esac
