@@ -29,6 +29,7 @@ static void add_subjects(struct rules *r, bool committed)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each(r->in, -1, &i));) {
+        yield();
         if (is_committed(r->in, o) != committed)
             continue;
         const struct subject s = {.op = r->subjects.n, .after = o};

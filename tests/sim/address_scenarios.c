@@ -54,6 +54,20 @@ static void spent_once(struct cluster *c, struct cnode *n)
     EXPECT(c, ports_create(&n[2], "cut", 8) == 7);
 }
 
+/* All drafts draw the same address at first, and some are validated after it has been assigned. */
+static void parallel(struct cluster *c, struct cnode *n)
+{
+    enum { PORTS = 150 };
+    web_create(c, "10.1.0.0/24");
+    for (unsigned i = 0; i < PORTS; i++) {
+        port_ask(&n[i % 3 == 0], what("p%u", i), &n[2], "");
+        if (i >= 100)
+            given_run(c, i % 4);
+    }
+    for (unsigned i = 0; i < PORTS && !c->failure[0]; i++)
+        AWAIT(c, 30000, port_at(n, what("p%u", i)));
+}
+
 static void named(struct cluster *c, struct cnode *n)
 {
     char ip[IP_TEXT];
@@ -259,6 +273,7 @@ static void routed_later(struct cluster *c, struct cnode *n)
 const struct scenario address_scenarios[] = {
     {"split", 3, false, split},
     {"spent_once", 3, false, spent_once},
+    {"parallel", 3, false, parallel},
     {"named", 3, false, named},
     {"shared", 3, false, shared},
     {"dead_node", 4, false, dead_node},

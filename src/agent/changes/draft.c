@@ -598,8 +598,16 @@ int draft_make(struct agent *a, const struct draft_ask *ask, struct draft *ret)
     return r;
 }
 
-/* Ports that are created at the same time draw the same address at first. No node's check depends
- * on which one each gets in the end. */
+bool draft_assigns_address(const struct draft *d)
+{
+    for (size_t i = 0; i < d->change->ops_n; i++)
+        if (value_get(d->change->ops[i].object->spec, "assigned_address"))
+            return true;
+    return false;
+}
+
+/* Ports that are created at the same time draw the same address at first. A node's approval does
+ * not depend on which one each gets in the end. */
 static bool spec_same(const struct value *a, const struct value *b)
 {
     if (!value_get(a, "assigned_address") || !value_get(b, "assigned_address"))

@@ -62,6 +62,8 @@ int draft_take(struct agent *a, struct draft *d);
 void draft_rules_again(struct agent *a, struct draft *d);
 /* Whether two drafts of the same documents ask the same of every node. */
 bool draft_is_same(const struct draft *a, const struct draft *b);
+/* Whether a port of the draft has an address that kar chose. */
+bool draft_assigns_address(const struct draft *d);
 /* Our name as the change leaves it. */
 const char *draft_self(const struct agent *a, const struct draft *d);
 /* The draft against the live kernel here, and its preview. */

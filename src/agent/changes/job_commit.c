@@ -24,6 +24,7 @@ enum {
     DECISION_MS = 5000,   /* as long as it takes to find acceptors dead */
     OWN_LEASE_MS = 15000, /* the longest wait of a change without documents */
     ROUNDS_MAX = 3,       /* of validation by the other nodes */
+    TAKEN_ROUNDS_MAX = 8,
 };
 
 /* --- commit ----------------------------------------------------------------------------------- */
@@ -243,21 +244,26 @@ static void validate(struct agent *a, struct job *j)
     asked_start(a, j);
 }
 
+static void validation_discard(struct job *j)
+{
+    unsigned rounds = j->asked.rounds;
+    asked_done(&j->asked);
+    j->asked.rounds = rounds;
+    j->validated = false;
+}
+
 /* The intent has changed since the draft. The nodes' validation still applies to the same
  * operations, and in the end to any: each node validates again before it configures anything. */
 static void job_draft_again(struct agent *a, struct job *j)
 {
     struct draft old = j->draft;
-    unsigned rounds = j->asked.rounds;
     j->validated &= job_draft(a, j) == 0 && !j->draft.repeated &&
-                    (draft_is_same(&old, &j->draft) || rounds >= ROUNDS_MAX);
+                    (draft_is_same(&old, &j->draft) || j->asked.rounds >= ROUNDS_MAX);
     draft_done(&old);
-    if (j->validated) {
+    if (j->validated)
         draft_kernel(a, &j->draft);
-        return;
-    }
-    asked_done(&j->asked);
-    j->asked.rounds = rounds;
+    else
+        validation_discard(j);
 }
 
 /* The change of an earlier request stands for this one. */
@@ -302,8 +308,23 @@ static bool job_conclude(struct agent *a, struct job *j)
     return false;
 }
 
+/* A node may have validated the draft after a concurrent change took the address that kar chose.
+ * The job then waits for all changes in progress, and has its next draft validated. */
+static bool retry_taken_address(struct agent *a, struct job *j)
+{
+    if (!j->lease || j->asked.rounds >= TAKEN_ROUNDS_MAX ||
+        !asked_rejected_with(j, ERR_ADDRESS_TAKEN) || !draft_assigns_address(&j->draft))
+        return false;
+    validation_discard(j);
+    j->draft.keys.barrier = true;
+    lease_take(a, j);
+    return true;
+}
+
 bool job_continue(struct agent *a, struct job *j)
 {
+    if (retry_taken_address(a, j))
+        return true;
     if (!j->ask.dry && j->generation != a->generation)
         job_draft_again(a, j);
     if (j->draft.repeated)

@@ -248,6 +248,15 @@ bool asked_over(const struct job *j)
     return j->asked.left == 0;
 }
 
+bool asked_rejected_with(const struct job *j, enum err_code code)
+{
+    for (size_t i = 0; i < j->asked.n; i++)
+        for (size_t k = 0; k < j->asked.v[i]->errs.n; k++)
+            if (j->asked.v[i]->errs.v[k].code == code)
+                return true;
+    return false;
+}
+
 /* The next that is to be asked, of all jobs in their order. */
 static struct asked_node *asked_next(struct agent *a)
 {
