@@ -228,6 +228,17 @@ static void warn_of_ports(struct cli *c, const struct value *removal)
     value_free(warnings);
 }
 
+static void warn_of_unreceived(struct cli *c, const struct value *plan)
+{
+    const struct value *w = entry_with(value_get(plan, "warnings"), "detail", "unreceived-changes");
+    struct value *warnings = value_list();
+
+    if (w && !cli_speaks_json(c))
+        value_add(warnings, value_clone(w));
+    warnings_print(&c->err, warnings);
+    value_free(warnings);
+}
+
 /* plan NULL: the dry run failed, which does not prove that the command will. */
 static int judge_call(struct cli *c, struct request *r, const struct call *call, struct value *plan)
 {
@@ -239,6 +250,7 @@ static int judge_call(struct cli *c, struct request *r, const struct call *call,
         documents_print(&c->err, value_get(plan, "docs"));
         notices_print(c, r, plan);
     }
+    warn_of_unreceived(c, plan);
     if (asks)
         return cli_ask(c, call->question ? call->question : "continue?") ? CONSENT_GIVEN
                                                                          : declined(c);

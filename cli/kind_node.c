@@ -214,7 +214,7 @@ static const struct command commands[] = {
                  "only on "
                  "it, and removes it from node lists. Its name and VNIs become available again. "
                  "The host's network is left unchanged. Asks for confirmation on a terminal. "
-                 "Without a terminal, a reachable node with guests requires --yes or --force.",
+                 "Without a terminal, prints its warnings and continues.",
         .example = "karctl node remove n3 -m 'hardware failure'\nkarctl node remove n3 "
                    "--dry-run\nkarctl node remove n3 --with-admitted -m 'key compromised'\nkarctl "
                    "node remove n1 n3 --lost --force",

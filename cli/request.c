@@ -78,7 +78,10 @@ static void set_pairs(const struct invocation *in, struct request *r, enum optio
     for (size_t i = 0; (text = given_each(in, id, &i));) {
         size_t n = strcspn(text, "=");
         char *key = mem_strndup(text, n);
-        if (n > 0 && text[n] && text[n + 1])
+        if (id == O_WHERE && value_get(map, key))
+            err_set(errs_add(&r->errs), ERR_USAGE, what("--where names %.64s twice", key), NULL,
+                fix("give each field once; separate the entries of a list with commas"));
+        else if (n > 0 && text[n] && text[n + 1])
             value_set_text(map, key, text + n + 1);
         else
             err_set(errs_add(&r->errs), ERR_USAGE, what("%.64s is not %s", text, noun), NULL,

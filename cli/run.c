@@ -34,6 +34,22 @@ int cli_fail(struct cli *c, const struct err *e)
     return (int)err_exit_code(e->code);
 }
 
+/* After a read with --current. The result of a change has its own warnings. */
+static void unasked_print(struct cli *c, const struct value *answer)
+{
+    if (!value_get(answer, "unasked") || value_get(answer, "warnings"))
+        return;
+    struct value *names = value_clone(value_get(answer, "unasked"));
+    struct buf text = BUF_INIT;
+    value_make_printable(names);
+    value_to_words(names, ", ", &text);
+    fflush(c->out.f);
+    screen_style(&c->err, STYLE_WARN, "warning:");
+    screen_printf(&c->err, " the latest changes of %s may be missing\n", buf_cstr(&text));
+    buf_done(&text);
+    value_free(names);
+}
+
 int cli_fail_answer(struct cli *c, const struct request *r, const struct value *error)
 {
     const char *code = value_get_text(error, "code");
@@ -44,6 +60,7 @@ int cli_fail_answer(struct cli *c, const struct request *r, const struct value *
     } else {
         errors_from_value(error, &errs);
         print_errors(c, &errs, r ? &r->input : NULL);
+        unasked_print(c, error);
         errs_done(&errs);
     }
     return (int)err_exit_code(code ? err_code_from_text(code) : ERR_INTERNAL);
@@ -157,6 +174,7 @@ int cli_print(struct cli *c, const struct view *v, struct value *result)
         fflush(c->out.f);
         v->remark(&c->err, result);
     }
+    unasked_print(c, result);
     return v->exit ? v->exit(result) : EXIT_DONE;
 }
 

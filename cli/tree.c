@@ -72,7 +72,7 @@ const struct option options[O_COUNT] = {
         "reset a field to its default; may be repeated"},
     [O_IF_PRESENT] = {"if-present", 0, OF_NOTHING, false, NULL, "succeed if it is already absent"},
     [O_WHERE] = {"where", 0, OF_TEXT, true, "FIELD=VALUE",
-        "list only objects whose field has or contains VALUE; may be repeated"},
+        "list only objects whose field has or contains VALUE; repeat for other fields"},
     [O_BY] = {"by", 0, OF_TEXT, false, "AUTHOR", "only changes by this author"},
     [O_BEFORE] = {"before", 0, OF_CHANGE, false, "CHANGE", "only changes older than CHANGE"},
     [O_AFTER] = {"after", 0, OF_TEXT, false, "CURSOR",

@@ -479,8 +479,21 @@ const struct view view_doctor = {.print = print_doctor, .exit = exit_of_doctor};
 
 /* --- conflicts ------------------------------------------------------------------------------- */
 
+/* Name and nodes are shown only where the versions differ. */
+static void add_if_different(
+    const struct value *edit, const struct value *other, const char *member, struct buf *b)
+{
+    const struct value *v = value_get(edit, member);
+
+    if (!v || !value_get(other, member) || value_equal(v, value_get(other, member)))
+        return;
+    buf_printf(b, "%s%s=", b->n ? ", " : "", member);
+    value_to_words(v, ",", b);
+}
+
 /* "change 7f3a by root on n1 at 2026-01-31 12:00: tag=110". */
-static void print_edit(struct screen *s, const char *label, const struct value *edit)
+static void print_edit(
+    struct screen *s, const char *label, const struct value *edit, const struct value *winner)
 {
     const char *change = value_get_text(edit, "change"), *author = value_get_text(edit, "author");
     const char *node = value_get_text(edit, "node"), *at = value_get_text(edit, "at");
@@ -493,6 +506,8 @@ static void print_edit(struct screen *s, const char *label, const struct value *
         buf_add_str(&b, "deleted");
     else
         value_to_words(value_get(edit, "spec"), ", ", &b);
+    add_if_different(edit, winner, "name", &b);
+    add_if_different(edit, winner, "nodes", &b);
     screen_printf(s, "  %s: change %s by %s on %s", label, id_short(change, id),
         author ? author : "?", node ? node : "?");
     if (at && strlen(at) > 16)
@@ -538,9 +553,9 @@ void conflict_print(struct screen *s, const struct value *c)
         : lost_by_refusal(edits) ? "has an edit that was rejected"
                                  : "has concurrent edits");
     buf_done(&title);
-    print_edit(s, "in effect", value_get(c, "winner"));
+    print_edit(s, "in effect", value_get(c, "winner"), NULL);
     for (size_t k = 0; value_is(edits, VALUE_LIST) && k < edits->n; k++) {
-        print_edit(s, waiting ? "pending" : "not applied", edits->v[k]);
+        print_edit(s, waiting ? "pending" : "not applied", edits->v[k], value_get(c, "winner"));
         print_alternative(s, edits->v[k]);
     }
     if (fix_)

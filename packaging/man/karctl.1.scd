@@ -1771,7 +1771,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl node remove NAME… \[options\]*
 	Remove a node from the cluster, even if it is unreachable.
 
-	Requires the quorum\. Revokes the node's access, deletes the objects that exist only on it, and removes it from node lists\. Its name and VNIs become available again\. The host's network is left unchanged\. Asks for confirmation on a terminal\. Without a terminal, a reachable node with guests requires \-\-yes or \-\-force\.
+	Requires the quorum\. Revokes the node's access, deletes the objects that exist only on it, and removes it from node lists\. Its name and VNIs become available again\. The host's network is left unchanged\. Asks for confirmation on a terminal\. Without a terminal, prints its warnings and continues\.
 
 	*\-\-with\-admitted*
 		Also remove all nodes that it admitted, recursively.
@@ -2175,7 +2175,7 @@ A change that touches the management interface, an SSH session, the default rout
 	Succeed if it is already absent.
 
 *\-\-where* _FIELD=VALUE_
-	List only objects whose field has or contains VALUE; may be repeated.
+	List only objects whose field has or contains VALUE; repeat for other fields.
 
 *\-\-current*
 	First get all acknowledged changes; exit with 4 if this node is cut off.

@@ -209,9 +209,9 @@ struct agent_api {
     int (*api_token_check)(
         void *ctx, const api_token_hash *hash, const struct api_token **ret, struct err *e);
 
-    /* What another node answers: whether `node` is another one (and reached now), and a method
-     * asked there. */
-    bool (*is_elsewhere)(void *ctx, const char *node, bool reached);
+    /* What another node answers: whether `node` is another one (with `reached`: that is reachable
+     * and has this level), and a method asked there. */
+    bool (*is_elsewhere)(void *ctx, const char *node, bool reached, enum feature_level level);
     struct agent_task *(*ask)(void *ctx, const char *node, const char *method,
         const struct value *params, const struct agent_sink *sink);
 

@@ -173,7 +173,9 @@ bool api_event(struct api_call *call, struct value *event)
 
 void api_fail(struct api_call *call, const struct err *e)
 {
-    call_send(call, "error", err_to_value(e), true);
+    struct value *v = err_to_value(e);
+    value_set(v, "unasked", call->unasked ? value_clone(call->unasked) : NULL);
+    call_send(call, "error", v, true);
 }
 
 void api_fail_all(struct api_call *call, const struct errs *errs, const struct errs *warnings)
@@ -431,12 +433,22 @@ static int peer_check(const struct api_peer *peer, const struct method *m, struc
         fix("run usermod -aG kard %s, then log in again", peer->user));
 }
 
+/* The level that a node needs to answer an AT_NODE_REACHED method with these parameters. */
+static enum feature_level level_of_params(const struct value *params)
+{
+    static const char *const newer[] = {"current", "includes", "source", "where", "limit", "after"};
+    for (size_t i = 0; i < ARRAY_LEN(newer); i++)
+        if (value_get(params, newer[i]))
+            return LEVEL_0_4;
+    return LEVEL_0_1;
+}
+
 /* What another node knows is asked there, and comes back as it was answered. */
 static bool ask_elsewhere(struct api_call *call, const struct method *m, const struct value *params)
 {
     struct agent_api *a = call->agent;
     const char *node = m->at && !call->peer.is_node ? value_get_text(params, "node") : NULL;
-    if (!node || !a->is_elsewhere(a->ctx, node, m->at == AT_NODE_REACHED))
+    if (!node || !a->is_elsewhere(a->ctx, node, m->at == AT_NODE_REACHED, level_of_params(params)))
         return false;
     struct agent_sink sink = api_sink(call);
     api_wait(call, a->ask(a->ctx, node, m->name, params, &sink));

@@ -60,6 +60,8 @@ in_sync "with two versions"
 check_none "edits through the new nodes are not lost" untrue_replies mixed
 check "nor do they conflict" "$(node 1 conflicts)" "no conflicts"
 check "their replies name the old node" "$(replies mixed '.reply.result and .reply.result.unasked != ["n1"]')" 0
+check_has "a new node answers a current read about an old one, and warns" \
+    "$(node 2 port list --node n1 --where switch=lan --current 2>&1)" "latest changes of n1 may be missing"
 must 1 firewall add-rule mixed-list --in udp=1
 must 2 firewall remove-rule mixed-list --in udp=1 --idempotency-key before-upgrade
 before=$(node 1 export firewall switch overlay nic port)
@@ -115,6 +117,12 @@ check_has "show lists the conflict" "$(node 2 firewall show faults-list)" "karct
 token=$(node 2 api-token create crowd --role write -o json | gojq -r .token)
 check "a hundred simultaneous clients are served" \
     "$(python3 "$here/concurrent_clients.py" crowd 100 192.0.2.2:8748 "$token")" '{"active active active": 100}'
+
+ip link set eth0-3 nomaster
+is_unreachable() { [[ $(node 1 node list) == *unreachable* ]]; }
+wait_until is_unreachable
+check_has "the removal of a node that is cut off warns of its changes" \
+    "$(node 1 node remove n3 2>&1)" "changes that exist only on n3 are discarded"
 
 nodes_stop
 check_none "no faults in the logs" nodes_log_faults

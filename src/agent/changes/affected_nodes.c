@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/changes/draft.h"
 #include "agent/confirmation.h"
 #include "agent/converge/object_state.h"
 #include "agent/members.h"
@@ -97,9 +98,21 @@ static void touch_counting(struct touched *t, const struct confirmation *x)
     }
 }
 
-void touched_others(const struct agent *a, const struct change *c, const struct intent *after,
-    struct node_names *ret)
+static const struct object *object_before(
+    const struct agent *a, const struct draft *d, const object_id *id)
 {
+    return intent_get(d->repeated ? d->replaced : a->intent, id);
+}
+
+static const struct intent *intent_after(const struct agent *a, const struct draft *d)
+{
+    return d->repeated ? a->intent : d->after;
+}
+
+void touched_others(const struct agent *a, const struct draft *d, struct node_names *ret)
+{
+    const struct change *c = d->change;
+    const struct intent *after = intent_after(a, d);
     struct touched t = {.a = a, .names = MAP_INIT, .is = mem_alloc(a->members->n + 1)};
     for (size_t i = 0; i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
@@ -113,7 +126,7 @@ void touched_others(const struct agent *a, const struct change *c, const struct 
     touch_counting(&t, confirmation_settled_by(a, c));
     for (size_t i = 0; after && t.left && i < c->ops_n; i++) {
         const object_id *id = &c->ops[i].object->id;
-        touch_nodes(&t, a->intent, intent_get(a->intent, id));
+        touch_nodes(&t, a->intent, object_before(a, d, id));
         touch_nodes(&t, after, intent_get(after, id));
         touch_far(&t, after, id);
     }
@@ -124,19 +137,20 @@ void touched_others(const struct agent *a, const struct change *c, const struct 
     free(t.is);
 }
 
-static bool stands_here(const struct agent *a, const struct intent *in, const object_id *id)
+static bool stands_here(const struct agent *a, const struct intent *in, const struct object *o)
 {
-    const struct object *o = intent_get(in, id);
     if (o && o->kind == KIND_NODE)
         return strcmp(o->name, a->node) == 0;
     return o && !schema_kinds[o->kind].is_managed && intent_on_node(in, o, a->node);
 }
 
-bool touched_here(const struct agent *a, const struct change *c, const struct intent *after)
+bool touched_here(const struct agent *a, const struct draft *d)
 {
-    for (size_t i = 0; i < c->ops_n; i++) {
-        const object_id *id = &c->ops[i].object->id;
-        if (stands_here(a, a->intent, id) || stands_here(a, after, id))
+    const struct intent *after = intent_after(a, d);
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        const object_id *id = &d->change->ops[i].object->id;
+        if (stands_here(a, a->intent, object_before(a, d, id)) ||
+            stands_here(a, after, intent_get(after, id)))
             return true;
     }
     return false;

@@ -5,13 +5,14 @@
 #include "agent/node_names.h"
 #include "agent/state.h"
 
+struct draft;
+
 /* The members but this one on which some object of the change stands, before it or after; whose own
  * node object it edits, since that decides what stands there; and who have an end of a tunnel of
  * which it moves another. ret is the caller's. */
-void touched_others(const struct agent *a, const struct change *c, const struct intent *after,
-    struct node_names *ret);
+void touched_others(const struct agent *a, const struct draft *d, struct node_names *ret);
 /* Whether some object of the change stands on this node, before it or after. */
-bool touched_here(const struct agent *a, const struct change *c, const struct intent *after);
+bool touched_here(const struct agent *a, const struct draft *d);
 /* Whether an end of this overlay on another node stands on what the change puts there. */
 bool touched_rides(const struct agent *a, const struct change *c, const struct object *overlay);
 /* Whether the change gave this node the place of another one: then all that stands here is its. */

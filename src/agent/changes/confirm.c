@@ -48,7 +48,7 @@ struct value *confirm_request(
     value_set_int(v, "for_s", for_s);
     value_set(v, "vnis", vnis_of(a, d->change, OP_DELETE));
     value_add(nodes, value_text(ID_TEXT(&a->identity.self)));
-    touched_others(a, d->change, d->after, &names);
+    touched_others(a, d, &names);
     for (size_t i = 0; i < names.n; i++) {
         const struct cluster_member *m = members_named(a->members, names.v[i]);
         if (!m)

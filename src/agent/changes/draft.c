@@ -638,6 +638,7 @@ void draft_done(struct draft *d)
 {
     change_free(d->change);
     buf_done(&d->bytes);
+    intent_free(d->replaced);
     intent_free(d->before);
     intent_free(d->after);
     yield();

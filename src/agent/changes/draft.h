@@ -25,15 +25,16 @@ struct draft {
     struct value *node;       /* {node, operations, disruptive} of the answer */
     size_t operations_n;
     bool disruptive, provisional;
-    bool by_operator;       /* of documents or an undo, not of the agents */
-    bool gated;             /* of an agent's own change: it passes changes/confirm_gate.h */
-    bool forced;            /* --force, once a node checks it against its kernel */
-    bool undoes;            /* its documents are those of an undo */
-    bool new_line;          /* it removes lost acceptors, and this node decides that alone */
-    bool dry;               /* is not going to be committed: what it makes would have other ids */
-    bool draws;             /* kar chose an address or a subnet that the ledger has yet to grant */
-    bool repeated;          /* `change` is the stored one of an earlier request with the same key */
-    struct lease_keys keys; /* changes/draft_keys.h */
+    bool by_operator; /* of documents or an undo, not of the agents */
+    bool gated;       /* of an agent's own change: it passes changes/confirm_gate.h */
+    bool forced;      /* --force, once a node checks it against its kernel */
+    bool undoes;      /* its documents are those of an undo */
+    bool new_line;    /* it removes lost acceptors, and this node decides that alone */
+    bool dry;         /* is not going to be committed: what it makes would have other ids */
+    bool draws;       /* kar chose an address or a subnet that the ledger has yet to grant */
+    bool repeated;    /* `change` is the stored one of an earlier request with the same key */
+    struct intent *replaced; /* repeated: its objects as they were before it */
+    struct lease_keys keys;  /* changes/draft_keys.h */
     char plan[PLAN_ID_TEXT]; /* the same documents on the same state have the same */
     struct errs errs, warnings;
     size_t rules_from, rules_to; /* which of the warnings are the rules' */

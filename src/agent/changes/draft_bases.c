@@ -65,6 +65,27 @@ static void explain_conflict(
     err_detail(w, "open-conflict");
 }
 
+static void explain_closed(const struct object *live, const struct revision *r, struct err *w)
+{
+    err_set(w, ERR_FIELD_CONFLICT, what("this change closes the conflict of %s", TITLE_OF(live)),
+        why("an undo or a rollback does not list the edit of change %.8s again",
+            ID_TEXT(&r->change)),
+        offer(fix("that edit remains in the history"),
+            action_call(NULL, "history.show", "change", what("%.8s", ID_TEXT(&r->change)))));
+    err_detail(w, "closed-conflict");
+}
+
+void draft_warn_of_conflicts(const struct agent *a, struct draft *d)
+{
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        const struct entry *entry = intent_entry(a->intent, &d->change->ops[i].object->id);
+        for (size_t k = 1; entry && k < entry->revs_n && d->warnings.n < ERRS_MAX / 2; k++)
+            if (entry->revs[k]->standing != CHANGE_PENDING)
+                explain_conflict(
+                    entry->revs[0]->object, entry->revs[k], false, errs_add(&d->warnings));
+    }
+}
+
 size_t draft_bases(const struct agent *a, struct draft *d, const struct value *doc, size_t index,
     const struct object *live, const struct object *after, rev_id ret[CHANGE_BASES_MAX])
 {
@@ -77,12 +98,14 @@ size_t draft_bases(const struct agent *a, struct draft *d, const struct value *d
         if (pending && r->type == OP_PUT && overrides(doc, live, r->object))
             n = bases_add(ret, n, &r->rev);
         bool superseded = bases_have(ret, n, &r->rev);
-        bool warns = pending || !after ? r->type == OP_PUT : !superseded;
+        bool warns = pending || !after ? r->type == OP_PUT : !superseded || is_resolution(doc);
         if (!warns || d->warnings.n >= ERRS_MAX / 2) /* a full list would need consent */
             continue;
         struct err *w = errs_add(&d->warnings);
         if (pending)
             explain_pending(live, r, superseded, w);
+        else if (after && superseded)
+            explain_closed(live, r, w);
         else
             explain_conflict(live, r, !after, w);
         err_at(w, "/docs/%zu", index);

@@ -14,5 +14,7 @@
  * many. */
 size_t draft_bases(const struct agent *a, struct draft *d, const struct value *doc, size_t index,
     const struct object *live, const struct object *after, rev_id ret[CHANGE_BASES_MAX]);
+/* The same warnings for a change that is stored already. */
+void draft_warn_of_conflicts(const struct agent *a, struct draft *d);
 
 #endif

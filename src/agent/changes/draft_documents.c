@@ -240,6 +240,19 @@ static bool draft_deletes(const struct draft *d, const object_id *id)
     return false;
 }
 
+/* An unknown node may have been removed with the object, or be mistyped. */
+static void doc_skip_absent(const struct doc *doc)
+{
+    struct draft *d = doc->d;
+    value_add(d->docs, docs_entry_absent(doc->kind->name, doc->name));
+    d->keys.barrier = true; /* it may have just been created for any node */
+    if (doc->node && !intent_node(doc->a->intent, doc->node) &&
+        !named_nic_is_shared(doc->kind, doc->node) && d->warnings.n < ERRS_MAX / 2)
+        err_set(errs_add(&d->warnings), ERR_NODE_UNKNOWN,
+            what("node %.64s does not exist", doc->node), NULL,
+            offer(fix("check the name of the node"), action_list(KIND_NODE, NULL)));
+}
+
 static bool doc_find(struct doc *doc)
 {
     struct err e = {0};
@@ -252,8 +265,7 @@ static bool doc_find(struct doc *doc)
     else if (r < 0)
         draft_keys_absent(doc->d, doc->name, doc->node ? doc->node : doc->a->node);
     if (doc->if_present && (r < 0 ? strcmp(e.detail, DETAIL_ABSENT) == 0 : !doc->live)) {
-        value_add(doc->d->docs, docs_entry_absent(doc->kind->name, doc->name));
-        doc->d->keys.barrier = true; /* it may have just been created for any node */
+        doc_skip_absent(doc);
         return false;
     }
     if (r < 0) {
@@ -321,8 +333,12 @@ static bool doc_taken(struct doc *doc)
                                      strncmp(ID_TEXT(&r->rev), doc->take, n) == 0))
             doc->taken = r->object;
     }
-    if (doc->taken && doc->op == DOC_SET)
+    if (doc->taken && doc->op == DOC_SET) {
+        if (!doc->to && doc->kind->kind != KIND_NODE &&
+            strcmp(doc->taken->name, doc->live->name) != 0)
+            doc->to = doc->taken->name;
         return true;
+    }
     doc_refuse(doc, "/take", ERR_NOT_FOUND,
         what("%s %.64s has no conflicting edit %.64s", doc->kind->name, doc->name, doc->take),
         why("a conflict is resolved with the ID of a change that edited this object"),
@@ -622,7 +638,7 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
         struct doc doc = {.a = a, .d = d, .index = i, .v = docs->v[i], .prunes = prunes};
         if (!doc_read(&doc))
             continue;
-        if (doc.op == DOC_PRUNE || doc.to)
+        if (doc.op == DOC_PRUNE)
             VEC_PUSH(&later, doc);
         if (doc.op == DOC_PRUNE || !doc_find(&doc) || !doc_rev_ok(&doc) || !doc_taken(&doc) ||
             !doc_to_ok(&doc))
@@ -634,13 +650,13 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
         else
             doc_put(&doc);
         if (doc.to)
-            later.v[later.n - 1] = doc; /* with the object that it means */
+            VEC_PUSH(&later, doc);
     }
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
         if (later.v[i].op == DOC_PRUNE)
             doc_prune(&later.v[i], &named);
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
-        if (later.v[i].op != DOC_PRUNE && later.v[i].live)
+        if (later.v[i].op != DOC_PRUNE)
             doc_followers(&later.v[i]);
     if (d->errs.n == 0)
         draft_pools_assign(a, d);

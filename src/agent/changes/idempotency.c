@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/change_log.h"
+#include "agent/changes/draft_bases.h"
 #include "agent/changes/draft_docs.h"
 #include "agent/named.h"
 #include "base/mem.h"
@@ -97,9 +98,8 @@ static int rebuild_docs(
     const struct change *c = d->change;
     const struct value *unchanged = value_get(c->ops[0].request, "unchanged");
     size_t n = value_is(unchanged, VALUE_LIST) ? unchanged->n : 0, next = 0, op = 0;
-    struct intent *before = NULL;
     history_order(a->history);
-    int r = history_before(a, history_find(a->history, &c->id), &before, e);
+    int r = history_before(a, history_find(a->history, &c->id), &d->replaced, e);
     for (size_t i = 0; r == 0 && (op < c->ops_n || (ask->docs && i < ask->docs->n)); i++) {
         yield();
         if (ask->docs && i < ask->docs->n && next < n && value_is(unchanged->v[next], VALUE_INT) &&
@@ -107,10 +107,9 @@ static int rebuild_docs(
             add_unchanged(a, ask->docs->v[i], d->docs);
             next++;
         } else if (op < c->ops_n) {
-            add_operation(before, &c->ops[op++], d->docs);
+            add_operation(d->replaced, &c->ops[op++], d->docs);
         }
     }
-    intent_free(before);
     return r;
 }
 
@@ -151,5 +150,6 @@ int idempotency_recall(struct agent *a, const struct draft_ask *ask, struct draf
     hex_encode(c->root, 2, d->plan);
     r = rebuild_docs(a, ask, d, e);
     d->repeated = r == 0;
+    draft_warn_of_conflicts(a, d);
     return r;
 }

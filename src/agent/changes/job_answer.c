@@ -49,7 +49,7 @@ struct value *job_plan_value(struct agent *a, const struct job *j)
 {
     const struct draft *d = &j->draft;
     struct value *v = value_map(), *nodes = value_list();
-    bool here = j->asked.n == 0 || d->operations_n || touched_here(a, d->change, d->after);
+    bool here = j->asked.n == 0 || d->operations_n || touched_here(a, d);
     value_set_text(v, "plan", d->plan);
     value_set(v, "docs", value_clone(d->docs));
     if (d->node && here)

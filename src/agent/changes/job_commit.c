@@ -122,7 +122,7 @@ void job_commit(struct agent *a, struct job *j, struct store_batch *b)
         edit_lease_commit(j->lease);
     job_index(a, j);
     if (j->ask.wait)
-        others_find(a, j, j->draft.after);
+        others_find(a, j);
     batch_draft(b, &j->draft);
     a->voter_incarnation->signing = j->draft.slot.number != 0;
     POINT("change-drafted");
@@ -280,7 +280,7 @@ static bool job_repeat(struct agent *a, struct job *j)
     j->committed = agent_now(a);
     a->jobs_look = true;
     if (j->ask.wait)
-        others_find(a, j, a->intent);
+        others_find(a, j);
     return job_wait(a, j);
 }
 

@@ -122,3 +122,27 @@ void presence_judge(const struct agent *a, struct draft *d, const struct node_na
         ends_done(&ends);
     }
 }
+
+void presence_warn_of_removed(const struct agent *a, struct draft *d)
+{
+    struct words names = {0};
+    bool any = false;
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        const struct op *op = &d->change->ops[i];
+        if (op->type != OP_DELETE || op->object->kind != KIND_NODE)
+            continue;
+        const struct cluster_member *m = members_of_object(a->members, &op->object->id);
+        if (!m || ID_EQ(&m->is.id, &a->identity.self) || member_is_reached(m))
+            continue;
+        words_add(&names, m->name);
+        any = true;
+    }
+    if (!any)
+        return;
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_NODE_OFFLINE,
+        what("changes that exist only on %s are discarded", words_text(&names)),
+        why("an unreachable node may have accepted changes that no other node has received"),
+        fix("if clients used that node while it was cut off, repeat their changes on another"));
+    err_detail(w, "unreceived-changes");
+}

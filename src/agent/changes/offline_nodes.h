@@ -11,5 +11,7 @@ void presence_why(const struct agent *a, const char *node, struct err *ret);
  * both of its ends, a mesh names in a warning who joins it later. Into the draft's errors and
  * warnings, at its documents. */
 void presence_judge(const struct agent *a, struct draft *d, const struct node_names *away);
+/* Warns if the draft removes nodes whose latest changes may not have arrived. */
+void presence_warn_of_removed(const struct agent *a, struct draft *d);
 
 #endif

@@ -235,7 +235,7 @@ void asked_start(struct agent *a, struct job *j)
     unsigned rounds = j->asked.rounds + 1;
     asked_done(&j->asked);
     j->asked.rounds = rounds;
-    touched_others(a, j->draft.change, j->draft.after, &names);
+    touched_others(a, &j->draft, &names);
     for (size_t i = 0; i < names.n; i++)
         asked_add(a, j, names.v[i]);
     node_names_done(&names);

@@ -24,11 +24,11 @@ struct other {
     bool settled;
 };
 
-void others_find(struct agent *a, struct job *j, const struct intent *after)
+void others_find(struct agent *a, struct job *j)
 {
     struct node_names names = {0};
-    touched_others(a, j->draft.change, after, &names);
-    j->here = touched_here(a, j->draft.change, after);
+    touched_others(a, &j->draft, &names);
+    j->here = touched_here(a, &j->draft);
     for (size_t i = 0; i < names.n; i++) {
         struct other *o = MEM_NEW(struct other);
         o->job = j;

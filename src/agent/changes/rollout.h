@@ -14,7 +14,7 @@ struct others {
 };
 
 /* Before the change is true: which nodes it touches. */
-void others_find(struct agent *a, struct job *j, const struct intent *after);
+void others_find(struct agent *a, struct job *j);
 /* Once it is durable. */
 void others_ask(struct agent *a, struct job *j);
 bool others_settled(const struct job *j);

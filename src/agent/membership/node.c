@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
+#include "agent/changes/offline_nodes.h"
 #include "agent/members.h"
 #include "agent/reply.h"
 #include "base/mem.h"
@@ -313,6 +314,7 @@ static int remove_make(
         for (size_t i = 0; (o = intent_each(a->intent, -1, &i));)
             if (o->kind != KIND_NODE && !(spoilt && ID_EQ(&o->id, &spoilt->id)))
                 add_without(a, d, o, &l);
+        presence_warn_of_removed(a, d);
         r = draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
     }
     object_free(spoilt);

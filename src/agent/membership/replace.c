@@ -10,6 +10,7 @@
 
 #include "agent/changes/clock.h"
 #include "agent/changes/job.h"
+#include "agent/changes/offline_nodes.h"
 #include "agent/changes/version_gate.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
@@ -196,6 +197,7 @@ static int replace_make(
     put_new(a, d, old, new);
     put_followers(a, d, old->name, new->name);
     warn_of_two(d, old, new);
+    presence_warn_of_removed(a, d);
     d->gated = true;
     r = draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
     if (r == 0)

@@ -95,14 +95,14 @@ bool agent_may_ask(const struct agent *a, const struct cluster_member *m)
            (a->gossip && gossip_member(a->gossip, &m->is.id, &life) && life.heard != TIME_NEVER);
 }
 
-bool agent_is_elsewhere(void *ctx, const char *node, bool reached)
+bool agent_is_elsewhere(void *ctx, const char *node, bool reached, enum feature_level level)
 {
     const struct agent *a = ctx;
     const struct object *o = a->founded && node ? intent_node(a->intent, node) : NULL;
     const struct cluster_member *m = o ? members_named(a->members, o->name) : NULL;
     if (!o || strcmp(o->name, a->node) == 0)
         return false;
-    return !reached || agent_may_ask(a, m);
+    return !reached || (agent_may_ask(a, m) && !member_lacks_level(m, level));
 }
 
 static int may_ask(

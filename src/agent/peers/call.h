@@ -15,7 +15,7 @@ enum { CALLS_USERS_MAX = 512, CALLS_USERS_NODE_MAX = 64 /* of them, to one node 
 
 /* The API's functions: whether a node is another one of the cluster, and a method asked there for a
  * user. */
-bool agent_is_elsewhere(void *ctx, const char *node, bool reached);
+bool agent_is_elsewhere(void *ctx, const char *node, bool reached, enum feature_level level);
 struct agent_task *agent_ask_for_user(void *ctx, const char *node, const char *method,
     const struct value *params, const struct agent_sink *sink);
 /* The same for the agent itself. The request is repeated while the other node has too many. */

@@ -1,9 +1,8 @@
-/* object_page.h: the filters and pages of object.list. Pure. */
+/* object_page.h: the filters and pages of object.list. */
 #ifndef KAR_AGENT_QUERY_OBJECT_PAGE_H
 #define KAR_AGENT_QUERY_OBJECT_PAGE_H
 
-#include "api/agent.h"
-#include "intent/intent.h"
+#include "agent/state.h"
 
 struct object_page {
     const struct object **v; /* the caller's */
@@ -11,10 +10,9 @@ struct object_page {
     bool has_more;
 };
 
-/* Errors: ERR_FIELD_MISSING, ERR_FIELD_UNKNOWN, ERR_FIELD_TYPE. */
-int object_filter_check(const struct agent_list_ask *ask, struct err *e);
-/* Pages are ordered by ID, which no edit changes and all nodes agree on. */
-void object_page_select(
-    const struct intent *in, const struct agent_list_ask *ask, struct object_page *ret);
+/* Pages are ordered by ID, which no edit changes and all nodes agree on. Errors, of `where`:
+ * ERR_FIELD_MISSING, and those of schema_set_from_text. */
+int object_page_select(const struct agent *a, const struct agent_list_ask *ask,
+    struct object_page *ret, struct err *e);
 
 #endif

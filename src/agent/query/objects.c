@@ -180,16 +180,17 @@ int agent_object_list(
 {
     struct agent *a = ctx;
     struct live live = {0};
-    struct object_page page;
+    struct object_page page = {0};
     int r = agent_node_known(a, ask->node, e);
     if (r == 0)
-        r = object_filter_check(ask, e);
+        r = object_page_select(a, ask, &page, e);
     if (r == 0)
         r = live_open(a, &live, e);
-    if (r < 0)
+    if (r < 0) {
+        free(page.v);
         return r;
+    }
     struct value *list = value_list();
-    object_page_select(a->intent, ask, &page);
     for (size_t i = 0; i < page.n; i++)
         value_add(list, object_value_of(a, page.v[i], &live));
     live_done(&live);

@@ -42,6 +42,21 @@ static void a_repeated_request_returns_the_first_result(void **state)
     value_free(first);
 }
 
+static void a_repeated_deletion_reports_the_node_of_the_object(void **state)
+{
+    (void)state;
+    apply(0, "{'kind':'switch','name':'z','nodes':'n3'}");
+    for (unsigned node = 0; node < NODES; node++) {
+        const struct value *v = does(node, "change.apply",
+            "{'idempotency_key':'k','docs':[{'op':'delete','kind':'switch','name':'z'}]}");
+        assert_int_equal(count_at(v, "nodes"), 1);
+        expect_text(v, "nodes/0/node", "n3");
+    }
+    expect_text(
+        apply(0, "{'op':'delete','kind':'switch','name':'z','node':'n9','if_present':true}"),
+        "warnings/0/code", "node-unknown");
+}
+
 /* Without the key, each node would create a port of its own. */
 static void a_repetition_waits_for_the_first_attempt(void **state)
 {
@@ -146,6 +161,35 @@ static void pages_survive_changes_and_nodes(void **state)
     assert_int_equal(listed, 8);
 }
 
+static void filters_take_values_as_options_do(void **state)
+{
+    static const char *const rows[][4] = {
+        /* kind, field, a value that one object has, and one that none has */
+        {"switch", "stp", "yes", "no"},
+        {"node", "labels", "rack=a", "row=a"},
+        {"firewall", "in", "tcp=8080", "udp=8080"},
+        {"overlay", "vni", "4096", "4097"},
+        {"port", "address", "10.9.0.7", "10.9.0.8"},
+    };
+    (void)state;
+    apply(0, "{'kind':'switch','name':'lan','spec':{'stp':true}}");
+    apply(0, "{'op':'set','kind':'node','name':'n2','spec':{'labels':{'rack':'a'}}}");
+    apply(0, "{'kind':'firewall','name':'www','spec':{'in':[{'udp':53},{'tcp':'8000-8100'}]}}");
+    apply(
+        0, "{'kind':'nic','name':'eth1','nodes':'all','spec':{'address_pool':'198.51.100.0/24'}}");
+    apply(0, "{'kind':'overlay','name':'red','nodes':'all','spec':{'underlay':'eth1','subnet':'10."
+             "9.0.0/24'}}");
+    apply(0, "{'kind':'port','name':'vm','spec':{'switch':'red','address':'10.9.0.7'}}");
+    for (size_t i = 0; i < 2 * ARRAY_LEN(rows); i++) {
+        const char *const *row = rows[i / 2];
+        const struct value *v = does(0, "object.list",
+            what("{'kind':'%s','where':{'%s':'%s'}}", row[0], row[1], row[2 + i % 2]));
+        assert_int_equal(count_at(v, "objects"), 1 - i % 2);
+    }
+    expect_text(
+        refuses(0, "object.list", "{'kind':'switch','where':{'stp':'maybe'}}"), "at", "/where/stp");
+}
+
 static void history_has_pages_and_filters(void **state)
 {
     (void)state;
@@ -201,6 +245,8 @@ int main(void)
         THREE(absent_differs_from_ambiguous),
         THREE(a_read_can_be_current),
         THREE(pages_survive_changes_and_nodes),
+        THREE(a_repeated_deletion_reports_the_node_of_the_object),
+        THREE(filters_take_values_as_options_do),
         THREE(history_has_pages_and_filters),
         THREE(a_watch_resumes),
     };

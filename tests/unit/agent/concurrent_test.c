@@ -196,6 +196,32 @@ static void a_conflict_stays_until_it_is_resolved(void **state)
     assert_null(at(does(2, "object.show", WWW), "conflict"));
 }
 
+static void a_rename_that_lost_can_be_taken(void **state)
+{
+    const char *rename =
+        "{'idempotency_key':'k','docs':[{'op':'set','kind':'firewall','name':'www','to':'web'}]}";
+    (void)state;
+    apply(0, WWW);
+    cut_off_n3(true);
+    const char *change = what("%s", text_at(does(0, "change.apply", rename), "change"));
+    pass(10);
+    apply(2, RULE("add", "80"));
+    cut_off_n3(false);
+    expect_text(does(1, "change.apply", rename), "warnings/0/detail", "open-conflict");
+    expect_text(apply(1, what("{'op':'set','kind':'firewall','name':'www','take':'%s'}", change)),
+        "warnings/0/detail", "closed-conflict");
+    assert_null(at(does(1, "object.show", "{'kind':'firewall','name':'web'}"), "conflict"));
+}
+
+static void replies_name_a_node_whose_changes_may_be_missing(void **state)
+{
+    (void)state;
+    cut_off_n3(true);
+    expect_text(refuses(0, "object.show", "{'kind':'switch','name':'x','current':true}"),
+        "unasked/0", "n3");
+    expect_text(does(0, "node.remove", "{'name':'n3'}"), "warnings/0/detail", "unreceived-changes");
+}
+
 static void an_unrelated_edit_keeps_a_pending_one(void **state)
 {
     (void)state;
@@ -289,6 +315,8 @@ int main(void)
         THREE(one_tenant_gets_a_host_port),
         THREE(a_host_port_of_two_tenants_is_reported),
         THREE(a_conflict_stays_until_it_is_resolved),
+        THREE(a_rename_that_lost_can_be_taken),
+        THREE(replies_name_a_node_whose_changes_may_be_missing),
         THREE(an_unrelated_edit_keeps_a_pending_one),
         THREE(a_slow_holder_is_fenced),
         THREE(a_new_grantor_waits_for_a_commit),

@@ -63,9 +63,9 @@ static int fake_object_list(
 }
 
 /* n2 is another node and reached, n3 is one and is not. */
-static bool fake_is_elsewhere(void *ctx, const char *node, bool reached)
+static bool fake_is_elsewhere(void *ctx, const char *node, bool reached, enum feature_level level)
 {
-    (void)ctx;
+    (void)ctx, (void)level;
     return strcmp(node, "n2") == 0 || (strcmp(node, "n3") == 0 && !reached);
 }
 

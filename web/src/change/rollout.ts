@@ -60,7 +60,11 @@ export async function apply(request: Request, plan: Plan | undefined, onAccepted
     go("applying", { change });
   }
   try {
-    const { change, nodes = [], warnings } = await send(request, plan, (event) => {
+    const {
+      change,
+      nodes = [],
+      warnings,
+    } = await send(request, plan, (event) => {
       if (event.type === "plan") accept(event.change);
       else update({ results: [event, ...(state?.results ?? []).filter(({ node }) => node !== event.node)] });
     });

@@ -15,6 +15,7 @@ interface Edit {
   node: string;
   author: string;
   standing: string;
+  name?: string;
   nodes?: Json;
   spec?: Spec;
   reason?: Problem;
@@ -28,13 +29,14 @@ export interface Conflict extends ObjectRef {
 }
 
 function openResolve({ kind, name, node, winner }: Conflict, edit: Edit) {
+  const choice = edit === winner ? {} : edit.op === "delete" ? { op: "delete" } : { take: edit.rev };
   openReview({
     title: `Resolve ${titleOf({ kind, name })} with the version from ${edit.node}?`,
     verb: "Resolve",
     keep: "Cancel",
     note: "All versions remain in History.",
     method: "change.apply",
-    params: { docs: [{ op: "set", kind, name, node, take: edit === winner ? undefined : edit.rev }] },
+    params: { docs: [{ op: "set", kind, name, node, ...choice }] },
   });
 }
 
@@ -65,6 +67,7 @@ function Entry(conflict: Conflict) {
                   </b>
                   , {edit === winner ? "in effect" : edit.standing.replace("edited", "superseded")}
                   <p class="mono">
+                    {edit.name && edit.name !== conflict.name && `named ${edit.name}: `}
                     {edit.spec ? inline({ nodes: edit.nodes ?? null, ...edit.spec }) : edit.op}
                   </p>
                   <Callout problem={edit.reason} quiet />
