@@ -286,7 +286,8 @@ struct value *member_object_status(const struct agent *a, const char *node, cons
     value_set_text(v, "state", x->v[1]->s);
     if (x->n > 3 && value_is(x->v[3], VALUE_MAP))
         value_set(v, "reason", err_value_expand(x->v[3]));
-    value_set(v, "since", time_value(x->v[2]->i * 1000));
+    int64_t since_s = x->v[2]->i;
+    value_set(v, "since", time_value(since_s > 0 && since_s <= UINT32_MAX ? since_s * 1000 : 0));
     return v;
 }
 

@@ -129,7 +129,8 @@ struct others { /* what the other members say, and what is known of them */
 static void add_counts(struct value *sum, const struct value *counts)
 {
     for (size_t i = 0; value_is(counts, VALUE_MAP) && i < counts->n; i++)
-        if (value_is(counts->v[i], VALUE_INT))
+        if (value_is(counts->v[i], VALUE_INT) && counts->v[i]->i >= 0 &&
+            counts->v[i]->i < INT32_MAX)
             value_set_int(
                 sum, counts->keys[i], value_get_int(sum, counts->keys[i], 0) + counts->v[i]->i);
 }
