@@ -71,6 +71,7 @@ struct cluster_member {
 
     /* For edit_lease/holder.c. */
     time_ms lease_failed_at;     /* when it last failed as the grantor; 0: never */
+    time_ms lease_asked_at;      /* the first lease request since its last packet; 0: none */
     struct change_place overdue; /* a change of it that a lease waited for in vain; seq 0: none */
     uint64_t overdue_slot;
 };

@@ -156,7 +156,7 @@ endif()
 
 # VNIs that change hands while nodes are stopped, paused, cut off or restored.
 cluster_program(vni_run SOURCES cluster_crypto.c ledger_world.c vni_run.c
-    WRAP ${cluster_cheap} vni_reuse_fact)
+    WRAP ${cluster_cheap} vni_reuse_fact member_lacks_level)
 sim_soak(sim_vni_scenarios 1 10 vni_run SEEDS)
 
 # Every action that an error or a finding offers (actions.h).

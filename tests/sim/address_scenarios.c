@@ -80,7 +80,8 @@ static void named(struct cluster *c, struct cnode *n)
     reserve_at(n, &n[2], ip);
     world_split(c, 4);
     port_ask(n, "late", n, what(",'address':'%s'", ip));
-    EXPECT(c, ports_create(&n[2], "cut", 1) == 1 && strcmp(address_at(&n[2], "cut0"), ip) == 0);
+    port_ask(&n[2], "cut0", &n[2], "");
+    AWAIT(c, TAKEOVER_MS, strcmp(address_at(&n[2], "cut0"), ip) == 0);
     given_run(c, DETECT_MS);
     EXPECT(c, !port_at(n, "late") && ports_create(n, "other", 9) == 9);
     net_heal(&c->net);

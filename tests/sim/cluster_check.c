@@ -5,6 +5,7 @@
 #include "agent/change_log.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/tunnel_pair.h"
+#include "agent/edit_lease/holder.h"
 #include "agent/ledger/quorum.h"
 #include "base/id.h"
 #include "cluster.h"
@@ -444,13 +445,21 @@ bool cluster_check(struct cluster *c)
     return true;
 }
 
-/* The same, but what does not hold yet may hold in a while. */
+static bool a_request_waits(const struct cluster *c)
+{
+    for (unsigned i = 0; i < c->net.n; i++)
+        if (!c->node[i].dead && c->node[i].t.agent && edit_lease_stats(c->node[i].t.agent).waiting)
+            return true;
+    return false;
+}
+
+/* As cluster_check, but what does not hold yet may hold in a while. */
 bool cluster_settle(struct cluster *c, time_ms at_most)
 {
     for (time_ms waited = 0; c->failure[0] == '\0'; waited += SETTLE_STEP_MS) {
         bool last = waited >= at_most;
         c->patient = !last;
-        bool good = cluster_check(c);
+        bool good = (last || !a_request_waits(c)) && cluster_check(c);
         c->patient = false;
         if (good || last)
             return good;

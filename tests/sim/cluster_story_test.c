@@ -70,9 +70,9 @@ static void a_node_joins(void **state)
                     "0.12 n2: has change 1 of n1\n"
                     "0.12 n2: has change 2 of n1\n"
                     "0.12 n2: has change 3 of n1\n"
-                    "0.12 n2: has change 1 of n2\n"
                     "0.12 n2: n1 is alive\n"
                     "0.12 n1: n2 is alive\n"
+                    "0.12 n2: has change 1 of n2\n"
                     "0.12 n2: nic eth2 is active\n"
                     "0.12 n1: has change 1 of n2\n");
     story_end(s);
@@ -136,9 +136,9 @@ static void a_change_goes_to_all(void **state)
                     "3.04 n3: has change 3 of n2\n"
                     "3.04 n3: switch lan is pending\n"
                     "3.04 n1: has change 3 of n2\n"
-                    "3.05 n1: switch lan is active\n"
-                    "3.05 n3: switch lan is active\n"
-                    "3.05 n2: switch lan is active\n");
+                    "3.04 n1: switch lan is active\n"
+                    "3.04 n2: switch lan is active\n"
+                    "3.05 n3: switch lan is active\n");
     story_end(s);
 }
 
@@ -158,10 +158,10 @@ static void a_node_is_killed_and_comes_back(void **state)
     cnode_restart(&s->c.node[2]);
     story_run(s, 5000);
     expect_trace(s, "3.04 n3 dies\n"
-                    "4.76 n1: n3 is suspect\n"
-                    "4.77 n2: n3 is suspect\n"
-                    "7.76 n1: n3 is dead\n"
-                    "7.76 n2: n3 is dead\n"
+                    "4.86 n2: n3 is suspect\n"
+                    "4.86 n1: n3 is suspect\n"
+                    "7.86 n1: n3 is dead\n"
+                    "7.86 n2: n3 is dead\n"
                     "13.04   n1 is asked for "
                     "{'kind':'vlan','name':'v7','nodes':'n1','spec':{'parent':'eth1','tag':7}}\n"
                     "13.04 n1: has change 5 of n1\n"
@@ -172,7 +172,7 @@ static void a_node_is_killed_and_comes_back(void **state)
                     "14.04 n2: n3 is alive\n"
                     "14.04 n3: n1 is alive\n"
                     "14.04 n3: n2 is alive\n"
-                    "14.05 n3: has change 5 of n1\n");
+                    "14.04 n3: has change 5 of n1\n");
     story_end(s);
 }
 
@@ -190,12 +190,12 @@ static void a_split_heals(void **state)
     net_cut(&s->c.net, 0, 2, true);
     net_cut(&s->c.net, 1, 2, true);
     story_run(s, 60000);
-    expect_trace(s, "5.74 n1: n3 is suspect\n"
-                    "5.74 n2: n3 is suspect\n"
-                    "5.84 n3: n2 is suspect\n"
+    expect_trace(s, "5.84 n3: n2 is suspect\n"
+                    "5.85 n2: n3 is suspect\n"
+                    "5.85 n1: n3 is suspect\n"
                     "7.53 n3: n1 is suspect\n"
-                    "8.74 n1: n3 is dead\n"
-                    "8.74 n2: n3 is dead\n"
+                    "8.85 n1: n3 is dead\n"
+                    "8.85 n2: n3 is dead\n"
                     "9.84 n3: n2 is dead\n"
                     "11.53 n3: n1 is dead\n");
     life_apply(
@@ -203,24 +203,24 @@ static void a_split_heals(void **state)
     life_apply(
         &s->c.node[2], "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':500}}");
     story_run(s, 1000);
-    expect_trace(s, "64.04   n1 is asked for "
+    expect_trace(s, "64.03   n1 is asked for "
                     "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':400}}\n"
-                    "64.04   n3 is asked for "
+                    "64.03   n3 is asked for "
                     "{'kind':'switch','name':'lan','nodes':'all','spec':{'ageing_s':500}}\n"
                     "64.04 n3: has change 3 of n3\n"
                     "64.04 n1: has change 6 of n1\n"
                     "64.04 n2: has change 6 of n1\n");
     net_heal(&s->c.net);
     story_run(s, 8000);
-    expect_trace(s, "65.18 n1: n2 is suspect\n"
-                    "65.18 n1: n3 is alive\n"
-                    "65.18 n3: n1 is alive\n"
-                    "65.18 n2: n3 is alive\n"
-                    "65.18 n3: has change 6 of n1\n"
-                    "65.18 n1: has change 3 of n3\n"
-                    "65.20 n3: n2 is alive\n"
-                    "65.20 n1: n2 is alive\n"
-                    "65.20 n2: has change 3 of n3\n");
+    expect_trace(s, "65.20 n1: n2 is suspect\n"
+                    "65.20 n1: n3 is alive\n"
+                    "65.20 n2: n3 is alive\n"
+                    "65.20 n3: n1 is alive\n"
+                    "65.20 n3: has change 6 of n1\n"
+                    "65.20 n1: has change 3 of n3\n"
+                    "65.22 n3: n2 is alive\n"
+                    "65.22 n1: n2 is alive\n"
+                    "65.22 n2: has change 3 of n3\n");
     const struct object *lan = intent_find(
         s->c.node[1].t.agent->intent, KIND_SWITCH, "lan", NULL, NULL);
     assert_non_null(lan);
@@ -270,23 +270,23 @@ static void two_nodes_claim_one_vni(void **state)
         "{'kind':'overlay','name':'a','nodes':'all','spec':{'underlay':'eth2','vni':5001}}\n"
         "3.04   n3 is asked for "
         "{'kind':'overlay','name':'b','nodes':'all','spec':{'underlay':'eth2','vni':5001}}\n"
-        "3.04 n3: has change 3 of n3\n"
-        "3.04 n3: overlay b is pending\n"
         "3.04 n2: has change 3 of n2\n"
         "3.04 n2: overlay a is pending\n"
-        "3.04 n1: has change 3 of n3\n"
-        "3.04 n1: has change 3 of n2\n"
-        "3.04 n1: overlay a is pending\n"
-        "3.04 n2: has change 3 of n3\n"
-        "3.04 n2: overlay b is pending\n"
+        "3.04 n3: has change 3 of n3\n"
+        "3.04 n3: overlay b is pending\n"
         "3.04 n3: has change 3 of n2\n"
         "3.04 n3: overlay a is pending\n"
-        "3.05 n1: overlay b is active\n"
-        "3.05 n1: overlay a is conflicted\n"
-        "3.05 n3: overlay b is active\n"
-        "3.05 n3: overlay a is conflicted\n"
-        "3.05 n2: overlay b is active\n"
-        "3.05 n2: overlay a is conflicted\n");
+        "3.04 n1: has change 3 of n2\n"
+        "3.04 n2: has change 3 of n3\n"
+        "3.04 n2: overlay b is pending\n"
+        "3.04 n1: has change 3 of n3\n"
+        "3.04 n1: overlay b is pending\n"
+        "3.04 n3: overlay a is active\n"
+        "3.04 n1: overlay a is active\n"
+        "3.04 n1: overlay b is conflicted\n"
+        "3.05 n2: overlay a is active\n"
+        "3.05 n3: overlay b is conflicted\n"
+        "3.05 n2: overlay b is conflicted\n");
     story_end(s);
 }
 
@@ -427,12 +427,12 @@ static void an_orphan_is_taken_in(void **state)
     struct story *s = story_of_orphan(3);
     net_heal(&s->c.net);
     story_run(s, 4000);
-    expect_trace(s, "13.75 n1: n3 is alive\n"
-                    "13.75 n3: n1 is alive\n"
-                    "13.76 n1: has change 3 of n2\n"
-                    "13.76 n1: has change 4 of n2\n"
-                    "13.76 n1: has change 1 of n3\n"
-                    "13.76 n1: has change 2 of n3\n");
+    expect_trace(s, "13.65 n1: n3 is alive\n"
+                    "13.66 n3: n1 is alive\n"
+                    "13.66 n1: has change 3 of n2\n"
+                    "13.66 n1: has change 4 of n2\n"
+                    "13.66 n1: has change 1 of n3\n"
+                    "13.66 n1: has change 2 of n3\n");
     story_end(s);
 }
 
@@ -464,8 +464,8 @@ static void who_was_let_in_too_late_is_told(void **state)
     story_forget(s);
     net_heal(&s->c.net);
     story_run(s, 6000);
-    expect_trace(s, "15.18 n3: hears that it is removed\n"
-                    "16.26 n2: hears that it is removed\n");
+    expect_trace(s, "15.09 n2: hears that it is removed\n"
+                    "16.12 n3: hears that it is removed\n");
     assert_true(cluster_check(&s->c));
     assert_true(n3->lost);
     story_end(s);

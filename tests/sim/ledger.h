@@ -11,7 +11,8 @@
 #include "agent/ledger/quorum.h"
 #include "cluster.h"
 
-enum { GRANT_MS = 5000 }; /* claims are granted again within this, in virtual time */
+enum { GRANT_MS = 5000 };    /* claims are granted again within this, in virtual time */
+enum { TAKEOVER_MS = 3000 }; /* a change is stored within this although the grantor is gone */
 
 #define EXPECT(c, holds) ((void)((holds) || cluster_fail(c, "line %d: %s", __LINE__, #holds)))
 /* Lets time pass until it holds. */

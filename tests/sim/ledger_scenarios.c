@@ -241,7 +241,7 @@ static void restored_without_its_witness(struct cluster *c, struct cnode *n)
     backup_take(&n[1]);
     world_split(c, 1);
     life_apply(&n[1], "{'kind':'switch','name':'second','nodes':['n2']}");
-    world_run(c, 2000);
+    world_run(c, TAKEOVER_MS + 2000);
     cnode_crash(&n[2]);
     backup_force_back(&n[1]);
     net_heal(&c->net);
@@ -469,7 +469,7 @@ static void labelled_while_joining(struct cluster *c, struct cnode *n)
     world_split(c, 1);
     n[1].wall_off = c->seed % 2 ? 5000 : 0; /* either edit is the later one */
     life_apply(&n[0], "{'op':'set','kind':'node','name':'n2','spec':{'labels':{'rack':'r7'}}}");
-    world_run(c, 1500);
+    world_run(c, TAKEOVER_MS + 1500);
     net_heal(&c->net);
     world_rest(c);
     EXPECT(c, !intent_each_conflict(n[0].t.agent->intent, &(size_t){0}));

@@ -100,7 +100,7 @@ void leave_keeps_the_only_copy(struct cluster *c, struct cnode *n)
 {
     world_split(c, 1);
     create_switch(&n[1], "only-here");
-    world_run(c, 100);
+    world_run(c, TAKEOVER_MS);
     EXPECT(c, answers(&n[1], "cluster.leave", "{}", "no other node is known to have"));
     cnode_restart(&n[1]);
     world_run(c, 10000);

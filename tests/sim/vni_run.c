@@ -30,6 +30,14 @@ struct value *__wrap_vni_reuse_fact(const struct agent *a)
     return n3_is_old && cnode_running()->i == 2 ? NULL : __real_vni_reuse_fact(a);
 }
 
+bool __real_member_lacks_level(const struct cluster_member *m, enum feature_level level);
+bool __wrap_member_lacks_level(const struct cluster_member *m, enum feature_level level);
+bool __wrap_member_lacks_level(const struct cluster_member *m, enum feature_level level)
+{
+    return n3_is_old && m && strcmp(m->name, "n3") == 0 ? level > LEVEL_0_2
+                                                        : __real_member_lacks_level(m, level);
+}
+
 /* --- operators --- */
 
 static char last_change[2 * HASH_BYTES + 1];

@@ -50,7 +50,8 @@ static time_ms job_due(const struct agent *a, const struct job *j)
         return TIME_NEVER;
     if (j->lease && (since = edit_lease_ready_at(j->lease)) == TIME_NEVER)
         return TIME_NEVER;
-    return j->make || j->validated || converge_at_rest(a) ? since : since + JOB_REST_MS;
+    bool is_validated = j->validated && !j->reconsiders;
+    return j->make || is_validated || converge_at_rest(a) ? since : since + JOB_REST_MS;
 }
 
 /* The first that waits for its turn: to be committed, then to be drafted. */

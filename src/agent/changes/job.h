@@ -51,6 +51,8 @@ struct job {
     uint64_t generation;      /* of the agent, when it was drafted */
     struct asked_nodes asked; /* what the nodes that it touches say of it */
     bool validated;           /* `asked` is about this draft, or an equivalent one */
+    uint64_t validated_generation;
+    bool reconsiders; /* it was rejected, and waits for the changes in progress */
     bool needs_lease;
     struct edit_lease *lease;  /* until the commit; NULL: none */
     struct node_names unasked; /* the nodes that the lease did not cover */

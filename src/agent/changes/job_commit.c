@@ -241,6 +241,7 @@ static bool needs_validation(const struct job *j)
 static void validate(struct agent *a, struct job *j)
 {
     j->validated = true;
+    j->validated_generation = a->generation;
     asked_start(a, j);
 }
 
@@ -257,8 +258,9 @@ static void validation_discard(struct job *j)
 static void job_draft_again(struct agent *a, struct job *j)
 {
     struct draft old = j->draft;
-    j->validated &= job_draft(a, j) == 0 && !j->draft.repeated &&
+    j->validated &= job_draft(a, j) == 0 && !j->draft.repeated && !j->reconsiders &&
                     (draft_is_same(&old, &j->draft) || j->asked.rounds >= ROUNDS_MAX);
+    j->reconsiders = false;
     draft_done(&old);
     if (j->validated)
         draft_kernel(a, &j->draft);
@@ -321,6 +323,20 @@ static bool retry_taken_address(struct agent *a, struct job *j)
     return true;
 }
 
+/* A rejection by the validation is final only behind a barrier, too: an earlier request may be
+ * about to create what this one needs. If nothing has changed by then, it stands. */
+static bool reconsider(struct agent *a, struct job *j)
+{
+    if (!j->lease || !j->validated || edit_lease_keys(j->lease)->barrier ||
+        (j->draft.errs.n == 0 && !asked_rejected(j)))
+        return false;
+    j->reconsiders = true;
+    j->generation = j->validated_generation;
+    j->draft.keys.barrier = true;
+    lease_take(a, j);
+    return true;
+}
+
 bool job_continue(struct agent *a, struct job *j)
 {
     if (retry_taken_address(a, j))
@@ -335,7 +351,7 @@ bool job_continue(struct agent *a, struct job *j)
     /* Behind another edit from this node, the draft is certain to be outdated. */
     if (needs_validation(j) && !(j->lease && edit_lease_is_queued(j->lease)))
         validate(a, j);
-    return !asked_over(j) || !lease_is_ready(j) || job_conclude(a, j);
+    return !asked_over(j) || !lease_is_ready(j) || reconsider(a, j) || job_conclude(a, j);
 }
 
 /* A change of the agent's own that waits for no other node. */

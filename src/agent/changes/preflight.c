@@ -248,6 +248,14 @@ bool asked_over(const struct job *j)
     return j->asked.left == 0;
 }
 
+bool asked_rejected(const struct job *j)
+{
+    bool rejected = j->asked.here.errs.n > 0;
+    for (size_t i = 0; i < j->asked.n; i++)
+        rejected |= j->asked.v[i]->errs.n > 0;
+    return rejected;
+}
+
 bool asked_rejected_with(const struct job *j, enum err_code code)
 {
     for (size_t i = 0; i < j->asked.n; i++)

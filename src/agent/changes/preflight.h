@@ -62,6 +62,7 @@ struct asked_nodes {
 /* Judges here, and begins to ask. The job's draft must stay as it is until all is over. */
 void asked_start(struct agent *a, struct job *j);
 bool asked_over(const struct job *j);
+bool asked_rejected(const struct job *j);
 /* Whether another node has rejected the draft with this code. */
 bool asked_rejected_with(const struct job *j, enum err_code code);
 /* Asks whoever is next; true: something was done. */

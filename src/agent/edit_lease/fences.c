@@ -10,7 +10,8 @@
 
 enum {
     ASKING_MAX = 256,
-    WAIT_MS = 3500,      /* for a member's response; a little more than CALL_SILENCE_MS */
+    WAIT_MS = 3500,      /* for a member's response */
+    SILENT_MS = 2000,    /* for one that sends no packet at all */
     WAIT_AGAIN_MS = 250, /* for one that has failed to respond before */
     TERM_NODE_BITS = 24, /* a term is a counter, followed by the start of the grantor's ID */
 };
@@ -21,7 +22,8 @@ struct fence {
     node_id member;
     enum { FENCE_DUE, FENCE_ASKING, FENCE_ACCEPTED, FENCE_FAILED } state;
     struct agent_task *task;
-    time_ms at;         /* of the last request or failure */
+    time_ms sent_at;
+    time_ms at;         /* of the last response or failure */
     time_ms wait_until; /* 0: grants have not begun to wait */
 };
 
@@ -67,6 +69,7 @@ static void fence_send(struct agent *a, struct fence *x)
     struct value *params = value_map();
     value_set_int(params, "term", x->all->term);
     x->state = FENCE_ASKING;
+    x->sent_at = agent_now(a);
     x->all->asking++;
     struct agent_task *task = lease_call(a, &x->member, LEASE_FENCE, params, &sink);
     if (x->state == FENCE_ASKING)
@@ -82,6 +85,17 @@ static struct fence *fence_of(struct agent *a, struct fences *f, const node_id *
         map_set(&f->by_member, member->b, ID_BYTES, x);
     }
     return x;
+}
+
+/* Until when grants wait for the member. */
+static time_ms fence_blocks_until(const struct agent *a, const struct fence *x)
+{
+    if (x->state != FENCE_ASKING)
+        return x->state == FENCE_DUE ? x->wait_until : 0;
+    time_ms silent = lease_member_silent_since(a, &x->member) + SILENT_MS;
+    if (silent < x->sent_at + WAIT_AGAIN_MS)
+        silent = x->sent_at + WAIT_AGAIN_MS;
+    return silent < x->wait_until ? silent : x->wait_until;
 }
 
 time_ms fences_advance(struct agent *a, struct fences *f)
@@ -102,8 +116,8 @@ time_ms fences_advance(struct agent *a, struct fences *f)
             x->wait_until = now + WAIT_MS;
         if (x->state == FENCE_DUE && f->asking < ASKING_MAX)
             fence_send(a, x);
-        if ((x->state == FENCE_DUE || x->state == FENCE_ASKING) && x->wait_until > until)
-            until = x->wait_until;
+        time_ms blocks = fence_blocks_until(a, x);
+        until = blocks > until ? blocks : until;
     }
     return until > now ? until : 0;
 }

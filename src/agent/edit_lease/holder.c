@@ -19,6 +19,8 @@ enum {
     AVOID_MS = 60000,   /* then its grantor is not asked */
     FAILURES_MAX = 2,   /* of grantors; then this node is probably the one that is cut off */
     REVOKED_MAX = 8,    /* so often a revoked lease gets STALLED_MS anew */
+    /* Then the next grantor is asked. A false alarm is safe: that one fences the first. */
+    SILENT_MS = 600,
     BACKOFF_MS = 100,
     PULL_MS = 100, /* a missing change is requested if it has not been pushed by then */
     CATCH_UP_MS = 10000,
@@ -209,7 +211,7 @@ static void send_request(struct agent *a, struct edit_lease *l)
     l->grantor = *grantor;
     l->fences = a->edit_leases->fences;
     l->asking = true;
-    l->due = TIME_NEVER;
+    l->due = agent_now(a) + SILENT_MS;
     struct agent_task *task = lease_call(a, &l->grantor, LEASE_ACQUIRE, params, &sink);
     if (l->asking)
         l->task = task;
@@ -249,6 +251,12 @@ static bool step_waiting(struct agent *a, struct edit_lease *l, bool may_begin, 
             return false;
     } else if (l->due > now) {
         return false;
+    } else if (l->asking) {
+        l->due = lease_member_silent_since(a, &l->grantor) + SILENT_MS;
+        if (l->due > now)
+            return false;
+        cancel_request(l);
+        on_failure(l, NULL, NULL);
     }
     send_request(a, l);
     return true;
@@ -451,9 +459,12 @@ static void accept_term(struct agent *a, int64_t term)
     }
 }
 
-static struct agent_task *serve_fence(struct agent *a, int64_t term, const struct agent_sink *sink)
+static struct agent_task *serve_fence(
+    struct agent *a, const node_id *from, int64_t term, const struct agent_sink *sink)
 {
     struct edit_leases *all = a->edit_leases;
+    for (size_t i = 0; i < all->n && !ID_EQ(from, &a->identity.self); i++)
+        all->v[i]->failures = 0; /* this node is not cut off, and must not compete as a grantor */
     if (term < all->term && agent_now(a) < all->term_at + PROMISE_MS) {
         sink->done(sink->ctx, fence_result(a, false));
         return NULL;
@@ -476,7 +487,7 @@ struct agent_task *agent_lease(void *ctx, enum lease_method method, const node_i
     if (method == LEASE_ACQUIRE)
         return grantor_acquire(a, from, params, sink);
     if (method == LEASE_FENCE)
-        return serve_fence(a, value_get_int(params, "term", 0), sink);
+        return serve_fence(a, from, value_get_int(params, "term", 0), sink);
     grantor_release(a, from, params);
     sink->done(sink->ctx, value_map());
     return NULL;

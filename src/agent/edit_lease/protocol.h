@@ -17,6 +17,9 @@ bool lease_member_takes_part(const struct agent *a, const struct cluster_member 
 /* Whether a member whose request failed at this time is worth another. */
 bool lease_member_may_be_retried(
     const struct agent *a, const struct cluster_member *m, time_ms failed_at);
+/* Since when a member has left lease requests unanswered. For one that responds, even if only to
+ * say that it is working, this stays near the present. */
+time_ms lease_member_silent_since(const struct agent *a, const node_id *id);
 /* Sends a request to a member, or to this node. Takes `params` over. The sink may be called before
  * it returns, and the returned task is then gone. */
 struct agent_task *lease_call(struct agent *a, const node_id *to, enum lease_method method,

@@ -284,6 +284,25 @@ static void a_new_grantor_waits_for_a_commit(void **state)
     edit_lease_release(next, NULL);
 }
 
+static void a_waiting_change_fails_when_its_node_leaves(void **state)
+{
+    (void)state;
+    struct edit_lease *slow = lease_on(1);
+    begin(2, "", WWW);
+    does(2, "cluster.leave", NULL);
+    edit_lease_release(slow, NULL);
+    assert_int_equal(finish("no-cluster"), 1);
+}
+
+static void a_silent_grantor_is_replaced_in_three_seconds(void **state)
+{
+    (void)state;
+    const time_ms before = c.node[2].t.now;
+    c.node[0].cut = true;
+    expect_text(apply(2, "{'kind':'switch','name':'local'}"), "unasked/0", "n1");
+    assert_in_range(c.node[2].t.now - before, 2000, 3000);
+}
+
 static struct agent_task *never_grants(void *ctx, enum lease_method method, const node_id *from,
     const struct value *params, const struct agent_sink *sink)
 {
@@ -320,6 +339,8 @@ int main(void)
         THREE(an_unrelated_edit_keeps_a_pending_one),
         THREE(a_slow_holder_is_fenced),
         THREE(a_new_grantor_waits_for_a_commit),
+        THREE(a_waiting_change_fails_when_its_node_leaves),
+        THREE(a_silent_grantor_is_replaced_in_three_seconds),
         THREE(a_faulty_grantor_only_delays),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
