@@ -34,7 +34,9 @@ static struct run {
     unsigned last_port, to_begin, unasked;
     change_id acknowledged[2 * PORTS_MAX];
     size_t acknowledged_n;
-    unsigned fuse; /* for the next node that commits under a lease */
+    bool may_conflict; /* a commit named unasked nodes; its reply may still be due */
+    bool has_stalled;  /* packets that queued up meanwhile make the clock seem wrong */
+    unsigned fuse;     /* for the next node that commits under a lease */
 } run;
 
 static struct cluster cluster;
@@ -68,6 +70,7 @@ WRAP(void, edit_lease_commit, struct edit_lease *l)
         if (!history_find(n->t.agent->history, &run.acknowledged[i]))
             cluster_fail(
                 n->c, "%s commits without change %.8s", n->name, ID_TEXT(&run.acknowledged[i]));
+    run.may_conflict |= edit_lease_outcome(l)->unasked.n > 0;
     n->fuse = run.fuse ? run.fuse : n->fuse;
     run.fuse = 0;
     __real_edit_lease_commit(l);
@@ -146,7 +149,10 @@ static void client_finish(struct cluster *c, struct client *k)
     run.unasked += unasked;
     if (result)
         run.ports[k->port] = k->removes ? REMOVED : ADDED;
-    else if (strcmp(code, k->removes ? "not-found" : "stale") != 0 || (k->removes && !run.unasked))
+    else if (run.has_stalled && strcmp(code, "clock") == 0)
+        run.ports[k->port] = UNCERTAIN;
+    else if (strcmp(code, k->removes ? "not-found" : "stale") != 0 ||
+             (k->removes && !run.unasked && !run.may_conflict))
         cluster_fail(c, "an edit fails with %s", code);
     else if (!unasked && !k->removes)
         run.ports[k->port] = REJECTED;
@@ -162,6 +168,7 @@ static bool clients_step(struct cluster *c)
     bool busy = false;
     for (struct client *k = run.clients; k < run.clients + CLIENTS; k++) {
         if (k->busy && (k->call.n->dead || k->call.n->starts != k->call.starts)) {
+            run.unasked += run.may_conflict; /* the lost reply may have said so */
             ccall_end(&k->call);
             client_send(k, any_running(c));
         } else if (k->busy && k->call.answer) {
@@ -253,6 +260,7 @@ static void random_faults(struct cluster *c, struct cnode *n)
     for (int i = 0; i < 8; i++) {
         unsigned victim = (unsigned)rng_below(&c->dice, NODES),
                  fault = (unsigned)rng_below(&c->dice, 4);
+        run.has_stalled |= fault == 1;
         if (fault == 0)
             cnode_restart(&n[victim]);
         else if (fault == 1)

@@ -13,6 +13,7 @@
 #include "agent/converge/published_state.h"
 #include "agent/converge/scope_render.h"
 #include "agent/converge/tunnel_pair.h"
+#include "agent/converge/vni_reuse.h"
 #include "base/mem.h"
 #include "intent/port_address.h"
 #include "intent/scope.h"
@@ -406,7 +407,7 @@ void incremental_compare(struct agent *a)
     struct incremental *n = a->converge->incremental;
     struct netstate dumped = {0};
     struct err e;
-    if (!n->compares || !reconcile_is_still(a->converge->reconcile))
+    if (!n->compares || !reconcile_is_still(a->converge->reconcile) || vni_reuse_render_is_due(a))
         return;
     n->compares = false;
     /* Other programs may change a real kernel at any time, so a new dump of it proves nothing. */

@@ -270,7 +270,7 @@ static bool await_head(
     struct agent *a, struct edit_lease *l, const struct stream_head *h, time_ms now)
 {
     struct cluster_member *m = members_find(a->members, &h->at.origin);
-    bool reached = member_is_reached(m);
+    bool reached = member_is_reached(m) && !m->cloned; /* a forked stream never arrives whole */
     if (stream_head_is_applied(a, h))
         return false;
     bool hopeless = m && m->overdue.seq &&
