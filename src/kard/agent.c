@@ -283,6 +283,7 @@ static const struct agent_listener listeners[] = {
     {AE_INTENT_CHANGED, first_exit_hears},
     {AE_AT_REST, exits_hear},
     {AE_INTENT_CHANGED, join_hears},
+    {AE_GOSSIP_BEGAN, join_hears}, /* after a crash, it may have caught up already */
     {AE_INTENT_CHANGED, confirm_hears},
     {AE_INTENT_CHANGED, compaction_hears},
     {AE_KERNEL_SEEN, health_hears},

@@ -59,6 +59,7 @@ void relabelled_while_joining(struct cluster *c, struct cnode *n);
 void one_name_local_and_spanning(struct cluster *c, struct cnode *n);
 void namesake_is_renamed(struct cluster *c, struct cnode *n);
 void namesake_leaves(struct cluster *c, struct cnode *n);
+void crashes_after_joining(struct cluster *c, struct cnode *n);
 /* pool_scenarios.c */
 void subnets_in_a_split(struct cluster *c, struct cnode *n);
 void pool_edited_in_a_split(struct cluster *c, struct cnode *n);

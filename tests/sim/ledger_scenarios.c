@@ -511,6 +511,7 @@ const struct scenario scenarios[] = {
     {"one_name_local_and_spanning", 3, false, one_name_local_and_spanning},
     {"namesake_is_renamed", 3, false, namesake_is_renamed},
     {"namesake_leaves", 3, false, namesake_leaves},
+    {"crashes_after_joining", 3, false, crashes_after_joining},
     {"old_member", 3, true, old_member},
     {"change_goes_astray", 3, false, change_goes_astray},
     {"provisional_loses", 3, false, provisional_loses},

@@ -244,3 +244,13 @@ void namesake_leaves(struct cluster *c, struct cnode *n)
     EXPECT(c, !n[3].t.agent->removed && has_link(&n[3], "first") && !has_link(&n[3], "second"));
     EXPECT(c, has_switch(&n[0], "first") && !has_switch(&n[0], "second"));
 }
+
+/* The new node has stored all changes, but perhaps not the fact that it has caught up. */
+void crashes_after_joining(struct cluster *c, struct cnode *n)
+{
+    struct cnode *joined = world_join(c, &n[0]);
+    cnode_restart(joined);
+    world_run(c, 5000);
+    create_switch(joined, "lan");
+    AWAIT(c, 5000, has_switch(&n[0], "lan"));
+}
