@@ -41,7 +41,8 @@ struct edit_lease {
     time_ms due;   /* of its next step; TIME_NEVER: an event causes that */
     size_t queued; /* earlier leases of this node that it waits for */
 
-    node_id grantor; /* zero: none was asked */
+    node_id grantor;   /* zero: none was asked */
+    node_id preferred; /* a grantor that is at work: asking another would begin a new term */
     bool asking;
     struct agent_task *task;
     uint64_t fences; /* edit_leases.fences at the time of the request */
@@ -91,17 +92,30 @@ static void note_unasked(struct edit_lease *l, const char *name)
 
 /* --- choosing the grantor --------------------------------------------------------------------- */
 
+static bool may_grant(const struct agent *a, const struct cluster_member *m)
+{
+    return m && lease_member_takes_part(a, m) &&
+           (!m->lease_failed_at || ID_EQ(&m->is.id, &a->identity.self) ||
+               lease_member_may_be_retried(a, m, m->lease_failed_at));
+}
+
 const struct cluster_member *edit_lease_grantor(const struct agent *a)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each(a->intent, KIND_NODE, &i));) {
         const struct cluster_member *m = members_of_object(a->members, &o->id);
-        if (m && lease_member_takes_part(a, m) &&
-            (!m->lease_failed_at || ID_EQ(&m->is.id, &a->identity.self) ||
-                lease_member_may_be_retried(a, m, m->lease_failed_at)))
+        if (may_grant(a, m))
             return m;
     }
     return members_find(a->members, &a->identity.self);
+}
+
+static const node_id *next_grantor(const struct agent *a, const struct edit_lease *l)
+{
+    const struct cluster_member *m = members_find(a->members, &l->preferred);
+    if (!may_grant(a, m))
+        m = l->failures < FAILURES_MAX ? edit_lease_grantor(a) : NULL;
+    return m ? &m->is.id : &a->identity.self;
 }
 
 static bool awaits_first_packets(const struct agent *a)
@@ -152,6 +166,8 @@ static void on_response(void *ctx, struct value *result)
     l->asking = false;
     l->task = NULL;
     l->due = now;
+    if (ahead >= 0 && ID_IS_ZERO(&l->preferred))
+        l->preferred = l->grantor;
     if (ahead >= 0 && ahead < l->ahead) {
         l->ahead = ahead;
         l->stalled_at = now + STALLED_MS;
@@ -197,8 +213,7 @@ static void send_release(const struct edit_lease *l)
 static void send_request(struct agent *a, struct edit_lease *l)
 {
     const struct agent_sink sink = {l, sink_skips, on_response, on_failure};
-    const struct cluster_member *m = l->failures < FAILURES_MAX ? edit_lease_grantor(a) : NULL;
-    const node_id *grantor = m ? &m->is.id : &a->identity.self;
+    const node_id *grantor = next_grantor(a, l);
     struct value *params = value_map();
     if (!ID_EQ(grantor, &l->grantor))
         send_release(l);
@@ -209,6 +224,7 @@ static void send_request(struct agent *a, struct edit_lease *l)
     if (l->stalled_at == TIME_NEVER)
         l->stalled_at = agent_now(a) + STALLED_MS;
     l->grantor = *grantor;
+    l->preferred = (node_id){0};
     l->fences = a->edit_leases->fences;
     l->asking = true;
     l->due = agent_now(a) + SILENT_MS;
@@ -471,6 +487,9 @@ static struct agent_task *serve_fence(
     }
     grantor_follow(a, term);
     accept_term(a, term);
+    for (size_t i = 0; i < all->n; i++)
+        if (waits_at_grantor(all->v[i]))
+            all->v[i]->preferred = *from;
     all->fence_reply = deferred_reply_new(a, sink);
     return fence_respond(a) ? NULL : deferred_reply_task(all->fence_reply);
 }

@@ -1,6 +1,7 @@
 /* protocol.c: see edit_lease/protocol.h. */
 #include "agent/edit_lease/protocol.h"
 
+#include "agent/ledger/quorum.h"
 #include "agent/peers/call.h"
 #include "gossip/call.h"
 
@@ -9,7 +10,8 @@ enum { RETRY_MIN_MS = 1000, RETRY_MAX_MS = 15000 };
 bool lease_member_takes_part(const struct agent *a, const struct cluster_member *m)
 {
     return ID_EQ(&m->is.id, &a->identity.self) ||
-           (agent_may_ask(a, m) && !m->diverged && !member_lacks_level(m, LEVEL_0_4));
+           (agent_may_ask(a, m) && !quorum_ledger_differs(a, m) &&
+               !member_lacks_level(m, LEVEL_0_4));
 }
 
 /* 0: no packet has arrived from it. */

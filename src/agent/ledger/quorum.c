@@ -51,6 +51,12 @@ bool quorum_hears(const struct agent *a, const node_id *id)
     return ID_EQ(id, &a->identity.self) || (member_is_reached(m) && !m->diverged);
 }
 
+bool quorum_ledger_differs(const struct agent *a, const struct cluster_member *m)
+{
+    return m->diverged ||
+           (m->format >= SLOT_FORMAT_VOTED && m->line != ledger_term(a->ledger)->line);
+}
+
 static uint64_t voter_incarnation_of(
     const struct agent *a, const struct cluster_member *m, uint64_t unknown)
 {

@@ -88,8 +88,7 @@ static bool is_split(const struct agent *a, struct err *ret)
     struct words others = {0};
     for (size_t i = 0; i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
-        if (member_is_reached(m) && (m->diverged || (m->format >= SLOT_FORMAT_VOTED &&
-                                                        m->line != ledger_term(a->ledger)->line)))
+        if (member_is_reached(m) && quorum_ledger_differs(a, m))
             words_add(&others, m->name);
     }
     if (!others.n && agent_now(a) >= a->voter_incarnation->fork_shown_until &&
