@@ -61,7 +61,8 @@ void subnets_in_a_split(struct cluster *c, struct cnode *n)
     net_heal(&c->net);
     world_rest(c);
     EXPECT(c, object_at(&n[0], KIND_OVERLAY, "waits") && object_at(&n[2], KIND_OVERLAY, "drawn"));
-    EXPECT(c, !object_at(&n[2], KIND_OVERLAY, "hasty"));
+    AWAIT(
+        c, 100, !object_at(&n[2], KIND_OVERLAY, "hasty")); /* world_rest ignores provisional ones */
     EXPECT(c,
         answers(&n[2], "object.show", "{'kind':'overlay','name':'loses'}", "that of overlay wins"));
     life_apply(&n[1], "{'op':'delete','kind':'overlay','name':'wins'}");

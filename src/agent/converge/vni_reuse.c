@@ -433,7 +433,7 @@ time_ms vni_reuse_deadline(const struct agent *a)
     return is_active(a) ? at : TIME_NEVER;
 }
 
-bool vni_reuse_render_is_due(struct agent *a)
+bool vni_reuse_render_is_due(const struct agent *a)
 {
     return a->vni_reuse->review_at != TIME_NEVER && vni_reuse_gates_changed(a);
 }

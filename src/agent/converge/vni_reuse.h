@@ -24,7 +24,7 @@ time_ms vni_reuse_deadline(const struct agent *a);
 /* Whether no commit of its own is under way. */
 bool vni_reuse_is_idle(const struct agent *a);
 /* Whether the next review will cause a full render. */
-bool vni_reuse_render_is_due(struct agent *a);
+bool vni_reuse_render_is_due(const struct agent *a);
 void vni_reuse_done(struct agent *a);
 
 /* A slot was applied; c: its change, NULL if that is not here. */
