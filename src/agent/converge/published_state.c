@@ -408,6 +408,6 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
     vni_reuse_member(a, m);
     presence_refresh(a);
     exits_refresh(a);
-    if (state != MEMBER_SUSPECT)
+    if (state != MEMBER_SUSPECT || !reached)
         tunnel_pair_member(a, id);
 }
