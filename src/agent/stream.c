@@ -99,8 +99,12 @@ static bool is_operators(const struct agent *a, const char *author, const node_i
     return ID_EQ(origin, &a->identity.self) && strcmp(author, "kard") != 0;
 }
 
+/* A clone's change may be on its way to the store together with one of ours that has its number.
+ * Replication counts only the first of them, so no other node can find that fork. */
 void agent_stream_made(struct agent *a, const struct change *c)
 {
+    if (a->store_is_old && c->stream == a->identity.stream && c->seq <= a->seq)
+        agent_stream_forked(a, &a->identity.self);
     a->identity.stream = c->stream;
     a->seq = c->seq;
     a->prev = c->id;
@@ -118,6 +122,8 @@ void agent_stream_returned(struct agent *a, const struct change *c)
     if (!a->store_is_old)
         voter_incarnation_give_up(a);
     a->store_is_old = true;
+    if (c->stream == a->identity.stream && c->seq == a->seq && !ID_EQ(&c->id, &a->prev))
+        agent_stream_forked(a, &a->identity.self); /* as in agent_stream_made, with ours first */
     if (c->stream != a->identity.stream || c->seq <= a->seq)
         return;
     a->seq = c->seq;

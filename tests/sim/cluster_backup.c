@@ -132,6 +132,15 @@ bool copy_is_named(const struct cnode *at, const struct cnode *n)
     return m != NULL && m->cloned;
 }
 
+/* A fork that replication cannot show to the others: it is compacted, or only one branch was sent.
+ */
+static bool reports_itself(const struct cnode *n)
+{
+    const struct agent *a = n->t.agent;
+    return copy_is_named(n, n) &&
+           (n->c->compacts || !gossip_forked(a->gossip, &a->identity.self, a->identity.stream));
+}
+
 void copies_end(struct cluster *c)
 {
     for (unsigned i = 0; i < c->net.n; i++)
@@ -140,7 +149,7 @@ void copies_end(struct cluster *c)
     cluster_run_ms(c, 20000);
     for (unsigned i = 1; i < c->net.n; i++) {
         struct cnode *n = &c->node[i];
-        if (!n->member || !(copy_is_named(&c->node[0], n) || (c->compacts && copy_is_named(n, n))))
+        if (!n->member || !(copy_is_named(&c->node[0], n) || reports_itself(n)))
             continue;
         if (!has_copy(n))
             cluster_fail(c, "%s is said to run twice", n->name);
