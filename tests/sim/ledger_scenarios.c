@@ -300,7 +300,8 @@ static void cloned_acceptor(struct cluster *c, struct cnode *n)
          i < 60 && ledger_is_acceptor(n[1].t.agent->ledger, &n[1].t.agent->identity.cluster,
                        &n[0].t.agent->identity.self);
          i++) {
-        claim(&n[1 + i % 3], 100 + i);
+        claim_ask(&n[1 + i % 3], 100 + i); /* the cloned node is the grantor, too */
+        AWAIT(c, TAKEOVER_MS + GRANT_MS, claim_is_held(&n[1 + i % 3], 100 + i));
         world_run(c, 10000);
     }
     for (unsigned i = 1; i < 4; i++)
