@@ -21,6 +21,7 @@
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
 #include "api/method.h"
+#include "base/yield.h"
 #include "intent/encapsulation.h"
 #include "intent/ends.h"
 #include "netcfg/host/management.h"
@@ -191,8 +192,10 @@ int agent_object_list(
         return r;
     }
     struct value *list = value_list();
-    for (size_t i = 0; i < page.n; i++)
+    for (size_t i = 0; i < page.n; i++) {
+        yield();
         value_add(list, object_value_of(a, page.v[i], &live));
+    }
     live_done(&live);
     *ret = value_map();
     value_set(*ret, "objects", list);
