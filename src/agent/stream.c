@@ -99,6 +99,17 @@ static bool is_operators(const struct agent *a, const char *author, const node_i
     return ID_EQ(origin, &a->identity.self) && strcmp(author, "kard") != 0;
 }
 
+int agent_stream_accepts(const struct agent *a, const struct change *c, struct err *e)
+{
+    const struct cluster_member *m = members_find(a->members, &a->identity.self);
+    if (!m || !m->leaving || change_removes(c) || !is_operators(a, c->author, &a->identity.self))
+        return 0;
+    return err_set(e, ERR_DENIED, what("%s is being removed from the cluster", a->node),
+        why("the removal waits for the quorum, and may discard changes that are made here "
+            "meanwhile"),
+        offer(fix("make the change on another node"), action_list(KIND_NODE, NULL)));
+}
+
 /* A clone's change may be on its way to the store together with one of ours that has its number.
  * Replication counts only the first of them, so no other node can find that fork. */
 void agent_stream_made(struct agent *a, const struct change *c)

@@ -44,6 +44,9 @@ bool agent_stream_was_in_sync(const struct agent *a);
 
 /* The last change that an operator made here, unless another member is known to have it. */
 const struct history_row *agent_stream_unreplicated(const struct agent *a);
+/* ERR_DENIED: this node's pending removal could discard the operator's change. Removals pass, so
+ * that the node can still leave, or recover a lost quorum. */
+int agent_stream_accepts(const struct agent *a, const struct change *c, struct err *e);
 /* A restored store may hold objects whose deletion the others have compacted away, so that an edit
  * becomes a conflict (intent/lineage.h). Errors: ERR_STALE: `c` may be such an edit. */
 int agent_stream_outdated(const struct agent *a, const struct change *c, struct err *e);

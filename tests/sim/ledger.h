@@ -53,6 +53,7 @@ extern const struct scenario scenarios[]; /* ends with name NULL */
 void restored_after_restarts(struct cluster *c, struct cnode *n);
 void lost_nodes_rejoin(struct cluster *c, struct cnode *n);
 void split_heals_quickly(struct cluster *c, struct cnode *n);
+void changes_while_leaving(struct cluster *c, struct cnode *n);
 void leave_keeps_the_only_copy(struct cluster *c, struct cnode *n);
 void edited_while_being_removed(struct cluster *c, struct cnode *n);
 void relabelled_while_joining(struct cluster *c, struct cnode *n);

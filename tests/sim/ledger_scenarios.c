@@ -506,6 +506,7 @@ const struct scenario scenarios[] = {
     {"restored_after_restarts", 3, false, restored_after_restarts},
     {"lost_nodes_rejoin", 3, false, lost_nodes_rejoin},
     {"split_heals_quickly", 2, false, split_heals_quickly},
+    {"changes_while_leaving", 3, false, changes_while_leaving},
     {"leave_keeps_the_only_copy", 2, false, leave_keeps_the_only_copy},
     {"edited_while_being_removed", 3, false, edited_while_being_removed},
     {"relabelled_while_joining", 1, false, relabelled_while_joining},

@@ -114,6 +114,23 @@ void leave_keeps_the_only_copy(struct cluster *c, struct cnode *n)
     EXPECT(c, answers(&n[0], "node.remove", "{'name':'n2'}", "result"));
 }
 
+/* The pending removal would discard the change. */
+void changes_while_leaving(struct cluster *c, struct cnode *n)
+{
+    const char
+        *change = "{'docs':[{'kind':'switch','name':'s','nodes':'n1','spec':{}}],'wait':false}";
+    world_split(c, 1);
+    EXPECT(c, answers(&n[0], "cluster.leave", "{}", "remains pending"));
+    EXPECT(c, answers(&n[0], "change.apply", change, "is being removed"));
+    cnode_restart(&n[0]);
+    EXPECT(c, answers(&n[0], "change.apply", change, "is being removed"));
+    EXPECT(c, !has_switch(&n[0], "s"));
+    net_heal(&c->net);
+    world_run(c, 15000);
+    EXPECT(c, answers(&n[0], "cluster.leave", "{}", "\"left\""));
+    n[0].member = false;
+}
+
 void edited_while_being_removed(struct cluster *c, struct cnode *n)
 {
     world_split(c, 1);

@@ -200,7 +200,7 @@ static int draft_stamp(struct agent *a, struct draft *d)
 {
     struct change *c = d->change;
     struct err e = {0};
-    if (agent_share_left(a, &e) < 0)
+    if (agent_share_left(a, &e) < 0 || agent_stream_accepts(a, c, &e) < 0)
         return draft_err(d, &e);
     if (ledger_claims(a->ledger, a->intent, c))
         draft_claims(a, d);
