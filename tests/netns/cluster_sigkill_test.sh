@@ -104,6 +104,16 @@ kill_one() {
     dead[$i]=1
 }
 
+# A node lives for less time here than a new grantor waits for dead members. So the kills pause when the
+# writers fall behind, and the writers must catch up while the dead nodes stay dead.
+await_writers() { # kills so far
+    local until=$((SECONDS + 30))
+    while [ $((2 * $(cat "$LAB_DIR"/made.* | grep -c ^acked))) -lt "$1" ]; do
+        [ $SECONDS -lt $until ] || return 1
+        sleep 0.1
+    done
+}
+
 # --- the run -------------------------------------------------------------------------------------
 
 nodes_make $nodes
@@ -114,7 +124,7 @@ for ((i = 1; i <= nodes; i++)); do
     node $i switch create lan$i --node n$i >/dev/null || exit 1
 done
 # Kills follow each other as changes do here and now, so that some of all are cut; all of them within a
-# minute.
+# minute, without the pauses.
 pace_ms=$(((${EPOCHREALTIME/./} - began) / 1000 / nodes * 3)) pace_max_ms=$((40000 / rounds))
 pace_max_ms=$((pace_max_ms < 3000 ? pace_max_ms : 3000))
 pace_ms=$((pace_ms < 200 ? 200 : pace_ms))
@@ -125,7 +135,12 @@ for ((w = 1; w <= writers; w++)); do
     write_changes $w 2>"$LAB_DIR/writer.$w" &
     writer_pids+=($!)
 done
-for ((round = 1; round <= rounds; round++)); do kill_one; done
+stalls=0
+for ((round = 1; round <= rounds; round++)); do
+    kill_one
+    ((round % 10 && round < rounds)) || await_writers $round || stalls=$((stalls + 1))
+done
+check "changes go on while nodes are dead" $stalls 0
 for i in "${!dead[@]}"; do node_start "$i"; done
 touch "$LAB_DIR/stop"
 wait "${writer_pids[@]}"
