@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# Hosts with guests go through random steps of their life (tests/lifecycle/lifecycle.py). Namespaces
+# imitate the boots; tests/vm/lifecycle_test.sh has real ones.
+#
+#     lifecycle_test.sh [SEED[:STEPS]…]
+#     lifecycle_test.sh --fresh COUNT
+#
+# test: netns 90s 60%
+# test.fresh: netnslong 600s 100% --fresh 30
+here=$(dirname "$0")
+. "$here/lib.sh"
+. "$here/scenarios.sh"
+
+if [ -n "${SCENARIO:-}" ]; then
+    IFS=: read -r seed steps <<<"$SCENARIO"
+    PATH=$PATH:/usr/sbin python3 -B "$here/../lifecycle/lifecycle.py" "$LAB_DIR" "$seed" "${steps:-20}"
+    check "seed $seed" $? 0
+    lab_end
+fi
+
+seeds=("$@")
+[ $# != 0 ] || seeds=(1 2 3 4 5)
+[ "${1:-}" != --fresh ] || mapfile -t seeds < <(first=$((RANDOM * 100)) && seq $first $((first + $2 - 1)))
+run_together "${seeds[@]}"
+lab_end
