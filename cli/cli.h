@@ -63,6 +63,8 @@ int run_edit(struct cli *c, const struct invocation *in);
 int run_adopt(struct cli *c, const struct invocation *in);
 int run_release(struct cli *c, const struct invocation *in);
 int run_drain(struct cli *c, const struct invocation *in);
+int run_backup(struct cli *c, const struct invocation *in);
+int run_restore(struct cli *c, const struct invocation *in);
 int run_watch(struct cli *c, const struct invocation *in);
 int run_explain(struct cli *c, const struct invocation *in);
 int run_web(struct cli *c, const struct invocation *in);

@@ -13,6 +13,9 @@ static const struct {
     {"split-brain", "; run on that side: karctl export, karctl leave --force, karctl join TOKEN"},
     {"join-name-taken",
         "; run: karctl join TOKEN --name NAME; to replace, then: karctl node replace OLD"},
+    {"kept-alone", "; after init or join: karctl import --kept; or: karctl release --kept"},
+    {"kept-network", "; run: karctl import --kept; or: karctl release --kept"},
+    {"restored", "; only if none is left: karctl restore --alone"},
     {"not-taken-over", "; see: karctl import --take-over --dry-run"},
     {"taken-over-unused", "; to release them: karctl release"},
 };

@@ -144,25 +144,36 @@ static int run_session(struct cli *c, const struct invocation *in, int (*steps)(
 
 /* --- take-over -------------------------------------------------------------------------------- */
 
+/* The first import finds the interfaces. The second one knows which addresses their managers give
+ * them, from files that only the helper can read. */
 static int survey(struct session *s)
 {
-    struct value *import = NULL, *check = NULL, *links = NULL;
+    struct value *import = NULL, *check = NULL, *links = NULL, *params = value_map();
     int code = call(s, "host.import", NULL, 0, &import);
     if (code == EXIT_DONE) {
         links = take_over_links(value_get(import, "docs"));
         code = call_with_links(s, links, true, &check);
+    }
+    if (code == EXIT_DONE && count(check, "managers") && value_get(check, "addresses")) {
+        value_free(import);
+        import = NULL;
+        value_set(params, "static_addresses", value_clone(value_get(check, "addresses")));
+        code = call(s, "host.import", params, 0, &import);
     }
     copy(s->request.params, import, "docs");
     copy(s->result, check, "links");
     copy(s->result, check, "managers");
     copy(s->result, check, "files");
     copy(s->result, check, "warnings");
+    copy(s->result, import, "notes");
     struct value *warnings = value_get(s->result, "warnings");
-    take_over_add_omitted(value_get(import, "omitted"), links, warnings);
+    take_over_add_omitted(value_get(import, "omitted"), value_get(s->result, "links"), warnings,
+        value_get(s->result, "notes"));
     take_over_add_dns(value_get(s->request.params, "docs"), value_get(check, "dns"), warnings);
     value_free(import);
     value_free(check);
     value_free(links);
+    value_free(params);
     return code;
 }
 
@@ -196,7 +207,7 @@ static int refuse_losses(struct session *s)
         return EXIT_DONE;
     err_set(&e, ERR_CONFIRM_NEEDED, "the take-over would lose settings; nothing was changed",
         why("%s%s", value_is(warnings->v[0], VALUE_TEXT) ? warnings->v[0]->s : "",
-            warnings->n > 1 ? what(" (and %zu more)", warnings->n - 1) : ""),
+            warnings->n > 1 ? what(" (and %zu more, which --dry-run lists)", warnings->n - 1) : ""),
         fix("configure them by other means, then add --force"));
     return cli_fail(s->c, &e);
 }
@@ -228,6 +239,7 @@ static int take_over(struct session *s)
     print_list(s, "interfaces", "links", false);
     print_list(s, "configured by", "managers", false);
     print_list(s, "files to write", "files", true);
+    print_list(s, "notes", "notes", true);
     print_list(s, "lost in the take-over", "warnings", true);
     code = refuse_losses(s);
     if (code == EXIT_DONE)
@@ -248,6 +260,31 @@ static int take_over(struct session *s)
     return code;
 }
 
+static int read_kept(struct session *s, struct value **ret)
+{
+    struct value *params = value_map();
+    value_set_bool(params, "kept", true);
+    int code = call(s, "host.import", params, 0, ret);
+    value_free(params);
+    return code;
+}
+
+/* The objects run already, so the command itself is the consent. */
+static int import_kept(struct session *s)
+{
+    struct value *kept = NULL;
+    int code = read_kept(s, &kept);
+    copy(s->request.params, kept, "docs");
+    copy(s->result, kept, "docs");
+    copy(s->result, NULL, "warnings");
+    value_free(kept);
+    if (code == EXIT_DONE && count(s->result, "docs") == 0)
+        say(s, "nothing to import: this host keeps no network of a former cluster");
+    if (code == EXIT_DONE)
+        code = check_plan(s);
+    return code == EXIT_DONE ? change(s) : code;
+}
+
 int run_import(struct cli *c, const struct invocation *in)
 {
     static const enum option_id needs_take_over[] = {
@@ -258,6 +295,13 @@ int run_import(struct cli *c, const struct invocation *in)
             "a take-over edits the files of the host on which it runs", fix("run it on that node"));
         return cli_fail(c, &e);
     }
+    if (given(in, O_IMPORT_KEPT) && (given(in, O_TAKE_OVER) || given(in, O_OF_NODE))) {
+        err_set(&e, ERR_USAGE, "--kept cannot be combined with --take-over or --node", NULL,
+            fix("run karctl import --kept alone, on the node that keeps the network"));
+        return cli_fail(c, &e);
+    }
+    if (given(in, O_IMPORT_KEPT))
+        return run_session(c, in, import_kept);
     if (given(in, O_TAKE_OVER))
         return run_session(c, in, take_over);
     for (size_t i = 0; i < sizeof(needs_take_over) / sizeof(*needs_take_over); i++) {
@@ -294,15 +338,46 @@ static int add_deletions(struct session *s, const struct kind_info *kind, const 
     return code;
 }
 
+static int find_kept_deletions(struct session *s)
+{
+    struct value *kept = NULL, *names = value_set(s->result, "kept_deleted", value_list());
+    int code = read_kept(s, &kept);
+    const char *node = value_get_text(kept, "node");
+    for (size_t i = 0; node && i < count(kept, "docs"); i++) {
+        const struct value *doc = value_get(kept, "docs")->v[i];
+        if (release_deletes(doc, node, value_get(s->result, "released")))
+            value_add(names,
+                value_printf("%s/%s", value_get_text(doc, "kind"), value_get_text(doc, "name")));
+    }
+    print_list(s, "kept objects to delete", "kept_deleted", false);
+    value_free(kept);
+    return code;
+}
+
 static int find_deletions(struct session *s)
 {
-    struct value *info = NULL;
-    int code = call(s, "agent.info", NULL, 0, &info);
-    const char *node = value_get_text(value_get(info, "node"), "name");
+    struct value *status = NULL;
+    int code = call(s, "status", NULL, 0, &status);
+    const char *node = value_get(status, "removed")
+                           ? NULL
+                           : value_get_text(value_get(status, "node"), "name");
     for (int k = 0; node && code == EXIT_DONE && k < KIND_COUNT; k++)
-        if (k == KIND_ROUTE || (K_WITH_GATEWAY & 1u << k))
+        if ((K(ROUTE) | K(RULE) | K_WITH_GATEWAY) & 1u << k)
             code = add_deletions(s, &schema_kinds[k], node);
-    value_free(info);
+    if (code == EXIT_DONE && value_get(status, "kept"))
+        code = find_kept_deletions(s);
+    value_free(status);
+    return code;
+}
+
+/* objects NULL: all of them. */
+static int call_release_kept(struct session *s, const struct value *objects)
+{
+    struct value *params = value_map(), *done = NULL;
+    value_set(params, "objects", objects ? value_clone(objects) : NULL);
+    int code = call(s, "host.release_kept", params, 0, &done);
+    value_free(params);
+    value_free(done);
     return code;
 }
 
@@ -316,6 +391,8 @@ static int hand_over(struct session *s)
     if (code != EXIT_DONE)
         return code;
     int deleted = change(s);
+    if (deleted == EXIT_DONE && count(s->result, "kept_deleted"))
+        deleted = call_release_kept(s, value_get(s->result, "kept_deleted"));
     code = call(s, "host.hand_back", NULL, 0, &back);
     if (code == EXIT_DONE)
         print_list(s, "released", "released", false);
@@ -341,6 +418,7 @@ static int release(struct session *s)
         return EXIT_DONE;
     }
     print_list(s, "interfaces", "released", false);
+    say(s, "edits made with karctl are not carried over to the network manager's files");
     value_set_bool(s->request.params, "yes", true);
     value_set_bool(s->request.params, "force", true);
     s->request.yes = s->request.warned = true;
@@ -360,7 +438,29 @@ static int release(struct session *s)
     return code == EXIT_DONE ? hand_over(s) : code;
 }
 
+static int release_kept(struct session *s)
+{
+    struct value *kept = NULL, *names = value_set(s->result, "released", value_list());
+    int code = read_kept(s, &kept);
+    for (size_t i = 0; i < count(kept, "docs"); i++) {
+        const struct value *doc = value_get(kept, "docs")->v[i];
+        if (!value_get(doc, "op") && value_get_text(doc, "kind") && value_get_text(doc, "name"))
+            value_add(names,
+                value_printf("%s/%s", value_get_text(doc, "kind"), value_get_text(doc, "name")));
+    }
+    value_free(kept);
+    if (code == EXIT_DONE && names->n == 0)
+        say(s, "nothing to release: this host keeps no network of a former cluster");
+    print_list(s, "kept objects", "released", false);
+    if (code != EXIT_DONE || names->n == 0 || given(s->in, O_DRY_RUN))
+        return code;
+    code = ask(s, "release them? They will be missing after the next reboot.");
+    if (code == EXIT_DONE && (code = call_release_kept(s, NULL)) == EXIT_DONE)
+        say(s, "they run until the next reboot, and are not restored after it");
+    return code;
+}
+
 int run_release_host(struct cli *c, const struct invocation *in)
 {
-    return run_session(c, in, release);
+    return run_session(c, in, given(in, O_RELEASE_KEPT) ? release_kept : release);
 }

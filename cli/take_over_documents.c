@@ -107,26 +107,29 @@ void take_over_add_dns(struct value *docs, const struct value *dns, struct value
             add_dns_of(docs->v[i], dns, warnings);
 }
 
-void take_over_add_omitted(
-    const struct value *omitted, const struct value *links, struct value *warnings)
+void take_over_add_omitted(const struct value *omitted, const struct value *links,
+    struct value *warnings, struct value *notes)
 {
     for (size_t i = 0; i < count(omitted); i++) {
         const char *text = value_get_text(omitted->v[i], "what");
         const char *reason = value_get_text(omitted->v[i], "why");
         const char *link = value_get_text(omitted->v[i], "interface");
         if (text && (!link || is_listed(links, link)))
-            add_once(warnings, what("%s is not imported: %s", text, reason ? reason : ""));
+            add_once(value_get_bool(omitted->v[i], "lost", true) ? warnings : notes,
+                what("%s is not imported: %s", text, reason ? reason : ""));
     }
 }
 
-/* karctl import names a route "route-" and a hash. */
-static bool is_imported_route(const struct value *object, const struct value *links)
+/* karctl import names a route or rule by its kind, "-" and a hash. */
+static bool is_imported(const struct value *object, const char *kind, const struct value *links)
 {
-    const char *name = value_get_text(object, "name");
+    const char *name = value_get_text(object, "name"), *prefix = what("%s-", kind);
     const struct value *via = value_get(value_get(object, "spec"), "via");
     struct hop hop;
-    return name && strncmp(name, "route-", 6) == 0 && strspn(name + 6, "0123456789abcdef") == 8 &&
-           count(via) && hop_parse(text_at(via, 0), &hop) == 0 && is_listed(links, hop.link);
+    return name && strncmp(name, prefix, strlen(prefix)) == 0 &&
+           strspn(name + strlen(prefix), "0123456789abcdef") == 8 &&
+           (count(via) == 0 ||
+               (hop_parse(text_at(via, 0), &hop) == 0 && is_listed(links, hop.link)));
 }
 
 bool release_deletes(const struct value *object, const char *node, const struct value *links)
@@ -138,7 +141,7 @@ bool release_deletes(const struct value *object, const char *node, const struct 
     if (!kind || !only || strcmp(only, node) != 0)
         return false;
     if (!has_addresses(object))
-        return is_imported_route(object, links);
+        return !kind->is_interface && is_imported(object, name, links);
     return is_listed(links, value_get_text(object, "name")) &&
            (!kind->is_interface || value_get_bool(value_get(object, "spec"), "adopt", false));
 }

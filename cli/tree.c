@@ -55,6 +55,13 @@ const struct option options[O_COUNT] = {
         "apply the documents, and stop the host's network manager from configuring the interfaces"},
     [O_KEEP_OBJECTS] = {"keep-objects", 0, OF_NOTHING, false, NULL,
         "keep the imported objects; both programs then configure the interfaces"},
+    [O_IMPORT_KEPT] = {"kept", 0, OF_NOTHING, false, NULL,
+        "add the objects that this host has kept from its former cluster to this one"},
+    [O_RELEASE_KEPT] = {"kept", 0, OF_NOTHING, false, NULL,
+        "stop restoring the network that this host has kept from its former cluster; it runs until "
+        "the next reboot"},
+    [O_ALONE] = {"alone", 0, OF_NOTHING, false, NULL,
+        "apply the restored database now, because no other node is left"},
     [O_DRY_RUN] = {"dry-run", 0, OF_NOTHING, false, NULL, "show the plan and change nothing"},
     [O_VERBOSE] = {"verbose", 'v', OF_NOTHING, false, NULL,
         "show a plan as kernel operations instead of steps"},
@@ -146,6 +153,7 @@ static void print_init(struct screen *s, const struct value *result)
         id_short(value_get_text(node, "id"), id));
     screen_printf(s, "next: karctl nic list, then karctl apply -f net.yaml; other nodes: karctl "
                      "token create\n");
+    kept_print(s, result);
 }
 
 static const struct view view_init = {.print = print_init};
@@ -212,16 +220,39 @@ static const struct command before_kinds[] = {
         .view = &view_joined},
     {.name = "leave",
         .help = "remove this node from its cluster",
-        .about = "Objects that exist only on this node are deleted from the cluster, but the "
-                 "host's network is left unchanged. The node can join again with a new token. Asks "
-                 "for confirmation on a terminal. Requires --force if changes made on this node "
-                 "have not reached another node.",
+        .about =
+            "Objects that exist only on this node are deleted from the cluster. The "
+            "host keeps its own network, also across reboots; overlays, routers, firewalls and "
+            "fast switches end at the next reboot. The node can join again with a new token. Asks "
+            "for confirmation on a terminal. Requires --force if changes made on this node "
+            "have not reached another node.",
         .example = "karctl leave -m 'the host is retired'",
         .options = O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | READING,
         .run = run_read,
         .method = "cluster.leave",
         .build = build_leave,
         .view = &view_left},
+    {.name = "backup",
+        .help = "copy this node's database to a file",
+        .about =
+            "Works while kard runs, and requires root. The file has the cluster's configuration "
+            "and history, and this node's secret key. --force replaces an existing file.",
+        .example = "karctl backup /root/n1.backup",
+        .arguments = {{"FILE", OF_FILE}},
+        .options = O_BIT(O_FORCE) | READING,
+        .run = run_backup},
+    {.name = "restore",
+        .help = "replace this node's database by a backup",
+        .about = "Stop kard first, and start it afterwards. The node then leaves a running network "
+                 "unchanged until it has caught up with the other nodes, or until --alone. --force "
+                 "accepts the backup of another node.",
+        .example = "karctl restore /root/n1.backup\nkarctl restore --alone",
+        .arguments = {{"FILE", OF_FILE, true}},
+        .options = O_BIT(O_ALONE) | O_BIT(O_YES) | O_BIT(O_FORCE) | READING,
+        .run = run_restore,
+        .method = "host.accept_restore",
+        .build = build_nothing,
+        .view = &view_restore_accepted},
     {.name = "status",
         .help = "show the health of the cluster and the cause of each problem",
         .about = "Exits with 1 if an object is unhealthy, for example degraded, blocked or failed, "
@@ -296,14 +327,14 @@ static const struct command before_kinds[] = {
         .view = &view_plan_diff},
     {.name = "import",
         .help = "print the host's live network configuration as documents",
-        .about = "Covers bonds, VLANs, bridges, addresses, gateways and routes. Applying the "
+        .about = "Covers bonds, VLANs, bridges, addresses, routes and policy rules. Applying the "
                  "documents adopts the interfaces without interrupting traffic. Unsupported "
                  "settings are listed on standard error. With --take-over, kar becomes the only "
                  "program that configures these interfaces.",
         .example = "karctl import > host.yaml\nkarctl import --node n2 -o json\n"
                    "karctl import --take-over --dry-run",
-        .options = O_BIT(O_OF_NODE) | O_BIT(O_TAKE_OVER) | PREVIEWING | O_BIT(O_MESSAGE) |
-                   O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_TIMEOUT) | READING,
+        .options = O_BIT(O_OF_NODE) | O_BIT(O_TAKE_OVER) | O_BIT(O_IMPORT_KEPT) | PREVIEWING |
+                   O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_TIMEOUT) | READING,
         .run = run_import,
         .method = "host.import",
         .build = build_of_node,
@@ -317,8 +348,8 @@ static const struct command before_kinds[] = {
                  "the network manager's files, deletes the imported objects, and has the manager "
                  "configure the interfaces again.",
         .example = "karctl release --dry-run\nkarctl release",
-        .options = O_BIT(O_KEEP_OBJECTS) | PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
-                   O_BIT(O_TIMEOUT) | READING,
+        .options = O_BIT(O_KEEP_OBJECTS) | O_BIT(O_RELEASE_KEPT) | PREVIEWING | O_BIT(O_MESSAGE) |
+                   O_BIT(O_YES) | O_BIT(O_TIMEOUT) | READING,
         .run = run_release_host,
         .build = build_nothing,
         .children = release_commands},

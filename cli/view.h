@@ -58,7 +58,8 @@ extern const struct view view_history, view_change, view_history_diff, view_docu
 extern const struct view view_plan, view_plan_diff, view_apply;
 extern const struct view view_web_link, view_drained, view_undrained;
 extern const struct view view_token, view_tokens, view_revoked, view_joined, view_left,
-    view_member_changed, view_paused, view_resumed, view_retried, view_rebuilt;
+    view_restore_accepted, view_member_changed, view_paused, view_resumed, view_retried,
+    view_rebuilt;
 
 /* --- what views share ------------------------------------------------------------------------ */
 
@@ -144,5 +145,8 @@ const char *guest_text(const struct value *port, const char *node);
 
 /* An entry of `conflicts` or `pending`. */
 void conflict_print(struct screen *s, const struct value *c);
+
+/* The member `kept` of a result, if it has one. */
+void kept_print(struct screen *s, const struct value *result);
 
 #endif

@@ -93,6 +93,7 @@ static void print_joined(struct screen *s, const struct value *result)
     screen_printf(s, "this node is %s of cluster %s, %lld node%s, in %s\n", name_in(result, "node"),
         name_in(result, "cluster"), (long long)members, members == 1 ? "" : "s",
         elapsed_format(value_get_int(result, "elapsed_ms", 0), took));
+    kept_print(s, result);
 }
 
 static int exit_of_joined(const struct value *result)
@@ -117,6 +118,7 @@ static void print_left(struct screen *s, const struct value *result)
             "no other node has acknowledged this; if they still list the node: karctl node remove "
             "%s\n",
             name ? name : "NAME");
+    kept_print(s, result);
 }
 
 const struct view view_left = {.print = print_left};

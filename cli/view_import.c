@@ -28,6 +28,13 @@ static void print_omitted(struct screen *s, const struct value *result)
             s, "not imported: %s: %s\n", reason_what(omitted->v[i]), reason ? reason : "");
     }
     value_free(omitted);
+    struct value *notes = value_clone(value_get(result, "notes"));
+    if (value_is(notes, VALUE_LIST))
+        value_make_printable(notes);
+    for (size_t i = 0; value_is(notes, VALUE_LIST) && i < notes->n; i++)
+        if (value_is(notes->v[i], VALUE_TEXT))
+            screen_printf(s, "note: %s\n", notes->v[i]->s);
+    value_free(notes);
 }
 
 const struct view view_import = {

@@ -319,6 +319,12 @@ static void print_name_servers(struct screen *s, const struct value *list)
     }
 }
 
+void kept_print(struct screen *s, const struct value *result)
+{
+    print_warning(s, value_get(value_get(result, "kept"), "reason"));
+    print_warning(s, value_get(value_get(result, "kept"), "unmanaged"));
+}
+
 static void print_status(struct screen *s, const struct value *result)
 {
     static const struct {
@@ -341,6 +347,7 @@ static void print_status(struct screen *s, const struct value *result)
             screen_printf(s, "this node is not in a cluster; create one with karctl init, or join "
                              "one with karctl join TOKEN\n");
         print_warning(s, value_get(result, "first_boot"));
+        kept_print(s, result);
         return;
     }
     if (removed)
@@ -367,8 +374,10 @@ static void print_status(struct screen *s, const struct value *result)
     print_exits(s, value_get(result, "exits"));
     print_name_servers(s, value_get(result, "name_servers"));
     confirms_print(s, result);
+    print_warning(s, value_get(result, "restored"));
     print_warning(s, value_get(result, "unprotected"));
     print_warning(s, value_get(result, "first_boot"));
+    kept_print(s, result);
     print_warning(s, value_get(value_get(result, "alert_hook"), "reason"));
     print_warning(s, value_get(value_get(result, "ledger"), "reason"));
     print_not_active(s, value_get(value_get(result, "ledger"), "pending"));

@@ -19,6 +19,7 @@ enum agent_event_type {
     AE_KERNEL_SEEN,    /* a new look at the kernel: the host's addresses may be others */
     AE_PLAN_MADE,      /* a plan is about to be journalled and applied */
     AE_OBJECT_STATE,   /* an object here has another state */
+    AE_TAKEN_CHANGED,  /* interfaces were taken over or released (root_helper.h) */
     AE_AT_REST,        /* nothing more happens in the kernel until something new comes */
 };
 

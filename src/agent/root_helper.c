@@ -15,7 +15,7 @@ struct helper_request {
 };
 
 struct root_helper {
-    bool attached;
+    bool attached, knows_taken;
     struct helper_request queue[HELPER_QUEUE_MAX];
     size_t n;
     struct value *taken;
@@ -62,6 +62,11 @@ const struct value *helper_taken(const struct agent *a)
     return a->helper->taken;
 }
 
+bool helper_knows_taken(const struct agent *a)
+{
+    return a->helper->knows_taken;
+}
+
 bool helper_has_taken(const struct agent *a, const char *link)
 {
     const struct value *l = a->helper->taken;
@@ -86,8 +91,12 @@ static void finish(struct agent *a, const struct value *result, const struct err
     free(first.line);
     const struct value *taken = value_get(result, "taken");
     if (value_is(taken, VALUE_LIST)) {
+        bool same = h->taken ? value_equal(h->taken, taken) : taken->n == 0;
         value_free(h->taken);
         h->taken = taken->n ? value_clone(taken) : NULL;
+        h->knows_taken = true;
+        if (!same)
+            agent_announce(a, &(struct agent_event){.type = AE_TAKEN_CHANGED});
     }
     first.done(a, first.ctx, result, e);
 }

@@ -23,6 +23,8 @@ int helper_ask(
 
 /* The interfaces that are taken over, as the helper last listed them; NULL: none. */
 const struct value *helper_taken(const struct agent *a);
+/* Whether the helper has reported them since the start. */
+bool helper_knows_taken(const struct agent *a);
 bool helper_has_taken(const struct agent *a, const char *link);
 
 /* For the carrier. */

@@ -29,6 +29,11 @@ time_ms agent_wall(const struct agent *a)
     return a->opt.clock.wall(a->opt.clock.ctx);
 }
 
+const char *agent_boot(const struct agent *a)
+{
+    return a->opt.boot ? a->opt.boot : "";
+}
+
 void agent_log(const struct agent *a, enum log_level level, const char *fmt, ...)
 {
     if (!a->opt.log)

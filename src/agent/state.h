@@ -153,9 +153,17 @@ struct agent {
         unsigned merges; /* in a row */
         bool is_merge;   /* of the last draft */
     } self_edit;
+    struct { /* membership/take_over.c */
+        time_ms hand_back_at;
+        struct deferred_reply *waiter; /* gets `result` when the kernel is at rest; NULL: none */
+        struct value *result;
+    } take_over;
     struct ip login; /* converge/management.c: where who set this node up is logged in */
 
     struct converge *converge;                       /* converge/converge.h */
+    struct netstate *address_record;                 /* converge/address_record.h */
+    struct kept *kept;                               /* converge/kept.h */
+    struct recovery *recovery;                       /* converge/recovery.c */
     struct encryption *encryption;                   /* converge/encryption.c */
     struct firewall_watch *firewall;                 /* converge/firewall.c */
     struct detached_ports *detached;                 /* converge/detached.c */
@@ -167,7 +175,6 @@ struct agent {
     struct agent_dhcp *dhcp;                         /* converge/dhcp.h */
     struct agent_dns *dns;                           /* converge/dns.c */
     struct root_helper *helper;                      /* root_helper.c */
-    time_ms hand_back_at;                            /* membership/take_over.c */
     struct agent_vale *vale;                         /* converge/vale.c */
     struct guest_service *guest_service;             /* converge/guest_service.c */
     struct edit_leases *edit_leases;                 /* edit_lease/holder.c */
@@ -196,6 +203,8 @@ void *agent_part_new(struct agent *a, size_t bytes);
 
 time_ms agent_now(const struct agent *a);
 time_ms agent_wall(const struct agent *a);
+/* The boot id of the host; "" if it is unknown. */
+const char *agent_boot(const struct agent *a);
 void agent_log(const struct agent *a, enum log_level level, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 /* Errors: ERR_NO_CLUSTER. */

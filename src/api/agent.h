@@ -182,7 +182,11 @@ struct agent_api {
     int (*nic_list)(void *ctx, const char *node, struct value **ret, struct err *e);
     int (*nic_show)(void *ctx, const char *name, const char *node, bool stats, struct value **ret,
         struct err *e);
-    int (*import)(void *ctx, struct value **ret, struct err *e);
+    int (*import)(void *ctx, bool kept, const struct value *static_addresses, struct value **ret,
+        struct err *e);
+    int (*accept_restore)(void *ctx, struct value **ret, struct err *e);
+    struct agent_task *(*release_kept)(
+        void *ctx, const struct value *objects, const struct agent_sink *sink);
     int (*status)(void *ctx, struct value **ret, struct err *e);
     int (*summary)(void *ctx, const char *layout, struct value **ret, struct err *e);
     struct value *(*metrics)(void *ctx, bool openmetrics);

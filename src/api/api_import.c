@@ -4,6 +4,10 @@
 
 static const struct method_param params[] = {
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to read; default: this node"},
+    {"kept", VALUE_BOOL, false, 0, 0,
+        "describe the network that is kept from a former cluster instead"},
+    {"static_addresses", VALUE_LIST, false, 0, 0,
+        "the addresses of host.take_over, which are not taken for floating ones"},
     {NULL},
 };
 
@@ -12,8 +16,8 @@ static void run(struct api_call *call, struct value *given)
     struct agent_api *a = api_agent(call);
     struct value *v = NULL;
     struct err e = {0};
-    (void)given; /* a question for another node was passed on */
-    int r = a->import(a->ctx, &v, &e);
+    int r = a->import(
+        a->ctx, value_get_bool(given, "kept", false), value_get(given, "static_addresses"), &v, &e);
     api_answer(call, r, v, &e);
 }
 

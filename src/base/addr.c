@@ -291,3 +291,17 @@ bool ifname_same(const char *a, const char *b)
 {
     return strcasecmp(a, b) == 0;
 }
+
+bool ip_scan(const char **cursor, struct ip *ret)
+{
+    static const char separators[] = " \t\r\n=,;/[]\"'";
+    while (**cursor) {
+        char word[IP_TEXT] = "";
+        size_t n = strcspn(*cursor, separators);
+        memcpy(word, *cursor, n < sizeof(word) ? n : 0);
+        *cursor += n + strspn(*cursor + n, separators);
+        if (ip_parse(word, ret) == 0)
+            return true;
+    }
+    return false;
+}

@@ -39,6 +39,8 @@ char *mac_format(const struct mac *m, char ret_text[MAC_TEXT]);
 bool mac_is_unicast(const struct mac *m); /* not multicast, not zero */
 
 int ip_parse(const char *text, struct ip *ret); /* Errors: ERR_SYNTAX */
+/* The addresses that stand as words in a text: for (const char *p = text; ip_scan(&p, &ip);) */
+bool ip_scan(const char **cursor, struct ip *ret);
 char *ip_format(const struct ip *a, char ret_text[IP_TEXT]);
 int ip_cmp(const struct ip *a, const struct ip *b);
 unsigned ip_bits(const struct ip *a); /* 32 or 128 */

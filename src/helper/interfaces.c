@@ -100,15 +100,13 @@ static void disable(struct editor *ed, const struct line *l)
 
 static void warn(struct editor *ed, const struct line *l, const char *effect)
 {
-    /* Two words only: the rest may be a password. */
-    bool quoted = l->words.n > 1 && !text_starts(l->words.v[0], "w");
-    char *text = mem_printf("line %u: \"%.32s%s%.32s ...\" %s", l->number, l->words.v[0],
-        quoted ? " " : "", quoted ? l->words.v[1] : "", effect);
+    char *text = mem_printf(
+        "line %u: \"%s\" %s", l->number, text_quote(l->text, l->bytes).s, effect);
     strings_add(&ed->notes->warnings, text);
     free(text);
 }
 
-/* The routes and addresses that such a command made are imported from the kernel. */
+/* The routes, rules and addresses that such a command made are imported from the kernel. */
 static bool adds_route_or_address(const struct strings *w)
 {
     const char *slash = strrchr(w->v[1], '/'), *program = slash ? slash + 1 : w->v[1];
@@ -118,7 +116,7 @@ static bool adds_route_or_address(const struct strings *w)
             return false;
     return IS(program, "route") ||
            (IS(program, "ip") && w->n > object &&
-               IS(w->v[object], "route", "ro", "r", "address", "addr", "a"));
+               IS(w->v[object], "route", "ro", "r", "rule", "ru", "address", "addr", "a"));
 }
 
 static void check_option(struct editor *ed, const struct line *l)

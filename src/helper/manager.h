@@ -6,11 +6,13 @@
 #include "helper/text.h"
 
 struct findings {
-    struct strings managers; /* that configure any of the links */
-    struct strings files;    /* that a take-over writes */
-    struct strings warnings; /* what it does for them that kar will not do */
+    struct strings managers;  /* that configure any of the links */
+    struct strings files;     /* that a take-over writes */
+    struct strings warnings;  /* what it does for them that kar will not do */
+    struct strings addresses; /* all IP addresses in the managers' files */
 };
 
+void findings_add_addresses(struct findings *f, const char *text);
 void findings_done(struct findings *f);
 
 struct manager {

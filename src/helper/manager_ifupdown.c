@@ -68,10 +68,12 @@ static int each_file(const struct strings *links, struct survey *s, struct err *
         interfaces_edit(text, links, &edited, &notes);
         add_sources(path, &notes.sources, &files);
         strings_merge(&s->configured, &notes.links);
-        if (s->findings)
+        if (s->findings) {
             add_findings(path, &notes, s->findings);
-        else if (strcmp(text, buf_cstr(&edited)) != 0)
+            findings_add_addresses(s->findings, text);
+        } else if (strcmp(text, buf_cstr(&edited)) != 0) {
             r = system_write(path, buf_cstr(&edited), e);
+        }
         interfaces_notes_done(&notes);
         buf_done(&edited);
         free(text);

@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "helper/manager.h"
+#include "helper/network_file.h"
 #include "helper/system.h"
 
 #define FOLDER "/etc/systemd/network"
@@ -83,12 +84,46 @@ static void drop_ins(const struct strings *links, struct strings *ret)
     strings_done(&netdevs);
 }
 
+static void inspect_file(const char *path, struct findings *ret)
+{
+    struct strings losses = {0};
+    char *text = system_text(path);
+    findings_add_addresses(ret, text);
+    network_file_losses(text, &losses);
+    for (size_t i = 0; i < losses.n; i++) {
+        char *warning = text_sanitize(mem_printf("%s %s", path, losses.v[i]));
+        strings_add(&ret->warnings, warning);
+        free(warning);
+    }
+    strings_done(&losses);
+    free(text);
+}
+
+/* The .network file of a managed link, and its drop-ins. */
+static void inspect_link(const char *link, struct findings *ret)
+{
+    static const char *const folders[] = {
+        FOLDER, "/run/systemd/network", "/usr/lib/systemd/network"};
+    struct strings paths = {0};
+    char *state = system_link_state(STATES, link);
+    strings_split(&paths, state_is_managed(state) ? text_after(state, "NETWORK_FILE=") : NULL);
+    const char *name = paths.n ? strrchr(paths.v[0], '/') : NULL;
+    for (size_t i = 0; name && i < ARRAY_LEN(folders); i++)
+        system_glob(what("%s%s.d/*.conf", folders[i], name), &paths);
+    for (size_t i = 0; i < paths.n; i++)
+        inspect_file(paths.v[i], ret);
+    strings_done(&paths);
+    free(state);
+}
+
 static int inspect(const struct strings *links, struct findings *ret, struct err *e)
 {
     (void)e;
-    for (size_t i = 0; i < links->n; i++)
+    for (size_t i = 0; i < links->n; i++) {
         if (managed_by(links->v[i]))
             strings_add(&ret->managers, managed_by(links->v[i]));
+        inspect_link(links->v[i], ret);
+    }
     if (!is_in_use())
         return 0;
     strings_add(&ret->files, NETWORK);

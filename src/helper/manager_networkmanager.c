@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "helper/manager.h"
 #include "helper/system.h"
 
@@ -48,9 +49,47 @@ void networkmanager_dns(const char *link, struct strings *ret_servers, struct st
     buf_done(&out);
 }
 
+/* The services of the link's active profile, which is a key file. */
+static void inspect_profile(const char *link, const char *path, struct findings *ret)
+{
+    static const struct {
+        const char *line, *service;
+    } services[] = {
+        {"method=shared", "DHCP and NAT for other hosts"},
+        {"[802-1x]", "802.1X authentication"},
+        {"[wifi]", "the Wi-Fi connection"},
+        {"[ethtool]", "ethtool settings"},
+        {"[sriov]", "SR-IOV settings"},
+        {"[tc]", "traffic control"},
+        {"zone=", "the firewalld zone"},
+    };
+    struct strings uuid = {0};
+    char *state = system_link_state(STATES, link), *text = system_text(path);
+    strings_split(&uuid, text_after(state, "connection-uuid="));
+    bool active = uuid.n && text_after(text, what("uuid=%s", uuid.v[0]));
+    findings_add_addresses(ret, active ? text : NULL);
+    for (size_t i = 0; active && i < ARRAY_LEN(services); i++) {
+        const char *rest = text_after(text, services[i].line);
+        if (rest &&
+            !(services[i].line[0] == '[' && text_starts(rest, "\n\n"))) /* an empty section */
+            strings_add(&ret->warnings,
+                what("NetworkManager will no longer provide %s on %s", services[i].service, link));
+    }
+    strings_done(&uuid);
+    free(state);
+    free(text);
+}
+
 static int inspect(const struct strings *links, struct findings *ret, struct err *e)
 {
+    struct strings profiles = {0};
     (void)e;
+    system_glob("/etc/NetworkManager/system-connections/*", &profiles);
+    system_glob("/run/NetworkManager/system-connections/netplan-*", &profiles);
+    for (size_t i = 0; i < links->n; i++)
+        for (size_t k = 0; k < profiles.n && manages(links->v[i]); k++)
+            inspect_profile(links->v[i], profiles.v[k], ret);
+    strings_done(&profiles);
     if (manages_any(links))
         strings_add(&ret->managers, "NetworkManager");
     if (is_installed())

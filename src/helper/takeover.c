@@ -8,6 +8,7 @@
 
 #include <stdlib.h>
 
+#include "base/addr.h"
 #include "base/mem.h"
 #include "helper/dns.h"
 #include "helper/manager.h"
@@ -15,6 +16,8 @@
 #include "helper/system.h"
 
 static const char RECORD[] = "/var/lib/kard-helper/interfaces"; /* kard reads it, too */
+
+enum { ADDRESSES_MAX = 8192 };
 
 static const struct manager *const managers[] = {
     &manager_networkmanager, &manager_networkd, &manager_ifupdown};
@@ -77,8 +80,16 @@ static int exclude(const struct strings *links, struct err *e)
     return r;
 }
 
+void findings_add_addresses(struct findings *f, const char *text)
+{
+    char word[IP_TEXT];
+    for (struct ip ip; text && f->addresses.n < ADDRESSES_MAX && ip_scan(&text, &ip);)
+        strings_add(&f->addresses, ip_format(&ip, word));
+}
+
 void findings_done(struct findings *f)
 {
+    strings_done(&f->addresses);
     strings_done(&f->managers);
     strings_done(&f->files);
     strings_done(&f->warnings);
@@ -95,6 +106,7 @@ static int inspect(const struct strings *links, struct value *result, struct err
     value_set(result, "managers", strings_value(&f.managers));
     value_set(result, "files", strings_value(&f.files));
     value_set(result, "warnings", strings_value(&f.warnings));
+    value_set(result, "addresses", strings_value(&f.addresses));
     findings_done(&f);
     return r;
 }

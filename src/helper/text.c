@@ -93,3 +93,33 @@ char *text_sanitize(char *text)
             *p = '?';
     return text;
 }
+
+static bool announces_secret(const char *word)
+{
+    static const char *const marks[] = {"key", "psk", "pass", "secret", "token", "wpa-", "auth"};
+    for (size_t i = 0; i < ARRAY_LEN(marks); i++)
+        if (strcasestr(word, marks[i]))
+            return true;
+    return false;
+}
+
+struct quote text_quote(const char *line, size_t bytes)
+{
+    static const char more[] = " ...";
+    struct quote q = {""};
+    size_t n = 0, word = 0, i = 0;
+    for (; i < bytes && n < sizeof(q.s) - sizeof(more); i++) {
+        bool space = strchr(" \t\r\n", line[i]) || (line[i] == '\\' && line[i + 1] == '\n');
+        if ((space || line[i] == '=') && announces_secret(q.s + word))
+            break;
+        if (!space || (n > 0 && q.s[n - 1] != ' '))
+            q.s[n++] = space ? ' ' : line[i];
+        word = space ? n : word;
+    }
+    n -= n > 0 && q.s[n - 1] == ' ';
+    q.s[n] = '\0';
+    if (i + 1 < bytes)
+        memcpy(q.s + n, more, sizeof(more));
+    text_sanitize(q.s);
+    return q;
+}

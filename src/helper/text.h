@@ -27,5 +27,11 @@ size_t text_line_bytes(const char *text);
 const char *text_after(const char *text, const char *prefix);
 /* Replaces all but printable ASCII by '?', for text of files and programs that is reported. */
 char *text_sanitize(char *text);
+/* A line of a configuration file for a message, with single spaces. It ends with "..." after a word
+ * that announces a secret, such as "wpa-psk" or "PrivateKey=". */
+struct quote {
+    char s[512];
+};
+struct quote text_quote(const char *line, size_t bytes);
 
 #endif

@@ -92,3 +92,20 @@ bool addresses_gateway_is_onlink(const struct object *o, const char *node, const
     }
     return onlink && !ip_is_link_local(gateway);
 }
+
+uint32_t addresses_gateway_metric(const struct object *o, const char *node)
+{
+    uint64_t given = object_uint(o, "gateway_metric", node);
+    bool tagged = schema_field(schema_kinds[o->kind].fields, "tag") != NULL;
+    return (uint32_t)(given ? given : GATEWAY_METRIC + (tagged ? object_uint(o, "tag", node) : 0));
+}
+
+bool addresses_has_default_route(
+    const struct object *o, const char *node, unsigned family, uint64_t metric)
+{
+    struct static_gateway g;
+    for (size_t i = 0; addresses_each_gateway(o, node, &i, &g);)
+        if (g.ip.family == family)
+            return addresses_gateway_metric(o, node) == metric;
+    return false;
+}

@@ -33,4 +33,11 @@ bool addresses_each_gateway(
 bool addresses_gateway_is_onlink(
     const struct object *o, const char *node, const struct ip *gateway);
 
+enum { GATEWAY_METRIC = 1024 }; /* behind the host's own routes (adr/0005); a VLAN adds its tag */
+/* The metric of the routes through the object's gateways, and of those of its lease. */
+uint32_t addresses_gateway_metric(const struct object *o, const char *node);
+/* Whether the object's gateway gives a default route of this IP family and metric. */
+bool addresses_has_default_route(
+    const struct object *o, const char *node, unsigned family, uint64_t metric);
+
 #endif

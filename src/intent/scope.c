@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/addresses.h"
 #include "intent/encapsulation.h"
 #include "intent/ends.h"
 #include "intent/firewall.h"
@@ -277,6 +278,20 @@ static bool moves_ways(const struct intent *in, const struct object *o, const ch
     return is_addressed(o) && count(in, node, K_ROUTED);
 }
 
+/* Whether another object's gateway has the IP family and metric of one of this object's. */
+static bool shares_default_route(const struct intent *in, const struct object *o, const char *node)
+{
+    const struct object *x;
+    struct static_gateway g;
+    for (size_t n = 0; addresses_each_gateway(o, node, &n, &g);)
+        for (int k = 0; k < KIND_COUNT; k++)
+            for (size_t i = 0; K_WITH_GATEWAY & 1u << k && (x = intent_each_on(in, node, k, &i));)
+                if (!ID_EQ(&x->id, &o->id) && addresses_has_default_route(x, node, g.ip.family,
+                                                  addresses_gateway_metric(o, node)))
+                    return true;
+    return false;
+}
+
 /* Whether an end of the tunnel is on a loopback that has a whole subnet: all routes of that node
  * decide whether it reaches the other ends. */
 static bool depends_on_routes(const struct intent *in, const struct object *tunnel)
@@ -378,7 +393,7 @@ static bool is_incremental(const struct intent *in, const struct object *o)
                        !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
     const char *node;
     for (size_t i = 0; incremental && (node = intent_each_node_of(in, o, &i));)
-        incremental = !moves_ways(in, o, node);
+        incremental = !moves_ways(in, o, node) && !shares_default_route(in, o, node);
     return incremental;
 }
 

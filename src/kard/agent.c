@@ -21,6 +21,7 @@
 #include "agent/changes/retry.h"
 #include "agent/compaction/round.h"
 #include "agent/confirmation.h"
+#include "agent/converge/address_record.h"
 #include "agent/converge/arrivals.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
@@ -37,6 +38,7 @@
 #include "agent/converge/health.h"
 #include "agent/converge/host_addresses.h"
 #include "agent/converge/hostrows.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/learning.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
@@ -44,6 +46,7 @@
 #include "agent/converge/presence.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/reachability.h"
+#include "agent/converge/recovery.h"
 #include "agent/converge/repair_log.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
@@ -183,6 +186,8 @@ static struct agent_api api_table(struct agent *a)
         .node_remove = agent_node_remove,
         .node_replace = agent_node_replace,
         .take_over = agent_take_over,
+        .release_kept = agent_release_kept,
+        .accept_restore = agent_accept_restore,
         .node_pause = agent_node_pause,
         .node_resume = agent_node_resume,
         .node_drain = agent_node_drain,
@@ -253,6 +258,12 @@ static void vale_hears(struct agent *a, const struct agent_event *ev)
     agent_vale_rest(a);
 }
 
+static void taken_hears(struct agent *a, const struct agent_event *ev)
+{
+    (void)ev;
+    converge_look_again(a);
+}
+
 static void jobs_hear(struct agent *a, const struct agent_event *ev)
 {
     if (ev->type == AE_AT_REST)
@@ -293,6 +304,7 @@ static const struct agent_listener listeners[] = {
     {AE_PLAN_MADE, guard_hears},
     {AE_OBJECT_STATE, jobs_hear},
     {AE_OBJECT_STATE, guest_service_hears},
+    {AE_TAKEN_CHANGED, taken_hears},
     {AE_AT_REST, baseline_hears},
     {AE_AT_REST, vale_hears}, /* before the jobs, which wait for what it orders */
     {AE_AT_REST, guest_service_hears},
@@ -300,6 +312,8 @@ static const struct agent_listener listeners[] = {
     {AE_AT_REST, vni_reuse_hears},
     {AE_AT_REST, dns_hears},
     {AE_AT_REST, learning_hears},
+    {AE_AT_REST, address_record_hears},
+    {AE_AT_REST, kept_hears},
 };
 
 /* --- parts ------------------------------------------------------------------------------------ */
@@ -340,6 +354,11 @@ static bool vote_work(struct agent *a)
 /* In the order in which they work; stopped and freed in the opposite one. */
 static const struct part parts[] = {
     {.make = shared_make, .done = shared_done},
+    {.make = recovery_make,
+        .load = recovery_load,
+        .work = recovery_work,
+        .deadline = recovery_deadline},
+    {.make = kept_make, .load = kept_load, .done = kept_done},
     {.make = deferred_replies_make, .stop = deferred_replies_done, .done = deferred_replies_done},
     {.stop = surveys_done},
     {.make = agent_echoes_make, .done = agent_echoes_done},
@@ -374,6 +393,7 @@ static const struct part parts[] = {
         .deadline = converge_deadline,
         .done = converge_done},
     {.load = repair_log_load},
+    {.make = address_record_make, .load = address_record_load, .done = address_record_done},
     {.make = detached_make, .load = detached_load, .done = detached_done},
     {.make = firewall_make,
         .work = firewall_work,
@@ -389,7 +409,7 @@ static const struct part parts[] = {
         .done = guest_service_done},
     {.make = helper_make, .stop = helper_stop},
     {.make = dns_make, .work = dns_work, .deadline = dns_deadline, .done = dns_done},
-    {.work = take_over_work, .deadline = take_over_deadline},
+    {.work = take_over_work, .deadline = take_over_deadline, .stop = take_over_stop},
     {.make = incoming_preflight_make, .done = incoming_preflight_done},
     {.make = tunnel_pair_make,
         .load = tunnel_pair_load,

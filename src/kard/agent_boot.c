@@ -307,9 +307,9 @@ int agent_load(struct agent *a, struct err *e)
     history_order(a->history);
     agent_ledger_members(a);
     members_refresh(a->members, a->intent, a->ledger, &a->identity.cluster);
+    agent_name_read(a);
     if ((r = agent_removal_load(a, e)) < 0)
         return r;
-    agent_name_read(a);
     if (a->founded && !a->node[0])
         return err_set(e, ERR_STORE_CORRUPT, what("the database has no object for this node"),
             why("no change creates node %s", ID_TEXT(&a->identity.self)),

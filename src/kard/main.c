@@ -17,6 +17,7 @@
 #include "base/version.h"
 #include "kard/address_linux.h"
 #include "kard/alert_child.h"
+#include "kard/backup_child.h"
 #include "kard/config.h"
 #include "kard/dhcp_child.h"
 #include "kard/frames_linux.h"
@@ -340,6 +341,8 @@ int main(int argc, char **argv)
     int done = dhcp_child_main(argc, argv);
     if (done < 0)
         done = alert_child_main(argv);
+    if (done < 0)
+        done = backup_child_main(argc, argv);
     if (done < 0)
         done = options_read(argc, argv, &o);
     if (done >= 0)

@@ -8,9 +8,6 @@
 #include "rules/kind.h"
 #include "schema/hop.h"
 
-/* What the gateway of an interface has, to which a VLAN adds its tag (schema/fields_host.c). */
-enum { GATEWAY_METRIC = 1024 };
-
 static bool destination(const struct object *o, const char *node, struct prefix *ret)
 {
     const char *to = object_text(o, "to", node);
@@ -50,15 +47,41 @@ static void rule_route_taken(struct rules *r)
     }
 }
 
-/* The metric of the default route that the object's gateway makes on the node; 0: none. */
-static uint64_t gateway_metric(const struct object *o, const char *node, unsigned family)
+static bool is_default_route(
+    const struct object *o, const char *node, unsigned family, uint64_t metric)
 {
-    const struct field *fields = schema_kinds[o->kind].fields;
+    struct prefix to;
+    if (o->kind != KIND_ROUTE)
+        return addresses_has_default_route(o, node, family, metric);
+    return destination(o, node, &to) && to.len == 0 && to.ip.family == family &&
+           object_uint(o, "metric", node) == metric &&
+           table_number(object_value(o, "table", node)) == TABLE_MAIN;
+}
+
+/* Of two objects of one change, the route is refused, or else the later one. */
+static void rule_gateway_metric(struct rules *r)
+{
     struct static_gateway g;
-    for (size_t i = 0; addresses_each_gateway(o, node, &i, &g);)
-        if (g.ip.family == family)
-            return GATEWAY_METRIC + (schema_field(fields, "tag") ? object_uint(o, "tag", node) : 0);
-    return 0;
+    for (size_t n = 0; addresses_each_gateway(r->o, r->node, &n, &g);) {
+        const struct site *site = rules_site(r, r->state);
+        uint32_t metric = addresses_gateway_metric(r->o, r->node);
+        for (size_t i = 0; i < site->objects.n; i++) {
+            const struct object *o = site->objects.v[i];
+            if (o == r->o || !is_default_route(o, r->node, g.ip.family, metric))
+                continue;
+            const struct subject *other = rules_subject(r, &o->id);
+            if (other && (o->kind == KIND_ROUTE || other->op > r->s->op))
+                continue;
+            rule_refuse(r, what("/spec/%s", g.field), ERR_FIELD_CONFLICT,
+                what(
+                    "%s has two IPv%u default routes with metric %u", r->node, g.ip.family, metric),
+                why("%s has one already, and the kernel allows one per metric", TITLE_OF(o)),
+                fix("set gateway_metric of %s: above %u for a fallback, or below it to prefer this "
+                    "gateway",
+                    TITLE_OF(r->o), metric));
+            return;
+        }
+    }
 }
 
 static void rule_route_gateway(struct rules *r)
@@ -72,7 +95,7 @@ static void rule_route_gateway(struct rules *r)
         return;
     for (size_t i = 0; i < site->objects.n; i++) {
         const struct object *o = site->objects.v[i];
-        if (gateway_metric(o, r->node, to.ip.family) != metric)
+        if (!addresses_has_default_route(o, r->node, to.ip.family, metric))
             continue;
         rule_refuse(r, "/spec/metric", ERR_FIELD_CONFLICT,
             what("%s has two routes to %s", r->node, place_text(&to, metric, TABLE_MAIN, text)),
@@ -101,6 +124,23 @@ static void rule_route_to(struct rules *r)
 }
 
 /* --- routers --- */
+
+static void rule_route_type(struct rules *r)
+{
+    const struct value *via = object_value(r->o, "via", r->node);
+    const char *type = object_text(r->o, "type", r->node);
+    bool unicast = strcmp(type, "unicast") == 0, has_hops = via && via->n > 0;
+    if (unicast && !has_hops)
+        rule_refuse(r, "/spec/via", ERR_FIELD_MISSING,
+            what("%s has no next hop on %s", TITLE_OF(r->o), r->node),
+            why("a unicast route requires via"),
+            fix("set via, or choose a type that discards packets, such as blackhole"));
+    else if (!unicast && has_hops)
+        rule_refuse(r, "/spec/via", ERR_FIELD_CONFLICT,
+            what("%s has a next hop and the type %s", TITLE_OF(r->o), type),
+            why("only a unicast route forwards packets"),
+            fix("unset via, or use the type unicast"));
+}
 
 static void rule_route_family(struct rules *r)
 {
@@ -212,8 +252,13 @@ static const struct rule rows[] = {
                "in one route"},
     {"route-gateway", RULE_SITE, K(ROUTE), rule_route_gateway, .merge = MERGE_AUDIT,
         .refuses = "… has two routes to … with metric …",
-        .why = "the gateway of an interface creates a default route with metric 1024; for a VLAN, the metric "
-               "is 1024 plus its tag"},
+        .why = "the gateway of an interface creates a default route with its `gateway_metric`"},
+    {"gateway-metric", RULE_SITE, K_WITH_GATEWAY, rule_gateway_metric, .merge = MERGE_AUDIT,
+        .refuses = "… has two … default routes with metric …",
+        .why = "each gateway of a node needs a `gateway_metric` of its own, which decides their order"},
+    {"route-type", RULE_SITE, K(ROUTE), rule_route_type, .merge = MERGE_STATE,
+        .refuses = "… has no next hop on …\n… has a next hop and the type …",
+        .why = "a unicast route has next hops, and the other types have none"},
     {"route-to", RULE_SITE, K(ROUTE), rule_route_to, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… is not a valid route destination",
         .why = "a destination is a network address, without host bits"},

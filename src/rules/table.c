@@ -54,7 +54,7 @@ static const struct rule states[] = {
     {"name", RULE_SITE, K_PLACED, rule_name, .merge = MERGE_ADMISSION,
         .refuses = "the name … is taken on …",
         .why = "interface names are unique on a node, across all kinds and regardless of case; this includes "
-               "the tunnel interface of an overlay and the peer of a veth. Routes have a separate namespace"},
+               "the tunnel interface of an overlay and the peer of a veth. Routes and policy rules have separate namespaces"},
     {"name-meant", RULE_SITE, K_INTERFACE, rule_name_meant, .merge = MERGE_STATE,
         .refuses = "the name … is taken on …",
         .why = "another object refers to a host interface of that name, and would refer to the new object "

@@ -8,8 +8,8 @@
 #include "schema/schema.h"
 
 extern const struct field cluster_fields[], node_fields[], nic_fields[], bond_fields[],
-    vlan_fields[], loopback_fields[], route_fields[], switch_fields[], vale_fields[], port_fields[],
-    overlay_fields[], router_fields[], firewall_fields[];
+    vlan_fields[], loopback_fields[], route_fields[], rule_fields[], switch_fields[], vale_fields[],
+    port_fields[], overlay_fields[], router_fields[], firewall_fields[];
 extern const char *const schema_ip_families[];
 
 /* The default of an overlay's field: that of `port` depends on the encapsulation, and those of
@@ -53,6 +53,7 @@ enum {
     MTU_MIN = 68,            /* RFC 791; the kernel's ETH_MIN_MTU */
     MTU_MAX = 65535,
     MIIMON_MAX = 10000, /* a member that is silent for longer is of no use */
+    GATEWAY_METRIC_MAX = INT32_MAX,
     MIN_LINKS_MAX = 255,
     BOND_DELAY_MAX = 600000, /* milliseconds */
     TABLE_MAX = 1000000,     /* entries of a forwarding table, and seconds of ageing */
@@ -101,6 +102,10 @@ enum {
     {"gateway6", F_IP, flags, .acts = "RTM_NEWROUTE, RTA_GATEWAY", \
      SINCE_ON_NODE(0_3), .label = "IPv6 gateway", .group = GROUP_ROUTING, \
      .help = "next hop of an IPv6 default route, in addition to an IPv4 gateway and with the same metric"}
+#define GATEWAY_METRIC_FIELD(flags) \
+    {"gateway_metric", F_UINT, flags, {1, GATEWAY_METRIC_MAX}, .acts = "RTA_PRIORITY", \
+     SINCE_ON_NODE(0_4), .label = "gateway metric", .group = GROUP_ROUTING, \
+     .help = "metric of the default routes and of routes from DHCP; the lowest wins; unset: 1024, plus the tag of a VLAN"}
 #define ONLINK_FIELD(flags) \
     {"onlink", F_BOOL, flags, DEFAULT_BOOL(false), .acts = "RTNH_F_ONLINK", \
      SINCE_ON_NODE(0_3), .label = "on-link gateway", .group = GROUP_ROUTING, \

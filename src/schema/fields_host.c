@@ -1,4 +1,4 @@
-/* fields_host.c: the fields of bonds, VLANs, loopbacks and routes. */
+/* fields_host.c: the fields of bonds, VLANs, loopbacks, routes and policy rules. */
 #include "schema/fields.h"
 
 static const char *const bond_modes[] = {"active-backup", "802.3ad", "balance-xor", "balance-rr",
@@ -10,6 +10,9 @@ static const char *const lacp_rates[] = {"slow", "fast", NULL};
 static const char *const arp_validations[] = {
     "none", "active", "backup", "all", "filter", "filter_active", "filter_backup", NULL};
 static const char *const vlan_protocols[] = {"802.1Q", "802.1ad", NULL};
+static const char *const route_types[] = {
+    "unicast", "blackhole", "unreachable", "prohibit", "throw", NULL};
+static const char *const rule_actions[] = {"lookup", "blackhole", "unreachable", "prohibit", NULL};
 const char *const schema_ip_families[] = {"ipv4", "ipv6", NULL};
 
 /* clang-format off */
@@ -69,8 +72,9 @@ const struct field bond_fields[] = {
      .help = "get the address and gateway by DHCP instead of setting a static address"},
     {"gateway", F_IP, PER_NODE, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "gateway",
-     .help = "next hop of a default route through this bond, metric 1024"},
+     .help = "next hop of a default route through this bond"},
     GATEWAY6_FIELD(PER_NODE),
+    GATEWAY_METRIC_FIELD(PER_NODE),
     ONLINK_FIELD(PER_NODE),
     FORWARDING_FIELD(PER_NODE),
     {"mtu", F_MTU, 0, {MTU_MIN, MTU_MAX}, DEFAULT_TEXT("auto"), .unit = "bytes", .acts = "IFLA_MTU",
@@ -105,8 +109,9 @@ const struct field vlan_fields[] = {
      .help = "get the address and gateway by DHCP instead of setting a static address"},
     {"gateway", F_IP, PER_NODE | SCOPED, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "gateway",
-     .help = "next hop of a default route through this VLAN, metric 1024 + tag"},
+     .help = "next hop of a default route through this VLAN"},
     GATEWAY6_FIELD(PER_NODE | SCOPED),
+    GATEWAY_METRIC_FIELD(PER_NODE | SCOPED),
     ONLINK_FIELD(PER_NODE | SCOPED),
     FORWARDING_FIELD(PER_NODE),
     {"mtu", F_UINT, SCOPED, {MTU_MIN, MTU_MAX}, .unit = "bytes", .acts = "IFLA_MTU",
@@ -131,17 +136,61 @@ const struct field route_fields[] = {
     {"to", F_NET, REQUIRED | PER_NODE, .acts = "RTA_DST",
      .label = "destination",
      .help = "destination prefix; 0.0.0.0/0 or ::/0 for a default route"},
-    {"via", F_HOP, REQUIRED | LIST | PER_NODE,
+    {"via", F_HOP, LIST | PER_NODE,
      .acts = "RTA_GATEWAY, RTA_OIF; RTA_MULTIPATH",
      .label = "next hops",
      .help = "next hops, at most 8 (ECMP); each can name an interface (10.0.1.1%eth1) and a weight (10.0.1.1 weight "
              "2); an interface alone (eth1) gives a directly connected route"},
+    {"type", F_ENUM, 0, .of = route_types, DEFAULT_TEXT("unicast"), .acts = "rtm_type",
+     SINCE(0_4), .label = "route type", .group = GROUP_ADVANCED,
+     .help = "unicast requires next hops; blackhole discards packets, unreachable and prohibit reject them, and throw "
+             "continues with the next policy rule"},
     {"metric", F_UINT, 0, {1, UINT32_MAX}, DEFAULT_INT(1024), .acts = "RTA_PRIORITY",
      .label = "metric", .group = GROUP_ADVANCED,
      .help = "route metric; among routes to the same destination, the lowest wins"},
     {"table", F_TABLE, 0, {1, UINT32_MAX}, DEFAULT_TEXT("main"), .acts = "RTA_TABLE",
      .label = "routing table", .group = GROUP_ADVANCED,
      .help = "routing table: main, default, or a table number"},
+    END_OF_FIELDS,
+};
+
+const struct field rule_fields[] = {
+    {"priority", F_UINT, REQUIRED, {1, UINT32_MAX}, .acts = "FRA_PRIORITY",
+     .label = "priority",
+     .help = "rules are tried in ascending order; the main table is looked up at 32766"},
+    {"from", F_NET, PER_NODE, .acts = "FRA_SRC",
+     .label = "source",
+     .help = "source prefix; unset: any"},
+    {"to", F_NET, PER_NODE, .acts = "FRA_DST",
+     .label = "destination",
+     .help = "destination prefix; unset: any"},
+    {"table", F_TABLE, 0, {1, UINT32_MAX}, DEFAULT_TEXT("main"), .acts = "FRA_TABLE",
+     .label = "routing table",
+     .help = "routing table to look up: main, default, or a table number"},
+    {"action", F_ENUM, 0, .of = rule_actions, DEFAULT_TEXT("lookup"), .acts = "fib_rule_hdr.action",
+     .label = "action", .group = GROUP_ADVANCED,
+     .help = "lookup uses the table; blackhole discards packets; unreachable and prohibit reject them"},
+    {"family", F_ENUM, 0, .of = schema_ip_families, .acts = "fib_rule_hdr.family",
+     .label = "IP family", .group = GROUP_ADVANCED,
+     .help = "IP family; unset: that of the source or destination, else ipv4"},
+    {"iif", F_REF, PER_NODE, .refs = K_WITH_GATEWAY, .acts = "FRA_IIFNAME",
+     .label = "incoming interface", .group = GROUP_ADVANCED,
+     .help = "interface on which the packet arrives; lo matches the host's own packets"},
+    {"oif", F_REF, PER_NODE, .refs = K_WITH_GATEWAY, .acts = "FRA_OIFNAME",
+     .label = "outgoing interface", .group = GROUP_ADVANCED,
+     .help = "interface to which the sending socket is bound"},
+    {"fwmark", F_UINT, 0, {0, UINT32_MAX}, .acts = "FRA_FWMARK",
+     .label = "firewall mark", .group = GROUP_ADVANCED,
+     .help = "firewall mark of the packet"},
+    {"fwmask", F_UINT, 0, {1, UINT32_MAX}, .acts = "FRA_FWMASK",
+     .label = "firewall mask", .group = GROUP_ADVANCED,
+     .help = "bits of the firewall mark that are compared; unset: all"},
+    {"invert", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "FIB_RULE_INVERT",
+     .label = "invert the match", .group = GROUP_ADVANCED,
+     .help = "apply the rule to the packets that do not match"},
+    {"suppress_prefix", F_UINT, 0, {0, 128}, .unit = "bits", .acts = "FRA_SUPPRESS_PREFIXLEN",
+     .label = "suppressed prefix length", .group = GROUP_ADVANCED,
+     .help = "ignore routes of the table with at most this prefix length; 0 ignores default routes"},
     END_OF_FIELDS,
 };
 /* clang-format on */

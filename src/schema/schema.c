@@ -96,9 +96,13 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .example = "kind: port\nname: vm1\nnodes: n1\nspec:\n  switch: lan\n  type: tap\n  owner: web-1\n  mac: \"52:54:00:12:34:56\"\n"},
     [KIND_ROUTE] = {KIND(ROUTE, route), .fields = route_fields, SINCE(0_2),
         .label = "route",
-        .help = "static route with one or more next hops",
+        .help = "static route with one or more next hops, or one that discards packets",
         .example = "kind: route\nname: spine\nnodes: n1\nspec:\n  to: 10.20.0.0/16\n  via: [10.0.1.1, 10.0.2.1]\n"
                    "  metric: 100\n"},
+    [KIND_RULE] = {KIND(RULE, rule), .fields = rule_fields, SINCE(0_4),
+        .label = "policy rule",
+        .help = "policy routing rule, which selects the routing table for matching packets",
+        .example = "kind: rule\nname: second\nnodes: n1\nspec:\n  priority: 1000\n  from: 198.51.100.0/24\n  table: 100\n"},
 };
 /* clang-format on */
 

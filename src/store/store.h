@@ -118,6 +118,16 @@ struct store_limits {
 int store_lmdb_open_limits(
     const char *dir, const struct store_limits *limits, struct store **ret_store, struct err *e);
 
+/* Copies DIR/kard.mdb, which may be in use, into an empty file that is open for reading and
+ * writing. The copy is checked and synced. Errors: ERR_NOT_FOUND, and those of store_lmdb_open. */
+int store_lmdb_backup(const char *dir, int fd, struct err *e);
+/* Replaces DIR/kard.mdb by a checked copy of the file; the former one stays as kard.mdb.replaced.
+ * `prepare` may edit or refuse the copy; `former` is NULL if that cannot be read. After an error or
+ * a crash the store is the former one. Errors: those of store_lmdb_open and of `prepare`. */
+typedef int store_prepare_fn(void *ctx, struct store *former, struct store *copy, struct err *e);
+int store_lmdb_restore(
+    const char *dir, int fd, store_prepare_fn *prepare, void *ctx, struct err *e);
+
 /* In memory. store_mem_crash loses every batch whose completion was not dispatched; store_mem_fill
  * makes further commits fail as a full disk does; store_mem_limit is the bytes_max that it tells of
  * (0, as it opens: none), and holds nobody to it. */

@@ -61,16 +61,22 @@ int lmdb_file_err(const struct lmdb_file *f, int rc, const char *verb, struct er
     }
 }
 
+int lmdb_fd_check(int fd, const char *name, struct err *e)
+{
+    struct audit a = {.path = name};
+    uint64_t commit = 0;
+    int r = store_check_file(fd, name, audit_record, &a, &commit, e);
+    return r < 0 ? r : audit_end(&a, commit, e);
+}
+
 int lmdb_file_check(const struct lmdb_file *f, const char *path, struct err *e)
 {
-    struct audit a = {.path = path};
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0)
         return lmdb_file_err(f, errno, "open", e);
-    uint64_t commit = 0;
-    int r = store_check_file(fd, path, audit_record, &a, &commit, e);
+    int r = lmdb_fd_check(fd, path, e);
     close(fd);
-    return r < 0 ? r : audit_end(&a, commit, e);
+    return r;
 }
 
 /* --- records --- */

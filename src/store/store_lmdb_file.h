@@ -26,6 +26,7 @@ int lmdb_file_readers(const struct lmdb_file *f);
 int lmdb_file_sync_name(const struct lmdb_file *f);
 /* Reads the file at `path` wholly, without mapping it. Errors: as store_check_file. */
 int lmdb_file_check(const struct lmdb_file *f, const char *path, struct err *e);
+int lmdb_fd_check(int fd, const char *name, struct err *e);
 /* store_lmdb_shrink.c. true: a smaller file with the same records has the name now, and `env` must
  * not be written any more. false: nothing has changed. */
 bool lmdb_shrink(const struct lmdb_file *f, MDB_env *env, MDB_dbi dbi, const struct tally *t);

@@ -165,7 +165,7 @@ class Life:
 
     def last_change(self):
         changes = json.loads(self.host.sh("karctl history -o json").stdout)
-        return next(change["id"] for change in changes if change["author"] != "kard")
+        return next(change["change"] for change in changes if change["author"] != "kard")
 
     def edit(self, words, addresses=None):
         done = self.karctl(f"{words} --yes --timeout 3m")
@@ -256,7 +256,7 @@ class Life:
 
     @step(2, member)
     def rebuild(self):
-        self.must("node rebuild host --yes --timeout 2m")
+        self.must("node rebuild host --yes")
 
     @step(3, lambda life: member(life) and life.cluster is not life.host and not life.has_backup)
     def backup(self):

@@ -55,7 +55,7 @@ void guard_hears(struct agent *a, const struct agent_event *ev)
     struct guard *g = a->guard;
     struct guard_plan p;
     baseline_review(a);
-    if (!a->baseline->unsettled || !guard_plan_open(a, ev->plan, &p))
+    if (a->removed || !a->baseline->unsettled || !guard_plan_open(a, ev->plan, &p))
         return;
     guard_witnesses_collect(a, &g->witnesses, p.risks, p.from_elsewhere);
     if (g->witnesses.n) {
@@ -124,6 +124,7 @@ bool guard_work(struct agent *a)
         return false;
     g->poll_at = agent_now(a) + GUARD_POLL_MS;
     if (!a->founded || a->removed) {
+        converge_hold(a, false);
         guard_stop(a);
         return true;
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/changes/job_answer.h"
+#include "agent/converge/kept.h"
 #include "base/mem.h"
 #include "base/point.h"
 
@@ -144,6 +145,8 @@ void job_done(struct agent *a, struct job *j, bool timed_out)
     struct value *result = j->founding              ? agent_identity_value(a)
                            : ID_IS_ZERO(&j->awaits) ? job_result_value(a, j, timed_out)
                                                     : job_state_value(a, j, timed_out);
+    if (j->founding)
+        value_set(result, "kept", kept_value(a));
     POINT("change-answer");
     job_answer(a, j, result);
 }

@@ -6,8 +6,10 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
+#include "agent/converge/recovery.h"
 #include "base/mem.h"
 #include "intent/node_rename.h"
 
@@ -238,9 +240,17 @@ static void review(struct agent *a)
         review_entry(a, p);
 }
 
+/* A restored intent may be older than the baseline, and a removal deletes this node's objects. */
+static bool is_frozen(const struct agent *a)
+{
+    return a->baseline->node[0] &&
+           (recovery_is_waiting(a) || a->removed ||
+               (a->kept->before_removal && !intent_node(a->intent, ID_TEXT(&a->identity.self))));
+}
+
 void baseline_review(struct agent *a)
 {
-    if (!a->opt.probe || !a->founded || a->baseline->generation == a->generation)
+    if (!a->opt.probe || !a->founded || a->baseline->generation == a->generation || is_frozen(a))
         return;
     review(a);
     baseline_save(a, false);
@@ -254,7 +264,8 @@ void baseline_start(struct agent *a)
         baseline_done(a);
         return;
     }
-    review(a);
+    if (!is_frozen(a))
+        review(a);
     for (size_t i = 0; first && (x = baseline_each(a, BASELINE_CHANGED, &i));)
         accept_entry(a, x);
     baseline_save(a, false);
@@ -288,7 +299,7 @@ void baseline_hears(struct agent *a, const struct agent_event *ev)
 {
     (void)ev;
     baseline_review(a);
-    if (!a->baseline->unsettled || agent_paused(a))
+    if (!a->baseline->unsettled || agent_paused(a) || a->removed)
         return;
     baseline_settle(a);
     baseline_save(a, false);

@@ -15,11 +15,6 @@
 
 static const char KEY[] = "bootwait";
 
-static const char *boot_of(const struct agent *a)
-{
-    return a->opt.boot != NULL ? a->opt.boot : "";
-}
-
 /* --- managers --------------------------------------------------------------------------------- */
 
 struct managers { /* their files, read when first needed */
@@ -68,7 +63,7 @@ static void on_stored(void *ctx, int result, const struct err *e)
 static void encode(const struct agent *a, struct buf *ret)
 {
     struct value *v = value_map();
-    value_set_text(v, "boot", boot_of(a));
+    value_set_text(v, "boot", agent_boot(a));
     value_set(v, "interfaces", bootwaits_to_value(&a->converge->bootwaits));
     value_to_msgpack(v, ret);
     value_free(v);
@@ -122,7 +117,7 @@ int boot_load(struct agent *a, struct err *e)
     if (r < 0)
         return 0;
     const char *boot = value_get_text(v, "boot");
-    bool rebooted = boot == NULL || strcmp(boot, boot_of(a)) != 0;
+    bool rebooted = boot == NULL || strcmp(boot, agent_boot(a)) != 0;
     bootwaits_from_value(value_get(v, "interfaces"), &g->bootwaits);
     for (size_t i = 0; i < g->bootwaits.n; i++) {
         struct bootwait *w = &g->bootwaits.v[i];
@@ -141,9 +136,9 @@ static bool is_adopted(const struct agent *a, const char *name)
     const struct intent *in = rollback_intent(a);
     for (enum kind k = 0; k < KIND_COUNT; k++) {
         const struct object *o = schema_kinds[k].is_interface
-                                     ? intent_find(in, k, name, a->node, NULL)
+                                     ? intent_find(in, k, name, converge_node(a), NULL)
                                      : NULL;
-        if (o != NULL && object_adopts(o) && intent_on_node(in, o, a->node))
+        if (o != NULL && object_adopts(o) && intent_on_node(in, o, converge_node(a)))
             return true;
     }
     return false;
@@ -196,7 +191,7 @@ void boot_rest(struct agent *a)
     struct converge *g = a->converge;
     const struct netstate *actual = converge_last_actual(a);
     size_t kept = 0;
-    if (!a->founded || actual == NULL)
+    if (!converge_is_active(a) || actual == NULL)
         return;
     for (size_t i = 0; i < g->bootwaits.n; i++) {
         const struct bootwait *w = &g->bootwaits.v[i];

@@ -23,12 +23,14 @@
 #include "agent/converge/encryption.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/incremental.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/lost_nic.h"
 #include "agent/converge/nic_watch.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/rebuild.h"
+#include "agent/converge/recovery.h"
 #include "agent/converge/repair_log.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
@@ -203,7 +205,7 @@ static void on_note_stored(void *ctx, int result, const struct err *e)
 
 void converge_store_note(struct agent *a, struct store_batch *b)
 {
-    if (a->founded && !a->join.wiping)
+    if (b->n > 0 && (a->founded || a->kept->node) && !a->join.wiping)
         a->store->ops->commit(a->store, b, on_note_stored, a);
     store_batch_done(b);
 }
@@ -297,7 +299,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
     struct netstate desired = {0};
     struct render_notes notes = {0};
     a->dhcp->moved = true;
-    if (!a->founded) { /* wanting nothing is not wanting everything gone */
+    if (!a->founded && !a->kept->node) { /* wanting nothing is not wanting everything gone */
         a->converge->stale_desired = false;
         return;
     }
@@ -322,10 +324,19 @@ static void render_again(struct agent *a, const struct netstate *actual)
 
 /* --- the kernel ------------------------------------------------------------------------------- */
 
+static void watch_devices(struct agent *a)
+{
+    devices_watch(a,
+        a->kept->node ? rollback_intent(a)
+        : a->founded  ? a->intent
+                      : NULL,
+        converge_node(a));
+}
+
 /* Whether something happened in the kernel since the last look. */
 static bool kernel_moved(struct agent *a)
 {
-    devices_watch(a, a->founded ? a->intent : NULL, a->node);
+    watch_devices(a);
     if (a->kernel->ops->events(a->kernel) == 0)
         return false;
     a->converge->fresh_actual = false;
@@ -454,6 +465,14 @@ void converge_pause(struct agent *a, const struct err *reason)
     converge_feed(a, &(struct reconcile_event){.type = RE_PAUSE, .reason = reason});
 }
 
+void converge_look_again(struct agent *a)
+{
+    a->converge->fresh_actual = false;
+    a->converge->stale_desired = true;
+    reconcile_widen(a->converge->reconcile);
+    converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
+}
+
 void converge_hold(struct agent *a, bool held)
 {
     a->converge->retry_at = held ? TIME_NEVER : 0;
@@ -463,7 +482,7 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e)
 {
     struct converge *g = a->converge;
     struct netstate actual = {0};
-    devices_watch(a, a->founded ? a->intent : NULL, a->node);
+    watch_devices(a);
     int r = look(a, &actual, e);
     if (r < 0)
         return r;
@@ -473,9 +492,12 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e)
         admission_judge(a->intent, a->ledger, a->node, a->verdicts);
         incoming_preflight_start(a);
     }
+    recovery_start(a, &actual);
     rollback_start(a);
     agent_pause_look(a);
-    converge_feed(a, &(struct reconcile_event){.type = RE_START, .undo = undo, .borrowed = &loans});
+    converge_feed(
+        a, &(struct reconcile_event){
+               .type = RE_START, .undo = recovery_is_waiting(a) ? NULL : undo, .borrowed = &loans});
     g->stale_desired = true;
     render_again(a, &actual);
     borrowed_done(&loans);
@@ -555,14 +577,29 @@ bool converge_is_idle(const struct agent *a)
     return a->converge->waiting == 0;
 }
 
-/* What was borrowed stays with who has it now; the next cluster begins with the kernel as it is. */
+/* Without a kept network, what was borrowed stays with who has it now, and the next cluster begins
+ * with the kernel as it is. */
 void converge_forget(struct agent *a)
 {
+    struct converge *g = a->converge;
+    struct borrowed loans = {0};
+    struct hostrows moved = {0};
+    struct bootwaits waits = {0};
     struct err e = {0};
+    if (a->kept->node) {
+        borrowed_copy(&loans, &g->loans);
+        hostrows_merge(&moved, &g->hostrows);
+        waits = g->bootwaits;
+        g->bootwaits = (struct bootwaits){0};
+    }
     converge_done(a);
-    converge_begin(a->converge);
+    converge_begin(g);
     incremental_make(a);
-    a->converge->restored = true;
+    g->loans = loans;
+    g->hostrows = moved;
+    g->bootwaits = waits;
+    g->restored = true;
+    a->pause = (struct pause){0};
     if (converge_start(a, NULL, &e) < 0)
         agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
 }
@@ -570,7 +607,7 @@ void converge_forget(struct agent *a)
 bool converge_work(struct agent *a)
 {
     struct converge *g = a->converge;
-    if (a->removed) {
+    if (a->removed && !converge_is_active(a)) {
         kernel_moved(a); /* nothing follows, but events that wait would wake us again at once */
         g->quiet = g->restored = true;
         return false;
@@ -619,7 +656,7 @@ bool converge_work(struct agent *a)
 time_ms converge_deadline(const struct agent *a)
 {
     const struct converge *g = a->converge;
-    if (a->removed)
+    if (a->removed && !converge_is_active(a))
         return TIME_NEVER;
     time_ms next = g->clear_at < g->timer ? g->clear_at : g->timer;
     return g->due.n && g->retry_at < next ? g->retry_at : next;

@@ -49,6 +49,8 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e);
 void converge_done(struct agent *a);
 /* The kernel is left as it is from now on, and `reason` said of what waits; NULL: it goes on. */
 void converge_pause(struct agent *a, const struct err *reason);
+/* Reads the kernel and renders again, because other links or addresses count as ours now. */
+void converge_look_again(struct agent *a);
 /* Holds back the kernel operations that are due, or releases them. */
 void converge_hold(struct agent *a, bool held);
 /* One bounded piece of work; false: nothing was due. */
@@ -81,7 +83,7 @@ void converge_feed(struct agent *a, struct reconcile_event *ev);
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
 void converge_disown(const struct agent *a, struct netstate *s);
 /* For the dry run of a join, which renders for a cluster that this node is not in. */
-void converge_disown_for(const cluster_id *cluster, struct netstate *s);
+void converge_disown_for(const struct agent *a, const cluster_id *cluster, struct netstate *s);
 struct render_host converge_host(struct agent *a, const struct netstate *actual);
 /* Tell the log, watchers, jobs and other nodes of a new state (reason may be NULL), or a repair. */
 void converge_tell_status(
@@ -89,9 +91,14 @@ void converge_tell_status(
 void converge_tell_drift(struct agent *a, const object_id *id, const struct err *reason);
 /* Commits records whose loss is harmless, and empties the batch. Nothing waits for them. */
 void converge_store_note(struct agent *a, struct store_batch *b);
+/* Whether anything is desired of the kernel: by the cluster, or by converge/kept.h. */
+bool converge_is_active(const struct agent *a);
+/* This node's name and cluster in the objects that it renders. */
+const char *converge_node(const struct agent *a);
+const cluster_id *converge_cluster(const struct agent *a);
 /* Whether no commit of its own is under way. */
 bool converge_is_idle(const struct agent *a);
-/* The cluster is left: nothing is wanted, nothing is ours any more. */
+/* The cluster is left: only the kept network is still wanted. */
 void converge_forget(struct agent *a);
 /* Whether nothing more happens until something new comes. */
 bool converge_is_quiet(const struct agent *a);

@@ -1,13 +1,16 @@
 /* desired.c: renders an intent for this node, with what the agent's other parts know. */
+#include "agent/converge/address_record.h"
 #include "agent/converge/arrivals.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/encryption.h"
 #include "agent/converge/exits.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/converge/vni_reuse.h"
+#include "agent/root_helper.h"
 #include "agent/state.h"
 #include "rules/admission.h"
 
@@ -40,17 +43,34 @@ static enum render_pair draft_pair(
     return intent_get(a->intent, &o->id) ? tunnel_pair_of(a, o, node, ret_reason) : PAIR_HELD;
 }
 
+bool converge_is_active(const struct agent *a)
+{
+    return a->removed ? a->kept->node && !a->join.leaving : a->founded || a->kept->node;
+}
+
+const char *converge_node(const struct agent *a)
+{
+    return kept_is_alone(a) ? a->kept->node->name : a->node;
+}
+
+const cluster_id *converge_cluster(const struct agent *a)
+{
+    return kept_is_alone(a) ? &a->kept->cluster : &a->identity.cluster;
+}
+
 struct render_host converge_host(struct agent *a, const struct netstate *actual)
 {
     return (struct render_host){
-        .node = a->node,
-        .cluster = &a->identity.cluster,
+        .node = converge_node(a),
+        .cluster = converge_cluster(a),
         .features = a->kernel->ops->features(a->kernel),
         .actual = actual,
         .leases = &a->dhcp->held,
         .loans = &a->converge->loans,
         .hostrows = &a->converge->hostrows,
         .bootwaits = &a->converge->bootwaits,
+        .taken = helper_taken(a),
+        .ranked = address_record(a),
         .uid_of = a->opt.host->uid_of,
         .uid_ctx = a->opt.host->ctx,
         .mtu_to = a->opt.mtu_to,
@@ -73,7 +93,8 @@ static void render_for(struct agent *a, const struct intent *in, const struct le
     const struct render_gate draft = {a, draft_pair, gate_refusal, gate_vni};
     arrivals_restore(a, host.actual);
     host.gate = in == a->intent ? &gate : &draft;
-    host.node = self ? self->name : a->node; /* a draft may give us another name */
+    host.node = self && !kept_is_alone(a) ? self->name
+                                          : host.node; /* a draft may give us another name */
     struct intent *drafted = in == a->intent ? NULL : rollback_apply(a, in);
     const struct intent *effective = in == a->intent ? rollback_intent(a) : drafted ? drafted : in;
     struct verdicts judged = {0};

@@ -118,7 +118,7 @@ static const char *link_of(const struct agent *a, const struct object *o)
 {
     if (schema_kinds[o->kind].is_interface)
         return o->name;
-    const char *name = intent_ifname(rollback_intent(a), a->node, o->name);
+    const char *name = intent_ifname(rollback_intent(a), converge_node(a), o->name);
     const struct netstate *actual = reconcile_actual(a->converge->reconcile);
     const struct netlink *l = actual ? netstate_named(actual, name) : NULL;
     return l != NULL ? l->name : name;
@@ -197,9 +197,9 @@ static void notice_in_place(
     const struct netlink *l = netstate_link(actual, row->link);
     if (l == NULL || dhcp_client_of(a, l->name) || leases_find(&a->dhcp->held, l->name))
         return;
-    const struct object *o = l->ours ? intent_get(a->intent, &l->owner)
-                                     : ifname_nic(a->intent, a->node, l->name);
-    if (o != NULL && object_is(o, "dhcp", a->node))
+    const struct object *o = l->ours ? intent_get(rollback_intent(a), &l->owner)
+                                     : ifname_nic(rollback_intent(a), converge_node(a), l->name);
+    if (o != NULL && object_is(o, "dhcp", converge_node(a)))
         dhcp_client_inherit(a, l->name, l, row);
 }
 
@@ -220,7 +220,8 @@ void agent_dhcp_rendered(
 /* For a lease of its own, or for the host's that moved to it with an interface. */
 static bool asks(const struct agent *a, const struct object *o)
 {
-    return (object_is(o, "dhcp", a->node) && !vale_above(a->intent, o, a->node)) ||
+    return (object_is(o, "dhcp", converge_node(a)) &&
+               !vale_above(rollback_intent(a), o, converge_node(a))) ||
            bootwaits_need_lease(&a->converge->bootwaits, o->name) ||
            hosts_lease(a, o->name) != NULL;
 }
@@ -236,7 +237,8 @@ static struct askers askers_of(const struct agent *a)
     struct askers all = {0};
     const struct object *o;
     for (int k = 0; k < KIND_COUNT; k++)
-        for (size_t i = 0; K_WITH_GATEWAY & 1u << k && (o = intent_each_on(in, a->node, k, &i));)
+        for (size_t i = 0;
+             K_WITH_GATEWAY & 1u << k && (o = intent_each_on(in, converge_node(a), k, &i));)
             if (asks(a, o))
                 VEC_PUSH(&all, o);
     return all;
@@ -326,7 +328,7 @@ bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, s
     struct askers all = askers_of(a);
     if (reconcile_actual(a->converge->reconcile) != NULL)
         forget_unwanted(a, &all);
-    for (size_t i = 0; a->founded && i < all.n && *ret_n < max; i++)
+    for (size_t i = 0; i < all.n && *ret_n < max; i++)
         *ret_n += job_of(a, all.v[i], &ret_jobs[*ret_n]);
     free(all.v);
     return true;

@@ -2,43 +2,46 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/converge/address_record.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/kept.h"
 
 /* A mark names its cluster. What another one made here (its store was lost, or another agent works
  * in this namespace) is foreign to us: it may carry guests, and nobody here knows of them. */
-static bool is_of_another(const struct netlink *l, const char *our_alias)
+static bool is_of_another(const struct agent *a, const struct netlink *l, const char *our_alias)
 {
     return l && l->ours && netmark_alias(l->alias) &&
-           strncmp(l->alias, our_alias, strlen(our_alias)) != 0;
+           strncmp(l->alias, our_alias, strlen(our_alias)) != 0 && !kept_has(a, &l->owner);
 }
 
-static void disown_rows(struct netstate *s, const char *our_alias)
+static void disown_rows(const struct agent *a, struct netstate *s, const char *our_alias)
 {
     size_t kept = 0;
     for (size_t i = 0; i < s->addrs.n; i++)
-        if (is_of_another(netstate_link(s, s->addrs.v[i].link), our_alias))
+        if (is_of_another(a, netstate_link(s, s->addrs.v[i].link), our_alias))
             s->addrs.v[i].proto = 0;
     for (size_t i = 0; i < s->routes.n; i++)
-        if (!is_of_another(netstate_link(s, s->routes.v[i].link), our_alias))
+        if (!is_of_another(a, netstate_link(s, s->routes.v[i].link), our_alias))
             s->routes.v[kept++] = s->routes.v[i];
     s->routes.n = kept;
 }
 
 void converge_disown(const struct agent *a, struct netstate *s)
 {
-    converge_disown_for(&a->identity.cluster, s);
+    converge_disown_for(a, converge_cluster(a), s);
+    address_record_claim(a, s);
 }
 
-void converge_disown_for(const cluster_id *cluster, struct netstate *s)
+void converge_disown_for(const struct agent *a, const cluster_id *cluster, struct netstate *s)
 {
     char our_alias[32];
     bool any = false;
     snprintf(our_alias, sizeof(our_alias), "kar:%.8s:", ID_TEXT(cluster));
     for (size_t i = 0; i < s->links.n && !any; i++)
-        any = is_of_another(&s->links.v[i], our_alias);
+        any = is_of_another(a, &s->links.v[i], our_alias);
     if (!any)
         return;
-    disown_rows(s, our_alias);
+    disown_rows(a, s, our_alias);
     for (size_t i = 0; i < s->links.n; i++)
-        s->links.v[i].ours &= !is_of_another(&s->links.v[i], our_alias);
+        s->links.v[i].ours &= !is_of_another(a, &s->links.v[i], our_alias);
 }

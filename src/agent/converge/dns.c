@@ -16,6 +16,7 @@
 #include "agent/converge/dns_wanted.h"
 #include "agent/converge/health.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/rollback.h"
 #include "agent/root_helper.h"
 #include "agent/state.h"
 
@@ -122,7 +123,8 @@ static void look(struct agent *a)
     struct agent_dns *d = a->dns;
     struct buf request = BUF_INIT, key = BUF_INIT;
     dns_links_done(&d->wanted);
-    dns_wanted(a->intent, a->node, converge_last_actual(a), &a->dhcp->held, &d->wanted);
+    dns_wanted(
+        rollback_intent(a), converge_node(a), converge_last_actual(a), &a->dhcp->held, &d->wanted);
     buf_add_str(&request, "dns");
     for (size_t i = 0; i < d->wanted.n; i++) {
         struct dns_link *x = &d->wanted.v[i];
@@ -148,7 +150,7 @@ static void look(struct agent *a)
 
 static bool may_work(const struct agent *a)
 {
-    return helper_is_attached(a) && a->founded && !a->removed && !a->stopping && !a->dns->asking &&
+    return helper_is_attached(a) && converge_is_active(a) && !a->stopping && !a->dns->asking &&
            !agent_paused(a) && converge_at_rest(a);
 }
 

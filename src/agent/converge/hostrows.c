@@ -12,11 +12,6 @@
 
 static const char KEY[] = "hostrows";
 
-static const char *boot_of(const struct agent *a)
-{
-    return a->opt.boot != NULL ? a->opt.boot : "";
-}
-
 int hostrows_load(struct agent *a, struct err *e)
 {
     struct buf b = BUF_INIT;
@@ -25,7 +20,7 @@ int hostrows_load(struct agent *a, struct err *e)
     if (r == 0)
         r = value_from_msgpack(b.p, b.n, &v, e);
     const char *boot = r == 0 ? value_get_text(v, "boot") : NULL;
-    if (boot != NULL && strcmp(boot, boot_of(a)) == 0)
+    if (boot != NULL && strcmp(boot, agent_boot(a)) == 0)
         r = hostrows_from_value(v, &a->converge->hostrows, e);
     value_free(v);
     buf_done(&b);
@@ -40,7 +35,7 @@ static void put(struct agent *a, struct store_batch *b, const struct hostrows *h
 {
     struct buf bytes = BUF_INIT;
     struct value *v = hostrows_to_value(h);
-    value_set_text(v, "boot", boot_of(a));
+    value_set_text(v, "boot", agent_boot(a));
     value_to_msgpack(v, &bytes);
     store_put(b, STORE_META, KEY, strlen(KEY), bytes.p, bytes.n);
     buf_done(&bytes);

@@ -10,6 +10,8 @@
 
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/kept.h"
+#include "agent/converge/recovery.h"
 #include "agent/converge/remedies.h"
 #include "agent/converge/tunnel_pair.h"
 #include "agent/state.h"
@@ -94,17 +96,12 @@ void pause_put(const struct agent *a, struct value *spec, int64_t for_s, const c
 
 static const char BOOT[] = "boot";
 
-static const char *boot_of(const struct agent *a)
-{
-    return a->opt.boot ? a->opt.boot : "";
-}
-
 /* What was done by hand is gone then, and so is everything of kar's: guests would have no network
  * until the pause is over. The pause that this start of the machine has ended is kept beside its
  * boot id, since kard may be started more than once before its node object says so. */
 void agent_pause_put(const struct agent *a, struct store_batch *b)
 {
-    char *text = mem_printf("%s %lld", boot_of(a), (long long)a->pause_cut);
+    char *text = mem_printf("%s %lld", agent_boot(a), (long long)a->pause_cut);
     meta_put(b, BOOT, text, strlen(text));
     free(text);
 }
@@ -119,7 +116,7 @@ static void on_kept(void *ctx, int result, const struct err *e)
 
 int agent_pause_load(struct agent *a, struct err *e)
 {
-    const char *boot = boot_of(a);
+    const char *boot = agent_boot(a);
     struct buf b = BUF_INIT;
     if (!boot[0])
         return 0;
@@ -165,9 +162,8 @@ void agent_pause_look(struct agent *a)
                 fix("rename this node"), action_param(action_call("rename-namesake", "node.rename",
                                                           "name", ID_TEXT(&a->identity.self)),
                                              "to", action_input("NEW-NAME"))));
-    else if (a->join.waiter) /* what has come so far may have been corrected long ago */
-        err_set(&a->pause.reason, ERR_BUSY, what("this node is catching up with the cluster"), NULL,
-            offer(fix("wait until this node has caught up"), remedy_status()));
+    else if (!kept_pauses(a, &a->pause.reason))
+        recovery_pauses(a, &a->pause.reason);
     if (a->pause.until == was.until && strcmp(a->pause.reason.what, was.reason.what) == 0 &&
         strcmp(a->pause.reason.fix.text, was.reason.fix.text) == 0)
         return;
@@ -204,6 +200,9 @@ void agent_pause_check(const struct agent *a, struct checks *l)
 {
     const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->identity.self)) : NULL;
     const char *by = o ? value_get_text(o->spec, BY) : NULL;
+    struct err restored;
+    if (recovery_explain(a, &restored))
+        checks_add_err(l, "restored", CHECK_WARN, &restored);
     if (a->pause.until)
         checks_add(l, "paused", CHECK_WARN, what("%s by %s", a->pause.reason.what, by ? by : "?"),
             why("during a pause, drift is not repaired and changes are not applied"),

@@ -8,6 +8,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/deferral.h"
 #include "agent/converge/incremental.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/published_state.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -113,20 +114,15 @@ static struct object *restored(
         return o;
     }
     struct object *o = object_clone(good);
-    struct value *name = value_text(a->node);
-    struct nodes here;
     if (overlay_is_encrypted(intent_get(in, &good->id))) /* never back into the clear */
         value_set_bool(o->spec, "encrypt", true);
-    if (!(K_TUNNELS & 1u << o->kind) && nodes_parse(name, &here, NULL) == 0) {
-        nodes_done(&o->nodes);
-        o->nodes = here;
-    }
-    value_free(name);
+    if (!(K_TUNNELS & 1u << o->kind))
+        object_make_local(o, a->node);
     return o;
 }
 
-static void restore(const struct agent *a, const struct intent *in, const struct baseline_entry *x,
-    struct change *c)
+void rollback_restore(const struct agent *a, const struct intent *in,
+    const struct baseline_entry *x, struct change *c)
 {
     rev_id bases[CHANGE_BASES_MAX];
     size_t n = intent_bases(in, &x->id, bases);
@@ -138,7 +134,7 @@ static void restore(const struct agent *a, const struct intent *in, const struct
         memset(op->rev.b, 0xff, sizeof(op->rev.b));
 }
 
-struct intent *rollback_apply(const struct agent *a, const struct intent *in)
+static struct intent *with_rollbacks(const struct agent *a, const struct intent *in)
 {
     const struct baseline_entry *x;
     struct intent *out = NULL;
@@ -151,7 +147,7 @@ struct intent *rollback_apply(const struct agent *a, const struct intent *in)
         if (x->since != checked)
             superseded = baseline_supersedes(a, in, checked = x->since);
         if (!superseded)
-            restore(a, in, x, c);
+            rollback_restore(a, in, x, c);
     }
     if (c->ops_n) {
         out = intent_fork(in);
@@ -161,10 +157,24 @@ struct intent *rollback_apply(const struct agent *a, const struct intent *in)
     return out;
 }
 
+struct intent *rollback_apply(const struct agent *a, const struct intent *in)
+{
+    struct intent *back = with_rollbacks(a, in), *kept = kept_apply(a, back ? back : in);
+    if (!kept)
+        return back;
+    intent_free(back);
+    return kept;
+}
+
+bool rollback_differs(const struct agent *a)
+{
+    return a->baseline->rolled_back || a->kept->node;
+}
+
 const struct intent *rollback_intent(const struct agent *a)
 {
     struct baseline *b = a->baseline;
-    if (b->effective && (b->effective_generation != a->generation || !b->rolled_back)) {
+    if (b->effective && (b->effective_generation != a->generation || !rollback_differs(a))) {
         struct intent *stale = b->effective;
         b->effective = NULL;
         intent_free(stale);
@@ -215,8 +225,13 @@ static void render_all(struct agent *a)
 
 void rollback_start(struct agent *a)
 {
+    struct baseline_entry *x;
     baseline_start(a);
     deferral_start(a);
+    for (size_t i = 0; a->opt.restored && (x = baseline_each(a, BASELINE_ON_TRIAL, &i));)
+        baseline_set(x, BASELINE_CHANGED); /* a trial in a backup has ended long ago */
+    if (a->opt.restored && a->baseline->on_trial)
+        baseline_save(a, false);
     if (!a->baseline->on_trial)
         return;
     roll_back(a, "the connectivity check of the change was interrupted",
@@ -226,7 +241,7 @@ void rollback_start(struct agent *a)
 
 void rollback_moved(struct agent *a)
 {
-    if (!a->baseline->rolled_back)
+    if (!rollback_differs(a))
         return;
     incremental_invalidate(a);
     baseline_review(a);

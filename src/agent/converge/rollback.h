@@ -14,7 +14,14 @@ void rollback_moved(struct agent *a);
 /* Ends the trial: its objects are rolled back, or accepted if `what_` is NULL. */
 void rollback_decide(struct agent *a, const char *what_, const char *why_);
 
-/* `in` with the rollbacks that it does not supersede; the caller's. NULL: there are none. */
+struct baseline_entry;
+/* Adds the operation that gives the object in `in` its baseline version. */
+void rollback_restore(const struct agent *a, const struct intent *in,
+    const struct baseline_entry *x, struct change *c);
+/* Whether the kernel follows another intent than the cluster's. */
+bool rollback_differs(const struct agent *a);
+/* `in` with the rollbacks that it does not supersede, and with the objects of converge/kept.h; the
+ * caller's. NULL: there are none. */
 struct intent *rollback_apply(const struct agent *a, const struct intent *in);
 /* The intent that this node's kernel follows. Valid until the intent moves. */
 const struct intent *rollback_intent(const struct agent *a);

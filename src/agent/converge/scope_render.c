@@ -4,12 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
+#include "agent/converge/rollback.h"
 #include "base/mem.h"
 #include "intent/router.h"
 #include "intent/scope.h"
@@ -132,7 +132,7 @@ static bool is_still(const struct agent *a)
     const struct converge *g = a->converge;
     return a->founded && g->fresh_actual && converge_is_quiet(a) &&
            reconcile_is_still(g->reconcile) && !agent_paused(a) && !boot_is_waiting(a) &&
-           !incoming_preflights_refused(a) && !a->baseline->rolled_back;
+           !incoming_preflights_refused(a) && !rollback_differs(a);
 }
 
 static void add_objects(const struct agent *a, const struct intent *part, struct map *ret)

@@ -406,8 +406,7 @@ bool vni_reuse_work(struct agent *a)
     if (!x->saving && x->save_at <= now) {
         save(a);
     } else if (x->restoring && has_caught_up(a)) {
-        x->restoring = false;
-        render_again(a);
+        vni_reuse_accept_restore(a);
     } else if (x->scan_due && may_scan(a)) {
         x->scan_due = false;
         scan(a);
@@ -467,4 +466,13 @@ void vni_reuse_done(struct agent *a)
     map_done_with(&x->gated, free);
     buf_done(&x->saved);
     begin(x);
+}
+
+bool vni_reuse_accept_restore(struct agent *a)
+{
+    if (!a->vni_reuse->restoring)
+        return false;
+    a->vni_reuse->restoring = false;
+    render_again(a);
+    return true;
 }

@@ -52,5 +52,7 @@ int vni_reuse_check(
 /* `released_vnis` of status; NULL: no confirmation is overdue. */
 struct value *vni_reuse_value(const struct agent *a);
 void vni_reuse_checks(const struct agent *a, struct checks *l);
+/* Tunnels no longer wait for a restored node to catch up. Returns whether they did. */
+bool vni_reuse_accept_restore(struct agent *a);
 
 #endif

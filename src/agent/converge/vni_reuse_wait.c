@@ -78,8 +78,10 @@ static enum render_outcome judge(
             why("the database of %s was restored from a backup, and VNI %u may belong to another "
                 "overlay by now",
                 a->node, vni),
-            fix("the tunnel is created once another node is reachable; if none will be, restart "
-                "kard without its option for a restored database"));
+            fix("the tunnel is created once another node is reachable; if none is left, accept the "
+                "database on %s",
+                a->node));
+        err_detail(ret_reason, "restored");
         return RENDER_WAITING;
     }
     if (holder && !ID_EQ(holder, &overlay->id)) { /* provisional, and the holder is deleted */

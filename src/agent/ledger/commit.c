@@ -5,6 +5,7 @@
 
 #include "agent/change_log.h"
 #include "agent/converge/incremental.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/own_reserve.h"
 #include "agent/ledger/queue.h"
@@ -135,6 +136,8 @@ int agent_ledger_slot(struct agent *a, const struct slot *s, bool *ret_nodes, st
     enum change_status before = c ? ledger_change_status(a->ledger, c) : CHANGE_DISCARDED;
     *ret_nodes = writes_nodes(c) || s->removals.n > 0 || s->acceptors.n > 0;
     incremental_slot(a, s, c);
+    if (s->removals.n > 0)
+        kept_before_removal(a);
     int r = ledger_apply(a->ledger, s, e);
     if (r == 0) {
         enum change_status after = c ? ledger_change_status(a->ledger, c) : CHANGE_DISCARDED;

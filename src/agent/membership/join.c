@@ -18,7 +18,9 @@
 #include "agent/compaction/round.h"
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/recovery.h"
 #include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/membership/init.h"
@@ -312,6 +314,7 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
     j->done = 0;
     j->advanced_at = agent_now(a);
     j->report_at = agent_now(a) + JOIN_REPORT_MS;
+    recovery_join(a, false);
     agent_intent_changed(a);
     agent_gossip_start(a);
 }
@@ -406,7 +409,9 @@ static void join_answer(struct agent *a, bool caught_up)
     a->join.waiter = NULL;
     agent_log(a, LOG_INFO, "%s with the cluster: %zu objects",
         caught_up ? "caught up" : "still catching up", intent_count(a->intent));
+    recovery_join(a, caught_up);
     agent_pause_look(a);
+    value_set(v, "kept", kept_value(a));
     value_set_bool(v, "caught_up", caught_up);
     value_set_int(v, "members", (int64_t)members_count(a->members));
     value_set_int(v, "elapsed_ms", agent_now(a) - a->join.began);

@@ -12,6 +12,7 @@
 #include "agent/changes/steps.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/devices.h"
+#include "agent/converge/kept.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/diff.h"
@@ -87,7 +88,13 @@ static void offer_plan(struct agent *a, struct preview *p)
     host.node = p->node;
     host.cluster = &p->offer->cluster;
     host.gate = &gate;
-    render_on(d->after, d->ledger, &d->verdicts, &host, &p->desired, &p->notes);
+    struct intent *in = intent_fork(d->after);
+    struct verdicts verdicts;
+    kept_add_to(a, in, p->node);
+    admission_judge(in, d->ledger, p->node, &verdicts);
+    render_on(in, d->ledger, &verdicts, &host, &p->desired, &p->notes);
+    admission_done(&verdicts);
+    intent_free(in);
     plan_make(&p->desired, &p->actual, &a->converge->loans, &p->plan);
 }
 
@@ -167,7 +174,7 @@ int join_preview_plan(struct agent *a, const struct change *offer, const char *n
         r = a->kernel->ops->dump(a->kernel, false, &p.actual, e);
     }
     if (r == 0) {
-        converge_disown_for(&offer->cluster, &p.actual);
+        converge_disown_for(a, &offer->cluster, &p.actual);
         offer_validate(a, &p);
         offer_plan(a, &p);
         *ret = plan_value(a, &p);

@@ -4,7 +4,7 @@
  * Who leaves makes its own removal like that of any node, waits until a member has it (or nobody
  * does for LEAVE_TELL_MS), says goodbye and forgets the cluster: store, intent, identity. Who was
  * removed keeps all that, to be looked at, until it is told to leave. Either way the kernel keeps
- * what runs: its marks name a cluster that is not ours any more, so nobody touches them.
+ * what runs, and the host its own network (converge/kept.h).
  *
  * An acceptor stays until its removal is decided and a majority of its successors know that.
  * So does a node that a slot may have named an acceptor without its knowing. */
@@ -20,6 +20,7 @@
 #include "agent/compaction/round.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/published_state.h"
@@ -33,6 +34,7 @@
 #include "agent/members.h"
 #include "agent/membership/node.h"
 #include "agent/membership/removal.h"
+#include "agent/membership/take_over.h"
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
 #include "agent/reply.h"
@@ -74,13 +76,15 @@ static bool may_be_named(const struct agent *a)
 struct wipe {
     struct store_batch *b;
     enum store_table table;
+    bool keeps_host;
 };
 
 static bool wipe_record(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
 {
     (void)value, (void)value_n;
     const struct wipe *w = ctx;
-    store_delete(w->b, w->table, key, key_n);
+    if (!w->keeps_host || !record_is_of_host(w->table, key, key_n))
+        store_delete(w->b, w->table, key, key_n);
     return true;
 }
 
@@ -96,6 +100,7 @@ static void forget_cluster(struct agent *a)
     check_serve_done(a);
     alert_hook_stop(a);
     alert_hook_clear(a);
+    take_over_stop(a);
     deferred_replies_done(a);
     a->join.waiter = NULL;
     tunnel_pair_done(a);
@@ -176,6 +181,7 @@ static void on_wiped(void *ctx, int result, const struct err *e)
         value_set_bool(v, "not_announced", true);
     if (!a->closing)
         forget_cluster(a);
+    value_set(v, "kept", kept_value(a));
     deferred_reply_done(x, v);
 }
 
@@ -186,7 +192,7 @@ static void wipe(struct agent *a, struct deferred_reply *x)
     struct err e = {0};
     int r = 0;
     for (int t = 0; r == 0 && t < STORE_TABLES; t++) {
-        struct wipe w = {&b, (enum store_table)t};
+        struct wipe w = {&b, (enum store_table)t, a->kept->node != NULL};
         r = a->store->ops->each(a->store, w.table, NULL, 0, wipe_record, &w, &e);
     }
     a->join.until = TIME_NEVER;
@@ -198,6 +204,7 @@ static void wipe(struct agent *a, struct deferred_reply *x)
         return;
     }
     agent_pause_put(a, &b);
+    kept_put(a, &b);
     a->join.wiping = true;
     deferred_reply_is_committed(x);
     a->store->ops->commit(a->store, &b, on_wiped, x);
@@ -236,8 +243,16 @@ static void removal_done(void *ctx, struct value *result)
         agent_removal_own(a);
 }
 
+/* The record is stored with the wipe. */
+static void keep_network(struct agent *a)
+{
+    if (!a->removed)
+        kept_capture(a);
+}
+
 static void go_unannounced(struct agent *a)
 {
+    keep_network(a);
     a->join.leaving = a->removed = true;
     a->join.until = agent_now(a);
     a->join.began = agent_now(a) - LEAVE_TELL_MS; /* there is nobody to hear */
@@ -321,6 +336,7 @@ bool agent_leave_work(struct agent *a)
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;
     }
+    keep_network(a);
     a->removed = true;
     if (a->intakes || a->compaction->writes || agent_ledger_committing(a) || !converge_is_idle(a) ||
         !vni_reuse_is_idle(a) ||

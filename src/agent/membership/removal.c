@@ -8,6 +8,9 @@
 #include <string.h>
 
 #include "agent/changes/commit.h"
+#include "agent/converge/converge.h"
+#include "agent/converge/kept.h"
+#include "agent/converge/pause.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/snapshot.h"
@@ -42,9 +45,14 @@ static void on_noted(void *ctx, int result, const struct err *e)
 static void be_out(struct agent *a, const void *proof, size_t n)
 {
     struct store_batch b = {0};
+    kept_capture(a);
+    kept_put(a, &b);
     a->removed = true;
     meta_put(&b, META_REMOVED, proof, n);
     a->store->ops->commit(a->store, &b, on_noted, a);
+    a->generation++;
+    agent_pause_look(a);
+    converge_look_again(a);
 }
 
 /* If we voted for the slot that hands over, the others may still need us to learn of it. */
@@ -61,8 +69,8 @@ static void be_out_by(struct agent *a, const struct slot *s)
     struct buf proof = BUF_INIT;
     if (!a->join.leaving)
         agent_log(a, LOG_ERROR,
-            "this node was removed from the cluster by ledger entry %llu; the host's network is "
-            "left unchanged and is no longer managed",
+            "this node was removed from the cluster by ledger entry %llu; the host keeps its own "
+            "network",
             (unsigned long long)s->number);
     successors_note(a, s);
     slot_encode(s, &proof);
@@ -148,6 +156,12 @@ int agent_removal_load(struct agent *a, struct err *e)
         successors_note(a, &s);
         a->removed = true;
         slot_done(&s);
+    }
+    if (a->removed && !kept_is_current(a)) { /* by an older kard, or just before a crash */
+        struct store_batch kept = {0};
+        kept_capture(a);
+        kept_put(a, &kept);
+        converge_store_note(a, &kept);
     }
     if (r == 0 && !a->removed)
         agent_log(a, LOG_WARN,

@@ -13,6 +13,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/reply.h"
@@ -115,13 +116,25 @@ static int add_links(const struct value *links, struct buf *request, struct err 
     return 0;
 }
 
+/* The caller gets the result once the kernel has followed it. */
 static void on_answer(struct agent *a, void *ctx, const struct value *result, const struct err *e)
 {
-    (void)a;
-    if (e)
+    if (e) {
         deferred_reply_fail(ctx, e);
-    else
+    } else if (converge_at_rest(a) || a->take_over.waiter) {
         deferred_reply_done(ctx, value_clone(result));
+    } else {
+        a->take_over.waiter = ctx;
+        a->take_over.result = value_clone(result);
+    }
+}
+
+void take_over_stop(struct agent *a)
+{
+    struct deferred_reply *waiter = a->take_over.waiter;
+    a->take_over.waiter = NULL;
+    if (waiter)
+        deferred_reply_done(waiter, a->take_over.result);
 }
 
 struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
@@ -138,7 +151,8 @@ struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
     struct err e = {0};
     buf_add_str(&request, verbs[step]);
     int r = add_links(links, &request, &e);
-    if (r == 0 && (step == STEP_TAKE_OVER || step == STEP_RELEASE) && agent_paused(a))
+    if (r == 0 && (step == STEP_TAKE_OVER || step == STEP_RELEASE) && agent_paused(a) &&
+        !kept_is_alone(a))
         r = err_set(&e, ERR_PAUSED, what("this node is paused"), agent_paused(a)->what,
             &agent_paused(a)->fix);
     if (r == 0 && step == STEP_CHECK && links)
@@ -154,8 +168,45 @@ struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
         return NULL;
     }
     if (step == STEP_RELEASE)
-        a->hand_back_at = agent_now(a) + HAND_BACK_AFTER_MS;
+        a->take_over.hand_back_at = agent_now(a) + HAND_BACK_AFTER_MS;
     return deferred_reply_task(deferred_reply);
+}
+
+static void on_released(void *ctx, int result, const struct err *e)
+{
+    struct agent *a = deferred_reply_agent(ctx);
+    struct value *v = value_map();
+    value_set(v, "kept", kept_value(a));
+    on_answer(a, ctx, v, result < 0 ? e : NULL);
+    value_free(v);
+}
+
+struct agent_task *agent_release_kept(
+    void *ctx, const struct value *objects, const struct agent_sink *sink)
+{
+    struct agent *a = ctx;
+    struct store_batch b = {0};
+    struct err e = {0};
+    if (a->kept->objects.n == 0) {
+        sink->done(sink->ctx, value_map());
+        return NULL;
+    }
+    if (helper_taken(a) || a->join.leaving) {
+        err_set(&e, ERR_IN_USE, what("the host would have no network after a reboot"),
+            why("kar has taken over interfaces, so the host's network manager no longer configures "
+                "them"),
+            fix("return these interfaces to the network manager first"));
+        err_detail(&e, "taken-over-unused");
+        if (a->join.leaving)
+            err_set(&e, ERR_BUSY, what("this node is leaving its cluster"), NULL,
+                fix("try again in a moment"));
+        return sink_fail(sink, &e);
+    }
+    struct deferred_reply *reply = deferred_reply_new(a, sink);
+    kept_release(a, objects, &b);
+    deferred_reply_is_committed(reply);
+    a->store->ops->commit(a->store, &b, on_released, reply);
+    return deferred_reply_task(reply);
 }
 
 static void on_handed_back(
@@ -171,16 +222,18 @@ static void on_handed_back(
 /* hand_back_at is 0 after a start. With nothing released, the helper does nothing. */
 time_ms take_over_deadline(const struct agent *a)
 {
-    return helper_is_attached(a) && converge_at_rest(a) ? a->hand_back_at : TIME_NEVER;
+    return helper_is_attached(a) && converge_at_rest(a) ? a->take_over.hand_back_at : TIME_NEVER;
 }
 
 bool take_over_work(struct agent *a)
 {
     time_ms due = take_over_deadline(a);
+    if (converge_at_rest(a))
+        take_over_stop(a);
     if (due == TIME_NEVER || due > agent_now(a))
         return false;
-    a->hand_back_at = helper_ask(a, "hand-back", on_handed_back, NULL, NULL) < 0
-                          ? agent_now(a) + HAND_BACK_AFTER_MS
-                          : TIME_NEVER;
+    a->take_over.hand_back_at = helper_ask(a, "hand-back", on_handed_back, NULL, NULL) < 0
+                                    ? agent_now(a) + HAND_BACK_AFTER_MS
+                                    : TIME_NEVER;
     return true;
 }

@@ -49,6 +49,8 @@
     X(reconcile_operations, counter, "", "Operations sent to the kernel.") \
     X(reconcile_operation_failures, counter, "", "Operations that the kernel rejected.") \
     X(reconcile_apply_seconds, counter, "", "Time spent in kernel operations.") \
+    X(kept_objects, gauge, "", "Objects that this host keeps from a former cluster.") \
+    X(awaiting_sync, gauge, "", "1 while a restored or joining node leaves its kernel unchanged.") \
     X(rolled_back_objects, gauge, "", "Objects whose change this node has rolled back and not applied again.") \
     X(rollbacks, counter, "", "Automatic rollbacks of changes that cut this node off.") \
     X(drift_standing, gauge, "", "Unresolved differences between the kernel and this node's configuration.") \

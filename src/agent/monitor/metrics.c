@@ -14,11 +14,13 @@
 #include "agent/converge/encryption.h"
 #include "agent/converge/exits.h"
 #include "agent/converge/gateway.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/learning.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/presence.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/recovery.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_end.h"
 #include "agent/converge/vale.h"
@@ -193,6 +195,8 @@ static void read_reconcile(struct agent *a, struct exposition *x)
     exposition_add(x, M_reconcile_apply_seconds, g->applied.ms, NULL);
     exposition_add(
         x, M_rolled_back_objects, a->baseline->rolled_back - a->baseline->deferred, NULL);
+    exposition_add(x, M_kept_objects, a->kept->objects.n, NULL);
+    exposition_add(x, M_awaiting_sync, recovery_is_waiting(a), NULL);
     exposition_add(x, M_rollbacks, a->baseline->rollbacks, NULL);
     exposition_add(x, M_unprotected, protection_lacking(a) != NULL, NULL);
     exposition_add(x, M_drift_repairs, g->drifts_n, NULL);

@@ -14,6 +14,7 @@
 #include "agent/converge/dns.h"
 #include "agent/converge/firewall.h"
 #include "agent/converge/guest_service.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
@@ -406,6 +407,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
         return r;
     struct value *status = status_of(a, true);
     agent_pause_check(a, &l);
+    kept_checks(a, &l);
     maintenance_checks(a, &l);
     alert_hook_checks(a, &l);
     check_objects(a, &l);

@@ -10,6 +10,7 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"
+#include "netcfg/host/floating.h"
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/state/altname.h"
@@ -239,7 +240,9 @@ static struct value *nic_described(
     agent_host_files(a, &files);
     struct value *v = nic_value(a, live, &files, l, stats);
     value_set(v, "device", tuning_describe(a, l));
-    value_set(v, "adopt", adopt_document(&live->state, l));
+    struct map declared = declared_addresses(&files, NULL);
+    value_set(v, "adopt", adopt_document(&live->state, l, &declared));
+    map_done(&declared);
     host_files_done(&files);
     return v;
 }

@@ -49,7 +49,8 @@ int agent_nic_show(
     void *ctx, const char *name, const char *node, bool stats, struct value **ret, struct err *e);
 /* Whether the host's link `l` of `s` carries an object or the management traffic. */
 bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netlink *l);
-int agent_import(void *ctx, struct value **ret, struct err *e);
+int agent_import(
+    void *ctx, bool kept, const struct value *static_addresses, struct value **ret, struct err *e);
 int agent_status(void *ctx, struct value **ret, struct err *e);
 int agent_drift(void *ctx, struct value **ret, struct err *e);
 int agent_conflicts(void *ctx, struct value **ret, struct err *e);

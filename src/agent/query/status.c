@@ -11,10 +11,12 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/dns.h"
 #include "agent/converge/exits.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/recovery.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
@@ -318,8 +320,11 @@ struct value *status_of(struct agent *a, bool with_own_faults)
     value_set(v, "alert_hook", alert_hook_value(a));
     if (a->join.first_boot.code)
         value_set(v, "first_boot", err_to_value(&a->join.first_boot));
+    struct err restored;
+    value_set(v, "restored", recovery_explain(a, &restored) ? err_to_value(&restored) : NULL);
+    value_set(v, "kept", kept_value(a));
     value_set(v, "compaction", compaction_value(a));
-    if (a->removed || value_get(value_get(v, "ledger"), "reason"))
+    if (a->removed || value_get(v, "restored") || value_get(value_get(v, "ledger"), "reason"))
         others.converged = false;
     bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;
     for (size_t i = 0; i < nodes->n; i++)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/host/floating.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
 #include "rules/bond.h"
@@ -126,19 +127,22 @@ static void bond_spec(const struct netstate *s, const struct netlink *l, struct 
     add_uint(spec, "mtu", l, NA_MTU);
 }
 
-static void add_addresses(const struct netstate *s, const struct netlink *l, struct value *spec)
+static void add_addresses(const struct netstate *s, const struct netlink *l,
+    const struct map *declared, struct value *spec)
 {
     struct value *list = value_list();
     char text[PREFIX_TEXT];
     for (size_t i = 0; i < s->addrs.n; i++)
-        if (strcmp(s->addrs.v[i].link, l->name) == 0 && netaddr_is_static(&s->addrs.v[i]))
+        if (strcmp(s->addrs.v[i].link, l->name) == 0 && netaddr_is_static(&s->addrs.v[i]) &&
+            address_origin(declared, s, &s->addrs.v[i]) <= ADDRESS_PROBABLY_STATIC)
             value_add(list, value_text(prefix_format(&s->addrs.v[i].prefix, text)));
     value_set(spec, "address", list->n ? list : NULL);
     if (!list->n)
         value_free(list);
 }
 
-struct value *adopt_document(const struct netstate *s, const struct netlink *l)
+struct value *adopt_document(
+    const struct netstate *s, const struct netlink *l, const struct map *declared)
 {
     static const struct {
         enum linkkind of;
@@ -158,7 +162,7 @@ struct value *adopt_document(const struct netstate *s, const struct netlink *l)
     value_set_text(doc, "kind", rows[i].kind);
     value_set_bool(spec, "adopt", true);
     rows[i].spec(s, l, spec);
-    add_addresses(s, l, spec);
+    add_addresses(s, l, declared, spec);
     value_set(doc, "spec", spec);
     return doc;
 }

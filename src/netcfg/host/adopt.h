@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "base/map.h"
 #include "netcfg/state/netstate.h"
 #include "schema/object.h"
 
@@ -31,6 +32,7 @@ bool adopt_may_be_uplink(const struct netlink *l);
 /* {kind, spec} of the switch, bond or VLAN that says of the interface what is so: the plan that
  * makes it an object changes nothing but its mark. NULL: it is none that can be adopted. The
  * caller's. */
-struct value *adopt_document(const struct netstate *s, const struct netlink *l);
+struct value *adopt_document(
+    const struct netstate *s, const struct netlink *l, const struct map *declared);
 
 #endif

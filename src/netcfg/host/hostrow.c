@@ -17,7 +17,7 @@ static bool is_link_local6(const struct netaddr *a)
 
 bool netaddr_is_hosts(const struct netaddr *a)
 {
-    return a->proto != NET_PROTO && !is_link_local6(a);
+    return !netaddr_is_ours(a) && !is_link_local6(a);
 }
 
 bool netroute_is_hosts(const struct netroute *r)
@@ -29,7 +29,7 @@ bool netroute_is_hosts(const struct netroute *r)
  */
 static bool is_configured_link_local(const struct netaddr *a)
 {
-    return is_link_local6(a) && a->proto != NET_PROTO && a->proto != ADDR_PROTO_LINK_LOCAL &&
+    return is_link_local6(a) && !netaddr_is_ours(a) && a->proto != ADDR_PROTO_LINK_LOCAL &&
            !ip_is_eui64(&a->prefix.ip);
 }
 

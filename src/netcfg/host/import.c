@@ -1,9 +1,11 @@
 /* import.c: which interfaces become documents, and their link-level settings. */
 #include <string.h>
 
+#include "base/crypto.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "netcfg/host/adopt.h"
+#include "netcfg/host/floating.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/host/import_parts.h"
 #include "netcfg/state/bond_options.h"
@@ -27,6 +29,21 @@ void import_omit(struct importer *im, const char *interface, const char *what_, 
     value_set_text(v, "interface", interface);
     value_set_text(v, "what", what_);
     value_set_text(v, "why", why_);
+    value_set_bool(v, "lost", true);
+}
+
+void import_skip(struct importer *im, const char *interface, const char *what_, const char *why_)
+{
+    import_omit(im, interface, what_, why_);
+    value_set_bool(im->omitted->v[im->omitted->n - 1], "lost", false);
+}
+
+void import_add_hashed(struct importer *im, const char *kind, const char *key, struct value *spec)
+{
+    char hex[9];
+    uint8_t hash[16];
+    crypto_digest(hash, sizeof(hash), key, strlen(key));
+    import_add(im, kind, what("%s-%s", kind, hex_encode(hash, 4, hex)), spec);
 }
 
 static bool is_in(const struct netlink *l, const struct netlink *master)
@@ -184,7 +201,7 @@ static void add_interface(struct importer *im, const struct netlink *l, const ch
 static void import_made(struct importer *im, const struct netlink *l)
 {
     const char *runtime = runtime_of(im, l);
-    struct value *doc = adopt_document(im->s, l);
+    struct value *doc = adopt_document(im->s, l, &im->declared);
     const struct value *members = value_get(value_get(doc, "spec"), "members");
     const char *refusal = NULL;
     struct err_text text;
@@ -298,6 +315,8 @@ struct value *import_documents(const struct import_host *host)
     value_set_text(result, "node", host->node);
     im.docs = value_set(result, "docs", value_list());
     im.omitted = value_set(result, "omitted", value_list());
+    im.notes = value_set(result, "notes", value_list());
+    im.declared = declared_addresses(host->files, host->static_addresses);
     for (size_t k = 0; k < ARRAY_LEN(adoptable); k++) {
         for (size_t i = 0; i < im.s->links.n; i++) {
             const struct netlink *l = &im.s->links.v[i];
@@ -313,9 +332,11 @@ struct value *import_documents(const struct import_host *host)
             import_other(&im, l);
     }
     import_routes(&im);
+    import_policy(&im);
     import_forwarding(&im);
     import_tag_scope(&im);
     map_done(&im.specs);
     map_done(&im.left);
+    map_done(&im.declared);
     return result;
 }

@@ -14,10 +14,12 @@ struct import_host {
     const struct intent *intent;  /* existing objects are extended, not replaced */
     const struct netstate *state; /* sorted */
     const struct host_files *files;
-    struct link_dependents unread; /* of the whole host */
+    const struct value *static_addresses; /* in files that only root can read; may be NULL */
+    struct link_dependents unread;        /* of the whole host */
 };
 
-/* {node, docs: [document], omitted: [{interface?, what, why}]}; the caller's. */
+/* {node, docs: [document], omitted: [{interface?, what, why, lost}], notes: [text]}; the caller's.
+ * lost: a take-over of that interface would lose it at the next boot. */
 struct value *import_documents(const struct import_host *host);
 
 #endif

@@ -2,10 +2,10 @@
  *
  * What a DHCP server or a router advertisement provides is not copied: it is provided again. */
 #include <linux/rtnetlink.h>
-#include <stdio.h>
 #include <string.h>
 
-#include "base/crypto.h"
+#include "intent/addresses.h"
+#include "netcfg/host/floating.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/host/import_parts.h"
 #include "schema/hop.h"
@@ -46,14 +46,31 @@ static bool is_lease(const struct netaddr *a)
     return netaddr_is_hosts(a) && a->dynamic && a->prefix.ip.family == 4;
 }
 
-/* The primary address of a subnet is the source of its packets. Rows are in ascending order. */
-static bool has_lower_secondary(const struct netstate *s, const struct netaddr *a)
+static void import_static(
+    struct importer *im, const struct netaddr *a, const char *text, struct value *spec)
 {
-    for (const struct netaddr *o = s->addrs.v; !a->secondary && o < a; o++)
-        if (o->secondary && strcmp(o->link, a->link) == 0 && o->prefix.len == a->prefix.len &&
-            prefix_same_subnet(&o->prefix, &a->prefix))
-            return true;
-    return false;
+    const char *subject = what("address %s of %s", text, a->link);
+    enum address_origin origin = is_listed(value_get(spec, "address"), text)
+                                     ? ADDRESS_STATIC
+                                     : address_origin(&im->declared, im->s, a);
+    bool dhcp = value_get_bool(spec, "dhcp", false);
+    if (origin == ADDRESS_FLOATING ||
+        (origin != ADDRESS_STATIC && im->host->static_addresses && dhcp))
+        import_skip(im, a->link, subject,
+            "the network manager does not configure it, so it may be a floating address; if it is "
+            "static, add it to the object");
+    else if (dhcp)
+        import_omit(im, a->link, subject, "an interface has either DHCP or static addresses");
+    else if (origin == ADDRESS_PROBABLY_FLOATING)
+        (im->host->static_addresses ? import_skip : import_omit)(im, a->link, subject,
+            "it looks like a floating address, such as keepalived's; if it is static, add it to "
+            "the object");
+    else
+        add_address(spec, a, text);
+    if (origin == ADDRESS_PROBABLY_STATIC && !dhcp)
+        value_add(im->notes, value_printf("%s is imported as static; remove it from the document "
+                                          "if it fails over to other hosts",
+                                 subject));
 }
 
 static void import_address(
@@ -68,17 +85,12 @@ static void import_address(
             &reason, "the interface is a port of %s", netlink_name(l, NA_MASTER));
     else if (a->dynamic && a->prefix.len == 128)
         refusal = "kar has no DHCPv6 client";
-    else if (!a->dynamic && value_get_bool(spec, "dhcp", false))
-        refusal = "an interface has either DHCP or static addresses";
     else if (!a->dynamic && ip_is_link_local(&a->prefix.ip))
         refusal = "it is link-local";
     else if (!a->dynamic)
-        add_address(spec, a, text);
+        import_static(im, a, text, spec);
     if (refusal != NULL)
         import_omit(im, l->name, what("address %s of %s", text, l->name), refusal);
-    else if (has_lower_secondary(im->s, a))
-        import_omit(im, l->name, what("the choice of %s as primary address", text),
-            "after a reboot the lowest address of a subnet is the primary one");
 }
 
 void import_addresses(struct importer *im, const struct netlink *l, struct value *spec)
@@ -99,14 +111,18 @@ void import_addresses(struct importer *im, const struct netlink *l, struct value
 
 /* --- routes --- */
 
+static bool is_leased_default(const struct importer *im, const struct netroute *r)
+{
+    return r->dst.len == 0 && r->dst.ip.family == 4 && r->table == TABLE_MAIN &&
+           value_get_bool(map_get_str(&im->specs, r->link), "dhcp", false);
+}
+
 /* dhclient's routes have the protocol "boot", and ifupdown2's gateways the protocol "kernel". */
 static bool is_provided(const struct importer *im, const struct netroute *r)
 {
-    if (r->proto == RTPROT_RA || r->proto == RTPROT_DHCP || r->proto == NET_PROTO_INTERIM ||
-        r->expires_s != 0 || (r->proto == RTPROT_KERNEL && r->via.family == 0))
-        return true;
-    return r->dst.len == 0 && r->dst.ip.family == 4 && r->table == TABLE_MAIN &&
-           value_get_bool(map_get_str(&im->specs, r->link), "dhcp", false);
+    return r->proto == RTPROT_RA || r->proto == RTPROT_DHCP || r->proto == NET_PROTO_INTERIM ||
+           r->expires_s != 0 || (r->proto == RTPROT_KERNEL && r->via.family == 0) ||
+           is_leased_default(im, r);
 }
 
 /* Several default routes become route documents, whose metrics keep their order. */
@@ -114,9 +130,9 @@ static bool is_only_default(const struct netstate *s, const struct netroute *r)
 {
     for (size_t i = 0; i < s->routes.n; i++) {
         const struct netroute *o = &s->routes.v[i];
-        if (o != r && netroute_is_hosts(o) && o->proto != RTPROT_RA &&
-            o->proto != NET_PROTO_INTERIM && o->dst.len == 0 && o->table == TABLE_MAIN &&
-            o->dst.ip.family == r->dst.ip.family)
+        if (o != r && (netroute_is_hosts(o) || strcmp(o->link, r->link) != 0) &&
+            o->proto != RTPROT_RA && o->proto != NET_PROTO_INTERIM && o->dst.len == 0 &&
+            o->table == TABLE_MAIN && o->dst.ip.family == r->dst.ip.family)
             return false;
     }
     return r->dst.len == 0 && r->table == TABLE_MAIN;
@@ -133,6 +149,21 @@ static bool is_in_subnet(const struct netstate *s, const struct netroute *r)
     return ip_is_link_local(&r->via);
 }
 
+/* Whether the spec's gateways have the route's metric, or can be given it. Metric 0 is none that
+ * anybody chose, and kar's own serves for it. */
+static bool fit_metric(struct value *spec, uint32_t metric)
+{
+    int64_t is = value_get_int(
+        spec, "gateway_metric", GATEWAY_METRIC + value_get_int(spec, "tag", 0));
+    if (metric == 0 || metric == is)
+        return true;
+    if (metric > INT32_MAX || value_get(spec, "gateway_metric") || value_get(spec, "gateway") ||
+        value_get(spec, "gateway6"))
+        return false;
+    value_set_int(spec, "gateway_metric", metric);
+    return true;
+}
+
 static bool import_gateway(struct importer *im, const struct netroute *r)
 {
     struct value *spec = map_get_str(&im->specs, r->link);
@@ -147,26 +178,28 @@ static bool import_gateway(struct importer *im, const struct netroute *r)
     ip_format(&r->via, text);
     if (is != NULL)
         return strcmp(is, text) == 0;
+    /* 1024 is the kernel's default for IPv6. */
+    if (!(r->via.family == 6 && r->metric == GATEWAY_METRIC) && !fit_metric(spec, r->metric))
+        return false;
     value_set_text(spec, field, text);
     if (!is_in_subnet(im->s, r))
         value_set_bool(spec, "onlink", true);
     return true;
 }
 
-/* A name has 15 characters. This one is the same in every import: "route-" and a hash of the key.
- */
-static void route_name(const struct netroute *r, char ret[IFNAME_BYTES])
+void import_add_route(struct importer *im, const struct netroute *place, struct value *spec)
 {
-    char dst[PREFIX_TEXT], key[PREFIX_TEXT + 32], hex[9];
-    uint8_t hash[16];
-    snprintf(key, sizeof(key), "%s %u %u", prefix_format(&r->dst, dst), r->table, r->metric);
-    crypto_digest(hash, sizeof(hash), key, strlen(key));
-    snprintf(ret, IFNAME_BYTES, "route-%s", hex_encode(hash, 4, hex));
+    char dst[PREFIX_TEXT];
+    value_set_text(spec, "to", prefix_format(&place->dst, dst));
+    value_set_int(spec, "metric", place->metric != 0 ? place->metric : 1); /* kar's least */
+    if (place->table != TABLE_MAIN)
+        value_set_int(spec, "table", place->table);
+    import_add_hashed(im, "route", what("%s %u %u", dst, place->table, place->metric), spec);
 }
 
 static void add_route(struct importer *im, const struct netroute *r)
 {
-    char dst[PREFIX_TEXT], text[HOP_TEXT], name[IFNAME_BYTES];
+    char dst[PREFIX_TEXT], text[HOP_TEXT];
     struct value *spec = value_map();
     value_set_text(spec, "to", prefix_format(&r->dst, dst));
     for (size_t i = 0; i <= r->more_n; i++) {
@@ -175,11 +208,7 @@ static void add_route(struct importer *im, const struct netroute *r)
         memcpy(hop.link, is.link, sizeof(hop.link));
         insert(spec, "via", hop_format(&hop, text), false);
     }
-    value_set_int(spec, "metric", r->metric != 0 ? r->metric : 1); /* kar's least */
-    if (r->table != TABLE_MAIN)
-        value_set_int(spec, "table", r->table);
-    route_name(r, name);
-    import_add(im, "route", name, spec);
+    import_add_route(im, r, spec);
 }
 
 static bool has_attribute(const struct netroute *r, unsigned type)
@@ -220,18 +249,39 @@ static const char *route_refusal(const struct netroute *r)
 static void omit_unread(struct importer *im)
 {
     const struct link_dependents *u = &im->host->unread;
-    char dst[PREFIX_TEXT];
-    if (u->discard_routes > 0)
-        import_omit(im, NULL,
-            what("blackhole or unreachable route to %s%s", prefix_format(&u->discard_dst, dst),
-                u->discard_routes > 1 ? what(" and %zu more", u->discard_routes - 1) : ""),
-            "kar's routes have a next hop or an interface");
     if (u->daemon_routes > 0)
-        import_omit(im, NULL,
+        import_skip(im, NULL,
             what("%zu route%s of a routing daemon", u->daemon_routes,
                 u->daemon_routes == 1 ? "" : "s"),
             why("the daemon maintains them; to list them: ip route show table all proto %u",
                 u->daemon_protocol));
+}
+
+/* Whether the kernel would choose the route's source address anyway. */
+static bool is_only_source(const struct netstate *s, const struct netroute *r)
+{
+    size_t same = 0, others = r->more_n;
+    ROWS_OF_LINK(s->addrs, i, r->link)
+    {
+        const struct netaddr *a = &s->addrs.v[i];
+        if (a->prefix.ip.family == r->src.family && !a->secondary &&
+            !ip_is_link_local(&a->prefix.ip))
+            ++*(ip_cmp(&a->prefix.ip, &r->src) == 0 ? &same : &others);
+    }
+    return same > 0 && others == 0;
+}
+
+/* The routes of a lease keep their rank among the host's default routes. */
+static void import_provided(struct importer *im, const struct netroute *r)
+{
+    char dst[PREFIX_TEXT];
+    if (is_leased_default(im, r))
+        (void)fit_metric(map_get_str(&im->specs, r->link),
+            r->metric != 0 || is_only_default(im->s, r) ? r->metric : 1);
+    else if ((r->proto == RTPROT_DHCP || r->proto == RTPROT_RA) && r->table != TABLE_MAIN)
+        import_omit(im, r->link,
+            what("route to %s in table %u", prefix_format(&r->dst, dst), r->table),
+            "routes from DHCP and router advertisements go into the main table");
 }
 
 void import_routes(struct importer *im)
@@ -241,12 +291,14 @@ void import_routes(struct importer *im)
     omit_unread(im);
     for (size_t i = 0; i < im->s->entries.n; i++) {
         const struct netentry *entry = &im->s->entries.v[i];
-        if (!map_get_str(&im->left, entry->link))
+        if (entry->type != ENTRY_RULE && !map_get_str(&im->left, entry->link))
             import_omit(im, entry->link, what("%s on %s", entry->text, entry->link),
-                "kar has no objects for policy rules, nexthops and static neighbours");
+                "kar has no objects for nexthops and static neighbours");
     }
     for (size_t i = 0; i < im->s->routes.n; i++) {
         const struct netroute *r = &im->s->routes.v[i];
+        if (netroute_is_hosts(r))
+            import_provided(im, r);
         if (!netroute_is_hosts(r) || is_provided(im, r) || map_get_str(&im->left, r->link))
             continue;
         const char *refusal = route_refusal(r);
@@ -258,7 +310,7 @@ void import_routes(struct importer *im)
             continue;
         }
         last = r;
-        if (r->src.family != 0)
+        if (r->src.family != 0 && !is_only_source(im->s, r))
             import_omit(im, r->link,
                 what("source address %s of the route to %s", ip_format(&r->src, src), dst),
                 "kar has no field for it");
@@ -298,7 +350,7 @@ void import_forwarding(struct importer *im)
         if (spec != NULL)
             insert(spec, "forwarding", family, false);
         else
-            import_omit(im, NULL, what("IPv%u forwarding", version),
+            import_skip(im, NULL, what("IPv%u forwarding", version),
                 "it is a field of an interface with an address, and none is imported");
     }
 }

@@ -97,8 +97,6 @@ struct link_dependents {
     uint8_t daemon_protocol;    /* of the first of them */
     char stacked[IFNAME_BYTES]; /* a macvlan or the like in another network namespace; "": none */
     char stacked_kind[IFNAME_BYTES];
-    size_t discard_routes;     /* blackhole, unreachable, prohibit, throw: they have no link */
-    struct prefix discard_dst; /* of the first of them */
 };
 
 struct link_counter {

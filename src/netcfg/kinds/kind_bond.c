@@ -15,7 +15,7 @@
 #include "rules/bond.h"
 #include "schema/action.h"
 
-enum { METRIC_BOND = 1024, MTU_ETHERNET = 1500 };
+enum { MTU_ETHERNET = 1500 };
 _Static_assert((int)BOND_ARP_TARGETS_MAX == (int)ARP_TARGETS_MAX, "rules admit what fits");
 
 /* The number by which the kernel knows the word of a field. */
@@ -234,7 +234,7 @@ static bool render_bond(struct renderer *r, const struct object *o)
     l->set = bond_accepted_attrs(l);
     keep_unsaid(l, o);
     render_addresses(r, o, o->name);
-    render_gateway(r, o, o->name, METRIC_BOND);
+    render_gateway(r, o, o->name);
     render_lease_note(r, o, o->name, o->name);
     render_members(r, o, mtu);
     return true;

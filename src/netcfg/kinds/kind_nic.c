@@ -12,8 +12,6 @@
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
-enum { METRIC_NIC = 1024 }; /* behind the host's own routes, before those of VLANs (adr/0005) */
-
 /* A setting that the device lacks does not keep the others from it: it may have replaced another.
  */
 static void render_tuning(struct renderer *r, const struct object *o, const char *name)
@@ -37,7 +35,7 @@ static bool render_nic(struct renderer *r, const struct object *o)
 
     size_t addrs = r->out->addrs.n, routes = r->out->routes.n;
     render_addresses(r, o, name);
-    render_gateway(r, o, name, METRIC_NIC);
+    render_gateway(r, o, name);
     bool dhcp = object_bool(o, "dhcp", node);
     bool reached = dhcp || r->out->addrs.n > addrs || r->out->routes.n > routes;
     /* Without the protocol on an address nobody could tell ours from the operator's. */
@@ -87,7 +85,7 @@ static void preserve_nic(struct renderer *r, const struct object *o)
         }
     }
     for (size_t i = 0; i < s->addrs.n; i++) {
-        if (strcmp(s->addrs.v[i].link, name) == 0 && s->addrs.v[i].proto == NET_PROTO) {
+        if (strcmp(s->addrs.v[i].link, name) == 0 && netaddr_is_ours(&s->addrs.v[i])) {
             VEC_PUSH(&r->out->addrs, s->addrs.v[i]);
             r->out->addrs.v[r->out->addrs.n - 1].owner = o->id;
         }

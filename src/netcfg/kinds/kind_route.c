@@ -7,6 +7,8 @@
 
 #include "base/mem.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/rows/policy.h"
+#include "netcfg/rows/row.h"
 #include "schema/action.h"
 #include "schema/hop.h"
 
@@ -27,6 +29,27 @@ static bool place_of(const struct object *o, const char *node, struct netroute *
         .proto = NET_PROTO,
         .owner = o->id};
     return to != NULL && prefix_parse(to, &ret->dst) == 0;
+}
+
+static uint8_t discard_type(const struct object *o)
+{
+    return discard_type_of(object_text(o, "type", NULL));
+}
+
+static struct netdiscard discard_at(const struct netroute *place, uint8_t type)
+{
+    return (struct netdiscard){.owner = place->owner,
+        .dst = place->dst,
+        .table = place->table,
+        .metric = place->metric,
+        .type = type,
+        .proto = NET_PROTO};
+}
+
+static const struct netdiscard *find_discard(const struct netstate *s, const struct netroute *place)
+{
+    const struct netdiscard key = discard_at(place, 0);
+    return rows_find(s, ROW_DISCARD, &key);
 }
 
 /* --- which interface leads to a router --- */
@@ -197,6 +220,7 @@ static bool is_described(const struct object *o, const char *node, const struct 
 static uint32_t free_metric(const struct netstate *s, const struct netroute *place)
 {
     struct netroute next = *place;
+    next.metric = next.metric % UINT32_MAX + 1;
     for (size_t i = 0; i < s->routes.n;) {
         bool taken = netroute_same_place(&s->routes.v[i], &next);
         next.metric = taken ? next.metric % UINT32_MAX + 1 : next.metric;
@@ -205,23 +229,36 @@ static uint32_t free_metric(const struct netstate *s, const struct netroute *pla
     return next.metric;
 }
 
-/* Somebody else's route in the same place. */
+/* Describes another program's route in the same place; NULL: there is none. */
+static const char *rival_route(const struct netstate *s, const struct object *o, const char *node,
+    const struct netroute *place, struct err_text *ret)
+{
+    const struct netdiscard *discard = find_discard(s, place);
+    if (discard != NULL && discard->proto != NET_PROTO && discard->type != discard_type(o))
+        return err_text_format(ret,
+            "the existing route has the type %s, and kar does not manage it",
+            discard_type_text(discard->type));
+    for (size_t i = 0; i < s->routes.n; i++) {
+        const struct netroute *is = &s->routes.v[i];
+        if (is->proto != NET_PROTO && netroute_same_place(is, place) && !is_described(o, node, is))
+            return err_text_format(
+                ret, "the existing route uses %s, and kar does not manage it", is->link);
+    }
+    return NULL;
+}
+
 static bool place_is_free(struct renderer *r, const struct object *o, const struct netroute *place)
 {
     const struct netstate *s = r->host->actual;
-    for (size_t i = 0; i < s->routes.n; i++) {
-        const struct netroute *is = &s->routes.v[i];
-        if (is->proto == NET_PROTO || !netroute_same_place(is, place) ||
-            is_described(o, r->host->node, is))
-            continue;
-        return render_note(r, o, RENDER_BLOCKED, ERR_IN_USE,
-            what("%s already has a route to %s with metric %u", r->host->node,
-                object_text(o, "to", r->host->node), place->metric),
-            why("the existing route uses %s, and kar does not manage it", is->link),
-            offer(fix("choose another metric, or delete the other route"),
-                action_set("change-route-metric", o, "metric", value_int(free_metric(s, place)))));
-    }
-    return true;
+    const char *rival = rival_route(s, o, r->host->node, place, &(struct err_text){{0}});
+    if (rival == NULL)
+        return true;
+    return render_note(r, o, RENDER_BLOCKED, ERR_IN_USE,
+        what("%s already has a route to %s with metric %u", r->host->node,
+            object_text(o, "to", r->host->node), place->metric),
+        rival,
+        offer(fix("choose another metric, or delete the other route"),
+            action_set("change-route-metric", o, "metric", value_int(free_metric(s, place)))));
 }
 
 static void borrow_link(struct renderer *r, const struct object *o, const char *link)
@@ -254,6 +291,15 @@ static size_t take_hops(
     return taken;
 }
 
+static bool render_discard(struct renderer *r, const struct object *o, const struct netroute *place)
+{
+    if (place->dst.ip.family == 6 && !render_needs(r, o, KF_IPV6))
+        return false;
+    VEC_PUSH(&r->out->discards, discard_at(place, discard_type(o)));
+    VEC_PUSH(r->notes, ((struct render_note){.object = o->id, .outcome = RENDER_DONE}));
+    return true;
+}
+
 static bool render_route(struct renderer *r, const struct object *o)
 {
     const char *node = r->host->node;
@@ -264,6 +310,12 @@ static bool render_route(struct renderer *r, const struct object *o)
     r->notes->live = true; /* the state of every link matters, also of ours */
     if (!place_of(o, node, &route) || !place_is_free(r, o, &route))
         return false;
+    if (discard_type(o) != 0)
+        return render_discard(r, o, &route);
+    if (n == 0)
+        return render_note(r, o, RENDER_BLOCKED, ERR_FIELD_MISSING,
+            what("%s has no next hop on %s", TITLE_OF(o), node), why("next hops are set per node"),
+            offer(fix("set via for %s", node), action_show(o)));
     bool works = false; /* one of them */
     for (size_t i = 0; i < n; i++) {
         found[i].hop = hops[i];
@@ -296,6 +348,9 @@ static void preserve_route(struct renderer *r, const struct object *o)
     for (size_t i = 0; (x = intent_each_on(r->in, r->host->node, KIND_ROUTE, &i)) != NULL;)
         if (x != o && place_of(x, r->host->node, &other) && netroute_same_place(&other, &place))
             return;
+    const struct netdiscard *discard = find_discard(r->host->actual, &place);
+    if (discard != NULL && discard->proto == NET_PROTO)
+        VEC_PUSH(&r->out->discards, discard_at(&place, discard->type));
     const struct netroute *is = netstate_route_at(r->host->actual, &place);
     if (is == NULL || !render_exists(r, is->link))
         return;
@@ -365,18 +420,12 @@ static void validate_route(struct here *h)
         return;
     check_self(h);
     check_way_back(h, &place);
-    for (size_t i = 0; i < h->actual->routes.n; i++) {
-        const struct netroute *is = &h->actual->routes.v[i];
-        if (is->proto == NET_PROTO || !netroute_same_place(is, &place) ||
-            is_described(h->o, h->node, is))
-            continue;
+    const char *rival = rival_route(h->actual, h->o, h->node, &place, &(struct err_text){{0}});
+    if (rival != NULL)
         here_refuse(h, "/spec/metric", ERR_IN_USE,
-            what("%s already has a route to %s with metric %u", h->node, to, place.metric),
-            why("the existing route uses %s, and kar does not manage it", is->link),
+            what("%s already has a route to %s with metric %u", h->node, to, place.metric), rival,
             fix("choose another metric, or delete the existing route: ip route delete %s metric %u",
                 to, place.metric));
-        return;
-    }
 }
 
 /* clang-format off */

@@ -8,7 +8,7 @@
 #include "netcfg/kinds/kind.h"
 #include "schema/action.h"
 
-enum { CENTISECONDS = 100, METRIC_SWITCH = 1024 };
+enum { CENTISECONDS = 100 };
 
 /* --- uplinks --------------------------------------------------------------- */
 
@@ -148,7 +148,7 @@ static bool render_switch(struct renderer *r, const struct object *o)
         (table != 0 && !render_needs(r, o, KF_BR_FDB_MAX)) || !render_name_is_free(r, o, o->name))
         return false;
     render_addresses(r, o, o->name);
-    render_gateway(r, o, o->name, METRIC_SWITCH);
+    render_gateway(r, o, o->name);
     render_lease_note(r, o, o->name, o->name);
     struct netlink *l = render_link(r, o, o->name, LINK_BRIDGE, "");
     render_bridge_common(r, o, l);

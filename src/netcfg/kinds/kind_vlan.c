@@ -8,7 +8,7 @@
 #include "rules/vlan.h"
 #include "schema/action.h"
 
-enum { METRIC_VLAN = 1024, MTU_OTHERWISE = 1500, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8 };
+enum { MTU_OTHERWISE = 1500, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8 };
 
 /* The parent as it is named here; false, with a note, when nothing can stand on it. */
 static bool find_parent(struct renderer *r, const struct object *o, char ret_name[IFNAME_BYTES])
@@ -81,7 +81,7 @@ static bool render_vlan(struct renderer *r, const struct object *o)
     if (!is_under_vale(r, o)) {
         render_addresses(r, o, o->name);
         render_lease_note(r, o, o->name, where.s);
-        render_gateway(r, o, o->name, METRIC_VLAN + (uint32_t)tag);
+        render_gateway(r, o, o->name);
     }
     render_cable(r, o, o->name);
     return true;

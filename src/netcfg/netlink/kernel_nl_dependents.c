@@ -17,22 +17,6 @@ struct search {
     } namespaces;
 };
 
-static bool discards(const struct rtmsg *rt)
-{
-    return rt->rtm_type >= RTN_BLACKHOLE && rt->rtm_type <= RTN_THROW &&
-           rt->rtm_protocol != RTPROT_KERNEL && rt->rtm_protocol != NET_PROTO;
-}
-
-static void note_discard(struct link_dependents *found, struct nlmsghdr *h)
-{
-    const struct rtmsg *rt = nlmsg_data(h);
-    if (found->discard_routes++ > 0)
-        return;
-    if (!take_ip(nlmsg_find_attr(h, sizeof(*rt), RTA_DST), &found->discard_dst.ip))
-        found->discard_dst.ip.family = rt->rtm_family == AF_INET ? 4 : 6;
-    found->discard_dst.len = rt->rtm_dst_len;
-}
-
 static void note_route(void *ctx, struct nlmsghdr *h)
 {
     struct search *s = ctx;
@@ -43,12 +27,8 @@ static void note_route(void *ctx, struct nlmsghdr *h)
     (void)take_uint(nlmsg_find_attr(h, sizeof(*rt), RTA_OIF), 4, &link);
     if ((s->index != 0 && link != s->index) || (rt->rtm_flags & RTM_F_CLONED))
         return;
-    if (!route_protocol_is_read(rt->rtm_protocol)) {
-        if (s->found->daemon_routes++ == 0)
-            s->found->daemon_protocol = rt->rtm_protocol;
-    } else if (discards(rt)) {
-        note_discard(s->found, h);
-    }
+    if (!route_protocol_is_read(rt->rtm_protocol) && s->found->daemon_routes++ == 0)
+        s->found->daemon_protocol = rt->rtm_protocol;
 }
 
 static int routes_count(struct kernel_nl *k, struct search *s, uint8_t family, struct err *e)

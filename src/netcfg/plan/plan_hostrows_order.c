@@ -53,7 +53,8 @@ void plan_hostrows_order(struct plan *out, size_t from)
     size_t n = out->n - from;
     bool any = false;
     for (size_t i = from; i < out->n && !any; i++)
-        any = hostrow_is_carried(kop_row_kind(&out->v[i]), &out->v[i].row);
+        any = hostrow_is_carried(kop_row_kind(&out->v[i]), &out->v[i].row) ||
+              (out->v[i].type == KOP_ADDR_ADD && out->v[i].addr.order != 0);
     if (!any)
         return;
     struct position *at = mem_alloc(n * sizeof(*at));

@@ -137,6 +137,8 @@ static void invert_row(struct inverter *v, const struct kop *op)
 {
     enum row_kind k = kop_row_kind(op);
     const struct row_type *t = row_type(k);
+    if (op->final)
+        return;
     if (t->invert != NULL) {
         t->invert(v, v->before, op);
         return;

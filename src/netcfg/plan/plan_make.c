@@ -377,6 +377,7 @@ void plan_make(const struct netstate *desired, const struct netstate *actual,
     plan_hostrows_order(&out, first_row);
     plan_links_up(&p);
     plan_hostrows_leave(&p);
+    plan_taken(&p);
     plan_join_vlans(&out, 0);
 
     for (size_t i = 0; i < out.n; i++)

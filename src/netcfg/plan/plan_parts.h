@@ -166,6 +166,9 @@ uint64_t netattr_recreate_bits(void);
 void plan_changes_text(const struct netlink *wanted, const struct netlink *actual, uint64_t bits,
     char *ret_text, size_t n);
 
+/* plan_taken.c: after all rows are added. */
+void plan_taken(struct planner *p);
+
 /* plan_lease.c: whether a route of the host's gives way to one through a lease's new router. */
 bool plan_route_has_new_router(const struct planner *p, const struct netroute *have);
 

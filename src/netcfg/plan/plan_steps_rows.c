@@ -246,7 +246,8 @@ void steps_of_row(struct narrator *n, const struct kop *op)
     else if (k == ROW_WIREGUARD && op->wireguard.is_peer)
         say_item(n, op, kop_adds(op) ? "Add WireGuard peer" : "Remove WireGuard peer",
             ip_format(&op->wireguard.endpoint, text), "");
-    else if (k == ROW_FORWARDING || k == ROW_ACCEPT_RA || k == ROW_VRF_RULE ||
+    else if (k == ROW_FORWARDING || k == ROW_ACCEPT_RA || k == ROW_VRF_RULE || k == ROW_RULE ||
+             k == ROW_DISCARD ||
              (k == ROW_FILTER && op->filter.role == FILTER_ISOLATE &&
                  narrator_link(n, op->row.link)->deleted == NULL))
         narrator_say(n, op, "%s", kop_format(op, text));

@@ -93,8 +93,8 @@ static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
 bool render_address_is_given(const struct kernel_features *f, const struct netaddr *a)
 {
     if (a->prefix.ip.family == 6 && ip_is_link_local(&a->prefix.ip))
-        return f->has[KF_ADDR_PROTO] && a->proto != ADDR_PROTO_LINK_LOCAL && a->proto != NET_PROTO;
-    return a->proto != NET_PROTO;
+        return f->has[KF_ADDR_PROTO] && a->proto != ADDR_PROTO_LINK_LOCAL && !netaddr_is_ours(a);
+    return !netaddr_is_ours(a);
 }
 
 /* Router advertisements may come from a guest. Their addresses and routes count only on a bridge

@@ -68,7 +68,7 @@ static void add_vlans(struct buf *b, const struct netstate *s, const struct nets
 
 static void add_address(struct buf *b, const struct netaddr *a)
 {
-    const uint8_t facts[] = {a->prefix.ip.family, a->prefix.len, a->dynamic, a->proto};
+    const uint8_t facts[] = {a->prefix.ip.family, a->prefix.len, a->dynamic, a->proto, a->claimed};
     add_text(b, a->link);
     buf_add(b, facts, sizeof(facts));
     buf_add(b, a->prefix.ip.b, sizeof(a->prefix.ip.b));

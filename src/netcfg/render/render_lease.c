@@ -84,12 +84,21 @@ static bool same_destination(const struct netroute *a, const struct netroute *b)
     return prefix_cmp(&a->dst, &b->dst) == 0 && a->table == b->table;
 }
 
+/* Whether it moved to the link of `route` from a manager that no longer configures it. */
+static bool is_inherited(
+    const struct renderer *r, const struct netroute *other, const struct netroute *route)
+{
+    return other->home[0] && strcmp(other->link, route->link) == 0 &&
+           render_is_taken(r, route->link);
+}
+
 /* Whether a route over another interface has this destination and metric. */
 static bool metric_is_taken(const struct renderer *r, const struct netroute *route)
 {
     const struct netstate *s = r->host->actual;
     for (size_t i = 0; i < r->out->routes.n; i++)
-        if (netroute_same_place(&r->out->routes.v[i], route))
+        if (netroute_same_place(&r->out->routes.v[i], route) &&
+            !is_inherited(r, &r->out->routes.v[i], route))
             return true;
     for (size_t i = 0; i < s->routes.n; i++)
         if (netroute_is_hosts(&s->routes.v[i]) && netroute_same_place(&s->routes.v[i], route) &&
@@ -108,6 +117,7 @@ static void add_route(struct renderer *r, const struct leased *x, const struct l
         .table = TABLE_MAIN,
         .metric = x->metric,
         .proto = NET_PROTO,
+        .leased = true,
         .owner = x->by->id};
     if (ip_cmp(&route.via, &address->ip) == 0) /* how some servers say "on the link" */
         route.via = (struct ip){0};
@@ -116,7 +126,8 @@ static void add_route(struct renderer *r, const struct leased *x, const struct l
     strncpy(route.link, render_ip_link(r, x->lease->link), IFNAME_MAX);
     for (size_t i = 0; i < r->out->routes.n; i++)
         if (same_destination(&r->out->routes.v[i], &route) &&
-            strcmp(r->out->routes.v[i].link, route.link) == 0)
+            strcmp(r->out->routes.v[i].link, route.link) == 0 &&
+            !is_inherited(r, &r->out->routes.v[i], &route))
             return;
     while (metric_is_taken(r, &route))
         route.metric++;

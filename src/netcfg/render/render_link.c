@@ -249,7 +249,7 @@ void render_addresses(struct renderer *r, const struct object *o, const char *li
         add_address(r, o, link, &a.prefix);
         r->out->addrs.v[r->out->addrs.n - 1].peer = a.peer;
         if (object_adopts(o)) /* the interface keeps it when it is given back */
-            r->out->addrs.v[r->out->addrs.n - 1].proto = 0;
+            r->out->addrs.v[r->out->addrs.n - 1].proto = NET_PROTO_ADOPTED;
     }
     await_pool(r, o);
     add_forwarding(r, o);
@@ -314,11 +314,12 @@ static bool host_reaches(struct renderer *r, const char *link, const struct ip *
     return false;
 }
 
-void render_gateway(struct renderer *r, const struct object *o, const char *link, uint32_t metric)
+void render_gateway(struct renderer *r, const struct object *o, const char *link)
 {
     const char *node = r->host->node;
     const struct lease *lease = leases_find(r->host->leases, link);
     bool dhcp = render_wants_lease(r, o);
+    uint32_t metric = addresses_gateway_metric(o, node);
     struct static_gateway g;
     for (size_t i = 0; addresses_each_gateway(o, node, &i, &g);) {
         struct netroute route = {.dst.ip.family = g.ip.family,

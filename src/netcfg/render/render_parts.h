@@ -82,6 +82,11 @@ void render_hostrows(struct renderer *r);
  * bond that it is a member of, or itself. */
 const char *render_ip_link(const struct renderer *r, const char *name);
 
+/* render_taken.c: whether kar alone configures the link that has these addresses. */
+bool render_is_taken(const struct renderer *r, const char *link);
+/* Lets kar's routes and rules supersede the former manager's, when all are rendered and sorted. */
+void render_taken(struct renderer *r);
+
 /* render_lease.c */
 
 /* Gives the NICs beneath a lease its MTU, before any object is rendered: bonds, switches and VLANs
@@ -138,7 +143,7 @@ bool render_lacks_address(const struct renderer *r, const struct object *o, cons
 /* Notes that `waiting` needs the address that `lacking` does not have on this node yet. */
 void render_await_address(struct renderer *r, const struct object *waiting,
     const struct object *lacking, enum render_outcome outcome, const struct ip *next_hop);
-void render_gateway(struct renderer *r, const struct object *o, const char *link, uint32_t metric);
+void render_gateway(struct renderer *r, const struct object *o, const char *link);
 /* render_cable.c: whether an interface of the host is up and has no link. */
 bool render_is_unplugged(const struct netlink *l);
 /* Notes that the object waits while the interface below `name` has no link. */

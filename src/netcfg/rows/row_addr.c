@@ -244,8 +244,11 @@ static int addr_add(struct netstate *s, const struct netaddr *a)
         return ENODEV;
     if (a->prefix.ip.family == 6 && l->attr[NA_MTU].u < IPV6_MTU_MIN)
         return EINVAL;
-    if (netmodel_row(s, ROW_ADDR, a) != NULL)
+    struct netaddr *present = netmodel_row(s, ROW_ADDR, a);
+    if (present != NULL) {
+        present->dynamic &= !a->replaces;
         return 0;
+    }
     for (size_t i = 0; a->prefix.ip.family == 6 && i < s->addrs.n; i++) {
         if (strcmp(s->addrs.v[i].link, a->link) == 0 &&
             ip_cmp(&s->addrs.v[i].prefix.ip, &a->prefix.ip) == 0)

@@ -58,6 +58,11 @@ static bool addr_decode(struct nlmsghdr *h, void *cached)
     return true;
 }
 
+static bool is_ranked(const struct netaddr *a)
+{
+    return a->message.n > 0 || netaddr_is_ours(a);
+}
+
 /* The order of a link's addresses decides which one is the source of packets. The kernel lists IPv4
  * addresses oldest first, and IPv6 addresses newest first. */
 static void addr_listed(const struct kernel_cache *c, struct nlmsghdr *h, struct row_list *ret)
@@ -66,7 +71,7 @@ static void addr_listed(const struct kernel_cache *c, struct nlmsghdr *h, struct
     (void)c;
     if (h->nlmsg_type != RTM_NEWADDR || !addr_decode(h, &row))
         return;
-    if (row.addr.message.n > 0)
+    if (is_ranked(&row.addr))
         row.addr.order = row.addr.prefix.ip.family == 4 ? (uint32_t)ret->n
                                                         : UINT32_MAX - (uint32_t)ret->n;
     row_list_push(ret, &row, sizeof(row));
@@ -105,7 +110,7 @@ static bool addr_event(struct kernel_cache *c, struct nlmsghdr *h)
     bool known = addr_decode(h, &row);
     if (known && h->nlmsg_type == RTM_DELADDR)
         routes_address_deleted(c, &row);
-    else if (known && row.addr.message.n > 0)
+    else if (known && is_ranked(&row.addr))
         kernel_cache_again(c, ROW_ADDR, row.index); /* only a list tells its rank */
     return kernel_cache_row_event(c, ROW_ADDR, h);
 }
@@ -262,7 +267,8 @@ static int addr_change(
             replay(a, index, NLM_F_CREATE | NLM_F_EXCL, a->prefix.ip.family == 6 ? IFA_F_NODAD : 0),
             i, NULL, results, e);
     bool six = add && a->prefix.ip.family == 6;
-    struct nl_msg *m = add ? message_new(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL)
+    struct nl_msg *m = add ? message_new(RTM_NEWADDR,
+                                 NLM_F_CREATE | (a->replaces ? NLM_F_REPLACE : NLM_F_EXCL))
                            : message_new(RTM_DELADDR, 0);
     struct ifaddrmsg ifa = {.ifa_family = a->prefix.ip.family == 4 ? AF_INET : AF_INET6,
         .ifa_prefixlen = a->prefix.len,

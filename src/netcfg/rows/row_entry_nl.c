@@ -105,8 +105,9 @@ static bool rule_decode(struct nlmsghdr *h, struct cached_entry *ret)
     static const uint16_t names[] = {FRA_IIFNAME, FRA_OIFNAME};
     struct netentry *x = &ret->row.entry;
     struct nlattr *tb[FRA_MAX + 1];
-    uint64_t priority = 0;
-    if (nlmsg_parse(h, RULE_HEADER, tb, FRA_MAX, NULL) < 0)
+    uint64_t priority = 0, proto;
+    if (nlmsg_parse(h, RULE_HEADER, tb, FRA_MAX, NULL) < 0 ||
+        (take_uint(tb[FRA_PROTOCOL], 1, &proto) && proto == NET_PROTO))
         return false;
     struct fib_rule_hdr rule = *(const struct fib_rule_hdr *)nlmsg_data(h);
     bool fits = (rule.family == AF_INET || rule.family == AF_INET6) &&

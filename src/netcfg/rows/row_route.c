@@ -45,7 +45,7 @@ int netroute_cmp(const void *x, const void *y)
 static bool route_same(const void *x, const void *y)
 {
     const struct netroute *a = x, *b = y;
-    return netroute_same_hops(a, b) && a->proto == b->proto;
+    return netroute_same_hops(a, b) && a->proto == b->proto && a->supersedes == b->supersedes;
 }
 
 const struct netroute *netstate_route(const struct netstate *s, const struct netroute *key)
@@ -190,13 +190,14 @@ static bool route_is_present(const struct netstate *s, const struct kop *op)
 }
 
 /* The kernel removes the routes of a link that goes down. A route of the host's is deleted because
- * its interface becomes an uplink (hostrows.h). */
+ * its interface becomes an uplink (hostrows.h), or because it is superseded. */
 static bool route_is_side_effect(
     const struct kop *op, const struct netstate *verified, const struct netstate *actual)
 {
     const struct netlink *was = netstate_link(verified, op->route.link);
     return kop_adds(op) ? netlink_went_down(was, netstate_link(actual, op->route.link))
-                        : hostrow_follows_uplink(op->route.home, was);
+                        : hostrow_follows_uplink(op->route.home, was) ||
+                              (netroute_is_hosts(&op->route) && !op->route.home[0]);
 }
 
 /* --- journal and messages --------------------------------------------------------------------- */

@@ -22,6 +22,8 @@ enum { MORE_HOPS_MAX = 7 }; /* of a route, beside the first */
 enum { NET_PROTO = 86 };
 /* Of a route that stands in for an advertised one until the next router advertisement. */
 enum { NET_PROTO_INTERIM = 87 };
+/* Of an address that kar added to an adopted interface, and that stays when that is released. */
+enum { NET_PROTO_ADOPTED = 88 };
 
 /* The kernel's own message about a row that another program made, without the netlink header. The
  * driver sends it again with only the interface replaced. n == 0: the row's members say it all. */
@@ -107,6 +109,28 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
     X(VRF_RULE, vrf_rule, vrf_rules, RTNL, uint8_t family; bool misplaced; /* actual */) \
     /* The unreachable default route that ends the lookup in a VRF's table. Key: both members. */ \
     X(UNREACHABLE, unreachable, unreachables, RTNL, uint8_t family; uint32_t table;) \
+    /* A route that discards packets, ours or the administrator's. Key: dst, table, metric. */ \
+    X(DISCARD, discard, discards, RTNL, \
+        struct prefix dst; \
+        uint32_t table, metric; \
+        uint8_t type; /* RTN_BLACKHOLE to RTN_THROW */ \
+        uint8_t proto; \
+        bool supersedes; /* desired: as of a route */ \
+        bool replaces;   /* of an operation: in place of the row with this key */) \
+    /* A policy rule, except the kernel's own and those of VRFs. Key: all but `supersedes`. */ \
+    X(RULE, rule, rules, RTNL, \
+        uint8_t family; \
+        uint32_t priority; \
+        struct prefix from, to; /* zero: any */ \
+        char iif[IFNAME_BYTES], oif[IFNAME_BYTES]; \
+        uint32_t mark, mask; \
+        bool invert; \
+        uint8_t action;   /* FR_ACT_… */ \
+        uint32_t table; \
+        uint8_t suppress; /* 1 + the longest prefix that is ignored; 0: none */ \
+        bool has_more;    /* actual: has selectors or options beyond these */ \
+        uint8_t proto; \
+        bool supersedes;  /* desired: as of a route */) \
     /* A VLAN of a bridge port, or of the bridge itself. Key: link, vid. */ \
     X(VLAN, vlan, vlans, RTNL, uint16_t vid; bool pvid, untagged, self;) \
     /* Only in operations: an addition copies the sysctls of `from`; a deletion saves those of a \
@@ -143,8 +167,10 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         struct prefix prefix; \
         struct ip peer;                /* point-to-point: prefix.len is the peer's; family 0: none */ \
         uint8_t proto;                 /* IFA_PROTO: NET_PROTO where it is ours */ \
+        bool claimed;                  /* actual: ours although its protocol differs */ \
+        bool replaces;                 /* of an operation: updates the existing address */ \
         bool no_prefix_route;          /* actual: the kernel adds no route to its subnet */ \
-        bool dynamic;                  /* has a lifetime (DHCP, SLAAC), never ours */ \
+        bool dynamic;                  /* has a lifetime (DHCP, SLAAC) */ \
         bool secondary;                /* actual: goes with the first IPv4 address of its subnet */ \
         uint32_t valid_s, preferred_s; /* the lifetime that is left; 0: no end. Never compared */ \
         char home[IFNAME_BYTES];       /* desired: the host's own, of this interface (hostrows.h) */ \
@@ -183,6 +209,8 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         uint16_t weight;         /* of the first hop */ \
         uint8_t more_n;          /* sorted (netroute_sort_hops), or as in the message */ \
         struct nethop more[MORE_HOPS_MAX]; \
+        bool supersedes;         /* desired: other programs' copies are removed */ \
+        bool leased;             /* desired: from kar's DHCP lease */ \
         bool replaces;           /* of an operation: in place of ours to this dst, table and metric */ \
         char home[IFNAME_BYTES]; /* desired: the host's own, of this interface (hostrows.h) */ \
         struct prefix from;      /* of a source-specific route; len 0: none */ \

@@ -2,6 +2,7 @@
  *
  * The first hop stands in the row itself, like that of every other route; the others follow in an
  * order of their own, so that the row of a route does not depend on how it was written. */
+#include <linux/rtnetlink.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -111,7 +112,7 @@ bool netroute_same_place(const struct netroute *a, const struct netroute *b)
            a->table == b->table && a->metric == b->metric;
 }
 
-const struct netroute *netstate_route_at(const struct netstate *s, const struct netroute *at)
+size_t netstate_first_route_at(const struct netstate *s, const struct netroute *at)
 {
     struct netroute first = *at; /* before every link of that place */
     memset(first.link, 0, sizeof(first.link));
@@ -123,8 +124,44 @@ const struct netroute *netstate_route_at(const struct netstate *s, const struct 
         else
             high = mid;
     }
-    for (; low < s->routes.n && netroute_same_place(&s->routes.v[low], at); low++)
-        if (s->routes.v[low].proto == NET_PROTO)
-            return &s->routes.v[low];
+    return low;
+}
+
+const struct netroute *netstate_route_at(const struct netstate *s, const struct netroute *at)
+{
+    for (size_t i = netstate_first_route_at(s, at);
+         i < s->routes.n && netroute_same_place(&s->routes.v[i], at); i++)
+        if (s->routes.v[i].proto == NET_PROTO)
+            return &s->routes.v[i];
+    return NULL;
+}
+
+static struct netroute with_sorted_hops(struct netroute r)
+{
+    r.message.n = 0;
+    netroute_sort_hops(&r);
+    return r;
+}
+
+const struct netroute *netroute_superseded_by(
+    const struct netstate *desired, const struct netroute *r)
+{
+    const struct netroute *v = desired->routes.v, lowest = {.dst = r->dst, .table = r->table};
+    if (r->proto == NET_PROTO || r->proto == RTPROT_RA || r->proto == NET_PROTO_INTERIM ||
+        r->from.len != 0 || r->tos != 0 || r->type != 0 || r->nexthop != 0 || r->immovable)
+        return NULL;
+    for (size_t i = netstate_first_route_at(desired, &lowest);
+         i < desired->routes.n && prefix_cmp(&v[i].dst, &r->dst) == 0 && v[i].table == r->table;
+         i++) {
+        const struct netroute ours = with_sorted_hops(v[i]), theirs = with_sorted_hops(*r);
+        if (ours.supersedes && strcmp(ours.link, theirs.link) == 0 &&
+            netroute_same_hops(&ours, &theirs))
+            return &v[i];
+    }
+    for (size_t i = 0; r->proto == RTPROT_DHCP && r->dst.ip.family == 4 && i < desired->routes.n;
+         i++)
+        if (v[i].supersedes && v[i].leased && strcmp(v[i].link, r->link) == 0 &&
+            v[i].table == r->table)
+            return &v[i];
     return NULL;
 }

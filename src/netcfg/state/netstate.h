@@ -242,7 +242,7 @@ static inline bool netstate_has_ruleset(const struct netstate *s)
 /* Whether kar gave it, wherever it is. What others gave to an interface of kar's is theirs. */
 static inline bool netaddr_is_ours(const struct netaddr *a)
 {
-    return a->proto == NET_PROTO;
+    return a->proto == NET_PROTO || a->claimed;
 }
 /* In rows that are sorted by link, whose name each begins with: the first of that link, or where it
  * would be. */
@@ -293,6 +293,12 @@ bool netroute_same_hops(const struct netroute *a, const struct netroute *b);
 void netstate_leave_routes(struct netstate *s, const char *link, unsigned family);
 /* The same destination, table and metric: the kernel has only one such route of ours. */
 bool netroute_same_place(const struct netroute *a, const struct netroute *b);
+/* The desired route that supersedes another program's: one to the same destination through the same
+ * next hops, or for a DHCP client's route, any of kar's lease on that link. NULL: none does. */
+const struct netroute *netroute_superseded_by(
+    const struct netstate *desired, const struct netroute *r);
+/* The first route in that place, or where it would be. The state is sorted. */
+size_t netstate_first_route_at(const struct netstate *s, const struct netroute *at);
 /* Ours in that place, through whatever; NULL. The state is sorted. */
 const struct netroute *netstate_route_at(const struct netstate *s, const struct netroute *at);
 

@@ -56,7 +56,7 @@ static void here_index(struct here *h)
     }
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
         struct netaddr *a = &h->actual->addrs.v[i];
-        if (a->proto != NET_PROTO && !ip_is_link_local(&a->prefix.ip))
+        if (!netaddr_is_ours(a) && !ip_is_link_local(&a->prefix.ip))
             map_set_str(&h->addresses, ip_format(&a->prefix.ip, ip), a);
     }
     for (size_t i = 0; i < h->ops_n; i++) {

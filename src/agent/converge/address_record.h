@@ -1,0 +1,22 @@
+/* address_record.h: what the kernel does not remember about the addresses of objects, kept in the
+ * store under META "addresses".
+ *
+ * Their order on a link has to survive a reboot. And after a take-over they are kar's to remove,
+ * although they lack its protocol number, which Linux before 6.4 cannot change on a live address.
+ */
+#ifndef KAR_AGENT_CONVERGE_ADDRESS_RECORD_H
+#define KAR_AGENT_CONVERGE_ADDRESS_RECORD_H
+
+#include "agent/state.h"
+
+void address_record_make(struct agent *a);
+int address_record_load(struct agent *a, struct err *e);
+void address_record_done(struct agent *a);
+void address_record_hears(struct agent *a, const struct agent_event *ev); /* AE_AT_REST */
+
+/* Only its addresses are used, with `order` and `claimed`. */
+const struct netstate *address_record(const struct agent *a);
+/* Sets `claimed` in an actual state. */
+void address_record_claim(const struct agent *a, struct netstate *actual);
+
+#endif
