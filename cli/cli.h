@@ -63,6 +63,7 @@ int run_edit(struct cli *c, const struct invocation *in);
 int run_adopt(struct cli *c, const struct invocation *in);
 int run_release(struct cli *c, const struct invocation *in);
 int run_drain(struct cli *c, const struct invocation *in);
+int run_retry(struct cli *c, const struct invocation *in);
 int run_backup(struct cli *c, const struct invocation *in);
 int run_restore(struct cli *c, const struct invocation *in);
 int run_watch(struct cli *c, const struct invocation *in);

@@ -33,7 +33,7 @@ static void make_dry(struct request *r)
 
 static time_ms answer_wait(const struct request *r)
 {
-    time_ms wait = value_get_int(r->params, "timeout_ms", 0);
+    time_ms wait = request_wait(r);
 
     return (wait > CLIENT_WAIT_MS ? wait : CLIENT_WAIT_MS) + ANSWER_MARGIN_MS;
 }
@@ -123,9 +123,10 @@ static void after_words(struct cli *c, const struct request *r, const struct val
 
     fflush(c->out.f);
     if (value_get_bool(result, "timed_out", false))
-        screen_printf(&c->err,
-            "not finished after %lld s; kard continues in the background: karctl status\n",
-            (long long)value_get_int(r->params, "timeout_ms", 0) / 1000);
+        screen_printf(&c->err, "not finished %s; kard continues in the background: karctl status\n",
+            value_get(r->params, "timeout_ms")
+                ? what("after %lld s", (long long)request_wait(r) / 1000)
+                : "in time");
     if (change && c->out.is_terminal && is_undone(r)) {
         screen_style(&c->err, STYLE_DIM, "to undo: karctl undo %s", id_short(change, id));
         screen_printf(&c->err, "\n");

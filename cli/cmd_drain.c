@@ -141,6 +141,7 @@ static int add_guests(struct cli *c, struct client *client, struct value *result
     bool known = true;
 
     value_add(value_set(params, "parts", value_list()), value_text("guests"));
+    value_set_text(params, "node", node);
     int code = call(c, client, "inventory", params, &a);
     const struct value *all = value_get(a.result, "guests"),
                        *silent = value_get(a.result, "silent");

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/confirm_mark.h"
 
 enum { APPLY_WAIT_MS = 30000, TOKEN_LINE_MAX = 4096 };
 
@@ -15,6 +16,20 @@ int request_build(const struct invocation *in, FILE *stdin_, struct request *ret
     if (given(in, O_CURRENT))
         value_set_bool(ret->params, "current", true);
     return ret->errs.n ? -(int)ret->errs.v[0].code : 0;
+}
+
+/* Without a timeout, kard waits for the connectivity checks of these. */
+static bool request_is_change(const struct request *r)
+{
+    return r->method &&
+           (strcmp(r->method, "change.apply") == 0 || strcmp(r->method, "change.undo") == 0);
+}
+
+time_ms request_wait(const struct request *r)
+{
+    bool waits = request_is_change(r) && value_get_bool(r->params, "wait", true);
+
+    return value_get_int(r->params, "timeout_ms", waits ? APPLY_WAIT_MS + CHANGE_CHECK_MS_MAX : 0);
 }
 
 void request_done(struct request *r)
@@ -305,7 +320,8 @@ void request_set_consent(const struct invocation *in, struct request *r)
         value_set_int(r->params, "confirm_s", (given_number(in, O_CONFIRM, 0) + 999) / 1000);
     if (given(in, O_NO_WAIT))
         value_set_bool(r->params, "wait", false);
-    else if (command_takes(in->command, O_TIMEOUT))
+    else if (given(in, O_TIMEOUT) ||
+             (command_takes(in->command, O_TIMEOUT) && !request_is_change(r)))
         value_set_int(r->params, "timeout_ms", given_number(in, O_TIMEOUT, APPLY_WAIT_MS));
 }
 

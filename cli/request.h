@@ -3,6 +3,7 @@
 #ifndef KAR_CLI_REQUEST_H
 #define KAR_CLI_REQUEST_H
 
+#include "base/time.h"
 #include "cli/input.h"
 #include "cli/parse.h"
 
@@ -25,6 +26,8 @@ int request_build(const struct invocation *in, FILE *stdin_, struct request *ret
 void request_name_cluster(struct request *r, const char *name);
 /* --message, --yes, --force, --timeout and the like, into the parameters of a change. */
 void request_set_consent(const struct invocation *in, struct request *r);
+/* How long kard may wait for the nodes before it responds. */
+time_ms request_wait(const struct request *r);
 void request_done(struct request *r);
 
 /* For rows of the tree. */

@@ -174,6 +174,11 @@ int cli_print(struct cli *c, const struct view *v, struct value *result)
         fflush(c->out.f);
         v->remark(&c->err, result);
     }
+    if (c->output->is_for_people && v->list && value_get(result, "rolled_back")) {
+        fflush(c->out.f);
+        screen_printf(&c->err, "\nremoved from the configuration, but still present:");
+        not_active_print(&c->err, value_get(result, "rolled_back"));
+    }
     unasked_print(c, result);
     return v->exit ? v->exit(result) : EXIT_DONE;
 }

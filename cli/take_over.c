@@ -317,6 +317,24 @@ int run_import(struct cli *c, const struct invocation *in)
 
 /* --- release ---------------------------------------------------------------------------------- */
 
+/* A network manager cannot be relied on to configure a port of a running switch or bond. */
+static void note_moved_address(struct session *s, const struct value *doc)
+{
+    const struct value *spec = value_get(doc, "spec");
+    const char *name = value_get_text(doc, "name");
+    struct answer a = {0};
+    struct err e;
+    if (!value_get(spec, "address") && !value_get_bool(spec, "dhcp", false))
+        return;
+    struct value *params = value_map();
+    value_set_text(params, "name", name);
+    if (client_call(&s->client, "nic.show", params, CLIENT_WAIT_MS, &a, &e) == 0 &&
+        value_get_text(a.result, "master"))
+        value_set_text(s->result, "objects_kept_for", name);
+    answer_done(&a);
+    value_free(params);
+}
+
 static int add_deletions(struct session *s, const struct kind_info *kind, const char *node)
 {
     struct value *params = value_map(), *list = NULL;
@@ -327,6 +345,7 @@ static int add_deletions(struct session *s, const struct kind_info *kind, const 
         const struct value *o = value_get(list, "objects")->v[i];
         if (!release_deletes(o, node, value_get(s->result, "released")))
             continue;
+        note_moved_address(s, o);
         struct value *doc = value_add(value_get(s->request.params, "docs"), value_map());
         value_set_text(doc, "op", "delete");
         value_set_text(doc, "kind", kind->name);
@@ -345,11 +364,12 @@ static int find_kept_deletions(struct session *s)
     const char *node = value_get_text(kept, "node");
     for (size_t i = 0; node && i < count(kept, "docs"); i++) {
         const struct value *doc = value_get(kept, "docs")->v[i];
-        if (release_deletes(doc, node, value_get(s->result, "released")))
-            value_add(names,
-                value_printf("%s/%s", value_get_text(doc, "kind"), value_get_text(doc, "name")));
+        if (!release_deletes(doc, node, value_get(s->result, "released")))
+            continue;
+        note_moved_address(s, doc);
+        value_add(
+            names, value_printf("%s/%s", value_get_text(doc, "kind"), value_get_text(doc, "name")));
     }
-    print_list(s, "kept objects to delete", "kept_deleted", false);
     value_free(kept);
     return code;
 }
@@ -366,6 +386,15 @@ static int find_deletions(struct session *s)
             code = add_deletions(s, &schema_kinds[k], node);
     if (code == EXIT_DONE && value_get(status, "kept"))
         code = find_kept_deletions(s);
+    const char *port = value_get_text(s->result, "objects_kept_for");
+    if (port) {
+        say(s, what("kar's objects are not deleted, because the address of %.15s has moved to a "
+                    "switch or bond; they can be deleted after the next reboot",
+                   port));
+        value_set(s->request.params, "docs", value_list());
+        value_set(s->result, "kept_deleted", NULL);
+    }
+    print_list(s, "kept objects to delete", "kept_deleted", false);
     value_free(status);
     return code;
 }

@@ -50,7 +50,7 @@ const struct option options[O_COUNT] = {
     [O_NO_WAIT] = {"no-wait", 0, OF_NOTHING, false, NULL,
         "exit when the change is stored, without waiting for the nodes to apply it"},
     [O_TIMEOUT] = {"timeout", 0, OF_DURATION, false, "TIME",
-        "how long to wait, such as 2m (default: 30s; port move: 10m)"},
+        "how long to wait, such as 2m (default: 30s plus any connectivity check; port move: 10m)"},
     [O_TAKE_OVER] = {"take-over", 0, OF_NOTHING, false, NULL,
         "apply the documents, and stop the host's network manager from configuring the interfaces"},
     [O_KEEP_OBJECTS] = {"keep-objects", 0, OF_NOTHING, false, NULL,
@@ -237,7 +237,7 @@ static const struct command before_kinds[] = {
         .about =
             "Works while kard runs, and requires root. The file has the cluster's configuration "
             "and history, and this node's secret key. --force replaces an existing file.",
-        .example = "karctl backup /root/n1.backup",
+        .example = "karctl backup n1.backup",
         .arguments = {{"FILE", OF_FILE}},
         .options = O_BIT(O_FORCE) | READING,
         .run = run_backup},
@@ -246,7 +246,7 @@ static const struct command before_kinds[] = {
         .about = "Stop kard first, and start it afterwards. The node then leaves a running network "
                  "unchanged until it has caught up with the other nodes, or until --alone. --force "
                  "accepts the backup of another node.",
-        .example = "karctl restore /root/n1.backup\nkarctl restore --alone",
+        .example = "karctl restore n1.backup\nkarctl restore --alone",
         .arguments = {{"FILE", OF_FILE, true}},
         .options = O_BIT(O_ALONE) | O_BIT(O_YES) | O_BIT(O_FORCE) | READING,
         .run = run_restore,

@@ -63,6 +63,8 @@ extern const struct view view_token, view_tokens, view_revoked, view_joined, vie
 
 /* --- what views share ------------------------------------------------------------------------ */
 
+/* Objects with their state and reason, as `status` lists them. `list` may be NULL. */
+void not_active_print(struct screen *s, const struct value *list);
 /* A value as it is typed: 110, yes, "10,20-30" for lists, k=v,k=v for maps. */
 void value_to_words(const struct value *v, const char *separator, struct buf *ret);
 /* "default via 10.0.0.1 metric 1134" for {dst, via, metric, table}: what needs no saying is not

@@ -4,7 +4,8 @@
 
 static void print_retried(struct screen *s, const struct value *result)
 {
-    const struct value *objects = value_get(result, "objects");
+    const struct value *objects = value_get(result, "objects"),
+                       *remaining = value_get(result, "remaining");
     const char *node = value_get_text(result, "node");
 
     node = node ? node : "?";
@@ -12,17 +13,32 @@ static void print_retried(struct screen *s, const struct value *result)
         screen_printf(s, "nothing to retry: %s has no rolled-back change\n", node);
         return;
     }
-    screen_printf(s, "%s is reapplying:\n", node);
+    if (remaining && remaining->n > 0) {
+        screen_printf(s, "%s has rolled the change back again:", node);
+        not_active_print(s, remaining);
+        return;
+    }
+    screen_printf(s, "%s %s:\n", node, remaining ? "has applied" : "is reapplying");
     for (size_t i = 0; i < objects->n; i++) {
         struct buf title = BUF_INIT;
         thing_to_title(objects->v[i], &title);
         screen_printf(s, "  %s\n", buf_cstr(&title));
         buf_done(&title);
     }
-    screen_printf(s, "to see the result: karctl status\n");
+    if (!remaining)
+        screen_printf(s, "to see the result: karctl status\n");
 }
 
-const struct view view_retried = {.print = print_retried};
+static int exit_of_retried(const struct value *result)
+{
+    const struct value *remaining = value_get(result, "remaining");
+
+    if (value_get_bool(result, "timed_out", false))
+        return EXIT_TIMEOUT;
+    return remaining && remaining->n > 0 ? EXIT_DIFFERS : EXIT_DONE;
+}
+
+const struct view view_retried = {.print = print_retried, .exit = exit_of_retried};
 
 static void print_rebuilt(struct screen *s, const struct value *result)
 {

@@ -210,7 +210,7 @@ static void print_status_nodes(
     value_free(nodes);
 }
 
-static void print_not_active(struct screen *s, const struct value *list)
+void not_active_print(struct screen *s, const struct value *list)
 {
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
         const struct value *o = list->v[i], *reason = value_get(o, "reason");
@@ -380,13 +380,13 @@ static void print_status(struct screen *s, const struct value *result)
     kept_print(s, result);
     print_warning(s, value_get(value_get(result, "alert_hook"), "reason"));
     print_warning(s, value_get(value_get(result, "ledger"), "reason"));
-    print_not_active(s, value_get(value_get(result, "ledger"), "pending"));
+    not_active_print(s, value_get(value_get(result, "ledger"), "pending"));
     print_compaction(s, value_get(result, "compaction"));
     print_released_vnis(s, value_get(result, "released_vnis"));
     if (value_get(result, "causes"))
         causes_print(s, result);
     else /* an older kard */
-        print_not_active(s, value_get(result, "not_active"));
+        not_active_print(s, value_get(result, "not_active"));
 }
 
 static int exit_of_status(const struct value *result)

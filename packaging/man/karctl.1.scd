@@ -118,12 +118,38 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl leave \[options\]*
 	Remove this node from its cluster.
 
-	Objects that exist only on this node are deleted from the cluster, but the host's network is left unchanged\. The node can join again with a new token\. Asks for confirmation on a terminal\. Requires \-\-force if changes made on this node have not reached another node\.
+	Objects that exist only on this node are deleted from the cluster\. The host keeps its own network, also across reboots; overlays, routers, firewalls and fast switches end at the next reboot\. The node can join again with a new token\. Asks for confirmation on a terminal\. Requires \-\-force if changes made on this node have not reached another node\.
 
 	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
 
 	```
 	karctl leave -m 'the host is retired'
+	```
+
+*karctl backup FILE \[options\]*
+	Copy this node's database to a file.
+
+	Works while kard runs, and requires root\. The file has the cluster's configuration and history, and this node's secret key\. \-\-force replaces an existing file\.
+
+	Common options: *\-\-force*, *\-\-output*.
+
+	```
+	karctl backup n1.backup
+	```
+
+*karctl restore \[FILE\] \[options\]*
+	Replace this node's database by a backup.
+
+	Stop kard first, and start it afterwards\. The node then leaves a running network unchanged until it has caught up with the other nodes, or until \-\-alone\. \-\-force accepts the backup of another node\.
+
+	*\-\-alone*
+		Apply the restored database now, because no other node is left.
+
+	Common options: *\-\-yes*, *\-\-force*, *\-\-output*.
+
+	```
+	karctl restore n1.backup
+	karctl restore --alone
 	```
 
 *karctl status \[options\]*
@@ -233,13 +259,16 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl import \[options\]*
 	Print the host's live network configuration as documents.
 
-	Covers bonds, VLANs, bridges, addresses, gateways and routes\. Applying the documents adopts the interfaces without interrupting traffic\. Unsupported settings are listed on standard error\. With \-\-take\-over, kar becomes the only program that configures these interfaces\.
+	Covers bonds, VLANs, bridges, addresses, routes and policy rules\. Applying the documents adopts the interfaces without interrupting traffic\. Unsupported settings are listed on standard error\. With \-\-take\-over, kar becomes the only program that configures these interfaces\.
 
 	*\-\-node* _NODE_
 		Run on NODE (default: this node).
 
 	*\-\-take\-over*
 		Apply the documents, and stop the host's network manager from configuring the interfaces.
+
+	*\-\-kept*
+		Add the objects that this host has kept from its former cluster to this one.
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-timeout*, *\-\-output*.
 
@@ -299,6 +328,9 @@ A change that touches the management interface, an SSH session, the default rout
 
 	*\-\-keep\-objects*
 		Keep the imported objects; both programs then configure the interfaces.
+
+	*\-\-kept*
+		Stop restoring the network that this host has kept from its former cluster; it runs until the next reboot.
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-timeout*, *\-\-output*.
 
@@ -385,7 +417,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*, *\-\-tso*, *\-\-gso*, *\-\-gro*, *\-\-lro*, *\-\-rx\-checksum*, *\-\-tx\-checksum*, *\-\-scatter\-gather*, *\-\-tunnel\-offload*, *\-\-vlan\-offload*, *\-\-channels*, *\-\-rx\-ring*, *\-\-tx\-ring*, *\-\-adaptive\-rx*, *\-\-adaptive\-tx*, *\-\-rx\-usecs*, *\-\-tx\-usecs*, *\-\-rx\-frames*, *\-\-tx\-frames*, *\-\-rps*, *\-\-xps*, *\-\-irq\-affinity*, *\-\-sriov\-vfs*, *\-\-vf*.
+	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*, *\-\-tso*, *\-\-gso*, *\-\-gro*, *\-\-lro*, *\-\-rx\-checksum*, *\-\-tx\-checksum*, *\-\-scatter\-gather*, *\-\-tunnel\-offload*, *\-\-vlan\-offload*, *\-\-channels*, *\-\-rx\-ring*, *\-\-tx\-ring*, *\-\-adaptive\-rx*, *\-\-adaptive\-tx*, *\-\-rx\-usecs*, *\-\-tx\-usecs*, *\-\-rx\-frames*, *\-\-tx\-frames*, *\-\-rps*, *\-\-xps*, *\-\-irq\-affinity*, *\-\-sriov\-vfs*, *\-\-vf*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -456,7 +488,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -471,7 +503,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -553,7 +585,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-parent*, *\-\-tag*, *\-\-protocol*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-parent*, *\-\-tag*, *\-\-protocol*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -568,7 +600,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1139,7 +1171,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1154,7 +1186,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1499,7 +1531,7 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl route show spine
 	```
 
-*karctl route create NAME \-\-to NETWORK/LENGTH \-\-via NEXTHOP,NEXTHOP \[options\]*
+*karctl route create NAME \-\-to NETWORK/LENGTH \[options\]*
 	Create a route.
 
 	Several next hops give an ECMP route\. A next hop is not used while its interface has no link\.
@@ -1507,7 +1539,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-metric*, *\-\-table*.
+	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-type*, *\-\-metric*, *\-\-table*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1515,6 +1547,7 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl route create lab --to 10.20.0.0/16 --via 10.0.1.254
 	karctl route create spine --to 10.20.0.0/16 --via 10.0.1.1,10.0.2.1 --metric 100
 	karctl route create spine6 --to fd20::/32 --via fe80::1%eth1
+	karctl route create unused --to 10.30.0.0/16 --type blackhole
 	```
 
 *karctl route set NAME \[options\]*
@@ -1523,7 +1556,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-metric*, *\-\-table*.
+	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-type*, *\-\-metric*, *\-\-table*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1570,6 +1603,101 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl route delete spine
+	```
+
+*karctl rule list \[options\]*
+	List policy rules.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+
+	```
+	karctl rule list
+	karctl rule list --node n1 -o json
+	```
+
+*karctl rule show NAME \[options\]*
+	Show the details of a policy rule.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
+
+	```
+	karctl rule show second
+	```
+
+*karctl rule create NAME \-\-priority N \[options\]*
+	Create a policy rule.
+
+	Routes are added to the rule's table with route create \-\-table\.
+
+	*\-\-node* _NODE_
+		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
+
+	Fields (see *\-\-help*): *\-\-priority*, *\-\-from*, *\-\-to*, *\-\-table*, *\-\-action*, *\-\-family*, *\-\-iif*, *\-\-oif*, *\-\-fwmark*, *\-\-fwmask*, *\-\-invert*, *\-\-suppress\-prefix*.
+
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl rule create second --priority 1000 --from 198.51.100.0/24 --table 100
+	```
+
+*karctl rule set NAME \[options\]*
+	Change a policy rule.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Fields (see *\-\-help*): *\-\-priority*, *\-\-from*, *\-\-to*, *\-\-table*, *\-\-action*, *\-\-family*, *\-\-iif*, *\-\-oif*, *\-\-fwmark*, *\-\-fwmask*, *\-\-invert*, *\-\-suppress\-prefix*.
+
+	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl rule set second --priority 900
+	```
+
+*karctl rule edit NAME \[options\]*
+	Edit a policy rule in a text editor.
+
+	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*.
+
+	```
+	karctl rule edit second
+	```
+
+*karctl rule rename NAME NEW \[options\]*
+	Rename a policy rule.
+
+	The kernel's rule is not changed\.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl rule rename second vswitch
+	```
+
+*karctl rule delete NAME… \[options\]*
+	Delete policy rules.
+
+	*\-\-node* _NODE_
+		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl rule delete second
 	```
 
 *karctl cluster show \[options\]*
@@ -1749,7 +1877,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	A node rolls back a change that cuts it off, and keeps the previous configuration until the object is edited or this command is run\. The new attempt is checked too, unless \-\-force is given\. NAME defaults to this node\.
 
-	Common options: *\-\-yes*, *\-\-force*, *\-\-output*.
+	Common options: *\-\-yes*, *\-\-force*, *\-\-no\-wait*, *\-\-output*.
 
 	```
 	karctl node retry n2
@@ -2208,7 +2336,7 @@ A change that touches the management interface, an SSH session, the default rout
 	Exit when the change is stored, without waiting for the nodes to apply it.
 
 *\-\-timeout* _TIME_
-	How long to wait, such as 2m (default: 30s; port move: 10m).
+	How long to wait, such as 2m (default: 30s plus any connectivity check; port move: 10m).
 
 *\-o*, *\-\-output* _FORMAT_
 	Table, wide, json, yaml or name.

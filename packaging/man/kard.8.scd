@@ -40,8 +40,9 @@ of fast switches. Its systemd unit grants these four capabilities to the user ka
 	Listen on _PATH_ instead of /run/kard/kard.sock.
 
 *--restored*
-	Use this option at the first start after the database was restored from a backup.
-	The node then discards its earlier votes in the quorum. Without the option, the other
+	Use this option at the first start after the database was restored by other means
+	than *karctl restore*. The node then leaves its running network unchanged until it has
+	caught up, and discards its earlier votes in the quorum. Without the option, the other
 	nodes detect the restore, unless all of them have restarted since.
 
 *--check-config*

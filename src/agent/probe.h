@@ -17,8 +17,8 @@ struct probe_route { /* the result of `ip route get` */
 
 struct probe_wire {
     void *ctx;
-    /* false: no unicast route leads there. Sends no packet. */
-    bool (*route)(void *ctx, const struct ip *to, struct probe_route *ret);
+    /* false: no unicast route leads there. Sends no packet. `from` may be NULL. */
+    bool (*route)(void *ctx, const struct ip *from, const struct ip *to, struct probe_route *ret);
     /* Sends one request. false: the link does not use ARP or neighbour discovery. */
     bool (*solicit)(void *ctx, const char *link, const struct ip *source, const struct ip *target);
     /* The next reply, without waiting. false: there is none. */

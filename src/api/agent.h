@@ -35,6 +35,7 @@ struct agent_change_ask {
     bool provisional;            /* counts before its claims are granted, until they are refused */
     bool wait, progress;         /* answer when the nodes are done; stream events meanwhile */
     time_ms timeout_ms;          /* of waiting */
+    bool awaits_checks;          /* the time of the connectivity checks is added to it */
     int64_t confirm_s;           /* put back unless confirmed within; 0: final at once */
     const char *idempotency_key; /* NULL: none */
 };

@@ -30,7 +30,7 @@ enum {
         {"wait", VALUE_BOOL, false, 0, 0,                                         \
             "respond when all affected nodes have finished; default: true"},      \
         {"timeout_ms", VALUE_INT, false, 0, WAIT_MS_MAX,                          \
-            "maximum time to wait for the nodes; default: 30000"},                \
+            "maximum time to wait for the nodes; default: 30000 plus check_ms"},  \
     {                                                                             \
         "progress", VALUE_BOOL, false, 0, 0, "send plan and progress events"      \
     }
@@ -67,6 +67,7 @@ static void run_change(struct api_call *call, struct value *params, bool dry)
         .wait = value_get_bool(params, "wait", true),
         .progress = value_get_bool(params, "progress", false),
         .timeout_ms = value_get_int(params, "timeout_ms", WAIT_MS_DEFAULT),
+        .awaits_checks = !value_get(params, "timeout_ms"),
     };
     struct agent_sink sink = api_sink(call);
     api_wait(call, a->change(a->ctx, &ask, &sink));

@@ -17,7 +17,8 @@ static const struct section {
     /* Keys that are on under kar. Any other key is off, and loses nothing if it says so. */
     const char *on;
 } sections[] = {
-    {"Match Route RoutingPolicyRule NextHop Neighbor Bridge BridgeVLAN", NULL, ""},
+    {"Match Route RoutingPolicyRule NextHop Neighbor BridgeVLAN", NULL, ""},
+    {"Bridge", "", "UnicastFlood MulticastFlood Learning UseBPDU AllowPortToBeRoot"},
     {"Link", "MTUBytes RequiredForOnline RequiredFamilyForOnline ActivationPolicy MACAddress", "ARP Multicast"},
     {"Address", "Address Peer Broadcast DuplicateAddressDetection", "AddPrefixRoute"},
     {"Network", "Description DHCP Address Gateway DNS Domains Bridge Bond VLAN PrimarySlave ActiveSlave "

@@ -6,6 +6,9 @@
 #include "intent/change.h"
 
 enum { CONFIRM_S_MAX = 86400, CONFIRM_PROLONG_S = 60 };
+enum {
+    CHANGE_CHECK_MS_MAX = 600000
+}; /* without a timer: the longest wait for the rollback check */
 
 enum confirm_action {
     CONFIRM_NONE,

@@ -1,7 +1,7 @@
 /* ends.c: where the ends of an overlay stand.
  *
- * Owns nothing of what it is given. Knows nothing of the kernel: an address that only the live
- * interface knows (`underlay: eth1` without settings of its own) stays unknown here. */
+ * Owns nothing of what it is given. Knows nothing of the kernel: an address that the host
+ * configured is known once its node has published it. */
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +10,7 @@
 #include "intent/encryption.h"
 #include "intent/ends.h"
 #include "intent/ifname.h"
+#include "intent/pools.h"
 
 unsigned ends_overhead(const struct object *overlay, uint8_t family)
 {
@@ -67,6 +68,33 @@ static void end_find_address(const struct intent *in, struct end *e)
     }
 }
 
+bool end_uses_host_address(const struct intent *in, const struct end *e)
+{
+    if (!e->node || !e->under || e->on_vlan || e->given || e->net.ip.family)
+        return false;
+    const struct object *by = end_carrier(in, e);
+    if (!by || pools_are_used(by))
+        return !by;
+    return by->kind == KIND_NIC || (by->kind == KIND_SWITCH && !value_get(by->spec, "address") &&
+                                       object_text(by, "uplink", e->node));
+}
+
+static void end_find_host_address(const struct intent *in, struct end *e)
+{
+    const struct object *node = intent_node(in, e->node);
+    const struct value *list = node ? value_get(node->spec, UNDERLAYS_FIELD) : NULL;
+    if (!value_is(list, VALUE_LIST) || !end_uses_host_address(in, e))
+        return;
+    const char *link = intent_ifname(in, e->node, e->under);
+    size_t n = strlen(link);
+    for (size_t i = 0; i < list->n; i++) {
+        const char *entry = value_is(list->v[i], VALUE_TEXT) ? list->v[i]->s : "";
+        struct ip ip;
+        if (strncmp(entry, link, n) == 0 && entry[n] == '=' && ip_parse(entry + n + 1, &ip) == 0)
+            e->address = ip;
+    }
+}
+
 static void ends_add(
     struct ends *ret, const struct intent *in, const struct object *overlay, struct end e)
 {
@@ -78,6 +106,8 @@ static void ends_add(
         e.under = object_text(overlay, "underlay", e.node);
     if (e.node && e.under)
         end_find_address(in, &e);
+    if (e.node && !e.address.family)
+        end_find_host_address(in, &e);
     VEC_PUSH(ret, e);
 }
 

@@ -8,6 +8,8 @@
 
 #include "intent/intent.h"
 
+#define UNDERLAYS_FIELD "underlays"
+
 enum { ENDS_UNLISTED = -1 };
 
 struct end {
@@ -47,6 +49,8 @@ struct ip ends_tunnel_address(
 
 /* The object that carries an end, as far as the intent knows it; NULL: it does not. */
 const struct object *end_carrier(const struct intent *in, const struct end *e);
+/* Whether its address is left to the host, and published in UNDERLAYS_FIELD of the node. */
+bool end_uses_host_address(const struct intent *in, const struct end *e);
 /* The end on this node, NULL when there is none. */
 const struct end *ends_on_node(const struct ends *e, const char *node);
 /* Of a two-ended tunnel between members that has an end on this node, the other one, which is on

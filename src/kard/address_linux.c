@@ -151,10 +151,10 @@ uint32_t address_link_to(void *ctx, const struct ip *from, const struct ip *to)
     return route_get(from, to).index;
 }
 
-bool address_route(void *ctx, const struct ip *to, struct probe_route *ret)
+bool address_route(void *ctx, const struct ip *from, const struct ip *to, struct probe_route *ret)
 {
-    struct route_answer r = route_get(NULL, to);
+    struct route_answer r = route_get(from, to);
     (void)ctx;
-    *ret = (struct probe_route){.via = r.via, .source = r.source};
+    *ret = (struct probe_route){.via = r.via, .source = from ? *from : r.source};
     return r.index && r.type == RTN_UNICAST && if_indextoname(r.index, ret->link);
 }

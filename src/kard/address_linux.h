@@ -12,6 +12,6 @@ uint32_t address_mtu_to(void *ctx, const struct ip *from, const struct ip *to);
 /* The index of the interface by which that route leaves; 0: there is none. */
 uint32_t address_link_to(void *ctx, const struct ip *from, const struct ip *to);
 /* `route` of agent/probe.h. */
-bool address_route(void *ctx, const struct ip *to, struct probe_route *ret);
+bool address_route(void *ctx, const struct ip *from, const struct ip *to, struct probe_route *ret);
 
 #endif

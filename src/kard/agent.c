@@ -303,6 +303,7 @@ static const struct agent_listener listeners[] = {
     {AE_KERNEL_SEEN, guest_service_hears},
     {AE_PLAN_MADE, guard_hears},
     {AE_OBJECT_STATE, jobs_hear},
+    {AE_OBJECT_STATE, agent_self_overlay_hears},
     {AE_OBJECT_STATE, guest_service_hears},
     {AE_TAKEN_CHANGED, taken_hears},
     {AE_AT_REST, baseline_hears},

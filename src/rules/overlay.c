@@ -297,9 +297,8 @@ static void rule_overlay_loop(struct rules *r)
         fix("use a NIC, bond or VLAN as the uplink of the underlay switch"));
 }
 
-/* Members send to each other's addresses, so all of them must know these: one that only the live
- * interface has (`underlay: eth1` without settings) carries no pair, and lets that member of a mesh
- * wait. */
+/* Members send to each other's addresses, so all of them must know these. Each node validates
+ * an address that its host configured. */
 static void rule_overlay_known(struct rules *r)
 {
     struct ends ends;
@@ -312,6 +311,7 @@ static void rule_overlay_known(struct rules *r)
         const struct end *e = &ends.v[i];
         members += e->node != NULL;
         if (!e->node || !e->under || e->on_vlan || e->address.family ||
+            end_uses_host_address(r->in, e) ||
             intent_find(r->in, KIND_VLAN, e->under, e->node, NULL) ||
             pools_lack(end_carrier(r->in, e), e->node, NULL))
             continue;
@@ -325,8 +325,8 @@ static void rule_overlay_known(struct rules *r)
             what("%s has no configured address on %s", lacking[0]->under, words_text(&where)),
             why("%s cannot send to an endpoint whose address is not in the configuration",
                 TITLE_OF(r->o)),
-            offer(fix("configure a static address on %s, even if the interface already has it%s",
-                      lacking[0]->under, pair ? ", or set the address of each endpoint" : ""),
+            offer(fix("configure a static address on %s%s", lacking[0]->under,
+                      pair ? ", or set the address of each endpoint" : ""),
                 n <= ADDRESSES_ASKED_MAX ? give_addresses(r, lacking, n) : NULL));
     }
     ends_done(&ends);

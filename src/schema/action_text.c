@@ -41,6 +41,7 @@ static const struct call {
     {"node.rename", NULL, WRITES, "node rename {name} {to}", "Rename node {name}"},
     {"node.replace", NULL, DESTROYS, "node replace {name}[ {by}]", "Replace node {name}"},
     {"node.resume", NULL, WRITES, "node resume[ {name}]", "Resume[ {name}]"},
+    {"node.retry", "force", DESTROYS, "node retry[ {node}]", "Apply without the check[ on {node}]"},
     {"node.retry", NULL, WRITES, "node retry[ {node}]", "Apply again[ on {node}]"},
     {"node.undrain", NULL, WRITES, "node undrain[ {name}]", "End the maintenance[ of {name}]"},
     {"object.list", NULL, READS, "{kind} list[ --node {node}]", "Show the {kind} list[ of {node}]"},

@@ -2,10 +2,12 @@
  * edit of a configuration file can be undone, and a guest's name is short and printable. */
 #include <string.h>
 
+#include "base/addr.h"
 #include "base/mem.h"
 #include "fuzz.h"
 #include "helper/guest_parse.h"
 #include "helper/interfaces.h"
+#include "helper/network_file.h"
 #include "helper/request.h"
 #include "helper/resolv_conf.h"
 
@@ -36,6 +38,18 @@ static void check_interfaces(const char *text)
     strings_done(&links);
     buf_done(&edited);
     buf_done(&restored);
+}
+
+static void check_network_file(const char *text)
+{
+    struct strings losses = {0};
+    struct ip ip;
+    network_file_losses(text, &losses);
+    for (size_t i = 0; i < losses.n; i++)
+        FUZZ_CHECK(!strchr(losses.v[i], '\n'));
+    for (const char *p = text; ip_scan(&p, &ip);)
+        FUZZ_CHECK(ip.family == 4 || ip.family == 6);
+    strings_done(&losses);
 }
 
 static void check_resolv_conf(const char *text)
@@ -86,6 +100,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     check_request(p, n);
     check_guest(p, n);
     check_interfaces(text);
+    check_network_file(text);
     check_resolv_conf(text);
     free(text);
     return 0;

@@ -155,11 +155,12 @@ class Life:
     @step(2, lambda life: life.taken)
     def release(self):
         """The command says that edits are not carried over to the manager's files."""
-        if self.karctl("release --yes --timeout 2m").returncode == 0:
+        done = self.karctl("release --yes --timeout 2m")
+        if done.returncode == 0:
             self.host.run_manager()
-            self.imported = self.taken = False
-            self.addresses, self.last_edit = list(self.layout[0].addresses), None
-            self.may_differ = self.edited
+            self.taken, self.last_edit, self.may_differ = False, None, self.edited
+            if "objects are not deleted" not in done.stdout:
+                self.imported, self.addresses = False, list(self.layout[0].addresses)
 
     # --- edits ---
 
@@ -168,8 +169,8 @@ class Life:
         return next(change["change"] for change in changes if change["author"] != "kard")
 
     def edit(self, words, addresses=None):
-        done = self.karctl(f"{words} --yes --timeout 3m")
-        if done.returncode == 0 and "unchanged" not in done.stdout:
+        done = self.karctl(f"{words} --yes" + " --timeout 3m" * self.is_old)
+        if done.returncode == 0 and "nothing to change" not in done.stdout:
             self.last_edit = (self.last_change(), copy.copy(self.addresses))
             self.addresses, self.edited = addresses or self.addresses, True
         elif done.returncode == 1:
@@ -225,7 +226,7 @@ class Life:
             f"rule create r{n} --priority {1000 + n} --from 10.80.{n}.0/24 --table 9",
             f"switch set guests --ageing-s {300 + n}"]))
 
-    @step(1, lambda life: member(life) and not life.layout[0].port and not life.wrapped)
+    @step(3, lambda life: member(life) and not life.layout[0].port and not life.wrapped)
     def move_into_switch(self):
         self.wrapped = self.edit("switch create lan --uplink eth0")
         self.last_edit = None
@@ -270,8 +271,8 @@ class Life:
         self.new_guest()
 
     def in_sync(self):
-        nodes = json.loads(self.host.sh("karctl status -o json").stdout)["nodes"]
-        return all(node.get("self") or node.get("in_sync") for node in nodes)
+        status = json.loads(self.host.sh("karctl status -o json").stdout)
+        return "restored" not in status and all(node.get("self") or node.get("in_sync") for node in status["nodes"])
 
     @step(5, lambda life: life.has_backup)
     def restore(self):
@@ -373,7 +374,8 @@ def main(directory, seed, steps, *vm):
             raise Violation("kard has crashed")
     except (Violation, json.JSONDecodeError) as violation:
         print(host.sh("karctl status; ip -br address; ip route; ip rule").stdout)
-        print(*host.log().splitlines()[-25:], sep="\n")
+        for machine in peers + [host]:
+            print(*machine.log().splitlines()[-25:], "", sep="\n")
         sys.exit(f"VIOLATION in {name}: {violation}")
 
 

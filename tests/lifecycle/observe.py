@@ -28,7 +28,8 @@ def answers(address, source):
 def unreached(addresses):
     """Each is pinged from its own subnet and from behind the gateway."""
     for address in addresses:
-        sources = ("2001:db8::1", "2001:db8:f::1") if ":" in address else (address.rsplit(".", 1)[0] + ".1", "10.99.0.1")
+        gateway = address.rsplit(".", 1)[0] + ".1"
+        sources = ("2001:db8::1", "2001:db8:f::1") if ":" in address else (gateway, "10.99.0.1")
         for source in sources:
             if not answers(address, source):
                 return f"{source} does not reach {address}"
@@ -62,7 +63,8 @@ def dump(host, with_protocols):
     lines += [route_line(route, with_protocols) for route in routes4 + routes6
               if route.get("table") != "local" and route["dst"] != "fe80::/64"]
     for family, rules in ((4, rules4), (6, rules6)):
-        texts = [f"IPv{family} rule " + " ".join(f"{k} {v}" for k, v in rule.items() if with_protocols or k != "protocol")
+        texts = [f"IPv{family} rule " +
+                 " ".join(f"{k} {v}" for k, v in rule.items() if with_protocols or k != "protocol")
                  for rule in rules]
         lines += dict.fromkeys(texts)
     return lines

@@ -265,15 +265,16 @@ karctl vlan list" \
         overlay create third --endpoint node=n2 --endpoint node=n2 --underlay eth1
     refused overlay-ends 3 "error: overlay n2/third has only one endpoint" \
         overlay create third --endpoint node=n2 --underlay eth1
-    refused overlay-known 2 "error: eth2 has no configured address on n2, n3
-karctl nic set n2/eth2 --address ADDRESS/LENGTH && karctl nic set n3/eth2 --address ADDRESS/LENGTH" \
+    refused host 2 "error: eth2 has no static address on n2" \
         overlay create third --endpoint node=n2 --endpoint node=n3 --underlay eth2 --yes
-    for i in 1 2; do ip -n n$i addr add 10.98.0.$i/24 dev eth3; done
+    node 1 switch create half --node n1,n2 --address n1=10.98.0.1/24 --yes >/dev/null 2>&1
+    nodes_settle 30
     world_was=""
-    told overlay-known 3 "warning: eth3 has no configured address on n1, n2
-karctl nic set n1/eth3 --address ADDRESS/LENGTH" \
-        overlay create third --node n1,n2 --underlay eth3
-    for i in 1 2; do ip -n n$i addr del 10.98.0.$i/24 dev eth3; done
+    refused overlay-known 2 "error: half has no configured address on n2
+karctl switch set half --address n2=ADDRESS/LENGTH" \
+        overlay create third --endpoint node=n1 --endpoint node=n2 --underlay half --yes
+    node 1 switch delete half --yes >/dev/null 2>&1
+    nodes_settle 30
     world_was=""
     refused host 2 "error: there is no interface eth3 on n3
 why: overlay third has this interface as its underlay

@@ -97,7 +97,7 @@ sweep() {
         name:) left[$kind]+=" $rest" ;;
         esac
     done < <(karctl export | grep -E '^(kind|name):')
-    for kind in route port overlay switch loopback vlan bond nic; do
+    for kind in rule route port overlay switch loopback vlan bond nic; do
         for name in ${left[$kind]:-}; do
             karctl $kind delete "$name" --yes >/dev/null 2>&1 || echo "sweep: $kind $name stays"
         done
@@ -210,6 +210,8 @@ for of in 'nic eth1 {}' "bond up0 $b" "vlan t110 $v" 'switch lan {}'; do
         "ip -j -4 addr show dev $name | gojq -r '.[0].addr_info[].address'" 10.2.0.1 10.2.0.2 null
     spec=$(with "$spec" address '["10.1.0.1/24","fd00:1::1/64"]')
     field "$kind" "$name" gateway6 "$spec" '"fd00:1::fe"' '"fe80::1"' "routers -6 $name" fd00:1::fe fe80::1 ""
+    field "$kind" "$name" gateway_metric "$(with "$spec" gateway '"10.1.0.254"')" 2000 3000 \
+        "ip -j route show default dev $name | gojq '.[].metric'" 2000 3000 -
     field "$kind" "$name" onlink "$(with "$spec" gateway '"10.2.0.1"')" true true "routers -4 $name" \
         "10.2.0.1 onlink" "10.2.0.1 onlink" -
 done
@@ -328,6 +330,22 @@ field route spine via '{"to":"10.20.0.0/16"}' '"192.0.2.9"' '["192.0.2.8","192.0
     'ours "(.nexthops // [.])[] | \"\(.gateway) \(.weight // 1)\""' "192.0.2.9 1" "192.0.2.7 2 192.0.2.8 1" -
 field route spine metric "$r" 100 200 'ours .metric' 100 200 1024
 field route spine table "$r" 200 '"default"' 'ours ".table // \"main\""' 200 default main
+field route spine type '{"to":"10.20.0.0/16"}' '"blackhole"' '"throw"' 'ours .type' blackhole throw -
+
+our_rule() { ip -j rule | gojq -r ".[] | select(.protocol == \"86\") | $1"; }
+rule='{"priority":100,"fwmark":1}'
+field rule second priority '{}' 200 300 'our_rule .priority' 200 300 -
+field rule second from "$rule" '"10.20.0.0/16"' '"10.21.0.0/16"' 'our_rule .src' 10.20.0.0 10.21.0.0 all
+field rule second to "$rule" '"10.20.0.0/16"' '"10.21.0.0/16"' 'our_rule .dst' 10.20.0.0 10.21.0.0 null
+field rule second table "$rule" 7 70000 'our_rule .table' 7 70000 main
+field rule second action "$rule" '"blackhole"' '"prohibit"' 'our_rule .action' blackhole prohibit null
+field rule second family "$rule" '"ipv6"' '"ipv4"' 'ip -6 rule | grep -c "proto 86"' 1 0 0
+field rule second iif "$rule" '"eth1"' '"lo"' 'our_rule .iif' eth1 lo null
+field rule second oif "$rule" '"eth1"' '"eth2"' 'our_rule .oif' eth1 eth2 null
+field rule second fwmark '{"priority":100}' 2 255 'our_rule .fwmark' 0x2 0xff -
+field rule second fwmask "$rule" 3 15 'our_rule .fwmask' 0x3 0xf null
+field rule second invert "$rule" true false "our_rule 'has(\"not\")'" true false false
+field rule second suppress_prefix "$rule" 0 8 'our_rule .suppress_prefixlen' 0 8 null
 
 # --- cluster and node: no kernel attribute of their own; what they change is checked here ------------
 if behaviour cluster vni_range; then
@@ -350,6 +368,7 @@ if behaviour cluster switches_per_node_max; then
     karctl cluster set --switches-per-node-max 100 --yes >/dev/null 2>&1
     sweep
 fi
+tested[node.underlays]=1        # host_underlay_test.sh
 tested[cluster.probe_targets]=1 # needs a router: ping_test.sh
 tested[cluster.history_days]=1  # needs old changes: compaction_test.sh
 behaviour cluster vlan_tags_unique # rules_test; on the kernel:

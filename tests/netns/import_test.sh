@@ -43,9 +43,9 @@ link add docker0 up type bridge
 addr add 172.17.0.1/16 dev docker0
 link add vx9 up type vxlan id 9 dstport 4789' || exit 1
 targets=(192.0.2.3 2001:db8::3 203.0.113.10) made=(vmbr0)
-omitted=("bridge docker0" "vxlan vx9" "the choice of 192.0.2.3/24 as primary address" "IPv4 rule 70 on eth2"
+omitted=("bridge docker0" "vxlan vx9"
     "source address 192.0.2.2 of the route to 10.21.0.0/16" "MTU and TCP options of the route to 10.23.0.0/16"
-    "route to 10.24.0.0/16 over vmbr0" "blackhole or unreachable route to 10.25.0.0/16 and 1 more"
+    "route to 10.24.0.0/16 over vmbr0"
     "1 route of a routing daemon")
 echo 1 >/proc/sys/net/ipv4/ip_forward
 if section "import of bonds and VLANs" bond vlan vlan_filtering; then

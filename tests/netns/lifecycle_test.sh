@@ -8,6 +8,7 @@
 # test: netns 90s 60%
 # test.fresh: netnslong 600s 100% --fresh 30
 here=$(dirname "$0")
+unset KAR_KARCTL # karctl backup runs the kard of its own build
 . "$here/lib.sh"
 . "$here/scenarios.sh"
 

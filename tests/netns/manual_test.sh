@@ -26,8 +26,8 @@ describe() {
     packaging/build-deb* | scripts/*) tested_by=scripts/clean-build-check ;;
     'systemctl daemon-reload' | 'systemctl restart docker') tested_by=tests/vm/containers_test.sh ;;
     install\ *alert-secret) command=${command/-o kard/-o root} command=${command/\/etc\/kard\/} ;;
-    systemctl* | install\ * | *' /run/systemd/'* | *'>/run/systemd/'*) tested_by=tests/vm/package_test.sh ;;
-    mdb_copy*) command=${command/\/var/$LAB_DIR/n1/var} ;;
+    systemctl* | install\ *) tested_by=tests/vm/package_test.sh ;;
+    'karctl backup'* | 'karctl restore'*) tested_by=tests/vm/package_test.sh ;;
     ssh\ *) command="ssh -G ${command#ssh } | grep '^localforward 8748 '" ;; # does not connect
     curl\ *) tested_by=tests/netns/api_token_test.sh ;;
     qm\ * | pct\ *) missing=proxmox ;;
@@ -53,6 +53,7 @@ describe() {
     'karctl route create lab'*) setup='delete_all && ip -n n1 address add 10.0.1.1/24 dev eth3' ;;
     *'--confirm 60s') command=${command/60s/1h} ;;
     'karctl undo CHANGE') setup='change=$(node 1 history --limit 1 -o name)' command=${command/CHANGE/'$change'} ;;
+    'karctl route create second'*) setup=delete_all ;;
     'karctl loopback create vtep'*) needs=dummy setup='delete_all && spines' ;;
     'karctl route create fabric'* | *'--underlay vtep'*) needs=dummy ;;
     'karctl status') setup='network && guest && healthy' ;;

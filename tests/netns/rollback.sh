@@ -96,7 +96,7 @@ status_lacks() { # node, text
 
 # The command runs on n1 in the background; `answer` waits for $said and $code.
 ask() {
-    node 1 "$@" --yes --timeout 5m >"$LAB_DIR/said" 2>&1 <&0 &
+    node 1 "$@" --yes >"$LAB_DIR/said" 2>&1 <&0 &
     asking=$!
 }
 answer() {

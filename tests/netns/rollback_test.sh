@@ -2,8 +2,8 @@
 # Changes that cut a node off are rolled back, and harmless risky ones stay. rollback.sh has the
 # network; rollback_link_test.sh has the changes that need VLANs or bonds.
 #
-# test: netns 40s 40% wrong_gateway killed:wrong_gateway members_lost switch_on_uplink
-# test.all: netnslong 230s 40%
+# test: netns 60s 40% wrong_gateway killed:wrong_gateway members_lost switch_on_uplink silent_ssh_client address_on_adopted_bridge dead_gateway_deleted deletion_stays_visible
+# test.all: netnslong 320s 40%
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 . "$here/lib.sh"
@@ -44,13 +44,15 @@ scenario_stalled() {
 scenario_retry() {
     single "$nic"
     rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
-    said=$(node 1 node retry 2>&1)
+    said=$(node 1 node retry --no-wait 2>&1)
     check_has "retry names the object" "$said" "nic eth0"
     check_has "and the risk" "$said" "risk: on n1 it touches the default route"
     until_none "it is applied again" still_reached far 192.0.2.1
     until_none "and rolled back again" unreached far 192.0.2.1
+    said=$(node 1 node retry 2>&1)
+    check "a retry waits for the result" "$? $(grep -c 'rolled the change back again' <<<"$said")" "1 1"
     ip -n router addr add 192.0.2.99/24 dev eth0
-    node 1 node retry n1 >/dev/null
+    check_has "also for a good one" "$(node 1 node retry n1 2>&1)" "n1 has applied"
     until_none "it stays once the gateway exists" status_lacks 1 converged
     check_has "with that gateway" "$(ip -n n1 route show default)" 192.0.2.99
     check_has "nothing is left" "$(node 1 node retry)" "nothing to retry"
@@ -167,9 +169,74 @@ scenario_members_lost() {
     host laptop 192.0.2.3/24
     cut_begins laptop 192.0.2.2 route create astray --node n2 --to 192.0.2.0/25 --via 192.0.2.199
     until_none "reached again" unreached laptop 192.0.2.2
+    answer
+    check_has "the command has waited for n2" "$said" "rolled-back"
     until_none "n1 shows it" status_lacks 1 "cut the node off from the other nodes"
-    check_has "and retries it" "$(node 1 node retry n2)" "n2 is reapplying"
+    check_has "and retries it" "$(node 1 node retry n2 --no-wait)" "n2 is reapplying"
     until_none "on n2" still_reached laptop 192.0.2.2
+}
+
+scenario_address_on_adopted_bridge() {
+    cluster 2
+    ip -n n1 -batch - <<<$'link add vmbr1 up type bridge\naddress add 10.66.0.1/24 dev vmbr1'
+    node 1 adopt switch vmbr1 --yes >/dev/null
+    rolls_back n2 192.0.2.1 switch set vmbr1 --address 10.66.0.1/24,192.0.2.9/28
+    check_has "the host's own address stays" "$(ip -n n1 address show vmbr1)" 10.66.0.1/24
+}
+
+scenario_silent_ssh_client() {
+    single "$nic"
+    inside router sysctl -qw net.ipv4.icmp_echo_ignore_all=1
+    inside n1 socat -u TCP-LISTEN:22 /dev/null &
+    inside router socat -u TCP:192.0.2.1:22,bind=203.0.113.1,retry=100,interval=0.1 /dev/null &
+    until_none "the session is open" lacks 203.0.113.1 inside n1 ss -tn
+    rolls_back far 192.0.2.1 switch create nat --address 203.0.113.9/24
+    check_has "the reason" "$said" "cut the node off from an SSH client"
+}
+
+scenario_blackhole() {
+    cluster 2
+    rolls_back n2 192.0.2.1 route create void --to 192.0.2.0/25 --type blackhole
+}
+
+scenario_policy_rule() {
+    single "$nic"
+    rolls_back far 192.0.2.1 rule create void --priority 100 --from 192.0.2.1/32 --action blackhole
+}
+
+scenario_mtu_too_large() {
+    cluster 2
+    ask nic set eth0 --node all --mtu 9000
+    answer
+    check_has "the reason" "$code $said" "does not carry an MTU of 9000"
+    check_has "large packets pass" "$(inside n1 ping -c 3 -i 0.2 -W 1 -s 4000 192.0.2.2)" "4008 bytes from"
+}
+
+scenario_mtu_raised_node_by_node() {
+    cluster 2
+    ip link set eth0-1 mtu 9000 && ip link set eth0-2 mtu 9000
+    stays far 192.0.2.1 nic set n1/eth0 --mtu 9000
+    stays far 192.0.2.2 nic set n2/eth0 --mtu 9000
+}
+
+scenario_dead_gateway_deleted() {
+    network 2
+    nodes_join
+    node 1 switch create storage --node all --uplink eth1 --address n1=10.66.0.1/24,n2=10.66.0.2/24 --gateway 10.66.0.254 --yes >/dev/null 2>&1
+    until_none "the nodes are neighbours" unreached n1 10.66.0.2
+    ask switch delete storage
+    answer
+    check "it is deleted: $said" "$code$(ifname_of storage -n n1)$(ifname_of storage -n n2)" 0
+}
+
+scenario_deletion_stays_visible() {
+    single "$switch"
+    rolls_back far 192.0.2.1 switch delete br0
+    check_has "in the list" "$(node 1 switch list 2>&1)" "switch br0 on n1: rolled-back"
+    check_has "for show" "$(node 1 switch show br0 2>&1)" "was deleted, but n1 rolled that back"
+    check_has "with a fix" "$(node 1 switch delete br0 --force 2>&1)" "karctl node retry n1 --force"
+    node 1 node retry n1 --force >/dev/null 2>&1
+    until_none "that works" ifname_of br0 -n n1
 }
 
 # The --force of a change that is older than the node does not count. Harmless changes stay.
@@ -361,6 +428,7 @@ scenario_only_peer_dies() {
     node_kill 2
     ip link del eth0-2
     until_none "it is rolled back" status_lacks 1 "cut the node off from the other nodes"
+    until_none "in vain" status_lacks 1 "the rollback did not help"
     node 1 node retry >/dev/null 2>&1
     until_none "the retry passes" lacks "still reachable" cat "$LAB_DIR/n1.log"
     check_has "and stays" "$(ip -n n1 link show dev eth0)" "master br0"

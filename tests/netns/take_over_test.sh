@@ -49,7 +49,7 @@ doctor_has "doctor recommends the take-over" "karctl import --take-over"
 
 said=$(karctl import --take-over 2>&1)
 check "a command that would be lost refuses it" $? 3
-check_has "and is named" "$said" 'interfaces line 10: "up iptables ..." will no longer run'
+check_has "and is named" "$said" 'interfaces line 10: "up iptables -t nat -A POSTROUTING -j MASQUERADE" will no longer run'
 check_has "a dry run names the files" "$(karctl import --take-over --dry-run 2>&1)" /etc/network/interfaces
 check "neither changes anything" "$(objects), $(<"$interfaces")" "br0, $original"
 karctl import --force >/dev/null 2>&1

@@ -175,11 +175,12 @@ check_none "no unit failed" vm systemctl --failed --no-legend
 check_none "no error in its journal" vm journalctl -u kard -u kard-vale -p err -q --no-pager
 
 # The restore as the manual gives it.
-vm sh -c 'systemctl stop kard && cp /var/lib/kard/kard.mdb /tmp/backup.mdb && systemctl start kard'
+check_has "a backup" "$(vm karctl backup /tmp/n1.backup 2>&1)" "written and verified"
 check "a change after the backup" "$(vm karctl switch create later >"$vm_work/out" 2>&1; echo $?)" 0
-restore=$(sed -n '/^## Restore/,/^## Lost/{/^systemctl stop/,/^rm /p}' "$lab_source/docs/maintenance.md")
-check "restored" "$(vm sh -ec "cd /tmp; $restore" 2>&1; echo $?)" 0
-check_has "kard runs with the option" "$(vm ps -o args= -C kard)" "--restored"
+restore=$(sed -n '/^## Restore/,/^## Lost/{/^systemctl stop/,/^systemctl start/p}' "$lab_source/docs/maintenance.md")
+check "restored" "$(vm sh -ec "cd /tmp; $restore" 2>&1 >/dev/null; echo $?)" 0
+check_has "the newer switch stays" "$(vm ip link show later)" later:
+check_has "until the operator decides" "$(vm karctl restore --alone)" "now applies"
 check "the later change is gone" "$(vm karctl switch show later >"$vm_work/out" 2>&1; echo $?)" 5
 check "a restored single node makes changes" "$(vm karctl switch create later >"$vm_work/out" 2>&1; echo $?)" 0
 

@@ -16,6 +16,7 @@
 #include "agent/changes/draft_docs.h"
 #include "agent/changes/draft_keys.h"
 #include "agent/changes/draft_pools.h"
+#include "agent/converge/rollback.h"
 #include "agent/members.h"
 #include "agent/named.h"
 #include "agent/named_nic.h"
@@ -269,6 +270,7 @@ static bool doc_find(struct doc *doc)
         return false;
     }
     if (r < 0) {
+        rollback_explain_absent(doc->a, doc->kind, doc->name, doc->node, &e);
         err_at(&e, "/docs/%zu/name", doc->index);
         *errs_add(&doc->d->errs) = e;
         return false;

@@ -12,6 +12,8 @@
 #include "agent/changes/dns_preview.h"
 #include "agent/changes/draft.h"
 #include "agent/changes/fit.h"
+#include "agent/changes/guard_plan.h"
+#include "agent/changes/kernel_limits.h"
 #include "agent/changes/member_speeds.h"
 #include "agent/changes/mtu.h"
 #include "agent/changes/next_hops.h"
@@ -234,6 +236,7 @@ void draft_preview(
     member_speeds_warn(a, d, &desired, actual);
     stranded_check(a, d, &plan, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);
+    kernel_limits_check(a, d, &plan, &desired, host);
     next_hops_check(a, d, &notes);
     underlay_vlans_check(a, d);
     struct value *ops = value_list(), *steps = steps_to_value(&plan, actual, a->intent, d->after);
@@ -258,7 +261,9 @@ void draft_preview(
         switch_load_note(a, &plan, mtu_notes(a, &plan, &desired, vales ? &after : NULL)));
     subnets_warn(a, d, &plan, host);
     value_set(d->node, "risks", risks_find(a, d, &plan, host));
-    value_set(d->node, "unplugged", unplugged_find(a, d, host));
+    if (a->opt.probe && value_get(d->node, "risks"))
+        value_set_int(d->node, "check_ms", guard_plan_duration(&plan, host, &desired));
+    value_set(d->node, "unplugged", removes_self(a, d) ? NULL : unplugged_find(a, d, host));
     if (pause_is(a, d->after, draft_self(a, d), &paused)) {
         value_set_text(d->node, "state", object_state_text(OBJ_WAITING));
         value_set(d->node, "reason", err_to_value(&paused));

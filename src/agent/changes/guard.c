@@ -1,6 +1,7 @@
 /* guard.c: see changes/guard.h. */
 #include "agent/changes/guard.h"
 
+#include "agent/changes/guard_mtu.h"
 #include "agent/changes/guard_plan.h"
 #include "agent/changes/guard_witnesses.h"
 #include "agent/converge/baseline.h"
@@ -13,6 +14,7 @@ enum guard_phase { GUARD_IDLE, GUARD_ASKING, GUARD_APPLYING, GUARD_VERIFYING };
 struct guard {
     enum guard_phase phase;
     struct guard_witnesses witnesses;
+    struct guard_mtu mtu;
     time_ms window;  /* how long the witnesses may stay silent */
     time_ms until;   /* the end of APPLYING or VERIFYING */
     time_ms ask_at;  /* the next round of requests */
@@ -28,7 +30,13 @@ void guard_make(struct agent *a)
 void guard_stop(struct agent *a)
 {
     guard_witnesses_done(a, &a->guard->witnesses);
+    guard_mtu_reset(a, &a->guard->mtu);
     *a->guard = (struct guard){0};
+}
+
+bool guard_is_checking(const struct agent *a)
+{
+    return a->guard->phase != GUARD_IDLE;
 }
 
 static void enter(struct agent *a, enum guard_phase phase, time_ms first_round_in, time_ms lasts)
@@ -41,12 +49,19 @@ static void enter(struct agent *a, enum guard_phase phase, time_ms first_round_i
     g->until = g->poll_at + lasts;
 }
 
-static void finish(struct agent *a, const char *what_, const char *why_)
+/* Ends the check of a change or of a rollback. lost: what is cut off; NULL: nothing is. */
+static void finish(struct agent *a, const struct err *lost)
 {
     if (a->guard->phase == GUARD_ASKING)
         converge_hold(a, false);
-    guard_stop(a);
-    rollback_decide(a, what_, why_);
+    if (a->baseline->verifying)
+        rollback_verified(a, lost == NULL);
+    else
+        rollback_decide(a, lost);
+    if (a->baseline->verifying)
+        enter(a, GUARD_APPLYING, 0, GUARD_APPLY_MS);
+    else
+        guard_stop(a);
 }
 
 /* The trial is committed before the plan's journal, so it is durable before the first operation. */
@@ -57,6 +72,8 @@ void guard_hears(struct agent *a, const struct agent_event *ev)
     baseline_review(a);
     if (a->removed || !a->baseline->unsettled || !guard_plan_open(a, ev->plan, &p))
         return;
+    if (a->baseline->verifying)
+        finish(a, NULL);
     guard_witnesses_collect(a, &g->witnesses, p.risks, p.from_elsewhere);
     if (g->witnesses.n) {
         for (size_t i = 0; i < p.suspects.n; i++)
@@ -64,6 +81,7 @@ void guard_hears(struct agent *a, const struct agent_event *ev)
         baseline_save(a, false);
         agent_fact_touch(a);
         g->window = p.window > g->window ? p.window : g->window;
+        guard_mtu_begin(a, &g->mtu, &g->witnesses);
         converge_hold(a, true);
         enter(a, GUARD_ASKING, 0, 0);
     } else {
@@ -87,33 +105,44 @@ static void ask_before(struct agent *a)
 {
     struct guard *g = a->guard;
     bool due = round_is_due(a, GUARD_ASK_EACH_MS);
-    if (!guard_witnesses_complete(&g->witnesses) && g->rounds <= GUARD_ASK_ROUNDS) {
+    bool complete = guard_witnesses_complete(&g->witnesses) && guard_mtu_complete(&g->mtu);
+    if (!complete && g->rounds <= GUARD_ASK_ROUNDS) {
         if (due)
             guard_witnesses_ask(a, &g->witnesses, false);
         return;
     }
     guard_witnesses_confirm(a, &g->witnesses);
+    guard_mtu_reset(a, &g->mtu);
     if (g->witnesses.n == 0) {
         agent_log(a, LOG_NOTE,
             "no neighbour answers: applying the risky change without a connectivity check");
-        finish(a, NULL, NULL);
+        finish(a, NULL);
         return;
     }
     converge_hold(a, false);
     enter(a, GUARD_APPLYING, 0, GUARD_APPLY_MS);
 }
 
+/* Large packets are tried once small ones pass. */
 static void verify(struct agent *a)
 {
     struct guard *g = a->guard;
-    struct err silent;
-    if (!guard_witnesses_silent(&g->witnesses, g->window, &silent)) {
-        agent_log(a, LOG_INFO, "this node is still reachable after the risky change");
-        finish(a, NULL, NULL);
+    struct err lost;
+    bool silent = guard_witnesses_silent(&g->witnesses, g->window, &lost);
+    if (!silent && !g->mtu.since)
+        guard_mtu_ask(a, &g->mtu);
+    if (!silent && guard_mtu_passes(a, &g->mtu)) {
+        agent_log(a, LOG_INFO, "this node is %s",
+            a->baseline->verifying ? "reachable again after the rollback"
+                                   : "still reachable after the risky change");
+        finish(a, NULL);
     } else if (g->until <= agent_now(a) && g->rounds > GUARD_VERIFY_ROUNDS_MIN) {
-        finish(a, silent.what, silent.why);
+        finish(a, silent || guard_mtu_fails(a, &g->mtu, &lost) ? &lost : NULL);
     } else if (round_is_due(a, GUARD_VERIFY_EACH_MS)) {
-        guard_witnesses_ask(a, &g->witnesses, true);
+        if (silent)
+            guard_witnesses_ask(a, &g->witnesses, true);
+        else
+            guard_mtu_ask(a, &g->mtu);
     }
 }
 
@@ -125,18 +154,21 @@ bool guard_work(struct agent *a)
     g->poll_at = agent_now(a) + GUARD_POLL_MS;
     if (!a->founded || a->removed) {
         converge_hold(a, false);
+        a->baseline->verifying = 0;
         guard_stop(a);
         return true;
     }
     guard_witnesses_receive(a, &g->witnesses);
-    if (!a->baseline->on_trial) { /* undone, or replaced by a forced change */
-        finish(a, NULL, NULL);
+    if (!(a->baseline->verifying ? a->baseline->rolled_back : a->baseline->on_trial)) {
+        finish(a, NULL); /* undone, or replaced by a forced change */
     } else if (g->phase == GUARD_ASKING) {
         ask_before(a);
     } else if (g->phase == GUARD_VERIFYING) {
         verify(a);
     } else if (converge_at_rest(a) || g->until <= agent_now(a)) {
         guard_witnesses_reset(a, &g->witnesses);
+        guard_mtu_reset(a, &g->mtu);
+        agent_fact_touch(a); /* the MTU */
         enter(a, GUARD_VERIFYING, GUARD_VERIFY_EACH_MS, g->window);
     }
     return true;

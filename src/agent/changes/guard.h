@@ -5,6 +5,7 @@
  *    ├───────────────────────┘                  every class answers    │ │ timeout: roll back
  *    └─────────────────────────────────────────────────────────────────┴─┘
  *
+ * A rollback passes through APPLYING and VERIFYING too, with the same witnesses.
  * The plan is delayed only while ASKING. Another risky plan joins the check and restarts it. */
 #ifndef KAR_AGENT_CHANGES_GUARD_H
 #define KAR_AGENT_CHANGES_GUARD_H
@@ -22,6 +23,7 @@ enum {
 
 void guard_make(struct agent *a);
 void guard_hears(struct agent *a, const struct agent_event *ev); /* AE_PLAN_MADE */
+bool guard_is_checking(const struct agent *a);
 bool guard_work(struct agent *a);
 time_ms guard_deadline(const struct agent *a);
 /* A trial that is under way stays in the store. */

@@ -193,9 +193,10 @@ static time_ms start_delay(const struct netlink *l)
     return (time_ms)(delay ? delay : FORWARD_DELAY_DEFAULT) * 2 * 10;
 }
 
-static time_ms window_of(const struct agent *a, const struct plan *plan)
+static time_ms window_of(
+    const struct plan *plan, const struct netstate *actual, const struct netstate *desired)
 {
-    const struct netstate *states[] = {converge_last_actual(a), converge_desired(a)};
+    const struct netstate *states[] = {actual, desired};
     time_ms window = GUARD_WINDOW_MS, extra = 0;
     for (size_t i = 0; i < plan->n; i++) {
         const struct kop *op = &plan->v[i];
@@ -210,6 +211,12 @@ static time_ms window_of(const struct agent *a, const struct plan *plan)
         }
     }
     return window + extra;
+}
+
+time_ms guard_plan_duration(
+    const struct plan *plan, const struct netstate *actual, const struct netstate *desired)
+{
+    return 2 * window_of(plan, actual, desired) + GUARD_SLACK_MS;
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
@@ -229,7 +236,7 @@ bool guard_plan_open(struct agent *a, const struct plan *plan, struct guard_plan
     }
     if (ret->risks) {
         find_suspects(a, &groups, ret);
-        ret->window = window_of(a, &guarded);
+        ret->window = window_of(&guarded, converge_last_actual(a), converge_desired(a));
     }
     free(guarded.v);
     map_done(&groups.by_object);

@@ -11,6 +11,7 @@ enum {
     GUARD_WINDOW_LINK_MS = 45000,
     /* A partner with the slow LACP rate keeps its old state for 90 s. */
     GUARD_WINDOW_LACP_MS = 120000,
+    GUARD_SLACK_MS = 10000, /* to apply a change and its rollback */
 };
 
 struct guard_plan {
@@ -27,5 +28,8 @@ struct guard_plan {
  * objects the plan applies, and which of them --force or --confirm exempts. */
 bool guard_plan_open(struct agent *a, const struct plan *plan, struct guard_plan *ret);
 void guard_plan_done(struct guard_plan *p);
+/* How long the checks of a risky plan and of its rollback can take together. */
+time_ms guard_plan_duration(
+    const struct plan *plan, const struct netstate *actual, const struct netstate *desired);
 
 #endif

@@ -17,7 +17,7 @@
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"
 
-enum witness_class { CLASS_GATEWAY, CLASS_MEMBER, CLASS_NEIGHBOUR, CLASS_REMOTE };
+enum witness_class { CLASS_GATEWAY, CLASS_MEMBER, CLASS_NEIGHBOUR, CLASS_REMOTE, CLASS_SESSION };
 
 enum { PATHS_MAX = 8, REPLIES_MAX = 256, MEMBERS_TRIED_MAX = 64, NAMES_SHOWN = 3 };
 
@@ -31,6 +31,7 @@ struct guard_witness {
     struct ip ip;   /* as before the change */
     uint8_t family; /* of its class; 0 for members */
     node_id member;
+    struct ip local; /* of a session */
     bool confirmed, answered;
     struct path paths[PATHS_MAX];
     size_t paths_n;
@@ -38,14 +39,31 @@ struct guard_witness {
     struct agent_task *call;
 };
 
+/* Each SSH client is a class of its own. */
 static bool same_class(const struct guard_witness *x, const struct guard_witness *y)
 {
-    return x->class == y->class && x->family == y->family;
+    return x->class == y->class && x->family == y->family && (x->class != CLASS_SESSION || x == y);
 }
 
+/* Like connect(2), it looks again with the source address, which policy rules may match. */
 static bool route_to(const struct agent *a, const struct ip *to, struct probe_route *ret)
 {
-    return a->opt.probe->route(a->opt.probe->ctx, to, ret);
+    const struct probe_wire *wire = a->opt.probe;
+    if (!wire->route(wire->ctx, NULL, to, ret))
+        return false;
+    struct ip from = ret->source;
+    return !from.family || wire->route(wire->ctx, &from, to, ret);
+}
+
+/* The route of the replies to an SSH client; if the host was renumbered, to its next session. */
+static bool session_route(
+    const struct agent *a, const struct guard_witness *w, struct probe_route *ret)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    for (size_t i = 0; i < actual->addrs.n; i++)
+        if (ip_cmp(&actual->addrs.v[i].prefix.ip, &w->local) == 0)
+            return a->opt.probe->route(a->opt.probe->ctx, &w->local, &w->ip, ret);
+    return route_to(a, &w->ip, ret);
 }
 
 /* The gateway to one of PATHS_MAX addresses that are spread over the unicast range. Routing lookups
@@ -87,14 +105,14 @@ static bool is_member_address(const struct agent *a, const struct ip *ip)
     return false;
 }
 
-/* A member that is also the gateway is in both classes; nobody else is in two. NULL: it is known.
- */
+/* A gateway, member or SSH client may be in several classes. NULL: it is known. */
 static struct guard_witness *add(
     struct guard_witnesses *l, enum witness_class class, const struct ip *ip, uint8_t family)
 {
     for (size_t i = 0; i < l->n; i++)
         if (ip_cmp(&l->v[i]->ip, ip) == 0 &&
-            (class > CLASS_MEMBER || (l->v[i]->class == class && l->v[i]->family == family)))
+            (class == CLASS_NEIGHBOUR || class == CLASS_REMOTE ||
+                (l->v[i]->class == class && l->v[i]->family == family)))
             return NULL;
     struct guard_witness *w = MEM_NEW(struct guard_witness);
     *w = (struct guard_witness){.class = class, .ip = *ip, .family = family};
@@ -143,8 +161,21 @@ static void add_host(struct agent *a, struct guard_witnesses *l, const struct va
         !route_to(a, ip, &r))
         return;
     if (is_affected(risks, type, r.link) ||
-        (r.via.family && is_affected(risks, "default-route", "")))
+        (r.via.family && has_risk(risks, "type", "default-route")))
         add(l, r.via.family ? CLASS_REMOTE : CLASS_NEIGHBOUR, ip, ip->family);
+}
+
+/* Many clients answer no ping, so the first hop towards them stands in for them. */
+static void add_session(struct agent *a, struct guard_witnesses *l, const struct value *risks,
+    const struct ssh_session *s)
+{
+    add_host(a, l, risks, "ssh", &s->remote);
+    if (!has_risk(risks, "type", "ssh") || ip_is_link_local(&s->remote) ||
+        is_member_address(a, &s->remote))
+        return;
+    struct guard_witness *w = add(l, CLASS_SESSION, &s->remote, s->remote.family);
+    if (w)
+        w->local = s->local;
 }
 
 static void add_named_hosts(struct agent *a, struct guard_witnesses *l, const struct value *risks)
@@ -156,7 +187,7 @@ static void add_named_hosts(struct agent *a, struct guard_witnesses *l, const st
     const struct value *targets = cluster ? object_value(cluster, "probe_targets", NULL) : NULL;
     struct ip ip;
     for (size_t n = host->ssh_sessions ? host->ssh_sessions(host->ctx, v) : 0; n-- > 0;)
-        add_host(a, l, risks, "ssh", &v[n].remote);
+        add_session(a, l, risks, &v[n]);
     for (size_t i = 0; targets && i < targets->n; i++)
         if (ip_parse(targets->v[i]->s, &ip) == 0)
             add_host(a, l, risks, "", &ip);
@@ -183,6 +214,18 @@ static bool is_guest(const struct agent *a, const struct learned_macs *macs, con
     return false;
 }
 
+/* A default route alone does not make a link a way to the host: its gateway is the witness. */
+static bool leads_to_host(const struct value *risks, const char *link)
+{
+    for (size_t i = 0; i < risks->n; i++) {
+        const char *interface = value_get_text(risks->v[i], "interface");
+        if (interface && strcmp(interface, link) == 0 &&
+            strcmp(value_get_text(risks->v[i], "type"), "default-route") != 0)
+            return true;
+    }
+    return false;
+}
+
 static void add_neighbours(struct agent *a, struct guard_witnesses *l, const struct value *risks)
 {
     const struct kernel_ops *ops = a->kernel->ops;
@@ -194,7 +237,7 @@ static void add_neighbours(struct agent *a, struct guard_witnesses *l, const str
     if (all.n && ops->macs && ops->macs(a->kernel, NULL, &macs, NULL) < 0)
         macs = (struct learned_macs){0};
     for (size_t i = 0; i < all.n && l->n - before < GUARD_NEIGHBOURS_MAX; i++)
-        if (has_risk(risks, "interface", all.v[i].link) && !is_guest(a, &macs, &all.v[i].mac))
+        if (leads_to_host(risks, all.v[i].link) && !is_guest(a, &macs, &all.v[i].mac))
             add_host(a, l, risks, "", &all.v[i].ip);
     free(macs.v);
     free(all.v);
@@ -265,6 +308,13 @@ static void ask_address(struct agent *a, struct guard_witness *w, const struct i
         solicit(a, w, &r, ip);
 }
 
+static void ask_session(struct agent *a, struct guard_witness *w)
+{
+    struct probe_route r;
+    if (session_route(a, w, &r) && r.source.family)
+        solicit(a, w, &r, r.via.family ? &r.via : &w->ip);
+}
+
 /* The RPC finds a member whose addresses have changed too. */
 static void ask_member(struct agent *a, struct guard_witness *w, bool after)
 {
@@ -313,6 +363,8 @@ void guard_witnesses_ask(struct agent *a, struct guard_witnesses *l, bool after)
             ask_gateways(a, w, after);
         else if (w->class == CLASS_MEMBER)
             ask_member(a, w, after);
+        else if (w->class == CLASS_SESSION)
+            ask_session(a, w);
         else
             ask_address(a, w, &w->ip);
     }
@@ -339,6 +391,14 @@ static void forget_requests(struct agent *a, struct guard_witness *w)
     w->ping = 0;
     w->call = NULL;
     w->paths_n = 0;
+}
+
+const node_id *guard_witnesses_each_member(const struct guard_witnesses *l, size_t *cursor)
+{
+    while (*cursor < l->n)
+        if (l->v[(*cursor)++]->class == CLASS_MEMBER)
+            return &l->v[*cursor - 1]->member;
+    return NULL;
 }
 
 bool guard_witnesses_complete(const struct guard_witnesses *l)
@@ -380,10 +440,12 @@ static void explain(
         [CLASS_MEMBER] = "the other nodes",
         [CLASS_NEIGHBOUR] = "its recent neighbours",
         [CLASS_REMOTE] = "the hosts behind its gateway",
+        [CLASS_SESSION] = "an SSH client",
     };
     struct buf names = BUF_INIT;
     char text[IP_TEXT];
     size_t n = 0;
+    buf_add_str(&names, w->class == CLASS_SESSION ? "the first hop to " : "");
     for (size_t i = 0; i < l->n; i++) {
         if (!same_class(l->v[i], w) || n++ >= NAMES_SHOWN)
             continue;

@@ -22,6 +22,7 @@ void guard_witnesses_collect(
 /* One round of requests: to the new candidates, or `after` the change to the silent classes. */
 void guard_witnesses_ask(struct agent *a, struct guard_witnesses *l, bool after);
 void guard_witnesses_receive(struct agent *a, struct guard_witnesses *l);
+const node_id *guard_witnesses_each_member(const struct guard_witnesses *l, size_t *cursor);
 /* Whether every new candidate has answered. */
 bool guard_witnesses_complete(const struct guard_witnesses *l);
 /* Candidates that have answered become witnesses; the others are dropped. */

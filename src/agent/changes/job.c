@@ -16,6 +16,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/rollback.h"
+#include "agent/converge/underlays.h"
 #include "agent/converge/vale.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/vote.h"
@@ -207,9 +208,12 @@ static const struct op *job_op(const struct job *j, const object_id *id)
     return map_get(&j->ops, id->b, sizeof(id->b));
 }
 
-/* A client asks for its lease when the interface is there, and usually has it a second later. */
-static bool expects_lease(const struct agent *a, const struct object *o)
+/* A client asks for its lease when the interface is there, and usually has it a second later. The
+ * addresses of underlays take about as long to be published. */
+static bool expects_address(const struct agent *a, const struct object *o)
 {
+    if (underlays_are_awaited(a, o))
+        return !agent_paused(a);
     return !agent_paused(a) && schema_field(schema_kinds[o->kind].fields, "dhcp") &&
            intent_on_node(a->intent, o, a->node) && object_bool(o, "dhcp", a->node) &&
            !agent_dhcp_lease_of(a, o) && !vale_above(a->intent, o, a->node);
@@ -220,7 +224,7 @@ static time_ms job_lease_until(const struct agent *a, const struct job *j)
 {
     for (size_t i = 0; j->state == JOB_CONVERGING && i < j->leased.n; i++) {
         const struct object *o = intent_get(a->intent, &j->leased.v[i]->object->id);
-        if (o && expects_lease(a, o))
+        if (o && expects_address(a, o))
             return (j->committed ? j->committed : j->started) + JOB_LEASE_MS;
     }
     return 0;
@@ -238,7 +242,7 @@ void jobs_progress(
         value_set_text(v, "node", a->node);
         value_set_text(v, "kind", schema_kinds[o->kind].name);
         value_set_text(v, "name", o->name);
-        bool leasing = expects_lease(a, o) && agent_now(a) < job_lease_until(a, j);
+        bool leasing = j->leased.n && expects_address(a, o) && agent_now(a) < job_lease_until(a, j);
         value_set_text(v, "state", object_state_text(leasing ? OBJ_APPLYING : state));
         if (reason && !leasing)
             value_set(v, "reason", err_to_value(reason));
@@ -273,7 +277,7 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
         object_status(a, o, &s);
         bool waits = s.state == OBJ_WAITING || s.state == OBJ_DEGRADED;
         if (!object_state_is_settled(s.state) ||
-            (waits && expects_lease(a, o) && agent_now(a) < job_lease_until(a, j)))
+            (waits && j->leased.n && expects_address(a, o) && agent_now(a) < job_lease_until(a, j)))
             return true;
     }
     if (touched_wholly_unsettled(a, c) || vale_is_busy(a))
@@ -396,6 +400,10 @@ bool jobs_work(struct agent *a)
             job_done(a, j, true);
             return true;
         }
+        if (j->others.again_at && j->others.again_at <= now) {
+            others_ask_again(a, j);
+            return true;
+        }
         time_ms lease = job_lease_until(a, j);
         if (lease && lease <= now && converge_at_rest(a) && job_is_over(a, j)) {
             job_done(a, j, false);
@@ -423,6 +431,8 @@ time_ms jobs_deadline(const struct agent *a)
         time_ms lease = job_lease_until(a, j);
         if (lease > now && lease < due)
             due = lease;
+        if (j->others.again_at && j->others.again_at < due)
+            due = j->others.again_at;
         at = due < at ? due : at;
     }
     return at;

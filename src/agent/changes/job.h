@@ -64,7 +64,7 @@ struct job {
     struct err refused;        /* WITHDRAWING: why */
     struct map ops;            /* object id → its operation, once the draft is sealed */
     struct {
-        const struct op **v; /* those of objects that may ask for a lease */
+        const struct op **v; /* those of objects that may wait for a lease or an underlay address */
         size_t n, cap;
     } leased;
     time_ms started, committed, deadline;

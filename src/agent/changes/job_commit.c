@@ -12,6 +12,7 @@
 #include "agent/changes/draft_keys.h"
 #include "agent/changes/job_answer.h"
 #include "agent/changes/job_end.h"
+#include "agent/converge/underlays.h"
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/voter_incarnation.h"
 #include "agent/peers/protocol.h"
@@ -52,7 +53,8 @@ static bool job_wait(struct agent *a, struct job *j)
 {
     if (j->ask.wait) {
         if (j->ask.timeout_ms >= 0)
-            j->deadline = j->committed + j->ask.timeout_ms;
+            j->deadline = j->committed + j->ask.timeout_ms +
+                          (j->ask.awaits_checks ? asked_check_ms(j, NULL) : 0);
         others_ask(a, j);
     } else if (job_awaits_decision(a, j)) {
         j->deadline = j->committed + DECISION_MS;
@@ -109,8 +111,9 @@ void job_index(const struct agent *a, struct job *j)
         const struct op *op = &c->ops[i];
         const struct field *fields = schema_kinds[op->object->kind].fields;
         map_set(&j->ops, op->object->id.b, ID_BYTES, &c->ops[i]);
-        if (op->type == OP_PUT && schema_field(fields, "dhcp") &&
-            object_bool(op->object, "dhcp", a->node))
+        if (op->type == OP_PUT &&
+            ((schema_field(fields, "dhcp") && object_bool(op->object, "dhcp", a->node)) ||
+                underlays_are_awaited(a, op->object)))
             VEC_PUSH(&j->leased, op);
     }
 }

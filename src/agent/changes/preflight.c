@@ -22,6 +22,7 @@
 #include "base/base64.h"
 #include "base/mem.h"
 #include "base/point.h"
+#include "intent/confirm_mark.h"
 #include "schema/action.h"
 
 enum asked_state {
@@ -117,6 +118,8 @@ static struct value *node_entry(const struct asked_node *c, const struct value *
     value_set(v, "notes", value_is(notes, VALUE_LIST) ? value_clone(notes) : NULL);
     const struct value *risks = value_get(said, "risks");
     value_set(v, "risks", risks ? value_clone(risks) : NULL);
+    if (value_get_int(said, "check_ms", 0) > 0)
+        value_set_int(v, "check_ms", value_get_int(said, "check_ms", 0));
     const struct value *unplugged = value_get(said, "unplugged");
     value_set(v, "unplugged", unplugged ? value_clone(unplugged) : NULL);
     return v;
@@ -395,6 +398,19 @@ void asked_values(const struct job *j, struct value *nodes)
 const struct value *asked_plan(const struct job *j, size_t i)
 {
     return j->asked.v[i]->node;
+}
+
+time_ms asked_check_ms(const struct job *j, const char *node)
+{
+    time_ms longest = node ? 0 : value_get_int(j->draft.node, "check_ms", 0);
+    if (j->ask.force || j->ask.confirm_s)
+        return 0;
+    for (size_t i = 0; i < j->asked.n; i++) {
+        time_ms own = value_get_int(j->asked.v[i]->node, "check_ms", 0);
+        if (own > longest && (!node || strcmp(j->asked.v[i]->name, node) == 0))
+            longest = own;
+    }
+    return longest < CHANGE_CHECK_MS_MAX ? longest : CHANGE_CHECK_MS_MAX;
 }
 
 bool asked_operations(const struct job *j, const char *node, size_t *ret)

@@ -73,6 +73,8 @@ void asked_judge(struct agent *a, struct job *j);
 void asked_values(const struct job *j, struct value *nodes);
 /* The plan of the i-th node that was asked; NULL: it gave none. */
 const struct value *asked_plan(const struct job *j, size_t i);
+/* How long the connectivity check can take on another node; with NULL, on any node. */
+time_ms asked_check_ms(const struct job *j, const char *node);
 /* Operations planned on a node; false: it did not say. */
 bool asked_operations(const struct job *j, const char *node, size_t *ret);
 void asked_done(struct asked_nodes *l);

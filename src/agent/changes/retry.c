@@ -1,12 +1,14 @@
 /* retry.c: see changes/retry.h. */
 #include "agent/changes/retry.h"
 
+#include "agent/changes/guard.h"
+#include "agent/changes/guard_plan.h"
 #include "agent/changes/risks.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/rollback.h"
 
-/* Of the plan that leads to the intent without any rollback. The caller's; NULL: none. */
-static struct value *retry_risks(struct agent *a)
+/* Of the plan that leads to the intent without any rollback. */
+static void add_risks(struct agent *a, struct value *result)
 {
     const struct netstate *actual;
     struct netstate desired = {0};
@@ -14,19 +16,19 @@ static struct value *retry_risks(struct agent *a)
     struct plan plan = {0};
     struct err e;
     if (converge_actual(a, &actual, &e) < 0)
-        return NULL;
+        return;
     struct render_host host = converge_host(a, actual);
     render_on(a->intent, a->ledger, a->verdicts, &host, &desired, &notes);
     plan_make(&desired, actual, &a->converge->loans, &plan);
     struct value *nodes = value_list(), *here = value_add(nodes, value_map());
     value_set_text(here, "node", a->node);
     value_set(here, "risks", risks_find(a, &(struct draft){.after = a->intent}, &plan, actual));
-    struct value *risks = risks_gather(nodes);
+    value_set(result, "risks", risks_gather(nodes));
+    value_set_int(result, "check_ms", guard_plan_duration(&plan, actual, &desired));
     value_free(nodes);
     plan_done(&plan);
     netstate_done(&desired);
     render_notes_done(&notes);
-    return risks;
 }
 
 int agent_node_retry(
@@ -41,8 +43,9 @@ int agent_node_retry(
     *ret = value_map();
     value_set_text(*ret, "node", a->node);
     if (value_set(*ret, "objects", rollback_objects(a))->n > 0)
-        value_set(*ret, "risks", retry_risks(a));
+        add_risks(a, *ret);
     if (!dry)
         rollback_retry(a, force);
+    value_set_bool(*ret, "checking", guard_is_checking(a) || !converge_at_rest(a));
     return 0;
 }

@@ -21,6 +21,7 @@ struct search {
     const char *management;       /* management_now() */
     struct map touched;           /* names of existing links */
     bool reroutes;                /* a route or an address comes or goes */
+    bool changes_rules;           /* a policy rule does, which may divert anything */
     struct value *found;
 };
 
@@ -50,6 +51,8 @@ static const struct prefix *rerouted(const struct search *s, const struct kop *o
         return NULL;
     if (op->type == KOP_ROUTE_ADD || op->type == KOP_ROUTE_DELETE)
         return &op->route.dst;
+    if (op->type == KOP_DISCARD_ADD || op->type == KOP_DISCARD_DELETE)
+        return &op->discard.dst;
     return op->type == KOP_ADDR_ADD || op->type == KOP_ADDR_DELETE ? &op->addr.prefix : NULL;
 }
 
@@ -71,7 +74,8 @@ static void touch_planned(struct search *s)
         if (op->type == KOP_LINK_MARK || (o && o->kind == KIND_ROUTER) ||
             (o && o->kind == KIND_PORT && !is_hosts(s, kop_link(op))))
             continue;
-        s->reroutes |= rerouted(s, op) != NULL;
+        s->changes_rules |= op->type == KOP_RULE_ADD || op->type == KOP_RULE_DELETE;
+        s->reroutes |= s->changes_rules || rerouted(s, op) != NULL;
         touch(s, kop_link(op));
         if (op->type == KOP_LINK_SET)
             touch(s, netlink_name(op->link, NA_MASTER));
@@ -88,7 +92,7 @@ static void touch_planned(struct search *s)
     }
 }
 
-/* --- each of these returns the interface concerned, or NULL ----------------------------------- */
+/* --- each of these returns the interface concerned, "" for any, or NULL ----------------------- */
 
 static const char *own_address(const struct search *s, const struct ip *ip)
 {
@@ -108,7 +112,7 @@ static const char *way_to(const struct search *s, const struct ip *ip)
         if (p && p->len && prefix_contains(p, ip))
             return kop_link(&s->plan->v[i]);
     }
-    return NULL;
+    return s->changes_rules ? "" : NULL;
 }
 
 /* Whether a new route over another link takes a part of a subnet of this one. */
@@ -116,13 +120,16 @@ static bool diverts_subnet(const struct search *s, const char *link)
 {
     for (size_t i = 0; s->reroutes && i < s->plan->n; i++) {
         const struct kop *op = &s->plan->v[i];
-        if (op->type != KOP_ROUTE_ADD || op->route.table != TABLE_MAIN ||
-            strcmp(kop_link(op), link) == 0)
+        bool in_main = op->type == KOP_ROUTE_ADD
+                           ? op->route.table == TABLE_MAIN
+                           : op->type == KOP_DISCARD_ADD && op->discard.table == TABLE_MAIN;
+        const struct prefix *dst = in_main ? rerouted(s, op) : NULL;
+        if (!dst || strcmp(kop_link(op), link) == 0)
             continue;
         ROWS_OF_LINK(s->actual->addrs, k, link)
         {
             const struct prefix *own = &s->actual->addrs.v[k].prefix;
-            if (op->route.dst.len > own->len && prefix_contains(own, &op->route.dst.ip))
+            if (dst->len > own->len && prefix_contains(own, &dst->ip))
                 return true;
         }
     }
@@ -135,7 +142,8 @@ static const char *management(const struct search *s, const struct errs *warning
     for (size_t i = 0; l && i < warnings->n; i++)
         if (warnings->v[i].code == ERR_MANAGEMENT)
             return l->name;
-    return l && (is_touched(s, l->name) || diverts_subnet(s, l->name)) ? l->name : NULL;
+    return l && (s->changes_rules || is_touched(s, l->name) || diverts_subnet(s, l->name)) ? l->name
+                                                                                           : NULL;
 }
 
 static bool touches_address(const struct search *s)
@@ -180,7 +188,7 @@ static const char *default_route(const struct search *s)
         const struct netroute *r = &s->actual->routes.v[i];
         for (size_t k = 0; covers_internet(&r->dst) && !is_tenants(r) && k <= r->more_n; k++) {
             const char *link = k ? r->more[k - 1].link : r->link;
-            if (is_touched(s, link))
+            if (s->changes_rules || is_touched(s, link))
                 return link;
         }
     }
@@ -219,7 +227,8 @@ static struct value *risk_add(
 static void report(struct search *s, const char *type, const char *link, const char *noun)
 {
     if (link)
-        risk_add(&s->found, type, link, what("touches %s (%s)", noun, link));
+        risk_add(&s->found, type, link,
+            *link ? what("touches %s (%s)", noun, link) : what("touches %s", noun));
 }
 
 static struct value *find(const struct agent *a, const struct draft *d, struct search *s)

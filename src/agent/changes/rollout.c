@@ -94,16 +94,25 @@ static void other_fail(void *ctx, const struct errs *errs, const struct errs *wa
     struct other *o = ctx;
     struct agent *a = o->job->agent;
     struct err e = errs->v[0];
+    bool was_sent = o->task != NULL;
     (void)warnings;
     o->task = NULL;
     if (a->closing)
         return;
-    if (e.code == ERR_UNREACHABLE ||
-        e.code == ERR_TIMEOUT) /* what it will do is known all the same */
+    bool silent = e.code == ERR_UNREACHABLE || e.code == ERR_TIMEOUT;
+    if (silent && agent_now(a) < o->job->committed + asked_check_ms(o->job, o->name)) {
+        if (!o->job->others.again_at) /* it has cut itself off, and will roll back */
+            o->job->others.again_at = agent_now(a) + OTHERS_AGAIN_MS;
+        return;
+    }
+    if (silent) /* what it will do is known all the same */
         err_set(&e, errs->v[0].code, what("%s", errs->v[0].what), why("%s", errs->v[0].why),
             fix("no action is needed: the node applies the change when it returns"));
     other_away(o, &e);
-    job_look(a, o->job);
+    if (was_sent)
+        job_look(a, o->job);
+    else /* the caller still uses the job */
+        a->jobs_look = true;
 }
 
 static void other_ask(struct agent *a, struct other *o)
@@ -133,6 +142,14 @@ void others_ask(struct agent *a, struct job *j)
         presence_why(a, o->name, &e);
         other_away(o, &e);
     }
+}
+
+void others_ask_again(struct agent *a, struct job *j)
+{
+    j->others.again_at = 0;
+    for (size_t i = 0; i < j->others.n; i++)
+        if (!j->others.v[i]->settled && !j->others.v[i]->task)
+            other_ask(a, j->others.v[i]);
 }
 
 bool others_settled(const struct job *j)

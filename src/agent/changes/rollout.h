@@ -5,18 +5,22 @@
 #include "agent/state.h"
 
 enum { OTHERS_ASK_MS = 15000 }; /* one question waits so long there, less than CALL_TIMEOUT_MS */
+enum { OTHERS_AGAIN_MS = 1000 };
 
 struct job;
 struct other; /* one node */
 struct others {
     struct other **v;
     size_t n, cap;
+    time_ms again_at; /* for others_ask_again; 0: never */
 };
 
 /* Before the change is true: which nodes it touches. */
 void others_find(struct agent *a, struct job *j);
 /* Once it is durable. */
 void others_ask(struct agent *a, struct job *j);
+/* Those that fell silent during their connectivity check. */
+void others_ask_again(struct agent *a, struct job *j);
 bool others_settled(const struct job *j);
 /* Their parts of the answer, behind ours. */
 void others_values(const struct job *j, struct value *nodes);

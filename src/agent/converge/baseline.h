@@ -43,10 +43,11 @@ struct baseline {
     size_t unsettled, on_trial, rolled_back; /* entries, as of the last review or save */
     size_t deferred;                         /* of those that are rolled back */
     time_ms deferral_at;                     /* when to look at them next */
-    bool booted_paused;                      /* the host rebooted during a pause of this node */
-    bool rewrite;                            /* the next commit replaces all records */
-    time_ms retry_at;                        /* of a commit that failed */
-    struct intent *effective;                /* cache of rollback_intent, valid for: */
+    time_ms verifying;        /* `since` of the rollback that is being checked; 0: none */
+    bool booted_paused;       /* the host rebooted during a pause of this node */
+    bool rewrite;             /* the next commit replaces all records */
+    time_ms retry_at;         /* of a commit that failed */
+    struct intent *effective; /* cache of rollback_intent, valid for: */
     uint64_t effective_generation;
     uint64_t rollbacks; /* since the start */
 };

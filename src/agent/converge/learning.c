@@ -87,6 +87,7 @@ static void segment_free(struct segment *s)
     map_done(&s->static_macs);
     map_done(&s->static_ips);
     map_done(&s->host_macs);
+    map_done_with(&s->repairs, free);
     free(s->ends.v);
     free(s);
     l->news = true;

@@ -49,7 +49,10 @@ struct segment { /* one overlay on this node */
     int error;             /* errno of a write since the last sync */
     unsigned failed_syncs; /* in a row */
     uint64_t rejected;
-    size_t duplicates; /* as last reported */
+    size_t duplicates;  /* as last reported */
+    struct map repairs; /* address → struct repair of learning_backoff.c */
+    time_ms repairs_pruned_at;
+    char disputed[IP_TEXT]; /* an address whose repair is delayed; "": none */
 };
 
 struct port { /* of a segment's bridge, except its tunnel */
@@ -201,5 +204,15 @@ void local_probe_due(struct segment *s);
 bool local_read_frames(struct agent *a);
 time_ms local_frames_deadline(const struct agent *a);
 void local_done(struct segment *s);
+
+/* --- learning_backoff.c --- */
+
+/* Whether an entry that contradicts the bindings is repaired now; if not, a sync is scheduled.
+ * unknown: no binding has its address, so it may be another program's. */
+bool backoff_permits(struct segment *s, const struct table_entry *e, bool unknown);
+/* The binding has changed, which explains earlier contradictions. */
+void backoff_forget(struct segment *s, const struct mac *mac, const struct ip *ip);
+/* After a sync. */
+void backoff_review(struct segment *s);
 
 #endif

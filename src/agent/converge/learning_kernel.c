@@ -2,7 +2,8 @@
  *
  * There is no copy of the kernel's tables. A changed binding, or a notification that contradicts a
  * binding, becomes a task, and the task writes what the binding says by then. Writing an entry that
- * is right already causes no notification, so this ends. */
+ * is right already causes no notification, so this ends, unless another program disagrees
+ * (learning_backoff.c). */
 #include "agent/converge/learning_inner.h"
 
 #include <errno.h>
@@ -81,6 +82,13 @@ static struct table_entry deletion_of(const struct table_entry *e)
     return x;
 }
 
+/* What the kernel learns from frames is always corrected, or a guest could cause the delay. */
+static bool may_repair(struct segment *s, const struct table_entry *e, bool unknown)
+{
+    return e->origin == ORIGIN_DYNAMIC || s->phase == SEGMENT_RETIRED ||
+           backoff_permits(s, e, unknown);
+}
+
 static void tunnel_entry_seen(struct segment *s, const struct table_entry *e)
 {
     struct binding x;
@@ -89,7 +97,7 @@ static void tunnel_entry_seen(struct segment *s, const struct table_entry *e)
     if (is_static)
         return;
     const struct ip *to = find(s, &e->mac, NULL, &x) ? endpoint_of(s, &x) : NULL;
-    if (to ? !is_ours(e) || ip_cmp(to, &e->ip) != 0 : is_ours(e))
+    if ((to ? !is_ours(e) || ip_cmp(to, &e->ip) != 0 : is_ours(e)) && may_repair(s, e, !to))
         entries_task(s, &e->mac, NULL, to && !e->deleted && !is_ours(e) ? SYNC_REPLACE : 0);
 }
 
@@ -100,8 +108,9 @@ static void neighbour_seen(struct segment *s, const struct table_entry *e)
     (void)set_put(&s->static_ips, &e->ip, sizeof(e->ip), is_static);
     if (is_static)
         return;
-    if (find(s, &e->mac, &e->ip, &x) ? !is_ours(e) || memcmp(&x.mac, &e->mac, sizeof(x.mac)) != 0
-                                     : is_ours(e))
+    bool found = find(s, &e->mac, &e->ip, &x);
+    if ((found ? !is_ours(e) || memcmp(&x.mac, &e->mac, sizeof(x.mac)) != 0 : is_ours(e)) &&
+        may_repair(s, e, !found))
         entries_task(s, &e->mac, &e->ip, 0);
 }
 
@@ -124,6 +133,8 @@ static void port_entry_seen(struct segment *s, const struct table_entry *e)
         entries_task(s, &e->mac, NULL, SYNC_EXPIRED);
     }
     bool found = find(s, &e->mac, NULL, &x), here = found && x.local && x.port == e->link;
+    if (!e->deleted && !here && !may_repair(s, e, !found))
+        return;
     if (e->deleted && !found)
         local_room_freed(p);
     else if (e->deleted ? here || !x.local : !here)
@@ -147,9 +158,12 @@ static void bridge_entry_seen(struct segment *s, const struct table_entry *e)
         return;
     }
     bool found = find(s, &e->mac, NULL, &x);
-    if (found && x.local && !e->deleted)
+    bool wrong = !found ? is_ours(e) : x.local ? !e->deleted : !is_ours(e);
+    if (!wrong || !may_repair(s, e, !found))
+        return;
+    if (found && x.local)
         entries_task(s, &e->mac, NULL, SYNC_EXPIRED);
-    else if (found && !x.local ? !is_ours(e) : is_ours(e))
+    else
         entries_task(
             s, &e->mac, NULL, !e->deleted && e->origin != ORIGIN_DYNAMIC ? SYNC_REPLACE : 0);
 }
@@ -164,9 +178,12 @@ static bool must_yield(const struct segment *s, const struct table_entry *e)
 
 static void entry_seen(struct segment *s, const struct table_entry *e)
 {
-    if (must_yield(s, e))
-        VEC_PUSH(&s->agent->learning->obsolete, deletion_of(e));
-    else if (e->table == TABLE_OF_BRIDGE && e->master == s->bridge)
+    if (must_yield(s, e)) {
+        if (may_repair(s, e, false))
+            VEC_PUSH(&s->agent->learning->obsolete, deletion_of(e));
+        return;
+    }
+    if (e->table == TABLE_OF_BRIDGE && e->master == s->bridge)
         bridge_entry_seen(s, e);
     else if (e->table == TABLE_OF_TUNNEL && e->link == s->tunnel)
         tunnel_entry_seen(s, e);
@@ -214,6 +231,7 @@ static void advertise_bridge(struct segment *s)
 
 void entries_binding_changed(struct segment *s, const struct binding *x)
 {
+    backoff_forget(s, &x->mac, &x->ip);
     if (x->ip.family == 0 && memcmp(&x->mac, &s->mac, sizeof(s->mac)) == 0)
         advertise_bridge(s);
     bool is_new_here = !x->gone && x->local && x->ip.family == 0 && x->moves <= 1 &&
@@ -319,6 +337,7 @@ void entries_sync(struct segment *s)
     if (r == 0)
         advertise_bridge(s);
     entries_flush(s->agent);
+    backoff_review(s);
     s->failed_syncs = s->error != 0 ? s->failed_syncs + 1 : 0;
     s->agent->learning->news |= failed_before;
 }

@@ -106,6 +106,23 @@ static void judge_writes(struct agent *a, const struct segment *s, const struct 
     health_note(a, &s->overlay, OBJ_DEGRADED, &e);
 }
 
+static void judge_dispute(struct agent *a, const struct segment *s, const struct object *o)
+{
+    struct err e;
+    if (!s->disputed[0])
+        return;
+    err_set(&e, ERR_IN_USE,
+        what("another program on %s keeps changing forwarding entries of overlay %s", a->node,
+            o->name),
+        why("the entry for %s was changed again after each repair, so kar now repairs it less "
+            "often",
+            s->disputed),
+        offer(fix("keep the other program, such as FRR with advertise-all-vni, away from this VNI, "
+                  "or turn the overlay's learning off"),
+            action_show(o)));
+    health_note(a, &s->overlay, OBJ_DEGRADED, &e);
+}
+
 bool learning_look(struct agent *a)
 {
     bool news = a->learning->news;
@@ -123,6 +140,7 @@ void learning_judge(struct agent *a)
             continue;
         judge_duplicates(a, s, o);
         judge_writes(a, s, o);
+        judge_dispute(a, s, o);
     }
     for (size_t i = 0; map_each(&a->learning->ports, &i, NULL, NULL, &v);) {
         const struct port *p = v;

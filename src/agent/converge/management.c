@@ -9,6 +9,7 @@
 
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
+#include "agent/members.h"
 #include "agent/state.h"
 #include "netcfg/host/management.h"
 #include "netcfg/state/vrf.h"
@@ -74,4 +75,18 @@ const char *management_moved(const struct agent *a)
     const char *now = management_current(a, s), *named = management_named(a);
     const struct netlink *l = now ? management_link(s, now) : NULL;
     return l && !(named && strcmp(named, l->name) == 0) ? l->name : NULL;
+}
+
+struct value *management_mtu_fact(const struct agent *a)
+{
+    const struct cluster_member *self = members_find(a->members, &a->identity.self);
+    const struct netstate *s = converge_last_actual(a);
+    for (size_t i = 0; self && self->is.at_n && i < s->addrs.n; i++) {
+        if (ip_cmp(&s->addrs.v[i].prefix.ip, &self->is.at[0].ip) != 0)
+            continue;
+        const struct netlink *l = netstate_link(s, s->addrs.v[i].link);
+        if (l && !netlink_is_routed(l) && netlink_uint(l, NA_MTU) != MANAGEMENT_MTU_DEFAULT)
+            return value_int((int64_t)netlink_uint(l, NA_MTU));
+    }
+    return NULL;
 }

@@ -7,6 +7,7 @@
 struct agent;
 struct netlink;
 struct netstate;
+struct value;
 
 /* The name to put into our node object: the interface that has the address of the login from which
  * this node was set up, else the one of the default route, else the one where other nodes reach us.
@@ -19,6 +20,11 @@ const char *management_named(const struct agent *a);
 const char *management_current(const struct agent *a, const struct netstate *s);
 /* The interface that has the address now, unless the node object names that one. Else NULL. */
 const char *management_moved(const struct agent *a);
+
+enum { MANAGEMENT_MTU_DEFAULT = 1500 };
+/* For the published state: the MTU of the interface with this node's first address. NULL: it is
+ * the default, or unknown. */
+struct value *management_mtu_fact(const struct agent *a);
 
 /* The API's function: an address of this host at which whoever sets it up is logged in. */
 void agent_logged_in(void *ctx, const char *address);

@@ -56,7 +56,7 @@ void agent_fact_make(struct agent *a)
     agent_health_make(a);
 }
 
-enum { REMOVED_ROW_BYTES = 1400 }; /* one row of rollback_removed, with its reason */
+enum { REMOVED_ROW_BYTES = 1900 }; /* one row of rollback_removed, with its reason */
 
 enum { BINDINGS_FACT_MS = 1000 }; /* their version only repairs lost pushes */
 
@@ -137,6 +137,7 @@ static void fact_write(struct agent *a, const struct published *p, struct buf *r
     value_set_text(before, "management", management_moved(a));
     if (p->more)
         value_set_int(before, "more", p->more);
+    value_set(before, "mtu", management_mtu_fact(a));
     value_set_bool(after, "pauses", true); /* it knows what paused_until means */
     value_set(after, "rolled_back", rollback_removed(a));
     value_set(after, "store", compaction_fact(a));

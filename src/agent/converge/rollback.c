@@ -10,9 +10,12 @@
 #include "agent/converge/incremental.h"
 #include "agent/converge/kept.h"
 #include "agent/converge/published_state.h"
+#include "agent/members.h"
+#include "agent/named.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/encryption.h"
+#include "intent/words.h"
 #include "schema/action.h"
 
 /* --- states ----------------------------------------------------------------------------------- */
@@ -48,6 +51,12 @@ bool rollback_status(const struct agent *a, const object_id *id, enum object_sta
             fix("wait; the change is rolled back automatically if the check fails"));
         return true;
     }
+    if (!x->deferred && x->since == b->verifying) {
+        *ret_state = OBJ_APPLYING;
+        err_set(ret_reason, ERR_BUSY, what("rolling back: %s", x->what), x->why,
+            fix("wait until %s has checked that it is reachable again", a->node));
+        return true;
+    }
     *ret_state = x->deferred ? OBJ_WAITING : OBJ_ROLLED_BACK;
     *ret_since = x->since;
     if (x->deferred) {
@@ -56,8 +65,11 @@ bool rollback_status(const struct agent *a, const object_id *id, enum object_sta
         return true;
     }
     err_set(ret_reason, ERR_ROLLED_BACK, x->what, x->why,
-        offer(fix("correct or undo the change, or apply it again once the cause is fixed"),
-            undo(a, x), retry(a)));
+        offer(fix("correct or undo the change, apply it again once the cause is fixed, or force it "
+                  "if the loss is intended"),
+            undo(a, x), retry(a),
+            action_param(action_call("force-change", "node.retry", "node", a->node), "force",
+                value_bool(true))));
     return true;
 }
 
@@ -68,12 +80,20 @@ static const struct object *object_of(const struct agent *a, const struct baseli
     return o ? o : x->good;
 }
 
-static struct value *name_value(const struct object *o)
+static struct value *entry_value(
+    const struct agent *a, const struct baseline_entry *x, const struct object *o)
 {
+    enum object_state state = OBJ_ROLLED_BACK;
+    struct err reason = {0};
+    time_ms since = x->since;
+    rollback_status(a, &x->id, &state, &reason, &since);
     struct value *v = value_map();
     value_set_text(v, "kind", schema_kinds[o->kind].name);
     value_set_text(v, "name", o->name);
     value_set_text(v, "id", ID_TEXT(&o->id));
+    value_set_text(v, "state", object_state_text(state));
+    value_set(v, "reason", err_to_value(&reason));
+    value_set(v, "since", time_value(since));
     return v;
 }
 
@@ -84,19 +104,81 @@ struct value *rollback_removed(const struct agent *a)
     for (size_t i = 0;
          a->baseline->rolled_back && (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
         const struct object *here = baseline_object(a, a->intent, &x->id);
-        enum object_state state;
-        struct err reason;
-        time_ms since = 0;
         if (!x->good || x->deferred || (here && here->kind != KIND_NODE) ||
-            (list && list->n == ROLLBACK_REMOVED_MAX) ||
-            !rollback_status(a, &x->id, &state, &reason, &since))
+            (list && list->n == ROLLBACK_REMOVED_MAX))
             continue;
         list = list ? list : value_list();
-        struct value *v = value_add(list, name_value(x->good));
-        value_set(v, "reason", err_to_value(&reason));
-        value_set(v, "since", time_value(since));
+        value_add(list, entry_value(a, x, x->good));
     }
     return list;
+}
+
+int64_t rollback_removed_add(const struct value *removed, const char *node, struct value *list)
+{
+    int64_t n = 0;
+    for (size_t i = 0; value_is(removed, VALUE_LIST) && i < removed->n; i++) {
+        static const char *const texts[] = {"kind", "name", "id", "since"};
+        const struct value *x = removed->v[i], *reason = value_get(x, "reason");
+        if (n == ROLLBACK_REMOVED_MAX || !value_get_text(x, "id") || !value_get_text(x, "kind") ||
+            !value_get_text(x, "name"))
+            continue;
+        struct value *v = value_add(list, value_map());
+        for (size_t k = 0; k < ARRAY_LEN(texts); k++)
+            value_set_text(v, texts[k], value_get_text(x, texts[k]));
+        value_set_text(v, "node", node);
+        value_set_text(v, "state", object_state_text(OBJ_ROLLED_BACK));
+        value_set(v, "reason", value_is(reason, VALUE_MAP) ? err_value_expand(reason) : NULL);
+        n++;
+    }
+    return n;
+}
+
+static bool has_text(const struct value *v, const char *key, const char *text)
+{
+    return !text || strcmp(value_get_text(v, key), text) == 0;
+}
+
+struct value *rollback_removed_find(
+    const struct agent *a, const struct kind_info *kind, const char *name, const char *node)
+{
+    struct value *all = value_list(), *own = rollback_removed(a), *found = NULL;
+    rollback_removed_add(own, a->node, all);
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        if (!m->is.removed && !ID_EQ(&m->is.id, &a->identity.self))
+            rollback_removed_add(value_get(m->fact, "rolled_back"), m->name, all);
+    }
+    for (size_t i = 0; i < all->n; i++) {
+        if (!has_text(all->v[i], "kind", kind ? kind->name : NULL) ||
+            !has_text(all->v[i], "name", name) || !has_text(all->v[i], "node", node))
+            continue;
+        found = found ? found : value_list();
+        value_add(found, value_clone(all->v[i]));
+    }
+    value_free(own);
+    value_free(all);
+    return found;
+}
+
+void rollback_explain_absent(const struct agent *a, const struct kind_info *kind, const char *name,
+    const char *node, struct err *e)
+{
+    struct value *found = e && strcmp(e->detail, DETAIL_ABSENT) == 0
+                              ? rollback_removed_find(a, kind, name, node)
+                              : NULL;
+    struct words nodes = {{0}};
+    struct fix advice = {0};
+    if (!found)
+        return;
+    const struct value *reason = value_get(found->v[0], "reason");
+    for (size_t i = 0; i < found->n; i++)
+        words_add(&nodes, value_get_text(found->v[i], "node"));
+    fix_from_value(reason, &advice);
+    err_set(e, ERR_NOT_FOUND,
+        what("%s %.64s was deleted, but %s rolled that back", kind->name, name, words_text(&nodes)),
+        value_get_text(reason, "what"), &advice);
+    err_detail(e, DETAIL_ABSENT);
+    value_free(found);
 }
 
 /* --- the intent that is rendered -------------------------------------------------------------- */
@@ -194,7 +276,8 @@ static bool roles_differ(const struct object *x, const struct object *y)
     return p && q ? !value_equal(p, q) : p != q;
 }
 
-static void roll_back(struct agent *a, const char *what_, const char *why_)
+/* Returns the `since` of the objects. */
+static time_ms roll_back(struct agent *a, const char *what_, const char *why_)
 {
     struct baseline_entry *x;
     time_ms now = agent_wall(a);
@@ -215,6 +298,7 @@ static void roll_back(struct agent *a, const char *what_, const char *why_)
             what_, why_);
     }
     a->baseline->rollbacks++;
+    return now;
 }
 
 static void render_all(struct agent *a)
@@ -247,36 +331,74 @@ void rollback_moved(struct agent *a)
     baseline_review(a);
 }
 
-void rollback_decide(struct agent *a, const char *what_, const char *why_)
+struct object_ids {
+    object_id *v;
+    size_t n, cap;
+};
+
+/* Frees the list. */
+static void announce(struct agent *a, struct object_ids *l, bool even_pending)
 {
-    struct {
-        object_id *v;
-        size_t n, cap;
-    } decided = {0};
+    a->converge->quiet = false;
+    for (size_t i = 0; i < l->n; i++) {
+        struct err reason = {0};
+        enum object_state s = reconcile_status(a->converge->reconcile, &l->v[i], &reason, NULL);
+        if (even_pending || s != OBJ_PENDING)
+            converge_tell_status(a, &l->v[i], s, reason.what[0] ? &reason : NULL);
+    }
+    agent_fact_touch(a);
+    free(l->v);
+}
+
+void rollback_decide(struct agent *a, const struct err *lost)
+{
+    struct object_ids decided = {0};
     struct baseline_entry *x;
     baseline_review(a);
     for (size_t i = 0; (x = baseline_each(a, BASELINE_ON_TRIAL, &i));) {
         VEC_PUSH(&decided, x->id);
-        if (!what_)
+        if (!lost)
             baseline_pass(x);
     }
-    if (what_)
-        roll_back(a, what_, why_);
-    else if (converge_at_rest(a) && !a->pause.reason.code)
+    if (lost) {
+        time_ms since = roll_back(a, lost->what, lost->why);
+        a->baseline->verifying = a->pause.reason.code ? 0 : since;
+    } else if (converge_at_rest(a) && !a->pause.reason.code) {
         baseline_settle(a);
-    baseline_save(a, true);
-    a->converge->quiet = false;
-    if (what_)
-        render_all(a);
-    for (size_t i = 0; i < decided.n; i++) {
-        struct err reason = {0};
-        enum object_state s = reconcile_status(
-            a->converge->reconcile, &decided.v[i], &reason, NULL);
-        if (what_ || s != OBJ_PENDING)
-            converge_tell_status(a, &decided.v[i], s, reason.what[0] ? &reason : NULL);
     }
-    agent_fact_touch(a);
-    free(decided.v);
+    baseline_save(a, true);
+    if (lost)
+        render_all(a);
+    announce(a, &decided, lost != NULL);
+}
+
+static void append(char **text, const char *more)
+{
+    char *both = mem_printf("%s%s", *text, more);
+    free(*text);
+    *text = both;
+}
+
+void rollback_verified(struct agent *a, bool helped)
+{
+    struct object_ids verified = {0};
+    struct baseline_entry *x;
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
+        if (x->deferred || x->since != a->baseline->verifying)
+            continue;
+        VEC_PUSH(&verified, x->id);
+        if (helped)
+            continue;
+        append(&x->what, ", and the rollback did not help");
+        append(&x->why, "; the same after the rollback, so look for another cause");
+        x->dirty = true;
+    }
+    a->baseline->verifying = 0;
+    if (!helped) {
+        agent_log(a, LOG_WARN, "the rollback did not make this node reachable again");
+        baseline_save(a, true);
+    }
+    announce(a, &verified, true);
 }
 
 struct value *rollback_objects(const struct agent *a)
@@ -285,7 +407,7 @@ struct value *rollback_objects(const struct agent *a)
     struct value *objects = value_list();
     for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));)
         if (object_of(a, x))
-            value_add(objects, name_value(object_of(a, x)));
+            value_add(objects, entry_value(a, x, object_of(a, x)));
     return objects;
 }
 

@@ -11,8 +11,10 @@ enum { ROLLBACK_REMOVED_MAX = 4 }; /* entries in rollback_removed */
 void rollback_start(struct agent *a);
 /* The intent moved: ends the rollbacks that it supersedes. */
 void rollback_moved(struct agent *a);
-/* Ends the trial: its objects are rolled back, or accepted if `what_` is NULL. */
-void rollback_decide(struct agent *a, const char *what_, const char *why_);
+/* Ends the trial: its objects are rolled back, or accepted if `lost` is NULL. If that sets
+ * baseline.verifying, they are `applying` until rollback_verified. */
+void rollback_decide(struct agent *a, const struct err *lost);
+void rollback_verified(struct agent *a, bool helped);
 
 struct baseline_entry;
 /* Adds the operation that gives the object in `in` its baseline version. */
@@ -32,8 +34,16 @@ bool rollback_status(const struct agent *a, const object_id *id, enum object_sta
 /* Rolled-back objects that the intent does not place on this node, such as deleted ones, as entries
  * of `not_active` (docs/api.md). The caller's; NULL: none. */
 struct value *rollback_removed(const struct agent *a);
+/* Adds such entries of `node`, which are untrusted, to a list. Returns how many. */
+int64_t rollback_removed_add(const struct value *removed, const char *node, struct value *list);
+/* Those of all nodes that match the arguments other than NULL. The caller's; NULL: none. */
+struct value *rollback_removed_find(
+    const struct agent *a, const struct kind_info *kind, const char *name, const char *node);
+/* Rewrites an error of named_find if the object is one of these. */
+void rollback_explain_absent(const struct agent *a, const struct kind_info *kind, const char *name,
+    const char *node, struct err *e);
 
-/* [{kind, name, id}] of all that is rolled back; the caller's. */
+/* [{kind, name, id, state, reason, since}] of all that is rolled back; the caller's. */
 struct value *rollback_objects(const struct agent *a);
 /* Applies those that converge/deferral.h has held back. */
 void rollback_end_deferral(struct agent *a);

@@ -317,6 +317,17 @@ static void await_replication(struct agent *a)
     value_free(asked);
 }
 
+/* After a change of address, the old TCP connection to a member has to time out first. */
+static time_ms time_to_tell(const struct agent *a)
+{
+    for (size_t i = 0; a->join.announces && !a->join.forced && i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        if (!m->is.removed && m->state == MEMBER_ALIVE && !ID_EQ(&m->is.id, &a->identity.self))
+            return LEAVE_TELL_ALIVE_MS;
+    }
+    return LEAVE_TELL_MS;
+}
+
 bool agent_leave_work(struct agent *a)
 {
     struct agent_join *j = &a->join;
@@ -331,7 +342,7 @@ bool agent_leave_work(struct agent *a)
         fail_hand_over(a);
         return true;
     }
-    time_ms wait_ms = !handed ? HAND_OVER_MS : j->successors.n || is_heard(a) ? 0 : LEAVE_TELL_MS;
+    time_ms wait_ms = !handed ? HAND_OVER_MS : j->successors.n || is_heard(a) ? 0 : time_to_tell(a);
     if (agent_now(a) < j->began + wait_ms) {
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;

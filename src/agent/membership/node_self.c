@@ -13,6 +13,7 @@
 #include "agent/converge/host_addresses.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/underlays.h"
 #include "agent/members.h"
 #include "agent/membership/self_edits.h"
 #include "agent/reply.h"
@@ -116,7 +117,7 @@ static bool self_differs(
     const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
     same = same && !(o && encryption_is_unpublished(a, o->spec));
     return !same || finds || pause_is_over(a) || self_is_spoilt(a) || self_rival(a) ||
-           devices_are_stale(a) || host_addresses_are_stale(a);
+           devices_are_stale(a) || host_addresses_are_stale(a) || underlays_are_stale(a);
 }
 
 /* Our object as it is to be edited: also where somebody wrote another key there, or another kind.
@@ -170,6 +171,7 @@ static int self_make(
     self_mend(after->spec);
     devices_publish(a, after->spec);
     host_addresses_publish(a, after->spec);
+    underlays_publish(a, after->spec);
     member_to_spec(&is, signature, after->spec);
     if (management[0] && !(rival && value_get(after->spec, "management")))
         value_set_text(after->spec, "management", management);
@@ -213,6 +215,12 @@ void agent_self_touch(struct agent *a)
     else if (a->gossip && wanted && a->self_at == TIME_NEVER)
         a->self_at = soon > a->self_last + AGENT_SELF_GAP_MS ? soon
                                                              : a->self_last + AGENT_SELF_GAP_MS;
+}
+
+void agent_self_overlay_hears(struct agent *a, const struct agent_event *ev)
+{
+    if (a->gossip && underlay_is_missing(a, ev->object))
+        a->self_at = agent_now(a);
 }
 
 bool agent_self_work(struct agent *a)

@@ -1,12 +1,16 @@
 /* interfaces.c: see monitor/interfaces.h. */
 #include "agent/monitor/interfaces.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/management.h"
 #include "agent/converge/vale.h"
 #include "base/yield.h"
 #include "intent/vale.h"
+#include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/state/tunnels.h"
@@ -149,6 +153,49 @@ void interfaces_each(struct agent *a, const struct link_counters *counters,
             continue;
         if (counters)
             count_vale_port(a, &x);
+        visit(ctx, &x);
+    }
+}
+
+/* A veth that is a container's own uplink does not, nor does a VPN's TAP with an address. */
+static bool leads_to_guest(const struct agent *a, const struct netlink *l)
+{
+    if (l->kind == LINK_VETH)
+        return l->peer_netns != 0 && !adopt_may_be_uplink(l);
+    if (l->kind == LINK_TAP)
+        return !netstate_address(links_of(a), l->name).family ||
+               a->opt.host->vm_of(a->opt.host->ctx, l->name);
+    return strcmp(l->kind_text, "macvtap") == 0 || strcmp(l->kind_text, "ipvtap") == 0;
+}
+
+/* Proxmox VE: a guest in fwbr100i0 is listed as fwpr100p0, if that is in a switch of kar's. */
+static bool is_listed_by_firewall(const struct agent *a, const struct netlink *l)
+{
+    char port[IFNAME_BYTES];
+    snprintf(port, sizeof(port), "%s", netlink_name(l, NA_MASTER));
+    char *separator = strncmp(port, "fwbr", strlen("fwbr")) == 0 ? strchr(port, 'i') : NULL;
+    if (!separator)
+        return false;
+    port[2] = *separator = 'p';
+    const struct netlink *outer = netstate_link(links_of(a), port);
+    return outer && is_foreign_port(a, outer);
+}
+
+void interfaces_each_other_guest(
+    const struct agent *a, void (*visit)(void *ctx, const struct interface *x), void *ctx)
+{
+    const struct netstate *s = links_of(a);
+    const char *management = management_current(a, s);
+    for (size_t i = 0; i < s->links.n; i++) {
+        const struct netlink *l = &s->links.v[i];
+        if (l->ours || !leads_to_guest(a, l) || interface_is_of_guest(a, l) || object_of(a, l) ||
+            netstate_link(converge_desired(a), l->name) || is_listed_by_firewall(a, l) ||
+            (management && strcmp(management, l->name) == 0))
+            continue;
+        struct interface x = {.name = l->name, .link = l, .foreign = true, .connected = l->carrier};
+        describe_port(a, NULL, &x);
+        if (!x.on && netlink_name(l, NA_PARENT)[0])
+            x.on = netlink_name(l, NA_PARENT);
         visit(ctx, &x);
     }
 }

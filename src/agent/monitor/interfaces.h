@@ -24,6 +24,10 @@ void interfaces_count(struct agent *a, struct link_counters *ret);
  * reconcile saw last. With `counters` NULL nothing is counted. */
 void interfaces_each(struct agent *a, const struct link_counters *counters,
     void (*visit)(void *ctx, const struct interface *x), void *ctx);
+/* The same for the guests outside kar's switches, which interfaces_each does not take for ports:
+ * in bridges of other programs, routed, or on a macvtap. */
+void interfaces_each_other_guest(
+    const struct agent *a, void (*visit)(void *ctx, const struct interface *x), void *ctx);
 
 /* Whether a foreign link is a guest's: in a switch of ours, or the far end of a veth port. */
 bool interface_is_of_guest(const struct agent *a, const struct netlink *l);

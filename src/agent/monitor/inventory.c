@@ -54,7 +54,7 @@ struct guest_listing {
 static void add_guest(void *ctx, const struct interface *x)
 {
     const struct guest_listing *l = ctx;
-    if (!x->on)
+    if (x->kind != schema_kinds[KIND_PORT].name)
         return;
     struct value *v = value_add(l->to, value_map());
     bool searches = !x->owner && x->connected;
@@ -73,7 +73,9 @@ static void add_guest(void *ctx, const struct interface *x)
 static void list_guests(struct agent *a, const char *member, struct value *to)
 {
     (void)member;
-    interfaces_each(a, NULL, add_guest, &(struct guest_listing){a, a->opt.host, to});
+    struct guest_listing l = {a, a->opt.host, to};
+    interfaces_each(a, NULL, add_guest, &l);
+    interfaces_each_other_guest(a, add_guest, &l);
 }
 
 static void list_drift(struct agent *a, const char *member, struct value *to)

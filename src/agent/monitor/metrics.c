@@ -55,6 +55,7 @@ static void read_agent(struct agent *a, struct exposition *x)
             a->founded ? a->node : NULL));
     exposition_add(x, M_agent_uptime_seconds, (uint64_t)(agent_now(a) - a->started), NULL);
     exposition_add(x, M_agent_removed, a->removed, NULL);
+    exposition_add(x, M_kept_objects, a->kept->objects.n, NULL);
     struct interrupt_load load;
     if (switch_load_read(a, &load))
         exposition_add(x, M_host_interrupt_percent, load.percent, NULL);
@@ -195,7 +196,6 @@ static void read_reconcile(struct agent *a, struct exposition *x)
     exposition_add(x, M_reconcile_apply_seconds, g->applied.ms, NULL);
     exposition_add(
         x, M_rolled_back_objects, a->baseline->rolled_back - a->baseline->deferred, NULL);
-    exposition_add(x, M_kept_objects, a->kept->objects.n, NULL);
     exposition_add(x, M_awaiting_sync, recovery_is_waiting(a), NULL);
     exposition_add(x, M_rollbacks, a->baseline->rollbacks, NULL);
     exposition_add(x, M_unprotected, protection_lacking(a) != NULL, NULL);

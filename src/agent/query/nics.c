@@ -152,6 +152,8 @@ static struct value *nic_value(struct agent *a, const struct live *live,
     value_set(v, "neighbors", neighbors_value(a, l->index));
     set_mtu(v, &nic);
     value_set_bool(v, "management", is_management(a, &live->state, nic.name));
+    if (netlink_name(l, NA_MASTER)[0])
+        value_set_text(v, "master", netlink_name(l, NA_MASTER));
     value_set(v, "used_by", link_used_by(a, l));
     const struct object *settings = settings_of(a, l);
     if (settings)

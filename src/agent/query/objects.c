@@ -8,6 +8,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/presence.h"
 #include "agent/converge/published_state.h"
+#include "agent/converge/rollback.h"
 #include "agent/guest_addresses.h"
 #include "agent/ledger/quorum.h"
 #include "agent/member_actions.h"
@@ -199,6 +200,8 @@ int agent_object_list(
     live_done(&live);
     *ret = value_map();
     value_set(*ret, "objects", list);
+    if (!ask->after)
+        value_set(*ret, "rolled_back", rollback_removed_find(a, ask->kind, NULL, ask->node));
     if (page.has_more)
         value_set_text(*ret, "next", ID_TEXT(&page.v[page.n - 1]->id));
     free(page.v);
@@ -212,8 +215,10 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
     struct live live = {0};
     const struct object *o = NULL;
     int r = named_nic_is_shared(kind, node) ? 0 : agent_node_known(a, node, e);
-    if (r == 0 && (r = named_find(a, kind, name, node, "show", &o, e)) < 0)
+    if (r == 0 && (r = named_find(a, kind, name, node, "show", &o, e)) < 0) {
+        rollback_explain_absent(a, kind, name, node, e);
         err_at(e, "/name");
+    }
     if (r == 0)
         r = live_open(a, &live, e);
     if (r < 0)

@@ -54,27 +54,6 @@ static void tally_object(struct agent *a, const struct object *o, struct tally *
     value_set(v, "since", time_value(s.since));
 }
 
-/* `removed` (rollback_removed) may come from another node. Returns how many were added. */
-static int64_t add_rolled_back(const struct value *removed, const char *node, struct value *list)
-{
-    int64_t n = 0;
-    for (size_t i = 0; value_is(removed, VALUE_LIST) && i < removed->n; i++) {
-        static const char *const texts[] = {"kind", "name", "id", "since"};
-        const struct value *x = removed->v[i], *reason = value_get(x, "reason");
-        if (n == ROLLBACK_REMOVED_MAX || !value_get_text(x, "id") || !value_get_text(x, "kind") ||
-            !value_get_text(x, "name"))
-            continue;
-        struct value *v = value_add(list, value_map());
-        for (size_t k = 0; k < ARRAY_LEN(texts); k++)
-            value_set_text(v, texts[k], value_get_text(x, texts[k]));
-        value_set_text(v, "node", node);
-        value_set_text(v, "state", object_state_text(OBJ_ROLLED_BACK));
-        value_set(v, "reason", value_is(reason, VALUE_MAP) ? err_value_expand(reason) : NULL);
-        n++;
-    }
-    return n;
-}
-
 static void tally_all(struct agent *a, struct tally *t)
 {
     const struct object *o;
@@ -82,7 +61,7 @@ static void tally_all(struct agent *a, struct tally *t)
         if (!schema_kinds[o->kind].is_managed)
             tally_object(a, o, t);
     struct value *removed = rollback_removed(a);
-    t->n[OBJ_ROLLED_BACK] += add_rolled_back(removed, a->node, t->not_active);
+    t->n[OBJ_ROLLED_BACK] += rollback_removed_add(removed, a->node, t->not_active);
     value_free(removed);
 }
 
@@ -224,7 +203,8 @@ static void add_other(struct agent *a, const struct cluster_member *m, struct ot
     bool converged = value_get_bool(m->fact, "converged", false);
     struct value *all = value_is(counts, VALUE_MAP) ? value_clone(counts) : value_map();
     const char *rolled_back = object_state_text(OBJ_ROLLED_BACK);
-    int64_t removed = add_rolled_back(value_get(m->fact, "rolled_back"), m->name, o->not_active);
+    int64_t removed = rollback_removed_add(
+        value_get(m->fact, "rolled_back"), m->name, o->not_active);
     if (removed)
         value_set_int(all, rolled_back, removed + (int32_t)value_get_int(all, rolled_back, 0));
     value_set_text(v, "state", fact_worst(all));

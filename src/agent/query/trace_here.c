@@ -250,7 +250,7 @@ static bool check_exit(struct step_check *c, const struct object *router)
         return report(c, "dropped", &e);
     }
     if (address && kernel && ip_parse(address, &ip) == 0 && !trace_node_with(c->a->intent, &ip) &&
-        !kernel->route(kernel->ctx, &ip, &route)) {
+        !kernel->route(kernel->ctx, NULL, &ip, &route)) {
         err_set(&e, ERR_UNREACHABLE, what("%s has no route to %s", c->a->node, address),
             why("with the exit host, guests use the routes of the host"),
             offer(fix("give the host a gateway or a route"), action_nics(c->a->node)));

@@ -362,7 +362,7 @@ static bool follow_route(struct way *w)
     const struct probe_wire *kernel = w->a->opt.gateway_probe;
     const struct object *route = route_to(w);
     struct probe_route r;
-    bool routed = kernel && kernel->route(kernel->ctx, &w->t->ip, &r);
+    bool routed = kernel && kernel->route(kernel->ctx, NULL, &w->t->ip, &r);
     if (route && (!routed || r.via.family))
         way_step_object(w, route);
     if (routed)

@@ -55,3 +55,28 @@ enum address_origin address_origin(
         return ADDRESS_PROBABLY_FLOATING;
     return a->secondary ? ADDRESS_PROBABLY_STATIC : ADDRESS_STATIC;
 }
+
+struct ip host_underlay_address(
+    const struct netstate *s, const char *link, const struct ip *current)
+{
+    const struct netlink *l = netstate_link(s, link);
+    const struct map none = MAP_INIT;
+    struct ip best = netstate_address(s, link);
+    enum address_origin best_origin = ADDRESS_FLOATING;
+    if (!best.family && l)
+        best = netstate_address(s, link = netlink_name(l, NA_MASTER));
+    ROWS_OF_LINK(s->addrs, i, link)
+    {
+        const struct netaddr *a = &s->addrs.v[i];
+        if (!netaddr_is_static(a))
+            continue;
+        if (ip_cmp(&a->prefix.ip, current) == 0)
+            return *current;
+        enum address_origin origin = address_origin(&none, s, a);
+        if (a->prefix.ip.family == best.family && origin < best_origin) {
+            best = a->prefix.ip;
+            best_origin = origin;
+        }
+    }
+    return best;
+}

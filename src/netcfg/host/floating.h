@@ -22,4 +22,9 @@ enum address_origin {
 enum address_origin address_origin(
     const struct map *declared, const struct netstate *s, const struct netaddr *a);
 
+/* The static address by which tunnels use a link, or the bridge to which its addresses have moved:
+ * `current` while that is there, else the first that does not seem to float. Family 0: none. */
+struct ip host_underlay_address(
+    const struct netstate *s, const char *link, const struct ip *current);
+
 #endif

@@ -149,6 +149,12 @@ static void bridge_details(struct importer *im, const struct netlink *l, struct 
         set_mac(spec, l);
     if (uplink != NULL && netlink_uint(l, NA_BR_VLAN_FILTERING) != 0)
         uplink_vlans(im, uplink, spec);
+    if (netlink_uint(l, NA_BR_VLAN_FILTERING) != 0 &&
+        netlink_uint(l, NA_BR_VLAN_DEFAULT_PVID) > VLAN_NATIVE)
+        import_omit(im, l->name,
+            what("default VLAN %u of %s", (unsigned)netlink_uint(l, NA_BR_VLAN_DEFAULT_PVID),
+                l->name),
+            "a port without VLANs of its own is in VLAN 1");
     if (netlink_uint(l, NA_BR_STP) != 0 &&
         (netlink_uint(l, NA_BR_FORWARD_DELAY) != FORWARD_DELAY ||
             netlink_uint(l, NA_BR_HELLO) != HELLO || netlink_uint(l, NA_BR_MAX_AGE) != MAX_AGE))
@@ -191,9 +197,21 @@ static void leave(struct importer *im, const struct netlink *l, const char *why_
     map_set_str(&im->left, l->name, im);
 }
 
+static void note_own_mac(struct importer *im, const struct netlink *l)
+{
+    char now[MAC_TEXT], then[MAC_TEXT];
+    if (!same_mac(&l->permanent_mac, &(struct mac){{0}}) && !l->member.is &&
+        !same_mac(&l->permanent_mac, &l->attr[NA_MAC].mac))
+        import_omit(im, l->name,
+            what("MAC address %s of %s", mac_format(&l->attr[NA_MAC].mac, now), l->name),
+            why("kar does not set it; unless udev does, the interface has %s after a reboot",
+                mac_format(&l->permanent_mac, then)));
+}
+
 static void add_interface(struct importer *im, const struct netlink *l, const char *kind,
     const char *name, struct value *spec)
 {
+    note_own_mac(im, l);
     import_add(im, kind, name, spec);
     map_set_str(&im->specs, l->name, spec);
 }
@@ -235,11 +253,47 @@ static void import_made(struct importer *im, const struct netlink *l)
     value_free(doc);
 }
 
+/* The interface below a switch or bond whose object has the addresses that moved up; or NULL. */
+static const struct netlink *addressed_port(
+    const struct importer *im, const struct netlink *l, unsigned depth)
+{
+    const struct netlink *found = NULL;
+    for (size_t i = 0; found == NULL && depth <= BONDS_NESTED_MAX && i < im->s->links.n; i++) {
+        const struct netlink *port = &im->s->links.v[i];
+        if (!is_in(port, l))
+            continue;
+        const struct object *o = netlink_is_adopted(port)
+                                     ? intent_get(im->host->intent, &port->owner)
+                                     : ifname_nic(im->host->intent, im->host->node, port->name);
+        if (o != NULL && nodes_is_local(&o->nodes) &&
+            (value_get(o->spec, "address") || value_get_bool(o->spec, "dhcp", false)))
+            found = port;
+        else if (port->kind == LINK_BOND)
+            found = addressed_port(im, port, depth + 1);
+    }
+    return found;
+}
+
+/* What has moved up goes into the document of that interface. */
+static void import_moved(struct importer *im, const struct netlink *l)
+{
+    const struct netlink *port = l->ours && !map_get_str(&im->specs, l->name) &&
+                                         has_host_rows(im->s, l->name)
+                                     ? addressed_port(im, l, 0)
+                                     : NULL;
+    struct value *spec = port != NULL ? map_get_str(&im->specs, port->name) : NULL;
+    if (spec == NULL)
+        return;
+    import_addresses(im, l, spec);
+    map_set_str(&im->specs, l->name, spec);
+}
+
 /* An interface of kar's that was adopted, or that has addresses of another program. */
 static void import_object(struct importer *im, const struct netlink *l)
 {
     const struct object *o = intent_get(im->host->intent, &l->owner);
-    if (o == NULL || (!netlink_is_adopted(l) && !has_host_rows(im->s, l->name)))
+    if (o == NULL ||
+        (!netlink_is_adopted(l) && (!has_host_rows(im->s, l->name) || addressed_port(im, l, 0))))
         return;
     if (!(K_WITH_GATEWAY & 1u << o->kind) || !nodes_is_local(&o->nodes)) {
         leave(
@@ -331,6 +385,8 @@ struct value *import_documents(const struct import_host *host)
         if (!l->ours && l->kind != LINK_BOND && l->kind != LINK_VLAN && l->kind != LINK_BRIDGE)
             import_other(&im, l);
     }
+    for (size_t i = 0; i < im.s->links.n; i++)
+        import_moved(&im, &im.s->links.v[i]);
     import_routes(&im);
     import_policy(&im);
     import_forwarding(&im);

@@ -161,6 +161,9 @@ struct kernel_ops {
      * kernel_fake.c. Errors: ERR_KERNEL. */
     int (*dependents)(
         struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e);
+    /* Sets `proto` of each place (destination, table and metric) to that of a route there which no
+     * state has, such as a routing daemon's. They are sorted by netroute_place_cmp. The same. */
+    int (*unread_routes)(struct kernel *k, struct netroute *places, size_t n, struct err *e);
     /* The counters of all links, much cheaper than a dump; the same. */
     int (*counters)(struct kernel *k, struct link_counters *ret, struct err *e);
     /* Measures the host's firewall. Its counters are installed only while `count` is true and they

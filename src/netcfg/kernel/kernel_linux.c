@@ -154,6 +154,12 @@ static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
     return rtnl->ops->neighbours(rtnl, ret, e);
 }
 
+static int unread_routes(struct kernel *k, struct netroute *places, size_t n, struct err *e)
+{
+    struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
+    return rtnl->ops->unread_routes(rtnl, places, n, e);
+}
+
 static int dependents(
     struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e)
 {
@@ -268,6 +274,7 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
         .macs = macs,
         .neighbours = neighbours,
         .dependents = dependents,
+        .unread_routes = unread_routes,
         .counters = counters,
         .firewall = firewall,
         .elements = elements,

@@ -38,6 +38,7 @@ struct call { /* what one of the operations was called with */
     struct learned_macs *macs;
     struct neighbours *neighbours;
     struct link_dependents *dependents;
+    struct netroute *places;
     struct link_counters *counters;
     struct bridge_firewall *firewall;
     struct device_report *device;
@@ -189,6 +190,16 @@ static void run_neighbours(struct kernel *real, struct call *c)
 static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
 {
     return call(k, &(struct call){.run = run_neighbours, .neighbours = ret, .e = e});
+}
+
+static void run_unread_routes(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->unread_routes(real, c->places, c->n, c->e);
+}
+
+static int unread_routes(struct kernel *k, struct netroute *places, size_t n, struct err *e)
+{
+    return call(k, &(struct call){.run = run_unread_routes, .places = places, .n = n, .e = e});
 }
 
 static void run_dependents(struct kernel *real, struct call *c)
@@ -343,6 +354,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .macs = real->ops->macs != NULL ? macs : NULL,
         .neighbours = real->ops->neighbours != NULL ? neighbours : NULL,
         .dependents = real->ops->dependents != NULL ? dependents : NULL,
+        .unread_routes = real->ops->unread_routes != NULL ? unread_routes : NULL,
         .counters = real->ops->counters != NULL ? counters : NULL,
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
         .elements = real->ops->elements != NULL ? elements : NULL,

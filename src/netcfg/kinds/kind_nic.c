@@ -144,7 +144,7 @@ static void check_nic_gateway(
         else if (on && prefix_is_edge(&a->prefix, &gateway))
             why_ = "the gateway is the network or broadcast address of the subnet";
         const struct prefix subnet = netaddr_subnet(a);
-        reached |= on && prefix_contains(&subnet, &gateway);
+        reached |= on && !netaddr_is_ours(a) && prefix_contains(&subnet, &gateway);
     }
     if (reached && !why_)
         return;

@@ -12,6 +12,7 @@
 #include "intent/learning.h"
 #include "intent/pools.h"
 #include "intent/router.h"
+#include "netcfg/host/floating.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/overlay_encapsulation.h"
 #include "netcfg/kinds/overlay_rivals.h"
@@ -111,6 +112,8 @@ static bool find_underlay(
                   (wanted != NULL && netlink_is_routed(wanted));
     ret->local = e->address;
     const char *ip_link = render_ip_link(r, ret->link);
+    if (end_uses_host_address(r->in, e) && live != NULL)
+        ret->local = host_underlay_address(r->host->actual, ret->link, &e->address);
     if (ret->local.family == 0 && render_live(r, ret->link) != NULL) /* `underlay: eth1` */
         ret->local = netstate_address(r->host->actual, ret->link);
     if (ret->local.family == 0 && ip_link != ret->link)
@@ -160,12 +163,15 @@ static uint64_t mtu_of_link(const struct renderer *r, const char *name)
 static bool find_mtu(
     struct renderer *r, const struct object *o, const struct ends *ends, struct underlay *u)
 {
+    enum { MTU_LEAST = 68 };
     uint64_t below = u->routed ? mtu_of_ways(r, ends, &u->local) : mtu_of_link(r, u->link);
+    uint64_t above = u->routed ? 0 : mtu_of_link(r, render_ip_link(r, u->link));
+    below = above != 0 && above < below ? above : below; /* its addresses are on a switch */
     uint64_t overhead = ends_overhead(o, u->local.family);
     const struct value *v = object_value(o, "mtu", r->host->node);
     uint64_t most = below > overhead ? below - overhead : 0;
     u->mtu = value_is(v, VALUE_INT) ? (uint64_t)v->i : most;
-    if (u->mtu != 0 && u->mtu <= most)
+    if (u->mtu >= MTU_LEAST && u->mtu <= most)
         return true;
     return render_note(r, o, RENDER_BLOCKED, ERR_FIELD_RANGE,
         what("MTU %u of %s does not fit on %s", (unsigned)u->mtu, TITLE_OF(o), r->host->node),
@@ -174,7 +180,8 @@ static bool find_mtu(
             (unsigned)overhead),
         offer(fix("lower the MTU of the overlay, or raise that of %s",
                   u->routed ? "the interfaces on that path" : u->link),
-            most != 0 ? action_set("auto-overlay-mtu", o, "mtu", value_text("auto")) : NULL));
+            most >= MTU_LEAST ? action_set("auto-overlay-mtu", o, "mtu", value_text("auto"))
+                              : NULL));
 }
 
 /* --- the other ends -------------------------------------------------------- */
@@ -300,9 +307,7 @@ static void render_ends(struct renderer *r, const struct object *o, const struct
             why("no frames are sent to this endpoint"),
             e->address.family || !e->under
                 ? offer(fix("give all endpoints addresses of one IP family"), action_show(o))
-                : offer(fix("give %s a static address on %s%s", e->under, e->node,
-                            e->on_vlan ? ""
-                                       : "; kar must know it even if the interface already has it"),
+                : offer(fix("give %s a static address on %s", e->under, e->node),
                       remote_address_action(r->in, e)));
     }
 }
@@ -441,10 +446,13 @@ static void check_underlay_address(
 
 static void check_underlay(struct here *h, const struct end *e, const char *field)
 {
-    if (site_maker(&h->site, e->under))
-        return; /* rules judged it */
     const char *name = intent_ifname(h->in, h->node, e->under);
     const struct netlink *l = here_link(h, name);
+    if (site_maker(&h->site, e->under)) { /* rules judged the rest */
+        if (l && end_uses_host_address(h->in, e))
+            check_underlay_address(h, e, l, field);
+        return;
+    }
     if (!l) {
         here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
             what("there is no interface %s on %s", name, h->node),

@@ -338,6 +338,18 @@ static bool render_route(struct renderer *r, const struct object *o)
     return true;
 }
 
+/* Without an address beside a next hop, the kernel would not take the route again. */
+static bool is_reached(const struct renderer *r, const struct netroute *route)
+{
+    for (size_t i = 0; i <= route->more_n; i++) {
+        const struct nethop h = netroute_hop(route, i);
+        if (h.via.family != 0 && !h.onlink && !ip_is_link_local(&h.via) &&
+            link_beside(r, &h.via, h.link).link == NULL)
+            return false;
+    }
+    return true;
+}
+
 /* Its route as it is, unless another object wants to have it. */
 static void preserve_route(struct renderer *r, const struct object *o)
 {
@@ -352,7 +364,7 @@ static void preserve_route(struct renderer *r, const struct object *o)
     if (discard != NULL && discard->proto == NET_PROTO)
         VEC_PUSH(&r->out->discards, discard_at(&place, discard->type));
     const struct netroute *is = netstate_route_at(r->host->actual, &place);
-    if (is == NULL || !render_exists(r, is->link))
+    if (is == NULL || !render_exists(r, is->link) || !is_reached(r, is))
         return;
     borrow_link(r, o, is->link);
     VEC_PUSH(&r->out->routes, *is);

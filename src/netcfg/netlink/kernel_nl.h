@@ -14,6 +14,7 @@
  *   kernel_nl_message.c messages about other programs' rows, kept and sent again
  *   kernel_nl_probe.c   probes kernel features
  *   kernel_nl_nic.c     driver information of an interface
+ *   kernel_nl_ports.c   what ports keep when their bridge is recreated
  *   rows/row_<type>_nl.c  one row type, behind struct row_nl (kernel_nl_row.h)
  *   link_<kind>.c       what one kind of link adds, behind struct linkkind_ops */
 #ifndef KAR_NETCFG_KERNEL_NL_H
@@ -37,10 +38,20 @@
  */
 enum { CLASS_LINK = ROW_KINDS, CLASSES };
 
+enum { PORT_OPTIONS = 24 };
+struct port_options { /* in the link's bridge; while it has no master, in its last one */
+    bool known;
+    uint32_t bridge;
+    char bridge_name[IFNAME_BYTES];
+    object_id bridge_owner;
+    uint32_t v[PORT_OPTIONS];
+};
+
 /* Rows carry indices; names are filled in when a netstate is made, so a rename costs nothing. */
 struct link_row {
     struct netlink link;
     uint32_t master_index, primary_index;
+    struct port_options port;
     bool fast_ageing; /* the message had the short ageing time of an STP topology change */
     uint32_t moved;   /* number of the reading, from 1 on, before which it changed last */
 };
@@ -145,7 +156,7 @@ struct bridge_message {
     struct nlattr *tb[IFLA_MAX + 1];
 };
 bool bridge_message_decode(struct nlmsghdr *h, struct bridge_message *ret);
-void port_decode(struct netlink *l, const struct bridge_message *m);
+void port_decode(struct link_row *row, const struct bridge_message *m);
 /* Whether the message announces other VLANs than the cache has; they are then read again. */
 bool vlans_announced(struct kernel_cache *c, const struct bridge_message *m, bool gone);
 
@@ -178,10 +189,11 @@ struct kernel_nl {
     bool applied;        /* nothing was read since the last operations */
     struct kernel_features features;
     struct mac_counts mac_counts;
-    uint64_t proxies_hash;  /* of the proxy neighbours, which the kernel does not announce */
-    struct buf sysctls;     /* saved for links that are being recreated (row_sysctl_nl.c) */
-    uint32_t removal_group; /* the next to be tried */
-    struct {                /* the bridge that was last asked for in this run of operations */
+    uint64_t proxies_hash;    /* of the proxy neighbours, which the kernel does not announce */
+    struct buf sysctls;       /* saved for links that are being recreated (row_sysctl_nl.c) */
+    struct map port_requests; /* link index → what is to be restored (kernel_nl_ports.c) */
+    uint32_t removal_group;   /* the next to be tried */
+    struct {                  /* the bridge that was last asked for in this run of operations */
         char name[IFNAME_BYTES];
         uint32_t index;
     } master;
@@ -273,6 +285,20 @@ extern const struct linkkind_ops link_bridge, link_vlan, link_vxlan, link_tap, l
 uint32_t geneve_parent_index(const struct nlattr *group);
 /* NULL for LINK_OTHER. */
 const struct linkkind_ops *linkkind_of(enum linkkind kind);
+
+/* kernel_nl_ports.c. `port` has the attributes IFLA_BRPORT_… up to number 63. */
+void port_options_decode(struct link_row *row, struct nlattr *const *port);
+/* Completes a row that was just read. `was` may be NULL. */
+void port_options_keep(
+    const struct kernel_cache *c, const struct link_row *was, struct link_row *row);
+/* Before these links are deleted. */
+void ports_save(struct kernel_nl *k, const struct kop *ops, size_t n);
+/* After the request that gives the link its master. */
+int port_rejoin(struct kernel_nl *k, const struct netlink *l, uint32_t index, size_t op,
+    struct kop_result *results, struct err *e);
+/* After any operations. */
+void ports_restore(struct kernel_nl *k);
+void ports_done(struct kernel_nl *k);
 
 /* link_wireguard.c */
 bool wireguard_has_ipv6(const char *link);
@@ -375,6 +401,7 @@ void kernel_nl_probe(struct kernel_nl *k);
 int kernel_nl_counters(struct kernel *base, struct link_counters *ret, struct err *e);
 int kernel_nl_dependents(
     struct kernel *base, const struct netlink *l, struct link_dependents *ret, struct err *e);
+int kernel_nl_unread_routes(struct kernel *base, struct netroute *places, size_t n, struct err *e);
 int kernel_nl_hardware(
     struct kernel *base, const struct netlink *l, struct nic_hardware *ret, struct err *e);
 /* Fills a result from an errno (positive) and the kernel's own text (may be empty). */

@@ -129,6 +129,8 @@ static int run_each(
     int r = 0;
     k->master.name[0] = '\0';
     k->master.index = 0;
+    if (ops[0].type == KOP_LINK_DELETE)
+        ports_save(k, ops, n);
     if (ops[0].type == KOP_LINK_CREATE)
         r = links_create(k, ops, n, results, e);
     else if (ops[0].type == KOP_LINK_DELETE)
@@ -204,8 +206,10 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
         from += run;
     }
     taken_done(&taken);
-    if (r == 0)
+    if (r == 0) {
+        ports_restore(k);
         macs_announce(k, ops, n, ret_results);
+    }
     k->applied = true;
     return r;
 }

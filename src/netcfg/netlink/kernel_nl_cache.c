@@ -179,13 +179,11 @@ void kernel_cache_set_ageing(struct kernel_cache *c, const struct netlink *set)
 
 static bool link_put(struct kernel_cache *c, const struct link_row *row)
 {
-    struct link_row *have = link_row_of(c, row->link.index), kept;
-    if (have != NULL && row->fast_ageing) {
-        kept = *row;
-        keep_ageing(have, &kept);
-        row = &kept;
-    }
+    struct link_row *have = link_row_of(c, row->link.index), kept = *row;
+    row = &kept;
+    port_options_keep(c, have, &kept);
     if (have != NULL) {
+        keep_ageing(have, &kept);
         uint32_t moved = have->moved;
         bool same = link_row_equal(have, row);
         if (netlink_uint(&have->link, NA_UP) != netlink_uint(&row->link, NA_UP))
@@ -261,6 +259,7 @@ bool kernel_cache_relisted(struct kernel_cache *c, const struct link_rows *befor
         bool known = b < before->n && before->v[b].link.index == row->link.index;
         if (known)
             keep_ageing(&before->v[b], row);
+        port_options_keep(c, known ? &before->v[b] : NULL, row);
         row->moved = known ? before->v[b].moved : 0;
         c->moved.links += row->moved == c->moved.readings + 1;
         differ |= link_compare(c, known ? &before->v[b++] : NULL, row);
@@ -390,7 +389,7 @@ static bool port_event(struct kernel_cache *c, const struct bridge_message *m, b
     if (gone)
         row.link.port_state = PORT_DISABLED;
     else
-        port_decode(&row.link, m);
+        port_decode(&row, m);
     return link_put(c, &row);
 }
 

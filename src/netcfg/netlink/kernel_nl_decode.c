@@ -154,9 +154,11 @@ static void take_lacp(struct bond_lacp *l, struct nlattr *info)
         memcpy(&l->partner, nla_data(mac), sizeof(l->partner));
 }
 
-static void take_port(struct netlink *l, struct nlattr **port)
+static void take_port(struct link_row *row, struct nlattr **port)
 {
+    struct netlink *l = &row->link;
     uint64_t state;
+    port_options_decode(row, port);
     take_attributes(l, AT_PORT, port, INFO_MAX);
     if (take_uint(port[IFLA_BRPORT_STATE], 1, &state))
         l->port_state = (uint8_t)state;
@@ -200,7 +202,7 @@ static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
         nla_parse_nested(data, INFO_MAX, info[IFLA_INFO_SLAVE_DATA], NULL) < 0)
         return;
     if (strcmp(slave, "bridge") == 0)
-        take_port(l, data);
+        take_port(row, data);
     if (strcmp(slave, "bond") == 0)
         take_member(&l->member, data);
 }
@@ -322,10 +324,10 @@ bool bridge_message_decode(struct nlmsghdr *h, struct bridge_message *ret)
     return ifi->ifi_family == AF_BRIDGE && ifi->ifi_index > 0;
 }
 
-void port_decode(struct netlink *l, const struct bridge_message *m)
+void port_decode(struct link_row *row, const struct bridge_message *m)
 {
     struct nlattr *port[INFO_MAX + 1];
     if (m->tb[IFLA_PROTINFO] != NULL &&
         nla_parse_nested(port, INFO_MAX, m->tb[IFLA_PROTINFO], NULL) == 0)
-        take_port(l, port);
+        take_port(row, port);
 }

@@ -91,3 +91,45 @@ int kernel_nl_dependents(
         namespaces_search(k, &s);
     return r;
 }
+
+struct places {
+    struct netroute *v;
+    size_t n;
+};
+
+static void note_place(void *ctx, struct nlmsghdr *h)
+{
+    const struct places *l = ctx;
+    struct nlattr *tb[RTA_MAX + 1];
+    uint64_t u;
+    if (h->nlmsg_type != RTM_NEWROUTE ||
+        nlmsg_parse(h, sizeof(struct rtmsg), tb, RTA_MAX, NULL) < 0)
+        return;
+    const struct rtmsg *rt = nlmsg_data(h);
+    if (route_protocol_is_read(rt->rtm_protocol) || rt->rtm_flags & RTM_F_CLONED || rt->rtm_tos ||
+        rt->rtm_src_len)
+        return;
+    struct netroute key = {.dst = {{.family = rt->rtm_family == AF_INET ? 4 : 6}, rt->rtm_dst_len}};
+    (void)take_ip(tb[RTA_DST], &key.dst.ip);
+    key.table = take_uint(tb[RTA_TABLE], 4, &u) ? (uint32_t)u : rt->rtm_table;
+    key.metric = take_uint(tb[RTA_PRIORITY], 4, &u) ? (uint32_t)u : 0;
+    struct netroute *found = bsearch(&key, l->v, l->n, sizeof(key), netroute_place_cmp);
+    if (found != NULL)
+        found->proto = rt->rtm_protocol;
+}
+
+int kernel_nl_unread_routes(struct kernel *base, struct netroute *places, size_t n, struct err *e)
+{
+    for (size_t i = 0; i < n; i++) {
+        uint8_t family = places[i].dst.ip.family;
+        if (i > 0 && places[i - 1].dst.ip.family == family)
+            continue;
+        struct nl_msg *m = message_new(RTM_GETROUTE, 0);
+        struct rtmsg rt = {.rtm_family = family == 4 ? AF_INET : AF_INET6};
+        nlmsg_append(m, &rt, sizeof(rt), NLMSG_ALIGNTO);
+        int r = dump_ask((struct kernel_nl *)base, m, note_place, &(struct places){places, n}, e);
+        if (r < 0 && r != -ERR_BUSY)
+            return r;
+    }
+    return 0;
+}

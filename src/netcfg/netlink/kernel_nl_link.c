@@ -146,6 +146,8 @@ static int attributes_add(struct kernel_nl *k, const struct netlink *l, uint32_t
     if (r == 0 && grown)
         r = grown_af6_add(k, l, index, op, results, e);
     if (r == 0)
+        r = port_rejoin(k, l, index, op, results, e);
+    if (r == 0)
         r = port_attributes_add(k, l, index, op, results, e);
     if (r != 0 || !up)
         return r;

@@ -193,7 +193,11 @@ static void ports_back(struct inverter *v, const struct netlink *bridge, const s
         const struct netlink *port = above[i].link;
         if (strcmp(netlink_name(port, NA_MASTER), bridge->name) != 0 || is_deleted(v, port->name))
             continue;
-        back_link(v, KOP_LINK_SET, port, of)->link->set = 1ULL << NA_MASTER;
+        uint64_t bits = 1ULL << NA_MASTER;
+        for (enum netattr a = 0; bridge->kind == LINK_BRIDGE && a < NA_COUNT; a++)
+            if (netattrs[a].place == AT_PORT && netlink_has(port, a))
+                bits |= 1ULL << a;
+        back_link(v, KOP_LINK_SET, port, of)->link->set = bits;
         if (bridge->kind == LINK_VRF)
             rows_back(v, port, of);
         else

@@ -168,9 +168,14 @@ static void want(const struct mover *m, union hostrow *row)
         fit_lease(r, a, strcmp(a->link, a->home) == 0, a->link);
     if (k == ROW_ROUTE && netroute_is_advertised(&row->route))
         fit_advertised(m, &row->route);
-    for (size_t i = 0; i < m->of_objects; i++)
-        if (row_type(k)->cmp(row_at(r->out, k, i), row) == 0)
-            return; /* an object asks for the same */
+    for (size_t i = 0; i < m->of_objects; i++) {
+        if (row_type(k)->cmp(row_at(r->out, k, i), row) != 0)
+            continue;
+        /* An object asks for the same, as after an import. A copy must not stay on the port. */
+        if (a != NULL && strcmp(a->link, a->home) != 0 && !render_is_taken(r, a->link))
+            r->out->addrs.v[i] = *a;
+        return;
+    }
     rows_push(r->out, k, row);
 }
 

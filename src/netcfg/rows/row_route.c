@@ -109,12 +109,21 @@ static bool is_replaced(const struct planner *p, const struct netroute *have)
            plan_wanted_link(p, w->link, &link, &fresh) != NULL && !fresh;
 }
 
+/* A released link is left as it is, except for a route that another link is to have. */
+static bool may_delete(const struct planner *p, const struct netroute *r, uint32_t *ret_have)
+{
+    *ret_have = plan_link_index(p->have, r->link);
+    if (*ret_have != LINK_NONE && p->have_fate[*ret_have] == HAVE_RELEASE)
+        return netstate_route_at(p->want, r) != NULL;
+    return plan_kept_link(p, r->link, ret_have) != NULL;
+}
+
 static void route_plan_delete(struct planner *p, const void *want, const void *have)
 {
     const struct netroute *r = have;
     uint32_t h;
     if (r == NULL || (r->proto != NET_PROTO && !plan_route_has_new_router(p, r)) ||
-        same_via(want, r) || plan_kept_link(p, r->link, &h) == NULL || is_replaced(p, r))
+        same_via(want, r) || !may_delete(p, r, &h) || is_replaced(p, r))
         return;
     char title[NETMARK_TITLE], text[WAY_TEXT];
     plan_add(p->out, KOP_ROUTE_DELETE, &plan_row_owner(p, h)->owner, "%s: route %s not configured",

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "netcfg/rows/row.h"
 #include "netcfg/state/netstate.h"
 
 static unsigned weight_of(const struct nethop *h)
@@ -164,4 +165,12 @@ const struct netroute *netroute_superseded_by(
             v[i].table == r->table)
             return &v[i];
     return NULL;
+}
+
+int netroute_place_cmp(const void *a, const void *b)
+{
+    const struct netroute *x = a, *y = b;
+    int c = prefix_cmp(&x->dst, &y->dst);
+    c = c != 0 ? c : CMP(x->table, y->table);
+    return c != 0 ? c : CMP(x->metric, y->metric);
 }

@@ -270,6 +270,8 @@ int netaddr_cmp(const void *a, const void *b);
 int netfdb_cmp(const void *a, const void *b);
 int netvlan_cmp(const void *a, const void *b);
 int netroute_cmp(const void *a, const void *b);
+/* By destination, table and metric alone. */
+int netroute_place_cmp(const void *a, const void *b);
 
 /* Whether it is the gateway of an interface: all other routes of ours are objects (kind_route.c).
  */

@@ -186,7 +186,9 @@ static void test_a_rollback_keeps_encryption(void **state)
     object_free(x->good);
     x->good = good;
     baseline_try(agent(0), x);
-    rollback_decide(agent(0), "n1 was cut off", "no witness answered");
+    rollback_decide(
+        agent(0), &(struct err){.what = "n1 was cut off", .why = "no witness answered"});
+    rollback_verified(agent(0), true);
     pass(100);
     expect_state(0, OBJ_ROLLED_BACK, "n1 was cut off");
     char name[IFNAME_BYTES];

@@ -81,7 +81,7 @@ static void every_place_has_its_candidates(void **state)
         {"vlan|create|s|--tag|=|5|--proto", "--protocol"},
         {"vlan|create|s|--node|", "n1"},
         {"vlan|set|s|--ta", ""}, /* cannot be changed, so it is not offered */
-        {"vlan|set|s|--unset|g", "gateway|gateway6"},
+        {"vlan|set|s|--unset|g", "gateway|gateway6|gateway_metric"},
         {"switch|create|s|--uplink|", "nic1|nic2|bond1|bond2|vlan1|vlan2|overlay1|overlay2"},
         {"switch|set|s|--stp|--stp-", "--stp-priority"},
         {"switch|set|s|--stp=", "--stp=true|--stp=false"},

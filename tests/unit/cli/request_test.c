@@ -114,10 +114,10 @@ static void reading_asks_for_what_was_named(void **state)
         {"karctl node rename n3 db1", "node.rename {\"name\":\"n3\",\"to\":\"db1\"}"},
         {"karctl conflicts settle vlan n1/storage --take 91bb0d2e",
             "change.apply {\"docs\":[{\"op\":\"set\",\"kind\":\"vlan\",\"node\":\"n1\","
-            "\"name\":\"storage\",\"take\":\"91bb0d2e\"}],\"timeout_ms\":30000}"},
+            "\"name\":\"storage\",\"take\":\"91bb0d2e\"}]}"},
         {"karctl switch create lan --node all --provisional",
             "change.apply {\"docs\":[{\"op\":\"create\",\"kind\":\"switch\",\"name\":\"lan\","
-            "\"nodes\":\"all\",\"spec\":{}}],\"provisional\":true,\"timeout_ms\":30000}"},
+            "\"nodes\":\"all\",\"spec\":{}}],\"provisional\":true}"},
         {"karctl doctor", "doctor {}"},
     };
 
@@ -126,7 +126,7 @@ static void reading_asks_for_what_was_named(void **state)
 }
 
 #define APPLY "change.apply {\"docs\":[{"
-#define REST "],\"timeout_ms\":30000}"
+#define REST "]}"
 
 static void changing_sends_documents_made_of_flags(void **state)
 {
@@ -167,7 +167,7 @@ static void changing_sends_documents_made_of_flags(void **state)
                   "\"a\",\"row\":\"7\"},\"roles\":{\"uplink\":\"eno1\"}}}" REST},
         {"karctl nic set eth1 --unset mtu --message back",
             APPLY "\"op\":\"set\",\"kind\":\"nic\",\"name\":\"eth1\",\"spec\":{\"mtu\":null}}],"
-                  "\"message\":\"back\",\"timeout_ms\":30000}"},
+                  "\"message\":\"back\"}"},
         {"karctl cluster set --switches-per-node-max 200",
             APPLY "\"op\":\"set\",\"kind\":\"cluster\",\"spec\":{\"switches_per_node_max\":200}"
                   "}" REST},
@@ -175,8 +175,7 @@ static void changing_sends_documents_made_of_flags(void **state)
             APPLY "\"op\":\"delete\",\"kind\":\"vlan\",\"name\":\"a\"},{\"op\":\"delete\","
                   "\"kind\":\"vlan\",\"node\":\"n2\",\"name\":\"b\"}],\"yes\":true,\"force\":true,"
                   "\"timeout_ms\":90000}"},
-        {"karctl undo 7f3a -m oops",
-            "change.undo {\"change\":\"7f3a\",\"message\":\"oops\",\"timeout_ms\":30000}"},
+        {"karctl undo 7f3a -m oops", "change.undo {\"change\":\"7f3a\",\"message\":\"oops\"}"},
     };
 
     (void)state;
@@ -359,7 +358,7 @@ static void files_become_documents_that_know_their_lines(void **state)
         "{\"docs\":[{\"op\":\"put\",\"kind\":\"vlan\",\"name\":\"storage\",\"spec\":{\"parent\":"
         "\"eth1\",\"tag\":5000}},{\"op\":\"put\",\"kind\":\"switch\",\"name\":\"br0\",\"spec\":{"
         "\"uplink\":\"storage\"}},{\"op\":\"put\",\"kind\":\"port\",\"name\":\"p1\",\"rev\":\"aa\","
-        "\"spec\":{\"switch\":\"br0\",\"vlan\":9}}],\"message\":\"why\",\"timeout_ms\":30000}");
+        "\"spec\":{\"switch\":\"br0\",\"vlan\":9}}],\"message\":\"why\"}");
     buf_done(&b);
 
     snprintf(want, sizeof(want), "%s:5 (spec.tag)", yaml);

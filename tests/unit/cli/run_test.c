@@ -129,7 +129,7 @@ static void the_cluster_needs_no_name(void **state)
         "object.show {\"kind\":\"cluster\",\"name\":\"lab\"}\n"
         "agent.info {}\n"
         "change.apply {\"docs\":[{\"op\":\"set\",\"kind\":\"cluster\",\"spec\":{\"vlan_tags_"
-        "unique\":\"parent\"},\"name\":\"lab\"}],\"timeout_ms\":30000,\"progress\":true}\n");
+        "unique\":\"parent\"},\"name\":\"lab\"}],\"progress\":true}\n");
     fake_stop(&k);
 }
 

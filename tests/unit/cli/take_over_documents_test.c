@@ -40,7 +40,7 @@ static void links_include_ports_and_parents(void **state)
                                  "{'interface':'eth1','what':'c','why':'d'}]");
     (void)state;
     assert_is(links, "['bond0','eth0','eth1','v7','eth2','br0','eth3']");
-    take_over_add_omitted(omitted, links, warnings);
+    take_over_add_omitted(omitted, links, warnings, NULL);
     assert_is(warnings, "['c is not imported: d']");
     value_free(docs);
     value_free(links);

@@ -2,6 +2,7 @@
  * the managers obey them. */
 #include <sys/stat.h>
 
+#include "base/mem.h"
 #include "helper/manager.h"
 #include "root.h"
 
@@ -84,7 +85,8 @@ static void check_names_what_is_lost(void **state)
     put_ifupdown();
     assert_int_equal(ask("take-over-check link=eth0 link=br0"), 0);
     assert_answer_has("\"managers\":[\"ifupdown\"]");
-    assert_answer_has("interfaces.d/bridge line 4: \\\"post-up iptables ...");
+    assert_answer_has(
+        "interfaces.d/bridge line 4: \\\"post-up iptables -t nat -A POSTROUTING -j MASQUERADE");
     assert_answer_has("line 5: \\\"wpa-psk ...");
     assert_null(strstr(buf_cstr(&answer), "secret"));
     assert_null(strstr(buf_cstr(&answer), "up ip "));
@@ -123,6 +125,25 @@ static void ifupdown2_forgets_its_state(void **state)
     assert_file("/run/network/ifstatenew", "x");
     assert_int_equal(ask("take-over link=br0"), 0);
     assert_file("/run/network/ifstatenew", "(missing)");
+}
+
+static void services_of_networkd_are_losses(void **state)
+{
+    (void)state;
+    put("/sys/class/net/eth0/ifindex", "2\n");
+    put("/run/systemd/netif/links/2", "NETWORK_FILE=/etc/systemd/network/eth0.network\n");
+    put("/etc/systemd/network/eth0.network",
+        "[Match]\nName=eth0\n[Network]\nAddress=192.0.2.3/24\nDHCPServer=yes\nIPMasquerade=no\n"
+        "#NTP=192.0.2.9\n[DHCPv4]\nUseDNS=false\nUseMTU=true\n[Bridge]\nLearning=no\n"
+        "[RoutingPolicyRule]\nTable=7\n");
+    assert_int_equal(ask("take-over-check link=eth0"), 0);
+    assert_answer_has("line 5: \\\"DHCPServer=yes\\\" in [Network]");
+    assert_answer_has("UseDNS=false");
+    assert_answer_has("Learning=no");
+    assert_answer_has("\"192.0.2.3\"");
+    static const char *const kept[] = {"Address=", "IPMasquerade", "NTP", "UseMTU", "Table"};
+    for (size_t i = 0; i < ARRAY_LEN(kept); i++)
+        assert_null(strstr(buf_cstr(&answer), kept[i]));
 }
 
 static void networkd_and_netplan(void **state)
@@ -188,6 +209,7 @@ int main(void)
         ROOT_TEST(a_placeholder_stays_unless_it_is_started), ROOT_TEST(check_names_what_is_lost),
         ROOT_TEST(release_keeps_later_edits), ROOT_TEST(a_failed_take_over_is_undone),
         ROOT_TEST(ifupdown2_forgets_its_state), ROOT_TEST(networkd_and_netplan),
+        ROOT_TEST(ifupdown2_forgets_its_state), ROOT_TEST(services_of_networkd_are_losses),
         ROOT_TEST(networkmanager), ROOT_TEST(the_kernel_continues_slaac)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

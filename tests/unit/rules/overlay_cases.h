@@ -132,14 +132,11 @@ static const struct rules_case rules_overlay_cases[] = {
         {"overlay-underlay", "/docs/0/spec/underlay",
             "karctl bond set up0 --address n2=ADDRESS/LENGTH"},
         {"W overlay-underlay", "/docs/0/spec/underlay"}}},
-    {"overlay-known", "nic eth1 nodes=n1 address=10.0.1.1/24", "overlay blue underlay=eth1 endpoints=node=n1;node=n2", .says = {
-        {"overlay-underlay", "/docs/0/spec/underlay",
-            "karctl nic set n2/eth1 --address ADDRESS/LENGTH"},
+    {"overlay-bare-underlay", "nic eth1 nodes=n1 address=10.0.1.1/24", "overlay blue underlay=eth1 endpoints=node=n1;node=n2", .says = {
         {"W overlay-underlay", "/docs/0/spec/underlay"}}},
-    {"overlay-known", NULL, "overlay blue nodes=n1,n2 underlay=eth1", .says = {
-        {"W overlay-underlay", "/docs/0/spec/underlay"},
+    {"overlay-known", "loopback ends nodes=n1,n2 address=n1=10.255.0.1/32", "overlay blue nodes=n1,n2 underlay=ends", .says = {
         {"W overlay-underlay", "/docs/0/spec/underlay",
-            "karctl nic set n1/eth1 --address ADDRESS/LENGTH && karctl nic set n2/eth1 --address ADDRESS/LENGTH"}}},
+            "karctl loopback set ends --address n2=ADDRESS/LENGTH"}}},
     {"overlay-bare-underlay", NULL, "overlay blue underlay=eth1 endpoints=node=n1;address=192.0.2.9", .says = {
         {"W overlay-underlay", "/docs/0/spec/underlay"}}},
     {"overlay-bare-underlay", NULL, "overlay blue underlay=eth1 endpoints=node=n1,address=10.0.1.1;node=n2,address=10.0.1.2", .says = {

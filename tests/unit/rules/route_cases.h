@@ -24,6 +24,22 @@ static const struct rules_case rules_route_cases[] = {
         "route rest nodes=n1 to=0.0.0.0/0 via=10.0.1.1\n"
         "route six nodes=n1 to=::/0 via=fd00::1 metric=1134", .says = {
         {"field-conflict", "/docs/0/spec/metric"}}},
+    {"gateway-metric", "nic eth1 nodes=n1 address=10.0.1.1/24 gateway=10.0.1.254",
+        "switch two nodes=n1 address=10.0.2.1/24 gateway=10.0.2.254\n"
+        "switch three nodes=n1 address=10.0.3.1/24 gateway=10.0.3.254 gateway_metric=2000", .says = {
+        {"field-conflict", "/docs/0/spec/gateway"}}},
+    {"route-type", NULL, "route spine nodes=n1 to=10.20.0.0/16", .says = {
+        {"field-missing", "/docs/0/spec/via"}}},
+    {"route-type", NULL, "route spine nodes=n1 to=10.20.0.0/16 via=10.0.1.1 type=blackhole", .says = {
+        {"field-conflict", "/docs/0/spec/via"}}},
+    {"rule-family", NULL, "rule second nodes=n1 priority=100 from=10.0.1.0/24 to=fd00::/64", .says = {
+        {"field-conflict", "/docs/0/spec/from"}}},
+    {"rule-action", NULL, "rule second nodes=n1 priority=100 action=prohibit table=7", .says = {
+        {"field-conflict", "/docs/0/spec/action"}}},
+    {"rule-order", "rule first nodes=n1 priority=100 from=10.0.0.0/16 table=7",
+        "rule second nodes=n1 priority=100 from=10.0.1.0/24 table=8\n"
+        "rule third nodes=n1 priority=100 from=10.1.0.0/24 table=9", .says = {
+        {"field-conflict", "/docs/0/spec/priority"}}},
     {"route-to", NULL, "route spine nodes=n1 to=10.20.0.1/16 via=10.0.1.1", .says = {
         {"field-range", "/docs/0/spec/to"}}},
     {"route-family", NULL, "route spine nodes=n1 to=10.20.0.0/16 via=10.0.1.1,fd00::1", .says = {

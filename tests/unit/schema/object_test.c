@@ -219,7 +219,7 @@ static void documents_refused(void **state)
             "there is no kind brigde",
             "the kinds are: cluster, node, nic, bond, vlan, loopback, firewall, router, overlay, "
             "switch, vale, port, "
-            "route",
+            "route, rule",
             NULL},
         {"{'kind':'swich','name':'x'}", ERR_KIND_UNKNOWN, "/docs/0/kind", NULL, NULL,
             "did you mean switch?"},

@@ -202,7 +202,7 @@ static const struct {
     {"switch", "{'uplnk': 'eth1'}", ERR_FIELD_UNKNOWN, "/spec/uplnk", "switch has no field uplnk",
         "the fields are: uplink, stp, stp_priority, vlan_filtering, uplink_vlans, mac, ageing_s, "
         "mac_table_max, address, address_pool, assigned, peer, dhcp, gateway, gateway6, "
-        "onlink, forwarding, "
+        "gateway_metric, onlink, forwarding, "
         "multicast_snooping, mtu, adopt, dns, dns_search",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,

@@ -93,7 +93,7 @@ export interface Device {
 export interface Guest {
   node: string;
   port: string;
-  on: string;
+  on?: string;
   vm?: string;
   connected: boolean;
   /** Only of a port on several nodes. */

@@ -43,7 +43,7 @@ function cautionsOn(node: string, item: Item | undefined, doc: Doc, drafted: str
     ...network.value.usersOf(item).filter(({ on }) => on.includes(node)),
     ...(item.nic?.used_by ?? []),
   ]
-    .filter(({ kind, name }) => !["port", "nic", "route"].includes(kind) && name !== doc.name)
+    .filter(({ kind, name }) => !["port", "nic", "route", "rule"].includes(kind) && name !== doc.name)
     .map(({ name }) => name);
   const names = [...new Set([...users, ...drafted])].sort(compareNames);
   return [

@@ -27,7 +27,7 @@ export const refOf = ({ kind, name, node, shared }: Item): ObjectRef => ({
 export const isSwitch = (item: Item) => ["switch", "overlay", "vale"].includes(item.kind);
 
 /** The other kinds have no traffic counters, and no place in the topology. */
-export const isLink = (item: Item) => !["route", "router", "firewall"].includes(item.kind);
+export const isLink = (item: Item) => !["route", "rule", "router", "firewall"].includes(item.kind);
 
 export function tabsOf(item: Item) {
   const { kind, objectId } = item;

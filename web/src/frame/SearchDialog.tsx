@@ -29,6 +29,7 @@ const KINDS = [
   "overlay",
   "port",
   "route",
+  "rule",
   "loopback",
   "router",
   "firewall",

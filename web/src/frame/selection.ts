@@ -37,6 +37,7 @@ const HOMES: Record<string, [view: string, list?: string]> = {
   nic: ["interfaces"],
   port: ["interfaces", "Ports"],
   route: ["interfaces", "Routes"],
+  rule: ["interfaces", "Rules"],
   switch: ["switches"],
   vale: ["switches"],
   overlay: ["tunnels"],

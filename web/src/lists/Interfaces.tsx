@@ -1,4 +1,4 @@
-// Interfaces: the physical ones by node; bonds, VLANs and loopbacks; the ports of VMs; routes.
+// Interfaces: the physical ones by node; bonds, VLANs and loopbacks; the ports of VMs; routes and rules.
 import { href, params } from "../frame/router";
 import { health, network } from "../live/cluster";
 import { addressesOn, guestOf, linkOf, neighborsOf } from "../model/describe";
@@ -104,8 +104,23 @@ const LISTS: Record<string, Omit<ListProps, "title">> = {
       stateColumn,
       specColumn("To", 1),
       specColumn("Via", 2),
+      specColumn("Type", 5, "unicast"),
       specColumn("Metric", 4, "1024"),
       specColumn("Table", 4, "main"),
+      nodesColumn,
+    ],
+  },
+  Rules: {
+    noun: "Rule",
+    hint: "Name, node, address",
+    kinds: ["rule"],
+    columns: [
+      stateColumn,
+      specColumn("Priority", 1),
+      specColumn("From", 2, "all"),
+      specColumn("To", 4, "all"),
+      specColumn("Action", 5, "lookup"),
+      specColumn("Table", 2),
       nodesColumn,
     ],
   },

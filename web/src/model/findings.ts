@@ -4,7 +4,7 @@ import type { Fix, FixAction } from "../api/types";
 import { fixOf } from "../fix/advice";
 import { capital, compareNames, count, kindName, someOf } from "./format";
 import { stateOfFault, type Health } from "./health";
-import { groupBy, nodeItem, type Item, type Network } from "./network";
+import { isRouting, groupBy, nodeItem, type Item, type Network } from "./network";
 import { rankOf } from "./states";
 
 export interface Finding extends Fix {
@@ -144,7 +144,7 @@ function ofCauses(network: Network, health: Health): Finding[] {
     const item = network.byId.get(id!);
     const ports = nodes
       .flatMap((node) => {
-        const here = kind === "route" ? undefined : network.find(name, node);
+        const here = isRouting(kind) ? undefined : network.find(name, node);
         return here ? network.towardsVms(here, [node]) : [];
       })
       .filter((user) => user.vm);

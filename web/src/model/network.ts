@@ -96,6 +96,9 @@ export function groupBy<K, V>(values: Iterable<V>, keyOf: (value: V) => K) {
   return groups;
 }
 
+/** Routes and policy rules have name spaces of their own, and no interface. */
+export const isRouting = (kind: string) => kind === "route" || kind === "rule";
+
 export class Network {
   readonly items: Item[] = [];
   readonly byId = new Map<string, Item>();
@@ -118,7 +121,7 @@ export class Network {
       const item = this.find(port, node);
       if (item && presence === "running") item.guestNodes = [...(item.guestNodes ?? []), node];
       if (item) Object.assign(item, { vm: item.vm ?? vm, connected: connected || !!item.connected });
-      else if (foreign) this.#add({ ...localItem("port", port, node), carriers: [on], vm, connected });
+      else if (foreign && on && this.find(on, node)) this.#add({ ...localItem("port", port, node), carriers: [on], vm, connected });
     }
     for (const nic of nics) {
       const item = this.#findOrAddNic(nic.name, nic.node);
@@ -137,7 +140,7 @@ export class Network {
     this.items.push(item);
     this.byId.set(item.id, item);
     if (item.kind === "nic" && item.objectId) this.byId.set(item.objectId, item);
-    if (item.kind !== "route") this.#byName.set(item.node ? `${item.name}@${item.node}` : item.name, item);
+    if (!isRouting(item.kind)) this.#byName.set(item.node ? `${item.name}@${item.node}` : item.name, item);
     if (item.kind === "router" || item.kind === "firewall") this.#tenantObjects.set(item.name, item);
     return item;
   }

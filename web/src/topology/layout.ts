@@ -1,6 +1,6 @@
 // The rows of the topology: a tree in a fixed order, so the same cluster always gives the same picture. Pure.
 import { compareNames, count, kindName } from "../model/format";
-import { carriersOn, groupBy, type Item, type Network } from "../model/network";
+import { isRouting, carriersOn, groupBy, type Item, type Network } from "../model/network";
 
 /** One network. Objects of one kind and name on different nodes share it. */
 export interface Branch {
@@ -34,7 +34,7 @@ const isIsolated = (root: Branch) => root.kind === "switch" || root.kind === "va
 /** A NIC has a row of its own if it carries something directly. The others stand above the rows. */
 export const hasRow = (network: Network, item: Item) =>
   item.kind === "nic"
-    ? network.usersOf(item).some((user) => user.kind !== "bond" && user.kind !== "route")
+    ? network.usersOf(item).some((user) => user.kind !== "bond" && !isRouting(user.kind))
     : KIND_ORDER.includes(item.kind);
 
 function branchOf(id: string, items: Item[]): Branch {

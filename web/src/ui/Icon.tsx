@@ -17,6 +17,7 @@ const PATHS: Record<string, string> = {
   plus: "M8 3v10M3 8h10",
   port: "M2.5 3h11v7.5h-11zM6 13h4",
   right: "m6.5 4.5 3.5 3.5-3.5 3.5",
+  rule: "M2 8h5l3-4h4M7 8l3 4h4",
   route: "M3 13V6h10l-3-3m3 3-3 3",
   router: "M8 2a6 6 0 1 0 .01 0M5 6.5h6L9.5 5M11 9.5H5L6.5 11",
   switch: "M2 5h12v6H2zM5 8h.1M8 8h.1M11 8h.1",
