@@ -76,9 +76,13 @@ const struct object *host_network_namesake(
     const struct object *found = intent_get(in, &o->id);
     if (found && intent_on_node(in, found, node))
         return found;
+    if (K(NIC) & 1u << o->kind) { /* a node's own settings take precedence over shared ones */
+        found = ifname_nic(in, node, o->name);
+        return found && nodes_is_local(&found->nodes) ? found : NULL;
+    }
     for (enum kind k = 0; k < KIND_COUNT; k++)
         if (kinds & 1u << k && (found = intent_find(in, k, o->name, node, NULL)) &&
             intent_on_node(in, found, node))
             return found;
-    return K(NIC) & 1u << o->kind ? ifname_nic(in, node, o->name) : NULL;
+    return NULL;
 }

@@ -77,10 +77,10 @@ class Life:
         self.serial += 1
         return self.serial
 
-    def check(self):
+    def check(self, with_guests=True):
         others = [layouts.SECOND] * any(i.rules for i in self.layout)
         own = [address.split("/")[0] for address in self.addresses] or [layouts.HOST]
-        eventually(lambda: unreached(own + others + [address for _, address, _ in self.guests]))
+        eventually(lambda: unreached(own + others + [address for _, address, _ in self.guests * with_guests]))
         if not self.floating and FLOATING in self.host.sh("ip address").stdout and answers(FLOATING, "192.0.2.1"):
             raise Violation(f"{FLOATING} has moved to another host, and answers on this one")
 
@@ -287,7 +287,14 @@ class Life:
             self.host.start_kard()
         time.sleep(2)
         self.check()
+        reboots = self.rng.random() < 0.4 and not self.is_old
+        if reboots:
+            self.host.reboot()
+            self.floating = False
+            self.check(with_guests=False)
         self.cluster.start_kard()
+        for guest in self.guests * reboots:
+            self.start_guest(*guest)
         eventually(lambda: not self.in_sync() and "the restored node does not catch up")
         self.has_backup = False
 

@@ -20,7 +20,7 @@ if [ -n "${SCENARIO:-}" ]; then
 fi
 
 seeds=("$@")
-[ $# != 0 ] || seeds=(1 2 3 4 5)
+[ $# != 0 ] || seeds=(1 2 3 4 5 "5:import_,move_into_switch,reboot,take_over,renumber" "2:backup,take_over,restore")
 [ "${1:-}" != --fresh ] || mapfile -t seeds < <(first=$((RANDOM * 100)) && seq $first $((first + $2 - 1)))
 run_together "${seeds[@]}"
 lab_end

@@ -184,12 +184,38 @@ scenario_address_on_adopted_bridge() {
     check_has "the host's own address stays" "$(ip -n n1 address show vmbr1)" 10.66.0.1/24
 }
 
-scenario_silent_ssh_client() {
-    single "$nic"
-    inside router sysctl -qw net.ipv4.icmp_echo_ignore_all=1
+far_session() {
     inside n1 socat -u TCP-LISTEN:22 /dev/null &
     inside router socat -u TCP:192.0.2.1:22,bind=203.0.113.1,retry=100,interval=0.1 /dev/null &
     until_none "the session is open" lacks 203.0.113.1 inside n1 ss -tn
+}
+
+# The second provider drops packets from the address of the first.
+scenario_second_provider_preferred() {
+    single "$nic"
+    ip link add second up master eth1 type veth peer name eth1 netns router
+    ip -n router -batch - <<<$'link set eth1 up\naddress add 198.51.100.254/24 dev eth1'
+    inside router sysctl -qw net.ipv4.conf.{all,eth1}.rp_filter=1
+    far_session
+    rolls_back far 192.0.2.1 nic set eth1 --address 198.51.100.1/24 --gateway 198.51.100.254 --gateway-metric 10
+}
+
+scenario_kept_object_replaced() {
+    single "$nic"
+    node 1 leave --force >/dev/null && node 1 init --node n1 >/dev/null
+    node 1 nic set eth0 --node all --mtu 1500 --yes >/dev/null 2>&1
+    check "shared settings do not replace it" "$? $(metric kept_objects)" "0 1"
+    rolls_back far 192.0.2.1 apply -f - <<<'{kind: nic, name: eth0, nodes: [n1], spec: {mtu: 1500}}'
+    node_kill 1
+    ip -n n1 address flush dev eth0 scope global
+    boot
+    until_none "the rollback outlasts a restart" unreached far 192.0.2.1
+}
+
+scenario_silent_ssh_client() {
+    single "$nic"
+    inside router sysctl -qw net.ipv4.icmp_echo_ignore_all=1
+    far_session
     rolls_back far 192.0.2.1 switch create nat --address 203.0.113.9/24
     check_has "the reason" "$said" "cut the node off from an SSH client"
 }

@@ -52,6 +52,13 @@ check "a command that would be lost refuses it" $? 3
 check_has "and is named" "$said" 'interfaces line 10: "up iptables -t nat -A POSTROUTING -j MASQUERADE" will no longer run'
 check_has "a dry run names the files" "$(karctl import --take-over --dry-run 2>&1)" /etc/network/interfaces
 check "neither changes anything" "$(objects), $(<"$interfaces")" "br0, $original"
+echo '    up ip rule add table main suppress_prefixlength 0 priority 600' >>"$interfaces"
+rules=$'rule add table main suppress_prefixlength 0 priority 600\nrule add to 10.99.0.0/24 prohibit priority 600'
+ip -batch - <<<"$rules"
+check "only the manager's rule is imported" "$(karctl import -o json | gojq -c '.docs[] | select(.kind == "rule").spec')" \
+    '{"priority":600,"suppress_prefix":0}'
+check_has "its position would be lost" "$(karctl import --take-over 2>&1)" "has a rule with the same priority"
+ip -batch - <<<"${rules//add/delete}" && echo "$original" >"$interfaces"
 karctl import --force >/dev/null 2>&1
 check "--force needs --take-over" $? 2
 

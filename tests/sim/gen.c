@@ -229,6 +229,10 @@ static void spec_route(struct gen *g, struct value *spec, uint64_t i)
         value_set_int(spec, "metric", 100 + (int64_t)below(g, 2));
     if (one_in(g, 5))
         value_set_int(spec, "table", 200);
+    if (one_in(g, 4)) {
+        value_set(spec, "via", NULL);
+        value_set_text(spec, "type", one_in(g, 2) ? "blackhole" : "prohibit");
+    }
 }
 
 static struct value *spec_of(struct gen *g, enum kind kind, uint64_t i, bool spare)

@@ -39,10 +39,11 @@ struct guard_witness {
     struct agent_task *call;
 };
 
-/* Each SSH client is a class of its own. */
+/* Each SSH session's first hop is a class of its own, as are the clients of each local address. */
 static bool same_class(const struct guard_witness *x, const struct guard_witness *y)
 {
-    return x->class == y->class && x->family == y->family && (x->class != CLASS_SESSION || x == y);
+    return x->class == y->class && x->family == y->family && ip_cmp(&x->local, &y->local) == 0 &&
+           (x->class != CLASS_SESSION || x == y);
 }
 
 /* Like connect(2), it looks again with the source address, which policy rules may match. */
@@ -55,15 +56,21 @@ static bool route_to(const struct agent *a, const struct ip *to, struct probe_ro
     return !from.family || wire->route(wire->ctx, &from, to, ret);
 }
 
-/* The route of the replies to an SSH client; if the host was renumbered, to its next session. */
-static bool session_route(
-    const struct agent *a, const struct guard_witness *w, struct probe_route *ret)
+/* The source of the replies to an SSH client. NULL: it is none, or the host was renumbered. */
+static const struct ip *session_source(const struct agent *a, const struct guard_witness *w)
 {
     const struct netstate *actual = converge_last_actual(a);
-    for (size_t i = 0; i < actual->addrs.n; i++)
+    for (size_t i = 0; w->local.family && i < actual->addrs.n; i++)
         if (ip_cmp(&actual->addrs.v[i].prefix.ip, &w->local) == 0)
-            return a->opt.probe->route(a->opt.probe->ctx, &w->local, &w->ip, ret);
-    return route_to(a, &w->ip, ret);
+            return &w->local;
+    return NULL;
+}
+
+static bool witness_route(const struct agent *a, const struct guard_witness *w, const struct ip *to,
+    struct probe_route *ret)
+{
+    const struct ip *from = session_source(a, w);
+    return from ? a->opt.probe->route(a->opt.probe->ctx, from, to, ret) : route_to(a, to, ret);
 }
 
 /* The gateway to one of PATHS_MAX addresses that are spread over the unicast range. Routing lookups
@@ -110,9 +117,8 @@ static struct guard_witness *add(
     struct guard_witnesses *l, enum witness_class class, const struct ip *ip, uint8_t family)
 {
     for (size_t i = 0; i < l->n; i++)
-        if (ip_cmp(&l->v[i]->ip, ip) == 0 &&
-            (class == CLASS_NEIGHBOUR || class == CLASS_REMOTE ||
-                (l->v[i]->class == class && l->v[i]->family == family)))
+        if (ip_cmp(&l->v[i]->ip, ip) == 0 && l->v[i]->class != CLASS_SESSION &&
+            (class > CLASS_MEMBER || (l->v[i]->class == class && l->v[i]->family == family)))
             return NULL;
     struct guard_witness *w = MEM_NEW(struct guard_witness);
     *w = (struct guard_witness){.class = class, .ip = *ip, .family = family};
@@ -152,30 +158,37 @@ static void add_members(
     }
 }
 
-/* type: the risk that concerns this host wherever it is. */
-static void add_host(struct agent *a, struct guard_witnesses *l, const struct value *risks,
-    const char *type, const struct ip *ip)
+static void add_host(
+    struct agent *a, struct guard_witnesses *l, const struct value *risks, const struct ip *ip)
 {
     struct probe_route r;
     if (ip_is_link_local(ip) || ip_is_multicast(ip) || is_member_address(a, ip) ||
         !route_to(a, ip, &r))
         return;
-    if (is_affected(risks, type, r.link) ||
+    if (has_risk(risks, "interface", r.link) ||
         (r.via.family && has_risk(risks, "type", "default-route")))
         add(l, r.via.family ? CLASS_REMOTE : CLASS_NEIGHBOUR, ip, ip->family);
 }
 
-/* Many clients answer no ping, so the first hop towards them stands in for them. */
+/* Many clients answer no ping, so the first hop towards them is asked as well. */
 static void add_session(struct agent *a, struct guard_witnesses *l, const struct value *risks,
     const struct ssh_session *s)
 {
-    add_host(a, l, risks, "ssh", &s->remote);
-    if (!has_risk(risks, "type", "ssh") || ip_is_link_local(&s->remote) ||
-        is_member_address(a, &s->remote))
+    struct guard_witness w = {
+        .class = CLASS_SESSION, .ip = s->remote, .family = s->remote.family, .local = s->local};
+    struct probe_route r;
+    if (ip_is_link_local(&w.ip) || is_member_address(a, &w.ip) || !witness_route(a, &w, &w.ip, &r))
         return;
-    struct guard_witness *w = add(l, CLASS_SESSION, &s->remote, s->remote.family);
-    if (w)
-        w->local = s->local;
+    if (!is_affected(risks, "ssh", r.link) &&
+        !(r.via.family && has_risk(risks, "type", "default-route")))
+        return;
+    for (size_t i = 0; i < l->n; i++)
+        if (ip_cmp(&l->v[i]->ip, &w.ip) == 0 && ip_cmp(&l->v[i]->local, &w.local) == 0)
+            return;
+    VEC_PUSH(l, mem_dup(&w, sizeof(w)));
+    w.class = CLASS_REMOTE;
+    if (r.via.family)
+        VEC_PUSH(l, mem_dup(&w, sizeof(w)));
 }
 
 static void add_named_hosts(struct agent *a, struct guard_witnesses *l, const struct value *risks)
@@ -190,7 +203,7 @@ static void add_named_hosts(struct agent *a, struct guard_witnesses *l, const st
         add_session(a, l, risks, &v[n]);
     for (size_t i = 0; targets && i < targets->n; i++)
         if (ip_parse(targets->v[i]->s, &ip) == 0)
-            add_host(a, l, risks, "", &ip);
+            add_host(a, l, risks, &ip);
 }
 
 /* A veth is an uplink only where the host itself is a container. */
@@ -238,7 +251,7 @@ static void add_neighbours(struct agent *a, struct guard_witnesses *l, const str
         macs = (struct learned_macs){0};
     for (size_t i = 0; i < all.n && l->n - before < GUARD_NEIGHBOURS_MAX; i++)
         if (leads_to_host(risks, all.v[i].link) && !is_guest(a, &macs, &all.v[i].mac))
-            add_host(a, l, risks, "", &all.v[i].ip);
+            add_host(a, l, risks, &all.v[i].ip);
     free(macs.v);
     free(all.v);
 }
@@ -278,8 +291,9 @@ static void on_call_failed(void *ctx, const struct errs *errs, const struct errs
 
 static void ping(struct agent *a, struct guard_witness *w, const struct ip *ip)
 {
+    const struct ip from = session_source(a, w) ? w->local : (struct ip){0};
     if (!w->ping)
-        w->ping = echo_begin(a, &(struct echo_ask){.to = *ip}, on_ping, w);
+        w->ping = echo_begin(a, &(struct echo_ask){.from = from, .to = *ip}, on_ping, w);
 }
 
 static void solicit(
@@ -300,7 +314,7 @@ static void solicit(
 static void ask_address(struct agent *a, struct guard_witness *w, const struct ip *ip)
 {
     struct probe_route r;
-    if (!route_to(a, ip, &r))
+    if (!witness_route(a, w, ip, &r))
         return;
     if (r.via.family)
         ping(a, w, ip);
@@ -311,7 +325,7 @@ static void ask_address(struct agent *a, struct guard_witness *w, const struct i
 static void ask_session(struct agent *a, struct guard_witness *w)
 {
     struct probe_route r;
-    if (session_route(a, w, &r) && r.source.family)
+    if (witness_route(a, w, &w->ip, &r) && r.source.family)
         solicit(a, w, &r, r.via.family ? &r.via : &w->ip);
 }
 

@@ -34,7 +34,8 @@ static int rank_of(const struct netstate *s, const char *route, const struct net
 {
     const struct netlink *l = at->ifname[0] ? netstate_link(s, at->ifname) : NULL;
     bool is_route = strcmp(at->ifname, route) == 0 || (l && l == management);
-    int rank = is_route ? 10 : 20;
+    bool is_added = management && l && l != management && l->ours; /* a second network */
+    int rank = is_route && !is_added ? 10 : 20;
     if (!at->ifname[0])
         return 0;
     if (!l || (!is_route && !(nic_is(l) && !l->ours) && l->kind != LINK_VLAN))

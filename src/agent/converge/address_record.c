@@ -99,11 +99,28 @@ static int by_kernel_order(const void *x, const void *y)
     return are_siblings(a, b) && a->order != b->order ? CMP(a->order, b->order) : netaddr_cmp(a, b);
 }
 
+/* Also the switch or bond to which the addresses of a taken interface have moved. */
+static bool is_taken(const struct agent *a, const char *link)
+{
+    enum { DEPTH_MAX = 8 };
+    const struct value *taken = helper_taken(a);
+    for (size_t i = 0; taken && i < taken->n; i++) {
+        const char *name = value_is(taken->v[i], VALUE_TEXT) ? taken->v[i]->s : "";
+        const struct netlink *l = netstate_link(converge_last_actual(a), name);
+        for (int depth = 0; l && depth < DEPTH_MAX && (depth == 0 || l->ours); depth++) {
+            if (strcmp(l->name, link) == 0)
+                return true;
+            l = netstate_link(converge_last_actual(a), netlink_name(l, NA_MASTER));
+        }
+    }
+    return false;
+}
+
 static void note(
     const struct agent *a, const struct netaddr *key, bool has_sibling, struct netstate *ret)
 {
     const struct netaddr *was = netstate_addr(a->address_record, key);
-    bool taken = helper_knows_taken(a) ? helper_has_taken(a, key->link) : was && was->claimed;
+    bool taken = helper_knows_taken(a) ? is_taken(a, key->link) : was && was->claimed;
     const struct netaddr *is = taken || has_sibling ? netstate_addr(converge_last_actual(a), key)
                                                     : NULL;
     if (!is)

@@ -6,6 +6,7 @@
 #include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/recovery.h"
 #include "agent/converge/rollback.h"
 #include "agent/members.h"
 #include "base/mem.h"
@@ -31,8 +32,11 @@ static void defer(struct agent *a, struct baseline_entry *x)
     free(x->what);
     free(x->why);
     x->what = mem_strdup("the change is deferred until the node is reachable after its reboot");
-    x->why = mem_strdup(
-        "the change was made during a pause, and its connectivity check needs hosts that respond");
+    x->why = mem_strdup(a->opt.restored
+                            ? "the restored database differs from the network that last worked "
+                              "here, which stays until the node has caught up"
+                            : "the change was made during a pause, and its connectivity check "
+                              "needs hosts that respond");
     x->since = agent_wall(a);
     x->deferred = true;
 }
@@ -41,12 +45,13 @@ void deferral_start(struct agent *a)
 {
     struct baseline *b = a->baseline;
     struct baseline_entry *x;
-    for (size_t i = 0; b->booted_paused && (x = baseline_each(a, BASELINE_CHANGED, &i));) {
+    bool defers = b->booted_paused || (recovery_is_marked(a) && !recovery_is_waiting(a));
+    for (size_t i = 0; defers && (x = baseline_each(a, BASELINE_CHANGED, &i));) {
         const struct object *o = x->good ? x->good : baseline_object(a, a->intent, &x->id);
         if (o && (x->good || o->kind != KIND_NODE) && !is_new_guest_network(a, x))
             defer(a, x);
     }
-    if (b->booted_paused)
+    if (defers)
         baseline_save(a, false);
     b->booted_paused = false;
     b->deferral_at = agent_now(a);
@@ -73,7 +78,7 @@ bool deferral_work(struct agent *a)
     if (deferral_deadline(a) > agent_now(a))
         return false;
     a->baseline->deferral_at = agent_now(a) + LOOK_MS;
-    if (has_witness(a))
+    if (!recovery_is_marked(a) && has_witness(a))
         rollback_end_deferral(a);
     return true;
 }

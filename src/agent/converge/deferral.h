@@ -1,4 +1,5 @@
-/* deferral.h: defers the changes made during a pause that a reboot has ended.
+/* deferral.h: defers the changes made during a pause that a reboot has ended, and those
+ * that a restored database would make at a boot.
  *
  * No host responds while the network is still coming up, so the guard could not check these
  * changes. The node first renders its baseline (converge/rollback.h), and applies them once that

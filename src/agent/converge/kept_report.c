@@ -19,10 +19,10 @@ bool kept_pauses(const struct agent *a, struct err *ret_reason)
         return false;
     err_set(ret_reason, ERR_PAUSED,
         what("not kept after the next reboot: %s", unmanaged_text(a->kept, &(struct words){0})),
-        why("these objects need the cluster; until the reboot they run unmanaged, and kar repairs "
-            "no drift"),
+        why("these objects need the cluster; until the reboot, kar changes nothing on this host, "
+            "not even for kept objects"),
         fix("move their guests away first; reboot before this node enters another cluster, which "
-            "would remove their packet filters"));
+            "would detach their ports and remove their packet filters"));
     return true;
 }
 
@@ -39,9 +39,11 @@ static bool explain(const struct agent *a, struct err *ret)
         k->released
             ? "the objects were released, and are not restored after the next reboot"
             : "kar restores these objects at every boot, but they cannot be listed or edited",
-        kept_is_alone(a) ? fix("create or join a cluster and import them, or release them")
-                         : fix("import them into this cluster, or release them"));
-    err_detail(ret, kept_is_alone(a) ? "kept-alone" : "kept-network");
+        k->released ? fix("no action is needed, unless you want to import them before the reboot")
+        : kept_is_alone(a) ? fix("create or join a cluster and import them, or release them")
+                           : fix("import them into this cluster, or release them"));
+    if (!k->released)
+        err_detail(ret, kept_is_alone(a) ? "kept-alone" : "kept-network");
     return titles.n > 0;
 }
 

@@ -37,6 +37,17 @@ static bool is_way_in(const struct netstate *s, const char *ifname)
     return l && !l->loopback;
 }
 
+/* A network that kar has created since the node joined is not how the node was reached. */
+static const char *route_link(struct agent *a, const struct netstate *s, char route[IFNAME_BYTES])
+{
+    const struct cluster_member *self = members_find(a->members, &a->identity.self);
+    if (!a->opt.host->default_route(a->opt.host->ctx, route))
+        return NULL;
+    const struct netlink *l = netstate_link(s, route);
+    const char *known = self && self->is.at_n ? link_of(s, &self->is.at[0].ip) : NULL;
+    return l && l->ours && is_way_in(s, known) ? known : route;
+}
+
 bool management_find(struct agent *a, char ret_name[IFNAME_BYTES])
 {
     const struct netstate *s;
@@ -47,7 +58,7 @@ bool management_find(struct agent *a, char ret_name[IFNAME_BYTES])
         return false;
     const char *found = link_of(s, &a->login);
     if (!is_way_in(s, found))
-        found = a->opt.host->default_route(a->opt.host->ctx, route) ? route : NULL;
+        found = route_link(a, s, route);
     if (!is_way_in(s, found))
         found = at.n ? link_of(s, &at.v[0].ip) : NULL;
     if (!is_way_in(s, found))

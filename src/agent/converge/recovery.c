@@ -43,6 +43,11 @@ int recovery_load(struct agent *a, struct err *e)
     return r == -ERR_NOT_FOUND ? 0 : r;
 }
 
+bool recovery_is_marked(const struct agent *a)
+{
+    return a->recovery->marked;
+}
+
 bool recovery_is_waiting(const struct agent *a)
 {
     return a->recovery->waits != WAITS_NOT && a->founded && !a->removed;

@@ -1,8 +1,8 @@
 /* recovery.h: keeps a node that knows less than its kernel from changing it: after a restore, and
  * while it joins. Applying such an intent would delete the interfaces of newer guests.
  *
- * A kernel without any of kar's configuration has nothing to lose, and may need the old
- * configuration to reach the other nodes. It is converged as usual. */
+ * A kernel without any of kar's configuration has nothing to lose, and needs a network
+ * to reach the other nodes: the baseline's (converge/deferral.h). */
 #ifndef KAR_AGENT_CONVERGE_RECOVERY_H
 #define KAR_AGENT_CONVERGE_RECOVERY_H
 
@@ -17,6 +17,8 @@ void recovery_join(struct agent *a, bool caught_up);
 bool recovery_work(struct agent *a);
 time_ms recovery_deadline(const struct agent *a);
 
+/* Whether the node has not caught up since karctl restore. */
+bool recovery_is_marked(const struct agent *a);
 bool recovery_is_waiting(const struct agent *a);
 /* Whether the kernel has to stay as it is, and why. */
 bool recovery_pauses(const struct agent *a, struct err *ret_reason);

@@ -38,13 +38,31 @@ static struct value *undo(const struct agent *a, const struct baseline_entry *x)
         what("%.8s", ID_TEXT(&entry->revs[0]->change)));
 }
 
+/* Shared NIC settings, which the kept ones of this host override. */
+static bool is_overridden(const struct agent *a, const object_id *id, struct err *ret_reason)
+{
+    const struct object *o = a->kept->objects.n && !kept_is_alone(a) ? intent_get(a->intent, id)
+                                                                     : NULL;
+    if (!o || schema_kinds[o->kind].is_managed || !intent_on_node(a->intent, o, a->node) ||
+        !intent_get(rollback_intent(a), id) || intent_on_node(rollback_intent(a), o, a->node))
+        return false;
+    err_set(ret_reason, ERR_IN_USE, what("%s keeps its own settings for %s", a->node, o->name),
+        why("they come from its former cluster, and take precedence over shared settings"),
+        fix("import the kept objects on %s, or release them", a->node));
+    return true;
+}
+
 bool rollback_status(const struct agent *a, const object_id *id, enum object_state *ret_state,
     struct err *ret_reason, time_ms *ret_since)
 {
     const struct baseline *b = a->baseline;
     const struct baseline_entry *x = b->on_trial || b->rolled_back ? baseline_find(a, id) : NULL;
-    if (!x || x->state < BASELINE_ON_TRIAL)
-        return false;
+    if (!x || x->state < BASELINE_ON_TRIAL) {
+        if (!is_overridden(a, id, ret_reason))
+            return false;
+        *ret_state = OBJ_WAITING;
+        return true;
+    }
     if (x->state == BASELINE_ON_TRIAL) {
         *ret_state = OBJ_APPLYING;
         err_set(ret_reason, ERR_BUSY, what("checking that %s is still reachable", a->node), NULL,
@@ -310,6 +328,8 @@ static void render_all(struct agent *a)
 void rollback_start(struct agent *a)
 {
     struct baseline_entry *x;
+    intent_free(a->baseline->effective); /* made before the entries were counted */
+    a->baseline->effective = NULL;
     baseline_start(a);
     deferral_start(a);
     for (size_t i = 0; a->opt.restored && (x = baseline_each(a, BASELINE_ON_TRIAL, &i));)

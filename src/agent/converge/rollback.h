@@ -28,7 +28,8 @@ struct intent *rollback_apply(const struct agent *a, const struct intent *in);
 /* The intent that this node's kernel follows. Valid until the intent moves. */
 const struct intent *rollback_intent(const struct agent *a);
 
-/* Whether the object is on trial or rolled back; then its state, reason and wall time. */
+/* Whether the object is on trial, rolled back or overridden by a kept one; then its state, reason
+ * and wall time. */
 bool rollback_status(const struct agent *a, const object_id *id, enum object_state *ret_state,
     struct err *ret_reason, time_ms *ret_since);
 /* Rolled-back objects that the intent does not place on this node, such as deleted ones, as entries

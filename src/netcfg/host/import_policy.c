@@ -3,8 +3,10 @@
  * They belong to no interface, and VPN clients, container networks and fail2ban add their own. Only
  * those are imported that a network manager added, or that concern an imported interface. */
 #include <linux/fib_rules.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "netcfg/host/floating.h"
 #include "netcfg/host/import_parts.h"
 #include "netcfg/rows/policy.h"
@@ -39,6 +41,38 @@ static bool is_imported(const struct importer *im, const char *link)
     return map_get_str(&im->specs, link) != NULL;
 }
 
+/* Whether a line of ifupdown's may have added the rule: by its priority, if the line has one. */
+static bool line_adds_rule(const char *line, const struct netrule *x)
+{
+    static const char *const keys[] = {" pri", " pref", " order"};
+    if (strstr(line, " rule a") == NULL && strstr(line, " ru a") == NULL)
+        return false;
+    for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
+        const char *key = strstr(line, keys[i]);
+        if (key != NULL)
+            return strtoul(key + 1 + strcspn(key + 1, " \t"), NULL, 0) == x->priority;
+    }
+    const char *mark = strstr(line, " fwmark ");
+    return mark != NULL ? x->mask != 0 && strtoul(mark + strlen(" fwmark "), NULL, 0) == x->mark
+                        : x->suppress != 0 && strstr(line, " suppress_") != NULL;
+}
+
+static bool is_in_files(const struct host_files *files, const struct netrule *x)
+{
+    bool found = false;
+    if (x->from.len > 0 || x->to.len > 0) /* then its address is in the files */
+        return false;
+    for (size_t i = 0; i < files->n; i++) {
+        const char *p = strstr(files->v[i].path, "/network/") != NULL ? files->v[i].text : "";
+        for (size_t n; !found && *p; p += n + (p[n] != '\0')) {
+            char *line = mem_strndup(p, n = strcspn(p, "\n"));
+            found = line_adds_rule(line, x);
+            free(line);
+        }
+    }
+    return found;
+}
+
 static bool is_hosts_rule(const struct importer *im, const struct netrule *x)
 {
     bool is = x->proto == RTPROT_STATIC || is_imported(im, x->iif) || is_imported(im, x->oif) ||
@@ -46,7 +80,7 @@ static bool is_hosts_rule(const struct importer *im, const struct netrule *x)
               address_is_declared(&im->declared, &x->to.ip);
     for (size_t i = 0; !is && x->table != TABLE_MAIN && i < im->s->routes.n; i++)
         is = im->s->routes.v[i].table == x->table && is_imported(im, im->s->routes.v[i].link);
-    return is && x->proto <= RTPROT_STATIC;
+    return x->proto <= RTPROT_STATIC && (is || is_in_files(im->host->files, x));
 }
 
 static struct value *rule_spec(const struct netrule *x)
@@ -86,6 +120,21 @@ static const char *rule_refusal(const struct netrule *x)
     return NULL;
 }
 
+/* kar's copy of a rule comes behind all others of its priority. The rules are sorted by it. */
+static void note_order(struct importer *im, const struct netrule *x, const char *text)
+{
+    const struct netrule *y = x, *end = VEC_END(&im->s->rules);
+    while (y > im->s->rules.v && y[-1].family == x->family && y[-1].priority == x->priority)
+        y--;
+    for (; y < end && y->family == x->family && y->priority == x->priority; y++)
+        if (y->proto != NET_PROTO && (y->action != x->action || y->table != x->table) &&
+            !is_hosts_rule(im, y)) {
+            import_omit(im, NULL, what("the position of %s", text),
+                "another program has a rule with the same priority, which would come first");
+            return;
+        }
+}
+
 static void import_rules(struct importer *im)
 {
     struct map seen = MAP_INIT; /* copies differ only in their protocol */
@@ -95,9 +144,13 @@ static void import_rules(struct importer *im)
         if (x->proto == NET_PROTO)
             continue;
         netrule_format(x, text);
-        if (!is_hosts_rule(im, x))
+        bool is_hosts = is_hosts_rule(im, x);
+        if (is_hosts)
+            note_order(im, x, text);
+        if (!is_hosts)
             import_skip(im, NULL, text,
-                "it concerns no imported interface, and is left to the program that added it");
+                "the network manager does not configure it, so it is left to the program that "
+                "added it");
         else if (rule_refusal(x) != NULL)
             import_omit(im, NULL, text, rule_refusal(x));
         else if (!map_set_str(&seen, text, im))

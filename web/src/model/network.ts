@@ -121,7 +121,8 @@ export class Network {
       const item = this.find(port, node);
       if (item && presence === "running") item.guestNodes = [...(item.guestNodes ?? []), node];
       if (item) Object.assign(item, { vm: item.vm ?? vm, connected: connected || !!item.connected });
-      else if (foreign && on && this.find(on, node)) this.#add({ ...localItem("port", port, node), carriers: [on], vm, connected });
+      else if (foreign && on && this.find(on, node))
+        this.#add({ ...localItem("port", port, node), carriers: [on], vm, connected });
     }
     for (const nic of nics) {
       const item = this.#findOrAddNic(nic.name, nic.node);
