@@ -552,7 +552,7 @@ step_depart() {
     fi
 }
 
-# The kernel keeps what a node had when it left, so the host is reinstalled.
+# A node that left keeps its network, in the kernel and in its database, so the host is reinstalled.
 host_reset() { # number
     local name
     node_kill "$1" || died+="n$1 "
@@ -562,6 +562,7 @@ host_reset() { # number
     for name in eth1 eth2; do
         ip -n "n$1" -batch - <<<"link set $name up mtu 1500"$'\n'"address flush dev $name scope global"
     done
+    rm "$LAB_DIR/n$1/var/lib/kard/kard.mdb"*
     node_start "$1"
     node_ready "$1"
 }

@@ -46,5 +46,14 @@ check_has "but not during a pause" "$(entries)" $mac
 node 1 node resume >/dev/null
 until_none "a dispute is reported" not_disputed
 until_none "the entry goes when the other program stops" entries
+
+# --- leaving cuts off only the guests of overlays ---
+
+node 1 overlay delete pair --yes >/dev/null 2>&1 && node 2 switch create lan >/dev/null
+for on in lan blue; do
+    node 2 port create "on-$on" --node n2 --switch $on --type veth >/dev/null && ip -n n2 link set "on-$on-gst" up
+    until_none "the guest on $on runs" lacks LOWER_UP ip -n n2 link show "on-$on"
+done
+check "and says so" "$(node 2 leave 2>&1 | grep -o "deletes port on-[a-z]*")" "deletes port on-blue"
 check_none "no faults in the logs" nodes_log_faults
 lab_end

@@ -156,6 +156,7 @@ must() { node 1 "$@"; }
 new_token() { token=$(node 1 token create -o name); }
 healthy() { nodes_settle "$patience" && wait_until eval 'node 1 status'; }
 network() {
+    ! node 1 rule show second || delete_all || return # its gateway does not exist
     ! node 1 loopback show vtep || delete_all || return # the routed fabric has another overlay blue
     must apply -f net.yaml --yes --timeout 5m
 }
@@ -163,7 +164,7 @@ delete_all() {
     local kind id
     while read -r kind id; do
         must "$kind" delete "$id" --yes --force --timeout 5m </dev/null || return
-    done < <(for kind in port switch overlay route loopback vlan bond; do node 1 $kind list -o json; done |
+    done < <(for kind in port switch overlay rule route loopback vlan bond; do node 1 $kind list -o json; done |
         gojq -r '.[] | "\(.kind) \(.id)"')
 }
 guest() {
@@ -191,8 +192,8 @@ spines() { # this namespace stands for both
 parses() {
     bash -n <<<"$command" || return
     [[ $command == karctl\ * ]] || return 0
-    KARD_SOCKET=$LAB_DIR/none bash -c "$command" >"$LAB_DIR/out" 2>&1 </dev/null
-    [ $? = 4 ] || cat "$LAB_DIR/out" # it got as far as connecting
+    env -u KARD_ROOT KARD_SOCKET=$LAB_DIR/none bash -c "$command" >"$LAB_DIR/out" 2>&1 </dev/null
+    [ $? = 4 ] || grep -qE 'does not use the agent.s socket' "$LAB_DIR/out" || cat "$LAB_DIR/out" # it got as far as connecting
 }
 
 run() { # sets $code

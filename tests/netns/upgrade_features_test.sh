@@ -37,7 +37,9 @@ upgrade() { # number
     node_ready "$1"
     nodes_settle 120
     check "the cluster is in sync after n$1" "$nodes_lack" ""
+    until_none "n1 knows the version of n$1" lacks " $("$KARD" --version | awk '{ print $2 }')" version_row "$1"
 }
+version_row() { node 1 node list -o wide | grep "^n$1 "; }
 refused() { # karctl's arguments
     check_has "$* waits for n3" "$(node 1 "$@" --yes 2>&1)" "upgrade kar on n3"
 }

@@ -263,7 +263,7 @@ void draft_preview(
     value_set(d->node, "risks", risks_find(a, d, &plan, host));
     if (a->opt.probe && value_get(d->node, "risks"))
         value_set_int(d->node, "check_ms", guard_plan_duration(&plan, host, &desired));
-    value_set(d->node, "unplugged", removes_self(a, d) ? NULL : unplugged_find(a, d, host));
+    value_set(d->node, "unplugged", unplugged_find(a, d, host, removes_self(a, d)));
     if (pause_is(a, d->after, draft_self(a, d), &paused)) {
         value_set_text(d->node, "state", object_state_text(OBJ_WAITING));
         value_set(d->node, "reason", err_to_value(&paused));

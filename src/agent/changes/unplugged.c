@@ -6,6 +6,7 @@
 #include "agent/converge/presence.h"
 #include "agent/converge/vale.h"
 #include "base/yield.h"
+#include "intent/host_network.h"
 #include "vale/layout.h"
 
 /* A TAP has a carrier while a process holds it, a veth while its peer is up. */
@@ -65,21 +66,37 @@ static struct value *entry_add(
     return v;
 }
 
+/* The set of the objects that this node keeps when it leaves. */
+static struct map kept_ids(const struct agent *a)
+{
+    struct object_list own = {0}, others = {0};
+    struct map ids = MAP_INIT;
+    static char present;
+    host_network_of(a->intent, a->node, &own, &others);
+    for (size_t i = 0; i < own.n; i++)
+        map_set(&ids, own.v[i]->id.b, ID_BYTES, &present);
+    object_list_done(&own);
+    object_list_done(&others);
+    return ids;
+}
+
 struct value *unplugged_find(
-    const struct agent *a, const struct draft *d, const struct netstate *actual)
+    const struct agent *a, const struct draft *d, const struct netstate *actual, bool leaves)
 {
     struct value *list = NULL;
+    struct map kept = leaves ? kept_ids(a) : MAP_INIT;
     for (size_t i = 0; i < d->change->ops_n; i++) {
         yield();
         const struct object *was = intent_get(a->intent, &d->change->ops[i].object->id);
-        if (!was || was->kind != KIND_PORT || !intent_on_node(a->intent, was, a->node) ||
-            !is_running(a, was, actual))
+        if (!was || was->kind != KIND_PORT || map_get(&kept, was->id.b, ID_BYTES) ||
+            !intent_on_node(a->intent, was, a->node) || !is_running(a, was, actual))
             continue;
         const char *action = action_of(a, d, was), *name = object_text(was, "owner", NULL);
         if (action)
             entry_add(&list, was->name,
                 name ? name : a->opt.host->vm_of(a->opt.host->ctx, was->name), action);
     }
+    map_done(&kept);
     return list;
 }
 

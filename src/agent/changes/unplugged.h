@@ -4,9 +4,10 @@
 
 #include "agent/changes/draft.h"
 
-/* On this node: [{port, name?, action: "delete"|"move"}], the caller's; NULL: none. */
+/* On this node: [{port, name?, action: "delete"|"move"}], the caller's; NULL: none.
+ * leaves: the change removes this node. */
 struct value *unplugged_find(
-    const struct agent *a, const struct draft *d, const struct netstate *actual);
+    const struct agent *a, const struct draft *d, const struct netstate *actual, bool leaves);
 /* Moves `unplugged` of each of a plan's nodes, which are untrusted, into one list, with `node`. The
  * caller's; NULL: none. */
 struct value *unplugged_gather(struct value *nodes);

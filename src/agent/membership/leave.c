@@ -185,29 +185,36 @@ static void on_wiped(void *ctx, int result, const struct err *e)
     deferred_reply_done(x, v);
 }
 
-/* Ends `x` when nothing of the cluster is left in the store. */
-static void wipe(struct agent *a, struct deferred_reply *x)
+static void on_flushed(void *ctx, int result, const struct err *failure)
 {
+    struct agent *a = deferred_reply_agent(ctx);
     struct store_batch b = {0};
-    struct err e = {0};
-    int r = 0;
-    for (int t = 0; r == 0 && t < STORE_TABLES; t++) {
+    struct err e = failure ? *failure : (struct err){0};
+    if (result == 0 && a->closing)
+        result = err_set(&e, ERR_BUSY, what("the agent is shutting down"), NULL, NULL);
+    for (int t = 0; result == 0 && t < STORE_TABLES; t++) {
         struct wipe w = {&b, (enum store_table)t, a->kept->node != NULL};
-        r = a->store->ops->each(a->store, w.table, NULL, 0, wipe_record, &w, &e);
+        result = a->store->ops->each(a->store, w.table, NULL, 0, wipe_record, &w, &e);
     }
-    a->join.until = TIME_NEVER;
-    a->join.deferred_reply = NULL;
-    if (r < 0) {
+    if (result < 0) {
         store_batch_done(&b);
-        stay(a);
-        deferred_reply_fail(x, &e);
+        on_wiped(ctx, result, &e);
         return;
     }
     agent_pause_put(a, &b);
     kept_put(a, &b);
+    a->store->ops->commit(a->store, &b, on_wiped, ctx);
+}
+
+/* Ends `x` when nothing of the cluster is left in the store. Records cannot be listed until they
+ * are committed, so an empty commit first waits for those under way. */
+static void wipe(struct agent *a, struct deferred_reply *x)
+{
+    a->join.until = TIME_NEVER;
+    a->join.deferred_reply = NULL;
     a->join.wiping = true;
     deferred_reply_is_committed(x);
-    a->store->ops->commit(a->store, &b, on_wiped, x);
+    a->store->ops->commit(a->store, &(struct store_batch){0}, on_flushed, x);
 }
 
 /* --- leaving ---------------------------------------------------------------------------------- */

@@ -45,7 +45,8 @@ static int discard_list(struct kernel_nl *k, uint32_t of, struct err *e)
 {
     int r = 0;
     (void)of;
-    for (uint8_t family = 4; family <= (k->features.has[KF_IPV6] ? 6 : 4); family += 2) {
+    const uint8_t last = k->features.has[KF_IPV6] ? 6 : 4;
+    for (uint8_t family = 4; family <= last; family += 2) {
         for (size_t i = 0; r == 0 && i < ARRAY_LEN(protocols); i++) {
             const struct netdiscard filter = {.dst.ip.family = family, .proto = protocols[i]};
             r = rows_ask(k, ROW_DISCARD, 0, discard_message(RTM_GETROUTE, 0, &filter), e);

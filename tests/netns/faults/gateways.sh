@@ -27,9 +27,9 @@ rolled_back=(packets="n2 203.0.113.1" why=198.51.100.2 "cause=cut the node off f
     metric='^kar_object_not_active.*"eth1"' alert=KarObjectDown "offer=correct or undo the change"
     inject="node 1 nic set eth1 --node n2 --gateway 198.51.100.252 --yes --no-wait")
 fault rolled_back_undone "${rolled_back[@]}" action=undo-rolled-back fix="take_action undo-rolled-back"
-fault rolled_back_forced "${rolled_back[@]}" action=force-change \
-    fix="router add 198.51.100.252/24 && take_action force-change" \
-    teardown="must 1 nic set eth1 --node n2 --gateway 198.51.100.254 && router delete 198.51.100.252/24"
+fault rolled_back_forced "${rolled_back[@]/.252/.251}" action=force-change \
+    fix="router add 198.51.100.251/24 && take_action force-change" \
+    teardown="must 1 nic set eth1 --node n2 --gateway 198.51.100.254 && router delete 198.51.100.251/24"
 fault rolled_back_retried "${rolled_back[@]}" action=retry-change \
     fix="router add 198.51.100.252/24 && take_action retry-change" \
     teardown="must 1 nic set eth1 --node n2 --gateway 198.51.100.254 && router delete 198.51.100.252/24"

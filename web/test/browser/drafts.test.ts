@@ -146,5 +146,14 @@ story(
         await inspect(kind.replace(" ", "-"));
       }
     },
+
+    async "a policy rule is created from its list"({ user, page, lab }) {
+      await page.goto(new URL("#/interfaces?list=Rules", page.url()).href);
+      await user.click(/^New .*rule/);
+      await user.fill({ Name: "second", Priority: "100", Source: "10.20.0.0/16" });
+      await user.inspect("form-rule");
+      await user.click(/^Apply/);
+      await eventually(async () => assert.match(await lab.exec("n1", "ip", "rule"), /100:\s+from 10.20.0.0/));
+    },
   },
 );
