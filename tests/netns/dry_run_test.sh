@@ -7,7 +7,7 @@
 # test: netns 30s 60%
 # test.fresh: netnslong 200s 100% --fresh 30
 # test.vm: kernel 400s 100% --fresh 4
-# needs: bond vlan vlan_filtering
+# needs: bond dummy vlan vlan_filtering
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/scenarios.sh"
@@ -29,6 +29,11 @@ route add fd00:8::/48 via fd00:1::fe proto bgp
 link add foreign up type vxlan id 77 dstport 4789' || exit 1
     kard_start
     karctl init --node n1 >/dev/null || exit 1
+    if [ -n "${KAR_HOST_LACKS_ONLY:-}" ]; then
+        check_has "a link-local endpoint on a loopback" "$(karctl plan -f - 2>&1 <<<'{kind: loopback, name: vtep, spec: {address: ["fe80::1/128"]}}
+---
+{kind: overlay, name: blue, spec: {underlay: vtep}}')" "has a link-local address"
+    fi
     python3 -B "$here/../lifecycle/dry_run.py" "$KARD_ROOT/run/kard/kard.sock" "$seed" "${changes:-100}"
     check "seed $seed" $? 0
     lab_end

@@ -126,6 +126,11 @@ static bool find_underlay(
             why("%s requires a static address for its endpoint", TITLE_OF(o)),
             offer(fix("give %s a static address on %s", e->under, node),
                 address_action(r->in, e, live)));
+    if (ret->routed && ret->local.family == 6 && ip_is_link_local(&ret->local))
+        return render_note(r, o, RENDER_BLOCKED, ERR_FIELD_RANGE,
+            what("the endpoint of %s on %s has a link-local address", TITLE_OF(o), node),
+            why("%s is a loopback, whose address must be routable", e->under),
+            fix("give %s a global or unique local address as its first one", e->under));
     return true;
 }
 

@@ -284,6 +284,33 @@ static void check_hop_routes(
     }
 }
 
+/* The best route to an IPv6 next hop with onlink must be the default route, or use its link. */
+static void check_hop_onlink(
+    const struct after *s, const struct item *route, const struct nethop *h)
+{
+    const struct item *found = NULL, *x;
+    for (struct prefix p = single(&h->via); p.len > 0 && found == NULL; p.len--) {
+        found = index_find(&s->subnets, p);
+        if (has_link(found, h->link))
+            return;
+        for (x = index_find(&s->routes, p); x != NULL; x = x->next) {
+            if (x->row == route->row || ((const struct netroute *)x->row)->table != TABLE_MAIN)
+                continue;
+            if (strcmp(link_of(x), h->link) == 0)
+                return;
+            found = x;
+        }
+        for (x = index_find(&s->discards, p); x != NULL && found == NULL; x = x->next)
+            if (((const struct netdiscard *)x->row)->table == TABLE_MAIN)
+                found = x;
+    }
+    if (found != NULL)
+        refuse_hop(s, route, found, h,
+            link_of(found)[0] ? why("the node routes it through %s", link_of(found))
+                              : "a route discards packets to it",
+            fix("choose another next hop, or give %s an address in its subnet", h->link));
+}
+
 static void check_hops(const struct after *s, const struct item *x)
 {
     const struct netroute *r = x->row;
@@ -293,6 +320,8 @@ static void check_hops(const struct after *s, const struct item *x)
         if (h.via.family == 0)
             continue;
         check_hop_address(s, x, &h);
+        if (h.onlink && h.via.family == 6 && !ip_is_link_local(&h.via) && r->proto == NET_PROTO)
+            check_hop_onlink(s, x, &h);
         if (h.onlink || (h.via.family == 6 && ip_is_link_local(&h.via)))
             continue;
         check_hop_rules(s, x, &h);
