@@ -164,8 +164,7 @@ static struct intent *proven_intent(struct agent *a)
     return proven;
 }
 
-/* Guests know their gateway by its MAC address, which would be generated anew in another cluster.
- */
+/* Guests cache their gateway's MAC address, and another cluster would generate a different one. */
 static void pin_mac(const struct agent *a, struct object *o)
 {
     const struct netstate *actual = converge_last_actual(a);
