@@ -72,6 +72,7 @@ def interfaces_file(layout):
         lines += [f"    gateway {via}" for via in (interface.gateway, interface.gateway6) if via]
         if interface.port:
             lines += [f"    bridge-ports {interface.port}", "    bridge-stp off", "    bridge-fd 0"]
+        # After a release, ifup runs again and finds the routes and rules present.
         lines += [f"    post-up {command} || true" for command in route_commands(interface)]
     return "\n".join(lines) + "\n"
 
