@@ -50,7 +50,7 @@ static void settle(struct test_agent *t)
         while (agent_work(t->agent))
             moment(t);
         time_ms at = agent_deadline(t->agent);
-        if (reconcile_converged(t->agent->converge->reconcile) && converge_is_quiet(t->agent))
+        if (converge_is_converged(t->agent) && converge_is_quiet(t->agent))
             return;
         struct pollfd p = {.fd = t->kernel_real->fd(t->kernel), .events = POLLIN};
         time_ms ms = at == TIME_NEVER ? 100 : at > t->now ? at - t->now : 0;
@@ -115,7 +115,7 @@ static void want(struct test_agent *t)
         .docs = docs, .message = "", .author = "bench", .yes = true, .timeout_ms = 600000};
     api->change(api->ctx, &ask, &sink);
     settle(t);
-    if (!done || reconcile_actual(t->agent->converge->reconcile)->links.n < 2 * PAIRS)
+    if (!done || converge_last_actual(t->agent)->links.n < 2 * PAIRS)
         WORLD_FAIL("the links are not there");
 }
 

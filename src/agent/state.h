@@ -162,6 +162,8 @@ struct agent {
 
     struct converge *converge;                       /* converge/converge.h */
     struct netstate *address_record;                 /* converge/address_record.h */
+    struct boot *boot;                               /* converge/boot.c */
+    struct repair_log *repair_log;                   /* converge/repair_log.c */
     struct kept *kept;                               /* converge/kept.h */
     struct recovery *recovery;                       /* converge/recovery.c */
     struct encryption *encryption;                   /* converge/encryption.c */

@@ -197,7 +197,7 @@ static void ip_of(void *ctx, const char *ip)
 }
 
 /* Takes the remaining steps. Returns whether the scope is still small and complete. */
-static bool walk_end(struct walk *w)
+static enum scope_limit walk_end(struct walk *w)
 {
     while (w->steps.n && w->ret->ids.n <= SCOPE_OBJECTS_MAX) {
         const struct step s = w->steps.v[--w->steps.n];
@@ -205,7 +205,9 @@ static bool walk_end(struct walk *w)
     }
     map_done(&w->seen);
     free(w->steps.v);
-    return !w->is_unbounded && w->ret->ids.n <= SCOPE_OBJECTS_MAX;
+    if (w->is_unbounded)
+        return NO_SCOPE_TENANTS;
+    return w->ret->ids.n <= SCOPE_OBJECTS_MAX ? SCOPE_FOUND : NO_SCOPE_SIZE;
 }
 
 struct sharing {
@@ -387,14 +389,19 @@ static bool is_rendered_everywhere(const struct intent *in, const struct object 
            (value_get(o->spec, "shared") || port_firewalls_of(in, o).filters_in);
 }
 
-static bool is_incremental(const struct intent *in, const struct object *o)
+static enum scope_limit object_limit(const struct intent *in, const struct object *o)
 {
-    bool incremental = is_scoped(o) && !may_affect_tenants(in, o) &&
-                       !(K_TUNNELS & 1u << o->kind && depends_on_routes(in, o));
     const char *node;
-    for (size_t i = 0; incremental && (node = intent_each_node_of(in, o, &i));)
-        incremental = !moves_ways(in, o, node) && !shares_default_route(in, o, node);
-    return incremental;
+    if (!is_scoped(o))
+        return K_INCREMENTAL & 1u << o->kind ? NO_SCOPE_FIELD : NO_SCOPE_KIND;
+    if (may_affect_tenants(in, o))
+        return NO_SCOPE_TENANTS;
+    if (K_TUNNELS & 1u << o->kind && depends_on_routes(in, o))
+        return NO_SCOPE_ROUTING;
+    for (size_t i = 0; (node = intent_each_node_of(in, o, &i));)
+        if (moves_ways(in, o, node) || shares_default_route(in, o, node))
+            return NO_SCOPE_ROUTING;
+    return SCOPE_FOUND;
 }
 
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node)
@@ -405,34 +412,36 @@ bool intent_is_elsewhere(const struct intent *in, const struct object *o, const 
 }
 
 /* here: the node that will render the scope; may be NULL. */
-static bool scope_object(const struct intent *in, const struct ledger *l, const struct object *o,
-    const char *here, struct change_scope *ret)
+static enum scope_limit scope_object(const struct intent *in, const struct ledger *l,
+    const struct object *o, const char *here, struct change_scope *ret)
 {
     const char *node;
     size_t nodes = 0;
-    bool incremental = is_incremental(in, o);
-    for (size_t i = 0; incremental && (node = intent_each_node_of(in, o, &i)); nodes++) {
+    enum scope_limit limit = object_limit(in, o);
+    for (size_t i = 0; !limit && (node = intent_each_node_of(in, o, &i)); nodes++) {
         struct walk w = walk_on(in, l, node, ret);
         walk_from(&w, o);
-        incremental = walk_end(&w);
+        limit = walk_end(&w);
     }
-    if (incremental && here && !intent_on_node(in, o, here) && is_rendered_everywhere(in, o)) {
+    if (!limit && here && !intent_on_node(in, o, here) && is_rendered_everywhere(in, o)) {
         struct walk w = walk_on(in, l, here, ret);
         go_mentioned(&w, o, DOWN);
-        incremental = walk_end(&w);
+        limit = walk_end(&w);
     }
-    return incremental && nodes > 0; /* what stands nowhere may have its name anywhere */
+    /* The name of an object without nodes may be in use on any node. */
+    return limit || nodes > 0 ? limit : NO_SCOPE_PLACEMENT;
 }
 
-/* Every revision of what is there: another one may come to stand for it. */
-static bool scope_entry(const struct intent *in, const struct ledger *l, const object_id *id,
-    const char *here, struct change_scope *ret)
+/* Covers all revisions, since the change may put another one into effect. */
+static enum scope_limit scope_entry(const struct intent *in, const struct ledger *l,
+    const object_id *id, const char *here, struct change_scope *ret)
 {
     const struct entry *e = intent_entry(in, id);
-    for (size_t i = 0; e && i < e->revs_n; i++)
-        if (e->revs[i]->type == OP_PUT && !scope_object(in, l, e->revs[i]->object, here, ret))
-            return false;
-    return true;
+    enum scope_limit limit = SCOPE_FOUND;
+    for (size_t i = 0; !limit && e && i < e->revs_n; i++)
+        if (e->revs[i]->type == OP_PUT)
+            limit = scope_object(in, l, e->revs[i]->object, here, ret);
+    return limit;
 }
 
 /* The uplink that is an interface of the host, or a bond of such. */
@@ -540,29 +549,52 @@ static bool reaches_device_per_end(
     return false;
 }
 
-bool change_scope_find(const struct intent *in, const struct ledger *l, const struct change *c,
-    const char *here, struct change_scope *ret)
+static enum scope_limit op_limit(const struct intent *in, const struct op *op)
 {
-    bool incremental = c->ops_n > 0 && c->ops_n <= SCOPE_OPS_MAX && !may_be_too_many(in, c);
-    *ret = (struct change_scope){0};
-    for (size_t i = 0; incremental && i < c->ops_n; i++) {
-        const struct op *op = &c->ops[i];
-        object_id id = op->object->id;
-        incremental = op->claims != OP_CLAIMS_PROVISIONAL &&
-                      K_INCREMENTAL & 1u << op->object->kind &&
-                      !intent_superseded(in, op) && /* which a part would not know */
-                      !becomes_local(in, op) && scope_entry(in, l, &id, here, ret) &&
-                      !moves_host_rows(in, op) &&
-                      (op->type == OP_DELETE || scope_object(in, l, op->object, here, ret));
-        add(ret, &id);
-        if (incremental)
-            ret->changed[ret->changed_n++] = id;
+    if (op->claims == OP_CLAIMS_PROVISIONAL)
+        return NO_SCOPE_PROVISIONAL;
+    if (!(K_INCREMENTAL & 1u << op->object->kind))
+        return NO_SCOPE_KIND;
+    if (intent_superseded(in, op)) /* the intent of a scope has no history */
+        return NO_SCOPE_SUPERSEDED;
+    if (becomes_local(in, op))
+        return NO_SCOPE_PLACEMENT;
+    return moves_host_rows(in, op) ? NO_SCOPE_HOST_UPLINK : SCOPE_FOUND;
+}
+
+static enum scope_limit scope_change(const struct intent *in, const struct ledger *l,
+    const struct change *c, const char *here, struct change_scope *ret)
+{
+    if (c->ops_n == 0 || c->ops_n > SCOPE_OPS_MAX)
+        return NO_SCOPE_SIZE;
+    if (may_be_too_many(in, c))
+        return NO_SCOPE_SWITCH_LIMIT;
+    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+        enum scope_limit limit = op_limit(in, op);
+        if (!limit)
+            limit = scope_entry(in, l, &op->object->id, here, ret);
+        if (!limit && op->type != OP_DELETE)
+            limit = scope_object(in, l, op->object, here, ret);
+        if (limit)
+            return limit;
+        add(ret, &op->object->id);
+        ret->changed[ret->changed_n++] = op->object->id;
     }
-    incremental = incremental && !moves_ways_around(in, c, ret) && !reaches_vale(in, ret) &&
-                  !reaches_device_per_end(in, c, ret);
-    if (!incremental)
+    if (moves_ways_around(in, c, ret))
+        return NO_SCOPE_ROUTING;
+    if (reaches_vale(in, ret))
+        return NO_SCOPE_FAST_SWITCH;
+    return reaches_device_per_end(in, c, ret) ? NO_SCOPE_DEVICE_PER_ENDPOINT : SCOPE_FOUND;
+}
+
+enum scope_limit change_scope_find(const struct intent *in, const struct ledger *l,
+    const struct change *c, const char *here, struct change_scope *ret)
+{
+    *ret = (struct change_scope){0};
+    enum scope_limit limit = scope_change(in, l, c, here, ret);
+    if (limit)
         change_scope_done(ret);
-    return incremental;
+    return limit;
 }
 
 void change_scope_done(struct change_scope *a)

@@ -8,6 +8,7 @@
 
 #include "base/map.h"
 #include "intent/ledger.h"
+#include "intent/scope_limit.h"
 
 enum { SCOPE_OPS_MAX = 64, SCOPE_OBJECTS_MAX = 4096 };
 
@@ -17,14 +18,12 @@ struct change_scope {
     size_t changed_n;
 };
 
-/* Around what a change touches, on the nodes where that stands, before it or after: all that have
- * or name one of its names; what it hangs on, with all that hangs there, too, and what is below;
- * who has its VLAN tag, one of its addresses or one of its claims. false: it may reach further, so
- * that everything has to be looked at; then ret is empty. `here` is the node that will render the
- * scope, or NULL. ret is the caller's (change_scope_done).
- */
-bool change_scope_find(const struct intent *in, const struct ledger *l, const struct change *c,
-    const char *here, struct change_scope *ret);
+/* Finds the objects related to those of a change, on their nodes before and after it: those that
+ * have or refer to one of their names; their parents, with everything attached to or below these;
+ * and those that share a VLAN tag, an address or a claim. `here` is the node that will render the
+ * scope, or NULL. ret is the caller's (change_scope_done), and empty unless the scope is found. */
+enum scope_limit change_scope_find(const struct intent *in, const struct ledger *l,
+    const struct change *c, const char *here, struct change_scope *ret);
 void change_scope_done(struct change_scope *a);
 /* Whether the node has nothing to do with the object, which stands on another one. */
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node);

@@ -261,7 +261,7 @@ static void vale_hears(struct agent *a, const struct agent_event *ev)
 static void taken_hears(struct agent *a, const struct agent_event *ev)
 {
     (void)ev;
-    converge_look_again(a);
+    converge_look_again(a, FULL_HOST_ADDRESSES);
 }
 
 static void jobs_hear(struct agent *a, const struct agent_event *ev)
@@ -389,18 +389,22 @@ static const struct part parts[] = {
         .deadline = baseline_deadline,
         .done = baseline_done},
     {.make = converge_make,
-        .load = hostrows_load,
+        .load = converge_load,
         .work = converge_work,
         .deadline = converge_deadline,
         .done = converge_done},
-    {.load = repair_log_load},
+    {.make = repair_log_make, .load = repair_log_load},
     {.make = address_record_make, .load = address_record_load, .done = address_record_done},
     {.make = detached_make, .load = detached_load, .done = detached_done},
     {.make = firewall_make,
         .work = firewall_work,
         .deadline = firewall_deadline,
         .done = firewall_done},
-    {.load = boot_load, .work = boot_work, .deadline = boot_deadline},
+    {.make = boot_make,
+        .done = boot_done,
+        .load = boot_load,
+        .work = boot_work,
+        .deadline = boot_deadline},
     {.work = deferral_work, .deadline = deferral_deadline},
     {.make = guard_make, .work = guard_work, .deadline = guard_deadline, .stop = guard_stop},
     {.make = agent_vale_make, .work = agent_vale_work, .done = agent_vale_done},
@@ -597,9 +601,4 @@ time_ms agent_deadline(const struct agent *a)
         at = due < at ? due : at;
     }
     return at;
-}
-
-bool agent_is_restored(const struct agent *a)
-{
-    return a->converge->restored;
 }

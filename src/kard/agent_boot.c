@@ -238,68 +238,11 @@ static int load_history(struct agent *a, struct err *e)
     return r < 0 ? r : load_table(a, STORE_CHANGES, load_change, e);
 }
 
-/* --- what was under way in the kernel --------------------------------------------------------- */
-
-static bool load_loan(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
-{
-    (void)key, (void)key_n;
-    struct load *l = ctx;
-    struct value *v = NULL;
-    struct loan loan;
-    l->r = value_from_msgpack(value, value_n, &v, &l->e);
-    if (l->r == 0)
-        l->r = loan_from_value(v, &loan, &l->e);
-    value_free(v);
-    if (l->r == 0)
-        borrowed_add(&l->a->converge->loans, &loan);
-    else
-        load_damaged(l, "a saved interface setting in the database");
-    return l->r == 0;
-}
-
-struct load_journal {
-    struct load load; /* first: the same context */
-    struct plan undo;
-    bool found;
-};
-
-static bool load_undo(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
-{
-    struct load_journal *j = ctx;
-    struct value *v = NULL;
-    if (key_n == 8)
-        j->load.a->converge->journal = get_be64(key);
-    plan_done(&j->undo);
-    j->undo = (struct plan){0};
-    j->load.r = value_from_msgpack(value, value_n, &v, &j->load.e);
-    if (j->load.r == 0)
-        j->load.r = plan_from_value(v, &j->undo, &j->load.e);
-    value_free(v);
-    j->found = j->load.r == 0;
-    return true; /* the last one counts */
-}
-
-/* An undo that another version wrote and that we cannot read is dropped with a line in the log: the
- * plan against the live kernel finds what is half built by its marks. */
-static int load_undos(struct agent *a, struct plan *ret_undo, bool *ret_found, struct err *e)
-{
-    struct load_journal j = {.load = {.a = a}};
-    int r = a->store->ops->each(a->store, STORE_JOURNAL, NULL, 0, load_undo, &j, e);
-    if (r == 0 && j.load.r < 0)
-        agent_log(
-            a, LOG_WARN, "the undo journal cannot be read (%s) and is ignored", j.load.e.what);
-    *ret_undo = j.undo;
-    *ret_found = j.found;
-    return r;
-}
-
 int agent_load(struct agent *a, struct err *e)
 {
     int r = load_identity(a, e);
     if (r == 0)
         r = load_history(a, e);
-    if (r == 0)
-        r = load_table(a, STORE_BORROWED, load_loan, e);
     if (r == 0)
         r = agent_parts_load(a, e);
     if (r < 0)
@@ -314,15 +257,9 @@ int agent_load(struct agent *a, struct err *e)
         return err_set(e, ERR_STORE_CORRUPT, what("the database has no object for this node"),
             why("no change creates node %s", ID_TEXT(&a->identity.self)),
             fix("restore the database from a backup"));
-    struct plan undo = {0};
-    bool found = false;
     r = agent_pause_load(a, e);
-    if (r < 0)
-        return r;
-    r = load_undos(a, &undo, &found, e);
     if (r == 0)
-        r = converge_start(a, found ? &undo : NULL, e);
-    plan_done(&undo);
+        r = converge_start(a, e);
     if (r == 0)
         agent_gossip_start(a);
     return r;

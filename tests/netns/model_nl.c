@@ -348,7 +348,7 @@ static bool ground_check(struct model *m, bool over)
     struct link_bytes now = {0};
     char difference[LINK_BYTES_TEXT] = "";
     bool good = true;
-    const struct netstate *desired = reconcile_desired(m->t.agent->converge->reconcile);
+    const struct netstate *desired = converge_desired(m->t.agent);
     link_bytes_read(&now);
     for (size_t i = 0; i < desired->links.n && good; i++)
         good = check_wanted(m, &now, &desired->links.v[i]);

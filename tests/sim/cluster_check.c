@@ -330,7 +330,7 @@ static bool check_plan(struct cnode *n)
     cnode_enter(n);
     n->t.kernel_real->dump(n->t.kernel, false, &s, NULL);
     converge_render(a, a->intent, a->ledger, a->verdicts, &s, &desired, &notes);
-    plan_make(&desired, &s, &a->converge->loans, &p);
+    plan_make(&desired, &s, converge_loans(a), &p);
     bool good = p.n == 0 || cluster_fail(n->c, "%s has still to do: %s (%s)", n->name,
                                 kop_format(&p.v[0], text), p.v[0].reason);
     good = good && check_waits(n, &notes);

@@ -30,7 +30,7 @@ static bool is_provisional(struct device d)
         return false;
     const struct agent *a = d.n->t.agent;
     if (d.n->dead || d.n->full || agent_paused(a) || !converge_at_rest(a) ||
-        !netstate_link(reconcile_desired(a->converge->reconcile), d.link->name))
+        !netstate_link(converge_desired(a), d.link->name))
         return true;
     const object_id *holder = ledger_vni_owner(a->ledger, (uint32_t)d.link->attr[NA_VX_ID].u);
     return !holder || ID_EQ(holder, &d.link->owner);

@@ -64,7 +64,7 @@ static void look_at_objects(struct story *s, struct cnode *n)
     for (size_t i = 0; (o = intent_each(a->intent, -1, &i)) != NULL;) {
         if (o->kind == KIND_CLUSTER || o->kind == KIND_NODE)
             continue;
-        enum object_state now = reconcile_status(a->converge->reconcile, &o->id, NULL, NULL);
+        enum object_state now = converge_state(a, &o->id, NULL, NULL);
         void *was = map_get(&s->seen[n->i].things, o->id.b, sizeof(o->id.b));
         if (was == (void *)(uintptr_t)(now + 1) || now == OBJ_APPLYING ||
             !intent_on_node(a->intent, o, a->node))

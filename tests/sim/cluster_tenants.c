@@ -10,24 +10,25 @@ const char *const tenant_event_names[TENANT_EVENTS] = {
     "routed ports on their own node", "ports with a firewall on other nodes"};
 unsigned tenant_events[TENANT_EVENTS];
 
-bool __real_scope_render_open(struct agent *a, const struct intent *before,
+enum render_reason __real_scope_render_open(struct agent *a, const struct intent *before,
     const struct ledger *held, const struct intent *after, const struct ledger *holds,
     bool accepted, struct scope_render *ret);
 __typeof__(__real_scope_render_open) __wrap_scope_render_open;
 
-bool __wrap_scope_render_open(struct agent *a, const struct intent *before,
+enum render_reason __wrap_scope_render_open(struct agent *a, const struct intent *before,
     const struct ledger *held, const struct intent *after, const struct ledger *holds,
     bool accepted, struct scope_render *ret)
 {
-    bool incremental = __real_scope_render_open(a, before, held, after, holds, accepted, ret);
+    enum render_reason reason = __real_scope_render_open(
+        a, before, held, after, holds, accepted, ret);
     const struct object *port = intent_each(after, KIND_PORT, &(size_t){0});
-    if (!incremental || !accepted || !port)
-        return incremental;
+    if (reason || !accepted || !port)
+        return reason;
     if (intent_on_node(after, port, a->node))
         tenant_events[TENANT_OWN_PORT] += port_router(after, port) != NULL;
     else
         tenant_events[TENANT_REMOTE_PORT] += !netstate_equal(&ret->before, &ret->after);
-    return incremental;
+    return reason;
 }
 
 static unsigned below(struct cluster *c, uint64_t n)

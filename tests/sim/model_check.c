@@ -3,6 +3,7 @@
 
 #include "agent/change_log.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/converge_inner.h"
 #include "base/time.h"
 #include "export_check.h"
 #include "model.h"
@@ -23,19 +24,19 @@ bool model_settle(struct model *m)
     model_work(m);
     for (int i = 0; i < SETTLE_ROUNDS && m->failure[0] == '\0'; i++) {
         time_ms at = agent_deadline(m->t.agent);
-        if (at == TIME_NEVER && reconcile_converged(m->t.agent->converge->reconcile))
+        if (at == TIME_NEVER && converge_is_converged(m->t.agent))
             return true;
         model_wait(m, at == TIME_NEVER ? 1000 : at - m->t.now);
     }
     struct buf b = BUF_INIT;
-    const struct plan *p = reconcile_pending(m->t.agent->converge->reconcile);
+    const struct plan *p = converge_pending(m->t.agent);
     char text[KOP_TEXT];
     for (size_t i = 0; i < p->n && i < 4; i++)
         buf_printf(&b, "; %s", kop_format(&p->v[i], text));
     const struct object *o;
     for (size_t i = 0; (o = intent_each(m->t.agent->intent, -1, &i)) != NULL;) {
         struct err why = {0};
-        enum object_state s = reconcile_status(m->t.agent->converge->reconcile, &o->id, &why, NULL);
+        enum object_state s = converge_state(m->t.agent, &o->id, &why, NULL);
         if (s == OBJ_FAILED || s == OBJ_CONTESTED)
             buf_printf(&b, "; %s %s: %s", o->name, object_state_text(s), why.what);
     }
@@ -69,7 +70,7 @@ void foreign_apply(struct model *m, const struct kop *op)
 
 bool model_lent(const struct model *m, const char *link, enum netattr a)
 {
-    return borrowed_find(&m->t.agent->converge->loans, link, a) != NULL ||
+    return borrowed_find(converge_loans(m->t.agent), link, a) != NULL ||
            borrowed_find(&m->t.agent->converge->loans_new, link, a) != NULL;
 }
 
@@ -118,9 +119,9 @@ static bool check_plan(struct model *m, const struct netstate *s)
     struct render_notes notes;
     struct plan p;
     converge_render(a, a->intent, a->ledger, a->verdicts, s, &desired, &notes);
-    plan_make(&desired, s, &a->converge->loans, &p);
+    plan_make(&desired, s, converge_loans(a), &p);
     char text[KOP_TEXT];
-    if (!netstate_equal(&desired, reconcile_desired(a->converge->reconcile)))
+    if (!netstate_equal(&desired, converge_desired(a)))
         model_fail(m, "what is wanted was rendered from a host that is no more");
     bool good = p.n == 0 || model_fail(m, "at rest, and still to do: %s (%s)",
                                 kop_format(&p.v[0], text), p.v[0].reason);
@@ -190,8 +191,7 @@ static bool check_whole(struct model *m, const struct netstate *s)
         const struct netlink *device = link_of(s, o, ""), *bridge = link_of(s, o, "sw");
         if (device == NULL && bridge != NULL && !has_ports(s, bridge))
             return model_fail(m, "overlay %s is half there: its switch alone", o->name);
-        bool blocked = reconcile_status(m->t.agent->converge->reconcile, &o->id, NULL, NULL) ==
-                       OBJ_BLOCKED;
+        bool blocked = converge_state(m->t.agent, &o->id, NULL, NULL) == OBJ_BLOCKED;
         if (device != NULL && bridge == NULL && !blocked && !leads_out(m->t.agent->intent, o))
             return model_fail(m, "overlay %s is half there: its device alone", o->name);
     }

@@ -88,7 +88,7 @@ static void step_rename(struct model *m)
     struct err why;
     if (!model_settle(m))
         return;
-    m->t.agent->converge->stale_desired = true; /* as any change does */
+    converge_invalidate(m->t.agent, FULL_KIND); /* as any change does */
     if (!model_settle(m))
         return;
     struct netstate before = model_kernel(m);

@@ -117,7 +117,7 @@ void agent_moved(struct agent *a, bool nodes_changed)
 {
     nodes_changed |= introductions_end(a);
     if (nodes_changed) {
-        incremental_invalidate(a);
+        incremental_invalidate(a, FULL_NODES);
         agent_ledger_members(a);
         members_refresh(a->members, a->intent, a->ledger, &a->identity.cluster);
         agent_name_read(a);

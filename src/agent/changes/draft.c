@@ -143,7 +143,8 @@ static void after_whole(const struct agent *a, struct draft *d)
 static void after_make(const struct agent *a, struct draft *d)
 {
     struct change_scope scope;
-    if (!change_scope_find(a->intent, a->ledger, d->change, a->node, &scope)) {
+    d->scope_limit = change_scope_find(a->intent, a->ledger, d->change, a->node, &scope);
+    if (d->scope_limit) {
         after_whole(a, d);
         return;
     }
@@ -417,7 +418,7 @@ static void compare(struct agent *a, const struct draft *d, size_t errs, size_t 
         if (x->node)
             value_to_json(x->node, 0, &texts[i]);
     }
-    bool moved = !a->converge->fresh_actual; /* the kernel, between the two */
+    bool moved = !converge_is_current(a); /* the kernel, between the two */
     if (!moved && strcmp(buf_cstr(&texts[0]), buf_cstr(&texts[1])) != 0) {
         fprintf(stderr, "incremental:\n%s\nfull:\n%s\n", buf_cstr(&texts[0]), buf_cstr(&texts[1]));
         abort();
@@ -435,8 +436,12 @@ int draft_kernel(struct agent *a, struct draft *d)
     const struct netstate *actual;
     struct err e = {0};
     size_t errs = d->errs.n, warnings = d->warnings.n;
-    if (d->before && converge_actual(a, &actual, &e) == 0 &&
-        scope_render_open(a, d->before, a->ledger, d->after, d->ledger, false, &incremental)) {
+    enum render_reason reason = d->scope_limit ? render_reason_of(d->scope_limit) : FULL_BUSY;
+    if (d->before && converge_actual(a, &actual, &e) == 0)
+        reason = scope_render_open(
+            a, d->before, a->ledger, d->after, d->ledger, false, &incremental);
+    converge_count_preview(a, reason);
+    if (!reason) {
         int r = kernel_judge(a, d, actual, &incremental);
         scope_render_done(&incremental);
         if (a->opt.compares)

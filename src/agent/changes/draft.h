@@ -8,21 +8,23 @@
 #include "agent/changes/vm_names.h"
 #include "agent/edit_lease/keys.h"
 #include "agent/state.h"
+#include "intent/scope_limit.h"
 
 enum { PLAN_ID_TEXT = 5 };
 
 struct draft {
-    struct change *change;    /* sealed by draft_seal; without operations nothing is to be done */
-    struct buf bytes;         /* the change as it will be stored */
-    struct intent *after;     /* with the change applied: all of it, or what is around the change */
-    struct intent *before;    /* the same part without the change; NULL: `after` is the whole */
-    struct ledger *ledger;    /* with the slot applied */
-    struct verdicts verdicts; /* of this node, with both */
-    struct slot slot;         /* number 0: no claims, or another node decides them */
-    hlc hlc;                  /* the stamp given to the change */
-    size_t *doc_of_op;        /* operation → document it comes from */
-    struct value *docs;       /* [{kind, name, node?, action, changes}] of the answer */
-    struct value *node;       /* {node, operations, disruptive} of the answer */
+    struct change *change; /* sealed by draft_seal; without operations nothing is to be done */
+    struct buf bytes;      /* the change as it will be stored */
+    struct intent *after;  /* with the change applied: all of it, or what is around the change */
+    struct intent *before; /* the same part without the change; NULL: `after` is the whole */
+    enum scope_limit scope_limit; /* why it is */
+    struct ledger *ledger;        /* with the slot applied */
+    struct verdicts verdicts;     /* of this node, with both */
+    struct slot slot;             /* number 0: no claims, or another node decides them */
+    hlc hlc;                      /* the stamp given to the change */
+    size_t *doc_of_op;            /* operation → document it comes from */
+    struct value *docs;           /* [{kind, name, node?, action, changes}] of the answer */
+    struct value *node;           /* {node, operations, disruptive} of the answer */
     size_t operations_n;
     bool disruptive, provisional;
     bool by_operator; /* of documents or an undo, not of the agents */

@@ -226,7 +226,7 @@ void draft_preview(
         plan_make(&desired, actual, &incremental->loans, &plan);
     } else if (!removes_self(a, d)) {
         converge_render(a, d->after, d->ledger, &d->verdicts, actual, &desired, &notes);
-        plan_make(&desired, actual, &a->converge->loans, &plan);
+        plan_make(&desired, actual, converge_loans(a), &plan);
     } /* else it is this node that is taken out: its network stays as it is */
     if (plan.disruptive)
         warn_disruptive(a, d, &plan, actual);

@@ -106,7 +106,7 @@ static void check_note(struct agent *a, struct draft *d, const struct render_not
     struct err was = {0};
     if (n->outcome != RENDER_BLOCKED || n->reason.code != ERR_FIELD_RANGE)
         return;
-    reconcile_status(a->converge->reconcile, &n->object, &was, NULL);
+    converge_state(a, &n->object, &was, NULL);
     if (strcmp(was.what, n->reason.what) != 0)
         refuse(a, d, &n->object, n->reason.what, n->reason.why, &n->reason.fix);
 }

@@ -22,7 +22,7 @@ static bool is_older_fault(const struct agent *a, const object_id *id)
     for (size_t i = 0; pending && i < pending->n; i++)
         if (ID_EQ(&pending->v[i].object, id))
             return true;
-    return reconcile_status(a->converge->reconcile, id, NULL, NULL) == OBJ_FAILED;
+    return converge_state(a, id, NULL, NULL) == OBJ_FAILED;
 }
 
 static void refuse(void *ctx, const object_id *cause, const struct err *e)

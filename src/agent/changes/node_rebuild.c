@@ -74,7 +74,7 @@ int agent_node_rebuild(
     rebuild_mark_all(&desired);
     r = force ? 0 : check_stacked(a, &desired, actual, e);
     if (r == 0) {
-        plan_make(&desired, actual, &a->converge->loans, &plan);
+        plan_make(&desired, actual, converge_loans(a), &plan);
         *ret = answer(a, &plan, actual);
         value_set_bool(*ret, "started", !dry);
     }

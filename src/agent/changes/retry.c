@@ -19,7 +19,7 @@ static void add_risks(struct agent *a, struct value *result)
         return;
     struct render_host host = converge_host(a, actual);
     render_on(a->intent, a->ledger, a->verdicts, &host, &desired, &notes);
-    plan_make(&desired, actual, &a->converge->loans, &plan);
+    plan_make(&desired, actual, converge_loans(a), &plan);
     struct value *nodes = value_list(), *here = value_add(nodes, value_map());
     value_set_text(here, "node", a->node);
     value_set(here, "risks", risks_find(a, &(struct draft){.after = a->intent}, &plan, actual));

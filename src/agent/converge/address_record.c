@@ -181,5 +181,5 @@ void address_record_hears(struct agent *a, const struct agent_event *ev)
     netstate_done(a->address_record);
     *a->address_record = now;
     save(a);
-    converge_look_again(a);
+    converge_look_again(a, FULL_HOST_ADDRESSES);
 }

@@ -41,18 +41,12 @@ static void add(struct agent *a, const char *port, uint32_t until_s)
     free(map_set_str(&all->ports, port, x));
 }
 
-static void render_again(struct agent *a)
-{
-    a->converge->stale_desired = true;
-    a->converge->quiet = false;
-}
-
 void arrivals_note(struct agent *a, const struct object *port)
 {
     if (!port_firewalls_of(a->intent, port).filters_in)
         return;
     add(a, port->name, (uint32_t)(agent_wall(a) / 1000 + FW_ARRIVAL_S));
-    render_again(a);
+    converge_invalidate(a, FULL_GUEST_ARRIVAL);
 }
 
 void arrivals_restore(struct agent *a, const struct netstate *actual)
@@ -92,6 +86,6 @@ bool arrivals_work(struct agent *a)
         else if (x->ends < all->due)
             all->due = x->ends;
     }
-    render_again(a);
+    converge_invalidate(a, FULL_GUEST_ARRIVAL);
     return true;
 }

@@ -277,7 +277,7 @@ void baseline_start(struct agent *a)
 static bool is_applied(const struct agent *a, const struct baseline_entry *x)
 {
     const struct object *o = baseline_object(a, a->intent, &x->id);
-    enum object_state s = reconcile_status(a->converge->reconcile, &x->id, NULL, NULL);
+    enum object_state s = converge_state(a, &x->id, NULL, NULL);
     if (!o || o->kind == KIND_NODE)
         return s != OBJ_FAILED;
     return s == OBJ_ACTIVE || (x->planned && (s == OBJ_WAITING || s == OBJ_DEGRADED));

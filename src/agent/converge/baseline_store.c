@@ -144,7 +144,7 @@ static void on_saved(void *ctx, int result, const struct err *e)
 static void on_saved_awaited(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
-    a->converge->waiting -= a->converge->waiting > 0; /* leaving the cluster resets it */
+    converge_commit_ended(a);
     on_saved(ctx, result, e);
 }
 
@@ -172,6 +172,7 @@ void baseline_save(struct agent *a, bool awaited)
     all->rewrite = false;
     if (b.n == 0)
         return;
-    a->converge->waiting += awaited;
+    if (awaited)
+        converge_commit_began(a);
     a->store->ops->commit(a->store, &b, awaited ? on_saved_awaited : on_saved, a);
 }

@@ -7,6 +7,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
+#include "agent/converge/kept.h"
 #include "agent/converge/rollback.h"
 #include "agent/state.h"
 #include "base/mem.h"
@@ -14,6 +15,36 @@
 #include "netcfg/host/maker.h"
 
 static const char KEY[] = "bootwait";
+
+struct boot {
+    struct bootwaits waits;
+    struct buf stored; /* their record, as it was last read or written */
+    time_ms retry_at;  /* when a failed write is repeated, or TIME_NEVER */
+};
+
+void boot_make(struct agent *a)
+{
+    a->boot = PART_NEW(a, struct boot);
+    a->boot->retry_at = TIME_NEVER;
+}
+
+void boot_done(struct agent *a)
+{
+    bootwaits_done(&a->boot->waits);
+    buf_done(&a->boot->stored);
+}
+
+void boot_forget(struct agent *a)
+{
+    buf_clear(&a->boot->stored);
+    if (!a->kept->node)
+        a->boot->waits.n = 0;
+}
+
+const struct bootwaits *boot_waits(const struct agent *a)
+{
+    return &a->boot->waits;
+}
 
 /* --- managers --------------------------------------------------------------------------------- */
 
@@ -52,29 +83,29 @@ static const char *manager_of_name(
 static void on_stored(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
-    a->converge->waiting--;
+    converge_commit_ended(a);
     if (result == 0 || a->closing)
         return;
     agent_log(a, LOG_WARN, "cannot record which interfaces to wait for at the next boot: %s",
         e ? e->what : "?");
-    a->converge->bootwaits_retry = agent_now(a) + RECONCILE_RETRY_MS_MAX;
+    a->boot->retry_at = agent_now(a) + RECONCILE_RETRY_MS_MAX;
 }
 
 static void encode(const struct agent *a, struct buf *ret)
 {
     struct value *v = value_map();
     value_set_text(v, "boot", agent_boot(a));
-    value_set(v, "interfaces", bootwaits_to_value(&a->converge->bootwaits));
+    value_set(v, "interfaces", bootwaits_to_value(&a->boot->waits));
     value_to_msgpack(v, ret);
     value_free(v);
 }
 
 static void store_if_changed(struct agent *a)
 {
-    struct converge *g = a->converge;
-    struct buf bytes = BUF_INIT, *stored = &g->bootwaits_stored;
+    struct boot *g = a->boot;
+    struct buf bytes = BUF_INIT, *stored = &g->stored;
     struct store_batch b = {0};
-    if (g->bootwaits.n == 0 && stored->n == 0)
+    if (g->waits.n == 0 && stored->n == 0)
         return;
     encode(a, &bytes);
     bool same = bytes.n == stored->n && memcmp(bytes.p, stored->p, bytes.n) == 0;
@@ -83,7 +114,7 @@ static void store_if_changed(struct agent *a)
     if (same)
         return;
     store_put(&b, STORE_META, KEY, strlen(KEY), bytes.p, bytes.n);
-    g->waiting++;
+    converge_commit_began(a);
     a->store->ops->commit(a->store, &b, on_stored, a);
 }
 
@@ -105,8 +136,8 @@ static bool is_expected(const struct agent *a, struct managers *m, const struct 
 
 int boot_load(struct agent *a, struct err *e)
 {
-    struct converge *g = a->converge;
-    struct buf *stored = &g->bootwaits_stored;
+    struct boot *g = a->boot;
+    struct buf *stored = &g->stored;
     struct managers m = {0};
     struct value *v = NULL;
     int r = a->store->ops->get(a->store, STORE_META, KEY, strlen(KEY), stored, e);
@@ -118,9 +149,9 @@ int boot_load(struct agent *a, struct err *e)
         return 0;
     const char *boot = value_get_text(v, "boot");
     bool rebooted = boot == NULL || strcmp(boot, agent_boot(a)) != 0;
-    bootwaits_from_value(value_get(v, "interfaces"), &g->bootwaits);
-    for (size_t i = 0; i < g->bootwaits.n; i++) {
-        struct bootwait *w = &g->bootwaits.v[i];
+    bootwaits_from_value(value_get(v, "interfaces"), &g->waits);
+    for (size_t i = 0; i < g->waits.n; i++) {
+        struct bootwait *w = &g->waits.v[i];
         if (maker_is_taken_over(files_of(a, &m), w->name))
             bootwait_reset(w);
         else if (w->waiting || (rebooted && is_expected(a, &m, w)))
@@ -161,7 +192,7 @@ static bool is_used(const struct agent *a, const struct bootwait *w)
 static void record(
     struct agent *a, struct managers *m, const struct netstate *actual, const struct netlink *l)
 {
-    struct bootwaits *all = &a->converge->bootwaits;
+    struct bootwaits *all = &a->boot->waits;
     if (l == NULL || all->n >= BOOTWAIT_MAX || bootwaits_find(all, l->name) != NULL)
         return;
     struct bootwait w = {.adopted = netlink_is_adopted(l)};
@@ -169,13 +200,13 @@ static void record(
         return;
     memcpy(w.name, l->name, sizeof(w.name));
     snprintf(w.manager, sizeof(w.manager), "%s", manager_of(a, m, l));
-    (void)bootwait_observe(&w, actual, &a->converge->hostrows, agent_now(a));
+    (void)bootwait_observe(&w, actual, converge_hostrows(a), agent_now(a));
     VEC_PUSH(all, w);
 }
 
 static void record_all(struct agent *a, const struct netstate *actual)
 {
-    const struct hostrows *moved = &a->converge->hostrows;
+    const struct hostrows *moved = converge_hostrows(a);
     struct managers m = {0};
     for (size_t i = 0; i < actual->links.n; i++)
         if (netlink_is_adopted(&actual->links.v[i]))
@@ -188,19 +219,19 @@ static void record_all(struct agent *a, const struct netstate *actual)
 
 void boot_rest(struct agent *a)
 {
-    struct converge *g = a->converge;
+    struct boot *g = a->boot;
     const struct netstate *actual = converge_last_actual(a);
     size_t kept = 0;
     if (!converge_is_active(a) || actual == NULL)
         return;
-    for (size_t i = 0; i < g->bootwaits.n; i++) {
-        const struct bootwait *w = &g->bootwaits.v[i];
+    for (size_t i = 0; i < g->waits.n; i++) {
+        const struct bootwait *w = &g->waits.v[i];
         if (is_used(a, w))
-            g->bootwaits.v[kept++] = *w;
+            g->waits.v[kept++] = *w;
         else if (w->fallback[0] || w->fallback[1])
-            g->stale_desired = true;
+            converge_invalidate(a, FULL_BOOT);
     }
-    g->bootwaits.n = kept;
+    g->waits.n = kept;
     record_all(a, actual);
 }
 
@@ -218,16 +249,17 @@ static bool renders_differently(const struct bootwait *x, const struct bootwait 
  * again. Without one, that is drift and is repaired at once. */
 void boot_observe(struct agent *a, const struct netstate *actual)
 {
-    struct converge *g = a->converge;
+    struct boot *g = a->boot;
     struct managers m = {0};
-    for (size_t i = 0; i < g->bootwaits.n; i++) {
-        struct bootwait *w = &g->bootwaits.v[i], was = *w;
-        if (bootwait_observe(w, actual, &g->hostrows, agent_now(a)) && w->manager[0] != '\0' &&
-            !maker_is_taken_over(files_of(a, &m), w->name))
+    for (size_t i = 0; i < g->waits.n; i++) {
+        struct bootwait *w = &g->waits.v[i], was = *w;
+        if (bootwait_observe(w, actual, converge_hostrows(a), agent_now(a)) &&
+            w->manager[0] != '\0' && !maker_is_taken_over(files_of(a, &m), w->name))
             begin(a, w);
         if (was.fallback[0] && !w->fallback[0] && !w->adopted)
             agent_dhcp_forget(a, w->carrier); /* the manager's address replaces kar's lease */
-        g->stale_desired |= renders_differently(&was, w);
+        if (renders_differently(&was, w))
+            converge_invalidate(a, FULL_BOOT);
     }
     host_files_done(&m.files);
     record_all(a, actual);
@@ -236,7 +268,7 @@ void boot_observe(struct agent *a, const struct netstate *actual)
 void boot_rendered(struct agent *a, const struct netstate *actual)
 {
     const struct netstate *desired = converge_desired(a);
-    struct bootwaits *all = &a->converge->bootwaits;
+    struct bootwaits *all = &a->boot->waits;
     for (size_t i = 0; i < desired->links.n && all->n < BOOTWAIT_MAX; i++) {
         const struct netlink *l = &desired->links.v[i];
         if (!netlink_is_adopted(l) || netstate_link(actual, l->name) != NULL ||
@@ -250,7 +282,7 @@ void boot_rendered(struct agent *a, const struct netstate *actual)
 
 bool boot_is_waiting(const struct agent *a)
 {
-    const struct bootwaits *all = &a->converge->bootwaits;
+    const struct bootwaits *all = &a->boot->waits;
     for (size_t i = 0; i < all->n; i++)
         if (all->v[i].waiting)
             return true;
@@ -259,7 +291,7 @@ bool boot_is_waiting(const struct agent *a)
 
 bool boot_may_need_lease(const struct agent *a)
 {
-    const struct bootwaits *all = &a->converge->bootwaits;
+    const struct bootwaits *all = &a->boot->waits;
     for (size_t i = 0; i < all->n; i++)
         if (all->v[i].fallback[0] || (all->v[i].waiting && all->v[i].expected.dynamic[0]))
             return true;
@@ -289,21 +321,19 @@ static bool is_postponed(const struct agent *a, struct managers *m, struct bootw
 
 bool boot_work(struct agent *a)
 {
-    struct converge *g = a->converge;
+    struct boot *g = a->boot;
     struct managers m = {0};
     if (boot_deadline(a) > agent_now(a))
         return false;
-    if (g->bootwaits_retry <= agent_now(a)) {
-        g->bootwaits_retry = TIME_NEVER;
-        buf_add_str(&g->bootwaits_stored, "!"); /* differs from any record */
+    if (g->retry_at <= agent_now(a)) {
+        g->retry_at = TIME_NEVER;
+        buf_add_str(&g->stored, "!"); /* differs from any record */
     }
-    for (size_t i = 0; i < g->bootwaits.n; i++) {
-        if (bootwait_deadline(&g->bootwaits.v[i]) > agent_now(a) ||
-            is_postponed(a, &m, &g->bootwaits.v[i]))
+    for (size_t i = 0; i < g->waits.n; i++) {
+        if (bootwait_deadline(&g->waits.v[i]) > agent_now(a) || is_postponed(a, &m, &g->waits.v[i]))
             continue;
-        end(a, &m, &g->bootwaits.v[i]);
-        g->stale_desired = true;
-        g->quiet = false;
+        end(a, &m, &g->waits.v[i]);
+        converge_invalidate(a, FULL_BOOT);
     }
     host_files_done(&m.files);
     store_if_changed(a);
@@ -312,10 +342,10 @@ bool boot_work(struct agent *a)
 
 time_ms boot_deadline(const struct agent *a)
 {
-    const struct converge *g = a->converge;
-    time_ms next = g->bootwaits_retry;
-    for (size_t i = 0; i < g->bootwaits.n; i++) {
-        time_ms at = bootwait_deadline(&g->bootwaits.v[i]);
+    const struct boot *g = a->boot;
+    time_ms next = g->retry_at;
+    for (size_t i = 0; i < g->waits.n; i++) {
+        time_ms at = bootwait_deadline(&g->waits.v[i]);
         next = at < next ? at : next;
     }
     return next;

@@ -18,5 +18,9 @@ bool boot_is_waiting(const struct agent *a);
 bool boot_may_need_lease(const struct agent *a);
 bool boot_work(struct agent *a);
 time_ms boot_deadline(const struct agent *a);
+void boot_make(struct agent *a);
+void boot_done(struct agent *a);
+void boot_forget(struct agent *a);
+const struct bootwaits *boot_waits(const struct agent *a);
 
 #endif

@@ -18,6 +18,7 @@
 #include "agent/confirmation.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/cabled_nics.h"
+#include "agent/converge/converge_inner.h"
 #include "agent/converge/devices.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/encryption.h"
@@ -46,131 +47,6 @@
 #include "schema/pack.h"
 #include "schema/value.h"
 
-/* --- journal and loans ------------------------------------------------------------------------ */
-
-static void on_journal(void *ctx, int result, const struct err *e)
-{
-    struct agent *a = ctx;
-    struct converge *g = a->converge;
-    g->waiting--;
-    g->journal_waits = false;
-    if (a->closing)
-        return;
-    for (size_t i = 0; result == 0 && i < g->loans_new.n; i++) {
-        const struct loan *l = &g->loans_new.v[i];
-        borrowed_add(&g->loans, l);
-        borrowed_remove(&g->loans_over, l->link, l->attr);
-    }
-    if (result == 0)
-        hostrows_journalled(a);
-    g->clear_due = g->clear_due && result != 0; /* what was to be cleared is replaced */
-    if (result < 0)
-        agent_log(a, LOG_ERROR,
-            "cannot write the undo journal; the kernel is left unchanged: %s (%s)",
-            e ? e->what : "?", e ? e->why : "");
-    POINT("plan-journalled");
-    converge_feed(a, &(struct reconcile_event){.type = RE_JOURNAL_DONE, .code = result});
-}
-
-static void store_value(
-    struct store_batch *b, enum store_table t, const void *key, size_t key_n, struct value *v)
-{
-    struct buf bytes = BUF_INIT;
-    value_to_msgpack(v, &bytes);
-    store_put(b, t, key, key_n, bytes.p, bytes.n);
-    buf_done(&bytes);
-    value_free(v);
-}
-
-/* A plan may have thousands of operations: others are served between them. */
-static void plan_bytes(const struct plan *p, struct buf *ret)
-{
-    struct value *rows = plan_to_value(p);
-    pack_array(ret, rows->n);
-    for (size_t i = 0; i < rows->n; i++) {
-        yield();
-        value_to_msgpack(rows->v[i], ret);
-    }
-    value_free_big(rows);
-}
-
-/* One plan is under way at a time, so there is one key: a commit that fails leaves the undo that is
- * in the store, and the next one replaces it. */
-static void journal_write(struct agent *a, const struct plan *undo, const struct borrowed *loans)
-{
-    struct store_batch b = {0};
-    struct buf bytes = BUF_INIT;
-    uint8_t key[8];
-    put_be64(key, a->converge->journal);
-    plan_bytes(undo, &bytes);
-    store_put(&b, STORE_JOURNAL, key, sizeof(key), bytes.p, bytes.n);
-    buf_done(&bytes);
-    for (size_t i = 0; i < loans->n; i++) {
-        char name[LOAN_KEY];
-        loan_key(&loans->v[i], name);
-        store_value(&b, STORE_BORROWED, name, strlen(name), loan_to_value(&loans->v[i]));
-    }
-    hostrows_journal(a, &b);
-    repair_log_put(a, &b);
-    borrowed_done(&a->converge->loans_new);
-    borrowed_copy(&a->converge->loans_new, loans);
-    a->converge->journal_waits = true;
-    a->converge->waiting++;
-    POINT("plan-made");
-    a->store->ops->commit(a->store, &b, on_journal, a);
-}
-
-/* What could not be cleared (the disk is full) is cleared later: a verified plan must not be undone
- * at the next start, nor a value given back twice. */
-static void on_cleared(void *ctx, int result, const struct err *e)
-{
-    struct agent *a = ctx;
-    struct converge *g = a->converge;
-    g->waiting--;
-    g->clears--;
-    POINT("plan-cleared");
-    if (result < 0 && !a->closing) {
-        agent_log(a, LOG_WARN, "cannot clear the undo journal, will retry: %s", e ? e->what : "?");
-        g->clear_at = agent_now(a) + RECONCILE_RETRY_MS_MAX;
-    }
-    if (g->clears == 0 && g->clear_at == TIME_NEVER) {
-        g->clear_due = false;
-        borrowed_done(&g->loans_over);
-    }
-}
-
-static void clear_commit(struct agent *a)
-{
-    struct converge *g = a->converge;
-    struct store_batch b = {0};
-    uint8_t key[8];
-    put_be64(key, a->converge->journal);
-    if (g->clear_due)
-        store_delete(&b, STORE_JOURNAL, key, sizeof(key));
-    for (size_t i = 0; i < g->loans_over.n; i++) {
-        char name[LOAN_KEY];
-        loan_key(&g->loans_over.v[i], name);
-        store_delete(&b, STORE_BORROWED, name, strlen(name));
-    }
-    hostrows_settle(a, &b);
-    g->clear_at = TIME_NEVER;
-    g->clears++;
-    g->waiting++;
-    POINT("plan-verified");
-    a->store->ops->commit(a->store, &b, on_cleared, a);
-}
-
-static void journal_clear(struct agent *a, const struct borrowed *loans)
-{
-    struct converge *g = a->converge;
-    for (size_t i = 0; i < loans->n; i++) {
-        borrowed_remove(&g->loans, loans->v[i].link, loans->v[i].attr);
-        borrowed_add(&g->loans_over, &loans->v[i]);
-    }
-    g->clear_due = true;
-    clear_commit(a);
-}
-
 /* --- what reconcile tells --------------------------------------------------------------------- */
 
 void converge_tell_status(
@@ -193,21 +69,6 @@ void converge_tell_status(
     watch_object(a, o, state, reason);
     agent_announce(a,
         &(struct agent_event){.type = AE_OBJECT_STATE, .object = o, .state = is, .reason = reason});
-}
-
-static void on_note_stored(void *ctx, int result, const struct err *e)
-{
-    const struct agent *a = ctx;
-    if (result < 0 && !a->closing)
-        agent_log(
-            a, LOG_WARN, "cannot store a record about external changes: %s", e ? e->what : "?");
-}
-
-void converge_store_note(struct agent *a, struct store_batch *b)
-{
-    if (b->n > 0 && (a->founded || a->kept->node) && !a->join.wiping)
-        a->store->ops->commit(a->store, b, on_note_stored, a);
-    store_batch_done(b);
 }
 
 void converge_tell_drift(struct agent *a, const object_id *id, const struct err *reason)
@@ -277,18 +138,18 @@ void converge_inputs(struct agent *a, const struct netstate *actual, struct buf 
     render_inputs(&host, reconcile_desired(a->converge->reconcile), ret);
 }
 
-/* Whether what was rendered last holds for this host too: then only our own links moved, and a
- * repair need not render 2,000 objects twice. */
-static bool render_holds(struct agent *a, const struct netstate *actual)
+/* FULL_NONE: the last render is still valid. Then only kar's own links have changed, and a repair
+ * need not render 2,000 objects twice. */
+static enum render_reason reason_to_render(struct agent *a, const struct netstate *actual)
 {
     const struct converge *g = a->converge;
     struct buf now = BUF_INIT;
-    if (g->stale_desired || g->rendered_live || g->inputs.n == 0)
-        return false;
+    if (g->stale || g->rendered_live)
+        return g->stale ? g->stale : FULL_LIVE_STATE;
     converge_inputs(a, actual, &now);
-    bool same = g->inputs.n == now.n && memcmp(g->inputs.p, now.p, now.n) == 0;
+    bool same = now.n > 0 && g->inputs.n == now.n && memcmp(g->inputs.p, now.p, now.n) == 0;
     buf_done(&now);
-    return same;
+    return same ? FULL_NONE : FULL_HOST;
 }
 
 /* What is wanted depends on the kernel too: an underlay's MTU, a parent that is there now. So a new
@@ -300,13 +161,16 @@ static void render_again(struct agent *a, const struct netstate *actual)
     struct render_notes notes = {0};
     a->dhcp->moved = true;
     if (!a->founded && !a->kept->node) { /* wanting nothing is not wanting everything gone */
-        a->converge->stale_desired = false;
+        a->converge->stale = FULL_NONE;
         return;
     }
     boot_observe(a, actual);
-    if (confirmations_defer_rendering(a) || render_holds(a, actual))
+    enum render_reason reason = confirmations_defer_rendering(a) ? FULL_NONE
+                                                                 : reason_to_render(a, actual);
+    if (!reason)
         return;
-    a->converge->stale_desired = false;
+    a->converge->stats.renders.applied[reason]++;
+    a->converge->stale = FULL_NONE;
     incoming_preflight_run(a, actual);
     converge_render(a, a->intent, a->ledger, a->verdicts, actual, &desired, &notes);
     tunnel_pair_rendered(a, &notes);
@@ -389,10 +253,10 @@ static void do_apply(struct agent *a, const struct reconcile_action *x)
         agent_log(a, LOG_ERROR, "the netlink socket failed: %s (%s)", e.what, e.why);
     a->converge->fresh_actual = false;
     rebuild_applied(a, x->plan->v + x->from, x->n);
-    a->converge->applied.operations += x->n;
-    a->converge->applied.ms += (uint64_t)(agent_now(a) - began);
+    a->converge->stats.operations += x->n;
+    a->converge->stats.apply_ms += (uint64_t)(agent_now(a) - began);
     for (size_t i = 0; i < x->n; i++)
-        a->converge->applied.failures += r < 0 || results[i].code < 0;
+        a->converge->stats.failures += r < 0 || results[i].code < 0;
     POINT("plan-applied");
     converge_feed(
         a, &(struct reconcile_event){
@@ -438,47 +302,27 @@ int converge_actual(struct agent *a, const struct netstate **ret, struct err *e)
     return 0;
 }
 
-const struct netstate *converge_last_actual(const struct agent *a)
-{
-    return reconcile_actual(a->converge->reconcile);
-}
-
-const struct netstate *converge_desired(const struct agent *a)
-{
-    return reconcile_desired(a->converge->reconcile);
-}
-
-const struct plan *converge_pending(const struct agent *a)
-{
-    return reconcile_pending(a->converge->reconcile);
-}
-
-int converge_dump_stats(struct agent *a, struct netstate *ret, struct err *e)
-{
-    return a->kernel->ops->dump(a->kernel, true, ret, e);
-}
-
 /* --- life ------------------------------------------------------------------------------------- */
 
-void converge_pause(struct agent *a, const struct err *reason)
-{
-    converge_feed(a, &(struct reconcile_event){.type = RE_PAUSE, .reason = reason});
-}
-
-void converge_look_again(struct agent *a)
+void converge_kernel_changed(struct agent *a)
 {
     a->converge->fresh_actual = false;
-    a->converge->stale_desired = true;
-    reconcile_widen(a->converge->reconcile);
     converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
 }
 
-void converge_hold(struct agent *a, bool held)
+void converge_look_again(struct agent *a, enum render_reason reason)
 {
-    a->converge->retry_at = held ? TIME_NEVER : 0;
+    converge_invalidate(a, reason);
+    reconcile_widen(a->converge->reconcile);
+    converge_kernel_changed(a);
 }
 
-int converge_start(struct agent *a, struct plan *undo, struct err *e)
+int converge_load(struct agent *a, struct err *e)
+{
+    return journal_load(a, e);
+}
+
+int converge_start(struct agent *a, struct err *e)
 {
     struct converge *g = a->converge;
     struct netstate actual = {0};
@@ -495,10 +339,10 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e)
     recovery_start(a, &actual);
     rollback_start(a);
     agent_pause_look(a);
-    converge_feed(
-        a, &(struct reconcile_event){
-               .type = RE_START, .undo = recovery_is_waiting(a) ? NULL : undo, .borrowed = &loans});
-    g->stale_desired = true;
+    converge_feed(a, &(struct reconcile_event){.type = RE_START,
+                         .undo = g->has_undo && !recovery_is_waiting(a) ? &g->undo : NULL,
+                         .borrowed = &loans});
+    converge_invalidate(a, FULL_START);
     render_again(a, &actual);
     borrowed_done(&loans);
     netstate_done(&actual);
@@ -507,10 +351,8 @@ int converge_start(struct agent *a, struct plan *undo, struct err *e)
 
 static void converge_begin(struct converge *g)
 {
-    *g = (struct converge){.reconcile = reconcile_new(),
-        .timer = TIME_NEVER,
-        .clear_at = TIME_NEVER,
-        .bootwaits_retry = TIME_NEVER};
+    *g = (struct converge){
+        .reconcile = reconcile_new(), .timer = TIME_NEVER, .clear_at = TIME_NEVER};
 }
 
 void converge_make(struct agent *a)
@@ -531,8 +373,7 @@ void converge_done(struct agent *a)
     borrowed_done(&g->loans_over);
     hostrows_done(&g->hostrows);
     hostrows_done(&g->hostrows_new);
-    bootwaits_done(&g->bootwaits);
-    buf_done(&g->bootwaits_stored);
+    plan_done(&g->undo);
     map_done(&g->rebuilds);
     netstate_done(&g->look);
     foreign_links_done(&g->foreign_links);
@@ -546,8 +387,9 @@ void agent_intent_changed(struct agent *a)
     a->generation++;
     rollback_moved(a);
     if (confirmations_defer_rendering(a))
-        incremental_invalidate(a);
-    if (incremental_try(a))
+        incremental_invalidate(a, FULL_ROLLBACK);
+    enum render_reason reason = incremental_try(a);
+    if (!reason)
         return;
     agent_fact_touch(a);
     admission_judge(a->intent, a->ledger, a->node, &verdicts);
@@ -555,26 +397,8 @@ void agent_intent_changed(struct agent *a)
     *a->verdicts = verdicts;
     tunnel_pair_changed(a);
     incoming_preflight_changed(a);
-    a->converge->stale_desired = true;
-    a->converge->quiet = false;
+    converge_invalidate(a, reason);
     agent_pause_look(a);
-}
-
-bool converge_is_quiet(const struct agent *a)
-{
-    const struct converge *g = a->converge;
-    bool soon = g->timer != TIME_NEVER && g->timer - agent_now(a) <= RECONCILE_COALESCE_MS;
-    return g->due.n == 0 && g->waiting == 0 && !g->stale_desired && !soon;
-}
-
-bool converge_at_rest(const struct agent *a)
-{
-    return a->converge->quiet && !a->converge->stale_desired;
-}
-
-bool converge_is_idle(const struct agent *a)
-{
-    return a->converge->waiting == 0;
 }
 
 /* Without a kept network, what was borrowed stays with who has it now, and the next cluster begins
@@ -584,23 +408,21 @@ void converge_forget(struct agent *a)
     struct converge *g = a->converge;
     struct borrowed loans = {0};
     struct hostrows moved = {0};
-    struct bootwaits waits = {0};
     struct err e = {0};
     if (a->kept->node) {
         borrowed_copy(&loans, &g->loans);
         hostrows_merge(&moved, &g->hostrows);
-        waits = g->bootwaits;
-        g->bootwaits = (struct bootwaits){0};
     }
     converge_done(a);
     converge_begin(g);
     incremental_make(a);
     g->loans = loans;
     g->hostrows = moved;
-    g->bootwaits = waits;
+    boot_forget(a);
+    repair_log_forget(a);
     g->restored = true;
     a->pause = (struct pause){0};
-    if (converge_start(a, NULL, &e) < 0)
+    if (converge_start(a, &e) < 0)
         agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
 }
 
@@ -616,7 +438,7 @@ bool converge_work(struct agent *a)
         return true;
     if (g->due.n == 0 && kernel_moved(a)) /* else a look follows, and sees it */
         converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
-    if (g->stale_desired && !confirmations_defer_rendering(a)) {
+    if (g->stale && !confirmations_defer_rendering(a)) {
         const struct netstate *actual;
         struct err e = {0};
         reconcile_widen(g->reconcile); /* what is wanted of all links ends a small change */
@@ -624,13 +446,11 @@ bool converge_work(struct agent *a)
             render_again(a, actual);
             return true;
         }
-        g->stale_desired = false; /* said already; the next event of the kernel renders again */
+        g->stale = FULL_NONE; /* said already; the next event of the kernel renders again */
         buf_clear(&g->inputs);
     }
-    if (g->clear_at <= agent_now(a) && !g->journal_waits) {
-        clear_commit(a);
+    if (journal_work(a))
         return true;
-    }
     if (g->timer <= agent_now(a)) {
         g->timer = TIME_NEVER;
         converge_feed(a, &(struct reconcile_event){.type = RE_TIMER});

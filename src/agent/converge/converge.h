@@ -2,55 +2,14 @@
 #ifndef KAR_AGENT_CONVERGE_CONVERGE_H
 #define KAR_AGENT_CONVERGE_CONVERGE_H
 
+#include "agent/converge/render_reason.h"
 #include "agent/state.h"
 #include "netcfg/reconcile/reconcile.h"
 #include "netcfg/state/link_scope.h"
 
-struct converge {
-    struct reconcile *reconcile;
-    struct reconcile_actions due; /* RA_DUMP and RA_APPLY not carried out yet, from `done` on */
-    size_t done;
-    struct borrowed loans;        /* that stand in the store */
-    struct borrowed loans_new;    /* on their way there */
-    struct borrowed loans_over;   /* settled, perhaps still there */
-    struct hostrows hostrows;     /* the host's own rows that moved, as the store has them */
-    struct hostrows hostrows_new; /* on their way there */
-    struct bootwaits bootwaits;   /* boot.c */
-    struct buf bootwaits_stored;  /* their record, as it was last read or written */
-    time_ms bootwaits_retry;      /* when a failed write is repeated, or TIME_NEVER */
-    bool clear_due;               /* an undo that is not needed any more is perhaps still there */
-    bool journal_waits;           /* the next undo is on its way there */
-    unsigned clears;              /* commits under way that remove them */
-    time_ms clear_at;             /* when it is tried again; TIME_NEVER: need not */
-    time_ms retry_at;             /* nothing that is due is carried out before */
-    uint64_t journal;             /* key of the undo in the store */
-    unsigned waiting;             /* commits of ours that are not durable yet */
-    time_ms timer;
-    bool stale_desired;                 /* the intent moved: render before anything else */
-    struct buf inputs;                  /* of the last rendering (render_inputs) */
-    bool rendered_live;                 /* and it depends on more than these */
-    struct incremental *incremental;    /* incremental.h */
-    struct foreign_links foreign_links; /* of reconcile's actual state */
-    bool fresh_actual;    /* reconcile's actual state is the kernel's, as far as events tell */
-    bool restored;        /* quiet once since the start */
-    bool quiet;           /* nothing is under way: told to the jobs when it becomes true */
-    struct map rebuilds;  /* names of the links that are still to be recreated (rebuild.h) */
-    struct netstate look; /* the last dump that was not asked for by reconcile */
-    struct drift drifts[AGENT_DRIFT_MAX];
-    size_t drifts_n;   /* ever seen; the ring holds the last ones */
-    size_t drifts_put; /* how many of them were given to the store (repair_log.h) */
-    struct {
-        uint64_t operations, failures, ms;
-    } applied; /* since the start */
-};
-
 void converge_make(struct agent *a);
-int converge_start(struct agent *a, struct plan *undo, struct err *e);
+int converge_start(struct agent *a, struct err *e);
 void converge_done(struct agent *a);
-/* The kernel is left as it is from now on, and `reason` said of what waits; NULL: it goes on. */
-void converge_pause(struct agent *a, const struct err *reason);
-/* Reads the kernel and renders again, because other links or addresses count as ours now. */
-void converge_look_again(struct agent *a);
 /* Holds back the kernel operations that are due, or releases them. */
 void converge_hold(struct agent *a, bool held);
 /* One bounded piece of work; false: nothing was due. */
@@ -77,11 +36,6 @@ void converge_render_scope(struct agent *a, const struct intent *in, const struc
 /* The intent or the ledger changed: what follows from them is taken again. Whoever publishes states
  * is told of it, wholly or of the objects that a small change names. */
 void agent_intent_changed(struct agent *a);
-/* For incremental.c: an event for reconcile, whose actions are carried out; what rendering reads of
- * the host; what another cluster made here is foreign. */
-void converge_feed(struct agent *a, struct reconcile_event *ev);
-void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
-void converge_disown(const struct agent *a, struct netstate *s);
 /* For the dry run of a join, which renders for a cluster that this node is not in. */
 void converge_disown_for(const struct agent *a, const cluster_id *cluster, struct netstate *s);
 struct render_host converge_host(struct agent *a, const struct netstate *actual);
@@ -104,5 +58,34 @@ void converge_forget(struct agent *a);
 bool converge_is_quiet(const struct agent *a);
 /* The same as it was told to the jobs: the kernel is as it was last wanted, or has failed to be. */
 bool converge_at_rest(const struct agent *a);
+/* Requests a full render. */
+void converge_invalidate(struct agent *a, enum render_reason reason);
+/* The same after a new dump, because other links or addresses count as kar's now. */
+void converge_look_again(struct agent *a, enum render_reason reason);
+/* The kernel has changed without announcing it. */
+void converge_kernel_changed(struct agent *a);
+/* Converge is not idle between these two, which enclose a commit. */
+void converge_commit_began(struct agent *a);
+void converge_commit_ended(struct agent *a);
+/* Makes converge announce once more that it is idle. */
+void converge_wake(struct agent *a);
+bool converge_render_is_due(const struct agent *a);
+bool converge_is_current(const struct agent *a);
+bool converge_has_journal(const struct agent *a);
+bool converge_is_converged(const struct agent *a);
+const struct render_notes *converge_notes(const struct agent *a);
+const struct borrowed *converge_loans(const struct agent *a);
+const struct hostrows *converge_hostrows(const struct agent *a);
+enum object_state converge_state(
+    const struct agent *a, const object_id *id, struct err *ret_reason, time_ms *ret_since);
+
+struct converge_stats { /* since the start */
+    uint64_t operations, failures, apply_ms;
+    struct render_counts renders;
+};
+
+const struct converge_stats *converge_stats(const struct agent *a);
+void converge_count_preview(struct agent *a, enum render_reason reason);
+int converge_load(struct agent *a, struct err *e);
 
 #endif

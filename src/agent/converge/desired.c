@@ -1,6 +1,7 @@
 /* desired.c: renders an intent for this node, with what the agent's other parts know. */
 #include "agent/converge/address_record.h"
 #include "agent/converge/arrivals.h"
+#include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/encryption.h"
@@ -66,9 +67,9 @@ struct render_host converge_host(struct agent *a, const struct netstate *actual)
         .features = a->kernel->ops->features(a->kernel),
         .actual = actual,
         .leases = &a->dhcp->held,
-        .loans = &a->converge->loans,
-        .hostrows = &a->converge->hostrows,
-        .bootwaits = &a->converge->bootwaits,
+        .loans = converge_loans(a),
+        .hostrows = converge_hostrows(a),
+        .bootwaits = boot_waits(a),
         .taken = helper_taken(a),
         .ranked = address_record(a),
         .uid_of = a->opt.host->uid_of,

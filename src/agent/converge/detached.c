@@ -116,7 +116,7 @@ static void save(struct agent *a)
 static bool is_hypervisors(const struct agent *a, const struct netlink *l)
 {
     return (l->kind == LINK_TAP || l->kind == LINK_VETH) &&
-           !borrowed_find(&a->converge->loans, l->name, NA_MASTER) &&
+           !borrowed_find(converge_loans(a), l->name, NA_MASTER) &&
            !netstate_link(converge_desired(a), l->name);
 }
 

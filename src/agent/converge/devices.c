@@ -8,7 +8,7 @@
 
 void devices_watch(struct agent *a, const struct intent *in, const char *node)
 {
-    const struct borrowed *loans = &a->converge->loans;
+    const struct borrowed *loans = converge_loans(a);
     const struct object *o;
     if (!a->kernel->ops->watch)
         return;

@@ -78,8 +78,7 @@ static void lease_keep(struct agent *a, const char *link, const struct lease *l)
 static void lease_moved(struct agent *a, const char *link, const struct lease *l)
 {
     lease_keep(a, link, l);
-    a->converge->stale_desired = true;
-    a->converge->quiet = false;
+    converge_invalidate(a, FULL_DHCP);
 }
 
 static bool lease_read(void *ctx, const void *key, size_t key_n, const void *bytes, size_t n)
@@ -119,7 +118,7 @@ static const char *link_of(const struct agent *a, const struct object *o)
     if (schema_kinds[o->kind].is_interface)
         return o->name;
     const char *name = intent_ifname(rollback_intent(a), converge_node(a), o->name);
-    const struct netstate *actual = reconcile_actual(a->converge->reconcile);
+    const struct netstate *actual = converge_last_actual(a);
     const struct netlink *l = actual ? netstate_named(actual, name) : NULL;
     return l != NULL ? l->name : name;
 }
@@ -151,7 +150,7 @@ static const struct netaddr *moved_lease(
 
 static const struct netaddr *hosts_lease(const struct agent *a, const char *link)
 {
-    const struct hostrows *h = &a->converge->hostrows;
+    const struct hostrows *h = converge_hostrows(a);
     return moved_lease(a, h->addrs.v, h->addrs.n, link);
 }
 
@@ -222,8 +221,7 @@ static bool asks(const struct agent *a, const struct object *o)
 {
     return (object_is(o, "dhcp", converge_node(a)) &&
                !vale_above(rollback_intent(a), o, converge_node(a))) ||
-           bootwaits_need_lease(&a->converge->bootwaits, o->name) ||
-           hosts_lease(a, o->name) != NULL;
+           bootwaits_need_lease(boot_waits(a), o->name) || hosts_lease(a, o->name) != NULL;
 }
 
 struct askers {
@@ -249,7 +247,7 @@ static bool is_asked_for(const struct agent *a, const struct askers *all, const 
     for (size_t i = 0; i < all->n; i++)
         if (strcmp(link_of(a, all->v[i]), link) == 0)
             return true;
-    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
+    const struct netstate *desired = converge_desired(a);
     return moved_lease(a, desired->addrs.v, desired->addrs.n, link) != NULL; /* about to move */
 }
 
@@ -300,7 +298,7 @@ static const struct netlink *device_of(const struct netstate *actual, const stru
 /* false: the object's interface does not exist yet, or its identifier is not known yet. */
 static bool job_of(const struct agent *a, const struct object *o, struct dhcp_job *ret)
 {
-    const struct netstate *actual = reconcile_actual(a->converge->reconcile);
+    const struct netstate *actual = converge_last_actual(a);
     const struct netlink *l = actual ? netstate_link(actual, link_of(a, o)) : NULL;
     if (l == NULL || (schema_kinds[o->kind].is_interface && !(l->ours && ID_EQ(&l->owner, &o->id))))
         return false;
@@ -326,7 +324,7 @@ bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, s
     a->dhcp->moved = false;
     *ret_n = 0;
     struct askers all = askers_of(a);
-    if (reconcile_actual(a->converge->reconcile) != NULL)
+    if (converge_last_actual(a) != NULL)
         forget_unwanted(a, &all);
     for (size_t i = 0; i < all.n && *ret_n < max; i++)
         *ret_n += job_of(a, all.v[i], &ret_jobs[*ret_n]);
@@ -377,8 +375,7 @@ static void client_set_missing(struct agent *a, bool missing)
     if (a->dhcp->held.no_client == missing)
         return;
     a->dhcp->held.no_client = missing;
-    a->converge->stale_desired = true; /* who waits for a lease says why */
-    a->converge->quiet = false;
+    converge_invalidate(a, FULL_DHCP); /* who waits for a lease says why */
 }
 
 void agent_dhcp_no_client(struct agent *a)

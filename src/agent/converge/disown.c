@@ -4,6 +4,7 @@
 
 #include "agent/converge/address_record.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/converge_inner.h"
 #include "agent/converge/kept.h"
 
 /* A mark names its cluster. What another one made here (its store was lost, or another agent works

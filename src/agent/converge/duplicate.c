@@ -26,7 +26,7 @@ void duplicates_make(struct agent *a)
 /* The object that gave it; NULL: none of ours. */
 static const struct netaddr *given(const struct agent *a, const struct duplicate *d)
 {
-    const struct netstate *s = reconcile_desired(a->converge->reconcile);
+    const struct netstate *s = converge_desired(a);
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *x = &s->addrs.v[i];
         if (strcmp(x->link, d->link) == 0 && ip_cmp(&x->prefix.ip, &d->ip) == 0 &&
@@ -39,7 +39,7 @@ static const struct netaddr *given(const struct agent *a, const struct duplicate
 void duplicates_refresh(struct agent *a)
 {
     struct duplicates *l = a->duplicates;
-    const struct netstate *s = reconcile_desired(a->converge->reconcile);
+    const struct netstate *s = converge_desired(a);
     l->any_ipv6 = false;
     for (size_t i = 0; a->opt.duplicates && i < s->addrs.n && !l->any_ipv6; i++)
         l->any_ipv6 = s->addrs.v[i].prefix.ip.family == 6;

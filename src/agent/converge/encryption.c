@@ -216,10 +216,8 @@ static void poll_kernel(struct agent *a)
     if (!a->kernel->ops->wireguard || a->kernel->ops->wireguard(a->kernel, &now, NULL) < 0)
         return;
     note_handshakes(a, &now);
-    if (converge_at_rest(a) && !rows_equal(&now, converge_last_actual(a), ROW_WIREGUARD)) {
-        a->converge->fresh_actual = false;
-        converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
-    }
+    if (converge_at_rest(a) && !rows_equal(&now, converge_last_actual(a), ROW_WIREGUARD))
+        converge_kernel_changed(a);
     netstate_done(&now);
 }
 
@@ -235,8 +233,7 @@ bool encryption_work(struct agent *a)
     poll_kernel(a);
     if (x->expects_key) { /* its node may have gone, or the wait may be over */
         x->expects_key = false;
-        a->converge->stale_desired = true;
-        a->converge->quiet = false;
+        converge_invalidate(a, FULL_WIREGUARD_KEY);
     }
     return true;
 }

@@ -363,10 +363,8 @@ static void outcome_tell(struct exit *x, const struct object *router, const stru
     if (moved && holder_node(x))
         agent_log(
             a, LOG_NOTE, "%s is the active exit node of %s", holder_name(x), TITLE_OF(router));
-    if ((moved || x->rendered != election_state(x)) && intent_on_node(a->intent, router, a->node)) {
-        a->converge->stale_desired = true;
-        a->converge->quiet = false;
-    }
+    if ((moved || x->rendered != election_state(x)) && intent_on_node(a->intent, router, a->node))
+        converge_invalidate(a, FULL_EXIT);
     x->rendered = election_state(x);
     if (moved || x->election.view.term != before->election.view.term || x->fit != before->fit ||
         is_published(x) != is_published(before))
@@ -445,7 +443,7 @@ void exits_refresh(struct agent *a)
 /* Until the kernel has been restored, rendering keeps the exit node that it finds there. */
 static bool is_running(const struct agent *a)
 {
-    return a->founded && !a->removed && !a->stopping && a->converge->restored;
+    return a->founded && !a->removed && !a->stopping && agent_is_restored(a);
 }
 
 bool exits_work(struct agent *a)

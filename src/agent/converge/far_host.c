@@ -17,7 +17,7 @@ struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const stru
     struct map *all = &a->tunnels->hosts;
     struct echo_ask ask;
     memset(&ask, 0, sizeof(ask)); /* a key */
-    echo_through(reconcile_actual(a->converge->reconcile), t->under, &ask);
+    echo_through(converge_last_actual(a), t->under, &ask);
     ask.from = t->local;
     ask.to = *to;
     struct far_host *h = map_get(all, &ask, sizeof(ask));

@@ -156,8 +156,8 @@ time_ms firewall_deadline(const struct agent *a)
 {
     const struct firewall_watch *w = a->firewall;
     bool needed = !w->measured || w->last.counting || (a->founded && !a->removed);
-    return a->kernel->ops->firewall && a->converge->restored && needed && !a->stopping ? w->due
-                                                                                       : TIME_NEVER;
+    return a->kernel->ops->firewall && agent_is_restored(a) && needed && !a->stopping ? w->due
+                                                                                      : TIME_NEVER;
 }
 
 bool firewall_work(struct agent *a)

@@ -119,14 +119,14 @@ static void gateway_add(
     struct agent *a, const struct netroute *r, const struct nethop *h, struct gateways *was)
 {
     struct gateways *l = a->gateways;
-    const struct netstate *actual = reconcile_actual(a->converge->reconcile);
+    const struct netstate *actual = converge_last_actual(a);
     struct gateway g = {
         .agent = a, .object = r->owner, .ask = {.to = h->via}, .shares = r->more_n > 0};
     memcpy(g.ask.link, h->link, sizeof(g.ask.link));
     g.subnet = address_beside(actual, h);
     g.ask.from = g.subnet.ip;
     if (ID_IS_ZERO(&r->owner) || h->via.family == 0 || is_virtual(a, h) || g.ask.from.family == 0 ||
-        reconcile_status(a->converge->reconcile, &r->owner, NULL, NULL) != OBJ_ACTIVE)
+        converge_state(a, &r->owner, NULL, NULL) != OBJ_ACTIVE)
         return;
     struct gateway *x = gateway_known(was, &g);
     if (!x) {
@@ -142,7 +142,7 @@ static void gateway_add(
 void gateways_refresh(struct agent *a)
 {
     struct gateways *l = a->gateways, was = *l;
-    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
+    const struct netstate *desired = converge_desired(a);
     *l = (struct gateways){.at = TIME_NEVER, .news = was.news};
     for (size_t i = 0; a->opt.echo && i < desired->routes.n; i++) {
         const struct netroute *r = &desired->routes.v[i];

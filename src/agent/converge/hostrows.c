@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/converge_inner.h"
 #include "agent/state.h"
 
 static const char KEY[] = "hostrows";

@@ -7,6 +7,7 @@
 
 #include "agent/converge/changed_objects.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/converge_inner.h"
 #include "agent/converge/lost_nic.h"
 #include "agent/converge/nic_watch.h"
 #include "agent/converge/preflight_incoming.h"
@@ -21,15 +22,15 @@
 
 struct incremental {
     struct change_scope scope;
-    struct intent *before; /* what is around the change, without it; NULL: there was none */
-    struct ledger *ledger; /* what that held */
-    bool elsewhere;        /* something changed that only who was kept out may feel here */
-    bool beyond;           /* more than that changed */
-    struct map freed;      /* objects that the ledger took claims from */
-    struct buf inputs;     /* what rendering read of the host (render_inputs) */
-    bool live;             /* and it depends on links of ours: on what is carried out, too */
-    struct after {         /* what is around the change, with it */
-        struct intent *in; /* NULL: none */
+    struct intent *before;     /* what is around the change, without it; NULL: there was none */
+    struct ledger *ledger;     /* what that held */
+    bool elsewhere;            /* something changed that only who was kept out may feel here */
+    enum render_reason beyond; /* why the changes need a full render */
+    struct map freed;          /* objects that the ledger took claims from */
+    struct buf inputs;         /* what rendering read of the host (render_inputs) */
+    bool live;                 /* and it depends on links of ours: on what is carried out, too */
+    struct after {             /* what is around the change, with it */
+        struct intent *in;     /* NULL: none */
         struct verdicts verdicts;
         struct netstate desired; /* what was rendered of it */
         struct render_notes notes;
@@ -62,7 +63,8 @@ static void forget(struct incremental *n)
     n->freed = MAP_INIT;
     n->before = NULL;
     n->ledger = NULL;
-    n->elsewhere = n->beyond = false;
+    n->elsewhere = false;
+    n->beyond = FULL_NONE;
 }
 
 void incremental_done(struct agent *a)
@@ -80,9 +82,10 @@ struct changed_objects *incremental_changed(const struct agent *a)
     return &a->converge->incremental->changed;
 }
 
-void incremental_invalidate(struct agent *a)
+void incremental_invalidate(struct agent *a, enum render_reason reason)
 {
-    a->converge->incremental->beyond = true;
+    if (!a->converge->incremental->beyond)
+        a->converge->incremental->beyond = reason;
 }
 
 /* Whatever the change touches neither stands nor stood here, nor what hangs on it. */
@@ -116,11 +119,14 @@ static void note(struct agent *a, const struct change *c)
     struct incremental *n = a->converge->incremental;
     if (n->beyond || is_noted(n, c))
         return;
-    if (is_elsewhere(a, c))
+    if (is_elsewhere(a, c)) {
         n->elsewhere = true;
-    else if (n->before || !change_scope_find(a->intent, a->ledger, c, a->node, &n->scope))
-        n->beyond = true;
-    else {
+        return;
+    }
+    n->beyond = n->before ? FULL_BATCH
+                          : render_reason_of(
+                                change_scope_find(a->intent, a->ledger, c, a->node, &n->scope));
+    if (!n->beyond) {
         n->before = intent_of_scope(a->intent, &n->scope);
         n->ledger = ledger_part(a->ledger, &n->scope.ids);
     }
@@ -133,7 +139,7 @@ void incremental_change(struct agent *a, const struct change *c)
     if (a->founded && (is == CHANGE_COMMITTED || is == CHANGE_PENDING))
         note(a, c);
     else
-        incremental_invalidate(a);
+        incremental_invalidate(a, a->founded ? FULL_LEDGER : FULL_MEMBERSHIP);
 }
 
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c)
@@ -145,7 +151,7 @@ void incremental_slot(struct agent *a, const struct slot *s, const struct change
         if (!port_claim_parse(&s->freed.v[i], &(struct port_claim){0}))
             map_set(&a->converge->incremental->freed, s->freed.v[i].holder.b, ID_BYTES, a);
     if (!a->founded || !s->granted || s->removals.n)
-        incremental_invalidate(a);
+        incremental_invalidate(a, a->founded ? FULL_LEDGER : FULL_MEMBERSHIP);
     else if (!c || ledger_change_status(a->ledger, c) == CHANGE_COMMITTED)
         a->converge->incremental->elsewhere = true;
     else
@@ -167,7 +173,7 @@ static void begin(struct agent *a, struct intent *after, struct scope_render *v)
         .actual = v->actual,
         .notes = v->notes_after,
         .objects = v->objects};
-    link_scope_cut(reconcile_desired(a->converge->reconcile), &v->names, &incremental.was);
+    link_scope_cut(converge_desired(a), &v->names, &incremental.was);
     inputs_read(a, &v->actual, &n->inputs);
     n->compares = a->opt.compares;
     n->others_changed = false;
@@ -186,11 +192,13 @@ static void begin(struct agent *a, struct intent *after, struct scope_render *v)
         a, &(struct reconcile_event){.type = RE_INCREMENTAL, .incremental = &incremental});
 }
 
-static bool moved(struct agent *a, struct incremental *n, struct intent *after)
+static enum render_reason moved(struct agent *a, struct incremental *n, struct intent *after)
 {
     struct scope_render v;
-    bool incremental = scope_render_open(a, n->before, n->ledger, after, a->ledger, true, &v);
-    if (incremental) {
+    enum render_reason reason = scope_render_open(
+        a, n->before, n->ledger, after, a->ledger, true, &v);
+    if (!reason) {
+        a->converge->stats.renders.applied[FULL_NONE]++;
         incoming_preflight_changed(a);
         admission_renew(a->verdicts, &v.objects, &v.verdicts);
         for (size_t i = 0; i < n->scope.changed_n; i++)
@@ -198,12 +206,12 @@ static bool moved(struct agent *a, struct incremental *n, struct intent *after)
                 agent_fact_object(a, &n->scope.changed[i]);
         begin(a, after, &v);
         tunnel_pair_changed(a);
-        tunnel_pair_rendered(a, reconcile_notes(a->converge->reconcile));
+        tunnel_pair_rendered(a, converge_notes(a));
     } else {
         intent_free(after);
     }
     scope_render_done(&v);
-    return incremental;
+    return reason;
 }
 
 /* What has no claim any more is gone, or will be when its deletion or its edit is here, too. */
@@ -216,20 +224,27 @@ static bool takes_away(const struct agent *a, const struct incremental *n)
     return takes;
 }
 
-bool incremental_try(struct agent *a)
+static enum render_reason noted_limit(const struct agent *a, const struct incremental *n)
+{
+    if (n->beyond)
+        return n->beyond;
+    if ((!n->before && !n->elsewhere) || takes_away(a, n))
+        return FULL_LEDGER;
+    /* The reason of a verdict may name an object of another node. */
+    return n->elsewhere && a->verdicts->by_id.n ? FULL_NOT_ADMITTED : FULL_NONE;
+}
+
+enum render_reason incremental_try(struct agent *a)
 {
     struct incremental *n = a->converge->incremental;
-    bool incremental = !n->beyond && (n->before || n->elsewhere) && !takes_away(a, n);
-    if (n->elsewhere && a->verdicts->by_id.n) /* reasons may name what is called otherwise now */
-        incremental = false;
-    if (incremental && n->before)
-        incremental = moved(a, n, intent_of_scope(a->intent, &n->scope));
-    else if (incremental)
-        a->converge->quiet = false;
-    if (!incremental)
+    enum render_reason reason = noted_limit(a, n);
+    if (!reason && n->before)
+        reason = moved(a, n, intent_of_scope(a->intent, &n->scope));
+    converge_wake(a);
+    if (reason)
         changed_objects_note_all(a);
     forget(n);
-    return incremental;
+    return reason;
 }
 
 /* --- the kernel ------------------------------------------------------------------------------- */
@@ -367,7 +382,7 @@ static char *note_text(const struct agent *a, const struct render_note *n)
 /* In any order: the incremental path appends the notes of its scope. */
 static void compare_notes(const struct agent *a, const struct render_notes *full)
 {
-    const struct render_notes *incremental = reconcile_notes(a->converge->reconcile);
+    const struct render_notes *incremental = converge_notes(a);
     struct map texts = MAP_INIT;
     if (full->n != incremental->n)
         differs(a, "number of notes");
@@ -395,7 +410,7 @@ static void compare_render(struct agent *a, const struct netstate *actual)
     admission_judge(a->intent, a->ledger, a->node, &verdicts);
     compare_verdicts(a, &verdicts);
     converge_render(a, a->intent, a->ledger, &verdicts, actual, &desired, &notes);
-    compare_states(a, &desired, reconcile_desired(a->converge->reconcile), "desired links");
+    compare_states(a, &desired, converge_desired(a), "desired links");
     compare_notes(a, &notes);
     admission_done(&verdicts);
     netstate_done(&desired);
@@ -412,11 +427,11 @@ void incremental_compare(struct agent *a)
     n->compares = false;
     /* Other programs may change a real kernel at any time, so a new dump of it proves nothing. */
     if (a->kernel->ops->fd(a->kernel) >= 0) {
-        compare_render(a, reconcile_actual(a->converge->reconcile));
+        compare_render(a, converge_last_actual(a));
     } else if (a->kernel->ops->dump(a->kernel, false, &dumped, &e) == 0) {
         converge_disown(a, &dumped);
         compare_render(a, &dumped);
-        compare_states(a, &dumped, reconcile_actual(a->converge->reconcile), "actual links");
+        compare_states(a, &dumped, converge_last_actual(a), "actual links");
         netstate_done(&dumped);
     }
 }

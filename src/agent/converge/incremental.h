@@ -8,6 +8,7 @@
 #ifndef KAR_AGENT_CONVERGE_INCREMENTAL_H
 #define KAR_AGENT_CONVERGE_INCREMENTAL_H
 
+#include "agent/converge/render_reason.h"
 #include "agent/state.h"
 
 void incremental_make(struct agent *a);
@@ -19,9 +20,9 @@ void incremental_change(struct agent *a, const struct change *c);
 /* The same before a slot of the ledger is. c: what it decides; NULL: that is not here. */
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c);
 /* Something else became true that may reach everything. */
-void incremental_invalidate(struct agent *a);
-/* What was noted is in force now. false: all has to be looked at. */
-bool incremental_try(struct agent *a);
+void incremental_invalidate(struct agent *a, enum render_reason reason);
+/* What was noted is in force now. Returns why a full render is needed. */
+enum render_reason incremental_try(struct agent *a);
 /* For tests, at rest: whether the whole gives what was made of its parts. Else the process ends. */
 void incremental_compare(struct agent *a);
 /* The answer to RA_DUMP while a small change is carried out: 1. 0: there is none, or other links

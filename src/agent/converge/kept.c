@@ -320,7 +320,7 @@ void kept_release(struct agent *a, const struct value *names, struct store_batch
         a->kept->released = true;
     changed(a);
     kept_put(a, b);
-    converge_look_again(a);
+    converge_look_again(a, FULL_MEMBERSHIP);
 }
 
 void kept_hears(struct agent *a, const struct agent_event *ev)
@@ -340,5 +340,5 @@ void kept_hears(struct agent *a, const struct agent_event *ev)
     changed(a);
     kept_put(a, &b);
     converge_store_note(a, &b);
-    converge_look_again(a);
+    converge_look_again(a, FULL_MEMBERSHIP);
 }

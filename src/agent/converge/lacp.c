@@ -42,7 +42,7 @@ const struct lacp_ends *lacp_ends_here(const struct agent *a)
 bool lacp_forget_released(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
-    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
+    const struct netstate *desired = converge_desired(a);
     size_t kept = 0, before = l->n;
     for (size_t i = 0; i < l->n; i++) {
         const struct netlink *member = netstate_link(desired, l->v[i].link);
@@ -60,7 +60,7 @@ bool lacp_forget_released(struct agent *a)
 void lacp_refresh(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
-    const struct netstate *s = reconcile_desired(a->converge->reconcile);
+    const struct netstate *s = converge_desired(a);
     lacp_forget_released(a);
     l->any = false;
     for (size_t i = 0; i < s->links.n && !l->any; i++)

@@ -392,7 +392,7 @@ static void changes_work(struct agent *a)
 static bool may_work(const struct agent *a)
 {
     return a->opt.learning && a->gossip && a->founded && !a->removed && !a->stopping &&
-           a->converge->restored;
+           agent_is_restored(a);
 }
 
 bool learning_work(struct agent *a)

@@ -61,7 +61,7 @@ static void load(struct agent *a)
 static void on_stored(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
-    a->converge->waiting--;
+    converge_commit_ended(a);
     if (result < 0 && !a->closing)
         agent_log(a, LOG_WARN, "cannot record which guests lost a NIC: %s", e ? e->what : "?");
 }
@@ -80,7 +80,7 @@ static void store(struct agent *a)
     store_put(&b, STORE_META, KEY, strlen(KEY), bytes.p, bytes.n);
     value_free(v);
     buf_done(&bytes);
-    a->converge->waiting++;
+    converge_commit_began(a);
     a->store->ops->commit(a->store, &b, on_stored, a);
 }
 

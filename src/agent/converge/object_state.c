@@ -77,7 +77,7 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     if (rollback_status(a, &o->id, &ret->state, &ret->reason, &ret->since))
         return;
     if (!schema_kinds[o->kind].is_managed)
-        ret->state = reconcile_status(a->converge->reconcile, &o->id, &ret->reason, &since);
+        ret->state = converge_state(a, &o->id, &ret->reason, &since);
     const struct verdict *v = admission_verdict(a->verdicts, &o->id);
     if (!v && (ret->state == OBJ_ACTIVE ? !lacks_interface(a, o) : ret->state == OBJ_PENDING))
         vale_state_of(a, o, &ret->state, &ret->reason, &since);
@@ -107,6 +107,5 @@ void object_status(struct agent *a, const struct object *o, struct object_status
 bool agent_is_converged(const struct agent *a)
 {
     return !a->founded ||
-           (!a->converge->stale_desired && reconcile_converged(a->converge->reconcile) &&
-               !a->baseline->on_trial && !a->baseline->rolled_back);
+           (converge_is_converged(a) && !a->baseline->on_trial && !a->baseline->rolled_back);
 }

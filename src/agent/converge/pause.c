@@ -10,6 +10,7 @@
 
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/converge_inner.h"
 #include "agent/converge/kept.h"
 #include "agent/converge/recovery.h"
 #include "agent/converge/remedies.h"
@@ -176,7 +177,7 @@ void agent_pause_look(struct agent *a)
             agent_log(a, LOG_NOTE, "the pause has ended; applying the waiting changes");
         a->tunnel_pairs->at = agent_now(a); /* the other ends of tunnels are asked again */
     }
-    converge_pause(a, agent_paused(a));
+    converge_feed(a, &(struct reconcile_event){.type = RE_PAUSE, .reason = agent_paused(a)});
 }
 
 bool agent_pause_work(struct agent *a)

@@ -100,7 +100,7 @@ static const struct netlink *link_of(const struct agent *a, const struct object 
 
 static enum presence presence_here(const struct agent *a, const struct object *port)
 {
-    if (!a->converge->restored)
+    if (!agent_is_restored(a))
         return PRESENCE_UNKNOWN;
     if (vale_named_by(port) && !vale_port_has_link(port))
         return presence_at_socket(a, port);
@@ -307,7 +307,7 @@ void presence_touch_object(struct agent *a, const object_id *id)
         struct watched *w = MEM_NEW(struct watched);
         *w = (struct watched){.port = *id, .published = PRESENCE_UNKNOWN};
         /* A guest that is found when kard starts has not just arrived. */
-        w->last_known = a->converge->restored ? PRESENCE_NONE : PRESENCE_RUNNING;
+        w->last_known = agent_is_restored(a) ? PRESENCE_NONE : PRESENCE_RUNNING;
         map_set(ports, id->b, ID_BYTES, w);
     }
     presence_refresh(a);

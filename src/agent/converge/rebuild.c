@@ -2,6 +2,7 @@
 #include "agent/converge/rebuild.h"
 
 #include "agent/converge/converge.h"
+#include "agent/converge/converge_inner.h"
 #include "agent/converge/incremental.h"
 #include "netcfg/host/adopt.h"
 
@@ -18,19 +19,12 @@ void rebuild_mark_all(struct netstate *desired)
         desired->links.v[i].rebuilds = is_rebuilt(&desired->links.v[i]);
 }
 
-static void render_again(struct agent *a)
-{
-    incremental_invalidate(a);
-    a->converge->stale_desired = true;
-    a->converge->quiet = false;
-}
-
 void rebuild_start(struct agent *a, const struct plan *plan)
 {
     for (size_t i = 0; i < plan->n; i++)
         if (plan->v[i].type == KOP_LINK_DELETE)
             map_set_str(&a->converge->rebuilds, plan->v[i].link->name, a);
-    render_again(a);
+    converge_invalidate(a, FULL_REBUILD);
 }
 
 bool rebuild_mark(const struct agent *a, struct netstate *desired)
@@ -53,5 +47,5 @@ void rebuild_applied(struct agent *a, const struct kop *ops, size_t n)
 void rebuild_rest(struct agent *a)
 {
     map_done(&a->converge->rebuilds);
-    render_again(a);
+    converge_invalidate(a, FULL_REBUILD);
 }

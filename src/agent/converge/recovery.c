@@ -139,7 +139,7 @@ static void end_wait(struct agent *a)
     if (a->recovery->waits == WAITS_NOT)
         return;
     a->recovery->waits = WAITS_NOT;
-    incremental_invalidate(a);
+    incremental_invalidate(a, FULL_RECOVERY);
     agent_intent_changed(a);
 }
 

@@ -9,6 +9,27 @@
 
 static const char PREFIX[] = "repair/";
 
+struct repair_log {
+    struct drift drifts[AGENT_DRIFT_MAX];
+    size_t drifts_n;   /* all so far; the ring has the latest */
+    size_t drifts_put; /* how many of them were given to the store */
+};
+
+void repair_log_make(struct agent *a)
+{
+    a->repair_log = PART_NEW(a, struct repair_log);
+}
+
+void repair_log_forget(struct agent *a)
+{
+    memset(a->repair_log, 0, sizeof(*a->repair_log));
+}
+
+size_t repair_log_count(const struct agent *a)
+{
+    return a->repair_log->drifts_n;
+}
+
 static void copy_text(char *ret, size_t bytes, const struct value *v, const char *key)
 {
     const char *text = value_get_text(v, key);
@@ -17,7 +38,7 @@ static void copy_text(char *ret, size_t bytes, const struct value *v, const char
 
 static bool repair_read(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
 {
-    struct converge *g = ctx;
+    struct repair_log *g = ctx;
     struct value *v = NULL;
     struct err ignored;
     (void)key, (void)key_n;
@@ -38,7 +59,7 @@ static bool repair_read(void *ctx, const void *key, size_t key_n, const void *va
 
 int repair_log_load(struct agent *a, struct err *e)
 {
-    struct converge *g = a->converge;
+    struct repair_log *g = a->repair_log;
     int r = a->store->ops->each(a->store, STORE_META, PREFIX, strlen(PREFIX), repair_read, g, e);
     g->drifts_put = g->drifts_n;
     return r;
@@ -46,7 +67,7 @@ int repair_log_load(struct agent *a, struct err *e)
 
 void repair_log_add(struct agent *a, const object_id *id, const struct err *reason)
 {
-    struct converge *g = a->converge;
+    struct repair_log *g = a->repair_log;
     struct drift *d = &g->drifts[g->drifts_n++ % AGENT_DRIFT_MAX];
     const struct object *o = intent_get(a->intent, id);
     *d = (struct drift){.object = *id, .wall = agent_wall(a), .said = *reason};
@@ -60,7 +81,7 @@ void repair_log_add(struct agent *a, const object_id *id, const struct err *reas
 
 bool repair_log_has(const struct agent *a, const object_id *id, time_ms since)
 {
-    const struct drift *all = a->converge->drifts;
+    const struct drift *all = a->repair_log->drifts;
     for (const struct drift *d = all; d < all + AGENT_DRIFT_MAX; d++)
         if (d->wall >= since && ID_EQ(&d->object, id))
             return true;
@@ -69,7 +90,7 @@ bool repair_log_has(const struct agent *a, const object_id *id, time_ms since)
 
 void repair_log_put(struct agent *a, struct store_batch *b)
 {
-    struct converge *g = a->converge;
+    struct repair_log *g = a->repair_log;
     if (g->drifts_n - g->drifts_put > AGENT_DRIFT_MAX)
         g->drifts_put = g->drifts_n - AGENT_DRIFT_MAX;
     for (; g->drifts_put < g->drifts_n; g->drifts_put++) {
@@ -89,4 +110,25 @@ void repair_log_put(struct agent *a, struct store_batch *b)
         buf_done(&bytes);
         value_free(v);
     }
+}
+
+struct value *repair_log_value(const struct agent *a)
+{
+    const struct repair_log *g = a->repair_log;
+    struct value *list = value_list();
+    size_t kept = g->drifts_n < AGENT_DRIFT_MAX ? g->drifts_n : AGENT_DRIFT_MAX;
+    for (size_t i = 0; i < kept; i++) { /* the newest first */
+        const struct drift *d = &g->drifts[(g->drifts_n - 1 - i) % AGENT_DRIFT_MAX];
+        if (!d->said.what[0]) /* the disk was full when it was to be stored */
+            continue;
+        struct value *v = value_add(list, value_map());
+        value_set_text(v, "node", a->node);
+        if (d->kind[0]) {
+            value_set_text(v, "kind", d->kind);
+            value_set_text(v, "name", d->name);
+        }
+        value_set_text(v, "text", d->said.what);
+        value_set(v, "at", time_value(d->wall));
+    }
+    return list;
 }

@@ -14,5 +14,10 @@ void repair_log_add(struct agent *a, const object_id *id, const struct err *reas
 bool repair_log_has(const struct agent *a, const object_id *id, time_ms since);
 /* Adds the repairs that are in no batch yet to this one. */
 void repair_log_put(struct agent *a, struct store_batch *b);
+void repair_log_make(struct agent *a);
+void repair_log_forget(struct agent *a);
+size_t repair_log_count(const struct agent *a);
+/* `repaired` of drift.list (docs/api.md); the caller's. */
+struct value *repair_log_value(const struct agent *a);
 
 #endif

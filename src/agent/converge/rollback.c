@@ -321,7 +321,7 @@ static time_ms roll_back(struct agent *a, const char *what_, const char *why_)
 
 static void render_all(struct agent *a)
 {
-    incremental_invalidate(a);
+    incremental_invalidate(a, FULL_ROLLBACK);
     agent_intent_changed(a);
 }
 
@@ -347,7 +347,7 @@ void rollback_moved(struct agent *a)
 {
     if (!rollback_differs(a))
         return;
-    incremental_invalidate(a);
+    incremental_invalidate(a, FULL_ROLLBACK);
     baseline_review(a);
 }
 
@@ -359,10 +359,10 @@ struct object_ids {
 /* Frees the list. */
 static void announce(struct agent *a, struct object_ids *l, bool even_pending)
 {
-    a->converge->quiet = false;
+    converge_wake(a);
     for (size_t i = 0; i < l->n; i++) {
         struct err reason = {0};
-        enum object_state s = reconcile_status(a->converge->reconcile, &l->v[i], &reason, NULL);
+        enum object_state s = converge_state(a, &l->v[i], &reason, NULL);
         if (even_pending || s != OBJ_PENDING)
             converge_tell_status(a, &l->v[i], s, reason.what[0] ? &reason : NULL);
     }

@@ -6,6 +6,7 @@
 
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/converge_inner.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
@@ -76,8 +77,7 @@ static bool any_lost_provisional(const struct verdicts *judged)
  * link of any name, so it forces a full render. */
 static bool notes_hold(const struct agent *a, const struct scope_render *v)
 {
-    const struct render_notes *all = reconcile_notes(a->converge->reconcile),
-                              *was = &v->notes_before;
+    const struct render_notes *all = converge_notes(a), *was = &v->notes_before;
     size_t at = 0;
     for (size_t i = 0; i < all->n; i++) {
         const struct render_note *n = &all->v[i];
@@ -96,7 +96,7 @@ static bool notes_hold(const struct agent *a, const struct scope_render *v)
 
 static bool has_notes_outside(const struct agent *a, const struct scope_render *v)
 {
-    const struct render_notes *all = reconcile_notes(a->converge->reconcile);
+    const struct render_notes *all = converge_notes(a);
     for (size_t i = 0; i < all->n; i++)
         if (!map_get(&v->objects, all->v[i].object.b, ID_BYTES))
             return true;
@@ -108,8 +108,8 @@ static bool has_notes_outside(const struct agent *a, const struct scope_render *
 static bool has_leftovers(const struct agent *a, const struct scope_render *v)
 {
     static const enum netattr below[] = {NA_MASTER, NA_PARENT};
-    const struct netstate *actual = reconcile_actual(a->converge->reconcile);
-    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
+    const struct netstate *actual = converge_last_actual(a);
+    const struct netstate *desired = converge_desired(a);
     if (!has_notes_outside(a, v))
         return false;
     for (size_t i = 0; i < actual->links.n; i++) {
@@ -126,13 +126,22 @@ static bool has_leftovers(const struct agent *a, const struct scope_render *v)
     return false;
 }
 
-/* Nothing is under way or to be done, and what was read of the kernel is what it has. */
-static bool is_still(const struct agent *a)
+/* A scope is patched into the last render, so that must be applied, and the kernel unchanged. */
+static enum render_reason node_limit(struct agent *a)
 {
     const struct converge *g = a->converge;
-    return a->founded && g->fresh_actual && converge_is_quiet(a) &&
-           reconcile_is_still(g->reconcile) && !agent_paused(a) && !boot_is_waiting(a) &&
-           !incoming_preflights_refused(a) && !rollback_differs(a);
+    if (!a->founded)
+        return FULL_MEMBERSHIP;
+    if (agent_paused(a))
+        return FULL_PAUSED;
+    if (rollback_differs(a))
+        return FULL_ROLLBACK;
+    if (boot_is_waiting(a))
+        return FULL_BOOT;
+    if (incoming_preflights_refused(a))
+        return FULL_NOT_ADMITTED;
+    return g->fresh_actual && converge_is_quiet(a) && reconcile_is_still(g->reconcile) ? FULL_NONE
+                                                                                       : FULL_BUSY;
 }
 
 static void add_objects(const struct agent *a, const struct intent *part, struct map *ret)
@@ -204,13 +213,30 @@ static bool cut_changed_rows(const struct agent *a, struct scope_render *v)
     return true;
 }
 
-bool scope_render_open(struct agent *a, const struct intent *before, const struct ledger *held,
-    const struct intent *after, const struct ledger *holds, bool accepted, struct scope_render *ret)
+/* Patches the difference between the two renders into the scope's desired state. */
+static enum render_reason patch(
+    const struct agent *a, const struct intent *after, struct scope_render *v)
+{
+    const struct netstate *whole = converge_desired(a);
+    if (!link_scope_leaves_host_rows(whole, &v->before, &v->after) ||
+        !firewalls_fit_scope(whole, &v->before, &v->after) || !tenant_bridges_stay(after, v))
+        return FULL_SHARED_STATE;
+    link_scope_drop_host_rows(&v->before);
+    link_scope_drop_host_rows(&v->after);
+    bool fits = notes_hold(a, v) && cut_changed_rows(a, v) &&
+                link_scope_replace(&v->desired, &v->before, &v->after);
+    return fits ? FULL_NONE : FULL_SCOPE_MISMATCH;
+}
+
+enum render_reason scope_render_open(struct agent *a, const struct intent *before,
+    const struct ledger *held, const struct intent *after, const struct ledger *holds,
+    bool accepted, struct scope_render *ret)
 {
     struct verdicts was;
     *ret = (struct scope_render){0};
-    if (!is_still(a))
-        return false;
+    enum render_reason reason = node_limit(a);
+    if (reason)
+        return reason;
     admission_judge(before, held, a->node, &was);
     admission_judge(after, holds, a->node, &ret->verdicts);
     bool incremental = verdicts_hold(a, before, &was) && !any_lost_provisional(&ret->verdicts);
@@ -227,14 +253,7 @@ bool scope_render_open(struct agent *a, const struct intent *before, const struc
             a, after, holds, &ret->verdicts, &ret->actual, &ret->after, &ret->notes_after);
     }
     admission_done(&was);
-    const struct netstate *whole = reconcile_desired(a->converge->reconcile);
-    incremental = incremental && link_scope_leaves_host_rows(whole, &ret->before, &ret->after) &&
-                  firewalls_fit_scope(whole, &ret->before, &ret->after) &&
-                  tenant_bridges_stay(after, ret);
-    link_scope_drop_host_rows(&ret->before);
-    link_scope_drop_host_rows(&ret->after);
-    return incremental && notes_hold(a, ret) && cut_changed_rows(a, ret) &&
-           link_scope_replace(&ret->desired, &ret->before, &ret->after);
+    return incremental ? patch(a, after, ret) : FULL_NOT_ADMITTED;
 }
 
 void scope_render_done(struct scope_render *v)

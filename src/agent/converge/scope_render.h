@@ -6,6 +6,7 @@
 #ifndef KAR_AGENT_CONVERGE_SCOPE_RENDER_H
 #define KAR_AGENT_CONVERGE_SCOPE_RENDER_H
 
+#include "agent/converge/render_reason.h"
 #include "agent/state.h"
 #include "netcfg/render/render.h"
 #include "netcfg/state/link_scope.h"
@@ -21,12 +22,12 @@ struct scope_render {
     struct verdicts verdicts; /* of the part after */
 };
 
-/* Each with a ledger that knows what it claims. accepted: the change is in force, and what came
- * from elsewhere is tried first (preflight_incoming.h). false: everything has to be looked at. ret
- * is the caller's (scope_render_done) either way. */
-bool scope_render_open(struct agent *a, const struct intent *before, const struct ledger *held,
-    const struct intent *after, const struct ledger *holds, bool accepted,
-    struct scope_render *ret);
+/* `held` and `holds` have the claims of `before` and `after`. accepted: the change is in effect, so
+ * objects from other nodes are validated first (preflight_incoming.h). Returns why a full render is
+ * needed instead. ret is the caller's (scope_render_done) either way. */
+enum render_reason scope_render_open(struct agent *a, const struct intent *before,
+    const struct ledger *held, const struct intent *after, const struct ledger *holds,
+    bool accepted, struct scope_render *ret);
 void scope_render_done(struct scope_render *v);
 
 #endif

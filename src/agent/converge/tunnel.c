@@ -61,7 +61,7 @@ static uint32_t own_link_of(const struct agent *a, const struct object *o, const
     if (!overlay_has_device_per_end(o))
         return 0;
     struct tunnel_name t = tunnel_name_of(o, remote);
-    const struct netlink *l = netstate_link(reconcile_actual(a->converge->reconcile), t.name);
+    const struct netlink *l = netstate_link(converge_last_actual(a), t.name);
     return l ? l->index : 0;
 }
 
@@ -79,9 +79,8 @@ static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *
         snprintf(t->under, sizeof(t->under), "%.*s", IFNAME_MAX,
             intent_ifname(a->intent, a->node, own->under));
     if (!t->local.family && own) /* a Geneve device has none */
-        t->local = own->address.family
-                       ? own->address
-                       : netstate_address(reconcile_actual(a->converge->reconcile), t->under);
+        t->local = own->address.family ? own->address
+                                       : netstate_address(converge_last_actual(a), t->under);
     for (size_t i = 0; i < ends.n; i++) {
         const struct end *e = &ends.v[i];
         if ((e->node && strcmp(e->node, a->node) == 0) || e->address.family != t->local.family)
@@ -103,8 +102,8 @@ static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *
 /* The tunnel's device as it stands in the kernel; NULL: it does not. */
 static const struct netlink *device_of(const struct agent *a, const struct object *o)
 {
-    const struct netlink *l = netstate_tunnel(reconcile_actual(a->converge->reconcile), o);
-    bool made = reconcile_status(a->converge->reconcile, &o->id, NULL, NULL) == OBJ_ACTIVE;
+    const struct netlink *l = netstate_tunnel(converge_last_actual(a), o);
+    bool made = converge_state(a, &o->id, NULL, NULL) == OBJ_ACTIVE;
     return made && l && l->ours && netlink_is_tunnel(l) && netlink_uint(l, NA_UP) ? l : NULL;
 }
 

@@ -203,7 +203,7 @@ struct value *tunnel_ends_value(const struct agent *a, const object_id *overlay)
 
 static const char *name_of_link(const struct agent *a, uint32_t index)
 {
-    const struct netstate *s = reconcile_actual(a->converge->reconcile);
+    const struct netstate *s = converge_last_actual(a);
     for (size_t i = 0; i < s->links.n; i++)
         if (s->links.v[i].index == index)
             return s->links.v[i].name;

@@ -73,13 +73,6 @@ static void wake(struct agent *a, time_ms at)
         a->tunnel_pairs->at = at;
 }
 
-/* What rendering would say is another thing now. */
-static void render_anew(struct agent *a)
-{
-    a->converge->stale_desired = true;
-    a->converge->quiet = false;
-}
-
 bool tunnel_pair_peer_of(const struct agent *a, const struct object *overlay, node_id *ret_peer)
 {
     struct ends ends;
@@ -201,7 +194,7 @@ void tunnel_pair_record(struct agent *a, const node_id *peer, const object_id *v
         tunnel_pair_key(&v[i], key);
         meta_put(&b, key, peer->b, sizeof(peer->b));
     }
-    render_anew(a);
+    converge_invalidate(a, FULL_TUNNEL_PEER);
     POINT("hold-recording");
     a->store->ops->commit(a->store, &b, on_recorded, c);
 }
@@ -343,7 +336,7 @@ void tunnel_pair_member(struct agent *a, const node_id *id)
         any = true;
     }
     if (any)
-        render_anew(a);
+        converge_invalidate(a, FULL_TUNNEL_PEER);
 }
 
 void tunnel_pair_again(struct agent *a, struct tunnel_pair *h, const struct err *why_not, bool said)
@@ -357,7 +350,7 @@ void tunnel_pair_again(struct agent *a, struct tunnel_pair *h, const struct err 
     h->waits = true;
     h->said = said;
     tunnel_pair_say(h, why_not);
-    render_anew(a);
+    converge_invalidate(a, FULL_TUNNEL_PEER);
 }
 
 /* When it is asked about again, or has been `applying` for long enough. */
@@ -371,7 +364,7 @@ static time_ms tunnel_pair_due(struct agent *a, struct tunnel_pair *h)
     if (!h->waits && patience > agent_now(a))
         return patience < at ? patience : at;
     if (!h->waits)
-        render_anew(a);
+        converge_invalidate(a, FULL_TUNNEL_PEER);
     h->waits = true;
     return at;
 }

@@ -205,7 +205,7 @@ static enum answer judge(
     if (admitted && ours && h->ready)
         return ANSWER_YES;
     object_status(a, o, &s);
-    if (a->converge->stale_desired || !s.reason.what[0] || !object_state_is_settled(s.state))
+    if (converge_render_is_due(a) || !s.reason.what[0] || !object_state_is_settled(s.state))
         return say_not_yet(a, ret_reason);
     *ret_reason = s.reason;
     return ANSWER_NO;

@@ -89,7 +89,7 @@ static enum object_state overlay_state(
     const struct agent *a, const struct object *overlay, struct err *e)
 {
     struct err reason = {0};
-    enum object_state state = reconcile_status(a->converge->reconcile, &overlay->id, &reason, NULL);
+    enum object_state state = converge_state(a, &overlay->id, &reason, NULL);
     if (state == OBJ_ACTIVE || state == OBJ_APPLYING)
         return state;
     *e = reason;
@@ -122,9 +122,8 @@ static enum object_state parent_state(const struct agent *a, const struct object
     if (!parent || !x)
         return parent_is_missing(a, o, parent, e);
     state = item_state(a, x, e);
-    if (state == OBJ_ACTIVE &&
-        reconcile_status(a->converge->reconcile, &parent->id, NULL, NULL) == OBJ_WAITING)
-        return reconcile_status(a->converge->reconcile, &parent->id, e, NULL); /* no cable */
+    if (state == OBJ_ACTIVE && converge_state(a, &parent->id, NULL, NULL) == OBJ_WAITING)
+        return converge_state(a, &parent->id, e, NULL); /* no cable */
     return object_state_cmp(state, OBJ_DEGRADED) > 0 ? OBJ_DEGRADED : state;
 }
 
@@ -187,12 +186,11 @@ void vale_state_of(const struct agent *a, const struct object *o, enum object_st
 
 void agent_vale_rest(struct agent *a)
 {
-    const struct reconcile *r = a->converge->reconcile;
     struct vale_order *before = &a->vale->order,
                       after = {.number = before->number + 1, .look_only = true};
     if (a->founded && !a->removed) {
         const struct vale_source from = {
-            a->intent, a->node, reconcile_notes(r), reconcile_actual(r)};
+            a->intent, a->node, converge_notes(a), converge_last_actual(a)};
         after.cluster = a->identity.cluster;
         after.look_only = agent_paused(a) != NULL;
         vale_wanted(a, &from, &after.layout);

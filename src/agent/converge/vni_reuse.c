@@ -81,7 +81,7 @@ void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *
     struct vni_reuse *x = a->vni_reuse;
     if (x->provisional && !c &&
         s->claims.n) /* it may lose its VNI to a change that is not here yet */
-        incremental_invalidate(a);
+        incremental_invalidate(a, FULL_VNI);
     if (vni_releases_slot(&x->releases, a->ledger, s, c, agent_now(a)))
         released(a);
     else if (x->gated.n || x->releases.by_vni.n) /* another member's report may apply now */
@@ -132,7 +132,7 @@ void vni_reuse_hears(struct agent *a, const struct agent_event *ev)
 /* The undo in the journal could bring a tunnel back after a crash. */
 static bool may_scan(const struct agent *a)
 {
-    return converge_at_rest(a) && converge_is_quiet(a) && !a->converge->clear_due;
+    return converge_at_rest(a) && converge_is_quiet(a) && !converge_has_journal(a);
 }
 
 static bool is_awaited(const struct agent *a)
@@ -346,8 +346,7 @@ static void render_again(struct agent *a)
 {
     map_done_with(&a->vni_reuse->gated, free);
     a->vni_reuse->gated = MAP_INIT;
-    a->converge->stale_desired = true;
-    a->converge->quiet = false;
+    converge_invalidate(a, FULL_VNI);
 }
 
 static bool has_caught_up(const struct agent *a)

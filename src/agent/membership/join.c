@@ -18,6 +18,7 @@
 #include "agent/compaction/round.h"
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/incremental.h"
 #include "agent/converge/kept.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/recovery.h"
@@ -315,6 +316,7 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
     j->advanced_at = agent_now(a);
     j->report_at = agent_now(a) + JOIN_REPORT_MS;
     recovery_join(a, false);
+    incremental_invalidate(a, FULL_MEMBERSHIP);
     agent_intent_changed(a);
     agent_gossip_start(a);
 }

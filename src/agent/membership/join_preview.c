@@ -95,7 +95,7 @@ static void offer_plan(struct agent *a, struct preview *p)
     render_on(in, d->ledger, &verdicts, &host, &p->desired, &p->notes);
     admission_done(&verdicts);
     intent_free(in);
-    plan_make(&p->desired, &p->actual, &a->converge->loans, &p->plan);
+    plan_make(&p->desired, &p->actual, converge_loans(a), &p->plan);
 }
 
 /* --- the answer ------------------------------------------------------------------------------- */

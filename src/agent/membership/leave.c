@@ -20,6 +20,7 @@
 #include "agent/compaction/round.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/incremental.h"
 #include "agent/converge/kept.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
@@ -143,6 +144,7 @@ static void stay(struct agent *a)
     a->join.until = TIME_NEVER;
     if (agent_removal_load(a, &e) < 0)
         agent_log(a, LOG_ERROR, "cannot read whether this node was removed: %s", e.what);
+    incremental_invalidate(a, FULL_MEMBERSHIP);
     agent_intent_changed(a);
 }
 

@@ -74,7 +74,7 @@ void pool_keeper_hears(struct agent *a, const struct agent_event *ev)
     if (ev->type == AE_INTENT_CHANGED && only_ports_changed(a))
         return;
     /* A change on the incremental path has no pools, and must not cost a walk over all objects. */
-    if (ev->type != AE_INTENT_CHANGED || a->converge->stale_desired)
+    if (ev->type != AE_INTENT_CHANGED || converge_render_is_due(a))
         k->has_pools = each_pooled(a, &cursor) != NULL;
     if (k->has_pools)
         look_in(a, SOON_MS);

@@ -52,7 +52,7 @@ static void be_out(struct agent *a, const void *proof, size_t n)
     a->store->ops->commit(a->store, &b, on_noted, a);
     a->generation++;
     agent_pause_look(a);
-    converge_look_again(a);
+    converge_look_again(a, FULL_MEMBERSHIP);
 }
 
 /* If we voted for the slot that hands over, the others may still need us to learn of it. */

@@ -49,6 +49,7 @@
     X(reconcile_operations, counter, "", "Operations sent to the kernel.") \
     X(reconcile_operation_failures, counter, "", "Operations that the kernel rejected.") \
     X(reconcile_apply_seconds, counter, "", "Time spent in kernel operations.") \
+    X(renders, counter, "stage path reason", "Renders of the desired state, and why a full one was needed.") \
     X(kept_objects, gauge, "", "Objects that this host keeps from a former cluster.") \
     X(awaiting_sync, gauge, "", "1 while a restored or joining node leaves its kernel unchanged.") \
     X(rolled_back_objects, gauge, "", "Objects whose change this node has rolled back and not applied again.") \

@@ -21,6 +21,7 @@
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/recovery.h"
+#include "agent/converge/repair_log.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/tunnel_end.h"
 #include "agent/converge/vale.h"
@@ -184,22 +185,36 @@ static void read_confirmations(struct agent *a, struct exposition *x)
     exposition_add(x, M_overdue_rollbacks, overdue, NULL);
 }
 
+static void add_renders(
+    struct exposition *x, const char *stage, const uint64_t counts[FULL_REASONS])
+{
+#define NAME(constant, name) name,
+    static const char *const names[FULL_REASONS] = {NULL, RENDER_REASONS(NAME)};
+#undef NAME
+    for (size_t i = 0; i < FULL_REASONS; i++)
+        if (i == FULL_NONE || counts[i] > 0)
+            exposition_add(x, M_renders, counts[i],
+                LABELS(stage, i == FULL_NONE ? "incremental" : "full", names[i]));
+}
+
 static void read_reconcile(struct agent *a, struct exposition *x)
 {
-    const struct converge *g = a->converge;
+    const struct converge_stats *g = converge_stats(a);
     struct value *drift = NULL;
     struct err e;
     exposition_add(x, M_reconcile_converged, agent_is_converged(a), NULL);
     exposition_add(x, M_reconcile_paused, a->pause.until != 0, NULL);
-    exposition_add(x, M_reconcile_operations, g->applied.operations, NULL);
-    exposition_add(x, M_reconcile_operation_failures, g->applied.failures, NULL);
-    exposition_add(x, M_reconcile_apply_seconds, g->applied.ms, NULL);
+    exposition_add(x, M_reconcile_operations, g->operations, NULL);
+    exposition_add(x, M_reconcile_operation_failures, g->failures, NULL);
+    exposition_add(x, M_reconcile_apply_seconds, g->apply_ms, NULL);
     exposition_add(
         x, M_rolled_back_objects, a->baseline->rolled_back - a->baseline->deferred, NULL);
+    add_renders(x, "apply", g->renders.applied);
+    add_renders(x, "preview", g->renders.previewed);
     exposition_add(x, M_awaiting_sync, recovery_is_waiting(a), NULL);
     exposition_add(x, M_rollbacks, a->baseline->rollbacks, NULL);
     exposition_add(x, M_unprotected, protection_lacking(a) != NULL, NULL);
-    exposition_add(x, M_drift_repairs, g->drifts_n, NULL);
+    exposition_add(x, M_drift_repairs, repair_log_count(a), NULL);
     if (agent_drift(a, &drift, &e) == 0)
         exposition_add(x, M_drift_standing, value_get(drift, "standing")->n, NULL);
     value_free(drift);

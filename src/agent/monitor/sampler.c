@@ -179,7 +179,7 @@ bool sampler_work(struct agent *a)
 
 time_ms sampler_deadline(const struct agent *a)
 {
-    bool runs = a->kernel->ops->counters && a->founded && a->converge->restored;
+    bool runs = a->kernel->ops->counters && a->founded && agent_is_restored(a);
     return runs ? a->sampler->due : TIME_NEVER;
 }
 

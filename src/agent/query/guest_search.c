@@ -95,7 +95,7 @@ static bool is_searched(const struct guest_searches *l, const struct ip *ip)
 static void read_replies(struct agent *a)
 {
     const struct guest_wire *w = a->opt.guest_probe;
-    const struct netstate *s = reconcile_actual(a->converge->reconcile);
+    const struct netstate *s = converge_last_actual(a);
     struct guest_searches *l = a->guest_searches;
     struct guest_frame f;
     for (int n = 0; n < REPLIES_MAX && w->receive(w->ctx, &f); n++) {

@@ -17,6 +17,7 @@
 #include "agent/converge/protection.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/recovery.h"
+#include "agent/converge/repair_log.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
 #include "agent/converge/vni_reuse.h"
@@ -348,27 +349,6 @@ static struct value *drift_standing(struct agent *a)
     return list;
 }
 
-static struct value *drift_repaired(struct agent *a)
-{
-    const struct converge *g = a->converge;
-    struct value *list = value_list();
-    size_t kept = g->drifts_n < AGENT_DRIFT_MAX ? g->drifts_n : AGENT_DRIFT_MAX;
-    for (size_t i = 0; i < kept; i++) { /* the newest first */
-        const struct drift *d = &g->drifts[(g->drifts_n - 1 - i) % AGENT_DRIFT_MAX];
-        if (!d->said.what[0]) /* the disk was full when it was to be stored */
-            continue;
-        struct value *v = value_add(list, value_map());
-        value_set_text(v, "node", a->node);
-        if (d->kind[0]) {
-            value_set_text(v, "kind", d->kind);
-            value_set_text(v, "name", d->name);
-        }
-        value_set_text(v, "text", d->said.what);
-        value_set(v, "at", time_value(d->wall));
-    }
-    return list;
-}
-
 int agent_drift(void *ctx, struct value **ret, struct err *e)
 {
     struct agent *a = ctx;
@@ -379,6 +359,6 @@ int agent_drift(void *ctx, struct value **ret, struct err *e)
         value_set_bool(*ret, "comparing", true);
     value_set(*ret, "paused", a->founded ? pause_value(a, a->node) : NULL);
     vale_drift(a, value_set(*ret, "standing", drift_standing(a)));
-    value_set(*ret, "repaired", drift_repaired(a));
+    value_set(*ret, "repaired", repair_log_value(a));
     return 0;
 }

@@ -108,7 +108,7 @@ static void test_the_past_is_not_programmed(void **state)
     const struct netlink *lan = NULL;
     for (int i = 0; !lan && i < 100; i++) {
         slow_step();
-        lan = netstate_link(reconcile_actual(a->converge->reconcile), "lan");
+        lan = netstate_link(converge_last_actual(a), "lan");
     }
     assert_non_null(lan);
     assert_int_equal(netlink_uint(lan, NA_MTU), 1450);

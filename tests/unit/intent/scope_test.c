@@ -17,12 +17,12 @@ static void test_undeclared_fields_take_the_full_path(void **state)
     static const struct {
         enum kind kind;
         const char *spec, *newer_field;
-        bool incremental;
+        enum scope_limit limit;
     } cases[] = {
-        {KIND_SWITCH, "{\"stp\":true}", NULL, true},
-        {KIND_SWITCH, "{\"dhcp\":true}", NULL, false},
-        {KIND_SWITCH, "{\"stp\":true}", "firewall", false},
-        {KIND_LOOPBACK, "{}", NULL, false},
+        {KIND_SWITCH, "{\"stp\":true}", NULL, SCOPE_FOUND},
+        {KIND_SWITCH, "{\"dhcp\":true}", NULL, NO_SCOPE_FIELD},
+        {KIND_SWITCH, "{\"stp\":true}", "firewall", NO_SCOPE_FIELD},
+        {KIND_LOOPBACK, "{}", NULL, NO_SCOPE_KIND},
     };
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct test_node n1;
@@ -33,8 +33,8 @@ static void test_undeclared_fields_take_the_full_path(void **state)
         if (cases[i].newer_field != NULL)
             value_set_text(o->spec, cases[i].newer_field, "web");
         struct change *c = test_create(&n1, 1, o);
-        assert_int_equal(change_scope_find(in, NULL, c, NULL, &around), cases[i].incremental);
-        assert_int_equal(intent_is_elsewhere(in, c->ops[0].object, "n2"), cases[i].incremental);
+        assert_int_equal(change_scope_find(in, NULL, c, NULL, &around), cases[i].limit);
+        assert_int_equal(intent_is_elsewhere(in, c->ops[0].object, "n2"), !cases[i].limit);
         change_scope_done(&around);
         change_free(c);
         intent_free(in);

@@ -1,0 +1,138 @@
+/* access.c: the functions of converge/converge.h that only read or mark its state. */
+#include "agent/converge/converge_inner.h"
+#include "agent/converge/kept.h"
+
+const struct netstate *converge_last_actual(const struct agent *a)
+{
+    return reconcile_actual(a->converge->reconcile);
+}
+
+const struct netstate *converge_desired(const struct agent *a)
+{
+    return reconcile_desired(a->converge->reconcile);
+}
+
+const struct plan *converge_pending(const struct agent *a)
+{
+    return reconcile_pending(a->converge->reconcile);
+}
+
+int converge_dump_stats(struct agent *a, struct netstate *ret, struct err *e)
+{
+    return a->kernel->ops->dump(a->kernel, true, ret, e);
+}
+
+bool converge_is_quiet(const struct agent *a)
+{
+    const struct converge *g = a->converge;
+    bool soon = g->timer != TIME_NEVER && g->timer - agent_now(a) <= RECONCILE_COALESCE_MS;
+    return g->due.n == 0 && g->waiting == 0 && !g->stale && !soon;
+}
+
+bool converge_at_rest(const struct agent *a)
+{
+    return a->converge->quiet && !a->converge->stale;
+}
+
+bool converge_is_idle(const struct agent *a)
+{
+    return a->converge->waiting == 0;
+}
+
+void converge_hold(struct agent *a, bool held)
+{
+    a->converge->retry_at = held ? TIME_NEVER : 0;
+}
+
+static void on_note_stored(void *ctx, int result, const struct err *e)
+{
+    const struct agent *a = ctx;
+    if (result < 0 && !a->closing)
+        agent_log(
+            a, LOG_WARN, "cannot store a record about external changes: %s", e ? e->what : "?");
+}
+
+void converge_store_note(struct agent *a, struct store_batch *b)
+{
+    if (b->n > 0 && (a->founded || a->kept->node) && !a->join.wiping)
+        a->store->ops->commit(a->store, b, on_note_stored, a);
+    store_batch_done(b);
+}
+
+bool agent_is_restored(const struct agent *a)
+{
+    return a->converge->restored;
+}
+
+bool converge_render_is_due(const struct agent *a)
+{
+    return a->converge->stale != FULL_NONE;
+}
+
+bool converge_is_current(const struct agent *a)
+{
+    return a->converge->fresh_actual;
+}
+
+bool converge_has_journal(const struct agent *a)
+{
+    return a->converge->clear_due;
+}
+
+bool converge_is_converged(const struct agent *a)
+{
+    return !a->converge->stale && reconcile_converged(a->converge->reconcile);
+}
+
+const struct render_notes *converge_notes(const struct agent *a)
+{
+    return reconcile_notes(a->converge->reconcile);
+}
+
+const struct borrowed *converge_loans(const struct agent *a)
+{
+    return &a->converge->loans;
+}
+
+const struct hostrows *converge_hostrows(const struct agent *a)
+{
+    return &a->converge->hostrows;
+}
+
+enum object_state converge_state(
+    const struct agent *a, const object_id *id, struct err *ret_reason, time_ms *ret_since)
+{
+    return reconcile_status(a->converge->reconcile, id, ret_reason, ret_since);
+}
+
+const struct converge_stats *converge_stats(const struct agent *a)
+{
+    return &a->converge->stats;
+}
+
+void converge_count_preview(struct agent *a, enum render_reason reason)
+{
+    a->converge->stats.renders.previewed[reason]++;
+}
+
+void converge_wake(struct agent *a)
+{
+    a->converge->quiet = false;
+}
+
+void converge_invalidate(struct agent *a, enum render_reason reason)
+{
+    if (!a->converge->stale)
+        a->converge->stale = reason;
+    converge_wake(a);
+}
+
+void converge_commit_began(struct agent *a)
+{
+    a->converge->waiting++;
+}
+
+void converge_commit_ended(struct agent *a)
+{
+    a->converge->waiting -= a->converge->waiting > 0; /* leaving the cluster resets it */
+}

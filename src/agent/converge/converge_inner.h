@@ -1,0 +1,66 @@
+/* converge_inner.h: the state and the functions that only the files of converge/ use. */
+#ifndef KAR_AGENT_CONVERGE_CONVERGE_INNER_H
+#define KAR_AGENT_CONVERGE_CONVERGE_INNER_H
+
+#include "agent/converge/converge.h"
+#include "netcfg/state/link_scope.h"
+
+struct converge {
+    struct reconcile *reconcile;
+    struct reconcile_actions due; /* RA_DUMP and RA_APPLY; those from `done` on are outstanding */
+    size_t done;
+    time_ms retry_at; /* none of them is carried out earlier */
+    time_ms timer;
+
+    /* journal.c */
+    struct plan undo; /* found at the start */
+    bool has_undo;
+    uint64_t journal;             /* key of the undo journal in the store */
+    struct borrowed loans;        /* the saved values that the store has */
+    struct borrowed loans_new;    /* being written */
+    struct borrowed loans_over;   /* restored, and perhaps not deleted yet */
+    struct hostrows hostrows;     /* the host's own rows that moved, as the store has them */
+    struct hostrows hostrows_new; /* being written */
+    bool journal_waits;           /* the next journal is being written */
+    bool clear_due;               /* an obsolete journal may still be in the store */
+    unsigned clears;              /* commits in progress that delete it */
+    time_ms clear_at;             /* when a failed one is repeated, or TIME_NEVER */
+    unsigned waiting;             /* commits that must be durable before converge is idle */
+
+    enum render_reason stale;           /* the first reason why a full render is due */
+    struct buf inputs;                  /* of the last render (render_inputs) */
+    bool rendered_live;                 /* it also depended on the state of kar's own links */
+    struct incremental *incremental;    /* incremental.c */
+    struct foreign_links foreign_links; /* of reconcile's actual state */
+    bool fresh_actual;    /* the kernel has announced no change since that state was read */
+    bool restored;        /* it has been idle once since the start */
+    bool quiet;           /* it is idle, and has announced that */
+    struct map rebuilds;  /* names of the links that are still to be recreated (rebuild.h) */
+    struct netstate look; /* the last dump that reconcile did not request */
+    struct converge_stats stats;
+};
+
+/* --- converge.c --- */
+
+/* Passes an event to reconcile, and carries out or queues its actions. */
+void converge_feed(struct agent *a, struct reconcile_event *ev);
+/* Encodes what rendering reads of the host. */
+void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
+
+/* --- disown.c --- */
+
+/* Decides which parts of a dump belong to this node's objects. */
+void converge_disown(const struct agent *a, struct netstate *s);
+
+/* --- journal.c --- */
+
+/* Errors: ERR_STORE_*. */
+int journal_load(struct agent *a, struct err *e);
+/* Stores the inverse of a plan and the values that it overrides, then feeds RE_JOURNAL_DONE. */
+void journal_write(struct agent *a, const struct plan *undo, const struct borrowed *loans);
+/* Deletes the journal, and these saved values, which have been restored. */
+void journal_clear(struct agent *a, const struct borrowed *loans);
+/* Repeats a deletion that has failed. false: none was due. */
+bool journal_work(struct agent *a);
+
+#endif
