@@ -25,11 +25,6 @@ static void message_free(struct alert_hook *h, struct alert_message *m)
     free(m);
 }
 
-void alert_hook_make(struct agent *a)
-{
-    a->alert_hook = PART_NEW(a, struct alert_hook);
-}
-
 void alert_hook_attach(struct agent *a, const char *type, time_ms delay_ms)
 {
     a->alert_hook->type = type;
@@ -308,8 +303,7 @@ void alert_hook_result(struct agent *a, const struct err *failure)
 void alert_hook_stop(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
-        fix("try again when kard is running"));
+    agent_interrupted(a, &e);
     if (a->alert_hook->test)
         test_end(a, &e);
 }

@@ -50,7 +50,6 @@ struct alert_hook {
     uint64_t delivered_total, failed_total;
 };
 
-void alert_hook_make(struct agent *a);
 int alert_hook_load(struct agent *a, struct err *e);
 /* Fails a test in progress. */
 void alert_hook_stop(struct agent *a);

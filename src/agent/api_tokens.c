@@ -9,12 +9,7 @@
 #include "agent/stream.h"
 #include "base/mem.h"
 
-void agent_api_tokens_make(struct agent *a)
-{
-    a->api_tokens = PART_NEW(a, struct api_tokens);
-}
-
-void agent_api_tokens_done(struct agent *a)
+static void agent_api_tokens_done(struct agent *a)
 {
     api_tokens_clear(a->api_tokens);
 }
@@ -148,3 +143,8 @@ int agent_api_token_check(
     *ret = t;
     return 0;
 }
+
+const struct component api_tokens_component = {
+    .state_bytes = sizeof(struct api_tokens),
+    .done = agent_api_tokens_done,
+};

@@ -9,9 +9,6 @@
 
 enum { API_TOKEN_LISTED_DAYS = 30 }; /* after its revocation or expiry */
 
-void agent_api_tokens_make(struct agent *a);
-void agent_api_tokens_done(struct agent *a);
-
 /* for (size_t i = 0; (t = agent_api_tokens_each(a, &i));) in any state, in no particular order. */
 const struct api_token *agent_api_tokens_each(const struct agent *a, size_t *cursor);
 /* As the API shows it, without its hash. */

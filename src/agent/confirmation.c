@@ -12,9 +12,8 @@
 #include "base/mem.h"
 #include "schema/action.h"
 
-void confirmations_make(struct agent *a)
+void confirmations_init(struct agent *a)
 {
-    a->confirmations = PART_NEW(a, struct confirmations);
     a->confirmations->look_at = a->confirmations->repair_since = TIME_NEVER;
 }
 

@@ -59,7 +59,7 @@ struct confirmations {
     bool working;                  /* a change of its own is under way */
 };
 
-void confirmations_make(struct agent *a);
+void confirmations_init(struct agent *a);
 void confirmations_clear(struct agent *a);
 /* For every change that enters the history. Its member `confirm` is untrusted. */
 void confirmations_note(struct agent *a, const struct change *c, bool stored);

@@ -26,11 +26,6 @@ struct neighbors {
     uint64_t changes;
 };
 
-void neighbors_make(struct agent *a)
-{
-    a->neighbors = PART_NEW(a, struct neighbors);
-}
-
 static void ports_done(struct neighbors *l)
 {
     for (size_t i = 0; i < l->n; i++)
@@ -38,7 +33,7 @@ static void ports_done(struct neighbors *l)
     free(l->v);
 }
 
-void neighbors_free(struct agent *a)
+static void neighbors_free(struct agent *a)
 {
     ports_done(a->neighbors);
 }
@@ -204,3 +199,9 @@ struct value *neighbors_value(const struct agent *a, uint32_t link)
     }
     return list;
 }
+
+const struct component neighbors_component = {
+    .state_bytes = sizeof(struct neighbors),
+    .done = neighbors_free,
+    .survives_leave = true,
+};

@@ -6,8 +6,6 @@
 
 enum { NEIGHBORS_MAX = 8 }; /* of one NIC: the one heard longest ago makes room */
 
-void neighbors_make(struct agent *a);
-void neighbors_free(struct agent *a);
 /* Listens on the NICs of this kernel; forgets the neighbors of those that lost their link. */
 void neighbors_kernel(struct agent *a, const struct netstate *actual);
 /* The link's neighbors, valid until the agent yields. Returns their number. */

@@ -24,11 +24,6 @@ struct deferred_replies {
     size_t n, cap;
 };
 
-void deferred_replies_make(struct agent *a)
-{
-    a->deferred_replies = PART_NEW(a, struct deferred_replies);
-}
-
 struct agent_task *sink_fail(const struct agent_sink *sink, const struct err *e)
 {
     struct err one = *e;
@@ -166,13 +161,22 @@ void deferred_reply_forget(struct deferred_reply *e)
     e->task.heard = false;
 }
 
+void agent_interrupted(const struct agent *a, struct err *ret)
+{
+    if (a->stopping || a->closing)
+        err_set(ret, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
+            fix("try again when kard is running"));
+    else
+        err_set(ret, ERR_UNREACHABLE, what("%s has left its cluster", a->node), NULL,
+            fix("use another node"));
+}
+
 /* The store is closed, so no completion is to come, or the agent is about to stop: what waits for
  * the store is left to it. */
-void deferred_replies_done(struct agent *a)
+static void deferred_replies_done(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
-        fix("try again when kard is running"));
+    agent_interrupted(a, &e);
     for (size_t i = 0; i < a->deferred_replies->n;) {
         struct deferred_reply *x = a->deferred_replies->v[i];
         if (x->committing)
@@ -185,3 +189,11 @@ void deferred_replies_done(struct agent *a)
         *a->deferred_replies = (struct deferred_replies){0};
     }
 }
+
+const struct component deferred_replies_component = {
+    .state_bytes = sizeof(struct deferred_replies),
+    .stop = deferred_replies_done,
+    .done = deferred_replies_done,
+    .survives_leave = true,
+    .reset = deferred_replies_done,
+};

@@ -4,7 +4,6 @@
 
 #include "agent/state.h"
 
-void deferred_replies_make(struct agent *a);
 /* Registers it with the agent, which answers for it when it stops. */
 struct deferred_reply *deferred_reply_new(struct agent *a, const struct agent_sink *sink);
 struct agent_task *deferred_reply_task(struct deferred_reply *e);
@@ -25,8 +24,6 @@ void deferred_reply_commit(struct deferred_reply *e, struct store_batch *b, stru
 void deferred_reply_is_committed(struct deferred_reply *e);
 
 void deferred_reply_forget(struct deferred_reply *e);
-/* Everyone is told that the agent stops. */
-void deferred_replies_done(struct agent *a);
 /* For what ends at once with an error, before there is an errand. NULL. */
 struct agent_task *sink_fail(const struct agent_sink *sink, const struct err *e);
 /* The `event` of a sink that only waits for the end. */
@@ -35,5 +32,7 @@ bool sink_skips(void *ctx, struct value *event);
 extern const struct agent_sink sink_discards;
 /* Why a commit that came back with `result` < 0 is not durable; e: what the store says, or NULL. */
 void store_failed(int result, const struct err *e, struct err *ret);
+/* The error for a client that a component's `stop` turns away. */
+void agent_interrupted(const struct agent *a, struct err *ret);
 
 #endif

@@ -2,22 +2,19 @@
  * the agent asks. */
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "agent/change_log.h"
 #include "agent/member_actions.h"
 #include "agent/members.h"
 #include "agent/stream.h"
 #include "base/mem.h"
+#include "intent/checkpoint.h"
+#include "rules/admission.h"
 #include "schema/action.h"
 
 enum { LOG_TEXT = 1024 };
-
-void *agent_part_new(struct agent *a, size_t bytes)
-{
-    void *state = mem_alloc(bytes);
-    VEC_PUSH(&a->part_states, state);
-    return state;
-}
 
 time_ms agent_now(const struct agent *a)
 {
@@ -128,3 +125,49 @@ struct value *time_value(time_ms wall)
     char text[TIME_TEXT];
     return value_text(time_wall_format(wall, text));
 }
+
+/* --- the replicated data ---------------------------------------------------------------------- */
+
+static void cluster_init(struct agent *a)
+{
+    a->members = MEM_NEW(struct members);
+    a->history = MEM_NEW(struct history);
+    a->verdicts = MEM_NEW(struct verdicts);
+    a->checkpoint = MEM_NEW(struct checkpoint);
+    a->intent = intent_new();
+    a->ledger = ledger_new();
+}
+
+static void forget_identity(struct agent *a)
+{
+    crypto_wipe(&a->identity, sizeof(a->identity));
+    a->founded = a->removed = a->opt.restored = false;
+    a->node[0] = '\0';
+    a->seq = a->epoch = a->hlc = a->hlc_at_start = 0;
+    a->prev = (change_id){0};
+    a->edited_at = 0;
+    a->stream_is_known = a->ledger_is_known = a->store_is_old = false;
+    memset(&a->stream_asked, 0, sizeof(a->stream_asked));
+}
+
+static void cluster_done(struct agent *a)
+{
+    members_done(a->members);
+    free(a->members);
+    history_done(a->history);
+    free(a->history);
+    admission_done(a->verdicts);
+    free(a->verdicts);
+    free(a->checkpoint);
+    intent_free(a->amended);
+    a->amended = NULL;
+    intent_free(a->intent);
+    ledger_free(a->ledger);
+    a->generation++;
+    forget_identity(a);
+}
+
+const struct component cluster_component = {
+    .init = cluster_init,
+    .done = cluster_done,
+};

@@ -1,12 +1,12 @@
 /* state.h: the state that the agent's files share; only they and their tests include it.
  *
- * It has this node's identity, and a pointer to each part. A part is defined in the header named
- * beside its pointer, or privately in its own file. kard/agent.c creates the parts. */
+ * It has this node's identity and mode, the replicated data, and a pointer to the state of each
+ * component (component_table.h). */
 #ifndef KAR_AGENT_STATE_H
 #define KAR_AGENT_STATE_H
 
 #include "agent/agent.h"
-#include "agent/events.h"
+#include "agent/component.h"
 #include "agent/record.h"
 #include "base/log.h"
 #include "base/map.h"
@@ -22,6 +22,7 @@ struct agent_task {
 };
 
 struct deferred_reply;
+struct gossip_actions;
 struct watch;
 
 /* --- what is told of ------------------------------------------------------------------------- */
@@ -58,9 +59,18 @@ struct agent_join {
     struct err first_boot;          /* why the join from a file waits; code 0: it does not */
 };
 
-struct pause {         /* of this node */
-    time_ms until;     /* wall; 0: it is not paused */
-    struct err reason; /* what waits says so: "paused until 17:45 UTC" */
+struct pause {         /* of this node; only converge/pause.c writes it */
+    time_ms until;     /* wall; 0: no operator has paused it */
+    struct err reason; /* shown for waiting objects: "paused until 17:45 UTC" */
+    time_ms check_at;  /* when the wall clock is read again */
+    time_ms cut;       /* wall: the pause until then ended with a reboot */
+    bool rebooted;     /* the host has rebooted during a pause */
+};
+
+struct former_cluster { /* whose host network this node keeps; only converge/kept.c writes it */
+    const char *node;   /* this node's name there; NULL: nothing is kept */
+    cluster_id id;
+    const struct map *objects; /* the set of their IDs */
 };
 
 struct identity {
@@ -77,8 +87,9 @@ struct agent {
     struct store *store;
     struct kernel *kernel;
     time_ms started;
-    const struct agent_listener *listeners; /* of events.h */
-    size_t listeners_n;
+    const struct component *const *components; /* the table, ended by NULL */
+    /* Carries out and frees the actions of a protocol step; also called during a yield. */
+    void (*carry_out)(struct agent *a, struct gossip_actions *actions);
     bool stopping; /* no new change is taken */
     bool closing;  /* what comes back is only noted */
 
@@ -98,110 +109,41 @@ struct agent {
     hlc hlc_at_start;  /* of the store, when gossip began */
     hlc hlc;
 
-    struct {
-        void **v;
-        size_t n, cap;
-    } part_states; /* of PART_NEW */
-    struct intent *intent;
-    struct ledger *ledger;
-    struct confirmations *confirmations;         /* confirmation.h */
-    struct ledger_queue *queue;                  /* ledger/queue.c */
-    struct voting *voting;                       /* ledger/vote.c */
-    struct voter_incarnation *voter_incarnation; /* ledger/voter_incarnation.h */
-    struct verdicts *verdicts;                   /* of this node, for the intent as it is */
-    struct history *history;                     /* change_log.h */
-    struct checkpoint *checkpoint;               /* what is collected: intent/checkpoint.h */
-    struct compaction *compaction;               /* compaction.h */
-
-    struct members *members;   /* members.h */
-    struct gossip *gossip;     /* the protocol's step; NULL: this node is alone, or not ready */
-    struct protocol *protocol; /* peers/protocol.h */
-    struct intake *intakes;    /* under way to the store */
-    uint64_t epoch;            /* starts so far, as the store has it */
-    struct tokens *tokens;     /* token_table.h */
+    uint64_t epoch; /* starts so far, as the store has it */
+    bool removed;   /* from the cluster: the kernel is left unchanged */
     struct agent_join join;
-    struct pool_keeper *pool_keeper; /* membership/pool_keeper.c */
-    struct api_tokens *api_tokens;   /* api_tokens.h */
-    struct agent_calls *calls;       /* peers/call.c */
-    struct agent_echoes *echoes;     /* converge/reachability.c */
-    struct agent_fact *fact;         /* converge/published_state.c */
-    struct agent_vnis *vnis;         /* converge/vnis.c */
-    struct vni_reuse *vni_reuse;     /* converge/vni_reuse.h */
-    struct agent_health *health;     /* converge/health.c, and its parts: */
-    struct tunnels *tunnels;
-    struct gateways *gateways;
-    struct duplicates *duplicates;
-    struct collisions *collisions;
-    struct lacp_watch *lacp;
-    struct carriers *carriers;
-    struct lost_nics *lost_nics;
-    struct presences *presences;
-    struct arrivals *arrivals;
-    struct exits *exits;
-    struct arp_watch *arp;
-    struct vlan_watches *vlan_watches;
-    struct neighbors *neighbors;     /* neighbors.c */
-    struct cabled_nics *cabled_nics; /* converge/cabled_nics.c */
-    struct checking *checking;       /* changes/preflight.h */
-    uint64_t generation;             /* how often intent or ledger changed */
-    bool removed;                    /* from the cluster: the kernel is left as it is */
-    struct pause pause;
-    time_ms pause_at;           /* the wall clock is looked at again */
-    time_ms pause_cut;          /* wall: the pause until then ended with a reboot */
-    time_ms self_at, self_last; /* node_self.c: our own object is looked at; was changed */
-    struct {
-        unsigned merges; /* in a row */
-        bool is_merge;   /* of the last draft */
-    } self_edit;
-    struct { /* membership/take_over.c */
-        time_ms hand_back_at;
-        struct deferred_reply *waiter; /* gets `result` when the kernel is at rest; NULL: none */
-        struct value *result;
-    } take_over;
-    struct ip login; /* converge/management.c: where who set this node up is logged in */
+    struct former_cluster former;
+    struct ip login; /* the host's address at which the operator who set it up is logged in */
 
-    struct converge *converge;                       /* converge/converge.h */
-    struct netstate *address_record;                 /* converge/address_record.h */
-    struct boot *boot;                               /* converge/boot.c */
-    struct repair_log *repair_log;                   /* converge/repair_log.c */
-    struct kept *kept;                               /* converge/kept.h */
-    struct recovery *recovery;                       /* converge/recovery.c */
-    struct encryption *encryption;                   /* converge/encryption.c */
-    struct firewall_watch *firewall;                 /* converge/firewall.c */
-    struct detached_ports *detached;                 /* converge/detached.c */
-    struct learning *learning;                       /* converge/learning.h */
-    struct baseline *baseline;                       /* converge/baseline.h */
-    struct guard *guard;                             /* changes/guard.c */
-    struct tunnel_pairs *tunnel_pairs;               /* converge/tunnel_pair.h */
-    struct incoming_preflights *incoming_preflights; /* converge/preflight_incoming.c */
-    struct agent_dhcp *dhcp;                         /* converge/dhcp.h */
-    struct agent_dns *dns;                           /* converge/dns.c */
-    struct root_helper *helper;                      /* root_helper.c */
-    struct agent_vale *vale;                         /* converge/vale.c */
-    struct guest_service *guest_service;             /* converge/guest_service.c */
-    struct edit_leases *edit_leases;                 /* edit_lease/holder.c */
-    struct grantor *grantor;                         /* edit_lease/grantor.c */
-    struct fresh_read *fresh_reads;                  /* edit_lease/fresh_read.c: in progress */
-    struct jobs *jobs;                               /* changes/job.h */
-    bool jobs_look;                                  /* one may be over already */
-    struct sampler *sampler;                         /* monitor/sampler.h */
-    struct alert_hook *alert_hook;                   /* alert_hook.h */
-    struct own_reserve *reserve;                     /* ledger/own_reserve.c */
-    struct reserve_keeper *reserve_keeper;           /* membership/reserve_keeper.c */
-    struct watches *watches;                         /* watch.c */
-    struct deferred_replies *deferred_replies;       /* reply.c */
-    struct ping *pings;                              /* query/ping.c: under way */
-    struct port_move *port_moves;                    /* changes/port_move.c: under way */
-    struct guest_searches *guest_searches;           /* query/guest_search.c */
-    struct survey *surveys;                          /* peers/survey.c: under way */
+    struct intent *intent;  /* as replicated; see intent_in_effect */
+    struct intent *amended; /* with this node's amendments; NULL: it has none */
+    struct ledger *ledger;
+    uint64_t generation;           /* how often intent or ledger changed */
+    struct verdicts *verdicts;     /* on this node, for `intent` */
+    struct history *history;       /* change_log.h */
+    struct checkpoint *checkpoint; /* the compacted history: intent/checkpoint.h */
+    struct members *members;       /* members.h */
+    struct gossip *gossip;         /* the protocol; NULL: it has not started */
+
+    void *states[COMPONENT_COUNT]; /* of the components, by row and by name */
+#define COMPONENT_STATE(name, state) state *name;
+    COMPONENTS(COMPONENT_STATE)
 };
 
-/* --- self.c ----------------------------------------------------------------------------- */
+/* The configuration that this node's kernel follows: the cluster's, with the objects that the node
+ * has rolled back or keeps from a former cluster. Valid until the next INPUT_CONFIG. */
+static inline const struct intent *intent_in_effect(const struct agent *a)
+{
+    return a->amended ? a->amended : a->intent;
+}
 
-/* A part's state, zeroed. The agent frees it after the `done` of every part, so a `done` may still
- * read the others. */
-void *agent_part_new(struct agent *a, size_t bytes);
-#define PART_NEW(a, type) ((type *)agent_part_new(a, sizeof(type)))
+/* Why this node leaves its kernel unchanged; NULL: it is not paused. */
+static inline const struct err *agent_paused(const struct agent *a)
+{
+    return a->pause->reason.code ? &a->pause->reason : NULL;
+}
+
+/* --- self.c ----------------------------------------------------------------------------- */
 
 time_ms agent_now(const struct agent *a);
 time_ms agent_wall(const struct agent *a);
@@ -229,9 +171,7 @@ struct value *time_value(time_ms wall); /* RFC 3339 text */
 
 struct agent_task *agent_watch(
     void *ctx, const struct agent_watch_ask *ask, const struct agent_sink *sink);
-void watches_make(struct agent *a);
 void watch_forget(struct agent *a, struct watch *w);
-void watches_done(struct agent *a);
 void watch_object(
     struct agent *a, const struct object *o, const char *state, const struct err *reason);
 /* The same on another node; `reason` as a value, or NULL. */

@@ -33,11 +33,6 @@ struct watches {
     } logged[TYPES];
 };
 
-void watches_make(struct agent *a)
-{
-    a->watches = PART_NEW(a, struct watches);
-}
-
 static void sweep(struct agent *a)
 {
     struct watches *l = a->watches;
@@ -180,7 +175,7 @@ void watch_forget(struct agent *a, struct watch *w)
         sweep(a);
 }
 
-void watches_done(struct agent *a)
+static void watches_done(struct agent *a)
 {
     struct err e;
     err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
@@ -293,3 +288,9 @@ void watch_nic(struct agent *a, const char *name, const char *state, bool link)
     value_set_bool(v, "link", link);
     tell_all(a, AGENT_WATCH_NIC, -1, v);
 }
+
+const struct component watches_component = {
+    .state_bytes = sizeof(struct watches),
+    .stop = watches_done,
+    .survives_leave = true,
+};

@@ -7,6 +7,12 @@
 
 static _Thread_local struct yield_server server;
 static _Thread_local unsigned held; /* yield_forbid, or being served right now */
+static _Thread_local bool serving;
+
+bool yield_is_serving(void)
+{
+    return serving;
+}
 
 void yield_serve_by(const struct yield_server *b)
 {
@@ -26,7 +32,9 @@ void yield_allow(void)
 static void serve(int fd)
 {
     held++;
+    serving = true;
     server.serve(server.ctx, fd);
+    serving = false;
     held--;
 }
 

@@ -7,6 +7,8 @@
 #ifndef KAR_BASE_YIELD_H
 #define KAR_BASE_YIELD_H
 
+#include <stdbool.h>
+
 struct yield_server {
     void *ctx;
     /* Serves what waits for it; fd >= 0: and what comes, until fd is readable. It must not lead to
@@ -23,5 +25,7 @@ void yield_until_readable(int fd);
 /* Between the two nobody is served: what is not whole meanwhile must not be seen. They nest. */
 void yield_forbid(void);
 void yield_allow(void);
+/* Whether the caller runs inside a yield of other work. */
+bool yield_is_serving(void);
 
 #endif

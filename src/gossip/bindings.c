@@ -177,7 +177,7 @@ void bindings_members(struct bindings *b, time_ms now)
 int bindings_message(struct bindings *b, const node_id *from, const struct message *msg,
     time_ms now, struct outbox *out)
 {
-    struct delta delta;
+    struct bindings_delta delta;
     struct delta_pull pull;
     object_id id;
     int r = msg->type == MESSAGE_BINDINGS        ? delta_decode(msg->body, msg->n, &delta)

@@ -19,7 +19,7 @@ bool binding_is_valid(const struct mac *mac, const struct ip *ip)
                                   ip_is_loopback(ip) || ip_is_mapped(ip));
 }
 
-void delta_encode(struct buf *b, const struct delta *d)
+void delta_encode(struct buf *b, const struct bindings_delta *d)
 {
     buf_add(b, d->overlay.b, ID_BYTES);
     buf_add(b, d->origin.b, ID_BYTES);
@@ -56,7 +56,7 @@ bool delta_entry_next(struct bytes *in, struct delta_entry *ret)
     return !in->bad;
 }
 
-int delta_decode(const uint8_t *p, size_t n, struct delta *ret)
+int delta_decode(const uint8_t *p, size_t n, struct bindings_delta *ret)
 {
     struct bytes in = {.p = p, .n = n};
     struct delta_entry x;

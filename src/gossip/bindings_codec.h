@@ -30,7 +30,7 @@ struct delta_entry {
 };
 
 /* The changes of one node's bindings in one overlay, after version `base` and up to `to`. */
-struct delta {
+struct bindings_delta {
     object_id overlay;
     node_id origin;
     uint64_t run;     /* identifies the origin's start */
@@ -52,10 +52,10 @@ struct delta_pull {
 /* Whether a guest may have these addresses. */
 bool binding_is_valid(const struct mac *mac, const struct ip *ip);
 
-void delta_encode(struct buf *b, const struct delta *d);
+void delta_encode(struct buf *b, const struct bindings_delta *d);
 void delta_entry_encode(struct buf *b, const struct delta_entry *x);
 /* Checks every entry, so that a delta is applied whole or not at all. Errors: ERR_SYNTAX. */
-int delta_decode(const uint8_t *p, size_t n, struct delta *ret);
+int delta_decode(const uint8_t *p, size_t n, struct bindings_delta *ret);
 /* false: there are no more, or `in` is bad. */
 bool delta_entry_next(struct bytes *in, struct delta_entry *ret);
 

@@ -204,7 +204,8 @@ int overlay_serve(struct overlay *o, struct origin *to, const struct delta_pull 
 
 /* Sends the pulls that are due. */
 void overlay_pull(struct overlay *o, time_ms now, struct outbox *out);
-void overlay_delta(struct overlay *o, const node_id *from, const struct delta *d, time_ms now);
+void overlay_delta(
+    struct overlay *o, const node_id *from, const struct bindings_delta *d, time_ms now);
 /* GA_MEMBER's news. */
 void bindings_member(struct bindings *b, const node_id *id, time_ms now);
 

@@ -217,8 +217,8 @@ static void entry_apply(
     }
 }
 
-static void delta_apply(
-    struct overlay *o, struct table *t, const node_id *from, const struct delta *d, time_ms now)
+static void delta_apply(struct overlay *o, struct table *t, const node_id *from,
+    const struct bindings_delta *d, time_ms now)
 {
     struct bytes in = d->entries;
     struct delta_entry x;
@@ -249,7 +249,8 @@ static void delta_apply(
     }
 }
 
-static void push_take(struct overlay *o, struct table *t, const struct delta *d, time_ms now)
+static void push_take(
+    struct overlay *o, struct table *t, const struct bindings_delta *d, time_ms now)
 {
     if (d->run != t->pushed_run || d->head > t->pushed_head) {
         t->pushed_run = d->run;
@@ -261,7 +262,8 @@ static void push_take(struct overlay *o, struct table *t, const struct delta *d,
         pull_soon(o, t, now);
 }
 
-void overlay_delta(struct overlay *o, const node_id *from, const struct delta *d, time_ms now)
+void overlay_delta(
+    struct overlay *o, const node_id *from, const struct bindings_delta *d, time_ms now)
 {
     struct table *t = ID_EQ(&d->origin, &o->all->self.id) ? &o->previous
                                                           : overlay_table(o, &d->origin);

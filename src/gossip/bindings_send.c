@@ -26,8 +26,8 @@ static const struct advert *first_after(const struct table *t, uint64_t version)
 }
 
 /* Encodes one page of the changes after d.base, without the withdrawals up to `since`. */
-static void page_encode(
-    const struct overlay *o, const struct table *t, struct delta d, uint64_t since, struct buf *ret)
+static void page_encode(const struct overlay *o, const struct table *t, struct bindings_delta d,
+    uint64_t since, struct buf *ret)
 {
     const struct advert *v = first_after(t, d.base);
     size_t n = t == &o->own ? o->tombstones.n : 0, i = n;
@@ -66,7 +66,8 @@ static void send_to_all(const struct overlay *o, enum message_type type, bool st
 static void push_after(struct overlay *o, uint64_t base, struct outbox *out)
 {
     struct buf body = BUF_INIT;
-    page_encode(o, &o->own, (struct delta){.base = base, .head = o->own.version}, 0, &body);
+    page_encode(
+        o, &o->own, (struct bindings_delta){.base = base, .head = o->own.version}, 0, &body);
     send_to_all(o, MESSAGE_BINDINGS, false, body.p, body.n, out);
     buf_done(&body);
 }
@@ -116,7 +117,7 @@ static const struct table *table_asked(const struct overlay *o, const struct del
 
 static void answer_none(const struct overlay *o, const struct delta_pull *pull, struct outbox *out)
 {
-    struct delta d = {
+    struct bindings_delta d = {
         o->id, pull->origin, DELTA_RUN_NONE, .to = 1, .head = 1, .request = pull->request};
     struct buf body = BUF_INIT;
     delta_encode(&body, &d);
@@ -134,7 +135,7 @@ int overlay_serve(struct overlay *o, struct origin *to, const struct delta_pull 
     if (!t)
         return 0;
     /* The node's counter, which covers the version that the fact has for several overlays. */
-    struct delta d = {
+    struct bindings_delta d = {
         .request = pull->request, .head = t == &o->own ? o->all->counter : t->version};
     if (pull->run == t->run && pull->after <= d.head &&
         (pull->after >= t->floor || pull->since >= t->floor))

@@ -9,7 +9,7 @@
 
 #include "agent/changes/commit.h"
 #include "agent/compaction/round.h"
-#include "agent/converge/published_state.h"
+#include "agent/converge/peer_status.h"
 #include "agent/ledger/vote.h"
 #include "agent/members.h"
 #include "agent/membership/join.h"
@@ -21,10 +21,9 @@
 #include "base/mem.h"
 
 /* What only hands on, or goes to the store: at once. The rest is kept for agent_actions_work. */
-void agent_actions_hear(struct agent *a, const struct agent_event *ev)
+void agent_actions_hear(struct agent *a, struct gossip_actions *l)
 {
     const struct network *net = a->opt.network;
-    struct gossip_actions *l = ev->actions;
     struct intake *take = NULL;
     for (size_t i = 0; i < l->n; i++) {
         struct gossip_action *x = &l->v[i];
@@ -88,7 +87,6 @@ static void act(struct agent *a, struct gossip_action *x)
         break;
     case GA_FACT:
         agent_fact_heard(a, &x->member, &x->bytes);
-        compaction_heard(a, &x->member);
         break;
     case GA_CALLED:
         if (!fetch_serve(a, &x->member, x->number, &x->bytes))
@@ -131,7 +129,7 @@ static void act(struct agent *a, struct gossip_action *x)
     gossip_action_done(x);
 }
 
-bool agent_actions_work(struct agent *a)
+static bool agent_actions_work(struct agent *a)
 {
     struct protocol *g = a->protocol;
     if (g->done == g->due.n)
@@ -149,3 +147,8 @@ void agent_datagram(struct agent *a, const struct endpoint *from, const uint8_t 
     if (!agent_join_event(a, &ev))
         agent_gossip_event(a, &ev);
 }
+
+const struct component actions_component = {
+    .runs = RUNS_ALWAYS,
+    .work = agent_actions_work,
+};

@@ -5,8 +5,6 @@
 #include "agent/state.h"
 
 /* AE_GOSSIP_ACTIONS. */
-void agent_actions_hear(struct agent *a, const struct agent_event *ev);
-/* Carries out one that had to wait; false: there is none. */
-bool agent_actions_work(struct agent *a);
+void agent_actions_hear(struct agent *a, struct gossip_actions *l);
 
 #endif

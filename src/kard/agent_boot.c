@@ -18,7 +18,6 @@
 #include "agent/ledger/commit.h"
 #include "agent/ledger/queue.h"
 #include "agent/members.h"
-#include "agent/membership/leave.h"
 #include "agent/membership/removal.h"
 #include "agent/peers/protocol.h"
 #include "agent/snapshot.h"
@@ -244,7 +243,7 @@ int agent_load(struct agent *a, struct err *e)
     if (r == 0)
         r = load_history(a, e);
     if (r == 0)
-        r = agent_parts_load(a, e);
+        r = components_load(a, e);
     if (r < 0)
         return r;
     history_order(a->history);

@@ -7,7 +7,5 @@ struct err;
 
 /* Everything, and the kernel is converged from then on. Errors: ERR_STORE_*, ERR_KERNEL. */
 int agent_load(struct agent *a, struct err *e);
-/* Part of it: what each part of the table in agent.c keeps there. */
-int agent_parts_load(struct agent *a, struct err *e);
 
 #endif

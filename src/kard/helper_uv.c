@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 
 #include "agent/converge/dns.h"
-#include "agent/root_helper.h"
+#include "agent/converge/root_helper.h"
 #include "base/mem.h"
 
 enum {

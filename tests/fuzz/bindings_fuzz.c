@@ -92,7 +92,7 @@ static void drain(void)
 /* All that it sends is well-formed. */
 static void tick(void)
 {
-    struct delta d;
+    struct bindings_delta d;
     bindings_tick(b, now, &out);
     FUZZ_CHECK(bindings_deadline(b) > now);
     for (size_t i = 0; i < out.n; i++) {
@@ -128,7 +128,7 @@ static void hear_delta(struct bytes *in)
     uint8_t flags = bytes_u8(in), n = bytes_u8(in) % 16;
     const node_id *origin = &nodes[flags >> F_ORIGIN_SHIFT];
     const struct table *t = overlay_table(o, origin) ? overlay_table(o, origin) : &o->previous;
-    struct delta d = {net, *origin, (t->run | 1) + (flags & F_NEW_RUN)};
+    struct bindings_delta d = {net, *origin, (t->run | 1) + (flags & F_NEW_RUN)};
     struct buf body = BUF_INIT;
     d.base = flags & F_SNAPSHOT ? 0 : t->version;
     d.to = d.base + n + 1;

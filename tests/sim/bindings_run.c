@@ -61,9 +61,9 @@ void __wrap_advert_put(
 }
 
 void __wrap_overlay_delta(
-    struct overlay *o, const node_id *from, const struct delta *d, time_ms now)
+    struct overlay *o, const node_id *from, const struct bindings_delta *d, time_ms now)
 {
-    struct delta copy = *d;
+    struct bindings_delta copy = *d;
     copy.base = without == GAP && d->request == 0 ? 1 : d->base;
     __real_overlay_delta(o, from, &copy, now);
 }

@@ -536,7 +536,7 @@ static void lie(struct cnode *n, const char *snapshot)
     piece_write(n, &part.hash, snapshot, k.bytes);
     checkpoint_encode(&k, &b);
     EXPECT(n->c, checkpoint_decode(b.p, b.n, a->checkpoint) == 0);
-    agent_fact_again(a);
+    status_publish(a);
     checkpoint_done(&k);
     buf_done(&b);
 }

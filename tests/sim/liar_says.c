@@ -334,7 +334,7 @@ static const struct overlay *overlay_of_receiver(struct mouth *m)
 static void say_bindings(struct mouth *m, enum message_type type)
 {
     const struct overlay *o = overlay_of_receiver(m);
-    struct delta d = {overlay, below(m, 2) ? m->n->t.agent->identity.self : node(m)};
+    struct bindings_delta d = {overlay, below(m, 2) ? m->n->t.agent->identity.self : node(m)};
     const struct table *t = o && below(m, 4) ? overlay_table(o, &d.origin) : NULL;
     uint64_t n = below(m, 20);
     (void)type;

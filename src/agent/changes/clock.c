@@ -39,7 +39,9 @@ static bool member_ahead(const struct agent *a, const struct cluster_member *m, 
     return true;
 }
 
-bool agent_clock_behind(const struct agent *a, time_ms *ret_ms)
+/* How much later it is for the nodes that are reached than for this one: their median. false: none
+ * of them has said. */
+static bool agent_clock_behind(const struct agent *a, time_ms *ret_ms)
 {
     struct {
         time_ms *v;

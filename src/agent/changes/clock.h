@@ -20,9 +20,6 @@ enum {
 /* The median of n values, in any order, n > 0; of the two in the middle the one nearer to zero,
  * zero if they lie on both sides of it. */
 time_ms clock_median(const time_ms *v, size_t n);
-/* How much later it is for the nodes that are reached than for this one: their median. false: none
- * of them has said. */
-bool agent_clock_behind(const struct agent *a, time_ms *ret_ms);
 /* Whether this node may make changes by its clock. Errors: ERR_CLOCK. */
 int agent_clock_gate(const struct agent *a, bool force, struct err *e);
 /* A change was accepted: ours are stamped later from now on, unless its own stamp is far ahead of

@@ -16,7 +16,6 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/incremental.h"
 #include "agent/converge/preflight_incoming.h"
-#include "agent/converge/published_state.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/commit.h"
 #include "agent/ledger/queue.h"
@@ -122,11 +121,10 @@ void agent_moved(struct agent *a, bool nodes_changed)
         members_refresh(a->members, a->intent, a->ledger, &a->identity.cluster);
         agent_name_read(a);
         agent_gossip_members(a);
-        agent_announce(a, &(struct agent_event){.type = AE_NODES_CHANGED});
+        components_notify(a, (struct delta){INPUT_NODES});
     }
     agent_intent_changed(a);
     jobs_arrived(a);
-    agent_announce(a, &(struct agent_event){.type = AE_INTENT_CHANGED});
 }
 
 /* Everything of one batch, then what follows from it, then who is told: a watcher that looks
@@ -202,7 +200,7 @@ void intake_commit(struct intake *t)
     a->store->ops->commit(a->store, &b, on_durable, t);
 }
 
-void intakes_done(struct agent *a)
+static void intakes_done(struct agent *a)
 {
     while (a->intakes) {
         struct intake *t = a->intakes;
@@ -210,3 +208,20 @@ void intakes_done(struct agent *a)
         intake_free(t);
     }
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    agent_moved(a, d->all);
+}
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_COMMITTING && a->intakes;
+}
+
+const struct component intakes_component = {
+    .done = intakes_done,
+    .inputs = INPUT_SLOT,
+    .changed = on_change,
+    .reports = reports,
+};

@@ -10,8 +10,6 @@
 void intake_add(struct intake **t, struct agent *a, struct change *c, struct slot *s);
 /* Durable first, then true, then gossip is told: GE_STORED, or GE_REFUSED. Takes `t` over. */
 void intake_commit(struct intake *t);
-/* With the store closed: forgets those whose commit was never decided, as after a power cut. */
-void intakes_done(struct agent *a);
 
 /* A durable change becomes true: ours and others' alike. Node names, verdicts and watchers follow
  * when all that came together are (agent_moved). */

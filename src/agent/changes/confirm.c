@@ -415,14 +415,14 @@ static void tell(struct agent *a, struct confirmation *x, enum confirm_state sta
     x->told_for_s = x->for_s;
 }
 
-void confirm_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
-    (void)ev;
+    (void)d;
     if (a->confirmations->n)
         a->confirmations->look_at = agent_now(a);
 }
 
-time_ms confirm_deadline(const struct agent *a)
+static time_ms confirm_deadline(const struct agent *a)
 {
     return a->confirmations->working || a->stopping ? TIME_NEVER : a->confirmations->look_at;
 }
@@ -461,7 +461,7 @@ static const struct confirmation *timers_look(struct agent *a)
     return due;
 }
 
-bool confirm_work(struct agent *a)
+static bool confirm_work(struct agent *a)
 {
     if (confirm_deadline(a) > agent_now(a))
         return false;
@@ -477,3 +477,14 @@ bool confirm_work(struct agent *a)
     }
     return true;
 }
+
+const struct component confirmations_component = {
+    .state_bytes = sizeof(struct confirmations),
+    .init = confirmations_init,
+    .done = confirmations_clear,
+    .runs = RUNS_ALWAYS,
+    .work = confirm_work,
+    .deadline = confirm_deadline,
+    .inputs = INPUT_CONFIG,
+    .changed = on_change,
+};

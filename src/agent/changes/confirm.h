@@ -26,10 +26,4 @@ struct value *confirm_offer_back(const change_id *id);
 struct agent_task *agent_confirm(
     void *ctx, const struct agent_confirm_ask *ask, const struct agent_sink *sink);
 
-/* Listens to AE_INTENT_CHANGED. */
-void confirm_hears(struct agent *a, const struct agent_event *ev);
-/* Tells watchers, puts back what has run out, merges. false: nothing was due. */
-bool confirm_work(struct agent *a);
-time_ms confirm_deadline(const struct agent *a);
-
 #endif

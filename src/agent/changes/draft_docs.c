@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "agent/converge/object_state.h"
-#include "agent/converge/published_state.h"
+#include "agent/converge/peer_status.h"
 #include "agent/members.h"
 #include "agent/peers/call.h"
 #include "base/yield.h"

@@ -22,12 +22,7 @@ struct guard {
     unsigned rounds;
 };
 
-void guard_make(struct agent *a)
-{
-    a->guard = PART_NEW(a, struct guard);
-}
-
-void guard_stop(struct agent *a)
+static void guard_stop(struct agent *a)
 {
     guard_witnesses_done(a, &a->guard->witnesses);
     guard_mtu_reset(a, &a->guard->mtu);
@@ -65,12 +60,12 @@ static void finish(struct agent *a, const struct err *lost)
 }
 
 /* The trial is committed before the plan's journal, so it is durable before the first operation. */
-void guard_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
     struct guard *g = a->guard;
     struct guard_plan p;
     baseline_review(a);
-    if (a->removed || !a->baseline->unsettled || !guard_plan_open(a, ev->plan, &p))
+    if (a->removed || !a->baseline->unsettled || !guard_plan_open(a, d->plan, &p))
         return;
     if (a->baseline->verifying)
         finish(a, NULL);
@@ -79,7 +74,7 @@ void guard_hears(struct agent *a, const struct agent_event *ev)
         for (size_t i = 0; i < p.suspects.n; i++)
             baseline_try(a, p.suspects.v[i]);
         baseline_save(a, false);
-        agent_fact_touch(a);
+        status_changed(a, NULL);
         g->window = p.window > g->window ? p.window : g->window;
         guard_mtu_begin(a, &g->mtu, &g->witnesses);
         converge_hold(a, true);
@@ -146,7 +141,7 @@ static void verify(struct agent *a)
     }
 }
 
-bool guard_work(struct agent *a)
+static bool guard_work(struct agent *a)
 {
     struct guard *g = a->guard;
     if (g->phase == GUARD_IDLE || g->poll_at > agent_now(a))
@@ -168,7 +163,7 @@ bool guard_work(struct agent *a)
     } else if (converge_at_rest(a) || g->until <= agent_now(a)) {
         guard_witnesses_reset(a, &g->witnesses);
         guard_mtu_reset(a, &g->mtu);
-        agent_fact_touch(a); /* the MTU */
+        status_changed(a, NULL); /* the MTU */
         enter(a, GUARD_VERIFYING, GUARD_VERIFY_EACH_MS, g->window);
     }
     return true;
@@ -178,3 +173,13 @@ time_ms guard_deadline(const struct agent *a)
 {
     return a->guard->phase == GUARD_IDLE ? TIME_NEVER : a->guard->poll_at;
 }
+
+const struct component guard_component = {
+    .state_bytes = sizeof(struct guard),
+    .stop = guard_stop,
+    .runs = RUNS_ALWAYS,
+    .work = guard_work,
+    .deadline = guard_deadline,
+    .inputs = INPUT_PLAN,
+    .changed = on_change,
+};

@@ -21,12 +21,7 @@ enum {
     GUARD_VERIFY_ROUNDS_MIN = 8, /* however late a busy agent sends them */
 };
 
-void guard_make(struct agent *a);
-void guard_hears(struct agent *a, const struct agent_event *ev); /* AE_PLAN_MADE */
 bool guard_is_checking(const struct agent *a);
-bool guard_work(struct agent *a);
 time_ms guard_deadline(const struct agent *a);
-/* A trial that is under way stays in the store. */
-void guard_stop(struct agent *a);
 
 #endif

@@ -7,14 +7,12 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/affected_nodes.h"
-#include "agent/changes/job_answer.h"
 #include "agent/changes/job_commit.h"
 #include "agent/changes/job_end.h"
 #include "agent/changes/withdraw.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
 #include "agent/converge/object_state.h"
-#include "agent/converge/pause.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/underlays.h"
 #include "agent/converge/vale.h"
@@ -230,7 +228,8 @@ static time_ms job_lease_until(const struct agent *a, const struct job *j)
     return 0;
 }
 
-void jobs_progress(
+/* Called by converge: a state of an object, and that nothing more happens for now. */
+static void jobs_progress(
     struct agent *a, const struct object *o, enum object_state state, const struct err *reason)
 {
     for (size_t i = 0; i < a->jobs->n; i++) {
@@ -323,7 +322,7 @@ void job_look(struct agent *a, struct job *j)
         job_done(a, j, false);
 }
 
-void jobs_quiet(struct agent *a)
+static void jobs_quiet(struct agent *a)
 {
     for (size_t i = 0; i < a->jobs->n;) {
         struct job *j = a->jobs->v[i];
@@ -369,7 +368,7 @@ struct agent_task *job_await(
     j->deadline = agent_now(a) + timeout_ms;
     VEC_PUSH(a->jobs, j);
     job_arrive(a, j);
-    a->jobs_look = true; /* not from here: the caller has no task yet */
+    a->jobs->look = true; /* not from here: the caller has no task yet */
     return &j->task;
 }
 
@@ -381,15 +380,15 @@ static bool job_waits(const struct job *j)
 /* What was settled before anybody waited for it. */
 static bool jobs_look(struct agent *a)
 {
-    bool look = a->jobs_look && converge_at_rest(a);
+    bool look = a->jobs->look && converge_at_rest(a);
     if (look) {
-        a->jobs_look = false;
+        a->jobs->look = false;
         jobs_quiet(a);
     }
     return look;
 }
 
-bool jobs_work(struct agent *a)
+static bool jobs_work(struct agent *a)
 {
     if (jobs_look(a))
         return true;
@@ -420,7 +419,7 @@ bool jobs_work(struct agent *a)
     return asked || next != NULL;
 }
 
-time_ms jobs_deadline(const struct agent *a)
+static time_ms jobs_deadline(const struct agent *a)
 {
     time_ms at = TIME_NEVER, now = agent_now(a);
     for (size_t i = 0; i < a->jobs->n; i++) {
@@ -439,13 +438,19 @@ time_ms jobs_deadline(const struct agent *a)
 }
 
 /* The store is closed: every commit is decided. */
-void jobs_done(struct agent *a)
+static void jobs_done(struct agent *a)
 {
     while (a->jobs->n) {
         struct job *j = a->jobs->v[0];
         struct err e;
         if (j->state == JOB_WITHDRAWING)
             e = j->refused;
+        else if (!a->stopping && !a->closing)
+            err_set(&e, ERR_NO_CLUSTER, what("%s has left its cluster", a->node),
+                j->state == JOB_CONVERGING
+                    ? why("change %.8s was made before that", ID_TEXT(&j->draft.change->id))
+                    : why("nothing was changed"),
+                fix("continue on another node"));
         else if (j->state == JOB_CONVERGING)
             err_set(&e, ERR_UNREACHABLE, what("the agent is shutting down"),
                 why("change %.8s is stored, and is applied when the agent starts again",
@@ -459,3 +464,41 @@ void jobs_done(struct agent *a)
     free(a->jobs->v);
     *a->jobs = (struct jobs){0};
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_IDLE)
+        jobs_quiet(a);
+    else if (d->input == INPUT_OBJECT_STATE)
+        jobs_progress(a, d->object, d->state, d->reason);
+    else
+        a->jobs->look = true;
+}
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_COMMITTING && jobs_committing(a);
+}
+
+/* A job's commit may contain a ledger entry, so the vote has to know of it. */
+static bool vote_work(struct agent *a)
+{
+    return ledger_vote_work(a, jobs_committing(a));
+}
+
+const struct component ballots_component = {
+    .runs = RUNS_ALWAYS,
+    .work = vote_work,
+    .deadline = ledger_vote_deadline,
+};
+
+const struct component jobs_component = {
+    .state_bytes = sizeof(struct jobs),
+    .stop = jobs_done,
+    .runs = RUNS_ALWAYS,
+    .work = jobs_work,
+    .deadline = jobs_deadline,
+    .inputs = INPUT_MEMBER | INPUT_OBJECT_STATE | INPUT_BACK_END | INPUT_IDLE,
+    .changed = on_change,
+    .reports = reports,
+};

@@ -70,11 +70,11 @@ struct job {
     time_ms started, committed, deadline;
 };
 
-struct jobs { /* of the agent, in the order in which they came */
+struct jobs {
+    bool look; /* one may have ended */ /* of the agent, in the order in which they came */
     struct job **v;
     size_t n, cap;
 };
-void jobs_make(struct agent *a);
 
 /* The API's functions. */
 struct agent_task *agent_change(
@@ -111,15 +111,6 @@ void job_look(struct agent *a, struct job *j);
 void jobs_arrived(struct agent *a);
 bool jobs_found(const struct agent *a); /* whether a cluster is being founded */
 
-/* Called by converge: a state of an object, and that nothing more happens for now. */
-void jobs_progress(
-    struct agent *a, const struct object *o, enum object_state state, const struct err *reason);
-void jobs_quiet(struct agent *a);
-/* Starts what waits, ends what waited too long. true: something was done. */
-bool jobs_work(struct agent *a);
-time_ms jobs_deadline(const struct agent *a);
 bool jobs_committing(const struct agent *a);
-/* Everyone is told that the agent stops. */
-void jobs_done(struct agent *a);
 
 #endif

@@ -283,7 +283,7 @@ static bool job_repeat(struct agent *a, struct job *j)
     job_enter(j, JOB_CONVERGING);
     job_index(a, j);
     j->committed = agent_now(a);
-    a->jobs_look = true;
+    a->jobs->look = true;
     if (j->ask.wait)
         others_find(a, j);
     return job_wait(a, j);

@@ -10,11 +10,6 @@
 #include "base/mem.h"
 #include "base/point.h"
 
-void jobs_make(struct agent *a)
-{
-    a->jobs = PART_NEW(a, struct jobs);
-}
-
 static const bool allowed[JOB_STATES][JOB_STATES] = {
     [JOB_QUEUED] = {[JOB_CHECKING] = true, [JOB_COMMITTING] = true},
     [JOB_CHECKING] = {[JOB_COMMITTING] = true, [JOB_CONVERGING] = true},

@@ -4,7 +4,6 @@
 #include "agent/changes/risks.h"
 #include "agent/changes/steps.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/pause.h"
 #include "agent/converge/rebuild.h"
 #include "netcfg/host/adopt.h"
 #include "schema/action.h"

@@ -418,7 +418,7 @@ static void step(struct port_move *m)
         decide(m, port);
 }
 
-bool port_moves_work(struct agent *a)
+static bool port_moves_work(struct agent *a)
 {
     for (struct port_move *m = a->port_moves; m; m = m->next) {
         if (m->due <= agent_now(a)) {
@@ -429,7 +429,7 @@ bool port_moves_work(struct agent *a)
     return false;
 }
 
-time_ms port_moves_deadline(const struct agent *a)
+static time_ms port_moves_deadline(const struct agent *a)
 {
     time_ms at = TIME_NEVER;
     for (const struct port_move *m = a->port_moves; m; m = m->next)
@@ -437,10 +437,11 @@ time_ms port_moves_deadline(const struct agent *a)
     return at;
 }
 
-void port_moves_stop(struct agent *a)
+static void port_moves_stop(struct agent *a)
 {
-    struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"),
+    struct err cause, e;
+    agent_interrupted(a, &cause);
+    err_set(&e, cause.code, cause.what,
         why("the move is not finished, and the port may be on both nodes"),
         fix("repeat the move, on this node or another one"));
     while (a->port_moves) {
@@ -516,3 +517,10 @@ struct agent_task *agent_port_move(
     enter(m, MOVE_ASK, 0);
     return &m->task;
 }
+
+const struct component port_moves_component = {
+    .stop = port_moves_stop,
+    .runs = RUNS_ALWAYS,
+    .work = port_moves_work,
+    .deadline = port_moves_deadline,
+};

@@ -11,9 +11,4 @@ struct agent_task *agent_port_move(
 /* The move ends. A change that was accepted continues. */
 void port_move_forget(struct port_move *m);
 
-bool port_moves_work(struct agent *a);
-time_ms port_moves_deadline(const struct agent *a);
-/* Ends all of them with an error. */
-void port_moves_stop(struct agent *a);
-
 #endif

@@ -147,11 +147,6 @@ static void on_unsaid(void *ctx, const struct errs *errs, const struct errs *war
     asked_end(c, ASKED_AWAY);
 }
 
-void checking_make(struct agent *a)
-{
-    a->checking = PART_NEW(a, struct checking);
-}
-
 void checking_done(struct agent *a)
 {
     free(a->checking->asking.v);

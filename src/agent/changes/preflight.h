@@ -92,7 +92,6 @@ struct checking { /* of the agent */
     change_id recent[CHECK_RECENT_MAX]; /* a ring */
     size_t recent_n;                    /* ever accepted */
 };
-void checking_make(struct agent *a);
 void checking_done(struct agent *a);
 
 /* --- being asked (changes/preflight_serve.c)
@@ -101,11 +100,7 @@ void checking_done(struct agent *a);
 /* The API's function. */
 struct agent_task *agent_change_check(
     void *ctx, const struct agent_check_ask *ask, const struct agent_sink *sink);
-bool check_serve_work(struct agent *a);
-time_ms check_serve_deadline(const struct agent *a);
 /* A change was accepted here: who asks next names it. */
 void check_accepted(struct agent *a, const change_id *id);
-/* Everything under way for others is forgotten, without an answer. */
-void check_serve_done(struct agent *a);
 
 #endif

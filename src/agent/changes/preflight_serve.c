@@ -255,7 +255,7 @@ static bool is_due(const struct agent *a, struct served_check *x)
     return over || (known && converge_at_rest(a));
 }
 
-bool check_serve_work(struct agent *a)
+static bool check_serve_work(struct agent *a)
 {
     for (struct served_check *x = a->checking->served; x; x = x->next) {
         if (!is_due(a, x))
@@ -267,7 +267,7 @@ bool check_serve_work(struct agent *a)
 }
 
 /* Who waits for room is not woken by the clock. */
-time_ms check_serve_deadline(const struct agent *a)
+static time_ms check_serve_deadline(const struct agent *a)
 {
     time_ms at = TIME_NEVER, now = agent_now(a);
     for (const struct served_check *x = a->checking->served; x; x = x->next)
@@ -277,8 +277,17 @@ time_ms check_serve_deadline(const struct agent *a)
 }
 
 /* Their errands are answered by whoever ends the agent's (deferred_replies_done). */
-void check_serve_done(struct agent *a)
+static void check_serve_done(struct agent *a)
 {
     while (a->checking->served)
         served_free(a->checking->served);
 }
+
+const struct component checking_component = {
+    .state_bytes = sizeof(struct checking),
+    .stop = check_serve_done,
+    .done = checking_done,
+    .runs = RUNS_ALWAYS,
+    .work = check_serve_work,
+    .deadline = check_serve_deadline,
+};

@@ -112,7 +112,7 @@ static void other_fail(void *ctx, const struct errs *errs, const struct errs *wa
     if (was_sent)
         job_look(a, o->job);
     else /* the caller still uses the job */
-        a->jobs_look = true;
+        a->jobs->look = true;
 }
 
 static void other_ask(struct agent *a, struct other *o)

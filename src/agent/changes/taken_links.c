@@ -2,7 +2,7 @@
 #include "agent/changes/taken_links.h"
 
 #include "agent/converge/kept.h"
-#include "agent/root_helper.h"
+#include "agent/converge/root_helper.h"
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"
 #include "schema/action.h"

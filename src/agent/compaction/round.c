@@ -36,10 +36,8 @@ void compaction_clear(struct agent *a)
     build_free(build);
 }
 
-void compaction_make(struct agent *a)
+static void compaction_init(struct agent *a)
 {
-    a->checkpoint = PART_NEW(a, struct checkpoint);
-    a->compaction = PART_NEW(a, struct compaction);
     *a->compaction = (struct compaction){
         .ops_min = OPS_MIN, .rest_ms = REST_MS, .look_at = TIME_NEVER};
 }
@@ -106,7 +104,7 @@ static void enter(struct agent *a, enum compaction_state state)
     struct compaction *x = a->compaction;
     struct build *build = x->build;
     if (x->state >= COMPACTION_READY || state >= COMPACTION_READY)
-        agent_fact_again(a);
+        status_publish(a);
     if (state != COMPACTION_IDLE && state != COMPACTION_ASKING)
         x->problem.code = ERR_OK;
     x->state = state;
@@ -221,7 +219,8 @@ static const struct cluster_member *next_ahead(struct agent *a)
     return found;
 }
 
-void compaction_heard(struct agent *a, const node_id *member)
+/* A new fact of this member is here. */
+static void compaction_heard(struct agent *a, const node_id *member)
 {
     const struct cluster_member *m = members_find(a->members, member);
     struct compaction_word w = m ? compaction_word_of(m) : (struct compaction_word){0};
@@ -231,10 +230,9 @@ void compaction_heard(struct agent *a, const node_id *member)
         a->compaction->look_at = soon;
 }
 
-void compaction_hears(struct agent *a, const struct agent_event *ev)
+static void read_settings(struct agent *a)
 {
     int64_t days = cut_history_days(a);
-    (void)ev;
     if (days != a->compaction->history_days)
         a->compaction->survey_at = 0;
     a->compaction->history_days = days;
@@ -246,7 +244,7 @@ static void settle(struct agent *a)
     a->compaction->newcomer = false;
     store_delete(&b, STORE_META, META_SPONSOR, strlen(META_SPONSOR));
     round_commit(a, &b);
-    agent_fact_again(a);
+    status_publish(a);
 }
 
 static time_ms survey_at(const struct agent *a)
@@ -418,7 +416,7 @@ static bool is_active(const struct agent *a)
     return a->founded && !a->removed && !a->stopping;
 }
 
-time_ms compaction_deadline(const struct agent *a)
+static time_ms compaction_deadline(const struct agent *a)
 {
     const struct compaction *x = a->compaction;
     bool needs_quiet = x->state == COMPACTION_INSTALLING ||
@@ -432,7 +430,7 @@ time_ms compaction_deadline(const struct agent *a)
     return x->state == COMPACTION_IDLE && survey_at(a) < x->look_at ? survey_at(a) : x->look_at;
 }
 
-bool compaction_work(struct agent *a)
+static bool compaction_work(struct agent *a)
 {
     struct compaction *x = a->compaction;
     struct err e;
@@ -461,3 +459,31 @@ bool compaction_work(struct agent *a)
     }
     return true;
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_CONFIG)
+        read_settings(a);
+    else
+        compaction_heard(a, &d->member->is.id);
+}
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_COMMITTING && a->compaction->writes;
+}
+
+const struct component compaction_component = {
+    .state_bytes = sizeof(struct compaction),
+    .init = compaction_init,
+    .done = compaction_clear,
+    .runs = RUNS_ALWAYS,
+    .work = compaction_work,
+    .deadline = compaction_deadline,
+    .inputs = INPUT_CONFIG | INPUT_PEER_STATUS,
+    .changed = on_change,
+    .reports = reports,
+    .publish = {"store", compaction_fact},
+    .status = {"compaction", compaction_value},
+    .doctor = compaction_checks,
+};

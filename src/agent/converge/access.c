@@ -1,6 +1,5 @@
 /* access.c: the functions of converge/converge.h that only read or mark its state. */
 #include "agent/converge/converge_inner.h"
-#include "agent/converge/kept.h"
 
 const struct netstate *converge_last_actual(const struct agent *a)
 {
@@ -34,11 +33,6 @@ bool converge_at_rest(const struct agent *a)
     return a->converge->quiet && !a->converge->stale;
 }
 
-bool converge_is_idle(const struct agent *a)
-{
-    return a->converge->waiting == 0;
-}
-
 void converge_hold(struct agent *a, bool held)
 {
     a->converge->retry_at = held ? TIME_NEVER : 0;
@@ -54,7 +48,7 @@ static void on_note_stored(void *ctx, int result, const struct err *e)
 
 void converge_store_note(struct agent *a, struct store_batch *b)
 {
-    if (b->n > 0 && (a->founded || a->kept->node) && !a->join.wiping)
+    if (b->n > 0 && (a->founded || a->former.node) && !a->join.wiping)
         a->store->ops->commit(a->store, b, on_note_stored, a);
     store_batch_done(b);
 }

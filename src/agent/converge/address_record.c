@@ -7,29 +7,18 @@
 #include "agent/converge/baseline.h"
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/pause.h"
-#include "agent/root_helper.h"
+#include "agent/converge/root_helper.h"
 #include "base/mem.h"
 #include "netcfg/rows/row.h"
 
 static const char KEY[] = "addresses";
 
-void address_record_make(struct agent *a)
-{
-    a->address_record = PART_NEW(a, struct netstate);
-}
-
-void address_record_done(struct agent *a)
+static void address_record_done(struct agent *a)
 {
     netstate_done(a->address_record);
 }
 
-const struct netstate *address_record(const struct agent *a)
-{
-    return a->address_record;
-}
-
-int address_record_load(struct agent *a, struct err *e)
+static int address_record_load(struct agent *a, struct err *e)
 {
     struct value *list = NULL;
     int r = meta_get_value(a->store, KEY, &list, e);
@@ -167,10 +156,10 @@ static bool has_all_of(const struct netstate *s, const struct netstate *other)
 }
 
 /* A change that is being checked must be able to return to the order before it. */
-void address_record_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
     struct netstate now = {0};
-    (void)ev;
+    (void)d;
     if (!converge_last_actual(a) || agent_paused(a) || boot_is_waiting(a) || a->baseline->on_trial)
         return;
     record_now(a, &now);
@@ -183,3 +172,18 @@ void address_record_hears(struct agent *a, const struct agent_event *ev)
     save(a);
     converge_look_again(a, FULL_HOST_ADDRESSES);
 }
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->ranked = a->address_record;
+}
+
+const struct component address_record_component = {
+    .state_bytes = sizeof(struct netstate),
+    .load = address_record_load,
+    .done = address_record_done,
+    .inputs = INPUT_IDLE,
+    .changed = on_change,
+    .render_inputs = add_render_inputs,
+    .claim = address_record_claim,
+};

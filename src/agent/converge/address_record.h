@@ -9,13 +9,6 @@
 
 #include "agent/state.h"
 
-void address_record_make(struct agent *a);
-int address_record_load(struct agent *a, struct err *e);
-void address_record_done(struct agent *a);
-void address_record_hears(struct agent *a, const struct agent_event *ev); /* AE_AT_REST */
-
-/* Only its addresses are used, with `order` and `claimed`. */
-const struct netstate *address_record(const struct agent *a);
 /* Sets `claimed` in an actual state. */
 void address_record_claim(const struct agent *a, struct netstate *actual);
 

@@ -39,14 +39,9 @@ struct arp_watch {
     struct map addresses; /* address_key → struct address */
     size_t cursor;        /* of the next probe */
     time_ms at;
-    bool listening, news;
+    bool listening;
     struct arp_query *queries;
 };
-
-void arp_watch_make(struct agent *a)
-{
-    a->arp = PART_NEW(a, struct arp_watch);
-}
 
 static struct address_key key_of(uint32_t link, const struct ip *ip)
 {
@@ -90,8 +85,10 @@ static bool address_add(struct agent *a, const struct netaddr *row, struct map *
     return !was;
 }
 
-bool arp_watch_refresh(struct agent *a)
+static void on_change(struct agent *a, const struct delta *d)
 {
+    if (!d->all)
+        return;
     struct arp_watch *w = a->arp;
     const struct netstate *desired = converge_desired(a);
     struct map known = w->addresses;
@@ -105,7 +102,7 @@ bool arp_watch_refresh(struct agent *a)
     if (added || known.n > 0)
         listen_again(a);
     map_done_with(&known, free);
-    return news;
+    health_changed_if(a, news);
 }
 
 /* --- receiving -------------------------------------------------------------------------------- */
@@ -133,8 +130,7 @@ static void address_seen(struct agent *a, struct address *x, const struct mac *o
         x->other = *other;
         x->first_seen = x->due = now;
     }
-    if (!x->conflict && now - x->first_seen >= ARP_TICK_MS)
-        x->conflict = a->arp->news = true;
+    x->conflict |= health_changed_if(a, !x->conflict && now - x->first_seen >= ARP_TICK_MS);
     x->unanswered = 0;
 }
 
@@ -174,7 +170,7 @@ static void address_probe(struct agent *a, struct address *x)
 {
     time_ms each = (time_ms)a->members->n * ARP_EACH_MEMBER_MS;
     if (mac_is_unicast(&x->other) && x->unanswered++ == UNANSWERED_MAX) {
-        a->arp->news |= x->conflict;
+        health_changed_if(a, x->conflict);
         x->other = (struct mac){{0}};
         x->conflict = false;
     }
@@ -224,7 +220,7 @@ void arp_query_forget(struct agent *a, struct arp_query *q)
         *at = q->next;
 }
 
-time_ms arp_watch_deadline(const struct agent *a)
+static time_ms arp_watch_deadline(const struct agent *a)
 {
     time_ms at = a->arp->addresses.n ? a->arp->at : TIME_NEVER;
     for (const struct arp_query *q = a->arp->queries; q; q = q->next)
@@ -232,7 +228,7 @@ time_ms arp_watch_deadline(const struct agent *a)
     return at;
 }
 
-bool arp_watch_look(struct agent *a)
+static bool arp_watch_look(struct agent *a)
 {
     struct arp_watch *w = a->arp;
     struct arp_query *q = w->queries;
@@ -243,18 +239,16 @@ bool arp_watch_look(struct agent *a)
         addresses_probe(a);
     while (q && q->until > agent_now(a))
         q = q->next;
-    bool news = w->news || q != NULL;
-    w->news = false;
     if (q) {
         arp_query_forget(a, q);
         q->done(q);
     }
-    return news;
+    return q != NULL;
 }
 
 /* --- what is wrong ---------------------------------------------------------------------------- */
 
-void arp_watch_judge(struct agent *a)
+static void arp_watch_judge(struct agent *a)
 {
     void *p;
     for (size_t i = 0; map_each(&a->arp->addresses, &i, NULL, NULL, &p);) {
@@ -276,8 +270,26 @@ void arp_watch_judge(struct agent *a)
     }
 }
 
-void arp_watch_done(struct agent *a)
+static void arp_watch_done(struct agent *a)
 {
     map_done_with(&a->arp->addresses, free);
-    a->arp->addresses = MAP_INIT;
 }
+
+static void arp_watch_stop(struct agent *a)
+{
+    if (a->arp->addresses.n > 0)
+        a->opt.frames->watch_arp(a->opt.frames->ctx, NULL, 0);
+}
+
+const struct component arp_component = {
+    .state_bytes = sizeof(struct arp_watch),
+    .stop = arp_watch_stop,
+    .done = arp_watch_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = arp_watch_look,
+    .deadline = arp_watch_deadline,
+    .inputs = INPUT_LINKS,
+    .changed = on_change,
+    .faults = arp_watch_judge,
+    .fault_rank = RANK_ADDRESS,
+};

@@ -17,15 +17,6 @@ enum {
     ARP_QUERY_MS = 50,        /* delays a change; a slower host is found after it */
 };
 
-void arp_watch_make(struct agent *a);
-/* Reads the kernel's last state, which must be at rest. true: there is news. */
-bool arp_watch_refresh(struct agent *a);
-/* true: there is news, or a query has ended. */
-bool arp_watch_look(struct agent *a);
-time_ms arp_watch_deadline(const struct agent *a);
-void arp_watch_judge(struct agent *a);
-void arp_watch_done(struct agent *a);
-
 /* Addresses that are not set yet. The caller owns it until `done` or arp_query_forget. */
 struct arp_query {
     struct arp_probe probes[ARP_QUERY_PROBES_MAX];

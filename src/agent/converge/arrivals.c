@@ -18,13 +18,12 @@ struct arrivals {
     bool restored;
 };
 
-void arrivals_make(struct agent *a)
+static void arrivals_init(struct agent *a)
 {
-    a->arrivals = PART_NEW(a, struct arrivals);
     a->arrivals->due = TIME_NEVER;
 }
 
-void arrivals_done(struct agent *a)
+static void arrivals_done(struct agent *a)
 {
     map_done_with(&a->arrivals->ports, free);
 }
@@ -49,7 +48,8 @@ void arrivals_note(struct agent *a, const struct object *port)
     converge_invalidate(a, FULL_GUEST_ARRIVAL);
 }
 
-void arrivals_restore(struct agent *a, const struct netstate *actual)
+/* The first call takes over the arrivals that an earlier kard has left in the kernel. */
+static void arrivals_restore(struct agent *a, const struct netstate *actual)
 {
     for (size_t i = 0; !a->arrivals->restored && i < actual->elements.n; i++) {
         const struct netelement *e = &actual->elements.v[i];
@@ -59,19 +59,20 @@ void arrivals_restore(struct agent *a, const struct netstate *actual)
     a->arrivals->restored = true;
 }
 
-uint32_t arrivals_until(void *ctx, const struct object *port)
+/* `arrived_until` of struct render_host; ctx is the agent. */
+static uint32_t arrivals_until(void *ctx, const struct object *port)
 {
     const struct agent *a = ctx;
     const struct arrival *x = map_get_str(&a->arrivals->ports, port->name);
     return x ? x->until_s : 0;
 }
 
-time_ms arrivals_deadline(const struct agent *a)
+static time_ms arrivals_deadline(const struct agent *a)
 {
-    return a->stopping ? TIME_NEVER : a->arrivals->due;
+    return a->arrivals->due;
 }
 
-bool arrivals_work(struct agent *a)
+static bool arrivals_work(struct agent *a)
 {
     struct arrivals *all = a->arrivals;
     struct arrival *x;
@@ -89,3 +90,20 @@ bool arrivals_work(struct agent *a)
     converge_invalidate(a, FULL_GUEST_ARRIVAL);
     return true;
 }
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    arrivals_restore(a, host->actual);
+    host->arrived_until = arrivals_until;
+    host->arrived_ctx = a;
+}
+
+const struct component arrivals_component = {
+    .state_bytes = sizeof(struct arrivals),
+    .init = arrivals_init,
+    .done = arrivals_done,
+    .runs = RUNS_UNTIL_STOP,
+    .work = arrivals_work,
+    .deadline = arrivals_deadline,
+    .render_inputs = add_render_inputs,
+};

@@ -7,15 +7,13 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/kept.h"
-#include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/converge/recovery.h"
 #include "base/mem.h"
 #include "intent/node_rename.h"
 
-void baseline_make(struct agent *a)
+static void baseline_init(struct agent *a)
 {
-    a->baseline = PART_NEW(a, struct baseline);
     a->baseline->retry_at = TIME_NEVER;
 }
 
@@ -29,10 +27,9 @@ static void entry_free(void *p)
     free(x);
 }
 
-void baseline_done(struct agent *a)
+static void baseline_done(struct agent *a)
 {
     map_done_with(&a->baseline->entries, entry_free);
-    intent_free(a->baseline->effective);
     *a->baseline = (struct baseline){.retry_at = TIME_NEVER};
 }
 
@@ -228,7 +225,7 @@ static void review(struct agent *a)
 {
     const struct object *o;
     void *p;
-    a->baseline->generation = a->generation;
+    a->baseline->stale = false;
     if (strcmp(a->baseline->node, a->node) != 0)
         follow_rename(a);
     release_superseded(a);
@@ -250,7 +247,7 @@ static bool is_frozen(const struct agent *a)
 
 void baseline_review(struct agent *a)
 {
-    if (!a->opt.probe || !a->founded || a->baseline->generation == a->generation || is_frozen(a))
+    if (!a->opt.probe || !a->founded || !a->baseline->stale || is_frozen(a))
         return;
     review(a);
     baseline_save(a, false);
@@ -295,9 +292,12 @@ void baseline_settle(struct agent *a)
     }
 }
 
-void baseline_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
-    (void)ev;
+    if (d->input == INPUT_CONFIG) {
+        a->baseline->stale = true;
+        return;
+    }
     baseline_review(a);
     if (!a->baseline->unsettled || agent_paused(a) || a->removed)
         return;
@@ -305,7 +305,7 @@ void baseline_hears(struct agent *a, const struct agent_event *ev)
     baseline_save(a, false);
 }
 
-bool baseline_work(struct agent *a)
+static bool baseline_work(struct agent *a)
 {
     struct baseline *b = a->baseline;
     if (a->opt.probe && a->founded && !b->node[0]) { /* a new member: its baseline is empty */
@@ -318,7 +318,19 @@ bool baseline_work(struct agent *a)
     return true;
 }
 
-time_ms baseline_deadline(const struct agent *a)
+static time_ms baseline_deadline(const struct agent *a)
 {
     return a->baseline->retry_at;
 }
+
+const struct component baseline_component = {
+    .state_bytes = sizeof(struct baseline),
+    .init = baseline_init,
+    .load = baseline_load,
+    .done = baseline_done,
+    .runs = RUNS_ALWAYS,
+    .work = baseline_work,
+    .deadline = baseline_deadline,
+    .inputs = INPUT_CONFIG | INPUT_IDLE,
+    .changed = on_change,
+};

@@ -39,27 +39,20 @@ struct baseline_entry {
 struct baseline {
     struct map entries;           /* object id → struct baseline_entry */
     char node[NODE_NAME_MAX + 1]; /* our name in the `good` objects; "": nothing is stored yet */
-    uint64_t generation;          /* agent.generation at the last review */
+    bool stale;                   /* the intent has changed since the last review */
     size_t unsettled, on_trial, rolled_back; /* entries, as of the last review or save */
     size_t deferred;                         /* of those that are rolled back */
     time_ms deferral_at;                     /* when to look at them next */
-    time_ms verifying;        /* `since` of the rollback that is being checked; 0: none */
-    bool booted_paused;       /* the host rebooted during a pause of this node */
-    bool rewrite;             /* the next commit replaces all records */
-    time_ms retry_at;         /* of a commit that failed */
-    struct intent *effective; /* cache of rollback_intent, valid for: */
-    uint64_t effective_generation;
+    time_ms verifying;  /* `since` of the rollback that is being checked; 0: none */
+    bool rewrite;       /* the next commit replaces all records */
+    time_ms retry_at;   /* of a commit that failed */
     uint64_t rollbacks; /* since the start */
 };
 
-void baseline_make(struct agent *a);
 int baseline_load(struct agent *a, struct err *e);
 /* At the start, and after leaving a cluster. A store without a baseline takes the intent as it is.
  */
 void baseline_start(struct agent *a);
-bool baseline_work(struct agent *a);
-time_ms baseline_deadline(const struct agent *a);
-void baseline_done(struct agent *a);
 
 struct baseline_entry *baseline_find(const struct agent *a, const object_id *id);
 /* for (size_t i = 0; (x = baseline_each(a, state, &i));) */
@@ -80,7 +73,6 @@ void baseline_try(const struct agent *a, struct baseline_entry *x);
 void baseline_pass(struct baseline_entry *x);
 /* Changed objects that the kernel has become part of the baseline. */
 void baseline_settle(struct agent *a);
-void baseline_hears(struct agent *a, const struct agent_event *ev); /* AE_AT_REST */
 /* Commits what is dirty. awaited: the kernel is not at rest until that is durable. */
 void baseline_save(struct agent *a, bool awaited);
 

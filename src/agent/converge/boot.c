@@ -7,8 +7,6 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
-#include "agent/converge/kept.h"
-#include "agent/converge/rollback.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"
@@ -22,23 +20,15 @@ struct boot {
     time_ms retry_at;  /* when a failed write is repeated, or TIME_NEVER */
 };
 
-void boot_make(struct agent *a)
+static void boot_init(struct agent *a)
 {
-    a->boot = PART_NEW(a, struct boot);
     a->boot->retry_at = TIME_NEVER;
 }
 
-void boot_done(struct agent *a)
+static void boot_done(struct agent *a)
 {
     bootwaits_done(&a->boot->waits);
     buf_done(&a->boot->stored);
-}
-
-void boot_forget(struct agent *a)
-{
-    buf_clear(&a->boot->stored);
-    if (!a->kept->node)
-        a->boot->waits.n = 0;
 }
 
 const struct bootwaits *boot_waits(const struct agent *a)
@@ -134,7 +124,7 @@ static bool is_expected(const struct agent *a, struct managers *m, const struct 
     return w->expected.addresses[0] > 0 || w->expected.addresses[1] > 0;
 }
 
-int boot_load(struct agent *a, struct err *e)
+static int boot_load(struct agent *a, struct err *e)
 {
     struct boot *g = a->boot;
     struct buf *stored = &g->stored;
@@ -164,7 +154,7 @@ int boot_load(struct agent *a, struct err *e)
 
 static bool is_adopted(const struct agent *a, const char *name)
 {
-    const struct intent *in = rollback_intent(a);
+    const struct intent *in = intent_in_effect(a);
     for (enum kind k = 0; k < KIND_COUNT; k++) {
         const struct object *o = schema_kinds[k].is_interface
                                      ? intent_find(in, k, name, converge_node(a), NULL)
@@ -217,7 +207,8 @@ static void record_all(struct agent *a, const struct netstate *actual)
     store_if_changed(a);
 }
 
-void boot_rest(struct agent *a)
+/* When the kernel is at rest: drops the interfaces that kar no longer uses. */
+static void boot_rest(struct agent *a)
 {
     struct boot *g = a->boot;
     const struct netstate *actual = converge_last_actual(a);
@@ -247,7 +238,7 @@ static bool renders_differently(const struct bootwait *x, const struct bootwait 
 
 /* A known manager that takes its adopted interface down is restarting, and will configure it
  * again. Without one, that is drift and is repaired at once. */
-void boot_observe(struct agent *a, const struct netstate *actual)
+static void boot_observe(struct agent *a, const struct netstate *actual)
 {
     struct boot *g = a->boot;
     struct managers m = {0};
@@ -265,9 +256,10 @@ void boot_observe(struct agent *a, const struct netstate *actual)
     record_all(a, actual);
 }
 
-void boot_rendered(struct agent *a, const struct netstate *actual)
+/* An adopted interface that kar has to create has no manager to wait for. */
+static void boot_rendered(
+    struct agent *a, const struct netstate *actual, const struct netstate *desired)
 {
-    const struct netstate *desired = converge_desired(a);
     struct bootwaits *all = &a->boot->waits;
     for (size_t i = 0; i < desired->links.n && all->n < BOOTWAIT_MAX; i++) {
         const struct netlink *l = &desired->links.v[i];
@@ -319,7 +311,18 @@ static bool is_postponed(const struct agent *a, struct managers *m, struct bootw
            bootwait_postpone(w, agent_now(a));
 }
 
-bool boot_work(struct agent *a)
+static time_ms boot_deadline(const struct agent *a)
+{
+    const struct boot *g = a->boot;
+    time_ms next = g->retry_at;
+    for (size_t i = 0; i < g->waits.n; i++) {
+        time_ms at = bootwait_deadline(&g->waits.v[i]);
+        next = at < next ? at : next;
+    }
+    return next;
+}
+
+static bool boot_work(struct agent *a)
 {
     struct boot *g = a->boot;
     struct managers m = {0};
@@ -340,13 +343,36 @@ bool boot_work(struct agent *a)
     return true;
 }
 
-time_ms boot_deadline(const struct agent *a)
+static void on_change(struct agent *a, const struct delta *d)
 {
-    const struct boot *g = a->boot;
-    time_ms next = g->retry_at;
-    for (size_t i = 0; i < g->waits.n; i++) {
-        time_ms at = bootwait_deadline(&g->waits.v[i]);
-        next = at < next ? at : next;
-    }
-    return next;
+    if (d->input == INPUT_RENDERING)
+        boot_observe(a, d->actual);
+    else if (d->input == INPUT_IDLE)
+        boot_rest(a);
+    else if (d->all)
+        boot_rendered(a, d->actual, d->desired);
 }
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->bootwaits = &a->boot->waits;
+}
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_AWAITS_MANAGER && boot_is_waiting(a);
+}
+
+const struct component boot_component = {
+    .state_bytes = sizeof(struct boot),
+    .init = boot_init,
+    .load = boot_load,
+    .done = boot_done,
+    .runs = RUNS_ALWAYS,
+    .work = boot_work,
+    .deadline = boot_deadline,
+    .inputs = INPUT_RENDERING | INPUT_RENDERED | INPUT_IDLE,
+    .changed = on_change,
+    .reports = reports,
+    .render_inputs = add_render_inputs,
+};

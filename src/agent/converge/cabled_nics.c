@@ -47,14 +47,13 @@ struct cabled_nics {
 
 static char wired, unwired;
 
-void cabled_nics_make(struct agent *a)
+static void cabled_nics_init(struct agent *a)
 {
-    a->cabled_nics = PART_NEW(a, struct cabled_nics);
     a->cabled_nics->send_at = a->cabled_nics->publish_at = TIME_NEVER;
     a->cabled_nics->published_at = -PUBLISH_GAP_MS;
 }
 
-void cabled_nics_done(struct agent *a)
+static void cabled_nics_done(struct agent *a)
 {
     free(a->cabled_nics->ports.v);
     map_done(&a->cabled_nics->kinds);
@@ -186,7 +185,8 @@ static void schedule(struct cabled_nics *c)
     c->publish_at = c->published_at + PUBLISH_GAP_MS;
 }
 
-void cabled_nics_kernel(struct agent *a, const struct netstate *actual)
+/* Also updates the listener of agent/neighbors.h. */
+static void cabled_nics_kernel(struct agent *a, const struct netstate *actual)
 {
     struct cabled_nics *c = a->cabled_nics;
     struct ports now = {0};
@@ -257,7 +257,7 @@ static void send_due(struct agent *a, time_ms now)
     schedule(c); /* neighbors may have expired */
 }
 
-void cabled_nics_stop(struct agent *a)
+static void cabled_nics_stop(struct agent *a)
 {
     withdraw(a);
     a->cabled_nics->sender = LLDP_BY_NONE;
@@ -308,7 +308,7 @@ static void publish(struct agent *a, time_ms now)
     if (same)
         return;
     c->published_at = now;
-    agent_fact_again(a);
+    status_publish(a);
 }
 
 struct value *cabled_nics_fact(const struct agent *a)
@@ -316,7 +316,7 @@ struct value *cabled_nics_fact(const struct agent *a)
     return a->cabled_nics->published ? value_clone(a->cabled_nics->published) : NULL;
 }
 
-bool cabled_nics_work(struct agent *a)
+static bool cabled_nics_work(struct agent *a)
 {
     struct cabled_nics *c = a->cabled_nics;
     if (!a->opt.lldp || c->stopped)
@@ -340,10 +340,30 @@ bool cabled_nics_work(struct agent *a)
     return true;
 }
 
-time_ms cabled_nics_deadline(const struct agent *a)
+static time_ms cabled_nics_deadline(const struct agent *a)
 {
     const struct cabled_nics *c = a->cabled_nics;
     if (!a->opt.lldp || c->stopped)
         return TIME_NEVER;
     return c->send_at < c->publish_at ? c->send_at : c->publish_at;
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->all)
+        cabled_nics_kernel(a, d->actual);
+}
+
+const struct component cabled_nics_component = {
+    .state_bytes = sizeof(struct cabled_nics),
+    .init = cabled_nics_init,
+    .stop = cabled_nics_stop,
+    .done = cabled_nics_done,
+    .survives_leave = true,
+    .runs = RUNS_ALWAYS,
+    .work = cabled_nics_work,
+    .deadline = cabled_nics_deadline,
+    .inputs = INPUT_KERNEL,
+    .changed = on_change,
+    .publish = {"cables", cabled_nics_fact},
+};

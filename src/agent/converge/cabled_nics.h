@@ -10,7 +10,6 @@ enum {
     LLDP_TTL_S = 120,
     LLDP_FAST_MS = 1000,
     LLDP_FAST_FRAMES = 4,
-    CABLES_FACT_BYTES = 2048, /* at most, of `cables` in the fact */
 };
 
 struct cabled_nic {
@@ -22,15 +21,6 @@ struct cabled_nic {
 
 /* The positions in a cable of the fact's member `cables`. All but the last are texts. */
 enum { CABLE_NIC, CABLE_ROLE, CABLE_BOND, CABLE_CHASSIS, CABLE_SYSTEM, CABLE_MANAGEMENT };
-
-void cabled_nics_make(struct agent *a);
-/* Also updates the listener of agent/neighbors.h. */
-void cabled_nics_kernel(struct agent *a, const struct netstate *actual);
-bool cabled_nics_work(struct agent *a);
-time_ms cabled_nics_deadline(const struct agent *a);
-/* Sends the shutdown frames. */
-void cabled_nics_stop(struct agent *a);
-void cabled_nics_done(struct agent *a);
 
 /* In the order of their names; NULL beyond the last. */
 const struct cabled_nic *cabled_nics_at(const struct agent *a, size_t i);

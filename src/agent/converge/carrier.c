@@ -1,9 +1,10 @@
-/* carrier.c: follows each object's interface down to the link that cuts it off, its root.
+/* carrier.c: objects that pass no packets because of the state of a link: everything above a NIC or
+ * bond without carrier, and bridge ports that STP blocks.
+ *
+ * Follows each object's interface down to the link that cuts it off, its root.
  *
  * The carrier of an upper interface proves nothing: a bridge has one while any guest runs, and a
  * VXLAN device always has one. */
-#include "agent/converge/carrier.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -41,11 +42,6 @@ struct scan {
     const struct netstate *actual, *desired;
     struct vertex *v;
 };
-
-void carriers_make(struct agent *a)
-{
-    a->carriers = PART_NEW(a, struct carriers);
-}
 
 static struct vertex *vertex_of(const struct scan *s, const struct netlink *l)
 {
@@ -295,8 +291,12 @@ static void scan_links(struct scan *s)
     }
 }
 
-bool carriers_scan(struct agent *a)
+static void on_change(struct agent *a, const struct delta *d)
 {
+    /* Ports and overlays can alter the result only while a link is down. */
+    bool is_any_down = a->carriers->n > 0 || a->carriers->bridge_down;
+    if (!d->all && !(d->objects_n > 0 && is_any_down))
+        return;
     struct carriers *c = a->carriers, was = *c;
     struct scan s = {a, converge_last_actual(a), converge_desired(a), NULL};
     *c = (struct carriers){0};
@@ -308,23 +308,26 @@ bool carriers_scan(struct agent *a)
     free(s.v);
     bool news = c->n != was.n || (c->n && memcmp(c->v, was.v, c->n * sizeof(*c->v)) != 0);
     free(was.v);
-    return news;
+    health_changed_if(a, news);
 }
 
-bool carriers_any_down(const struct agent *a)
-{
-    return a->carriers->n > 0 || a->carriers->bridge_down;
-}
-
-void carriers_judge(struct agent *a)
+static void carriers_judge(struct agent *a)
 {
     const struct carriers *c = a->carriers;
     for (size_t i = 0; i < c->n; i++)
         health_note(a, &c->v[i].object, OBJ_NO_CONNECTIVITY, &c->v[i].reason);
 }
 
-void carriers_done(struct agent *a)
+static void carriers_done(struct agent *a)
 {
     free(a->carriers->v);
-    *a->carriers = (struct carriers){0};
 }
+
+const struct component carriers_component = {
+    .state_bytes = sizeof(struct carriers),
+    .done = carriers_done,
+    .inputs = INPUT_LINKS,
+    .changed = on_change,
+    .faults = carriers_judge,
+    .fault_rank = RANK_LINK,
+};

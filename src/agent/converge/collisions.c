@@ -1,11 +1,14 @@
-/* collisions.c: see converge/collisions.h. The audit reads all objects, so it runs apart from
+/* collisions.c: a health check for objects that concurrent changes have made collide.
+ *
+ * Both objects keep running, since taking one down would cost its guests more than the collision.
+ *
+ * The audit reads all objects, so it runs apart from
  * changes, and the more seldom the longer it takes. */
-#include "agent/converge/collisions.h"
-
 #include <stdlib.h>
 
 #include "agent/converge/health.h"
 #include "agent/members.h"
+#include "agent/state.h"
 #include "base/mem.h"
 #include "rules/rules.h"
 
@@ -22,13 +25,12 @@ struct collisions {
         struct err reason;
     } * v;
     size_t n, cap;
-    uint64_t audited; /* the agent's generation + 1; 0: never */
+    bool audited; /* since the last change */
     time_ms due, cost_ms;
 };
 
-void collisions_make(struct agent *a)
+static void collisions_init(struct agent *a)
 {
-    a->collisions = PART_NEW(a, struct collisions);
     a->collisions->due = TIME_NEVER;
 }
 
@@ -39,10 +41,10 @@ static void on_found(void *ctx, const struct object *o, const struct err *e)
         VEC_PUSH(l, ((struct collision){o->id, *e}));
 }
 
-bool collisions_look(struct agent *a)
+static bool collisions_look(struct agent *a)
 {
     struct collisions *l = a->collisions;
-    if (l->audited == a->generation + 1 || a->members->n < 2)
+    if (l->audited || a->members->n < 2)
         return false;
     time_ms now = agent_now(a);
     size_t had = l->n;
@@ -51,26 +53,46 @@ bool collisions_look(struct agent *a)
     if (now < l->due)
         return false;
     l->n = 0;
-    l->audited = a->generation + 1;
+    l->audited = true;
     l->due = TIME_NEVER;
     rules_audit(a->intent, a->ledger, a->node, on_found, l);
     l->cost_ms = agent_now(a) - now;
-    return had || l->n;
+    return health_changed_if(a, had || l->n);
 }
 
-void collisions_judge(struct agent *a)
+static void collisions_judge(struct agent *a)
 {
     for (size_t i = 0; i < a->collisions->n; i++)
         health_note(a, &a->collisions->v[i].object, OBJ_DEGRADED, &a->collisions->v[i].reason);
 }
 
-time_ms collisions_deadline(const struct agent *a)
+static time_ms collisions_deadline(const struct agent *a)
 {
     return a->collisions->due;
 }
 
-void collisions_done(struct agent *a)
+static void collisions_done(struct agent *a)
 {
     free(a->collisions->v);
-    *a->collisions = (struct collisions){.due = TIME_NEVER};
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_CONFIG)
+        a->collisions->audited = false;
+    else if (a->collisions->n > 0)
+        collisions_look(a);
+}
+
+const struct component collisions_component = {
+    .state_bytes = sizeof(struct collisions),
+    .init = collisions_init,
+    .done = collisions_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = collisions_look,
+    .deadline = collisions_deadline,
+    .inputs = INPUT_CONFIG | INPUT_LINKS,
+    .changed = on_change,
+    .faults = collisions_judge,
+    .fault_rank = RANK_OBJECT,
+};

@@ -16,27 +16,14 @@
 #include <string.h>
 
 #include "agent/confirmation.h"
-#include "agent/converge/boot.h"
-#include "agent/converge/cabled_nics.h"
 #include "agent/converge/converge_inner.h"
 #include "agent/converge/devices.h"
-#include "agent/converge/dhcp.h"
-#include "agent/converge/encryption.h"
 #include "agent/converge/hostrows.h"
 #include "agent/converge/incremental.h"
-#include "agent/converge/kept.h"
-#include "agent/converge/lost_nic.h"
-#include "agent/converge/nic_watch.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
-#include "agent/converge/published_state.h"
 #include "agent/converge/rebuild.h"
-#include "agent/converge/recovery.h"
 #include "agent/converge/repair_log.h"
-#include "agent/converge/rollback.h"
-#include "agent/converge/tunnel_pair.h"
-#include "agent/converge/vale.h"
-#include "agent/converge/vnis.h"
 #include "agent/state.h"
 #include "base/be64.h"
 #include "base/mem.h"
@@ -49,44 +36,12 @@
 
 /* --- what reconcile tells --------------------------------------------------------------------- */
 
-void converge_tell_status(
-    struct agent *a, const object_id *id, enum object_state is, const struct err *reason)
-{
-    const struct object *o = intent_get(a->intent, id);
-    struct err guarded;
-    time_ms since;
-    if (!o)
-        return;
-    if (rollback_status(a, id, &is, &guarded, &since))
-        reason = &guarded;
-    const char *state = object_state_text(is);
-    if (is == OBJ_FAILED || is == OBJ_CONTESTED || is == OBJ_BLOCKED) {
-        char title[OBJECT_TITLE];
-        agent_log(a, LOG_WARN, "%s is %s: %s (%s)", object_title(o, title), state,
-            reason ? reason->what : "", reason ? reason->why : "");
-    }
-    agent_fact_object(a, id);
-    watch_object(a, o, state, reason);
-    agent_announce(a,
-        &(struct agent_event){.type = AE_OBJECT_STATE, .object = o, .state = is, .reason = reason});
-}
-
-void converge_tell_drift(struct agent *a, const object_id *id, const struct err *reason)
-{
-    struct store_batch b = {0};
-    repair_log_add(a, id, reason);
-    repair_log_put(a, &b);
-    converge_store_note(a, &b);
-}
-
-/* A vale or its port is not active before its back end has it, too. */
-static void tell_status(struct agent *a, const struct reconcile_action *x)
+static void notify_state(struct agent *a, const struct reconcile_action *x)
 {
     const struct object *o = intent_get(a->intent, &x->object);
-    if (o && x->state == OBJ_ACTIVE && (o->kind == KIND_VALE || vale_named_by(o)))
-        vale_tell_state(a, o);
-    else
-        converge_tell_status(a, &x->object, x->state, x->reason);
+    if (o)
+        components_notify(a,
+            (struct delta){INPUT_RECONCILED, .object = o, .state = x->state, .reason = x->reason});
 }
 
 static void act(struct agent *a, const struct reconcile_action *x)
@@ -98,7 +53,7 @@ static void act(struct agent *a, const struct reconcile_action *x)
         VEC_PUSH(&g->due, *x);
         break;
     case RA_JOURNAL:
-        agent_announce(a, &(struct agent_event){.type = AE_PLAN_MADE, .plan = converge_pending(a)});
+        components_notify(a, (struct delta){INPUT_PLAN, .plan = converge_pending(a)});
         journal_write(a, x->plan, x->loans);
         break;
     case RA_JOURNAL_CLEAR:
@@ -108,7 +63,7 @@ static void act(struct agent *a, const struct reconcile_action *x)
         g->timer = x->at;
         break;
     case RA_STATUS:
-        tell_status(a, x);
+        notify_state(a, x);
         break;
     case RA_DRIFT:
         repair_log_add(a, &x->object, x->reason); /* stored with the journal of its plan */
@@ -159,12 +114,11 @@ static void render_again(struct agent *a, const struct netstate *actual)
 {
     struct netstate desired = {0};
     struct render_notes notes = {0};
-    a->dhcp->moved = true;
-    if (!a->founded && !a->kept->node) { /* wanting nothing is not wanting everything gone */
+    if (!a->founded && !a->former.node) { /* wanting nothing is not wanting everything gone */
         a->converge->stale = FULL_NONE;
         return;
     }
-    boot_observe(a, actual);
+    components_notify(a, (struct delta){INPUT_RENDERING, .actual = actual});
     enum render_reason reason = confirmations_defer_rendering(a) ? FULL_NONE
                                                                  : reason_to_render(a, actual);
     if (!reason)
@@ -173,13 +127,11 @@ static void render_again(struct agent *a, const struct netstate *actual)
     a->converge->stale = FULL_NONE;
     incoming_preflight_run(a, actual);
     converge_render(a, a->intent, a->ledger, a->verdicts, actual, &desired, &notes);
-    tunnel_pair_rendered(a, &notes);
-    encryption_rendered(a);
-    agent_dhcp_rendered(a, actual, &desired);
+    components_notify(a, (struct delta){INPUT_RENDERED, .all = true, .actual = actual,
+                             .desired = &desired, .notes = &notes});
     a->converge->rendered_live = rebuild_mark(a, &desired) || notes.live;
     converge_feed(
         a, &(struct reconcile_event){.type = RE_DESIRED, .state = &desired, .notes = &notes});
-    boot_rendered(a, actual);
     buf_clear(&a->converge->inputs);
     converge_inputs(a, actual, &a->converge->inputs);
     netstate_done(&desired);
@@ -190,11 +142,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
 
 static void watch_devices(struct agent *a)
 {
-    devices_watch(a,
-        a->kept->node ? rollback_intent(a)
-        : a->founded  ? a->intent
-                      : NULL,
-        converge_node(a));
+    devices_watch(a, intent_in_effect(a), converge_node(a));
 }
 
 /* Whether something happened in the kernel since the last look. */
@@ -228,15 +176,12 @@ static bool do_dump(struct agent *a)
     kernel_moved(a); /* what is queued is older than what we are about to read */
     if (look(a, &actual, &e) < 0)
         return false;
-    watch_nics(a, reconcile_actual(a->converge->reconcile), &actual);
-    lost_nics_kernel(a, reconcile_actual(a->converge->reconcile), &actual);
-    agent_vnis_kernel(a, &actual);
-    cabled_nics_kernel(a, &actual);
+    components_notify(a, (struct delta){INPUT_KERNEL, .all = true,
+                             .before = converge_last_actual(a), .actual = &actual});
     render_again(a, &actual);
     a->converge->fresh_actual = true;
     foreign_links_done(&a->converge->foreign_links);
     foreign_links_of(&actual, &a->converge->foreign_links);
-    agent_announce(a, &(struct agent_event){.type = AE_KERNEL_SEEN});
     converge_feed(a, &(struct reconcile_event){.type = RE_ACTUAL, .state = &actual});
     netstate_done(&actual);
     return true;
@@ -247,7 +192,8 @@ static void do_apply(struct agent *a, const struct reconcile_action *x)
     struct err e = {0};
     struct kop_result *results = mem_alloc(x->n * sizeof(*results));
     time_ms began = agent_now(a);
-    encryption_prepare(a, x->plan->v + x->from, x->n);
+    components_notify(a, (struct delta){INPUT_OPERATIONS,
+                             .plan = &(struct plan){.v = x->plan->v + x->from, .n = x->n}});
     int r = a->kernel->ops->apply(a->kernel, x->plan->v + x->from, x->n, results, &e);
     if (r < 0)
         agent_log(a, LOG_ERROR, "the netlink socket failed: %s (%s)", e.what, e.why);
@@ -317,15 +263,12 @@ void converge_look_again(struct agent *a, enum render_reason reason)
     converge_kernel_changed(a);
 }
 
-int converge_load(struct agent *a, struct err *e)
-{
-    return journal_load(a, e);
-}
-
 int converge_start(struct agent *a, struct err *e)
 {
     struct converge *g = a->converge;
     struct netstate actual = {0};
+    struct startup startup = {&actual};
+    converge_amend(a); /* kept objects may tune NICs */
     watch_devices(a);
     int r = look(a, &actual, e);
     if (r < 0)
@@ -336,11 +279,12 @@ int converge_start(struct agent *a, struct err *e)
         admission_judge(a->intent, a->ledger, a->node, a->verdicts);
         incoming_preflight_start(a);
     }
-    recovery_start(a, &actual);
-    rollback_start(a);
+    FOR_COMPONENTS (a, c, start)
+        c->start(a, &startup);
+    converge_amend(a);
     agent_pause_look(a);
     converge_feed(a, &(struct reconcile_event){.type = RE_START,
-                         .undo = g->has_undo && !recovery_is_waiting(a) ? &g->undo : NULL,
+                         .undo = g->has_undo && !startup.skip_undo ? &g->undo : NULL,
                          .borrowed = &loans});
     converge_invalidate(a, FULL_START);
     render_again(a, &actual);
@@ -349,20 +293,14 @@ int converge_start(struct agent *a, struct err *e)
     return 0;
 }
 
-static void converge_begin(struct converge *g)
+static void converge_init(struct agent *a)
 {
-    *g = (struct converge){
+    *a->converge = (struct converge){
         .reconcile = reconcile_new(), .timer = TIME_NEVER, .clear_at = TIME_NEVER};
-}
-
-void converge_make(struct agent *a)
-{
-    a->converge = PART_NEW(a, struct converge);
-    converge_begin(a->converge);
     incremental_make(a);
 }
 
-void converge_done(struct agent *a)
+static void converge_done(struct agent *a)
 {
     struct converge *g = a->converge;
     incremental_done(a);
@@ -380,53 +318,25 @@ void converge_done(struct agent *a)
     buf_done(&g->inputs);
 }
 
-/* The intent moved: judged at once, so that states answer for it; rendered against a fresh look. */
-void agent_intent_changed(struct agent *a)
-{
-    struct verdicts verdicts;
-    a->generation++;
-    rollback_moved(a);
-    if (confirmations_defer_rendering(a))
-        incremental_invalidate(a, FULL_ROLLBACK);
-    enum render_reason reason = incremental_try(a);
-    if (!reason)
-        return;
-    agent_fact_touch(a);
-    admission_judge(a->intent, a->ledger, a->node, &verdicts);
-    admission_done(a->verdicts);
-    *a->verdicts = verdicts;
-    tunnel_pair_changed(a);
-    incoming_preflight_changed(a);
-    converge_invalidate(a, reason);
-    agent_pause_look(a);
-}
-
-/* Without a kept network, what was borrowed stays with who has it now, and the next cluster begins
- * with the kernel as it is. */
-void converge_forget(struct agent *a)
+/* Without a kept network, overridden settings stay as they are, and the next cluster takes them
+ * for the host's own. */
+static void converge_reset(struct agent *a)
 {
     struct converge *g = a->converge;
     struct borrowed loans = {0};
     struct hostrows moved = {0};
-    struct err e = {0};
-    if (a->kept->node) {
+    if (a->former.node) {
         borrowed_copy(&loans, &g->loans);
         hostrows_merge(&moved, &g->hostrows);
     }
     converge_done(a);
-    converge_begin(g);
-    incremental_make(a);
+    converge_init(a);
     g->loans = loans;
     g->hostrows = moved;
-    boot_forget(a);
-    repair_log_forget(a);
     g->restored = true;
-    a->pause = (struct pause){0};
-    if (converge_start(a, &e) < 0)
-        agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
 }
 
-bool converge_work(struct agent *a)
+static bool converge_work(struct agent *a)
 {
     struct converge *g = a->converge;
     if (a->removed && !converge_is_active(a)) {
@@ -462,18 +372,17 @@ bool converge_work(struct agent *a)
     }
     if (!g->quiet && converge_is_quiet(a)) {
         hostrows_rest(a);
-        boot_rest(a);
         netstate_done(&g->look); /* reconcile has a newer one */
         incremental_compare(a);
         g->quiet = true;
         g->restored = true;
-        agent_fact_rest(a);
-        agent_announce(a, &(struct agent_event){.type = AE_AT_REST});
+        components_notify(a, (struct delta){INPUT_IDLE});
+        return !g->quiet;
     }
     return false;
 }
 
-time_ms converge_deadline(const struct agent *a)
+static time_ms converge_deadline(const struct agent *a)
 {
     const struct converge *g = a->converge;
     if (a->removed && !converge_is_active(a))
@@ -481,3 +390,21 @@ time_ms converge_deadline(const struct agent *a)
     time_ms next = g->clear_at < g->timer ? g->clear_at : g->timer;
     return g->due.n && g->retry_at < next ? g->retry_at : next;
 }
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_COMMITTING && a->converge->waiting > 0;
+}
+
+const struct component converge_component = {
+    .state_bytes = sizeof(struct converge),
+    .init = converge_init,
+    .load = journal_load,
+    .done = converge_done,
+    .survives_leave = true,
+    .reset = converge_reset,
+    .runs = RUNS_ALWAYS,
+    .work = converge_work,
+    .deadline = converge_deadline,
+    .reports = reports,
+};

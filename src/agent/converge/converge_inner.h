@@ -47,6 +47,15 @@ void converge_feed(struct agent *a, struct reconcile_event *ev);
 /* Encodes what rendering reads of the host. */
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
 
+/* --- desired.c --- */
+
+/* Recomputes intent_in_effect. */
+void converge_amend(struct agent *a);
+/* converge_render for the scope of a change, on top of the current desired state. */
+void converge_render_scope(struct agent *a, const struct intent *in, const struct ledger *l,
+    const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
+    struct render_notes *ret_notes);
+
 /* --- disown.c --- */
 
 /* Decides which parts of a dump belong to this node's objects. */

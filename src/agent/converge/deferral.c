@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "agent/converge/baseline.h"
-#include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/recovery.h"
 #include "agent/converge/rollback.h"
@@ -45,7 +44,7 @@ void deferral_start(struct agent *a)
 {
     struct baseline *b = a->baseline;
     struct baseline_entry *x;
-    bool defers = b->booted_paused || (recovery_is_marked(a) && !recovery_is_waiting(a));
+    bool defers = a->pause->rebooted || (recovery_is_marked(a) && !recovery_is_waiting(a));
     for (size_t i = 0; defers && (x = baseline_each(a, BASELINE_CHANGED, &i));) {
         const struct object *o = x->good ? x->good : baseline_object(a, a->intent, &x->id);
         if (o && (x->good || o->kind != KIND_NODE) && !is_new_guest_network(a, x))
@@ -53,7 +52,6 @@ void deferral_start(struct agent *a)
     }
     if (defers)
         baseline_save(a, false);
-    b->booted_paused = false;
     b->deferral_at = agent_now(a);
 }
 
@@ -62,7 +60,7 @@ static bool has_witness(const struct agent *a)
     time_ms waited = agent_now(a) - a->started;
     if (waited >= WAIT_MAX_MS)
         return true;
-    if (!converge_at_rest(a) || boot_is_waiting(a))
+    if (!converge_at_rest(a) || components_report(a, COND_AWAITS_MANAGER))
         return false;
     for (size_t i = 0; i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
@@ -73,7 +71,12 @@ static bool has_witness(const struct agent *a)
     return waited >= ALONE_MS;
 }
 
-bool deferral_work(struct agent *a)
+static time_ms deferral_deadline(const struct agent *a)
+{
+    return a->baseline->deferred ? a->baseline->deferral_at : TIME_NEVER;
+}
+
+static bool deferral_work(struct agent *a)
 {
     if (deferral_deadline(a) > agent_now(a))
         return false;
@@ -83,7 +86,8 @@ bool deferral_work(struct agent *a)
     return true;
 }
 
-time_ms deferral_deadline(const struct agent *a)
-{
-    return a->baseline->deferred && !a->stopping ? a->baseline->deferral_at : TIME_NEVER;
-}
+const struct component deferral_component = {
+    .runs = RUNS_UNTIL_STOP,
+    .work = deferral_work,
+    .deadline = deferral_deadline,
+};

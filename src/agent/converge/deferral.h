@@ -11,7 +11,5 @@
 
 /* At the start, after baseline_start and before the first rendering. */
 void deferral_start(struct agent *a);
-bool deferral_work(struct agent *a);
-time_ms deferral_deadline(const struct agent *a);
 
 #endif

@@ -1,25 +1,9 @@
 /* desired.c: renders an intent for this node, with what the agent's other parts know. */
-#include "agent/converge/address_record.h"
-#include "agent/converge/arrivals.h"
-#include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/dhcp.h"
-#include "agent/converge/encryption.h"
-#include "agent/converge/exits.h"
-#include "agent/converge/kept.h"
+#include "agent/converge/converge_inner.h"
 #include "agent/converge/preflight_incoming.h"
-#include "agent/converge/rollback.h"
-#include "agent/converge/tunnel_pair.h"
-#include "agent/converge/vni_reuse.h"
-#include "agent/root_helper.h"
 #include "agent/state.h"
 #include "rules/admission.h"
-
-static enum render_pair gate_pair(
-    void *ctx, const struct object *o, const char *node, struct err *ret_reason)
-{
-    return tunnel_pair_of(ctx, o, node, ret_reason);
-}
 
 static const struct err *gate_refusal(void *ctx, const struct object *o)
 {
@@ -27,62 +11,64 @@ static const struct err *gate_refusal(void *ctx, const struct object *o)
     return intent_get(a->intent, &o->id) == o ? incoming_preflight_refusal(a, o) : NULL;
 }
 
-static enum render_outcome gate_vni(
-    void *ctx, const struct object *o, uint32_t vni, struct err *ret_reason)
+bool converge_is_alone(const struct agent *a)
 {
-    struct agent *a = ctx;
-    bool drafted = intent_get(rollback_intent(a), &o->id) != o ||
-                   ledger_vni_of(a->ledger, o) != vni;
-    return drafted ? RENDER_DONE : vni_reuse_gate(a, o, vni, ret_reason);
-}
-
-/* A draft shows what it makes as it will be: it is judged apart, the other end is asked later. */
-static enum render_pair draft_pair(
-    void *ctx, const struct object *o, const char *node, struct err *ret_reason)
-{
-    struct agent *a = ctx;
-    return intent_get(a->intent, &o->id) ? tunnel_pair_of(a, o, node, ret_reason) : PAIR_HELD;
+    return a->former.node && (!a->founded || a->removed);
 }
 
 bool converge_is_active(const struct agent *a)
 {
-    return a->removed ? a->kept->node && !a->join.leaving : a->founded || a->kept->node;
+    return a->removed ? a->former.node && !a->join.leaving : a->founded || a->former.node;
 }
 
 const char *converge_node(const struct agent *a)
 {
-    return kept_is_alone(a) ? a->kept->node->name : a->node;
+    return converge_is_alone(a) ? a->former.node : a->node;
 }
 
 const cluster_id *converge_cluster(const struct agent *a)
 {
-    return kept_is_alone(a) ? &a->kept->cluster : &a->identity.cluster;
+    return converge_is_alone(a) ? &a->former.id : &a->identity.cluster;
 }
 
 struct render_host converge_host(struct agent *a, const struct netstate *actual)
 {
-    return (struct render_host){
+    struct render_host host = {
         .node = converge_node(a),
         .cluster = converge_cluster(a),
         .features = a->kernel->ops->features(a->kernel),
         .actual = actual,
-        .leases = &a->dhcp->held,
         .loans = converge_loans(a),
         .hostrows = converge_hostrows(a),
-        .bootwaits = boot_waits(a),
-        .taken = helper_taken(a),
-        .ranked = address_record(a),
         .uid_of = a->opt.host->uid_of,
         .uid_ctx = a->opt.host->ctx,
         .mtu_to = a->opt.mtu_to,
         .mtu_ctx = a->opt.clock.ctx,
-        .key_of = encryption_key_of,
-        .key_ctx = a,
-        .arrived_until = arrivals_until,
-        .arrived_ctx = a,
-        .exit_of = exits_election_of,
-        .exit_ctx = a,
     };
+    FOR_COMPONENTS (a, c, render_inputs)
+        c->render_inputs(a, &host);
+    return host;
+}
+
+/* The caller's; NULL: no component amends it. */
+static struct intent *amended(struct agent *a, const struct intent *in)
+{
+    struct intent *out = NULL;
+    FOR_COMPONENTS (a, c, amend) {
+        struct intent *next = c->amend(a, out ? out : in);
+        if (!next)
+            continue;
+        intent_free(out);
+        out = next;
+    }
+    return out;
+}
+
+void converge_amend(struct agent *a)
+{
+    struct intent *before = a->amended;
+    a->amended = amended(a, a->intent);
+    intent_free(before); /* yields, so it comes last */
 }
 
 static void render_for(struct agent *a, const struct intent *in, const struct ledger *l,
@@ -90,14 +76,14 @@ static void render_for(struct agent *a, const struct intent *in, const struct le
     struct render_notes *ret_notes)
 {
     const struct object *self = a->founded ? intent_node(in, ID_TEXT(&a->identity.self)) : NULL;
-    const struct render_gate gate = {a, gate_pair, gate_refusal, gate_vni};
-    const struct render_gate draft = {a, draft_pair, gate_refusal, gate_vni};
-    arrivals_restore(a, host.actual);
-    host.gate = in == a->intent ? &gate : &draft;
-    host.node = self && !kept_is_alone(a) ? self->name
-                                          : host.node; /* a draft may give us another name */
-    struct intent *drafted = in == a->intent ? NULL : rollback_apply(a, in);
-    const struct intent *effective = in == a->intent ? rollback_intent(a) : drafted ? drafted : in;
+    struct render_gate gate = {a, .refusal = gate_refusal};
+    FOR_COMPONENTS (a, c, render_gate)
+        c->render_gate(&gate, in != a->intent);
+    host.gate = &gate;
+    host.node = self && !converge_is_alone(a) ? self->name
+                                              : host.node; /* a draft may give us another name */
+    struct intent *drafted = in == a->intent ? NULL : amended(a, in);
+    const struct intent *effective = in == a->intent ? intent_in_effect(a) : drafted ? drafted : in;
     struct verdicts judged = {0};
     if (effective != in)
         admission_judge(effective, l, host.node, &judged);

@@ -1,6 +1,9 @@
-/* detached.c: see converge/detached.h. */
-#include "agent/converge/detached.h"
-
+/* detached.c: detects a hypervisor's port that another program has taken out of a switch, as
+ * ifreload does, while its guest still runs.
+ *
+ * A hypervisor that detaches a port deletes it, sets it down or attaches it elsewhere. None of that
+ * is a fault, unless the switch itself was changed at the same time. kar does not reattach a port:
+ * no object says where it belongs. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +12,7 @@
 #include "agent/converge/health.h"
 #include "agent/converge/repair_log.h"
 #include "agent/record.h"
+#include "agent/state.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"
@@ -38,13 +42,12 @@ struct detached_ports {
     bool changed; /* the set of reported ports */
 };
 
-void detached_make(struct agent *a)
+static void detached_init(struct agent *a)
 {
-    a->detached = PART_NEW(a, struct detached_ports);
     a->detached->due = TIME_NEVER;
 }
 
-void detached_done(struct agent *a)
+static void detached_done(struct agent *a)
 {
     map_done_with(&a->detached->by_name, free);
 }
@@ -66,7 +69,7 @@ static struct hypervisor_port *port_attached(
 
 /* --- the store -------------------------------------------------------------------------------- */
 
-int detached_load(struct agent *a, struct err *e)
+static int detached_load(struct agent *a, struct err *e)
 {
     struct buf bytes = BUF_INIT;
     struct value *list = NULL;
@@ -152,7 +155,8 @@ static void end_grace(struct agent *a, struct hypervisor_port *p)
         free(map_remove_str(&a->detached->by_name, p->name));
 }
 
-void detached_refresh(struct agent *a)
+/* For health.c. */
+static void detached_refresh(struct agent *a)
 {
     struct detached_ports *d = a->detached;
     const struct netstate *actual = converge_last_actual(a), *desired = converge_desired(a);
@@ -177,12 +181,12 @@ void detached_refresh(struct agent *a)
     }
 }
 
-time_ms detached_deadline(const struct agent *a)
+static time_ms detached_deadline(const struct agent *a)
 {
     return a->detached->due;
 }
 
-bool detached_look(struct agent *a)
+static bool detached_look(struct agent *a)
 {
     struct detached_ports *d = a->detached;
     void *x;
@@ -198,6 +202,7 @@ bool detached_look(struct agent *a)
         return false;
     d->changed = false;
     save(a);
+    health_changed(a);
     return true;
 }
 
@@ -264,7 +269,7 @@ static int port_cmp(const void *a, const void *b)
     return c ? c : strcmp(x->name, y->name);
 }
 
-void detached_judge(struct agent *a)
+static void detached_judge(struct agent *a)
 {
     struct {
         struct hypervisor_port *v;
@@ -291,3 +296,23 @@ void detached_judge(struct agent *a)
     host_files_done(&files);
     free(l.v);
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->all)
+        detached_refresh(a);
+}
+
+const struct component detached_component = {
+    .state_bytes = sizeof(struct detached_ports),
+    .init = detached_init,
+    .load = detached_load,
+    .done = detached_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = detached_look,
+    .deadline = detached_deadline,
+    .inputs = INPUT_TARGETS,
+    .changed = on_change,
+    .faults = detached_judge,
+    .fault_rank = RANK_SWITCHING,
+};

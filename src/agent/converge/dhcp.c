@@ -13,7 +13,6 @@
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/hostrows.h"
-#include "agent/converge/rollback.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
@@ -22,12 +21,7 @@
 
 static const char PREFIX[] = "lease/";
 
-void agent_dhcp_make(struct agent *a)
-{
-    a->dhcp = PART_NEW(a, struct agent_dhcp);
-}
-
-void agent_dhcp_done(struct agent *a)
+static void agent_dhcp_done(struct agent *a)
 {
     leases_done(&a->dhcp->held);
     free(a->dhcp->clients.v);
@@ -105,7 +99,7 @@ static bool lease_read(void *ctx, const void *key, size_t key_n, const void *byt
     return true;
 }
 
-int agent_dhcp_load(struct agent *a, struct err *e)
+static int agent_dhcp_load(struct agent *a, struct err *e)
 {
     a->dhcp->moved = true;
     int r = a->store->ops->each(a->store, STORE_META, PREFIX, sizeof(PREFIX) - 1, lease_read, a, e);
@@ -117,7 +111,7 @@ static const char *link_of(const struct agent *a, const struct object *o)
 {
     if (schema_kinds[o->kind].is_interface)
         return o->name;
-    const char *name = intent_ifname(rollback_intent(a), converge_node(a), o->name);
+    const char *name = intent_ifname(intent_in_effect(a), converge_node(a), o->name);
     const struct netstate *actual = converge_last_actual(a);
     const struct netlink *l = actual ? netstate_named(actual, name) : NULL;
     return l != NULL ? l->name : name;
@@ -196,13 +190,14 @@ static void notice_in_place(
     const struct netlink *l = netstate_link(actual, row->link);
     if (l == NULL || dhcp_client_of(a, l->name) || leases_find(&a->dhcp->held, l->name))
         return;
-    const struct object *o = l->ours ? intent_get(rollback_intent(a), &l->owner)
-                                     : ifname_nic(rollback_intent(a), converge_node(a), l->name);
+    const struct object *o = l->ours ? intent_get(intent_in_effect(a), &l->owner)
+                                     : ifname_nic(intent_in_effect(a), converge_node(a), l->name);
     if (o != NULL && object_is(o, "dhcp", converge_node(a)))
         dhcp_client_inherit(a, l->name, l, row);
 }
 
-void agent_dhcp_rendered(
+/* Notes the leases of the host's own clients that `desired` is about to continue. */
+static void agent_dhcp_rendered(
     struct agent *a, const struct netstate *actual, const struct netstate *desired)
 {
     for (size_t i = 0; i < desired->addrs.n; i++)
@@ -220,7 +215,7 @@ void agent_dhcp_rendered(
 static bool asks(const struct agent *a, const struct object *o)
 {
     return (object_is(o, "dhcp", converge_node(a)) &&
-               !vale_above(rollback_intent(a), o, converge_node(a))) ||
+               !vale_above(intent_in_effect(a), o, converge_node(a))) ||
            bootwaits_need_lease(boot_waits(a), o->name) || hosts_lease(a, o->name) != NULL;
 }
 
@@ -231,7 +226,7 @@ struct askers {
 
 static struct askers askers_of(const struct agent *a)
 {
-    const struct intent *in = rollback_intent(a);
+    const struct intent *in = intent_in_effect(a);
     struct askers all = {0};
     const struct object *o;
     for (int k = 0; k < KIND_COUNT; k++)
@@ -470,3 +465,26 @@ int agent_dhcp_line(struct agent *a, const char *link, const char *line, struct 
         lease_ended(a, held);
     return 0;
 }
+
+/* A change that concerns DHCP has no scope. */
+static void on_change(struct agent *a, const struct delta *d)
+{
+    a->dhcp->moved |= d->all;
+    if (d->input == INPUT_RENDERED && d->all)
+        agent_dhcp_rendered(a, d->actual, d->desired);
+}
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->leases = &a->dhcp->held;
+}
+
+const struct component dhcp_component = {
+    .state_bytes = sizeof(struct agent_dhcp),
+    .load = agent_dhcp_load,
+    .done = agent_dhcp_done,
+    .survives_leave = true,
+    .inputs = INPUT_KERNEL | INPUT_RENDERED,
+    .changed = on_change,
+    .render_inputs = add_render_inputs,
+};

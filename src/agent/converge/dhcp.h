@@ -12,8 +12,6 @@ struct agent_dhcp {
     struct dhcp_clients clients;
     bool moved; /* what is wanted may have changed since it was last asked for */
 };
-void agent_dhcp_make(struct agent *a);
-void agent_dhcp_done(struct agent *a);
 
 /* A client that is to run. */
 struct dhcp_job {
@@ -24,9 +22,6 @@ struct dhcp_job {
 };
 bool dhcp_job_equal(const struct dhcp_job *a, const struct dhcp_job *b);
 
-/* Notes the leases of the host's own clients that `desired` is about to continue. */
-void agent_dhcp_rendered(
-    struct agent *a, const struct netstate *actual, const struct netstate *desired);
 /* The clients that are to run now, at most max. false: nothing changed since the last call, ret is
  * untouched. */
 bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, size_t *ret_n);
@@ -42,8 +37,5 @@ void agent_dhcp_no_client(struct agent *a);
 /* One line of a client, hostile. What it holds is kept durably, so that a restart of kard keeps the
  * address for as long as it was granted. Errors: ERR_SYNTAX. */
 int agent_dhcp_line(struct agent *a, const char *link, const char *line, struct err *e);
-
-/* For agent_boot.c. Errors: ERR_STORE_*. */
-int agent_dhcp_load(struct agent *a, struct err *e);
 
 #endif

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "agent/converge/dhcp.h"
-#include "agent/root_helper.h"
+#include "agent/converge/root_helper.h"
 #include "agent/state.h"
 #include "base/mem.h"
 

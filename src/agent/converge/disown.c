@@ -2,17 +2,16 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/converge/address_record.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
-#include "agent/converge/kept.h"
 
 /* A mark names its cluster. What another one made here (its store was lost, or another agent works
  * in this namespace) is foreign to us: it may carry guests, and nobody here knows of them. */
 static bool is_of_another(const struct agent *a, const struct netlink *l, const char *our_alias)
 {
     return l && l->ours && netmark_alias(l->alias) &&
-           strncmp(l->alias, our_alias, strlen(our_alias)) != 0 && !kept_has(a, &l->owner);
+           strncmp(l->alias, our_alias, strlen(our_alias)) != 0 &&
+           !(a->former.node && map_get(a->former.objects, l->owner.b, ID_BYTES));
 }
 
 static void disown_rows(const struct agent *a, struct netstate *s, const char *our_alias)
@@ -30,7 +29,8 @@ static void disown_rows(const struct agent *a, struct netstate *s, const char *o
 void converge_disown(const struct agent *a, struct netstate *s)
 {
     converge_disown_for(a, converge_cluster(a), s);
-    address_record_claim(a, s);
+    FOR_COMPONENTS (a, c, claim)
+        c->claim(a, s);
 }
 
 void converge_disown_for(const struct agent *a, const cluster_id *cluster, struct netstate *s)

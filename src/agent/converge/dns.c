@@ -15,9 +15,7 @@
 #include "agent/converge/dhcp.h"
 #include "agent/converge/dns_wanted.h"
 #include "agent/converge/health.h"
-#include "agent/converge/pause.h"
-#include "agent/converge/rollback.h"
-#include "agent/root_helper.h"
+#include "agent/converge/root_helper.h"
 #include "agent/state.h"
 
 enum { LOOK_GAP_MS = 200, RETRY_MS_MIN = 1000, RETRY_MS_MAX = 60000 };
@@ -29,26 +27,25 @@ struct agent_dns {
     struct err error;     /* of the last one */
     uint64_t stamp;
     bool has_resolved;
-    bool look_due, repeat, asking, news;
+    bool look_due, repeat, asking;
     time_ms look_at, retry_at, retry_ms;
 };
 
-void dns_make(struct agent *a)
+static void dns_init(struct agent *a)
 {
-    a->dns = PART_NEW(a, struct agent_dns);
     a->dns->retry_at = TIME_NEVER;
 }
 
-void dns_done(struct agent *a)
+static void dns_done(struct agent *a)
 {
     dns_links_done(&a->dns->wanted);
     buf_done(&a->dns->sent);
     value_free(a->dns->result);
 }
 
-void dns_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
-    (void)ev;
+    (void)d;
     a->dns->look_due = true;
 }
 
@@ -105,7 +102,7 @@ static void on_answer(struct agent *a, void *ctx, const struct value *result, co
     bool failed = e && e->code != ERR_UNREACHABLE;
     (void)ctx;
     d->asking = false;
-    d->news = true;
+    health_changed(a);
     d->error = e ? *e : (struct err){0};
     if (result) {
         value_free(d->result);
@@ -124,7 +121,7 @@ static void look(struct agent *a)
     struct buf request = BUF_INIT, key = BUF_INIT;
     dns_links_done(&d->wanted);
     dns_wanted(
-        rollback_intent(a), converge_node(a), converge_last_actual(a), &a->dhcp->held, &d->wanted);
+        intent_in_effect(a), converge_node(a), converge_last_actual(a), &a->dhcp->held, &d->wanted);
     buf_add_str(&request, "dns");
     for (size_t i = 0; i < d->wanted.n; i++) {
         struct dns_link *x = &d->wanted.v[i];
@@ -150,16 +147,15 @@ static void look(struct agent *a)
 
 static bool may_work(const struct agent *a)
 {
-    return helper_is_attached(a) && converge_is_active(a) && !a->stopping && !a->dns->asking &&
-           !agent_paused(a) && converge_at_rest(a);
+    return helper_is_attached(a) && converge_is_active(a) && !a->dns->asking && converge_at_rest(a);
 }
 
-time_ms dns_deadline(const struct agent *a)
+static time_ms dns_deadline(const struct agent *a)
 {
     return !may_work(a) ? TIME_NEVER : a->dns->look_due ? a->dns->look_at : a->dns->retry_at;
 }
 
-bool dns_work(struct agent *a)
+static bool dns_work(struct agent *a)
 {
     struct agent_dns *d = a->dns;
     time_ms due = dns_deadline(a);
@@ -175,14 +171,7 @@ bool dns_work(struct agent *a)
     return true;
 }
 
-bool dns_look(struct agent *a)
-{
-    bool news = a->dns->news;
-    a->dns->news = false;
-    return news;
-}
-
-void dns_judge(struct agent *a)
+static void dns_judge(struct agent *a)
 {
     struct err e;
     for (size_t i = 0; a->founded && i < a->dns->wanted.n; i++)
@@ -210,7 +199,7 @@ struct value *dns_value(const struct agent *a)
     return list;
 }
 
-void dns_checks(const struct agent *a, struct checks *l)
+static void dns_checks(const struct agent *a, struct checks *l)
 {
     const struct agent_dns *d = a->dns;
     bool needed = false;
@@ -223,3 +212,19 @@ void dns_checks(const struct agent *a, struct checks *l)
         checks_add(l, "name-servers", CHECK_OK,
             what("name servers are set in %s", value_get_text(d->result, "resolver")), NULL, NULL);
 }
+
+const struct component dns_component = {
+    .state_bytes = sizeof(struct agent_dns),
+    .init = dns_init,
+    .done = dns_done,
+    .survives_leave = true,
+    .runs = RUNS_REMOVED | RUNS_WITHOUT_CLUSTER,
+    .work = dns_work,
+    .deadline = dns_deadline,
+    .inputs = INPUT_IDLE,
+    .changed = on_change,
+    .faults = dns_judge,
+    .fault_rank = RANK_ADDRESS,
+    .status = {"name_servers", dns_value},
+    .doctor = dns_checks,
+};

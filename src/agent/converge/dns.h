@@ -3,25 +3,14 @@
 #define KAR_AGENT_CONVERGE_DNS_H
 
 #include "agent/agent.h"
-#include "agent/events.h"
-
-void dns_make(struct agent *a);
-void dns_hears(struct agent *a, const struct agent_event *ev);
-bool dns_work(struct agent *a);
-time_ms dns_deadline(const struct agent *a);
-void dns_done(struct agent *a);
+#include "agent/delta.h"
 
 /* Whether the resolver has to be watched, and what was seen: `stamp` differs after each change. */
 bool dns_is_in_use(const struct agent *a);
 void dns_resolver_is(struct agent *a, uint64_t stamp, bool has_resolved);
 bool dns_has_resolved(const struct agent *a);
 
-/* For health.c: an object whose name servers could not be set is degraded. */
-bool dns_look(struct agent *a);
-void dns_judge(struct agent *a);
-
 /* For status: [{link, servers, search, resolver}] of this node; NULL if kar has set none. */
 struct value *dns_value(const struct agent *a);
-void dns_checks(const struct agent *a, struct checks *l);
 
 #endif

@@ -1,7 +1,8 @@
-/* duplicate.c: the kernel keeps a duplicate address and does not use it (RFC 4862 §5.4); it
+/* duplicate.c: reports configured IPv6 addresses that failed duplicate address detection. IPv4:
+ * arp_watch.h.
+ *
+ * The kernel keeps a duplicate address and does not use it (RFC 4862 §5.4); it
  * does not look again by itself, so the fix says how. */
-#include "agent/converge/duplicate.h"
-
 #include <string.h>
 
 #include "agent/converge/converge.h"
@@ -11,17 +12,14 @@
 #include "base/mem.h"
 #include "schema/action.h"
 
+enum { DUPLICATES_EACH_MS = 3000 }; /* detection ends a second or two after an address was given */
+
 struct duplicates {
     struct duplicate v[DUPLICATES_MAX];
     size_t n;
     bool any_ipv6; /* objects gave some: the kernel detects duplicates of these only */
     time_ms at;    /* of the next look */
 };
-
-void duplicates_make(struct agent *a)
-{
-    a->duplicates = PART_NEW(a, struct duplicates);
-}
 
 /* The object that gave it; NULL: none of ours. */
 static const struct netaddr *given(const struct agent *a, const struct duplicate *d)
@@ -36,22 +34,12 @@ static const struct netaddr *given(const struct agent *a, const struct duplicate
     return NULL;
 }
 
-void duplicates_refresh(struct agent *a)
-{
-    struct duplicates *l = a->duplicates;
-    const struct netstate *s = converge_desired(a);
-    l->any_ipv6 = false;
-    for (size_t i = 0; a->opt.duplicates && i < s->addrs.n && !l->any_ipv6; i++)
-        l->any_ipv6 = s->addrs.v[i].prefix.ip.family == 6;
-    l->at = agent_now(a);
-}
-
-time_ms duplicates_deadline(const struct agent *a)
+static time_ms duplicates_deadline(const struct agent *a)
 {
     return a->duplicates->any_ipv6 ? a->duplicates->at : TIME_NEVER;
 }
 
-bool duplicates_look(struct agent *a)
+static bool duplicates_look(struct agent *a)
 {
     struct duplicates *l = a->duplicates;
     struct duplicate now[DUPLICATES_MAX];
@@ -62,10 +50,10 @@ bool duplicates_look(struct agent *a)
     bool same = n == l->n && memcmp(now, l->v, n * sizeof(now[0])) == 0;
     memcpy(l->v, now, n * sizeof(now[0]));
     l->n = n;
-    return !same;
+    return health_changed_if(a, !same);
 }
 
-void duplicates_judge(struct agent *a)
+static void duplicates_judge(struct agent *a)
 {
     const struct duplicates *l = a->duplicates;
     for (size_t i = 0; l->any_ipv6 && i < l->n; i++) {
@@ -85,3 +73,27 @@ void duplicates_judge(struct agent *a)
         health_note(a, &x->owner, OBJ_DEGRADED, &e);
     }
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (!d->all)
+        return;
+    struct duplicates *l = a->duplicates;
+    const struct netstate *s = converge_desired(a);
+    l->any_ipv6 = false;
+    for (size_t i = 0; a->opt.duplicates && i < s->addrs.n && !l->any_ipv6; i++)
+        l->any_ipv6 = s->addrs.v[i].prefix.ip.family == 6;
+    l->at = agent_now(a);
+    duplicates_look(a);
+}
+
+const struct component duplicates_component = {
+    .state_bytes = sizeof(struct duplicates),
+    .runs = RUNS_AS_MEMBER,
+    .work = duplicates_look,
+    .deadline = duplicates_deadline,
+    .inputs = INPUT_TARGETS,
+    .changed = on_change,
+    .faults = duplicates_judge,
+    .fault_rank = RANK_ADDRESS,
+};

@@ -34,15 +34,9 @@ struct encryption {
     time_ms poll_at;
 };
 
-void encryption_make(struct agent *a)
-{
-    a->encryption = PART_NEW(a, struct encryption);
-}
-
-void encryption_done(struct agent *a)
+static void encryption_done(struct agent *a)
 {
     map_done_with(&a->encryption->peers, free);
-    *a->encryption = (struct encryption){0};
 }
 
 /* --- this node's key -------------------------------------------------------------------------- */
@@ -95,7 +89,8 @@ bool encryption_is_unpublished(const struct agent *a, const struct value *spec)
     return !same;
 }
 
-void encryption_prepare(struct agent *a, const struct kop *ops, size_t n)
+/* Gives the kernel's driver the private key if one of these operations needs it. */
+static void encryption_prepare(struct agent *a, const struct kop *ops, size_t n)
 {
     for (size_t i = 0; a->founded && a->kernel->ops->wireguard_key && i < n; i++) {
         struct dh_secret secret;
@@ -165,7 +160,8 @@ enum render_key encryption_key_of(void *agent, const struct object *node, uint8_
     return KEY_EXPECTED;
 }
 
-void encryption_rendered(struct agent *a)
+/* After the whole intent was rendered. */
+static void encryption_rendered(struct agent *a)
 {
     struct encryption *x = a->encryption;
     const struct object *o;
@@ -205,7 +201,7 @@ static void note_handshakes(struct agent *a, const struct netstate *now)
         const struct netwireguard *row = rows_find(now, ROW_WIREGUARD, &key);
         p->handshake_s = row ? row->handshake_s : 0;
         if (encryption_has_session(a, id) != p->has_session)
-            agent_health_touch(a);
+            health_changed(a);
         p->has_session = encryption_has_session(a, id);
     }
 }
@@ -221,7 +217,12 @@ static void poll_kernel(struct agent *a)
     netstate_done(&now);
 }
 
-bool encryption_work(struct agent *a)
+static time_ms encryption_deadline(const struct agent *a)
+{
+    return a->encryption->needed ? a->encryption->poll_at : TIME_NEVER;
+}
+
+static bool encryption_work(struct agent *a)
 {
     struct encryption *x = a->encryption;
     if (encryption_deadline(a) > agent_now(a))
@@ -229,19 +230,13 @@ bool encryption_work(struct agent *a)
     const struct object *self = intent_node(a->intent, a->node);
     x->poll_at = agent_now(a) + ENCRYPTION_POLL_MS;
     if (self && encryption_is_unpublished(a, self->spec))
-        a->self_at = agent_now(a); /* membership/node_self.c */
+        components_notify(a, (struct delta){INPUT_NODE_FIELD});
     poll_kernel(a);
     if (x->expects_key) { /* its node may have gone, or the wait may be over */
         x->expects_key = false;
         converge_invalidate(a, FULL_WIREGUARD_KEY);
     }
     return true;
-}
-
-time_ms encryption_deadline(const struct agent *a)
-{
-    bool active = a->encryption->needed && a->founded && !a->removed && !a->stopping;
-    return active ? a->encryption->poll_at : TIME_NEVER;
 }
 
 const struct netlink *encryption_underlay(const struct agent *a, const struct netstate *s,
@@ -263,3 +258,28 @@ const struct netlink *encryption_underlay(const struct agent *a, const struct ne
     ends_done(&ends);
     return l;
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_OPERATIONS)
+        encryption_prepare(a, d->plan->v, d->plan->n);
+    else if (d->all) /* the first and the last encrypted overlay need a full render */
+        encryption_rendered(a);
+}
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->key_of = encryption_key_of;
+    host->key_ctx = a;
+}
+
+const struct component encryption_component = {
+    .state_bytes = sizeof(struct encryption),
+    .done = encryption_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = encryption_work,
+    .deadline = encryption_deadline,
+    .inputs = INPUT_RENDERED | INPUT_OPERATIONS,
+    .changed = on_change,
+    .render_inputs = add_render_inputs,
+};

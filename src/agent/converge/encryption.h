@@ -17,19 +17,10 @@ enum {
     WIREGUARD_FIELD_BYTES = 44 + 1 + 88 + 1, /* key and signature in Base64 */
 };
 
-void encryption_make(struct agent *a);
-bool encryption_work(struct agent *a);
-time_ms encryption_deadline(const struct agent *a);
-void encryption_done(struct agent *a);
-
 /* --- keys --- */
 
 /* render_host.key_of, with the agent as its context. */
 enum render_key encryption_key_of(void *agent, const struct object *node, uint8_t ret_key[32]);
-/* After the whole intent was rendered. */
-void encryption_rendered(struct agent *a);
-/* Gives the kernel's driver the private key if one of these operations needs it. */
-void encryption_prepare(struct agent *a, const struct kop *ops, size_t n);
 /* Whether this node needs its key published, and a node object with this spec does not have it. */
 bool encryption_is_unpublished(const struct agent *a, const struct value *spec);
 void encryption_publish(const struct agent *a, struct value *spec);

@@ -13,6 +13,7 @@
 #include "agent/converge/exit_changes.h"
 #include "agent/converge/exit_election.h"
 #include "agent/converge/health.h"
+#include "agent/converge/peer_status.h"
 #include "agent/converge/published_state.h"
 #include "agent/members.h"
 #include "base/mem.h"
@@ -28,7 +29,6 @@ enum {
     VACANCY_MS = 3000, /* a shorter one is a handover, not a fault */
     KEY_BYTES = 13,
     FACT_ROUTERS_MAX = 256,
-    FACT_ROUTER_BYTES = 40,
 };
 
 struct exit {
@@ -52,13 +52,12 @@ struct exits {
     struct map routers; /* object ID → struct exit */
     struct exit_changes *changes;
     size_t published;
-    bool intent_changed, at_rest, stale, news;
+    bool intent_changed, at_rest, stale;
     time_ms at;
 };
 
-void exits_make(struct agent *a)
+static void exits_init(struct agent *a)
 {
-    a->exits = PART_NEW(a, struct exits);
     a->exits->at = TIME_NEVER;
     a->exits->intent_changed = true;
 }
@@ -71,11 +70,10 @@ static void exit_free(void *p)
     free(x);
 }
 
-void exits_done(struct agent *a)
+static void exits_done(struct agent *a)
 {
     map_done_with(&a->exits->routers, exit_free);
     exit_changes_free(a->exits->changes);
-    *a->exits = (struct exits){.at = TIME_NEVER, .intent_changed = true};
 }
 
 static struct exit *exit_of(const struct agent *a, const object_id *router)
@@ -109,7 +107,7 @@ static bool is_published(const struct exit *x)
     return x->examined && x->situation.self != EXIT_NOBODY;
 }
 
-struct value *exits_fact(const struct agent *a)
+static struct value *exits_fact(const struct agent *a)
 {
     struct value *v = a->exits->published ? value_map() : NULL;
     char key[KEY_BYTES];
@@ -124,12 +122,6 @@ struct value *exits_fact(const struct agent *a)
         value_add(row, value_bool(x->fit));
     }
     return v;
-}
-
-size_t exits_fact_bytes(const struct agent *a)
-{
-    size_t n = a->exits->published;
-    return n ? FACT_ROUTER_BYTES * (1 + (n < FACT_ROUTERS_MAX ? n : FACT_ROUTERS_MAX)) : 0;
 }
 
 /* The row is untrusted. false: it is malformed or missing. */
@@ -209,7 +201,7 @@ static bool links_are_fit(const struct agent *a, const struct exit *x)
 static void examine(struct exit *x)
 {
     struct agent *a = x->agent;
-    x->fit = a->pause.until ? x->election.holds : links_are_fit(a, x);
+    x->fit = a->pause->until ? x->election.holds : links_are_fit(a, x);
     x->examined = true;
 }
 
@@ -348,7 +340,7 @@ static void vacancy_watch(struct exit *x)
         x->vacant_since = now;
     bool is_vacant = x->decided && x->vacant_since != TIME_NEVER;
     bool faulty = is_vacant && (now >= x->vacant_since + VACANCY_MS || mac_is_unicast(&x->rival));
-    a->exits->news |= faulty != x->faulty;
+    health_changed_if(a, faulty != x->faulty);
     x->faulty = faulty;
     if (is_vacant)
         not_later(a, x->vacant_since + VACANCY_MS);
@@ -368,8 +360,8 @@ static void outcome_tell(struct exit *x, const struct object *router, const stru
     x->rendered = election_state(x);
     if (moved || x->election.view.term != before->election.view.term || x->fit != before->fit ||
         is_published(x) != is_published(before))
-        agent_fact_again(a);
-    a->exits->news |= memcmp(&x->rival, &before->rival, sizeof(x->rival)) != 0;
+        status_publish(a);
+    health_changed_if(a, memcmp(&x->rival, &before->rival, sizeof(x->rival)) != 0);
 }
 
 static void exit_step(struct exit *x, const struct object *router, bool isolated)
@@ -418,9 +410,9 @@ static void routers_read(struct agent *a)
         o = intent_get(a->intent, &x->router);
         if (o && router_exit_of(o).nodes_n > 0)
             continue;
-        a->exits->news |= x->faulty;
+        health_changed_if(a, x->faulty);
         exit_free(map_remove(&a->exits->routers, x->router.b, ID_BYTES));
-        agent_fact_again(a);
+        status_publish(a);
     }
     for (size_t i = 0; (o = intent_each(a->intent, KIND_ROUTER, &i));) {
         struct router_exit spec = router_exit_of(o);
@@ -429,24 +421,27 @@ static void routers_read(struct agent *a)
     }
 }
 
-void exits_hear(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
-    a->exits->intent_changed |= ev->type == AE_INTENT_CHANGED;
-    a->exits->at_rest |= ev->type == AE_AT_REST;
-}
-
-void exits_refresh(struct agent *a)
-{
-    a->exits->stale |= a->exits->routers.n > 0;
+    a->exits->intent_changed |= d->input == INPUT_CONFIG;
+    a->exits->at_rest |= d->input == INPUT_IDLE;
+    if (d->input == INPUT_MEMBER || (d->member && peer_status_changed(d, "exits")))
+        a->exits->stale |= a->exits->routers.n > 0;
 }
 
 /* Until the kernel has been restored, rendering keeps the exit node that it finds there. */
 static bool is_running(const struct agent *a)
 {
-    return a->founded && !a->removed && !a->stopping && agent_is_restored(a);
+    return agent_is_restored(a);
 }
 
-bool exits_work(struct agent *a)
+static time_ms exits_deadline(const struct agent *a)
+{
+    time_ms changes = a->exits->changes ? exit_changes_deadline(a->exits->changes) : TIME_NEVER;
+    return !is_running(a) ? TIME_NEVER : changes < a->exits->at ? changes : a->exits->at;
+}
+
+static bool exits_work(struct agent *a)
 {
     struct exits *all = a->exits;
     struct exit *x;
@@ -472,15 +467,10 @@ bool exits_work(struct agent *a)
     return true;
 }
 
-time_ms exits_deadline(const struct agent *a)
-{
-    time_ms changes = a->exits->changes ? exit_changes_deadline(a->exits->changes) : TIME_NEVER;
-    return !is_running(a) ? TIME_NEVER : changes < a->exits->at ? changes : a->exits->at;
-}
-
 /* --- what is known ---------------------------------------------------------------------------- */
 
-enum render_election exits_election_of(
+/* `exit_of` of struct render_host. */
+static enum render_election exits_election_of(
     void *agent, const struct object *router, const char **ret_node)
 {
     const struct agent *a = agent;
@@ -499,7 +489,7 @@ const char *exit_active_node(const struct agent *a, const struct object *router)
     return x && !exit_election_is_vacant(&x->election) ? holder_name(x) : NULL;
 }
 
-struct value *exits_value(const struct agent *a)
+static struct value *exits_value(const struct agent *a)
 {
     struct value *list = NULL;
     const struct object *o;
@@ -514,17 +504,11 @@ struct value *exits_value(const struct agent *a)
     return list;
 }
 
-uint64_t exit_takeovers(const struct agent *a, const struct object *router)
+/* How often this node has taken the role from another since kard started. */
+static uint64_t exit_takeovers(const struct agent *a, const struct object *router)
 {
     const struct exit *x = exit_of(a, &router->id);
     return x ? x->takeovers : 0;
-}
-
-bool exits_look(struct agent *a)
-{
-    bool news = a->exits->news;
-    a->exits->news = false;
-    return news;
 }
 
 static void vacancy_explain(const struct exit *x, const struct object *router, struct err *ret)
@@ -546,7 +530,7 @@ static void vacancy_explain(const struct exit *x, const struct object *router, s
                 action_list(KIND_NODE, NULL)));
 }
 
-void exits_judge(struct agent *a)
+static void exits_judge(struct agent *a)
 {
     struct exit *x;
     struct err e;
@@ -558,3 +542,47 @@ void exits_judge(struct agent *a)
         health_note(a, &x->router, OBJ_NO_CONNECTIVITY, &e);
     }
 }
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->exit_of = exits_election_of;
+    host->exit_ctx = a;
+}
+
+METRIC(exit_available, gauge, "name", "Whether a router with exit nodes has an active one.");
+METRIC(exit_active, gauge, "name", "Whether this node is the router's active exit node.");
+METRIC(exit_takeovers, counter, "name",
+    "Times that this node became the active exit node after another.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_ROUTER, &i));) {
+        const struct router_exit spec = router_exit_of(o);
+        const char *active = exit_active_node(a, o);
+        if (spec.nodes_n > 0)
+            exposition_add(x, M_exit_available, active != NULL, LABELS(o->name));
+        if (exit_node_index(&spec, a->node) < 0)
+            continue;
+        exposition_add(x, M_exit_active, active && strcmp(active, a->node) == 0, LABELS(o->name));
+        exposition_add(x, M_exit_takeovers, exit_takeovers(a, o), LABELS(o->name));
+    }
+}
+
+const struct component exits_component = {
+    .state_bytes = sizeof(struct exits),
+    .init = exits_init,
+    .done = exits_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = exits_work,
+    .deadline = exits_deadline,
+    .inputs = INPUT_CONFIG | INPUT_MEMBER | INPUT_PEER_STATUS | INPUT_IDLE,
+    .changed = on_change,
+    .render_inputs = add_render_inputs,
+    .faults = exits_judge,
+    .fault_rank = RANK_PATH,
+    .publish = {"exits", exits_fact},
+    .status = {"exits", exits_value},
+    .metrics = METRIC_LIST(M_exit_available, M_exit_active, M_exit_takeovers),
+    .sample = sample,
+};

@@ -1,6 +1,5 @@
-/* firewall.c: see converge/firewall.h. */
-#include "agent/converge/firewall.h"
-
+/* firewall.c: detects a host firewall that drops the packets of kar's switches, as it does after
+ * Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h). */
 #include <stdlib.h>
 #include <string.h>
 
@@ -45,12 +44,7 @@ struct firewall_watch {
     bool measured, has_switches;
 };
 
-void firewall_make(struct agent *a)
-{
-    a->firewall = PART_NEW(a, struct firewall_watch);
-}
-
-void firewall_done(struct agent *a)
+static void firewall_done(struct agent *a)
 {
     map_done_with(&a->firewall->flows, free);
 }
@@ -152,15 +146,14 @@ static bool has_switches(const struct agent *a)
 }
 
 /* The first measurement also removes counters that a crash has left behind. */
-time_ms firewall_deadline(const struct agent *a)
+static time_ms firewall_deadline(const struct agent *a)
 {
     const struct firewall_watch *w = a->firewall;
     bool needed = !w->measured || w->last.counting || (a->founded && !a->removed);
-    return a->kernel->ops->firewall && agent_is_restored(a) && needed && !a->stopping ? w->due
-                                                                                      : TIME_NEVER;
+    return a->kernel->ops->firewall && agent_is_restored(a) && needed ? w->due : TIME_NEVER;
 }
 
-bool firewall_work(struct agent *a)
+static bool firewall_work(struct agent *a)
 {
     struct firewall_watch *w = a->firewall;
     struct bridge_firewall m;
@@ -178,7 +171,7 @@ bool firewall_work(struct agent *a)
     w->last = m;
     w->last.entered = w->last.passed = (struct bridged_counts){0};
     if (flows_update(a, &m, now))
-        agent_health_touch(a);
+        health_changed(a);
     w->measured = true;
     free(m.entered.v);
     free(m.passed.v);
@@ -224,7 +217,7 @@ static const char *accept_rules(
     return ret->s;
 }
 
-void firewall_judge(struct agent *a)
+static void firewall_judge(struct agent *a)
 {
     const struct firewall_watch *w = a->firewall;
     struct err_text rules;
@@ -315,7 +308,7 @@ static void check_policies(const struct agent *a, struct checks *ret)
             check_policy(&m->inputs.v[i], true, vrf->name, ret);
 }
 
-void firewall_checks(const struct agent *a, struct checks *ret)
+static void firewall_checks(const struct agent *a, struct checks *ret)
 {
     static const char name[] = "bridge-netfilter";
     const struct firewall_watch *w = a->firewall;
@@ -349,3 +342,14 @@ void firewall_checks(const struct agent *a, struct checks *ret)
                             : what("the host's firewall does not filter bridged packets"),
             NULL, NULL);
 }
+
+const struct component firewall_component = {
+    .state_bytes = sizeof(struct firewall_watch),
+    .done = firewall_done,
+    .runs = RUNS_UNTIL_STOP,
+    .work = firewall_work,
+    .deadline = firewall_deadline,
+    .faults = firewall_judge,
+    .fault_rank = RANK_SWITCHING,
+    .doctor = firewall_checks,
+};

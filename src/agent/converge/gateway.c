@@ -26,13 +26,7 @@ struct gateways {
     struct gateway **v;
     size_t n, cap;
     time_ms at; /* of the next ping */
-    bool news;  /* one answers that did not, or the other way round */
 };
-
-void gateways_make(struct agent *a)
-{
-    a->gateways = PART_NEW(a, struct gateways);
-}
 
 struct target {
     struct gateway *gateway;
@@ -139,11 +133,13 @@ static void gateway_add(
     VEC_PUSH(l, x);
 }
 
-void gateways_refresh(struct agent *a)
+static void on_change(struct agent *a, const struct delta *d)
 {
+    if (!d->all)
+        return;
     struct gateways *l = a->gateways, was = *l;
     const struct netstate *desired = converge_desired(a);
-    *l = (struct gateways){.at = TIME_NEVER, .news = was.news};
+    *l = (struct gateways){.at = TIME_NEVER};
     for (size_t i = 0; a->opt.echo && i < desired->routes.n; i++) {
         const struct netroute *r = &desired->routes.v[i];
         for (size_t k = 0; k <= r->more_n; k++) {
@@ -164,7 +160,7 @@ void gateways_refresh(struct agent *a)
 
 static void set_silent(struct gateway *g, bool silent)
 {
-    g->agent->gateways->news |= silent != g->silent;
+    health_changed_if(g->agent, silent != g->silent);
     g->silent = silent;
 }
 
@@ -285,7 +281,7 @@ static void ping_answered(void *ctx, const struct echo_answer *answer)
         set_silent(g, lost && gone);
 }
 
-time_ms gateways_deadline(const struct agent *a)
+static time_ms gateways_deadline(const struct agent *a)
 {
     return a->gateways->n ? a->gateways->at : TIME_NEVER;
 }
@@ -315,17 +311,15 @@ static void checks_run(struct agent *a)
         w->close(w->ctx);
 }
 
-bool gateways_look(struct agent *a)
+static bool gateways_look(struct agent *a)
 {
     struct gateways *l = a->gateways;
     if (l->n > 0 && l->at <= agent_now(a))
         checks_run(a);
-    bool news = l->news;
-    l->news = false;
-    return news;
+    return false;
 }
 
-void gateways_judge(struct agent *a)
+static void gateways_judge(struct agent *a)
 {
     char via[IP_TEXT];
     struct err e;
@@ -390,11 +384,54 @@ bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *
     return false;
 }
 
-void gateways_done(struct agent *a)
+static void gateways_done(struct agent *a)
 {
     struct gateways *l = a->gateways;
     for (size_t i = 0; i < l->n; i++)
         gateway_free(l->v[i]);
     free(l->v);
-    *l = (struct gateways){0};
 }
+
+static void gateways_stop(struct agent *a)
+{
+    if (a->gateways->n > 0 && a->opt.gateway_probe)
+        a->opt.gateway_probe->close(a->opt.gateway_probe->ctx);
+}
+
+METRIC(gateway_reached, gauge, "device address",
+    "Whether a gateway or next hop passed its last check.");
+METRIC(gateway_round_trip_seconds, gauge, "device address",
+    "Last round-trip time to a gateway or next hop that answers pings.");
+
+/* Many routes may share a next hop, which gets one sample. */
+static void sample(struct agent *a, struct exposition *x)
+{
+    struct map seen = MAP_INIT;
+    char address[IP_TEXT], key[IFNAME_BYTES + IP_TEXT];
+    for (size_t i = 0; i < a->gateways->n; i++) {
+        const struct gateway *g = a->gateways->v[i];
+        snprintf(key, sizeof(key), "%s %s", g->ask.link, ip_format(&g->ask.to, address));
+        if (g->sent == 0 || map_set_str(&seen, key, a))
+            continue;
+        exposition_add(x, M_gateway_reached, !g->silent, LABELS(g->ask.link, address));
+        if (g->last.rtt_us)
+            exposition_add(x, M_gateway_round_trip_seconds, ms_rounded_up(g->last.rtt_us),
+                LABELS(g->ask.link, address));
+    }
+    map_done(&seen);
+}
+
+const struct component gateways_component = {
+    .state_bytes = sizeof(struct gateways),
+    .stop = gateways_stop,
+    .done = gateways_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = gateways_look,
+    .deadline = gateways_deadline,
+    .inputs = INPUT_TARGETS,
+    .changed = on_change,
+    .faults = gateways_judge,
+    .fault_rank = RANK_PATH,
+    .metrics = METRIC_LIST(M_gateway_reached, M_gateway_round_trip_seconds),
+    .sample = sample,
+};

@@ -14,14 +14,6 @@ struct agent;
 enum { GATEWAY_EACH_MS = 3000 };  /* each is pinged so often; silent ones are told a second later */
 enum { GATEWAY_TARGETS_MAX = 4 }; /* external targets tried through one gateway */
 
-void gateways_make(struct agent *a);
-/* Which gateways there are now. */
-void gateways_refresh(struct agent *a);
-/* Pings those that are due. true: there is news. */
-bool gateways_look(struct agent *a);
-/* When it looks again. */
-time_ms gateways_deadline(const struct agent *a);
-void gateways_judge(struct agent *a);
 /* `gateways` of an object's `live` (docs/api.md), the caller's; NULL: it has none. */
 struct value *gateways_value(const struct agent *a, const object_id *object);
 struct gateway_check {
@@ -32,6 +24,5 @@ struct gateway_check {
 };
 /* for (size_t i = 0; gateways_each(a, &i, &g);): those that have been checked, once per route. */
 bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *ret);
-void gateways_done(struct agent *a);
 
 #endif

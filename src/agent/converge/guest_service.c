@@ -12,7 +12,7 @@
 #include <stdlib.h>
 
 #include "agent/converge/converge.h"
-#include "agent/converge/pause.h"
+#include "agent/converge/health.h"
 #include "base/mem.h"
 
 enum {
@@ -23,12 +23,7 @@ enum {
     PORTS_AT_ONCE = 256, /* each has less than 300 bytes */
 };
 
-void guest_service_make(struct agent *a)
-{
-    a->guest_service = PART_NEW(a, struct guest_service);
-}
-
-void guest_service_done(struct agent *a)
+static void guest_service_done(struct agent *a)
 {
     guest_table_done(a->guest_service);
 }
@@ -39,7 +34,7 @@ void guest_service_done(struct agent *a)
 static void set_down(struct agent *a, const char *why_, const struct fix *fix_)
 {
     struct guest_service *g = a->guest_service;
-    g->news |= strcmp(g->down.why, why_ ? why_ : "") != 0;
+    health_changed_if(a, strcmp(g->down.why, why_ ? why_ : "") != 0);
     g->down = (struct err){0};
     if (why_)
         err_set(&g->down, ERR_UNREACHABLE,
@@ -217,10 +212,9 @@ static void *find_by_text(const struct map *m, const char *id_text)
 
 static int send_sockets(struct agent *a, struct served_segment *s)
 {
-    struct guest_service *g = a->guest_service;
     struct err e = {0};
     int r = a->opt.guest_service->send_sockets(a->opt.guest_service->ctx, &s->is, s->name, &e);
-    g->news |= strcmp(s->error ? s->error->why : "", e.why) != 0;
+    health_changed_if(a, strcmp(s->error ? s->error->why : "", e.why) != 0);
     free(s->error);
     s->error = e.code ? mem_dup(&e, sizeof(e)) : NULL;
     return r;
@@ -294,10 +288,11 @@ static bool receive(struct agent *a)
 
 /* --- work ------------------------------------------------------------------------------------- */
 
-/* The guests of a removed node keep their service, as they keep their network. */
-static bool is_active(const struct agent *a)
+/* kard-guest keeps its table, so the guests of a removed node keep their service. */
+static void guest_service_stop(struct agent *a)
 {
-    return a->opt.guest_service && !a->removed && !a->stopping;
+    if (a->guest_service->phase != GUEST_DISCONNECTED)
+        disconnect(a, false);
 }
 
 static bool may_refresh(const struct agent *a)
@@ -305,16 +300,19 @@ static bool may_refresh(const struct agent *a)
     return converge_at_rest(a) && (!agent_paused(a) || !a->guest_service->scanned);
 }
 
-void guest_service_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
     struct guest_service *g = a->guest_service;
-    if (ev->type == AE_KERNEL_SEEN)
-        g->segments_stale = true;
-    if (!is_active(a))
+    g->segments_stale |= d->input == INPUT_KERNEL && d->all;
+    if (d->input == INPUT_CONFIG)
+        changed_objects_merge(&g->changed, d);
+    if (!a->opt.guest_service || !component_runs(a, &guest_service_component)) {
+        guest_service_stop(a);
         return;
-    if (ev->type == AE_OBJECT_STATE && ev->object->kind == KIND_PORT && !agent_paused(a))
-        guest_table_refresh_port(a, &ev->object->id); /* its verdict may have changed */
-    if (ev->type != AE_AT_REST || !may_refresh(a))
+    }
+    if (d->input == INPUT_OBJECT_STATE && d->object->kind == KIND_PORT && !agent_paused(a))
+        guest_table_refresh_port(a, &d->object->id); /* its verdict may have changed */
+    if (d->input != INPUT_IDLE || !may_refresh(a))
         return;
     if (!g->scanned)
         g->was_used = a->opt.guest_service->was_used(a->opt.guest_service->ctx);
@@ -322,12 +320,10 @@ void guest_service_hears(struct agent *a, const struct agent_event *ev)
     send_next(a); /* a new port is sent before its change is answered */
 }
 
-bool guest_service_work(struct agent *a)
+static bool guest_service_work(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
-    if (!is_active(a) && g->phase != GUEST_DISCONNECTED)
-        disconnect(a, false);
-    if (!is_active(a) || !g->scanned)
+    if (!g->scanned)
         return false;
     if (g->phase != GUEST_DISCONNECTED && receive(a))
         return true;
@@ -341,10 +337,26 @@ bool guest_service_work(struct agent *a)
     return true;
 }
 
-time_ms guest_service_deadline(const struct agent *a)
+static time_ms guest_service_deadline(const struct agent *a)
 {
     const struct guest_service *g = a->guest_service;
-    if (!is_active(a) || !g->scanned)
+    if (!g->scanned)
         return TIME_NEVER;
     return g->phase != GUEST_DISCONNECTED && g->answer_by < send_at(g) ? g->answer_by : send_at(g);
 }
+
+const struct component guest_service_component = {
+    .state_bytes = sizeof(struct guest_service),
+    .stop = guest_service_stop,
+    .done = guest_service_done,
+    .runs = RUNS_PAUSED | RUNS_WITHOUT_CLUSTER,
+    .work = guest_service_work,
+    .deadline = guest_service_deadline,
+    .inputs = INPUT_CONFIG | INPUT_KERNEL | INPUT_OBJECT_STATE | INPUT_IDLE,
+    .changed = on_change,
+    .faults = guest_service_judge,
+    .fault_rank = RANK_SERVICE,
+    .doctor = guest_service_checks,
+    .metrics = guest_service_metrics,
+    .sample = guest_service_sample,
+};

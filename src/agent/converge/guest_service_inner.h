@@ -6,6 +6,7 @@
 #define KAR_AGENT_CONVERGE_GUEST_SERVICE_INNER_H
 
 #include "agent/converge/guest_service.h"
+#include "agent/exposition.h"
 #include "agent/guest_service_wire.h"
 
 struct served_router {
@@ -35,7 +36,8 @@ struct guest_service {
     struct map routers, segments, ports; /* by id */
     struct map unsent_segments, unsent_ports;
     struct guest_servers host_servers;
-    uint64_t cursor, scan; /* of changed_objects.h; the number of the last scan */
+    struct changed_objects changed; /* since the last refresh */
+    uint64_t scan;                  /* the number of the last scan */
     bool scanned, segments_stale;
 
     enum guest_phase phase;
@@ -45,12 +47,13 @@ struct guest_service {
     time_ms retry_at; /* no connection or message before */
     time_ms connected_at, poll_at, answer_by;
     struct err down; /* code 0: it answers */
-    bool news;       /* for health.c */
 };
 
 /* Brings the table up to date. The kernel is at rest. */
 void guest_table_refresh(struct agent *a);
 void guest_table_refresh_port(struct agent *a, const object_id *id);
 void guest_table_done(struct guest_service *g);
+extern const struct metric *const guest_service_metrics[];
+void guest_service_sample(struct agent *a, struct exposition *x);
 
 #endif

@@ -4,13 +4,6 @@
 #include "agent/converge/health.h"
 #include "schema/action.h"
 
-bool guest_service_look(struct agent *a)
-{
-    bool news = a->guest_service->news;
-    a->guest_service->news = false;
-    return news;
-}
-
 static void note_refused(struct agent *a, const struct object *o, const struct ip *server)
 {
     char text[IP_TEXT];
@@ -59,14 +52,47 @@ void guest_service_checks(const struct agent *a, struct checks *ret)
                 offer(fix("set the router's dns to a server outside the cluster"), action_show(o)));
 }
 
-bool guest_service_state(const struct agent *a, bool *ret_answers)
+/* false: this node does not need it. */
+static bool guest_service_state(const struct agent *a, bool *ret_answers)
 {
     *ret_answers = a->guest_service->down.code == ERR_OK;
     return a->guest_service->segments.n > 0;
 }
 
-const uint64_t *guest_service_counters(const struct agent *a, const object_id *router)
+/* By enum guest_counter, as last reported; NULL: the router has no overlay here. */
+static const uint64_t *guest_service_counters(const struct agent *a, const object_id *router)
 {
     const struct served_router *r = map_get(&a->guest_service->routers, router, sizeof(*router));
     return r ? r->counters : NULL;
+}
+
+METRIC(guest_service_up, gauge, "",
+    "Whether kard-guest answers, on a node that has a routed overlay.");
+METRIC(guest_requests, counter, "router protocol result",
+    "DHCP requests, router solicitations and DNS queries of a router's guests on this node.");
+const struct metric *const guest_service_metrics[] = {M_guest_service_up, M_guest_requests, NULL};
+
+static const struct {
+    const char *protocol, *result;
+} labels[] = {
+#define X(name, protocol, result) {protocol, result},
+    GUEST_COUNTERS(X)
+#undef X
+};
+
+void guest_service_sample(struct agent *a, struct exposition *x)
+{
+    const struct object *o;
+    bool answers;
+    if (!guest_service_state(a, &answers))
+        return;
+    exposition_add(x, M_guest_service_up, answers, NULL);
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_ROUTER, &i));) {
+        if (intent_find(a->intent, KIND_ROUTER, o->name, a->node, NULL) != o)
+            continue; /* it lost its name to another */
+        const uint64_t *counters = guest_service_counters(a, &o->id);
+        for (size_t k = 0; counters && k < GUEST_COUNTER_COUNT; k++)
+            exposition_add(x, M_guest_requests, counters[k],
+                LABELS(o->name, labels[k].protocol, labels[k].result));
+    }
 }

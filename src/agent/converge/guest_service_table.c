@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "agent/converge/changed_objects.h"
+#include "agent/changed_objects.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/rollback.h"
+#include "agent/converge/health.h"
 #include "base/mem.h"
 #include "intent/guest_port.h"
 #include "intent/router_exit.h"
@@ -52,7 +52,7 @@ static bool is_blocked(const struct intent *in, struct blocked_prefixes *l, cons
 static void choose_servers(const struct agent *a, const struct object *o,
     struct blocked_prefixes *blocked, struct served_router *r)
 {
-    const struct intent *in = rollback_intent(a);
+    const struct intent *in = intent_in_effect(a);
     const struct guest_servers *hosts = &a->guest_service->host_servers;
     struct ip dns[ROUTER_DNS_MAX];
     size_t n = router_dns(o, dns);
@@ -90,11 +90,11 @@ static const struct served_router *router_read(
     const struct ip refused = r->refused;
     if (r->scan == g->scan)
         return r;
-    g->news |= r->scan == 0;
+    health_changed_if(a, r->scan == 0);
     r->id = o->id;
     r->scan = g->scan;
     choose_servers(a, o, blocked, r);
-    g->news |= ip_cmp(&refused, &r->refused) != 0;
+    health_changed_if(a, ip_cmp(&refused, &r->refused) != 0);
     return r;
 }
 
@@ -133,7 +133,7 @@ static bool segment_read(struct agent *a, const struct object *overlay, const st
     if (s->error && !guest_segment_same_sockets(&is, &s->is)) {
         free(s->error);
         s->error = NULL;
-        g->news = true;
+        health_changed(a);
     }
     s->is = is;
     s->scan = g->scan;
@@ -167,12 +167,13 @@ static bool segments_scan(struct agent *a, const struct intent *in)
             continue;
         map_set(&g->unsent_segments, &s->is.id, sizeof(s->is.id), g);
         segment_free(map_remove(&g->segments, &s->is.id, sizeof(s->is.id)));
-        g->news = ports_differ = true;
+        health_changed(a);
+        ports_differ = true;
     }
     for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
         if (r->scan != g->scan) {
             free(map_remove(&g->routers, &r->id, sizeof(r->id)));
-            g->news = true;
+            health_changed(a);
         }
     return ports_differ;
 }
@@ -182,7 +183,7 @@ static bool segments_scan(struct agent *a, const struct intent *in)
 /* An address that is not granted yet, or went to another port, is not handed out. */
 static bool port_derive(const struct agent *a, const struct object *o, struct guest_port *ret)
 {
-    const struct intent *in = rollback_intent(a);
+    const struct intent *in = intent_in_effect(a);
     const struct object *overlay = port_overlay(in, o);
     const struct verdict *v = admission_verdict(a->verdicts, &o->id);
     if (!overlay || !map_get(&a->guest_service->segments, &overlay->id, sizeof(overlay->id)) ||
@@ -207,7 +208,7 @@ static void port_forget(struct guest_service *g, const object_id *id)
 void guest_table_refresh_port(struct agent *a, const object_id *id)
 {
     struct guest_service *g = a->guest_service;
-    const struct object *o = g->segments.n ? intent_get(rollback_intent(a), id) : NULL;
+    const struct object *o = g->segments.n ? intent_get(intent_in_effect(a), id) : NULL;
     struct guest_port is;
     if (!o || o->kind != KIND_PORT || !port_derive(a, o, &is)) {
         port_forget(g, id);
@@ -225,7 +226,7 @@ static void ports_scan(struct agent *a)
     const struct object *o;
     const struct served_port *p;
     g->scan++;
-    for (size_t i = 0; g->segments.n && (o = intent_each(rollback_intent(a), KIND_PORT, &i));)
+    for (size_t i = 0; g->segments.n && (o = intent_each(intent_in_effect(a), KIND_PORT, &i));)
         guest_table_refresh_port(a, &o->id);
     for (size_t i = 0; map_each(&g->ports, &i, NULL, NULL, (void **)&p);)
         if (p->scan != g->scan)
@@ -235,11 +236,9 @@ static void ports_scan(struct agent *a)
 void guest_table_refresh(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
-    const struct intent *in = a->founded ? rollback_intent(a) : NULL;
-    const struct changed_object *c;
-    bool all = changed_objects_all(a, &g->cursor) || !g->scanned || !in;
-    for (uint64_t i = g->cursor; (c = changed_objects_next(a, &i));)
-        g->segments_stale |= c->kind != KIND_PORT;
+    const struct intent *in = a->founded ? intent_in_effect(a) : NULL;
+    bool all = g->changed.all || !g->scanned || !in;
+    g->segments_stale |= (g->changed.kinds & ~K(PORT)) != 0;
     if (in && !intent_each(in, KIND_ROUTER, &(size_t){0}))
         in = NULL;
     if (in && !g->segments.n)
@@ -248,8 +247,9 @@ void guest_table_refresh(struct agent *a)
         all |= segments_scan(a, in);
     if (all)
         ports_scan(a);
-    while ((c = changed_objects_next(a, &g->cursor)))
-        guest_table_refresh_port(a, &c->id);
+    for (size_t i = 0; !all && i < g->changed.n; i++)
+        guest_table_refresh_port(a, &g->changed.v[i].id);
+    changed_objects_done(&g->changed);
     g->segments_stale = false;
     g->scanned = true;
 }
@@ -261,4 +261,5 @@ void guest_table_done(struct guest_service *g)
     map_done_with(&g->ports, free);
     map_done(&g->unsent_segments);
     map_done(&g->unsent_ports);
+    changed_objects_done(&g->changed);
 }

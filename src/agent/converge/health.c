@@ -1,59 +1,25 @@
-/* health.c: what is wrong with objects that stand as they were asked for.
+/* health.c: tells the health checks when to rescan, and combines their faults per object.
  *
- *     kernel or intent at rest ──► refresh: which tunnels and gateways there are
- *     an end's or gateway's class changed ──► judge: every part notes what is wrong ──► news told
- */
+ *     changes ──► coalesced ──► INPUT_TARGETS, INPUT_LINKS ──► checks ──► health_changed
+ *                                                                              │
+ *     log, watchers, published status ◄── the worst per object ◄── `faults` ◄──┘ */
 #include "agent/converge/health.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/arp_watch.h"
-#include "agent/converge/carrier.h"
-#include "agent/converge/collisions.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/detached.h"
-#include "agent/converge/dns.h"
-#include "agent/converge/duplicate.h"
-#include "agent/converge/exits.h"
-#include "agent/converge/firewall.h"
-#include "agent/converge/gateway.h"
-#include "agent/converge/guest_service.h"
-#include "agent/converge/lacp.h"
-#include "agent/converge/learning.h"
-#include "agent/converge/lost_nic.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
-#include "agent/converge/tunnel.h"
-#include "agent/converge/vlan_watch.h"
 #include "agent/state.h"
 #include "base/mem.h"
 
 struct agent_health {
-    struct map ailments; /* object → what is wrong with it */
-    bool moved;          /* what is made may have changed: the parts look which objects there are */
-    struct map tunnels;  /* that may have changed alone */
-    bool kernel;         /* so may what is beside our objects, once it is at rest */
-    bool links;          /* the links are to be scanned, once the kernel is at rest */
-    bool judge;          /* a part has news */
+    struct map ailments;                   /* object → what is wrong with it */
+    struct changed_objects targets, links; /* for the next inputs of those names */
+    bool kernel_read; /* in full, so all targets are rescanned once converge is idle */
+    bool changed;     /* a check has other faults */
 };
-
-/* Ports matter only while a link is down or a guest has lost its NIC. */
-enum { ASKED = K_PLACED & ~K(PORT) };
-
-void agent_health_make(struct agent *a)
-{
-    a->health = PART_NEW(a, struct agent_health);
-    tunnels_make(a);
-    gateways_make(a);
-    duplicates_make(a);
-    collisions_make(a);
-    lacp_make(a);
-    carriers_make(a);
-    lost_nics_make(a);
-    arp_watch_make(a);
-    vlan_watches_make(a);
-}
 
 struct ill {
     enum object_state state;
@@ -66,57 +32,6 @@ struct ailment {
     time_ms since;
     struct ill noted; /* in the judgement under way; OBJ_PENDING: nothing */
 };
-
-void agent_health_touch(struct agent *a)
-{
-    a->health->moved = a->health->links = true;
-}
-
-void agent_health_touch_object(struct agent *a, const object_id *id, enum kind kind)
-{
-    a->health->links |= (ASKED & ~K_TUNNELS & 1u << kind) != 0 || carriers_any_down(a) ||
-                        lost_nics_any(a);
-    if (K_TUNNELS & 1u << kind)
-        map_set(&a->health->tunnels, id->b, sizeof(id->b), a);
-    else
-        a->health->moved |= (ASKED & 1u << kind) != 0;
-}
-
-void agent_health_kernel(struct agent *a)
-{
-    a->health->kernel = a->health->links = true;
-}
-
-/* In the middle of a plan links are down or missing on purpose. true: there is news. */
-static bool links_look(struct agent *a)
-{
-    bool scan = a->health->links;
-    if (a->removed || !a->founded || a->stopping || !converge_at_rest(a))
-        return false;
-    a->health->links = false;
-    bool news = false;
-    if (scan) {
-        news |= carriers_scan(a);
-        news |= arp_watch_refresh(a);
-        news |= vlan_watches_refresh(a);
-    }
-    if (scan || lost_nics_deadline(a) <= agent_now(a))
-        news |= lost_nics_look(a);
-    return news;
-}
-
-void agent_health_rest(struct agent *a)
-{
-    a->health->moved |= a->health->kernel;
-    a->health->kernel = false;
-    bool news = links_look(a);
-    news |= a->health->ailments.n && collisions_look(a);
-    news |= a->health->ailments.n && (a->health->moved || a->health->tunnels.n); /* may be cured */
-    if (lacp_forget_released(a) || news) { /* before the change that caused it is answered */
-        a->health->judge = true;
-        agent_health_work(a);
-    }
-}
 
 /* --- judging ---------------------------------------------------------------------------------- */
 
@@ -165,7 +80,7 @@ static void settle(struct agent *a, struct ailment *x)
     x->is = x->noted;
     if (news)
         tell(a, x);
-    agent_fact_state(a, &x->object);
+    status_changed(a, &x->object);
 }
 
 static void judge(struct agent *a)
@@ -174,21 +89,10 @@ static void judge(struct agent *a)
     void *p;
     for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);)
         ((struct ailment *)p)->noted = (struct ill){.state = OBJ_PENDING};
-    lost_nics_judge(a); /* of equal states the first counts: causes before their effects */
-    collisions_judge(a);
-    carriers_judge(a);
-    firewall_judge(a);
-    detached_judge(a);
-    vlan_watches_judge(a);
-    arp_watch_judge(a);
-    dns_judge(a);
-    duplicates_judge(a);
-    exits_judge(a);
-    gateways_judge(a);
-    lacp_judge(a);
-    tunnels_judge(a);
-    learning_judge(a);
-    guest_service_judge(a);
+    for (enum fault_rank rank = 0; rank < FAULT_RANKS; rank++)
+        FOR_COMPONENTS (a, c, faults)
+            if (c->fault_rank == rank)
+                c->faults(a);
     for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);) {
         struct ailment *x = p;
         settle(a, x);
@@ -197,79 +101,6 @@ static void judge(struct agent *a)
         map_remove(all, x->object.b, sizeof(x->object.b));
         free(x);
     }
-}
-
-/* --- work ------------------------------------------------------------------------------------- */
-
-static void refresh(struct agent *a)
-{
-    struct agent_health *h = a->health;
-    if (!h->moved && !h->tunnels.n)
-        return;
-    h->judge = true;
-    tunnels_refresh(a, h->moved ? NULL : &h->tunnels);
-    map_done(&h->tunnels);
-    h->tunnels = MAP_INIT;
-    if (!h->moved)
-        return;
-    h->moved = false;
-    detached_refresh(a);
-    gateways_refresh(a);
-    duplicates_refresh(a);
-    lacp_refresh(a);
-}
-
-bool agent_health_work(struct agent *a)
-{
-    struct agent_health *h = a->health;
-    if (a->removed || !a->founded || a->stopping)
-        return false;
-    refresh(a);
-    h->judge |= links_look(a);
-    h->judge |= tunnels_look(a);
-    h->judge |= exits_look(a);
-    h->judge |= gateways_look(a);
-    h->judge |= duplicates_look(a);
-    h->judge |= arp_watch_look(a);
-    h->judge |= vlan_watches_look(a);
-    h->judge |= lacp_look(a);
-    h->judge |= learning_look(a);
-    h->judge |= guest_service_look(a);
-    h->judge |= collisions_look(a);
-    h->judge |= dns_look(a);
-    h->judge |= detached_look(a);
-    if (!h->judge)
-        return false;
-    h->judge = false;
-    judge(a);
-    return true;
-}
-
-time_ms agent_health_deadline(const struct agent *a)
-{
-    if (a->removed || !a->founded || a->stopping)
-        return TIME_NEVER;
-    const time_ms looks[] = {tunnels_deadline(a), gateways_deadline(a), duplicates_deadline(a),
-        lacp_deadline(a), lost_nics_deadline(a), arp_watch_deadline(a), vlan_watches_deadline(a),
-        detached_deadline(a), collisions_deadline(a)};
-    time_ms next = TIME_NEVER;
-    for (size_t i = 0; i < ARRAY_LEN(looks); i++)
-        next = looks[i] < next ? looks[i] : next;
-    return next;
-}
-
-void agent_health_done(struct agent *a)
-{
-    tunnels_done(a);
-    gateways_done(a);
-    carriers_done(a);
-    collisions_done(a);
-    lost_nics_done(a);
-    arp_watch_done(a);
-    vlan_watches_done(a);
-    map_done_with(&a->health->ailments, free);
-    map_done(&a->health->tunnels);
-    a->health->ailments = a->health->tunnels = MAP_INIT;
 }
 
 /* --- what is known ---------------------------------------------------------------------------- */
@@ -285,3 +116,101 @@ bool health_of(const struct agent *a, const object_id *object, enum object_state
     *ret_since = x->since;
     return true;
 }
+
+/* --- work ------------------------------------------------------------------------------------- */
+
+void health_changed(struct agent *a)
+{
+    a->health->changed = true;
+}
+
+bool health_changed_if(struct agent *a, bool changed)
+{
+    a->health->changed |= changed;
+    return changed;
+}
+
+static bool links_are_due(const struct agent *a)
+{
+    return changed_objects_any(&a->health->links) && converge_at_rest(a);
+}
+
+static bool is_due(const struct agent *a)
+{
+    return a->health->changed || changed_objects_any(&a->health->targets) || links_are_due(a);
+}
+
+static bool health_work(struct agent *a)
+{
+    struct agent_health *h = a->health;
+    if (!is_due(a))
+        return false;
+    if (health_changed_if(a, changed_objects_any(&h->targets)))
+        components_notify_objects(a, INPUT_TARGETS, &h->targets);
+    if (links_are_due(a))
+        components_notify_objects(a, INPUT_LINKS, &h->links);
+    if (h->changed) {
+        h->changed = false;
+        judge(a);
+    }
+    return true;
+}
+
+static time_ms health_deadline(const struct agent *a)
+{
+    return is_due(a) ? agent_now(a) : TIME_NEVER;
+}
+
+/* A fault that a change has caused or repaired is known before that change is answered. */
+static void on_idle(struct agent *a)
+{
+    struct agent_health *h = a->health;
+    h->targets.all |= h->kernel_read;
+    h->kernel_read = false;
+    if (!component_runs(a, &health_component))
+        return;
+    if (converge_at_rest(a))
+        components_notify_objects(a, INPUT_LINKS, &h->links);
+    if (h->changed || h->ailments.n > 0)
+        health_work(a);
+}
+
+static void note_object(struct agent_health *h, struct changed_object x)
+{
+    changed_objects_add(&h->links, x);
+    if (K_TUNNELS & 1u << x.kind)
+        changed_objects_add(&h->targets, x);
+    else if (x.kind != KIND_PORT)
+        h->targets.all = h->links.all = true;
+}
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    struct agent_health *h = a->health;
+    if (d->input == INPUT_IDLE)
+        on_idle(a);
+    else if (d->input == INPUT_KERNEL && d->all)
+        h->kernel_read = h->links.all = true;
+    else if (d->all)
+        h->targets.all = h->links.all = true;
+    for (size_t i = 0; i < d->objects_n; i++)
+        if (d->objects[i].here)
+            note_object(h, d->objects[i]);
+}
+
+static void health_done(struct agent *a)
+{
+    map_done_with(&a->health->ailments, free);
+    changed_objects_done(&a->health->targets);
+    changed_objects_done(&a->health->links);
+}
+
+const struct component health_component = {
+    .state_bytes = sizeof(struct agent_health),
+    .done = health_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = health_work,
+    .deadline = health_deadline,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_KERNEL | INPUT_OBJECT_STATE | INPUT_IDLE,
+    .changed = on_change,
+};

@@ -10,20 +10,11 @@
 
 struct agent;
 
-void agent_health_make(struct agent *a);
-/* What is made here may have changed, … */
-void agent_health_touch(struct agent *a);
-/* … in this object of this kind only. */
-void agent_health_touch_object(struct agent *a, const object_id *id, enum kind kind);
-/* The whole kernel was looked at: what is beside our objects may have changed, too, … */
-void agent_health_kernel(struct agent *a);
-/* … and what follows from it is done. */
-void agent_health_rest(struct agent *a);
-bool agent_health_work(struct agent *a);
-time_ms agent_health_deadline(const struct agent *a);
-void agent_health_done(struct agent *a);
-
-/* For the parts, while they are asked: something is wrong with an object. */
+/* A check has other faults than before. The hook `faults` of every check is called soon. */
+void health_changed(struct agent *a);
+/* The same if `changed`, which it returns. */
+bool health_changed_if(struct agent *a, bool changed);
+/* Reports a fault; only for the hook `faults`. */
 void health_note(
     struct agent *a, const object_id *object, enum object_state state, const struct err *reason);
 /* What is wrong with an object; false: nothing is. ret_since is monotonic. */

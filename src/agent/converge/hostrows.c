@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
 #include "agent/state.h"
 

@@ -5,16 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/changed_objects.h"
+#include "agent/changed_objects.h"
+#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
-#include "agent/converge/lost_nic.h"
-#include "agent/converge/nic_watch.h"
-#include "agent/converge/preflight_incoming.h"
-#include "agent/converge/published_state.h"
 #include "agent/converge/scope_render.h"
-#include "agent/converge/tunnel_pair.h"
-#include "agent/converge/vni_reuse.h"
 #include "base/mem.h"
 #include "intent/port_address.h"
 #include "intent/scope.h"
@@ -72,15 +67,11 @@ void incremental_done(struct agent *a)
     forget(a->converge->incremental);
     after_done(&a->converge->incremental->after);
     buf_done(&a->converge->incremental->inputs);
+    changed_objects_done(&a->converge->incremental->changed);
     free(a->converge->incremental);
 }
 
 /* --- what changes ----------------------------------------------------------------------------- */
-
-struct changed_objects *incremental_changed(const struct agent *a)
-{
-    return &a->converge->incremental->changed;
-}
 
 void incremental_invalidate(struct agent *a, enum render_reason reason)
 {
@@ -132,10 +123,17 @@ static void note(struct agent *a, const struct change *c)
     }
 }
 
+static void note_objects(struct agent *a, const struct change *c)
+{
+    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+        changed_objects_add(&a->converge->incremental->changed,
+            (struct changed_object){op->object->id, op->object->kind});
+}
+
 void incremental_change(struct agent *a, const struct change *c)
 {
     enum change_status is = ledger_change_status(a->ledger, c);
-    changed_objects_note(a, c);
+    note_objects(a, c);
     if (a->founded && (is == CHANGE_COMMITTED || is == CHANGE_PENDING))
         note(a, c);
     else
@@ -145,7 +143,7 @@ void incremental_change(struct agent *a, const struct change *c)
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c)
 {
     if (c)
-        changed_objects_note(a, c);
+        note_objects(a, c);
     /* No verdict and nothing in the kernel depends on who holds the address of a port. */
     for (size_t i = 0; i < s->freed.n; i++)
         if (!port_claim_parse(&s->freed.v[i], &(struct port_claim){0}))
@@ -190,28 +188,9 @@ static void begin(struct agent *a, struct intent *after, struct scope_render *v)
     v->objects = MAP_INIT;
     converge_feed(
         a, &(struct reconcile_event){.type = RE_INCREMENTAL, .incremental = &incremental});
-}
-
-static enum render_reason moved(struct agent *a, struct incremental *n, struct intent *after)
-{
-    struct scope_render v;
-    enum render_reason reason = scope_render_open(
-        a, n->before, n->ledger, after, a->ledger, true, &v);
-    if (!reason) {
-        a->converge->stats.renders.applied[FULL_NONE]++;
-        incoming_preflight_changed(a);
-        admission_renew(a->verdicts, &v.objects, &v.verdicts);
-        for (size_t i = 0; i < n->scope.changed_n; i++)
-            if (map_get(&v.objects, n->scope.changed[i].b, ID_BYTES)) /* it is or was here */
-                agent_fact_object(a, &n->scope.changed[i]);
-        begin(a, after, &v);
-        tunnel_pair_changed(a);
-        tunnel_pair_rendered(a, converge_notes(a));
-    } else {
-        intent_free(after);
-    }
-    scope_render_done(&v);
-    return reason;
+    a->converge->stats.renders.applied[FULL_NONE]++;
+    components_notify(a, (struct delta){INPUT_RENDERED, .actual = converge_last_actual(a),
+                             .desired = converge_desired(a), .notes = converge_notes(a)});
 }
 
 /* What has no claim any more is gone, or will be when its deletion or its edit is here, too. */
@@ -234,17 +213,56 @@ static enum render_reason noted_limit(const struct agent *a, const struct increm
     return n->elsewhere && a->verdicts->by_id.n ? FULL_NOT_ADMITTED : FULL_NONE;
 }
 
-enum render_reason incremental_try(struct agent *a)
+/* The verdicts are renewed at once, so that states reflect the change before it is rendered. */
+static void take_full_path(struct agent *a, enum render_reason reason)
+{
+    struct verdicts verdicts;
+    admission_judge(a->intent, a->ledger, a->node, &verdicts);
+    admission_done(a->verdicts);
+    *a->verdicts = verdicts;
+    a->converge->incremental->changed.all = true;
+    converge_invalidate(a, reason);
+}
+
+static void take_scope(struct agent *a, struct scope_render *v)
+{
+    struct changed_objects *changed = &a->converge->incremental->changed;
+    admission_renew(a->verdicts, &v->objects, &v->verdicts);
+    for (size_t i = 0; i < changed->n; i++)
+        changed->v[i].here = map_get(&v->objects, changed->v[i].id.b, ID_BYTES) != NULL;
+}
+
+void agent_intent_changed(struct agent *a)
 {
     struct incremental *n = a->converge->incremental;
+    struct scope_render scope = {0};
+    bool was_amended = a->amended != NULL;
+    a->generation++;
+    converge_amend(a);
+    if (was_amended || a->amended || confirmations_defer_rendering(a))
+        incremental_invalidate(a, FULL_ROLLBACK);
     enum render_reason reason = noted_limit(a, n);
-    if (!reason && n->before)
-        reason = moved(a, n, intent_of_scope(a->intent, &n->scope));
-    converge_wake(a);
-    if (reason)
-        changed_objects_note_all(a);
+    struct intent *after = !reason && n->before ? intent_of_scope(a->intent, &n->scope) : NULL;
+    if (after)
+        reason = scope_render_open(a, n->before, n->ledger, after, a->ledger, true, &scope);
     forget(n);
-    return reason;
+    if (reason)
+        take_full_path(a, reason);
+    else if (after)
+        take_scope(a, &scope);
+    converge_wake(a);
+    components_notify_objects(a, INPUT_CONFIG, &n->changed);
+    if (after && !converge_render_is_due(a)) /* a component may have requested one just now */
+        begin(a, after, &scope);
+    else
+        intent_free(after);
+    scope_render_done(&scope);
+}
+
+void converge_reconfigure(struct agent *a, enum render_reason reason)
+{
+    incremental_invalidate(a, reason);
+    agent_intent_changed(a);
 }
 
 /* --- the kernel ------------------------------------------------------------------------------- */
@@ -293,8 +311,8 @@ static int look(struct agent *a, struct netstate *ret, bool *ret_more)
 static void answer(struct agent *a, struct netstate *part, bool more)
 {
     struct converge *g = a->converge;
-    watch_nics(a, reconcile_actual_in_scope(g->reconcile), part);
-    lost_nics_kernel(a, reconcile_actual_in_scope(g->reconcile), part);
+    components_notify(a, (struct delta){INPUT_KERNEL,
+                             .before = reconcile_actual_in_scope(g->reconcile), .actual = part});
     foreign_links_renew(&g->foreign_links, reconcile_names(g->reconcile), part);
     g->fresh_actual = !more;
     if (more)
@@ -422,7 +440,8 @@ void incremental_compare(struct agent *a)
     struct incremental *n = a->converge->incremental;
     struct netstate dumped = {0};
     struct err e;
-    if (!n->compares || !reconcile_is_still(a->converge->reconcile) || vni_reuse_render_is_due(a))
+    if (!n->compares || !reconcile_is_still(a->converge->reconcile) ||
+        components_report(a, COND_RENDER_PENDING))
         return;
     n->compares = false;
     /* Other programs may change a real kernel at any time, so a new dump of it proves nothing. */

@@ -13,16 +13,12 @@
 
 void incremental_make(struct agent *a);
 void incremental_done(struct agent *a);
-/* For changed_objects.c. */
-struct changed_objects *incremental_changed(const struct agent *a);
 /* Just before a change becomes true. */
 void incremental_change(struct agent *a, const struct change *c);
 /* The same before a slot of the ledger is. c: what it decides; NULL: that is not here. */
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c);
 /* Something else became true that may reach everything. */
 void incremental_invalidate(struct agent *a, enum render_reason reason);
-/* What was noted is in force now. Returns why a full render is needed. */
-enum render_reason incremental_try(struct agent *a);
 /* For tests, at rest: whether the whole gives what was made of its parts. Else the process ends. */
 void incremental_compare(struct agent *a);
 /* The answer to RA_DUMP while a small change is carried out: 1. 0: there is none, or other links

@@ -6,7 +6,6 @@
 #include "agent/confirmation.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/pause.h"
 #include "agent/converge/rollback.h"
 #include "base/mem.h"
 #include "intent/words.h"
@@ -14,26 +13,17 @@
 
 static const char KEY[] = "kept";
 
-void kept_make(struct agent *a)
-{
-    a->kept = PART_NEW(a, struct kept);
-}
-
-void kept_done(struct agent *a)
+static void kept_done(struct agent *a)
 {
     struct kept was = *a->kept;
     *a->kept = (struct kept){0};
+    a->former = (struct former_cluster){0};
     object_list_done(&was.objects);
     map_done(&was.ids);
     object_free(was.node);
     object_free(was.settings);
     value_free(was.unmanaged);
     intent_free(was.before_removal);
-}
-
-bool kept_is_alone(const struct agent *a)
-{
-    return a->kept->node && (!a->founded || a->removed);
 }
 
 bool kept_has(const struct agent *a, const object_id *id)
@@ -50,17 +40,20 @@ bool kept_is_current(const struct agent *a)
 
 /* --- the record ------------------------------------------------------------------------------- */
 
-static void index_objects(struct kept *k)
+static void index_objects(struct agent *a)
 {
+    struct kept *k = a->kept;
     map_done(&k->ids);
     for (size_t i = 0; i < k->objects.n; i++)
         map_set(&k->ids, k->objects.v[i]->id.b, ID_BYTES, k);
+    a->former = (struct former_cluster){k->node ? k->node->name : NULL, k->cluster, &k->ids};
 }
 
-static void changed(struct agent *a)
+void kept_changed(struct agent *a)
 {
-    index_objects(a->kept);
-    a->generation++;
+    index_objects(a);
+    converge_reconfigure(a, FULL_MEMBERSHIP);
+    converge_look_again(a, FULL_MEMBERSHIP);
 }
 
 void kept_put(const struct agent *a, struct store_batch *b)
@@ -96,11 +89,10 @@ static int decode(const struct value *v, struct kept *k, struct err *e)
         if ((r = object_from_value(objects->v[i], &o, e)) == 0)
             VEC_PUSH(&k->objects, o);
     }
-    index_objects(k);
     return r;
 }
 
-int kept_load(struct agent *a, struct err *e)
+static int kept_load(struct agent *a, struct err *e)
 {
     struct kept *k = a->kept;
     struct value *v = NULL;
@@ -112,10 +104,9 @@ int kept_load(struct agent *a, struct err *e)
     k->released = value_get_bool(v, "released", false);
     if (same_boot && value_is(value_get(v, "unmanaged"), VALUE_LIST))
         k->unmanaged = value_clone(value_get(v, "unmanaged"));
-    if (!same_boot && k->released) {
+    if (!same_boot && k->released)
         object_list_done(&k->objects);
-        index_objects(k);
-    }
+    index_objects(a);
     value_free(v);
     return r;
 }
@@ -224,7 +215,7 @@ void kept_capture(struct agent *a)
         k.settings = settings ? object_share(settings) : NULL;
         kept_done(a);
         *a->kept = k;
-        changed(a);
+        index_objects(a);
     } else {
         object_list_done(&k.objects);
     }
@@ -269,7 +260,7 @@ struct intent *kept_apply(const struct agent *a, const struct intent *in)
 {
     if (!a->kept->node)
         return NULL;
-    struct intent *out = kept_is_alone(a) ? intent_new() : intent_fork(in);
+    struct intent *out = converge_is_alone(a) ? intent_new() : intent_fork(in);
     const struct object *self = own_node(a, out); /* a draft may rename it */
     kept_add_to(a, out, self ? self->name : converge_node(a));
     return out;
@@ -318,27 +309,52 @@ void kept_release(struct agent *a, const struct value *names, struct store_batch
         drop(a, is_named, names);
     else
         a->kept->released = true;
-    changed(a);
     kept_put(a, b);
-    converge_look_again(a, FULL_MEMBERSHIP);
+    kept_changed(a);
 }
 
-void kept_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
     struct store_batch b = {0};
     struct intent *before = a->kept->before_removal;
-    (void)ev;
+    (void)d;
     a->kept->before_removal = NULL;
     intent_free(before);
-    if (!a->kept->node || kept_is_alone(a) || agent_paused(a) || confirmation_waits_here(a) ||
+    if (!a->kept->node || converge_is_alone(a) || agent_paused(a) || confirmation_waits_here(a) ||
         (!drop(a, is_replaced, NULL) && a->kept->objects.n > 0))
         return;
     if (a->kept->objects.n == 0) {
         kept_done(a);
         store_delete(&b, STORE_META, KEY, strlen(KEY));
     }
-    changed(a);
     kept_put(a, &b);
     converge_store_note(a, &b);
-    converge_look_again(a, FULL_MEMBERSHIP);
+    kept_changed(a);
 }
+
+static struct intent *amend(struct agent *a, const struct intent *in)
+{
+    return kept_apply(a, in);
+}
+
+METRIC(kept_objects, gauge, "", "Objects that this host keeps from a former cluster.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    exposition_add(x, M_kept_objects, a->kept->objects.n, NULL);
+}
+
+const struct component kept_component = {
+    .state_bytes = sizeof(struct kept),
+    .load = kept_load,
+    .done = kept_done,
+    .survives_leave = true,
+    .inputs = INPUT_IDLE,
+    .changed = on_change,
+    .amend = amend,
+    .pauses = kept_pauses,
+    .status = {"kept", kept_value},
+    .doctor = kept_checks,
+    .metrics = METRIC_LIST(M_kept_objects),
+    .sample = sample,
+};

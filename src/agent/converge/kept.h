@@ -21,15 +21,12 @@ struct kept {
     struct intent *before_removal; /* the intent before the last removal of any node; or NULL */
 };
 
-void kept_make(struct agent *a);
-int kept_load(struct agent *a, struct err *e);
-void kept_done(struct agent *a);
-void kept_hears(struct agent *a, const struct agent_event *ev); /* AE_AT_REST */
-
 /* A ledger entry that removes a node is about to delete its objects. */
 void kept_before_removal(struct agent *a);
 /* This node is out of its cluster now. */
 void kept_capture(struct agent *a);
+/* Puts the kept objects into effect, after that or another change of them. */
+void kept_changed(struct agent *a);
 /* Adds the record to the batch, if there is one. */
 void kept_put(const struct agent *a, struct store_batch *b);
 /* Whether it was captured from the present membership. */
@@ -37,8 +34,6 @@ bool kept_is_current(const struct agent *a);
 /* Forgets the objects of a list of "KIND/NAME" now, or with NULL all of them at the next boot. */
 void kept_release(struct agent *a, const struct value *names, struct store_batch *b);
 
-/* Whether only the kept objects are rendered, because the node is in no cluster. */
-bool kept_is_alone(const struct agent *a);
 bool kept_has(const struct agent *a, const object_id *id);
 /* Adds the kept objects whose names are free on that node. */
 void kept_add_to(const struct agent *a, struct intent *in, const char *node);

@@ -15,7 +15,7 @@ static const char *unmanaged_text(const struct kept *k, struct words *ret)
 /* Converging the kept objects would remove the links and packet filters of all others. */
 bool kept_pauses(const struct agent *a, struct err *ret_reason)
 {
-    if (!kept_is_alone(a) || !a->kept->unmanaged)
+    if (!converge_is_alone(a) || !a->kept->unmanaged)
         return false;
     err_set(ret_reason, ERR_PAUSED,
         what("not kept after the next reboot: %s", unmanaged_text(a->kept, &(struct words){0})),
@@ -31,7 +31,7 @@ static bool explain(const struct agent *a, struct err *ret)
     const struct kept *k = a->kept;
     struct words titles = {0};
     for (size_t i = 0; i < k->objects.n; i++)
-        if (kept_is_alone(a) || !host_network_namesake(a->intent, k->objects.v[i], a->node))
+        if (converge_is_alone(a) || !host_network_namesake(a->intent, k->objects.v[i], a->node))
             words_add(&titles,
                 what("%s %s", schema_kinds[k->objects.v[i]->kind].name, k->objects.v[i]->name));
     err_set(ret, ERR_NO_CLUSTER,
@@ -40,10 +40,10 @@ static bool explain(const struct agent *a, struct err *ret)
             ? "the objects were released, and are not restored after the next reboot"
             : "kar restores these objects at every boot, but they cannot be listed or edited",
         k->released ? fix("no action is needed, unless you want to import them before the reboot")
-        : kept_is_alone(a) ? fix("create or join a cluster and import them, or release them")
-                           : fix("import them into this cluster, or release them"));
+        : converge_is_alone(a) ? fix("create or join a cluster and import them, or release them")
+                               : fix("import them into this cluster, or release them"));
     if (!k->released)
-        err_detail(ret, kept_is_alone(a) ? "kept-alone" : "kept-network");
+        err_detail(ret, converge_is_alone(a) ? "kept-alone" : "kept-network");
     return titles.n > 0;
 }
 
@@ -72,7 +72,7 @@ void kept_checks(const struct agent *a, struct checks *l)
 static void add_roles(const struct agent *a, struct value *docs)
 {
     const struct object *is = intent_node(a->intent, a->node);
-    struct intent *with = kept_is_alone(a) ? NULL : kept_apply(a, a->intent);
+    struct intent *with = converge_is_alone(a) ? NULL : kept_apply(a, a->intent);
     const struct object *wanted = with ? intent_node(with, a->node) : NULL;
     if (is && wanted && !value_equal(is->spec, wanted->spec)) {
         struct value *doc = value_add(docs, value_map());
@@ -91,7 +91,7 @@ struct value *kept_documents(const struct agent *a)
     add_roles(a, docs);
     for (size_t i = 0; i < a->kept->objects.n; i++) {
         const struct object *o = a->kept->objects.v[i];
-        if (!kept_is_alone(a) && host_network_namesake(a->intent, o, a->node))
+        if (!converge_is_alone(a) && host_network_namesake(a->intent, o, a->node))
             continue;
         struct value *doc = value_add(docs, value_map());
         value_set_text(doc, "kind", schema_kinds[o->kind].name);

@@ -29,17 +29,13 @@ struct lacp_watch {
     time_ms at; /* of the next look */
 };
 
-void lacp_make(struct agent *a)
-{
-    a->lacp = PART_NEW(a, struct lacp_watch);
-}
-
 const struct lacp_ends *lacp_ends_here(const struct agent *a)
 {
     return &a->lacp->ends;
 }
 
-bool lacp_forget_released(struct agent *a)
+/* Forgets idle members that need no partner any more, without a look. Whether there were any. */
+static bool lacp_forget_released(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
     const struct netstate *desired = converge_desired(a);
@@ -57,7 +53,8 @@ bool lacp_forget_released(struct agent *a)
     return kept < before;
 }
 
-void lacp_refresh(struct agent *a)
+/* Whether there is something to look at. */
+static void lacp_refresh(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
     const struct netstate *s = converge_desired(a);
@@ -90,12 +87,12 @@ static size_t find_idle(const struct netstate *s, struct lacp_idle ret[LACP_IDLE
     return n;
 }
 
-time_ms lacp_deadline(const struct agent *a)
+static time_ms lacp_deadline(const struct agent *a)
 {
     return a->lacp->any || a->lacp->n || a->lacp->ends.n ? a->lacp->at : TIME_NEVER;
 }
 
-bool lacp_look(struct agent *a)
+static bool lacp_look(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
     struct lacp_idle now[LACP_IDLE_MAX] = {0};
@@ -107,12 +104,12 @@ bool lacp_look(struct agent *a)
         return false;
     size_t n = find_idle(&s, now);
     if (lacp_ends_take(&l->ends, &s))
-        agent_fact_again(a);
+        status_publish(a);
     netstate_done(&s);
     bool same = n == l->n && memcmp(now, l->v, sizeof(now)) == 0;
     memcpy(l->v, now, sizeof(now));
     l->n = n;
-    return !same || n > 0; /* who else waits may be known by now */
+    return health_changed_if(a, !same || n > 0); /* who else waits may be known by now */
 }
 
 /* Two ends that only answer never begin: both may be ours. Which bond leads where was never told;
@@ -165,7 +162,7 @@ static void explain(
                 use_active_backup(o)));
 }
 
-void lacp_judge(struct agent *a)
+static void lacp_judge(struct agent *a)
 {
     const struct lacp_watch *l = a->lacp;
     for (size_t i = 0; i < l->n; i++) {
@@ -177,3 +174,28 @@ void lacp_judge(struct agent *a)
         health_note(a, &l->v[i].bond, OBJ_DEGRADED, &e);
     }
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_LINKS)
+        health_changed_if(a, lacp_forget_released(a));
+    else if (d->all)
+        lacp_refresh(a);
+}
+
+static struct value *lacp_publish(const struct agent *a)
+{
+    return lacp_ends_value(&a->lacp->ends);
+}
+
+const struct component lacp_component = {
+    .state_bytes = sizeof(struct lacp_watch),
+    .runs = RUNS_AS_MEMBER,
+    .work = lacp_look,
+    .deadline = lacp_deadline,
+    .inputs = INPUT_TARGETS | INPUT_LINKS,
+    .changed = on_change,
+    .faults = lacp_judge,
+    .fault_rank = RANK_PATH,
+    .publish = {"lacp", lacp_publish},
+};

@@ -18,8 +18,6 @@ struct lacp_ends {
     size_t n;
 };
 
-enum { LACP_ENDS_BYTES = 80 * LACP_ENDS_MAX + 16 };
-
 /* Those of this node, as they were last looked at (lacp.c). */
 const struct lacp_ends *lacp_ends_here(const struct agent *a);
 /* What the kernel has now. true: there is news. */

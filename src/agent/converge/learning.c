@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/changed_objects.h"
+#include "agent/changed_objects.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/rollback.h"
+#include "agent/converge/health.h"
 #include "agent/members.h"
 #include "base/mem.h"
 #include "intent/addresses.h"
@@ -23,9 +23,8 @@ enum {
     OVERRUN_SYNC_MS = 500,
 };
 
-void learning_make(struct agent *a)
+static void learning_init(struct agent *a)
 {
-    a->learning = PART_NEW(a, struct learning);
     a->learning->at = TIME_NEVER;
 }
 
@@ -52,7 +51,7 @@ static void device_set(struct segment *s, uint32_t *device, uint32_t link)
     if (segment_of_device(s->agent, *device) == s)
         map_remove(by_device, device, sizeof(*device));
     *device = link;
-    s->agent->learning->news |= s->failed_syncs > 0;
+    health_changed_if(s->agent, s->failed_syncs > 0);
     s->failed_syncs = 0;
     if (link != 0)
         map_set(by_device, device, sizeof(*device), s);
@@ -89,8 +88,8 @@ static void segment_free(struct segment *s)
     map_done(&s->host_macs);
     map_done_with(&s->repairs, free);
     free(s->ends.v);
+    health_changed(s->agent);
     free(s);
-    l->news = true;
 }
 
 static void segment_drop(struct segment *s)
@@ -222,7 +221,7 @@ static void segment_read_devices(struct segment *s)
     }
     if (s->phase == SEGMENT_LEAVING && floods(tunnel)) {
         s->phase = SEGMENT_RETIRED;
-        s->agent->learning->news = true;
+        health_changed(s->agent);
         segment_schedule(s, &s->sync_at, 0);
         segment_schedule(s, &s->drop_at, RETIRED_MS);
     }
@@ -253,21 +252,18 @@ static void overlay_read(struct agent *a, const struct intent *in, const struct 
 static void ports_read(struct agent *a, const struct intent *in)
 {
     struct learning *l = a->learning;
-    const struct changed_object *c;
-    bool all = changed_objects_all(a, &l->changed) || !l->began;
-    while ((c = changed_objects_next(a, &l->changed))) {
-        all |= c->kind == KIND_OVERLAY || c->kind == KIND_NODE;
-        if (!all && c->kind == KIND_PORT)
-            declared_read(a, in, &c->id);
-    }
-    if (all)
+    if (!l->began || l->changed.all || l->changed.kinds & (K(OVERLAY) | K(NODE)))
         declared_read_all(a, in);
+    else
+        for (size_t i = 0; i < l->changed.n; i++)
+            declared_read(a, in, &l->changed.v[i].id);
+    changed_objects_done(&l->changed);
 }
 
 static void intent_read(struct agent *a)
 {
     struct learning *l = a->learning;
-    const struct intent *in = rollback_intent(a);
+    const struct intent *in = intent_in_effect(a);
     const struct object *o;
     void *p;
     for (size_t i = 0; (o = intent_each_on(in, a->node, KIND_OVERLAY, &i));)
@@ -280,7 +276,6 @@ static void intent_read(struct agent *a)
             segment_drop(s);
     }
     ports_read(a, in);
-    l->generation = a->generation;
     l->began = l->links_changed = true;
 }
 
@@ -326,11 +321,21 @@ static void forget_all(struct agent *a)
     l->began = l->busy = false;
 }
 
-void learning_hears(struct agent *a, const struct agent_event *ev)
+static void learning_stop(struct agent *a)
 {
-    if (ev->type == AE_GOSSIP_BEGAN) /* with bindings of its own */
+    forget_all(a);
+    (void)listen_as_needed(a);
+}
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (a->removed)
+        learning_stop(a);
+    else if (d->input == INPUT_GOSSIP) /* the new protocol instance has no bindings */
         forget_all(a);
-    else
+    else if (d->input == INPUT_CONFIG)
+        changed_objects_merge(&a->learning->changed, d);
+    else if (d->input == INPUT_IDLE || d->all)
         a->learning->links_changed = true;
 }
 
@@ -383,7 +388,7 @@ static void changes_work(struct agent *a)
         struct segment *s = map_get(&a->learning->segments, x.overlay.b, sizeof(x.overlay.b));
         if (!s)
             continue;
-        a->learning->news |= x.duplicate || s->duplicates > 0;
+        health_changed_if(a, x.duplicate || s->duplicates > 0);
         local_binding_changed(s, &x);
         entries_binding_changed(s, &x);
     }
@@ -391,19 +396,15 @@ static void changes_work(struct agent *a)
 
 static bool may_work(const struct agent *a)
 {
-    return a->opt.learning && a->gossip && a->founded && !a->removed && !a->stopping &&
-           agent_is_restored(a);
+    return a->opt.learning && a->gossip && agent_is_restored(a);
 }
 
-bool learning_work(struct agent *a)
+static bool learning_work(struct agent *a)
 {
     struct learning *l = a->learning;
-    if (!may_work(a)) {
-        forget_all(a);
-        (void)listen_as_needed(a);
+    if (!may_work(a))
         return false;
-    }
-    if (!l->began || l->generation != a->generation)
+    if (!l->began || changed_objects_any(&l->changed))
         intent_read(a);
     if (l->links_changed)
         links_read(a);
@@ -418,12 +419,12 @@ bool learning_work(struct agent *a)
     return false;
 }
 
-time_ms learning_deadline(const struct agent *a)
+static time_ms learning_deadline(const struct agent *a)
 {
     const struct learning *l = a->learning;
     if (!may_work(a))
-        return l->listening ? agent_now(a) : TIME_NEVER;
-    if (!l->began || l->generation != a->generation || l->links_changed)
+        return TIME_NEVER;
+    if (!l->began || changed_objects_any(&l->changed) || l->links_changed)
         return agent_now(a);
     if (!l->listening)
         return l->at;
@@ -433,10 +434,11 @@ time_ms learning_deadline(const struct agent *a)
     return frames < l->at ? frames : l->at;
 }
 
-void learning_done(struct agent *a)
+static void learning_done(struct agent *a)
 {
     struct learning *l = a->learning;
     forget_all(a);
+    changed_objects_done(&l->changed);
     map_done(&l->segments);
     map_done(&l->by_device);
     map_done(&l->ports);
@@ -445,3 +447,19 @@ void learning_done(struct agent *a)
     free(l->early.v);
     free(l->obsolete.v);
 }
+
+const struct component learning_component = {
+    .state_bytes = sizeof(struct learning),
+    .init = learning_init,
+    .stop = learning_stop,
+    .done = learning_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = learning_work,
+    .deadline = learning_deadline,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_KERNEL | INPUT_IDLE,
+    .changed = on_change,
+    .faults = learning_judge,
+    .fault_rank = RANK_SERVICE,
+    .metrics = learning_metrics,
+    .sample = learning_sample,
+};

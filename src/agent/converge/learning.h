@@ -17,16 +17,6 @@
 enum { LEARNING_PORT_MACS_MAX = 1024, LEARNING_PORT_IPS_MAX = 2048, LEARNING_IPS_SHOWN = 8 };
 enum { LEARNING_GUARDED_IPS_MAX = 16 }; /* beside the port's own and its shared ones */
 
-void learning_make(struct agent *a);
-void learning_hears(struct agent *a, const struct agent_event *ev);
-/* One bounded slice. Always false, so that a flood of frames cannot starve the agent's other parts:
- * the deadline says when more is due. */
-bool learning_work(struct agent *a);
-time_ms learning_deadline(const struct agent *a);
-void learning_done(struct agent *a);
-
-/* For health.c. true: there is news. */
-bool learning_look(struct agent *a);
 void learning_judge(struct agent *a);
 
 struct learning_status {
@@ -35,7 +25,6 @@ struct learning_status {
     size_t full_ports;
     uint64_t rejected; /* entries, since the start */
 };
-bool learning_each(const struct agent *a, size_t *cursor, struct learning_status *ret);
 /* `learning` of an overlay's `live` (docs/api.md), the caller's; NULL: it has none here. */
 struct value *learning_value(const struct agent *a, const object_id *overlay);
 /* The lowest IP addresses of a MAC address on a bridge, the caller's; NULL: none is known. */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/pause.h"
+#include "agent/converge/health.h"
 #include "base/mem.h"
 
 enum {
@@ -61,7 +61,7 @@ void backoff_review(struct segment *s)
         segment_schedule(s, &s->sync_at, QUIET_MS);
     } else if (s->disputed[0]) {
         s->disputed[0] = '\0';
-        s->agent->learning->news = true;
+        health_changed(s->agent);
     }
 }
 
@@ -73,7 +73,7 @@ static void note_dispute(struct segment *s, const struct table_entry *e)
         ip_format(&e->ip, s->disputed);
     else
         mac_format(&e->mac, s->disputed);
-    s->agent->learning->news = true;
+    health_changed(s->agent);
 }
 
 bool backoff_permits(struct segment *s, const struct table_entry *e, bool unknown)

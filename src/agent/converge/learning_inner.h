@@ -3,6 +3,7 @@
 #define KAR_AGENT_CONVERGE_LEARNING_INNER_H
 
 #include "agent/converge/learning.h"
+#include "agent/exposition.h"
 #include "agent/learning_wire.h"
 #include "agent/snoop.h"
 #include "intent/guest_port.h"
@@ -105,11 +106,10 @@ struct learning {
     struct map ports;     /* index → struct port */
     struct map declared;  /* port id → struct declared */
     bool listening;
-    bool began, links_changed, news, busy;
-    uint64_t generation; /* of the intent, at the last refresh */
-    uint64_t changed;    /* cursor of changed_objects.h */
-    time_ms at;          /* no timer of a segment is earlier */
-    uint64_t seed;       /* of maps whose keys guests choose */
+    bool began, links_changed, busy;
+    struct changed_objects changed; /* since the intent was last read */
+    time_ms at;                     /* no timer of a segment is earlier */
+    uint64_t seed;                  /* of maps whose keys guests choose */
     struct {
         struct sync_task *v;
         size_t n, cap;
@@ -214,5 +214,7 @@ bool backoff_permits(struct segment *s, const struct table_entry *e, bool unknow
 void backoff_forget(struct segment *s, const struct mac *mac, const struct ip *ip);
 /* After a sync. */
 void backoff_review(struct segment *s);
+extern const struct metric *const learning_metrics[];
+void learning_sample(struct agent *a, struct exposition *x);
 
 #endif

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/health.h"
 #include "base/mem.h"
 
 enum {
@@ -339,7 +340,7 @@ void entries_sync(struct segment *s)
     entries_flush(s->agent);
     backoff_review(s);
     s->failed_syncs = s->error != 0 ? s->failed_syncs + 1 : 0;
-    s->agent->learning->news |= failed_before;
+    health_changed_if(s->agent, failed_before);
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/health.h"
 #include "base/mem.h"
 
 enum {
@@ -110,7 +111,7 @@ static void abandon_if_bare(struct segment *s, struct mac mac)
 
 static void port_set_full(struct port *p, bool full)
 {
-    p->segment->agent->learning->news |= p->full != full;
+    health_changed_if(p->segment->agent, p->full != full);
     p->full = full;
 }
 

@@ -123,13 +123,6 @@ static void judge_dispute(struct agent *a, const struct segment *s, const struct
     health_note(a, &s->overlay, OBJ_DEGRADED, &e);
 }
 
-bool learning_look(struct agent *a)
-{
-    bool news = a->learning->news;
-    a->learning->news = false;
-    return news;
-}
-
 void learning_judge(struct agent *a)
 {
     void *v;
@@ -165,7 +158,7 @@ static bool status_of(const struct agent *a, const object_id *overlay, struct le
     return bindings_status(bindings_of(s), overlay, &ret->bindings);
 }
 
-bool learning_each(const struct agent *a, size_t *cursor, struct learning_status *ret)
+static bool learning_each(const struct agent *a, size_t *cursor, struct learning_status *ret)
 {
     void *s;
     while (map_each(&a->learning->segments, cursor, NULL, NULL, &s))
@@ -242,4 +235,36 @@ int agent_overlay_unfreeze(
     value_set_int(
         *ret, "unfrozen", s ? (int64_t)bindings_thaw(bindings_of(s), &o->id, agent_now(a)) : 0);
     return 0;
+}
+
+METRIC(learning_addresses, gauge, "name type origin",
+    "MAC and IP addresses of an overlay that learns by gossip, of local and of remote guests.");
+METRIC(learning_moves, counter, "name", "Addresses that moved to another node or guest.");
+METRIC(learning_duplicates, gauge, "name", "Addresses that are frozen as duplicates.");
+METRIC(learning_full_ports, gauge, "name", "Ports with more MAC addresses than can be advertised.");
+METRIC(learning_rejected_entries, counter, "name",
+    "Forwarding and neighbour entries that the kernel rejected.");
+const struct metric *const learning_metrics[] = {M_learning_addresses, M_learning_moves,
+    M_learning_duplicates, M_learning_full_ports, M_learning_rejected_entries, NULL};
+
+void learning_sample(struct agent *a, struct exposition *x)
+{
+    struct learning_status s;
+    for (size_t i = 0; learning_each(a, &i, &s);) {
+        const struct object *o = intent_get(a->intent, &s.overlay);
+        const struct binding_count *all = &s.bindings.all, *local = &s.bindings.local;
+        const size_t counts[2][2] = {{local->macs, all->macs}, {local->ips, all->ips}};
+        if (!o)
+            continue;
+        for (size_t ip = 0; ip < 2; ip++) {
+            const char *type = ip ? "ip" : "mac";
+            size_t here = counts[ip][0], remote = counts[ip][1] > here ? counts[ip][1] - here : 0;
+            exposition_add(x, M_learning_addresses, here, LABELS(o->name, type, "local"));
+            exposition_add(x, M_learning_addresses, remote, LABELS(o->name, type, "remote"));
+        }
+        exposition_add(x, M_learning_moves, s.bindings.moves, LABELS(o->name));
+        exposition_add(x, M_learning_duplicates, s.bindings.duplicates, LABELS(o->name));
+        exposition_add(x, M_learning_full_ports, s.full_ports, LABELS(o->name));
+        exposition_add(x, M_learning_rejected_entries, s.rejected, LABELS(o->name));
+    }
 }

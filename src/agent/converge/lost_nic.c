@@ -1,10 +1,11 @@
-/* lost_nic.c: a guest that stops leaves its TAP in place, so a TAP that disappears while it has a
+/* lost_nic.c: ports whose device was recreated while a guest used it. The guest still runs, and is
+ * attached to a device that no longer exists.
+ *
+ * A guest that stops leaves its TAP in place, so a TAP that disappears while it has a
  * carrier was taken from a running guest. A veth also disappears with its container's network
  * namespace; it counts only while that namespace exists.
  *
  * META "lost_nics" keeps the list over a restart of kard, but not over a reboot. */
-#include "agent/converge/lost_nic.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +16,8 @@
 #include "intent/words.h"
 #include "schema/action.h"
 #include "schema/value.h"
+
+enum { LOST_NICS_EACH_MS = 2000 }; /* while a container lacks its veth */
 
 static const char KEY[] = "lost_nics";
 
@@ -30,11 +33,6 @@ struct lost_nics {
     bool loaded;
     time_ms at;
 };
-
-void lost_nics_make(struct agent *a)
-{
-    a->lost_nics = PART_NEW(a, struct lost_nics);
-}
 
 /* --- the record ------------------------------------------------------------------------------- */
 
@@ -92,7 +90,8 @@ static bool has_guest(const struct netlink *l)
 }
 
 /* A device is set down before it is deleted, and a read may fall in between. */
-void lost_nics_kernel(struct agent *a, const struct netstate *before, const struct netstate *after)
+static void lost_nics_kernel(
+    struct agent *a, const struct netstate *before, const struct netstate *after)
 {
     struct lost_nics *l = a->lost_nics;
     for (size_t i = 0; i < before->links.n; i++) {
@@ -123,7 +122,8 @@ static enum verdict_of_port verdict_of(const struct agent *a, const struct lost_
     return l->carrier || l->index == x->index ? PORT_FINE : PORT_LOST;
 }
 
-bool lost_nics_look(struct agent *a)
+/* With the kernel at rest. true: there is news. */
+static bool lost_nics_look(struct agent *a)
 {
     struct lost_nics *l = a->lost_nics;
     size_t kept = 0;
@@ -147,20 +147,15 @@ bool lost_nics_look(struct agent *a)
             l->at = agent_now(a) + LOST_NICS_EACH_MS;
     if (news)
         store(a);
-    return news || (first && l->n > 0);
+    return health_changed_if(a, news || (first && l->n > 0));
 }
 
-bool lost_nics_any(const struct agent *a)
-{
-    return a->lost_nics->n > 0;
-}
-
-time_ms lost_nics_deadline(const struct agent *a)
+static time_ms lost_nics_deadline(const struct agent *a)
 {
     return a->lost_nics->n && converge_at_rest(a) ? a->lost_nics->at : TIME_NEVER;
 }
 
-void lost_nics_judge(struct agent *a)
+static void lost_nics_judge(struct agent *a)
 {
     const struct lost_nics *l = a->lost_nics;
     for (size_t i = 0; i < l->n; i++) {
@@ -178,8 +173,32 @@ void lost_nics_judge(struct agent *a)
     }
 }
 
-void lost_nics_done(struct agent *a)
+static void lost_nics_done(struct agent *a)
 {
     free(a->lost_nics->v);
-    *a->lost_nics = (struct lost_nics){0};
 }
+
+static bool lost_nics_work(struct agent *a)
+{
+    return lost_nics_deadline(a) <= agent_now(a) && lost_nics_look(a);
+}
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_KERNEL)
+        lost_nics_kernel(a, d->before, d->actual);
+    else if (d->all || a->lost_nics->n > 0)
+        lost_nics_look(a);
+}
+
+const struct component lost_nics_component = {
+    .state_bytes = sizeof(struct lost_nics),
+    .done = lost_nics_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = lost_nics_work,
+    .deadline = lost_nics_deadline,
+    .inputs = INPUT_KERNEL | INPUT_LINKS,
+    .changed = on_change,
+    .faults = lost_nics_judge,
+    .fault_rank = RANK_OBJECT,
+};

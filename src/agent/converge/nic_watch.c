@@ -1,5 +1,4 @@
 /* nic_watch.c: tells watchers of interfaces that came, went or changed their link. */
-#include "agent/converge/nic_watch.h"
 
 #include "agent/state.h"
 #include "netcfg/host/nic.h"
@@ -15,8 +14,9 @@ static bool nic_up(const struct netlink *l)
     return l && netlink_has(l, NA_UP) && l->attr[NA_UP].u && l->carrier;
 }
 
-void watch_nics(struct agent *a, const struct netstate *before, const struct netstate *after)
+static void on_change(struct agent *a, const struct delta *d)
 {
+    const struct netstate *before = d->before, *after = d->actual;
     if (!watch_wants_nics(a))
         return;
     for (size_t i = 0; i < after->links.n; i++) {
@@ -30,3 +30,8 @@ void watch_nics(struct agent *a, const struct netstate *before, const struct net
             watch_nic(a, was->name, "gone", false);
     }
 }
+
+const struct component nic_watch_component = {
+    .inputs = INPUT_KERNEL,
+    .changed = on_change,
+};

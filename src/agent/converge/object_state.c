@@ -2,14 +2,12 @@
  * what is seen of it at work. */
 #include "agent/converge/object_state.h"
 
-#include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
-#include "agent/converge/rollback.h"
-#include "agent/converge/vale.h"
 #include "agent/state.h"
 #include "intent/port_address.h"
 #include "intent/vale.h"
+#include "intent/words.h"
 #include "rules/admission.h"
 
 /* Better first: the worst of several is what a reader must see. */
@@ -60,11 +58,21 @@ static time_ms changed_at(const struct agent *a, const struct object *o)
     return entry ? hlc_wall(entry->revs[0]->hlc) : 0;
 }
 
-/* A port on several nodes whose hypervisor has no interface here: its fast switch has no state. */
-static bool lacks_interface(const struct agent *a, const struct object *o)
+static bool override_state(const struct agent *a, const object_id *id, struct object_status *s)
 {
-    return vale_named_by(o) && vale_port_is(o, "existing") && !nodes_is_local(&o->nodes) &&
-           !netstate_link(converge_last_actual(a), o->name);
+    FOR_COMPONENTS (a, c, override_state)
+        if (c->override_state(a, id, &s->state, &s->reason, &s->since))
+            return true;
+    return false;
+}
+
+static bool back_end_state(
+    const struct agent *a, const struct object *o, struct object_status *s, time_ms *since)
+{
+    FOR_COMPONENTS (a, c, back_end_state)
+        if (c->back_end_state(a, o, &s->state, &s->reason, since))
+            return true;
+    return false;
 }
 
 /* Reconcile knows the verdict too, through the notes of rendering, and whether what lost still runs
@@ -74,13 +82,13 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     *ret = (struct object_status){
         .state = OBJ_PENDING, .since = changed_at(a, o), .since_mono = TIME_NEVER};
     time_ms since = 0;
-    if (rollback_status(a, &o->id, &ret->state, &ret->reason, &ret->since))
+    if (override_state(a, &o->id, ret))
         return;
     if (!schema_kinds[o->kind].is_managed)
         ret->state = converge_state(a, &o->id, &ret->reason, &since);
     const struct verdict *v = admission_verdict(a->verdicts, &o->id);
-    if (!v && (ret->state == OBJ_ACTIVE ? !lacks_interface(a, o) : ret->state == OBJ_PENDING))
-        vale_state_of(a, o, &ret->state, &ret->reason, &since);
+    if (!v && (ret->state == OBJ_ACTIVE || ret->state == OBJ_PENDING))
+        (void)back_end_state(a, o, ret, &since);
     bool unplugged = ret->state == OBJ_WAITING && ret->reason.code == ERR_NIC_INACTIVE;
     /* Made as it is wanted; whether it also works is another matter. */
     if (ret->state == OBJ_ACTIVE || unplugged)
@@ -106,6 +114,44 @@ void object_status(struct agent *a, const struct object *o, struct object_status
 
 bool agent_is_converged(const struct agent *a)
 {
-    return !a->founded ||
-           (converge_is_converged(a) && !a->baseline->on_trial && !a->baseline->rolled_back);
+    return !a->founded || (converge_is_converged(a) && !components_report(a, COND_UNCONVERGED));
 }
+
+void object_state_announce(
+    struct agent *a, const struct object *o, enum object_state state, const struct err *reason)
+{
+    struct object_status overridden;
+    if (override_state(a, &o->id, &overridden)) {
+        state = overridden.state;
+        reason = &overridden.reason;
+    }
+    if (state == OBJ_FAILED || state == OBJ_CONTESTED || state == OBJ_BLOCKED)
+        agent_log(a, LOG_WARN, "%s is %s: %s (%s)", TITLE_OF(o), object_state_text(state),
+            reason ? reason->what : "", reason ? reason->why : "");
+    watch_object(a, o, object_state_text(state), reason);
+    components_notify(a, (struct delta){INPUT_OBJECT_STATE,
+                             .objects = &(struct changed_object){o->id, o->kind, .here = true},
+                             .objects_n = 1, .object = o, .state = state, .reason = reason});
+}
+
+void object_status_announce(struct agent *a, const struct object *o)
+{
+    struct object_status s;
+    object_status(a, o, &s);
+    object_state_announce(a, o, s.state, s.reason.what[0] ? &s.reason : NULL);
+}
+
+/* An object with a back end is not active before that has it, too. */
+static void on_change(struct agent *a, const struct delta *d)
+{
+    struct object_status s = {.state = d->state};
+    if (d->state == OBJ_ACTIVE && back_end_state(a, d->object, &s, &s.since_mono))
+        object_status_announce(a, d->object);
+    else
+        object_state_announce(a, d->object, d->state, d->reason);
+}
+
+const struct component object_states_component = {
+    .inputs = INPUT_RECONCILED,
+    .changed = on_change,
+};

@@ -17,5 +17,10 @@ void object_status(struct agent *a, const struct object *o, struct object_status
 bool object_state_is_settled(enum object_state s); /* neither pending nor applying */
 /* > 0: a is worse than b. */
 int object_state_cmp(enum object_state x, enum object_state y);
+/* Tells the log, the watchers and the components of a new state. `reason` may be NULL. */
+void object_state_announce(
+    struct agent *a, const struct object *o, enum object_state state, const struct err *reason);
+/* The same with the result of object_status. */
+void object_status_announce(struct agent *a, const struct object *o);
 
 #endif

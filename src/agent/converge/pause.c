@@ -8,13 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/baseline.h"
-#include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
-#include "agent/converge/kept.h"
-#include "agent/converge/recovery.h"
 #include "agent/converge/remedies.h"
-#include "agent/converge/tunnel_pair.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "schema/action.h"
@@ -28,7 +23,7 @@ time_ms pause_until(const struct agent *a, const struct object *node)
     const char *text = node ? value_get_text(node->spec, UNTIL) : NULL;
     time_ms until;
     if (!text || time_wall_parse(text, &until) < 0 || until <= agent_wall(a) ||
-        (until == a->pause_cut && strcmp(node->name, a->node) == 0))
+        (until == a->pause->cut && strcmp(node->name, a->node) == 0))
         return 0;
     return until;
 }
@@ -102,7 +97,7 @@ static const char BOOT[] = "boot";
  * boot id, since kard may be started more than once before its node object says so. */
 void agent_pause_put(const struct agent *a, struct store_batch *b)
 {
-    char *text = mem_printf("%s %lld", agent_boot(a), (long long)a->pause_cut);
+    char *text = mem_printf("%s %lld", agent_boot(a), (long long)a->pause->cut);
     meta_put(b, BOOT, text, strlen(text));
     free(text);
 }
@@ -126,10 +121,10 @@ int agent_pause_load(struct agent *a, struct err *e)
     size_t n = strcspn(was, " ");
     bool same = n == strlen(boot) && memcmp(was, boot, n) == 0;
     const struct object *self = intent_node(a->intent, a->node);
-    a->baseline->booted_paused = !same && self && value_get(self->spec, UNTIL);
+    a->pause->rebooted = !same && self && value_get(self->spec, UNTIL);
     if (same)
-        a->pause_cut = was[n] ? strtoll(was + n, NULL, 10) : 0;
-    else if ((a->pause_cut = pause_until(a, self)) != 0)
+        a->pause->cut = was[n] ? strtoll(was + n, NULL, 10) : 0;
+    else if ((a->pause->cut = pause_until(a, self)) != 0)
         agent_log(a, LOG_NOTE, "the host has rebooted, which ends the pause");
     if (r == -ERR_NOT_FOUND || (r == 0 && !same)) {
         struct store_batch batch = {0};
@@ -143,69 +138,86 @@ int agent_pause_load(struct agent *a, struct err *e)
 
 /* --- this node -------------------------------------------------------------------------------- */
 
-const struct err *agent_paused(const struct agent *a)
-{
-    return a->pause.reason.code ? &a->pause.reason : NULL;
-}
-
 void agent_pause_look(struct agent *a)
 {
     const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->identity.self)) : NULL;
-    struct pause was = a->pause;
+    struct pause was = *a->pause;
     struct err_text text;
-    a->pause = (struct pause){.until = pause_until(a, o)};
-    if (a->pause.until)
-        reason_of(a, o, a->pause.until, &a->pause.reason);
+    a->pause->until = pause_until(a, o);
+    a->pause->reason = (struct err){0};
+    if (a->pause->until)
+        reason_of(a, o, a->pause->until, &a->pause->reason);
     else if (o && intent_node(a->intent, o->name) != o) /* it would create the other's objects */
-        err_set(&a->pause.reason, ERR_NAME_TAKEN, what("another node is also named %s", o->name),
+        err_set(&a->pause->reason, ERR_NAME_TAKEN, what("another node is also named %s", o->name),
             why("the other node joined first, so this node leaves its kernel unchanged"),
             offer(
                 fix("rename this node"), action_param(action_call("rename-namesake", "node.rename",
                                                           "name", ID_TEXT(&a->identity.self)),
                                              "to", action_input("NEW-NAME"))));
-    else if (!kept_pauses(a, &a->pause.reason))
-        recovery_pauses(a, &a->pause.reason);
-    if (a->pause.until == was.until && strcmp(a->pause.reason.what, was.reason.what) == 0 &&
-        strcmp(a->pause.reason.fix.text, was.reason.fix.text) == 0)
+    FOR_COMPONENTS (a, c, pauses)
+        if (agent_paused(a) || c->pauses(a, &a->pause->reason))
+            break;
+    if (a->pause->until == was.until && strcmp(a->pause->reason.what, was.reason.what) == 0 &&
+        strcmp(a->pause->reason.fix.text, was.reason.fix.text) == 0)
         return;
-    if (a->pause.until && a->pause.until != was.until) {
+    if (a->pause->until && a->pause->until != was.until) {
         const char *by = value_get_text(o->spec, BY);
         agent_log(a, LOG_NOTE, "paused until %s by %s: the kernel is left unchanged",
-            until_text(a, a->pause.until, &text), by ? by : "?");
-    } else if (!agent_paused(a)) {
-        if (was.until)
-            agent_log(a, LOG_NOTE, "the pause has ended; applying the waiting changes");
-        a->tunnel_pairs->at = agent_now(a); /* the other ends of tunnels are asked again */
+            until_text(a, a->pause->until, &text), by ? by : "?");
+    } else if (was.until && !agent_paused(a)) {
+        agent_log(a, LOG_NOTE, "the pause has ended; applying the waiting changes");
     }
     converge_feed(a, &(struct reconcile_event){.type = RE_PAUSE, .reason = agent_paused(a)});
 }
 
-bool agent_pause_work(struct agent *a)
+static time_ms agent_pause_deadline(const struct agent *a)
 {
-    if (!a->pause.until || agent_pause_deadline(a) > agent_now(a))
+    if (!a->pause->until)
+        return TIME_NEVER;
+    time_ms left = a->pause->until - agent_wall(a), at = agent_now(a) + (left > 0 ? left : 0);
+    return at < a->pause->check_at ? at : a->pause->check_at;
+}
+
+static bool agent_pause_work(struct agent *a)
+{
+    if (!a->pause->until || agent_pause_deadline(a) > agent_now(a))
         return false;
-    a->pause_at = agent_now(a) + PAUSE_LOOK_MS;
+    a->pause->check_at = agent_now(a) + PAUSE_LOOK_MS;
     agent_pause_look(a);
     return true;
 }
 
-time_ms agent_pause_deadline(const struct agent *a)
-{
-    if (!a->pause.until || a->stopping)
-        return TIME_NEVER;
-    time_ms left = a->pause.until - agent_wall(a), at = agent_now(a) + (left > 0 ? left : 0);
-    return at < a->pause_at ? at : a->pause_at;
-}
-
-void agent_pause_check(const struct agent *a, struct checks *l)
+static void agent_pause_check(const struct agent *a, struct checks *l)
 {
     const struct object *o = a->founded ? intent_node(a->intent, ID_TEXT(&a->identity.self)) : NULL;
     const char *by = o ? value_get_text(o->spec, BY) : NULL;
-    struct err restored;
-    if (recovery_explain(a, &restored))
-        checks_add_err(l, "restored", CHECK_WARN, &restored);
-    if (a->pause.until)
-        checks_add(l, "paused", CHECK_WARN, what("%s by %s", a->pause.reason.what, by ? by : "?"),
+    if (a->pause->until)
+        checks_add(l, "paused", CHECK_WARN, what("%s by %s", a->pause->reason.what, by ? by : "?"),
             why("during a pause, drift is not repaired and changes are not applied"),
-            &a->pause.reason.fix);
+            &a->pause->reason.fix);
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->all)
+        agent_pause_look(a);
+}
+
+METRIC(reconcile_paused, gauge, "", "Whether this node is paused.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    exposition_add(x, M_reconcile_paused, a->pause->until != 0, NULL);
+}
+
+const struct component pause_component = {
+    .state_bytes = sizeof(struct pause),
+    .runs = RUNS_UNTIL_STOP,
+    .work = agent_pause_work,
+    .deadline = agent_pause_deadline,
+    .inputs = INPUT_CONFIG,
+    .changed = on_change,
+    .doctor = agent_pause_check,
+    .metrics = METRIC_LIST(M_reconcile_paused),
+    .sample = sample,
+};

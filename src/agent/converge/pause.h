@@ -35,13 +35,7 @@ void pause_put(const struct agent *a, struct value *spec, int64_t for_s, const c
 int agent_pause_load(struct agent *a, struct err *e);
 /* Which start of the machine this is, for the next start of kard. */
 void agent_pause_put(const struct agent *a, struct store_batch *b);
-/* Why this node changes nothing in its kernel; NULL: it does. */
-const struct err *agent_paused(const struct agent *a);
 /* The intent moved, or time went on: begins or ends it. */
 void agent_pause_look(struct agent *a);
-/* The same when it is due. false: it was not. */
-bool agent_pause_work(struct agent *a);
-time_ms agent_pause_deadline(const struct agent *a);
-void agent_pause_check(const struct agent *a, struct checks *l);
 
 #endif

@@ -30,11 +30,6 @@ struct incoming_preflights {
     bool moved; /* there may be something new to try */
 };
 
-void incoming_preflight_make(struct agent *a)
-{
-    a->incoming_preflights = PART_NEW(a, struct incoming_preflights);
-}
-
 size_t incoming_preflights_refused(const struct agent *a)
 {
     return a->incoming_preflights->refused;
@@ -123,10 +118,9 @@ void incoming_preflight_start(struct agent *a)
             preflight_set(a, &o->id, &intent_entry(a->intent, &o->id)->revs[0]->rev, NULL);
 }
 
-void incoming_preflight_done(struct agent *a)
+static void incoming_preflight_done(struct agent *a)
 {
     map_done_with(&a->incoming_preflights->by_object, preflight_free);
-    *a->incoming_preflights = (struct incoming_preflights){0};
 }
 
 void incoming_preflight_passed(struct agent *a, const struct change *c)
@@ -158,12 +152,6 @@ static void forget_gone(struct agent *a)
         map_remove(&a->incoming_preflights->by_object, id.b, sizeof(id.b));
         preflight_free(t);
     }
-}
-
-void incoming_preflight_changed(struct agent *a)
-{
-    a->incoming_preflights->moved = true;
-    forget_gone(a);
 }
 
 const struct err *incoming_preflight_refusal(const struct agent *a, const struct object *o)
@@ -267,3 +255,17 @@ void incoming_preflight_scope(struct agent *a, const struct intent *part,
         preflight_set(a, &due.v[i].object->id, &due.v[i].rev, NULL);
     free(due.v);
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    (void)d;
+    a->incoming_preflights->moved = true;
+    forget_gone(a);
+}
+
+const struct component incoming_preflights_component = {
+    .state_bytes = sizeof(struct incoming_preflights),
+    .done = incoming_preflight_done,
+    .inputs = INPUT_CONFIG,
+    .changed = on_change,
+};

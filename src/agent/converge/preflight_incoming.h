@@ -19,14 +19,10 @@ struct change;
 struct netstate;
 struct object;
 
-void incoming_preflight_make(struct agent *a);
 /* At a start: what is there has been tried. */
 void incoming_preflight_start(struct agent *a);
-void incoming_preflight_done(struct agent *a);
 /* A change that was validated here as a draft counts now. */
 void incoming_preflight_passed(struct agent *a, const struct change *c);
-/* The intent moved. */
-void incoming_preflight_changed(struct agent *a);
 /* Before a rendering: tries what is new, and what was refused. */
 void incoming_preflight_run(struct agent *a, const struct netstate *actual);
 /* The same of a part of the intent, with its verdicts, that a small change reached. */

@@ -12,6 +12,7 @@
 
 #include "agent/converge/arrivals.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/peer_status.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/vale.h"
 #include "agent/frames.h"
@@ -25,7 +26,6 @@ enum {
     PROBE_MISSES_MAX = 3, /* a busy guest may miss a round */
     KEY_CHARS = 12,       /* of an object ID in the published status */
     FACT_PORTS_MAX = 512, /* 6 KiB */
-    FACT_HEAD_BYTES = 48,
 };
 
 struct watched { /* a port of this node that spans nodes */
@@ -65,16 +65,14 @@ bool port_spans_nodes(const struct object *o)
     return o->kind == KIND_PORT && !nodes_is_local(&o->nodes);
 }
 
-void presence_make(struct agent *a)
+static void presence_init(struct agent *a)
 {
-    a->presences = PART_NEW(a, struct presences);
     a->presences->probe_at = TIME_NEVER;
 }
 
-void presence_done(struct agent *a)
+static void presence_done(struct agent *a)
 {
     map_done_with(&a->presences->ports, free);
-    *a->presences = (struct presences){.probe_at = TIME_NEVER};
 }
 
 /* --- this node -------------------------------------------------------------------------------- */
@@ -151,7 +149,7 @@ static struct value *keys_value(const struct presences *all, enum presence p, si
     return v;
 }
 
-struct value *presence_fact(const struct agent *a)
+static struct value *presence_fact(const struct agent *a)
 {
     const struct presences *all = a->presences;
     size_t room = FACT_PORTS_MAX;
@@ -163,12 +161,6 @@ struct value *presence_fact(const struct agent *a)
     value_set(v, texts[PRESENCE_RUNNING], keys_value(all, PRESENCE_RUNNING, &room));
     value_set(v, texts[PRESENCE_STANDBY], keys_value(all, PRESENCE_STANDBY, &room));
     return v;
-}
-
-size_t presence_fact_bytes(const struct agent *a)
-{
-    size_t n = a->presences->attached;
-    return n ? FACT_HEAD_BYTES + KEY_CHARS * (n < FACT_PORTS_MAX ? n : FACT_PORTS_MAX) : 0;
 }
 
 /* --- any node --------------------------------------------------------------------------------- */
@@ -283,12 +275,7 @@ static void probe(struct agent *a)
 
 /* --- work ------------------------------------------------------------------------------------- */
 
-void presence_touch(struct agent *a)
-{
-    a->presences->all_stale = true;
-}
-
-void presence_refresh(struct agent *a)
+static void presence_refresh(struct agent *a)
 {
     a->presences->stale |= a->presences->ports.n > 0;
 }
@@ -300,7 +287,7 @@ static const struct object *watched_port(const struct agent *a, const object_id 
     return o && port_spans_nodes(o) && intent_on_node(a->intent, o, a->node) ? o : NULL;
 }
 
-void presence_touch_object(struct agent *a, const object_id *id)
+static void presence_touch_object(struct agent *a, const object_id *id)
 {
     struct map *ports = &a->presences->ports;
     if (!map_get(ports, id->b, ID_BYTES) && watched_port(a, id)) {
@@ -335,20 +322,13 @@ static void look(struct agent *a)
             free(map_remove(&all->ports, w->port.b, ID_BYTES));
     }
     if (news)
-        agent_fact_again(a);
+        status_publish(a);
 }
 
-static bool is_active(const struct agent *a)
-{
-    return a->founded && !a->removed && !a->stopping;
-}
-
-bool presence_work(struct agent *a)
+static bool presence_work(struct agent *a)
 {
     struct presences *all = a->presences;
     const struct object *o;
-    if (!is_active(a))
-        return false;
     for (size_t i = 0; all->all_stale && (o = intent_each_on(a->intent, a->node, KIND_PORT, &i));)
         if (port_spans_nodes(o))
             presence_touch_object(a, &o->id);
@@ -364,7 +344,44 @@ bool presence_work(struct agent *a)
     return true;
 }
 
-time_ms presence_deadline(const struct agent *a)
+static time_ms presence_deadline(const struct agent *a)
 {
-    return is_active(a) ? a->presences->probe_at : TIME_NEVER;
+    return a->presences->probe_at;
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    a->presences->all_stale |= d->all;
+    for (size_t i = 0; i < d->objects_n; i++)
+        if (d->objects[i].here)
+            presence_touch_object(a, &d->objects[i].id);
+    if (d->input == INPUT_PEER_STATUS ? peer_status_changed(d, "guests") : d->objects_n == 0)
+        presence_refresh(a);
+}
+
+METRIC(port_guest_running, gauge, "name",
+    "Whether the guest of a port on several nodes runs on this node.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_PORT, &i));)
+        if (port_spans_nodes(o))
+            exposition_add(x, M_port_guest_running, presence_on(a, o, a->node) == PRESENCE_RUNNING,
+                LABELS(o->name));
+}
+
+const struct component presences_component = {
+    .state_bytes = sizeof(struct presences),
+    .init = presence_init,
+    .done = presence_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = presence_work,
+    .deadline = presence_deadline,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_MEMBER | INPUT_PEER_STATUS | INPUT_OBJECT_STATE |
+              INPUT_BACK_END | INPUT_IDLE,
+    .changed = on_change,
+    .publish = {"guests", presence_fact},
+    .metrics = METRIC_LIST(M_port_guest_running),
+    .sample = sample,
+};

@@ -15,20 +15,6 @@ enum presence { /* ordered by how surely the guest is there */
     PRESENCES
 };
 
-void presence_make(struct agent *a);
-bool presence_work(struct agent *a);
-time_ms presence_deadline(const struct agent *a);
-void presence_done(struct agent *a);
-
-/* Any object may have changed; only this one has; a link, a socket or a node's report has. */
-void presence_touch(struct agent *a);
-void presence_touch_object(struct agent *a, const object_id *id);
-void presence_refresh(struct agent *a);
-
-/* This node's part of its published status, the caller's; NULL: it has no such guest. */
-struct value *presence_fact(const struct agent *a);
-size_t presence_fact_bytes(const struct agent *a);
-
 bool port_spans_nodes(const struct object *o);
 /* Of another node it is known only for a port that spans nodes, and while that node is reached. */
 enum presence presence_on(const struct agent *a, const struct object *port, const char *node);

@@ -1,7 +1,6 @@
-/* protection.c: see converge/protection.h. */
-#include "agent/converge/protection.h"
-
+/* protection.c: reports the nodes whose overlays and switches lack kar's packet filter. */
 #include "agent/members.h"
+#include "agent/state.h"
 #include "api/method.h"
 #include "intent/words.h"
 #include "netcfg/kernel/kernel.h"
@@ -10,7 +9,9 @@ static const char remedy[] = "apt install nftables && systemctl restart kard";
 static const char risk[] =
     "any machine can inject packets into overlays, and guests can reach the host";
 
-const char *protection_lacking(const struct agent *a)
+/* Why this node cannot filter although it has overlays or switches; otherwise NULL. Nodes publish
+ * it as `unprotected`. */
+static const char *protection_lacking(const struct agent *a)
 {
     const struct kernel_features *f = a->kernel->ops->features(a->kernel);
     for (int k = 0; a->founded && !f->has[KF_NFTABLES] && k < KIND_COUNT; k++)
@@ -19,7 +20,7 @@ const char *protection_lacking(const struct agent *a)
     return NULL;
 }
 
-struct value *protection_value(const struct agent *a)
+static struct value *protection_value(const struct agent *a)
 {
     struct words names = {0};
     const char *first = NULL;
@@ -43,7 +44,7 @@ struct value *protection_value(const struct agent *a)
     return err_to_value(&e);
 }
 
-void protection_checks(const struct agent *a, struct checks *l)
+static void protection_checks(const struct agent *a, struct checks *l)
 {
     const struct kernel_features *f = a->kernel->ops->features(a->kernel);
     bool in_use = protection_lacking(a) != NULL;
@@ -55,3 +56,25 @@ void protection_checks(const struct agent *a, struct checks *l)
             what("overlays and switches %s unprotected", in_use ? "are" : "would be"),
             why("without nftables, %s (%.100s)", risk, f->nftables_error), fix("%s", remedy));
 }
+
+static struct value *protection_publish(const struct agent *a)
+{
+    const char *cause = protection_lacking(a);
+    return cause ? value_text(cause) : NULL;
+}
+
+METRIC(unprotected, gauge, "",
+    "Whether this node has overlays or switches, and no nftables to isolate them.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    exposition_add(x, M_unprotected, protection_lacking(a) != NULL, NULL);
+}
+
+const struct component protection_component = {
+    .publish = {"unprotected", protection_publish},
+    .status = {"unprotected", protection_value},
+    .doctor = protection_checks,
+    .metrics = METRIC_LIST(M_unprotected),
+    .sample = sample,
+};

@@ -21,11 +21,6 @@ struct agent_echoes {
     struct map asked; /* number → struct asker */
 };
 
-void agent_echoes_make(struct agent *a)
-{
-    a->echoes = PART_NEW(a, struct agent_echoes);
-}
-
 uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn heard, void *ctx)
 {
     if (!a->opt.echo || a->echoes->asked.n >= ECHO_ASKED_MAX)
@@ -61,10 +56,9 @@ void agent_echoed(struct agent *a, uint64_t number, const struct echo_answer *an
     was.heard(was.ctx, answer);
 }
 
-void agent_echoes_done(struct agent *a)
+static void agent_echoes_done(struct agent *a)
 {
     map_done_with(&a->echoes->asked, free);
-    a->echoes->asked = MAP_INIT;
 }
 
 /* --- far ends --------------------------------------------------------------------------------- */
@@ -168,3 +162,9 @@ void far_check_forget(struct far_check *c)
         echo_forget(c->agent, c->v[i].number);
     far_check_free(c);
 }
+
+const struct component echoes_component = {
+    .state_bytes = sizeof(struct agent_echoes),
+    .done = agent_echoes_done,
+    .survives_leave = true,
+};

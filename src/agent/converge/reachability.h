@@ -33,7 +33,4 @@ struct far_check *far_check_start(struct agent *a, const struct intent *after, c
 /* Nobody waits any more; done is not called. */
 void far_check_forget(struct far_check *c);
 
-void agent_echoes_make(struct agent *a);
-void agent_echoes_done(struct agent *a);
-
 #endif

@@ -3,7 +3,6 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
-#include "agent/converge/incremental.h"
 #include "netcfg/host/adopt.h"
 
 /* A link without attributes is one that must stay as it is (plan.h). */

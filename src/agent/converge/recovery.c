@@ -7,14 +7,12 @@
 #include "agent/catch_up.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/incremental.h"
 #include "agent/converge/kept.h"
 #include "agent/converge/remedies.h"
-#include "agent/converge/vale.h"
-#include "agent/converge/vni_reuse.h"
 #include "agent/members.h"
 #include "agent/stream.h"
 #include "schema/action.h"
+#include "schema/err_value.h"
 
 enum { LOOK_MS = 100 };
 
@@ -25,12 +23,7 @@ struct recovery {
     time_ms look_at;
 };
 
-void recovery_make(struct agent *a)
-{
-    a->recovery = PART_NEW(a, struct recovery);
-}
-
-int recovery_load(struct agent *a, struct err *e)
+static int recovery_load(struct agent *a, struct err *e)
 {
     struct buf boot = BUF_INIT;
     int r = a->store->ops->get(
@@ -84,13 +77,14 @@ static bool has_unknown_link(const struct agent *a, const struct netstate *s)
     return false;
 }
 
-void recovery_start(struct agent *a, const struct netstate *actual)
+static void recovery_start(struct agent *a, struct startup *s)
 {
+    const struct netstate *actual = s->actual;
     struct recovery *x = a->recovery;
     struct store_batch b = {0};
-    if (!a->founded) {
-        *x = (struct recovery){0};
-    } else if (!is_configured(actual)) {
+    if (!a->founded)
+        return;
+    if (!is_configured(actual)) {
         if (x->marked && agent_boot(a)[0])
             meta_put(&b, META_RESTORED, agent_boot(a), strlen(agent_boot(a)));
         converge_store_note(a, &b);
@@ -103,6 +97,7 @@ void recovery_start(struct agent *a, const struct netstate *actual)
             "the database may be older than the running network, which is left unchanged until "
             "this node has caught up");
     }
+    s->skip_undo |= recovery_is_waiting(a);
 }
 
 void recovery_join(struct agent *a, bool caught_up)
@@ -124,14 +119,8 @@ static bool has_caught_up(struct agent *a)
 
 static bool matches_kernel(const struct agent *a)
 {
-    if (!converge_at_rest(a) || converge_pending(a)->n > 0 || vale_is_busy(a) ||
-        confirmations_defer_rendering(a))
-        return false;
-    struct value *differences = value_list();
-    vale_drift(a, differences);
-    bool matches = differences->n == 0;
-    value_free(differences);
-    return matches;
+    return converge_at_rest(a) && converge_pending(a)->n == 0 &&
+           !confirmations_defer_rendering(a) && !components_report(a, COND_BACK_END_DIFFERS);
 }
 
 static void end_wait(struct agent *a)
@@ -139,11 +128,10 @@ static void end_wait(struct agent *a)
     if (a->recovery->waits == WAITS_NOT)
         return;
     a->recovery->waits = WAITS_NOT;
-    incremental_invalidate(a, FULL_RECOVERY);
-    agent_intent_changed(a);
+    converge_reconfigure(a, FULL_RECOVERY);
 }
 
-static void finish(struct agent *a)
+void recovery_finish(struct agent *a)
 {
     struct store_batch b = {0};
     if (a->recovery->marked)
@@ -153,40 +141,26 @@ static void finish(struct agent *a)
     end_wait(a);
 }
 
-bool recovery_work(struct agent *a)
+static bool recovery_work(struct agent *a)
 {
     struct recovery *x = a->recovery;
-    if ((!x->marked && !recovery_is_waiting(a)) || !a->founded || a->stopping ||
-        x->look_at > agent_now(a))
+    if ((!x->marked && !recovery_is_waiting(a)) || x->look_at > agent_now(a))
         return false;
     x->look_at = agent_now(a) + LOOK_MS;
     if (has_caught_up(a) || (x->waits == WAITS_NOT && members_count(a->members) <= 1))
-        finish(a);
+        recovery_finish(a);
     else if (x->waits == WAITS_RESTORED && matches_kernel(a))
         end_wait(a);
     return true;
 }
 
-time_ms recovery_deadline(const struct agent *a)
+static time_ms recovery_deadline(const struct agent *a)
 {
-    return recovery_is_waiting(a) && !a->stopping ? a->recovery->look_at : TIME_NEVER;
+    return recovery_is_waiting(a) ? a->recovery->look_at : TIME_NEVER;
 }
 
-int agent_accept_restore(void *ctx, struct value **ret, struct err *e)
-{
-    struct agent *a = ctx;
-    int r = agent_is_member(a, e);
-    if (r < 0)
-        return r;
-    *ret = value_map();
-    bool tunnels_waited = vni_reuse_accept_restore(a);
-    value_set_bool(
-        *ret, "accepted", recovery_is_waiting(a) || a->recovery->marked || tunnels_waited);
-    finish(a);
-    return 0;
-}
-
-bool recovery_explain(const struct agent *a, struct err *ret_reason)
+/* The same for a restored database only. */
+static bool recovery_explain(const struct agent *a, struct err *ret_reason)
 {
     if (!recovery_is_waiting(a) || a->recovery->waits != WAITS_RESTORED)
         return false;
@@ -202,10 +176,44 @@ bool recovery_explain(const struct agent *a, struct err *ret_reason)
     return true;
 }
 
-bool recovery_pauses(const struct agent *a, struct err *ret_reason)
+static bool recovery_pauses(const struct agent *a, struct err *ret_reason)
 {
     if (recovery_is_waiting(a) && !recovery_explain(a, ret_reason))
         err_set(ret_reason, ERR_BUSY, what("this node is catching up with the cluster"), NULL,
             offer(fix("wait until this node has caught up"), remedy_status()));
     return recovery_is_waiting(a);
 }
+
+static struct value *recovery_value(const struct agent *a)
+{
+    struct err e;
+    return recovery_explain(a, &e) ? err_to_value(&e) : NULL;
+}
+
+static void recovery_checks(const struct agent *a, struct checks *l)
+{
+    struct err e;
+    if (recovery_explain(a, &e))
+        checks_add_err(l, "restored", CHECK_WARN, &e);
+}
+
+METRIC(awaiting_sync, gauge, "", "1 while a restored or joining node leaves its kernel unchanged.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    exposition_add(x, M_awaiting_sync, recovery_is_waiting(a), NULL);
+}
+
+const struct component recovery_component = {
+    .state_bytes = sizeof(struct recovery),
+    .load = recovery_load,
+    .start = recovery_start,
+    .runs = RUNS_PAUSED | RUNS_REMOVED,
+    .work = recovery_work,
+    .deadline = recovery_deadline,
+    .pauses = recovery_pauses,
+    .status = {"restored", recovery_value},
+    .doctor = recovery_checks,
+    .metrics = METRIC_LIST(M_awaiting_sync),
+    .sample = sample,
+};

@@ -8,23 +8,13 @@
 
 #include "agent/state.h"
 
-void recovery_make(struct agent *a);
-/* Before other parts are loaded: sets agent_options.restored if karctl restore has run. */
-int recovery_load(struct agent *a, struct err *e);
-void recovery_start(struct agent *a, const struct netstate *actual);
 /* The node was admitted, or has caught up after that. */
 void recovery_join(struct agent *a, bool caught_up);
-bool recovery_work(struct agent *a);
-time_ms recovery_deadline(const struct agent *a);
 
 /* Whether the node has not caught up since karctl restore. */
 bool recovery_is_marked(const struct agent *a);
 bool recovery_is_waiting(const struct agent *a);
-/* Whether the kernel has to stay as it is, and why. */
-bool recovery_pauses(const struct agent *a, struct err *ret_reason);
-/* The same for a restored database only. */
-bool recovery_explain(const struct agent *a, struct err *ret_reason);
-/* The method host.accept_restore. */
-int agent_accept_restore(void *ctx, struct value **ret, struct err *e);
+/* Treats the database as current from now on. */
+void recovery_finish(struct agent *a);
 
 #endif

@@ -15,21 +15,6 @@ struct repair_log {
     size_t drifts_put; /* how many of them were given to the store */
 };
 
-void repair_log_make(struct agent *a)
-{
-    a->repair_log = PART_NEW(a, struct repair_log);
-}
-
-void repair_log_forget(struct agent *a)
-{
-    memset(a->repair_log, 0, sizeof(*a->repair_log));
-}
-
-size_t repair_log_count(const struct agent *a)
-{
-    return a->repair_log->drifts_n;
-}
-
 static void copy_text(char *ret, size_t bytes, const struct value *v, const char *key)
 {
     const char *text = value_get_text(v, key);
@@ -57,7 +42,7 @@ static bool repair_read(void *ctx, const void *key, size_t key_n, const void *va
     return true;
 }
 
-int repair_log_load(struct agent *a, struct err *e)
+static int repair_log_load(struct agent *a, struct err *e)
 {
     struct repair_log *g = a->repair_log;
     int r = a->store->ops->each(a->store, STORE_META, PREFIX, strlen(PREFIX), repair_read, g, e);
@@ -132,3 +117,25 @@ struct value *repair_log_value(const struct agent *a)
     }
     return list;
 }
+
+void repair_log_store(struct agent *a, const object_id *id, const struct err *reason)
+{
+    struct store_batch b = {0};
+    repair_log_add(a, id, reason);
+    repair_log_put(a, &b);
+    converge_store_note(a, &b);
+}
+
+METRIC(drift_repairs, counter, "", "Changes made outside kar that were repaired.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    exposition_add(x, M_drift_repairs, a->repair_log->drifts_n, NULL);
+}
+
+const struct component repair_log_component = {
+    .state_bytes = sizeof(struct repair_log),
+    .load = repair_log_load,
+    .metrics = METRIC_LIST(M_drift_repairs),
+    .sample = sample,
+};

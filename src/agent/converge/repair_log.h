@@ -6,18 +6,15 @@
 
 #include "agent/state.h"
 
-/* Skips records that it cannot read. */
-int repair_log_load(struct agent *a, struct err *e);
 /* Adds a repair in memory, and tells the log and the watchers. */
 void repair_log_add(struct agent *a, const object_id *id, const struct err *reason);
 /* Whether the object was repaired at this wall time or later, since kard started. */
 bool repair_log_has(const struct agent *a, const object_id *id, time_ms since);
 /* Adds the repairs that are in no batch yet to this one. */
 void repair_log_put(struct agent *a, struct store_batch *b);
-void repair_log_make(struct agent *a);
-void repair_log_forget(struct agent *a);
-size_t repair_log_count(const struct agent *a);
 /* `repaired` of drift.list (docs/api.md); the caller's. */
 struct value *repair_log_value(const struct agent *a);
+/* Adds a repair that no plan has made, and commits it. */
+void repair_log_store(struct agent *a, const object_id *id, const struct err *reason);
 
 #endif

@@ -7,14 +7,14 @@
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/deferral.h"
-#include "agent/converge/incremental.h"
 #include "agent/converge/kept.h"
+#include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
 #include "agent/members.h"
-#include "agent/named.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/encryption.h"
+#include "intent/host_network.h"
 #include "intent/words.h"
 #include "schema/action.h"
 
@@ -41,10 +41,10 @@ static struct value *undo(const struct agent *a, const struct baseline_entry *x)
 /* Shared NIC settings, which the kept ones of this host override. */
 static bool is_overridden(const struct agent *a, const object_id *id, struct err *ret_reason)
 {
-    const struct object *o = a->kept->objects.n && !kept_is_alone(a) ? intent_get(a->intent, id)
-                                                                     : NULL;
+    const struct object *o = a->kept->objects.n && !converge_is_alone(a) ? intent_get(a->intent, id)
+                                                                         : NULL;
     if (!o || schema_kinds[o->kind].is_managed || !intent_on_node(a->intent, o, a->node) ||
-        !intent_get(rollback_intent(a), id) || intent_on_node(rollback_intent(a), o, a->node))
+        !intent_get(intent_in_effect(a), id) || intent_on_node(intent_in_effect(a), o, a->node))
         return false;
     err_set(ret_reason, ERR_IN_USE, what("%s keeps its own settings for %s", a->node, o->name),
         why("they come from its former cluster, and take precedence over shared settings"),
@@ -234,7 +234,8 @@ void rollback_restore(const struct agent *a, const struct intent *in,
         memset(op->rev.b, 0xff, sizeof(op->rev.b));
 }
 
-static struct intent *with_rollbacks(const struct agent *a, const struct intent *in)
+/* `in` with the rollbacks that it does not supersede. A committed change ends those for good. */
+static struct intent *with_rollbacks(struct agent *a, const struct intent *in)
 {
     const struct baseline_entry *x;
     struct intent *out = NULL;
@@ -242,6 +243,10 @@ static struct intent *with_rollbacks(const struct agent *a, const struct intent 
     bool superseded = false;
     if (!a->baseline->rolled_back)
         return NULL;
+    if (in == a->intent) {
+        a->baseline->stale = true;
+        baseline_review(a);
+    }
     struct change *c = change_new();
     for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
         if (x->since != checked)
@@ -255,35 +260,6 @@ static struct intent *with_rollbacks(const struct agent *a, const struct intent 
     }
     change_free(c);
     return out;
-}
-
-struct intent *rollback_apply(const struct agent *a, const struct intent *in)
-{
-    struct intent *back = with_rollbacks(a, in), *kept = kept_apply(a, back ? back : in);
-    if (!kept)
-        return back;
-    intent_free(back);
-    return kept;
-}
-
-bool rollback_differs(const struct agent *a)
-{
-    return a->baseline->rolled_back || a->kept->node;
-}
-
-const struct intent *rollback_intent(const struct agent *a)
-{
-    struct baseline *b = a->baseline;
-    if (b->effective && (b->effective_generation != a->generation || !rollback_differs(a))) {
-        struct intent *stale = b->effective;
-        b->effective = NULL;
-        intent_free(stale);
-    }
-    if (!b->effective) {
-        b->effective = rollback_apply(a, a->intent);
-        b->effective_generation = a->generation;
-    }
-    return b->effective ? b->effective : a->intent;
 }
 
 /* --- transitions ------------------------------------------------------------------------------ */
@@ -319,17 +295,11 @@ static time_ms roll_back(struct agent *a, const char *what_, const char *why_)
     return now;
 }
 
-static void render_all(struct agent *a)
-{
-    incremental_invalidate(a, FULL_ROLLBACK);
-    agent_intent_changed(a);
-}
-
-void rollback_start(struct agent *a)
+/* A trial that did not finish is rolled back. */
+static void rollback_start(struct agent *a, struct startup *s)
 {
     struct baseline_entry *x;
-    intent_free(a->baseline->effective); /* made before the entries were counted */
-    a->baseline->effective = NULL;
+    (void)s;
     baseline_start(a);
     deferral_start(a);
     for (size_t i = 0; a->opt.restored && (x = baseline_each(a, BASELINE_ON_TRIAL, &i));)
@@ -341,14 +311,6 @@ void rollback_start(struct agent *a)
     roll_back(a, "the connectivity check of the change was interrupted",
         "kard or the host stopped before the check had shown that the node is reachable");
     baseline_save(a, false);
-}
-
-void rollback_moved(struct agent *a)
-{
-    if (!rollback_differs(a))
-        return;
-    incremental_invalidate(a, FULL_ROLLBACK);
-    baseline_review(a);
 }
 
 struct object_ids {
@@ -363,10 +325,11 @@ static void announce(struct agent *a, struct object_ids *l, bool even_pending)
     for (size_t i = 0; i < l->n; i++) {
         struct err reason = {0};
         enum object_state s = converge_state(a, &l->v[i], &reason, NULL);
-        if (even_pending || s != OBJ_PENDING)
-            converge_tell_status(a, &l->v[i], s, reason.what[0] ? &reason : NULL);
+        const struct object *o = intent_get(a->intent, &l->v[i]);
+        if (o && (even_pending || s != OBJ_PENDING))
+            object_state_announce(a, o, s, reason.what[0] ? &reason : NULL);
     }
-    agent_fact_touch(a);
+    status_changed(a, NULL);
     free(l->v);
 }
 
@@ -382,13 +345,13 @@ void rollback_decide(struct agent *a, const struct err *lost)
     }
     if (lost) {
         time_ms since = roll_back(a, lost->what, lost->why);
-        a->baseline->verifying = a->pause.reason.code ? 0 : since;
-    } else if (converge_at_rest(a) && !a->pause.reason.code) {
+        a->baseline->verifying = agent_paused(a) ? 0 : since;
+    } else if (converge_at_rest(a) && !agent_paused(a)) {
         baseline_settle(a);
     }
     baseline_save(a, true);
     if (lost)
-        render_all(a);
+        converge_reconfigure(a, FULL_ROLLBACK);
     announce(a, &decided, lost != NULL);
 }
 
@@ -447,7 +410,7 @@ void rollback_end_deferral(struct agent *a)
             apply_again(x, false);
     agent_log(a, LOG_NOTE, "applying the changes that were made during the pause");
     baseline_save(a, true);
-    render_all(a);
+    converge_reconfigure(a, FULL_ROLLBACK);
 }
 
 void rollback_retry(struct agent *a, bool force)
@@ -461,5 +424,31 @@ void rollback_retry(struct agent *a, bool force)
     agent_log(a, LOG_NOTE, "applying %zu rolled-back object%s again%s", n, n == 1 ? "" : "s",
         force ? ", without a connectivity check" : "");
     baseline_save(a, true);
-    render_all(a);
+    converge_reconfigure(a, FULL_ROLLBACK);
 }
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_UNCONVERGED && (a->baseline->on_trial || a->baseline->rolled_back);
+}
+
+METRIC(rolled_back_objects, gauge, "",
+    "Objects whose change this node has rolled back and not applied again.");
+METRIC(rollbacks, counter, "", "Automatic rollbacks of changes that cut this node off.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    exposition_add(
+        x, M_rolled_back_objects, a->baseline->rolled_back - a->baseline->deferred, NULL);
+    exposition_add(x, M_rollbacks, a->baseline->rollbacks, NULL);
+}
+
+const struct component rollback_component = {
+    .start = rollback_start,
+    .reports = reports,
+    .amend = with_rollbacks,
+    .override_state = rollback_status,
+    .publish = {"rolled_back", rollback_removed},
+    .metrics = METRIC_LIST(M_rolled_back_objects, M_rollbacks),
+    .sample = sample,
+};

@@ -7,10 +7,6 @@
 
 enum { ROLLBACK_REMOVED_MAX = 4 }; /* entries in rollback_removed */
 
-/* At the start, before the first rendering: a trial that did not finish is rolled back. */
-void rollback_start(struct agent *a);
-/* The intent moved: ends the rollbacks that it supersedes. */
-void rollback_moved(struct agent *a);
 /* Ends the trial: its objects are rolled back, or accepted if `lost` is NULL. If that sets
  * baseline.verifying, they are `applying` until rollback_verified. */
 void rollback_decide(struct agent *a, const struct err *lost);
@@ -20,13 +16,6 @@ struct baseline_entry;
 /* Adds the operation that gives the object in `in` its baseline version. */
 void rollback_restore(const struct agent *a, const struct intent *in,
     const struct baseline_entry *x, struct change *c);
-/* Whether the kernel follows another intent than the cluster's. */
-bool rollback_differs(const struct agent *a);
-/* `in` with the rollbacks that it does not supersede, and with the objects of converge/kept.h; the
- * caller's. NULL: there are none. */
-struct intent *rollback_apply(const struct agent *a, const struct intent *in);
-/* The intent that this node's kernel follows. Valid until the intent moves. */
-const struct intent *rollback_intent(const struct agent *a);
 
 /* Whether the object is on trial, rolled back or overridden by a kept one; then its state, reason
  * and wall time. */

@@ -4,13 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
 #include "agent/converge/management.h"
-#include "agent/converge/pause.h"
 #include "agent/converge/preflight_incoming.h"
-#include "agent/converge/rollback.h"
 #include "base/mem.h"
 #include "intent/router.h"
 #include "intent/scope.h"
@@ -134,9 +131,9 @@ static enum render_reason node_limit(struct agent *a)
         return FULL_MEMBERSHIP;
     if (agent_paused(a))
         return FULL_PAUSED;
-    if (rollback_differs(a))
+    if (a->amended)
         return FULL_ROLLBACK;
-    if (boot_is_waiting(a))
+    if (components_report(a, COND_AWAITS_MANAGER))
         return FULL_BOOT;
     if (incoming_preflights_refused(a))
         return FULL_NOT_ADMITTED;

@@ -20,11 +20,6 @@
 #include "intent/static_entries.h"
 #include "netcfg/state/tunnels.h"
 
-void tunnels_make(struct agent *a)
-{
-    a->tunnels = PART_NEW(a, struct tunnels);
-}
-
 /* --- which there are -------------------------------------------------------------------------- */
 
 static void tunnel_free(struct tunnel *t)
@@ -159,34 +154,32 @@ static void tunnel_take_out(struct tunnels *l, struct tunnel *t, struct map *ret
 }
 
 /* The tunnels that are to be looked at anew leave the list. */
-static void take_out(struct tunnels *l, const struct map *only, struct map *ret_known)
+static void take_out(struct tunnels *l, const struct delta *d, struct map *ret_known)
 {
-    const void *id;
-    while (!only && l->n)
+    while (d->all && l->n)
         tunnel_take_out(l, l->v[l->n - 1], ret_known);
-    for (size_t i = 0; only && map_each(only, &i, &id, NULL, NULL);) {
-        struct tunnel *t = map_get(&l->by_overlay, id, ID_BYTES);
+    for (size_t i = 0; i < d->objects_n; i++) {
+        struct tunnel *t = map_get(&l->by_overlay, d->objects[i].id.b, ID_BYTES);
         if (t)
             tunnel_take_out(l, t, ret_known);
     }
 }
 
-void tunnels_refresh(struct agent *a, const struct map *only)
+static void on_change(struct agent *a, const struct delta *d)
 {
     struct map known = MAP_INIT;
     const struct object *o;
-    const void *id;
     void *gone;
-    take_out(a->tunnels, only, &known);
-    for (size_t i = 0; a->opt.hello && !only && (o = intent_each(a->intent, KIND_OVERLAY, &i));)
+    take_out(a->tunnels, d, &known);
+    for (size_t i = 0; a->opt.hello && d->all && (o = intent_each(a->intent, KIND_OVERLAY, &i));)
         tunnel_add(a, o, &known);
-    for (size_t i = 0; a->opt.hello && only && map_each(only, &i, &id, NULL, NULL);)
-        if ((o = intent_get(a->intent, id)))
+    for (size_t i = 0; a->opt.hello && i < d->objects_n; i++)
+        if ((o = intent_get(a->intent, &d->objects[i].id)))
             tunnel_add(a, o, &known);
     for (size_t i = 0; map_each(&known, &i, NULL, NULL, &gone);)
         tunnel_free(gone);
     map_done(&known);
-    if (!only)
+    if (d->all)
         far_hosts_sweep(a);
 }
 
@@ -293,12 +286,12 @@ static void hellos_say(struct agent *a)
     post_send(&post);
 }
 
-time_ms tunnels_deadline(const struct agent *a)
+static time_ms tunnels_deadline(const struct agent *a)
 {
     return a->tunnels->n ? a->tunnels->at : TIME_NEVER;
 }
 
-bool tunnels_look(struct agent *a)
+static bool tunnels_look(struct agent *a)
 {
     struct tunnels *l = a->tunnels;
     time_ms now = agent_now(a);
@@ -311,12 +304,12 @@ bool tunnels_look(struct agent *a)
             news |= end_look(l->v[i]->v[k], now);
     hellos_say(a);
     l->at = now + HELLO_LOOK_MS;
-    return news;
+    return health_changed_if(a, news);
 }
 
 /* --- what is wrong ---------------------------------------------------------------------------- */
 
-void tunnels_judge(struct agent *a)
+static void tunnels_judge(struct agent *a)
 {
     for (size_t i = 0; i < a->tunnels->n; i++) {
         const struct tunnel *t = a->tunnels->v[i];
@@ -327,7 +320,7 @@ void tunnels_judge(struct agent *a)
     }
 }
 
-void tunnels_done(struct agent *a)
+static void tunnels_done(struct agent *a)
 {
     struct tunnels *l = a->tunnels;
     for (size_t i = 0; i < l->n; i++)
@@ -339,5 +332,89 @@ void tunnels_done(struct agent *a)
     far_hosts_sweep(a); /* twice: those in use, too */
     far_hosts_sweep(a);
     map_done(&l->hosts);
-    *l = (struct tunnels){0};
 }
+
+static struct value *sends_hellos(const struct agent *a)
+{
+    return a->opt.hello ? value_bool(true) : NULL;
+}
+
+METRIC(tunnel_loss_percent, gauge, "name device",
+    "Highest packet loss from a remote endpoint, over its last 32 keepalives.");
+METRIC(tunnel_round_trip_max_seconds, gauge, "name device",
+    "Highest current round-trip time to a remote endpoint, over the underlay.");
+METRIC(tunnel_path_mtu_bytes, gauge, "name device",
+    "The smallest path MTU, if a path drops the largest packets of the tunnel.");
+METRIC(tunnel_ends_without_handshake, gauge, "name device",
+    "Remote endpoints of an encrypted overlay without a WireGuard handshake in the last 3 "
+    "minutes.");
+METRIC(tunnel_ends, gauge, "name device", "Remote endpoints of an overlay.");
+METRIC(tunnel_ends_unreached, gauge, "name device",
+    "Remote endpoints of an overlay that are unreachable.");
+
+static void read_paths(const struct tunnel *t, const char *const *labels, struct exposition *x)
+{
+    unsigned loss = 0, mtu = 0;
+    int64_t rtt_us = 0;
+    for (size_t i = 0; i < t->n; i++) {
+        const struct tunnel_end *e = t->v[i];
+        if (end_is_drained(e))
+            continue;
+        loss = loss_percent(&e->loss) > loss ? loss_percent(&e->loss) : loss;
+        rtt_us = e->host->rtt_us > rtt_us ? e->host->rtt_us : rtt_us;
+        mtu = e->path_limit && (mtu == 0 || e->path_limit < mtu) ? e->path_limit : mtu;
+    }
+    exposition_add(x, M_tunnel_loss_percent, loss, labels);
+    if (rtt_us)
+        exposition_add(x, M_tunnel_round_trip_max_seconds, ms_rounded_up(rtt_us), labels);
+    if (mtu)
+        exposition_add(x, M_tunnel_path_mtu_bytes, mtu, labels);
+}
+
+static void read_sessions(
+    const struct agent *a, const struct tunnel *t, const char *const *labels, struct exposition *x)
+{
+    uint64_t lacking = 0;
+    for (size_t i = 0; i < t->n; i++)
+        lacking += !encryption_has_session(a, &t->v[i]->node);
+    exposition_add(x, M_tunnel_ends_without_handshake, lacking, labels);
+}
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    for (size_t i = 0; i < a->tunnels->n; i++) {
+        const struct tunnel *t = a->tunnels->v[i];
+        const struct object *o = intent_get(a->intent, &t->overlay);
+        char device[IFNAME_BYTES];
+        uint64_t unreached = 0;
+        if (!o)
+            continue;
+        for (size_t k = 0; k < t->n; k++)
+            unreached += t->v[k]->class != END_WELL && !end_is_drained(t->v[k]);
+        render_overlay_device(&o->id, device);
+        if (overlay_has_device_per_end(o))
+            snprintf(device, sizeof(device), "%.*s", IFNAME_MAX, o->name); /* their switch */
+        exposition_add(x, M_tunnel_ends, t->n, LABELS(o->name, device));
+        exposition_add(x, M_tunnel_ends_unreached, unreached, LABELS(o->name, device));
+        read_paths(t, LABELS(o->name, device), x);
+        if (t->encrypted)
+            read_sessions(a, t, LABELS(o->name, device), x);
+    }
+}
+
+const struct component tunnels_component = {
+    .state_bytes = sizeof(struct tunnels),
+    .done = tunnels_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = tunnels_look,
+    .deadline = tunnels_deadline,
+    .inputs = INPUT_TARGETS,
+    .changed = on_change,
+    .faults = tunnels_judge,
+    .fault_rank = RANK_PATH,
+    .publish = {"hello", sends_hellos},
+    .metrics = METRIC_LIST(M_tunnel_loss_percent, M_tunnel_round_trip_max_seconds,
+        M_tunnel_path_mtu_bytes, M_tunnel_ends_without_handshake, M_tunnel_ends,
+        M_tunnel_ends_unreached),
+    .sample = sample,
+};

@@ -29,17 +29,7 @@ enum {
     HELLO_LOOK_MS = 250,    /* what arrived is read so often, and a part of the tunnels served */
 };
 
-void tunnels_make(struct agent *a);
-/* Which tunnels there are now. only: of these overlays; NULL: of all. */
-void tunnels_refresh(struct agent *a, const struct map *only);
-/* Hears, says hello, doubts. true: an end is in another class now. */
-bool tunnels_look(struct agent *a);
-/* When it looks again. */
-time_ms tunnels_deadline(const struct agent *a);
-/* Notes what is wrong. */
-void tunnels_judge(struct agent *a);
 /* `ends` of an overlay's `live` (docs/api.md), the caller's; NULL: its tunnel is not here. */
 struct value *tunnel_ends_value(const struct agent *a, const object_id *overlay);
-void tunnels_done(struct agent *a);
 
 #endif

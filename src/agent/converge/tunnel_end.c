@@ -6,7 +6,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/encryption.h"
-#include "agent/converge/published_state.h"
+#include "agent/converge/peer_status.h"
 #include "agent/converge/remedies.h"
 #include "agent/converge/tunnel.h"
 #include "agent/maintenance.h"

@@ -11,7 +11,6 @@
 
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/pause.h"
 #include "agent/members.h"
 #include "agent/reply.h"
 #include "base/mem.h"
@@ -32,9 +31,8 @@ struct tunnel_pair_commit {
 
 /* --- the table -------------------------------------------------------------------------------- */
 
-void tunnel_pair_make(struct agent *a)
+static void tunnel_pair_init(struct agent *a)
 {
-    a->tunnel_pairs = PART_NEW(a, struct tunnel_pairs);
     a->tunnel_pairs->at = TIME_NEVER;
 }
 
@@ -127,7 +125,7 @@ static bool tunnel_pair_read(void *ctx, const void *key, size_t key_n, const voi
     return true;
 }
 
-int tunnel_pair_load(struct agent *a, struct err *e)
+static int tunnel_pair_load(struct agent *a, struct err *e)
 {
     a->tunnel_pairs->at = TIME_NEVER;
     return a->store->ops->each(
@@ -199,19 +197,13 @@ void tunnel_pair_record(struct agent *a, const node_id *peer, const object_id *v
     a->store->ops->commit(a->store, &b, on_recorded, c);
 }
 
-bool tunnel_pair_is_idle(const struct agent *a)
-{
-    return a->tunnel_pairs->commits == NULL;
-}
-
 /* With the store closed, or idle: what was never decided is lost, as after a power cut. */
-void tunnel_pair_done(struct agent *a)
+static void tunnel_pair_done(struct agent *a)
 {
     while (a->tunnel_pairs->commits)
         commit_free(a->tunnel_pairs->commits);
     tunnel_pair_asks_done(a);
     map_done_with(&a->tunnel_pairs->by_object, tunnel_pair_free);
-    *a->tunnel_pairs = (struct tunnel_pairs){.at = TIME_NEVER};
 }
 
 /* --- what rendering is told ------------------------------------------------------------------- */
@@ -279,7 +271,8 @@ static void now_ready(struct agent *a, struct tunnel_pair *h, const node_id *pee
     wake(a, h->at);
 }
 
-void tunnel_pair_rendered(struct agent *a, const struct render_notes *notes)
+/* After a rendering: which tunnels are ready. */
+static void tunnel_pair_rendered(struct agent *a, const struct render_notes *notes)
 {
     struct map ready = MAP_INIT; /* object id → set */
     void *p;
@@ -302,7 +295,8 @@ void tunnel_pair_rendered(struct agent *a, const struct render_notes *notes)
     }
 }
 
-void tunnel_pair_changed(struct agent *a)
+/* The intent moved: what is known of tunnels that are gone goes, too. */
+static void tunnel_pair_changed(struct agent *a)
 {
     struct store_batch gone = {0};
     void *p;
@@ -323,7 +317,8 @@ void tunnel_pair_changed(struct agent *a)
         a->store->ops->commit(a->store, &gone, on_forgotten, a);
 }
 
-void tunnel_pair_member(struct agent *a, const node_id *id)
+/* A member is reached, or is not any more. */
+static void tunnel_pair_member(struct agent *a, const node_id *id)
 {
     bool reached = member_is_reached(members_find(a->members, id)), any = false;
     void *p;
@@ -369,13 +364,13 @@ static time_ms tunnel_pair_due(struct agent *a, struct tunnel_pair *h)
     return at;
 }
 
-bool tunnel_pair_work(struct agent *a)
+static bool tunnel_pair_work(struct agent *a)
 {
     void *p;
     if (a->tunnel_pairs->at > agent_now(a))
         return false;
     a->tunnel_pairs->at = TIME_NEVER;
-    if (a->removed || a->stopping || a->join.leaving || !a->gossip || agent_paused(a)) {
+    if (a->join.leaving || !a->gossip) {
         a->tunnel_pairs->at = agent_now(a) + TUNNEL_PAIR_AGAIN_MS_MAX;
         return false;
     }
@@ -385,7 +380,62 @@ bool tunnel_pair_work(struct agent *a)
     return true;
 }
 
-time_ms tunnel_pair_deadline(const struct agent *a)
+static time_ms tunnel_pair_deadline(const struct agent *a)
 {
     return a->tunnel_pairs->at;
 }
+
+static enum render_pair gate_pair(
+    void *ctx, const struct object *o, const char *node, struct err *ret_reason)
+{
+    return tunnel_pair_of(ctx, o, node, ret_reason);
+}
+
+/* A draft shows what it makes as it will be: it is judged apart, the other end is asked later. */
+static enum render_pair draft_pair(
+    void *ctx, const struct object *o, const char *node, struct err *ret_reason)
+{
+    struct agent *a = ctx;
+    return intent_get(a->intent, &o->id) ? tunnel_pair_of(a, o, node, ret_reason) : PAIR_HELD;
+}
+
+static void add_gate(struct render_gate *gate, bool draft)
+{
+    gate->pair = draft ? draft_pair : gate_pair;
+}
+
+static bool concerns_tunnels(const struct delta *d)
+{
+    bool concerns = d->all;
+    for (size_t i = 0; i < d->objects_n; i++)
+        concerns |= d->objects[i].here && d->objects[i].kind == KIND_OVERLAY;
+    return concerns;
+}
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_RENDERED)
+        tunnel_pair_rendered(a, d->notes);
+    else if (d->input == INPUT_CONFIG && concerns_tunnels(d))
+        tunnel_pair_changed(a);
+    else if (d->input == INPUT_MEMBER && (d->member->state != MEMBER_SUSPECT || !d->was_reached))
+        tunnel_pair_member(a, &d->member->is.id);
+}
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_COMMITTING && a->tunnel_pairs->commits;
+}
+
+const struct component tunnel_pairs_component = {
+    .state_bytes = sizeof(struct tunnel_pairs),
+    .init = tunnel_pair_init,
+    .load = tunnel_pair_load,
+    .done = tunnel_pair_done,
+    .work = tunnel_pair_work,
+    .deadline = tunnel_pair_deadline,
+    .inputs = INPUT_CONFIG | INPUT_MEMBER | INPUT_RENDERED,
+    .changed = on_change,
+    .reports = reports,
+    .render_gate = add_gate,
+};

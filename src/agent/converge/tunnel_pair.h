@@ -41,26 +41,10 @@ struct tunnel_pairs {
     struct tunnel_pair_commit *commits; /* records under way to the store */
     time_ms at;                         /* when something is due; TIME_NEVER: nothing is */
 };
-void tunnel_pair_make(struct agent *a);
-
-/* The records in the store. Errors: ERR_STORE_*. */
-int tunnel_pair_load(struct agent *a, struct err *e);
-void tunnel_pair_done(struct agent *a);
 
 /* For rendering: the other end, as far as it is known (struct render_gate). */
 enum render_pair tunnel_pair_of(
     struct agent *a, const struct object *overlay, const char *node, struct err *ret_reason);
-/* After a rendering: which tunnels are ready. */
-void tunnel_pair_rendered(struct agent *a, const struct render_notes *notes);
-/* The intent moved: what is known of tunnels that are gone goes, too. */
-void tunnel_pair_changed(struct agent *a);
-/* A member is reached, or is not any more. */
-void tunnel_pair_member(struct agent *a, const node_id *id);
-/* One bounded piece of work; false: nothing was due. */
-bool tunnel_pair_work(struct agent *a);
-time_ms tunnel_pair_deadline(const struct agent *a);
-/* Whether no commit of its own is under way. */
-bool tunnel_pair_is_idle(const struct agent *a);
 
 /* The API's function: another node is ready for these tunnels; for each, whether this one is. */
 struct agent_task *agent_overlay_hold(

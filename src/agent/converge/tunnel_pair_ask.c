@@ -13,7 +13,6 @@
 #include <string.h>
 
 #include "agent/converge/object_state.h"
-#include "agent/converge/pause.h"
 #include "agent/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -162,7 +161,6 @@ static void ask_free(void *p)
 void tunnel_pair_asks_done(struct agent *a)
 {
     map_done_with(&a->tunnel_pairs->peers, ask_free);
-    a->tunnel_pairs->peers = MAP_INIT;
 }
 
 /* --- answering -------------------------------------------------------------------------------- */

@@ -8,8 +8,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
-#include "agent/converge/pause.h"
-#include "agent/converge/presence.h"
+#include "agent/converge/repair_log.h"
 #include "agent/converge/vale_wanted.h"
 #include "base/mem.h"
 #include "intent/vale.h"
@@ -29,12 +28,7 @@ struct judged {
     bool is_new;
 };
 
-void agent_vale_make(struct agent *a)
-{
-    a->vale = PART_NEW(a, struct agent_vale);
-}
-
-void agent_vale_done(struct agent *a)
+static void agent_vale_done(struct agent *a)
 {
     vale_layout_done(&a->vale->order.layout);
     vale_layout_done(&a->vale->report.layout);
@@ -134,13 +128,6 @@ uint32_t vale_mtu(const struct agent *a, const struct object *vale)
     return l ? (uint32_t)netlink_uint(l, NA_MTU) : 0;
 }
 
-void vale_tell_state(struct agent *a, const struct object *o)
-{
-    struct object_status s;
-    object_status(a, o, &s);
-    converge_tell_status(a, &o->id, s.state, s.reason.what[0] ? &s.reason : NULL);
-}
-
 static void judge(struct agent *a)
 {
     struct map states = MAP_INIT;
@@ -164,14 +151,23 @@ static void judge(struct agent *a)
     a->vale->states = states;
     for (size_t i = 0; map_each(&states, &i, &id, NULL, &p);)
         if (((const struct judged *)p)->is_new)
-            vale_tell_state(a, intent_get(a->intent, id));
+            object_status_announce(a, intent_get(a->intent, id));
 }
 
-void vale_state_of(const struct agent *a, const struct object *o, enum object_state *ret_state,
-    struct err *ret_reason, time_ms *ret_since)
+/* A port on several nodes whose hypervisor has no interface here: its fast switch has no state. */
+static bool lacks_interface(const struct agent *a, const struct object *o)
+{
+    return vale_named_by(o) && vale_port_is(o, "existing") && !nodes_is_local(&o->nodes) &&
+           !netstate_link(converge_last_actual(a), o->name);
+}
+
+static bool vale_state_of(const struct agent *a, const struct object *o,
+    enum object_state *ret_state, struct err *ret_reason, time_ms *ret_since)
 {
     if (o->kind != KIND_VALE && !vale_named_by(o))
-        return;
+        return false;
+    if (*ret_state == OBJ_ACTIVE && lacks_interface(a, o))
+        return true;
     const struct judged *j = map_get(&a->vale->states, o->id.b, ID_BYTES);
     if (!j && *ret_state == OBJ_ACTIVE) {
         *ret_state = OBJ_APPLYING;
@@ -180,11 +176,13 @@ void vale_state_of(const struct agent *a, const struct object *o, enum object_st
         *ret_reason = j->reason;
         *ret_since = j->since;
     }
+    return true;
 }
 
 /* --- orders and reports --- */
 
-void agent_vale_rest(struct agent *a)
+/* The kernel is at rest, so the interfaces of ports are known: orders what is wanted now. */
+static void agent_vale_rest(struct agent *a)
 {
     struct vale_order *before = &a->vale->order,
                       after = {.number = before->number + 1, .look_only = true};
@@ -217,23 +215,20 @@ static void tell_repairs(struct agent *a, const struct vale_layout *before)
             continue;
         err_set(&e, ERR_KERNEL, what("%s was missing or changed in its back end", VALE_NAME_OF(x)),
             NULL, NULL);
-        converge_tell_drift(a, &x->object, &e);
+        repair_log_store(a, &x->object, &e);
     }
 }
 
-bool agent_vale_work(struct agent *a)
+static bool agent_vale_work(struct agent *a)
 {
     struct vale_report was = a->vale->report;
-    if (a->removed && !a->vale->order.look_only)
-        agent_vale_rest(a);
     if (!a->opt.vale || !a->opt.vale->report(a->opt.vale->ctx, &a->vale->report))
         return false;
     tell_repairs(a, &was.layout);
     vale_layout_done(&was.layout);
     vale_layout_done(&was.leftover);
     judge(a);
-    presence_refresh(a);
-    a->jobs_look = true;
+    components_notify(a, (struct delta){INPUT_BACK_END});
     return true;
 }
 
@@ -278,7 +273,7 @@ void vale_drift(const struct agent *a, struct value *standing)
             add_drift(a, &r->layout.v[i], "missing or changed in", standing);
 }
 
-void vale_checks(const struct agent *a, struct checks *ret)
+static void vale_checks(const struct agent *a, struct checks *ret)
 {
     const struct vale_report *r = &a->vale->report;
     const struct vale_item *slow = NULL;
@@ -304,3 +299,57 @@ void vale_checks(const struct agent *a, struct checks *ret)
         checks_add(ret, "vale", CHECK_OK, what("all fast switches and their ports are running"),
             NULL, NULL);
 }
+
+/* The interfaces of ports are known only when converge is idle. */
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_IDLE || a->removed)
+        agent_vale_rest(a);
+}
+
+static bool differs(const struct agent *a)
+{
+    struct value *differences = value_list();
+    vale_drift(a, differences);
+    size_t n = differences->n;
+    value_free(differences);
+    return n > 0;
+}
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_BACK_END_DIFFERS && (vale_is_busy(a) || differs(a));
+}
+
+METRIC(vale_port_dirty_logging, gauge, "name switch",
+    "Whether a vhost-user port logs dirty pages, because its guest is being migrated or saved.");
+METRIC(
+    vale_port_queue_stuck, gauge, "name switch", "Whether a queue of a vhost-user port is stuck.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    const struct vale_layout *l = &vale_reported(a)->layout;
+    for (size_t i = 0; i < l->n; i++) {
+        const struct vale_item *p = &l->v[i];
+        if (p->port.type != VALE_VHOST_USER || !p->outcome.made)
+            continue;
+        const char *const *labels = LABELS(p->port.name, p->port.vale);
+        exposition_add(x, M_vale_port_dirty_logging, p->outcome.dirty_logging, labels);
+        exposition_add(x, M_vale_port_queue_stuck, p->outcome.stuck, labels);
+    }
+}
+
+const struct component vale_component = {
+    .state_bytes = sizeof(struct agent_vale),
+    .done = agent_vale_done,
+    .survives_leave = true,
+    .runs = RUNS_ALWAYS,
+    .work = agent_vale_work,
+    .inputs = INPUT_CONFIG | INPUT_IDLE,
+    .changed = on_change,
+    .reports = reports,
+    .back_end_state = vale_state_of,
+    .doctor = vale_checks,
+    .metrics = METRIC_LIST(M_vale_port_dirty_logging, M_vale_port_queue_stuck),
+    .sample = sample,
+};

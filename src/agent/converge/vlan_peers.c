@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "agent/converge/published_state.h"
+#include "agent/converge/peer_status.h"
 #include "agent/maintenance.h"
 #include "agent/members.h"
 

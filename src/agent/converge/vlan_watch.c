@@ -1,10 +1,10 @@
-/* vlan_watch.c: members broadcast beacons on each VLAN that they share.
+/* vlan_watch.c: probes layer 2 connectivity between the nodes of a VLAN (docs/adr/0038).
+ *
+ * Members broadcast beacons on each VLAN that they share.
  *
  * Each beacon that a member hears postpones its own, as in Trickle (RFC 6206), so the rate on a
  * VLAN does not grow with its members. The sender waits longest, so another member sends the next
  * one. If none does, the sender asks for an immediate answer, several times. */
-#include "agent/converge/vlan_watch.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,8 +12,18 @@
 #include "agent/converge/health.h"
 #include "agent/converge/vlan_peers.h"
 #include "agent/members.h"
+#include "agent/state.h"
 #include "base/mem.h"
 #include "schema/action.h"
+
+enum {
+    BEACON_TICK_MS = 500,
+    BEACON_EACH_MS = 2000,    /* some member sends one so often on each VLAN, … */
+    BEACON_EACH_VLAN_MS = 20, /* … or this for each VLAN of the node, if that is longer */
+    BEACONS_PER_TICK = 64,
+    BEACON_ASKS = 8,         /* unanswered requests before a VLAN is reported */
+    BEACON_DOUBT_MS = 30000, /* by then gossip has found a member that died */
+};
 
 enum { READS_MAX = 1024, GOSSIP_AFTER_MS = 1000 };
 
@@ -46,13 +56,7 @@ struct vlan_watches {
     size_t cursor;
     time_ms at;
     bool deaf; /* a parent cannot be tapped, so silence proves nothing */
-    bool news;
 };
-
-void vlan_watches_make(struct agent *a)
-{
-    a->vlan_watches = PART_NEW(a, struct vlan_watches);
-}
 
 static void parent_free(void *p)
 {
@@ -120,16 +124,16 @@ static void watch_add(struct agent *a, const struct object *o, struct vlan_watch
     map_set(&a->vlan_watches->vlans, o->id.b, ID_BYTES, w);
 }
 
-bool vlan_watches_refresh(struct agent *a)
+static void on_change(struct agent *a, const struct delta *d)
 {
+    if (!d->all || !a->opt.frames)
+        return;
     struct vlan_watches *l = a->vlan_watches, was = *l;
     uint32_t links[FRAME_PARENTS_MAX];
     const struct object *o;
     size_t n = 0;
     bool news = false;
     void *p;
-    if (!a->opt.frames)
-        return false;
     bool alone = members_count(a->members) < 2;
     l->vlans = l->parents = MAP_INIT;
     for (size_t i = 0; !alone && (o = intent_each_on(a->intent, a->node, KIND_VLAN, &i));)
@@ -141,7 +145,7 @@ bool vlan_watches_refresh(struct agent *a)
     for (size_t i = 0; map_each(&l->parents, &i, NULL, NULL, &p);)
         links[n++] = ((const struct parent *)p)->link;
     l->deaf = !a->opt.frames->watch_beacons(a->opt.frames->ctx, links, n);
-    return news;
+    health_changed_if(a, news);
 }
 
 /* --- receiving -------------------------------------------------------------------------------- */
@@ -152,7 +156,7 @@ static void fault_set(struct agent *a, struct vlan_watch *w, const struct err *f
         return;
     free(w->fault);
     w->fault = fault ? mem_dup(fault, sizeof(*fault)) : NULL;
-    a->vlan_watches->news = true;
+    health_changed(a);
 }
 
 static void adjacent_note(struct parent *p, const node_id *node, time_ms now)
@@ -292,23 +296,22 @@ static void beacons_send(struct agent *a, bool heard_all)
     }
 }
 
-time_ms vlan_watches_deadline(const struct agent *a)
+static time_ms vlan_watches_deadline(const struct agent *a)
 {
     return a->vlan_watches->vlans.n ? a->vlan_watches->at : TIME_NEVER;
 }
 
-bool vlan_watches_look(struct agent *a)
+static bool vlan_watches_look(struct agent *a)
 {
     struct vlan_watches *l = a->vlan_watches;
     if (vlan_watches_deadline(a) > agent_now(a))
         return false;
-    l->news = false;
     beacons_send(a, beacons_read(a) && !l->deaf);
     l->at = agent_now(a) + BEACON_TICK_MS;
-    return l->news;
+    return false;
 }
 
-void vlan_watches_judge(struct agent *a)
+static void vlan_watches_judge(struct agent *a)
 {
     void *p;
     for (size_t i = 0; map_each(&a->vlan_watches->vlans, &i, NULL, NULL, &p);) {
@@ -318,9 +321,33 @@ void vlan_watches_judge(struct agent *a)
     }
 }
 
-void vlan_watches_done(struct agent *a)
+static void vlan_watches_done(struct agent *a)
 {
     map_done_with(&a->vlan_watches->vlans, watch_free);
     map_done_with(&a->vlan_watches->parents, parent_free);
-    *a->vlan_watches = (struct vlan_watches){0};
 }
+
+static void vlan_watches_stop(struct agent *a)
+{
+    if (a->vlan_watches->parents.n > 0)
+        a->opt.frames->watch_beacons(a->opt.frames->ctx, NULL, 0);
+}
+
+static struct value *sends_beacons(const struct agent *a)
+{
+    return a->opt.frames ? value_bool(true) : NULL;
+}
+
+const struct component vlan_watches_component = {
+    .state_bytes = sizeof(struct vlan_watches),
+    .stop = vlan_watches_stop,
+    .done = vlan_watches_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = vlan_watches_look,
+    .deadline = vlan_watches_deadline,
+    .inputs = INPUT_LINKS,
+    .changed = on_change,
+    .faults = vlan_watches_judge,
+    .fault_rank = RANK_SWITCHING,
+    .publish = {"vlan_beacons", sends_beacons},
+};

@@ -97,7 +97,8 @@ void vni_reuse_change(struct agent *a, const struct change *c)
         review_soon(a);
 }
 
-void vni_reuse_member(struct agent *a, const struct cluster_member *m)
+/* A member's fact or state changed. */
+static void vni_reuse_member(struct agent *a, const struct cluster_member *m)
 {
     struct vni_reuse *x = a->vni_reuse;
     struct vni_report report;
@@ -112,10 +113,14 @@ void vni_reuse_member(struct agent *a, const struct cluster_member *m)
         review_soon(a);
 }
 
-void vni_reuse_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
     struct vni_reuse *x = a->vni_reuse;
-    if (ev->type == AE_AT_REST) {
+    if (d->member) {
+        vni_reuse_member(a, d->member);
+        return;
+    }
+    if (d->input == INPUT_IDLE) {
         x->scan_due |= x->own.stale_n > 0;
         return;
     }
@@ -189,7 +194,7 @@ static void publish(struct agent *a)
     vni_report_copy(&x->published, &report);
     x->announced = true;
     x->publish_at = TIME_NEVER;
-    agent_fact_again(a);
+    status_publish(a);
 }
 
 static void publish_when_due(struct agent *a)
@@ -318,7 +323,7 @@ void vni_reuse_put_first(struct store_batch *b)
     meta_put(b, META_VNIS, &empty_map, 1);
 }
 
-int vni_reuse_load(struct agent *a, struct err *e)
+static int vni_reuse_load(struct agent *a, struct err *e)
 {
     struct vni_reuse *x = a->vni_reuse;
     struct vni_set used = {0};
@@ -391,16 +396,11 @@ static void review(struct agent *a)
     publish_when_due(a);
 }
 
-static bool is_active(const struct agent *a)
-{
-    return a->founded && !a->removed && !a->stopping && !a->join.wiping;
-}
-
-bool vni_reuse_work(struct agent *a)
+static bool vni_reuse_work(struct agent *a)
 {
     struct vni_reuse *x = a->vni_reuse;
     time_ms now = agent_now(a);
-    if (!is_active(a))
+    if (a->join.wiping)
         return false;
     if (!x->saving && x->save_at <= now) {
         save(a);
@@ -421,42 +421,26 @@ bool vni_reuse_work(struct agent *a)
     return true;
 }
 
-time_ms vni_reuse_deadline(const struct agent *a)
+static time_ms vni_reuse_deadline(const struct agent *a)
 {
     const struct vni_reuse *x = a->vni_reuse;
     time_ms at = x->review_at;
     not_later(&at, x->publish_at);
     not_later(&at, x->saving ? TIME_NEVER : x->save_at);
     not_later(&at, x->poll.open ? TIME_NEVER : x->poll.at);
-    return is_active(a) ? at : TIME_NEVER;
+    return a->join.wiping ? TIME_NEVER : at;
 }
 
-bool vni_reuse_render_is_due(const struct agent *a)
+static void vni_reuse_init(struct agent *a)
 {
-    return a->vni_reuse->review_at != TIME_NEVER && vni_reuse_gates_changed(a);
-}
-
-bool vni_reuse_is_idle(const struct agent *a)
-{
-    return !a->vni_reuse->saving;
-}
-
-static void begin(struct vni_reuse *x)
-{
-    *x = (struct vni_reuse){.scan_due = true,
+    *a->vni_reuse = (struct vni_reuse){.scan_due = true,
         .review_at = TIME_NEVER,
         .publish_at = TIME_NEVER,
         .save_at = TIME_NEVER,
         .poll.at = TIME_NEVER};
 }
 
-void vni_reuse_make(struct agent *a)
-{
-    a->vni_reuse = PART_NEW(a, struct vni_reuse);
-    begin(a->vni_reuse);
-}
-
-void vni_reuse_done(struct agent *a)
+static void vni_reuse_done(struct agent *a)
 {
     struct vni_reuse *x = a->vni_reuse;
     vni_releases_done(&x->releases);
@@ -464,7 +448,6 @@ void vni_reuse_done(struct agent *a)
     vni_report_done(&x->published);
     map_done_with(&x->gated, free);
     buf_done(&x->saved);
-    begin(x);
 }
 
 bool vni_reuse_accept_restore(struct agent *a)
@@ -475,3 +458,42 @@ bool vni_reuse_accept_restore(struct agent *a)
     render_again(a);
     return true;
 }
+
+static enum render_outcome gate_vni(
+    void *ctx, const struct object *o, uint32_t vni, struct err *ret_reason)
+{
+    struct agent *a = ctx;
+    bool drafted = intent_get(intent_in_effect(a), &o->id) != o ||
+                   ledger_vni_of(a->ledger, o) != vni;
+    return drafted ? RENDER_DONE : vni_reuse_gate(a, o, vni, ret_reason);
+}
+
+static void add_gate(struct render_gate *gate, bool draft)
+{
+    (void)draft;
+    gate->vni = gate_vni;
+}
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    if (c == COND_RENDER_PENDING)
+        return a->vni_reuse->review_at != TIME_NEVER && vni_reuse_gates_changed(a);
+    return c == COND_COMMITTING && a->vni_reuse->saving;
+}
+
+const struct component vni_reuse_component = {
+    .state_bytes = sizeof(struct vni_reuse),
+    .init = vni_reuse_init,
+    .load = vni_reuse_load,
+    .done = vni_reuse_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = vni_reuse_work,
+    .deadline = vni_reuse_deadline,
+    .inputs = INPUT_NODES | INPUT_MEMBER | INPUT_PEER_STATUS | INPUT_IDLE,
+    .changed = on_change,
+    .reports = reports,
+    .render_gate = add_gate,
+    .publish = {"tunnels", vni_reuse_fact},
+    .status = {"released_vnis", vni_reuse_value},
+    .doctor = vni_reuse_checks,
+};

@@ -14,27 +14,13 @@ struct cluster_member;
 
 enum { VNIS_SHOWN_MAX = 100 }; /* in status */
 
-void vni_reuse_make(struct agent *a);
 /* Into the batch that creates or joins a cluster: a store without it is taken for an older one. */
 void vni_reuse_put_first(struct store_batch *b);
-/* After the slots and changes. Errors: ERR_STORE_*. */
-int vni_reuse_load(struct agent *a, struct err *e);
-bool vni_reuse_work(struct agent *a);
-time_ms vni_reuse_deadline(const struct agent *a);
-/* Whether no commit of its own is under way. */
-bool vni_reuse_is_idle(const struct agent *a);
-/* Whether the next review will cause a full render. */
-bool vni_reuse_render_is_due(const struct agent *a);
-void vni_reuse_done(struct agent *a);
 
 /* A slot was applied; c: its change, NULL if that is not here. */
 void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *c);
 /* A change is durable here. */
 void vni_reuse_change(struct agent *a, const struct change *c);
-/* A member's fact or state changed. */
-void vni_reuse_member(struct agent *a, const struct cluster_member *m);
-/* AE_NODES_CHANGED, AE_AT_REST. */
-void vni_reuse_hears(struct agent *a, const struct agent_event *ev);
 /* This node's report, for its fact. */
 struct value *vni_reuse_fact(const struct agent *a);
 /* Whether a release up to this slot is overdue: compaction would lose it. */

@@ -6,7 +6,6 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/remedies.h"
 #include "agent/converge/vni_reuse_inner.h"
-#include "agent/members.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/words.h"

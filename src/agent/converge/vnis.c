@@ -1,24 +1,27 @@
-/* vnis.c: who has which VNI beside kar (converge/vnis.h). */
-#include "agent/converge/vnis.h"
-
+/* vnis.c: tracks the VNIs that other programs use on any node, so that none is allocated to an
+ * overlay. Docker Swarm, for example, starts at the same VNI as kar.
+ *
+ * Each node publishes the VNIs in its kernel. A VNI that was set explicitly, or allocated before it
+ * was known to be in use, is rejected by the node itself (netcfg/kinds/kind_overlay.c).
+ *
+ * Who has which VNI beside kar (converge/vnis.h). */
+#include "agent/converge/peer_status.h"
 #include "agent/converge/published_state.h"
-#include "agent/members.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/vni_set.h"
 #include "netcfg/validate/validate.h"
+
+enum {
+    VNIS_MAX = 256, /* that a node tells of */
+};
 
 struct agent_vnis {
     struct value *here;      /* a list; NULL: none */
     const struct ledger *of; /* that was told of all */
 };
 
-void agent_vnis_make(struct agent *a)
-{
-    a->vnis = PART_NEW(a, struct agent_vnis);
-}
-
-struct value *agent_vnis_value(const struct agent *a)
+static struct value *agent_vnis_value(const struct agent *a)
 {
     return a->vnis->here ? value_clone(a->vnis->here) : NULL;
 }
@@ -55,7 +58,8 @@ static struct value *vnis_list(const struct netstate *actual)
     return list;
 }
 
-void agent_vnis_kernel(struct agent *a, const struct netstate *actual)
+/* The kernel was looked at. */
+static void agent_vnis_kernel(struct agent *a, const struct netstate *actual)
 {
     struct agent_vnis *x = a->vnis;
     struct value *now = vnis_list(actual);
@@ -68,19 +72,26 @@ void agent_vnis_kernel(struct agent *a, const struct netstate *actual)
     x->here = now;
     tell_ledger(a);
     if (!same)
-        agent_fact_again(a);
+        status_publish(a);
 }
 
-void agent_vnis_heard(struct agent *a, const struct value *was, const struct value *is)
+static void agent_vnis_done(struct agent *a)
 {
-    const struct value *before = value_get(was, "vnis"), *now = value_get(is, "vnis");
-    bool same = before && now ? value_equal(before, now) : before == now;
-    if (!same || a->vnis->of != a->ledger)
+    value_free(a->vnis->here);
+}
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->input == INPUT_KERNEL && d->all)
+        agent_vnis_kernel(a, d->actual);
+    else if (d->member && (peer_status_changed(d, "vnis") || a->vnis->of != a->ledger))
         tell_ledger(a);
 }
 
-void agent_vnis_done(struct agent *a)
-{
-    value_free(a->vnis->here);
-    *a->vnis = (struct agent_vnis){0};
-}
+const struct component vnis_component = {
+    .state_bytes = sizeof(struct agent_vnis),
+    .done = agent_vnis_done,
+    .inputs = INPUT_PEER_STATUS | INPUT_KERNEL,
+    .changed = on_change,
+    .publish = {"vnis", agent_vnis_value},
+};

@@ -75,5 +75,4 @@ static void witness_free(void *p)
 void witnesses_done(struct agent *a)
 {
     map_done_with(&a->tunnels->agents, witness_free);
-    a->tunnels->agents = MAP_INIT;
 }

@@ -116,7 +116,7 @@ static void finish(struct fresh_read **link, const struct err *failure)
         deferred_reply_done(x.reply, result);
 }
 
-bool fresh_reads_work(struct agent *a)
+static bool fresh_reads_work(struct agent *a)
 {
     struct err e;
     for (struct fresh_read **link = &a->fresh_reads, *x; (x = *link); link = &x->next) {
@@ -131,7 +131,7 @@ bool fresh_reads_work(struct agent *a)
     return false;
 }
 
-time_ms fresh_reads_deadline(const struct agent *a)
+static time_ms fresh_reads_deadline(const struct agent *a)
 {
     time_ms at = TIME_NEVER;
     for (const struct fresh_read *x = a->fresh_reads; x; x = x->next)
@@ -140,11 +140,17 @@ time_ms fresh_reads_deadline(const struct agent *a)
     return at;
 }
 
-void fresh_reads_stop(struct agent *a)
+static void fresh_reads_stop(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down or leaving its cluster"), NULL,
-        fix("use another node"));
+    agent_interrupted(a, &e);
     while (a->fresh_reads)
         finish(&a->fresh_reads, &e);
 }
+
+const struct component fresh_reads_component = {
+    .stop = fresh_reads_stop,
+    .runs = RUNS_ALWAYS,
+    .work = fresh_reads_work,
+    .deadline = fresh_reads_deadline,
+};

@@ -7,8 +7,5 @@
 /* The API's function. `change` is a full ID or NULL. The result is {unasked?}. */
 struct agent_task *agent_catch_up(
     void *ctx, bool current, const char *change, const struct agent_sink *sink);
-bool fresh_reads_work(struct agent *a);
-time_ms fresh_reads_deadline(const struct agent *a);
-void fresh_reads_stop(struct agent *a);
 
 #endif

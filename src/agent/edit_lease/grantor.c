@@ -36,9 +36,8 @@ struct grantor {
     time_ms due;
 };
 
-void grantor_make(struct agent *a)
+static void grantor_init(struct agent *a)
 {
-    a->grantor = PART_NEW(a, struct grantor);
     a->grantor->due = TIME_NEVER;
 }
 
@@ -224,7 +223,7 @@ void grantor_follow(struct agent *a, int64_t term)
     a->grantor->fences.rival = term;
 }
 
-bool grantor_work(struct agent *a)
+static bool grantor_work(struct agent *a)
 {
     struct grantor *g = a->grantor;
     if (!g->fences.changed && (g->due == TIME_NEVER || g->due > agent_now(a)))
@@ -233,7 +232,7 @@ bool grantor_work(struct agent *a)
     return true;
 }
 
-time_ms grantor_deadline(const struct agent *a)
+static time_ms grantor_deadline(const struct agent *a)
 {
     return a->grantor->due;
 }
@@ -250,3 +249,11 @@ void grantor_stop(struct agent *a)
     fences_end(&g->fences);
     *g = (struct grantor){.fences = g->fences, .due = TIME_NEVER};
 }
+
+const struct component grantor_component = {
+    .state_bytes = sizeof(struct grantor),
+    .init = grantor_init,
+    .runs = RUNS_ALWAYS,
+    .work = grantor_work,
+    .deadline = grantor_deadline,
+};

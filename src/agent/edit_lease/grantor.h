@@ -7,14 +7,11 @@
 
 #include "agent/state.h"
 
-void grantor_make(struct agent *a);
 struct agent_task *grantor_acquire(struct agent *a, const node_id *from, const struct value *params,
     const struct agent_sink *sink);
 void grantor_release(struct agent *a, const node_id *from, const struct value *params);
 /* This node has accepted the term. If it is another grantor's, its own ends. */
 void grantor_follow(struct agent *a, int64_t term);
-bool grantor_work(struct agent *a);
-time_ms grantor_deadline(const struct agent *a);
 /* Ends the term. Waiting requests are told to ask again. */
 void grantor_stop(struct agent *a);
 

@@ -71,11 +71,6 @@ struct edit_leases {
     uint64_t unserialised;
 };
 
-void edit_leases_make(struct agent *a)
-{
-    a->edit_leases = PART_NEW(a, struct edit_leases);
-}
-
 static void enter(struct edit_lease *l, enum lease_state state, time_ms due_ms)
 {
     l->state = state;
@@ -514,7 +509,7 @@ struct agent_task *agent_lease(void *ctx, enum lease_method method, const node_i
 
 /* --- all leases ------------------------------------------------------------------------------- */
 
-bool edit_leases_work(struct agent *a)
+static bool edit_leases_work(struct agent *a)
 {
     const struct edit_leases *all = a->edit_leases;
     bool begins = may_begin(all);
@@ -525,7 +520,7 @@ bool edit_leases_work(struct agent *a)
     return fence_respond(a);
 }
 
-time_ms edit_leases_deadline(const struct agent *a)
+static time_ms edit_leases_deadline(const struct agent *a)
 {
     time_ms at = TIME_NEVER;
     for (size_t i = 0; i < a->edit_leases->n; i++) {
@@ -544,7 +539,7 @@ struct lease_stats edit_lease_stats(const struct agent *a)
     return s;
 }
 
-void edit_leases_stop(struct agent *a)
+static void edit_leases_stop(struct agent *a)
 {
     struct edit_leases *all = a->edit_leases;
     for (size_t i = all->n; i-- > 0;)
@@ -554,7 +549,16 @@ void edit_leases_stop(struct agent *a)
     accept_term(a, 0);
 }
 
-void edit_leases_done(struct agent *a)
+static void edit_leases_done(struct agent *a)
 {
     free(a->edit_leases->v);
 }
+
+const struct component edit_leases_component = {
+    .state_bytes = sizeof(struct edit_leases),
+    .stop = edit_leases_stop,
+    .done = edit_leases_done,
+    .runs = RUNS_ALWAYS,
+    .work = edit_leases_work,
+    .deadline = edit_leases_deadline,
+};

@@ -51,11 +51,4 @@ struct lease_stats edit_lease_stats(const struct agent *a);
 struct agent_task *agent_lease(void *ctx, enum lease_method method, const node_id *from,
     const struct value *params, const struct agent_sink *sink);
 
-void edit_leases_make(struct agent *a);
-bool edit_leases_work(struct agent *a);
-time_ms edit_leases_deadline(const struct agent *a);
-/* Forgets the cluster. Leases that have an owner stay, and ask again. */
-void edit_leases_stop(struct agent *a);
-void edit_leases_done(struct agent *a);
-
 #endif

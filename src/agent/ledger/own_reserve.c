@@ -24,12 +24,7 @@ struct own_reserve {
     time_ms poll_at;
 };
 
-void own_reserve_make(struct agent *a)
-{
-    a->reserve = PART_NEW(a, struct own_reserve);
-}
-
-int own_reserve_load(struct agent *a, struct err *e)
+static int own_reserve_load(struct agent *a, struct err *e)
 {
     struct buf b = BUF_INIT;
     int r = a->store->ops->get(a->store, STORE_META, META_RESERVE, strlen(META_RESERVE), &b, e);
@@ -38,7 +33,7 @@ int own_reserve_load(struct agent *a, struct err *e)
     return r == -ERR_NOT_FOUND ? 0 : r;
 }
 
-void own_reserve_done(struct agent *a)
+static void own_reserve_done(struct agent *a)
 {
     map_done_with(&a->reserve->spent, free);
 }
@@ -115,7 +110,7 @@ static void on_saved(void *ctx, int result, const struct err *e)
     x->saved_restored ^= result == 0;
 }
 
-bool own_reserve_work(struct agent *a)
+static bool own_reserve_work(struct agent *a)
 {
     struct own_reserve *x = a->reserve;
     struct store_batch b = {0};
@@ -132,3 +127,11 @@ bool own_reserve_work(struct agent *a)
     a->store->ops->commit(a->store, &b, on_saved, x);
     return true;
 }
+
+const struct component reserve_component = {
+    .state_bytes = sizeof(struct own_reserve),
+    .load = own_reserve_load,
+    .done = own_reserve_done,
+    .runs = RUNS_ALWAYS,
+    .work = own_reserve_work,
+};

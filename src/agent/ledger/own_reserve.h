@@ -10,10 +10,6 @@
 
 struct agent;
 
-void own_reserve_make(struct agent *a);
-int own_reserve_load(struct agent *a, struct err *e);
-bool own_reserve_work(struct agent *a);
-void own_reserve_done(struct agent *a);
 /* A change is durable. */
 void own_reserve_change(struct agent *a, const struct change *c);
 

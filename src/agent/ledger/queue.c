@@ -34,11 +34,6 @@ struct ledger_queue {
     time_ms term_at, term_gap_ms;
 };
 
-void ledger_queue_make(struct agent *a)
-{
-    a->queue = PART_NEW(a, struct ledger_queue);
-}
-
 void ledger_queue_done(struct agent *a)
 {
     free(a->queue->waiting.v);
@@ -273,3 +268,8 @@ bool ledger_queue_draw(struct agent *a, struct slot *ret)
         slot_done(ret);
     return drawn;
 }
+
+const struct component queue_component = {
+    .state_bytes = sizeof(struct ledger_queue),
+    .done = ledger_queue_done,
+};

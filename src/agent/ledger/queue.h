@@ -10,7 +10,6 @@
 
 struct agent;
 
-void ledger_queue_make(struct agent *a);
 void ledger_queue_done(struct agent *a);
 /* A change or slot was applied. `c`: the slot's change, NULL if it is not here. */
 void ledger_queue_change(struct agent *a, const struct change *c);

@@ -21,12 +21,7 @@ enum {
 /* hash of the slot before (32) ‖ promised (8) ‖ round of the vote (8) ‖ the slot's body */
 static const char META_VOTE[] = "vote";
 
-void ledger_vote_make(struct agent *a)
-{
-    a->voting = PART_NEW(a, struct voting);
-}
-
-void ledger_vote_done(struct agent *a)
+static void ledger_vote_done(struct agent *a)
 {
     struct voting *v = a->voting;
     ballot_done(&v->ballot);
@@ -90,7 +85,7 @@ static void save(struct agent *a)
     if (!state_changed && !a->voter_incarnation->unsaved)
         return;
     if (a->voter_incarnation->unsaved)
-        agent_fact_again(a);
+        status_publish(a);
     voter_incarnation_save(a, &b);
     if (state_changed) {
         buf_add(&record, v->prev, HASH_BYTES);
@@ -263,7 +258,7 @@ static void on_decided(void *ctx, int result, const struct err *e)
         slot_hash(&v->slot, v->drawn);
         if (agent_ledger_slot(a, &v->slot, &nodes, &said) < 0)
             agent_log(a, LOG_ERROR, "the ledger rejected this node's own entry: %s", said.what);
-        agent_announce(a, &(struct agent_event){.type = AE_SLOT_APPLIED, .nodes_changed = nodes});
+        components_notify(a, (struct delta){INPUT_SLOT, .all = nodes});
         agent_gossip_stored(a, NULL, &v->slot);
         POINT("slot-told");
     }
@@ -334,3 +329,14 @@ time_ms ledger_vote_deadline(const struct agent *a)
     at = v->turn_at < at ? v->turn_at : at;
     return v->review_at < at ? v->review_at : at;
 }
+
+static bool reports(const struct agent *a, enum condition c)
+{
+    return c == COND_COMMITTING && agent_ledger_committing(a);
+}
+
+const struct component voting_component = {
+    .state_bytes = sizeof(struct voting),
+    .done = ledger_vote_done,
+    .reports = reports,
+};

@@ -11,8 +11,6 @@
 
 struct agent;
 
-void ledger_vote_make(struct agent *a);
-void ledger_vote_done(struct agent *a);
 /* change_committing: a change of this node is being stored, perhaps with the next slot.
  * false: nothing was due. */
 bool ledger_vote_work(struct agent *a, bool change_committing);

@@ -18,12 +18,7 @@ static uint64_t progress(const struct agent *a)
            history_count(a->history);
 }
 
-void voter_incarnation_make(struct agent *a)
-{
-    a->voter_incarnation = PART_NEW(a, struct voter_incarnation);
-}
-
-int voter_incarnation_load(struct agent *a, struct err *e)
+static int voter_incarnation_load(struct agent *a, struct err *e)
 {
     struct voter_incarnation *s = a->voter_incarnation;
     const struct acceptors *l = &ledger_term(a->ledger)->acceptors;
@@ -115,3 +110,8 @@ bool voter_incarnation_is_behind(const struct cluster_member *m, const struct ma
 {
     return get_be64(its->b) < get_be64(m->mark_before.b);
 }
+
+const struct component voter_incarnation_component = {
+    .state_bytes = sizeof(struct voter_incarnation),
+    .load = voter_incarnation_load,
+};

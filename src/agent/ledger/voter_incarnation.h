@@ -25,9 +25,6 @@ struct voter_incarnation {
     time_ms fork_shown_until; /* a member has another slot under one of our numbers */
 };
 
-void voter_incarnation_make(struct agent *a);
-/* After changes and slots. Errors: ERR_STORE_*. */
-int voter_incarnation_load(struct agent *a, struct err *e);
 /* Gossip begins. */
 void voter_incarnation_begin(struct agent *a);
 /* Counts one more write, and adds the record to the batch. */

@@ -18,7 +18,6 @@
 #include "agent/compaction/round.h"
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/incremental.h"
 #include "agent/converge/kept.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/recovery.h"
@@ -27,7 +26,6 @@
 #include "agent/membership/init.h"
 #include "agent/membership/join_preview.h"
 #include "agent/membership/leave.h"
-#include "agent/membership/node.h"
 #include "agent/membership/removal.h"
 #include "agent/peers/protocol.h"
 #include "agent/reply.h"
@@ -79,7 +77,7 @@ static void tell_members(struct agent *a, const struct value *list)
     }
 }
 
-int agent_join_load(struct agent *a, struct err *e)
+static int agent_join_load(struct agent *a, struct err *e)
 {
     struct buf b = BUF_INIT;
     struct value *v = NULL;
@@ -115,7 +113,7 @@ static void join_reset(struct agent *a)
     j->storing = false; /* until here the step only answers, and stores nothing again */
 }
 
-void agent_join_done(struct agent *a)
+static void agent_join_done(struct agent *a)
 {
     join_reset(a);
     agent_leave_done(a);
@@ -316,8 +314,7 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
     j->advanced_at = agent_now(a);
     j->report_at = agent_now(a) + JOIN_REPORT_MS;
     recovery_join(a, false);
-    incremental_invalidate(a, FULL_MEMBERSHIP);
-    agent_intent_changed(a);
+    converge_reconfigure(a, FULL_MEMBERSHIP);
     agent_gossip_start(a);
 }
 
@@ -442,7 +439,7 @@ static bool waiter_work(struct agent *a)
 }
 
 /* All node objects that we were told of have come: what was told is not needed any more. */
-void agent_join_moved(struct agent *a)
+static void agent_join_moved(struct agent *a)
 {
     const struct cluster_member *m = a->founded ? members_find(a->members, &a->identity.self)
                                                 : NULL;
@@ -473,7 +470,7 @@ static void preview_answer(struct agent *a)
     deferred_reply_done(x, plan);
 }
 
-bool agent_join_work(struct agent *a)
+static bool agent_join_work(struct agent *a)
 {
     struct agent_join *j = &a->join;
     if (j->step && join_previewed(j->step)) {
@@ -487,7 +484,7 @@ bool agent_join_work(struct agent *a)
     return (j->leaving || j->asked) && agent_leave_work(a);
 }
 
-time_ms agent_join_deadline(const struct agent *a)
+static time_ms agent_join_deadline(const struct agent *a)
 {
     const struct agent_join *j = &a->join;
     time_ms at = j->step && !j->storing ? join_deadline(j->step) : TIME_NEVER;
@@ -497,3 +494,25 @@ time_ms agent_join_deadline(const struct agent *a)
         at = j->report_at;
     return (j->leaving || j->asked) && j->until < at ? j->until : at;
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    (void)d;
+    agent_join_moved(a);
+}
+
+static void join_init(struct agent *a)
+{
+    a->join = (struct agent_join){.until = TIME_NEVER};
+}
+
+const struct component joining_component = {
+    .init = join_init,
+    .load = agent_join_load,
+    .done = agent_join_done,
+    .runs = RUNS_ALWAYS,
+    .work = agent_join_work,
+    .deadline = agent_join_deadline,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP,
+    .changed = on_change,
+};

@@ -16,11 +16,6 @@ enum {
     JOIN_REPORT_MS = 1000,
 };
 
-/* At start: members that we were told of when we joined, until changes speak of them.
- * Errors: ERR_STORE_*. */
-int agent_join_load(struct agent *a, struct err *e);
-void agent_join_done(struct agent *a);
-
 /* The API's functions. */
 struct agent_task *agent_join(
     void *ctx, const char *token, const char *name, bool dry, const struct agent_sink *sink);
@@ -31,9 +26,5 @@ void agent_join_as(
 
 /* A datagram while joining. false: none of this is under way. */
 bool agent_join_event(struct agent *a, const struct gossip_event *ev);
-/* The intent moved: perhaps we are there now. */
-void agent_join_moved(struct agent *a);
-bool agent_join_work(struct agent *a);
-time_ms agent_join_deadline(const struct agent *a);
 
 #endif

@@ -13,35 +13,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/alert_hook.h"
 #include "agent/change_log.h"
-#include "agent/changes/job.h"
-#include "agent/changes/preflight.h"
-#include "agent/compaction/round.h"
-#include "agent/confirmation.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/incremental.h"
 #include "agent/converge/kept.h"
 #include "agent/converge/pause.h"
-#include "agent/converge/preflight_incoming.h"
-#include "agent/converge/published_state.h"
-#include "agent/converge/tunnel_pair.h"
-#include "agent/converge/vni_reuse.h"
-#include "agent/edit_lease/fresh_read.h"
-#include "agent/edit_lease/holder.h"
-#include "agent/ledger/queue.h"
 #include "agent/ledger/quorum.h"
-#include "agent/ledger/vote.h"
 #include "agent/members.h"
 #include "agent/membership/node.h"
 #include "agent/membership/removal.h"
-#include "agent/membership/take_over.h"
-#include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
 #include "agent/reply.h"
 #include "agent/stream.h"
-#include "agent/token_table.h"
 #include "base/mem.h"
+#include "base/yield.h"
 #include "rules/admission.h"
 #include "schema/action.h"
 
@@ -89,51 +73,16 @@ static bool wipe_record(void *ctx, const void *key, size_t key_n, const void *va
     return true;
 }
 
-/* Durable: as if there had never been a cluster, but for the kernel. */
+/* The store is erased. Only the kernel and the components of the host keep their state. */
 static void forget_cluster(struct agent *a)
 {
-    struct intent *was = a->intent;
+    struct err e = {0};
     agent_log(a, LOG_INFO, "this node has left its cluster; the host's network is unchanged");
-    fresh_reads_stop(a);
-    edit_leases_stop(a);
-    agent_gossip_done(a);
-    agent_calls_done(a);
-    check_serve_done(a);
-    alert_hook_stop(a);
-    alert_hook_clear(a);
-    take_over_stop(a);
-    deferred_replies_done(a);
-    a->join.waiter = NULL;
-    tunnel_pair_done(a);
-    incoming_preflight_done(a);
-    agent_fact_done(a);
-    vni_reuse_done(a);
-    tokens_done(a->tokens);
-    members_done(a->members);
-    history_done(a->history);
-    confirmations_clear(a);
-    api_tokens_clear(a->api_tokens);
-    admission_done(a->verdicts);
-    ledger_free(a->ledger);
-    ledger_queue_done(a);
-    ledger_vote_done(a);
-    a->join.successors.n = 0;
-    crypto_wipe(&a->identity, sizeof(a->identity));
-    *a->verdicts = (struct verdicts){0};
-    a->intent = intent_new();
-    a->ledger = ledger_new();
-    a->founded = a->removed = a->join.leaving = a->join.told = false;
-    a->join.until = a->self_at = TIME_NEVER;
-    a->node[0] = '\0';
-    a->seq = a->epoch = a->hlc_at_start = 0;
-    a->edited_at = 0;
-    a->prev = (change_id){0};
-    a->stream_is_known = a->ledger_is_known = a->store_is_old = false;
-    a->generation++;
-    a->checking->recent_n = 0;
-    converge_forget(a);
-    compaction_clear(a);
-    intent_free(was); /* others are served meanwhile */
+    yield_forbid();
+    components_leave(a);
+    yield_allow();
+    if (converge_start(a, &e) < 0)
+        agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
 }
 
 /* The store did not take it: still a member (if it was one), and may be asked to leave again. */
@@ -144,8 +93,7 @@ static void stay(struct agent *a)
     a->join.until = TIME_NEVER;
     if (agent_removal_load(a, &e) < 0)
         agent_log(a, LOG_ERROR, "cannot read whether this node was removed: %s", e.what);
-    incremental_invalidate(a, FULL_MEMBERSHIP);
-    agent_intent_changed(a);
+    converge_reconfigure(a, FULL_MEMBERSHIP);
 }
 
 /* Whether a remaining member has received this node's removal. */
@@ -195,7 +143,7 @@ static void on_flushed(void *ctx, int result, const struct err *failure)
     if (result == 0 && a->closing)
         result = err_set(&e, ERR_BUSY, what("the agent is shutting down"), NULL, NULL);
     for (int t = 0; result == 0 && t < STORE_TABLES; t++) {
-        struct wipe w = {&b, (enum store_table)t, a->kept->node != NULL};
+        struct wipe w = {&b, (enum store_table)t, a->former.node != NULL};
         result = a->store->ops->each(a->store, w.table, NULL, 0, wipe_record, &w, &e);
     }
     if (result < 0) {
@@ -252,17 +200,20 @@ static void removal_done(void *ctx, struct value *result)
         agent_removal_own(a);
 }
 
-/* The record is stored with the wipe. */
+/* The record of the kept network is stored with the wipe. */
 static void keep_network(struct agent *a)
 {
-    if (!a->removed)
-        kept_capture(a);
+    if (a->removed)
+        return;
+    kept_capture(a);
+    a->removed = true;
+    converge_reconfigure(a, FULL_MEMBERSHIP);
 }
 
 static void go_unannounced(struct agent *a)
 {
+    a->join.leaving = true;
     keep_network(a);
-    a->join.leaving = a->removed = true;
     a->join.until = agent_now(a);
     a->join.began = agent_now(a) - LEAVE_TELL_MS; /* there is nobody to hear */
 }
@@ -357,10 +308,7 @@ bool agent_leave_work(struct agent *a)
         return true;
     }
     keep_network(a);
-    a->removed = true;
-    if (a->intakes || a->compaction->writes || agent_ledger_committing(a) || !converge_is_idle(a) ||
-        !vni_reuse_is_idle(a) ||
-        !tunnel_pair_is_idle(a)) { /* its commits name what we are about to forget */
+    if (components_report(a, COND_COMMITTING)) {
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;
     }

@@ -29,12 +29,6 @@ enum {
 
 /* What our node object says may not be so any more. */
 void agent_self_touch(struct agent *a);
-/* AE_OBJECT_STATE: the address of a new underlay is published at once. */
-struct agent_event;
-void agent_self_overlay_hears(struct agent *a, const struct agent_event *ev);
-/* Begins a change that makes it so. false: nothing was due. */
-bool agent_self_work(struct agent *a);
-time_ms agent_self_deadline(const struct agent *a);
 
 /* The API's functions. */
 struct agent_task *agent_node_rename(

@@ -22,6 +22,17 @@
 #include "gossip/join.h"
 #include "intent/conflict.h"
 
+struct self_edit {
+    time_ms at, last; /* of the next check, and of the last edit */
+    unsigned merges;  /* in a row */
+    bool is_merge;    /* of the last draft */
+};
+
+static void self_edit_init(struct agent *a)
+{
+    *a->self_edit = (struct self_edit){.at = TIME_NEVER, .last = -AGENT_SELF_GAP_MS};
+}
+
 /* What stands in our object, which any member may write; false: it does not even name us. */
 static bool self_reads(const struct agent *a, struct member_record *ret)
 {
@@ -79,7 +90,7 @@ static const struct revision *self_rival(struct agent *a)
     enum { MERGES_MAX = 8 }; /* no member can make this node write without end */
     const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
     const struct entry *x = o ? intent_entry(a->intent, &o->id) : NULL;
-    if (!x || x->revs_n != 2 || a->self_edit.merges >= MERGES_MAX)
+    if (!x || x->revs_n != 2 || a->self_edit->merges >= MERGES_MAX)
         return NULL;
     bool ours_wins = ID_EQ(&x->revs[0]->origin, &a->identity.self);
     const struct revision *ours = x->revs[!ours_wins], *rival = x->revs[ours_wins];
@@ -161,7 +172,7 @@ static int self_make(
         return err_set(e, ERR_STALE, what("this node's object is up to date"), NULL, NULL);
     session_key_sign(&a->identity.key, &is.session, signature);
     const struct revision *rival = self_rival(a);
-    a->self_edit.is_merge = rival != NULL;
+    a->self_edit->is_merge = rival != NULL;
     if (rival && !value_get(rival->object->spec, "management"))
         management_find(a, management);
     struct object *after = rival ? object_clone(rival->object)
@@ -190,7 +201,7 @@ static int self_make(
 static void self_done(void *ctx, struct value *result)
 {
     struct agent *a = ctx;
-    a->self_edit.merges = a->self_edit.is_merge ? a->self_edit.merges + 1 : 0;
+    a->self_edit->merges = a->self_edit->is_merge ? a->self_edit->merges + 1 : 0;
     value_free(result);
 }
 
@@ -211,34 +222,51 @@ void agent_self_touch(struct agent *a)
     bool wanted = a->tokens->n || members_count(a->members) > 1 || !management_named(a) ||
                   pause_is_over(a) || devices_are_stale(a) || host_addresses_are_used(a);
     if (a->gossip && (self_rival(a) || host_addresses_are_missing(a)))
-        a->self_at = agent_now(a);
-    else if (a->gossip && wanted && a->self_at == TIME_NEVER)
-        a->self_at = soon > a->self_last + AGENT_SELF_GAP_MS ? soon
-                                                             : a->self_last + AGENT_SELF_GAP_MS;
+        a->self_edit->at = agent_now(a);
+    else if (a->gossip && wanted && a->self_edit->at == TIME_NEVER)
+        a->self_edit->at = soon > a->self_edit->last + AGENT_SELF_GAP_MS
+                               ? soon
+                               : a->self_edit->last + AGENT_SELF_GAP_MS;
 }
 
-void agent_self_overlay_hears(struct agent *a, const struct agent_event *ev)
+/* INPUT_NODES counts because any member can write this node's object. */
+static void on_change(struct agent *a, const struct delta *d)
 {
-    if (a->gossip && underlay_is_missing(a, ev->object))
-        a->self_at = agent_now(a);
+    if (d->input == INPUT_NODE_FIELD ||
+        (d->object && a->gossip && underlay_is_missing(a, d->object)))
+        a->self_edit->at = agent_now(a);
+    else if (d->input == INPUT_CONFIG ? host_addresses_are_missing(a)
+                                      : d->all || d->input == INPUT_NODES)
+        agent_self_touch(a);
 }
 
-bool agent_self_work(struct agent *a)
+static bool agent_self_work(struct agent *a)
 {
     struct member_record is;
     char management[IFNAME_BYTES];
-    if (a->self_at > agent_now(a) || a->stopping)
+    if (a->self_edit->at > agent_now(a))
         return false;
-    a->self_at = TIME_NEVER;
+    a->self_edit->at = TIME_NEVER;
     if (!a->gossip || agent_is_member(a, NULL) < 0 || !self_differs(a, &is, management))
         return true;
-    a->self_last = agent_now(a);
+    a->self_edit->last = agent_now(a);
     job_with_lease(job_make(a, self_make, NULL, NULL,
         &(struct agent_sink){.ctx = a, .event = sink_skips, .done = self_done, .fail = self_fail}));
     return true;
 }
 
-time_ms agent_self_deadline(const struct agent *a)
+static time_ms agent_self_deadline(const struct agent *a)
 {
-    return a->stopping ? TIME_NEVER : a->self_at;
+    return a->self_edit->at;
 }
+
+const struct component self_edit_component = {
+    .state_bytes = sizeof(struct self_edit),
+    .init = self_edit_init,
+    .runs = RUNS_UNTIL_STOP,
+    .work = agent_self_work,
+    .deadline = agent_self_deadline,
+    .inputs = INPUT_CONFIG | INPUT_NODES | INPUT_GOSSIP | INPUT_NODE_FIELD | INPUT_KERNEL |
+              INPUT_OBJECT_STATE,
+    .changed = on_change,
+};

@@ -1,15 +1,16 @@
-/* pool_keeper.c: see membership/pool_keeper.h. */
-#include "agent/membership/pool_keeper.h"
-
+/* pool_keeper.c: assigns pool addresses to nodes that join or get a label, and releases those of
+ * nodes that no longer have the object.
+ *
+ * One node does this for the cluster, with ordinary changes: the first reachable voting node, while
+ * it has a quorum (docs/adr/0045). */
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/changes/job.h"
-#include "agent/converge/changed_objects.h"
-#include "agent/converge/converge.h"
 #include "agent/ledger/quorum.h"
 #include "agent/membership/self_edits.h"
 #include "agent/reply.h"
+#include "agent/state.h"
 #include "base/mem.h"
 #include "intent/assign.h"
 
@@ -23,14 +24,12 @@ static const char MESSAGE[] = "pool addresses updated";
 struct pool_keeper {
     bool has_pools; /* as of the last change */
     bool busy;      /* a job is under way */
-    uint64_t seen;  /* cursor of changed_objects */
     time_ms due;
     time_ms edited_at, gap_ms;
 };
 
-void pool_keeper_make(struct agent *a)
+static void pool_keeper_init(struct agent *a)
 {
-    a->pool_keeper = PART_NEW(a, struct pool_keeper);
     a->pool_keeper->due = TIME_NEVER;
 }
 
@@ -58,23 +57,22 @@ static const struct entry *each_pooled(const struct agent *a, size_t *cursor)
 }
 
 /* Ports neither use nor release the addresses of pools. */
-static bool only_ports_changed(struct agent *a)
+static bool only_ports_changed(const struct delta *d)
 {
-    const struct changed_object *x;
-    bool only = !changed_objects_all(a, &a->pool_keeper->seen);
-    while ((x = changed_objects_next(a, &a->pool_keeper->seen)))
-        only &= x->kind == KIND_PORT;
+    bool only = !d->all;
+    for (size_t i = 0; i < d->objects_n; i++)
+        only &= d->objects[i].kind == KIND_PORT;
     return only;
 }
 
-void pool_keeper_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
     struct pool_keeper *k = a->pool_keeper;
     size_t cursor = 0;
-    if (ev->type == AE_INTENT_CHANGED && only_ports_changed(a))
+    if (only_ports_changed(d))
         return;
     /* A change on the incremental path has no pools, and must not cost a walk over all objects. */
-    if (ev->type != AE_INTENT_CHANGED || converge_render_is_due(a))
+    if (d->all)
         k->has_pools = each_pooled(a, &cursor) != NULL;
     if (k->has_pools)
         look_in(a, SOON_MS);
@@ -267,7 +265,12 @@ static void edit_failed(void *ctx, const struct errs *errs, const struct errs *w
     edit_ended(a);
 }
 
-bool pool_keeper_work(struct agent *a)
+static time_ms pool_keeper_deadline(const struct agent *a)
+{
+    return a->pool_keeper->busy ? TIME_NEVER : a->pool_keeper->due;
+}
+
+static bool pool_keeper_work(struct agent *a)
 {
     struct pool_keeper *k = a->pool_keeper;
     if (pool_keeper_deadline(a) > agent_now(a))
@@ -286,7 +289,12 @@ bool pool_keeper_work(struct agent *a)
     return true;
 }
 
-time_ms pool_keeper_deadline(const struct agent *a)
-{
-    return a->stopping || a->pool_keeper->busy ? TIME_NEVER : a->pool_keeper->due;
-}
+const struct component pool_keeper_component = {
+    .state_bytes = sizeof(struct pool_keeper),
+    .init = pool_keeper_init,
+    .runs = RUNS_UNTIL_STOP,
+    .work = pool_keeper_work,
+    .deadline = pool_keeper_deadline,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP,
+    .changed = on_change,
+};

@@ -7,10 +7,8 @@
 
 #include <string.h>
 
-#include "agent/changes/commit.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/kept.h"
-#include "agent/converge/pause.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
 #include "agent/snapshot.h"
@@ -50,9 +48,7 @@ static void be_out(struct agent *a, const void *proof, size_t n)
     a->removed = true;
     meta_put(&b, META_REMOVED, proof, n);
     a->store->ops->commit(a->store, &b, on_noted, a);
-    a->generation++;
-    agent_pause_look(a);
-    converge_look_again(a, FULL_MEMBERSHIP);
+    kept_changed(a);
 }
 
 /* If we voted for the slot that hands over, the others may still need us to learn of it. */

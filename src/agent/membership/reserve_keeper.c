@@ -1,12 +1,15 @@
-/* reserve_keeper.c: see membership/reserve_keeper.h. */
-#include "agent/membership/reserve_keeper.h"
-
+/* reserve_keeper.c: keeps this node's address reserves at their size (intent/reserve.h).
+ *
+ * It releases addresses that a port names or that a nearly full subnet needs, and asks for a
+ * reserve where the node has none, as after a join. Both are changes of this node without an
+ * object. */
 #include <stdlib.h>
 
 #include "agent/changes/job.h"
 #include "agent/ledger/own_reserve.h"
 #include "agent/ledger/quorum.h"
 #include "agent/reply.h"
+#include "agent/state.h"
 #include "base/mem.h"
 #include "base/yield.h"
 
@@ -27,9 +30,8 @@ struct reserve_keeper {
     struct map asked; /* overlay id → its last request, which is not repeated */
 };
 
-void reserve_keeper_make(struct agent *a)
+static void reserve_keeper_init(struct agent *a)
 {
-    a->reserve_keeper = PART_NEW(a, struct reserve_keeper);
     a->reserve_keeper->due = TIME_NEVER;
 }
 
@@ -39,7 +41,7 @@ static void forget_requests(struct reserve_keeper *k)
     k->asked = MAP_INIT;
 }
 
-void reserve_keeper_done(struct agent *a)
+static void reserve_keeper_done(struct agent *a)
 {
     forget_requests(a->reserve_keeper);
 }
@@ -51,9 +53,9 @@ static void look_in(struct agent *a, time_ms ms)
     k->due = at < k->due ? at : k->due;
 }
 
-void reserve_keeper_hears(struct agent *a, const struct agent_event *ev)
+static void on_change(struct agent *a, const struct delta *d)
 {
-    (void)ev;
+    (void)d;
     if (ledger_has_ranges(a->ledger))
         look_in(a, SOON_MS);
 }
@@ -145,7 +147,12 @@ static void change_failed(void *ctx, const struct errs *errs, const struct errs 
     change_ended(a, failed ? RETRY_MS : SOON_MS);
 }
 
-bool reserve_keeper_work(struct agent *a)
+static time_ms reserve_keeper_deadline(const struct agent *a)
+{
+    return a->reserve_keeper->busy ? TIME_NEVER : a->reserve_keeper->due;
+}
+
+static bool reserve_keeper_work(struct agent *a)
 {
     struct reserve_keeper *k = a->reserve_keeper;
     if (reserve_keeper_deadline(a) > agent_now(a))
@@ -165,7 +172,13 @@ bool reserve_keeper_work(struct agent *a)
     return true;
 }
 
-time_ms reserve_keeper_deadline(const struct agent *a)
-{
-    return a->stopping || a->reserve_keeper->busy ? TIME_NEVER : a->reserve_keeper->due;
-}
+const struct component reserve_keeper_component = {
+    .state_bytes = sizeof(struct reserve_keeper),
+    .init = reserve_keeper_init,
+    .done = reserve_keeper_done,
+    .runs = RUNS_UNTIL_STOP,
+    .work = reserve_keeper_work,
+    .deadline = reserve_keeper_deadline,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP,
+    .changed = on_change,
+};

@@ -15,13 +15,20 @@
 #include "agent/converge/dhcp.h"
 #include "agent/converge/kept.h"
 #include "agent/converge/object_state.h"
-#include "agent/converge/pause.h"
+#include "agent/converge/recovery.h"
+#include "agent/converge/root_helper.h"
+#include "agent/converge/vni_reuse.h"
 #include "agent/reply.h"
-#include "agent/root_helper.h"
 #include "agent/state.h"
 #include "intent/ifname.h"
 #include "netcfg/host/maker.h"
 #include "schema/action.h"
+
+struct take_over {
+    time_ms hand_back_at;
+    struct deferred_reply *waiter; /* gets `result` when converge is idle; NULL: none */
+    struct value *result;
+};
 
 enum { HAND_BACK_AFTER_MS = 60000, LINKS_MAX = 2048, MASTERS_MAX = 4 };
 
@@ -121,20 +128,20 @@ static void on_answer(struct agent *a, void *ctx, const struct value *result, co
 {
     if (e) {
         deferred_reply_fail(ctx, e);
-    } else if (converge_at_rest(a) || a->take_over.waiter) {
+    } else if (converge_at_rest(a) || a->take_over->waiter) {
         deferred_reply_done(ctx, value_clone(result));
     } else {
-        a->take_over.waiter = ctx;
-        a->take_over.result = value_clone(result);
+        a->take_over->waiter = ctx;
+        a->take_over->result = value_clone(result);
     }
 }
 
-void take_over_stop(struct agent *a)
+static void take_over_stop(struct agent *a)
 {
-    struct deferred_reply *waiter = a->take_over.waiter;
-    a->take_over.waiter = NULL;
+    struct deferred_reply *waiter = a->take_over->waiter;
+    a->take_over->waiter = NULL;
     if (waiter)
-        deferred_reply_done(waiter, a->take_over.result);
+        deferred_reply_done(waiter, a->take_over->result);
 }
 
 struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
@@ -152,7 +159,7 @@ struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
     buf_add_str(&request, verbs[step]);
     int r = add_links(links, &request, &e);
     if (r == 0 && (step == STEP_TAKE_OVER || step == STEP_RELEASE) && agent_paused(a) &&
-        !kept_is_alone(a))
+        !converge_is_alone(a))
         r = err_set(&e, ERR_PAUSED, what("this node is paused"), agent_paused(a)->what,
             &agent_paused(a)->fix);
     if (r == 0 && step == STEP_CHECK && links)
@@ -168,7 +175,7 @@ struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
         return NULL;
     }
     if (step == STEP_RELEASE)
-        a->take_over.hand_back_at = agent_now(a) + HAND_BACK_AFTER_MS;
+        a->take_over->hand_back_at = agent_now(a) + HAND_BACK_AFTER_MS;
     return deferred_reply_task(deferred_reply);
 }
 
@@ -220,20 +227,44 @@ static void on_handed_back(
 }
 
 /* hand_back_at is 0 after a start. With nothing released, the helper does nothing. */
-time_ms take_over_deadline(const struct agent *a)
+static time_ms take_over_deadline(const struct agent *a)
 {
-    return helper_is_attached(a) && converge_at_rest(a) ? a->take_over.hand_back_at : TIME_NEVER;
+    return helper_is_attached(a) && converge_at_rest(a) ? a->take_over->hand_back_at : TIME_NEVER;
 }
 
-bool take_over_work(struct agent *a)
+static bool take_over_work(struct agent *a)
 {
     time_ms due = take_over_deadline(a);
     if (converge_at_rest(a))
         take_over_stop(a);
     if (due == TIME_NEVER || due > agent_now(a))
         return false;
-    a->take_over.hand_back_at = helper_ask(a, "hand-back", on_handed_back, NULL, NULL) < 0
-                                    ? agent_now(a) + HAND_BACK_AFTER_MS
-                                    : TIME_NEVER;
+    a->take_over->hand_back_at = helper_ask(a, "hand-back", on_handed_back, NULL, NULL) < 0
+                                     ? agent_now(a) + HAND_BACK_AFTER_MS
+                                     : TIME_NEVER;
     return true;
 }
+
+int agent_accept_restore(void *ctx, struct value **ret, struct err *e)
+{
+    struct agent *a = ctx;
+    int r = agent_is_member(a, e);
+    if (r < 0)
+        return r;
+    *ret = value_map();
+    bool tunnels_waited = vni_reuse_accept_restore(a);
+    value_set_bool(
+        *ret, "accepted", recovery_is_waiting(a) || recovery_is_marked(a) || tunnels_waited);
+    recovery_finish(a);
+    return 0;
+}
+
+const struct component take_over_component = {
+    .state_bytes = sizeof(struct take_over),
+    .stop = take_over_stop,
+    .survives_leave = true,
+    .reset = take_over_stop,
+    .runs = RUNS_ALWAYS,
+    .work = take_over_work,
+    .deadline = take_over_deadline,
+};

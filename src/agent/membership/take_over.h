@@ -12,9 +12,7 @@ struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
 /* The method host.release_kept (converge/kept.h). */
 struct agent_task *agent_release_kept(
     void *ctx, const struct value *objects, const struct agent_sink *sink);
-/* Answers a caller that waits for the kernel. */
-void take_over_stop(struct agent *a);
-bool take_over_work(struct agent *a);
-time_ms take_over_deadline(const struct agent *a);
+/* The method host.accept_restore. */
+int agent_accept_restore(void *ctx, struct value **ret, struct err *e);
 
 #endif

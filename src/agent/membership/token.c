@@ -37,12 +37,7 @@ static const char *token_state(const struct token_row *t, time_ms wall)
 
 /* --- the store -------------------------------------------------------------------------------- */
 
-void agent_token_make(struct agent *a)
-{
-    a->tokens = PART_NEW(a, struct tokens);
-}
-
-void agent_token_done(struct agent *a)
+static void agent_token_done(struct agent *a)
 {
     tokens_done(a->tokens);
 }
@@ -140,7 +135,7 @@ static int by_created(const void *x, const void *y)
     return (a->created > b->created) - (a->created < b->created);
 }
 
-int agent_token_load(struct agent *a, struct err *e)
+static int agent_token_load(struct agent *a, struct err *e)
 {
     int r = a->store->ops->each(a->store, STORE_META, PREFIX, sizeof(PREFIX) - 1, token_load, a, e);
     if (a->tokens->n)
@@ -636,3 +631,9 @@ void agent_token_redeem(struct agent *a, uint64_t number, const struct buf *requ
     }
     job_make(a, redeem_make, r, free, &sink);
 }
+
+const struct component tokens_component = {
+    .state_bytes = sizeof(struct tokens),
+    .load = agent_token_load,
+    .done = agent_token_done,
+};

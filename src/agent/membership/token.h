@@ -14,11 +14,6 @@ enum {
     TOKEN_KEEP_DAYS = 7,     /* after it expired: who comes late is told why it is refused */
 };
 
-void agent_token_make(struct agent *a);
-void agent_token_done(struct agent *a);
-/* At start. Errors: ERR_STORE_*. */
-int agent_token_load(struct agent *a, struct err *e);
-
 /* The API's functions. */
 struct agent_task *agent_token_create(
     void *ctx, const struct agent_token_ask *ask, const struct agent_sink *sink);

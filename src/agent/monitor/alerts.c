@@ -1,10 +1,9 @@
-/* alerts.c: see monitor/alerts.h.
+/* alerts.c: on the sending node, compares the root causes of `status` with the delivered alerts,
+ * and queues the differences that last for the hook's delay (agent/alert_hook.h).
  *
  * Level-triggered, so a new sender needs nothing but the table. The object that heads a cause may
  * change, so a cause is new on a node only if no open alert names any of its objects there. An
  * alert is resolved when its own object has recovered. */
-#include "agent/monitor/alerts.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,6 +12,7 @@
 #include "agent/maintenance.h"
 #include "agent/members.h"
 #include "agent/query/objects.h"
+#include "agent/state.h"
 #include "base/mem.h"
 #include "intent/words.h"
 
@@ -337,7 +337,7 @@ static void publish(struct agent *a)
     }
     value_free(h->published);
     h->published = fact;
-    agent_fact_again(a);
+    status_publish(a);
 }
 
 static bool is_active(const struct agent *a)
@@ -345,7 +345,7 @@ static bool is_active(const struct agent *a)
     return a->alert_hook->type && a->founded && !a->join.wiping;
 }
 
-bool alerts_work(struct agent *a)
+static bool alerts_work(struct agent *a)
 {
     struct alert_hook *h = a->alert_hook;
     bool due = !a->stopping && h->look_at <= agent_now(a);
@@ -363,7 +363,7 @@ bool alerts_work(struct agent *a)
     return true;
 }
 
-time_ms alerts_deadline(const struct agent *a)
+static time_ms alerts_deadline(const struct agent *a)
 {
     const struct alert_hook *h = a->alert_hook;
     if (!is_active(a) || a->stopping)
@@ -371,3 +371,51 @@ time_ms alerts_deadline(const struct agent *a)
     bool retries = h->queue_n && h->retry_at > agent_now(a) && h->retry_at < h->look_at;
     return retries ? h->retry_at : h->look_at;
 }
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    alert_hook_heard(a, d->member);
+}
+
+static void alerts_reset(struct agent *a)
+{
+    alert_hook_stop(a);
+    alert_hook_clear(a);
+}
+
+METRIC(alert_hook_sender, gauge, "", "Whether this node sends the cluster's alerts.");
+METRIC(alert_hook_failing, gauge, "", "Whether the last run of this node's alert hook failed.");
+METRIC(alert_hook_queued, gauge, "", "Alerts that this node has yet to deliver.");
+METRIC(alert_hook_deliveries, counter, "result", "Runs of this node's alert hook, ok or failed.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    const struct alert_hook *h = a->alert_hook;
+    if (!h->type)
+        return;
+    exposition_add(x, M_alert_hook_sender, h->is_sender, NULL);
+    exposition_add(x, M_alert_hook_failing, h->failures > 0, NULL);
+    exposition_add(x, M_alert_hook_queued, h->queue_n, NULL);
+    exposition_add(x, M_alert_hook_deliveries, h->delivered_total, LABELS("ok"));
+    exposition_add(x, M_alert_hook_deliveries, h->failed_total, LABELS("failed"));
+}
+
+const struct component alert_hook_component = {
+    .state_bytes = sizeof(struct alert_hook),
+    .load = alert_hook_load,
+    .stop = alert_hook_stop,
+    .done = alert_hook_clear,
+    .survives_leave = true,
+    .reset = alerts_reset,
+    .runs = RUNS_ALWAYS,
+    .work = alerts_work,
+    .deadline = alerts_deadline,
+    .inputs = INPUT_PEER_STATUS,
+    .changed = on_change,
+    .publish = {"alerts", alert_hook_fact},
+    .status = {"alert_hook", alert_hook_value},
+    .doctor = alert_hook_checks,
+    .metrics = METRIC_LIST(
+        M_alert_hook_sender, M_alert_hook_failing, M_alert_hook_queued, M_alert_hook_deliveries),
+    .sample = sample,
+};

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "agent/monitor/metric_table.h"
 #include "agent/query/conntrack_checks.h"
 #include "agent/query/firewall_counters.h"
 

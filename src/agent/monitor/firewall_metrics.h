@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_MONITOR_FIREWALL_METRICS_H
 #define KAR_AGENT_MONITOR_FIREWALL_METRICS_H
 
-#include "agent/monitor/exposition.h"
+#include "agent/exposition.h"
 
 struct agent;
 

@@ -1,7 +1,8 @@
-/* metric_table.h: every metric of the agent, a row each. A counter's samples end in _total.
- * docs/metrics.md lists the same names, which tests/netns/metrics_test.sh checks. */
+/* metric_table.h: the metrics that belong to no single component, a row each. */
 #ifndef KAR_AGENT_MONITOR_METRIC_TABLE_H
 #define KAR_AGENT_MONITOR_METRIC_TABLE_H
+
+#include "agent/exposition.h"
 
 /* clang-format off */
 #define INTERFACE_LABELS "kind name device switch"
@@ -14,10 +15,6 @@
     X(agent_maintenance, gauge, "", "Whether this node is in maintenance.") \
     X(agent_first_boot_waiting, gauge, "", "Whether this node has a token file and has not been able to join with it.") \
     X(node_maintenance, gauge, "node", "A node of the cluster that is in maintenance; always 1.") \
-    X(alert_hook_sender, gauge, "", "Whether this node sends the cluster's alerts.") \
-    X(alert_hook_failing, gauge, "", "Whether the last run of this node's alert hook failed.") \
-    X(alert_hook_queued, gauge, "", "Alerts that this node has yet to deliver.") \
-    X(alert_hook_deliveries, counter, "result", "Runs of this node's alert hook, ok or failed.") \
     X(gossip_members, gauge, "state", "Nodes of the cluster by state, including this node.") \
     X(gossip_peer_reached, gauge, "peer", "Whether the peer is reachable from this node.") \
     X(gossip_peers_out_of_sync, gauge, "", "Reachable nodes that are not in sync with this node.") \
@@ -45,18 +42,11 @@
     X(unconfirmed_changes, gauge, "", "Changes that are waiting for confirmation.") \
     X(overdue_rollbacks, gauge, "", "Changes whose confirmation timer has expired and that are not rolled back yet.") \
     X(reconcile_converged, gauge, "", "Whether the kernel matches this node's configuration.") \
-    X(reconcile_paused, gauge, "", "Whether this node is paused.") \
     X(reconcile_operations, counter, "", "Operations sent to the kernel.") \
     X(reconcile_operation_failures, counter, "", "Operations that the kernel rejected.") \
     X(reconcile_apply_seconds, counter, "", "Time spent in kernel operations.") \
     X(renders, counter, "stage path reason", "Renders of the desired state, and why a full one was needed.") \
-    X(kept_objects, gauge, "", "Objects that this host keeps from a former cluster.") \
-    X(awaiting_sync, gauge, "", "1 while a restored or joining node leaves its kernel unchanged.") \
-    X(rolled_back_objects, gauge, "", "Objects whose change this node has rolled back and not applied again.") \
-    X(rollbacks, counter, "", "Automatic rollbacks of changes that cut this node off.") \
     X(drift_standing, gauge, "", "Unresolved differences between the kernel and this node's configuration.") \
-    X(drift_repairs, counter, "", "Changes made outside kar that were repaired.") \
-    X(unprotected, gauge, "", "Whether this node has overlays or switches, and no nftables to isolate them.") \
     X(objects, gauge, "state", "Objects on this node.") \
     X(object_not_active, gauge, "kind name id state", "An object that is not active on this node; always 1.") \
     X(interface_connected, gauge, INTERFACE_LABELS, "Whether the interface has a link, or the port has a guest attached.") \
@@ -80,25 +70,6 @@
     X(nic_receive_missed, counter, "name", "Packets that the NIC dropped because its receive ring or buffer was full.") \
     X(port_info, gauge, "name switch vm", "The owner of a port; always 1.") \
     X(port_drops, counter, "name reason", "Frames from the guest that the port's guard or storm control dropped.") \
-    X(port_guest_running, gauge, "name", "Whether the guest of a port on several nodes runs on this node.") \
-    X(tunnel_ends, gauge, "name device", "Remote endpoints of an overlay.") \
-    X(tunnel_ends_unreached, gauge, "name device", "Remote endpoints of an overlay that are unreachable.") \
-    X(tunnel_ends_without_handshake, gauge, "name device", "Remote endpoints of an encrypted overlay without a WireGuard handshake in the last 3 minutes.") \
-    X(tunnel_loss_percent, gauge, "name device", "Highest packet loss from a remote endpoint, over its last 32 keepalives.") \
-    X(tunnel_round_trip_max_seconds, gauge, "name device", "Highest current round-trip time to a remote endpoint, over the underlay.") \
-    X(tunnel_path_mtu_bytes, gauge, "name device", "The smallest path MTU, if a path drops the largest packets of the tunnel.") \
-    X(learning_addresses, gauge, "name type origin", "MAC and IP addresses of an overlay that learns by gossip, of local and of remote guests.") \
-    X(learning_moves, counter, "name", "Addresses that moved to another node or guest.") \
-    X(learning_duplicates, gauge, "name", "Addresses that are frozen as duplicates.") \
-    X(learning_full_ports, gauge, "name", "Ports with more MAC addresses than can be advertised.") \
-    X(learning_rejected_entries, counter, "name", "Forwarding and neighbour entries that the kernel rejected.") \
-    X(guest_service_up, gauge, "", "Whether kard-guest answers, on a node that has a routed overlay.") \
-    X(guest_requests, counter, "router protocol result", "DHCP requests, router solicitations and DNS queries of a router's guests on this node.") \
-    X(gateway_reached, gauge, "device address", "Whether a gateway or next hop passed its last check.") \
-    X(gateway_round_trip_seconds, gauge, "device address", "Last round-trip time to a gateway or next hop that answers pings.") \
-    X(exit_available, gauge, "name", "Whether a router with exit nodes has an active one.") \
-    X(exit_active, gauge, "name", "Whether this node is the router's active exit node.") \
-    X(exit_takeovers, counter, "name", "Times that this node became the active exit node after another.") \
     X(bond_lacp_churns, counter, "name member end", "Times that one end of a bond member (actor or partner) failed to synchronise for 60 s.") \
     X(firewall_rule_packets, counter, "name direction index rule", "Packets that a firewall rule admitted on this node: the first of each connection.") \
     X(firewall_dropped_packets, counter, "device direction", "Packets that no rule admitted, by the port or overlay that lists the firewalls.") \
@@ -111,12 +82,10 @@
     X(api_tokens, gauge, "state", "API tokens of the cluster.") \
     X(api_token_expiry_timestamp_seconds, gauge, "name id", "Expiry time of an active API token that has one.") \
     X(http_token_failures, counter, "reason", "Requests to this node whose API token was unknown, rejected (revoked, expired) or throttled.") \
-    X(vale_ports, gauge, "name label", "Guest ports of a fast switch.") \
-    X(vale_port_dirty_logging, gauge, "name switch", "Whether a vhost-user port logs dirty pages, because its guest is being migrated or saved.") \
-    X(vale_port_queue_stuck, gauge, "name switch", "Whether a queue of a vhost-user port is stuck.")
+    X(vale_ports, gauge, "name label", "Guest ports of a fast switch.")
 /* clang-format on */
 
-#define METRIC_NUMBER(name, type, labels, help) M_##name,
-enum metric { METRICS(METRIC_NUMBER) METRIC_COUNT };
+#define METRIC_DECLARATION(name, ...) extern const struct metric M_##name[];
+METRICS(METRIC_DECLARATION)
 
 #endif

@@ -3,36 +3,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "agent/alert_hook.h"
 #include "agent/api_tokens.h"
 #include "agent/catch_up.h"
 #include "agent/change_log.h"
 #include "agent/confirmation.h"
-#include "agent/converge/baseline.h"
 #include "agent/converge/cabled_nics.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/encryption.h"
-#include "agent/converge/exits.h"
-#include "agent/converge/gateway.h"
-#include "agent/converge/kept.h"
-#include "agent/converge/learning.h"
 #include "agent/converge/object_state.h"
-#include "agent/converge/presence.h"
-#include "agent/converge/protection.h"
-#include "agent/converge/published_state.h"
-#include "agent/converge/recovery.h"
-#include "agent/converge/repair_log.h"
+#include "agent/converge/peer_status.h"
 #include "agent/converge/rollback.h"
-#include "agent/converge/tunnel_end.h"
-#include "agent/converge/vale.h"
 #include "agent/edit_lease/holder.h"
+#include "agent/exposition.h"
 #include "agent/ledger/quorum.h"
 #include "agent/maintenance.h"
 #include "agent/members.h"
-#include "agent/monitor/exposition.h"
 #include "agent/monitor/firewall_metrics.h"
-#include "agent/monitor/guest_metrics.h"
 #include "agent/monitor/interfaces.h"
+#include "agent/monitor/metric_table.h"
 #include "agent/monitor/monitor.h"
 #include "agent/monitor/nic_metrics.h"
 #include "agent/neighbors.h"
@@ -48,6 +35,11 @@
 #include "intent/reserve.h"
 #include "intent/router_exit.h"
 
+#define DEFINITION(name, ...) const struct metric M_##name[] = METRIC_VALUE(name, __VA_ARGS__);
+METRICS(DEFINITION)
+#define ADDRESS(name, ...) M_##name,
+static const struct metric *const core_metrics[] = {METRICS(ADDRESS) NULL};
+
 static void read_agent(struct agent *a, struct exposition *x)
 {
     struct value *identity = agent_identity_value(a);
@@ -56,7 +48,6 @@ static void read_agent(struct agent *a, struct exposition *x)
             a->founded ? a->node : NULL));
     exposition_add(x, M_agent_uptime_seconds, (uint64_t)(agent_now(a) - a->started), NULL);
     exposition_add(x, M_agent_removed, a->removed, NULL);
-    exposition_add(x, M_kept_objects, a->kept->objects.n, NULL);
     struct interrupt_load load;
     if (switch_load_read(a, &load))
         exposition_add(x, M_host_interrupt_percent, load.percent, NULL);
@@ -117,7 +108,7 @@ static void read_store(struct agent *a, struct exposition *x)
     exposition_add(x, M_store_commit_failures, s.failed, NULL);
 }
 
-static void read_pools(const struct object *o, struct exposition *x, enum metric which)
+static void read_pools(const struct object *o, struct exposition *x, const struct metric *which)
 {
     const struct address_pools l = pools_of(o);
     const struct value *nodes = value_get(o->spec, "assigned");
@@ -203,18 +194,11 @@ static void read_reconcile(struct agent *a, struct exposition *x)
     struct value *drift = NULL;
     struct err e;
     exposition_add(x, M_reconcile_converged, agent_is_converged(a), NULL);
-    exposition_add(x, M_reconcile_paused, a->pause.until != 0, NULL);
     exposition_add(x, M_reconcile_operations, g->operations, NULL);
     exposition_add(x, M_reconcile_operation_failures, g->failures, NULL);
     exposition_add(x, M_reconcile_apply_seconds, g->apply_ms, NULL);
-    exposition_add(
-        x, M_rolled_back_objects, a->baseline->rolled_back - a->baseline->deferred, NULL);
     add_renders(x, "apply", g->renders.applied);
     add_renders(x, "preview", g->renders.previewed);
-    exposition_add(x, M_awaiting_sync, recovery_is_waiting(a), NULL);
-    exposition_add(x, M_rollbacks, a->baseline->rollbacks, NULL);
-    exposition_add(x, M_unprotected, protection_lacking(a) != NULL, NULL);
-    exposition_add(x, M_drift_repairs, repair_log_count(a), NULL);
     if (agent_drift(a, &drift, &e) == 0)
         exposition_add(x, M_drift_standing, value_get(drift, "standing")->n, NULL);
     value_free(drift);
@@ -230,9 +214,6 @@ static void read_health(struct agent *a, struct exposition *x)
             continue;
         object_status(a, o, &s);
         states[s.state]++;
-        if (port_spans_nodes(o))
-            exposition_add(x, M_port_guest_running, presence_on(a, o, a->node) == PRESENCE_RUNNING,
-                LABELS(o->name));
         if (s.state != OBJ_ACTIVE)
             exposition_add(x, M_object_not_active, 1,
                 LABELS(schema_kinds[o->kind].name, o->name, ID_TEXT(&o->id),
@@ -288,94 +269,6 @@ static void read_links_down(struct agent *a, struct exposition *x)
     }
 }
 
-static uint64_t ms_rounded_up(int64_t us)
-{
-    return (uint64_t)(us + 999) / 1000;
-}
-
-static void read_paths(const struct tunnel *t, const char *const *labels, struct exposition *x)
-{
-    unsigned loss = 0, mtu = 0;
-    int64_t rtt_us = 0;
-    for (size_t i = 0; i < t->n; i++) {
-        const struct tunnel_end *e = t->v[i];
-        if (end_is_drained(e))
-            continue;
-        loss = loss_percent(&e->loss) > loss ? loss_percent(&e->loss) : loss;
-        rtt_us = e->host->rtt_us > rtt_us ? e->host->rtt_us : rtt_us;
-        mtu = e->path_limit && (mtu == 0 || e->path_limit < mtu) ? e->path_limit : mtu;
-    }
-    exposition_add(x, M_tunnel_loss_percent, loss, labels);
-    if (rtt_us)
-        exposition_add(x, M_tunnel_round_trip_max_seconds, ms_rounded_up(rtt_us), labels);
-    if (mtu)
-        exposition_add(x, M_tunnel_path_mtu_bytes, mtu, labels);
-}
-
-static void read_sessions(
-    const struct agent *a, const struct tunnel *t, const char *const *labels, struct exposition *x)
-{
-    uint64_t lacking = 0;
-    for (size_t i = 0; i < t->n; i++)
-        lacking += !encryption_has_session(a, &t->v[i]->node);
-    exposition_add(x, M_tunnel_ends_without_handshake, lacking, labels);
-}
-
-/* Many routes may share a next hop, which gets one sample. */
-static void read_gateways(struct agent *a, struct exposition *x)
-{
-    struct map seen = MAP_INIT;
-    struct gateway_check g;
-    char address[IP_TEXT], key[IFNAME_BYTES + IP_TEXT];
-    for (size_t i = 0; gateways_each(a, &i, &g);) {
-        snprintf(key, sizeof(key), "%s %s", g.link, ip_format(&g.address, address));
-        if (map_set_str(&seen, key, a))
-            continue;
-        exposition_add(x, M_gateway_reached, g.reached, LABELS(g.link, address));
-        if (g.rtt_us)
-            exposition_add(
-                x, M_gateway_round_trip_seconds, ms_rounded_up(g.rtt_us), LABELS(g.link, address));
-    }
-    map_done(&seen);
-}
-
-static void read_exits(struct agent *a, struct exposition *x)
-{
-    const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_ROUTER, &i));) {
-        const struct router_exit spec = router_exit_of(o);
-        const char *active = exit_active_node(a, o);
-        if (spec.nodes_n > 0)
-            exposition_add(x, M_exit_available, active != NULL, LABELS(o->name));
-        if (exit_node_index(&spec, a->node) < 0)
-            continue;
-        exposition_add(x, M_exit_active, active && strcmp(active, a->node) == 0, LABELS(o->name));
-        exposition_add(x, M_exit_takeovers, exit_takeovers(a, o), LABELS(o->name));
-    }
-}
-
-static void read_tunnels(struct agent *a, struct exposition *x)
-{
-    for (size_t i = 0; i < a->tunnels->n; i++) {
-        const struct tunnel *t = a->tunnels->v[i];
-        const struct object *o = intent_get(a->intent, &t->overlay);
-        char device[IFNAME_BYTES];
-        uint64_t unreached = 0;
-        if (!o)
-            continue;
-        for (size_t k = 0; k < t->n; k++)
-            unreached += t->v[k]->class != END_WELL && !end_is_drained(t->v[k]);
-        render_overlay_device(&o->id, device);
-        if (overlay_has_device_per_end(o))
-            snprintf(device, sizeof(device), "%.*s", IFNAME_MAX, o->name); /* their switch */
-        exposition_add(x, M_tunnel_ends, t->n, LABELS(o->name, device));
-        exposition_add(x, M_tunnel_ends_unreached, unreached, LABELS(o->name, device));
-        read_paths(t, LABELS(o->name, device), x);
-        if (t->encrypted)
-            read_sessions(a, t, LABELS(o->name, device), x);
-    }
-}
-
 static void read_churn(const struct netlink *bond, const struct netlink *l, struct exposition *x)
 {
     const struct bond_member *m = &l->member;
@@ -428,28 +321,6 @@ static void read_cabling(struct agent *a, struct exposition *x)
     exposition_add(x, M_cabling_differs, cabling_differs_here(a, &e), NULL);
 }
 
-static void read_learning(struct agent *a, struct exposition *x)
-{
-    struct learning_status s;
-    for (size_t i = 0; learning_each(a, &i, &s);) {
-        const struct object *o = intent_get(a->intent, &s.overlay);
-        const struct binding_count *all = &s.bindings.all, *local = &s.bindings.local;
-        const size_t counts[2][2] = {{local->macs, all->macs}, {local->ips, all->ips}};
-        if (!o)
-            continue;
-        for (size_t ip = 0; ip < 2; ip++) {
-            const char *type = ip ? "ip" : "mac";
-            size_t here = counts[ip][0], remote = counts[ip][1] > here ? counts[ip][1] - here : 0;
-            exposition_add(x, M_learning_addresses, here, LABELS(o->name, type, "local"));
-            exposition_add(x, M_learning_addresses, remote, LABELS(o->name, type, "remote"));
-        }
-        exposition_add(x, M_learning_moves, s.bindings.moves, LABELS(o->name));
-        exposition_add(x, M_learning_duplicates, s.bindings.duplicates, LABELS(o->name));
-        exposition_add(x, M_learning_full_ports, s.full_ports, LABELS(o->name));
-        exposition_add(x, M_learning_rejected_entries, s.rejected, LABELS(o->name));
-    }
-}
-
 static void read_vales(struct agent *a, struct exposition *x)
 {
     const struct object *o;
@@ -461,19 +332,6 @@ static void read_vales(struct agent *a, struct exposition *x)
         exposition_add(
             x, M_vale_ports, value_get(v, "ports")->n, LABELS(o->name, value_get_text(v, "label")));
         value_free(v);
-    }
-}
-
-static void read_vhost_ports(struct agent *a, struct exposition *x)
-{
-    const struct vale_layout *l = &vale_reported(a)->layout;
-    for (size_t i = 0; i < l->n; i++) {
-        const struct vale_item *p = &l->v[i];
-        if (p->port.type != VALE_VHOST_USER || !p->outcome.made)
-            continue;
-        const char *const *labels = LABELS(p->port.name, p->port.vale);
-        exposition_add(x, M_vale_port_dirty_logging, p->outcome.dirty_logging, labels);
-        exposition_add(x, M_vale_port_queue_stuck, p->outcome.stuck, labels);
     }
 }
 
@@ -500,20 +358,12 @@ static void read_api_tokens(struct agent *a, struct exposition *x)
 
 static void read_operations(struct agent *a, struct exposition *x)
 {
-    const struct alert_hook *h = a->alert_hook;
     const struct object *node;
     exposition_add(x, M_agent_first_boot_waiting, a->join.first_boot.code != ERR_OK, NULL);
     exposition_add(x, M_agent_maintenance, agent_is_drained(a), NULL);
     for (size_t i = 0; (node = intent_each(a->intent, KIND_NODE, &i));)
         if (node_is_drained(node) && intent_node(a->intent, node->name) == node)
             exposition_add(x, M_node_maintenance, 1, LABELS(node->name));
-    if (!h->type)
-        return;
-    exposition_add(x, M_alert_hook_sender, h->is_sender, NULL);
-    exposition_add(x, M_alert_hook_failing, h->failures > 0, NULL);
-    exposition_add(x, M_alert_hook_queued, h->queue_n, NULL);
-    exposition_add(x, M_alert_hook_deliveries, h->delivered_total, LABELS("ok"));
-    exposition_add(x, M_alert_hook_deliveries, h->failed_total, LABELS("failed"));
 }
 
 static void add_port_drops(void *x, const char *port, const char *reason, uint64_t packets)
@@ -530,17 +380,22 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_links_down, read_port_drops, nic_metrics_read, read_tunnels, read_gateways, read_exits,
-        read_switches, read_cabling, read_vales, read_vhost_ports, read_learning,
-        guest_metrics_read, firewall_metrics_read, read_api_tokens};
+        read_links_down, read_port_drops, nic_metrics_read, read_switches, read_cabling, read_vales,
+        firewall_metrics_read, read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();
+    exposition_declare(&x, core_metrics);
     read_agent(a, &x);
     read_store(a, &x);
     read_operations(a, &x);
     for (size_t i = 0; a->founded && i < ARRAY_LEN(of_members); i++)
         of_members[i](a, &x);
+    FOR_COMPONENTS (a, c, metrics) {
+        exposition_declare(&x, c->metrics);
+        if (a->founded || c->survives_leave)
+            c->sample(a, &x);
+    }
     value_set(v, "parts", exposition_finish(&x, openmetrics));
     return v;
 }

@@ -2,7 +2,8 @@
 #include "agent/monitor/nic_metrics.h"
 
 #include "agent/converge/converge.h"
-#include "agent/monitor/exposition.h"
+#include "agent/exposition.h"
+#include "agent/monitor/metric_table.h"
 #include "agent/query/objects.h"
 #include "agent/query/tuning.h"
 

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/converge.h"
 #include "agent/monitor/interfaces.h"
 #include "agent/switch_load.h"
 #include "base/mem.h"
@@ -156,19 +155,20 @@ const struct sampler *sampler_fresh(struct agent *a)
     return s;
 }
 
-void sampler_make(struct agent *a)
-{
-    a->sampler = PART_NEW(a, struct sampler);
-}
-
-int sampler_load(struct agent *a, struct err *e)
+static int sampler_load(struct agent *a, struct err *e)
 {
     (void)e;
     a->sampler->restarted = a->founded;
     return 0;
 }
 
-bool sampler_work(struct agent *a)
+static time_ms sampler_deadline(const struct agent *a)
+{
+    bool runs = a->kernel->ops->counters && a->founded && agent_is_restored(a);
+    return runs ? a->sampler->due : TIME_NEVER;
+}
+
+static bool sampler_work(struct agent *a)
 {
     if (sampler_deadline(a) > agent_now(a))
         return false;
@@ -177,13 +177,16 @@ bool sampler_work(struct agent *a)
     return true;
 }
 
-time_ms sampler_deadline(const struct agent *a)
-{
-    bool runs = a->kernel->ops->counters && a->founded && agent_is_restored(a);
-    return runs ? a->sampler->due : TIME_NEVER;
-}
-
-void sampler_done(struct agent *a)
+static void sampler_done(struct agent *a)
 {
     map_done_with(&a->sampler->meters, meter_free);
 }
+
+const struct component sampler_component = {
+    .state_bytes = sizeof(struct sampler),
+    .load = sampler_load,
+    .done = sampler_done,
+    .runs = RUNS_ALWAYS,
+    .work = sampler_work,
+    .deadline = sampler_deadline,
+};

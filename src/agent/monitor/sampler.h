@@ -45,10 +45,4 @@ struct sampler {
 /* The meters, sampled now unless they are fresh. */
 const struct sampler *sampler_fresh(struct agent *a);
 
-void sampler_make(struct agent *a);
-int sampler_load(struct agent *a, struct err *e);
-bool sampler_work(struct agent *a);
-time_ms sampler_deadline(const struct agent *a);
-void sampler_done(struct agent *a);
-
 #endif

@@ -77,9 +77,8 @@ struct agent_calls {
     struct served *served; /* others' questions under way here */
 };
 
-void agent_calls_make(struct agent *a)
+static void agent_calls_init(struct agent *a)
 {
-    a->calls = PART_NEW(a, struct agent_calls);
     a->calls->again_at = TIME_NEVER;
 }
 
@@ -160,7 +159,7 @@ static bool repeat_later(struct agent *a, uint64_t number)
     return true;
 }
 
-bool agent_calls_work(struct agent *a)
+static bool agent_calls_work(struct agent *a)
 {
     const void *key;
     void *p;
@@ -181,7 +180,7 @@ bool agent_calls_work(struct agent *a)
     return true;
 }
 
-time_ms agent_calls_deadline(const struct agent *a)
+static time_ms agent_calls_deadline(const struct agent *a)
 {
     return a->calls->again_at;
 }
@@ -380,7 +379,7 @@ void agent_call_serve(
         s->call = call;
 }
 
-void agent_calls_done(struct agent *a)
+static void agent_calls_done(struct agent *a)
 {
     while (a->calls->served) {
         if (a->calls->served->call)
@@ -391,3 +390,12 @@ void agent_calls_done(struct agent *a)
     map_done_with(&a->calls->repeatable, repeatable_free);
     a->calls->asked = a->calls->repeatable = MAP_INIT;
 }
+
+const struct component calls_component = {
+    .state_bytes = sizeof(struct agent_calls),
+    .init = agent_calls_init,
+    .stop = agent_calls_done,
+    .runs = RUNS_ALWAYS,
+    .work = agent_calls_work,
+    .deadline = agent_calls_deadline,
+};

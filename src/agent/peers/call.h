@@ -30,9 +30,5 @@ void agent_call_unanswered(const struct agent *a, const char *node, int code, st
 void agent_call_serve(
     struct agent *a, const node_id *from, uint64_t number, const struct buf *question);
 void agent_call_answered(struct agent *a, uint64_t number, int code, const struct buf *answer);
-void agent_calls_make(struct agent *a);
-bool agent_calls_work(struct agent *a);
-time_ms agent_calls_deadline(const struct agent *a);
-void agent_calls_done(struct agent *a);
 
 #endif

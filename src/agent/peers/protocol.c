@@ -201,15 +201,14 @@ void agent_gossip_event(struct agent *a, const struct gossip_event *ev)
         return;
     yield_forbid(); /* the step is never entered from within itself */
     gossip_step(a->gossip, ev, agent_now(a), &l);
-    agent_announce(a, &(struct agent_event){.type = AE_GOSSIP_ACTIONS, .actions = &l});
+    a->carry_out(a, &l);
     yield_allow();
 }
 
 /* --- life ------------------------------------------------------------------------------------- */
 
-void agent_gossip_make(struct agent *a)
+static void agent_gossip_init(struct agent *a)
 {
-    a->protocol = PART_NEW(a, struct protocol);
     a->protocol->epoch_at = TIME_NEVER;
 }
 
@@ -233,7 +232,7 @@ static void step_new(struct agent *a)
     a->protocol->clocked = false;
     crypto_wipe(&opt.identity, sizeof(opt.identity));
     crypto_wipe(&opt.session, sizeof(opt.session));
-    agent_announce(a, &(struct agent_event){.type = AE_GOSSIP_BEGAN});
+    components_notify(a, (struct delta){INPUT_GOSSIP, .all = true});
 }
 
 static void on_epoch(void *ctx, int result, const struct err *e)
@@ -295,7 +294,7 @@ void agent_epoch_raise(struct agent *a, uint64_t epoch)
     a->store->ops->commit(a->store, &b, on_epoch_raised, a);
 }
 
-void agent_gossip_done(struct agent *a)
+static void agent_gossip_done(struct agent *a)
 {
     struct protocol *g = a->protocol;
     for (; g->done < g->due.n; g->done++)
@@ -318,14 +317,14 @@ static void clock_tell(struct agent *a)
     agent_gossip_event(a, &(struct gossip_event){.type = GE_CLOCK, .number = (uint64_t)ahead});
 }
 
-bool agent_gossip_look(struct agent *a)
+static bool agent_gossip_look(struct agent *a)
 {
     clock_tell(a);
     agent_stream_look(a);
     return false;
 }
 
-bool agent_gossip_work(struct agent *a)
+static bool agent_gossip_work(struct agent *a)
 {
     if (agent_serve_deadline(a) <= agent_now(a)) {
         agent_serve(a);
@@ -334,7 +333,7 @@ bool agent_gossip_work(struct agent *a)
     return epoch_work(a);
 }
 
-time_ms agent_gossip_deadline(const struct agent *a)
+static time_ms agent_gossip_deadline(const struct agent *a)
 {
     const struct protocol *g = a->protocol;
     time_ms at = agent_serve_deadline(a);
@@ -377,3 +376,17 @@ void agent_stream(
         a, &(struct gossip_event){
                .type = GE_STREAM, .from = *from, .stream = stream, .bytes = p, .bytes_n = n});
 }
+
+const struct component stream_component = {
+    .runs = RUNS_ALWAYS,
+    .work = agent_gossip_look,
+};
+
+const struct component protocol_component = {
+    .state_bytes = sizeof(struct protocol),
+    .init = agent_gossip_init,
+    .done = agent_gossip_done,
+    .runs = RUNS_ALWAYS,
+    .work = agent_gossip_work,
+    .deadline = agent_gossip_deadline,
+};

@@ -27,21 +27,14 @@ struct protocol {              /* what surrounds its step */
     struct gossip_actions due; /* what needs more than handing on, from `done` on */
     size_t done;
 };
-void agent_gossip_make(struct agent *a);
 
 /* A cluster is there: after the start, founding or joining. */
 void agent_gossip_start(struct agent *a);
-void agent_gossip_done(struct agent *a);
 /* GA_EPOCH: stores it, so that the next start has a greater one. */
 void agent_epoch_raise(struct agent *a, uint64_t epoch);
 /* Gives it an event; what follows is carried out at once, or soon. Does nothing while it has not
  * begun. */
 void agent_gossip_event(struct agent *a, const struct gossip_event *ev);
-/* Tells it of the clock, and looks at what the members have said; always false: this is no work. */
-bool agent_gossip_look(struct agent *a);
-/* One bounded piece of work; false: nothing was due. */
-bool agent_gossip_work(struct agent *a);
-time_ms agent_gossip_deadline(const struct agent *a);
 
 /* A change of ours, or a slot, is durable and applied. */
 struct change;

@@ -243,13 +243,16 @@ void survey_forget(struct survey *s)
     survey_free(s);
 }
 
-void surveys_done(struct agent *a)
+static void surveys_done(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
-        fix("try again when kard is running"));
+    agent_interrupted(a, &e);
     while (a->surveys) {
         sink_fail(&a->surveys->task.sink, &e);
         survey_free(a->surveys);
     }
 }
+
+const struct component surveys_component = {
+    .stop = surveys_done,
+};

@@ -41,7 +41,5 @@ bool survey_is_silent(const struct survey *s, const char *node);
 void survey_everyone(const struct agent *a, struct node_names *ret);
 
 void survey_forget(struct survey *s);
-/* Everyone is told that the agent stops. */
-void surveys_done(struct agent *a);
 
 #endif

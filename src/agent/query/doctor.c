@@ -4,23 +4,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/alert_hook.h"
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
 #include "agent/changes/mtu.h"
 #include "agent/changes/subnets.h"
-#include "agent/compaction.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/dns.h"
-#include "agent/converge/firewall.h"
-#include "agent/converge/guest_service.h"
-#include "agent/converge/kept.h"
 #include "agent/converge/management.h"
 #include "agent/converge/object_state.h"
-#include "agent/converge/pause.h"
-#include "agent/converge/protection.h"
-#include "agent/converge/vale.h"
-#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/quorum.h"
 #include "agent/maintenance.h"
 #include "agent/member_actions.h"
@@ -406,16 +396,13 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     if (r < 0)
         return r;
     struct value *status = status_of(a, true);
-    agent_pause_check(a, &l);
-    kept_checks(a, &l);
+    FOR_COMPONENTS (a, c, doctor)
+        c->doctor(a, &l);
     maintenance_checks(a, &l);
-    alert_hook_checks(a, &l);
     check_objects(a, &l);
     check_causes(a, status, &l);
-    vale_checks(a, &l);
     check_kernel(a, status, &l);
     value_free(status);
-    protection_checks(a, &l);
     check_nics(a, s, &l);
     tuning_checks(a, s, &l);
     check_management(a, s, &l);
@@ -424,18 +411,13 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_switches(a, s, &l);
     mtu_doctor(a, s, &l);
     subnets_doctor(a, s, &l);
-    firewall_checks(a, &l);
     conntrack_checks(a, s, &l);
     same_switches_checks(a, s, &l);
     agent_clock_checks(a, &l);
     check_store(a, &l);
-    compaction_checks(a, &l);
     check_members(a, &l);
-    vni_reuse_checks(a, &l);
     if (a->opt.network && a->opt.network->doctor)
         a->opt.network->doctor(a->opt.network->ctx, &l);
-    dns_checks(a, &l);
-    guest_service_checks(a, &l);
     maker_checks(a, s, &l);
     a->opt.host->doctor(a->opt.host->ctx, &l);
     struct netstate counted = {0};

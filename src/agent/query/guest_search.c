@@ -36,11 +36,6 @@ struct guest_searches {
     size_t oldest;
 };
 
-void guest_searches_make(struct agent *a)
-{
-    a->guest_searches = PART_NEW(a, struct guest_searches);
-}
-
 static struct answer *answer_for(struct guest_searches *l, const struct ip *ip)
 {
     for (size_t i = 0; i < ANSWERS_KEPT; i++)
@@ -139,7 +134,12 @@ void guest_search_forget(struct agent *a, struct guest_search *s)
         a->opt.guest_probe->close(a->opt.guest_probe->ctx);
 }
 
-bool guest_searches_work(struct agent *a)
+static time_ms guest_searches_deadline(const struct agent *a)
+{
+    return a->guest_searches->running ? a->guest_searches->at : TIME_NEVER;
+}
+
+static bool guest_searches_work(struct agent *a)
 {
     struct guest_searches *l = a->guest_searches;
     if (guest_searches_deadline(a) > agent_now(a))
@@ -161,11 +161,6 @@ bool guest_searches_work(struct agent *a)
     return true;
 }
 
-time_ms guest_searches_deadline(const struct agent *a)
-{
-    return a->guest_searches->running ? a->guest_searches->at : TIME_NEVER;
-}
-
 const struct netlink *guest_search_result(
     const struct agent *a, const struct netstate *s, const struct ip *ip, struct mac *ret_mac)
 {
@@ -176,3 +171,11 @@ const struct netlink *guest_search_result(
     *ret_mac = known->mac;
     return port;
 }
+
+const struct component guest_searches_component = {
+    .state_bytes = sizeof(struct guest_searches),
+    .survives_leave = true,
+    .runs = RUNS_ALWAYS,
+    .work = guest_searches_work,
+    .deadline = guest_searches_deadline,
+};

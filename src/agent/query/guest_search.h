@@ -8,10 +8,6 @@
 struct guest_search;
 struct netstate;
 
-void guest_searches_make(struct agent *a);
-bool guest_searches_work(struct agent *a);
-time_ms guest_searches_deadline(const struct agent *a);
-
 /* `done` is called once, later, when a guest has answered or none will. NULL: there is nobody to
  * ask, or too many searches are under way; `done` is not called. */
 struct guest_search *guest_search_begin(

@@ -295,7 +295,7 @@ static const char *stp_state(const struct live *l, const struct netlink *link)
     return runs && link->port_state < ARRAY_LEN(texts) ? texts[link->port_state] : NULL;
 }
 
-struct value *live_link(const struct live *l, const struct netlink *link)
+static struct value *live_link(const struct live *l, const struct netlink *link)
 {
     char text[MAC_TEXT];
     struct value *v = value_map();

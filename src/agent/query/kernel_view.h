@@ -20,7 +20,6 @@ struct live {
 int live_open(struct agent *a, struct live *ret, struct err *e);
 void live_done(struct live *l);
 
-struct value *live_link(const struct live *l, const struct netlink *link);
 struct value *live_stats(const struct netlink *link);
 struct value *live_addresses(const struct live *l, const char *ifname);
 /* {NODE: {…}} of an object that stands here and is there; else empty. */

@@ -151,7 +151,7 @@ static time_ms ping_due(const struct agent *a, const struct ping *p)
     return p->sent < p->count && p->sent - p->over < PING_UNANSWERED_MAX ? p->at : TIME_NEVER;
 }
 
-bool pings_work(struct agent *a)
+static bool pings_work(struct agent *a)
 {
     for (struct ping *p = a->pings; p; p = p->next) {
         if (p->over == p->count)
@@ -165,7 +165,7 @@ bool pings_work(struct agent *a)
     return false;
 }
 
-time_ms pings_deadline(const struct agent *a)
+static time_ms pings_deadline(const struct agent *a)
 {
     time_ms at = TIME_NEVER;
     for (const struct ping *p = a->pings; p; p = p->next)
@@ -173,11 +173,17 @@ time_ms pings_deadline(const struct agent *a)
     return at;
 }
 
-void pings_stop(struct agent *a)
+static void pings_stop(struct agent *a)
 {
     struct err e;
-    err_set(&e, ERR_UNREACHABLE, what("kard is shutting down"), NULL,
-        fix("try again when kard is running"));
+    agent_interrupted(a, &e);
     while (a->pings)
         ping_fail(a, a->pings, &e);
 }
+
+const struct component pings_component = {
+    .stop = pings_stop,
+    .runs = RUNS_ALWAYS,
+    .work = pings_work,
+    .deadline = pings_deadline,
+};

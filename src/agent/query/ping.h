@@ -12,10 +12,6 @@ struct agent_task *agent_ping(
     void *ctx, const struct agent_ping_ask *ask, const struct agent_sink *sink);
 
 void ping_forget(struct agent *a, struct ping *p);
-bool pings_work(struct agent *a);
-time_ms pings_deadline(const struct agent *a);
-/* Ends all of them with an error. */
-void pings_stop(struct agent *a);
 
 /* ping_path.c: interface, source and destination of a request, in the kernel `s`.
  * Errors: ERR_NOT_FOUND, ERR_FIELD_TYPE, ERR_FIELD_MISSING. */

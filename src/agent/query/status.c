@@ -2,25 +2,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/alert_hook.h"
 #include "agent/catch_up.h"
 #include "agent/change_log.h"
 #include "agent/changes/draft.h"
-#include "agent/compaction.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/dns.h"
-#include "agent/converge/exits.h"
-#include "agent/converge/kept.h"
 #include "agent/converge/object_state.h"
 #include "agent/converge/pause.h"
-#include "agent/converge/protection.h"
-#include "agent/converge/published_state.h"
-#include "agent/converge/recovery.h"
+#include "agent/converge/peer_status.h"
 #include "agent/converge/repair_log.h"
 #include "agent/converge/rollback.h"
 #include "agent/converge/vale.h"
-#include "agent/converge/vni_reuse.h"
 #include "agent/edit_lease/holder.h"
 #include "agent/ledger/quorum.h"
 #include "agent/maintenance.h"
@@ -294,17 +286,10 @@ struct value *status_of(struct agent *a, bool with_own_faults)
     value_set(v, "ledger", a->founded ? quorum_value(a) : NULL);
     const struct cluster_member *grantor = edit_lease_grantor(a);
     value_set_text(v, "lease_grantor", grantor ? grantor->name : NULL);
-    value_set(v, "released_vnis", vni_reuse_value(a));
-    value_set(v, "unprotected", protection_value(a));
-    value_set(v, "exits", exits_value(a));
-    value_set(v, "name_servers", dns_value(a));
-    value_set(v, "alert_hook", alert_hook_value(a));
+    FOR_COMPONENTS (a, c, status.key)
+        value_set(v, c->status.key, c->status.value(a));
     if (a->join.first_boot.code)
         value_set(v, "first_boot", err_to_value(&a->join.first_boot));
-    struct err restored;
-    value_set(v, "restored", recovery_explain(a, &restored) ? err_to_value(&restored) : NULL);
-    value_set(v, "kept", kept_value(a));
-    value_set(v, "compaction", compaction_value(a));
     if (a->removed || value_get(v, "restored") || value_get(value_get(v, "ledger"), "reason"))
         others.converged = false;
     bool cloned = false, pending = value_get(value_get(v, "ledger"), "pending") != NULL;

@@ -16,7 +16,7 @@
 #include "intent/vale.h"
 #include "netcfg/state/tunnels.h"
 
-void way_target_read(const struct value *params, struct way_target *ret)
+static void way_target_read(const struct value *params, struct way_target *ret)
 {
     const char *mac = value_get_text(params, "mac");
     *ret = (struct way_target){

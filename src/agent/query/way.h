@@ -15,7 +15,6 @@ struct way_target {
     struct ip ip;
     const char *segment; /* id of the switch or overlay at which it hangs elsewhere; or NULL */
 };
-void way_target_read(const struct value *params, struct way_target *ret);
 
 /* {role, found?, object?, presence?, mac?, segment?, behind?, tells_unchecked, steps: [{kind, name,
  * state, note?, reason?, unchecked?}]}. `unchecked` names what no probe has shown to work. `role`:

@@ -1,5 +1,6 @@
 /* What is dead is not called active: three agents whose tunnels lose frames, whose hosts do not
  * answer, and whose agents are away, in every combination. */
+#include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel.h"
 #include "agent/state.h"
@@ -433,7 +434,7 @@ static void test_two_things_wrong_with_one_object(void **state)
     expect_seen(1, "nic", "eth2", "n1", LOST, "gateway 10.50.0.254");
     unsigned told = count_logged(0, "eth2 is no-connectivity");
     for (int i = 0; i < 3; i++) {
-        agent_fact_touch(c.node[0].t.agent);
+        components_notify(c.node[0].t.agent, (struct delta){INPUT_CONFIG, .all = true});
         wait_ms(1000);
     }
     assert_int_equal(count_logged(0, "eth2 is no-connectivity"), told);
@@ -455,7 +456,7 @@ static void test_news_of_objects_keeps_what_was_found(void **state)
     wait_ms(7000);
     unsigned told = count_logged(0, "pair is ");
     for (size_t i = 0; i < ARRAY_LEN(news); i++) {
-        agent_fact_object(a, &intent_find(a->intent, news[i].kind, news[i].name, "n1", NULL)->id);
+        object_status_announce(a, intent_find(a->intent, news[i].kind, news[i].name, "n1", NULL));
         wait_ms(1000);
         expect_seen(1, "overlay", "pair", "n1", LOST, "");
     }

@@ -1,5 +1,6 @@
 /* Summary, inventory and rates of three agents on a virtual clock, where figures are exact. */
-#include "agent/monitor/exposition.h"
+#include "agent/exposition.h"
+#include "agent/monitor/metric_table.h"
 #include "agent/monitor/sampler.h"
 #include "agent_cluster.h"
 
@@ -257,7 +258,7 @@ static void test_exposition_escapes_and_splits(void **state)
             lines++;
     }
     assert_int_equal(lines, 3000);
-    expect_text(parts, "2", "kar_agent_uptime_seconds 2.050\n");
+    assert_string_equal(parts->v[parts->n - 2]->s, "kar_agent_uptime_seconds 2.050\n");
     assert_string_equal(parts->v[parts->n - 1]->s, "# EOF\n");
     value_free(parts);
 }

@@ -1,6 +1,7 @@
 /* port_move_test.c: moves while nodes are cut off or the port is edited, and published guests. */
 #include <limits.h>
 
+#include "agent/converge/peer_status.h"
 #include "agent/converge/published_state.h"
 #include "agent/state.h"
 #include "agent_cluster.h"

@@ -520,7 +520,8 @@ static int inject(size_t from, size_t to, enum message_type type, const struct b
 static int forge(size_t from, unsigned first, unsigned n, uint32_t moves)
 {
     const struct table *t = overlay_table(bindings_overlay(of(C), &net), &w.nodes[B].id);
-    struct delta d = {net, w.nodes[B].id, t->run, t->version, t->version + n, t->version + n};
+    struct bindings_delta d = {
+        net, w.nodes[B].id, t->run, t->version, t->version + n, t->version + n};
     struct buf body = BUF_INIT;
     delta_encode(&body, &d);
     for (unsigned i = 0; i < n; i++)
@@ -560,9 +561,10 @@ static void a_counter_that_cannot_grow_is_a_duplicate(void **state)
 
 static void malformed_deltas_are_refused_whole(void **state)
 {
-    const struct delta good = {net, w.nodes[B].id, .run = 1, .base = 1, .to = 5, .head = 5};
+    const struct bindings_delta good = {
+        net, w.nodes[B].id, .run = 1, .base = 1, .to = 5, .head = 5};
     const struct delta_entry entry = {.version = 3, .mac = mac_n(1), .ip = *IP6(1)};
-    struct delta d[9], decoded;
+    struct bindings_delta d[9], decoded;
     struct delta_entry x[9];
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(d); i++) {

@@ -1,7 +1,7 @@
 /* root_helper.h: the agent's requests to kard-helper(8), served one at a time and in order.
  * kard/helper_uv.c carries them; an agent without it, as in a simulation, has no helper. */
-#ifndef KAR_AGENT_ROOT_HELPER_H
-#define KAR_AGENT_ROOT_HELPER_H
+#ifndef KAR_AGENT_CONVERGE_ROOT_HELPER_H
+#define KAR_AGENT_CONVERGE_ROOT_HELPER_H
 
 #include "agent/agent.h"
 
@@ -10,10 +10,6 @@ enum { HELPER_QUEUE_MAX = 16 };
 /* Either `result` or `e` is NULL. ERR_UNREACHABLE: the helper is not there. */
 typedef void helper_done_fn(
     struct agent *a, void *ctx, const struct value *result, const struct err *e);
-
-void helper_make(struct agent *a);
-/* Drops the waiting requests without calling back. */
-void helper_stop(struct agent *a);
 
 bool helper_is_attached(const struct agent *a);
 /* `request` is copied; its values must have been checked, since a space would start another

@@ -1,9 +1,10 @@
 /* root_helper.c: the queue of requests to the root helper. */
-#include "agent/root_helper.h"
+#include "agent/converge/root_helper.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/converge/converge.h"
 #include "agent/state.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -21,12 +22,7 @@ struct root_helper {
     struct value *taken;
 };
 
-void helper_make(struct agent *a)
-{
-    a->helper = PART_NEW(a, struct root_helper);
-}
-
-void helper_stop(struct agent *a)
+static void helper_stop(struct agent *a)
 {
     a->helper->attached = false;
     value_free(a->helper->taken);
@@ -96,7 +92,7 @@ static void finish(struct agent *a, const struct value *result, const struct err
         h->taken = taken->n ? value_clone(taken) : NULL;
         h->knows_taken = true;
         if (!same)
-            agent_announce(a, &(struct agent_event){.type = AE_TAKEN_CHANGED});
+            converge_look_again(a, FULL_HOST_ADDRESSES);
     }
     first.done(a, first.ctx, result, e);
 }
@@ -125,3 +121,15 @@ void helper_answered(struct agent *a, const char *json, size_t n)
     }
     value_free(answer);
 }
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->taken = helper_taken(a);
+}
+
+const struct component helper_component = {
+    .state_bytes = sizeof(struct root_helper),
+    .stop = helper_stop,
+    .survives_leave = true,
+    .render_inputs = add_render_inputs,
+};

@@ -1,20 +1,40 @@
-/* exposition.c: see monitor/exposition.h. */
-#include "agent/monitor/exposition.h"
+/* exposition.c: see exposition.h. */
+#include "agent/exposition.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "base/utf8.h"
 #include "base/yield.h"
 
 enum { LABEL_BYTES_MAX = 255 }; /* so that a line always fits into a part */
 
-#define METRIC_ROW(name, type, labels, help) {"kar_" #name, #type, labels, help},
-static const struct family {
-    const char *name, *type, *labels, *help;
-} families[METRIC_COUNT] = {METRICS(METRIC_ROW)};
+struct family {
+    const struct metric *metric;
+    struct buf samples;
+};
 
-static const char *suffix_of(const struct family *f)
+static struct buf *samples_of(struct exposition *x, const struct metric *m)
+{
+    const uintptr_t key = (uintptr_t)m;
+    struct family *f = map_get(&x->families, &key, sizeof(key));
+    if (!f) {
+        f = MEM_NEW(struct family);
+        f->metric = m;
+        map_set(&x->families, &key, sizeof(key), f);
+    }
+    return &f->samples;
+}
+
+void exposition_declare(struct exposition *x, const struct metric *const *list)
+{
+    for (; *list; list++)
+        (void)samples_of(x, *list);
+}
+
+static const char *suffix_of(const struct metric *f)
 {
     return strcmp(f->type, "counter") == 0 ? "_total" : "";
 }
@@ -36,10 +56,10 @@ static void add_escaped(struct buf *b, const char *text)
     }
 }
 
-void exposition_add(struct exposition *x, enum metric m, uint64_t value, const char *const *labels)
+void exposition_add(
+    struct exposition *x, const struct metric *f, uint64_t value, const char *const *labels)
 {
-    const struct family *f = &families[m];
-    struct buf *b = &x->samples[m];
+    struct buf *b = samples_of(x, f);
     bool any = false;
     buf_add_str(b, f->name);
     buf_add_str(b, suffix_of(f));
@@ -65,19 +85,21 @@ void exposition_add(struct exposition *x, enum metric m, uint64_t value, const c
 struct value *exposition_finish(struct exposition *x, bool openmetrics)
 {
     struct value *parts = value_list();
-    for (enum metric m = 0; m < METRIC_COUNT; m++) {
-        const struct family *f = &families[m];
-        const char *suffix = openmetrics ? "" : suffix_of(f), *text = buf_cstr(&x->samples[m]);
+    struct family *family;
+    for (size_t i = 0; map_each(&x->families, &i, NULL, NULL, (void **)&family);) {
+        const struct metric *f = family->metric;
+        const char *suffix = openmetrics ? "" : suffix_of(f), *text = buf_cstr(&family->samples);
         value_add(parts, value_printf("# HELP %s%s %s\n# TYPE %s%s %s\n", f->name, suffix, f->help,
                              f->name, suffix, f->type));
-        for (size_t left = x->samples[m].n, n; left > 0; left -= n, text += n) {
+        for (size_t left = family->samples.n, n; left > 0; left -= n, text += n) {
             const char *end = memrchr(text, '\n', left < VALUE_TEXT_MAX ? left : VALUE_TEXT_MAX);
             n = (size_t)(end - text) + 1;
             value_add(parts, value_text_n(text, n));
             yield();
         }
-        buf_done(&x->samples[m]);
+        buf_done(&family->samples);
     }
+    map_done_with(&x->families, free);
     if (openmetrics)
         value_add(parts, value_text("# EOF\n"));
     return parts;

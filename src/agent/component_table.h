@@ -1,0 +1,99 @@
+/* component_table.h: every component of the agent, a row each (component.h).
+ *
+ * The rows are in the order of priority: agent_work serves the first component that has work. A row
+ * declares the descriptor NAME_component, and a->NAME as a pointer to the given type. */
+#ifndef KAR_AGENT_COMPONENT_TABLE_H
+#define KAR_AGENT_COMPONENT_TABLE_H
+
+/* clang-format off */
+#define COMPONENTS(X) \
+    /* replicated data and requests */ \
+    X(cluster, void) \
+    X(recovery, struct recovery) \
+    X(deferred_replies, struct deferred_replies) \
+    X(surveys, struct survey) \
+    X(echoes, struct agent_echoes) \
+    X(pings, struct ping) \
+    X(guest_searches, struct guest_searches) \
+    X(tokens, struct tokens) \
+    X(api_tokens, struct api_tokens) \
+    /* before converge, whose inputs they decide */ \
+    X(neighbors, struct neighbors) \
+    X(cabled_nics, struct cabled_nics) \
+    X(dhcp, struct agent_dhcp) \
+    X(confirmations, struct confirmations) \
+    X(baseline, struct baseline) \
+    X(rollback, void) \
+    X(pause, struct pause) \
+    X(learning, struct learning) \
+    /* the kernel, and the features on top of it */ \
+    X(converge, struct converge) \
+    X(incoming_preflights, struct incoming_preflights) \
+    X(repair_log, struct repair_log) \
+    X(nic_watch, void) \
+    X(object_states, void) \
+    X(firewall, struct firewall_watch) \
+    X(boot, struct boot) \
+    X(deferral, void) \
+    X(guard, struct guard) \
+    X(vale, struct agent_vale) \
+    X(guest_service, struct guest_service) \
+    X(helper, struct root_helper) \
+    X(dns, struct agent_dns) \
+    X(take_over, struct take_over) \
+    X(tunnel_pairs, struct tunnel_pairs) \
+    X(vnis, struct agent_vnis) \
+    X(vni_reuse, struct vni_reuse) \
+    X(protection, void) \
+    /* the ledger and the protocol */ \
+    X(voter_incarnation, struct voter_incarnation) \
+    X(queue, struct ledger_queue) \
+    X(voting, struct voting) \
+    X(ballots, void) \
+    X(stream, void) \
+    X(intakes, struct intake) \
+    X(actions, void) \
+    X(protocol, struct protocol) \
+    X(joining, void) \
+    /* features that read the other nodes' status */ \
+    X(exits, struct exits) \
+    X(presences, struct presences) \
+    X(arrivals, struct arrivals) \
+    /* health, its checks, and then the status that has their results */ \
+    X(health, struct agent_health) \
+    X(lost_nics, struct lost_nics) \
+    X(collisions, struct collisions) \
+    X(carriers, struct carriers) \
+    X(detached, struct detached_ports) \
+    X(vlan_watches, struct vlan_watches) \
+    X(arp, struct arp_watch) \
+    X(duplicates, struct duplicates) \
+    X(gateways, struct gateways) \
+    X(lacp, struct lacp_watch) \
+    X(tunnels, struct tunnels) \
+    X(publisher, struct publisher) \
+    /* automatic edits */ \
+    X(encryption, struct encryption) \
+    X(pool_keeper, struct pool_keeper) \
+    X(reserve, struct own_reserve) \
+    X(reserve_keeper, struct reserve_keeper) \
+    X(self_edit, struct self_edit) \
+    /* changes: validated against a converged host, and answered after vale and health */ \
+    X(checking, struct checking) \
+    X(calls, struct agent_calls) \
+    X(grantor, struct grantor) \
+    X(edit_leases, struct edit_leases) \
+    X(fresh_reads, struct fresh_read) \
+    X(watches, struct watches) \
+    X(jobs, struct jobs) \
+    X(port_moves, struct port_move) \
+    /* background work */ \
+    X(sampler, struct sampler) \
+    X(alert_hook, struct alert_hook) \
+    X(compaction, struct compaction) \
+    /* last, because they may start another render on INPUT_IDLE */ \
+    X(address_record, struct netstate) \
+    X(kept, struct kept)
+/* clang-format on */
+
+#endif
