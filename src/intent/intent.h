@@ -52,6 +52,18 @@ static inline enum change_status entry_status(const struct entry *e)
     return e->revs_n ? e->revs[0]->standing : CHANGE_COMMITTED;
 }
 
+/* Fills the ID of a revision that a node has restored locally. No change can have that digest. */
+enum { REVISION_RESTORED = 0xff };
+
+/* Whether a rollback has restored the object. The ledger may have released its claims. */
+static inline bool entry_is_restored(const struct entry *e)
+{
+    bool is = e && e->revs_n > 0;
+    for (size_t i = 0; is && i < sizeof(rev_id); i++)
+        is = e->revs[0]->rev.b[i] == REVISION_RESTORED;
+    return is;
+}
+
 struct intent;
 
 struct intent *intent_new(void);

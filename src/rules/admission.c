@@ -53,6 +53,8 @@ static bool lost_to(const struct judge *j, const struct object *o, const struct 
 
 bool judge_undecided(const struct judge *j, const struct object *o, struct verdict *v)
 {
+    if (entry_is_restored(intent_entry(j->in, &o->id)))
+        return false; /* no decision will come; it runs without tunnels if its VNI is released */
     return judge_keeps_out(v, VERDICT_PENDING, ERR_BUSY,
         what("%s is waiting for the quorum", TITLE_OF(o)),
         port_each_claim(o, &(size_t){0}, &(struct port_claim){0})

@@ -42,7 +42,7 @@ static void add(struct agent *a, const char *port, uint32_t until_s)
 
 void arrivals_note(struct agent *a, const struct object *port)
 {
-    if (!port_firewalls_of(a->intent, port).filters_in)
+    if (!port_firewalls_of(intent_in_effect(a), port).filters_in)
         return;
     add(a, port->name, (uint32_t)(agent_wall(a) / 1000 + FW_ARRIVAL_S));
     converge_invalidate(a, FULL_GUEST_ARRIVAL);

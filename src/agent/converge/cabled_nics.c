@@ -77,10 +77,10 @@ enum lldp_sender cabled_nics_sender(const struct agent *a)
 
 const char *cabled_nics_role(const struct agent *a, const struct netlink *l)
 {
-    const struct object *node = a->founded ? intent_node(a->intent, a->node) : NULL;
+    const struct object *node = a->founded ? intent_node(intent_in_effect(a), a->node) : NULL;
     const struct value *roles = node ? value_get(node->spec, "roles") : NULL;
     for (size_t i = 0; value_is(roles, VALUE_MAP) && i < roles->n; i++)
-        if (netlink_is_named(l, intent_ifname(a->intent, a->node, roles->keys[i])))
+        if (netlink_is_named(l, intent_ifname(intent_in_effect(a), a->node, roles->keys[i])))
             return roles->keys[i];
     return "";
 }
@@ -113,11 +113,11 @@ static bool is_outer_veth(const struct agent *a, const struct netstate *s, const
     const struct netlink *master = netstate_link(s, netlink_name(l, NA_MASTER));
     if (!master || master->kind == LINK_BOND)
         return true;
-    const struct object *o = master->ours ? intent_get(a->intent, &master->owner) : NULL;
+    const struct object *o = master->ours ? intent_get(intent_in_effect(a), &master->owner) : NULL;
     const char *uplink = o && schema_field(schema_kinds[o->kind].fields, "uplink")
                              ? object_text(o, "uplink", a->node)
                              : NULL;
-    return uplink && netlink_is_named(l, intent_ifname(a->intent, a->node, uplink));
+    return uplink && netlink_is_named(l, intent_ifname(intent_in_effect(a), a->node, uplink));
 }
 
 static void hurry(struct port *p, time_ms now)

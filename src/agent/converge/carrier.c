@@ -75,10 +75,10 @@ static bool is_uplink(
         return true;
     if (port->kind != LINK_VETH && port->kind != LINK_OTHER && !linkkind_is_tunnel(port->kind))
         return false;
-    const struct object *o = bridge->ours ? intent_get(a->intent, &bridge->owner) : NULL;
+    const struct object *o = bridge->ours ? intent_get(intent_in_effect(a), &bridge->owner) : NULL;
     const char *ref = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", a->node) : NULL;
     return is_hardware(port) ||
-           (ref && strcmp(intent_ifname(a->intent, a->node, ref), port->name) == 0);
+           (ref && strcmp(intent_ifname(intent_in_effect(a), a->node, ref), port->name) == 0);
 }
 
 /* A bridge without an uplink is isolated on purpose. */
@@ -186,7 +186,8 @@ static void cut_off(struct scan *s, const struct object *o, const struct netlink
 
 static const struct netlink *parent_of_vale(const struct scan *s, const struct object *vale)
 {
-    const struct object *o = vale ? vale_parent(s->agent->intent, vale, s->agent->node) : NULL;
+    const struct object *o = vale ? vale_parent(intent_in_effect(s->agent), vale, s->agent->node)
+                                  : NULL;
     return o ? named(s, o->name) : NULL; /* a VLAN, or the switch of an overlay */
 }
 
@@ -201,7 +202,7 @@ static const struct netlink *exit_of(const struct scan *s, const struct object *
     if (o->kind == KIND_VALE)
         return parent_of_vale(s, o);
     if (vale_named_by(o))
-        return parent_of_vale(s, vale_of_port(s->agent->intent, o, s->agent->node));
+        return parent_of_vale(s, vale_of_port(intent_in_effect(s->agent), o, s->agent->node));
     if (o->kind == KIND_PORT)
         return master_of(s, named(s, o->name));
     const struct netlink *l = o->kind == KIND_OVERLAY ? netstate_tunnel(s->actual, o)
@@ -213,7 +214,7 @@ static void scan_objects(struct scan *s)
 {
     const struct agent *a = s->agent;
     const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));) {
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, -1, &i));) {
         const struct netlink *root = schema_kinds[o->kind].is_managed ? NULL
                                                                       : root_of(s, exit_of(s, o));
         if (root)
@@ -231,7 +232,7 @@ static void scan_routes(struct scan *s)
             struct nethop hop = netroute_hop(r, k);
             root = root_of(s, named(s, hop.link)) ? root : NULL;
         }
-        const struct object *o = root ? intent_get(s->agent->intent, &r->owner) : NULL;
+        const struct object *o = root ? intent_get(intent_in_effect(s->agent), &r->owner) : NULL;
         if (o && o->kind == KIND_ROUTE)
             cut_off(s, o, root);
     }
@@ -242,8 +243,8 @@ static void scan_nics(struct scan *s)
 {
     const struct agent *a = s->agent;
     const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_NIC, &i));) {
-        const struct netlink *l = named(s, intent_ifname(a->intent, a->node, o->name));
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_NIC, &i));) {
+        const struct netlink *l = named(s, intent_ifname(intent_in_effect(a), a->node, o->name));
         const struct netlink *root = root_of(s, l);
         const struct value *addresses = object_value(o, "address", a->node);
         if (root && netlink_uint(l, NA_UP) &&
@@ -256,9 +257,9 @@ static void scan_nics(struct scan *s)
 static void scan_blocked(struct scan *s, const struct netlink *l, const struct netlink *bridge)
 {
     const struct agent *a = s->agent;
-    const struct object *o = intent_find(a->intent, KIND_PORT, l->name, a->node, NULL);
+    const struct object *o = intent_find(intent_in_effect(a), KIND_PORT, l->name, a->node, NULL);
     if (is_uplink(s, l, bridge)) {
-        o = bridge->ours ? intent_get(a->intent, &bridge->owner) : NULL;
+        o = bridge->ours ? intent_get(intent_in_effect(a), &bridge->owner) : NULL;
         for (const struct vertex *p = vertex_of(s, bridge)->first; p; p = p->next)
             if (link_of(s, p)->port_state != PORT_BLOCKING && is_uplink(s, link_of(s, p), bridge))
                 return;

@@ -166,7 +166,8 @@ static void encryption_rendered(struct agent *a)
     struct encryption *x = a->encryption;
     const struct object *o;
     bool needed = false;
-    for (size_t i = 0; !needed && (o = intent_each_on(a->intent, a->node, KIND_OVERLAY, &i));)
+    for (size_t i = 0;
+         !needed && (o = intent_each_on(intent_in_effect(a), a->node, KIND_OVERLAY, &i));)
         needed = overlay_is_encrypted(o);
     if (needed && !x->needed)
         x->poll_at = agent_now(a);
@@ -227,7 +228,7 @@ static bool encryption_work(struct agent *a)
     struct encryption *x = a->encryption;
     if (encryption_deadline(a) > agent_now(a))
         return false;
-    const struct object *self = intent_node(a->intent, a->node);
+    const struct object *self = intent_node(intent_in_effect(a), a->node);
     x->poll_at = agent_now(a) + ENCRYPTION_POLL_MS;
     if (self && encryption_is_unpublished(a, self->spec))
         components_notify(a, (struct delta){INPUT_NODE_FIELD});
@@ -243,14 +244,14 @@ const struct netlink *encryption_underlay(const struct agent *a, const struct ne
     const struct netlink *tunnel, struct ip *ret_address)
 {
     bool encrypted = tunnel->ours && strcmp(netlink_name(tunnel, NA_PARENT), WIREGUARD_LINK) == 0;
-    const struct object *o = encrypted ? intent_get(a->intent, &tunnel->owner) : NULL;
+    const struct object *o = encrypted ? intent_get(intent_in_effect(a), &tunnel->owner) : NULL;
     const struct netlink *l = NULL;
     struct ends ends;
     if (!o || o->kind != KIND_OVERLAY)
         return NULL;
-    ends_of_node(a->intent, o, a->node, &ends);
+    ends_of_node(intent_in_effect(a), o, a->node, &ends);
     if (ends.n > 0 && ends.v[0].under)
-        l = netstate_named(s, intent_ifname(a->intent, a->node, ends.v[0].under));
+        l = netstate_named(s, intent_ifname(intent_in_effect(a), a->node, ends.v[0].under));
     for (int depth = 0; l && netlink_name(l, NA_MASTER)[0] && depth < 4; depth++)
         l = netstate_link(s, netlink_name(l, NA_MASTER)); /* which has its addresses */
     if (l && ret_address)

@@ -105,7 +105,7 @@ static void subnets_read(const struct agent *a, const struct object *router, str
 {
     const struct object *overlay;
     struct prefix subnet;
-    for (size_t i = 0; (overlay = router_each_overlay(a->intent, router, &i));)
+    for (size_t i = 0; (overlay = router_each_overlay(intent_in_effect(a), router, &i));)
         for (uint8_t family = 4; family <= 6; family += 2)
             if (overlay_subnet(overlay, family, &subnet))
                 VEC_PUSH(&z->subnets, subnet);
@@ -156,7 +156,7 @@ void exit_changes_look(struct agent *a, struct exit_changes *all)
     const struct object *o;
     struct seen_exit *x;
     struct err e;
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_ROUTER, &i));)
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));)
         router_look(a, all, o, &changed);
     for (size_t i = 0; map_each(&all->routers, &i, NULL, NULL, (void **)&x);) {
         if (x->present) {

@@ -84,7 +84,7 @@ static struct exit *exit_of(const struct agent *a, const object_id *router)
 /* NULL: nobody holds the role. */
 static const struct object *holder_node(const struct exit *x)
 {
-    return ID_IS_ZERO(&x->holder) ? NULL : intent_get(x->agent->intent, &x->holder);
+    return ID_IS_ZERO(&x->holder) ? NULL : intent_get(intent_in_effect(x->agent), &x->holder);
 }
 
 static const char *holder_name(const struct exit *x)
@@ -113,7 +113,7 @@ static struct value *exits_fact(const struct agent *a)
     char key[KEY_BYTES];
     struct exit *x;
     for (size_t i = 0; v && map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);) {
-        const struct object *router = intent_get(a->intent, &x->router);
+        const struct object *router = intent_get(intent_in_effect(a), &x->router);
         if (!router || !is_published(x) || v->n == FACT_ROUTERS_MAX)
             continue;
         struct value *row = value_set(v, key_of(router, key), value_list());
@@ -136,7 +136,8 @@ static bool candidate_read(const struct agent *a, const struct router_exit *spec
     *ret = (struct exit_candidate){
         CANDIDATE_HEARD, row->v[2]->b, {EXIT_NOBODY, (uint64_t)row->v[1]->i}};
     for (size_t i = 0; row->v[0]->s[0] && i < spec->nodes_n; i++)
-        if (strcmp(row->v[0]->s, key_of(intent_node(a->intent, spec->nodes[i]), key)) == 0)
+        if (strcmp(row->v[0]->s, key_of(intent_node(intent_in_effect(a), spec->nodes[i]), key)) ==
+            0)
             ret->view.holder = (int)i;
     return true;
 }
@@ -210,7 +211,7 @@ static void situation_read(
 {
     struct agent *a = x->agent;
     struct exit_situation *s = &x->situation, before = *s;
-    bool is_here = intent_on_node(a->intent, router, a->node);
+    bool is_here = intent_on_node(intent_in_effect(a), router, a->node);
     *s = (struct exit_situation){.n = spec->nodes_n,
         .self = is_here ? exit_node_index(spec, a->node) : EXIT_NOBODY,
         .isolated = isolated,
@@ -238,16 +239,17 @@ static void situation_read(
 static void holder_keep(struct exit *x, const struct router_exit *spec)
 {
     int at = x->election.view.holder;
-    const struct object *node = at != EXIT_NOBODY ? intent_node(x->agent->intent, spec->nodes[at])
-                                                  : NULL;
+    const struct object *node = at != EXIT_NOBODY
+                                    ? intent_node(intent_in_effect(x->agent), spec->nodes[at])
+                                    : NULL;
     x->holder = node ? node->id : (object_id){0};
 }
 
 static int node_with_mac(const struct exit *x, const struct router_exit *spec, const struct mac *m)
 {
     for (size_t i = 0; i < 2 * spec->nodes_n; i++) {
-        struct mac its = exit_link_mac(
-            x->agent->intent, &x->router, spec->nodes[i / 2], i % 2 ? EXIT_TRANSIT : EXIT_INNER);
+        struct mac its = exit_link_mac(intent_in_effect(x->agent), &x->router, spec->nodes[i / 2],
+            i % 2 ? EXIT_TRANSIT : EXIT_INNER);
         if (memcmp(&its, m, sizeof(its)) == 0)
             return (int)(i / 2);
     }
@@ -307,7 +309,7 @@ static void probe_start(struct exit *x, const struct router_exit *spec)
     for (size_t i = 0; !on_switch && transit && i < spec->nodes_n; i++)
         if ((int)i != x->situation.self)
             probe_add(x, transit, exit_probe_address())->to = exit_link_mac(
-                a->intent, &x->router, spec->nodes[i], EXIT_TRANSIT);
+                intent_in_effect(a), &x->router, spec->nodes[i], EXIT_TRANSIT);
     x->probing = a->opt.frames && x->query.n > 0;
     if (x->probing)
         arp_query_start(a, &x->query);
@@ -355,7 +357,8 @@ static void outcome_tell(struct exit *x, const struct object *router, const stru
     if (moved && holder_node(x))
         agent_log(
             a, LOG_NOTE, "%s is the active exit node of %s", holder_name(x), TITLE_OF(router));
-    if ((moved || x->rendered != election_state(x)) && intent_on_node(a->intent, router, a->node))
+    if ((moved || x->rendered != election_state(x)) &&
+        intent_on_node(intent_in_effect(a), router, a->node))
         converge_invalidate(a, FULL_EXIT);
     x->rendered = election_state(x);
     if (moved || x->election.view.term != before->election.view.term || x->fit != before->fit ||
@@ -375,7 +378,7 @@ static void exit_step(struct exit *x, const struct object *router, bool isolated
         result_take(x, &spec);
     holder_keep(x, &spec);
     bool probes = exit_election_probes(&x->election, &x->situation) &&
-                  intent_on_node(a->intent, router, a->node);
+                  intent_on_node(intent_in_effect(a), router, a->node);
     if (!probes)
         x->rival = (struct mac){{0}};
     if (probes && !x->probing && x->probe_at <= agent_now(a))
@@ -389,7 +392,7 @@ static void exit_step(struct exit *x, const struct object *router, bool isolated
 static void exit_add(struct agent *a, const struct object *router, const struct router_exit *spec)
 {
     struct exit *x = MEM_NEW(struct exit);
-    int found = netstate_exit_node(converge_last_actual(a), a->intent, router, a->node);
+    int found = netstate_exit_node(converge_last_actual(a), intent_in_effect(a), router, a->node);
     *x = (struct exit){.agent = a,
         .router = router->id,
         .election = {{found}, .holds = found >= 0 && found == exit_node_index(spec, a->node)},
@@ -407,14 +410,14 @@ static void routers_read(struct agent *a)
     const struct object *o;
     struct exit *x;
     for (size_t i = 0; map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);) {
-        o = intent_get(a->intent, &x->router);
+        o = intent_get(intent_in_effect(a), &x->router);
         if (o && router_exit_of(o).nodes_n > 0)
             continue;
         health_changed_if(a, x->faulty);
         exit_free(map_remove(&a->exits->routers, x->router.b, ID_BYTES));
         status_publish(a);
     }
-    for (size_t i = 0; (o = intent_each(a->intent, KIND_ROUTER, &i));) {
+    for (size_t i = 0; (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));) {
         struct router_exit spec = router_exit_of(o);
         if (spec.nodes_n > 0 && !exit_of(a, &o->id))
             exit_add(a, o, &spec);
@@ -456,7 +459,7 @@ static bool exits_work(struct agent *a)
     all->published = 0;
     bool isolated = all->routers.n > 0 && is_isolated(a), was_at_rest = converge_at_rest(a);
     for (size_t i = 0; map_each(&all->routers, &i, NULL, NULL, (void **)&x);) {
-        exit_step(x, intent_get(a->intent, &x->router), isolated);
+        exit_step(x, intent_get(intent_in_effect(a), &x->router), isolated);
         all->published += is_published(x);
     }
     bool looks = all->at_rest && was_at_rest;
@@ -475,7 +478,7 @@ static enum render_election exits_election_of(
 {
     const struct agent *a = agent;
     const struct exit *x = exit_of(a, &router->id);
-    const struct object *committed = intent_get(a->intent, &router->id);
+    const struct object *committed = intent_get(intent_in_effect(a), &router->id);
     if (!committed || router_exit_of(committed).nodes_n == 0)
         return ELECTION_DECIDED; /* a draft shows the first exit node as active */
     if (x)
@@ -493,7 +496,8 @@ static struct value *exits_value(const struct agent *a)
 {
     struct value *list = NULL;
     const struct object *o;
-    for (size_t i = 0; a->exits->routers.n && (o = intent_each(a->intent, KIND_ROUTER, &i));) {
+    for (size_t i = 0;
+         a->exits->routers.n && (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));) {
         if (!exit_of(a, &o->id))
             continue;
         list = list ? list : value_list();
@@ -535,8 +539,9 @@ static void exits_judge(struct agent *a)
     struct exit *x;
     struct err e;
     for (size_t i = 0; map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);) {
-        const struct object *router = x->faulty ? intent_get(a->intent, &x->router) : NULL;
-        if (!router || !intent_on_node(a->intent, router, a->node))
+        const struct object *router = x->faulty ? intent_get(intent_in_effect(a), &x->router)
+                                                : NULL;
+        if (!router || !intent_on_node(intent_in_effect(a), router, a->node))
             continue;
         vacancy_explain(x, router, &e);
         health_note(a, &x->router, OBJ_NO_CONNECTIVITY, &e);
@@ -557,7 +562,7 @@ METRIC(exit_takeovers, counter, "name",
 static void sample(struct agent *a, struct exposition *x)
 {
     const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_ROUTER, &i));) {
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));) {
         const struct router_exit spec = router_exit_of(o);
         const char *active = exit_active_node(a, o);
         if (spec.nodes_n > 0)

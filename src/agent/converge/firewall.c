@@ -226,7 +226,8 @@ static void firewall_judge(struct agent *a)
     for (uint8_t family = 4; family <= 6; family += 2) { /* the first note of a switch counts */
         for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, &p);) {
             const struct flow *f = p;
-            if (!f->blocked || f->key.family != family || !intent_get(a->intent, &f->owner))
+            if (!f->blocked || f->key.family != family ||
+                !intent_get(intent_in_effect(a), &f->owner))
                 continue;
             err_set(&e, ERR_BLOCKED,
                 what("the firewall of %s drops the IPv%u packets bridged by %s", a->node, family,

@@ -189,7 +189,7 @@ static bool leads_to(const struct gateway *g, const struct ip *ip)
 static void targets_ping(struct gateway *g)
 {
     size_t cursor = 0, before = g->targets_n;
-    const struct object *cluster = intent_each(g->agent->intent, KIND_CLUSTER, &cursor);
+    const struct object *cluster = intent_each(intent_in_effect(g->agent), KIND_CLUSTER, &cursor);
     const struct value *all = cluster ? object_value(cluster, "probe_targets", NULL) : NULL;
     struct echo_ask ask = g->ask;
     targets_forget(g);

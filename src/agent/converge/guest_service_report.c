@@ -24,8 +24,8 @@ void guest_service_judge(struct agent *a)
         if (g->down.code || s->error)
             health_note(a, &s->is.router, OBJ_DEGRADED, g->down.code ? &g->down : s->error);
     for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
-        if (r->refused.family && intent_get(a->intent, &r->id))
-            note_refused(a, intent_get(a->intent, &r->id), &r->refused);
+        if (r->refused.family && intent_get(intent_in_effect(a), &r->id))
+            note_refused(a, intent_get(intent_in_effect(a), &r->id), &r->refused);
 }
 
 void guest_service_checks(const struct agent *a, struct checks *ret)
@@ -44,7 +44,7 @@ void guest_service_checks(const struct agent *a, struct checks *ret)
             NULL);
     for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
         if (r->upstream_is_hosts && !r->upstream.n && !r->announced.n &&
-            (o = intent_get(a->intent, &r->id)))
+            (o = intent_get(intent_in_effect(a), &r->id)))
             checks_add(ret, name, CHECK_WARN,
                 what("guests of router %s cannot resolve outside names", o->name),
                 why("/etc/resolv.conf names no server except on this host, whose local names "
@@ -87,8 +87,8 @@ void guest_service_sample(struct agent *a, struct exposition *x)
     if (!guest_service_state(a, &answers))
         return;
     exposition_add(x, M_guest_service_up, answers, NULL);
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_ROUTER, &i));) {
-        if (intent_find(a->intent, KIND_ROUTER, o->name, a->node, NULL) != o)
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));) {
+        if (intent_find(intent_in_effect(a), KIND_ROUTER, o->name, a->node, NULL) != o)
             continue; /* it lost its name to another */
         const uint64_t *counters = guest_service_counters(a, &o->id);
         for (size_t k = 0; counters && k < GUEST_COUNTER_COUNT; k++)

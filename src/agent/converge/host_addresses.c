@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/converge/rollback.h"
 #include "base/mem.h"
 #include "intent/ends.h"
 #include "intent/router_exit.h"
@@ -14,25 +15,31 @@ enum { HOST_ADDRESSES_MAX = 256 };
 
 static const struct value *published(const struct agent *a)
 {
-    const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
+    const struct object *o = intent_node(intent_in_effect(a), ID_TEXT(&a->identity.self));
     return o ? value_get(o->spec, HOST_ADDRESSES_FIELD) : NULL;
+}
+
+/* By the exits of other nodes, or by one that only this node still has. */
+static bool is_needed(const struct agent *a)
+{
+    return exits_exist(a->intent) || (a->amended && exits_exist(a->amended));
 }
 
 bool host_addresses_are_used(const struct agent *a)
 {
-    return published(a) || exits_exist(a->intent);
+    return published(a) || is_needed(a);
 }
 
 bool host_addresses_are_missing(const struct agent *a)
 {
-    return !published(a) && exits_exist(a->intent);
+    return !published(a) && is_needed(a);
 }
 
 static void underlay_add(
     const struct agent *a, const struct netstate *s, const struct end *e, struct map *links)
 {
     if (e->under)
-        map_set_str(links, intent_ifname(a->intent, a->node, e->under), links);
+        map_set_str(links, intent_ifname(intent_in_effect(a), a->node, e->under), links);
     for (size_t i = 0; e->address.family != 0 && i < s->addrs.n; i++)
         if (ip_cmp(&s->addrs.v[i].prefix.ip, &e->address) == 0)
             map_set_str(links, s->addrs.v[i].link, links);
@@ -42,8 +49,8 @@ static void underlays_find(const struct agent *a, const struct netstate *s, stru
 {
     const struct object *o;
     struct ends ends;
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_OVERLAY, &i));) {
-        ends_of_node(a->intent, o, a->node, &ends);
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_OVERLAY, &i));) {
+        ends_of_node(intent_in_effect(a), o, a->node, &ends);
         for (size_t k = 0; k < ends.n; k++)
             underlay_add(a, s, &ends.v[k], ret);
         ends_done(&ends);
@@ -54,7 +61,7 @@ static void underlays_find(const struct agent *a, const struct netstate *s, stru
 static bool is_hosts(const struct agent *a, const struct netstate *s, const struct netaddr *address)
 {
     const struct netlink *l = netstate_link(s, address->link);
-    const struct object *o = l && l->ours ? intent_get(a->intent, &l->owner) : NULL;
+    const struct object *o = l && l->ours ? intent_get(intent_in_effect(a), &l->owner) : NULL;
     if (!l || (l->ours && (!o || o->kind == KIND_ROUTER || overlay_is_routed(o))))
         return false;
     return !ip_is_loopback(&address->prefix.ip) && !ip_is_link_local(&address->prefix.ip);
@@ -91,11 +98,19 @@ static struct value *list_of(const struct agent *a, const struct netstate *s)
     return list;
 }
 
+static bool is_router_restored_elsewhere(const struct agent *a)
+{
+    struct value *routers = rollback_removed_find(a, &schema_kinds[KIND_ROUTER], NULL, NULL);
+    bool is = routers != NULL;
+    value_free(routers);
+    return is;
+}
+
 /* If the kernel cannot be read, the list stays. */
 static struct value *list_now(struct agent *a)
 {
     const struct netstate *s;
-    if (!exits_exist(a->intent))
+    if (!is_needed(a) && !is_router_restored_elsewhere(a))
         return NULL;
     if (converge_actual(a, &s, NULL) == 0)
         return list_of(a, s);

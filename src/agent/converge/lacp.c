@@ -120,7 +120,7 @@ static void explain_passive(
     const struct object *also = NULL;
     struct lacp_other other;
     for (size_t i = 0; !also && lacp_others_each(a, &i, &other);) {
-        const struct object *far = intent_get(a->intent, &other.end.bond);
+        const struct object *far = intent_get(intent_in_effect(a), &other.end.bond);
         if (!mac_is_unicast(&other.end.partner) && lacp_is_passive(far, other.node))
             also = far;
     }
@@ -166,7 +166,7 @@ static void lacp_judge(struct agent *a)
 {
     const struct lacp_watch *l = a->lacp;
     for (size_t i = 0; i < l->n; i++) {
-        const struct object *o = intent_get(a->intent, &l->v[i].bond);
+        const struct object *o = intent_get(intent_in_effect(a), &l->v[i].bond);
         struct err e;
         if (!o)
             continue;

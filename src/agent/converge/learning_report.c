@@ -128,7 +128,7 @@ void learning_judge(struct agent *a)
     void *v;
     for (size_t i = 0; map_each(&a->learning->segments, &i, NULL, NULL, &v);) {
         struct segment *s = v;
-        const struct object *o = intent_get(a->intent, &s->overlay);
+        const struct object *o = intent_get(intent_in_effect(a), &s->overlay);
         if (!o || !segment_of(a, &s->overlay))
             continue;
         judge_duplicates(a, s, o);
@@ -224,7 +224,7 @@ int agent_overlay_unfreeze(
         r = agent_node_known(a, node, e);
     if (r < 0)
         return r;
-    const struct object *o = intent_find(a->intent, KIND_OVERLAY, name, a->node, NULL);
+    const struct object *o = intent_find(intent_in_effect(a), KIND_OVERLAY, name, a->node, NULL);
     if (!o)
         return err_set(e, ERR_NOT_FOUND, what("there is no overlay %s on %s", name, a->node), NULL,
             offer(fix("check the name, or ask one of the overlay's nodes"),
@@ -251,7 +251,7 @@ void learning_sample(struct agent *a, struct exposition *x)
 {
     struct learning_status s;
     for (size_t i = 0; learning_each(a, &i, &s);) {
-        const struct object *o = intent_get(a->intent, &s.overlay);
+        const struct object *o = intent_get(intent_in_effect(a), &s.overlay);
         const struct binding_count *all = &s.bindings.all, *local = &s.bindings.local;
         const size_t counts[2][2] = {{local->macs, all->macs}, {local->ips, all->ips}};
         if (!o)

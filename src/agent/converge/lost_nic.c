@@ -111,8 +111,8 @@ enum verdict_of_port { PORT_FINE, PORT_UNDECIDED, PORT_LOST };
 static enum verdict_of_port verdict_of(const struct agent *a, const struct lost_nic *x)
 {
     const struct host *host = a->opt.host;
-    const struct object *o = intent_get(a->intent, &x->port);
-    if (!o || !intent_on_node(a->intent, o, a->node) ||
+    const struct object *o = intent_get(intent_in_effect(a), &x->port);
+    if (!o || !intent_on_node(intent_in_effect(a), o, a->node) ||
         (x->peer_netns &&
             !(host->netns_exists && host->netns_exists(host->ctx, x->peer_netns - 1))))
         return PORT_FINE;
@@ -159,7 +159,8 @@ static void lost_nics_judge(struct agent *a)
 {
     const struct lost_nics *l = a->lost_nics;
     for (size_t i = 0; i < l->n; i++) {
-        const struct object *o = l->v[i].confirmed ? intent_get(a->intent, &l->v[i].port) : NULL;
+        const struct object *o = l->v[i].confirmed ? intent_get(intent_in_effect(a), &l->v[i].port)
+                                                   : NULL;
         struct err e;
         if (!o)
             continue;

@@ -115,19 +115,26 @@ static struct value *entry_value(
     return v;
 }
 
-struct value *rollback_removed(const struct agent *a)
+static void add_removed(const struct agent *a, unsigned kinds, struct value **list)
 {
     const struct baseline_entry *x;
-    struct value *list = NULL;
     for (size_t i = 0;
          a->baseline->rolled_back && (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
         const struct object *here = baseline_object(a, a->intent, &x->id);
-        if (!x->good || x->deferred || (here && here->kind != KIND_NODE) ||
-            (list && list->n == ROLLBACK_REMOVED_MAX))
+        if (!x->good || !(kinds & 1u << x->good->kind) || x->deferred ||
+            (here && here->kind != KIND_NODE) || (*list && (*list)->n == ROLLBACK_REMOVED_MAX))
             continue;
-        list = list ? list : value_list();
-        value_add(list, entry_value(a, x, x->good));
+        *list = *list ? *list : value_list();
+        value_add(*list, entry_value(a, x, x->good));
     }
+}
+
+/* Routers come first: the other nodes keep listing their addresses for them. */
+struct value *rollback_removed(const struct agent *a)
+{
+    struct value *list = NULL;
+    add_removed(a, K(ROUTER), &list);
+    add_removed(a, ~K(ROUTER), &list);
     return list;
 }
 
@@ -230,8 +237,8 @@ void rollback_restore(const struct agent *a, const struct intent *in,
     struct op *op = x->good ? change_add_put(c, restored(a, in, x->good), bases, n)
                     : is    ? change_add_delete(c, &x->id, is->kind, is->name, bases, n)
                             : NULL;
-    if (op) /* a revision that no real change has */
-        memset(op->rev.b, 0xff, sizeof(op->rev.b));
+    if (op)
+        memset(op->rev.b, REVISION_RESTORED, sizeof(op->rev.b));
 }
 
 /* `in` with the rollbacks that it does not supersede. A committed change ends those for good. */

@@ -67,12 +67,12 @@ static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *
     struct tunnel was = *t;
     t->v = NULL;
     t->n = t->cap = 0;
-    ends_of(a->intent, o, &ends);
+    ends_of(intent_in_effect(a), o, &ends);
     ends_add_static(o, &ends);
     const struct end *own = ends_on_node(&ends, a->node);
     if (!t->under[0] && own && own->under)
         snprintf(t->under, sizeof(t->under), "%.*s", IFNAME_MAX,
-            intent_ifname(a->intent, a->node, own->under));
+            intent_ifname(intent_in_effect(a), a->node, own->under));
     if (!t->local.family && own) /* a Geneve device has none */
         t->local = own->address.family ? own->address
                                        : netstate_address(converge_last_actual(a), t->under);
@@ -105,7 +105,8 @@ static const struct netlink *device_of(const struct agent *a, const struct objec
 static void tunnel_add(struct agent *a, const struct object *o, struct map *known)
 {
     struct tunnels *l = a->tunnels;
-    const struct netlink *device = intent_on_node(a->intent, o, a->node) ? device_of(a, o) : NULL;
+    const struct netlink *device = intent_on_node(intent_in_effect(a), o, a->node) ? device_of(a, o)
+                                                                                   : NULL;
     if (!device)
         return;
     struct tunnel *t = map_remove(known, o->id.b, sizeof(o->id.b));
@@ -113,7 +114,7 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
         t = MEM_NEW(struct tunnel);
         t->overlay = o->id;
     }
-    const rev_id *revision = &intent_entry(a->intent, &o->id)->revs[0]->rev;
+    const rev_id *revision = &intent_entry(intent_in_effect(a), &o->id)->revs[0]->rev;
     bool changed = !ID_EQ(revision, &t->revision) || t->mtu != netlink_uint(device, NA_MTU);
     t->revision = *revision;
     t->link = device->index;
@@ -171,10 +172,11 @@ static void on_change(struct agent *a, const struct delta *d)
     const struct object *o;
     void *gone;
     take_out(a->tunnels, d, &known);
-    for (size_t i = 0; a->opt.hello && d->all && (o = intent_each(a->intent, KIND_OVERLAY, &i));)
+    for (size_t i = 0;
+         a->opt.hello && d->all && (o = intent_each(intent_in_effect(a), KIND_OVERLAY, &i));)
         tunnel_add(a, o, &known);
     for (size_t i = 0; a->opt.hello && i < d->objects_n; i++)
-        if ((o = intent_get(a->intent, &d->objects[i].id)))
+        if ((o = intent_get(intent_in_effect(a), &d->objects[i].id)))
             tunnel_add(a, o, &known);
     for (size_t i = 0; map_each(&known, &i, NULL, NULL, &gone);)
         tunnel_free(gone);
@@ -384,7 +386,7 @@ static void sample(struct agent *a, struct exposition *x)
 {
     for (size_t i = 0; i < a->tunnels->n; i++) {
         const struct tunnel *t = a->tunnels->v[i];
-        const struct object *o = intent_get(a->intent, &t->overlay);
+        const struct object *o = intent_get(intent_in_effect(a), &t->overlay);
         char device[IFNAME_BYTES];
         uint64_t unreached = 0;
         if (!o)

@@ -287,7 +287,7 @@ static void tell(const struct agent *a, const struct tunnel *t, const struct tun
 static void tell_mtu(
     const struct agent *a, const struct tunnel *t, const struct tunnel_end *e, struct err *ret)
 {
-    const struct object *o = intent_get(a->intent, &t->overlay);
+    const struct object *o = intent_get(intent_in_effect(a), &t->overlay);
     unsigned least = t->mtu < e->mtu ? t->mtu : e->mtu;
     const char *name = members_name(a->members, &e->node);
     err_set(ret, ERR_FIELD_RANGE,
@@ -316,7 +316,7 @@ static void tell_loss(
 static void tell_path_mtu(
     const struct agent *a, const struct tunnel *t, const struct tunnel_end *e, struct err *ret)
 {
-    const struct object *o = intent_get(a->intent, &t->overlay);
+    const struct object *o = intent_get(intent_in_effect(a), &t->overlay);
     unsigned fits = e->path_limit > t->overhead ? e->path_limit - t->overhead : 0;
     char at[IP_TEXT];
     err_set(ret, ERR_FIELD_RANGE,

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/confirmation.h"
+#include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/members.h"
 #include "agent/reply.h"
@@ -286,7 +287,7 @@ static void tunnel_pair_rendered(struct agent *a, const struct render_notes *not
     map_done(&ready);
     for (size_t i = 0; i < notes->n; i++) {
         const object_id *id = &notes->v[i].object;
-        const struct object *o = notes->v[i].pair ? intent_get(a->intent, id) : NULL;
+        const struct object *o = notes->v[i].pair ? intent_get(intent_in_effect(a), id) : NULL;
         struct tunnel_pair *h = tunnel_pair_find(a, id);
         node_id peer;
         if (!o || !tunnel_pair_peer_of(a, o, &peer) || (h && h->ready && ID_EQ(&h->peer, &peer)))
@@ -302,8 +303,8 @@ static void tunnel_pair_changed(struct agent *a)
     void *p;
     for (size_t i = 0; map_each(&a->tunnel_pairs->by_object, &i, NULL, NULL, &p);) {
         struct tunnel_pair *h = p;
-        const struct object *o = intent_get(a->intent, &h->object);
-        if (o && intent_on_node(a->intent, o, a->node))
+        if (baseline_object(a, a->intent, &h->object) ||
+            baseline_object(a, intent_in_effect(a), &h->object))
             continue;
         if (h->held && (confirmation_waiting(a) || confirmations_defer_rendering(a)))
             continue; /* it may be put back while the other end cannot be asked */

@@ -177,8 +177,10 @@ static enum answer say_not_yet(const struct agent *a, struct err *ret)
 static enum answer judge(
     struct agent *a, const node_id *from, const object_id *id, struct err *ret_reason)
 {
-    const struct object *o = intent_get(a->intent, id);
-    const struct entry *entry = o ? intent_entry(a->intent, id) : NULL;
+    /* An overlay whose creation was rolled back is answered with that reason. */
+    const struct intent *in = intent_get(a->intent, id) ? a->intent : intent_in_effect(a);
+    const struct object *o = intent_get(in, id);
+    const struct entry *entry = o ? intent_entry(in, id) : NULL;
     const struct tunnel_pair *h = tunnel_pair_find(a, id);
     const struct verdict *v = admission_verdict(a->verdicts, id);
     struct object_status s = {0};

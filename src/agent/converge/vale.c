@@ -97,7 +97,7 @@ static enum object_state overlay_state(
 static const struct vale_item *parent_item(const struct agent *a, const struct object *o)
 {
     char name[IFNAME_BYTES];
-    const struct object *parent = vale_parent(a->intent, o, a->node);
+    const struct object *parent = vale_parent(intent_in_effect(a), o, a->node);
     return parent ? vale_layout_port(&a->vale->order.layout, vale_parent_ifname(o, parent, name))
                   : NULL;
 }
@@ -107,7 +107,7 @@ static enum object_state parent_state(const struct agent *a, const struct object
 {
     if (!object_text(o, vale_parent_field(o, a->node), a->node))
         return OBJ_ACTIVE;
-    const struct object *parent = vale_parent(a->intent, o, a->node);
+    const struct object *parent = vale_parent(intent_in_effect(a), o, a->node);
     const struct vale_item *x = parent_item(a, o);
     enum object_state state = parent && parent->kind == KIND_OVERLAY ? overlay_state(a, parent, e)
                                                                      : OBJ_ACTIVE;
@@ -135,7 +135,7 @@ static void judge(struct agent *a)
     void *p;
     for (size_t i = 0; i < a->vale->order.layout.n; i++) {
         const struct vale_item *x = &a->vale->order.layout.v[i];
-        const struct object *o = intent_get(a->intent, &x->object);
+        const struct object *o = intent_get(intent_in_effect(a), &x->object);
         if (!o || x->role == VALE_ROLE_PARENT)
             continue;
         struct judged *j = MEM_NEW(struct judged);
@@ -151,7 +151,7 @@ static void judge(struct agent *a)
     a->vale->states = states;
     for (size_t i = 0; map_each(&states, &i, &id, NULL, &p);)
         if (((const struct judged *)p)->is_new)
-            object_status_announce(a, intent_get(a->intent, id));
+            object_status_announce(a, intent_get(intent_in_effect(a), id));
 }
 
 /* A port on several nodes whose hypervisor has no interface here: its fast switch has no state. */
@@ -188,7 +188,7 @@ static void agent_vale_rest(struct agent *a)
                       after = {.number = before->number + 1, .look_only = true};
     if (a->founded && !a->removed) {
         const struct vale_source from = {
-            a->intent, a->node, converge_notes(a), converge_last_actual(a)};
+            intent_in_effect(a), a->node, converge_notes(a), converge_last_actual(a)};
         after.cluster = a->identity.cluster;
         after.look_only = agent_paused(a) != NULL;
         vale_wanted(a, &from, &after.layout);

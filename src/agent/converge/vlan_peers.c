@@ -79,7 +79,7 @@ void vlan_peers_find(const struct agent *a, const struct object *vlan, const str
         const struct cluster_member *m = a->members->v[i];
         if (m->is.removed || m->state != MEMBER_ALIVE || ID_EQ(&m->is.id, &a->identity.self) ||
             !value_get_bool(m->fact, "vlan_beacons", false) ||
-            !intent_on_node(a->intent, vlan, m->name) || member_is_drained(a, &m->is.id))
+            !intent_on_node(intent_in_effect(a), vlan, m->name) || member_is_drained(a, &m->is.id))
             continue;
         const time_ms *heard = map_get(adjacent, m->is.id.b, ID_BYTES);
         enum subnets subnets = subnets_of(ours, object_value(vlan, "address", m->name));

@@ -136,7 +136,7 @@ static void on_change(struct agent *a, const struct delta *d)
     void *p;
     bool alone = members_count(a->members) < 2;
     l->vlans = l->parents = MAP_INIT;
-    for (size_t i = 0; !alone && (o = intent_each_on(a->intent, a->node, KIND_VLAN, &i));)
+    for (size_t i = 0; !alone && (o = intent_each_on(intent_in_effect(a), a->node, KIND_VLAN, &i));)
         watch_add(a, o, &was);
     for (size_t i = 0; map_each(&was.vlans, &i, NULL, NULL, &p);)
         news |= ((const struct vlan_watch *)p)->fault != NULL;
@@ -243,7 +243,7 @@ static void report(struct agent *a, struct vlan_watch *w, struct vlan_peers *pee
  * one since we began to ask. */
 static void unanswered(struct agent *a, struct vlan_watch *w)
 {
-    const struct object *o = intent_get(a->intent, &w->object);
+    const struct object *o = intent_get(intent_in_effect(a), &w->object);
     struct vlan_peers peers = {0};
     time_ms now = agent_now(a);
     if (o)

@@ -131,7 +131,7 @@ bool vni_reuse_gates_changed(const struct agent *a)
     void *p;
     for (size_t i = 0; map_each(&a->vni_reuse->gated, &i, &id, NULL, &p);) {
         const struct gated *was = p;
-        const struct object *overlay = intent_get(a->intent, id);
+        const struct object *overlay = intent_get(intent_in_effect(a), id);
         struct err reason;
         if (!overlay || judge(a, overlay, was->vni, &reason) != was->outcome ||
             strcmp(reason.why, was->reason.why) != 0 ||

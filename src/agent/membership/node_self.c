@@ -13,6 +13,7 @@
 #include "agent/converge/host_addresses.h"
 #include "agent/converge/management.h"
 #include "agent/converge/pause.h"
+#include "agent/converge/peer_status.h"
 #include "agent/converge/underlays.h"
 #include "agent/members.h"
 #include "agent/membership/self_edits.h"
@@ -232,7 +233,7 @@ void agent_self_touch(struct agent *a)
 /* INPUT_NODES counts because any member can write this node's object. */
 static void on_change(struct agent *a, const struct delta *d)
 {
-    if (d->input == INPUT_NODE_FIELD ||
+    if (d->input == INPUT_NODE_FIELD || (d->member && peer_status_changed(d, "rolled_back")) ||
         (d->object && a->gossip && underlay_is_missing(a, d->object)))
         a->self_edit->at = agent_now(a);
     else if (d->input == INPUT_CONFIG ? host_addresses_are_missing(a)
@@ -266,7 +267,7 @@ const struct component self_edit_component = {
     .runs = RUNS_UNTIL_STOP,
     .work = agent_self_work,
     .deadline = agent_self_deadline,
-    .inputs = INPUT_CONFIG | INPUT_NODES | INPUT_GOSSIP | INPUT_NODE_FIELD | INPUT_KERNEL |
-              INPUT_OBJECT_STATE,
+    .inputs = INPUT_CONFIG | INPUT_NODES | INPUT_GOSSIP | INPUT_PEER_STATUS | INPUT_NODE_FIELD |
+              INPUT_KERNEL | INPUT_OBJECT_STATE,
     .changed = on_change,
 };

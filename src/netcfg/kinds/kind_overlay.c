@@ -208,6 +208,12 @@ static bool pair_holds(struct renderer *r, const struct object *o, const struct 
     return false;
 }
 
+bool render_vni_is_released(const struct renderer *r, const struct object *o)
+{
+    return entry_is_restored(intent_entry(r->in, &o->id)) &&
+           !ledger_permits_vni(r->l, r->in, &o->id, ledger_vni_of(r->l, o));
+}
+
 /* No tunnel is created while another overlay may still have one with its VNI (docs/adr/0031). One
  * that exists stays. false with a note. */
 bool render_vni_is_free(struct renderer *r, const struct object *o, const struct netlink *l)
@@ -345,7 +351,8 @@ static bool render_overlay(struct renderer *r, const struct object *o)
         !render_name_is_free(r, o, device) || (own_switch && !render_name_is_free(r, o, o->name)) ||
         (overlay_is_encrypted(o) && !render_can_encrypt(r, o)) || !render_router_is_ready(r, o))
         return false;
-    if (ledger_vni_of(r->l, o) == 0)
+    bool released = render_vni_is_released(r, o); /* then only its own switch is rendered */
+    if (released ? !own_switch : ledger_vni_of(r->l, o) == 0)
         return render_note(r, o, RENDER_PENDING, ERR_VNI_TAKEN,
             what("%s has no VNI yet", TITLE_OF(o)), why("the quorum has not granted a VNI yet"),
             NULL);
@@ -353,10 +360,12 @@ static bool render_overlay(struct renderer *r, const struct object *o)
     ends_of(r->in, o, &ends);
     bool found = find_underlay(r, o, ends_on_node(&ends, r->host->node), &u) &&
                  encapsulation_fits(r, o, &u.local, u.routed, own_switch) &&
-                 find_mtu(r, o, &ends, &u) && pair_holds(r, o, &ends) &&
-                 render_vni_is_free(r, o, netstate_tunnel(r->host->actual, o)) &&
-                 overlay_has_no_rival(r, o, encapsulation_of(o)->link, u.local.family);
-    if (found)
+                 find_mtu(r, o, &ends, &u) &&
+                 (released ||
+                     (pair_holds(r, o, &ends) &&
+                         render_vni_is_free(r, o, netstate_tunnel(r->host->actual, o)) &&
+                         overlay_has_no_rival(r, o, encapsulation_of(o)->link, u.local.family)));
+    if (found && !released)
         render_tunnels(r, o, &ends, device, &u);
     if (found && own_switch) {
         render_bridge_common(r, o, render_link(r, o, o->name, LINK_BRIDGE, "sw"));

@@ -95,7 +95,8 @@ bool exit_render_transit(const struct exit_site *s)
 {
     struct netlink model = {0};
     const struct object *overlay = find_model(s, &model);
-    if (overlay == NULL || !render_name_is_free(s->r, s->router, s->transit) ||
+    if (overlay == NULL || render_vni_is_released(s->r, s->router) ||
+        !render_name_is_free(s->r, s->router, s->transit) ||
         !render_vni_is_free(s->r, s->router, netstate_link(s->r->host->actual, s->transit)))
         return false;
     render_device(s, &model, overlay_is_encrypted(overlay));

@@ -68,6 +68,8 @@ void render_bridge_common(struct renderer *r, const struct object *o, struct net
 /* kind_overlay.c: whether the object's tunnel may use its VNI now; a note otherwise. `l`: that
  * tunnel in the kernel, or NULL. */
 bool render_vni_is_free(struct renderer *r, const struct object *o, const struct netlink *l);
+/* Whether a rollback has restored the object after it gave up its VNI. It must get no tunnel. */
+bool render_vni_is_released(const struct renderer *r, const struct object *o);
 
 /* render_wireguard.c: whether this host can encrypt the overlay; a note otherwise. */
 bool render_can_encrypt(struct renderer *r, const struct object *o);

@@ -29,6 +29,9 @@ struct test_agent {
     const struct hello_wire *hello;                 /* NULL: tunnels are not watched */
     const struct frame_wire *frames;                /* NULL: addresses and VLANs are not probed */
     const struct guest_service_wire *guest_service; /* NULL: guests are not served */
+    const struct probe_wire *probe;                 /* NULL: nothing is rolled back */
+    const struct learning_wire *learning;           /* NULL: no addresses are learned */
+    const struct vale_driver *vale;                 /* NULL: fast switches are blocked */
     size_t (*duplicates)(void *ctx, struct duplicate ret[DUPLICATES_MAX]); /* may be NULL */
     struct agent_options opt;
     struct api_peer peer;
@@ -150,6 +153,9 @@ static inline int test_agent_start(struct test_agent *t, struct err *e)
         .hello = t->hello,
         .frames = t->frames,
         .guest_service = t->guest_service,
+        .probe = t->probe,
+        .learning = t->learning,
+        .vale = t->vale,
         .duplicates = t->duplicates,
         .clock = {.ctx = t, .monotonic = test_now, .wall = test_wall, .random = test_random},
         .pid = 1,
