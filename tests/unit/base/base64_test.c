@@ -59,7 +59,8 @@ static void what_is_none_leaves_nothing(void **state)
 {
     (void)state;
     static const char *const wrong[] = {"Z", "Zg",
-        "Zg=", "Zg==Zg==", "Z===", "====", "Zh==", "Zm9=", "Zm 9", "Zm9\n", "Zm9-", "Zm=v"};
+        "Zg=", "Zg==Zg==", "Z===", "====", "Zh==", "Zm9=", "Zm 9", "Zm9\n", "Zm9-", "Zm=v",
+        "Zg===", "Zm9v=", "Zm9\x80", "Zm9\xff"};
     for (size_t i = 0; i < ARRAY_LEN(wrong); i++) {
         struct buf bytes = BUF_INIT;
         buf_add_str(&bytes, "before");
