@@ -4,12 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
+#include "intent/firewall_builtin.h"
 #include "intent/firewall_table.h"
 #include "intent/guest_port.h"
 #include "intent/router.h"
 
-enum { IGMP = 2, TCP = 6, UDP = 17 };
-enum { DNS = 53, DHCP_SERVER = 67, DHCP6_SERVER = 547 };
+enum { TCP = 6, UDP = 17 };
 
 struct question {
     const struct intent *in;
@@ -27,25 +28,35 @@ static bool is_gateway(const struct object *overlay, const struct ip *ip)
            (ip_cmp(&gateway.ip, ip) == 0 || ip_cmp(&link_local, ip) == 0);
 }
 
-/* Answers of DHCP servers are left out: they are told by their source port. */
+/* The terms of intent/firewall_builtin.h, as conditions on the packet p. It is never ARP, ND or
+ * MLD. Its source port is unknown: a guest is assumed to use a DHCP client's, and the first packet
+ * of an inbound connection is no server's reply. */
+/* clang-format off */
+#define IS_ARP && false
+#define IS_ND && false
+#define IS_MLD && false
+#define IS_IP(v) && p->dst.family == (v)
+#define IPV4_PROTOCOL(n) IS_IP(4) && p->protocol == (n)
+#define UDP_FROM(n) && p->protocol == UDP && p->out
+#define UDP_TO(n) && p->protocol == UDP && p->port == (n)
+#define TCP_OR_UDP_TO(n) && (p->protocol == TCP || p->protocol == UDP) && p->port == (n)
+#define TO_MULTICAST4 IS_IP(4) && ip_is_multicast(&p->dst)
+#define TO_BROADCAST4 && ip_cmp(&p->dst, &broadcast) == 0
+#define PEER_IS_GATEWAY(d, v) IS_IP(v) && is_gateway(q->network.overlay, q->peer)
+#define NOT_ROUTED(d) && !overlay_is_routed(q->network.overlay)
+#define INBOUND(terms, action, comment) (!p->out terms)
+#define OUTBOUND(terms, action, comment) (p->out terms)
+/* clang-format on */
+
 static bool is_built_in(const struct question *q)
 {
     static const struct ip broadcast = {4, {255, 255, 255, 255}};
     const struct firewall_packet *p = q->packet;
-    const struct object *overlay = q->network.overlay;
-    bool routed = overlay_is_routed(overlay);
-    bool to_gateway = is_gateway(overlay, &p->dst);
-    if (p->protocol == IGMP)
-        return ip_is_multicast(&p->dst);
-    if (!p->out || (p->protocol != TCP && p->protocol != UDP))
-        return false;
-    if (p->port == DNS)
-        return to_gateway;
-    if (p->protocol != UDP)
-        return false;
-    if (p->dst.family == 6)
-        return p->port == DHCP6_SERVER && !routed;
-    return p->port == DHCP_SERVER && (to_gateway || !routed || ip_cmp(&p->dst, &broadcast) == 0);
+    const bool matched[] = {FIREWALL_BUILTIN_IN(INBOUND), FIREWALL_BUILTIN_OUT(OUTBOUND)};
+    for (size_t i = 0; i < ARRAY_LEN(matched); i++)
+        if (matched[i])
+            return true;
+    return false;
 }
 
 static bool has_firewall(

@@ -5,6 +5,7 @@
  * port sees it. While rules are searched, the packet mark holds the slot or the layer. */
 #include "netcfg/nftables/part_firewall.h"
 
+#include "intent/firewall_builtin.h"
 #include "intent/firewall_table.h"
 
 _Static_assert(FIREWALLS_LISTED_MAX == 8 && FW_SLOT_IN == 1 && FW_SLOT_OUT == 17, "see SLOTS");
@@ -69,18 +70,29 @@ static const struct nft_set sets[] = {
     {"ct direction reply ct mark set ct mark | " reply, "admit the connection"}, \
     {"accept", "admitted"}
 
-#define LINK_PROTOCOLS \
-    {"meta protocol { arp, 0x8035 } accept", "ARP and RARP"}, \
-    {"ip6 hoplimit 255 icmpv6 type 133-136 accept", "neighbour discovery"}, \
-    {"ip6 daddr ff00::/8 icmpv6 type { 130, 131, 132, 143 } accept", "MLD"}, \
-    {"ip daddr 224.0.0.0/4 ip protocol 2 accept", "IGMP"}
+/* The terms of intent/firewall_builtin.h. */
+#define IS_ARP "meta protocol { arp, 0x8035 } "
+#define IS_ND "ip6 hoplimit 255 icmpv6 type 133-136 "
+#define IS_MLD "ip6 daddr ff00::/8 icmpv6 type { 130, 131, 132, 143 } "
+#define IS_IP(v) "meta protocol " FAMILY_##v " "
+#define IPV4_PROTOCOL(n) "ip protocol " #n " "
+#define UDP_FROM(n) "udp sport " #n " "
+#define UDP_TO(n) "udp dport " #n " "
+#define TCP_OR_UDP_TO(n) "meta l4proto { 6, 17 } th dport " #n " "
+#define TO_MULTICAST4 "ip daddr 224.0.0.0/4 "
+#define TO_BROADCAST4 "ip daddr 255.255.255.255 "
+#define PEER_IS_GATEWAY(d, v) d(BRIDGE) " . " FAMILY_##v " " d(PEER) " @fw_gateways" #v " "
+#define NOT_ROUTED(d) d(BRIDGE) " != @fw_routed "
 
-#define DHCP(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
-    {"udp " peer_port " 67 udp " own_port " 68 " bridge " . ip " peer " @fw_gateways4 accept", "DHCP of the gateway"}, \
-    {"udp " peer_port " 67 udp " own_port " 68 meta protocol ip " bridge " != @fw_routed accept", "DHCP"}, \
-    {"udp " peer_port " 547 udp " own_port " 546 meta protocol ip6 " bridge " != @fw_routed accept", "DHCPv6"}
+#define FAMILY_4 "ip"
+#define FAMILY_6 "ip6"
+#define BRIDGE(d, link, bridge, ...) bridge
+#define PEER(d, link, bridge, peer, ...) peer
+#define ACCEPT_PACKET "accept"
+#define ACCEPT_CONNECTION "goto fw_out_admit"
+#define BUILTIN(terms, action, comment) {terms ACCEPT_##action, comment}
 
-/* A guest that comes back finds the conntrack entries of its last stay, whose TCP windows are out
+/* A guest that migrates back still has its old conntrack entries here, whose TCP windows are out
  * of date. The packets of those connections stay invalid, so a set tracks them instead, with the
  * timeout that conntrack has. Untracked, they also pass a host that has br_netfilter and drops
  * invalid packets. */
@@ -140,15 +152,11 @@ static const struct nft_set sets[] = {
     {TABLE_BRIDGE, "fw_" d "_layers", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layer"))}, \
     {TABLE_BRIDGE, "fw_" d "_firewall", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layers"))}
 
-#define GATEWAY_DNS(ip, v) \
-    {"meta l4proto { 6, 17 } th dport 53 meta ibrname . " ip " daddr @fw_gateways" v " goto fw_out_admit", "DNS of the gateway"}
-
 static const struct nft_chain chains[] = {
     IN(SEARCH),
     OUT(SEARCH),
     {TABLE_BRIDGE, "fw_in", NULL, NFT_RULES(
-        LINK_PROTOCOLS,
-        IN(DHCP),
+        FIREWALL_BUILTIN_IN(BUILTIN),
         LATER_FRAGMENT("ip frag-off & 0x1fff != 0"),
         LATER_FRAGMENT("meta protocol ip6 frag frag-off != 0"),
         IN(MIGRATED),
@@ -156,11 +164,7 @@ static const struct nft_chain chains[] = {
         SLOTS("in", "meta obrname", 1, 2, 3, 4, 5, 6, 7, 8),
         IN(DROP))},
     {TABLE_BRIDGE, "fw_out_rules", NULL, NFT_RULES(
-        LINK_PROTOCOLS,
-        {"udp sport 68 udp dport 67 ip daddr 255.255.255.255 accept", "DHCP"},
-        OUT(DHCP),
-        GATEWAY_DNS("ip", "4"),
-        GATEWAY_DNS("ip6", "6"),
+        FIREWALL_BUILTIN_OUT(BUILTIN),
         SLOTS("out", "iifname", 17, 18, 19, 20, 21, 22, 23, 24),
         SLOTS("out", "meta ibrname", 17, 18, 19, 20, 21, 22, 23, 24),
         OUT(DROP))},

@@ -1,6 +1,7 @@
 /* firewall_verdict_test.c: the first packet of a connection, as docs/firewalls.md describes it. */
 #include "intent/firewall_verdict.h"
 
+#include "intent/firewall_builtin.h"
 #include "tenant_world.h"
 
 enum { ICMP = 1, IGMP = 2, TCP = 6, UDP = 17, GRE = 47, ICMPV6 = 58 };
@@ -122,6 +123,7 @@ static void dhcp_igmp_and_dns_to_the_gateway_always_pass(void **state)
         {OUT, "10.1.0.1",   TCP,  67, "dropped"},
         {OUT, "10.1.0.2",   UDP,  67, "dropped"},
         {OUT, "224.0.0.22", IGMP, 0,  "built in"},
+        {OUT, "ff02::16",   IGMP, 0,  "dropped"},
         {OUT, "10.1.0.2",   IGMP, 0,  "dropped"});
     /* Without a router there is no gateway, and any host may be the DHCP server. */
     world_do(&w, "set port vm switch=lan");
@@ -198,6 +200,70 @@ static void within_one_switch_a_mac_address_identifies_a_member(void **state)
 }
 /* clang-format on */
 
+/* A packet that matches a row of intent/firewall_builtin.h. */
+struct sample {
+    bool out, not_traceable, not_routed;
+    const char *remote, *group;
+    uint8_t protocol;
+    uint16_t source_port, port;
+};
+
+#define IS_ARP .not_traceable = true,
+#define IS_ND IS_ARP
+#define IS_MLD IS_ARP
+#define IS_IP(v) .remote = (v) == 4 ? "10.1.0.2" : "fd00:1::2",
+#define IPV4_PROTOCOL(n) .protocol = (n),
+#define UDP_FROM(n) .source_port = (n),
+#define UDP_TO(n) .protocol = UDP, .port = (n),
+#define TCP_OR_UDP_TO(n) .protocol = TCP, .port = (n),
+#define TO_MULTICAST4 .group = "224.0.0.22", IS_IP(4)
+#define TO_BROADCAST4 .group = "255.255.255.255", IS_IP(4)
+#define PEER_IS_GATEWAY(d, v) .remote = (v) == 4 ? "10.1.0.1" : "fd00:1::1",
+#define NOT_ROUTED(d) .not_routed = true,
+/* clang-format off */
+#define INBOUND(terms, action, comment) {.out = false, terms}
+#define OUTBOUND(terms, action, comment) {.out = true, terms}
+/* clang-format on */
+
+static bool is_built_in(const struct world *w, const struct sample *s)
+{
+    const struct ip remote = ip_from(s->remote);
+    const struct ip own = ip_from(remote.family == 4 ? "10.1.0.10" : "fd00:1::10");
+    const struct object *port = tenant_find(w, KIND_PORT, s->not_routed ? "plain" : "vm");
+    struct firewall_packet p = {
+        s->out, s->out ? own : remote, s->out ? remote : own, s->protocol, s->port};
+    if (s->group)
+        p.dst = ip_from(s->group);
+    return firewall_verdict(w->in, port, &p).kind == FIREWALL_BUILT_IN;
+}
+
+static void each_built_in_rule_matches_only_its_packets(void **state)
+{
+    static const struct sample samples[] = {
+        FIREWALL_BUILTIN_IN(INBOUND), FIREWALL_BUILTIN_OUT(OUTBOUND)};
+    struct world w;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "firewall closed out=to=none\nport vm switch=web firewall=closed");
+    world_do(&w, "port plain switch=lan firewall=closed");
+    for (const struct sample *s = samples; s < samples + ARRAY_LEN(samples); s++) {
+        struct sample other_protocol = *s, other_port = *s, other_peer = *s;
+        bool is_reply = !s->out && s->source_port != 0;
+        if (s->not_traceable)
+            continue;
+        assert_int_equal(is_built_in(&w, s), !is_reply);
+        other_protocol.protocol = GRE;
+        assert_false(is_built_in(&w, &other_protocol));
+        other_port.port++;
+        assert_int_equal(is_built_in(&w, &other_port), s->port == 0);
+        other_peer.remote = strchr(s->remote, ':') ? "fd00:1::2" : "10.1.0.2";
+        other_peer.group = NULL;
+        other_peer.not_routed = false;
+        assert_false(is_built_in(&w, &other_peer));
+    }
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -206,6 +272,7 @@ int main(void)
         cmocka_unit_test(a_missing_firewall_allows_nothing),
         cmocka_unit_test(dhcp_igmp_and_dns_to_the_gateway_always_pass),
         cmocka_unit_test(a_router_serves_dhcp_broadcasts_and_link_local_dns_but_no_dhcpv6),
+        cmocka_unit_test(each_built_in_rule_matches_only_its_packets),
         cmocka_unit_test(names_match_only_within_the_tenant),
         cmocka_unit_test(within_one_switch_a_mac_address_identifies_a_member),
     };
