@@ -1,14 +1,12 @@
 /* hello_linux.c: carries hellos (hello.h) over one packet socket for all tunnels (packet(7)).
  *
- * Happy path: frames leave through the device that each names, and those that arrived are read when
- * the agent asks. Failure modes: without CAP_NET_RAW there is no socket, once told; a device that
- * is gone or full loses its frame, as a wire does. */
+ * Happy path: frames are sent and received in batches, when the agent polls. Failure modes: without
+ * CAP_NET_RAW there is no socket, logged once; a frame for a deleted or congested device is lost.
+ */
 
 #include "agent/hello.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
-#include <linux/if_packet.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -16,8 +14,9 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/packet_socket.h"
 
-enum { QUEUE_BYTES = 4 << 20 }; /* what 1,000 tunnels say between two looks, many times over */
+enum { QUEUE_BYTES = 4 << 20 }; /* many polling intervals of hellos from 1,000 tunnels */
 
 struct hello_linux {
     struct hello_wire wire;
@@ -27,20 +26,13 @@ struct hello_linux {
 
 static bool is_open(struct hello_linux *h)
 {
-    const struct sockaddr_ll at = {.sll_family = AF_PACKET, .sll_protocol = htons(HELLO_ETHERTYPE)};
-    const int bytes = QUEUE_BYTES;
     if (h->tried)
         return h->fd >= 0;
     h->tried = true;
-    h->fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (h->fd >= 0 && bind(h->fd, (const struct sockaddr *)&at, sizeof(at)) < 0) {
-        close(h->fd);
-        h->fd = -1;
-    }
+    h->fd = packet_socket_open(
+        &(struct packet_socket_options){.protocol = HELLO_ETHERTYPE, .queue_bytes = QUEUE_BYTES});
     if (h->fd < 0)
         log_line(LOG_WARN, "cannot watch tunnels: %s", strerror(errno));
-    else if (setsockopt(h->fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof(bytes)) < 0)
-        (void)setsockopt(h->fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
     return h->fd >= 0;
 }
 
@@ -54,16 +46,14 @@ static void send_all(void *ctx, const struct hello_frame *v, size_t n)
         return;
     n = n < HELLO_BATCH ? n : HELLO_BATCH;
     for (size_t i = 0; i < n; i++) {
-        to[i] = (struct sockaddr_ll){.sll_family = AF_PACKET,
-            .sll_protocol = htons(HELLO_ETHERTYPE),
-            .sll_ifindex = (int)v[i].link};
+        to[i] = packet_socket_address(HELLO_ETHERTYPE, v[i].link);
         io[i] = (struct iovec){.iov_base = (void *)(uintptr_t)v[i].b, .iov_len = v[i].n};
         m[i] = (struct mmsghdr){.msg_hdr = {.msg_name = &to[i],
                                     .msg_namelen = sizeof(to[i]),
                                     .msg_iov = &io[i],
                                     .msg_iovlen = 1}};
     }
-    for (size_t i = 0; i < n; i++) { /* it stops at one that cannot be sent: that one is left out */
+    for (size_t i = 0; i < n; i++) { /* sendmmsg stops at a frame that fails; skip that one */
         int sent = sendmmsg(h->fd, m + i, (unsigned)(n - i), MSG_DONTWAIT | MSG_NOSIGNAL);
         i += sent > 0 ? (size_t)sent : 0;
     }

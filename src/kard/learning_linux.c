@@ -11,19 +11,16 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/filter.h>
-#include <linux/if_ether.h>
-#include <linux/if_packet.h>
 #include <linux/rtnetlink.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/log.h"
 #include "base/map.h"
 #include "base/mem.h"
+#include "base/packet_socket.h"
 #include "base/time.h"
 #include "base/yield.h"
 #include "kard/learning_message.h"
@@ -71,14 +68,14 @@ static bool filter_attach(const struct learning_linux *l)
         LOAD(BPF_W, SKF_AD_OFF + SKF_AD_IFINDEX),
     };
     struct sock_filter code[ARRAY_LEN(select) + (size_t)2 * MUTED_MAX + 1];
-    struct sock_fprog program = {.len = ARRAY_LEN(select), .filter = code};
+    size_t n = ARRAY_LEN(select);
     memcpy(code, select, sizeof(select));
     for (size_t i = 0; i < l->muted_n; i++) {
-        code[program.len++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ, l->muted[i], 0, 1);
-        code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET, 0);
+        code[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ, l->muted[i], 0, 1);
+        code[n++] = (struct sock_filter)BPF_STMT(BPF_RET, 0);
     }
-    code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET, GUEST_FRAME_MAX);
-    return setsockopt(l->frames, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) == 0;
+    code[n++] = (struct sock_filter)BPF_STMT(BPF_RET, GUEST_FRAME_MAX);
+    return sockopt_filter(l->frames, code, n);
 }
 
 static void counts_expire(struct learning_linux *l)
@@ -98,17 +95,14 @@ static void counts_expire(struct learning_linux *l)
 static bool receive_frame(void *ctx, struct guest_frame *ret)
 {
     struct learning_linux *l = ctx;
-    struct sockaddr_ll from = {0};
-    socklen_t from_n = sizeof(from);
+    struct packet_arrival got;
     if (l->frames < 0)
         return false;
     counts_expire(l);
-    ssize_t n = recvfrom(
-        l->frames, ret->bytes, sizeof(ret->bytes), 0, (struct sockaddr *)&from, &from_n);
-    if (n < 0)
+    if (!packet_socket_receive(l->frames, ret->bytes, sizeof(ret->bytes), &got))
         return false;
-    ret->n = (size_t)n;
-    ret->link = (uint32_t)from.sll_ifindex;
+    ret->n = got.n;
+    ret->link = got.link;
     uintptr_t count = (uintptr_t)map_get(&l->counts, &ret->link, sizeof(ret->link)) + 1;
     map_set(&l->counts, &ret->link, sizeof(ret->link), (void *)count);
     if (count == FRAMES_PER_SECOND && l->muted_n < MUTED_MAX) {
@@ -121,10 +115,7 @@ static bool receive_frame(void *ctx, struct guest_frame *ret)
 static void send_frame(void *ctx, const struct guest_frame *f)
 {
     const struct learning_linux *l = ctx;
-    struct sockaddr_ll to = {.sll_family = AF_PACKET, .sll_ifindex = (int)f->link};
-    memcpy(&to.sll_protocol, f->bytes + TYPE_AT, sizeof(to.sll_protocol));
-    if (l->frames >= 0)
-        (void)sendto(l->frames, f->bytes, f->n, 0, (struct sockaddr *)&to, sizeof(to));
+    (void)packet_socket_send(l->frames, f->link, f->bytes, f->n);
 }
 
 /* --- entries ---------------------------------------------------------------------------------- */
@@ -284,12 +275,10 @@ static bool open_netlink(struct learning_linux *l)
 
 static bool open_frames(struct learning_linux *l)
 {
-    const struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL)};
-    const int on = 1;
-    l->frames = open_socket(AF_PACKET, 0);
-    return l->frames >= 0 && filter_attach(l) &&
-           setsockopt(l->frames, SOL_PACKET, PACKET_IGNORE_OUTGOING, &on, sizeof(on)) == 0 &&
-           bind(l->frames, (const struct sockaddr *)&all, sizeof(all)) == 0 && watch(l, l->frames);
+    l->frames = packet_socket_open(
+        &(struct packet_socket_options){.queue_bytes = QUEUE_BYTES, .incoming_only = true});
+    return l->frames >= 0 && filter_attach(l) && packet_socket_bind(l->frames, ETH_P_ALL, 0) &&
+           watch(l, l->frames);
 }
 
 static int set_listening(void *ctx, bool on)

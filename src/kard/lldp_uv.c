@@ -4,13 +4,11 @@
  * frame wakes the agent. Bridges and bonds pass link-local frames up; PACKET_ORIGDEV names the
  * member that received one. A socket filter drops those of guests' ports.
  *
- * Failure modes: without CAP_NET_RAW there are no neighbors or announcements, logged once. Of a
- * flood READS_MAX frames are read every REST_MS, and the kernel drops the rest. */
+ * Failure modes: without CAP_NET_RAW there are no neighbors or announcements, logged once. During a
+ * flood, READS_MAX frames are read every REST_MS, and the kernel drops the rest. */
 #include "kard/lldp_uv.h"
 
 #include <errno.h>
-#include <linux/filter.h>
-#include <linux/if_packet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +16,7 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/packet_socket.h"
 
 enum { FRAME_BYTES = 9216, READS_MAX = 64, REST_MS = 100 };
 
@@ -50,33 +49,31 @@ static void listen_on(void *ctx, const struct lldp_link *v, size_t n)
     struct lldp_uv *l = ctx;
     struct sock_filter code[2 * LLDP_LINKS_MAX + 2] = {
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_IFINDEX))};
-    struct sock_fprog program = {.len = 1, .filter = code};
+    size_t code_n = 1;
     if (l->fd < 0)
         return;
     for (size_t i = 0; i < n; i++) {
-        code[program.len++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ, v[i].index, 0, 1);
-        code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET, FRAME_BYTES);
+        code[code_n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ, v[i].index, 0, 1);
+        code[code_n++] = (struct sock_filter)BPF_STMT(BPF_RET, FRAME_BYTES);
         if (v[i].filters)
             join_once(l, v[i].index);
     }
-    code[program.len++] = (struct sock_filter)BPF_STMT(BPF_RET, 0);
-    if (setsockopt(l->fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0)
+    code[code_n++] = (struct sock_filter)BPF_STMT(BPF_RET, 0);
+    if (!sockopt_filter(l->fd, code, code_n))
         log_line(LOG_WARN, "cannot choose the interfaces for LLDP: %s", strerror(errno));
     memcpy(l->links, v, n * sizeof(*v));
     l->links_n = n;
 }
 
-/* It goes straight to the device, below any bond or bridge. */
+/* The frame goes straight to the device, below any bond or bridge. */
 static void send_frame(void *ctx, uint32_t link, const uint8_t *frame, size_t n)
 {
     const struct lldp_uv *l = ctx;
-    const struct sockaddr_ll to = {
-        .sll_family = AF_PACKET, .sll_protocol = htons(LLDP_ETHERTYPE), .sll_ifindex = (int)link};
-    (void)sendto(l->fd, frame, n, 0, (const struct sockaddr *)&to, sizeof(to));
+    (void)packet_socket_send(l->fd, link, frame, n);
 }
 
-/* By its control socket. Unlike the socket's file, this list has only those that are open, and only
- * those of this network namespace. */
+/* Detects lldpd by its control socket. Unlike the file system, /proc lists only open sockets of
+ * this network namespace. */
 static bool lldpd_runs(void)
 {
     static const char *const paths[] = {
@@ -105,13 +102,11 @@ static void receive(void *ctx)
     const struct lldp_uv *l = ctx;
     uint8_t frame[FRAME_BYTES];
     for (int i = 0; l->agent && i < READS_MAX; i++) {
-        struct sockaddr_ll from = {0};
-        socklen_t from_n = sizeof(from);
-        ssize_t n = recvfrom(l->fd, frame, sizeof(frame), 0, (struct sockaddr *)&from, &from_n);
-        if (n < 0)
+        struct packet_arrival got;
+        if (!packet_socket_receive(l->fd, frame, sizeof(frame), &got))
             break;
-        if (from.sll_pkttype == PACKET_MULTICAST)
-            agent_lldp_frame(l->agent, (uint32_t)from.sll_ifindex, frame, (size_t)n);
+        if (got.type == PACKET_MULTICAST)
+            agent_lldp_frame(l->agent, got.link, frame, got.n);
     }
 }
 
@@ -134,13 +129,12 @@ static void on_rested(uv_timer_t *t)
 
 struct lldp_uv *lldp_uv_new(enum config_lldp announce)
 {
-    const int on = 1;
     struct lldp_uv *l = MEM_NEW(struct lldp_uv);
     l->wire = (struct lldp_wire){
         .ctx = l, .listen = listen_on, .receive = receive, .send = send_frame, .sender = sender};
     l->announce = announce;
-    l->fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(LLDP_ETHERTYPE));
-    if (l->fd < 0 || setsockopt(l->fd, SOL_PACKET, PACKET_ORIGDEV, &on, sizeof(on)) < 0)
+    l->fd = packet_socket_open(&(struct packet_socket_options){.protocol = LLDP_ETHERTYPE});
+    if (l->fd < 0 || !sockopt_set(l->fd, SOL_PACKET, PACKET_ORIGDEV, 1))
         log_line(LOG_WARN, "cannot listen for LLDP neighbors: %s", strerror(errno));
     return l;
 }

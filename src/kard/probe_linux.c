@@ -5,17 +5,16 @@
 #include "kard/probe_linux.h"
 
 #include <arpa/inet.h>
-#include <linux/if_ether.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <netinet/icmp6.h>
-#include <netpacket/packet.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/packet_socket.h"
 #include "kard/address_linux.h"
 
 enum { READS_MAX = 1024, ND_HOP_LIMIT = 255 };
@@ -57,16 +56,6 @@ static bool link_read(int fd, const char *link, int *ret_index, struct mac *ret_
     return true;
 }
 
-static void send_arp(int fd, int index, const struct iovec *packet)
-{
-    struct sockaddr_ll to = {.sll_family = AF_PACKET,
-        .sll_protocol = htons(ETH_P_ARP),
-        .sll_ifindex = index,
-        .sll_halen = ETH_ALEN};
-    memset(to.sll_addr, 0xff, ETH_ALEN);
-    (void)sendto(fd, packet->iov_base, packet->iov_len, 0, (struct sockaddr *)&to, sizeof(to));
-}
-
 /* To the target's solicited-node multicast address (RFC 4291, 2.7.1). */
 static void send_nd(
     int fd, int index, const struct ip *source, const struct ip *target, struct iovec *packet)
@@ -98,14 +87,15 @@ static bool solicit(void *ctx, const char *link, const struct ip *source, const 
     struct mac mac;
     int index;
     if (target->family == 4 && p->arp < 0)
-        p->arp = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(ETH_P_ARP));
+        p->arp = packet_socket_open(
+            &(struct packet_socket_options){.protocol = ETH_P_ARP, .payload_only = true});
     if (target->family == 6 && p->nd < 0)
         p->nd = open_nd();
     if (!link_read(target->family == 4 ? p->arp : p->nd, link, &index, &mac))
         return false;
     struct iovec packet = {bytes, probe_request(&mac, source, target, bytes)};
     if (target->family == 4)
-        send_arp(p->arp, index, &packet);
+        (void)packet_socket_broadcast(p->arp, ETH_P_ARP, (uint32_t)index, bytes, packet.iov_len);
     else
         send_nd(p->nd, index, source, target, &packet);
     return true;
@@ -115,17 +105,12 @@ static bool solicit(void *ctx, const char *link, const struct ip *source, const 
 
 static unsigned receive_arp(int fd, struct ip *ret_target)
 {
-    for (int i = 0; fd >= 0 && i < READS_MAX; i++) {
-        uint8_t bytes[PROBE_BYTES_MAX];
-        struct sockaddr_ll from = {0};
-        socklen_t from_n = sizeof(from);
-        ssize_t n = recvfrom(fd, bytes, sizeof(bytes), 0, (struct sockaddr *)&from, &from_n);
-        if (n < 0)
-            break;
-        if ((from.sll_pkttype == PACKET_HOST || from.sll_pkttype == PACKET_BROADCAST) &&
-            probe_reply(4, bytes, (size_t)n, ret_target))
-            return (unsigned)from.sll_ifindex;
-    }
+    uint8_t bytes[PROBE_BYTES_MAX];
+    struct packet_arrival got;
+    for (int i = 0; i < READS_MAX && packet_socket_receive(fd, bytes, sizeof(bytes), &got); i++)
+        if ((got.type == PACKET_HOST || got.type == PACKET_BROADCAST) &&
+            probe_reply(4, bytes, got.n, ret_target))
+            return got.link;
     return 0;
 }
 

@@ -1,18 +1,15 @@
-/* netdev_linux.c: what a netdev port needs capabilities for: the packet socket, the BPF programs
+/* netdev_linux.c: the privileged setup of a netdev port: the packet socket, the BPF programs
  * and the tc filter. Failure modes: without BPF the filter only discards, and the socket gets every
  * frame; without tc there is no port, since the guest would reach the host's stack. */
 #include "vale/netdev_linux.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
-#include <linux/if_ether.h>
-#include <linux/if_packet.h>
 #include <net/if.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/packet_socket.h"
 #include "vale/bypass_linux.h"
 #include "vale/bypass_table.h"
 #include "vale/ingress_nl.h"
@@ -47,34 +44,19 @@ static int failed(const char *verb, uint32_t ifindex, int error, struct err *e)
     }
 }
 
-static int set_option(int fd, int level, int option, int value)
-{
-    return setsockopt(fd, level, option, &value, sizeof(value));
-}
-
-/* In a user namespace net.core.rmem_max and wmem_max are the limits. */
-static void enlarge_buffer(int fd, int forced, int limited)
-{
-    if (set_option(fd, SOL_SOCKET, forced, SOCKET_BUFFER_BYTES) < 0)
-        set_option(fd, SOL_SOCKET, limited, SOCKET_BUFFER_BYTES);
-}
-
 /* Promiscuous mode ends with the socket. PACKET_QDISC_BYPASS stays off: it drops the frames that
  * the kernel would have to segment for an interface without TSO. */
 static int open_socket(uint32_t ifindex, int filter_fd)
 {
     struct packet_mreq all = {.mr_ifindex = (int)ifindex, .mr_type = PACKET_MR_PROMISC};
-    struct sockaddr_ll at = {
-        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = (int)ifindex};
-    int fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int fd = packet_socket_open(
+        &(struct packet_socket_options){.queue_bytes = SOCKET_BUFFER_BYTES, .incoming_only = true});
     if (fd < 0)
         return -errno;
-    enlarge_buffer(fd, SO_RCVBUFFORCE, SO_RCVBUF);
-    enlarge_buffer(fd, SO_SNDBUFFORCE, SO_SNDBUF);
-    if ((filter_fd >= 0 && set_option(fd, SOL_SOCKET, SO_ATTACH_BPF, filter_fd) < 0) ||
-        set_option(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1) < 0 ||
+    sockopt_buffer(fd, SO_SNDBUF, SOCKET_BUFFER_BYTES);
+    if ((filter_fd >= 0 && !sockopt_set(fd, SOL_SOCKET, SO_ATTACH_BPF, filter_fd)) ||
         setsockopt(fd, SOL_PACKET, PACKET_ADD_MEMBERSHIP, &all, sizeof(all)) < 0 ||
-        bind(fd, (struct sockaddr *)&at, sizeof(at)) < 0) {
+        !packet_socket_bind(fd, ETH_P_ALL, ifindex)) {
         int error = errno;
         close(fd);
         return -error;

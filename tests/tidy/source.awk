@@ -1,6 +1,6 @@
 # source.awk: the checks of one C file after the other; the first file is `rules`.
 # Writes "FILE:LINE: what is wrong" into FOUND/includes, calls, kinds, length, heads, and into FOUND/included
-# the headers that somebody includes. For mawk and gawk.
+# the headers that are included. For mawk and gawk.
 
 function regex(glob,   r) {
     r = glob
@@ -11,7 +11,7 @@ function regex(glob,   r) {
     return "^" r "$"
 }
 
-# One of the patterns of a row stands for the file; those that begin with ! except it.
+# Whether a pattern of a row matches the file; those that begin with ! exclude it.
 function within(file, patterns,   n, p, i, yes) {
     n = split(patterns, p, " ")
     yes = 0
@@ -32,7 +32,7 @@ function trim(s) {
 
 function tell(class, line, text) { print name ":" line ": " text > (FOUND "/" class) }
 
-# The line without comments, and with texts and characters emptied.
+# The line without comments, and with string and character literals emptied.
 function code_of(s,   out, c, two) {
     out = ""
     while (s != "") {
@@ -76,13 +76,17 @@ function check_include(line,   header, quoted, room, i) {
             tell("includes", FNR, "\"" header "\": this room includes only " room_names[i])
 }
 
-function check_calls(code,   i) {
-    for (i = 1; i <= bans; i++)
-        if (ban_here[i] && code ~ ("(^|[^A-Za-z0-9_.>])" ban_call[i] "[ \t]*\\("))
-            tell("calls", FNR, ban_call[i] "(): " ban_why[i])
+function check_calls(code,   i, is_constant) {
+    for (i = 1; i <= bans; i++) {
+        if (!ban_here[i] || !index(code, ban_call[i]))
+            continue
+        is_constant = ban_call[i] == toupper(ban_call[i])
+        if (code ~ ("(^|[^A-Za-z0-9_.>])" ban_call[i] (is_constant ? "([^A-Za-z0-9_]|$)" : "[ \t]*\\(")))
+            tell("calls", FNR, ban_call[i] (is_constant ? ": " : "(): ") ban_why[i])
+    }
 }
 
-# The kinds that this file may name: those of its rows, and the one that it is called after.
+# The kinds that this file may name: those of its rows, and the one that it is named after.
 function kinds_allowed(   i, own) {
     own = base
     sub(/\.[ch]$/, "", own)
@@ -105,7 +109,7 @@ function check_kinds(code,   rest, kind) {
     }
 }
 
-# A function of ours begins with { and ends with } at the start of a line (clang-format sees to it).
+# A function begins with { and ends with } at the start of a line (clang-format ensures that).
 function check_length(raw) {
     if (raw == "{")
         began = FNR
@@ -182,7 +186,7 @@ FNR == 1 {
         check_include($0)
     check_length($0)
     code = code_of($0)
-    if (code ~ /\(/)
+    if (code ~ /\(|[A-Z]_/)
         check_calls(code)
     if (code ~ /K(IND_|\()[A-Z]/)
         check_kinds(code)

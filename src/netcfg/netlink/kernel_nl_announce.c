@@ -5,13 +5,12 @@
  * gratuitous ARP request (RFC 5227) or an unsolicited neighbour advertisement (RFC 4861, 7.2.6) for
  * each address. */
 #include <arpa/inet.h>
-#include <linux/if_ether.h>
-#include <linux/if_packet.h>
 #include <netinet/icmp6.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/packet_socket.h"
 #include "netcfg/kernel/driver.h"
 #include "netcfg/netlink/kernel_nl.h"
 #include "rules/vlan.h"
@@ -21,18 +20,13 @@ static void announce_ipv4(const struct netlink *l, const struct ip *ip)
     struct {
         uint8_t head[8], sender_mac[6], sender[4], target_mac[6], target[4];
     } arp = {.head = {0, 1, 8, 0, 6, 4, 0, 1}}; /* Ethernet, IPv4, their lengths, request */
-    struct sockaddr_ll to = {.sll_family = AF_PACKET,
-        .sll_protocol = htons(ETH_P_ARP),
-        .sll_ifindex = (int)l->index,
-        .sll_halen = ETH_ALEN};
-    int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int fd = packet_socket_open(&(struct packet_socket_options){.payload_only = true});
     if (fd < 0)
         return;
-    memset(to.sll_addr, 0xff, ETH_ALEN);
     memcpy(arp.sender_mac, &l->attr[NA_MAC].mac, sizeof(arp.sender_mac));
     memcpy(arp.sender, ip->b, sizeof(arp.sender));
     memcpy(arp.target, ip->b, sizeof(arp.target));
-    (void)sendto(fd, &arp, sizeof(arp), 0, (struct sockaddr *)&to, sizeof(to));
+    (void)packet_socket_broadcast(fd, ETH_P_ARP, l->index, &arp, sizeof(arp));
     close(fd);
 }
 
