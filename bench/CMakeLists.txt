@@ -57,7 +57,7 @@ target_compile_definitions(bench_vale_upgrade PRIVATE KARD_VALE="$<TARGET_FILE:k
 add_dependencies(bench_vale_upgrade kard-vale)
 
 add_executable(bench_evpn evpn.c ../src/kard/learning_message.c)
-target_link_libraries(bench_evpn PRIVATE base)
+target_link_libraries(bench_evpn PRIVATE netlink)
 
 add_executable(bench_kernel kernel.c)
 target_link_libraries(bench_kernel PRIVATE netcfg_nl)

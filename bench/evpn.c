@@ -79,14 +79,14 @@ static double measure(unsigned node, unsigned first, unsigned n)
     for (unsigned i = 0; i < n; i++)
         appear(node, first + i);
     for (unsigned left = n; left > 0;) {
-        uint8_t message[1024];
+        struct nlmsghdr message[64];
         struct table_entry e;
         ssize_t got = recv(notifications, message, sizeof(message), MSG_DONTWAIT);
         if (got < 0) {
             require(poll(&wait, 1, PATIENCE_MS) == 1, "addresses never arrived");
             continue;
         }
-        if (!learning_message_read(message, (size_t)got, &e) || e.deleted ||
+        if (!nlmsg_ok(message, (int)got) || !learning_message_read(message, &e) || e.deleted ||
             e.table != TABLE_OF_TUNNEL || e.mac.b[1] != 0xbe || e.ip.b[3] != node + 1)
             continue;
         unsigned i = (unsigned)(e.mac.b[4] << 8 | e.mac.b[5]) - first;

@@ -26,12 +26,16 @@ kar_room(intent SOURCES ${intent_files} ROOMS schema)
 file(GLOB rules_files CONFIGURE_DEPENDS rules/*.c)
 kar_room(rules SOURCES ${rules_files} ROOMS intent)
 
+# The netlink client. Its users build and parse their messages with libnl.
+kar_room(netlink SOURCES netlink/client.c ROOMS base PKG libnl-3.0)
+target_link_libraries(netlink INTERFACE PkgConfig::PKG_libnl_3_0)
+
 file(GLOB netcfg_files CONFIGURE_DEPENDS netcfg/*/*.c)
 set(netcfg_nl ${netcfg_files})
 list(FILTER netcfg_files EXCLUDE REGEX "(/netlink/[a-z_]+|_nl|_linux)\\.c$")
 list(FILTER netcfg_nl INCLUDE REGEX "(/netlink/[a-z_]+|_nl|_linux)\\.c$")
 kar_room(netcfg SOURCES ${netcfg_files} ROOMS rules)
-kar_room(netcfg_nl SOURCES ${netcfg_nl} ROOMS netcfg PKG libnl-3.0)
+kar_room(netcfg_nl SOURCES ${netcfg_nl} ROOMS netcfg netlink)
 
 # docs/reference.md and docs/schema.json come out of the schema's table, docs/rules.md out of those of
 # the rules, docs/api.md and docs/api.json out of that of the methods and docs/api.in; a ctest compares them.
@@ -53,7 +57,7 @@ set(vale_linux ${vale_files})
 list(FILTER vale_files EXCLUDE REGEX "_(linux|nl)\\.c$")
 list(FILTER vale_linux INCLUDE REGEX "_(linux|nl)\\.c$")
 kar_room(vale SOURCES ${vale_files} ROOMS service)
-kar_room(vale_linux SOURCES ${vale_linux} ROOMS vale PKG libbpf libnl-3.0)
+kar_room(vale_linux SOURCES ${vale_linux} ROOMS vale netlink PKG libbpf)
 kar_bpf(vale_linux vale/bpf/bypass.c)
 
 # Its data path, and the process around that.

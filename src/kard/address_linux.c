@@ -1,5 +1,5 @@
-/* address_linux.c: reads /proc/net/if_inet6, and asks the kernel's routes by connecting a datagram
- * socket, which sends nothing, or as `ip route get` does. What cannot be asked is not known. */
+/* address_linux.c: reads /proc/net/if_inet6, and looks up routes by connecting a datagram
+ * socket, which sends nothing, or as `ip route get` does. A failed query has an empty result. */
 #include "kard/address_linux.h"
 
 #include <linux/if_addr.h>
@@ -13,6 +13,7 @@
 
 #include "base/err.h"
 #include "base/id.h"
+#include "netlink/client.h"
 
 /* "fd00…01 02 40 00 48 eth1": address, index, length, scope, flags, name; all hexadecimal. */
 size_t address_duplicates(void *ctx, struct duplicate ret[DUPLICATES_MAX])
@@ -74,75 +75,52 @@ uint32_t address_mtu_to(void *ctx, const struct ip *from, const struct ip *to)
     return known && mtu > 0 ? (uint32_t)mtu : 0;
 }
 
-union route_message {
-    struct nlmsghdr head;
-    char bytes[1024];
-};
-
-static void add_address(union route_message *m, uint16_t type, const struct ip *ip)
-{
-    struct rtattr *a = (struct rtattr *)(m->bytes + m->head.nlmsg_len);
-    *a = (struct rtattr){(uint16_t)RTA_LENGTH(ip_bits(ip) / 8), type};
-    memcpy(RTA_DATA(a), ip->b, ip_bits(ip) / 8);
-    m->head.nlmsg_len += a->rta_len;
-}
-
 struct route_answer {
     uint32_t index; /* 0: there is no route */
     uint8_t type;   /* RTN_… */
     struct ip via, source;
 };
 
-static struct ip ip_of(const char *bytes, size_t n)
+/* The address that follows the first `skip` bytes of an attribute, which may be NULL. */
+static struct ip ip_of(const struct nlattr *a, int skip)
 {
+    int n = a ? nla_len(a) - skip : 0;
     struct ip ip = {.family = n == 4 ? 4 : n == sizeof(ip.b) ? 6 : 0};
     if (ip.family)
-        memcpy(ip.b, bytes, n);
+        memcpy(ip.b, (const char *)nla_data(a) + skip, (size_t)n);
     return ip;
 }
 
-static struct route_answer route_of(const union route_message *m, size_t n)
+static void take_route(void *ctx, struct nlmsghdr *h)
 {
-    struct route_answer r = {0};
-    struct rtattr a;
-    if (n < NLMSG_SPACE(sizeof(struct rtmsg)) || m->head.nlmsg_type != RTM_NEWROUTE)
-        return r;
-    r.type = ((const struct rtmsg *)NLMSG_DATA(&m->head))->rtm_type;
-    for (size_t at = NLMSG_SPACE(sizeof(struct rtmsg)); at + sizeof(a) <= n;
-         at += RTA_ALIGN(a.rta_len)) {
-        memcpy(&a, m->bytes + at, sizeof(a));
-        if (a.rta_len < sizeof(a) || at + a.rta_len > n)
-            break;
-        const char *data = m->bytes + at + sizeof(a);
-        size_t len = a.rta_len - sizeof(a);
-        if (a.rta_type == RTA_OIF && len == sizeof(r.index))
-            memcpy(&r.index, data, len);
-        else if (a.rta_type == RTA_PREFSRC)
-            r.source = ip_of(data, len);
-        else if (a.rta_type == RTA_GATEWAY)
-            r.via = ip_of(data, len);
-        else if (a.rta_type == RTA_VIA && len > sizeof(struct rtvia))
-            r.via = ip_of(data + sizeof(struct rtvia), len - sizeof(struct rtvia));
-    }
-    return r;
+    struct route_answer *r = ctx;
+    struct nlattr *tb[RTA_MAX + 1];
+    if (h->nlmsg_type != RTM_NEWROUTE ||
+        nlmsg_parse(h, sizeof(struct rtmsg), tb, RTA_MAX, NULL) < 0)
+        return;
+    r->type = ((const struct rtmsg *)nlmsg_data(h))->rtm_type;
+    (void)nl_attr_read(tb[RTA_OIF], &r->index, sizeof(r->index));
+    r->source = ip_of(tb[RTA_PREFSRC], 0);
+    r->via = tb[RTA_VIA] ? ip_of(tb[RTA_VIA], sizeof(struct rtvia)) : ip_of(tb[RTA_GATEWAY], 0);
 }
 
-/* from may be NULL. The kernel answers before send returns. */
+/* from may be NULL. */
 static struct route_answer route_get(const struct ip *from, const struct ip *to)
 {
-    union route_message m = {{NLMSG_SPACE(sizeof(struct rtmsg)), RTM_GETROUTE, NLM_F_REQUEST}};
-    *(struct rtmsg *)NLMSG_DATA(&m.head) = (struct rtmsg){
-        .rtm_family = to->family == 4 ? AF_INET : AF_INET6,
+    const struct rtmsg head = {.rtm_family = to->family == 4 ? AF_INET : AF_INET6,
         .rtm_dst_len = (uint8_t)ip_bits(to),
         .rtm_src_len = from ? (uint8_t)ip_bits(from) : 0};
-    add_address(&m, RTA_DST, to);
+    struct route_answer r = {0};
+    struct nl_client *c = nl_client_open(NETLINK_ROUTE, 0);
+    if (!c)
+        return r;
+    struct nl_msg *m = nl_request_new(RTM_GETROUTE, 0, &head, sizeof(head));
+    nla_put(m, RTA_DST, head.rtm_dst_len / 8, to->b);
     if (from)
-        add_address(&m, RTA_SRC, from);
-    int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE);
-    ssize_t n = fd >= 0 && send(fd, &m, m.head.nlmsg_len, 0) > 0 ? recv(fd, &m, sizeof(m), 0) : -1;
-    if (fd >= 0)
-        close(fd);
-    return route_of(&m, n > 0 ? (size_t)n : 0);
+        nla_put(m, RTA_SRC, head.rtm_src_len / 8, from->b);
+    (void)nl_client_request(c, m, take_route, &r);
+    nl_client_close(c);
+    return r;
 }
 
 uint32_t address_link_to(void *ctx, const struct ip *from, const struct ip *to)

@@ -27,8 +27,7 @@
 
 enum {
     QUEUE_BYTES = 16 << 20, /* the notifications of 10,000 addresses that arrive at once */
-    RECEIVE_BYTES = 32768,  /* the largest datagram of a dump */
-    NOTIFICATION_BYTES = 512,
+    MESSAGES_PER_YIELD = 256,
     WRITE_BATCH = 128,
     FRAMES_PER_SECOND = 4096,
     MUTED_MAX = 128,
@@ -37,10 +36,8 @@ enum { TYPE_AT = 12, NEXT_HEADER_AT = 20, ICMP_TYPE_AT = 54, ND_FIRST = 134, ND_
 
 struct learning_linux {
     struct learning_wire wire;
-    int poll, notifications, requests, frames; /* -1: closed */
-    bool overrun; /* notifications were dropped, and older ones are still queued */
-    uint32_t sequence;
-    uint8_t *in;
+    int poll, frames;                           /* -1: closed */
+    struct nl_client *notifications, *requests; /* NULL: closed */
     struct map counts; /* interface index → its frames since `since`, as a pointer */
     time_ms since;
     uint32_t muted[MUTED_MAX];
@@ -120,90 +117,53 @@ static void send_frame(void *ctx, const struct guest_frame *f)
 
 /* --- entries ---------------------------------------------------------------------------------- */
 
-/* After an overrun the kernel drops notifications silently until the queue is empty. The loss is
- * reported only then, so that the dump comes after the last of them. */
+static void take_entry(void *ctx, struct nlmsghdr *h)
+{
+    struct table_entries *entries = ctx;
+    struct table_entry x;
+    if (learning_message_read(h, &x))
+        VEC_PUSH(entries, x);
+}
+
 static bool read_notifications(void *ctx, size_t max, struct table_entries *ret)
 {
-    enum { BATCH = RECEIVE_BYTES / NOTIFICATION_BYTES };
-    struct learning_linux *l = ctx;
-    struct mmsghdr m[BATCH];
-    struct iovec io[BATCH];
-    struct table_entry x;
-    for (size_t i = 0; i < BATCH; i++) {
-        io[i] = (struct iovec){l->in + i * NOTIFICATION_BYTES, NOTIFICATION_BYTES};
-        m[i] = (struct mmsghdr){.msg_hdr = {.msg_iov = &io[i], .msg_iovlen = 1}};
-    }
-    for (size_t read = 0; read < max; read += BATCH) {
-        int n = recvmmsg(l->notifications, m, BATCH, MSG_DONTWAIT, NULL);
-        if (n < 0 && errno == ENOBUFS) {
-            l->overrun = true;
-            continue;
-        }
-        for (int i = 0; i < n; i++)
-            if (learning_message_read(io[i].iov_base, m[i].msg_len, &x))
-                VEC_PUSH(ret, x);
-        if (n < BATCH) {
-            bool complete = !l->overrun;
-            l->overrun = false;
-            return complete;
-        }
-    }
-    return true;
+    const struct learning_linux *l = ctx;
+    return !l->notifications || nl_client_drain_small(l->notifications, max, take_entry, ret) == 0;
 }
 
-/* The errno of an error message, or of the end of a dump. */
-static int errno_of(const struct nlmsghdr *h)
+/* The agent gets only the errno, and decides whether it is a fault. */
+static void log_refusal(const struct learning_linux *l)
 {
-    int code = 0;
-    if (h->nlmsg_len >= NLMSG_LENGTH(sizeof(code)))
-        memcpy(&code, (const uint8_t *)h + NLMSG_HDRLEN, sizeof(code));
-    return -code;
+    const char *text = nl_client_text(l->requests);
+    if (text[0])
+        log_line(LOG_DETAIL, "the kernel refused a request for learned addresses: %s", text);
 }
 
-/* The message at *at of the n bytes that were received; NULL: there is no more. */
-static const struct nlmsghdr *message_next(const struct learning_linux *l, size_t n, size_t *at)
+struct dumping {
+    struct table_entries *entries;
+    size_t messages;
+};
+
+static void take_dumped(void *ctx, struct nlmsghdr *h)
 {
-    if (*at + sizeof(struct nlmsghdr) > n)
-        return NULL;
-    const struct nlmsghdr *h = (const void *)(l->in + *at);
-    if (h->nlmsg_len < sizeof(*h) || h->nlmsg_len > n - *at)
-        return NULL;
-    *at += NLMSG_ALIGN(h->nlmsg_len);
-    return h;
+    struct dumping *d = ctx;
+    if (d->entries->n < TABLE_DUMP_MAX)
+        take_entry(d->entries, h);
+    if (++d->messages % MESSAGES_PER_YIELD == 0)
+        yield();
 }
 
-static int send_requests(const struct learning_linux *l, struct buf *b)
-{
-    int r = send(l->requests, b->p, b->n, 0) < 0 ? errno : 0;
-    buf_done(b);
-    return r;
-}
-
-/* The kernel fills each datagram of a dump during the call that reads the one before. */
+/* An interrupted dump is sufficient, because notifications report the changes. */
 static int dump_table(
     struct learning_linux *l, uint32_t bridge, bool neighbours, struct table_entries *ret)
 {
-    struct buf b = BUF_INIT;
-    struct table_entry x;
-    const struct nlmsghdr *h;
-    learning_message_dump(bridge, neighbours, ++l->sequence, &b);
-    int r = send_requests(l, &b);
-    while (r == 0) {
-        ssize_t n = recv(l->requests, l->in, RECEIVE_BYTES, 0);
-        if (n < 0)
-            return errno;
-        for (size_t at = 0; (h = message_next(l, (size_t)n, &at));) {
-            if (h->nlmsg_seq != l->sequence)
-                continue;
-            if (h->nlmsg_type == NLMSG_DONE || h->nlmsg_type == NLMSG_ERROR)
-                return errno_of(h);
-            if (ret->n < TABLE_DUMP_MAX &&
-                learning_message_read((const uint8_t *)h, h->nlmsg_len, &x))
-                VEC_PUSH(ret, x);
-        }
-        yield();
-    }
-    return r;
+    if (!l->requests)
+        return EBADF;
+    int r = nl_client_dump(l->requests, learning_message_dump(bridge, neighbours), take_dumped,
+        NULL, &(struct dumping){.entries = ret});
+    log_refusal(l);
+    yield();
+    return r == EAGAIN ? 0 : r;
 }
 
 static int dump(void *ctx, uint32_t bridge, struct table_entries *ret)
@@ -212,22 +172,25 @@ static int dump(void *ctx, uint32_t bridge, struct table_entries *ret)
     return r != 0 ? r : dump_table(ctx, bridge, true, ret);
 }
 
-/* The kernel handles requests within send(), so their errors are waiting when it returns. */
+static void take_errno(void *errnos, size_t request, struct nlmsghdr *h)
+{
+    ((int *)errnos)[request] = nl_ack_errno(h);
+}
+
 static void write_batch(
     struct learning_linux *l, const struct table_entry *v, size_t n, int *ret_errnos)
 {
     struct buf b = BUF_INIT;
-    const struct nlmsghdr *h;
-    uint32_t first = l->sequence + 1;
     for (size_t i = 0; i < n; i++)
-        learning_message_write(&v[i], ++l->sequence, &b);
-    int r = send_requests(l, &b);
-    for (size_t i = 0; i < n; i++)
-        ret_errnos[i] = r;
-    for (ssize_t got; (got = recv(l->requests, l->in, RECEIVE_BYTES, 0)) > 0;)
-        for (size_t at = 0; (h = message_next(l, (size_t)got, &at));)
-            if (h->nlmsg_type == NLMSG_ERROR && h->nlmsg_seq - first < n)
-                ret_errnos[h->nlmsg_seq - first] = errno_of(h);
+        nl_batch_add(&b, learning_message_write(&v[i]));
+    memset(ret_errnos, 0, n * sizeof(*ret_errnos));
+    int r = l->requests ? nl_client_batch(l->requests, &b, take_errno, ret_errnos) : EBADF;
+    buf_done(&b);
+    if (r == 0 || r == ENOBUFS)
+        log_refusal(l);
+    else
+        for (size_t i = 0; i < n; i++)
+            ret_errnos[i] = r;
 }
 
 static void write_entries(void *ctx, const struct table_entry *v, size_t n, int *ret_errnos)
@@ -247,13 +210,12 @@ static void close_socket(int *fd)
     *fd = -1;
 }
 
-static int open_socket(int family, int protocol)
+static struct nl_client *open_client(void)
 {
-    const int bytes = QUEUE_BYTES;
-    int fd = socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, protocol);
-    if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof(bytes)) < 0)
-        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
-    return fd;
+    struct nl_client *c = nl_client_open(NETLINK_ROUTE, NL_CLIENT_STRICT);
+    if (c)
+        sockopt_buffer(nl_client_fd(c), SO_RCVBUF, QUEUE_BYTES);
+    return c;
 }
 
 static bool watch(const struct learning_linux *l, int fd)
@@ -263,14 +225,10 @@ static bool watch(const struct learning_linux *l, int fd)
 
 static bool open_netlink(struct learning_linux *l)
 {
-    const struct sockaddr_nl group = {.nl_family = AF_NETLINK, .nl_groups = RTMGRP_NEIGH};
-    const int on = 1;
-    l->requests = open_socket(AF_NETLINK, NETLINK_ROUTE);
-    l->notifications = open_socket(AF_NETLINK, NETLINK_ROUTE);
-    return l->requests >= 0 && l->notifications >= 0 &&
-           setsockopt(l->requests, SOL_NETLINK, NETLINK_GET_STRICT_CHK, &on, sizeof(on)) == 0 &&
-           bind(l->notifications, (const struct sockaddr *)&group, sizeof(group)) == 0 &&
-           watch(l, l->notifications);
+    l->requests = open_client();
+    l->notifications = l->requests ? open_client() : NULL;
+    return l->notifications && nl_client_join(l->notifications, RTNLGRP_NEIGH) == 0 &&
+           watch(l, nl_client_fd(l->notifications));
 }
 
 static bool open_frames(struct learning_linux *l)
@@ -284,8 +242,9 @@ static bool open_frames(struct learning_linux *l)
 static int set_listening(void *ctx, bool on)
 {
     struct learning_linux *l = ctx;
-    close_socket(&l->notifications);
-    close_socket(&l->requests);
+    nl_client_close(l->notifications);
+    nl_client_close(l->requests);
+    l->notifications = l->requests = NULL;
     close_socket(&l->frames);
     if (!on)
         return 0;
@@ -294,8 +253,6 @@ static int set_listening(void *ctx, bool on)
         (void)set_listening(l, false);
         return r;
     }
-    if (!l->in)
-        l->in = mem_alloc(RECEIVE_BYTES);
     if (!open_frames(l)) {
         log_line(LOG_WARN, "cannot learn the IP addresses of guests: %s", strerror(errno));
         close_socket(&l->frames);
@@ -309,7 +266,7 @@ struct learning_wire *learning_linux_new(void)
     l->wire = (struct learning_wire){
         l, set_listening, read_notifications, dump, write_entries, receive_frame, send_frame};
     l->poll = epoll_create1(EPOLL_CLOEXEC);
-    l->notifications = l->requests = l->frames = -1;
+    l->frames = -1;
     return &l->wire;
 }
 
@@ -324,6 +281,5 @@ void learning_linux_free(struct learning_wire *w)
     (void)set_listening(l, false);
     close_socket(&l->poll);
     map_done(&l->counts);
-    free(l->in);
     free(l);
 }

@@ -3,13 +3,13 @@
 #define KAR_KARD_LEARNING_MESSAGE_H
 
 #include "agent/learning_wire.h"
-#include "base/buf.h"
+#include "netlink/client.h"
 
-/* One whole message. false: it is none of the entries of learning_wire.h. */
-bool learning_message_read(const uint8_t *p, size_t n, struct table_entry *ret);
-/* Appends a request that is answered only if it fails. */
-void learning_message_write(const struct table_entry *x, uint32_t sequence, struct buf *ret);
-/* Appends the request for a bridge's forwarding entries, or for its neighbours. */
-void learning_message_dump(uint32_t bridge, bool neighbours, uint32_t sequence, struct buf *ret);
+/* Parses a message that passed nlmsg_ok. false: it is none of the entries of learning_wire.h. */
+bool learning_message_read(struct nlmsghdr *h, struct table_entry *ret);
+/* A request that is answered only if it fails. */
+struct nl_msg *learning_message_write(const struct table_entry *x);
+/* The dump request for a bridge's forwarding entries, or for its neighbours. */
+struct nl_msg *learning_message_dump(uint32_t bridge, bool neighbours);
 
 #endif

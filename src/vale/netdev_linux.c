@@ -16,7 +16,8 @@
 
 enum { SOCKET_BUFFER_BYTES = 4 << 20 }; /* a TCP window of frames too large for the ring */
 
-static int failed(const char *verb, uint32_t ifindex, int error, struct err *e)
+/* `text` is the kernel's explanation, or "". */
+static int failed(const char *verb, uint32_t ifindex, int error, const char *text, struct err *e)
 {
     char name[IF_NAMESIZE] = "NAME";
     const char *cannot = if_indextoname(ifindex, name)
@@ -39,7 +40,7 @@ static int failed(const char *verb, uint32_t ifindex, int error, struct err *e)
             why("the kernel has no clsact qdisc or no BPF classifier"),
             fix("modprobe -a sch_ingress cls_bpf"));
     default:
-        return err_set(e, ERR_KERNEL, cannot, why("%s", strerror(error)),
+        return err_set(e, ERR_KERNEL, cannot, why("%s", text[0] ? text : strerror(error)),
             fix("see the kernel's log: journalctl -k"));
     }
 }
@@ -66,8 +67,9 @@ static int open_socket(uint32_t ifindex, int filter_fd)
 
 int vale_netdev_isolate(uint32_t ifindex, struct err *e)
 {
-    int r = ingress_is_set(ifindex) ? 0 : ingress_set(ifindex, INGRESS_DISCARD);
-    return r < 0 ? failed("attach", ifindex, -r, e) : 0;
+    char text[NL_ERROR_TEXT] = "";
+    int r = ingress_is_set(ifindex) ? 0 : ingress_set(ifindex, INGRESS_DISCARD, text);
+    return r < 0 ? failed("attach", ifindex, -r, text, e) : 0;
 }
 
 bool vale_netdev_is_isolated(uint32_t ifindex)
@@ -82,17 +84,20 @@ static void attach_tag_pusher(uint32_t ifindex, const struct fds *bpf)
         NULL, sizeof(*table), PROT_READ | PROT_WRITE, MAP_SHARED, bpf->v[BYPASS_FD_TABLE], 0);
     if (table == MAP_FAILED)
         return;
-    table->pushes_tags = ingress_set_egress(ifindex, bpf->v[BYPASS_FD_PUSH_TAG]) == 0;
+    table->pushes_tags = ingress_set_egress(ifindex, bpf->v[BYPASS_FD_PUSH_TAG], NULL) == 0;
     munmap(table, sizeof(*table));
 }
 
 int vale_netdev_attach(uint32_t ifindex, struct fds *ret, struct err *ret_slow, struct err *e)
 {
+    char text[NL_ERROR_TEXT] = "";
     struct fds bpf = {0};
     struct err slow = {0};
     bool bypass = bypass_load(&bpf, &slow) == 0;
     int fd = open_socket(ifindex, bypass ? bpf.v[BYPASS_FD_DECIDE] : -1);
-    int r = fd < 0 ? fd : ingress_set(ifindex, bypass ? bpf.v[BYPASS_FD_FORWARD] : INGRESS_DISCARD);
+    int r = fd < 0
+                ? fd
+                : ingress_set(ifindex, bypass ? bpf.v[BYPASS_FD_FORWARD] : INGRESS_DISCARD, text);
     if (r == 0 && bypass)
         attach_tag_pusher(ifindex, &bpf);
     if (r == 0) {
@@ -105,11 +110,12 @@ int vale_netdev_attach(uint32_t ifindex, struct fds *ret, struct err *ret_slow, 
         close(fd);
     }
     fds_close(&bpf);
-    return r < 0 ? failed("attach", ifindex, -r, e) : 0;
+    return r < 0 ? failed("attach", ifindex, -r, text, e) : 0;
 }
 
 int vale_netdev_detach(uint32_t ifindex, struct err *e)
 {
-    int r = ingress_remove(ifindex);
-    return r < 0 && r != -ENODEV ? failed("detach", ifindex, -r, e) : 0;
+    char text[NL_ERROR_TEXT] = "";
+    int r = ingress_remove(ifindex, text);
+    return r < 0 && r != -ENODEV ? failed("detach", ifindex, -r, text, e) : 0;
 }

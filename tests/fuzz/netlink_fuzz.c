@@ -1,4 +1,4 @@
-/* netlink_fuzz.c: what the kernel's socket hands us. The first byte says what the rest is:
+/* netlink_fuzz.c: messages from the kernel. The first byte selects their type:
  *
  *   l a f v n r messages of a listing of links, addresses, FDB, VLANs, neighbours, routes
  *   o           the same of other programs' nexthops, neighbours and rules
@@ -53,7 +53,7 @@ static void check_rows(const struct netstate *s)
                    s->entries.v[i].message.n <= NETMESSAGE_BYTES);
 }
 
-/* Rows hang on links: two known ones. */
+/* Rows need links, so the cache starts with two. */
 static void know_two_links(struct kernel_cache *c)
 {
     static const char *const names[] = {"lo", "br0"};
@@ -85,7 +85,7 @@ static void feed(struct kernel_cache *c, char what, struct nlmsghdr *h)
     bool again = kernel_cache_event(c, h), waits = false;
     for (size_t i = 0; i < CLASSES; i++)
         waits |= c->dirty[i] || c->again[i].n > 0;
-    FUZZ_CHECK(!again || waits); /* what waits for a listing is reported until it is listed */
+    FUZZ_CHECK(!again || waits); /* a dirty class is reported until it is dumped */
     FUZZ_CHECK(memcmp(dirty, c->dirty, sizeof(dirty)) == 0);
 }
 
@@ -101,7 +101,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     know_two_links(&c);
     for (struct nlmsghdr *h = bytes; nlmsg_ok(h, left); h = nlmsg_next(h, &left)) {
         if (what == 'k')
-            FUZZ_CHECK(strlen(netlink_ack_text(h)) < n);
+            FUZZ_CHECK(strlen(nl_ack_text(h)) < n);
         else if (what == 'w')
             wireguard_decode(h, &wireguard);
         else

@@ -1,8 +1,10 @@
 /* snoop_fuzz.c: the frames of guests, and the kernel's forwarding and neighbour entries. An address
  * that is accepted is in the frame, and its announcement reads back as the same. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/snoop.h"
+#include "base/mem.h"
 #include "fuzz.h"
 #include "kard/learning_message.h"
 
@@ -13,8 +15,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     struct table_entry entry;
     if (n == 0)
         return 0;
-    if (learning_message_read(p, n, &entry))
+    struct nlmsghdr *h = mem_dup(p, n); /* aligned */
+    if (nlmsg_ok(h, (int)n) && learning_message_read(h, &entry))
         FUZZ_CHECK(entry.table == TABLE_OF_BRIDGE ? mac_is_unicast(&entry.mac) : entry.ip.family);
+    free(h);
     memcpy(f.bytes, p, f.n);
     if (!snoop_read(&f, &said))
         return 0;

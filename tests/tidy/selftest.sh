@@ -88,6 +88,7 @@ for call in time clock clock_gettime gettimeofday getrandom fopen open socket; d
     bad_line src/netcfg/pure_$call.c "int x = $call(a);" "src/netcfg/pure_$call.c:2: $call(): pure code"
 done
 bad_line src/kard/packet.c 'int family = AF_PACKET;' "src/kard/packet.c:2: AF_PACKET: use"
+bad_line src/kard/route.c 'int fd = socket(AF_NETLINK, SOCK_RAW, 0);' "src/kard/route.c:2: AF_NETLINK: use"
 bad_line src/base/two.c 'int x = f(/* not this: gets(b) */ "gets(c)") + gets (a);' "src/base/two.c:2: gets():"
 
 # What is about one kind of object stands in its own files.

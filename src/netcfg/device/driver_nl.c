@@ -15,9 +15,6 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include <netlink/netlink.h>
-#include <netlink/socket.h>
-
 #include "base/map.h"
 #include "base/mem.h"
 #include "netcfg/device/io.h"
@@ -25,19 +22,20 @@
 #include "netcfg/kernel/driver.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
+#include "netlink/client.h"
 
 enum { POLL_S = 30, WATCHED_MAX = 1024 };
 
 struct device_driver {
     struct kernel base;
     struct ethtool ethtool;
-    struct nl_sock *rtnl, *monitor;
+    struct nl_client *rtnl, *monitor;
     int epoll_fd, timer_fd;
     const char *root;
     struct map watched;      /* names, MAC addresses and PCI addresses */
     struct map pci;          /* link index → its PCI address, or "" */
     struct netstate links;   /* the watched ones, as the last dump had them */
-    struct netstate rounded; /* settings that a driver gave another value than it was asked for */
+    struct netstate rounded; /* settings for which the driver chose another value */
     bool unreported;
 };
 
@@ -61,7 +59,7 @@ static const char *pci_of(struct device_driver *d, const struct netlink *l)
     if (pci != NULL)
         return pci;
     memcpy(r.ifr_name, l->name, sizeof(l->name));
-    if (ioctl(nl_socket_get_fd(d->rtnl), SIOCETHTOOL, &r) < 0 && errno == ENODEV)
+    if (ioctl(nl_client_fd(d->rtnl), SIOCETHTOOL, &r) < 0 && errno == ENODEV)
         return ""; /* it was renamed meanwhile */
     info.bus_info[sizeof(info.bus_info) - 1] = '\0';
     pci = mem_alloc(PCI_TEXT);
@@ -200,11 +198,17 @@ static void driver_watch(struct kernel *k, const char *name)
     if (map_get_str(&d->watched, name) != NULL || d->watched.n >= WATCHED_MAX)
         return;
     if (d->watched.n == 0) {
-        (void)nl_socket_add_membership(d->monitor, (int)d->ethtool.monitor);
+        (void)nl_client_join(d->monitor, d->ethtool.monitor);
         (void)timerfd_settime(d->timer_fd, 0, &poll, NULL);
     }
     map_set_str(&d->watched, name, d);
     d->unreported = true;
+}
+
+static void note_change(void *changed, struct nlmsghdr *h)
+{
+    (void)h;
+    *(bool *)changed = true;
 }
 
 static unsigned driver_events(struct kernel *k)
@@ -215,8 +219,7 @@ static unsigned driver_events(struct kernel *k)
     d->unreported = false;
     if (d->watched.n == 0)
         return 0;
-    while (recv(nl_socket_get_fd(d->monitor), &bytes, sizeof(bytes), MSG_DONTWAIT) >= 0 ||
-           errno == ENOBUFS)
+    if (nl_client_drain(d->monitor, note_change, &changed) == ENOBUFS)
         changed = true;
     changed |= read(d->timer_fd, &bytes, sizeof(bytes)) > 0;
     return changed ? 1U << KERNEL_CHANGED : 0;
@@ -227,7 +230,7 @@ static int driver_fd(struct kernel *k)
     return ((struct device_driver *)k)->epoll_fd;
 }
 
-/* --- life ------------------------------------------------------------------------------------- */
+/* --- opening and closing ---------------------------------------------------------------------- */
 
 static const struct kernel_features *driver_features(struct kernel *k)
 {
@@ -239,9 +242,9 @@ static const struct kernel_features *driver_features(struct kernel *k)
 static void driver_close(struct kernel *k)
 {
     struct device_driver *d = (struct device_driver *)k;
-    nl_socket_free(d->ethtool.socket);
-    nl_socket_free(d->rtnl);
-    nl_socket_free(d->monitor);
+    nl_client_close(d->ethtool.socket);
+    nl_client_close(d->rtnl);
+    nl_client_close(d->monitor);
     if (d->epoll_fd >= 0)
         close(d->epoll_fd);
     if (d->timer_fd >= 0)
@@ -274,13 +277,13 @@ int device_driver_open(struct kernel **ret, struct err *e)
     d->base.ops = &ops;
     d->root = "";
     ethtool_open(&d->ethtool);
-    d->rtnl = device_socket(NETLINK_ROUTE);
-    d->monitor = device_socket(NETLINK_GENERIC);
+    d->rtnl = nl_client_open(NETLINK_ROUTE, NL_CLIENT_LARGE); /* for many virtual functions */
+    d->monitor = nl_client_open(NETLINK_GENERIC, 0);
     d->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     d->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
     if (d->rtnl == NULL || d->monitor == NULL ||
         epoll_ctl(d->epoll_fd, EPOLL_CTL_ADD, d->timer_fd, &readable) < 0 ||
-        epoll_ctl(d->epoll_fd, EPOLL_CTL_ADD, nl_socket_get_fd(d->monitor), &readable) < 0) {
+        epoll_ctl(d->epoll_fd, EPOLL_CTL_ADD, nl_client_fd(d->monitor), &readable) < 0) {
         driver_close(&d->base);
         return err_set(e, ERR_KERNEL, what("cannot open the sockets for the settings of NICs"),
             NULL, fix("raise the limit on open files"));

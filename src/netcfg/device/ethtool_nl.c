@@ -4,10 +4,8 @@
 #include <linux/genetlink.h>
 #include <string.h>
 
-#include <netlink/attr.h>
-#include <netlink/msg.h>
-
 #include "netcfg/device/io.h"
+#include "netlink/client.h"
 
 enum { ATTRS_MAX = 63, A_HEADER = 1 }; /* every message has its header in the same attribute */
 
@@ -50,15 +48,10 @@ static struct nlattr *inside(const struct nlattr *nest, int type)
     return nest != NULL ? nla_find(nla_data(nest), nla_len(nest), type) : NULL;
 }
 
-static struct nl_msg *message(uint16_t family, uint8_t command)
-{
-    const struct genlmsghdr header = {.cmd = command, .version = 1};
-    return device_message(family, 0, &header, sizeof(header));
-}
-
 static struct nl_msg *message_for(const struct ethtool *t, uint8_t command, const char *link)
 {
-    struct nl_msg *m = message(t->family, command);
+    const struct genlmsghdr generic = {.cmd = command, .version = 1};
+    struct nl_msg *m = nl_request_new(t->family, 0, &generic, sizeof(generic));
     struct nlattr *header = nla_nest_start(m, A_HEADER | NLA_F_NESTED);
     nla_put_string(m, ETHTOOL_A_HEADER_DEV_NAME, link);
     nla_nest_end(m, header);
@@ -67,23 +60,11 @@ static struct nl_msg *message_for(const struct ethtool *t, uint8_t command, cons
 
 /* --- the family ------------------------------------------------------------------------------- */
 
-static void take_family(struct nlmsghdr *h, void *ctx)
-{
-    struct ethtool *t = ctx;
-    struct nlattr *tb[ATTRS_MAX + 1];
-    if (nlmsg_parse(h, GENL_HDRLEN, tb, ATTRS_MAX, NULL) < 0)
-        return;
-    t->family = (uint16_t)number_of(tb[CTRL_ATTR_FAMILY_ID]);
-    t->monitor = number_of(inside(inside(tb[CTRL_ATTR_MCAST_GROUPS], 1), CTRL_ATTR_MCAST_GRP_ID));
-}
-
 void ethtool_open(struct ethtool *ret)
 {
-    struct kop_result ignored = {0};
-    struct nl_msg *m = message(GENL_ID_CTRL, CTRL_CMD_GETFAMILY);
-    *ret = (struct ethtool){.socket = device_socket(NETLINK_GENERIC)};
-    nla_put_string(m, CTRL_ATTR_FAMILY_NAME, ETHTOOL_GENL_NAME);
-    device_request(ret->socket, m, take_family, ret, &ignored);
+    struct nl_client *c = nl_client_open(NETLINK_GENERIC, 0);
+    const struct nl_family family = nl_client_family(c, ETHTOOL_GENL_NAME);
+    *ret = (struct ethtool){c, family.id, family.group};
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -123,7 +104,7 @@ static void take_feature(const struct reading *r, enum setting_id id, struct nla
     x->value.w[0] = fixed || has_bit(tb[ETHTOOL_A_FEATURES_WANTED], name);
 }
 
-static void take_class(struct nlmsghdr *h, void *ctx)
+static void take_class(void *ctx, struct nlmsghdr *h)
 {
     const struct reading *r = ctx;
     struct nlattr *tb[ATTRS_MAX + 1];
@@ -145,9 +126,8 @@ static void take_class(struct nlmsghdr *h, void *ctx)
 void ethtool_read(const struct ethtool *t, const struct netlink *l, struct netstate *ret)
 {
     for (enum setting_class c = SC_FEATURE; t->family != 0 && c <= SC_COALESCE; c++) {
-        struct kop_result ignored = {0};
-        device_request(t->socket, message_for(t, commands[c].get, l->name), take_class,
-            &(struct reading){l, c, ret}, &ignored);
+        (void)nl_client_request(t->socket, message_for(t, commands[c].get, l->name), take_class,
+            &(struct reading){l, c, ret});
     }
 }
 
@@ -180,5 +160,5 @@ void ethtool_write(const struct ethtool *t, const struct netsetting *x, struct k
         nla_put_u8(m, attrs[x->id].value, x->value.w[0] != 0);
     else
         nla_put_u32(m, attrs[x->id].value, x->value.w[0]);
-    device_request(t->socket, m, NULL, NULL, ret);
+    device_request(t->socket, m, ret);
 }

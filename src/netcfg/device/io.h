@@ -9,9 +9,7 @@
 #include "netcfg/kernel/kernel.h"
 
 struct nl_msg;
-struct nl_sock;
-struct nlattr;
-struct nlmsghdr;
+struct nl_client;
 
 /* Appends a zeroed row for the caller to fill. */
 struct netsetting *device_row(
@@ -21,18 +19,13 @@ void device_fail(struct kop_result *ret, int errno_, const char *text);
 
 /* --- request_nl.c --- */
 
-/* NULL: it cannot be opened. */
-struct nl_sock *device_socket(int protocol);
-/* A request with its family header. */
-struct nl_msg *device_message(int type, int flags, const void *header, size_t bytes);
-/* Sends and frees the request, and calls `each` (may be NULL) for the messages of the answer. */
-void device_request(struct nl_sock *s, struct nl_msg *m, void (*each)(struct nlmsghdr *, void *),
-    void *ctx, struct kop_result *ret);
+/* Sends and frees a request that changes a setting. */
+void device_request(struct nl_client *s, struct nl_msg *m, struct kop_result *ret);
 
 /* --- ethtool_nl.c: features, channels, rings, coalescing --- */
 
 struct ethtool {
-    struct nl_sock *socket;
+    struct nl_client *socket;
     uint16_t family;  /* 0: this kernel has no ethtool netlink */
     uint32_t monitor; /* its multicast group */
 };
@@ -43,9 +36,9 @@ void ethtool_write(const struct ethtool *t, const struct netsetting *x, struct k
 /* --- link_nl.c: virtual functions, counters and the qdisc --- */
 
 /* Reads the rows and the figures of the link. */
-void device_link_read(struct nl_sock *rtnl, const struct netlink *l, struct device_report *ret);
-void device_qdisc_read(struct nl_sock *rtnl, const struct netlink *l, struct device_report *ret);
-void device_vf_write(struct nl_sock *rtnl, const struct netsetting *x, struct kop_result *ret);
+void device_link_read(struct nl_client *rtnl, const struct netlink *l, struct device_report *ret);
+void device_qdisc_read(struct nl_client *rtnl, const struct netlink *l, struct device_report *ret);
+void device_vf_write(struct nl_client *rtnl, const struct netsetting *x, struct kop_result *ret);
 
 /* --- files_linux.c: /sys and /proc/irq --- */
 

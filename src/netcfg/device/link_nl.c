@@ -1,4 +1,4 @@
-/* link_nl.c: what rtnetlink has of a device: virtual functions, missed packets and the qdisc. */
+/* link_nl.c: device data from rtnetlink: virtual functions, missed packets and the qdisc. */
 #include <linux/gen_stats.h>
 #include <linux/if_link.h>
 #include <linux/pkt_sched.h>
@@ -6,10 +6,8 @@
 #include <net/if.h>
 #include <string.h>
 
-#include <netlink/attr.h>
-#include <netlink/msg.h>
-
 #include "netcfg/device/io.h"
+#include "netlink/client.h"
 
 struct reading {
     const struct netlink *l;
@@ -49,7 +47,7 @@ static void take_vf(const struct reading *r, struct nlattr *info)
         value_of(r, SET_VF_TRUST, mac.vf)->w[0] = flag.setting != 0;
 }
 
-static void take_link(struct nlmsghdr *h, void *ctx)
+static void take_link(void *ctx, struct nlmsghdr *h)
 {
     const struct reading *r = ctx;
     struct nlattr *tb[IFLA_MAX + 1], *vf;
@@ -74,17 +72,16 @@ static void take_link(struct nlmsghdr *h, void *ctx)
     }
 }
 
-void device_link_read(struct nl_sock *rtnl, const struct netlink *l, struct device_report *ret)
+void device_link_read(struct nl_client *rtnl, const struct netlink *l, struct device_report *ret)
 {
     const struct ifinfomsg header = {.ifi_index = (int)l->index};
-    struct kop_result ignored = {0};
-    struct nl_msg *m = device_message(RTM_GETLINK, 0, &header, sizeof(header));
+    struct nl_msg *m = nl_request_new(RTM_GETLINK, 0, &header, sizeof(header));
     nla_put_u32(m, IFLA_EXT_MASK, RTEXT_FILTER_VF | RTEXT_FILTER_SKIP_STATS);
-    device_request(rtnl, m, take_link, &(struct reading){l, ret}, &ignored);
+    (void)nl_client_request(rtnl, m, take_link, &(struct reading){l, ret});
 }
 
 /* The root of a multiqueue device has the sums of all queues. */
-static void take_qdisc(struct nlmsghdr *h, void *ctx)
+static void take_qdisc(void *ctx, struct nlmsghdr *h)
 {
     const struct reading *r = ctx;
     const struct tcmsg *tc = nlmsg_data(h);
@@ -101,18 +98,17 @@ static void take_qdisc(struct nlmsghdr *h, void *ctx)
     r->out->queue_drops = q.drops;
 }
 
-void device_qdisc_read(struct nl_sock *rtnl, const struct netlink *l, struct device_report *ret)
+void device_qdisc_read(struct nl_client *rtnl, const struct netlink *l, struct device_report *ret)
 {
     const struct tcmsg header = {.tcm_ifindex = (int)l->index};
-    struct kop_result ignored = {0};
-    device_request(rtnl, device_message(RTM_GETQDISC, NLM_F_DUMP, &header, sizeof(header)),
-        take_qdisc, &(struct reading){l, ret}, &ignored);
+    (void)nl_client_dump(rtnl, nl_request_new(RTM_GETQDISC, 0, &header, sizeof(header)), take_qdisc,
+        NULL, &(struct reading){l, ret});
 }
 
-void device_vf_write(struct nl_sock *rtnl, const struct netsetting *x, struct kop_result *ret)
+void device_vf_write(struct nl_client *rtnl, const struct netsetting *x, struct kop_result *ret)
 {
     const struct ifinfomsg header = {0};
-    struct nl_msg *m = device_message(RTM_SETLINK, 0, &header, sizeof(header));
+    struct nl_msg *m = nl_request_new(RTM_SETLINK, 0, &header, sizeof(header));
     nla_put_string(m, IFLA_IFNAME, x->link);
     struct nlattr *list = nla_nest_start(m, IFLA_VFINFO_LIST);
     struct nlattr *info = nla_nest_start(m, IFLA_VF_INFO);
@@ -128,5 +124,5 @@ void device_vf_write(struct nl_sock *rtnl, const struct netsetting *x, struct ko
         nla_put(m, x->id == SET_VF_TRUST ? IFLA_VF_TRUST : IFLA_VF_SPOOFCHK, sizeof(flag), &flag);
     nla_nest_end(m, info);
     nla_nest_end(m, list);
-    device_request(rtnl, m, NULL, NULL, ret);
+    device_request(rtnl, m, ret);
 }

@@ -1,8 +1,8 @@
 /* kernel_nl.c: the kernel of this network namespace, over netlink.
  *
- * Happy path: two sockets. One asks, one listens. The first dump fills a cache, notifications keep
- * its links current and mark everything else that changed, so that a later dump asks only for that.
- * Failure modes: see kernel_nl_socket.c; lost notifications make the next dump a whole one. */
+ * Happy path: one socket sends requests and one receives notifications. The first dump fills a
+ * cache. Notifications update its links and mark other changes, so that a later dump reads only
+ * those. Failure modes: see kernel_nl_socket.c; lost notifications force a full dump. */
 #include <assert.h>
 #include <errno.h>
 #include <linux/if_bridge.h>
@@ -12,17 +12,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <netlink/socket.h>
-
 #include "base/mem.h"
 #include "netcfg/netlink/kernel_nl_macs.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
-/* One by one, more links than this part of all are read no faster than all. */
+/* A full dump is faster than reading more than a quarter of the links individually. */
 enum { LINKS_APART_PART = 4 };
 
-/* The kernel tells of a carrier up to a second late, of some things never; what is found although
- * no event asked for the list is news, since its event will find nothing new. */
+/* The kernel announces a carrier up to a second late, and some changes never. An unannounced change
+ * is reported here, because its late notification will match the cache. */
 static int links_all(struct kernel_nl *k, bool with_stats, struct err *e)
 {
     bool asked = k->cache.dirty[CLASS_LINK] || k->cache.again[CLASS_LINK].n > 0;
@@ -32,7 +30,7 @@ static int links_all(struct kernel_nl *k, bool with_stats, struct err *e)
     return r < 0 ? r : 0;
 }
 
-/* Those that are to be read again. */
+/* Reads the given links individually. */
 static int links_apart(struct kernel_nl *k, const struct link_set *of, struct err *e)
 {
     int r = of->n > 0 ? links_read(k, NULL, of->v, of->n, NULL, e) : 0;
@@ -53,7 +51,7 @@ int links_refresh(struct kernel_nl *k, struct err *e)
                                       : links_apart(k, &k->cache.again[CLASS_LINK], e);
 }
 
-/* What the kernel does to a link of ours that is down it does not always announce. */
+/* The kernel does not announce every change of a link that is down, so kar's are read again. */
 static int links_current(struct kernel_nl *k, bool with_stats, struct err *e)
 {
     struct kernel_cache *c = &k->cache;
@@ -71,8 +69,7 @@ static int links_current(struct kernel_nl *k, bool with_stats, struct err *e)
     return r;
 }
 
-/* Before Linux 5.18 an address says nothing of who gave it: what is fixed on a link of ours counts
- * as given by us. */
+/* Before Linux 5.18 addresses have no protocol, so static ones on kar's links count as kar's. */
 static void addresses_claim(struct netstate *s)
 {
     for (size_t i = 0; i < s->addrs.n; i++) {
@@ -135,7 +132,7 @@ static int adapter_dump(struct kernel *base, bool with_stats, struct netstate *r
 
 static int adapter_fd(struct kernel *base)
 {
-    return nl_socket_get_fd(((struct kernel_nl *)base)->listen);
+    return nl_client_fd(((struct kernel_nl *)base)->listen);
 }
 
 static unsigned adapter_events(struct kernel *base)

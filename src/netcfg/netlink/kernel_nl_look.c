@@ -1,34 +1,30 @@
-/* kernel_nl_look.c: a few links, read by themselves.
+/* kernel_nl_look.c: reads a few links without a full dump.
  *
- * Happy path: notifications are taken in, the links are asked for by name, all in one datagram, and
- * what hangs on them comes out of the cache, which reads it again where it may have changed. What
- * else moved is known from the notifications.
- * Failure modes: answers that were lost, or a cache that knows nothing: the whole state is read. */
+ * Happy path: notifications are applied, and the links are requested by name in one batch. Their
+ * rows come from the cache, which reads them again if they may have changed. The notifications show
+ * whether other links changed. Failure modes: after lost replies, or with an empty cache, the whole
+ * state is read. */
 #include <errno.h>
 #include <linux/if.h>
 #include <linux/if_link.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-
-#include <netlink/socket.h>
 
 #include "base/mem.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
 enum {
-    LINKS_ASKED_AT_ONCE = 32, /* their answers, some KiB each, fit the smallest receive buffer */
+    LINKS_ASKED_AT_ONCE = 32, /* the replies, a few KiB each, fit the smallest receive buffer */
     LOOK_TRIES = 3,
 };
 
-/* --- links by themselves ---------------------------------------------------------------------- */
+/* --- individual links ------------------------------------------------------------------------- */
 
 struct reading {
     struct kernel_nl *k;
     const char *const *names; /* NULL: by index */
     const uint32_t *indices;
-    uint32_t first; /* number of the first request that is under way */
-    size_t n;       /* how many are */
+    size_t from, n; /* the current batch */
     struct link_set *ret_found;
     bool news;
 };
@@ -39,38 +35,15 @@ static bool is_a_name(const char *name)
     return n > 0 && n < IFNAMSIZ;
 }
 
-/* One datagram of questions. */
-static int links_ask(struct reading *g, size_t from, struct err *e)
+/* The kernel also matches alternative names; such a reply is ignored. */
+static void link_take(void *ctx, size_t i, struct nlmsghdr *h)
 {
-    struct kernel_nl *k = g->k;
-    struct buf out = {0};
-    g->first = k->seq + 1;
-    for (size_t i = from; i < from + g->n; i++) {
-        struct nl_msg *m = message_link(RTM_GETLINK, 0, g->names != NULL ? 0 : g->indices[i]);
-        struct nlmsghdr *h = nlmsg_hdr(m);
-        if (g->names != NULL) /* the kernel refuses what is no name */
-            nla_put_string(m, IFLA_IFNAME, is_a_name(g->names[i]) ? g->names[i] : "");
-        nla_put_u32(m, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
-        h->nlmsg_seq = ++k->seq;
-        h->nlmsg_pid = nl_socket_get_local_port(k->ask);
-        buf_add(&out, h, NLMSG_ALIGN(h->nlmsg_len));
-        nlmsg_free(m);
-    }
-    int r = nl_sendto(k->ask, out.p, out.n);
-    buf_done(&out);
-    return r >= 0 ? 0
-                  : err_set(e, ERR_KERNEL, what("cannot read an interface from the kernel"),
-                        why("%s", nl_geterror(r)), NULL);
-}
-
-/* By one of its alternative names the kernel finds a link, too: that is not the one asked for. */
-static void link_take(struct reading *g, size_t i, struct nlmsghdr *h)
-{
+    struct reading *g = ctx;
     struct kernel_cache *c = &g->k->cache;
     struct link_row row;
     if (h->nlmsg_type != RTM_NEWLINK || !link_decode(h, &row))
         return;
-    if (g->names != NULL && strcmp(row.link.name, g->names[i]) != 0)
+    if (g->names != NULL && strcmp(row.link.name, g->names[g->from + i]) != 0)
         return;
     bool known = link_set_has(&c->again[CLASS_LINK], row.link.index);
     if (kernel_cache_put(c, &row) && !known)
@@ -79,33 +52,26 @@ static void link_take(struct reading *g, size_t i, struct nlmsghdr *h)
         link_set_add(g->ret_found, row.link.index);
 }
 
-/* Each question has one answer, a link or an error. */
-static int links_collect(struct reading *g, size_t from, struct err *e)
+/* Sends one batch. Each request gets one reply: a link or an error. */
+static int links_ask(struct reading *g, struct err *e)
 {
-    struct kernel_nl *k = g->k;
-    for (size_t answered = 0; answered < g->n;) {
-        ssize_t n = recv(nl_socket_get_fd(k->ask), k->in, NL_RECEIVE_BYTES, MSG_TRUNC);
-        if (n < 0 && errno == EINTR)
-            continue;
-        if (n < 0 && errno == ENOBUFS) {
-            k->cache.dirty[CLASS_LINK] = true;
-            return err_set(e, ERR_BUSY, what("netlink replies were lost"), NULL, NULL);
-        }
-        if (n <= 0 || n > NL_RECEIVE_BYTES)
-            return err_set(e, ERR_KERNEL, what("the kernel did not report the requested interface"),
-                why("%s", n < 0 ? strerror(errno) : "the netlink reply has an invalid length"),
-                NULL);
-        int left = (int)n;
-        for (struct nlmsghdr *h = (struct nlmsghdr *)k->in; nlmsg_ok(h, left);
-             h = nlmsg_next(h, &left)) {
-            size_t i = h->nlmsg_seq - g->first;
-            if (i >= g->n)
-                continue;
-            answered++;
-            link_take(g, from + i, h);
-        }
+    struct buf out = {0};
+    for (size_t i = g->from; i < g->from + g->n; i++) {
+        struct nl_msg *m = message_link(RTM_GETLINK, 0, g->names != NULL ? 0 : g->indices[i]);
+        if (g->names != NULL) /* the kernel refuses an invalid name */
+            nla_put_string(m, IFLA_IFNAME, is_a_name(g->names[i]) ? g->names[i] : "");
+        nla_put_u32(m, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+        nl_batch_add(&out, m);
     }
-    return 0;
+    int r = nl_client_batch(g->k->ask, &out, link_take, g);
+    buf_done(&out);
+    if (r == ENOBUFS) {
+        g->k->cache.dirty[CLASS_LINK] = true;
+        return err_set(e, ERR_BUSY, what("netlink replies were lost"), NULL, NULL);
+    }
+    return r == 0 ? 0
+                  : err_set(e, ERR_KERNEL, what("cannot read an interface from the kernel"),
+                        why("%s", strerror(r)), NULL);
 }
 
 int links_read(struct kernel_nl *k, const char *const *names, const uint32_t *indices, size_t n,
@@ -113,18 +79,16 @@ int links_read(struct kernel_nl *k, const char *const *names, const uint32_t *in
 {
     struct reading g = {.k = k, .names = names, .indices = indices, .ret_found = ret_found};
     int r = 0;
-    for (size_t from = 0; from < n && r == 0; from += g.n) {
-        g.n = n - from < LINKS_ASKED_AT_ONCE ? n - from : LINKS_ASKED_AT_ONCE;
-        r = links_ask(&g, from, e);
-        if (r == 0)
-            r = links_collect(&g, from, e);
+    for (; g.from < n && r == 0; g.from += g.n) {
+        g.n = n - g.from < LINKS_ASKED_AT_ONCE ? n - g.from : LINKS_ASKED_AT_ONCE;
+        r = links_ask(&g, e);
     }
     return r == 0 ? g.news : r;
 }
 
-/* --- the look --------------------------------------------------------------------------------- */
+/* --- partial reads ---------------------------------------------------------------------------- */
 
-/* Until no notification was older than what was read, which it would have taken back. */
+/* Repeats while notifications arrive, because an older one may overwrite a newer reply. */
 static int links_asked(struct kernel_nl *k, const char *const *names, size_t n,
     struct link_set *ret_found, struct err *e)
 {
@@ -145,14 +109,14 @@ static int links_asked(struct kernel_nl *k, const char *const *names, size_t n,
     struct link_set *again = &k->cache.again[CLASS_LINK];
     for (size_t i = 0; i < ret_found->n && r == 0; i++)
         link_set_drop(again, ret_found->v[i]);
-    if (r == 0 && again->n > 0) /* whether they moved must be known */
+    if (r == 0 && again->n > 0) /* the caller needs to know whether these changed */
         r = links_read(k, NULL, again->v, again->n, NULL, e);
     if (r >= 0)
         again->n = 0;
     return r < 0 ? r : 0;
 }
 
-/* A class that must be listed as a whole waits for a dump. */
+/* For a dirty class, reads only the rows of these links; the rest waits for a full dump. */
 static int rows_current(
     struct kernel_nl *k, unsigned class, const struct link_set *found, struct err *e)
 {
@@ -162,7 +126,7 @@ static int rows_current(
     return class_current(k, class, e);
 }
 
-/* All are listed, so it is known whether others changed. */
+/* Dumps all rows of the type, which also shows whether those of other links changed. */
 static int whole_current(
     struct kernel_nl *k, enum row_kind kind, const char *const *names, size_t n, struct err *e)
 {
@@ -186,7 +150,7 @@ static int whole_current(
     return r;
 }
 
-/* What the cache had, right or not, was told or noted as moved since. */
+/* Everything in the cache was either reported to the caller or recorded as changed since. */
 static int look_at_all(struct kernel_nl *k, const char *const *names, size_t n,
     struct netstate *ret, bool *ret_more, struct err *e)
 {

@@ -4,26 +4,30 @@
  * listed. Kernels before 6.8 cannot filter the listing by zone.
  * Failure modes: an entry that has expired meanwhile is no error. */
 #include <arpa/inet.h>
+#include <errno.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
-#include <netlink/attr.h>
-#include <netlink/msg.h>
-#include <netlink/netlink.h>
-#include <netlink/socket.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "netcfg/kernel/connection.h"
 #include "netcfg/kernel/driver.h"
-
-enum { RECEIVE_BYTES = 64 * 1024 };
+#include "netlink/client.h"
 
 struct sweep {
     const struct stale_filter *filter;
-    struct nl_sock *list, *remove;
-    int error; /* the first of libnl */
+    struct nl_client *list, *remove;
+    struct err *e;
+    int result; /* of the first failure */
 };
+
+static void sweep_fail(struct sweep *s, const struct nl_client *c, int error)
+{
+    if (error != 0 && s->result == 0)
+        s->result = err_set(s->e, ERR_KERNEL, what("cannot delete outdated tracked connections"),
+            why("%s", nl_client_strerror(c, error)),
+            fix("load the kernel module nf_conntrack_netlink"));
+}
 
 static bool address_read(const struct nlattr *v4, const struct nlattr *v6, struct ip *ret)
 {
@@ -61,69 +65,50 @@ static bool connection_read(struct nlattr **tb, struct connection *ret)
            tuple_read(tb[CTA_TUPLE_REPLY], &reply_source, &ret->reply_destination);
 }
 
-static struct nl_msg *request(int type, int flags, uint8_t family)
+static struct nl_msg *request(int type, uint8_t family)
 {
     struct nfgenmsg head = {family, NFNETLINK_V0, 0};
-    struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_CTNETLINK << 8 | type, flags);
-    if (m == NULL)
-        abort(); /* as base/mem: docs/adr/0001 */
-    nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO);
-    return m;
+    return nl_request_new(NFNL_SUBSYS_CTNETLINK << 8 | type, 0, &head, sizeof(head));
 }
 
 /* A request without a tuple would flush the whole table, so it is sent only if it is complete. */
 static int entry_delete(struct sweep *s, struct nlattr **tb, const struct connection *c)
 {
     const struct nlattr *tuple = tb[CTA_TUPLE_ORIG];
-    struct nl_msg *m = request(IPCTNL_MSG_CT_DELETE, 0, c->source.family == 4 ? AF_INET : AF_INET6);
+    struct nl_msg *m = request(IPCTNL_MSG_CT_DELETE, c->source.family == 4 ? AF_INET : AF_INET6);
     int r = nla_put(m, CTA_TUPLE_ORIG | NLA_F_NESTED, nla_len(tuple), nla_data(tuple));
     if (r == 0)
         r = nla_put_u16(m, CTA_ZONE, htons(c->zone));
     if (r == 0)
-        return nl_send_sync(s->remove, m);
+        return nl_client_request(s->remove, m, NULL, NULL);
     nlmsg_free(m);
-    return r;
+    return EMSGSIZE;
 }
 
-static int entry_listed(struct nl_msg *m, void *sweep)
+static void entry_listed(void *sweep, struct nlmsghdr *h)
 {
     struct sweep *s = sweep;
     struct nlattr *tb[CTA_MAX + 1];
     struct connection c;
-    if (nlmsg_parse(nlmsg_hdr(m), sizeof(struct nfgenmsg), tb, CTA_MAX, NULL) < 0 ||
+    if (nlmsg_parse(h, sizeof(struct nfgenmsg), tb, CTA_MAX, NULL) < 0 ||
         !connection_read(tb, &c) || !connection_is_stale(s->filter, &c))
-        return NL_OK;
+        return;
     int r = entry_delete(s, tb, &c);
-    if (r < 0 && r != -NLE_OBJ_NOTFOUND && s->error == 0)
-        s->error = r;
-    return NL_OK;
-}
-
-static int table_sweep(struct sweep *s)
-{
-    struct nl_msg *m = request(IPCTNL_MSG_CT_GET, NLM_F_DUMP, AF_UNSPEC);
-    nl_socket_disable_auto_ack(s->list);
-    nl_socket_set_msg_buf_size(s->list, RECEIVE_BYTES);
-    nl_socket_modify_cb(s->list, NL_CB_VALID, NL_CB_CUSTOM, entry_listed, s);
-    int r = nl_send_auto(s->list, m);
-    nlmsg_free(m);
-    r = r < 0 ? r : nl_recvmsgs_default(s->list);
-    return r < 0 ? r : s->error;
+    if (r != ENOENT)
+        sweep_fail(s, s->remove, r);
 }
 
 int conntrack_forget(struct kernel *k, const struct stale_filter *f, struct err *e)
 {
-    struct sweep s = {f, nl_socket_alloc(), nl_socket_alloc()};
+    struct sweep s = {.filter = f, .e = e};
     (void)k;
-    int r = s.list != NULL && s.remove != NULL ? nl_connect(s.list, NETLINK_NETFILTER) : -NLE_NOMEM;
-    if (r >= 0)
-        r = nl_connect(s.remove, NETLINK_NETFILTER);
-    if (r >= 0)
-        r = table_sweep(&s);
-    nl_socket_free(s.list);
-    nl_socket_free(s.remove);
-    return r >= 0
-               ? 0
-               : err_set(e, ERR_KERNEL, what("cannot delete outdated tracked connections"),
-                     why("%s", nl_geterror(r)), fix("load the kernel module nf_conntrack_netlink"));
+    s.list = nl_client_open(NETLINK_NETFILTER, NL_CLIENT_PARTIAL_DUMPS);
+    s.remove = s.list != NULL ? nl_client_open(NETLINK_NETFILTER, 0) : NULL;
+    int r = errno;
+    if (s.remove != NULL)
+        r = nl_client_dump(s.list, request(IPCTNL_MSG_CT_GET, AF_UNSPEC), entry_listed, NULL, &s);
+    sweep_fail(&s, s.list, r);
+    nl_client_close(s.list);
+    nl_client_close(s.remove);
+    return s.result;
 }

@@ -25,7 +25,7 @@ struct nft_driver {
     struct netstate cache;
     bool stale;      /* the cache must be listed again */
     bool unreported; /* a change that events() has not returned yet */
-    bool untold;     /* a change since the last dump or look */
+    bool untold;     /* a change since the last full or partial read */
     struct kernel_features features;
     struct firewall_counters firewall;
 };
@@ -38,8 +38,8 @@ static void drain(struct nft_driver *d)
         d->stale = d->unreported = true;
 }
 
-/* The kernel may skip or repeat elements while it resizes a set, and does not say so: a listing
- * counts when the next one is the same. */
+/* The kernel may skip or repeat elements while it resizes a set, and does not report it. A listing
+ * is accepted when the next one is the same. */
 static int refresh(struct nft_driver *d, struct err *e)
 {
     drain(d);
@@ -56,7 +56,7 @@ static int refresh(struct nft_driver *d, struct err *e)
         d->cache = listed;
         drain(d);
     }
-    d->unreported |= d->stale; /* another program keeps nftables busy: the caller looks again */
+    d->unreported |= d->stale; /* another program keeps nftables busy: the caller reads again */
     return 0;
 }
 
@@ -124,15 +124,16 @@ static int driver_elements(struct kernel *base, unsigned part, unsigned set, con
     }
     free(counts.v);
     return err_set(e, r == EAGAIN ? ERR_BUSY : ERR_KERNEL,
-        what("cannot read the nftables counters"), why("%s", strerror(r)), NULL);
+        what("cannot read the nftables counters"), why("%s", nft_socket_strerror(d->socket, r)),
+        NULL);
 }
 
 /* --- changing --------------------------------------------------------------------------------- */
 
-/* What a run of operations comes to; its deletions precede its additions. */
+/* The net effect of a run of operations; deletions precede additions. */
 struct change {
     const struct kop *ruleset;      /* NULL: the tables stay */
-    struct netstate deleted, added; /* without those that have nothing to do; sorted */
+    struct netstate deleted, added; /* sorted, without rows that need no change */
 };
 
 static void collect(const struct netstate *cache, const struct kop *ops, size_t n, struct change *c)
@@ -150,7 +151,7 @@ static void collect(const struct netstate *cache, const struct kop *ops, size_t 
     tidy(&c->added);
 }
 
-/* The place of a row among the first n. */
+/* The sort position of a row among the first n. */
 static size_t place_of(const struct netstate *s, enum row_kind k, size_t n, const void *row)
 {
     size_t low = 0;
@@ -199,7 +200,8 @@ static void cache_update(struct netstate *cache, const struct change *c)
     }
 }
 
-static void result_set(struct kop_result *ret, int errno_, const struct change *c)
+static void result_set(
+    const struct nft_driver *d, struct kop_result *ret, int errno_, const struct change *c)
 {
     if (errno_ == 0)
         return;
@@ -207,7 +209,7 @@ static void result_set(struct kop_result *ret, int errno_, const struct change *
     *ret = (struct kop_result){.code = -ERR_KERNEL, .errno_ = errno_ == ENOENT ? ENODEV : errno_};
     snprintf(ret->text, sizeof(ret->text), "%s",
         errno_ == ENOENT           ? "another program changed the nftables rules of kar"
-        : errno_ != EEXIST         ? strerror(errno_)
+        : errno_ != EEXIST         ? nft_socket_strerror(d->socket, errno_)
         : c->added.elements.n == 0 ? "another tunnel has this VNI and UDP port"
                                    : "an nftables set has a conflicting element");
 }
@@ -239,7 +241,7 @@ static void install(struct nft_driver *d, const struct change *c, struct kop_res
     nft_run(&script, false, ret);
     find_omitted(&all, &omitted);
     if (ret->code == 0)
-        result_set(ret, nft_socket_change(d->socket, &(struct netstate){0}, &omitted), c);
+        result_set(d, ret, nft_socket_change(d->socket, &(struct netstate){0}, &omitted), c);
     (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
     netstate_done(&omitted);
     buf_done(&script);
@@ -257,13 +259,13 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
         return r;
     collect(&d->cache, ops, n, &c);
     if (d->socket == NULL)
-        result_set(&result, EOPNOTSUPP, &c);
+        result_set(d, &result, EOPNOTSUPP, &c);
     else if (c.ruleset == NULL)
-        result_set(&result, nft_socket_change(d->socket, &c.deleted, &c.added), &c);
+        result_set(d, &result, nft_socket_change(d->socket, &c.deleted, &c.added), &c);
     else if (kop_adds(c.ruleset))
         install(d, &c, &result);
     else
-        result_set(&result, nft_socket_delete_tables(d->socket), &c);
+        result_set(d, &result, nft_socket_delete_tables(d->socket), &c);
     if (c.ruleset == NULL && result.code == 0)
         cache_update(&d->cache, &c);
     else
@@ -275,7 +277,7 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     return 0;
 }
 
-/* --- life ------------------------------------------------------------------------------------- */
+/* --- opening and closing ---------------------------------------------------------------------- */
 
 static int driver_fd(struct kernel *base)
 {
@@ -342,7 +344,7 @@ int nftables_driver_open(struct kernel **ret, struct err *e)
     };
     struct nft_driver *d = MEM_NEW(struct nft_driver);
     struct err lacking = {0};
-    (void)e; /* kard runs without nftables, and says so */
+    (void)e; /* kard runs without nftables, and reports the missing feature */
     d->base.ops = &ops;
     d->stale = true;
     if (nft_socket_open(&d->socket, &lacking) == 0 && refresh(d, &lacking) == 0) {

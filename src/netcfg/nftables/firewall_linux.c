@@ -106,5 +106,6 @@ int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool cou
     free(ret->entered.v);
     free(ret->passed.v);
     return err_set(e, r == EAGAIN ? ERR_BUSY : ERR_KERNEL,
-        what("cannot read the counters of bridged packets"), why("%s", strerror(r)), NULL);
+        what("cannot read the counters of bridged packets"), why("%s", nft_socket_strerror(s, r)),
+        NULL);
 }

@@ -20,6 +20,8 @@ struct nft_socket;
 /* Errors: ERR_KERNEL, where the kernel has no netfilter sockets. */
 int nft_socket_open(struct nft_socket **ret, struct err *e);
 void nft_socket_close(struct nft_socket *s);
+/* Describes the errno of the last call, with the kernel's text if there is one. s may be NULL. */
+const char *nft_socket_strerror(const struct nft_socket *s, int error);
 /* Readable when notifications wait. */
 int nft_socket_fd(const struct nft_socket *s);
 /* Drains them without blocking. Whether kar's tables may have been changed by anything but this
@@ -28,7 +30,7 @@ bool nft_socket_changed(struct nft_socket *s);
 /* The ruleset and its entries, sorted. ret is the caller's. Errors: ERR_KERNEL; ERR_BUSY when
  * another transaction interrupted the listing. */
 int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e);
-/* Those that the last listing found, as 1 << enum ruleset_table. */
+/* The tables that the last listing found, as 1 << enum ruleset_table. */
 unsigned nft_socket_tables(const struct nft_socket *s);
 /* Deletes and then adds entries and elements, in one transaction. Returns 0 or an errno. */
 int nft_socket_change(

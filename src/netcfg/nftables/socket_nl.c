@@ -1,100 +1,76 @@
 /* socket_nl.c: kar's nftables tables over netlink: listings, notifications and set elements.
  *
- * Happy path: one socket asks and one listens. A transaction is one datagram, which the kernel
+ * Happy path: one socket sends and one listens. A transaction is one datagram, which the kernel
  * commits or discards before send returns.
  * Failure modes: a listing that another transaction interrupts is ERR_BUSY; lost notifications
- * count as a change; without the right to a large buffer, a transaction that exceeds
+ * count as a change; without the privilege for a large buffer, a transaction that exceeds
  * net.core.wmem_max is split. */
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/filter.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
-#include <netlink/attr.h>
-#include <netlink/msg.h>
-#include <netlink/netlink.h>
-#include <netlink/socket.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 
 #include "base/mem.h"
+#include "base/sockopt.h"
 #include "netcfg/nftables/element_nl.h"
 #include "netcfg/nftables/listing.h"
 #include "netcfg/nftables/nft.h"
+#include "netlink/client.h"
 
 enum {
-    RECEIVE_BYTES = 64 * 1024,
     QUEUE_BYTES = 1 << 20,
     TRANSACTION_BYTES = 128 << 20, /* a limit, not an allocation: two million elements */
     MESSAGE_BYTES_MAX = 640,
-    TIMEOUT_S = 10,
 };
 
 struct nft_socket {
-    struct nl_sock *ask, *listen;
-    uint32_t seq;
+    struct nl_client *ask, *listen;
     uint64_t generation;
+    bool changed;    /* a notification of the current drain concerns kar's tables */
     unsigned tables; /* that the last listing found */
     size_t transaction_bytes_max;
-    uint8_t *in;
 };
 
-/* --- life ------------------------------------------------------------------------------------- */
-
-static void set_buffer(struct nl_sock *s, int forced, int option, int bytes)
-{
-    if (setsockopt(nl_socket_get_fd(s), SOL_SOCKET, forced, &bytes, sizeof(bytes)) != 0)
-        (void)setsockopt(nl_socket_get_fd(s), SOL_SOCKET, option, &bytes, sizeof(bytes));
-}
+/* --- opening and closing ---------------------------------------------------------------------- */
 
 static void configure_ask(struct nft_socket *s)
 {
-    int fd = nl_socket_get_fd(s->ask), bytes = 0, one = 1;
+    int fd = nl_client_fd(s->ask), bytes = 0;
     socklen_t size = sizeof(bytes);
-    struct timeval timeout = {.tv_sec = TIMEOUT_S};
-    (void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
-    (void)setsockopt(fd, SOL_NETLINK, NETLINK_CAP_ACK, &one, sizeof(one));
-    set_buffer(s->ask, SO_SNDBUFFORCE, SO_SNDBUF, TRANSACTION_BYTES);
+    sockopt_buffer(fd, SO_SNDBUF, TRANSACTION_BYTES);
     (void)getsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, &size);
     s->transaction_bytes_max = (size_t)bytes - 2 * (size_t)MESSAGE_BYTES_MAX;
 }
 
-/* The echoes of this socket's own transactions are dropped in the kernel. Returns a libnl error. */
+/* The echoes of this socket's own transactions are dropped in the kernel. Returns 0 or an errno. */
 static int configure_listen(struct nft_socket *s)
 {
     struct sock_filter code[] = {
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_pid)),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htonl(nl_socket_get_local_port(s->ask)), 0, 1),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htonl(nl_client_port(s->ask)), 0, 1),
         BPF_STMT(BPF_RET | BPF_K, 0),
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
     };
-    struct sock_fprog program = {.len = ARRAY_LEN(code), .filter = code};
-    (void)setsockopt(
-        nl_socket_get_fd(s->listen), SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
-    set_buffer(s->listen, SO_RCVBUFFORCE, SO_RCVBUF, QUEUE_BYTES);
-    return nl_socket_add_membership(s->listen, NFNLGRP_NFTABLES);
+    (void)sockopt_filter(nl_client_fd(s->listen), code, ARRAY_LEN(code));
+    sockopt_buffer(nl_client_fd(s->listen), SO_RCVBUF, QUEUE_BYTES);
+    return nl_client_join(s->listen, NFNLGRP_NFTABLES);
 }
 
 int nft_socket_open(struct nft_socket **ret, struct err *e)
 {
     struct nft_socket *s = MEM_NEW(struct nft_socket);
-    s->ask = nl_socket_alloc();
-    s->listen = nl_socket_alloc();
-    int r = s->ask != NULL && s->listen != NULL ? nl_connect(s->ask, NETLINK_NETFILTER)
-                                                : -NLE_NOMEM;
-    if (r >= 0)
-        r = nl_connect(s->listen, NETLINK_NETFILTER);
-    if (r >= 0)
-        r = configure_listen(s);
-    if (r < 0) {
+    s->ask = nl_client_open(NETLINK_NETFILTER, 0);
+    s->listen = s->ask != NULL ? nl_client_open(NETLINK_NETFILTER, 0) : NULL;
+    int r = s->listen != NULL ? configure_listen(s) : errno;
+    if (r != 0) {
         nft_socket_close(s);
         return err_set(
-            e, ERR_KERNEL, what("cannot open a netfilter socket"), why("%s", nl_geterror(r)), NULL);
+            e, ERR_KERNEL, what("cannot open a netfilter socket"), why("%s", strerror(r)), NULL);
     }
     configure_ask(s);
-    s->in = mem_resize(NULL, RECEIVE_BYTES);
     *ret = s;
     return 0;
 }
@@ -103,15 +79,19 @@ void nft_socket_close(struct nft_socket *s)
 {
     if (s == NULL)
         return;
-    nl_socket_free(s->ask);
-    nl_socket_free(s->listen);
-    free(s->in);
+    nl_client_close(s->ask);
+    nl_client_close(s->listen);
     free(s);
 }
 
 int nft_socket_fd(const struct nft_socket *s)
 {
-    return nl_socket_get_fd(s->listen);
+    return nl_client_fd(s->listen);
+}
+
+const char *nft_socket_strerror(const struct nft_socket *s, int error)
+{
+    return nl_client_strerror(s != NULL ? s->ask : NULL, error);
 }
 
 /* --- messages --------------------------------------------------------------------------------- */
@@ -137,39 +117,19 @@ static struct nl_msg *table_message(uint8_t type, uint16_t flags, enum ruleset_t
     return m;
 }
 
-/* The length of the datagram in s->in, or -errno. */
-static int receive(struct nft_socket *s, struct nl_sock *from, int flags)
+static void take_notification(void *ctx, struct nlmsghdr *h)
 {
-    ssize_t n;
-    do
-        n = recv(nl_socket_get_fd(from), s->in, RECEIVE_BYTES, flags | MSG_TRUNC);
-    while (n < 0 && errno == EINTR);
-    return n < 0 ? -errno : n > RECEIVE_BYTES ? -ENOBUFS : (int)n;
-}
-
-#define EACH_MESSAGE(h, s, left)                                                \
-    for (struct nlmsghdr * (h) = (struct nlmsghdr *)(s)->in; nlmsg_ok(h, left); \
-         (h) = nlmsg_next(h, &(left)))
-
-/* Of an acknowledgement or of the end of a dump. */
-static int errno_of(const struct nlmsghdr *h)
-{
-    int error = 0;
-    if (h->nlmsg_len >= NLMSG_HDRLEN + sizeof(error))
-        memcpy(&error, nlmsg_data(h), sizeof(error));
-    return error < 0 ? -error : 0;
+    struct nft_socket *s = ctx;
+    s->generation++;
+    s->changed |= listing_is_ours(h);
 }
 
 bool nft_socket_changed(struct nft_socket *s)
 {
-    bool changed = false;
-    for (int left; (left = receive(s, s->listen, MSG_DONTWAIT)) > 0 || left == -ENOBUFS;) {
-        s->generation++;
-        changed |= left == -ENOBUFS;
-        EACH_MESSAGE(h, s, left)
-        changed |= listing_is_ours(h);
-    }
-    return changed;
+    s->changed = false;
+    bool lost = nl_client_drain(s->listen, take_notification, s) == ENOBUFS;
+    s->generation += lost;
+    return s->changed || lost;
 }
 
 uint64_t nft_socket_generation(const struct nft_socket *s)
@@ -179,28 +139,6 @@ uint64_t nft_socket_generation(const struct nft_socket *s)
 
 /* --- listing ---------------------------------------------------------------------------------- */
 
-/* Frees the request. Returns 0 or an errno; EAGAIN: interrupted. */
-static int dump_to(struct nft_socket *s, struct nl_msg *m, nft_take_fn take, void *ctx)
-{
-    struct nlmsghdr *request = nlmsg_hdr(m);
-    bool interrupted = false;
-    request->nlmsg_seq = ++s->seq;
-    int left = send(nl_socket_get_fd(s->ask), request, request->nlmsg_len, 0) < 0 ? -errno : 0;
-    nlmsg_free(m);
-    while (left >= 0 && (left = receive(s, s->ask, 0)) >= 0) {
-        EACH_MESSAGE(h, s, left)
-        {
-            if (h->nlmsg_seq != s->seq)
-                continue;
-            interrupted |= (h->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
-            if (h->nlmsg_type == NLMSG_DONE || h->nlmsg_type == NLMSG_ERROR)
-                return interrupted ? EAGAIN : errno_of(h);
-            take(ctx, h);
-        }
-    }
-    return -left;
-}
-
 static void take_listed(void *listing, struct nlmsghdr *h)
 {
     listing_take(listing, h);
@@ -208,14 +146,14 @@ static void take_listed(void *listing, struct nlmsghdr *h)
 
 static int dump(struct nft_socket *s, struct nl_msg *m, struct listing *l)
 {
-    return dump_to(s, m, take_listed, l);
+    return nl_client_dump(s->ask, m, take_listed, NULL, l);
 }
 
 int nft_socket_list_chains(struct nft_socket *s, nft_take_fn take, void *ctx)
 {
-    return dump_to(s,
+    return nl_client_dump(s->ask,
         message(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETCHAIN, NLM_F_DUMP, NFPROTO_UNSPEC), take,
-        ctx);
+        NULL, ctx);
 }
 
 int nft_socket_list_set(
@@ -225,7 +163,7 @@ int nft_socket_list_set(
         NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETSETELEM, NLM_F_DUMP, NFPROTO_INET);
     nla_put_string(m, NFTA_SET_ELEM_LIST_TABLE, inet_table);
     nla_put_string(m, NFTA_SET_ELEM_LIST_SET, set);
-    return dump_to(s, m, take, ctx);
+    return nl_client_dump(s->ask, m, take, NULL, ctx);
 }
 
 static struct nl_msg *elements_request(enum ruleset_table t, const char *set)
@@ -267,7 +205,7 @@ static void take_counts(void *counts, struct nlmsghdr *h)
 int nft_socket_list_counts(
     struct nft_socket *s, const struct nft_set *set, struct element_counts *ret)
 {
-    return dump_to(s, elements_request(set->table, set->name), take_counts, ret);
+    return nl_client_dump(s->ask, elements_request(set->table, set->name), take_counts, NULL, ret);
 }
 
 unsigned nft_socket_tables(const struct nft_socket *s)
@@ -294,7 +232,7 @@ int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e)
     }
     netstate_done(&rows);
     return err_set(e, r == EAGAIN ? ERR_BUSY : ERR_KERNEL, what("cannot list the nftables rules"),
-        why("%s", strerror(r)), NULL);
+        why("%s", nft_socket_strerror(s, r)), NULL);
 }
 
 /* --- transactions ----------------------------------------------------------------------------- */
@@ -305,28 +243,14 @@ struct transaction {
     int errno_; /* the first one */
 };
 
-static void append(struct transaction *t, struct nl_msg *m)
-{
-    buf_add(&t->out, nlmsg_hdr(m), NLMSG_ALIGN(nlmsg_hdr(m)->nlmsg_len));
-    nlmsg_free(m);
-}
-
 /* No message asks for an acknowledgement: the kernel answers only those that it refuses. */
 static void commit(struct transaction *t)
 {
     if (t->out.n == 0)
         return;
-    append(t, message(NFNL_MSG_BATCH_END, 0, AF_UNSPEC));
-    if (send(nl_socket_get_fd(t->s->ask), t->out.p, t->out.n, 0) < 0)
-        t->errno_ = errno;
+    nl_batch_add(&t->out, message(NFNL_MSG_BATCH_END, 0, AF_UNSPEC));
+    t->errno_ = nl_client_batch(t->s->ask, &t->out, NULL, NULL);
     buf_done(&t->out);
-    for (int left; (left = receive(t->s, t->s->ask, MSG_DONTWAIT)) > 0 || left == -ENOBUFS;) {
-        int lost = left == -ENOBUFS ? ENOBUFS : 0;
-        EACH_MESSAGE(h, t->s, left)
-        if (h->nlmsg_type == NLMSG_ERROR && (t->errno_ == 0 || t->errno_ == ENOBUFS))
-            t->errno_ = errno_of(h);
-        t->errno_ = t->errno_ != 0 ? t->errno_ : lost;
-    }
 }
 
 static void add(struct transaction *t, struct nl_msg *m)
@@ -338,8 +262,8 @@ static void add(struct transaction *t, struct nl_msg *m)
         return;
     }
     if (t->out.n == 0)
-        append(t, message(NFNL_MSG_BATCH_BEGIN, 0, AF_UNSPEC));
-    append(t, m);
+        nl_batch_add(&t->out, message(NFNL_MSG_BATCH_BEGIN, 0, AF_UNSPEC));
+    nl_batch_add(&t->out, m);
 }
 
 /* A message about one element, whose attributes the caller appends. */
@@ -348,7 +272,7 @@ struct element_message {
     struct nlattr *list, *element;
 };
 
-/* An addition is exclusive: an element that two rows shared would go with the first. */
+/* An addition is exclusive: an element that two rows shared would be deleted with the first. */
 enum verb { DELETE, ADD, ADD_IF_MISSING };
 
 static struct element_message element_begin(enum ruleset_table t, const char *set, enum verb verb)

@@ -8,8 +8,6 @@
 #include <linux/wireguard.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "base/map.h"
 #include "base/mem.h"
@@ -19,13 +17,10 @@
 #include "netcfg/rows/row.h"
 #include "netcfg/wireguard/message.h"
 
-enum { DUMP_TRIES = 10 };
-
 struct wireguard_driver {
     struct kernel base;
-    int fd;
-    uint16_t family; /* of generic netlink; 0: this kernel has no WireGuard */
-    uint32_t seq;
+    struct nl_client *client; /* may be NULL if family is 0 */
+    uint16_t family;          /* of generic netlink; 0: this kernel has no WireGuard */
     struct dh_secret key;
     bool has_key;
     struct map configured; /* public key → the peer's row as it was last set */
@@ -34,66 +29,22 @@ struct wireguard_driver {
 
 /* --- requests --------------------------------------------------------------------------------- */
 
-static struct nl_msg *request_new(uint16_t family, uint8_t command, uint16_t flags)
+static struct nl_msg *request_new(uint16_t family, uint8_t command)
 {
-    struct nl_msg *m = message_new(family, flags);
-    struct genlmsghdr head = {.cmd = command, .version = WG_GENL_VERSION};
-    nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO);
-    return m;
-}
-
-struct answer {
-    void (*take)(struct nlmsghdr *h, void *ctx); /* may be NULL */
-    void *ctx;
-    bool ended;
-    int failed; /* an errno; EAGAIN: a change interrupted the dump */
-};
-
-static void answer_read(uint32_t seq, void *bytes, int left, struct answer *a)
-{
-    for (struct nlmsghdr *h = bytes; !a->ended && nlmsg_ok(h, left); h = nlmsg_next(h, &left)) {
-        int code = 0;
-        if (h->nlmsg_seq != seq)
-            continue;
-        if (h->nlmsg_flags & NLM_F_DUMP_INTR)
-            a->failed = EAGAIN;
-        a->ended = h->nlmsg_type == NLMSG_DONE || h->nlmsg_type == NLMSG_ERROR;
-        if (a->ended && nlmsg_datalen(h) >= (int)sizeof(code))
-            memcpy(&code, nlmsg_data(h), sizeof(code));
-        if (code < 0)
-            a->failed = -code;
-        if (!a->ended && a->take != NULL)
-            a->take(h, a->ctx);
-    }
-}
-
-/* Frees the request. Returns 0 or an errno. */
-static int ask(struct wireguard_driver *d, struct nl_msg *m, struct answer a)
-{
-    struct nlmsghdr *h = nlmsg_hdr(m);
-    h->nlmsg_seq = ++d->seq;
-    int failed = send(d->fd, h, h->nlmsg_len, 0) < 0 ? errno : 0;
-    crypto_wipe(h, h->nlmsg_len);
-    nlmsg_free(m);
-    void *in = mem_resize(NULL, NL_RECEIVE_BYTES);
-    while (failed == 0 && !a.ended) {
-        ssize_t n = recv(d->fd, in, NL_RECEIVE_BYTES, 0);
-        if (n < 0 && errno != EINTR)
-            failed = errno == EAGAIN ? ETIMEDOUT : errno;
-        if (n <= 0)
-            continue;
-        answer_read(d->seq, in, (int)n, &a);
-        crypto_wipe(in, (size_t)n);
-    }
-    free(in);
-    return failed != 0 ? failed : a.failed;
+    const struct genlmsghdr head = {.cmd = command, .version = WG_GENL_VERSION};
+    return nl_request_new(family, 0, &head, sizeof(head));
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static void take_rows(struct nlmsghdr *h, void *state)
+static void take_rows(void *state, struct nlmsghdr *h)
 {
     wireguard_decode(h, state);
+}
+
+static void discard_rows(void *state)
+{
+    netstate_done(state);
 }
 
 /* WireGuard follows a peer to the address from which its last authentic packet came. That is not
@@ -117,21 +68,20 @@ static void complete(const struct wireguard_driver *d, struct netstate *s)
 static int driver_read(struct kernel *base, struct netstate *ret, struct err *e)
 {
     struct wireguard_driver *d = (struct wireguard_driver *)base;
-    int failed = d->family != 0 ? EAGAIN : 0;
     *ret = (struct netstate){0};
-    for (int i = 0; failed == EAGAIN && i < DUMP_TRIES; i++) {
-        struct nl_msg *m = request_new(d->family, WG_CMD_GET_DEVICE, NLM_F_DUMP);
-        nla_put_string(m, WGDEVICE_A_IFNAME, WIREGUARD_LINK);
-        failed = ask(d, m, (struct answer){.take = take_rows, .ctx = ret});
-        if (failed != 0)
-            netstate_done(ret);
-    }
+    if (d->family == 0)
+        return 0;
+    struct nl_msg *m = request_new(d->family, WG_CMD_GET_DEVICE);
+    nla_put_string(m, WGDEVICE_A_IFNAME, WIREGUARD_LINK);
+    int failed = nl_client_dump(d->client, m, take_rows, discard_rows, ret);
+    if (failed != 0)
+        netstate_done(ret);
     complete(d, ret);
     /* There is no such interface, or it is of another type, or the module was unloaded. */
     if (failed == 0 || failed == ENODEV || failed == EOPNOTSUPP || failed == ENOENT)
         return 0;
     return err_set(e, ERR_KERNEL, what("cannot read the WireGuard settings of " WIREGUARD_LINK),
-        why("%s", strerror(failed)), NULL);
+        why("%s", nl_client_strerror(d->client, failed)), NULL);
 }
 
 static int driver_dump(struct kernel *base, bool with_stats, struct netstate *ret, struct err *e)
@@ -156,21 +106,10 @@ static int driver_look(struct kernel *base, const char *const *names, size_t n,
 
 /* --- changing --------------------------------------------------------------------------------- */
 
-static void take_family(struct nlmsghdr *h, void *driver)
-{
-    uint64_t id;
-    if (nlmsg_valid_hdr(h, GENL_HDRLEN) &&
-        take_uint(nlmsg_find_attr(h, GENL_HDRLEN, CTRL_ATTR_FAMILY_ID), 2, &id))
-        ((struct wireguard_driver *)driver)->family = (uint16_t)id;
-}
-
-/* Loads the module. One that is loaded again gets another number. */
+/* Loads the module. The family ID changes when the module is reloaded. */
 static void find_family(struct wireguard_driver *d)
 {
-    struct nl_msg *m = request_new(GENL_ID_CTRL, CTRL_CMD_GETFAMILY, NLM_F_ACK);
-    nla_put_string(m, CTRL_ATTR_FAMILY_NAME, WG_GENL_NAME);
-    d->family = 0;
-    (void)ask(d, m, (struct answer){.take = take_family, .ctx = d});
+    d->family = nl_client_family(d->client, WG_GENL_NAME).id;
 }
 
 static void change(struct wireguard_driver *d, const struct kop *op, struct kop_result *ret)
@@ -184,11 +123,11 @@ static void change(struct wireguard_driver *d, const struct kop *op, struct kop_
         kop_result_set(ret, ENOKEY, d->family == 0 ? "this kernel lacks WireGuard" : "");
         return;
     }
-    struct nl_msg *m = request_new(d->family, WG_CMD_SET_DEVICE, NLM_F_ACK);
+    struct nl_msg *m = request_new(d->family, WG_CMD_SET_DEVICE);
     wireguard_encode(op, &d->key, m);
-    int failed = ask(d, m, (struct answer){0});
+    int failed = nl_client_request(d->client, m, NULL, NULL);
     if (failed != 0 && (kop_adds(op) || failed != ENODEV)) {
-        kop_result_set(ret, failed, "");
+        kop_result_set(ret, failed, nl_client_text(d->client));
         return;
     }
     free(map_remove(&d->configured, w->key, sizeof(w->key)));
@@ -213,7 +152,7 @@ static void driver_key(struct kernel *base, const struct dh_secret *key)
     d->has_key = true;
 }
 
-/* --- life ------------------------------------------------------------------------------------- */
+/* --- opening and closing ---------------------------------------------------------------------- */
 
 static int driver_fd(struct kernel *base)
 {
@@ -235,8 +174,7 @@ static const struct kernel_features *driver_features(struct kernel *base)
 static void driver_close(struct kernel *base)
 {
     struct wireguard_driver *d = (struct wireguard_driver *)base;
-    if (d->fd >= 0)
-        close(d->fd);
+    nl_client_close(d->client);
     map_done_with(&d->configured, free);
     crypto_wipe(&d->key, sizeof(d->key));
     free(d);
@@ -255,13 +193,11 @@ int wireguard_driver_open(struct kernel **ret, struct err *e)
         .wireguard = driver_read,
         .wireguard_key = driver_key,
     };
-    const struct timeval timeout = {.tv_sec = NL_TIMEOUT_S};
     struct wireguard_driver *d = MEM_NEW(struct wireguard_driver);
     (void)e; /* kard runs without WireGuard */
     d->base.ops = &ops;
-    d->fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_GENERIC);
-    if (d->fd >= 0 && setsockopt(d->fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) == 0)
-        find_family(d);
+    d->client = nl_client_open(NETLINK_GENERIC, NL_CLIENT_SECRET);
+    find_family(d);
     d->features.has[KF_WIREGUARD] = d->family != 0;
     *ret = &d->base;
     return 0;

@@ -19,22 +19,14 @@ static const uint8_t no_key[WG_KEY_LEN];
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static bool take_bytes(const struct nlattr *a, void *ret, size_t n)
-{
-    if (a == NULL || (size_t)nla_len(a) != n)
-        return false;
-    memcpy(ret, nla_data(a), n);
-    return true;
-}
-
 static void take_endpoint(const struct nlattr *a, struct netwireguard *w)
 {
     union endpoint at;
-    if (take_bytes(a, &at.v4, sizeof(at.v4))) {
+    if (nl_attr_read(a, &at.v4, sizeof(at.v4))) {
         w->endpoint.family = 4;
         memcpy(w->endpoint.b, &at.v4.sin_addr, sizeof(at.v4.sin_addr));
         w->port = ntohs(at.v4.sin_port);
-    } else if (take_bytes(a, &at.v6, sizeof(at.v6))) {
+    } else if (nl_attr_read(a, &at.v6, sizeof(at.v6))) {
         w->endpoint.family = 6;
         memcpy(w->endpoint.b, &at.v6.sin6_addr, sizeof(at.v6.sin6_addr));
         w->port = ntohs(at.v6.sin6_port);
@@ -67,14 +59,14 @@ static void take_peer(struct nlattr *peer, struct netstate *ret)
     uint64_t keepalive;
     size_t n = ret->wireguards.n;
     if (nla_parse_nested(tb, WGPEER_A_MAX, peer, NULL) < 0 ||
-        !take_bytes(tb[WGPEER_A_PUBLIC_KEY], row.key, sizeof(row.key)))
+        !nl_attr_read(tb[WGPEER_A_PUBLIC_KEY], row.key, sizeof(row.key)))
         return;
     if (n == 0 || !ret->wireguards.v[n - 1].is_peer ||
         memcmp(ret->wireguards.v[n - 1].key, row.key, sizeof(row.key)) != 0)
         VEC_PUSH(&ret->wireguards, row);
     struct netwireguard *w = &ret->wireguards.v[ret->wireguards.n - 1];
     take_endpoint(tb[WGPEER_A_ENDPOINT], w);
-    if (take_bytes(tb[WGPEER_A_LAST_HANDSHAKE_TIME], handshake, sizeof(handshake)) &&
+    if (nl_attr_read(tb[WGPEER_A_LAST_HANDSHAKE_TIME], handshake, sizeof(handshake)) &&
         handshake[0] > 0 && handshake[0] <= UINT32_MAX)
         w->handshake_s = (uint32_t)handshake[0];
     if (take_uint(tb[WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL], 2, &keepalive))
@@ -96,7 +88,7 @@ void wireguard_decode(struct nlmsghdr *h, struct netstate *ret)
     if (take_uint(tb[WGDEVICE_A_LISTEN_PORT], 2, &u)) { /* only in the first message */
         own.port = (uint16_t)u;
         own.altered = take_uint(tb[WGDEVICE_A_FWMARK], 4, &u) && u != 0;
-        (void)take_bytes(tb[WGDEVICE_A_PUBLIC_KEY], own.key, sizeof(own.key));
+        (void)nl_attr_read(tb[WGDEVICE_A_PUBLIC_KEY], own.key, sizeof(own.key));
         VEC_PUSH(&ret->wireguards, own);
     }
     if (tb[WGDEVICE_A_PEERS] == NULL)
