@@ -1,6 +1,6 @@
 /* log.h: lines to stderr, with sd-daemon(3) priorities when the journal reads them.
  *
- * Only the edge logs (src/kard, *_uv.c); pure code returns what happened. */
+ * Only the edge logs (src/kard, *_uv.c, kernel drivers); pure code returns what happened. */
 #ifndef KAR_BASE_LOG_H
 #define KAR_BASE_LOG_H
 

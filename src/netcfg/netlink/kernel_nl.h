@@ -164,6 +164,7 @@ struct request {
     size_t op;                        /* index of the operation it belongs to */
     int tolerated[REQUEST_TOLERATED]; /* errnos that count as success */
     bool optional;                    /* every errno counts as success */
+    uint32_t port;                    /* the link whose saved settings it restores; 0: none */
     bool answered;
     bool *ret_done; /* set if the request succeeded; may be NULL */
 };
@@ -283,6 +284,8 @@ void ports_save(struct kernel_nl *k, const struct kop *ops, size_t n);
 /* After the request that gives the link its master. */
 int port_rejoin(struct kernel_nl *k, const struct netlink *l, uint32_t index, size_t op,
     struct kop_result *results, struct err *e);
+/* The kernel refused a request that restores settings of a port. */
+void port_refused(struct kernel_nl *k, const struct request *r, const struct nlmsghdr *ack);
 /* After any operations. */
 void ports_restore(struct kernel_nl *k);
 void ports_done(struct kernel_nl *k);

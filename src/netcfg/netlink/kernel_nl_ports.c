@@ -1,5 +1,5 @@
 /* kernel_nl_ports.c: a port that returns to a new bridge with the name of its last one gets back
- * what other programs had set on it: its options, static MAC addresses and multicast groups.
+ * the settings that other programs made: its options, static MAC addresses and multicast groups.
  *
  * The cache follows the options, so they also survive a deletion by another program. The entries
  * are read just before kar deletes a bridge. They may need VLANs or other ports that later
@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/log.h"
 #include "base/mem.h"
 #include "base/time.h"
 #include "netcfg/netlink/kernel_nl_row.h"
@@ -70,6 +71,7 @@ struct saved_port {
     uint32_t late[OPTIONS_LATE];
     bool rejoined, late_done[OPTIONS_LATE];
     time_ms until;
+    struct kop_result refusal; /* in the last attempt to restore */
 };
 
 /* --- options ---------------------------------------------------------------------------------- */
@@ -132,7 +134,7 @@ static void saved_free(void *p)
     free(p);
 }
 
-/* What was saved from an earlier bridge is discarded. */
+/* Settings saved from an earlier bridge are discarded. */
 static struct saved_port *saved_of(struct kernel_nl *k, uint32_t index, uint32_t bridge)
 {
     struct saved_port *p = map_get(&k->port_requests, &index, sizeof(index));
@@ -220,16 +222,18 @@ static void save_groups(void *ctx, struct nlmsghdr *h)
 
 static void save_entries(struct saving *s)
 {
-    struct err ignored; /* a bridge is deleted even if it cannot be read */
+    struct err e; /* a bridge is deleted even if it cannot be read */
     for (size_t i = 0; i < s->bridges.n; i++) {
         struct nl_msg *m = fdb_dump_message(0);
         nla_put_u32(m, NDA_MASTER, s->bridges.v[i]);
-        (void)dump_ask(s->k, m, save_mac, s, &ignored);
+        if (dump_ask(s->k, m, save_mac, s, &e) < 0)
+            log_err(LOG_WARN, "cannot save the static MAC addresses of bridge ports", &e);
     }
     struct nl_msg *m = message_new(RTM_GETMDB, 0);
     struct br_port_msg head = {.family = AF_BRIDGE};
     nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO);
-    (void)dump_ask(s->k, m, save_groups, s, &ignored);
+    if (dump_ask(s->k, m, save_groups, s, &e) < 0)
+        log_err(LOG_WARN, "cannot save the multicast groups of bridge ports", &e);
 }
 
 void ports_save(struct kernel_nl *k, const struct kop *ops, size_t n)
@@ -255,12 +259,33 @@ void ports_save(struct kernel_nl *k, const struct kop *ops, size_t n)
 
 /* --- restoring -------------------------------------------------------------------------------- */
 
-static int request_optional(
-    struct kernel_nl *k, struct nl_msg *m, size_t op, struct kop_result *results, struct err *e)
+static void log_refusal(const struct kernel_nl *k, const struct saved_port *p)
+{
+    char name[IFNAME_BYTES];
+    if (p->refusal.code != 0 && kernel_cache_name(&k->cache, p->index, name))
+        log_line(
+            LOG_WARN, "cannot restore the bridge port settings of %s: %s", name, p->refusal.text);
+}
+
+/* A request with ret_done is retried, so its failure is logged only when the retries end. */
+void port_refused(struct kernel_nl *k, const struct request *r, const struct nlmsghdr *ack)
+{
+    struct saved_port *p = map_get(&k->port_requests, &r->port, sizeof(r->port));
+    if (p == NULL)
+        return;
+    kop_result_set(&p->refusal, nl_ack_errno(ack), nl_ack_text(ack));
+    if (r->ret_done == NULL)
+        log_refusal(k, p);
+}
+
+static int request_optional(struct kernel_nl *k, uint32_t port, struct nl_msg *m, size_t op,
+    struct kop_result *results, struct err *e)
 {
     int r = request_add(k, m, op, NULL, results, e);
-    if (r == 0)
+    if (r == 0) {
         k->pending.v[k->pending.n - 1].optional = true;
+        k->pending.v[k->pending.n - 1].port = port;
+    }
     return r;
 }
 
@@ -287,7 +312,7 @@ int port_rejoin(struct kernel_nl *k, const struct netlink *l, uint32_t index, si
     p->rejoined = true;
     p->until = clock_monotonic() + RESTORE_MS;
     struct nl_msg *m = options_message(index, row->port.v, OPTIONS_LATE, PORT_OPTIONS);
-    return m != NULL ? request_optional(k, m, op, results, e) : 0;
+    return m != NULL ? request_optional(k, index, m, op, results, e) : 0;
 }
 
 static struct nl_msg *entry_message(struct saved_entry *x, uint32_t bridge)
@@ -307,11 +332,13 @@ static struct nl_msg *entry_message(struct saved_entry *x, uint32_t bridge)
     return m;
 }
 
-static void attempt(struct kernel_nl *k, struct nl_msg *m, bool *ret_done)
+static void attempt(struct kernel_nl *k, uint32_t port, struct nl_msg *m, bool *ret_done)
 {
-    struct err ignored;
-    if (request_optional(k, m, 0, NULL, &ignored) == 0)
+    struct err e;
+    if (request_optional(k, port, m, 0, NULL, &e) == 0)
         request_note(k, ret_done);
+    else
+        log_err(LOG_WARN, "cannot restore the settings of bridge ports", &e);
 }
 
 /* Returns whether anything was left to do. */
@@ -321,28 +348,33 @@ static bool restore(struct kernel_nl *k, struct saved_port *p)
     uint32_t before = k->seq;
     if (row == NULL || !p->rejoined || row->master_index == 0)
         return row != NULL;
+    p->refusal.code = 0;
     for (size_t i = 0; i < OPTIONS_LATE; i++)
         if (!p->late_done[i] && p->late[i] != 0 && p->late[i] != row->port.v[i])
-            attempt(k, options_message(p->index, p->late, i, i + 1), &p->late_done[i]);
+            attempt(k, p->index, options_message(p->index, p->late, i, i + 1), &p->late_done[i]);
     for (size_t i = 0; i < p->n; i++)
         if (!p->v[i].done)
-            attempt(k, entry_message(&p->v[i], row->master_index), &p->v[i].done);
+            attempt(k, p->index, entry_message(&p->v[i], row->master_index), &p->v[i].done);
     return k->seq != before;
 }
 
 void ports_restore(struct kernel_nl *k)
 {
     struct link_set finished = {0};
-    struct err ignored;
+    struct err e;
     void *v;
-    if (k->port_requests.n == 0 || links_refresh(k, &ignored) < 0)
+    if (k->port_requests.n == 0 || links_refresh(k, &e) < 0)
         return;
     for (size_t i = 0; map_each(&k->port_requests, &i, NULL, NULL, &v);) {
         struct saved_port *p = v;
-        if (p->until <= clock_monotonic() || !restore(k, p))
+        bool expired = p->until <= clock_monotonic();
+        if (expired)
+            log_refusal(k, p);
+        if (expired || !restore(k, p))
             link_set_add(&finished, p->index);
     }
-    (void)request_flush(k, NULL, &ignored);
+    if (request_flush(k, NULL, &e) < 0)
+        log_err(LOG_WARN, "cannot restore the settings of bridge ports", &e);
     (void)notifications_drain(k);
     for (size_t i = 0; i < finished.n; i++)
         saved_free(map_remove(&k->port_requests, &finished.v[i], sizeof(finished.v[i])));

@@ -172,6 +172,8 @@ static void request_answered(void *ctx, size_t i, struct nlmsghdr *h)
     if (h->nlmsg_type != NLMSG_ERROR)
         return;
     r->answered = true;
+    if (failed != 0 && r->port != 0)
+        port_refused(f->k, r, h);
     if (r->ret_done != NULL)
         *r->ret_done = failed == 0;
     for (size_t t = 0; t < ARRAY_LEN(r->tolerated); t++)
