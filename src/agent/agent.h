@@ -8,16 +8,8 @@
 #ifndef KAR_AGENT_AGENT_H
 #define KAR_AGENT_AGENT_H
 
-#include "agent/echo.h"
-#include "agent/frames.h"
-#include "agent/guest_probe.h"
-#include "agent/hello.h"
 #include "agent/host.h"
-#include "agent/learning_wire.h"
-#include "agent/lldp.h"
 #include "agent/network.h"
-#include "agent/probe.h"
-#include "agent/vale_driver.h"
 #include "api/agent.h"
 #include "netcfg/kernel/kernel.h"
 #include "store/store.h"

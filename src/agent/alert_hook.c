@@ -6,7 +6,9 @@
 
 #include "agent/maintenance.h"
 #include "agent/members.h"
+#include "agent/record.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "schema/action.h"

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/compaction.h"
+#include "agent/self.h"
 #include "agent/stream.h"
 #include "base/mem.h"
 

@@ -23,36 +23,38 @@ enum delta_input {
     INPUT_GOSSIP = 1 << 3,
     /* The failure detector has a new state for a member (member, was_reached). */
     INPUT_MEMBER = 1 << 4,
+    /* A member's key is in use on two hosts (member). */
+    INPUT_CLONED = 1 << 5,
     /* A member has published a new status (member, status_before). */
-    INPUT_PEER_STATUS = 1 << 5,
+    INPUT_PEER_STATUS = 1 << 6,
     /* This node's object lacks a field that only this node can supply. */
-    INPUT_NODE_FIELD = 1 << 6,
+    INPUT_NODE_FIELD = 1 << 7,
 
     /* The kernel was read: all of it, or the scope of a change (all, before, actual). */
-    INPUT_KERNEL = 1 << 7,
+    INPUT_KERNEL = 1 << 8,
     /* Converge is about to decide whether this state needs a full render (actual). */
-    INPUT_RENDERING = 1 << 8,
+    INPUT_RENDERING = 1 << 9,
     /* There is a new desired state (all, actual, desired, notes). */
-    INPUT_RENDERED = 1 << 9,
+    INPUT_RENDERED = 1 << 10,
     /* A plan is about to be journalled (plan). */
-    INPUT_PLAN = 1 << 10,
+    INPUT_PLAN = 1 << 11,
     /* Operations are about to be sent to the kernel (plan, with only these). */
-    INPUT_OPERATIONS = 1 << 11,
+    INPUT_OPERATIONS = 1 << 12,
     /* The reconciler has a new state for an object (object, state, reason). */
-    INPUT_RECONCILED = 1 << 12,
+    INPUT_RECONCILED = 1 << 13,
     /* The same after the hooks that override states (also objects, with this one). */
-    INPUT_OBJECT_STATE = 1 << 13,
+    INPUT_OBJECT_STATE = 1 << 14,
     /* A back end outside the kernel has reported. */
-    INPUT_BACK_END = 1 << 14,
+    INPUT_BACK_END = 1 << 15,
     /* Converge has nothing left to do. */
-    INPUT_IDLE = 1 << 15,
+    INPUT_IDLE = 1 << 16,
 
     /* For health checks; status/health.c coalesces these from the inputs above. */
     /* Any object except a port, or the host, has changed (all); or only some overlays (objects). */
-    INPUT_TARGETS = 1 << 16,
+    INPUT_TARGETS = 1 << 17,
     /* Converge is idle, so no link is down on purpose. Any link may have changed (all), or only
      * those of some ports and overlays (objects), or none. */
-    INPUT_LINKS = 1 << 17,
+    INPUT_LINKS = 1 << 18,
 };
 
 /* Valid during the call. */

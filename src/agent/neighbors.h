@@ -2,6 +2,7 @@
 #ifndef KAR_AGENT_NEIGHBORS_H
 #define KAR_AGENT_NEIGHBORS_H
 
+#include "agent/lldp.h"
 #include "agent/state.h"
 
 enum { NEIGHBORS_MAX = 8 }; /* of one NIC: the one heard longest ago makes room */

@@ -1,6 +1,6 @@
-/* self.c: who this node is, what it may do, its clocks and its log: what every other file of
- * the agent asks. */
-#include <stdarg.h>
+/* self.c: see self.h. Also creates and frees the replicated data. */
+#include "agent/self.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,35 +13,6 @@
 #include "intent/checkpoint.h"
 #include "rules/admission.h"
 #include "schema/action.h"
-
-enum { LOG_TEXT = 1024 };
-
-time_ms agent_now(const struct agent *a)
-{
-    return a->opt.clock.monotonic(a->opt.clock.ctx);
-}
-
-time_ms agent_wall(const struct agent *a)
-{
-    return a->opt.clock.wall(a->opt.clock.ctx);
-}
-
-const char *agent_boot(const struct agent *a)
-{
-    return a->opt.boot ? a->opt.boot : "";
-}
-
-void agent_log(const struct agent *a, enum log_level level, const char *fmt, ...)
-{
-    if (!a->opt.log)
-        return;
-    char text[LOG_TEXT];
-    va_list args;
-    va_start(args, fmt);
-    vsnprintf(text, sizeof(text), fmt, args);
-    va_end(args);
-    a->opt.log(a->opt.log_ctx, (int)level, text);
-}
 
 /* --- who we are ------------------------------------------------------------------------------- */
 
@@ -118,12 +89,6 @@ struct value *agent_identity_value(const struct agent *a)
     value_set(
         v, "node", a->founded ? name_and_id(a->node, ID_TEXT(&a->identity.self)) : value_null());
     return v;
-}
-
-struct value *time_value(time_ms wall)
-{
-    char text[TIME_TEXT];
-    return value_text(time_wall_format(wall, text));
 }
 
 /* --- the replicated data ---------------------------------------------------------------------- */

@@ -7,9 +7,9 @@
 
 #include "agent/agent.h"
 #include "agent/component.h"
-#include "agent/record.h"
 #include "base/log.h"
 #include "base/map.h"
+#include "intent/ledger.h"
 
 /* --- what is under way for somebody (changes/job.c, membership/init.c, watch.c) ------------- */
 
@@ -23,7 +23,6 @@ struct agent_task {
 
 struct deferred_reply;
 struct gossip_actions;
-struct watch;
 
 /* --- what is told of ------------------------------------------------------------------------- */
 
@@ -143,7 +142,7 @@ static inline const struct err *agent_paused(const struct agent *a)
     return a->pause->reason.code ? &a->pause->reason : NULL;
 }
 
-/* --- self.c ----------------------------------------------------------------------------- */
+/* --- runtime.c -------------------------------------------------------------------------- */
 
 time_ms agent_now(const struct agent *a);
 time_ms agent_wall(const struct agent *a);
@@ -151,38 +150,6 @@ time_ms agent_wall(const struct agent *a);
 const char *agent_boot(const struct agent *a);
 void agent_log(const struct agent *a, enum log_level level, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
-/* Errors: ERR_NO_CLUSTER. */
-int agent_founded(const struct agent *a, struct err *e);
-/* The same, and not removed from it, and it knows what the others know: it may change things.
- * Errors: ERR_NO_CLUSTER, ERR_DENIED, ERR_BUSY. */
-int agent_is_member(const struct agent *a, struct err *e);
-/* {cluster: {name, id}, node: {name, id}}; both null before a cluster is founded. */
-struct value *agent_identity_value(const struct agent *a);
-/* Our name, from the node object. */
-void agent_name_read(struct agent *a);
-/* NULL, or a node of the cluster. Errors: ERR_NODE_UNKNOWN. */
-int agent_node_known(const struct agent *a, const char *node, struct err *e);
-
-/* Whether this node hears the member of this name now. */
-bool agent_reaches(const struct agent *a, const char *node);
 struct value *time_value(time_ms wall); /* RFC 3339 text */
-
-/* --- watch.c ---------------------------------------------------------------------------- */
-
-struct agent_task *agent_watch(
-    void *ctx, const struct agent_watch_ask *ask, const struct agent_sink *sink);
-void watch_forget(struct agent *a, struct watch *w);
-void watch_object(
-    struct agent *a, const struct object *o, const char *state, const struct err *reason);
-/* The same on another node; `reason` as a value, or NULL. */
-void watch_object_at(struct agent *a, const struct object *o, const char *node, const char *state,
-    const struct value *reason);
-bool watch_wants_objects(const struct agent *a);
-bool watch_wants_nics(const struct agent *a);
-void watch_member(struct agent *a, const char *name, const char *state);
-void watch_change(struct agent *a, const struct change *c);
-void watch_confirm(struct agent *a, struct value *confirm); /* takes it over */
-void watch_drift(struct agent *a, const struct drift *d, bool standing);
-void watch_nic(struct agent *a, const char *name, const char *state, bool link);
 
 #endif

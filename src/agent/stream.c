@@ -217,7 +217,7 @@ void agent_stream_forked(struct agent *a, const node_id *member)
     m->cloned = true;
     agent_log(
         a, LOG_ERROR, "%s is running on two hosts with the same key: %s", m->name, CLONED_WHY);
-    watch_member(a, m->name, "cloned");
+    components_notify(a, (struct delta){INPUT_CLONED, .member = m});
 }
 
 int agent_stream_alone(const struct agent *a, struct err *e)

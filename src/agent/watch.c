@@ -2,11 +2,14 @@
  *
  * A sink may end its watch while it is told (its reader is too slow or gone), so that the list is
  * only swept when nobody walks it. */
+#include "agent/watch.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/change_log.h"
 #include "agent/event_log.h"
+#include "agent/members.h"
 #include "agent/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -289,8 +292,15 @@ void watch_nic(struct agent *a, const char *name, const char *state, bool link)
     tell_all(a, AGENT_WATCH_NIC, -1, v);
 }
 
+static void on_change(struct agent *a, const struct delta *d)
+{
+    watch_member(a, d->member->name, "cloned");
+}
+
 const struct component watches_component = {
     .state_bytes = sizeof(struct watches),
     .stop = watches_done,
     .survives_leave = true,
+    .inputs = INPUT_CLONED,
+    .changed = on_change,
 };

@@ -41,6 +41,8 @@
 #include "agent/query/vale.h"
 #include "agent/query/why.h"
 #include "agent/reply.h"
+#include "agent/self.h"
+#include "agent/watch.h"
 #include "base/mem.h"
 #include "base/version.h"
 #include "kard/agent_actions.h"

@@ -20,6 +20,8 @@
 #include "agent/members.h"
 #include "agent/membership/removal.h"
 #include "agent/peers/protocol.h"
+#include "agent/record.h"
+#include "agent/self.h"
 #include "agent/snapshot.h"
 #include "agent/state.h"
 #include "base/be64.h"

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "agent/converge/vale.h"
+#include "agent/vale_driver.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/time.h"

@@ -13,15 +13,6 @@ enum {
     CONFIRM_STANDBY_MS = 3000, /* after the last turn, before any other node steps in */
 };
 
-/* The member `confirm` for a judged draft, the caller's. Touched nodes that are too old to put it
- * back are added to `ret_old`. */
-struct value *confirm_request(
-    const struct agent *a, const struct draft *d, int64_t for_s, struct errs *ret_old);
-
-/* Actions that confirm a waiting change, or roll it back (schema/action.h). */
-struct value *confirm_offer_keep(const change_id *id);
-struct value *confirm_offer_back(const change_id *id);
-
 /* The API's function. */
 struct agent_task *agent_confirm(
     void *ctx, const struct agent_confirm_ask *ask, const struct agent_sink *sink);

@@ -3,7 +3,7 @@
 #include "agent/changes/confirm_gate.h"
 
 #include "agent/change_log.h"
-#include "agent/changes/confirm.h"
+#include "agent/changes/confirm_request.h"
 #include "agent/changes/put_back.h"
 #include "base/mem.h"
 #include "base/yield.h"

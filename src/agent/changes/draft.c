@@ -13,8 +13,8 @@
 
 #include "agent/change_log.h"
 #include "agent/changes/clock.h"
-#include "agent/changes/confirm.h"
 #include "agent/changes/confirm_gate.h"
+#include "agent/changes/confirm_request.h"
 #include "agent/changes/draft_docs.h"
 #include "agent/changes/encrypt_check.h"
 #include "agent/changes/idempotency.h"
@@ -27,6 +27,7 @@
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/removal.h"
 #include "agent/past_vnis.h"
+#include "agent/self.h"
 #include "agent/share.h"
 #include "agent/stream.h"
 #include "base/mem.h"

@@ -6,7 +6,9 @@
 #include "agent/ledger/commit.h"
 #include "agent/members.h"
 #include "agent/peers/protocol.h"
+#include "agent/record.h"
 #include "agent/stream.h"
+#include "agent/watch.h"
 
 void batch_draft(struct store_batch *b, const struct draft *d)
 {

@@ -260,7 +260,7 @@ void draft_preview(
     value_set(d->node, "notes",
         switch_load_note(a, &plan, mtu_notes(a, &plan, &desired, vales ? &after : NULL)));
     subnets_warn(a, d, &plan, host);
-    value_set(d->node, "risks", risks_find(a, d, &plan, host));
+    value_set(d->node, "risks", risks_find(a, d->after, &d->warnings, &plan, host));
     if (a->opt.probe && value_get(d->node, "risks"))
         value_set_int(d->node, "check_ms", guard_plan_duration(&plan, host, &desired));
     value_set(d->node, "unplugged", unplugged_find(a, d, host, removes_self(a, d)));

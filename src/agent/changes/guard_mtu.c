@@ -5,6 +5,7 @@
 #include "agent/converge/management.h"
 #include "agent/converge/reachability.h"
 #include "agent/members.h"
+#include "agent/probe.h"
 
 static void on_ping(void *ctx, const struct echo_answer *answer)
 {

@@ -33,8 +33,8 @@ static void group_free(void *p)
 
 static struct value *risks_of(const struct agent *a, const struct plan *plan)
 {
-    const struct draft none = {.after = a->intent};
-    return plan->n ? risks_find(a, &none, plan, converge_last_actual(a)) : NULL;
+    return plan->n ? risks_find(a, a->intent, &(struct errs){0}, plan, converge_last_actual(a))
+                   : NULL;
 }
 
 /* --- changes ---------------------------------------------------------------------------------- */

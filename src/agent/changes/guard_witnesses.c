@@ -13,6 +13,7 @@
 #include "agent/converge/reachability.h"
 #include "agent/members.h"
 #include "agent/peers/call.h"
+#include "agent/probe.h"
 #include "agent/reply.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"

@@ -7,6 +7,7 @@
 
 #include "agent/changes/job_answer.h"
 #include "agent/converge/kept.h"
+#include "agent/self.h"
 #include "base/mem.h"
 #include "base/point.h"
 

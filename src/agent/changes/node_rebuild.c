@@ -5,6 +5,7 @@
 #include "agent/changes/steps.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/rebuild.h"
+#include "agent/self.h"
 #include "netcfg/host/adopt.h"
 #include "schema/action.h"
 
@@ -47,7 +48,7 @@ static struct value *answer(struct agent *a, const struct plan *plan, const stru
     value_set_text(v, "node", a->node);
     value_set(v, "steps", steps_to_value(plan, actual, a->intent, a->intent));
     value_set_text(here, "node", a->node);
-    value_set(here, "risks", risks_find(a, &(struct draft){.after = a->intent}, plan, actual));
+    value_set(here, "risks", risks_find(a, a->intent, &(struct errs){0}, plan, actual));
     value_set(v, "risks", risks_gather(nodes));
     value_free(nodes);
     return v;

@@ -19,6 +19,7 @@
 #include "agent/named.h"
 #include "agent/peers/survey.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/words.h"

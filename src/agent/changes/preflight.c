@@ -18,6 +18,7 @@
 #include "agent/converge/remedies.h"
 #include "agent/peers/call.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/base64.h"
 #include "base/mem.h"

@@ -15,6 +15,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/reachability.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/base64.h"
 #include "base/mem.h"

@@ -6,6 +6,7 @@
 #include "agent/changes/risks.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/rollback.h"
+#include "agent/self.h"
 
 /* Of the plan that leads to the intent without any rollback. */
 static void add_risks(struct agent *a, struct value *result)
@@ -22,7 +23,7 @@ static void add_risks(struct agent *a, struct value *result)
     plan_make(&desired, actual, converge_loans(a), &plan);
     struct value *nodes = value_list(), *here = value_add(nodes, value_map());
     value_set_text(here, "node", a->node);
-    value_set(here, "risks", risks_find(a, &(struct draft){.after = a->intent}, &plan, actual));
+    value_set(here, "risks", risks_find(a, a->intent, &(struct errs){0}, &plan, actual));
     value_set(result, "risks", risks_gather(nodes));
     value_set_int(result, "check_ms", guard_plan_duration(&plan, actual, &desired));
     value_free(nodes);

@@ -231,15 +231,16 @@ static void report(struct search *s, const char *type, const char *link, const c
             *link ? what("touches %s (%s)", noun, link) : what("touches %s", noun));
 }
 
-static struct value *find(const struct agent *a, const struct draft *d, struct search *s)
+static struct value *find(const struct agent *a, const struct intent *after,
+    const struct errs *warnings, struct search *s)
 {
     s->touched = MAP_INIT;
     s->management = management_now(s->members, s->self, s->actual);
     s->before = a->intent;
-    s->after = d->after;
+    s->after = after;
     touch_planned(s);
     if (s->touched.n || s->reroutes) {
-        report(s, "management", management(s, &d->warnings), "the management interface");
+        report(s, "management", management(s, warnings), "the management interface");
         report(s, "ssh", ssh(s, a), "the path of an SSH session");
         report(s, "default-route", default_route(s), "the default route");
         report(s, "cluster", cluster(s, a), "the path to other nodes");
@@ -248,18 +249,19 @@ static struct value *find(const struct agent *a, const struct draft *d, struct s
     return s->found;
 }
 
-struct value *risks_find(const struct agent *a, const struct draft *d, const struct plan *plan,
-    const struct netstate *actual)
+struct value *risks_find(const struct agent *a, const struct intent *after,
+    const struct errs *warnings, const struct plan *plan, const struct netstate *actual)
 {
     struct search s = {.plan = plan, .actual = actual, .members = a->intent, .self = a->node};
-    return find(a, d, &s);
+    return find(a, after, warnings, &s);
 }
 
-struct value *risks_of_joining(const struct agent *a, const struct draft *d, const char *node,
-    const struct plan *plan, const struct netstate *actual)
+struct value *risks_of_joining(const struct agent *a, const struct intent *after,
+    const struct errs *warnings, const char *node, const struct plan *plan,
+    const struct netstate *actual)
 {
-    struct search s = {.plan = plan, .actual = actual, .members = d->after, .self = node};
-    return find(a, d, &s);
+    struct search s = {.plan = plan, .actual = actual, .members = after, .self = node};
+    return find(a, after, warnings, &s);
 }
 
 struct value *risks_gather(struct value *nodes)

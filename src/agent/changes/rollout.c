@@ -13,6 +13,7 @@
 #include "agent/changes/offline_nodes.h"
 #include "agent/peers/call.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/mem.h"
 

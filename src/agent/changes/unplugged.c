@@ -5,6 +5,7 @@
 
 #include "agent/converge/presence.h"
 #include "agent/converge/vale.h"
+#include "agent/vale_driver.h"
 #include "base/yield.h"
 #include "intent/host_network.h"
 #include "vale/layout.h"

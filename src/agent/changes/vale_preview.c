@@ -5,6 +5,7 @@
 
 #include "agent/changes/steps.h"
 #include "agent/converge/vale.h"
+#include "agent/vale_driver.h"
 #include "intent/vale.h"
 #include "intent/words.h"
 #include "schema/action.h"

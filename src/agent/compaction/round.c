@@ -7,6 +7,7 @@
 #include "agent/converge/published_state.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/ledger/vote.h"
+#include "agent/record.h"
 #include "base/mem.h"
 #include "base/point.h"
 #include "schema/action.h"

@@ -8,6 +8,7 @@
 #include "agent/converge/boot.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/root_helper.h"
+#include "agent/record.h"
 #include "base/mem.h"
 #include "netcfg/rows/row.h"
 

@@ -6,6 +6,7 @@
 
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
+#include "agent/record.h"
 #include "base/mem.h"
 
 static const char HEAD[] = "baseline", PREFIX[] = "baseline/";

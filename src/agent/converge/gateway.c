@@ -14,6 +14,7 @@
 #include "agent/converge/health.h"
 #include "agent/converge/reachability.h"
 #include "agent/converge/remedies.h"
+#include "agent/probe.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "netcfg/rows/row.h"

@@ -12,6 +12,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
 #include "agent/state.h"
+#include "agent/watch.h"
 #include "base/mem.h"
 
 struct agent_health {

@@ -7,6 +7,7 @@
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/rollback.h"
+#include "agent/record.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"

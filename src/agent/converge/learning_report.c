@@ -7,6 +7,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
 #include "agent/members.h"
+#include "agent/self.h"
 #include "schema/action.h"
 
 enum { FAILED_SYNCS_MAX = 2 };

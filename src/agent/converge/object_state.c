@@ -5,6 +5,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
 #include "agent/state.h"
+#include "agent/watch.h"
 #include "intent/port_address.h"
 #include "intent/vale.h"
 #include "intent/words.h"

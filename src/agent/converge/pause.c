@@ -10,6 +10,7 @@
 
 #include "agent/converge/converge_inner.h"
 #include "agent/converge/remedies.h"
+#include "agent/record.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "schema/action.h"

@@ -2,6 +2,7 @@
 #include "agent/converge/peer_status.h"
 
 #include "agent/ledger/quorum.h"
+#include "agent/watch.h"
 #include "base/mem.h"
 #include "gossip/bindings.h"
 #include "schema/err_value.h"

@@ -17,8 +17,11 @@
 #include "agent/converge/vale.h"
 #include "agent/frames.h"
 #include "agent/members.h"
+#include "agent/vale_driver.h"
 #include "base/mem.h"
 #include "intent/vale.h"
+#include "vale/config.h"
+#include "vale/layout.h"
 
 enum {
     PROBE_EACH_MS = 500,

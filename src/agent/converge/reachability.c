@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/self.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "netcfg/validate/validate_far.h"

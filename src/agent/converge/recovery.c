@@ -10,6 +10,7 @@
 #include "agent/converge/kept.h"
 #include "agent/converge/remedies.h"
 #include "agent/members.h"
+#include "agent/record.h"
 #include "agent/stream.h"
 #include "schema/action.h"
 #include "schema/err_value.h"

@@ -6,6 +6,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/record.h"
+#include "agent/watch.h"
 
 static const char PREFIX[] = "repair/";
 

@@ -5,6 +5,7 @@
 
 #include "agent/converge/loss.h"
 #include "agent/converge/path_mtu.h"
+#include "agent/echo.h"
 #include "agent/hello.h"
 #include "agent/state.h"
 

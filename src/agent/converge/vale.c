@@ -10,6 +10,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/repair_log.h"
 #include "agent/converge/vale_wanted.h"
+#include "agent/vale_driver.h"
 #include "base/mem.h"
 #include "intent/vale.h"
 #include "intent/words.h"

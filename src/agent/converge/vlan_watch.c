@@ -11,6 +11,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/health.h"
 #include "agent/converge/vlan_peers.h"
+#include "agent/frames.h"
 #include "agent/members.h"
 #include "agent/state.h"
 #include "base/mem.h"

@@ -11,6 +11,7 @@
 #include "agent/converge/vni_reuse_inner.h"
 #include "agent/members.h"
 #include "agent/peers/call.h"
+#include "agent/record.h"
 #include "agent/reply.h"
 #include "base/mem.h"
 #include "gossip/fact_relay.h"
@@ -210,11 +211,6 @@ static void publish_when_due(struct agent *a)
             agent_now(a) +
                 (is_large(a) && report.cleared == x->published.cleared ? LAZY_MS : SOON_MS));
     x->urgent = false;
-}
-
-struct value *vni_reuse_fact(const struct agent *a)
-{
-    return a->vni_reuse->announced ? vni_report_to_value(&a->vni_reuse->published) : value_map();
 }
 
 /* --- members that publish no report ----------------------------------------------------------- */

@@ -21,8 +21,6 @@ void vni_reuse_put_first(struct store_batch *b);
 void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *c);
 /* A change is durable here. */
 void vni_reuse_change(struct agent *a, const struct change *c);
-/* This node's report, for its fact. */
-struct value *vni_reuse_fact(const struct agent *a);
 /* Whether a release up to this slot is overdue: compaction would lose it. */
 bool vni_reuse_needs_slot(const struct agent *a, uint64_t slot);
 
@@ -40,5 +38,7 @@ struct value *vni_reuse_value(const struct agent *a);
 void vni_reuse_checks(const struct agent *a, struct checks *l);
 /* Tunnels no longer wait for a restored node to catch up. Returns whether they did. */
 bool vni_reuse_accept_restore(struct agent *a);
+/* This node's report, for its published status. */
+struct value *vni_reuse_fact(const struct agent *a);
 
 #endif

@@ -6,6 +6,7 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/remedies.h"
 #include "agent/converge/vni_reuse_inner.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/words.h"
@@ -259,4 +260,9 @@ bool vni_reuse_needs_slot(const struct agent *a, uint64_t slot)
                 overdue_from(a, x->vni, &lagging, &w, NULL);
     free(lagging.v);
     return w.first != NULL;
+}
+
+struct value *vni_reuse_fact(const struct agent *a)
+{
+    return a->vni_reuse->announced ? vni_report_to_value(&a->vni_reuse->published) : value_map();
 }

@@ -8,6 +8,7 @@
 #include "agent/edit_lease/holder.h"
 #include "agent/ledger/quorum.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "schema/action.h"

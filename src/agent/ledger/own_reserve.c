@@ -6,6 +6,7 @@
 
 #include "agent/change_log.h"
 #include "agent/ledger/voter_incarnation.h"
+#include "agent/record.h"
 #include "agent/stream.h"
 #include "base/mem.h"
 

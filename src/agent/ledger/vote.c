@@ -4,6 +4,7 @@
 #include "agent/ledger/queue.h"
 #include "agent/ledger/vote_inner.h"
 #include "agent/peers/protocol.h"
+#include "agent/record.h"
 #include "base/mem.h"
 #include "base/point.h"
 #include "gossip/bytes.h"

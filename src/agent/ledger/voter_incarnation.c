@@ -5,6 +5,7 @@
 #include "agent/ledger/voter_incarnation.h"
 
 #include "agent/change_log.h"
+#include "agent/record.h"
 #include "base/be64.h"
 #include "base/mem.h"
 

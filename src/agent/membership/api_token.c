@@ -10,6 +10,7 @@
 #include "agent/changes/clock.h"
 #include "agent/changes/job.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "schema/action.h"

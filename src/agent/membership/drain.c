@@ -9,6 +9,7 @@
 #include "agent/maintenance.h"
 #include "agent/membership/node.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 
 struct drain_job {

@@ -12,6 +12,7 @@
 #include "agent/converge/vni_reuse.h"
 #include "agent/membership/init.h"
 #include "agent/membership/node.h"
+#include "agent/record.h"
 #include "base/crypto.h"
 #include "base/mem.h"
 #include "gossip/join.h"

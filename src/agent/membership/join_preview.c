@@ -157,7 +157,8 @@ static struct value *plan_value(const struct agent *a, const struct preview *p)
     value_set_text(v, "plan", hex_encode(p->offer->root, 2, id));
     value_set(v, "docs", docs_value(p->draft.after));
     struct value *node = value_add(nodes, node_value(p));
-    value_set(node, "risks", risks_of_joining(a, &p->draft, p->node, &p->plan, &p->actual));
+    value_set(node, "risks",
+        risks_of_joining(a, p->draft.after, &p->draft.warnings, p->node, &p->plan, &p->actual));
     value_set(v, "risks", risks_gather(nodes));
     value_set(v, "nodes", nodes);
     value_set(v, "warnings", warnings_value(p));

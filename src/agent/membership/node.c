@@ -14,6 +14,7 @@
 #include "agent/changes/offline_nodes.h"
 #include "agent/members.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 #include "gossip/join.h"
 #include "intent/conflict.h"

@@ -18,6 +18,7 @@
 #include "agent/members.h"
 #include "agent/membership/self_edits.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "agent/token_table.h"
 #include "base/mem.h"
 #include "gossip/join.h"

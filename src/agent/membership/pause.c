@@ -9,6 +9,7 @@
 #include "agent/members.h"
 #include "agent/membership/node.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 
 struct pause_job { /* what is asked for, until its turn comes */

@@ -10,6 +10,7 @@
 #include "agent/ledger/quorum.h"
 #include "agent/membership/self_edits.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/assign.h"

@@ -11,6 +11,7 @@
 #include "agent/converge/kept.h"
 #include "agent/ledger/quorum.h"
 #include "agent/members.h"
+#include "agent/record.h"
 #include "agent/snapshot.h"
 #include "agent/state.h"
 

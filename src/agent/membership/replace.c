@@ -16,6 +16,7 @@
 #include "agent/members.h"
 #include "agent/membership/node.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 #include "intent/ends.h"
 #include "intent/node_rename.h"

@@ -9,6 +9,7 @@
 #include "agent/ledger/own_reserve.h"
 #include "agent/ledger/quorum.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/yield.h"

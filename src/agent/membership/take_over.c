@@ -19,6 +19,7 @@
 #include "agent/converge/root_helper.h"
 #include "agent/converge/vni_reuse.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "agent/state.h"
 #include "intent/ifname.h"
 #include "netcfg/host/maker.h"

@@ -8,12 +8,15 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/management.h"
 #include "agent/converge/vale.h"
+#include "agent/vale_driver.h"
 #include "base/yield.h"
 #include "intent/vale.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/state/tunnels.h"
+#include "vale/config.h"
+#include "vale/layout.h"
 
 static const struct netstate *links_of(const struct agent *a)
 {

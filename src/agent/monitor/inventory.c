@@ -9,6 +9,7 @@
 #include "agent/peers/survey.h"
 #include "agent/query/objects.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 
 enum { USERS_MAX = 12 /* named of one NIC */, ROWS_MAX = 20000, DRIFT_ROWS_MAX = 100 };

@@ -27,6 +27,7 @@
 #include "agent/query/objects.h"
 #include "agent/query/port_drops.h"
 #include "agent/query/vale_live.h"
+#include "agent/self.h"
 #include "agent/switch_load.h"
 #include "api/http_site.h"
 #include "base/mem.h"

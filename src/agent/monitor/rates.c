@@ -13,6 +13,7 @@
 #include "agent/monitor/selector.h"
 #include "agent/peers/survey.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 
 enum {

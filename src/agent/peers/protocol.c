@@ -10,6 +10,7 @@
 #include "agent/ledger/quorum.h"
 #include "agent/ledger/voter_incarnation.h"
 #include "agent/members.h"
+#include "agent/record.h"
 #include "agent/share.h"
 #include "agent/snapshot.h"
 #include "agent/state.h"

@@ -8,6 +8,7 @@
 #include "agent/members.h"
 #include "agent/peers/call.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/mem.h"
 

@@ -22,6 +22,7 @@
 #include "agent/query/objects.h"
 #include "agent/query/same_switches.h"
 #include "agent/query/tuning.h"
+#include "agent/self.h"
 #include "agent/share.h"
 #include "agent/stream.h"
 #include "agent/switch_load.h"

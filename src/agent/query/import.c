@@ -6,6 +6,7 @@
 #include "agent/converge/kept.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
+#include "agent/self.h"
 #include "agent/state.h"
 
 int agent_import(

@@ -13,6 +13,7 @@
 #include "agent/peers/survey.h"
 #include "agent/query/objects.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 #include "intent/ends.h"
 #include "netcfg/state/altname.h"

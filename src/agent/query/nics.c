@@ -7,6 +7,7 @@
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
 #include "agent/query/tuning.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"

@@ -21,6 +21,7 @@
 #include "agent/query/object_page.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/yield.h"
 #include "intent/encapsulation.h"

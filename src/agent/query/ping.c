@@ -6,6 +6,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/reachability.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 
 struct request {

@@ -19,6 +19,7 @@
 #include "agent/members.h"
 #include "agent/query/causes.h"
 #include "agent/query/objects.h"
+#include "agent/self.h"
 #include "agent/share.h"
 #include "api/method.h"
 #include "base/mem.h"

@@ -15,6 +15,7 @@
 #include "agent/query/macs.h"
 #include "agent/query/topology_graph.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "base/mem.h"
 #include "netcfg/host/management.h"
 

@@ -18,6 +18,7 @@
 #include "agent/query/way.h"
 #include "agent/query/why_causes.h"
 #include "agent/reply.h"
+#include "agent/self.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/router_exit.h"

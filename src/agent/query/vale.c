@@ -11,11 +11,14 @@
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
 #include "agent/reply.h"
+#include "agent/self.h"
+#include "agent/vale_driver.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/vale.h"
 #include "schema/action.h"
+#include "vale/config.h"
 
 struct inquiry {
     enum agent_vale_question question;

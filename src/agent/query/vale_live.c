@@ -5,9 +5,12 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/vale.h"
+#include "agent/vale_driver.h"
 #include "base/mem.h"
 #include "intent/vale.h"
+#include "vale/config.h"
 #include "vale/control_unix.h"
+#include "vale/layout.h"
 
 void vale_traffic_add(struct value *sum, const struct value *from)
 {

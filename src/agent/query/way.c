@@ -9,12 +9,15 @@
 #include "agent/converge/encryption.h"
 #include "agent/converge/gateway.h"
 #include "agent/converge/presence.h"
+#include "agent/probe.h"
 #include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
+#include "agent/vale_driver.h"
 #include "base/mem.h"
 #include "intent/addresses.h"
 #include "intent/vale.h"
 #include "netcfg/state/tunnels.h"
+#include "schema/object.h"
 
 static void way_target_read(const struct value *params, struct way_target *ret)
 {

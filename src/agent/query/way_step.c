@@ -16,6 +16,7 @@
 #include "intent/words.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
+#include "vale/config.h"
 
 void way_open(struct way *w)
 {

@@ -3,9 +3,17 @@
 #ifndef KAR_TEST_COMPONENT_WORLD_H
 #define KAR_TEST_COMPONENT_WORLD_H
 
+#include "agent/echo.h"
+#include "agent/frames.h"
+#include "agent/guest_probe.h"
 #include "agent/guest_service_wire.h"
+#include "agent/hello.h"
+#include "agent/learning_wire.h"
+#include "agent/probe.h"
 #include "agent/state.h"
+#include "agent/vale_driver.h"
 #include "agent_cluster.h"
+#include "vale/layout.h"
 
 enum { SUBJECT = 1, PINGS_MAX = 256 };
 

@@ -7,6 +7,7 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/rollback.h"
 #include "agent/members.h"
+#include "agent/probe.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
 #include "intent/encryption.h"

@@ -3,6 +3,8 @@
 #include "agent/converge/object_state.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/tunnel.h"
+#include "agent/echo.h"
+#include "agent/hello.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
 #include "netcfg/host/nic.h"

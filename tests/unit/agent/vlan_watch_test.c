@@ -1,8 +1,10 @@
 /* VLAN beacons: who is reported, who is not, and how many frames that takes. */
 #include "agent/converge/converge.h"
 #include "agent/converge/object_state.h"
+#include "agent/frames.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
+#include "netcfg/state/netstate.h"
 
 enum { QUEUE_MAX = 4096, SETTLES_MS = 15000, LONG_MS = 45000 };
 
