@@ -69,12 +69,12 @@ static int64_t median(int64_t *v, size_t n)
 
 /* --- what is wanted -------------------------------------------------------- */
 
-static void mark(struct netlink *l, unsigned n, const char *role)
+static void mark(struct netif *l, unsigned n, const char *role)
 {
     object_id id = {{0x0b, (uint8_t)n, (uint8_t)(n >> 8)}};
     char alias[ALIAS_MAX + 1];
     snprintf(alias, sizeof(alias), "kar:0b0b0b0b:overlay/br%u", n);
-    netlink_mark(l, &id, role, alias);
+    netif_mark(l, &id, role, alias);
 }
 
 static void wanted(unsigned pairs, struct netstate *ret)
@@ -84,30 +84,30 @@ static void wanted(unsigned pairs, struct netstate *ret)
     ip_parse("192.0.2.1", &local);
     for (unsigned i = 0; i < pairs; i++) {
         snprintf(name, sizeof(name), "br%u", i);
-        struct netlink *br = netstate_add_link(ret, name, LINK_BRIDGE);
+        struct netif *br = netstate_add_link(ret, name, LINK_BRIDGE);
         struct mac mac = {{2, 0x0b, 0, (uint8_t)(i >> 8), (uint8_t)i, 1}};
         mark(br, i, "sw");
-        netlink_set_mac(br, &mac);
-        netlink_set_uint(br, NA_BR_AGEING, 30000);
-        netlink_set_uint(br, NA_BR_STP, 0);
-        netlink_set_uint(br, NA_BR_PRIORITY, 32768);
-        netlink_set_uint(br, NA_ADDRGENMODE, 1);
-        netlink_set_uint(br, NA_UP, 1);
+        netif_set_mac(br, &mac);
+        netif_set_uint(br, NA_BR_AGEING, 30000);
+        netif_set_uint(br, NA_BR_STP, 0);
+        netif_set_uint(br, NA_BR_PRIORITY, 32768);
+        netif_set_uint(br, NA_ADDRGENMODE, 1);
+        netif_set_uint(br, NA_UP, 1);
         snprintf(name, sizeof(name), "vx%u", i);
-        struct netlink *vx = netstate_add_link(ret, name, LINK_VXLAN);
+        struct netif *vx = netstate_add_link(ret, name, LINK_VXLAN);
         mac.b[5] = 2;
         mark(vx, i, "");
-        netlink_set_mac(vx, &mac);
-        netlink_set_uint(vx, NA_MTU, 1450);
-        netlink_set_uint(vx, NA_VX_ID, 4096 + i);
-        netlink_set_ip(vx, NA_VX_LOCAL, &local);
-        netlink_set_uint(vx, NA_VX_PORT, 4789);
-        netlink_set_uint(vx, NA_VX_LEARNING, 1);
-        netlink_set_uint(vx, NA_VX_AGEING, 300);
-        netlink_set_uint(vx, NA_ADDRGENMODE, 1);
-        netlink_set_uint(vx, NA_UP, 1);
+        netif_set_mac(vx, &mac);
+        netif_set_uint(vx, NA_MTU, 1450);
+        netif_set_uint(vx, NA_VX_ID, 4096 + i);
+        netif_set_ip(vx, NA_VX_LOCAL, &local);
+        netif_set_uint(vx, NA_VX_PORT, 4789);
+        netif_set_uint(vx, NA_VX_LEARNING, 1);
+        netif_set_uint(vx, NA_VX_AGEING, 300);
+        netif_set_uint(vx, NA_ADDRGENMODE, 1);
+        netif_set_uint(vx, NA_UP, 1);
         snprintf(name, sizeof(name), "br%u", i);
-        netlink_set_name(vx, NA_MASTER, name);
+        netif_set_name(vx, NA_MASTER, name);
     }
     netstate_sort(ret);
 }
@@ -116,7 +116,7 @@ static void wanted(unsigned pairs, struct netstate *ret)
 static void write_batch(FILE *f, const struct netstate *s)
 {
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         char mac[MAC_TEXT], altname[ALTNAME_MAX + 1];
         mac_format(&l->attr[NA_MAC].mac, mac);
         netmark_altname(&l->owner, l->role, altname);
@@ -132,7 +132,7 @@ static void write_batch(FILE *f, const struct netstate *s)
                 l->name, mac, (unsigned)l->attr[NA_VX_ID].u);
         fprintf(f, "link property add dev %s altname %s\n", l->name, altname);
         fprintf(f, "link set dev %s alias %s addrgenmode none", l->name, l->alias);
-        if (netlink_has(l, NA_MASTER))
+        if (netif_has(l, NA_MASTER))
             fprintf(f, " master %s", l->attr[NA_MASTER].s);
         fprintf(f, "\nlink set dev %s up\n", l->name);
     }
@@ -397,18 +397,18 @@ static bool row(const char *what, int64_t us, const char *target, bool met)
 static struct netstate trunk(bool vlans)
 {
     struct netstate s = {0};
-    struct netlink *lan = netstate_add_link(&s, "lan", LINK_BRIDGE);
+    struct netif *lan = netstate_add_link(&s, "lan", LINK_BRIDGE);
     mark(lan, 1, "");
-    netlink_set_uint(lan, NA_BR_VLAN_FILTERING, 1);
-    netlink_set_uint(lan, NA_BR_VLAN_DEFAULT_PVID, 0);
-    netlink_set_uint(lan, NA_UP, 1);
+    netif_set_uint(lan, NA_BR_VLAN_FILTERING, 1);
+    netif_set_uint(lan, NA_BR_VLAN_DEFAULT_PVID, 0);
+    netif_set_uint(lan, NA_UP, 1);
     struct netvlan own = {
         .link = "lan", .vid = 1, .pvid = true, .untagged = true, .self = true, .owner = lan->owner};
     VEC_PUSH(&s.vlans, own);
-    struct netlink *t1 = netstate_add_link(&s, "t1", LINK_TAP);
+    struct netif *t1 = netstate_add_link(&s, "t1", LINK_TAP);
     mark(t1, 2, "");
-    netlink_set_name(t1, NA_MASTER, "lan");
-    netlink_set_uint(t1, NA_UP, 1);
+    netif_set_name(t1, NA_MASTER, "lan");
+    netif_set_uint(t1, NA_UP, 1);
     for (unsigned vid = 2; vlans && vid <= 4094; vid++) {
         struct netvlan v = {.link = "t1", .vid = (uint16_t)vid, .owner = t1->owner};
         VEC_PUSH(&s.vlans, v);

@@ -32,10 +32,10 @@
     X(repair_log, struct repair_log) \
     X(nic_watch, void) \
     X(object_states, void) \
-    X(firewall, struct firewall_watch) \
+    X(host_firewall, struct host_firewall) \
     X(boot, struct boot) \
     X(deferral, void) \
-    X(guard, struct guard) \
+    X(lockout, struct lockout) \
     X(vale, struct agent_vale) \
     X(guest_service, struct guest_service) \
     X(helper, struct root_helper) \

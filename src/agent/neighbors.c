@@ -47,7 +47,7 @@ static struct port *port_find(const struct neighbors *l, uint32_t link)
 }
 
 /* Takes over what was heard on the link. Returns whether the link was known. */
-static bool port_add(struct neighbors *l, const struct netlink *link, struct neighbors *before)
+static bool port_add(struct neighbors *l, const struct netif *link, struct neighbors *before)
 {
     struct port *was = port_find(before, link->index), p = {.link = link->index};
     if (was && (link->carrier || !was->carrier)) {
@@ -60,7 +60,7 @@ static bool port_add(struct neighbors *l, const struct netlink *link, struct nei
 }
 
 /* Frames of a member pass through its bond. */
-static bool has_neighbors(const struct netlink *l)
+static bool has_neighbors(const struct netif *l)
 {
     return nic_is(l) || l->kind == LINK_BOND;
 }
@@ -68,7 +68,7 @@ static bool has_neighbors(const struct netlink *l)
 static bool has_lost_carrier(const struct neighbors *l, const struct netstate *actual)
 {
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *link = &actual->links.v[i];
+        const struct netif *link = &actual->links.v[i];
         if (link->carrier || !has_neighbors(link))
             continue;
         const struct port *p = port_find(l, link->index);
@@ -91,7 +91,7 @@ void neighbors_kernel(struct agent *a, const struct netstate *actual)
     /* Veths last: containers may have thousands. */
     for (int veths = 0; veths <= 1; veths++) {
         for (size_t i = 0; i < actual->links.n && now.n < LLDP_LINKS_MAX; i++) {
-            const struct netlink *l = &actual->links.v[i];
+            const struct netif *l = &actual->links.v[i];
             if ((l->kind == LINK_VETH) != veths || !has_neighbors(l))
                 continue;
             links[now.n] = (struct lldp_link){l->index, l->kind == LINK_OTHER};

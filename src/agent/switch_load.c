@@ -35,12 +35,12 @@ static void check_macs(const struct agent *a, const struct netstate *s, struct c
 {
     size_t bridges = 0, before = l->n;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *b = &s->links.v[i];
+        const struct netif *b = &s->links.v[i];
         if (!b->ours || b->kind != LINK_BRIDGE)
             continue;
         bridges++;
         int64_t used = b->macs_learned; /* -1: unknown */
-        int64_t max = netlink_has(b, NA_BR_FDB_MAX_LEARNED)
+        int64_t max = netif_has(b, NA_BR_FDB_MAX_LEARNED)
                           ? (int64_t)b->attr[NA_BR_FDB_MAX_LEARNED].u
                           : 0;
         if (max ? used * 100 >= max * FULL_PERCENT : used >= MACS_WARN)

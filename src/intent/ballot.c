@@ -133,10 +133,10 @@ static bool owns(const struct ballot *b, unsigned place, const struct ballot_mes
 static bool is_in_reach(struct ballot *b, unsigned from, uint64_t round)
 {
     uint64_t promised = b->acceptor_state.promised;
-    bool incremental = from == b->self || round <= promised ||
-                       (round - promised) / BALLOT_ROUND_STEP <= b->peer[from].leaps;
-    b->peer[from].leaps = incremental ? 0 : b->peer[from].leaps + 1;
-    return incremental;
+    bool is_near = from == b->self || round <= promised ||
+                   (round - promised) / BALLOT_ROUND_STEP <= b->peer[from].leaps;
+    b->peer[from].leaps = is_near ? 0 : b->peer[from].leaps + 1;
+    return is_near;
 }
 
 static bool has_voted_in(const struct acceptor_state *p, uint64_t round)

@@ -264,11 +264,11 @@ static size_t of_interfaces(const struct config *c, const struct netstate *actua
 {
     for (size_t i = 0; i < 2 * actual->addrs.n && n < NETWORK_ADDRESSES_MAX; i++) {
         const struct netaddr *x = &actual->addrs.v[i % actual->addrs.n];
-        const struct netlink *l = netstate_link(actual, x->link);
+        const struct netif *l = netstate_link(actual, x->link);
         uint16_t port = port_of_any(c, x->prefix.ip.family);
         bool first = l && (!l->ours || l->kind == LINK_VLAN);
         if (!l || first != (i < actual->addrs.n) || l->loopback || !l->carrier ||
-            netlink_uint(l, NA_UP) == 0 || ip_is_link_local(&x->prefix.ip) || port == 0 ||
+            netif_uint(l, NA_UP) == 0 || ip_is_link_local(&x->prefix.ip) || port == 0 ||
             netstate_in_vrf(actual, l->name))
             continue;
         ret[n] = (struct network_address){.at = {x->prefix.ip, port}};

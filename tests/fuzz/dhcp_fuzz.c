@@ -36,7 +36,7 @@ static void try_files(const char *text)
             DHCP_FILE_DHCPCD_DUID},
         {DHCP_FILE_DHCLIENT, DHCP_FILE_DHCLIENT_CONF},
     };
-    const struct netlink link = {.name = "eth1", .index = 2};
+    const struct netif link = {.name = "eth1", .index = 2};
     const struct ip address = {4, {192, 0, 2, 11}};
     for (size_t i = 0; i < ARRAY_LEN(clients); i++) {
         struct host_files files = {0};

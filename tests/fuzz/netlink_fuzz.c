@@ -19,8 +19,8 @@
 static void check_links(const struct netstate *s)
 {
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
-        FUZZ_CHECK(i == 0 || netlink_cmp(&s->links.v[i - 1], l) <= 0);
+        const struct netif *l = &s->links.v[i];
+        FUZZ_CHECK(i == 0 || netif_cmp(&s->links.v[i - 1], l) <= 0);
         FUZZ_CHECK(l->name[0] != '\0' && strnlen(l->name, IFNAME_BYTES) < IFNAME_BYTES);
         FUZZ_CHECK(l->index != 0 && l->kind < LINK_KINDS);
         FUZZ_CHECK(strnlen(l->alias, sizeof(l->alias)) < sizeof(l->alias));
@@ -29,7 +29,7 @@ static void check_links(const struct netstate *s)
         FUZZ_CHECK(l->set >> NA_COUNT == 0);
         for (enum netattr a = 0; a < NA_COUNT; a++) {
             char text[NETATTR_TEXT];
-            if (netlink_has(l, a))
+            if (netif_has(l, a))
                 FUZZ_CHECK(strlen(netattr_format(a, &l->attr[a], text)) < NETATTR_TEXT);
         }
     }

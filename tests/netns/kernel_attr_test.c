@@ -152,35 +152,35 @@ static const enum kernel_feature kind_needs[LINK_KINDS] = {
 static struct kop creation(const struct attr_case *c, const char *value)
 {
     struct kop op = link_op(KOP_LINK_CREATE, "t0", c->kind, 1);
-    netlink_set_uint(op.link, NA_UP, 1);
+    netif_set_uint(op.link, NA_UP, 1);
     switch (c->kind) {
     case LINK_VLAN:
-        netlink_set_name(op.link, NA_PARENT, "p0");
-        netlink_set_uint(op.link, NA_VLAN_ID, 7);
+        netif_set_name(op.link, NA_PARENT, "p0");
+        netif_set_uint(op.link, NA_VLAN_ID, 7);
         break;
     case LINK_VXLAN:
-        netlink_set_uint(op.link, NA_VX_ID, 4711);
-        netlink_set_uint(op.link, NA_VX_PORT, 4789);
+        netif_set_uint(op.link, NA_VX_ID, 4711);
+        netif_set_uint(op.link, NA_VX_PORT, 4789);
         if (c->attr == NA_VX_REMOTE)
-            netlink_set_name(op.link, NA_PARENT, "p0");
+            netif_set_name(op.link, NA_PARENT, "p0");
         break;
     case LINK_GENEVE:
     case LINK_GRETAP:
-        netlink_set_uint(op.link, NA_VX_ID, 4711);
+        netif_set_uint(op.link, NA_VX_ID, 4711);
         attr_from_text(op.link, NA_VX_REMOTE, "192.0.2.7");
         break;
     case LINK_VETH:
-        netlink_set_name(op.link, NA_VETH_PEER, "far");
+        netif_set_name(op.link, NA_VETH_PEER, "far");
         break;
     case LINK_BOND:
         /* active-backup has an ARP monitor, 802.3ad speaks LACP */
-        netlink_set_uint(op.link, NA_BOND_MODE, c->attr >= NA_BOND_ARP_INTERVAL ? 1 : 4);
+        netif_set_uint(op.link, NA_BOND_MODE, c->attr >= NA_BOND_ARP_INTERVAL ? 1 : 4);
         break;
     default:
         break;
     }
     if (netattrs[c->attr].place == AT_PORT)
-        netlink_set_name(op.link, NA_MASTER, "br0");
+        netif_set_name(op.link, NA_MASTER, "br0");
     attr_from_text(op.link, c->attr, value);
     return op;
 }
@@ -188,11 +188,11 @@ static struct kop creation(const struct attr_case *c, const char *value)
 static void expect_attr(
     struct lab *l, const struct attr_case *c, const char *value, const char *ip_value)
 {
-    struct netlink wanted = {0};
+    struct netif wanted = {0};
     char have[NETATTR_TEXT], want[NETATTR_TEXT];
     attr_from_text(&wanted, c->attr, value);
-    const struct netlink *t = seen(l, "t0");
-    assert_true(netlink_has(t, c->attr));
+    const struct netif *t = seen(l, "t0");
+    assert_true(netif_has(t, c->attr));
     netattr_format(c->attr, &t->attr[c->attr], have);
     netattr_format(c->attr, &wanted.attr[c->attr], want);
     if (!netattr_equal(c->attr, &t->attr[c->attr], &wanted.attr[c->attr]))
@@ -263,22 +263,22 @@ static void ipv6_settings_follow_the_mtu(void **state)
     for (size_t i = 0; i < ARRAY_LEN(mtus); i++) {
         struct kop op = link_op(i == 0 ? KOP_LINK_CREATE : KOP_LINK_SET, "t0", LINK_BRIDGE, 1);
         attr_from_text(op.link, NA_MTU, mtus[i]);
-        netlink_set_uint(op.link, NA_ADDRGENMODE, 1);
-        netlink_set_uint(op.link, NA_UP, 1);
-        struct netlink wanted = *op.link;
+        netif_set_uint(op.link, NA_ADDRGENMODE, 1);
+        netif_set_uint(op.link, NA_UP, 1);
+        struct netif wanted = *op.link;
         done(l, op);
         bool small = strtoul(mtus[i], NULL, 10) < (unsigned long)IPV6_MTU_MIN;
-        const struct netlink *t = seen(l, "t0");
-        assert_int_equal(netlink_has(t, NA_ADDRGENMODE), !small);
+        const struct netif *t = seen(l, "t0");
+        assert_int_equal(netif_has(t, NA_ADDRGENMODE), !small);
         assert_string_equal(ask(path, command), small ? "" : "none");
-        assert_int_equal(netlink_diff(&wanted, t), 0);
+        assert_int_equal(netif_diff(&wanted, t), 0);
         expect_cache_true(l);
     }
     sh("ip link set t0 mtu 1200");
-    assert_false(netlink_has(seen(l, "t0"), NA_ADDRGENMODE));
+    assert_false(netif_has(seen(l, "t0"), NA_ADDRGENMODE));
     expect_cache_true(l);
     sh("ip link set t0 mtu 1500");
-    assert_true(netlink_has(seen(l, "t0"), NA_ADDRGENMODE));
+    assert_true(netif_has(seen(l, "t0"), NA_ADDRGENMODE));
     expect_cache_true(l);
 }
 
@@ -287,17 +287,17 @@ static void a_tunnel_changes_its_mtu_with_the_rest(void **state)
 {
     struct lab *l = *state;
     struct kop op = link_op(KOP_LINK_CREATE, "vx0", LINK_VXLAN, 1);
-    netlink_set_uint(op.link, NA_VX_ID, 77);
+    netif_set_uint(op.link, NA_VX_ID, 77);
     done(l, op);
     op = link_op(KOP_LINK_SET, "vx0", LINK_VXLAN, 1);
-    netlink_set_uint(op.link, NA_MTU, 1350);
-    netlink_set_uint(op.link, NA_VX_TTL, 9);
-    netlink_set_uint(op.link, NA_VX_LEARNING, 0);
+    netif_set_uint(op.link, NA_MTU, 1350);
+    netif_set_uint(op.link, NA_VX_TTL, 9);
+    netif_set_uint(op.link, NA_VX_LEARNING, 0);
     done(l, op);
-    const struct netlink *vx0 = seen(l, "vx0");
-    assert_int_equal(netlink_uint(vx0, NA_MTU), 1350);
-    assert_int_equal(netlink_uint(vx0, NA_VX_TTL), 9);
-    assert_int_equal(netlink_uint(vx0, NA_VX_LEARNING), 0);
+    const struct netif *vx0 = seen(l, "vx0");
+    assert_int_equal(netif_uint(vx0, NA_MTU), 1350);
+    assert_int_equal(netif_uint(vx0, NA_VX_TTL), 9);
+    assert_int_equal(netif_uint(vx0, NA_VX_LEARNING), 0);
     expect_cache_true(l);
 }
 

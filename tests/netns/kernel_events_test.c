@@ -63,9 +63,9 @@ static void meddling_is_seen(void **state)
     };
     done(l, bridge_op("lan", 1));
     struct kop v0 = link_op(KOP_LINK_CREATE, "v0", LINK_VETH, 2);
-    netlink_set_name(v0.link, NA_VETH_PEER, "v0-far");
-    netlink_set_name(v0.link, NA_MASTER, "lan");
-    netlink_set_uint(v0.link, NA_UP, 1);
+    netif_set_name(v0.link, NA_VETH_PEER, "v0-far");
+    netif_set_name(v0.link, NA_MASTER, "lan");
+    netif_set_uint(v0.link, NA_UP, 1);
     done(l, v0);
     done(l, vxlan_op("vx0", 3, 77));
     expect_cache_true(l);

@@ -154,31 +154,31 @@ object_id object_number(uint8_t n)
 
 struct kop link_op(enum kop_type type, const char *name, enum linkkind kind, uint8_t n)
 {
-    struct kop op = {.type = type, .link = MEM_NEW(struct netlink)};
+    struct kop op = {.type = type, .link = MEM_NEW(struct netif)};
     char alias[64];
     object_id owner = object_number(n);
     snprintf(op.link->name, sizeof(op.link->name), "%s", name);
     op.link->kind = kind;
     snprintf(alias, sizeof(alias), "kar:lab:switch/%s", name);
-    netlink_mark(op.link, &owner, "", alias);
+    netif_mark(op.link, &owner, "", alias);
     return op;
 }
 
 struct kop bridge_op(const char *name, uint8_t n)
 {
     struct kop op = link_op(KOP_LINK_CREATE, name, LINK_BRIDGE, n);
-    netlink_set_uint(op.link, NA_ADDRGENMODE, 1);
-    netlink_set_uint(op.link, NA_UP, 1);
+    netif_set_uint(op.link, NA_ADDRGENMODE, 1);
+    netif_set_uint(op.link, NA_UP, 1);
     return op;
 }
 
 struct kop vxlan_op(const char *name, uint8_t n, uint32_t vni)
 {
     struct kop op = link_op(KOP_LINK_CREATE, name, LINK_VXLAN, n);
-    netlink_set_uint(op.link, NA_VX_ID, vni);
-    netlink_set_uint(op.link, NA_VX_PORT, 4789);
-    netlink_set_uint(op.link, NA_ADDRGENMODE, 1);
-    netlink_set_uint(op.link, NA_UP, 1);
+    netif_set_uint(op.link, NA_VX_ID, vni);
+    netif_set_uint(op.link, NA_VX_PORT, 4789);
+    netif_set_uint(op.link, NA_ADDRGENMODE, 1);
+    netif_set_uint(op.link, NA_UP, 1);
     return op;
 }
 
@@ -217,28 +217,28 @@ struct kop route_op(
     return op;
 }
 
-void attr_from_text(struct netlink *l, enum netattr a, const char *text)
+void attr_from_text(struct netif *l, enum netattr a, const char *text)
 {
     struct ip ip;
     switch (netattrs[a].width) {
     case W_IFNAME:
-        netlink_set_name(l, a, text);
+        netif_set_name(l, a, text);
         break;
     case W_MAC:
-        netlink_set_uint(l, a, 0);
+        netif_set_uint(l, a, 0);
         assert_int_equal(mac_parse(text, &l->attr[a].mac), 0);
         break;
     case W_IP:
         assert_int_equal(ip_parse(text, &ip), 0);
-        netlink_set_ip(l, a, &ip);
+        netif_set_ip(l, a, &ip);
         break;
     case W_TARGETS:
-        netlink_set_uint(l, a, 0);
+        netif_set_uint(l, a, 0);
         if (ip_parse(text, &ip) == 0)
             assert_true(netval_add_target(&l->attr[a], &ip));
         break;
     default:
-        netlink_set_uint(l, a, strtoull(text, NULL, 0));
+        netif_set_uint(l, a, strtoull(text, NULL, 0));
     }
 }
 
@@ -289,9 +289,9 @@ const struct netstate *look(struct lab *l)
     return &l->s;
 }
 
-const struct netlink *seen(struct lab *l, const char *name)
+const struct netif *seen(struct lab *l, const char *name)
 {
-    const struct netlink *link = netstate_link(look(l), name);
+    const struct netif *link = netstate_link(look(l), name);
     if (link == NULL)
         fail_msg("there is no %s", name);
     return link;
@@ -300,14 +300,14 @@ const struct netlink *seen(struct lab *l, const char *name)
 static void print_difference(const struct netstate *a, const struct netstate *b)
 {
     for (size_t i = 0; i < a->links.n && i < b->links.n; i++) {
-        const struct netlink *x = &a->links.v[i], *y = &b->links.v[i];
-        if (netlink_same(x, y))
+        const struct netif *x = &a->links.v[i], *y = &b->links.v[i];
+        if (netif_same(x, y))
             continue;
         print_error("first difference: %s, %s: set %llx, %llx\n", x->name, y->name,
             (unsigned long long)x->set, (unsigned long long)y->set);
         for (enum netattr n = 0; n < NA_COUNT; n++) {
             char t[NETATTR_TEXT], u[NETATTR_TEXT];
-            if (netlink_has(x, n) && !netattr_equal(n, &x->attr[n], &y->attr[n]))
+            if (netif_has(x, n) && !netattr_equal(n, &x->attr[n], &y->attr[n]))
                 print_error("  %s: %s, %s\n", netattrs[n].name, netattr_format(n, &x->attr[n], t),
                     netattr_format(n, &y->attr[n], u));
         }

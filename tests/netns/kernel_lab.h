@@ -49,12 +49,12 @@ struct kop route_op(
     enum kop_type type, const char *dst, const char *via, const char *link, uint32_t metric);
 object_id object_number(uint8_t n);
 /* Sets an attribute from its text, by the width of its row. */
-void attr_from_text(struct netlink *l, enum netattr a, const char *text);
+void attr_from_text(struct netif *l, enum netattr a, const char *text);
 
 /* Takes the events in and looks. */
 const struct netstate *look(struct lab *l);
 /* The link as the adapter sees it now; fails the test when it is not there. */
-const struct netlink *seen(struct lab *l, const char *name);
+const struct netif *seen(struct lab *l, const char *name);
 /* What the cache says must be what a kernel asked afresh says. */
 void expect_cache_true(struct lab *l);
 /* Whether the kernel has it. Reports the section as run or skipped. */

@@ -147,15 +147,15 @@ static void our_hand(struct lab *l, struct rng *r)
     snprintf(prefix, sizeof(prefix), "10.7.%u.1/24", n);
     struct kop op = bridge_op(name, (uint8_t)n);
     unsigned what = (unsigned)rng_below(r, 6);
-    struct netlink *link = op.link;
+    struct netif *link = op.link;
     if (what == 1) {
         op.type = KOP_LINK_DELETE;
     } else if (what == 2) {
         op.type = KOP_LINK_SET;
-        netlink_set_uint(op.link, NA_MTU, 1300 + rng_below(r, 3));
+        netif_set_uint(op.link, NA_MTU, 1300 + rng_below(r, 3));
     } else if (what == 3) {
         op.type = KOP_LINK_SET;
-        netlink_set_uint(op.link, NA_UP, 0);
+        netif_set_uint(op.link, NA_UP, 0);
     } else if (what >= 4) {
         op = addr_op(what == 4 ? KOP_ADDR_ADD : KOP_ADDR_DELETE, name, prefix);
     }
@@ -189,9 +189,9 @@ static enum answer others_differ(
     kernel_select(after, w->names, w->n, true, &b);
     bool differ = !netstate_equal(&a, &b);
     for (size_t i = 0; i < b.links.n; i++) {
-        const struct netlink *was = netstate_link(&a, b.links.v[i].name);
-        if (was != NULL && netlink_uint(was, NA_UP) == 0 &&
-            netlink_uint(&b.links.v[i], NA_UP) == 0 && was->index == b.links.v[i].index)
+        const struct netif *was = netstate_link(&a, b.links.v[i].name);
+        if (was != NULL && netif_uint(was, NA_UP) == 0 && netif_uint(&b.links.v[i], NA_UP) == 0 &&
+            was->index == b.links.v[i].index)
             b.links.v[i] = *was;
     }
     bool surely = !netstate_equal(&a, &b);
@@ -286,7 +286,7 @@ static void a_look_swallows_no_event(void **state)
 
     sh("ip link set lan mtu 1400");
     assert_false(look_at(l, &lan, &s));
-    assert_int_equal(netlink_uint(&s.links.v[0], NA_MTU), 1400);
+    assert_int_equal(netif_uint(&s.links.v[0], NA_MTU), 1400);
     expect_rows(look(l), &lan, &s);
     netstate_done(&s);
     sh("ip link set lan mtu 1401");
@@ -302,10 +302,10 @@ static void a_look_swallows_no_event(void **state)
     netstate_done(&s);
 
     struct kop op = link_op(KOP_LINK_SET, "lan", LINK_BRIDGE, 1);
-    netlink_set_uint(op.link, NA_MTU, 1402);
+    netif_set_uint(op.link, NA_MTU, 1402);
     done(l, op);
     assert_false(look_at(l, &lan, &s));
-    assert_int_equal(netlink_uint(&s.links.v[0], NA_MTU), 1402);
+    assert_int_equal(netif_uint(&s.links.v[0], NA_MTU), 1402);
     netstate_done(&s);
     assert_int_equal(l->k->ops->events(l->k), 0);
 }
@@ -368,10 +368,10 @@ static void make_many(struct lab *l, char names[][IFNAME_BYTES])
                                : link_op(KOP_LINK_CREATE, names[i], LINK_TAP, 2);
         ops[i].link->owner.b[2] = (uint8_t)(i >> 8);
         ops[i].link->owner.b[3] = (uint8_t)i;
-        netlink_set_uint(ops[i].link, NA_ADDRGENMODE, 1);
-        netlink_set_uint(ops[i].link, NA_UP, 1);
+        netif_set_uint(ops[i].link, NA_ADDRGENMODE, 1);
+        netif_set_uint(ops[i].link, NA_UP, 1);
         if (i % 1000 != 0)
-            netlink_set_name(ops[i].link, NA_MASTER, bridge);
+            netif_set_name(ops[i].link, NA_MASTER, bridge);
     }
     assert_int_equal(l->k->ops->apply(l->k, ops, LINKS, results, &e), 0);
     for (int i = 0; i < LINKS; i++) {
@@ -391,15 +391,15 @@ static void change_a_port(struct lab *l, enum change change, const char *port, e
 {
     struct kop op = link_op(KOP_LINK_SET, port, LINK_TAP, 2);
     if (change == MTU)
-        netlink_set_uint(op.link, NA_MTU, 1400 + (uint64_t)way);
+        netif_set_uint(op.link, NA_MTU, 1400 + (uint64_t)way);
     if (change == LEAVE)
-        netlink_set_name(op.link, NA_MASTER, "");
+        netif_set_name(op.link, NA_MASTER, "");
     if (change == JOIN || change == CREATE)
-        netlink_set_name(op.link, NA_MASTER, "br0");
+        netif_set_name(op.link, NA_MASTER, "br0");
     if (change == CREATE || change == DELETE)
         snprintf(op.link->name, sizeof(op.link->name), "fresh");
     if (change == CREATE)
-        netlink_set_uint(op.link, NA_UP, 1);
+        netif_set_uint(op.link, NA_UP, 1);
     op.type = change == CREATE ? KOP_LINK_CREATE : change == DELETE ? KOP_LINK_DELETE : op.type;
     done(l, op);
 }
@@ -416,10 +416,10 @@ static int64_t time_after(
     else
         assert_int_equal(l->k->ops->dump(l->k, way == LIST, &s, &e), 0);
     int64_t took = now_us() - from;
-    const struct netlink *have = netstate_link(&s, port);
+    const struct netif *have = netstate_link(&s, port);
     assert_int_equal(s.links.n, (way == LOOK ? LOOKED_AT : LINKS + 1) + (change == CREATE));
-    assert_true(change != MTU || netlink_uint(have, NA_MTU) == 1400 + (uint64_t)way);
-    assert_string_equal(netlink_name(have, NA_MASTER), change == LEAVE ? "" : "br0");
+    assert_true(change != MTU || netif_uint(have, NA_MTU) == 1400 + (uint64_t)way);
+    assert_string_equal(netif_name(have, NA_MASTER), change == LEAVE ? "" : "br0");
     netstate_done(&s);
     return took;
 }

@@ -39,8 +39,8 @@ static void an_entry_is_added_repaired_and_removed(void **state)
     struct plan undo, replayed;
     done(l, bridge_op("lan", 1));
     sh("ip neigh add 10.1.0.8 lladdr 02:00:00:00:00:08 dev lan nud permanent");
-    const struct netlink *lan = seen(l, "lan");
-    netlink_mark(netstate_add_link(&want, "lan", LINK_BRIDGE), &lan->owner, "", lan->alias);
+    const struct netif *lan = seen(l, "lan");
+    netif_mark(netstate_add_link(&want, "lan", LINK_BRIDGE), &lan->owner, "", lan->alias);
     ip_parse("10.1.0.7", &entry.ip);
     want.neighs.v = &entry;
     want.neighs.n = 1;

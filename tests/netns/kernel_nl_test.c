@@ -139,13 +139,13 @@ static void vlans_of_ports(void **state)
         return;
     }
     struct kop lan = bridge_op("lan", 1);
-    netlink_set_uint(lan.link, NA_BR_VLAN_FILTERING, 1);
-    netlink_set_uint(lan.link, NA_BR_VLAN_DEFAULT_PVID, 0);
+    netif_set_uint(lan.link, NA_BR_VLAN_FILTERING, 1);
+    netif_set_uint(lan.link, NA_BR_VLAN_DEFAULT_PVID, 0);
     done(l, lan);
     struct kop v0 = link_op(KOP_LINK_CREATE, "v0", LINK_VETH, 2);
-    netlink_set_name(v0.link, NA_VETH_PEER, "v0-far");
-    netlink_set_name(v0.link, NA_MASTER, "lan");
-    netlink_set_uint(v0.link, NA_UP, 1);
+    netif_set_name(v0.link, NA_VETH_PEER, "v0-far");
+    netif_set_name(v0.link, NA_MASTER, "lan");
+    netif_set_uint(v0.link, NA_UP, 1);
     done(l, v0);
     done(l, vlan_op(KOP_VLAN_ADD, "v0", 10, true, true));
     for (uint16_t vid = 30; vid < 40; vid++)
@@ -235,7 +235,7 @@ static void a_link_carries_its_mark_and_keeps_it(void **state)
     sh("ip link set lan down alias other");
     done(l, bridge_op("lan", 1));
     assert_string_equal(seen(l, "lan")->alias, "kar:lab:switch/lan");
-    assert_int_equal(netlink_uint(seen(l, "lan"), NA_UP), 1);
+    assert_int_equal(netif_uint(seen(l, "lan"), NA_UP), 1);
 
     /* Another object takes over. */
     struct kop mark = link_op(KOP_LINK_MARK, "lan", LINK_BRIDGE, 2);
@@ -305,7 +305,7 @@ static void nothing_more_is_done_to_a_foreign_interface(void **state)
     struct err e = {0};
     sh("ip link add eth9 type bridge");
     ops[2].type = KOP_LINK_SET;
-    netlink_set_uint(ops[2].link, NA_MTU, 1300);
+    netif_set_uint(ops[2].link, NA_MTU, 1300);
     assert_int_equal(l->k->ops->apply(l->k, ops, ARRAY_LEN(ops), r, &e), 0);
     for (size_t i = 0; i < ARRAY_LEN(ops); i++)
         assert_int_equal(r[i].errno_, i == 1 || i == 3 ? 0 : EEXIST);
@@ -324,12 +324,12 @@ static void nothing_half_made_stays(void **state)
     object_id two = object_number(2);
     sh("ip link add p0 type veth peer name q0");
     struct kop op = bridge_op("lan", 1);
-    netlink_set_name(op.link, NA_MASTER, "p0"); /* no bridge */
+    netif_set_name(op.link, NA_MASTER, "p0"); /* no bridge */
     assert_true(refused(l, op).text[0] != '\0');
     assert_null(netstate_link(look(l), "lan"));
 
     op = bridge_op("lan", 1);
-    netlink_set_name(op.link, NA_MASTER, "nobody");
+    netif_set_name(op.link, NA_MASTER, "nobody");
     assert_string_equal(refused(l, op).text, "there is no interface nobody");
     assert_null(netstate_link(look(l), "lan"));
 
@@ -350,7 +350,7 @@ static void names_change(void **state)
     snprintf(op.new_name, sizeof(op.new_name), "wan");
     done(l, op);
     assert_null(netstate_link(look(l), "lan"));
-    assert_int_equal(netlink_uint(seen(l, "wan"), NA_UP), 1);
+    assert_int_equal(netif_uint(seen(l, "wan"), NA_UP), 1);
     assert_string_equal(look(l)->addrs.v[l->s.addrs.n - 1].link, "wan");
     op = link_op(KOP_LINK_RENAME, "lan", LINK_BRIDGE, 1); /* done already */
     snprintf(op.new_name, sizeof(op.new_name), "wan");
@@ -367,15 +367,15 @@ static void refusals_say_why(void **state)
 {
     struct lab *l = *state;
     struct kop op = link_op(KOP_LINK_CREATE, "x0", LINK_VLAN, 1);
-    netlink_set_name(op.link, NA_PARENT, "nobody");
-    netlink_set_uint(op.link, NA_VLAN_ID, 5);
+    netif_set_name(op.link, NA_PARENT, "nobody");
+    netif_set_uint(op.link, NA_VLAN_ID, 5);
     struct kop_result r = refused(l, op);
     assert_string_equal(r.text, "there is no interface nobody");
 
     sh("ip link add p0 type veth peer name q0");
     op = link_op(KOP_LINK_CREATE, "x0", LINK_VLAN, 1);
-    netlink_set_name(op.link, NA_PARENT, "p0");
-    netlink_set_uint(op.link, NA_VLAN_ID, 5);
+    netif_set_name(op.link, NA_PARENT, "p0");
+    netif_set_uint(op.link, NA_VLAN_ID, 5);
     if (l->k->ops->features(l->k)->has[KF_VLAN]) {
         done(l, op);
     } else {
@@ -388,7 +388,7 @@ static void refusals_say_why(void **state)
 
     done(l, bridge_op("lan", 2));
     op = link_op(KOP_LINK_SET, "lan", LINK_BRIDGE, 2);
-    netlink_set_uint(op.link, NA_MTU, 70000);
+    netif_set_uint(op.link, NA_MTU, 70000);
     r = refused(l, op);
     assert_int_equal(r.code, -ERR_KERNEL);
     assert_string_equal(r.text, "mtu greater than device maximum"); /* the kernel's own words */
@@ -399,12 +399,12 @@ static void refusals_say_why(void **state)
     assert_string_equal(r.text, "A VXLAN device with the specified VNI already exists");
     assert_null(netstate_link(look(l), "vx1"));
     op = link_op(KOP_LINK_SET, "vx0", LINK_VXLAN, 3);
-    netlink_set_uint(op.link, NA_VX_ID, 78);
+    netif_set_uint(op.link, NA_VX_ID, 78);
     r = refused(l, op);
     assert_int_equal(r.code, -ERR_KERNEL); /* not "lacks": the kernel has VXLAN */
     assert_string_equal(r.text, "Cannot change VNI");
     op = link_op(KOP_LINK_SET, "nobody", LINK_BRIDGE, 3);
-    netlink_set_uint(op.link, NA_MTU, 1400);
+    netif_set_uint(op.link, NA_MTU, 1400);
     assert_string_equal(refused(l, op).text, "there is no interface nobody");
     done(l, link_op(KOP_LINK_DELETE, "nobody", LINK_BRIDGE, 3));
     expect_cache_true(l);
@@ -461,7 +461,7 @@ static void answers_find_their_operations(void **state)
         ops[2 * i + 1].link->owner.b[2] = (uint8_t)i;
         ops[2 * i + 1].link->owner.b[3] = (uint8_t)(i >> 8);
         snprintf(name, sizeof(name), "br%zu", i);
-        netlink_set_name(ops[2 * i + 1].link, NA_MASTER, i % 7 == 5 ? "nobody" : name);
+        netif_set_name(ops[2 * i + 1].link, NA_MASTER, i % 7 == 5 ? "nobody" : name);
     }
     assert_int_equal(l->k->ops->apply(l->k, ops, 2 * BATCH, results, &e), 0);
     const struct netstate *s = look(l);
@@ -498,7 +498,7 @@ static void switches_make(struct lab *l, struct kop ret_going[2 * GOING])
         snprintf(name[1], sizeof(name[1]), "tap%zu", i);
         done(l, bridge_op(name[0], (uint8_t)i));
         struct kop tap = link_op(KOP_LINK_CREATE, name[1], LINK_TAP, (uint8_t)(100 + i));
-        netlink_set_name(tap.link, NA_MASTER, name[0]);
+        netif_set_name(tap.link, NA_MASTER, name[0]);
         done(l, tap);
         ret_going[2 * i] = link_op(KOP_LINK_DELETE, name[0], LINK_BRIDGE, (uint8_t)i);
         ret_going[2 * i + 1] = link_op(KOP_LINK_DELETE, name[1], LINK_TAP, (uint8_t)(100 + i));
@@ -569,7 +569,7 @@ static void a_veth_is_a_nic_without_hardware(void **state)
 {
     struct lab *l = *state;
     sh("ip link add p0 type veth peer name q0; ip link set p0 up; ip link set q0 up");
-    const struct netlink *p0 = seen(l, "p0");
+    const struct netif *p0 = seen(l, "p0");
     struct nic n;
     nic_read(l->k, &l->s, p0, &n);
     assert_string_equal(n.driver, "veth");
@@ -577,7 +577,7 @@ static void a_veth_is_a_nic_without_hardware(void **state)
     assert_true(n.active && n.editable);
     assert_int_equal(n.speed_mbps, 10000); /* what a veth says */
     assert_string_equal(nic_duplex_text(n.duplex), "full");
-    struct netlink nobody = {.name = "nobody"};
+    struct netif nobody = {.name = "nobody"};
     nic_read(l->k, &l->s, &nobody, &n);
     assert_string_equal(n.driver, "");
 }

@@ -82,7 +82,7 @@ static void create_half(struct real *r, const struct kop *op)
 {
     struct kop_result result;
     struct kop half = *op;
-    struct netlink link = *op->link;
+    struct netif link = *op->link;
     if (link.kind == LINK_TAP)
         return;
     half.link = &link;
@@ -149,7 +149,7 @@ static const struct kernel_features *real_features(struct kernel *k)
 }
 
 static int real_hardware(
-    struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+    struct kernel *k, const struct netif *l, struct nic_hardware *ret, struct err *e)
 {
     return real_of(k)->agents->ops->hardware(real_of(k)->agents, l, ret, e);
 }
@@ -196,7 +196,7 @@ static void sysctl(const char *path, const char *value)
     close(fd);
 }
 
-static void by_hand(struct real *r, struct kop op, struct netlink *l)
+static void by_hand(struct real *r, struct kop op, struct netif *l)
 {
     struct kop_result result = {0};
     struct err e = {0};
@@ -210,17 +210,17 @@ static void by_hand(struct real *r, struct kop op, struct netlink *l)
 static void host_make(struct real *r)
 {
     sysctl("/proc/sys/net/ipv6/conf/default/accept_dad", "0");
-    struct netlink lo = {.name = "lo"};
-    netlink_set_uint(&lo, NA_UP, 1);
+    struct netif lo = {.name = "lo"};
+    netif_set_uint(&lo, NA_UP, 1);
     by_hand(r, (struct kop){.type = KOP_LINK_SET}, &lo);
     for (unsigned i = 0; i < NICS; i++) {
-        struct netlink l = {.kind = LINK_VETH}, up = {0};
+        struct netif l = {.kind = LINK_VETH}, up = {0};
         char peer[IFNAME_BYTES];
         snprintf(l.name, sizeof(l.name), "%s", nics[i]);
         snprintf(peer, sizeof(peer), "wire%u", i);
-        netlink_set_name(&l, NA_VETH_PEER, peer);
+        netif_set_name(&l, NA_VETH_PEER, peer);
         by_hand(r, (struct kop){.type = KOP_LINK_CREATE}, &l);
-        netlink_set_uint(&up, NA_UP, 1);
+        netif_set_uint(&up, NA_UP, 1);
         snprintf(up.name, sizeof(up.name), "%s", nics[i]);
         by_hand(r, (struct kop){.type = KOP_LINK_SET}, &up);
         snprintf(up.name, sizeof(up.name), "%s", peer);
@@ -325,18 +325,18 @@ static bool is_used(const struct model *m, const char *link)
 }
 
 /* What is wanted of a link, beside what the kernel's own words for it say. */
-static bool check_wanted(struct model *m, const struct link_bytes *now, const struct netlink *want)
+static bool check_wanted(struct model *m, const struct link_bytes *now, const struct netif *want)
 {
     struct link_facts is, master = {0};
-    const char *bridge = netlink_name(want, NA_MASTER);
+    const char *bridge = netif_name(want, NA_MASTER);
     if (!link_bytes_facts(now, want->name, &is) ||
         (bridge[0] != '\0' && !link_bytes_facts(now, bridge, &master)))
         return model_fail(m, "%s or its bridge is not there", want->name);
     if (want->ours && strcmp(is.alias, want->alias) != 0)
         return model_fail(m, "%s has the alias %s", want->name, is.alias);
-    if ((netlink_has(want, NA_UP) && is.up != (netlink_uint(want, NA_UP) != 0)) ||
-        (netlink_has(want, NA_MTU) && is.mtu != netlink_uint(want, NA_MTU)) ||
-        (netlink_has(want, NA_MASTER) && is.master != master.index))
+    if ((netif_has(want, NA_UP) && is.up != (netif_uint(want, NA_UP) != 0)) ||
+        (netif_has(want, NA_MTU) && is.mtu != netif_uint(want, NA_MTU)) ||
+        (netif_has(want, NA_MASTER) && is.master != master.index))
         return model_fail(m, "%s is up %d, mtu %u, in bridge %d: not as wanted", want->name, is.up,
             is.mtu, is.master);
     return true;

@@ -8,7 +8,7 @@ static struct netstate *kernel_of(struct cnode *n)
 }
 
 /* Another program does this to the kernel. */
-static void change_link(struct cnode *n, struct kop op, struct netlink l)
+static void change_link(struct cnode *n, struct kop op, struct netif l)
 {
     struct err e;
     op.link = &l;
@@ -16,29 +16,29 @@ static void change_link(struct cnode *n, struct kop op, struct netlink l)
         cluster_fail(n->c, "%s", e.what);
 }
 
-static void lower_mtu(struct cnode *n, struct netlink l)
+static void lower_mtu(struct cnode *n, struct netif l)
 {
-    netlink_set_uint(&l, NA_MTU, 1400);
+    netif_set_uint(&l, NA_MTU, 1400);
     change_link(n, (struct kop){.type = KOP_LINK_SET}, l);
 }
 
 static void lower_eth1(struct cluster *c, struct cnode *n)
 {
     (void)c;
-    lower_mtu(n, (struct netlink){.name = "eth1"});
+    lower_mtu(n, (struct netif){.name = "eth1"});
 }
 
 static void lower_eth2(struct cluster *c, struct cnode *n)
 {
     (void)c;
-    lower_mtu(n, (struct netlink){.name = "eth2"});
+    lower_mtu(n, (struct netif){.name = "eth2"});
 }
 
 static void rename_eth1(struct cluster *c, struct cnode *n)
 {
-    struct netlink down = {.name = "eth1"};
+    struct netif down = {.name = "eth1"};
     (void)c;
-    netlink_set_uint(&down, NA_UP, 0);
+    netif_set_uint(&down, NA_UP, 0);
     change_link(n, (struct kop){.type = KOP_LINK_SET}, down);
     change_link(n, (struct kop){.type = KOP_LINK_RENAME, .new_name = "enp3s0"}, down);
 }
@@ -51,7 +51,7 @@ static void give_altname(struct cluster *c, struct cnode *n)
 
 static void replace_lan(struct cluster *c, struct cnode *n)
 {
-    const struct netlink foreign = {.name = "lan", .kind = LINK_BRIDGE};
+    const struct netif foreign = {.name = "lan", .kind = LINK_BRIDGE};
     (void)c;
     change_link(n, (struct kop){.type = KOP_LINK_DELETE}, foreign);
     change_link(n, (struct kop){.type = KOP_LINK_CREATE}, foreign);

@@ -183,7 +183,7 @@ static bool check_acknowledged(struct cluster *c)
 
 /* What is programmed was granted to it once. (What was deleted elsewhere may still run here, and
  * its VNI be somebody else's, until this node hears of it.) */
-static bool check_granted(struct cnode *n, const struct netlink *l)
+static bool check_granted(struct cnode *n, const struct netif *l)
 {
     struct granted key = {.vni = l->attr[NA_VX_ID].u, .holder = l->owner};
     return n->c->provisional || map_get(&n->c->granted, &key, sizeof(key)) != NULL ||
@@ -207,10 +207,10 @@ bool check_claims(struct cluster *c)
     return good;
 }
 
-static bool check_vni(struct cluster *c, struct map *holders, const struct netlink *l)
+static bool check_vni(struct cluster *c, struct map *holders, const struct netif *l)
 {
     uint64_t vni = l->attr[NA_VX_ID].u;
-    const struct netlink *other = map_get(holders, &vni, sizeof(vni));
+    const struct netif *other = map_get(holders, &vni, sizeof(vni));
     if (other == NULL)
         map_set(holders, &vni, sizeof(vni), mem_dup(l, sizeof(*l)));
     return other == NULL || ID_EQ(&other->owner, &l->owner) ||
@@ -273,7 +273,7 @@ static bool disk_has(const struct cnode *other, const struct cnode *n, const obj
     return false;
 }
 
-static bool check_tunnel(struct cnode *n, const struct netlink *l)
+static bool check_tunnel(struct cnode *n, const struct netif *l)
 {
     const struct agent *a = n->t.agent;
     const struct object *o = intent_get(a->intent, &l->owner);

@@ -9,7 +9,7 @@
 
 struct device {
     const struct cnode *n;
-    const struct netlink *link;
+    const struct netif *link;
 };
 
 static bool sends_to(struct device from, struct device to)

@@ -142,7 +142,7 @@ static bool has_switch(struct cnode *n, const char *name)
 /* Somebody deletes the switch by hand. */
 static bool repair_one(struct cnode *n, struct cnode *liar)
 {
-    struct netlink gone = {.kind = LINK_BRIDGE};
+    struct netif gone = {.kind = LINK_BRIDGE};
     struct kop op = {.type = KOP_LINK_DELETE, .link = &gone};
     struct kop_result result;
     snprintf(gone.name, sizeof(gone.name), "go%u", n->i);

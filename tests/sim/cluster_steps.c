@@ -430,12 +430,12 @@ static void step_resume(struct cluster *c)
 }
 
 /* One of the node's tunnels whose overlay `at` knows; NULL: it has none. */
-static const struct netlink *any_tunnel(struct cluster *c, struct cnode *n, const struct cnode *at)
+static const struct netif *any_tunnel(struct cluster *c, struct cnode *n, const struct cnode *at)
 {
     const struct netstate *s = kernel_fake_state(n->t.kernel);
     size_t first = below(c, s->links.n);
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[(first + i) % s->links.n];
+        const struct netif *l = &s->links.v[(first + i) % s->links.n];
         if (l->kind == LINK_VXLAN && intent_get(at->t.agent->intent, &l->owner))
             return l;
     }
@@ -454,7 +454,7 @@ static void step_handover(struct cluster *c)
             (unsigned)below(c, 5));
         cluster_run_ms(c, 500);
     }
-    const struct netlink *l = any_tunnel(c, n, at);
+    const struct netif *l = any_tunnel(c, n, at);
     if (l == NULL)
         return;
     object_id old = l->owner;

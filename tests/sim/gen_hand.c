@@ -20,7 +20,7 @@ static uint64_t below(struct gen *g, uint64_t n)
 }
 
 /* Any of ours, NULL when there is none. */
-static const struct netlink *one_of_ours(struct gen *g, const struct netstate *s)
+static const struct netif *one_of_ours(struct gen *g, const struct netstate *s)
 {
     size_t n = 0, pick;
     for (size_t i = 0; i < s->links.n; i++)
@@ -36,7 +36,7 @@ static const struct netlink *one_of_ours(struct gen *g, const struct netstate *s
 
 static struct kop link_op(enum kop_type type, const char *name, enum linkkind kind)
 {
-    struct kop op = {.type = type, .link = MEM_NEW(struct netlink)};
+    struct kop op = {.type = type, .link = MEM_NEW(struct netif)};
     snprintf(op.link->name, sizeof(op.link->name), "%s", name);
     op.link->kind = kind;
     return op;
@@ -50,40 +50,40 @@ static void set_link(char ret[IFNAME_BYTES], const char *name)
 
 /* --- on links of ours ------------------------------------------------------ */
 
-static bool hand_set(struct gen *g, const struct netlink *l, struct kop *ret)
+static bool hand_set(struct gen *g, const struct netif *l, struct kop *ret)
 {
     static const unsigned mtus[] = {1280, 1400, 1500};
     *ret = link_op(KOP_LINK_SET, l->name, l->kind);
     switch (below(g, 5)) {
     case 0:
-        netlink_set_uint(ret->link, NA_MTU, mtus[below(g, ARRAY_LEN(mtus))]);
+        netif_set_uint(ret->link, NA_MTU, mtus[below(g, ARRAY_LEN(mtus))]);
         break;
     case 1:
-        netlink_set_uint(ret->link, NA_UP, 0);
+        netif_set_uint(ret->link, NA_UP, 0);
         break;
     case 2:
-        netlink_set_name(ret->link, NA_MASTER, "");
+        netif_set_name(ret->link, NA_MASTER, "");
         break;
     case 3:
         if (l->kind == LINK_BRIDGE)
-            netlink_set_uint(ret->link, NA_BR_STP, below(g, 2));
+            netif_set_uint(ret->link, NA_BR_STP, below(g, 2));
         else if (l->kind == LINK_VXLAN)
-            netlink_set_uint(ret->link, NA_VX_TTL, below(g, 4));
+            netif_set_uint(ret->link, NA_VX_TTL, below(g, 4));
         else
-            netlink_set_uint(ret->link, NA_MTU, 1400);
+            netif_set_uint(ret->link, NA_MTU, 1400);
         break;
     default:
         if (l->kind != LINK_BRIDGE)
-            netlink_set_uint(ret->link, NA_MTU, 1300);
+            netif_set_uint(ret->link, NA_MTU, 1300);
         else
-            netlink_set_uint(ret->link, NA_BR_AGEING, 100 * below(g, 400));
+            netif_set_uint(ret->link, NA_BR_AGEING, 100 * below(g, 400));
         break;
     }
     return true;
 }
 
 static bool hand_addr(
-    struct gen *g, const struct netstate *s, const struct netlink *l, struct kop *ret)
+    struct gen *g, const struct netstate *s, const struct netif *l, struct kop *ret)
 {
     for (size_t i = 0; i < s->addrs.n; i++) {
         if (strcmp(s->addrs.v[i].link, l->name) == 0 && below(g, 2)) {
@@ -106,7 +106,7 @@ static bool hand_rows(struct gen *g, const struct netstate *s, struct kop *ret)
             ret->type = KOP_FDB_ADD;
             ret->fdb.dst.b[3] ^= 0x40;
         }
-        const struct netlink *l = netstate_link(s, ret->fdb.link);
+        const struct netif *l = netstate_link(s, ret->fdb.link);
         return l != NULL && l->ours;
     }
     for (size_t i = 0; i < s->routes.n; i++) {
@@ -116,7 +116,7 @@ static bool hand_rows(struct gen *g, const struct netstate *s, struct kop *ret)
         }
     }
     for (size_t i = 0; i < s->vlans.n; i++) {
-        const struct netlink *l = netstate_link(s, s->vlans.v[i].link);
+        const struct netif *l = netstate_link(s, s->vlans.v[i].link);
         if (l != NULL && l->ours && below(g, 3) == 0) {
             *ret = (struct kop){.type = KOP_VLAN_DELETE, .vlan = s->vlans.v[i]};
             return true;
@@ -126,7 +126,7 @@ static bool hand_rows(struct gen *g, const struct netstate *s, struct kop *ret)
 }
 
 static bool hand_rename(
-    struct gen *g, const struct netstate *s, const struct netlink *l, struct kop *ret)
+    struct gen *g, const struct netstate *s, const struct netif *l, struct kop *ret)
 {
     *ret = link_op(KOP_LINK_RENAME, l->name, l->kind);
     snprintf(ret->new_name, sizeof(ret->new_name), "%sren%u", g->opt.prefix, (unsigned)below(g, 3));
@@ -137,16 +137,16 @@ static bool hand_rename(
 }
 
 /* `ip link set dev X alias …`: half of the mark. */
-static bool hand_alias(const struct netlink *l, struct kop *ret)
+static bool hand_alias(const struct netif *l, struct kop *ret)
 {
     *ret = link_op(KOP_LINK_MARK, l->name, l->kind);
-    netlink_mark(ret->link, &l->owner, l->role, "mine, do not touch");
+    netif_mark(ret->link, &l->owner, l->role, "mine, do not touch");
     return true;
 }
 
 static bool hand_on_ours(struct gen *g, const struct netstate *s, struct kop *ret)
 {
-    const struct netlink *l = one_of_ours(g, s);
+    const struct netif *l = one_of_ours(g, s);
     if (l == NULL)
         return false;
     switch (below(g, 9)) {
@@ -175,13 +175,13 @@ static bool hand_spare(struct gen *g, const struct netstate *s, struct kop *ret)
     if (g->opt.spares_n == 0)
         return false;
     const char *name = g->opt.spares[below(g, g->opt.spares_n)];
-    const struct netlink *l = netstate_link(s, name);
+    const struct netif *l = netstate_link(s, name);
     if (l != NULL && l->ours)
         return false;
     *ret = link_op(l == NULL ? KOP_LINK_CREATE : KOP_LINK_DELETE, name,
         l == NULL ? (g->opt.taps ? LINK_TAP : LINK_BRIDGE) : l->kind);
     if (l == NULL && g->opt.taps)
-        netlink_set_uint(ret->link, NA_TUN_MULTI_QUEUE, 0);
+        netif_set_uint(ret->link, NA_TUN_MULTI_QUEUE, 0);
     return true;
 }
 
@@ -197,10 +197,10 @@ static bool hand_foreign(struct gen *g, const struct netstate *s, struct kop *re
         return prefix_parse(name, &ret->addr.prefix) == 0;
     }
     snprintf(name, sizeof(name), "%sbr-own%u", g->opt.prefix, (unsigned)below(g, 2));
-    const struct netlink *l = netstate_link(s, name);
+    const struct netif *l = netstate_link(s, name);
     *ret = link_op(l == NULL ? KOP_LINK_CREATE : KOP_LINK_DELETE, name, LINK_BRIDGE);
     if (l == NULL)
-        netlink_set_uint(ret->link, NA_UP, 1);
+        netif_set_uint(ret->link, NA_UP, 1);
     return true;
 }
 

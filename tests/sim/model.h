@@ -118,7 +118,7 @@ bool check_foreign(struct model *m);
 /* Whether a loan of this attribute of a foreign link stands. */
 bool model_lent(const struct model *m, const char *link, enum netattr a);
 /* The far end of a veth of ours: made with it, goes with it. */
-bool model_is_peer(const struct netstate *s, const struct netlink *l);
+bool model_is_peer(const struct netstate *s, const struct netif *l);
 /* At rest: nothing differs, nothing is half, every acknowledged change is there. */
 bool check_rest(struct model *m);
 /* After everything was deleted. */

@@ -10,8 +10,8 @@ bool model_kernels_own(const struct netaddr *a)
 /* The link that has the addresses of this interface. */
 static const char *place_of(const struct netstate *s, const char *home)
 {
-    const struct netlink *l = netstate_link(s, home);
-    const struct netlink *master = l != NULL ? netstate_link(s, netlink_name(l, NA_MASTER)) : NULL;
+    const struct netif *l = netstate_link(s, home);
+    const struct netif *master = l != NULL ? netstate_link(s, netif_name(l, NA_MASTER)) : NULL;
     return master != NULL && master->ours ? master->name : home;
 }
 
@@ -47,7 +47,7 @@ bool check_addresses(struct model *m, const struct netstate *s)
             return false;
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *a = &s->addrs.v[i];
-        const struct netlink *l = netstate_link(s, a->link);
+        const struct netif *l = netstate_link(s, a->link);
         if (a->proto == NET_PROTO || model_kernels_own(a) || l == NULL || l->ours ||
             model_is_peer(s, l))
             continue;

@@ -51,7 +51,7 @@ void foreign_apply(struct model *m, const struct kop *op)
 {
     if (op->type == KOP_LINK_CREATE) { /* as the kernel made it */
         struct netstate s = model_kernel(m);
-        const struct netlink *l = netstate_link(&s, op->link->name);
+        const struct netif *l = netstate_link(&s, op->link->name);
         if (l != NULL)
             *netstate_add_link(&m->foreign, l->name, l->kind) = *l;
         netstate_sort(&m->foreign);
@@ -74,24 +74,24 @@ bool model_lent(const struct model *m, const char *link, enum netattr a)
            borrowed_find(&m->t.agent->converge->loans_new, link, a) != NULL;
 }
 
-bool model_is_peer(const struct netstate *s, const struct netlink *l)
+bool model_is_peer(const struct netstate *s, const struct netif *l)
 {
-    const struct netlink *near = netstate_link(s, netlink_name(l, NA_VETH_PEER));
+    const struct netif *near = netstate_link(s, netif_name(l, NA_VETH_PEER));
     return l->kind == LINK_VETH && near != NULL && near->ours;
 }
 
-static bool check_link(struct model *m, const struct netstate *s, const struct netlink *want)
+static bool check_link(struct model *m, const struct netstate *s, const struct netif *want)
 {
-    const struct netlink *l = netstate_link(s, want->name);
+    const struct netif *l = netstate_link(s, want->name);
     if (l == NULL)
         return model_fail(m, "%s, which is not ours, is gone", want->name);
     if (l->ours)
         return model_fail(m, "%s, which is not ours, was marked", want->name);
     for (enum netattr a = 0; a < NA_COUNT; a++) {
-        if (netattrs[a].place == AT_PORT || !netlink_has(want, a) || model_lent(m, l->name, a))
+        if (netattrs[a].place == AT_PORT || !netif_has(want, a) || model_lent(m, l->name, a))
             continue;
         char is[NETATTR_TEXT], was[NETATTR_TEXT];
-        if (!netlink_has(l, a) || !netattr_equal(a, &l->attr[a], &want->attr[a]))
+        if (!netif_has(l, a) || !netattr_equal(a, &l->attr[a], &want->attr[a]))
             return model_fail(m, "%s of %s, which is not ours, is %s, not %s", netattrs[a].name,
                 l->name, netattr_format(a, &l->attr[a], is),
                 netattr_format(a, &want->attr[a], was));
@@ -137,7 +137,7 @@ static bool check_plan(struct model *m, const struct netstate *s)
 static bool check_owners(struct model *m, const struct netstate *s)
 {
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         if (!l->ours && !model_is_peer(s, l) && netstate_link(&m->foreign, l->name) == NULL)
             return model_fail(m, "%s is left over, without a mark", l->name);
         if (l->ours && intent_get(m->t.agent->intent, &l->owner) == NULL)
@@ -149,21 +149,21 @@ static bool check_owners(struct model *m, const struct netstate *s)
 }
 
 /* A link of an object, whatever its name, that has this role. */
-static const struct netlink *link_of(
+static const struct netif *link_of(
     const struct netstate *s, const struct object *o, const char *role)
 {
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         if (l->ours && ID_EQ(&l->owner, &o->id) && strcmp(l->role, role) == 0)
             return l;
     }
     return NULL;
 }
 
-static bool has_ports(const struct netstate *s, const struct netlink *bridge)
+static bool has_ports(const struct netstate *s, const struct netif *bridge)
 {
     for (size_t i = 0; i < s->links.n; i++) {
-        if (strcmp(netlink_name(&s->links.v[i], NA_MASTER), bridge->name) == 0)
+        if (strcmp(netif_name(&s->links.v[i], NA_MASTER), bridge->name) == 0)
             return true;
     }
     return false;
@@ -188,7 +188,7 @@ static bool check_whole(struct model *m, const struct netstate *s)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each(m->t.agent->intent, KIND_OVERLAY, &i)) != NULL;) {
-        const struct netlink *device = link_of(s, o, ""), *bridge = link_of(s, o, "sw");
+        const struct netif *device = link_of(s, o, ""), *bridge = link_of(s, o, "sw");
         if (device == NULL && bridge != NULL && !has_ports(s, bridge))
             return model_fail(m, "overlay %s is half there: its switch alone", o->name);
         bool blocked = converge_state(m->t.agent, &o->id, NULL, NULL) == OBJ_BLOCKED;

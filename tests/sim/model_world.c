@@ -45,7 +45,7 @@ static int apply_broken(struct kernel *k, const struct kop *op, struct kop_resul
     }
     if (the->mutation == MUTATION_UNMARKED && op->type == KOP_LINK_CREATE &&
         the->creations++ % 8 == 7) {
-        struct netlink unmarked = *op->link;
+        struct netif unmarked = *op->link;
         struct kop made = *op;
         unmarked.ours = false;
         made.link = &unmarked;

@@ -87,7 +87,7 @@ static void reboot(struct cnode *n)
     struct kop_result result;
     cnode_crash(n);
     for (size_t i = s->links.n; i-- > 0;) {
-        struct netlink link = s->links.v[i];
+        struct netif link = s->links.v[i];
         struct kop op = {.type = KOP_LINK_DELETE, .link = &link};
         if (link.kind == LINK_VXLAN)
             n->t.kernel_real->apply(n->t.kernel, &op, 1, &result, NULL);
@@ -312,8 +312,8 @@ static void lost_provisional(struct cluster *c, struct cnode *n)
     AWAIT(c, 2000, vni_on(&n[2], "pv") == 5000);
     net_heal(&c->net);
     AWAIT(c, 30000, !vni_on(&n[2], "pv") && runs_everywhere(c, "new", 5000));
-    const struct netlink *vm = netstate_link(kernel_fake_state(n[2].t.kernel), "vm");
-    EXPECT(c, vm && strcmp(netlink_name(vm, NA_MASTER), "pv") == 0);
+    const struct netif *vm = netstate_link(kernel_fake_state(n[2].t.kernel), "vm");
+    EXPECT(c, vm && strcmp(netif_name(vm, NA_MASTER), "pv") == 0);
 }
 
 /* --- a node that is down holds up nothing else --- */

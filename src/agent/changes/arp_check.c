@@ -61,13 +61,13 @@ static bool is_new(struct search *s, const struct ip *ip)
 
 /* --- where to probe --------------------------------------------------------------------------- */
 
-static bool use_link(const struct search *s, const struct netlink *l, struct arp_probe *ret)
+static bool use_link(const struct search *s, const struct netif *l, struct arp_probe *ret)
 {
-    const struct netlink *master = netstate_link(s->actual, netlink_name(l, NA_MASTER));
+    const struct netif *master = netstate_link(s->actual, netif_name(l, NA_MASTER));
     l = master ? master : l;
     ret->link = l->index;
     ret->from = l->attr[NA_MAC].mac;
-    return l->carrier && !netlink_is_routed(l) && netlink_has(l, NA_MAC);
+    return l->carrier && !netif_is_routed(l) && netif_has(l, NA_MAC);
 }
 
 /* An interface that the change creates is probed through the one below it. */
@@ -78,7 +78,7 @@ static bool find_link(const struct search *s, const char *ref, int depth, struct
     if (!ref || depth == DEPTH_MAX)
         return false;
     const char *name = intent_ifname(in, s->node, ref);
-    const struct netlink *l = netstate_link(s->actual, name);
+    const struct netif *l = netstate_link(s->actual, name);
     if (l)
         return use_link(s, l, ret);
     if ((o = intent_find(in, KIND_SWITCH, name, s->node, NULL)))

@@ -94,16 +94,16 @@ static bool doc_unknown_member(struct doc *doc, const char *at, const char *key)
 {
     const char *name = value_get_text(doc->v, "kind");
     const struct kind_info *kind = name ? schema_kind(name) : NULL;
-    struct nearest incremental = {.word = key};
+    struct nearest nearest = {.word = key};
     for (size_t i = 0; i < ARRAY_LEN(doc_members); i++)
-        nearest_try(&incremental, doc_members[i].name);
+        nearest_try(&nearest, doc_members[i].name);
     if (kind && schema_field(kind->fields, key))
-        incremental.best = NULL;
+        nearest.best = NULL;
     doc_refuse(doc, at, ERR_FIELD_UNKNOWN, what("unknown document member %.64s", key),
         why("a document has kind, name, nodes and spec, and optionally op, node, rev, take, to, "
             "source and if_present"),
-        incremental.best ? fix("did you mean %s?", incremental.best)
-                         : fix("put the object's fields under spec"));
+        nearest.best ? fix("did you mean %s?", nearest.best)
+                     : fix("put the object's fields under spec"));
     return false;
 }
 

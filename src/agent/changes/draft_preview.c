@@ -12,8 +12,8 @@
 #include "agent/changes/dns_preview.h"
 #include "agent/changes/draft.h"
 #include "agent/changes/fit.h"
-#include "agent/changes/guard_plan.h"
 #include "agent/changes/kernel_limits.h"
+#include "agent/changes/lockout_plan.h"
 #include "agent/changes/member_speeds.h"
 #include "agent/changes/mtu.h"
 #include "agent/changes/next_hops.h"
@@ -144,16 +144,16 @@ void draft_devices_show(const struct draft *d, struct value *plan)
 
 /* --- the plan ------------------------------------------------------------ */
 
-static bool stands_on(const struct netlink *l, enum netattr attr, const char *name)
+static bool stands_on(const struct netif *l, enum netattr attr, const char *name)
 {
-    return netlink_has(l, attr) && strcmp(l->attr[attr].s, name) == 0;
+    return netif_has(l, attr) && strcmp(l->attr[attr].s, name) == 0;
 }
 
 /* Whether anybody loses traffic while the object's link is down: not where no guest has opened a
  * port, nor on a switch that has nothing but its uplink. */
 static bool is_used(const struct agent *a, const struct object *o, const struct netstate *actual)
 {
-    const struct netlink *own = netstate_link_of(actual, &o->id, o->name);
+    const struct netif *own = netstate_link_of(actual, &o->id, o->name);
     if (o->kind == KIND_PORT && own)
         return own->carrier;
     if (o->kind != KIND_SWITCH || !own)
@@ -161,7 +161,7 @@ static bool is_used(const struct agent *a, const struct object *o, const struct 
     const char *uplink = object_text(o, "uplink", a->node);
     uplink = uplink ? intent_ifname(a->intent, a->node, uplink) : "";
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i];
+        const struct netif *l = &actual->links.v[i];
         if (stands_on(l, NA_PARENT, own->name) ||
             (stands_on(l, NA_MASTER, own->name) && !ifname_same(l->name, uplink)))
             return true;
@@ -262,7 +262,7 @@ void draft_preview(
     subnets_warn(a, d, &plan, host);
     value_set(d->node, "risks", risks_find(a, d->after, &d->warnings, &plan, host));
     if (a->opt.probe && value_get(d->node, "risks"))
-        value_set_int(d->node, "check_ms", guard_plan_duration(&plan, host, &desired));
+        value_set_int(d->node, "check_ms", lockout_plan_duration(&plan, host, &desired));
     value_set(d->node, "unplugged", unplugged_find(a, d, host, removes_self(a, d)));
     if (pause_is(a, d->after, draft_self(a, d), &paused)) {
         value_set_text(d->node, "state", object_state_text(OBJ_WAITING));

@@ -64,13 +64,13 @@ static const struct netaddr *their_ipv6(const struct netstate *s, const char *li
 
 /* An interface of others that takes on the MTU of another one: a VLAN on it, or its bridge. Those
  * of kar's have operations of their own. */
-static bool follows(const struct netlink *l, const struct kop *op, const struct netstate *actual)
+static bool follows(const struct netif *l, const struct kop *op, const struct netstate *actual)
 {
-    const struct netlink *is = netstate_link(actual, op->link->name);
-    const char *bridge = netlink_name(
-        netlink_has(op->link, NA_MASTER) || !is ? op->link : is, NA_MASTER);
+    const struct netif *is = netstate_link(actual, op->link->name);
+    const char *bridge = netif_name(
+        netif_has(op->link, NA_MASTER) || !is ? op->link : is, NA_MASTER);
     return !l->ours &&
-           ((l->kind == LINK_VLAN && strcmp(netlink_name(l, NA_PARENT), op->link->name) == 0) ||
+           ((l->kind == LINK_VLAN && strcmp(netif_name(l, NA_PARENT), op->link->name) == 0) ||
                (l->kind == LINK_BRIDGE && strcmp(l->name, bridge) == 0));
 }
 
@@ -79,8 +79,8 @@ static void check_loss(
 {
     char text[PREFIX_TEXT];
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i];
-        if (is_small(netlink_uint(l, NA_MTU)) ||
+        const struct netif *l = &actual->links.v[i];
+        if (is_small(netif_uint(l, NA_MTU)) ||
             (strcmp(l->name, op->link->name) != 0 && !follows(l, op, actual)))
             continue;
         const struct netaddr *lost = their_ipv6(actual, l->name);
@@ -88,7 +88,7 @@ static void check_loss(
             continue;
         prefix_format(&lost->prefix, text);
         refuse(a, d, &op->object,
-            what("MTU %u disables IPv6 on %s of %s", (unsigned)netlink_uint(op->link, NA_MTU),
+            what("MTU %u disables IPv6 on %s of %s", (unsigned)netif_uint(op->link, NA_MTU),
                 l->name, a->node),
             why("another program configured the address %s, and IPv6 needs an MTU of at least %d",
                 text, IPV6_MTU_MIN),
@@ -117,7 +117,7 @@ void fit_check(struct agent *a, struct draft *d, const struct plan *plan,
     for (size_t i = 0; i < plan->n; i++) {
         const struct kop *op = &plan->v[i];
         if (op->type <= KOP_LINK_SET && op->type != KOP_LINK_DELETE &&
-            is_small(netlink_uint(op->link, NA_MTU)))
+            is_small(netif_uint(op->link, NA_MTU)))
             check_loss(a, d, op, actual);
     }
     for (size_t i = 0; i < notes->n; i++)

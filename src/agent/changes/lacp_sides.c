@@ -34,7 +34,7 @@ static struct far_bond cabled_to(
     const struct value *members = object_value(o, "members", a->node);
     struct far_bond found = {0};
     for (size_t i = 0; members && i < members->n; i++) {
-        const struct netlink *l = netstate_link(
+        const struct netif *l = netstate_link(
             converge_last_actual(a), intent_ifname(d->after, a->node, members->v[i]->s));
         struct value *heard = l ? neighbors_value(a, l->index) : NULL;
         if (!heard)

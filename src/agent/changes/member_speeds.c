@@ -14,7 +14,7 @@ static bool differ(const struct nic *x, const struct nic *y)
            (x->duplex && y->duplex && x->duplex != y->duplex);
 }
 
-static void warn(const struct agent *a, struct draft *d, size_t op, const struct netlink *bond,
+static void warn(const struct agent *a, struct draft *d, size_t op, const struct netif *bond,
     const struct nic *x, const struct nic *y)
 {
     bool speed = x->speed_mbps != y->speed_mbps;
@@ -27,7 +27,7 @@ static void warn(const struct agent *a, struct draft *d, size_t op, const struct
     err_set(w, ERR_FIELD_CONFLICT,
         what("%s and %s of %s differ in %s", x->name, y->name, TITLE_OF(d->change->ops[op].object),
             speed ? "speed" : "duplex"),
-        netlink_has(bond, NA_BOND_LACP_RATE)
+        netif_has(bond, NA_BOND_LACP_RATE)
             ? why("the members have %s, and LACP aggregates only links that match", is.s)
             : why("the members have %s, but the bond treats them as equal", is.s),
         offer(fix("configure the same speed and duplex on both links, or choose other members"),
@@ -36,15 +36,15 @@ static void warn(const struct agent *a, struct draft *d, size_t op, const struct
 }
 
 static void compare_members(const struct agent *a, struct draft *d, size_t op,
-    const struct netlink *bond, const struct netstate *desired, const struct netstate *actual)
+    const struct netif *bond, const struct netstate *desired, const struct netstate *actual)
 {
     struct nic first, nic;
     bool any = false, first_is_new = false;
     for (size_t i = 0; i < desired->links.n; i++) {
-        const struct netlink *l = netstate_link(actual, desired->links.v[i].name);
-        if (!l || strcmp(netlink_name(&desired->links.v[i], NA_MASTER), bond->name) != 0)
+        const struct netif *l = netstate_link(actual, desired->links.v[i].name);
+        if (!l || strcmp(netif_name(&desired->links.v[i], NA_MASTER), bond->name) != 0)
             continue;
-        bool is_new = strcmp(netlink_name(l, NA_MASTER), bond->name) != 0;
+        bool is_new = strcmp(netif_name(l, NA_MASTER), bond->name) != 0;
         nic_read(a->kernel, actual, l, &nic);
         if (any && (is_new || first_is_new) && differ(&first, &nic)) {
             warn(a, d, op, bond, &first, &nic);
@@ -62,7 +62,7 @@ void member_speeds_warn(const struct agent *a, struct draft *d, const struct net
     const struct netstate *actual)
 {
     for (size_t i = 0; i < desired->links.n; i++) {
-        const struct netlink *bond = &desired->links.v[i];
+        const struct netif *bond = &desired->links.v[i];
         if (bond->kind != LINK_BOND || bond->borrowed)
             continue;
         for (size_t op = 0; op < d->change->ops_n; op++)

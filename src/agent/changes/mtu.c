@@ -26,19 +26,19 @@ static const char *how_to_tell(uint64_t mtu, struct err_text *text)
 
 /* What the switch of a port carries; 0: it is in none of ours, or is no guest's. */
 static uint64_t carried(
-    const struct agent *a, const struct netstate *actual, const struct netlink *port)
+    const struct agent *a, const struct netstate *actual, const struct netif *port)
 {
     const struct vale_item *x = vale_layout_port(vale_ordered(a), port->name);
     const struct object *o = x ? intent_get(a->intent, &x->object) : NULL;
     if (o && o->kind == KIND_PORT)
         return vale_mtu(a, vale_of_port(a->intent, o, a->node));
-    const struct netlink *b = netstate_link(actual, netlink_name(port, NA_MASTER));
+    const struct netif *b = netstate_link(actual, netif_name(port, NA_MASTER));
     bool guest = port->kind == LINK_TAP || port->kind == LINK_VETH;
-    return guest && b && b->ours && b->kind == LINK_BRIDGE ? netlink_uint(b, NA_MTU) : 0;
+    return guest && b && b->ours && b->kind == LINK_BRIDGE ? netif_uint(b, NA_MTU) : 0;
 }
 
 /* Whether its guest sends more than that, as far as the host knows. */
-static bool sends_more(const struct agent *a, const struct netlink *port, uint64_t mtu)
+static bool sends_more(const struct agent *a, const struct netif *port, uint64_t mtu)
 {
     const struct host *h = a->opt.host;
     uint64_t has = h->mtu_of ? h->mtu_of(h->ctx, port->name) : 0;
@@ -48,7 +48,7 @@ static bool sends_more(const struct agent *a, const struct netlink *port, uint64
 }
 
 struct value *mtu_of_guest(
-    const struct agent *a, const struct netstate *actual, const struct netlink *port)
+    const struct agent *a, const struct netstate *actual, const struct netif *port)
 {
     uint64_t mtu = carried(a, actual, port);
     struct err_text text;
@@ -67,7 +67,7 @@ void mtu_doctor(const struct agent *a, const struct netstate *actual, struct che
     uint64_t least = 0;
     size_t guests = 0;
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *port = &actual->links.v[i];
+        const struct netif *port = &actual->links.v[i];
         uint64_t mtu = carried(a, actual, port);
         guests += mtu != 0;
         if (!mtu || !sends_more(a, port, mtu))
@@ -90,12 +90,12 @@ void mtu_doctor(const struct agent *a, const struct netstate *actual, struct che
 
 /* An operation that puts an interface into a switch for a guest who does not see the interface's
  * own MTU. */
-static const struct netlink *joining(const struct kop *op, const struct netstate *desired)
+static const struct netif *joining(const struct kop *op, const struct netstate *desired)
 {
     bool joins = (op->type == KOP_LINK_CREATE || op->type == KOP_LINK_SET) &&
-                 netlink_name(op->link, NA_MASTER)[0];
-    const struct netlink *l = joins ? netstate_link(desired, op->link->name) : NULL;
-    if (l && netstate_in_vrf(desired, netlink_name(l, NA_MASTER)))
+                 netif_name(op->link, NA_MASTER)[0];
+    const struct netif *l = joins ? netstate_link(desired, op->link->name) : NULL;
+    if (l && netstate_in_vrf(desired, netif_name(l, NA_MASTER)))
         return NULL; /* its router announces the MTU */
     return l && (l->kind == LINK_TAP || (l->borrowed && strstr(l->alias, ":port/"))) ? l : NULL;
 }
@@ -108,12 +108,12 @@ static uint64_t mtu_on_vale(
     char name[IFNAME_BYTES];
     const struct object *vale = vale_of_port(after->in, port, after->node);
     const struct object *parent = vale ? vale_parent(after->in, vale, after->node) : NULL;
-    const struct netlink *l = parent ? netstate_link(
-                                           after->planned, vale_parent_ifname(vale, parent, name))
-                                     : NULL;
+    const struct netif *l = parent ? netstate_link(
+                                         after->planned, vale_parent_ifname(vale, parent, name))
+                                   : NULL;
     const struct object *was = intent_get(a->intent, &port->id);
     bool is_here = was && intent_on_node(a->intent, was, a->node);
-    uint64_t mtu = l ? netlink_uint(l, NA_MTU) : 0;
+    uint64_t mtu = l ? netif_uint(l, NA_MTU) : 0;
     if (!is_here)
         return vale_port_is(port, "veth") ? 0 : mtu;
     return mtu != vale_mtu(a, vale_of_port(a->intent, was, a->node)) ? mtu : 0;
@@ -136,9 +136,9 @@ struct value *mtu_notes(const struct agent *a, const struct plan *plan,
     struct err_text text;
     uint64_t least = ETHERNET_MTU;
     for (size_t i = 0; i < plan->n; i++) {
-        const struct netlink *l = joining(&plan->v[i], desired);
+        const struct netif *l = joining(&plan->v[i], desired);
         if (l)
-            add_guest(&names, &least, l->name, netlink_uint(l, NA_MTU));
+            add_guest(&names, &least, l->name, netif_uint(l, NA_MTU));
     }
     for (size_t i = 0; has_vales && (o = intent_each_on(after->in, after->node, KIND_PORT, &i));)
         add_guest(&names, &least, o->name, mtu_on_vale(a, after, o));

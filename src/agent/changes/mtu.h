@@ -16,7 +16,7 @@ struct value;
 
 /* What the guest behind a port may send, {mtu, fix}; NULL when that is all it can send. */
 struct value *mtu_of_guest(
-    const struct agent *a, const struct netstate *actual, const struct netlink *port);
+    const struct agent *a, const struct netstate *actual, const struct netif *port);
 /* Notes for the ports that a plan makes, each {what, why, fix}. NULL: there are none. `after` is
  * NULL if the change reaches no fast switch. */
 struct value *mtu_notes(const struct agent *a, const struct plan *plan,

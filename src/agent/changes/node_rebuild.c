@@ -22,13 +22,13 @@ static int check_stacked(
     struct agent *a, const struct netstate *desired, const struct netstate *actual, struct err *e)
 {
     for (size_t i = 0; i < desired->links.n; i++) {
-        const struct netlink *below = netstate_link(actual, desired->links.v[i].name);
+        const struct netif *below = netstate_link(actual, desired->links.v[i].name);
         struct link_dependents found;
         if (!below || !desired->links.v[i].rebuilds)
             continue;
         for (size_t k = 0; k < actual->links.n; k++) {
-            const struct netlink *l = &actual->links.v[k];
-            if (l->parent_index == below->index && (!l->ours || netlink_is_adopted(l)))
+            const struct netif *l = &actual->links.v[k];
+            if (l->parent_index == below->index && (!l->ours || netif_is_adopted(l)))
                 return refuse_stacked(a, l->name, below->name, e);
         }
         if (a->kernel->ops->dependents &&

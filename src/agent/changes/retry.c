@@ -1,8 +1,8 @@
 /* retry.c: see changes/retry.h. */
 #include "agent/changes/retry.h"
 
-#include "agent/changes/guard.h"
-#include "agent/changes/guard_plan.h"
+#include "agent/changes/lockout.h"
+#include "agent/changes/lockout_plan.h"
 #include "agent/changes/risks.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/rollback.h"
@@ -25,7 +25,7 @@ static void add_risks(struct agent *a, struct value *result)
     value_set_text(here, "node", a->node);
     value_set(here, "risks", risks_find(a, a->intent, &(struct errs){0}, &plan, actual));
     value_set(result, "risks", risks_gather(nodes));
-    value_set_int(result, "check_ms", guard_plan_duration(&plan, actual, &desired));
+    value_set_int(result, "check_ms", lockout_plan_duration(&plan, actual, &desired));
     value_free(nodes);
     plan_done(&plan);
     netstate_done(&desired);
@@ -47,6 +47,6 @@ int agent_node_retry(
         add_risks(a, *ret);
     if (!dry)
         rollback_retry(a, force);
-    value_set_bool(*ret, "checking", guard_is_checking(a) || !converge_at_rest(a));
+    value_set_bool(*ret, "checking", lockout_is_checking(a) || !converge_at_rest(a));
     return 0;
 }

@@ -58,7 +58,7 @@ static const struct prefix *rerouted(const struct search *s, const struct kop *o
 
 static bool is_hosts(const struct search *s, const char *link)
 {
-    const struct netlink *l = netstate_link(s->actual, link);
+    const struct netif *l = netstate_link(s->actual, link);
     if (!l || l->ours)
         return false;
     return netstate_address(s->actual, link).family ||
@@ -78,16 +78,16 @@ static void touch_planned(struct search *s)
         s->reroutes |= s->changes_rules || rerouted(s, op) != NULL;
         touch(s, kop_link(op));
         if (op->type == KOP_LINK_SET)
-            touch(s, netlink_name(op->link, NA_MASTER));
+            touch(s, netif_name(op->link, NA_MASTER));
     }
     for (size_t depth = 0, n = 0; depth < STACK_DEPTH_MAX && n != s->touched.n; depth++) {
         n = s->touched.n;
         for (size_t i = 0; i < s->actual->links.n; i++) {
-            const struct netlink *l = &s->actual->links.v[i];
-            if (is_touched(s, netlink_name(l, NA_PARENT)))
+            const struct netif *l = &s->actual->links.v[i];
+            if (is_touched(s, netif_name(l, NA_PARENT)))
                 touch(s, l->name);
             if (is_touched(s, l->name))
-                touch(s, netlink_name(l, NA_MASTER));
+                touch(s, netif_name(l, NA_MASTER));
         }
     }
 }
@@ -138,7 +138,7 @@ static bool diverts_subnet(const struct search *s, const char *link)
 
 static const char *management(const struct search *s, const struct errs *warnings)
 {
-    const struct netlink *l = s->management ? management_link(s->actual, s->management) : NULL;
+    const struct netif *l = s->management ? management_link(s->actual, s->management) : NULL;
     for (size_t i = 0; l && i < warnings->n; i++)
         if (warnings->v[i].code == ERR_MANAGEMENT)
             return l->name;

@@ -11,16 +11,16 @@
 enum { SILENT_S = 30 };
 
 /* The bridge that an interface is put into, when that has spanning tree; NULL. */
-static const struct netlink *joined(
+static const struct netif *joined(
     const struct kop *op, const struct netstate *desired, const struct netstate *actual)
 {
-    const struct netlink *is = op->type == KOP_LINK_SET ? netstate_link(actual, op->link->name)
-                                                        : NULL;
-    const char *bridge = is ? netlink_name(op->link, NA_MASTER) : "";
-    const struct netlink *b = bridge[0] && strcmp(bridge, netlink_name(is, NA_MASTER)) != 0
-                                  ? netstate_link(desired, bridge)
-                                  : NULL;
-    return b && netlink_uint(b, NA_BR_STP) ? b : NULL;
+    const struct netif *is = op->type == KOP_LINK_SET ? netstate_link(actual, op->link->name)
+                                                      : NULL;
+    const char *bridge = is ? netif_name(op->link, NA_MASTER) : "";
+    const struct netif *b = bridge[0] && strcmp(bridge, netif_name(is, NA_MASTER)) != 0
+                                ? netstate_link(desired, bridge)
+                                : NULL;
+    return b && netif_uint(b, NA_BR_STP) ? b : NULL;
 }
 
 /* An address that the interface has now, and that is the bridge's afterwards; NULL. */
@@ -72,7 +72,7 @@ void stp_warn(const struct agent *a, struct draft *d, const struct plan *plan,
 {
     for (size_t i = 0; i < plan->n; i++) {
         const struct kop *op = &plan->v[i];
-        const struct netlink *bridge = joined(op, desired, actual);
+        const struct netif *bridge = joined(op, desired, actual);
         const struct netaddr *of = bridge ? moved(desired, actual, op->link->name, bridge->name)
                                           : NULL;
         for (size_t k = 0; of && k < d->change->ops_n; k++)

@@ -14,7 +14,7 @@ struct move {
     struct agent *agent;
     struct draft *draft;
     const struct netstate *actual;
-    const struct netlink *link; /* that gets a master */
+    const struct netif *link; /* that gets a master */
     const struct object *into;
     size_t doc;
 };
@@ -41,7 +41,7 @@ static void refuse_stacked(const struct move *m, const char *name, const char *k
 static void check_links(const struct move *m)
 {
     for (size_t i = 0; i < m->actual->links.n; i++) {
-        const struct netlink *l = &m->actual->links.v[i];
+        const struct netif *l = &m->actual->links.v[i];
         if (l->ours || l == m->link || l->parent_index != m->link->index || l->parent_index == 0)
             continue;
         bool is_tunnel = linkkind_is_tunnel(l->kind) || (l->kind == LINK_OTHER && l->kind_text[0]);
@@ -146,11 +146,11 @@ void stranded_check(struct agent *a, struct draft *d, const struct plan *plan,
 {
     for (size_t i = 0; i < plan->n; i++) {
         const struct kop *op = &plan->v[i];
-        const char *name = op->type == KOP_LINK_SET ? netlink_name(op->link, NA_MASTER) : "";
-        const struct netlink *master = name[0] ? netstate_link(desired, name) : NULL;
-        const struct netlink *link = master ? netstate_link(actual, op->link->name) : NULL;
-        size_t of = link && !netlink_name(link, NA_MASTER)[0] ? op_of(d, &master->owner)
-                                                              : d->change->ops_n;
+        const char *name = op->type == KOP_LINK_SET ? netif_name(op->link, NA_MASTER) : "";
+        const struct netif *master = name[0] ? netstate_link(desired, name) : NULL;
+        const struct netif *link = master ? netstate_link(actual, op->link->name) : NULL;
+        size_t of = link && !netif_name(link, NA_MASTER)[0] ? op_of(d, &master->owner)
+                                                            : d->change->ops_n;
         if (of == d->change->ops_n)
             continue;
         const struct move m = {a, d, actual, link, d->change->ops[of].object, d->doc_of_op[of]};

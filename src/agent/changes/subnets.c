@@ -24,8 +24,8 @@ struct subnets {
 /* A VRF has its own routing table. */
 static bool routes_in_main_table(const struct netstate *host, const char *name)
 {
-    const struct netlink *l = netstate_link(host, name);
-    const struct netlink *master = l ? netstate_link(host, netlink_name(l, NA_MASTER)) : NULL;
+    const struct netif *l = netstate_link(host, name);
+    const struct netif *master = l ? netstate_link(host, netif_name(l, NA_MASTER)) : NULL;
     return !l || (!l->loopback && !(master && (master->kind == LINK_VRF ||
                                                   strcmp(master->kind_text, "vrf") == 0)));
 }
@@ -33,8 +33,8 @@ static bool routes_in_main_table(const struct netstate *host, const char *name)
 /* Such a link has no routes. One of kar's is about to be brought up. */
 static bool is_down(const struct netstate *host, const char *name)
 {
-    const struct netlink *l = netstate_link(host, name);
-    return l && !l->ours && !netlink_uint(l, NA_UP);
+    const struct netif *l = netstate_link(host, name);
+    return l && !l->ours && !netif_uint(l, NA_UP);
 }
 
 static void subnet_add(
@@ -173,7 +173,7 @@ void subnets_doctor(const struct agent *a, const struct netstate *host, struct c
     struct errs found = {0};
     for (size_t i = 0; i < host->addrs.n; i++) {
         const struct netaddr *x = &host->addrs.v[i];
-        const struct netlink *link = netstate_link(host, x->link);
+        const struct netif *link = netstate_link(host, x->link);
         if (!is_down(host, x->link))
             subnet_add(&l, host, x, netaddr_is_ours(x) || (link && link->ours));
     }

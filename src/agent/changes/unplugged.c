@@ -13,7 +13,7 @@
 /* A TAP has a carrier while a process holds it, a veth while its peer is up. */
 static bool is_running(const struct agent *a, const struct object *port, const struct netstate *s)
 {
-    const struct netlink *l = netstate_link(s, port->name);
+    const struct netif *l = netstate_link(s, port->name);
     const char *guest_node = port_spans_nodes(port) ? presence_guest_node(a, port) : NULL;
     if (guest_node && strcmp(guest_node, a->node) != 0)
         return false;

@@ -67,7 +67,7 @@ static bool interrupts(const struct preview *p, const struct vale_item *x)
 {
     const struct object *o = intent_get(p->after->in, &x->object);
     const struct vale_item *is = vale_layout_find(&vale_reported(p->a)->layout, x);
-    const struct netlink *l = netstate_link(p->after->actual, x->port.name);
+    const struct netif *l = netstate_link(p->after->actual, x->port.name);
     return o && vale_of_port(p->after->in, o, p->after->node) && is && is->outcome.made &&
            is->outcome.state == VALE_CONNECTED && (!l || l->carrier);
 }

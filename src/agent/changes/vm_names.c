@@ -188,9 +188,9 @@ static void vm_list_add_interrupted(struct vm_list *l, const struct agent *a, co
 {
     struct guest_links ports = {0};
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *link = &actual->links.v[i];
+        const struct netif *link = &actual->links.v[i];
         const struct object *o = intent_get(a->intent, &link->owner);
-        if (o && o->kind == KIND_PORT && netlink_has(link, NA_MASTER))
+        if (o && o->kind == KIND_PORT && netif_has(link, NA_MASTER))
             VEC_PUSH(&ports, link);
     }
     for (size_t i = 0; i < plan->n; i++) {
@@ -199,7 +199,7 @@ static void vm_list_add_interrupted(struct vm_list *l, const struct agent *a, co
         if (!op->disruptive || (op->type != KOP_LINK_DELETE && op->type != KOP_LINK_SET))
             continue;
         yield();
-        const struct netlink *link = netstate_link(actual, op->link->name);
+        const struct netif *link = netstate_link(actual, op->link->name);
         if (link && link->kind != LINK_TAP && link->kind != LINK_VETH)
             guests_above(&ports, link, actual, &above);
         else if (link && link->carrier)
@@ -226,11 +226,11 @@ struct concern {
 
 /* Of what leaves a bridge it is the bridge's object that changes. */
 static const object_id *changed_object(
-    const struct kop *op, const struct netlink *l, const struct netstate *actual)
+    const struct kop *op, const struct netif *l, const struct netstate *actual)
 {
-    const struct netlink *bridge = op->type == KOP_LINK_SET && netlink_has(op->link, NA_MASTER)
-                                       ? netstate_link(actual, netlink_name(l, NA_MASTER))
-                                       : NULL;
+    const struct netif *bridge = op->type == KOP_LINK_SET && netif_has(op->link, NA_MASTER)
+                                     ? netstate_link(actual, netif_name(l, NA_MASTER))
+                                     : NULL;
     return bridge ? &bridge->owner : &op->object;
 }
 
@@ -263,7 +263,7 @@ static void concerns_find(const struct guest_links *all, const struct plan *plan
         const struct kop *op = &plan->v[i];
         bool concerns = op->type == KOP_LINK_DELETE ||
                         (op->type == KOP_LINK_SET && (op->link->set & touching));
-        const struct netlink *l = concerns ? netstate_link(actual, op->link->name) : NULL;
+        const struct netif *l = concerns ? netstate_link(actual, op->link->name) : NULL;
         struct guest_links links = {0};
         if (l && l->kind != LINK_TAP && l->kind != LINK_VETH) /* those are nobody's way out */
             guests_above(all, l, actual, &links);
@@ -273,7 +273,7 @@ static void concerns_find(const struct guest_links *all, const struct plan *plan
     }
 }
 
-static bool is_vm(const struct agent *a, const struct netlink *l)
+static bool is_vm(const struct agent *a, const struct netif *l)
 {
     char tap[IFNAME_BYTES];
     return l->kind == LINK_TAP || (guest_behind_firewall(l->name, "tap", tap) &&
@@ -286,7 +286,7 @@ static const char *concern_names(
 {
     struct map said = MAP_INIT;
     for (size_t i = 0; i < c->links.n; i++) {
-        const struct netlink *l = c->links.v[i];
+        const struct netif *l = c->links.v[i];
         char text[OBJECT_TITLE + IFNAME_BYTES];
         if (map_set_str(&said, l->name, (void *)l))
             continue;
@@ -335,8 +335,8 @@ struct value *guests_warn(
         concern_warn(a, d, i, was, c);
         for (size_t k = 0; k < c->links.n; k++) {
             const char *port = c->links.v[k]->name;
-            const struct netlink *bridge = netstate_link(
-                actual, netlink_name(c->links.v[k], NA_MASTER));
+            const struct netif *bridge = netstate_link(
+                actual, netif_name(c->links.v[k], NA_MASTER));
             const struct object *sw = intent_get(a->intent, &bridge->owner);
             vm_list_add(&list, port, a->opt.host->vm_of(a->opt.host->ctx, port),
                 sw && cut_off(a->intent, d->after, a->node, sw));

@@ -29,10 +29,10 @@ static bool is_dynamic(const struct netstate *s, const struct network_address *a
 /* Configured ones as they come; then the interface of the default route or of the management
  * address, NICs, VLANs, and there static addresses before those with a lifetime, IPv4 before IPv6
  * (SLAAC's change most often). */
-static int rank_of(const struct netstate *s, const char *route, const struct netlink *management,
+static int rank_of(const struct netstate *s, const char *route, const struct netif *management,
     const struct network_address *at)
 {
-    const struct netlink *l = at->ifname[0] ? netstate_link(s, at->ifname) : NULL;
+    const struct netif *l = at->ifname[0] ? netstate_link(s, at->ifname) : NULL;
     bool is_route = strcmp(at->ifname, route) == 0 || (l && l == management);
     bool is_added = management && l && l != management && l->ours; /* a second network */
     int rank = is_route && !is_added ? 10 : 20;
@@ -68,7 +68,7 @@ void agent_addresses(struct agent *a, struct address_list *ret)
         return;
     n = net->addresses(net->ctx, actual, all);
     const char *named = management_named(a);
-    const struct netlink *management = named ? management_link(actual, named) : NULL;
+    const struct netif *management = named ? management_link(actual, named) : NULL;
     if (!a->opt.host->default_route(a->opt.host->ctx, route))
         route[0] = '\0';
     for (size_t i = 0; i < n; i++) {

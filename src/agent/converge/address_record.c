@@ -69,8 +69,8 @@ void address_record_claim(const struct agent *a, struct netstate *actual)
     for (size_t i = 0; i < actual->addrs.n; i++) {
         struct netaddr *is = &actual->addrs.v[i];
         const struct netaddr *noted = netstate_addr(a->address_record, is);
-        const struct netlink *l = is->proto == NET_PROTO_ADOPTED ? netstate_link(actual, is->link)
-                                                                 : NULL;
+        const struct netif *l = is->proto == NET_PROTO_ADOPTED ? netstate_link(actual, is->link)
+                                                               : NULL;
         is->claimed = (noted && noted->claimed) ||
                       (l && (l->ours || is_adoption_rolled_back(a, l->name)));
     }
@@ -96,11 +96,11 @@ static bool is_taken(const struct agent *a, const char *link)
     const struct value *taken = helper_taken(a);
     for (size_t i = 0; taken && i < taken->n; i++) {
         const char *name = value_is(taken->v[i], VALUE_TEXT) ? taken->v[i]->s : "";
-        const struct netlink *l = netstate_link(converge_last_actual(a), name);
+        const struct netif *l = netstate_link(converge_last_actual(a), name);
         for (int depth = 0; l && depth < DEPTH_MAX && (depth == 0 || l->ours); depth++) {
             if (strcmp(l->name, link) == 0)
                 return true;
-            l = netstate_link(converge_last_actual(a), netlink_name(l, NA_MASTER));
+            l = netstate_link(converge_last_actual(a), netif_name(l, NA_MASTER));
         }
     }
     return false;

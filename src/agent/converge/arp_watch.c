@@ -67,10 +67,10 @@ static void listen_again(struct agent *a)
 static bool address_add(struct agent *a, const struct netaddr *row, struct map *known)
 {
     const struct netstate *actual = converge_last_actual(a);
-    const struct netlink *l = netstate_link(actual, row->link);
+    const struct netif *l = netstate_link(actual, row->link);
     if (row->prefix.ip.family != 4 || ID_IS_ZERO(&row->owner) || row->home[0] || !l ||
-        !l->carrier || netlink_is_routed(l) || !netlink_has(l, NA_MAC) ||
-        !netstate_addr(actual, row) || netstate_in_vrf(actual, row->link))
+        !l->carrier || netif_is_routed(l) || !netif_has(l, NA_MAC) || !netstate_addr(actual, row) ||
+        netstate_in_vrf(actual, row->link))
         return false;
     struct address_key key = key_of(l->index, &row->prefix.ip);
     if (map_get(&a->arp->addresses, &key, sizeof(key)))
@@ -118,7 +118,7 @@ static bool is_own(const struct agent *a, const struct mac *mac)
     const struct netstate *s = converge_last_actual(a);
     for (size_t i = 0; i < s->links.n; i++)
         if (mac_equal(&s->links.v[i].attr[NA_MAC].mac, mac) ||
-            mac_equal(netlink_own_mac(&s->links.v[i]), mac))
+            mac_equal(netif_own_mac(&s->links.v[i]), mac))
             return true;
     return false;
 }

@@ -6,7 +6,7 @@
  *      └──────────┘ │ └────────┘ passed     │
  *        applied    └───────────────────────┘ edited, or `node retry`
  *
- * changes/guard.h runs the trial, converge/rollback.h applies what is rolled back. Without
+ * changes/lockout.h runs the trial, converge/rollback.h applies what is rolled back. Without
  * agent_options.probe there are no entries. */
 #ifndef KAR_AGENT_CONVERGE_BASELINE_H
 #define KAR_AGENT_CONVERGE_BASELINE_H

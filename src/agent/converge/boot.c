@@ -51,7 +51,7 @@ static const struct host_files *files_of(const struct agent *a, struct managers 
     return &m->files;
 }
 
-static const char *manager_of(const struct agent *a, struct managers *m, const struct netlink *l)
+static const char *manager_of(const struct agent *a, struct managers *m, const struct netif *l)
 {
     struct made made;
     maker_find(files_of(a, m), l, &made);
@@ -62,8 +62,8 @@ static const char *manager_of_name(
     const struct agent *a, struct managers *m, const struct bootwait *w)
 {
     const struct netstate *actual = converge_last_actual(a);
-    const struct netlink *l = actual != NULL ? netstate_link(actual, w->name) : NULL;
-    struct netlink absent = {.kind = w->adopted ? LINK_BRIDGE : LINK_OTHER};
+    const struct netif *l = actual != NULL ? netstate_link(actual, w->name) : NULL;
+    struct netif absent = {.kind = w->adopted ? LINK_BRIDGE : LINK_OTHER};
     memcpy(absent.name, w->name, sizeof(absent.name));
     return manager_of(a, m, l != NULL ? l : &absent);
 }
@@ -167,8 +167,8 @@ static bool is_adopted(const struct agent *a, const char *name)
 
 static bool is_attached(const struct agent *a, const char *name)
 {
-    const struct netlink *l = netstate_link(converge_desired(a), name);
-    return l != NULL && l->borrowed && netlink_name(l, NA_MASTER)[0] != '\0';
+    const struct netif *l = netstate_link(converge_desired(a), name);
+    return l != NULL && l->borrowed && netif_name(l, NA_MASTER)[0] != '\0';
 }
 
 /* An uplink that is absent in this boot may be back in the next one. */
@@ -180,12 +180,12 @@ static bool is_used(const struct agent *a, const struct bootwait *w)
 }
 
 static void record(
-    struct agent *a, struct managers *m, const struct netstate *actual, const struct netlink *l)
+    struct agent *a, struct managers *m, const struct netstate *actual, const struct netif *l)
 {
     struct bootwaits *all = &a->boot->waits;
     if (l == NULL || all->n >= BOOTWAIT_MAX || bootwaits_find(all, l->name) != NULL)
         return;
-    struct bootwait w = {.adopted = netlink_is_adopted(l)};
+    struct bootwait w = {.adopted = netif_is_adopted(l)};
     if (w.adopted ? !is_adopted(a, l->name) : !is_attached(a, l->name))
         return;
     memcpy(w.name, l->name, sizeof(w.name));
@@ -199,7 +199,7 @@ static void record_all(struct agent *a, const struct netstate *actual)
     const struct hostrows *moved = converge_hostrows(a);
     struct managers m = {0};
     for (size_t i = 0; i < actual->links.n; i++)
-        if (netlink_is_adopted(&actual->links.v[i]))
+        if (netif_is_adopted(&actual->links.v[i]))
             record(a, &m, actual, &actual->links.v[i]);
     for (size_t i = 0; i < moved->addrs.n; i++)
         record(a, &m, actual, netstate_link(actual, moved->addrs.v[i].home));
@@ -262,8 +262,8 @@ static void boot_rendered(
 {
     struct bootwaits *all = &a->boot->waits;
     for (size_t i = 0; i < desired->links.n && all->n < BOOTWAIT_MAX; i++) {
-        const struct netlink *l = &desired->links.v[i];
-        if (!netlink_is_adopted(l) || netstate_link(actual, l->name) != NULL ||
+        const struct netif *l = &desired->links.v[i];
+        if (!netif_is_adopted(l) || netstate_link(actual, l->name) != NULL ||
             bootwaits_find(all, l->name) != NULL)
             continue;
         struct bootwait w = {.adopted = true, .abandoned = true};
@@ -306,7 +306,7 @@ static void end(struct agent *a, struct managers *m, struct bootwait *w)
 static bool is_postponed(const struct agent *a, struct managers *m, struct bootwait *w)
 {
     const struct netstate *actual = converge_last_actual(a);
-    const struct netlink *l = actual != NULL ? netstate_link(actual, w->name) : NULL;
+    const struct netif *l = actual != NULL ? netstate_link(actual, w->name) : NULL;
     return l != NULL && maker_is_configuring(files_of(a, m), l) &&
            bootwait_postpone(w, agent_now(a));
 }

@@ -75,27 +75,27 @@ enum lldp_sender cabled_nics_sender(const struct agent *a)
     return a->cabled_nics->sender;
 }
 
-const char *cabled_nics_role(const struct agent *a, const struct netlink *l)
+const char *cabled_nics_role(const struct agent *a, const struct netif *l)
 {
     const struct object *node = a->founded ? intent_node(intent_in_effect(a), a->node) : NULL;
     const struct value *roles = node ? value_get(node->spec, "roles") : NULL;
     for (size_t i = 0; value_is(roles, VALUE_MAP) && i < roles->n; i++)
-        if (netlink_is_named(l, intent_ifname(intent_in_effect(a), a->node, roles->keys[i])))
+        if (netif_is_named(l, intent_ifname(intent_in_effect(a), a->node, roles->keys[i])))
             return roles->keys[i];
     return "";
 }
 
 /* --- which interfaces have a cable ------------------------------------------------------------ */
 
-static bool is_device(const struct netlink *l)
+static bool is_device(const struct netif *l)
 {
-    return nic_is(l) && l->kind == LINK_OTHER && !l->kind_text[0] && netlink_has(l, NA_MAC) &&
-           mac_is_unicast(netlink_own_mac(l));
+    return nic_is(l) && l->kind == LINK_OTHER && !l->kind_text[0] && netif_has(l, NA_MAC) &&
+           mac_is_unicast(netif_own_mac(l));
 }
 
 /* Xen's back ends and the representors of virtual functions look like hardware, and lead to guests.
  */
-static bool is_wired(struct agent *a, const struct netstate *s, const struct netlink *l)
+static bool is_wired(struct agent *a, const struct netstate *s, const struct netif *l)
 {
     static const struct mac xen_back_end = {{0xfe, 0xff, 0xff, 0xff, 0xff, 0xff}};
     struct nic nic;
@@ -106,18 +106,18 @@ static bool is_wired(struct agent *a, const struct netstate *s, const struct net
 }
 
 /* For a host that is itself a container: a veth to the outside, unless it is a guest's port. */
-static bool is_outer_veth(const struct agent *a, const struct netstate *s, const struct netlink *l)
+static bool is_outer_veth(const struct agent *a, const struct netstate *s, const struct netif *l)
 {
     if (!nic_is(l) || l->kind != LINK_VETH || !l->peer_netns)
         return false;
-    const struct netlink *master = netstate_link(s, netlink_name(l, NA_MASTER));
+    const struct netif *master = netstate_link(s, netif_name(l, NA_MASTER));
     if (!master || master->kind == LINK_BOND)
         return true;
     const struct object *o = master->ours ? intent_get(intent_in_effect(a), &master->owner) : NULL;
     const char *uplink = o && schema_field(schema_kinds[o->kind].fields, "uplink")
                              ? object_text(o, "uplink", a->node)
                              : NULL;
-    return uplink && netlink_is_named(l, intent_ifname(intent_in_effect(a), a->node, uplink));
+    return uplink && netif_is_named(l, intent_ifname(intent_in_effect(a), a->node, uplink));
 }
 
 static void hurry(struct port *p, time_ms now)
@@ -134,16 +134,16 @@ static bool is_renamed(const struct port *p)
 }
 
 static void port_add(
-    const struct agent *a, const struct netstate *s, const struct netlink *l, struct ports *ret)
+    const struct agent *a, const struct netstate *s, const struct netif *l, struct ports *ret)
 {
     const struct ports *before = &a->cabled_nics->ports;
-    const struct netlink *master = netstate_link(s, netlink_name(l, NA_MASTER));
+    const struct netif *master = netstate_link(s, netif_name(l, NA_MASTER));
     struct port p = {0};
     for (size_t i = 0; i < before->n; i++)
         if (before->v[i].nic.index == l->index)
             p = before->v[i];
     bool had_link = p.nic.link;
-    p.nic = (struct cabled_nic){.index = l->index, .mac = *netlink_own_mac(l), .link = l->carrier};
+    p.nic = (struct cabled_nic){.index = l->index, .mac = *netif_own_mac(l), .link = l->carrier};
     memcpy(p.nic.name, l->name, IFNAME_BYTES);
     if (master && master->kind == LINK_BOND)
         memcpy(p.nic.bond, master->name, IFNAME_BYTES);
@@ -159,7 +159,7 @@ static void ports_find(struct agent *a, const struct netstate *s, struct ports *
 {
     struct map kinds = MAP_INIT;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         if (!is_device(l))
             continue;
         char *kind = map_get(&a->cabled_nics->kinds, &l->index, sizeof(l->index));
@@ -281,7 +281,7 @@ static struct value *cables_value(const struct agent *a)
     const struct cabled_nic *nic;
     struct value *list = NULL;
     for (size_t i = 0; (nic = cabled_nics_at(a, i)) && (!list || list->n < CABLES_MAX); i++) {
-        const struct netlink *l = netstate_link(s, nic->name);
+        const struct netif *l = netstate_link(s, nic->name);
         if (!l || neighbors_of(a, nic->index, neighbors) != 1)
             continue;
         const char *management = management_current(a, s);

@@ -25,7 +25,7 @@ enum { CABLE_NIC, CABLE_ROLE, CABLE_BOND, CABLE_CHASSIS, CABLE_SYSTEM, CABLE_MAN
 /* In the order of their names; NULL beyond the last. */
 const struct cabled_nic *cabled_nics_at(const struct agent *a, size_t i);
 /* The node's role that refers to the link; "": none. */
-const char *cabled_nics_role(const struct agent *a, const struct netlink *l);
+const char *cabled_nics_role(const struct agent *a, const struct netif *l);
 /* The chassis ID; zero before the host has a NIC. */
 const struct mac *cabled_nics_chassis(const struct agent *a);
 enum lldp_sender cabled_nics_sender(const struct agent *a);

@@ -31,7 +31,7 @@ struct carriers {
 };
 
 struct vertex { /* one per link */
-    const struct netlink *root;
+    const struct netif *root;
     struct vertex *first, *next; /* its bond members or bridge ports; its next sibling */
     bool visited;
     bool is_cause; /* the root of another object */
@@ -43,35 +43,34 @@ struct scan {
     struct vertex *v;
 };
 
-static struct vertex *vertex_of(const struct scan *s, const struct netlink *l)
+static struct vertex *vertex_of(const struct scan *s, const struct netif *l)
 {
     return &s->v[l - s->actual->links.v];
 }
 
-static const struct netlink *link_of(const struct scan *s, const struct vertex *v)
+static const struct netif *link_of(const struct scan *s, const struct vertex *v)
 {
     return &s->actual->links.v[v - s->v];
 }
 
-static const struct netlink *named(const struct scan *s, const char *name)
+static const struct netif *named(const struct scan *s, const char *name)
 {
     return name && name[0] ? netstate_link(s->actual, name) : NULL;
 }
 
 /* --- roots ------------------------------------------------------------------------------------ */
 
-static const struct netlink *root_of(struct scan *s, const struct netlink *l);
+static const struct netif *root_of(struct scan *s, const struct netif *l);
 
-static bool is_hardware(const struct netlink *l)
+static bool is_hardware(const struct netif *l)
 {
     return l->kind == LINK_OTHER && !l->kind_text[0];
 }
 
-static bool is_uplink(
-    const struct scan *s, const struct netlink *port, const struct netlink *bridge)
+static bool is_uplink(const struct scan *s, const struct netif *port, const struct netif *bridge)
 {
     const struct agent *a = s->agent;
-    if (port->kind == LINK_VLAN || port->kind == LINK_BOND || netlink_is_tunnel(port))
+    if (port->kind == LINK_VLAN || port->kind == LINK_BOND || netif_is_tunnel(port))
         return true;
     if (port->kind != LINK_VETH && port->kind != LINK_OTHER && !linkkind_is_tunnel(port->kind))
         return false;
@@ -82,16 +81,16 @@ static bool is_uplink(
 }
 
 /* A bridge without an uplink is isolated on purpose. */
-static const struct netlink *root_of_bridge(struct scan *s, const struct netlink *bridge)
+static const struct netif *root_of_bridge(struct scan *s, const struct netif *bridge)
 {
-    const struct netlink *root = NULL;
+    const struct netif *root = NULL;
     for (const struct vertex *p = vertex_of(s, bridge)->first; p; p = p->next)
         if (is_uplink(s, link_of(s, p), bridge) && !(root = root_of(s, link_of(s, p))))
             break;
     return root;
 }
 
-static size_t members_up(struct scan *s, const struct netlink *bond)
+static size_t members_up(struct scan *s, const struct netif *bond)
 {
     size_t n = 0;
     for (const struct vertex *m = vertex_of(s, bond)->first; m; m = m->next)
@@ -100,31 +99,31 @@ static size_t members_up(struct scan *s, const struct netlink *bond)
 }
 
 /* A new bond lacks its carrier for a moment, so that alone does not count. */
-static bool bond_is_down(struct scan *s, const struct netlink *bond)
+static bool bond_is_down(struct scan *s, const struct netif *bond)
 {
     size_t up = members_up(s, bond);
-    return up == 0 || (!bond->carrier && (up < netlink_uint(bond, NA_BOND_MIN_LINKS) ||
-                                             netlink_uint(bond, NA_BOND_ARP_INTERVAL) != 0));
+    return up == 0 || (!bond->carrier && (up < netif_uint(bond, NA_BOND_MIN_LINKS) ||
+                                             netif_uint(bond, NA_BOND_ARP_INTERVAL) != 0));
 }
 
-static const struct netlink *root_find(struct scan *s, const struct netlink *l)
+static const struct netif *root_find(struct scan *s, const struct netif *l)
 {
-    const struct netlink *parent = encryption_underlay(s->agent, s->actual, l, NULL);
-    parent = parent ? parent : named(s, netlink_name(l, NA_PARENT));
-    const struct netlink *below = root_of(s, parent);
-    if (below || netlink_is_routed(l))
+    const struct netif *parent = encryption_underlay(s->agent, s->actual, l, NULL);
+    parent = parent ? parent : named(s, netif_name(l, NA_PARENT));
+    const struct netif *below = root_of(s, parent);
+    if (below || netif_is_routed(l))
         return below;
-    if (!netlink_uint(l, NA_UP))
+    if (!netif_uint(l, NA_UP))
         return l;
     if (l->kind == LINK_BRIDGE)
         return root_of_bridge(s, l);
     if (l->kind == LINK_BOND)
         return bond_is_down(s, l) ? l : NULL;
-    return parent || netlink_is_tunnel(l) || l->carrier ? NULL : l;
+    return parent || netif_is_tunnel(l) || l->carrier ? NULL : l;
 }
 
 /* NULL: the link works, as far as this host can tell. */
-static const struct netlink *root_of(struct scan *s, const struct netlink *l)
+static const struct netif *root_of(struct scan *s, const struct netif *l)
 {
     struct vertex *v = l ? vertex_of(s, l) : NULL;
     if (v && !v->visited) {
@@ -136,15 +135,14 @@ static const struct netlink *root_of(struct scan *s, const struct netlink *l)
 
 /* --- reasons ---------------------------------------------------------------------------------- */
 
-static void explain_bond(
-    struct scan *s, const struct netlink *bond, const char *why_, struct err *e)
+static void explain_bond(struct scan *s, const struct netif *bond, const char *why_, struct err *e)
 {
     const char *node = s->agent->node;
     struct words down = {{0}};
     for (const struct vertex *m = vertex_of(s, bond)->first; m; m = m->next)
         if (m->root)
             words_add(&down, link_of(s, m)->name);
-    size_t up = members_up(s, bond), least = netlink_uint(bond, NA_BOND_MIN_LINKS);
+    size_t up = members_up(s, bond), least = netif_uint(bond, NA_BOND_MIN_LINKS);
     const char *names = words_text(&down);
     const char *cause = up + down.n == 0 ? what("it has no members")
                         : up == 0        ? what("all its members are down (%s)", names)
@@ -164,7 +162,7 @@ static struct err *finding_add(const struct scan *s, const struct object *o)
     return &c->v[c->n - 1].reason;
 }
 
-static void cut_off(struct scan *s, const struct object *o, const struct netlink *root)
+static void cut_off(struct scan *s, const struct object *o, const struct netif *root)
 {
     const char *node = s->agent->node, *name = root->name;
     bool itself = o->kind == KIND_NIC || strcmp(o->name, name) == 0;
@@ -172,7 +170,7 @@ static void cut_off(struct scan *s, const struct object *o, const struct netlink
                               : why("%s depends on %s", TITLE_OF(o), name);
     struct err *e = finding_add(s, o);
     vertex_of(s, root)->is_cause = true;
-    if (!netlink_uint(root, NA_UP))
+    if (!netif_uint(root, NA_UP))
         err_set(e, ERR_NIC_INACTIVE, what("%s is down on %s", name, node), why_,
             fix("bring the interface up on %s: ip link set %s up", node, name));
     else if (root->kind == LINK_BOND)
@@ -184,20 +182,20 @@ static void cut_off(struct scan *s, const struct object *o, const struct netlink
 
 /* --- objects ---------------------------------------------------------------------------------- */
 
-static const struct netlink *parent_of_vale(const struct scan *s, const struct object *vale)
+static const struct netif *parent_of_vale(const struct scan *s, const struct object *vale)
 {
     const struct object *o = vale ? vale_parent(intent_in_effect(s->agent), vale, s->agent->node)
                                   : NULL;
     return o ? named(s, o->name) : NULL; /* a VLAN, or the switch of an overlay */
 }
 
-static const struct netlink *master_of(const struct scan *s, const struct netlink *l)
+static const struct netif *master_of(const struct scan *s, const struct netif *l)
 {
-    return l ? named(s, netlink_name(l, NA_MASTER)) : NULL;
+    return l ? named(s, netif_name(l, NA_MASTER)) : NULL;
 }
 
 /* The link through which the object's packets leave. A port's own carrier is its guest's affair. */
-static const struct netlink *exit_of(const struct scan *s, const struct object *o)
+static const struct netif *exit_of(const struct scan *s, const struct object *o)
 {
     if (o->kind == KIND_VALE)
         return parent_of_vale(s, o);
@@ -205,8 +203,8 @@ static const struct netlink *exit_of(const struct scan *s, const struct object *
         return parent_of_vale(s, vale_of_port(intent_in_effect(s->agent), o, s->agent->node));
     if (o->kind == KIND_PORT)
         return master_of(s, named(s, o->name));
-    const struct netlink *l = o->kind == KIND_OVERLAY ? netstate_tunnel(s->actual, o)
-                                                      : named(s, o->name);
+    const struct netif *l = o->kind == KIND_OVERLAY ? netstate_tunnel(s->actual, o)
+                                                    : named(s, o->name);
     return l && l->ours && ID_EQ(&l->owner, &o->id) ? l : NULL;
 }
 
@@ -215,8 +213,8 @@ static void scan_objects(struct scan *s)
     const struct agent *a = s->agent;
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, -1, &i));) {
-        const struct netlink *root = schema_kinds[o->kind].is_managed ? NULL
-                                                                      : root_of(s, exit_of(s, o));
+        const struct netif *root = schema_kinds[o->kind].is_managed ? NULL
+                                                                    : root_of(s, exit_of(s, o));
         if (root)
             cut_off(s, o, root);
     }
@@ -227,7 +225,7 @@ static void scan_routes(struct scan *s)
 {
     for (size_t i = 0; i < s->desired->routes.n; i++) {
         const struct netroute *r = &s->desired->routes.v[i];
-        const struct netlink *root = root_of(s, named(s, r->link));
+        const struct netif *root = root_of(s, named(s, r->link));
         for (size_t k = 1; root && k <= r->more_n; k++) {
             struct nethop hop = netroute_hop(r, k);
             root = root_of(s, named(s, hop.link)) ? root : NULL;
@@ -244,17 +242,17 @@ static void scan_nics(struct scan *s)
     const struct agent *a = s->agent;
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_NIC, &i));) {
-        const struct netlink *l = named(s, intent_ifname(intent_in_effect(a), a->node, o->name));
-        const struct netlink *root = root_of(s, l);
+        const struct netif *l = named(s, intent_ifname(intent_in_effect(a), a->node, o->name));
+        const struct netif *root = root_of(s, l);
         const struct value *addresses = object_value(o, "address", a->node);
-        if (root && netlink_uint(l, NA_UP) &&
+        if (root && netif_uint(l, NA_UP) &&
             (vertex_of(s, l)->is_cause || (addresses && addresses->n)))
             cut_off(s, o, root);
     }
 }
 
 /* A second NIC that STP blocks is a standby path, and no fault. */
-static void scan_blocked(struct scan *s, const struct netlink *l, const struct netlink *bridge)
+static void scan_blocked(struct scan *s, const struct netif *l, const struct netif *bridge)
 {
     const struct agent *a = s->agent;
     const struct object *o = intent_find(intent_in_effect(a), KIND_PORT, l->name, a->node, NULL);
@@ -275,17 +273,17 @@ static void scan_blocked(struct scan *s, const struct netlink *l, const struct n
 
 static void scan_links(struct scan *s)
 {
-    const struct netlink *links = s->actual->links.v;
+    const struct netif *links = s->actual->links.v;
     for (size_t i = s->actual->links.n; i-- > 0;) {
-        const struct netlink *master = master_of(s, &links[i]);
+        const struct netif *master = master_of(s, &links[i]);
         if (!master)
             continue;
         s->v[i].next = vertex_of(s, master)->first;
         vertex_of(s, master)->first = &s->v[i];
     }
     for (size_t i = 0; i < s->actual->links.n; i++) {
-        const struct netlink *l = &links[i];
-        if (l->kind == LINK_BRIDGE && netlink_uint(l, NA_UP) && root_of(s, l))
+        const struct netif *l = &links[i];
+        if (l->kind == LINK_BRIDGE && netif_uint(l, NA_UP) && root_of(s, l))
             s->agent->carriers->bridge_down = true;
         if (l->port_state == PORT_BLOCKING && master_of(s, l))
             scan_blocked(s, l, master_of(s, l));

@@ -116,7 +116,7 @@ static void save(struct agent *a)
 /* --- watching --------------------------------------------------------------------------------- */
 
 /* A link that kar itself attached or configured is not a hypervisor's to keep in the switch. */
-static bool is_hypervisors(const struct agent *a, const struct netlink *l)
+static bool is_hypervisors(const struct agent *a, const struct netif *l)
 {
     return (l->kind == LINK_TAP || l->kind == LINK_VETH) &&
            !borrowed_find(converge_loans(a), l->name, NA_MASTER) &&
@@ -128,15 +128,15 @@ static bool is_hypervisors(const struct agent *a, const struct netlink *l)
 static bool is_cut_off(const struct agent *a, const struct hypervisor_port *p)
 {
     const struct netstate *actual = converge_last_actual(a);
-    const struct netlink *l = netstate_link(actual, p->name);
-    const struct netlink *bridge = netstate_link(actual, p->bridge);
-    if (!l || l->index != p->index || netlink_name(l, NA_MASTER)[0] || !bridge || !bridge->ours ||
+    const struct netif *l = netstate_link(actual, p->name);
+    const struct netif *bridge = netstate_link(actual, p->bridge);
+    if (!l || l->index != p->index || netif_name(l, NA_MASTER)[0] || !bridge || !bridge->ours ||
         !is_hypervisors(a, l) || netstate_address(actual, l->name).family)
         return false;
     /* kar itself keeps the ports of one switch out of another switch of the same name. */
     if (!ID_EQ(&p->owner, &(object_id){0}) && !ID_EQ(&p->owner, &bridge->owner))
         return false;
-    return netlink_uint(l, NA_UP) ? l->carrier : !p->reported || p->forced_down;
+    return netif_uint(l, NA_UP) ? l->carrier : !p->reported || p->forced_down;
 }
 
 /* ifreload sets the ports that it removes down, as a hypervisor may. Unlike a hypervisor, it also
@@ -146,7 +146,7 @@ static void end_grace(struct agent *a, struct hypervisor_port *p)
     const struct netstate *actual = converge_last_actual(a);
     if (!is_cut_off(a, p))
         return;
-    bool down = !netlink_uint(netstate_link(actual, p->name), NA_UP);
+    bool down = !netif_uint(netstate_link(actual, p->name), NA_UP);
     p->forced_down = down && repair_log_has(a, &netstate_link(actual, p->bridge)->owner,
                                  agent_wall(a) - SAME_EVENT_MS);
     p->reported = !down || p->forced_down;
@@ -175,7 +175,7 @@ static void detached_refresh(struct agent *a)
         }
     }
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i], *bridge = guest_bridge(l, actual, desired);
+        const struct netif *l = &actual->links.v[i], *bridge = guest_bridge(l, actual, desired);
         if (bridge && is_hypervisors(a, l))
             port_attached(d, l->name, l->index, bridge->name)->owner = bridge->owner;
     }
@@ -219,7 +219,7 @@ static const char *shell_word(const char *name, struct err_text *ret)
 }
 
 /* ifreload removes every port that the stanza of an `auto` bridge does not list. */
-static const char *prevention(const struct host_files *files, const struct netlink *bridge,
+static const char *prevention(const struct host_files *files, const struct netif *bridge,
     const char *port, struct err_text *ret)
 {
     struct made made;
@@ -228,10 +228,10 @@ static const char *prevention(const struct host_files *files, const struct netli
     if ((made.by != MAKER_IFUPDOWN && made.by != MAKER_PROXMOX) ||
         strncmp(made.where, "/etc/", strlen("/etc/")) != 0)
         return "";
-    if (!netlink_is_adopted(bridge) && made.starter[0])
+    if (!netif_is_adopted(bridge) && made.starter[0])
         return err_text_format(
             ret, "; to keep ifreload from detaching ports, remove %s", made.starter);
-    if (!netlink_is_adopted(bridge))
+    if (!netif_is_adopted(bridge))
         return err_text_format(ret,
             "; to keep ifreload from detaching ports, remove the line \"auto %s\" from %s",
             bridge->name, made.where);
@@ -242,7 +242,7 @@ static const char *prevention(const struct host_files *files, const struct netli
 }
 
 /* One note for the switch: it names all of its detached ports, and gives the fix for `first`. */
-static void note(struct agent *a, const struct host_files *files, const struct netlink *bridge,
+static void note(struct agent *a, const struct host_files *files, const struct netif *bridge,
     const struct hypervisor_port *first, struct words *ports)
 {
     struct err_text word, more, dismiss = {""};

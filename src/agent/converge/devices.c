@@ -28,9 +28,9 @@ static struct value *devices_of(const struct agent *a, const struct value *spec)
     struct map seen = MAP_INIT;
     for (size_t i = 0; value_is(roles, VALUE_MAP) && i < roles->n; i++) {
         const char *address = value_is(roles->v[i], VALUE_TEXT) ? roles->v[i]->s : "";
-        const struct netlink *l = role_is_device(address)
-                                      ? netstate_named(converge_last_actual(a), address)
-                                      : NULL;
+        const struct netif *l = role_is_device(address)
+                                    ? netstate_named(converge_last_actual(a), address)
+                                    : NULL;
         if (!l || !ifname_valid(l->name) || map_set_str(&seen, address, &seen))
             continue;
         list = list ? list : value_list();

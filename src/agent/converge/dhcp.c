@@ -113,7 +113,7 @@ static const char *link_of(const struct agent *a, const struct object *o)
         return o->name;
     const char *name = intent_ifname(intent_in_effect(a), converge_node(a), o->name);
     const struct netstate *actual = converge_last_actual(a);
-    const struct netlink *l = actual ? netstate_named(actual, name) : NULL;
+    const struct netif *l = actual ? netstate_named(actual, name) : NULL;
     return l != NULL ? l->name : name;
 }
 
@@ -170,7 +170,7 @@ static void notice_move(struct agent *a, const struct netstate *actual, const st
 {
     const struct dhcp_client *c = dhcp_client_of(a, row->link);
     const struct lease *held = leases_find(&a->dhcp->held, row->link);
-    const struct netlink *home = netstate_link(actual, row->home);
+    const struct netif *home = netstate_link(actual, row->home);
     struct netaddr key = *row;
     memcpy(key.link, row->home, sizeof(key.link));
     const struct netaddr *there = home != NULL ? netstate_addr(actual, &key) : NULL;
@@ -187,7 +187,7 @@ static void notice_move(struct agent *a, const struct netstate *actual, const st
 static void notice_in_place(
     struct agent *a, const struct netstate *actual, const struct netaddr *row)
 {
-    const struct netlink *l = netstate_link(actual, row->link);
+    const struct netif *l = netstate_link(actual, row->link);
     if (l == NULL || dhcp_client_of(a, l->name) || leases_find(&a->dhcp->held, l->name))
         return;
     const struct object *o = l->ours ? intent_get(intent_in_effect(a), &l->owner)
@@ -278,11 +278,11 @@ static void forget_unwanted(struct agent *a, const struct askers *all)
 }
 
 /* A client hears no server on a port of a bridge or on a member of a bond. */
-static const struct netlink *device_of(const struct netstate *actual, const struct netlink *l)
+static const struct netif *device_of(const struct netstate *actual, const struct netif *l)
 {
     enum { NESTING_MAX = 8 };
     for (int depth = 0; depth < NESTING_MAX; depth++) {
-        const struct netlink *master = netstate_link(actual, netlink_name(l, NA_MASTER));
+        const struct netif *master = netstate_link(actual, netif_name(l, NA_MASTER));
         if (master == NULL || !master->ours)
             break;
         l = master;
@@ -294,7 +294,7 @@ static const struct netlink *device_of(const struct netstate *actual, const stru
 static bool job_of(const struct agent *a, const struct object *o, struct dhcp_job *ret)
 {
     const struct netstate *actual = converge_last_actual(a);
-    const struct netlink *l = actual ? netstate_link(actual, link_of(a, o)) : NULL;
+    const struct netif *l = actual ? netstate_link(actual, link_of(a, o)) : NULL;
     if (l == NULL || (schema_kinds[o->kind].is_interface && !(l->ours && ID_EQ(&l->owner, &o->id))))
         return false;
     const struct dhcp_client *c = dhcp_client_of(a, l->name);

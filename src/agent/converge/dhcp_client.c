@@ -140,7 +140,7 @@ static void on_duid(struct agent *a, void *ctx, const struct value *result, cons
 /* Without an identifier, dnsmasq and Kea find a lease by its MAC address, so that is tried first
  * where the identifier is unknown. */
 void dhcp_client_inherit(
-    struct agent *a, const char *link, const struct netlink *from, const struct netaddr *address)
+    struct agent *a, const char *link, const struct netif *from, const struct netaddr *address)
 {
     const struct host *host = a->opt.host;
     const struct dhcp_id none = {0}, of_mac = dhcp_id_of_mac(&from->attr[NA_MAC].mac);

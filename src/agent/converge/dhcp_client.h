@@ -35,7 +35,7 @@ void dhcp_client_drop(struct agent *a, const char *link);
  * precede the move: a client may forget its lease when its interface joins a bond. An address
  * without a lifetime counts only if a client is found that configures such addresses. */
 void dhcp_client_inherit(
-    struct agent *a, const char *link, const struct netlink *from, const struct netaddr *address);
+    struct agent *a, const char *link, const struct netif *from, const struct netaddr *address);
 /* The server gave another address than the inherited one. false: no identifier is left to try. */
 bool dhcp_client_try_next(struct agent *a, const char *link);
 

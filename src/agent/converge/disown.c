@@ -7,7 +7,7 @@
 
 /* A mark names its cluster. What another one made here (its store was lost, or another agent works
  * in this namespace) is foreign to us: it may carry guests, and nobody here knows of them. */
-static bool is_of_another(const struct agent *a, const struct netlink *l, const char *our_alias)
+static bool is_of_another(const struct agent *a, const struct netif *l, const char *our_alias)
 {
     return l && l->ours && netmark_alias(l->alias) &&
            strncmp(l->alias, our_alias, strlen(our_alias)) != 0 &&

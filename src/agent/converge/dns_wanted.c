@@ -49,10 +49,10 @@ bool dns_link_has_address(const struct netstate *s, const char *link)
     return false;
 }
 
-static const struct netlink *outermost(const struct netstate *s, const struct netlink *l)
+static const struct netif *outermost(const struct netstate *s, const struct netif *l)
 {
     for (int i = 0; l && i < MASTERS_MAX; i++) {
-        const struct netlink *master = netstate_link(s, netlink_name(l, NA_MASTER));
+        const struct netif *master = netstate_link(s, netif_name(l, NA_MASTER));
         if (!master || !master->ours)
             break;
         l = master;
@@ -62,7 +62,7 @@ static const struct netlink *outermost(const struct netstate *s, const struct ne
 
 /* NULL: the link is not there, or there are too many. */
 static struct dns_link *entry_of(
-    struct dns_links *all, const struct netlink *l, const object_id *object)
+    struct dns_links *all, const struct netif *l, const object_id *object)
 {
     if (!l || l->loopback || !ifname_valid(l->name))
         return NULL;
@@ -113,9 +113,9 @@ static void add_fields(const struct source *s, const struct object *o, struct dn
     if (!servers && !search)
         return;
     bool is_nic = !schema_kinds[o->kind].is_interface;
-    const struct netlink *l = is_nic ? netstate_named(
-                                           s->actual, intent_ifname(s->in, s->node, o->name))
-                                     : netstate_link(s->actual, o->name);
+    const struct netif *l = is_nic
+                                ? netstate_named(s->actual, intent_ifname(s->in, s->node, o->name))
+                                : netstate_link(s->actual, o->name);
     if (!l || !(is_nic || (l->ours && ID_EQ(&l->owner, &o->id))))
         return;
     struct dns_link *x = entry_of(ret, outermost(s->actual, l), &o->id);
@@ -131,10 +131,10 @@ static void add_ports(const struct source *s, const struct object *o, struct dns
 {
     const char *name;
     for (size_t i = 0; i < DNS_VALUES_MAX && (name = dns_port_of(s->in, o, s->node, i)); i++) {
-        const struct netlink *port = netstate_named(s->actual, name);
-        if (!port || (port->ours && !netlink_is_adopted(port)) || !ifname_valid(port->name))
+        const struct netif *port = netstate_named(s->actual, name);
+        if (!port || (port->ours && !netif_is_adopted(port)) || !ifname_valid(port->name))
             continue;
-        const struct netlink *top = outermost(s->actual, port);
+        const struct netif *top = outermost(s->actual, port);
         if (top == port || !dns_link_has_address(s->actual, top->name))
             continue;
         struct dns_link *x = entry_of(ret, top, &top->owner);
@@ -156,7 +156,7 @@ static void each_object(const struct source *s, struct dns_links *ret,
 static void add_lease(const struct source *s, const struct lease *lease, struct dns_links *ret)
 {
     const struct lease_options *o = &lease->options;
-    const struct netlink *l = netstate_link(s->actual, lease->link);
+    const struct netif *l = netstate_link(s->actual, lease->link);
     char text[IP_TEXT];
     if (!l || o->name_servers_n + o->domains_n == 0)
         return;

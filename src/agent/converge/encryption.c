@@ -240,20 +240,20 @@ static bool encryption_work(struct agent *a)
     return true;
 }
 
-const struct netlink *encryption_underlay(const struct agent *a, const struct netstate *s,
-    const struct netlink *tunnel, struct ip *ret_address)
+const struct netif *encryption_underlay(const struct agent *a, const struct netstate *s,
+    const struct netif *tunnel, struct ip *ret_address)
 {
-    bool encrypted = tunnel->ours && strcmp(netlink_name(tunnel, NA_PARENT), WIREGUARD_LINK) == 0;
+    bool encrypted = tunnel->ours && strcmp(netif_name(tunnel, NA_PARENT), WIREGUARD_LINK) == 0;
     const struct object *o = encrypted ? intent_get(intent_in_effect(a), &tunnel->owner) : NULL;
-    const struct netlink *l = NULL;
+    const struct netif *l = NULL;
     struct ends ends;
     if (!o || o->kind != KIND_OVERLAY)
         return NULL;
     ends_of_node(intent_in_effect(a), o, a->node, &ends);
     if (ends.n > 0 && ends.v[0].under)
         l = netstate_named(s, intent_ifname(intent_in_effect(a), a->node, ends.v[0].under));
-    for (int depth = 0; l && netlink_name(l, NA_MASTER)[0] && depth < 4; depth++)
-        l = netstate_link(s, netlink_name(l, NA_MASTER)); /* which has its addresses */
+    for (int depth = 0; l && netif_name(l, NA_MASTER)[0] && depth < 4; depth++)
+        l = netstate_link(s, netif_name(l, NA_MASTER)); /* which has its addresses */
     if (l && ret_address)
         *ret_address = ends.v[0].address.family ? ends.v[0].address : netstate_address(s, l->name);
     ends_done(&ends);

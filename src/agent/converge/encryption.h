@@ -32,7 +32,7 @@ int64_t encryption_handshake_age(const struct agent *a, const node_id *node);
 bool encryption_has_session(const struct agent *a, const node_id *node);
 /* The underlay interface of an encrypted tunnel, whose parent is the WireGuard interface; NULL for
  * any other link. ret_address may be NULL. */
-const struct netlink *encryption_underlay(const struct agent *a, const struct netstate *s,
-    const struct netlink *tunnel, struct ip *ret_address);
+const struct netif *encryption_underlay(const struct agent *a, const struct netstate *s,
+    const struct netif *tunnel, struct ip *ret_address);
 
 #endif

@@ -59,10 +59,10 @@ void exit_changes_announce(struct agent *a, struct exit_changes *all, const obje
 static void announce(struct agent *a, struct seen_exit *x)
 {
     const struct netstate *s = converge_last_actual(a);
-    const struct netlink *inner = netstate_exit_link(s, &x->router, EXIT_INNER);
-    const struct netlink *outer = netstate_exit_link(s, &x->router, EXIT_OUTER);
+    const struct netif *inner = netstate_exit_link(s, &x->router, EXIT_INNER);
+    const struct netif *outer = netstate_exit_link(s, &x->router, EXIT_OUTER);
     x->announcements--;
-    if (!inner || !outer || !netlink_name(outer, NA_MASTER)[0])
+    if (!inner || !outer || !netif_name(outer, NA_MASTER)[0])
         return;
     ROWS_OF_LINK(s->addrs, i, inner->name)
     if (is_exit_address(&s->addrs.v[i]) && netstate_addr(converge_desired(a), &s->addrs.v[i]))

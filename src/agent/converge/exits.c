@@ -175,9 +175,9 @@ static bool uplink_has_carrier(const struct netstate *s, const char *bridge)
 {
     bool has_uplink = false;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         if (l->kind == LINK_TAP || (l->kind == LINK_VETH && l->ours) ||
-            strcmp(netlink_name(l, NA_MASTER), bridge) != 0)
+            strcmp(netif_name(l, NA_MASTER), bridge) != 0)
             continue;
         if (l->carrier)
             return true;
@@ -189,11 +189,11 @@ static bool uplink_has_carrier(const struct netstate *s, const char *bridge)
 static bool links_are_fit(const struct agent *a, const struct exit *x)
 {
     const struct netstate *s = converge_last_actual(a);
-    const struct netlink *outer = netstate_exit_link(s, &x->router, EXIT_OUTER);
-    const struct netlink *transit = netstate_exit_link(s, &x->router, EXIT_TRANSIT);
-    const struct netlink *underlay = transit ? netstate_link(s, netlink_name(transit, NA_PARENT))
-                                             : NULL;
-    const char *bridge = outer ? netlink_name(outer, NA_MASTER) : "";
+    const struct netif *outer = netstate_exit_link(s, &x->router, EXIT_OUTER);
+    const struct netif *transit = netstate_exit_link(s, &x->router, EXIT_TRANSIT);
+    const struct netif *underlay = transit ? netstate_link(s, netif_name(transit, NA_PARENT))
+                                           : NULL;
+    const char *bridge = outer ? netif_name(outer, NA_MASTER) : "";
     return outer && (!underlay || underlay->carrier) &&
            (!bridge[0] || uplink_has_carrier(s, bridge));
 }
@@ -284,7 +284,7 @@ static void result_take(struct exit *x, const struct router_exit *spec)
     x->probe_at = agent_now(x->agent) + (is_urgent ? 0 : PROBE_PAUSE_MS);
 }
 
-static struct arp_probe *probe_add(struct exit *x, const struct netlink *l, struct ip address)
+static struct arp_probe *probe_add(struct exit *x, const struct netif *l, struct ip address)
 {
     struct arp_probe *p = &x->query.probes[x->query.n++];
     *p = (struct arp_probe){.link = l->index, .from = l->attr[NA_MAC].mac, .address = address};
@@ -297,8 +297,8 @@ static void probe_start(struct exit *x, const struct router_exit *spec)
 {
     struct agent *a = x->agent;
     const struct netstate *s = converge_last_actual(a);
-    const struct netlink *inner = netstate_exit_link(s, &x->router, EXIT_INNER);
-    const struct netlink *transit = netstate_exit_link(s, &x->router, EXIT_TRANSIT);
+    const struct netif *inner = netstate_exit_link(s, &x->router, EXIT_INNER);
+    const struct netif *transit = netstate_exit_link(s, &x->router, EXIT_TRANSIT);
     bool on_switch = inner && spec->address4.ip.family != 0;
     x->query = (struct arp_query){.done = probe_ended, .wait_ms = PROBE_MS};
     x->asks_gateway = on_switch && x->situation.isolated && spec->gateway4.family != 0;

@@ -21,8 +21,8 @@ static bool is_host_address(const struct netstate *actual, const struct ip *ip)
     for (const struct netaddr *x = actual->addrs.v; x < VEC_END(&actual->addrs); x++) {
         if (ip_cmp(&x->prefix.ip, ip) != 0)
             continue;
-        const struct netlink *l = netstate_link(actual, x->link);
-        const struct netlink *master = l ? netstate_link(actual, netlink_name(l, NA_MASTER)) : NULL;
+        const struct netif *l = netstate_link(actual, x->link);
+        const struct netif *master = l ? netstate_link(actual, netif_name(l, NA_MASTER)) : NULL;
         if (!master || master->kind != LINK_VRF)
             return true;
     }
@@ -99,12 +99,12 @@ static const struct served_router *router_read(
 }
 
 /* Its bridge serves guests only inside the router's VRF. */
-static const struct netlink *bridge_of(
+static const struct netif *bridge_of(
     const struct agent *a, const struct object *overlay, const struct object *router)
 {
-    const struct netlink *l = netstate_link(converge_last_actual(a), overlay->name);
+    const struct netif *l = netstate_link(converge_last_actual(a), overlay->name);
     return l && l->ours && l->kind == LINK_BRIDGE && ID_EQ(&l->owner, &overlay->id) &&
-                   strcmp(netlink_name(l, NA_MASTER), router->name) == 0
+                   strcmp(netif_name(l, NA_MASTER), router->name) == 0
                ? l
                : NULL;
 }
@@ -114,12 +114,12 @@ static bool segment_read(struct agent *a, const struct object *overlay, const st
     const struct served_router *r)
 {
     struct guest_service *g = a->guest_service;
-    const struct netlink *bridge = bridge_of(a, overlay, router);
+    const struct netif *bridge = bridge_of(a, overlay, router);
     struct served_segment *s = get_or_add(&g->segments, &overlay->id, sizeof(*s));
     struct guest_segment is = {.id = overlay->id,
         .router = router->id,
         .link = bridge ? bridge->index : 0,
-        .mtu = bridge ? (uint32_t)netlink_uint(bridge, NA_MTU) : 0,
+        .mtu = bridge ? (uint32_t)netif_uint(bridge, NA_MTU) : 0,
         .announced = r->announced,
         .upstream = r->upstream,
         .upstream_is_hosts = r->upstream_is_hosts};

@@ -60,7 +60,7 @@ static void underlays_find(const struct agent *a, const struct netstate *s, stru
 /* Those of routers and of their overlays are the tenant's. */
 static bool is_hosts(const struct agent *a, const struct netstate *s, const struct netaddr *address)
 {
-    const struct netlink *l = netstate_link(s, address->link);
+    const struct netif *l = netstate_link(s, address->link);
     const struct object *o = l && l->ours ? intent_get(intent_in_effect(a), &l->owner) : NULL;
     if (!l || (l->ours && (!o || o->kind == KIND_ROUTER || overlay_is_routed(o))))
         return false;

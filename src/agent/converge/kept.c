@@ -160,7 +160,7 @@ static struct intent *proven_intent(struct agent *a)
 static void pin_mac(const struct agent *a, struct object *o)
 {
     const struct netstate *actual = converge_last_actual(a);
-    const struct netlink *l = actual ? netstate_link(actual, o->name) : NULL;
+    const struct netif *l = actual ? netstate_link(actual, o->name) : NULL;
     char text[MAC_TEXT];
     if (l && l->kind == LINK_BRIDGE && ID_EQ(&l->owner, &o->id) && !object_adopts(o) &&
         value_get(o->spec, "address") && !value_get(o->spec, "uplink"))

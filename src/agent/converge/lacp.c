@@ -41,11 +41,10 @@ static bool lacp_forget_released(struct agent *a)
     const struct netstate *desired = converge_desired(a);
     size_t kept = 0, before = l->n;
     for (size_t i = 0; i < l->n; i++) {
-        const struct netlink *member = netstate_link(desired, l->v[i].link);
-        const struct netlink *bond = member
-                                         ? netstate_link(desired, netlink_name(member, NA_MASTER))
-                                         : NULL;
-        if (bond && netlink_has(bond, NA_BOND_LACP_RATE))
+        const struct netif *member = netstate_link(desired, l->v[i].link);
+        const struct netif *bond = member ? netstate_link(desired, netif_name(member, NA_MASTER))
+                                          : NULL;
+        if (bond && netif_has(bond, NA_BOND_LACP_RATE))
             l->v[kept++] = l->v[i];
     }
     memset(l->v + kept, 0, (l->n - kept) * sizeof(*l->v));
@@ -61,11 +60,11 @@ static void lacp_refresh(struct agent *a)
     lacp_forget_released(a);
     l->any = false;
     for (size_t i = 0; i < s->links.n && !l->any; i++)
-        l->any = netlink_has(&s->links.v[i], NA_BOND_LACP_RATE);
+        l->any = netif_has(&s->links.v[i], NA_BOND_LACP_RATE);
     l->at = agent_now(a) + LACP_EACH_MS;
 }
 
-static bool is_idle(const struct netlink *member, const struct netlink *bond)
+static bool is_idle(const struct netif *member, const struct netif *bond)
 {
     return member->member.is && member->member.link &&
            (!(member->member.partner & LACP_SYNCHRONIZED) ||
@@ -76,8 +75,8 @@ static size_t find_idle(const struct netstate *s, struct lacp_idle ret[LACP_IDLE
 {
     size_t n = 0;
     for (size_t i = 0; i < s->links.n && n < LACP_IDLE_MAX; i++) {
-        const struct netlink *l = &s->links.v[i];
-        const struct netlink *bond = netstate_link(s, netlink_name(l, NA_MASTER));
+        const struct netif *l = &s->links.v[i];
+        const struct netif *bond = netstate_link(s, netif_name(l, NA_MASTER));
         if (!bond || !bond->ours || !bond->lacp.aggregator || !is_idle(l, bond))
             continue;
         ret[n].bond = bond->owner;

@@ -10,8 +10,8 @@ bool lacp_ends_take(struct lacp_ends *l, const struct netstate *s)
 {
     struct lacp_ends now = {0};
     for (size_t i = 0; i < s->links.n && now.n < LACP_ENDS_MAX; i++) {
-        const struct netlink *bond = &s->links.v[i];
-        if (bond->ours && bond->lacp.aggregator && netlink_has(bond, NA_MAC))
+        const struct netif *bond = &s->links.v[i];
+        if (bond->ours && bond->lacp.aggregator && netif_has(bond, NA_MAC))
             now.v[now.n++] = (struct lacp_end){
                 .bond = bond->owner, .mac = bond->attr[NA_MAC].mac, .partner = bond->lacp.partner};
     }

@@ -188,26 +188,26 @@ static void segment_read_static(struct segment *s, const struct intent *in, cons
     segment_schedule(s, &s->sync_at, 0);
 }
 
-static const struct netlink *tunnel_of(const struct agent *a, const object_id *overlay)
+static const struct netif *tunnel_of(const struct agent *a, const object_id *overlay)
 {
     char name[IFNAME_BYTES];
-    const struct netlink *l = netstate_link(
+    const struct netif *l = netstate_link(
         converge_last_actual(a), ifname_of_overlay(overlay, name));
     return l && l->ours && l->kind == LINK_VXLAN ? l : NULL;
 }
 
-static bool floods(const struct netlink *tunnel)
+static bool floods(const struct netif *tunnel)
 {
-    return !tunnel || !netlink_has(tunnel, NA_PORT_FLOOD) || netlink_uint(tunnel, NA_PORT_FLOOD);
+    return !tunnel || !netif_has(tunnel, NA_PORT_FLOOD) || netif_uint(tunnel, NA_PORT_FLOOD);
 }
 
 /* The bridge and its guests stay while the tunnel is detached or recreated. */
 static void segment_read_devices(struct segment *s)
 {
-    const struct netlink *tunnel = tunnel_of(s->agent, &s->overlay);
-    const struct netlink *bridge = tunnel ? netstate_link(converge_last_actual(s->agent),
-                                                netlink_name(tunnel, NA_MASTER))
-                                          : NULL;
+    const struct netif *tunnel = tunnel_of(s->agent, &s->overlay);
+    const struct netif *bridge = tunnel ? netstate_link(converge_last_actual(s->agent),
+                                              netif_name(tunnel, NA_MASTER))
+                                        : NULL;
     bool attached = bridge && bridge->ours && bridge->kind == LINK_BRIDGE;
     device_set(s, &s->tunnel, attached ? tunnel->index : 0);
     if (attached) {

@@ -69,7 +69,7 @@ bool declared_permits_mac(struct port *p, const struct mac *mac)
     const struct declared *d = declared_mac(p->segment, mac);
     if (!d || !is_on(d, &a->identity.self))
         return !d;
-    const struct netlink *l = netstate_named(converge_last_actual(a), d->name);
+    const struct netif *l = netstate_named(converge_last_actual(a), d->name);
     return (l && l->index == p->link) || !name_of(p)[0];
 }
 

@@ -158,8 +158,8 @@ void ports_refresh(struct agent *a, const struct netstate *actual)
     for (size_t i = 0; map_each(&a->learning->ports, &i, NULL, NULL, &v);) {
         struct port *p = v;
         const struct segment *s = p->segment;
-        const struct netlink *l = map_get(&links, &p->link, sizeof(p->link));
-        const struct netlink *master = l ? netstate_link(actual, netlink_name(l, NA_MASTER)) : NULL;
+        const struct netif *l = map_get(&links, &p->link, sizeof(p->link));
+        const struct netif *master = l ? netstate_link(actual, netif_name(l, NA_MASTER)) : NULL;
         bool attached = master && master->index == s->bridge;
         if (l)
             memcpy(p->name, l->name, sizeof(p->name));

@@ -84,7 +84,7 @@ static void store(struct agent *a)
 
 /* --- watching --------------------------------------------------------------------------------- */
 
-static bool has_guest(const struct netlink *l)
+static bool has_guest(const struct netif *l)
 {
     return l->ours && l->carrier && (l->kind == LINK_TAP || l->peer_netns != 0);
 }
@@ -95,11 +95,11 @@ static void lost_nics_kernel(
 {
     struct lost_nics *l = a->lost_nics;
     for (size_t i = 0; i < before->links.n; i++) {
-        const struct netlink *was = &before->links.v[i];
+        const struct netif *was = &before->links.v[i];
         if (!has_guest(was))
             continue;
-        const struct netlink *is = netstate_link(after, was->name);
-        if (is && is->index == was->index && netlink_uint(is, NA_UP))
+        const struct netif *is = netstate_link(after, was->name);
+        if (is && is->index == was->index && netif_uint(is, NA_UP))
             continue;
         VEC_PUSH(l, ((struct lost_nic){was->owner, was->index, was->peer_netns, false}));
         l->at = agent_now(a);
@@ -116,8 +116,8 @@ static enum verdict_of_port verdict_of(const struct agent *a, const struct lost_
         (x->peer_netns &&
             !(host->netns_exists && host->netns_exists(host->ctx, x->peer_netns - 1))))
         return PORT_FINE;
-    const struct netlink *l = netstate_link(converge_last_actual(a), o->name);
-    if (!l || !netlink_uint(l, NA_UP))
+    const struct netif *l = netstate_link(converge_last_actual(a), o->name);
+    if (!l || !netif_uint(l, NA_UP))
         return netstate_link(converge_desired(a), o->name) ? PORT_UNDECIDED : PORT_FINE;
     return l->carrier || l->index == x->index ? PORT_FINE : PORT_LOST;
 }

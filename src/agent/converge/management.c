@@ -33,7 +33,7 @@ static const char *link_of(const struct netstate *s, const struct ip *ip)
 /* A login over the loopback says nothing of the way to this host. */
 static bool is_way_in(const struct netstate *s, const char *ifname)
 {
-    const struct netlink *l = ifname ? netstate_link(s, ifname) : NULL;
+    const struct netif *l = ifname ? netstate_link(s, ifname) : NULL;
     return l && !l->loopback;
 }
 
@@ -43,7 +43,7 @@ static const char *route_link(struct agent *a, const struct netstate *s, char ro
     const struct cluster_member *self = members_find(a->members, &a->identity.self);
     if (!a->opt.host->default_route(a->opt.host->ctx, route))
         return NULL;
-    const struct netlink *l = netstate_link(s, route);
+    const struct netif *l = netstate_link(s, route);
     const char *known = self && self->is.at_n ? link_of(s, &self->is.at[0].ip) : NULL;
     return l && l->ours && is_way_in(s, known) ? known : route;
 }
@@ -84,7 +84,7 @@ const char *management_moved(const struct agent *a)
 {
     const struct netstate *s = converge_last_actual(a);
     const char *now = management_current(a, s), *named = management_named(a);
-    const struct netlink *l = now ? management_link(s, now) : NULL;
+    const struct netif *l = now ? management_link(s, now) : NULL;
     return l && !(named && strcmp(named, l->name) == 0) ? l->name : NULL;
 }
 
@@ -95,9 +95,9 @@ struct value *management_mtu_fact(const struct agent *a)
     for (size_t i = 0; self && self->is.at_n && i < s->addrs.n; i++) {
         if (ip_cmp(&s->addrs.v[i].prefix.ip, &self->is.at[0].ip) != 0)
             continue;
-        const struct netlink *l = netstate_link(s, s->addrs.v[i].link);
-        if (l && !netlink_is_routed(l) && netlink_uint(l, NA_MTU) != MANAGEMENT_MTU_DEFAULT)
-            return value_int((int64_t)netlink_uint(l, NA_MTU));
+        const struct netif *l = netstate_link(s, s->addrs.v[i].link);
+        if (l && !netif_is_routed(l) && netif_uint(l, NA_MTU) != MANAGEMENT_MTU_DEFAULT)
+            return value_int((int64_t)netif_uint(l, NA_MTU));
     }
     return NULL;
 }

@@ -5,7 +5,7 @@
 #include "base/addr.h"
 
 struct agent;
-struct netlink;
+struct netif;
 struct netstate;
 struct value;
 

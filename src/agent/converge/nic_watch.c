@@ -5,14 +5,14 @@
 #include "netcfg/host/nic.h"
 
 /* A link of ours that is not made by an object of its own (a veth's far end) is no nic either. */
-static bool is_nic(const struct netlink *l)
+static bool is_nic(const struct netif *l)
 {
     return !l->ours && nic_is(l);
 }
 
-static bool nic_up(const struct netlink *l)
+static bool nic_up(const struct netif *l)
 {
-    return l && netlink_has(l, NA_UP) && l->attr[NA_UP].u && l->carrier;
+    return l && netif_has(l, NA_UP) && l->attr[NA_UP].u && l->carrier;
 }
 
 static void on_change(struct agent *a, const struct delta *d)
@@ -21,12 +21,12 @@ static void on_change(struct agent *a, const struct delta *d)
     if (!watch_wants_nics(a))
         return;
     for (size_t i = 0; i < after->links.n; i++) {
-        const struct netlink *is = &after->links.v[i], *was = netstate_link(before, is->name);
+        const struct netif *is = &after->links.v[i], *was = netstate_link(before, is->name);
         if (is_nic(is) && (!was || nic_up(was) != nic_up(is) || was->carrier != is->carrier))
             watch_nic(a, is->name, nic_up(is) ? "active" : "inactive", is->carrier);
     }
     for (size_t i = 0; i < before->links.n; i++) {
-        const struct netlink *was = &before->links.v[i];
+        const struct netif *was = &before->links.v[i];
         if (is_nic(was) && !netstate_link(after, was->name))
             watch_nic(a, was->name, "gone", false);
     }

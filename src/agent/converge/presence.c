@@ -92,9 +92,9 @@ static enum presence presence_at_socket(const struct agent *a, const struct obje
     return x->outcome.pid ? PRESENCE_STANDBY : PRESENCE_NONE;
 }
 
-static const struct netlink *link_of(const struct agent *a, const struct object *port)
+static const struct netif *link_of(const struct agent *a, const struct object *port)
 {
-    const struct netlink *l = netstate_link(converge_last_actual(a), port->name);
+    const struct netif *l = netstate_link(converge_last_actual(a), port->name);
     bool is_its = l && (l->ours ? ID_EQ(&l->owner, &port->id) : vale_port_is(port, "existing"));
     return is_its ? l : NULL;
 }
@@ -105,7 +105,7 @@ static enum presence presence_here(const struct agent *a, const struct object *p
         return PRESENCE_UNKNOWN;
     if (vale_named_by(port) && !vale_port_has_link(port))
         return presence_at_socket(a, port);
-    const struct netlink *l = link_of(a, port);
+    const struct netif *l = link_of(a, port);
     const struct watched *w = map_get(&a->presences->ports, port->id.b, ID_BYTES);
     if (!l || !l->carrier) /* a container may have its interface down */
         return l && l->peer_netns ? PRESENCE_STANDBY : PRESENCE_NONE;
@@ -218,7 +218,7 @@ static bool may_be_attached_elsewhere(const struct agent *a, const struct object
 /* A hypervisor that attaches while another one has the guest is presumed to wait for it. */
 static void choose_probe(struct agent *a, struct watched *w, const struct object *port)
 {
-    const struct netlink *l = link_of(a, port);
+    const struct netif *l = link_of(a, port);
     bool probes = l && l->kind == LINK_TAP && l->carrier && a->opt.frames &&
                   a->kernel->ops->counters && may_be_attached_elsewhere(a, port);
     if (probes && w->probed != l->index) {
@@ -231,7 +231,7 @@ static void choose_probe(struct agent *a, struct watched *w, const struct object
 }
 
 /* Addressed to the TAP itself, with the local experimental EtherType: the guest discards them. */
-static void send_probes(struct agent *a, const struct netlink *tap)
+static void send_probes(struct agent *a, const struct netif *tap)
 {
     struct frame f = {.link = tap->index, .n = FRAME_BYTES, .b = {[12] = 0x88, 0xb5}};
     memcpy(f.b, tap->attr[NA_MAC].mac.b, sizeof(struct mac));
@@ -265,7 +265,7 @@ static void probe(struct agent *a)
     all->probe_at = TIME_NEVER;
     for (size_t i = 0; map_each(&all->ports, &i, NULL, NULL, (void **)&w);) {
         const struct object *port = w->probed ? intent_get(a->intent, &w->port) : NULL;
-        const struct netlink *tap = port ? link_of(a, port) : NULL;
+        const struct netif *tap = port ? link_of(a, port) : NULL;
         if (!tap)
             continue;
         count_reads(w, &counters);

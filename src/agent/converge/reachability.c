@@ -36,9 +36,9 @@ uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn h
 
 void echo_through(const struct netstate *s, const char *link, struct echo_ask *ret)
 {
-    const struct netlink *l = netstate_link(s, link);
+    const struct netif *l = netstate_link(s, link);
     memset(ret->link, 0, sizeof(ret->link));
-    if (!l || !netlink_is_routed(l))
+    if (!l || !netif_is_routed(l))
         snprintf(ret->link, sizeof(ret->link), "%.*s", IFNAME_MAX, link);
 }
 

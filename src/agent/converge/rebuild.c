@@ -6,10 +6,10 @@
 #include "netcfg/host/adopt.h"
 
 /* A link without attributes is one that must stay as it is (plan.h). */
-static bool is_rebuilt(const struct netlink *l)
+static bool is_rebuilt(const struct netif *l)
 {
-    return l->ours && !l->borrowed && l->set != 0 && !netlink_is_adopted(l) &&
-           l->kind != LINK_TAP && l->kind != LINK_VETH;
+    return l->ours && !l->borrowed && l->set != 0 && !netif_is_adopted(l) && l->kind != LINK_TAP &&
+           l->kind != LINK_VETH;
 }
 
 void rebuild_mark_all(struct netstate *desired)
@@ -30,7 +30,7 @@ bool rebuild_mark(const struct agent *a, struct netstate *desired)
 {
     const struct map *names = &a->converge->rebuilds;
     for (size_t i = 0; names->n && i < desired->links.n; i++) {
-        struct netlink *l = &desired->links.v[i];
+        struct netif *l = &desired->links.v[i];
         l->rebuilds = is_rebuilt(l) && map_get_str(names, l->name);
     }
     return names->n > 0;

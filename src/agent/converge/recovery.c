@@ -70,7 +70,7 @@ static bool is_configured(const struct netstate *s)
 static bool has_unknown_link(const struct agent *a, const struct netstate *s)
 {
     for (size_t i = 0; s && i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         if (l->ours && l->kind != LINK_WIREGUARD && !ID_IS_ZERO(&l->owner) &&
             !intent_entry(a->intent, &l->owner) && !kept_has(a, &l->owner))
             return true;

@@ -110,13 +110,13 @@ static bool has_leftovers(const struct agent *a, const struct scope_render *v)
     if (!has_notes_outside(a, v))
         return false;
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i];
+        const struct netif *l = &actual->links.v[i];
         for (size_t k = 0; l->ours && k < ARRAY_LEN(below); k++) {
-            if (!link_names_have(&v->names, netlink_name(l, below[k])) ||
+            if (!link_names_have(&v->names, netif_name(l, below[k])) ||
                 link_names_have(&v->names, l->name))
                 continue;
-            const struct netlink *wanted = netstate_link(desired, l->name);
-            if (!wanted || !netlink_has(wanted, below[k]))
+            const struct netif *wanted = netstate_link(desired, l->name);
+            if (!wanted || !netif_has(wanted, below[k]))
                 return true;
         }
     }
@@ -178,8 +178,8 @@ static void cut(struct agent *a, const struct intent *before, const struct inten
 
 static bool same_link(const struct netstate *a, const struct netstate *b, const char *name)
 {
-    const struct netlink *x = netstate_link(a, name), *y = netstate_link(b, name);
-    return x && y ? netlink_same(x, y) : x == y;
+    const struct netif *x = netstate_link(a, name), *y = netstate_link(b, name);
+    return x && y ? netif_same(x, y) : x == y;
 }
 
 /* The scope has such a bridge without its other ports, so they must not decide its MTU. */

@@ -56,7 +56,7 @@ static uint32_t own_link_of(const struct agent *a, const struct object *o, const
     if (!overlay_has_device_per_end(o))
         return 0;
     struct tunnel_name t = tunnel_name_of(o, remote);
-    const struct netlink *l = netstate_link(converge_last_actual(a), t.name);
+    const struct netif *l = netstate_link(converge_last_actual(a), t.name);
     return l ? l->index : 0;
 }
 
@@ -95,18 +95,18 @@ static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *
 }
 
 /* The tunnel's device as it stands in the kernel; NULL: it does not. */
-static const struct netlink *device_of(const struct agent *a, const struct object *o)
+static const struct netif *device_of(const struct agent *a, const struct object *o)
 {
-    const struct netlink *l = netstate_tunnel(converge_last_actual(a), o);
+    const struct netif *l = netstate_tunnel(converge_last_actual(a), o);
     bool made = converge_state(a, &o->id, NULL, NULL) == OBJ_ACTIVE;
-    return made && l && l->ours && netlink_is_tunnel(l) && netlink_uint(l, NA_UP) ? l : NULL;
+    return made && l && l->ours && netif_is_tunnel(l) && netif_uint(l, NA_UP) ? l : NULL;
 }
 
 static void tunnel_add(struct agent *a, const struct object *o, struct map *known)
 {
     struct tunnels *l = a->tunnels;
-    const struct netlink *device = intent_on_node(intent_in_effect(a), o, a->node) ? device_of(a, o)
-                                                                                   : NULL;
+    const struct netif *device = intent_on_node(intent_in_effect(a), o, a->node) ? device_of(a, o)
+                                                                                 : NULL;
     if (!device)
         return;
     struct tunnel *t = map_remove(known, o->id.b, sizeof(o->id.b));
@@ -115,19 +115,18 @@ static void tunnel_add(struct agent *a, const struct object *o, struct map *know
         t->overlay = o->id;
     }
     const rev_id *revision = &intent_entry(intent_in_effect(a), &o->id)->revs[0]->rev;
-    bool changed = !ID_EQ(revision, &t->revision) || t->mtu != netlink_uint(device, NA_MTU);
+    bool changed = !ID_EQ(revision, &t->revision) || t->mtu != netif_uint(device, NA_MTU);
     t->revision = *revision;
     t->link = device->index;
-    t->mtu = (uint32_t)netlink_uint(device, NA_MTU);
+    t->mtu = (uint32_t)netif_uint(device, NA_MTU);
     t->mac = device->attr[NA_MAC].mac;
     t->local = device->attr[NA_VX_LOCAL].ip;
-    const struct netlink *under = encryption_underlay(
-        a, converge_last_actual(a), device, &t->local);
+    const struct netif *under = encryption_underlay(a, converge_last_actual(a), device, &t->local);
     t->encrypted = under != NULL;
     t->kind = device->kind;
     t->group = t->kind == LINK_VXLAN ? device->attr[NA_VX_REMOTE].ip : (struct ip){0};
-    t->port = (uint16_t)netlink_uint(device, NA_VX_PORT);
-    memcpy(t->under, under ? under->name : netlink_name(device, NA_PARENT),
+    t->port = (uint16_t)netif_uint(device, NA_VX_PORT);
+    memcpy(t->under, under ? under->name : netif_name(device, NA_PARENT),
         sizeof(t->under)); /* "": routes decide */
     bool filtered = a->kernel->ops->features(a->kernel)->has[KF_NFTABLES] &&
                     object_bool(o, "filter", a->node);

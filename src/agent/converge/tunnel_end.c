@@ -213,8 +213,8 @@ static const char *name_of_link(const struct agent *a, uint32_t index)
 static void tell_no_handshake(
     const struct agent *a, const struct tunnel *t, const char *whom, struct err *ret)
 {
-    const struct netlink *under = netstate_link(converge_last_actual(a), t->under);
-    bool routed = under && netlink_is_routed(under);
+    const struct netif *under = netstate_link(converge_last_actual(a), t->under);
+    bool routed = under && netif_is_routed(under);
     err_set(ret, ERR_UNREACHABLE, what("%s: no WireGuard handshake", whom),
         why("the remote host is reachable, but UDP port %d is blocked between the two hosts%s; "
             "a new tunnel may only be waiting for WireGuard's next attempt, made every 5 s",

@@ -125,8 +125,8 @@ static enum object_state parent_state(const struct agent *a, const struct object
 uint32_t vale_mtu(const struct agent *a, const struct object *vale)
 {
     const struct vale_item *x = vale ? parent_item(a, vale) : NULL;
-    const struct netlink *l = x ? netstate_link(converge_last_actual(a), x->port.name) : NULL;
-    return l ? (uint32_t)netlink_uint(l, NA_MTU) : 0;
+    const struct netif *l = x ? netstate_link(converge_last_actual(a), x->port.name) : NULL;
+    return l ? (uint32_t)netif_uint(l, NA_MTU) : 0;
 }
 
 static void judge(struct agent *a)

@@ -35,13 +35,13 @@ static struct vale_item port_on(const struct vale_item *sw, enum vale_role role,
 static bool find_interface(
     const struct vale_source *from, const struct object *o, bool foreign, struct vale_item *x)
 {
-    const struct netlink *l = netstate_link(from->actual, x->port.name);
-    bool is_its = l && (foreign || netlink_is_stand_in(l) ? !l->ours
-                                                          : l->ours && ID_EQ(&l->owner, &o->id));
+    const struct netif *l = netstate_link(from->actual, x->port.name);
+    bool is_its = l && (foreign || netif_is_stand_in(l) ? !l->ours
+                                                        : l->ours && ID_EQ(&l->owner, &o->id));
     x->port.ifindex = is_its ? l->index : 0;
     if (from->planned && netstate_link(from->planned, x->port.name))
         return true;
-    return is_its && !netlink_name(l, NA_MASTER)[0];
+    return is_its && !netif_name(l, NA_MASTER)[0];
 }
 
 _Static_assert((int)VALE_SWITCH_CPUS_MAX == VALE_CPUS_MAX, "the rules allow what kard-vale can do");
@@ -74,9 +74,9 @@ static void add_vale(const struct vale_source *from, const struct object *o, str
 }
 
 /* The kernel drops a direct frame for any other interface. */
-static bool leads_to_another_namespace(const struct netlink *l)
+static bool leads_to_another_namespace(const struct netif *l)
 {
-    return l && l->kind == LINK_VETH && !netlink_has(l, NA_VETH_PEER);
+    return l && l->kind == LINK_VETH && !netif_has(l, NA_VETH_PEER);
 }
 
 static void add_port(const struct agent *a, const struct vale_source *from, const struct object *o,

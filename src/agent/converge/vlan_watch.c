@@ -88,7 +88,7 @@ static time_ms random_below(const struct agent *a, time_ms limit)
 
 /* A parent that lost its carrier starts afresh: its cable may lead elsewhere now. */
 static struct parent *parent_add(
-    struct vlan_watches *l, const struct netlink *link, struct vlan_watches *was)
+    struct vlan_watches *l, const struct netif *link, struct vlan_watches *was)
 {
     struct parent *p = map_get(&l->parents, &link->index, sizeof(link->index));
     if (p || l->parents.n == FRAME_PARENTS_MAX)
@@ -105,10 +105,10 @@ static struct parent *parent_add(
 static void watch_add(struct agent *a, const struct object *o, struct vlan_watches *was)
 {
     const struct netstate *s = converge_last_actual(a);
-    const struct netlink *link = nodes_is_local(&o->nodes) ? NULL : netstate_link(s, o->name);
+    const struct netif *link = nodes_is_local(&o->nodes) ? NULL : netstate_link(s, o->name);
     if (!link || !link->ours || !ID_EQ(&link->owner, &o->id) || !link->carrier)
         return;
-    const struct netlink *below = netstate_link(s, netlink_name(link, NA_PARENT));
+    const struct netif *below = netstate_link(s, netif_name(link, NA_PARENT));
     struct parent *parent = below ? parent_add(a->vlan_watches, below, was) : NULL;
     if (!parent)
         return;
@@ -121,7 +121,7 @@ static void watch_add(struct agent *a, const struct object *o, struct vlan_watch
     w->parent = parent;
     w->link = link->index;
     w->mac = link->attr[NA_MAC].mac;
-    w->tag = (uint16_t)netlink_uint(link, NA_VLAN_ID);
+    w->tag = (uint16_t)netif_uint(link, NA_VLAN_ID);
     map_set(&a->vlan_watches->vlans, o->id.b, ID_BYTES, w);
 }
 

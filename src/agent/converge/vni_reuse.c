@@ -166,8 +166,8 @@ static void scan(struct agent *a)
     if (converge_actual(a, &actual, &e) < 0)
         return; /* logged; reconcile reads the kernel again, and comes to rest */
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i];
-        uint32_t vni = netlink_is_tunnel(l) && l->ours ? (uint32_t)netlink_uint(l, NA_VX_ID) : 0;
+        const struct netif *l = &actual->links.v[i];
+        uint32_t vni = netif_is_tunnel(l) && l->ours ? (uint32_t)netif_uint(l, NA_VX_ID) : 0;
         if (vni && !ledger_permits_vni(a->ledger, a->intent, &l->owner, vni))
             vni_report_add_stale(&now, vni, &l->owner);
     }

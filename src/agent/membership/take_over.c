@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#include "agent/changes/guard.h"
+#include "agent/changes/lockout.h"
 #include "agent/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/dhcp.h"
@@ -36,7 +36,7 @@ enum { HAND_BACK_AFTER_MS = 60000, LINKS_MAX = 2048, MASTERS_MAX = 4 };
 /* The manager itself may be what makes an object contested, and an unplugged cable is no reason. */
 static int check_link(struct agent *a, const char *name, struct err *e)
 {
-    const struct netlink *l = netstate_link(converge_desired(a), name);
+    const struct netif *l = netstate_link(converge_desired(a), name);
     const struct object *o = ifname_nic(a->intent, a->node, name);
     struct object_status s;
     o = o || !l ? o : intent_get(a->intent, &l->owner);
@@ -63,7 +63,7 @@ static int check_ready(struct agent *a, const struct value *links, struct err *e
     int r = agent_is_member(a, e);
     if (r < 0)
         return r;
-    if (guard_deadline(a) != TIME_NEVER)
+    if (lockout_deadline(a) != TIME_NEVER)
         return err_set(e, ERR_BUSY, what("this node is still verifying a risky change"),
             why("a rollback could leave the interfaces without any configuration"),
             fix("try again in a minute"));
@@ -77,7 +77,7 @@ static int check_ready(struct agent *a, const struct value *links, struct err *e
     return r;
 }
 
-static bool has_address_of_others(const struct netstate *s, const struct netlink *l)
+static bool has_address_of_others(const struct netstate *s, const struct netif *l)
 {
     for (int depth = 0; l && depth < MASTERS_MAX; depth++) {
         ROWS_OF_LINK(s->addrs, i, l->name)
@@ -85,7 +85,7 @@ static bool has_address_of_others(const struct netstate *s, const struct netlink
             if (!netaddr_is_ours(&s->addrs.v[i]) && !ip_is_link_local(&s->addrs.v[i].prefix.ip))
                 return true;
         }
-        l = netstate_link(s, netlink_name(l, NA_MASTER));
+        l = netstate_link(s, netif_name(l, NA_MASTER));
     }
     return false;
 }
@@ -99,8 +99,8 @@ static void add_attached(struct agent *a, struct buf *request)
     if (a->opt.host->files)
         a->opt.host->files(a->opt.host->ctx, &files);
     for (size_t i = 0; desired && actual && i < desired->links.n; i++) {
-        const struct netlink *want = &desired->links.v[i], *l = netstate_link(actual, want->name);
-        if (!l || !want->borrowed || !netlink_name(want, NA_MASTER)[0] || !ifname_valid(l->name) ||
+        const struct netif *want = &desired->links.v[i], *l = netstate_link(actual, want->name);
+        if (!l || !want->borrowed || !netif_name(want, NA_MASTER)[0] || !ifname_valid(l->name) ||
             has_address_of_others(actual, l))
             continue;
         maker_find(&files, l, &made);

@@ -23,31 +23,31 @@ static const struct netstate *links_of(const struct agent *a)
     return converge_last_actual(a);
 }
 
-static const struct object *object_of(const struct agent *a, const struct netlink *l)
+static const struct object *object_of(const struct agent *a, const struct netif *l)
 {
     return l->ours ? intent_get(a->intent, &l->owner)
                    : intent_find(a->intent, KIND_PORT, l->name, a->node, NULL);
 }
 
-static bool is_hardware(const struct netlink *l)
+static bool is_hardware(const struct netif *l)
 {
     return l->kind == LINK_OTHER && !l->kind_text[0] && !l->loopback;
 }
 
-static bool is_foreign_port(const struct agent *a, const struct netlink *l)
+static bool is_foreign_port(const struct agent *a, const struct netif *l)
 {
     return !is_hardware(l) && guest_bridge(l, links_of(a), converge_desired(a));
 }
 
-bool interface_is_of_guest(const struct agent *a, const struct netlink *l)
+bool interface_is_of_guest(const struct agent *a, const struct netif *l)
 {
-    const struct netlink *peer = netstate_link(links_of(a), netlink_name(l, NA_VETH_PEER));
+    const struct netif *peer = netstate_link(links_of(a), netif_name(l, NA_VETH_PEER));
     return (peer && peer->ours) || is_foreign_port(a, l);
 }
 
 static void describe_port(const struct agent *a, const struct object *port, struct interface *x)
 {
-    const struct netlink *bridge = netstate_link(links_of(a), netlink_name(x->link, NA_MASTER));
+    const struct netif *bridge = netstate_link(links_of(a), netif_name(x->link, NA_MASTER));
     const struct object *on = bridge && bridge->ours ? object_of(a, bridge) : NULL;
     x->kind = schema_kinds[KIND_PORT].name;
     x->owner = port ? value_get_text(port->spec, "owner") : NULL;
@@ -57,7 +57,7 @@ static void describe_port(const struct agent *a, const struct object *port, stru
 
 /* false: the link is of no interest, or is counted by its fast switch. */
 static bool describe_link(
-    const struct agent *a, const struct netlink *l, bool has_hardware, struct interface *ret)
+    const struct agent *a, const struct netif *l, bool has_hardware, struct interface *ret)
 {
     const struct object *o = object_of(a, l);
     *ret = (struct interface){.name = o ? o->name : l->name,
@@ -72,7 +72,7 @@ static bool describe_link(
     if (o ? o->kind == KIND_PORT : is_foreign_port(a, l)) {
         describe_port(a, o, ret);
     } else if (o) {
-        ret->kind = netlink_is_tunnel(l) ? "tunnel" : schema_kinds[o->kind].name;
+        ret->kind = netif_is_tunnel(l) ? "tunnel" : schema_kinds[o->kind].name;
     } else if (nic_is_listed(l) && !interface_is_of_guest(a, l)) {
         ret->kind = schema_kinds[KIND_NIC].name;
         /* Beside hardware, veths lead to containers, whose traffic would be counted twice. */
@@ -87,7 +87,7 @@ static void count_vale_port(const struct agent *a, struct interface *x)
     a->opt.vale->traffic(a->opt.vale->ctx, x->name, traffic);
     const struct value *stats = value_get(traffic, "stats");
     x->counted = stats != NULL;
-    x->stats = (struct netlink_stats){
+    x->stats = (struct netif_stats){
         .rx_packets = (uint64_t)value_get_int(stats, "rx_packets", 0),
         .rx_bytes = (uint64_t)value_get_int(stats, "rx_bytes", 0),
         .rx_dropped = (uint64_t)value_get_int(stats, "rx_dropped", 0),
@@ -104,7 +104,7 @@ static bool describe_vale_port(
     const struct object *o = intent_get(a->intent, &item->object);
     if (!o || o->kind != KIND_PORT)
         return false;
-    const struct netlink *l = netstate_link(links_of(a), item->port.name);
+    const struct netif *l = netstate_link(links_of(a), item->port.name);
     *ret = (struct interface){
         .kind = schema_kinds[KIND_PORT].name,
         .name = item->port.name,
@@ -161,7 +161,7 @@ void interfaces_each(struct agent *a, const struct link_counters *counters,
 }
 
 /* A veth that is a container's own uplink does not, nor does a VPN's TAP with an address. */
-static bool leads_to_guest(const struct agent *a, const struct netlink *l)
+static bool leads_to_guest(const struct agent *a, const struct netif *l)
 {
     if (l->kind == LINK_VETH)
         return l->peer_netns != 0 && !adopt_may_be_uplink(l);
@@ -172,15 +172,15 @@ static bool leads_to_guest(const struct agent *a, const struct netlink *l)
 }
 
 /* Proxmox VE: a guest in fwbr100i0 is listed as fwpr100p0, if that is in a switch of kar's. */
-static bool is_listed_by_firewall(const struct agent *a, const struct netlink *l)
+static bool is_listed_by_firewall(const struct agent *a, const struct netif *l)
 {
     char port[IFNAME_BYTES];
-    snprintf(port, sizeof(port), "%s", netlink_name(l, NA_MASTER));
+    snprintf(port, sizeof(port), "%s", netif_name(l, NA_MASTER));
     char *separator = strncmp(port, "fwbr", strlen("fwbr")) == 0 ? strchr(port, 'i') : NULL;
     if (!separator)
         return false;
     port[2] = *separator = 'p';
-    const struct netlink *outer = netstate_link(links_of(a), port);
+    const struct netif *outer = netstate_link(links_of(a), port);
     return outer && is_foreign_port(a, outer);
 }
 
@@ -190,15 +190,15 @@ void interfaces_each_other_guest(
     const struct netstate *s = links_of(a);
     const char *management = management_current(a, s);
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         if (l->ours || !leads_to_guest(a, l) || interface_is_of_guest(a, l) || object_of(a, l) ||
             netstate_link(converge_desired(a), l->name) || is_listed_by_firewall(a, l) ||
             (management && strcmp(management, l->name) == 0))
             continue;
         struct interface x = {.name = l->name, .link = l, .foreign = true, .connected = l->carrier};
         describe_port(a, NULL, &x);
-        if (!x.on && netlink_name(l, NA_PARENT)[0])
-            x.on = netlink_name(l, NA_PARENT);
+        if (!x.on && netif_name(l, NA_PARENT)[0])
+            x.on = netif_name(l, NA_PARENT);
         visit(ctx, &x);
     }
 }

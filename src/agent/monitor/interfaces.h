@@ -7,15 +7,15 @@
 struct interface {
     const char *kind; /* of its object; "tunnel": an overlay's device; "nic" or "port" if foreign */
     const char *name;
-    const char *on, *on_kind;   /* of a port: its switch, overlay or vale; else NULL */
-    const char *owner;          /* of a port; may be NULL */
-    const struct netlink *link; /* NULL for a port that is a socket */
-    uint64_t instance;          /* changes when the interface is recreated */
-    bool foreign;               /* no object names it */
+    const char *on, *on_kind; /* of a port: its switch, overlay or vale; else NULL */
+    const char *owner;        /* of a port; may be NULL */
+    const struct netif *link; /* NULL for a port that is a socket */
+    uint64_t instance;        /* changes when the interface is recreated */
+    bool foreign;             /* no object names it */
     bool connected;
-    bool is_wire;               /* counts towards the node's total */
-    bool counted;               /* `stats` is known */
-    struct netlink_stats stats; /* as the host sees them: rx of a port is what its guest sent */
+    bool is_wire;             /* counts towards the node's total */
+    bool counted;             /* `stats` is known */
+    struct netif_stats stats; /* as the host sees them: rx of a port is what its guest sent */
 };
 
 /* Reads the kernel's counters; none if that fails, which is logged. `ret->v` is the caller's. */
@@ -30,6 +30,6 @@ void interfaces_each_other_guest(
     const struct agent *a, void (*visit)(void *ctx, const struct interface *x), void *ctx);
 
 /* Whether a foreign link is a guest's: in a switch of ours, or the far end of a veth port. */
-bool interface_is_of_guest(const struct agent *a, const struct netlink *l);
+bool interface_is_of_guest(const struct agent *a, const struct netif *l);
 
 #endif

@@ -33,8 +33,7 @@ static void list_nics(struct agent *a, const char *member, struct value *to)
     const struct value *nics = value_get(all, member);
     for (size_t i = 0; nics && i < nics->n; i++) {
         struct value *nic = nics->v[i];
-        const struct netlink *l = netstate_link(
-            converge_last_actual(a), value_get_text(nic, "name"));
+        const struct netif *l = netstate_link(converge_last_actual(a), value_get_text(nic, "name"));
         if (l && interface_is_of_guest(a, l))
             continue;
         size_t more = list_cut(value_get(nic, "used_by"), USERS_MAX);
@@ -97,7 +96,7 @@ static void list_switches(struct agent *a, const char *member, struct value *to)
     if (converge_dump_stats(a, &s, &e) < 0)
         agent_log(a, LOG_WARN, "cannot list the %s: %s (%s)", member, e.what, e.why);
     for (size_t i = 0; i < s.links.n; i++) {
-        const struct netlink *l = &s.links.v[i];
+        const struct netif *l = &s.links.v[i];
         if (!l->ours || l->kind != LINK_BRIDGE || l->macs_learned < 0)
             continue;
         struct value *v = value_add(to, value_map());

@@ -260,7 +260,7 @@ static void read_links_down(struct agent *a, struct exposition *x)
 {
     const struct netstate *s = converge_last_actual(a);
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         const struct object *o = l->ours ? intent_get(a->intent, &l->owner) : NULL;
         const struct kind_info *kind = &schema_kinds[o ? o->kind : KIND_NIC];
         if (l->carrier)
@@ -270,7 +270,7 @@ static void read_links_down(struct agent *a, struct exposition *x)
     }
 }
 
-static void read_churn(const struct netlink *bond, const struct netlink *l, struct exposition *x)
+static void read_churn(const struct netif *bond, const struct netif *l, struct exposition *x)
 {
     const struct bond_member *m = &l->member;
     if (!bond->ours || !m->partner_churn.known)
@@ -290,15 +290,15 @@ static void read_switches(struct agent *a, struct exposition *x)
         agent_log(a, LOG_WARN, "cannot read the switches for metrics: %s (%s)", e.what, e.why);
     uint64_t *ports = mem_alloc((s.links.n + 1) * sizeof(*ports));
     for (size_t i = 0; i < s.links.n; i++) {
-        const struct netlink *master = netstate_link(&s, netlink_name(&s.links.v[i], NA_MASTER));
+        const struct netif *master = netstate_link(&s, netif_name(&s.links.v[i], NA_MASTER));
         if (!master)
             continue;
         ports[master - s.links.v]++;
         read_churn(master, &s.links.v[i], x);
     }
     for (size_t i = 0; i < s.links.n; i++) {
-        const struct netlink *l = &s.links.v[i];
-        uint64_t limit = netlink_uint(l, NA_BR_FDB_MAX_LEARNED);
+        const struct netif *l = &s.links.v[i];
+        uint64_t limit = netif_uint(l, NA_BR_FDB_MAX_LEARNED);
         if (!l->ours || l->kind != LINK_BRIDGE)
             continue;
         exposition_add(x, M_switch_ports, ports[i], LABELS(l->name));

@@ -31,7 +31,7 @@ void nic_metrics_read(struct agent *a, struct exposition *x)
 {
     const struct netstate *s = converge_last_actual(a);
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         struct device_report d;
         if (!agent_nic_is_used(a, s, l) || !tuning_read(a, l, &d))
             continue;

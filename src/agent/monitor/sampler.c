@@ -50,7 +50,7 @@ static void meter_add(struct meter *m, const uint64_t *before, const uint64_t no
 
 static void count(struct sampler *s, const struct interface *x)
 {
-    const struct netlink_stats *c = &x->stats;
+    const struct netif_stats *c = &x->stats;
     bool is_port = x->kind == schema_kinds[KIND_PORT].name;
     const uint64_t now[FIGURES] = {
         [RX_BITS] = 8 * (is_port ? c->tx_bytes : c->rx_bytes),
@@ -84,7 +84,7 @@ struct sampling {
 static void count_or_sum(void *ctx, const struct interface *x)
 {
     struct sampling *s = ctx;
-    if (!x->link || !netlink_is_mesh_device(x->link)) {
+    if (!x->link || !netif_is_mesh_device(x->link)) {
         count(s->sampler, x);
         return;
     }
@@ -93,7 +93,7 @@ static void count_or_sum(void *ctx, const struct interface *x)
         map_set_str(&s->meshes, x->name, mem_dup(x, sizeof(*x)));
         return;
     }
-    netlink_stats_add(&sum->stats, &x->stats);
+    netif_stats_add(&sum->stats, &x->stats);
     sum->instance += x->instance;
     sum->counted &= x->counted;
 }

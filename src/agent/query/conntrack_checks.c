@@ -43,7 +43,7 @@ static void check_other_bridges(const struct netstate *s, struct checks *l)
 {
     struct words names = {0};
     bool any = false;
-    for (const struct netlink *b = s->links.v; b < VEC_END(&s->links); b++) {
+    for (const struct netif *b = s->links.v; b < VEC_END(&s->links); b++) {
         if (b->kind != LINK_BRIDGE || b->ours)
             continue;
         any = true;

@@ -124,7 +124,7 @@ static void check_management(struct agent *a, const struct netstate *s, struct c
                 action_nics(a->node)));
         return;
     }
-    const struct netlink *link = management_link(s, name);
+    const struct netif *link = management_link(s, name);
     const char *ifname = link ? link->name : name;
     if (!link)
         checks_add(l, "management", CHECK_FAIL,
@@ -146,9 +146,9 @@ static void check_management(struct agent *a, const struct netstate *s, struct c
 static void check_others(const struct netstate *s, struct checks *l)
 {
     size_t n = 0;
-    const struct netlink *first = NULL;
+    const struct netif *first = NULL;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *link = &s->links.v[i];
+        const struct netif *link = &s->links.v[i];
         if (link->ours || !netmark_alias(link->alias))
             continue;
         first = first ? first : link;

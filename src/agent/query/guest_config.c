@@ -196,26 +196,26 @@ static void set_libvirt(const struct attachment *x, const char *node, struct val
 /* --- Proxmox VE --- */
 
 /* An adopted bridge has its manager's stanza, and a second one would replace its ports. */
-static void set_proxmox(const struct netlink *bridge, unsigned mtu, struct value *to)
+static void set_proxmox(const struct netif *bridge, unsigned mtu, struct value *to)
 {
     struct buf b = BUF_INIT;
-    if (!bridge->ours || netlink_is_adopted(bridge))
+    if (!bridge->ours || netif_is_adopted(bridge))
         return;
-    ifupdown_placeholder(bridge->name, netlink_uint(bridge, NA_BR_VLAN_FILTERING) != 0, mtu, &b);
+    ifupdown_placeholder(bridge->name, netif_uint(bridge, NA_BR_VLAN_FILTERING) != 0, mtu, &b);
     value_set_text(to, "proxmox", buf_cstr(&b));
     buf_done(&b);
 }
 
 /* --- which objects --- */
 
-static unsigned at_most(unsigned mtu, const struct netlink *link)
+static unsigned at_most(unsigned mtu, const struct netif *link)
 {
-    unsigned most = link ? (unsigned)netlink_uint(link, NA_MTU) : 0;
+    unsigned most = link ? (unsigned)netif_uint(link, NA_MTU) : 0;
     return most && (!mtu || most < mtu) ? most : mtu;
 }
 
 /* libvirt drops a target name that looks like one of its own. */
-static bool libvirt_can_create(const char *name, const struct netlink *link)
+static bool libvirt_can_create(const char *name, const struct netif *link)
 {
     return (!link || link->kind == LINK_TAP) && strncmp(name, "vnet", 4) != 0;
 }
@@ -224,8 +224,8 @@ static bool describe_port(
     const struct agent *a, const struct live *l, const struct value *here, struct attachment *x)
 {
     const struct object *o = x->o, *vale = vale_of_port(a->intent, o, a->node);
-    const struct netlink *link = netstate_link(&l->state, o->name);
-    const char *bridge = link ? netlink_name(link, NA_MASTER) : object_text(o, "switch", a->node);
+    const struct netif *link = netstate_link(&l->state, o->name);
+    const char *bridge = link ? netif_name(link, NA_MASTER) : object_text(o, "switch", a->node);
     x->socket = value_get_text(here, "socket");
     x->guest_listens = object_is(o, "guest_server", a->node);
     x->queues = object_bool(o, "multi_queue", a->node);
@@ -246,8 +246,8 @@ static bool describe_port(
 /* An overlay that is the uplink of a switch has no bridge of its own. */
 static bool describe_switch(const struct live *l, const struct value *here, struct attachment *x)
 {
-    const struct netlink *link = value_get(here, "ifname") ? netstate_link(&l->state, x->o->name)
-                                                           : NULL;
+    const struct netif *link = value_get(here, "ifname") ? netstate_link(&l->state, x->o->name)
+                                                         : NULL;
     x->by = BY_BRIDGE;
     x->mtu = at_most(0, link);
     return link && link->kind == LINK_BRIDGE;

@@ -44,7 +44,7 @@ static struct answer *answer_for(struct guest_searches *l, const struct ip *ip)
     return NULL;
 }
 
-static const struct netlink *link_at(const struct netstate *s, uint32_t index)
+static const struct netif *link_at(const struct netstate *s, uint32_t index)
 {
     for (size_t i = 0; i < s->links.n; i++)
         if (s->links.v[i].index == index)
@@ -53,9 +53,9 @@ static const struct netlink *link_at(const struct netstate *s, uint32_t index)
 }
 
 /* A port of kar, or another program's in a switch of kar. */
-static bool is_guest_port(const struct agent *a, const struct netstate *s, const struct netlink *l)
+static bool is_guest_port(const struct agent *a, const struct netstate *s, const struct netif *l)
 {
-    const struct netlink *bridge = netstate_link(s, netlink_name(l, NA_MASTER));
+    const struct netif *bridge = netstate_link(s, netif_name(l, NA_MASTER));
     return bridge && bridge->kind == LINK_BRIDGE && (l->ours || bridge->ours) &&
            mac_from_port(a, s, l) == MAC_FROM_PORT;
 }
@@ -69,9 +69,9 @@ static bool ask_guests(struct agent *a, const struct ip *ip)
     if (converge_actual(a, &s, NULL) < 0)
         return false;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         struct guest_frame f = {.link = l->index};
-        if (!l->carrier || !netlink_has(l, NA_MAC) || !is_guest_port(a, s, l))
+        if (!l->carrier || !netif_has(l, NA_MAC) || !is_guest_port(a, s, l))
             continue;
         guest_request(&l->attr[NA_MAC].mac, ip, &f);
         sent |= w->send(w->ctx, &f);
@@ -97,7 +97,7 @@ static void read_replies(struct agent *a)
         struct answer heard = {.port = f.link, .current = true};
         if (!guest_reply(&f, &heard.ip, &heard.mac) || !is_searched(l, &heard.ip))
             continue;
-        const struct netlink *port = link_at(s, f.link);
+        const struct netif *port = link_at(s, f.link);
         struct answer *known = answer_for(l, &heard.ip);
         if (port && is_guest_port(a, s, port))
             *(known ? known : &l->answers[l->oldest++ % ANSWERS_KEPT]) = heard;
@@ -161,11 +161,11 @@ static bool guest_searches_work(struct agent *a)
     return true;
 }
 
-const struct netlink *guest_search_result(
+const struct netif *guest_search_result(
     const struct agent *a, const struct netstate *s, const struct ip *ip, struct mac *ret_mac)
 {
     const struct answer *known = answer_for(a->guest_searches, ip);
-    const struct netlink *port = known ? link_at(s, known->port) : NULL;
+    const struct netif *port = known ? link_at(s, known->port) : NULL;
     if (!port || (!known->current && port->carrier))
         return NULL;
     *ret_mac = known->mac;

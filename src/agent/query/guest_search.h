@@ -17,7 +17,7 @@ void guest_search_forget(struct agent *a, struct guest_search *s);
 
 /* The port behind which the address answered the last search; or an earlier one, if that port has
  * lost its carrier since. NULL: none. */
-const struct netlink *guest_search_result(
+const struct netif *guest_search_result(
     const struct agent *a, const struct netstate *s, const struct ip *ip, struct mac *ret_mac);
 
 #endif

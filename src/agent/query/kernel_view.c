@@ -48,8 +48,8 @@ static void index_ports(struct live *l)
 {
     l->ports.next = mem_alloc(l->state.links.n * sizeof(size_t) + 1);
     for (size_t i = l->state.links.n; i-- > 0;) {
-        const struct netlink *link = &l->state.links.v[i];
-        if (netlink_has(link, NA_MASTER) && link->attr[NA_MASTER].s[0])
+        const struct netif *link = &l->state.links.v[i];
+        if (netif_has(link, NA_MASTER) && link->attr[NA_MASTER].s[0])
             rows_add(&l->ports, i, link->attr[NA_MASTER].s);
     }
 }
@@ -104,9 +104,9 @@ void live_done(struct live *l)
 
 /* --- what hangs on an interface --------------------------------------------------------------- */
 
-struct value *live_stats(const struct netlink *link)
+struct value *live_stats(const struct netif *link)
 {
-    const struct netlink_stats *s = &link->stats;
+    const struct netif_stats *s = &link->stats;
     const struct {
         const char *name;
         uint64_t n;
@@ -158,11 +158,11 @@ static void set_churn(struct value *member, const struct bond_member *m)
 }
 
 /* The members of a bond; those that LACP left out say why (converge/lacp.h). */
-static struct value *live_members(const struct live *l, const struct netlink *bond)
+static struct value *live_members(const struct live *l, const struct netif *bond)
 {
     struct value *list = value_list();
     for (size_t i = 0; rows_each(&l->ports, bond->name, &i);) {
-        const struct netlink *link = &l->state.links.v[i - 1];
+        const struct netif *link = &l->state.links.v[i - 1];
         const struct bond_member *m = &link->member;
         struct value *v = value_add(list, value_map());
         value_set_text(v, "name", link->name);
@@ -239,26 +239,26 @@ static struct value *live_vlans(const struct live *l, const char *ifname)
 }
 
 /* Of a bridge: how full its MAC table is. */
-static struct value *live_mac_table(const struct netlink *link)
+static struct value *live_mac_table(const struct netif *link)
 {
     struct value *v = value_map();
-    bool limited = netlink_has(link, NA_BR_FDB_MAX_LEARNED);
+    bool limited = netif_has(link, NA_BR_FDB_MAX_LEARNED);
     if (link->macs_learned >= 0)
         value_set_int(v, "used", link->macs_learned);
     value_set_int(v, "max", limited ? (int64_t)link->attr[NA_BR_FDB_MAX_LEARNED].u : 0);
-    if (netlink_has(link, NA_BR_AGEING))
+    if (netif_has(link, NA_BR_AGEING))
         value_set_int(v, "ageing_s", (int64_t)link->attr[NA_BR_AGEING].u / 100);
     return v;
 }
 
 /* Of a router: its table, and the gateway addresses on each of its switches. */
-static struct value *live_vrf(const struct live *l, const struct netlink *vrf)
+static struct value *live_vrf(const struct live *l, const struct netif *vrf)
 {
     struct value *v = value_map();
-    value_set_int(v, "table", (int64_t)netlink_uint(vrf, NA_VRF_TABLE));
+    value_set_int(v, "table", (int64_t)netif_uint(vrf, NA_VRF_TABLE));
     struct value *list = value_set(v, "overlays", value_list());
     for (size_t i = 0; rows_each(&l->ports, vrf->name, &i);) {
-        const struct netlink *link = &l->state.links.v[i - 1];
+        const struct netif *link = &l->state.links.v[i - 1];
         if (link->kind != LINK_BRIDGE)
             continue;
         struct value *overlay = value_add(list, value_map());
@@ -271,9 +271,9 @@ static struct value *live_vrf(const struct live *l, const struct netlink *vrf)
 /* --- an interface, an object ------------------------------------------------------------------ */
 
 static void set_name(
-    struct value *v, const char *member, const struct netlink *link, enum netattr attr)
+    struct value *v, const char *member, const struct netif *link, enum netattr attr)
 {
-    if (netlink_has(link, attr) && link->attr[attr].s[0])
+    if (netif_has(link, attr) && link->attr[attr].s[0])
         value_set_text(v, member, link->attr[attr].s);
 }
 
@@ -286,25 +286,25 @@ static void set_list(struct value *v, const char *member, struct value *list)
 }
 
 /* NULL: the link is no port of a bridge that runs STP. */
-static const char *stp_state(const struct live *l, const struct netlink *link)
+static const char *stp_state(const struct live *l, const struct netif *link)
 {
     static const char *const texts[] = {
         "disabled", "listening", "learning", "forwarding", "blocking"};
-    const struct netlink *bridge = netstate_link(&l->state, netlink_name(link, NA_MASTER));
-    bool runs = bridge && netlink_uint(bridge, NA_BR_STP) != 0;
+    const struct netif *bridge = netstate_link(&l->state, netif_name(link, NA_MASTER));
+    bool runs = bridge && netif_uint(bridge, NA_BR_STP) != 0;
     return runs && link->port_state < ARRAY_LEN(texts) ? texts[link->port_state] : NULL;
 }
 
-static struct value *live_link(const struct live *l, const struct netlink *link)
+static struct value *live_link(const struct live *l, const struct netif *link)
 {
     char text[MAC_TEXT];
     struct value *v = value_map();
     value_set_text(v, "ifname", link->name);
-    value_set_bool(v, "up", netlink_has(link, NA_UP) && link->attr[NA_UP].u);
+    value_set_bool(v, "up", netif_has(link, NA_UP) && link->attr[NA_UP].u);
     value_set_bool(v, "carrier", link->carrier);
-    if (netlink_has(link, NA_MAC) && link->kind != LINK_VRF)
+    if (netif_has(link, NA_MAC) && link->kind != LINK_VRF)
         value_set_text(v, "mac", mac_format(&link->attr[NA_MAC].mac, text));
-    if (netlink_has(link, NA_MTU) && link->kind != LINK_VRF)
+    if (netif_has(link, NA_MTU) && link->kind != LINK_VRF)
         value_set_int(v, "mtu", (int64_t)link->attr[NA_MTU].u);
     value_set(v, "addresses", live_addresses(l, link->name));
     set_name(v, "parent", link, NA_PARENT);
@@ -327,35 +327,34 @@ static struct value *live_link(const struct live *l, const struct netlink *link)
     return v;
 }
 
-static bool link_is_of(const struct netlink *link, const struct object *o)
+static bool link_is_of(const struct netif *link, const struct object *o)
 {
     return link && link->ours && ID_EQ(&link->owner, &o->id);
 }
 
 /* The interface that an object's reader means: the one of its name. */
-static const struct netlink *link_main(
+static const struct netif *link_main(
     const struct agent *a, const struct live *l, const struct object *o)
 {
-    const struct netlink *link = netstate_link(
-        &l->state, intent_ifname(a->intent, a->node, o->name));
-    bool borrows = o->kind == KIND_NIC || (o->kind == KIND_PORT && netlink_is_stand_in(link)) ||
+    const struct netif *link = netstate_link(&l->state, intent_ifname(a->intent, a->node, o->name));
+    bool borrows = o->kind == KIND_NIC || (o->kind == KIND_PORT && netif_is_stand_in(link)) ||
                    (o->kind == KIND_PORT && !strcmp(object_text(o, "type", a->node), "existing"));
     return borrows || link_is_of(link, o) ? link : NULL;
 }
 
 /* Geneve and gretap: every device with its remote endpoint, and the counters of all together. */
-static void live_tunnels(const struct live *l, const struct netlink *first, struct value *device)
+static void live_tunnels(const struct live *l, const struct netif *first, struct value *device)
 {
     struct value *list = value_set(device, "tunnels", value_list());
-    struct netlink sum = {0};
+    struct netif sum = {0};
     char text[IP_TEXT];
     size_t i = (size_t)(first - l->state.links.v) + 1;
-    for (const struct netlink *link = first; link;
+    for (const struct netif *link = first; link;
          link = netstate_each_mesh_device(&l->state, &first->owner, &i)) {
         struct value *v = value_add(list, value_map());
         value_set_text(v, "ifname", link->name);
         value_set_text(v, "remote", ip_format(&link->attr[NA_VX_REMOTE].ip, text));
-        netlink_stats_add(&sum.stats, &link->stats);
+        netif_stats_add(&sum.stats, &link->stats);
     }
     value_set(device, "stats", live_stats(&sum));
 }
@@ -364,11 +363,11 @@ static void live_tunnels(const struct live *l, const struct netlink *first, stru
 static struct value *live_device(const struct live *l, const struct object *overlay)
 {
     char text[IP_TEXT];
-    const struct netlink *link = netstate_tunnel(&l->state, overlay);
+    const struct netif *link = netstate_tunnel(&l->state, overlay);
     if (!link_is_of(link, overlay))
         return NULL;
     struct value *v = live_link(l, link);
-    if (netlink_has(link, NA_VX_LOCAL))
+    if (netif_has(link, NA_VX_LOCAL))
         value_set_text(v, "local", ip_format(&link->attr[NA_VX_LOCAL].ip, text));
     value_set(v, "fdb", live_fdb(l, link->name));
     if (link->kind != LINK_VXLAN)
@@ -379,7 +378,7 @@ static struct value *live_device(const struct live *l, const struct object *over
 struct value *live_object(const struct agent *a, const struct live *l, const struct object *o)
 {
     struct value *v = value_map();
-    const struct netlink *link = intent_on_node(a->intent, o, a->node) ? link_main(a, l, o) : NULL;
+    const struct netif *link = intent_on_node(a->intent, o, a->node) ? link_main(a, l, o) : NULL;
     struct value *gateways = gateways_value(a, &o->id);
     if (!link && gateways) /* a route */
         value_set(value_set(v, a->node, value_map()), "gateways", gateways);

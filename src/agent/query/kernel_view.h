@@ -20,11 +20,11 @@ struct live {
 int live_open(struct agent *a, struct live *ret, struct err *e);
 void live_done(struct live *l);
 
-struct value *live_stats(const struct netlink *link);
+struct value *live_stats(const struct netif *link);
 struct value *live_addresses(const struct live *l, const char *ifname);
 /* {NODE: {…}} of an object that stands here and is there; else empty. */
 struct value *live_object(const struct agent *a, const struct live *l, const struct object *o);
 /* [{kind, name}]: the objects that have the interface as parent, uplink, underlay or member. */
-struct value *link_used_by(const struct agent *a, const struct netlink *l);
+struct value *link_used_by(const struct agent *a, const struct netif *l);
 
 #endif

@@ -30,14 +30,14 @@ static const char *const from_texts[] = {"port", "uplink", "tunnel"};
 /* --- what is behind a port -------------------------------------------------------------------- */
 
 enum mac_from mac_from_port(
-    const struct agent *a, const struct netstate *s, const struct netlink *port)
+    const struct agent *a, const struct netstate *s, const struct netif *port)
 {
-    const struct netlink *bridge = netstate_link(s, netlink_name(port, NA_MASTER));
+    const struct netif *bridge = netstate_link(s, netif_name(port, NA_MASTER));
     const struct object *o = bridge && bridge->ours ? intent_get(a->intent, &bridge->owner) : NULL;
     const char *uplink = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", a->node) : NULL;
-    if (netlink_is_tunnel(port))
+    if (netif_is_tunnel(port))
         return MAC_FROM_TUNNEL;
-    if (uplink && netlink_is_named(port, intent_ifname(a->intent, a->node, uplink)))
+    if (uplink && netif_is_named(port, intent_ifname(a->intent, a->node, uplink)))
         return MAC_FROM_UPLINK;
     if (port->kind == LINK_TAP || port->kind == LINK_VETH ||
         intent_find(a->intent, KIND_PORT, port->name, a->node, NULL))
@@ -72,7 +72,7 @@ const char *mac_guest(const struct agent *a, const char *port)
 
 /* The port of the row before: rows come by ports, and there may be thousands of one. */
 struct last_port {
-    const struct netlink *link;
+    const struct netif *link;
     const struct object *owner;
     enum mac_from from;
     char *guest;
@@ -120,16 +120,16 @@ static struct value *mac_value(
 /* Switches of kar's, and others' that carry a port of kar's. */
 static bool is_switch(const struct netstate *s, const char *bridge)
 {
-    const struct netlink *l = netstate_link(s, bridge);
+    const struct netif *l = netstate_link(s, bridge);
     for (size_t i = 0; l && !l->ours && i < s->links.n; i++)
-        if (s->links.v[i].ours && strcmp(netlink_name(&s->links.v[i], NA_MASTER), bridge) == 0)
+        if (s->links.v[i].ours && strcmp(netif_name(&s->links.v[i], NA_MASTER), bridge) == 0)
             return true;
     return l && l->ours;
 }
 
 /* bridge NULL: every switch. Appends at most `max`, returns how many there are. */
-static size_t macs_read(const struct agent *a, const struct netstate *s,
-    const struct netlink *bridge, size_t max, struct value *ret)
+static size_t macs_read(const struct agent *a, const struct netstate *s, const struct netif *bridge,
+    size_t max, struct value *ret)
 {
     struct learned_macs macs = {0};
     struct last_port port = {0};
@@ -147,7 +147,7 @@ static size_t macs_read(const struct agent *a, const struct netstate *s,
             continue;
         look_at_port(a, s, m, &port);
         struct value *row = value_add(ret, mac_value(a, m, &port));
-        const struct netlink *master = netstate_link(s, m->bridge);
+        const struct netif *master = netstate_link(s, m->bridge);
         value_set(row, "ips", master ? learning_ips(a, master->index, &m->mac) : NULL);
     }
     free(port.guest);
@@ -156,7 +156,7 @@ static size_t macs_read(const struct agent *a, const struct netstate *s,
 }
 
 struct value *macs_of_bridge(
-    const struct agent *a, const struct netstate *s, const struct netlink *bridge)
+    const struct agent *a, const struct netstate *s, const struct netif *bridge)
 {
     struct value *list = value_list();
     macs_read(a, s, bridge, API_MACS_OTHERWISE, list);
@@ -169,8 +169,8 @@ static struct value *own_macs(const struct netstate *s)
     struct value *list = value_list();
     char text[MAC_TEXT];
     for (size_t i = 0; i < s->links.n && list->n < OWN_MAX; i++) {
-        const struct netlink *l = &s->links.v[i];
-        if (netlink_has(l, NA_MAC) && mac_is_unicast(&l->attr[NA_MAC].mac))
+        const struct netif *l = &s->links.v[i];
+        if (netif_has(l, NA_MAC) && mac_is_unicast(&l->attr[NA_MAC].mac))
             value_add(list, value_text(mac_format(&l->attr[NA_MAC].mac, text)));
     }
     return list;
@@ -183,7 +183,7 @@ static struct value *tables_here(struct agent *a, const struct value *params)
     const char *name = value_get_text(params, "name");
     struct value *v = value_map(), *list = value_set(v, "macs", value_list());
     size_t max = (size_t)value_get_int(params, "limit", API_MACS_OTHERWISE), n = 0;
-    const struct netlink *bridge = NULL;
+    const struct netif *bridge = NULL;
     if (converge_actual(a, &s, NULL) == 0) {
         bridge = name ? netstate_link(s, name) : NULL;
         bridge = bridge && bridge->kind == LINK_BRIDGE ? bridge : NULL;
@@ -343,26 +343,25 @@ static void name_far_guests(struct value *rows)
     struct {
         struct value **v;
         size_t n, cap;
-    } incremental = {0};
+    } local = {0};
     for (size_t i = 0; i < rows->n; i++)
         if (value_get_text(rows->v[i], "guest"))
-            VEC_PUSH(&incremental, rows->v[i]);
-    if (incremental.n > 1)
-        qsort(incremental.v, incremental.n, sizeof(*incremental.v), place_cmp);
-    for (size_t i = 0; incremental.n && i < rows->n; i++) {
+            VEC_PUSH(&local, rows->v[i]);
+    if (local.n > 1)
+        qsort(local.v, local.n, sizeof(*local.v), place_cmp);
+    for (size_t i = 0; local.n && i < rows->n; i++) {
         struct value *row = rows->v[i], *key = value_map();
         value_set_text(key, "mac", value_get_text(row, "mac"));
         value_set_text(key, "switch", value_get_text(row, "switch"));
         value_set_text(key, "node", value_get_text(row, "behind"));
         struct value **found = value_get_text(row, "behind")
-                                   ? bsearch(&key, incremental.v, incremental.n,
-                                         sizeof(*incremental.v), place_cmp)
+                                   ? bsearch(&key, local.v, local.n, sizeof(*local.v), place_cmp)
                                    : NULL;
         if (found)
             value_set_text(row, "guest", value_get_text(*found, "guest"));
         value_free(key);
     }
-    free(incremental.v);
+    free(local.v);
 }
 
 static int owned_cmp(const void *x, const void *y)

@@ -28,7 +28,7 @@ static void check_foreign(
 {
     struct words words = {0};
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *link = &s->links.v[i];
+        const struct netif *link = &s->links.v[i];
         const char *type = nic_type(link);
         struct made made;
         if (link->ours || netmark_alias(link->alias) || !nic_is_listed(link) ||
@@ -74,11 +74,11 @@ static bool runs(const struct host_files *f, enum maker m)
 static void check_program(const struct host_files *f, const struct netstate *s, enum maker m,
     const struct names *ours, struct checks *l)
 {
-    const struct netlink *first = NULL;
+    const struct netif *first = NULL;
     struct made made, of_first = {0};
     struct buf keep_off = BUF_INIT;
     for (size_t i = 0; i < s->links.n && !first; i++) {
-        if (!s->links.v[i].ours || netlink_is_adopted(&s->links.v[i]))
+        if (!s->links.v[i].ours || netif_is_adopted(&s->links.v[i]))
             continue; /* what was adopted is made by another program at each start */
         maker_find(f, &s->links.v[i], &made);
         enum maker by = made.by == MAKER_NETPLAN   ? MAKER_NETWORKD
@@ -116,7 +116,7 @@ static void check_placeholders(
     struct words idle = {0};
     struct made made;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *link = &s->links.v[i];
+        const struct netif *link = &s->links.v[i];
         if (!link->ours || link->kind != LINK_BRIDGE || !maker_has_placeholder(f, link->name))
             continue;
         maker_find(f, link, &made);
@@ -137,9 +137,9 @@ static void check_shared(
     struct words shared = {0};
     struct made made;
     for (size_t i = 0; desired && i < desired->links.n; i++) {
-        const struct netlink *want = &desired->links.v[i], *link = netstate_link(s, want->name);
-        if (!link || !(netlink_is_adopted(want) ||
-                         (want->borrowed && (netlink_name(want, NA_MASTER)[0] ||
+        const struct netif *want = &desired->links.v[i], *link = netstate_link(s, want->name);
+        if (!link || !(netif_is_adopted(want) ||
+                         (want->borrowed && (netif_name(want, NA_MASTER)[0] ||
                                                 ifname_nic(a->intent, a->node, want->name)))))
             continue;
         maker_find(f, link, &made);

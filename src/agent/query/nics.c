@@ -38,21 +38,21 @@ static bool is_management(const struct agent *a, const struct netstate *s, const
 /* Fields that name what an object stands on. */
 static const char *const stands_on[] = {"parent", "uplink", "underlay", "vlan"};
 
-static bool uses(const struct agent *a, const struct object *o, const struct netlink *l)
+static bool uses(const struct agent *a, const struct object *o, const struct netif *l)
 {
     for (size_t i = 0; i < ARRAY_LEN(stands_on); i++) {
         const struct field *f = schema_field(schema_kinds[o->kind].fields, stands_on[i]);
         if (!f || f->type != F_REF)
             continue;
         const char *name = object_text(o, stands_on[i], a->node);
-        if (name && netlink_is_named(l, intent_ifname(a->intent, a->node, name)))
+        if (name && netif_is_named(l, intent_ifname(a->intent, a->node, name)))
             return true;
     }
     const struct value *ends = value_get(o->spec, "endpoints");
     for (size_t i = 0; value_is(ends, VALUE_LIST) && i < ends->n; i++) {
         const char *node = value_get_text(ends->v[i], "node");
         const char *vlan = value_get_text(ends->v[i], "vlan");
-        if (node && vlan && strcmp(node, a->node) == 0 && netlink_is_named(l, vlan))
+        if (node && vlan && strcmp(node, a->node) == 0 && netif_is_named(l, vlan))
             return true;
     }
     const struct value *members = schema_field(schema_kinds[o->kind].fields, "members")
@@ -60,12 +60,12 @@ static bool uses(const struct agent *a, const struct object *o, const struct net
                                       : NULL;
     for (size_t i = 0; value_is(members, VALUE_LIST) && i < members->n; i++)
         if (value_is(members->v[i], VALUE_TEXT) &&
-            netlink_is_named(l, intent_ifname(a->intent, a->node, members->v[i]->s)))
+            netif_is_named(l, intent_ifname(a->intent, a->node, members->v[i]->s)))
             return true;
     return false;
 }
 
-struct value *link_used_by(const struct agent *a, const struct netlink *l)
+struct value *link_used_by(const struct agent *a, const struct netif *l)
 {
     struct value *list = value_list();
     const struct object *o;
@@ -80,11 +80,11 @@ struct value *link_used_by(const struct agent *a, const struct netlink *l)
 }
 
 /* The nic object that holds settings, by the interface's name or by a role of it. */
-static const struct object *settings_of(const struct agent *a, const struct netlink *l)
+static const struct object *settings_of(const struct agent *a, const struct netif *l)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_NIC, &i));)
-        if (netlink_is_named(l, intent_ifname(a->intent, a->node, o->name)))
+        if (netif_is_named(l, intent_ifname(a->intent, a->node, o->name)))
             return o;
     return NULL;
 }
@@ -100,7 +100,7 @@ static void set_mtu(struct value *v, const struct nic *nic)
 
 /* Who made it and where that is said; what it is made of. */
 static void set_made(
-    struct value *v, const struct netstate *s, const struct netlink *l, const struct made *made)
+    struct value *v, const struct netstate *s, const struct netif *l, const struct made *made)
 {
     bool is_made = l->kind == LINK_BRIDGE || l->kind == LINK_VLAN || l->kind_text[0];
     struct value *ports = NULL;
@@ -109,18 +109,18 @@ static void set_made(
         value_set_text(v, "made_in", made->where[0] ? made->where : NULL);
     }
     if (l->kind == LINK_VLAN) {
-        value_set_text(v, "parent", netlink_name(l, NA_PARENT));
-        value_set_int(v, "tag", (int64_t)netlink_uint(l, NA_VLAN_ID));
+        value_set_text(v, "parent", netif_name(l, NA_PARENT));
+        value_set_int(v, "tag", (int64_t)netif_uint(l, NA_VLAN_ID));
     }
     for (size_t i = 0; i < s->links.n; i++)
-        if (strcmp(netlink_name(&s->links.v[i], NA_MASTER), l->name) == 0) {
+        if (strcmp(netif_name(&s->links.v[i], NA_MASTER), l->name) == 0) {
             ports = ports ? ports : value_set(v, "ports", value_list());
             value_add(ports, value_text(s->links.v[i].name));
         }
 }
 
 static struct value *nic_value(struct agent *a, const struct live *live,
-    const struct host_files *files, const struct netlink *l, bool stats)
+    const struct host_files *files, const struct netif *l, bool stats)
 {
     struct nic nic;
     char text[MAC_TEXT];
@@ -153,8 +153,8 @@ static struct value *nic_value(struct agent *a, const struct live *live,
     value_set(v, "neighbors", neighbors_value(a, l->index));
     set_mtu(v, &nic);
     value_set_bool(v, "management", is_management(a, &live->state, nic.name));
-    if (netlink_name(l, NA_MASTER)[0])
-        value_set_text(v, "master", netlink_name(l, NA_MASTER));
+    if (netif_name(l, NA_MASTER)[0])
+        value_set_text(v, "master", netif_name(l, NA_MASTER));
     value_set(v, "used_by", link_used_by(a, l));
     const struct object *settings = settings_of(a, l);
     if (settings)
@@ -165,12 +165,12 @@ static struct value *nic_value(struct agent *a, const struct live *live,
 }
 
 /* Other clusters' are marked; doctor tells of them. */
-static bool is_listed(const struct netlink *l)
+static bool is_listed(const struct netif *l)
 {
     return !l->ours && nic_is_listed(l) && !(netmark_alias(l->alias) && !nic_is(l));
 }
 
-bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netlink *l)
+bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netif *l)
 {
     const struct object *o;
     if (!is_listed(l))
@@ -178,7 +178,7 @@ bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const st
     for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));)
         if (uses(a, o, l))
             return true;
-    bool configured = settings_of(a, l) && netlink_uint(l, NA_UP);
+    bool configured = settings_of(a, l) && netif_uint(l, NA_UP);
     return configured || is_management(a, s, l->name);
 }
 
@@ -217,9 +217,9 @@ int agent_nic_list(void *ctx, const char *node, struct value **ret, struct err *
 }
 
 static int nic_find(const struct agent *a, const struct netstate *s, const char *name,
-    const struct netlink **ret, struct err *e)
+    const struct netif **ret, struct err *e)
 {
-    const struct netlink *l = netstate_named(s, intent_ifname(a->intent, a->node, name));
+    const struct netif *l = netstate_named(s, intent_ifname(a->intent, a->node, name));
     if (l && is_listed(l)) {
         *ret = l;
         return 0;
@@ -237,7 +237,7 @@ static int nic_find(const struct agent *a, const struct netstate *s, const char 
 }
 
 static struct value *nic_described(
-    struct agent *a, const struct live *live, const struct netlink *l, bool stats)
+    struct agent *a, const struct live *live, const struct netif *l, bool stats)
 {
     struct host_files files;
     agent_host_files(a, &files);
@@ -255,7 +255,7 @@ int agent_nic_show(
 {
     struct agent *a = ctx;
     struct live s = {0};
-    const struct netlink *l = NULL;
+    const struct netif *l = NULL;
     int r = nics_here(a, node, e);
     if (r == 0)
         r = live_open(a, &s, e);

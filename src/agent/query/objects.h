@@ -48,7 +48,7 @@ int agent_nic_list(void *ctx, const char *node, struct value **ret, struct err *
 int agent_nic_show(
     void *ctx, const char *name, const char *node, bool stats, struct value **ret, struct err *e);
 /* Whether the host's link `l` of `s` carries an object or the management traffic. */
-bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netlink *l);
+bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netif *l);
 int agent_import(
     void *ctx, bool kept, const struct value *static_addresses, struct value **ret, struct err *e);
 int agent_status(void *ctx, struct value **ret, struct err *e);

@@ -25,7 +25,7 @@ static bool route_is_better(const struct netroute *r, const struct netroute *tha
 }
 
 /* The router of the best default route, through this link if one is given; family 0: none. */
-static struct nethop gateway_of(const struct netstate *s, const struct netlink *link)
+static struct nethop gateway_of(const struct netstate *s, const struct netif *link)
 {
     const struct netroute *best = NULL;
     struct nethop found = {0};
@@ -60,9 +60,9 @@ static struct ip source_of(const struct netstate *s, const char *link, const str
 
 /* A port or a member sends through the switch or bond that has its addresses. */
 static int link_named(const struct agent *a, const struct netstate *s, const char *name,
-    const struct netlink **ret, struct err *e)
+    const struct netif **ret, struct err *e)
 {
-    const struct netlink *l = netstate_named(s, intent_ifname(a->intent, a->node, name));
+    const struct netif *l = netstate_named(s, intent_ifname(a->intent, a->node, name));
     *ret = l ? management_link(s, l->name) : NULL;
     if (*ret)
         return 0;
@@ -77,7 +77,7 @@ static int link_named(const struct agent *a, const struct netstate *s, const cha
 int ping_path(const struct agent *a, const struct netstate *s, const struct agent_ping_ask *ask,
     struct echo_ask *ret, struct err *e)
 {
-    const struct netlink *link = NULL;
+    const struct netif *link = NULL;
     int r = ask->to ? destination(ask->to, &ret->to, e) : 0;
     if (r == 0 && ask->from)
         r = link_named(a, s, ask->from, &link, e);

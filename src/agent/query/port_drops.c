@@ -26,7 +26,7 @@ static void add_count(void *map, const char *port, const char *reason, uint64_t 
     value_set_int(map, reason, value_get_int(map, reason, 0) + (int64_t)packets);
 }
 
-static void add_queue(const struct agent *a, const struct netlink *l, struct value *ret)
+static void add_queue(const struct agent *a, const struct netif *l, struct value *ret)
 {
     struct device_report d;
     if (l == NULL || a->kernel->ops->device == NULL ||

@@ -73,7 +73,7 @@ static void compare(
     const struct agent *a, const struct netstate *s, const struct lacp_end *end, struct checks *ret)
 {
     const struct object *o = intent_get(a->intent, &end->bond);
-    const struct netlink *live = o ? netstate_link(s, o->name) : NULL;
+    const struct netif *live = o ? netstate_link(s, o->name) : NULL;
     struct lacp_other other;
     for (size_t i = 0; live && lacp_others_each(a, &i, &other);) {
         const struct object *far = intent_get(a->intent, &other.end.bond);
@@ -81,7 +81,7 @@ static void compare(
         if (!far || far->kind != o->kind ||
             memcmp(&other.end.partner, &end->partner, sizeof(end->partner)) != 0)
             continue;
-        compare_settings(o, a->node, far, other.node, netlink_uint(live, NA_MTU), &differs);
+        compare_settings(o, a->node, far, other.node, netif_uint(live, NA_MTU), &differs);
         compare_vlans(a, o, far, other.node, &differs);
         if (!differs.n)
             continue;

@@ -44,7 +44,7 @@ struct report {
 
 static struct path *path_of(const struct report *r, const char *name)
 {
-    const struct netlink *l = name[0] ? netstate_link(r->s, name) : NULL;
+    const struct netif *l = name[0] ? netstate_link(r->s, name) : NULL;
     return l ? &r->paths[l - r->s->links.v] : NULL;
 }
 
@@ -62,14 +62,13 @@ static void paths_find(struct report *r)
     }
     for (int depth = 0; depth < STACK_DEPTH_MAX; depth++) {
         for (size_t i = 0; i < r->s->links.n; i++) {
-            const struct netlink *l = &r->s->links.v[i];
-            const struct path *parent = l->kind == LINK_VLAN
-                                            ? path_of(r, netlink_name(l, NA_PARENT))
-                                            : NULL;
+            const struct netif *l = &r->s->links.v[i];
+            const struct path *parent = l->kind == LINK_VLAN ? path_of(r, netif_name(l, NA_PARENT))
+                                                             : NULL;
             struct path *p = &r->paths[i];
             if (parent)
                 *p = *parent;
-            struct path *master = p->nic ? path_of(r, netlink_name(l, NA_MASTER)) : NULL;
+            struct path *master = p->nic ? path_of(r, netif_name(l, NA_MASTER)) : NULL;
             if (!master)
                 continue;
             bool is_bond = r->s->links.v[master - r->paths].kind == LINK_BOND;
@@ -96,8 +95,8 @@ static void tables_read(struct agent *a, struct report *r)
     struct neighbours neighbours = {0};
     struct learned_macs macs = {0};
     for (size_t i = 0; i < r->s->links.n; i++) {
-        const struct netlink *l = &r->s->links.v[i];
-        if (!l->member.is && netlink_has(l, NA_MAC))
+        const struct netif *l = &r->s->links.v[i];
+        if (!l->member.is && netif_has(l, NA_MAC))
             own_add(nic_below(&r->paths[i]), &l->attr[NA_MAC].mac);
     }
     if (a->kernel->ops->neighbours &&
@@ -113,7 +112,7 @@ static void tables_read(struct agent *a, struct report *r)
         return;
     for (size_t i = 0; i < macs.n; i++) {
         const struct learned_mac *m = &macs.v[i];
-        const struct netlink *port = netstate_link(r->s, m->port);
+        const struct netif *port = netstate_link(r->s, m->port);
         struct evidence *nic = nic_below(path_of(r, m->port));
         if (nic)
             VEC_PUSH(&nic->learned, m->mac);
@@ -125,7 +124,7 @@ static void tables_read(struct agent *a, struct report *r)
 
 static struct value *nic_value(const struct agent *a, const struct report *r, struct evidence *x)
 {
-    const struct netlink *l = netstate_link(r->s, x->nic->name);
+    const struct netif *l = netstate_link(r->s, x->nic->name);
     const char *management = management_current(a, r->s);
     const struct lldp *neighbors[NEIGHBORS_MAX];
     struct value *v = value_map(), *own = value_list(), *heard = value_list(), *list = value_list();

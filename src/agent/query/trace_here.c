@@ -129,16 +129,16 @@ static bool is_healthy(struct step_check *c, const struct object *o, bool shows_
     return report(c, is_health ? "degraded" : "unknown", &s.reason);
 }
 
-static const struct netlink *link_up(
-    struct step_check *c, const struct object *o, const struct netlink *l, const char *title)
+static const struct netif *link_up(
+    struct step_check *c, const struct object *o, const struct netif *l, const char *title)
 {
-    if (l && netlink_uint(l, NA_UP))
+    if (l && netif_uint(l, NA_UP))
         return l;
     report_lack(c, o, what("%s %s", title, l ? "is down" : "does not exist"));
     return NULL;
 }
 
-static const struct netlink *own_link_up(struct step_check *c, const struct object *o)
+static const struct netif *own_link_up(struct step_check *c, const struct object *o)
 {
     return link_up(c, o, way_link_of(c->way, o),
         what("the interface of %s %s", schema_kinds[o->kind].name, o->name));
@@ -148,12 +148,12 @@ static const struct netlink *own_link_up(struct step_check *c, const struct obje
 
 static bool check_port(struct step_check *c, const struct object *port)
 {
-    const struct netlink *l = own_link_up(c, port);
+    const struct netif *l = own_link_up(c, port);
     const char *network = object_text(port, "switch", c->a->node);
     struct err e;
     if (!l || !network)
         return false;
-    const struct netlink *bridge = netstate_link(c->way->s, netlink_name(l, NA_MASTER));
+    const struct netif *bridge = netstate_link(c->way->s, netif_name(l, NA_MASTER));
     if (!bridge || !ifname_same(bridge->name, network))
         return report_lack(c, port, what("port %s is not attached to %s", port->name, network));
     if (!link_up(c, port, bridge, what("switch %s", bridge->name)))
@@ -293,7 +293,7 @@ static bool tunnel_reaches(struct step_check *c, const struct object *overlay, c
 /* A routed overlay floods no unknown unicast, and an entry for another node misleads any overlay.
  */
 static bool entry_leads_to(struct step_check *c, const struct object *overlay,
-    const struct netlink *bridge, const char *peer)
+    const struct netif *bridge, const char *peer)
 {
     const char *mac = value_get_text(c->params, "mac");
     struct err e;
@@ -315,12 +315,12 @@ static bool entry_leads_to(struct step_check *c, const struct object *overlay,
 static bool check_tunnel(struct step_check *c, const struct object *overlay)
 {
     const struct netstate *s = c->way->s;
-    const struct netlink *bridge = own_link_up(c, overlay), *tunnel = NULL;
+    const struct netif *bridge = own_link_up(c, overlay), *tunnel = NULL;
     const char *peer = value_get_text(c->params, "peer");
     if (!bridge || !peer)
         return false;
-    for (const struct netlink *l = s->links.v; l < VEC_END(&s->links) && !tunnel; l++)
-        if (netlink_is_tunnel(l) && strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0)
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links) && !tunnel; l++)
+        if (netif_is_tunnel(l) && strcmp(netif_name(l, NA_MASTER), bridge->name) == 0)
             tunnel = l;
     return link_up(c, overlay, tunnel, what("the tunnel device of overlay %s", overlay->name)) &&
            tunnel_reaches(c, overlay, peer) && is_applied(c, false) &&

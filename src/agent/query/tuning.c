@@ -11,13 +11,13 @@
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
 
-bool tuning_read(struct agent *a, const struct netlink *l, struct device_report *ret)
+bool tuning_read(struct agent *a, const struct netif *l, struct device_report *ret)
 {
     return nic_is(l) && l->kind != LINK_BOND && a->kernel->ops->device &&
            a->kernel->ops->device(a->kernel, l, ret, NULL) == 0;
 }
 
-struct value *tuning_describe(struct agent *a, const struct netlink *l)
+struct value *tuning_describe(struct agent *a, const struct netif *l)
 {
     struct device_report d;
     if (!tuning_read(a, l, &d))
@@ -28,7 +28,7 @@ struct value *tuning_describe(struct agent *a, const struct netlink *l)
 }
 
 /* On a routed underlay, the routes to the remote endpoints choose the interfaces. */
-static bool carries(const struct netstate *s, const struct tunnel *t, const struct netlink *l)
+static bool carries(const struct netstate *s, const struct tunnel *t, const struct netif *l)
 {
     bool found = t->under[0] && management_uses(s, t->under, l->name);
     for (size_t i = 0; !found && i < t->n; i++)
@@ -38,7 +38,7 @@ static bool carries(const struct netstate *s, const struct tunnel *t, const stru
 
 /* The device sees no tunnel header of an encrypted overlay, so that offload does not apply. */
 static const struct object *overlay_above(
-    const struct agent *a, const struct netstate *s, const struct netlink *l)
+    const struct agent *a, const struct netstate *s, const struct netif *l)
 {
     for (size_t i = 0; i < a->tunnels->n; i++)
         if (!a->tunnels->v[i]->encrypted && carries(s, a->tunnels->v[i], l))
@@ -47,7 +47,7 @@ static const struct object *overlay_above(
 }
 
 static void check_nic(
-    struct agent *a, const struct netstate *s, const struct netlink *l, struct checks *ret)
+    struct agent *a, const struct netstate *s, const struct netif *l, struct checks *ret)
 {
     const struct object *overlay = overlay_above(a, s, l);
     const char *name = what("tuning: %s", l->name);

@@ -8,9 +8,9 @@
 struct checks;
 
 /* false: the link is no NIC, or this kernel has no devices. Else the caller frees ret->state. */
-bool tuning_read(struct agent *a, const struct netlink *l, struct device_report *ret);
+bool tuning_read(struct agent *a, const struct netif *l, struct device_report *ret);
 /* The member `device` of nic.show; NULL as above. */
-struct value *tuning_describe(struct agent *a, const struct netlink *l);
+struct value *tuning_describe(struct agent *a, const struct netif *l);
 /* For doctor: advice for the NICs in use, and the offloads beneath overlays. */
 void tuning_checks(struct agent *a, const struct netstate *s, struct checks *ret);
 

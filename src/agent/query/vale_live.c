@@ -48,7 +48,7 @@ void vale_describe(
 /* A TAP that no guest has opened has no carrier. */
 static const char *connection(const struct agent *a, const struct vale_item *x)
 {
-    const struct netlink *l = netstate_link(converge_last_actual(a), x->port.name);
+    const struct netif *l = netstate_link(converge_last_actual(a), x->port.name);
     if (!x->outcome.made)
         return "detached";
     if (x->role == VALE_ROLE_PERSISTENT)

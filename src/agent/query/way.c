@@ -31,12 +31,12 @@ static void way_target_read(const struct value *params, struct way_target *ret)
 /* --- what has it here ------------------------------------------------------------------------- */
 
 struct home {
-    const struct netlink *link; /* NULL: the object has no interface */
+    const struct netif *link; /* NULL: the object has no interface */
     const struct object *object;
     struct err_text found;
 };
 
-static bool home_is(struct way *w, struct home *h, const struct netlink *l, const char *as)
+static bool home_is(struct way *w, struct home *h, const struct netif *l, const char *as)
 {
     char title[WAY_TITLE];
     h->link = l;
@@ -45,12 +45,12 @@ static bool home_is(struct way *w, struct home *h, const struct netlink *l, cons
 }
 
 /* Of several with one address (a switch and its uplink) the one that nothing stands on. */
-static const struct netlink *link_with_mac(const struct way *w)
+static const struct netif *link_with_mac(const struct way *w)
 {
-    const struct netlink *best = NULL;
+    const struct netif *best = NULL;
     for (size_t i = 0; i < w->s->links.n; i++) {
-        const struct netlink *l = &w->s->links.v[i];
-        bool same = netlink_has(l, NA_MAC) && !l->loopback &&
+        const struct netif *l = &w->s->links.v[i];
+        bool same = netif_has(l, NA_MAC) && !l->loopback &&
                     memcmp(&l->attr[NA_MAC].mac, &w->t->mac, sizeof(w->t->mac)) == 0;
         if (same && (!best || l->kind == LINK_BRIDGE ||
                         (best->kind != LINK_BRIDGE && l->kind == LINK_VLAN)))
@@ -66,7 +66,7 @@ static bool home_by_mac(struct way *w, struct home *h)
     char text[MAC_TEXT];
     if (m)
         return home_is(w, h, netstate_link(w->s, m->port), "learned on ");
-    const struct netlink *l = link_with_mac(w);
+    const struct netif *l = link_with_mac(w);
     if (l)
         return home_is(w, h, l, "the address of ");
     mac_format(&w->t->mac, text);
@@ -97,7 +97,7 @@ static bool home_by_ip(struct way *w, struct home *h)
     const struct object *o;
     for (size_t i = 0; i < w->s->addrs.n; i++) {
         const struct netaddr *x = &w->s->addrs.v[i];
-        const struct netlink *l = netstate_link(w->s, x->link);
+        const struct netif *l = netstate_link(w->s, x->link);
         if (l && !l->loopback && ip_cmp(&x->prefix.ip, &w->t->ip) == 0)
             return home_is(w, h, l, "an address of ");
     }
@@ -110,7 +110,7 @@ static bool home_by_ip(struct way *w, struct home *h)
             &h->found, "configured as an address of %s %s", schema_kinds[o->kind].name, o->name);
         return true;
     }
-    const struct netlink *port = guest_search_result(w->a, w->s, &w->t->ip, &w->t->mac);
+    const struct netif *port = guest_search_result(w->a, w->s, &w->t->ip, &w->t->mac);
     w->t->is_mac |= port != NULL;
     return port && home_is(w, h, port, port->carrier ? "a guest on " : "last seen on ");
 }
@@ -141,11 +141,11 @@ static void home_behind_vale(const struct way *w, struct home *h)
 }
 
 /* A port of that guest: what its object says, or the host sees. */
-static const struct netlink *port_of_guest(const struct way *w)
+static const struct netif *port_of_guest(const struct way *w)
 {
     for (size_t i = 0; i < w->s->links.n; i++) {
-        const struct netlink *l = &w->s->links.v[i];
-        if (!netlink_name(l, NA_MASTER)[0] || mac_from_port(w->a, w->s, l) != MAC_FROM_PORT)
+        const struct netif *l = &w->s->links.v[i];
+        if (!netif_name(l, NA_MASTER)[0] || mac_from_port(w->a, w->s, l) != MAC_FROM_PORT)
             continue;
         const char *guest = mac_guest(w->a, l->name);
         if (guest && strcmp(guest, w->t->what) == 0)
@@ -168,7 +168,7 @@ static const struct object *vale_port_of_guest(const struct way *w)
 static bool home_by_name(struct way *w, struct home *h)
 {
     const struct intent *in = w->a->intent;
-    const struct netlink *l;
+    const struct netif *l;
     for (int k = 0; k < KIND_COUNT && !h->object; k++)
         if (schema_kinds[k].is_interface)
             h->object = intent_find(in, (enum kind)k, w->t->what, w->a->node, NULL);
@@ -202,14 +202,14 @@ static bool home_by_name(struct way *w, struct home *h)
 /* --- the steps -------------------------------------------------------------------------------- */
 
 /* What an interface stands on; of a switch (a VLAN may stand on one) its uplink. */
-static const struct netlink *link_below(const struct way *w, const struct netlink *l)
+static const struct netif *link_below(const struct way *w, const struct netif *l)
 {
     for (size_t i = 0; l->kind == LINK_BRIDGE && i < w->s->links.n; i++)
-        if (strcmp(netlink_name(&w->s->links.v[i], NA_MASTER), l->name) == 0 &&
+        if (strcmp(netif_name(&w->s->links.v[i], NA_MASTER), l->name) == 0 &&
             mac_from_port(w->a, w->s, &w->s->links.v[i]) == MAC_FROM_UPLINK)
             return &w->s->links.v[i];
-    const struct netlink *underlay = encryption_underlay(w->a, w->s, l, NULL);
-    return underlay ? underlay : netstate_link(w->s, netlink_name(l, NA_PARENT));
+    const struct netif *underlay = encryption_underlay(w->a, w->s, l, NULL);
+    return underlay ? underlay : netstate_link(w->s, netif_name(l, NA_PARENT));
 }
 
 static bool gateway_answers(const struct way *w, const char *link)
@@ -223,12 +223,12 @@ static bool gateway_answers(const struct way *w, const char *link)
 
 /* Down to the wire. Only a tunnel's keepalives or a gateway's answers show that it carries frames.
  */
-static void follow_down(struct way *w, const struct netlink *l)
+static void follow_down(struct way *w, const struct netif *l)
 {
     bool probed = w->probed || !l || l->kind == LINK_DUMMY;
     for (unsigned depth = 0; l && depth < WAY_DEPTH_MAX; depth++) {
         way_step(w, l);
-        probed |= netlink_is_tunnel(l) || gateway_answers(w, l->name);
+        probed |= netif_is_tunnel(l) || gateway_answers(w, l->name);
         l = link_below(w, l);
     }
     if (!probed)
@@ -236,19 +236,19 @@ static void follow_down(struct way *w, const struct netlink *l)
 }
 
 /* A switch and all that leads out of it; true: something does. */
-static bool follow_switch(struct way *w, const struct netlink *bridge, const char *only)
+static bool follow_switch(struct way *w, const struct netif *bridge, const char *only)
 {
     bool any = false, meshed = false;
     way_step(w, bridge);
     for (size_t i = 0; i < w->s->links.n; i++) {
-        const struct netlink *l = &w->s->links.v[i];
-        if (strcmp(netlink_name(l, NA_MASTER), bridge->name) != 0 ||
+        const struct netif *l = &w->s->links.v[i];
+        if (strcmp(netif_name(l, NA_MASTER), bridge->name) != 0 ||
             mac_from_port(w->a, w->s, l) == MAC_FROM_PORT || (only && strcmp(l->name, only) != 0))
             continue;
-        if (!meshed || !netlink_is_mesh_device(l)) /* one of them stands for all */
+        if (!meshed || !netif_is_mesh_device(l)) /* one of them stands for all */
             follow_down(w, l);
         any = true;
-        meshed |= netlink_is_mesh_device(l);
+        meshed |= netif_is_mesh_device(l);
     }
     const struct object *o = bridge->ours ? intent_get(w->a->intent, &bridge->owner) : NULL;
     if (!any && o && o->kind == KIND_OVERLAY)
@@ -257,11 +257,11 @@ static bool follow_switch(struct way *w, const struct netlink *bridge, const cha
 }
 
 /* The address by which others know it; a guest's is known once it was heard. */
-static void find_mac(struct way *w, const struct netlink *l)
+static void find_mac(struct way *w, const struct netif *l)
 {
-    bool is_port = netlink_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;
+    bool is_port = netif_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;
     const struct learned_mac *m = is_port ? way_learned_behind(w, l->name) : NULL;
-    if (w->t->is_mac || (is_port && !m) || (!is_port && !netlink_has(l, NA_MAC)))
+    if (w->t->is_mac || (is_port && !m) || (!is_port && !netif_has(l, NA_MAC)))
         return;
     w->t->mac = m ? m->mac : l->attr[NA_MAC].mac;
     w->t->is_mac = mac_is_unicast(&w->t->mac);
@@ -269,7 +269,7 @@ static void find_mac(struct way *w, const struct netlink *l)
 
 /* From a port or its fast switch out by the parent. Returns the switch of a parent overlay that
  * leads to other nodes, or NULL. */
-static const struct netlink *follow_vale(struct way *w, const struct object *o)
+static const struct netif *follow_vale(struct way *w, const struct object *o)
 {
     const struct object *vale = vale_of_port(w->a->intent, o, w->a->node);
     way_step_vale(w, o);
@@ -277,7 +277,7 @@ static const struct netlink *follow_vale(struct way *w, const struct object *o)
         return follow_vale(w, vale);
     const struct object *parent = o->kind == KIND_VALE ? vale_parent(w->a->intent, o, w->a->node)
                                                        : NULL;
-    const struct netlink *l = parent ? way_link_of(w, parent) : NULL;
+    const struct netif *l = parent ? way_link_of(w, parent) : NULL;
     if (l && l->kind == LINK_BRIDGE)
         return follow_switch(w, l, NULL) ? l : NULL;
     if (l)
@@ -297,7 +297,7 @@ static const struct object *port_of_home(const struct way *w, const struct home 
 
 static void home_value(struct way *w, const struct home *h, struct value *ret)
 {
-    const struct netlink *l = h->link, *bridge = NULL;
+    const struct netif *l = h->link, *bridge = NULL;
     bool leads_out = false;
     char mac[MAC_TEXT];
     const struct object *o = h->object ? h->object : l && l->ours ? way_object_of(w, l) : NULL;
@@ -320,7 +320,7 @@ static void home_value(struct way *w, const struct home *h, struct value *ret)
         return;
     }
     find_mac(w, l);
-    bridge = l->kind == LINK_BRIDGE ? l : netstate_link(w->s, netlink_name(l, NA_MASTER));
+    bridge = l->kind == LINK_BRIDGE ? l : netstate_link(w->s, netif_name(l, NA_MASTER));
     if (bridge && bridge != l && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT)
         way_step(w, l);
     else if (bridge != l) {
@@ -376,7 +376,7 @@ static bool follow_route(struct way *w)
 /* How this host reaches what is elsewhere. false: it has nothing to do with it. */
 static bool way_value(struct way *w, struct value *ret)
 {
-    const struct netlink *bridge = way_segment(w);
+    const struct netif *bridge = way_segment(w);
     const struct learned_mac *m = way_learned(w, bridge, MAC_FROM_TUNNEL);
     const struct neighbour *n;
     char text[MAC_TEXT];

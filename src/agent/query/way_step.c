@@ -35,7 +35,7 @@ void way_close(struct way *w)
 
 /* --- interfaces and objects ------------------------------------------------------------------- */
 
-const struct object *way_object_of(const struct way *w, const struct netlink *l)
+const struct object *way_object_of(const struct way *w, const struct netif *l)
 {
     const struct object *o = l->ours ? intent_get(w->a->intent, &l->owner) : NULL;
     if (!o)
@@ -43,44 +43,43 @@ const struct object *way_object_of(const struct way *w, const struct netlink *l)
     return o ? o : ifname_nic(w->a->intent, w->a->node, l->name);
 }
 
-static const char *kind_of(const struct way *w, const struct netlink *l)
+static const char *kind_of(const struct way *w, const struct netif *l)
 {
     if (l->kind == LINK_BRIDGE)
         return schema_kinds[KIND_SWITCH].name;
-    if (netlink_is_tunnel(l))
+    if (netif_is_tunnel(l))
         return schema_kinds[KIND_OVERLAY].name;
     if (l->kind == LINK_VLAN)
         return schema_kinds[KIND_VLAN].name;
-    if (netlink_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT)
+    if (netif_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT)
         return schema_kinds[KIND_PORT].name;
     const struct object *o = l->ours ? way_object_of(w, l) : NULL;
     return schema_kinds[o ? o->kind : KIND_NIC].name;
 }
 
 /* A tunnel's device has a name that nobody knows. */
-static const char *name_of(const struct way *w, const struct netlink *l)
+static const char *name_of(const struct way *w, const struct netif *l)
 {
-    const struct object *o = netlink_is_tunnel(l) ? way_object_of(w, l) : NULL;
+    const struct object *o = netif_is_tunnel(l) ? way_object_of(w, l) : NULL;
     return o ? o->name : l->name;
 }
 
-const char *way_title(const struct way *w, const struct netlink *l, char ret_text[WAY_TITLE])
+const char *way_title(const struct way *w, const struct netif *l, char ret_text[WAY_TITLE])
 {
     snprintf(ret_text, WAY_TITLE, "%s %s", kind_of(w, l), name_of(w, l));
     return ret_text;
 }
 
-const struct netlink *way_link_of(const struct way *w, const struct object *o)
+const struct netif *way_link_of(const struct way *w, const struct object *o)
 {
-    const struct netlink *l = netstate_named(
-        w->s, intent_ifname(w->a->intent, w->a->node, o->name));
+    const struct netif *l = netstate_named(w->s, intent_ifname(w->a->intent, w->a->node, o->name));
     return l && l->ours && !ID_EQ(&l->owner, &o->id) ? NULL : l;
 }
 
 /* --- tables ----------------------------------------------------------------------------------- */
 
 const struct learned_mac *way_learned(
-    const struct way *w, const struct netlink *bridge, enum mac_from from)
+    const struct way *w, const struct netif *bridge, enum mac_from from)
 {
     const struct learned_mac *best = NULL;
     for (size_t i = 0; w->t->is_mac && i < w->macs.n; i++) {
@@ -88,7 +87,7 @@ const struct learned_mac *way_learned(
         if (memcmp(&m->mac, &w->t->mac, sizeof(m->mac)) != 0 ||
             (bridge && strcmp(bridge->name, m->bridge) != 0) || (best && best->idle_s <= m->idle_s))
             continue;
-        const struct netlink *port = netstate_link(w->s, m->port);
+        const struct netif *port = netstate_link(w->s, m->port);
         if (port && netstate_link(w->s, m->bridge) && mac_from_port(w->a, w->s, port) == from)
             best = m;
     }
@@ -106,18 +105,18 @@ const struct learned_mac *way_learned_behind(const struct way *w, const char *po
 
 const char *way_end_node(const struct way *w, const struct learned_mac *m)
 {
-    const struct netlink *port = netstate_link(w->s, m->port);
+    const struct netif *port = netstate_link(w->s, m->port);
     return port && port->ours ? mac_end_node(w->a, intent_get(w->a->intent, &port->owner), &m->end)
                               : NULL;
 }
 
-const struct netlink *way_segment(const struct way *w)
+const struct netif *way_segment(const struct way *w)
 {
     object_id id;
     if (!w->t->segment || hex_decode(w->t->segment, id.b, sizeof(id.b)) < 0)
         return NULL;
     for (size_t i = 0; i < w->s->links.n; i++) {
-        const struct netlink *l = &w->s->links.v[i];
+        const struct netif *l = &w->s->links.v[i];
         if (l->kind == LINK_BRIDGE && l->ours && ID_EQ(&l->owner, &id))
             return l;
     }
@@ -138,7 +137,7 @@ const struct neighbour *way_neighbour(const struct way *w)
 
 /* --- what is said of a step ------------------------------------------------------------------- */
 
-static void note_port(const struct way *w, const struct netlink *l, struct buf *ret)
+static void note_port(const struct way *w, const struct netif *l, struct buf *ret)
 {
     const char *guest = mac_guest(w->a, l->name);
     if (guest)
@@ -150,16 +149,16 @@ static void note_port(const struct way *w, const struct netlink *l, struct buf *
         buf_add_str(ret, "no recent frames");
 }
 
-static bool limits_flooding(const struct way *w, const struct netlink *bridge)
+static bool limits_flooding(const struct way *w, const struct netif *bridge)
 {
-    for (const struct netlink *l = w->s->links.v; l < VEC_END(&w->s->links); l++)
-        if (l->ours && netlink_has(l, NA_PORT_FLOOD) && !netlink_uint(l, NA_PORT_FLOOD) &&
-            strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0)
+    for (const struct netif *l = w->s->links.v; l < VEC_END(&w->s->links); l++)
+        if (l->ours && netif_has(l, NA_PORT_FLOOD) && !netif_uint(l, NA_PORT_FLOOD) &&
+            strcmp(netif_name(l, NA_MASTER), bridge->name) == 0)
             return true;
     return false;
 }
 
-static void note_switch(const struct way *w, const struct netlink *l, struct buf *ret)
+static void note_switch(const struct way *w, const struct netif *l, struct buf *ret)
 {
     const struct learned_mac *m = NULL;
     for (int from = MAC_FROM_PORT; from <= MAC_FROM_TUNNEL && !m; from++)
@@ -169,8 +168,7 @@ static void note_switch(const struct way *w, const struct netlink *l, struct buf
             buf_printf(ret, "%lld addresses learned", (long long)l->macs_learned);
         return;
     }
-    if (netlink_has(l, NA_MAC) &&
-        memcmp(&l->attr[NA_MAC].mac, &w->t->mac, sizeof(w->t->mac)) == 0) {
+    if (netif_has(l, NA_MAC) && memcmp(&l->attr[NA_MAC].mac, &w->t->mac, sizeof(w->t->mac)) == 0) {
         buf_add_str(ret, "owns this address");
         return;
     }
@@ -186,7 +184,7 @@ static void note_switch(const struct way *w, const struct netlink *l, struct buf
     buf_printf(ret, "forwards to %s", node ? node : m->port);
 }
 
-static void note_overlay(const struct way *w, const struct netlink *l, struct buf *ret)
+static void note_overlay(const struct way *w, const struct netif *l, struct buf *ret)
 {
     const struct object *o = way_object_of(w, l);
     struct words names = {{0}};
@@ -201,14 +199,14 @@ static void note_overlay(const struct way *w, const struct netlink *l, struct bu
         if (!e->node || strcmp(e->node, w->a->node) != 0)
             words_add(&names, e->node ? e->node : ip_format(&e->address, text));
     }
-    buf_printf(ret, "VNI %llu to %s", (unsigned long long)netlink_uint(l, NA_VX_ID),
+    buf_printf(ret, "VNI %llu to %s", (unsigned long long)netif_uint(l, NA_VX_ID),
         ends.n > 1 ? words_text(&names) : "no endpoint yet");
-    if (strcmp(netlink_name(l, NA_PARENT), WIREGUARD_LINK) == 0)
+    if (strcmp(netif_name(l, NA_PARENT), WIREGUARD_LINK) == 0)
         buf_add_str(ret, ", encrypted");
     ends_done(&ends);
 }
 
-static void note_nic(const struct way *w, const struct netlink *l, struct buf *ret)
+static void note_nic(const struct way *w, const struct netif *l, struct buf *ret)
 {
     char text[IP_TEXT];
     struct ip ip = netstate_address(w->s, l->name);
@@ -217,17 +215,17 @@ static void note_nic(const struct way *w, const struct netlink *l, struct buf *r
             ret, "link up%s%s", ip.family ? ", " : "", ip.family ? ip_format(&ip, text) : "");
 }
 
-static struct value *note_of(const struct way *w, const struct netlink *l)
+static struct value *note_of(const struct way *w, const struct netif *l)
 {
     struct buf b = BUF_INIT;
     const char *kind = kind_of(w, l);
     if (l->kind == LINK_BRIDGE)
         note_switch(w, l, &b);
-    else if (netlink_is_tunnel(l))
+    else if (netif_is_tunnel(l))
         note_overlay(w, l, &b);
     else if (l->kind == LINK_VLAN)
-        buf_printf(&b, "tag %llu on %s", (unsigned long long)netlink_uint(l, NA_VLAN_ID),
-            netlink_name(l, NA_PARENT));
+        buf_printf(&b, "tag %llu on %s", (unsigned long long)netif_uint(l, NA_VLAN_ID),
+            netif_name(l, NA_PARENT));
     else if (strcmp(kind, schema_kinds[KIND_PORT].name) == 0)
         note_port(w, l, &b);
     else
@@ -240,29 +238,29 @@ static struct value *note_of(const struct way *w, const struct netlink *l)
 /* --- whether it works ------------------------------------------------------------------------- */
 
 /* What the link itself lacks. A switch needs no carrier of its own. */
-static bool is_cut(const struct way *w, const struct netlink *l, struct err *ret)
+static bool is_cut(const struct way *w, const struct netif *l, struct err *ret)
 {
     char title[WAY_TITLE];
     way_title(w, l, title);
-    if (!netlink_uint(l, NA_UP)) {
+    if (!netif_uint(l, NA_UP)) {
         err_set(ret, ERR_NIC_INACTIVE, what("%s is down", title),
             why("the interface is administratively down on %s", w->a->node),
             fix("bring the interface up on %s: ip link set %s up", w->a->node, l->name));
         return true;
     }
-    if (l->carrier || l->kind == LINK_BRIDGE || netlink_is_tunnel(l))
+    if (l->carrier || l->kind == LINK_BRIDGE || netif_is_tunnel(l))
         return false;
-    bool port = netlink_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;
+    bool port = netif_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;
     if (port)
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
             why("the guest is not running, or its interface is down"),
             fix("start the guest, and bring its interface up"));
     else if (l->kind == LINK_VLAN)
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
-            why("its parent %s has no link", netlink_name(l, NA_PARENT)),
-            offer(fix("check the parent interface %s", netlink_name(l, NA_PARENT)),
+            why("its parent %s has no link", netif_name(l, NA_PARENT)),
+            offer(fix("check the parent interface %s", netif_name(l, NA_PARENT)),
                 action_call(
-                    NULL, "why", "what", what("%s/%s", w->a->node, netlink_name(l, NA_PARENT)))));
+                    NULL, "why", "what", what("%s/%s", w->a->node, netif_name(l, NA_PARENT)))));
     else
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
             why("the cable is unplugged, or the switch port is down"),
@@ -287,9 +285,9 @@ static void step_state(struct value *step, enum object_state state, const struct
 }
 
 /* The switch of an overlay works as long as it stands; the rest is the tunnel's. */
-static bool is_judged_by_object(const struct netlink *l, const struct object *o)
+static bool is_judged_by_object(const struct netif *l, const struct object *o)
 {
-    return o && (o->kind != KIND_OVERLAY || netlink_is_tunnel(l));
+    return o && (o->kind != KIND_OVERLAY || netif_is_tunnel(l));
 }
 
 void way_unchecked(struct way *w, const char *text)
@@ -316,7 +314,7 @@ static void check_ends(struct way *w, const struct object *overlay)
     value_free(ends);
 }
 
-void way_step(struct way *w, const struct netlink *l)
+void way_step(struct way *w, const struct netif *l)
 {
     const struct object *o = way_object_of(w, l);
     struct object_status s = {.state = OBJ_ACTIVE};
@@ -331,7 +329,7 @@ void way_step(struct way *w, const struct netlink *l)
     value_set(v, "note", note_of(w, l));
     if (s.state != OBJ_ACTIVE)
         return;
-    if (o && netlink_is_tunnel(l))
+    if (o && netif_is_tunnel(l))
         check_ends(w, o);
     else if (strcmp(kind_of(w, l), schema_kinds[KIND_PORT].name) == 0 &&
              !way_learned_behind(w, l->name))

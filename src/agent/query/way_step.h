@@ -25,24 +25,24 @@ void way_open(struct way *w);
 void way_close(struct way *w);
 
 /* "switch lan", "port web1", "nic eth0". */
-const char *way_title(const struct way *w, const struct netlink *l, char ret_text[WAY_TITLE]);
+const char *way_title(const struct way *w, const struct netif *l, char ret_text[WAY_TITLE]);
 /* The object that made an interface, or that sets it; NULL: there is none. */
-const struct object *way_object_of(const struct way *w, const struct netlink *l);
+const struct object *way_object_of(const struct way *w, const struct netif *l);
 /* The interface that an object made or sets; NULL: there is none. */
-const struct netlink *way_link_of(const struct way *w, const struct object *o);
+const struct netif *way_link_of(const struct way *w, const struct object *o);
 
 /* Where the target was heard of last: by this switch (NULL: any), from there. NULL: nowhere. */
 const struct learned_mac *way_learned(
-    const struct way *w, const struct netlink *bridge, enum mac_from from);
+    const struct way *w, const struct netif *bridge, enum mac_from from);
 /* Who was heard of last behind a port. */
 const struct learned_mac *way_learned_behind(const struct way *w, const char *port);
 /* The node to which a tunnel sends; NULL: it is none, or not known. */
 const char *way_end_node(const struct way *w, const struct learned_mac *m);
 /* The switch here that belongs to the target's. */
-const struct netlink *way_segment(const struct way *w);
+const struct netif *way_segment(const struct way *w);
 const struct neighbour *way_neighbour(const struct way *w);
 
-void way_step(struct way *w, const struct netlink *l);
+void way_step(struct way *w, const struct netif *l);
 /* Names what was not probed at the last step. */
 void way_unchecked(struct way *w, const char *text);
 /* What has no interface: its state says why. */

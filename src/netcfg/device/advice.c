@@ -39,7 +39,7 @@ static void advise(
     err_detail(e, field);
 }
 
-bool device_segments_tunnel(const struct device_report *d, const struct netlink *l, bool gre)
+bool device_segments_tunnel(const struct device_report *d, const struct netif *l, bool gre)
 {
     const struct netsetting *x = setting_find(
         &d->state, l->name, gre ? SET_GRE : SET_UDP_TUNNEL, 0);
@@ -126,7 +126,7 @@ static void advise_interrupts(struct adviser *a)
                 a->d->numa_node));
 }
 
-void device_advise(const struct device_report *d, const struct netlink *l,
+void device_advise(const struct device_report *d, const struct netif *l,
     const struct device_use *use, struct errs *ret)
 {
     struct adviser a = {d, l->name, use, ret};

@@ -41,7 +41,7 @@ struct device_driver {
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static void device_read(struct device_driver *d, const struct netlink *l, struct device_report *ret)
+static void device_read(struct device_driver *d, const struct netif *l, struct device_report *ret)
 {
     *ret = (struct device_report){.numa_node = -1};
     ethtool_read(&d->ethtool, l, &ret->state);
@@ -51,7 +51,7 @@ static void device_read(struct device_driver *d, const struct netlink *l, struct
 }
 
 /* ethtool names the PCI function of a virtio NIC too; IFLA_PARENT_DEV_NAME does not. */
-static const char *pci_of(struct device_driver *d, const struct netlink *l)
+static const char *pci_of(struct device_driver *d, const struct netif *l)
 {
     char *pci = map_get(&d->pci, &l->index, sizeof(l->index));
     struct ethtool_drvinfo info = {.cmd = ETHTOOL_GDRVINFO};
@@ -70,23 +70,23 @@ static const char *pci_of(struct device_driver *d, const struct netlink *l)
     return pci;
 }
 
-static bool is_watched(const struct device_driver *d, const struct netlink *l)
+static bool is_watched(const struct device_driver *d, const struct netif *l)
 {
     const void *name;
     size_t n;
     char text[PCI_TEXT + MAC_TEXT];
     for (size_t i = 0; nic_is(l) && map_each(&d->watched, &i, &name, &n, NULL);) {
         snprintf(text, sizeof(text), "%.*s", (int)n, (const char *)name);
-        if (netlink_is_named(l, text))
+        if (netif_is_named(l, text))
             return true;
     }
     return false;
 }
 
-static void add_rows(struct device_driver *d, const struct netlink *l, struct netstate *s)
+static void add_rows(struct device_driver *d, const struct netif *l, struct netstate *s)
 {
     struct device_report report;
-    struct netlink *known = netstate_link(&d->links, l->name);
+    struct netif *known = netstate_link(&d->links, l->name);
     *(known != NULL ? known : netstate_add_link(&d->links, l->name, l->kind)) = *l;
     device_read(d, l, &report);
     for (size_t i = 0; i < report.state.settings.n; i++) {
@@ -106,7 +106,7 @@ void device_driver_complete(struct kernel *k, struct netstate *s, bool whole)
     if (whole)
         netstate_done(&d->links);
     for (size_t i = 0; i < s->links.n; i++) {
-        struct netlink *l = &s->links.v[i];
+        struct netif *l = &s->links.v[i];
         if (!l->ours && !l->loopback && l->kind_text[0] == '\0')
             snprintf(l->pci, sizeof(l->pci), "%s", pci_of(d, l));
         if (is_watched(d, l))
@@ -115,7 +115,7 @@ void device_driver_complete(struct kernel *k, struct netstate *s, bool whole)
 }
 
 static int driver_device(
-    struct kernel *k, const struct netlink *l, struct device_report *ret, struct err *e)
+    struct kernel *k, const struct netif *l, struct device_report *ret, struct err *e)
 {
     struct device_driver *d = (struct device_driver *)k;
     (void)e;
@@ -134,7 +134,7 @@ static bool is_file(const struct kop *op)
 
 /* Drivers round ring sizes and delays, and the kernel leaves isolated CPUs out of a mask. To ask
  * again and again would reset the device each time. */
-static void note_rounding(struct device_driver *d, const struct netlink *l, const struct kop *ops,
+static void note_rounding(struct device_driver *d, const struct netif *l, const struct kop *ops,
     size_t n, const struct kop_result *results)
 {
     struct device_report now;
@@ -152,7 +152,7 @@ static void note_rounding(struct device_driver *d, const struct netlink *l, cons
     netstate_done(&now.state);
 }
 
-static void apply_to(struct device_driver *d, const struct netlink *l, const struct kop *ops,
+static void apply_to(struct device_driver *d, const struct netif *l, const struct kop *ops,
     size_t n, struct kop_result *results)
 {
     for (size_t i = 0, files; i<n; i += files> 0 ? files : 1) {
@@ -175,14 +175,14 @@ static int driver_apply(struct kernel *k, const struct kop *ops, size_t n,
     (void)e;
     memset(ret_results, 0, n * sizeof(*ret_results));
     for (size_t from = 0, to = 0; from < n; from = to) {
-        const struct netlink *known = netstate_link(&d->links, ops[from].row.link);
+        const struct netif *known = netstate_link(&d->links, ops[from].row.link);
         while (to < n && strcmp(ops[to].row.link, ops[from].row.link) == 0)
             to++;
         for (size_t i = from; known == NULL && i < to; i++)
             device_fail(&ret_results[i], ENODEV, NULL);
         if (known == NULL)
             continue;
-        struct netlink l = *known;
+        struct netif l = *known;
         l.set &= ~(1ULL << NA_MAC); /* this plan may have put it into a bond, which changes it */
         apply_to(d, &l, ops + from, to - from, ret_results + from);
     }

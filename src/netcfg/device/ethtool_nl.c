@@ -70,7 +70,7 @@ void ethtool_open(struct ethtool *ret)
 /* --- reading ---------------------------------------------------------------------------------- */
 
 struct reading {
-    const struct netlink *l;
+    const struct netif *l;
     enum setting_class class;
     struct netstate *out;
 };
@@ -123,7 +123,7 @@ static void take_class(void *ctx, struct nlmsghdr *h)
     }
 }
 
-void ethtool_read(const struct ethtool *t, const struct netlink *l, struct netstate *ret)
+void ethtool_read(const struct ethtool *t, const struct netif *l, struct netstate *ret)
 {
     for (enum setting_class c = SC_FEATURE; t->family != 0 && c <= SC_COALESCE; c++) {
         (void)nl_client_request(t->socket, message_for(t, commands[c].get, l->name), take_class,

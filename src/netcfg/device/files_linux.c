@@ -44,16 +44,16 @@ static long number_of(const char *path)
     return line_of(path, text)[0] ? strtol(text, NULL, 10) : -1;
 }
 
-static bool is_shown(const struct netlink *l)
+static bool is_shown(const struct netif *l)
 {
     char text[FILE_TEXT], mac[MAC_TEXT];
     return number_of(SYS(l, "%s", "ifindex")) == (long)l->index &&
-           (!netlink_has(l, NA_MAC) || strcmp(line_of(SYS(l, "%s", "address"), text),
-                                           mac_format(&l->attr[NA_MAC].mac, mac)) == 0);
+           (!netif_has(l, NA_MAC) || strcmp(line_of(SYS(l, "%s", "address"), text),
+                                         mac_format(&l->attr[NA_MAC].mac, mac)) == 0);
 }
 
 /* A virtio NIC is a child of its PCI function. */
-static const char *bus_folder(const struct netlink *l)
+static const char *bus_folder(const struct netif *l)
 {
     char target[FILE_TEXT] = "";
     ssize_t n = readlink(SYS(l, "%s", "device"), target, sizeof(target) - 1);
@@ -74,7 +74,7 @@ static int irq_cmp(const void *a, const void *b)
 }
 
 /* Their numbers change with each boot, so a row's index is the place in this list. */
-static struct irqs irqs_of(const struct netlink *l)
+static struct irqs irqs_of(const struct netif *l)
 {
     struct irqs irqs = {0};
     DIR *dir = opendir(SYS(l, "%s/msi_irqs", bus_folder(l)));
@@ -93,7 +93,7 @@ static struct irqs irqs_of(const struct netlink *l)
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static bool read_mask(const struct netlink *l, enum setting_id id, unsigned index, const char *path,
+static bool read_mask(const struct netif *l, enum setting_id id, unsigned index, const char *path,
     struct netstate *ret)
 {
     char text[FILE_TEXT];
@@ -104,7 +104,7 @@ static bool read_mask(const struct netlink *l, enum setting_id id, unsigned inde
     return valid;
 }
 
-static void read_online(const struct netlink *l, struct netstate *ret)
+static void read_online(const struct netif *l, struct netstate *ret)
 {
     char text[FILE_TEXT], *rest = text;
     struct setting_value *cpus = &device_row(ret, l, SET_ONLINE_CPUS, 0)->value;
@@ -115,7 +115,7 @@ static void read_online(const struct netlink *l, struct netstate *ret)
         ret->settings.n--;
 }
 
-static void read_queues(const struct netlink *l, struct device_report *ret)
+static void read_queues(const struct netif *l, struct device_report *ret)
 {
     unsigned i = 0;
     while (i <= SETTING_INDEX_MAX &&
@@ -128,7 +128,7 @@ static void read_queues(const struct netlink *l, struct device_report *ret)
     }
 }
 
-void device_files_read(const struct netlink *l, struct device_report *ret)
+void device_files_read(const struct netif *l, struct device_report *ret)
 {
     read_online(l, &ret->state);
     if (!is_shown(l))
@@ -184,7 +184,7 @@ static struct value *helper_call(const char *root, struct buf *line)
     return v;
 }
 
-static void helper_flush(const struct netlink *l, const char *root, struct delegated *d)
+static void helper_flush(const struct netif *l, const char *root, struct delegated *d)
 {
     struct buf line = BUF_INIT;
     if (d->n == 0)
@@ -221,7 +221,7 @@ static int write_text(const char *path, const char *text)
 }
 
 /* The kernel changes the number only from or to 0. */
-static int write_vf_count(const struct netlink *l, uint32_t count, struct err_text *ret_arg)
+static int write_vf_count(const struct netif *l, uint32_t count, struct err_text *ret_arg)
 {
     const char *path = SYS(l, "device/%s", "sriov_numvfs");
     err_text_format(ret_arg, "vfs=%u", count);
@@ -232,7 +232,7 @@ static int write_vf_count(const struct netlink *l, uint32_t count, struct err_te
 }
 
 /* A queue or interrupt that went with a channel has nothing to set. */
-static int write_mask(const struct netlink *l, const struct netsetting *x, struct err_text *ret_arg)
+static int write_mask(const struct netif *l, const struct netsetting *x, struct err_text *ret_arg)
 {
     char mask[SETTING_TEXT];
     struct irqs irqs = x->id == SET_IRQ ? irqs_of(l) : (struct irqs){0};
@@ -251,7 +251,7 @@ static int write_mask(const struct netlink *l, const struct netsetting *x, struc
     return failed == ENOENT ? 0 : failed;
 }
 
-void device_files_write(const struct netlink *l, const char *root, const struct kop *ops, size_t n,
+void device_files_write(const struct netif *l, const char *root, const struct kop *ops, size_t n,
     struct kop_result *ret_results)
 {
     struct delegated d = {0};

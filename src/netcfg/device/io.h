@@ -13,7 +13,7 @@ struct nl_client;
 
 /* Appends a zeroed row for the caller to fill. */
 struct netsetting *device_row(
-    struct netstate *s, const struct netlink *l, enum setting_id id, unsigned index);
+    struct netstate *s, const struct netif *l, enum setting_id id, unsigned index);
 /* `text` NULL: that of the errno. Nothing happens for 0. */
 void device_fail(struct kop_result *ret, int errno_, const char *text);
 
@@ -30,22 +30,22 @@ struct ethtool {
     uint32_t monitor; /* its multicast group */
 };
 void ethtool_open(struct ethtool *ret);
-void ethtool_read(const struct ethtool *t, const struct netlink *l, struct netstate *ret);
+void ethtool_read(const struct ethtool *t, const struct netif *l, struct netstate *ret);
 void ethtool_write(const struct ethtool *t, const struct netsetting *x, struct kop_result *ret);
 
 /* --- link_nl.c: virtual functions, counters and the qdisc --- */
 
 /* Reads the rows and the figures of the link. */
-void device_link_read(struct nl_client *rtnl, const struct netlink *l, struct device_report *ret);
-void device_qdisc_read(struct nl_client *rtnl, const struct netlink *l, struct device_report *ret);
+void device_link_read(struct nl_client *rtnl, const struct netif *l, struct device_report *ret);
+void device_qdisc_read(struct nl_client *rtnl, const struct netif *l, struct device_report *ret);
 void device_vf_write(struct nl_client *rtnl, const struct netsetting *x, struct kop_result *ret);
 
 /* --- files_linux.c: /sys and /proc/irq --- */
 
 /* Reads the rows, the NUMA node and the bytes in flight. */
-void device_files_read(const struct netlink *l, struct device_report *ret);
+void device_files_read(const struct netif *l, struct device_report *ret);
 /* Writes the rows of `n` operations on `l`; through kard-helper below `root` where kard may not. */
-void device_files_write(const struct netlink *l, const char *root, const struct kop *ops, size_t n,
+void device_files_write(const struct netif *l, const char *root, const struct kop *ops, size_t n,
     struct kop_result *ret_results);
 
 #endif

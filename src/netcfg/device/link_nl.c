@@ -10,7 +10,7 @@
 #include "netlink/client.h"
 
 struct reading {
-    const struct netlink *l;
+    const struct netif *l;
     struct device_report *out;
 };
 
@@ -72,7 +72,7 @@ static void take_link(void *ctx, struct nlmsghdr *h)
     }
 }
 
-void device_link_read(struct nl_client *rtnl, const struct netlink *l, struct device_report *ret)
+void device_link_read(struct nl_client *rtnl, const struct netif *l, struct device_report *ret)
 {
     const struct ifinfomsg header = {.ifi_index = (int)l->index};
     struct nl_msg *m = nl_request_new(RTM_GETLINK, 0, &header, sizeof(header));
@@ -98,7 +98,7 @@ static void take_qdisc(void *ctx, struct nlmsghdr *h)
     r->out->queue_drops = q.drops;
 }
 
-void device_qdisc_read(struct nl_client *rtnl, const struct netlink *l, struct device_report *ret)
+void device_qdisc_read(struct nl_client *rtnl, const struct netif *l, struct device_report *ret)
 {
     const struct tcmsg header = {.tcm_ifindex = (int)l->index};
     (void)nl_client_dump(rtnl, nl_request_new(RTM_GETQDISC, 0, &header, sizeof(header)), take_qdisc,

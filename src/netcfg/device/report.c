@@ -39,7 +39,7 @@ static void add_vf(struct value *v, const struct netsetting *x)
     value_set(all->v[x->index], setting_infos[x->id].name, plain(x));
 }
 
-struct value *device_to_value(const struct device_report *d, const struct netlink *l)
+struct value *device_to_value(const struct device_report *d, const struct netif *l)
 {
     struct value *v = value_map();
     value_set_text(v, "pci", l->pci[0] ? l->pci : NULL);

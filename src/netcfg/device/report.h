@@ -24,7 +24,7 @@ struct device_report {
 };
 
 /* The member `device` of a NIC in the API. */
-struct value *device_to_value(const struct device_report *d, const struct netlink *l);
+struct value *device_to_value(const struct device_report *d, const struct netif *l);
 
 struct device_use {
     const struct object *settings; /* may be NULL. What it sets is intended, and gets no advice */
@@ -35,9 +35,9 @@ struct device_use {
     bool gre;            /* that overlay's tunnel is not UDP */
 };
 /* Appends a finding for each setting that is likely to cost throughput or packets. */
-void device_advise(const struct device_report *d, const struct netlink *l,
+void device_advise(const struct device_report *d, const struct netif *l,
     const struct device_use *use, struct errs *ret);
 /* Whether the device itself segments the packets of such a tunnel now. */
-bool device_segments_tunnel(const struct device_report *d, const struct netlink *l, bool gre);
+bool device_segments_tunnel(const struct device_report *d, const struct netif *l, bool gre);
 
 #endif

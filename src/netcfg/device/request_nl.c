@@ -8,7 +8,7 @@
 #include "netlink/client.h"
 
 struct netsetting *device_row(
-    struct netstate *s, const struct netlink *l, enum setting_id id, unsigned index)
+    struct netstate *s, const struct netif *l, enum setting_id id, unsigned index)
 {
     struct netsetting x = {.id = (uint16_t)id, .index = (uint16_t)index};
     memcpy(x.link, l->name, sizeof(x.link));

@@ -11,7 +11,7 @@ struct tuner {
     const struct object *o;
     const char *node, *field;
     const struct netstate *actual;
-    const struct netlink *l;
+    const struct netif *l;
     struct netstate *out;
     struct errs *lacks;
 };
@@ -83,9 +83,9 @@ static bool has_prerequisites(struct tuner *t)
 /* LRO merges packets beyond repair, so the kernel turns it off where they may be forwarded. */
 static bool may_forward(const struct tuner *t)
 {
-    const struct netlink *l = t->l;
+    const struct netif *l = t->l;
     for (int depth = 0; l != NULL && l->kind != LINK_BRIDGE && depth < 4; depth++)
-        l = netstate_link(t->actual, netlink_name(l, NA_MASTER));
+        l = netstate_link(t->actual, netif_name(l, NA_MASTER));
     return l != NULL || t->actual->forwardings.n > 0;
 }
 
@@ -195,7 +195,7 @@ static void tune_steering(struct tuner *t, enum setting_id id, const struct valu
     {
         n += t->actual->settings.v[i].id == id;
     }
-    if (n == 0 && (id != SET_IRQ || netlink_uint(t->l, NA_UP) != 0))
+    if (n == 0 && (id != SET_IRQ || netif_uint(t->l, NA_UP) != 0))
         unsupported(t, id == SET_IRQ   ? "the device has no interrupts of its own"
                        : id == SET_XPS ? "/sys shows no XPS setting; it needs several queues"
                                        : "/sys shows no RPS setting for the device");
@@ -272,7 +272,7 @@ static void tune(struct tuner *t, enum setting_id id, const struct value *v)
 }
 
 void tuning_render(const struct object *o, const char *node, const struct netstate *actual,
-    const struct netlink *l, struct netstate *ret, struct errs *ret_lacks)
+    const struct netif *l, struct netstate *ret, struct errs *ret_lacks)
 {
     struct tuner t = {o, node, "", actual, l, ret, ret_lacks};
     for (enum setting_id id = 0; id < SETTING_IDS && setting_infos[id].class != SC_FACT; id++) {

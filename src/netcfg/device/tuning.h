@@ -9,6 +9,6 @@
  * have; its `at` is "/spec/FIELD". `actual` has the device's rows. The queues, interrupts and
  * virtual functions are those that exist now, so a change of their number takes a second plan. */
 void tuning_render(const struct object *o, const char *node, const struct netstate *actual,
-    const struct netlink *l, struct netstate *ret, struct errs *ret_lacks);
+    const struct netif *l, struct netstate *ret, struct errs *ret_lacks);
 
 #endif

@@ -14,7 +14,7 @@
 
 enum { CENTISECONDS = 100, TPID_8021AD = 0x88a8, PORTS_MTU_NONE = 0 };
 
-bool adopt_may_be_uplink(const struct netlink *l)
+bool adopt_may_be_uplink(const struct netif *l)
 {
     bool hardware = l->kind == LINK_OTHER && l->kind_text[0] == '\0';
     bool of_container = l->kind == LINK_VETH && strncmp(l->name, "eth", strlen("eth")) == 0;
@@ -22,12 +22,12 @@ bool adopt_may_be_uplink(const struct netlink *l)
 }
 
 /* The port that leads out of the bridge: hardware, or what stands on it; guests' do not. */
-static const struct netlink *uplink_of(const struct netstate *s, const struct netlink *bridge)
+static const struct netif *uplink_of(const struct netstate *s, const struct netif *bridge)
 {
-    const struct netlink *best = NULL;
+    const struct netif *best = NULL;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
-        if (adopt_may_be_uplink(l) && strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0 &&
+        const struct netif *l = &s->links.v[i];
+        if (adopt_may_be_uplink(l) && strcmp(netif_name(l, NA_MASTER), bridge->name) == 0 &&
             (!best || (l->carrier && !best->carrier)))
             best = l;
     }
@@ -35,71 +35,71 @@ static const struct netlink *uplink_of(const struct netstate *s, const struct ne
 }
 
 /* What the kernel gives a bridge by itself: the smallest mtu of its ports. */
-static uint64_t mtu_of_ports(const struct netstate *s, const struct netlink *bridge)
+static uint64_t mtu_of_ports(const struct netstate *s, const struct netif *bridge)
 {
     uint64_t mtu = PORTS_MTU_NONE;
     for (size_t i = 0; i < s->links.n; i++) {
-        uint64_t of = netlink_uint(&s->links.v[i], NA_MTU);
-        if (strcmp(netlink_name(&s->links.v[i], NA_MASTER), bridge->name) == 0 &&
+        uint64_t of = netif_uint(&s->links.v[i], NA_MTU);
+        if (strcmp(netif_name(&s->links.v[i], NA_MASTER), bridge->name) == 0 &&
             (mtu == PORTS_MTU_NONE || of < mtu))
             mtu = of;
     }
     return mtu;
 }
 
-static void add_uint(struct value *spec, const char *field, const struct netlink *l, enum netattr a)
+static void add_uint(struct value *spec, const char *field, const struct netif *l, enum netattr a)
 {
-    if (netlink_has(l, a))
+    if (netif_has(l, a))
         value_set_int(spec, field, (int64_t)l->attr[a].u);
 }
 
-static void switch_spec(const struct netstate *s, const struct netlink *l, struct value *spec)
+static void switch_spec(const struct netstate *s, const struct netif *l, struct value *spec)
 {
-    const struct netlink *uplink = uplink_of(s, l);
+    const struct netif *uplink = uplink_of(s, l);
     value_set_text(spec, "uplink", uplink ? uplink->name : NULL);
-    value_set_bool(spec, "stp", netlink_uint(l, NA_BR_STP) != 0);
+    value_set_bool(spec, "stp", netif_uint(l, NA_BR_STP) != 0);
     add_uint(spec, "stp_priority", l, NA_BR_PRIORITY);
-    value_set_bool(spec, "vlan_filtering", netlink_uint(l, NA_BR_VLAN_FILTERING) != 0);
-    if (netlink_has(l, NA_BR_AGEING))
+    value_set_bool(spec, "vlan_filtering", netif_uint(l, NA_BR_VLAN_FILTERING) != 0);
+    if (netif_has(l, NA_BR_AGEING))
         value_set_int(spec, "ageing_s", (int64_t)(l->attr[NA_BR_AGEING].u / CENTISECONDS));
     add_uint(spec, "mac_table_max", l, NA_BR_FDB_MAX_LEARNED);
-    if (netlink_has(l, NA_BR_MCAST_SNOOPING))
+    if (netif_has(l, NA_BR_MCAST_SNOOPING))
         value_set_bool(spec, "multicast_snooping", l->attr[NA_BR_MCAST_SNOOPING].u != 0);
-    if (netlink_uint(l, NA_MTU) != mtu_of_ports(s, l))
+    if (netif_uint(l, NA_MTU) != mtu_of_ports(s, l))
         add_uint(spec, "mtu", l, NA_MTU);
 }
 
-static void vlan_spec(const struct netstate *s, const struct netlink *l, struct value *spec)
+static void vlan_spec(const struct netstate *s, const struct netif *l, struct value *spec)
 {
-    const struct netlink *parent = netstate_link(s, netlink_name(l, NA_PARENT));
-    value_set_text(spec, "parent", netlink_name(l, NA_PARENT));
+    const struct netif *parent = netstate_link(s, netif_name(l, NA_PARENT));
+    value_set_text(spec, "parent", netif_name(l, NA_PARENT));
     add_uint(spec, "tag", l, NA_VLAN_ID);
     value_set_text(
-        spec, "protocol", netlink_uint(l, NA_VLAN_PROTOCOL) == TPID_8021AD ? "802.1ad" : "802.1Q");
-    if (!parent || netlink_uint(l, NA_MTU) != netlink_uint(parent, NA_MTU))
+        spec, "protocol", netif_uint(l, NA_VLAN_PROTOCOL) == TPID_8021AD ? "802.1ad" : "802.1Q");
+    if (!parent || netif_uint(l, NA_MTU) != netif_uint(parent, NA_MTU))
         add_uint(spec, "mtu", l, NA_MTU);
 }
 
-static void monitor_spec(const struct netlink *l, struct value *spec)
+static void monitor_spec(const struct netif *l, struct value *spec)
 {
     const union netval *targets = &l->attr[NA_BOND_ARP_TARGETS];
-    if (netlink_uint(l, NA_BOND_MIIMON) != 0)
+    if (netif_uint(l, NA_BOND_MIIMON) != 0)
         add_uint(spec, "miimon", l, NA_BOND_MIIMON);
-    if (netlink_uint(l, NA_BOND_UPDELAY) != 0)
+    if (netif_uint(l, NA_BOND_UPDELAY) != 0)
         add_uint(spec, "updelay", l, NA_BOND_UPDELAY);
-    if (netlink_uint(l, NA_BOND_DOWNDELAY) != 0)
+    if (netif_uint(l, NA_BOND_DOWNDELAY) != 0)
         add_uint(spec, "downdelay", l, NA_BOND_DOWNDELAY);
-    if (netlink_uint(l, NA_BOND_ARP_INTERVAL) == 0)
+    if (netif_uint(l, NA_BOND_ARP_INTERVAL) == 0)
         return;
     add_uint(spec, "arp_interval", l, NA_BOND_ARP_INTERVAL);
-    if (netlink_has(l, NA_BOND_ARP_TARGETS) && netval_targets(targets) > 0)
+    if (netif_has(l, NA_BOND_ARP_TARGETS) && netval_targets(targets) > 0)
         value_set(spec, "arp_ip_target", netval_to_value(NA_BOND_ARP_TARGETS, targets));
     value_set_text(spec, "arp_validate",
-        netattr_word(NA_BOND_ARP_VALIDATE, netlink_uint(l, NA_BOND_ARP_VALIDATE)));
+        netattr_word(NA_BOND_ARP_VALIDATE, netif_uint(l, NA_BOND_ARP_VALIDATE)));
 }
 
 /* What the mode has no use for, an object of that mode cannot say. */
-static void bond_spec(const struct netstate *s, const struct netlink *l, struct value *spec)
+static void bond_spec(const struct netstate *s, const struct netif *l, struct value *spec)
 {
     static const struct {
         const char *field;
@@ -109,26 +109,26 @@ static void bond_spec(const struct netstate *s, const struct netlink *l, struct 
         {"lacp", NA_BOND_LACP_ACTIVE},
         {"lacp_rate", NA_BOND_LACP_RATE},
     };
-    const char *mode = netattr_word(NA_BOND_MODE, netlink_uint(l, NA_BOND_MODE));
+    const char *mode = netattr_word(NA_BOND_MODE, netif_uint(l, NA_BOND_MODE));
     struct value *members = value_set(spec, "members", value_list());
     for (size_t i = 0; i < s->links.n; i++)
-        if (strcmp(netlink_name(&s->links.v[i], NA_MASTER), l->name) == 0)
+        if (strcmp(netif_name(&s->links.v[i], NA_MASTER), l->name) == 0)
             value_add(members, value_text(s->links.v[i].name));
     value_set_text(spec, "mode", mode);
     for (size_t i = 0; i < ARRAY_LEN(words); i++)
-        if (bond_mode_has(mode, words[i].field) && netlink_has(l, words[i].attr))
+        if (bond_mode_has(mode, words[i].field) && netif_has(l, words[i].attr))
             value_set_text(
                 spec, words[i].field, netattr_word(words[i].attr, l->attr[words[i].attr].u));
     if (bond_mode_has(mode, "min_links"))
         add_uint(spec, "min_links", l, NA_BOND_MIN_LINKS);
     monitor_spec(l, spec);
-    if (bond_mode_has(mode, "primary") && netlink_name(l, NA_BOND_PRIMARY)[0])
-        value_set_text(spec, "primary", netlink_name(l, NA_BOND_PRIMARY));
+    if (bond_mode_has(mode, "primary") && netif_name(l, NA_BOND_PRIMARY)[0])
+        value_set_text(spec, "primary", netif_name(l, NA_BOND_PRIMARY));
     add_uint(spec, "mtu", l, NA_MTU);
 }
 
-static void add_addresses(const struct netstate *s, const struct netlink *l,
-    const struct map *declared, struct value *spec)
+static void add_addresses(
+    const struct netstate *s, const struct netif *l, const struct map *declared, struct value *spec)
 {
     struct value *list = value_list();
     char text[PREFIX_TEXT];
@@ -142,12 +142,12 @@ static void add_addresses(const struct netstate *s, const struct netlink *l,
 }
 
 struct value *adopt_document(
-    const struct netstate *s, const struct netlink *l, const struct map *declared)
+    const struct netstate *s, const struct netif *l, const struct map *declared)
 {
     static const struct {
         enum linkkind of;
         const char *kind;
-        void (*spec)(const struct netstate *s, const struct netlink *l, struct value *spec);
+        void (*spec)(const struct netstate *s, const struct netif *l, struct value *spec);
     } rows[] = {
         {LINK_BRIDGE, "switch", switch_spec},
         {LINK_VLAN, "vlan", vlan_spec},

@@ -20,19 +20,19 @@ static inline bool object_adopts(const struct object *o)
     return object_is(o, "adopt", NULL);
 }
 
-static inline bool netlink_is_adopted(const struct netlink *l)
+static inline bool netif_is_adopted(const struct netif *l)
 {
     return l->ours && strcmp(l->role, ADOPT_ROLE) == 0;
 }
 
 /* Whether a bridge port is a NIC, a bond or a VLAN rather than a guest's interface. The NICs of a
  * container are veths named ethN. */
-bool adopt_may_be_uplink(const struct netlink *l);
+bool adopt_may_be_uplink(const struct netif *l);
 
 /* {kind, spec} of the switch, bond or VLAN that says of the interface what is so: the plan that
  * makes it an object changes nothing but its mark. NULL: it is none that can be adopted. The
  * caller's. */
 struct value *adopt_document(
-    const struct netstate *s, const struct netlink *l, const struct map *declared);
+    const struct netstate *s, const struct netif *l, const struct map *declared);
 
 #endif

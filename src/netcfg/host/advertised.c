@@ -72,17 +72,17 @@ bool advertised_is_superseded(const struct netstate *s, const struct netroute *r
     return is_static_prefix(s, r);
 }
 
-static bool is_from_mac(const struct ip *ip, const struct netlink *l)
+static bool is_from_mac(const struct ip *ip, const struct netif *l)
 {
     const uint8_t *mac = l->attr[NA_MAC].mac.b;
     const uint8_t id[] = {mac[0] ^ 2, mac[1], mac[2], 0xff, 0xfe, mac[3], mac[4], mac[5]};
-    return netlink_has(l, NA_MAC) ? memcmp(ip->b + 8, id, sizeof(id)) == 0 : ip_is_eui64(ip);
+    return netif_has(l, NA_MAC) ? memcmp(ip->b + 8, id, sizeof(id)) == 0 : ip_is_eui64(ip);
 }
 
 /* A token keeps an address whose identifier the new link would not derive: a stable-privacy one,
  * or one from another MAC address. */
 void advertised_settings(
-    const struct netstate *desired, const struct netlink *l, struct netsysctl *ret)
+    const struct netstate *desired, const struct netif *l, struct netsysctl *ret)
 {
     bool from_mac = false;
     for (size_t i = 0; i < desired->routes.n; i++) {

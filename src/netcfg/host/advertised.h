@@ -23,6 +23,6 @@ bool advertised_is_superseded(const struct netstate *s, const struct netroute *r
 /* Sets `advertised`, `metric` and `token` from the host's rows that a sorted desired state has on a
  * link. */
 void advertised_settings(
-    const struct netstate *desired, const struct netlink *l, struct netsysctl *ret);
+    const struct netstate *desired, const struct netif *l, struct netsysctl *ret);
 
 #endif

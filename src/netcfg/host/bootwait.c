@@ -75,19 +75,19 @@ static bool config_covers(const struct bootwait_config *c, const struct bootwait
     return c->routes >= other->routes && c->up >= other->up && c->has_port >= other->has_port;
 }
 
-static bool has_port(const struct netstate *s, const struct netlink *master)
+static bool has_port(const struct netstate *s, const struct netif *master)
 {
     for (size_t i = 0; master->kind != LINK_VLAN && i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
-        if (l->kind != LINK_TAP && strcmp(netlink_name(l, NA_MASTER), master->name) == 0)
+        const struct netif *l = &s->links.v[i];
+        if (l->kind != LINK_TAP && strcmp(netif_name(l, NA_MASTER), master->name) == 0)
             return true;
     }
     return false;
 }
 
-static struct bootwait_config config_on(const struct netstate *s, const struct netlink *l)
+static struct bootwait_config config_on(const struct netstate *s, const struct netif *l)
 {
-    struct bootwait_config c = {.up = netlink_uint(l, NA_UP) != 0, .has_port = has_port(s, l)};
+    struct bootwait_config c = {.up = netif_uint(l, NA_UP) != 0, .has_port = has_port(s, l)};
     ROWS_OF_LINK(s->addrs, i, l->name)
     if (netaddr_is_hosts(&s->addrs.v[i]))
         count_address(&c, &s->addrs.v[i]);
@@ -109,10 +109,10 @@ static struct bootwait_config config_moved(const struct hostrows *h, const char 
     return c;
 }
 
-static const struct netlink *carrier_of(const struct netstate *s, const struct netlink *l)
+static const struct netif *carrier_of(const struct netstate *s, const struct netif *l)
 {
     for (int i = 0; i < MASTERS_MAX; i++) {
-        const struct netlink *master = netstate_link(s, netlink_name(l, NA_MASTER));
+        const struct netif *master = netstate_link(s, netif_name(l, NA_MASTER));
         if (master == NULL || !master->ours)
             break;
         l = master;
@@ -147,7 +147,7 @@ static bool has_address(const struct bootwait_config *c)
 bool bootwait_observe(
     struct bootwait *w, const struct netstate *actual, const struct hostrows *moved, time_ms now)
 {
-    const struct netlink *l = netstate_link(actual, w->name);
+    const struct netif *l = netstate_link(actual, w->name);
     struct bootwait_config before = w->seen, after = {0};
     if (l != NULL) {
         struct bootwait_config away = config_moved(moved, w->name);

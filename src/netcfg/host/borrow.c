@@ -128,10 +128,10 @@ void borrowed_missing(const struct borrowed *b, const struct netstate *desired,
 {
     struct borrowed new = {0};
     for (size_t i = 0; i < desired->links.n; i++) {
-        const struct netlink *w = &desired->links.v[i];
-        const struct netlink *l = w->borrowed ? netstate_link(actual, w->name) : NULL;
+        const struct netif *w = &desired->links.v[i];
+        const struct netif *l = w->borrowed ? netstate_link(actual, w->name) : NULL;
         for (enum netattr a = 0; l != NULL && !l->ours && a < NA_COUNT; a++) {
-            if (!netlink_has(w, a) || !netlink_has(l, a) || !is_lent(a) ||
+            if (!netif_has(w, a) || !netif_has(l, a) || !is_lent(a) ||
                 borrowed_find(b, w->name, a) != NULL)
                 continue;
             struct loan loan = {.attr = a, .prior = l->attr[a]};
@@ -147,9 +147,9 @@ void borrowed_missing(const struct borrowed *b, const struct netstate *desired,
 union netval loan_returns(const struct loan *l, const struct netstate *desired)
 {
     static const union netval none;
-    const struct netlink *master = l->attr == NA_MASTER && l->prior.s[0] != '\0'
-                                       ? netstate_link(desired, l->prior.s)
-                                       : NULL;
+    const struct netif *master = l->attr == NA_MASTER && l->prior.s[0] != '\0'
+                                     ? netstate_link(desired, l->prior.s)
+                                     : NULL;
     return master != NULL && master->kind == LINK_BOND && !master->borrowed ? none : l->prior;
 }
 
@@ -166,10 +166,10 @@ void borrowed_settled(const struct borrowed *b, const struct netstate *desired,
                 borrowed_add(&over, loan);
             continue;
         }
-        const struct netlink *w = netstate_link(desired, loan->link);
-        const struct netlink *l = netstate_link(actual, loan->link);
-        bool wanted = w != NULL && w->borrowed && netlink_has(w, loan->attr);
-        bool gone = l == NULL || l->ours || !netlink_has(l, loan->attr) ||
+        const struct netif *w = netstate_link(desired, loan->link);
+        const struct netif *l = netstate_link(actual, loan->link);
+        bool wanted = w != NULL && w->borrowed && netif_has(w, loan->attr);
+        bool gone = l == NULL || l->ours || !netif_has(l, loan->attr) ||
                     (!wanted && loan->attr == NA_MASTER && loan->prior.s[0] != '\0' &&
                         netstate_link(actual, loan->prior.s) == NULL);
         union netval back = loan_returns(loan, desired);

@@ -23,7 +23,7 @@ static void take_line(const char *line, struct bond_member *m)
 
 void churn_parse(const char *text, struct netstate *s)
 {
-    struct netlink *member = NULL;
+    struct netif *member = NULL;
     while (*text) {
         char line[64], name[IFNAME_BYTES];
         size_t n = strcspn(text, "\n");

@@ -87,7 +87,7 @@ bool dhcp_id_equal(const struct dhcp_id *a, const struct dhcp_id *b)
 
 struct search {
     const struct host_files *files;
-    const struct netlink *link;
+    const struct netif *link;
     const struct mac *mac;
     char address[IP_TEXT];
 };
@@ -207,7 +207,7 @@ static struct dhcp_id dhcpcd_duid_head(const struct search *s, const char *conf)
     enum { IAID_OF_VLAN = 0xff };
     const char *text = link_setting(s, conf, "iaid");
     struct dhcp_id id = {.n = 1, .b = {ID_TYPE_DUID}};
-    uint32_t n = (uint32_t)IAID_OF_VLAN << 24 | (uint32_t)netlink_uint(s->link, NA_VLAN_ID);
+    uint32_t n = (uint32_t)IAID_OF_VLAN << 24 | (uint32_t)netif_uint(s->link, NA_VLAN_ID);
     if (text == NULL && s->link->kind != LINK_VLAN)
         return duid_head(s->mac);
     if (text != NULL && text[strspn(text, "0123456789abcdefABCDEF")] == ':' &&
@@ -278,7 +278,7 @@ static bool from_dhclient(const struct search *s, struct dhcp_identity *ret)
     return true;
 }
 
-void dhcp_identity_find(const struct host_files *f, const struct netlink *link,
+void dhcp_identity_find(const struct host_files *f, const struct netif *link,
     const struct ip *address, struct dhcp_identity *ret)
 {
     /* Evidence of a running client comes first: dhclient's files outlive it. */

@@ -36,7 +36,7 @@ struct dhcp_identity {
 #define DHCP_PROCESS_UDHCPC "udhcpc"
 #define DHCP_PROCESS_DHCPCD "dhcpcd"
 
-void dhcp_identity_find(const struct host_files *f, const struct netlink *link,
+void dhcp_identity_find(const struct host_files *f, const struct netif *link,
     const struct ip *address, struct dhcp_identity *ret);
 
 /* Type 1 and the MAC address: the default of udhcpc and NetworkManager. */

@@ -59,12 +59,12 @@ enum address_origin address_origin(
 struct ip host_underlay_address(
     const struct netstate *s, const char *link, const struct ip *current)
 {
-    const struct netlink *l = netstate_link(s, link);
+    const struct netif *l = netstate_link(s, link);
     const struct map none = MAP_INIT;
     struct ip best = netstate_address(s, link);
     enum address_origin best_origin = ADDRESS_FLOATING;
     if (!best.family && l)
-        best = netstate_address(s, link = netlink_name(l, NA_MASTER));
+        best = netstate_address(s, link = netif_name(l, NA_MASTER));
     ROWS_OF_LINK(s->addrs, i, link)
     {
         const struct netaddr *a = &s->addrs.v[i];

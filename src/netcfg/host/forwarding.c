@@ -23,14 +23,14 @@ static const struct loan *saved(const struct forwarding_view *v, const char *lin
     return v->loans != NULL ? borrowed_find(v->loans, link, attr) : NULL;
 }
 
-bool netstate_is_nat_bridge(const struct netstate *s, const struct netlink *l)
+bool netstate_is_nat_bridge(const struct netstate *s, const struct netif *l)
 {
     if (l->ours || l->kind != LINK_BRIDGE || netstate_address(s, l->name).family == 0)
         return false;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *port = &s->links.v[i];
+        const struct netif *port = &s->links.v[i];
         if (port->kind != LINK_TAP && port->kind != LINK_VETH &&
-            strcmp(netlink_name(port, NA_MASTER), l->name) == 0)
+            strcmp(netif_name(port, NA_MASTER), l->name) == 0)
             return false;
     }
     return true;

@@ -22,6 +22,6 @@ bool forwarding_loan_is_settled(const struct forwarding_view *v, const struct lo
 
 /* Whether it is another program's bridge with an address and without an uplink, such as docker0 or
  * virbr0. Its guests depend on forwarding. */
-bool netstate_is_nat_bridge(const struct netstate *s, const struct netlink *l);
+bool netstate_is_nat_bridge(const struct netstate *s, const struct netif *l);
 
 #endif

@@ -13,15 +13,15 @@
 
 enum { HANG_DEPTH_MAX = 8 }; /* bridge, vxlan, vlan, nic: kernels nest no deeper for us */
 
-const struct netlink *guest_bridge(
-    const struct netlink *l, const struct netstate *actual, const struct netstate *desired)
+const struct netif *guest_bridge(
+    const struct netif *l, const struct netstate *actual, const struct netstate *desired)
 {
-    const char *master = netlink_name(l, NA_MASTER);
-    const struct netlink *b = master[0] && !l->ours ? netstate_link(actual, master) : NULL;
+    const char *master = netif_name(l, NA_MASTER);
+    const struct netif *b = master[0] && !l->ours ? netstate_link(actual, master) : NULL;
     if (b == NULL || b->kind != LINK_BRIDGE || !b->ours)
         return NULL;
-    const struct netlink *wanted = netstate_link(desired, l->name);
-    return wanted != NULL && netlink_has(wanted, NA_MASTER) ? NULL : b;
+    const struct netif *wanted = netstate_link(desired, l->name);
+    return wanted != NULL && netif_has(wanted, NA_MASTER) ? NULL : b;
 }
 
 void guests_find(
@@ -34,9 +34,9 @@ void guests_find(
 
 /* The bridges that hang on a link, itself included. */
 static void climb(
-    const struct netstate *s, const struct netlink *l, unsigned depth, struct map *ret_bridges)
+    const struct netstate *s, const struct netif *l, unsigned depth, struct map *ret_bridges)
 {
-    const struct netlink *master = netstate_link(s, netlink_name(l, NA_MASTER));
+    const struct netif *master = netstate_link(s, netif_name(l, NA_MASTER));
     if (l->kind == LINK_BRIDGE)
         map_set_str(ret_bridges, l->name, (void *)l);
     if (depth == HANG_DEPTH_MAX)
@@ -44,18 +44,18 @@ static void climb(
     if (master != NULL)
         climb(s, master, depth + 1, ret_bridges);
     for (size_t i = 0; i < s->links.n; i++)
-        if (strcmp(netlink_name(&s->links.v[i], NA_PARENT), l->name) == 0)
+        if (strcmp(netif_name(&s->links.v[i], NA_PARENT), l->name) == 0)
             climb(s, &s->links.v[i], depth + 1, ret_bridges);
 }
 
-void guests_above(const struct guest_links *all, const struct netlink *below,
+void guests_above(const struct guest_links *all, const struct netif *below,
     const struct netstate *actual, struct guest_links *ret)
 {
     struct map bridges = MAP_INIT;
     if (all->n > 0)
         climb(actual, below, 0, &bridges);
     for (size_t i = 0; bridges.n > 0 && i < all->n; i++)
-        if (map_get_str(&bridges, netlink_name(all->v[i], NA_MASTER)) != NULL)
+        if (map_get_str(&bridges, netif_name(all->v[i], NA_MASTER)) != NULL)
             VEC_PUSH(ret, all->v[i]);
     map_done(&bridges);
 }

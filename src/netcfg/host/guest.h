@@ -7,11 +7,11 @@
 #include "netcfg/state/netstate.h"
 
 /* The bridge of ours that the link is in without an object's doing; NULL: it is no guest. */
-const struct netlink *guest_bridge(
-    const struct netlink *l, const struct netstate *actual, const struct netstate *desired);
+const struct netif *guest_bridge(
+    const struct netif *l, const struct netstate *actual, const struct netstate *desired);
 
 struct guest_links { /* point into the actual state */
-    const struct netlink **v;
+    const struct netif **v;
     size_t n, cap;
 };
 /* All of them. */
@@ -19,7 +19,7 @@ void guests_find(
     const struct netstate *actual, const struct netstate *desired, struct guest_links *ret);
 /* Those of `all` whose frames go through `below`: a bridge, a port of one, or what such a port
  * stands on. */
-void guests_above(const struct guest_links *all, const struct netlink *below,
+void guests_above(const struct guest_links *all, const struct netif *below,
     const struct netstate *actual, struct guest_links *ret);
 void guest_links_done(struct guest_links *l);
 

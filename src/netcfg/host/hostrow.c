@@ -87,9 +87,9 @@ bool hostrow_falls(enum row_kind k, const void *row)
     return k == ROW_ROUTE || ((const struct netentry *)row)->type != ENTRY_RULE;
 }
 
-bool hostrow_follows_uplink(const char *home, const struct netlink *link)
+bool hostrow_follows_uplink(const char *home, const struct netif *link)
 {
-    return strcmp(home, link->name) == 0 && netlink_name(link, NA_MASTER)[0] == '\0';
+    return strcmp(home, link->name) == 0 && netif_name(link, NA_MASTER)[0] == '\0';
 }
 
 bool netaddr_same_anywhere(const struct netaddr *a, const struct netaddr *b)

@@ -49,7 +49,7 @@ bool hostrow_moves_in_place(enum row_kind k, const void *row);
 /* Whether the kernel removes it from a link that goes down. */
 bool hostrow_falls(enum row_kind k, const void *row);
 /* Whether a row with this `home` is deleted from `link` because that joins a switch now. */
-bool hostrow_follows_uplink(const char *home, const struct netlink *link);
+bool hostrow_follows_uplink(const char *home, const struct netif *link);
 /* A hash of the row without its interfaces: equal for the same row wherever it is. */
 uint64_t hostrow_identity(enum row_kind k, const void *row);
 bool netaddr_same_anywhere(const struct netaddr *a, const struct netaddr *b);

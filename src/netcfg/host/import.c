@@ -46,9 +46,9 @@ void import_add_hashed(struct importer *im, const char *kind, const char *key, s
     import_add(im, kind, what("%s-%s", kind, hex_encode(hash, 4, hex)), spec);
 }
 
-static bool is_in(const struct netlink *l, const struct netlink *master)
+static bool is_in(const struct netif *l, const struct netif *master)
 {
-    return strcmp(netlink_name(l, NA_MASTER), master->name) == 0;
+    return strcmp(netif_name(l, NA_MASTER), master->name) == 0;
 }
 
 static bool same_mac(const struct mac *a, const struct mac *b)
@@ -59,24 +59,24 @@ static bool same_mac(const struct mac *a, const struct mac *b)
 /* --- bonds --- */
 
 static bool brings_mac(
-    const struct netstate *s, const struct netlink *l, const struct mac *mac, unsigned depth)
+    const struct netstate *s, const struct netif *l, const struct mac *mac, unsigned depth)
 {
     if (l->kind != LINK_BOND)
-        return same_mac(netlink_own_mac(l), mac);
+        return same_mac(netif_own_mac(l), mac);
     for (size_t i = 0; depth < BONDS_NESTED_MAX && i < s->links.n; i++)
         if (is_in(&s->links.v[i], l) && brings_mac(s, &s->links.v[i], mac, depth + 1))
             return true;
     return false;
 }
 
-static void set_mac(struct value *spec, const struct netlink *l)
+static void set_mac(struct value *spec, const struct netif *l)
 {
     char text[MAC_TEXT];
     value_set_text(spec, "mac", mac_format(&l->attr[NA_MAC].mac, text));
 }
 
 /* A new bond takes the MAC address of its first member, so the one that provides it comes first. */
-static void bond_details(struct importer *im, const struct netlink *l, struct value *spec)
+static void bond_details(struct importer *im, const struct netif *l, struct value *spec)
 {
     struct value *members = value_get(spec, "members");
     struct bond_option option;
@@ -103,7 +103,7 @@ static bool is_tagged(const struct netvlan *v)
     return !v->untagged && !v->pvid;
 }
 
-static void uplink_vlans(struct importer *im, const struct netlink *uplink, struct value *spec)
+static void uplink_vlans(struct importer *im, const struct netif *uplink, struct value *spec)
 {
     const struct netstate *s = im->s;
     struct value *list = NULL;
@@ -126,19 +126,19 @@ static void uplink_vlans(struct importer *im, const struct netlink *uplink, stru
     }
 }
 
-static bool has_vlan_on_it(const struct netstate *s, const struct netlink *l)
+static bool has_vlan_on_it(const struct netstate *s, const struct netif *l)
 {
     for (size_t i = 0; i < s->links.n; i++)
-        if (strcmp(netlink_name(&s->links.v[i], NA_PARENT), l->name) == 0)
+        if (strcmp(netif_name(&s->links.v[i], NA_PARENT), l->name) == 0)
             return true;
     return false;
 }
 
-static void bridge_details(struct importer *im, const struct netlink *l, struct value *spec)
+static void bridge_details(struct importer *im, const struct netif *l, struct value *spec)
 {
     enum { FORWARD_DELAY = 1500, HELLO = 200, MAX_AGE = 2000 };
     const char *name = value_get_text(spec, "uplink");
-    const struct netlink *uplink = name != NULL ? netstate_link(im->s, name) : NULL;
+    const struct netif *uplink = name != NULL ? netstate_link(im->s, name) : NULL;
     bool has_host = value_get(spec, "address") || value_get(spec, "dhcp") ||
                     has_vlan_on_it(im->s, l);
     ROWS_OF_LINK(im->s->addrs, i, l->name)
@@ -147,21 +147,21 @@ static void bridge_details(struct importer *im, const struct netlink *l, struct 
     }
     if (has_host && (!uplink || !same_mac(&uplink->attr[NA_MAC].mac, &l->attr[NA_MAC].mac)))
         set_mac(spec, l);
-    if (uplink != NULL && netlink_uint(l, NA_BR_VLAN_FILTERING) != 0)
+    if (uplink != NULL && netif_uint(l, NA_BR_VLAN_FILTERING) != 0)
         uplink_vlans(im, uplink, spec);
-    if (netlink_uint(l, NA_BR_VLAN_FILTERING) != 0 &&
-        netlink_uint(l, NA_BR_VLAN_DEFAULT_PVID) > VLAN_NATIVE)
+    if (netif_uint(l, NA_BR_VLAN_FILTERING) != 0 &&
+        netif_uint(l, NA_BR_VLAN_DEFAULT_PVID) > VLAN_NATIVE)
         import_omit(im, l->name,
-            what("default VLAN %u of %s", (unsigned)netlink_uint(l, NA_BR_VLAN_DEFAULT_PVID),
-                l->name),
+            what(
+                "default VLAN %u of %s", (unsigned)netif_uint(l, NA_BR_VLAN_DEFAULT_PVID), l->name),
             "a port without VLANs of its own is in VLAN 1");
-    if (netlink_uint(l, NA_BR_STP) != 0 &&
-        (netlink_uint(l, NA_BR_FORWARD_DELAY) != FORWARD_DELAY ||
-            netlink_uint(l, NA_BR_HELLO) != HELLO || netlink_uint(l, NA_BR_MAX_AGE) != MAX_AGE))
+    if (netif_uint(l, NA_BR_STP) != 0 &&
+        (netif_uint(l, NA_BR_FORWARD_DELAY) != FORWARD_DELAY ||
+            netif_uint(l, NA_BR_HELLO) != HELLO || netif_uint(l, NA_BR_MAX_AGE) != MAX_AGE))
         import_omit(
             im, l->name, what("the STP timers of %s", l->name), "kar has no field for them");
     for (size_t i = 0; i < im->s->links.n; i++) {
-        const struct netlink *port = &im->s->links.v[i];
+        const struct netif *port = &im->s->links.v[i];
         if (is_in(port, l) && port != uplink && adopt_may_be_uplink(port))
             import_omit(
                 im, l->name, what("port %s of %s", port->name, l->name), "a switch has one uplink");
@@ -171,7 +171,7 @@ static void bridge_details(struct importer *im, const struct netlink *l, struct 
 /* --- which interfaces --- */
 
 /* Programs that create their bridges when they start, and expect to own them. */
-static const char *runtime_of(const struct importer *im, const struct netlink *l)
+static const char *runtime_of(const struct importer *im, const struct netif *l)
 {
     struct made made;
     maker_find(im->host->files, l, &made);
@@ -190,14 +190,14 @@ static bool has_host_rows(const struct netstate *s, const char *link)
     return false;
 }
 
-static void leave(struct importer *im, const struct netlink *l, const char *why_)
+static void leave(struct importer *im, const struct netif *l, const char *why_)
 {
     import_omit(
         im, l->name, what("%s %s", l->kind_text[0] ? l->kind_text : "interface", l->name), why_);
     map_set_str(&im->left, l->name, im);
 }
 
-static void note_own_mac(struct importer *im, const struct netlink *l)
+static void note_own_mac(struct importer *im, const struct netif *l)
 {
     char now[MAC_TEXT], then[MAC_TEXT];
     if (!same_mac(&l->permanent_mac, &(struct mac){{0}}) && !l->member.is &&
@@ -208,7 +208,7 @@ static void note_own_mac(struct importer *im, const struct netlink *l)
                 mac_format(&l->permanent_mac, then)));
 }
 
-static void add_interface(struct importer *im, const struct netlink *l, const char *kind,
+static void add_interface(struct importer *im, const struct netif *l, const char *kind,
     const char *name, struct value *spec)
 {
     note_own_mac(im, l);
@@ -216,7 +216,7 @@ static void add_interface(struct importer *im, const struct netlink *l, const ch
     map_set_str(&im->specs, l->name, spec);
 }
 
-static void import_made(struct importer *im, const struct netlink *l)
+static void import_made(struct importer *im, const struct netif *l)
 {
     const char *runtime = runtime_of(im, l);
     struct value *doc = adopt_document(im->s, l, &im->declared);
@@ -227,11 +227,11 @@ static void import_made(struct importer *im, const struct netlink *l)
         refusal = err_text_format(&text, "%s manages it", runtime);
     else if (doc == NULL)
         refusal = "kar does not accept its name, or another cluster manages it";
-    else if (netlink_uint(l, NA_UP) == 0)
+    else if (netif_uint(l, NA_UP) == 0)
         refusal = "it is down, and kar would bring it up";
     else if (members != NULL && members->n == 0)
         refusal = "it has no members";
-    else if (l->kind == LINK_VLAN && !netlink_name(l, NA_PARENT)[0])
+    else if (l->kind == LINK_VLAN && !netif_name(l, NA_PARENT)[0])
         refusal = "its parent is in another network namespace";
     if (refusal != NULL) {
         leave(im, l, refusal);
@@ -239,7 +239,7 @@ static void import_made(struct importer *im, const struct netlink *l)
         return;
     }
     struct value *spec = value_clone(value_get(doc, "spec"));
-    const struct netlink *parent = netstate_link(im->s, netlink_name(l, NA_PARENT));
+    const struct netif *parent = netstate_link(im->s, netif_name(l, NA_PARENT));
     value_set(spec, "address", NULL);
     import_addresses(im, l, spec);
     if (l->kind == LINK_BOND)
@@ -254,15 +254,15 @@ static void import_made(struct importer *im, const struct netlink *l)
 }
 
 /* The interface below a switch or bond whose object has the addresses that moved up; or NULL. */
-static const struct netlink *addressed_port(
-    const struct importer *im, const struct netlink *l, unsigned depth)
+static const struct netif *addressed_port(
+    const struct importer *im, const struct netif *l, unsigned depth)
 {
-    const struct netlink *found = NULL;
+    const struct netif *found = NULL;
     for (size_t i = 0; found == NULL && depth <= BONDS_NESTED_MAX && i < im->s->links.n; i++) {
-        const struct netlink *port = &im->s->links.v[i];
+        const struct netif *port = &im->s->links.v[i];
         if (!is_in(port, l))
             continue;
-        const struct object *o = netlink_is_adopted(port)
+        const struct object *o = netif_is_adopted(port)
                                      ? intent_get(im->host->intent, &port->owner)
                                      : ifname_nic(im->host->intent, im->host->node, port->name);
         if (o != NULL && nodes_is_local(&o->nodes) &&
@@ -275,12 +275,12 @@ static const struct netlink *addressed_port(
 }
 
 /* What has moved up goes into the document of that interface. */
-static void import_moved(struct importer *im, const struct netlink *l)
+static void import_moved(struct importer *im, const struct netif *l)
 {
-    const struct netlink *port = l->ours && !map_get_str(&im->specs, l->name) &&
-                                         has_host_rows(im->s, l->name)
-                                     ? addressed_port(im, l, 0)
-                                     : NULL;
+    const struct netif *port = l->ours && !map_get_str(&im->specs, l->name) &&
+                                       has_host_rows(im->s, l->name)
+                                   ? addressed_port(im, l, 0)
+                                   : NULL;
     struct value *spec = port != NULL ? map_get_str(&im->specs, port->name) : NULL;
     if (spec == NULL)
         return;
@@ -289,11 +289,11 @@ static void import_moved(struct importer *im, const struct netlink *l)
 }
 
 /* An interface of kar's that was adopted, or that has addresses of another program. */
-static void import_object(struct importer *im, const struct netlink *l)
+static void import_object(struct importer *im, const struct netif *l)
 {
     const struct object *o = intent_get(im->host->intent, &l->owner);
     if (o == NULL ||
-        (!netlink_is_adopted(l) && (!has_host_rows(im->s, l->name) || addressed_port(im, l, 0))))
+        (!netif_is_adopted(l) && (!has_host_rows(im->s, l->name) || addressed_port(im, l, 0))))
         return;
     if (!(K_WITH_GATEWAY & 1u << o->kind) || !nodes_is_local(&o->nodes)) {
         leave(
@@ -305,27 +305,27 @@ static void import_object(struct importer *im, const struct netlink *l)
     add_interface(im, l, schema_kinds[o->kind].name, o->name, spec);
 }
 
-static void import_nic(struct importer *im, const struct netlink *l)
+static void import_nic(struct importer *im, const struct netif *l)
 {
     const struct object *o = ifname_nic(im->host->intent, im->host->node, l->name);
     struct value *spec = o != NULL ? value_clone(o->spec) : value_map();
-    const struct netlink *master = netstate_link(im->s, netlink_name(l, NA_MASTER));
+    const struct netif *master = netstate_link(im->s, netif_name(l, NA_MASTER));
     bool is_member = master != NULL && master->kind == LINK_BOND;
     bool is_free = master == NULL || (!is_member && map_get_str(&im->specs, master->name));
     import_addresses(im, l, spec);
-    if (is_free && netlink_uint(l, NA_MTU) != MTU_ETHERNET && netlink_uint(l, NA_UP) != 0 &&
+    if (is_free && netif_uint(l, NA_MTU) != MTU_ETHERNET && netif_uint(l, NA_UP) != 0 &&
         (master != NULL || adopt_may_be_uplink(l) || spec->n > 0))
-        value_set_int(spec, "mtu", (int64_t)netlink_uint(l, NA_MTU));
+        value_set_int(spec, "mtu", (int64_t)netif_uint(l, NA_MTU));
     if (spec->n > 0)
         add_interface(im, l, "nic", o != NULL ? o->name : l->name, spec);
     else
         value_free(spec);
 }
 
-static void import_other(struct importer *im, const struct netlink *l)
+static void import_other(struct importer *im, const struct netif *l)
 {
     bool has_rows = has_host_rows(im->s, l->name);
-    bool is_ethernet = !l->loopback && netlink_has(l, NA_MAC);
+    bool is_ethernet = !l->loopback && netif_has(l, NA_MAC);
     bool is_guests = l->kind == LINK_TAP || (l->kind == LINK_VETH && !adopt_may_be_uplink(l));
     bool is_nic = l->kind == LINK_VETH || l->kind_text[0] == '\0';
     if (is_guests && !has_rows)
@@ -335,7 +335,7 @@ static void import_other(struct importer *im, const struct netlink *l)
             "kar keeps such addresses on a dummy interface; create a loopback object for them");
     else if (is_nic && is_ethernet && ifname_valid(l->name))
         import_nic(im, l);
-    else if (!l->loopback && (has_rows || netlink_uint(l, NA_UP) != 0))
+    else if (!l->loopback && (has_rows || netif_uint(l, NA_UP) != 0))
         leave(im, l, "kar cannot adopt an interface of this type");
 }
 
@@ -347,11 +347,11 @@ static void import_tag_scope(struct importer *im)
     size_t at = 0;
     const struct object *cluster = intent_each(im->host->intent, KIND_CLUSTER, &at);
     for (size_t i = 0; i < im->s->links.n; i++) {
-        const struct netlink *l = &im->s->links.v[i];
+        const struct netif *l = &im->s->links.v[i];
         if (l->kind != LINK_VLAN || (!l->ours && !map_get_str(&im->specs, l->name)))
             continue;
-        twice |= seen[netlink_uint(l, NA_VLAN_ID) % TAGS];
-        seen[netlink_uint(l, NA_VLAN_ID) % TAGS] = true;
+        twice |= seen[netif_uint(l, NA_VLAN_ID) % TAGS];
+        seen[netif_uint(l, NA_VLAN_ID) % TAGS] = true;
     }
     if (!twice || cluster == NULL ||
         strcmp(object_text(cluster, "vlan_tags_unique", NULL), "parent") == 0)
@@ -373,7 +373,7 @@ struct value *import_documents(const struct import_host *host)
     im.declared = declared_addresses(host->files, host->static_addresses);
     for (size_t k = 0; k < ARRAY_LEN(adoptable); k++) {
         for (size_t i = 0; i < im.s->links.n; i++) {
-            const struct netlink *l = &im.s->links.v[i];
+            const struct netif *l = &im.s->links.v[i];
             if (l->kind == adoptable[k] && l->ours)
                 import_object(&im, l);
             else if (l->kind == adoptable[k])
@@ -381,7 +381,7 @@ struct value *import_documents(const struct import_host *host)
         }
     }
     for (size_t i = 0; i < im.s->links.n; i++) {
-        const struct netlink *l = &im.s->links.v[i];
+        const struct netif *l = &im.s->links.v[i];
         if (!l->ours && l->kind != LINK_BOND && l->kind != LINK_VLAN && l->kind != LINK_BRIDGE)
             import_other(&im, l);
     }

@@ -74,15 +74,15 @@ static void import_static(
 }
 
 static void import_address(
-    struct importer *im, const struct netlink *l, const struct netaddr *a, struct value *spec)
+    struct importer *im, const struct netif *l, const struct netaddr *a, struct value *spec)
 {
     char text[PREFIX_TEXT];
     struct err_text reason;
     const char *refusal = NULL;
     prefix_format(&a->prefix, text);
-    if (netlink_name(l, NA_MASTER)[0] != '\0')
+    if (netif_name(l, NA_MASTER)[0] != '\0')
         refusal = err_text_format(
-            &reason, "the interface is a port of %s", netlink_name(l, NA_MASTER));
+            &reason, "the interface is a port of %s", netif_name(l, NA_MASTER));
     else if (a->dynamic && a->prefix.len == 128)
         refusal = "kar has no DHCPv6 client";
     else if (!a->dynamic && ip_is_link_local(&a->prefix.ip))
@@ -93,9 +93,9 @@ static void import_address(
         import_omit(im, l->name, what("address %s of %s", text, l->name), refusal);
 }
 
-void import_addresses(struct importer *im, const struct netlink *l, struct value *spec)
+void import_addresses(struct importer *im, const struct netif *l, struct value *spec)
 {
-    bool is_port = netlink_name(l, NA_MASTER)[0] != '\0', dhcp = false;
+    bool is_port = netif_name(l, NA_MASTER)[0] != '\0', dhcp = false;
     ROWS_OF_LINK(im->s->addrs, i, l->name)
     {
         dhcp |= !is_port && is_lease(&im->s->addrs.v[i]);

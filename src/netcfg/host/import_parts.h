@@ -24,7 +24,7 @@ void import_skip(struct importer *im, const char *interface, const char *what_, 
 void import_add_hashed(struct importer *im, const char *kind, const char *key, struct value *spec);
 
 /* import_ip.c: addresses, leases and gateways into the interfaces' specs; routes as documents. */
-void import_addresses(struct importer *im, const struct netlink *l, struct value *spec);
+void import_addresses(struct importer *im, const struct netif *l, struct value *spec);
 void import_routes(struct importer *im);
 void import_forwarding(struct importer *im);
 /* Adds destination, table and metric to the spec, and appends its document. */

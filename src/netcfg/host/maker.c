@@ -169,7 +169,7 @@ static bool by_started_placeholder(const struct host_files *f, const char *name,
 }
 
 static bool by_ifupdown(
-    const struct host_files *f, const struct netlink *l, bool made, struct made *ret)
+    const struct host_files *f, const struct netif *l, bool made, struct made *ret)
 {
     char state[LINE_BYTES];
     const char *path = file_with_stanza(f, l->name, false);
@@ -184,7 +184,7 @@ static bool by_ifupdown(
            found(ret, MAKER_IFUPDOWN, !made, path);
 }
 
-static bool by_netdev(const struct host_files *f, const struct netlink *l, struct made *ret)
+static bool by_netdev(const struct host_files *f, const struct netif *l, struct made *ret)
 {
     char name[LINE_BYTES], netplan[64];
     snprintf(netplan, sizeof(netplan), "-netplan-%s.netdev", l->name);
@@ -202,21 +202,21 @@ static bool by_netdev(const struct host_files *f, const struct netlink *l, struc
     return false;
 }
 
-static const char *networkd_state(const struct host_files *f, const struct netlink *l)
+static const char *networkd_state(const struct host_files *f, const struct netif *l)
 {
     char path[64];
     snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", l->index);
     return text_of(f, path);
 }
 
-bool maker_is_configuring(const struct host_files *f, const struct netlink *l)
+bool maker_is_configuring(const struct host_files *f, const struct netif *l)
 {
     const char *text = networkd_state(f, l);
     return text && has_line(text, "ADMIN_STATE=configuring");
 }
 
 /* What networkd applies to a link that it need not have made. */
-static bool by_networkd(const struct host_files *f, const struct netlink *l, struct made *ret)
+static bool by_networkd(const struct host_files *f, const struct netif *l, struct made *ret)
 {
     char file[LINE_BYTES];
     const char *text = networkd_state(f, l);
@@ -227,7 +227,7 @@ static bool by_networkd(const struct host_files *f, const struct netlink *l, str
 }
 
 static bool by_networkmanager(
-    const struct host_files *f, const struct netlink *l, bool made, struct made *ret)
+    const struct host_files *f, const struct netif *l, bool made, struct made *ret)
 {
     char path[64];
     snprintf(path, sizeof(path), "/run/NetworkManager/devices/%u", l->index);
@@ -238,7 +238,7 @@ static bool by_networkmanager(
     return found(ret, MAKER_NETWORKMANAGER, !owns, path);
 }
 
-static bool by_libvirt(const struct host_files *f, const struct netlink *l, struct made *ret)
+static bool by_libvirt(const struct host_files *f, const struct netif *l, struct made *ret)
 {
     static const char *const traces[] = {"macs", "status"};
     char path[96];
@@ -264,7 +264,7 @@ static bool looks_like(const char *name, const char *pattern)
     return *name == '\0';
 }
 
-static bool by_name(const struct netlink *l, struct made *ret)
+static bool by_name(const struct netif *l, struct made *ret)
 {
     static const struct {
         const char *pattern;
@@ -283,7 +283,7 @@ static bool by_name(const struct netlink *l, struct made *ret)
     return false;
 }
 
-void maker_find(const struct host_files *f, const struct netlink *l, struct made *ret)
+void maker_find(const struct host_files *f, const struct netif *l, struct made *ret)
 {
     bool is_made = l->kind != LINK_OTHER || l->kind_text[0]; /* hardware only gets settings */
     *ret = (struct made){0};

@@ -45,9 +45,9 @@ struct made {
     char starter[IFUPDOWN_STARTER_BYTES + sizeof("\"\" in ") + MAKER_WHERE_MAX];
 };
 
-void maker_find(const struct host_files *f, const struct netlink *l, struct made *ret);
+void maker_find(const struct host_files *f, const struct netif *l, struct made *ret);
 /* Whether systemd-networkd reports that it is still configuring the interface. */
-bool maker_is_configuring(const struct host_files *f, const struct netlink *l);
+bool maker_is_configuring(const struct host_files *f, const struct netif *l);
 /* Whether ifupdown's files have a placeholder stanza for it, started or not. */
 bool maker_has_placeholder(const struct host_files *f, const char *ifname);
 

@@ -12,48 +12,48 @@
 enum { MANAGEMENT_DEPTH_MAX = 8 }; /* VLAN on a switch on a VLAN on a bond: what people build */
 
 /* Ports of these take no frames themselves. An interface in a VRF does. */
-static bool takes_frames_of_ports(const struct netlink *l)
+static bool takes_frames_of_ports(const struct netif *l)
 {
     return l->kind == LINK_BRIDGE || l->kind == LINK_BOND || strcmp(l->kind_text, "team") == 0;
 }
 
-static const struct netlink *above(const struct netstate *s, const struct netlink *l)
+static const struct netif *above(const struct netstate *s, const struct netif *l)
 {
-    const char *master = netlink_name(l, NA_MASTER);
-    const struct netlink *m = master[0] ? netstate_link(s, master) : NULL;
+    const char *master = netif_name(l, NA_MASTER);
+    const struct netif *m = master[0] ? netstate_link(s, master) : NULL;
     return m && takes_frames_of_ports(m) ? m : NULL;
 }
 
-const struct netlink *management_link(const struct netstate *s, const char *named)
+const struct netif *management_link(const struct netstate *s, const char *named)
 {
-    const struct netlink *l = netstate_link(s, named), *m;
+    const struct netif *l = netstate_link(s, named), *m;
     for (int i = 0; l && i < MANAGEMENT_DEPTH_MAX && (m = above(s, l)); i++)
         l = m;
     return l;
 }
 
 /* Guests are ports too; what leads out of the host is hardware, or stands on it. */
-static bool leads_out(const struct netlink *l)
+static bool leads_out(const struct netif *l)
 {
     bool is_hardware = l->kind == LINK_OTHER && l->kind_text[0] == '\0';
     return is_hardware || l->kind == LINK_VLAN || takes_frames_of_ports(l);
 }
 
 static bool stands_on(
-    const struct netstate *s, const struct netlink *l, const char *ifname, int depth)
+    const struct netstate *s, const struct netif *l, const char *ifname, int depth)
 {
     if (strcmp(l->name, ifname) == 0)
         return true;
     if (depth == 0)
         return false;
-    const char *parent = l->kind != LINK_VETH ? netlink_name(l, NA_PARENT) : "";
-    const struct netlink *below = parent[0] ? netstate_link(s, parent) : NULL;
+    const char *parent = l->kind != LINK_VETH ? netif_name(l, NA_PARENT) : "";
+    const struct netif *below = parent[0] ? netstate_link(s, parent) : NULL;
     if (below)
         return stands_on(s, below, ifname, depth - 1);
     for (size_t i = 0; takes_frames_of_ports(l) && i < s->links.n; i++) {
-        const struct netlink *port = &s->links.v[i];
+        const struct netif *port = &s->links.v[i];
         if ((l->kind != LINK_BRIDGE || leads_out(port)) &&
-            strcmp(netlink_name(port, NA_MASTER), l->name) == 0 &&
+            strcmp(netif_name(port, NA_MASTER), l->name) == 0 &&
             stands_on(s, port, ifname, depth - 1))
             return true;
     }
@@ -62,7 +62,7 @@ static bool stands_on(
 
 bool management_uses(const struct netstate *s, const char *named, const char *ifname)
 {
-    const struct netlink *l = management_link(s, named), *way = netstate_link(s, named);
+    const struct netif *l = management_link(s, named), *way = netstate_link(s, named);
     for (int i = 0; way && i < MANAGEMENT_DEPTH_MAX; i++, way = above(s, way))
         if (strcmp(way->name, ifname) == 0)
             return true;
@@ -71,10 +71,10 @@ bool management_uses(const struct netstate *s, const char *named, const char *if
 
 const char *management_name(const struct netstate *s, const char *found)
 {
-    const struct netlink *l = netstate_link(s, found);
+    const struct netif *l = netstate_link(s, found);
     for (size_t i = 0; l && l->ours && l->kind == LINK_BRIDGE && i < s->links.n; i++) {
-        const struct netlink *port = &s->links.v[i];
-        if (leads_out(port) && strcmp(netlink_name(port, NA_MASTER), l->name) == 0)
+        const struct netif *port = &s->links.v[i];
+        if (leads_out(port) && strcmp(netif_name(port, NA_MASTER), l->name) == 0)
             return port->name;
     }
     return found;
@@ -89,7 +89,7 @@ const char *management_field(const struct intent *in, const char *node)
     return name ? intent_ifname(in, node, name) : NULL;
 }
 
-static bool has_address(const struct netstate *s, const struct netlink *l)
+static bool has_address(const struct netstate *s, const struct netif *l)
 {
     for (size_t i = 0; l && i < s->addrs.n; i++)
         if (strcmp(s->addrs.v[i].link, l->name) == 0 && !ip_is_link_local(&s->addrs.v[i].prefix.ip))
@@ -98,21 +98,21 @@ static bool has_address(const struct netstate *s, const struct netlink *l)
 }
 
 /* An address on a loopback interface does not show which link its packets arrive on. */
-static const struct netlink *link_with(const struct netstate *s, const struct ip *ip)
+static const struct netif *link_with(const struct netstate *s, const struct ip *ip)
 {
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *a = &s->addrs.v[i];
-        const struct netlink *l = ip_cmp(&a->prefix.ip, ip) ? NULL : netstate_link(s, a->link);
-        if (l && !netlink_is_routed(l) && !netstate_in_vrf(s, l->name))
+        const struct netif *l = ip_cmp(&a->prefix.ip, ip) ? NULL : netstate_link(s, a->link);
+        if (l && !netif_is_routed(l) && !netstate_in_vrf(s, l->name))
             return l;
     }
     return NULL;
 }
 
-static const struct netlink *link_of_node(const struct netstate *s, const struct object *self)
+static const struct netif *link_of_node(const struct netstate *s, const struct object *self)
 {
     const struct value *at = self ? object_value(self, "addresses", NULL) : NULL;
-    const struct netlink *l = NULL;
+    const struct netif *l = NULL;
     for (size_t i = 0; !l && value_is(at, VALUE_LIST) && i < at->n; i++) {
         struct ip ip;
         uint16_t port;
@@ -123,13 +123,13 @@ static const struct netlink *link_of_node(const struct netstate *s, const struct
 }
 
 /* IPv4 before IPv6, then the lowest metric. */
-static const struct netlink *link_of_default_route(const struct netstate *s)
+static const struct netif *link_of_default_route(const struct netstate *s)
 {
     const struct netroute *best = NULL;
     for (size_t i = 0; i < s->routes.n; i++) {
         const struct netroute *r = &s->routes.v[i];
-        const struct netlink *l = r->dst.len ? NULL : netstate_link(s, r->link);
-        if (!l || netlink_is_routed(l) || r->table != TABLE_MAIN)
+        const struct netif *l = r->dst.len ? NULL : netstate_link(s, r->link);
+        if (!l || netif_is_routed(l) || r->table != TABLE_MAIN)
             continue;
         if (!best || r->dst.ip.family < best->dst.ip.family ||
             (r->dst.ip.family == best->dst.ip.family && r->metric < best->metric))
@@ -139,14 +139,14 @@ static const struct netlink *link_of_default_route(const struct netstate *s)
 }
 
 /* NULL: no interface that leads out of the host has an address, or several have. */
-static const struct netlink *only_addressed_link(const struct netstate *s)
+static const struct netif *only_addressed_link(const struct netstate *s)
 {
-    const struct netlink *found = NULL;
+    const struct netif *found = NULL;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *way = &s->links.v[i];
-        if (!adopt_may_be_uplink(way) || netlink_is_routed(way))
+        const struct netif *way = &s->links.v[i];
+        if (!adopt_may_be_uplink(way) || netif_is_routed(way))
             continue;
-        const struct netlink *l = management_link(s, way->name);
+        const struct netif *l = management_link(s, way->name);
         if (l == found || !has_address(s, l))
             continue;
         if (found)
@@ -161,7 +161,7 @@ const char *management_now(const struct intent *in, const char *node, const stru
     const char *field = management_field(in, node);
     if (field && has_address(s, management_link(s, field)))
         return field;
-    const struct netlink *l = link_of_node(s, intent_node(in, node));
+    const struct netif *l = link_of_node(s, intent_node(in, node));
     l = l ? l : link_of_default_route(s);
     l = l ? l : only_addressed_link(s);
     if (!l)

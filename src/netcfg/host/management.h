@@ -20,7 +20,7 @@ const char *management_now(const struct intent *in, const char *node, const stru
 
 /* What takes the frames of the interface of this name: itself, or the bridge or bond that it is a
  * port of. NULL: there is no such interface. */
-const struct netlink *management_link(const struct netstate *s, const char *named);
+const struct netif *management_link(const struct netstate *s, const char *named);
 
 /* Whether `ifname` is that interface, or one below it that its frames pass through. */
 bool management_uses(const struct netstate *s, const char *named, const char *ifname);

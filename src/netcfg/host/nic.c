@@ -13,13 +13,13 @@ const char *nic_duplex_text(enum nic_duplex d)
     return text[d];
 }
 
-bool nic_is(const struct netlink *l)
+bool nic_is(const struct netif *l)
 {
     return !l->ours && !l->loopback && l->kind != LINK_BRIDGE && l->kind != LINK_VLAN &&
            l->kind != LINK_VXLAN && l->kind != LINK_TAP;
 }
 
-const char *nic_type(const struct netlink *l)
+const char *nic_type(const struct netif *l)
 {
     bool is_nic = l->kind == LINK_VETH || l->kind_text[0] == '\0';
     return l->kind == LINK_BRIDGE ? "bridge"
@@ -29,7 +29,7 @@ const char *nic_type(const struct netlink *l)
                                   : l->kind_text;
 }
 
-bool nic_is_listed(const struct netlink *l)
+bool nic_is_listed(const struct netif *l)
 {
     return nic_is(l) || (!l->ours && (l->kind == LINK_BRIDGE || l->kind == LINK_VLAN));
 }
@@ -37,11 +37,11 @@ bool nic_is_listed(const struct netlink *l)
 /* --- whether it may be edited ---------------------------------------------- */
 
 /* Why nothing may be set on the link, "" when something may. */
-static void lock_find(const struct netstate *s, const struct netlink *l,
+static void lock_find(const struct netstate *s, const struct netif *l,
     const struct nic_hardware *hw, char ret_why[NIC_WHY_MAX + 1])
 {
-    const char *master = netlink_name(l, NA_MASTER);
-    const struct netlink *m = master[0] ? netstate_link(s, master) : NULL;
+    const char *master = netif_name(l, NA_MASTER);
+    const struct netif *m = master[0] ? netstate_link(s, master) : NULL;
     char title[NETMARK_TITLE];
     ret_why[0] = '\0';
     if (l->loopback)
@@ -66,19 +66,19 @@ static void lock_find(const struct netstate *s, const struct netlink *l,
 
 /* --- the whole -------------------------------------------------------------- */
 
-void nic_describe(const struct netstate *s, const struct netlink *l, const struct nic_hardware *hw,
-    struct nic *ret)
+void nic_describe(
+    const struct netstate *s, const struct netif *l, const struct nic_hardware *hw, struct nic *ret)
 {
     static const struct nic_hardware unknown;
-    struct nic n = {.mtu = (uint32_t)netlink_uint(l, NA_MTU),
+    struct nic n = {.mtu = (uint32_t)netif_uint(l, NA_MTU),
         .mtu_min = l->mtu_min,
         .mtu_max = l->mtu_max,
-        .up = netlink_uint(l, NA_UP) != 0,
+        .up = netif_uint(l, NA_UP) != 0,
         .link = l->carrier};
     if (hw == NULL)
         hw = &unknown;
     memcpy(n.name, l->name, sizeof(n.name));
-    if (netlink_has(l, NA_MAC))
+    if (netif_has(l, NA_MAC))
         n.mac = l->attr[NA_MAC].mac;
     snprintf(n.driver, sizeof(n.driver), "%s",
         hw->driver[0]  ? hw->driver
@@ -96,7 +96,7 @@ void nic_describe(const struct netstate *s, const struct netlink *l, const struc
     *ret = n;
 }
 
-void nic_read(struct kernel *k, const struct netstate *s, const struct netlink *l, struct nic *ret)
+void nic_read(struct kernel *k, const struct netstate *s, const struct netif *l, struct nic *ret)
 {
     struct nic_hardware hw = {0};
     if (k->ops->hardware == NULL || k->ops->hardware(k, l, &hw, NULL) != 0)
@@ -104,7 +104,7 @@ void nic_read(struct kernel *k, const struct netstate *s, const struct netlink *
     nic_describe(s, l, &hw, ret);
 }
 
-void nic_add_maker(const struct host_files *f, const struct netlink *l, struct nic *nic)
+void nic_add_maker(const struct host_files *f, const struct netif *l, struct nic *nic)
 {
     maker_find(f, l, &nic->made);
     if (nic->made.by == MAKER_UNKNOWN)

@@ -1,7 +1,7 @@
 /* nic.h: describes a network interface of the host for operators: its type, link state and
  * speed, whether kar may configure it, and if not, why.
  *
- * Most of this comes from rtnetlink (struct netlink). The rest comes from kernel_ops.hardware,
+ * Most of this comes from rtnetlink (struct netif). The rest comes from kernel_ops.hardware,
  * which kernel_fake.c does not provide, and from the files of other programs (maker.h). */
 #ifndef KAR_NETCFG_NIC_H
 #define KAR_NETCFG_NIC_H
@@ -42,23 +42,23 @@ const char *nic_duplex_text(enum nic_duplex d); /* "half", "full", "" */
 
 /* Whether the link is one that a nic object may name: there before kar, no bridge, VLAN, VXLAN or
  * TAP, not the loopback. */
-bool nic_is(const struct netlink *l);
+bool nic_is(const struct netif *l);
 
 /* What an operator calls it: "nic", "bond", "bridge", "vlan", else the kernel's word. */
-const char *nic_type(const struct netlink *l);
+const char *nic_type(const struct netif *l);
 
 /* Whether `nic list` shows it: NICs, and the bridges and VLANs that other programs made. */
-bool nic_is_listed(const struct netlink *l);
+bool nic_is_listed(const struct netif *l);
 
 /* Puts together what `s` (of kernel_ops.dump) and the hardware say of one link of it. hw may be
  * NULL. Pure. */
-void nic_describe(const struct netstate *s, const struct netlink *l, const struct nic_hardware *hw,
+void nic_describe(const struct netstate *s, const struct netif *l, const struct nic_hardware *hw,
     struct nic *ret);
 
 /* The same, asking the kernel for the hardware. What it cannot tell stays unknown. */
-void nic_read(struct kernel *k, const struct netstate *s, const struct netlink *l, struct nic *ret);
+void nic_read(struct kernel *k, const struct netstate *s, const struct netif *l, struct nic *ret);
 
 /* Adds who made it, or configures it too. */
-void nic_add_maker(const struct host_files *f, const struct netlink *l, struct nic *nic);
+void nic_add_maker(const struct host_files *f, const struct netif *l, struct nic *nic);
 
 #endif

@@ -21,7 +21,7 @@ void device_driver_complete(struct kernel *k, struct netstate *s, bool whole);
 void device_driver_set_root(struct kernel *k, const char *root);
 
 /* Operations of kernel.h that need no driver's state: `announce` and `forget_connections`. */
-void address_announce(struct kernel *k, const struct netlink *l, const struct ip *address);
+void address_announce(struct kernel *k, const struct netif *l, const struct ip *address);
 int conntrack_forget(struct kernel *k, const struct stale_filter *f, struct err *e);
 
 #endif

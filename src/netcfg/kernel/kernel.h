@@ -101,7 +101,7 @@ struct link_dependents {
 
 struct link_counter {
     uint32_t index;
-    struct netlink_stats stats;
+    struct netif_stats stats;
 };
 struct link_counters {
     struct link_counter *v; /* sorted by link_counter_cmp */
@@ -149,18 +149,18 @@ struct kernel_ops {
     /* What the driver and the host's files tell of a link (nic.h): asked on request. NULL where a
      * kernel has no hardware (kernel_fake.c). Errors: ERR_NOT_FOUND. */
     int (*hardware)(
-        struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e);
+        struct kernel *k, const struct netif *l, struct nic_hardware *ret, struct err *e);
     /* What a bridge (NULL: every one) has learned, at most LEARNED_MACS_MAX, by bridge, port and
      * address: asked on request. `v` of ret is the caller's to free. NULL where nothing is learned
      * (kernel_fake.c). Errors: ERR_KERNEL. */
     int (*macs)(
-        struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e);
+        struct kernel *k, const struct netif *bridge, struct learned_macs *ret, struct err *e);
     /* The neighbour tables of IPv4 and IPv6, at most NEIGHBOURS_MAX; the same. */
     int (*neighbours)(struct kernel *k, struct neighbours *ret, struct err *e);
     /* Asked on request: it walks all routes. l NULL: the routes of the whole host. NULL in
      * kernel_fake.c. Errors: ERR_KERNEL. */
     int (*dependents)(
-        struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e);
+        struct kernel *k, const struct netif *l, struct link_dependents *ret, struct err *e);
     /* Sets `proto` of each place (destination, table and metric) to that of a route there which no
      * state has, such as a routing daemon's. They are sorted by netroute_place_cmp. The same. */
     int (*unread_routes)(struct kernel *k, struct netroute *places, size_t n, struct err *e);
@@ -174,7 +174,7 @@ struct kernel_ops {
     int (*forget_connections)(struct kernel *k, const struct stale_filter *f, struct err *e);
     /* Sends a gratuitous ARP request or an unsolicited neighbour advertisement for an address of
      * the link. Best effort; does not block. NULL in kernel_fake.c. */
-    void (*announce)(struct kernel *k, const struct netlink *l, const struct ip *address);
+    void (*announce)(struct kernel *k, const struct netif *l, const struct ip *address);
     /* The counters of the elements of a set (nftables/part.h), of one link or with NULL of all.
      * `v` of ret is the caller's to free. NULL in kernel_fake.c.
      * Errors: ERR_KERNEL, ERR_BUSY. */
@@ -191,7 +191,7 @@ struct kernel_ops {
     void (*watch)(struct kernel *k, const char *name);
     /* The settings, queues and drops of any NIC, on request. NULL in kernel_fake.c. */
     int (*device)(
-        struct kernel *k, const struct netlink *l, struct device_report *ret, struct err *e);
+        struct kernel *k, const struct netif *l, struct device_report *ret, struct err *e);
 };
 
 /* The kernel of the calling thread's network namespace. Errors: ERR_DENIED, ERR_KERNEL. */

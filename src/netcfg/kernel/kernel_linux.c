@@ -135,14 +135,14 @@ static int apply(struct kernel *k, const struct kop *ops, size_t n, struct kop_r
 /* --- requests for rtnetlink alone ------------------------------------------------------------- */
 
 static int hardware(
-    struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+    struct kernel *k, const struct netif *l, struct nic_hardware *ret, struct err *e)
 {
     struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
     return rtnl->ops->hardware(rtnl, l, ret, e);
 }
 
 static int macs(
-    struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e)
+    struct kernel *k, const struct netif *bridge, struct learned_macs *ret, struct err *e)
 {
     struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
     return rtnl->ops->macs(rtnl, bridge, ret, e);
@@ -161,7 +161,7 @@ static int unread_routes(struct kernel *k, struct netroute *places, size_t n, st
 }
 
 static int dependents(
-    struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e)
+    struct kernel *k, const struct netif *l, struct link_dependents *ret, struct err *e)
 {
     struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
     return rtnl->ops->dependents(rtnl, l, ret, e);
@@ -210,8 +210,7 @@ static void watch(struct kernel *k, const char *name)
     d->ops->watch(d, name);
 }
 
-static int device(
-    struct kernel *k, const struct netlink *l, struct device_report *ret, struct err *e)
+static int device(struct kernel *k, const struct netif *l, struct device_report *ret, struct err *e)
 {
     struct kernel *d = driver(k, ROW_DRIVER_DEVICE);
     return d->ops->device(d, l, ret, e);

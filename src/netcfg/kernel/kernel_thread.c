@@ -33,7 +33,7 @@ struct call { /* what one of the operations was called with */
     const struct kop *ops;
     size_t n;
     struct kop_result *results;
-    const struct netlink *link;
+    const struct netif *link;
     struct nic_hardware *hardware;
     struct learned_macs *macs;
     struct neighbours *neighbours;
@@ -166,7 +166,7 @@ static void run_hardware(struct kernel *real, struct call *c)
 }
 
 static int hardware(
-    struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+    struct kernel *k, const struct netif *l, struct nic_hardware *ret, struct err *e)
 {
     return call(k, &(struct call){.run = run_hardware, .link = l, .hardware = ret, .e = e});
 }
@@ -177,7 +177,7 @@ static void run_macs(struct kernel *real, struct call *c)
 }
 
 static int macs(
-    struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e)
+    struct kernel *k, const struct netif *bridge, struct learned_macs *ret, struct err *e)
 {
     return call(k, &(struct call){.run = run_macs, .link = bridge, .macs = ret, .e = e});
 }
@@ -208,7 +208,7 @@ static void run_dependents(struct kernel *real, struct call *c)
 }
 
 static int dependents(
-    struct kernel *k, const struct netlink *l, struct link_dependents *ret, struct err *e)
+    struct kernel *k, const struct netif *l, struct link_dependents *ret, struct err *e)
 {
     return call(k, &(struct call){.run = run_dependents, .link = l, .dependents = ret, .e = e});
 }
@@ -271,8 +271,7 @@ static void run_device(struct kernel *real, struct call *c)
     c->result = real->ops->device(real, c->link, c->device, c->e);
 }
 
-static int device(
-    struct kernel *k, const struct netlink *l, struct device_report *ret, struct err *e)
+static int device(struct kernel *k, const struct netif *l, struct device_report *ret, struct err *e)
 {
     return call(k, &(struct call){.run = run_device, .link = l, .device = ret, .e = e});
 }
@@ -285,7 +284,7 @@ static void wireguard_key(struct kernel *k, const struct dh_secret *key)
     real->ops->wireguard_key(real, key);
 }
 
-static void announce(struct kernel *k, const struct netlink *l, const struct ip *address)
+static void announce(struct kernel *k, const struct netif *l, const struct ip *address)
 {
     struct kernel *real = ((struct kernel_thread *)k)->real;
     real->ops->announce(real, l, address);

@@ -17,7 +17,7 @@
 enum { ZONE_FIRST = 0x8000, ZONES = 0x8000, VLAN_NATIVE = 1, VLAN_ANY = 0 };
 
 struct zone {
-    const struct netlink *bridge;
+    const struct netif *bridge;
     uint16_t vid; /* 0: all VLANs that have no zone of their own */
     uint16_t number;
 };
@@ -40,14 +40,14 @@ static struct zone_vlan key_of(const char *bridge, uint16_t vid)
     return key;
 }
 
-static void add(struct renderer *r, unsigned set, const struct netlink *bridge, struct datum first,
+static void add(struct renderer *r, unsigned set, const struct netif *bridge, struct datum first,
     struct datum second, uint16_t zone)
 {
     element_add(r->out, &(struct element){PART_ZONES, set, bridge->name, &bridge->owner,
                             .key = {first, second}, .data = {datum_number(zone)}});
 }
 
-static bool is_switch(const struct netlink *l)
+static bool is_switch(const struct netif *l)
 {
     return l != NULL && l->kind == LINK_BRIDGE && !l->borrowed;
 }
@@ -55,19 +55,19 @@ static bool is_switch(const struct netlink *l)
 /* --- routers ---------------------------------------------------------------------------------- */
 
 /* false: it is not the switch of a routed overlay, or its router is not there. */
-static bool router_of(const struct renderer *r, const struct netlink *l, struct router_ids *ret)
+static bool router_of(const struct renderer *r, const struct netif *l, struct router_ids *ret)
 {
     const struct object *o = is_switch(l) ? intent_get(r->in, &l->owner) : NULL;
     const struct object *router = overlay_is_routed(o) ? overlay_router(r->in, o) : NULL;
-    const struct netlink *vrf = router != NULL ? netstate_link_of(r->out, &router->id, router->name)
-                                               : NULL;
+    const struct netif *vrf = router != NULL ? netstate_link_of(r->out, &router->id, router->name)
+                                             : NULL;
     /* A preserved link has no attributes. */
     return vrf != NULL &&
            netstate_router_ids(vrf->set != 0 ? r->out : r->host->actual, router, ret);
 }
 
 /* Also those of a router that is left out, whose exit stays open. */
-static void render_exit_zones(struct renderer *r, const struct netlink *vrf)
+static void render_exit_zones(struct renderer *r, const struct netif *vrf)
 {
     static const enum exit_link links[] = {EXIT_INNER, EXIT_TRANSIT};
     const struct object *router = intent_get(r->in, &vrf->owner);
@@ -76,7 +76,7 @@ static void render_exit_zones(struct renderer *r, const struct netlink *vrf)
         !netstate_router_ids(vrf->set != 0 ? r->out : r->host->actual, router, &ids))
         return;
     for (size_t i = 0; i < ARRAY_LEN(links); i++) {
-        const struct netlink *l = netstate_exit_link(r->out, &router->id, links[i]);
+        const struct netif *l = netstate_exit_link(r->out, &router->id, links[i]);
         if (l != NULL)
             add(r, ZONES_OF_HOST, l, datum_name(l->name), (struct datum){0}, ids.zone);
     }
@@ -86,7 +86,7 @@ void render_router_zones(struct renderer *r)
 {
     const struct datum none = {0};
     struct router_ids ids;
-    for (const struct netlink *l = r->out->links.v; l < VEC_END(&r->out->links); l++) {
+    for (const struct netif *l = r->out->links.v; l < VEC_END(&r->out->links); l++) {
         if (l->kind == LINK_VRF)
             render_exit_zones(r, l);
         if (!router_of(r, l, &ids) || !kernel_feature_require(r->host->features, KF_NFT_CONNTRACK))
@@ -94,7 +94,7 @@ void render_router_zones(struct renderer *r)
         add(r, ZONES_OF_BRIDGES, l, datum_name(l->name), none, ids.zone);
         add(r, ZONES_OF_HOST, l, datum_name(l->name), none, ids.zone);
         add(r, ZONES_ROUTED, l, datum_name(l->name), none, 0);
-        const struct netlink *vrf = netstate_link(r->out, ids.vrf);
+        const struct netif *vrf = netstate_link(r->out, ids.vrf);
         add(r, ZONES_OF_HOST, vrf, datum_name(vrf->name), none, ids.zone);
         add(r, ZONES_ROUTED, vrf, datum_name(vrf->name), none, 0);
     }
@@ -104,9 +104,9 @@ void render_router_zones(struct renderer *r)
 
 static void find_uppers(struct zones *z, const struct netstate *s, bool foreign_only)
 {
-    for (const struct netlink *l = s->links.v; l < VEC_END(&s->links); l++) {
-        const char *parent = netlink_name(l, NA_PARENT);
-        uint64_t vid = l->kind == LINK_VLAN ? netlink_uint(l, NA_VLAN_ID) : VLAN_NATIVE;
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++) {
+        const char *parent = netif_name(l, NA_PARENT);
+        uint64_t vid = l->kind == LINK_VLAN ? netif_uint(l, NA_VLAN_ID) : VLAN_NATIVE;
         if (parent[0] == '\0' || (foreign_only && l->ours))
             continue;
         const struct zone_vlan keys[] = {key_of(parent, (uint16_t)vid), key_of(parent, VLAN_ANY)};
@@ -115,7 +115,7 @@ static void find_uppers(struct zones *z, const struct netstate *s, bool foreign_
     }
 }
 
-static bool is_isolated(const struct netstate *s, const struct netlink *bridge)
+static bool is_isolated(const struct netstate *s, const struct netif *bridge)
 {
     ROWS_OF_LINK(s->filters, i, bridge->name)
     if (s->filters.v[i].role == FILTER_ISOLATE)
@@ -124,12 +124,12 @@ static bool is_isolated(const struct netstate *s, const struct netlink *bridge)
 }
 
 /* The host's addresses on an adopted bridge may be in any VLAN. */
-static void want_zone(struct zones *z, const struct netlink *bridge, uint16_t vid)
+static void want_zone(struct zones *z, const struct netif *bridge, uint16_t vid)
 {
     const struct zone_vlan key = key_of(bridge->name, vid);
     bool has_host = map_get(&z->uppers, &key, sizeof(key)) != NULL ||
                     (!is_isolated(z->r->out, bridge) &&
-                        (vid <= VLAN_NATIVE || netlink_is_adopted(bridge)));
+                        (vid <= VLAN_NATIVE || netif_is_adopted(bridge)));
     if (!has_host && map_set(&z->known, &key, sizeof(key), z) == NULL)
         VEC_PUSH(z, ((struct zone){bridge, vid}));
 }
@@ -183,7 +183,7 @@ void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans)
     netstate_sort(r->out);
     find_uppers(z, r->out, false);
     find_uppers(z, r->host->actual, true);
-    for (const struct netlink *l = r->out->links.v; l < VEC_END(&r->out->links); l++)
+    for (const struct netif *l = r->out->links.v; l < VEC_END(&r->out->links); l++)
         if (is_switch(l) && !router_of(r, l, &ids))
             want_zone(z, l, 0);
     for (size_t i = 0; i < vlans->n; i++)

@@ -30,7 +30,7 @@ struct kind_netcfg {
     /* Whether its interface is one that the host has, or will have, by itself; NULL: never. */
     bool (*borrows)(const struct object *o, const char *node);
     /* Whether the object uses this foreign link in place of one of its own; may be NULL. */
-    bool (*accepts)(const struct object *o, const struct netlink *l);
+    bool (*accepts)(const struct object *o, const struct netif *l);
     enum linkkind adopts; /* the interfaces that its field `adopt` can mean */
 };
 
@@ -40,8 +40,8 @@ const struct kind_netcfg *netcfg_of(enum kind kind);
 /* Actions that several kinds offer. Each is NULL where it would be rejected. */
 
 /* Raises the MTU of a NIC (kind_nic.c). `l` may be NULL. */
-struct value *nic_raise_mtu(const struct netlink *l, const char *node, uint64_t mtu);
+struct value *nic_raise_mtu(const struct netif *l, const char *node, uint64_t mtu);
 /* Asks for a static address of a NIC that has no object yet (kind_nic.c). `l` may be NULL. */
-struct value *nic_add_address(const struct netlink *l, const char *node);
+struct value *nic_add_address(const struct netif *l, const char *node);
 
 #endif

@@ -20,12 +20,12 @@ _Static_assert((int)BOND_ARP_TARGETS_MAX == (int)ARP_TARGETS_MAX, "rules admit w
 
 /* The number by which the kernel knows the word of a field. */
 static void set_word(
-    struct netlink *l, enum netattr a, const struct object *o, const char *field, const char *node)
+    struct netif *l, enum netattr a, const struct object *o, const char *field, const char *node)
 {
     const char *text = object_text(o, field, node), *word;
     for (uint64_t u = 0; text != NULL && (word = netattr_word(a, u)) != NULL; u++)
         if (strcmp(word, text) == 0)
-            netlink_set_uint(l, a, u);
+            netif_set_uint(l, a, u);
 }
 
 static const char *member(const struct value *members, size_t i)
@@ -39,7 +39,7 @@ static const char *member(const struct value *members, size_t i)
 static bool stands(const struct renderer *r, const struct object *o)
 {
     const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &o->id) : NULL;
-    const struct netlink *l = netstate_link(r->host->actual, o->name);
+    const struct netif *l = netstate_link(r->host->actual, o->name);
     return (v == NULL || v->type == VERDICT_ADMITTED) && render_refusal(r, o) == NULL &&
            r->host->features->has[KF_BOND] && (l == NULL || l->ours || object_adopts(o));
 }
@@ -88,12 +88,12 @@ static uint64_t own_mtu(const struct renderer *r, const struct object *o, unsign
     for (size_t i = 0; value_is(members, VALUE_LIST) && i < members->n; i++) {
         const char *name = render_ifname(r, member(members, i));
         const struct object *inner = render_bond_named(r, name);
-        const struct netlink *nic = netstate_link(r->host->actual, name);
+        const struct netif *nic = netstate_link(r->host->actual, name);
         const struct loan *saved = r->host->loans ? borrowed_find(r->host->loans, name, NA_MTU)
                                                   : NULL;
         uint64_t mtu = inner != NULL   ? own_mtu(r, inner, depth + 1)
                        : saved != NULL ? saved->prior.u
-                       : nic != NULL   ? netlink_uint(nic, NA_MTU)
+                       : nic != NULL   ? netif_uint(nic, NA_MTU)
                                        : 0;
         uint64_t leased = render_lease_mtu(r, name, UINT64_MAX); /* DHCP option 26 */
         if (nic != NULL && leased <= (nic->mtu_max != 0 ? nic->mtu_max : UINT16_MAX))
@@ -147,10 +147,10 @@ static void render_members(struct renderer *r, const struct object *o, uint64_t 
     size_t n = value_is(members, VALUE_LIST) ? members->n : 0;
     for (size_t i = 0; i < n; i++) {
         const char *name = render_ifname(r, member(members, i));
-        const struct netlink *inner = render_find(r, name);
+        const struct netif *inner = render_find(r, name);
         if (inner != NULL && inner->kind == LINK_BOND && !inner->borrowed)
             continue; /* its own object put it into this one */
-        const struct netlink *live = render_live(r, name);
+        const struct netif *live = render_live(r, name);
         bool gone = live == NULL || live->ours, unplugged = !gone && render_is_unplugged(live);
         lost.n += gone || unplugged;
         if (gone && lost.gone == NULL)
@@ -159,16 +159,16 @@ static void render_members(struct renderer *r, const struct object *o, uint64_t 
             words_add(&lost.unplugged, live->name);
         if (gone)
             continue;
-        struct netlink *l = render_borrow(r, o, name);
-        netlink_set_name(l, NA_MASTER, o->name);
-        netlink_set_uint(l, NA_UP, 1);
-        netlink_set_uint(l, NA_MTU, mtu);
+        struct netif *l = render_borrow(r, o, name);
+        netif_set_name(l, NA_MASTER, o->name);
+        netif_set_uint(l, NA_UP, 1);
+        netif_set_uint(l, NA_MTU, mtu);
     }
     tell_lost(r, o, &lost, n);
 }
 
 /* An adopted bond keeps what its object does not say. */
-static void keep_unsaid(struct netlink *l, const struct object *o)
+static void keep_unsaid(struct netif *l, const struct object *o)
 {
     static const struct {
         const char *field;
@@ -186,19 +186,19 @@ static void keep_unsaid(struct netlink *l, const struct object *o)
     for (size_t i = 0; object_adopts(o) && i < ARRAY_LEN(rows); i++)
         if (value_get(o->spec, rows[i].field) == NULL)
             l->set &= ~(1ULL << rows[i].attr);
-    if (netlink_uint(l, NA_BOND_UPDELAY) != 0 || netlink_uint(l, NA_BOND_DOWNDELAY) != 0)
+    if (netif_uint(l, NA_BOND_UPDELAY) != 0 || netif_uint(l, NA_BOND_DOWNDELAY) != 0)
         l->set |= 1ULL << NA_BOND_MIIMON; /* delays are counted in its intervals */
 }
 
-static void set_monitor(struct netlink *l, const struct object *o, const char *node)
+static void set_monitor(struct netif *l, const struct object *o, const char *node)
 {
     const struct value *targets = object_value(o, "arp_ip_target", node);
     uint64_t arp = object_uint(o, "arp_interval", node);
     struct ip ip;
-    netlink_set_uint(l, NA_BOND_MIIMON, arp != 0 ? 0 : object_uint(o, "miimon", node));
-    netlink_set_uint(l, NA_BOND_UPDELAY, object_uint(o, "updelay", node));
-    netlink_set_uint(l, NA_BOND_DOWNDELAY, object_uint(o, "downdelay", node));
-    netlink_set_uint(l, NA_BOND_ARP_INTERVAL, arp);
+    netif_set_uint(l, NA_BOND_MIIMON, arp != 0 ? 0 : object_uint(o, "miimon", node));
+    netif_set_uint(l, NA_BOND_UPDELAY, object_uint(o, "updelay", node));
+    netif_set_uint(l, NA_BOND_DOWNDELAY, object_uint(o, "downdelay", node));
+    netif_set_uint(l, NA_BOND_ARP_INTERVAL, arp);
     set_word(l, NA_BOND_ARP_VALIDATE, o, "arp_validate", node);
     l->set |= 1ULL << NA_BOND_ARP_TARGETS;
     for (size_t i = 0; targets != NULL && i < targets->n; i++)
@@ -207,13 +207,13 @@ static void set_monitor(struct netlink *l, const struct object *o, const char *n
 }
 
 /* The kernel reports the primary only while it is a member. */
-static void set_primary(struct renderer *r, struct netlink *l, const struct object *o)
+static void set_primary(struct renderer *r, struct netif *l, const struct object *o)
 {
     const char *ref = object_text(o, "primary", r->host->node);
     const char *name = ref != NULL ? render_ifname(r, ref) : "";
     const struct uplink *u = render_uplink(r, name);
     if (ref == NULL || (u != NULL && u->by == o && render_exists(r, name)))
-        netlink_set_name(l, NA_BOND_PRIMARY, name);
+        netif_set_name(l, NA_BOND_PRIMARY, name);
 }
 
 static bool render_bond(struct renderer *r, const struct object *o)
@@ -222,11 +222,11 @@ static bool render_bond(struct renderer *r, const struct object *o)
     uint64_t mtu = bond_mtu(r, o);
     if (!render_needs(r, o, KF_BOND) || !render_name_is_free(r, o, o->name))
         return false;
-    struct netlink *l = render_link(r, o, o->name, LINK_BOND, "");
-    netlink_set_uint(l, NA_MTU, mtu);
+    struct netif *l = render_link(r, o, o->name, LINK_BOND, "");
+    netif_set_uint(l, NA_MTU, mtu);
     set_word(l, NA_BOND_MODE, o, "mode", node);
     set_word(l, NA_BOND_HASH_POLICY, o, "hash_policy", node);
-    netlink_set_uint(l, NA_BOND_MIN_LINKS, object_uint(o, "min_links", node));
+    netif_set_uint(l, NA_BOND_MIN_LINKS, object_uint(o, "min_links", node));
     set_word(l, NA_BOND_LACP_ACTIVE, o, "lacp", node);
     set_word(l, NA_BOND_LACP_RATE, o, "lacp_rate", node);
     set_monitor(l, o, node);
@@ -245,12 +245,12 @@ static void preserve_bond(struct renderer *r, const struct object *o)
 {
     const struct netstate *s = r->host->actual;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
-        const struct netlink *bond = netstate_link(s, netlink_name(l, NA_MASTER));
+        const struct netif *l = &s->links.v[i];
+        const struct netif *bond = netstate_link(s, netif_name(l, NA_MASTER));
         if (l->ours || bond == NULL || bond->kind != LINK_BOND || !bond->ours ||
             !ID_EQ(&bond->owner, &o->id))
             continue;
-        netlink_set_name(render_borrow(r, o, l->name), NA_MASTER, bond->name);
+        netif_set_name(render_borrow(r, o, l->name), NA_MASTER, bond->name);
         render_keep_loan(r, o, l->name, NA_UP);
         render_keep_loan(r, o, l->name, NA_MTU);
     }
@@ -272,7 +272,7 @@ static bool needs_bundling(const struct object *o)
 
 static void check_member(struct here *h, const char *ref)
 {
-    const struct netlink *l = here_link(h, ref), *bond = h->own ? h->own : here_adopts(h);
+    const struct netif *l = here_link(h, ref), *bond = h->own ? h->own : here_adopts(h);
     if (site_maker(&h->site, ref) || (l && bond && here_master(h, l) == bond))
         return; /* rules said it, or it is one already */
     char use[OBJECT_TITLE + 32];
@@ -306,9 +306,9 @@ static void check_released_mac(struct here *h)
     if (!h->own || !text || mac_parse(text, &mac) != 0)
         return;
     for (size_t i = 0; i < h->actual->links.n; i++) {
-        const struct netlink *l = &h->actual->links.v[i];
+        const struct netif *l = &h->actual->links.v[i];
         if (l->ours || here_master(h, l) != h->own ||
-            memcmp(netlink_own_mac(l), &mac, sizeof(mac)) != 0)
+            memcmp(netif_own_mac(l), &mac, sizeof(mac)) != 0)
             continue;
         const struct value *members = object_value(h->o, "members", h->node);
         bool stays = false;

@@ -6,9 +6,9 @@ static bool render_loopback(struct renderer *r, const struct object *o)
 {
     if (!render_needs(r, o, KF_DUMMY) || !render_name_is_free(r, o, o->name))
         return false;
-    struct netlink *l = render_link(r, o, o->name, LINK_DUMMY, "");
+    struct netif *l = render_link(r, o, o->name, LINK_DUMMY, "");
     if (r->host->features->has[KF_IPV6])
-        netlink_set_uint(l, NA_ADDRGENMODE, 1); /* nobody is beside it to use such an address */
+        netif_set_uint(l, NA_ADDRGENMODE, 1); /* nobody is beside it to use such an address */
     render_addresses(r, o, o->name);
     return true;
 }

@@ -44,11 +44,11 @@ static bool render_nic(struct renderer *r, const struct object *o)
         r->out->routes.n = routes;
         return false;
     }
-    struct netlink *l = render_borrow(r, o, name);
+    struct netif *l = render_borrow(r, o, name);
     if (mtu != 0)
-        netlink_set_uint(l, NA_MTU, mtu);
+        netif_set_uint(l, NA_MTU, mtu);
     if (reached)
-        netlink_set_uint(l, NA_UP, 1);
+        netif_set_uint(l, NA_UP, 1);
     render_lease_note(r, o, name, name);
     render_tuning(r, o, name);
     return true;
@@ -100,12 +100,12 @@ static void preserve_nic(struct renderer *r, const struct object *o)
 
 /* --- actions --- */
 
-static bool is_plain_nic(const struct netlink *l)
+static bool is_plain_nic(const struct netif *l)
 {
-    return l != NULL && nic_is(l) && netlink_name(l, NA_MASTER)[0] == '\0';
+    return l != NULL && nic_is(l) && netif_name(l, NA_MASTER)[0] == '\0';
 }
 
-struct value *nic_raise_mtu(const struct netlink *l, const char *node, uint64_t mtu)
+struct value *nic_raise_mtu(const struct netif *l, const char *node, uint64_t mtu)
 {
     if (!is_plain_nic(l) || (l->mtu_max != 0 && mtu > l->mtu_max))
         return NULL;
@@ -113,7 +113,7 @@ struct value *nic_raise_mtu(const struct netlink *l, const char *node, uint64_t 
         value_int((int64_t)mtu));
 }
 
-struct value *nic_add_address(const struct netlink *l, const char *node)
+struct value *nic_add_address(const struct netif *l, const char *node)
 {
     if (!is_plain_nic(l))
         return NULL;
@@ -126,8 +126,7 @@ struct value *nic_add_address(const struct netlink *l, const char *node)
 /* --- against the live kernel --- */
 
 /* An interface may have its addresses from others; rules judge those of the object. */
-static void check_nic_gateway(
-    struct here *h, const struct netlink *l, const struct static_gateway *g)
+static void check_nic_gateway(struct here *h, const struct netif *l, const struct static_gateway *g)
 {
     const char *text = object_text(h->o, g->field, h->node), *why_ = NULL;
     struct ip gateway = g->ip;
@@ -157,7 +156,7 @@ static void check_nic_gateway(
                    l->name));
 }
 
-static void check_tuning(struct here *h, const struct netlink *l)
+static void check_tuning(struct here *h, const struct netif *l)
 {
     const struct netsetting *vfs = setting_find(h->actual, l->name, SET_VF_COUNT, 0);
     const struct value *asked = object_value(h->o, "sriov_vfs", h->node);
@@ -179,8 +178,8 @@ static void check_tuning(struct here *h, const struct netlink *l)
 static void validate_nic(struct here *h)
 {
     const char *name = intent_ifname(h->in, h->node, h->o->name);
-    const struct netlink *l = here_link(h, name);
-    if (!l || !netlink_is_named(l, name)) {
+    const struct netif *l = here_link(h, name);
+    if (!l || !netif_is_named(l, name)) {
         here_refuse(h, "/name", ERR_REF_UNKNOWN,
             what("there is no interface %s on %s", name, h->node),
             why("a nic object configures an existing interface of the host"),
@@ -189,7 +188,7 @@ static void validate_nic(struct here *h)
     }
     struct nic nic;
     nic_describe(h->actual, l, NULL, &nic);
-    const struct netlink *master = here_master(h, l);
+    const struct netif *master = here_master(h, l);
     bool is_adopted_now = master && master->kind == LINK_BRIDGE && !master->ours &&
                           site_maker(&h->site, master->name);
     bool only_tunes = nic_is(l) && nic_is_tuned(h->o) && !nic_sets_link(h->o);

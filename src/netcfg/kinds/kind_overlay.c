@@ -35,18 +35,18 @@ static bool learns(const struct renderer *r, const struct object *o)
 }
 
 static void fill_vxlan(
-    const struct renderer *r, const struct object *o, const struct ip *local, struct netlink *l)
+    const struct renderer *r, const struct object *o, const struct ip *local, struct netif *l)
 {
     const char *node = r->host->node;
     uint64_t ageing = object_uint(o, "ageing_s", node);
-    netlink_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, o));
-    netlink_set_ip(l, NA_VX_LOCAL, local);
-    netlink_set_uint(l, NA_VX_PORT, object_uint(o, "port", node));
-    netlink_set_uint(l, NA_VX_TTL, object_uint(o, "ttl", node));
-    netlink_set_uint(l, NA_VX_TOS, object_uint(o, "tos", node));
-    netlink_set_uint(l, NA_VX_LEARNING, learns(r, o));
-    netlink_set_uint(l, NA_VX_AGEING, ageing ? ageing : AGEING_NEVER);
-    netlink_set_uint(l, NA_VX_LIMIT, object_uint(o, "limit", node));
+    netif_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, o));
+    netif_set_ip(l, NA_VX_LOCAL, local);
+    netif_set_uint(l, NA_VX_PORT, object_uint(o, "port", node));
+    netif_set_uint(l, NA_VX_TTL, object_uint(o, "ttl", node));
+    netif_set_uint(l, NA_VX_TOS, object_uint(o, "tos", node));
+    netif_set_uint(l, NA_VX_LEARNING, learns(r, o));
+    netif_set_uint(l, NA_VX_AGEING, ageing ? ageing : AGEING_NEVER);
+    netif_set_uint(l, NA_VX_LIMIT, object_uint(o, "limit", node));
     fill_group_and_source_ports(o, l);
 }
 
@@ -55,8 +55,8 @@ static void fill_vxlan(
 static const struct encapsulation {
     const char *name;
     enum linkkind link;
-    void (*fill)(const struct renderer *r, const struct object *o, const struct ip *local,
-        struct netlink *l);
+    void (*fill)(
+        const struct renderer *r, const struct object *o, const struct ip *local, struct netif *l);
 } encapsulations[] = {
     {"vxlan", LINK_VXLAN, fill_vxlan},
     {"geneve", LINK_GENEVE, fill_geneve},
@@ -83,7 +83,7 @@ struct underlay {
 
 /* `live`: its underlay, if that is an interface of this host; else NULL. */
 static struct value *address_action(
-    const struct intent *in, const struct end *e, const struct netlink *live)
+    const struct intent *in, const struct end *e, const struct netif *live)
 {
     const struct object *by = end_carrier(in, e);
     return by != NULL ? render_address_action(by, e->node) : nic_add_address(live, e->node);
@@ -106,10 +106,10 @@ static bool find_underlay(
             why("%s has this interface as its underlay", TITLE_OF(o)),
             offer(fix("restore the underlay interface, or choose another one"),
                 by != NULL ? action_show(by) : action_nics(node)));
-    const struct netlink *live = netstate_link(r->host->actual, ret->link);
-    const struct netlink *wanted = render_find(r, ret->link);
-    ret->routed = (live != NULL && netlink_is_routed(live)) ||
-                  (wanted != NULL && netlink_is_routed(wanted));
+    const struct netif *live = netstate_link(r->host->actual, ret->link);
+    const struct netif *wanted = render_find(r, ret->link);
+    ret->routed = (live != NULL && netif_is_routed(live)) ||
+                  (wanted != NULL && netif_is_routed(wanted));
     ret->local = e->address;
     const char *ip_link = render_ip_link(r, ret->link);
     if (end_uses_host_address(r->in, e) && live != NULL)
@@ -157,9 +157,9 @@ static uint64_t mtu_of_ways(struct renderer *r, const struct ends *ends, const s
 static uint64_t mtu_of_link(const struct renderer *r, const char *name)
 {
     enum { MTU_ISOLATED = 1500 };
-    const struct netlink *l = render_find(r, name);
+    const struct netif *l = render_find(r, name);
     const char *uplink = map_get_str(&r->leads, name);
-    if (l == NULL || l->kind != LINK_BRIDGE || l->borrowed || netlink_has(l, NA_MTU))
+    if (l == NULL || l->kind != LINK_BRIDGE || l->borrowed || netif_has(l, NA_MTU))
         return render_mtu_of(r, name);
     uint64_t mtu = render_mtu_of(r, uplink != NULL ? uplink : name);
     return mtu != 0 ? mtu : MTU_ISOLATED;
@@ -216,7 +216,7 @@ bool render_vni_is_released(const struct renderer *r, const struct object *o)
 
 /* No tunnel is created while another overlay may still have one with its VNI (docs/adr/0031). One
  * that exists stays. false with a note. */
-bool render_vni_is_free(struct renderer *r, const struct object *o, const struct netlink *l)
+bool render_vni_is_free(struct renderer *r, const struct object *o, const struct netif *l)
 {
     const struct render_gate *g = r->host->gate;
     uint32_t vni = ledger_vni_of(r->l, o);
@@ -227,7 +227,7 @@ bool render_vni_is_free(struct renderer *r, const struct object *o, const struct
     if (n.outcome == RENDER_DONE)
         return true;
     r->notes->live = true;
-    if (l != NULL && l->ours && netlink_uint(l, NA_VX_ID) == vni &&
+    if (l != NULL && l->ours && netif_uint(l, NA_VX_ID) == vni &&
         ledger_permits_vni(r->l, r->in, &o->id, vni))
         return true;
     VEC_PUSH(r->notes, n);
@@ -237,7 +237,7 @@ bool render_vni_is_free(struct renderer *r, const struct object *o, const struct
 static struct value *remote_address_action(const struct intent *in, const struct end *e)
 {
     /* Only its own node knows more about the interface. */
-    struct netlink nic = {.loopback = strcmp(e->under, "lo") == 0};
+    struct netif nic = {.loopback = strcmp(e->under, "lo") == 0};
     snprintf(nic.name, sizeof(nic.name), "%.*s", IFNAME_MAX, e->under);
     return address_action(in, e, e->on_vlan ? NULL : &nic);
 }
@@ -249,25 +249,25 @@ static void render_device(struct renderer *r, const struct object *o, const char
 {
     const struct encapsulation *as = encapsulation_of(o);
     struct mac mac = render_mac(r, &o->id, "");
-    struct netlink *l = render_link(r, o, device, as->link, role);
-    netlink_set_mac(l, &mac);
+    struct netif *l = render_link(r, o, device, as->link, role);
+    netif_set_mac(l, &mac);
     /* What has the address; bound to a loopback it would send nowhere else. */
-    netlink_set_name(l, NA_PARENT, u->routed ? "" : render_ip_link(r, u->link));
-    netlink_set_uint(l, NA_MTU, u->mtu);
+    netif_set_name(l, NA_PARENT, u->routed ? "" : render_ip_link(r, u->link));
+    netif_set_uint(l, NA_MTU, u->mtu);
     as->fill(r, o, &u->local, l);
     if (overlay_is_encrypted(o))
         render_encrypted_tunnel(r, l);
     if (r->host->features->has[KF_IPV6])
-        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+        netif_set_uint(l, NA_ADDRGENMODE, 1);
     const struct uplink *led = render_uplink(r, device);
     if (led == NULL)
-        netlink_set_name(l, NA_MASTER, o->name);
+        netif_set_name(l, NA_MASTER, o->name);
     if (led != NULL && led->held)
         return;
-    netlink_set_uint(l, NA_PORT_LEARNING, learns(r, o));
+    netif_set_uint(l, NA_PORT_LEARNING, learns(r, o));
     bool gossips = learning_is_gossip(o);
-    netlink_set_uint(l, NA_PORT_FLOOD, !gossips || learning_unmapped_endpoint(o).family != 0);
-    netlink_set_uint(l, NA_PORT_NEIGH_SUPPRESS, gossips);
+    netif_set_uint(l, NA_PORT_FLOOD, !gossips || learning_unmapped_endpoint(o).family != 0);
+    netif_set_uint(l, NA_PORT_NEIGH_SUPPRESS, gossips);
 }
 
 /* The devices of a mesh are isolated from each other: every endpoint sends to all others itself. */
@@ -279,10 +279,10 @@ static void render_device_to(
     if (was_removed || render_find(r, t.name) != NULL)
         return;
     render_device(r, o, t.name, t.role, u);
-    struct netlink *l = render_find(r, t.name);
-    netlink_set_ip(l, NA_VX_REMOTE, &e->address);
-    if (netlink_is_mesh_device(l))
-        netlink_set_uint(l, NA_PORT_ISOLATED, 1);
+    struct netif *l = render_find(r, t.name);
+    netif_set_ip(l, NA_VX_REMOTE, &e->address);
+    if (netif_is_mesh_device(l))
+        netif_set_uint(l, NA_PORT_ISOLATED, 1);
 }
 
 static void render_flooding(struct renderer *r, const struct object *o, const char *device,
@@ -372,7 +372,7 @@ static bool render_overlay(struct renderer *r, const struct object *o)
         if (render_find(r, device) != NULL)
             render_leads(r, o->name, device);
         else /* it may have no device to take its MTU from */
-            netlink_set_uint(render_find(r, o->name), NA_MTU, u.mtu);
+            netif_set_uint(render_find(r, o->name), NA_MTU, u.mtu);
         if (overlay_is_routed(o))
             render_overlay_gateway(r, o);
     }
@@ -410,24 +410,24 @@ static void check_vlan(struct here *h, const struct end *e, const char *field)
     const struct object *vlan = site_maker(&h->site, e->under);
     if (!vlan || vlan->kind != KIND_VLAN || map_get(&h->changed, vlan->id.b, sizeof(vlan->id.b)))
         return;
-    const struct netlink *l = here_link(h, vlan->name);
+    const struct netif *l = here_link(h, vlan->name);
     bool made = l && l->ours && ID_EQ(&l->owner, &vlan->id);
-    if (made && netlink_is_up(l) && l->carrier)
+    if (made && netif_is_up(l) && l->carrier)
         return;
     here_refuse(h, field, ERR_OVERLAY_UNDERLAY,
         what("%s is not active on %s", TITLE_OF(vlan), h->node),
-        !made              ? why("interface %s does not exist", vlan->name)
-        : netlink_is_up(l) ? why("the parent of %s has no link", vlan->name)
-                           : why("%s is down", vlan->name),
+        !made            ? why("interface %s does not exist", vlan->name)
+        : netif_is_up(l) ? why("the parent of %s has no link", vlan->name)
+                         : why("%s is down", vlan->name),
         offer(fix("repair the VLAN first"), action_show(vlan)));
 }
 
 static void check_underlay_address(
-    struct here *h, const struct end *e, const struct netlink *l, const char *field)
+    struct here *h, const struct end *e, const struct netif *l, const char *field)
 {
     if (e->net.ip.family)
         return; /* an address that the nic's settings give it */
-    const struct netlink *master = here_master(h, l);
+    const struct netif *master = here_master(h, l);
     bool any = false, dynamic = false, found = false;
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
         const struct netaddr *a = &h->actual->addrs.v[i];
@@ -461,7 +461,7 @@ static void check_underlay_address(
 static void check_underlay(struct here *h, const struct end *e, const char *field)
 {
     const char *name = intent_ifname(h->in, h->node, e->under);
-    const struct netlink *l = here_link(h, name);
+    const struct netif *l = here_link(h, name);
     if (site_maker(&h->site, e->under)) { /* rules judged the rest */
         if (l && end_uses_host_address(h->in, e))
             check_underlay_address(h, e, l, field);
@@ -474,10 +474,10 @@ static void check_underlay(struct here *h, const struct end *e, const char *fiel
             offer(fix("choose another underlay interface"), action_nics(h->node)));
         return;
     }
-    if (!netlink_is_up(l) || (!l->carrier && !l->loopback)) {
+    if (!netif_is_up(l) || (!l->carrier && !l->loopback)) {
         here_refuse(h, field, ERR_OVERLAY_UNDERLAY, what("%s is inactive on %s", name, h->node),
-            why("%s %s", name, netlink_is_up(l) ? "has no link" : "is down"),
-            netlink_is_up(l)
+            why("%s %s", name, netif_is_up(l) ? "has no link" : "is down"),
+            netif_is_up(l)
                 ? offer(fix("check the cable of %s, or choose another interface", name),
                       action_nic(name, h->node), action_nics(h->node))
                 : offer(fix("bring the interface up (ip link set %s up), or choose another one",
@@ -500,9 +500,9 @@ static uint64_t live_mtu(const struct here *h, const struct end *e, const char *
         name = object_text(vlan, "parent", h->node);
     }
     const struct object *nic = name ? ifname_carrier(h->in, h->node, name) : NULL;
-    const struct netlink *l = name ? here_link(h, name) : NULL;
-    if (!l || netlink_is_routed(l) || (nic && object_uint(nic, "mtu", h->node)) ||
-        !netlink_has(l, NA_MTU))
+    const struct netif *l = name ? here_link(h, name) : NULL;
+    if (!l || netif_is_routed(l) || (nic && object_uint(nic, "mtu", h->node)) ||
+        !netif_has(l, NA_MTU))
         return 0;
     *ret_name = l->name;
     return l->attr[NA_MTU].u;

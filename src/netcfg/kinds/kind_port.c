@@ -22,7 +22,7 @@ enum { MTU_OTHERWISE = 1500 };
 static bool find_foreign_bridge(
     const struct renderer *r, const char *ref, char ret_name[IFNAME_BYTES])
 {
-    const struct netlink *b = netstate_link(
+    const struct netif *b = netstate_link(
         r->host->actual, intent_ifname(r->in, r->host->node, ref));
     if (b == NULL || b->kind != LINK_BRIDGE || b->ours)
         return false;
@@ -33,7 +33,7 @@ static bool find_foreign_bridge(
 /* Whether the bridge is held for an object that lost its name. `leads_to`: the switch of which the
  * port's overlay is the uplink, or NULL. */
 static bool is_of_rival(
-    const struct renderer *r, const struct netlink *b, const struct object *leads_to)
+    const struct renderer *r, const struct netif *b, const struct object *leads_to)
 {
     if (leads_to != NULL)
         return !ID_EQ(&b->owner, &leads_to->id);
@@ -67,7 +67,7 @@ static bool find_bridge(struct renderer *r, const struct object *o, char ret_nam
         u = render_uplink(r, ifname_of_overlay(&overlay->id, device));
         name = u != NULL ? u->by->name : overlay->name;
     }
-    const struct netlink *b = name != NULL ? render_find(r, name) : NULL;
+    const struct netif *b = name != NULL ? render_find(r, name) : NULL;
     if (b != NULL && is_of_rival(r, b, u != NULL ? u->by : NULL))
         b = NULL;
     memset(ret_name, 0, IFNAME_BYTES);
@@ -155,7 +155,7 @@ static bool find_user(struct renderer *r, const struct object *o, uint32_t *ret_
 
 /* A vale takes all frames of its ports, so none of them may be an interface that the host uses. */
 static bool suits_vale(
-    const struct netstate *s, const struct netlink *l, const struct object *port, struct err *e)
+    const struct netstate *s, const struct netif *l, const struct object *port, struct err *e)
 {
     bool suits = l->kind == LINK_TAP || l->kind == LINK_VETH;
     for (size_t i = 0; suits && i < s->addrs.n; i++)
@@ -174,7 +174,7 @@ static bool suits_vale(
 static bool render_existing(struct renderer *r, const struct object *o, const char *bridge)
 {
     uint64_t mtu = object_uint(o, "mtu", r->host->node);
-    const struct netlink *actual = render_live(r, o->name);
+    const struct netif *actual = render_live(r, o->name);
     if (actual == NULL && !nodes_is_local(&o->nodes)) /* the guest runs on one node at most */
         return render_note(r, o, RENDER_DONE, ERR_NOT_FOUND,
             what("there is no interface %s on %s", o->name, r->host->node), NULL, NULL);
@@ -187,27 +187,27 @@ static bool render_existing(struct renderer *r, const struct object *o, const ch
     struct err e;
     if (vale_named_by(o) && !suits_vale(r->host->actual, actual, o, &e))
         return render_note(r, o, RENDER_BLOCKED, e.code, e.what, e.why, &e.fix);
-    struct netlink *l = render_borrow(r, o, o->name);
-    netlink_set_uint(l, NA_UP, 1);
-    netlink_set_name(l, NA_MASTER, bridge);
+    struct netif *l = render_borrow(r, o, o->name);
+    netif_set_uint(l, NA_UP, 1);
+    netif_set_name(l, NA_MASTER, bridge);
     /* A hypervisor makes it with 1500, and a bridge has the least of its ports. */
     if (mtu == 0)
         mtu = at_most(mtu_through(r, o, bridge), actual->mtu_max);
     if (mtu != 0)
-        netlink_set_uint(l, NA_MTU, mtu);
+        netif_set_uint(l, NA_MTU, mtu);
     return true;
 }
 
 /* A far end that is to be made must find its name free. */
 static bool peer_is_free(struct renderer *r, const struct object *o, const char *peer)
 {
-    const struct netlink *l = netstate_link_of(r->host->actual, &o->id, o->name);
+    const struct netif *l = netstate_link_of(r->host->actual, &o->id, o->name);
     if (l == NULL)
         l = netstate_link(r->host->actual, o->name);
     if (l != NULL && l->kind != LINK_VETH) /* a pair of ours is among the inputs */
         l = render_live(r, o->name);
     bool made = l != NULL && l->ours &&
-                (!netlink_has(l, NA_VETH_PEER) || strcmp(l->attr[NA_VETH_PEER].s, peer) == 0);
+                (!netif_has(l, NA_VETH_PEER) || strcmp(l->attr[NA_VETH_PEER].s, peer) == 0);
     return made || render_name_is_free(r, o, peer);
 }
 
@@ -223,29 +223,29 @@ static bool render_made(struct renderer *r, const struct object *o, const char *
     if (!render_needs(r, o, veth ? KF_VETH : KF_TAP) || !render_name_is_free(r, o, o->name) ||
         (veth ? !peer_is_free(r, o, peer) : !find_user(r, o, &uid)))
         return false;
-    struct netlink *l = render_link(r, o, o->name, veth ? LINK_VETH : LINK_TAP, "");
-    netlink_set_name(l, NA_MASTER, bridge);
-    netlink_set_uint(l, NA_MTU, mtu != 0 ? mtu : fits != 0 ? fits : MTU_OTHERWISE);
+    struct netif *l = render_link(r, o, o->name, veth ? LINK_VETH : LINK_TAP, "");
+    netif_set_name(l, NA_MASTER, bridge);
+    netif_set_uint(l, NA_MTU, mtu != 0 ? mtu : fits != 0 ? fits : MTU_OTHERWISE);
     if (text != NULL && mac_parse(text, &mac) == 0)
-        netlink_set_mac(l, &mac);
+        netif_set_mac(l, &mac);
     if (r->host->features->has[KF_IPV6])
-        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+        netif_set_uint(l, NA_ADDRGENMODE, 1);
     if (veth) {
-        netlink_set_name(l, NA_VETH_PEER, peer);
+        netif_set_name(l, NA_VETH_PEER, peer);
         if (port_guest_mac(o, &mac)) {
             l->attr[NA_VETH_PEER_MAC].mac = mac;
             l->set |= 1ULL << NA_VETH_PEER_MAC;
         }
     } else {
-        netlink_set_uint(l, NA_TUN_OWNER, uid);
-        netlink_set_uint(l, NA_TUN_MULTI_QUEUE, object_bool(o, "multi_queue", node));
+        netif_set_uint(l, NA_TUN_OWNER, uid);
+        netif_set_uint(l, NA_TUN_MULTI_QUEUE, object_bool(o, "multi_queue", node));
     }
     return true;
 }
 
-static bool accepts(const struct object *o, const struct netlink *l)
+static bool accepts(const struct object *o, const struct netif *l)
 {
-    return vale_port_is(o, "tap") && netlink_is_stand_in(l);
+    return vale_port_is(o, "tap") && netif_is_stand_in(l);
 }
 
 static bool render_port(struct renderer *r, const struct object *o)
@@ -274,7 +274,7 @@ static bool render_port(struct renderer *r, const struct object *o)
 /* No object is called so: then it is to be a bridge that another program made. */
 static void check_foreign_bridge(struct here *h, const char *on)
 {
-    const struct netlink *l = here_link(h, on);
+    const struct netif *l = here_link(h, on);
     char title[OBJECT_TITLE];
     object_title(h->o, title);
     if (!l || l->ours)
@@ -288,7 +288,7 @@ static void check_foreign_bridge(struct here *h, const char *on)
             why("%s is not a bridge", on),
             offer(fix("choose a switch"), action_list(KIND_SWITCH, h->node)));
     else if ((object_value(h->o, "vlan", h->node) || object_value(h->o, "trunk", h->node)) &&
-             !netlink_uint(l, NA_BR_VLAN_FILTERING))
+             !netif_uint(l, NA_BR_VLAN_FILTERING))
         here_refuse(h, object_value(h->o, "vlan", h->node) ? "/spec/vlan" : "/spec/trunk",
             ERR_FIELD_CONFLICT, what("%s has VLANs, but its bridge has VLAN filtering off", title),
             why("%s on %s does not filter VLANs, and kar does not manage it", l->name, h->node),
@@ -305,7 +305,7 @@ static void validate_port(struct here *h)
         check_foreign_bridge(h, bridge_name);
     const char *type = object_text(h->o, "type", h->node);
     const char *on = vale_named_by(h->o) ? vale_named_by(h->o) : bridge_name;
-    const struct netlink *l = here_link(h, h->o->name);
+    const struct netif *l = here_link(h, h->o->name);
     if (!type || strcmp(type, "existing") != 0 || !on || !l || l->ours)
         return;
     struct err e;
@@ -314,12 +314,12 @@ static void validate_port(struct here *h)
         return;
     }
     here_check_driver_mtu(h, l, l->name);
-    const struct netlink *master = here_master(h, l), *bridge = here_link(h, on);
+    const struct netif *master = here_master(h, l), *bridge = here_link(h, on);
     if (master && master == bridge && bridge->ours)
         return; /* it hangs there already */
     here_check_management(h, "/name", l->name,
         what("as a port of switch %s, the interface no longer delivers packets to the host", on));
-    if (l->kind == LINK_BRIDGE || !netlink_is_ethernet(l))
+    if (l->kind == LINK_BRIDGE || !netif_is_ethernet(l))
         here_refuse(h, "/name", ERR_REF_KIND,
             what("%s cannot be attached to switch %s", l->name, on),
             l->kind == LINK_BRIDGE ? why("%s is itself a bridge", l->name)

@@ -74,8 +74,8 @@ static void look_beside(struct beside *b, const struct netaddr *a, const char *l
 
 static bool is_in_vrf(const struct renderer *r, const char *link)
 {
-    const struct netlink *l = render_find(r, link);
-    const struct netlink *master = l != NULL ? render_find(r, netlink_name(l, NA_MASTER)) : NULL;
+    const struct netif *l = render_find(r, link);
+    const struct netif *master = l != NULL ? render_find(r, netif_name(l, NA_MASTER)) : NULL;
     return master != NULL && master->kind == LINK_VRF;
 }
 
@@ -102,13 +102,13 @@ static struct beside link_beside(const struct renderer *r, const struct ip *ip, 
 
 static enum hop_state state_of(const struct renderer *r, const char *link)
 {
-    const struct netlink *w = render_find(r, link), *l = netstate_link(r->host->actual, link);
-    bool up = w != NULL && netlink_has(w, NA_UP) ? netlink_uint(w, NA_UP) != 0
-                                                 : l != NULL && netlink_uint(l, NA_UP) != 0;
+    const struct netif *w = render_find(r, link), *l = netstate_link(r->host->actual, link);
+    bool up = w != NULL && netif_has(w, NA_UP) ? netif_uint(w, NA_UP) != 0
+                                               : l != NULL && netif_uint(l, NA_UP) != 0;
     if (!up)
         return HOP_DOWN;
     /* One that is down is taken up first. */
-    return l != NULL && netlink_uint(l, NA_UP) != 0 && !l->carrier ? HOP_NO_LINK : HOP_WORKS;
+    return l != NULL && netif_uint(l, NA_UP) != 0 && !l->carrier ? HOP_NO_LINK : HOP_WORKS;
 }
 
 static void find_hop(const struct renderer *r, struct found_hop *h)
@@ -154,7 +154,7 @@ static void say_link(
     struct renderer *r, const struct object *o, const struct found_hop *h, bool works)
 {
     const char *node = r->host->node, *link = h->to.link;
-    const struct netlink *l = render_find(r, link);
+    const struct netif *l = render_find(r, link);
     bool bridge = l != NULL && l->kind == LINK_BRIDGE && !l->borrowed, down = h->state == HOP_DOWN;
     render_note(r, o, works || down ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
         what("%s %s on %s", link, down ? "is down" : "has no link", node),
@@ -263,7 +263,7 @@ static bool place_is_free(struct renderer *r, const struct object *o, const stru
 
 static void borrow_link(struct renderer *r, const struct object *o, const char *link)
 {
-    const struct netlink *l = netstate_link(r->host->actual, link);
+    const struct netif *l = netstate_link(r->host->actual, link);
     if (render_find(r, link) == NULL && l != NULL && !l->ours)
         render_borrow(r, o, link);
 }
@@ -379,7 +379,7 @@ static bool leads_through(const struct here *h, const char *link)
     struct hop hops[HOPS_MAX];
     size_t n = hops_of(object_value(h->o, "via", h->node), hops);
     for (size_t i = 0; i < n; i++) {
-        const struct netlink *l = hops[i].link[0] ? here_link(h, hops[i].link) : NULL;
+        const struct netif *l = hops[i].link[0] ? here_link(h, hops[i].link) : NULL;
         if (l && strcmp(l->name, link) == 0)
             return true;
         for (size_t k = 0; k < h->actual->addrs.n; k++) {

@@ -13,15 +13,15 @@
 /* --- numbers ---------------------------------------------------------------------------------- */
 
 /* 0: it is no router's VRF. */
-static uint16_t number_of(const struct netlink *l)
+static uint16_t number_of(const struct netif *l)
 {
-    uint64_t table = l != NULL && l->kind == LINK_VRF ? netlink_uint(l, NA_VRF_TABLE) : 0;
+    uint64_t table = l != NULL && l->kind == LINK_VRF ? netif_uint(l, NA_VRF_TABLE) : 0;
     return table > ROUTER_TABLE_BASE && table <= ROUTER_TABLE_BASE + ROUTER_NUMBER_MAX
                ? (uint16_t)(table - ROUTER_TABLE_BASE)
                : 0;
 }
 
-static bool ids_of(const struct netlink *vrf, struct router_ids *ret)
+static bool ids_of(const struct netif *vrf, struct router_ids *ret)
 {
     uint16_t number = number_of(vrf);
     if (number == 0)
@@ -40,7 +40,7 @@ bool netstate_router_ids(
 }
 
 /* A preserved link has no attributes. */
-static bool ids_of_wanted(const struct renderer *r, const struct netlink *l, struct router_ids *ret)
+static bool ids_of_wanted(const struct renderer *r, const struct netif *l, struct router_ids *ret)
 {
     return ids_of(l->set != 0 ? l : netstate_link(r->host->actual, l->name), ret);
 }
@@ -48,7 +48,7 @@ static bool ids_of_wanted(const struct renderer *r, const struct netlink *l, str
 bool render_router_ids(
     const struct renderer *r, const struct object *router, struct router_ids *ret)
 {
-    const struct netlink *l = router != NULL ? render_find(r, router->name) : NULL;
+    const struct netif *l = router != NULL ? render_find(r, router->name) : NULL;
     return l != NULL && ID_EQ(&l->owner, &router->id) && ids_of_wanted(r, l, ret);
 }
 
@@ -131,10 +131,10 @@ void render_overlay_gateway(struct renderer *r, const struct object *overlay)
 {
     const struct object *router = overlay_router(r->in, overlay);
     const struct mac mac = router_gateway_mac(router);
-    struct netlink *bridge = render_find(r, overlay->name);
+    struct netif *bridge = render_find(r, overlay->name);
     struct prefix gateway;
-    netlink_set_name(bridge, NA_MASTER, router->name);
-    netlink_set_mac(bridge, &mac);
+    netif_set_name(bridge, NA_MASTER, router->name);
+    netif_set_mac(bridge, &mac);
     render_routed_link(r, overlay, overlay->name);
     if (overlay_gateway(overlay, 4, &gateway))
         add_address(r, overlay, gateway);
@@ -157,7 +157,7 @@ static bool render_router(struct renderer *r, const struct object *o)
             what("%s has too many VRFs", r->host->node),
             why("all %d routing tables for routers are in use", ROUTER_NUMBER_MAX),
             offer(fix("delete another router"), action_list(KIND_ROUTER, NULL)));
-    netlink_set_uint(render_link(r, o, o->name, LINK_VRF, ""), NA_VRF_TABLE,
+    netif_set_uint(render_link(r, o, o->name, LINK_VRF, ""), NA_VRF_TABLE,
         (uint32_t)(ROUTER_TABLE_BASE + number));
     render_tunable(r, o, o->name, TUNABLE_DISABLE_IPV6, 0);
     return true;
@@ -180,14 +180,14 @@ static void render_lookups(struct renderer *r, const object_id *router, uint32_t
 static bool is_stranded(const struct renderer *r, const struct netaddr *a)
 {
     const struct netstate *actual = r->host->actual;
-    const struct netlink *l = render_find(r, a->link);
+    const struct netif *l = render_find(r, a->link);
     if (l == NULL || l->kind != LINK_BRIDGE || l->set != 0 || l->borrowed)
         return false;
     if (!netstate_in_vrf(actual, l->name))
         return overlay_is_routed(intent_get(r->in, &l->owner));
-    const struct netlink *is = netstate_link(actual, l->name);
-    const struct netlink *vrf = netstate_link(actual, netlink_name(is, NA_MASTER));
-    const struct netlink *wanted = render_find(r, vrf->name);
+    const struct netif *is = netstate_link(actual, l->name);
+    const struct netif *vrf = netstate_link(actual, netif_name(is, NA_MASTER));
+    const struct netif *wanted = render_find(r, vrf->name);
     return wanted == NULL || !ID_EQ(&wanted->owner, &vrf->owner);
 }
 
@@ -207,7 +207,7 @@ void render_routers(struct renderer *r)
     struct prefix subnet;
     drop_stranded_gateways(r);
     for (size_t i = 0; i < r->out->links.n; i++) {
-        const struct netlink *l = &r->out->links.v[i];
+        const struct netif *l = &r->out->links.v[i];
         if (l->kind == LINK_VRF && ids_of_wanted(r, l, &ids))
             render_lookups(r, &l->owner, ids.table);
     }

@@ -23,7 +23,7 @@ static bool stands(const struct renderer *r, const struct object *o)
     const char *node = r->host->node;
     const struct kernel_features *f = r->host->features;
     const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &o->id) : NULL;
-    const struct netlink *l = netstate_link(r->host->actual, o->name);
+    const struct netif *l = netstate_link(r->host->actual, o->name);
     return (v == NULL || v->type == VERDICT_ADMITTED) && render_refusal(r, o) == NULL &&
            f->has[KF_BRIDGE] && (l == NULL || l->ours || object_adopts(o)) &&
            (f->has[KF_BR_VLAN_FILTERING] || !object_bool(o, "vlan_filtering", node)) &&
@@ -62,12 +62,12 @@ static void render_uplink_of(struct renderer *r, const struct object *o)
     if (ref == NULL)
         return;
     render_ref(r, ref, name);
-    const struct netlink *rendered = render_find(r, name);
-    const struct netlink *actual = netstate_link(r->host->actual, name);
+    const struct netif *rendered = render_find(r, name);
+    const struct netif *actual = netstate_link(r->host->actual, name);
     if ((rendered == NULL || rendered->borrowed) && actual != NULL && !actual->ours) {
-        struct netlink *l = render_borrow(r, o, name);
-        netlink_set_name(l, NA_MASTER, o->name);
-        netlink_set_uint(l, NA_UP, 1);
+        struct netif *l = render_borrow(r, o, name);
+        netif_set_name(l, NA_MASTER, o->name);
+        netif_set_uint(l, NA_UP, 1);
         render_cable(r, o, name);
         return;
     }
@@ -107,34 +107,34 @@ void render_late_uplinks(struct renderer *r)
 
 /* Whether the bridge of this name belongs to an object that lost the name and still exists. Its
  * guests must not get into the winner's network. */
-static bool replaces_rival(const struct renderer *r, const struct netlink *l)
+static bool replaces_rival(const struct renderer *r, const struct netif *l)
 {
-    const struct netlink *is = netstate_link(r->host->actual, l->name);
+    const struct netif *is = netstate_link(r->host->actual, l->name);
     bool other = is != NULL && is->ours && !ID_EQ(&is->owner, &l->owner);
     const struct object *rival = other ? intent_get(r->in, &is->owner) : NULL;
     return rival != NULL && strcmp(rival->name, l->name) == 0 &&
            intent_on_node(r->in, rival, r->host->node);
 }
 
-void render_bridge_common(struct renderer *r, const struct object *o, struct netlink *l)
+void render_bridge_common(struct renderer *r, const struct object *o, struct netif *l)
 {
     const struct kernel_features *f = r->host->features;
     struct mac mac = render_mac(r, &o->id, "sw");
     l->evicts = replaces_rival(r, l);
     r->notes->live |= l->evicts;
-    netlink_set_mac(l, &mac); /* otherwise it is the lowest of its ports' and changes with them */
-    netlink_set_uint(l, NA_BR_STP, 0);
-    netlink_set_uint(l, NA_BR_AGEING, 300 * CENTISECONDS);
-    netlink_set_uint(l, NA_BR_PRIORITY, 32768);
+    netif_set_mac(l, &mac); /* otherwise it is the lowest of its ports' and changes with them */
+    netif_set_uint(l, NA_BR_STP, 0);
+    netif_set_uint(l, NA_BR_AGEING, 300 * CENTISECONDS);
+    netif_set_uint(l, NA_BR_PRIORITY, 32768);
     if (f->has[KF_BR_VLAN_FILTERING]) {
-        netlink_set_uint(l, NA_BR_VLAN_FILTERING, 0);
-        netlink_set_uint(l, NA_BR_VLAN_DEFAULT_PVID, 0); /* every VLAN of a port is said */
+        netif_set_uint(l, NA_BR_VLAN_FILTERING, 0);
+        netif_set_uint(l, NA_BR_VLAN_DEFAULT_PVID, 0); /* every VLAN of a port is said */
     }
-    netlink_set_uint(l, NA_BR_MCAST_SNOOPING, 1);
+    netif_set_uint(l, NA_BR_MCAST_SNOOPING, 1);
     if (f->has[KF_BR_FDB_MAX])
-        netlink_set_uint(l, NA_BR_FDB_MAX_LEARNED, 0);
+        netif_set_uint(l, NA_BR_FDB_MAX_LEARNED, 0);
     if (f->has[KF_IPV6])
-        netlink_set_uint(l, NA_ADDRGENMODE, 1); /* guests do not see a host that has no address */
+        netif_set_uint(l, NA_ADDRGENMODE, 1); /* guests do not see a host that has no address */
 }
 
 static bool render_switch(struct renderer *r, const struct object *o)
@@ -150,18 +150,18 @@ static bool render_switch(struct renderer *r, const struct object *o)
     render_addresses(r, o, o->name);
     render_gateway(r, o, o->name);
     render_lease_note(r, o, o->name, o->name);
-    struct netlink *l = render_link(r, o, o->name, LINK_BRIDGE, "");
+    struct netif *l = render_link(r, o, o->name, LINK_BRIDGE, "");
     render_bridge_common(r, o, l);
-    netlink_set_uint(l, NA_BR_STP, object_bool(o, "stp", node));
-    netlink_set_uint(l, NA_BR_PRIORITY, object_uint(o, "stp_priority", node));
-    netlink_set_uint(l, NA_BR_AGEING, object_uint(o, "ageing_s", node) * CENTISECONDS);
+    netif_set_uint(l, NA_BR_STP, object_bool(o, "stp", node));
+    netif_set_uint(l, NA_BR_PRIORITY, object_uint(o, "stp_priority", node));
+    netif_set_uint(l, NA_BR_AGEING, object_uint(o, "ageing_s", node) * CENTISECONDS);
     if (f->has[KF_BR_VLAN_FILTERING])
-        netlink_set_uint(l, NA_BR_VLAN_FILTERING, filtering);
+        netif_set_uint(l, NA_BR_VLAN_FILTERING, filtering);
     if (f->has[KF_BR_FDB_MAX])
-        netlink_set_uint(l, NA_BR_FDB_MAX_LEARNED, table);
-    netlink_set_uint(l, NA_BR_MCAST_SNOOPING, object_bool(o, "multicast_snooping", node));
+        netif_set_uint(l, NA_BR_FDB_MAX_LEARNED, table);
+    netif_set_uint(l, NA_BR_MCAST_SNOOPING, object_bool(o, "multicast_snooping", node));
     if (object_uint(o, "mtu", node) != 0)
-        netlink_set_uint(l, NA_MTU, object_uint(o, "mtu", node));
+        netif_set_uint(l, NA_MTU, object_uint(o, "mtu", node));
     if (!has_late_uplink(r, o))
         render_uplink_of(r, o);
     return true;
@@ -169,13 +169,13 @@ static bool render_switch(struct renderer *r, const struct object *o)
 
 /* --- against the live kernel --- */
 
-static bool is_port_of(const struct here *h, const struct netlink *l, const struct netlink *bridge)
+static bool is_port_of(const struct here *h, const struct netif *l, const struct netif *bridge)
 {
     return l && bridge && here_master(h, l) == bridge;
 }
 
 /* Of one interface each object may name another name: rules see two, the kernel has one. */
-static const struct object *leads_by_other_name(const struct here *h, const struct netlink *l)
+static const struct object *leads_by_other_name(const struct here *h, const struct netif *l)
 {
     const struct object *by = site_switch_on(&h->site, l->name);
     for (size_t i = 0; i < ALTNAMES_KEPT && l->altnames[i][0] && (!by || by == h->o); i++)
@@ -183,7 +183,7 @@ static const struct object *leads_by_other_name(const struct here *h, const stru
     return by == h->o ? NULL : by;
 }
 
-static void check_other_names(struct here *h, const struct netlink *l)
+static void check_other_names(struct here *h, const struct netif *l)
 {
     const struct object *by = leads_by_other_name(h, l);
     bool may_edit = by && nodes_is_local(&by->nodes) &&
@@ -201,7 +201,7 @@ static void validate_switch(struct here *h)
     const char *uplink = object_text(h->o, "uplink", h->node);
     if (!uplink)
         return;
-    const struct netlink *l = here_link(h, uplink);
+    const struct netif *l = here_link(h, uplink);
     if (is_port_of(h, l, h->own ? h->own : here_adopts(h)))
         return; /* it hangs there already */
     const char *name = intent_ifname(h->in, h->node, uplink);

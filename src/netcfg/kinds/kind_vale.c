@@ -12,15 +12,15 @@
 #include "schema/action.h"
 
 /* The overlay's own switch; NULL: it has none here, and the fast switch runs without an uplink. */
-static const struct netlink *switch_of(const struct renderer *r, const struct object *overlay)
+static const struct netif *switch_of(const struct renderer *r, const struct object *overlay)
 {
-    const struct netlink *b = overlay != NULL ? render_find(r, overlay->name) : NULL;
+    const struct netif *b = overlay != NULL ? render_find(r, overlay->name) : NULL;
     bool is_its = b != NULL && b->kind == LINK_BRIDGE && ID_EQ(&b->owner, &overlay->id);
     return is_its ? b : NULL;
 }
 
 /* A switch with one tunnel gets its MTU from its ports, after they are rendered. */
-static uint64_t mtu_of_overlay(const struct renderer *r, const struct netlink *bridge)
+static uint64_t mtu_of_overlay(const struct renderer *r, const struct netif *bridge)
 {
     const char *tunnel = map_get_str(&r->leads, bridge->name);
     return render_mtu_of(r, tunnel != NULL ? tunnel : bridge->name);
@@ -31,14 +31,14 @@ static bool end_is_free(struct renderer *r, const struct object *o, const char *
     return veth_awaits_tag_in(r->host->actual, name, &o->id) || render_name_is_free(r, o, name);
 }
 
-static struct netlink *render_end(struct renderer *r, const struct object *o, const char *name,
+static struct netif *render_end(struct renderer *r, const struct object *o, const char *name,
     const char *peer, const char *role, uint64_t mtu)
 {
-    struct netlink *l = render_link(r, o, name, LINK_VETH, role);
-    netlink_set_name(l, NA_VETH_PEER, peer);
-    netlink_set_uint(l, NA_MTU, mtu);
+    struct netif *l = render_link(r, o, name, LINK_VETH, role);
+    netif_set_name(l, NA_VETH_PEER, peer);
+    netif_set_uint(l, NA_MTU, mtu);
     if (r->host->features->has[KF_IPV6])
-        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+        netif_set_uint(l, NA_ADDRGENMODE, 1);
     return l;
 }
 
@@ -46,7 +46,7 @@ static bool render_vale(struct renderer *r, const struct object *o)
 {
     char uplink[IFNAME_BYTES], port[IFNAME_BYTES];
     const struct object *parent = vale_parent(r->in, o, r->host->node);
-    const struct netlink *bridge = switch_of(r, parent);
+    const struct netif *bridge = switch_of(r, parent);
     if (bridge == NULL)
         return true;
     uint64_t mtu = mtu_of_overlay(r, bridge);
@@ -54,17 +54,17 @@ static bool render_vale(struct renderer *r, const struct object *o)
         !end_is_free(r, o, vale_overlay_ifname(&o->id, port)))
         return false;
     render_end(r, o, uplink, port, "", mtu);
-    netlink_set_name(render_end(r, o, port, uplink, "peer", mtu), NA_MASTER, parent->name);
+    netif_set_name(render_end(r, o, port, uplink, "peer", mtu), NA_MASTER, parent->name);
     return true;
 }
 
 /* Whether the host has addresses on this interface and on no other. */
-static bool has_last_address(const struct here *h, const struct netlink *l)
+static bool has_last_address(const struct here *h, const struct netif *l)
 {
     bool has = false;
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
         const struct netaddr *a = &h->actual->addrs.v[i];
-        const struct netlink *on = netstate_link(h->actual, a->link);
+        const struct netif *on = netstate_link(h->actual, a->link);
         if (!on || on->loopback || ip_is_link_local(&a->prefix.ip))
             continue;
         if (on != l)
@@ -75,10 +75,10 @@ static bool has_last_address(const struct here *h, const struct netlink *l)
 }
 
 /* A macvtap of a VM, for example. */
-static const struct netlink *foreign_upper(const struct here *h, const struct netlink *l)
+static const struct netif *foreign_upper(const struct here *h, const struct netif *l)
 {
     for (size_t i = 0; i < h->actual->links.n; i++) {
-        const struct netlink *upper = &h->actual->links.v[i];
+        const struct netif *upper = &h->actual->links.v[i];
         if (!upper->ours && upper->parent_index != 0 && upper->parent_index == l->index)
             return upper;
     }
@@ -88,10 +88,10 @@ static const struct netlink *foreign_upper(const struct here *h, const struct ne
 static void validate_vale(struct here *h)
 {
     const struct object *vlan = vale_parent(h->in, h->o, h->node);
-    const struct netlink *l = vlan && vlan->kind == KIND_VLAN ? here_link(h, vlan->name) : NULL;
+    const struct netif *l = vlan && vlan->kind == KIND_VLAN ? here_link(h, vlan->name) : NULL;
     if (!l)
         return;
-    const struct netlink *upper = foreign_upper(h, l);
+    const struct netif *upper = foreign_upper(h, l);
     const char *cannot = what(
         "%s cannot be the parent of %s on %s", l->name, TITLE_OF(h->o), h->node);
     if (upper)

@@ -67,15 +67,15 @@ static bool render_vlan(struct renderer *r, const struct object *o)
     if (mtu == 0)
         return false;
 
-    const struct netlink *below = netstate_link(r->host->actual, parent);
+    const struct netif *below = netstate_link(r->host->actual, parent);
     if (below != NULL && !below->ours && !below->loopback)
-        netlink_set_uint(render_borrow(r, o, parent), NA_UP, 1); /* a VLAN is up only above one */
-    struct netlink *l = render_link(r, o, o->name, LINK_VLAN, "");
-    netlink_set_name(l, NA_PARENT, parent);
-    netlink_set_uint(l, NA_VLAN_ID, tag);
-    netlink_set_uint(l, NA_VLAN_PROTOCOL,
+        netif_set_uint(render_borrow(r, o, parent), NA_UP, 1); /* a VLAN is up only above one */
+    struct netif *l = render_link(r, o, o->name, LINK_VLAN, "");
+    netif_set_name(l, NA_PARENT, parent);
+    netif_set_uint(l, NA_VLAN_ID, tag);
+    netif_set_uint(l, NA_VLAN_PROTOCOL,
         protocol != NULL && strcmp(protocol, "802.1ad") == 0 ? TPID_8021AD : TPID_8021Q);
-    netlink_set_uint(l, NA_MTU, mtu);
+    netif_set_uint(l, NA_MTU, mtu);
     struct err_text where;
     err_text_format(&where, "tag %u of %s", (unsigned)tag, object_text(o, "parent", node));
     if (!is_under_vale(r, o)) {
@@ -102,10 +102,10 @@ static void check_foreign_tag(struct here *h, const char *parent)
 {
     uint64_t tag = object_uint(h->o, "tag", h->node);
     for (size_t i = 0; i < h->foreign_vlans.n; i++) {
-        const struct netlink *l = h->foreign_vlans.v[i];
+        const struct netif *l = h->foreign_vlans.v[i];
         if (l->attr[NA_VLAN_ID].u != tag || l == here_adopts(h))
             continue;
-        const char *on = netlink_has(l, NA_PARENT) ? l->attr[NA_PARENT].s : "";
+        const char *on = netif_has(l, NA_PARENT) ? l->attr[NA_PARENT].s : "";
         bool same = strcmp(on, parent) == 0;
         if (!same && tags_are_per_parent(h))
             continue;
@@ -125,7 +125,7 @@ static void validate_vlan(struct here *h)
         check_foreign_tag(h, maker->name);
     if (!parent || maker)
         return;
-    const struct netlink *l = here_link(h, parent);
+    const struct netif *l = here_link(h, parent);
     char title[OBJECT_TITLE], use[OBJECT_TITLE + 16];
     snprintf(use, sizeof(use), "carry %s", object_title(h->o, title));
     const struct wanted w = {.field = "/spec/parent",
@@ -141,7 +141,7 @@ static void validate_vlan(struct here *h)
     uint64_t mtu = object_uint(h->o, "mtu", h->node);
     const struct object *nic = ifname_carrier(h->in, h->node, parent);
     bool nic_says = nic && object_uint(nic, "mtu", h->node);
-    if (!mtu || !l || nic_says || !netlink_has(l, NA_MTU) || mtu <= l->attr[NA_MTU].u)
+    if (!mtu || !l || nic_says || !netif_has(l, NA_MTU) || mtu <= l->attr[NA_MTU].u)
         return;
     here_refuse(h, "/spec/mtu", ERR_FIELD_RANGE,
         what("MTU %u of %s is above that of its parent on %s", (unsigned)mtu, title, h->node),

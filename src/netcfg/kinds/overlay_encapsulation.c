@@ -14,35 +14,35 @@ bool overlay_group(const struct object *o, struct ip *ret)
     return text != NULL && ip_parse(text, ret) == 0;
 }
 
-void fill_group_and_source_ports(const struct object *o, struct netlink *l)
+void fill_group_and_source_ports(const struct object *o, struct netif *l)
 {
     const char *text = object_text(o, "source_ports", NULL);
     struct uint_range ports;
     struct ip group;
     if (overlay_group(o, &group))
-        netlink_set_ip(l, NA_VX_REMOTE, &group);
+        netif_set_ip(l, NA_VX_REMOTE, &group);
     if (text != NULL && schema_range_parse(text, 1, UINT16_MAX, &ports) == 0)
-        netlink_set_uint(l, NA_VX_SOURCE_PORTS, ports.first << 16 | ports.last);
+        netif_set_uint(l, NA_VX_SOURCE_PORTS, ports.first << 16 | ports.last);
 }
 
 void fill_geneve(
-    const struct renderer *r, const struct object *o, const struct ip *local, struct netlink *l)
+    const struct renderer *r, const struct object *o, const struct ip *local, struct netif *l)
 {
     (void)local; /* Linux takes it from the route */
-    netlink_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, o));
-    netlink_set_uint(l, NA_VX_PORT, object_uint(o, "port", NULL));
-    netlink_set_uint(l, NA_VX_TTL, object_uint(o, "ttl", NULL));
-    netlink_set_uint(l, NA_VX_TOS, object_uint(o, "tos", NULL));
+    netif_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, o));
+    netif_set_uint(l, NA_VX_PORT, object_uint(o, "port", NULL));
+    netif_set_uint(l, NA_VX_TTL, object_uint(o, "ttl", NULL));
+    netif_set_uint(l, NA_VX_TOS, object_uint(o, "tos", NULL));
 }
 
 void fill_gretap(
-    const struct renderer *r, const struct object *o, const struct ip *local, struct netlink *l)
+    const struct renderer *r, const struct object *o, const struct ip *local, struct netif *l)
 {
     uint64_t ttl = object_uint(o, "ttl", NULL);
-    netlink_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, o));
-    netlink_set_ip(l, NA_VX_LOCAL, local);
-    netlink_set_uint(l, NA_GRE_TTL, ttl != 0 ? ttl : GRE_TTL_DEFAULT);
-    netlink_set_uint(l, NA_GRE_TOS, object_uint(o, "tos", NULL));
+    netif_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, o));
+    netif_set_ip(l, NA_VX_LOCAL, local);
+    netif_set_uint(l, NA_GRE_TTL, ttl != 0 ? ttl : GRE_TTL_DEFAULT);
+    netif_set_uint(l, NA_GRE_TOS, object_uint(o, "tos", NULL));
 }
 
 bool encapsulation_fits(struct renderer *r, const struct object *o, const struct ip *local,

@@ -8,11 +8,11 @@
 /* false: the overlay has no multicast group. */
 bool overlay_group(const struct object *o, struct ip *ret);
 
-void fill_group_and_source_ports(const struct object *o, struct netlink *l);
+void fill_group_and_source_ports(const struct object *o, struct netif *l);
 void fill_geneve(
-    const struct renderer *r, const struct object *o, const struct ip *local, struct netlink *l);
+    const struct renderer *r, const struct object *o, const struct ip *local, struct netif *l);
 void fill_gretap(
-    const struct renderer *r, const struct object *o, const struct ip *local, struct netlink *l);
+    const struct renderer *r, const struct object *o, const struct ip *local, struct netif *l);
 
 /* What the rules cannot see: an address that only the live underlay has, and concurrent edits.
  * false with a note. */

@@ -14,35 +14,35 @@ uint16_t overlay_remote_port(const struct object *o, const struct end *e)
     return e->port != 0 && e->port != object_uint(o, "port", NULL) ? e->port : 0;
 }
 
-static void add_forwarding(struct renderer *r, const struct object *o, const struct netlink *device,
+static void add_forwarding(struct renderer *r, const struct object *o, const struct netif *device,
     const struct mac *mac, const struct end *e)
 {
     struct netfdb f = {.owner = o->id, .mac = *mac};
     memcpy(f.link, device->name, sizeof(f.link));
-    if (netlink_name(device, NA_MASTER)[0] != '\0')
+    if (netif_name(device, NA_MASTER)[0] != '\0')
         VEC_PUSH(&r->out->fdb, f);
     f.dst = e->address;
     f.port = overlay_remote_port(o, e);
     VEC_PUSH(&r->out->fdb, f);
 }
 
-static void add_neighbour(struct renderer *r, const struct object *o, struct netlink *device,
-    const struct static_entry *x)
+static void add_neighbour(
+    struct renderer *r, const struct object *o, struct netif *device, const struct static_entry *x)
 {
     struct netneigh n = {.owner = o->id, .ip = x->address, .mac = x->mac};
-    bool has_ipv6 = r->host->features->has[KF_IPV6] && netlink_uint(device, NA_MTU) >= IPV6_MTU_MIN;
-    strncpy(n.link, netlink_name(device, NA_MASTER), IFNAME_MAX);
+    bool has_ipv6 = r->host->features->has[KF_IPV6] && netif_uint(device, NA_MTU) >= IPV6_MTU_MIN;
+    strncpy(n.link, netif_name(device, NA_MASTER), IFNAME_MAX);
     if (n.link[0] == '\0' || (n.ip.family == 6 && !has_ipv6))
         return;
     VEC_PUSH(&r->out->neighs, n);
-    netlink_set_uint(device, NA_PORT_NEIGH_SUPPRESS, 1);
+    netif_set_uint(device, NA_PORT_NEIGH_SUPPRESS, 1);
 }
 
 void render_static_entries(
     struct renderer *r, const struct object *o, const struct ends *ends, const char *device)
 {
     struct map remote = MAP_INIT, macs = MAP_INIT, addresses = MAP_INIT;
-    struct netlink *l = render_find(r, device);
+    struct netif *l = render_find(r, device);
     const struct ip *local = &l->attr[NA_VX_LOCAL].ip;
     struct static_entry x;
     if (value_get(o->spec, "static") == NULL)

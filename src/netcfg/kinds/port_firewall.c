@@ -99,13 +99,13 @@ static bool apply(struct firewalls *f, const struct object *o, const char *link)
 /* A port that is left out because its name is taken must not filter the interface that has it. */
 static bool has_its_name(const struct renderer *r, const struct object *port)
 {
-    const struct netlink *wanted = netstate_link(r->out, port->name);
-    const struct netlink *is = netstate_link(r->host->actual, port->name);
+    const struct netif *wanted = netstate_link(r->out, port->name);
+    const struct netif *is = netstate_link(r->host->actual, port->name);
     if (wanted != NULL && !wanted->borrowed)
         return ID_EQ(&wanted->owner, &port->id);
     if (render_uplink(r, port->name) != NULL)
         return false;
-    return is == NULL || netlink_is_stand_in(is) || (!is->ours && vale_port_is(port, "existing"));
+    return is == NULL || netif_is_stand_in(is) || (!is->ours && vale_port_is(port, "existing"));
 }
 
 static bool is_filtered(const struct renderer *r, const struct object *port)
@@ -178,7 +178,7 @@ static void render_owners(struct renderer *r)
 /* --- overlays, and links that are about to be renamed ----------------------------------------- */
 
 /* The switch of which the overlay is the uplink; NULL: it has its own. */
-static const struct netlink *switch_above(
+static const struct netif *switch_above(
     const struct renderer *r, const struct netstate *s, const struct object *overlay)
 {
     char device[IFNAME_BYTES];
@@ -187,7 +187,7 @@ static const struct netlink *switch_above(
 }
 
 /* Returns whether it has added something. */
-static bool render_link_of(struct firewalls *f, const struct netstate *s, const struct netlink *l)
+static bool render_link_of(struct firewalls *f, const struct netstate *s, const struct netif *l)
 {
     const struct object *o = l->ours ? intent_get(f->r->in, &l->owner) : NULL;
     if (!lists_firewalls(o))
@@ -196,23 +196,23 @@ static bool render_link_of(struct firewalls *f, const struct netstate *s, const 
         return l->role[0] == '\0' && value_get(o->spec, "switch") != NULL && apply(f, o, l->name);
     if (l->kind == LINK_BRIDGE)
         return apply(f, o, l->name);
-    if (!netlink_is_tunnel(l) || !kernel_feature_require(f->r->host->features, KF_NFT_CONNTRACK))
+    if (!netif_is_tunnel(l) || !kernel_feature_require(f->r->host->features, KF_NFT_CONNTRACK))
         return false;
-    const struct netlink *above = switch_above(f->r, s, o);
+    const struct netif *above = switch_above(f->r, s, o);
     bool is_new = map_set_str(&f->links, l->name, f) == NULL;
     if (is_new)
         add_name(f->r, FW_TUNNELS, o, l->name);
     return (above != NULL && apply(f, o, above->name)) || is_new;
 }
 
-static void add_gateway(struct renderer *r, const struct netlink *bridge, struct ip ip)
+static void add_gateway(struct renderer *r, const struct netif *bridge, struct ip ip)
 {
     element_add(
         r->out, &(struct element){PART_FIREWALL, ip.family == 4 ? FW_GATEWAYS4 : FW_GATEWAYS6,
                     bridge->name, &bridge->owner, {datum_name(bridge->name), datum_ip(&ip)}});
 }
 
-static void render_gateway_access(struct renderer *r, const struct netlink *l)
+static void render_gateway_access(struct renderer *r, const struct netif *l)
 {
     const struct object *o = l->kind == LINK_BRIDGE ? intent_get(r->in, &l->owner) : NULL;
     struct prefix gateway;

@@ -70,9 +70,9 @@ void render_port_rate(struct renderer *r, const struct object *port)
     char queue[IFNAME_BYTES];
     if (rate == 0)
         return;
-    struct netlink *l = render_link(r, port, queue_name(port, queue), LINK_IFB, "rate");
+    struct netif *l = render_link(r, port, queue_name(port, queue), LINK_IFB, "rate");
     if (r->host->features->has[KF_IPV6])
-        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+        netif_set_uint(l, NA_ADDRGENMODE, 1);
     add_traffic(r, port, port->name, TRAFFIC_LIMIT, rate, "");
     add_traffic(r, port, port->name, TRAFFIC_REDIRECT, 0, queue);
     add_traffic(r, port, queue, TRAFFIC_LIMIT, rate, "");
@@ -81,8 +81,8 @@ void render_port_rate(struct renderer *r, const struct object *port)
 /* Whether the port has an interface here, and is not merely kept as it is. */
 static bool is_rendered(const struct renderer *r, const struct object *port)
 {
-    const struct netlink *l = port != NULL ? render_find(r, port->name) : NULL;
-    return l != NULL && ID_EQ(&l->owner, &port->id) && netlink_has(l, NA_UP);
+    const struct netif *l = port != NULL ? render_find(r, port->name) : NULL;
+    return l != NULL && ID_EQ(&l->owner, &port->id) && netif_has(l, NA_UP);
 }
 
 static void render_mirror(struct renderer *r, const struct object *port)
@@ -200,7 +200,7 @@ static bool find_elements(struct renderer *r, const struct object *o, bool keep)
  * port that is left out must not be put on an interface that was never the port's. */
 static bool has_interface(struct renderer *r, const struct object *port, enum verdict_type verdict)
 {
-    const struct netlink *l = render_find(r, port->name);
+    const struct netif *l = render_find(r, port->name);
     if (l != NULL)
         return ID_EQ(&l->owner, &port->id);
     if (verdict == VERDICT_CONFLICTED &&

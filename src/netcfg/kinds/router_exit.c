@@ -22,11 +22,11 @@ char *exit_link_name(const object_id *router, enum exit_link link, char ret_name
     return ret_name;
 }
 
-const struct netlink *netstate_exit_link(
+const struct netif *netstate_exit_link(
     const struct netstate *s, const object_id *router, enum exit_link link)
 {
     char name[IFNAME_BYTES];
-    const struct netlink *l = netstate_link(s, exit_link_name(router, link, name));
+    const struct netif *l = netstate_link(s, exit_link_name(router, link, name));
     return l != NULL && l->ours && ID_EQ(&l->owner, router) ? l : NULL;
 }
 
@@ -62,7 +62,7 @@ static struct prefix address_on_host(const struct exit_site *s, uint8_t family)
 
 /* --- the active node -------------------------------------------------------------------------- */
 
-static bool has_own_address(const struct netstate *s, const struct netlink *l)
+static bool has_own_address(const struct netstate *s, const struct netif *l)
 {
     ROWS_OF_LINK(s->addrs, i, l->name)
     {
@@ -77,7 +77,7 @@ int netstate_exit_node(const struct netstate *s, const struct intent *in,
     const struct object *router, const char *node)
 {
     struct router_exit x = router_exit_of(router);
-    const struct netlink *inner = netstate_exit_link(s, &router->id, EXIT_INNER);
+    const struct netif *inner = netstate_exit_link(s, &router->id, EXIT_INNER);
     char transit[IFNAME_BYTES];
     if (inner != NULL && has_own_address(s, inner) && exit_node_index(&x, node) >= 0)
         return exit_node_index(&x, node);
@@ -158,25 +158,25 @@ void exit_add_next_hop(
     add_default_route(s, link, &via, true);
 }
 
-void exit_join_vrf(const struct exit_site *s, struct netlink *l)
+void exit_join_vrf(const struct exit_site *s, struct netif *l)
 {
-    netlink_set_name(l, NA_MASTER, s->ids->vrf);
+    netif_set_name(l, NA_MASTER, s->ids->vrf);
     render_routed_link(s->r, s->router, l->name);
 }
 
 /* --- the veth pair ---------------------------------------------------------------------------- */
 
-static struct netlink *render_end(const struct exit_site *s, enum exit_link end, uint64_t mtu)
+static struct netif *render_end(const struct exit_site *s, enum exit_link end, uint64_t mtu)
 {
     bool is_inner = end == EXIT_INNER;
     struct mac mac = exit_link_mac(s->r->in, &s->router->id, s->r->host->node, end);
-    struct netlink *l = render_link(
+    struct netif *l = render_link(
         s->r, s->router, is_inner ? s->inner : s->outer, LINK_VETH, is_inner ? "exit" : "peer");
-    netlink_set_name(l, NA_VETH_PEER, is_inner ? s->outer : s->inner);
-    netlink_set_uint(l, NA_MTU, mtu);
-    netlink_set_mac(l, &mac);
+    netif_set_name(l, NA_VETH_PEER, is_inner ? s->outer : s->inner);
+    netif_set_uint(l, NA_MTU, mtu);
+    netif_set_mac(l, &mac);
     if (s->r->host->features->has[KF_IPV6])
-        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+        netif_set_uint(l, NA_ADDRGENMODE, 1);
     return l;
 }
 
@@ -194,7 +194,7 @@ static bool render_veth(const struct exit_site *s, const char *bridge, uint64_t 
         !name_is_free(s, s->outer))
         return false;
     exit_join_vrf(s, render_end(s, EXIT_INNER, mtu));
-    netlink_set_name(render_end(s, EXIT_OUTER, mtu), NA_MASTER, bridge);
+    netif_set_name(render_end(s, EXIT_OUTER, mtu), NA_MASTER, bridge);
     memcpy(gate.link, s->inner, sizeof(gate.link));
     VEC_PUSH(&s->r->out->traffics, gate);
     return true;
@@ -246,14 +246,14 @@ static void join_native_vlan(const struct exit_site *s)
 static bool render_by_switch(struct exit_site *s)
 {
     struct renderer *r = s->r;
-    const struct netlink *bridge = render_find(r, s->x.switch_name);
+    const struct netif *bridge = render_find(r, s->x.switch_name);
     if (bridge == NULL || bridge->kind != LINK_BRIDGE)
         return render_note(r, s->router, RENDER_BLOCKED, ERR_NOT_FOUND,
             what("switch %s is missing on %s", s->x.switch_name, r->host->node),
             why("%s has this switch as its exit", TITLE_OF(s->router)),
             offer(fix("repair the switch, or choose other exit nodes"), action_show(s->router)));
     char name[IFNAME_BYTES];
-    bool filters = netlink_uint(bridge, NA_BR_VLAN_FILTERING) != 0;
+    bool filters = netif_uint(bridge, NA_BR_VLAN_FILTERING) != 0;
     uint64_t mtu = render_mtu_of_bridge(r, bridge->name);
     memcpy(name, bridge->name, sizeof(name));
     if (!render_veth(s, name, mtu != 0 ? mtu : MTU_USUAL))

@@ -16,9 +16,9 @@ enum exit_link { EXIT_INNER, EXIT_OUTER, EXIT_TRANSIT };
 
 char *exit_link_name(const object_id *router, enum exit_link link, char ret_name[IFNAME_BYTES]);
 /* NULL: the state has no such link of this router. */
-const struct netlink *netstate_exit_link(
+const struct netif *netstate_exit_link(
     const struct netstate *s, const object_id *router, enum exit_link link);
-static inline bool netlink_is_transit(const struct netlink *l)
+static inline bool netif_is_transit(const struct netif *l)
 {
     return l->kind == LINK_VXLAN && l->role[0] != '\0';
 }

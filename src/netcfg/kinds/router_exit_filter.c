@@ -43,7 +43,7 @@ static void links_find(struct filter *f)
     const struct object *o;
     struct prefix subnet;
     for (size_t i = 0; (o = router_each_overlay(s->r->in, s->router, &i));) {
-        const struct netlink *bridge = render_find(s->r, o->name);
+        const struct netif *bridge = render_find(s->r, o->name);
         if (bridge == NULL || !ID_EQ(&bridge->owner, &o->id))
             continue;
         VEC_PUSH(&f->entrances, o->name);

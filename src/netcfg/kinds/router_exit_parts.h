@@ -24,7 +24,7 @@ void exit_add_address(const struct exit_site *s, const char *link, struct prefix
 void exit_add_next_hop(
     const struct exit_site *s, const char *link, uint8_t family, const struct mac *mac);
 /* Puts a link into the VRF, and lets it forward. */
-void exit_join_vrf(const struct exit_site *s, struct netlink *l);
+void exit_join_vrf(const struct exit_site *s, struct netif *l);
 
 /* router_exit_transit.c. false: the node has no tunnel to copy, or a note says why not. */
 bool exit_render_transit(const struct exit_site *s);

@@ -10,47 +10,47 @@
 #include "netcfg/kinds/router_exit_parts.h"
 
 /* The tunnel of an overlay as it will be; NULL: it has none here. */
-static const struct netlink *tunnel_of(const struct renderer *r, const struct object *overlay)
+static const struct netif *tunnel_of(const struct renderer *r, const struct object *overlay)
 {
     char name[IFNAME_BYTES];
     render_overlay_device(&overlay->id, name);
-    const struct netlink *l = render_find(r, name);
+    const struct netif *l = render_find(r, name);
     if (l != NULL && l->set == 0) /* its overlay is left out */
         l = render_live(r, name);
     return l != NULL && l->kind == LINK_VXLAN ? l : NULL;
 }
 
 /* Returns the oldest overlay that has a tunnel, and that tunnel with the largest MTU of all. */
-static const struct object *find_model(const struct exit_site *s, struct netlink *ret)
+static const struct object *find_model(const struct exit_site *s, struct netif *ret)
 {
     const struct object *first = NULL, *o;
     for (size_t i = 0; (o = router_each_overlay(s->r->in, s->router, &i));) {
-        const struct netlink *l = tunnel_of(s->r, o);
+        const struct netif *l = tunnel_of(s->r, o);
         if (l != NULL && first == NULL) {
             first = o;
             *ret = *l;
         }
-        if (l != NULL && netlink_uint(l, NA_MTU) > netlink_uint(ret, NA_MTU))
-            netlink_set_uint(ret, NA_MTU, netlink_uint(l, NA_MTU));
+        if (l != NULL && netif_uint(l, NA_MTU) > netif_uint(ret, NA_MTU))
+            netif_set_uint(ret, NA_MTU, netif_uint(l, NA_MTU));
     }
     return first;
 }
 
-static void render_device(const struct exit_site *s, const struct netlink *model, bool encrypted)
+static void render_device(const struct exit_site *s, const struct netif *model, bool encrypted)
 {
     static const enum netattr copied[] = {NA_MTU, NA_VX_PORT, NA_VX_TTL, NA_VX_TOS};
     struct renderer *r = s->r;
     struct mac mac = exit_link_mac(r->in, &s->router->id, r->host->node, EXIT_TRANSIT);
-    struct netlink *l = render_link(r, s->router, s->transit, LINK_VXLAN, "transit");
+    struct netif *l = render_link(r, s->router, s->transit, LINK_VXLAN, "transit");
     for (size_t i = 0; i < ARRAY_LEN(copied); i++)
-        netlink_set_uint(l, copied[i], netlink_uint(model, copied[i]));
-    netlink_set_mac(l, &mac);
-    netlink_set_name(l, NA_PARENT, netlink_name(model, NA_PARENT));
-    netlink_set_ip(l, NA_VX_LOCAL, &model->attr[NA_VX_LOCAL].ip);
-    netlink_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, s->router));
-    netlink_set_uint(l, NA_VX_LEARNING, 0);
+        netif_set_uint(l, copied[i], netif_uint(model, copied[i]));
+    netif_set_mac(l, &mac);
+    netif_set_name(l, NA_PARENT, netif_name(model, NA_PARENT));
+    netif_set_ip(l, NA_VX_LOCAL, &model->attr[NA_VX_LOCAL].ip);
+    netif_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, s->router));
+    netif_set_uint(l, NA_VX_LEARNING, 0);
     if (r->host->features->has[KF_IPV6])
-        netlink_set_uint(l, NA_ADDRGENMODE, 1);
+        netif_set_uint(l, NA_ADDRGENMODE, 1);
     if (encrypted)
         render_encrypted_tunnel(r, l);
     exit_join_vrf(s, l);
@@ -93,7 +93,7 @@ static void render_routes(const struct exit_site *s)
 
 bool exit_render_transit(const struct exit_site *s)
 {
-    struct netlink model = {0};
+    struct netif model = {0};
     const struct object *overlay = find_model(s, &model);
     if (overlay == NULL || render_vni_is_released(s->r, s->router) ||
         !render_name_is_free(s->r, s->router, s->transit) ||

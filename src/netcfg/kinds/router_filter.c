@@ -36,7 +36,7 @@ static void filter_overlay(struct renderer *r, const struct object *o)
 }
 
 /* Containers, NAT networks and VPNs need forwarding, and may have found it on. */
-static bool is_uplink(const struct renderer *r, const struct netlink *l)
+static bool is_uplink(const struct renderer *r, const struct netif *l)
 {
     const struct netstate *s = r->host->actual;
     const struct object *owner = l->ours ? intent_get(r->in, &l->owner) : NULL;
@@ -54,7 +54,7 @@ static void filter_uplinks(struct renderer *r, unsigned family)
     if (!forwarding_is_borrowed(&(struct forwarding_view){r->out, s, r->host->loans}, family))
         return;
     for (size_t i = 0; i < s->addrs.n; i++) {
-        const struct netlink *l = netstate_link(s, s->addrs.v[i].link);
+        const struct netif *l = netstate_link(s, s->addrs.v[i].link);
         if (l == NULL || ip_is_link_local(&s->addrs.v[i].prefix.ip) || !is_uplink(r, l))
             continue;
         const struct datum name = datum_name(l->name);
@@ -70,7 +70,7 @@ void render_router_filter(struct renderer *r)
     if (r->out->vrf_rules.n == 0)
         return;
     for (size_t i = 0; i < r->out->links.n; i++) {
-        const struct netlink *l = &r->out->links.v[i];
+        const struct netif *l = &r->out->links.v[i];
         if (l->kind == LINK_VRF)
             add(r, ROUTER_VRFS, l->name, &l->owner, datum_name(l->name), (struct datum){0});
         else if (l->kind == LINK_BRIDGE && netstate_in_vrf(r->out, l->name))

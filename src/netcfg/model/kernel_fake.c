@@ -197,18 +197,18 @@ static const struct kernel_ops fake_ops = {
 /* A NIC as the kernel found it, or lo. */
 static void add_hardware(struct netstate *s, const char *name, uint32_t index, bool loopback)
 {
-    struct netlink *l = netstate_add_link(s, name, LINK_OTHER);
+    struct netif *l = netstate_add_link(s, name, LINK_OTHER);
     l->index = index;
     l->loopback = loopback;
     l->carrier = true;
     l->mtu_min = loopback ? 0 : 68;
     l->mtu_max = loopback ? 0 : 9600;
     snprintf(l->driver, sizeof(l->driver), "%s", loopback ? "" : "fake");
-    netlink_set_uint(l, NA_UP, 1);
-    netlink_set_uint(l, NA_MTU, loopback ? 65536 : 1500);
-    netlink_set_mac(l, &(struct mac){{0x02, 0, 0, 0, 0, (uint8_t)(loopback ? 0 : index)}});
-    netlink_set_name(l, NA_MASTER, "");
-    netlink_set_uint(l, NA_ADDRGENMODE, 0);
+    netif_set_uint(l, NA_UP, 1);
+    netif_set_uint(l, NA_MTU, loopback ? 65536 : 1500);
+    netif_set_mac(l, &(struct mac){{0x02, 0, 0, 0, 0, (uint8_t)(loopback ? 0 : index)}});
+    netif_set_name(l, NA_MASTER, "");
+    netif_set_uint(l, NA_ADDRGENMODE, 0);
 }
 
 struct kernel *kernel_fake_open(const char *const *nics, size_t n)

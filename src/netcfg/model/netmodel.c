@@ -30,12 +30,12 @@ int netmodel_row_apply(struct netstate *s, const struct kop *op)
     return 0;
 }
 
-static int link_mark(struct netstate *s, const struct netlink *wanted)
+static int link_mark(struct netstate *s, const struct netif *wanted)
 {
-    struct netlink *l = netstate_link(s, wanted->name);
+    struct netif *l = netstate_link(s, wanted->name);
     if (l == NULL)
         return ENODEV;
-    netlink_mark(l, &wanted->owner, wanted->role, wanted->alias);
+    netif_mark(l, &wanted->owner, wanted->role, wanted->alias);
     l->ours = wanted->ours;
     return 0;
 }

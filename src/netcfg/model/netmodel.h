@@ -20,18 +20,18 @@ void *netmodel_row(const struct netstate *s, enum row_kind k, const void *key);
 int netmodel_row_apply(struct netstate *s, const struct kop *op);
 
 /* Links (netmodel_link.c). */
-int netmodel_link_create(struct netstate *s, const struct netlink *wanted);
+int netmodel_link_create(struct netstate *s, const struct netif *wanted);
 int netmodel_link_delete(struct netstate *s, const char *name);
 int netmodel_link_rename(struct netstate *s, const char *from, const char *to);
 /* The first step of a creation only: no mark, no address, down. What a crash in between leaves. */
-int netmodel_link_create_half(struct netstate *s, const struct netlink *wanted);
+int netmodel_link_create_half(struct netstate *s, const struct netif *wanted);
 
 /* Attributes (netmodel_attr.c). */
-int netmodel_link_set(struct netstate *s, const struct netlink *wanted);
+int netmodel_link_set(struct netstate *s, const struct netif *wanted);
 /* Lets the port go from its bridge and everything that comes with it. */
-void netmodel_port_leave(struct netstate *s, struct netlink *port);
+void netmodel_port_leave(struct netstate *s, struct netif *port);
 void netmodel_bridge_mtu(struct netstate *s, const char *bridge);
 /* A link too small for IPv6 has none of its settings; it has them anew when it has grown. */
-void netmodel_ipv6_follows_mtu(struct netstate *s, struct netlink *l);
+void netmodel_ipv6_follows_mtu(struct netstate *s, struct netif *l);
 
 #endif

@@ -26,73 +26,71 @@ static void drop_ipv6(struct netstate *s, const char *link)
 
 /* --- mtu ------------------------------------------------------------------- */
 
-void netmodel_ipv6_follows_mtu(struct netstate *s, struct netlink *l)
+void netmodel_ipv6_follows_mtu(struct netstate *s, struct netif *l)
 {
     if (l->attr[NA_MTU].u < IPV6_MTU_MIN) {
         drop_ipv6(s, l->name);
         l->set &= ~(1ULL << NA_ADDRGENMODE);
-    } else if (!netlink_has(l, NA_ADDRGENMODE)) {
-        netlink_set_uint(l, NA_ADDRGENMODE, 0);
+    } else if (!netif_has(l, NA_ADDRGENMODE)) {
+        netif_set_uint(l, NA_ADDRGENMODE, 0);
     }
 }
 
 void netmodel_bridge_mtu(struct netstate *s, const char *bridge)
 {
-    struct netlink *b = netstate_link(s, bridge);
+    struct netif *b = netstate_link(s, bridge);
     if (b == NULL || b->kind != LINK_BRIDGE || b->mtu_pinned)
         return;
     uint64_t min = 0;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
-        if (strcmp(netlink_name(l, NA_MASTER), bridge) == 0 &&
-            (min == 0 || l->attr[NA_MTU].u < min))
+        const struct netif *l = &s->links.v[i];
+        if (strcmp(netif_name(l, NA_MASTER), bridge) == 0 && (min == 0 || l->attr[NA_MTU].u < min))
             min = l->attr[NA_MTU].u;
     }
-    netlink_set_uint(b, NA_MTU, min != 0 ? min : 1500);
+    netif_set_uint(b, NA_MTU, min != 0 ? min : 1500);
     netmodel_ipv6_follows_mtu(s, b);
 }
 
-static int set_mtu(struct netstate *s, struct netlink *l, uint64_t mtu)
+static int set_mtu(struct netstate *s, struct netif *l, uint64_t mtu)
 {
     if (mtu == l->attr[NA_MTU].u)
         return 0;
     if (mtu < 68 || (l->mtu_min != 0 && mtu < l->mtu_min) || (l->mtu_max != 0 && mtu > l->mtu_max))
         return EINVAL;
-    const struct netlink *parent = netstate_link(s, netlink_name(l, NA_PARENT));
+    const struct netif *parent = netstate_link(s, netif_name(l, NA_PARENT));
     if (l->kind == LINK_VLAN && parent != NULL && mtu > parent->attr[NA_MTU].u)
         return ERANGE;
-    netlink_set_uint(l, NA_MTU, mtu);
+    netif_set_uint(l, NA_MTU, mtu);
     l->mtu_pinned = l->kind == LINK_BRIDGE;
     netmodel_ipv6_follows_mtu(s, l);
     for (size_t i = 0; i < s->links.n; i++) {
-        struct netlink *child = &s->links.v[i];
-        bool member = l->kind == LINK_BOND && strcmp(netlink_name(child, NA_MASTER), l->name) == 0;
-        bool above = child->kind == LINK_VLAN &&
-                     strcmp(netlink_name(child, NA_PARENT), l->name) == 0;
+        struct netif *child = &s->links.v[i];
+        bool member = l->kind == LINK_BOND && strcmp(netif_name(child, NA_MASTER), l->name) == 0;
+        bool above = child->kind == LINK_VLAN && strcmp(netif_name(child, NA_PARENT), l->name) == 0;
         if (member || (above && child->attr[NA_MTU].u > mtu))
             set_mtu(s, child, mtu);
     }
-    netmodel_bridge_mtu(s, netlink_name(l, NA_MASTER));
+    netmodel_bridge_mtu(s, netif_name(l, NA_MASTER));
     return 0;
 }
 
 /* --- up -------------------------------------------------------------------- */
 
-static int set_up(struct netstate *s, struct netlink *l, bool up)
+static int set_up(struct netstate *s, struct netif *l, bool up)
 {
-    const struct netlink *parent = netstate_link(s, netlink_name(l, NA_PARENT));
+    const struct netif *parent = netstate_link(s, netif_name(l, NA_PARENT));
     if (up == (l->attr[NA_UP].u != 0))
         return 0;
     if (up && l->kind == LINK_VLAN && parent != NULL && parent->attr[NA_UP].u == 0)
         return ENETDOWN;
-    netlink_set_uint(l, NA_UP, up);
+    netif_set_uint(l, NA_UP, up);
     if (!up) {
         drop_ipv6(s, l->name);
         netstate_leave_routes(s, l->name, 0);
     }
     for (size_t i = 0; i < s->links.n; i++) {
-        struct netlink *child = &s->links.v[i];
-        if (child->kind == LINK_VLAN && strcmp(netlink_name(child, NA_PARENT), l->name) == 0)
+        struct netif *child = &s->links.v[i];
+        if (child->kind == LINK_VLAN && strcmp(netif_name(child, NA_PARENT), l->name) == 0)
             set_up(s, child, up);
     }
     return 0;
@@ -124,21 +122,21 @@ static void add_pvid(struct netstate *s, const char *link, uint16_t vid, bool se
 }
 
 /* A link that joins or leaves a VRF goes down and up again. */
-static void cycle(struct netstate *s, const struct netlink *l)
+static void cycle(struct netstate *s, const struct netif *l)
 {
     drop_ipv6(s, l->name);
     netstate_leave_routes(s, l->name, 0);
     DROP_IF(s->neighs, n, strcmp(n->link, l->name) == 0);
 }
 
-void netmodel_port_leave(struct netstate *s, struct netlink *port)
+void netmodel_port_leave(struct netstate *s, struct netif *port)
 {
     char bridge[IFNAME_BYTES];
-    memcpy(bridge, netlink_name(port, NA_MASTER), sizeof(bridge));
-    const struct netlink *master = netstate_link(s, bridge);
+    memcpy(bridge, netif_name(port, NA_MASTER), sizeof(bridge));
+    const struct netif *master = netstate_link(s, bridge);
     if (master != NULL && master->kind == LINK_VRF)
         cycle(s, port);
-    netlink_set_name(port, NA_MASTER, "");
+    netif_set_name(port, NA_MASTER, "");
     for (size_t i = 0; i < ARRAY_LEN(port_defaults); i++)
         port->set &= ~(1ULL << port_defaults[i].attr);
     DROP_IF(s->vlans, v, strcmp(v->link, port->name) == 0 && !v->self);
@@ -146,18 +144,18 @@ void netmodel_port_leave(struct netstate *s, struct netlink *port)
 }
 
 /* It is down for a moment, and has the bond's mtu from then on. */
-static int join_bond(struct netstate *s, struct netlink *l, const struct netlink *bond)
+static int join_bond(struct netstate *s, struct netif *l, const struct netif *bond)
 {
     drop_ipv6(s, l->name);
     DROP_IF(s->routes, r, strcmp(r->link, l->name) == 0);
-    return set_mtu(s, l, netlink_uint(bond, NA_MTU));
+    return set_mtu(s, l, netif_uint(bond, NA_MTU));
 }
 
-static int set_master(struct netstate *s, struct netlink *l, const char *bridge)
+static int set_master(struct netstate *s, struct netif *l, const char *bridge)
 {
-    if (strcmp(netlink_name(l, NA_MASTER), bridge) == 0)
+    if (strcmp(netif_name(l, NA_MASTER), bridge) == 0)
         return 0;
-    const struct netlink *b = netstate_link(s, bridge);
+    const struct netif *b = netstate_link(s, bridge);
     if (bridge[0] && b == NULL)
         return ENODEV;
     if (bridge[0] && b->kind != LINK_BRIDGE && b->kind != LINK_BOND && b->kind != LINK_VRF)
@@ -166,11 +164,11 @@ static int set_master(struct netstate *s, struct netlink *l, const char *bridge)
         return EINVAL;
     if (bridge[0] && l->kind == LINK_BRIDGE && b->kind != LINK_VRF)
         return ELOOP;
-    if (netlink_name(l, NA_MASTER)[0])
+    if (netif_name(l, NA_MASTER)[0])
         netmodel_port_leave(s, l);
     if (!bridge[0])
         return 0;
-    netlink_set_name(l, NA_MASTER, bridge);
+    netif_set_name(l, NA_MASTER, bridge);
     if (b->kind == LINK_BOND)
         return join_bond(s, l, b);
     if (b->kind == LINK_VRF) {
@@ -178,8 +176,8 @@ static int set_master(struct netstate *s, struct netlink *l, const char *bridge)
         return 0;
     }
     for (size_t i = 0; i < ARRAY_LEN(port_defaults); i++)
-        netlink_set_uint(l, port_defaults[i].attr, port_defaults[i].u);
-    uint16_t pvid = (uint16_t)netlink_uint(b, NA_BR_VLAN_DEFAULT_PVID);
+        netif_set_uint(l, port_defaults[i].attr, port_defaults[i].u);
+    uint16_t pvid = (uint16_t)netif_uint(b, NA_BR_VLAN_DEFAULT_PVID);
     if (pvid != 0)
         add_pvid(s, l->name, pvid, false);
     netmodel_bridge_mtu(s, bridge);
@@ -188,16 +186,16 @@ static int set_master(struct netstate *s, struct netlink *l, const char *bridge)
 
 /* The bridge and every port of it: the old default goes where nobody changed it, the new one comes
  * where no VLAN is the untagged one. */
-static void set_default_pvid(struct netstate *s, struct netlink *b, uint16_t vid)
+static void set_default_pvid(struct netstate *s, struct netif *b, uint16_t vid)
 {
-    uint16_t old = (uint16_t)netlink_uint(b, NA_BR_VLAN_DEFAULT_PVID);
+    uint16_t old = (uint16_t)netif_uint(b, NA_BR_VLAN_DEFAULT_PVID);
     if (old == vid)
         return;
-    netlink_set_uint(b, NA_BR_VLAN_DEFAULT_PVID, vid);
+    netif_set_uint(b, NA_BR_VLAN_DEFAULT_PVID, vid);
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         bool self = l == b;
-        if (!self && strcmp(netlink_name(l, NA_MASTER), b->name) != 0)
+        if (!self && strcmp(netif_name(l, NA_MASTER), b->name) != 0)
             continue;
         DROP_IF(
             s->vlans, v, strcmp(v->link, l->name) == 0 && v->vid == old && v->pvid && v->untagged);
@@ -211,9 +209,9 @@ static void set_default_pvid(struct netstate *s, struct netlink *b, uint16_t vid
 
 /* --- any ------------------------------------------------------------------- */
 
-static int set_attr(struct netstate *s, struct netlink *l, enum netattr a, const union netval *v)
+static int set_attr(struct netstate *s, struct netif *l, enum netattr a, const union netval *v)
 {
-    if (netlink_has(l, a) && netattr_equal(a, &l->attr[a], v))
+    if (netif_has(l, a) && netattr_equal(a, &l->attr[a], v))
         return 0;
     if (netattrs[a].flags & NETATTR_RECREATE)
         return EOPNOTSUPP;
@@ -232,7 +230,7 @@ static int set_attr(struct netstate *s, struct netlink *l, enum netattr a, const
     default:
         if (netattrs[a].place == AT_AF6 && l->attr[NA_MTU].u < IPV6_MTU_MIN)
             return EAFNOSUPPORT;
-        if (netattrs[a].place == AT_PORT && !netlink_name(l, NA_MASTER)[0])
+        if (netattrs[a].place == AT_PORT && !netif_name(l, NA_MASTER)[0])
             return EINVAL;
         l->attr[a] = *v;
         l->set |= 1ULL << a;
@@ -240,23 +238,23 @@ static int set_attr(struct netstate *s, struct netlink *l, enum netattr a, const
     }
 }
 
-int netmodel_link_set(struct netstate *s, const struct netlink *wanted)
+int netmodel_link_set(struct netstate *s, const struct netif *wanted)
 {
-    struct netlink *l = netstate_link(s, wanted->name);
+    struct netif *l = netstate_link(s, wanted->name);
     if (l == NULL)
         return ENODEV;
     int first = 0;
-    bool small = netlink_has(wanted, NA_MTU) && netlink_uint(wanted, NA_MTU) < IPV6_MTU_MIN;
+    bool small = netif_has(wanted, NA_MTU) && netif_uint(wanted, NA_MTU) < IPV6_MTU_MIN;
     for (enum netattr a = NA_UP + 1; a < NA_COUNT; a++) {
         if (small && netattrs[a].place == AT_AF6)
             continue; /* the adapter does not ask for what cannot be */
-        if (netlink_has(wanted, a)) {
+        if (netif_has(wanted, a)) {
             int errno_ = set_attr(s, l, a, &wanted->attr[a]);
             first = first != 0 ? first : errno_;
         }
     }
     /* Up last, as the adapter does: a port comes up where it belongs. */
-    if (netlink_has(wanted, NA_UP)) {
+    if (netif_has(wanted, NA_UP)) {
         int errno_ = set_attr(s, l, NA_UP, &wanted->attr[NA_UP]);
         first = first != 0 ? first : errno_;
     }

@@ -74,7 +74,7 @@ static void addresses_claim(struct netstate *s)
 {
     for (size_t i = 0; i < s->addrs.n; i++) {
         struct netaddr *a = &s->addrs.v[i];
-        const struct netlink *l = netstate_link(s, a->link);
+        const struct netif *l = netstate_link(s, a->link);
         if (l != NULL && l->ours && netaddr_is_static(a))
             a->proto = NET_PROTO;
     }

@@ -46,7 +46,7 @@ struct port_options { /* in the link's bridge; while it has no master, in its la
 
 /* Rows have link indices. Names are added when a netstate is built, so a rename costs nothing. */
 struct link_row {
-    struct netlink link;
+    struct netif link;
     uint32_t master_index, primary_index;
     struct port_options port;
     bool fast_ageing; /* the message had the short ageing time of an STP topology change */
@@ -114,7 +114,7 @@ uint32_t message_link_index(struct nlmsghdr *h);
 /* Stores one link. Returns whether it changed. */
 bool kernel_cache_put(struct kernel_cache *c, const struct link_row *row);
 /* kar has set the ageing time of a bridge; the kernel's answer alone may not show that. */
-void kernel_cache_set_ageing(struct kernel_cache *c, const struct netlink *set);
+void kernel_cache_set_ageing(struct kernel_cache *c, const struct netif *set);
 /* Marks a link to be read again, after a change that the kernel announces late or never. */
 void kernel_cache_again(struct kernel_cache *c, unsigned class, uint32_t index);
 /* Records that a row of the link changed. */
@@ -133,13 +133,13 @@ void kernel_cache_rows(const struct kernel_cache *c, enum row_kind k, struct net
 bool kernel_cache_name(const struct kernel_cache *c, uint32_t index, char ret[IFNAME_BYTES]);
 const struct link_row *kernel_cache_link(const struct kernel_cache *c, uint32_t index);
 /* The link as in a netstate, with names filled in. false: there is no such link. */
-bool kernel_cache_named(const struct kernel_cache *c, uint32_t index, struct netlink *ret);
+bool kernel_cache_named(const struct kernel_cache *c, uint32_t index, struct netif *ret);
 
 /* --- messages to rows ------------------------------------------------------------------------- */
 
 /* The input is untrusted and already framed. false: it is irrelevant or malformed. */
 bool link_decode(struct nlmsghdr *h, struct link_row *ret); /* RTM_NEWLINK, AF_UNSPEC */
-bool stats_decode(const struct nlattr *a, struct netlink_stats *ret);
+bool stats_decode(const struct nlattr *a, struct netif_stats *ret);
 /* false: the attribute is absent, or has another length. */
 bool take_uint(const struct nlattr *a, size_t bytes, uint64_t *ret);
 bool take_ip(const struct nlattr *a, struct ip *ret);
@@ -255,16 +255,16 @@ uint32_t link_index_made(const struct kernel_nl *k, const char *name);
 /* Operations of a kind of link, in addition to its row in linkkinds[] and its attributes. */
 struct linkkind_ops {
     /* Validates a desired link before any request; may be NULL. Errors: ERR_KERNEL. */
-    int (*verify)(const struct netlink *l, struct kop_result *ret);
+    int (*verify)(const struct netif *l, struct kop_result *ret);
     /* Append attributes that are not in the table: at the top level; inside IFLA_INFO_DATA. */
-    int (*fill_top)(struct nl_msg *m, const struct netlink *l);
-    int (*fill_info)(struct nl_msg *m, const struct netlink *l);
+    int (*fill_top)(struct nl_msg *m, const struct netif *l);
+    int (*fill_info)(struct nl_msg *m, const struct netif *l);
     /* Creates the link without netlink (tap); NULL: by RTM_NEWLINK. Returns the descriptor that
      * keeps the link alive, or -errno. */
-    int (*create)(const struct netlink *l);
+    int (*create)(const struct netif *l);
     int (*keep)(int fd); /* the link outlives the descriptor. Returns 0 or a positive errno. */
     /* Sets what netlink cannot (tap) on `have`. Returns 0 or a positive errno. */
-    int (*set)(const struct netlink *l, const struct netlink *have);
+    int (*set)(const struct netif *l, const struct netif *have);
 };
 
 extern const struct linkkind_ops link_bridge, link_vlan, link_vxlan, link_tap, link_veth,
@@ -282,7 +282,7 @@ void port_options_keep(
 /* Before these links are deleted. */
 void ports_save(struct kernel_nl *k, const struct kop *ops, size_t n);
 /* After the request that gives the link its master. */
-int port_rejoin(struct kernel_nl *k, const struct netlink *l, uint32_t index, size_t op,
+int port_rejoin(struct kernel_nl *k, const struct netif *l, uint32_t index, size_t op,
     struct kop_result *results, struct err *e);
 /* The kernel refused a request that restores settings of a port. */
 void port_refused(struct kernel_nl *k, const struct request *r, const struct nlmsghdr *ack);
@@ -301,13 +301,13 @@ void macs_announce(
 /* link_bond_options.c: a bond's IFLA_INFO_DATA, parsed into `data` (numbers up to `max`) and from a
  * desired bond. */
 void bond_decode(struct link_row *row, struct nlattr *const *data, unsigned max);
-void bond_fill_info(struct nl_msg *m, const struct netlink *l, bool create);
+void bond_fill_info(struct nl_msg *m, const struct netif *l, bool create);
 
 /* link_bond.c. Call before a link changes its master. A link that joins a bond is set down. One
  * that joins or leaves a bond gets its up state back, unless `l` sets another. If the link goes
  * down meanwhile, ret_had (zeroed and owned by the caller) gets the previous state for
  * fallen_rows_add. */
-int bond_member_moves(struct kernel_nl *k, struct netlink *l, uint32_t index, size_t op,
+int bond_member_moves(struct kernel_nl *k, struct netif *l, uint32_t index, size_t op,
     struct netstate *ret_had, struct kop_result *results, struct err *e);
 /* kernel_nl_fallen.c. After the requests that take a link up again: the rows of other programs that
  * it and the VLANs on it lost. fallen_rows_add queues at most fallen_rows_count requests;
@@ -326,12 +326,12 @@ size_t bond_members_requests(const struct netstate *had, const char *bond);
 /* --- messages --------------------------------------------------------------------------------- */
 
 /* Appends the table's attributes of `place` that the link sets. Returns their number, or -1. */
-int fill_attributes(struct nl_msg *m, const struct netlink *l, enum netattr_place place);
-bool has_attributes(const struct netlink *l, enum netattr_place place);
-void fill_af6(struct nl_msg *m, const struct netlink *l);
+int fill_attributes(struct nl_msg *m, const struct netif *l, enum netattr_place place);
+bool has_attributes(const struct netif *l, enum netattr_place place);
+void fill_af6(struct nl_msg *m, const struct netif *l);
 /* Appends IFLA_LINKINFO; with `create`, also the attributes that cannot be changed later. */
-void fill_info(struct nl_msg *m, const struct netlink *l, bool create);
-void fill_up(struct nl_msg *m, const struct netlink *l);
+void fill_info(struct nl_msg *m, const struct netif *l, bool create);
+void fill_up(struct nl_msg *m, const struct netif *l);
 void fill_alias(struct nl_msg *m, const char *alias);
 int put_ip(struct nl_msg *m, int type4, int type6, const struct ip *ip);
 
@@ -360,7 +360,7 @@ void removal_forget(struct kernel_nl *k);
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-bool link_same_mark(const struct netlink *a, const struct netlink *b);
+bool link_same_mark(const struct netif *a, const struct netif *b);
 struct nl_msg *link_dump_message(bool with_stats);
 /* Brings the cached links up to date. */
 int links_refresh(struct kernel_nl *k, struct err *e);
@@ -391,10 +391,10 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
 void kernel_nl_probe(struct kernel_nl *k);
 int kernel_nl_counters(struct kernel *base, struct link_counters *ret, struct err *e);
 int kernel_nl_dependents(
-    struct kernel *base, const struct netlink *l, struct link_dependents *ret, struct err *e);
+    struct kernel *base, const struct netif *l, struct link_dependents *ret, struct err *e);
 int kernel_nl_unread_routes(struct kernel *base, struct netroute *places, size_t n, struct err *e);
 int kernel_nl_hardware(
-    struct kernel *base, const struct netlink *l, struct nic_hardware *ret, struct err *e);
+    struct kernel *base, const struct netif *l, struct nic_hardware *ret, struct err *e);
 /* Fills a result from an errno (positive) and the kernel's own text (may be empty). */
 void kop_result_set(struct kop_result *r, int errno_, const char *text);
 void kop_result_no_device(struct kop_result *r, const char *name);

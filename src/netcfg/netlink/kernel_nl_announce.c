@@ -15,7 +15,7 @@
 #include "netcfg/netlink/kernel_nl.h"
 #include "rules/vlan.h"
 
-static void announce_ipv4(const struct netlink *l, const struct ip *ip)
+static void announce_ipv4(const struct netif *l, const struct ip *ip)
 {
     struct {
         uint8_t head[8], sender_mac[6], sender[4], target_mac[6], target[4];
@@ -30,7 +30,7 @@ static void announce_ipv4(const struct netlink *l, const struct ip *ip)
     close(fd);
 }
 
-static void announce_ipv6(const struct netlink *l, const struct ip *ip)
+static void announce_ipv6(const struct netif *l, const struct ip *ip)
 {
     const int hops = 255;
     struct {
@@ -51,7 +51,7 @@ static void announce_ipv6(const struct netlink *l, const struct ip *ip)
     close(fd);
 }
 
-void address_announce(struct kernel *k, const struct netlink *l, const struct ip *address)
+void address_announce(struct kernel *k, const struct netif *l, const struct ip *address)
 {
     (void)k;
     (address->family == 4 ? announce_ipv4 : announce_ipv6)(l, address);
@@ -59,17 +59,17 @@ void address_announce(struct kernel *k, const struct netlink *l, const struct ip
 
 static bool sets_mac(const struct kop *op, const struct kop_result *result)
 {
-    return op->type == KOP_LINK_SET && result->code == 0 && netlink_has(op->link, NA_MAC) &&
+    return op->type == KOP_LINK_SET && result->code == 0 && netif_has(op->link, NA_MAC) &&
            (op->link->kind == LINK_BOND || op->link->kind == LINK_BRIDGE);
 }
 
 /* VLANs inherit the MAC address of their parent. */
-static bool is_or_inherits(const struct netstate *s, const struct netlink *l, const char *name)
+static bool is_or_inherits(const struct netstate *s, const struct netif *l, const char *name)
 {
     for (unsigned i = 0; l != NULL && i <= VLANS_STACKED_MAX; i++) {
         if (strcmp(l->name, name) == 0)
             return true;
-        l = l->kind == LINK_VLAN ? netstate_link(s, netlink_name(l, NA_PARENT)) : NULL;
+        l = l->kind == LINK_VLAN ? netstate_link(s, netif_name(l, NA_PARENT)) : NULL;
     }
     return false;
 }
@@ -86,7 +86,7 @@ void macs_announce(
             break;
         for (size_t j = 0; j < s.addrs.n; j++) {
             const struct ip *ip = &s.addrs.v[j].prefix.ip;
-            const struct netlink *l = netstate_link(&s, s.addrs.v[j].link);
+            const struct netif *l = netstate_link(&s, s.addrs.v[j].link);
             if (is_or_inherits(&s, l, ops[i].link->name))
                 address_announce(NULL, l, ip);
         }

@@ -67,8 +67,8 @@ static enum kernel_feature feature_lacking(const struct kernel_features *f, cons
             return needs;
         if (op->link->ours && !f->has[KF_ALTNAME])
             return KF_ALTNAME;
-        if (netlink_uint(op->link, NA_BR_VLAN_FILTERING) != 0 ||
-            netlink_has(op->link, NA_BR_VLAN_DEFAULT_PVID))
+        if (netif_uint(op->link, NA_BR_VLAN_FILTERING) != 0 ||
+            netif_has(op->link, NA_BR_VLAN_DEFAULT_PVID))
             needs = KF_BR_VLAN_FILTERING;
     }
     return needs != KF_COUNT && !f->has[needs] ? needs : KF_COUNT;
@@ -92,12 +92,12 @@ static void name_what_is_missing(
 /* --- runs ------------------------------------------------------------------------------------- */
 
 /* Whether an operation uses a link that an earlier one of this run of creations makes. */
-static bool depends(const struct kop *run, size_t n, const struct netlink *l)
+static bool depends(const struct kop *run, size_t n, const struct netif *l)
 {
-    const char *needs[] = {netlink_name(l, NA_PARENT), netlink_name(l, NA_MASTER)};
+    const char *needs[] = {netif_name(l, NA_PARENT), netif_name(l, NA_MASTER)};
     for (size_t i = 0; i < n; i++) {
         if (strcmp(run[i].link->name, l->name) == 0 ||
-            strcmp(netlink_name(run[i].link, NA_VETH_PEER), l->name) == 0)
+            strcmp(netif_name(run[i].link, NA_VETH_PEER), l->name) == 0)
             return true;
         for (size_t j = 0; j < ARRAY_LEN(needs); j++)
             if (needs[j][0] != '\0' && strcmp(run[i].link->name, needs[j]) == 0)
@@ -149,7 +149,7 @@ static int run_each(
 static bool is_set_up(const struct kop *ops, size_t n, const char *name)
 {
     for (size_t i = 0; i < n; i++)
-        if (ops[i].type == KOP_LINK_SET && netlink_uint(ops[i].link, NA_UP) != 0 &&
+        if (ops[i].type == KOP_LINK_SET && netif_uint(ops[i].link, NA_UP) != 0 &&
             strcmp(ops[i].link->name, name) == 0)
             return true;
     return false;
@@ -164,7 +164,7 @@ static void note_unannounced(struct kernel_nl *k, const struct kop *ops,
     for (size_t i = 0; i < n && !k->cache.dirty[CLASS_LINK]; i++) {
         bool link = ops[i].type == KOP_LINK_CREATE || ops[i].type == KOP_LINK_SET ||
                     ops[i].type == KOP_LINK_MARK || ops[i].type == KOP_LINK_RENAME;
-        if (!link || (results[i].code == 0 && netlink_uint(ops[i].link, NA_UP) != 0))
+        if (!link || (results[i].code == 0 && netif_uint(ops[i].link, NA_UP) != 0))
             continue; /* what was set up is announced */
         const char *name = ops[i].type == KOP_LINK_RENAME ? ops[i].new_name : ops[i].link->name;
         uint32_t index = link_index(name);

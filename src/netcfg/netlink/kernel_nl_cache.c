@@ -93,7 +93,7 @@ const struct link_row *kernel_cache_link(const struct kernel_cache *c, uint32_t 
 
 static bool link_row_equal(const struct link_row *a, const struct link_row *b)
 {
-    return netlink_same(&a->link, &b->link) && a->master_index == b->master_index &&
+    return netif_same(&a->link, &b->link) && a->master_index == b->master_index &&
            a->primary_index == b->primary_index &&
            memcmp(a->link.altnames, b->link.altnames, sizeof(a->link.altnames)) == 0;
 }
@@ -170,9 +170,9 @@ static void keep_ageing(const struct link_row *was, struct link_row *row)
         row->link.attr[NA_BR_AGEING] = was->link.attr[NA_BR_AGEING];
 }
 
-void kernel_cache_set_ageing(struct kernel_cache *c, const struct netlink *set)
+void kernel_cache_set_ageing(struct kernel_cache *c, const struct netif *set)
 {
-    for (size_t i = 0; netlink_has(set, NA_BR_AGEING) && i < c->links.n; i++)
+    for (size_t i = 0; netif_has(set, NA_BR_AGEING) && i < c->links.n; i++)
         if (strcmp(c->links.v[i].link.name, set->name) == 0)
             c->links.v[i].link.attr[NA_BR_AGEING] = set->attr[NA_BR_AGEING];
 }
@@ -186,7 +186,7 @@ static bool link_put(struct kernel_cache *c, const struct link_row *row)
         keep_ageing(have, &kept);
         uint32_t moved = have->moved;
         bool same = link_row_equal(have, row);
-        if (netlink_uint(&have->link, NA_UP) != netlink_uint(&row->link, NA_UP))
+        if (netif_uint(&have->link, NA_UP) != netif_uint(&row->link, NA_UP))
             (void)mark_link(c, ROW_ROUTE, row->link.index);
         if (strcmp(have->link.name, row->link.name) != 0)
             link_renamed(c, have);
@@ -239,7 +239,7 @@ static bool link_compare(
 {
     if (was != NULL && link_row_equal(was, row))
         return false;
-    if (was != NULL && netlink_uint(&was->link, NA_UP) != netlink_uint(&row->link, NA_UP))
+    if (was != NULL && netif_uint(&was->link, NA_UP) != netif_uint(&row->link, NA_UP))
         (void)mark_link(c, ROW_ROUTE, row->link.index);
     if (was != NULL && strcmp(was->link.name, row->link.name) != 0)
         c->moved.any = true;
@@ -405,14 +405,14 @@ static bool bridge_event(struct kernel_cache *c, struct nlmsghdr *h)
 
 /* The far end of a pair is announced before the pair is tied, and never again while it is down: it
  * learns of its peer from the near end. */
-static void peer_pair(struct kernel_cache *c, const struct netlink *l)
+static void peer_pair(struct kernel_cache *c, const struct netif *l)
 {
-    if (l->kind != LINK_VETH || !netlink_has(l, NA_VETH_PEER))
+    if (l->kind != LINK_VETH || !netif_has(l, NA_VETH_PEER))
         return;
     size_t i = link_place(c, l->peer_index);
     if (i == c->links.n || c->links.v[i].link.index != l->peer_index)
         return;
-    struct netlink *peer = &c->links.v[i].link;
+    struct netif *peer = &c->links.v[i].link;
     if (peer->kind == LINK_VETH && peer->peer_index == 0) {
         peer->peer_index = l->index;
         peer->set |= 1ULL << NA_VETH_PEER;
@@ -435,11 +435,11 @@ static void rows_drop_of_link(struct kernel_cache *c, uint32_t index)
 }
 
 /* A link that grew has its IPv6 settings only after that was announced. */
-static bool has_ipv6_anew(const struct kernel_cache *c, const struct netlink *l)
+static bool has_ipv6_anew(const struct kernel_cache *c, const struct netif *l)
 {
     const struct link_row *before = kernel_cache_link(c, l->index);
-    return netlink_uint(l, NA_MTU) >= IPV6_MTU_MIN && before != NULL &&
-           netlink_uint(&before->link, NA_MTU) < IPV6_MTU_MIN && !netlink_has(l, NA_ADDRGENMODE);
+    return netif_uint(l, NA_MTU) >= IPV6_MTU_MIN && before != NULL &&
+           netif_uint(&before->link, NA_MTU) < IPV6_MTU_MIN && !netif_has(l, NA_ADDRGENMODE);
 }
 
 static bool link_event(struct kernel_cache *c, struct nlmsghdr *h)
@@ -460,12 +460,12 @@ static bool link_event(struct kernel_cache *c, struct nlmsghdr *h)
     /* What changes so of the routes over it the kernel does not announce; a new one has none. */
     const struct link_row *was = kernel_cache_link(c, index);
     if (was != NULL && (h->nlmsg_type == RTM_DELLINK || !(ifi->ifi_flags & IFF_UP) ||
-                           netlink_uint(&was->link, NA_UP) == 0))
+                           netif_uint(&was->link, NA_UP) == 0))
         (void)mark_link(c, ROW_ROUTE, index);
     if (h->nlmsg_type == RTM_NEWLINK) {
         if (!link_decode(h, &row))
             return false;
-        c->went_down |= was != NULL && netlink_went_down(&was->link, &row.link);
+        c->went_down |= was != NULL && netif_went_down(&was->link, &row.link);
         if (has_ipv6_anew(c, &row.link))
             (void)mark_link(c, CLASS_LINK, index);
         if (!link_put(c, &row))

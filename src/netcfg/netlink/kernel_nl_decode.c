@@ -58,7 +58,7 @@ bool take_ip(const struct nlattr *a, struct ip *ret)
 
 /* One attribute of the table out of the parsed nest that holds it. */
 static void take_attribute(
-    struct netlink *l, const struct netattr_info *row, struct nlattr *const *tb, int max)
+    struct netif *l, const struct netattr_info *row, struct nlattr *const *tb, int max)
 {
     static const uint8_t bytes[] = {
         [W_U8] = 1, [W_U16] = 2, [W_U32] = 4, [W_U64] = 8, [W_BE16] = 2, [W_BE32] = 4};
@@ -97,7 +97,7 @@ static void take_attribute(
 }
 
 static void take_attributes(
-    struct netlink *l, enum netattr_place place, struct nlattr *const *tb, int max)
+    struct netif *l, enum netattr_place place, struct nlattr *const *tb, int max)
 {
     for (enum netattr a = 0; a < NA_COUNT; a++) {
         const struct netattr_info *row = netattrs[a].place == place ? netattr_on(l->kind, a) : NULL;
@@ -156,7 +156,7 @@ static void take_lacp(struct bond_lacp *l, struct nlattr *info)
 
 static void take_port(struct link_row *row, struct nlattr **port)
 {
-    struct netlink *l = &row->link;
+    struct netif *l = &row->link;
     uint64_t state;
     port_options_decode(row, port);
     take_attributes(l, AT_PORT, port, INFO_MAX);
@@ -166,17 +166,17 @@ static void take_port(struct link_row *row, struct nlattr **port)
 
 /* During a topology change the kernel reports twice the forward delay in place of the configured
  * ageing time. Both are rounded from jiffies. */
-static bool has_fast_ageing(const struct netlink *l, struct nlattr *const *data)
+static bool has_fast_ageing(const struct netif *l, struct nlattr *const *data)
 {
-    uint64_t changing, ageing = netlink_uint(l, NA_BR_AGEING);
-    uint64_t fast = 2 * netlink_uint(l, NA_BR_FORWARD_DELAY);
-    return netlink_uint(l, NA_BR_STP) && take_uint(data[IFLA_BR_TOPOLOGY_CHANGE], 1, &changing) &&
+    uint64_t changing, ageing = netif_uint(l, NA_BR_AGEING);
+    uint64_t fast = 2 * netif_uint(l, NA_BR_FORWARD_DELAY);
+    return netif_uint(l, NA_BR_STP) && take_uint(data[IFLA_BR_TOPOLOGY_CHANGE], 1, &changing) &&
            changing && ageing + 2 >= fast && ageing <= fast + 2;
 }
 
 static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
 {
-    struct netlink *l = &row->link;
+    struct netif *l = &row->link;
     struct nlattr *info[IFLA_INFO_MAX + 1], *data[INFO_MAX + 1] = {0};
     char slave[16] = "";
     if (info_attr == NULL || nla_parse_nested(info, IFLA_INFO_MAX, info_attr, NULL) < 0)
@@ -209,7 +209,7 @@ static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
 
 /* The alternative name decides. A link of a kind of ours that has lost it but still has the alias
  * is ours too, of nobody: it gets its mark back, or goes (docs/adr/0009). */
-static void take_mark(struct netlink *l, struct nlattr *list)
+static void take_mark(struct netif *l, struct nlattr *list)
 {
     struct nlattr *a;
     int left;
@@ -224,11 +224,11 @@ static void take_mark(struct netlink *l, struct nlattr *list)
         if (netmark_parse(name, &l->owner, l->role))
             l->ours = true;
         else
-            netlink_add_altname(l, name);
+            netif_add_altname(l, name);
     }
 }
 
-static void take_af_spec(struct netlink *l, struct nlattr *spec)
+static void take_af_spec(struct netif *l, struct nlattr *spec)
 {
     struct nlattr *inet6 = spec ? nla_find(nla_data(spec), nla_len(spec), AF_INET6) : NULL;
     struct nlattr *tb[IFLA_INET6_MAX + 1];
@@ -236,13 +236,13 @@ static void take_af_spec(struct netlink *l, struct nlattr *spec)
         take_attributes(l, AT_AF6, tb, IFLA_INET6_MAX);
 }
 
-bool stats_decode(const struct nlattr *a, struct netlink_stats *ret)
+bool stats_decode(const struct nlattr *a, struct netif_stats *ret)
 {
     struct rtnl_link_stats64 s = {0};
     if (a == NULL || nla_len(a) < (int)offsetof(struct rtnl_link_stats64, multicast))
         return false;
     memcpy(&s, nla_data(a), (size_t)nla_len(a) < sizeof(s) ? (size_t)nla_len(a) : sizeof(s));
-    *ret = (struct netlink_stats){s.rx_packets, s.rx_bytes, s.rx_errors, s.rx_dropped, s.tx_packets,
+    *ret = (struct netif_stats){s.rx_packets, s.rx_bytes, s.rx_errors, s.rx_dropped, s.tx_packets,
         s.tx_bytes, s.tx_errors, s.tx_dropped};
     return true;
 }
@@ -250,7 +250,7 @@ bool stats_decode(const struct nlattr *a, struct netlink_stats *ret)
 /* Indices of other links; where the other end is in another namespace its name is not known. */
 static void take_indices(struct link_row *row, struct nlattr *const *tb)
 {
-    struct netlink *l = &row->link;
+    struct netif *l = &row->link;
     uint64_t link = 0, master = 0, netns;
     (void)take_uint(tb[IFLA_LINK], 4, &link);
     (void)take_uint(tb[IFLA_MASTER], 4, &master);
@@ -268,7 +268,7 @@ static void take_indices(struct link_row *row, struct nlattr *const *tb)
             l->parent_index = (uint32_t)link;
         if (l->kind == LINK_GENEVE && l->ours)
             l->parent_index = geneve_parent_index(tb[IFLA_GROUP]);
-        if (!elsewhere && (l->kind == LINK_VLAN || netlink_is_tunnel(l)))
+        if (!elsewhere && (l->kind == LINK_VLAN || netif_is_tunnel(l)))
             l->set |= 1ULL << NA_PARENT;
     }
 }
@@ -280,7 +280,7 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
     if (nlmsg_parse(h, sizeof(struct ifinfomsg), tb, IFLA_MAX, NULL) < 0)
         return false;
     const struct ifinfomsg *ifi = nlmsg_data(h);
-    struct netlink *l = &ret->link;
+    struct netif *l = &ret->link;
     uint64_t u;
     if (ifi->ifi_family != AF_UNSPEC || ifi->ifi_index <= 0 ||
         !take_text(tb[IFLA_IFNAME], l->name, sizeof(l->name)) || l->name[0] == '\0')
@@ -289,7 +289,7 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
     l->macs_learned = -1;
     l->loopback = (ifi->ifi_flags & IFF_LOOPBACK) != 0;
     l->carrier = (ifi->ifi_flags & IFF_LOWER_UP) != 0;
-    netlink_set_uint(l, NA_UP, (ifi->ifi_flags & IFF_UP) != 0);
+    netif_set_uint(l, NA_UP, (ifi->ifi_flags & IFF_UP) != 0);
     if (take_uint(tb[IFLA_MIN_MTU], 4, &u))
         l->mtu_min = (uint32_t)u;
     if (take_uint(tb[IFLA_MAX_MTU], 4, &u))
@@ -307,7 +307,7 @@ bool link_decode(struct nlmsghdr *h, struct link_row *ret)
     take_indices(ret, tb);
     /* The announcement of an mtu too small for IPv6 still has its settings, which go right after
      * it, unannounced (seen on 6.18). */
-    if (netlink_uint(l, NA_MTU) >= IPV6_MTU_MIN)
+    if (netif_uint(l, NA_MTU) >= IPV6_MTU_MIN)
         take_af_spec(l, tb[IFLA_AF_SPEC]);
     (void)stats_decode(tb[IFLA_STATS64], &l->stats);
     return true;

@@ -79,7 +79,7 @@ static void namespaces_search(struct kernel_nl *k, struct search *s)
 }
 
 int kernel_nl_dependents(
-    struct kernel *base, const struct netlink *l, struct link_dependents *ret, struct err *e)
+    struct kernel *base, const struct netif *l, struct link_dependents *ret, struct err *e)
 {
     struct kernel_nl *k = (struct kernel_nl *)base;
     struct search s = {.index = l != NULL ? l->index : 0, .found = ret};

@@ -16,10 +16,10 @@ enum { VLAN_DEPTH_MAX = 8 };
 static bool goes_down_with(const struct netstate *had, const char *name, const char *link)
 {
     for (int depth = 0; depth < VLAN_DEPTH_MAX; depth++) {
-        const struct netlink *l = netstate_link(had, name);
+        const struct netif *l = netstate_link(had, name);
         if (strcmp(name, link) == 0 || l == NULL || l->kind != LINK_VLAN)
             break;
-        name = netlink_name(l, NA_PARENT);
+        name = netif_name(l, NA_PARENT);
     }
     return strcmp(name, link) == 0;
 }

@@ -35,14 +35,14 @@ static int put_attribute(struct nl_msg *m, const struct netattr_info *row, const
     }
 }
 
-static bool attribute_fits(const struct netlink *l, size_t i, enum netattr_place place)
+static bool attribute_fits(const struct netif *l, size_t i, enum netattr_place place)
 {
-    return netlink_has(l, (enum netattr)i) && netattrs[i].place == place &&
+    return netif_has(l, (enum netattr)i) && netattrs[i].place == place &&
            (netattrs[i].width != W_IFNAME || place == AT_INFO) && netattrs[i].width != W_FLAG &&
            netattr_on(l->kind, (enum netattr)i) != NULL;
 }
 
-bool has_attributes(const struct netlink *l, enum netattr_place place)
+bool has_attributes(const struct netif *l, enum netattr_place place)
 {
     for (size_t i = 0; i < NA_COUNT; i++)
         if (attribute_fits(l, i, place))
@@ -50,7 +50,7 @@ bool has_attributes(const struct netlink *l, enum netattr_place place)
     return false;
 }
 
-int fill_attributes(struct nl_msg *m, const struct netlink *l, enum netattr_place place)
+int fill_attributes(struct nl_msg *m, const struct netif *l, enum netattr_place place)
 {
     int n = 0;
     for (size_t i = 0; i < NA_COUNT; i++) {
@@ -63,7 +63,7 @@ int fill_attributes(struct nl_msg *m, const struct netlink *l, enum netattr_plac
     return n;
 }
 
-void fill_af6(struct nl_msg *m, const struct netlink *l)
+void fill_af6(struct nl_msg *m, const struct netif *l)
 {
     if (!has_attributes(l, AT_AF6))
         return;
@@ -74,7 +74,7 @@ void fill_af6(struct nl_msg *m, const struct netlink *l)
     nla_nest_end(m, spec);
 }
 
-void fill_info(struct nl_msg *m, const struct netlink *l, bool create)
+void fill_info(struct nl_msg *m, const struct netif *l, bool create)
 {
     const struct linkkind_ops *kind = linkkind_of(l->kind);
     if (kind == NULL || kind->create != NULL || (!create && !has_attributes(l, AT_INFO)))
@@ -92,10 +92,10 @@ void fill_info(struct nl_msg *m, const struct netlink *l, bool create)
     nla_nest_end(m, info);
 }
 
-void fill_up(struct nl_msg *m, const struct netlink *l)
+void fill_up(struct nl_msg *m, const struct netif *l)
 {
     struct ifinfomsg *ifi = nlmsg_data(nlmsg_hdr(m));
-    if (!netlink_has(l, NA_UP))
+    if (!netif_has(l, NA_UP))
         return;
     ifi->ifi_change |= IFF_UP;
     ifi->ifi_flags |= l->attr[NA_UP].u ? IFF_UP : 0;

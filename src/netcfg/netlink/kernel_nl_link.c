@@ -51,10 +51,10 @@ static uint32_t master_index(struct kernel_nl *k, const char *name)
 
 /* Master by index. Returns false, with the result set, when there is no such interface. */
 static bool master_put(
-    struct kernel_nl *k, struct nl_msg *m, const struct netlink *l, struct kop_result *r)
+    struct kernel_nl *k, struct nl_msg *m, const struct netif *l, struct kop_result *r)
 {
     const char *name = l->attr[NA_MASTER].s;
-    if (!netlink_has(l, NA_MASTER))
+    if (!netif_has(l, NA_MASTER))
         return true;
     uint32_t master = master_index(k, name);
     if (name[0] != '\0' && master == 0) {
@@ -65,7 +65,7 @@ static bool master_put(
     return true;
 }
 
-static int port_attributes_add(struct kernel_nl *k, const struct netlink *l, uint32_t index,
+static int port_attributes_add(struct kernel_nl *k, const struct netif *l, uint32_t index,
     size_t op, struct kop_result *results, struct err *e)
 {
     if (!has_attributes(l, AT_PORT))
@@ -82,7 +82,7 @@ static int port_attributes_add(struct kernel_nl *k, const struct netlink *l, uin
 
 /* A link that grows has IPv6, and settings of it, only when its new mtu stands; one that is too
  * small has none (the kernel refuses them with EAFNOSUPPORT). */
-static int grown_af6_add(struct kernel_nl *k, const struct netlink *l, uint32_t index, size_t op,
+static int grown_af6_add(struct kernel_nl *k, const struct netif *l, uint32_t index, size_t op,
     struct kop_result *results, struct err *e)
 {
     struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
@@ -92,7 +92,7 @@ static int grown_af6_add(struct kernel_nl *k, const struct netlink *l, uint32_t 
 
 /* A tunnel takes no mtu in one message with its other settings (vxlan_nl2conf: "Cannot change mtu",
  * seen on 6.18): these come first, by themselves. */
-static int info_apart_add(struct kernel_nl *k, const struct netlink *l, uint32_t index, size_t op,
+static int info_apart_add(struct kernel_nl *k, const struct netif *l, uint32_t index, size_t op,
     struct kop_result *results, struct err *e)
 {
     struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
@@ -110,10 +110,10 @@ enum {
 
 /* Attributes, bridge, settings of the port; up at the very end, so that a port forwards nothing
  * before it is as wanted, and so that the kernel's notification of it says everything. */
-static int attributes_add(struct kernel_nl *k, const struct netlink *l, uint32_t index,
-    unsigned with, size_t op, struct kop_result *results, struct err *e)
+static int attributes_add(struct kernel_nl *k, const struct netif *l, uint32_t index, unsigned with,
+    size_t op, struct kop_result *results, struct err *e)
 {
-    bool up = netlink_uint(l, NA_UP) != 0, sized = netlink_has(l, NA_MTU);
+    bool up = netif_uint(l, NA_UP) != 0, sized = netif_has(l, NA_MTU);
     if ((with & WITH_INFO) && linkkind_is_tunnel(l->kind) && sized && has_attributes(l, AT_INFO)) {
         int apart = info_apart_add(k, l, index, op, results, e);
         if (apart != 0)
@@ -122,7 +122,7 @@ static int attributes_add(struct kernel_nl *k, const struct netlink *l, uint32_t
     }
     struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
     size_t empty = nlmsg_hdr(m)->nlmsg_len;
-    bool af6 = has_attributes(l, AT_AF6) && (!sized || netlink_uint(l, NA_MTU) >= IPV6_MTU_MIN);
+    bool af6 = has_attributes(l, AT_AF6) && (!sized || netif_uint(l, NA_MTU) >= IPV6_MTU_MIN);
     bool grown = af6 && sized && (with & WITH_LINK) && !(with & HAS_IPV6);
     if (with & WITH_ALIAS)
         fill_alias(m, l->alias);
@@ -139,7 +139,7 @@ static int attributes_add(struct kernel_nl *k, const struct netlink *l, uint32_t
         return 0;
     }
     int r = 0;
-    if (nlmsg_hdr(m)->nlmsg_len > empty || (!up && netlink_has(l, NA_UP)))
+    if (nlmsg_hdr(m)->nlmsg_len > empty || (!up && netif_has(l, NA_UP)))
         r = request_add(k, m, op, NULL, results, e);
     else
         nlmsg_free(m);
@@ -174,20 +174,20 @@ static struct nl_msg *altname_message(
     return m;
 }
 
-bool link_same_mark(const struct netlink *a, const struct netlink *b)
+bool link_same_mark(const struct netif *a, const struct netif *b)
 {
     return a->ours == b->ours && ID_EQ(&a->owner, &b->owner) && strcmp(a->role, b->role) == 0;
 }
 
 /* One whose alternative name somebody took away is ours by its alias alone, and goes back to that.
  */
-static bool is_named(const struct netlink *l)
+static bool is_named(const struct netif *l)
 {
     return l->ours && !ID_IS_ZERO(&l->owner);
 }
 
 /* Takes a former mark away, adds the wanted one where there is to be one. */
-static int mark_add(struct kernel_nl *k, const struct netlink *l, uint32_t index, size_t op,
+static int mark_add(struct kernel_nl *k, const struct netif *l, uint32_t index, size_t op,
     struct kop_result *results, struct err *e)
 {
     const struct link_row *row = kernel_cache_link(&k->cache, index);
@@ -227,7 +227,7 @@ struct creation {
     int device; /* by which it is held until it is marked, + 1; 0: none */
 };
 
-static struct nl_msg *create_message(const struct netlink *l)
+static struct nl_msg *create_message(const struct netif *l)
 {
     const struct linkkind_ops *kind = linkkind_of(l->kind);
     struct nl_msg *m = message_link(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, 0);
@@ -241,28 +241,28 @@ static struct nl_msg *create_message(const struct netlink *l)
 
 /* Whether what is there under the name is the link that is to be created, as far as it cannot be
  * changed any more. */
-static bool exists_as_wanted(const struct netlink *have, const struct netlink *l)
+static bool exists_as_wanted(const struct netif *have, const struct netif *l)
 {
     if (have->kind != l->kind || !have->ours || !l->ours || !link_same_mark(have, l))
         return false;
     for (size_t a = 0; a < NA_COUNT; a++)
-        if ((netattrs[a].flags & NETATTR_RECREATE) && netlink_has(l, (enum netattr)a) &&
-            netlink_has(have, (enum netattr)a) &&
+        if ((netattrs[a].flags & NETATTR_RECREATE) && netif_has(l, (enum netattr)a) &&
+            netif_has(have, (enum netattr)a) &&
             !netattr_equal((enum netattr)a, &have->attr[a], &l->attr[a]))
             return false;
     return true;
 }
 
 /* Creating what is there as wanted succeeds, after a crash for instance; it is completed. */
-static int adopt(struct kernel_nl *k, const struct netlink *l, uint32_t index, size_t op,
+static int adopt(struct kernel_nl *k, const struct netif *l, uint32_t index, size_t op,
     struct kop_result *results, struct err *e)
 {
     int r = links_refresh(k, e);
-    struct netlink have;
+    struct netif have;
     if (r != 0)
         return r;
     bool known = kernel_cache_named(&k->cache, index, &have);
-    const struct link_row *peer = known && netlink_has(&have, NA_VETH_PEER)
+    const struct link_row *peer = known && netif_has(&have, NA_VETH_PEER)
                                       ? kernel_cache_link(&k->cache, have.peer_index)
                                       : NULL;
     if (peer != NULL && l->ours && veth_awaits_tag(&have, &peer->link, &l->owner)) {
@@ -273,7 +273,7 @@ static int adopt(struct kernel_nl *k, const struct netlink *l, uint32_t index, s
         kop_result_set(&results[op], EEXIST, "another interface has this name");
         return 0;
     }
-    struct netlink rest = *l;
+    struct netif rest = *l;
     for (size_t a = 0; a < NA_COUNT; a++)
         if (netattrs[a].flags & NETATTR_RECREATE)
             rest.set &= ~(1ULL << a);
@@ -281,7 +281,7 @@ static int adopt(struct kernel_nl *k, const struct netlink *l, uint32_t index, s
 }
 
 /* A TAP lives as long as our descriptor until it is told to stay: that comes after its mark. */
-static int create_by_device(struct kernel_nl *k, const struct netlink *l, size_t op,
+static int create_by_device(struct kernel_nl *k, const struct netif *l, size_t op,
     struct creation *c, struct kop_result *results, struct err *e)
 {
     const struct linkkind_ops *kind = linkkind_of(l->kind);
@@ -322,11 +322,11 @@ static void devices_keep(
     }
 }
 
-static int create_start(struct kernel_nl *k, const struct netlink *l, size_t op, struct creation *c,
+static int create_start(struct kernel_nl *k, const struct netif *l, size_t op, struct creation *c,
     struct kop_result *results, struct err *e)
 {
     const struct linkkind_ops *kind = linkkind_of(l->kind);
-    const char *parent = netlink_name(l, NA_PARENT);
+    const char *parent = netif_name(l, NA_PARENT);
     if (kind == NULL) {
         kop_result_set(&results[op], EOPNOTSUPP, "kar does not create interfaces of this type");
         return 0;
@@ -357,7 +357,7 @@ static int create_start(struct kernel_nl *k, const struct netlink *l, size_t op,
 }
 
 /* Somebody made an interface of that name between our look and our request: its mark goes again. */
-static int unmark(struct kernel_nl *k, const struct netlink *l, struct err *e)
+static int unmark(struct kernel_nl *k, const struct netif *l, struct err *e)
 {
     struct kop_result ignored = {0};
     int r = request_add(
@@ -365,7 +365,7 @@ static int unmark(struct kernel_nl *k, const struct netlink *l, struct err *e)
     return r != 0 ? r : request_flush(k, &ignored, e);
 }
 
-static int create_step(struct kernel_nl *k, const struct netlink *l, size_t op, struct creation *c,
+static int create_step(struct kernel_nl *k, const struct netif *l, size_t op, struct creation *c,
     struct kop_result *results, struct err *e)
 {
     if (!c->made && c->marked)
@@ -416,7 +416,7 @@ int links_create(
 int link_set(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
 {
-    const struct netlink *l = op->link;
+    const struct netif *l = op->link;
     const struct linkkind_ops *kind = linkkind_of(l->kind);
     uint32_t index = link_index(l->name);
     if (index == 0) {
@@ -437,14 +437,14 @@ int link_set(
             return 0;
         }
     }
-    struct netlink with = *l;
+    struct netif with = *l;
     struct netstate had = {0};
     int r = bond_member_moves(k, &with, index, i, &had, results, e);
     if (r == 0)
         r = attributes_add(k, &with, index, WITH_LINK | WITH_INFO, i, results, e);
-    if (r == 0 && netlink_uint(&with, NA_UP) != 0)
+    if (r == 0 && netif_uint(&with, NA_UP) != 0)
         r = fallen_rows_add(k, &had, l->name, i, results, e);
-    if (r == 0 && netlink_uint(&with, NA_UP) != 0)
+    if (r == 0 && netif_uint(&with, NA_UP) != 0)
         r = fallen_rows_finish(k, &had, l->name, i, results, e);
     netstate_done(&had);
     return r;
@@ -469,14 +469,14 @@ int link_rename(
             kop_result_no_device(&results[i], op->link->name);
         return 0;
     }
-    struct netlink flags = {0};
+    struct netif flags = {0};
     int r = rename_once(k, index, op->new_name, &results[i], e);
     if (r != 0 || results[i].errno_ != EBUSY)
         return r;
     memset(&results[i], 0, sizeof(results[i]));
     for (int up = 0; up < 2 && r == 0; up++) {
         struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
-        netlink_set_uint(&flags, NA_UP, (uint64_t)up);
+        netif_set_uint(&flags, NA_UP, (uint64_t)up);
         fill_up(m, &flags);
         r = request_add(k, m, i, NULL, results, e);
         if (r == 0 && up == 0) {

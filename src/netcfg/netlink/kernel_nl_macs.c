@@ -132,7 +132,7 @@ static void remotes_join(const struct kernel_cache *c, struct learned_macs *macs
     for (size_t i = 0; i < macs->n; i++) {
         const struct link_row *port = kernel_cache_link(c, macs->v[i].port_index);
         if (port != NULL && port->link.ours && port->link.kind != LINK_VXLAN &&
-            netlink_has(&port->link, NA_VX_REMOTE))
+            netif_has(&port->link, NA_VX_REMOTE))
             macs->v[i].end = port->link.attr[NA_VX_REMOTE].ip;
     }
 }
@@ -146,7 +146,7 @@ static int mac_cmp(const void *a, const void *b)
 }
 
 int kernel_nl_macs(
-    struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e)
+    struct kernel *k, const struct netif *bridge, struct learned_macs *ret, struct err *e)
 {
     struct reading reading = {.bridge = bridge ? bridge->index : 0, .ret = ret};
     int r = -ERR_BUSY;

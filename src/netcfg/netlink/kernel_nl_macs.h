@@ -6,7 +6,7 @@
 #include "netcfg/kernel/kernel.h"
 
 int kernel_nl_macs(
-    struct kernel *k, const struct netlink *bridge, struct learned_macs *ret, struct err *e);
+    struct kernel *k, const struct netif *bridge, struct learned_macs *ret, struct err *e);
 int kernel_nl_neighbours(struct kernel *k, struct neighbours *ret, struct err *e);
 
 #endif

@@ -25,7 +25,7 @@ static int ethtool(struct kernel_nl *k, const char *link, void *command)
 }
 
 /* A real device has a place on a bus; virtual ones say nothing, "N/A" or their kind's name. */
-static int driver_read(struct kernel_nl *k, const struct netlink *l, struct nic_hardware *ret)
+static int driver_read(struct kernel_nl *k, const struct netif *l, struct nic_hardware *ret)
 {
     struct ethtool_drvinfo info = {.cmd = ETHTOOL_GDRVINFO};
     int failed = ethtool(k, l->name, &info);
@@ -69,7 +69,7 @@ static bool is_wireless(struct kernel_nl *k, const char *link)
 }
 
 int kernel_nl_hardware(
-    struct kernel *base, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+    struct kernel *base, const struct netif *l, struct nic_hardware *ret, struct err *e)
 {
     struct kernel_nl *k = (struct kernel_nl *)base;
     struct nic_hardware hw = {0};

@@ -291,17 +291,17 @@ static int request_optional(struct kernel_nl *k, uint32_t port, struct nl_msg *m
 
 /* The uplink of another switch with the same name starts afresh. */
 static bool is_returning(
-    const struct kernel_nl *k, const struct netlink *l, const struct link_row *row)
+    const struct kernel_nl *k, const struct netif *l, const struct link_row *row)
 {
     if (row == NULL || !row->port.bridge_name[0] ||
-        strcmp(row->port.bridge_name, netlink_name(l, NA_MASTER)) != 0 ||
+        strcmp(row->port.bridge_name, netif_name(l, NA_MASTER)) != 0 ||
         row->port.bridge == k->master.index)
         return false;
-    return row->link.ours || netlink_has(l, NA_PORT_ISOLATED) || ID_IS_ZERO(&l->owner) ||
+    return row->link.ours || netif_has(l, NA_PORT_ISOLATED) || ID_IS_ZERO(&l->owner) ||
            ID_EQ(&l->owner, &row->port.bridge_owner);
 }
 
-int port_rejoin(struct kernel_nl *k, const struct netlink *l, uint32_t index, size_t op,
+int port_rejoin(struct kernel_nl *k, const struct netif *l, uint32_t index, size_t op,
     struct kop_result *results, struct err *e)
 {
     const struct link_row *row = kernel_cache_link(&k->cache, index);

@@ -47,7 +47,7 @@ void readings_add(struct kernel *k, struct mac_counts *counts, struct netstate *
 {
     bool tried = false, counted = false;
     for (size_t i = 0; i < s->links.n; i++) {
-        struct netlink *l = &s->links.v[i];
+        struct netif *l = &s->links.v[i];
         if (l->kind == LINK_BOND && l->lacp.aggregator != 0)
             read_churn(l->name, s);
         if (l->kind != LINK_BRIDGE || !l->ours || l->macs_learned >= 0)

@@ -13,7 +13,7 @@ bool kernel_cache_name(const struct kernel_cache *c, uint32_t index, char ret[IF
     return true;
 }
 
-static void peer_fill(const struct kernel_cache *c, struct netlink *l)
+static void peer_fill(const struct kernel_cache *c, struct netif *l)
 {
     const struct link_row *peer = l->peer_index ? kernel_cache_link(c, l->peer_index) : NULL;
     if (peer == NULL) {
@@ -21,25 +21,25 @@ static void peer_fill(const struct kernel_cache *c, struct netlink *l)
         return;
     }
     memcpy(l->attr[NA_VETH_PEER].s, peer->link.name, IFNAME_BYTES);
-    if (l->ours && netlink_has(&peer->link, NA_MAC)) {
+    if (l->ours && netif_has(&peer->link, NA_MAC)) {
         l->attr[NA_VETH_PEER_MAC] = peer->link.attr[NA_MAC];
         l->set |= 1ULL << NA_VETH_PEER_MAC;
     }
 }
 
-static void names_fill(const struct kernel_cache *c, const struct link_row *row, struct netlink *l)
+static void names_fill(const struct kernel_cache *c, const struct link_row *row, struct netif *l)
 {
     *l = row->link;
     (void)kernel_cache_name(c, row->master_index, l->attr[NA_MASTER].s);
-    if (netlink_has(l, NA_BOND_PRIMARY))
+    if (netif_has(l, NA_BOND_PRIMARY))
         (void)kernel_cache_name(c, row->primary_index, l->attr[NA_BOND_PRIMARY].s);
-    if (netlink_has(l, NA_PARENT))
+    if (netif_has(l, NA_PARENT))
         (void)kernel_cache_name(c, l->parent_index, l->attr[NA_PARENT].s);
-    if (netlink_has(l, NA_VETH_PEER))
+    if (netif_has(l, NA_VETH_PEER))
         peer_fill(c, l);
 }
 
-bool kernel_cache_named(const struct kernel_cache *c, uint32_t index, struct netlink *ret)
+bool kernel_cache_named(const struct kernel_cache *c, uint32_t index, struct netif *ret)
 {
     const struct link_row *row = kernel_cache_link(c, index);
     if (row != NULL)

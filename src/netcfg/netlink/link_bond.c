@@ -18,20 +18,20 @@ static bool is_bond(const struct kernel_cache *c, uint32_t index)
 
 /* --- members --- */
 
-int bond_member_moves(struct kernel_nl *k, struct netlink *l, uint32_t index, size_t op,
+int bond_member_moves(struct kernel_nl *k, struct netif *l, uint32_t index, size_t op,
     struct netstate *ret_had, struct kop_result *results, struct err *e)
 {
-    int r = netlink_has(l, NA_MASTER) ? links_refresh(k, e) : 0;
+    int r = netif_has(l, NA_MASTER) ? links_refresh(k, e) : 0;
     const struct link_row *row = kernel_cache_link(&k->cache, index);
-    if (r != 0 || !netlink_has(l, NA_MASTER) || row == NULL)
+    if (r != 0 || !netif_has(l, NA_MASTER) || row == NULL)
         return r;
-    uint32_t master = link_index(netlink_name(l, NA_MASTER));
+    uint32_t master = link_index(netif_name(l, NA_MASTER));
     bool joins = is_bond(&k->cache, master), leaves = is_bond(&k->cache, row->master_index);
     if (master == row->master_index || (!joins && !leaves))
         return 0;
-    if (!netlink_has(l, NA_UP))
-        netlink_set_uint(l, NA_UP, netlink_uint(&row->link, NA_UP));
-    if (netlink_uint(&row->link, NA_UP) != 0)
+    if (!netif_has(l, NA_UP))
+        netif_set_uint(l, NA_UP, netif_uint(&row->link, NA_UP));
+    if (netif_uint(&row->link, NA_UP) != 0)
         r = state_read(k, false, ret_had, e);
     if (r == 0)
         r = request_room(k, MOVE_REQUESTS + fallen_rows_count(ret_had, l->name), results, e);
@@ -42,16 +42,16 @@ int bond_member_moves(struct kernel_nl *k, struct netlink *l, uint32_t index, si
     }
     if (!joins || r != 0)
         return r;
-    struct netlink down = {0};
+    struct netif down = {0};
     struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
-    netlink_set_uint(&down, NA_UP, 0);
+    netif_set_uint(&down, NA_UP, 0);
     fill_up(m, &down);
     return request_add(k, m, op, NULL, results, e);
 }
 
-static bool stays_up(const struct netlink *l, const char *bond)
+static bool stays_up(const struct netif *l, const char *bond)
 {
-    return strcmp(netlink_name(l, NA_MASTER), bond) == 0 && netlink_uint(l, NA_UP) != 0;
+    return strcmp(netif_name(l, NA_MASTER), bond) == 0 && netif_uint(l, NA_UP) != 0;
 }
 
 size_t bond_members_requests(const struct netstate *had, const char *bond)
@@ -69,7 +69,7 @@ int bond_members_stay_up(struct kernel_nl *k, const struct netstate *had, const 
     static const int gone[REQUEST_TOLERATED] = {ENODEV, ENOENT, ESRCH};
     int r = 0;
     for (size_t i = 0; i < had->links.n && r == 0; i++) {
-        const struct netlink *l = &had->links.v[i];
+        const struct netif *l = &had->links.v[i];
         if (!stays_up(l, bond))
             continue;
         struct nl_msg *m = message_link(RTM_NEWLINK, 0, l->index);

@@ -23,7 +23,7 @@ static bool targets_decode(struct nlattr *nest, union netval *ret)
 
 void bond_decode(struct link_row *row, struct nlattr *const *data, unsigned max)
 {
-    struct netlink *l = &row->link;
+    struct netif *l = &row->link;
     uint64_t primary = 0;
     (void)take_uint(data[IFLA_BOND_PRIMARY], 4, &primary);
     row->primary_index = (uint32_t)primary;
@@ -31,7 +31,7 @@ void bond_decode(struct link_row *row, struct nlattr *const *data, unsigned max)
     if (targets_decode(data[IFLA_BOND_ARP_IP_TARGET], &l->attr[NA_BOND_ARP_TARGETS]))
         l->set |= 1ULL << NA_BOND_ARP_TARGETS;
     for (unsigned number = 0; number <= max; number++) {
-        bool decoded = number == IFLA_BOND_ARP_IP_TARGET && netlink_has(l, NA_BOND_ARP_TARGETS);
+        bool decoded = number == IFLA_BOND_ARP_IP_TARGET && netif_has(l, NA_BOND_ARP_TARGETS);
         if (data[number] != NULL && !decoded)
             bond_options_add(
                 &l->bond_options, number, nla_data(data[number]), (size_t)nla_len(data[number]));
@@ -47,16 +47,16 @@ static void targets_fill(struct nl_msg *m, const union netval *v)
     nest->nla_len = (uint16_t)((char *)nlmsg_tail(nlmsg_hdr(m)) - (char *)nest);
 }
 
-void bond_fill_info(struct nl_msg *m, const struct netlink *l, bool create)
+void bond_fill_info(struct nl_msg *m, const struct netif *l, bool create)
 {
-    struct netlink accepted = *l;
+    struct netif accepted = *l;
     struct bond_option option;
     accepted.set = bond_accepted_attrs(l);
     (void)fill_attributes(m, &accepted, AT_INFO);
-    if (netlink_has(&accepted, NA_BOND_ARP_TARGETS))
+    if (netif_has(&accepted, NA_BOND_ARP_TARGETS))
         targets_fill(m, &l->attr[NA_BOND_ARP_TARGETS]);
-    if (netlink_has(&accepted, NA_BOND_PRIMARY))
-        (void)nla_put_u32(m, IFLA_BOND_PRIMARY, link_index(netlink_name(l, NA_BOND_PRIMARY)));
+    if (netif_has(&accepted, NA_BOND_PRIMARY))
+        (void)nla_put_u32(m, IFLA_BOND_PRIMARY, link_index(netif_name(l, NA_BOND_PRIMARY)));
     for (size_t at = 0; create && bond_options_each(&l->bond_options, &at, &option);)
         if (bond_accepts_option(l, &option))
             (void)nla_put(m, option.number, (int)option.bytes, option.payload);

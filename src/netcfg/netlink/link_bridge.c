@@ -5,7 +5,7 @@
 
 #include <linux/if_bridge.h>
 
-static int bridge_fill_info(struct nl_msg *m, const struct netlink *l)
+static int bridge_fill_info(struct nl_msg *m, const struct netif *l)
 {
     const struct br_boolopt_multi on = {1U << BR_BOOLOPT_NO_LL_LEARN, 1U << BR_BOOLOPT_NO_LL_LEARN};
     (void)l;

@@ -16,17 +16,17 @@ uint32_t geneve_parent_index(const struct nlattr *group)
     return (u & ~(uint64_t)GROUP_INDEX_MASK) == GROUP_UNDERLAY ? (uint32_t)u & GROUP_INDEX_MASK : 0;
 }
 
-static int geneve_verify(const struct netlink *l, struct kop_result *ret)
+static int geneve_verify(const struct netif *l, struct kop_result *ret)
 {
-    if (netlink_has(l, NA_VX_ID) && netlink_has(l, NA_VX_REMOTE))
+    if (netif_has(l, NA_VX_ID) && netif_has(l, NA_VX_REMOTE))
         return 0;
     kop_result_set(ret, EINVAL, "a Geneve tunnel needs a VNI and a remote address");
     return -ERR_KERNEL;
 }
 
-static int geneve_fill_top(struct nl_msg *m, const struct netlink *l)
+static int geneve_fill_top(struct nl_msg *m, const struct netif *l)
 {
-    const char *parent = netlink_name(l, NA_PARENT);
+    const char *parent = netif_name(l, NA_PARENT);
     return parent[0] == '\0' ? 0 : nla_put_u32(m, IFLA_GROUP, GROUP_UNDERLAY | link_index(parent));
 }
 

@@ -12,7 +12,7 @@
 
 /* Opens the TAP of this name, or, with IFF_TUN_EXCL, makes it: -EBUSY then says that the name is
  * taken. Returns a descriptor or -errno. */
-static int tap_open(const struct netlink *l, int how, uint64_t multi_queue, uint64_t vnet_hdr)
+static int tap_open(const struct netif *l, int how, uint64_t multi_queue, uint64_t vnet_hdr)
 {
     struct ifreq r = {0};
     int fd = open("/dev/net/tun", O_RDWR | O_CLOEXEC);
@@ -29,18 +29,18 @@ static int tap_open(const struct netlink *l, int how, uint64_t multi_queue, uint
     return fd;
 }
 
-static int tap_own(int fd, const struct netlink *l)
+static int tap_own(int fd, const struct netif *l)
 {
-    if (netlink_has(l, NA_TUN_OWNER) &&
-        ioctl(fd, TUNSETOWNER, (unsigned long)netlink_uint(l, NA_TUN_OWNER)) != 0)
+    if (netif_has(l, NA_TUN_OWNER) &&
+        ioctl(fd, TUNSETOWNER, (unsigned long)netif_uint(l, NA_TUN_OWNER)) != 0)
         return errno;
     return 0;
 }
 
-static int tap_create(const struct netlink *l)
+static int tap_create(const struct netif *l)
 {
     int fd = tap_open(
-        l, IFF_TUN_EXCL, netlink_uint(l, NA_TUN_MULTI_QUEUE), netlink_uint(l, NA_TUN_VNET_HDR));
+        l, IFF_TUN_EXCL, netif_uint(l, NA_TUN_MULTI_QUEUE), netif_uint(l, NA_TUN_VNET_HDR));
     int failed = fd < 0 ? 0 : tap_own(fd, l);
     if (failed == 0)
         return fd;
@@ -55,10 +55,10 @@ static int tap_keep(int fd)
 
 /* Whoever opens a TAP sets its vnet_hdr anew: the one that it has is kept unless another is
  * wanted. */
-static int tap_set(const struct netlink *l, const struct netlink *have)
+static int tap_set(const struct netif *l, const struct netif *have)
 {
-    uint64_t vnet_hdr = netlink_uint(netlink_has(l, NA_TUN_VNET_HDR) ? l : have, NA_TUN_VNET_HDR);
-    int fd = tap_open(l, 0, netlink_uint(have, NA_TUN_MULTI_QUEUE), vnet_hdr);
+    uint64_t vnet_hdr = netif_uint(netif_has(l, NA_TUN_VNET_HDR) ? l : have, NA_TUN_VNET_HDR);
+    int fd = tap_open(l, 0, netif_uint(have, NA_TUN_MULTI_QUEUE), vnet_hdr);
     if (fd < 0)
         return -fd;
     int failed = tap_own(fd, l);

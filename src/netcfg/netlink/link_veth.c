@@ -5,23 +5,23 @@
 
 #include "netcfg/netlink/kernel_nl.h"
 
-static int veth_verify(const struct netlink *l, struct kop_result *ret)
+static int veth_verify(const struct netif *l, struct kop_result *ret)
 {
-    if (netlink_name(l, NA_VETH_PEER)[0] != '\0')
+    if (netif_name(l, NA_VETH_PEER)[0] != '\0')
         return 0;
     kop_result_set(ret, EINVAL, "a veth needs a name for its peer");
     return -ERR_KERNEL;
 }
 
-static int veth_fill_info(struct nl_msg *m, const struct netlink *l)
+static int veth_fill_info(struct nl_msg *m, const struct netif *l)
 {
     struct ifinfomsg ifi = {0};
     struct nlattr *peer = nla_nest_start(m, VETH_INFO_PEER);
     nlmsg_append(m, &ifi, sizeof(ifi), NLMSG_ALIGNTO);
-    nla_put_string(m, IFLA_IFNAME, netlink_name(l, NA_VETH_PEER));
-    if (netlink_has(l, NA_MTU))
-        nla_put_u32(m, IFLA_MTU, (uint32_t)netlink_uint(l, NA_MTU));
-    if (netlink_has(l, NA_VETH_PEER_MAC))
+    nla_put_string(m, IFLA_IFNAME, netif_name(l, NA_VETH_PEER));
+    if (netif_has(l, NA_MTU))
+        nla_put_u32(m, IFLA_MTU, (uint32_t)netif_uint(l, NA_MTU));
+    if (netif_has(l, NA_VETH_PEER_MAC))
         nla_put(m, IFLA_ADDRESS, sizeof(struct mac), &l->attr[NA_VETH_PEER_MAC].mac);
     return nla_nest_end(m, peer);
 }

@@ -4,17 +4,17 @@
 
 #include "netcfg/netlink/kernel_nl.h"
 
-static int vlan_verify(const struct netlink *l, struct kop_result *ret)
+static int vlan_verify(const struct netif *l, struct kop_result *ret)
 {
-    if (netlink_has(l, NA_VLAN_ID) && netlink_name(l, NA_PARENT)[0] != '\0')
+    if (netif_has(l, NA_VLAN_ID) && netif_name(l, NA_PARENT)[0] != '\0')
         return 0;
     kop_result_set(ret, EINVAL, "a VLAN needs a parent and a tag");
     return -ERR_KERNEL;
 }
 
-static int vlan_fill_top(struct nl_msg *m, const struct netlink *l)
+static int vlan_fill_top(struct nl_msg *m, const struct netif *l)
 {
-    return nla_put_u32(m, IFLA_LINK, link_index(netlink_name(l, NA_PARENT)));
+    return nla_put_u32(m, IFLA_LINK, link_index(netif_name(l, NA_PARENT)));
 }
 
 const struct linkkind_ops link_vlan = {.verify = vlan_verify, .fill_top = vlan_fill_top};

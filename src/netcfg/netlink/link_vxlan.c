@@ -6,17 +6,17 @@
 
 #include "netcfg/netlink/kernel_nl.h"
 
-static int vxlan_verify(const struct netlink *l, struct kop_result *ret)
+static int vxlan_verify(const struct netif *l, struct kop_result *ret)
 {
-    if (netlink_has(l, NA_VX_ID))
+    if (netif_has(l, NA_VX_ID))
         return 0;
     kop_result_set(ret, EINVAL, "a VXLAN needs a VNI");
     return -ERR_KERNEL;
 }
 
-static int vxlan_fill_info(struct nl_msg *m, const struct netlink *l)
+static int vxlan_fill_info(struct nl_msg *m, const struct netif *l)
 {
-    const char *parent = netlink_name(l, NA_PARENT);
+    const char *parent = netif_name(l, NA_PARENT);
     return parent[0] == '\0' ? 0 : nla_put_u32(m, IFLA_VXLAN_LINK, link_index(parent));
 }
 

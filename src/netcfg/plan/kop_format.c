@@ -18,7 +18,7 @@ void kop_text_add(char text[KOP_TEXT], const char *fmt, ...)
     va_end(args);
 }
 
-static void add_attr(char line[KOP_TEXT], const struct netlink *link, enum netattr a)
+static void add_attr(char line[KOP_TEXT], const struct netif *link, enum netattr a)
 {
     char text[NETATTR_TEXT];
     const char *dot = strrchr(netattrs[a].name, '.');
@@ -38,13 +38,13 @@ static const enum netattr principal[] = {
 
 static void format_link(char line[KOP_TEXT], const struct kop *op)
 {
-    const struct netlink *link = op->link;
+    const struct netif *link = op->link;
     switch (op->type) {
     case KOP_LINK_CREATE:
         kop_text_add(line, "create %s %s", linkkinds[link->kind].name, link->name);
         for (size_t i = 0; i < ARRAY_LEN(principal); i++) {
             enum netattr a = principal[i];
-            if (netlink_has(link, a) && (a != NA_MASTER || link->attr[a].s[0]))
+            if (netif_has(link, a) && (a != NA_MASTER || link->attr[a].s[0]))
                 add_attr(line, link, a);
         }
         break;

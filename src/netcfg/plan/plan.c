@@ -58,7 +58,7 @@ struct kop *plan_add(
 }
 
 struct kop *plan_add_link(
-    struct plan *out, enum kop_type type, const struct netlink *l, const char *fmt, ...)
+    struct plan *out, enum kop_type type, const struct netif *l, const char *fmt, ...)
 {
     struct kop op = {.type = type, .object = l->owner};
     va_list args;

@@ -34,7 +34,7 @@ struct kop {
     bool final;       /* it has no inverse */
     char reason[160]; /* "vlan storage: mtu 1500 → 9000" */
     union {
-        struct netlink *link; /* owned by the plan */
+        struct netif *link;   /* owned by the plan */
         struct row_head row;  /* the beginning of any row */
         ROW_TABLE(ROW_MEMBER) /* addr, route, … */
     };
@@ -88,7 +88,7 @@ struct borrowed;
 void plan_make(const struct netstate *desired, const struct netstate *actual,
     const struct borrowed *borrowed, struct plan *ret);
 /* The attributes of a kept link that differ from what is wanted, as bits of enum netattr. */
-uint64_t netlink_diff(const struct netlink *wanted, const struct netlink *actual);
+uint64_t netif_diff(const struct netif *wanted, const struct netif *actual);
 /* The operations that undo `p` when it is applied to `actual`, in reverse order. Each tolerates
  * that its counterpart never ran. */
 void plan_invert(const struct plan *p, const struct netstate *actual, struct plan *ret);

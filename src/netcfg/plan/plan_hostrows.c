@@ -212,13 +212,13 @@ void plan_hostrows_again(struct planner *p)
 /* --- renamed links ---------------------------------------------------------- */
 
 /* The link of `before` as it is after the renames; NULL: it is gone. */
-static const struct netlink *link_now(const struct planner *p, const struct netlink *was)
+static const struct netif *link_now(const struct planner *p, const struct netif *was)
 {
-    const struct netlink *same = netstate_link(p->have, was->name);
+    const struct netif *same = netstate_link(p->have, was->name);
     if (!was->ours || (same != NULL && ID_EQ(&same->owner, &was->owner)))
         return same;
     for (size_t i = 0; i < p->have->links.n; i++) {
-        const struct netlink *l = &p->have->links.v[i];
+        const struct netif *l = &p->have->links.v[i];
         if (l->ours && ID_EQ(&l->owner, &was->owner) && strcmp(l->role, was->role) == 0)
             return l;
     }
@@ -228,12 +228,12 @@ static const struct netlink *link_now(const struct planner *p, const struct netl
 /* A VLAN goes down with its parent. */
 static bool went_down(const struct planner *p, const struct netstate *before, const char *name)
 {
-    const struct netlink *l = netstate_link(before, name);
+    const struct netif *l = netstate_link(before, name);
     for (int depth = 0; l != NULL && depth < VLAN_DEPTH_MAX; depth++) {
-        const struct netlink *now = link_now(p, l);
+        const struct netif *now = link_now(p, l);
         if (now != NULL && strcmp(now->name, l->name) != 0)
             return true;
-        l = l->kind == LINK_VLAN ? netstate_link(before, netlink_name(l, NA_PARENT)) : NULL;
+        l = l->kind == LINK_VLAN ? netstate_link(before, netif_name(l, NA_PARENT)) : NULL;
     }
     return false;
 }
@@ -245,8 +245,8 @@ static bool row_rename(
     char *link;
     bool down = false;
     for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
-        const struct netlink *was = netstate_link(before, link);
-        const struct netlink *now = was != NULL ? link_now(p, was) : NULL;
+        const struct netif *was = netstate_link(before, link);
+        const struct netif *now = was != NULL ? link_now(p, was) : NULL;
         uint32_t h = now != NULL ? plan_link_index(p->have, now->name) : LINK_NONE;
         if (h == LINK_NONE || (have_is_doomed(p, h) && !is_recreated(p, h)))
             return false;

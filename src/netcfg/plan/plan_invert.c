@@ -15,7 +15,7 @@
 
 struct above { /* a link that names another one as its bridge or parent */
     const char *below;
-    const struct netlink *link;
+    const struct netif *link;
 };
 
 struct inverter {
@@ -60,8 +60,8 @@ static const struct above *above_of(struct inverter *v, const char *name, size_t
 {
     static const enum netattr refs[] = {NA_PARENT, NA_MASTER};
     for (size_t i = 0; !v->above.made && i < 2 * v->before->links.n; i++) {
-        const struct netlink *l = &v->before->links.v[i / 2];
-        const char *below = netlink_name(l, refs[i % 2]);
+        const struct netif *l = &v->before->links.v[i / 2];
+        const char *below = netif_name(l, refs[i % 2]);
         if (below[0])
             VEC_PUSH(&v->above, ((struct above){below, l}));
     }
@@ -97,7 +97,7 @@ void undo_add(struct inverter *v, enum undo_stage stage, enum kop_type type, con
 }
 
 static struct kop *back_link(
-    struct inverter *v, enum kop_type type, const struct netlink *l, const struct kop *of)
+    struct inverter *v, enum kop_type type, const struct netif *l, const struct kop *of)
 {
     struct kop *op = plan_add_link(v->out, type, l, "undo of: %.140s", of->reason);
     op->object = of->object;
@@ -115,7 +115,7 @@ static void row_back(struct inverter *v, enum row_kind k, const void *row, const
 }
 
 static void kind_back(
-    struct inverter *v, enum row_kind k, const struct netlink *l, const struct kop *of)
+    struct inverter *v, enum row_kind k, const struct netif *l, const struct kop *of)
 {
     const struct row_type *t = row_type(k);
     const struct row_head *row;
@@ -126,7 +126,7 @@ static void kind_back(
 
 /* What goes with a link, or with its being up. On somebody else's only what is ours: they may have
  * changed their mind since. */
-static void rows_back(struct inverter *v, const struct netlink *l, const struct kop *of)
+static void rows_back(struct inverter *v, const struct netif *l, const struct kop *of)
 {
     for (enum row_kind k = 0; k < ROW_KINDS; k++)
         if (row_type(k)->scope == ROW_ON_LINK)
@@ -155,14 +155,14 @@ static void invert_row(struct inverter *v, const struct kop *op)
 /* A link comes, goes or changes: the bridge that it is in before and after may follow its mtu. */
 static void bridges_note(struct inverter *v, const struct kop *op)
 {
-    const struct netlink *l = netstate_link(v->before, op->link->name);
-    const struct netlink *both[] = {op->link, l};
-    bool moves = op->type != KOP_LINK_SET || netlink_has(op->link, NA_MASTER) ||
-                 netlink_has(op->link, NA_MTU);
+    const struct netif *l = netstate_link(v->before, op->link->name);
+    const struct netif *both[] = {op->link, l};
+    bool moves = op->type != KOP_LINK_SET || netif_has(op->link, NA_MASTER) ||
+                 netif_has(op->link, NA_MTU);
     for (size_t i = 0; moves && i < ARRAY_LEN(both); i++) {
         if (both[i] != NULL && both[i]->kind == LINK_BRIDGE)
             VEC_PUSH(&v->bridges, both[i]->name);
-        else if (both[i] != NULL && netlink_name(both[i], NA_MASTER)[0])
+        else if (both[i] != NULL && netif_name(both[i], NA_MASTER)[0])
             VEC_PUSH(&v->bridges, both[i]->attr[NA_MASTER].s);
     }
 }
@@ -172,9 +172,9 @@ static void bridges_back(struct inverter *v)
     if (v->bridges.n > 1)
         qsort(v->bridges.v, v->bridges.n, sizeof(*v->bridges.v), name_cmp);
     for (size_t i = 0; i < v->bridges.n; i++) {
-        const struct netlink *b = netstate_link(v->before, v->bridges.v[i]);
+        const struct netif *b = netstate_link(v->before, v->bridges.v[i]);
         bool again = i > 0 && strcmp(v->bridges.v[i - 1], v->bridges.v[i]) == 0;
-        if (b == NULL || again || !b->ours || !netlink_has(b, NA_MTU))
+        if (b == NULL || again || !b->ours || !netif_has(b, NA_MTU))
             continue;
         char title[NETMARK_TITLE];
         plan_add_link(v->out, KOP_LINK_SET, b, "%s: previous MTU restored", netmark_title(b, title))
@@ -185,17 +185,17 @@ static void bridges_back(struct inverter *v)
 /* --- links ----------------------------------------------------------------- */
 
 /* A deleted bridge, bond or VRF gets its ports back, those included that nobody declared. */
-static void ports_back(struct inverter *v, const struct netlink *bridge, const struct kop *of)
+static void ports_back(struct inverter *v, const struct netif *bridge, const struct kop *of)
 {
     size_t n;
     const struct above *above = above_of(v, bridge->name, &n);
     for (size_t i = 0; i < n; i++) {
-        const struct netlink *port = above[i].link;
-        if (strcmp(netlink_name(port, NA_MASTER), bridge->name) != 0 || is_deleted(v, port->name))
+        const struct netif *port = above[i].link;
+        if (strcmp(netif_name(port, NA_MASTER), bridge->name) != 0 || is_deleted(v, port->name))
             continue;
         uint64_t bits = 1ULL << NA_MASTER;
         for (enum netattr a = 0; bridge->kind == LINK_BRIDGE && a < NA_COUNT; a++)
-            if (netattrs[a].place == AT_PORT && netlink_has(port, a))
+            if (netattrs[a].place == AT_PORT && netif_has(port, a))
                 bits |= 1ULL << a;
         back_link(v, KOP_LINK_SET, port, of)->link->set = bits;
         if (bridge->kind == LINK_VRF)
@@ -207,7 +207,7 @@ static void ports_back(struct inverter *v, const struct netlink *bridge, const s
 
 static void invert_delete(struct inverter *v, const struct kop *op)
 {
-    const struct netlink *l = netstate_link(v->before, op->link->name);
+    const struct netif *l = netstate_link(v->before, op->link->name);
     if (l == NULL || op->final)
         return;
     back_link(v, KOP_LINK_CREATE, l, op);
@@ -217,40 +217,40 @@ static void invert_delete(struct inverter *v, const struct kop *op)
 }
 
 /* The kernel lowered the VLANs above when the parent's mtu went down. */
-static void children_mtu_back(struct inverter *v, const struct netlink *l, const struct kop *op)
+static void children_mtu_back(struct inverter *v, const struct netif *l, const struct kop *op)
 {
     size_t n = 0;
     uint64_t mtu = op->link->attr[NA_MTU].u;
-    const struct above *above = mtu < netlink_uint(l, NA_MTU) ? above_of(v, l->name, &n) : NULL;
+    const struct above *above = mtu < netif_uint(l, NA_MTU) ? above_of(v, l->name, &n) : NULL;
     for (size_t i = 0; i < n; i++) {
-        const struct netlink *child = above[i].link;
-        if (child->kind == LINK_VLAN && netlink_uint(child, NA_MTU) > mtu &&
-            strcmp(netlink_name(child, NA_PARENT), l->name) == 0 && !is_deleted(v, child->name))
+        const struct netif *child = above[i].link;
+        if (child->kind == LINK_VLAN && netif_uint(child, NA_MTU) > mtu &&
+            strcmp(netif_name(child, NA_PARENT), l->name) == 0 && !is_deleted(v, child->name))
             back_link(v, KOP_LINK_SET, child, op)->link->set = 1ULL << NA_MTU;
     }
 }
 
 static void invert_set(struct inverter *v, const struct kop *op)
 {
-    const struct netlink *l = netstate_link(v->before, op->link->name);
+    const struct netif *l = netstate_link(v->before, op->link->name);
     if (l == NULL || is_deleted(v, l->name))
         return;
     uint64_t bits = op->link->set & l->set;
     bool joins = (bits >> NA_MASTER) & 1;
     for (enum netattr a = 0; joins && a < NA_COUNT; a++) {
-        if (netattrs[a].place == AT_PORT && netlink_name(l, NA_MASTER)[0] && netlink_has(l, a))
+        if (netattrs[a].place == AT_PORT && netif_name(l, NA_MASTER)[0] && netif_has(l, a))
             bits |= 1ULL << a; /* of its port in the former bridge */
         else if (netattrs[a].place == AT_PORT)
             bits &= ~(1ULL << a);
     }
     if (bits != 0)
         back_link(v, KOP_LINK_SET, l, op)->link->set = bits;
-    bool falls = netlink_has(op->link, NA_UP) && op->link->attr[NA_UP].u == 0;
+    bool falls = netif_has(op->link, NA_UP) && op->link->attr[NA_UP].u == 0;
     if (falls || (joins && l->kind == LINK_BRIDGE)) /* its master is a VRF, which flushes it */
         rows_back(v, l, op);
     else if (joins)
         kind_back(v, ROW_VLAN, l, op);
-    if (netlink_has(op->link, NA_MTU))
+    if (netif_has(op->link, NA_MTU))
         children_mtu_back(v, l, op);
 }
 
@@ -263,7 +263,7 @@ static void invert_rename(struct inverter *v, const struct kop *op)
 
 static void invert_one(struct inverter *v, const struct kop *op)
 {
-    const struct netlink *l;
+    const struct netif *l;
     if (op->type <= KOP_LINK_SET)
         bridges_note(v, op);
     switch (op->type) {

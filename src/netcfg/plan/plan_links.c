@@ -20,15 +20,15 @@ static const char *short_name(enum netattr a)
     return dot != NULL ? dot + 1 : netattrs[a].name;
 }
 
-void plan_changes_text(const struct netlink *wanted, const struct netlink *actual, uint64_t bits,
-    char *ret_text, size_t n)
+void plan_changes_text(
+    const struct netif *wanted, const struct netif *actual, uint64_t bits, char *ret_text, size_t n)
 {
     size_t at = 0;
     ret_text[0] = '\0';
     for (; bits != 0 && at < n; bits &= bits - 1) {
         enum netattr a = (enum netattr)__builtin_ctzll(bits);
         char from[NETATTR_TEXT] = "?", to[NETATTR_TEXT];
-        if (netlink_has(actual, a))
+        if (netif_has(actual, a))
             netattr_format(a, &actual->attr[a], from);
         int wrote = snprintf(ret_text + at, n - at, "%s%s %s → %s", at > 0 ? ", " : "",
             short_name(a), from[0] ? from : "none", netattr_format(a, &wanted->attr[a], to));
@@ -40,7 +40,7 @@ void plan_changes_text(const struct netlink *wanted, const struct netlink *actua
 
 static void delete_one(struct planner *p, uint32_t h, uint64_t recreate_bits)
 {
-    const struct netlink *l = &p->have->links.v[h];
+    const struct netif *l = &p->have->links.v[h];
     char title[NETMARK_TITLE], changes[128];
     uint32_t w = p->want_of[h];
     netmark_title(l, title);
@@ -100,12 +100,12 @@ void plan_links_release(struct planner *p)
     static const object_id nobody;
     char title[NETMARK_TITLE];
     for (uint32_t h = 0; h < p->have->links.n; h++) {
-        const struct netlink *l = &p->have->links.v[h];
+        const struct netif *l = &p->have->links.v[h];
         if (p->have_fate[h] != HAVE_RELEASE)
             continue;
         netmark_title(l, title);
         struct kop *op = plan_add_link(p->out, KOP_LINK_MARK, l, "%s: released unchanged", title);
-        netlink_mark(op->link, &nobody, "", "");
+        netif_mark(op->link, &nobody, "", "");
         op->link->ours = false;
     }
 }
@@ -113,11 +113,11 @@ void plan_links_release(struct planner *p)
 static bool loan_is_over(const struct planner *p, const struct loan *l, uint32_t h)
 {
     uint32_t w = p->want_of[h];
-    if (w != LINK_NONE && netlink_has(&p->want->links.v[w], l->attr))
+    if (w != LINK_NONE && netif_has(&p->want->links.v[w], l->attr))
         return false;
-    const struct netlink *actual = &p->have->links.v[h];
+    const struct netif *actual = &p->have->links.v[h];
     union netval back = loan_returns(l, p->want);
-    if (!netlink_has(actual, l->attr) || netattr_equal(l->attr, &actual->attr[l->attr], &back))
+    if (!netif_has(actual, l->attr) || netattr_equal(l->attr, &actual->attr[l->attr], &back))
         return false;
     if (l->attr != NA_MASTER)
         return true;
@@ -132,7 +132,7 @@ void plan_loans_return(struct planner *p)
         const struct loan *first = &p->loans->v[i];
         uint32_t h = plan_link_index(p->have, first->link);
         bool there = h != LINK_NONE && !p->have->links.v[h].ours && !have_is_doomed(p, h);
-        struct netlink back = {0};
+        struct netif back = {0};
         memcpy(back.name, first->link, sizeof(back.name));
         for (; i < p->loans->n && strcmp(p->loans->v[i].link, back.name) == 0; i++) {
             const struct loan *l = &p->loans->v[i];
@@ -153,7 +153,7 @@ void plan_loans_return(struct planner *p)
 
 /* --- what comes and changes ------------------------------------------------ */
 
-static bool mark_differs(const struct netlink *wanted, const struct netlink *actual)
+static bool mark_differs(const struct netif *wanted, const struct netif *actual)
 {
     return !wanted->borrowed &&
            (!ID_EQ(&wanted->owner, &actual->owner) || strcmp(wanted->role, actual->role) != 0 ||
@@ -162,7 +162,7 @@ static bool mark_differs(const struct netlink *wanted, const struct netlink *act
 
 /* A bridge's mtu waits until its ports are there: given at creation the kernel forgets it with the
  * first port (seen on 6.18); set afterwards it stays. */
-static uint64_t bits_now(const struct netlink *l)
+static uint64_t bits_now(const struct netif *l)
 {
     return l->kind == LINK_BRIDGE && !l->borrowed ? ~(1ULL << NA_MTU) : ~0ULL;
 }
@@ -170,7 +170,7 @@ static uint64_t bits_now(const struct netlink *l)
 /* The differences of a bridge that wait so: its mtu, and what only a larger one makes possible. */
 static uint64_t bits_late(const struct planner *p, uint32_t w)
 {
-    const struct netlink *l = &p->want->links.v[w];
+    const struct netif *l = &p->want->links.v[w];
     uint64_t late = p->diff[w] & ~bits_now(l), unknown;
     if (late == 0)
         return 0;
@@ -180,14 +180,14 @@ static uint64_t bits_late(const struct planner *p, uint32_t w)
 
 /* A tunnel carries nothing before its forwarding entries are there: its device is up last. Whatever
  * a crash leaves of one is down. A router's transit device must be up before its routes. */
-static bool is_up_last(const struct netlink *l)
+static bool is_up_last(const struct netif *l)
 {
-    return netlink_is_tunnel(l) && !netlink_is_transit(l) && netlink_uint(l, NA_UP) != 0;
+    return netif_is_tunnel(l) && !netif_is_transit(l) && netif_uint(l, NA_UP) != 0;
 }
 
 static void create_one(struct planner *p, uint32_t w)
 {
-    const struct netlink *l = &p->want->links.v[w];
+    const struct netif *l = &p->want->links.v[w];
     char title[NETMARK_TITLE];
     netmark_title(l, title);
     bool anew = p->want_fate[w] == WANT_RECREATE;
@@ -203,7 +203,7 @@ void plan_links_up(struct planner *p)
     char title[NETMARK_TITLE];
     for (uint32_t w = 0; w < p->want->links.n; w++) {
         yield();
-        const struct netlink *l = &p->want->links.v[w];
+        const struct netif *l = &p->want->links.v[w];
         bool made = p->want_fate[w] == WANT_CREATE || p->want_fate[w] == WANT_RECREATE;
         if (made && is_up_last(l))
             plan_add_link(p->out, KOP_LINK_SET, l, "%s: up after its configuration is complete",
@@ -214,8 +214,8 @@ void plan_links_up(struct planner *p)
 
 static void set_some(struct planner *p, uint32_t w, uint64_t bits, const object_id *object)
 {
-    const struct netlink *l = &p->want->links.v[w];
-    const struct netlink *actual = &p->have->links.v[p->have_of[w]];
+    const struct netif *l = &p->want->links.v[w];
+    const struct netif *actual = &p->have->links.v[p->have_of[w]];
     char title[NETMARK_TITLE], changes[128];
     if (bits == 0)
         return;
@@ -227,9 +227,9 @@ static void set_some(struct planner *p, uint32_t w, uint64_t bits, const object_
 }
 
 /* On a NIC that other objects use, too, being a switch's uplink is the switch's affair. */
-static const object_id *master_object(const struct planner *p, const struct netlink *l)
+static const object_id *master_object(const struct planner *p, const struct netif *l)
 {
-    uint32_t b = plan_link_index(p->want, netlink_name(l, NA_MASTER));
+    uint32_t b = plan_link_index(p->want, netif_name(l, NA_MASTER));
     const char *kind = strrchr(l->alias, ':');
     bool port = kind != NULL && strncmp(kind, ":port/", 6) == 0;
     return l->borrowed && !port && b != LINK_NONE ? &p->want->links.v[b].owner : &l->owner;
@@ -237,8 +237,8 @@ static const object_id *master_object(const struct planner *p, const struct netl
 
 static void change_one(struct planner *p, uint32_t w)
 {
-    const struct netlink *l = &p->want->links.v[w];
-    const struct netlink *actual = &p->have->links.v[p->have_of[w]];
+    const struct netif *l = &p->want->links.v[w];
+    const struct netif *actual = &p->have->links.v[p->have_of[w]];
     uint64_t bits = p->diff[w] & ~bits_late(p, w), master = 1ULL << NA_MASTER;
     char title[NETMARK_TITLE], old[NETMARK_TITLE];
     if (mark_differs(l, actual)) {
@@ -265,7 +265,7 @@ static void add_storey(struct planner *p, const struct plan_order *changed, unsi
     for (size_t i = 0; i < changed->n; i++) {
         yield();
         uint32_t w = changed->v[i];
-        const struct netlink *l = &p->want->links.v[w];
+        const struct netif *l = &p->want->links.v[w];
         bool is_master = (l->kind == LINK_BRIDGE || l->kind == LINK_VRF) && !l->borrowed;
         if ((is_master ? 0 : p->storey[w]) != storey)
             continue;
@@ -313,14 +313,14 @@ static void ports_note(struct ports *b, uint64_t mtu, bool change)
 static void ports_of_wanted(const struct planner *p, struct ports *bridges)
 {
     for (uint32_t w = 0; w < p->want->links.n; w++) {
-        const struct netlink *l = &p->want->links.v[w];
-        uint32_t b = plan_link_index(p->want, netlink_name(l, NA_MASTER));
+        const struct netif *l = &p->want->links.v[w];
+        uint32_t b = plan_link_index(p->want, netif_name(l, NA_MASTER));
         if (b == LINK_NONE || !want_will_be(p, w))
             continue;
         bool keeps = p->want_fate[w] == WANT_KEEP;
-        uint64_t mtu = netlink_uint(l, NA_MTU);
+        uint64_t mtu = netif_uint(l, NA_MTU);
         if (mtu == 0)
-            mtu = keeps ? netlink_uint(&p->have->links.v[p->have_of[w]], NA_MTU) : BRIDGE_MTU_ALONE;
+            mtu = keeps ? netif_uint(&p->have->links.v[p->have_of[w]], NA_MTU) : BRIDGE_MTU_ALONE;
         uint64_t moves = 1ULL << NA_MASTER | 1ULL << NA_MTU;
         ports_note(&bridges[b], mtu, !keeps || (p->diff[w] & moves) != 0);
     }
@@ -330,15 +330,15 @@ static void ports_of_wanted(const struct planner *p, struct ports *bridges)
 static void ports_of_actual(const struct planner *p, struct ports *bridges)
 {
     for (uint32_t h = 0; h < p->have->links.n; h++) {
-        const struct netlink *l = &p->have->links.v[h];
-        uint32_t b = plan_link_index(p->want, netlink_name(l, NA_MASTER));
+        const struct netif *l = &p->have->links.v[h];
+        uint32_t b = plan_link_index(p->want, netif_name(l, NA_MASTER));
         uint32_t w = p->want_of[h];
-        bool decided = w != LINK_NONE && netlink_has(&p->want->links.v[w], NA_MASTER);
+        bool decided = w != LINK_NONE && netif_has(&p->want->links.v[w], NA_MASTER);
         if (b == LINK_NONE ||
             (decided && strcmp(p->want->links.v[w].attr[NA_MASTER].s, l->attr[NA_MASTER].s) == 0))
             continue;
         bool goes = decided || have_is_doomed(p, h) || (p->lost[h] & LOST_MASTER) != 0;
-        ports_note(&bridges[b], goes ? 0 : netlink_uint(l, NA_MTU), goes);
+        ports_note(&bridges[b], goes ? 0 : netif_uint(l, NA_MTU), goes);
     }
 }
 
@@ -350,9 +350,9 @@ void plan_bridges_mtu(struct planner *p, unsigned storey)
     ports_of_wanted(p, bridges);
     ports_of_actual(p, bridges);
     for (uint32_t w = 0; w < p->want->links.n; w++) {
-        const struct netlink *l = &p->want->links.v[w];
+        const struct netif *l = &p->want->links.v[w];
         if (l->kind != LINK_BRIDGE || l->borrowed || p->storey[w] != storey ||
-            !netlink_has(l, NA_MTU) || !want_will_be(p, w))
+            !netif_has(l, NA_MTU) || !want_will_be(p, w))
             continue;
         uint64_t follows = bridges[w].mtu_min ? bridges[w].mtu_min : BRIDGE_MTU_ALONE;
         bool kept = p->want_fate[w] == WANT_KEEP, moved = l->attr[NA_MTU].u != follows;

@@ -24,30 +24,28 @@ uint64_t netattr_recreate_bits(void)
 }
 
 /* Whether an attribute that the kernel does not report counts as different. */
-static bool unknown_differs(
-    const struct netlink *wanted, const struct netlink *actual, enum netattr a)
+static bool unknown_differs(const struct netif *wanted, const struct netif *actual, enum netattr a)
 {
     if (netattrs[a].flags & NETATTR_OPTIONAL)
         return false; /* this kernel lacks it: render said so where it matters */
     if (a == NA_VETH_PEER || a == NA_VETH_PEER_MAC)
         return false; /* the far end moved into a guest's namespace, as it should */
     if (netattrs[a].place == AT_PORT)
-        return netlink_name(wanted, NA_MASTER)[0] != '\0';
+        return netif_name(wanted, NA_MASTER)[0] != '\0';
     if (netattrs[a].place == AT_AF6) /* no IPv6, so nothing to set */
-        return netlink_uint(netlink_has(wanted, NA_MTU) ? wanted : actual, NA_MTU) >= IPV6_MTU_MIN;
+        return netif_uint(netif_has(wanted, NA_MTU) ? wanted : actual, NA_MTU) >= IPV6_MTU_MIN;
     return true;
 }
 
-uint64_t netlink_diff(const struct netlink *wanted, const struct netlink *actual)
+uint64_t netif_diff(const struct netif *wanted, const struct netif *actual)
 {
     /* A tunnel cannot be told to have none of these: it has them unless they are left out. */
     const uint64_t optional = 1ULL << NA_VX_REMOTE | 1ULL << NA_VX_SOURCE_PORTS;
-    uint64_t bits = netlink_has(wanted, NA_VX_ID) ? actual->set & ~wanted->set & optional : 0;
+    uint64_t bits = netif_has(wanted, NA_VX_ID) ? actual->set & ~wanted->set & optional : 0;
     for (uint64_t left = wanted->set; left != 0; left &= left - 1) {
         enum netattr a = (enum netattr)__builtin_ctzll(left);
-        bool differs = netlink_has(actual, a)
-                           ? !netattr_equal(a, &wanted->attr[a], &actual->attr[a])
-                           : unknown_differs(wanted, actual, a);
+        bool differs = netif_has(actual, a) ? !netattr_equal(a, &wanted->attr[a], &actual->attr[a])
+                                            : unknown_differs(wanted, actual, a);
         if (differs)
             bits |= 1ULL << a;
     }
@@ -75,7 +73,7 @@ static void block(struct planner *p, uint32_t want, const char *text, const char
 
 static void pair(struct planner *p, uint32_t w, uint32_t h, uint64_t recreate_bits)
 {
-    const struct netlink *wanted = &p->want->links.v[w], *actual = &p->have->links.v[h];
+    const struct netif *wanted = &p->want->links.v[w], *actual = &p->have->links.v[h];
     p->have_of[w] = h;
     p->want_of[h] = w;
     if (wanted->borrowed && actual->ours) {
@@ -84,17 +82,17 @@ static void pair(struct planner *p, uint32_t w, uint32_t h, uint64_t recreate_bi
         p->doomed = true;
         return;
     }
-    p->diff[w] = netlink_diff(wanted, actual);
+    p->diff[w] = netif_diff(wanted, actual);
     bool differs = wanted->kind != actual->kind || (p->diff[w] & recreate_bits) != 0;
     bool foreign = !actual->ours && !veth_awaits_tag_in(p->have, actual->name, &wanted->owner);
-    if (!wanted->borrowed && foreign && (!netlink_is_adopted(wanted) || differs)) {
+    if (!wanted->borrowed && foreign && (!netif_is_adopted(wanted) || differs)) {
         p->have_of[w] = LINK_NONE;
         p->want_of[h] = LINK_NONE;
         block(p, w, "is the name of an interface that kar does not manage", wanted->name);
         return;
     }
     bool evicts = wanted->evicts && !ID_EQ(&wanted->owner, &actual->owner) &&
-                  !netlink_is_adopted(wanted) && !netlink_is_adopted(actual);
+                  !netif_is_adopted(wanted) && !netif_is_adopted(actual);
     bool recreate = !wanted->borrowed && (differs || evicts || wanted->rebuilds);
     p->want_fate[w] = recreate ? WANT_RECREATE : WANT_KEEP;
     p->have_fate[h] = recreate ? HAVE_RECREATE : HAVE_KEEP;
@@ -107,9 +105,7 @@ static void pair_all(struct planner *p)
     uint32_t w = 0, h = 0;
     uint32_t wn = (uint32_t)p->want->links.n, hn = (uint32_t)p->have->links.n;
     while (w < wn || h < hn) {
-        int c = w == wn   ? 1
-                : h == hn ? -1
-                          : netlink_cmp(&p->want->links.v[w], &p->have->links.v[h]);
+        int c = w == wn ? 1 : h == hn ? -1 : netif_cmp(&p->want->links.v[w], &p->have->links.v[h]);
         if (c == 0) {
             pair(p, w++, h++, recreate_bits);
         } else if (c < 0) {
@@ -118,7 +114,7 @@ static void pair_all(struct planner *p)
             w++;
         } else {
             bool ours = p->have->links.v[h].ours;
-            bool adopted = netlink_is_adopted(&p->have->links.v[h]);
+            bool adopted = netif_is_adopted(&p->have->links.v[h]);
             p->want_of[h] = LINK_NONE;
             p->have_fate[h] = adopted ? HAVE_RELEASE : ours ? HAVE_DELETE : HAVE_FOREIGN;
             p->doomed |= ours && !adopted;
@@ -131,9 +127,9 @@ static void pair_all(struct planner *p)
 static void blocked_stay(struct planner *p)
 {
     for (uint32_t w = 0; p->out->blocked.n > 0 && w < p->want->links.n; w++) {
-        const struct netlink *wanted = &p->want->links.v[w];
+        const struct netif *wanted = &p->want->links.v[w];
         for (uint32_t h = 0; p->want_fate[w] == WANT_BLOCKED && h < p->have->links.n; h++) {
-            const struct netlink *l = &p->have->links.v[h];
+            const struct netif *l = &p->have->links.v[h];
             bool goes = p->have_fate[h] == HAVE_DELETE || p->have_fate[h] == HAVE_RELEASE;
             if (goes && ID_EQ(&l->owner, &wanted->owner) && strcmp(l->role, wanted->role) == 0)
                 p->have_fate[h] = HAVE_FOREIGN;
@@ -144,11 +140,11 @@ static void blocked_stay(struct planner *p)
 /* --- what goes with others ------------------------------------------------- */
 
 /* The link below, or the other end, that takes this one with it when it goes. */
-static uint32_t taken_by(const struct planner *p, const struct netlink *l)
+static uint32_t taken_by(const struct planner *p, const struct netif *l)
 {
     static const enum netattr by[] = {NA_PARENT, NA_VETH_PEER};
     for (size_t i = 0; i < ARRAY_LEN(by); i++) {
-        uint32_t h = plan_link_index(p->have, netlink_name(l, by[i]));
+        uint32_t h = plan_link_index(p->have, netif_name(l, by[i]));
         if (h != LINK_NONE && have_is_doomed(p, h))
             return h;
     }
@@ -177,7 +173,7 @@ static void doom_spread(struct planner *p)
         }
     }
     for (uint32_t h = 0; p->doomed && h < p->have->links.n; h++) {
-        uint32_t b = plan_link_index(p->have, netlink_name(&p->have->links.v[h], NA_MASTER));
+        uint32_t b = plan_link_index(p->have, netif_name(&p->have->links.v[h], NA_MASTER));
         if (b != LINK_NONE && have_is_doomed(p, b)) {
             p->lost[h] |= LOST_MASTER | LOST_VLANS;
             p->disturbed = true;
@@ -198,9 +194,9 @@ static bool is_foreign_bridge(const struct planner *p, const char *name)
 }
 
 /* Whether a wanted link will have below it what it names. */
-static const char *missing_below(const struct planner *p, const struct netlink *l)
+static const char *missing_below(const struct planner *p, const struct netif *l)
 {
-    const char *parent = netlink_name(l, NA_PARENT), *master = netlink_name(l, NA_MASTER);
+    const char *parent = netif_name(l, NA_PARENT), *master = netif_name(l, NA_MASTER);
     if (parent[0] && !l->borrowed) {
         uint32_t w = plan_link_index(p->want, parent), h = plan_link_index(p->have, parent);
         bool will_be = w != LINK_NONE ? want_will_be(p, w)
@@ -256,9 +252,9 @@ static void block_spread(struct planner *p)
 bool plan_is_exposed(const struct planner *p, uint32_t have)
 {
     uint32_t w = p->want_of[have];
-    const struct netlink *l = &p->have->links.v[have];
+    const struct netif *l = &p->have->links.v[have];
     return w != LINK_NONE && p->want->links.v[w].encrypted && l->ours &&
-           strcmp(netlink_name(l, NA_PARENT), WIREGUARD_LINK) != 0;
+           strcmp(netif_name(l, NA_PARENT), WIREGUARD_LINK) != 0;
 }
 
 /* They go even if no encrypted tunnel can take their place. */
@@ -278,10 +274,9 @@ static void doom_exposed(struct planner *p)
 
 static bool changes_vrf(const struct planner *p, uint32_t w)
 {
-    const struct netlink *is = &p->have->links.v[p->have_of[w]];
-    const struct netlink *from = netstate_link(p->have, netlink_name(is, NA_MASTER));
-    const struct netlink *to = netstate_link(
-        p->want, netlink_name(&p->want->links.v[w], NA_MASTER));
+    const struct netif *is = &p->have->links.v[p->have_of[w]];
+    const struct netif *from = netstate_link(p->have, netif_name(is, NA_MASTER));
+    const struct netif *to = netstate_link(p->want, netif_name(&p->want->links.v[w], NA_MASTER));
     return (from != NULL && from->kind == LINK_VRF) || (to != NULL && to->kind == LINK_VRF);
 }
 
@@ -289,11 +284,11 @@ static void diff_complete(struct planner *p)
 {
     uint64_t ports = port_bits();
     for (uint32_t w = 0; w < p->want->links.n; w++) {
-        const struct netlink *l = &p->want->links.v[w];
+        const struct netif *l = &p->want->links.v[w];
         if (p->want_fate[w] != WANT_KEEP)
             continue;
         uint8_t *lost = &p->lost[p->have_of[w]];
-        if ((*lost & LOST_MASTER) && netlink_name(l, NA_MASTER)[0] && missing_below(p, l) == NULL)
+        if ((*lost & LOST_MASTER) && netif_name(l, NA_MASTER)[0] && missing_below(p, l) == NULL)
             p->diff[w] |= 1ULL << NA_MASTER;
         else if (*lost & LOST_MASTER)
             p->diff[w] &= ~(1ULL << NA_MASTER); /* the kernel lets it go */

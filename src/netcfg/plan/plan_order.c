@@ -9,7 +9,7 @@ enum { DEPTH_UNKNOWN = 0, DEPTH_OPEN = 255, DEPTH_MAX = 32 };
 
 uint32_t plan_link_index(const struct netstate *s, const char *name)
 {
-    const struct netlink *l = name[0] ? netstate_link(s, name) : NULL;
+    const struct netif *l = name[0] ? netstate_link(s, name) : NULL;
     return l == NULL ? LINK_NONE : (uint32_t)(l - s->links.v);
 }
 
@@ -25,7 +25,7 @@ static uint8_t depth_of(const struct netstate *s, uint32_t i, uint8_t *depth)
     depth[i] = DEPTH_OPEN;
     uint8_t deepest = 0;
     for (size_t j = 0; j < ARRAY_LEN(below); j++) {
-        uint32_t k = plan_link_index(s, netlink_name(&s->links.v[i], below[j]));
+        uint32_t k = plan_link_index(s, netif_name(&s->links.v[i], below[j]));
         uint8_t d = k == LINK_NONE ? 0 : depth_of(s, k, depth);
         deepest = d > deepest ? d : deepest;
     }
@@ -66,13 +66,13 @@ unsigned plan_storeys(const struct netstate *s, uint8_t *ret_storey)
     for (bool again = true; again;) {
         again = false;
         for (uint32_t i = 0; i < s->links.n; i++) {
-            uint32_t below = plan_link_index(s, netlink_name(&s->links.v[i], NA_PARENT));
+            uint32_t below = plan_link_index(s, netif_name(&s->links.v[i], NA_PARENT));
             if (below != LINK_NONE)
                 again |= raise(&ret_storey[i],
                     ret_storey[below] + (s->links.v[below].kind == LINK_BRIDGE ? 1u : 0));
             uint32_t bridge = ret_storey[i] == 0
                                   ? LINK_NONE
-                                  : plan_link_index(s, netlink_name(&s->links.v[i], NA_MASTER));
+                                  : plan_link_index(s, netif_name(&s->links.v[i], NA_MASTER));
             if (bridge != LINK_NONE)
                 again |= raise(&ret_storey[bridge], ret_storey[i]);
             top = ret_storey[i] > top ? ret_storey[i] : top;

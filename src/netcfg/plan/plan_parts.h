@@ -88,7 +88,7 @@ void plan_loans_return(struct planner *p);
 /* plan_bond.c: what the kernel changes on a bond as a side effect: further differences; the
  * settings that a recreated bond inherits; the operations that must follow its members'. */
 void plan_bonds_diff(struct planner *p);
-void plan_bond_inherit(const struct planner *p, uint32_t want, struct netlink *created);
+void plan_bond_inherit(const struct planner *p, uint32_t want, struct netif *created);
 void plan_bonds_finish(struct planner *p);
 
 /* plan_rows.c: rows on links before and after the link operations; between deleting and creating
@@ -98,16 +98,16 @@ void plan_rows_independent(struct planner *p);
 void plan_rows_add(struct planner *p);
 /* The actual link of a row if what hangs on it is decided one by one: it stays and nothing blocks
  * its object. */
-const struct netlink *plan_kept_link(const struct planner *p, const char *name, uint32_t *ret_have);
+const struct netif *plan_kept_link(const struct planner *p, const char *name, uint32_t *ret_have);
 /* The wanted link of a row; *ret_fresh: it is made in this plan, so everything on it comes. */
-const struct netlink *plan_wanted_link(
+const struct netif *plan_wanted_link(
     const struct planner *p, const char *name, uint32_t *ret_want, bool *ret_fresh);
 /* Whether a VRF of ours with this table (0: any) outlives the plan. */
 bool plan_keeps_vrf(const struct planner *p, uint32_t table);
 /* Whom a row that goes belongs to. On somebody else's interface addresses and routes are a nic
  * object's; who merely uses the interface has nothing to do with them: nobody then, and reconcile
  * may know who it was. */
-const struct netlink *plan_row_owner(const struct planner *p, uint32_t have);
+const struct netif *plan_row_owner(const struct planner *p, uint32_t have);
 char *plan_owner_title(const struct planner *p, uint32_t have, char ret_text[NETMARK_TITLE]);
 
 /* plan_invert.c: appends `row` as an operation of `type` to the inverse of operation `of`. */
@@ -157,13 +157,13 @@ void plan_join_vlans(struct plan *p, size_t from);
 struct kop *plan_add(struct plan *out, enum kop_type type, const object_id *object, const char *fmt,
     ...) __attribute__((format(printf, 4, 5)));
 /* The same for a link, of which it takes a copy. */
-struct kop *plan_add_link(struct plan *out, enum kop_type type, const struct netlink *l,
+struct kop *plan_add_link(struct plan *out, enum kop_type type, const struct netif *l,
     const char *fmt, ...) __attribute__((format(printf, 4, 5)));
 
 /* Attributes taken only at creation, as bits. */
 uint64_t netattr_recreate_bits(void);
 /* "mtu 1500 → 9000, ageing 30000 → 60000": cut to n bytes. */
-void plan_changes_text(const struct netlink *wanted, const struct netlink *actual, uint64_t bits,
+void plan_changes_text(const struct netif *wanted, const struct netif *actual, uint64_t bits,
     char *ret_text, size_t n);
 
 /* plan_taken.c: after all rows are added. */

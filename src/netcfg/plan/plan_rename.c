@@ -25,15 +25,15 @@ struct moves {
 /* By object and role, then by name. */
 static int owner_cmp(const void *a_, const void *b_)
 {
-    const struct netlink *a = *(const struct netlink *const *)a_;
-    const struct netlink *b = *(const struct netlink *const *)b_;
+    const struct netif *a = *(const struct netif *const *)a_;
+    const struct netif *b = *(const struct netif *const *)b_;
     int c = ID_CMP(&a->owner, &b->owner);
     c = c != 0 ? c : strcmp(a->role, b->role);
     return c != 0 ? c : strcmp(a->name, b->name);
 }
 
 struct links {
-    const struct netlink **v;
+    const struct netif **v;
     size_t n, cap;
 };
 
@@ -42,11 +42,11 @@ static void collect(const struct netstate *s, const struct netstate *other, stru
 {
     size_t j = 0;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
-        while (j < other->links.n && netlink_cmp(&other->links.v[j], l) < 0)
+        const struct netif *l = &s->links.v[i];
+        while (j < other->links.n && netif_cmp(&other->links.v[j], l) < 0)
             j++;
-        const struct netlink *o = j < other->links.n ? &other->links.v[j] : NULL;
-        bool same = o != NULL && netlink_cmp(o, l) == 0 && ID_EQ(&o->owner, &l->owner) &&
+        const struct netif *o = j < other->links.n ? &other->links.v[j] : NULL;
+        bool same = o != NULL && netif_cmp(o, l) == 0 && ID_EQ(&o->owner, &l->owner) &&
                     strcmp(o->role, l->role) == 0;
         if (l->ours && !l->borrowed && !same)
             VEC_PUSH(ret, l);
@@ -55,10 +55,10 @@ static void collect(const struct netstate *s, const struct netstate *other, stru
         qsort(ret->v, ret->n, sizeof(*ret->v), owner_cmp);
 }
 
-static bool movable(const struct netlink *wanted, const struct netlink *actual)
+static bool movable(const struct netif *wanted, const struct netif *actual)
 {
     return wanted->kind == actual->kind && strcmp(wanted->name, actual->name) != 0 &&
-           (netlink_diff(wanted, actual) & netattr_recreate_bits() & ~(1ULL << NA_PARENT)) == 0;
+           (netif_diff(wanted, actual) & netattr_recreate_bits() & ~(1ULL << NA_PARENT)) == 0;
 }
 
 static void moves_find(const struct netstate *want, const struct netstate *have, struct moves *ret)
@@ -92,15 +92,15 @@ static void carry_out(struct netstate *work, const struct plan *out)
 static void rename_one(
     struct netstate *work, struct plan *out, const char *from, const char *to, const char *was)
 {
-    const struct netlink *l = netstate_link(work, from);
-    struct netlink down = {.kind = l->kind, .ours = true, .owner = l->owner};
+    const struct netif *l = netstate_link(work, from);
+    struct netif down = {.kind = l->kind, .ours = true, .owner = l->owner};
     char title[NETMARK_TITLE];
     memcpy(down.name, l->name, sizeof(down.name));
     memcpy(down.role, l->role, sizeof(down.role));
     memcpy(down.alias, l->alias, sizeof(down.alias));
     netmark_title(l, title);
-    if (netlink_uint(l, NA_UP)) {
-        netlink_set_uint(&down, NA_UP, 0);
+    if (netif_uint(l, NA_UP)) {
+        netif_set_uint(&down, NA_UP, 0);
         plan_add_link(out, KOP_LINK_SET, &down, "%s: down while it is renamed", title)
             ->disruptive = true;
         carry_out(work, out);
@@ -128,8 +128,8 @@ static void clear_name(struct netstate *work, struct plan *out, const char *name
     for (bool again = true; again;) {
         again = false;
         for (size_t i = 0; i < work->links.n && !again; i++) {
-            const struct netlink *l = &work->links.v[i];
-            if (l->ours && strcmp(netlink_name(l, NA_PARENT), name) == 0) {
+            const struct netif *l = &work->links.v[i];
+            if (l->ours && strcmp(netif_name(l, NA_PARENT), name) == 0) {
                 char child[IFNAME_BYTES];
                 memcpy(child, l->name, sizeof(child));
                 clear_name(work, out, child);
@@ -137,7 +137,7 @@ static void clear_name(struct netstate *work, struct plan *out, const char *name
             }
         }
     }
-    const struct netlink *l = netstate_link(work, name);
+    const struct netif *l = netstate_link(work, name);
     char title[NETMARK_TITLE];
     plan_add_link(out, KOP_LINK_DELETE, l,
         "%s: renamed temporarily, because another link gets its name", netmark_title(l, title));
@@ -164,7 +164,7 @@ static bool moves_free(struct moves *m, struct netstate *work, struct plan *out)
         struct move *v = &m->v[i];
         if (v->done || move_from(m, v->to) != NULL)
             continue;
-        const struct netlink *there = netstate_link(work, v->to);
+        const struct netif *there = netstate_link(work, v->to);
         v->done = true;
         any = true;
         if (there != NULL && !there->ours)

@@ -24,7 +24,7 @@ static void merge(
     }
 }
 
-const struct netlink *plan_kept_link(const struct planner *p, const char *name, uint32_t *ret_have)
+const struct netif *plan_kept_link(const struct planner *p, const char *name, uint32_t *ret_have)
 {
     uint32_t h = plan_link_index(p->have, name);
     if (h == LINK_NONE || have_is_doomed(p, h))
@@ -38,7 +38,7 @@ const struct netlink *plan_kept_link(const struct planner *p, const char *name, 
     return &p->have->links.v[h];
 }
 
-const struct netlink *plan_wanted_link(
+const struct netif *plan_wanted_link(
     const struct planner *p, const char *name, uint32_t *ret_want, bool *ret_fresh)
 {
     uint32_t w = plan_link_index(p->want, name);
@@ -52,19 +52,19 @@ const struct netlink *plan_wanted_link(
 bool plan_keeps_vrf(const struct planner *p, uint32_t table)
 {
     for (uint32_t h = 0; h < p->have->links.n; h++) {
-        const struct netlink *l = &p->have->links.v[h];
+        const struct netif *l = &p->have->links.v[h];
         if (l->kind == LINK_VRF && !have_is_doomed(p, h) &&
-            (table == 0 || netlink_uint(l, NA_VRF_TABLE) == table))
+            (table == 0 || netif_uint(l, NA_VRF_TABLE) == table))
             return true;
     }
     return false;
 }
 
-const struct netlink *plan_row_owner(const struct planner *p, uint32_t h)
+const struct netif *plan_row_owner(const struct planner *p, uint32_t h)
 {
-    static const struct netlink nobody;
+    static const struct netif nobody;
     uint32_t w = p->want_of[h];
-    const struct netlink *l = w != LINK_NONE ? &p->want->links.v[w] : &p->have->links.v[h];
+    const struct netif *l = w != LINK_NONE ? &p->want->links.v[w] : &p->have->links.v[h];
     const char *kind = strrchr(l->alias, ':');
     bool nic = kind != NULL && strncmp(kind, ":nic/", 5) == 0;
     return l->borrowed && !nic ? &nobody : l;
@@ -72,7 +72,7 @@ const struct netlink *plan_row_owner(const struct planner *p, uint32_t h)
 
 char *plan_owner_title(const struct planner *p, uint32_t h, char text[NETMARK_TITLE])
 {
-    const struct netlink *l = plan_row_owner(p, h);
+    const struct netif *l = plan_row_owner(p, h);
     if (l->name[0] != '\0')
         return netmark_title(l, text);
     snprintf(text, NETMARK_TITLE, "%s", p->have->links.v[h].name);

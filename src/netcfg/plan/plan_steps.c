@@ -22,20 +22,20 @@ struct link_fate *narrator_link(struct narrator *n, const char *name)
     return f;
 }
 
-const char *narrator_tunnel(const struct netlink *l, struct err_text *ret)
+const char *narrator_tunnel(const struct netif *l, struct err_text *ret)
 {
     char title[NETMARK_TITLE], ip[IP_TEXT];
     netmark_title(l, title);
-    return netlink_is_mesh_device(l) ? err_text_format(ret, "the tunnel of %s to %s", title,
-                                           ip_format(&l->attr[NA_VX_REMOTE].ip, ip))
-                                     : err_text_format(ret, "the tunnel of %s", title);
+    return netif_is_mesh_device(l) ? err_text_format(ret, "the tunnel of %s to %s", title,
+                                         ip_format(&l->attr[NA_VX_REMOTE].ip, ip))
+                                   : err_text_format(ret, "the tunnel of %s", title);
 }
 
 const char *narrator_name(struct narrator *n, const char *name, struct err_text *ret)
 {
     const struct link_fate *f = narrator_link(n, name);
-    const struct netlink *l = f->created != NULL ? f->created->link : f->before;
-    return l != NULL && netlink_is_tunnel(l) && l->ours ? narrator_tunnel(l, ret) : name;
+    const struct netif *l = f->created != NULL ? f->created->link : f->before;
+    return l != NULL && netif_is_tunnel(l) && l->ours ? narrator_tunnel(l, ret) : name;
 }
 
 void narrator_say(struct narrator *n, const struct kop *op, const char *fmt, ...)

@@ -66,7 +66,7 @@ static const struct setting {
     [NA_PORT_HAIRPIN] = {"hairpin mode", UNIT_ON_OFF},
 };
 
-static const char *value_in_units(const struct netlink *l, enum netattr a, struct err_text *ret)
+static const char *value_in_units(const struct netif *l, enum netattr a, struct err_text *ret)
 {
     unsigned long long u = l->attr[a].u;
     switch (settings[a].unit) {
@@ -85,19 +85,19 @@ static const char *value_in_units(const struct netlink *l, enum netattr a, struc
 }
 #define VALUE_OF(l, a) value_in_units(l, a, &(struct err_text){{0}})
 
-static bool differs(const struct netlink *before, const struct netlink *after, enum netattr a)
+static bool differs(const struct netif *before, const struct netif *after, enum netattr a)
 {
-    return before == NULL || !netlink_has(before, a) ||
+    return before == NULL || !netif_has(before, a) ||
            !netattr_equal(a, &before->attr[a], &after->attr[a]);
 }
 
-static bool is_port(const struct netlink *l)
+static bool is_port(const struct netif *l)
 {
     return strstr(l->alias, ":port/") != NULL;
 }
 
 /* "switch lan", "port vm1", "the tunnel of overlay blue" */
-static const char *noun_of(const struct netlink *l, struct err_text *ret)
+static const char *noun_of(const struct netif *l, struct err_text *ret)
 {
     static const char *const nouns[LINK_KINDS] = {
         [LINK_BRIDGE] = "switch",
@@ -107,7 +107,7 @@ static const char *noun_of(const struct netlink *l, struct err_text *ret)
         [LINK_VRF] = "VRF",
         [LINK_WIREGUARD] = "WireGuard interface",
     };
-    if (netlink_is_tunnel(l))
+    if (netif_is_tunnel(l))
         return narrator_tunnel(l, ret);
     const char *noun = nouns[l->kind] ? nouns[l->kind] : is_port(l) ? "port" : "interface";
     return err_text_format(ret, "%s %s", noun, l->name);
@@ -119,14 +119,14 @@ static const char *noun_of(const struct netlink *l, struct err_text *ret)
 static bool is_bond(struct narrator *n, const char *name)
 {
     const struct link_fate *f = narrator_link(n, name);
-    const struct netlink *l = f->created != NULL ? f->created->link : f->before;
+    const struct netif *l = f->created != NULL ? f->created->link : f->before;
     return l != NULL && l->kind == LINK_BOND;
 }
 
-static void say_master(struct narrator *n, const struct kop *op, const struct netlink *before)
+static void say_master(struct narrator *n, const struct kop *op, const struct netif *before)
 {
-    const char *from = before != NULL ? netlink_name(before, NA_MASTER) : "";
-    const char *to = netlink_name(op->link, NA_MASTER);
+    const char *from = before != NULL ? netif_name(before, NA_MASTER) : "";
+    const char *to = netif_name(op->link, NA_MASTER);
     struct err_text text;
     const char *name = narrator_name(n, op->link->name, &text);
     if (strcmp(from, to) == 0 || (from[0] && to[0] && narrator_link(n, to)->before != NULL &&
@@ -142,7 +142,7 @@ static void say_master(struct narrator *n, const struct kop *op, const struct ne
 }
 
 static void say_setting(
-    struct narrator *n, const struct kop *op, const struct netlink *before, enum netattr a)
+    struct narrator *n, const struct kop *op, const struct netif *before, enum netattr a)
 {
     const struct setting *s = &settings[a];
     struct err_text text;
@@ -152,7 +152,7 @@ static void say_setting(
     if (s->unit == UNIT_ON_OFF)
         narrator_say(
             n, op, "%s %s on %s", op->link->attr[a].u ? "Enable" : "Disable", s->noun, name);
-    else if (before != NULL && netlink_has(before, a))
+    else if (before != NULL && netif_has(before, a))
         narrator_say(n, op, "Change the %s of %s from %s to %s", s->noun, name, VALUE_OF(before, a),
             VALUE_OF(op->link, a));
     else
@@ -160,7 +160,7 @@ static void say_setting(
 }
 
 /* A link that joins a switch gets all settings of a port; only isolation is worth a step. */
-static bool is_port_default(const struct link_fate *f, const struct netlink *l, enum netattr a)
+static bool is_port_default(const struct link_fate *f, const struct netif *l, enum netattr a)
 {
     return netattrs[a].place == AT_PORT && (f->last_set[NA_MASTER] != NULL || f->created != NULL) &&
            !(a == NA_PORT_ISOLATED && l->attr[a].u != 0);
@@ -169,7 +169,7 @@ static bool is_port_default(const struct link_fate *f, const struct netlink *l, 
 static void say_set(struct narrator *n, const struct kop *op)
 {
     const struct link_fate *f = narrator_link(n, op->link->name);
-    const struct netlink *l = op->link;
+    const struct netif *l = op->link;
     for (enum netattr a = 0; a < NA_COUNT; a++) {
         if (f->last_set[a] != op || is_port_default(f, l, a))
             continue;
@@ -199,45 +199,45 @@ static void add_with(char text[KOP_TEXT], const char *const *items, size_t n)
     }
 }
 
-static void describe_new(const struct netlink *l, char text[KOP_TEXT])
+static void describe_new(const struct netif *l, char text[KOP_TEXT])
 {
-    const char *parent = netlink_name(l, NA_PARENT), *master = netlink_name(l, NA_MASTER);
-    uint64_t mtu = netlink_uint(l, NA_MTU);
+    const char *parent = netif_name(l, NA_PARENT), *master = netif_name(l, NA_MASTER);
+    uint64_t mtu = netif_uint(l, NA_MTU);
     if (l->kind == LINK_VLAN)
         kop_text_add(text, "%sVLAN %s on %s as %s",
-            netlink_uint(l, NA_VLAN_PROTOCOL) == 0x88a8 ? "802.1ad " : "", VALUE_OF(l, NA_VLAN_ID),
+            netif_uint(l, NA_VLAN_PROTOCOL) == 0x88a8 ? "802.1ad " : "", VALUE_OF(l, NA_VLAN_ID),
             parent, l->name);
     else if (l->kind == LINK_TAP || l->kind == LINK_VETH)
         kop_text_add(text, "%s %s%s%s", l->kind == LINK_TAP ? "TAP" : "veth", NOUN_OF(l),
             master[0] ? " on " : "", master);
     else
         kop_text_add(text, "%s", NOUN_OF(l));
-    if (netlink_is_tunnel(l) && parent[0])
+    if (netif_is_tunnel(l) && parent[0])
         kop_text_add(text, " over %s", parent);
     const char *const items[] = {
-        netlink_has(l, NA_BOND_MODE) ? what("mode %s", VALUE_OF(l, NA_BOND_MODE)) : NULL,
-        netlink_has(l, NA_VX_ID) ? what("VNI %s", VALUE_OF(l, NA_VX_ID)) : NULL,
-        netlink_has(l, NA_VX_LOCAL) ? what("local address %s", VALUE_OF(l, NA_VX_LOCAL)) : NULL,
-        netlink_has(l, NA_VX_REMOTE) && !netlink_is_mesh_device(l)
+        netif_has(l, NA_BOND_MODE) ? what("mode %s", VALUE_OF(l, NA_BOND_MODE)) : NULL,
+        netif_has(l, NA_VX_ID) ? what("VNI %s", VALUE_OF(l, NA_VX_ID)) : NULL,
+        netif_has(l, NA_VX_LOCAL) ? what("local address %s", VALUE_OF(l, NA_VX_LOCAL)) : NULL,
+        netif_has(l, NA_VX_REMOTE) && !netif_is_mesh_device(l)
             ? what("destination %s", VALUE_OF(l, NA_VX_REMOTE))
             : NULL,
-        netlink_has(l, NA_VETH_PEER) ? what("peer %s", netlink_name(l, NA_VETH_PEER)) : NULL,
-        netlink_uint(l, NA_BR_VLAN_FILTERING) != 0 ? "VLAN filtering" : NULL,
-        netlink_uint(l, NA_BR_STP) != 0 ? "STP" : NULL,
-        netlink_uint(l, NA_PORT_ISOLATED) != 0 ? "port isolation" : NULL,
+        netif_has(l, NA_VETH_PEER) ? what("peer %s", netif_name(l, NA_VETH_PEER)) : NULL,
+        netif_uint(l, NA_BR_VLAN_FILTERING) != 0 ? "VLAN filtering" : NULL,
+        netif_uint(l, NA_BR_STP) != 0 ? "STP" : NULL,
+        netif_uint(l, NA_PORT_ISOLATED) != 0 ? "port isolation" : NULL,
         mtu != 0 && mtu != MTU_DEFAULT ? what("MTU %s", VALUE_OF(l, NA_MTU)) : NULL,
     };
     add_with(text, items, ARRAY_LEN(items));
 }
 
-static void say_recreated(struct narrator *n, const struct kop *op, const struct netlink *before)
+static void say_recreated(struct narrator *n, const struct kop *op, const struct netif *before)
 {
     struct err_text texts[NA_COUNT];
     const char *items[NA_COUNT];
     char text[KOP_TEXT] = "";
     for (enum netattr a = 0; a < NA_COUNT; a++) {
-        bool changes = settings[a].noun != NULL && netlink_has(op->link, a) &&
-                       (netlink_has(before, a) || a == NA_VX_REMOTE || a == NA_VX_SOURCE_PORTS) &&
+        bool changes = settings[a].noun != NULL && netif_has(op->link, a) &&
+                       (netif_has(before, a) || a == NA_VX_REMOTE || a == NA_VX_SOURCE_PORTS) &&
                        differs(before, op->link, a);
         items[a] = changes ? err_text_format(
                                  &texts[a], "%s %s", settings[a].noun, VALUE_OF(op->link, a))
@@ -258,17 +258,17 @@ static bool is_recreated(const struct link_fate *f)
 static void say_created(struct narrator *n, const struct kop *op)
 {
     const struct link_fate *f = narrator_link(n, op->link->name);
-    const struct netlink *l = op->link;
-    const char *master = netlink_name(l, NA_MASTER);
+    const struct netif *l = op->link;
+    const char *master = netif_name(l, NA_MASTER);
     const struct link_fate *m = narrator_link(n, master);
     char text[KOP_TEXT] = "";
     if (is_recreated(f)) {
         say_recreated(n, op, f->deleted->link);
-        if (netlink_has(l, NA_MASTER) && f->last_set[NA_MASTER] == NULL)
+        if (netif_has(l, NA_MASTER) && f->last_set[NA_MASTER] == NULL)
             say_master(n, op, f->deleted->link);
         return;
     }
-    if (!master[0] && narrator_link(n, netlink_name(l, NA_VETH_PEER))->created != NULL)
+    if (!master[0] && narrator_link(n, netif_name(l, NA_VETH_PEER))->created != NULL)
         return; /* the sentence about its peer names it */
     describe_new(l, text);
     narrator_say(n, op, "Create %s", text);
@@ -279,7 +279,7 @@ static void say_created(struct narrator *n, const struct kop *op)
 
 static void say_mark(struct narrator *n, const struct kop *op)
 {
-    const struct netlink *before = narrator_link(n, op->link->name)->before;
+    const struct netif *before = narrator_link(n, op->link->name)->before;
     char title[NETMARK_TITLE];
     if (!op->link->ours)
         narrator_say(n, op, "Release %s and leave it running", op->link->name);

@@ -7,7 +7,7 @@
 
 /* What the whole plan does to one link. */
 struct link_fate {
-    const struct netlink *before; /* NULL: it does not exist yet */
+    const struct netif *before; /* NULL: it does not exist yet */
     const struct kop *created, *deleted;
     const struct kop *last_set[NA_COUNT];
     bool disruptive;
@@ -32,7 +32,7 @@ void narrator_say(struct narrator *n, const struct kop *op, const char *fmt, ...
     __attribute__((format(printf, 3, 4)));
 
 /* "the tunnel of overlay blue", with its remote endpoint if the overlay has several devices. */
-const char *narrator_tunnel(const struct netlink *l, struct err_text *ret);
+const char *narrator_tunnel(const struct netif *l, struct err_text *ret);
 
 void steps_of_link(struct narrator *n, const struct kop *op);
 

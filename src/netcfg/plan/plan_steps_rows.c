@@ -212,7 +212,7 @@ static void say_element(struct narrator *n, const struct kop *op)
 static void say_traffic(struct narrator *n, const struct kop *op)
 {
     const struct link_fate *f = narrator_link(n, op->row.link);
-    const struct netlink *l = f->created != NULL ? f->created->link : f->before;
+    const struct netif *l = f->created != NULL ? f->created->link : f->before;
     const struct nettraffic *t = &op->traffic;
     char text[KOP_TEXT];
     if (t->role == TRAFFIC_LIMIT && l != NULL && l->kind != LINK_IFB)

@@ -28,7 +28,7 @@ const char *kop_type_text(enum kop_type t)
 
 static struct value *operand_to_value(const struct kop *op)
 {
-    return kop_is_row(op) ? row_to_value(kop_row_kind(op), &op->row) : netlink_to_value(op->link);
+    return kop_is_row(op) ? row_to_value(kop_row_kind(op), &op->row) : netif_to_value(op->link);
 }
 
 struct value *plan_to_value(const struct plan *p)
@@ -56,8 +56,8 @@ static int operand_from_value(const struct value *row, struct kop *op, struct er
 {
     if (kop_is_row(op))
         return row_from_value(kop_row_kind(op), row, &op->row, e);
-    struct netlink l;
-    int code = netlink_from_value(row, &l, e);
+    struct netif l;
+    int code = netif_from_value(row, &l, e);
     if (code == 0)
         op->link = mem_dup(&l, sizeof(l));
     return code;

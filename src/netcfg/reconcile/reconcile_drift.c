@@ -22,13 +22,13 @@ static const char *short_name(enum netattr a)
 
 /* A bridge has the least MTU of its ports: another one when the port that had it is gone. */
 static bool lost_a_port(
-    const struct netlink *before, const struct netstate *verified, const struct netstate *actual)
+    const struct netif *before, const struct netstate *verified, const struct netstate *actual)
 {
     for (size_t i = 0; before->kind == LINK_BRIDGE && i < verified->links.n; i++) {
-        const struct netlink *l = &verified->links.v[i];
-        const struct netlink *after = netstate_link(actual, l->name);
-        if (strcmp(netlink_name(l, NA_MASTER), before->name) == 0 &&
-            (after == NULL || strcmp(netlink_name(after, NA_MASTER), before->name) != 0))
+        const struct netif *l = &verified->links.v[i];
+        const struct netif *after = netstate_link(actual, l->name);
+        if (strcmp(netif_name(l, NA_MASTER), before->name) == 0 &&
+            (after == NULL || strcmp(netif_name(after, NA_MASTER), before->name) != 0))
             return true;
     }
     return false;
@@ -37,33 +37,33 @@ static bool lost_a_port(
 /* Whether the attribute is different because another link is gone: the one that it names, or a
  * port.
  */
-static bool follows(enum netattr a, const struct netlink *before, const struct netstate *verified,
+static bool follows(enum netattr a, const struct netif *before, const struct netstate *verified,
     const struct netstate *actual)
 {
     if (a == NA_MTU)
         return lost_a_port(before, verified, actual);
     if (a == NA_BR_AGEING) { /* stays short if STP is turned off during a topology change */
-        const struct netlink *after = netstate_link(actual, before->name);
-        return after != NULL && netlink_uint(before, NA_BR_STP) && !netlink_uint(after, NA_BR_STP);
+        const struct netif *after = netstate_link(actual, before->name);
+        return after != NULL && netif_uint(before, NA_BR_STP) && !netif_uint(after, NA_BR_STP);
     }
     return netattrs[a].width == W_IFNAME && before->attr[a].s[0] != '\0' &&
            netstate_link(actual, before->attr[a].s) == NULL;
 }
 
 /* "mtu set externally to 1400, set down externally" */
-static void say_bits(const struct netlink *is, uint64_t bits, char *text, size_t n)
+static void say_bits(const struct netif *is, uint64_t bits, char *text, size_t n)
 {
     size_t at = 0;
     text[0] = '\0';
     for (; bits != 0 && at < n; bits &= bits - 1) {
         enum netattr a = (enum netattr)__builtin_ctzll(bits);
         char value[NETATTR_TEXT] = "nothing";
-        if (netlink_has(is, a))
+        if (netif_has(is, a))
             netattr_format(a, &is->attr[a], value);
         const char *change = what("%s set externally to %s", short_name(a), value);
         if (a == NA_UP)
-            change = netlink_uint(is, a) ? "set up externally" : "set down externally";
-        else if (a == NA_MASTER && !netlink_name(is, a)[0])
+            change = netif_uint(is, a) ? "set up externally" : "set down externally";
+        else if (a == NA_MASTER && !netif_name(is, a)[0])
             change = "detached externally";
         int wrote = snprintf(text + at, n - at, "%s%s", at > 0 ? ", " : "", change);
         at += wrote > 0 ? (size_t)wrote : 0;
@@ -72,26 +72,26 @@ static void say_bits(const struct netlink *is, uint64_t bits, char *text, size_t
 
 /* What was verified on one link, and what is there now. */
 struct moved {
-    const struct netlink *was, *is;
+    const struct netif *was, *is;
     const struct netstate *verified, *actual;
 };
 
 /* A bridge port's attributes go with its bridge, also when kar itself moves the port. */
-static bool changes_bridge(const struct netlink *op, const struct moved *m)
+static bool changes_bridge(const struct netif *op, const struct moved *m)
 {
     return follows(NA_MASTER, m->was, m->verified, m->actual) ||
-           (netlink_has(op, NA_MASTER) &&
-               strcmp(netlink_name(op, NA_MASTER), netlink_name(m->was, NA_MASTER)) != 0);
+           (netif_has(op, NA_MASTER) &&
+               strcmp(netif_name(op, NA_MASTER), netif_name(m->was, NA_MASTER)) != 0);
 }
 
-static uint64_t drifted_bits(const struct netlink *op, uint64_t candidates, const struct moved *m)
+static uint64_t drifted_bits(const struct netif *op, uint64_t candidates, const struct moved *m)
 {
     uint64_t bits = 0;
     for (; candidates != 0; candidates &= candidates - 1) {
         enum netattr a = (enum netattr)__builtin_ctzll(candidates);
-        bool wanted_then = netlink_has(m->was, a) && netlink_has(op, a) &&
+        bool wanted_then = netif_has(m->was, a) && netif_has(op, a) &&
                            netattr_equal(a, &m->was->attr[a], &op->attr[a]);
-        bool is_so = netlink_has(m->is, a) && netattr_equal(a, &m->is->attr[a], &op->attr[a]);
+        bool is_so = netif_has(m->is, a) && netattr_equal(a, &m->is->attr[a], &op->attr[a]);
         if (netattrs[a].place == AT_PORT && changes_bridge(op, m))
             continue;
         if (wanted_then && !is_so && !follows(a, m->was, m->verified, m->actual))
@@ -100,7 +100,7 @@ static uint64_t drifted_bits(const struct netlink *op, uint64_t candidates, cons
     return bits;
 }
 
-static bool same_owner(const struct netlink *a, const struct netlink *b)
+static bool same_owner(const struct netif *a, const struct netif *b)
 {
     return ID_EQ(&a->owner, &b->owner) && strcmp(a->role, b->role) == 0;
 }
@@ -120,7 +120,7 @@ static bool drift_of_create(const struct kop *op, const struct moved *m, char te
     if (m->was == NULL || !same_owner(m->was, op->link))
         return false;
     if (m->is == NULL) { /* with its parent or far end, it is they who were deleted */
-        if (netlink_has(m->was, NA_PARENT) && follows(NA_PARENT, m->was, m->verified, m->actual))
+        if (netif_has(m->was, NA_PARENT) && follows(NA_PARENT, m->was, m->verified, m->actual))
             return false;
         snprintf(text, DRIFT_TEXT, "%s deleted externally", op->link->name);
         return true;
@@ -137,7 +137,7 @@ static bool drift_of_create(const struct kop *op, const struct moved *m, char te
 static bool drift_of_link(const struct kop *op, const struct netstate *verified,
     const struct netstate *actual, uint64_t *ret_bits, char text[DRIFT_TEXT])
 {
-    const struct netlink *was = netstate_link(verified, op->link->name);
+    const struct netif *was = netstate_link(verified, op->link->name);
     struct moved m = {was, netstate_link(actual, op->link->name), verified, actual};
     switch (op->type) {
     case KOP_LINK_SET:
@@ -191,7 +191,7 @@ static bool drift_of_row(const struct kop *op, const struct netstate *verified,
 void drift_of_attr(
     const struct kop *op, enum netattr a, const struct netstate *actual, char ret_text[DRIFT_TEXT])
 {
-    const struct netlink *is = netstate_link(actual, op->link->name);
+    const struct netif *is = netstate_link(actual, op->link->name);
     ret_text[0] = '\0';
     if (is != NULL)
         say_bits(is, 1ULL << a, ret_text, DRIFT_TEXT);

@@ -21,7 +21,7 @@ struct failures {
 
 static size_t not_made_before(const struct failures *f, size_t i, enum netattr ref)
 {
-    const char *name = netlink_name(f->r->plan.v[i].link, ref);
+    const char *name = netif_name(f->r->plan.v[i].link, ref);
     size_t place = (size_t)(uintptr_t)map_get_str(&f->not_made, name);
     return place <= i ? place : 0;
 }

@@ -63,7 +63,7 @@ static void keep_vlans(
         VEC_PUSH(&now->vlans, v[i]);
 }
 
-static void keep_in(struct guest_ports *now, const struct netlink *port, const char *bridge,
+static void keep_in(struct guest_ports *now, const struct netif *port, const char *bridge,
     const struct guest_port *was, const struct guest_ports *g, const struct netstate *actual,
     time_ms at)
 {
@@ -86,7 +86,7 @@ static void keep_in(struct guest_ports *now, const struct netlink *port, const c
     VEC_PUSH(now, p);
 }
 
-static void keep_out(struct guest_ports *now, const struct netlink *port,
+static void keep_out(struct guest_ports *now, const struct netif *port,
     const struct guest_port *was, const struct guest_ports *g, bool wanted, time_ms at)
 {
     struct guest_port p = *was;
@@ -99,10 +99,10 @@ static void keep_out(struct guest_ports *now, const struct netlink *port,
 }
 
 /* We put it there for an object, which wants it no more: it leaves, and does not come back. */
-static bool is_lent(const struct borrowed *loans, const struct netlink *port)
+static bool is_lent(const struct borrowed *loans, const struct netif *port)
 {
     const struct loan *l = borrowed_find(loans, port->name, NA_MASTER);
-    return l != NULL && strcmp(l->prior.s, netlink_name(port, NA_MASTER)) != 0;
+    return l != NULL && strcmp(l->prior.s, netif_name(port, NA_MASTER)) != 0;
 }
 
 void guest_ports_note(struct guest_ports *g, const struct netstate *actual,
@@ -110,14 +110,14 @@ void guest_ports_note(struct guest_ports *g, const struct netstate *actual,
 {
     struct guest_ports now = {0};
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i];
-        const struct netlink *b = guest_bridge(l, actual, desired);
+        const struct netif *l = &actual->links.v[i];
+        const struct netif *b = guest_bridge(l, actual, desired);
         const struct guest_port *was = !l->ours ? find(g, l->index) : NULL;
         if (b != NULL && is_lent(loans, l))
             continue;
         if (b != NULL)
             keep_in(&now, l, b->name, was, g, actual, at);
-        else if (was != NULL && !netlink_name(l, NA_MASTER)[0] && waits(was, actual, at))
+        else if (was != NULL && !netif_name(l, NA_MASTER)[0] && waits(was, actual, at))
             keep_out(&now, l, was, g, netstate_link(desired, was->bridge) != NULL, at);
     }
     if (now.n > 1)
@@ -127,7 +127,7 @@ void guest_ports_note(struct guest_ports *g, const struct netstate *actual,
 }
 
 static void add_vlan(
-    const struct guest_port *port, const struct netlink *bridge, struct netvlan v, struct plan *out)
+    const struct guest_port *port, const struct netif *bridge, struct netvlan v, struct plan *out)
 {
     char title[NETMARK_TITLE];
     memcpy(v.link, port->name, sizeof(v.link));
@@ -145,12 +145,12 @@ static bool is_made(const struct plan *p, const char *bridge)
     return false;
 }
 
-static void put_back(const struct guest_port *port, const struct netlink *bridge, struct plan *out)
+static void put_back(const struct guest_port *port, const struct netif *bridge, struct plan *out)
 {
     char title[NETMARK_TITLE];
-    struct netlink back = {.kind = LINK_OTHER};
+    struct netif back = {.kind = LINK_OTHER};
     memcpy(back.name, port->name, sizeof(back.name));
-    netlink_set_name(&back, NA_MASTER, bridge->name);
+    netif_set_name(&back, NA_MASTER, bridge->name);
     plan_add_link(out, KOP_LINK_SET, &back, "%s: its guest %s is reattached",
         netmark_title(bridge, title), port->name);
 }
@@ -163,7 +163,7 @@ void guest_ports_plan(
     size_t links = plan->n; /* a guest's own operations make no bridge */
     for (size_t i = 0; i < g->n; i++) {
         const struct guest_port *p = &g->v[i];
-        const struct netlink *bridge = netstate_link(desired, p->bridge);
+        const struct netif *bridge = netstate_link(desired, p->bridge);
         bool anew = links > 0 && is_made(plan, p->bridge);
         if (bridge == NULL || !bridge->ours || (!anew && p->left_at != 0))
             continue;
@@ -171,7 +171,7 @@ void guest_ports_plan(
             continue;
         if (anew)
             put_back(p, bridge, plan);
-        if (netlink_uint(bridge, NA_BR_VLAN_FILTERING) == 0)
+        if (netif_uint(bridge, NA_BR_VLAN_FILTERING) == 0)
             continue;
         for (size_t v = 0; anew && v < p->vlans_n; v++)
             add_vlan(p, bridge, g->vlans.v[p->vlans_from + v], plan);

@@ -108,18 +108,18 @@ time_ms held_next(const struct held *h)
 /* --- the desired state without them ---------------------------------------- */
 
 /* A link of a held object as it is found: nothing of it is decided. */
-static void keep_link(struct netstate *s, const struct netlink *actual)
+static void keep_link(struct netstate *s, const struct netif *actual)
 {
-    struct netlink *l = netstate_add_link(s, actual->name, actual->kind);
-    netlink_mark(l, &actual->owner, actual->role, actual->alias);
+    struct netif *l = netstate_add_link(s, actual->name, actual->kind);
+    netif_mark(l, &actual->owner, actual->role, actual->alias);
 }
 
 /* Attributes of a foreign link stay as they are, so that nothing is given back meanwhile. */
-static void keep_borrowed(struct netlink *wanted, const struct netlink *actual, uint64_t bits)
+static void keep_borrowed(struct netif *wanted, const struct netif *actual, uint64_t bits)
 {
     for (bits &= wanted->set; bits != 0; bits &= bits - 1) {
         enum netattr a = (enum netattr)__builtin_ctzll(bits);
-        if (actual != NULL && netlink_has(actual, a))
+        if (actual != NULL && netif_has(actual, a))
             wanted->attr[a] = actual->attr[a];
         else
             wanted->set &= ~(1ULL << a);
@@ -130,11 +130,11 @@ static void filter_links(const struct held *h, const struct netstate *desired,
     const struct netstate *actual, struct netstate *ret)
 {
     for (size_t i = 0; i < desired->links.n; i++) {
-        const struct netlink *w = &desired->links.v[i];
+        const struct netif *w = &desired->links.v[i];
         if (!w->borrowed && held_is(h, &w->owner))
             continue;
-        struct netlink copy = *w;
-        const struct netlink *master = netstate_link(desired, netlink_name(w, NA_MASTER));
+        struct netif copy = *w;
+        const struct netif *master = netstate_link(desired, netif_name(w, NA_MASTER));
         uint64_t bits = w->borrowed && held_is(h, &w->owner) ? ~0ULL : 0;
         if (w->borrowed && master != NULL && held_is(h, &master->owner))
             bits |= 1ULL << NA_MASTER;
@@ -142,7 +142,7 @@ static void filter_links(const struct held *h, const struct netstate *desired,
         *netstate_add_link(ret, copy.name, copy.kind) = copy;
     }
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i];
+        const struct netif *l = &actual->links.v[i];
         if (l->ours && held_is(h, &l->owner) && netstate_link(ret, l->name) == NULL)
             keep_link(ret, l);
     }
@@ -151,7 +151,7 @@ static void filter_links(const struct held *h, const struct netstate *desired,
 /* Whether the rows of this link are those of the actual state: it is of a held object. */
 static bool rows_stay(const struct held *h, const struct netstate *s, const char *link)
 {
-    const struct netlink *l = netstate_link(s, link);
+    const struct netif *l = netstate_link(s, link);
     return l != NULL && !l->borrowed && (l->ours || !ID_IS_ZERO(&l->owner)) &&
            held_is(h, &l->owner);
 }
@@ -206,7 +206,7 @@ static uint64_t mix(uint64_t hash, const void *p_, size_t n)
     return hash;
 }
 
-static uint64_t mix_link(uint64_t hash, const struct netlink *l)
+static uint64_t mix_link(uint64_t hash, const struct netif *l)
 {
     char text[NETATTR_TEXT];
     hash = mix(hash, l->name, sizeof(l->name));
@@ -214,7 +214,7 @@ static uint64_t mix_link(uint64_t hash, const struct netlink *l)
     hash = mix(hash, &l->encrypted, sizeof(l->encrypted));
     hash = mix(hash, &l->set, sizeof(l->set));
     for (enum netattr a = 0; a < NA_COUNT; a++) {
-        if (netlink_has(l, a)) {
+        if (netif_has(l, a)) {
             netattr_format(a, &l->attr[a], text);
             hash = mix(hash, text, strlen(text) + 1);
         }

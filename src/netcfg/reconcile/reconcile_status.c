@@ -198,7 +198,7 @@ static void index_objects(struct settle *st, const struct netstate *desired,
         map_set(&st->under_way, plan->v[i].object.b, ID_BYTES, &plan->v[i]);
     }
     for (size_t i = 0; i < desired->links.n; i++) {
-        const struct netlink *l = &desired->links.v[i];
+        const struct netif *l = &desired->links.v[i];
         uintptr_t runs = l->ours && l->set == 0 ? RUNS_KEPT : RUNS_WANTED;
         yield();
         if (ID_IS_ZERO(&l->owner))

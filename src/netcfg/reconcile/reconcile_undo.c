@@ -12,7 +12,7 @@
 /* Whether the link that is there is the one that the plan was making. What it stands on may have
  * another name by now. */
 static bool is_the_one(
-    const struct netstate *actual, const struct netlink *made, const struct netlink *there)
+    const struct netstate *actual, const struct netif *made, const struct netif *there)
 {
     if (there->kind != made->kind)
         return false;
@@ -26,16 +26,16 @@ static bool is_the_one(
         if (!netattr_equal(a, &made->attr[a], &there->attr[a]))
             return false;
     }
-    return netlink_uint(there, NA_UP) == 0 && !netlink_name(there, NA_MASTER)[0];
+    return netif_uint(there, NA_UP) == 0 && !netif_name(there, NA_MASTER)[0];
 }
 
 enum undo_step { UNDO_SKIP, UNDO_DO, UNDO_AFRESH /* what is there is half made: deleted first */ };
 
 /* Whether the link is there under a name that somebody gave it since. */
-static bool has_moved(const struct netlink *l, const struct netstate *actual)
+static bool has_moved(const struct netif *l, const struct netstate *actual)
 {
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *o = &actual->links.v[i];
+        const struct netif *o = &actual->links.v[i];
         if (o->ours && l->ours && ID_EQ(&o->owner, &l->owner) && strcmp(o->role, l->role) == 0)
             return true;
     }
@@ -44,7 +44,7 @@ static bool has_moved(const struct netlink *l, const struct netstate *actual)
 
 static enum undo_step step_of(const struct kop *op, const struct netstate *actual)
 {
-    const struct netlink *there = netstate_link(actual, op->link->name);
+    const struct netif *there = netstate_link(actual, op->link->name);
     switch (op->type) {
     case KOP_LINK_DELETE:
         return there != NULL && is_the_one(actual, op->link, there) ? UNDO_DO : UNDO_SKIP;
@@ -68,7 +68,7 @@ static void note_strangers(const struct plan *undo, const struct netstate *actua
         const struct kop *op = &undo->v[i];
         if (op->type > KOP_LINK_SET || !op->link->ours)
             continue;
-        const struct netlink *there = netstate_link(actual, op->link->name);
+        const struct netif *there = netstate_link(actual, op->link->name);
         if (there != NULL && !there->ours && !is_the_one(actual, op->link, there))
             map_set_str(ret, op->link->name, (void *)undo);
     }

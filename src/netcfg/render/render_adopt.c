@@ -7,8 +7,8 @@ void render_adopted(struct renderer *r)
 {
     const uint64_t own = 1ULL << NA_MAC | 1ULL << NA_ADDRGENMODE | 1ULL << NA_BR_VLAN_DEFAULT_PVID;
     for (size_t i = 0; i < r->out->links.n; i++) {
-        struct netlink *l = &r->out->links.v[i];
-        const struct object *o = netlink_is_adopted(l) ? intent_get(r->in, &l->owner) : NULL;
+        struct netif *l = &r->out->links.v[i];
+        const struct object *o = netif_is_adopted(l) ? intent_get(r->in, &l->owner) : NULL;
         if (o == NULL || l->set == 0) /* held: nothing of it is wanted anyway */
             continue;
         l->set &= ~own;

@@ -70,18 +70,18 @@ bool render_boot_waits(struct renderer *r, const struct object *o, const struct 
 static bool is_left_alone(const struct renderer *r, const char *name)
 {
     const struct uplink *u = render_uplink(r, name);
-    const struct netlink *l = netstate_link(r->host->actual, name);
-    return u != NULL && u->awaited && (l == NULL || netlink_name(l, NA_MASTER)[0] == '\0');
+    const struct netif *l = netstate_link(r->host->actual, name);
+    return u != NULL && u->awaited && (l == NULL || netif_name(l, NA_MASTER)[0] == '\0');
 }
 
 /* An override from the last boot is not undone either. */
-static void want_nothing(const struct renderer *r, struct netlink *l)
+static void want_nothing(const struct renderer *r, struct netif *l)
 {
     const struct borrowed *loans = r->host->loans;
-    const struct netlink *is = netstate_link(r->host->actual, l->name);
+    const struct netif *is = netstate_link(r->host->actual, l->name);
     l->set = 0;
     for (enum netattr a = 0; is != NULL && loans != NULL && a < NA_COUNT; a++) {
-        if (!netlink_has(is, a) || borrowed_find(loans, l->name, a) == NULL)
+        if (!netif_has(is, a) || borrowed_find(loans, l->name, a) == NULL)
             continue;
         l->attr[a] = is->attr[a];
         l->set |= 1ULL << a;
@@ -93,7 +93,7 @@ static void leave_ports_alone(struct renderer *r)
 {
     const struct netstate *s = r->host->actual;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         const struct uplink *u = l->ours ? NULL : render_uplink(r, l->name);
         if (u != NULL && awaited_object(r, u->by) != NULL)
             want_nothing(r, render_borrow(r, u->by, l->name));
@@ -123,9 +123,9 @@ void render_boot(struct renderer *r)
     bool waiting = false;
     for (size_t i = 0; l != NULL && i < l->n; i++) {
         const struct bootwait *w = &l->v[i];
-        struct netlink *above = w->fallback[1] ? render_find(r, render_ip_link(r, w->name)) : NULL;
-        if (above != NULL && netlink_has(above, NA_ADDRGENMODE))
-            netlink_set_uint(above, NA_ADDRGENMODE, 0); /* to solicit the routers */
+        struct netif *above = w->fallback[1] ? render_find(r, render_ip_link(r, w->name)) : NULL;
+        if (above != NULL && netif_has(above, NA_ADDRGENMODE))
+            netif_set_uint(above, NA_ADDRGENMODE, 0); /* to solicit the routers */
         waiting |= w->waiting;
     }
     if (!waiting)

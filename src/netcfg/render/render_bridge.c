@@ -9,10 +9,10 @@
 enum { MTU_ALONE = 1500, VLAN_NATIVE = 1, VLANS = 4095 };
 
 /* Whether no object decides which bridge the link is in. */
-static bool is_free(const struct renderer *r, const struct netlink *l)
+static bool is_free(const struct renderer *r, const struct netif *l)
 {
-    const struct netlink *w = l->ours ? NULL : render_find(r, l->name);
-    return !l->ours && (w == NULL || !netlink_has(w, NA_MASTER));
+    const struct netif *w = l->ours ? NULL : render_find(r, l->name);
+    return !l->ours && (w == NULL || !netif_has(w, NA_MASTER));
 }
 
 /* --- mtu ------------------------------------------------------------------- */
@@ -21,7 +21,7 @@ static bool is_free(const struct renderer *r, const struct netlink *l)
  * it: said here so that it is so again after the field was removed. */
 static void mtu_note(struct renderer *r, const char *bridge, uint64_t mtu, uint64_t *min)
 {
-    const struct netlink *b = bridge[0] ? render_find(r, bridge) : NULL;
+    const struct netif *b = bridge[0] ? render_find(r, bridge) : NULL;
     if (b == NULL || b->kind != LINK_BRIDGE || mtu == 0)
         return;
     uint64_t *of = &min[b - r->out->links.v];
@@ -32,20 +32,19 @@ static void render_mtus(struct renderer *r)
 {
     uint64_t *min = mem_alloc((r->out->links.n + 1) * sizeof(*min));
     for (size_t i = 0; i < r->out->links.n; i++) {
-        const struct netlink *l = &r->out->links.v[i];
-        if (netlink_name(l, NA_MASTER)[0] != '\0')
+        const struct netif *l = &r->out->links.v[i];
+        if (netif_name(l, NA_MASTER)[0] != '\0')
             mtu_note(r, l->attr[NA_MASTER].s, render_mtu_of(r, l->name), min);
     }
     for (size_t i = 0; i < r->host->actual->links.n; i++) {
-        const struct netlink *l = &r->host->actual->links.v[i];
-        if (netlink_name(l, NA_MASTER)[0] && is_free(r, l))
-            mtu_note(r, l->attr[NA_MASTER].s, netlink_uint(l, NA_MTU), min);
+        const struct netif *l = &r->host->actual->links.v[i];
+        if (netif_name(l, NA_MASTER)[0] && is_free(r, l))
+            mtu_note(r, l->attr[NA_MASTER].s, netif_uint(l, NA_MTU), min);
     }
     for (size_t i = 0; i < r->out->links.n; i++) {
-        struct netlink *l = &r->out->links.v[i];
-        if (l->kind == LINK_BRIDGE && !l->borrowed && netlink_has(l, NA_UP) &&
-            !netlink_has(l, NA_MTU))
-            netlink_set_uint(l, NA_MTU, min[i] != 0 ? min[i] : MTU_ALONE);
+        struct netif *l = &r->out->links.v[i];
+        if (l->kind == LINK_BRIDGE && !l->borrowed && netif_has(l, NA_UP) && !netif_has(l, NA_MTU))
+            netif_set_uint(l, NA_MTU, min[i] != 0 ? min[i] : MTU_ALONE);
     }
     free(min);
 }
@@ -56,8 +55,8 @@ struct vlans_used { /* of one bridge: what its uplink has to carry */
     bool used[VLANS];
 };
 
-static void add_vid(struct renderer *r, const struct netlink *l, const object_id *owner,
-    uint16_t vid, bool untagged, bool self)
+static void add_vid(struct renderer *r, const struct netif *l, const object_id *owner, uint16_t vid,
+    bool untagged, bool self)
 {
     struct netvlan v = {
         .vid = vid, .pvid = untagged, .untagged = untagged, .self = self, .owner = *owner};
@@ -65,8 +64,8 @@ static void add_vid(struct renderer *r, const struct netlink *l, const object_id
     VEC_PUSH(&r->out->vlans, v);
 }
 
-static void add_port_vlans(struct renderer *r, const struct object *o, const struct netlink *l,
-    struct vlans_used *of_bridge)
+static void add_port_vlans(
+    struct renderer *r, const struct object *o, const struct netif *l, struct vlans_used *of_bridge)
 {
     uint16_t access = (uint16_t)object_uint(o, "vlan", r->host->node);
     const struct value *trunk = object_value(o, "trunk", r->host->node);
@@ -88,26 +87,26 @@ static void add_port_vlans(struct renderer *r, const struct object *o, const str
 }
 
 /* A bridge with filtering whose VLANs are decided here. */
-static const struct netlink *filtering_bridge(const struct renderer *r, const struct netlink *port)
+static const struct netif *filtering_bridge(const struct renderer *r, const struct netif *port)
 {
-    const char *name = netlink_name(port, NA_MASTER);
-    const struct netlink *b = name[0] ? render_find(r, name) : NULL;
-    return b != NULL && netlink_uint(b, NA_BR_VLAN_FILTERING) != 0 ? b : NULL;
+    const char *name = netif_name(port, NA_MASTER);
+    const struct netif *b = name[0] ? render_find(r, name) : NULL;
+    return b != NULL && netif_uint(b, NA_BR_VLAN_FILTERING) != 0 ? b : NULL;
 }
 
 /* On a bridge that is not kar's only the VLANs of a port that asks for some are decided. */
 static bool asks_foreign_vlans(
-    const struct renderer *r, const struct object *o, const struct netlink *port)
+    const struct renderer *r, const struct object *o, const struct netif *port)
 {
-    const char *node = r->host->node, *name = netlink_name(port, NA_MASTER);
-    const struct netlink *b = name[0] && render_find(r, name) == NULL
-                                  ? netstate_link(r->host->actual, name)
-                                  : NULL;
-    return b != NULL && netlink_uint(b, NA_BR_VLAN_FILTERING) != 0 &&
+    const char *node = r->host->node, *name = netif_name(port, NA_MASTER);
+    const struct netif *b = name[0] && render_find(r, name) == NULL
+                                ? netstate_link(r->host->actual, name)
+                                : NULL;
+    return b != NULL && netif_uint(b, NA_BR_VLAN_FILTERING) != 0 &&
            (object_value(o, "vlan", node) != NULL || object_value(o, "trunk", node) != NULL);
 }
 
-static struct vlans_used *used_of(struct map *by_bridge, const struct netlink *bridge)
+static struct vlans_used *used_of(struct map *by_bridge, const struct netif *bridge)
 {
     struct vlans_used *u = map_get_str(by_bridge, bridge->name);
     if (u == NULL) {
@@ -121,7 +120,7 @@ static struct vlans_used *used_of(struct map *by_bridge, const struct netlink *b
 static void add_guest_vlans(struct renderer *r, struct map *by_bridge)
 {
     const struct netstate *s = r->host->actual;
-    const struct netlink *l = NULL, *b = NULL;
+    const struct netif *l = NULL, *b = NULL;
     for (size_t i = 0; i < s->vlans.n; i++) {
         const struct netvlan *v = &s->vlans.v[i];
         if (l == NULL || strcmp(l->name, v->link) != 0) { /* rows of one link stand together */
@@ -137,11 +136,11 @@ static void add_guest_vlans(struct renderer *r, struct map *by_bridge)
 static void add_host_vlans(struct renderer *r, struct map *by_bridge)
 {
     for (size_t i = 0; i < r->out->links.n; i++) {
-        const struct netlink *l = &r->out->links.v[i];
-        const char *parent = l->kind == LINK_VLAN ? netlink_name(l, NA_PARENT) : "";
-        const struct netlink *b = parent[0] ? render_find(r, parent) : NULL;
-        uint64_t vid = netlink_uint(l, NA_VLAN_ID);
-        if (b == NULL || b->kind != LINK_BRIDGE || netlink_uint(b, NA_BR_VLAN_FILTERING) == 0)
+        const struct netif *l = &r->out->links.v[i];
+        const char *parent = l->kind == LINK_VLAN ? netif_name(l, NA_PARENT) : "";
+        const struct netif *b = parent[0] ? render_find(r, parent) : NULL;
+        uint64_t vid = netif_uint(l, NA_VLAN_ID);
+        if (b == NULL || b->kind != LINK_BRIDGE || netif_uint(b, NA_BR_VLAN_FILTERING) == 0)
             continue;
         used_of(by_bridge, b)->used[vid % VLANS] = true;
         if (vid != VLAN_NATIVE)
@@ -151,7 +150,7 @@ static void add_host_vlans(struct renderer *r, struct map *by_bridge)
 
 /* The uplink of an adopted bridge keeps its untagged VLANs. */
 static void keep_untagged(
-    struct renderer *r, const struct netlink *l, const object_id *owner, struct vlans_used *tagged)
+    struct renderer *r, const struct netif *l, const object_id *owner, struct vlans_used *tagged)
 {
     ROWS_OF_LINK(r->host->actual->vlans, i, l->name)
     {
@@ -166,12 +165,12 @@ static void keep_untagged(
 }
 
 /* `uplink_vlans`, or else the VLANs in use on the switch. */
-static void add_uplink_vlans(struct renderer *r, const struct object *o, struct netlink *l,
-    const struct netlink *bridge, struct vlans_used *tagged)
+static void add_uplink_vlans(struct renderer *r, const struct object *o, struct netif *l,
+    const struct netif *bridge, struct vlans_used *tagged)
 {
     const struct value *admitted = object_value(o, "uplink_vlans", r->host->node);
-    const struct netlink *is = netstate_link(r->host->actual, l->name);
-    bool attached = is != NULL && strcmp(netlink_name(is, NA_MASTER), bridge->name) == 0;
+    const struct netif *is = netstate_link(r->host->actual, l->name);
+    bool attached = is != NULL && strcmp(netif_name(is, NA_MASTER), bridge->name) == 0;
     struct uint_range range;
     if (admitted != NULL)
         *tagged = (struct vlans_used){{0}};
@@ -179,9 +178,9 @@ static void add_uplink_vlans(struct renderer *r, const struct object *o, struct 
         for (uint64_t vid = range.first; vid <= range.last && vid < VLANS; vid++)
             tagged->used[vid] = true;
     l->exact_vlans = admitted != NULL;
-    if (!netlink_is_adopted(bridge) || (l->exact_vlans && !attached))
+    if (!netif_is_adopted(bridge) || (l->exact_vlans && !attached))
         add_vid(r, l, &o->id, VLAN_NATIVE, true, false);
-    if (netlink_is_adopted(bridge) && l->exact_vlans && attached)
+    if (netif_is_adopted(bridge) && l->exact_vlans && attached)
         keep_untagged(r, l, &o->id, tagged);
     else
         tagged->used[VLAN_NATIVE] = false;
@@ -195,8 +194,8 @@ static void render_vlans(struct renderer *r)
     struct map by_bridge = MAP_INIT;
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_PORT, &i)) != NULL;) {
-        const struct netlink *l = render_find(r, o->name);
-        const struct netlink *b = l != NULL ? filtering_bridge(r, l) : NULL;
+        const struct netif *l = render_find(r, o->name);
+        const struct netif *b = l != NULL ? filtering_bridge(r, l) : NULL;
         if (b != NULL && ID_EQ(&l->owner, &o->id))
             add_port_vlans(r, o, l, used_of(&by_bridge, b));
         else if (l != NULL && ID_EQ(&l->owner, &o->id) && asks_foreign_vlans(r, o, l))
@@ -205,11 +204,11 @@ static void render_vlans(struct renderer *r)
     add_guest_vlans(r, &by_bridge);
     add_host_vlans(r, &by_bridge);
     for (size_t i = 0; i < r->out->links.n; i++) {
-        struct netlink *l = &r->out->links.v[i];
-        if (l->kind == LINK_BRIDGE && netlink_uint(l, NA_BR_VLAN_FILTERING) != 0 &&
-            !netlink_is_adopted(l))
+        struct netif *l = &r->out->links.v[i];
+        if (l->kind == LINK_BRIDGE && netif_uint(l, NA_BR_VLAN_FILTERING) != 0 &&
+            !netif_is_adopted(l))
             add_vid(r, l, &l->owner, VLAN_NATIVE, true, true);
-        const struct netlink *b = filtering_bridge(r, l);
+        const struct netif *b = filtering_bridge(r, l);
         const struct uplink *u = render_uplink(r, l->name);
         if (b != NULL && u != NULL && strcmp(u->by->name, b->name) == 0)
             add_uplink_vlans(r, u->by, l, b, used_of(&by_bridge, b));

@@ -5,9 +5,9 @@
 #include "rules/vlan.h"
 #include "schema/action.h"
 
-bool render_is_unplugged(const struct netlink *l)
+bool render_is_unplugged(const struct netif *l)
 {
-    return !l->ours && !l->loopback && !l->carrier && netlink_uint(l, NA_UP) != 0;
+    return !l->ours && !l->loopback && !l->carrier && netif_uint(l, NA_UP) != 0;
 }
 
 void render_cable_inputs(const struct netstate *s, struct buf *ret)
@@ -18,11 +18,11 @@ void render_cable_inputs(const struct netstate *s, struct buf *ret)
 }
 
 /* The host's own interface below a link: a VLAN of ours stands on one. */
-static const struct netlink *interface_below(const struct renderer *r, const char *name)
+static const struct netif *interface_below(const struct renderer *r, const char *name)
 {
-    const struct netlink *l = render_find(r, name);
+    const struct netif *l = render_find(r, name);
     for (unsigned i = 0; i < VLANS_STACKED_MAX && l && l->kind == LINK_VLAN && !l->borrowed; i++) {
-        name = netlink_name(l, NA_PARENT);
+        name = netif_name(l, NA_PARENT);
         l = render_find(r, name);
     }
     return netstate_link(r->host->actual, name);
@@ -30,7 +30,7 @@ static const struct netlink *interface_below(const struct renderer *r, const cha
 
 void render_cable(struct renderer *r, const struct object *o, const char *name)
 {
-    const struct netlink *l = interface_below(r, name);
+    const struct netif *l = interface_below(r, name);
     if (l == NULL || !render_is_unplugged(l)) /* one that is down is taken up first */
         return;
     render_note(r, o, RENDER_UNPLUGGED, ERR_NIC_INACTIVE,

@@ -16,7 +16,7 @@
 #include "netcfg/rows/row.h"
 #include "netcfg/state/tunnels.h"
 
-static struct netfilter entry_of(const struct netlink *l, enum filter_role role)
+static struct netfilter entry_of(const struct netif *l, enum filter_role role)
 {
     struct netfilter f = {.owner = l->owner, .role = role};
     memcpy(f.link, l->name, sizeof(f.link));
@@ -44,7 +44,7 @@ static void filter_remote_port(struct renderer *r, struct netfilter f, uint16_t 
 }
 
 /* A router's transit device has the endpoints of its overlays, and is always filtered. */
-static const struct object *overlay_to_filter(const struct renderer *r, const struct netlink *l)
+static const struct object *overlay_to_filter(const struct renderer *r, const struct netif *l)
 {
     const struct object *o = intent_get(r->in, &l->owner);
     if (o != NULL && o->kind == KIND_ROUTER)
@@ -52,24 +52,24 @@ static const struct object *overlay_to_filter(const struct renderer *r, const st
     return o != NULL && object_bool(o, "filter", r->host->node) ? o : NULL;
 }
 
-static void filter_tunnel(struct renderer *r, const struct netlink *wanted)
+static void filter_tunnel(struct renderer *r, const struct netif *wanted)
 {
     const struct object *o = overlay_to_filter(r, wanted);
     /* The device of an object that is left out has no wanted attributes, and keeps its own. */
-    const struct netlink *l = wanted->set != 0 ? wanted : render_live(r, wanted->name);
+    const struct netif *l = wanted->set != 0 ? wanted : render_live(r, wanted->name);
     enum netattr of_family = wanted->kind == LINK_VXLAN ? NA_VX_LOCAL : NA_VX_REMOTE;
-    if (o == NULL || l == NULL || !netlink_has(l, of_family))
+    if (o == NULL || l == NULL || !netif_has(l, of_family))
         return;
     struct netfilter f = entry_of(wanted, FILTER_VNI);
-    if (netlink_is_mesh_device(wanted)) /* its devices come and go, its switch stays */
+    if (netif_is_mesh_device(wanted)) /* its devices come and go, its switch stays */
         strncpy(f.link, o->name, IFNAME_MAX);
-    f.port = l->kind == LINK_GRETAP ? FILTER_PORT_GRETAP : (uint16_t)netlink_uint(l, NA_VX_PORT);
-    f.vni = (uint32_t)netlink_uint(l, NA_VX_ID);
+    f.port = l->kind == LINK_GRETAP ? FILTER_PORT_GRETAP : (uint16_t)netif_uint(l, NA_VX_PORT);
+    f.vni = (uint32_t)netif_uint(l, NA_VX_ID);
     f.peer.family = l->attr[of_family].ip.family;
     VEC_PUSH(&r->out->filters, f);
     f.role = FILTER_ENDPOINT;
-    memcpy(f.underlay, netlink_name(l, NA_PARENT), sizeof(f.underlay));
-    if (l->kind == LINK_VXLAN && netlink_has(l, NA_VX_REMOTE)) {
+    memcpy(f.underlay, netif_name(l, NA_PARENT), sizeof(f.underlay));
+    if (l->kind == LINK_VXLAN && netif_has(l, NA_VX_REMOTE)) {
         f.peer = l->attr[NA_VX_REMOTE].ip; /* its multicast group */
         VEC_PUSH(&r->out->filters, f);
     }
@@ -101,8 +101,8 @@ bool render_address_is_given(const struct kernel_features *f, const struct netad
  * that another program set up, which may be configured by them alone. */
 static bool trusts_advertisements(const struct renderer *r, const char *link)
 {
-    const struct netlink *l = netstate_link(r->out, link);
-    return l != NULL && netlink_is_adopted(l);
+    const struct netif *l = netstate_link(r->out, link);
+    return l != NULL && netif_is_adopted(l);
 }
 
 static void add_route_links(struct map *links, const struct netroute *route)
@@ -147,16 +147,15 @@ static void find_host_links(const struct renderer *r, struct map *ret, struct ma
 }
 
 /* A preserved switch stays in its VRF as long as that is wanted. */
-static bool is_routed(const struct renderer *r, const struct netlink *wanted)
+static bool is_routed(const struct renderer *r, const struct netif *wanted)
 {
-    const struct netlink *l = wanted->set != 0 ? wanted
-                                               : netstate_link(r->host->actual, wanted->name);
-    const struct netlink *vrf = l != NULL ? netstate_link(r->out, netlink_name(l, NA_MASTER))
-                                          : NULL;
+    const struct netif *l = wanted->set != 0 ? wanted
+                                             : netstate_link(r->host->actual, wanted->name);
+    const struct netif *vrf = l != NULL ? netstate_link(r->out, netif_name(l, NA_MASTER)) : NULL;
     return vrf != NULL && vrf->kind == LINK_VRF;
 }
 
-static void filter_switch(struct renderer *r, const struct netlink *l, const struct map *host_links,
+static void filter_switch(struct renderer *r, const struct netif *l, const struct map *host_links,
     const struct map *confined)
 {
     const struct object *o = intent_get(r->in, &l->owner);
@@ -171,7 +170,7 @@ static void filter_switch(struct renderer *r, const struct netlink *l, const str
 }
 
 /* A fast switch takes the frames of its end of the veth to an overlay only once it is attached. */
-static bool is_end_of_vale(const struct renderer *r, const struct netlink *l)
+static bool is_end_of_vale(const struct renderer *r, const struct netif *l)
 {
     const struct object *o = l->kind == LINK_VETH ? intent_get(r->in, &l->owner) : NULL;
     return o != NULL && o->kind == KIND_VALE && l->role[0] == '\0';
@@ -185,7 +184,7 @@ static void keep_foreign_entries(struct renderer *r, const struct map *host_link
     const struct netstate *actual = r->host->actual;
     for (size_t i = 0; i < actual->filters.n; i++) {
         const struct netfilter *f = &actual->filters.v[i];
-        const struct netlink *l = netstate_link(actual, f->link);
+        const struct netif *l = netstate_link(actual, f->link);
         if (l == NULL || l->ours || !netmark_alias(l->alias))
             continue;
         r->notes->live = true;
@@ -198,7 +197,7 @@ static void keep_foreign_elements(struct renderer *r)
 {
     const struct netstate *actual = r->host->actual;
     for (size_t i = 0; i < actual->elements.n; i++) {
-        const struct netlink *l = netstate_link(actual, actual->elements.v[i].link);
+        const struct netif *l = netstate_link(actual, actual->elements.v[i].link);
         if (l == NULL || l->ours || !netmark_alias(l->alias) || netstate_link(r->out, l->name))
             continue;
         r->notes->live = true;
@@ -214,9 +213,9 @@ void render_filter(struct renderer *r)
     find_host_links(r, &host_links, &confined);
     render_boot_host_links(r, &host_links);
     for (size_t i = 0; i < r->out->links.n; i++) {
-        const struct netlink *l = &r->out->links.v[i];
-        bool done = netlink_is_mesh_device(l) && map_set(&meshes, l->owner.b, ID_BYTES, r) != NULL;
-        if (netlink_is_tunnel(l) && !l->borrowed && !done)
+        const struct netif *l = &r->out->links.v[i];
+        bool done = netif_is_mesh_device(l) && map_set(&meshes, l->owner.b, ID_BYTES, r) != NULL;
+        if (netif_is_tunnel(l) && !l->borrowed && !done)
             filter_tunnel(r, l);
         if (l->kind == LINK_BRIDGE && !l->borrowed)
             filter_switch(r, l, &host_links, &confined);

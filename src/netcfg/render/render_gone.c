@@ -8,16 +8,16 @@
 #include "rules/site.h"
 #include "schema/action.h"
 
-static bool is_far_end(const struct renderer *r, const struct netlink *l)
+static bool is_far_end(const struct renderer *r, const struct netif *l)
 {
-    const struct netlink *peer = netstate_link(r->host->actual, netlink_name(l, NA_VETH_PEER));
+    const struct netif *peer = netstate_link(r->host->actual, netif_name(l, NA_VETH_PEER));
     return peer != NULL && peer->ours;
 }
 
 /* One that was renamed while it was in a switch of ours is still in it. */
-static bool is_unused(const struct renderer *r, const struct site *site, const struct netlink *l)
+static bool is_unused(const struct renderer *r, const struct site *site, const struct netif *l)
 {
-    const struct netlink *master = netstate_link(r->host->actual, netlink_name(l, NA_MASTER));
+    const struct netif *master = netstate_link(r->host->actual, netif_name(l, NA_MASTER));
     const struct object *self = intent_node(r->in, r->host->node);
     const char *management = self != NULL ? object_text(self, "management", NULL) : NULL;
     return nic_is(l) && !is_far_end(r, l) && (master == NULL || master->ours) &&
@@ -39,7 +39,7 @@ static const char *unused(struct renderer *r)
     r->unused_known = true;
     site_open(r->in, r->l, r->host->node, &site);
     for (size_t i = 0; i < r->host->actual->links.n; i++) {
-        const struct netlink *l = &r->host->actual->links.v[i];
+        const struct netif *l = &r->host->actual->links.v[i];
         if (is_unused(r, &site, l) && n++ == 0)
             memcpy(r->unused, l->name, sizeof(r->unused));
     }

@@ -41,9 +41,8 @@ const char *render_ip_link(const struct renderer *r, const char *name)
         return name;
     if (!u->held)
         return u->by->name;
-    const struct netlink *l = netstate_link(r->host->actual, by);
-    const struct netlink *in = l ? netstate_link(r->host->actual, netlink_name(l, NA_MASTER))
-                                 : NULL;
+    const struct netif *l = netstate_link(r->host->actual, by);
+    const struct netif *in = l ? netstate_link(r->host->actual, netif_name(l, NA_MASTER)) : NULL;
     if (in != NULL && in->ours && ID_EQ(&in->owner, &u->by->id))
         return in->name; /* which somebody may have changed */
     return by;           /* it is not in the switch, and will not be for now */
@@ -54,8 +53,7 @@ static const char *called_now(const struct renderer *r, const char *home, const 
 {
     const char *by;
     const struct uplink *u = strcmp(home, where) != 0 ? last_uplink(r, home, &by) : NULL;
-    const struct netlink *l = u != NULL ? netstate_link_of(r->host->actual, &u->by->id, where)
-                                        : NULL;
+    const struct netif *l = u != NULL ? netstate_link_of(r->host->actual, &u->by->id, where) : NULL;
     return l != NULL ? l->name : where;
 }
 
@@ -65,11 +63,10 @@ static bool stands(const struct renderer *r, const char *home, const char *where
 {
     const char *by;
     (void)last_uplink(r, home, &by);
-    const struct netlink *l = netstate_link(r->host->actual, by);
-    const struct netlink *s = netstate_link(r->host->actual, where);
+    const struct netif *l = netstate_link(r->host->actual, by);
+    const struct netif *s = netstate_link(r->host->actual, where);
     return l != NULL && s != NULL && strcmp(home, where) != 0 &&
-           (!falls || netlink_uint(s, NA_UP) != 0) &&
-           strcmp(netlink_name(l, NA_MASTER), where) == 0;
+           (!falls || netif_uint(s, NA_UP) != 0) && strcmp(netif_name(l, NA_MASTER), where) == 0;
 }
 
 static void copy_name(char to[IFNAME_BYTES], const char *from)
@@ -103,7 +100,7 @@ static void fit_lease(
 /* Whether there is, or will be, an interface that has them: one of ours as long as it is wanted. */
 static bool is_home(const struct renderer *r, const char *name)
 {
-    const struct netlink *l = netstate_link(r->host->actual, name), *w = render_find(r, name);
+    const struct netif *l = netstate_link(r->host->actual, name), *w = render_find(r, name);
     return (l != NULL && !l->ours) || (w != NULL && !w->borrowed);
 }
 
@@ -193,18 +190,18 @@ static bool joins_running_bond(const struct renderer *r, const char *name)
 {
     const struct netstate *s = r->host->actual;
     const struct uplink *u = render_uplink(r, name);
-    const struct netlink *l = netstate_link(s, name);
-    if (u == NULL || !u->bond || l == NULL || netlink_name(l, NA_MASTER)[0])
+    const struct netif *l = netstate_link(s, name);
+    if (u == NULL || !u->bond || l == NULL || netif_name(l, NA_MASTER)[0])
         return false;
     for (size_t i = 0; i < s->links.n; i++)
-        if (strcmp(netlink_name(&s->links.v[i], NA_MASTER), u->by->name) == 0)
+        if (strcmp(netif_name(&s->links.v[i], NA_MASTER), u->by->name) == 0)
             return true;
     return false;
 }
 
 /* Removing such a member again is how that change is rolled back: the other members may be cabled
  * to another network. So it takes its addresses along, unless it has lost its carrier. */
-static bool takes_addresses_back(const struct renderer *r, const struct netlink *member)
+static bool takes_addresses_back(const struct renderer *r, const struct netif *member)
 {
     const struct hostrows *h = r->host->hostrows;
     for (size_t i = 0; h != NULL && member->carrier && i < h->addrs.n; i++)
@@ -217,16 +214,15 @@ static bool takes_addresses_back(const struct renderer *r, const struct netlink 
 static const char *remaining_member(const struct renderer *r, const char *home)
 {
     const struct netstate *s = r->host->actual;
-    const struct netlink *leaving = netstate_link(s, home), *found = NULL;
-    const struct netlink *bond = leaving ? netstate_link(s, netlink_name(leaving, NA_MASTER))
-                                         : NULL;
+    const struct netif *leaving = netstate_link(s, home), *found = NULL;
+    const struct netif *bond = leaving ? netstate_link(s, netif_name(leaving, NA_MASTER)) : NULL;
     if (bond == NULL || bond->kind != LINK_BOND || !bond->ours)
         return NULL;
     const struct object *o = intent_get(r->in, &bond->owner);
     if (o == NULL || is_member(r, home, o->name) || takes_addresses_back(r, leaving))
         return NULL;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         if (!l->ours && is_member(r, l->name, o->name) &&
             (found == NULL || (l->carrier && !found->carrier)))
             found = l;
@@ -341,7 +337,7 @@ struct found { /* of a row that moved */
 /* An equal entry on an unrelated link is not the one that moved. */
 static void keep_bystander(const struct mover *m, const struct row_head *is)
 {
-    const struct netlink *l = netstate_link(m->r->host->actual, is->link);
+    const struct netif *l = netstate_link(m->r->host->actual, is->link);
     if (l != NULL && l->ours && !leaves(m->r, is->link))
         rows_push(m->r->out, m->kind, is);
 }
@@ -444,17 +440,17 @@ static void take_kind(struct renderer *r, enum row_kind k)
 /* An interface that only has its own back is wanted by nobody, and named so that it gets them. */
 static void fit_home(struct renderer *r, const char *home)
 {
-    const struct netlink *l = netstate_link(r->host->actual, home);
+    const struct netif *l = netstate_link(r->host->actual, home);
     if (l != NULL && render_find(r, home) == NULL)
         render_put(r, home, l->kind)->borrowed = true;
 }
 
 static void fit(struct renderer *r, const char *home, const char *link)
 {
-    struct netlink *l = render_find(r, link);
+    struct netif *l = render_find(r, link);
     bool carries = l != NULL && (l->kind == LINK_BRIDGE || l->kind == LINK_BOND) && !l->borrowed;
-    if (carries && netlink_has(l, NA_ADDRGENMODE))
-        netlink_set_uint(l, NA_ADDRGENMODE, 0); /* with an address it speaks IPv6, too */
+    if (carries && netif_has(l, NA_ADDRGENMODE))
+        netif_set_uint(l, NA_ADDRGENMODE, 0); /* with an address it speaks IPv6, too */
     if (home[0] && (!carries || strcmp(home, link) == 0))
         fit_home(r, home);
 }

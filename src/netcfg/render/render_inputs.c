@@ -16,20 +16,20 @@ static void add_text(struct buf *b, const char *s)
 }
 
 /* Whether no object decides which bridge the link is in. */
-static bool is_free(const struct netlink *l, const struct netstate *desired)
+static bool is_free(const struct netif *l, const struct netstate *desired)
 {
-    const struct netlink *wanted = l->ours ? NULL : netstate_link(desired, l->name);
-    return !l->ours && (wanted == NULL || !netlink_has(wanted, NA_MASTER));
+    const struct netif *wanted = l->ours ? NULL : netstate_link(desired, l->name);
+    return !l->ours && (wanted == NULL || !netif_has(wanted, NA_MASTER));
 }
 
 /* A foreign link by everything that render asks of one; of a pair of ours the far end's name. Which
  * bridge a link is in matters only as long as nobody wanted it there. */
-static void add_link(struct buf *b, const struct netlink *l, const struct netstate *desired)
+static void add_link(struct buf *b, const struct netif *l, const struct netstate *desired)
 {
-    const uint64_t facts[] = {l->kind, l->loopback, netlink_is_stand_in(l), netlink_uint(l, NA_MTU),
-        netlink_uint(l, NA_BR_VLAN_FILTERING)};
-    if (!l->ours || l->kind == LINK_BOND || netlink_is_adopted(l))
-        buf_add(b, netlink_own_mac(l), sizeof(struct mac));
+    const uint64_t facts[] = {l->kind, l->loopback, netif_is_stand_in(l), netif_uint(l, NA_MTU),
+        netif_uint(l, NA_BR_VLAN_FILTERING)};
+    if (!l->ours || l->kind == LINK_BOND || netif_is_adopted(l))
+        buf_add(b, netif_own_mac(l), sizeof(struct mac));
     if (l->kind == LINK_VRF) {
         add_text(b, l->name);
         buf_add(b, &l->attr[NA_VRF_TABLE].u, sizeof(uint64_t));
@@ -37,11 +37,11 @@ static void add_link(struct buf *b, const struct netlink *l, const struct netsta
     if (l->ours && l->kind != LINK_VETH)
         return;
     add_text(b, l->name);
-    add_text(b, netlink_name(l, NA_VETH_PEER));
+    add_text(b, netif_name(l, NA_VETH_PEER));
     if (l->ours)
         return;
     if (is_free(l, desired))
-        add_text(b, netlink_name(l, NA_MASTER));
+        add_text(b, netif_name(l, NA_MASTER));
     buf_add(b, facts, sizeof(facts));
     buf_add(b, l->altnames, sizeof(l->altnames));
     buf_add(b, &l->permanent_mac, sizeof(l->permanent_mac));
@@ -51,7 +51,7 @@ static void add_link(struct buf *b, const struct netlink *l, const struct netsta
 /* What an uplink carries for guests of other programs. */
 static void add_vlans(struct buf *b, const struct netstate *s, const struct netstate *desired)
 {
-    const struct netlink *l = NULL;
+    const struct netif *l = NULL;
     bool guest = false;
     for (size_t i = 0; i < s->vlans.n; i++) {
         const struct netvlan *v = &s->vlans.v[i];
@@ -111,7 +111,7 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
     if (s->settings.n > 0) /* LRO depends on it */
         buf_add(ret, &s->forwardings.n, sizeof(s->forwardings.n));
     for (size_t i = 0; i < s->addrs.n; i++) {
-        const struct netlink *l = netstate_link(s, s->addrs.v[i].link);
+        const struct netif *l = netstate_link(s, s->addrs.v[i].link);
         if ((l != NULL && (!l->ours || (fenced && !netstate_in_vrf(s, l->name)))) ||
             render_address_is_given(host->features, &s->addrs.v[i]))
             add_address(ret, &s->addrs.v[i]);
@@ -130,9 +130,9 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
     }
 }
 
-const struct netlink *render_live(const struct renderer *r, const char *name)
+const struct netif *render_live(const struct renderer *r, const char *name)
 {
-    const struct netlink *l = netstate_link(r->host->actual, name);
+    const struct netif *l = netstate_link(r->host->actual, name);
     r->notes->live |= l == NULL || l->ours;
     return l;
 }

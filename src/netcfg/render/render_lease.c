@@ -67,13 +67,13 @@ void render_lease_mtus(struct renderer *r)
 {
     const struct netstate *s = r->host->actual;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *nic = &s->links.v[i];
+        const struct netif *nic = &s->links.v[i];
         uint64_t mtu = nic->ours ? 0 : offered_mtu(r, nic->name);
         if (mtu == 0 || (nic->mtu_max != 0 && mtu > nic->mtu_max))
             continue;
-        struct netlink *l = render_put(r, nic->name, nic->kind); /* its object claims it later */
+        struct netif *l = render_put(r, nic->name, nic->kind); /* its object claims it later */
         l->borrowed = true;
-        netlink_set_uint(l, NA_MTU, mtu);
+        netif_set_uint(l, NA_MTU, mtu);
     }
 }
 

@@ -55,7 +55,7 @@ bool render_needs(struct renderer *r, const struct object *o, enum kernel_featur
 
 bool render_name_is_free(struct renderer *r, const struct object *o, const char *name)
 {
-    const struct netlink *l = netstate_named(r->host->actual, name);
+    const struct netif *l = netstate_named(r->host->actual, name);
     if (l == NULL || ((l->ours || object_adopts(o)) && strcmp(l->name, name) == 0))
         return true; /* whether it can be adopted plan sees */
     return render_note(r, o, RENDER_BLOCKED, ERR_NAME_TAKEN,
@@ -70,7 +70,7 @@ bool render_name_is_free(struct renderer *r, const struct object *o, const char 
 
 /* --- links ----------------------------------------------------------------- */
 
-struct netlink *render_find(const struct renderer *r, const char *name)
+struct netif *render_find(const struct renderer *r, const char *name)
 {
     size_t i = (size_t)(uintptr_t)map_get_str(&r->links, name);
     return i == 0 ? NULL : &r->out->links.v[i - 1];
@@ -78,13 +78,13 @@ struct netlink *render_find(const struct renderer *r, const char *name)
 
 bool render_exists(const struct renderer *r, const char *name)
 {
-    const struct netlink *l = netstate_link(r->host->actual, name);
+    const struct netif *l = netstate_link(r->host->actual, name);
     return render_find(r, name) != NULL || (l != NULL && !l->ours); /* ours and not wanted: goes */
 }
 
-struct netlink *render_put(struct renderer *r, const char *name, enum linkkind kind)
+struct netif *render_put(struct renderer *r, const char *name, enum linkkind kind)
 {
-    struct netlink *l = netstate_add_link(r->out, name, kind);
+    struct netif *l = netstate_add_link(r->out, name, kind);
     map_set_str(&r->links, l->name, (void *)(uintptr_t)r->out->links.n);
     return l;
 }
@@ -95,28 +95,28 @@ static void alias_of(const struct renderer *r, const struct object *o, char ret[
         schema_kinds[o->kind].name, o->name);
 }
 
-struct netlink *render_link(struct renderer *r, const struct object *o, const char *name,
+struct netif *render_link(struct renderer *r, const struct object *o, const char *name,
     enum linkkind kind, const char *role)
 {
     char alias[ALIAS_MAX + 1];
     alias_of(r, o, alias);
-    struct netlink *l = render_put(r, name, kind);
-    netlink_mark(l, &o->id, role[0] == '\0' && object_adopts(o) ? ADOPT_ROLE : role, alias);
-    netlink_set_uint(l, NA_UP, 1);
+    struct netif *l = render_put(r, name, kind);
+    netif_mark(l, &o->id, role[0] == '\0' && object_adopts(o) ? ADOPT_ROLE : role, alias);
+    netif_set_uint(l, NA_UP, 1);
     const struct uplink *u = render_uplink(r, name);
     if (u == NULL || (u->bond && kind != LINK_BOND)) /* its members are NICs and bonds */
-        netlink_set_name(l, NA_MASTER, "");
+        netif_set_name(l, NA_MASTER, "");
     else if (!u->held)
-        netlink_set_name(l, NA_MASTER, u->by->name);
+        netif_set_name(l, NA_MASTER, u->by->name);
     return l;
 }
 
-struct netlink *render_borrow(struct renderer *r, const struct object *o, const char *name)
+struct netif *render_borrow(struct renderer *r, const struct object *o, const char *name)
 {
-    struct netlink *l = render_find(r, name);
+    struct netif *l = render_find(r, name);
     if (l != NULL && !(l->borrowed && ID_IS_ZERO(&l->owner)))
         return l;
-    const struct netlink *actual = l == NULL ? render_live(r, name) : NULL;
+    const struct netif *actual = l == NULL ? render_live(r, name) : NULL;
     if (l == NULL)
         l = render_put(r, name, actual != NULL ? actual->kind : LINK_OTHER);
     l->borrowed = true;
@@ -147,14 +147,14 @@ void render_ref(const struct renderer *r, const char *ref, char ret_name[IFNAME_
 const char *render_ifname(const struct renderer *r, const char *ref)
 {
     const char *name = role_target(intent_node(r->in, r->host->node), ref);
-    const struct netlink *l = netstate_named(r->host->actual, name);
+    const struct netif *l = netstate_named(r->host->actual, name);
     return l != NULL && !l->ours ? l->name : name;
 }
 
 uint64_t render_mtu_of(const struct renderer *r, const char *name)
 {
-    const struct netlink *l = render_find(r, name);
-    if (l != NULL && netlink_has(l, NA_MTU))
+    const struct netif *l = render_find(r, name);
+    if (l != NULL && netif_has(l, NA_MTU))
         return l->attr[NA_MTU].u;
     /* Nobody asks for the one it has any more: it gets back the one before. */
     const struct loan *loan = r->host->loans != NULL ? borrowed_find(r->host->loans, name, NA_MTU)
@@ -162,15 +162,15 @@ uint64_t render_mtu_of(const struct renderer *r, const char *name)
     if (loan != NULL)
         return loan->prior.u;
     l = render_live(r, name);
-    return l != NULL ? netlink_uint(l, NA_MTU) : 0;
+    return l != NULL ? netif_uint(l, NA_MTU) : 0;
 }
 
 uint64_t render_mtu_of_bridge(const struct renderer *r, const char *bridge)
 {
-    const struct netlink *b = render_find(r, bridge);
+    const struct netif *b = render_find(r, bridge);
     if (b == NULL) /* not kar's: what it has now */
         return render_mtu_of(r, bridge);
-    if (netlink_has(b, NA_MTU))
+    if (netif_has(b, NA_MTU))
         return b->attr[NA_MTU].u;
     const char *out = map_get_str(&r->leads, bridge);
     return out != NULL ? render_mtu_of(r, out) : 0;

@@ -21,29 +21,29 @@ static bool same(const struct mac *a, const struct mac *b)
     return memcmp(a, b, sizeof(*a)) == 0;
 }
 
-static bool set_given(const struct renderer *r, const struct object *o, struct netlink *l)
+static bool set_given(const struct renderer *r, const struct object *o, struct netif *l)
 {
     const char *text = object_text(o, "mac", r->host->node);
     struct mac mac;
     if (text == NULL || mac_parse(text, &mac) != 0)
         return false;
-    netlink_set_mac(l, &mac);
+    netif_set_mac(l, &mac);
     return true;
 }
 
 /* The object's interface, if it exists and is rendered rather than held. */
-static struct netlink *rendered(const struct renderer *r, const struct object *o)
+static struct netif *rendered(const struct renderer *r, const struct object *o)
 {
-    struct netlink *l = render_find(r, o->name);
+    struct netif *l = render_find(r, o->name);
     return l != NULL && !l->borrowed && l->set != 0 && ID_EQ(&l->owner, &o->id) ? l : NULL;
 }
 
-static const struct netlink *existing(const struct renderer *r, const struct netlink *l)
+static const struct netif *existing(const struct renderer *r, const struct netif *l)
 {
-    const struct netlink *is = netstate_link(r->host->actual, l->name);
+    const struct netif *is = netstate_link(r->host->actual, l->name);
     if (is == NULL) /* it may be about to be renamed */
         is = netstate_link_of(r->host->actual, &l->owner, l->name);
-    return is != NULL && is->kind == l->kind && netlink_has(is, NA_MAC) ? is : NULL;
+    return is != NULL && is->kind == l->kind && netif_has(is, NA_MAC) ? is : NULL;
 }
 
 /* --- bonds --- */
@@ -55,20 +55,20 @@ struct candidates { /* among the NICs of a bond */
 };
 
 /* Any NIC that is up for a moment may get an address from a router advertisement. */
-static void weigh(const struct renderer *r, const struct netlink *member, struct candidates *c)
+static void weigh(const struct renderer *r, const struct netif *member, struct candidates *c)
 {
     for (size_t i = 0; i < r->out->addrs.n; i++) {
         const struct netaddr *a = &r->out->addrs.v[i];
         enum host_claim claim = a->dynamic && a->prefix.ip.family == 6 ? ADVERTISED : CONFIGURED;
         if (claim > c->claim && strcmp(a->home, member->name) == 0) {
             c->claim = claim;
-            c->of_host = netlink_own_mac(member);
+            c->of_host = netif_own_mac(member);
         }
     }
     const struct bootwait *w = bootwaits_find(r->host->bootwaits, member->name);
     if (w != NULL && (w->fallback[0] || w->fallback[1]) && c->claim < CONFIGURED) {
         c->claim = CONFIGURED;
-        c->of_host = netlink_own_mac(member);
+        c->of_host = netif_own_mac(member);
     }
 }
 
@@ -79,15 +79,15 @@ static void gather(
     for (size_t i = 0; members != NULL && i < members->n && depth < BONDS_NESTED_MAX; i++) {
         const char *name = render_ifname(r, members->v[i]->s);
         const struct object *inner = render_bond_named(r, name);
-        const struct netlink *nic = netstate_link(r->host->actual, name);
+        const struct netif *nic = netstate_link(r->host->actual, name);
         if (inner != NULL) {
             if (nic != NULL)
                 weigh(r, nic, c);
             gather(r, inner, depth + 1, c);
-        } else if (nic == NULL || nic->ours || !netlink_has(nic, NA_MAC)) {
+        } else if (nic == NULL || nic->ours || !netif_has(nic, NA_MAC)) {
             c->incomplete = true;
         } else {
-            const struct mac *mac = netlink_own_mac(nic);
+            const struct mac *mac = netif_own_mac(nic);
             c->first = c->first != NULL ? c->first : mac;
             weigh(r, nic, c);
             c->has_current |= c->current != NULL && same(c->current, mac);
@@ -99,21 +99,21 @@ static void gather(
 static bool is_of_a_nic(const struct renderer *r, const struct mac *mac)
 {
     for (size_t i = 0; i < r->host->actual->links.n; i++) {
-        const struct netlink *l = &r->host->actual->links.v[i];
+        const struct netif *l = &r->host->actual->links.v[i];
         bool nic = l->kind == LINK_VETH || (l->kind == LINK_OTHER && l->kind_text[0] == '\0');
-        if (nic && !l->ours && same(netlink_own_mac(l), mac))
+        if (nic && !l->ours && same(netif_own_mac(l), mac))
             return true;
     }
     return false;
 }
 
-static void choose_for_bond(struct renderer *r, const struct object *o, struct netlink *l)
+static void choose_for_bond(struct renderer *r, const struct object *o, struct netif *l)
 {
-    const struct netlink *is = existing(r, l);
-    struct candidates c = {.current = is != NULL ? netlink_own_mac(is) : NULL};
+    const struct netif *is = existing(r, l);
+    struct candidates c = {.current = is != NULL ? netif_own_mac(is) : NULL};
     gather(r, o, 0, &c);
     bool released = is != NULL && !c.has_current && is_of_a_nic(r, c.current);
-    if (is != NULL && netlink_is_adopted(l) && (!released || bond_follows_active_mac(is)))
+    if (is != NULL && netif_is_adopted(l) && (!released || bond_follows_active_mac(is)))
         return;
     const struct mac *mac = c.first;
     if (c.of_host != NULL)
@@ -121,7 +121,7 @@ static void choose_for_bond(struct renderer *r, const struct object *o, struct n
     else if (is != NULL && !released && (c.has_current || c.incomplete))
         mac = c.current;
     struct mac generated = render_mac(r, &o->id, "bond");
-    netlink_set_mac(l, mac != NULL ? mac : &generated);
+    netif_set_mac(l, mac != NULL ? mac : &generated);
 }
 
 /* --- switches --- */
@@ -129,16 +129,16 @@ static void choose_for_bond(struct renderer *r, const struct object *o, struct n
 /* Of the NIC or bond at the bottom of an uplink; NULL: there is none, as under an overlay. */
 static const struct mac *mac_beneath(const struct renderer *r, const char *name)
 {
-    const struct netlink *l = render_find(r, name);
+    const struct netif *l = render_find(r, name);
     for (unsigned i = 0; i < VLANS_STACKED_MAX && l && l->kind == LINK_VLAN && !l->borrowed; i++) {
-        name = netlink_name(l, NA_PARENT);
+        name = netif_name(l, NA_PARENT);
         l = render_find(r, name);
     }
-    if (l != NULL && l->kind == LINK_BOND && netlink_has(l, NA_MAC))
+    if (l != NULL && l->kind == LINK_BOND && netif_has(l, NA_MAC))
         return &l->attr[NA_MAC].mac;
-    const struct netlink *is = netstate_link(r->host->actual, name);
-    bool usable = is != NULL && (!is->ours || is->kind == LINK_BOND) && netlink_has(is, NA_MAC);
-    return usable ? netlink_own_mac(is) : NULL;
+    const struct netif *is = netstate_link(r->host->actual, name);
+    bool usable = is != NULL && (!is->ours || is->kind == LINK_BOND) && netif_has(is, NA_MAC);
+    return usable ? netif_own_mac(is) : NULL;
 }
 
 /* The interfaces that have addresses, or will have a lease. */
@@ -157,12 +157,12 @@ static void find_addressed(const struct renderer *r, struct map *ret)
 /* Earlier versions left the generated address on a switch with `address` or `dhcp`. Its neighbours
  * and its DHCP server know that one, so it stays until the switch is created again. */
 static bool runs_with_generated(
-    const struct renderer *r, const struct netlink *l, const struct netlink *is, const char *uplink)
+    const struct renderer *r, const struct netif *l, const struct netif *is, const char *uplink)
 {
-    const struct netlink *port = netstate_link(r->host->actual, uplink);
+    const struct netif *port = netstate_link(r->host->actual, uplink);
     bool in_use = false;
     if (!same(&is->attr[NA_MAC].mac, &l->attr[NA_MAC].mac) || port == NULL ||
-        strcmp(netlink_name(port, NA_MASTER), is->name) != 0)
+        strcmp(netif_name(port, NA_MASTER), is->name) != 0)
         return false;
     ROWS_OF_LINK(r->host->actual->addrs, i, is->name)
     {
@@ -172,26 +172,26 @@ static bool runs_with_generated(
 }
 
 static void choose_for_switch(
-    struct renderer *r, const struct object *o, struct netlink *l, bool has_host)
+    struct renderer *r, const struct object *o, struct netif *l, bool has_host)
 {
     const char *uplink = map_get_str(&r->leads, o->name);
-    bool adopted = netlink_is_adopted(l);
+    bool adopted = netif_is_adopted(l);
     if (!adopted && (!has_host || uplink == NULL))
         return; /* render_bridge_common generated one */
-    const struct netlink *is = existing(r, l);
+    const struct netif *is = existing(r, l);
     if (is != NULL && (adopted || runs_with_generated(r, l, is, uplink)))
         return;
     const struct mac *mac = uplink != NULL ? mac_beneath(r, uplink) : NULL;
     struct mac generated = render_mac(r, &o->id, "sw");
     if (mac == NULL && is != NULL && !render_exists(r, uplink))
         mac = &is->attr[NA_MAC].mac; /* the NIC may come back */
-    netlink_set_mac(l, mac != NULL ? mac : &generated);
+    netif_set_mac(l, mac != NULL ? mac : &generated);
 }
 
 void render_macs(struct renderer *r)
 {
     const struct object *o;
-    struct netlink *l;
+    struct netif *l;
     struct map addressed = MAP_INIT;
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_BOND, &i)) != NULL;) {
         const struct uplink *u = render_uplink(r, o->name);

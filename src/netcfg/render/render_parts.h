@@ -63,18 +63,18 @@ const struct object *render_bond_named(const struct renderer *r, const char *nam
 const struct uplink *render_uplink(const struct renderer *r, const char *ifname);
 void render_leads(struct renderer *r, const char *bridge, const char *ifname);
 /* What a switch has in common with an overlay's own one. */
-void render_bridge_common(struct renderer *r, const struct object *o, struct netlink *l);
+void render_bridge_common(struct renderer *r, const struct object *o, struct netif *l);
 
 /* kind_overlay.c: whether the object's tunnel may use its VNI now; a note otherwise. `l`: that
  * tunnel in the kernel, or NULL. */
-bool render_vni_is_free(struct renderer *r, const struct object *o, const struct netlink *l);
+bool render_vni_is_free(struct renderer *r, const struct object *o, const struct netif *l);
 /* Whether a rollback has restored the object after it gave up its VNI. It must get no tunnel. */
 bool render_vni_is_released(const struct renderer *r, const struct object *o);
 
 /* render_wireguard.c: whether this host can encrypt the overlay; a note otherwise. */
 bool render_can_encrypt(struct renderer *r, const struct object *o);
 /* Moves a rendered tunnel onto the WireGuard interface. */
-void render_encrypted_tunnel(struct renderer *r, struct netlink *tunnel);
+void render_encrypted_tunnel(struct renderer *r, struct netif *tunnel);
 /* That interface and its peers, after all kinds. */
 void render_wireguard(struct renderer *r);
 
@@ -118,17 +118,17 @@ void render_boot_host_links(const struct renderer *r, struct map *ret);
 
 /* A link of the object's own: marked, up, in no bridge unless it is an uplink. The pointer ends
  * with the next link. */
-struct netlink *render_link(struct renderer *r, const struct object *o, const char *name,
+struct netif *render_link(struct renderer *r, const struct object *o, const char *name,
     enum linkkind kind, const char *role);
 /* Any link, with nothing said of it yet. */
-struct netlink *render_put(struct renderer *r, const char *name, enum linkkind kind);
+struct netif *render_put(struct renderer *r, const char *name, enum linkkind kind);
 /* A foreign link of which the object sets attributes; the first object that names it owns it. */
-struct netlink *render_borrow(struct renderer *r, const struct object *o, const char *name);
+struct netif *render_borrow(struct renderer *r, const struct object *o, const char *name);
 /* A link that is rendered already, NULL when there is none. */
-struct netlink *render_find(const struct renderer *r, const char *name);
+struct netif *render_find(const struct renderer *r, const char *name);
 /* The interface as the host has it, NULL when it has none. Where only a foreign one matters,
  * netstate_link does: those are among the inputs (render_inputs.c). */
-const struct netlink *render_live(const struct renderer *r, const char *name);
+const struct netif *render_live(const struct renderer *r, const char *name);
 /* Whether there is or will be such an interface. */
 bool render_exists(const struct renderer *r, const char *name);
 /* A bare interface of the host's, by a role, its name or an alternative one, as it is called. */
@@ -147,7 +147,7 @@ void render_await_address(struct renderer *r, const struct object *waiting,
     const struct object *lacking, enum render_outcome outcome, const struct ip *next_hop);
 void render_gateway(struct renderer *r, const struct object *o, const char *link);
 /* render_cable.c: whether an interface of the host is up and has no link. */
-bool render_is_unplugged(const struct netlink *l);
+bool render_is_unplugged(const struct netif *l);
 /* Notes that the object waits while the interface below `name` has no link. */
 void render_cable(struct renderer *r, const struct object *o, const char *name);
 /* What it reads of the host. */

@@ -12,7 +12,7 @@
 #include "netcfg/state/tunnels.h"
 
 /* The rows of a link, as they are, on behalf of its owner. */
-static void preserve_rows(struct renderer *r, const struct netlink *l)
+static void preserve_rows(struct renderer *r, const struct netif *l)
 {
     for (enum row_kind k = 0; k < ROW_KINDS; k++) {
         bool (*is_preserved)(const void *) = row_type(k)->is_preserved;
@@ -24,29 +24,28 @@ static void preserve_rows(struct renderer *r, const struct netlink *l)
 }
 
 /* Interfaces that the kernel has in a bridge that is held stay there. */
-static void preserve_uplinks(
-    struct renderer *r, const struct netlink *bridge, const object_id *owner)
+static void preserve_uplinks(struct renderer *r, const struct netif *bridge, const object_id *owner)
 {
     const struct netstate *s = r->host->actual;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         const struct uplink *u = render_uplink(r, l->name);
         bool lent = u != NULL && ID_EQ(&u->by->id, owner) && !l->ours &&
-                    strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0;
+                    strcmp(netif_name(l, NA_MASTER), bridge->name) == 0;
         if (!lent)
             continue;
-        struct netlink *b = render_borrow(r, u->by, l->name);
-        netlink_set_name(b, NA_MASTER, bridge->name);
-        netlink_set_uint(b, NA_UP, netlink_uint(l, NA_UP));
+        struct netif *b = render_borrow(r, u->by, l->name);
+        netif_set_name(b, NA_MASTER, bridge->name);
+        netif_set_uint(b, NA_UP, netif_uint(l, NA_UP));
     }
 }
 
 /* Whether anybody else's port is in the bridge. */
-static bool has_guests(const struct netstate *s, const struct netlink *bridge)
+static bool has_guests(const struct netstate *s, const struct netif *bridge)
 {
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
-        if (strcmp(netlink_name(l, NA_MASTER), bridge->name) == 0 &&
+        const struct netif *l = &s->links.v[i];
+        if (strcmp(netif_name(l, NA_MASTER), bridge->name) == 0 &&
             !(l->ours && ID_EQ(&l->owner, &bridge->owner)))
             return true;
     }
@@ -55,13 +54,13 @@ static bool has_guests(const struct netstate *s, const struct netlink *bridge)
 
 /* What is left of an object of several links when the kernel took one along (an overlay's device
  * goes with its VLAN) stays for those who use it only. */
-static bool is_remnant(const struct netstate *s, const struct netlink *l)
+static bool is_remnant(const struct netstate *s, const struct netif *l)
 {
-    if (l->kind != LINK_BRIDGE || l->role[0] == '\0' || netlink_is_adopted(l))
+    if (l->kind != LINK_BRIDGE || l->role[0] == '\0' || netif_is_adopted(l))
         return false;
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *o = &s->links.v[i];
-        if (o->ours && ID_EQ(&o->owner, &l->owner) && (o->role[0] == '\0' || netlink_is_tunnel(o)))
+        const struct netif *o = &s->links.v[i];
+        if (o->ours && ID_EQ(&o->owner, &l->owner) && (o->role[0] == '\0' || netif_is_tunnel(o)))
             return false;
     }
     return !has_guests(s, l);
@@ -73,30 +72,30 @@ void render_keep_loan(
     struct renderer *r, const struct object *o, const char *link, enum netattr attr)
 {
     const struct borrowed *loans = r->host->loans;
-    const struct netlink *l = netstate_link(r->host->actual, link);
+    const struct netif *l = netstate_link(r->host->actual, link);
     if (l == NULL || l->ours || loans == NULL || borrowed_find(loans, link, attr) == NULL)
         return;
     bool first = render_find(r, link) == NULL;
-    struct netlink *b = render_borrow(r, o, link);
+    struct netif *b = render_borrow(r, o, link);
     if (first)
         b->owner = (object_id){0};
-    if (netlink_has(l, attr) && !netlink_has(b, attr))
-        netlink_set_uint(b, attr, netlink_uint(l, attr));
+    if (netif_has(l, attr) && !netif_has(b, attr))
+        netif_set_uint(b, attr, netif_uint(l, attr));
 }
 
 /* It would join the guests to those of the VNI's next holder. */
-static bool has_lost_vni(const struct renderer *r, const struct netlink *l)
+static bool has_lost_vni(const struct renderer *r, const struct netif *l)
 {
-    return netlink_is_tunnel(l) &&
-           !ledger_permits_vni(r->l, r->in, &l->owner, (uint32_t)netlink_uint(l, NA_VX_ID));
+    return netif_is_tunnel(l) &&
+           !ledger_permits_vni(r->l, r->in, &l->owner, (uint32_t)netif_uint(l, NA_VX_ID));
 }
 
 /* Whether the port would stay in a bridge that belongs to another object now. */
 static bool has_lost_bridge(
-    const struct renderer *r, const struct object *port, const struct netlink *l)
+    const struct renderer *r, const struct object *port, const struct netif *l)
 {
-    const char *name = netlink_name(l, NA_MASTER);
-    const struct netlink *is = netstate_link(r->host->actual, name), *next = render_find(r, name);
+    const char *name = netif_name(l, NA_MASTER);
+    const struct netif *is = netstate_link(r->host->actual, name), *next = render_find(r, name);
     if (is == NULL || next == NULL || !is->ours || !next->ours)
         return false;
     return !ID_EQ(&is->owner, &next->owner) ||
@@ -108,7 +107,7 @@ static bool has_lost_bridge(
 static void evict_guests(struct renderer *r, const struct object *port)
 {
     const char *name = object_text(port, "switch", r->host->node);
-    struct netlink *bridge = name != NULL ? render_find(r, name) : NULL;
+    struct netif *bridge = name != NULL ? render_find(r, name) : NULL;
     if (bridge != NULL && bridge->ours && bridge->kind == LINK_BRIDGE &&
         lineage_is_misplaced(r->in, port, intent_get(r->in, &bridge->owner)))
         bridge->evicts = true;
@@ -123,19 +122,19 @@ void render_preserve(struct renderer *r, const struct object *o)
     if (netcfg_of(o->kind)->preserve != NULL)
         netcfg_of(o->kind)->preserve(r, o);
     for (size_t i = 0; i < s->links.n; i++) {
-        const struct netlink *l = &s->links.v[i];
+        const struct netif *l = &s->links.v[i];
         if (!l->ours || !ID_EQ(&l->owner, &o->id) || render_find(r, l->name) != NULL ||
             is_remnant(s, l) || has_lost_vni(r, l) || l->kind == LINK_WIREGUARD)
             continue;
-        struct netlink *held = render_put(r, l->name, l->kind);
-        netlink_mark(held, &o->id, l->role, l->alias);
+        struct netif *held = render_put(r, l->name, l->kind);
+        netif_mark(held, &o->id, l->role, l->alias);
         held->encrypted = l->kind == LINK_VXLAN && overlay_is_encrypted(o);
         if (o->kind == KIND_PORT && has_lost_bridge(r, o, l))
-            netlink_set_name(held, NA_MASTER, "");
+            netif_set_name(held, NA_MASTER, "");
         else
             preserve_rows(r, l);
         if (l->kind == LINK_VLAN) /* which is up only above one that is */
-            render_keep_loan(r, o, netlink_name(l, NA_PARENT), NA_UP);
+            render_keep_loan(r, o, netif_name(l, NA_PARENT), NA_UP);
         if (l->kind == LINK_BRIDGE)
             preserve_uplinks(r, l, &o->id);
     }

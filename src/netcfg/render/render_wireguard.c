@@ -42,11 +42,11 @@ bool render_can_encrypt(struct renderer *r, const struct object *o)
            render_name_is_free(r, o, WIREGUARD_LINK);
 }
 
-void render_encrypted_tunnel(struct renderer *r, struct netlink *tunnel)
+void render_encrypted_tunnel(struct renderer *r, struct netif *tunnel)
 {
     struct ip local = wireguard_address(r->in, r->host->node);
-    netlink_set_name(tunnel, NA_PARENT, WIREGUARD_LINK);
-    netlink_set_ip(tunnel, NA_VX_LOCAL, &local);
+    netif_set_name(tunnel, NA_PARENT, WIREGUARD_LINK);
+    netif_set_ip(tunnel, NA_VX_LOCAL, &local);
     tunnel->encrypted = true;
 }
 
@@ -105,13 +105,13 @@ static void add_peers(
 
 /* The encrypted tunnel as it will be; NULL if the link is none. That of an object which is left out
  * stays only if it is encrypted already (plan_make.c). */
-static const struct netlink *encrypted_tunnel(const struct renderer *r, const struct netlink *l)
+static const struct netif *encrypted_tunnel(const struct renderer *r, const struct netif *l)
 {
     if (l->encrypted && l->set == 0)
         l = render_live(r, l->name);
     else if (!l->encrypted)
         return NULL;
-    return l != NULL && strcmp(netlink_name(l, NA_PARENT), WIREGUARD_LINK) == 0 ? l : NULL;
+    return l != NULL && strcmp(netif_name(l, NA_PARENT), WIREGUARD_LINK) == 0 ? l : NULL;
 }
 
 static void add_interface(struct renderer *r, const struct object *owner, uint64_t mtu)
@@ -120,25 +120,25 @@ static void add_interface(struct renderer *r, const struct object *owner, uint64
         .owner = owner->id,
         .prefix = {wireguard_address(r->in, r->host->node), WIREGUARD_PREFIX_LEN},
         .proto = NET_PROTO};
-    struct netlink *l = render_link(r, owner, WIREGUARD_LINK, LINK_WIREGUARD, "wg");
-    netlink_set_name(l, NA_MASTER, "");
-    netlink_set_uint(l, NA_MTU, mtu);
+    struct netif *l = render_link(r, owner, WIREGUARD_LINK, LINK_WIREGUARD, "wg");
+    netif_set_name(l, NA_MASTER, "");
+    netif_set_uint(l, NA_MTU, mtu);
     VEC_PUSH(&r->out->addrs, address);
 }
 
 void render_wireguard(struct renderer *r)
 {
     struct netwireguard own = {.link = WIREGUARD_LINK, .port = WIREGUARD_PORT};
-    const struct netlink *owner = NULL;
+    const struct netif *owner = NULL;
     struct map added = MAP_INIT;
     uint64_t mtu = IPV6_MTU_MIN;
     for (size_t i = 0; i < r->out->links.n; i++) {
-        const struct netlink *l = &r->out->links.v[i], *tunnel = encrypted_tunnel(r, l);
+        const struct netif *l = &r->out->links.v[i], *tunnel = encrypted_tunnel(r, l);
         if (tunnel == NULL)
             continue;
-        uint64_t needed = netlink_uint(tunnel, NA_MTU) + VXLAN6_OVERHEAD;
+        uint64_t needed = netif_uint(tunnel, NA_MTU) + VXLAN6_OVERHEAD;
         mtu = needed > mtu ? needed : mtu;
-        if (netlink_is_transit(l)) /* its router's overlays have the same peers */
+        if (netif_is_transit(l)) /* its router's overlays have the same peers */
             continue;
         if (owner == NULL || (owner->set == 0 && l->set != 0))
             owner = l;
@@ -152,7 +152,7 @@ void render_wireguard(struct renderer *r)
     VEC_PUSH(&r->out->wireguards, own);
     for (size_t i = 0; i < r->out->links.n; i++)
         if (encrypted_tunnel(r, &r->out->links.v[i]) != NULL &&
-            !netlink_is_transit(&r->out->links.v[i]))
+            !netif_is_transit(&r->out->links.v[i]))
             add_peers(r, intent_get(r->in, &r->out->links.v[i].owner), &own, &added);
     map_done(&added);
 }

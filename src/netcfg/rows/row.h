@@ -46,7 +46,7 @@ struct row_type {
      * if it had other values; a deleted row is added. */
     void (*invert)(struct inverter *v, const struct netstate *before, const struct kop *op);
     /* Whether undoing the deletion of link `l` restores the row. NULL: always. */
-    bool (*is_restored)(const void *row, const struct netlink *l);
+    bool (*is_restored)(const void *row, const struct netif *l);
     /* Whether an added row stays when another operation of its object fails. NULL: never. */
     bool (*outlives_failure)(const void *row);
     /* Whether an actual row stays wanted while its link's object is left out. NULL: never. */

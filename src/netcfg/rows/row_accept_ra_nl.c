@@ -11,7 +11,7 @@
  * container's, and matters only if it was changed for a router before it joined. */
 static int least_value(const struct link_row *row, bool has_router)
 {
-    const struct netlink *l = &row->link;
+    const struct netif *l = &row->link;
     if (l->ours || l->loopback || l->kind == LINK_TAP)
         return 0;
     return l->kind != LINK_VETH || row->master_index == 0 ? 1 : has_router ? 2 : 0;
@@ -23,7 +23,7 @@ static void read_all(const struct kernel_cache *c, struct row_list *ret)
     for (size_t i = 0; i < c->links.n; i++)
         has_router |= c->links.v[i].link.kind == LINK_VRF;
     for (size_t i = 0; i < c->links.n; i++) {
-        const struct netlink *l = &c->links.v[i].link;
+        const struct netif *l = &c->links.v[i].link;
         int least = least_value(&c->links.v[i], has_router);
         int value = least > 0 ? conf_read(6, l->name, "accept_ra") : -1;
         struct accept_ra_row row = {.index = l->index, .accept_ra.always = value == 2};

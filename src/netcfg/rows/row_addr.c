@@ -98,7 +98,7 @@ static void addr_plan_add(struct planner *p, const void *want, const void *have)
     bool fresh;
     if (a == NULL || (have != NULL && !p->disturbed) || plan_hostrow_is_home(p, ROW_ADDR, a))
         return;
-    const struct netlink *l = plan_wanted_link(p, a->link, &w, &fresh);
+    const struct netif *l = plan_wanted_link(p, a->link, &w, &fresh);
     if (l == NULL)
         return;
     bool lost = have != NULL && !fresh && a->prefix.ip.family == 4 &&
@@ -128,7 +128,7 @@ static void addr_invert(struct inverter *v, const struct netstate *before, const
         undo_add(v, moves ? UNDO_LAST : UNDO_IN_PLACE, KOP_ADDR_DELETE, op, *op);
 }
 
-static bool addr_is_restored(const void *row, const struct netlink *l)
+static bool addr_is_restored(const void *row, const struct netif *l)
 {
     return netaddr_is_ours(row) || (l->ours && hostrow_is_carried(ROW_ADDR, row));
 }
@@ -143,12 +143,12 @@ static bool addr_is_preserved(const void *row)
 static bool addr_is_side_effect(
     const struct kop *op, const struct netstate *verified, const struct netstate *actual)
 {
-    const struct netlink *before = netstate_link(verified, op->addr.link);
-    const struct netlink *after = netstate_link(actual, op->addr.link);
+    const struct netif *before = netstate_link(verified, op->addr.link);
+    const struct netif *after = netstate_link(actual, op->addr.link);
     if (!kop_adds(op))
         return hostrow_follows_uplink(op->addr.home, before);
     return op->addr.prefix.ip.family == 6 &&
-           (netlink_went_down(before, after) || netlink_uint(after, NA_MTU) < IPV6_MTU_MIN);
+           (netif_went_down(before, after) || netif_uint(after, NA_MTU) < IPV6_MTU_MIN);
 }
 
 /* --- journal and messages --------------------------------------------------------------------- */
@@ -239,7 +239,7 @@ static void secondaries_mark(struct netstate *s)
 
 static int addr_add(struct netstate *s, const struct netaddr *a)
 {
-    const struct netlink *l = netstate_link(s, a->link);
+    const struct netif *l = netstate_link(s, a->link);
     if (l == NULL)
         return ENODEV;
     if (a->prefix.ip.family == 6 && l->attr[NA_MTU].u < IPV6_MTU_MIN)

@@ -41,7 +41,7 @@ static void element_plan_delete(struct planner *p, const void *want, const void 
     char title[NETMARK_TITLE];
     if (want != NULL)
         return;
-    const struct netlink *l = netstate_link(p->have, e->link);
+    const struct netif *l = netstate_link(p->have, e->link);
     if (l == NULL || !l->ours)
         l = netstate_link(p->want, e->link);
     plan_add(p->out, KOP_ELEMENT_DELETE, l != NULL ? &l->owner : &e->owner, "%s: %s not configured",
@@ -55,7 +55,7 @@ static void element_plan_add(struct planner *p, const void *want, const void *ha
     char title[NETMARK_TITLE];
     if (have != NULL)
         return;
-    const struct netlink *l = netstate_link(p->want, e->link);
+    const struct netif *l = netstate_link(p->want, e->link);
     plan_add(p->out, KOP_ELEMENT_ADD, &e->owner, "%s: %s configured",
         l != NULL ? netmark_title(l, title) : e->link, nft_set_of(e)->purpose)
         ->element = *e;
@@ -65,8 +65,8 @@ static void element_plan_add(struct planner *p, const void *want, const void *ha
  * of a flushed ruleset. */
 static void element_invert(struct inverter *v, const struct netstate *before, const struct kop *op)
 {
-    const struct netlink *l = netstate_link(before, op->row.link);
-    bool attached = l != NULL && netlink_name(l, NA_MASTER)[0] != '\0';
+    const struct netif *l = netstate_link(before, op->row.link);
+    bool attached = l != NULL && netif_name(l, NA_MASTER)[0] != '\0';
     if (kop_adds(op) && attached &&
         rows_each_on(before, ROW_ELEMENT, op->row.link, &(size_t){0}) == NULL)
         return;

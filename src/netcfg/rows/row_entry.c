@@ -42,7 +42,7 @@ static void entry_invert(struct inverter *v, const struct netstate *before, cons
         undo_add(v, UNDO_AFTER_LINKS, KOP_ENTRY_ADD, op, *op);
 }
 
-static bool entry_is_restored(const void *row, const struct netlink *l)
+static bool entry_is_restored(const void *row, const struct netif *l)
 {
     return l->ours && ((const struct netentry *)row)->type != ENTRY_RULE; /* rules outlive links */
 }

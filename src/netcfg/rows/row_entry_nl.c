@@ -296,7 +296,7 @@ static int carrier_wait(
         k->unreported |= r > 0 ? 1U << KERNEL_CHANGED : 0;
         r = r > 0 || r == -ERR_BUSY ? 0 : r;
         const struct link_row *l = kernel_cache_link(&k->cache, index);
-        if (l == NULL || l->link.carrier || netlink_uint(&l->link, NA_UP) == 0)
+        if (l == NULL || l->link.carrier || netif_uint(&l->link, NA_UP) == 0)
             break;
         kernel_pause();
     }

@@ -40,7 +40,7 @@ static void fdb_plan_delete(struct planner *p, const void *want, const void *hav
     uint32_t h;
     if (want != NULL)
         return;
-    const struct netlink *l = plan_kept_link(p, f->link, &h);
+    const struct netif *l = plan_kept_link(p, f->link, &h);
     if (l == NULL || !l->ours || l->kind != LINK_VXLAN)
         return;
     char title[NETMARK_TITLE];
@@ -57,7 +57,7 @@ static void fdb_plan_add(struct planner *p, const void *want, const void *have)
     bool fresh;
     if (f == NULL || (have != NULL && !p->disturbed))
         return;
-    const struct netlink *l = plan_wanted_link(p, f->link, &w, &fresh);
+    const struct netif *l = plan_wanted_link(p, f->link, &w, &fresh);
     if (l == NULL)
         return;
     bool left_bridge = !fresh && f->dst.family == 0 && (p->lost[p->have_of[w]] & LOST_VLANS);
@@ -116,7 +116,7 @@ static void fdb_format(const struct kop *op, char text[KOP_TEXT])
 
 static int fdb_model(struct netstate *s, const struct kop *op)
 {
-    const struct netlink *l = netstate_link(s, op->fdb.link);
+    const struct netif *l = netstate_link(s, op->fdb.link);
     return kop_adds(op) && l != NULL && l->kind != LINK_VXLAN ? EOPNOTSUPP
                                                               : netmodel_row_apply(s, op);
 }

@@ -42,7 +42,7 @@ static void filter_plan_delete(struct planner *p, const void *want, const void *
     if (want != NULL)
         return;
     uint32_t h = plan_link_index(p->have, f->link), kept;
-    const struct netlink *l = h != LINK_NONE ? &p->have->links.v[h] : NULL;
+    const struct netif *l = h != LINK_NONE ? &p->have->links.v[h] : NULL;
     bool ours = l != NULL && l->ours;
     if (ours && !have_is_doomed(p, h) && p->have_fate[h] != HAVE_RELEASE &&
         plan_kept_link(p, f->link, &kept) == NULL)

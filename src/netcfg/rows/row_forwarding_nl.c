@@ -71,7 +71,7 @@ static bool forwarding_event(struct kernel_cache *c, struct nlmsghdr *h)
 static void keep_advertisements(const struct kernel_cache *c)
 {
     for (size_t i = 0; i < c->links.n; i++) {
-        const struct netlink *l = &c->links.v[i].link;
+        const struct netif *l = &c->links.v[i].link;
         bool keeps = !l->ours && l->kind != LINK_BRIDGE && !l->loopback;
         for (size_t j = 0; j < c->rows[ROW_ROUTE].n && !keeps; j++) {
             const struct route_row *r = (const void *)cached_at(&c->rows[ROW_ROUTE], ROW_ROUTE, j);

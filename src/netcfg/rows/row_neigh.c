@@ -36,7 +36,7 @@ static void neigh_plan_add(struct planner *p, const void *want, const void *have
     char title[NETMARK_TITLE], ip[IP_TEXT];
     uint32_t link;
     bool fresh;
-    const struct netlink *l = n != NULL ? plan_wanted_link(p, n->link, &link, &fresh) : NULL;
+    const struct netif *l = n != NULL ? plan_wanted_link(p, n->link, &link, &fresh) : NULL;
     if (l == NULL || (have != NULL && !fresh && neigh_same(want, have) &&
                          !(p->lost[p->have_of[link]] & LOST_CYCLED)))
         return;

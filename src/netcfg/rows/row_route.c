@@ -138,7 +138,7 @@ static void route_plan_add(struct planner *p, const void *want, const void *have
     bool fresh;
     if (r == NULL || (same_via(r, have) && !p->disturbed) || plan_hostrow_is_home(p, ROW_ROUTE, r))
         return;
-    const struct netlink *l = plan_wanted_link(p, r->link, &w, &fresh);
+    const struct netif *l = plan_wanted_link(p, r->link, &w, &fresh);
     if (l == NULL)
         return;
     for (size_t i = 0; r->home[0] && i < r->more_n; i++) {
@@ -182,7 +182,7 @@ static void route_invert(struct inverter *v, const struct netstate *before, cons
         undo_add(v, UNDO_AFTER_LINKS, KOP_ROUTE_ADD, op, (struct kop){.route = *old});
 }
 
-static bool route_is_restored(const void *row, const struct netlink *l)
+static bool route_is_restored(const void *row, const struct netif *l)
 {
     return netroute_is_hosts(row) ? l->ours && hostrow_is_carried(ROW_ROUTE, row) : true;
 }
@@ -203,8 +203,8 @@ static bool route_is_present(const struct netstate *s, const struct kop *op)
 static bool route_is_side_effect(
     const struct kop *op, const struct netstate *verified, const struct netstate *actual)
 {
-    const struct netlink *was = netstate_link(verified, op->route.link);
-    return kop_adds(op) ? netlink_went_down(was, netstate_link(actual, op->route.link))
+    const struct netif *was = netstate_link(verified, op->route.link);
+    return kop_adds(op) ? netif_went_down(was, netstate_link(actual, op->route.link))
                         : hostrow_follows_uplink(op->route.home, was) ||
                               (netroute_is_hosts(&op->route) && !op->route.home[0]);
 }
@@ -353,7 +353,7 @@ static void route_format(const struct kop *op, char text[KOP_TEXT])
 
 static int hop_check(const struct netstate *s, const struct nethop *h)
 {
-    const struct netlink *l = netstate_link(s, h->link);
+    const struct netif *l = netstate_link(s, h->link);
     if (l == NULL)
         return ENODEV;
     if (l->attr[NA_UP].u == 0)

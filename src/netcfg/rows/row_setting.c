@@ -89,7 +89,7 @@ static void setting_invert(struct inverter *v, const struct netstate *before, co
         v, late ? UNDO_LAST : UNDO_IN_PLACE, KOP_SETTING_ADD, op, (struct kop){.setting = *old});
 }
 
-static bool setting_is_restored(const void *row, const struct netlink *l)
+static bool setting_is_restored(const void *row, const struct netif *l)
 {
     (void)row, (void)l;
     return false;

@@ -29,7 +29,7 @@ static bool is_saved(const struct planner *p, uint32_t h)
            want_will_be(p, p->want_of[h]) && has_address(p->have, p->have->links.v[h].name, false);
 }
 
-static struct netsysctl *add(struct planner *p, enum kop_type type, const struct netlink *l,
+static struct netsysctl *add(struct planner *p, enum kop_type type, const struct netif *l,
     const char *from, const char *reason)
 {
     struct netsysctl *x = &plan_add(p->out, type, &l->owner, "%s: %s", l->name, reason)->sysctl;
@@ -81,7 +81,7 @@ void plan_sysctls_copy(struct planner *p)
             continue;
         while (i + 1 < p->want->addrs.n && strcmp(p->want->addrs.v[i + 1].link, link) == 0)
             i++;
-        const struct netlink *l = plan_wanted_link(p, link, &w, &fresh);
+        const struct netif *l = plan_wanted_link(p, link, &w, &fresh);
         const char *from = l != NULL && !is_saved(p, p->have_of[w]) ? source_of(p, link, fresh)
                                                                     : NULL;
         if (from != NULL)
@@ -89,7 +89,7 @@ void plan_sysctls_copy(struct planner *p)
                 p->want, l, add(p, KOP_SYSCTL_ADD, l, from, "the host's addresses move here"));
     }
     for (uint32_t h = 0; p->doomed && h < p->have->links.n; h++) {
-        const struct netlink *l = is_saved(p, h) ? &p->want->links.v[p->want_of[h]] : NULL;
+        const struct netif *l = is_saved(p, h) ? &p->want->links.v[p->want_of[h]] : NULL;
         if (l != NULL)
             advertised_settings(
                 p->want, l, add(p, KOP_SYSCTL_ADD, l, l->name, "the link was recreated"));

@@ -68,7 +68,7 @@ static bool is_copied(const char *name)
 static uint64_t link_mtu(const struct kernel_nl *k, const char *link)
 {
     const struct link_row *l = kernel_cache_link(&k->cache, link_index(link));
-    return l != NULL ? netlink_uint(&l->link, NA_MTU) : 0;
+    return l != NULL ? netif_uint(&l->link, NA_MTU) : 0;
 }
 
 /* Appends a struct setting for each. The IPv6 MTU counts only where it is below the link's. */

@@ -39,7 +39,7 @@ static void traffic_plan_delete(struct planner *p, const void *want, const void 
     const struct nettraffic *t = have;
     char title[NETMARK_TITLE];
     uint32_t link;
-    const struct netlink *l = want == NULL ? plan_kept_link(p, t->link, &link) : NULL;
+    const struct netif *l = want == NULL ? plan_kept_link(p, t->link, &link) : NULL;
     if (l == NULL || (!l->ours && p->want_of[link] == LINK_NONE && netmark_alias(l->alias)))
         return; /* links that were created for another cluster are left alone */
     plan_add(p->out, KOP_TRAFFIC_DELETE, &plan_row_owner(p, link)->owner, "%s: %s not configured",
@@ -54,7 +54,7 @@ static void traffic_plan_add(struct planner *p, const void *want, const void *ha
     char title[NETMARK_TITLE];
     uint32_t link;
     bool fresh, fresh_target = false;
-    const struct netlink *l = t != NULL ? plan_wanted_link(p, t->link, &link, &fresh) : NULL;
+    const struct netif *l = t != NULL ? plan_wanted_link(p, t->link, &link, &fresh) : NULL;
     if (l == NULL)
         return;
     bool has_target = plan_wanted_link(p, t->target, &link, &fresh_target) != NULL;

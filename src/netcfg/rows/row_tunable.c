@@ -61,7 +61,7 @@ static void tunable_plan_add(struct planner *p, const void *want, const void *ha
     char title[NETMARK_TITLE];
     uint32_t link;
     bool fresh;
-    const struct netlink *l = x != NULL ? plan_wanted_link(p, x->link, &link, &fresh) : NULL;
+    const struct netif *l = x != NULL ? plan_wanted_link(p, x->link, &link, &fresh) : NULL;
     if (l != NULL && (fresh || is_due(p, x, have, link)))
         plan_add(p->out, KOP_TUNABLE_ADD, &x->owner, "%s: %s configured", netmark_title(l, title),
             tunable_infos[x->id].name)

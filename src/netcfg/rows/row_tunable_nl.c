@@ -9,7 +9,7 @@
 #include "netcfg/netlink/kernel_nl_row.h"
 #include "netcfg/rows/tunables.h"
 
-static void read_link(const struct netlink *l, const int initial[TUNABLES], struct row_list *ret)
+static void read_link(const struct netif *l, const int initial[TUNABLES], struct row_list *ret)
 {
     for (size_t id = 0; id < TUNABLES; id++) {
         int value = conf_read(tunable_infos[id].family, l->name, tunable_infos[id].name);
@@ -33,7 +33,7 @@ static int tunable_list(struct kernel_nl *k, uint32_t of, struct err *e)
     for (size_t id = 0; id < TUNABLES && routers.n > 0; id++)
         initial[id] = conf_read(tunable_infos[id].family, "default", tunable_infos[id].name);
     for (size_t i = 0; i < c->links.n && routers.n > 0; i++) {
-        const struct netlink *l = &c->links.v[i].link;
+        const struct netif *l = &c->links.v[i].link;
         const struct link_row *master = kernel_cache_link(c, c->links.v[i].master_index);
         if (l->ours && ((master != NULL && master->link.kind == LINK_VRF) ||
                            map_get(&routers, l->owner.b, ID_BYTES) != NULL))

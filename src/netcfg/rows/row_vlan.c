@@ -32,11 +32,11 @@ const struct netvlan *netstate_vlan(const struct netstate *s, const struct netvl
 /* The wanted bridge that decides the VLANs of this wanted link: itself, or its master. */
 static uint32_t deciding_bridge(const struct planner *p, uint32_t w)
 {
-    const struct netlink *l = &p->want->links.v[w];
+    const struct netif *l = &p->want->links.v[w];
     uint32_t b = l->kind == LINK_BRIDGE && !l->borrowed
                      ? w
-                     : plan_link_index(p->want, netlink_name(l, NA_MASTER));
-    bool decides = b != LINK_NONE && netlink_has(&p->want->links.v[b], NA_BR_VLAN_DEFAULT_PVID);
+                     : plan_link_index(p->want, netif_name(l, NA_MASTER));
+    bool decides = b != LINK_NONE && netif_has(&p->want->links.v[b], NA_BR_VLAN_DEFAULT_PVID);
     return decides ? b : LINK_NONE;
 }
 
@@ -44,7 +44,7 @@ static uint32_t deciding_bridge(const struct planner *p, uint32_t w)
  * are. Its uplink has those of others, too. */
 static bool has_wanted_vlans(const struct planner *p, uint32_t w)
 {
-    const struct netlink *l = &p->want->links.v[w];
+    const struct netif *l = &p->want->links.v[w];
     const char *kind = strrchr(l->alias, ':');
     bool port = l->kind != LINK_BRIDGE && kind != NULL && strncmp(kind, ":port/", 6) == 0;
     for (size_t i = 0; port && i < p->want->vlans.n; i++)
@@ -63,17 +63,17 @@ static bool vlan_is_lost(const struct planner *p, uint32_t w, const struct netvl
     if (b == LINK_NONE || p->want_fate[b] != WANT_KEEP ||
         !((p->diff[b] >> NA_BR_VLAN_DEFAULT_PVID) & 1))
         return false;
-    const struct netlink *bridge = &p->have->links.v[p->have_of[b]];
-    return v->pvid && v->untagged && v->vid == netlink_uint(bridge, NA_BR_VLAN_DEFAULT_PVID);
+    const struct netif *bridge = &p->have->links.v[p->have_of[b]];
+    return v->pvid && v->untagged && v->vid == netif_uint(bridge, NA_BR_VLAN_DEFAULT_PVID);
 }
 
 /* A port's own object; of an uplink the switch. */
-static const struct netlink *vlan_owner(const struct planner *p, uint32_t w)
+static const struct netif *vlan_owner(const struct planner *p, uint32_t w)
 {
-    const struct netlink *l = &p->want->links.v[w];
+    const struct netif *l = &p->want->links.v[w];
     const char *kind = strrchr(l->alias, ':');
     bool port = !l->borrowed || (kind != NULL && strncmp(kind, ":port/", 6) == 0);
-    return port ? l : &p->want->links.v[plan_link_index(p->want, netlink_name(l, NA_MASTER))];
+    return port ? l : &p->want->links.v[plan_link_index(p->want, netif_name(l, NA_MASTER))];
 }
 
 static void vlan_plan_delete(struct planner *p, const void *want, const void *have)
@@ -87,7 +87,7 @@ static void vlan_plan_delete(struct planner *p, const void *want, const void *ha
         (deciding_bridge(p, w) == LINK_NONE && !has_wanted_vlans(p, w)))
         return;
     char title[NETMARK_TITLE];
-    const struct netlink *of = vlan_owner(p, w);
+    const struct netif *of = vlan_owner(p, w);
     plan_add(p->out, KOP_VLAN_DELETE, &of->owner, "%s: not configured", netmark_title(of, title))
         ->vlan = *v;
 }
@@ -100,7 +100,7 @@ static void vlan_plan_add(struct planner *p, const void *want, const void *have)
     bool same = v != NULL && old != NULL && old->pvid == v->pvid && old->untagged == v->untagged;
     if (v == NULL || (same && !p->disturbed && p->out->n == 0))
         return;
-    const struct netlink *l = plan_wanted_link(p, v->link, &w, &fresh);
+    const struct netif *l = plan_wanted_link(p, v->link, &w, &fresh);
     if (l == NULL || (same && !fresh && !vlan_is_lost(p, w, old)))
         return;
     char title[NETMARK_TITLE];
@@ -129,8 +129,8 @@ static void vlan_invert(struct inverter *v, const struct netstate *before, const
 static bool vlan_is_side_effect(
     const struct kop *op, const struct netstate *verified, const struct netstate *actual)
 {
-    const char *before = netlink_name(netstate_link(verified, op->vlan.link), NA_MASTER);
-    const char *after = netlink_name(netstate_link(actual, op->vlan.link), NA_MASTER);
+    const char *before = netif_name(netstate_link(verified, op->vlan.link), NA_MASTER);
+    const char *after = netif_name(netstate_link(actual, op->vlan.link), NA_MASTER);
     return kop_adds(op) && !op->vlan.self && strcmp(after, before) != 0;
 }
 
@@ -175,10 +175,10 @@ static void vlan_format(const struct kop *op, char text[KOP_TEXT])
 
 static int vlan_add(struct netstate *s, const struct netvlan *v)
 {
-    const struct netlink *l = netstate_link(s, v->link);
+    const struct netif *l = netstate_link(s, v->link);
     if (l == NULL)
         return ENODEV;
-    if (v->self ? l->kind != LINK_BRIDGE : !netlink_name(l, NA_MASTER)[0])
+    if (v->self ? l->kind != LINK_BRIDGE : !netif_name(l, NA_MASTER)[0])
         return EOPNOTSUPP;
     for (size_t i = 0; v->pvid && i < s->vlans.n; i++) {
         if (strcmp(s->vlans.v[i].link, v->link) == 0)

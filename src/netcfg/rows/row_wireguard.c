@@ -32,7 +32,7 @@ static void wireguard_plan_delete(struct planner *p, const void *want, const voi
     const struct netwireguard *w = have;
     char title[NETMARK_TITLE];
     uint32_t h;
-    const struct netlink *l = want == NULL && w->is_peer ? plan_kept_link(p, w->link, &h) : NULL;
+    const struct netif *l = want == NULL && w->is_peer ? plan_kept_link(p, w->link, &h) : NULL;
     if (l != NULL && l->ours)
         plan_add(p->out, KOP_WIREGUARD_DELETE, &plan_row_owner(p, h)->owner,
             "%s: WireGuard peer not configured", plan_owner_title(p, h, title))
@@ -45,7 +45,7 @@ static void wireguard_plan_add(struct planner *p, const void *want, const void *
     char title[NETMARK_TITLE];
     uint32_t link;
     bool fresh;
-    const struct netlink *l = w != NULL ? plan_wanted_link(p, w->link, &link, &fresh) : NULL;
+    const struct netif *l = w != NULL ? plan_wanted_link(p, w->link, &link, &fresh) : NULL;
     if (l != NULL && (have == NULL || fresh || !wireguard_same(want, have)))
         plan_add(p->out, KOP_WIREGUARD_ADD, &w->owner, "%s: WireGuard %s configured",
             netmark_title(l, title), w->is_peer ? "peer" : "key and port")

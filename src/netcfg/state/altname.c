@@ -5,19 +5,19 @@
 #include <string.h>
 
 /* Bridges, bonds and VLANs share the MAC address of a NIC, and do not count. */
-static bool is_device(const struct netlink *l, const char *address)
+static bool is_device(const struct netif *l, const char *address)
 {
     char mac[MAC_TEXT];
     if (l->ours || (l->kind != LINK_VETH && (l->kind != LINK_OTHER || l->kind_text[0] != '\0')))
         return false;
-    mac_format(mac_is_unicast(&l->permanent_mac) ? &l->permanent_mac : netlink_own_mac(l), mac);
+    mac_format(mac_is_unicast(&l->permanent_mac) ? &l->permanent_mac : netif_own_mac(l), mac);
     return strcmp(mac, address) == 0 || strcmp(l->pci, address) == 0;
 }
 
 /* NULL also if several interfaces have the address: either could be the wrong one. */
-static const struct netlink *only_device(const struct netstate *s, const char *address)
+static const struct netif *only_device(const struct netstate *s, const char *address)
 {
-    const struct netlink *found = NULL;
+    const struct netif *found = NULL;
     for (size_t i = 0; i < s->links.n; i++) {
         if (!is_device(&s->links.v[i], address))
             continue;
@@ -28,7 +28,7 @@ static const struct netlink *only_device(const struct netstate *s, const char *a
     return found;
 }
 
-bool netlink_is_named(const struct netlink *l, const char *name)
+bool netif_is_named(const struct netif *l, const char *name)
 {
     if (role_is_device(name))
         return is_device(l, name);
@@ -38,7 +38,7 @@ bool netlink_is_named(const struct netlink *l, const char *name)
     return is;
 }
 
-void netlink_add_altname(struct netlink *l, const char *altname)
+void netif_add_altname(struct netif *l, const char *altname)
 {
     size_t i = 0, n = strlen(altname);
     while (i < ALTNAMES_KEPT && l->altnames[i][0])
@@ -47,13 +47,13 @@ void netlink_add_altname(struct netlink *l, const char *altname)
         memcpy(l->altnames[i], altname, n + 1);
 }
 
-const struct netlink *netstate_named(const struct netstate *s, const char *name)
+const struct netif *netstate_named(const struct netstate *s, const char *name)
 {
     if (role_is_device(name))
         return only_device(s, name);
-    const struct netlink *l = netstate_link(s, name);
+    const struct netif *l = netstate_link(s, name);
     for (size_t i = 0; l == NULL && i < s->links.n; i++)
-        if (s->links.v[i].altnames[0][0] && netlink_is_named(&s->links.v[i], name))
+        if (s->links.v[i].altnames[0][0] && netif_is_named(&s->links.v[i], name))
             l = &s->links.v[i];
     return l;
 }

@@ -9,10 +9,10 @@
 #include "netcfg/state/netstate.h"
 
 /* Whether the interface answers to this name. */
-bool netlink_is_named(const struct netlink *l, const char *name);
+bool netif_is_named(const struct netif *l, const char *name);
 /* Notes one more alternative name; one that is too long for an object, or too many, is left out. */
-void netlink_add_altname(struct netlink *l, const char *altname);
+void netif_add_altname(struct netif *l, const char *altname);
 /* The interface that answers to this name; NULL: there is none. */
-const struct netlink *netstate_named(const struct netstate *s, const char *name);
+const struct netif *netstate_named(const struct netstate *s, const char *name);
 
 #endif

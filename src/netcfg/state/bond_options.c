@@ -80,22 +80,22 @@ bool bond_options_each(const struct bond_options *o, size_t *cursor, struct bond
 }
 
 /* An operation that does not name the mode was planned for it. */
-static bool mode_is(const struct netlink *bond, unsigned modes)
+static bool mode_is(const struct netif *bond, unsigned modes)
 {
-    uint64_t mode = netlink_uint(bond, NA_BOND_MODE);
-    return !netlink_has(bond, NA_BOND_MODE) || (mode <= BOND_MODE_ALB && (modes >> mode & 1));
+    uint64_t mode = netif_uint(bond, NA_BOND_MODE);
+    return !netif_has(bond, NA_BOND_MODE) || (mode <= BOND_MODE_ALB && (modes >> mode & 1));
 }
 
-bool bond_accepts_option(const struct netlink *bond, const struct bond_option *option)
+bool bond_accepts_option(const struct netif *bond, const struct bond_option *option)
 {
     if (option->number == IFLA_BOND_PEER_NOTIF_DELAY)
-        return netlink_uint(bond, NA_BOND_MIIMON) != 0;
-    if (option->number == IFLA_BOND_ARP_IP_TARGET && netlink_has(bond, NA_BOND_ARP_TARGETS))
+        return netif_uint(bond, NA_BOND_MIIMON) != 0;
+    if (option->number == IFLA_BOND_ARP_IP_TARGET && netif_has(bond, NA_BOND_ARP_TARGETS))
         return false;
     return mode_is(bond, known_as(option->number)->modes);
 }
 
-uint64_t bond_accepted_attrs(const struct netlink *bond)
+uint64_t bond_accepted_attrs(const struct netif *bond)
 {
     const uint64_t arp = 1ULL << NA_BOND_ARP_INTERVAL | 1ULL << NA_BOND_ARP_VALIDATE;
     uint64_t bits = bond->set;
@@ -105,14 +105,14 @@ uint64_t bond_accepted_attrs(const struct netlink *bond)
         bits &= ~(1ULL << NA_BOND_PRIMARY);
     if (!mode_is(bond, WITH_ARP))
         bits &= ~(arp | 1ULL << NA_BOND_ARP_TARGETS);
-    if (netlink_uint(bond, NA_BOND_MIIMON) != 0)
+    if (netif_uint(bond, NA_BOND_MIIMON) != 0)
         bits &= ~arp; /* the kernel turns the ARP monitor off */
-    else if (netlink_has(bond, NA_BOND_MIIMON))
+    else if (netif_has(bond, NA_BOND_MIIMON))
         bits &= ~(1ULL << NA_BOND_UPDELAY | 1ULL << NA_BOND_DOWNDELAY);
     return bits;
 }
 
-bool bond_follows_active_mac(const struct netlink *bond)
+bool bond_follows_active_mac(const struct netif *bond)
 {
     struct bond_option option;
     for (size_t at = 0; bond_options_each(&bond->bond_options, &at, &option);)

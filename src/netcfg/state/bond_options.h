@@ -20,11 +20,11 @@ void bond_options_add(struct bond_options *o, unsigned number, const void *paylo
 /* for (size_t at = 0; bond_options_each(o, &at, &option);) */
 bool bond_options_each(const struct bond_options *o, size_t *cursor, struct bond_option *ret);
 /* Whether the kernel accepts the option when it creates this bond. */
-bool bond_accepts_option(const struct netlink *bond, const struct bond_option *option);
+bool bond_accepts_option(const struct netif *bond, const struct bond_option *option);
 /* The bond's attributes without those that the kernel refuses in its mode or with its monitor. */
-uint64_t bond_accepted_attrs(const struct netlink *bond);
+uint64_t bond_accepted_attrs(const struct netif *bond);
 /* Whether the bond's MAC address follows its active member (fail_over_mac active). */
-bool bond_follows_active_mac(const struct netlink *bond);
+bool bond_follows_active_mac(const struct netif *bond);
 
 /* The journal's form; NULL stands for no options. */
 struct value *bond_options_to_value(const struct bond_options *o);

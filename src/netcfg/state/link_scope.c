@@ -70,15 +70,15 @@ static bool has_address(const struct netstate *s, const char *name)
 static void foreign_links_add(struct foreign_links *s, const struct netstate *actual)
 {
     for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netlink *l = &actual->links.v[i];
+        const struct netif *l = &actual->links.v[i];
         struct foreign_link x = {.named = l->altnames[0][0] != '\0'};
         if (l->ours)
             continue;
         x.has_tag_vni_or_address = l->kind == LINK_VLAN || linkkind_is_tunnel(l->kind) ||
                                    has_address(actual, l->name);
         memcpy(x.name, l->name, sizeof(x.name));
-        memcpy(x.master, netlink_name(l, NA_MASTER), sizeof(x.master));
-        memcpy(x.parent, netlink_name(l, NA_PARENT), sizeof(x.parent));
+        memcpy(x.master, netif_name(l, NA_MASTER), sizeof(x.master));
+        memcpy(x.parent, netif_name(l, NA_PARENT), sizeof(x.parent));
         VEC_PUSH(s, x);
     }
 }
@@ -111,9 +111,9 @@ static void add_named(struct link_names *names, const struct netstate *actual,
     const struct foreign_links *foreign_links)
 {
     for (size_t i = 0; i < foreign_links->n; i++) {
-        const struct netlink *l = foreign_links->v[i].named
-                                      ? netstate_link(actual, foreign_links->v[i].name)
-                                      : NULL;
+        const struct netif *l = foreign_links->v[i].named
+                                    ? netstate_link(actual, foreign_links->v[i].name)
+                                    : NULL;
         for (size_t k = 0; l != NULL && k < ALTNAMES_KEPT && l->altnames[k][0]; k++)
             if (names_have(names, names->n, l->altnames[k])) {
                 link_names_add(names, l->name);
@@ -136,10 +136,10 @@ void link_scope_close(struct link_names *names, const struct netstate *actual,
     do {
         before = names->n;
         for (size_t i = 0; i < before; i++) {
-            const struct netlink *l = netstate_link(actual, names->v[i]);
+            const struct netif *l = netstate_link(actual, names->v[i]);
             for (size_t k = 0; l != NULL && k < ARRAY_LEN(below); k++)
-                if (!names_have(names, before, netlink_name(l, below[k])))
-                    link_names_add(names, netlink_name(l, below[k]));
+                if (!names_have(names, before, netif_name(l, below[k])))
+                    link_names_add(names, netif_name(l, below[k]));
         }
         for (size_t i = 0; i < foreign_links->n; i++) {
             const struct foreign_link *x = &foreign_links->v[i];
@@ -181,7 +181,7 @@ void link_scope_cut(const struct netstate *s, const struct link_names *names, st
 {
     *ret = (struct netstate){0};
     for (size_t i = 0; i < names->n; i++) {
-        const struct netlink *l = netstate_link(s, names->v[i]);
+        const struct netif *l = netstate_link(s, names->v[i]);
         if (l != NULL)
             VEC_PUSH(&ret->links, *l);
     }
@@ -235,7 +235,7 @@ static const void *row(const struct list *l, size_t i)
 
 static bool same(const struct list *l, const void *a, const void *b)
 {
-    return l->kind == ROW_KINDS ? netlink_same(a, b) : row_same(l->kind, a, b);
+    return l->kind == ROW_KINDS ? netif_same(a, b) : row_same(l->kind, a, b);
 }
 
 /* Where the row of this key is, or belongs. */
@@ -327,7 +327,7 @@ static void edits_insert(struct list *in, const struct edits *edits)
 
 static int link_cmp(const void *a, const void *b)
 {
-    return netlink_cmp(a, b);
+    return netif_cmp(a, b);
 }
 
 static struct list list_of(const struct netstate *s, enum row_kind k)
@@ -356,7 +356,7 @@ static void rows_edit(struct netstate *s, enum row_kind k, const struct edits *e
 static void links_edit(struct netstate *s, const struct edits *edits)
 {
     for (size_t i = 0; i < edits->n; i++) {
-        const struct netlink *before = edits->v[i].was, *after = edits->v[i].is;
+        const struct netif *before = edits->v[i].was, *after = edits->v[i].is;
         const struct list in = list_of(s, ROW_KINDS);
         size_t at = place(&in, before != NULL ? before : after);
         if (before == NULL)
@@ -400,8 +400,7 @@ bool link_scope_extend(
         edits_find(&from, &to, &edits);
         for (size_t i = 0; i < edits.n && covers; i++) {
             const void *x = edits.v[i].was != NULL ? edits.v[i].was : edits.v[i].is;
-            const char *link = k == ROW_KINDS ? ((const struct netlink *)x)->name
-                                              : row_link(k, x, 0);
+            const char *link = k == ROW_KINDS ? ((const struct netif *)x)->name : row_link(k, x, 0);
             if (link == NULL || names_have(names, sorted, link))
                 continue;
             covers = k != ROW_KINDS && row_type(k)->scope == ROW_BY_NAME;

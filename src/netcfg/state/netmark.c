@@ -44,13 +44,13 @@ bool netmark_alias(const char *alias)
     return name != NULL && kind > alias + 4 && name > kind + 1 && name[1] != '\0';
 }
 
-bool netlink_is_stand_in(const struct netlink *l)
+bool netif_is_stand_in(const struct netif *l)
 {
     return l != NULL && !l->ours && l->kind == LINK_TAP &&
            strcmp(l->alias, LIBVIRT_STAND_IN_ALIAS) == 0;
 }
 
-void netlink_mark(struct netlink *l, const object_id *owner, const char *role, const char *alias)
+void netif_mark(struct netif *l, const object_id *owner, const char *role, const char *alias)
 {
     l->ours = true;
     l->owner = *owner;
@@ -60,7 +60,7 @@ void netlink_mark(struct netlink *l, const object_id *owner, const char *role, c
     strncpy(l->alias, alias, sizeof(l->alias) - 1);
 }
 
-char *netmark_title(const struct netlink *l, char ret_text[NETMARK_TITLE])
+char *netmark_title(const struct netif *l, char ret_text[NETMARK_TITLE])
 {
     const char *kind = NULL, *name = NULL;
     if (strncmp(l->alias, "kar:", 4) == 0 && (kind = strchr(l->alias + 4, ':')) != NULL)

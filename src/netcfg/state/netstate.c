@@ -13,7 +13,7 @@
 
 /* --- order ----------------------------------------------------------------- */
 
-int netlink_cmp(const struct netlink *a, const struct netlink *b)
+int netif_cmp(const struct netif *a, const struct netif *b)
 {
     return strcmp(a->name, b->name);
 }
@@ -22,7 +22,7 @@ typedef int (*row_cmp)(const void *, const void *);
 
 static int link_row_cmp(const void *a, const void *b)
 {
-    return netlink_cmp(a, b);
+    return netif_cmp(a, b);
 }
 static void rows_sort(void *v, size_t n, size_t bytes, row_cmp cmp)
 {
@@ -55,7 +55,7 @@ static void links_free(struct netstate *s)
 static void links_grow(struct netstate *s)
 {
     size_t n = s->links.n, spare = n / 16 + 4;
-    struct netlink *v = mem_resize(NULL, (n + 2 * spare) * sizeof(*v));
+    struct netif *v = mem_resize(NULL, (n + 2 * spare) * sizeof(*v));
     if (n > 0)
         memcpy(v + spare, s->links.v, n * sizeof(*v));
     links_free(s);
@@ -89,7 +89,7 @@ void netstate_copy(struct netstate *dst, const struct netstate *src)
     }
 }
 
-bool netlink_same(const struct netlink *a, const struct netlink *b)
+bool netif_same(const struct netif *a, const struct netif *b)
 {
     if (strcmp(a->name, b->name) != 0 || a->kind != b->kind || a->set != b->set ||
         a->ours != b->ours || a->borrowed != b->borrowed || !ID_EQ(&a->owner, &b->owner) ||
@@ -108,7 +108,7 @@ bool netlink_same(const struct netlink *a, const struct netlink *b)
             memcmp(&a->bond_options, &b->bond_options, sizeof(a->bond_options)) != 0))
         return false;
     for (enum netattr i = 0; i < NA_COUNT; i++) {
-        if (netlink_has(a, i) && !netattr_equal(i, &a->attr[i], &b->attr[i]))
+        if (netif_has(a, i) && !netattr_equal(i, &a->attr[i], &b->attr[i]))
             return false;
     }
     return true;
@@ -118,7 +118,7 @@ bool netstate_equal(const struct netstate *a, const struct netstate *b)
 {
     bool equal = a->links.n == b->links.n;
     for (size_t i = 0; equal && i < a->links.n; i++)
-        equal = netlink_same(&a->links.v[i], &b->links.v[i]);
+        equal = netif_same(&a->links.v[i], &b->links.v[i]);
     for (enum row_kind k = 0; equal && k < ROW_KINDS; k++)
         equal = rows_equal(a, b, k);
     return equal;
@@ -126,7 +126,7 @@ bool netstate_equal(const struct netstate *a, const struct netstate *b)
 
 /* --- links ----------------------------------------------------------------- */
 
-struct netlink *netstate_link(const struct netstate *s, const char *name)
+struct netif *netstate_link(const struct netstate *s, const char *name)
 {
     if (!s->links.sorted) {
         for (size_t i = 0; i < s->links.n; i++) {
@@ -149,14 +149,14 @@ struct netlink *netstate_link(const struct netstate *s, const char *name)
     return NULL;
 }
 
-static bool is_own(const struct netlink *l, const object_id *owner)
+static bool is_own(const struct netif *l, const object_id *owner)
 {
     return l && l->ours && ID_EQ(&l->owner, owner) && l->role[0] == '\0';
 }
 
-struct netlink *netstate_link_of(const struct netstate *s, const object_id *owner, const char *name)
+struct netif *netstate_link_of(const struct netstate *s, const object_id *owner, const char *name)
 {
-    struct netlink *l = netstate_link(s, name);
+    struct netif *l = netstate_link(s, name);
     if (is_own(l, owner))
         return l;
     for (size_t i = 0; i < s->links.n; i++) {
@@ -166,9 +166,9 @@ struct netlink *netstate_link_of(const struct netstate *s, const object_id *owne
     return NULL;
 }
 
-struct netlink *netstate_add_link(struct netstate *s, const char *name, enum linkkind kind)
+struct netif *netstate_add_link(struct netstate *s, const char *name, enum linkkind kind)
 {
-    struct netlink l = {.kind = kind};
+    struct netif l = {.kind = kind};
     strncpy(l.name, name, IFNAME_MAX);
     s->links.sorted = s->links.n == 0 ||
                       (s->links.sorted && strcmp(s->links.v[s->links.n - 1].name, l.name) < 0);
@@ -179,12 +179,12 @@ struct netlink *netstate_add_link(struct netstate *s, const char *name, enum lin
     return &s->links.v[s->links.n - 1];
 }
 
-void netstate_insert_link(struct netstate *s, size_t at, const struct netlink *l)
+void netstate_insert_link(struct netstate *s, size_t at, const struct netif *l)
 {
     bool down = at < s->links.n / 2;
     if (down ? s->links.front == 0 : s->links.n == s->links.cap)
         links_grow(s);
-    struct netlink *v = s->links.v;
+    struct netif *v = s->links.v;
     if (down) {
         memmove(v - 1, v, at * sizeof(*v));
         s->links.v--;
@@ -199,7 +199,7 @@ void netstate_insert_link(struct netstate *s, size_t at, const struct netlink *l
 
 void netstate_erase_link(struct netstate *s, size_t at)
 {
-    struct netlink *v = s->links.v;
+    struct netif *v = s->links.v;
     if (at < s->links.n / 2) {
         memmove(v + 1, v, at * sizeof(*v));
         s->links.v++;
@@ -215,7 +215,7 @@ void netstate_remove_link(struct netstate *s, const char *name)
 {
     char gone[IFNAME_BYTES] = "";
     strncpy(gone, name, IFNAME_MAX); /* name may point into the row that moves */
-    struct netlink *l = netstate_link(s, gone);
+    struct netif *l = netstate_link(s, gone);
     if (l != NULL) {
         size_t after = s->links.n - (size_t)(l - s->links.v) - 1;
         memmove(l, l + 1, after * sizeof(*l));
@@ -226,38 +226,38 @@ void netstate_remove_link(struct netstate *s, const char *name)
 
 /* --- attributes ------------------------------------------------------------ */
 
-uint64_t netlink_uint(const struct netlink *l, enum netattr a)
+uint64_t netif_uint(const struct netif *l, enum netattr a)
 {
-    return netlink_has(l, a) ? l->attr[a].u : 0;
+    return netif_has(l, a) ? l->attr[a].u : 0;
 }
 
-const char *netlink_name(const struct netlink *l, enum netattr a)
+const char *netif_name(const struct netif *l, enum netattr a)
 {
     static const char none[IFNAME_BYTES]; /* as long as any: callers copy whole names */
-    return netlink_has(l, a) ? l->attr[a].s : none;
+    return netif_has(l, a) ? l->attr[a].s : none;
 }
 
-void netlink_set_uint(struct netlink *l, enum netattr a, uint64_t u)
+void netif_set_uint(struct netif *l, enum netattr a, uint64_t u)
 {
     l->attr[a] = (union netval){.u = u};
     l->set |= 1ULL << a;
 }
 
-void netlink_set_name(struct netlink *l, enum netattr a, const char *name)
+void netif_set_name(struct netif *l, enum netattr a, const char *name)
 {
     l->attr[a] = (union netval){0};
     strncpy(l->attr[a].s, name, IFNAME_MAX);
     l->set |= 1ULL << a;
 }
 
-void netlink_set_mac(struct netlink *l, const struct mac *m)
+void netif_set_mac(struct netif *l, const struct mac *m)
 {
     l->attr[NA_MAC] = (union netval){0};
     l->attr[NA_MAC].mac = *m;
     l->set |= 1ULL << NA_MAC;
 }
 
-void netlink_set_ip(struct netlink *l, enum netattr a, const struct ip *ip)
+void netif_set_ip(struct netif *l, enum netattr a, const struct ip *ip)
 {
     l->attr[a] = (union netval){0};
     l->attr[a].ip = *ip;

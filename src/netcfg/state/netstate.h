@@ -116,7 +116,7 @@ union netval {
     uint8_t targets[ARP_TARGETS_MAX][4]; /* IPv4 addresses; unused ones are zero */
 };
 
-struct netlink_stats { /* rtnl_link_stats64 */
+struct netif_stats { /* rtnl_link_stats64 */
     uint64_t rx_packets, rx_bytes, rx_errors, rx_dropped;
     uint64_t tx_packets, tx_bytes, tx_errors, tx_dropped;
 };
@@ -156,7 +156,7 @@ struct bond_options {
     uint8_t n, bytes[127];
 };
 
-struct netlink { /* one interface */
+struct netif { /* one interface */
     char name[IFNAME_BYTES];
     enum linkkind kind;
     uint64_t set; /* 1 << enum netattr: which of attr are meant (desired) or known (actual) */
@@ -193,7 +193,7 @@ struct netlink { /* one interface */
     struct bond_member member;
     struct bond_lacp lacp;            /* of a bond in mode 802.3ad */
     struct bond_options bond_options; /* also in an operation that recreates the bond */
-    struct netlink_stats stats;
+    struct netif_stats stats;
 };
 
 #define ROW_LIST(NAME, name, list, ...) \
@@ -204,7 +204,7 @@ struct netlink { /* one interface */
 
 struct netstate {
     struct {
-        struct netlink *v;
+        struct netif *v;
         size_t n, cap;
         size_t front; /* free rows before v, left by netstate_insert_link and netstate_erase_link */
         bool sorted;  /* kept by netstate_add_link: lookups by name are binary searches */
@@ -224,13 +224,12 @@ void netstate_sort(struct netstate *s);
 /* Whether two sorted states say the same, counters aside. */
 bool netstate_equal(const struct netstate *a, const struct netstate *b);
 /* The same of one link. */
-bool netlink_same(const struct netlink *a, const struct netlink *b);
-struct netlink *netstate_link(
+bool netif_same(const struct netif *a, const struct netif *b);
+struct netif *netstate_link(
     const struct netstate *s, const char *name); /* exact name; binary search when sorted */
 /* The link of ours that an object made for itself, under this name or the one that it had before it
  * was renamed. */
-struct netlink *netstate_link_of(
-    const struct netstate *s, const object_id *owner, const char *name);
+struct netif *netstate_link_of(const struct netstate *s, const object_id *owner, const char *name);
 /* The row of this key in a sorted state, NULL when it is not there. */
 const struct netaddr *netstate_addr(const struct netstate *s, const struct netaddr *key);
 const struct netvlan *netstate_vlan(const struct netstate *s, const struct netvlan *key);
@@ -257,15 +256,15 @@ bool netaddr_is_static(const struct netaddr *a);
 /* The first such address of a link, IPv4 before IPv6; family 0: none. */
 struct ip netstate_address(const struct netstate *s, const char *link);
 /* Appends; the pointer ends with the next call. A name longer than IFNAME_MAX is cut. */
-struct netlink *netstate_add_link(struct netstate *s, const char *name, enum linkkind kind);
+struct netif *netstate_add_link(struct netstate *s, const char *name, enum linkkind kind);
 /* One row of the links alone. Rows are large, so those on the shorter side of it are moved. */
-void netstate_insert_link(struct netstate *s, size_t at, const struct netlink *l);
+void netstate_insert_link(struct netstate *s, size_t at, const struct netif *l);
 void netstate_erase_link(struct netstate *s, size_t at);
 /* Everything that hangs on the link goes too. */
 void netstate_remove_link(struct netstate *s, const char *name);
 
 /* The order of each list: its key, as the comments of the rows name it. */
-int netlink_cmp(const struct netlink *a, const struct netlink *b);
+int netif_cmp(const struct netif *a, const struct netif *b);
 int netaddr_cmp(const void *a, const void *b);
 int netfdb_cmp(const void *a, const void *b);
 int netvlan_cmp(const void *a, const void *b);
@@ -304,35 +303,35 @@ size_t netstate_first_route_at(const struct netstate *s, const struct netroute *
 /* Ours in that place, through whatever; NULL. The state is sorted. */
 const struct netroute *netstate_route_at(const struct netstate *s, const struct netroute *at);
 
-static inline bool netlink_has(const struct netlink *l, enum netattr a)
+static inline bool netif_has(const struct netif *l, enum netattr a)
 {
     return (l->set >> a) & 1;
 }
 /* Whether its addresses are reached by routes, over whichever other interface. */
-static inline bool netlink_is_routed(const struct netlink *l)
+static inline bool netif_is_routed(const struct netif *l)
 {
     return l->loopback || l->kind == LINK_DUMMY;
 }
 /* The MAC address that it has outside a bond. */
-static inline const struct mac *netlink_own_mac(const struct netlink *l)
+static inline const struct mac *netif_own_mac(const struct netif *l)
 {
     return l->member.is ? &l->member.own_mac : &l->attr[NA_MAC].mac;
 }
-static inline bool netlink_went_down(const struct netlink *before, const struct netlink *after)
+static inline bool netif_went_down(const struct netif *before, const struct netif *after)
 {
-    return netlink_has(before, NA_UP) && before->attr[NA_UP].u != 0 && after->attr[NA_UP].u == 0;
+    return netif_has(before, NA_UP) && before->attr[NA_UP].u != 0 && after->attr[NA_UP].u == 0;
 }
 /* The bits of an integer attribute, 0 when it is not set. */
-uint64_t netlink_uint(const struct netlink *l, enum netattr a);
+uint64_t netif_uint(const struct netif *l, enum netattr a);
 /* A name attribute, "" when it is not set. */
-const char *netlink_name(const struct netlink *l, enum netattr a);
-void netlink_set_uint(struct netlink *l, enum netattr a, uint64_t u);
-void netlink_set_name(struct netlink *l, enum netattr a, const char *name);
-void netlink_set_mac(struct netlink *l, const struct mac *m);
-void netlink_set_ip(struct netlink *l, enum netattr a, const struct ip *ip);
+const char *netif_name(const struct netif *l, enum netattr a);
+void netif_set_uint(struct netif *l, enum netattr a, uint64_t u);
+void netif_set_name(struct netif *l, enum netattr a, const char *name);
+void netif_set_mac(struct netif *l, const struct mac *m);
+void netif_set_ip(struct netif *l, enum netattr a, const struct ip *ip);
 
 /* The mark. altname: "kard-" 32 hexadecimal digits, "-role" where there is one. */
-void netlink_mark(struct netlink *l, const object_id *owner, const char *role, const char *alias);
+void netif_mark(struct netif *l, const object_id *owner, const char *role, const char *alias);
 void netmark_altname(const object_id *owner, const char *role, char ret[ALTNAME_MAX + 1]);
 bool netmark_parse(const char *altname, object_id *ret_owner, char ret_role[8]);
 /* Whether an alias is one of ours, "kar:<cluster>:<kind>/<name>". A link of a kind that kar makes
@@ -342,9 +341,9 @@ bool netmark_parse(const char *altname, object_id *ret_owner, char ret_role[8]);
 bool netmark_alias(const char *alias);
 /* Whether it is a TAP that the libvirt hook created while the agent could not. A port of type tap
  * borrows it, because its guest would not survive a new one. `l` may be NULL. */
-bool netlink_is_stand_in(const struct netlink *l);
+bool netif_is_stand_in(const struct netif *l);
 /* "vlan storage" out of "kar:<cluster>:vlan/storage"; "link NAME" where the alias is not a mark. */
 enum { NETMARK_TITLE = 96 };
-char *netmark_title(const struct netlink *l, char ret_text[NETMARK_TITLE]);
+char *netmark_title(const struct netif *l, char ret_text[NETMARK_TITLE]);
 
 #endif

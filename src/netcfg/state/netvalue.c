@@ -169,7 +169,7 @@ int netattr_from_name(const char *name, enum netattr *ret, struct err *e)
 
 /* --- links ----------------------------------------------------------------- */
 
-struct value *netlink_to_value(const struct netlink *l)
+struct value *netif_to_value(const struct netif *l)
 {
     struct value *v = value_map(), *attrs = value_map();
     value_set_text(v, "name", l->name);
@@ -182,7 +182,7 @@ struct value *netlink_to_value(const struct netlink *l)
     if (l->alias[0])
         value_set_text(v, "alias", l->alias);
     for (enum netattr a = 0; a < NA_COUNT; a++) {
-        if (netlink_has(l, a))
+        if (netif_has(l, a))
             value_set(attrs, netattrs[a].name, netval_to_value(a, &l->attr[a]));
     }
     value_set(v, "attrs", attrs);
@@ -190,7 +190,7 @@ struct value *netlink_to_value(const struct netlink *l)
     return v;
 }
 
-static int attrs_from_value(const struct value *v, struct netlink *l, struct err *e)
+static int attrs_from_value(const struct value *v, struct netif *l, struct err *e)
 {
     if (!value_is(v, VALUE_MAP))
         return netvalue_bad(e, "link");
@@ -206,9 +206,9 @@ static int attrs_from_value(const struct value *v, struct netlink *l, struct err
     return 0;
 }
 
-int netlink_from_value(const struct value *v, struct netlink *ret, struct err *e)
+int netif_from_value(const struct value *v, struct netif *ret, struct err *e)
 {
-    struct netlink l = {.ours = value_get_bool(v, "ours", false)};
+    struct netif l = {.ours = value_get_bool(v, "ours", false)};
     const char *role = value_get_text(v, "role"), *alias = value_get_text(v, "alias");
     uint64_t kind;
     int code = netvalue_name(v, "name", l.name, e);

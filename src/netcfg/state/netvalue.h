@@ -11,8 +11,8 @@ int netval_from_value(enum netattr a, const struct value *v, union netval *ret, 
 /* By its name in netattrs. Errors: ERR_SYNTAX. */
 int netattr_from_name(const char *name, enum netattr *ret, struct err *e);
 
-struct value *netlink_to_value(const struct netlink *l);
-int netlink_from_value(const struct value *v, struct netlink *ret, struct err *e);
+struct value *netif_to_value(const struct netif *l);
+int netif_from_value(const struct value *v, struct netif *ret, struct err *e);
 
 /* Members of a stored map. An integer that is absent reads as 0, and an optional name is left as it
  * is; any other member is required. Errors: ERR_SYNTAX. */

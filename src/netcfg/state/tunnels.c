@@ -4,18 +4,18 @@
 #include "intent/encapsulation.h"
 #include "intent/ifname.h"
 
-const struct netlink *netstate_each_mesh_device(
+const struct netif *netstate_each_mesh_device(
     const struct netstate *s, const object_id *overlay, size_t *cursor)
 {
     while (*cursor < s->links.n) {
-        const struct netlink *l = &s->links.v[(*cursor)++];
-        if (netlink_is_mesh_device(l) && ID_EQ(&l->owner, overlay))
+        const struct netif *l = &s->links.v[(*cursor)++];
+        if (netif_is_mesh_device(l) && ID_EQ(&l->owner, overlay))
             return l;
     }
     return NULL;
 }
 
-const struct netlink *netstate_tunnel(const struct netstate *s, const struct object *overlay)
+const struct netif *netstate_tunnel(const struct netstate *s, const struct object *overlay)
 {
     char name[IFNAME_BYTES];
     return overlay_has_device_per_end(overlay)
@@ -23,7 +23,7 @@ const struct netlink *netstate_tunnel(const struct netstate *s, const struct obj
                : netstate_link(s, ifname_of_overlay(&overlay->id, name));
 }
 
-void netlink_stats_add(struct netlink_stats *sum, const struct netlink_stats *more)
+void netif_stats_add(struct netif_stats *sum, const struct netif_stats *more)
 {
     sum->rx_packets += more->rx_packets;
     sum->rx_bytes += more->rx_bytes;

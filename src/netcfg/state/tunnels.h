@@ -16,22 +16,22 @@ static inline bool linkkind_is_tunnel(enum linkkind kind)
 /* The Geneve and gretap devices of other programs are interfaces like any other, and may be
  * uplinks.
  */
-static inline bool netlink_is_tunnel(const struct netlink *l)
+static inline bool netif_is_tunnel(const struct netif *l)
 {
     return l->kind == LINK_VXLAN || (l->ours && linkkind_is_tunnel(l->kind));
 }
 /* Whether it is one of the devices of an overlay that has one per remote endpoint. */
-static inline bool netlink_is_mesh_device(const struct netlink *l)
+static inline bool netif_is_mesh_device(const struct netif *l)
 {
-    return netlink_is_tunnel(l) && l->kind != LINK_VXLAN && l->role[0] != '\0';
+    return netif_is_tunnel(l) && l->kind != LINK_VXLAN && l->role[0] != '\0';
 }
 
 /* The link that has the name of the overlay's device, or the first of its devices; NULL: none. */
-const struct netlink *netstate_tunnel(const struct netstate *s, const struct object *overlay);
+const struct netif *netstate_tunnel(const struct netstate *s, const struct object *overlay);
 /* for (size_t i = 0; (l = netstate_each_mesh_device(s, overlay, &i));) */
-const struct netlink *netstate_each_mesh_device(
+const struct netif *netstate_each_mesh_device(
     const struct netstate *s, const object_id *overlay, size_t *cursor);
 
-void netlink_stats_add(struct netlink_stats *sum, const struct netlink_stats *more);
+void netif_stats_add(struct netif_stats *sum, const struct netif_stats *more);
 
 #endif

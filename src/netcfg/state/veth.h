@@ -9,7 +9,7 @@
 
 /* Whether `l` is such a second end for `owner`. `peer` is its peer; both may be NULL. */
 static inline bool veth_awaits_tag(
-    const struct netlink *l, const struct netlink *peer, const object_id *owner)
+    const struct netif *l, const struct netif *peer, const object_id *owner)
 {
     return l != NULL && l->kind == LINK_VETH && !l->ours && peer != NULL && peer->ours &&
            ID_EQ(&peer->owner, owner);
@@ -19,8 +19,8 @@ static inline bool veth_awaits_tag(
 static inline bool veth_awaits_tag_in(
     const struct netstate *s, const char *name, const object_id *owner)
 {
-    const struct netlink *l = netstate_link(s, name);
-    return l != NULL && veth_awaits_tag(l, netstate_link(s, netlink_name(l, NA_VETH_PEER)), owner);
+    const struct netif *l = netstate_link(s, name);
+    return l != NULL && veth_awaits_tag(l, netstate_link(s, netif_name(l, NA_VETH_PEER)), owner);
 }
 
 #endif

@@ -6,9 +6,9 @@
 
 static inline bool netstate_in_vrf(const struct netstate *s, const char *link)
 {
-    const struct netlink *l = netstate_link(s, link);
-    const char *name = l != NULL ? netlink_name(l, NA_MASTER) : "";
-    const struct netlink *master = name[0] ? netstate_link(s, name) : NULL;
+    const struct netif *l = netstate_link(s, link);
+    const char *name = l != NULL ? netif_name(l, NA_MASTER) : "";
+    const struct netif *master = name[0] ? netstate_link(s, name) : NULL;
     return master != NULL && master->kind == LINK_VRF;
 }
 

@@ -46,12 +46,12 @@ static void here_index(struct here *h)
 {
     char key[IFNAME_KEY], ip[IP_TEXT];
     for (size_t i = 0; i < h->actual->links.n; i++) {
-        struct netlink *l = &h->actual->links.v[i];
+        struct netif *l = &h->actual->links.v[i];
         map_set_str(&h->links, ifname_key(l->name, key), l);
         for (size_t k = 0; k < ALTNAMES_KEPT && l->altnames[k][0]; k++)
             if (!map_get_str(&h->links, ifname_key(l->altnames[k], key)))
                 map_set_str(&h->links, key, l);
-        if (l->kind == LINK_VLAN && !l->ours && netlink_has(l, NA_VLAN_ID))
+        if (l->kind == LINK_VLAN && !l->ours && netif_has(l, NA_VLAN_ID))
             VEC_PUSH(&h->foreign_vlans, l);
     }
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
@@ -67,7 +67,7 @@ static void here_index(struct here *h)
     }
 }
 
-const struct netlink *here_link(const struct here *h, const char *name_or_role)
+const struct netif *here_link(const struct here *h, const char *name_or_role)
 {
     char key[IFNAME_KEY];
     const char *name = role_target(intent_node(h->in, h->node), name_or_role);
@@ -75,29 +75,29 @@ const struct netlink *here_link(const struct here *h, const char *name_or_role)
                                 : map_get_str(&h->links, ifname_key(name, key));
 }
 
-bool netlink_is_up(const struct netlink *l)
+bool netif_is_up(const struct netif *l)
 {
-    return netlink_has(l, NA_UP) && l->attr[NA_UP].u;
+    return netif_has(l, NA_UP) && l->attr[NA_UP].u;
 }
 
-bool netlink_is_ethernet(const struct netlink *l)
+bool netif_is_ethernet(const struct netif *l)
 {
-    return !l->loopback && netlink_has(l, NA_MAC);
+    return !l->loopback && netif_has(l, NA_MAC);
 }
 
-const struct netlink *here_master(const struct here *h, const struct netlink *l)
+const struct netif *here_master(const struct here *h, const struct netif *l)
 {
-    return netlink_has(l, NA_MASTER) && l->attr[NA_MASTER].s[0] ? here_link(h, l->attr[NA_MASTER].s)
-                                                                : NULL;
+    return netif_has(l, NA_MASTER) && l->attr[NA_MASTER].s[0] ? here_link(h, l->attr[NA_MASTER].s)
+                                                              : NULL;
 }
 
-const struct netlink *here_adopts(const struct here *h)
+const struct netif *here_adopts(const struct here *h)
 {
-    const struct netlink *l = object_adopts(h->o) ? here_link(h, h->o->name) : NULL;
+    const struct netif *l = object_adopts(h->o) ? here_link(h, h->o->name) : NULL;
     return l && !l->ours && l->kind == netcfg_of(h->o->kind)->adopts ? l : NULL;
 }
 
-static bool link_is_of(const struct netlink *l, const object_id *id)
+static bool link_is_of(const struct netif *l, const object_id *id)
 {
     return l && l->ours && ID_EQ(&l->owner, id);
 }
@@ -113,7 +113,7 @@ void here_check_management(struct here *h, const char *field, const char *link, 
     if (!named || (!ifname_same(named, real) && !management_uses(h->actual, named, real)))
         return;
     const char *now = management_now(h->in, h->node, h->actual);
-    const struct netlink *is = management_link(h->actual, now);
+    const struct netif *is = management_link(h->actual, now);
     bool is_it = ifname_same(is ? is->name : now, real);
     if (!is_it && !management_uses(h->actual, now, real))
         return;
@@ -134,14 +134,14 @@ static bool names_management(const struct here *h, const char *link)
 /* A change or deletion of an interface of ours that is the management interface. */
 static void check_own_management(struct here *h, const struct op *op, const object_id *id)
 {
-    const struct netlink *own = here_link(h, op->object->name);
+    const struct netif *own = here_link(h, op->object->name);
     bool settings = !h->o && op->object->kind == KIND_NIC;
     /* What a switch has from its uplink returns there with it, what a bond has from a member, too.
      */
     bool carries = op->object->kind == KIND_SWITCH || op->object->kind == KIND_BOND;
     if (carries && !names_management(h, op->object->name))
         return;
-    if (own && !h->o && netlink_is_adopted(own))
+    if (own && !h->o && netif_is_adopted(own))
         return; /* it stays */
     if (own && (settings || link_is_of(own, id)))
         here_check_management(h, "", own->name,
@@ -191,11 +191,11 @@ static bool borrows(const struct here *h)
 
 static void check_name(struct here *h, const struct take *t)
 {
-    const struct netlink *l = map_get_str(&h->links, take_text(t));
+    const struct netif *l = map_get_str(&h->links, take_text(t));
     bool its_name = l && ifname_same(l->name, take_text(t));
     if (!l || (l->ours && its_name))
         return; /* one of ours: rules said whether another object has it, or plan removes it */
-    if (its_name && h->own && netlink_has(h->own, NA_VETH_PEER) &&
+    if (its_name && h->own && netif_has(h->own, NA_VETH_PEER) &&
         ifname_same(h->own->attr[NA_VETH_PEER].s, l->name))
         return; /* the far end of this port's own pair, which carries no mark */
     const struct kind_netcfg *kind = netcfg_of(h->o->kind);
@@ -210,10 +210,10 @@ static void check_name(struct here *h, const struct take *t)
 
 /* Whether an address of the host's, which has followed its NIC into the bond or switch `l`, stays
  * there beside the one that the object asks for. */
-static bool stays_on(const struct here *h, const struct netaddr *a, const struct netlink *l)
+static bool stays_on(const struct here *h, const struct netaddr *a, const struct netif *l)
 {
-    const struct netlink *own = here_link(h, h->o->name);
-    if (netlink_is_adopted(l) || map_get(&h->changed, l->owner.b, sizeof(l->owner.b)))
+    const struct netif *own = here_link(h, h->o->name);
+    if (netif_is_adopted(l) || map_get(&h->changed, l->owner.b, sizeof(l->owner.b)))
         return false;
     if (own == NULL)
         return true;
@@ -228,7 +228,7 @@ static bool stays_on(const struct here *h, const struct netaddr *a, const struct
 static void check_address(struct here *h, const struct take *t)
 {
     const struct netaddr *a = map_get_str(&h->addresses, take_text(t));
-    const struct netlink *l = a ? here_link(h, a->link) : NULL;
+    const struct netif *l = a ? here_link(h, a->link) : NULL;
     if (!a || (l && (l->ours ? !stays_on(h, a, l) : here_adopts(h) == l)))
         return;
     if (borrows(h) && here_link(h, h->o->name) == l)

@@ -6,9 +6,9 @@
 #include "schema/action.h"
 
 /* It can be used before its cable is there: a host is prepared before it stands in its rack. */
-static void tell_inactive(struct here *h, const struct wanted *w, const struct netlink *l)
+static void tell_inactive(struct here *h, const struct wanted *w, const struct netif *l)
 {
-    bool up = netlink_is_up(l);
+    bool up = netif_is_up(l);
     if (up && l->carrier)
         return;
     here_warn(h, w->field, w->inactive, what("%s is inactive on %s", l->name, h->node),
@@ -19,7 +19,7 @@ static void tell_inactive(struct here *h, const struct wanted *w, const struct n
 }
 
 /* Missing, not able, held by somebody else. false: nothing more to ask about it. */
-bool here_check_bare(struct here *h, const struct wanted *w, const struct netlink *l)
+bool here_check_bare(struct here *h, const struct wanted *w, const struct netif *l)
 {
     if (!l) {
         here_refuse(h, w->field, w->missing,
@@ -28,14 +28,14 @@ bool here_check_bare(struct here *h, const struct wanted *w, const struct netlin
             offer(fix("choose another interface"), action_nics(h->node)));
         return false;
     }
-    if (!netlink_is_ethernet(l)) {
+    if (!netif_is_ethernet(l)) {
         here_refuse(h, w->field, w->unable, what("%s cannot %s", l->name, w->use),
             l->loopback ? why("%s is the loopback interface of %s", l->name, h->node)
                         : why("%s is not an Ethernet interface", l->name),
             offer(fix("choose another interface"), action_nics(h->node)));
         return false;
     }
-    const struct netlink *master = here_master(h, l);
+    const struct netif *master = here_master(h, l);
     if (master && !master->ours) {
         here_refuse(h, w->field, w->taken, what("%s cannot %s", l->name, w->use),
             why("%s is a port of %s, which kar does not manage", l->name, master->name),
@@ -47,7 +47,7 @@ bool here_check_bare(struct here *h, const struct wanted *w, const struct netlin
     return true;
 }
 
-void here_check_driver_mtu(struct here *h, const struct netlink *l, const char *name)
+void here_check_driver_mtu(struct here *h, const struct netif *l, const char *name)
 {
     uint64_t mtu = object_uint(h->o, "mtu", h->node);
     if (mtu && ((l->mtu_max && mtu > l->mtu_max) || mtu < l->mtu_min))

@@ -37,15 +37,15 @@ static bool is_made_now(const struct far_search *s, const struct end *e)
 }
 
 static void add_others(const struct far_search *s, size_t op, const struct object *overlay,
-    const struct ends *ends, const struct far_end *incremental)
+    const struct ends *ends, const struct far_end *near_end)
 {
     for (size_t i = 0; i < ends->n && s->ret->n < FAR_ENDS_MAX; i++) {
         const struct end *e = &ends->v[i];
         if (!e->node || strcmp(e->node, s->node) == 0 || !e->under ||
-            e->address.family != incremental->from.family || is_made_now(s, e) ||
+            e->address.family != near_end->from.family || is_made_now(s, e) ||
             !s->is_reached(s->ctx, e->node))
             continue;
-        struct far_end f = *incremental;
+        struct far_end f = *near_end;
         f.op = op;
         f.overlay = overlay->name;
         f.node = e->node;
@@ -58,18 +58,18 @@ static void add_others(const struct far_search *s, size_t op, const struct objec
 static void search_overlay(const struct far_search *s, size_t op, const struct object *overlay)
 {
     struct ends ends;
-    struct far_end incremental = {0};
+    struct far_end near_end = {0};
     if (netstate_tunnel(s->actual, overlay))
         return; /* it runs: the continuous checks speak of it */
     ends_of(s->in, overlay, &ends);
     const struct end *own = ends_on_node(&ends, s->node);
     if (own && own->under && !is_made_now(s, own)) {
-        snprintf(incremental.link, sizeof(incremental.link), "%.*s", IFNAME_MAX,
+        snprintf(near_end.link, sizeof(near_end.link), "%.*s", IFNAME_MAX,
             intent_ifname(s->in, s->node, own->under));
-        incremental.from = own->address.family ? own->address
-                                               : netstate_address(s->actual, incremental.link);
-        if (incremental.from.family && netstate_link(s->actual, incremental.link))
-            add_others(s, op, overlay, &ends, &incremental);
+        near_end.from = own->address.family ? own->address
+                                            : netstate_address(s->actual, near_end.link);
+        if (near_end.from.family && netstate_link(s->actual, near_end.link))
+            add_others(s, op, overlay, &ends, &near_end);
     }
     ends_done(&ends);
 }

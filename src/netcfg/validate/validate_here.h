@@ -15,17 +15,17 @@ struct here {
     const struct op *ops;
     size_t ops_n;
     struct site site;
-    struct map links;     /* name in lower case → struct netlink */
+    struct map links;     /* name in lower case → struct netif */
     struct map addresses; /* IP as text → struct netaddr */
     struct map changed;   /* object id → struct op: what this change puts */
     struct {              /* VLAN interfaces that are not ours */
-        const struct netlink **v;
+        const struct netif **v;
         size_t n, cap;
     } foreign_vlans;
 
     size_t index; /* of the operation */
     const struct object *o;
-    const struct netlink *own; /* the object's interface, where it is made already; NULL */
+    const struct netif *own; /* the object's interface, where it is made already; NULL */
     struct errs *errs, *warnings;
     int first;
 };
@@ -37,14 +37,14 @@ void here_warn(struct here *h, const char *field, enum err_code code, const char
     const char *why_, const struct fix *fix_);
 
 /* The live interface of this name (or role), whatever the letter case; NULL. */
-const struct netlink *here_link(const struct here *h, const char *name_or_role);
-bool netlink_is_up(const struct netlink *l);
+const struct netif *here_link(const struct here *h, const char *name_or_role);
+bool netif_is_up(const struct netif *l);
 /* Frames with MACs: it has one. */
-bool netlink_is_ethernet(const struct netlink *l);
+bool netif_is_ethernet(const struct netif *l);
 /* The bridge or bond that holds it, NULL. */
-const struct netlink *here_master(const struct here *h, const struct netlink *l);
+const struct netif *here_master(const struct here *h, const struct netif *l);
 /* The interface of another program that the object takes over; NULL: it takes over none. */
-const struct netlink *here_adopts(const struct here *h);
+const struct netif *here_adopts(const struct here *h);
 /* Warns when the link is the node's management interface; `how` begins the second sentence. */
 void here_check_management(struct here *h, const char *field, const char *link, const char *how);
 
@@ -60,8 +60,8 @@ struct wanted {
     const char *use; /* "carry vlan n1/storage" */
 };
 /* Missing, not able, held by somebody else. false: nothing more to ask about it. */
-bool here_check_bare(struct here *h, const struct wanted *w, const struct netlink *l);
+bool here_check_bare(struct here *h, const struct wanted *w, const struct netif *l);
 /* Whether its driver takes the MTU that the object asks for. */
-void here_check_driver_mtu(struct here *h, const struct netlink *l, const char *name);
+void here_check_driver_mtu(struct here *h, const struct netif *l, const char *name);
 
 #endif

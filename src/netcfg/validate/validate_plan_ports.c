@@ -6,7 +6,7 @@
 static bool sets_master(const struct kop *op)
 {
     return (op->type == KOP_LINK_CREATE || op->type == KOP_LINK_SET) &&
-           netlink_has(op->link, NA_MASTER);
+           netif_has(op->link, NA_MASTER);
 }
 
 static size_t count_port(struct map *ports, const char *bridge)
@@ -26,15 +26,15 @@ void validate_plan_ports(const struct plan_check *c)
             map_set_str(&moved, c->plan->v[i].link->name, &c->plan->v[i]);
     bool may_fill = moved.n > 0 && c->host->links.n + moved.n > BRIDGE_PORTS_MAX;
     for (size_t i = 0; may_fill && i < c->host->links.n; i++) {
-        const struct netlink *l = &c->host->links.v[i];
+        const struct netif *l = &c->host->links.v[i];
         if (!map_get_str(&moved, l->name))
-            count_port(&ports, netlink_name(l, NA_MASTER));
+            count_port(&ports, netif_name(l, NA_MASTER));
     }
     for (size_t i = 0; may_fill && i < c->plan->n; i++) {
         const struct kop *op = &c->plan->v[i];
         if (!sets_master(op) || map_get_str(&moved, op->link->name) != op)
             continue;
-        const char *bridge = netlink_name(op->link, NA_MASTER);
+        const char *bridge = netif_name(op->link, NA_MASTER);
         if (count_port(&ports, bridge) <= BRIDGE_PORTS_MAX)
             continue;
         err_set(&e, ERR_LIMIT, what("%s on %s has no room for %s", bridge, c->node, op->link->name),

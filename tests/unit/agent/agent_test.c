@@ -485,7 +485,7 @@ static void test_foreign_interfaces_stay(void **state)
 {
     struct test_agent *t = *state;
     must(t, "change.apply", APPLY(LAN));
-    struct netlink *br = netstate_add_link(kernel_fake_state(t->kernel), "docker0", LINK_BRIDGE);
+    struct netif *br = netstate_add_link(kernel_fake_state(t->kernel), "docker0", LINK_BRIDGE);
     assert_non_null(br);
     test_agent_wait(t, 1000);
     must(t, "change.apply", APPLY("{'op':'delete','kind':'switch','name':'lan'}"));

@@ -57,8 +57,8 @@ static void test_two_ends_that_only_answer(void **state)
 static void hears(unsigned node, uint8_t partner)
 {
     struct netstate *s = kernel_fake_state(c.node[node].t.kernel);
-    struct netlink *bond = netstate_link(s, "up0");
-    netlink_set_mac(bond, &(struct mac){{2, 0, 0, 0, 0, (uint8_t)(node + 1)}});
+    struct netif *bond = netstate_link(s, "up0");
+    netif_set_mac(bond, &(struct mac){{2, 0, 0, 0, 0, (uint8_t)(node + 1)}});
     bond->lacp = (struct bond_lacp){.aggregator = 1, .members = 1};
     if (partner)
         bond->lacp.partner = (struct mac){{2, 0, 0, 0, 0, partner}};
@@ -162,7 +162,7 @@ static void test_a_member_is_used_by_its_bond(void **state)
 
 /* eth1 is a faster one than the others. */
 static int hardware(
-    struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+    struct kernel *k, const struct netif *l, struct nic_hardware *ret, struct err *e)
 {
     (void)k, (void)e;
     *ret = (struct nic_hardware){

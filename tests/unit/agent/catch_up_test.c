@@ -105,13 +105,13 @@ static void test_the_past_is_not_programmed(void **state)
     char *params = token_params(0, ",'name':'n3'");
     const struct agent *a = c.node[2].t.agent;
     test_begin(&c.node[2].t, &k, "cluster.join", params);
-    const struct netlink *lan = NULL;
+    const struct netif *lan = NULL;
     for (int i = 0; !lan && i < 100; i++) {
         slow_step();
         lan = netstate_link(converge_last_actual(a), "lan");
     }
     assert_non_null(lan);
-    assert_int_equal(netlink_uint(lan, NA_MTU), 1450);
+    assert_int_equal(netif_uint(lan, NA_MTU), 1450);
     test_end(&k);
     free(params);
 }

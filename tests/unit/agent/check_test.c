@@ -29,7 +29,7 @@ static void expect_unchanged(struct worlds *before)
     }
 }
 
-static struct netlink *nic_of(unsigned node, const char *name)
+static struct netif *nic_of(unsigned node, const char *name)
 {
     return netstate_link(kernel_fake_state(c.node[node].t.kernel), name);
 }
@@ -216,8 +216,8 @@ static void test_warnings_elsewhere_ask_here(void **state)
     assert_true(says(does(0, "change.plan", ask), "management interface of n3"));
     expect_unchanged(&before);
     does(0, "change.apply", yes);
-    const struct netlink *l = netstate_link(kernel_fake_state(c.node[2].t.kernel), "eth0");
-    assert_int_equal(netlink_uint(l, NA_MTU), 1400);
+    const struct netif *l = netstate_link(kernel_fake_state(c.node[2].t.kernel), "eth0");
+    assert_int_equal(netif_uint(l, NA_MTU), 1400);
 }
 
 static const char *vm_of_n1(void *ctx, const char *ifname)
@@ -247,17 +247,16 @@ static void test_a_guest_elsewhere_is_named(void **state)
 /* Docker Swarm begins with the number that we do, on the same port. */
 static void tunnel_of_another(unsigned node, const char *name, unsigned vni, unsigned port)
 {
-    struct netlink *l = netstate_add_link(
-        kernel_fake_state(c.node[node].t.kernel), name, LINK_VXLAN);
-    netlink_set_uint(l, NA_VX_ID, vni);
-    netlink_set_uint(l, NA_VX_PORT, port);
+    struct netif *l = netstate_add_link(kernel_fake_state(c.node[node].t.kernel), name, LINK_VXLAN);
+    netif_set_uint(l, NA_VX_ID, vni);
+    netif_set_uint(l, NA_VX_PORT, port);
 }
 
 static bool has_vni(unsigned node, unsigned vni)
 {
     const struct netstate *s = kernel_fake_state(c.node[node].t.kernel);
     for (size_t i = 0; i < s->links.n; i++)
-        if (s->links.v[i].ours && netlink_uint(&s->links.v[i], NA_VX_ID) == vni)
+        if (s->links.v[i].ours && netif_uint(&s->links.v[i], NA_VX_ID) == vni)
             return true;
     return false;
 }

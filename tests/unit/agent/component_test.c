@@ -180,9 +180,9 @@ static void test_a_rollback_creates_no_tunnel_with_a_released_vni(void **state)
     (void)state;
     enter(ROLLED_BACK);
     const struct netstate *s = converge_last_actual(subject());
-    for (const struct netlink *l = s->links.v; l < VEC_END(&s->links); l++)
-        if (netlink_is_tunnel(l))
-            assert_string_equal(netlink_name(l, NA_MASTER), "plain");
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
+        if (netif_is_tunnel(l))
+            assert_string_equal(netif_name(l, NA_MASTER), "plain");
     assert_true(has_address(SUBJECT, "10.1.0.1"));
 }
 

@@ -33,8 +33,8 @@ static void cut_all(bool cut)
 
 static uint64_t mtu_on(unsigned node, const char *link) /* 0: it is not there */
 {
-    const struct netlink *l = netstate_link(kernel_fake_state(c.node[node].t.kernel), link);
-    return l ? netlink_uint(l, NA_MTU) : 0;
+    const struct netif *l = netstate_link(kernel_fake_state(c.node[node].t.kernel), link);
+    return l ? netif_uint(l, NA_MTU) : 0;
 }
 
 /* What history says of the last change with a confirmation time. */
@@ -74,7 +74,7 @@ static void expect_busy(unsigned node, const char *method, const char *params)
 /* It changes when the interface is recreated. */
 static int index_on(unsigned node, const char *link)
 {
-    const struct netlink *l = netstate_link(kernel_fake_state(c.node[node].t.kernel), link);
+    const struct netif *l = netstate_link(kernel_fake_state(c.node[node].t.kernel), link);
     assert_non_null(l);
     return (int)l->index;
 }

@@ -36,7 +36,7 @@ static const char *tunnel_on(unsigned node)
     const struct netstate *s = kernel(node);
     for (size_t i = 0; i < s->links.n; i++)
         if (s->links.v[i].kind == LINK_VXLAN)
-            return netlink_name(&s->links.v[i], NA_PARENT);
+            return netif_name(&s->links.v[i], NA_PARENT);
     return "none";
 }
 
@@ -194,7 +194,7 @@ static void test_a_rollback_keeps_encryption(void **state)
     expect_state(0, OBJ_ROLLED_BACK, "n1 was cut off");
     char name[IFNAME_BYTES];
     render_overlay_device(&blue(0)->id, name);
-    assert_int_equal(netlink_uint(netstate_link(kernel(0), name), NA_VX_TTL), 9);
+    assert_int_equal(netif_uint(netstate_link(kernel(0), name), NA_VX_TTL), 9);
     assert_string_equal(tunnel_on(0), WIREGUARD_LINK);
 }
 

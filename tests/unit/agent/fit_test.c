@@ -69,10 +69,10 @@ static void test_what_was_so_refuses_nothing(void **state)
     struct test_agent *t = *state;
     must(t, "change.apply", APPLY(SWITCH6 "," PORT("1300")));
     struct netstate *s = kernel_fake_state(t->kernel);
-    struct netlink *guest = netstate_add_link(s, "theirs", LINK_TAP);
-    netlink_set_uint(guest, NA_MTU, 1000);
-    netlink_set_uint(guest, NA_UP, 1);
-    netlink_set_name(guest, NA_MASTER, "lan");
+    struct netif *guest = netstate_add_link(s, "theirs", LINK_TAP);
+    netif_set_uint(guest, NA_MTU, 1000);
+    netif_set_uint(guest, NA_UP, 1);
+    netif_set_name(guest, NA_MASTER, "lan");
     netstate_sort(s);
     test_agent_wait(t, 5000);
     expect_text(
@@ -90,9 +90,9 @@ static void test_a_tap_has_what_it_can(void **state)
               "{'kind':'port','name':'tap7','spec':{'switch':'lan'}},"
               "{'kind':'port','name':'c1','spec':{'switch':'lan','type':'veth'}}"));
     struct netstate *s = kernel_fake_state(t->kernel);
-    assert_int_equal(netlink_uint(netstate_link(s, "tap7"), NA_MTU), 65521);
-    assert_int_equal(netlink_uint(netstate_link(s, "c1"), NA_MTU), 65535);
-    assert_int_equal(netlink_uint(netstate_link(s, "lan"), NA_MTU), 65535);
+    assert_int_equal(netif_uint(netstate_link(s, "tap7"), NA_MTU), 65521);
+    assert_int_equal(netif_uint(netstate_link(s, "c1"), NA_MTU), 65535);
+    assert_int_equal(netif_uint(netstate_link(s, "lan"), NA_MTU), 65535);
     expect_text(
         must(t, "object.show", "{'kind':'port','name':'tap7'}"), "status/n1/state", "active");
 }

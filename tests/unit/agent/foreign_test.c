@@ -10,10 +10,10 @@ static bool has_vlan(const struct netstate *s, const char *link, uint16_t vid)
     return false;
 }
 
-static bool is_untouched(const struct netstate *s, const struct netlink *before)
+static bool is_untouched(const struct netstate *s, const struct netif *before)
 {
-    const struct netlink *l = netstate_link(s, before->name);
-    return l && !l->ours && !l->alias[0] && netlink_diff(before, l) == 0;
+    const struct netif *l = netstate_link(s, before->name);
+    return l && !l->ours && !l->alias[0] && netif_diff(before, l) == 0;
 }
 
 /* A port joins it, and nothing else of it is touched. */
@@ -21,13 +21,13 @@ static void test_port_on_a_foreign_bridge(void **state)
 {
     struct test_agent *t = *state;
     struct netstate *s = kernel_fake_state(t->kernel);
-    struct netlink *br0 = netstate_add_link(s, "br0", LINK_BRIDGE);
-    netlink_set_uint(br0, NA_UP, 1);
-    netlink_set_uint(br0, NA_MTU, 1500);
-    netlink_set_uint(br0, NA_BR_VLAN_FILTERING, 1);
-    netlink_set_uint(br0, NA_BR_VLAN_DEFAULT_PVID, 1);
+    struct netif *br0 = netstate_add_link(s, "br0", LINK_BRIDGE);
+    netif_set_uint(br0, NA_UP, 1);
+    netif_set_uint(br0, NA_MTU, 1500);
+    netif_set_uint(br0, NA_BR_VLAN_FILTERING, 1);
+    netif_set_uint(br0, NA_BR_VLAN_DEFAULT_PVID, 1);
     netstate_sort(s);
-    struct netlink before = *netstate_link(s, "br0");
+    struct netif before = *netstate_link(s, "br0");
     expect_error(
         ask_error(t, "change.apply", APPLY("{'kind':'port','name':'vm1','spec':{'switch':'br1'}}")),
         "ref-unknown", "/docs/0/spec/switch", "no switch br1 on n1");
@@ -38,8 +38,8 @@ static void test_port_on_a_foreign_bridge(void **state)
         APPLY("{'kind':'port','name':'vm1','spec':{'switch':'br0','vlan':20}},"
               "{'kind':'port','name':'vm2','spec':{'switch':'br0'}}"));
     test_agent_wait(t, 1000);
-    assert_string_equal(netlink_name(netstate_link(s, "vm1"), NA_MASTER), "br0");
-    assert_string_equal(netlink_name(netstate_link(s, "vm2"), NA_MASTER), "br0");
+    assert_string_equal(netif_name(netstate_link(s, "vm1"), NA_MASTER), "br0");
+    assert_string_equal(netif_name(netstate_link(s, "vm2"), NA_MASTER), "br0");
     assert_true(has_vlan(s, "vm1", 20) && !has_vlan(s, "vm1", 1));
     assert_true(has_vlan(s, "vm2", 1));
     assert_true(is_untouched(s, &before));
@@ -51,7 +51,7 @@ static void test_port_on_a_foreign_bridge(void **state)
     s->links.sorted = false;
     netstate_sort(s);
     test_agent_wait(t, 1000);
-    assert_string_equal(netlink_name(netstate_link(s, "vm1"), NA_MASTER), "br0");
+    assert_string_equal(netif_name(netstate_link(s, "vm1"), NA_MASTER), "br0");
     must(t, "change.apply",
         APPLY("{'op':'delete','kind':'port','name':'vm1'},"
               "{'op':'delete','kind':'port','name':'vm2'}"));
@@ -65,21 +65,21 @@ static void test_adopt_and_release(void **state)
 {
     struct test_agent *t = *state;
     struct netstate *s = kernel_fake_state(t->kernel);
-    struct netlink *br = netstate_add_link(s, "vmbr0", LINK_BRIDGE);
+    struct netif *br = netstate_add_link(s, "vmbr0", LINK_BRIDGE);
     struct netaddr a = {.link = "vmbr0"};
-    netlink_set_uint(br, NA_UP, 1);
-    netlink_set_uint(br, NA_MTU, 1500);
-    netlink_set_uint(br, NA_BR_STP, 0);
-    netlink_set_uint(br, NA_BR_PRIORITY, 32768);
-    netlink_set_uint(br, NA_BR_AGEING, 1000);
-    netlink_set_uint(br, NA_BR_VLAN_FILTERING, 0);
-    netlink_set_uint(br, NA_BR_VLAN_DEFAULT_PVID, 1);
-    netlink_set_mac(br, &(struct mac){{2, 1, 2, 3, 4, 5}});
-    struct netlink *guest = netstate_add_link(s, "vnet0", LINK_TAP);
-    netlink_set_uint(guest, NA_UP, 1);
-    netlink_set_uint(guest, NA_MTU, 1500);
-    netlink_set_name(guest, NA_MASTER, "vmbr0");
-    netlink_set_name(netstate_link(s, "eth1"), NA_MASTER, "vmbr0");
+    netif_set_uint(br, NA_UP, 1);
+    netif_set_uint(br, NA_MTU, 1500);
+    netif_set_uint(br, NA_BR_STP, 0);
+    netif_set_uint(br, NA_BR_PRIORITY, 32768);
+    netif_set_uint(br, NA_BR_AGEING, 1000);
+    netif_set_uint(br, NA_BR_VLAN_FILTERING, 0);
+    netif_set_uint(br, NA_BR_VLAN_DEFAULT_PVID, 1);
+    netif_set_mac(br, &(struct mac){{2, 1, 2, 3, 4, 5}});
+    struct netif *guest = netstate_add_link(s, "vnet0", LINK_TAP);
+    netif_set_uint(guest, NA_UP, 1);
+    netif_set_uint(guest, NA_MTU, 1500);
+    netif_set_name(guest, NA_MASTER, "vmbr0");
+    netif_set_name(netstate_link(s, "eth1"), NA_MASTER, "vmbr0");
     assert_int_equal(prefix_parse("192.0.2.10/24", &a.prefix), 0);
     VEC_PUSH(&s->addrs, a);
     netstate_sort(s);
@@ -103,7 +103,7 @@ static void test_adopt_and_release(void **state)
     assert_true(netstate_link(s, "vmbr0")->ours);
     for (size_t i = 0; i < before.links.n; i++)
         assert_int_equal(
-            netlink_diff(&before.links.v[i], netstate_link(s, before.links.v[i].name)), 0);
+            netif_diff(&before.links.v[i], netstate_link(s, before.links.v[i].name)), 0);
     assert_int_equal(s->addrs.n, before.addrs.n);
 
     /* The host starts again, its own program makes the bridge again: it is marked again. */
@@ -125,18 +125,18 @@ static void test_adopt_a_bond(void **state)
 {
     struct test_agent *t = *state;
     struct netstate *s = kernel_fake_state(t->kernel);
-    struct netlink *bond = netstate_add_link(s, "bond0", LINK_BOND);
+    struct netif *bond = netstate_add_link(s, "bond0", LINK_BOND);
     struct netaddr a = {.link = "bond0"};
-    netlink_set_uint(bond, NA_UP, 1);
-    netlink_set_uint(bond, NA_MTU, 1500);
-    netlink_set_uint(bond, NA_BOND_MODE, 1); /* active-backup */
-    netlink_set_uint(bond, NA_BOND_HASH_POLICY, 1);
-    netlink_set_uint(bond, NA_BOND_MIN_LINKS, 0);
-    netlink_set_uint(bond, NA_BOND_MIIMON, 0); /* by ARP */
-    netlink_set_mac(bond, &(struct mac){{2, 1, 2, 3, 4, 5}});
-    netlink_set_name(bond, NA_MASTER, "");
-    netlink_set_name(netstate_link(s, "eth1"), NA_MASTER, "bond0");
-    netlink_set_name(netstate_link(s, "eth2"), NA_MASTER, "bond0");
+    netif_set_uint(bond, NA_UP, 1);
+    netif_set_uint(bond, NA_MTU, 1500);
+    netif_set_uint(bond, NA_BOND_MODE, 1); /* active-backup */
+    netif_set_uint(bond, NA_BOND_HASH_POLICY, 1);
+    netif_set_uint(bond, NA_BOND_MIN_LINKS, 0);
+    netif_set_uint(bond, NA_BOND_MIIMON, 0); /* by ARP */
+    netif_set_mac(bond, &(struct mac){{2, 1, 2, 3, 4, 5}});
+    netif_set_name(bond, NA_MASTER, "");
+    netif_set_name(netstate_link(s, "eth1"), NA_MASTER, "bond0");
+    netif_set_name(netstate_link(s, "eth2"), NA_MASTER, "bond0");
     assert_int_equal(prefix_parse("192.0.2.10/24", &a.prefix), 0);
     VEC_PUSH(&s->addrs, a);
     netstate_sort(s);
@@ -164,12 +164,12 @@ static void test_adopt_a_bond(void **state)
     must(t, "change.apply",
         APPLY("{'op':'set','kind':'bond','name':'bond0','spec':{'members':['eth1']}}"));
     test_agent_wait(t, 1000);
-    assert_string_equal(netlink_name(netstate_link(s, "eth1"), NA_MASTER), "bond0");
-    assert_string_equal(netlink_name(netstate_link(s, "eth2"), NA_MASTER), "");
+    assert_string_equal(netif_name(netstate_link(s, "eth1"), NA_MASTER), "bond0");
+    assert_string_equal(netif_name(netstate_link(s, "eth2"), NA_MASTER), "");
     must(t, "change.apply", APPLY("{'op':'delete','kind':'bond','name':'bond0'}"));
     test_agent_wait(t, 1000);
-    assert_string_equal(netlink_name(netstate_link(s, "eth1"), NA_MASTER), "bond0");
-    assert_string_equal(netlink_name(netstate_link(s, "eth2"), NA_MASTER), "");
+    assert_string_equal(netif_name(netstate_link(s, "eth1"), NA_MASTER), "bond0");
+    assert_string_equal(netif_name(netstate_link(s, "eth2"), NA_MASTER), "");
     netstate_done(&before);
     free(doc);
 }

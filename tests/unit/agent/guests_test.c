@@ -13,11 +13,11 @@ static struct netstate *kernel_of(unsigned node)
 /* What libvirt does when it starts a guest. */
 static void plug(unsigned node, const char *name, const char *bridge)
 {
-    struct netlink l = {.kind = LINK_TAP};
+    struct netif l = {.kind = LINK_TAP};
     struct err e;
     snprintf(l.name, sizeof(l.name), "%s", name);
-    netlink_set_uint(&l, NA_UP, 1);
-    netlink_set_name(&l, NA_MASTER, bridge);
+    netif_set_uint(&l, NA_UP, 1);
+    netif_set_name(&l, NA_MASTER, bridge);
     if (netstate_apply(kernel_of(node), &(struct kop){.type = KOP_LINK_CREATE, .link = &l}, &e) < 0)
         fail_msg("%s", e.what);
     pass(100);
@@ -95,12 +95,12 @@ static void test_a_repaired_switch_has_them_again(void **state)
     (void)state;
     does(0, "change.apply", APPLY(LAN_BOTH));
     plug(0, "vnet1", "lan");
-    struct netlink lan = {.name = "lan"};
+    struct netif lan = {.name = "lan"};
     assert_int_equal(
         netstate_apply(kernel_of(0), &(struct kop){.type = KOP_LINK_DELETE, .link = &lan}, NULL),
         0);
     pass(200);
-    assert_string_equal(netlink_name(netstate_link(kernel_of(0), "vnet1"), NA_MASTER), "lan");
+    assert_string_equal(netif_name(netstate_link(kernel_of(0), "vnet1"), NA_MASTER), "lan");
     assert_int_equal(count_at(does(0, "drift.list", NULL), "standing"), 0);
 }
 

@@ -19,7 +19,7 @@ static void rename_by_hand(struct test_agent *t, const char *name)
     struct kop op = {.type = KOP_LINK_RENAME, .new_name = "moved"};
     op.link = netstate_link(kernel_fake_state(t->kernel), name);
     assert_non_null(op.link);
-    struct netlink link = *op.link;
+    struct netif link = *op.link;
     op.link = &link;
     assert_int_equal(netstate_apply(kernel_fake_state(t->kernel), &op, NULL), 0);
 }

@@ -51,7 +51,7 @@ static void wire_send(void *ctx, const struct hello_frame *v, size_t n)
         char name[IFNAME_BYTES];
         snprintf(name, sizeof(name), "%s", device_name(from, v[i].link));
         for (unsigned to = 0; to < NODES; to++) {
-            const struct netlink *l = netstate_link(kernel_fake_state(c.node[to].t.kernel), name);
+            const struct netif *l = netstate_link(kernel_fake_state(c.node[to].t.kernel), name);
             if (to == from || !l || w.cut[from] || w.cut[to] || w.drops[to] ||
                 w.at[to].n == FRAMES_MAX)
                 continue;
@@ -376,7 +376,7 @@ static void test_a_saturated_cpu(void **state)
 }
 
 static int eth1_is_half_duplex(
-    struct kernel *k, const struct netlink *l, struct nic_hardware *ret, struct err *e)
+    struct kernel *k, const struct netif *l, struct nic_hardware *ret, struct err *e)
 {
     (void)k, (void)e;
     *ret = (struct nic_hardware){

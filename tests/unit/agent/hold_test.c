@@ -296,7 +296,7 @@ static void test_what_is_held_is_edited_alone(void **state)
     const struct netstate *s = kernel_fake_state(c.node[0].t.kernel);
     for (size_t i = 0; i < s->links.n; i++)
         if (s->links.v[i].kind == LINK_VXLAN)
-            assert_int_equal(netlink_uint(&s->links.v[i], NA_VX_LIMIT), 77);
+            assert_int_equal(netif_uint(&s->links.v[i], NA_VX_LIMIT), 77);
 }
 
 /* A name is no identity: the other end is who it was. */

@@ -133,10 +133,10 @@ static void other_document(struct rng *r, struct buf *ret)
 /* A tunnel of another program, bound to no interface. */
 static void add_foreign_tunnel(struct netstate *s, uint32_t vni)
 {
-    struct netlink *l = netstate_add_link(s, "hisvx", LINK_VXLAN);
+    struct netif *l = netstate_add_link(s, "hisvx", LINK_VXLAN);
     l->index = 999;
-    netlink_set_uint(l, NA_VX_ID, vni);
-    netlink_set_uint(l, NA_VX_PORT, 4789);
+    netif_set_uint(l, NA_VX_ID, vni);
+    netif_set_uint(l, NA_VX_PORT, 4789);
 }
 
 /* A guest's interface comes, is put somewhere, or goes; somebody sets an MTU. */
@@ -144,25 +144,25 @@ static void hand(struct rng *r, struct test_agent *t)
 {
     struct netstate *s = kernel_fake_state(t->kernel);
     const char *name = ONE_OF(r, "tap7", "tap8");
-    struct netlink *l = netstate_link(s, name);
+    struct netif *l = netstate_link(s, name);
     if (rng_below(r, 4) == 0 && !netstate_link(s, "his6")) {
         l = netstate_add_link(s, "his6", LINK_VLAN);
         l->index = (uint32_t)rng_between(r, 1000, 1000000);
-        netlink_set_uint(l, NA_VLAN_ID, 6);
-        netlink_set_name(l, NA_PARENT, "eth0");
+        netif_set_uint(l, NA_VLAN_ID, 6);
+        netif_set_name(l, NA_PARENT, "eth0");
     } else if (rng_below(r, 3) == 0) {
         l = netstate_link(s, ONE_OF(r, "p1", "p2", "a", "b"));
         if (l)
-            netlink_set_uint(l, NA_MTU, 1350);
+            netif_set_uint(l, NA_MTU, 1350);
     } else if (l) {
         netstate_remove_link(s, name);
     } else {
         l = netstate_add_link(s, name, LINK_TAP);
         l->index = (uint32_t)rng_between(r, 1000, 1000000);
-        netlink_set_uint(l, NA_UP, 1);
-        netlink_set_uint(l, NA_MTU, 1500);
+        netif_set_uint(l, NA_UP, 1);
+        netif_set_uint(l, NA_MTU, 1500);
         if (rng_below(r, 2) && netstate_link(s, "a"))
-            netlink_set_name(netstate_link(s, name), NA_MASTER, "a");
+            netif_set_name(netstate_link(s, name), NA_MASTER, "a");
     }
 }
 

@@ -91,7 +91,7 @@ static void test_a_plan_that_became_needless_leaves_none(void **state)
     test_agent_fill(t, true);
     test_agent_restart(t);
     test_agent_wait(t, 1000);
-    struct netlink lan = {.name = "lan"};
+    struct netif lan = {.name = "lan"};
     struct kop op = {.type = KOP_LINK_DELETE, .link = &lan};
     assert_int_equal(netstate_apply(kernel_fake_state(t->kernel), &op, NULL), 0);
     test_agent_wait(t, 1000);

@@ -42,14 +42,14 @@ static enum lldp_sender sender(void *ctx)
     return seen.sender;
 }
 
-static struct netlink *link_add(struct test_agent *t, const char *name, enum linkkind kind)
+static struct netif *link_add(struct test_agent *t, const char *name, enum linkkind kind)
 {
     static uint32_t index = 9000;
-    struct netlink *l = netstate_add_link(kernel_fake_state(t->agent->kernel), name, kind);
+    struct netif *l = netstate_add_link(kernel_fake_state(t->agent->kernel), name, kind);
     l->index = ++index;
     l->carrier = true;
-    netlink_set_uint(l, NA_UP, 1);
-    netlink_set_mac(l, &(struct mac){{2, 0, 0, 0, 9, (uint8_t)index}});
+    netif_set_uint(l, NA_UP, 1);
+    netif_set_mac(l, &(struct mac){{2, 0, 0, 0, 9, (uint8_t)index}});
     return l;
 }
 
@@ -63,7 +63,7 @@ static void begin(struct test_agent *t)
     link_add(t, "cali7", LINK_VETH)->peer_netns = 1; /* a routed container */
     link_add(t, "vnet0", LINK_TAP);
     snprintf(link_add(t, "mv0", LINK_OTHER)->kind_text, 16, "macvlan");
-    netlink_set_mac(
+    netif_set_mac(
         link_add(t, "vif1.0", LINK_OTHER), &(struct mac){{0xfe, 0xff, 0xff, 0xff, 0xff, 0xff}});
     netstate_sort(kernel_fake_state(t->agent->kernel));
     test_agent_wait(t, 10000);

@@ -12,7 +12,7 @@ enum {
 /* Without what the kernel in memory keeps for itself. */
 static size_t used(struct test_agent *t)
 {
-    return mallinfo2().uordblks - kernel_fake_state(t->kernel)->links.cap * sizeof(struct netlink);
+    return mallinfo2().uordblks - kernel_fake_state(t->kernel)->links.cap * sizeof(struct netif);
 }
 
 static void change_all(struct test_agent *t, const char *before, const char *after)

@@ -6,13 +6,13 @@
 
 static void set_mtu(struct test_agent *t, const char *link, uint64_t mtu)
 {
-    netlink_set_uint(netstate_link(kernel_fake_state(t->kernel), link), NA_MTU, mtu);
+    netif_set_uint(netstate_link(kernel_fake_state(t->kernel), link), NA_MTU, mtu);
     test_agent_wait(t, 100);
 }
 
 static uint64_t mtu_of(struct test_agent *t, const char *link)
 {
-    return netlink_uint(netstate_link(kernel_fake_state(t->kernel), link), NA_MTU);
+    return netif_uint(netstate_link(kernel_fake_state(t->kernel), link), NA_MTU);
 }
 
 static void test_changes_wait_and_come(void **state)

@@ -152,8 +152,8 @@ static void test_a_router_uses_the_vni_that_it_names(void **state)
                     ":77}}," WEB("shop", "globex") "}}"));
     const struct netstate *s = kernel_fake_state(c.node[1].t.kernel);
     size_t n = 0;
-    for (const struct netlink *l = s->links.v; l < s->links.v + s->links.n; l++)
-        n += l->kind == LINK_VXLAN && netlink_uint(l, NA_VX_ID) == 77;
+    for (const struct netif *l = s->links.v; l < s->links.v + s->links.n; l++)
+        n += l->kind == LINK_VXLAN && netif_uint(l, NA_VX_ID) == 77;
     assert_int_equal(n, 1);
     const struct value *e = refuses(
         0, "change.apply", PARAMS("{'kind':'router','name':'rival','spec':{'vni':77}}"));

@@ -14,7 +14,7 @@ static struct agent *agent(unsigned node)
     return c.node[node].t.agent;
 }
 
-static struct netlink *link_of(unsigned node, const char *name)
+static struct netif *link_of(unsigned node, const char *name)
 {
     struct netstate *s = kernel_fake_state(c.node[node].t.kernel);
     for (size_t i = 0; i < s->links.n; i++)
@@ -104,13 +104,13 @@ static void test_it_is_settled_by_an_edit(void **state)
     (void)state;
     away(true);
     does(0, "change.apply", V7(",'mtu':1500"));
-    netlink_set_uint(link_of(1, "eth1"), NA_MTU, 1400);
+    netif_set_uint(link_of(1, "eth1"), NA_MTU, 1400);
     away(false);
     expect_state(1, KIND_VLAN, "v7", OBJ_BLOCKED, "MTU 1500 of vlan n2/v7 is above that of its");
     does(0, "change.apply", V7(",'mtu':1300"));
     pass(100);
     expect_state(1, KIND_VLAN, "v7", OBJ_ACTIVE, "");
-    assert_int_equal(netlink_uint(link_of(1, "v7"), NA_MTU), 1300);
+    assert_int_equal(netif_uint(link_of(1, "v7"), NA_MTU), 1300);
 }
 
 /* What runs goes on as it was. */
@@ -118,13 +118,13 @@ static void test_an_edit_that_is_refused(void **state)
 {
     (void)state;
     does(0, "change.apply", V7(",'mtu':1300,'address':'10.7.0.1/24'"));
-    assert_int_equal(netlink_uint(link_of(1, "v7"), NA_MTU), 1300);
+    assert_int_equal(netif_uint(link_of(1, "v7"), NA_MTU), 1300);
     away(true);
     does(0, "change.apply", V7(",'mtu':1450,'address':'10.7.0.2/24'"));
-    netlink_set_uint(link_of(1, "eth1"), NA_MTU, 1400);
+    netif_set_uint(link_of(1, "eth1"), NA_MTU, 1400);
     away(false);
     expect_state(1, KIND_VLAN, "v7", OBJ_BLOCKED, "MTU 1450 of vlan n2/v7 is above that of its");
-    assert_int_equal(netlink_uint(link_of(1, "v7"), NA_MTU), 1300);
+    assert_int_equal(netif_uint(link_of(1, "v7"), NA_MTU), 1300);
     const struct netstate *s = kernel_fake_state(c.node[1].t.kernel);
     assert_int_equal(s->addrs.n, 1);
     assert_int_equal(s->addrs.v[0].prefix.ip.b[3], 1);

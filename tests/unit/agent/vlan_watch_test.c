@@ -35,7 +35,7 @@ static void wire_send(void *ctx, const struct frame *f)
     w.sent++;
     for (size_t i = 0; i < s->links.n; i++)
         if (s->links.v[i].index == f->link)
-            copy.tag = (uint16_t)netlink_uint(&s->links.v[i], NA_VLAN_ID);
+            copy.tag = (uint16_t)netif_uint(&s->links.v[i], NA_VLAN_ID);
     for (unsigned to = 0; to < NODES; to++) {
         if (to == from || !c.node[to].t.agent || w.rack[to] != w.rack[from] ||
             (copy.tag && (w.untrunked[from] || w.untrunked[to])))

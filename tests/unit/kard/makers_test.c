@@ -69,7 +69,7 @@ static void who_made_it(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct host_files f;
         struct made made;
-        struct netlink l = {.kind = cases[i].kind, .index = cases[i].index};
+        struct netif l = {.kind = cases[i].kind, .index = cases[i].index};
         char is[MAKER_WHERE_MAX + 64] = "";
         snprintf(l.name, sizeof(l.name), "%s", cases[i].link);
         files_of(cases[i].host, &f);
@@ -111,7 +111,7 @@ static void a_placeholder_is_no_claim_until_it_is_started(void **state)
         {"", "iface lan inet6 dhcp\n\tbridge-ports none\n", "", ""},
         {"", "", "iface lan inet manual\n", ""},
     };
-    const struct netlink lan = {.name = "lan", .kind = LINK_BRIDGE};
+    const struct netif lan = {.name = "lan", .kind = LINK_BRIDGE};
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct host_files f = {0};

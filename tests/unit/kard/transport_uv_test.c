@@ -247,8 +247,8 @@ static void test_a_port_that_another_has(void **state)
 static void add_interface(struct netstate *s, const char *name, bool ours, bool up, const char *ip)
 {
     struct netaddr x = {0};
-    struct netlink *l = netstate_add_link(s, name, ours ? LINK_BRIDGE : LINK_OTHER);
-    netlink_set_uint(l, NA_UP, up);
+    struct netif *l = netstate_add_link(s, name, ours ? LINK_BRIDGE : LINK_OTHER);
+    netif_set_uint(l, NA_UP, up);
     l->ours = ours;
     l->carrier = true;
     l->loopback = strcmp(name, "lo") == 0;

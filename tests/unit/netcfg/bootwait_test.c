@@ -88,7 +88,7 @@ static void falls_back_only_for_a_managed_lease(void **state)
 
 static const char *master_of(const struct world *w, const char *name)
 {
-    return netlink_name(netstate_link(&w->actual, name), NA_MASTER);
+    return netif_name(netstate_link(&w->actual, name), NA_MASTER);
 }
 
 static void the_members_of_a_bond_wait_together(void **state)

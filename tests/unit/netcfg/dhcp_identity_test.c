@@ -50,10 +50,10 @@ static const struct {
 
 static void each_client_is_recognised(void **state)
 {
-    struct netlink link = {.name = "eth1", .index = 2};
+    struct netif link = {.name = "eth1", .index = 2};
     struct ip address;
     (void)state;
-    netlink_set_mac(&link, &(struct mac){{0xca, 0x84, 0xf2, 0x7f, 0x34, 0x4e}});
+    netif_set_mac(&link, &(struct mac){{0xca, 0x84, 0xf2, 0x7f, 0x34, 0x4e}});
     assert_int_equal(ip_parse("192.0.2.11", &address), 0);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct host_files files = {0};

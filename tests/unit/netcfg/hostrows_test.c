@@ -46,7 +46,7 @@ static void expect_at(const struct world *w, const char *ip, const char *links)
 
 static void hand(struct world *w, enum kop_type type, const char *link, const char *address)
 {
-    struct netlink l = {.kind = LINK_BRIDGE};
+    struct netif l = {.kind = LINK_BRIDGE};
     struct kop op = {.type = type};
     if (type == KOP_LINK_DELETE) {
         memcpy(l.name, link, strlen(link));
@@ -141,9 +141,9 @@ static void what_falls_with_the_switch_comes_back(void **state)
 {
     (void)state;
     struct world w;
-    struct netlink down = {.kind = LINK_BRIDGE, .name = "vmbr0"};
+    struct netif down = {.kind = LINK_BRIDGE, .name = "vmbr0"};
     const struct kop op = {.type = KOP_LINK_SET, .link = &down};
-    netlink_set_uint(&down, NA_UP, 0);
+    netif_set_uint(&down, NA_UP, 0);
     open_with_switch(&w);
     world_converge(&w);
     assert_int_equal(netstate_apply(&w.actual, &op, NULL), 0);
@@ -282,7 +282,7 @@ static void a_blocked_switch_keeps_them(void **state)
 {
     (void)state;
     struct world w;
-    struct netlink l = {.kind = LINK_BRIDGE, .name = "vmbr0"};
+    struct netif l = {.kind = LINK_BRIDGE, .name = "vmbr0"};
     const struct kop rename = {.type = KOP_LINK_RENAME, .link = &l, .new_name = "ren0"};
     world_open(&w, HOST);
     world_add(&w, KIND_VLAN, "storage", "n1",
@@ -364,7 +364,7 @@ static void they_stay_on_a_bond_while_a_member_is_left(void **state)
         world_converge(&w);
         set_members(&w, "{\"members\": [\"eth1\"]}");
         world_converge(&w);
-        netlink_set_name(netstate_link(&w.actual, "eth0"), NA_MASTER, ""); /* as its loan ends */
+        netif_set_name(netstate_link(&w.actual, "eth0"), NA_MASTER, ""); /* as its loan ends */
         world_converge(&w);
         expect_at(&w, "192.0.2.3/24", top);
         expect_at(&w, "192.0.2.1", top);
@@ -392,7 +392,7 @@ static void a_member_that_joined_later_takes_them_back(void **state)
         netstate_link(&w.actual, "eth0")->carrier = carrier;
         set_members(&w, "{\"members\": [\"eth1\"]}");
         world_carry_out(&w);
-        netlink_set_name(netstate_link(&w.actual, "eth0"), NA_MASTER, ""); /* as its loan ends */
+        netif_set_name(netstate_link(&w.actual, "eth0"), NA_MASTER, ""); /* as its loan ends */
         world_converge(&w);
         expect_at(&w, "192.0.2.3/24", carrier ? "eth0" : "up0");
         expect_at(&w, "192.0.2.1", carrier ? "eth0" : "up0");

@@ -49,7 +49,7 @@ static void a_new_host_has_its_nics_and_lo(void **state)
     assert_int_equal(k->ops->dump(k, false, &s, NULL), 0);
     assert_int_equal(s.links.n, 3);
     assert_non_null(netstate_link(&s, "lo"));
-    assert_int_equal(netlink_uint(netstate_link(&s, "eth1"), NA_MTU), 1500);
+    assert_int_equal(netif_uint(netstate_link(&s, "eth1"), NA_MTU), 1500);
     assert_int_equal(k->ops->fd(k), -1);
     assert_int_equal(k->ops->events(k), 0);
     netstate_done(&s);
@@ -88,7 +88,7 @@ static void a_crash_leaves_a_creation_half_done_and_nothing_after_it(void **stat
     struct netstate *s = kernel_fake_state(k), dump;
     assert_non_null(netstate_link(s, "a"));
     assert_false(netstate_link(s, "a")->ours);
-    assert_int_equal(netlink_uint(netstate_link(s, "a"), NA_UP), 0);
+    assert_int_equal(netif_uint(netstate_link(s, "a"), NA_UP), 0);
     assert_null(netstate_link(s, "b"));
     assert_int_equal(k->ops->dump(k, false, &dump, NULL), -ERR_KERNEL);
     kernel_fake_fail(k, 0, 0, false); /* a new process */
@@ -141,11 +141,11 @@ static void a_look_has_its_links_and_says_whether_others_moved(void **state)
     assert_int_equal(s.addrs.n, 1);
     assert_string_equal(s.addrs.v[0].link, "a");
     netstate_done(&s);
-    netlink_set_uint(netstate_link(kernel_fake_state(k), "a"), NA_MTU, 1400);
+    netif_set_uint(netstate_link(kernel_fake_state(k), "a"), NA_MTU, 1400);
     assert_false(look(k, &s));
-    assert_int_equal(netlink_uint(&s.links.v[0], NA_MTU), 1400);
+    assert_int_equal(netif_uint(&s.links.v[0], NA_MTU), 1400);
     netstate_done(&s);
-    netlink_set_uint(netstate_link(kernel_fake_state(k), "eth0"), NA_MTU, 1400);
+    netif_set_uint(netstate_link(kernel_fake_state(k), "eth0"), NA_MTU, 1400);
     assert_true(look(k, &s));
     netstate_done(&s);
     assert_false(look(k, &s)); /* it was said */
@@ -155,7 +155,7 @@ static void a_look_has_its_links_and_says_whether_others_moved(void **state)
 static void hardware_is_not_deleted(void **state)
 {
     struct kernel *k = opened(state);
-    struct netlink l = {.name = "eth0"};
+    struct netif l = {.name = "eth0"};
     struct kop op = {.type = KOP_LINK_DELETE, .link = &l};
     struct kop_result r;
     assert_int_equal(k->ops->apply(k, &op, 1, &r, NULL), 0);

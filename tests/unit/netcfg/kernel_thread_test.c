@@ -46,7 +46,7 @@ static void others_are_served(void **state)
     assert_int_equal(kernel_thread_open(fake, &k, &e), 0);
 
     int over = 0;
-    struct netlink l = {.name = "sw", .kind = LINK_BRIDGE};
+    struct netif l = {.name = "sw", .kind = LINK_BRIDGE};
     struct kop op = {.type = KOP_LINK_CREATE, .link = &l};
     struct kop_result result = {.code = 1};
     yield_serve_by(&(struct yield_server){.ctx = &over, .serve = serve});

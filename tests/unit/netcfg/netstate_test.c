@@ -57,10 +57,10 @@ static void a_name_too_long_is_cut_not_overrun(void **state)
 {
     (void)state;
     struct netstate s = {0};
-    struct netlink *l = netstate_add_link(&s, "0123456789abcdefghij", LINK_OTHER);
+    struct netif *l = netstate_add_link(&s, "0123456789abcdefghij", LINK_OTHER);
     assert_string_equal(l->name, "0123456789abcde");
-    netlink_set_name(l, NA_MASTER, "0123456789abcdefghij");
-    assert_string_equal(netlink_name(l, NA_MASTER), "0123456789abcde");
+    netif_set_name(l, NA_MASTER, "0123456789abcdefghij");
+    assert_string_equal(netif_name(l, NA_MASTER), "0123456789abcde");
     netstate_done(&s);
 }
 
@@ -119,9 +119,9 @@ static void copies_are_equal_until_one_changes(void **state)
 {
     (void)state;
     struct netstate s = {0}, c;
-    struct netlink *l = netstate_add_link(&s, "storage", LINK_VLAN);
-    netlink_set_uint(l, NA_MTU, 1500);
-    netlink_mark(l, &owner, "", "kar:c:vlan/storage");
+    struct netif *l = netstate_add_link(&s, "storage", LINK_VLAN);
+    netif_set_uint(l, NA_MTU, 1500);
+    netif_mark(l, &owner, "", "kar:c:vlan/storage");
     add_addr(&s, "storage", "10.0.0.1/24");
     VEC_PUSH(&s.vlans, ((struct netvlan){.link = "storage", .vid = 1}));
     VEC_PUSH(&s.fdb, ((struct netfdb){.link = "storage"}));
@@ -134,9 +134,9 @@ static void copies_are_equal_until_one_changes(void **state)
     c.links.v[0].stats.rx_bytes = 7;
     c.links.v[0].attr[NA_BR_STP].u = 7;
     assert_true(netstate_equal(&s, &c));
-    netlink_set_uint(&c.links.v[0], NA_MTU, 9000);
+    netif_set_uint(&c.links.v[0], NA_MTU, 9000);
     assert_false(netstate_equal(&s, &c));
-    netlink_set_uint(&c.links.v[0], NA_MTU, 1500);
+    netif_set_uint(&c.links.v[0], NA_MTU, 1500);
     c.vlans.v[0].pvid = true;
     assert_false(netstate_equal(&s, &c));
     c.vlans.v[0].pvid = false;
@@ -201,7 +201,7 @@ static void titles_come_out_of_the_alias(void **state)
         {"", "link eth0"},
     };
     for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-        struct netlink l = {.name = "eth0"};
+        struct netif l = {.name = "eth0"};
         char text[NETMARK_TITLE];
         snprintf(l.alias, sizeof(l.alias), "%s", rows[i].alias);
         assert_string_equal(netmark_title(&l, text), rows[i].title);

@@ -16,15 +16,15 @@ static void host_make(struct netstate *s)
     netstate_add_link(s, "lo", LINK_OTHER)->loopback = true;
     strncpy(netstate_add_link(s, "bond0", LINK_BOND)->kind_text, "bond", 15);
     strncpy(netstate_add_link(s, "docker0", LINK_BRIDGE)->kind_text, "bridge", 15);
-    struct netlink *eth0 = netstate_add_link(s, "eth0", LINK_OTHER);
-    netlink_set_uint(eth0, NA_UP, 1);
-    netlink_set_uint(eth0, NA_MTU, 1500);
+    struct netif *eth0 = netstate_add_link(s, "eth0", LINK_OTHER);
+    netif_set_uint(eth0, NA_UP, 1);
+    netif_set_uint(eth0, NA_MTU, 1500);
     eth0->mtu_min = 68;
     eth0->mtu_max = 9000;
     eth0->carrier = true;
-    netlink_set_name(netstate_add_link(s, "eth1", LINK_OTHER), NA_MASTER, "bond0");
-    netlink_set_name(netstate_add_link(s, "eth2", LINK_OTHER), NA_MASTER, "lan");
-    netlink_mark(netstate_add_link(s, "lan", LINK_BRIDGE), &sw, "", "kar:c:switch/lan");
+    netif_set_name(netstate_add_link(s, "eth1", LINK_OTHER), NA_MASTER, "bond0");
+    netif_set_name(netstate_add_link(s, "eth2", LINK_OTHER), NA_MASTER, "lan");
+    netif_mark(netstate_add_link(s, "lan", LINK_BRIDGE), &sw, "", "kar:c:switch/lan");
     netstate_add_link(s, "wlan0", LINK_OTHER);
     netstate_sort(s);
 }
@@ -53,7 +53,7 @@ static void who_may_be_edited(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct nic_hardware hw = {.wireless = cases[i].wireless};
         struct nic n;
-        const struct netlink *l = netstate_link(&s, cases[i].name);
+        const struct netif *l = netstate_link(&s, cases[i].name);
         nic_describe(&s, l, &hw, &n);
         assert_string_equal(n.name, cases[i].name);
         assert_string_equal(n.why, cases[i].why);
@@ -70,7 +70,7 @@ static void a_link_has_a_speed_only_while_it_is_there(void **state)
     host_make(&s);
     struct nic_hardware hw = {
         .driver = "ixgbe", .physical = true, .speed_mbps = 10000, .duplex = NIC_DUPLEX_FULL};
-    struct netlink *eth0 = netstate_link(&s, "eth0");
+    struct netif *eth0 = netstate_link(&s, "eth0");
     struct nic n;
     nic_describe(&s, eth0, &hw, &n);
     assert_true(n.active && n.link && n.up && n.physical);
@@ -87,7 +87,7 @@ static void a_link_has_a_speed_only_while_it_is_there(void **state)
     assert_string_equal(nic_duplex_text(n.duplex), "");
 
     eth0->carrier = true;
-    netlink_set_uint(eth0, NA_UP, 0);
+    netif_set_uint(eth0, NA_UP, 0);
     nic_describe(&s, eth0, &hw, &n);
     assert_false(n.active);
     netstate_done(&s);

@@ -99,7 +99,7 @@ static void meddle(struct rng *r, struct netstate *s)
     for (size_t n = rng_below(r, 4); n > 0; n--) {
         unsigned what_ = (unsigned)rng_below(r, 5);
         const char *name = pick(r, ours, ARRAY_LEN(ours) - (what_ == 4));
-        struct netlink l = {.kind = LINK_OTHER};
+        struct netif l = {.kind = LINK_OTHER};
         struct kop op = {.type = KOP_LINK_SET, .link = &l};
         memcpy(l.name, name, strlen(name));
         switch (what_) {
@@ -107,13 +107,13 @@ static void meddle(struct rng *r, struct netstate *s)
             op.type = KOP_LINK_DELETE;
             break;
         case 1:
-            netlink_set_uint(&l, NA_MTU, rng_below(r, 2) ? 1200 : 1450);
+            netif_set_uint(&l, NA_MTU, rng_below(r, 2) ? 1200 : 1450);
             break;
         case 2:
-            netlink_set_name(&l, NA_MASTER, rng_below(r, 2) ? "" : "b2");
+            netif_set_name(&l, NA_MASTER, rng_below(r, 2) ? "" : "b2");
             break;
         case 3:
-            netlink_set_uint(&l, NA_UP, 0);
+            netif_set_uint(&l, NA_UP, 0);
             break;
         default:
             op.type = KOP_ADDR_ADD;
@@ -129,10 +129,10 @@ static void foreign_same(const struct netstate *s, const struct netstate *before
 {
     static const char *const names[] = {"eth0", "eth1", "docker0", "tapx"};
     for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-        const struct netlink *a = netstate_link(s, names[i]), *b = netstate_link(before, names[i]);
+        const struct netif *a = netstate_link(s, names[i]), *b = netstate_link(before, names[i]);
         assert_non_null(a);
-        assert_int_equal(netlink_diff(a, b), 0);
-        assert_int_equal(netlink_diff(b, a), 0);
+        assert_int_equal(netif_diff(a, b), 0);
+        assert_int_equal(netif_diff(b, a), 0);
     }
     size_t rows[2] = {0};
     for (size_t i = 0; i < s->addrs.n; i++)
@@ -174,7 +174,7 @@ static void expect_undone(struct netstate *now, const struct netstate *before)
     struct netstate *both[] = {&a, &b};
     for (size_t j = 0; j < 2; j++) {
         for (size_t i = 0; i < both[j]->links.n; i++) { /* what a new link cannot have again */
-            struct netlink *l = &both[j]->links.v[i];
+            struct netif *l = &both[j]->links.v[i];
             l->index = l->parent_index = l->peer_index = 0;
             l->mtu_pinned = false;
             if (strcmp(l->name, "t3-gst") == 0)
@@ -183,7 +183,7 @@ static void expect_undone(struct netstate *now, const struct netstate *before)
     }
     for (size_t i = 0; i < a.links.n && i < b.links.n; i++) {
         assert_string_equal(a.links.v[i].name, b.links.v[i].name);
-        uint64_t bits = netlink_diff(&b.links.v[i], &a.links.v[i]);
+        uint64_t bits = netif_diff(&b.links.v[i], &a.links.v[i]);
         char text[128];
         plan_changes_text(&b.links.v[i], &a.links.v[i], bits, text, sizeof(text));
         if (bits != 0)

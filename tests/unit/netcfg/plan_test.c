@@ -423,7 +423,7 @@ static void a_parent_s_mtu_goes_up_before_its_child_s(void **state)
 
 static void lent(struct step *s, const char *link, enum netattr a, const char *text)
 {
-    struct netlink l = {0};
+    struct netif l = {0};
     struct loan loan = {.attr = a};
     state_attr(&l, netattrs[a].name, text);
     loan.prior = l.attr[a];

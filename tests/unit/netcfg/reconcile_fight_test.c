@@ -12,7 +12,7 @@ static void a_fight_is_left_alone_after_five_rounds(void **state)
     for (int i = 0; i < RECONCILE_FIGHTS_MAX; i++) {
         hand(&g, KOP_LINK_SET, "link lan bridge mtu=1400\n");
         rig_wait(&g, 1000);
-        assert_int_equal(netlink_uint(netstate_link(kernel_fake_state(g.k), "lan"), NA_MTU), 1500);
+        assert_int_equal(netif_uint(netstate_link(kernel_fake_state(g.k), "lan"), NA_MTU), 1500);
     }
     forget(&g);
     hand(&g, KOP_LINK_SET, "link lan bridge mtu=1400 bridge.stp=1\n");

@@ -5,7 +5,7 @@
 
 static const char *master_of(struct rig *g, const char *name)
 {
-    return netlink_name(netstate_link(kernel_fake_state(g->k), name), NA_MASTER);
+    return netif_name(netstate_link(kernel_fake_state(g->k), name), NA_MASTER);
 }
 
 static void a_guest_comes_back_with_its_bridge(void **state)

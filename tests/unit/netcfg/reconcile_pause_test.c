@@ -108,7 +108,7 @@ static void what_is_no_longer_wanted_stays_meanwhile(void **state)
     assert_int_equal(g.loans.n, 1);
     pause_for(&g, NULL);
     assert_null(netstate_link(kernel_fake_state(g.k), "storage"));
-    assert_int_equal(netlink_uint(netstate_link(kernel_fake_state(g.k), "eth1"), NA_MTU), 1500);
+    assert_int_equal(netif_uint(netstate_link(kernel_fake_state(g.k), "eth1"), NA_MTU), 1500);
     assert_int_equal(g.loans.n, 0);
     rig_close(&g);
 }

@@ -101,9 +101,9 @@ static inline void on_apply(struct rig *g, const struct reconcile_action *a)
             say(g, "  %s%s%s", kop_format(&ops[i], text), results[i].code ? " -> " : "",
                 results[i].code ? results[i].text : "");
     }
-    struct netlink *lan = g->spoilt ? netstate_link(kernel_fake_state(g->k), "lan") : NULL;
+    struct netif *lan = g->spoilt ? netstate_link(kernel_fake_state(g->k), "lan") : NULL;
     if (lan != NULL)
-        netlink_set_uint(lan, NA_MTU, 1400);
+        netif_set_uint(lan, NA_MTU, 1400);
     g->k->ops->events(g->k);
     g->slices++;
     g->slice_n = a->n;

@@ -134,7 +134,7 @@ static void a_stranger_that_takes_the_name_first_stays(void **state)
                "100   create bridge lan -> File exists\n"
                "100 clear, 0 loans\n"
                "100 A failed: cannot create bridge lan: File exists\n");
-    const struct netlink *theirs = netstate_link(kernel_fake_state(g.k), "lan");
+    const struct netif *theirs = netstate_link(kernel_fake_state(g.k), "lan");
     assert_true(theirs && theirs->kind == LINK_TAP && !theirs->ours);
     rig_close(&g);
 }
@@ -151,9 +151,9 @@ static void a_stranger_stays_as_it_is_in_a_large_plan(void **state)
         buf_printf(&want, "link b%02d bridge ours=%c up=1 mtu=1400 master=\n", i, 'A' + i % 26);
     rig_want(&g, buf_cstr(&want));
     assert_true(g.slices > 1);
-    const struct netlink *theirs = netstate_link(kernel_fake_state(g.k), "b00");
+    const struct netif *theirs = netstate_link(kernel_fake_state(g.k), "b00");
     assert_true(theirs && theirs->kind == LINK_TAP && !theirs->ours);
-    assert_int_not_equal(netlink_uint(theirs, NA_MTU), 1400);
+    assert_int_not_equal(netif_uint(theirs, NA_MTU), 1400);
     buf_done(&want);
     rig_close(&g);
 }

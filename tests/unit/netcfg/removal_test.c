@@ -15,18 +15,18 @@
 
 enum { GROUP = 0x6b610007 };
 
-static struct netlink marked(const char *name, uint8_t number)
+static struct netif marked(const char *name, uint8_t number)
 {
-    struct netlink l = {.kind = LINK_BRIDGE};
+    struct netif l = {.kind = LINK_BRIDGE};
     object_id id = {{number}};
     snprintf(l.name, sizeof(l.name), "%s", name);
-    netlink_mark(&l, &id, "", "kar:lab:switch/lan");
+    netif_mark(&l, &id, "", "kar:lab:switch/lan");
     return l;
 }
 
 /* One link of the kernel's list; mark NULL: somebody else's. */
 static void listed(
-    struct links_going *r, int index, const char *name, const struct netlink *mark, uint32_t group)
+    struct links_going *r, int index, const char *name, const struct netif *mark, uint32_t group)
 {
     struct nl_msg *m = message_link(RTM_NEWLINK, 0, (uint32_t)index);
     char altname[ALTNAME_MAX + 1];
@@ -45,7 +45,7 @@ static void listed(
 static void only_links_with_the_mark_of_their_operation_go_together(void **state)
 {
     (void)state;
-    struct netlink one = marked("one", 1), two = marked("two", 2), three = marked("three", 3);
+    struct netif one = marked("one", 1), two = marked("two", 2), three = marked("three", 3);
     const struct kop ops[] = {{.link = &one}, {.link = &two}, {.link = &three}};
     struct link_going v[] = {{.index = 11}, {.index = 12}, {.index = 13}};
     struct links_going r = {.ops = ops, .v = v, .n = ARRAY_LEN(v), .group = GROUP};

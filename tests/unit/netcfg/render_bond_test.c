@@ -53,11 +53,11 @@ static uint64_t mtu_over_jumbo_nics(const char *spec)
 {
     struct world w;
     world_open(&w, HOST);
-    netlink_set_uint(netstate_link(&w.actual, "eth1"), NA_MTU, 9000);
-    netlink_set_uint(netstate_link(&w.actual, "eth2"), NA_MTU, 8000);
+    netif_set_uint(netstate_link(&w.actual, "eth1"), NA_MTU, 9000);
+    netif_set_uint(netstate_link(&w.actual, "eth2"), NA_MTU, 8000);
     world_add(&w, KIND_BOND, "up0", "n1", spec);
     world_converge(&w);
-    uint64_t mtu = netlink_uint(netstate_link(&w.actual, "up0"), NA_MTU);
+    uint64_t mtu = netif_uint(netstate_link(&w.actual, "up0"), NA_MTU);
     world_close(&w);
     return mtu;
 }
@@ -114,7 +114,7 @@ static void what_is_left_out_stays(void **state)
     world_converge(&w);
     w.features.has[KF_BOND] = false;
     world_render(&w);
-    assert_string_equal(netlink_name(netstate_link(&w.desired, "eth1"), NA_MASTER), "up0");
+    assert_string_equal(netif_name(netstate_link(&w.desired, "eth1"), NA_MASTER), "up0");
     struct plan p;
     plan_make(&w.desired, &w.actual, NULL, &p);
     assert_int_equal(p.n, 0);
@@ -135,9 +135,9 @@ static void another_mode_makes_it_anew(void **state)
     world_delete(&w, KIND_BOND, "up0");
     world_add(&w, KIND_BOND, "up0", "n1", "{\"members\": [\"eth1\"], \"mode\": \"balance-rr\"}");
     world_converge(&w);
-    assert_int_equal(netlink_uint(netstate_link(&w.actual, "up0"), NA_BOND_MODE), 0);
-    assert_string_equal(netlink_name(netstate_link(&w.actual, "eth1"), NA_MASTER), "up0");
-    assert_string_equal(netlink_name(netstate_link(&w.actual, "v7"), NA_PARENT), "up0");
+    assert_int_equal(netif_uint(netstate_link(&w.actual, "up0"), NA_BOND_MODE), 0);
+    assert_string_equal(netif_name(netstate_link(&w.actual, "eth1"), NA_MASTER), "up0");
+    assert_string_equal(netif_name(netstate_link(&w.actual, "v7"), NA_PARENT), "up0");
     world_close(&w);
 }
 

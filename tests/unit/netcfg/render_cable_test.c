@@ -75,7 +75,7 @@ static void an_interface_by_its_alternative_name(void **state)
     world_add(&w, KIND_NIC, "enp3s0", "n1", "{\"mtu\": 1500}");
     world_add(&w, KIND_SWITCH, "lan2", "n1", "{}"); /* which is taken */
     world_converge(&w);
-    assert_string_equal(netlink_name(netstate_link(&w.desired, "v7"), NA_PARENT), "eth2");
+    assert_string_equal(netif_name(netstate_link(&w.desired, "v7"), NA_PARENT), "eth2");
     assert_true(netstate_link(&w.desired, "eth2")->borrowed);
     assert_null(netstate_link(&w.desired, "enp3s0"));
     assert_null(netstate_link(&w.desired, "lan2"));

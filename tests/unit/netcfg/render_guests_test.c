@@ -9,9 +9,9 @@
 
 static void expect_mtu(struct world *w, const char *link, uint64_t mtu)
 {
-    const struct netlink *l = netstate_link(&w->desired, link);
+    const struct netif *l = netstate_link(&w->desired, link);
     assert_non_null(l);
-    assert_int_equal(netlink_uint(l, NA_MTU), mtu);
+    assert_int_equal(netif_uint(l, NA_MTU), mtu);
 }
 
 /* A hypervisor makes its TAP with 1500, which would be the switch's from then on. */

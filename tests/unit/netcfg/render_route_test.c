@@ -105,7 +105,7 @@ static void what_has_no_link_is_left_out(void **state)
     world_converge(&w);
     expect_routes(&w.actual, "10.20.0.0/16 1024: 10.0.1.1%eth1 10.0.2.1%eth2\n");
     netstate_link(&w.actual, "eth1")->carrier = true;
-    netlink_set_uint(netstate_link(&w.actual, "eth2"), NA_UP, 0);
+    netif_set_uint(netstate_link(&w.actual, "eth2"), NA_UP, 0);
     world_converge(&w);
     expect_routes(&w.actual, "10.20.0.0/16 1024: 10.0.1.1%eth1\n");
     expect_note(&w, RENDER_WAITING, "eth2 is down on n1");

@@ -56,12 +56,12 @@ static void test_mtu_of_the_way(void **state)
             cases[i].spec);
         world_add(&w, KIND_OVERLAY, "routed", "all", spec);
         render_with(&w, cases[i].mtus);
-        const struct netlink *l = netstate_link(
+        const struct netif *l = netstate_link(
             &w.desired, ifname_of_overlay(&world_find(&w, KIND_OVERLAY, "routed")->id, device));
-        assert_int_equal(l ? netlink_uint(l, NA_MTU) : 0, cases[i].want);
+        assert_int_equal(l ? netif_uint(l, NA_MTU) : 0, cases[i].want);
         if (l) { /* bound to none: a device on lo would send nowhere else */
-            assert_true(netlink_has(l, NA_PARENT));
-            assert_string_equal(netlink_name(l, NA_PARENT), "");
+            assert_true(netif_has(l, NA_PARENT));
+            assert_string_equal(netif_name(l, NA_PARENT), "");
         }
         assert_true(w.notes.live); /* routes may lead elsewhere the next time */
         world_close(&w);
@@ -79,19 +79,19 @@ static void test_loopback_carries_a_tunnel(void **state)
     world_add(&w, KIND_OVERLAY, "routed", "all",
         "{\"underlay\":\"ends\",\"endpoints\":[{\"node\":\"n1\"},{\"address\":\"203.0.113.2\"}]}");
     render_with(&w, NULL);
-    const struct netlink *l = netstate_link(&w.desired, "ends");
+    const struct netif *l = netstate_link(&w.desired, "ends");
     assert_non_null(l);
     assert_int_equal(l->kind, LINK_DUMMY);
-    assert_int_equal(netlink_uint(l, NA_UP), 1);
+    assert_int_equal(netif_uint(l, NA_UP), 1);
     assert_int_equal(w.desired.addrs.n, 1);
     assert_string_equal(w.desired.addrs.v[0].link, "ends");
     l = netstate_link(
         &w.desired, ifname_of_overlay(&world_find(&w, KIND_OVERLAY, "routed")->id, device));
     assert_non_null(l);
-    assert_true(netlink_has(l, NA_PARENT));
-    assert_string_equal(netlink_name(l, NA_PARENT), "");
+    assert_true(netif_has(l, NA_PARENT));
+    assert_string_equal(netif_name(l, NA_PARENT), "");
     assert_string_equal(ip_format(&l->attr[NA_VX_LOCAL].ip, ip), "203.0.113.1");
-    assert_int_equal(netlink_uint(l, NA_MTU), 1450);
+    assert_int_equal(netif_uint(l, NA_MTU), 1450);
 
     w.features.has[KF_DUMMY] = false;
     render_with(&w, NULL);

@@ -85,7 +85,7 @@ static void tenant_open(struct world *w, bool forwards)
     world_add(w, KIND_ROUTER, "red", "all", "{}");
     world_add(w, KIND_OVERLAY, "web", "all", OVERLAY(RED));
     converge(w);
-    assert_string_equal(netlink_name(netstate_link(&w->actual, "web"), NA_MASTER), "red");
+    assert_string_equal(netif_name(netstate_link(&w->actual, "web"), NA_MASTER), "red");
     assert_int_equal(w->actual.forwardings.n, 1);
 }
 
@@ -128,7 +128,7 @@ static void forwarding_stays_for_a_nat_bridge_that_came_later(void **state)
     struct world w;
     struct netaddr address = {.link = "virbr0", .prefix = {{4, {192, 168, 122, 1}}, 24}};
     tenant_open(&w, false);
-    netlink_set_name(netstate_add_link(&w.actual, "virbr0", LINK_BRIDGE), NA_MASTER, "");
+    netif_set_name(netstate_add_link(&w.actual, "virbr0", LINK_BRIDGE), NA_MASTER, "");
     VEC_PUSH(&w.actual.addrs, address);
     netstate_sort(&w.actual);
     tenant_delete(&w);
@@ -152,8 +152,8 @@ static void a_router_keeps_its_number_and_shares_none(void **state)
     tenant_open(&w, false);
     world_add(&w, KIND_ROUTER, "blue", "all", "{}");
     world_render(&w);
-    uint64_t table = netlink_uint(netstate_link(&w.desired, "blue"), NA_VRF_TABLE);
-    netlink_set_uint(netstate_link(&w.actual, "red"), NA_VRF_TABLE, table);
+    uint64_t table = netif_uint(netstate_link(&w.desired, "blue"), NA_VRF_TABLE);
+    netif_set_uint(netstate_link(&w.actual, "red"), NA_VRF_TABLE, table);
     converge(&w);
     assert_int_equal(ids_of(&w, "red").table, table);
     assert_int_not_equal(ids_of(&w, "blue").table, table);
@@ -175,7 +175,7 @@ static void an_overlay_moves_to_another_router_in_one_plan(void **state)
     intent_apply(w.in, c);
     change_free(c);
     converge(&w);
-    assert_string_equal(netlink_name(netstate_link(&w.actual, "web"), NA_MASTER), "blue");
+    assert_string_equal(netif_name(netstate_link(&w.actual, "web"), NA_MASTER), "blue");
     world_close(&w);
 }
 

@@ -581,7 +581,7 @@ static void only_what_is_not_ours_is_an_input(void **state)
     (void)state;
     static const struct {
         struct kop op;
-        struct netlink link;
+        struct netif link;
         bool input;
     } rows[] = {
         {{.type = KOP_LINK_DELETE}, {.name = "t1"}, false},
@@ -604,7 +604,7 @@ static void only_what_is_not_ours_is_an_input(void **state)
         world_converge(&w);
         assert_false(w.notes.live);
         struct buf before = inputs_of(&w);
-        struct netlink link = rows[i].link;
+        struct netif link = rows[i].link;
         struct kop op = rows[i].op;
         op.link = &link;
         assert_int_equal(netstate_apply(&w.actual, &op, NULL), 0);

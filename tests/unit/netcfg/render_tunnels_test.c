@@ -27,7 +27,7 @@ static const struct object *overlay_set(struct world *w, const char *spec)
     return world_find(w, KIND_OVERLAY, "red");
 }
 
-static const struct netlink *device_to(const struct world *w, const struct object *o, uint8_t host)
+static const struct netif *device_to(const struct world *w, const struct object *o, uint8_t host)
 {
     struct tunnel_name t = tunnel_name_of(o, &(struct ip){4, {192, 0, 2, host}});
     return netstate_link(&w->actual, t.name);
@@ -39,11 +39,11 @@ static void a_mesh_keeps_its_devices_while_endpoints_come_and_go(void **state)
     struct world w;
     world_open(&w, HOST);
     const struct object *o = overlay_set(&w, OVERLAY(GENEVE, END(8) "," END(9)));
-    const struct netlink *l = device_to(&w, o, 9);
+    const struct netif *l = device_to(&w, o, 9);
     uint32_t index = l->index;
-    assert_int_equal(netlink_uint(l, NA_VX_PORT), 6081);
-    assert_int_equal(netlink_uint(l, NA_PORT_ISOLATED), 1);
-    assert_int_equal(netlink_uint(l, NA_MTU), 1450);
+    assert_int_equal(netif_uint(l, NA_VX_PORT), 6081);
+    assert_int_equal(netif_uint(l, NA_PORT_ISOLATED), 1);
+    assert_int_equal(netif_uint(l, NA_MTU), 1450);
     o = overlay_set(&w, OVERLAY(GENEVE, END(7) "," END(9)));
     assert_null(device_to(&w, o, 8));
     assert_non_null(device_to(&w, o, 7));
@@ -52,7 +52,7 @@ static void a_mesh_keeps_its_devices_while_endpoints_come_and_go(void **state)
     size_t filters = w.actual.filters.n;
     w.features.has[KF_GENEVE] = false; /* left out, it keeps its devices, switch and filter */
     world_converge(&w);
-    assert_string_equal(netlink_name(device_to(&w, o, 9), NA_MASTER), "red");
+    assert_string_equal(netif_name(device_to(&w, o, 9), NA_MASTER), "red");
     assert_int_equal(w.actual.filters.n, filters);
     world_delete(&w, KIND_OVERLAY, "red");
     world_converge(&w);
@@ -67,11 +67,11 @@ static void two_endpoints_have_one_device_that_can_be_an_uplink(void **state)
     world_open(&w, HOST);
     world_add(&w, KIND_SWITCH, "lan", "n1", "{\"uplink\":\"red\"}");
     const struct object *o = overlay_set(&w, OVERLAY(GRETAP, END(9)));
-    const struct netlink *l = netstate_tunnel(&w.actual, o);
+    const struct netif *l = netstate_tunnel(&w.actual, o);
     assert_ptr_equal(l, device_to(&w, o, 9));
-    assert_string_equal(netlink_name(l, NA_MASTER), "lan");
-    assert_int_equal(netlink_uint(l, NA_MTU), 1458);
-    assert_int_equal(netlink_uint(l, NA_PORT_ISOLATED), 0);
+    assert_string_equal(netif_name(l, NA_MASTER), "lan");
+    assert_int_equal(netif_uint(l, NA_MTU), 1458);
+    assert_int_equal(netif_uint(l, NA_PORT_ISOLATED), 0);
     assert_null(object_value(o, "port", NULL));
     world_close(&w);
 }
@@ -98,7 +98,7 @@ static void a_group_replaces_the_flooding_entries_and_can_be_removed(void **stat
     assert_int_equal(w.actual.fdb.n, 1);
     assert_true(ip_is_multicast(&w.actual.fdb.v[0].dst));
     const struct object *o = overlay_set(&w, OVERLAY("", END(8) "," END(9)));
-    assert_false(netlink_has(netstate_tunnel(&w.actual, o), NA_VX_REMOTE));
+    assert_false(netif_has(netstate_tunnel(&w.actual, o), NA_VX_REMOTE));
     assert_int_equal(w.actual.fdb.n, 2);
     overlay_set(&w, OVERLAY("\"group\":\"ff05::1\",", END(8) "," END(9)));
     assert_int_equal(w.notes.v[0].reason.code, ERR_FIELD_CONFLICT);

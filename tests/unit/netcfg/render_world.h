@@ -131,7 +131,7 @@ static inline void world_converge(struct world *w)
     plan_done(&p);
 }
 
-static inline void link_text(struct buf *b, const struct netlink *l)
+static inline void link_text(struct buf *b, const struct netif *l)
 {
     char text[NETATTR_TEXT];
     const char *object = strrchr(l->alias, ':');
@@ -139,7 +139,7 @@ static inline void link_text(struct buf *b, const struct netlink *l)
         object ? object + 1 : "?", l->role[0] ? "#" : "");
     buf_printf(b, "%s", l->role);
     for (enum netattr a = 0; a < NA_COUNT; a++) {
-        if (netlink_has(l, a) && a != NA_MAC)
+        if (netif_has(l, a) && a != NA_MAC)
             buf_printf(b, " %s=%s", netattrs[a].name, netattr_format(a, &l->attr[a], text));
     }
     buf_printf(b, "\n");

@@ -41,7 +41,7 @@ static inline object_id state_object(char letter)
     return id;
 }
 
-static inline void state_attr(struct netlink *l, const char *key, const char *text)
+static inline void state_attr(struct netif *l, const char *key, const char *text)
 {
     enum netattr a;
     if (netattr_from_name(key, &a, NULL) != 0)
@@ -54,7 +54,7 @@ static inline void state_attr(struct netlink *l, const char *key, const char *te
     l->set |= 1ULL << a;
 }
 
-static inline void state_link_word(struct netlink *l, const char *key, const char *text)
+static inline void state_link_word(struct netif *l, const char *key, const char *text)
 {
     if (strcmp(key, "ours") == 0 || strcmp(key, "borrowed") == 0) {
         l->owner = state_object(text[0]);
@@ -67,7 +67,7 @@ static inline void state_link_word(struct netlink *l, const char *key, const cha
     } else if (strcmp(key, "role") == 0) {
         snprintf(l->role, sizeof(l->role), "%s", text);
     } else if (strcmp(key, "altname") == 0) {
-        netlink_add_altname(l, text);
+        netif_add_altname(l, text);
     } else if (strcmp(key, "index") == 0) {
         l->index = (uint32_t)atoi(text);
     } else {
@@ -81,7 +81,7 @@ static inline void state_link(struct netstate *s, char **save)
     enum linkkind k = LINK_OTHER;
     for (size_t i = 0; i < ARRAY_LEN(state_kinds); i++)
         k = strcmp(state_kinds[i], kind) == 0 ? (enum linkkind)i : k;
-    struct netlink *l = netstate_add_link(s, name, k);
+    struct netif *l = netstate_add_link(s, name, k);
     while ((word = strtok_r(NULL, " ", save)) != NULL) {
         char key[64];
         const char *eq = strchr(word, '=');

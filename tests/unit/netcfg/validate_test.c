@@ -17,14 +17,14 @@ static void make_live(struct netstate *s, const struct validate_case *c, const s
 {
     static const enum kind kinds[] = {KIND_BOND, KIND_VLAN, KIND_OVERLAY, KIND_SWITCH, KIND_PORT};
     for (size_t i = 0; i < s->links.n; i++) {
-        struct netlink *l = &s->links.v[i];
+        struct netif *l = &s->links.v[i];
         struct mac mac = {{0x52, 0x54, 0, 0, 0, (uint8_t)i}};
         l->loopback = strcmp(l->name, "lo") == 0;
-        l->carrier = netlink_uint(l, NA_UP) && !(c->no_link && strcmp(c->no_link, l->name) == 0);
+        l->carrier = netif_uint(l, NA_UP) && !(c->no_link && strcmp(c->no_link, l->name) == 0);
         l->mtu_min = 68;
         l->mtu_max = 9000;
         if (!c->no_mac || strcmp(c->no_mac, l->name) != 0)
-            netlink_set_mac(l, &mac);
+            netif_set_mac(l, &mac);
         for (size_t k = 0; l->ours && k < ARRAY_LEN(kinds); k++) {
             const struct object *o = intent_find(in, kinds[k], l->name, "n1", NULL);
             if (o)

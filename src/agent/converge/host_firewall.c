@@ -1,5 +1,5 @@
-/* firewall.c: detects a host firewall that drops the packets of kar's switches, as it does after
- * Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h). */
+/* host_firewall.c: detects a host firewall that drops the packets of kar's switches, as it does
+ * after Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h). */
 #include <stdlib.h>
 #include <string.h>
 
@@ -37,16 +37,16 @@ struct flow { /* the packets of one IP family on one switch */
     bool blocked;
 };
 
-struct firewall_watch {
+struct host_firewall {
     struct map flows;            /* by struct flow_key */
     struct bridge_firewall last; /* without its counts */
     time_ms due, rules_changed;
     bool measured, has_switches;
 };
 
-static void firewall_done(struct agent *a)
+static void host_firewall_done(struct agent *a)
 {
-    map_done_with(&a->firewall->flows, free);
+    map_done_with(&a->host_firewall->flows, free);
 }
 
 /* --- measuring -------------------------------------------------------------------------------- */
@@ -54,8 +54,8 @@ static void firewall_done(struct agent *a)
 /* NULL: the bridge is not kar's, or its packets of that family were routed. */
 static struct flow *flow_of(struct agent *a, const struct bridged_count *c)
 {
-    struct firewall_watch *w = a->firewall;
-    const struct netlink *bridge = netstate_link(converge_desired(a), c->bridge);
+    struct host_firewall *w = a->host_firewall;
+    const struct netif *bridge = netstate_link(converge_desired(a), c->bridge);
     struct flow_key key = {.family = c->family};
     if (!bridge || !bridge->ours || !w->last.filters[c->family == 6])
         return NULL;
@@ -76,7 +76,7 @@ static uint64_t growth(uint64_t before, uint64_t now)
     return now >= before ? now - before : now;
 }
 
-static void flow_update(const struct firewall_watch *w, struct flow *f, time_ms now)
+static void flow_update(const struct host_firewall *w, struct flow *f, time_ms now)
 {
     uint64_t entered = growth(f->entered, f->entered_now);
     uint64_t passed = growth(f->passed, f->passed_now);
@@ -115,7 +115,7 @@ static void flow_update(const struct firewall_watch *w, struct flow *f, time_ms 
 /* Returns whether the state of a switch, or its fix, may have changed. */
 static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_ms now)
 {
-    struct firewall_watch *w = a->firewall;
+    struct host_firewall *w = a->host_firewall;
     struct flow *f;
     bool news = false;
     void *p;
@@ -146,18 +146,18 @@ static bool has_switches(const struct agent *a)
 }
 
 /* The first measurement also removes counters that a crash has left behind. */
-static time_ms firewall_deadline(const struct agent *a)
+static time_ms host_firewall_deadline(const struct agent *a)
 {
-    const struct firewall_watch *w = a->firewall;
+    const struct host_firewall *w = a->host_firewall;
     bool needed = !w->measured || w->last.counting || (a->founded && !a->removed);
     return a->kernel->ops->firewall && agent_is_restored(a) && needed ? w->due : TIME_NEVER;
 }
 
-static bool firewall_work(struct agent *a)
+static bool host_firewall_work(struct agent *a)
 {
-    struct firewall_watch *w = a->firewall;
+    struct host_firewall *w = a->host_firewall;
     struct bridge_firewall m;
-    if (firewall_deadline(a) > agent_now(a))
+    if (host_firewall_deadline(a) > agent_now(a))
         return false;
     w->due = agent_now(a) + MEASURE_EACH_MS;
     w->has_switches = has_switches(a);
@@ -217,9 +217,9 @@ static const char *accept_rules(
     return ret->s;
 }
 
-static void firewall_judge(struct agent *a)
+static void host_firewall_judge(struct agent *a)
 {
-    const struct firewall_watch *w = a->firewall;
+    const struct host_firewall *w = a->host_firewall;
     struct err_text rules;
     struct err e;
     void *p;
@@ -282,18 +282,18 @@ static void check_exit_policy(const struct forward_chain *c, struct checks *ret)
 
 static bool has_host_exit(const struct netstate *s)
 {
-    for (const struct netlink *l = s->links.v; l < VEC_END(&s->links); l++)
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
         if (l->kind == LINK_VETH && l == netstate_exit_link(s, &l->owner, EXIT_OUTER) &&
-            netlink_name(l, NA_MASTER)[0] == '\0')
+            netif_name(l, NA_MASTER)[0] == '\0')
             return true;
     return false;
 }
 
 static void check_policies(const struct agent *a, struct checks *ret)
 {
-    const struct bridge_firewall *m = &a->firewall->last;
+    const struct bridge_firewall *m = &a->host_firewall->last;
     const struct netstate *s = converge_desired(a);
-    const struct netlink *vrf = s->links.v;
+    const struct netif *vrf = s->links.v;
     while (vrf < VEC_END(&s->links) && (vrf->kind != LINK_VRF || !vrf->ours))
         vrf++;
     if (vrf == VEC_END(&s->links))
@@ -309,10 +309,10 @@ static void check_policies(const struct agent *a, struct checks *ret)
             check_policy(&m->inputs.v[i], true, vrf->name, ret);
 }
 
-static void firewall_checks(const struct agent *a, struct checks *ret)
+static void host_firewall_checks(const struct agent *a, struct checks *ret)
 {
     static const char name[] = "bridge-netfilter";
-    const struct firewall_watch *w = a->firewall;
+    const struct host_firewall *w = a->host_firewall;
     const struct flow *partial = NULL;
     struct err_text rules;
     bool blocked = false;
@@ -344,13 +344,13 @@ static void firewall_checks(const struct agent *a, struct checks *ret)
             NULL, NULL);
 }
 
-const struct component firewall_component = {
-    .state_bytes = sizeof(struct firewall_watch),
-    .done = firewall_done,
+const struct component host_firewall_component = {
+    .state_bytes = sizeof(struct host_firewall),
+    .done = host_firewall_done,
     .runs = RUNS_UNTIL_STOP,
-    .work = firewall_work,
-    .deadline = firewall_deadline,
-    .faults = firewall_judge,
+    .work = host_firewall_work,
+    .deadline = host_firewall_deadline,
+    .faults = host_firewall_judge,
     .fault_rank = RANK_SWITCHING,
-    .doctor = firewall_checks,
+    .doctor = host_firewall_checks,
 };

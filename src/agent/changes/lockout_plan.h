@@ -1,20 +1,20 @@
-/* guard_plan.h: decides whether a plan needs a connectivity check (changes/guard.h), for which
+/* lockout_plan.h: decides whether a plan needs a connectivity check (changes/lockout.h), for which
  * objects, and for how long. */
-#ifndef KAR_AGENT_CHANGES_GUARD_PLAN_H
-#define KAR_AGENT_CHANGES_GUARD_PLAN_H
+#ifndef KAR_AGENT_CHANGES_LOCKOUT_PLAN_H
+#define KAR_AGENT_CHANGES_LOCKOUT_PLAN_H
 
 #include "agent/converge/baseline.h"
 
 enum {
-    GUARD_WINDOW_MS = 15000,
+    LOCKOUT_WINDOW_MS = 15000,
     /* The link may go down and up: negotiation, then 30 s of STP on the physical switch. */
-    GUARD_WINDOW_LINK_MS = 45000,
+    LOCKOUT_WINDOW_LINK_MS = 45000,
     /* A partner with the slow LACP rate keeps its old state for 90 s. */
-    GUARD_WINDOW_LACP_MS = 120000,
-    GUARD_SLACK_MS = 10000, /* to apply a change and its rollback */
+    LOCKOUT_WINDOW_LACP_MS = 120000,
+    LOCKOUT_SLACK_MS = 10000, /* to apply a change and its rollback */
 };
 
-struct guard_plan {
+struct lockout_plan {
     struct {
         struct baseline_entry **v;
         size_t n, cap;
@@ -26,10 +26,10 @@ struct guard_plan {
 
 /* false: the plan needs none, and there is nothing to free. Also notes in the baseline which
  * objects the plan applies, and which of them --force or --confirm exempts. */
-bool guard_plan_open(struct agent *a, const struct plan *plan, struct guard_plan *ret);
-void guard_plan_done(struct guard_plan *p);
+bool lockout_plan_open(struct agent *a, const struct plan *plan, struct lockout_plan *ret);
+void lockout_plan_done(struct lockout_plan *p);
 /* How long the checks of a risky plan and of its rollback can take together. */
-time_ms guard_plan_duration(
+time_ms lockout_plan_duration(
     const struct plan *plan, const struct netstate *actual, const struct netstate *desired);
 
 #endif

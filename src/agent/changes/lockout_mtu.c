@@ -1,5 +1,5 @@
-/* guard_mtu.c: see changes/guard_mtu.h. */
-#include "agent/changes/guard_mtu.h"
+/* lockout_mtu.c: see changes/lockout_mtu.h. */
+#include "agent/changes/lockout_mtu.h"
 
 #include "agent/converge/converge.h"
 #include "agent/converge/management.h"
@@ -9,22 +9,22 @@
 
 static void on_ping(void *ctx, const struct echo_answer *answer)
 {
-    *(struct guard_ping *)ctx = (struct guard_ping){
+    *(struct lockout_ping *)ctx = (struct lockout_ping){
         .answered = answer->heard, .lost = !answer->heard};
 }
 
 /* Routers may fragment it: a path with working MTU discovery carries TCP. */
-static void ping(struct agent *a, struct guard_ping *p, const struct ip *to, unsigned size)
+static void ping(struct agent *a, struct lockout_ping *p, const struct ip *to, unsigned size)
 {
     const struct echo_ask ask = {.to = *to, .size = (uint16_t)size, .may_fragment = true};
     if (!p->number)
         p->number = echo_begin(a, &ask, on_ping, p);
 }
 
-static void forget(struct agent *a, struct guard_ping *p)
+static void forget(struct agent *a, struct lockout_ping *p)
 {
     echo_forget(a, p->number);
-    *p = (struct guard_ping){0};
+    *p = (struct lockout_ping){0};
 }
 
 /* 0: no route leads there. */
@@ -33,8 +33,8 @@ static unsigned own_mtu(const struct agent *a, const struct cluster_member *m)
     struct probe_route r;
     if (!m || !m->is.at_n || !a->opt.probe->route(a->opt.probe->ctx, NULL, &m->is.at[0].ip, &r))
         return 0;
-    const struct netlink *l = netstate_link(converge_last_actual(a), r.link);
-    uint64_t mtu = l ? netlink_uint(l, NA_MTU) : 0;
+    const struct netif *l = netstate_link(converge_last_actual(a), r.link);
+    uint64_t mtu = l ? netif_uint(l, NA_MTU) : 0;
     return mtu < UINT16_MAX ? (unsigned)mtu : UINT16_MAX;
 }
 
@@ -44,23 +44,23 @@ static unsigned common_mtu(unsigned own, const struct cluster_member *m)
     return theirs > 0 && theirs < own ? (unsigned)theirs : own;
 }
 
-void guard_mtu_begin(struct agent *a, struct guard_mtu *m, const struct guard_witnesses *l)
+void lockout_mtu_begin(struct agent *a, struct lockout_mtu *m, const struct lockout_witnesses *l)
 {
     const node_id *id;
     if (m->n > 0)
         return;
-    for (size_t i = 0; m->n < GUARD_MEMBERS_MAX && (id = guard_witnesses_each_member(l, &i));) {
+    for (size_t i = 0; m->n < LOCKOUT_MEMBERS_MAX && (id = lockout_witnesses_each_member(l, &i));) {
         const struct cluster_member *member = members_find(a->members, id);
         unsigned own = own_mtu(a, member);
         if (!own || !member_is_reached(member) || member_lacks_level(member, LEVEL_0_4))
             continue;
-        struct guard_mtu_peer *p = &m->v[m->n++];
-        *p = (struct guard_mtu_peer){.id = *id, .own_before = own};
+        struct lockout_mtu_peer *p = &m->v[m->n++];
+        *p = (struct lockout_mtu_peer){.id = *id, .own_before = own};
         ping(a, &p->large, &member->is.at[0].ip, common_mtu(own, member));
     }
 }
 
-bool guard_mtu_complete(const struct guard_mtu *m)
+bool lockout_mtu_complete(const struct lockout_mtu *m)
 {
     for (size_t i = 0; i < m->n; i++)
         if (!m->v[i].passed_before && m->v[i].large.number)
@@ -68,9 +68,9 @@ bool guard_mtu_complete(const struct guard_mtu *m)
     return true;
 }
 
-void guard_mtu_reset(struct agent *a, struct guard_mtu *m)
+void lockout_mtu_reset(struct agent *a, struct lockout_mtu *m)
 {
-    for (struct guard_mtu_peer *p = m->v; p < m->v + m->n; p++) {
+    for (struct lockout_mtu_peer *p = m->v; p < m->v + m->n; p++) {
         p->passed_before |= p->large.answered;
         p->size = 0;
         forget(a, &p->small);
@@ -79,10 +79,10 @@ void guard_mtu_reset(struct agent *a, struct guard_mtu *m)
     m->since = 0;
 }
 
-void guard_mtu_ask(struct agent *a, struct guard_mtu *m)
+void lockout_mtu_ask(struct agent *a, struct lockout_mtu *m)
 {
     m->since = m->since ? m->since : agent_now(a);
-    for (struct guard_mtu_peer *p = m->v; p < m->v + m->n; p++) {
+    for (struct lockout_mtu_peer *p = m->v; p < m->v + m->n; p++) {
         const struct cluster_member *member = members_find(a->members, &p->id);
         unsigned own = p->passed_before ? own_mtu(a, member) : 0;
         unsigned size = own ? common_mtu(own, member) : 0;
@@ -101,7 +101,7 @@ void guard_mtu_ask(struct agent *a, struct guard_mtu *m)
 }
 
 /* A peer that may be reachable, and whose size has not reached any peer yet. NULL: none. */
-static const struct guard_mtu_peer *unproven(const struct guard_mtu *m)
+static const struct lockout_mtu_peer *unproven(const struct lockout_mtu *m)
 {
     unsigned proven = 0;
     for (size_t i = 0; i < m->n; i++)
@@ -113,17 +113,17 @@ static const struct guard_mtu_peer *unproven(const struct guard_mtu *m)
     return NULL;
 }
 
-bool guard_mtu_passes(const struct agent *a, const struct guard_mtu *m)
+bool lockout_mtu_passes(const struct agent *a, const struct lockout_mtu *m)
 {
     for (size_t i = 0; i < m->n; i++)
-        if (m->v[i].may_follow && agent_now(a) < m->since + GUARD_MTU_GRACE_MS)
+        if (m->v[i].may_follow && agent_now(a) < m->since + LOCKOUT_MTU_GRACE_MS)
             return false;
     return !unproven(m);
 }
 
-bool guard_mtu_fails(const struct agent *a, const struct guard_mtu *m, struct err *ret)
+bool lockout_mtu_fails(const struct agent *a, const struct lockout_mtu *m, struct err *ret)
 {
-    const struct guard_mtu_peer *p = unproven(m);
+    const struct lockout_mtu_peer *p = unproven(m);
     const struct cluster_member *member = p ? members_find(a->members, &p->id) : NULL;
     if (!member || !p->small.answered || !p->large.lost)
         return false;

@@ -1,8 +1,8 @@
-/* guard_plan.c: see changes/guard_plan.h.
+/* lockout_plan.c: see changes/lockout_plan.h.
  *
  * A plan may carry out many changes, after a join or a pause. A change is atomic, so its objects
  * are rolled back together; changes whose own operations are harmless are spared. */
-#include "agent/changes/guard_plan.h"
+#include "agent/changes/lockout_plan.h"
 
 #include <stdlib.h>
 
@@ -111,7 +111,7 @@ static void groups_add(struct agent *a, struct groups *l, struct baseline_entry 
 }
 
 /* The operations that are not those of untracked objects or of exempt changes. */
-static void select_guarded(struct agent *a, const struct plan *plan, struct plan *ret)
+static void select_checked(struct agent *a, const struct plan *plan, struct plan *ret)
 {
     ret->n = 0;
     for (size_t i = 0; i < plan->n; i++) {
@@ -153,7 +153,7 @@ static bool find_risky(const struct agent *a, struct groups *l)
 }
 
 /* A change without operations of its own, such as a new role, acts through other objects. */
-static void find_suspects(struct agent *a, struct groups *l, struct guard_plan *ret)
+static void find_suspects(struct agent *a, struct groups *l, struct lockout_plan *ret)
 {
     bool any_risky = find_risky(a, l);
     const void *id;
@@ -171,24 +171,24 @@ static void find_suspects(struct agent *a, struct groups *l, struct guard_plan *
 /* --- the window ------------------------------------------------------------------------------- */
 
 /* Drivers reset a NIC for a new MTU or MAC address, and when it joins or leaves a bond. */
-static time_ms link_window(const struct kop *op, const struct netlink *l)
+static time_ms link_window(const struct kop *op, const struct netif *l)
 {
     if (l->kind == LINK_BOND)
-        return netlink_uint(l, NA_BOND_MODE) == BOND_MODE_LACP ? GUARD_WINDOW_LACP_MS
-                                                               : GUARD_WINDOW_LINK_MS;
+        return netif_uint(l, NA_BOND_MODE) == BOND_MODE_LACP ? LOCKOUT_WINDOW_LACP_MS
+                                                             : LOCKOUT_WINDOW_LINK_MS;
     bool resets = op->type == KOP_LINK_SET && !op->link->ours &&
                   op->link->set & (1ULL << NA_MTU | 1ULL << NA_MAC | 1ULL << NA_UP);
-    return resets ? GUARD_WINDOW_LINK_MS : GUARD_WINDOW_MS;
+    return resets ? LOCKOUT_WINDOW_LINK_MS : LOCKOUT_WINDOW_MS;
 }
 
 /* A bond waits for its updelay. A port under STP listens and learns, each for the forward delay,
  * which is in centiseconds. */
-static time_ms start_delay(const struct netlink *l)
+static time_ms start_delay(const struct netif *l)
 {
-    uint64_t delay = netlink_uint(l, NA_BR_FORWARD_DELAY);
+    uint64_t delay = netif_uint(l, NA_BR_FORWARD_DELAY);
     if (l->kind == LINK_BOND)
-        return (time_ms)netlink_uint(l, NA_BOND_UPDELAY);
-    if (l->kind != LINK_BRIDGE || !netlink_uint(l, NA_BR_STP))
+        return (time_ms)netif_uint(l, NA_BOND_UPDELAY);
+    if (l->kind != LINK_BRIDGE || !netif_uint(l, NA_BR_STP))
         return 0;
     return (time_ms)(delay ? delay : FORWARD_DELAY_DEFAULT) * 2 * 10;
 }
@@ -197,58 +197,58 @@ static time_ms window_of(
     const struct plan *plan, const struct netstate *actual, const struct netstate *desired)
 {
     const struct netstate *states[] = {actual, desired};
-    time_ms window = GUARD_WINDOW_MS, extra = 0;
+    time_ms window = LOCKOUT_WINDOW_MS, extra = 0;
     for (size_t i = 0; i < plan->n; i++) {
         const struct kop *op = &plan->v[i];
         for (size_t k = 0; !kop_is_row(op) && k < ARRAY_LEN(states); k++) {
-            const struct netlink *l = netstate_link(states[k], kop_link(op));
+            const struct netif *l = netstate_link(states[k], kop_link(op));
             for (int depth = 0; l && depth < 4; depth++) {
                 time_ms link = link_window(op, l), delay = start_delay(l);
                 window = link > window ? link : window;
                 extra = delay > extra ? delay : extra;
-                l = netstate_link(states[k], netlink_name(l, NA_MASTER));
+                l = netstate_link(states[k], netif_name(l, NA_MASTER));
             }
         }
     }
     return window + extra;
 }
 
-time_ms guard_plan_duration(
+time_ms lockout_plan_duration(
     const struct plan *plan, const struct netstate *actual, const struct netstate *desired)
 {
-    return 2 * window_of(plan, actual, desired) + GUARD_SLACK_MS;
+    return 2 * window_of(plan, actual, desired) + LOCKOUT_SLACK_MS;
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
 
-bool guard_plan_open(struct agent *a, const struct plan *plan, struct guard_plan *ret)
+bool lockout_plan_open(struct agent *a, const struct plan *plan, struct lockout_plan *ret)
 {
     struct groups groups = {0};
-    struct plan guarded = {0};
-    *ret = (struct guard_plan){0};
-    select_guarded(a, plan, &guarded);
-    ret->risks = risks_of(a, &guarded);
+    struct plan checked = {0};
+    *ret = (struct lockout_plan){0};
+    select_checked(a, plan, &checked);
+    ret->risks = risks_of(a, &checked);
     if (ret->risks) { /* only now are changes read from the store, which may exempt them */
         groups_make(a, plan, &groups);
-        select_guarded(a, plan, &guarded);
+        select_checked(a, plan, &checked);
         value_free(ret->risks);
-        ret->risks = risks_of(a, &guarded);
+        ret->risks = risks_of(a, &checked);
     }
     if (ret->risks) {
         find_suspects(a, &groups, ret);
-        ret->window = window_of(&guarded, converge_last_actual(a), converge_desired(a));
+        ret->window = window_of(&checked, converge_last_actual(a), converge_desired(a));
     }
-    free(guarded.v);
+    free(checked.v);
     map_done(&groups.by_object);
     map_done_with(&groups.by_change, group_free);
     if (ret->suspects.n == 0)
-        guard_plan_done(ret);
+        lockout_plan_done(ret);
     return ret->suspects.n > 0;
 }
 
-void guard_plan_done(struct guard_plan *p)
+void lockout_plan_done(struct lockout_plan *p)
 {
     free(p->suspects.v);
     value_free(p->risks);
-    *p = (struct guard_plan){0};
+    *p = (struct lockout_plan){0};
 }

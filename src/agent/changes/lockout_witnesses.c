@@ -1,8 +1,8 @@
-/* guard_witnesses.c: see changes/guard_witnesses.h.
+/* lockout_witnesses.c: see changes/lockout_witnesses.h.
  *
  * IPv4 and IPv6 form separate classes, except for members: an operator who uses one family is not
  * helped by the other. */
-#include "agent/changes/guard_witnesses.h"
+#include "agent/changes/lockout_witnesses.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -27,7 +27,7 @@ struct path { /* a request that is waiting for its answer */
     char link[IFNAME_BYTES];
 };
 
-struct guard_witness {
+struct lockout_witness {
     enum witness_class class;
     struct ip ip;   /* as before the change */
     uint8_t family; /* of its class; 0 for members */
@@ -41,7 +41,7 @@ struct guard_witness {
 };
 
 /* Each SSH session's first hop is a class of its own, as are the clients of each local address. */
-static bool same_class(const struct guard_witness *x, const struct guard_witness *y)
+static bool same_class(const struct lockout_witness *x, const struct lockout_witness *y)
 {
     return x->class == y->class && x->family == y->family && ip_cmp(&x->local, &y->local) == 0 &&
            (x->class != CLASS_SESSION || x == y);
@@ -58,7 +58,7 @@ static bool route_to(const struct agent *a, const struct ip *to, struct probe_ro
 }
 
 /* The source of the replies to an SSH client. NULL: it is none, or the host was renumbered. */
-static const struct ip *session_source(const struct agent *a, const struct guard_witness *w)
+static const struct ip *session_source(const struct agent *a, const struct lockout_witness *w)
 {
     const struct netstate *actual = converge_last_actual(a);
     for (size_t i = 0; w->local.family && i < actual->addrs.n; i++)
@@ -67,8 +67,8 @@ static const struct ip *session_source(const struct agent *a, const struct guard
     return NULL;
 }
 
-static bool witness_route(const struct agent *a, const struct guard_witness *w, const struct ip *to,
-    struct probe_route *ret)
+static bool witness_route(const struct agent *a, const struct lockout_witness *w,
+    const struct ip *to, struct probe_route *ret)
 {
     const struct ip *from = session_source(a, w);
     return from ? a->opt.probe->route(a->opt.probe->ctx, from, to, ret) : route_to(a, to, ret);
@@ -114,20 +114,20 @@ static bool is_member_address(const struct agent *a, const struct ip *ip)
 }
 
 /* A gateway, member or SSH client may be in several classes. NULL: it is known. */
-static struct guard_witness *add(
-    struct guard_witnesses *l, enum witness_class class, const struct ip *ip, uint8_t family)
+static struct lockout_witness *add(
+    struct lockout_witnesses *l, enum witness_class class, const struct ip *ip, uint8_t family)
 {
     for (size_t i = 0; i < l->n; i++)
         if (ip_cmp(&l->v[i]->ip, ip) == 0 && l->v[i]->class != CLASS_SESSION &&
             (class > CLASS_MEMBER || (l->v[i]->class == class && l->v[i]->family == family)))
             return NULL;
-    struct guard_witness *w = MEM_NEW(struct guard_witness);
-    *w = (struct guard_witness){.class = class, .ip = *ip, .family = family};
+    struct lockout_witness *w = MEM_NEW(struct lockout_witness);
+    *w = (struct lockout_witness){.class = class, .ip = *ip, .family = family};
     VEC_PUSH(l, w);
     return w;
 }
 
-static void add_gateways(struct agent *a, struct guard_witnesses *l, const struct value *risks)
+static void add_gateways(struct agent *a, struct lockout_witnesses *l, const struct value *risks)
 {
     struct probe_route r;
     for (uint8_t family = 4; family <= 6; family += 2)
@@ -138,10 +138,10 @@ static void add_gateways(struct agent *a, struct guard_witnesses *l, const struc
 
 /* Members that gossip reaches come first. */
 static void add_members(
-    struct agent *a, struct guard_witnesses *l, const struct value *risks, bool trust_gossip)
+    struct agent *a, struct lockout_witnesses *l, const struct value *risks, bool trust_gossip)
 {
     size_t added = 0, tried = 0, n = a->members->n;
-    for (size_t i = 0; i < 2 * n && added < GUARD_MEMBERS_MAX && tried < MEMBERS_TRIED_MAX; i++) {
+    for (size_t i = 0; i < 2 * n && added < LOCKOUT_MEMBERS_MAX && tried < MEMBERS_TRIED_MAX; i++) {
         const struct cluster_member *m = a->members->v[i % n];
         struct probe_route r;
         if (m->is.removed || !m->is.at_n || ID_EQ(&m->is.id, &a->identity.self) ||
@@ -150,7 +150,7 @@ static void add_members(
         tried++;
         if (!route_to(a, &m->is.at[0].ip, &r) || !is_affected(risks, "cluster", r.link))
             continue;
-        struct guard_witness *w = add(l, CLASS_MEMBER, &m->is.at[0].ip, 0);
+        struct lockout_witness *w = add(l, CLASS_MEMBER, &m->is.at[0].ip, 0);
         added++;
         if (w) {
             w->member = m->is.id;
@@ -160,7 +160,7 @@ static void add_members(
 }
 
 static void add_host(
-    struct agent *a, struct guard_witnesses *l, const struct value *risks, const struct ip *ip)
+    struct agent *a, struct lockout_witnesses *l, const struct value *risks, const struct ip *ip)
 {
     struct probe_route r;
     if (ip_is_link_local(ip) || ip_is_multicast(ip) || is_member_address(a, ip) ||
@@ -172,10 +172,10 @@ static void add_host(
 }
 
 /* Many clients answer no ping, so the first hop towards them is asked as well. */
-static void add_session(struct agent *a, struct guard_witnesses *l, const struct value *risks,
+static void add_session(struct agent *a, struct lockout_witnesses *l, const struct value *risks,
     const struct ssh_session *s)
 {
-    struct guard_witness w = {
+    struct lockout_witness w = {
         .class = CLASS_SESSION, .ip = s->remote, .family = s->remote.family, .local = s->local};
     struct probe_route r;
     if (ip_is_link_local(&w.ip) || is_member_address(a, &w.ip) || !witness_route(a, &w, &w.ip, &r))
@@ -192,7 +192,7 @@ static void add_session(struct agent *a, struct guard_witnesses *l, const struct
         VEC_PUSH(l, mem_dup(&w, sizeof(w)));
 }
 
-static void add_named_hosts(struct agent *a, struct guard_witnesses *l, const struct value *risks)
+static void add_named_hosts(struct agent *a, struct lockout_witnesses *l, const struct value *risks)
 {
     struct ssh_session v[SSH_SESSIONS_MAX];
     const struct host *host = a->opt.host;
@@ -208,7 +208,7 @@ static void add_named_hosts(struct agent *a, struct guard_witnesses *l, const st
 }
 
 /* A veth is an uplink only where the host itself is a container. */
-static bool is_uplink(const struct agent *a, const struct netlink *veth)
+static bool is_uplink(const struct agent *a, const struct netif *veth)
 {
     const char *named = management_current(a, converge_last_actual(a));
     return !veth->ours && (adopt_may_be_uplink(veth) || (named && strcmp(named, veth->name) == 0));
@@ -221,7 +221,7 @@ static bool is_guest(const struct agent *a, const struct learned_macs *macs, con
     for (size_t i = 0; i < macs->n; i++) {
         if (memcmp(&macs->v[i].mac, mac, sizeof(*mac)) != 0)
             continue;
-        const struct netlink *port = netstate_link(actual, macs->v[i].port);
+        const struct netif *port = netstate_link(actual, macs->v[i].port);
         if (port && (port->kind == LINK_TAP || (port->kind == LINK_VETH && !is_uplink(a, port))))
             return true;
     }
@@ -240,7 +240,7 @@ static bool leads_to_host(const struct value *risks, const char *link)
     return false;
 }
 
-static void add_neighbours(struct agent *a, struct guard_witnesses *l, const struct value *risks)
+static void add_neighbours(struct agent *a, struct lockout_witnesses *l, const struct value *risks)
 {
     const struct kernel_ops *ops = a->kernel->ops;
     struct neighbours all = {0};
@@ -250,15 +250,15 @@ static void add_neighbours(struct agent *a, struct guard_witnesses *l, const str
         return;
     if (all.n && ops->macs && ops->macs(a->kernel, NULL, &macs, NULL) < 0)
         macs = (struct learned_macs){0};
-    for (size_t i = 0; i < all.n && l->n - before < GUARD_NEIGHBOURS_MAX; i++)
+    for (size_t i = 0; i < all.n && l->n - before < LOCKOUT_NEIGHBOURS_MAX; i++)
         if (leads_to_host(risks, all.v[i].link) && !is_guest(a, &macs, &all.v[i].mac))
             add_host(a, l, risks, &all.v[i].ip);
     free(macs.v);
     free(all.v);
 }
 
-void guard_witnesses_collect(
-    struct agent *a, struct guard_witnesses *l, const struct value *risks, bool trust_gossip)
+void lockout_witnesses_collect(
+    struct agent *a, struct lockout_witnesses *l, const struct value *risks, bool trust_gossip)
 {
     add_gateways(a, l, risks);
     add_members(a, l, risks, trust_gossip);
@@ -270,14 +270,14 @@ void guard_witnesses_collect(
 
 static void on_ping(void *ctx, const struct echo_answer *answer)
 {
-    struct guard_witness *w = ctx;
+    struct lockout_witness *w = ctx;
     w->ping = 0;
     w->answered |= answer->heard;
 }
 
 static void on_call_done(void *ctx, struct value *result)
 {
-    struct guard_witness *w = ctx;
+    struct lockout_witness *w = ctx;
     w->call = NULL;
     w->answered = true;
     value_free(result);
@@ -285,12 +285,12 @@ static void on_call_done(void *ctx, struct value *result)
 
 static void on_call_failed(void *ctx, const struct errs *errs, const struct errs *warnings)
 {
-    struct guard_witness *w = ctx;
+    struct lockout_witness *w = ctx;
     (void)errs, (void)warnings;
     w->call = NULL;
 }
 
-static void ping(struct agent *a, struct guard_witness *w, const struct ip *ip)
+static void ping(struct agent *a, struct lockout_witness *w, const struct ip *ip)
 {
     const struct ip from = session_source(a, w) ? w->local : (struct ip){0};
     if (!w->ping)
@@ -298,7 +298,7 @@ static void ping(struct agent *a, struct guard_witness *w, const struct ip *ip)
 }
 
 static void solicit(
-    struct agent *a, struct guard_witness *w, const struct probe_route *r, const struct ip *ip)
+    struct agent *a, struct lockout_witness *w, const struct probe_route *r, const struct ip *ip)
 {
     for (size_t i = 0; i < w->paths_n; i++)
         if (ip_cmp(&w->paths[i].ip, ip) == 0)
@@ -312,7 +312,7 @@ static void solicit(
         ping(a, w, ip);
 }
 
-static void ask_address(struct agent *a, struct guard_witness *w, const struct ip *ip)
+static void ask_address(struct agent *a, struct lockout_witness *w, const struct ip *ip)
 {
     struct probe_route r;
     if (!witness_route(a, w, ip, &r))
@@ -323,7 +323,7 @@ static void ask_address(struct agent *a, struct guard_witness *w, const struct i
         solicit(a, w, &r, ip);
 }
 
-static void ask_session(struct agent *a, struct guard_witness *w)
+static void ask_session(struct agent *a, struct lockout_witness *w)
 {
     struct probe_route r;
     if (witness_route(a, w, &w->ip, &r) && r.source.family)
@@ -331,7 +331,7 @@ static void ask_session(struct agent *a, struct guard_witness *w)
 }
 
 /* The RPC finds a member whose addresses have changed too. */
-static void ask_member(struct agent *a, struct guard_witness *w, bool after)
+static void ask_member(struct agent *a, struct lockout_witness *w, bool after)
 {
     const struct cluster_member *m = members_find(a->members, &w->member);
     for (size_t i = 0; m && i < m->is.at_n; i++)
@@ -346,7 +346,7 @@ static void ask_member(struct agent *a, struct guard_witness *w, bool after)
     value_free(params);
 }
 
-static void ask_gateways(struct agent *a, struct guard_witness *w, bool after)
+static void ask_gateways(struct agent *a, struct lockout_witness *w, bool after)
 {
     struct probe_route r;
     for (size_t i = 0; i < PATHS_MAX; i++)
@@ -355,10 +355,10 @@ static void ask_gateways(struct agent *a, struct guard_witness *w, bool after)
 }
 
 /* An answer from behind a gateway also counts for the gateways. */
-static bool class_answered(const struct guard_witnesses *l, const struct guard_witness *w)
+static bool class_answered(const struct lockout_witnesses *l, const struct lockout_witness *w)
 {
     for (size_t i = 0; i < l->n; i++) {
-        const struct guard_witness *x = l->v[i];
+        const struct lockout_witness *x = l->v[i];
         bool beyond = w->class == CLASS_GATEWAY && x->class == CLASS_REMOTE &&
                       x->family == w->family;
         if (x->answered && (same_class(x, w) || beyond))
@@ -367,10 +367,10 @@ static bool class_answered(const struct guard_witnesses *l, const struct guard_w
     return false;
 }
 
-void guard_witnesses_ask(struct agent *a, struct guard_witnesses *l, bool after)
+void lockout_witnesses_ask(struct agent *a, struct lockout_witnesses *l, bool after)
 {
     for (size_t i = 0; i < l->n; i++) {
-        struct guard_witness *w = l->v[i];
+        struct lockout_witness *w = l->v[i];
         if (after ? class_answered(l, w) : w->confirmed || w->answered)
             continue;
         w->paths_n = 0;
@@ -385,7 +385,7 @@ void guard_witnesses_ask(struct agent *a, struct guard_witnesses *l, bool after)
     }
 }
 
-void guard_witnesses_receive(struct agent *a, struct guard_witnesses *l)
+void lockout_witnesses_receive(struct agent *a, struct lockout_witnesses *l)
 {
     struct path from;
     for (int n = 0;
@@ -398,7 +398,7 @@ void guard_witnesses_receive(struct agent *a, struct guard_witnesses *l)
 
 /* --- answers ---------------------------------------------------------------------------------- */
 
-static void forget_requests(struct agent *a, struct guard_witness *w)
+static void forget_requests(struct agent *a, struct lockout_witness *w)
 {
     echo_forget(a, w->ping);
     if (w->call)
@@ -408,7 +408,7 @@ static void forget_requests(struct agent *a, struct guard_witness *w)
     w->paths_n = 0;
 }
 
-const node_id *guard_witnesses_each_member(const struct guard_witnesses *l, size_t *cursor)
+const node_id *lockout_witnesses_each_member(const struct lockout_witnesses *l, size_t *cursor)
 {
     while (*cursor < l->n)
         if (l->v[(*cursor)++]->class == CLASS_MEMBER)
@@ -416,7 +416,7 @@ const node_id *guard_witnesses_each_member(const struct guard_witnesses *l, size
     return NULL;
 }
 
-bool guard_witnesses_complete(const struct guard_witnesses *l)
+bool lockout_witnesses_complete(const struct lockout_witnesses *l)
 {
     for (size_t i = 0; i < l->n; i++)
         if (!l->v[i]->confirmed && !l->v[i]->answered)
@@ -424,11 +424,11 @@ bool guard_witnesses_complete(const struct guard_witnesses *l)
     return true;
 }
 
-void guard_witnesses_confirm(struct agent *a, struct guard_witnesses *l)
+void lockout_witnesses_confirm(struct agent *a, struct lockout_witnesses *l)
 {
     size_t kept = 0;
     for (size_t i = 0; i < l->n; i++) {
-        struct guard_witness *w = l->v[i];
+        struct lockout_witness *w = l->v[i];
         forget_requests(a, w);
         w->confirmed |= w->answered;
         if (w->confirmed)
@@ -439,7 +439,7 @@ void guard_witnesses_confirm(struct agent *a, struct guard_witnesses *l)
     l->n = kept;
 }
 
-void guard_witnesses_reset(struct agent *a, struct guard_witnesses *l)
+void lockout_witnesses_reset(struct agent *a, struct lockout_witnesses *l)
 {
     for (size_t i = 0; i < l->n; i++) {
         forget_requests(a, l->v[i]);
@@ -447,8 +447,8 @@ void guard_witnesses_reset(struct agent *a, struct guard_witnesses *l)
     }
 }
 
-static void explain(
-    const struct guard_witnesses *l, const struct guard_witness *w, time_ms window, struct err *ret)
+static void explain(const struct lockout_witnesses *l, const struct lockout_witness *w,
+    time_ms window, struct err *ret)
 {
     static const char *const nouns[] = {
         [CLASS_GATEWAY] = "its gateway",
@@ -476,7 +476,7 @@ static void explain(
     buf_done(&names);
 }
 
-bool guard_witnesses_silent(const struct guard_witnesses *l, time_ms window, struct err *ret)
+bool lockout_witnesses_silent(const struct lockout_witnesses *l, time_ms window, struct err *ret)
 {
     for (size_t i = 0; i < l->n; i++) {
         if (class_answered(l, l->v[i]))
@@ -487,14 +487,14 @@ bool guard_witnesses_silent(const struct guard_witnesses *l, time_ms window, str
     return false;
 }
 
-void guard_witnesses_done(struct agent *a, struct guard_witnesses *l)
+void lockout_witnesses_done(struct agent *a, struct lockout_witnesses *l)
 {
     for (size_t i = 0; i < l->n; i++) {
         forget_requests(a, l->v[i]);
         free(l->v[i]);
     }
     free(l->v);
-    *l = (struct guard_witnesses){0};
+    *l = (struct lockout_witnesses){0};
     if (a->opt.probe)
         a->opt.probe->close(a->opt.probe->ctx);
 }

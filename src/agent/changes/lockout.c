@@ -1,20 +1,20 @@
-/* guard.c: see changes/guard.h. */
-#include "agent/changes/guard.h"
+/* lockout.c: see changes/lockout.h. */
+#include "agent/changes/lockout.h"
 
-#include "agent/changes/guard_mtu.h"
-#include "agent/changes/guard_plan.h"
-#include "agent/changes/guard_witnesses.h"
+#include "agent/changes/lockout_mtu.h"
+#include "agent/changes/lockout_plan.h"
+#include "agent/changes/lockout_witnesses.h"
 #include "agent/converge/baseline.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/published_state.h"
 #include "agent/converge/rollback.h"
 
-enum guard_phase { GUARD_IDLE, GUARD_ASKING, GUARD_APPLYING, GUARD_VERIFYING };
+enum lockout_phase { LOCKOUT_IDLE, LOCKOUT_ASKING, LOCKOUT_APPLYING, LOCKOUT_VERIFYING };
 
-struct guard {
-    enum guard_phase phase;
-    struct guard_witnesses witnesses;
-    struct guard_mtu mtu;
+struct lockout {
+    enum lockout_phase phase;
+    struct lockout_witnesses witnesses;
+    struct lockout_mtu mtu;
     time_ms window;  /* how long the witnesses may stay silent */
     time_ms until;   /* the end of APPLYING or VERIFYING */
     time_ms ask_at;  /* the next round of requests */
@@ -22,21 +22,21 @@ struct guard {
     unsigned rounds;
 };
 
-static void guard_stop(struct agent *a)
+static void lockout_stop(struct agent *a)
 {
-    guard_witnesses_done(a, &a->guard->witnesses);
-    guard_mtu_reset(a, &a->guard->mtu);
-    *a->guard = (struct guard){0};
+    lockout_witnesses_done(a, &a->lockout->witnesses);
+    lockout_mtu_reset(a, &a->lockout->mtu);
+    *a->lockout = (struct lockout){0};
 }
 
-bool guard_is_checking(const struct agent *a)
+bool lockout_is_checking(const struct agent *a)
 {
-    return a->guard->phase != GUARD_IDLE;
+    return a->lockout->phase != LOCKOUT_IDLE;
 }
 
-static void enter(struct agent *a, enum guard_phase phase, time_ms first_round_in, time_ms lasts)
+static void enter(struct agent *a, enum lockout_phase phase, time_ms first_round_in, time_ms lasts)
 {
-    struct guard *g = a->guard;
+    struct lockout *g = a->lockout;
     g->phase = phase;
     g->rounds = 0;
     g->poll_at = agent_now(a);
@@ -47,48 +47,48 @@ static void enter(struct agent *a, enum guard_phase phase, time_ms first_round_i
 /* Ends the check of a change or of a rollback. lost: what is cut off; NULL: nothing is. */
 static void finish(struct agent *a, const struct err *lost)
 {
-    if (a->guard->phase == GUARD_ASKING)
+    if (a->lockout->phase == LOCKOUT_ASKING)
         converge_hold(a, false);
     if (a->baseline->verifying)
         rollback_verified(a, lost == NULL);
     else
         rollback_decide(a, lost);
     if (a->baseline->verifying)
-        enter(a, GUARD_APPLYING, 0, GUARD_APPLY_MS);
+        enter(a, LOCKOUT_APPLYING, 0, LOCKOUT_APPLY_MS);
     else
-        guard_stop(a);
+        lockout_stop(a);
 }
 
 /* The trial is committed before the plan's journal, so it is durable before the first operation. */
 static void on_change(struct agent *a, const struct delta *d)
 {
-    struct guard *g = a->guard;
-    struct guard_plan p;
+    struct lockout *g = a->lockout;
+    struct lockout_plan p;
     baseline_review(a);
-    if (a->removed || !a->baseline->unsettled || !guard_plan_open(a, d->plan, &p))
+    if (a->removed || !a->baseline->unsettled || !lockout_plan_open(a, d->plan, &p))
         return;
     if (a->baseline->verifying)
         finish(a, NULL);
-    guard_witnesses_collect(a, &g->witnesses, p.risks, p.from_elsewhere);
+    lockout_witnesses_collect(a, &g->witnesses, p.risks, p.from_elsewhere);
     if (g->witnesses.n) {
         for (size_t i = 0; i < p.suspects.n; i++)
             baseline_try(a, p.suspects.v[i]);
         baseline_save(a, false);
         status_changed(a, NULL);
         g->window = p.window > g->window ? p.window : g->window;
-        guard_mtu_begin(a, &g->mtu, &g->witnesses);
+        lockout_mtu_begin(a, &g->mtu, &g->witnesses);
         converge_hold(a, true);
-        enter(a, GUARD_ASKING, 0, 0);
+        enter(a, LOCKOUT_ASKING, 0, 0);
     } else {
         agent_log(a, LOG_INFO,
             "no neighbour is known: applying the risky change without a connectivity check");
     }
-    guard_plan_done(&p);
+    lockout_plan_done(&p);
 }
 
 static bool round_is_due(struct agent *a, time_ms each)
 {
-    struct guard *g = a->guard;
+    struct lockout *g = a->lockout;
     if (g->ask_at > agent_now(a))
         return false;
     g->ask_at = agent_now(a) + each;
@@ -98,16 +98,16 @@ static bool round_is_due(struct agent *a, time_ms each)
 
 static void ask_before(struct agent *a)
 {
-    struct guard *g = a->guard;
-    bool due = round_is_due(a, GUARD_ASK_EACH_MS);
-    bool complete = guard_witnesses_complete(&g->witnesses) && guard_mtu_complete(&g->mtu);
-    if (!complete && g->rounds <= GUARD_ASK_ROUNDS) {
+    struct lockout *g = a->lockout;
+    bool due = round_is_due(a, LOCKOUT_ASK_EACH_MS);
+    bool complete = lockout_witnesses_complete(&g->witnesses) && lockout_mtu_complete(&g->mtu);
+    if (!complete && g->rounds <= LOCKOUT_ASK_ROUNDS) {
         if (due)
-            guard_witnesses_ask(a, &g->witnesses, false);
+            lockout_witnesses_ask(a, &g->witnesses, false);
         return;
     }
-    guard_witnesses_confirm(a, &g->witnesses);
-    guard_mtu_reset(a, &g->mtu);
+    lockout_witnesses_confirm(a, &g->witnesses);
+    lockout_mtu_reset(a, &g->mtu);
     if (g->witnesses.n == 0) {
         agent_log(a, LOG_NOTE,
             "no neighbour answers: applying the risky change without a connectivity check");
@@ -115,71 +115,71 @@ static void ask_before(struct agent *a)
         return;
     }
     converge_hold(a, false);
-    enter(a, GUARD_APPLYING, 0, GUARD_APPLY_MS);
+    enter(a, LOCKOUT_APPLYING, 0, LOCKOUT_APPLY_MS);
 }
 
 /* Large packets are tried once small ones pass. */
 static void verify(struct agent *a)
 {
-    struct guard *g = a->guard;
+    struct lockout *g = a->lockout;
     struct err lost;
-    bool silent = guard_witnesses_silent(&g->witnesses, g->window, &lost);
+    bool silent = lockout_witnesses_silent(&g->witnesses, g->window, &lost);
     if (!silent && !g->mtu.since)
-        guard_mtu_ask(a, &g->mtu);
-    if (!silent && guard_mtu_passes(a, &g->mtu)) {
+        lockout_mtu_ask(a, &g->mtu);
+    if (!silent && lockout_mtu_passes(a, &g->mtu)) {
         agent_log(a, LOG_INFO, "this node is %s",
             a->baseline->verifying ? "reachable again after the rollback"
                                    : "still reachable after the risky change");
         finish(a, NULL);
-    } else if (g->until <= agent_now(a) && g->rounds > GUARD_VERIFY_ROUNDS_MIN) {
-        finish(a, silent || guard_mtu_fails(a, &g->mtu, &lost) ? &lost : NULL);
-    } else if (round_is_due(a, GUARD_VERIFY_EACH_MS)) {
+    } else if (g->until <= agent_now(a) && g->rounds > LOCKOUT_VERIFY_ROUNDS_MIN) {
+        finish(a, silent || lockout_mtu_fails(a, &g->mtu, &lost) ? &lost : NULL);
+    } else if (round_is_due(a, LOCKOUT_VERIFY_EACH_MS)) {
         if (silent)
-            guard_witnesses_ask(a, &g->witnesses, true);
+            lockout_witnesses_ask(a, &g->witnesses, true);
         else
-            guard_mtu_ask(a, &g->mtu);
+            lockout_mtu_ask(a, &g->mtu);
     }
 }
 
-static bool guard_work(struct agent *a)
+static bool lockout_work(struct agent *a)
 {
-    struct guard *g = a->guard;
-    if (g->phase == GUARD_IDLE || g->poll_at > agent_now(a))
+    struct lockout *g = a->lockout;
+    if (g->phase == LOCKOUT_IDLE || g->poll_at > agent_now(a))
         return false;
-    g->poll_at = agent_now(a) + GUARD_POLL_MS;
+    g->poll_at = agent_now(a) + LOCKOUT_POLL_MS;
     if (!a->founded || a->removed) {
         converge_hold(a, false);
         a->baseline->verifying = 0;
-        guard_stop(a);
+        lockout_stop(a);
         return true;
     }
-    guard_witnesses_receive(a, &g->witnesses);
+    lockout_witnesses_receive(a, &g->witnesses);
     if (!(a->baseline->verifying ? a->baseline->rolled_back : a->baseline->on_trial)) {
         finish(a, NULL); /* undone, or replaced by a forced change */
-    } else if (g->phase == GUARD_ASKING) {
+    } else if (g->phase == LOCKOUT_ASKING) {
         ask_before(a);
-    } else if (g->phase == GUARD_VERIFYING) {
+    } else if (g->phase == LOCKOUT_VERIFYING) {
         verify(a);
     } else if (converge_at_rest(a) || g->until <= agent_now(a)) {
-        guard_witnesses_reset(a, &g->witnesses);
-        guard_mtu_reset(a, &g->mtu);
+        lockout_witnesses_reset(a, &g->witnesses);
+        lockout_mtu_reset(a, &g->mtu);
         status_changed(a, NULL); /* the MTU */
-        enter(a, GUARD_VERIFYING, GUARD_VERIFY_EACH_MS, g->window);
+        enter(a, LOCKOUT_VERIFYING, LOCKOUT_VERIFY_EACH_MS, g->window);
     }
     return true;
 }
 
-time_ms guard_deadline(const struct agent *a)
+time_ms lockout_deadline(const struct agent *a)
 {
-    return a->guard->phase == GUARD_IDLE ? TIME_NEVER : a->guard->poll_at;
+    return a->lockout->phase == LOCKOUT_IDLE ? TIME_NEVER : a->lockout->poll_at;
 }
 
-const struct component guard_component = {
-    .state_bytes = sizeof(struct guard),
-    .stop = guard_stop,
+const struct component lockout_component = {
+    .state_bytes = sizeof(struct lockout),
+    .stop = lockout_stop,
     .runs = RUNS_ALWAYS,
-    .work = guard_work,
-    .deadline = guard_deadline,
+    .work = lockout_work,
+    .deadline = lockout_deadline,
     .inputs = INPUT_PLAN,
     .changed = on_change,
 };
