@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/members.h"
-#include "agent/record.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/record.h"
 #include "base/mem.h"
 #include "gossip/join.h"
 

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/record.h"
+#include "agent/cluster/record.h"
 #include "base/mem.h"
 
 enum { BATCH_RECORDS = 10000 };

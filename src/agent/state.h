@@ -66,7 +66,7 @@ struct pause {         /* of this node; only converge/pause.c writes it */
     bool rebooted;     /* the host has rebooted during a pause */
 };
 
-struct former_cluster { /* whose host network this node keeps; only converge/kept.c writes it */
+struct former_cluster { /* whose host network this node keeps; only rollback/kept.c writes it */
     const char *node;   /* this node's name there; NULL: nothing is kept */
     cluster_id id;
     const struct map *objects; /* the set of their IDs */

@@ -10,7 +10,7 @@ enum {
     BALLOT_BYTES_MAX = SLOT_OFFER_BYTES_MAX + 256,
 };
 
-/* How far a node's store has come (agent/ledger/voter_incarnation.h). Others show it back after a
+/* How far a node's store has come (agent/cluster/voter_incarnation.h). Others show it back after a
  * restart. */
 struct mark {
     uint8_t b[MARK_BYTES];

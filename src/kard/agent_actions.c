@@ -8,16 +8,16 @@
 #include <stdlib.h>
 
 #include "agent/changes/commit.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/stream.h"
 #include "agent/compaction/round.h"
-#include "agent/converge/peer_status.h"
 #include "agent/ledger/vote.h"
-#include "agent/members.h"
 #include "agent/membership/join.h"
 #include "agent/membership/removal.h"
 #include "agent/membership/token.h"
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
-#include "agent/stream.h"
+#include "agent/status/peer_status.h"
 #include "base/mem.h"
 
 /* What only hands on, or goes to the store: at once. The rest is kept for agent_actions_work. */

@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/alert_hook.h"
+#include "agent/monitor/alert_hook.h"
 #include "base/mem.h"
 #include "kard/alert_child.h"
 #include "kard/alert_request_gnutls.h"

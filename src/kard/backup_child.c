@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/record.h"
+#include "agent/cluster/record.h"
 #include "api/method.h"
 #include "base/crypto.h"
 #include "base/mem.h"

@@ -14,7 +14,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/converge/dhcp.h"
+#include "agent/host/dhcp.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "kard/dhcp_child.h"

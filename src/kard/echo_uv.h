@@ -4,7 +4,7 @@
 
 #include <uv.h>
 
-#include "agent/echo.h"
+#include "agent/probe/echo.h"
 
 struct echo_uv;
 

@@ -12,7 +12,7 @@
 #include "agent/converge/address.h"
 #include "agent/membership/init.h"
 #include "agent/membership/join.h"
-#include "agent/reply.h"
+#include "agent/requests/reply.h"
 #include "base/file.h"
 #include "base/mem.h"
 

@@ -1,8 +1,8 @@
-/* frames_linux.h: agent/frames.h on this host's kernel. */
+/* frames_linux.h: agent/probe/frames.h on this host's kernel. */
 #ifndef KAR_KARD_FRAMES_LINUX_H
 #define KAR_KARD_FRAMES_LINUX_H
 
-#include "agent/frames.h"
+#include "agent/probe/frames.h"
 
 struct frames_linux {
     struct frame_wire wire;

@@ -1,8 +1,8 @@
-/* guest_probe_linux.h: agent/guest_probe.h on this host's kernel. */
+/* guest_probe_linux.h: agent/probe/guest_probe.h on this host's kernel. */
 #ifndef KAR_KARD_GUEST_PROBE_LINUX_H
 #define KAR_KARD_GUEST_PROBE_LINUX_H
 
-#include "agent/guest_probe.h"
+#include "agent/probe/guest_probe.h"
 
 struct guest_probe_linux {
     struct guest_wire wire;

@@ -1,6 +1,6 @@
 /* guest_query_linux.h: one request at a time to kard-helper's verb `guests`.
  *
- * It is apart from the queue in agent/converge/root_helper.h, because its caller waits for the
+ * It is apart from the queue in agent/host/root_helper.h, because its caller waits for the
  * answer, and must not wait for a take-over that restarts a network manager. */
 #ifndef KAR_KARD_GUEST_QUERY_LINUX_H
 #define KAR_KARD_GUEST_QUERY_LINUX_H

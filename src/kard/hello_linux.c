@@ -4,7 +4,7 @@
  * CAP_NET_RAW there is no socket, logged once; a frame for a deleted or congested device is lost.
  */
 
-#include "agent/hello.h"
+#include "agent/probe/hello.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "agent/converge/dns.h"
-#include "agent/converge/root_helper.h"
+#include "agent/host/dns.h"
+#include "agent/host/root_helper.h"
 #include "base/mem.h"
 
 enum {

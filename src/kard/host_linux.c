@@ -15,8 +15,8 @@
 #include <sys/timex.h>
 #include <unistd.h>
 
-#include "agent/converge/vale.h"
-#include "agent/vale_driver.h"
+#include "agent/guests/vale.h"
+#include "agent/guests/vale_driver.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/time.h"

@@ -1,8 +1,8 @@
-/* learning_linux.h: agent/learning_wire.h on the calling thread's network namespace. */
+/* learning_linux.h: agent/overlay/learning_wire.h on the calling thread's network namespace. */
 #ifndef KAR_KARD_LEARNING_LINUX_H
 #define KAR_KARD_LEARNING_LINUX_H
 
-#include "agent/learning_wire.h"
+#include "agent/overlay/learning_wire.h"
 
 struct learning_wire *learning_linux_new(void);
 /* Readable while a notification or a frame waits; -1: there is none. */

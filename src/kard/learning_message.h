@@ -2,7 +2,7 @@
 #ifndef KAR_KARD_LEARNING_MESSAGE_H
 #define KAR_KARD_LEARNING_MESSAGE_H
 
-#include "agent/learning_wire.h"
+#include "agent/overlay/learning_wire.h"
 #include "netlink/client.h"
 
 /* Parses a message that passed nlmsg_ok. false: it is none of the entries of learning_wire.h. */

@@ -1,10 +1,10 @@
-/* lldp_uv.h: sends and receives LLDP frames (agent/lldp.h) on a packet socket. */
+/* lldp_uv.h: sends and receives LLDP frames (agent/probe/lldp.h) on a packet socket. */
 #ifndef KAR_KARD_LLDP_UV_H
 #define KAR_KARD_LLDP_UV_H
 
 #include <uv.h>
 
-#include "agent/lldp.h"
+#include "agent/probe/lldp.h"
 #include "kard/config.h"
 
 struct lldp_uv;

@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/hello.h"
+#include "agent/probe/hello.h"
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/log.h"

@@ -1,8 +1,8 @@
-/* probe_linux.h: agent/probe.h on this host's kernel. */
+/* probe_linux.h: agent/probe/probe.h on this host's kernel. */
 #ifndef KAR_KARD_PROBE_LINUX_H
 #define KAR_KARD_PROBE_LINUX_H
 
-#include "agent/probe.h"
+#include "agent/probe/probe.h"
 
 struct probe_linux {
     struct probe_wire wire;

@@ -30,7 +30,8 @@ extern const struct vale_backend_ops vale_embedded, vale_netmap;
  * kard included, waits in the kernel until then. */
 void vale_netmap_release(const struct vale_layout *recorded);
 
-/* As `macs` of agent/vale_driver.h: on a connection of its own, while the event loop turns. */
+/* As `macs` of agent/guests/vale_driver.h: on a connection of its own, while the event loop turns.
+ */
 int vale_embedded_macs(
     const char *dir, const char *vale, size_t max, struct value *to, struct err *e);
 

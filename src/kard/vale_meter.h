@@ -13,7 +13,7 @@ void vale_meter_free(struct vale_meter *m);
 void vale_meter_map(struct vale_meter *m, int fd);
 /* Measures the ports of this layout from now on, and renews rates that are a second old. */
 void vale_meter_sample(struct vale_meter *m, const struct vale_layout *l, time_ms now);
-/* As `traffic` of agent/vale_driver.h. */
+/* As `traffic` of agent/guests/vale_driver.h. */
 void vale_meter_read(struct vale_meter *m, const char *port, struct value *to);
 
 #endif

@@ -2,7 +2,7 @@
 #ifndef KAR_KARD_VALE_SYNC_H
 #define KAR_KARD_VALE_SYNC_H
 
-#include "agent/vale_driver.h"
+#include "agent/guests/vale_driver.h"
 #include "kard/vale_meter.h"
 
 struct vale_sync_options { /* the texts must outlive their user */

@@ -2,7 +2,7 @@
  * and an accepted beacon is written back as it came. */
 #include <string.h>
 
-#include "agent/frames.h"
+#include "agent/probe/frames.h"
 #include "fuzz.h"
 
 static struct frame frame_of(const uint8_t *p, size_t n, uint8_t filler)

@@ -1,7 +1,7 @@
 /* lldp_fuzz.c: whatever is sent on a cable. What is accepted has only printable texts. */
 #include <string.h>
 
-#include "agent/lldp.h"
+#include "agent/probe/lldp.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "fuzz.h"

@@ -2,8 +2,8 @@
  * the packet. */
 #include <string.h>
 
-#include "agent/guest_probe.h"
-#include "agent/probe.h"
+#include "agent/probe/guest_probe.h"
+#include "agent/probe/probe.h"
 #include "fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)

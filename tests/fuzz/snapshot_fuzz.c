@@ -1,8 +1,8 @@
 /* snapshot_fuzz.c: a snapshot of a member that lies. The input is a sequence of length (2) and
  * bytes: a checkpoint, then its pieces, whose hashes such a member would make fit. What decodes has
  * one form; what can be read can be merged, judged and compacted again. */
+#include "agent/cluster/snapshot.h"
 #include "agent/compaction/inner.h"
-#include "agent/snapshot.h"
 #include "fuzz.h"
 #include "gossip/bytes.h"
 #include "rules/admission.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/snoop.h"
+#include "agent/probe/snoop.h"
 #include "base/mem.h"
 #include "fuzz.h"
 #include "kard/learning_message.h"

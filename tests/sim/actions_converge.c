@@ -1,8 +1,8 @@
 /* actions_converge.c: the actions of src/agent/converge and src/agent/changes (actions.h). Those of
  * findings that need real packets are in tests/netns/faults. */
 #include "actions.h"
-#include "agent/change_log.h"
-#include "agent/vale_driver.h"
+#include "agent/cluster/change_log.h"
+#include "agent/guests/vale_driver.h"
 
 enum { DETECTION_MS = 20000 }; /* until the others know that a node is down */
 

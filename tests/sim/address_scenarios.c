@@ -1,6 +1,6 @@
 /* address_scenarios.c: each ends at rest, where address_run.c checks the ledger. */
 #include "address.h"
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 
 #define DELETE "{'op':'delete','kind':'port','name':'%s'}"
 #define EDIT "{'op':'set','kind':'port','name':'%s','spec':{'owner':'guest'}}"

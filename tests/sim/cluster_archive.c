@@ -1,7 +1,7 @@
 /* cluster_archive.c: every change and slot that any node ever wrote. A node's hash chains lead
  * through it back to the beginning: that is its history as if it had never compacted. */
-#include "agent/change_log.h"
-#include "agent/compaction.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/compaction.h"
 #include "cluster.h"
 
 enum { HISTORY_DAYS = 90 };

@@ -1,6 +1,6 @@
 /* cluster_backup.c: hosts whose stores are put back from a backup, while the others go on. */
-#include "agent/ledger/quorum.h"
-#include "agent/members.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/quorum.h"
 #include "cluster.h"
 
 /* --- what is on the disks ------------------------------------------------------------------------

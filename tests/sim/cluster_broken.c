@@ -1,8 +1,8 @@
 /* cluster_broken.c: ways in which the product could be broken, done around it: functions of it are
  * wrapped by the linker (CMakeLists.txt), the disk is by cluster_node.c. The checks must notice
  * each. Without one of them the wrappers do what they wrap. */
-#include "agent/converge/published_objects.h"
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/quorum.h"
+#include "agent/status/published_objects.h"
 #include "cluster.h"
 #include "gossip/replay.h"
 #include "gossip/session.h"

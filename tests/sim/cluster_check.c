@@ -2,11 +2,11 @@
  *
  * A node's picture is text: everything that must be equal everywhere, a line for each thing, so
  * that what differs can be shown. */
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/quorum.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/tunnel_pair.h"
 #include "agent/edit_lease/holder.h"
-#include "agent/ledger/quorum.h"
+#include "agent/overlay/tunnel_pair.h"
 #include "base/id.h"
 #include "cluster.h"
 #include "export_check.h"

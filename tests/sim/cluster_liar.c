@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "agent/membership/removal.h"
 #include "base/crypto.h"
 #include "liar.h"

@@ -1,7 +1,7 @@
 /* cluster_node.c: one agent between the simulated network, its disk and its clocks. */
 #include <stdarg.h>
 
-#include "agent/compaction.h"
+#include "agent/cluster/compaction.h"
 #include "base/yield.h"
 #include "cluster.h"
 

@@ -1,7 +1,7 @@
 /* cluster_slots.c: what must hold whenever any node applies a slot. ledger_apply is wrapped by the
  * linker. Who had to vote is followed here, apart from what the product thinks. */
-#include "agent/members.h"
-#include "agent/record.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/record.h"
 #include "cluster.h"
 #include "intent/claim_range.h"
 #include "schema/pool.h"

@@ -3,7 +3,7 @@
  * Each millisecond every node is looked at: whom it holds for what, which changes it has, and what
  * its objects have come to. What is new is a line. */
 #include "cluster_story.h"
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "agent/converge/converge.h"
 
 #include "netcfg/reconcile/reconcile.h"

@@ -1,8 +1,8 @@
 /* cluster_timers.c: changes with a confirmation timer among all faults, and what must hold of them
  * after healing. A change that creates the switch "tN" is the only one that names it. */
-#include "agent/change_log.h"
-#include "agent/confirmation.h"
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/confirmation.h"
+#include "agent/cluster/quorum.h"
 #include "cluster_steps.h"
 
 enum { ANSWER_MS = 8000, TIMER_S_MAX = 30, EXPIRY_MS = 180000, GRANT_MS = 60000 };

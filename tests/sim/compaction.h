@@ -5,7 +5,7 @@
 #ifndef KAR_SIM_COMPACTION_H
 #define KAR_SIM_COMPACTION_H
 
-#include "agent/compaction.h"
+#include "agent/cluster/compaction.h"
 #include "ledger.h"
 
 extern const struct scenario compaction_scenarios[]; /* ends with name NULL */

@@ -1,9 +1,9 @@
 /* compaction_scenarios.c: each ends at rest, where every node is compared with its whole history.
  */
-#include "agent/api_tokens.h"
-#include "agent/change_log.h"
-#include "agent/converge/published_state.h"
-#include "agent/ledger/voter_incarnation.h"
+#include "agent/cluster/api_tokens.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/voter_incarnation.h"
+#include "agent/status/published_state.h"
 #include "compaction.h"
 
 #define LAN(name, ageing) \

@@ -10,7 +10,7 @@
  * seen. */
 #include <stdio.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "agent/edit_lease/heads.h"
 #include "agent/edit_lease/holder.h"
 #include "intent/conflict.h"

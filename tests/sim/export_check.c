@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "agent/changes/draft.h"
-#include "agent/changes/draft_addresses.h"
+#include "agent/draft/draft.h"
+#include "agent/draft/draft_addresses.h"
 #include "agent/query/objects.h"
 #include "base/mem.h"
 

@@ -8,7 +8,7 @@
 #ifndef KAR_SIM_LEDGER_H
 #define KAR_SIM_LEDGER_H
 
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/quorum.h"
 #include "cluster.h"
 
 enum { GRANT_MS = 5000 };    /* claims are granted again within this, in virtual time */

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agent/ledger/voter_incarnation.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "ledger.h"
 
 /* --- wrapped by the linker --- */

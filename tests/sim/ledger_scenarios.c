@@ -1,6 +1,6 @@
 /* ledger_scenarios.c: each begins with a cluster at rest, and is followed by a healed network and
  * world_rest. */
-#include "agent/ledger/voter_incarnation.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "ledger.h"
 
 static void leave(struct cnode *n)

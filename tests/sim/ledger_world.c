@@ -1,5 +1,5 @@
 /* ledger_world.c: what operators do in the ledger's scenarios, and what holds at rest. */
-#include "agent/ledger/voter_incarnation.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "ledger.h"
 
 struct cnode *world_join(struct cluster *c, struct cnode *sponsor)

@@ -1,7 +1,7 @@
 /* liar_acts.c: questions of every method with parameters in their right form, and changes that
  * spoil what others wrote. */
-#include "agent/changes/draft.h"
 #include "agent/changes/job.h"
+#include "agent/draft/draft.h"
 #include "agent/membership/node.h"
 #include "agent/peers/call.h"
 #include "api/method.h"

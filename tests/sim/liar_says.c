@@ -1,7 +1,7 @@
 /* liar_says.c: messages in their right form, with ids, numbers and bytes that may be anybody's. */
-#include "agent/change_log.h"
-#include "agent/ledger/quorum.h"
-#include "agent/members.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/quorum.h"
 #include "agent/peers/protocol.h"
 #include "gossip/bindings_inner.h"
 #include "gossip/exchange.h"

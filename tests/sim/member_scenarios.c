@@ -1,6 +1,6 @@
 /* member_scenarios.c: scenarios about restores, splits, and nodes that leave or join again. They
  * are listed in ledger_scenarios.c. */
-#include "agent/ledger/voter_incarnation.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "ledger.h"
 
 static struct intent *intent_of(const struct cnode *n)

@@ -1,7 +1,7 @@
 /* model_check.c: what must hold, whatever was done. */
 #include <time.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
 #include "base/time.h"

@@ -1,7 +1,7 @@
 /* model_run.c: the steps, and a sequence of them. */
 #include <errno.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "agent/converge/converge.h"
 #include "model.h"
 

@@ -5,8 +5,8 @@
  *   vni_run NAME SEED    one, traced */
 #include <stdio.h>
 
-#include "agent/change_log.h"
-#include "agent/converge/vni_reuse.h"
+#include "agent/cluster/change_log.h"
+#include "agent/overlay/vni_reuse.h"
 #include "gossip/fact_relay.h"
 #include "ledger.h"
 

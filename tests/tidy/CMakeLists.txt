@@ -1,5 +1,5 @@
 # The project's rules, the proof that their checker sees a breach of each, and the linters.
-kar_test(tidy_tidy SUITES tidy quick SECONDS 10 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy.sh)
+kar_test(tidy_tidy SUITES tidy quick SECONDS 10 BUILDS agent COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy.sh)
 set_tests_properties(tidy_tidy PROPERTIES RESOURCE_LOCK configuration)
 kar_test(tidy_selftest SUITES tidy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/selftest.sh)
 set(lint ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh)

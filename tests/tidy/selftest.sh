@@ -123,6 +123,17 @@ printf '/* plain.c: "put back" is only a comment. */\nconst char *s = "prolong";
 # shellcheck disable=SC2016
 echo 'The stored action is `prolong`.' | put docs/plain.md
 
+# The agent's layers.
+bad_line src/agent/converge/up.c '#include "agent/tenant/exits.h"' 'src/agent/converge/up.c:1: includes agent/tenant/exits.h'
+bad_line src/agent/converge/call.c 'int up(void); int down(void) { return up(); }' 'src/agent/converge/call.c:1: uses up'
+printf '/* up.c: good. */\nint down(void); int up(void) { return down(); }\n' | put src/agent/tenant/up.c
+for f in converge/call tenant/up; do
+    put build/dev/src/CMakeFiles/agent.dir/agent/$f.c.o </dev/null
+    cc -c -o "$KAR_BUILD/src/CMakeFiles/agent.dir/agent/$f.c.o" "$work/tree/src/agent/$f.c" || failed=1
+done
+bad_line src/agent/misc/new.c 'int x;' 'src/agent/misc/new.c:1: its folder is not among the layers'
+bad_line src/agent/tenant/stale.c 'void *in = a->intent;' 'src/agent/tenant/stale.c:2: ->intent'
+
 # What nothing uses.
 bad_line src/base/alone.h 'int alone(void);' "src/base/alone.h:1: nobody includes it"
 bad_line src/gossip/other.h 'int alone(void);' "src/gossip/other.h:1: nobody includes it"

@@ -81,7 +81,9 @@ function check_calls(code,   i, is_constant) {
         if (!ban_here[i] || !index(code, ban_call[i]))
             continue
         is_constant = ban_call[i] == toupper(ban_call[i])
-        if (code ~ ("(^|[^A-Za-z0-9_.>])" ban_call[i] (is_constant ? "([^A-Za-z0-9_]|$)" : "[ \t]*\\(")))
+        if (ban_call[i] ~ /^->/ && code ~ (ban_call[i] "([^A-Za-z0-9_]|$)"))
+            tell("calls", FNR, ban_call[i] ": " ban_why[i])
+        else if (code ~ ("(^|[^A-Za-z0-9_.>])" ban_call[i] (is_constant ? "([^A-Za-z0-9_]|$)" : "[ \t]*\\(")))
             tell("calls", FNR, ban_call[i] (is_constant ? ": " : "(): ") ban_why[i])
     }
 }
@@ -167,7 +169,7 @@ FILENAME == RULES {
         files[first] = part[2]
     } else if ($1 == "seam") {
         included[first] = 1
-    } else
+    } else if ($1 != "layers") # for layers.awk
         print RULES ":" FNR ": no such rule: " $1 > (FOUND "/heads")
     next
 }
@@ -186,7 +188,7 @@ FNR == 1 {
         check_include($0)
     check_length($0)
     code = code_of($0)
-    if (code ~ /\(|[A-Z]_/)
+    if (code ~ /\(|[A-Z]_|->/)
         check_calls(code)
     if (code ~ /K(IND_|\()[A-Z]/)
         check_kinds(code)

@@ -2,7 +2,7 @@
 # tidy.sh [ROOT]: the rules of the house that no compiler checks. Prints what breaks them, ends with
 # "N passed, N failed". Checks a tree (the project's own when none is named) whose build folder
 # ($KAR_BUILD, else build/dev) is configured: what is compiled and what is a test is read from there.
-# POSIX sh and awk only.
+# POSIX sh, awk and nm only.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 root=${1:-$here/../..}
@@ -39,6 +39,17 @@ check_sources() {
     verdict kinds "what is about a kind of object stands in its own files"
     verdict length "functions and files are short"
     verdict heads "every source says what it owns"
+}
+
+# Symbols are read from the objects that have been built; the suite builds them first.
+check_layers() {
+    c_files | grep '^src/agent/' | while read -r f; do
+        object=$build/src/CMakeFiles/agent.dir/${f#src/}.o
+        echo "$f file"
+        sed -n "s|^# *include \"\(.*\)\".*|$f include \1|p" "$f"
+        [ ! -f "$object" ] || nm -gP "$object" | awk -v f="$f" '{ print f, $2, $1 }'
+    done | awk -f "$here/layers.awk" "$here/rules" - >"$work/found" || echo "awk failed" >"$work/found"
+    verdict found "the agent's layers call only downwards"
 }
 
 # Scripts say it too, below their #! line.
@@ -115,6 +126,7 @@ check_tests_registered() {
 
 files >"$work/files"
 check_sources
+check_layers
 check_script_heads
 check_exit_statuses
 check_words

@@ -3,7 +3,7 @@
 #ifndef KAR_AGENT_CHANGES_COMMIT_H
 #define KAR_AGENT_CHANGES_COMMIT_H
 
-#include "agent/intake.h"
+#include "agent/cluster/intake.h"
 #include "agent/state.h"
 
 /* Takes change or slot over. */

@@ -3,15 +3,15 @@
 
 #include <stdlib.h>
 
-#include "agent/change_log.h"
-#include "agent/changes/confirm_request.h"
 #include "agent/changes/job.h"
-#include "agent/changes/put_back.h"
-#include "agent/converge/remedies.h"
-#include "agent/members.h"
-#include "agent/reply.h"
-#include "agent/self.h"
-#include "agent/watch.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/self.h"
+#include "agent/draft/confirm_request.h"
+#include "agent/draft/put_back.h"
+#include "agent/requests/remedies.h"
+#include "agent/requests/reply.h"
+#include "agent/requests/watch.h"
 #include "base/mem.h"
 #include "schema/action.h"
 

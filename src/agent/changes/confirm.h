@@ -1,9 +1,9 @@
 /* confirm.h: changes with a rollback timer: request, confirmation, extension and rollback
- * (docs/adr/0026). agent/confirmation.h has their states. */
+ * (docs/adr/0026). agent/cluster/confirmation.h has their states. */
 #ifndef KAR_AGENT_CHANGES_CONFIRM_H
 #define KAR_AGENT_CHANGES_CONFIRM_H
 
-#include "agent/changes/draft.h"
+#include "agent/draft/draft.h"
 
 enum {
     CONFIRM_TURN_MS = 1000,    /* for a step to reach the nodes whose turn comes later */

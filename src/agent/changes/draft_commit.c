@@ -2,13 +2,13 @@
 #include "agent/changes/draft_commit.h"
 
 #include "agent/changes/commit.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/record.h"
+#include "agent/cluster/stream.h"
 #include "agent/converge/incremental.h"
 #include "agent/ledger/commit.h"
-#include "agent/members.h"
 #include "agent/peers/protocol.h"
-#include "agent/record.h"
-#include "agent/stream.h"
-#include "agent/watch.h"
+#include "agent/requests/watch.h"
 
 void batch_draft(struct store_batch *b, const struct draft *d)
 {

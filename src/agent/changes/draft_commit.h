@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_CHANGES_DRAFT_COMMIT_H
 #define KAR_AGENT_CHANGES_DRAFT_COMMIT_H
 
-#include "agent/changes/draft.h"
+#include "agent/draft/draft.h"
 #include "store/store.h"
 
 /* Its change, its slot if this node decided one, and the clock. */

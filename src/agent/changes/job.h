@@ -12,9 +12,9 @@
 #ifndef KAR_AGENT_CHANGES_JOB_H
 #define KAR_AGENT_CHANGES_JOB_H
 
-#include "agent/changes/draft.h"
 #include "agent/changes/preflight.h"
 #include "agent/changes/rollout.h"
+#include "agent/draft/draft.h"
 #include "agent/edit_lease/holder.h"
 
 enum {

@@ -7,16 +7,16 @@
 
 #include <string.h>
 
-#include "agent/changes/confirm_gate.h"
 #include "agent/changes/draft_commit.h"
-#include "agent/changes/draft_keys.h"
 #include "agent/changes/job_answer.h"
 #include "agent/changes/job_end.h"
-#include "agent/converge/underlays.h"
-#include "agent/ledger/quorum.h"
-#include "agent/ledger/voter_incarnation.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/voter_incarnation.h"
+#include "agent/draft/confirm_gate.h"
+#include "agent/draft/draft_keys.h"
+#include "agent/overlay/underlays.h"
 #include "agent/peers/protocol.h"
-#include "agent/reply.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "base/point.h"
 #include "schema/action.h"

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "agent/changes/job_answer.h"
-#include "agent/converge/kept.h"
-#include "agent/self.h"
+#include "agent/cluster/self.h"
+#include "agent/rollback/kept.h"
 #include "base/mem.h"
 #include "base/point.h"
 

@@ -1,11 +1,11 @@
 /* node_rebuild.c: see changes/node_rebuild.h. */
 #include "agent/changes/node_rebuild.h"
 
-#include "agent/changes/risks.h"
-#include "agent/changes/steps.h"
+#include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/rebuild.h"
-#include "agent/self.h"
+#include "agent/draft/steps.h"
+#include "agent/rollback/risks.h"
 #include "netcfg/host/adopt.h"
 #include "schema/action.h"
 

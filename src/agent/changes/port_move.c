@@ -14,12 +14,12 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
-#include "agent/converge/presence.h"
-#include "agent/ledger/quorum.h"
-#include "agent/named.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/self.h"
+#include "agent/guests/presence.h"
 #include "agent/peers/survey.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/named.h"
+#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/words.h"

@@ -10,15 +10,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
 #include "agent/changes/job.h"
-#include "agent/changes/offline_nodes.h"
-#include "agent/compaction.h"
-#include "agent/confirmation.h"
-#include "agent/converge/remedies.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/compaction.h"
+#include "agent/cluster/confirmation.h"
+#include "agent/cluster/self.h"
+#include "agent/draft/offline_nodes.h"
 #include "agent/peers/call.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/remedies.h"
+#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/base64.h"
 #include "base/mem.h"

@@ -12,7 +12,7 @@
 #ifndef KAR_AGENT_CHANGES_PREFLIGHT_H
 #define KAR_AGENT_CHANGES_PREFLIGHT_H
 
-#include "agent/changes/draft.h"
+#include "agent/draft/draft.h"
 
 enum {
     CHECK_ASKING_MAX = 64,  /* our questions under way, of all changes; the rest waits its turn */

@@ -9,13 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
-#include "agent/changes/arp_check.h"
 #include "agent/changes/preflight.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/reachability.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/draft/arp_check.h"
+#include "agent/probe/reachability.h"
+#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/base64.h"
 #include "base/mem.h"

@@ -1,12 +1,12 @@
 /* retry.c: see changes/retry.h. */
 #include "agent/changes/retry.h"
 
-#include "agent/changes/lockout.h"
-#include "agent/changes/lockout_plan.h"
-#include "agent/changes/risks.h"
+#include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/rollback.h"
-#include "agent/self.h"
+#include "agent/rollback/lockout.h"
+#include "agent/rollback/lockout_plan.h"
+#include "agent/rollback/risks.h"
+#include "agent/rollback/rollback.h"
 
 /* Of the plan that leads to the intent without any rollback. */
 static void add_risks(struct agent *a, struct value *result)

@@ -10,10 +10,10 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
-#include "agent/changes/offline_nodes.h"
+#include "agent/cluster/self.h"
+#include "agent/draft/offline_nodes.h"
 #include "agent/peers/call.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
 

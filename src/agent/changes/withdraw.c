@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
-#include "agent/change_log.h"
 #include "agent/changes/job.h"
 #include "agent/changes/job_end.h"
-#include "agent/reply.h"
+#include "agent/cluster/change_log.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 struct withdrawal {

@@ -5,10 +5,10 @@
  * It only adds pieces to the store. What it reads there does not change meanwhile. */
 #include <stdlib.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/confirmation.h"
+#include "agent/cluster/snapshot.h"
 #include "agent/compaction/inner.h"
-#include "agent/confirmation.h"
-#include "agent/snapshot.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "gossip/bytes.h"

@@ -1,9 +1,9 @@
 /* cut.c: where history may be cut, by the index of changes alone. */
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/stream.h"
 #include "agent/compaction/inner.h"
-#include "agent/converge/vni_reuse.h"
-#include "agent/ledger/quorum.h"
-#include "agent/stream.h"
+#include "agent/overlay/vni_reuse.h"
 #include "base/yield.h"
 
 enum {

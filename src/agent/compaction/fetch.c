@@ -1,9 +1,9 @@
 /* fetch.c: checkpoints and their pieces between agents, as questions (docs/protocol.md,
  * "Compaction"). Each is asked for by its hash and stored under it, so any member can serve any
  * piece, and what is stored is never asked for again. */
+#include "agent/cluster/snapshot.h"
 #include "agent/compaction/inner.h"
 #include "agent/peers/protocol.h"
-#include "agent/snapshot.h"
 #include "schema/action.h"
 
 enum { ASK_CHECKPOINT, ASK_PIECE }; /* the first byte, which no line of the API has */

@@ -3,15 +3,15 @@
  *
  * What lies after it is taken from the index in memory: the store may already show records whose
  * commit has not been reported yet. */
-#include "agent/change_log.h"
-#include "agent/changes/clock.h"
 #include "agent/changes/commit.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/snapshot.h"
+#include "agent/cluster/stream.h"
 #include "agent/compaction/inner.h"
-#include "agent/converge/vni_reuse.h"
+#include "agent/draft/clock.h"
 #include "agent/ledger/queue.h"
+#include "agent/overlay/vni_reuse.h"
 #include "agent/peers/protocol.h"
-#include "agent/snapshot.h"
-#include "agent/stream.h"
 #include "base/yield.h"
 
 struct fresh {

@@ -1,13 +1,13 @@
-/* round.c: when compaction takes its next step. agent/compaction.h draws the states. */
+/* round.c: when compaction takes its next step. agent/cluster/compaction.h draws the states. */
 #include <stdlib.h>
 
-#include "agent/change_log.h"
 #include "agent/changes/job.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/record.h"
 #include "agent/compaction/inner.h"
-#include "agent/converge/published_state.h"
-#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/vote.h"
-#include "agent/record.h"
+#include "agent/overlay/vni_reuse.h"
+#include "agent/status/published_state.h"
 #include "base/mem.h"
 #include "base/point.h"
 #include "schema/action.h"

@@ -1,8 +1,8 @@
-/* round.h: compaction as a part of the agent. agent/compaction.h draws its states. */
+/* round.h: compaction as a part of the agent. agent/cluster/compaction.h draws its states. */
 #ifndef KAR_AGENT_COMPACTION_ROUND_H
 #define KAR_AGENT_COMPACTION_ROUND_H
 
-#include "agent/compaction.h"
+#include "agent/cluster/compaction.h"
 
 /* Reads the checkpoint, before slots and changes are read. Errors: ERR_STORE_*. */
 int compaction_load(struct agent *a, struct err *e);

@@ -1,7 +1,7 @@
 /* trust.c: whom a newcomer believes, and until when (docs/security.md, "Snapshots"). */
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "agent/compaction/inner.h"
-#include "agent/ledger/quorum.h"
-#include "agent/ledger/voter_incarnation.h"
 #include "schema/action.h"
 
 enum { MEET_MS = 10000 }; /* after a start, until the living members have been heard */

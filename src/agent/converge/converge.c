@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/confirmation.h"
+#include "agent/cluster/confirmation.h"
 #include "agent/converge/converge_inner.h"
 #include "agent/converge/devices.h"
 #include "agent/converge/hostrows.h"

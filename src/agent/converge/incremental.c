@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agent/changed_objects.h"
-#include "agent/confirmation.h"
+#include "agent/cluster/confirmation.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
 #include "agent/converge/scope_render.h"

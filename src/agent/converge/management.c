@@ -7,9 +7,9 @@
 
 #include <string.h>
 
+#include "agent/cluster/members.h"
 #include "agent/converge/address.h"
 #include "agent/converge/converge.h"
-#include "agent/members.h"
 #include "agent/state.h"
 #include "netcfg/host/management.h"
 #include "netcfg/state/vrf.h"

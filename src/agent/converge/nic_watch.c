@@ -1,7 +1,7 @@
 /* nic_watch.c: tells watchers of interfaces that came, went or changed their link. */
 
+#include "agent/requests/watch.h"
 #include "agent/state.h"
-#include "agent/watch.h"
 #include "netcfg/host/nic.h"
 
 /* A link of ours that is not made by an object of its own (a veth's far end) is no nic either. */

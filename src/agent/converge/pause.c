@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/record.h"
 #include "agent/converge/converge_inner.h"
-#include "agent/converge/remedies.h"
-#include "agent/record.h"
+#include "agent/requests/remedies.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "schema/action.h"

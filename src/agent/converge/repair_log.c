@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/cluster/record.h"
 #include "agent/converge/converge.h"
-#include "agent/record.h"
-#include "agent/watch.h"
+#include "agent/requests/watch.h"
 
 static const char PREFIX[] = "repair/";
 

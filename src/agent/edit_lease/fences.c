@@ -5,7 +5,7 @@
 
 #include "agent/edit_lease/protocol.h"
 #include "agent/peers/call.h"
-#include "agent/reply.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 enum {

@@ -6,8 +6,8 @@
 #ifndef KAR_AGENT_EDIT_LEASE_FENCES_H
 #define KAR_AGENT_EDIT_LEASE_FENCES_H
 
+#include "agent/cluster/members.h"
 #include "agent/edit_lease/heads.h"
-#include "agent/members.h"
 
 struct fences {
     int64_t term;  /* 0: this node grants nothing now */

@@ -4,11 +4,11 @@
 
 #include <stdlib.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/self.h"
 #include "agent/edit_lease/holder.h"
-#include "agent/ledger/quorum.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "schema/action.h"

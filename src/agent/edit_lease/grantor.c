@@ -7,7 +7,7 @@
 #include "agent/edit_lease/fences.h"
 #include "agent/edit_lease/keys.h"
 #include "agent/edit_lease/protocol.h"
-#include "agent/reply.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 enum {

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "base/mem.h"
 #include "gossip/step.h"
 #include "gossip/vector.h"

@@ -4,13 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/quorum.h"
 #include "agent/edit_lease/grantor.h"
 #include "agent/edit_lease/heads.h"
 #include "agent/edit_lease/protocol.h"
-#include "agent/ledger/quorum.h"
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
-#include "agent/reply.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 enum {

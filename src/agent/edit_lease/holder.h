@@ -9,9 +9,9 @@
 #ifndef KAR_AGENT_EDIT_LEASE_HOLDER_H
 #define KAR_AGENT_EDIT_LEASE_HOLDER_H
 
+#include "agent/cluster/members.h"
 #include "agent/edit_lease/keys.h"
-#include "agent/members.h"
-#include "agent/node_names.h"
+#include "agent/requests/node_names.h"
 #include "agent/state.h"
 
 struct edit_lease;

@@ -1,7 +1,7 @@
 /* protocol.c: see edit_lease/protocol.h. */
 #include "agent/edit_lease/protocol.h"
 
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/quorum.h"
 #include "agent/peers/call.h"
 #include "gossip/call.h"
 

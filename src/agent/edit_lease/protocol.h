@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_EDIT_LEASE_PROTOCOL_H
 #define KAR_AGENT_EDIT_LEASE_PROTOCOL_H
 
-#include "agent/members.h"
+#include "agent/cluster/members.h"
 #include "agent/state.h"
 
 enum {

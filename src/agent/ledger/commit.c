@@ -3,13 +3,13 @@
  * A slot is in the store before it is applied. Knows nothing of how changes and slots came here. */
 #include "agent/ledger/commit.h"
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/members.h"
 #include "agent/converge/incremental.h"
-#include "agent/converge/kept.h"
-#include "agent/converge/vni_reuse.h"
 #include "agent/ledger/own_reserve.h"
 #include "agent/ledger/queue.h"
-#include "agent/members.h"
+#include "agent/overlay/vni_reuse.h"
+#include "agent/rollback/kept.h"
 #include "agent/state.h"
 #include "intent/checkpoint.h"
 #include "intent/words.h"

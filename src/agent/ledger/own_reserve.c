@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
-#include "agent/ledger/voter_incarnation.h"
-#include "agent/record.h"
-#include "agent/stream.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/record.h"
+#include "agent/cluster/stream.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "base/mem.h"
 
 enum {

@@ -4,11 +4,11 @@
 
 #include <stdlib.h>
 
-#include "agent/change_log.h"
-#include "agent/intake.h"
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/intake.h"
+#include "agent/cluster/maintenance.h"
+#include "agent/cluster/quorum.h"
 #include "agent/ledger/removal.h"
-#include "agent/maintenance.h"
 #include "base/mem.h"
 #include "intent/reserve.h"
 

@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 
-#include "agent/change_log.h"
-#include "agent/ledger/quorum.h"
-#include "agent/ledger/voter_incarnation.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "base/mem.h"
 #include "intent/checkpoint.h"
 #include "schema/action.h"

@@ -2,8 +2,8 @@
  *
  * Only a message of an acceptor, about our next slot, with a valid slot whose change is here
  * reaches the ballot. To drop any other is safe: the network may lose it too. */
-#include "agent/change_log.h"
-#include "agent/intake.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/intake.h"
 #include "agent/ledger/queue.h"
 #include "agent/ledger/vote_inner.h"
 #include "agent/peers/protocol.h"

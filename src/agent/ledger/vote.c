@@ -1,10 +1,10 @@
 /* vote.c: when this node proposes, and its pledge in the store. */
-#include "agent/converge/published_state.h"
+#include "agent/cluster/record.h"
 #include "agent/ledger/commit.h"
 #include "agent/ledger/queue.h"
 #include "agent/ledger/vote_inner.h"
 #include "agent/peers/protocol.h"
-#include "agent/record.h"
+#include "agent/status/published_state.h"
 #include "base/mem.h"
 #include "base/point.h"
 #include "gossip/bytes.h"

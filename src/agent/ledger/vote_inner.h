@@ -2,9 +2,9 @@
 #ifndef KAR_AGENT_LEDGER_VOTE_INNER_H
 #define KAR_AGENT_LEDGER_VOTE_INNER_H
 
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "agent/ledger/vote.h"
-#include "agent/ledger/voter_incarnation.h"
 #include "intent/ballot.h"
 
 struct voting {

@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/api_tokens.h"
-#include "agent/changes/clock.h"
 #include "agent/changes/job.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/cluster/api_tokens.h"
+#include "agent/cluster/self.h"
+#include "agent/draft/clock.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "schema/action.h"

@@ -3,13 +3,13 @@
 
 #include <stdlib.h>
 
-#include "agent/changes/clock.h"
 #include "agent/changes/job.h"
-#include "agent/changes/version_gate.h"
-#include "agent/maintenance.h"
+#include "agent/cluster/maintenance.h"
+#include "agent/cluster/self.h"
+#include "agent/draft/clock.h"
+#include "agent/draft/version_gate.h"
 #include "agent/membership/node.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 struct drain_job {

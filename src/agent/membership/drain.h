@@ -1,4 +1,4 @@
-/* drain.h: starts and ends the maintenance of a node (agent/maintenance.h). */
+/* drain.h: starts and ends the maintenance of a node (agent/cluster/maintenance.h). */
 #ifndef KAR_AGENT_MEMBERSHIP_DRAIN_H
 #define KAR_AGENT_MEMBERSHIP_DRAIN_H
 

@@ -7,12 +7,12 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
+#include "agent/cluster/record.h"
 #include "agent/converge/address.h"
 #include "agent/converge/management.h"
-#include "agent/converge/vni_reuse.h"
 #include "agent/membership/init.h"
 #include "agent/membership/node.h"
-#include "agent/record.h"
+#include "agent/overlay/vni_reuse.h"
 #include "base/crypto.h"
 #include "base/mem.h"
 #include "gossip/join.h"

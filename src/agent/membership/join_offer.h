@@ -6,7 +6,7 @@
 #ifndef KAR_AGENT_MEMBERSHIP_JOIN_OFFER_H
 #define KAR_AGENT_MEMBERSHIP_JOIN_OFFER_H
 
-#include "agent/changes/draft.h"
+#include "agent/draft/draft.h"
 
 /* `admission` is the draft that would admit `node`. ret is an unsigned change that puts the
  * cluster, that node and its objects; the caller's. Errors: ERR_LIMIT. */

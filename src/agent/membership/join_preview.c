@@ -7,12 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/changes/draft.h"
-#include "agent/changes/risks.h"
-#include "agent/changes/steps.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/devices.h"
-#include "agent/converge/kept.h"
+#include "agent/draft/draft.h"
+#include "agent/draft/steps.h"
+#include "agent/rollback/kept.h"
+#include "agent/rollback/risks.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/diff.h"

@@ -4,7 +4,7 @@
  * Who leaves makes its own removal like that of any node, waits until a member has it (or nobody
  * does for LEAVE_TELL_MS), says goodbye and forgets the cluster: store, intent, identity. Who was
  * removed keeps all that, to be looked at, until it is told to leave. Either way the kernel keeps
- * what runs, and the host its own network (converge/kept.h).
+ * what runs, and the host its own network (rollback/kept.h).
  *
  * An acceptor stays until its removal is decided and a majority of its successors know that.
  * So does a node that a slot may have named an acceptor without its knowing. */
@@ -13,19 +13,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/record.h"
+#include "agent/cluster/self.h"
+#include "agent/cluster/stream.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/kept.h"
 #include "agent/converge/pause.h"
-#include "agent/ledger/quorum.h"
-#include "agent/members.h"
 #include "agent/membership/node.h"
 #include "agent/membership/removal.h"
 #include "agent/peers/protocol.h"
-#include "agent/record.h"
-#include "agent/reply.h"
-#include "agent/self.h"
-#include "agent/stream.h"
+#include "agent/requests/reply.h"
+#include "agent/rollback/kept.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "rules/admission.h"

@@ -11,10 +11,10 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
-#include "agent/changes/offline_nodes.h"
-#include "agent/members.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/self.h"
+#include "agent/draft/offline_nodes.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "gossip/join.h"
 #include "intent/conflict.h"

@@ -3,7 +3,7 @@
 #ifndef KAR_AGENT_MEMBERSHIP_NODE_H
 #define KAR_AGENT_MEMBERSHIP_NODE_H
 
-#include "agent/changes/draft.h"
+#include "agent/draft/draft.h"
 
 /* A node object of this key, session and addresses, checked by the schema but for what only agents
  * write. ret is the caller's. Returns 0 or the code of the first error. */

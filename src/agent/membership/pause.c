@@ -3,13 +3,13 @@
 
 #include <stdlib.h>
 
-#include "agent/changes/clock.h"
 #include "agent/changes/job.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/self.h"
 #include "agent/converge/pause.h"
-#include "agent/members.h"
+#include "agent/draft/clock.h"
 #include "agent/membership/node.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 struct pause_job { /* what is asked for, until its turn comes */

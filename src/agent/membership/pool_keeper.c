@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/self.h"
 #include "agent/membership/self_edits.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/assign.h"

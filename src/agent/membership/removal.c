@@ -7,12 +7,12 @@
 
 #include <string.h>
 
+#include "agent/cluster/members.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/record.h"
+#include "agent/cluster/snapshot.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/kept.h"
-#include "agent/ledger/quorum.h"
-#include "agent/members.h"
-#include "agent/record.h"
-#include "agent/snapshot.h"
+#include "agent/rollback/kept.h"
 #include "agent/state.h"
 
 /* What stands in the store: the slot, or that this node went by itself. Version 0.1 wrote nothing

@@ -8,15 +8,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/changes/clock.h"
 #include "agent/changes/job.h"
-#include "agent/changes/offline_nodes.h"
-#include "agent/changes/version_gate.h"
-#include "agent/ledger/quorum.h"
-#include "agent/members.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/self.h"
+#include "agent/draft/clock.h"
+#include "agent/draft/offline_nodes.h"
+#include "agent/draft/version_gate.h"
 #include "agent/membership/node.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "intent/ends.h"
 #include "intent/node_rename.h"

@@ -6,10 +6,10 @@
 #include <stdlib.h>
 
 #include "agent/changes/job.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/self.h"
 #include "agent/ledger/own_reserve.h"
-#include "agent/ledger/quorum.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/yield.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "agent/state.h"
 #include "base/map.h"
 

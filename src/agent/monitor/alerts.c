@@ -1,5 +1,5 @@
 /* alerts.c: on the sending node, compares the root causes of `status` with the delivered alerts,
- * and queues the differences that last for the hook's delay (agent/alert_hook.h).
+ * and queues the differences that last for the hook's delay (agent/monitor/alert_hook.h).
  *
  * Level-triggered, so a new sender needs nothing but the table. The object that heads a cause may
  * change, so a cause is new on a node only if no open alert names any of its objects there. An
@@ -7,12 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/alert_hook.h"
-#include "agent/converge/published_state.h"
-#include "agent/maintenance.h"
-#include "agent/members.h"
+#include "agent/cluster/maintenance.h"
+#include "agent/cluster/members.h"
+#include "agent/monitor/alert_hook.h"
 #include "agent/query/objects.h"
 #include "agent/state.h"
+#include "agent/status/published_state.h"
 #include "base/mem.h"
 #include "intent/words.h"
 

@@ -7,8 +7,8 @@
 
 #include "agent/converge/converge.h"
 #include "agent/converge/management.h"
-#include "agent/converge/vale.h"
-#include "agent/vale_driver.h"
+#include "agent/guests/vale.h"
+#include "agent/guests/vale_driver.h"
 #include "base/yield.h"
 #include "intent/vale.h"
 #include "netcfg/host/adopt.h"

@@ -2,14 +2,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/presence.h"
+#include "agent/guests/presence.h"
 #include "agent/monitor/interfaces.h"
 #include "agent/monitor/monitor.h"
 #include "agent/peers/survey.h"
 #include "agent/query/objects.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 enum { USERS_MAX = 12 /* named of one NIC */, ROWS_MAX = 20000, DRIFT_ROWS_MAX = 100 };

@@ -8,12 +8,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/self.h"
 #include "agent/monitor/monitor.h"
 #include "agent/monitor/sampler.h"
 #include "agent/monitor/selector.h"
 #include "agent/peers/survey.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 enum {

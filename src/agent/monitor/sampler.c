@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/health/switch_load.h"
 #include "agent/monitor/interfaces.h"
-#include "agent/switch_load.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "netcfg/state/tunnels.h"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/members.h"
+#include "agent/cluster/members.h"
 #include "agent/monitor/layout.h"
 #include "agent/monitor/monitor.h"
 #include "agent/query/objects.h"

@@ -9,9 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/members.h"
+#include "agent/cluster/members.h"
 #include "agent/peers/protocol.h"
-#include "agent/reply.h"
+#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "schema/action.h"

@@ -5,17 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
-#include "agent/compaction.h"
-#include "agent/ledger/quorum.h"
-#include "agent/ledger/voter_incarnation.h"
-#include "agent/members.h"
-#include "agent/record.h"
-#include "agent/share.h"
-#include "agent/snapshot.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/compaction.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/record.h"
+#include "agent/cluster/share.h"
+#include "agent/cluster/snapshot.h"
+#include "agent/cluster/stream.h"
+#include "agent/cluster/token_table.h"
+#include "agent/cluster/voter_incarnation.h"
 #include "agent/state.h"
-#include "agent/stream.h"
-#include "agent/token_table.h"
 #include "base/mem.h"
 #include "base/yield.h"
 

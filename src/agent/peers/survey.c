@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/members.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/self.h"
 #include "agent/peers/call.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
 

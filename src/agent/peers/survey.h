@@ -5,7 +5,7 @@
 #ifndef KAR_AGENT_PEERS_SURVEY_H
 #define KAR_AGENT_PEERS_SURVEY_H
 
-#include "agent/node_names.h"
+#include "agent/requests/node_names.h"
 #include "agent/state.h"
 
 enum { SURVEY_ASKING_MAX = 64 }; /* questions of one survey under way; the rest waits its turn */

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/cabling.h"
-#include "agent/converge/cabled_nics.h"
-#include "agent/members.h"
-#include "agent/neighbors.h"
+#include "agent/cluster/members.h"
+#include "agent/host/cabled_nics.h"
+#include "agent/host/cabling.h"
+#include "agent/probe/neighbors.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/object_state.h"
 #include "agent/query/carriers.h"
+#include "agent/status/object_state.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "intent/ends.h"

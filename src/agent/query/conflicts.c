@@ -11,11 +11,11 @@
  * state of what stands on this node is this node's. */
 #include <string.h>
 
-#include "agent/change_log.h"
-#include "agent/converge/object_state.h"
-#include "agent/members.h"
-#include "agent/named.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/members.h"
 #include "agent/query/objects.h"
+#include "agent/requests/named.h"
+#include "agent/status/object_state.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/leftover.h"

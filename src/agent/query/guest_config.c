@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "agent/converge/vale.h"
+#include "agent/guests/vale.h"
 #include "base/ifupdown.h"
 #include "base/libvirt.h"
 #include "intent/guest_port.h"

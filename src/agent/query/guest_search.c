@@ -2,7 +2,7 @@
 #include "agent/query/guest_search.h"
 
 #include "agent/converge/converge.h"
-#include "agent/guest_probe.h"
+#include "agent/probe/guest_probe.h"
 #include "agent/query/macs.h"
 
 enum {

@@ -1,5 +1,5 @@
 /* guest_search.h: finds the guest of this host that has an IP address, by asking behind every
- * port (agent/guest_probe.h). */
+ * port (agent/probe/guest_probe.h). */
 #ifndef KAR_AGENT_QUERY_GUEST_SEARCH_H
 #define KAR_AGENT_QUERY_GUEST_SEARCH_H
 

@@ -2,11 +2,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/change_log.h"
-#include "agent/members.h"
-#include "agent/named.h"
-#include "agent/past_vnis.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/past_vnis.h"
 #include "agent/query/objects.h"
+#include "agent/requests/named.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"

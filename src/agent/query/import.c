@@ -1,12 +1,12 @@
 /* import.c: the method host.import: this node's live network as documents. */
 #include "netcfg/host/import.h"
 
-#include "agent/converge/address_record.h"
+#include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/kept.h"
+#include "agent/host/address_record.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
-#include "agent/self.h"
+#include "agent/rollback/kept.h"
 #include "agent/state.h"
 
 int agent_import(

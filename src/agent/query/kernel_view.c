@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/changes/mtu.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/gateway.h"
-#include "agent/converge/learning.h"
-#include "agent/converge/tunnel.h"
+#include "agent/draft/mtu.h"
+#include "agent/health/gateway.h"
+#include "agent/health/tunnel.h"
+#include "agent/overlay/learning.h"
 #include "agent/query/macs.h"
 #include "agent/query/port_drops.h"
 #include "base/mem.h"
@@ -157,7 +157,7 @@ static void set_churn(struct value *member, const struct bond_member *m)
     value_set_int(member, "partner_churns", m->partner_churn.count);
 }
 
-/* The members of a bond; those that LACP left out say why (converge/lacp.h). */
+/* The members of a bond; those that LACP left out say why (health/lacp.h). */
 static struct value *live_members(const struct live *l, const struct netif *bond)
 {
     struct value *list = value_list();

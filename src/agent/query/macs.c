@@ -8,12 +8,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/learning.h"
+#include "agent/overlay/learning.h"
 #include "agent/peers/survey.h"
 #include "agent/query/objects.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "intent/ends.h"
 #include "netcfg/state/altname.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
-#include "agent/converge/root_helper.h"
+#include "agent/host/root_helper.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/ifname.h"

@@ -1,13 +1,13 @@
 /* nics.c: the network interfaces that were here before kar, and what stands on them. */
 #include <string.h>
 
+#include "agent/cluster/self.h"
 #include "agent/converge/management.h"
-#include "agent/neighbors.h"
+#include "agent/probe/neighbors.h"
 #include "agent/query/kernel_view.h"
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
 #include "agent/query/tuning.h"
-#include "agent/self.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"

@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
+#include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/reachability.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/probe/reachability.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 
 struct request {

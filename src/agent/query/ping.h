@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_QUERY_PING_H
 #define KAR_AGENT_QUERY_PING_H
 
-#include "agent/echo.h"
+#include "agent/probe/echo.h"
 #include "agent/state.h"
 
 /* Together a quarter of ECHO_ASKED_MAX: the rest is kept for health checks. */

@@ -1,5 +1,5 @@
 /* ping_path.c: from what a user names to the interface and the addresses of a ping. */
-#include "agent/converge/reachability.h"
+#include "agent/probe/reachability.h"
 #include "agent/query/ping.h"
 #include "netcfg/host/management.h"
 #include "netcfg/state/altname.h"

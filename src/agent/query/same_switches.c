@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "agent/converge/lacp_ends.h"
+#include "agent/health/lacp_ends.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "schema/action.h"

@@ -6,16 +6,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/cabled_nics.h"
+#include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/management.h"
-#include "agent/neighbors.h"
+#include "agent/host/cabled_nics.h"
 #include "agent/peers/survey.h"
+#include "agent/probe/neighbors.h"
 #include "agent/query/cabling_check.h"
 #include "agent/query/macs.h"
 #include "agent/query/topology_graph.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "netcfg/host/management.h"
 

@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_QUERY_TOPOLOGY_INNER_H
 #define KAR_AGENT_QUERY_TOPOLOGY_INNER_H
 
-#include "agent/cabling.h"
+#include "agent/host/cabling.h"
 #include "agent/query/topology_graph.h"
 
 struct topology_neighbor {

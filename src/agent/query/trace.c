@@ -10,15 +10,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/exits.h"
-#include "agent/converge/presence.h"
+#include "agent/cluster/self.h"
+#include "agent/guests/presence.h"
 #include "agent/peers/survey.h"
 #include "agent/query/trace_here.h"
 #include "agent/query/trace_path.h"
 #include "agent/query/way.h"
 #include "agent/query/why_causes.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
+#include "agent/tenant/exits.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/router_exit.h"

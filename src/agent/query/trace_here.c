@@ -7,11 +7,11 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
-#include "agent/converge/object_state.h"
-#include "agent/converge/tunnel.h"
-#include "agent/probe.h"
+#include "agent/health/tunnel.h"
+#include "agent/probe/probe.h"
 #include "agent/query/trace_path.h"
 #include "agent/query/way_step.h"
+#include "agent/status/object_state.h"
 #include "base/mem.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "agent/converge/tunnel_end.h"
+#include "agent/health/tunnel_end.h"
 #include "agent/host.h"
 #include "agent/query/objects.h"
 #include "intent/ifname.h"

@@ -7,12 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/self.h"
+#include "agent/guests/vale_driver.h"
 #include "agent/peers/survey.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
-#include "agent/reply.h"
-#include "agent/self.h"
-#include "agent/vale_driver.h"
+#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/ifname.h"

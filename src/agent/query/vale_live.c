@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
-#include "agent/converge/vale.h"
-#include "agent/vale_driver.h"
+#include "agent/guests/vale.h"
+#include "agent/guests/vale_driver.h"
 #include "base/mem.h"
 #include "intent/vale.h"
 #include "vale/config.h"

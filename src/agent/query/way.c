@@ -6,13 +6,13 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
-#include "agent/converge/encryption.h"
-#include "agent/converge/gateway.h"
-#include "agent/converge/presence.h"
-#include "agent/probe.h"
+#include "agent/guests/presence.h"
+#include "agent/guests/vale_driver.h"
+#include "agent/health/gateway.h"
+#include "agent/overlay/encryption.h"
+#include "agent/probe/probe.h"
 #include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
-#include "agent/vale_driver.h"
 #include "base/mem.h"
 #include "intent/addresses.h"
 #include "intent/vale.h"

@@ -22,7 +22,7 @@ struct way_target {
  * at what has the address, or at the switch that knows it, and end at the wire. `found` says in
  * words what it is here, `object` the id of what has it; `mac` is what it is reached by; `segment`
  * the network that connects it to other hosts; `behind` the node to which a tunnel sends for it;
- * `presence` whether the guest of a port is here (converge/presence.h). */
+ * `presence` whether the guest of a port is here (guests/presence.h). */
 struct value *way_here(struct agent *a, const struct value *params);
 
 #endif

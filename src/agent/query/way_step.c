@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/object_state.h"
-#include "agent/converge/tunnel.h"
+#include "agent/health/tunnel.h"
 #include "agent/query/vale_live.h"
+#include "agent/status/object_state.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/encryption.h"

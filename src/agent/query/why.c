@@ -12,15 +12,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/converge/presence.h"
-#include "agent/members.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/self.h"
+#include "agent/guests/presence.h"
 #include "agent/peers/survey.h"
 #include "agent/query/guest_search.h"
 #include "agent/query/objects.h"
 #include "agent/query/way.h"
 #include "agent/query/why_causes.h"
-#include "agent/reply.h"
-#include "agent/self.h"
+#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "schema/action.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "agent/members.h"
+#include "agent/cluster/members.h"
 #include "agent/peers/call.h"
 #include "api/method.h"
 #include "base/mem.h"

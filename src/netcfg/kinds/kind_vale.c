@@ -1,4 +1,4 @@
-/* kind_vale.c: a fast switch. Its back end creates it (agent/converge/vale.h). The kernel has to
+/* kind_vale.c: a fast switch. Its back end creates it (agent/guests/vale.h). The kernel has to
  * spare a parent VLAN, or to connect a parent overlay:
  *
  *     fast switch ── vu-ID ══ veth ══ vo-ID ── the overlay's switch ── tunnel

@@ -1,7 +1,7 @@
 /* driver_nl.c: the driver of the row type wireguard, over generic netlink.
  *
  * The kernel does not announce changes of WireGuard settings, so nothing is cached, and the agent
- * polls (converge/encryption.c). Requests and dumps contain the private key: their buffers are
+ * polls (overlay/encryption.c). Requests and dumps contain the private key: their buffers are
  * wiped. A host without WireGuard has no rows and lacks KF_WIREGUARD. */
 #include <errno.h>
 #include <linux/genetlink.h>

@@ -1,6 +1,6 @@
 /* Three nodes that all decide. Faults are in tests/sim/ledger_scenarios.c. */
-#include "agent/ledger/quorum.h"
-#include "agent/record.h"
+#include "agent/cluster/quorum.h"
+#include "agent/cluster/record.h"
 #include "agent_cluster.h"
 
 static void await_acceptors(void)

@@ -4,7 +4,7 @@
 #ifndef KAR_TEST_AGENT_CLUSTER_H
 #define KAR_TEST_AGENT_CLUSTER_H
 
-#include "agent/members.h"
+#include "agent/cluster/members.h"
 #include "agent/state.h"
 #include "gossip/step.h"
 #include "test_agent.h"

@@ -1,7 +1,7 @@
 /* API tokens in a cluster: a revoked one stays revoked through partitions, undo, rollbacks and
  * restores. tests/sim/compaction_scenarios.c adds compaction. */
-#include "agent/api_tokens.h"
-#include "agent/compaction.h"
+#include "agent/cluster/api_tokens.h"
+#include "agent/cluster/compaction.h"
 #include "agent_cluster.h"
 
 static api_token_hash create(unsigned node, const char *name)

@@ -1,7 +1,7 @@
 /* A bond as the agent sees it: who uses its members, what LACP found, and another name. */
-#include "agent/converge/health.h"
-#include "agent/converge/lacp.h"
-#include "agent/converge/object_state.h"
+#include "agent/health/lacp.h"
+#include "agent/status/health.h"
+#include "agent/status/object_state.h"
 #include "agent_cluster.h"
 #include "netcfg/host/nic.h"
 

@@ -1,9 +1,9 @@
 /* catch_up_test.c: a node joins a cluster that has many objects. */
 #include <malloc.h>
 
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
-#include "agent/members.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "agent/changes/clock.h"
+#include "agent/draft/clock.h"
 #include "base/mem.h"
 
 static void the_median_is_what_most_say(void **state)

@@ -3,15 +3,15 @@
 #ifndef KAR_TEST_COMPONENT_WORLD_H
 #define KAR_TEST_COMPONENT_WORLD_H
 
-#include "agent/echo.h"
-#include "agent/frames.h"
-#include "agent/guest_probe.h"
-#include "agent/guest_service_wire.h"
-#include "agent/hello.h"
-#include "agent/learning_wire.h"
-#include "agent/probe.h"
+#include "agent/guests/vale_driver.h"
+#include "agent/overlay/learning_wire.h"
+#include "agent/probe/echo.h"
+#include "agent/probe/frames.h"
+#include "agent/probe/guest_probe.h"
+#include "agent/probe/hello.h"
+#include "agent/probe/probe.h"
 #include "agent/state.h"
-#include "agent/vale_driver.h"
+#include "agent/tenant/guest_service_wire.h"
 #include "agent_cluster.h"
 #include "vale/layout.h"
 

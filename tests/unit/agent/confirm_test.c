@@ -1,8 +1,8 @@
 /* Changes with a confirmation time, on three nodes and a virtual clock: what happens when nodes do
  * not hear each other while the time runs out. tests/netns/confirm_test.sh cuts a real one off. */
-#include "agent/converge/peer_status.h"
-#include "agent/converge/published_state.h"
 #include "agent/state.h"
+#include "agent/status/peer_status.h"
+#include "agent/status/published_state.h"
 #include "agent_cluster.h"
 
 #define NOW(docs) "{'yes':true,'docs':[" docs "]}"

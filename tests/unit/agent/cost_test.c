@@ -1,7 +1,7 @@
 /* cost_test.c: work stays in proportion to what is asked, and long work lets others be served.
  * Nothing is timed: a loop over objects or changes yields at each step, and the steps are counted.
  */
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "agent/peers/protocol.h"
 #include "agent/state.h"
 #include "agent_cluster.h"

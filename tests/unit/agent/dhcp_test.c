@@ -1,6 +1,6 @@
 /* What a VLAN that waits for a DHCP lease says, told through the API: the client's lines come from
  * the test, the kernel is in memory. */
-#include "agent/converge/dhcp.h"
+#include "agent/host/dhcp.h"
 #include "test_agent.h"
 
 #define STORAGE "{'kind':'vlan','name':'storage','spec':{'parent':'eth1','tag':110,'dhcp':true}}"

@@ -1,7 +1,7 @@
 /* Far ends that do not answer: a tunnel to them is refused everywhere, unless it is forced. */
 #include <errno.h>
 
-#include "agent/echo.h"
+#include "agent/probe/echo.h"
 #include "agent_cluster.h"
 
 /* --- echoes: who is silent, and what was asked ------------------------------------------------ */

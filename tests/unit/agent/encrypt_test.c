@@ -2,13 +2,13 @@
  * brings a clear tunnel back. tests/netns/encrypt_test.sh has the packets. */
 #include <errno.h>
 
-#include "agent/converge/baseline.h"
-#include "agent/converge/encryption.h"
-#include "agent/converge/object_state.h"
-#include "agent/converge/rollback.h"
-#include "agent/members.h"
-#include "agent/probe.h"
+#include "agent/cluster/members.h"
+#include "agent/overlay/encryption.h"
+#include "agent/probe/probe.h"
+#include "agent/rollback/baseline.h"
+#include "agent/rollback/rollback.h"
 #include "agent/state.h"
+#include "agent/status/object_state.h"
 #include "agent_cluster.h"
 #include "intent/encryption.h"
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "agent/converge/exit_election.h"
+#include "agent/tenant/exit_election.h"
 
 enum { NODES = 3, ROUNDS = 40 };
 

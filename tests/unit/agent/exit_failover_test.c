@@ -1,7 +1,7 @@
 /* exit_failover_test.c: how long whole agents take to replace an exit node, on the virtual clock.
  */
-#include "agent/converge/exits.h"
-#include "agent/frames.h"
+#include "agent/probe/frames.h"
+#include "agent/tenant/exits.h"
 #include "agent_cluster.h"
 
 enum {

@@ -7,9 +7,9 @@
  *       └── n3 ┘       spoiled on arrival (the linker's --wrap)
  *
  * KAR_SEED=7 for another life; KAR_LIVES=500 for more of them. */
-#include "agent/converge/published_state.h"
 #include "agent/peers/call.h"
 #include "agent/state.h"
+#include "agent/status/published_state.h"
 #include "agent_cluster.h"
 
 enum { FAULTY = 2, LIVES = 12, STEPS = 25 };

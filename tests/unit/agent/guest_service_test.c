@@ -2,8 +2,8 @@
 #include <errno.h>
 
 #include "../guest/guest_world.h"
-#include "agent/guest_service_wire.h"
 #include "agent/state.h"
+#include "agent/tenant/guest_service_wire.h"
 #include "agent_cluster.h"
 
 static struct {

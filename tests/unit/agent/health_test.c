@@ -1,11 +1,11 @@
 /* What is dead is not called active: three agents whose tunnels lose frames, whose hosts do not
  * answer, and whose agents are away, in every combination. */
-#include "agent/converge/object_state.h"
-#include "agent/converge/published_state.h"
-#include "agent/converge/tunnel.h"
-#include "agent/echo.h"
-#include "agent/hello.h"
+#include "agent/health/tunnel.h"
+#include "agent/probe/echo.h"
+#include "agent/probe/hello.h"
 #include "agent/state.h"
+#include "agent/status/object_state.h"
+#include "agent/status/published_state.h"
 #include "agent_cluster.h"
 #include "netcfg/host/nic.h"
 

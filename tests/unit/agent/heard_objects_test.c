@@ -1,5 +1,5 @@
 /* What a node says of its objects is taken out of all that it says, whatever stands there. */
-#include "agent/heard_objects.h"
+#include "agent/cluster/heard_objects.h"
 #include "test_agent.h"
 
 static void encode(const char *json, struct buf *ret)

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "agent/hello.h"
+#include "agent/probe/hello.h"
 #include "base/mem.h"
 
 static const struct hello full = {.mac = {{2, 1, 2, 3, 4, 5}},

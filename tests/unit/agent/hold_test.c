@@ -1,10 +1,10 @@
 /* Two-ended tunnels over three agents in memory: both ends make one, or none of them does; and what
  * others ask for is tried against a host's kernel before it is programmed there. */
-#include "agent/converge/object_state.h"
-#include "agent/converge/tunnel_pair.h"
-#include "agent/members.h"
+#include "agent/cluster/members.h"
+#include "agent/overlay/tunnel_pair.h"
 #include "agent/peers/call.h"
 #include "agent/state.h"
+#include "agent/status/object_state.h"
 #include "agent_cluster.h"
 #include "intent/ends.h"
 

@@ -2,7 +2,7 @@
  */
 #include "test_agent.h"
 
-#include "agent/converge/dhcp.h"
+#include "agent/host/dhcp.h"
 
 #define DYN APPLY("{'kind':'vlan','name':'dyn','spec':{'parent':'eth1','tag':7,'dhcp':true}}")
 #define LEASE "bound 10.0.7.9 24 10.0.7.1 3600"

@@ -4,9 +4,9 @@
  *      n1 <──> n2      as they are; n1 founded the cluster
  *       ^      ^
  *       └── n3 ┘       says what this test has it say */
-#include "agent/changes/draft.h"
 #include "agent/changes/job.h"
-#include "agent/members.h"
+#include "agent/cluster/members.h"
+#include "agent/draft/draft.h"
 #include "agent/membership/node.h"
 #include "agent_cluster.h"
 #include "mouth.h"

@@ -1,7 +1,7 @@
 /* When LLDP frames are sent, and on which interfaces. Other programs check their content in
  * tests/netns/lldp_announce_test.sh. */
-#include "agent/converge/cabled_nics.h"
-#include "agent/lldp.h"
+#include "agent/host/cabled_nics.h"
+#include "agent/probe/lldp.h"
 #include "test_agent.h"
 
 static struct {

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "agent/members.h"
+#include "agent/cluster/members.h"
 #include "base/mem.h"
 
 static const cluster_id cluster = {{1}};

@@ -1,6 +1,6 @@
 /* operations_test.c: tokens with several uses, maintenance, and which node sends each alert. */
-#include "agent/alert_hook.h"
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/quorum.h"
+#include "agent/monitor/alert_hook.h"
 #include "agent_cluster.h"
 
 enum { DELAY_MS = 2000, DETECTED_MS = 20000 };

@@ -1,6 +1,6 @@
 /* Subnets and address pools among three agents. Splits are in tests/sim/pool_scenarios.c. */
-#include "agent/converge/published_state.h"
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/quorum.h"
+#include "agent/status/published_state.h"
 #include "agent_cluster.h"
 
 #define POOLED(nodes, pool)                                                                    \

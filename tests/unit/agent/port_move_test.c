@@ -1,9 +1,9 @@
 /* port_move_test.c: moves while nodes are cut off or the port is edited, and published guests. */
 #include <limits.h>
 
-#include "agent/converge/peer_status.h"
-#include "agent/converge/published_state.h"
 #include "agent/state.h"
+#include "agent/status/peer_status.h"
+#include "agent/status/published_state.h"
 #include "agent_cluster.h"
 
 enum { DETECTED_MS = 20000, VOTERS_MS = 15000 };

@@ -1,7 +1,7 @@
 /* published_test.c: what a node publishes of its objects is kept and only brought up to date: the
  * same bytes as a walk over all of them writes, whatever states they had before. The states are the
  * test's, the objects are real. */
-#include "agent/converge/published_objects.h"
+#include "agent/status/published_objects.h"
 #include "test_agent.h"
 
 enum { PORTS = 200, MOMENTS = 4000, ROOM_MAX = 6000 };

@@ -1,7 +1,7 @@
 /* A node whose store is put back from a backup: what it changed since comes back from the others,
  * and what it changes from then on reaches them. */
-#include "agent/members.h"
-#include "agent/stream.h"
+#include "agent/cluster/members.h"
+#include "agent/cluster/stream.h"
 #include "agent_cluster.h"
 #include "gossip/replica.h"
 

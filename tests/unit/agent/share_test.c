@@ -3,7 +3,7 @@
  *      n1 <──> n2      take a share of each member's changes; n1 founded the cluster
  *       ^      ^
  *       └── n3 ┘       makes more; its own store has no limit */
-#include "agent/change_log.h"
+#include "agent/cluster/change_log.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
 

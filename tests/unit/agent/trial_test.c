@@ -1,8 +1,8 @@
 /* What other nodes asked for is tried against this host before it is programmed here. n2 is away
  * while its host changes, so nobody could have known when the change was made. */
-#include "agent/converge/object_state.h"
 #include "agent/converge/preflight_incoming.h"
 #include "agent/state.h"
+#include "agent/status/object_state.h"
 #include "agent_cluster.h"
 
 #define V7(more)                                                     \

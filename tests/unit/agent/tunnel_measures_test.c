@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "agent/converge/loss.h"
-#include "agent/converge/path_mtu.h"
-#include "agent/echo.h"
+#include "agent/health/loss.h"
+#include "agent/health/path_mtu.h"
+#include "agent/probe/echo.h"
 #include "base/mem.h"
 
 /* '.' arrives and 'x' is lost. The numbers wrap around on the way. */

@@ -1,7 +1,7 @@
 /* A member runs an older version: objects of a kind that it does not know are not made. */
-#include "agent/converge/peer_status.h"
-#include "agent/converge/published_state.h"
 #include "agent/state.h"
+#include "agent/status/peer_status.h"
+#include "agent/status/published_state.h"
 #include "agent_cluster.h"
 
 #define BOND                                                                                   \

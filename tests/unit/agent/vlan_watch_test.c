@@ -1,8 +1,8 @@
 /* VLAN beacons: who is reported, who is not, and how many frames that takes. */
 #include "agent/converge/converge.h"
-#include "agent/converge/object_state.h"
-#include "agent/frames.h"
+#include "agent/probe/frames.h"
 #include "agent/state.h"
+#include "agent/status/object_state.h"
 #include "agent_cluster.h"
 #include "netcfg/state/netstate.h"
 

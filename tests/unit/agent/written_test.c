@@ -1,8 +1,8 @@
 /* written_test.c: what an older kard wrote (written*.txt) is read as it was meant, and written
  * again to the same byte: signatures and hashes are over these bytes, and nodes of both versions
  * run side by side. */
-#include "agent/change_log.h"
-#include "agent/ledger/quorum.h"
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/quorum.h"
 #include "base/crypto.h"
 #include "gossip/outbox.h"
 #include "gossip/rumor.h"

@@ -1,0 +1,151 @@
+/* api_tokens.c: checks and lists API tokens. It reads only memory, so the web server may call it in
+ * the middle of the agent's work. */
+#include "agent/cluster/api_tokens.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/cluster/compaction.h"
+#include "agent/cluster/self.h"
+#include "agent/cluster/stream.h"
+#include "base/mem.h"
+
+static void agent_api_tokens_done(struct agent *a)
+{
+    api_tokens_clear(a->api_tokens);
+}
+
+/* A revocation may arrive before the creation. A creation that the removal of its node has
+ * discarded does not count, while a discarded revocation still does. */
+static bool exists(const struct agent *a, const struct api_token *t)
+{
+    const struct api_token_event *c = &t->created;
+    return c->author && c->seq <= ledger_stream_limit(a->ledger, &c->origin, c->stream);
+}
+
+const struct api_token *agent_api_tokens_each(const struct agent *a, size_t *cursor)
+{
+    void *t;
+    while (map_each(&a->api_tokens->by_hash, cursor, NULL, NULL, &t))
+        if (exists(a, t))
+            return t;
+    return NULL;
+}
+
+/* --- listing ---------------------------------------------------------------------------------- */
+
+struct value *agent_api_token_value(const struct agent *a, const struct api_token *t)
+{
+    struct value *v = value_map();
+    value_set_text(v, "name", t->name);
+    value_set_text(v, "id", API_TOKEN_ID(t));
+    value_set_text(v, "role", t->may_write ? "write" : "read");
+    value_set_text(v, "state", api_token_state_text(api_token_state(t, agent_wall(a))));
+    value_set(v, "created", time_value(hlc_wall(t->created.hlc)));
+    value_set_text(v, "created_by", t->created.author);
+    value_set_text(v, "node", members_name(a->members, &t->created.origin));
+    if (t->expires_wall)
+        value_set(v, "expires", time_value(t->expires_wall));
+    if (t->revoked.author) {
+        value_set(v, "revoked", time_value(hlc_wall(t->revoked.hlc)));
+        value_set_text(v, "revoked_by", t->revoked.author);
+    }
+    return v;
+}
+
+static bool is_listed(const struct api_token *t, time_ms wall)
+{
+    time_ms ended = t->revoked.author ? hlc_wall(t->revoked.hlc) : t->expires_wall;
+    return api_token_state(t, wall) == API_TOKEN_ACTIVE ||
+           ended > wall - (time_ms)API_TOKEN_LISTED_DAYS * DAY_MS;
+}
+
+static int by_name_and_age(const void *a, const void *b)
+{
+    const struct api_token *x = *(const struct api_token *const *)a;
+    const struct api_token *y = *(const struct api_token *const *)b;
+    int r = strcmp(x->name, y->name);
+    if (r == 0 && x->created.hlc != y->created.hlc)
+        return x->created.hlc < y->created.hlc ? -1 : 1;
+    return r ? r : ID_CMP(&x->hash, &y->hash);
+}
+
+int agent_api_token_list(void *ctx, struct value **ret, struct err *e)
+{
+    const struct agent *a = ctx;
+    const struct api_token *t;
+    struct {
+        const struct api_token **v;
+        size_t n, cap;
+    } listed = {0};
+    int r = agent_founded(a, e);
+    if (r < 0)
+        return r;
+    for (size_t i = 0; (t = agent_api_tokens_each(a, &i));)
+        if (is_listed(t, agent_wall(a)))
+            VEC_PUSH(&listed, t);
+    if (listed.n)
+        qsort(listed.v, listed.n, sizeof(*listed.v), by_name_and_age);
+    *ret = value_map();
+    struct value *list = value_set(*ret, "tokens", value_list());
+    for (size_t i = 0; i < listed.n; i++)
+        value_add(list, agent_api_token_value(a, listed.v[i]));
+    free(listed.v);
+    return 0;
+}
+
+/* --- checking --------------------------------------------------------------------------------- */
+
+/* A joining or restored node may have a token's creation and still lack its revocation. */
+static bool may_lack_revocations(const struct agent *a)
+{
+    bool is_behind = a->join.told || a->compaction->newcomer || a->opt.restored;
+    return is_behind && (a->join.told || members_count(a->members) > 1) &&
+           !agent_stream_was_in_sync(a);
+}
+
+static int deny(struct err *e, const char *detail, const char *what_, const char *why_)
+{
+    int r = err_set(e, ERR_DENIED, what_, why_, fix("use another API token or a sign-in link"));
+    err_detail(e, detail);
+    return r;
+}
+
+int agent_api_token_check(
+    void *ctx, const api_token_hash *hash, const struct api_token **ret, struct err *e)
+{
+    const struct agent *a = ctx;
+    const struct api_token *t = map_get(&a->api_tokens->by_hash, hash->b, sizeof(hash->b));
+    char at[TIME_TEXT];
+    if (!t || !exists(a, t))
+        return deny(e, "token-unknown", "the API token is not valid",
+            "the token is incomplete, belongs to another cluster, or has not reached this node "
+            "yet");
+    enum api_token_state state = api_token_state(t, agent_wall(a));
+    if (state == API_TOKEN_REVOKED) {
+        time_wall_format(hlc_wall(t->revoked.hlc), at);
+        return deny(e, "token-revoked", what("API token %s was revoked", t->name),
+            why("the token was revoked on %.10s at %.5s UTC", at, at + 11));
+    }
+    if (state == API_TOKEN_EXPIRED) {
+        time_wall_format(t->expires_wall, at);
+        return deny(e, "token-expired", what("API token %s has expired", t->name),
+            why("the token was valid until %.10s %.5s UTC", at, at + 11));
+    }
+    if (a->removed)
+        return deny(e, "node-removed", what("%s no longer accepts API tokens", a->node),
+            why("%s was removed from the cluster, and receives no revocations", a->node));
+    if (may_lack_revocations(a))
+        return err_set(e, ERR_BUSY, what("%s does not accept API tokens yet", a->node),
+            why("%s has just joined or was restored from a backup, and has not been in sync with "
+                "another node",
+                a->node),
+            fix("try again in a moment, or use another node"));
+    *ret = t;
+    return 0;
+}
+
+const struct component api_tokens_component = {
+    .state_bytes = sizeof(struct api_tokens),
+    .done = agent_api_tokens_done,
+};

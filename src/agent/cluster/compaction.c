@@ -1,0 +1,161 @@
+/* compaction.c: what members tell each other, and their operators, about compaction. */
+#include "agent/cluster/compaction.h"
+
+#include "agent/cluster/api_tokens.h"
+#include "api/method.h"
+#include "intent/words.h"
+#include "schema/action.h"
+
+bool compaction_concerns(const struct agent *a, const struct cluster_member *m)
+{
+    bool undecided = m->seen && m->let_in.n && !m->is.slot; /* a removal may yet be refused */
+    return !ID_EQ(&m->is.id, &a->identity.self) && (!m->is.removed || undecided);
+}
+
+/* Equal on nodes that know the same members: none is overlooked that only some have heard of. */
+static node_id members_sum(const struct agent *a)
+{
+    node_id sum = a->identity.self;
+    for (size_t i = 0; i < a->members->n; i++)
+        if (compaction_concerns(a, a->members->v[i]))
+            for (size_t k = 0; k < ID_BYTES; k++)
+                sum.b[k] ^= a->members->v[i]->is.id.b[k];
+    return sum;
+}
+
+/* --- facts --- */
+
+struct value *compaction_fact(const struct agent *a)
+{
+    const struct compaction *x = a->compaction;
+    bool ready = x->state == COMPACTION_READY || x->state == COMPACTION_INSTALLING;
+    struct value *v = value_map();
+    struct {
+        uint8_t b[RECEIPT_BYTES];
+    } receipt;
+    value_set_int(v, "format", CHECKPOINT_FORMAT);
+    if (x->newcomer)
+        value_set_bool(v, "new", true);
+    if (a->checkpoint->heads.n) {
+        value_set_text(v, "installed", ID_TEXT(&a->checkpoint->hash));
+        value_set_int(v, "collected", (int64_t)checkpoint_changes(a->checkpoint));
+    }
+    if (ready) {
+        node_id sum = members_sum(a);
+        value_set_text(v, "ready", ID_TEXT(&x->next.hash));
+        value_set_text(v, "members", ID_TEXT(&sum));
+    }
+    if (ready || a->checkpoint->heads.n) {
+        checkpoint_receipt(ready ? &x->next : a->checkpoint, &a->identity.key, receipt.b);
+        value_set_text(v, "receipt", ID_TEXT(&receipt));
+    }
+    return v;
+}
+
+static void hex_get(const struct value *v, const char *key, uint8_t *ret, size_t n)
+{
+    const char *text = value_get_text(v, key);
+    if (!text || hex_decode(text, ret, n) < 0)
+        memset(ret, 0, n);
+}
+
+struct compaction_word compaction_word_of(const struct cluster_member *m)
+{
+    const struct value *v = value_get(m->fact, "store");
+    struct compaction_word w = {.able = value_get_int(v, "format", 0) >= CHECKPOINT_FORMAT,
+        .newcomer = value_get_bool(v, "new", false),
+        .collected = (uint64_t)value_get_int(v, "collected", 0)};
+    hex_get(v, "installed", w.installed.b, HASH_BYTES);
+    hex_get(v, "ready", w.ready.b, HASH_BYTES);
+    hex_get(v, "receipt", w.receipt, RECEIPT_BYTES);
+    return w;
+}
+
+/* --- who holds it up --- */
+
+enum hindrance { HINDERS_NOT, HINDERS_UNREADY, HINDERS_SPLIT, HINDERS_OLD, HINDERS_AWAY };
+
+static enum hindrance hindrance_of(
+    const struct agent *a, const struct cluster_member *m, const node_id *sum)
+{
+    const struct compaction *x = a->compaction;
+    struct compaction_word w = compaction_word_of(m);
+    node_id its;
+    if (!member_is_reached(m) || !m->fact)
+        return HINDERS_AWAY;
+    /* Its snapshot would lack the records of API tokens. */
+    if (!w.able || (a->api_tokens->by_hash.n && member_lacks_level(m, LEVEL_0_3)))
+        return HINDERS_OLD;
+    if (m->cloned || m->diverged)
+        return HINDERS_SPLIT;
+    hex_get(value_get(m->fact, "store"), "members", its.b, ID_BYTES);
+    bool agrees = ID_IS_ZERO(&w.ready) ? ID_EQ(&w.installed, &x->next.hash)
+                                       : ID_EQ(&w.ready, &x->next.hash) && ID_EQ(&its, sum);
+    return x->state != COMPACTION_READY || agrees ? HINDERS_NOT : HINDERS_UNREADY;
+}
+
+bool compaction_waits(const struct agent *a, struct err *ret)
+{
+    static const char *const texts[][2] = {
+        [HINDERS_UNREADY] = {"has not agreed yet",
+            "if this persists, run the checks on those nodes"},
+        [HINDERS_SPLIT] = {"runs on two hosts, or has a diverged ledger",
+            "remove those nodes from the cluster"},
+        [HINDERS_OLD] = {"runs a version without compaction", "upgrade kar on those nodes"},
+        [HINDERS_AWAY] = {"is unreachable",
+            "start those nodes, or remove them if they are permanently lost"},
+    };
+    enum hindrance worst = HINDERS_NOT;
+    struct words names = {0};
+    node_id sum = members_sum(a);
+    for (size_t i = 0; i < a->members->n; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        enum hindrance h = compaction_concerns(a, m) ? hindrance_of(a, m, &sum) : HINDERS_NOT;
+        if (h > worst) {
+            worst = h;
+            names = (struct words){0};
+        }
+        if (h && h == worst)
+            words_add(&names, m->name);
+    }
+    if (worst)
+        err_set(ret, ERR_BUSY, what("history compaction is waiting for %s", words_text(&names)),
+            why("every node must agree, and %s %s", names.n > 1 ? "each of these" : "that node",
+                texts[worst][0]),
+            offer(fix("%s", texts[worst][1]), action_list(KIND_NODE, NULL)));
+    return worst != HINDERS_NOT;
+}
+
+/* --- for operators --- */
+
+static bool reason_of(const struct agent *a, struct err *ret)
+{
+    const struct compaction *x = a->compaction;
+    *ret = x->problem;
+    bool wants = x->state == COMPACTION_READY || (x->state == COMPACTION_IDLE && x->due);
+    return (wants && !x->behind && compaction_waits(a, ret)) || ret->code != ERR_OK;
+}
+
+struct value *compaction_value(const struct agent *a)
+{
+    static const char *const states[] = {
+        "idle", "asking", "building", "fetching", "ready", "installing", "sweeping"};
+    const struct compaction *x = a->compaction;
+    struct err reason;
+    bool hindered = reason_of(a, &reason);
+    if (!a->checkpoint->heads.n && x->state == COMPACTION_IDLE && !hindered)
+        return NULL;
+    struct value *v = value_map();
+    value_set_text(v, "state", states[x->state]);
+    value_set_int(v, "collected", (int64_t)checkpoint_changes(a->checkpoint));
+    value_set_int(v, "snapshot_bytes", a->checkpoint->bytes);
+    value_set(v, "reason", hindered ? err_to_value(&reason) : NULL);
+    return v;
+}
+
+void compaction_checks(const struct agent *a, struct checks *l)
+{
+    struct err e;
+    if (reason_of(a, &e))
+        checks_add_err(l, "store: compaction", a->compaction->behind ? CHECK_FAIL : CHECK_WARN, &e);
+}

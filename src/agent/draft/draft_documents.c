@@ -1,0 +1,669 @@
+/* draft_documents.c: the documents of a request to the operations of a change.
+ *
+ * Owns the meaning of `op`, `node`, `rev`, `to` and `source`: which object a document is about and
+ * what becomes of it. The schema checks what is inside, the rules what stands beside. Every fault
+ * is added to the draft's errors under its document, so that a file is told all its errors at once.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "agent/cluster/change_log.h"
+#include "agent/cluster/members.h"
+#include "agent/draft/draft.h"
+#include "agent/draft/draft_addresses.h"
+#include "agent/draft/draft_bases.h"
+#include "agent/draft/draft_docs.h"
+#include "agent/draft/draft_keys.h"
+#include "agent/draft/draft_pools.h"
+#include "agent/requests/named.h"
+#include "agent/requests/named_nic.h"
+#include "agent/rollback/rollback.h"
+#include "base/map.h"
+#include "base/mem.h"
+#include "base/nearest.h"
+#include "base/yield.h"
+#include "intent/conflict.h"
+#include "intent/lineage.h"
+#include "intent/nic.h"
+#include "intent/words.h"
+#include "rules/rename.h"
+#include "schema/action.h"
+#include "schema/patch.h"
+
+enum doc_op { DOC_PUT, DOC_CREATE, DOC_SET, DOC_DELETE, DOC_PRUNE };
+
+static const char *const doc_ops[] = {"put", "create", "set", "delete", "prune"};
+
+static const struct {
+    const char *name;
+    enum value_type type;
+} doc_members[] = {
+    {"op", VALUE_TEXT}, {"kind", VALUE_TEXT}, {"name", VALUE_TEXT}, {"node", VALUE_TEXT},
+    {"rev", VALUE_TEXT}, {"take", VALUE_TEXT}, {"to", VALUE_TEXT}, {"source", VALUE_TEXT},
+    {"if_present", VALUE_BOOL}, {"spec", VALUE_MAP},
+    {"nodes", VALUE_NULL}, /* text or list: nodes_parse tells */
+};
+
+struct doc {
+    struct agent *a;
+    struct draft *d;
+    size_t index;
+    const struct value *v;
+    enum doc_op op;
+    bool adds, removes; /* DOC_SET: the spec has entries of lists, not whole values */
+    bool if_present;    /* an object or entry that is absent already is no error */
+    const struct kind_info *kind;
+    const char *name, *node, *rev, *take;
+    const char *to;             /* its name from now on; NULL: it keeps the one that it has */
+    const char *source;         /* NULL: as it was */
+    bool prunes;                /* the request deletes what its source no longer names */
+    const struct object *live;  /* NULL: there is none yet */
+    const struct object *taken; /* what a conflicting edit made of it; NULL: none is taken */
+};
+
+#define doc_refuse(doc, member, code, what_, why_, fix_) \
+    do {                                                 \
+        struct err *e_ = errs_add(&(doc)->d->errs);      \
+        err_set(e_, code, what_, why_, fix_);            \
+        err_at(e_, "/docs/%zu%s", (doc)->index, member); \
+    } while (0)
+
+/* --- what the document says ------------------------------------------------------------------- */
+
+/* A known member of another type than it has. */
+static bool doc_wrong_type(struct doc *doc, const char *at, const char *key, const struct value *v)
+{
+    bool map = strcmp(key, "spec") == 0, word = v->type == VALUE_INT || v->type == VALUE_BOOL;
+    if (strcmp(key, "if_present") == 0) {
+        doc_refuse(doc, at, ERR_FIELD_TYPE, what("%s must be true or false", key), NULL,
+            fix("write %s: true", key));
+        return false;
+    }
+    doc_refuse(doc, at, ERR_FIELD_TYPE, what("%s must be %s", key, map ? "a map" : "a string"),
+        map    ? "spec maps each field to its value"
+        : word ? "without quotes, the value is a number or a boolean"
+               : "the value is a single word",
+        map ? fix("write FIELD: VALUE under spec") : fix("write %s: \"…\"", key));
+    return false;
+}
+
+/* No member has this name: a field in the wrong place, or a slip of the pen. */
+static bool doc_unknown_member(struct doc *doc, const char *at, const char *key)
+{
+    const char *name = value_get_text(doc->v, "kind");
+    const struct kind_info *kind = name ? schema_kind(name) : NULL;
+    struct nearest nearest = {.word = key};
+    for (size_t i = 0; i < ARRAY_LEN(doc_members); i++)
+        nearest_try(&nearest, doc_members[i].name);
+    if (kind && schema_field(kind->fields, key))
+        nearest.best = NULL;
+    doc_refuse(doc, at, ERR_FIELD_UNKNOWN, what("unknown document member %.64s", key),
+        why("a document has kind, name, nodes and spec, and optionally op, node, rev, take, to, "
+            "source and if_present"),
+        nearest.best ? fix("did you mean %s?", nearest.best)
+                     : fix("put the object's fields under spec"));
+    return false;
+}
+
+static bool doc_member_ok(struct doc *doc, const char *key, const struct value *v)
+{
+    char at[ERR_AT_MAX];
+    snprintf(at, sizeof(at), "/%.64s", key);
+    for (size_t i = 0; i < ARRAY_LEN(doc_members); i++) {
+        if (strcmp(key, doc_members[i].name) != 0)
+            continue;
+        enum value_type want = doc_members[i].type;
+        if (v->type == want || v->type == VALUE_NULL || want == VALUE_NULL)
+            return true;
+        return doc_wrong_type(doc, at, key, v);
+    }
+    return doc_unknown_member(doc, at, key);
+}
+
+/* Whether a member is given, be it wrong or in other letters: that has been told. */
+static bool doc_has(const struct doc *doc, const char *member)
+{
+    for (size_t i = 0; i < doc->v->n; i++)
+        if (strcasecmp(doc->v->keys[i], member) == 0 && doc->v->v[i]->type != VALUE_NULL)
+            return true;
+    return false;
+}
+
+static bool doc_op_read(struct doc *doc)
+{
+    const char *op = value_get_text(doc->v, "op");
+    if (!op)
+        return true;
+    doc->adds = strcmp(op, "add") == 0;
+    doc->removes = strcmp(op, "remove") == 0;
+    op = doc->adds || doc->removes ? "set" : op;
+    for (size_t i = 0; i < ARRAY_LEN(doc_ops); i++) {
+        if (strcmp(op, doc_ops[i]) == 0) {
+            doc->op = (enum doc_op)i;
+            return true;
+        }
+    }
+    doc_refuse(doc, "/op", ERR_FIELD_RANGE, what("unknown op %.64s", op),
+        why("op is one of put, create, set, add, remove, delete and prune"), NULL);
+    return false;
+}
+
+static bool doc_read(struct doc *doc)
+{
+    if (!value_is(doc->v, VALUE_MAP)) {
+        doc_refuse(doc, "", ERR_FIELD_TYPE, what("a document must be a map"),
+            why("a document has kind, name, nodes and spec"), NULL);
+        return false;
+    }
+    bool ok = true;
+    for (size_t i = 0; i < doc->v->n; i++)
+        ok &= doc_member_ok(doc, doc->v->keys[i], doc->v->v[i]);
+    ok &= doc_op_read(doc);
+    const char *kind = value_get_text(doc->v, "kind");
+    doc->name = value_get_text(doc->v, "name");
+    doc->node = value_get_text(doc->v, "node");
+    doc->rev = value_get_text(doc->v, "rev");
+    doc->take = value_get_text(doc->v, "take");
+    doc->to = value_get_text(doc->v, "to");
+    doc->source = value_get_text(doc->v, "source");
+    if (doc->source && strlen(doc->source) > SOURCE_MAX) {
+        doc_refuse(doc, "/source", ERR_LIMIT, what("the source label is too long"),
+            why("a source label has at most %d bytes", SOURCE_MAX), fix("use a shorter label"));
+        return false;
+    }
+    doc->if_present = value_get_bool(doc->v, "if_present", false);
+    if (ok && doc->if_present && doc->op != DOC_DELETE && !doc->removes) {
+        doc_refuse(doc, "/if_present", ERR_FIELD_CONFLICT,
+            what("if_present requires the op delete or remove"), NULL, fix("omit if_present"));
+        return false;
+    }
+    if (doc->op == DOC_PRUNE)
+        return ok;
+    doc->kind = kind ? schema_kind(kind) : NULL;
+    if (!kind || !doc->name) {
+        const char *lacks = kind ? "name" : "kind";
+        if (!doc_has(doc, lacks))
+            doc_refuse(doc, "", ERR_FIELD_MISSING, what("the document has no %s", lacks),
+                kind ? "an object is identified by its name"
+                     : "the kind determines what the document describes",
+                offer(fix("add %s to the document", lacks),
+                    action_call(NULL, "schema", "kind", doc->kind ? kind : NULL)));
+        return false;
+    }
+    if (!doc->kind) {
+        struct err *e = errs_add(&doc->d->errs);
+        schema_kind_unknown(kind, e);
+        err_at(e, "/docs/%zu/kind", doc->index);
+        return false;
+    }
+    /* What a node that is gone has left is deleted by its name. */
+    if (doc->node && doc->op != DOC_DELETE && !intent_node(doc->a->intent, doc->node) &&
+        !named_nic_is_shared(doc->kind, doc->node)) {
+        doc_refuse(doc, "/node", ERR_NODE_UNKNOWN, what("node %.64s does not exist", doc->node),
+            NULL,
+            offer(fix("use the name of one of the cluster's nodes"), action_list(KIND_NODE, NULL)));
+        return false;
+    }
+    return ok;
+}
+
+/* --- which object it means -------------------------------------------------------------------- */
+
+static bool doc_has_nodes(const struct doc *doc)
+{
+    const struct value *v = value_get(doc->v, "nodes");
+    return v && v->type != VALUE_NULL;
+}
+
+/* The settings of a cluster are its own: an export of another one says none, or is refused. */
+static bool doc_of_other_cluster(struct doc *doc)
+{
+    const struct value *spec = value_get(doc->v, "spec");
+    size_t i = 0;
+    const struct object *own = intent_each(doc->a->intent, KIND_CLUSTER, &i);
+    if (doc->kind->kind != KIND_CLUSTER || doc->op != DOC_PUT || doc->live || !own)
+        return false;
+    if (value_is(spec, VALUE_MAP) && spec->n)
+        doc_refuse(doc, "/name", ERR_NOT_FOUND, what("this cluster is named %s", own->name),
+            why("the document has the settings of cluster %.64s", doc->name),
+            fix("remove the document, or change its name to %s to apply the settings here",
+                own->name));
+    return true;
+}
+
+static bool draft_deletes(const struct draft *d, const object_id *id)
+{
+    for (size_t i = 0; i < d->change->ops_n; i++)
+        if (d->change->ops[i].type == OP_DELETE && ID_EQ(&d->change->ops[i].object->id, id))
+            return true;
+    return false;
+}
+
+/* An unknown node may have been removed with the object, or be mistyped. */
+static void doc_skip_absent(const struct doc *doc)
+{
+    struct draft *d = doc->d;
+    value_add(d->docs, docs_entry_absent(doc->kind->name, doc->name));
+    d->keys.barrier = true; /* it may have just been created for any node */
+    if (doc->node && !intent_node(doc->a->intent, doc->node) &&
+        !named_nic_is_shared(doc->kind, doc->node) && d->warnings.n < ERRS_MAX / 2)
+        err_set(errs_add(&d->warnings), ERR_NODE_UNKNOWN,
+            what("node %.64s does not exist", doc->node), NULL,
+            offer(fix("check the name of the node"), action_list(KIND_NODE, NULL)));
+}
+
+static bool doc_find(struct doc *doc)
+{
+    struct err e = {0};
+    int r = doc->op == DOC_SET || doc->op == DOC_DELETE
+                ? named_find(
+                      doc->a, doc->kind, doc->name, doc->node, doc_ops[doc->op], &doc->live, &e)
+                : named_find_put(doc->a, doc->kind, doc->v, &doc->live, &e);
+    if (doc->live)
+        draft_keys_object(doc->d, doc->live);
+    else if (r < 0)
+        draft_keys_absent(doc->d, doc->name, doc->node ? doc->node : doc->a->node);
+    if (doc->if_present && (r < 0 ? strcmp(e.detail, DETAIL_ABSENT) == 0 : !doc->live)) {
+        doc_skip_absent(doc);
+        return false;
+    }
+    if (r < 0) {
+        rollback_explain_absent(doc->a, doc->kind, doc->name, doc->node, &e);
+        err_at(&e, "/docs/%zu/name", doc->index);
+        *errs_add(&doc->d->errs) = e;
+        return false;
+    }
+    if (doc->live && doc->op == DOC_CREATE && draft_deletes(doc->d, &doc->live->id))
+        doc->live = NULL; /* the change replaces it with a new object */
+    if (doc->live && doc->op == DOC_CREATE) {
+        doc_refuse(doc, "/name", ERR_EXISTS, what("%s already exists", TITLE_OF(doc->live)), NULL,
+            offer(fix("choose another name, or edit the existing %s", doc->kind->name),
+                action_show(doc->live)));
+        return false;
+    }
+    return !doc_of_other_cluster(doc);
+}
+
+/* Marks the error that was just added. Returns false. */
+static bool stale_edit(const struct doc *doc)
+{
+    struct errs *all = &doc->d->errs;
+    if (all->dropped == 0)
+        err_detail(&all->v[all->n - 1], "concurrent-edit");
+    return false;
+}
+
+static bool doc_rev_ok(struct doc *doc)
+{
+    if (!doc->rev)
+        return true;
+    char title[OBJECT_TITLE];
+    const struct entry *entry = doc->live ? intent_entry(doc->a->intent, &doc->live->id) : NULL;
+    if (!entry) {
+        doc_refuse(doc, "/rev", ERR_STALE,
+            what("%s %s no longer exists", doc->kind->name, doc->name),
+            why("this edit is based on its revision %.8s", doc->rev), NULL);
+        return stale_edit(doc);
+    }
+    const struct revision *live = entry->revs[0];
+    size_t n = strlen(doc->rev);
+    if (n >= 4 && strncmp(ID_TEXT(&live->rev), doc->rev, n) == 0)
+        return true;
+    const struct history_row *row = history_find(doc->a->history, &live->change);
+    char at[TIME_TEXT];
+    doc_refuse(doc, "/rev", ERR_STALE,
+        what("%s was edited in the meantime", object_title(doc->live, title)),
+        why("change %.8s by %s at %s created revision %.8s", ID_TEXT(&live->change),
+            row ? row->author : "an unknown user", time_wall_format(hlc_wall(live->hlc), at),
+            ID_TEXT(&live->rev)),
+        offer(fix("review the current version, then repeat the edit"), action_show(doc->live)));
+    return stale_edit(doc);
+}
+
+/* `take`: the change, or the revision, of a put that lost against the one in force. */
+static bool doc_taken(struct doc *doc)
+{
+    const struct entry *e = doc->live ? intent_entry(doc->a->intent, &doc->live->id) : NULL;
+    size_t n = doc->take ? strlen(doc->take) : 0;
+    if (!doc->take)
+        return true;
+    for (size_t i = 0; e && i < e->revs_n && n >= 4 && !doc->taken; i++) {
+        const struct revision *r = e->revs[i];
+        if (r->type == OP_PUT && (strncmp(ID_TEXT(&r->change), doc->take, n) == 0 ||
+                                     strncmp(ID_TEXT(&r->rev), doc->take, n) == 0))
+            doc->taken = r->object;
+    }
+    if (doc->taken && doc->op == DOC_SET) {
+        if (!doc->to && doc->kind->kind != KIND_NODE &&
+            strcmp(doc->taken->name, doc->live->name) != 0)
+            doc->to = doc->taken->name;
+        return true;
+    }
+    doc_refuse(doc, "/take", ERR_NOT_FOUND,
+        what("%s %.64s has no conflicting edit %.64s", doc->kind->name, doc->name, doc->take),
+        why("a conflict is resolved with the ID of a change that edited this object"),
+        offer(fix("choose one of the object's conflicting edits"),
+            action_call(NULL, "conflicts.list", NULL, NULL)));
+    return false;
+}
+
+/* `to`: another name for an object that is there. */
+static bool doc_to_ok(struct doc *doc)
+{
+    char title[OBJECT_TITLE];
+    if (!doc->to)
+        return true;
+    if (doc->op == DOC_DELETE || !doc->live) {
+        doc_refuse(doc, "/to", ERR_FIELD_CONFLICT,
+            what("%s %.64s cannot be renamed", doc->kind->name, doc->name),
+            why("only an existing object that is not being deleted can be renamed"), NULL);
+        return false;
+    }
+    if (doc->kind->kind == KIND_NODE) {
+        doc_refuse(doc, "/to", ERR_MANAGED,
+            what("%s cannot be renamed by a document", object_title(doc->live, title)),
+            why("every object on the node refers to it by name"),
+            offer(fix("use the node rename operation, which also updates these references"),
+                action_param(
+                    action_call("rename-node-itself", "node.rename", "name", doc->live->name), "to",
+                    value_text(doc->to))));
+        return false;
+    }
+    if (doc->kind->kind == KIND_NIC) {
+        doc_refuse(doc, "/to", ERR_NAME_INVALID,
+            what("%s cannot be renamed", object_title(doc->live, title)),
+            why("a nic object has the name of the host's interface"), NULL);
+        return false;
+    }
+    return true;
+}
+
+/* --- what becomes of it ----------------------------------------------------------------------- */
+
+/* What the agents set stays: taken out before the check (which refuses it from users) unless the
+ * user means to change it, put back afterwards. */
+static void spec_hide_read_only(const struct doc *doc, struct value *spec)
+{
+    for (const struct field *f = doc->kind->fields; f->name; f++) {
+        const struct value *is = doc->live ? value_get(doc->live->spec, f->name) : NULL;
+        if ((f->flags & FIELD_READ_ONLY) && is && value_equal(value_get(spec, f->name), is))
+            value_set(spec, f->name, NULL);
+    }
+}
+
+/* Who asks for any VNI, or for one of a pool, has it in the number that the overlay took: a
+ * provisional one has it in its own object, and not in the file that it was made from. */
+static void spec_keep_vni(const struct doc *doc, struct value *spec)
+{
+    const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
+    const struct value *asked = value_get(spec, "vni");
+    bool any = !asked || value_is(asked, VALUE_NULL) || value_is(asked, VALUE_TEXT);
+    if (K_WITH_VNI & 1u << doc->kind->kind && doc->op == DOC_PUT && value_is(is, VALUE_INT) &&
+        any && entry_status(intent_entry(doc->a->intent, &doc->live->id)) == CHANGE_COMMITTED &&
+        ledger_serves(
+            doc->a->intent, value_is(asked, VALUE_TEXT) ? asked->s : "auto", (uint64_t)is->i))
+        value_set(spec, "vni", value_clone(is));
+}
+
+/* An export names the VNI that was allocated. That is no edit of an overlay that holds it. */
+static void spec_keep_pool(const struct doc *doc, struct value *spec)
+{
+    const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
+    uint32_t held = doc->live ? ledger_vni(doc->a->ledger, &doc->live->id) : 0;
+    if (held && doc->op == DOC_PUT && !doc->d->undoes && !value_is(is, VALUE_INT) &&
+        value_get_int(spec, "vni", 0) == held)
+        value_set(spec, "vni", is ? value_clone(is) : NULL);
+}
+
+/* A bond's default MTU is stored. Bonds of earlier versions have no such field and keep their
+ * default, 1500, until it is set. So do new ones while such a version is in the cluster. */
+static void spec_store_bond_mtu(const struct doc *doc, struct value *spec)
+{
+    const struct value *asked = value_get(spec, "mtu");
+    if (doc->kind->kind == KIND_BOND && (!asked || value_is(asked, VALUE_NULL)) &&
+        !doc->d->undoes && (!doc->live || value_get(doc->live->spec, "mtu")) &&
+        members_have_level(doc->a->members, LEVEL_0_3))
+        value_set_text(spec, "mtu", "auto");
+}
+
+static void spec_keep_read_only(const struct doc *doc, struct value *spec)
+{
+    for (const struct field *f = doc->kind->fields; f->name; f++) {
+        const struct value *is = doc->live ? value_get(doc->live->spec, f->name) : NULL;
+        if ((f->flags & FIELD_READ_ONLY) && is && !value_get(spec, f->name))
+            value_set(spec, f->name, value_clone(is));
+    }
+}
+
+/* The router that the spec names, as the earlier documents leave it; NULL: none. */
+static const struct object *named_router(const struct doc *doc, const struct value *spec)
+{
+    const char *name = value_get_text(spec, "router");
+    for (size_t i = 0; name && i < doc->d->change->ops_n; i++) {
+        const struct op *op = &doc->d->change->ops[i];
+        if (op->type == OP_PUT && op->object->kind == KIND_ROUTER &&
+            ifname_same(op->object->name, name))
+            return op->object;
+    }
+    return name ? intent_find(doc->a->intent, KIND_ROUTER, name, NULL, NULL) : NULL;
+}
+
+/* The whole document as it is to be, for the schema. NULL: its edit is refused. */
+static struct value *doc_whole(const struct doc *doc)
+{
+    const struct value *spec = value_get(doc->v, "spec");
+    struct value *whole = value_map(), *s;
+    value_set_text(whole, "kind", doc->kind->name);
+    value_set_text(whole, "name", doc->to ? doc->to : doc->live ? doc->live->name : doc->name);
+    if (doc->op == DOC_SET && doc->live) {
+        s = value_clone(doc->taken ? doc->taken->spec : doc->live->spec);
+        struct err e = {0};
+        const struct nodes *nodes = &(doc->taken ? doc->taken : doc->live)->nodes;
+        enum patch_mode mode = doc->adds         ? PATCH_ADD
+                               : doc->if_present ? PATCH_REMOVE_IF_PRESENT
+                                                 : PATCH_REMOVE;
+        int r = doc->adds || doc->removes ? patch_entries(doc->kind, s, spec, mode, &e)
+                                          : patch_spec(doc->kind, nodes, s, spec, &e);
+        if (r < 0) {
+            err_at(&e, "/docs/%zu/spec", doc->index);
+            *errs_add(&doc->d->errs) = e;
+            value_free(s);
+            value_free(whole);
+            return NULL;
+        }
+    } else if (doc->op == DOC_SET && doc->node && !doc_has_nodes(doc) &&
+               intent_node(doc->a->intent, doc->node)) {
+        s = nic_inherited(doc->a->intent, doc->name, doc->node); /* a NIC's first edit there */
+        if (value_is(spec, VALUE_MAP))
+            value_merge_patch(s, spec);
+    } else {
+        s = spec && spec->type == VALUE_MAP ? value_clone(spec) : value_map();
+    }
+    spec_hide_read_only(doc, s);
+    spec_keep_vni(doc, s);
+    spec_keep_pool(doc, s);
+    spec_store_bond_mtu(doc, s);
+    struct value *ends = object_end_nodes(doc->kind, s);
+    if (doc_has_nodes(doc))
+        value_set(whole, "nodes", value_clone(value_get(doc->v, "nodes")));
+    else if (doc->live && !doc->kind->is_managed && !ends)
+        value_set(
+            whole, "nodes", nodes_to_value(doc->taken ? &doc->taken->nodes : &doc->live->nodes));
+    else if (!ends && !doc->node && named_router(doc, s))
+        value_set(whole, "nodes", nodes_to_value(&named_router(doc, s)->nodes));
+    value_free(ends);
+    value_set(whole, "spec", s);
+    return whole;
+}
+
+static void draft_op_from(struct draft *d, size_t index)
+{
+    size_t n = d->change->ops_n;
+    if ((n & (n - 1)) == 0) /* full: room for as many again */
+        d->doc_of_op = mem_resize(d->doc_of_op, 2 * n * sizeof(*d->doc_of_op));
+    d->doc_of_op[n - 1] = index;
+}
+
+static void doc_delete(struct doc *doc)
+{
+    rev_id bases[CHANGE_BASES_MAX];
+    size_t n = draft_bases(doc->a, doc->d, doc->v, doc->index, doc->live, NULL, bases);
+    change_add_delete(doc->d->change, &doc->live->id, doc->kind->kind, doc->live->name, bases, n);
+    draft_op_from(doc->d, doc->index);
+    value_add(doc->d->docs, docs_entry(doc->live, NULL));
+}
+
+/* Whether a put would leave everything as it is: the same object, not refused. */
+static bool doc_changes_nothing(const struct doc *doc, const struct object *o)
+{
+    const struct entry *entry = doc->live ? intent_entry(doc->a->intent, &doc->live->id) : NULL;
+    bool moves = doc->prunes && o->source &&
+                 (!doc->live || !doc->live->source || strcmp(doc->live->source, o->source) != 0);
+    return entry && !moves && entry_status(entry) != CHANGE_REFUSED &&
+           strcmp(o->name, doc->live->name) == 0 && nodes_equal(&o->nodes, &doc->live->nodes) &&
+           value_equal(o->spec, doc->live->spec) && !lineage_needs_put(doc->a->intent, doc->live) &&
+           !draft_addresses_are_outdated(doc->a, doc->live);
+}
+
+static void doc_put(struct doc *doc)
+{
+    char at[ERR_AT_MAX];
+    snprintf(at, sizeof(at), "/docs/%zu", doc->index);
+    struct value *whole = doc_whole(doc);
+    struct object *o = NULL;
+    if (!whole)
+        return;
+    const char *node = doc->node ? doc->node : doc->a->node;
+    int r = object_from_document(whole, at, node, &o, &doc->d->errs);
+    value_free(whole);
+    if (r < 0)
+        return;
+    spec_keep_read_only(doc, o->spec);
+    draft_pools_carry(doc->live, o);
+    draft_addresses_carry(doc->live, o);
+    if (doc->live)
+        o->id = doc->live->id;
+    if (doc->to)
+        rename_keep(doc->a->intent, doc->live, o);
+    const char *source = doc->source ? doc->source : doc->live ? doc->live->source : NULL;
+    o->source = source ? mem_strdup(source) : NULL;
+    struct value *entry = value_add(doc->d->docs, docs_entry(doc->live, o));
+    rev_id bases[CHANGE_BASES_MAX];
+    size_t n = doc->live ? draft_bases(doc->a, doc->d, doc->v, doc->index, doc->live, o, bases) : 0;
+    if (n == 1 && doc_changes_nothing(doc, o)) {
+        value_set_text(entry, "rev", ID_TEXT(&bases[0]));
+        object_free(o);
+        return;
+    }
+    change_add_put(doc->d->change, o, bases, n);
+    draft_op_from(doc->d, doc->index);
+}
+
+static bool draft_names(const struct draft *d, const object_id *id)
+{
+    for (size_t i = 0; i < d->change->ops_n; i++)
+        if (ID_EQ(&d->change->ops[i].object->id, id))
+            return true;
+    return false;
+}
+
+void draft_add_edit(const struct agent *a, struct draft *d, const struct object *live,
+    struct object *taken, size_t index)
+{
+    rev_id bases[CHANGE_BASES_MAX];
+    value_add(d->docs, docs_entry(live, taken));
+    size_t n = conflict_edit_bases(a->intent, taken, bases);
+    change_add_put(d->change, taken, bases, n);
+    draft_op_from(d, index);
+}
+
+/* What names a renamed object follows it, unless a document of its own says what becomes of it. */
+static void doc_followers(struct doc *doc)
+{
+    struct followers followers;
+    struct err e = {0};
+    int r = followers_of(doc->a->intent, doc->a->ledger, doc->live, doc->to, &followers, &e);
+    if (r < 0) {
+        err_at(&e, "/docs/%zu/to", doc->index);
+        *errs_add(&doc->d->errs) = e;
+    }
+    for (size_t i = 0; r == 0 && i < followers.n; i++) {
+        const struct object *o = followers.v[i];
+        if (!draft_names(doc->d, &o->id))
+            draft_add_edit(
+                doc->a, doc->d, intent_get(doc->a->intent, &o->id), object_clone(o), doc->index);
+    }
+    followers_done(&followers);
+}
+
+/* What its source asked for once, and no document of this request names. */
+static void doc_prune(const struct doc *doc, const struct map *named)
+{
+    const struct object *o;
+    if (!doc->source)
+        doc_refuse(doc, "/source", ERR_FIELD_MISSING, what("prune needs a source"),
+            why("prune deletes the objects that a source no longer lists"), NULL);
+    for (size_t i = 0; doc->source && (o = intent_each(doc->a->intent, -1, &i));) {
+        struct doc gone = *doc;
+        if (!o->source || strcmp(o->source, doc->source) != 0 || schema_kinds[o->kind].is_managed ||
+            map_get(named, o->id.b, sizeof(o->id.b)))
+            continue;
+        gone.live = o;
+        gone.kind = &schema_kinds[o->kind];
+        doc_delete(&gone);
+    }
+}
+
+static bool docs_prune(const struct value *docs)
+{
+    for (size_t i = 0; i < docs->n; i++) {
+        const char *op = value_get_text(docs->v[i], "op");
+        if (op && strcmp(op, doc_ops[DOC_PRUNE]) == 0)
+            return true;
+    }
+    return false;
+}
+
+void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
+{
+    struct {
+        struct doc *v;
+        size_t n, cap;
+    } later = {0}; /* what needs to know all others */
+    struct map named = MAP_INIT;
+    bool prunes = docs_prune(docs);
+    d->keys.barrier |= prunes; /* it depends on objects that it does not name */
+    for (size_t i = 0; i < docs->n; i++) {
+        yield();
+        struct doc doc = {.a = a, .d = d, .index = i, .v = docs->v[i], .prunes = prunes};
+        if (!doc_read(&doc))
+            continue;
+        if (doc.op == DOC_PRUNE)
+            VEC_PUSH(&later, doc);
+        if (doc.op == DOC_PRUNE || !doc_find(&doc) || !doc_rev_ok(&doc) || !doc_taken(&doc) ||
+            !doc_to_ok(&doc))
+            continue;
+        if (doc.live)
+            map_set(&named, doc.live->id.b, sizeof(doc.live->id.b), &named);
+        if (doc.op == DOC_DELETE)
+            doc_delete(&doc);
+        else
+            doc_put(&doc);
+        if (doc.to)
+            VEC_PUSH(&later, doc);
+    }
+    for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
+        if (later.v[i].op == DOC_PRUNE)
+            doc_prune(&later.v[i], &named);
+    for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
+        if (later.v[i].op != DOC_PRUNE)
+            doc_followers(&later.v[i]);
+    if (d->errs.n == 0)
+        draft_pools_assign(a, d);
+    if (d->errs.n == 0)
+        draft_addresses_assign(a, d);
+    map_done(&named);
+    free(later.v);
+}

@@ -1,0 +1,72 @@
+/* draft_pools.c: see draft/draft_pools.h. */
+#include "agent/draft/draft_pools.h"
+
+#include <string.h>
+
+#include "agent/cluster/quorum.h"
+#include "agent/draft/draft_docs.h"
+#include "agent/draft/draft_keys.h"
+#include "base/mem.h"
+#include "intent/assign.h"
+
+static bool has_same_pools(const struct object *a, const struct object *b)
+{
+    static const char *const fields[] = {"address_pool", "subnet", "router", "address", "dhcp"};
+    for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+        if (!value_equal(value_get(a->spec, fields[i]), value_get(b->spec, fields[i])))
+            return false;
+    return nodes_equal(&a->nodes, &b->nodes);
+}
+
+void draft_pools_carry(const struct object *live, struct object *o)
+{
+    if (!live || !pools_are_used(live) || !has_same_pools(live, o))
+        return;
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++) {
+        const struct value *v = value_get(live->spec, f->name);
+        if (pools_field_is_assigned(f->name))
+            value_set(o->spec, f->name, v ? value_clone(v) : NULL);
+    }
+}
+
+static bool same_member(const struct value *a, const struct value *b, const char *member)
+{
+    return value_equal(value_get(a, member), value_get(b, member));
+}
+
+void draft_answer_again(
+    struct draft *d, const struct object *live, const struct object *o, size_t *cursor)
+{
+    struct value *v = docs_entry(live, o);
+    for (; *cursor < d->docs->n; ++*cursor) {
+        struct value *was = d->docs->v[*cursor];
+        if (same_member(was, v, "name") && same_member(was, v, "kind") &&
+            same_member(was, v, "node") && strcmp(value_get_text(was, "action"), "delete") != 0) {
+            d->docs->v[*cursor] = v;
+            v = was;
+            break;
+        }
+    }
+    value_free(v);
+}
+
+void draft_pools_assign(const struct agent *a, struct draft *d)
+{
+    struct assigner *x = NULL;
+    size_t cursor = 0;
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        const struct object *o = d->change->ops[i].object;
+        if (d->change->ops[i].type != OP_PUT || !pools_are_used(o))
+            continue;
+        const struct object *live = intent_get(a->intent, &o->id);
+        bool runs = live && entry_status(intent_entry(a->intent, &o->id)) != CHANGE_REFUSED;
+        /* An unrelated edit does not wait for the quorum because some node lacks an address. */
+        bool draws = !runs || !has_same_pools(live, o) || quorum_is_reached(a);
+        x = x ? x : assigner_new(a->intent, a->ledger, d->change);
+        if (!assigner_fill(x, i, runs ? live : NULL, draws))
+            continue;
+        draft_answer_again(d, live, o, &cursor);
+        draft_keys_draw(d, "");
+    }
+    assigner_free(x);
+}

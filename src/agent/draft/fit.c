@@ -1,0 +1,125 @@
+/* fit.c: see draft/fit.h. */
+#include "agent/draft/fit.h"
+
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/state.h"
+#include "netcfg/host/hostrows.h"
+
+/* --- who answers for it ----------------------------------------------------------------------- */
+
+static bool is_small(uint64_t mtu)
+{
+    return mtu != 0 && mtu < IPV6_MTU_MIN;
+}
+
+/* The MTU that an operation asks for anew; 0: none. */
+static uint64_t asked_mtu(const struct agent *a, const struct op *op)
+{
+    const struct object *was = intent_get(a->intent, &op->object->id);
+    if (op->type != OP_PUT || !schema_field(schema_kinds[op->object->kind].fields, "mtu"))
+        return 0;
+    uint64_t mtu = object_uint(op->object, "mtu", a->node);
+    return was && object_uint(was, "mtu", a->node) == mtu ? 0 : mtu;
+}
+
+/* The object's own operation, else the one that asks for a small MTU: it reaches further than its
+ * own interface. ops_n: the change has nothing to do with it. */
+static size_t blamed(const struct agent *a, const struct draft *d, const object_id *object)
+{
+    size_t found = d->change->ops_n;
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        if (ID_EQ(&d->change->ops[i].object->id, object))
+            return i;
+        if (is_small(asked_mtu(a, &d->change->ops[i])))
+            found = i;
+    }
+    return found;
+}
+
+static void refuse(struct agent *a, struct draft *d, const object_id *object, const char *what_,
+    const char *why_, const struct fix *fix_)
+{
+    size_t op = blamed(a, d, object);
+    if (op == d->change->ops_n)
+        return;
+    struct err *e = errs_add(&d->errs);
+    err_set(e, ERR_FIELD_RANGE, what_, why_, fix_);
+    err_at(
+        e, "/docs/%zu%s", d->doc_of_op[op], asked_mtu(a, &d->change->ops[op]) ? "/spec/mtu" : "");
+}
+
+/* --- what others lose ------------------------------------------------------------------------- */
+
+static const struct netaddr *their_ipv6(const struct netstate *s, const char *link)
+{
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        const struct netaddr *a = &s->addrs.v[i];
+        if (a->prefix.ip.family == 6 && strcmp(a->link, link) == 0 && netaddr_is_hosts(a))
+            return a;
+    }
+    return NULL;
+}
+
+/* An interface of others that takes on the MTU of another one: a VLAN on it, or its bridge. Those
+ * of kar's have operations of their own. */
+static bool follows(const struct netif *l, const struct kop *op, const struct netstate *actual)
+{
+    const struct netif *is = netstate_link(actual, op->link->name);
+    const char *bridge = netif_name(
+        netif_has(op->link, NA_MASTER) || !is ? op->link : is, NA_MASTER);
+    return !l->ours &&
+           ((l->kind == LINK_VLAN && strcmp(netif_name(l, NA_PARENT), op->link->name) == 0) ||
+               (l->kind == LINK_BRIDGE && strcmp(l->name, bridge) == 0));
+}
+
+static void check_loss(
+    struct agent *a, struct draft *d, const struct kop *op, const struct netstate *actual)
+{
+    char text[PREFIX_TEXT];
+    for (size_t i = 0; i < actual->links.n; i++) {
+        const struct netif *l = &actual->links.v[i];
+        if (is_small(netif_uint(l, NA_MTU)) ||
+            (strcmp(l->name, op->link->name) != 0 && !follows(l, op, actual)))
+            continue;
+        const struct netaddr *lost = their_ipv6(actual, l->name);
+        if (!lost)
+            continue;
+        prefix_format(&lost->prefix, text);
+        refuse(a, d, &op->object,
+            what("MTU %u disables IPv6 on %s of %s", (unsigned)netif_uint(op->link, NA_MTU),
+                l->name, a->node),
+            why("another program configured the address %s, and IPv6 needs an MTU of at least %d",
+                text, IPV6_MTU_MIN),
+            fix("choose an MTU of at least %d, or remove the address first: ip address delete %s "
+                "dev %s",
+                IPV6_MTU_MIN, text, l->name));
+    }
+}
+
+/* --- what does not fit ------------------------------------------------------------------------ */
+
+/* Rendering leaves it out and says why. */
+static void check_note(struct agent *a, struct draft *d, const struct render_note *n)
+{
+    struct err was = {0};
+    if (n->outcome != RENDER_BLOCKED || n->reason.code != ERR_FIELD_RANGE)
+        return;
+    converge_state(a, &n->object, &was, NULL);
+    if (strcmp(was.what, n->reason.what) != 0)
+        refuse(a, d, &n->object, n->reason.what, n->reason.why, &n->reason.fix);
+}
+
+void fit_check(struct agent *a, struct draft *d, const struct plan *plan,
+    const struct render_notes *notes, const struct netstate *actual)
+{
+    for (size_t i = 0; i < plan->n; i++) {
+        const struct kop *op = &plan->v[i];
+        if (op->type <= KOP_LINK_SET && op->type != KOP_LINK_DELETE &&
+            is_small(netif_uint(op->link, NA_MTU)))
+            check_loss(a, d, op, actual);
+    }
+    for (size_t i = 0; i < notes->n; i++)
+        check_note(a, d, &notes->v[i]);
+}

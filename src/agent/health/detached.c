@@ -1,0 +1,318 @@
+/* detached.c: detects a hypervisor's port that another program has taken out of a switch, as
+ * ifreload does, while its guest still runs.
+ *
+ * A hypervisor that detaches a port deletes it, sets it down or attaches it elsewhere. None of that
+ * is a fault, unless the switch itself was changed at the same time. kar does not reattach a port:
+ * no object says where it belongs. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/cluster/record.h"
+#include "agent/converge/converge.h"
+#include "agent/converge/repair_log.h"
+#include "agent/state.h"
+#include "agent/status/health.h"
+#include "base/mem.h"
+#include "intent/words.h"
+#include "netcfg/host/adopt.h"
+#include "netcfg/host/guest.h"
+#include "netcfg/host/maker.h"
+#include "schema/command_line.h"
+
+enum {
+    GRACE_MS = 3000,                 /* for a hypervisor to finish detaching or moving its port */
+    SAME_EVENT_MS = GRACE_MS + 5000, /* a repair of the switch is related if it is this recent */
+};
+
+static const char KEY[] = "detached"; /* [{port, index, switch, down}] */
+
+struct hypervisor_port {
+    char name[IFNAME_BYTES], bridge[IFNAME_BYTES];
+    uint32_t index;
+    object_id owner;   /* of the bridge; zero after a restart */
+    time_ms report_at; /* TIME_NEVER: it is attached */
+    bool reported;
+    bool forced_down; /* by a program that reconfigured the whole switch */
+};
+
+struct detached_ports {
+    struct map by_name; /* attached ones, too */
+    time_ms due;
+    bool changed; /* the set of reported ports */
+};
+
+static void detached_init(struct agent *a)
+{
+    a->detached->due = TIME_NEVER;
+}
+
+static void detached_done(struct agent *a)
+{
+    map_done_with(&a->detached->by_name, free);
+}
+
+static struct hypervisor_port *port_attached(
+    struct detached_ports *d, const char *name, uint32_t index, const char *bridge)
+{
+    struct hypervisor_port *p = map_get_str(&d->by_name, name);
+    if (!p) {
+        p = MEM_NEW(struct hypervisor_port);
+        map_set_str(&d->by_name, name, p);
+    }
+    d->changed |= p->reported;
+    *p = (struct hypervisor_port){.index = index, .report_at = TIME_NEVER};
+    snprintf(p->name, sizeof(p->name), "%.*s", IFNAME_MAX, name);
+    snprintf(p->bridge, sizeof(p->bridge), "%.*s", IFNAME_MAX, bridge);
+    return p;
+}
+
+/* --- the store -------------------------------------------------------------------------------- */
+
+static int detached_load(struct agent *a, struct err *e)
+{
+    struct buf bytes = BUF_INIT;
+    struct value *list = NULL;
+    if (a->store->ops->get(a->store, STORE_META, KEY, strlen(KEY), &bytes, e) == 0)
+        (void)value_from_msgpack(bytes.p, bytes.n, &list, e);
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        const char *name = value_get_text(list->v[i], "port");
+        const char *bridge = value_get_text(list->v[i], "switch");
+        uint32_t index = (uint32_t)value_get_int(list->v[i], "index", 0);
+        if (!name || !bridge || strlen(name) > IFNAME_MAX)
+            continue;
+        struct hypervisor_port *p = port_attached(a->detached, name, index, bridge);
+        p->reported = true;
+        p->forced_down = value_get_bool(list->v[i], "down", false);
+    }
+    value_free(list);
+    buf_done(&bytes);
+    return 0;
+}
+
+static void save(struct agent *a)
+{
+    struct value *list = value_list();
+    struct store_batch b = {0};
+    struct buf bytes = BUF_INIT;
+    void *x;
+    for (size_t i = 0; map_each(&a->detached->by_name, &i, NULL, NULL, &x);) {
+        const struct hypervisor_port *p = x;
+        if (!p->reported)
+            continue;
+        struct value *v = value_add(list, value_map());
+        value_set_text(v, "port", p->name);
+        value_set_int(v, "index", p->index);
+        value_set_text(v, "switch", p->bridge);
+        value_set_bool(v, "down", p->forced_down);
+    }
+    value_to_msgpack(list, &bytes);
+    meta_put(&b, KEY, bytes.p, bytes.n);
+    converge_store_note(a, &b);
+    buf_done(&bytes);
+    value_free(list);
+}
+
+/* --- watching --------------------------------------------------------------------------------- */
+
+/* A link that kar itself attached or configured is not a hypervisor's to keep in the switch. */
+static bool is_hypervisors(const struct agent *a, const struct netif *l)
+{
+    return (l->kind == LINK_TAP || l->kind == LINK_VETH) &&
+           !borrowed_find(converge_loans(a), l->name, NA_MASTER) &&
+           !netstate_link(converge_desired(a), l->name);
+}
+
+/* A port with an address of its own serves a routed guest. One that is down is a candidate until
+ * its grace period ends. */
+static bool is_cut_off(const struct agent *a, const struct hypervisor_port *p)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    const struct netif *l = netstate_link(actual, p->name);
+    const struct netif *bridge = netstate_link(actual, p->bridge);
+    if (!l || l->index != p->index || netif_name(l, NA_MASTER)[0] || !bridge || !bridge->ours ||
+        !is_hypervisors(a, l) || netstate_address(actual, l->name).family)
+        return false;
+    /* kar itself keeps the ports of one switch out of another switch of the same name. */
+    if (!ID_EQ(&p->owner, &(object_id){0}) && !ID_EQ(&p->owner, &bridge->owner))
+        return false;
+    return netif_uint(l, NA_UP) ? l->carrier : !p->reported || p->forced_down;
+}
+
+/* ifreload sets the ports that it removes down, as a hypervisor may. Unlike a hypervisor, it also
+ * changes the switch, which kar has then repaired. */
+static void end_grace(struct agent *a, struct hypervisor_port *p)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    if (!is_cut_off(a, p))
+        return;
+    bool down = !netif_uint(netstate_link(actual, p->name), NA_UP);
+    p->forced_down = down && repair_log_has(a, &netstate_link(actual, p->bridge)->owner,
+                                 agent_wall(a) - SAME_EVENT_MS);
+    p->reported = !down || p->forced_down;
+    a->detached->changed |= p->reported;
+    if (!p->reported)
+        free(map_remove_str(&a->detached->by_name, p->name));
+}
+
+/* For health.c. */
+static void detached_refresh(struct agent *a)
+{
+    struct detached_ports *d = a->detached;
+    const struct netstate *actual = converge_last_actual(a), *desired = converge_desired(a);
+    void *x;
+    if (actual->links.n == 0) /* the kernel has not been read yet */
+        return;
+    d->due = TIME_NEVER;
+    for (size_t i = 0; map_each(&d->by_name, &i, NULL, NULL, &x);) {
+        struct hypervisor_port *p = x;
+        if (!is_cut_off(a, p)) {
+            d->changed |= p->reported;
+            free(map_remove_str(&d->by_name, p->name));
+        } else if (!p->reported) {
+            p->report_at = p->report_at != TIME_NEVER ? p->report_at : agent_now(a) + GRACE_MS;
+            d->due = p->report_at < d->due ? p->report_at : d->due;
+        }
+    }
+    for (size_t i = 0; i < actual->links.n; i++) {
+        const struct netif *l = &actual->links.v[i], *bridge = guest_bridge(l, actual, desired);
+        if (bridge && is_hypervisors(a, l))
+            port_attached(d, l->name, l->index, bridge->name)->owner = bridge->owner;
+    }
+}
+
+static time_ms detached_deadline(const struct agent *a)
+{
+    return a->detached->due;
+}
+
+static bool detached_look(struct agent *a)
+{
+    struct detached_ports *d = a->detached;
+    void *x;
+    if (d->due <= agent_now(a)) {
+        for (size_t i = 0; map_each(&d->by_name, &i, NULL, NULL, &x);) {
+            struct hypervisor_port *p = x;
+            if (!p->reported && p->report_at <= agent_now(a))
+                end_grace(a, p);
+        }
+        detached_refresh(a);
+    }
+    if (!d->changed)
+        return false;
+    d->changed = false;
+    save(a);
+    health_changed(a);
+    return true;
+}
+
+/* --- reporting -------------------------------------------------------------------------------- */
+
+/* Any byte may be in the name of another program's interface. */
+static const char *shell_word(const char *name, struct err_text *ret)
+{
+    struct buf b = BUF_INIT;
+    command_word(name, &b);
+    err_text_format(ret, "%s", buf_cstr(&b));
+    buf_done(&b);
+    return ret->s;
+}
+
+/* ifreload removes every port that the stanza of an `auto` bridge does not list. */
+static const char *prevention(const struct host_files *files, const struct netif *bridge,
+    const char *port, struct err_text *ret)
+{
+    struct made made;
+    int prefix = (int)strspn(port, "abcdefghijklmnopqrstuvwxyz");
+    maker_find(files, bridge, &made);
+    if ((made.by != MAKER_IFUPDOWN && made.by != MAKER_PROXMOX) ||
+        strncmp(made.where, "/etc/", strlen("/etc/")) != 0)
+        return "";
+    if (!netif_is_adopted(bridge) && made.starter[0])
+        return err_text_format(
+            ret, "; to keep ifreload from detaching ports, remove %s", made.starter);
+    if (!netif_is_adopted(bridge))
+        return err_text_format(ret,
+            "; to keep ifreload from detaching ports, remove the line \"auto %s\" from %s",
+            bridge->name, made.where);
+    return err_text_format(ret,
+        "; to keep ifreload from detaching ports, add the line \"bridge-ports-condone-regex "
+        "^%.*s\" under \"iface %s\" in %s",
+        prefix, port, bridge->name, made.where);
+}
+
+/* One note for the switch: it names all of its detached ports, and gives the fix for `first`. */
+static void note(struct agent *a, const struct host_files *files, const struct netif *bridge,
+    const struct hypervisor_port *first, struct words *ports)
+{
+    struct err_text word, more, dismiss = {""};
+    struct err e;
+    bool one = ports->n == 1;
+    shell_word(first->name, &word);
+    if (!first->forced_down)
+        err_text_format(&dismiss, "; if the removal was intended: ip link set %s down", word.s);
+    err_set(&e, ERR_BLOCKED,
+        what("%s %s detached from %s on %s", words_text(ports), one ? "was" : "were", bridge->name,
+            a->node),
+        why("another program removed %s now cut off",
+            one ? "the port, whose guest is" : "the ports, whose guests are"),
+        fix("reattach the port: ip link set %s up master %s%s%s%s", word.s, bridge->name,
+            one ? "" : ", and the same for the others",
+            prevention(files, bridge, first->name, &more), dismiss.s));
+    health_note(a, &bridge->owner, OBJ_DEGRADED, &e);
+}
+
+static int port_cmp(const void *a, const void *b)
+{
+    const struct hypervisor_port *x = a, *y = b;
+    int c = strcmp(x->bridge, y->bridge);
+    return c ? c : strcmp(x->name, y->name);
+}
+
+static void detached_judge(struct agent *a)
+{
+    struct {
+        struct hypervisor_port *v;
+        size_t n, cap;
+    } l = {0};
+    struct host_files files = {0};
+    void *x;
+    for (size_t i = 0; map_each(&a->detached->by_name, &i, NULL, NULL, &x);) {
+        const struct hypervisor_port *p = x;
+        if (p->reported && is_cut_off(a, p))
+            VEC_PUSH(&l, *p);
+    }
+    if (l.n == 0)
+        return;
+    qsort(l.v, l.n, sizeof(*l.v), port_cmp);
+    if (a->opt.host->files)
+        a->opt.host->files(a->opt.host->ctx, &files);
+    for (size_t i = 0, end = 0; i < l.n; i = end) {
+        struct words ports = {0};
+        while (end < l.n && strcmp(l.v[end].bridge, l.v[i].bridge) == 0)
+            words_add(&ports, l.v[end++].name);
+        note(a, &files, netstate_link(converge_last_actual(a), l.v[i].bridge), &l.v[i], &ports);
+    }
+    host_files_done(&files);
+    free(l.v);
+}
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (d->all)
+        detached_refresh(a);
+}
+
+const struct component detached_component = {
+    .state_bytes = sizeof(struct detached_ports),
+    .init = detached_init,
+    .load = detached_load,
+    .done = detached_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = detached_look,
+    .deadline = detached_deadline,
+    .inputs = INPUT_TARGETS,
+    .changed = on_change,
+    .faults = detached_judge,
+    .fault_rank = RANK_SWITCHING,
+};

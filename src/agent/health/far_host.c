@@ -1,0 +1,131 @@
+/* far_host.c: pings the hosts that tunnels lead to, beside the tunnels: once for all that
+ * lead to one, since they are lost together. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/health/tunnel_end.h"
+#include "agent/probe/reachability.h"
+#include "base/mem.h"
+
+enum { PING_EACH_MS = 1000, PING_SILENT_MS = 3000 }; /* and one that has not answered */
+enum { MEASURE_EACH_MS = 10000 }; /* and a second for each host: under one ping a second in all */
+enum { SEARCHES_MAX = 16 };       /* for a path MTU, at a time */
+
+struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const struct ip *to)
+{
+    struct map *all = &a->tunnels->hosts;
+    struct echo_ask ask;
+    memset(&ask, 0, sizeof(ask)); /* a key */
+    echo_through(converge_last_actual(a), t->under, &ask);
+    ask.from = t->local;
+    ask.to = *to;
+    struct far_host *h = map_get(all, &ask, sizeof(ask));
+    if (!h) {
+        h = MEM_NEW(struct far_host);
+        *h = (struct far_host){.agent = a, .ask = ask, .told = -PING_SILENT_MS, .answers = true};
+        h->search_at = agent_now(a) + PING_EACH_MS; /* when all its tunnels have said their size */
+        map_set(all, &ask, sizeof(ask), h);
+    }
+    h->used = true;
+    return h;
+}
+
+void far_hosts_sweep(struct agent *a)
+{
+    struct map *all = &a->tunnels->hosts;
+    void *p;
+    for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);) {
+        struct far_host *h = p;
+        bool used = h->used;
+        h->used = false;
+        if (used)
+            continue;
+        echo_forget(a, h->ping);
+        echo_forget(a, h->measuring);
+        echo_forget(a, h->probing);
+        a->tunnels->searches -= h->path.probe != 0;
+        map_remove(all, &h->ask, sizeof(h->ask));
+        free(h);
+    }
+}
+
+static void on_answer(void *ctx, const struct echo_answer *answer)
+{
+    struct far_host *h = ctx;
+    h->ping = 0;
+    if (!answer->heard && answer->error != 0)
+        return; /* nothing was sent */
+    h->told = agent_now(h->agent);
+    h->measured = h->told;
+    h->rtt_us = answer->rtt_us;
+    h->answers = answer->heard;
+    h->ever_answered |= answer->heard;
+}
+
+void far_host_route(struct far_host *h)
+{
+    const struct agent_options *opt = &h->agent->opt;
+    h->route_link = opt->link_to ? opt->link_to(opt->clock.ctx, &h->ask.from, &h->ask.to) : 0;
+}
+
+void far_host_ping(struct far_host *h)
+{
+    time_ms now = agent_now(h->agent);
+    if (h->ping || h->ping_at > now)
+        return;
+    far_host_route(h);
+    h->ping = echo_begin(h->agent, &h->ask, on_answer, h);
+    if (h->ping)
+        h->ping_at = now + (h->answers ? PING_EACH_MS : PING_SILENT_MS);
+}
+
+static void on_measured(void *ctx, const struct echo_answer *answer)
+{
+    struct far_host *h = ctx;
+    h->measuring = 0;
+    h->rtt_us = answer->rtt_us;
+}
+
+static time_ms measure_interval(const struct far_host *h)
+{
+    return MEASURE_EACH_MS + (time_ms)h->agent->tunnels->hosts.n * 1000;
+}
+
+void far_host_measure(struct far_host *h, time_ms now)
+{
+    if (h->ping || h->measuring || now - h->measured < measure_interval(h))
+        return;
+    h->measured = now;
+    h->measuring = echo_begin(h->agent, &h->ask, on_measured, h);
+}
+
+static void on_probed(void *ctx, const struct echo_answer *answer)
+{
+    struct far_host *h = ctx;
+    h->probing = 0;
+    path_mtu_step(&h->path, answer->heard);
+    if (h->path.probe != 0)
+        return;
+    h->agent->tunnels->searches--;
+    h->search_at = agent_now(h->agent) + measure_interval(h);
+}
+
+/* The probes may be fragmented, as the tunnel's packets are: only a path that drops them counts. */
+void far_host_check_path(struct far_host *h, uint16_t size, time_ms now)
+{
+    struct tunnels *all = h->agent->tunnels;
+    h->needed = size > h->needed ? size : h->needed;
+    if (h->path.probe == 0 && h->search_at <= now && all->searches < SEARCHES_MAX) {
+        path_mtu_begin(&h->path, h->needed);
+        h->needed = 0;
+        h->searches++;
+        all->searches++;
+    }
+    if (h->path.probe == 0 || h->probing)
+        return;
+    struct echo_ask ask = h->ask;
+    ask.size = h->path.probe;
+    ask.may_fragment = true;
+    h->probing = echo_begin(h->agent, &ask, on_probed, h);
+}

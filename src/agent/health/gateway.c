@@ -1,0 +1,438 @@
+/* gateway.c: pings the gateways that this node's routes lead through, in turn.
+ *
+ * One that does not answer may only drop pings, so ARP or neighbour discovery decides. On a link
+ * without them, only a gateway that answered before is called silent. Where the cluster has
+ * external targets that the route leads to, they decide instead. */
+#include "agent/health/gateway.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/probe/probe.h"
+#include "agent/probe/reachability.h"
+#include "agent/requests/remedies.h"
+#include "agent/state.h"
+#include "agent/status/health.h"
+#include "base/mem.h"
+#include "netcfg/rows/row.h"
+#include "schema/action.h"
+#include "schema/hop.h"
+
+enum { SOLICITS = 3, SOLICIT_EACH_MS = 300, REPLIES_MAX = 4096 };
+
+struct gateways {
+    struct gateway **v;
+    size_t n, cap;
+    time_ms at; /* of the next ping */
+};
+
+struct target {
+    struct gateway *gateway;
+    struct ip ip;
+    uint64_t ping; /* under way; 0: none */
+    bool known;    /* `last` is there */
+    struct echo_answer last;
+};
+
+struct gateway {
+    struct agent *agent;
+    object_id object;
+    struct echo_ask ask;
+    uint64_t ping; /* under way; 0: none */
+    time_ms at;    /* of the next one */
+    bool ever_answered, silent;
+    bool resolving;            /* it is being asked by ARP or neighbour discovery */
+    unsigned solicits;         /* sent so far in this check */
+    time_ms solicit_at;        /* of the next one, or of the verdict */
+    const char *neighbor;      /* the last verdict: "answers" or "silent"; NULL: not asked */
+    bool shares;               /* the packets with others: the route goes on without it */
+    struct prefix dst, subnet; /* of its route; of our address beside it */
+    struct echo_answer last;
+    time_ms since;      /* wall: it answers, or does not */
+    int64_t sent, lost; /* checks */
+    struct target targets[GATEWAY_TARGETS_MAX];
+    size_t targets_n;
+};
+
+static void targets_forget(struct gateway *g)
+{
+    for (size_t i = 0; i < g->targets_n; i++)
+        echo_forget(g->agent, g->targets[i].ping);
+    g->targets_n = 0;
+}
+
+static void gateway_free(struct gateway *g)
+{
+    targets_forget(g);
+    echo_forget(g->agent, g->ping);
+    free(g);
+}
+
+/* --- which there are -------------------------------------------------------------------------- */
+
+/* Our address in the gateway's subnet; for an on-link gateway outside it, any of its family. */
+static struct prefix address_beside(const struct netstate *s, const struct nethop *h)
+{
+    struct prefix other = {0};
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        const struct prefix *p = &s->addrs.v[i].prefix;
+        if (strcmp(s->addrs.v[i].link, h->link) != 0)
+            continue;
+        if (prefix_contains(p, &h->via))
+            return *p;
+        if (h->onlink && p->ip.family == h->via.family && !ip_is_link_local(&p->ip))
+            other = *p;
+    }
+    return other;
+}
+
+static struct gateway *gateway_known(struct gateways *was, const struct gateway *g)
+{
+    for (size_t i = 0; i < was->n; i++) {
+        struct gateway *x = was->v[i];
+        if (!x || !ID_EQ(&x->object, &g->object) || strcmp(x->ask.link, g->ask.link) != 0 ||
+            ip_cmp(&x->ask.to, &g->ask.to) != 0 || ip_cmp(&x->ask.from, &g->ask.from) != 0)
+            continue;
+        was->v[i] = NULL;
+        return x;
+    }
+    return NULL;
+}
+
+/* The next hop of a router's exit is only the key of a permanent neighbour entry. */
+static bool is_virtual(const struct agent *a, const struct nethop *h)
+{
+    struct netneigh key = {.ip = h->via};
+    memcpy(key.link, h->link, sizeof(key.link));
+    return rows_find(converge_desired(a), ROW_NEIGH, &key) != NULL;
+}
+
+static void gateway_add(
+    struct agent *a, const struct netroute *r, const struct nethop *h, struct gateways *was)
+{
+    struct gateways *l = a->gateways;
+    const struct netstate *actual = converge_last_actual(a);
+    struct gateway g = {
+        .agent = a, .object = r->owner, .ask = {.to = h->via}, .shares = r->more_n > 0};
+    memcpy(g.ask.link, h->link, sizeof(g.ask.link));
+    g.subnet = address_beside(actual, h);
+    g.ask.from = g.subnet.ip;
+    if (ID_IS_ZERO(&r->owner) || h->via.family == 0 || is_virtual(a, h) || g.ask.from.family == 0 ||
+        converge_state(a, &r->owner, NULL, NULL) != OBJ_ACTIVE)
+        return;
+    struct gateway *x = gateway_known(was, &g);
+    if (!x) {
+        x = mem_dup(&g, sizeof(g));
+        x->at = agent_now(a) + (time_ms)(l->n % 16) * GATEWAY_EACH_MS / 16;
+    }
+    x->shares = g.shares;
+    x->subnet = g.subnet;
+    x->dst = r->table == TABLE_MAIN ? r->dst : (struct prefix){0}; /* pings take no other table */
+    VEC_PUSH(l, x);
+}
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    if (!d->all)
+        return;
+    struct gateways *l = a->gateways, was = *l;
+    const struct netstate *desired = converge_desired(a);
+    *l = (struct gateways){.at = TIME_NEVER};
+    for (size_t i = 0; a->opt.echo && i < desired->routes.n; i++) {
+        const struct netroute *r = &desired->routes.v[i];
+        for (size_t k = 0; k <= r->more_n; k++) {
+            struct nethop h = netroute_hop(r, k);
+            gateway_add(a, r, &h, &was);
+        }
+    }
+    for (size_t i = 0; i < was.n; i++)
+        if (was.v[i])
+            gateway_free(was.v[i]);
+    free(was.v);
+    l->at = agent_now(a);
+    if (l->n == 0 && a->opt.gateway_probe)
+        a->opt.gateway_probe->close(a->opt.gateway_probe->ctx);
+}
+
+/* --- pings ------------------------------------------------------------------------------------ */
+
+static void set_silent(struct gateway *g, bool silent)
+{
+    health_changed_if(g->agent, silent != g->silent);
+    g->silent = silent;
+}
+
+static void target_answered(void *ctx, const struct echo_answer *answer)
+{
+    struct target *t = ctx;
+    struct gateway *g = t->gateway;
+    bool silent = true;
+    t->ping = 0;
+    t->known = true;
+    t->last = *answer;
+    for (size_t i = 0; i < g->targets_n; i++) {
+        if (g->targets[i].ping)
+            return;
+        silent &= !g->targets[i].last.heard;
+    }
+    set_silent(g, silent);
+}
+
+/* An answer from our own subnet, or through another router of the route, would prove nothing. */
+static bool leads_to(const struct gateway *g, const struct ip *ip)
+{
+    return !g->shares && prefix_contains(&g->dst, ip) && !prefix_contains(&g->subnet, ip);
+}
+
+static void targets_ping(struct gateway *g)
+{
+    size_t cursor = 0, before = g->targets_n;
+    const struct object *cluster = intent_each(intent_in_effect(g->agent), KIND_CLUSTER, &cursor);
+    const struct value *all = cluster ? object_value(cluster, "probe_targets", NULL) : NULL;
+    struct echo_ask ask = g->ask;
+    targets_forget(g);
+    for (size_t i = 0; all && i < all->n && g->targets_n < GATEWAY_TARGETS_MAX; i++) {
+        struct target *t = &g->targets[g->targets_n];
+        if (ip_parse(all->v[i]->s, &ask.to) < 0 || !leads_to(g, &ask.to))
+            continue;
+        if (g->targets_n++ >= before || ip_cmp(&t->ip, &ask.to) != 0)
+            *t = (struct target){.gateway = g, .ip = ask.to};
+        t->ping = echo_begin(g->agent, &ask, target_answered, t);
+    }
+}
+
+/* --- ARP and neighbour discovery -------------------------------------------------------------- */
+
+static bool solicit(struct gateway *g)
+{
+    const struct probe_wire *w = g->agent->opt.gateway_probe;
+    g->solicits++;
+    g->solicit_at = agent_now(g->agent) + SOLICIT_EACH_MS;
+    return w && w->solicit(w->ctx, g->ask.link, &g->ask.from, &g->ask.to);
+}
+
+static void resolved(struct gateway *g, bool answers)
+{
+    g->resolving = false;
+    g->neighbor = answers ? "answers" : "silent";
+    if (g->targets_n == 0)
+        set_silent(g, !answers);
+}
+
+static void replies_read(struct agent *a)
+{
+    const struct probe_wire *w = a->opt.gateway_probe;
+    char link[IFNAME_BYTES];
+    struct ip ip;
+    for (int n = 0; w && n < REPLIES_MAX && w->receive(w->ctx, link, &ip); n++) {
+        for (size_t i = 0; i < a->gateways->n; i++) {
+            struct gateway *g = a->gateways->v[i];
+            if (g->resolving && ip_cmp(&g->ask.to, &ip) == 0 && strcmp(g->ask.link, link) == 0)
+                resolved(g, true);
+        }
+    }
+}
+
+static void resolve_begin(struct gateway *g)
+{
+    struct gateways *l = g->agent->gateways;
+    replies_read(g->agent); /* those to earlier requests prove nothing now */
+    g->solicits = 0;
+    g->resolving = solicit(g);
+    if (g->resolving && g->solicit_at < l->at)
+        l->at = g->solicit_at;
+}
+
+static void resolve_continue(struct gateway *g)
+{
+    if (g->solicits < SOLICITS)
+        (void)solicit(g);
+    else
+        resolved(g, false);
+}
+
+/* --- checks ----------------------------------------------------------------------------------- */
+
+static void ping_answered(void *ctx, const struct echo_answer *answer)
+{
+    struct gateway *g = ctx;
+    bool gone = g->ever_answered || answer->error == EHOSTUNREACH;
+    bool lost = !answer->heard && (answer->error == 0 || answer->error == EHOSTUNREACH);
+    g->ping = 0;
+    g->ever_answered |= answer->heard;
+    if (answer->heard || lost) { /* else nothing could be sent */
+        if (g->sent++ == 0 || g->last.heard != answer->heard)
+            g->since = agent_wall(g->agent);
+        g->lost += lost;
+        g->last = *answer;
+    }
+    g->resolving = false;
+    if (lost) {
+        targets_ping(g);
+        resolve_begin(g);
+    } else {
+        targets_forget(g);
+    }
+    if (!g->resolving)
+        g->neighbor = NULL;
+    if (g->targets_n == 0 && !g->resolving)
+        set_silent(g, lost && gone);
+}
+
+static time_ms gateways_deadline(const struct agent *a)
+{
+    return a->gateways->n ? a->gateways->at : TIME_NEVER;
+}
+
+static void checks_run(struct agent *a)
+{
+    struct gateways *l = a->gateways;
+    const struct probe_wire *w = a->opt.gateway_probe;
+    time_ms now = agent_now(a);
+    bool soliciting = false;
+    replies_read(a);
+    l->at = TIME_NEVER;
+    for (size_t i = 0; i < l->n; i++) {
+        struct gateway *g = l->v[i];
+        if (g->resolving && g->solicit_at <= now)
+            resolve_continue(g);
+        if (g->at <= now) {
+            g->at = now + GATEWAY_EACH_MS;
+            if (!g->ping)
+                g->ping = echo_begin(a, &g->ask, ping_answered, g);
+        }
+        time_ms next = g->resolving && g->solicit_at < g->at ? g->solicit_at : g->at;
+        l->at = next < l->at ? next : l->at;
+        soliciting |= g->resolving || g->neighbor != NULL;
+    }
+    if (w && !soliciting)
+        w->close(w->ctx);
+}
+
+static bool gateways_look(struct agent *a)
+{
+    struct gateways *l = a->gateways;
+    if (l->n > 0 && l->at <= agent_now(a))
+        checks_run(a);
+    return false;
+}
+
+static void gateways_judge(struct agent *a)
+{
+    char via[IP_TEXT];
+    struct err e;
+    for (size_t i = 0; i < a->gateways->n; i++) {
+        const struct gateway *g = a->gateways->v[i];
+        if (!g->silent)
+            continue;
+        err_set(&e, ERR_UNREACHABLE,
+            what("gateway %s does not answer through %s", ip_format(&g->ask.to, via), g->ask.link),
+            g->shares ? why("the ECMP flows that use this next hop are lost")
+                      : why("destinations behind this gateway are unreachable"),
+            offer(fix("check that the gateway is up and has this address, and check the cable and "
+                      "VLAN tag of %s",
+                      g->ask.link),
+                remedy_gateway(a, &g->object, &g->ask.to),
+                remedy_ping(a->node, ip_format(&g->ask.to, via))));
+        health_note(a, &g->object, g->shares ? OBJ_DEGRADED : OBJ_NO_CONNECTIVITY, &e);
+    }
+}
+
+static struct value *result_value(const struct ip *ip, bool known, const struct echo_answer *last)
+{
+    char text[IP_TEXT];
+    struct value *v = value_map();
+    value_set_text(v, "address", ip_format(ip, text));
+    value_set_text(v, "state", !known ? "unknown" : last->heard ? "answers" : "silent");
+    if (last->heard)
+        value_set_int(v, "rtt_us", last->rtt_us);
+    return v;
+}
+
+struct value *gateways_value(const struct agent *a, const object_id *object)
+{
+    struct value *list = NULL;
+    for (size_t i = 0; i < a->gateways->n; i++) {
+        const struct gateway *g = a->gateways->v[i];
+        if (!ID_EQ(&g->object, object))
+            continue;
+        list = list ? list : value_list();
+        struct value *v = value_add(list, result_value(&g->ask.to, g->sent > 0, &g->last));
+        value_set_text(v, "interface", g->ask.link);
+        value_set_text(v, "neighbor", g->neighbor);
+        value_set(v, "since", g->sent ? time_value(g->since) : NULL);
+        value_set_int(v, "sent", g->sent);
+        value_set_int(v, "lost", g->lost);
+        value_set_text(v, "class", object_state_text(g->silent ? OBJ_NO_CONNECTIVITY : OBJ_ACTIVE));
+        struct value *targets = g->targets_n ? value_set(v, "targets", value_list()) : NULL;
+        for (const struct target *t = g->targets; t < g->targets + g->targets_n; t++)
+            value_add(targets, result_value(&t->ip, t->known, &t->last));
+    }
+    return list;
+}
+
+bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *ret)
+{
+    while (*cursor < a->gateways->n) {
+        const struct gateway *g = a->gateways->v[(*cursor)++];
+        *ret = (struct gateway_check){g->ask.link, g->ask.to, !g->silent, g->last.rtt_us};
+        if (g->sent > 0)
+            return true;
+    }
+    return false;
+}
+
+static void gateways_done(struct agent *a)
+{
+    struct gateways *l = a->gateways;
+    for (size_t i = 0; i < l->n; i++)
+        gateway_free(l->v[i]);
+    free(l->v);
+}
+
+static void gateways_stop(struct agent *a)
+{
+    if (a->gateways->n > 0 && a->opt.gateway_probe)
+        a->opt.gateway_probe->close(a->opt.gateway_probe->ctx);
+}
+
+METRIC(gateway_reached, gauge, "device address",
+    "Whether a gateway or next hop passed its last check.");
+METRIC(gateway_round_trip_seconds, gauge, "device address",
+    "Last round-trip time to a gateway or next hop that answers pings.");
+
+/* Many routes may share a next hop, which gets one sample. */
+static void sample(struct agent *a, struct exposition *x)
+{
+    struct map seen = MAP_INIT;
+    char address[IP_TEXT], key[IFNAME_BYTES + IP_TEXT];
+    for (size_t i = 0; i < a->gateways->n; i++) {
+        const struct gateway *g = a->gateways->v[i];
+        snprintf(key, sizeof(key), "%s %s", g->ask.link, ip_format(&g->ask.to, address));
+        if (g->sent == 0 || map_set_str(&seen, key, a))
+            continue;
+        exposition_add(x, M_gateway_reached, !g->silent, LABELS(g->ask.link, address));
+        if (g->last.rtt_us)
+            exposition_add(x, M_gateway_round_trip_seconds, ms_rounded_up(g->last.rtt_us),
+                LABELS(g->ask.link, address));
+    }
+    map_done(&seen);
+}
+
+const struct component gateways_component = {
+    .state_bytes = sizeof(struct gateways),
+    .stop = gateways_stop,
+    .done = gateways_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = gateways_look,
+    .deadline = gateways_deadline,
+    .inputs = INPUT_TARGETS,
+    .changed = on_change,
+    .faults = gateways_judge,
+    .fault_rank = RANK_PATH,
+    .metrics = METRIC_LIST(M_gateway_reached, M_gateway_round_trip_seconds),
+    .sample = sample,
+};

@@ -1,0 +1,13 @@
+/* lacp.h: detects members of 802.3ad bonds that have a link but are not aggregated. */
+#ifndef KAR_AGENT_HEALTH_LACP_H
+#define KAR_AGENT_HEALTH_LACP_H
+
+#include <stdbool.h>
+
+#include "base/time.h"
+
+struct agent;
+
+enum { LACP_EACH_MS = 5000 }; /* both ends agree within three seconds, where both speak */
+
+#endif

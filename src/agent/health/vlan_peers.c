@@ -1,0 +1,95 @@
+/* vlan_peers.c: one VLAN object may be a separate segment in each rack, so sharing it is not
+ * enough. A peer has an address in our subnet of the VLAN, or has been heard on the same parent
+ * interface. It must also be alive and not drained, send beacons, and have the VLAN on a working
+ * link. */
+#include "agent/health/vlan_peers.h"
+
+#include <string.h>
+
+#include "agent/cluster/maintenance.h"
+#include "agent/cluster/members.h"
+#include "agent/status/peer_status.h"
+
+enum { ADJACENT_FRESH_MS = 10000 };
+
+enum subnets { SUBNETS_UNKNOWN, SUBNETS_SHARED, SUBNETS_APART };
+
+static enum subnets subnets_of(const struct value *ours, const struct value *theirs)
+{
+    enum subnets result = SUBNETS_UNKNOWN;
+    for (size_t i = 0; value_is(ours, VALUE_LIST) && i < ours->n; i++) {
+        for (size_t k = 0; value_is(theirs, VALUE_LIST) && k < theirs->n; k++) {
+            struct prefix x, y;
+            if (prefix_parse(ours->v[i]->s, &x) < 0 || prefix_parse(theirs->v[k]->s, &y) < 0 ||
+                x.ip.family != y.ip.family || ip_is_link_local(&x.ip))
+                continue;
+            if (prefix_same_subnet(&x, &y) && ip_cmp(&x.ip, &y.ip) != 0)
+                return SUBNETS_SHARED;
+            result = SUBNETS_APART;
+        }
+    }
+    return result;
+}
+
+enum peer_state { PEER_UNKNOWN, PEER_ABSENT, PEER_TROUBLED, PEER_WELL };
+
+static bool is_state(const struct value *status, enum object_state state)
+{
+    return strcmp(value_get_text(status, "state"), object_state_text(state)) == 0;
+}
+
+/* A member with many objects publishes only some of their states. */
+static enum peer_state state_of(
+    const struct agent *a, const struct cluster_member *m, const object_id *id)
+{
+    const struct value *counts = value_get(m->fact, "counts");
+    struct value *status = member_object_status(a, m->name, id);
+    if (!status && !value_get(m->fact, "more"))
+        return PEER_ABSENT;
+    if (!status)
+        return value_get(counts, object_state_text(OBJ_ACTIVE)) && counts->n == 1 ? PEER_WELL
+                                                                                  : PEER_UNKNOWN;
+    const char *code = value_get_text(value_get(status, "reason"), "code");
+    bool unplugged = code && strcmp(code, err_code_text(ERR_NIC_INACTIVE)) == 0;
+    bool runs = is_state(status, OBJ_NO_CONNECTIVITY) || is_state(status, OBJ_DEGRADED);
+    enum peer_state state = is_state(status, OBJ_ACTIVE) ? PEER_WELL
+                            : runs && !unplugged         ? PEER_TROUBLED
+                                                         : PEER_ABSENT;
+    value_free(status);
+    return state;
+}
+
+static void peer_add(
+    const struct agent *a, const struct cluster_member *m, bool well, struct vlan_peers *l)
+{
+    struct member_life life;
+    words_add(&l->names, m->name);
+    l->well += well;
+    if (a->gossip && gossip_member(a->gossip, &m->is.id, &life) && life.heard != TIME_NEVER &&
+        life.heard > l->last_heard)
+        l->last_heard = life.heard;
+}
+
+void vlan_peers_find(const struct agent *a, const struct object *vlan, const struct map *adjacent,
+    struct vlan_peers *ret)
+{
+    const struct value *ours = object_value(vlan, "address", a->node);
+    *ret = (struct vlan_peers){0};
+    for (size_t i = 0; i < a->members->n && ret->names.n < VLAN_PEERS_MAX; i++) {
+        const struct cluster_member *m = a->members->v[i];
+        if (m->is.removed || m->state != MEMBER_ALIVE || ID_EQ(&m->is.id, &a->identity.self) ||
+            !value_get_bool(m->fact, "vlan_beacons", false) ||
+            !intent_on_node(intent_in_effect(a), vlan, m->name) || member_is_drained(a, &m->is.id))
+            continue;
+        const time_ms *heard = map_get(adjacent, m->is.id.b, ID_BYTES);
+        enum subnets subnets = subnets_of(ours, object_value(vlan, "address", m->name));
+        if (subnets == SUBNETS_APART)
+            continue;
+        enum peer_state state = heard || subnets == SUBNETS_SHARED ? state_of(a, m, &vlan->id)
+                                                                   : PEER_UNKNOWN;
+        if (state == PEER_UNKNOWN && !(heard && agent_now(a) - *heard < ADJACENT_FRESH_MS))
+            ret->unproven = true;
+        else if (state != PEER_ABSENT)
+            peer_add(a, m, state == PEER_WELL, ret);
+    }
+}

@@ -1,0 +1,190 @@
+/* address_record.c: see host/address_record.h. */
+#include "agent/host/address_record.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/cluster/record.h"
+#include "agent/converge/converge.h"
+#include "agent/host/boot.h"
+#include "agent/host/root_helper.h"
+#include "agent/rollback/baseline.h"
+#include "base/mem.h"
+#include "netcfg/rows/row.h"
+
+static const char KEY[] = "addresses";
+
+static void address_record_done(struct agent *a)
+{
+    netstate_done(a->address_record);
+}
+
+static int address_record_load(struct agent *a, struct err *e)
+{
+    struct value *list = NULL;
+    int r = meta_get_value(a->store, KEY, &list, e);
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        struct netaddr row;
+        if (row_from_value(ROW_ADDR, list->v[i], &row, NULL) < 0)
+            continue;
+        row.claimed = value_get_bool(list->v[i], "claimed", false);
+        VEC_PUSH(&a->address_record->addrs, row);
+    }
+    netstate_sort(a->address_record);
+    value_free(list);
+    return r;
+}
+
+static void save(struct agent *a)
+{
+    const struct netstate *s = a->address_record;
+    struct store_batch b = {0};
+    struct value *list = value_list();
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        struct value *v = value_add(list, row_to_value(ROW_ADDR, &s->addrs.v[i]));
+        value_set_int(v, "order", s->addrs.v[i].order);
+        value_set_bool(v, "claimed", s->addrs.v[i].claimed);
+    }
+    meta_put_value(&b, KEY, list);
+    converge_store_note(a, &b);
+}
+
+/* --- ownership -------------------------------------------------------------------------------- */
+
+/* A released interface keeps the addresses that kar added, unless its adoption was rolled back. */
+static bool is_adoption_rolled_back(const struct agent *a, const char *link)
+{
+    const struct baseline_entry *x;
+    for (size_t i = 0;
+         a->baseline->rolled_back && (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
+        const struct object *o = x->good ? NULL : intent_get(a->intent, &x->id);
+        if (o && strcmp(o->name, link) == 0)
+            return true;
+    }
+    return false;
+}
+
+void address_record_claim(const struct agent *a, struct netstate *actual)
+{
+    for (size_t i = 0; i < actual->addrs.n; i++) {
+        struct netaddr *is = &actual->addrs.v[i];
+        const struct netaddr *noted = netstate_addr(a->address_record, is);
+        const struct netif *l = is->proto == NET_PROTO_ADOPTED ? netstate_link(actual, is->link)
+                                                               : NULL;
+        is->claimed = (noted && noted->claimed) ||
+                      (l && (l->ours || is_adoption_rolled_back(a, l->name)));
+    }
+}
+
+/* --- keeping it current ----------------------------------------------------------------------- */
+
+static bool are_siblings(const struct netaddr *x, const struct netaddr *y)
+{
+    return x->prefix.ip.family == y->prefix.ip.family && strcmp(x->link, y->link) == 0;
+}
+
+static int by_kernel_order(const void *x, const void *y)
+{
+    const struct netaddr *a = x, *b = y;
+    return are_siblings(a, b) && a->order != b->order ? CMP(a->order, b->order) : netaddr_cmp(a, b);
+}
+
+/* Also the switch or bond to which the addresses of a taken interface have moved. */
+static bool is_taken(const struct agent *a, const char *link)
+{
+    enum { DEPTH_MAX = 8 };
+    const struct value *taken = helper_taken(a);
+    for (size_t i = 0; taken && i < taken->n; i++) {
+        const char *name = value_is(taken->v[i], VALUE_TEXT) ? taken->v[i]->s : "";
+        const struct netif *l = netstate_link(converge_last_actual(a), name);
+        for (int depth = 0; l && depth < DEPTH_MAX && (depth == 0 || l->ours); depth++) {
+            if (strcmp(l->name, link) == 0)
+                return true;
+            l = netstate_link(converge_last_actual(a), netif_name(l, NA_MASTER));
+        }
+    }
+    return false;
+}
+
+static void note(
+    const struct agent *a, const struct netaddr *key, bool has_sibling, struct netstate *ret)
+{
+    const struct netaddr *was = netstate_addr(a->address_record, key);
+    bool taken = helper_knows_taken(a) ? is_taken(a, key->link) : was && was->claimed;
+    const struct netaddr *is = taken || has_sibling ? netstate_addr(converge_last_actual(a), key)
+                                                    : NULL;
+    if (!is)
+        return;
+    struct netaddr row = {.prefix = is->prefix,
+        .peer = is->peer,
+        .order = is->order,
+        .claimed = taken && is->proto != NET_PROTO};
+    memcpy(row.link, is->link, sizeof(row.link));
+    if (row.claimed || has_sibling)
+        VEC_PUSH(&ret->addrs, row);
+}
+
+/* A claimed address that is no longer desired stays claimed until it is removed. */
+static void record_now(const struct agent *a, struct netstate *ret)
+{
+    const struct netstate *desired = converge_desired(a), *was = a->address_record;
+    const struct netaddr *v = desired->addrs.v;
+    for (size_t i = 0, n = desired->addrs.n; i < n; i++)
+        if (!v[i].home[0] && !ID_IS_ZERO(&v[i].owner))
+            note(a, &v[i],
+                (i > 0 && are_siblings(&v[i - 1], &v[i])) ||
+                    (i + 1 < n && are_siblings(&v[i], &v[i + 1])),
+                ret);
+    for (size_t i = 0; i < was->addrs.n; i++)
+        if (was->addrs.v[i].claimed && !netstate_addr(desired, &was->addrs.v[i]))
+            note(a, &was->addrs.v[i], false, ret);
+    struct netaddr *rows = ret->addrs.v;
+    if (ret->addrs.n > 1)
+        qsort(rows, ret->addrs.n, sizeof(*rows), by_kernel_order);
+    for (size_t i = 0; i < ret->addrs.n; i++)
+        rows[i].order = i > 0 && are_siblings(&rows[i - 1], &rows[i]) ? rows[i - 1].order + 1 : 1;
+    netstate_sort(ret);
+}
+
+static bool has_all_of(const struct netstate *s, const struct netstate *other)
+{
+    for (size_t i = 0; i < other->addrs.n; i++) {
+        const struct netaddr *x = &other->addrs.v[i], *y = netstate_addr(s, x);
+        if (!y || x->order != y->order || x->claimed != y->claimed)
+            return false;
+    }
+    return true;
+}
+
+/* A change that is being checked must be able to return to the order before it. */
+static void on_change(struct agent *a, const struct delta *d)
+{
+    struct netstate now = {0};
+    (void)d;
+    if (!converge_last_actual(a) || agent_paused(a) || boot_is_waiting(a) || a->baseline->on_trial)
+        return;
+    record_now(a, &now);
+    if (now.addrs.n == a->address_record->addrs.n && has_all_of(&now, a->address_record)) {
+        netstate_done(&now);
+        return;
+    }
+    netstate_done(a->address_record);
+    *a->address_record = now;
+    save(a);
+    converge_look_again(a, FULL_HOST_ADDRESSES);
+}
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->ranked = a->address_record;
+}
+
+const struct component address_record_component = {
+    .state_bytes = sizeof(struct netstate),
+    .load = address_record_load,
+    .done = address_record_done,
+    .inputs = INPUT_IDLE,
+    .changed = on_change,
+    .render_inputs = add_render_inputs,
+    .claim = address_record_claim,
+};

@@ -1,0 +1,15 @@
+/* address_record.h: what the kernel does not remember about the addresses of objects, kept in the
+ * store under META "addresses".
+ *
+ * Their order on a link has to survive a reboot. And after a take-over they are kar's to remove,
+ * although they lack its protocol number, which Linux before 6.4 cannot change on a live address.
+ */
+#ifndef KAR_AGENT_HOST_ADDRESS_RECORD_H
+#define KAR_AGENT_HOST_ADDRESS_RECORD_H
+
+#include "agent/state.h"
+
+/* Sets `claimed` in an actual state. */
+void address_record_claim(const struct agent *a, struct netstate *actual);
+
+#endif

@@ -1,0 +1,131 @@
+/* host_addresses.c: see host/host_addresses.h. An address is listed as a host prefix; one of an
+ * underlay interface as its whole subnet. */
+#include "agent/host/host_addresses.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/rollback/rollback.h"
+#include "base/mem.h"
+#include "intent/ends.h"
+#include "intent/router_exit.h"
+
+enum { HOST_ADDRESSES_MAX = 256 };
+
+static const struct value *published(const struct agent *a)
+{
+    const struct object *o = intent_node(intent_in_effect(a), ID_TEXT(&a->identity.self));
+    return o ? value_get(o->spec, HOST_ADDRESSES_FIELD) : NULL;
+}
+
+/* By the exits of other nodes, or by one that only this node still has. */
+static bool is_needed(const struct agent *a)
+{
+    return exits_exist(a->intent) || (a->amended && exits_exist(a->amended));
+}
+
+bool host_addresses_are_used(const struct agent *a)
+{
+    return published(a) || is_needed(a);
+}
+
+bool host_addresses_are_missing(const struct agent *a)
+{
+    return !published(a) && is_needed(a);
+}
+
+static void underlay_add(
+    const struct agent *a, const struct netstate *s, const struct end *e, struct map *links)
+{
+    if (e->under)
+        map_set_str(links, intent_ifname(intent_in_effect(a), a->node, e->under), links);
+    for (size_t i = 0; e->address.family != 0 && i < s->addrs.n; i++)
+        if (ip_cmp(&s->addrs.v[i].prefix.ip, &e->address) == 0)
+            map_set_str(links, s->addrs.v[i].link, links);
+}
+
+static void underlays_find(const struct agent *a, const struct netstate *s, struct map *ret)
+{
+    const struct object *o;
+    struct ends ends;
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_OVERLAY, &i));) {
+        ends_of_node(intent_in_effect(a), o, a->node, &ends);
+        for (size_t k = 0; k < ends.n; k++)
+            underlay_add(a, s, &ends.v[k], ret);
+        ends_done(&ends);
+    }
+}
+
+/* Those of routers and of their overlays are the tenant's. */
+static bool is_hosts(const struct agent *a, const struct netstate *s, const struct netaddr *address)
+{
+    const struct netif *l = netstate_link(s, address->link);
+    const struct object *o = l && l->ours ? intent_get(intent_in_effect(a), &l->owner) : NULL;
+    if (!l || (l->ours && (!o || o->kind == KIND_ROUTER || overlay_is_routed(o))))
+        return false;
+    return !ip_is_loopback(&address->prefix.ip) && !ip_is_link_local(&address->prefix.ip);
+}
+
+static int by_prefix(const void *x, const void *y)
+{
+    return prefix_cmp(x, y);
+}
+
+/* NULL: there is nothing to list. */
+static struct value *list_of(const struct agent *a, const struct netstate *s)
+{
+    struct exit_addresses all = {0};
+    struct map underlays = MAP_INIT;
+    char text[PREFIX_TEXT];
+    underlays_find(a, s, &underlays);
+    for (size_t i = 0; i < s->addrs.n; i++) {
+        const struct netaddr *row = &s->addrs.v[i];
+        struct prefix p = row->prefix;
+        if (!map_get_str(&underlays, row->link) || row->peer.family != 0)
+            p.len = (uint8_t)ip_bits(&p.ip);
+        if (is_hosts(a, s, row))
+            VEC_PUSH(&all, prefix_network(&p));
+    }
+    struct value *list = all.n > 0 ? value_list() : NULL;
+    if (all.n > 1)
+        qsort(all.v, all.n, sizeof(*all.v), by_prefix);
+    for (size_t i = 0; i < all.n && list->n < HOST_ADDRESSES_MAX; i++)
+        if (i == 0 || prefix_cmp(&all.v[i - 1], &all.v[i]) != 0)
+            value_add(list, value_text(prefix_format(&all.v[i], text)));
+    map_done(&underlays);
+    free(all.v);
+    return list;
+}
+
+static bool is_router_restored_elsewhere(const struct agent *a)
+{
+    struct value *routers = rollback_removed_find(a, &schema_kinds[KIND_ROUTER], NULL, NULL);
+    bool is = routers != NULL;
+    value_free(routers);
+    return is;
+}
+
+/* If the kernel cannot be read, the list stays. */
+static struct value *list_now(struct agent *a)
+{
+    const struct netstate *s;
+    if (!is_needed(a) && !is_router_restored_elsewhere(a))
+        return NULL;
+    if (converge_actual(a, &s, NULL) == 0)
+        return list_of(a, s);
+    return published(a) ? value_clone(published(a)) : NULL;
+}
+
+bool host_addresses_are_stale(struct agent *a)
+{
+    struct value *now = list_now(a);
+    bool stale = !value_equal(now, published(a));
+    value_free(now);
+    return stale;
+}
+
+void host_addresses_publish(struct agent *a, struct value *spec)
+{
+    value_set(spec, HOST_ADDRESSES_FIELD, list_now(a));
+}

@@ -1,0 +1,44 @@
+/* vni_reuse.h: a released VNI is used again only after its old tunnels are gone (docs/adr/0031).
+ *
+ *   slots, changes ──► intent/vni_release.h ◄── reports: our kernel, the members' facts
+ *                        │        │       └──► the ledger picks other VNIs
+ *                        │        └──► a change that names such a VNI is refused
+ *                        └──► no tunnel is created with it, whoever granted it */
+#ifndef KAR_AGENT_OVERLAY_VNI_REUSE_H
+#define KAR_AGENT_OVERLAY_VNI_REUSE_H
+
+#include "agent/state.h"
+#include "netcfg/render/render.h"
+
+struct cluster_member;
+
+enum { VNIS_SHOWN_MAX = 100 }; /* in status */
+
+/* Into the batch that creates or joins a cluster: a store without it is taken for an older one. */
+void vni_reuse_put_first(struct store_batch *b);
+
+/* A slot was applied; c: its change, NULL if that is not here. */
+void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *c);
+/* A change is durable here. */
+void vni_reuse_change(struct agent *a, const struct change *c);
+/* Whether a release up to this slot is overdue: compaction would lose it. */
+bool vni_reuse_needs_slot(const struct agent *a, uint64_t slot);
+
+/* --- vni_reuse_wait.c --- */
+
+/* render_gate.vni. */
+enum render_outcome vni_reuse_gate(
+    struct agent *a, const struct object *overlay, uint32_t vni, struct err *ret_reason);
+/* Whether a change may claim the VNI for this overlay. A holder that the VNI has now is taken to
+ * give it up in the same change. Errors: ERR_VNI_TAKEN, naming the nodes. */
+int vni_reuse_check(
+    const struct agent *a, const struct object *overlay, uint32_t vni, struct err *e);
+/* `released_vnis` of status; NULL: no confirmation is overdue. */
+struct value *vni_reuse_value(const struct agent *a);
+void vni_reuse_checks(const struct agent *a, struct checks *l);
+/* Tunnels no longer wait for a restored node to catch up. Returns whether they did. */
+bool vni_reuse_accept_restore(struct agent *a);
+/* This node's report, for its published status. */
+struct value *vni_reuse_fact(const struct agent *a);
+
+#endif

@@ -1,0 +1,171 @@
+/* reachability.c: answers come by number, so one that comes after its question was forgotten means
+ * nothing. Far ends are asked together; the last answer ends it. */
+#include "agent/probe/reachability.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/cluster/self.h"
+#include "agent/state.h"
+#include "base/mem.h"
+#include "netcfg/validate/validate_far.h"
+
+struct asker {
+    echo_heard_fn heard;
+    void *ctx;
+};
+
+struct agent_echoes {
+    uint64_t last;
+    struct map asked; /* number → struct asker */
+};
+
+uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn heard, void *ctx)
+{
+    if (!a->opt.echo || a->echoes->asked.n >= ECHO_ASKED_MAX)
+        return 0;
+    uint64_t number = ++a->echoes->last;
+    struct asker *x = MEM_NEW(struct asker);
+    *x = (struct asker){heard, ctx};
+    map_set(&a->echoes->asked, &number, sizeof(number), x);
+    a->opt.echo->start(a->opt.echo->ctx, number, ask);
+    return number;
+}
+
+void echo_through(const struct netstate *s, const char *link, struct echo_ask *ret)
+{
+    const struct netif *l = netstate_link(s, link);
+    memset(ret->link, 0, sizeof(ret->link));
+    if (!l || !netif_is_routed(l))
+        snprintf(ret->link, sizeof(ret->link), "%.*s", IFNAME_MAX, link);
+}
+
+void echo_forget(struct agent *a, uint64_t number)
+{
+    free(map_remove(&a->echoes->asked, &number, sizeof(number)));
+}
+
+void agent_echoed(struct agent *a, uint64_t number, const struct echo_answer *answer)
+{
+    struct asker *x = map_remove(&a->echoes->asked, &number, sizeof(number));
+    if (!x)
+        return;
+    struct asker was = *x;
+    free(x);
+    was.heard(was.ctx, answer);
+}
+
+static void agent_echoes_done(struct agent *a)
+{
+    map_done_with(&a->echoes->asked, free);
+}
+
+/* --- far ends --------------------------------------------------------------------------------- */
+
+struct far_question {
+    struct far_check *check;
+    struct far_end end; /* its texts: copies */
+    uint64_t number;
+};
+
+struct far_check {
+    struct agent *agent;
+    struct far_question *v;
+    size_t n, open;
+    bool force;
+    struct errs *errs, *warnings;
+    void (*done)(void *ctx);
+    void *ctx;
+};
+
+static bool is_reached(void *ctx, const char *node)
+{
+    return agent_reaches(ctx, node);
+}
+
+static void far_check_free(struct far_check *c)
+{
+    for (size_t i = 0; i < c->n; i++) {
+        free((char *)c->v[i].end.overlay);
+        free((char *)c->v[i].end.node);
+        free((char *)c->v[i].end.under);
+    }
+    free(c->v);
+    free(c);
+}
+
+/* The intent may move while we wait: it owns the texts. */
+static void question_init(struct far_check *c, struct far_question *q, const struct far_end *end)
+{
+    q->check = c;
+    q->end = *end;
+    q->end.overlay = mem_strdup(end->overlay);
+    q->end.node = mem_strdup(end->node);
+    q->end.under = mem_strdup(end->under);
+}
+
+static void far_heard(void *ctx, const struct echo_answer *answer)
+{
+    struct far_question *q = ctx;
+    struct far_check *c = q->check;
+    struct agent *a = c->agent;
+    if (!answer->heard && (answer->error == EPERM || answer->error == EACCES))
+        agent_log(a, LOG_WARN, "cannot ping %s: %s", q->end.node,
+            strerror(answer->error)); /* our own lack is no reason to refuse */
+    else if (!answer->heard)
+        far_end_silent(&q->end, a->node, errs_add(c->force ? c->warnings : c->errs));
+    if (--c->open > 0)
+        return;
+    void (*done)(void *) = c->done;
+    void *done_ctx = c->ctx;
+    far_check_free(c);
+    done(done_ctx);
+}
+
+struct far_check *far_check_start(struct agent *a, const struct intent *after, const struct op *ops,
+    size_t ops_n, const struct netstate *actual, bool force, struct errs *errs,
+    struct errs *warnings, void (*done)(void *ctx), void *ctx)
+{
+    struct far_ends ends = {.n = 0};
+    if (a->opt.echo)
+        validate_far_ends(after, a->node, ops, ops_n, actual, is_reached, a, &ends);
+    if (ends.n > ECHO_ASKED_MAX - a->echoes->asked.n)
+        ends.n = ECHO_ASKED_MAX - a->echoes->asked.n;
+    if (ends.n == 0)
+        return NULL;
+    struct far_check *c = MEM_NEW(struct far_check);
+    *c = (struct far_check){.agent = a,
+        .v = mem_alloc(ends.n * sizeof(struct far_question)),
+        .n = ends.n,
+        .open = ends.n,
+        .force = force,
+        .errs = errs,
+        .warnings = warnings,
+        .done = done,
+        .ctx = ctx};
+    for (size_t i = 0; i < ends.n; i++) {
+        struct far_question *q = &c->v[i];
+        question_init(c, q, &ends.v[i]);
+        struct echo_ask ask = {.from = q->end.from, .to = q->end.to};
+        echo_through(actual, q->end.link, &ask);
+        q->number = echo_begin(a, &ask, far_heard, q);
+    }
+    return c;
+}
+
+void far_check_forget(struct far_check *c)
+{
+    if (!c)
+        return;
+    for (size_t i = 0; i < c->n; i++)
+        echo_forget(c->agent, c->v[i].number);
+    far_check_free(c);
+}
+
+const struct component echoes_component = {
+    .state_bytes = sizeof(struct agent_echoes),
+    .done = agent_echoes_done,
+    .survives_leave = true,
+};

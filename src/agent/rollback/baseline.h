@@ -1,0 +1,79 @@
+/* baseline.h: the last configuration of this node that is known not to cut it off, kept in the
+ * store, and how the intent differs from it. Vales, and ports that kar creates, are left out.
+ *
+ *   SETTLED ──► CHANGED ──► ON_TRIAL ──► ROLLED_BACK
+ *      ▲          │ ▲ ▲        │            │
+ *      └──────────┘ │ └────────┘ passed     │
+ *        applied    └───────────────────────┘ edited, or `node retry`
+ *
+ * rollback/lockout.h runs the trial, rollback/rollback.h applies what is rolled back. Without
+ * agent_options.probe there are no entries. */
+#ifndef KAR_AGENT_ROLLBACK_BASELINE_H
+#define KAR_AGENT_ROLLBACK_BASELINE_H
+
+#include "agent/state.h"
+
+enum baseline_state { BASELINE_SETTLED, BASELINE_CHANGED, BASELINE_ON_TRIAL, BASELINE_ROLLED_BACK };
+
+struct digest { /* of what an object configures on this node; zero: it is not here */
+    uint8_t b[ID_BYTES];
+};
+
+struct baseline_entry {
+    object_id id;
+    enum baseline_state state;
+    struct object *good;    /* what a rollback restores; NULL: the object was not on this node */
+    struct object *tried;   /* ON_TRIAL: the version that is being checked */
+    rev_id rev;             /* the revision in the intent; zero: it is not on this node */
+    struct digest wanted;   /* of that revision */
+    struct digest rejected; /* of the last one that was rolled back */
+    time_ms since;          /* ROLLED_BACK: wall; the same for all objects of one rollback */
+    char *what, *why;       /* ROLLED_BACK: the reason */
+    bool fresh;             /* changed since the kernel was last at rest */
+    bool planned;           /* a plan had operations for this revision */
+    bool waived;            /* needs no trial until the kernel is at rest */
+    bool deferred;          /* ROLLED_BACK: only until it can be checked (rollback/deferral.h) */
+    bool dirty;             /* the store has something else */
+};
+
+struct baseline {
+    struct map entries;           /* object id → struct baseline_entry */
+    char node[NODE_NAME_MAX + 1]; /* our name in the `good` objects; "": nothing is stored yet */
+    bool stale;                   /* the intent has changed since the last review */
+    size_t unsettled, on_trial, rolled_back; /* entries, as of the last review or save */
+    size_t deferred;                         /* of those that are rolled back */
+    time_ms deferral_at;                     /* when to look at them next */
+    time_ms verifying;  /* `since` of the rollback that is being checked; 0: none */
+    bool rewrite;       /* the next commit replaces all records */
+    time_ms retry_at;   /* of a commit that failed */
+    uint64_t rollbacks; /* since the start */
+};
+
+int baseline_load(struct agent *a, struct err *e);
+/* At the start, and after leaving a cluster. A store without a baseline takes the intent as it is.
+ */
+void baseline_start(struct agent *a);
+
+struct baseline_entry *baseline_find(const struct agent *a, const object_id *id);
+/* for (size_t i = 0; (x = baseline_each(a, state, &i));) */
+struct baseline_entry *baseline_each(const struct agent *a, enum baseline_state s, size_t *cursor);
+/* The object in `in` if it is on this node, else NULL. */
+const struct object *baseline_object(
+    const struct agent *a, const struct intent *in, const object_id *id);
+/* Whether `in` ends the rollback that began at `since`: it has another configuration for one of its
+ * objects, or a new object with the name of a deleted one. */
+bool baseline_supersedes(const struct agent *a, const struct intent *in, time_ms since);
+
+/* Compares the entries with the intent, if that has moved. */
+void baseline_review(struct agent *a);
+void baseline_set(struct baseline_entry *x, enum baseline_state s);
+/* Puts the object on trial as it is in the intent. */
+void baseline_try(const struct agent *a, struct baseline_entry *x);
+/* Its trial has passed. An edit that has not been applied yet needs a trial of its own. */
+void baseline_pass(struct baseline_entry *x);
+/* Changed objects that the kernel has become part of the baseline. */
+void baseline_settle(struct agent *a);
+/* Commits what is dirty. awaited: the kernel is not at rest until that is durable. */
+void baseline_save(struct agent *a, bool awaited);
+
+#endif

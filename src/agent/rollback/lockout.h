@@ -1,0 +1,27 @@
+/* lockout.h: the automatic rollback of a change that cuts this node off (docs/rollback.md).
+ *
+ *   IDLE ── risky plan ──► ASKING ──► APPLYING ── kernel at rest ──► VERIFYING
+ *    ▲                       │ no answer                               │ │
+ *    ├───────────────────────┘                  every class answers    │ │ timeout: roll back
+ *    └─────────────────────────────────────────────────────────────────┴─┘
+ *
+ * A rollback passes through APPLYING and VERIFYING too, with the same witnesses.
+ * The plan is delayed only while ASKING. Another risky plan joins the check and restarts it. */
+#ifndef KAR_AGENT_ROLLBACK_LOCKOUT_H
+#define KAR_AGENT_ROLLBACK_LOCKOUT_H
+
+#include "agent/state.h"
+
+enum {
+    LOCKOUT_POLL_MS = 20,
+    LOCKOUT_ASK_ROUNDS = 4, /* before the change */
+    LOCKOUT_ASK_EACH_MS = 150,
+    LOCKOUT_APPLY_MS = 60000,      /* verifying starts then even if the kernel is not at rest */
+    LOCKOUT_VERIFY_EACH_MS = 500,  /* also the delay before the first round */
+    LOCKOUT_VERIFY_ROUNDS_MIN = 8, /* however late a busy agent sends them */
+};
+
+bool lockout_is_checking(const struct agent *a);
+time_ms lockout_deadline(const struct agent *a);
+
+#endif

@@ -1,0 +1,217 @@
+/* health.c: tells the health checks when to rescan, and combines their faults per object.
+ *
+ *     changes ──► coalesced ──► INPUT_TARGETS, INPUT_LINKS ──► checks ──► health_changed
+ *                                                                              │
+ *     log, watchers, published status ◄── the worst per object ◄── `faults` ◄──┘ */
+#include "agent/status/health.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge.h"
+#include "agent/requests/watch.h"
+#include "agent/state.h"
+#include "agent/status/object_state.h"
+#include "agent/status/published_state.h"
+#include "base/mem.h"
+
+struct agent_health {
+    struct map ailments;                   /* object → what is wrong with it */
+    struct changed_objects targets, links; /* for the next inputs of those names */
+    bool kernel_read; /* in full, so all targets are rescanned once converge is idle */
+    bool changed;     /* a check has other faults */
+};
+
+struct ill {
+    enum object_state state;
+    struct err reason;
+};
+
+struct ailment {
+    object_id object;
+    struct ill is; /* OBJ_PENDING: it is not judged yet */
+    time_ms since;
+    struct ill noted; /* in the judgement under way; OBJ_PENDING: nothing */
+};
+
+/* --- judging ---------------------------------------------------------------------------------- */
+
+void health_note(
+    struct agent *a, const object_id *object, enum object_state state, const struct err *reason)
+{
+    struct ailment *x = map_get(&a->health->ailments, object->b, sizeof(object->b));
+    if (x && x->noted.state != OBJ_PENDING && object_state_cmp(state, x->noted.state) <= 0)
+        return;
+    if (!x) {
+        x = MEM_NEW(struct ailment);
+        x->object = *object;
+        map_set(&a->health->ailments, object->b, sizeof(object->b), x);
+    }
+    x->noted = (struct ill){state, *reason};
+}
+
+static void tell(struct agent *a, const struct ailment *x)
+{
+    const struct object *o = intent_get(a->intent, &x->object);
+    bool well = x->is.state == OBJ_PENDING;
+    char title[OBJECT_TITLE];
+    if (!o)
+        return;
+    if (well)
+        agent_log(a, LOG_NOTE, "%s has recovered", object_title(o, title));
+    else
+        agent_log(a, LOG_WARN, "%s is %s: %s (%s)", object_title(o, title),
+            object_state_text(x->is.state), x->is.reason.what, x->is.reason.why);
+    struct object_status s; /* a bond may still be degraded, for example */
+    object_status(a, o, &s);
+    watch_object(a, o, object_state_text(s.state), s.reason.what[0] ? &s.reason : NULL);
+}
+
+/* What was noted is so from now on. */
+static void settle(struct agent *a, struct ailment *x)
+{
+    const struct err *was = &x->is.reason, *reason = &x->noted.reason;
+    bool turned = x->is.state != x->noted.state;
+    bool news = turned || strcmp(was->what, reason->what) != 0 ||
+                strcmp(was->why, reason->why) != 0;
+    if (!news && strcmp(was->fix.text, reason->fix.text) == 0)
+        return;
+    if (turned)
+        x->since = agent_now(a);
+    x->is = x->noted;
+    if (news)
+        tell(a, x);
+    status_changed(a, &x->object);
+}
+
+static void judge(struct agent *a)
+{
+    struct map *all = &a->health->ailments;
+    void *p;
+    for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);)
+        ((struct ailment *)p)->noted = (struct ill){.state = OBJ_PENDING};
+    for (enum fault_rank rank = 0; rank < FAULT_RANKS; rank++)
+        FOR_COMPONENTS (a, c, faults)
+            if (c->fault_rank == rank)
+                c->faults(a);
+    for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);) {
+        struct ailment *x = p;
+        settle(a, x);
+        if (x->is.state != OBJ_PENDING)
+            continue;
+        map_remove(all, x->object.b, sizeof(x->object.b));
+        free(x);
+    }
+}
+
+/* --- what is known ---------------------------------------------------------------------------- */
+
+bool health_of(const struct agent *a, const object_id *object, enum object_state *ret_state,
+    struct err *ret_reason, time_ms *ret_since)
+{
+    const struct ailment *x = map_get(&a->health->ailments, object->b, sizeof(object->b));
+    if (!x || x->is.state == OBJ_PENDING)
+        return false;
+    *ret_state = x->is.state;
+    *ret_reason = x->is.reason;
+    *ret_since = x->since;
+    return true;
+}
+
+/* --- work ------------------------------------------------------------------------------------- */
+
+void health_changed(struct agent *a)
+{
+    a->health->changed = true;
+}
+
+bool health_changed_if(struct agent *a, bool changed)
+{
+    a->health->changed |= changed;
+    return changed;
+}
+
+static bool links_are_due(const struct agent *a)
+{
+    return changed_objects_any(&a->health->links) && converge_at_rest(a);
+}
+
+static bool is_due(const struct agent *a)
+{
+    return a->health->changed || changed_objects_any(&a->health->targets) || links_are_due(a);
+}
+
+static bool health_work(struct agent *a)
+{
+    struct agent_health *h = a->health;
+    if (!is_due(a))
+        return false;
+    if (health_changed_if(a, changed_objects_any(&h->targets)))
+        components_notify_objects(a, INPUT_TARGETS, &h->targets);
+    if (links_are_due(a))
+        components_notify_objects(a, INPUT_LINKS, &h->links);
+    if (h->changed) {
+        h->changed = false;
+        judge(a);
+    }
+    return true;
+}
+
+static time_ms health_deadline(const struct agent *a)
+{
+    return is_due(a) ? agent_now(a) : TIME_NEVER;
+}
+
+/* A fault that a change has caused or repaired is known before that change is answered. */
+static void on_idle(struct agent *a)
+{
+    struct agent_health *h = a->health;
+    h->targets.all |= h->kernel_read;
+    h->kernel_read = false;
+    if (!component_runs(a, &health_component))
+        return;
+    if (converge_at_rest(a))
+        components_notify_objects(a, INPUT_LINKS, &h->links);
+    if (h->changed || h->ailments.n > 0)
+        health_work(a);
+}
+
+static void note_object(struct agent_health *h, struct changed_object x)
+{
+    changed_objects_add(&h->links, x);
+    if (K_TUNNELS & 1u << x.kind)
+        changed_objects_add(&h->targets, x);
+    else if (x.kind != KIND_PORT)
+        h->targets.all = h->links.all = true;
+}
+
+static void on_change(struct agent *a, const struct delta *d)
+{
+    struct agent_health *h = a->health;
+    if (d->input == INPUT_IDLE)
+        on_idle(a);
+    else if (d->input == INPUT_KERNEL && d->all)
+        h->kernel_read = h->links.all = true;
+    else if (d->all)
+        h->targets.all = h->links.all = true;
+    for (size_t i = 0; i < d->objects_n; i++)
+        if (d->objects[i].here)
+            note_object(h, d->objects[i]);
+}
+
+static void health_done(struct agent *a)
+{
+    map_done_with(&a->health->ailments, free);
+    changed_objects_done(&a->health->targets);
+    changed_objects_done(&a->health->links);
+}
+
+const struct component health_component = {
+    .state_bytes = sizeof(struct agent_health),
+    .done = health_done,
+    .runs = RUNS_AS_MEMBER,
+    .work = health_work,
+    .deadline = health_deadline,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_KERNEL | INPUT_OBJECT_STATE | INPUT_IDLE,
+    .changed = on_change,
+};

@@ -1,0 +1,24 @@
+/* health.h: health checks: finds objects that are configured correctly but pass no traffic.
+ *
+ * Each check reports its findings for an object. The worst becomes the object's state in status,
+ * doctor and the published node status (object_status). */
+#ifndef KAR_AGENT_STATUS_HEALTH_H
+#define KAR_AGENT_STATUS_HEALTH_H
+
+#include "agent/host.h"
+#include "netcfg/reconcile/reconcile.h"
+
+struct agent;
+
+/* A check has other faults than before. The hook `faults` of every check is called soon. */
+void health_changed(struct agent *a);
+/* The same if `changed`, which it returns. */
+bool health_changed_if(struct agent *a, bool changed);
+/* Reports a fault; only for the hook `faults`. */
+void health_note(
+    struct agent *a, const object_id *object, enum object_state state, const struct err *reason);
+/* What is wrong with an object; false: nothing is. ret_since is monotonic. */
+bool health_of(const struct agent *a, const object_id *object, enum object_state *ret_state,
+    struct err *ret_reason, time_ms *ret_since);
+
+#endif

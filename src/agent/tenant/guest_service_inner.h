@@ -1,0 +1,59 @@
+/* guest_service_inner.h: what the files of tenant/guest_service.h share.
+ *
+ *     at rest ──► guest_service_table.c ──► unsent ──► guest_service.c ──► kard-guest
+ *                                                            └──► guest_service_report.c */
+#ifndef KAR_AGENT_TENANT_GUEST_SERVICE_INNER_H
+#define KAR_AGENT_TENANT_GUEST_SERVICE_INNER_H
+
+#include "agent/exposition.h"
+#include "agent/tenant/guest_service.h"
+#include "agent/tenant/guest_service_wire.h"
+
+struct served_router {
+    object_id id;
+    struct guest_servers announced, upstream;
+    bool upstream_is_hosts;
+    struct ip refused; /* the first of its `dns` that may not be used; family 0: none */
+    uint64_t counters[GUEST_COUNTER_COUNT];
+    uint64_t scan;
+};
+
+struct served_segment {
+    struct guest_segment is;
+    char name[IFNAME_BYTES];
+    struct err *error; /* of opening its sockets; NULL: none */
+    uint64_t scan;
+};
+
+struct served_port {
+    struct guest_port is;
+    uint64_t scan;
+};
+
+enum guest_phase { GUEST_DISCONNECTED, GUEST_CONNECTED, GUEST_BEGUN, GUEST_COMMITTED };
+
+struct guest_service {
+    struct map routers, segments, ports; /* by id */
+    struct map unsent_segments, unsent_ports;
+    struct guest_servers host_servers;
+    struct changed_objects changed; /* since the last refresh */
+    uint64_t scan;                  /* the number of the last scan */
+    bool scanned, segments_stale;
+
+    enum guest_phase phase;
+    bool was_used;    /* kard-guest may have a table */
+    bool polling;     /* an answer is outstanding */
+    bool answered;    /* on this connection */
+    time_ms retry_at; /* no connection or message before */
+    time_ms connected_at, poll_at, answer_by;
+    struct err down; /* code 0: it answers */
+};
+
+/* Brings the table up to date. The kernel is at rest. */
+void guest_table_refresh(struct agent *a);
+void guest_table_refresh_port(struct agent *a, const object_id *id);
+void guest_table_done(struct guest_service *g);
+extern const struct metric *const guest_service_metrics[];
+void guest_service_sample(struct agent *a, struct exposition *x);
+
+#endif

@@ -1,0 +1,98 @@
+/* guest_service_report.c: the state of kard-guest, for routers' states, doctor and metrics. */
+#include "agent/tenant/guest_service_inner.h"
+
+#include "agent/status/health.h"
+#include "schema/action.h"
+
+static void note_refused(struct agent *a, const struct object *o, const struct ip *server)
+{
+    char text[IP_TEXT];
+    struct err e;
+    err_set(&e, ERR_DENIED,
+        what("DNS queries of router %s are not relayed to %s", o->name, ip_format(server, text)),
+        why("that address is local, a node's or on the underlay, which guests must not reach"),
+        offer(fix("choose another server, or unset dns to use those of the host"), action_show(o)));
+    health_note(a, &o->id, OBJ_DEGRADED, &e);
+}
+
+void guest_service_judge(struct agent *a)
+{
+    const struct guest_service *g = a->guest_service;
+    const struct served_segment *s;
+    const struct served_router *r;
+    for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);)
+        if (g->down.code || s->error)
+            health_note(a, &s->is.router, OBJ_DEGRADED, g->down.code ? &g->down : s->error);
+    for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
+        if (r->refused.family && intent_get(intent_in_effect(a), &r->id))
+            note_refused(a, intent_get(intent_in_effect(a), &r->id), &r->refused);
+}
+
+void guest_service_checks(const struct agent *a, struct checks *ret)
+{
+    static const char name[] = "guest-service";
+    const struct guest_service *g = a->guest_service;
+    const struct served_router *r;
+    const struct object *o;
+    if (g->segments.n == 0)
+        return;
+    if (g->down.code)
+        checks_add_err(ret, name, CHECK_FAIL, &g->down);
+    else
+        checks_add(ret, name, CHECK_OK,
+            g->answered ? what("kard-guest is running") : what("kard-guest is starting"), NULL,
+            NULL);
+    for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
+        if (r->upstream_is_hosts && !r->upstream.n && !r->announced.n &&
+            (o = intent_get(intent_in_effect(a), &r->id)))
+            checks_add(ret, name, CHECK_WARN,
+                what("guests of router %s cannot resolve outside names", o->name),
+                why("/etc/resolv.conf names no server except on this host, whose local names "
+                    "guests must not see"),
+                offer(fix("set the router's dns to a server outside the cluster"), action_show(o)));
+}
+
+/* false: this node does not need it. */
+static bool guest_service_state(const struct agent *a, bool *ret_answers)
+{
+    *ret_answers = a->guest_service->down.code == ERR_OK;
+    return a->guest_service->segments.n > 0;
+}
+
+/* By enum guest_counter, as last reported; NULL: the router has no overlay here. */
+static const uint64_t *guest_service_counters(const struct agent *a, const object_id *router)
+{
+    const struct served_router *r = map_get(&a->guest_service->routers, router, sizeof(*router));
+    return r ? r->counters : NULL;
+}
+
+METRIC(guest_service_up, gauge, "",
+    "Whether kard-guest answers, on a node that has a routed overlay.");
+METRIC(guest_requests, counter, "router protocol result",
+    "DHCP requests, router solicitations and DNS queries of a router's guests on this node.");
+const struct metric *const guest_service_metrics[] = {M_guest_service_up, M_guest_requests, NULL};
+
+static const struct {
+    const char *protocol, *result;
+} labels[] = {
+#define X(name, protocol, result) {protocol, result},
+    GUEST_COUNTERS(X)
+#undef X
+};
+
+void guest_service_sample(struct agent *a, struct exposition *x)
+{
+    const struct object *o;
+    bool answers;
+    if (!guest_service_state(a, &answers))
+        return;
+    exposition_add(x, M_guest_service_up, answers, NULL);
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));) {
+        if (intent_find(intent_in_effect(a), KIND_ROUTER, o->name, a->node, NULL) != o)
+            continue; /* it lost its name to another */
+        const uint64_t *counters = guest_service_counters(a, &o->id);
+        for (size_t k = 0; counters && k < GUEST_COUNTER_COUNT; k++)
+            exposition_add(x, M_guest_requests, counters[k],
+                LABELS(o->name, labels[k].protocol, labels[k].result));
+    }
+}

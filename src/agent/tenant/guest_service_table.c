@@ -1,0 +1,265 @@
+/* guest_service_table.c: derives kard-guest's table from the intent, and notes what differs from
+ * before. After a small change it visits only the ports that changed. */
+#include "agent/tenant/guest_service_inner.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "agent/changed_objects.h"
+#include "agent/converge/converge.h"
+#include "agent/status/health.h"
+#include "base/mem.h"
+#include "intent/guest_port.h"
+#include "intent/router_exit.h"
+#include "rules/admission.h"
+
+/* --- name servers ----------------------------------------------------------------------------- */
+
+/* The addresses of gateways are their tenants', not the host's. */
+static bool is_host_address(const struct netstate *actual, const struct ip *ip)
+{
+    for (const struct netaddr *x = actual->addrs.v; x < VEC_END(&actual->addrs); x++) {
+        if (ip_cmp(&x->prefix.ip, ip) != 0)
+            continue;
+        const struct netif *l = netstate_link(actual, x->link);
+        const struct netif *master = l ? netstate_link(actual, netif_name(l, NA_MASTER)) : NULL;
+        if (!master || master->kind != LINK_VRF)
+            return true;
+    }
+    return false;
+}
+
+/* A resolver on the host would reveal its /etc/hosts, its leases and its local zones. */
+static bool is_on_host(const struct agent *a, const struct ip *ip)
+{
+    return ip_is_loopback(ip) || ip_is_link_local(ip) || ip_is_multicast(ip) || ip_is_mapped(ip) ||
+           hex_is_zero(ip->b, sizeof(ip->b)) || is_host_address(converge_last_actual(a), ip);
+}
+
+static bool is_blocked(const struct intent *in, struct blocked_prefixes *l, const struct ip *ip)
+{
+    if (!l->v)
+        exit_blocked_prefixes(in, l);
+    for (size_t i = 0; i < l->n; i++)
+        if (prefix_contains(&l->v[i].prefix, ip))
+            return true;
+    return false;
+}
+
+/* Queries are relayed from the host's own routing table, so a server of `dns` has to be one that an
+ * exit would let the guests reach. A server inside the tenant cannot be asked from there, nor from
+ * the gateway, whose replies would stay on the server's node: guests are told to ask it. */
+static void choose_servers(const struct agent *a, const struct object *o,
+    struct blocked_prefixes *blocked, struct served_router *r)
+{
+    const struct intent *in = intent_in_effect(a);
+    const struct guest_servers *hosts = &a->guest_service->host_servers;
+    struct ip dns[ROUTER_DNS_MAX];
+    size_t n = router_dns(o, dns);
+    r->announced = r->upstream = (struct guest_servers){0};
+    r->refused = (struct ip){0};
+    for (const struct ip *ip = dns; ip < dns + n; ip++)
+        if (router_overlay_of(in, o, ip))
+            guest_servers_add(&r->announced, ip);
+        else if (!is_on_host(a, ip) && !is_blocked(in, blocked, ip))
+            guest_servers_add(&r->upstream, ip);
+        else if (!r->refused.family)
+            r->refused = *ip;
+    r->upstream_is_hosts = !r->upstream.n && !r->refused.family &&
+                           router_exit_of(o).type != EXIT_NONE;
+    for (size_t i = 0; r->upstream_is_hosts && i < hosts->n; i++)
+        if (!is_on_host(a, &hosts->v[i]))
+            guest_servers_add(&r->upstream, &hosts->v[i]);
+}
+
+/* --- segments --------------------------------------------------------------------------------- */
+
+static void *get_or_add(struct map *m, const object_id *id, size_t bytes)
+{
+    void *x = map_get(m, id, sizeof(*id));
+    if (!x)
+        map_set(m, id, sizeof(*id), x = mem_alloc(bytes));
+    return x;
+}
+
+static const struct served_router *router_read(
+    struct agent *a, const struct object *o, struct blocked_prefixes *blocked)
+{
+    struct guest_service *g = a->guest_service;
+    struct served_router *r = get_or_add(&g->routers, &o->id, sizeof(*r));
+    const struct ip refused = r->refused;
+    if (r->scan == g->scan)
+        return r;
+    health_changed_if(a, r->scan == 0);
+    r->id = o->id;
+    r->scan = g->scan;
+    choose_servers(a, o, blocked, r);
+    health_changed_if(a, ip_cmp(&refused, &r->refused) != 0);
+    return r;
+}
+
+/* Its bridge serves guests only inside the router's VRF. */
+static const struct netif *bridge_of(
+    const struct agent *a, const struct object *overlay, const struct object *router)
+{
+    const struct netif *l = netstate_link(converge_last_actual(a), overlay->name);
+    return l && l->ours && l->kind == LINK_BRIDGE && ID_EQ(&l->owner, &overlay->id) &&
+                   strcmp(netif_name(l, NA_MASTER), router->name) == 0
+               ? l
+               : NULL;
+}
+
+/* Returns whether its ports have to be read again. */
+static bool segment_read(struct agent *a, const struct object *overlay, const struct object *router,
+    const struct served_router *r)
+{
+    struct guest_service *g = a->guest_service;
+    const struct netif *bridge = bridge_of(a, overlay, router);
+    struct served_segment *s = get_or_add(&g->segments, &overlay->id, sizeof(*s));
+    struct guest_segment is = {.id = overlay->id,
+        .router = router->id,
+        .link = bridge ? bridge->index : 0,
+        .mtu = bridge ? (uint32_t)netif_uint(bridge, NA_MTU) : 0,
+        .announced = r->announced,
+        .upstream = r->upstream,
+        .upstream_is_hosts = r->upstream_is_hosts};
+    snprintf(is.router_name, sizeof(is.router_name), "%s", router->name);
+    (void)overlay_gateway(overlay, 4, &is.gateway4);
+    if (a->kernel->ops->features(a->kernel)->has[KF_IPV6])
+        (void)overlay_gateway(overlay, 6, &is.gateway6);
+    bool ports_differ = s->scan == 0 || prefix_cmp(&is.gateway6, &s->is.gateway6) != 0;
+    if (memcmp(&is, &s->is, sizeof(is)) != 0)
+        map_set(&g->unsent_segments, &is.id, sizeof(is.id), g);
+    if (s->error && !guest_segment_same_sockets(&is, &s->is)) {
+        free(s->error);
+        s->error = NULL;
+        health_changed(a);
+    }
+    s->is = is;
+    s->scan = g->scan;
+    snprintf(s->name, sizeof(s->name), "%.*s", IFNAME_MAX, overlay->name);
+    return ports_differ;
+}
+
+static void segment_free(void *p)
+{
+    free(((struct served_segment *)p)->error);
+    free(p);
+}
+
+/* Returns whether the ports have to be read again. */
+static bool segments_scan(struct agent *a, const struct intent *in)
+{
+    struct guest_service *g = a->guest_service;
+    struct blocked_prefixes blocked = {0};
+    const struct object *o, *router;
+    struct served_segment *s;
+    struct served_router *r;
+    bool ports_differ = false;
+    g->scan++;
+    for (size_t i = 0; in && (o = intent_each_on(in, a->node, KIND_OVERLAY, &i));)
+        if ((router = overlay_router(in, o)) &&
+            entry_status(intent_entry(in, &o->id)) == CHANGE_COMMITTED)
+            ports_differ |= segment_read(a, o, router, router_read(a, router, &blocked));
+    free(blocked.v);
+    for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);) {
+        if (s->scan == g->scan)
+            continue;
+        map_set(&g->unsent_segments, &s->is.id, sizeof(s->is.id), g);
+        segment_free(map_remove(&g->segments, &s->is.id, sizeof(s->is.id)));
+        health_changed(a);
+        ports_differ = true;
+    }
+    for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
+        if (r->scan != g->scan) {
+            free(map_remove(&g->routers, &r->id, sizeof(r->id)));
+            health_changed(a);
+        }
+    return ports_differ;
+}
+
+/* --- ports ------------------------------------------------------------------------------------ */
+
+/* An address that is not granted yet, or went to another port, is not handed out. */
+static bool port_derive(const struct agent *a, const struct object *o, struct guest_port *ret)
+{
+    const struct intent *in = intent_in_effect(a);
+    const struct object *overlay = port_overlay(in, o);
+    const struct verdict *v = admission_verdict(a->verdicts, &o->id);
+    if (!overlay || !map_get(&a->guest_service->segments, &overlay->id, sizeof(overlay->id)) ||
+        entry_status(intent_entry(in, &o->id)) != CHANGE_COMMITTED ||
+        (v && (v->type == VERDICT_PENDING || v->type == VERDICT_CONFLICTED)))
+        return false;
+    *ret = (struct guest_port){.id = o->id, .segment = overlay->id};
+    snprintf(ret->name, sizeof(ret->name), "%s", o->name);
+    (void)port_ipv4(o, &ret->address4);
+    (void)port_ipv6(in, o, &ret->address6);
+    return port_guest_mac(o, &ret->mac);
+}
+
+static void port_forget(struct guest_service *g, const object_id *id)
+{
+    if (!map_get(&g->ports, id, sizeof(*id)))
+        return;
+    map_set(&g->unsent_ports, id, sizeof(*id), g);
+    free(map_remove(&g->ports, id, sizeof(*id)));
+}
+
+void guest_table_refresh_port(struct agent *a, const object_id *id)
+{
+    struct guest_service *g = a->guest_service;
+    const struct object *o = g->segments.n ? intent_get(intent_in_effect(a), id) : NULL;
+    struct guest_port is;
+    if (!o || o->kind != KIND_PORT || !port_derive(a, o, &is)) {
+        port_forget(g, id);
+        return;
+    }
+    struct served_port *p = get_or_add(&g->ports, id, sizeof(*p));
+    if (memcmp(&is, &p->is, sizeof(is)) != 0)
+        map_set(&g->unsent_ports, id, sizeof(*id), g);
+    *p = (struct served_port){is, g->scan};
+}
+
+static void ports_scan(struct agent *a)
+{
+    struct guest_service *g = a->guest_service;
+    const struct object *o;
+    const struct served_port *p;
+    g->scan++;
+    for (size_t i = 0; g->segments.n && (o = intent_each(intent_in_effect(a), KIND_PORT, &i));)
+        guest_table_refresh_port(a, &o->id);
+    for (size_t i = 0; map_each(&g->ports, &i, NULL, NULL, (void **)&p);)
+        if (p->scan != g->scan)
+            port_forget(g, &p->is.id);
+}
+
+void guest_table_refresh(struct agent *a)
+{
+    struct guest_service *g = a->guest_service;
+    const struct intent *in = a->founded ? intent_in_effect(a) : NULL;
+    bool all = g->changed.all || !g->scanned || !in;
+    g->segments_stale |= (g->changed.kinds & ~K(PORT)) != 0;
+    if (in && !intent_each(in, KIND_ROUTER, &(size_t){0}))
+        in = NULL;
+    if (in && !g->segments.n)
+        g->host_servers = a->opt.guest_service->host_servers(a->opt.guest_service->ctx);
+    if (all || g->segments_stale)
+        all |= segments_scan(a, in);
+    if (all)
+        ports_scan(a);
+    for (size_t i = 0; !all && i < g->changed.n; i++)
+        guest_table_refresh_port(a, &g->changed.v[i].id);
+    changed_objects_done(&g->changed);
+    g->segments_stale = false;
+    g->scanned = true;
+}
+
+void guest_table_done(struct guest_service *g)
+{
+    map_done_with(&g->routers, free);
+    map_done_with(&g->segments, segment_free);
+    map_done_with(&g->ports, free);
+    map_done(&g->unsent_segments);
+    map_done(&g->unsent_ports);
+    changed_objects_done(&g->changed);
+}
