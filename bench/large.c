@@ -13,7 +13,7 @@
 
 #include "base/mem.h"
 #include "bench.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 #include "large_past.h"
 #include "large_rig.h"
 

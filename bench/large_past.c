@@ -13,7 +13,7 @@
 #include "agent/cluster/members.h"
 #include "agent/cluster/record.h"
 #include "base/mem.h"
-#include "gossip/join.h"
+#include "gossip/session/join.h"
 
 enum { PER_HOST = PAST_OBJECTS / PAST_HOSTS, PER_SWITCH = 20, PER_OVERLAY = 50 };
 

@@ -1,5 +1,5 @@
 # karctl: everything but main() is a library, so that tests run whole command lines in memory.
-file(GLOB cli_files CONFIGURE_DEPENDS *.c)
+file(GLOB_RECURSE cli_files CONFIGURE_DEPENDS *.c)
 set(cli_main ${cli_files})
 list(FILTER cli_files EXCLUDE REGEX "/main\\.c$")
 list(FILTER cli_main INCLUDE REGEX "/main\\.c$")

@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "cli/output.h"
-#include "cli/snippets.h"
+#include "cli/views/snippets.h"
 
 void candidates_add(struct candidates *c, const char *text, const char *help)
 {

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "cli/human.h"
-#include "cli/view_change.h"
+#include "cli/views/view_change.h"
 
 void build_confirm(const struct invocation *in, struct request *r)
 {

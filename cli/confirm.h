@@ -3,7 +3,7 @@
 #define KAR_CLI_CONFIRM_H
 
 #include "cli/request.h"
-#include "cli/view.h"
+#include "cli/views/view.h"
 
 void build_confirm(const struct invocation *in, struct request *r);
 void build_rollback(const struct invocation *in, struct request *r);

@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "cli/confirm.h"
-#include "cli/view_change.h"
+#include "cli/views/view_change.h"
 #include "intent/words.h"
 #include "schema/err_value.h"
 

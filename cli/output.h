@@ -2,7 +2,7 @@
 #ifndef KAR_CLI_OUTPUT_H
 #define KAR_CLI_OUTPUT_H
 
-#include "cli/view.h"
+#include "cli/views/view.h"
 
 struct output {
     const char *name;

@@ -14,7 +14,7 @@
 #include "base/nearest.h"
 #include "cli/human.h"
 #include "cli/output.h"
-#include "cli/snippets.h"
+#include "cli/views/snippets.h"
 
 struct parser {
     struct invocation *in;

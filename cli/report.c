@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "cli/view_change.h"
+#include "cli/views/view_change.h"
 
 void report_init(struct report *r, struct screen *s)
 {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/confirm_mark.h"
+#include "intent/history/confirm_mark.h"
 
 enum { APPLY_WAIT_MS = 30000, TOKEN_LINE_MAX = 4096 };
 

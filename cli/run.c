@@ -8,7 +8,7 @@
 #include "cli/consent.h"
 #include "cli/errors.h"
 #include "cli/help.h"
-#include "cli/snippets.h"
+#include "cli/views/snippets.h"
 
 /* --- errors ---------------------------------------------------------------------------------- */
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "intent/static_entries.h"
+#include "intent/kinds/static_entries.h"
 
 /* As ether_aton(3): Solaris prints 2:8:20:a:b:c, without leading zeros. */
 static bool mac_read(const char *text, struct mac *ret)

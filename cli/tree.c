@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/commands/ping.h"
+#include "cli/commands/take_over.h"
+#include "cli/commands/traffic.h"
 #include "cli/confirm.h"
-#include "cli/kind.h"
-#include "cli/ping.h"
-#include "cli/take_over.h"
-#include "cli/traffic.h"
+#include "cli/kinds/kind.h"
 
 const struct option options[O_COUNT] = {
     [O_HELP] = {"help", 'h', OF_NOTHING, false, NULL, "show this help"},

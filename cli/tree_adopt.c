@@ -1,5 +1,5 @@
 /* tree_adopt.c: the rows of adopt and release: interfaces that other programs made. */
-#include "cli/kind.h"
+#include "cli/kinds/kind.h"
 
 #define ADOPT(k)                                                                             \
     .kind = &schema_kinds[k], .arguments = {{"NAME", OF_TEXT}},                              \

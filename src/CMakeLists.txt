@@ -20,7 +20,7 @@ kar_room(store SOURCES ${store_files} ROOMS schema)
 kar_room(store_lmdb SOURCES ${store_lmdb} ROOMS store PKG lmdb)
 
 # Signed changes, their merge, the ledger.
-file(GLOB intent_files CONFIGURE_DEPENDS intent/*.c)
+file(GLOB_RECURSE intent_files CONFIGURE_DEPENDS intent/*.c)
 kar_room(intent SOURCES ${intent_files} ROOMS schema)
 
 file(GLOB rules_files CONFIGURE_DEPENDS rules/*.c)
@@ -44,7 +44,7 @@ target_link_libraries(generate_docs PRIVATE netcfg api)
 add_custom_target(reference COMMAND generate_docs ${CMAKE_SOURCE_DIR}/docs VERBATIM)
 
 # The protocol, pure: kard wires it to the store and the sockets.
-file(GLOB gossip_files CONFIGURE_DEPENDS gossip/*.c)
+file(GLOB_RECURSE gossip_files CONFIGURE_DEPENDS gossip/*.c)
 kar_room(gossip SOURCES ${gossip_files} ROOMS intent)
 
 # What kard-vale and kard-guest have in common.
@@ -111,7 +111,7 @@ kar_room(api_uv SOURCES ${api_uv} ROOMS api PKG libuv)
 kar_room(api_mhd SOURCES api/server_http_mhd.c ROOMS api PKG libmicrohttpd gnutls)
 
 # The agent: everything that kard is, without libuv, so that one process can run hundreds of them.
-file(GLOB kard_files CONFIGURE_DEPENDS kard/*.c agent/*.c agent/*/*.c)
+file(GLOB_RECURSE kard_files CONFIGURE_DEPENDS kard/*.c agent/*.c)
 set(kard_uv ${kard_files})
 list(FILTER kard_files EXCLUDE REGEX "(_uv|_gnutls|main)\\.c$")
 list(FILTER kard_uv INCLUDE REGEX "(_uv|_gnutls|main)\\.c$")

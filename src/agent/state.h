@@ -9,7 +9,7 @@
 #include "agent/component.h"
 #include "base/log.h"
 #include "base/map.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 /* --- what is under way for somebody (changes/job.c, membership/init.c, watch.c) ------------- */
 
@@ -120,7 +120,7 @@ struct agent {
     uint64_t generation;           /* how often intent or ledger changed */
     struct verdicts *verdicts;     /* on this node, for `intent` */
     struct history *history;       /* change_log.h */
-    struct checkpoint *checkpoint; /* the compacted history: intent/checkpoint.h */
+    struct checkpoint *checkpoint; /* the compacted history: intent/history/checkpoint.h */
     struct members *members;       /* members.h */
     struct gossip *gossip;         /* the protocol; NULL: it has not started */
 

@@ -7,8 +7,8 @@
 
 #include "base/id.h"
 #include "base/time.h"
-#include "intent/api_token.h"
-#include "intent/confirm_mark.h"
+#include "intent/history/api_token.h"
+#include "intent/history/confirm_mark.h"
 #include "schema/schema.h"
 
 /* Where the answer of something that takes time goes. Exactly one of done and fail is called, once,

@@ -1,6 +1,6 @@
 /* api_change.c: plan, apply and undo: the methods that change what is wanted. */
 #include "api/methods.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 enum {
     WAIT_MS_DEFAULT = 30000,

@@ -1,6 +1,6 @@
 /* api_cluster.c: founding a cluster, joining one, leaving it. */
 #include "api/methods.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 static void tell_login(struct agent_api *a, const struct value *params)
 {

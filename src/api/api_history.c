@@ -1,6 +1,6 @@
 /* api_history.c: the changes that led here. */
 #include "api/methods.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 enum {
     LIST_DEFAULT = 100,

@@ -1,6 +1,6 @@
 /* api_node.c: what is done to members as such; their settings are objects like others. */
 #include "api/methods.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 enum { NODE_WAIT_MS = 20000, NODE_WAIT_MS_MAX = 3600000 };
 

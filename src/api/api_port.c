@@ -1,6 +1,6 @@
 /* api_port.c: moving a port to another node. */
 #include "api/methods.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 enum { MOVE_MS_DEFAULT = 600000, MOVE_MS_MAX = 86400000 };
 

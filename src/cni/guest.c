@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 
 static void add_address(const struct object *overlay, const char *text, struct guest *g)
 {

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 void stream_key_encode(struct buf *b, const struct stream_key *k)
 {

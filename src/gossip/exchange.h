@@ -23,8 +23,8 @@
 
 #include "gossip/bytes.h"
 #include "gossip/outbox.h"
+#include "gossip/replica/vector.h"
 #include "gossip/step.h"
-#include "gossip/vector.h"
 
 enum {
     RECORD_TO_ALL = 1, /* flags of CHANGE, SLOT, ANNOUNCE */

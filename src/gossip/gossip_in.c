@@ -4,10 +4,10 @@
 
 #include "base/err.h"
 #include "base/mem.h"
-#include "gossip/bindings_inner.h"
+#include "gossip/bindings/bindings_inner.h"
 #include "gossip/bytes.h"
 #include "gossip/gossip_inner.h"
-#include "intent/ballot_message.h"
+#include "intent/ledger/ballot_message.h"
 
 static void count_drop(struct gossip *g, int r)
 {

@@ -7,10 +7,10 @@
 #include "gossip/call.h"
 #include "gossip/fact.h"
 #include "gossip/frame.h"
-#include "gossip/joins.h"
-#include "gossip/member.h"
-#include "gossip/replica.h"
-#include "gossip/session.h"
+#include "gossip/member/member.h"
+#include "gossip/replica/replica.h"
+#include "gossip/session/joins.h"
+#include "gossip/session/session.h"
 
 enum {
     WAIT_BYTES_MAX = 1 << 20, /* letters to one member that wait for a session; beyond, the oldest

@@ -26,7 +26,7 @@ enum message_type {
     MESSAGE_PULL = 21,
     MESSAGE_BATCH = 22,   /* many changes, on a stream */
     MESSAGE_RECEIPT = 23, /* tree.c */
-    /* intent/ballot_message.h */
+    /* intent/ledger/ballot_message.h */
     MESSAGE_BALLOT = 24,
     /* tree_fragment.c */
     MESSAGE_FRAGMENT = 25,

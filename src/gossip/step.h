@@ -11,8 +11,8 @@
 #include "base/crypto.h"
 #include "base/time.h"
 #include "gossip/view.h"
-#include "intent/change.h"
-#include "intent/ledger.h"
+#include "intent/history/change.h"
+#include "intent/ledger/ledger.h"
 
 enum {
     GOSSIP_PORT = 8747,

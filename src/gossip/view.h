@@ -10,7 +10,7 @@
 #include "base/buf.h"
 #include "base/crypto.h"
 #include "base/id.h"
-#include "intent/hlc.h"
+#include "intent/history/hlc.h"
 
 enum { MEMBER_ENDPOINTS_MAX = 8 };
 
@@ -75,7 +75,7 @@ struct gossip_view {
     /* The oldest format of stores whose nodes may join, beside what terms and a checkpoint
      * require. May be NULL. */
     uint8_t (*join_version)(void *ctx);
-    /* Appends this node's mark (intent/ballot_message.h), or nothing. May be NULL. */
+    /* Appends this node's mark (intent/ledger/ballot_message.h), or nothing. May be NULL. */
     void (*mark)(void *ctx, struct buf *ret);
     /* The member that let this node in, until this node has first been in sync; then NULL. The
      * function may be NULL. */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
-#include "intent/role.h"
+#include "intent/kinds/role.h"
 
 enum { DEVICE_DIGITS = 8, PEER_STEM_MAX = 11 };
 

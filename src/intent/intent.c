@@ -16,8 +16,8 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/history/lineage.h"
 #include "intent/intent_inner.h"
-#include "intent/lineage.h"
 #include "intent/scope.h"
 
 enum { IDS_FIRST = 64, ITEMS_MAX = 1 << 28 };

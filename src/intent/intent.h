@@ -12,7 +12,7 @@
 #ifndef KAR_INTENT_INTENT_H
 #define KAR_INTENT_INTENT_H
 
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 /* What becomes of a change, from the ledger (ledger_change_status). */
 enum change_status {

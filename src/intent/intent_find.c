@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "intent/intent_inner.h"
-#include "intent/nic.h"
-#include "intent/role.h"
+#include "intent/kinds/nic.h"
+#include "intent/kinds/role.h"
 
 const struct entry *intent_entry(const struct intent *in, const object_id *id)
 {

@@ -7,7 +7,7 @@
 
 #include "intent/id_set.h"
 #include "intent/intent.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 /* How an object is found by name: as one that spans nodes; as the local one of a node; as any local
  * one; and a node also by its node id. */

@@ -12,12 +12,12 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/guest_port.h"
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
-#include "intent/port_address.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/vale.h"
+#include "intent/ledger/port_address.h"
 #include "intent/reference.h"
-#include "intent/vale.h"
 #include "schema/hop.h"
 
 enum { KEY_TEXT = NODE_NAME_MAX + 1 + IFNAME_KEY }; /* node "/" name */

@@ -1,7 +1,7 @@
 /* reference.c: see intent/reference.h. */
 #include "intent/reference.h"
 
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 
 /* The field itself, or the member of its entries, that has the names; NULL: none. */
 static const struct field *naming_field(const struct field *f)

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/addresses.h"
-#include "intent/role.h"
-#include "intent/vale.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/role.h"
+#include "intent/kinds/vale.h"
 #include "schema/hop.h"
 
 struct use { /* of an object on a node */

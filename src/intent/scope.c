@@ -13,14 +13,14 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/addresses.h"
-#include "intent/encapsulation.h"
-#include "intent/ends.h"
-#include "intent/firewall.h"
-#include "intent/guest_port.h"
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
-#include "intent/router_exit.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/encapsulation.h"
+#include "intent/kinds/ends.h"
+#include "intent/kinds/firewall.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_exit.h"
 
 enum way {
     UP = 1 << 0,     /* all that have or mention the name, with what stands on them */

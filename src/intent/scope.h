@@ -7,7 +7,7 @@
 #define KAR_INTENT_SCOPE_H
 
 #include "base/map.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 #include "intent/scope_limit.h"
 
 enum { SCOPE_OPS_MAX = 64, SCOPE_OBJECTS_MAX = 4096 };

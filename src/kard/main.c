@@ -29,7 +29,7 @@
 #include "kard/loop_uv.h"
 #include "kard/privileges.h"
 #include "kard/probe_linux.h"
-#include "kard/vale_thread.h"
+#include "kard/vale/vale_thread.h"
 #include "vale/control_unix.h"
 
 struct paths { /* each below root; owned */

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/addresses.h"
-#include "intent/pools.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/pools.h"
 #include "rules/kind.h"
 #include "schema/command_line.h"
 

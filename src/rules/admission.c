@@ -13,10 +13,10 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/history/lineage.h"
 #include "intent/ifname.h"
-#include "intent/lineage.h"
-#include "intent/port_address.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
+#include "intent/ledger/port_address.h"
 #include "intent/words.h"
 #include "rules/kind.h"
 

@@ -8,7 +8,7 @@
 #define KAR_RULES_ADMISSION_H
 
 #include "base/map.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 enum verdict_type { VERDICT_ADMITTED, VERDICT_BLOCKED, VERDICT_CONFLICTED, VERDICT_PENDING };
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
-#include "intent/nic.h"
+#include "intent/kinds/nic.h"
 #include "rules/bond.h"
 #include "rules/kind.h"
 

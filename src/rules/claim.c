@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/advice.h"
+#include "intent/kinds/advice.h"
 #include "rules/kind.h"
 
 /* How far a pool was searched for free numbers by the overlays of this change. */

@@ -1,7 +1,7 @@
 /* encrypted_overlay.c: the rules of the field `encrypt`. Their rows are in overlay.c. */
 #include <string.h>
 
-#include "intent/encryption.h"
+#include "intent/kinds/encryption.h"
 #include "rules/kind.h"
 
 static const char *obstacle_reason(const char *field)

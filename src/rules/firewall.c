@@ -1,9 +1,9 @@
 /* firewall.c: the rules of firewalls, and the table of those for a port's security settings. */
-#include "intent/firewall.h"
+#include "intent/kinds/firewall.h"
 
 #include <stdio.h>
 
-#include "intent/firewall_table.h"
+#include "intent/kinds/firewall_table.h"
 #include "rules/tenant.h"
 
 static void rule_firewall_nodes(struct rules *r)

@@ -1,7 +1,7 @@
 /* learning_overlay.c: see rules/learning_overlay.h. */
 #include "rules/learning_overlay.h"
 
-#include "intent/learning.h"
+#include "intent/kinds/learning.h"
 
 void rule_gossip_outside(struct rules *r)
 {

@@ -5,7 +5,7 @@
 #include <strings.h>
 
 #include "intent/ifname.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "rules/kind.h"
 
 /* How the holder came to the name, where it is not simply its own. */

@@ -1,7 +1,7 @@
 /* nic.c: settings of an interface that the host has. */
 #include <string.h>
 
-#include "intent/nic.h"
+#include "intent/kinds/nic.h"
 #include "rules/kind.h"
 
 /* Without settings it takes nothing: that is how it is given up. */

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/advice.h"
 #include "intent/ifname.h"
+#include "intent/kinds/advice.h"
 #include "rules/kind.h"
 
 /* --- pools of VNIs --- */

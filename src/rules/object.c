@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/nic.h"
-#include "intent/pools.h"
+#include "intent/kinds/nic.h"
+#include "intent/kinds/pools.h"
 #include "rules/table.h"
 #include "schema/command_line.h"
 

@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "intent/advice.h"
 #include "intent/ifname.h"
-#include "intent/pools.h"
+#include "intent/kinds/advice.h"
+#include "intent/kinds/pools.h"
 #include "rules/kind.h"
 #include "rules/learning_overlay.h"
 #include "rules/overlay_encapsulation.h"

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "intent/encapsulation.h"
-#include "intent/ends.h"
+#include "intent/kinds/encapsulation.h"
+#include "intent/kinds/ends.h"
 
 /* What the rules need to know of the endpoints. */
 struct survey {

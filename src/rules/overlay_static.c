@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "intent/static_entries.h"
+#include "intent/kinds/static_entries.h"
 
 #define IP_OF(ip) ip_format(ip, (char[IP_TEXT]){0})
 #define MAC_OF(mac) mac_format(mac, (char[MAC_TEXT]){0})

@@ -2,9 +2,9 @@
  * decided by the ledger. */
 #include <string.h>
 
-#include "intent/addresses.h"
-#include "intent/assign.h"
-#include "intent/claim_range.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/assign.h"
+#include "intent/ledger/claim_range.h"
 #include "rules/kind.h"
 
 /* --- address pools --- */

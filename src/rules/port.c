@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "intent/history/lineage.h"
 #include "intent/ifname.h"
-#include "intent/lineage.h"
-#include "intent/mtu.h"
-#include "intent/vale.h"
+#include "intent/kinds/mtu.h"
+#include "intent/kinds/vale.h"
 #include "rules/port_address.h"
 
 static void rule_port_switch(struct rules *r)

@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "intent/guest_port.h"
-#include "intent/port_address.h"
-#include "intent/router.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
+#include "intent/ledger/port_address.h"
 
 struct guest_address {
     struct ip ip;

@@ -2,9 +2,9 @@
  * address fits its overlay is checked in port_address.c. */
 #include <stdio.h>
 
-#include "intent/guest_port.h"
-#include "intent/router.h"
-#include "intent/vale.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
+#include "intent/kinds/vale.h"
 #include "rules/tenant.h"
 
 static void check_vale(struct rules *r)

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/nearest.h"
-#include "intent/pools.h"
+#include "intent/kinds/pools.h"
 #include "intent/reference.h"
 #include "rules/tenant.h"
 

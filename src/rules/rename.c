@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/history/lineage.h"
 #include "intent/ifname.h"
-#include "intent/lineage.h"
 #include "intent/reference.h"
 #include "intent/words.h"
 #include "rules/site.h"

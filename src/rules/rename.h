@@ -2,7 +2,7 @@
 #ifndef KAR_RULES_RENAME_H
 #define KAR_RULES_RENAME_H
 
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 struct followers {
     struct object **v; /* owned; each under its own id, as it is to be */

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "intent/addresses.h"
 #include "intent/ifname.h"
+#include "intent/kinds/addresses.h"
 #include "rules/kind.h"
 #include "schema/hop.h"
 

@@ -4,9 +4,9 @@
  * the same nodes, and are equally reachable and protected there. */
 #include <string.h>
 
-#include "intent/encryption.h"
-#include "intent/pools.h"
-#include "intent/router.h"
+#include "intent/kinds/encryption.h"
+#include "intent/kinds/pools.h"
+#include "intent/kinds/router.h"
 #include "rules/tenant.h"
 #include "schema/command_line.h"
 

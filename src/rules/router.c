@@ -1,11 +1,11 @@
 /* router.c: the rules of a router's exit and outside addresses, and the table of all rules for
  * routers and their overlays. */
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 
 #include <string.h>
 
-#include "intent/addresses.h"
-#include "intent/claim_range.h"
+#include "intent/kinds/addresses.h"
+#include "intent/ledger/claim_range.h"
 #include "rules/tenant.h"
 
 static void rule_router_count(struct rules *r)

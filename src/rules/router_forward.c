@@ -1,8 +1,8 @@
 /* router_forward.c: the rules of a router's port forwards and floating addresses. */
 #include <stdlib.h>
 
-#include "intent/encryption.h"
-#include "intent/router.h"
+#include "intent/kinds/encryption.h"
+#include "intent/kinds/router.h"
 #include "rules/tenant.h"
 
 #define FORWARD_AT(index) what("/spec/forwards/%zu", index)

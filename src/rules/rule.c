@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
-#include "intent/policy_rule.h"
+#include "intent/kinds/policy_rule.h"
 #include "rules/kind.h"
 #include "schema/hop.h"
 

@@ -6,7 +6,7 @@
 #define KAR_RULES_RULES_H
 
 #include "intent/intent.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 struct rules_options {
     /* What hangs on a port beyond its owner, for warnings: the hypervisor's process or NULL.

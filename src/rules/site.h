@@ -11,8 +11,8 @@
 #define KAR_RULES_SITE_H
 
 #include "base/map.h"
-#include "intent/ends.h"
-#include "intent/ledger.h"
+#include "intent/kinds/ends.h"
+#include "intent/ledger/ledger.h"
 
 enum take_type {
     /* of a node */

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "rules/kind.h"
 #include "rules/vlan.h"
 

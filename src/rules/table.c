@@ -2,8 +2,8 @@
  *
  * Owns the order in which rules look, and the rows of those that are about objects of many kinds.
  * What is about one kind stands in its own file, which the table of kinds names. */
+#include "intent/kinds/vale.h"
 #include "intent/reference.h"
-#include "intent/vale.h"
 #include "rules/kind.h"
 
 /* Their rules look in the order of the list. */

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 #include "rules/kind.h"
 
 /* Deepest: VLAN, overlay, switch on the overlay, port. */

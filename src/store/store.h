@@ -30,7 +30,7 @@ enum store_table {
     STORE_SLOTS,    /* number 8 (big-endian) → encoded slot */
     STORE_JOURNAL,  /* plan number 8 → inverse plan of operations not yet verified (netcfg) */
     STORE_BORROWED, /* "eth0/mtu" → prior value of an attribute of a foreign interface */
-    STORE_SNAPSHOT, /* hash 32 → a piece of a snapshot (intent/checkpoint.h) */
+    STORE_SNAPSHOT, /* hash 32 → a piece of a snapshot (intent/history/checkpoint.h) */
     STORE_TABLES
 };
 

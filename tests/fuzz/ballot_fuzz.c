@@ -3,7 +3,7 @@
  * within its round, and what decodes has one form. */
 #include "fuzz.h"
 #include "gossip/bytes.h"
-#include "intent/ballot.h"
+#include "intent/ledger/ballot.h"
 
 static void slot_again(
     struct slot *s, void (*encode)(const struct slot *, struct buf *), const uint8_t *p, size_t n)

@@ -9,7 +9,7 @@
 
 #include "base/mem.h"
 #include "fuzz.h"
-#include "gossip/bindings_inner.h"
+#include "gossip/bindings/bindings_inner.h"
 
 enum step {
     RAW,

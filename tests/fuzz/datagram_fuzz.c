@@ -15,7 +15,7 @@
 #include "fuzz.h"
 #include "gossip/bytes.h"
 #include "gossip/outbox.h"
-#include "gossip/session.h"
+#include "gossip/session/session.h"
 
 enum { PIECES_MAX = 32, VICTIM = 0, PEER = 1 };
 

@@ -9,7 +9,7 @@
 #include "base/rng.h"
 #include "fuzz.h"
 #include "gossip/frame.h"
-#include "gossip/session.h"
+#include "gossip/session/session.h"
 
 enum { PACKETS_MAX = 32, STEP_MS = 40, ACTIONS_MAX = 20000 };
 

@@ -17,8 +17,8 @@
 #include "base/mem.h"
 #include "base/rng.h"
 #include "fuzz.h"
-#include "gossip/session_inner.h"
-#include "gossip/session_join_inner.h"
+#include "gossip/session/session_inner.h"
+#include "gossip/session/session_join_inner.h"
 
 struct side {
     struct member_record records[2];

@@ -5,7 +5,7 @@
 
 #include "base/err.h"
 #include "fuzz.h"
-#include "gossip/join_inner.h"
+#include "gossip/session/join_inner.h"
 
 static void plea(const uint8_t *p, size_t n)
 {

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 #include "intent/intent.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 #include "netcfg/plan/plan.h"
 
 static void fuzz_change(const uint8_t *p, size_t n)

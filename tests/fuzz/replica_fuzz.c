@@ -11,7 +11,7 @@
 #include "fuzz.h"
 #include "gossip/bytes.h"
 #include "gossip/fact.h"
-#include "gossip/replica.h"
+#include "gossip/replica/replica.h"
 #include "schema/value.h"
 
 enum { MEMBERS = 4, SPONSOR = 3, STREAM = 7, STORED_MAX = 256 };

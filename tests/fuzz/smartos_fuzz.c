@@ -1,7 +1,7 @@
 /* smartos_fuzz.c: SmartOS overlay mappings. What is accepted is a valid field `static`. */
 #include "cli/smartos.h"
 #include "fuzz.h"
-#include "intent/static_entries.h"
+#include "intent/kinds/static_entries.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
 {

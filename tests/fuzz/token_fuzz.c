@@ -6,7 +6,7 @@
 #include "base/crypto.h"
 #include "base/mem.h"
 #include "fuzz.h"
-#include "gossip/token.h"
+#include "gossip/session/token.h"
 
 static void try_text(const char *text)
 {

@@ -1,7 +1,7 @@
 /* vni_fuzz.c: a member's report on its tunnels, and the store's record of VNIs. The input is JSON,
  * which has the same values as their MessagePack. */
 #include "fuzz.h"
-#include "intent/vni_release.h"
+#include "intent/ledger/vni_release.h"
 
 static void try_report(const struct value *v)
 {

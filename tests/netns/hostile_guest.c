@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/err.h"
-#include "gossip/session_join.h"
+#include "gossip/session/session_join.h"
 
 static void draw(void *ctx, void *p, size_t n)
 {

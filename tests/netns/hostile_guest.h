@@ -4,7 +4,7 @@
 #define KAR_TESTS_NETNS_HOSTILE_GUEST_H
 
 #include "base/rng.h"
-#include "gossip/join.h"
+#include "gossip/session/join.h"
 #include "hostile_lab.h"
 
 struct guest {

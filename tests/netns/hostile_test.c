@@ -25,7 +25,7 @@
 #include "base/mem.h"
 #include "base/rng.h"
 #include "gossip/bytes.h"
-#include "gossip/cookie.h"
+#include "gossip/session/cookie.h"
 #include "kernel_lab.h"
 
 static struct daemon n1, n2, n3;

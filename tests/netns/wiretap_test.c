@@ -22,7 +22,7 @@
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/mem.h"
-#include "gossip/token.h"
+#include "gossip/session/token.h"
 #include "kernel_lab.h"
 #include "store/store.h"
 

@@ -6,7 +6,7 @@
 #ifndef KAR_SIM_ADDRESS_H
 #define KAR_SIM_ADDRESS_H
 
-#include "intent/reserve.h"
+#include "intent/ledger/reserve.h"
 #include "ledger.h"
 
 /* The overlay "web" of a router, on all nodes. */

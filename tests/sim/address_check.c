@@ -1,7 +1,7 @@
 /* address_check.c: follows which port was given which address, on any node. Ports have names that
  * are never used again. */
 #include "address.h"
-#include "intent/guest_port.h"
+#include "intent/kinds/guest_port.h"
 
 #define PORT "{'op':'create','kind':'port','name':'%s','nodes':'%s','spec':{'switch':'web'%s}}"
 

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "gossip/bindings.h"
+#include "gossip/bindings/bindings.h"
 
 enum { TURN_MS = 100, PUBLISH_MS = 1000 };
 

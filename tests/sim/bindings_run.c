@@ -9,7 +9,7 @@
 
 #include "base/mem.h"
 #include "bindings_hosts.h"
-#include "gossip/bindings_inner.h"
+#include "gossip/bindings/bindings_inner.h"
 #include "gossip/gossip_inner.h"
 
 enum { STORM_STEPS = 150, CALM_STEPS = 6, BROKEN_RUNS = 40, FEW_GUESTS = 8, HELD_MAX = 64 };

@@ -4,9 +4,9 @@
 #include "agent/cluster/quorum.h"
 #include "agent/status/published_objects.h"
 #include "cluster.h"
-#include "gossip/replay.h"
-#include "gossip/session.h"
-#include "intent/vni_release.h"
+#include "gossip/session/replay.h"
+#include "gossip/session/session.h"
+#include "intent/ledger/vni_release.h"
 
 const char *const broken_names[BROKENS] = {"nothing", "refutation", "persist", "order", "promise",
     "replay", "hold", "stream", "copy", "vni", "held"};

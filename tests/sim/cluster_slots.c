@@ -3,7 +3,7 @@
 #include "agent/cluster/members.h"
 #include "agent/cluster/record.h"
 #include "cluster.h"
-#include "intent/claim_range.h"
+#include "intent/ledger/claim_range.h"
 #include "schema/pool.h"
 
 static bool disk_has(const struct cnode *n, enum store_table table, const void *key, size_t key_n)

@@ -3,8 +3,8 @@
  * often that was worth something. */
 #include "agent/converge/scope_render.h"
 #include "cluster_steps.h"
-#include "intent/firewall.h"
-#include "intent/guest_port.h"
+#include "intent/kinds/firewall.h"
+#include "intent/kinds/guest_port.h"
 
 const char *const tenant_event_names[TENANT_EVENTS] = {
     "routed ports on their own node", "ports with a firewall on other nodes"};

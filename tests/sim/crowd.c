@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "gossip/frame.h"
 #include "gossip/gossip_inner.h"
-#include "gossip/member_inner.h"
+#include "gossip/member/member_inner.h"
 #include "gossip/packet.h"
 
 /* An event on its way to a node; it owns what `held` has. */

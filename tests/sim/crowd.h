@@ -8,7 +8,7 @@
 
 #include "base/map.h"
 #include "base/rng.h"
-#include "gossip/member.h"
+#include "gossip/member/member.h"
 
 /* What takes time, in microseconds. */
 enum {

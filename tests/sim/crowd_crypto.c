@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/crypto.h"
-#include "gossip/noise.h"
+#include "gossip/session/noise.h"
 
 __typeof__(crypto_sign_message) __wrap_crypto_sign_message;
 __typeof__(crypto_verify) __wrap_crypto_verify;

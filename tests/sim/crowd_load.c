@@ -8,8 +8,8 @@
 
 #include "base/mem.h"
 #include "crowd.h"
-#include "gossip/replica.h"
-#include "gossip/session.h"
+#include "gossip/replica/replica.h"
+#include "gossip/session/session.h"
 
 enum { FACT_BYTES = 200, TEXT_BYTES = 100, LARGE_BYTES = 4000, GIVE_UP_MS = 60000 };
 

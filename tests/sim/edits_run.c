@@ -13,7 +13,7 @@
 #include "agent/cluster/change_log.h"
 #include "agent/edit_lease/heads.h"
 #include "agent/edit_lease/holder.h"
-#include "intent/conflict.h"
+#include "intent/history/conflict.h"
 #include "ledger.h"
 
 enum { NODES = 4, CLIENTS = 6, PORTS_MAX = 1024, EDITS_PER_BURST = 12, REPLY_MS = 45000 };

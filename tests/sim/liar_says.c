@@ -3,10 +3,10 @@
 #include "agent/cluster/members.h"
 #include "agent/cluster/quorum.h"
 #include "agent/peers/protocol.h"
-#include "gossip/bindings_inner.h"
+#include "gossip/bindings/bindings_inner.h"
 #include "gossip/exchange.h"
+#include "gossip/member/rumor.h"
 #include "gossip/packet.h"
-#include "gossip/rumor.h"
 #include "liar.h"
 #include "mouth.h"
 

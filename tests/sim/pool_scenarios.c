@@ -1,6 +1,6 @@
 /* pool_scenarios.c: subnets and address pools through splits, crashes, joins and removals.
  * cluster_slots.c checks at every slot that no overlapping claims are held. */
-#include "intent/pools.h"
+#include "intent/kinds/pools.h"
 #include "ledger.h"
 
 #define OVERLAY \

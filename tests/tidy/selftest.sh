@@ -93,7 +93,7 @@ bad_line src/base/two.c 'int x = f(/* not this: gets(b) */ "gets(c)") + gets (a)
 
 # What is about one kind of object stands in its own files.
 bad_line src/netcfg/plan/plan.c 'bool is = o->kind == KIND_VLAN;' "src/netcfg/plan/plan.c:2: KIND_VLAN:"
-bad_line cli/kind_vlan.c 'unsigned kinds = K(VLAN) | K(OVERLAY);' "cli/kind_vlan.c:2: KIND_OVERLAY:"
+bad_line cli/kinds/kind_vlan.c 'unsigned kinds = K(VLAN) | K(OVERLAY);' "cli/kinds/kind_vlan.c:2: KIND_OVERLAY:"
 
 # Length, heads, words, paths.
 {
@@ -133,6 +133,9 @@ for f in converge/call tenant/up; do
 done
 bad_line src/agent/misc/new.c 'int x;' 'src/agent/misc/new.c:1: its folder is not among the layers'
 bad_line src/agent/tenant/stale.c 'void *in = a->intent;' 'src/agent/tenant/stale.c:2: ->intent'
+
+for i in $(seq 42); do echo "/* f$i.c: good. */" | put "cli/many/f$i.c"; done
+bad_line cli/many/last.c 'int x;' 'cli/many: 43 C files'
 
 # What nothing uses.
 bad_line src/base/alone.h 'int alone(void);' "src/base/alone.h:1: nobody includes it"

@@ -52,6 +52,12 @@ check_layers() {
     verdict found "the agent's layers call only downwards"
 }
 
+check_folders() {
+    grep -E '^(src|cli)/.*\.c$' "$work/files" | sed 's|/[^/]*$||' | sort | uniq -c |
+        awk -v MAX=42 '$1 > MAX { print $2 ": " $1 " C files; at most " MAX ": group them by job" }' >"$work/found"
+    verdict found "folders are small"
+}
+
 # Scripts say it too, below their #! line.
 check_script_heads() {
     grep -E '(\.sh|^scripts/[^.]*|^lab/(vm|lab))$' "$work/files" | while read -r f; do
@@ -127,6 +133,7 @@ check_tests_registered() {
 files >"$work/files"
 check_sources
 check_layers
+check_folders
 check_script_heads
 check_exit_statuses
 check_words

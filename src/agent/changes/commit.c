@@ -27,8 +27,8 @@
 #include "agent/requests/watch.h"
 #include "base/mem.h"
 #include "base/point.h"
-#include "intent/checkpoint.h"
-#include "intent/confirm_mark.h"
+#include "intent/history/checkpoint.h"
+#include "intent/history/confirm_mark.h"
 #include "intent/words.h"
 
 void intake_add(struct intake **t, struct agent *a, struct change *c, struct slot *s)

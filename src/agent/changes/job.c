@@ -22,8 +22,8 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/claim_range.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
+#include "intent/ledger/claim_range.h"
 
 /* udhcpc(8) sends a request three times, three seconds apart. */
 enum { JOB_LEASE_MS = 10000 };

@@ -19,7 +19,7 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/port_address.h"
+#include "intent/ledger/port_address.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

@@ -23,7 +23,7 @@
 #include "base/base64.h"
 #include "base/mem.h"
 #include "base/point.h"
-#include "intent/confirm_mark.h"
+#include "intent/history/confirm_mark.h"
 #include "schema/action.h"
 
 enum asked_state {

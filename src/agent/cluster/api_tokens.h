@@ -5,7 +5,7 @@
 
 #include "agent/cluster/members.h"
 #include "agent/state.h"
-#include "intent/api_token.h"
+#include "intent/history/api_token.h"
 
 enum { API_TOKEN_LISTED_DAYS = 30 }; /* after its revocation or expiry */
 

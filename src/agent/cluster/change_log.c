@@ -12,7 +12,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "gossip/vector.h"
+#include "gossip/replica/vector.h"
 #include "schema/action.h"
 
 enum {

@@ -3,8 +3,8 @@
 #define KAR_AGENT_CLUSTER_CHANGE_LOG_H
 
 #include "base/map.h"
-#include "intent/change.h"
-#include "intent/ledger.h"
+#include "intent/history/change.h"
+#include "intent/ledger/ledger.h"
 
 struct agent;
 

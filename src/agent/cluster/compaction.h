@@ -12,7 +12,7 @@
 
 #include "agent/cluster/members.h"
 #include "agent/state.h"
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 
 enum { DAY_MS = 86400000 };
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "gossip/join.h"
+#include "gossip/session/join.h"
 
 static void member_free(struct cluster_member *m)
 {

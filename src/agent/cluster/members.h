@@ -12,9 +12,9 @@
 #include "agent/cluster/heard_objects.h"
 #include "base/map.h"
 #include "gossip/step.h"
-#include "intent/ballot_message.h"
-#include "intent/change.h"
-#include "intent/ledger.h"
+#include "intent/history/change.h"
+#include "intent/ledger/ballot_message.h"
+#include "intent/ledger/ledger.h"
 
 enum {
     MEMBERS_BY_ONE_MAX = GOSSIP_MEMBERS_MAX / 2, /* that one makes; the founder any number */

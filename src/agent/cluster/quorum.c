@@ -5,7 +5,7 @@
 #include "agent/cluster/voter_incarnation.h"
 #include "base/be64.h"
 #include "base/mem.h"
-#include "intent/claim_range.h"
+#include "intent/ledger/claim_range.h"
 
 struct acceptors quorum_acceptors_of(const struct agent *a, uint64_t number)
 {

@@ -31,7 +31,7 @@ bool quorum_trusts(const struct agent *a, const struct acceptor *x);
 
 /* Its /24 or /64. */
 uint64_t quorum_subnet(const struct cluster_member *m);
-/* The members that stay after `removal` (may be NULL), for intent/acceptors.h. *ret is the
+/* The members that stay after `removal` (may be NULL), for intent/ledger/acceptors.h. *ret is the
  * caller's. */
 size_t quorum_candidates(const struct agent *a, const struct slot *removal, struct candidate **ret);
 /* A member that stays and is not known to read slots of format 2. NULL: there is none. */

@@ -2,8 +2,8 @@
 #ifndef KAR_AGENT_CLUSTER_RECORD_H
 #define KAR_AGENT_CLUSTER_RECORD_H
 
-#include "intent/change.h"
-#include "intent/ledger.h"
+#include "intent/history/change.h"
+#include "intent/ledger/ledger.h"
 #include "store/store.h"
 
 /* Keys of STORE_META. */

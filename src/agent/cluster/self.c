@@ -10,7 +10,7 @@
 #include "agent/cluster/members.h"
 #include "agent/cluster/stream.h"
 #include "base/mem.h"
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 #include "rules/admission.h"
 #include "schema/action.h"
 

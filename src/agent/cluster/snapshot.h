@@ -3,7 +3,7 @@
 #ifndef KAR_AGENT_CLUSTER_SNAPSHOT_H
 #define KAR_AGENT_CLUSTER_SNAPSHOT_H
 
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 #include "store/store.h"
 
 struct snapshot_reader {

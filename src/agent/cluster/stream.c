@@ -11,7 +11,7 @@
 #include "agent/cluster/quorum.h"
 #include "agent/cluster/voter_incarnation.h"
 #include "base/mem.h"
-#include "gossip/replica.h"
+#include "gossip/replica/replica.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

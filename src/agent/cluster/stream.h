@@ -12,7 +12,7 @@
 #define KAR_AGENT_CLUSTER_STREAM_H
 
 #include "agent/state.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 struct checks;
 
@@ -48,7 +48,7 @@ const struct history_row *agent_stream_unreplicated(const struct agent *a);
  * that the node can still leave, or recover a lost quorum. */
 int agent_stream_accepts(const struct agent *a, const struct change *c, struct err *e);
 /* A restored store may hold objects whose deletion the others have compacted away, so that an edit
- * becomes a conflict (intent/lineage.h). Errors: ERR_STALE: `c` may be such an edit. */
+ * becomes a conflict (intent/history/lineage.h). Errors: ERR_STALE: `c` may be such an edit. */
 int agent_stream_outdated(const struct agent *a, const struct change *c, struct err *e);
 
 /* Two changes of `member` have one number, or two slots of the ledger (zero): its store runs on two

@@ -3,8 +3,8 @@
 #define KAR_AGENT_CLUSTER_TOKEN_TABLE_H
 
 #include "base/time.h"
-#include "gossip/token.h"
-#include "intent/change.h"
+#include "gossip/session/token.h"
+#include "intent/history/change.h"
 
 struct token_use {
     node_id node;

@@ -5,7 +5,7 @@
  * messages. Members return the highest counter from its other starts. A counter above the one at
  * which this start began proves a restored backup, or a copy on another host. The node then
  * picks a new random incarnation, and cannot vote until a ledger entry lists it with that
- * incarnation (intent/ballot.h). */
+ * incarnation (intent/ledger/ballot.h). */
 #ifndef KAR_AGENT_CLUSTER_VOTER_INCARNATION_H
 #define KAR_AGENT_CLUSTER_VOTER_INCARNATION_H
 

@@ -29,7 +29,7 @@
 #include "base/mem.h"
 #include "base/point.h"
 #include "base/yield.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "rules/admission.h"
 #include "schema/pack.h"
 #include "schema/value.h"

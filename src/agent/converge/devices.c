@@ -2,8 +2,8 @@
 #include "agent/converge/devices.h"
 
 #include "agent/converge/converge.h"
-#include "intent/nic.h"
-#include "intent/role.h"
+#include "intent/kinds/nic.h"
+#include "intent/kinds/role.h"
 #include "netcfg/state/altname.h"
 
 void devices_watch(struct agent *a, const struct intent *in, const char *node)

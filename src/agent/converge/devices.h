@@ -9,7 +9,7 @@
  * on the node, or that has a saved setting. */
 void devices_watch(struct agent *a, const struct intent *in, const char *node);
 
-/* Sets the field `devices` (intent/role.h) in a spec of this node's object, by its roles. */
+/* Sets the field `devices` (intent/kinds/role.h) in a spec of this node's object, by its roles. */
 void devices_publish(const struct agent *a, struct value *spec);
 /* Whether that would change this node's object. */
 bool devices_are_stale(const struct agent *a);

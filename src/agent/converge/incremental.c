@@ -11,7 +11,7 @@
 #include "agent/converge/converge_inner.h"
 #include "agent/converge/scope_render.h"
 #include "base/mem.h"
-#include "intent/port_address.h"
+#include "intent/ledger/port_address.h"
 #include "intent/scope.h"
 #include "rules/admission.h"
 

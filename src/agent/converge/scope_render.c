@@ -9,7 +9,7 @@
 #include "agent/converge/management.h"
 #include "agent/converge/preflight_incoming.h"
 #include "base/mem.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 #include "intent/scope.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "rules/admission.h"

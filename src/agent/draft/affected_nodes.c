@@ -12,7 +12,7 @@
 #include "agent/draft/draft.h"
 #include "agent/status/object_state.h"
 #include "base/mem.h"
-#include "intent/ends.h"
+#include "intent/kinds/ends.h"
 
 /* --- who is touched --------------------------------------------------------------------------- */
 

@@ -1,8 +1,8 @@
 /* cut_off.c: see draft/cut_off.h. */
 #include "agent/draft/cut_off.h"
 
-#include "intent/ends.h"
-#include "intent/vale.h"
+#include "intent/kinds/ends.h"
+#include "intent/kinds/vale.h"
 #include "rules/kind.h"
 
 enum { PATH_DEPTH_MAX = 8 }; /* port, switch, overlay, VLAN, VLAN, bond */

@@ -13,8 +13,8 @@
 #include "agent/ledger/own_reserve.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/guest_port.h"
-#include "intent/router.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
 #include "intent/words.h"
 
 #define ASSIGNED_IP "assigned_address"

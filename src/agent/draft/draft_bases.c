@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "intent/conflict.h"
+#include "intent/history/conflict.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

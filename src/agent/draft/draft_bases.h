@@ -7,8 +7,8 @@
 /* The revisions that the document supersedes when it turns an existing object into `after`:
  *
  *   a deletion (after NULL), a resolution   all of them
- *   any other edit                          those of intent/conflict.h, and pending edits whose
- *                                           fields it all sets itself
+ *   any other edit                          those of intent/history/conflict.h, and pending edits
+ * whose fields it all sets itself
  *
  * Adds a warning at document `index` for a conflict or pending edit that it meets. Returns how
  * many. */

@@ -8,7 +8,7 @@
 #include "agent/status/object_state.h"
 #include "agent/status/peer_status.h"
 #include "base/yield.h"
-#include "intent/diff.h"
+#include "intent/history/diff.h"
 #include "intent/words.h"
 #include "schema/action.h"
 #include "schema/err_value.h"

@@ -2,7 +2,7 @@
 #include "agent/draft/draft_keys.h"
 
 #include "base/yield.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 
 void draft_keys_object(struct draft *d, const struct object *o)
 {

@@ -7,7 +7,7 @@
 #include "agent/draft/draft_docs.h"
 #include "agent/draft/draft_keys.h"
 #include "base/mem.h"
-#include "intent/assign.h"
+#include "intent/kinds/assign.h"
 
 static bool has_same_pools(const struct object *a, const struct object *b)
 {

@@ -35,7 +35,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/ifname.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "schema/action.h"
 
 struct value *operation_to_value(const struct kop *op, const struct intent *in)

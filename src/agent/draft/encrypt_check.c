@@ -3,7 +3,7 @@
 
 #include "agent/cluster/members.h"
 #include "agent/state.h"
-#include "intent/encryption.h"
+#include "intent/kinds/encryption.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

@@ -7,7 +7,7 @@
 #include "agent/guests/vale_wanted.h"
 #include "agent/state.h"
 #include "base/mem.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "intent/words.h"
 #include "netcfg/state/vrf.h"
 

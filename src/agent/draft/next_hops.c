@@ -1,7 +1,7 @@
 /* next_hops.c: see draft/next_hops.h. */
 #include "agent/draft/next_hops.h"
 
-#include "intent/addresses.h"
+#include "intent/kinds/addresses.h"
 #include "intent/words.h"
 #include "schema/action.h"
 #include "schema/hop.h"

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "agent/cluster/members.h"
-#include "intent/ends.h"
+#include "intent/kinds/ends.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

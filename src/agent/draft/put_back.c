@@ -6,10 +6,10 @@
 #include "agent/cluster/change_log.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/conflict.h"
-#include "intent/lineage.h"
+#include "intent/history/conflict.h"
+#include "intent/history/lineage.h"
+#include "intent/history/undo.h"
 #include "intent/scope.h"
-#include "intent/undo.h"
 
 /* --- claims that were taken meanwhile --------------------------------------------------------- */
 

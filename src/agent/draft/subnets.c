@@ -6,7 +6,7 @@
 
 #include "api/method.h"
 #include "base/mem.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 
 enum { OVERLAPS_MAX = 5 }; /* reported at once */
 

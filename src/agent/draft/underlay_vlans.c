@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "agent/status/health.h"
-#include "intent/ends.h"
+#include "intent/kinds/ends.h"
 #include "intent/words.h"
 #include "netcfg/host/management.h"
 #include "schema/action.h"

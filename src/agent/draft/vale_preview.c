@@ -6,7 +6,7 @@
 #include "agent/draft/steps.h"
 #include "agent/guests/vale.h"
 #include "agent/guests/vale_driver.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

@@ -6,9 +6,9 @@
 
 #include "agent/cluster/change_log.h"
 #include "base/mem.h"
+#include "gossip/replica/vector.h"
 #include "gossip/step.h"
-#include "gossip/vector.h"
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 
 enum { HEADS_MAX = 4 * GOSSIP_MEMBERS_MAX }; /* all of them fit one response */
 

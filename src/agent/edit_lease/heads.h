@@ -4,7 +4,7 @@
 #define KAR_AGENT_EDIT_LEASE_HEADS_H
 
 #include "agent/state.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 struct stream_head {
     struct change_place at;

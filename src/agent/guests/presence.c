@@ -19,7 +19,7 @@
 #include "agent/status/published_state.h"
 #include "agent/tenant/arrivals.h"
 #include "base/mem.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "vale/config.h"
 #include "vale/layout.h"
 

@@ -12,7 +12,7 @@
 #include "agent/guests/vale_wanted.h"
 #include "agent/status/object_state.h"
 #include "base/mem.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

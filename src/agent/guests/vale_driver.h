@@ -1,5 +1,5 @@
 /* vale_driver.h: the agent's interface to the back ends of fast switches. No call blocks the
- * event loop; kard/vale_thread.c does the work. */
+ * event loop; kard/vale/vale_thread.c does the work. */
 #ifndef KAR_AGENT_GUESTS_VALE_DRIVER_H
 #define KAR_AGENT_GUESTS_VALE_DRIVER_H
 

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "intent/lineage.h"
-#include "intent/vale.h"
+#include "intent/history/lineage.h"
+#include "intent/kinds/vale.h"
 
 static bool is_left_out(const struct vale_source *from, const struct object *o)
 {

@@ -14,7 +14,7 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "intent/words.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"

@@ -15,9 +15,9 @@
 #include "agent/cluster/members.h"
 #include "agent/overlay/encryption.h"
 #include "base/mem.h"
-#include "intent/encapsulation.h"
 #include "intent/ifname.h"
-#include "intent/static_entries.h"
+#include "intent/kinds/encapsulation.h"
+#include "intent/kinds/static_entries.h"
 #include "netcfg/state/tunnels.h"
 
 /* --- which there are -------------------------------------------------------------------------- */

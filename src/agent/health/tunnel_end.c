@@ -11,7 +11,7 @@
 #include "agent/overlay/encryption.h"
 #include "agent/requests/remedies.h"
 #include "agent/status/peer_status.h"
-#include "intent/encryption.h"
+#include "intent/kinds/encryption.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

@@ -16,7 +16,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/state/altname.h"
 
 static const char PREFIX[] = "lease/";

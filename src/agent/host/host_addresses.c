@@ -8,8 +8,8 @@
 #include "agent/converge/converge.h"
 #include "agent/rollback/rollback.h"
 #include "base/mem.h"
-#include "intent/ends.h"
-#include "intent/router_exit.h"
+#include "intent/kinds/ends.h"
+#include "intent/kinds/router_exit.h"
 
 enum { HOST_ADDRESSES_MAX = 256 };
 

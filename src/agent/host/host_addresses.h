@@ -1,5 +1,5 @@
 /* host_addresses.h: while a router has an exit, each node lists the addresses of its host in its
- * node object, so that all exits can block them (intent/router_exit.h). */
+ * node object, so that all exits can block them (intent/kinds/router_exit.h). */
 #ifndef KAR_AGENT_HOST_HOST_ADDRESSES_H
 #define KAR_AGENT_HOST_HOST_ADDRESSES_H
 

@@ -11,7 +11,7 @@
 #include "agent/overlay/vni_reuse.h"
 #include "agent/rollback/kept.h"
 #include "agent/state.h"
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 #include "intent/words.h"
 
 void agent_ledger_change(struct agent *a, const struct change *c)

@@ -7,7 +7,7 @@
 #ifndef KAR_AGENT_LEDGER_COMMIT_H
 #define KAR_AGENT_LEDGER_COMMIT_H
 
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 #include "store/store.h"
 
 struct agent;

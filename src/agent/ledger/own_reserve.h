@@ -6,7 +6,7 @@
 #ifndef KAR_AGENT_LEDGER_OWN_RESERVE_H
 #define KAR_AGENT_LEDGER_OWN_RESERVE_H
 
-#include "intent/reserve.h"
+#include "intent/ledger/reserve.h"
 
 struct agent;
 

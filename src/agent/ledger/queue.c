@@ -10,7 +10,7 @@
 #include "agent/cluster/quorum.h"
 #include "agent/ledger/removal.h"
 #include "base/mem.h"
-#include "intent/reserve.h"
+#include "intent/ledger/reserve.h"
 
 enum {
     LAG_MS = 3000,     /* a granted change that takes longer may be lost with the only acceptor */

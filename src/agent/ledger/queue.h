@@ -6,7 +6,7 @@
 #ifndef KAR_AGENT_LEDGER_QUEUE_H
 #define KAR_AGENT_LEDGER_QUEUE_H
 
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 struct agent;
 

@@ -7,7 +7,7 @@
 #include "agent/cluster/quorum.h"
 #include "agent/cluster/voter_incarnation.h"
 #include "base/mem.h"
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 #include "schema/action.h"
 
 /* Whether the other nodes may have another change under this number: the removed one ran twice. */

@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_LEDGER_REMOVAL_H
 #define KAR_AGENT_LEDGER_REMOVAL_H
 
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 struct agent;
 

@@ -7,7 +7,7 @@
 #include "agent/ledger/queue.h"
 #include "agent/ledger/vote_inner.h"
 #include "agent/peers/protocol.h"
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 
 enum {
     RECALL_MS = 4000,  /* then a restarted acceptor goes on without those that have not answered */

@@ -1,7 +1,8 @@
 /* vote.h: this node as an acceptor.
  *
  *   the only one:    queue -> slot, signed -> durable -> applied -> pushed
- *   one of several:  queue -> our turn -> intent/ballot.h -> pushed, and stored like any slot */
+ *   one of several:  queue -> our turn -> intent/ledger/ballot.h -> pushed, and stored like any
+ * slot */
 #ifndef KAR_AGENT_LEDGER_VOTE_H
 #define KAR_AGENT_LEDGER_VOTE_H
 

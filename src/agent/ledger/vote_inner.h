@@ -5,7 +5,7 @@
 #include "agent/cluster/quorum.h"
 #include "agent/cluster/voter_incarnation.h"
 #include "agent/ledger/vote.h"
-#include "intent/ballot.h"
+#include "intent/ledger/ballot.h"
 
 struct voting {
     uint64_t number; /* the slot that `ballot` is about; 0: it has to be set up */

@@ -15,7 +15,7 @@
 #include "agent/overlay/vni_reuse.h"
 #include "base/crypto.h"
 #include "base/mem.h"
-#include "gossip/join.h"
+#include "gossip/session/join.h"
 #include "schema/action.h"
 
 static const char CLUSTER_DEFAULT[] = "kar";

@@ -3,7 +3,7 @@
 #define KAR_AGENT_MEMBERSHIP_JOIN_H
 
 #include "api/agent.h"
-#include "gossip/join.h"
+#include "gossip/session/join.h"
 
 struct agent;
 struct gossip_event;

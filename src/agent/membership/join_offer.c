@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/yield.h"
-#include "gossip/join.h"
-#include "intent/assign.h"
+#include "gossip/session/join.h"
+#include "intent/kinds/assign.h"
 #include "rules/admission.h"
 
 static void keep_own_values(struct object *o, const char *node)

@@ -15,7 +15,7 @@
 #include "agent/rollback/risks.h"
 #include "api/method.h"
 #include "base/mem.h"
-#include "intent/diff.h"
+#include "intent/history/diff.h"
 #include "intent/words.h"
 #include "netcfg/validate/validate.h"
 

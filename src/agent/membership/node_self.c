@@ -21,8 +21,8 @@
 #include "agent/requests/reply.h"
 #include "agent/status/peer_status.h"
 #include "base/mem.h"
-#include "gossip/join.h"
-#include "intent/conflict.h"
+#include "gossip/session/join.h"
+#include "intent/history/conflict.h"
 
 struct self_edit {
     time_ms at, last; /* of the next check, and of the last edit */

@@ -13,7 +13,7 @@
 #include "agent/requests/reply.h"
 #include "agent/state.h"
 #include "base/mem.h"
-#include "intent/assign.h"
+#include "intent/kinds/assign.h"
 
 enum {
     SOON_MS = 200,     /* changes that arrive together are looked at together */

@@ -7,7 +7,7 @@
 #define KAR_AGENT_MEMBERSHIP_REMOVAL_H
 
 #include "base/id.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 struct agent;
 

@@ -18,7 +18,7 @@
 #include "agent/membership/node.h"
 #include "agent/requests/reply.h"
 #include "base/mem.h"
-#include "intent/ends.h"
+#include "intent/kinds/ends.h"
 #include "intent/node_rename.h"
 #include "intent/words.h"
 #include "schema/action.h"

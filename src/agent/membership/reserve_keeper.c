@@ -1,4 +1,4 @@
-/* reserve_keeper.c: keeps this node's address reserves at their size (intent/reserve.h).
+/* reserve_keeper.c: keeps this node's address reserves at their size (intent/ledger/reserve.h).
  *
  * It releases addresses that a port names or that a nearly full subnet needs, and asks for a
  * reserve where the node has none, as after a join. Both are changes of this node without an

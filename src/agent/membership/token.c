@@ -23,7 +23,7 @@
 #include "agent/peers/protocol.h"
 #include "agent/requests/reply.h"
 #include "base/mem.h"
-#include "gossip/join.h"
+#include "gossip/session/join.h"
 #include "schema/action.h"
 
 static const char PREFIX[] = "token/";

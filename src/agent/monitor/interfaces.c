@@ -10,7 +10,7 @@
 #include "agent/guests/vale.h"
 #include "agent/guests/vale_driver.h"
 #include "base/yield.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/host/nic.h"

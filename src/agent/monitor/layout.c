@@ -7,7 +7,7 @@
 #include "agent/query/carriers.h"
 #include "agent/query/vale_live.h"
 #include "base/mem.h"
-#include "intent/guest_port.h"
+#include "intent/kinds/guest_port.h"
 
 enum { SPEC_ENTRIES_MAX = 12 }; /* a longer list or map is left out of a spec */
 

@@ -5,7 +5,7 @@
 
 #include "base/map.h"
 #include "intent/intent.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 struct node_set {
     struct layout_node **v;

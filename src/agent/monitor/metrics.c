@@ -31,10 +31,10 @@
 #include "agent/status/peer_status.h"
 #include "api/http_site.h"
 #include "base/mem.h"
-#include "intent/encapsulation.h"
-#include "intent/pools.h"
-#include "intent/reserve.h"
-#include "intent/router_exit.h"
+#include "intent/kinds/encapsulation.h"
+#include "intent/kinds/pools.h"
+#include "intent/kinds/router_exit.h"
+#include "intent/ledger/reserve.h"
 
 #define DEFINITION(name, ...) const struct metric M_##name[] = METRIC_VALUE(name, __VA_ARGS__);
 METRICS(DEFINITION)

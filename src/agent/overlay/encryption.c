@@ -11,9 +11,9 @@
 #include "agent/status/health.h"
 #include "base/base64.h"
 #include "base/mem.h"
-#include "intent/encryption.h"
-#include "intent/ends.h"
 #include "intent/ifname.h"
+#include "intent/kinds/encryption.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
 

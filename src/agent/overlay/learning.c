@@ -9,12 +9,12 @@
 #include "agent/converge/converge.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
-#include "intent/addresses.h"
-#include "intent/ends.h"
 #include "intent/ifname.h"
-#include "intent/learning.h"
-#include "intent/router.h"
-#include "intent/static_entries.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/ends.h"
+#include "intent/kinds/learning.h"
+#include "intent/kinds/router.h"
+#include "intent/kinds/static_entries.h"
 
 enum {
     SLICE_MAX = 1024,   /* notifications, and changed addresses, of one slice */

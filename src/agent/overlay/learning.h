@@ -1,10 +1,9 @@
 /* learning.h: overlays with `learning: gossip`: advertises this node's guests, and programs the
  * kernel with those of all nodes (docs/adr/0044).
  *
- *   bridge notifications, ARP, ND ──► learning_local ──► gossip/bindings.h ◄──► other nodes
- *                                                               │ changed addresses
- *   notifications that differ ──────► learning_kernel ◄─────────┘
- *                                          └──► forwarding and neighbour entries
+ *   bridge notifications, ARP, ND ──► learning_local ──► gossip/bindings/bindings.h ◄──► other
+ * nodes │ changed addresses notifications that differ ──────► learning_kernel ◄─────────┘ └──►
+ * forwarding and neighbour entries
  *
  * The addresses of port objects come from the intent instead (learning_declared).
  * The entries are soft state: they bypass the plan and the journal, and continue during a pause. */
@@ -12,7 +11,7 @@
 #define KAR_AGENT_OVERLAY_LEARNING_H
 
 #include "agent/state.h"
-#include "gossip/bindings.h"
+#include "gossip/bindings/bindings.h"
 
 enum { LEARNING_PORT_MACS_MAX = 1024, LEARNING_PORT_IPS_MAX = 2048, LEARNING_IPS_SHOWN = 8 };
 enum { LEARNING_GUARDED_IPS_MAX = 16 }; /* beside the port's own and its shared ones */

@@ -9,8 +9,8 @@
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
 #include "base/mem.h"
-#include "intent/port_address.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
+#include "intent/ledger/port_address.h"
 #include "netcfg/state/altname.h"
 
 static struct declared *at(const struct map *m, const void *key, size_t n)

@@ -6,7 +6,7 @@
 #include "agent/overlay/learning.h"
 #include "agent/overlay/learning_wire.h"
 #include "agent/probe/snoop.h"
-#include "intent/guest_port.h"
+#include "intent/kinds/guest_port.h"
 
 enum segment_phase {
     SEGMENT_ACTIVE,

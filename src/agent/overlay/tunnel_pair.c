@@ -17,7 +17,7 @@
 #include "agent/rollback/baseline.h"
 #include "base/mem.h"
 #include "base/point.h"
-#include "intent/ends.h"
+#include "intent/kinds/ends.h"
 #include "schema/action.h"
 
 static const char PREFIX[] = "held/";

@@ -4,7 +4,7 @@
 
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
-#include "intent/ends.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/host/floating.h"
 
 enum { UNDERLAYS_MAX = 256 };

@@ -1,5 +1,5 @@
 /* underlays.h: each node lists in its node object the addresses that its host has given to
- * underlay interfaces, so that the other nodes can build their tunnels (intent/ends.h). */
+ * underlay interfaces, so that the other nodes can build their tunnels (intent/kinds/ends.h). */
 #ifndef KAR_AGENT_OVERLAY_UNDERLAYS_H
 #define KAR_AGENT_OVERLAY_UNDERLAYS_H
 

@@ -1,5 +1,5 @@
-/* vni_reuse.c: feeds intent/vni_release.h, publishes this node's report, and stores what it has
- * heard, because facts do not survive a restart. */
+/* vni_reuse.c: feeds intent/ledger/vni_release.h, publishes this node's report, and stores what it
+ * has heard, because facts do not survive a restart. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,7 +15,7 @@
 #include "agent/status/published_state.h"
 #include "base/mem.h"
 #include "gossip/fact_relay.h"
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 #include "netcfg/state/tunnels.h"
 
 enum {

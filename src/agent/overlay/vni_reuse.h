@@ -1,6 +1,6 @@
 /* vni_reuse.h: a released VNI is used again only after its old tunnels are gone (docs/adr/0031).
  *
- *   slots, changes ──► intent/vni_release.h ◄── reports: our kernel, the members' facts
+ *   slots, changes ──► intent/ledger/vni_release.h ◄── reports: our kernel, the members' facts
  *                        │        │       └──► the ledger picks other VNIs
  *                        │        └──► a change that names such a VNI is refused
  *                        └──► no tunnel is created with it, whoever granted it */

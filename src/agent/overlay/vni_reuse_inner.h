@@ -3,7 +3,7 @@
 #define KAR_AGENT_OVERLAY_VNI_REUSE_INNER_H
 
 #include "agent/overlay/vni_reuse.h"
-#include "intent/vni_release.h"
+#include "intent/ledger/vni_release.h"
 
 struct vni_reuse {
     struct vni_releases releases;

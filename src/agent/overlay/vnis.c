@@ -9,7 +9,7 @@
 #include "agent/status/peer_status.h"
 #include "agent/status/published_state.h"
 #include "base/mem.h"
-#include "intent/vni_set.h"
+#include "intent/ledger/vni_set.h"
 #include "netcfg/validate/validate.h"
 
 enum {

@@ -1,8 +1,8 @@
 /* carriers.c: see query/carriers.h. */
 #include "agent/query/carriers.h"
 
-#include "intent/ends.h"
-#include "intent/role.h"
+#include "intent/kinds/ends.h"
+#include "intent/kinds/role.h"
 
 static void carrier_add(struct value *list, const struct object *node, const char *name)
 {

@@ -11,8 +11,8 @@
 #include "agent/status/object_state.h"
 #include "base/map.h"
 #include "base/mem.h"
-#include "intent/ends.h"
 #include "intent/ifname.h"
+#include "intent/kinds/ends.h"
 #include "intent/words.h"
 
 enum { DEPTH_MAX = 16 }; /* of a stack of interfaces, and of a chain of victims */

@@ -4,7 +4,7 @@
 #define KAR_AGENT_QUERY_FIREWALL_COUNTERS_H
 
 #include "agent/state.h"
-#include "intent/firewall.h"
+#include "intent/kinds/firewall.h"
 
 struct firewall_counts { /* of this node */
     struct map rules;    /* tag → uint64_t */

@@ -7,8 +7,8 @@
 #include "agent/guests/vale.h"
 #include "base/ifupdown.h"
 #include "base/libvirt.h"
-#include "intent/guest_port.h"
-#include "intent/vale.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/host/adopt.h"
 
 enum { ETHERNET_MTU = 1500, QUEUES = 2 };

@@ -10,8 +10,8 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/diff.h"
-#include "intent/pools.h"
+#include "intent/history/diff.h"
+#include "intent/kinds/pools.h"
 
 /* --- the changes themselves ------------------------------------------------------------------- */
 

@@ -15,7 +15,7 @@
 #include "agent/query/objects.h"
 #include "agent/requests/reply.h"
 #include "base/mem.h"
-#include "intent/ends.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/state/altname.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"

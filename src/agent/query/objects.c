@@ -24,8 +24,8 @@
 #include "agent/tenant/exits.h"
 #include "api/method.h"
 #include "base/yield.h"
-#include "intent/encapsulation.h"
-#include "intent/ends.h"
+#include "intent/kinds/encapsulation.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/host/management.h"
 
 enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */

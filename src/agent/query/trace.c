@@ -21,7 +21,7 @@
 #include "agent/tenant/exits.h"
 #include "api/method.h"
 #include "base/mem.h"
-#include "intent/router_exit.h"
+#include "intent/kinds/router_exit.h"
 
 enum { GUEST_PORTS_MAX = 64, PLANS_MAX = 2 };
 

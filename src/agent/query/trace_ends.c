@@ -7,9 +7,9 @@
 #include <strings.h>
 
 #include "base/mem.h"
-#include "intent/guest_port.h"
-#include "intent/router_exit.h"
-#include "intent/vale.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_exit.h"
+#include "intent/kinds/vale.h"
 #include "schema/action.h"
 
 /* --- the packet ------------------------------------------------------------------------------- */

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "agent/query/trace_walk.h"
-#include "intent/router_exit.h"
+#include "intent/kinds/router_exit.h"
 #include "schema/action.h"
 
 static enum forward_type forward_type_of(const struct walk *w)

@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "agent/query/trace_walk.h"
-#include "intent/firewall.h"
-#include "intent/firewall_verdict.h"
-#include "intent/guest_port.h"
-#include "intent/router.h"
+#include "intent/kinds/firewall.h"
+#include "intent/kinds/firewall_verdict.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "agent/query/trace_walk.h"
-#include "intent/guest_port.h"
-#include "intent/router.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
 

@@ -16,7 +16,7 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "schema/action.h"
 #include "vale/config.h"
 

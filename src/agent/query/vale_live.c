@@ -7,7 +7,7 @@
 #include "agent/guests/vale.h"
 #include "agent/guests/vale_driver.h"
 #include "base/mem.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "vale/config.h"
 #include "vale/control_unix.h"
 #include "vale/layout.h"

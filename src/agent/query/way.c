@@ -14,8 +14,8 @@
 #include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
 #include "base/mem.h"
-#include "intent/addresses.h"
-#include "intent/vale.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/object.h"
 

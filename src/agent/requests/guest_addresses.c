@@ -2,8 +2,8 @@
 #include "agent/requests/guest_addresses.h"
 
 #include "base/yield.h"
-#include "intent/guest_port.h"
-#include "intent/reserve.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/ledger/reserve.h"
 
 static bool add_addresses(const struct agent *a, const struct object *o, struct value *to)
 {

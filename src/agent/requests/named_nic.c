@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "intent/nic.h"
+#include "intent/kinds/nic.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

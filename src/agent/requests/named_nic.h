@@ -1,5 +1,5 @@
 /* named_nic.h: resolves the name of a nic object, which may be that of a shared object and of local
- * ones at the same time (intent/nic.h).
+ * ones at the same time (intent/kinds/nic.h).
  *
  * - NAME is the shared object if there is one, and otherwise this node's.
  * - With one node it is that node's local object; a read falls back to the shared one.

@@ -1,8 +1,8 @@
 /* remedies.c: see requests/remedies.h. */
 #include "agent/requests/remedies.h"
 
-#include "intent/addresses.h"
 #include "intent/intent.h"
+#include "intent/kinds/addresses.h"
 #include "schema/action.h"
 #include "schema/hop.h"
 

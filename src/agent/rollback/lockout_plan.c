@@ -11,7 +11,7 @@
 #include "agent/converge/converge.h"
 #include "agent/rollback/risks.h"
 #include "base/mem.h"
-#include "intent/confirm_mark.h"
+#include "intent/history/confirm_mark.h"
 
 enum { GROUPS_MAX = 256, BOND_MODE_LACP = 4, FORWARD_DELAY_DEFAULT = 1500 };
 

@@ -4,7 +4,7 @@
  * unless the port is an interface that the host itself uses. */
 #include "agent/rollback/risks.h"
 
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 #include "netcfg/host/management.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/state/vrf.h"

@@ -13,8 +13,8 @@
 #include "agent/status/published_state.h"
 #include "api/method.h"
 #include "base/mem.h"
-#include "intent/encryption.h"
 #include "intent/host_network.h"
+#include "intent/kinds/encryption.h"
 #include "intent/words.h"
 #include "schema/action.h"
 

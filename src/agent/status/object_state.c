@@ -6,8 +6,8 @@
 #include "agent/requests/watch.h"
 #include "agent/state.h"
 #include "agent/status/health.h"
-#include "intent/port_address.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
+#include "intent/ledger/port_address.h"
 #include "intent/words.h"
 #include "rules/admission.h"
 

@@ -4,7 +4,7 @@
 #include "agent/cluster/quorum.h"
 #include "agent/requests/watch.h"
 #include "base/mem.h"
-#include "gossip/bindings.h"
+#include "gossip/bindings/bindings.h"
 #include "schema/err_value.h"
 
 /* Entries are [id, state, since, reason?]; anything else is skipped: it is another's word. */

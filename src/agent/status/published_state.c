@@ -18,8 +18,8 @@
 #include "agent/status/published_objects.h"
 #include "api/method.h"
 #include "base/mem.h"
-#include "gossip/bindings.h"
-#include "intent/vni_report.h"
+#include "gossip/bindings/bindings.h"
+#include "intent/ledger/vni_report.h"
 #include "schema/pack.h"
 
 struct publisher {

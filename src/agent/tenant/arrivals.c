@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "agent/converge/converge.h"
-#include "intent/firewall.h"
+#include "intent/kinds/firewall.h"
 #include "netcfg/nftables/part_firewall.h"
 
 struct arrival {

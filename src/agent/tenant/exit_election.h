@@ -12,7 +12,7 @@
 #define KAR_AGENT_TENANT_EXIT_ELECTION_H
 
 #include "base/time.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 
 enum {
     EXIT_NOBODY = -1,

@@ -9,8 +9,8 @@
 #include "agent/converge/converge.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
-#include "intent/guest_port.h"
-#include "intent/router_exit.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_exit.h"
 #include "rules/admission.h"
 
 /* --- name servers ----------------------------------------------------------------------------- */

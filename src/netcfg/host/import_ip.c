@@ -4,7 +4,7 @@
 #include <linux/rtnetlink.h>
 #include <string.h>
 
-#include "intent/addresses.h"
+#include "intent/kinds/addresses.h"
 #include "netcfg/host/floating.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/host/import_parts.h"

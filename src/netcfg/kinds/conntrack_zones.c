@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/nftables/part_zones.h"

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "intent/guest_port.h"
+#include "intent/kinds/guest_port.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/nftables/part_firewall.h"
 #include "netcfg/rows/row.h"

@@ -3,7 +3,7 @@
 #ifndef KAR_NETCFG_KINDS_FIREWALL_LISTS_H
 #define KAR_NETCFG_KINDS_FIREWALL_LISTS_H
 
-#include "intent/firewall_table.h"
+#include "intent/kinds/firewall_table.h"
 #include "netcfg/nftables/element.h"
 #include "netcfg/render/render_parts.h"
 

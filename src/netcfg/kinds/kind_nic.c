@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/addresses.h"
 #include "intent/ifname.h"
-#include "intent/nic.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/nic.h"
 #include "netcfg/device/tuning.h"
 #include "netcfg/host/nic.h"
 #include "netcfg/kinds/kind.h"

@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/guest_port.h"
 #include "intent/ifname.h"
-#include "intent/mtu.h"
-#include "intent/vale.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/mtu.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/kinds/port_guard.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"

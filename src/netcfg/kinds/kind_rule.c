@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/policy_rule.h"
+#include "intent/kinds/policy_rule.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/rows/policy.h"
 #include "netcfg/rows/row.h"

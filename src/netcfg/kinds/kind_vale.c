@@ -6,7 +6,7 @@
  * To the overlay the fast switch is one more port, so its keepalives, filter, learning and
  * encryption need to know nothing of it (docs/adr/0055). */
 #include "intent/ifname.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/veth.h"
 #include "schema/action.h"

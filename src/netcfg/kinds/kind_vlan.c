@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
-#include "intent/vale.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/kinds/kind.h"
 #include "rules/vlan.h"
 #include "schema/action.h"

@@ -1,8 +1,8 @@
 /* overlay_encapsulation.c: see netcfg/kinds/overlay_encapsulation.h. */
 #include "netcfg/kinds/overlay_encapsulation.h"
 
-#include "intent/encapsulation.h"
-#include "intent/encryption.h"
+#include "intent/kinds/encapsulation.h"
+#include "intent/kinds/encryption.h"
 #include "schema/action.h"
 
 /* With 0 a gretap copies the guest's TTL, and link-local protocols would not cross a router. */

@@ -1,8 +1,8 @@
 /* overlay_rivals.c: see netcfg/kinds/overlay_rivals.h. */
 #include "netcfg/kinds/overlay_rivals.h"
 
-#include "intent/encryption.h"
-#include "intent/vni_set.h"
+#include "intent/kinds/encryption.h"
+#include "intent/ledger/vni_set.h"
 #include "netcfg/state/linkkind.h"
 #include "netcfg/state/tunnels.h"
 

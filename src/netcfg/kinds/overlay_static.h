@@ -3,7 +3,7 @@
 #ifndef KAR_NETCFG_KINDS_OVERLAY_STATIC_H
 #define KAR_NETCFG_KINDS_OVERLAY_STATIC_H
 
-#include "intent/static_entries.h"
+#include "intent/kinds/static_entries.h"
 #include "netcfg/render/render_parts.h"
 
 /* The port of a forwarding entry that leads to this endpoint: 0 if it is the device's. */

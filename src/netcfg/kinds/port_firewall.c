@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/guest_port.h"
 #include "intent/ifname.h"
-#include "intent/router.h"
-#include "intent/vale.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/kinds/conntrack_zones.h"
 #include "netcfg/kinds/firewall_lists.h"
 #include "netcfg/kinds/kind.h"

@@ -2,7 +2,7 @@
 #ifndef KAR_NETCFG_KINDS_PORT_FIREWALL_H
 #define KAR_NETCFG_KINDS_PORT_FIREWALL_H
 
-#include "intent/firewall.h"
+#include "intent/kinds/firewall.h"
 #include "netcfg/state/netstate.h"
 
 struct here;

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "intent/guest_port.h"
-#include "intent/router.h"
-#include "intent/vale.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/nftables/part_guard.h"
 #include "netcfg/rows/row.h"
 

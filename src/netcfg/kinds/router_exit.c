@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/guest_port.h"
+#include "intent/kinds/guest_port.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
 #include "netcfg/state/veth.h"

@@ -7,7 +7,7 @@
 #ifndef KAR_NETCFG_ROUTER_EXIT_H
 #define KAR_NETCFG_ROUTER_EXIT_H
 
-#include "intent/router_exit.h"
+#include "intent/kinds/router_exit.h"
 #include "netcfg/state/netstate.h"
 
 struct renderer;

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/encryption.h"
-#include "intent/ends.h"
+#include "intent/kinds/encryption.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/kinds/router_exit_parts.h"
 
 /* The tunnel of an overlay as it will be; NULL: it has none here. */

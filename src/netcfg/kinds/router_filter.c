@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 #include "netcfg/host/forwarding.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/router.h"

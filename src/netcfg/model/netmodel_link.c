@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/mtu.h"
+#include "intent/kinds/mtu.h"
 #include "netcfg/model/netmodel.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/linkkind.h"

@@ -5,8 +5,8 @@
  * port sees it. While rules are searched, the packet mark holds the slot or the layer. */
 #include "netcfg/nftables/part_firewall.h"
 
-#include "intent/firewall_builtin.h"
-#include "intent/firewall_table.h"
+#include "intent/kinds/firewall_builtin.h"
+#include "intent/kinds/firewall_table.h"
 
 _Static_assert(FIREWALLS_LISTED_MAX == 8 && FW_SLOT_IN == 1 && FW_SLOT_OUT == 17, "see SLOTS");
 _Static_assert(FIREWALL_LAYERS_MAX == 8 * 8, "see EIGHT_TIMES");
@@ -70,7 +70,7 @@ static const struct nft_set sets[] = {
     {"ct direction reply ct mark set ct mark | " reply, "admit the connection"}, \
     {"accept", "admitted"}
 
-/* The terms of intent/firewall_builtin.h. */
+/* The terms of intent/kinds/firewall_builtin.h. */
 #define IS_ARP "meta protocol { arp, 0x8035 } "
 #define IS_ND "ip6 hoplimit 255 icmpv6 type 133-136 "
 #define IS_MLD "ip6 daddr ff00::/8 icmpv6 type { 130, 131, 132, 143 } "

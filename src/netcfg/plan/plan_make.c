@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/encryption.h"
+#include "intent/kinds/encryption.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/veth.h"

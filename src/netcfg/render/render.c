@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/assign.h"
 #include "intent/ifname.h"
+#include "intent/kinds/assign.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/port_guard.h"
 #include "netcfg/kinds/router.h"

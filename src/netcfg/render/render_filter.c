@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/router.h"
-#include "intent/static_entries.h"
+#include "intent/kinds/router.h"
+#include "intent/kinds/static_entries.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/nftables/part.h"

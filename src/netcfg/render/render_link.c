@@ -5,10 +5,10 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
-#include "intent/addresses.h"
-#include "intent/assign.h"
 #include "intent/ifname.h"
-#include "intent/role.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/assign.h"
+#include "intent/kinds/role.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/plan/plan.h"
 #include "netcfg/state/altname.h"

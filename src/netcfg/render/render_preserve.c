@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/encryption.h"
+#include "intent/history/lineage.h"
 #include "intent/ifname.h"
-#include "intent/lineage.h"
+#include "intent/kinds/encryption.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/tunnels.h"

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/encryption.h"
-#include "intent/ends.h"
+#include "intent/kinds/encryption.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/state/netattr.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/encryption.h"
+#include "intent/kinds/encryption.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
 enum { FDB_DEVICES_MAX = 16, VIA_ANY = INT32_MAX };

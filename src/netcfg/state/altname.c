@@ -1,6 +1,6 @@
 /* altname.c: see altname.h. */
 #include "netcfg/state/altname.h"
-#include "intent/role.h"
+#include "intent/kinds/role.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* tunnels.c: see netcfg/state/tunnels.h. */
 #include "netcfg/state/tunnels.h"
 
-#include "intent/encapsulation.h"
 #include "intent/ifname.h"
+#include "intent/kinds/encapsulation.h"
 
 const struct netif *netstate_each_mesh_device(
     const struct netstate *s, const object_id *overlay, size_t *cursor)

@@ -9,9 +9,9 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/addresses.h"
 #include "intent/ifname.h"
-#include "intent/role.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/role.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
 #include "netcfg/kinds/kind.h"

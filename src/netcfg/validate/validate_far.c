@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "intent/ends.h"
 #include "intent/ifname.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 

@@ -3,7 +3,7 @@
 #ifndef KAR_NETCFG_VALIDATE_FAR_H
 #define KAR_NETCFG_VALIDATE_FAR_H
 
-#include "intent/change.h"
+#include "intent/history/change.h"
 #include "intent/intent.h"
 #include "netcfg/state/netstate.h"
 

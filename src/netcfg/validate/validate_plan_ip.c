@@ -8,7 +8,7 @@
 
 #include "base/map.h"
 #include "base/mem.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/rows/policy.h"
 #include "netcfg/rows/row.h"

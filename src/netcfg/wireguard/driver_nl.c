@@ -11,7 +11,7 @@
 
 #include "base/map.h"
 #include "base/mem.h"
-#include "intent/encryption.h"
+#include "intent/kinds/encryption.h"
 #include "netcfg/kernel/driver.h"
 #include "netcfg/netlink/kernel_nl.h"
 #include "netcfg/rows/row.h"

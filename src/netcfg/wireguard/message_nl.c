@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/encryption.h"
+#include "intent/kinds/encryption.h"
 #include "netcfg/netlink/kernel_nl.h"
 
 union endpoint {

@@ -3,7 +3,7 @@
 #ifndef KAR_TEST_AGENT_PAIR_H
 #define KAR_TEST_AGENT_PAIR_H
 
-#include "intent/change.h"
+#include "intent/history/change.h"
 #include "test_agent.h"
 
 struct pair {

@@ -1,7 +1,7 @@
 /* The version of the bindings travels in the published status, and repairs lost pushes. */
 #include "agent/state.h"
 #include "agent_cluster.h"
-#include "gossip/bindings_inner.h"
+#include "gossip/bindings/bindings_inner.h"
 
 static const object_id overlay = {{5}};
 

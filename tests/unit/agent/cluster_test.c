@@ -5,7 +5,7 @@
 #include "agent/membership/token.h"
 #include "agent/peers/protocol.h"
 #include "agent_cluster.h"
-#include "gossip/token.h"
+#include "gossip/session/token.h"
 
 static size_t rows(unsigned node, const char *method, const char *params, const char *list)
 {

@@ -1,7 +1,7 @@
 /* component_test.c: takes every component through a pause, a rollback, a removal and leaving. */
 #include "agent/converge/converge.h"
 #include "component_world.h"
-#include "intent/router_exit.h"
+#include "intent/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
 
 enum phase { MEMBER, PAUSED, RESUMED, ROLLED_BACK, REMOVED, LEFT, PHASES };

@@ -1,6 +1,6 @@
 /* Edits that were unaware of each other, as a split leaves them: shown, nothing lost, resolved by
  * one more edit. The other side's changes are written into the store between two starts. */
-#include "intent/change.h"
+#include "intent/history/change.h"
 #include "test_agent.h"
 
 struct last {

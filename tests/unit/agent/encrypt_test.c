@@ -10,7 +10,7 @@
 #include "agent/state.h"
 #include "agent/status/object_state.h"
 #include "agent_cluster.h"
-#include "intent/encryption.h"
+#include "intent/kinds/encryption.h"
 
 #define NIC(n) \
     "{'kind':'nic','name':'eth2','nodes':['n" #n "'],'spec':{'address':'10.9.0." #n "/24'}}"

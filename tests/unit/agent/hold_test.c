@@ -6,7 +6,7 @@
 #include "agent/state.h"
 #include "agent/status/object_state.h"
 #include "agent_cluster.h"
-#include "intent/ends.h"
+#include "intent/kinds/ends.h"
 
 #define NICS                                                                        \
     "{'kind':'nic','name':'eth2','nodes':['n1'],'spec':{'address':'10.9.0.1/24'}}," \

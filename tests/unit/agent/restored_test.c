@@ -3,7 +3,7 @@
 #include "agent/cluster/members.h"
 #include "agent/cluster/stream.h"
 #include "agent_cluster.h"
-#include "gossip/replica.h"
+#include "gossip/replica/replica.h"
 
 enum { RESTORED = 2 }; /* n3 */
 

@@ -3,7 +3,7 @@
 #include "agent/state.h"
 #include "agent_cluster.h"
 #include "base/yield.h"
-#include "intent/router.h"
+#include "intent/kinds/router.h"
 
 #define PARAMS(docs) "{'yes':true,'docs':[" docs "]}"
 #define WEB(name, router) \

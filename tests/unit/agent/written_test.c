@@ -4,9 +4,9 @@
 #include "agent/cluster/change_log.h"
 #include "agent/cluster/quorum.h"
 #include "base/crypto.h"
+#include "gossip/member/rumor.h"
 #include "gossip/outbox.h"
-#include "gossip/rumor.h"
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 #include "test_agent.h"
 
 enum { WRITTEN_MAX = 100 };

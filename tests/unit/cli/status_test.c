@@ -11,7 +11,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
-#include "cli/view.h"
+#include "cli/views/view.h"
 #include "schema/value.h"
 
 /* What a reader is to take from a state. */

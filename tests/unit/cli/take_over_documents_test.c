@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "cli/take_over_documents.h"
+#include "cli/commands/take_over_documents.h"
 
 static struct value *json(const char *quoted)
 {

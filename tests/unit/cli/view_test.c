@@ -14,8 +14,8 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "cli/commands/traffic.h"
 #include "cli/output.h"
-#include "cli/traffic.h"
 #include "schema/value_yaml.h"
 
 enum { GOLDEN_MAX = 1 << 20 };

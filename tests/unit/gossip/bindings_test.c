@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/err.h"
-#include "gossip/bindings_inner.h"
+#include "gossip/bindings/bindings_inner.h"
 #include "world.h"
 
 enum { A, B, C, D, NODES, NOWHERE = -1, PORT = 7, SETTLE_MS = 30000 };

@@ -8,9 +8,9 @@
 #include <cmocka.h>
 
 #include "gossip/bytes.h"
-#include "gossip/join_inner.h"
-#include "gossip/joins.h"
-#include "gossip/session_join.h"
+#include "gossip/session/join_inner.h"
+#include "gossip/session/joins.h"
+#include "gossip/session/session_join.h"
 #include "world.h"
 
 static struct world w;

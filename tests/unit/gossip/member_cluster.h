@@ -17,7 +17,7 @@
 
 #include "base/mem.h"
 #include "base/rng.h"
-#include "gossip/member_inner.h"
+#include "gossip/member/member_inner.h"
 
 enum { NODES = 60, HOP_MS = 10, DAY_MS = 24 * 3600 * 1000 };
 

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "gossip/member_inner.h"
+#include "gossip/member/member_inner.h"
 
 static bool view_empty(void *ctx, size_t *cursor, struct member_record *ret)
 {

@@ -14,7 +14,7 @@
 #include "base/file.h"
 #include "base/id.h"
 #include "base/mem.h"
-#include "gossip/noise.h"
+#include "gossip/session/noise.h"
 
 #define VECTORS_FILE "/usr/share/gocode/src/github.com/flynn/noise/vectors.txt"
 #define VECTORS_PACKAGE "golang-github-flynn-noise-dev"

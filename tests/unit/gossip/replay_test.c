@@ -10,7 +10,7 @@
 
 #include "base/mem.h"
 #include "base/rng.h"
-#include "gossip/replay.h"
+#include "gossip/session/replay.h"
 
 static void test_table(void **state)
 {

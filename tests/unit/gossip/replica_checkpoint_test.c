@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 #include "replica_lab.h"
 
 enum { N1, N2, N3, CHANGES = 8, COLLECTED = 5 };

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "gossip/tree.h"
+#include "gossip/replica/tree.h"
 #include "replica_lab.h"
 
 enum { N1, N2, N3 };

@@ -7,7 +7,7 @@
 
 #include "base/map.h"
 #include "base/rng.h"
-#include "gossip/replica.h"
+#include "gossip/replica/replica.h"
 
 /* The lab has no tree (tests/sim/crowd.h has): lab_make is for up to PUSH_ALL_MAX nodes. */
 enum { LAB_NODES = 40, LAB_STREAM = 7 };

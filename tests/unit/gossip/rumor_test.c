@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "base/rng.h"
-#include "gossip/probe.h"
-#include "gossip/rumor.h"
+#include "gossip/member/probe.h"
+#include "gossip/member/rumor.h"
 
 static struct rumor rumor_of(uint8_t i)
 {

@@ -2,7 +2,7 @@
 #ifndef KAR_TESTS_SESSION_DROP_H
 #define KAR_TESTS_SESSION_DROP_H
 
-#include "gossip/session_inner.h"
+#include "gossip/session/session_inner.h"
 
 static inline void session_drop(struct sessions *s, const node_id *peer)
 {

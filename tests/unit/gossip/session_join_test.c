@@ -12,7 +12,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/rng.h"
-#include "gossip/session_join_inner.h"
+#include "gossip/session/session_join_inner.h"
 
 static struct rng rng;
 

@@ -17,7 +17,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/rng.h"
-#include "gossip/session_inner.h"
+#include "gossip/session/session_inner.h"
 
 enum { WORLD_NODES = 4, HEARD_MAX = 64, WIRE_MAX = 4096 };
 

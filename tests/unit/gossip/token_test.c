@@ -11,8 +11,8 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "gossip/session/token.h"
 #include "gossip/step.h"
-#include "gossip/token.h"
 
 static struct endpoint at(const char *ip, uint16_t port)
 {

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "gossip/join.h"
+#include "gossip/session/join.h"
 #include "gossip/step.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 
 enum { WORLD_TOKENS = 4, WORLD_SLOTS = 8 };
 

@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "intent/api_token.h"
-#include "intent/confirm_mark.h"
+#include "intent/history/api_token.h"
+#include "intent/history/confirm_mark.h"
 
 static const struct api_token TOKEN = {
     .hash = {{7}}, .name = "ci", .may_write = true, .expires_wall = 5000};

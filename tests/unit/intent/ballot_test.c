@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/rng.h"
-#include "intent/ballot.h"
+#include "intent/ledger/ballot.h"
 
 /* Wrapped by the linker: real signatures (term_test.c) would cost a hundred times the rest. */
 __typeof__(vote_sign) __wrap_vote_sign;

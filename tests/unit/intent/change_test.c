@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "base/rng.h"
-#include "intent/merkle.h"
+#include "intent/history/merkle.h"
 #include "schema/pack.h"
 #include "test_change.h"
 

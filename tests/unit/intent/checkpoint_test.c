@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "intent/checkpoint.h"
+#include "intent/history/checkpoint.h"
 #include "test_change.h"
 
 /* Streams 1 and 2 of one node up to 5 and 7; slots 2 and 4 of 9 stay; two parts. */

@@ -1,7 +1,7 @@
 /* diff_test.c: what differs between two objects and between two intents. */
 #include "world.h"
 
-#include "intent/diff.h"
+#include "intent/history/diff.h"
 
 /* "spec.tag 110 → 111" a line. */
 static char *diff_lines(const struct diff *d)

@@ -1,5 +1,5 @@
 /* firewall_table_test.c: how rules become layers of matches that do not overlap. */
-#include "intent/firewall_table.h"
+#include "intent/kinds/firewall_table.h"
 
 #include "tenant_world.h"
 

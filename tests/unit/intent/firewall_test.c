@@ -1,5 +1,5 @@
 /* firewall_test.c: the rules and peers of a firewall, and the firewalls of a port. */
-#include "intent/firewall.h"
+#include "intent/kinds/firewall.h"
 
 #include "tenant_world.h"
 #include "test_change.h"

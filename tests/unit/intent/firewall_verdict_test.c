@@ -1,7 +1,7 @@
 /* firewall_verdict_test.c: the first packet of a connection, as docs/firewalls.md describes it. */
-#include "intent/firewall_verdict.h"
+#include "intent/kinds/firewall_verdict.h"
 
-#include "intent/firewall_builtin.h"
+#include "intent/kinds/firewall_builtin.h"
 #include "tenant_world.h"
 
 enum { ICMP = 1, IGMP = 2, TCP = 6, UDP = 17, GRE = 47, ICMPV6 = 58 };
@@ -200,7 +200,7 @@ static void within_one_switch_a_mac_address_identifies_a_member(void **state)
 }
 /* clang-format on */
 
-/* A packet that matches a row of intent/firewall_builtin.h. */
+/* A packet that matches a row of intent/kinds/firewall_builtin.h. */
 struct sample {
     bool out, not_traceable, not_routed;
     const char *remote, *group;

@@ -1,5 +1,5 @@
 /* guest_port_test.c: the addresses, guard and flood limit of a port's guest. */
-#include "intent/guest_port.h"
+#include "intent/kinds/guest_port.h"
 
 #include "tenant_world.h"
 

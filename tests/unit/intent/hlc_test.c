@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/rng.h"
-#include "intent/hlc.h"
+#include "intent/history/hlc.h"
 
 static void test_follows_the_clock(void **state)
 {

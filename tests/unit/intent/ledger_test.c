@@ -9,8 +9,8 @@
 #include <stdio.h>
 
 #include "base/rng.h"
-#include "intent/ledger.h"
-#include "intent/vni_set.h"
+#include "intent/ledger/ledger.h"
+#include "intent/ledger/vni_set.h"
 #include "test_change.h"
 
 /* --- a cluster of one acceptor --- */

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "intent/lineage.h"
+#include "intent/history/lineage.h"
 #include "intent/scope.h"
 #include "test_change.h"
 

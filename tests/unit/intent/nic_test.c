@@ -1,5 +1,5 @@
 /* A shared nic object, and the local ones that override it. */
-#include "intent/nic.h"
+#include "intent/kinds/nic.h"
 
 #include "intent/requirement.h"
 #include "world.h"

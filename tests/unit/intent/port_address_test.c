@@ -1,5 +1,5 @@
 /* port_address_test.c: the addresses that ports may get, and the ledger's claims on them. */
-#include "intent/port_address.h"
+#include "intent/ledger/port_address.h"
 
 #include "tenant_world.h"
 

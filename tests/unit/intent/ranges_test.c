@@ -2,8 +2,8 @@
 #include "world.h"
 
 #include "base/rng.h"
-#include "intent/assign.h"
-#include "intent/claim_range.h"
+#include "intent/kinds/assign.h"
+#include "intent/ledger/claim_range.h"
 
 /* --- claims --- */
 

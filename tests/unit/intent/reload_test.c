@@ -14,7 +14,7 @@
 #include <stdio.h>
 
 #include "../store/test_dir.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 #include "store/store.h"
 #include "test_change.h"
 

@@ -1,7 +1,7 @@
 /* reserve_test.c: how the ledger fills the address reserves of nodes, and how they are released. */
-#include "intent/reserve.h"
+#include "intent/ledger/reserve.h"
 
-#include "intent/confirm_mark.h"
+#include "intent/history/confirm_mark.h"
 #include "tenant_world.h"
 #include "test_change.h"
 

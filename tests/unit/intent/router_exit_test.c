@@ -1,5 +1,5 @@
 /* router_exit_test.c: the addresses, forwards and blocked destinations of a router's exit. */
-#include "intent/router_exit.h"
+#include "intent/kinds/router_exit.h"
 
 #include "tenant_world.h"
 

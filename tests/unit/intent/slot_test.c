@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 #include "test_change.h"
 
 /* --- the log --- */

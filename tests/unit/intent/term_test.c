@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "intent/ballot.h"
+#include "intent/ledger/ballot.h"
 #include "test_change.h"
 
 static const cluster_id cluster = {{9}};

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/change.h"
+#include "intent/history/change.h"
 #include "intent/intent.h"
 
 struct test_node {

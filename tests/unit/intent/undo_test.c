@@ -1,8 +1,8 @@
 /* undo_test.c: the documents that take a change back. */
 #include "world.h"
 
-#include "intent/diff.h"
-#include "intent/undo.h"
+#include "intent/history/diff.h"
+#include "intent/history/undo.h"
 
 struct undone {
     struct world w;

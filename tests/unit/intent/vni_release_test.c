@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-#include "intent/vni_release.h"
+#include "intent/ledger/vni_release.h"
 #include "test_change.h"
 
 enum { N1, N2, N3, NODES, VNI = 5000 };

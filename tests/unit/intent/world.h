@@ -19,7 +19,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "intent/ledger.h"
+#include "intent/ledger/ledger.h"
 
 #define UNUSED_OK __attribute__((unused))
 

@@ -1,6 +1,6 @@
 /* exit_test.c: what an exit blocks, and which tracked connections a change of it outdates. */
 #include "../intent/world.h"
-#include "intent/router_exit.h"
+#include "intent/kinds/router_exit.h"
 #include "netcfg/kernel/connection.h"
 
 static struct ip ip_of(const char *text)

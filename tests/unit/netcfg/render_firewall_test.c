@@ -1,6 +1,6 @@
 /* What firewalls cost in the kernel, and that no interface is without its rules.
  * tests/netns/firewall_test.sh sends the packets. */
-#include "intent/firewall_verdict.h"
+#include "intent/kinds/firewall_verdict.h"
 #include "netcfg/kinds/conntrack_zones.h"
 #include "netcfg/nftables/part_firewall.h"
 #include "netcfg/rows/row.h"

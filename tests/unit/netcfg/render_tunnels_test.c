@@ -1,6 +1,6 @@
 /* Overlays with static entries, a multicast group, or a device per endpoint, on the fake kernel.
  * tests/netns/overlay_{outside,encapsulation}_test.sh send the packets. */
-#include "intent/encapsulation.h"
+#include "intent/kinds/encapsulation.h"
 #include "intent/requirement.h"
 #include "netcfg/state/tunnels.h"
 #include "render_world.h"

@@ -2,10 +2,10 @@
  * ledger grants its claims and admission admits its objects. */
 #include "world_random.h"
 
-#include "intent/diff.h"
-#include "intent/ends.h"
+#include "intent/history/diff.h"
+#include "intent/history/undo.h"
+#include "intent/kinds/ends.h"
 #include "intent/scope.h"
-#include "intent/undo.h"
 #include "rules/admission.h"
 #include "rules/rules.h"
 #include "rules/site.h"

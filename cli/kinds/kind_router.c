@@ -1,0 +1,55 @@
+/* kind_router.c: columns and examples of routers. */
+#include "cli/kinds/kind.h"
+
+static const struct column columns[] = {
+    {"NAME", 0, cell_text, "name"},
+    {"NODE", 0, cell_node, NULL},
+    {"EXIT", 0, cell_field, "exit"},
+    {"EXIT-NODES", COL_MAYBE, cell_field, "exit_nodes"},
+    {"ACTIVE", COL_MAYBE, cell_text, "exit_node"},
+    {"ADDRESS", COL_MAYBE, cell_field, "address"},
+    {"GATEWAY", COL_WIDE, cell_field, "gateway"},
+    {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},
+    {"STATUS", 0, cell_state, NULL},
+    {"REASON", COL_MAYBE | COL_BELOW, cell_reason, NULL},
+    {NULL},
+};
+
+static const struct view view_routers = {.noun = "router",
+    .nouns = "routers",
+    .list = "objects",
+    .columns = columns,
+    .per_node = true,
+    .by_name = true};
+
+static const struct command commands[] = {
+    {"list", .example = "karctl router list\nkarctl router list -o json"},
+    {"show", .example = "karctl router show acme"},
+    {"create",
+        .about = "Without --node, the router is on all nodes. To give it a network: karctl overlay "
+                 "create web --node all --vlan fabric --router acme",
+        .example = "karctl router create acme --node all --exit host\n"
+                   "karctl router create acme --exit public --exit-nodes n1,n2 --address "
+                   "198.51.100.100/24 --gateway 198.51.100.254"},
+    {"set", .about = "--forward replaces all forwards. To keep the others, use add-forward.",
+        .example = "karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward "
+                   "address=198.51.100.101,to=10.1.0.12"},
+    {"add-forward", .help = "add port forwards or floating addresses", ENTRIES_COMMAND("add", 0),
+        .example = "karctl router add-forward acme --forward tcp=8080,to=10.1.0.12:80"},
+    {"remove-forward", .help = "remove port forwards or floating addresses",
+        ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
+        .example = "karctl router remove-forward acme --forward tcp=8080,to=10.1.0.12:80"},
+    {"edit", .example = "karctl router edit acme"},
+    {"rename", .about = "The DNS names of its guests change with it.",
+        .example = "karctl router rename acme globex"},
+    {"delete", .example = "karctl router delete acme"},
+    {NULL},
+};
+
+const struct kind_cli cli_of_router = {
+    .help = "tenant routers: addresses, names, gateway and exit",
+    .one = "a router",
+    .many = "routers",
+    .list = &view_routers,
+    .commands = commands,
+};

@@ -1,0 +1,15 @@
+/* snippets.h: configuration for other programs that an object's live state carries, such as
+ * libvirt's XML. */
+#ifndef KAR_CLI_VIEWS_SNIPPETS_H
+#define KAR_CLI_VIEWS_SNIPPETS_H
+
+#include "cli/screen.h"
+
+/* The values of --for; ends with NULL. */
+const char *const *snippet_names(void);
+/* For `show`: each snippet of several lines under its title, once however many nodes have it. */
+void snippets_print(struct screen *s, const struct value *object);
+/* For --for: the bare text, of the first node that has it. Errors: ERR_NOT_FOUND. */
+int snippet_print(struct screen *s, const struct value *object, const char *name, struct err *e);
+
+#endif

@@ -1,0 +1,150 @@
+/* view_cluster.c: members as such: tokens, joining, leaving, renaming, removing. */
+#include <string.h>
+
+#include "base/err.h"
+#include "cli/human.h"
+#include "cli/views/view.h"
+
+/* --- tokens ---------------------------------------------------------------------------------- */
+
+/* Alone, for: karctl join "$(karctl token create)" */
+static void print_token(struct screen *s, const struct value *result)
+{
+    const char *token = value_get_text(result, "token");
+
+    screen_printf(s, "%s\n", token ? token : "?");
+}
+
+static void remark_token(struct screen *s, const struct value *result)
+{
+    const char *until = value_get_text(result, "expires");
+    long long uses = value_get_int(result, "uses", 1);
+
+    screen_printf(s, "on the new node: karctl join TOKEN; %s, valid until %s\n",
+        uses > 1 ? what("%lld uses", uses) : "single-use", until ? until : "?");
+}
+
+const struct view view_token = {.print = print_token, .remark = remark_token};
+
+/* An older kard reports only `used_by`. */
+static void cell_uses(struct table *t, const struct row *r, const char *member)
+{
+    const struct value *joined = value_get(r->thing, "joined");
+    size_t used = value_is(joined, VALUE_LIST) ? joined->n : value_get(r->thing, "used_by") != NULL;
+
+    table_add(
+        t, STYLE_PLAIN, what("%zu/%lld", used, (long long)value_get_int(r->thing, member, 1)));
+}
+
+static void cell_joined(struct table *t, const struct row *r, const char *member)
+{
+    cell_words(t, r, value_get(r->thing, member) ? member : "used_by");
+}
+
+static const struct column token_columns[] = {
+    {"ID", 0, cell_text, "id"},
+    {"STATE", 0, cell_text, "state"},
+    {"CREATED", COL_RIGHT, cell_age, "created"},
+    {"EXPIRES", 0, cell_text, "expires"},
+    {"USES", COL_RIGHT, cell_uses, "uses"},
+    {"LABELS", COL_MAYBE, cell_words, "labels"},
+    {"USED BY", 0, cell_joined, "joined"},
+    {"NODE", COL_WIDE, cell_text, "node"},
+    {NULL},
+};
+
+const struct view view_tokens = {.noun = "token",
+    .nouns = "tokens",
+    .list = "tokens",
+    .columns = token_columns,
+    .is_polled = true};
+
+static void print_revoked(struct screen *s, const struct value *result)
+{
+    const char *id = value_get_text(result, "id");
+    screen_printf(s, "token %s revoked\n", id ? id : "?");
+}
+
+const struct view view_revoked = {.print = print_revoked};
+
+/* --- in and out ------------------------------------------------------------------------------ */
+
+static const char *name_in(const struct value *result, const char *member)
+{
+    const char *name = value_get_text(value_get(result, member), "name");
+    return name ? name : "?";
+}
+
+static void print_joined(struct screen *s, const struct value *result)
+{
+    char took[HUMAN_TEXT];
+    int64_t members = value_get_int(result, "members", 0);
+
+    if (!value_get_bool(result, "caught_up", false)) {
+        screen_style(s, STYLE_WARN, "this node was admitted as %s, ", name_in(result, "node"));
+        screen_printf(s, "but is still catching up with the cluster: karctl status\n");
+        return;
+    }
+    if (value_get_bool(result, "already_member", false)) {
+        screen_printf(s, "nothing to change: this node is already %s of cluster %s\n",
+            name_in(result, "node"), name_in(result, "cluster"));
+        return;
+    }
+    screen_printf(s, "this node is %s of cluster %s, %lld node%s, in %s\n", name_in(result, "node"),
+        name_in(result, "cluster"), (long long)members, members == 1 ? "" : "s",
+        elapsed_format(value_get_int(result, "elapsed_ms", 0), took));
+    kept_print(s, result);
+}
+
+static int exit_of_joined(const struct value *result)
+{
+    return value_get_bool(result, "caught_up", false) ? EXIT_DONE : EXIT_TIMEOUT;
+}
+
+const struct view view_joined = {
+    .print = print_joined, .event = catching_up_print, .exit = exit_of_joined};
+
+static void print_left(struct screen *s, const struct value *result)
+{
+    const char *name = value_get_text(result, "left");
+    screen_printf(
+        s, "%s has left its cluster; the host's network is unchanged\n", name ? name : "this node");
+    if (value_get_bool(result, "not_handed_over", false))
+        screen_style(s, STYLE_WARN,
+            "it was a voting node, and no other node has taken over: see karctl status on the "
+            "others\n");
+    else if (value_get_bool(result, "not_announced", false))
+        screen_style(s, STYLE_WARN,
+            "no other node has acknowledged this; if they still list the node: karctl node remove "
+            "%s\n",
+            name ? name : "NAME");
+    kept_print(s, result);
+}
+
+const struct view view_left = {.print = print_left};
+
+static const struct value *first_of(const struct value *v, const char *key)
+{
+    const struct value *list = value_get(v, key);
+    return value_is(list, VALUE_LIST) && list->n ? list->v[0] : NULL;
+}
+
+/* The change that renames or removes, as kard answers every change that is not waited for. */
+static void print_member_changed(struct screen *s, const struct value *result)
+{
+    char id[16];
+    const char *change = value_get_text(result, "change");
+    if (change)
+        screen_printf(
+            s, "change %s accepted; karctl node list shows the nodes\n", id_short(change, id));
+    else
+        screen_printf(s, "nothing to change\n");
+    const struct value *object = first_of(first_of(result, "nodes"), "objects");
+    const char *state = value_get_text(object, "state");
+    if (state && strcmp(state, "pending") == 0) {
+        screen_style(s, STYLE_WARN, "the change is pending\n");
+        reason_print(s, value_get(object, "reason"), 4);
+    }
+}
+
+const struct view view_member_changed = {.print = print_member_changed};

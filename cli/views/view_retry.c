@@ -1,0 +1,65 @@
+/* view_retry.c: the answers to `node retry` and `node rebuild`. */
+#include "cli/confirm.h"
+#include "cli/views/view_change.h"
+
+static void print_retried(struct screen *s, const struct value *result)
+{
+    const struct value *objects = value_get(result, "objects"),
+                       *remaining = value_get(result, "remaining");
+    const char *node = value_get_text(result, "node");
+
+    node = node ? node : "?";
+    if (!value_is(objects, VALUE_LIST) || objects->n == 0) {
+        screen_printf(s, "nothing to retry: %s has no rolled-back change\n", node);
+        return;
+    }
+    if (remaining && remaining->n > 0) {
+        screen_printf(s, "%s has rolled the change back again:", node);
+        not_active_print(s, remaining);
+        return;
+    }
+    screen_printf(s, "%s %s:\n", node, remaining ? "has applied" : "is reapplying");
+    for (size_t i = 0; i < objects->n; i++) {
+        struct buf title = BUF_INIT;
+        thing_to_title(objects->v[i], &title);
+        screen_printf(s, "  %s\n", buf_cstr(&title));
+        buf_done(&title);
+    }
+    if (!remaining)
+        screen_printf(s, "to see the result: karctl status\n");
+}
+
+static int exit_of_retried(const struct value *result)
+{
+    const struct value *remaining = value_get(result, "remaining");
+
+    if (value_get_bool(result, "timed_out", false))
+        return EXIT_TIMEOUT;
+    return remaining && remaining->n > 0 ? EXIT_DIFFERS : EXIT_DONE;
+}
+
+const struct view view_retried = {.print = print_retried, .exit = exit_of_retried};
+
+static void print_rebuilt(struct screen *s, const struct value *result)
+{
+    const struct value *steps = value_get(result, "steps");
+    const char *node = value_get_text(result, "node");
+    bool started = value_get_bool(result, "started", false);
+
+    node = node ? node : "?";
+    if (!value_is(steps, VALUE_LIST) || steps->n == 0) {
+        screen_printf(s, "nothing to rebuild: kar has created no such interface on %s\n", node);
+        return;
+    }
+    screen_printf(s, started ? "%s is rebuilding:\n" : "%s would rebuild:\n", node);
+    for (size_t i = 0; i < steps->n; i++) {
+        const char *text = value_get_text(steps->v[i], "text");
+        screen_printf(s, "  %s\n", text ? text : "?");
+    }
+    if (started)
+        screen_printf(s, "to see the result: karctl status\n");
+    else
+        risks_print(s, value_get(result, "risks"));
+}
+
+const struct view view_rebuilt = {.print = print_rebuilt, .shows_dry_run = true};

@@ -1,0 +1,178 @@
+/* firewall.c: see intent/kinds/firewall.h. */
+#include "intent/kinds/firewall.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "intent/kinds/guest_port.h"
+
+const char *firewall_direction_field(enum firewall_direction d)
+{
+    return d == FIREWALL_IN ? "in" : "out";
+}
+
+const char *firewall_peers_field(enum firewall_direction d)
+{
+    return d == FIREWALL_IN ? "from" : "to";
+}
+
+/* A member that this version does not know may narrow the rule, so such a rule allows nothing. */
+static bool rule_parse(const struct value *row, enum firewall_direction d, struct firewall_rule *r)
+{
+    if (!value_is(row, VALUE_MAP))
+        return false;
+    const struct value *icmp = value_get(row, "icmp");
+    r->tcp = value_get(row, "tcp");
+    r->udp = value_get(row, "udp");
+    r->icmp = value_get_bool(row, "icmp", false);
+    r->any_protocol = !r->tcp && !r->udp && !icmp;
+    r->peers = value_get(row, firewall_peers_field(d));
+    int known = (r->tcp != NULL) + (r->udp != NULL) + (icmp != NULL) + (r->peers != NULL);
+    return (size_t)known == row->n;
+}
+
+bool firewall_each_rule(const struct object *firewall, enum firewall_direction d, size_t *cursor,
+    struct firewall_rule *ret)
+{
+    const struct value *list = value_get(firewall->spec, firewall_direction_field(d));
+    while (value_is(list, VALUE_LIST) && *cursor < list->n && *cursor < FIREWALL_RULES_MAX) {
+        struct firewall_rule rule = {.index = (*cursor)++};
+        if (rule_parse(list->v[rule.index], d, &rule)) {
+            *ret = rule;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool firewall_each_range(const struct value *ports, size_t *cursor, struct uint_range *ret)
+{
+    return schema_ports_each(ports, cursor, ret);
+}
+
+static bool peer_parse(const struct intent *in, const char *text, struct firewall_peer *ret)
+{
+    *ret = (struct firewall_peer){.type = PEER_ANY};
+    if (strcmp(text, "any") == 0 || strcmp(text, "none") == 0)
+        return text[0] == 'a';
+    if (prefix_parse(text, &ret->prefix) == 0) {
+        ret->type = PEER_PREFIX;
+        ret->prefix = prefix_network(&ret->prefix);
+        return true;
+    }
+    ret->object = intent_find(in, KIND_FIREWALL, text, NULL, NULL);
+    ret->type = ret->object ? PEER_FIREWALL : PEER_OVERLAY;
+    if (!ret->object)
+        ret->object = intent_find(in, KIND_OVERLAY, text, NULL, NULL);
+    return ret->object != NULL;
+}
+
+bool firewall_each_peer(const struct intent *in, const struct firewall_rule *rule, size_t *cursor,
+    struct firewall_peer *ret)
+{
+    if (!rule->peers)
+        return (*cursor)++ == 0 && peer_parse(in, "any", ret);
+    while (value_is(rule->peers, VALUE_LIST) && *cursor < rule->peers->n) {
+        const struct value *v = rule->peers->v[(*cursor)++];
+        if (value_is(v, VALUE_TEXT) && peer_parse(in, v->s, ret))
+            return true;
+    }
+    return false;
+}
+
+static void ports_text(const char *protocol, const struct value *ports, size_t start, struct buf *b)
+{
+    struct uint_range r;
+    if (ports)
+        buf_printf(b, "%s%s", b->n > start ? " " : "", protocol);
+    for (size_t i = 0, n = 0; firewall_each_range(ports, &i, &r); n++) {
+        if (r.first == 1 && r.last == UINT16_MAX)
+            return;
+        buf_printf(b, "%s%" PRIu64, n ? "," : " ", r.first);
+        if (r.last != r.first)
+            buf_printf(b, "-%" PRIu64, r.last);
+    }
+}
+
+void firewall_rule_text(
+    const struct firewall_rule *rule, enum firewall_direction d, struct buf *ret)
+{
+    size_t start = ret->n;
+    ports_text("tcp", rule->tcp, start, ret);
+    ports_text("udp", rule->udp, start, ret);
+    if (rule->icmp)
+        buf_add_str(ret, ret->n > start ? " icmp" : "icmp");
+    if (ret->n == start)
+        buf_add_str(ret, rule->any_protocol ? "all" : "nothing");
+    if (rule->peers)
+        buf_printf(ret, " %s", firewall_peers_field(d));
+    for (size_t i = 0; value_is(rule->peers, VALUE_LIST) && i < rule->peers->n; i++)
+        if (value_is(rule->peers->v[i], VALUE_TEXT))
+            buf_printf(ret, "%s%s", i ? "," : " ", rule->peers->v[i]->s);
+}
+
+static bool has_firewall(const struct port_firewalls *l, const struct object *firewall)
+{
+    for (size_t i = 0; i < l->n; i++)
+        if (ID_EQ(&l->v[i]->id, &firewall->id))
+            return true;
+    return false;
+}
+
+static void add_listed(const struct intent *in, const struct object *o, struct port_firewalls *l)
+{
+    const struct value *list = o ? value_get(o->spec, "firewall") : NULL;
+    l->filters_in |= list != NULL;
+    l->is_missing |= list && (list->type != VALUE_LIST || list->n > FIREWALLS_LISTED_MAX);
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < FIREWALLS_LISTED_MAX; i++) {
+        const struct object *firewall = value_is(list->v[i], VALUE_TEXT)
+                                            ? intent_find(
+                                                  in, KIND_FIREWALL, list->v[i]->s, NULL, NULL)
+                                            : NULL;
+        l->is_missing |= !firewall;
+        l->filters_out |= firewall && value_get(firewall->spec, "out");
+        if (firewall && !has_firewall(l, firewall))
+            l->v[l->n++] = firewall;
+    }
+    l->filters_out |= l->is_missing;
+}
+
+const struct object *firewall_overlay_of(const struct intent *in, const struct object *port)
+{
+    const struct object *o = port_overlay(in, port);
+    const char *name = value_get_text(port->spec, "switch");
+    const char *node = port->nodes.type == NODES_LIST && port->nodes.n ? port->nodes.names[0]
+                                                                       : NULL;
+    if (o || !name)
+        return o;
+    o = intent_find(in, KIND_SWITCH, name, node, NULL);
+    name = o ? object_text(o, "uplink", node) : NULL;
+    return name ? intent_find(in, KIND_OVERLAY, name, node, NULL) : NULL;
+}
+
+struct port_firewalls firewalls_listed_by(const struct intent *in, const struct object *o)
+{
+    struct port_firewalls l = {.n = 0};
+    add_listed(in, o, &l);
+    return l;
+}
+
+struct port_firewalls port_firewalls_of(const struct intent *in, const struct object *port)
+{
+    struct port_firewalls l = {.n = 0};
+    add_listed(in, port, &l);
+    add_listed(in, firewall_overlay_of(in, port), &l);
+    return l;
+}
+
+const struct object *firewall_each_port(
+    const struct intent *in, const struct object *firewall, size_t *cursor)
+{
+    const struct object *o;
+    while ((o = intent_each(in, KIND_PORT, cursor))) {
+        const struct port_firewalls l = port_firewalls_of(in, o);
+        if (has_firewall(&l, firewall))
+            return o;
+    }
+    return NULL;
+}

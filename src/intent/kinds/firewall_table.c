@@ -1,0 +1,225 @@
+/* firewall_table.c: see intent/kinds/firewall_table.h.
+ *
+ * Two prefixes are disjoint, or one contains the other. So those of equal nesting depth form a
+ * layer, and only the port ranges of one and the same peer are left to be trimmed. */
+#include "intent/kinds/firewall_table.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/map.h"
+#include "base/mem.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
+
+enum { ICMP = 1, TCP = 6, UDP = 17, ICMPV6 = 58, DEPTH_MAX = 129, VLAN_NATIVE = 1 };
+
+#define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
+
+/* --- networks --------------------------------------------------------------------------------- */
+
+struct firewall_network firewall_network_of_overlay(
+    const struct intent *in, const struct object *overlay)
+{
+    const struct object *router = overlay_router(in, overlay);
+    return (struct firewall_network){
+        overlay, map_hash(0, (router ? router : overlay)->id.b, ID_BYTES)};
+}
+
+/* Switches of one name are taken for one network, also where each node has its own object. */
+struct firewall_network firewall_network_of_port(const struct intent *in, const struct object *port)
+{
+    const struct object *overlay = firewall_overlay_of(in, port);
+    const char *name = value_get_text(port->spec, "switch");
+    int64_t vlan = value_get_int(port->spec, "vlan", VLAN_NATIVE);
+    if (overlay)
+        return firewall_network_of_overlay(in, overlay);
+    return (struct firewall_network){
+        .key = map_hash((uint64_t)vlan, name ? name : "", name ? strlen(name) : 0)};
+}
+
+size_t firewall_member_ips(
+    const struct intent *in, const struct object *port, struct ip ret[FIREWALL_MEMBER_IPS_MAX])
+{
+    size_t n = port_ipv4(port, &ret[0]);
+    n += port_ipv6(in, port, &ret[n]);
+    for (size_t i = 0; n < FIREWALL_MEMBER_IPS_MAX && port_each_shared(port, &i, &ret[n]);)
+        n++;
+    return n;
+}
+
+/* --- rules to matches ------------------------------------------------------------------------- */
+
+static void add(struct firewall_table *t, struct firewall_match m, uint8_t protocol,
+    const struct uint_range *ports)
+{
+    m.protocol = protocol;
+    m.first = ports ? (uint16_t)ports->first : 0;
+    m.last = ports ? (uint16_t)ports->last : UINT16_MAX;
+    if (t->n < FIREWALL_MATCHES_MAX)
+        VEC_PUSH(t, m);
+}
+
+static void add_services(
+    struct firewall_table *t, const struct firewall_rule *rule, struct firewall_match peer)
+{
+    struct uint_range ports;
+    peer.rule = rule->index;
+    if (rule->any_protocol)
+        add(t, peer, 0, NULL);
+    for (size_t i = 0; t->n < FIREWALL_MATCHES_MAX && firewall_each_range(rule->tcp, &i, &ports);)
+        add(t, peer, TCP, &ports);
+    for (size_t i = 0; t->n < FIREWALL_MATCHES_MAX && firewall_each_range(rule->udp, &i, &ports);)
+        add(t, peer, UDP, &ports);
+    if (rule->icmp && peer.prefix.ip.family != 6)
+        add(t, peer, ICMP, NULL);
+    if (rule->icmp && peer.prefix.ip.family != 4)
+        add(t, peer, ICMPV6, NULL);
+}
+
+static void add_overlay(
+    struct firewall_table *t, const struct firewall_rule *rule, const struct object *overlay)
+{
+    struct prefix subnet;
+    for (uint8_t family = 4; family <= 6; family += 2)
+        if (overlay_subnet(overlay, family, &subnet))
+            add_services(
+                t, rule, (struct firewall_match){MATCH_OVERLAY, .prefix = prefix_network(&subnet)});
+}
+
+static void add_peer(const struct intent *in, const struct firewall_rule *rule,
+    const struct firewall_peer *peer, const struct firewall_network *network,
+    struct firewall_table *t)
+{
+    if (peer->type == PEER_ANY && !network)
+        add_services(t, rule, (struct firewall_match){MATCH_ANY});
+    else if (peer->type == PEER_PREFIX && !network)
+        add_services(t, rule, (struct firewall_match){MATCH_PREFIX, .prefix = peer->prefix});
+    else if (peer->type == PEER_FIREWALL && network)
+        add_services(t, rule, (struct firewall_match){MATCH_MEMBERS, peer->object});
+    else if (peer->type == PEER_OVERLAY && network && network->overlay &&
+             firewall_network_of_overlay(in, peer->object).key == network->key)
+        add_overlay(t, rule, peer->object);
+}
+
+/* --- matches to layers ------------------------------------------------------------------------ */
+
+/* Longer prefixes are searched first, so that the most specific rule counts. */
+static int layer_cmp(const struct firewall_match *a, const struct firewall_match *b)
+{
+    if (a->type != b->type)
+        return ORDER(a->type, b->type);
+    return a->members ? memcmp(a->members->id.b, b->members->id.b, ID_BYTES)
+                      : ORDER(b->depth, a->depth);
+}
+
+bool firewall_same_layer(const struct firewall_match *a, const struct firewall_match *b)
+{
+    return layer_cmp(a, b) == 0;
+}
+
+static int peer_cmp(const struct firewall_match *a, const struct firewall_match *b)
+{
+    int c = layer_cmp(a, b);
+    c = c ? c : ip_cmp(&a->prefix.ip, &b->prefix.ip);
+    return c ? c : ORDER(a->prefix.len, b->prefix.len);
+}
+
+static int match_cmp(const void *x, const void *y)
+{
+    const struct firewall_match *a = x, *b = y;
+    int c = peer_cmp(a, b);
+    c = c ? c : ORDER(a->protocol, b->protocol);
+    c = c ? c : ORDER(a->first, b->first);
+    c = c ? c : ORDER(b->last, a->last);
+    return c ? c : ORDER(a->rule, b->rule);
+}
+
+/* The table is sorted, so the matches of one peer are adjacent, and ordered by their first port. */
+static void trim_overlaps(struct firewall_table *t)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < t->n; i++) {
+        struct firewall_match m = t->v[i];
+        const struct firewall_match *before = kept ? &t->v[kept - 1] : NULL;
+        bool overlaps = before && peer_cmp(before, &m) == 0 &&
+                        (before->protocol == 0 ||
+                            (before->protocol == m.protocol && before->last >= m.first));
+        if (overlaps && before->last >= m.last)
+            continue;
+        if (overlaps)
+            m.first = before->last + 1;
+        t->v[kept++] = m;
+    }
+    t->n = kept;
+}
+
+/* The table is sorted, so each prefix follows those that contain it. */
+static void set_depths(struct firewall_table *t)
+{
+    const struct firewall_match *open[DEPTH_MAX];
+    size_t n = 0;
+    for (struct firewall_match *m = t->v; m < VEC_END(t); m++) {
+        if (m->prefix.ip.family == 0)
+            continue;
+        while (n > 0 && (open[n - 1]->type != m->type || open[n - 1]->prefix.len >= m->prefix.len ||
+                            !prefix_contains(&open[n - 1]->prefix, &m->prefix.ip)))
+            n--;
+        m->depth = (uint8_t)n;
+        open[n++] = m;
+    }
+}
+
+struct firewall_table firewall_table_of(const struct intent *in, const struct object *firewall,
+    enum firewall_direction d, const struct firewall_network *network)
+{
+    struct firewall_table t = {0};
+    struct firewall_rule rule;
+    struct firewall_peer peer;
+    for (size_t i = 0; firewall_each_rule(firewall, d, &i, &rule);)
+        for (size_t k = 0; t.n < FIREWALL_MATCHES_MAX && firewall_each_peer(in, &rule, &k, &peer);)
+            add_peer(in, &rule, &peer, network, &t);
+    if (t.n < 2)
+        return t;
+    qsort(t.v, t.n, sizeof(*t.v), match_cmp);
+    trim_overlaps(&t);
+    set_depths(&t);
+    qsort(t.v, t.n, sizeof(*t.v), match_cmp);
+    return t;
+}
+
+/* --- size ------------------------------------------------------------------------------------- */
+
+static size_t services_of(const struct firewall_rule *rule)
+{
+    struct uint_range ports;
+    size_t n = rule->any_protocol ? 1 : rule->icmp ? 2 : 0;
+    for (size_t i = 0; firewall_each_range(rule->tcp, &i, &ports);)
+        n++;
+    for (size_t i = 0; firewall_each_range(rule->udp, &i, &ports);)
+        n++;
+    return n;
+}
+
+void firewall_table_size(const struct intent *in, const struct object *firewall,
+    enum firewall_direction d, size_t *ret_matches, size_t *ret_layers)
+{
+    struct map named = MAP_INIT;
+    struct firewall_rule rule;
+    struct firewall_peer peer;
+    *ret_matches = 0;
+    for (size_t i = 0; firewall_each_rule(firewall, d, &i, &rule);) {
+        size_t services = services_of(&rule);
+        for (size_t k = 0; firewall_each_peer(in, &rule, &k, &peer);) {
+            *ret_matches += peer.type == PEER_OVERLAY ? 2 * services : services;
+            if (peer.type == PEER_FIREWALL)
+                map_set(&named, peer.object->id.b, ID_BYTES, &named);
+        }
+    }
+    struct firewall_table t = firewall_table_of(in, firewall, d, NULL);
+    *ret_layers = 1 + named.n; /* all overlays share one */
+    for (size_t i = 0; i < t.n; i++)
+        *ret_layers += i == 0 || !firewall_same_layer(&t.v[i - 1], &t.v[i]);
+    free(t.v);
+    map_done(&named);
+}
