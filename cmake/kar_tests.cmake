@@ -68,15 +68,16 @@ function(kar_test name)
     kar_test_suites(${name} ${T_SUITES})
 endfunction()
 
-# kar_unit_tests(MODULE LIBRARY…): each tests/unit/MODULE/*_test.c is a test of the suite unit and of
+# kar_unit_tests(MODULE LIBRARY…): each *_test.c below tests/unit/MODULE is a test of the suite unit and of
 # --quick, except for those in the caller's lists `slow` and `slowest`.
 function(kar_unit_tests module)
-    file(GLOB files CONFIGURE_DEPENDS unit/${module}/*_test.c)
+    file(GLOB_RECURSE files CONFIGURE_DEPENDS unit/${module}/*_test.c)
     foreach(f IN LISTS files)
         get_filename_component(n ${f} NAME_WE)
         set(t ${module}_${n})
         add_executable(${t} ${f})
         target_link_libraries(${t} PRIVATE ${ARGN})
+        target_include_directories(${t} PRIVATE unit/${module})
         kar_pkg(${t} cmocka)
         if(t IN_LIST slowest)
             kar_test(${t} SUITES plain unitlong SECONDS 30 COMMAND ${t})

@@ -124,7 +124,7 @@ cat >"$LAB_DIR/net.yaml" <<'END'
 {kind: switch, name: net, nodes: [n1, n3], spec: {}}
 END
 try 2 plan -f "$LAB_DIR/net.yaml"
-# test_who_is_silent_waits in tests/unit/agent/check_test.c asserts how long that takes.
+# test_who_is_silent_waits in tests/unit/agent/changes/check_test.c asserts how long that takes.
 check_has "a killed node is waiting in a plan" "$out" "n3 ! waiting"
 member_is_dead() { node 2 node list -o json | gojq -e '.[] | select(.name == "n3").member.member == "unreachable"' >/dev/null; }
 wait_until member_is_dead

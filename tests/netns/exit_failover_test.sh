@@ -1,6 +1,6 @@
 #!/bin/bash
 # An exit switch with two exit nodes. One that dies is replaced; one that only loses its agent is not.
-# Prints how long the failover took; tests/unit/agent/exit_failover_test.c asserts its deadline.
+# Prints how long the failover took; tests/unit/agent/tenant/exit_failover_test.c asserts its deadline.
 #
 #     far ── outside ── public (n1, n2)      203.0.113.100, 2001:db8::100, floating 203.0.113.101
 #                       web: a 10.1.0.11 on n3, b 10.1.0.12 on n2

@@ -5,7 +5,7 @@
  *   ledger_run death SEED     one, traced; the same with a scenario's name
  *   ledger_run cost           syncs and hops in a row for one claim, and one tunnel
  *   ledger_run broken         variants that must be noticed; those of one ballot are in
- *                             tests/unit/intent/ballot_test.c */
+ *                             tests/unit/intent/ledger/ballot_test.c */
 #include <stdio.h>
 #include <sys/wait.h>
 #include <unistd.h>

@@ -1,7 +1,7 @@
 /* guest_service_test.c: what n1 of a cluster sends to kard-guest, whose real table receives it. */
 #include <errno.h>
 
-#include "../guest/guest_world.h"
+#include "../../guest/guest_world.h"
 #include "agent/state.h"
 #include "agent/tenant/guest_service_wire.h"
 #include "agent_cluster.h"

@@ -1,6 +1,6 @@
 /* causes_test.c: which unhealthy objects are causes, which are victims, and which node is at fault.
  */
-#include "../intent/world.h"
+#include "../../intent/world.h"
 #include "agent/query/causes.h"
 
 #define NO_LINK(node) "nic-inactive", "eth1 has no link on " node
