@@ -138,6 +138,7 @@ for i in $(seq 42); do echo "/* f$i.c: good. */" | put "cli/many/f$i.c"; done
 bad_line cli/many/last.c 'int x;' 'cli/many: 43 C files'
 
 # What nothing uses.
+echo '# 1. Lost' | bad docs/adr/0001-lost.md 'docs/adr/0001-lost.md:1: docs/adr/README.md does not list it'
 bad_line src/base/alone.h 'int alone(void);' "src/base/alone.h:1: nobody includes it"
 bad_line src/gossip/other.h 'int alone(void);' "src/gossip/other.h:1: nobody includes it"
 bad_line tests/unit/base/idle_test.c '#include <cmocka.h>' "tests/unit/base/idle_test.c:1: ctest does not run it"

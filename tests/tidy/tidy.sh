@@ -58,6 +58,13 @@ check_folders() {
     verdict found "folders are small"
 }
 
+check_decisions_indexed() {
+    grep '^docs/adr/[0-9]' "$work/files" | while read -r f; do
+        grep -qsF "(${f##*/})" docs/adr/README.md || echo "$f:1: docs/adr/README.md does not list it"
+    done >"$work/found"
+    verdict found "every decision is in the index"
+}
+
 # Scripts say it too, below their #! line.
 check_script_heads() {
     grep -E '(\.sh|^scripts/[^.]*|^lab/(vm|lab))$' "$work/files" | while read -r f; do
@@ -134,6 +141,7 @@ files >"$work/files"
 check_sources
 check_layers
 check_folders
+check_decisions_indexed
 check_script_heads
 check_exit_statuses
 check_words
