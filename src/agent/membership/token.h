@@ -7,20 +7,20 @@
 struct agent;
 
 enum {
-    TOKENS_MAX = 1024, /* remembered by one node */
+    TOKENS_MAX = 1024, /* stored by one node */
     TOKEN_EXPIRES_MS = 24 * 3600 * 1000,
     TOKEN_EXPIRES_S_MAX = 30 * 24 * 3600,
     TOKEN_PREVIEWS_MAX = 32, /* dry runs of a join: each costs work, and tries one node name */
-    TOKEN_KEEP_DAYS = 7,     /* after it expired: who comes late is told why it is refused */
+    TOKEN_KEEP_DAYS = 7,     /* after expiry, so that a late join is told the reason */
 };
 
-/* The API's functions. */
+/* API methods. */
 struct agent_task *agent_token_create(
     void *ctx, const struct agent_token_ask *ask, const struct agent_sink *sink);
 int agent_token_list(void *ctx, struct value **ret, struct err *e);
 struct agent_task *agent_token_revoke(void *ctx, const char *id, const struct agent_sink *sink);
 
-/* GA_REDEEM: a joiner who knew the secret. Takes nothing over; answers with GE_REDEEMED. */
+/* GA_REDEEM: a joining node has the secret. Borrows `request`; answers with GE_REDEEMED. */
 void agent_token_redeem(struct agent *a, uint64_t number, const struct buf *request);
 
 #endif

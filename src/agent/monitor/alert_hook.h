@@ -1,9 +1,9 @@
 /* alert_hook.h: this node's alert hook: its queue and retries, and which node sends.
  *
- * Every node with a hook says so in its published status, and each derives the same sender from
- * that. The sender publishes the table of delivered alerts; the others store it, and publish only
- * what the sender lacks. monitor/alerts.h decides what to send, and kard/alert_uv.h runs the hook.
- * docs/adr/0050 has the reasons. */
+ * Every node with a hook announces it in its published status, and each derives the same sender
+ * from that. The sender publishes the table of delivered alerts; the others store it, and publish
+ * only what the sender lacks. monitor/alerts.c decides what to send, and kard/alert_uv.h runs the
+ * hook. docs/adr/0050 has the reasons. */
 #ifndef KAR_AGENT_MONITOR_ALERT_HOOK_H
 #define KAR_AGENT_MONITOR_ALERT_HOOK_H
 
@@ -18,7 +18,7 @@ enum {
     ALERT_RETRY_MS = 1000, /* doubled after each failure … */
     ALERT_RETRY_MAX_MS = 60000,
     ALERT_FAILOVER_FAILURES = 3, /* in a row: another node becomes the sender … */
-    ALERT_FAILOVER_MS = 600000,  /* … for so long after the last failure */
+    ALERT_FAILOVER_MS = 600000,  /* … for this long after the last failure */
 };
 
 struct alert_message {
@@ -33,11 +33,11 @@ struct alert_hook {
     time_ms delay_ms;
     struct alert_table table;
     bool unsaved, unpublished; /* the table or this node's role has changed */
-    struct value *published;   /* alert_hook_fact, as it was last */
+    struct value *published;   /* the last result of alert_hook_fact */
     bool is_sender;
     struct map due;  /* monitor/alerts.c: event → when it was first seen */
-    time_ms look_at; /* the same: the next evaluation */
-    bool is_full;    /* the same: causes wait for a place in the table */
+    time_ms look_at; /* monitor/alerts.c: the next evaluation */
+    bool is_full;    /* monitor/alerts.c: the table or the queue is full */
     struct alert_message *queue[ALERT_QUEUE_MAX];
     size_t queue_n;
     struct alert_message *running; /* the first of the queue, or the test */
@@ -74,7 +74,7 @@ void alert_hook_save(struct agent *a);
 void alert_hook_drop_queue(struct agent *a);
 const struct alert_message *alert_hook_queued(
     const struct alert_hook *h, const struct alert_key *k);
-/* Completes `body` (taken over) and queues it. The queue must have room. */
+/* Completes `body` (consumed) and queues it. The queue must have room. */
 void alert_hook_queue(struct agent *a, const struct alert_key *k, bool open, struct value *body);
 
 /* `alerts` of the published status; NULL without a hook. */
@@ -84,7 +84,7 @@ void alert_hook_heard(struct agent *a, const struct cluster_member *m);
 struct value *alert_hook_value(const struct agent *a);
 void alert_hook_checks(const struct agent *a, struct checks *l);
 
-/* The API's function. */
+/* The method alert.test. */
 struct agent_task *agent_alert_test(void *ctx, const struct agent_sink *sink);
 
 #endif

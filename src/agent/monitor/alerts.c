@@ -27,10 +27,10 @@ struct look {
     struct agent *agent;
     const struct value *status;
     struct alert_table open;                   /* delivered or queued */
-    bool faulty[ALERTS_MAX + ALERT_QUEUE_MAX]; /* by place in `open`: its fault is still there */
+    bool faulty[ALERTS_MAX + ALERT_QUEUE_MAX]; /* by index in `open`: the fault persists */
     struct map covered;                        /* a cause on a node → has an open alert */
     struct map due;                            /* replaces that of the hook */
-    size_t firing;                             /* alerts that this look has queued */
+    size_t firing;                             /* alerts queued by this evaluation */
     bool minority;                             /* this node reaches fewer than half of the nodes */
 };
 
@@ -56,7 +56,7 @@ static bool is_kind(const char *text, enum kind kind)
     return strcmp(text, schema_kinds[kind].name) == 0;
 }
 
-/* States that end without help are no faults; a link that is down is one. */
+/* Transient states are not faults; a link that is down is one. */
 static bool is_fault(const struct value *row)
 {
     const char *state = text_of(row, "state");
@@ -100,7 +100,7 @@ static struct value *affected_value(const struct value *cause)
     return list;
 }
 
-/* `cause` has `state`, `reason` and perhaps `victims`. Takes `nodes` over. */
+/* `cause` has `state`, `reason` and perhaps `victims`. Consumes `nodes`. */
 static void fire(
     struct look *l, const struct alert_key *key, const struct value *cause, struct value *nodes)
 {
@@ -248,7 +248,7 @@ static void check_partition(struct look *l)
     value_free(reason);
 }
 
-/* --- a look ----------------------------------------------------------------------------------- */
+/* --- evaluation ------------------------------------------------------------------------------- */
 
 /* A fault that this node cannot see has not been resolved. */
 static bool is_hidden(const struct look *l, const struct alert_key *k)

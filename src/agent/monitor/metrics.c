@@ -1,5 +1,5 @@
-/* metrics.c: the method `metrics`: reads the values for monitor/metric_table.h, of this node only.
- */
+/* metrics.c: the method `metrics`: this node's values for monitor/metric_table.h and for the
+ * components' metrics. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -327,7 +327,7 @@ static void read_vales(struct agent *a, struct exposition *x)
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_VALE, &i));) {
         if (intent_find(a->intent, KIND_VALE, o->name, a->node, NULL) != o)
-            continue; /* it lost its name to another */
+            continue; /* it lost a name collision */
         struct value *v = value_map();
         vale_describe(a->intent, o, a->node, v);
         exposition_add(

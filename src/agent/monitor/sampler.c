@@ -18,7 +18,7 @@ static void meter_free(void *p)
     free(m);
 }
 
-/* Finds or makes the meter; its first use in a sample clears what the last one counted. */
+/* Finds or creates the meter; its first use in a sample clears the previous counts. */
 static struct meter *meter_for(struct sampler *s, const char *kind, const char *name)
 {
     char key[METER_KEY_BYTES];
@@ -38,7 +38,7 @@ static struct meter *meter_for(struct sampler *s, const char *kind, const char *
     return m;
 }
 
-/* `before` is NULL where the counters have started anew: the interval is then unknown. */
+/* `before` is NULL if the counters were reset: the interval is then unknown. */
 static void meter_add(struct meter *m, const uint64_t *before, const uint64_t now[FIGURES])
 {
     for (enum figure f = 0; before && f < FIGURES; f++)
@@ -125,7 +125,7 @@ static void sample(struct agent *a)
     struct sampler *s = a->sampler;
     struct link_counters counters;
     interfaces_count(a, &counters);
-    time_ms from = s->at, now = agent_now(a); /* after the kernel's lock was waited for */
+    time_ms from = s->at, now = agent_now(a); /* after the wait for the kernel's lock */
     void *p;
     if (from == 0)
         s->lead = agent_wall(a) - now;

@@ -20,11 +20,11 @@ enum {
 
 struct meter {
     char key[METER_KEY_BYTES]; /* "vlan/storage", or "node" */
-    char on[IFNAME_BYTES];     /* of a port */
+    char on[IFNAME_BYTES];     /* the switch of a port */
     int64_t figures[FIGURES];  /* rates over the last interval; counters of errors and drops */
     struct series *history;    /* may be NULL */
 
-    time_ms seen;            /* by the sample of this time */
+    time_ms seen;            /* time of the last sample that included it */
     bool measured;           /* `counted` is known */
     double counted[FIGURES]; /* in the last interval */
     uint64_t instance;       /* of the interface that `last` was read from; 0: none */
@@ -34,8 +34,8 @@ struct meter {
 struct sampler {
     struct map meters; /* by key */
     size_t histories;
-    /* Samples are timed by the monotonic clock plus the wall clock's lead at the first one, so that
-     * steps begin together on all nodes and a clock that is set distorts nothing. */
+    /* Samples are timed by the monotonic clock plus the wall clock's offset at the first one, so
+     * that steps begin together on all nodes and setting the clock distorts nothing. */
     time_ms lead, at;
     time_ms due;    /* monotonic */
     bool restarted; /* the node was in a cluster before kard started, and its history is lost */

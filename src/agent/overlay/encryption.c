@@ -30,7 +30,7 @@ struct peer {
 struct encryption {
     struct map peers; /* node id → struct peer */
     bool needed;      /* an encrypted overlay is on this node */
-    bool expects_key; /* the last rendering waited for one */
+    bool expects_key; /* the last render waited for a key */
     time_ms poll_at;
 };
 
@@ -102,9 +102,9 @@ static void encryption_prepare(struct agent *a, const struct kop *ops, size_t n)
     }
 }
 
-/* --- the keys of others ----------------------------------------------------------------------- */
+/* --- other nodes' keys ------------------------------------------------------------------------ */
 
-/* Any member can write any node object, so a key counts only with its node's signature. */
+/* Any member can write any node object, so a key is accepted only with its node's signature. */
 static void verify(const struct cluster_member *m, const char *text, struct peer *p)
 {
     struct signed_key message = {SIGNED_LABEL, {{0}}};
@@ -160,7 +160,7 @@ enum render_key encryption_key_of(void *agent, const struct object *node, uint8_
     return KEY_EXPECTED;
 }
 
-/* After the whole intent was rendered. */
+/* After a full render. */
 static void encryption_rendered(struct agent *a)
 {
     struct encryption *x = a->encryption;
@@ -253,7 +253,7 @@ const struct netif *encryption_underlay(const struct agent *a, const struct nets
     if (ends.n > 0 && ends.v[0].under)
         l = netstate_named(s, intent_ifname(intent_in_effect(a), a->node, ends.v[0].under));
     for (int depth = 0; l && netif_name(l, NA_MASTER)[0] && depth < 4; depth++)
-        l = netstate_link(s, netif_name(l, NA_MASTER)); /* which has its addresses */
+        l = netstate_link(s, netif_name(l, NA_MASTER)); /* the master has the addresses */
     if (l && ret_address)
         *ret_address = ends.v[0].address.family ? ends.v[0].address : netstate_address(s, l->name);
     ends_done(&ends);

@@ -17,7 +17,7 @@
 #include "intent/kinds/static_entries.h"
 
 enum {
-    SLICE_MAX = 1024,   /* notifications, and changed addresses, of one slice */
+    SLICE_MAX = 1024,   /* notifications, and changed addresses, per call of `work` */
     RETIRED_MS = 30000, /* the other nodes have received the change by then */
     LISTEN_AGAIN_MS = 5000,
     OVERRUN_SYNC_MS = 500,
@@ -339,7 +339,7 @@ static void on_change(struct agent *a, const struct delta *d)
         a->learning->links_changed = true;
 }
 
-/* At most one sync in a slice. */
+/* At most one sync per call. */
 static void timers_work(struct agent *a)
 {
     struct learning *l = a->learning;
@@ -411,7 +411,7 @@ static bool learning_work(struct agent *a)
     if (listen_as_needed(a)) {
         notifications_work(a);
         l->busy = local_read_frames(a);
-        agent_serve(a); /* the other nodes first */
+        agent_serve(a); /* send to the other nodes first */
         changes_work(a);
         entries_flush(a); /* before a timer frees a segment that has tasks */
         timers_work(a);

@@ -1,9 +1,10 @@
 /* learning.h: overlays with `learning: gossip`: advertises this node's guests, and programs the
  * kernel with those of all nodes (docs/adr/0044).
  *
- *   bridge notifications, ARP, ND ──► learning_local ──► gossip/bindings/bindings.h ◄──► other
- * nodes │ changed addresses notifications that differ ──────► learning_kernel ◄─────────┘ └──►
- * forwarding and neighbour entries
+ *   bridge notifications, ARP, ND ──► learning_local ──► gossip/bindings ◄──► other nodes
+ *                                                               │ changed addresses
+ *   notifications that differ ──────► learning_kernel ◄─────────┘
+ *                                       └──► forwarding and neighbour entries
  *
  * The addresses of port objects come from the intent instead (learning_declared).
  * The entries are soft state: they bypass the plan and the journal, and continue during a pause. */

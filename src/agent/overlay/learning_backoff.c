@@ -12,7 +12,7 @@ enum {
     REPAIRS_FREE = 8, /* then each further one waits, */
     DELAY_MS = 1000,  /* twice as long as the last */
     DOUBLINGS_MAX = 6,
-    QUIET_MS = 5000, /* a repair that holds this long ends the dispute */
+    QUIET_MS = 5000, /* a repair that lasts this long ends the dispute */
     PAUSED_SYNC_MS = 10000,
 };
 

@@ -23,7 +23,7 @@ struct segment { /* one overlay on this node */
     struct agent *agent;
     object_id overlay;
     enum segment_phase phase;
-    bool listed;                       /* by the refresh under way */
+    bool listed;                       /* by the refresh in progress */
     bool restored;                     /* the kernel was read once */
     bool has_outside;                  /* endpoints outside the cluster */
     uint32_t bridge, tunnel, underlay; /* interface indexes; 0: absent */
@@ -43,7 +43,7 @@ struct segment { /* one overlay on this node */
     struct map shared;                      /* IP address → number of ports that share it */
     bool contested;                         /* two ports declare one address */
     struct map static_macs, static_ips;     /* sets, as the kernel has them */
-    struct map host_macs;                   /* the same */
+    struct map host_macs;                   /* set, as the kernel has it */
     struct map quiet;      /* MAC address → the struct port to which it is pinned */
     struct map abandoned;  /* set of local MAC addresses that lost their last IP */
     struct map watches;    /* local IP address → struct ip_watch of learning_local.c */
@@ -130,7 +130,7 @@ static inline struct bindings *bindings_of(const struct segment *s)
 
 #define HAS(set, key) (map_get(set, key, sizeof(*(key))) != NULL)
 
-/* Static entries are the reconciler's, from their configuration until it has removed them. */
+/* Static entries belong to the reconciler, from their configuration until it has removed them. */
 static inline bool mac_is_static(const struct segment *s, const struct mac *mac)
 {
     return HAS(&s->configured, mac) || HAS(&s->static_macs, mac);
@@ -150,13 +150,13 @@ struct segment *segment_of_device(const struct agent *a, uint32_t link);
 
 /* --- learning_declared.c --- */
 
-/* Follows the intent for one object, which may be gone or no port; or for all. */
+/* Reads from the intent one object, which may be deleted or not a port; or all ports. */
 void declared_read(struct agent *a, const struct intent *in, const object_id *port);
 void declared_read_all(struct agent *a, const struct intent *in);
 /* NULL: no port has the address. */
 const struct declared *declared_mac(const struct segment *s, const struct mac *mac);
 const struct declared *declared_ip(const struct segment *s, const struct ip *ip);
-/* As bindings_find, for the address of a port. Until its guest is heard, it is on the port's first
+/* As bindings_find, for the address of a port. Until its guest is seen, it is on the port's first
  * node, and `port` is 0. */
 bool declared_find(
     const struct segment *s, const struct mac *mac, const struct ip *ip, struct binding *ret);
@@ -177,12 +177,12 @@ void entries_notified(struct agent *a, const struct table_entry *x);
 void entries_binding_changed(struct segment *s, const struct binding *x);
 /* Reads all entries of the segment, and writes all of them again. */
 void entries_sync(struct segment *s);
-/* Carries out the tasks. */
+/* Executes the queued tasks. */
 void entries_flush(struct agent *a);
 
 /* --- learning_local.c --- */
 
-/* Creates it if need be. */
+/* Creates the port if necessary. */
 struct port *port_of(struct segment *s, uint32_t link);
 /* Before a dump shows which ports are full. */
 void ports_reset(struct segment *s);
@@ -214,6 +214,9 @@ bool backoff_permits(struct segment *s, const struct table_entry *e, bool unknow
 void backoff_forget(struct segment *s, const struct mac *mac, const struct ip *ip);
 /* After a sync. */
 void backoff_review(struct segment *s);
+
+/* --- learning_report.c --- */
+
 extern const struct metric *const learning_metrics[];
 void learning_sample(struct agent *a, struct exposition *x);
 

@@ -1,8 +1,8 @@
 /* learning_kernel.c: keeps the kernel's forwarding and neighbour entries equal to the bindings.
  *
  * There is no copy of the kernel's tables. A changed binding, or a notification that contradicts a
- * binding, becomes a task, and the task writes what the binding says by then. Writing an entry that
- * is right already causes no notification, so this ends, unless another program disagrees
+ * binding, becomes a task, and the task writes the binding's current value. Writing an entry that
+ * is already correct causes no notification, so this terminates, unless another program disagrees
  * (learning_backoff.c). */
 #include "agent/overlay/learning_inner.h"
 
@@ -61,7 +61,7 @@ static const struct ip *endpoint_of(const struct segment *s, const struct bindin
     return e && e->address.family != 0 ? &e->address : NULL;
 }
 
-/* --- what the kernel has ---------------------------------------------------------------------- */
+/* --- observed entries ------------------------------------------------------------------------- */
 
 /* Returns whether the set changed. */
 static bool set_put(struct map *set, const void *key, size_t n, bool member)
@@ -83,7 +83,7 @@ static struct table_entry deletion_of(const struct table_entry *e)
     return x;
 }
 
-/* What the kernel learns from frames is always corrected, or a guest could cause the delay. */
+/* Dynamic entries are always corrected; otherwise a guest could trigger the backoff. */
 static bool may_repair(struct segment *s, const struct table_entry *e, bool unknown)
 {
     return e->origin == ORIGIN_DYNAMIC || s->phase == SEGMENT_RETIRED ||
@@ -210,7 +210,7 @@ bool entries_may_announce(struct agent *a)
 }
 
 /* The bridge suppresses gratuitous ARP, so each node tells its own guests. An address without a
- * move may still have changed hands, if its former owner was withdrawn first. */
+ * move may still have a new owner, if the former one was withdrawn first. */
 static bool is_announced(const struct segment *s, const struct binding *x)
 {
     if (x->gone || x->local || x->ip.family == 0 || declared_ip(s, &x->ip))
@@ -218,9 +218,9 @@ static bool is_announced(const struct segment *s, const struct binding *x)
     return x->moves > 1 || entries_may_announce(s->agent);
 }
 
-/* The host may have addresses on the bridge, whose own frames it does not learn from. So it
- * takes its MAC address back from a guest at once, but not from another host whose switch has the
- * same one, which never moved. */
+/* The host may have addresses on the bridge, which does not learn from its own frames. So it
+ * reclaims its MAC address from a guest at once, but not from another host whose switch has the
+ * same address, which never moved. */
 static void advertise_bridge(struct segment *s)
 {
     struct binding x;
@@ -245,7 +245,7 @@ void entries_binding_changed(struct segment *s, const struct binding *x)
 
 /* --- all entries ------------------------------------------------------------------------------ */
 
-/* An entry from before this start stays until its node has been heard. */
+/* An entry from before this start stays until its node has sent its bindings. */
 static void restore(struct segment *s, const struct table_entry *e)
 {
     struct binding x = {.overlay = s->overlay, .mac = e->mac};
@@ -285,7 +285,7 @@ static void fail(struct segment *s, int error)
 {
     unsigned doublings = s->failed_syncs < SYNC_DOUBLINGS_MAX ? s->failed_syncs
                                                               : SYNC_DOUBLINGS_MAX;
-    if (error != ENODEV) /* a missing device is the reconciler's to report */
+    if (error != ENODEV) /* the reconciler reports a missing device */
         s->error = error;
     segment_schedule(s, &s->sync_at, (time_ms)SYNC_AGAIN_MS << doublings);
 }

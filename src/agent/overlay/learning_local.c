@@ -13,7 +13,7 @@
 #include "base/mem.h"
 
 enum {
-    FRAMES_MAX = 256, /* of one slice */
+    FRAMES_MAX = 256, /* per call of `work` */
     EARLY_MAX = 4096,
     EARLY_MS = 10,
     PROBES_MAX = 3, /* unanswered, then the address is withdrawn */
@@ -81,7 +81,7 @@ bool local_keep_quiet(struct segment *s, const struct binding *x)
     quiet_forget(s, &x->mac);
     map_set(&s->quiet, &x->mac, sizeof(x->mac), p);
     p->quiet++;
-    local_room_freed(p); /* it can make room now */
+    local_room_freed(p); /* a quiet address can be evicted now */
     return true;
 }
 
@@ -331,7 +331,7 @@ static bool learn_ip(struct port *p, const struct snooped *said)
     return r == 0 || r == -ERR_BUSY;
 }
 
-/* Only a sender that the bridge has accepted on this port counts. false: it has not, so far. */
+/* Ignores a sender until the bridge has learned it on this port; returns false until then. */
 static bool frame_seen(struct agent *a, uint32_t link, const struct snooped *said)
 {
     const struct learning_wire *wire = a->opt.learning;

@@ -1,5 +1,5 @@
-/* learning_report.c: what `learning: gossip` shows: faults, counts and addresses; and the method
- * that unfreezes duplicates. */
+/* learning_report.c: reports the faults, counts and addresses of `learning: gossip`, and unfreezes
+ * duplicates. */
 #include "agent/overlay/learning_inner.h"
 
 #include <string.h>
@@ -26,8 +26,7 @@ struct duplicate_search {
     size_t n;
 };
 
-/* Only its two nodes report a duplicate. A MAC address comes before the IP addresses that it has.
- */
+/* Only its two nodes report a duplicate. A MAC address comes before its IP addresses.  */
 static void find_duplicate(void *ctx, const struct binding *x)
 {
     struct duplicate_search *d = ctx;

@@ -1,8 +1,8 @@
-/* tunnel_pair.c: what this node knows of the other ends of its two-ended tunnels.
+/* tunnel_pair.c: the handshake state of this node's point-to-point tunnels.
  *
- * Owns the table, its records in the store (META "held/<object id>") and what rendering is told.
- * Fails closed: a tunnel that is not in the table as held is not made. A record is of one peer: a
- * node that comes back with another key has to be asked anew. */
+ * Owns the table, its records in the store (META "held/<object id>") and the render gate. Fails
+ * closed: a tunnel is created only if the table has it as `held`. A record is valid for one peer: a
+ * node that rejoins with another key needs a new handshake. */
 #include "agent/overlay/tunnel_pair.h"
 
 #include <stdio.h>
@@ -143,8 +143,7 @@ static void commit_free(struct tunnel_pair_commit *c)
     free(c);
 }
 
-/* The journal behind the records has failed with them, so nothing was made: they are asked again.
- */
+/* The journal commit failed with the records, so nothing was created: repeat the handshake. */
 static void not_recorded(
     struct agent *a, const struct tunnel_pair_commit *c, const struct err *failed)
 {
@@ -199,7 +198,7 @@ void tunnel_pair_record(struct agent *a, const node_id *peer, const object_id *v
     a->store->ops->commit(a->store, &b, on_recorded, c);
 }
 
-/* With the store closed, or idle: what was never decided is lost, as after a power cut. */
+/* The store is closed or idle. Unfinished commits are lost, as after a power cut. */
 static void tunnel_pair_done(struct agent *a)
 {
     while (a->tunnel_pairs->commits)
@@ -208,7 +207,7 @@ static void tunnel_pair_done(struct agent *a)
     map_done_with(&a->tunnel_pairs->by_object, tunnel_pair_free);
 }
 
-/* --- what moves it ---------------------------------------------------------------------------- */
+/* --- inputs and work -------------------------------------------------------------------------- */
 
 static void now_ready(struct agent *a, struct tunnel_pair *h, const node_id *peer)
 {
@@ -221,10 +220,10 @@ static void now_ready(struct agent *a, struct tunnel_pair *h, const node_id *pee
     wake(a, h->at);
 }
 
-/* After a rendering: which tunnels are ready. */
+/* Updates `ready` after a render. */
 static void tunnel_pair_rendered(struct agent *a, const struct render_notes *notes)
 {
-    struct map ready = MAP_INIT; /* object id → set */
+    struct map ready = MAP_INIT; /* set of object ids */
     void *p;
     for (size_t i = 0; i < notes->n; i++)
         if (notes->v[i].pair)
@@ -245,7 +244,7 @@ static void tunnel_pair_rendered(struct agent *a, const struct render_notes *not
     }
 }
 
-/* The intent moved: what is known of tunnels that are gone goes, too. */
+/* Drops the state and the records of deleted tunnels. */
 static void tunnel_pair_changed(struct agent *a)
 {
     struct store_batch gone = {0};
@@ -256,7 +255,7 @@ static void tunnel_pair_changed(struct agent *a)
             baseline_object(a, intent_in_effect(a), &h->object))
             continue;
         if (h->held && (confirmation_waiting(a) || confirmations_defer_rendering(a)))
-            continue; /* it may be put back while the other end cannot be asked */
+            continue; /* the deletion may be rolled back while the peer is unreachable */
         if (h->held)
             forget_record(&gone, &h->object);
         object_id id = h->object;
@@ -267,7 +266,7 @@ static void tunnel_pair_changed(struct agent *a)
         a->store->ops->commit(a->store, &gone, on_forgotten, a);
 }
 
-/* A member is reached, or is not any more. */
+/* A member became reachable or unreachable. */
 static void tunnel_pair_member(struct agent *a, const node_id *id)
 {
     bool reached = member_is_reached(members_find(a->members, id)), any = false;
@@ -291,21 +290,20 @@ void tunnel_pair_again(struct agent *a, struct tunnel_pair *h, const struct err 
     h->pause = 2 * h->pause < TUNNEL_PAIR_AGAIN_MS_MAX ? 2 * h->pause : TUNNEL_PAIR_AGAIN_MS_MAX;
     wake(a, h->at);
     if (!why_not || same)
-        return; /* nothing new to tell */
+        return; /* no new reason to report */
     h->waits = true;
     h->said = said;
     tunnel_pair_say(h, why_not);
     converge_invalidate(a, FULL_TUNNEL_PEER);
 }
 
-/* When it is asked about again, or has been `applying` for long enough. */
+/* The time of the next request, or the end of the grace period in `applying`. */
 static time_ms tunnel_pair_due(struct agent *a, struct tunnel_pair *h)
 {
     time_ms patience = h->since + TUNNEL_PAIR_GRACE_MS;
     if (h->held || !h->ready || !member_is_reached(members_find(a->members, &h->peer)))
         return TIME_NEVER;
-    time_ms at = tunnel_pair_is_asked(a, &h->peer) ? TIME_NEVER
-                                                   : h->at; /* else when that is over */
+    time_ms at = tunnel_pair_is_asked(a, &h->peer) ? TIME_NEVER : h->at; /* see ask_over */
     if (!h->waits && patience > agent_now(a))
         return patience < at ? patience : at;
     if (!h->waits)
@@ -341,7 +339,8 @@ static enum render_pair gate_pair(
     return tunnel_pair_of(ctx, o, node, ret_reason);
 }
 
-/* A draft shows what it makes as it will be: it is judged apart, the other end is asked later. */
+/* A draft renders a new tunnel as confirmed: it is validated separately, and the handshake follows
+ * later. */
 static enum render_pair draft_pair(
     void *ctx, const struct object *o, const char *node, struct err *ret_reason)
 {

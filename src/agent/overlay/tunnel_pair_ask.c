@@ -1,9 +1,9 @@
-/* tunnel_pair_ask.c: the question between the two ends of tunnels, asked and answered.
+/* tunnel_pair_ask.c: client and server of the handshake between tunnel endpoints.
  *
  *   overlay.hold {objects: [id]}  ──►  {objects: [{object, holds, reason?}]}, in the same order
  *
- * One question a member is under way, about all tunnels with it that are due. A no with the code
- * `busy` is no more than "not yet": who says it asks by itself as soon as it is ready. */
+ * At most one request per peer is in flight, for all of its due tunnels. A refusal with the code
+ * `busy` means "not yet": that peer sends its own request as soon as it is ready. */
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
 #include "agent/overlay/tunnel_pair.h"
@@ -22,12 +22,12 @@
 struct tunnel_pair_ask {
     struct agent *agent;
     node_id peer;
-    struct agent_task *task; /* NULL: no question is under way */
-    object_id *v;            /* what it is about */
+    struct agent_task *task; /* NULL: no request is in flight */
+    object_id *v;            /* the tunnels in the request */
     size_t n, cap;
 };
 
-/* --- asking ----------------------------------------------------------------------------------- */
+/* --- client ----------------------------------------------------------------------------------- */
 
 static struct tunnel_pair_ask *ask_of(const struct agent *a, const node_id *peer)
 {
@@ -45,17 +45,17 @@ static void ask_over(struct tunnel_pair_ask *q)
     q->task = NULL;
     q->n = 0;
     if (q->agent->tunnel_pairs->at > agent_now(q->agent))
-        q->agent->tunnel_pairs->at = agent_now(q->agent); /* there may be more to ask */
+        q->agent->tunnel_pairs->at = agent_now(q->agent); /* more requests may be due */
 }
 
-/* One that is still as it was when it was asked about. */
+/* NULL: the tunnel's state has changed since the request. */
 static struct tunnel_pair *still_ready(const struct tunnel_pair_ask *q, const object_id *id)
 {
     struct tunnel_pair *h = tunnel_pair_find(q->agent, id);
     return h && h->ready && !h->held && ID_EQ(&h->peer, &q->peer) ? h : NULL;
 }
 
-/* Its row of the answer; an answer that is not about what was asked is a "not yet". */
+/* Whether row i confirms the tunnel. A missing or mismatched row means "not yet". */
 static bool row_matches(const struct value *rows, size_t i, const object_id *id, struct err *ret)
 {
     const struct value *row = value_is(rows, VALUE_LIST) && i < rows->n ? rows->v[i] : NULL;
@@ -117,7 +117,7 @@ static void ask_send(struct tunnel_pair_ask *q)
     POINT("hold-asked");
 }
 
-/* Into the next question to its peer, if that can be asked now. */
+/* Adds the tunnel to the next request to its peer, if one can be sent now. */
 static void ask_about(struct agent *a, const struct tunnel_pair *h)
 {
     const struct cluster_member *m = members_find(a->members, &h->peer);
@@ -163,7 +163,7 @@ void tunnel_pair_asks_done(struct agent *a)
     map_done_with(&a->tunnel_pairs->peers, ask_free);
 }
 
-/* --- answering -------------------------------------------------------------------------------- */
+/* --- server ----------------------------------------------------------------------------------- */
 
 enum answer { ANSWER_NO, ANSWER_YES, ANSWER_RECORDED };
 
@@ -173,7 +173,7 @@ static enum answer say_not_yet(const struct agent *a, struct err *ret)
     return ANSWER_NO;
 }
 
-/* Whether this end could be made now, but for the one that asks; else why not. */
+/* Whether the local endpoint needs nothing but the caller's; otherwise sets ret_reason. */
 static enum answer judge(
     struct agent *a, const node_id *from, const object_id *id, struct err *ret_reason)
 {
@@ -198,7 +198,7 @@ static enum answer judge(
     bool admitted = !v || v->type == VERDICT_ADMITTED, ours = h && ID_EQ(&h->peer, from);
     if (admitted && ours && h->held)
         return ANSWER_RECORDED;
-    if (agent_paused(a)) { /* this end would not be made: the other one would lead nowhere */
+    if (agent_paused(a)) { /* a paused node would not create its endpoint */
         *ret_reason = *agent_paused(a);
         return ANSWER_NO;
     }

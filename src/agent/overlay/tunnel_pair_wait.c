@@ -21,7 +21,7 @@ enum render_pair tunnel_pair_of(
     char title[OBJECT_TITLE];
     node_id peer;
     bool known = other && object_node_id(other, &peer, NULL);
-    /* A name that nobody has any more is left over from one that held it. */
+    /* A confirmed tunnel stays even if its peer's name no longer belongs to a node. */
     if (h && h->held && (!known || ID_EQ(&h->peer, &peer)))
         return PAIR_HELD;
     if (agent_paused(a)) {

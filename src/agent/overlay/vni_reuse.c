@@ -1,5 +1,5 @@
-/* vni_reuse.c: feeds intent/ledger/vni_release.h, publishes this node's report, and stores what it
- * has heard, because facts do not survive a restart. */
+/* vni_reuse.c: feeds intent/ledger/vni_release.h, publishes this node's report, and stores the
+ * received ones, because published statuses do not survive a restart. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,8 +19,8 @@
 #include "netcfg/state/tunnels.h"
 
 enum {
-    SOON_MS = 2000,   /* for what nobody waits for: a record, news of `settled` */
-    LAZY_MS = 300000, /* the same in a large cluster, where every fact is relayed by all */
+    SOON_MS = 2000,   /* delay of non-urgent work: saving, publishing `settled` */
+    LAZY_MS = 300000, /* publishing in a large cluster, where all relay each status */
     CATCH_UP_LOOK_MS = 500,
     SAVE_AGAIN_MS = 60000,
     POLL_MS = 50, /* doubled while it brings no confirmation */
@@ -69,7 +69,7 @@ void vni_reuse_lagging(const struct agent *a, struct vni_members *ret)
     free(all.v);
 }
 
-/* --- what comes in ---------------------------------------------------------------------------- */
+/* --- inputs ----------------------------------------------------------------------------------- */
 
 static void released(struct agent *a)
 {
@@ -80,8 +80,7 @@ static void released(struct agent *a)
 void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *c)
 {
     struct vni_reuse *x = a->vni_reuse;
-    if (x->provisional && !c &&
-        s->claims.n) /* it may lose its VNI to a change that is not here yet */
+    if (x->provisional && !c && s->claims.n) /* it may lose its VNI to a change not received yet */
         incremental_invalidate(a, FULL_VNI);
     if (vni_releases_slot(&x->releases, a->ledger, s, c, agent_now(a)))
         released(a);
@@ -98,13 +97,13 @@ void vni_reuse_change(struct agent *a, const struct change *c)
         review_soon(a);
 }
 
-/* A member's fact or state changed. */
+/* A member's published status or state changed. */
 static void vni_reuse_member(struct agent *a, const struct cluster_member *m)
 {
     struct vni_reuse *x = a->vni_reuse;
     struct vni_report report;
     bool news = x->gated.n || x->releases.by_vni.n;
-    /* Another line of the ledger gives its slots other meanings. */
+    /* Entry numbers of different ledger generations are not comparable. */
     if (!m->diverged && m->line == ledger_term(a->ledger)->line &&
         vni_report_from_value(value_get(m->fact, "tunnels"), &report)) {
         news |= vni_releases_report(&x->releases, &m->is.id, &report);
@@ -135,7 +134,7 @@ static void on_change(struct agent *a, const struct delta *d)
 
 /* --- this node's report ----------------------------------------------------------------------- */
 
-/* The undo in the journal could bring a tunnel back after a crash. */
+/* The undo journal could recreate a tunnel after a crash. */
 static bool may_scan(const struct agent *a)
 {
     return converge_at_rest(a) && converge_is_quiet(a) && !converge_has_journal(a);
@@ -164,7 +163,7 @@ static void scan(struct agent *a)
     const struct netstate *actual;
     struct err e = {0};
     if (converge_actual(a, &actual, &e) < 0)
-        return; /* logged; reconcile reads the kernel again, and comes to rest */
+        return; /* logged; the reconciler reads the kernel again, then becomes idle */
     for (size_t i = 0; i < actual->links.n; i++) {
         const struct netif *l = &actual->links.v[i];
         uint32_t vni = netif_is_tunnel(l) && l->ours ? (uint32_t)netif_uint(l, NA_VX_ID) : 0;
@@ -245,8 +244,8 @@ static void poll_failed(void *ctx, const struct errs *errs, const struct errs *w
     poll_ended(ctx, false);
 }
 
-/* A member that has all of our changes and slots, and no drift after that, has removed the tunnels.
- */
+/* A member that has all of our changes and ledger entries, and no drift after that, has removed the
+ * tunnels.  */
 static void poll_next(struct agent *a)
 {
     struct vni_reuse *x = a->vni_reuse;
@@ -368,7 +367,7 @@ static void review(struct agent *a)
     uint64_t cleared = x->releases.cleared;
     bool pending = x->releases.by_vni.n > 0;
     vni_reuse_members(a, &all);
-    /* Slots arrive before the changes that admit members. */
+    /* Ledger entries arrive before the changes that admit members. */
     bool complete = pending && !a->compaction->newcomer && has_caught_up(a);
     vni_releases_review(&x->releases, a->intent, a->ledger, &all, complete);
     vni_releases_lagging(&x->releases, &all, &lagging);

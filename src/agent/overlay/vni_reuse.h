@@ -1,27 +1,26 @@
 /* vni_reuse.h: a released VNI is used again only after its old tunnels are gone (docs/adr/0031).
  *
- *   slots, changes ──► intent/ledger/vni_release.h ◄── reports: our kernel, the members' facts
+ *   ledger, changes ──► intent/ledger/vni_release.h ◄── reports: our kernel, the members' status
  *                        │        │       └──► the ledger picks other VNIs
- *                        │        └──► a change that names such a VNI is refused
- *                        └──► no tunnel is created with it, whoever granted it */
+ *                        │        └──► a change that requests such a VNI is refused
+ *                        └──► no tunnel is created with it, even if it was granted */
 #ifndef KAR_AGENT_OVERLAY_VNI_REUSE_H
 #define KAR_AGENT_OVERLAY_VNI_REUSE_H
 
 #include "agent/state.h"
 #include "netcfg/render/render.h"
 
-struct cluster_member;
-
 enum { VNIS_SHOWN_MAX = 100 }; /* in status */
 
-/* Into the batch that creates or joins a cluster: a store without it is taken for an older one. */
+/* Adds an empty record to the batch that creates or joins a cluster. A store without the record is
+ * treated as written by an older kard. */
 void vni_reuse_put_first(struct store_batch *b);
 
-/* A slot was applied; c: its change, NULL if that is not here. */
+/* A ledger entry was applied; c: its change, NULL if not received yet. */
 void vni_reuse_slot(struct agent *a, const struct slot *s, const struct change *c);
 /* A change is durable here. */
 void vni_reuse_change(struct agent *a, const struct change *c);
-/* Whether a release up to this slot is overdue: compaction would lose it. */
+/* Whether a release up to this ledger entry is overdue: compaction would lose it. */
 bool vni_reuse_needs_slot(const struct agent *a, uint64_t slot);
 
 /* --- vni_reuse_wait.c --- */
@@ -29,8 +28,8 @@ bool vni_reuse_needs_slot(const struct agent *a, uint64_t slot);
 /* render_gate.vni. */
 enum render_outcome vni_reuse_gate(
     struct agent *a, const struct object *overlay, uint32_t vni, struct err *ret_reason);
-/* Whether a change may claim the VNI for this overlay. A holder that the VNI has now is taken to
- * give it up in the same change. Errors: ERR_VNI_TAKEN, naming the nodes. */
+/* Whether a change may claim the VNI for this overlay. Its current owner is assumed to release it
+ * in the same change. Errors: ERR_VNI_TAKEN, naming the nodes. */
 int vni_reuse_check(
     const struct agent *a, const struct object *overlay, uint32_t vni, struct err *e);
 /* `released_vnis` of status; NULL: no confirmation is overdue. */

@@ -14,7 +14,7 @@
 
 struct waiters {
     enum vni_wait worst;
-    struct words names; /* of the members that are that bad */
+    struct words names; /* of the members in state `worst` */
     const char *first;
 };
 
@@ -105,7 +105,7 @@ static enum render_outcome judge(
     return outcome;
 }
 
-struct gated { /* what rendering was last told of an overlay */
+struct gated { /* the gate's last result for an overlay */
     uint32_t vni;
     enum render_outcome outcome;
     struct err reason;

@@ -2,9 +2,7 @@
  * overlay. Docker Swarm, for example, starts at the same VNI as kar.
  *
  * Each node publishes the VNIs in its kernel. A VNI that was set explicitly, or allocated before it
- * was known to be in use, is rejected by the node itself (netcfg/kinds/kind_overlay.c).
- *
- * Who has which VNI beside kar (converge/vnis.h). */
+ * was known to be in use, is rejected by the node itself (netcfg/kinds/kind_overlay.c). */
 #include "agent/state.h"
 #include "agent/status/peer_status.h"
 #include "agent/status/published_state.h"
@@ -13,12 +11,12 @@
 #include "netcfg/validate/validate.h"
 
 enum {
-    VNIS_MAX = 256, /* that a node tells of */
+    VNIS_MAX = 256, /* published per node */
 };
 
 struct agent_vnis {
     struct value *here;      /* a list; NULL: none */
-    const struct ledger *of; /* that was told of all */
+    const struct ledger *of; /* the ledger that last received the set */
 };
 
 static struct value *agent_vnis_value(const struct agent *a)
@@ -26,7 +24,7 @@ static struct value *agent_vnis_value(const struct agent *a)
     return a->vnis->here ? value_clone(a->vnis->here) : NULL;
 }
 
-/* Hostile: another node's word. */
+/* `list` may come from another node, and is untrusted. */
 static void vnis_take(struct vni_set *s, const struct value *list)
 {
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < VNIS_MAX; i++)
@@ -44,7 +42,7 @@ static void tell_ledger(struct agent *a)
     a->vnis->of = a->ledger;
 }
 
-/* The lowest ones: those that would be drawn next. */
+/* The lowest VNIs, because those would be allocated next. */
 static struct value *vnis_list(const struct netstate *actual)
 {
     struct vni_set here = {0};
@@ -58,7 +56,7 @@ static struct value *vnis_list(const struct netstate *actual)
     return list;
 }
 
-/* The kernel was looked at. */
+/* After a full read of the kernel. */
 static void agent_vnis_kernel(struct agent *a, const struct netstate *actual)
 {
     struct agent_vnis *x = a->vnis;

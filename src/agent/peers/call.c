@@ -1,8 +1,8 @@
-/* call.c: what only another node knows is asked there, by the API's own lines.
+/* call.c: RPC between nodes, in the API's line format.
  *
- * A question is a request line and an answer its last line, so whatever a method answers here it
- * answers everywhere. Members answer each other what reads, and what their operators may do on any
- * node; nobody passes a question on. */
+ * A request is an API request line, and the response is the method's last line, so local and remote
+ * results are the same. Members serve each other reads, and the writes that operators may do on any
+ * node. Requests are never forwarded. */
 #include "agent/peers/call.h"
 
 #include <stdio.h>
@@ -18,7 +18,7 @@
 
 enum { REPEAT_MS = 20, REPEAT_FOR_MS = 15000, REPEAT_BYTES_MAX = 64 << 10 };
 
-/* What one node answers another. */
+/* The methods that other nodes may call. */
 static const struct {
     const char *name;
     bool writes;
@@ -53,7 +53,7 @@ static const struct {
     {"why", false},
 };
 
-struct served { /* a question of another node, under way */
+struct served { /* another node's request in progress */
     struct agent *agent;
     struct served *next, **link;
     struct api_call *call;
@@ -73,8 +73,8 @@ struct agent_calls {
     struct map repeatable; /* by number */
     time_ms again_at;      /* the earliest of them */
     uint64_t last;
-    struct map asked;      /* number → who waits */
-    struct served *served; /* others' questions under way here */
+    struct map asked; /* number → struct deferred_reply */
+    struct served *served;
 };
 
 static void agent_calls_init(struct agent *a)
@@ -82,7 +82,7 @@ static void agent_calls_init(struct agent *a)
     a->calls->again_at = TIME_NEVER;
 }
 
-/* --- asking ----------------------------------------------------------------------------------- */
+/* --- client ----------------------------------------------------------------------------------- */
 
 /* After a start, a member that has long been off is suspect at first. */
 bool agent_may_ask(const struct agent *a, const struct cluster_member *m)
@@ -117,7 +117,7 @@ static int may_ask(
         offer(fix("run the checks on this node"), action_call(NULL, "doctor", NULL, NULL)));
 }
 
-/* Set in the numbers of questions that are a user's. */
+/* Set in the numbers of users' requests. */
 static const uint64_t FOR_USER = UINT64_C(1) << 63;
 
 /* By its ID, which tells nodes of one name apart, or by its name. */
@@ -218,7 +218,7 @@ struct agent_task *agent_ask(struct agent *a, const char *node, const char *meth
     return ask(a, node, method, params, 0, sink);
 }
 
-/* Whether users here may ask this node one thing more. */
+/* Checks the limits on users' concurrent requests, to `node` and in total. */
 static int users_have_room(const struct agent *a, const char *node, struct err *e)
 {
     size_t all = 0, here = 0, key_n;
@@ -293,7 +293,7 @@ void agent_call_answered(struct agent *a, uint64_t number, int code, const struc
     }
     int r = value_from_json((const char *)answer->p, answer->n, &v, &e);
     const struct value *result = value_get(v, "result"), *error = value_get(v, "error");
-    if (r == 0 && value_is(result, VALUE_MAP)) { /* as every method answers */
+    if (r == 0 && value_is(result, VALUE_MAP)) { /* every method returns a map */
         deferred_reply_done(x, value_clone(result));
     } else {
         if (error)
@@ -306,7 +306,7 @@ void agent_call_answered(struct agent *a, uint64_t number, int code, const struc
     value_free(v);
 }
 
-/* --- answering -------------------------------------------------------------------------------- */
+/* --- server ----------------------------------------------------------------------------------- */
 
 static void answer(
     struct agent *a, const node_id *to, uint64_t number, int code, const struct buf *bytes)
@@ -327,7 +327,7 @@ static void served_free(struct served *s)
     free(s);
 }
 
-/* Events of a method are for who sits here; another node gets the answer. */
+/* Events are for local clients; another node gets only the final line. */
 static bool take_line(void *ctx, struct buf *line, bool last)
 {
     struct served *s = ctx;
@@ -339,7 +339,7 @@ static bool take_line(void *ctx, struct buf *line, bool last)
     return true;
 }
 
-/* Whether a member may ask this at all. */
+/* Whether a member may call this method. */
 static bool is_answerable(const struct buf *question, bool *ret_writes)
 {
     struct value *v = NULL;
@@ -375,7 +375,7 @@ void agent_call_serve(
     a->calls->served = s;
     struct api_call *call = api_line(
         &a->api, &peer, (const char *)question->p, question->n, take_line, s);
-    if (call) /* else it is over, and freed */
+    if (call) /* otherwise it has finished, and `s` is freed */
         s->call = call;
 }
 

@@ -1,5 +1,5 @@
-/* protocol.c: the protocol's step, fed with events and with a view of this node. What it wants
- * done is carried out by whoever listens (events.h). */
+/* protocol.c: feeds gossip_step with events and a view of this node. a->carry_out executes the
+ * resulting actions (kard/agent_actions.c). */
 #include "agent/peers/protocol.h"
 
 #include <stdlib.h>
@@ -95,7 +95,7 @@ static bool view_token_secret(void *ctx, const uint8_t id[8], uint8_t ret_secret
     return tokens_secret(a->tokens, id, ret_secret);
 }
 
-/* The change that made this node object. */
+/* The change that created this node object. */
 static int admission_bytes(struct agent *a, const struct entry *made, struct buf *ret)
 {
     for (size_t i = 0; i < a->history->n; i++) {
@@ -122,7 +122,7 @@ static int view_admission(void *ctx, unsigned n, struct buf *ret)
     for (;; n--) {
         const struct object *o = intent_node(a->intent, ID_TEXT(&id));
         const struct entry *made = o ? intent_entry(a->intent, &o->id) : NULL;
-        if (!made || ID_EQ(&made->created_by, &id)) /* who founded the cluster let itself in */
+        if (!made || ID_EQ(&made->created_by, &id)) /* the first node admitted itself */
             return -ERR_NOT_FOUND;
         if (n == 0)
             return admission_bytes(a, made, ret);
@@ -200,13 +200,13 @@ void agent_gossip_event(struct agent *a, const struct gossip_event *ev)
     struct gossip_actions l = {0};
     if (!a->gossip || a->closing)
         return;
-    yield_forbid(); /* the step is never entered from within itself */
+    yield_forbid(); /* gossip_step is not reentrant */
     gossip_step(a->gossip, ev, agent_now(a), &l);
     a->carry_out(a, &l);
     yield_allow();
 }
 
-/* --- life ------------------------------------------------------------------------------------- */
+/* --- life cycle ------------------------------------------------------------------------------- */
 
 static void agent_gossip_init(struct agent *a)
 {
@@ -261,8 +261,8 @@ void agent_gossip_start(struct agent *a)
     a->protocol->epoch_at = a->founded && a->opt.network ? agent_now(a) : TIME_NEVER;
 }
 
-/* Greater at each start: a node that comes back is known to be no older self. By how much is up to
- * the moment, so that two copies of one store hardly start with the same. */
+/* The epoch increases at each start, so that peers can tell a restarted node from its earlier runs.
+ * The increment depends on the time, so two copies of one store rarely get the same epoch. */
 static bool epoch_work(struct agent *a)
 {
     struct protocol *g = a->protocol;
@@ -306,7 +306,7 @@ static void agent_gossip_done(struct agent *a)
     *g = (struct protocol){.epoch_at = TIME_NEVER};
 }
 
-/* The protocol reads no clock: it is told how ours stands, and when somebody has set it. */
+/* The protocol reads no clock: it gets the wall clock's offset at the start and when it changes. */
 static void clock_tell(struct agent *a)
 {
     struct protocol *g = a->protocol;
@@ -338,7 +338,7 @@ static time_ms agent_gossip_deadline(const struct agent *a)
 {
     const struct protocol *g = a->protocol;
     time_ms at = agent_serve_deadline(a);
-    if (g->done < g->due.n) /* heard in the middle of other work, after our turn */
+    if (g->done < g->due.n) /* queued during a yield, after our turn */
         return agent_now(a);
     return !a->gossip && g->epoch_at < at ? g->epoch_at : at;
 }
@@ -354,7 +354,7 @@ void agent_serve(struct agent *a)
         agent_gossip_event(a, &(struct gossip_event){.type = GE_TIMER});
 }
 
-/* --- what it is told -------------------------------------------------------------------------- */
+/* --- events ----------------------------------------------------------------------------------- */
 
 void agent_gossip_stored(struct agent *a, const struct change *c, const struct slot *s)
 {
@@ -369,7 +369,7 @@ void agent_gossip_members(struct agent *a)
 void agent_stream(
     struct agent *a, uint64_t stream, const struct endpoint *from, const uint8_t *p, size_t n)
 {
-    if (!a->gossip && n > 0) { /* of no cluster, or not yet: it would keep a member's place */
+    if (!a->gossip && n > 0) { /* not started: close it, or it would use up a member's connection */
         a->opt.network->stream(a->opt.network->ctx, stream, from, &(struct buf){0});
         return;
     }

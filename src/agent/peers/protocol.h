@@ -1,10 +1,10 @@
-/* protocol.h: this node's part in the cluster's protocol: events in, actions out.
+/* protocol.h: drives the cluster's protocol on this node: events in, actions out.
  *
  *   store durable ──► GE_STORED ───┐
- *   network       ──► GE_DATAGRAM ─┼─► gossip_step ──► actions (agent_actions.c)
+ *   network       ──► GE_DATAGRAM ─┼─► gossip_step ──► actions (kard/agent_actions.c)
  *   clock         ──► GE_TIMER ────┘
  *
- * It begins when a cluster is there and the epoch of this start is durable. */
+ * The protocol starts once the node is in a cluster and the epoch of this start is durable. */
 #ifndef KAR_AGENT_PEERS_PROTOCOL_H
 #define KAR_AGENT_PEERS_PROTOCOL_H
 
@@ -13,34 +13,34 @@
 struct agent;
 
 enum {
-    EPOCH_AGAIN_MS = 5000, /* the store did not take it */
-    CLOCK_MOVED_MS = 50,   /* of the wall clock, against the monotonic one: told */
+    EPOCH_AGAIN_MS = 5000, /* retry delay after a failed write of the epoch */
+    CLOCK_MOVED_MS = 50,   /* smallest change of the wall clock's offset that is reported */
 };
 
-struct protocol {              /* what surrounds its step */
-    bool clocked;              /* the step was told … */
-    time_ms clock_ahead;       /* … our wall clock, less the monotonic one */
+struct protocol {
+    bool clocked;              /* GE_CLOCK was sent */
+    time_ms clock_ahead;       /* its value: wall clock minus monotonic clock */
     uint32_t epoch;            /* of this start, once it is durable; 0: not yet */
-    bool epoch_waits;          /* on its way to the store */
-    time_ms epoch_at;          /* when it is tried (again); TIME_NEVER: need not */
+    bool epoch_waits;          /* its commit is in progress */
+    time_ms epoch_at;          /* the next attempt to store it, or TIME_NEVER */
     uint64_t share;            /* agent_share, of this start */
-    struct gossip_actions due; /* what needs more than handing on, from `done` on */
+    struct gossip_actions due; /* deferred actions, pending from index `done` */
     size_t done;
 };
 
-/* A cluster is there: after the start, founding or joining. */
+/* Schedules the protocol's start: after kard starts, or creates or joins a cluster. */
 void agent_gossip_start(struct agent *a);
 /* GA_EPOCH: stores it, so that the next start has a greater one. */
 void agent_epoch_raise(struct agent *a, uint64_t epoch);
-/* Gives it an event; what follows is carried out at once, or soon. Does nothing while it has not
- * begun. */
+/* Passes an event to the protocol; its actions are executed at once or queued. Does nothing before
+ * the protocol has started. */
 void agent_gossip_event(struct agent *a, const struct gossip_event *ev);
 
-/* A change of ours, or a slot, is durable and applied. */
 struct change;
 struct slot;
+/* A local change, or a ledger entry, is durable and applied. */
 void agent_gossip_stored(struct agent *a, const struct change *c, const struct slot *s);
-/* The node objects are others than before. */
+/* The node objects have changed. */
 void agent_gossip_members(struct agent *a);
 
 #endif

@@ -1,4 +1,4 @@
-/* survey.c: see peers/survey.h. Owns who is asked, how many at a time, and who was silent. */
+/* survey.c: see peers/survey.h. Owns the node list, the concurrency limit and the failed nodes. */
 #include "agent/peers/survey.h"
 
 #include <stdio.h>
@@ -15,7 +15,7 @@
 struct surveyed { /* one node in one round */
     struct survey *survey;
     char name[NODE_NAME_MAX + 1];
-    struct agent_task *task; /* the question under way */
+    struct agent_task *task; /* the request in flight */
 };
 
 struct silent_node {
@@ -24,7 +24,7 @@ struct silent_node {
 };
 
 struct survey {
-    struct agent_task task; /* first */
+    struct agent_task task; /* must be first */
     struct agent *agent;
     struct survey *next, **link;
     struct survey_form form;
@@ -68,7 +68,7 @@ static void survey_free(struct survey *s)
     free(s);
 }
 
-/* --- who is silent ---------------------------------------------------------------------------- */
+/* --- nodes without a response ----------------------------------------------------------------- */
 
 static void silent_add(struct survey *s, const char *node, const struct err *reason)
 {
@@ -103,7 +103,7 @@ struct value *survey_silent(const struct survey *s)
     return list;
 }
 
-/* --- asking ----------------------------------------------------------------------------------- */
+/* --- requests --------------------------------------------------------------------------------- */
 
 static bool survey_step(struct survey *s);
 
@@ -154,13 +154,13 @@ static void ask_one(struct survey *s, struct surveyed *x)
         x->task = task;
 }
 
-/* Asks whom there is room for; when nobody is left, ends, or begins another round. true: it has
- * ended, and is freed. */
+/* Sends requests up to the limit; after the last response, finishes or starts another round. true:
+ * the survey has finished, and is freed. */
 static bool survey_step(struct survey *s)
 {
     struct err e = {0};
     struct value *result;
-    if (s->stepping) /* an answer came while it was asked for */
+    if (s->stepping) /* re-entered by a synchronous response */
         return false;
     s->stepping = true;
     do {
@@ -237,7 +237,7 @@ void survey_everyone(const struct agent *a, struct node_names *ret)
             node_names_add(ret, a->members->v[i]->name);
 }
 
-/* --- the end ---------------------------------------------------------------------------------- */
+/* --- cancellation ----------------------------------------------------------------------------- */
 
 void survey_forget(struct survey *s)
 {

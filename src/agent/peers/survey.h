@@ -8,26 +8,26 @@
 #include "agent/requests/node_names.h"
 #include "agent/state.h"
 
-enum { SURVEY_ASKING_MAX = 64 }; /* questions of one survey under way; the rest waits its turn */
+enum { SURVEY_ASKING_MAX = 64 }; /* concurrent requests per survey; the rest are queued */
 
 struct survey;
 
 struct survey_form {
     const char *method;
-    /* What this node itself says to the same parameters: the caller's. */
+    /* This node's own response; the caller owns it. */
     struct value *(*here)(struct agent *a, const struct value *params);
-    /* What one node says, this one included; another one's word is not to be trusted. */
+    /* Receives each node's response, including the local one. Remote ones are untrusted. */
     void (*take)(void *ctx, const char *node, const struct value *said);
-    /* Everyone has answered, or will not. Returns the whole answer (the caller's); NULL with *e
-     * filled, or after survey_again. */
+    /* Called when every node has responded or failed. Returns the combined result (the caller's);
+     * NULL with *e set, or after survey_again. */
     struct value *(*end)(void *ctx, struct survey *s, struct err *e);
     void (*free)(void *ctx);
 };
 
-/* Takes ctx over, whatever happens; copies the rest. NULL: it is over already. */
+/* Always takes ownership of ctx; copies the rest. NULL: it has already finished. */
 struct agent_task *survey_start(struct agent *a, const struct survey_form *form, void *ctx,
     const struct value *params, const struct node_names *nodes, const struct agent_sink *sink);
-/* For `end`: another round with another question. Who did not answer is not asked again. */
+/* For `end`: starts a round with new parameters. Skips the nodes that did not respond. */
 void survey_again(struct survey *s, const struct value *params, const struct node_names *nodes);
 /* For `end`, which then returns NULL: it is called again by survey_resume. */
 void survey_suspend(struct survey *s);
@@ -37,7 +37,7 @@ struct agent *survey_agent(const struct survey *s);
 struct value *survey_silent(const struct survey *s);
 bool survey_is_silent(const struct survey *s, const char *node);
 
-/* Every member of now. */
+/* All current members. */
 void survey_everyone(const struct agent *a, struct node_names *ret);
 
 void survey_forget(struct survey *s);

@@ -50,7 +50,7 @@ static struct address_key key_of(uint32_t link, const struct ip *ip)
     return key;
 }
 
-/* --- which addresses there are ---------------------------------------------------------------- */
+/* --- watched addresses ------------------------------------------------------------------------ */
 
 static void listen_again(struct agent *a)
 {
@@ -203,7 +203,7 @@ void arp_query_start(struct agent *a, struct arp_query *q)
 {
     if (!a->arp->listening)
         listen_again(a);
-    packets_read(a); /* earlier ones prove nothing now */
+    packets_read(a); /* earlier packets must not count as replies */
     q->until = agent_now(a) + (q->wait_ms ? q->wait_ms : ARP_QUERY_MS);
     q->next = a->arp->queries;
     a->arp->queries = q;
@@ -246,7 +246,7 @@ static bool arp_watch_look(struct agent *a)
     return q != NULL;
 }
 
-/* --- what is wrong ---------------------------------------------------------------------------- */
+/* --- faults ----------------------------------------------------------------------------------- */
 
 static void arp_watch_judge(struct agent *a)
 {

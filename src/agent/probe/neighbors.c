@@ -1,5 +1,4 @@
-/* neighbors.c: see neighbors.h. Needs no timer: expired entries are skipped when the table is read.
- */
+/* neighbors.c: see neighbors.h. Needs no timer: expired entries are skipped on reading.  */
 #include "agent/probe/neighbors.h"
 
 #include <stdlib.h>
@@ -46,7 +45,7 @@ static struct port *port_find(const struct neighbors *l, uint32_t link)
     return NULL;
 }
 
-/* Takes over what was heard on the link. Returns whether the link was known. */
+/* Keeps the link's neighbors unless it lost its carrier. Returns whether the link was known. */
 static bool port_add(struct neighbors *l, const struct netif *link, struct neighbors *before)
 {
     struct port *was = port_find(before, link->index), p = {.link = link->index};

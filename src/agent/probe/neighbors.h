@@ -5,7 +5,7 @@
 #include "agent/probe/lldp.h"
 #include "agent/state.h"
 
-enum { NEIGHBORS_MAX = 8 }; /* of one NIC: the one heard longest ago makes room */
+enum { NEIGHBORS_MAX = 8 }; /* per NIC; the least recently seen is evicted */
 
 /* Listens on the NICs of this kernel; forgets the neighbors of those that lost their link. */
 void neighbors_kernel(struct agent *a, const struct netstate *actual);

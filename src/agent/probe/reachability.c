@@ -1,5 +1,5 @@
-/* reachability.c: answers come by number, so one that comes after its question was forgotten means
- * nothing. Far ends are asked together; the last answer ends it. */
+/* reachability.c: replies are matched by number, so a reply to a cancelled ping is ignored. Remote
+ * endpoints are pinged concurrently; the last result completes the check. */
 #include "agent/probe/reachability.h"
 
 #include <errno.h>
@@ -62,11 +62,11 @@ static void agent_echoes_done(struct agent *a)
     map_done_with(&a->echoes->asked, free);
 }
 
-/* --- far ends --------------------------------------------------------------------------------- */
+/* --- remote endpoints ------------------------------------------------------------------------- */
 
 struct far_question {
     struct far_check *check;
-    struct far_end end; /* its texts: copies */
+    struct far_end end; /* owns copies of its strings */
     uint64_t number;
 };
 
@@ -96,7 +96,7 @@ static void far_check_free(struct far_check *c)
     free(c);
 }
 
-/* The intent may move while we wait: it owns the texts. */
+/* Copies the strings: the intent owns them, and may change during the wait. */
 static void question_init(struct far_check *c, struct far_question *q, const struct far_end *end)
 {
     q->check = c;
@@ -113,7 +113,7 @@ static void far_heard(void *ctx, const struct echo_answer *answer)
     struct agent *a = c->agent;
     if (!answer->heard && (answer->error == EPERM || answer->error == EACCES))
         agent_log(a, LOG_WARN, "cannot ping %s: %s", q->end.node,
-            strerror(answer->error)); /* our own lack is no reason to refuse */
+            strerror(answer->error)); /* a local lack of permission does not reject the change */
     else if (!answer->heard)
         far_end_silent(&q->end, a->node, errs_add(c->force ? c->warnings : c->errs));
     if (--c->open > 0)

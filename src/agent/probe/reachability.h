@@ -13,24 +13,24 @@ struct op;
 
 typedef void (*echo_heard_fn)(void *ctx, const struct echo_answer *answer);
 
-/* `heard` is called once, later. Returns the question's number; 0: nobody can be asked now, or too
- * many are. */
+/* `heard` is called once, later. Returns the ping's number; 0: pings are unavailable, or too many
+ * are in flight. */
 uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn heard, void *ctx);
-/* Out of an interface and in by it; an address of the loopback is reached by any. */
+/* Binds the ping to an interface, except to a loopback or dummy, which any interface reaches. */
 void echo_through(const struct netstate *s, const char *link, struct echo_ask *ret);
-/* Nobody waits any more; `heard` is not called. 0 is none. */
+/* Cancels a ping; `heard` is not called. 0 is ignored. */
 void echo_forget(struct agent *a, uint64_t number);
 
-/* All the far ends of one change, asked together. */
+/* Concurrent pings to all remote endpoints of one change. */
 struct far_check;
 
-/* Asks them, each silent one is added to `errs`, with `force` to `warnings`: both the caller's
- * until the end. `done` is called once, later. NULL: nobody is to be asked, done is not called. at
- * = "/docs/N", N the number of the operation. */
+/* Adds each endpoint that does not reply to `errs`, or with `force` to `warnings`; both must
+ * outlive the check. `done` is called once, later. NULL: there is nothing to ping, and `done` is
+ * not called. at = "/docs/N", where N is the index of the operation. */
 struct far_check *far_check_start(struct agent *a, const struct intent *after, const struct op *ops,
     size_t ops_n, const struct netstate *actual, bool force, struct errs *errs,
     struct errs *warnings, void (*done)(void *ctx), void *ctx);
-/* Nobody waits any more; done is not called. */
+/* Cancels the check; `done` is not called. */
 void far_check_forget(struct far_check *c);
 
 #endif

@@ -1,6 +1,6 @@
-/* doctor.c: what is wrong with the agent and its kernel, and what to do about it.
+/* doctor.c: the method `doctor`: checks the agent and the kernel, and suggests fixes.
  *
- * What concerns the host around them is host_linux.c's; both are one list to the reader. */
+ * The components and host_linux.c add their checks to the same list. */
 #include <stdio.h>
 #include <string.h>
 
@@ -55,7 +55,7 @@ static void check_kernel(struct agent *a, const struct value *status, struct che
     const struct kernel_features *f = a->kernel->ops->features(a->kernel);
     for (int i = 0; i < KF_COUNT; i++) {
         if (i == KF_NFTABLES)
-            continue; /* blocks nothing: protection_checks */
+            continue; /* blocks no object; overlay/protection.c checks it */
         const char *text = kernel_feature_text((enum kernel_feature)i);
         char name[CHECK_NAME_MAX + 1];
         snprintf(name, sizeof(name), "kernel: %s", text);
@@ -142,7 +142,7 @@ static void check_management(struct agent *a, const struct netstate *s, struct c
             NULL);
 }
 
-/* Marked, but not as ours: see converge/converge.c. Silent when there are none. */
+/* Links with another cluster's ownership tag (converge/disown.c). Adds no check if none exist. */
 static void check_others(const struct netstate *s, struct checks *l)
 {
     size_t n = 0;
@@ -174,7 +174,7 @@ static uint64_t switches_max(const struct agent *a)
     return cluster ? object_uint(cluster, "switches_per_node_max", a->node) : 0;
 }
 
-/* NULL: the field does not allow so many. */
+/* NULL: `to` exceeds the field's range. */
 static struct value *raise_switch_limit(const struct agent *a, uint64_t to)
 {
     static const char field[] = "switches_per_node_max";
@@ -205,7 +205,7 @@ static void check_switches(struct agent *a, const struct netstate *s, struct che
 
 /* --- the agent itself ------------------------------------------------------------------------- */
 
-/* Whoever says without proof that this node is out errs, or is of a version that shows none. */
+/* A node that reports our removal without proof is faulty, or its version sends no proof. */
 static void check_denials(struct agent *a, struct checks *l)
 {
     struct value *by = denied_by(a);
@@ -221,7 +221,7 @@ static void check_denials(struct agent *a, struct checks *l)
     value_free(by);
 }
 
-/* Unreachable members are among the causes. */
+/* check_causes reports the unreachable members. */
 static void check_members(struct agent *a, struct checks *l)
 {
     size_t all = 0, away = 0;
@@ -283,7 +283,7 @@ static void check_store(struct agent *a, struct checks *l)
             what("the database has %zu changes in %llu KiB", a->history->n, kib), NULL, NULL);
 }
 
-/* What waits comes by itself; what is blocked or failed does not. */
+/* Waiting objects become active automatically; blocked or failed ones do not. */
 static void check_objects(struct agent *a, struct checks *l)
 {
     size_t bad = 0, waiting = 0, all = 0;

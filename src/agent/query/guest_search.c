@@ -10,7 +10,7 @@ enum {
     ANSWERS_KEPT = 64,
     REPLIES_MAX = 4096, /* read at once */
     LOOK_MS = 50,
-    REPEAT_LOOK = 3, /* the request is sent again at this look, and given up at the last */
+    REPEAT_LOOK = 3, /* the request is repeated at this poll, and times out at the last */
     LAST_LOOK = 8,
 };
 
@@ -31,7 +31,7 @@ struct answer {
 struct guest_searches {
     struct guest_search v[SEARCHES_MAX];
     size_t running;
-    time_ms at; /* of the next look */
+    time_ms at; /* of the next poll */
     struct answer answers[ANSWERS_KEPT];
     size_t oldest;
 };

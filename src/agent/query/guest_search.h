@@ -1,5 +1,5 @@
-/* guest_search.h: finds the guest of this host that has an IP address, by asking behind every
- * port (agent/probe/guest_probe.h). */
+/* guest_search.h: finds the guest of this host that has an IP address, by probing every port
+ * (agent/probe/guest_probe.h). */
 #ifndef KAR_AGENT_QUERY_GUEST_SEARCH_H
 #define KAR_AGENT_QUERY_GUEST_SEARCH_H
 
@@ -8,11 +8,11 @@
 struct guest_search;
 struct netstate;
 
-/* `done` is called once, later, when a guest has answered or none will. NULL: there is nobody to
- * ask, or too many searches are under way; `done` is not called. */
+/* `done` is called once, later, when a guest has answered or none will. NULL: there is no port to
+ * probe, or too many searches are in progress; `done` is not called. */
 struct guest_search *guest_search_begin(
     struct agent *a, const struct ip *ip, void (*done)(void *ctx), void *ctx);
-/* `done` is not called. NULL is fine. */
+/* Cancels the search; `done` is not called. Accepts NULL. */
 void guest_search_forget(struct agent *a, struct guest_search *s);
 
 /* The port behind which the address answered the last search; or an earlier one, if that port has

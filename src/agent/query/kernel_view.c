@@ -1,7 +1,7 @@
-/* kernel_view.c: what the kernel has now: interfaces with what hangs on them.
+/* kernel_view.c: the kernel's current interfaces, with their ports, addresses and other rows.
  *
- * Owns one dump for one answer, and an index over it: a list of thousands of switches asks for the
- * ports of each. */
+ * Owns one dump per response, and an index over it, because a list of thousands of switches looks
+ * up the ports of each. */
 #include "agent/query/kernel_view.h"
 
 #include <stdlib.h>
@@ -54,7 +54,7 @@ static void index_ports(struct live *l)
     }
 }
 
-/* A route through several routers is shown on each of their interfaces. */
+/* An ECMP route is shown on the interface of each next hop. */
 static void hops_apart(struct netstate *s)
 {
     for (size_t i = 0, n = s->routes.n; i < n; i++) {
@@ -102,7 +102,7 @@ void live_done(struct live *l)
     *l = (struct live){0};
 }
 
-/* --- what hangs on an interface --------------------------------------------------------------- */
+/* --- details of an interface ------------------------------------------------------------------ */
 
 struct value *live_stats(const struct netif *link)
 {
@@ -157,7 +157,7 @@ static void set_churn(struct value *member, const struct bond_member *m)
     value_set_int(member, "partner_churns", m->partner_churn.count);
 }
 
-/* The members of a bond; those that LACP left out say why (health/lacp.h). */
+/* The members of a bond, with the reason if LACP excluded one (health/lacp.h). */
 static struct value *live_members(const struct live *l, const struct netif *bond)
 {
     struct value *list = value_list();
@@ -332,7 +332,7 @@ static bool link_is_of(const struct netif *link, const struct object *o)
     return link && link->ours && ID_EQ(&link->owner, &o->id);
 }
 
-/* The interface that an object's reader means: the one of its name. */
+/* An object's main interface: the one with its name. */
 static const struct netif *link_main(
     const struct agent *a, const struct live *l, const struct object *o)
 {
@@ -359,7 +359,7 @@ static void live_tunnels(const struct live *l, const struct netif *first, struct
     value_set(device, "stats", live_stats(&sum));
 }
 
-/* An overlay's tunnel, beside the switch that carries its name. */
+/* An overlay's tunnel device; the overlay's name belongs to its switch. */
 static struct value *live_device(const struct live *l, const struct object *overlay)
 {
     char text[IP_TEXT];

@@ -13,16 +13,16 @@ struct live_rows {
 struct live {
     struct netstate state; /* with counters */
     struct live_rows ports, addrs, fdb, vlans, routes;
-    bool in_full; /* what is asked of the kernel one by one, too: the MAC tables of bridges */
+    bool in_full; /* include details that need a request each, such as MAC tables */
 };
 
-/* A look at the kernel for one answer. ret is the caller's (live_done). Errors: ERR_KERNEL. */
+/* Dumps the kernel for one response. ret is the caller's (live_done). Errors: ERR_KERNEL. */
 int live_open(struct agent *a, struct live *ret, struct err *e);
 void live_done(struct live *l);
 
 struct value *live_stats(const struct netif *link);
 struct value *live_addresses(const struct live *l, const char *ifname);
-/* {NODE: {…}} of an object that stands here and is there; else empty. */
+/* {NODE: {…}} if the object is configured on this node and exists in the kernel; else empty. */
 struct value *live_object(const struct agent *a, const struct live *l, const struct object *o);
 /* [{kind, name}]: the objects that have the interface as parent, uplink, underlay or member. */
 struct value *link_used_by(const struct agent *a, const struct netif *l);

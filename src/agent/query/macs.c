@@ -1,7 +1,7 @@
 /* macs.c: see query/macs.h.
  *
- * Every node reads its own tables; who is asked puts them together, keeps as many rows as were
- * asked for, and names the guests that others know behind the far ends of tunnels. */
+ * Every node reads its own MAC tables. The node that got the request merges them, applies the row
+ * limit, and names the guests behind remote endpoints from the other nodes' rows. */
 #include "agent/query/macs.h"
 
 #include <stdio.h>
@@ -58,7 +58,7 @@ const char *mac_end_node(const struct agent *a, const struct object *overlay, co
             node = ends.v[i].node;
     }
     ends_done(&ends);
-    return node; /* the intent's */
+    return node; /* owned by the intent */
 }
 
 const char *mac_guest(const struct agent *a, const char *port)
@@ -70,7 +70,7 @@ const char *mac_guest(const struct agent *a, const char *port)
 
 /* --- this node's tables ----------------------------------------------------------------------- */
 
-/* The port of the row before: rows come by ports, and there may be thousands of one. */
+/* Caches the previous row's port: rows are grouped by port, and a port may have thousands. */
 struct last_port {
     const struct netif *link;
     const struct object *owner;
@@ -117,7 +117,7 @@ static struct value *mac_value(
     return v;
 }
 
-/* Switches of kar's, and others' that carry a port of kar's. */
+/* kar's switches, and foreign bridges that have one of kar's ports. */
 static bool is_switch(const struct netstate *s, const char *bridge)
 {
     const struct netif *l = netstate_link(s, bridge);
@@ -137,7 +137,7 @@ static size_t macs_read(const struct agent *a, const struct netstate *s, const s
     bool shown = false;
     size_t n = 0;
     if (!a->kernel->ops->macs || a->kernel->ops->macs(a->kernel, bridge, &macs, NULL) < 0)
-        return 0; /* the rest of the answer is worth having */
+        return 0; /* the rest of the response is still useful */
     for (size_t i = 0; i < macs.n; i++) {
         const struct learned_mac *m = &macs.v[i];
         if (strcmp(last, m->bridge) != 0)
@@ -163,7 +163,7 @@ struct value *macs_of_bridge(
     return list;
 }
 
-/* The addresses of this host's own interfaces, by which others know it. */
+/* The MAC addresses of this host's interfaces, which identify it in other nodes' tables. */
 static struct value *own_macs(const struct netstate *s)
 {
     struct value *list = value_list();
@@ -195,7 +195,7 @@ static struct value *tables_here(struct agent *a, const struct value *params)
     return v;
 }
 
-/* --- all nodes' ------------------------------------------------------------------------------- */
+/* --- merging the nodes' tables ---------------------------------------------------------------- */
 
 struct owned { /* the address of a node's own interface */
     struct mac mac;
@@ -211,8 +211,8 @@ struct tables {
         size_t n, cap;
     } own;
     uint64_t total;
-    bool known;    /* somebody has a switch of that name */
-    bool for_node; /* another node asks, and puts the tables together: */
+    bool known;    /* some node has a switch of that name */
+    bool for_node; /* another node merges the tables, and gets `here` unchanged */
     struct value *here;
 };
 
@@ -241,7 +241,7 @@ static void rows_cut(struct tables *t)
         value_free(t->rows->v[--t->rows->n]);
 }
 
-/* A text of another node where it is as long as such a one may be. */
+/* Copies a string from another node's response, unless it is too long. */
 static void copy_text(
     struct value *to, const struct value *from, const char *member, size_t bytes_max)
 {
@@ -267,7 +267,7 @@ static void copy_ips(struct value *to, const struct value *from)
             value_add(list, value_text(ip_format(&ip, (char[IP_TEXT]){0})));
 }
 
-/* NULL: it is no row. */
+/* NULL: the row is invalid. */
 static struct value *row_read(const char *node, const struct value *said)
 {
     const char *text = value_get_text(said, "mac"), *from = value_get_text(said, "from");
@@ -327,7 +327,7 @@ static void take(void *ctx, const char *node, const struct value *said)
         rows_cut(t);
 }
 
-/* --- the whole answer ------------------------------------------------------------------------- */
+/* --- the result ------------------------------------------------------------------------------- */
 
 static int place_cmp(const void *x, const void *y)
 {
@@ -337,7 +337,7 @@ static int place_cmp(const void *x, const void *y)
     return c ? c : text_cmp(a, b, "node");
 }
 
-/* Who is behind the far end of a tunnel is known where that end is. */
+/* Names each guest behind a tunnel from the row of the remote endpoint's node. */
 static void name_far_guests(struct value *rows)
 {
     struct {
@@ -369,7 +369,8 @@ static int owned_cmp(const void *x, const void *y)
     return memcmp(x, y, sizeof(struct mac));
 }
 
-/* Switches, tunnels and NICs of other nodes are no guests, but heard of like these. */
+/* Labels the addresses of other nodes' switches, tunnels and NICs, which are learned like those of
+ * guests. */
 static void name_nodes(struct tables *t)
 {
     if (t->own.n > 1)
@@ -396,7 +397,7 @@ static int refuse_unknown(const struct tables *t, const struct survey *s, struct
     return r;
 }
 
-/* Whether it is asked for, though nowhere in a kernel yet. */
+/* Whether the switch is configured, even if no kernel has it yet. */
 static bool is_wanted(const struct agent *a, const struct tables *t)
 {
     static const enum kind kinds[] = {KIND_SWITCH, KIND_OVERLAY};

@@ -11,12 +11,12 @@
 
 struct request {
     struct ping *ping;
-    uint64_t number; /* under way; 0: not */
+    uint64_t number; /* of the echo in flight; 0: none */
     struct echo_answer answer;
 };
 
 struct ping {
-    struct agent_task task; /* first */
+    struct agent_task task; /* must be first */
     struct ping *next;
     struct echo_ask ask;
     bool to_gateway;

@@ -8,7 +8,7 @@
 /* Together a quarter of ECHO_ASKED_MAX: the rest is kept for health checks. */
 enum { PINGS_MAX = 8, PING_UNANSWERED_MAX = 8 };
 
-/* The API's function. */
+/* The method `ping`. */
 struct agent_task *agent_ping(
     void *ctx, const struct agent_ping_ask *ask, const struct agent_sink *sink);
 

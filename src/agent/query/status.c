@@ -1,4 +1,4 @@
-/* status.c: how it stands as a whole: counts, what is not active, drift. */
+/* status.c: the cluster's overall status: counts, objects that are not active, and drift. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -40,7 +40,7 @@ static void tally_object(struct agent *a, const struct object *o, struct tally *
     struct value *v = value_add(t->not_active, value_map());
     value_set_text(v, "kind", schema_kinds[o->kind].name);
     value_set_text(v, "name", o->name);
-    value_set_text(v, "id", ID_TEXT(&o->id)); /* two may have the name, of which one lost it */
+    value_set_text(v, "id", ID_TEXT(&o->id)); /* the name is ambiguous after a collision */
     value_set_text(v, "node", a->node);
     value_set_text(v, "state", object_state_text(s.state));
     if (s.reason.what[0])
@@ -77,7 +77,7 @@ static enum object_state tally_worst(const struct tally *t)
     return worst;
 }
 
-/* The last changes of a removed node may have reached only some members, and do not count. */
+/* The last changes of a removed node may have reached only some members, and are not in effect. */
 static struct value *last_change(struct agent *a)
 {
     struct change *c;
@@ -95,7 +95,7 @@ static struct value *last_change(struct agent *a)
 
 /* --- members ---------------------------------------------------------------------------------- */
 
-struct others { /* what the other members say, and what is known of them */
+struct others { /* accumulates the status of the other members */
     bool converged;
     struct value *counts, *not_active, *nodes;
     struct value *faults; /* unreachable nodes and open conflicts */
@@ -110,7 +110,7 @@ static void add_counts(struct value *sum, const struct value *counts)
                 sum, counts->keys[i], value_get_int(sum, counts->keys[i], 0) + counts->v[i]->i);
 }
 
-/* Of a member that is away, the last it said may not be so any more: nothing is counted. */
+/* Only for reachable members: the last status of an unreachable one may be stale. */
 static void add_not_active(struct agent *a, const struct cluster_member *m, struct value *list)
 {
     const struct value *l = heard_objects_list(m->objects);
@@ -133,7 +133,7 @@ static void add_not_active(struct agent *a, const struct cluster_member *m, stru
     }
 }
 
-/* The worst state that a fact counts. */
+/* The worst state in the counts of a published status. */
 static const char *fact_worst(const struct value *counts)
 {
     enum object_state worst = OBJ_ACTIVE;
@@ -318,7 +318,7 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
 
 /* --- drift ------------------------------------------------------------------------------------ */
 
-/* What stands is what the next plan would do, one line per operation. */
+/* Unresolved drift: one row per operation of the next plan. */
 static struct value *drift_standing(struct agent *a)
 {
     struct value *list = value_list();
@@ -340,7 +340,7 @@ int agent_drift(void *ctx, struct value **ret, struct err *e)
     struct agent *a = ctx;
     (void)e;
     *ret = value_map();
-    /* After a start, or while a plan is carried out or undone, no list of differences is whole. */
+    /* The list is incomplete after a start, and while a plan is applied or undone. */
     if (!a->removed && (!converge_at_rest(a) || vale_is_busy(a)))
         value_set_bool(*ret, "comparing", true);
     value_set(*ret, "paused", a->founded ? pause_value(a, a->node) : NULL);

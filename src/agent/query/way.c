@@ -1,4 +1,4 @@
-/* way.c: see query/way.h. Reads the kernel's tables once for each question. */
+/* way.c: see query/way.h. Reads the kernel's tables once per request. */
 #include "agent/query/way.h"
 
 #include <stdio.h>
@@ -28,7 +28,7 @@ static void way_target_read(const struct value *params, struct way_target *ret)
     ret->is_mac = mac_parse(mac ? mac : ret->what, &ret->mac) == 0;
 }
 
-/* --- what has it here ------------------------------------------------------------------------- */
+/* --- the target's local owner ----------------------------------------------------------------- */
 
 struct home {
     const struct netif *link; /* NULL: the object has no interface */
@@ -44,7 +44,7 @@ static bool home_is(struct way *w, struct home *h, const struct netif *l, const 
     return true;
 }
 
-/* Of several with one address (a switch and its uplink) the one that nothing stands on. */
+/* If several links share the address, as a switch and its uplink do, the topmost one. */
 static const struct netif *link_with_mac(const struct way *w)
 {
     const struct netif *best = NULL;
@@ -115,8 +115,8 @@ static bool home_by_ip(struct way *w, struct home *h)
     return port && home_is(w, h, port, port->carrier ? "a guest on " : "last seen on ");
 }
 
-/* To an overlay's switch all guests of a fast switch are behind one veth. Its own table tells more.
- */
+/* An overlay's switch has all guests of a fast switch behind one veth. The fast switch's own MAC
+ * table has the port. */
 static void home_behind_vale(const struct way *w, struct home *h)
 {
     enum { MACS_MAX = 16384 };
@@ -140,7 +140,7 @@ static void home_behind_vale(const struct way *w, struct home *h)
     value_free(macs);
 }
 
-/* A port of that guest: what its object says, or the host sees. */
+/* A port of the guest, by the port object's owner or by the VM that the host reports. */
 static const struct netif *port_of_guest(const struct way *w)
 {
     for (size_t i = 0; i < w->s->links.n; i++) {
@@ -195,13 +195,13 @@ static bool home_by_name(struct way *w, struct home *h)
     }
     const char *named = strcmp(w->t->what, w->a->node) == 0 ? management_current(w->a, w->s) : NULL;
     l = named ? netstate_named(w->s, named) : NULL;
-    w->probed = l != NULL; /* it answers this question */
+    w->probed = l != NULL; /* the node is answering this request */
     return l ? home_is(w, h, l, "a node, managed through ") : false;
 }
 
 /* --- the steps -------------------------------------------------------------------------------- */
 
-/* What an interface stands on; of a switch (a VLAN may stand on one) its uplink. */
+/* An interface's parent or underlay; for a switch, which may be a VLAN's parent, its uplink. */
 static const struct netif *link_below(const struct way *w, const struct netif *l)
 {
     for (size_t i = 0; l->kind == LINK_BRIDGE && i < w->s->links.n; i++)
@@ -221,8 +221,8 @@ static bool gateway_answers(const struct way *w, const char *link)
     return false;
 }
 
-/* Down to the wire. Only a tunnel's keepalives or a gateway's answers show that it carries frames.
- */
+/* Follows the parents down to the NIC. Only tunnel keepalives or gateway replies prove that the
+ * path carries frames. */
 static void follow_down(struct way *w, const struct netif *l)
 {
     bool probed = w->probed || !l || l->kind == LINK_DUMMY;
@@ -235,7 +235,7 @@ static void follow_down(struct way *w, const struct netif *l)
         way_unchecked(w, "the network beyond it; only its link state is known");
 }
 
-/* A switch and all that leads out of it; true: something does. */
+/* Follows a switch and its uplinks and tunnels. Returns whether it has any. */
 static bool follow_switch(struct way *w, const struct netif *bridge, const char *only)
 {
     bool any = false, meshed = false;
@@ -245,18 +245,18 @@ static bool follow_switch(struct way *w, const struct netif *bridge, const char 
         if (strcmp(netif_name(l, NA_MASTER), bridge->name) != 0 ||
             mac_from_port(w->a, w->s, l) == MAC_FROM_PORT || (only && strcmp(l->name, only) != 0))
             continue;
-        if (!meshed || !netif_is_mesh_device(l)) /* one of them stands for all */
+        if (!meshed || !netif_is_mesh_device(l)) /* one mesh device represents all */
             follow_down(w, l);
         any = true;
         meshed |= netif_is_mesh_device(l);
     }
     const struct object *o = bridge->ours ? intent_get(w->a->intent, &bridge->owner) : NULL;
     if (!any && o && o->kind == KIND_OVERLAY)
-        way_step_object(w, o); /* its tunnel is not there: why? */
+        way_step_object(w, o); /* shows why its tunnel is missing */
     return any;
 }
 
-/* The address by which others know it; a guest's is known once it was heard. */
+/* Sets the target's MAC address; a guest's is known only once the switch has learned it. */
 static void find_mac(struct way *w, const struct netif *l)
 {
     bool is_port = netif_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;
@@ -267,8 +267,8 @@ static void find_mac(struct way *w, const struct netif *l)
     w->t->is_mac = mac_is_unicast(&w->t->mac);
 }
 
-/* From a port or its fast switch out by the parent. Returns the switch of a parent overlay that
- * leads to other nodes, or NULL. */
+/* Follows a port or its fast switch through the parent. Returns the switch of a parent overlay that
+ * connects to other nodes, or NULL. */
 static const struct netif *follow_vale(struct way *w, const struct object *o)
 {
     const struct object *vale = vale_of_port(w->a->intent, o, w->a->node);
@@ -343,7 +343,7 @@ static bool any_fails(const struct value *steps)
     return false;
 }
 
-/* The route object with the longest prefix that has the target; NULL: none. */
+/* The route object with the longest prefix that contains the target; NULL: none. */
 static const struct object *route_to(const struct way *w)
 {
     const struct object *o, *best = NULL;
@@ -359,7 +359,7 @@ static const struct object *route_to(const struct way *w)
     return best;
 }
 
-/* Nobody knows the address, but there is always some route to it: true only if that fails. */
+/* For an unknown address. Some route always matches, so returns true only if that path fails. */
 static bool follow_route(struct way *w)
 {
     const struct probe_wire *kernel = w->a->opt.gateway_probe;
@@ -373,7 +373,7 @@ static bool follow_route(struct way *w)
     return any_fails(w->steps);
 }
 
-/* How this host reaches what is elsewhere. false: it has nothing to do with it. */
+/* This host's path to a remote target. false: the host is not involved. */
 static bool way_value(struct way *w, struct value *ret)
 {
     const struct netif *bridge = way_segment(w);

@@ -7,22 +7,22 @@
 
 enum { WAY_STEPS_MAX = 32, WAY_NOTE_MAX = 255 };
 
-/* Whose way it is: `what` as it was typed, and what is known of it by now. */
+/* The target of the path: `what` as it was typed, and its addresses as far as they are known. */
 struct way_target {
     const char *what;
     bool is_mac, is_ip;
     struct mac mac;
     struct ip ip;
-    const char *segment; /* id of the switch or overlay at which it hangs elsewhere; or NULL */
+    const char *segment; /* id of its switch or overlay on another node; or NULL */
 };
 
 /* {role, found?, object?, presence?, mac?, segment?, behind?, tells_unchecked, steps: [{kind, name,
- * state, note?, reason?, unchecked?}]}. `unchecked` names what no probe has shown to work. `role`:
- * "home" (it is here), "way" (this host can reach it, or sends to everybody), "none". `steps` begin
- * at what has the address, or at the switch that knows it, and end at the wire. `found` says in
- * words what it is here, `object` the id of what has it; `mac` is what it is reached by; `segment`
- * the network that connects it to other hosts; `behind` the node to which a tunnel sends for it;
- * `presence` whether the guest of a port is here (guests/presence.h). */
+ * state, note?, reason?, unchecked?}]}. `unchecked` names the part that no probe has verified.
+ * `role`: "home" (the target is here), "way" (this host can reach it, or floods), "none".
+ * `steps` run from the address's owner, or the switch that learned it, to the NIC. `found`
+ * describes the local owner, and `object` is its id; `mac` is the target's MAC address; `segment`
+ * the network that connects it to other hosts; `behind` the node to which a tunnel forwards its
+ * frames; `presence` whether the guest of a port is here (guests/presence.h). */
 struct value *way_here(struct agent *a, const struct value *params);
 
 #endif

@@ -1,6 +1,6 @@
-/* reply.c: one answer to everybody who asked for something that takes time.
+/* reply.c: exactly one reply to each asynchronous request.
  *
- * Who asked may leave; what was begun goes on and is answered to nobody. */
+ * If the client disconnects, the operation continues and its reply is discarded. */
 #include "agent/requests/reply.h"
 
 #include <stdio.h>
@@ -10,10 +10,10 @@
 #include "base/mem.h"
 
 struct deferred_reply {
-    struct agent_task task; /* first */
+    struct agent_task task; /* must be first */
     struct agent *agent;
     char name[NODE_NAME_MAX + 1];
-    bool committing; /* the store's completion ends it */
+    bool committing; /* the commit's callback completes it */
     struct value *result;
     void (*then)(struct agent *a, void *ctx);
     void *then_ctx;
@@ -171,8 +171,7 @@ void agent_interrupted(const struct agent *a, struct err *ret)
             fix("use another node"));
 }
 
-/* The store is closed, so no completion is to come, or the agent is about to stop: what waits for
- * the store is left to it. */
+/* Fails all pending replies, except those that a commit's callback will complete. */
 static void deferred_replies_done(struct agent *a)
 {
     struct err e;

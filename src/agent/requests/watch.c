@@ -1,7 +1,7 @@
-/* watch.c: who is told of what happens, as it happens.
+/* watch.c: delivers events to the clients that watch them.
  *
- * A sink may end its watch while it is told (its reader is too slow or gone), so that the list is
- * only swept when nobody walks it. */
+ * A sink may end its watch during delivery (its reader is too slow or has disconnected), so ended
+ * watches are freed only when the list is not being iterated. */
 #include "agent/requests/watch.h"
 
 #include <stdlib.h>
@@ -15,14 +15,14 @@
 #include "base/mem.h"
 
 enum {
-    RESUME_MS = 5 * 60 * 1000, /* events are logged for so long after their last watch has ended */
+    RESUME_MS = 5 * 60 * 1000, /* events are logged this long after their last watch has ended */
     TYPES = __builtin_popcount(AGENT_WATCH_ALL),
 };
 
 struct watch {
-    struct agent_task task; /* first */
+    struct agent_task task; /* must be first */
     struct agent_watch_ask ask;
-    bool over; /* freed when nobody walks the list any more */
+    bool over; /* freed once the list is no longer being iterated */
 };
 
 struct watches {
@@ -32,7 +32,7 @@ struct watches {
     struct event_log log;
     struct {
         uint64_t from; /* the log has all events of the type after this number */
-        time_ms until; /* if no watch asks for it; 0: none has ended */
+        time_ms until; /* logged until then without a watch; 0: none has ended */
     } logged[TYPES];
 };
 
@@ -83,7 +83,7 @@ static bool wants(const struct watch *w, unsigned type, int kind)
     return !w->over && w->ask.types & type && (kind < 0 || w->ask.kinds & 1u << kind);
 }
 
-/* Takes the event over. kind < 0: about no kind. */
+/* Takes ownership of the event. kind < 0: it concerns no object kind. */
 static void tell_all(struct agent *a, enum agent_watch_types type, int kind, struct value *event)
 {
     struct watches *l = a->watches;
@@ -194,7 +194,7 @@ static void watches_done(struct agent *a)
     *a->watches = (struct watches){0};
 }
 
-/* --- what there is to tell -------------------------------------------------------------------- */
+/* --- events ----------------------------------------------------------------------------------- */
 
 bool watch_wants_objects(const struct agent *a)
 {
