@@ -11,46 +11,45 @@
 #include "base/map.h"
 #include "intent/ledger/ledger.h"
 
-/* --- what is under way for somebody (changes/job.c, membership/init.c, watch.c) ------------- */
+/* --- client requests in progress -------------------------------------------------------------- */
 
 enum task_type { TASK_JOB, TASK_WATCH, TASK_ERRAND, TASK_SURVEY, TASK_PING, TASK_MOVE };
 
 struct agent_task {
     enum task_type type;
     struct agent_sink sink;
-    bool heard; /* somebody listens */
+    bool heard; /* a client is listening */
 };
 
 struct deferred_reply;
 struct gossip_actions;
 
-/* --- what is told of ------------------------------------------------------------------------- */
+/* --- drift ------------------------------------------------------------------------------------ */
 
-struct drift { /* somebody's hand, seen and repaired */
+struct drift { /* an external change, detected and repaired */
     object_id object;
     time_ms wall;
     struct err said;
     char kind[16], name[OBJECT_NAME_MAX + 1];
 };
 
-/* --- what other parts keep here: their headers say what they do ------------------------------- */
+/* --- shared state ----------------------------------------------------------------------------- */
 
 struct agent_join {
-    struct join *step;         /* under way; NULL: none */
-    struct identity *identity; /* who we are to be */
+    struct join *step;         /* in progress; NULL: none */
+    struct identity *identity; /* this node's identity after the join */
     char *name;
-    struct deferred_reply *deferred_reply; /* who waits for it: joining or leaving */
-    bool dry;                              /* only a preview is asked for */
-    bool storing;                          /* the admission is on its way to the store */
-    bool told;           /* META "joined" is in the store: members that we were told of */
-    bool leaving;        /* our removal is made, somebody has still to hear it */
-    struct value *asked; /* author and message of a leave that waits for replication */
-    bool announces;      /* the others have yet to learn that it leaves */
-    bool wiping;         /* the store is being emptied */
-    bool forced;         /* it leaves also if nobody takes its place as acceptor */
-    struct acceptors
-        successors; /* named by our removal, which we voted for: they must hear of it */
-    time_ms until;  /* of leaving */
+    struct deferred_reply *deferred_reply; /* for the caller of join or leave */
+    bool dry;                              /* a dry run */
+    bool storing;                          /* the admission is being committed */
+    bool told;                   /* the store has META "joined": the members listed at admission */
+    bool leaving;                /* this node's removal has yet to reach another member */
+    struct value *asked;         /* author and message of a leave that waits for replication */
+    bool announces;              /* the leave has yet to be announced */
+    bool wiping;                 /* the store is being erased */
+    bool forced;                 /* leave even if no node replaces this one as acceptor */
+    struct acceptors successors; /* named by the removal that we voted for; they must receive it */
+    time_ms until;               /* the deadline for leaving */
     time_ms began;
     struct deferred_reply *waiter;  /* the caller of join, while the node catches up; NULL: none */
     time_ms report_at, advanced_at; /* the next event for it; when `done` last changed */
@@ -77,7 +76,7 @@ struct identity {
     node_id self;
     struct key_secret key;
     struct dh_secret session; /* of its sessions with other nodes */
-    uint64_t stream;          /* the one that our next change continues */
+    uint64_t stream;          /* the stream of this node's next change */
 };
 
 struct agent {
@@ -89,26 +88,26 @@ struct agent {
     const struct component *const *components; /* the table, ended by NULL */
     /* Carries out and frees the actions of a protocol step; also called during a yield. */
     void (*carry_out)(struct agent *a, struct gossip_actions *actions);
-    bool stopping; /* no new change is taken */
-    bool closing;  /* what comes back is only noted */
+    bool stopping; /* no new change is accepted */
+    bool closing;  /* completions are only recorded */
 
-    bool founded; /* a cluster is there; before that `is` is zero */
+    bool founded; /* in a cluster; otherwise `identity` is zero */
     struct identity identity;
     char node[NODE_NAME_MAX + 1];
-    uint64_t seq; /* our last durable change in our stream */
+    uint64_t seq; /* the last durable change in this node's stream */
     change_id prev;
-    bool stream_is_known; /* stream.h: nobody has more of it than we do */
-    bool ledger_is_known; /* another member has the same, or the only other one is away */
+    bool stream_is_known; /* cluster/stream.h: no other node has more of it */
+    bool ledger_is_known; /* another member has the same, or the only other one is unreachable */
     struct {
-        size_t removed; /* members; when that number changes, … */
-        time_ms from;   /* … the others are heard anew */
+        size_t removed; /* the number of removed members */
+        time_ms from;   /* when that changed; earlier answers are ignored */
     } stream_asked;
-    bool store_is_old; /* others gave back changes of ours */
+    bool store_is_old; /* other nodes sent changes of this node that its store lacked */
     time_ms edited_at; /* an operator's last change on this node; 0: none since the start */
     hlc hlc_at_start;  /* of the store, when gossip began */
     hlc hlc;
 
-    uint64_t epoch; /* starts so far, as the store has it */
+    uint64_t epoch; /* the stored number of starts */
     bool removed;   /* from the cluster: the kernel is left unchanged */
     struct agent_join join;
     struct former_cluster former;
@@ -119,9 +118,9 @@ struct agent {
     struct ledger *ledger;
     uint64_t generation;           /* how often intent or ledger changed */
     struct verdicts *verdicts;     /* on this node, for `intent` */
-    struct history *history;       /* change_log.h */
+    struct history *history;       /* cluster/change_log.h */
     struct checkpoint *checkpoint; /* the compacted history: intent/history/checkpoint.h */
-    struct members *members;       /* members.h */
+    struct members *members;       /* cluster/members.h */
     struct gossip *gossip;         /* the protocol; NULL: it has not started */
 
     void *states[COMPONENT_COUNT]; /* of the components, by row and by name */
@@ -142,7 +141,7 @@ static inline const struct err *agent_paused(const struct agent *a)
     return a->pause->reason.code ? &a->pause->reason : NULL;
 }
 
-/* --- runtime.c -------------------------------------------------------------------------- */
+/* --- runtime.c -------------------------------------------------------------------------------- */
 
 time_ms agent_now(const struct agent *a);
 time_ms agent_wall(const struct agent *a);

@@ -1,4 +1,4 @@
-/* yield.c: who serves others on this thread, and whether it may now. */
+/* yield.c: see base/yield.h. */
 #include "base/yield.h"
 
 #include <errno.h>
@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 static _Thread_local struct yield_server server;
-static _Thread_local unsigned held; /* yield_forbid, or being served right now */
+static _Thread_local unsigned held; /* nesting depth of yield_forbid and serve */
 static _Thread_local bool serving;
 
 bool yield_is_serving(void)

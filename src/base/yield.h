@@ -11,18 +11,18 @@
 
 struct yield_server {
     void *ctx;
-    /* Serves what waits for it; fd >= 0: and what comes, until fd is readable. It must not lead to
+    /* Serves pending events; with fd >= 0 also new ones, until fd is readable. It must not start
      * long work itself. */
     void (*serve)(void *ctx, int fd);
 };
 
-/* For the calling thread; copied. NULL: others are not served any more. */
+/* Sets the calling thread's server, which is copied. NULL removes it. */
 void yield_serve_by(const struct yield_server *b);
 
 void yield(void);
 void yield_until_readable(int fd);
 
-/* Between the two nobody is served: what is not whole meanwhile must not be seen. They nest. */
+/* Yielding is disabled between these calls, to hide inconsistent state. They nest. */
 void yield_forbid(void);
 void yield_allow(void);
 /* Whether the caller runs inside a yield of other work. */

@@ -14,12 +14,12 @@
 
 #include "intent/history/change.h"
 
-/* What becomes of a change, from the ledger (ledger_change_status). */
+/* The status of a change in the ledger (ledger_change_status). */
 enum change_status {
     CHANGE_COMMITTED,
-    CHANGE_PENDING,   /* for its slot */
-    CHANGE_REFUSED,   /* kept and shown, nothing more */
-    CHANGE_DISCARDED, /* of a removed node, beyond what counts: never applied */
+    CHANGE_PENDING,   /* waits for its ledger entry */
+    CHANGE_REFUSED,   /* stored and shown, but without effect */
+    CHANGE_DISCARDED, /* of a removed node, after its last valid change: never applied */
 };
 
 struct revision {
@@ -35,18 +35,17 @@ struct revision {
     uint32_t refs; /* forks share revisions */
 };
 
-struct entry { /* one object: its live revisions, the winner first, deletes behind all puts (but the
-                  removal of a node, which counts, before them); none while only superseded ones
-                  have arrived */
+struct entry { /* one object: its live revisions, the winner first, deletes after all puts (except a
+                  node's committed removal); none while only superseded ones have arrived */
     object_id id;
     struct revision **revs;
     size_t revs_n;
-    hlc created; /* HLC and origin of the creating change: the object's rank against rivals. While
-                    that has not arrived: of the oldest operation on the object that has */
+    hlc created; /* HLC and origin of the creating change, which rank the object in conflicts. Until
+                    that arrives: of the oldest known operation on the object */
     node_id created_by;
 };
 
-/* The standing of the object: that of the revision which stands for it. */
+/* The status of the object's winning revision. */
 static inline enum change_status entry_status(const struct entry *e)
 {
     return e->revs_n ? e->revs[0]->standing : CHANGE_COMMITTED;
@@ -68,48 +67,47 @@ struct intent;
 
 struct intent *intent_new(void);
 void intent_free(struct intent *in);
-/* An independent copy, for trying a change (plan, rules): revisions are shared by reference count.
- */
+/* An independent copy for trying a change (plan, rules). Revisions are reference-counted. */
 struct intent *intent_fork(const struct intent *in);
 
-/* Applies every operation of a sealed or decoded change. Never fails: what does not fit is kept as
- * superseded or conflicting. */
+/* Applies every operation of a sealed or decoded change. Never fails: an operation that does not
+ * fit is kept as superseded or conflicting. */
 void intent_apply(struct intent *in, const struct change *c);
-/* The same with its standing; again when that became known: what waited counts now or is refused.
- * What counted cannot be taken back here: build the intent anew. */
+/* The same with a status; call it again when a pending change is committed or refused. Reverting a
+ * committed change requires rebuilding the intent. */
 void intent_apply_as(struct intent *in, const struct change *c, enum change_status standing);
-/* Whether an operation that counts has named the revision that this one makes. */
+/* Whether a committed operation has this operation's revision as a base. */
 bool intent_superseded(const struct intent *in, const struct op *op);
-/* Whether the object, if it is known, is of the kind that this operation takes it for. Else the
+/* Whether the object, if it is known, has the kind that this operation expects. Otherwise the
  * operation does nothing. */
 bool intent_fits(const struct intent *in, const struct op *op);
 
-/* The winner's object, NULL when absent or deleted. Names compare without regard to case for
- * interface kinds. With node given, the object of that name that stands on this node (a local one
- * first); with node NULL, a spanning object or else the only local one; ret_ambiguous (may be NULL)
- * tells that it is NULL because several nodes have a local object of that name. Among several that
- * answer (concurrent creation), the one of best rank; the others are named by their ids. */
+/* The winner's object, NULL when absent or deleted. Names of interface kinds are case-insensitive.
+ * With a node, the object of that name on that node (a local one first); with node NULL, a spanning
+ * object or else the only local one. ret_ambiguous (may be NULL): the result is NULL because
+ * several nodes have a local object of that name. Of several matches (concurrent creation) the
+ * best-ranked is returned; the others are addressed by ID. */
 const struct object *intent_find(const struct intent *in, enum kind kind, const char *name,
     const char *node, bool *ret_ambiguous);
 const struct object *intent_get(const struct intent *in, const object_id *id);
 const struct entry *intent_entry(const struct intent *in, const object_id *id);
-/* Every live revision of it, the winner first: what a deletion or a resolution supersedes. Returns
- * how many. A node's pending removal is left out: the ledger carries it out regardless, and the
- * object has to go with the member. */
+/* The object's live revisions, the winner first, which a deletion or a resolution supersedes.
+ * Returns how many. A node's pending removal is left out: the ledger carries it out regardless, and
+ * the object must be deleted with the member. */
 size_t intent_bases(const struct intent *in, const object_id *id, rev_id ret[CHANGE_BASES_MAX]);
 
 /* Every existing object, ordered by kind (admission order), then rank (created HLC, origin), id.
  * kind < 0: all. for (size_t i = 0; (o = intent_each(in, KIND_VLAN, &i));) Nothing may be applied
  * meanwhile. */
 const struct object *intent_each(const struct intent *in, int kind, size_t *cursor);
-/* The same, of those that stand on this node; it costs no more than they are. */
+/* The same for the objects on this node, in time proportional to their number. */
 const struct object *intent_each_on(
     const struct intent *in, const char *node, int kind, size_t *cursor);
 size_t intent_count(const struct intent *in);
-/* How many objects of the kind stand on this node; kind -1: of all that users place. */
+/* The number of objects of the kind on this node; kind -1: of all kinds that users place. */
 size_t intent_count_on(const struct intent *in, const char *node, int kind);
-/* Entries of existing objects with more than one live revision, the same order and idiom. Deletes
- * unaware of each other agree and are none. */
+/* Entries of existing objects with more than one live revision, iterated as by intent_each.
+ * Concurrent deletes are no conflict. */
 const struct entry *intent_each_conflict(const struct intent *in, size_t *cursor);
 
 /* The node object of this name, or of this node id in hexadecimal (the hash of its key); its spec
@@ -123,11 +121,11 @@ const struct object *intent_namesake_owner(const struct intent *in, const struct
  * spanning `o`, such a local one. Only those count that `accept` accepts. NULL: none. */
 const struct object *intent_name_rival(const struct intent *in, const struct object *o,
     bool (*accept)(const struct object *rival, const void *ctx), const void *ctx);
-/* Whether an object stands on the node (all, list, or selector over the node's labels). */
+/* Whether an object is configured on the node (all, list, or selector over the node's labels). */
 bool intent_on_node(const struct intent *in, const struct object *o, const char *node);
 /* The object's nodes, from *cursor = 0 until NULL. That of a local object need not be a member. */
 const char *intent_each_node_of(const struct intent *in, const struct object *o, size_t *cursor);
-/* A role of the node (uplink: eno1) to the interface's name; other names as they are. */
+/* Resolves a role of the node (uplink: eno1) to its interface; other names are unchanged. */
 const char *intent_ifname(const struct intent *in, const char *node, const char *name_or_role);
 
 #endif

@@ -1,11 +1,11 @@
-/* scope.c: the walk from what a change touches to all that may decide about it, or feel it.
+/* scope.c: walks from the changed objects to all objects that affect them or depend on them.
  *
- *     port ── hangs on ──► switch ── above it: all its ports, VLANs, what stands on those …
- *                            └── below it: its uplink, what that stands on …, and who else names it
+ *     port ─── parent ───► switch ── above it: all its ports, VLANs, their dependants …
+ *                            └── below it: its uplink, its parents …, and its other users
  *
- * Goes by names, each once in each direction, so that a switch with many ports is walked once.
+ * Follows names, each once in each direction, so that a switch with many ports is walked once.
  * References (a router, a firewall, a mirror) are followed only downwards. A port of an overlay
- * with a router or a firewall does not bring the overlay's other ports (docs/adr/0058). */
+ * with a router or a firewall does not add the overlay's other ports (docs/adr/0058). */
 #include "intent/scope.h"
 
 #include <stdio.h>
@@ -23,9 +23,9 @@
 #include "intent/kinds/router_exit.h"
 
 enum way {
-    UP = 1 << 0,     /* all that have or mention the name, with what stands on them */
-    DOWN = 1 << 1,   /* who has the name, with what that stands on */
-    BESIDE = 1 << 2, /* all that mention the name, themselves only */
+    UP = 1 << 0,     /* objects that have or refer to the name, and their dependants */
+    DOWN = 1 << 1,   /* the object that has the name, and its dependencies */
+    BESIDE = 1 << 2, /* only the objects that refer to the name */
 };
 
 struct step {
@@ -37,15 +37,15 @@ struct walk {
     const struct intent *in;
     const struct ledger *l;
     const char *node;
-    const struct value *roles; /* of the node, where it has some */
+    const struct value *roles; /* of the node, or NULL */
     struct change_scope *ret;
-    struct map seen; /* a way and a name that was gone */
+    struct map seen; /* the directions and names queued so far */
     struct {
         struct step *v;
         size_t n, cap;
-    } steps;                 /* to go */
-    const struct step *step; /* being gone */
-    bool is_unbounded;       /* it has met something whose dependants it cannot find */
+    } steps;                 /* remaining */
+    const struct step *step; /* the current one */
+    bool is_unbounded;       /* an object's dependants cannot be found */
 };
 
 struct naming {
@@ -70,7 +70,7 @@ static const char *meant(const struct walk *w, const char *name)
     return w->roles && value_get(w->roles, name) ? intent_ifname(w->in, w->node, name) : name;
 }
 
-/* A role and the interface that it stands for are one name. */
+/* Queues a step. A role and its interface count as one name. */
 static void go(void *ctx, const char *name)
 {
     const struct naming *n = ctx;
@@ -104,7 +104,7 @@ static void add(struct change_scope *a, const object_id *id)
     map_set(&a->ids, id->b, sizeof(id->b), a);
 }
 
-/* With one of the same name elsewhere: who speaks of either says which. */
+/* Also adds a namesake on another node, so that messages still qualify the name. */
 static void add_named(void *ctx, const struct object *o)
 {
     struct walk *w = ctx;
@@ -114,7 +114,7 @@ static void add_named(void *ctx, const struct object *o)
         add(w->ret, &other->pub.id);
 }
 
-/* Who else names it, and who holds it. */
+/* Adds the claim's owner, and the other objects that request it. */
 static void claimed(void *ctx, enum claim_type type, const char *key)
 {
     struct walk *w = ctx;
@@ -128,7 +128,7 @@ static void claimed(void *ctx, enum claim_type type, const char *key)
         add(w->ret, id);
 }
 
-/* By their addresses a tunnel finds its other ends. */
+/* Adds the underlay interfaces, which have the addresses of the tunnel's endpoints. */
 static void add_carriers(struct walk *w, const struct object *tunnel)
 {
     struct ends ends;
@@ -164,7 +164,7 @@ static void reached(void *ctx, const struct object *o)
         go_mentioned(w, o, DOWN);
 }
 
-/* A tunnel matters to what it stands on, not to what else stands there. */
+/* A tunnel affects its underlay interface, but not the other users of that interface. */
 static void each_of_name(struct walk *w, const char *name)
 {
     (w->step->way == DOWN ? mentions_each_but_ports : mentions_each)(
@@ -182,7 +182,7 @@ static void step_go(struct walk *w, const struct step *s)
             each_of_name(w, w->roles->keys[i]);
 }
 
-/* What the object hangs on is gone up from, too, and who else names what that stands on. */
+/* For the object's parent, also visits the other users of the parent's own parent. */
 static void hangs_on(void *ctx, const struct object *o)
 {
     struct walk *w = ctx;
@@ -273,8 +273,8 @@ static bool is_addressed(const struct object *o)
                value_get(o->spec, "address_pool"));
 }
 
-/* Whether what finds its way on the node may find another one by the object's addresses: routes
- * their routers, tunnels their ends on this node and on others. */
+/* Whether the object's addresses may change routing on the node: the next hops of routes, or the
+ * local and remote endpoints of tunnels. */
 static bool moves_ways(const struct intent *in, const struct object *o, const char *node)
 {
     return is_addressed(o) && count(in, node, K_ROUTED);
@@ -294,8 +294,8 @@ static bool shares_default_route(const struct intent *in, const struct object *o
     return false;
 }
 
-/* Whether an end of the tunnel is on a loopback that has a whole subnet: all routes of that node
- * decide whether it reaches the other ends. */
+/* Whether a tunnel endpoint is on a loopback that has a whole subnet: all routes of that node
+ * decide whether it reaches the remote endpoints. */
 static bool depends_on_routes(const struct intent *in, const struct object *tunnel)
 {
     struct ends ends;
@@ -444,7 +444,7 @@ static enum scope_limit scope_entry(const struct intent *in, const struct ledger
     return limit;
 }
 
-/* The uplink that is an interface of the host, or a bond of such. */
+/* The object's uplink, if that is a host interface or a bond; else NULL. */
 static const char *host_uplink(const struct intent *in, const struct object *o, const char *node)
 {
     bool leads = o && schema_field(schema_kinds[o->kind].fields, "uplink") &&
@@ -473,7 +473,7 @@ static bool moves_host_rows(const struct intent *in, const struct op *op)
     return moves;
 }
 
-/* Others may have the name on more nodes, or on fewer, than the part knows. */
+/* Whether it changes between local and spanning; namesakes may then be outside the scope. */
 static bool becomes_local(const struct intent *in, const struct op *op)
 {
     const struct object *was = intent_get(in, &op->object->id);
@@ -481,8 +481,8 @@ static bool becomes_local(const struct intent *in, const struct op *op)
            nodes_is_local(&was->nodes) != nodes_is_local(&op->object->nodes);
 }
 
-/* The cluster limits how many switches a node has, and overlays make some, too: only well below the
- * limit need nobody count. */
+/* The cluster limits the switches per node, including those of overlays. A scope cannot count them,
+ * so it is used only well below the limit. */
 static bool may_be_too_many(const struct intent *in, const struct change *c)
 {
     size_t i = 0;
@@ -501,7 +501,7 @@ static bool may_be_too_many(const struct intent *in, const struct change *c)
     return too_many;
 }
 
-/* The addresses of what it stands on may move onto a switch, and back. */
+/* The addresses of an uplink may move onto its switch, and back. */
 static bool moves_ways_around(
     const struct intent *in, const struct change *c, const struct change_scope *a)
 {
@@ -523,7 +523,7 @@ static bool moves_ways_around(
     return false;
 }
 
-/* What the back end of a fast switch is to do is planned from all objects of its node. */
+/* The back end of a fast switch is planned from all objects of its node. */
 static bool reaches_vale(const struct intent *in, const struct change_scope *a)
 {
     const struct object *o;

@@ -25,15 +25,15 @@ struct change_scope {
 enum scope_limit change_scope_find(const struct intent *in, const struct ledger *l,
     const struct change *c, const char *here, struct change_scope *ret);
 void change_scope_done(struct change_scope *a);
-/* Whether the node has nothing to do with the object, which stands on another one. */
+/* Whether the object is only on other nodes, and does not affect this one. */
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node);
-/* An intent of these, as they are now, and of all nodes and the cluster's settings. Revisions are
- * shared with `in`. New changes can be applied to it; of what was superseded it knows nothing. */
+/* An intent with the scope's current objects, all nodes and the cluster's settings. Revisions are
+ * shared with `in`. New changes can be applied to it, but it has no record of superseded
+ * revisions. */
 struct intent *intent_of_scope(const struct intent *in, const struct change_scope *a);
-/* Whether a field of the object names this interface. */
+/* Whether a field of the object refers to this interface. */
 bool object_refers_to(const struct object *o, const char *name);
-/* The names of all interfaces that objects on the node have or mention; one may come several times.
- */
+/* Visits the interface names that objects on the node have or refer to; names may repeat. */
 void intent_ifnames(
     const struct intent *in, const char *node, void (*fn)(void *ctx, const char *name), void *ctx);
 

@@ -49,7 +49,7 @@
 #include "kard/agent_boot.h"
 #include "rules/admission.h"
 
-/* --- who we are ------------------------------------------------------------------------------- */
+/* --- node information ------------------------------------------------------------------------- */
 
 static int agent_info(void *ctx, struct value **ret, struct err *e)
 {
@@ -174,7 +174,7 @@ static struct agent_api api_table(struct agent *a)
     };
 }
 
-/* --- life ------------------------------------------------------------------------------------- */
+/* --- life cycle ------------------------------------------------------------------------------- */
 
 #define DESCRIPTOR(name, state) &name##_component,
 static const struct component *const components[] = {COMPONENTS(DESCRIPTOR) NULL};
@@ -224,7 +224,7 @@ void agent_close(struct agent *a)
     if (!a)
         return;
     a->closing = true;
-    a->store->ops->close(a->store); /* every commit under way is decided */
+    a->store->ops->close(a->store); /* completes every pending commit */
     components_stop(a);
     a->kernel->ops->close(a->kernel);
     agent_free(a);

@@ -1,8 +1,8 @@
-/* agent_actions.c: what the protocol's step wants done, and who does it.
+/* agent_actions.c: dispatches the actions of a protocol step, in their order.
  *
- * Actions are carried out in their order. What only hands bytes on is done at once; what makes the
- * agent act (a question, a joiner, news of a member) waits for agent_work, so that the step is
- * never entered from within itself. What is to be stored goes together in one commit. */
+ * Packets are sent at once, and changes and ledger entries are stored in one commit. Other actions
+ * (an RPC request, a join, a member's new state) wait for agent_work, so that the step is never
+ * re-entered. */
 #include "kard/agent_actions.h"
 
 #include <stdlib.h>
@@ -20,7 +20,6 @@
 #include "agent/status/peer_status.h"
 #include "base/mem.h"
 
-/* What only hands on, or goes to the store: at once. The rest is kept for agent_actions_work. */
 void agent_actions_hear(struct agent *a, struct gossip_actions *l)
 {
     const struct network *net = a->opt.network;
@@ -43,13 +42,13 @@ void agent_actions_hear(struct agent *a, struct gossip_actions *l)
             VEC_PUSH(&a->protocol->due, *x);
         }
     }
-    free(l->v); /* what its actions held was taken over above */
+    free(l->v); /* the actions' contents have new owners */
     if (take)
         intake_commit(take);
 }
 
-/* Somebody let in by a member that has gone, before anybody here heard of it; or that was removed
- * by then. */
+/* A node was admitted by a member that became unreachable before its change arrived here, or that
+ * had already been removed. */
 static void introduced(struct agent *a, const struct change *c)
 {
     if (!members_introduce(a->members, c))
@@ -67,7 +66,7 @@ static void introduced(struct agent *a, const struct change *c)
     agent_gossip_members(a);
 }
 
-/* Thousands of operations: read here, where others are served meanwhile. */
+/* A change with thousands of operations is decoded outside the step, where it may yield. */
 static void read_change(struct agent *a, const struct gossip_action *x)
 {
     struct gossip_event ev = {

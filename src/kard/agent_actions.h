@@ -4,7 +4,7 @@
 
 #include "agent/state.h"
 
-/* AE_GOSSIP_ACTIONS. */
+/* `carry_out` of struct agent. */
 void agent_actions_hear(struct agent *a, struct gossip_actions *l);
 
 #endif

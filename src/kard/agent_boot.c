@@ -1,9 +1,9 @@
-/* agent_boot.c: from the store to the intent, after a start.
+/* agent_boot.c: loads the intent from the store at startup.
  *
- * Reads who we are, every change and every slot, and checks what holds them together: a store with
- * a gap in our own stream or a record that does not decode is refused whole, since programming half
- * of an intent would take running interfaces down. Signatures are not checked again here: what is
- * in our own store was verified when it came in, and `history show` verifies on request. */
+ * Reads the identity, every change and every ledger entry, and checks their consistency. A store
+ * with a gap in a stream or an undecodable record is rejected, since applying a partial intent
+ * would take running interfaces down. Signatures are not checked again: they were verified on
+ * receipt, and `history show` verifies on request. */
 #include "kard/agent_boot.h"
 
 #include <string.h>
@@ -44,8 +44,8 @@ static int meta_get(struct agent *a, const char *key, void *ret, size_t n, struc
     return r;
 }
 
-/* A store of before there were other nodes has none: a key is made, and told to nobody before the
- * first start's epoch is durable (peers/protocol.c). */
+/* A store from before multi-node support has no session key. One is generated, and not published
+ * until the first start's epoch is durable (peers/protocol.c). */
 static int load_session(struct agent *a, struct err *e)
 {
     uint8_t epoch[8];
@@ -90,13 +90,13 @@ static int load_identity(struct agent *a, struct err *e)
     return 0;
 }
 
-/* --- changes and slots ------------------------------------------------------------------------ */
+/* --- changes and ledger entries --------------------------------------------------------------- */
 
 struct load {
     struct agent *a;
     int r;
     struct err e;
-    node_id origin; /* of the change before, in key order */
+    node_id origin; /* of the previous change, in key order */
     uint64_t stream, seq;
     change_id prev;
 };
@@ -119,7 +119,7 @@ static int change_in_chain(const struct load *l, const struct change *c, struct 
     return 0;
 }
 
-/* A record that does not decode: what was wrong with its bytes, as an error of the store. */
+/* Turns a record's decoding error into ERR_STORE_CORRUPT. */
 static int load_damaged(struct load *l, const char *where)
 {
     struct err said = l->e;
@@ -138,7 +138,7 @@ static void load_note(void *ctx, const struct change *c, uint32_t at)
     api_tokens_note(a->api_tokens, c);
 }
 
-/* The clock and our own stream go on behind this change. */
+/* Advances the clock and this node's stream past this change. */
 static void load_follow(struct agent *a, const struct change *c)
 {
     agent_clock_follow(a, c);
@@ -148,7 +148,7 @@ static void load_follow(struct agent *a, const struct change *c)
     }
 }
 
-/* Such records stay until they are swept. */
+/* Whether the record was compacted. It stays in the store until it is swept. */
 static bool is_collected(const struct agent *a, const uint8_t *key, size_t n)
 {
     node_id origin;
@@ -222,7 +222,7 @@ static int load_table(struct agent *a, enum store_table table, store_each_fn eac
     return r;
 }
 
-/* The ledger comes first: it says which changes count. */
+/* The ledger comes first: it determines which changes are committed. */
 static int load_history(struct agent *a, struct err *e)
 {
     int r = compaction_load(a, e);

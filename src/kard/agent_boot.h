@@ -5,7 +5,7 @@
 struct agent;
 struct err;
 
-/* Everything, and the kernel is converged from then on. Errors: ERR_STORE_*, ERR_KERNEL. */
+/* Loads all state, and starts converge and the protocol. Errors: ERR_STORE_*, ERR_KERNEL. */
 int agent_load(struct agent *a, struct err *e);
 
 #endif

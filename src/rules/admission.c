@@ -1,12 +1,12 @@
-/* admission.c: which of the objects that exist may stand.
+/* admission.c: decides which of the existing objects take effect, as a verdict for each.
  *
- * Owns the verdicts. Every object holds what it takes (site.h), admitted or not; of several that
- * hold the same the oldest stands, the others are kept out with the winner's name. So the verdicts
- * do not depend on the order in which changes arrived, and repairing a loser moves nothing that
- * runs. Claims of the cluster are the ledger's word.
+ * Every object reserves its resources (site.h), admitted or not. Of several with the same resource
+ * the oldest wins, and the others are rejected with the winner's name. So the verdicts do not
+ * depend on the order in which changes arrived, and repairing a loser disturbs nothing that runs.
+ * The ledger decides cluster-wide claims.
  *
- * Missing uplinks are not judged: a switch whose VLAN was deleted is isolated, not gone, since VMs
- * may hang on it; and whether a bare interface exists is the live kernel's to say. */
+ * Missing uplinks are not checked: a switch whose VLAN was deleted is isolated, not removed, since
+ * VMs may be attached to it; and only the live kernel shows whether a host interface exists. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -64,7 +64,7 @@ bool judge_undecided(const struct judge *j, const struct object *o, struct verdi
             action_list(KIND_NODE, NULL), judge_delete(j, o)));
 }
 
-/* By its author's will it runs until somebody else is known to hold what it claims. */
+/* At its author's request, the object runs until another is known to own one of its claims. */
 static bool is_provisional(const struct judge *j, const struct object *o)
 {
     const struct revision *r = intent_entry(j->in, &o->id)->revs[0];
@@ -100,7 +100,7 @@ static void name_acceptors(const struct judge *j, uint64_t slot, struct err *rea
     memcpy(reason->why, text.s, sizeof(reason->why));
 }
 
-/* What its change was told. */
+/* The verdict from the ledger's decision on the object's change. */
 static bool change_lost(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const struct revision *r = intent_entry(j->in, &o->id)->revs[0];
@@ -127,7 +127,7 @@ static bool change_lost(const struct judge *j, const struct object *o, struct ve
     return true;
 }
 
-/* Held by the object itself, by another one that exists, or by nobody yet. */
+/* The claim belongs to the object itself, to another existing object, or to none yet. */
 bool judge_claim(const struct judge *j, const struct object *o, enum claim_type type,
     const char *key, enum err_code code, const char *what_, struct verdict *v)
 {
@@ -141,7 +141,7 @@ bool judge_claim(const struct judge *j, const struct object *o, enum claim_type 
     return !is_provisional(j, o) && judge_undecided(j, o, v);
 }
 
-/* Its node's name means another host now, which must not create it. */
+/* Its node's name now refers to another host, which must not create it. */
 static bool made_on_namesake(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const struct object *owner = intent_namesake_owner(j->in, o);
@@ -154,7 +154,7 @@ static bool made_on_namesake(const struct judge *j, const struct object *o, stru
         rename_node(&id, fix("rename node %.8s", ID_TEXT(&id))));
 }
 
-/* The deletion holds in the kernel until an operator decides. */
+/* The deletion stays in effect in the kernel until an operator decides. */
 static bool revived(const struct judge *j, const struct object *o, struct verdict *v)
 {
     if (!lineage_is_revived(j->in, o))
@@ -184,7 +184,7 @@ static bool claims_lost(const struct judge *j, const struct object *o, struct ve
     return kind->lost_claims && kind->lost_claims(j, o, v);
 }
 
-/* --- what is taken on a node --- */
+/* --- resources on a node --- */
 
 static const char *take_lost_text(
     const struct judge *j, const struct take *t, struct err_text *ret, enum err_code *ret_code)
@@ -218,17 +218,17 @@ static bool takes_lost(const struct judge *j, const struct object *o, struct ver
     for (size_t i = 0; (t = site_take(j->site, o, &i));) {
         if (t->type != TAKE_NAME && t->type != TAKE_TAG && t->type != TAKE_SLAVE &&
             t->type != TAKE_ROUTE)
-            continue; /* addresses and MACs: two may stand, rules refuse them at the door */
+            continue; /* duplicate addresses and MACs are admitted; the rules refuse new ones */
         const struct object *winner = NULL;
         for (const struct take *x = NULL; (x = site_rival(j->site, t, x));) {
             struct verdict out = {0};
             if (site_rank(j->in, x->by, winner ? winner : o) < 0 && !claims_lost(j, x->by, &out))
-                winner = x->by; /* who does not stand himself takes nothing from others */
+                winner = x->by; /* an object that lost its claims displaces no other */
         }
         if (!winner)
             continue;
-        /* A local object and one that spans nodes: the node keeps one, the other is not wrong
-         * elsewhere. */
+        /* A local and a spanning object: this node keeps one, and the spanning one stays valid on
+         * other nodes. */
         bool meet = nodes_is_local(&winner->nodes) != nodes_is_local(&o->nodes);
         struct err_text text;
         enum err_code code;
@@ -238,7 +238,7 @@ static bool takes_lost(const struct judge *j, const struct object *o, struct ver
     return false;
 }
 
-/* --- what an object stands on --- */
+/* --- dependencies --- */
 
 bool judge_foundation(
     const struct judge *j, const struct object *o, const char *name, struct verdict *v)
@@ -265,7 +265,7 @@ bool judge_foundation(
     return false;
 }
 
-/* --- judging --- */
+/* --- verdicts --- */
 
 static void verdict_set(struct verdicts *out, const struct verdict *v)
 {
@@ -276,12 +276,12 @@ static void verdict_set(struct verdicts *out, const struct verdict *v)
         was = MEM_NEW(struct verdict);
         map_set(&out->by_id, v->object.b, sizeof(v->object.b), was);
     } else if (was->type >= v->type) {
-        return; /* of several nodes the worst counts, and of equal ones the first */
+        return; /* the worst verdict of all nodes wins, and of equal ones the first */
     }
     *was = *v;
 }
 
-/* Two nodes that joined at once under one name: objects mean the one that was first. */
+/* If two nodes joined concurrently under one name, objects refer to the first. */
 static bool node_lost(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const struct object *first = o->kind == KIND_NODE ? intent_node(j->in, o->name) : NULL;
@@ -297,7 +297,7 @@ static bool node_lost(const struct judge *j, const struct object *o, struct verd
 
 static void judge_object(const struct judge *j, const struct object *o)
 {
-    struct verdict v; /* its reason is set with its type: it is long, and most have none */
+    struct verdict v; /* not zeroed: the reason is large, and is set only with a rejection */
     v.object = o->id;
     v.type = VERDICT_ADMITTED;
     v.lost_provisional = false;
@@ -308,7 +308,7 @@ static void judge_object(const struct judge *j, const struct object *o)
     verdict_set(j->out, &v);
 }
 
-/* Notes in placed (may be NULL) what stands there. */
+/* Adds the node's objects to `placed`, which may be NULL. */
 static void judge_node(const struct intent *in, const struct ledger *l, const char *node,
     struct verdicts *out, struct map *placed)
 {
@@ -324,7 +324,7 @@ static void judge_node(const struct intent *in, const struct ledger *l, const ch
     site_done(&site);
 }
 
-/* A foundation counts on its own node: the nodes are judged apart, then joined. */
+/* Dependencies are per node, so each node is evaluated separately and the verdicts are merged. */
 static void judge_every_node(const struct intent *in, const struct ledger *l, struct verdicts *out)
 {
     const struct object *node, *o;
@@ -339,7 +339,7 @@ static void judge_every_node(const struct intent *in, const struct ledger *l, st
     }
     const struct judge nowhere = {.in = in, .ledger = l, .out = out};
     for (size_t i = 0; (o = intent_each(in, -1, &i));)
-        if (!map_get(&placed, o->id.b, ID_BYTES)) /* it stands on no node that is known */
+        if (!map_get(&placed, o->id.b, ID_BYTES)) /* it is on no known node */
             judge_object(&nowhere, o);
     map_done(&placed);
 }

@@ -270,7 +270,7 @@ void baseline_start(struct agent *a)
 
 /* --- settling --------------------------------------------------------------------------------- */
 
-/* An object that is blocked or waits stays changed, so that it is guarded when it is applied. */
+/* A blocked or waiting object stays CHANGED, so that it gets a lockout check when applied. */
 static bool is_applied(const struct agent *a, const struct baseline_entry *x)
 {
     const struct object *o = baseline_object(a, a->intent, &x->id);

@@ -29,20 +29,20 @@ struct baseline_entry {
     struct digest rejected; /* of the last one that was rolled back */
     time_ms since;          /* ROLLED_BACK: wall; the same for all objects of one rollback */
     char *what, *why;       /* ROLLED_BACK: the reason */
-    bool fresh;             /* changed since the kernel was last at rest */
+    bool fresh;             /* changed since converge was last idle */
     bool planned;           /* a plan had operations for this revision */
-    bool waived;            /* needs no trial until the kernel is at rest */
+    bool waived;            /* needs no trial until converge is idle */
     bool deferred;          /* ROLLED_BACK: only until it can be checked (rollback/deferral.h) */
-    bool dirty;             /* the store has something else */
+    bool dirty;             /* differs from the stored record */
 };
 
 struct baseline {
     struct map entries;           /* object id → struct baseline_entry */
-    char node[NODE_NAME_MAX + 1]; /* our name in the `good` objects; "": nothing is stored yet */
+    char node[NODE_NAME_MAX + 1]; /* this node's name in `good`; "": nothing is stored yet */
     bool stale;                   /* the intent has changed since the last review */
     size_t unsettled, on_trial, rolled_back; /* entries, as of the last review or save */
     size_t deferred;                         /* of those that are rolled back */
-    time_ms deferral_at;                     /* when to look at them next */
+    time_ms deferral_at;                     /* when they are checked next */
     time_ms verifying;  /* `since` of the rollback that is being checked; 0: none */
     bool rewrite;       /* the next commit replaces all records */
     time_ms retry_at;   /* of a commit that failed */
@@ -50,8 +50,7 @@ struct baseline {
 };
 
 int baseline_load(struct agent *a, struct err *e);
-/* At the start, and after leaving a cluster. A store without a baseline takes the intent as it is.
- */
+/* At startup, and after leaving a cluster. Without a stored baseline, the intent becomes it. */
 void baseline_start(struct agent *a);
 
 struct baseline_entry *baseline_find(const struct agent *a, const object_id *id);
@@ -64,16 +63,16 @@ const struct object *baseline_object(
  * objects, or a new object with the name of a deleted one. */
 bool baseline_supersedes(const struct agent *a, const struct intent *in, time_ms since);
 
-/* Compares the entries with the intent, if that has moved. */
+/* Compares the entries with the intent, if that has changed. */
 void baseline_review(struct agent *a);
 void baseline_set(struct baseline_entry *x, enum baseline_state s);
 /* Puts the object on trial as it is in the intent. */
 void baseline_try(const struct agent *a, struct baseline_entry *x);
 /* Its trial has passed. An edit that has not been applied yet needs a trial of its own. */
 void baseline_pass(struct baseline_entry *x);
-/* Changed objects that the kernel has become part of the baseline. */
+/* Adds the changed objects that have been applied to the baseline. */
 void baseline_settle(struct agent *a);
-/* Commits what is dirty. awaited: the kernel is not at rest until that is durable. */
+/* Commits the dirty entries. awaited: converge is not idle until they are durable. */
 void baseline_save(struct agent *a, bool awaited);
 
 #endif

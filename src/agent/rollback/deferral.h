@@ -1,9 +1,9 @@
-/* deferral.h: defers the changes made during a pause that a reboot has ended, and those
- * that a restored database would make at a boot.
+/* deferral.h: defers the changes made during a pause that a reboot has ended, and those that a
+ * restored database would make at a boot.
  *
- * No host responds while the network is still coming up, so the guard could not check these
- * changes. The node first renders its baseline (rollback/rollback.h), and applies them once that
- * works. */
+ * No host responds while the network is still coming up, so the lockout check could not verify
+ * these changes. The node first renders its baseline (rollback/rollback.h), and applies them once
+ * that works. */
 #ifndef KAR_AGENT_ROLLBACK_DEFERRAL_H
 #define KAR_AGENT_ROLLBACK_DEFERRAL_H
 

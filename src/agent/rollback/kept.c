@@ -203,7 +203,7 @@ void kept_capture(struct agent *a)
                         *settings = intent_each(in, KIND_CLUSTER, &(size_t){0});
     struct kept k = {.cluster = a->identity.cluster};
     struct object_list others = {0};
-    if (node && intent_node(in, node->name) == node) /* else the objects are a namesake's */
+    if (node && intent_node(in, node->name) == node) /* else another node of that name has them */
         host_network_of(in, node->name, &k.objects, &others);
     drop_unadmitted(a, in, &k.objects);
     for (size_t i = 0; i < k.objects.n; i++)
@@ -267,7 +267,7 @@ struct intent *kept_apply(const struct agent *a, const struct intent *in)
     return out;
 }
 
-/* --- letting go ------------------------------------------------------------------------------- */
+/* --- releasing -------------------------------------------------------------------------------- */
 
 static bool is_replaced(const struct agent *a, const struct object *o, const struct value *unused)
 {

@@ -15,7 +15,7 @@ struct kept {
     struct object *node;     /* this node's former object; NULL: nothing is kept */
     struct object *settings; /* the former cluster object, or NULL */
     cluster_id cluster;
-    /* Each holds until the next boot: */
+    /* These two last until the next boot: */
     struct value *unmanaged; /* titles of the objects that still run but are not kept; or NULL */
     bool released;           /* it is not restored after that boot */
     struct intent *before_removal; /* the intent before the last removal of any node; or NULL */
@@ -23,9 +23,9 @@ struct kept {
 
 /* A ledger entry that removes a node is about to delete its objects. */
 void kept_before_removal(struct agent *a);
-/* This node is out of its cluster now. */
+/* Captures the host network when this node leaves its cluster or is removed. */
 void kept_capture(struct agent *a);
-/* Puts the kept objects into effect, after that or another change of them. */
+/* Puts the kept objects into effect, after kept_capture or another change to them. */
 void kept_changed(struct agent *a);
 /* Adds the record to the batch, if there is one. */
 void kept_put(const struct agent *a, struct store_batch *b);

@@ -1,4 +1,4 @@
-/* kept_report.c: what the operator is told about the kept network (rollback/kept.h). */
+/* kept_report.c: status, doctor checks and import documents for rollback/kept.h. */
 #include "agent/converge/converge.h"
 #include "agent/rollback/kept.h"
 #include "api/method.h"

@@ -44,7 +44,7 @@ static void enter(struct agent *a, enum lockout_phase phase, time_ms first_round
     g->until = g->poll_at + lasts;
 }
 
-/* Ends the check of a change or of a rollback. lost: what is cut off; NULL: nothing is. */
+/* Ends the check of a change or of a rollback. lost: the failure; NULL: the check passed. */
 static void finish(struct agent *a, const struct err *lost)
 {
     if (a->lockout->phase == LOCKOUT_ASKING)

@@ -1,6 +1,6 @@
 /* lockout.h: the automatic rollback of a change that cuts this node off (docs/rollback.md).
  *
- *   IDLE ── risky plan ──► ASKING ──► APPLYING ── kernel at rest ──► VERIFYING
+ *   IDLE ── risky plan ──► ASKING ──► APPLYING ── converge idle ───► VERIFYING
  *    ▲                       │ no answer                               │ │
  *    ├───────────────────────┘                  every class answers    │ │ timeout: roll back
  *    └─────────────────────────────────────────────────────────────────┴─┘
@@ -16,7 +16,7 @@ enum {
     LOCKOUT_POLL_MS = 20,
     LOCKOUT_ASK_ROUNDS = 4, /* before the change */
     LOCKOUT_ASK_EACH_MS = 150,
-    LOCKOUT_APPLY_MS = 60000,      /* verifying starts then even if the kernel is not at rest */
+    LOCKOUT_APPLY_MS = 60000,      /* verifying starts then even if converge is not idle */
     LOCKOUT_VERIFY_EACH_MS = 500,  /* also the delay before the first round */
     LOCKOUT_VERIFY_ROUNDS_MIN = 8, /* however late a busy agent sends them */
 };

@@ -27,7 +27,7 @@ static void forget(struct agent *a, struct lockout_ping *p)
     *p = (struct lockout_ping){0};
 }
 
-/* 0: no route leads there. */
+/* 0: there is no route to the member. */
 static unsigned own_mtu(const struct agent *a, const struct cluster_member *m)
 {
     struct probe_route r;

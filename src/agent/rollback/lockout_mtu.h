@@ -11,7 +11,7 @@
 enum { LOCKOUT_MTU_GRACE_MS = 3000 }; /* for other nodes to report that they raised theirs too */
 
 struct lockout_ping {
-    uint64_t number;     /* under way; 0: none */
+    uint64_t number;     /* of the pending ping; 0: none */
     bool answered, lost; /* the last one */
 };
 
@@ -35,7 +35,7 @@ void lockout_mtu_reset(struct agent *a, struct lockout_mtu *m);
 /* One round after the change. */
 void lockout_mtu_ask(struct agent *a, struct lockout_mtu *m);
 bool lockout_mtu_passes(const struct agent *a, const struct lockout_mtu *m);
-/* Whether large packets are known to be lost; then ret says where. */
+/* Whether large packets are known to be lost; then ret has the reason. */
 bool lockout_mtu_fails(const struct agent *a, const struct lockout_mtu *m, struct err *ret);
 
 #endif

@@ -45,7 +45,7 @@ static const struct entry *own_entry(const struct agent *a)
     return self ? intent_entry(a->intent, &self->id) : NULL;
 }
 
-/* An object also comes or goes with the node's labels. NULL: its deletion was compacted. */
+/* The node's labels can also add or remove an object. NULL: its deletion was compacted. */
 static const struct revision *cause_of(const struct agent *a, const struct baseline_entry *x)
 {
     const struct entry *self = own_entry(a), *e = intent_entry(a->intent, &x->id);
@@ -90,7 +90,8 @@ static struct group *group_of(struct agent *a, struct groups *l, const struct ba
     return g;
 }
 
-/* The end of a confirmation timer is not guarded, unless it restores what cut this node off. */
+/* The end of a confirmation timer is exempt, unless it restores a version that cut this node
+ * off. */
 static bool is_exempt(const struct group *g, const struct baseline_entry *x)
 {
     bool failed_before = !ID_IS_ZERO(&x->rejected) && ID_EQ(&x->wanted, &x->rejected);
@@ -219,7 +220,7 @@ time_ms lockout_plan_duration(
     return 2 * window_of(plan, actual, desired) + LOCKOUT_SLACK_MS;
 }
 
-/* --- the whole -------------------------------------------------------------------------------- */
+/* --- entry points ----------------------------------------------------------------------------- */
 
 bool lockout_plan_open(struct agent *a, const struct plan *plan, struct lockout_plan *ret)
 {

@@ -47,7 +47,7 @@ static bool same_class(const struct lockout_witness *x, const struct lockout_wit
            (x->class != CLASS_SESSION || x == y);
 }
 
-/* Like connect(2), it looks again with the source address, which policy rules may match. */
+/* Like connect(2), repeats the lookup with the source address, which policy rules may match. */
 static bool route_to(const struct agent *a, const struct ip *to, struct probe_route *ret)
 {
     const struct probe_wire *wire = a->opt.probe;
@@ -113,7 +113,7 @@ static bool is_member_address(const struct agent *a, const struct ip *ip)
     return false;
 }
 
-/* A gateway, member or SSH client may be in several classes. NULL: it is known. */
+/* A gateway, member or SSH client may be in several classes. NULL: it is already listed. */
 static struct lockout_witness *add(
     struct lockout_witnesses *l, enum witness_class class, const struct ip *ip, uint8_t family)
 {
@@ -228,7 +228,7 @@ static bool is_guest(const struct agent *a, const struct learned_macs *macs, con
     return false;
 }
 
-/* A default route alone does not make a link a way to the host: its gateway is the witness. */
+/* A link with only a default route is no access path to the host: its gateway is the witness. */
 static bool leads_to_host(const struct value *risks, const char *link)
 {
     for (size_t i = 0; i < risks->n; i++) {

@@ -27,7 +27,7 @@ const node_id *lockout_witnesses_each_member(const struct lockout_witnesses *l, 
 bool lockout_witnesses_complete(const struct lockout_witnesses *l);
 /* Candidates that have answered become witnesses; the others are dropped. */
 void lockout_witnesses_confirm(struct agent *a, struct lockout_witnesses *l);
-/* Forgets all answers, including those on their way. */
+/* Discards all answers, including those in flight. */
 void lockout_witnesses_reset(struct agent *a, struct lockout_witnesses *l);
 /* Whether a whole class has not answered since the reset; then ret says which. */
 bool lockout_witnesses_silent(const struct lockout_witnesses *l, time_ms window, struct err *ret);

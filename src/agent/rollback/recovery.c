@@ -47,7 +47,7 @@ bool recovery_is_waiting(const struct agent *a)
     return a->recovery->waits != WAITS_NOT && a->founded && !a->removed;
 }
 
-/* --- what the kernel shows -------------------------------------------------------------------- */
+/* --- inspecting the kernel -------------------------------------------------------------------- */
 
 static bool is_configured(const struct netstate *s)
 {
@@ -65,8 +65,7 @@ static bool is_configured(const struct netstate *s)
     return is;
 }
 
-/* A change is stored before it is applied, so such a link shows that the database is an old copy.
- */
+/* A change is stored before it is applied, so such a link shows that the database is old. */
 static bool has_unknown_link(const struct agent *a, const struct netstate *s)
 {
     for (size_t i = 0; s && i < s->links.n; i++) {
@@ -106,9 +105,9 @@ void recovery_join(struct agent *a, bool caught_up)
     a->recovery->waits = caught_up ? WAITS_NOT : WAITS_JOINING;
 }
 
-/* --- the end ---------------------------------------------------------------------------------- */
+/* --- ending the wait -------------------------------------------------------------------------- */
 
-/* The member that agrees may have been restored as well. */
+/* The member that is in sync with this node may have been restored as well. */
 static bool has_caught_up(struct agent *a)
 {
     if (a->join.told || a->join.waiter || !agent_stream_was_in_sync(a) || catch_up_of(a).behind)
@@ -160,7 +159,7 @@ static time_ms recovery_deadline(const struct agent *a)
     return recovery_is_waiting(a) ? a->recovery->look_at : TIME_NEVER;
 }
 
-/* The same for a restored database only. */
+/* Whether the node waits because its database was restored, and the reason to show. */
 static bool recovery_explain(const struct agent *a, struct err *ret_reason)
 {
     if (!recovery_is_waiting(a) || a->recovery->waits != WAITS_RESTORED)

@@ -1,8 +1,8 @@
-/* recovery.h: keeps a node that knows less than its kernel from changing it: after a restore, and
- * while it joins. Applying such an intent would delete the interfaces of newer guests.
+/* recovery.h: leaves the kernel unchanged while the intent may be older than it: after a restore,
+ * and while the node joins. Applying such an intent would delete the interfaces of newer guests.
  *
- * A kernel without any of kar's configuration has nothing to lose, and needs a network
- * to reach the other nodes: the baseline's (rollback/deferral.h). */
+ * A kernel without any of kar's configuration has nothing to lose, and needs a network to reach the
+ * other nodes: the baseline's (rollback/deferral.h). */
 #ifndef KAR_AGENT_ROLLBACK_RECOVERY_H
 #define KAR_AGENT_ROLLBACK_RECOVERY_H
 

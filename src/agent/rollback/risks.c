@@ -20,8 +20,8 @@ struct search {
     const char *self;             /* this node's name there */
     const char *management;       /* management_now() */
     struct map touched;           /* names of existing links */
-    bool reroutes;                /* a route or an address comes or goes */
-    bool changes_rules;           /* a policy rule does, which may divert anything */
+    bool reroutes;                /* a route or an address is added or deleted */
+    bool changes_rules;           /* so is a policy rule, which may divert any traffic */
     struct value *found;
 };
 
@@ -41,7 +41,7 @@ static bool is_tenants(const struct netroute *r)
     return r->table > ROUTER_TABLE_BASE && r->table <= ROUTER_TABLE_BASE + ROUTER_NUMBER_MAX;
 }
 
-/* The destinations whose way the operation changes for the host; NULL: none. */
+/* The destinations whose route the operation changes for the host; NULL: none. */
 static const struct prefix *rerouted(const struct search *s, const struct kop *op)
 {
     const struct object *o = intent_get(s->after, &op->object);

@@ -221,7 +221,7 @@ static struct object *restored(
         return o;
     }
     struct object *o = object_clone(good);
-    if (overlay_is_encrypted(intent_get(in, &good->id))) /* never back into the clear */
+    if (overlay_is_encrypted(intent_get(in, &good->id))) /* a rollback never disables encryption */
         value_set_bool(o->spec, "encrypt", true);
     if (!(K_TUNNELS & 1u << o->kind))
         object_make_local(o, a->node);
@@ -241,7 +241,7 @@ void rollback_restore(const struct agent *a, const struct intent *in,
         memset(op->rev.b, REVISION_RESTORED, sizeof(op->rev.b));
 }
 
-/* `in` with the rollbacks that it does not supersede. A committed change ends those for good. */
+/* `in` with the rollbacks that it does not supersede. A committed change ends those permanently. */
 static struct intent *with_rollbacks(struct agent *a, const struct intent *in)
 {
     const struct baseline_entry *x;

@@ -33,11 +33,11 @@ struct value *rollback_removed_find(
 void rollback_explain_absent(const struct agent *a, const struct kind_info *kind, const char *name,
     const char *node, struct err *e);
 
-/* [{kind, name, id, state, reason, since}] of all that is rolled back; the caller's. */
+/* [{kind, name, id, state, reason, since}] of all rolled-back objects; the caller's. */
 struct value *rollback_objects(const struct agent *a);
-/* Applies those that rollback/deferral.h has held back. */
+/* Applies the deferred changes (rollback/deferral.h). */
 void rollback_end_deferral(struct agent *a);
-/* Applies them again. force: without another trial. */
+/* Applies the rolled-back changes again. force: without another trial. */
 void rollback_retry(struct agent *a, bool force);
 
 #endif

@@ -16,10 +16,10 @@
 #include "base/mem.h"
 
 struct agent_health {
-    struct map ailments;                   /* object → what is wrong with it */
+    struct map ailments;                   /* object ID → struct ailment */
     struct changed_objects targets, links; /* for the next inputs of those names */
     bool kernel_read; /* in full, so all targets are rescanned once converge is idle */
-    bool changed;     /* a check has other faults */
+    bool changed;     /* a check's faults have changed */
 };
 
 struct ill {
@@ -29,12 +29,12 @@ struct ill {
 
 struct ailment {
     object_id object;
-    struct ill is; /* OBJ_PENDING: it is not judged yet */
+    struct ill is; /* OBJ_PENDING: not evaluated yet */
     time_ms since;
-    struct ill noted; /* in the judgement under way; OBJ_PENDING: nothing */
+    struct ill noted; /* in the current evaluation; OBJ_PENDING: no fault */
 };
 
-/* --- judging ---------------------------------------------------------------------------------- */
+/* --- evaluation ------------------------------------------------------------------------------- */
 
 void health_note(
     struct agent *a, const object_id *object, enum object_state state, const struct err *reason)
@@ -67,7 +67,7 @@ static void tell(struct agent *a, const struct ailment *x)
     watch_object(a, o, object_state_text(s.state), s.reason.what[0] ? &s.reason : NULL);
 }
 
-/* What was noted is so from now on. */
+/* Makes the noted fault the current one, and reports a difference. */
 static void settle(struct agent *a, struct ailment *x)
 {
     const struct err *was = &x->is.reason, *reason = &x->noted.reason;
@@ -104,7 +104,7 @@ static void judge(struct agent *a)
     }
 }
 
-/* --- what is known ---------------------------------------------------------------------------- */
+/* --- queries ---------------------------------------------------------------------------------- */
 
 bool health_of(const struct agent *a, const object_id *object, enum object_state *ret_state,
     struct err *ret_reason, time_ms *ret_since)

@@ -10,14 +10,14 @@
 
 struct agent;
 
-/* A check has other faults than before. The hook `faults` of every check is called soon. */
+/* A check's faults have changed. The hook `faults` of every check is called soon. */
 void health_changed(struct agent *a);
 /* The same if `changed`, which it returns. */
 bool health_changed_if(struct agent *a, bool changed);
 /* Reports a fault; only for the hook `faults`. */
 void health_note(
     struct agent *a, const object_id *object, enum object_state state, const struct err *reason);
-/* What is wrong with an object; false: nothing is. ret_since is monotonic. */
+/* The object's worst fault; false: it has none. ret_since is monotonic. */
 bool health_of(const struct agent *a, const object_id *object, enum object_state *ret_state,
     struct err *ret_reason, time_ms *ret_since);
 

@@ -1,5 +1,5 @@
-/* object_state.c: the state of an object on this node, from its verdict, from reconcile, and from
- * what is seen of it at work. */
+/* object_state.c: the state of an object on this node, from its verdict, the reconciler and the
+ * health checks. */
 #include "agent/status/object_state.h"
 
 #include "agent/converge/converge.h"
@@ -11,7 +11,7 @@
 #include "intent/words.h"
 #include "rules/admission.h"
 
-/* Better first: the worst of several is what a reader must see. */
+/* From best to worst; the worst of several states is shown. */
 static const enum object_state ranks[] = {
     OBJ_ACTIVE,
     OBJ_APPLYING,
@@ -52,7 +52,7 @@ static enum object_state verdict_state(enum verdict_type t)
                                      : OBJ_PENDING;
 }
 
-/* When the object came to be as it is wanted. */
+/* The wall time of the object's current revision. */
 static time_ms changed_at(const struct agent *a, const struct object *o)
 {
     const struct entry *entry = intent_entry(a->intent, &o->id);
@@ -76,8 +76,9 @@ static bool back_end_state(
     return false;
 }
 
-/* Reconcile knows the verdict too, through the notes of rendering, and whether what lost still runs
- * (held). Before it has seen the object, and for what stands on no kernel, the verdict speaks. */
+/* The reconciler's state includes the verdict, from the render notes, and whether a rejected object
+ * still runs (held). The verdict alone decides for objects that the reconciler has not seen yet, or
+ * that have no kernel state. */
 void object_status(struct agent *a, const struct object *o, struct object_status *ret)
 {
     *ret = (struct object_status){
@@ -91,7 +92,7 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     if (!v && (ret->state == OBJ_ACTIVE || ret->state == OBJ_PENDING))
         (void)back_end_state(a, o, ret, &since);
     bool unplugged = ret->state == OBJ_WAITING && ret->reason.code == ERR_NIC_INACTIVE;
-    /* Made as it is wanted; whether it also works is another matter. */
+    /* It is configured correctly, but may still pass no traffic. */
     if (ret->state == OBJ_ACTIVE || unplugged)
         (void)health_of(a, &o->id, &ret->state, &ret->reason, &since);
     if (ret->state == OBJ_ACTIVE && port_lacks_addresses(a->intent, o, &ret->reason))
@@ -99,8 +100,7 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     if (ret->state != OBJ_PENDING) {
         ret->since = agent_wall(a) - (agent_now(a) - since);
         ret->since_mono = since;
-        /* The same in the words of now: names may have come and gone elsewhere since it rendered.
-         */
+        /* Use the current reason: names on other nodes may have changed since the render. */
         if (v && v->type != VERDICT_ADMITTED && verdict_state(v->type) == ret->state)
             ret->reason = v->reason;
         return;
@@ -109,7 +109,7 @@ void object_status(struct agent *a, const struct object *o, struct object_status
         ret->state = verdict_state(v->type);
         ret->reason = v->reason;
     } else if (schema_kinds[o->kind].is_managed) {
-        ret->state = OBJ_ACTIVE; /* nothing of it is in the kernel */
+        ret->state = OBJ_ACTIVE; /* it has no kernel state */
     }
 }
 

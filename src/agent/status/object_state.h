@@ -4,18 +4,18 @@
 
 #include "agent/state.h"
 
-/* Whether this node's kernel is as it is wanted. */
+/* Whether this node's kernel matches the desired state. */
 bool agent_is_converged(const struct agent *a);
 
 struct object_status {
     enum object_state state;
     struct err reason;  /* empty when there is none */
     time_ms since;      /* wall */
-    time_ms since_mono; /* the same, as the monotonic clock had it; TIME_NEVER: a change says it */
+    time_ms since_mono; /* monotonic; TIME_NEVER: only the wall time is known */
 };
 void object_status(struct agent *a, const struct object *o, struct object_status *ret);
 bool object_state_is_settled(enum object_state s); /* neither pending nor applying */
-/* > 0: a is worse than b. */
+/* > 0: x is worse than y. */
 int object_state_cmp(enum object_state x, enum object_state y);
 /* Tells the log, the watchers and the components of a new state. `reason` may be NULL. */
 void object_state_announce(

@@ -7,7 +7,7 @@
 #include "gossip/bindings/bindings.h"
 #include "schema/err_value.h"
 
-/* Entries are [id, state, since, reason?]; anything else is skipped: it is another's word. */
+/* Entries are [id, state, since, reason?]. They are untrusted; malformed ones are skipped. */
 static const struct value *heard_object(struct heard_objects *objects, const object_id *id)
 {
     const struct value *l = heard_objects_list(objects);
@@ -58,10 +58,10 @@ bool member_says_hello(const struct cluster_member *m, const object_id *overlay)
     for (size_t i = 0; x && i < ARRAY_LEN(made); i++)
         if (strcmp(x->v[1]->s, object_state_text(made[i])) == 0)
             return true;
-    return !x && value_get(m->fact, "more"); /* it had no room to say so */
+    return !x && value_get(m->fact, "more"); /* its list of objects was truncated */
 }
 
-/* A state that is new to us is an event, as one of ours is. */
+/* Sends a watch event for each of the member's objects whose state has changed. */
 static void watch_heard(struct agent *a, const struct cluster_member *m, struct heard_objects *was)
 {
     const struct value *l = heard_objects_list(m->objects);
@@ -140,7 +140,7 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
     m->state = state;
     if (reached != member_is_reached(m))
         m->moved_at = agent_now(a);
-    if (state != MEMBER_SUSPECT) /* which is a question, not news */
+    if (state != MEMBER_SUSPECT) /* a suspicion is unconfirmed */
         agent_log(a, state == MEMBER_ALIVE ? LOG_INFO : LOG_NOTE, "%s is %s",
             m->name[0] ? m->name : "a node", member_state_text(state));
     watch_member(a, m->name, member_state_text(state));

@@ -12,10 +12,9 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
 /* "alive", "suspect", "unreachable", "stopped", "unknown". */
 const char *member_state_text(enum member_state s);
 
-/* What a member says of an object on it: {state, reason?, since}; NULL: nothing. A value of ours.
- */
+/* An object's state as a member published it: {state, reason?, since}; the caller's. NULL: none. */
 struct value *member_object_status(const struct agent *a, const char *node, const object_id *id);
-/* Whether, by its own fact, a member has its end of a tunnel and says hello through it. */
+/* Whether, by its published status, a member has its tunnel endpoint and sends hellos on it. */
 bool member_says_hello(const struct cluster_member *m, const object_id *overlay);
 /* For INPUT_PEER_STATUS: whether this member of the status differs from before. */
 bool peer_status_changed(const struct delta *d, const char *key);

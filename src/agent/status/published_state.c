@@ -23,12 +23,12 @@
 #include "schema/pack.h"
 
 struct publisher {
-    time_ms at;      /* when it is composed again; TIME_NEVER: it says what is so */
-    struct buf said; /* what the others have, but for the time */
+    time_ms at;      /* when it is composed again; TIME_NEVER: it is current */
+    struct buf said; /* the last published status */
     struct published objects;
-    bool keeps_up;       /* as it was said */
-    uint64_t bindings;   /* bindings_counter, as it was said, … */
-    time_ms bindings_at; /* … and when it may cause the next fact */
+    bool keeps_up;       /* as published */
+    uint64_t bindings;   /* bindings_counter, as published */
+    time_ms bindings_at; /* when a new counter may be published next */
 };
 
 static void agent_fact_init(struct agent *a)
@@ -151,8 +151,8 @@ void status_changed(struct agent *a, const object_id *id)
     status_publish(a);
 }
 
-/* Alone there is nobody to tell; the first who joins moves the intent, which asks again. A fact
- * that was published earlier is kept current, since a newcomer is given it at once. */
+/* A single node publishes nothing; the first join changes the intent, which calls this again. A
+ * status that was published earlier is kept current, since a joining node receives it at once. */
 void status_publish(struct agent *a)
 {
     if (a->gossip && a->publisher->at == TIME_NEVER &&

@@ -16,7 +16,7 @@ struct seen_exit {
     object_id router;
     uint16_t zone;
     uint64_t hash; /* of its struct exit_zone */
-    bool present;  /* in the look under way */
+    bool present;  /* in the current scan */
     unsigned announcements;
 };
 

@@ -81,7 +81,7 @@ static struct exit *exit_of(const struct agent *a, const object_id *router)
     return map_get(&a->exits->routers, router->b, ID_BYTES);
 }
 
-/* NULL: nobody holds the role. */
+/* NULL: no node has the role. */
 static const struct object *holder_node(const struct exit *x)
 {
     return ID_IS_ZERO(&x->holder) ? NULL : intent_get(intent_in_effect(x->agent), &x->holder);
@@ -170,7 +170,7 @@ static bool is_isolated(const struct agent *a)
     return members_count(a->members) > 1;
 }
 
-/* A switch without an uplink leads to a guest, such as a firewall appliance. */
+/* A switch without an uplink connects to a guest, such as a firewall appliance. */
 static bool uplink_has_carrier(const struct netstate *s, const char *bridge)
 {
     bool has_uplink = false;
@@ -470,7 +470,7 @@ static bool exits_work(struct agent *a)
     return true;
 }
 
-/* --- what is known ---------------------------------------------------------------------------- */
+/* --- queries ---------------------------------------------------------------------------------- */
 
 /* `exit_of` of struct render_host. */
 static enum render_election exits_election_of(

@@ -30,7 +30,7 @@ static void guest_service_done(struct agent *a)
 
 /* --- connecting ------------------------------------------------------------------------------- */
 
-/* NULL: it answers. */
+/* why_ NULL: kard-guest responds. */
 static void set_down(struct agent *a, const char *why_, const struct fix *fix_)
 {
     struct guest_service *g = a->guest_service;
@@ -61,7 +61,7 @@ static void expect_answer(struct agent *a)
         a->guest_service->answer_by = agent_now(a) + ANSWER_MS;
 }
 
-/* One that has answered is being restarted, most likely. */
+/* If kard-guest has answered on this connection, it is probably being restarted. */
 static void failed(struct agent *a, int error)
 {
     struct guest_service *g = a->guest_service;
@@ -103,7 +103,7 @@ static int connect_to_service(struct agent *a)
 
 /* --- sending ---------------------------------------------------------------------------------- */
 
-/* Takes the message over. */
+/* Takes ownership of the message. */
 static int send_message(struct agent *a, const char *op, struct value *message)
 {
     value_set_text(message, "op", op);

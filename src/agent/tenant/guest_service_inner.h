@@ -1,6 +1,6 @@
-/* guest_service_inner.h: what the files of tenant/guest_service.h share.
+/* guest_service_inner.h: internal state of tenant/guest_service.h.
  *
- *     at rest ──► guest_service_table.c ──► unsent ──► guest_service.c ──► kard-guest
+ *        idle ──► guest_service_table.c ──► unsent ──► guest_service.c ──► kard-guest
  *                                                            └──► guest_service_report.c */
 #ifndef KAR_AGENT_TENANT_GUEST_SERVICE_INNER_H
 #define KAR_AGENT_TENANT_GUEST_SERVICE_INNER_H
@@ -49,7 +49,7 @@ struct guest_service {
     struct err down; /* code 0: it answers */
 };
 
-/* Brings the table up to date. The kernel is at rest. */
+/* Brings the table up to date. Converge must be idle. */
 void guest_table_refresh(struct agent *a);
 void guest_table_refresh_port(struct agent *a, const object_id *id);
 void guest_table_done(struct guest_service *g);

@@ -52,7 +52,7 @@ void guest_service_checks(const struct agent *a, struct checks *ret)
                 offer(fix("set the router's dns to a server outside the cluster"), action_show(o)));
 }
 
-/* false: this node does not need it. */
+/* false: this node does not need kard-guest. */
 static bool guest_service_state(const struct agent *a, bool *ret_answers)
 {
     *ret_answers = a->guest_service->down.code == ERR_OK;
@@ -89,7 +89,7 @@ void guest_service_sample(struct agent *a, struct exposition *x)
     exposition_add(x, M_guest_service_up, answers, NULL);
     for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));) {
         if (intent_find(intent_in_effect(a), KIND_ROUTER, o->name, a->node, NULL) != o)
-            continue; /* it lost its name to another */
+            continue; /* another router has its name */
         const uint64_t *counters = guest_service_counters(a, &o->id);
         for (size_t k = 0; counters && k < GUEST_COUNTER_COUNT; k++)
             exposition_add(x, M_guest_requests, counters[k],

@@ -55,7 +55,7 @@ static struct table *table_new(struct overlay *o, const node_id *node)
     return t;
 }
 
-/* Its adverts are gone. */
+/* The table must have no adverts. */
 static void table_free(struct overlay *o, struct table *t)
 {
     map_remove(&o->tables, t->origin->id.b, ID_BYTES);

@@ -26,7 +26,7 @@ enum {
     BINDINGS_TICK_MS = 100,         /* the unit of the times in struct address */
 };
 
-/* What one node says about one address. */
+/* One node's advertisement of one address. */
 struct advert {
     struct advert *prev, *next;        /* in its table */
     struct advert *sibling;            /* of the same address */
@@ -59,7 +59,7 @@ struct address {
 struct origin {
     node_id id;
     size_t tables, adverts;
-    uint64_t run, versions[BINDINGS_VERSION_BUCKETS]; /* by its fact; run 0: it has none */
+    uint64_t run, versions[BINDINGS_VERSION_BUCKETS]; /* as published; run 0: none */
     struct budget pulled, served;
 };
 
@@ -76,7 +76,7 @@ struct table {
     bool partial;    /* further pages are to come from `server` */
     bool unverified; /* it is relayed or truncated: a snapshot of the origin is to replace it */
     node_id server, asked;
-    uint64_t since; /* the head at which the snapshot under way began; 0: none is */
+    uint64_t since; /* the head at which the incoming snapshot began; 0: none */
     uint32_t generation;
     uint64_t pushed_run, pushed_head; /* the latest push since the last pull */
     uint32_t request;                 /* unanswered; 0: none */
@@ -124,7 +124,7 @@ struct bindings_options {
 
 struct bindings {
     struct bindings_options opt;
-    struct origin self;  /* with the versions for the fact */
+    struct origin self;  /* with the versions for the published status */
     uint64_t counter;    /* the last version, of any overlay */
     uint32_t requests;   /* the last pull */
     struct map overlays; /* object_id → struct overlay * */
@@ -166,7 +166,7 @@ struct address *address_find(const struct overlay *o, const struct mac *mac, con
 struct advert *address_advert(const struct address *a, const struct table *t);
 struct advert *address_winner(const struct address *a);
 void address_describe(const struct address *a, struct binding *ret);
-/* Queues it as changed, or takes it from the queue. */
+/* Adds it to the queue of changes, or removes it. */
 void address_queue(struct address *a);
 void address_unqueue(struct address *a);
 uint32_t address_tick(time_ms now);
@@ -175,7 +175,7 @@ uint32_t address_tick(time_ms now);
  * advert that loses is withdrawn. */
 void advert_put(
     struct overlay *o, struct table *t, const struct delta_entry *x, uint32_t port, time_ms now);
-/* Removes it and merges. A local MAC address takes its local IP addresses along. */
+/* Removes it and merges. A local MAC address is removed with its local IP addresses. */
 void advert_remove(struct advert *v, time_ms now);
 struct delta_entry advert_entry(const struct advert *v);
 /* Of a local advert. */
@@ -206,7 +206,7 @@ int overlay_serve(struct overlay *o, struct origin *to, const struct delta_pull 
 void overlay_pull(struct overlay *o, time_ms now, struct outbox *out);
 void overlay_delta(
     struct overlay *o, const node_id *from, const struct bindings_delta *d, time_ms now);
-/* GA_MEMBER's news. */
+/* GA_MEMBER: a member's state has changed. */
 void bindings_member(struct bindings *b, const node_id *id, time_ms now);
 
 #endif

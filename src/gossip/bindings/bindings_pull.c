@@ -7,8 +7,8 @@ enum {
     PULLS_BURST = 256,
     PULL_WAIT_MS = 10,      /* for that budget */
     PULL_DIRECT_TRIES = 2,  /* before another node is asked in turn */
-    RECOVER_MISSES_MAX = 3, /* then no node is taken to have the previous table */
-    PULL_AFTER_FACT_MS = 20 /* the push may still be on its way */
+    RECOVER_MISSES_MAX = 3, /* then assume that no node has the previous table */
+    PULL_AFTER_FACT_MS = 20 /* the push may still be in flight */
 };
 
 /* --- when to pull ----------------------------------------------------------------------------- */
@@ -37,7 +37,7 @@ static void pull_at(struct overlay *o, struct table *t, time_ms at)
     overlay_wake(o, t->due);
 }
 
-/* There is news of the origin: the back-off ends, but a recent pull gets its time. */
+/* Ends the back-off after an update about the origin, but still waits for a recent pull. */
 static void pull_soon(struct overlay *o, struct table *t, time_ms at)
 {
     time_ms answered = t->request ? t->asked_at + BINDINGS_RETRY_MS : at;

@@ -12,7 +12,7 @@ enum { /* A pull costs one token, and one more for so many adverts that it may h
 };
 
 /* The delays after a push: the version is announced twice, so that a lost push is noticed before
- * the next fact. After the last one the tombstones are dropped. */
+ * the next published status. After the last delay the tombstones are dropped. */
 static const time_ms repeat_ms[] = {20, 200, 60000};
 
 static const struct advert *first_after(const struct table *t, uint64_t version)
@@ -134,7 +134,7 @@ int overlay_serve(struct overlay *o, struct origin *to, const struct delta_pull 
         answer_none(o, pull, out);
     if (!t)
         return 0;
-    /* The node's counter, which covers the version that the fact has for several overlays. */
+    /* The node's counter, which covers the published version that several overlays share. */
     struct bindings_delta d = {
         .request = pull->request, .head = t == &o->own ? o->all->counter : t->version};
     if (pull->run == t->run && pull->after <= d.head &&

@@ -1,7 +1,8 @@
-/* ballot.c: promises, votes and rounds of one slot. Knows neither the store nor what a slot says.
+/* ballot.c: promises, votes and rounds of one ledger entry, independent of its content and of the
+ * store.
  *
- * An acceptor that is not seated may have forgotten what it promised. Its answers count only where
- * all acceptors answer, and so does a round of its own, which it may have used before. */
+ * An acceptor that is not eligible may have lost its promises. Its answers count only if all
+ * acceptors answer, and so does a round of its own, which it may have used before. */
 #include "intent/ledger/ballot.h"
 
 void ballot_done(struct ballot *b)
@@ -72,7 +73,7 @@ static void round_seen(struct ballot *b, uint64_t round)
         ballot_give_up(b);
 }
 
-/* Returns whether the answers so far are enough. */
+/* Returns whether the answers so far form a quorum. */
 static bool count(struct ballot *b, unsigned from, bool eligible)
 {
     b->answered |= 1U << from;
@@ -129,7 +130,8 @@ static bool owns(const struct ballot *b, unsigned place, const struct ballot_mes
     return m->round >= BALLOT_ROUND_PLACES && m->round % BALLOT_ROUND_PLACES == place;
 }
 
-/* A peer that is truly far ahead repeats itself, and is believed one step further each time. */
+/* Limits jumps of the round. A peer that really is far ahead retransmits, and is allowed one more
+ * step each time. */
 static bool is_in_reach(struct ballot *b, unsigned from, uint64_t round)
 {
     uint64_t promised = b->acceptor_state.promised;
@@ -161,7 +163,7 @@ static void hear_request(struct ballot *b, unsigned from, const struct ballot_me
     }
 }
 
-/* From the pledge as it is now, which is durable. */
+/* Answers from the current acceptor state, which is durable. */
 static void answer(struct ballot *b, unsigned to, struct ballot_letter *ret)
 {
     const struct acceptor_state *p = &b->acceptor_state;

@@ -1,6 +1,6 @@
-/* kind_overlay.c: a tunnel: its device, one forwarding entry for each other end (head-end
- * replication, RFC 7348 §4.2) or for a multicast group, and the switch that carries the overlay's
- * name. Geneve and gretap have a device in place of each entry. */
+/* kind_overlay.c: a tunnel: its device, one forwarding entry for each remote endpoint (head-end
+ * replication, RFC 7348 §4.2) or for a multicast group, and the switch with the overlay's name.
+ * Geneve and gretap have a device in place of each entry. */
 #include <stdio.h>
 #include <string.h>
 
@@ -25,7 +25,7 @@
 
 /* --- encapsulations -------------------------------------------------------- */
 
-/* The kernel takes 0 for its default of 300 s (vxlan_config_validate); this is 136 years. */
+/* The kernel treats 0 as its default of 300 s (vxlan_config_validate); this is 136 years. */
 enum { AGEING_NEVER = UINT32_MAX };
 
 static bool learns(const struct renderer *r, const struct object *o)
@@ -50,8 +50,8 @@ static void fill_vxlan(
     fill_group_and_source_ports(o, l);
 }
 
-/* A row for each value of the field `encapsulation`. The kernel feature is that of the kind of link
- * (linkkinds[]); the bytes that it adds to a frame are known to rules, too (ends_overhead). */
+/* A row for each value of the field `encapsulation`. linkkinds[] has the required kernel feature;
+ * ends_overhead, which the rules also use, has the bytes added to a frame. */
 static const struct encapsulation {
     const char *name;
     enum linkkind link;
@@ -72,13 +72,13 @@ static const struct encapsulation *encapsulation_of(const struct object *o)
     return &encapsulations[i];
 }
 
-/* --- this end -------------------------------------------------------------- */
+/* --- the local endpoint ---------------------------------------------------- */
 
 struct underlay {
-    char link[IFNAME_BYTES]; /* as the overlay names it */
+    char link[IFNAME_BYTES]; /* the one that the overlay refers to */
     struct ip local;
-    uint64_t mtu; /* of what goes through the tunnel */
-    bool routed;  /* any interface may lead to the other ends */
+    uint64_t mtu; /* inside the tunnel */
+    bool routed;  /* remote endpoints may be reached over any interface */
 };
 
 /* `live`: its underlay, if that is an interface of this host; else NULL. */
@@ -89,7 +89,7 @@ static struct value *address_action(
     return by != NULL ? render_address_action(by, e->node) : nic_add_address(live, e->node);
 }
 
-/* What this end stands on, false with a note when that is not there. */
+/* Finds the local endpoint's underlay interface and address; false with a note on failure. */
 static bool find_underlay(
     struct renderer *r, const struct object *o, const struct end *e, struct underlay *ret)
 {
@@ -120,7 +120,7 @@ static bool find_underlay(
         ret->local = netstate_address(r->host->actual, ip_link);
     bool per_node = by != NULL &&
                     (value_is(value_get(by->spec, "address"), VALUE_MAP) || pools_are_used(by));
-    if (ret->local.family == 0) /* per node: as after a join, this node's is yet to be given */
+    if (ret->local.family == 0) /* per_node: not assigned yet, as after a join */
         return render_note(r, o, per_node ? RENDER_WAITING : RENDER_BLOCKED, ERR_OVERLAY_UNDERLAY,
             what("%s has no static address on %s", e->under, node),
             why("%s requires a static address for its endpoint", TITLE_OF(o)),
@@ -134,10 +134,10 @@ static bool find_underlay(
     return true;
 }
 
-/* The smallest on the ways to the other ends, which routes may change at any time. */
+/* The smallest MTU of the routes to the remote endpoints, which may change at any time. */
 static uint64_t mtu_of_ways(struct renderer *r, const struct ends *ends, const struct ip *local)
 {
-    enum { MTU_USUAL = 1500 }; /* until there is a way */
+    enum { MTU_USUAL = 1500 }; /* until there is a route */
     uint64_t least = 0;
     r->notes->live = true;
     for (size_t i = 0; r->host->mtu_to != NULL && i < ends->n; i++) {
@@ -189,10 +189,10 @@ static bool find_mtu(
                               : NULL));
 }
 
-/* --- the other ends -------------------------------------------------------- */
+/* --- remote endpoints ------------------------------------------------------ */
 
-/* Nothing is made of a two-ended tunnel that its other end does not hold: half of it would take
- * frames and lose them (docs/adr/0019). false with a note that says so. */
+/* A point-to-point tunnel is created only once the remote endpoint has agreed: half a tunnel would
+ * drop frames (docs/adr/0019). false with a note. */
 static bool pair_holds(struct renderer *r, const struct object *o, const struct ends *ends)
 {
     const struct render_gate *g = r->host->gate;
@@ -251,7 +251,7 @@ static void render_device(struct renderer *r, const struct object *o, const char
     struct mac mac = render_mac(r, &o->id, "");
     struct netif *l = render_link(r, o, device, as->link, role);
     netif_set_mac(l, &mac);
-    /* What has the address; bound to a loopback it would send nowhere else. */
+    /* The link with the address. A tunnel bound to a loopback could not send elsewhere. */
     netif_set_name(l, NA_PARENT, u->routed ? "" : render_ip_link(r, u->link));
     netif_set_uint(l, NA_MTU, u->mtu);
     as->fill(r, o, &u->local, l);
@@ -382,7 +382,7 @@ static bool render_overlay(struct renderer *r, const struct object *o)
     return found;
 }
 
-/* Whether its end is on a switch, or on a VLAN that is rendered after the switches. */
+/* Whether its endpoint is on a switch, or on a VLAN that is rendered after the switches. */
 static bool is_on_switch(const struct renderer *r, const struct object *o)
 {
     struct ends ends;
@@ -393,7 +393,7 @@ static bool is_on_switch(const struct renderer *r, const struct object *o)
                              (by->kind == KIND_VLAN && netcfg_of(KIND_VLAN)->is_late(r, by)));
 }
 
-/* --- against the live kernel --- */
+/* --- validation against the live kernel --- */
 
 static const char *under_field(const struct end *e, char ret[64])
 {
@@ -404,7 +404,7 @@ static const char *under_field(const struct end *e, char ret[64])
     return ret;
 }
 
-/* A VLAN that this change makes or edits is judged by itself; one that was there must carry. */
+/* A VLAN that this change creates or edits is validated separately; any other must be active. */
 static void check_vlan(struct here *h, const struct end *e, const char *field)
 {
     const struct object *vlan = site_maker(&h->site, e->under);
@@ -426,7 +426,7 @@ static void check_underlay_address(
     struct here *h, const struct end *e, const struct netif *l, const char *field)
 {
     if (e->net.ip.family)
-        return; /* an address that the nic's settings give it */
+        return; /* the address comes from the NIC's settings */
     const struct netif *master = here_master(h, l);
     bool any = false, dynamic = false, found = false;
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
@@ -462,7 +462,7 @@ static void check_underlay(struct here *h, const struct end *e, const char *fiel
 {
     const char *name = intent_ifname(h->in, h->node, e->under);
     const struct netif *l = here_link(h, name);
-    if (site_maker(&h->site, e->under)) { /* rules judged the rest */
+    if (site_maker(&h->site, e->under)) { /* the rules have validated the rest */
         if (l && end_uses_host_address(h->in, e))
             check_underlay_address(h, e, l, field);
         return;
@@ -488,8 +488,7 @@ static void check_underlay(struct here *h, const struct end *e, const char *fiel
     check_underlay_address(h, e, l, field);
 }
 
-/* The live MTU below the end; 0 when the intent sets one (rules compared it) or nothing is there.
- */
+/* The underlay's live MTU; 0 if the intent sets one (the rules check it) or there is no link. */
 static uint64_t live_mtu(const struct here *h, const struct end *e, const char **ret_name)
 {
     const char *name = e->under;
@@ -525,7 +524,7 @@ static void check_mtu(struct here *h, const struct end *e)
             nic_raise_mtu(here_link(h, name), h->node, (uint64_t)mtu->i + overhead)));
 }
 
-/* --- the whole -------------------------------------------------------------------------------- */
+/* --- entry points ----------------------------------------------------------------------------- */
 
 static void validate_overlay(struct here *h)
 {

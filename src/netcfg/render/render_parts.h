@@ -23,8 +23,8 @@ struct renderer {
     struct render_notes *notes;
     struct map links;          /* name → index + 1 in out->links */
     struct map uplinks;        /* interface name → struct uplink */
-    struct map leads;          /* bridge → name of the interface that leads out of it */
-    char unused[IFNAME_BYTES]; /* of render_gone.c, once it is known */
+    struct map leads;          /* bridge → name of its uplink */
+    char unused[IFNAME_BYTES]; /* cached by render_gone.c */
     bool unused_known;
     struct assigner *assigner; /* NULL until an object lacks a pool address */
     struct {
@@ -33,36 +33,37 @@ struct renderer {
     } leased; /* collected for render_leases */
 };
 
-/* An interface that leads out of a switch, or is a member of a bond. */
+/* The uplink of a switch, or a member of a bond. */
 struct uplink {
     const struct object *by;
-    bool held; /* the switch or bond is left out: what the interface has stays */
+    bool held; /* the switch or bond is left out, so the interface is preserved */
     bool bond;
-    bool awaited; /* held until its manager has finished (render_boot.c) */
+    bool awaited; /* preserved until its manager has finished (render_boot.c) */
 };
 
-/* kind_switch.c: which interface leads out of which switch, before anything is rendered. */
+/* kind_switch.c: maps uplinks to their switches, before anything is rendered. */
 void render_uplinks(struct renderer *r);
 /* kind_switch.c: checks the uplinks that are overlays rendered after the switches. */
 void render_late_uplinks(struct renderer *r);
-/* kind_bond.c: the same of members of bonds. */
+/* kind_bond.c: maps members to their bonds, before anything is rendered. */
 void render_memberships(struct renderer *r);
-/* render_bridge.c: what follows from the ports of bridges (MTU, VLANs, whether IPv6 fits), after
- * everything is rendered. */
+/* render_bridge.c: derives the settings of bridges from their ports (MTU, VLANs, whether IPv6
+ * fits), after everything is rendered. */
 void render_bridges(struct renderer *r);
 /* render_filter.c: the packet filter, when all else is rendered and sorted. */
 void render_filter(struct renderer *r);
-/* Whether another program gave the address, or a router advertisement did. */
+/* Whether another program or a router advertisement assigned the address. */
 bool render_address_is_given(const struct kernel_features *f, const struct netaddr *a);
-/* render_adopt.c: takes out what the object of an adopted interface does not say, at the end. */
+/* render_adopt.c: finally drops the settings that an adopted interface's object does not
+ * specify. */
 void render_adopted(struct renderer *r);
-/* render_mac.c: the MAC addresses of bonds and switches, when it is known where addresses go. */
+/* render_mac.c: the MAC addresses of bonds and switches, once IP addresses are placed. */
 void render_macs(struct renderer *r);
 /* kind_bond.c: the bond object of this name on the node, NULL when there is none. */
 const struct object *render_bond_named(const struct renderer *r, const char *name);
 const struct uplink *render_uplink(const struct renderer *r, const char *ifname);
 void render_leads(struct renderer *r, const char *bridge, const char *ifname);
-/* What a switch has in common with an overlay's own one. */
+/* The settings common to a switch and to an overlay's own switch. */
 void render_bridge_common(struct renderer *r, const struct object *o, struct netif *l);
 
 /* kind_overlay.c: whether the object's tunnel may use its VNI now; a note otherwise. `l`: that
@@ -78,10 +79,10 @@ void render_encrypted_tunnel(struct renderer *r, struct netif *tunnel);
 /* That interface and its peers, after all kinds. */
 void render_wireguard(struct renderer *r);
 
-/* render_hostrows.c: the host's own addresses and routes, where they belong. */
+/* render_hostrows.c: places the host's own addresses and routes on their links. */
 void render_hostrows(struct renderer *r);
-/* The link that has the addresses which an interface is given: the switch that it leads out of, the
- * bond that it is a member of, or itself. */
+/* The link that gets an interface's addresses: the switch whose uplink it is, its bond, or the
+ * interface itself. */
 const char *render_ip_link(const struct renderer *r, const char *name);
 
 /* render_taken.c: whether kar alone configures the link that has these addresses. */
@@ -98,46 +99,45 @@ void render_lease_mtus(struct renderer *r);
 uint64_t render_lease_mtu(const struct renderer *r, const char *link, uint64_t most);
 /* Whether the object runs a DHCP client: its own, or one in place of the host's (render_boot.c). */
 bool render_wants_lease(const struct renderer *r, const struct object *o);
-/* Notes that the object waits for a lease on `link`, if it asks for one. `where`: for the message.
- */
+/* Notes that the object waits for a lease on `link`, if it wants one. `where`: for the message. */
 void render_lease_note(
     struct renderer *r, const struct object *o, const char *link, const char *where);
 /* The routes of all leases, after the host's rows. */
 void render_leases(struct renderer *r);
 
-/* render_boot.c: holds the awaited uplinks and bond members, before the kinds are rendered. */
+/* render_boot.c: preserves the awaited uplinks and bond members, before the kinds are rendered. */
 void render_boot_preserve(struct renderer *r);
 /* Whether the manager of `adopted` is awaited; if so, a note says that `o` waits for it. */
 bool render_boot_waits(struct renderer *r, const struct object *o, const struct object *adopted);
-/* After the kinds: takes back what they asked of the awaited interfaces. */
+/* After the kinds: reverts their settings on the awaited interfaces. */
 void render_boot(struct renderer *r);
 /* Adds the links on which the host still expects a dynamic address. */
 void render_boot_host_links(const struct renderer *r, struct map *ret);
 
 /* render_link.c */
 
-/* A link of the object's own: marked, up, in no bridge unless it is an uplink. The pointer ends
- * with the next link. */
+/* Adds a link that the object owns: tagged, up, in no bridge unless it is an uplink. The pointer is
+ * valid until the next link is added. */
 struct netif *render_link(struct renderer *r, const struct object *o, const char *name,
     enum linkkind kind, const char *role);
-/* Any link, with nothing said of it yet. */
+/* Adds a link without attributes. */
 struct netif *render_put(struct renderer *r, const char *name, enum linkkind kind);
-/* A foreign link of which the object sets attributes; the first object that names it owns it. */
+/* A foreign link whose attributes the object sets; the first object that refers to it owns it. */
 struct netif *render_borrow(struct renderer *r, const struct object *o, const char *name);
 /* A link that is rendered already, NULL when there is none. */
 struct netif *render_find(const struct renderer *r, const char *name);
-/* The interface as the host has it, NULL when it has none. Where only a foreign one matters,
- * netstate_link does: those are among the inputs (render_inputs.c). */
+/* The interface in the kernel, or NULL. Where only a foreign one matters, netstate_link suffices:
+ * those are among the inputs (render_inputs.c). */
 const struct netif *render_live(const struct renderer *r, const char *name);
 /* Whether there is or will be such an interface. */
 bool render_exists(const struct renderer *r, const char *name);
-/* A bare interface of the host's, by a role, its name or an alternative one, as it is called. */
+/* Resolves a role, name or alternative name of a host interface to its name. */
 const char *render_ifname(const struct renderer *r, const char *ref);
-/* The interface that a reference means here: an object's, a role's, or a bare one. */
+/* Resolves a reference to an object, a role or a host interface to an interface name. */
 void render_ref(const struct renderer *r, const char *ref, char ret_name[IFNAME_BYTES]);
 /* The mtu that a link will have, or has; 0: unknown. */
 uint64_t render_mtu_of(const struct renderer *r, const char *name);
-/* What fits through a switch: its own MTU, else that of its uplink; 0: it has neither. */
+/* A switch's own MTU, else that of its uplink; 0: it has neither. */
 uint64_t render_mtu_of_bridge(const struct renderer *r, const char *bridge);
 void render_addresses(struct renderer *r, const struct object *o, const char *link);
 /* Whether the object has addresses for other nodes only, one of them in the subnet of `ip`. */
@@ -150,17 +150,17 @@ void render_gateway(struct renderer *r, const struct object *o, const char *link
 bool render_is_unplugged(const struct netif *l);
 /* Notes that the object waits while the interface below `name` has no link. */
 void render_cable(struct renderer *r, const struct object *o, const char *name);
-/* What it reads of the host. */
+/* Appends the host state that render_cable reads. */
 void render_cable_inputs(const struct netstate *s, struct buf *ret);
-/* render_gone.c: a note that the interface is not there which the object names as `ref`, and how to
- * say that it has another name now. Returns false for the caller to return. */
+/* render_gone.c: notes that the interface `ref` of the object is missing, with a fix in case it was
+ * renamed. Returns false for the caller to return. */
 bool render_gone(struct renderer *r, const struct object *o, enum render_outcome outcome,
     enum err_code code, const char *ref, const char *what_, const char *why_);
-/* render_carry.c: whether a port hangs on what the object has in the kernel. */
+/* render_carry.c: whether a port is attached to the object's links in the kernel. */
 bool render_carries_port(const struct renderer *r, const object_id *owner);
-/* render_preserve.c: keeps what the object has in the kernel as it is. */
+/* render_preserve.c: keeps the object's kernel state unchanged. */
 void render_preserve(struct renderer *r, const struct object *o);
-/* An attribute that is on loan keeps the value that it has. */
+/* An overridden attribute keeps its current value. */
 void render_keep_loan(
     struct renderer *r, const struct object *o, const char *link, enum netattr attr);
 /* A unicast, locally administered address that is the same on every start. */
@@ -169,15 +169,15 @@ struct mac render_mac(const struct renderer *r, const object_id *object, const c
 struct mac render_mac_on(
     const struct intent *in, const char *node, const object_id *object, const char *role);
 
-/* Reasons. Both return false for the caller to return. */
+/* Adds a note with a reason. Returns false for the caller to return. */
 bool render_note(struct renderer *r, const struct object *o, enum render_outcome outcome,
     enum err_code code, const char *what_, const char *why_, const struct fix *fix_);
-/* Why an object is left out that stands on `id`, which is not rendered: it comes with it when that
- * only waits for the other end of its tunnel. */
+/* The outcome for an object whose parent `id` is not rendered: the parent's if that only waits for
+ * its remote tunnel endpoint, else RENDER_BLOCKED. */
 enum render_outcome render_outcome_above(const struct renderer *r, const object_id *id);
-/* What the live host said against it; NULL: nothing. */
+/* The error from validating the object against the live kernel; NULL: none. */
 const struct err *render_refusal(const struct renderer *r, const struct object *o);
-/* Whether the kernel has it; a note otherwise. */
+/* Whether the kernel has the feature; a note otherwise. */
 bool render_needs(struct renderer *r, const struct object *o, enum kernel_feature f);
 /* Whether the object may have an interface of this name; a note otherwise. */
 bool render_name_is_free(struct renderer *r, const struct object *o, const char *name);

@@ -1,7 +1,7 @@
-/* validate_far.c: the far ends that a tunnel's near end asks first.
+/* validate_far.c: selects the remote endpoints to ping before a tunnel is created.
  *
- * Owns the choice only: who asks sends packets, this file knows none. An end whose VLAN the same
- * change makes cannot answer yet, and one outside the cluster need not. */
+ * The caller sends the packets. An endpoint whose VLAN the same change creates cannot answer yet,
+ * and one outside the cluster need not. */
 #include "netcfg/validate/validate_far.h"
 
 #include <stdio.h>
@@ -23,7 +23,7 @@ struct far_search {
     struct far_ends *ret;
 };
 
-/* Whether the change itself makes what carries this end. */
+/* Whether the change itself creates or edits this endpoint's underlay interface. */
 static bool is_made_now(const struct far_search *s, const struct end *e)
 {
     const struct object *under = end_carrier(s->in, e);
@@ -60,7 +60,7 @@ static void search_overlay(const struct far_search *s, size_t op, const struct o
     struct ends ends;
     struct far_end near_end = {0};
     if (netstate_tunnel(s->actual, overlay))
-        return; /* it runs: the continuous checks speak of it */
+        return; /* the tunnel exists, so the health checks cover it */
     ends_of(s->in, overlay, &ends);
     const struct end *own = ends_on_node(&ends, s->node);
     if (own && own->under && !is_made_now(s, own)) {
