@@ -30,7 +30,7 @@ struct exposition {      /* starts as {0} */
 void exposition_declare(struct exposition *x, const struct metric *const *list);
 
 /* Adds a sample, in any order. A metric in seconds is given in milliseconds. `labels` has the
- * values of the row's labels, which may be any bytes; NULL leaves one out. */
+ * values of the metric's labels, which may be any bytes; NULL leaves one out. */
 void exposition_add(
     struct exposition *x, const struct metric *m, uint64_t value, const char *const *labels);
 #define LABELS(...) ((const char *const[METRIC_LABELS_MAX]){__VA_ARGS__})

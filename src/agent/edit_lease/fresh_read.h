@@ -4,7 +4,7 @@
 
 #include "agent/state.h"
 
-/* The API's function. `change` is a full ID or NULL. The result is {unasked?}. */
+/* API handler. `change` is a full ID or NULL. The result is {unasked?}. */
 struct agent_task *agent_catch_up(
     void *ctx, bool current, const char *change, const struct agent_sink *sink);
 

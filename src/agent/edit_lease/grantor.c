@@ -116,8 +116,8 @@ static time_ms expiry_of(const struct request *r)
     return r->granted_at + (r->behind ? LEASE_MS : IDLE_MS) + (time_ms)r->keys.n;
 }
 
-/* The holder of an expired lease may have committed, or be about to. Its fence settles both, so the
- * clocks decide nothing. */
+/* The holder of an expired lease may have committed, or be about to. Fencing it covers both cases,
+ * so safety does not depend on clocks. */
 static void expire(struct agent *a, struct grantor *g)
 {
     for (size_t i = g->n; i-- > 0;) {

@@ -10,7 +10,7 @@
 struct agent_task *grantor_acquire(struct agent *a, const node_id *from, const struct value *params,
     const struct agent_sink *sink);
 void grantor_release(struct agent *a, const node_id *from, const struct value *params);
-/* This node has accepted the term. If it is another grantor's, its own ends. */
+/* This node has accepted the term. If that is another grantor's, this node's own term ends. */
 void grantor_follow(struct agent *a, int64_t term);
 /* Ends the term. Waiting requests are told to ask again. */
 void grantor_stop(struct agent *a);

@@ -1,4 +1,4 @@
-/* holder.c: see edit_lease/holder.h. Responses only record what they say; edit_leases_work acts. */
+/* holder.c: see edit_lease/holder.h. Response handlers only record; edit_leases_work acts. */
 #include "agent/edit_lease/holder.h"
 
 #include <stdlib.h>
@@ -16,10 +16,10 @@
 enum {
     START_MS = 1000,    /* after a start, for the first packets of the other members */
     STALLED_MS = 20000, /* a queue that does not advance for so long has a faulty node in it */
-    AVOID_MS = 60000,   /* then its grantor is not asked */
+    AVOID_MS = 60000,   /* how long the grantor of a stalled queue is avoided */
     FAILURES_MAX = 2,   /* of grantors; then this node is probably the one that is cut off */
-    REVOKED_MAX = 8,    /* so often a revoked lease gets STALLED_MS anew */
-    /* Then the next grantor is asked. A false alarm is safe: that one fences the first. */
+    REVOKED_MAX = 8,    /* revocations that restart a lease's STALLED_MS */
+    /* Timeout before the next grantor is asked. A false alarm is safe: it fences the first. */
     SILENT_MS = 600,
     BACKOFF_MS = 100,
     PULL_MS = 100, /* a missing change is requested if it has not been pushed by then */
@@ -42,7 +42,7 @@ struct edit_lease {
     size_t queued; /* earlier leases of this node that it waits for */
 
     node_id grantor;   /* zero: none was asked */
-    node_id preferred; /* a grantor that is at work: asking another would begin a new term */
+    node_id preferred; /* an active grantor: asking another would begin a new term */
     bool asking;
     struct agent_task *task;
     uint64_t fences; /* edit_leases.fences at the time of the request */
@@ -248,7 +248,7 @@ static time_ms give_up_at(const struct edit_lease *l)
     return l->state != WAITING ? TIME_NEVER : l->stalled_at < l->limit ? l->stalled_at : l->limit;
 }
 
-/* may_begin: the grantor has not too many requests of this node. */
+/* may_begin: this node has fewer than LEASE_ASKING_MAX requests outstanding. */
 static bool step_waiting(struct agent *a, struct edit_lease *l, bool may_begin, time_ms now)
 {
     bool is_new = ID_IS_ZERO(&l->grantor);

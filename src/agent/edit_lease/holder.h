@@ -1,4 +1,4 @@
-/* holder.h: edit leases, which make the edits of an object take turns (docs/adr/0066).
+/* holder.h: edit leases, which serialise the edits of an object (docs/adr/0066).
  *
  *   WAITING ──► CATCHING_UP ──► READY ──► COMMITTING ──► DECIDING ──► released
  *      ▲             │            │
@@ -18,7 +18,7 @@ struct edit_lease;
 
 struct lease_outcome {
     struct node_names unasked; /* nodes whose edits may be concurrent; a bounded number */
-    size_t unreachable;        /* all such nodes, but for those that only run an older version */
+    size_t unreachable;        /* all such nodes, except those that only run an older version */
     bool failed; /* there was no grant, or changes of a reachable node did not arrive */
 };
 
@@ -29,7 +29,7 @@ struct edit_lease *edit_lease_take(
 const struct lease_keys *edit_lease_keys(const struct edit_lease *l);
 /* Whether it waits for another lease of this node. */
 bool edit_lease_is_queued(const struct edit_lease *l);
-/* Since when it is ready; TIME_NEVER: it is not. */
+/* When it became ready; TIME_NEVER: it is not ready. */
 time_ms edit_lease_ready_at(const struct edit_lease *l);
 const struct lease_outcome *edit_lease_outcome(const struct edit_lease *l);
 /* A change is being stored under the ready lease, which can no longer be revoked. */
@@ -47,7 +47,7 @@ struct lease_stats {
 };
 struct lease_stats edit_lease_stats(const struct agent *a);
 
-/* The API's function. */
+/* API handler. */
 struct agent_task *agent_lease(void *ctx, enum lease_method method, const node_id *from,
     const struct value *params, const struct agent_sink *sink);
 

@@ -113,8 +113,7 @@ static enum presence presence_here(const struct agent *a, const struct object *p
                                                                        : PRESENCE_RUNNING;
 }
 
-/* --- the published status: {running, standby, more}, each list as sorted keys in one text ------
- */
+/* --- the published status: {running, standby, more}, each list as sorted keys in one text ----- */
 
 static int key_cmp(const void *x, const void *y)
 {
@@ -283,7 +282,7 @@ static void presence_refresh(struct agent *a)
     a->presences->stale |= a->presences->ports.n > 0;
 }
 
-/* NULL: it is no port of this node that spans nodes. */
+/* NULL unless the object is a port of this node that spans nodes. */
 static const struct object *watched_port(const struct agent *a, const object_id *id)
 {
     const struct object *o = intent_get(a->intent, id);

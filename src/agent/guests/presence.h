@@ -16,9 +16,9 @@ enum presence { /* ordered by how surely the guest is there */
 };
 
 bool port_spans_nodes(const struct object *o);
-/* Of another node it is known only for a port that spans nodes, and while that node is reached. */
+/* For another node, known only if the port spans nodes and that node is reachable. */
 enum presence presence_on(const struct agent *a, const struct object *port, const char *node);
-/* Of a port that spans nodes: the node on which its guest runs. NULL: none, or several. */
+/* The node that runs the guest of a port that spans nodes. NULL: none, or several. */
 const char *presence_guest_node(const struct agent *a, const struct object *port);
 
 const char *presence_text(enum presence p);

@@ -1,6 +1,6 @@
 /* vale.c: see guests/vale.h.
  *
- *     kernel at rest ──► vale_wanted ──► order ──► driver ──► report ──► states, drift, jobs */
+ *     converge idle ──► vale_wanted ──► order ──► driver ──► report ──► states, drift, jobs */
 #include "agent/guests/vale.h"
 
 #include <stdlib.h>
@@ -182,7 +182,7 @@ static bool vale_state_of(const struct agent *a, const struct object *o,
 
 /* --- orders and reports --- */
 
-/* The kernel is at rest, so the interfaces of ports are known: orders what is wanted now. */
+/* Sends the desired layout to the back ends if it has changed, and updates the object states. */
 static void agent_vale_rest(struct agent *a)
 {
     struct vale_order *before = &a->vale->order,

@@ -9,10 +9,9 @@
 bool vale_is_busy(const struct agent *a);
 const struct vale_layout *vale_ordered(const struct agent *a);
 const struct vale_report *vale_reported(const struct agent *a);
-/* The MTU for the vale's guests: that of its parent on this node. 0: it has none, or vale is NULL.
- */
+/* The MTU for the vale's guests: that of its parent here. 0: it has none, or vale is NULL. */
 uint32_t vale_mtu(const struct agent *a, const struct object *vale);
-/* Appends what differs now to the list `standing` of drift.list. */
+/* Appends the current differences to the list `standing` of drift.list. */
 void vale_drift(const struct agent *a, struct value *standing);
 
 #endif

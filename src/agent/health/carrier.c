@@ -194,7 +194,7 @@ static const struct netif *master_of(const struct scan *s, const struct netif *l
     return l ? named(s, netif_name(l, NA_MASTER)) : NULL;
 }
 
-/* The link through which the object's packets leave. A port's own carrier is its guest's affair. */
+/* The link through which the object's packets leave. A port's own carrier depends on its guest. */
 static const struct netif *exit_of(const struct scan *s, const struct object *o)
 {
     if (o->kind == KIND_VALE)

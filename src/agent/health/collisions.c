@@ -1,9 +1,7 @@
-/* collisions.c: a health check for objects that concurrent changes have made collide.
+/* collisions.c: a health check for objects that collide after concurrent changes.
  *
  * Both objects keep running, since taking one down would cost its guests more than the collision.
- *
- * The audit reads all objects, so it runs apart from
- * changes, and the more seldom the longer it takes. */
+ * The audit reads all objects, so it is deferred after a change, in proportion to its duration. */
 #include <stdlib.h>
 
 #include "agent/cluster/members.h"

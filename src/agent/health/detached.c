@@ -115,7 +115,7 @@ static void save(struct agent *a)
 
 /* --- watching --------------------------------------------------------------------------------- */
 
-/* A link that kar itself attached or configured is not a hypervisor's to keep in the switch. */
+/* Excludes links that kar itself attached or configured. */
 static bool is_hypervisors(const struct agent *a, const struct netif *l)
 {
     return (l->kind == LINK_TAP || l->kind == LINK_VETH) &&
@@ -155,7 +155,6 @@ static void end_grace(struct agent *a, struct hypervisor_port *p)
         free(map_remove_str(&a->detached->by_name, p->name));
 }
 
-/* For health.c. */
 static void detached_refresh(struct agent *a)
 {
     struct detached_ports *d = a->detached;

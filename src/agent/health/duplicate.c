@@ -1,8 +1,8 @@
-/* duplicate.c: reports configured IPv6 addresses that failed duplicate address detection. IPv4:
- * arp_watch.h.
+/* duplicate.c: reports configured IPv6 addresses that failed duplicate address detection. For IPv4,
+ * see probe/arp_watch.h.
  *
- * The kernel keeps a duplicate address and does not use it (RFC 4862 §5.4); it
- * does not look again by itself, so the fix says how. */
+ * The kernel keeps a duplicate address but does not use it (RFC 4862 §5.4). It never repeats the
+ * detection, so the suggested fix explains how to trigger it. */
 #include <string.h>
 
 #include "agent/converge/converge.h"
@@ -12,16 +12,16 @@
 #include "base/mem.h"
 #include "schema/action.h"
 
-enum { DUPLICATES_EACH_MS = 3000 }; /* detection ends a second or two after an address was given */
+enum { DUPLICATES_EACH_MS = 3000 }; /* detection takes a second or two */
 
 struct duplicates {
     struct duplicate v[DUPLICATES_MAX];
     size_t n;
-    bool any_ipv6; /* objects gave some: the kernel detects duplicates of these only */
-    time_ms at;    /* of the next look */
+    bool any_ipv6; /* in the desired state; the kernel checks only IPv6 addresses */
+    time_ms at;    /* of the next poll */
 };
 
-/* The object that gave it; NULL: none of ours. */
+/* The matching desired address; NULL: no object configures it. */
 static const struct netaddr *given(const struct agent *a, const struct duplicate *d)
 {
     const struct netstate *s = converge_desired(a);

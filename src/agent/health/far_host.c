@@ -1,5 +1,5 @@
-/* far_host.c: pings the hosts that tunnels lead to, beside the tunnels: once for all that
- * lead to one, since they are lost together. */
+/* far_host.c: pings the remote hosts of tunnels over the underlay. All tunnels to one host share
+ * its pings, since they fail together. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,15 +8,15 @@
 #include "agent/probe/reachability.h"
 #include "base/mem.h"
 
-enum { PING_EACH_MS = 1000, PING_SILENT_MS = 3000 }; /* and one that has not answered */
-enum { MEASURE_EACH_MS = 10000 }; /* and a second for each host: under one ping a second in all */
-enum { SEARCHES_MAX = 16 };       /* for a path MTU, at a time */
+enum { PING_EACH_MS = 1000, PING_SILENT_MS = 3000 }; /* the latter after a lost ping */
+enum { MEASURE_EACH_MS = 10000 }; /* plus 1 s per host: under one ping a second in all */
+enum { SEARCHES_MAX = 16 };       /* concurrent path MTU searches */
 
 struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const struct ip *to)
 {
     struct map *all = &a->tunnels->hosts;
     struct echo_ask ask;
-    memset(&ask, 0, sizeof(ask)); /* a key */
+    memset(&ask, 0, sizeof(ask)); /* padding too: it is a map key */
     echo_through(converge_last_actual(a), t->under, &ask);
     ask.from = t->local;
     ask.to = *to;
@@ -24,7 +24,7 @@ struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const stru
     if (!h) {
         h = MEM_NEW(struct far_host);
         *h = (struct far_host){.agent = a, .ask = ask, .told = -PING_SILENT_MS, .answers = true};
-        h->search_at = agent_now(a) + PING_EACH_MS; /* when all its tunnels have said their size */
+        h->search_at = agent_now(a) + PING_EACH_MS; /* by then all its tunnels have set `needed` */
         map_set(all, &ask, sizeof(ask), h);
     }
     h->used = true;

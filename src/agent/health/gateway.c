@@ -1,8 +1,8 @@
-/* gateway.c: pings the gateways that this node's routes lead through, in turn.
+/* gateway.c: pings the gateways of this node's routes, at staggered times.
  *
- * One that does not answer may only drop pings, so ARP or neighbour discovery decides. On a link
- * without them, only a gateway that answered before is called silent. Where the cluster has
- * external targets that the route leads to, they decide instead. */
+ * A gateway may just filter pings, so after a lost ping ARP or neighbour discovery decides. On a
+ * link without them, only a gateway that answered before is reported. If the route covers any of
+ * the cluster's external probe targets, those decide instead. */
 #include "agent/health/gateway.h"
 
 #include <errno.h>
@@ -32,8 +32,8 @@ struct gateways {
 struct target {
     struct gateway *gateway;
     struct ip ip;
-    uint64_t ping; /* under way; 0: none */
-    bool known;    /* `last` is there */
+    uint64_t ping; /* in flight; 0: none */
+    bool known;    /* `last` is valid */
     struct echo_answer last;
 };
 
@@ -41,17 +41,17 @@ struct gateway {
     struct agent *agent;
     object_id object;
     struct echo_ask ask;
-    uint64_t ping; /* under way; 0: none */
+    uint64_t ping; /* in flight; 0: none */
     time_ms at;    /* of the next one */
     bool ever_answered, silent;
-    bool resolving;            /* it is being asked by ARP or neighbour discovery */
+    bool resolving;            /* ARP or neighbour discovery is in progress */
     unsigned solicits;         /* sent so far in this check */
     time_ms solicit_at;        /* of the next one, or of the verdict */
     const char *neighbor;      /* the last verdict: "answers" or "silent"; NULL: not asked */
-    bool shares;               /* the packets with others: the route goes on without it */
-    struct prefix dst, subnet; /* of its route; of our address beside it */
+    bool shares;               /* an ECMP next hop: the route survives its failure */
+    struct prefix dst, subnet; /* of its route; of our source address */
     struct echo_answer last;
-    time_ms since;      /* wall: it answers, or does not */
+    time_ms since;      /* wall time at which it began or ceased to answer */
     int64_t sent, lost; /* checks */
     struct target targets[GATEWAY_TARGETS_MAX];
     size_t targets_n;
@@ -71,7 +71,7 @@ static void gateway_free(struct gateway *g)
     free(g);
 }
 
-/* --- which there are -------------------------------------------------------------------------- */
+/* --- discovery -------------------------------------------------------------------------------- */
 
 /* Our address in the gateway's subnet; for an on-link gateway outside it, any of its family. */
 static struct prefix address_beside(const struct netstate *s, const struct nethop *h)
@@ -130,7 +130,7 @@ static void gateway_add(
     }
     x->shares = g.shares;
     x->subnet = g.subnet;
-    x->dst = r->table == TABLE_MAIN ? r->dst : (struct prefix){0}; /* pings take no other table */
+    x->dst = r->table == TABLE_MAIN ? r->dst : (struct prefix){0}; /* pings use only this table */
     VEC_PUSH(l, x);
 }
 
@@ -181,7 +181,7 @@ static void target_answered(void *ctx, const struct echo_answer *answer)
     set_silent(g, silent);
 }
 
-/* An answer from our own subnet, or through another router of the route, would prove nothing. */
+/* A reply from our own subnet, or through another ECMP next hop, would prove nothing. */
 static bool leads_to(const struct gateway *g, const struct ip *ip)
 {
     return !g->shares && prefix_contains(&g->dst, ip) && !prefix_contains(&g->subnet, ip);
@@ -239,7 +239,7 @@ static void replies_read(struct agent *a)
 static void resolve_begin(struct gateway *g)
 {
     struct gateways *l = g->agent->gateways;
-    replies_read(g->agent); /* those to earlier requests prove nothing now */
+    replies_read(g->agent); /* discards replies to earlier requests */
     g->solicits = 0;
     g->resolving = solicit(g);
     if (g->resolving && g->solicit_at < l->at)

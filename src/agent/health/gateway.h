@@ -11,7 +11,7 @@
 
 struct agent;
 
-enum { GATEWAY_EACH_MS = 3000 };  /* each is pinged so often; silent ones are told a second later */
+enum { GATEWAY_EACH_MS = 3000 };  /* the ping interval of each gateway */
 enum { GATEWAY_TARGETS_MAX = 4 }; /* external targets tried through one gateway */
 
 /* `gateways` of an object's `live` (docs/api.md), the caller's; NULL: it has none. */
@@ -22,7 +22,7 @@ struct gateway_check {
     bool reached;
     int64_t rtt_us; /* 0: it did not answer the last ping */
 };
-/* for (size_t i = 0; gateways_each(a, &i, &g);): those that have been checked, once per route. */
+/* for (size_t i = 0; gateways_each(a, &i, &g);) visits the checked gateways, once per route. */
 bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *ret);
 
 #endif

@@ -1,6 +1,6 @@
-/* lacp.c: a cable is not all that a member of an 802.3ad bond needs: its other end must speak LACP,
- * and be the same device, at the same speed, as that of the other members. The kernel does not
- * always announce what LACP finds, so it is looked at now and then. */
+/* lacp.c: a member of an 802.3ad bond needs more than a carrier: it must have the same LACP partner
+ * and speed as the other members. The kernel does not announce every change of LACP state, so the
+ * state is polled. */
 #include "agent/health/lacp.h"
 
 #include <string.h>
@@ -14,19 +14,19 @@
 #include "intent/words.h"
 #include "schema/action.h"
 
-struct lacp_idle { /* a member of a bond that has a link, and carries nothing */
+struct lacp_idle { /* a bond member that has a link but carries no traffic */
     object_id bond;
     char link[IFNAME_BYTES];
-    bool other; /* it has a partner, and is not grouped with the others; false: it has none */
+    bool other; /* it has a partner, but is in another aggregator; false: no partner */
 };
 
-enum { LACP_IDLE_MAX = 16 }; /* told at once: the others after these are mended */
+enum { LACP_IDLE_MAX = 16 }; /* further ones are reported once these are repaired */
 struct lacp_watch {
     struct lacp_idle v[LACP_IDLE_MAX];
     size_t n;
     struct lacp_ends ends;
-    bool any;   /* objects ask for LACP here */
-    time_ms at; /* of the next look */
+    bool any;   /* a desired bond uses LACP */
+    time_ms at; /* of the next poll */
 };
 
 const struct lacp_ends *lacp_ends_here(const struct agent *a)
@@ -34,7 +34,8 @@ const struct lacp_ends *lacp_ends_here(const struct agent *a)
     return &a->lacp->ends;
 }
 
-/* Forgets idle members that need no partner any more, without a look. Whether there were any. */
+/* Drops idle members that are no longer in a desired LACP bond, without polling. true: some
+ * were. */
 static bool lacp_forget_released(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
@@ -52,7 +53,7 @@ static bool lacp_forget_released(struct agent *a)
     return kept < before;
 }
 
-/* Whether there is something to look at. */
+/* Decides whether polling is needed. */
 static void lacp_refresh(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
@@ -108,11 +109,12 @@ static bool lacp_look(struct agent *a)
     bool same = n == l->n && memcmp(now, l->v, sizeof(now)) == 0;
     memcpy(l->v, now, sizeof(now));
     l->n = n;
-    return health_changed_if(a, !same || n > 0); /* who else waits may be known by now */
+    return health_changed_if(
+        a, !same || n > 0); /* the reason also depends on other nodes' status */
 }
 
-/* Two ends that only answer never begin: both may be ours. Which bond leads where was never told;
- * one that waits in vain, too, is named as the likely one. */
+/* Two passive bonds never start LACP, and both may be in this cluster. The cabling is then unknown,
+ * so another passive bond without a partner is named as the likely peer. */
 static void explain_passive(
     const struct agent *a, const struct lacp_idle *x, const struct object *o, struct err *ret)
 {

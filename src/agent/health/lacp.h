@@ -6,8 +6,6 @@
 
 #include "base/time.h"
 
-struct agent;
-
-enum { LACP_EACH_MS = 5000 }; /* both ends agree within three seconds, where both speak */
+enum { LACP_EACH_MS = 5000 }; /* LACP negotiation takes at most three seconds */
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "agent/state.h"
 
-struct lacp_end { /* a bond that speaks LACP; partner zero: nobody has answered */
+struct lacp_end { /* an LACP bond; `partner` is zero if it has none */
     object_id bond;
     struct mac mac, partner;
 };
@@ -18,25 +18,25 @@ struct lacp_ends {
     size_t n;
 };
 
-/* Those of this node, as they were last looked at (lacp.c). */
+/* This node's bonds, as of the last poll (lacp.c). */
 const struct lacp_ends *lacp_ends_here(const struct agent *a);
-/* What the kernel has now. true: there is news. */
+/* Updates the list from a kernel dump. true: it has changed. */
 bool lacp_ends_take(struct lacp_ends *l, const struct netstate *s);
-/* For the fact. NULL: none. The caller's. */
+/* For the published status; the caller frees it. NULL: the list is empty. */
 struct value *lacp_ends_value(const struct lacp_ends *l);
 
-/* A bond of another node, by its own word. */
+/* A bond that another node has published. */
 struct lacp_other {
     const char *node;
     struct lacp_end end;
 };
 /* for (size_t i = 0; lacp_others_each(a, &i, &other);) */
 bool lacp_others_each(const struct agent *a, size_t *cursor, struct lacp_other *ret);
-/* The one to which the cables of a bond of this node lead. false: none of the cluster's, or it is
- * not known, since LACP never told. */
+/* Finds the partner of a local bond. false: it is outside the cluster, or LACP has not identified
+ * one. */
 bool lacp_far_end(const struct agent *a, const object_id *bond, struct lacp_other *ret);
 
-/* Whether this is a bond that only answers. Hostile: o may be anything, also NULL. */
+/* Whether o is a bond with passive LACP. It may be an object of any kind, or NULL. */
 bool lacp_is_passive(const struct object *o, const char *node);
 
 #endif

@@ -1,11 +1,11 @@
-/* lost_nic.c: ports whose device was recreated while a guest used it. The guest still runs, and is
- * attached to a device that no longer exists.
+/* lost_nic.c: detects ports whose device was recreated while a guest used it. The guest still runs,
+ * and is attached to a device that no longer exists.
  *
- * A guest that stops leaves its TAP in place, so a TAP that disappears while it has a
- * carrier was taken from a running guest. A veth also disappears with its container's network
- * namespace; it counts only while that namespace exists.
+ * A guest that stops leaves its TAP in place, so a TAP that disappears while it has a carrier was
+ * taken from a running guest. A veth also disappears with its container's network namespace; it
+ * counts only while that namespace exists.
  *
- * META "lost_nics" keeps the list over a restart of kard, but not over a reboot. */
+ * META "lost_nics" keeps the list across a restart of kard, but not across a reboot. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -23,7 +23,7 @@ static const char KEY[] = "lost_nics";
 
 struct lost_nic {
     object_id port;
-    uint32_t index, peer_netns; /* of the device that the guest had; index 0: before our start */
+    uint32_t index, peer_netns; /* of the lost device; index 0: lost before kard started */
     bool confirmed;             /* another device has taken its place */
 };
 
@@ -122,7 +122,7 @@ static enum verdict_of_port verdict_of(const struct agent *a, const struct lost_
     return l->carrier || l->index == x->index ? PORT_FINE : PORT_LOST;
 }
 
-/* With the kernel at rest. true: there is news. */
+/* Converge must be idle. true: the faults have changed. */
 static bool lost_nics_look(struct agent *a)
 {
     struct lost_nics *l = a->lost_nics;
@@ -141,7 +141,7 @@ static bool lost_nics_look(struct agent *a)
             l->v[kept++] = x;
     }
     l->n = kept;
-    l->at = TIME_NEVER; /* only the end of a namespace is not announced */
+    l->at = TIME_NEVER; /* only the deletion of a namespace has to be polled */
     for (size_t i = 0; i < l->n; i++)
         if (l->v[i].peer_netns)
             l->at = agent_now(a) + LOST_NICS_EACH_MS;

@@ -1,8 +1,8 @@
-/* tunnel.c: the tunnels that stand here, and the ends that they lead to.
+/* tunnel.c: tracks this node's tunnels and their remote endpoints.
  *
- * Owns what was heard and when; health/tunnel_end.c says what that means for an end. A look costs
- * one read and one write of the socket for up to HELLO_BATCH tunnels, and nobody is woken between
- * looks: that is why 1,000 tunnels cost next to nothing (bench/tunnels.sh). */
+ * Sends and receives the hellos; health/tunnel_end.c derives each endpoint's state from them. A
+ * poll costs one read and one write of the socket for up to HELLO_BATCH tunnels, and there are no
+ * wake-ups between polls, so 1,000 tunnels cost almost nothing (bench/tunnels.sh). */
 #include "agent/health/tunnel.h"
 #include "agent/converge/converge.h"
 #include "agent/health/tunnel_end.h"
@@ -20,7 +20,7 @@
 #include "intent/kinds/static_entries.h"
 #include "netcfg/state/tunnels.h"
 
-/* --- which there are -------------------------------------------------------------------------- */
+/* --- discovery -------------------------------------------------------------------------------- */
 
 static void tunnel_free(struct tunnel *t)
 {
@@ -60,7 +60,7 @@ static uint32_t own_link_of(const struct agent *a, const struct object *o, const
     return l ? l->index : 0;
 }
 
-/* What carries the tunnel here, and its other ends; those known before keep what was heard. */
+/* Updates the underlay interface and the remote endpoints. Known endpoints keep their state. */
 static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *o)
 {
     struct ends ends;
@@ -94,7 +94,7 @@ static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *
     free(was.v);
 }
 
-/* The tunnel's device as it stands in the kernel; NULL: it does not. */
+/* The tunnel's kernel device; NULL unless it is up and the overlay is active. */
 static const struct netif *device_of(const struct agent *a, const struct object *o)
 {
     const struct netif *l = netstate_tunnel(converge_last_actual(a), o);
@@ -153,7 +153,7 @@ static void tunnel_take_out(struct tunnels *l, struct tunnel *t, struct map *ret
     map_set(ret_known, t->overlay.b, ID_BYTES, t);
 }
 
-/* The tunnels that are to be looked at anew leave the list. */
+/* Moves the tunnels that have to be rescanned from the list to ret_known. */
 static void take_out(struct tunnels *l, const struct delta *d, struct map *ret_known)
 {
     while (d->all && l->n)
@@ -184,7 +184,7 @@ static void on_change(struct agent *a, const struct delta *d)
         far_hosts_sweep(a);
 }
 
-/* --- hearing ---------------------------------------------------------------------------------- */
+/* --- receiving -------------------------------------------------------------------------------- */
 
 static void hello_heard(struct agent *a, const struct hello_frame *f)
 {
@@ -209,9 +209,9 @@ static void hellos_hear(struct agent *a)
     }
 }
 
-/* --- saying hello ----------------------------------------------------------------------------- */
+/* --- sending ---------------------------------------------------------------------------------- */
 
-struct post { /* frames on their way */
+struct post { /* a batch of outgoing frames */
     struct agent *agent;
     struct hello_frame v[HELLO_BATCH];
     size_t n;
@@ -246,7 +246,7 @@ static void say_hello(struct post *p, struct tunnel *t)
     t->answers = false;
     t->said = now;
     if (!members)
-        return; /* ends outside the cluster understand none */
+        return; /* endpoints outside the cluster do not understand hellos */
     h.has_sequence = true;
     h.sequence = t->sequence++;
     bool shared = false;
@@ -259,7 +259,7 @@ static void say_hello(struct post *p, struct tunnel *t)
         post_add(p, &h, t->link);
 }
 
-/* In its turn, or because an end has asked for it or is late itself. */
+/* The interval is shorter if an endpoint has requested a hello, or its own is late. */
 static bool is_due(const struct tunnel *t, time_ms now)
 {
     bool urgent = t->answers;
@@ -268,8 +268,8 @@ static bool is_due(const struct tunnel *t, time_ms now)
     return now - t->said >= (urgent ? HELLO_ASKS_MS : HELLO_EACH_MS - HELLO_LOOK_MS / 2);
 }
 
-/* No more than twice a fair share at once: tunnels that were made together spread by themselves,
- * and when all are lost together that costs no more. */
+/* Sends at most twice the average number per poll. That staggers tunnels that were created
+ * together, and bounds the cost when all fail at once. */
 static void hellos_say(struct agent *a)
 {
     struct tunnels *l = a->tunnels;
@@ -308,7 +308,7 @@ static bool tunnels_look(struct agent *a)
     return health_changed_if(a, news);
 }
 
-/* --- what is wrong ---------------------------------------------------------------------------- */
+/* --- faults and metrics ----------------------------------------------------------------------- */
 
 static void tunnels_judge(struct agent *a)
 {
@@ -330,7 +330,7 @@ static void tunnels_done(struct agent *a)
     map_done(&l->by_link);
     map_done(&l->by_overlay);
     witnesses_done(a);
-    far_hosts_sweep(a); /* twice: those in use, too */
+    far_hosts_sweep(a); /* the first sweep only clears `used` of hosts in use */
     far_hosts_sweep(a);
     map_done(&l->hosts);
 }

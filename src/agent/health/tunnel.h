@@ -22,11 +22,11 @@
 struct agent;
 
 enum {
-    HELLO_EACH_MS = 2000,   /* of one tunnel; all of them are spread over this time */
-    HELLO_ASK_MS = 2400,    /* since the last one: the end is asked for another, … */
-    HELLO_ASKS_MS = 500,    /* … and again */
-    HELLO_SILENT_MS = 3000, /* then it is doubted */
-    HELLO_LOOK_MS = 250,    /* what arrived is read so often, and a part of the tunnels served */
+    HELLO_EACH_MS = 2000,   /* per tunnel; the tunnels are staggered over this time */
+    HELLO_ASK_MS = 2400,    /* silence after which a hello is requested */
+    HELLO_ASKS_MS = 500,    /* between such requests */
+    HELLO_SILENT_MS = 3000, /* silence after which the remote host is pinged */
+    HELLO_LOOK_MS = 250,    /* poll interval: reads all hellos, and sends some */
 };
 
 /* `ends` of an overlay's `live` (docs/api.md), the caller's; NULL: its tunnel is not here. */

@@ -1,4 +1,5 @@
-/* tunnel_end.c: what silence means (the drawing is in health/tunnel.h), and how it is told. */
+/* tunnel_end.c: classifies remote endpoints (table in health/tunnel.h), and reports their
+ * faults. */
 #include "agent/health/tunnel_end.h"
 
 #include <stdio.h>
@@ -17,8 +18,8 @@
 
 enum {
     IPV4_MTU_MIN = 68,
-    DEAF_MS = 900, /* it has said so for so long: an end that hears us again tells at once */
-    MTU_SETTLES_MS = 5000, /* as long as one end may know of a change before the other */
+    DEAF_MS = 900, /* minimum duration of a one-way fault; an endpoint reports recovery at once */
+    MTU_SETTLES_MS = 5000, /* one endpoint may apply a change this long before the other */
 };
 
 /* --- hellos ----------------------------------------------------------------------------------- */
@@ -29,7 +30,7 @@ void end_hears(struct tunnel_end *e, const struct hello *h)
     bool deaf = false;
     for (size_t i = 0; i < h->unheard_n && !deaf; i++)
         deaf = ID_EQ(&h->unheard[i], &e->agent->identity.self);
-    e->tunnel->answers |= now - e->heard >= HELLO_SILENT_MS; /* it is told that it is heard again */
+    e->tunnel->answers |= now - e->heard >= HELLO_SILENT_MS; /* reports the recovery at once */
     e->deaf_since = !deaf ? 0 : e->deaf_since ? e->deaf_since : now;
     e->heard = now;
     e->mtu = h->mtu;
@@ -37,7 +38,7 @@ void end_hears(struct tunnel_end *e, const struct hello *h)
         loss_note(&e->loss, h->sequence);
 }
 
-/* Whether it would say hello if it could: its agent knows how, and has its end of the tunnel. */
+/* Whether hellos are expected: the remote agent supports them, and has created its endpoint. */
 static bool says_hello(const struct tunnel_end *e)
 {
     const struct cluster_member *m = e->is_member ? members_find(e->agent->members, &e->node)
@@ -45,7 +46,7 @@ static bool says_hello(const struct tunnel_end *e)
     return m && member_says_hello(m, &e->tunnel->overlay);
 }
 
-/* Since its last hello, and some time after that. */
+/* Whether the last ping ended well after the last hello. */
 static bool is_pinged(const struct tunnel_end *e)
 {
     return e->host->told >= e->heard + HELLO_EACH_MS / 2;
@@ -57,17 +58,17 @@ bool end_is_late(const struct tunnel_end *e, time_ms now)
     return silent >= HELLO_ASK_MS && silent < HELLO_SILENT_MS + HELLO_EACH_MS && says_hello(e);
 }
 
-/* --- the class -------------------------------------------------------------------------------- */
+/* --- classification --------------------------------------------------------------------------- */
 
-/* The route to it leaves by another interface than the underlay, where the packet filter drops what
- * the tunnel sends. Pings do not show that: they are bound to the underlay. */
+/* The route to the endpoint does not use the underlay interface, so the packet filter drops the
+ * tunnel's packets. Pings do not show that: they are bound to the underlay. */
 static bool is_misrouted(const struct tunnel_end *e)
 {
     uint32_t only = e->tunnel->only_link, routed = e->host->route_link;
     return only != 0 && routed != 0 && routed != only;
 }
 
-/* Nothing was heard of it for a while, and it was pinged since. */
+/* For an endpoint whose hellos have stopped, and whose host has been pinged since. */
 static enum end_class class_of_quiet(const struct tunnel_end *e)
 {
     const struct cluster_member *m = e->is_member ? members_find(e->agent->members, &e->node)
@@ -91,7 +92,7 @@ static bool class_look(struct tunnel_end *e, time_ms now)
         if (e->class == END_DEAF && was != END_DEAF)
             far_host_route(e->host);
         if (e->host->ping_at == 0)
-            far_host_ping(e->host); /* once, to know what silence would mean */
+            far_host_ping(e->host); /* once, to learn whether it answers pings at all */
         far_host_measure(e->host, now);
         return e->class != was;
     }
@@ -101,7 +102,7 @@ static bool class_look(struct tunnel_end *e, time_ms now)
     return e->class != was;
 }
 
-/* While a change of the MTU is on its way the ends differ for a moment. */
+/* The endpoints differ briefly while an MTU change propagates. */
 static bool mtu_look(struct tunnel_end *e, time_ms now)
 {
     bool differs = e->mtu && e->mtu != e->tunnel->mtu, was = e->unlike;
@@ -113,7 +114,7 @@ static bool mtu_look(struct tunnel_end *e, time_ms now)
     return e->unlike != was;
 }
 
-/* Where the MTUs of the ends differ, that is the fault to report. */
+/* Where the MTUs of the endpoints differ, that is the fault to report. */
 static bool path_look(struct tunnel_end *e, time_ms now)
 {
     const struct tunnel *t = e->tunnel;
@@ -160,9 +161,9 @@ bool end_look(struct tunnel_end *e, time_ms now)
     return loss_look(e) || moved;
 }
 
-/* --- in words --------------------------------------------------------------------------------- */
+/* --- reporting -------------------------------------------------------------------------------- */
 
-/* An end that says no hello is known by pings alone. */
+/* An endpoint outside the cluster sends no hellos, so only pings show its state. */
 static const char *state_text(const struct tunnel_end *e, time_ms now)
 {
     static const char *const faults[END_CLASSES] = {

@@ -1,10 +1,9 @@
 /* vlan_watch.c: probes layer 2 connectivity between the nodes of a VLAN (docs/adr/0038).
  *
- * Members broadcast beacons on each VLAN that they share.
- *
- * Each beacon that a member hears postpones its own, as in Trickle (RFC 6206), so the rate on a
- * VLAN does not grow with its members. The sender waits longest, so another member sends the next
- * one. If none does, the sender asks for an immediate answer, several times. */
+ * Members broadcast beacons on each VLAN that they share. Each beacon that a member receives
+ * postpones its own, as in Trickle (RFC 6206), so the rate on a VLAN does not grow with its
+ * members. The sender waits longest, so another member sends the next one. If none does, the sender
+ * asks for an immediate answer, several times. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,8 +18,8 @@
 
 enum {
     BEACON_TICK_MS = 500,
-    BEACON_EACH_MS = 2000,    /* some member sends one so often on each VLAN, … */
-    BEACON_EACH_VLAN_MS = 20, /* … or this for each VLAN of the node, if that is longer */
+    BEACON_EACH_MS = 2000,    /* minimum interval on a VLAN, over all members */
+    BEACON_EACH_VLAN_MS = 20, /* times the node's VLANs: the interval, if that is longer */
     BEACONS_PER_TICK = 64,
     BEACON_ASKS = 8,         /* unanswered requests before a VLAN is reported */
     BEACON_DOUBT_MS = 30000, /* by then gossip has found a member that died */
@@ -41,8 +40,8 @@ struct vlan_watch {
     uint32_t link;
     struct mac mac;
     uint16_t tag;
-    bool mistagged;     /* its beacons arrive with another tag, … */
-    uint16_t other_tag; /* … this one; 0: untagged */
+    bool mistagged;     /* its beacons arrive with other_tag */
+    uint16_t other_tag; /* 0: untagged */
     time_ms due;
     bool spoke_last; /* no beacon has arrived since ours */
     unsigned asks;   /* unanswered, while there were peers */
@@ -56,7 +55,7 @@ struct vlan_watches {
     struct map parents; /* interface index → struct parent */
     size_t cursor;
     time_ms at;
-    bool deaf; /* a parent cannot be tapped, so silence proves nothing */
+    bool deaf; /* capturing failed on a parent, so silence proves nothing */
 };
 
 static void parent_free(void *p)
@@ -84,7 +83,7 @@ static time_ms random_below(const struct agent *a, time_ms limit)
     return u % limit;
 }
 
-/* --- which VLANs there are -------------------------------------------------------------------- */
+/* --- discovery -------------------------------------------------------------------------------- */
 
 /* A parent that lost its carrier starts afresh: its cable may lead elsewhere now. */
 static struct parent *parent_add(
@@ -240,8 +239,8 @@ static void report(struct agent *a, struct vlan_watch *w, struct vlan_peers *pee
     fault_set(a, w, &e);
 }
 
-/* Our last beacon got no answer. A peer that has just died is not reported: gossip must have heard
- * one since we began to ask. */
+/* Our last beacon got no answer. To avoid a false alarm when a peer has just died, gossip must have
+ * heard from a peer since the first request, or BEACON_DOUBT_MS must have passed. */
 static void unanswered(struct agent *a, struct vlan_watch *w)
 {
     const struct object *o = intent_get(intent_in_effect(a), &w->object);

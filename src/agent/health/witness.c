@@ -1,7 +1,7 @@
-/* witness.c: whether another node's agent is at work. One that is away says no hello through
- * its tunnels while its host's network runs on, so its silence means nothing.
+/* witness.c: checks whether another node's agent is running. A stopped agent sends no hellos
+ * although its host still forwards, so their absence proves nothing.
  *
- * What gossip heard of it lately will do; else it is asked the shortest question that there is. */
+ * Recent gossip from the node suffices; otherwise it is sent a minimal RPC request. */
 #include <stdlib.h>
 
 #include "agent/cluster/members.h"
@@ -10,11 +10,11 @@
 #include "agent/requests/reply.h"
 #include "base/mem.h"
 
-enum { WITNESS_EACH_MS = 3000 }; /* one node is asked no more often */
+enum { WITNESS_EACH_MS = 3000 }; /* minimum interval between requests to one node */
 
 struct witness {
     struct agent *agent;
-    struct agent_task *task; /* the question under way */
+    struct agent_task *task; /* the request in flight */
     time_ms asked, answered;
 };
 

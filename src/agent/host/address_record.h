@@ -1,4 +1,4 @@
-/* address_record.h: what the kernel does not remember about the addresses of objects, kept in the
+/* address_record.h: the order and ownership of the addresses of objects, kept in the
  * store under META "addresses".
  *
  * Their order on a link has to survive a reboot. And after a take-over they are kar's to remove,

@@ -207,7 +207,7 @@ static void record_all(struct agent *a, const struct netstate *actual)
     store_if_changed(a);
 }
 
-/* When the kernel is at rest: drops the interfaces that kar no longer uses. */
+/* When converge is idle: drops the interfaces that kar no longer uses. */
 static void boot_rest(struct agent *a)
 {
     struct boot *g = a->boot;

@@ -18,7 +18,7 @@
 #include "netcfg/host/nic.h"
 #include "netcfg/state/altname.h"
 
-enum { PUBLISH_GAP_MS = 3000 }; /* a neighbor that flaps must not flood the cluster with facts */
+enum { PUBLISH_GAP_MS = 3000 }; /* limits the status updates that a flapping neighbor causes */
 
 struct port {
     struct cabled_nic nic;
@@ -93,8 +93,7 @@ static bool is_device(const struct netif *l)
            mac_is_unicast(netif_own_mac(l));
 }
 
-/* Xen's back ends and the representors of virtual functions look like hardware, and lead to guests.
- */
+/* Xen's back ends and representors of virtual functions look like hardware, but lead to guests. */
 static bool is_wired(struct agent *a, const struct netstate *s, const struct netif *l)
 {
     static const struct mac xen_back_end = {{0xfe, 0xff, 0xff, 0xff, 0xff, 0xff}};
@@ -175,7 +174,7 @@ static void ports_find(struct agent *a, const struct netstate *s, struct ports *
     a->cabled_nics->kinds = kinds;
 }
 
-/* --- what is due ------------------------------------------------------------------------------ */
+/* --- scheduling ------------------------------------------------------------------------------- */
 
 static void schedule(struct cabled_nics *c)
 {
@@ -185,7 +184,7 @@ static void schedule(struct cabled_nics *c)
     c->publish_at = c->published_at + PUBLISH_GAP_MS;
 }
 
-/* Also updates the listener of agent/probe/neighbors.h. */
+/* Also updates the links on which probe/neighbors.h receives LLDP. */
 static void cabled_nics_kernel(struct agent *a, const struct netstate *actual)
 {
     struct cabled_nics *c = a->cabled_nics;
@@ -273,7 +272,7 @@ static void text_add(struct value *list, const char *text)
     value_add(list, value_text(cut));
 }
 
-/* Its source is the state last read, so that it does not yield. */
+/* Uses the last kernel dump, so that it does not yield. */
 static struct value *cables_value(const struct agent *a)
 {
     const struct netstate *s = converge_last_actual(a);

@@ -19,7 +19,7 @@ struct cabled_nic {
     bool link;
 };
 
-/* The positions in a cable of the fact's member `cables`. All but the last are texts. */
+/* The positions in an item of the published `cables`. All but the last are texts. */
 enum { CABLE_NIC, CABLE_ROLE, CABLE_BOND, CABLE_CHASSIS, CABLE_SYSTEM, CABLE_MANAGEMENT };
 
 /* In the order of their names; NULL beyond the last. */
@@ -29,7 +29,7 @@ const char *cabled_nics_role(const struct agent *a, const struct netif *l);
 /* The chassis ID; zero before the host has a NIC. */
 const struct mac *cabled_nics_chassis(const struct agent *a);
 enum lldp_sender cabled_nics_sender(const struct agent *a);
-/* `cables` of this node's fact, the caller's; NULL: none. */
+/* `cables` of this node's published status, the caller's; NULL: none. */
 struct value *cabled_nics_fact(const struct agent *a);
 
 #endif

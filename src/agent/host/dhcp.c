@@ -1,9 +1,8 @@
-/* dhcp.c: leases of this node's interfaces: wanted by the intent, held by clients, kept in the
- * store under META "lease/<link>".
+/* dhcp.c: the DHCP leases of this node's interfaces, stored under META "lease/<link>".
  *
- * A client that starts says that it holds nothing before it asks; the lease of the one before it
- * stands until it runs out (RFC 2131 §3.7 lets a host go on with it), so that a restart of kard is
- * not seen on the network. */
+ * A starting client reports that it has no lease before it requests one. The previous lease remains
+ * in use until it expires (RFC 2131 §3.7), so that a restart of kard does not disturb the
+ * network. */
 #include "agent/host/dhcp.h"
 
 #include <stdio.h>
@@ -39,7 +38,7 @@ static void on_kept(void *ctx, int result, const struct err *e)
         agent_log(a, LOG_WARN, "cannot store a DHCP lease: %s", e ? e->what : "?");
 }
 
-/* NULL: forgotten. */
+/* Stores the lease, or deletes it if l is NULL. */
 static void lease_keep(struct agent *a, const char *link, const struct lease *l)
 {
     struct store_batch b = {0};
@@ -122,8 +121,7 @@ const struct lease *agent_dhcp_lease_of(const struct agent *a, const struct obje
     return leases_find(&a->dhcp->held, link_of(a, o));
 }
 
-/* --- leases of the host's own clients -----------------------------------------------------------
- */
+/* --- leases of the host's own clients --------------------------------------------------------- */
 
 static bool has_moved(const struct netaddr *row)
 {
@@ -148,7 +146,7 @@ static const struct netaddr *hosts_lease(const struct agent *a, const char *link
     return moved_lease(a, h->addrs.v, h->addrs.n, link);
 }
 
-/* It goes on from one switch or bond to another. */
+/* Transfers the lease and its client when the address moves to another switch or bond. */
 static void pass_on(struct agent *a, const struct netaddr *row)
 {
     for (size_t i = 0; i < a->dhcp->held.n; i++) {
@@ -208,10 +206,9 @@ static void agent_dhcp_rendered(
             notice_in_place(a, actual, &actual->addrs.v[i]);
 }
 
-/* --- which clients run --------------------------------------------------------------------------
- */
+/* --- which clients run ------------------------------------------------------------------------ */
 
-/* For a lease of its own, or for the host's that moved to it with an interface. */
+/* Whether the object needs a client: for its own lease, or for one inherited from the host. */
 static bool asks(const struct agent *a, const struct object *o)
 {
     return (object_is(o, "dhcp", converge_node(a)) &&
@@ -263,7 +260,7 @@ static void retire_client(struct agent *a, struct dhcp_client *c)
     }
 }
 
-/* A lease that nobody wants any more would come back as an address with the next dhcp: true. */
+/* An unused lease would otherwise reappear as an address with the next dhcp: true. */
 static void forget_unwanted(struct agent *a, const struct askers *all)
 {
     for (size_t i = a->dhcp->held.n; i-- > 0;) {
@@ -277,7 +274,7 @@ static void forget_unwanted(struct agent *a, const struct askers *all)
             retire_client(a, &a->dhcp->clients.v[i]);
 }
 
-/* A client hears no server on a port of a bridge or on a member of a bond. */
+/* A client receives no replies on a bridge port or a bond member. */
 static const struct netif *device_of(const struct netstate *actual, const struct netif *l)
 {
     enum { NESTING_MAX = 8 };
@@ -327,8 +324,7 @@ bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, s
     return true;
 }
 
-/* --- what the clients say -----------------------------------------------------------------------
- */
+/* --- client events ---------------------------------------------------------------------------- */
 
 /* The lease of the host's client is held until the server has confirmed it. */
 static void preserve_inherited(struct agent *a, const char *link)
@@ -370,7 +366,7 @@ static void client_set_missing(struct agent *a, bool missing)
     if (a->dhcp->held.no_client == missing)
         return;
     a->dhcp->held.no_client = missing;
-    converge_invalidate(a, FULL_DHCP); /* who waits for a lease says why */
+    converge_invalidate(a, FULL_DHCP); /* updates the reason of objects that await a lease */
 }
 
 void agent_dhcp_no_client(struct agent *a)
@@ -386,7 +382,7 @@ static void lease_hold(struct agent *a, const struct lease *l)
         lease_keep(a, l->link, l);
 }
 
-/* The server takes kar's client for a new one and grants another address. The inherited one is
+/* The server treats kar's client as a new one and grants another address. The inherited one is
  * still the host's, so it stays until the last renewal before it expires. */
 static bool keeps_inherited(struct agent *a, const struct lease *held, const struct lease *granted)
 {
@@ -466,7 +462,7 @@ int agent_dhcp_line(struct agent *a, const char *link, const char *line, struct 
     return 0;
 }
 
-/* A change that concerns DHCP has no scope. */
+/* A change that concerns DHCP never takes the incremental path. */
 static void on_change(struct agent *a, const struct delta *d)
 {
     a->dhcp->moved |= d->all;

@@ -10,7 +10,7 @@
 struct agent_dhcp {
     struct leases held;
     struct dhcp_clients clients;
-    bool moved; /* what is wanted may have changed since it was last asked for */
+    bool moved; /* the result of agent_dhcp_wanted may have changed */
 };
 
 /* A client that is to run. */
@@ -27,15 +27,14 @@ bool dhcp_job_equal(const struct dhcp_job *a, const struct dhcp_job *b);
 bool agent_dhcp_wanted(struct agent *a, struct dhcp_job *ret_jobs, size_t max, size_t *ret_n);
 /* The lease that the object asked for; NULL: it has none. */
 const struct lease *agent_dhcp_lease_of(const struct agent *a, const struct object *o);
-/* A client is about to start: the address to ask for again, if one is held. */
+/* Call before starting a client. true: there is a lease, and ret_ip is the address to request. */
 bool agent_dhcp_starts(struct agent *a, const char *link, char ret_ip[IP_TEXT]);
 /* Drops the lease that is held for the link, if any. */
 void agent_dhcp_forget(struct agent *a, const char *link);
-/* A client could not even be started: there is no such program. The next line of one takes it back.
- */
+/* Reports that the client program is missing. The next line from any client clears this. */
 void agent_dhcp_no_client(struct agent *a);
-/* One line of a client, hostile. What it holds is kept durably, so that a restart of kard keeps the
- * address for as long as it was granted. Errors: ERR_SYNTAX. */
+/* Handles one line of a client's output, which is untrusted. The lease is stored, so that the
+ * address survives a restart of kard until it expires. Errors: ERR_SYNTAX. */
 int agent_dhcp_line(struct agent *a, const char *link, const char *line, struct err *e);
 
 #endif

@@ -1,12 +1,12 @@
 /* dns.c: has the root helper set this node's name servers.
  *
- * Happy path: the kernel comes to rest, what is wanted differs from the last request, and the whole
- * list is sent. It is sent again when the resolver's files change, so another program's write or a
- * restart of systemd-resolved is repaired. The first request after a start is sent even if it is
- * empty: it removes what a crash left behind.
+ * When converge is idle and the desired list differs from the last request, the whole list is sent.
+ * It is sent again when the resolver's files change, so another program's write or a restart of
+ * systemd-resolved is repaired. The first request after a start is sent even if it is empty: it
+ * removes what a crash left behind.
  *
- * Failure modes: a request that fails is repeated with a growing delay, and the objects are
- * degraded meanwhile. A paused or removed node sends nothing. */
+ * A request that fails is repeated with a growing delay, and the objects are degraded meanwhile.
+ * Nothing is sent while the node is paused or converge is inactive. */
 #include "agent/host/dns.h"
 
 #include <string.h>

@@ -5,8 +5,9 @@
 #include "agent/agent.h"
 #include "agent/delta.h"
 
-/* Whether the resolver has to be watched, and what was seen: `stamp` differs after each change. */
+/* Whether the resolver has to be watched. */
 bool dns_is_in_use(const struct agent *a);
+/* Reports the resolver's state. `stamp` differs after each change. */
 void dns_resolver_is(struct agent *a, uint64_t stamp, bool has_resolved);
 bool dns_has_resolved(const struct agent *a);
 

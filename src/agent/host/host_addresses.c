@@ -19,7 +19,7 @@ static const struct value *published(const struct agent *a)
     return o ? value_get(o->spec, HOST_ADDRESSES_FIELD) : NULL;
 }
 
-/* By the exits of other nodes, or by one that only this node still has. */
+/* Needed by the exits of other nodes, or by one that only this node still has. */
 static bool is_needed(const struct agent *a)
 {
     return exits_exist(a->intent) || (a->amended && exits_exist(a->amended));
@@ -57,7 +57,7 @@ static void underlays_find(const struct agent *a, const struct netstate *s, stru
     }
 }
 
-/* Those of routers and of their overlays are the tenant's. */
+/* The addresses of routers and of their overlays belong to the tenant. */
 static bool is_hosts(const struct agent *a, const struct netstate *s, const struct netaddr *address)
 {
     const struct netif *l = netstate_link(s, address->link);

@@ -7,7 +7,7 @@
 
 enum { HELPER_QUEUE_MAX = 16 };
 
-/* Either `result` or `e` is NULL. ERR_UNREACHABLE: the helper is not there. */
+/* Either `result` or `e` is NULL. ERR_UNREACHABLE: the helper is unavailable. */
 typedef void helper_done_fn(
     struct agent *a, void *ctx, const struct value *result, const struct err *e);
 
@@ -23,10 +23,10 @@ const struct value *helper_taken(const struct agent *a);
 bool helper_knows_taken(const struct agent *a);
 bool helper_has_taken(const struct agent *a, const char *link);
 
-/* For the carrier. */
+/* For the transport. */
 void helper_attach(struct agent *a);
-const char *helper_next(const struct agent *a); /* NULL: none waits */
-/* The end of that request: the helper's line of JSON, or why there is none. */
+const char *helper_next(const struct agent *a); /* NULL: the queue is empty */
+/* These complete that request, with the helper's line of JSON or with an error. */
 void helper_answered(struct agent *a, const char *json, size_t n);
 void helper_failed(struct agent *a, const struct err *e);
 

@@ -20,7 +20,7 @@ static const char META_RESERVE[] = "reserve";
 struct own_reserve {
     struct map spent; /* key of the claim → the id of the last change that lists it */
     bool known;
-    unsigned signs; /* of a restore, that have been seen in this run */
+    unsigned signs; /* bit mask: the signs of a restore seen in this run */
     bool restored, saved_restored, saving;
     time_ms poll_at;
 };
@@ -41,7 +41,7 @@ static void own_reserve_done(struct agent *a)
 
 /* --- spent addresses --- */
 
-/* Of a compacted change only the port is left, which keeps others from drawing its address. */
+/* A compacted change leaves only its port, which keeps its address from being allocated again. */
 static bool is_undecided(const struct agent *a, const change_id *id)
 {
     const struct history_row *row = history_find(a->history, id);

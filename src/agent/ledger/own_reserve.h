@@ -10,10 +10,10 @@
 
 struct agent;
 
-/* A change is durable. */
+/* Call when a change has become durable. */
 void own_reserve_change(struct agent *a, const struct change *c);
 
-/* Whether this node knows all that it has spent. */
+/* Whether this node knows all the addresses that it has spent. */
 bool own_reserve_is_known(struct agent *a);
 /* Whether the claim is of this node's reserve, and not spent. */
 bool own_reserve_has(struct agent *a, const struct port_claim *c);

@@ -1,5 +1,4 @@
-/* queue.c: owns the changes that are durable and undecided, in the order in which they came.
- * Knows nothing of votes. */
+/* queue.c: the durable, undecided changes, in the order of arrival. Independent of voting. */
 #include "agent/ledger/queue.h"
 
 #include <stdlib.h>
@@ -14,7 +13,7 @@
 
 enum {
     LAG_MS = 3000,     /* a granted change that takes longer may be lost with the only acceptor */
-    TERM_GAP_MS = 500, /* between two lists; doubled while they keep changing */
+    TERM_GAP_MS = 500, /* between two acceptor lists; doubled while they keep changing */
 };
 
 struct change_ids {
@@ -25,10 +24,10 @@ struct change_ids {
 struct ledger_queue {
     struct change_ids waiting; /* from `done` on */
     size_t done;
-    struct change_ids parked;  /* until every member reads their slot's format, or a node
+    struct change_ids parked;  /* until every member reads their entry's format, or a node
                                   releases an address from its reserve */
-    struct change_ids missing; /* granted, and not here */
-    time_ms lag_until;         /* 0: nobody waits for them */
+    struct change_ids missing; /* granted, but not received yet */
+    time_ms lag_until;         /* end of the wait for them; 0: not waiting */
     bool improves;             /* other acceptors would be better */
     uint64_t term;             /* the last that was reviewed */
     time_ms term_at, term_gap_ms;
@@ -42,7 +41,7 @@ void ledger_queue_done(struct agent *a)
     *a->queue = (struct ledger_queue){0};
 }
 
-/* --- what comes in --- */
+/* --- input --- */
 
 /* An edit or delete that came before this grant had nothing to free then, and may have now. */
 static void requeue_successors(struct agent *a, const struct change *c)
@@ -117,8 +116,8 @@ bool ledger_queue_lags(struct agent *a)
 
 /* --- the acceptors --- */
 
-/* A node that was cut off a moment ago still counts as reached. So newcomers to the list have to
- * answer first; this marks them for talk_review. */
+/* A node that was cut off a moment ago still counts as reachable. So new acceptors have to respond
+ * first; this marks them for talk_review. */
 static bool newcomers_answered(
     struct agent *a, const struct acceptors *now, const struct acceptors *next)
 {
@@ -133,7 +132,7 @@ static bool newcomers_answered(
     return all;
 }
 
-/* The first list ends format 1, which is all that an older kard reads. */
+/* The first acceptor list ends ledger format 1, the only one that an older kard reads. */
 static bool better_acceptors(struct agent *a, struct acceptors *ret)
 {
     struct acceptors now = quorum_acceptors(a);
@@ -166,7 +165,7 @@ void ledger_queue_review(struct agent *a)
     q->improves = now - q->term_at >= q->term_gap_ms && better_acceptors(a, &better);
 }
 
-/* --- the next slot --- */
+/* --- the next ledger entry --- */
 
 static void drop_first(struct ledger_queue *q)
 {
@@ -182,7 +181,7 @@ static bool has_waiting(struct agent *a)
     return q->waiting.n > 0;
 }
 
-/* What such a change claims does not depend on whether the intent has it yet. */
+/* The claims of such a change do not depend on whether the intent has it yet. */
 static bool only_creates(const struct agent *a, const struct change *c)
 {
     for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)

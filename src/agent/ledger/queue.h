@@ -11,21 +11,22 @@
 struct agent;
 
 void ledger_queue_done(struct agent *a);
-/* A change or slot was applied. `c`: the slot's change, NULL if it is not here. */
+/* Call when a change has been applied. */
 void ledger_queue_change(struct agent *a, const struct change *c);
-/* The same for one that the caller knows to be undecided. */
+/* Queues a change that the caller knows to be undecided. */
 void ledger_queue_add(struct agent *a, const change_id *id);
+/* Call when a ledger entry has been applied. `c`: its change, NULL if that has not arrived. */
 void ledger_queue_slot(struct agent *a, const struct slot *s, const struct change *c);
-/* About once a second: looks whether other acceptors would be better. */
+/* Call about once a second: checks whether other acceptors would be better. */
 void ledger_queue_review(struct agent *a);
-/* At an acceptor: the change on its way to the store, if the next slot can be drawn up for it
- * already. The vote is committed behind it, so one sync serves both. NULL: there is none. */
+/* At an acceptor: the change that is being stored, if its ledger entry can be drafted already. The
+ * vote is committed right after it, so one sync serves both. NULL: there is none. */
 const struct change *ledger_queue_arriving(struct agent *a);
-/* Whether a slot may be needed. Cheap. */
+/* Whether a ledger entry may be needed. Cheap. */
 bool ledger_queue_is_due(struct agent *a);
-/* Whether changes that earlier slots granted are still on their way here. */
+/* Whether changes that earlier entries granted have yet to arrive. */
 bool ledger_queue_lags(struct agent *a);
-/* Draws up the next slot, unsigned. false: the first in the queue needed none, and was dropped. */
+/* Drafts the next entry, unsigned. false: none was needed, or its change was parked. */
 bool ledger_queue_draw(struct agent *a, struct slot *ret);
 
 #endif

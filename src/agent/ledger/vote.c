@@ -1,4 +1,4 @@
-/* vote.c: when this node proposes, and its pledge in the store. */
+/* vote.c: decides when this node proposes, and stores its acceptor state. */
 #include "agent/cluster/record.h"
 #include "agent/ledger/commit.h"
 #include "agent/ledger/queue.h"
@@ -13,13 +13,13 @@ enum {
     STORE_AGAIN_MS = 1000,
     REVIEW_MS = 1000,
     LAG_LOOK_MS = 50,
-    TURN_FIRST_MS = 500, /* the head start of whoever drew up the last slot */
+    TURN_FIRST_MS = 500, /* the head start of the last entry's proposer */
     TURN_NEXT_MS = 100,  /* between the others */
     RETRY_MS = 100,      /* after a lost round: up to twice this, doubled with each */
     RETRY_DOUBLINGS = 5,
 };
 
-/* hash of the slot before (32) ‖ promised (8) ‖ round of the vote (8) ‖ the slot's body */
+/* hash of the previous entry (32) ‖ promised (8) ‖ round of the vote (8) ‖ the entry's body */
 static const char META_VOTE[] = "vote";
 
 static void ledger_vote_done(struct agent *a)
@@ -40,7 +40,7 @@ bool agent_ledger_committing(const struct agent *a)
     return a->voting->committing;
 }
 
-/* --- the pledge --- */
+/* --- acceptor state --- */
 
 static void acceptor_state_load(struct agent *a, struct acceptor_state *ret)
 {
@@ -53,7 +53,7 @@ static void acceptor_state_load(struct agent *a, struct acceptor_state *ret)
         ret->vote_round = bytes_u64(&in);
         buf_add(&ret->vote, in.p, in.bad ? 0 : in.n);
     }
-    if (r != -ERR_NOT_FOUND && in.bad) /* unreadable is as bad as forgotten */
+    if (r != -ERR_NOT_FOUND && in.bad) /* an unreadable state counts as lost */
         voter_incarnation_give_up(a);
     buf_done(&b);
 }
@@ -63,7 +63,7 @@ static void on_saved(void *ctx, int result, const struct err *e)
     struct agent *a = ctx;
     struct voting *v = a->voting;
     v->saving--;
-    if (result < 0) { /* nothing of it was answered: back to what the store has, as after a crash */
+    if (result < 0) { /* no reply depended on it yet: reload the stored state, as after a crash */
         agent_log(a, LOG_ERROR, "cannot store a vote for the ledger: %s", e ? e->what : "?");
         v->number = 0;
         v->store_at = agent_now(a) + STORE_AGAIN_MS;
@@ -176,7 +176,7 @@ static void deliver(struct agent *a)
 
 /* --- proposing --- */
 
-/* Whoever drew up the last slot goes at once, the others one after the other. */
+/* The last entry's proposer goes at once, the others one after the other. */
 static time_ms turn_ms(const struct agent *a, const struct ballot *b)
 {
     time_ms ms = 0;
@@ -186,7 +186,8 @@ static time_ms turn_ms(const struct agent *a, const struct ballot *b)
     return ms;
 }
 
-/* Without a seat a round needs all acceptors; else it would only disturb the others' rounds. */
+/* A node that is not eligible to vote needs all acceptors; else it would only disturb other
+ * rounds. */
 static bool can_win(const struct agent *a, const struct ballot *b)
 {
     for (unsigned i = 0; i < b->acceptors.n && !b->eligible; i++)
@@ -202,7 +203,7 @@ static bool is_our_turn(struct agent *a)
     time_ms now = agent_now(a);
     if (b->state != BALLOT_IDLE)
         return false;
-    /* A vote of ours may have decided a slot of which nobody knows. */
+    /* This node's vote may have decided an entry without any node knowing. */
     if (!(ledger_queue_is_due(a) || b->acceptor_state.vote.n) || !can_win(a, b) ||
         gossip_has_taken(a->gossip, &(struct change_place){.seq = v->number})) {
         v->due_since = TIME_NEVER;
@@ -242,7 +243,7 @@ static void propose(struct agent *a)
     buf_done(&body);
 }
 
-/* --- the only acceptor: its signature under the stored slot is its vote --- */
+/* --- the only acceptor: its signature on the stored entry is its vote --- */
 
 static void on_decided(void *ctx, int result, const struct err *e)
 {

@@ -1,12 +1,12 @@
-/* join.c: into a cluster and out of it.
+/* join.c: joins a cluster, and drives leaving it (leave.c).
  *
  *   alone ──► asking ──► admitted ──► stored ──► catching up ──► member ──► leaving ──► alone
  *               └─ refused, or nobody answers ─► alone                └─► removed ──► alone
  *
- * Nothing is stored before the admission came; then identity and the members that we were told of
- * go in one commit, and what the cluster knows is pulled by the protocol like everything else. Who
- * leaves makes its own removal, waits for somebody to have it, and forgets the cluster. The
- * kernel's network stays as it is. */
+ * Nothing is stored before the admission arrives. Then the identity and the initial member list are
+ * stored in one commit, and normal replication fetches the cluster's data. A leaving node commits
+ * its own removal, waits until another member has it, and erases the cluster's data. The kernel's
+ * network is unchanged. */
 #include "agent/membership/join.h"
 
 #include <stdio.h>
@@ -37,7 +37,7 @@
 
 static const char META_JOINED[] = "joined";
 
-/* --- members that we were told of ------------------------------------------------------------- */
+/* --- the initial member list ------------------------------------------------------------------ */
 
 static struct value *told_to_value(const struct member_record *r, const char *name)
 {
@@ -112,7 +112,7 @@ static void join_reset(struct agent *a)
     j->step = NULL;
     j->identity = NULL;
     j->name = NULL;
-    j->storing = false; /* until here the step only answers, and stores nothing again */
+    j->storing = false; /* while set, the step only responds, and does not store again */
 }
 
 static void agent_join_done(struct agent *a)
@@ -250,7 +250,7 @@ static void join_fail(struct agent *a, const struct err *e)
         deferred_reply_fail(x, e);
 }
 
-/* The members to begin with; the genesis key verifies the first changes. */
+/* The initial members; the genesis key verifies the first changes. */
 static struct value *admission_members(
     const struct join_admission *adm, const char *self, const struct member_record *us)
 {
@@ -267,7 +267,7 @@ static struct value *admission_members(
     return list;
 }
 
-/* What our node object says in the admission. */
+/* Reads this node's object from the admission. */
 static bool admission_self(
     const struct agent *a, const struct join_admission *adm, struct member_record *ret)
 {
@@ -298,7 +298,7 @@ static void on_admission_durable(void *ctx, int result, const struct err *e)
     const struct join_admission *adm = join_admission(j->step);
     struct member_record us;
     a->identity = *j->identity;
-    a->stream_is_known = true; /* it was drawn just now */
+    a->stream_is_known = true; /* the identity is new */
     a->founded = true;
     j->told = true;
     snprintf(a->node, sizeof(a->node), "%s", j->name);
@@ -376,7 +376,7 @@ bool agent_join_event(struct agent *a, const struct gossip_event *ev)
 {
     if (!a->join.step || a->closing)
         return false;
-    yield_forbid(); /* the step is never entered from within itself */
+    yield_forbid(); /* the step is not reentrant */
     step(a, ev);
     yield_allow();
     return true;
@@ -392,9 +392,9 @@ static void on_forgotten(void *ctx, int result, const struct err *e)
         a->join.told = true; /* tried again with the next change */
 }
 
-/* Whether changes speak of us and of everybody that we were told of. Our own node object alone is
- * not enough: its sponsor's and the founder's may still be on their way, and whoever forgets now
- * what it was told of them, and restarts, knows nobody. */
+/* Whether the node objects of this node and of all initial members have arrived. Our own is not
+ * enough: those of the sponsor and the first node may still be missing, and a node that dropped the
+ * initial list now would know no peers after a restart. */
 static bool has_caught_up(const struct agent *a)
 {
     for (size_t i = 0; i < a->members->n; i++)
@@ -419,7 +419,7 @@ static void join_answer(struct agent *a, bool caught_up)
     deferred_reply_done(x, v);
 }
 
-/* Answers the caller of join, or reports how far the node has come. */
+/* Answers the caller of join, or reports progress. */
 static bool waiter_work(struct agent *a)
 {
     struct agent_join *j = &a->join;
@@ -440,7 +440,8 @@ static bool waiter_work(struct agent *a)
     return true;
 }
 
-/* All node objects that we were told of have come: what was told is not needed any more. */
+/* Checks for this node's removal. Deletes the initial member list once its node objects are
+ * here. */
 static void agent_join_moved(struct agent *a)
 {
     const struct cluster_member *m = a->founded ? members_find(a->members, &a->identity.self)

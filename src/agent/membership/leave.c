@@ -1,13 +1,14 @@
 /* leave.c: a node leaves its cluster.
  *
- * Unless it is forced, it first waits until another member has its operators' changes.
- * Who leaves makes its own removal like that of any node, waits until a member has it (or nobody
- * does for LEAVE_TELL_MS), says goodbye and forgets the cluster: store, intent, identity. Who was
- * removed keeps all that, to be looked at, until it is told to leave. Either way the kernel keeps
- * what runs, and the host its own network (rollback/kept.h).
+ * Unless it is forced, it first waits until another member has its operators' changes. It then
+ * commits its own removal like that of any node, waits until a member has it (at most
+ * time_to_tell), announces its departure, and erases its store, intent and identity. A node that
+ * another has removed keeps these for inspection until it is told to leave. Either way the kernel
+ * state is unchanged, and the host keeps its own network (rollback/kept.h).
  *
- * An acceptor stays until its removal is decided and a majority of its successors know that.
- * So does a node that a slot may have named an acceptor without its knowing. */
+ * An acceptor stays until its removal is decided and a majority of its successors know that. So
+ * does a node that may have been appointed an acceptor by a ledger entry that it has not
+ * received. */
 #include "agent/membership/leave.h"
 
 #include <stdlib.h>
@@ -45,7 +46,8 @@ static bool has_handed_over(const struct agent *a)
     return know || !agent_is_acceptor(a) || members_count(a->members) <= 1;
 }
 
-/* Whether a slot that has not come here could name this node. None does while a member is old. */
+/* Whether a ledger entry that has not arrived could appoint this node an acceptor. None does while
+ * a member reads only format 1. */
 static bool may_be_named(const struct agent *a)
 {
     for (size_t i = 0; !ledger_term(a->ledger)->slot && i < a->members->n; i++)
@@ -58,7 +60,7 @@ static bool may_be_named(const struct agent *a)
     return acceptors_wanted(members) > 1;
 }
 
-/* --- forgetting ------------------------------------------------------------------------------- */
+/* --- erasing ---------------------------------------------------------------------------------- */
 
 struct wipe {
     struct store_batch *b;
@@ -87,7 +89,7 @@ static void forget_cluster(struct agent *a)
         agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
 }
 
-/* The store did not take it: still a member (if it was one), and may be asked to leave again. */
+/* Leaving has failed. A member remains one, and may be asked to leave again. */
 static void stay(struct agent *a)
 {
     struct err e = {0};
@@ -158,8 +160,8 @@ static void on_flushed(void *ctx, int result, const struct err *failure)
     a->store->ops->commit(a->store, &b, on_wiped, ctx);
 }
 
-/* Ends `x` when nothing of the cluster is left in the store. Records cannot be listed until they
- * are committed, so an empty commit first waits for those under way. */
+/* Completes `x` when the cluster's data is erased from the store. Records cannot be listed until
+ * they are committed, so an empty commit first waits for those in progress. */
 static void wipe(struct agent *a, struct deferred_reply *x)
 {
     a->join.until = TIME_NEVER;
@@ -217,7 +219,7 @@ static void go_unannounced(struct agent *a)
     a->join.leaving = true;
     keep_network(a);
     a->join.until = agent_now(a);
-    a->join.began = agent_now(a) - LEAVE_TELL_MS; /* there is nobody to hear */
+    a->join.began = agent_now(a) - LEAVE_TELL_MS; /* skips the wait for other members */
 }
 
 static void removal_fail(void *ctx, const struct errs *errs, const struct errs *warnings)
@@ -250,7 +252,7 @@ void agent_leave_done(struct agent *a)
     a->join.asked = NULL;
 }
 
-/* Leaving erases the store, so the removal is not made before the changes are safe. */
+/* Leaving erases the store, so the removal waits until this node's changes are replicated. */
 static void await_replication(struct agent *a)
 {
     struct agent_join *j = &a->join;
@@ -348,7 +350,7 @@ struct agent_task *agent_leave(
     a->join.forced = ask->force;
     a->join.announces = !alone && !a->removed;
     a->join.began = agent_now(a);
-    /* An acceptor that reaches no majority cannot make its removal count. */
+    /* An acceptor without a quorum cannot commit its removal. */
     if (alone || a->removed || (ask->force && agent_is_acceptor(a) && !quorum_is_reached(a))) {
         go_unannounced(a);
     } else if (!ask->force && agent_stream_unreplicated(a)) {

@@ -1,6 +1,6 @@
-/* node_self.c: this node's own object follows what is so: session key and addresses, the management
- * interface while it names none, the names of the devices in its roles, and that a pause is over.
- */
+/* node_self.c: keeps this node's own object up to date: its session key and addresses, the
+ * management interface if none is set, the names of the devices in its roles, and an expired
+ * pause. */
 #include "agent/membership/node.h"
 
 #include <stdlib.h>
@@ -35,7 +35,7 @@ static void self_edit_init(struct agent *a)
     *a->self_edit = (struct self_edit){.at = TIME_NEVER, .last = -AGENT_SELF_GAP_MS};
 }
 
-/* What stands in our object, which any member may write; false: it does not even name us. */
+/* Reads this node's object, which any member may write. false: it is missing or lacks our key. */
 static bool self_reads(const struct agent *a, struct member_record *ret)
 {
     const struct object *o = intent_node(a->intent, ID_TEXT(&a->identity.self));
@@ -53,7 +53,7 @@ static bool field_is_bad(const struct value *spec, size_t i)
     value_set(one, spec->keys[i], value_clone(spec->v[i]));
     if (schema_field(kind->fields, spec->keys[i])) /* else a newer version's */
         schema_check(kind, one, "", &checked, &errs);
-    for (size_t k = 0; k < errs.n; k++) /* that others are missing is none of it */
+    for (size_t k = 0; k < errs.n; k++) /* ignores errors about other, missing fields */
         bad |= strncmp(errs.v[k].at, at, strlen(at)) == 0;
     errs_done(&errs);
     value_free(checked);
@@ -61,7 +61,7 @@ static bool field_is_bad(const struct value *spec, size_t i)
     return bad;
 }
 
-/* Takes out of our object what no user could have written there. true: there was some. */
+/* Removes the fields that fail validation. true: there were any. */
 static bool self_mend(struct value *spec)
 {
     bool mended = false;
@@ -86,7 +86,7 @@ static bool self_is_spoilt(const struct agent *a)
 }
 
 /* An edit made elsewhere that conflicts with nothing but kard's own. kard repeats its own on top of
- * that one, so that no operator has to settle it. NULL: there is none. */
+ * that one, so that no operator has to resolve it. NULL: there is none. */
 static const struct revision *self_rival(struct agent *a)
 {
     enum { MERGES_MAX = 8 }; /* no member can make this node write without end */
@@ -102,8 +102,8 @@ static const struct revision *self_rival(struct agent *a)
     return edits_are_automatic(a, &x->id, &ours->rev, &rival->rev, NULL) ? rival : NULL;
 }
 
-/* What our object should say; false: it does, or nothing better is known. ret_management: "" where
- * it is to stay as it is. */
+/* Computes the correct content of this node's object. false: it is up to date, or nothing better is
+ * known. ret_management: "" to leave that field unchanged. */
 static bool self_differs(
     struct agent *a, struct member_record *ret, char ret_management[IFNAME_BYTES])
 {
@@ -133,8 +133,7 @@ static bool self_differs(
            devices_are_stale(a) || host_addresses_are_stale(a) || underlays_are_stale(a);
 }
 
-/* Our object as it is to be edited: also where somebody wrote another key there, or another kind.
- */
+/* A copy of this node's object to edit, even if a member has overwritten its key or kind. */
 static struct object *self_object(const struct agent *a, const struct member_record *is,
     const uint8_t signature[SIGNATURE_BYTES], struct errs *errs)
 {
@@ -215,9 +214,8 @@ static void self_fail(void *ctx, const struct errs *errs, const struct errs *war
         agent_log(a, LOG_WARN, "cannot publish this node's addresses: %s", errs->v[0].what);
 }
 
-/* Alone, and with no token out, nobody asks where we are; but no change of this host may cut it
- * off.
- */
+/* A single node without join tokens need not publish its addresses. It still needs its management
+ * interface, so that no change cuts it off. */
 void agent_self_touch(struct agent *a)
 {
     time_ms soon = agent_now(a) + AGENT_SELF_SOON_MS;

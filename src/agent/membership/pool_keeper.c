@@ -16,9 +16,9 @@
 #include "intent/kinds/assign.h"
 
 enum {
-    SOON_MS = 200,     /* changes that arrive together are looked at together */
-    STANDBY_MS = 2000, /* between two looks at whether this node has become the keeper */
-    GAP_MAX_MS = 8000, /* between edits that follow each other */
+    SOON_MS = 200,     /* delay that coalesces changes */
+    STANDBY_MS = 2000, /* between checks of whether this node has become the keeper */
+    GAP_MAX_MS = 8000, /* between consecutive edits */
 };
 static const char MESSAGE[] = "pool addresses updated";
 
@@ -79,7 +79,7 @@ static void on_change(struct agent *a, const struct delta *d)
         look_in(a, SOON_MS);
 }
 
-/* --- who keeps the pools --- */
+/* --- choosing the keeper --- */
 
 /* An edit of an outdated revision would hide the newer one until the two are merged. */
 static bool has_caught_up(const struct agent *a)
@@ -125,7 +125,7 @@ static bool differ_only_in_assigned(const struct revision *a, const struct revis
     return same;
 }
 
-/* What to edit: the best revision that has content of its own. Its `bases` are that one and the
+/* The revision to edit: the best one that has content of its own. Its `bases` are that one and the
  * revisions that only assigned addresses, so that an operator never has to resolve those. */
 struct merge {
     struct revision revs[CHANGE_BASES_MAX];
@@ -164,7 +164,7 @@ static bool merge_find(struct agent *a, const struct entry *e, struct merge *m)
     return true;
 }
 
-/* Adds the edit. Its addresses are those of a dropped revision, as wishes beside its own. */
+/* Adds the edit. It takes the assigned addresses of a dropped revision as preferences. */
 static void merge_add(const struct merge *m, struct change *c)
 {
     const struct object *o = m->kept->object;
@@ -212,7 +212,7 @@ static void edits_find(struct agent *a, struct change *ret)
     free(m);
 }
 
-/* One object that names another's address must not keep the others from getting theirs. */
+/* An object that claims another's address must not keep the others from getting theirs. */
 static void edits_skip_refused(const struct agent *a, struct change *c)
 {
     size_t i;
@@ -235,7 +235,7 @@ static int edit_make(
     return draft_managed(a, d, "kard", MESSAGE, e);
 }
 
-/* No member can make this node write without pause. */
+/* Backs off, so that no member can make this node write continuously. */
 static void edit_ended(struct agent *a)
 {
     struct pool_keeper *k = a->pool_keeper;

@@ -1,8 +1,8 @@
-/* removal.c: whether this node is out of its cluster.
+/* removal.c: decides whether this node has been removed from its cluster.
  *
- * A member that errs, or lies, can say so at any time, and a node that believed it would be lost to
- * the others for good. Only the acceptors' signatures under a slot of the ledger count, and
- * that is what is kept over a restart. */
+ * A faulty or malicious member can claim so at any time, and a node that believed it would be lost
+ * to the cluster permanently. Only a ledger entry signed by the acceptors is proof, and that entry
+ * is stored across restarts. */
 #include "agent/membership/removal.h"
 
 #include <string.h>
@@ -15,13 +15,13 @@
 #include "agent/rollback/kept.h"
 #include "agent/state.h"
 
-/* What stands in the store: the slot, or that this node went by itself. Version 0.1 wrote nothing
- * there, whoever had said it: so that is no proof. */
+/* The record holds the ledger entry, or BY_ITSELF if this node left voluntarily. Version 0.1 wrote
+ * an empty record on any member's claim, so that is no proof. */
 static const char META_REMOVED[] = "removed", BY_ITSELF[] = "left";
 
-/* --- what shows it ---------------------------------------------------------------------------- */
+/* --- proof ------------------------------------------------------------------------------------ */
 
-/* Whether we are out by this slot: it removes us, or who let us in did so too late for it. */
+/* Whether the entry removes this node, or voids its admission by removing a sponsor. */
 static bool slot_leaves_out(const struct agent *a, const struct slot *s)
 {
     bool named = false;
@@ -31,7 +31,7 @@ static bool slot_leaves_out(const struct agent *a, const struct slot *s)
            (named || members_left_out(a->members, a->ledger, s, &a->identity.self));
 }
 
-/* --- being out -------------------------------------------------------------------------------- */
+/* --- recording the removal -------------------------------------------------------------------- */
 
 static void on_noted(void *ctx, int result, const struct err *e)
 {
@@ -52,7 +52,7 @@ static void be_out(struct agent *a, const void *proof, size_t n)
     kept_changed(a);
 }
 
-/* If we voted for the slot that hands over, the others may still need us to learn of it. */
+/* If we voted for the entry that hands over, the others may still need us to learn of it. */
 static void successors_note(struct agent *a, const struct slot *s)
 {
     struct acceptors before = quorum_acceptors_of(a, s->number);
@@ -81,12 +81,12 @@ void agent_removal_own(struct agent *a)
         be_out(a, BY_ITSELF, strlen(BY_ITSELF));
 }
 
-/* --- what is said ----------------------------------------------------------------------------- */
+/* --- reports from other nodes ----------------------------------------------------------------- */
 
 void agent_removal_heard(struct agent *a, const node_id *by, const struct slot *slot)
 {
     struct cluster_member *m = members_find(a->members, by);
-    /* Once acceptors are named, the founder's signature proves nothing new. */
+    /* Once acceptors are appointed, the first node's signature alone is no proof. */
     bool proven = a->founded && slot && (slot->voted || !ledger_term(a->ledger)->slot) &&
                   slot_leaves_out(a, slot);
     if (m)
@@ -118,9 +118,9 @@ void agent_removal_proof(struct agent *a, const node_id *by, const struct buf *s
     slot_done(&s);
 }
 
-/* --- what the store says ---------------------------------------------------------------------- */
+/* --- the store -------------------------------------------------------------------------------- */
 
-/* The slot that leaves us out, by the ledger here. false: none does. */
+/* Finds the entry of the local ledger that removes this node. false: there is none. */
 static bool slot_of_ledger(struct agent *a, struct slot *ret)
 {
     const struct cluster_member *m = members_find(a->members, &a->identity.self);

@@ -15,12 +15,12 @@
 #include "base/yield.h"
 
 enum {
-    SOON_MS = 100,     /* changes that arrive together are looked at together */
+    SOON_MS = 100,     /* delay that coalesces changes */
     STANDBY_MS = 1000, /* while there is no quorum, or the reserve is not known */
     RETRY_MS = 8000,   /* after a change that failed */
 };
 
-/* What decides whether the ledger can fill a reserve. */
+/* The inputs that decide whether the ledger can fill a reserve. */
 struct request {
     uint32_t used, size, own, all;
 };
@@ -61,7 +61,7 @@ static void on_change(struct agent *a, const struct delta *d)
         look_in(a, SOON_MS);
 }
 
-/* --- what is to be done --- */
+/* --- reviewing the reserves --- */
 
 /* Returns whether the overlay's reserve needs a change. `c`: NULL, or the change to add that to. */
 static bool review(struct agent *a, const struct object *o, struct change *c)

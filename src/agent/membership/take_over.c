@@ -33,7 +33,7 @@ struct take_over {
 
 enum { HAND_BACK_AFTER_MS = 60000, LINKS_MAX = 2048, MASTERS_MAX = 4 };
 
-/* The manager itself may be what makes an object contested, and an unplugged cable is no reason. */
+/* Accepts a contested object, since the manager itself may be the cause, and an unplugged cable. */
 static int check_link(struct agent *a, const char *name, struct err *e)
 {
     const struct netif *l = netstate_link(converge_desired(a), name);
@@ -57,7 +57,7 @@ static int check_link(struct agent *a, const char *name, struct err *e)
     return 0;
 }
 
-/* kar alone will configure the links, so it must have all that it needs for that, for good. */
+/* kar alone will configure the links, so their configuration must be complete and permanent. */
 static int check_ready(struct agent *a, const struct value *links, struct err *e)
 {
     int r = agent_is_member(a, e);
@@ -90,7 +90,7 @@ static bool has_address_of_others(const struct netstate *s, const struct netif *
     return false;
 }
 
-/* Uplinks and members that kar has already, and of which there is nothing to import. */
+/* Adds the uplinks and bond members that kar already uses, and that have nothing to import. */
 static void add_attached(struct agent *a, struct buf *request)
 {
     const struct netstate *desired = converge_desired(a), *actual = converge_last_actual(a);
@@ -124,7 +124,7 @@ static int add_links(const struct value *links, struct buf *request, struct err 
     return 0;
 }
 
-/* The caller gets the result once the kernel has followed it. */
+/* The caller gets the result once the kernel has converged. */
 static void on_answer(struct agent *a, void *ctx, const struct value *result, const struct err *e)
 {
     if (e) {
@@ -227,7 +227,8 @@ static void on_handed_back(
             e->why);
 }
 
-/* hand_back_at is 0 after a start. With nothing released, the helper does nothing. */
+/* The hand-back completes a release whose caller went away, or that a crash interrupted:
+ * hand_back_at is 0 after a start. With nothing released, the helper does nothing. */
 static time_ms take_over_deadline(const struct agent *a)
 {
     return helper_is_attached(a) && converge_at_rest(a) ? a->take_over->hand_back_at : TIME_NEVER;

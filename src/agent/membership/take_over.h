@@ -8,7 +8,6 @@
 struct agent_task *agent_take_over(void *ctx, enum agent_take_over_step step,
     const struct value *links, const struct agent_sink *sink);
 
-/* Completes a release whose caller went away, or that a crash interrupted. */
 /* The method host.release_kept (rollback/kept.h). */
 struct agent_task *agent_release_kept(
     void *ctx, const struct value *objects, const struct agent_sink *sink);

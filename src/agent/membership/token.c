@@ -1,8 +1,8 @@
-/* token.c: tokens of this node: made, listed, revoked, and redeemed.
+/* token.c: creates, lists, revokes and redeems this node's join tokens.
  *
  * A token is durable before it is shown, and each use is stored in the same commit as its
- * admission, so neither a crash nor concurrent joiners can exceed its uses. What is used up or
- * over stays remembered for a while, so that who comes late with it can be told why not. */
+ * admission, so neither a crash nor concurrent joiners can exceed its uses. Used and expired tokens
+ * are kept for a while, so that a late joiner can be told why it is rejected. */
 #include "agent/membership/token.h"
 
 #include <stdio.h>
@@ -145,9 +145,9 @@ static int agent_token_load(struct agent *a, struct err *e)
     return r;
 }
 
-/* --- making one ------------------------------------------------------------------------------- */
+/* --- creating --------------------------------------------------------------------------------- */
 
-/* Long over: their rows go with the next that is made. */
+/* Tokens that expired over TOKEN_KEEP_DAYS ago are deleted when the next one is created. */
 static void forget_old(struct agent *a, struct store_batch *b)
 {
     time_ms before = agent_wall(a) - TOKEN_KEEP_DAYS * (time_ms)86400000;
@@ -188,7 +188,7 @@ static int may_create(struct agent *a, const struct address_list *at, struct err
     return r;
 }
 
-/* As the node object of a joiner will have them. *ret is NULL if there are none. */
+/* Validates the labels as those of a node object. *ret is untouched if there are none. */
 static int labels_check(const struct value *labels, struct value **ret, struct err *e)
 {
     struct value *checked = NULL;
@@ -237,7 +237,7 @@ static struct value *token_result(
     return v;
 }
 
-/* Other nodes answer for us too: their addresses are seeds as well, behind ours. */
+/* Other members relay join requests, so their addresses follow ours as seeds. */
 static void add_seeds(const struct agent *a, struct address_list *at)
 {
     for (size_t i = 0; i < a->members->n && at->n < MEMBER_ENDPOINTS_MAX; i++) {
@@ -264,8 +264,8 @@ struct agent_task *agent_token_create(
     t.expires = t.created + (ask->expires_s ? ask->expires_s * 1000 : TOKEN_EXPIRES_MS);
     forget_old(a, &b);
     batch_token(&b, &t, NULL);
-    VEC_PUSH(a->tokens, t); /* nobody has its text before the answer, which waits for the store */
-    agent_self_touch(a);    /* who joins is told where we are by our node object */
+    VEC_PUSH(a->tokens, t); /* safe: the secret is revealed only after the commit */
+    agent_self_touch(a);    /* a joiner learns our addresses from our node object */
     struct deferred_reply *x = deferred_reply_new(a, sink);
     deferred_reply_commit(x, &b, token_result(a, &t, &at), NULL, NULL);
     crypto_wipe(&t, sizeof(t));
@@ -307,7 +307,7 @@ int agent_token_list(void *ctx, struct value **ret, struct err *e)
     return 0;
 }
 
-/* By the start of its id, if no other begins so. */
+/* Finds a token by a unique prefix of its ID. */
 static struct token_row *token_beginning(struct agent *a, const char *text, struct err *e)
 {
     struct token_row *found = NULL;
@@ -333,7 +333,7 @@ static struct token_row *token_beginning(struct agent *a, const char *text, stru
     return NULL;
 }
 
-/* A whole token works too, it is what an operator has at hand. */
+/* Also accepts a whole token, which is what an operator usually has. */
 static struct token_row *token_named(struct agent *a, const char *text, struct err *e)
 {
     struct token whole;
@@ -345,10 +345,10 @@ static struct token_row *token_named(struct agent *a, const char *text, struct e
     return found ? found : token_beginning(a, text, e);
 }
 
-struct revoke { /* until the store has it */
+struct revoke { /* a revocation that is being committed */
     struct deferred_reply *deferred_reply;
     uint8_t id[TOKEN_ID_BYTES];
-    struct value *result; /* NULL: only waits for what becomes of a redemption */
+    struct value *result; /* NULL: only waits for the outcome of a redemption */
 };
 
 static const char *who_joined(
@@ -387,7 +387,7 @@ static void revoke_commit(struct agent *a, struct token_row *t, struct revoke *r
     a->store->ops->commit(a->store, &b, revoke_done, r);
 }
 
-/* Commits end in their order, so a redemption before this one is decided. */
+/* Commits complete in order, so any earlier redemption is decided. */
 static void revoke_done(void *ctx, int result, const struct err *failed)
 {
     struct revoke r = *(struct revoke *)ctx;
@@ -439,7 +439,7 @@ struct agent_task *agent_token_revoke(void *ctx, const char *id, const struct ag
 
 /* --- redeeming -------------------------------------------------------------------------------- */
 
-struct redeem { /* what a joiner asked for, until it is decided */
+struct redeem { /* a join request, until it is decided */
     struct agent *agent;
     uint64_t number;
     struct join_request request;
@@ -494,7 +494,7 @@ static int redeem_draft(struct agent *a, struct draft *d, const struct redeem *r
     int code = token_usable(a, t, e);
     for (size_t i = 0; i < r->request.at_n; i++)
         is.at[is.at_n++] = r->request.at[i];
-    if (is.at_n == 0 && r->request.from.ip.family) /* it does not know: as it is seen */
+    if (is.at_n == 0 && r->request.from.ip.family) /* falls back to the source address */
         is.at[is.at_n++] = r->request.from;
     if (code == 0 && t)
         code = draft_admission(
