@@ -1,9 +1,9 @@
-/* commit.c: what others decided becomes true here.
+/* commit.c: stores and applies the changes and ledger entries of other nodes.
  *
  *   GA_TAKE_CHANGE, GA_TAKE_SLOT ──► one batch ──► durable ──► intent, ledger, history ──►
- * GE_STORED └─ not durable ──► GE_REFUSED: it is asked for again
+ * GE_STORED └─ not durable ──► GE_REFUSED: it is requested again
  *
- * The same road that a change of ours goes after its draft: durable before visible. */
+ * Like a local change, they are durable before they are visible. */
 #include "agent/changes/commit.h"
 
 #include <stdlib.h>
@@ -80,7 +80,7 @@ void agent_accept(struct agent *a, const struct change *c)
     api_tokens_note(a->api_tokens, c);
     check_accepted(a, &c->id);
     if (a->join.waiter && !ID_EQ(&c->origin, &a->identity.self))
-        return; /* the cluster's past would use up the journal's rate limit */
+        return; /* the cluster's history would use up the log's rate limit */
     agent_log(a, LOG_INFO, "change %.8s by %s%s%s: %zu operation%s%s%s", ID_TEXT(&c->id), c->author,
         ID_EQ(&c->origin, &a->identity.self) ? "" : " on ",
         ID_EQ(&c->origin, &a->identity.self) ? "" : members_name(a->members, &c->origin), c->ops_n,
@@ -96,8 +96,8 @@ static bool history_has(const struct history *h, const struct admission *x)
     return false;
 }
 
-/* Who was introduced by a change that cannot come any more, because another one has its place or it
- * does not count, was let in by nobody; and so was whom that one let in. */
+/* An introduction is void if its change can no longer arrive, because another change has its
+ * sequence number or it is discarded. So are the introductions that such a member has made. */
 bool introductions_end(struct agent *a)
 {
     bool ended = false;
@@ -130,8 +130,8 @@ void agent_moved(struct agent *a, bool nodes_changed)
     jobs_arrived(a);
 }
 
-/* Everything of one batch, then what follows from it, then who is told: a watcher that looks
- * around sees all of it. */
+/* Applies the whole batch and its consequences before any watcher is notified, so that a watcher's
+ * queries see all of it. */
 static void intake_accept(struct intake *t)
 {
     struct agent *a = t->agent;
@@ -141,7 +141,7 @@ static void intake_accept(struct intake *t)
         const struct intake_item *x = &t->v[i];
         if (x->change ? CHECKPOINT_COVERS(a->checkpoint, x->change)
                       : x->slot->number <= a->checkpoint->slot)
-            continue; /* a snapshot has overtaken it */
+            continue; /* a snapshot already covers it */
         if (x->change) {
             nodes |= members_note(a->members, x->change);
             if (ID_EQ(&x->change->origin, &a->identity.self))

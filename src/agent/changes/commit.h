@@ -6,16 +6,18 @@
 #include "agent/cluster/intake.h"
 #include "agent/state.h"
 
-/* Takes change or slot over. */
+/* Takes ownership of the change or the slot. */
 void intake_add(struct intake **t, struct agent *a, struct change *c, struct slot *s);
-/* Durable first, then true, then gossip is told: GE_STORED, or GE_REFUSED. Takes `t` over. */
+/* Stores and applies the batch, then sends gossip GE_STORED or GE_REFUSED. Takes ownership of
+ * `t`. */
 void intake_commit(struct intake *t);
 
-/* A durable change becomes true: ours and others' alike. Node names, verdicts and watchers follow
- * when all that came together are (agent_moved). */
+/* Applies a durable change, local or remote. After the last one of a batch, agent_moved updates the
+ * members and verdicts, and notifies the components. */
 void agent_accept(struct agent *a, const struct change *c);
 void agent_moved(struct agent *a, bool nodes_changed);
-/* Introductions whose change has come, or cannot any more. true: somebody is out by it. */
+/* Marks introduced members as removed if their admitting change can no longer arrive. true: there
+ * was such a member. */
 bool introductions_end(struct agent *a);
 
 #endif

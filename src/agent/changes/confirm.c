@@ -1,4 +1,4 @@
-/* confirm.c: see changes/confirm.h. Owns the timer and the changes that are steps. */
+/* confirm.c: see changes/confirm.h. Runs the timers, and makes a change for each step. */
 #include "agent/changes/confirm.h"
 
 #include <stdlib.h>
@@ -15,11 +15,9 @@
 #include "base/mem.h"
 #include "schema/action.h"
 
-/* --- the request ------------------------------------------------------------------------------ */
-
 /* --- steps ------------------------------------------------------------------------------------ */
 
-struct step { /* what is asked for, until its turn comes */
+struct step { /* the request, while its job is queued */
     change_id of;
     enum confirm_action action;
     int64_t for_s;
@@ -85,7 +83,8 @@ static const char *step_text(const struct step *s, struct err_text *ret)
         ret, "change %.8s is rolled back%s", id, s->expired ? ": not confirmed in time" : "");
 }
 
-/* What other nodes need to weigh the confirmation against a put-back that did not know of it. */
+/* Records the data that other nodes need to decide between this confirmation and a concurrent
+ * rollback. */
 static int mark_keep(struct agent *a, const struct step *s, const struct confirmation *x,
     struct value *mark, struct err *e)
 {
@@ -132,7 +131,7 @@ static int step_make(
             offer(fix("create these objects again; the history has their earlier settings"),
                 action_call(NULL, "history.list", NULL, NULL)));
     }
-    d->provisional = true; /* the ledger may be out of reach */
+    d->provisional = true; /* the quorum may be unreachable */
     r = draft_managed(a, d, s->author, message, e);
     if (r == 0 && s->action == CONFIRM_BACK && !s->dry)
         draft_managed_docs(a, d);
@@ -200,12 +199,12 @@ struct agent_task *agent_confirm(
         return job_plan(a, step_make, queued, step_free, sink);
     if (s.action == CONFIRM_BACK || s.force)
         return job_make_awaited(a, step_make, queued, step_free, ask->timeout_ms, sink);
-    /* Every node that counts down has to answer first (changes/preflight.c). */
+    /* Every node that runs the timer has to answer first (changes/preflight.c). */
     struct agent_node_ask how = {.yes = true, .wait = true, .timeout_ms = ask->timeout_ms};
     return job_make_judged(a, step_make, queued, step_free, &how, sink);
 }
 
-/* --- what this node does by itself ------------------------------------------------------------ */
+/* --- automatic steps -------------------------------------------------------------------------- */
 
 static const char AUTHOR[] = "kard";
 
@@ -230,7 +229,8 @@ static time_ms standby_ms(const struct agent *a)
     return CONFIRM_STANDBY_MS + turn_ms(place);
 }
 
-/* The touched nodes come first. After a start the node first listens for what it has missed. */
+/* The affected nodes come first. A restarted node first waits for the changes that it has
+ * missed. */
 static time_ms put_back_at(const struct agent *a, const struct confirmation *x)
 {
     const struct value *nodes = value_get(x->request, "nodes");
@@ -248,7 +248,7 @@ static time_ms put_back_at(const struct agent *a, const struct confirmation *x)
     return x->stored && at < a->started + listen ? a->started + listen : at;
 }
 
-/* After a put-back that the ledger refused the change is in effect again. Its timer expires now,
+/* If the ledger refuses a rollback, the change is in effect again. Its timer then expires at once,
  * and the turns start over. */
 static void expire_if_refused(struct agent *a, struct confirmation *x)
 {

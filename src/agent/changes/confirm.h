@@ -13,7 +13,7 @@ enum {
     CONFIRM_STANDBY_MS = 3000, /* after the last turn, before any other node steps in */
 };
 
-/* The API's function. */
+/* The API handler. */
 struct agent_task *agent_confirm(
     void *ctx, const struct agent_confirm_ask *ask, const struct agent_sink *sink);
 

@@ -40,8 +40,8 @@ bool jobs_committing(const struct agent *a)
 
 /* When the job can take its next step towards the commit; TIME_NEVER: it waits for an event.
  *
- * A change is validated against a host that has applied the previous one. Not for ever: the kernel
- * may never come to rest. */
+ * A change is validated against a host that has applied the previous one. That wait is limited,
+ * because converge may never become idle. */
 static time_ms job_due(const struct agent *a, const struct job *j)
 {
     time_ms since = j->started;
@@ -53,7 +53,7 @@ static time_ms job_due(const struct agent *a, const struct job *j)
     return j->make || is_validated || converge_at_rest(a) ? since : since + JOB_REST_MS;
 }
 
-/* The first that waits for its turn: to be committed, then to be drafted. */
+/* The next job that is due. Drafted jobs come before queued ones. */
 static struct job *jobs_next(const struct agent *a, time_ms now)
 {
     struct job *queued = NULL;
@@ -66,7 +66,7 @@ static struct job *jobs_next(const struct agent *a, time_ms now)
     return queued && job_due(a, queued) <= now ? queued : NULL;
 }
 
-/* The first plan that all nodes have spoken of. */
+/* The first dry run whose validation has finished on all nodes. */
 static struct job *jobs_planned(const struct agent *a)
 {
     for (size_t i = 0; i < a->jobs->n; i++) {
@@ -100,7 +100,7 @@ struct agent_task *agent_change(
     job_take_ask(j, ask);
     j->needs_lease = !ask->dry;
     VEC_PUSH(a->jobs, j);
-    /* A dry one only reads: it waits for no turn, only for other nodes. */
+    /* A dry run only reads, so it bypasses the queue and waits only for other nodes. */
     return !ask->dry || job_start(a, j) ? &j->task : NULL;
 }
 
@@ -115,7 +115,7 @@ struct agent_task *job_found(struct agent *a, struct draft *draft, struct identi
     return &j->task;
 }
 
-/* NULL: there is no room. */
+/* NULL: the queue is full. */
 static struct job *job_of_make(struct agent *a, job_make_fn make, void *ctx,
     void (*free_ctx)(void *ctx), const struct agent_sink *sink)
 {
@@ -192,7 +192,7 @@ bool jobs_found(const struct agent *a)
 
 void job_forget(struct agent *a, struct job *j)
 {
-    if (j->state == JOB_QUEUED || j->state == JOB_CHECKING) { /* nothing has happened, or will */
+    if (j->state == JOB_QUEUED || j->state == JOB_CHECKING) { /* nothing is committed yet */
         job_drop(a, j);
         return;
     }
@@ -206,8 +206,8 @@ static const struct op *job_op(const struct job *j, const object_id *id)
     return map_get(&j->ops, id->b, sizeof(id->b));
 }
 
-/* A client asks for its lease when the interface is there, and usually has it a second later. The
- * addresses of underlays take about as long to be published. */
+/* A DHCP client requests its lease once the interface exists, and usually has it a second later.
+ * The addresses of underlays take about as long to be published. */
 static bool expects_address(const struct agent *a, const struct object *o)
 {
     if (underlays_are_awaited(a, o))
@@ -217,7 +217,7 @@ static bool expects_address(const struct agent *a, const struct object *o)
            !agent_dhcp_lease_of(a, o) && !vale_above(a->intent, o, a->node);
 }
 
-/* How long the answer waits for leases; 0: it expects none. */
+/* Until when the reply waits for DHCP leases and underlay addresses; 0: it expects none. */
 static time_ms job_lease_until(const struct agent *a, const struct job *j)
 {
     for (size_t i = 0; j->state == JOB_CONVERGING && i < j->leased.n; i++) {
@@ -228,7 +228,7 @@ static time_ms job_lease_until(const struct agent *a, const struct job *j)
     return 0;
 }
 
-/* Called by converge: a state of an object, and that nothing more happens for now. */
+/* Reports an object's new state to the clients that wait for a change of it. */
 static void jobs_progress(
     struct agent *a, const struct object *o, enum object_state state, const struct err *reason)
 {
@@ -250,14 +250,14 @@ static void jobs_progress(
     }
 }
 
-/* Whether something of the change is still to be done here: an object on its way, or a deleted one
- * of which operations are planned. */
+/* Whether this node is still applying the change: an object is not settled, or a deleted one has
+ * pending operations. */
 static bool job_is_unsettled(struct agent *a, const struct job *j)
 {
     const struct change *c = j->draft.change;
     bool deletes = false;
     if (ledger_change_status(a->ledger, c) == CHANGE_PENDING)
-        return quorum_is_reached(a); /* else nobody knows how long it takes */
+        return quorum_is_reached(a); /* without a quorum the wait is unbounded */
     if (quorum_is_reached(a) && ledger_owes_release(a->ledger, a->intent, c))
         return true; /* the next change may claim the same */
     for (size_t i = 0; i < c->ops_n; i++) {
@@ -297,11 +297,12 @@ static bool job_is_over(struct agent *a, const struct job *j)
         return !job_awaits_decision(a, j);
     if (j->state == JOB_CONVERGING && !quorum_is_reached(a) &&
         ledger_change_status(a->ledger, j->draft.change) == CHANGE_PENDING)
-        return true; /* nobody can say more now */
+        return true; /* no progress is possible without a quorum */
     return j->state == JOB_CONVERGING && others_settled(j) && !job_is_unsettled(a, j);
 }
 
-/* The ledger refused it: it is kept in the history and changes nothing. The job may be gone. */
+/* true: the ledger refused the change, which stays in the history without effect. The job may have
+ * been freed. */
 static bool job_refused(struct agent *a, struct job *j)
 {
     const struct change *c = j->draft.change;
@@ -336,9 +337,9 @@ static void jobs_quiet(struct agent *a)
     }
 }
 
-/* --- another node's question ------------------------------------------------------------------ */
+/* --- requests of other nodes ------------------------------------------------------------------ */
 
-/* It has come: from now on as one of ours that is durable. */
+/* Once the awaited change has arrived, the job continues like that of a committed local change. */
 static void job_arrive(struct agent *a, struct job *j)
 {
     const struct history_row *row = history_find(a->history, &j->awaits);
@@ -368,7 +369,7 @@ struct agent_task *job_await(
     j->deadline = agent_now(a) + timeout_ms;
     VEC_PUSH(a->jobs, j);
     job_arrive(a, j);
-    a->jobs->look = true; /* not from here: the caller has no task yet */
+    a->jobs->look = true; /* deferred: the caller has no task yet */
     return &j->task;
 }
 
@@ -377,7 +378,7 @@ static bool job_waits(const struct job *j)
     return j->state == JOB_CONVERGING || j->state == JOB_AWAITING;
 }
 
-/* What was settled before anybody waited for it. */
+/* Ends the jobs that have finished without a new INPUT_IDLE. */
 static bool jobs_look(struct agent *a)
 {
     bool look = a->jobs->look && converge_at_rest(a);
@@ -437,7 +438,7 @@ static time_ms jobs_deadline(const struct agent *a)
     return at;
 }
 
-/* The store is closed: every commit is decided. */
+/* Fails all jobs. No commit may be in progress. */
 static void jobs_done(struct agent *a)
 {
     while (a->jobs->n) {

@@ -18,7 +18,7 @@
 #include "agent/edit_lease/holder.h"
 
 enum {
-    JOB_REST_MS = 2000,    /* the longest wait for the kernel to be at rest */
+    JOB_REST_MS = 2000,    /* the longest wait for converge to become idle */
     JOB_ATTEMPTS_MAX = 16, /* to get an address that kar chooses */
 };
 
@@ -32,8 +32,8 @@ enum job_state {
     JOB_STATES
 };
 
-/* Makes the draft of a change of the agents' own when its turn has come; what it puts into `b` is
- * committed with it. */
+/* Drafts an agent-generated change when its job starts. Records added to `b` are committed with
+ * it. */
 typedef int (*job_make_fn)(
     struct agent *a, struct draft *d, struct store_batch *b, void *ctx, struct err *e);
 
@@ -41,15 +41,15 @@ struct job {
     struct agent_task task; /* first */
     struct agent *agent;
     enum job_state state;
-    struct identity *founding; /* cluster.init: who we are once it is durable; else NULL */
+    struct identity *founding; /* cluster.init: this node's identity after the commit; else NULL */
     job_make_fn make;          /* NULL: the documents of `ask` */
-    bool judged;               /* what it makes passes the gates of documents */
+    bool judged;               /* the result of `make` is validated like documents */
     void *make_ctx;
     void (*make_free)(void *ctx);
     struct agent_change_ask ask; /* with its own copies of all texts */
     struct draft draft;
     uint64_t generation;      /* of the agent, when it was drafted */
-    struct asked_nodes asked; /* what the nodes that it touches say of it */
+    struct asked_nodes asked; /* validation by the affected nodes */
     bool validated;           /* `asked` is about this draft, or an equivalent one */
     uint64_t validated_generation;
     bool reconsiders; /* it was rejected, and waits for the changes in progress */
@@ -58,9 +58,9 @@ struct job {
     struct node_names unasked; /* the nodes that the lease did not cover */
     unsigned attempts;         /* that the ledger has rejected */
     bool retries;              /* WITHDRAWING: it is queued again afterwards */
-    change_id awaits;          /* the change that is asked about; zero: it is our own */
-    struct others others;      /* the other nodes that it touches */
-    bool here;                 /* it touches this one; known where others are */
+    change_id awaits;          /* the change that another node asks about; zero: a local one */
+    struct others others;      /* the other affected nodes */
+    bool here;                 /* this node is affected; set together with `others` */
     struct err refused;        /* WITHDRAWING: why */
     struct map ops;            /* object id → its operation, once the draft is sealed */
     struct {
@@ -71,45 +71,44 @@ struct job {
 };
 
 struct jobs {
-    bool look; /* one may have ended */ /* of the agent, in the order in which they came */
-    struct job **v;
+    bool look;      /* a job may have ended */
+    struct job **v; /* in order of arrival */
     size_t n, cap;
 };
 
-/* The API's functions. */
+/* The API handlers. */
 struct agent_task *agent_change(
     void *ctx, const struct agent_change_ask *ask, const struct agent_sink *sink);
 void job_forget(struct agent *a, struct job *j);
 
-/* For membership/init.c: a job whose draft is ready to be committed with what `b` holds already.
- * Takes draft and identity over. */
+/* For membership/init.c: commits a finished draft together with the records in `b`. Takes ownership
+ * of the draft and the identity. */
 struct agent_task *job_found(struct agent *a, struct draft *draft, struct identity *founding,
     struct store_batch *b, const struct agent_sink *sink);
-/* Queues one; ctx is taken over. Answered when it is durable, as a change that is not waited for.
- */
+/* Queues an agent-generated change, and takes ownership of ctx. Replies once it is durable. */
 struct agent_task *job_make(struct agent *a, job_make_fn make, void *ctx,
     void (*free_ctx)(void *ctx), const struct agent_sink *sink);
-/* The same, answered as a change that is waited for: once every node that it touches is at rest. */
+/* Like job_make, but replies once the change has settled on every affected node. */
 struct agent_task *job_make_awaited(struct agent *a, job_make_fn make, void *ctx,
     void (*free_ctx)(void *ctx), time_ms timeout_ms, const struct agent_sink *sink);
-/* The same, but every node that it touches checks it, and warnings are confirmed, as with
- * documents. What `make` puts into its batch is lost. */
+/* Like job_make, but every affected node validates the change, and warnings need consent, as with
+ * documents. The batch of `make` is discarded. */
 struct agent_task *job_make_judged(struct agent *a, job_make_fn make, void *ctx,
     void (*free_ctx)(void *ctx), const struct agent_node_ask *ask, const struct agent_sink *sink);
-/* The same, but only the plan of it is made, at once, as with documents. */
+/* The dry run of job_make_judged; it starts at once. */
 struct agent_task *job_plan(struct agent *a, job_make_fn make, void *ctx,
     void (*free_ctx)(void *ctx), const struct agent_sink *sink);
 /* Makes a job that one of these has just queued take an edit lease; NULL is passed through. Its
- * `make` may then run several times, and what it puts into its batch is lost. */
+ * `make` may then run several times, and its batch is discarded. */
 struct agent_task *job_with_lease(struct agent_task *queued);
-/* How far a change is on this node: answered when it is settled, or in timeout_ms. */
+/* Replies with the state of a change on this node once it has settled, or after timeout_ms. */
 struct agent_task *job_await(
     struct agent *a, const change_id *id, time_ms timeout_ms, const struct agent_sink *sink);
-/* Another node has come to its end with it: perhaps the job has too. */
+/* Ends the job if it is complete. Called when another node has reported its final state. */
 void job_look(struct agent *a, struct job *j);
-/* Changes came in. */
+/* Resumes the AWAITING jobs whose change has arrived. */
 void jobs_arrived(struct agent *a);
-bool jobs_found(const struct agent *a); /* whether a cluster is being founded */
+bool jobs_found(const struct agent *a); /* whether a cluster is being created */
 
 bool jobs_committing(const struct agent *a);
 

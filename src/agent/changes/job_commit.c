@@ -22,7 +22,7 @@
 #include "schema/action.h"
 
 enum {
-    DECISION_MS = 5000,   /* as long as it takes to find acceptors dead */
+    DECISION_MS = 5000,   /* long enough to detect dead acceptors */
     OWN_LEASE_MS = 15000, /* the longest wait of a change without documents */
     ROUNDS_MAX = 3,       /* of validation by the other nodes */
     TAKEN_ROUNDS_MAX = 8,
@@ -141,7 +141,7 @@ static bool warning_asks(const struct err *w)
            strcmp(w->detail, DETAIL_ADVISORY) != 0;
 }
 
-/* The first warning that is to be confirmed, NULL: none. One that was not kept counts as such. */
+/* The first warning that needs consent; NULL: none. A dropped warning is assumed to need it. */
 static const struct err *job_asks(const struct job *j)
 {
     const struct errs *w = &j->draft.warnings;
@@ -162,7 +162,7 @@ static void fail_unconfirmed(struct agent *a, struct job *j, const struct err *f
     job_fail_one(a, j, &e);
 }
 
-/* What `make` wants; into the batch goes what is to be committed with it. */
+/* Drafts the change with `make`, which adds to `b` the records to be committed with it. */
 static int job_draft_made(struct agent *a, struct job *j, struct store_batch *b)
 {
     struct err e = {0};
@@ -210,7 +210,7 @@ static int job_draft(struct agent *a, struct job *j)
 /* --- the lease -------------------------------------------------------------------------------- */
 
 /* A rejection may be due to any change that has not arrived yet, so it is final only behind a
- * barrier. The same goes for a draft that names nothing. */
+ * barrier. The same goes for a draft without lease keys. */
 static void lease_take(struct agent *a, struct job *j)
 {
     struct lease_keys *keys = &j->draft.keys;
@@ -271,7 +271,7 @@ static void job_draft_again(struct agent *a, struct job *j)
         validation_discard(j);
 }
 
-/* The change of an earlier request stands for this one. */
+/* Answers a repeated request with the change of the earlier one. */
 static bool job_repeat(struct agent *a, struct job *j)
 {
     edit_lease_release(j->lease, NULL);
@@ -289,7 +289,7 @@ static bool job_repeat(struct agent *a, struct job *j)
     return job_wait(a, j);
 }
 
-/* The rejection, the plan, or the commit. */
+/* Rejects the draft, answers a dry run, or commits. false: the job has ended. */
 static bool job_conclude(struct agent *a, struct job *j)
 {
     struct draft *d = &j->draft;
@@ -327,7 +327,7 @@ static bool retry_taken_address(struct agent *a, struct job *j)
 }
 
 /* A rejection by the validation is final only behind a barrier, too: an earlier request may be
- * about to create what this one needs. If nothing has changed by then, it stands. */
+ * about to create what this one needs. If nothing has changed by then, it is final. */
 static bool reconsider(struct agent *a, struct job *j)
 {
     if (!j->lease || !j->validated || edit_lease_keys(j->lease)->barrier ||
@@ -357,7 +357,7 @@ bool job_continue(struct agent *a, struct job *j)
     return !asked_over(j) || !lease_is_ready(j) || reconsider(a, j) || job_conclude(a, j);
 }
 
-/* A change of the agent's own that waits for no other node. */
+/* Starts an agent-generated change that waits for no other node. */
 static bool job_start_made(struct agent *a, struct job *j)
 {
     struct store_batch b = {0};

@@ -1,4 +1,4 @@
-/* job_end.c: see changes/job_end.h. Owns what a job holds, and the order of its states. */
+/* job_end.c: see changes/job_end.h. Owns a job's resources and state transitions. */
 #include "agent/changes/job_end.h"
 
 #include <assert.h>
@@ -26,7 +26,7 @@ void job_enter(struct job *j, enum job_state s)
     j->state = s;
 }
 
-/* --- life ------------------------------------------------------------------------------------- */
+/* --- life cycle ------------------------------------------------------------------------------- */
 
 static char *copy(const char *s)
 {
@@ -110,7 +110,7 @@ void job_drop(struct agent *a, struct job *j)
     job_free(j);
 }
 
-/* --- the end ---------------------------------------------------------------------------------- */
+/* --- completion ------------------------------------------------------------------------------- */
 
 void job_fail(struct agent *a, struct job *j, const struct errs *errs)
 {

@@ -42,20 +42,20 @@ struct port_move {
     object_id port;
     enum move_state state;
     time_ms started, due;       /* due TIME_NEVER: a survey or a change is under way */
-    struct agent_task *pending; /* that one */
+    struct agent_task *pending; /* that survey or change */
     struct value *result;
 
     rev_id rev;                       /* of the port, when its nodes were asked */
-    enum presence at_new, at_old;     /* their answers; of the old nodes the most binding */
+    enum presence at_new, at_old;     /* their answers; of the old nodes the most restrictive */
     char old_node[NODE_NAME_MAX + 1]; /* that gave that answer */
     struct err unready;     /* why the port is not active on the new node; code 0: it is */
     bool had_guest;         /* an old node had one at some time during this move */
     bool added, drops;      /* the new node was added; the last change is under way */
     time_ms settling_since; /* TIME_NEVER: the guest has not left the old nodes */
-    struct err waiting;     /* for what, as the caller was last told */
+    struct err waiting;     /* the reason last reported to the caller */
 };
 
-/* --- the end ---------------------------------------------------------------------------------- */
+/* --- completion ------------------------------------------------------------------------------- */
 
 void port_move_forget(struct port_move *m)
 {
@@ -135,7 +135,7 @@ static struct value *show_here(struct agent *a, const struct value *params)
     return r < 0 ? NULL : shown;
 }
 
-/* `live` is read from the kernel for this answer, so it may know of a guest a moment earlier. */
+/* `live` is read from the kernel for this answer, so it may show a guest a moment earlier. */
 static void take_answer(void *ctx, const char *node, const struct value *said)
 {
     const struct value *status = value_get(value_get(said, "status"), node);
@@ -240,7 +240,8 @@ static void on_changed(void *ctx, struct value *outcome)
     enter(m, m->drops ? MOVE_FINISH : MOVE_ASK, 0);
 }
 
-/* Takes `nodes` over. The revision refuses the change if the port was edited since it was shown. */
+/* Takes ownership of `nodes`. `rev` makes the change fail if the port was edited since the
+ * survey. */
 static void set_nodes(struct port_move *m, const struct object *port, struct value *nodes)
 {
     const struct agent_sink sink = {m, sink_skips, on_changed, on_failure};

@@ -1,8 +1,7 @@
-/* preflight.c: a change is shown to the nodes that it touches, and what they say comes back.
+/* preflight.c: sends a draft to the affected nodes for validation, and merges their results.
  *
- * Owns the questions: who is asked, how many at a time, who is given up, whose word counts for
- * what. What is sent is the sealed change without its signature, so that a plan can never become a
- * change of ours elsewhere (docs/adr/0018). */
+ * It limits the concurrent requests, and handles nodes that do not answer. The sealed change is
+ * sent without its signature, so that no other node can commit a dry run (docs/adr/0018). */
 #include "agent/changes/preflight.h"
 
 #include <assert.h>
@@ -29,8 +28,8 @@
 enum asked_state {
     ASKED_TO_ASK,
     ASKED_UNDER_WAY,
-    ASKED_SAID, /* what it would do, or why not */
-    ASKED_AWAY, /* not reached, silent, or not able to say: `reason` */
+    ASKED_SAID, /* it returned its plan or its errors */
+    ASKED_AWAY, /* unreachable, not responding or unable to validate: see `reason` */
     ASKED_STATES
 };
 
@@ -43,7 +42,7 @@ struct asked_node {
     struct job *job;
     char name[NODE_NAME_MAX + 1];
     enum asked_state state;
-    struct agent_task *task; /* the question under way */
+    struct agent_task *task; /* the request in progress */
     struct err reason;
     struct value *node; /* {node, operations, disruptive} */
     struct value *vms;  /* {port: machine} */
@@ -56,9 +55,9 @@ static void asked_enter(struct asked_node *c, enum asked_state s)
     c->state = s;
 }
 
-/* --- what one node said ----------------------------------------------------------------------- */
+/* --- one node's response ---------------------------------------------------------------------- */
 
-/* Nothing more is expected of it. */
+/* Enters a final state. */
 static void asked_end(struct asked_node *c, enum asked_state s)
 {
     struct checking *g = c->job->agent->checking;
@@ -87,7 +86,7 @@ static bool text_names(const char *text, const char *name)
     return false;
 }
 
-/* Errors of its operations, at our documents; each says where it is. */
+/* Copies the node's errors, adds its name, and maps their paths from operations to documents. */
 static void take_errs(struct asked_node *c, const struct value *list, struct errs *ret)
 {
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < ERRS_MAX; i++) {
@@ -155,7 +154,7 @@ void checking_done(struct agent *a)
 
 /* --- asking ----------------------------------------------------------------------------------- */
 
-/* A change in texts, each no longer than a value may be. */
+/* The unsigned change in base64, split to fit the size limit of a value. */
 static struct value *change_texts(const struct change *sealed)
 {
     struct value *list = value_list();
@@ -174,8 +173,8 @@ static struct value *change_texts(const struct change *sealed)
     return list;
 }
 
-/* What we accepted last. What lies beyond the removal of its node is nowhere to be expected, and
- * old changes may be collected there. */
+/* The IDs of the changes accepted last. It omits those that other nodes may lack for good: changes
+ * past the removal of their origin, and old ones, which may have been compacted. */
 static struct value *recent_value(const struct agent *a)
 {
     struct value *list = value_list();
@@ -264,7 +263,7 @@ bool asked_rejected_with(const struct job *j, enum err_code code)
     return false;
 }
 
-/* The next that is to be asked, of all jobs in their order. */
+/* The next node to ask, in the order of the jobs. */
 static struct asked_node *asked_next(struct agent *a)
 {
     for (size_t i = 0; i < a->jobs->n; i++) {
@@ -291,7 +290,7 @@ bool asked_work(struct agent *a)
     return worked;
 }
 
-/* --- what follows ----------------------------------------------------------------------------- */
+/* --- results ---------------------------------------------------------------------------------- */
 
 static bool errs_have(const struct errs *l, const struct err *e)
 {
@@ -302,7 +301,7 @@ static bool errs_have(const struct errs *l, const struct err *e)
     return false;
 }
 
-/* What several nodes say with the same words is said once. */
+/* Identical errors from several nodes are reported once. */
 static void errs_merge(struct errs *to, const struct errs *from)
 {
     for (size_t i = 0; i < from->n; i++)
@@ -311,7 +310,7 @@ static void errs_merge(struct errs *to, const struct errs *from)
     to->dropped += from->dropped;
 }
 
-/* It is reached, but this change passed no gate there: the operator decides. */
+/* The node is reachable, but did not validate the change. */
 static void warn_unchecked(struct draft *d, const struct asked_node *c)
 {
     struct err *w = errs_add(&d->warnings);
@@ -320,7 +319,7 @@ static void warn_unchecked(struct draft *d, const struct asked_node *c)
         offer(fix("check the result on %s afterwards", c->name), remedy_status()));
 }
 
-/* A node that misses a confirmation puts the change back for all. */
+/* A node that misses a confirmation rolls the change back for the whole cluster. */
 static void refuse_confirmation(struct draft *d, const struct asked_node *c)
 {
     err_set(errs_add(&d->errs), ERR_UNREACHABLE,

@@ -15,17 +15,17 @@
 #include "agent/draft/draft.h"
 
 enum {
-    CHECK_ASKING_MAX = 64,  /* our questions under way, of all changes; the rest waits its turn */
-    CHECK_SERVED_MAX = 512, /* others' questions here, as many as the protocol lets through */
-    CHECK_JUDGING_MAX = 32, /* of them judged at once: each holds forks of the intent */
-    CHECK_KNOWN_MS = 2000,  /* who is asked waits so long for what the asker knows */
-    CHECK_TEXT_BYTES = 45 * 1024, /* of a change in one text of the question */
+    CHECK_ASKING_MAX = 64,  /* concurrent outgoing requests, of all changes; the rest are queued */
+    CHECK_SERVED_MAX = 512, /* incoming requests; as many as the protocol allows */
+    CHECK_JUDGING_MAX = 32, /* of those, validated concurrently: each has forks of the intent */
+    CHECK_KNOWN_MS = 2000,  /* the longest wait for the requester's recent changes */
+    CHECK_TEXT_BYTES = 45 * 1024, /* of a change, per string of the request */
 };
 
-/* --- this node's own judgement ---------------------------------------------------------------- */
+/* --- local validation ------------------------------------------------------------------------- */
 
-/* What a node judges takes time where it has to try something. Placed by the caller, who leaves it
- * where it is until `done` or check_node_forget. */
+/* A local validation, asynchronous if it sends probes. The caller allocates it, and must not move
+ * it before `done` or check_node_forget. */
 struct node_check {
     struct agent *agent;
     struct draft *draft;
@@ -33,19 +33,19 @@ struct node_check {
     bool over;
     struct far_check *far;      /* under way; NULL: none */
     struct arp_check *arp;      /* the same */
-    struct errs errs, warnings; /* what was found by trying; at = "/docs/<operation>…" */
+    struct errs errs, warnings; /* results of the probes; at = "/docs/<operation>…" */
     void (*done)(void *ctx);
     void *ctx;
 };
-/* Judges the draft against the live kernel here: its errors, warnings and operations come into the
- * draft at once, what takes longer into x. `done` (may be NULL) is called once, possibly before
- * this returns; then x->over is true. `draft` must outlive the check. */
+/* Validates the draft against this node's kernel. Errors, warnings and operations are added to the
+ * draft at once, the results of probes later to x. `done` (may be NULL) is called once, possibly
+ * before this returns; then x->over is true. `draft` must outlive the check. */
 void check_node_start(struct agent *a, struct draft *draft, bool force, struct node_check *x,
     void (*done)(void *ctx), void *ctx);
-/* Before or after its end: frees what it holds; done is not called any more. */
+/* Frees a running or finished check; `done` is not called afterwards. */
 void check_node_forget(struct node_check *x);
 
-/* --- asking: part of a job -------------------------------------------------------------------- */
+/* --- outgoing requests of a job --------------------------------------------------------------- */
 
 struct job;
 struct asked_node; /* one other node */
@@ -53,54 +53,53 @@ struct asked_nodes {
     struct asked_node **v; /* in the order of the members */
     size_t n, cap;
     size_t next;         /* the first that was not asked yet */
-    size_t left;         /* of which nothing is known yet */
-    struct value *texts; /* the change as it is sent, once somebody is asked */
+    size_t left;         /* outstanding results */
+    struct value *texts; /* the encoded change; NULL before the first request */
     struct node_check here;
     unsigned rounds; /* how often all were asked */
 };
 
-/* Judges here, and begins to ask. The job's draft must stay as it is until all is over. */
+/* Validates locally, and queues the requests. The draft must not change before asked_over. */
 void asked_start(struct agent *a, struct job *j);
 bool asked_over(const struct job *j);
 bool asked_rejected(const struct job *j);
 /* Whether another node has rejected the draft with this code. */
 bool asked_rejected_with(const struct job *j, enum err_code code);
-/* Asks whoever is next; true: something was done. */
+/* Sends queued requests; true: it sent any. */
 bool asked_work(struct agent *a);
-/* What the nodes said comes to the draft's errors and warnings, whatever draft it is by now. */
+/* Adds the nodes' errors and warnings to the job's draft, which may have been rebuilt since. */
 void asked_judge(struct agent *a, struct job *j);
-/* Entries of a plan's `nodes`, behind ours. */
+/* Appends the other nodes' entries to a plan's `nodes`. */
 void asked_values(const struct job *j, struct value *nodes);
 /* The plan of the i-th node that was asked; NULL: it gave none. */
 const struct value *asked_plan(const struct job *j, size_t i);
-/* How long the connectivity check can take on another node; with NULL, on any node. */
+/* How long the lockout check can take on another node; with NULL, on any node. */
 time_ms asked_check_ms(const struct job *j, const char *node);
-/* Operations planned on a node; false: it did not say. */
+/* The number of operations planned on a node; false: it returned no plan. */
 bool asked_operations(const struct job *j, const char *node, size_t *ret);
 void asked_done(struct asked_nodes *l);
 
-enum { CHECK_RECENT_MAX = 16 }; /* changes accepted last that a question names */
+enum { CHECK_RECENT_MAX = 16 }; /* recently accepted changes that a request lists */
 
 struct served_check;
 struct checking { /* of the agent */
     struct {
-        struct asked_node **v; /* ours under way, at most CHECK_ASKING_MAX */
+        struct asked_node **v; /* outgoing requests, at most CHECK_ASKING_MAX */
         size_t n, cap;
     } asking;
-    struct served_check *served; /* others' under way here, in the order in which they came */
+    struct served_check *served; /* incoming requests, in order of arrival */
     size_t served_n, judging;
     change_id recent[CHECK_RECENT_MAX]; /* a ring */
     size_t recent_n;                    /* ever accepted */
 };
 void checking_done(struct agent *a);
 
-/* --- being asked (changes/preflight_serve.c)
- * -------------------------------------------------------- */
+/* --- incoming requests (changes/preflight_serve.c) -------------------------------------------- */
 
-/* The API's function. */
+/* The API handler. */
 struct agent_task *agent_change_check(
     void *ctx, const struct agent_check_ask *ask, const struct agent_sink *sink);
-/* A change was accepted here: who asks next names it. */
+/* Records an accepted change, which later outgoing requests list as recent. */
 void check_accepted(struct agent *a, const change_id *id);
 
 #endif

@@ -1,11 +1,10 @@
-/* preflight_serve.c: a node's own judgement of a change, for itself and for who asks.
+/* preflight_serve.c: validates a draft on this node, for a local job or for another node.
  *
- *   asked ──► knows what the asker knows, and is at rest ──► forks ──► live kernel ──► answer
- *     │                     │ 2 s
- *     └─ malformed          └─► does not know it: busy (at rest or not does not matter then)
+ *   request ──► has the requester's changes, and is idle ──► forks ──► live kernel ──► response
+ *     │                     │ after 2 s: need not be idle
+ *     └─ malformed          └─► still lacks them: ERR_BUSY
  *
- * Nothing here changes anything. What is asked about is no change yet: it has no signature, and
- * only the node that is to make it may ask. */
+ * Nothing is modified. The change is unsigned, and only its origin may request its validation. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,7 +20,7 @@
 #include "base/mem.h"
 #include "base/point.h"
 
-/* --- this node's own judgement ---------------------------------------------------------------- */
+/* --- local validation ------------------------------------------------------------------------- */
 
 static void node_look(struct node_check *x)
 {
@@ -46,15 +45,15 @@ static void on_addresses(void *ctx)
     node_look(x);
 }
 
-/* What only a packet can tell: whether the other ends of new tunnels answer, and whether new
- * addresses are in use. */
+/* Probes whether the remote endpoints of new tunnels answer, and whether new addresses are in
+ * use. */
 static void packets_send(struct node_check *x)
 {
     const struct change *c = x->draft->change;
     const struct netstate *actual;
     struct err e;
     if (converge_actual(x->agent, &actual, &e) < 0)
-        return; /* it is read a second time; draft_kernel said it */
+        return; /* a second read; draft_kernel reports failures of the first */
     x->far = far_check_start(x->agent, x->draft->after, c->ops, c->ops_n, actual, x->force,
         &x->errs, &x->warnings, on_far_ends, x);
     x->arp = arp_check_start(x->agent, x->draft, actual, &x->warnings, on_addresses, x);
@@ -79,7 +78,7 @@ void check_node_forget(struct node_check *x)
     *x = (struct node_check){0};
 }
 
-/* --- what was accepted last ------------------------------------------------------------------- */
+/* --- recent changes --------------------------------------------------------------------------- */
 
 void check_accepted(struct agent *a, const change_id *id)
 {
@@ -87,7 +86,7 @@ void check_accepted(struct agent *a, const change_id *id)
     g->recent[g->recent_n++ % CHECK_RECENT_MAX] = *id;
 }
 
-/* --- one question ----------------------------------------------------------------------------- */
+/* --- one request ------------------------------------------------------------------------------ */
 
 struct served_check {
     struct deferred_reply *deferred_reply;
@@ -97,8 +96,8 @@ struct served_check {
     uint64_t slot;
     bool force, judging;
     time_ms until;
-    uint64_t generation; /* of the agent, when it was looked at last */
-    bool known;          /* what the asker knows is here */
+    uint64_t generation; /* of the agent, when `known` was last computed */
+    bool known;          /* the requester's recent changes and ledger entries have arrived */
     struct draft draft;
     struct value *vms; /* of the ports that it asks about */
     struct node_check check;
@@ -148,7 +147,6 @@ static int parse_recent(const struct value *list, struct served_check *x, struct
     return 0;
 }
 
-/* Only who is going to make a change may ask about it. */
 static int may_ask(
     const struct agent *a, const struct agent_check_ask *ask, const struct change *c, struct err *e)
 {
@@ -187,7 +185,7 @@ struct agent_task *agent_change_check(
     x->until = agent_now(a) + CHECK_KNOWN_MS;
     x->generation = a->generation - 1;
     x->deferred_reply = deferred_reply_new(a, sink);
-    for (x->link = &g->served; *x->link;) /* the first one first */
+    for (x->link = &g->served; *x->link;) /* append */
         x->link = &(*x->link)->next;
     *x->link = x;
     g->served_n++;
@@ -195,7 +193,7 @@ struct agent_task *agent_change_check(
     return deferred_reply_task(x->deferred_reply);
 }
 
-/* --- judging ---------------------------------------------------------------------------------- */
+/* --- validation ------------------------------------------------------------------------------- */
 
 static bool knows_all(const struct agent *a, struct served_check *x)
 {
@@ -247,7 +245,8 @@ static void judge(struct agent *a, struct served_check *x)
         check_node_start(a, &x->draft, x->force, &x->check, on_judged, x);
 }
 
-/* Who has just heard of a VLAN is asked about the tunnel over it once it has made it. */
+/* Waits for converge: a VLAN that has just arrived must exist before a tunnel over it is
+ * validated. */
 static bool is_due(const struct agent *a, struct served_check *x)
 {
     bool known = knows_all(a, x), over = x->until <= agent_now(a);
@@ -267,7 +266,7 @@ static bool check_serve_work(struct agent *a)
     return false;
 }
 
-/* Who waits for room is not woken by the clock. */
+/* An overdue request that waits because of CHECK_JUDGING_MAX needs no timer. */
 static time_ms check_serve_deadline(const struct agent *a)
 {
     time_ms at = TIME_NEVER, now = agent_now(a);
@@ -277,7 +276,7 @@ static time_ms check_serve_deadline(const struct agent *a)
     return at;
 }
 
-/* Their errands are answered by whoever ends the agent's (deferred_replies_done). */
+/* requests/reply.c answers their deferred replies. */
 static void check_serve_done(struct agent *a)
 {
     while (a->checking->served)

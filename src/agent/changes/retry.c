@@ -8,7 +8,7 @@
 #include "agent/rollback/risks.h"
 #include "agent/rollback/rollback.h"
 
-/* Of the plan that leads to the intent without any rollback. */
+/* Adds the risks of applying the intent without this node's rollbacks. */
 static void add_risks(struct agent *a, struct value *result)
 {
     const struct netstate *actual;

@@ -1,8 +1,8 @@
-/* rollout.c: what a change made here does on other nodes.
+/* rollout.c: tracks the progress of a local change on the other nodes.
  *
- * Each touched node that is alive is asked for the state of the change and answers when it is
- * settled there; a node that is away is `waiting` at once and makes it so when it returns. The
- * answer is only waited for, nothing depends on it: the change is everybody's by then. */
+ * Each affected node that is reachable is asked for the state of the change, and answers once it
+ * has settled there. An unreachable node is `waiting` at once, and applies the change when it
+ * returns. The answers only inform the client: the change is already committed. */
 #include "agent/changes/rollout.h"
 
 #include <stdio.h>
@@ -20,7 +20,7 @@
 struct other {
     struct job *job;
     char name[NODE_NAME_MAX + 1];
-    struct agent_task *task; /* the question under way */
+    struct agent_task *task; /* the request in progress */
     struct value *answer;    /* the last one */
     bool settled;
 };
@@ -56,7 +56,7 @@ static void other_away(struct other *o, const struct err *e)
 
 static void other_ask(struct agent *a, struct other *o);
 
-/* Its objects, as those of this node are told. */
+/* Reports the node's objects as progress events, like the local ones. */
 static void other_progress(const struct other *o)
 {
     const struct value *l = value_get(o->answer, "objects");
@@ -80,7 +80,7 @@ static void other_done(void *ctx, struct value *result)
     o->answer = result;
     o->settled = value_get_bool(result, "settled", false);
     value_set(o->answer, "settled", NULL);
-    value_set_text(o->answer, "node", o->name); /* its word for the rest, not for who it is */
+    value_set_text(o->answer, "node", o->name); /* the name in the answer is not trusted */
     value_set_int(o->answer, "elapsed_ms", agent_now(j->agent) - j->started);
     if (!o->settled) {
         other_ask(j->agent, o);
@@ -106,7 +106,7 @@ static void other_fail(void *ctx, const struct errs *errs, const struct errs *wa
             o->job->others.again_at = agent_now(a) + OTHERS_AGAIN_MS;
         return;
     }
-    if (silent) /* what it will do is known all the same */
+    if (silent) /* the change still reaches it later */
         err_set(&e, errs->v[0].code, what("%s", errs->v[0].what), why("%s", errs->v[0].why),
             fix("no action is needed: the node applies the change when it returns"));
     other_away(o, &e);
@@ -192,7 +192,7 @@ void others_done(struct others *l)
     *l = (struct others){0};
 }
 
-/* --- being asked ------------------------------------------------------------------------------ */
+/* --- incoming requests ------------------------------------------------------------------------ */
 
 struct agent_task *agent_change_state(
     void *ctx, const char *change, time_ms timeout_ms, const struct agent_sink *sink)

@@ -16,7 +16,7 @@ static void agent_api_tokens_done(struct agent *a)
 }
 
 /* A revocation may arrive before the creation. A creation that the removal of its node has
- * discarded does not count, while a discarded revocation still does. */
+ * discarded has no effect, while a discarded revocation stays in effect. */
 static bool exists(const struct agent *a, const struct api_token *t)
 {
     const struct api_token_event *c = &t->created;

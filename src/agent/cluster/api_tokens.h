@@ -14,7 +14,7 @@ const struct api_token *agent_api_tokens_each(const struct agent *a, size_t *cur
 /* As the API shows it, without its hash. */
 struct value *agent_api_token_value(const struct agent *a, const struct api_token *t);
 
-/* The API's functions. */
+/* The API handlers. */
 int agent_api_token_list(void *ctx, struct value **ret, struct err *e);
 int agent_api_token_check(
     void *ctx, const api_token_hash *hash, const struct api_token **ret, struct err *e);

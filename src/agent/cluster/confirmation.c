@@ -93,8 +93,9 @@ const struct confirmation *confirmation_settled_by(const struct agent *a, const 
 
 /* --- states ----------------------------------------------------------------------------------- */
 
-/* It is here, not refused by the ledger, and not from a removed node. A remnant was settled, by a
- * step that may be gone. */
+/* Whether the change has arrived, and was neither refused by the ledger nor discarded by its node's
+ * removal. A compacted change (remnant) is excluded: a step that may be gone has ended its
+ * timer. */
 static bool counts(const struct agent *a, const change_id *id)
 {
     const struct history_row *row = history_find(a->history, id);
@@ -140,8 +141,8 @@ size_t confirmation_refusals(const struct agent *a, const struct confirmation *x
     return n;
 }
 
-/* An expired timer stands against a confirmation only if the change may have cut its node off: the
- * change touches the node, and the node was not asked before the confirmation. */
+/* An automatic rollback wins over a confirmation only if the change may have cut its node off: the
+ * change affects the node, and the node was not asked before the confirmation. */
 static bool is_overridden(
     const struct agent *a, const struct confirmation *x, const struct confirm_step *back)
 {
@@ -214,7 +215,7 @@ int confirmation_place(const struct confirmation *x, const char *list, const nod
     return -1;
 }
 
-/* --- a put-back that arrives after the confirmation ------------------------------------------- */
+/* --- a rollback that arrives after the confirmation ------------------------------------------- */
 
 bool confirmation_overrides(
     const struct agent *a, const struct confirmation *x, const struct revision *r)

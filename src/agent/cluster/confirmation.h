@@ -15,7 +15,7 @@
 enum { CONFIRM_DEFER_MS = 15000 }; /* at most, see confirmations_defer_rendering */
 
 enum confirm_state {
-    CONFIRM_VOID, /* the change has not arrived, or does not count */
+    CONFIRM_VOID, /* the change has not arrived, or was refused, discarded or compacted */
     CONFIRM_WAITING,
     CONFIRM_CONFIRMED,
     CONFIRM_PUT_BACK,
@@ -26,9 +26,9 @@ struct confirm_step {
     node_id origin;
     hlc hlc;
     enum confirm_action action;
-    bool expired;     /* put-back: made by the timer */
-    bool answered;    /* keep: the nodes that count down answered first */
-    bool late;        /* keep: forced after the timer had expired */
+    bool expired;     /* rollback: made by the timer */
+    bool answered;    /* confirm: the nodes that run the timer answered first */
+    bool late;        /* confirm: forced after the timer had expired */
     bool rolled_back; /* merge: made while the change counted as rolled back */
 };
 
@@ -37,14 +37,14 @@ struct confirmation {
     struct value *request; /* the member `confirm` of the change; NULL until it has arrived */
     char *message;
     time_ms began; /* by this node's monotonic clock */
-    int64_t for_s; /* with all prolongations */
+    int64_t for_s; /* including all extensions */
     bool stored;   /* read from the store at the start */
     struct {
         struct confirm_step *v;
         size_t n, cap;
     } steps;
-    size_t refusals;         /* put-backs that the ledger refused, as last counted */
-    enum confirm_state told; /* to watchers, with: */
+    size_t refusals;         /* rollbacks that the ledger refused, as last counted */
+    enum confirm_state told; /* last sent to watchers, with told_for_s */
     int64_t told_for_s;
 };
 
@@ -52,11 +52,11 @@ struct confirmations {
     struct confirmation **v;
     size_t n, cap;
     struct map by_change, by_step; /* change id → confirmation */
-    time_ms look_at;               /* of changes/confirm.c */
+    time_ms look_at;               /* when changes/confirm.c next checks the timers */
     time_ms repair_since;          /* a merge has been due since then; TIME_NEVER: none is */
     time_ms defer_until;           /* of confirmations_defer_rendering */
     bool caught_up;                /* it was in sync with a member since the start */
-    bool working;                  /* a change of its own is under way */
+    bool working;                  /* an automatic rollback or merge is in progress */
 };
 
 void confirmations_init(struct agent *a);
@@ -65,15 +65,15 @@ void confirmations_clear(struct agent *a);
 void confirmations_note(struct agent *a, const struct change *c, bool stored);
 
 struct confirmation *confirmation_find(const struct agent *a, const change_id *change);
-/* The one that a change is a step of, also before that is committed; NULL: none. */
+/* The confirmation of which `c` is a step, even before `c` is committed; NULL: none. */
 const struct confirmation *confirmation_settled_by(const struct agent *a, const struct change *c);
 /* The waiting one whose time runs out first; NULL: none waits. */
 const struct confirmation *confirmation_waiting(const struct agent *a);
-/* Whether a change that touches this node waits. */
+/* Whether a change that affects this node waits for confirmation. */
 bool confirmation_waits_here(const struct agent *a);
 
 enum confirm_state confirmation_state(const struct agent *a, const struct confirmation *x);
-/* The earliest step of this action that counts; NULL: none. */
+/* The earliest step of this action that is in effect; NULL: none. */
 const struct confirm_step *confirmation_step(
     const struct agent *a, const struct confirmation *x, enum confirm_action action);
 /* The step that made this revision; NULL: it is none of this confirmation. */
@@ -81,15 +81,15 @@ const struct confirm_step *confirmation_step_of(
     const struct confirmation *x, const struct revision *r);
 size_t confirmation_refusals(const struct agent *a, const struct confirmation *x);
 time_ms confirmation_until(const struct confirmation *x); /* monotonic */
-/* The place of a node in the request's list "nodes" or "away"; -1: it is not in it. */
+/* The index of a node in the request's list "nodes" or "away"; -1: it is not in it. */
 int confirmation_place(const struct confirmation *x, const char *list, const node_id *node);
 
-/* Whether the revision comes from a put-back that the confirmation overrides. */
+/* Whether the revision comes from a rollback that the confirmation overrides. */
 bool confirmation_overrides(
     const struct agent *a, const struct confirmation *x, const struct revision *r);
 /* Whether such a revision is live, so that the confirmed change has to be reapplied. */
 bool confirmation_needs_reapply(const struct agent *a, const struct confirmation *x);
-/* Whether the kernel is left as it is for the moment that this takes. */
+/* Whether rendering is suspended while a confirmed change is being reapplied. */
 bool confirmations_defer_rendering(const struct agent *a);
 
 /* Whether this node is in sync with a reachable member, or is the only member. */

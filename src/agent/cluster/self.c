@@ -14,7 +14,7 @@
 #include "rules/admission.h"
 #include "schema/action.h"
 
-/* --- who we are ------------------------------------------------------------------------------- */
+/* --- identity --------------------------------------------------------------------------------- */
 
 int agent_founded(const struct agent *a, struct err *e)
 {
@@ -60,7 +60,7 @@ void agent_name_read(struct agent *a)
                                                 : NULL;
     if (o)
         snprintf(a->node, sizeof(a->node), "%s", o->name);
-    else if (!a->node[0] && m) /* somebody spoilt our object: we keep the name that we had */
+    else if (!a->node[0] && m) /* the node object is damaged: keep the previous name */
         snprintf(a->node, sizeof(a->node), "%s", m->name);
 }
 

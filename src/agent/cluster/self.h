@@ -6,17 +6,17 @@
 
 /* Errors: ERR_NO_CLUSTER. */
 int agent_founded(const struct agent *a, struct err *e);
-/* The same, and not removed from it, and it knows what the others know: it may change things.
- * Errors: ERR_NO_CLUSTER, ERR_DENIED, ERR_BUSY. */
+/* Checks that this node may make changes: it is in a cluster, is neither removed nor cloned, and
+ * has caught up after joining. Errors: ERR_NO_CLUSTER, ERR_DENIED, ERR_BUSY. */
 int agent_is_member(const struct agent *a, struct err *e);
-/* {cluster: {name, id}, node: {name, id}}; both null before a cluster is founded. */
+/* {cluster: {name, id}, node: {name, id}}; both null outside a cluster. */
 struct value *agent_identity_value(const struct agent *a);
-/* Our name, from the node object. */
+/* Updates a->node from this node's object. */
 void agent_name_read(struct agent *a);
-/* NULL, or a node of the cluster. Errors: ERR_NODE_UNKNOWN. */
+/* Checks that `node` is NULL or a node of the cluster. Errors: ERR_NODE_UNKNOWN. */
 int agent_node_known(const struct agent *a, const char *node, struct err *e);
 
-/* Whether this node hears the member of this name now. */
+/* Whether the member of this name is reachable now. */
 bool agent_reaches(const struct agent *a, const char *node);
 
 #endif

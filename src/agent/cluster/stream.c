@@ -1,5 +1,5 @@
-/* stream.c: the stream in which this node numbers its changes goes on after a start only if
- * no member knows more of it. */
+/* stream.c: the stream in which this node numbers its changes. After a restart the node continues
+ * it only if no member has later changes of it. */
 #include "agent/cluster/stream.h"
 
 #include <string.h>
@@ -15,17 +15,17 @@
 #include "intent/words.h"
 #include "schema/action.h"
 
-/* Streams are limited (STREAMS_ORIGIN_MAX), and a member may be away for good. A node that has this
- * many takes the word of a majority. */
+/* A node's streams are limited (STREAMS_ORIGIN_MAX), and a member may never return. For a node that
+ * has this many, the agreement of a majority is enough. */
 enum { STREAMS_MANY = 32 };
-/* So are the streams of all nodes together. Half of them are shared out among the members. */
+/* The cluster's streams are limited too. Half of them are divided among the members as quotas. */
 enum { STREAMS_SHARED = STREAMS_MAX / 2, SAMPLE_MEMBERS = 16 };
-/* The last quarter is for nodes that join or are restored: no node takes a change beyond the limit.
- */
+/* The last quarter is reserved for joining and restored nodes, because every node rejects a change
+ * beyond the limit. */
 enum { STREAMS_SCARCE = STREAMS_MAX / 4 * 3 };
 
-/* Among thousands, hearing a majority takes an hour, and nearly every start would open a stream. A
- * node that has used its share takes the word of a sample, unless it is known to be restored. */
+/* With thousands of nodes, polling a majority takes an hour, and nearly every start would open a
+ * stream. A node that has used its quota relies on a sample, unless it is known to be restored. */
 bool stream_may_continue(const struct stream_poll *p)
 {
     size_t share = STREAMS_SHARED / (p->others + 1);
@@ -35,9 +35,9 @@ bool stream_may_continue(const struct stream_poll *p)
            (sample && p->streams >= share) || (p->all_streams >= STREAMS_SCARCE && !p->restored);
 }
 
-/* Among many, changes come faster than all are heard, so it is enough that each has agreed once.
- * Whoever had more of our stream at the start still has it then. Only a member that was removed
- * unheard may have handed it to one that had agreed already. */
+/* In a large cluster, changes arrive faster than all members are polled, so it is enough that each
+ * has agreed once: a member that had more of this stream at the start still has it then. Only a
+ * member removed before it was polled may have passed it to one that had already agreed. */
 static bool has_agreed(const struct agent *a, const struct cluster_member *m)
 {
     if (!a->gossip)
@@ -141,7 +141,7 @@ void agent_stream_returned(struct agent *a, const struct change *c)
     a->prev = c->id;
 }
 
-/* --- what the others have --------------------------------------------------------------------- */
+/* --- replication status ----------------------------------------------------------------------- */
 
 /* Whether a member has had exactly our changes, now or at a moment after `since`. */
 static bool was_in_sync(const struct agent *a, time_ms since)

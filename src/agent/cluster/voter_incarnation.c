@@ -1,7 +1,6 @@
 /* voter_incarnation.c: the record `seat`, and marks: count (8) ‖ start (4) ‖ MAC (12).
  *
- * The MAC is keyed with this node's secret key, so no member can unseat it with an invented mark.
- */
+ * The MAC uses this node's secret key, so no member can revoke its vote with a forged mark. */
 #include "agent/cluster/voter_incarnation.h"
 
 #include "agent/cluster/change_log.h"
@@ -12,7 +11,7 @@
 static const char META_VOTER_INCARNATION[] = "seat"; /* number (8) ‖ writes (8) */
 enum { START_AT = 8, MAC_AT = 12, INCARNATION_BYTES = 16 };
 
-/* Only what is durable counts, so a crash never takes it back. */
+/* Counts only durable writes, so a crash never lowers it. */
 static uint64_t progress(const struct agent *a)
 {
     return a->voter_incarnation->writes_durable + ledger_last(a->ledger) +

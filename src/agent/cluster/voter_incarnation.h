@@ -14,30 +14,30 @@
 
 struct voter_incarnation {
     uint64_t number;                 /* 0 until the first restore */
-    uint64_t writes, writes_durable; /* of pledges */
+    uint64_t writes, writes_durable; /* of the acceptor state */
     bool unsaved;
     uint64_t floor;           /* no mark of another start may exceed it */
     uint32_t start;           /* tells this start's marks from others */
-    time_ms began;            /* when gossip did */
+    time_ms began;            /* when gossip started */
     bool recalled;            /* the other acceptors have answered since, or had time to */
     bool in_doubt;            /* restored, and not yet in sync with every member */
-    bool signing;             /* a slot that this node decided alone is on its way to the store */
-    time_ms fork_shown_until; /* a member has another slot under one of our numbers */
+    bool signing;             /* a ledger entry that this node decided alone is being stored */
+    time_ms fork_shown_until; /* a member has a different ledger entry with the same number */
 };
 
-/* Gossip begins. */
+/* Called when gossip starts. */
 void voter_incarnation_begin(struct agent *a);
 /* Counts one more write, and adds the record to the batch. */
 void voter_incarnation_save(struct agent *a, struct store_batch *b);
-/* The store is an old one. */
+/* Picks a new incarnation, because the store is outdated. */
 void voter_incarnation_give_up(struct agent *a);
 
 struct mark voter_incarnation_mark(const struct agent *a);
-/* A mark of ours that a member shows back. One that we did not make is ignored. */
+/* Checks a mark of this node that a member has returned. A forged one is ignored. */
 void voter_incarnation_check(struct agent *a, const struct mark *shown);
-/* A member's own mark. */
+/* Records a member's own mark. */
 void voter_incarnation_note(struct cluster_member *m, const struct mark *its);
-/* Whether it is below one of another start of that member. */
+/* Whether the mark is lower than one from another start of that member. */
 bool voter_incarnation_is_behind(const struct cluster_member *m, const struct mark *its);
 
 #endif

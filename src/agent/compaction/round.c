@@ -1,4 +1,4 @@
-/* round.c: when compaction takes its next step. agent/cluster/compaction.h draws the states. */
+/* round.c: the state machine of compaction. agent/cluster/compaction.h has the diagram. */
 #include <stdlib.h>
 
 #include "agent/changes/job.h"
@@ -15,16 +15,16 @@
 enum {
     OPS_MIN = 1000, /* about half a MiB */
     REST_MS = 600000,
-    READY_RESTS = 3, /* outlasts the rest of a member that has just built another */
+    READY_RESTS = 3, /* outlasts REST_MS of a member that has just built another snapshot */
     LOOK_MS = 1000,
-    HEARD_MS = 20, /* facts that come together are looked at together */
+    HEARD_MS = 20, /* coalesces status updates of other nodes */
     ASK_AGAIN_MS = 250,
     ASK_DOUBLINGS = 5,
-    SOURCE_MS = 60000, /* then the next member goes on, so that a slow one holds nobody */
+    SOURCE_MS = 60000, /* then the next member is used, so that a slow one blocks nothing */
     STORE_AGAIN_MS = 5000,
 };
 
-/* --- life --- */
+/* --- life cycle --- */
 
 void compaction_clear(struct agent *a)
 {
@@ -81,7 +81,7 @@ void compaction_join(struct agent *a, const node_id *sponsor, struct store_batch
     a->compaction->look_at = agent_now(a);
 }
 
-/* --- from state to state --- */
+/* --- transitions --- */
 
 static void on_written(void *ctx, int result, const struct err *e)
 {
@@ -132,7 +132,8 @@ void round_give_up(struct agent *a, const struct err *e)
     enter(a, COMPACTION_IDLE);
 }
 
-/* BUILDING or FETCHING. Pieces of abandoned attempts go first, so that they never add up. */
+/* Enters BUILDING or FETCHING. Pieces of abandoned attempts are deleted first, so that they never
+ * accumulate. */
 static void begin(struct agent *a, enum compaction_state state)
 {
     struct compaction *x = a->compaction;
@@ -206,8 +207,7 @@ static const struct cluster_member *proposing(const struct agent *a)
     return ID_IS_ZERO(&ready) || known ? NULL : m;
 }
 
-/* The next member in turn that has collected more than this node; a reached one, if there is one.
- */
+/* The next member, round-robin, that has compacted more than this node; reachable if possible. */
 static const struct cluster_member *next_ahead(struct agent *a)
 {
     uint64_t collected = checkpoint_changes(a->checkpoint);
@@ -220,7 +220,7 @@ static const struct cluster_member *next_ahead(struct agent *a)
     return found;
 }
 
-/* A new fact of this member is here. */
+/* Handles a member's newly published status. */
 static void compaction_heard(struct agent *a, const node_id *member)
 {
     const struct cluster_member *m = members_find(a->members, member);
@@ -330,7 +330,7 @@ static void receipts_gather(struct agent *a, struct checkpoint *k)
     }
 }
 
-/* This one commit gives the old history up. */
+/* This commit atomically replaces the old history with the checkpoint. */
 static void decide(struct agent *a)
 {
     struct store_batch b = {0};
@@ -364,7 +364,7 @@ static void ready(struct agent *a)
     }
 }
 
-/* After the decision there is no way back: what failed is tried again. */
+/* The decision is irreversible, so a later step that fails is retried. */
 static void finish_later(struct agent *a)
 {
     a->compaction->cursor = 0;
@@ -455,7 +455,7 @@ static bool compaction_work(struct agent *a)
         installing(a);
     } else if (x->state == COMPACTION_SWEEPING) {
         sweeping(a);
-    } else { /* the source has had its time */
+    } else { /* the source has timed out */
         round_give_up(a, NULL);
     }
     return true;

@@ -1,4 +1,4 @@
-/* round.h: compaction as a part of the agent. agent/cluster/compaction.h draws its states. */
+/* round.h: the compaction component. agent/cluster/compaction.h has its state diagram. */
 #ifndef KAR_AGENT_COMPACTION_ROUND_H
 #define KAR_AGENT_COMPACTION_ROUND_H
 
@@ -6,7 +6,7 @@
 
 /* Reads the checkpoint, before slots and changes are read. Errors: ERR_STORE_*. */
 int compaction_load(struct agent *a, struct err *e);
-/* The cluster is left. No commit of compaction may be under way. */
+/* Resets the state and the checkpoint. No commit of compaction may be in progress. */
 void compaction_clear(struct agent *a);
 
 /* Adds to the commit that joins a cluster. */

@@ -1,14 +1,14 @@
-/* converge.c: the agent's side towards the kernel: carries out what reconcile asks for.
+/* converge.c: drives the reconciler, and carries out its actions on the kernel.
  *
- *     intent moved ──► judge, render ──► RE_DESIRED ──┐
+ *     new intent   ──► admit, render ──► RE_DESIRED ──┐
  *     kernel event ──► RE_KERNEL_CHANGED ─────────────┤
  *     timer        ──► RE_TIMER ──────────────────────┼──► reconcile_step ──► actions
  *     dump, results, journal durable ─────────────────┘         │
  *            ▲                                                  │
  *            └── RA_DUMP, RA_APPLY (a slice each), RA_JOURNAL ◄─┘
  *
- * What takes the kernel's time waits in `due` and is done one piece per slice of work, so that the
- * loop turns; everything else is done at once, in order. */
+ * Dumps and operations are queued in `due`, and run one per call of `work`, so that the event loop
+ * stays responsive. All other actions run at once, in order. */
 #include "agent/converge/converge.h"
 
 #include <stdio.h>
@@ -34,7 +34,7 @@
 #include "schema/pack.h"
 #include "schema/value.h"
 
-/* --- what reconcile tells --------------------------------------------------------------------- */
+/* --- the reconciler's actions ----------------------------------------------------------------- */
 
 static void notify_state(struct agent *a, const struct reconcile_action *x)
 {
@@ -69,7 +69,7 @@ static void act(struct agent *a, const struct reconcile_action *x)
         repair_log_add(a, &x->object, x->reason); /* stored with the journal of its plan */
         break;
     case RA_CONVERGED:
-        break; /* quiet says more: also what did not converge has come to rest */
+        break; /* INPUT_IDLE is used instead: it is also sent after failures */
     }
 }
 
@@ -107,14 +107,13 @@ static enum render_reason reason_to_render(struct agent *a, const struct netstat
     return same ? FULL_NONE : FULL_HOST;
 }
 
-/* What is wanted depends on the kernel too: an underlay's MTU, a parent that is there now. So a new
- * look renders again where it shows anything new of that; reconcile compares, an equal state
- * changes nothing. */
+/* The desired state also depends on the kernel: an underlay's MTU, or whether a parent exists. So a
+ * dump in which such inputs differ causes a new render. The reconciler ignores an equal result. */
 static void render_again(struct agent *a, const struct netstate *actual)
 {
     struct netstate desired = {0};
     struct render_notes notes = {0};
-    if (!a->founded && !a->former.node) { /* wanting nothing is not wanting everything gone */
+    if (!a->founded && !a->former.node) { /* an empty desired state would delete everything */
         a->converge->stale = FULL_NONE;
         return;
     }
@@ -145,7 +144,7 @@ static void watch_devices(struct agent *a)
     devices_watch(a, intent_in_effect(a), converge_node(a));
 }
 
-/* Whether something happened in the kernel since the last look. */
+/* Drains the kernel's events. true: there were any. */
 static bool kernel_moved(struct agent *a)
 {
     watch_devices(a);
@@ -165,7 +164,7 @@ static int look(struct agent *a, struct netstate *ret, struct err *e)
     return r;
 }
 
-/* false: the kernel could not be read; the question stands. */
+/* false: the kernel could not be read, and the dump has to be retried. */
 static bool do_dump(struct agent *a)
 {
     struct netstate actual = {0};
@@ -173,7 +172,7 @@ static bool do_dump(struct agent *a)
     int incremental = incremental_look(a);
     if (incremental != 0)
         return incremental > 0;
-    kernel_moved(a); /* what is queued is older than what we are about to read */
+    kernel_moved(a); /* the queued events predate this dump */
     if (look(a, &actual, &e) < 0)
         return false;
     components_notify(a, (struct delta){INPUT_KERNEL, .all = true,
@@ -238,7 +237,7 @@ int converge_actual(struct agent *a, const struct netstate **ret, struct err *e)
     }
     struct netstate now = {0};
     int r = look(a, &now, e);
-    if (moved) /* the events that we drained were reconcile's to see */
+    if (moved) /* the reconciler has to learn of the drained events */
         converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
     if (r < 0)
         return r;
@@ -248,7 +247,7 @@ int converge_actual(struct agent *a, const struct netstate **ret, struct err *e)
     return 0;
 }
 
-/* --- life ------------------------------------------------------------------------------------- */
+/* --- life cycle ------------------------------------------------------------------------------- */
 
 void converge_kernel_changed(struct agent *a)
 {
@@ -340,23 +339,23 @@ static bool converge_work(struct agent *a)
 {
     struct converge *g = a->converge;
     if (a->removed && !converge_is_active(a)) {
-        kernel_moved(a); /* nothing follows, but events that wait would wake us again at once */
+        kernel_moved(a); /* drain the events, or they would wake the loop again at once */
         g->quiet = g->restored = true;
         return false;
     }
     if (do_due(a))
         return true;
-    if (g->due.n == 0 && kernel_moved(a)) /* else a look follows, and sees it */
+    if (g->due.n == 0 && kernel_moved(a)) /* otherwise a dump follows anyway */
         converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
     if (g->stale && !confirmations_defer_rendering(a)) {
         const struct netstate *actual;
         struct err e = {0};
-        reconcile_widen(g->reconcile); /* what is wanted of all links ends a small change */
+        reconcile_widen(g->reconcile); /* a full render ends the incremental path */
         if (converge_actual(a, &actual, &e) == 0) {
             render_again(a, actual);
             return true;
         }
-        g->stale = FULL_NONE; /* said already; the next event of the kernel renders again */
+        g->stale = FULL_NONE; /* already logged; the next kernel event renders again */
         buf_clear(&g->inputs);
     }
     if (journal_work(a))

@@ -13,11 +13,11 @@ int converge_start(struct agent *a, struct err *e);
 
 /* The changes noted by incremental.h are in the intent and the ledger now. Sends INPUT_CONFIG. */
 void agent_intent_changed(struct agent *a);
-/* The same when a component's `amend` has another result, or the node another mode. */
+/* Like agent_intent_changed, when the result of an `amend` hook or the node's mode has changed. */
 void converge_reconfigure(struct agent *a, enum render_reason reason);
 /* Requests a full render, because a component's render inputs have changed. */
 void converge_invalidate(struct agent *a, enum render_reason reason);
-/* The same after a new dump, because other links or addresses count as kar's now. */
+/* Requests a new dump and a full render, because kar now owns other links or addresses. */
 void converge_look_again(struct agent *a, enum render_reason reason);
 /* The kernel has changed without announcing it. */
 void converge_kernel_changed(struct agent *a);

@@ -1,4 +1,4 @@
-/* desired.c: renders an intent for this node, with what the agent's other parts know. */
+/* desired.c: renders an intent for this node, with the components' inputs and amendments. */
 #include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
 #include "agent/converge/preflight_incoming.h"
@@ -81,7 +81,7 @@ static void render_for(struct agent *a, const struct intent *in, const struct le
         c->render_gate(&gate, in != a->intent);
     host.gate = &gate;
     host.node = self && !converge_is_alone(a) ? self->name
-                                              : host.node; /* a draft may give us another name */
+                                              : host.node; /* a draft may rename this node */
     struct intent *drafted = in == a->intent ? NULL : amended(a, in);
     const struct intent *effective = in == a->intent ? intent_in_effect(a) : drafted ? drafted : in;
     struct verdicts judged = {0};

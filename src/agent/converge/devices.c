@@ -20,7 +20,7 @@ void devices_watch(struct agent *a, const struct intent *in, const char *node)
             a->kernel->ops->watch(a->kernel, role_target(intent_node(in, node), o->name));
 }
 
-/* NULL: no role names a device that is present. */
+/* NULL: no role refers to a device that is present. */
 static struct value *devices_of(const struct agent *a, const struct value *spec)
 {
     const struct value *roles = value_get(spec, "roles");

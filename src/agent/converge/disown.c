@@ -5,8 +5,8 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/converge_inner.h"
 
-/* A mark names its cluster. What another one made here (its store was lost, or another agent works
- * in this namespace) is foreign to us: it may carry guests, and nobody here knows of them. */
+/* An ownership tag identifies its cluster. A link of another cluster (its store was lost, or
+ * another agent runs in this namespace) is foreign: it may carry guests unknown to this node. */
 static bool is_of_another(const struct agent *a, const struct netif *l, const char *our_alias)
 {
     return l && l->ours && netmark_alias(l->alias) &&

@@ -1,4 +1,4 @@
-/* incremental.c: see converge/incremental.h. Owns what was around a change before it. */
+/* incremental.c: see converge/incremental.h. Keeps a copy of a scope from before its change. */
 #include "agent/converge/incremental.h"
 
 #include <stdio.h>
@@ -17,21 +17,21 @@
 
 struct incremental {
     struct change_scope scope;
-    struct intent *before;     /* what is around the change, without it; NULL: there was none */
-    struct ledger *ledger;     /* what that held */
-    bool elsewhere;            /* something changed that only who was kept out may feel here */
+    struct intent *before;     /* the scope before the change; NULL: none was noted */
+    struct ledger *ledger;     /* the claims of `before` */
+    bool elsewhere;            /* a change can affect this node only through rejected objects */
     enum render_reason beyond; /* why the changes need a full render */
-    struct map freed;          /* objects that the ledger took claims from */
-    struct buf inputs;         /* what rendering read of the host (render_inputs) */
-    bool live;                 /* and it depends on links of ours: on what is carried out, too */
-    struct after {             /* what is around the change, with it */
+    struct map freed;          /* objects whose claims the ledger has released */
+    struct buf inputs;         /* the host's inputs to the render (render_inputs) */
+    bool live;                 /* the render also depends on the state of kar's own links */
+    struct after {             /* the scope after the change */
         struct intent *in;     /* NULL: none */
         struct verdicts verdicts;
-        struct netstate desired; /* what was rendered of it */
+        struct netstate desired; /* rendered from `in` */
         struct render_notes notes;
     } after;
-    bool others_changed; /* a look during this change found that links outside its scope did */
-    bool compares;       /* a change went its short way since the last comparison */
+    bool others_changed; /* a read during this change found changes outside its scope */
+    bool compares;       /* a change took the incremental path since the last comparison */
     struct changed_objects changed;
 };
 
@@ -71,7 +71,7 @@ void incremental_done(struct agent *a)
     free(a->converge->incremental);
 }
 
-/* --- what changes ----------------------------------------------------------------------------- */
+/* --- noting changes --------------------------------------------------------------------------- */
 
 void incremental_invalidate(struct agent *a, enum render_reason reason)
 {
@@ -79,7 +79,7 @@ void incremental_invalidate(struct agent *a, enum render_reason reason)
         a->converge->incremental->beyond = reason;
 }
 
-/* Whatever the change touches neither stands nor stood here, nor what hangs on it. */
+/* Whether the changed objects are and were only on other nodes, without effect on this one. */
 static bool is_elsewhere(const struct agent *a, const struct change *c)
 {
     for (size_t i = 0; i < c->ops_n; i++) {
@@ -95,7 +95,7 @@ static bool is_elsewhere(const struct agent *a, const struct change *c)
     return true;
 }
 
-/* Whether it is what was noted already: a change, and then the slot that grants it. */
+/* Whether the change is already noted. It is seen again with the ledger entry that grants it. */
 static bool is_noted(const struct incremental *n, const struct change *c)
 {
     size_t i = 0;
@@ -144,7 +144,7 @@ void incremental_slot(struct agent *a, const struct slot *s, const struct change
 {
     if (c)
         note_objects(a, c);
-    /* No verdict and nothing in the kernel depends on who holds the address of a port. */
+    /* No verdict and nothing in the kernel depends on which port has claimed an address. */
     for (size_t i = 0; i < s->freed.n; i++)
         if (!port_claim_parse(&s->freed.v[i], &(struct port_claim){0}))
             map_set(&a->converge->incremental->freed, s->freed.v[i].holder.b, ID_BYTES, a);
@@ -162,7 +162,7 @@ static void inputs_read(struct agent *a, const struct netstate *part, struct buf
     converge_inputs(a, part, ret);
 }
 
-/* Hands it to reconcile. after: taken over. */
+/* Passes the scope to the reconciler. Takes ownership of `after`. */
 static void begin(struct agent *a, struct intent *after, struct scope_render *v)
 {
     struct incremental *n = a->converge->incremental;
@@ -193,7 +193,7 @@ static void begin(struct agent *a, struct intent *after, struct scope_render *v)
                              .desired = converge_desired(a), .notes = converge_notes(a)});
 }
 
-/* What has no claim any more is gone, or will be when its deletion or its edit is here, too. */
+/* Whether an object that has lost a claim still exists. Its deletion or edit may arrive later. */
 static bool takes_away(const struct agent *a, const struct incremental *n)
 {
     const void *id;
@@ -267,7 +267,7 @@ void converge_reconfigure(struct agent *a, enum render_reason reason)
 
 /* --- the kernel ------------------------------------------------------------------------------- */
 
-/* Whether the host is another one now than that for which was rendered. */
+/* Whether the host's render inputs have changed since the render. */
 static bool host_moved(struct agent *a, const struct netstate *part)
 {
     struct incremental *n = a->converge->incremental;
@@ -278,7 +278,7 @@ static bool host_moved(struct agent *a, const struct netstate *part)
     return !same;
 }
 
-/* Whether as much is wanted of these links as before they were changed. */
+/* Whether the scope still renders to the same result with the links' current state. */
 static bool wants_the_same(struct agent *a, const struct netstate *part)
 {
     const struct after *was = &a->converge->incremental->after;
@@ -307,7 +307,7 @@ static int look(struct agent *a, struct netstate *ret, bool *ret_more)
     return r;
 }
 
-/* more: others' links moved, too; all is looked at when this is done. */
+/* more: links outside the scope have changed too, so a full dump follows this change. */
 static void answer(struct agent *a, struct netstate *part, bool more)
 {
     struct converge *g = a->converge;
@@ -330,7 +330,7 @@ int incremental_look(struct agent *a)
     int r = look(a, &part, &more);
     bool moved = r == 0 && host_moved(a, &part);
     bool incremental = r == 0 && ((!moved && !n->live) || wants_the_same(a, &part));
-    n->others_changed |= more || moved; /* a later round's look would not report it again */
+    n->others_changed |= more || moved; /* a later read would not report it again */
     if (incremental)
         answer(a, &part, n->others_changed);
     else if (r == 0)

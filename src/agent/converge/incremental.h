@@ -13,17 +13,18 @@
 
 void incremental_make(struct agent *a);
 void incremental_done(struct agent *a);
-/* Just before a change becomes true. */
+/* Notes a change, just before it is applied to the intent. */
 void incremental_change(struct agent *a, const struct change *c);
-/* The same before a slot of the ledger is. c: what it decides; NULL: that is not here. */
+/* Notes a ledger entry, just before it is applied. c: the change that it decides; NULL: that has
+ * not arrived. */
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c);
-/* Something else became true that may reach everything. */
+/* Makes the next agent_intent_changed take the full path. */
 void incremental_invalidate(struct agent *a, enum render_reason reason);
-/* For tests, at rest: whether the whole gives what was made of its parts. Else the process ends. */
+/* For tests, when idle: aborts if a full render differs from the incremental result. */
 void incremental_compare(struct agent *a);
-/* The answer to RA_DUMP while a small change is carried out: 1. 0: there is none, or other links
- * are wanted now that it is carried out, so that all have to be looked at. < 0: the kernel could
- * not be read. */
+/* Answers RA_DUMP from the scope of an incremental change, and returns 1. 0: a full dump is needed,
+ * because no such change is in progress, or its scope now renders differently. < 0: the kernel
+ * could not be read. */
 int incremental_look(struct agent *a);
 
 #endif

@@ -30,7 +30,7 @@ static bool read_loan(void *ctx, const void *key, size_t key_n, const void *valu
     return x->result == 0;
 }
 
-/* The last record counts. */
+/* The last record wins. */
 static bool read_undo(void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
 {
     struct reader *x = ctx;
@@ -82,7 +82,7 @@ static void on_journal(void *ctx, int result, const struct err *e)
     }
     if (result == 0)
         hostrows_journalled(a);
-    g->clear_due = g->clear_due && result != 0; /* what was to be cleared is replaced */
+    g->clear_due = g->clear_due && result != 0; /* the obsolete journal was overwritten */
     if (result < 0)
         agent_log(a, LOG_ERROR,
             "cannot write the undo journal; the kernel is left unchanged: %s (%s)",
@@ -101,7 +101,7 @@ static void store_value(
     value_free(v);
 }
 
-/* A plan may have thousands of operations: others are served between them. */
+/* Yields, because a plan may have thousands of operations. */
 static void plan_bytes(const struct plan *p, struct buf *ret)
 {
     struct value *rows = plan_to_value(p);
@@ -113,8 +113,8 @@ static void plan_bytes(const struct plan *p, struct buf *ret)
     value_free_big(rows);
 }
 
-/* One plan is under way at a time, so there is one key: a commit that fails leaves the undo that is
- * in the store, and the next one replaces it. */
+/* Only one plan runs at a time, so there is one key. A failed commit leaves the stored journal in
+ * place, and the next commit replaces it. */
 void journal_write(struct agent *a, const struct plan *undo, const struct borrowed *loans)
 {
     struct store_batch b = {0};
@@ -139,8 +139,8 @@ void journal_write(struct agent *a, const struct plan *undo, const struct borrow
     a->store->ops->commit(a->store, &b, on_journal, a);
 }
 
-/* What could not be cleared (the disk is full) is cleared later: a verified plan must not be undone
- * at the next start, nor a value given back twice. */
+/* A failed deletion (disk full) is retried: a verified plan must not be undone at the next start,
+ * nor a saved value restored twice. */
 static void on_cleared(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;

@@ -1,10 +1,10 @@
-/* nic_watch.c: tells watchers of interfaces that came, went or changed their link. */
+/* nic_watch.c: notifies watchers when a NIC appears, disappears or changes its link state. */
 
 #include "agent/requests/watch.h"
 #include "agent/state.h"
 #include "netcfg/host/nic.h"
 
-/* A link of ours that is not made by an object of its own (a veth's far end) is no nic either. */
+/* Excludes all of kar's links, even one without an object of its own (a veth's peer). */
 static bool is_nic(const struct netif *l)
 {
     return !l->ours && nic_is(l);

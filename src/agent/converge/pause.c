@@ -1,8 +1,8 @@
 /* pause.c: see converge/pause.h.
  *
- * Owns the fields paused_until and paused_by of node objects. What a pause means for the kernel is
- * reconcile's. When it is over the node takes them out of its object (membership/node.c): older
- * versions refuse edits of an object with fields that they do not know. */
+ * Owns the fields paused_until and paused_by of node objects; the reconciler enforces the pause.
+ * Afterwards the node removes them from its object (membership/node_self.c), because older versions
+ * refuse edits of an object with unknown fields. */
 #include "agent/converge/pause.h"
 
 #include <stdlib.h>
@@ -17,7 +17,7 @@
 
 static const char UNTIL[] = "paused_until", BY[] = "paused_by";
 
-/* --- what a node object says ------------------------------------------------------------------ */
+/* --- the fields of a node object -------------------------------------------------------------- */
 
 time_ms pause_until(const struct agent *a, const struct object *node)
 {
@@ -29,7 +29,7 @@ time_ms pause_until(const struct agent *a, const struct object *node)
     return until;
 }
 
-/* "17:45 UTC"; with the day, where that is not plain. */
+/* "17:45 UTC"; with the date if it is a day or more away. */
 static const char *until_text(const struct agent *a, time_ms until, struct err_text *ret)
 {
     char t[TIME_TEXT];
@@ -89,13 +89,13 @@ void pause_put(const struct agent *a, struct value *spec, int64_t for_s, const c
     value_set_text(spec, BY, err_text_format(&by, "%s on %s", author, a->node));
 }
 
-/* --- a reboot ends it ------------------------------------------------------------------------- */
+/* --- a reboot ends the pause ------------------------------------------------------------------ */
 
 static const char BOOT[] = "boot";
 
-/* What was done by hand is gone then, and so is everything of kar's: guests would have no network
- * until the pause is over. The pause that this start of the machine has ended is kept beside its
- * boot id, since kard may be started more than once before its node object says so. */
+/* A reboot discards manual changes and all of kar's links, so guests would have no network until
+ * the pause ends. The pause that a reboot has ended is stored with the boot id, because kard may
+ * restart before the node object is updated. */
 void agent_pause_put(const struct agent *a, struct store_batch *b)
 {
     char *text = mem_printf("%s %lld", agent_boot(a), (long long)a->pause->cut);

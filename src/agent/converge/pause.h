@@ -10,32 +10,31 @@
 #include "api/agent.h"
 
 struct agent;
-struct checks;
 struct intent;
 struct object;
 struct store_batch;
 
 enum {
-    PAUSE_LOOK_MS = 60000, /* the wall clock may be set: it is looked at so often */
+    PAUSE_LOOK_MS = 60000, /* polling interval, because the wall clock may be set */
 };
 
-/* Wall: what a node object says, NULL being none; 0: it is not paused, or not any more. */
+/* The wall time at which the node's pause ends; 0: it is not paused, or `node` is NULL. */
 time_ms pause_until(const struct agent *a, const struct object *node);
-/* Whether an intent has the node paused now, by our clock; ret_reason may be NULL. */
+/* Whether the node is paused in this intent, by the local clock; ret_reason may be NULL. */
 bool pause_is(
     const struct agent *a, const struct intent *in, const char *node, struct err *ret_reason);
-/* {until, by} of a node that is paused now; NULL. */
+/* {until, by} of a paused node; otherwise NULL. */
 struct value *pause_value(const struct agent *a, const char *node);
-/* Whether our own node object still tells of a pause that is over; taken out of its spec. */
+/* Whether this node's object still has the fields of an ended pause; pause_forget removes them. */
 bool pause_is_over(const struct agent *a);
 void pause_forget(struct value *spec);
-/* Into the spec of a node object: it is paused from now on for so long. */
+/* Sets a pause of for_s seconds from now in the spec of a node object. */
 void pause_put(const struct agent *a, struct value *spec, int64_t for_s, const char *author);
-/* At the start: a pause that began before the machine was started anew is over. */
+/* At start-up: ends a pause that began before the last reboot. */
 int agent_pause_load(struct agent *a, struct err *e);
-/* Which start of the machine this is, for the next start of kard. */
+/* Adds the boot id to the batch, so that the next start of kard can detect a reboot. */
 void agent_pause_put(const struct agent *a, struct store_batch *b);
-/* The intent moved, or time went on: begins or ends it. */
+/* Begins or ends this node's pause, according to the intent, the clock and the `pauses` hooks. */
 void agent_pause_look(struct agent *a);
 
 #endif

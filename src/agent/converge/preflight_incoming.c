@@ -1,8 +1,7 @@
-/* preflight_incoming.c: validates what was not yet validated against this kernel
- * (converge/preflight_incoming.h).
+/* preflight_incoming.c: see converge/preflight_incoming.h.
  *
- * Owns which revision of each object passed. One walk finds what is new, one call of validation
- * judges all of it together, so that what stands on each other is seen as one. */
+ * Records which revision of each object has passed. All new revisions are validated in one call, so
+ * that objects that depend on each other are seen together. */
 #include "agent/converge/preflight_incoming.h"
 
 #include <stdlib.h>
@@ -19,15 +18,15 @@ struct face { /* a digest */
 };
 
 struct incoming_preflight {
-    rev_id rev;          /* that was tried */
-    struct face face;    /* what it said of this node */
+    rev_id rev;          /* the validated revision */
+    struct face face;    /* of its configuration for this node */
     struct err *refusal; /* NULL: it passed */
 };
 
 struct incoming_preflights {
-    struct map by_object; /* object id → struct trial */
+    struct map by_object; /* object id → struct incoming_preflight */
     size_t refused;
-    bool moved; /* there may be something new to try */
+    bool moved; /* there may be new revisions to validate */
 };
 
 size_t incoming_preflights_refused(const struct agent *a)
@@ -60,9 +59,9 @@ static void add_ends(const struct agent *a, const struct value *ends, struct buf
     }
 }
 
-/* What the object says of this node, other nodes by their ids. What leaves that as it was, be it an
- * edit for another node or a node's new name, is nothing to try here: it may have run for long on
- * what the host has lost since. */
+/* A digest of the object's configuration for this node, with nodes given by ID. An edit that leaves
+ * it unchanged (one for another node, or a node's rename) is not validated here: the object may
+ * long have been running although the host no longer meets its requirements. */
 static struct face face_of(const struct agent *a, const struct object *o)
 {
     const struct kind_info *kind = &schema_kinds[o->kind];
@@ -134,7 +133,7 @@ void incoming_preflight_passed(struct agent *a, const struct change *c)
     }
 }
 
-/* Those of objects that are gone, once there are as many as others. */
+/* Drops the entries of deleted objects, once there are twice as many entries as objects. */
 static void forget_gone(struct agent *a)
 {
     void *p;
@@ -161,14 +160,14 @@ const struct err *incoming_preflight_refusal(const struct agent *a, const struct
     return t ? t->refusal : NULL;
 }
 
-/* --- trying ----------------------------------------------------------------------------------- */
+/* --- validation ------------------------------------------------------------------------------- */
 
 struct due {
     struct op *v;
     size_t n, cap;
 };
 
-/* Whether this revision is one to be programmed that has not passed. */
+/* Whether this revision is to be applied, and has not passed validation yet. */
 static bool is_due(const struct agent *a, const struct verdicts *judged, const struct object *o,
     const struct revision *rev)
 {
@@ -197,7 +196,7 @@ static void due_find(
     }
 }
 
-/* Validation speaks of operations by their place. */
+/* Validation errors refer to operations by index. */
 static const struct err *refusal_of(const struct errs *errs, size_t index)
 {
     static const char head[] = "/docs/";
@@ -210,8 +209,8 @@ static const struct err *refusal_of(const struct errs *errs, size_t index)
     return NULL;
 }
 
-/* Takes out what is refused. false: there was more than a list of errors holds, so the rest has to
- * be judged again. */
+/* Removes the rejected operations from `d`. false: the error list overflowed, so the rest has to be
+ * validated again. */
 static bool due_judge(
     struct agent *a, const struct intent *in, const struct netstate *actual, struct due *d)
 {

@@ -19,20 +19,20 @@ struct change;
 struct netstate;
 struct object;
 
-/* At a start: what is there has been tried. */
+/* At start-up: marks all stored objects as validated. */
 void incoming_preflight_start(struct agent *a);
-/* A change that was validated here as a draft counts now. */
+/* Marks the objects of a committed change that was validated here as a draft. */
 void incoming_preflight_passed(struct agent *a, const struct change *c);
-/* Before a rendering: tries what is new, and what was refused. */
+/* Before a full render: validates the new revisions, and those rejected earlier. */
 void incoming_preflight_run(struct agent *a, const struct netstate *actual);
-/* The same of a part of the intent, with its verdicts, that a small change reached. */
 struct intent;
 struct verdicts;
+/* The same for the scope of a small change, with its verdicts. */
 void incoming_preflight_scope(struct agent *a, const struct intent *part,
     const struct verdicts *judged, const struct netstate *actual);
-/* Why the object is not programmed as it is asked for now; NULL: nothing speaks against it. */
+/* Why the object's current revision is not applied; NULL: it was not rejected. */
 const struct err *incoming_preflight_refusal(const struct agent *a, const struct object *o);
-/* How many are refused now. */
+/* The number of currently rejected objects. */
 size_t incoming_preflights_refused(const struct agent *a);
 /* A digest of what the object configures on this node, independent of the names of nodes. */
 void agent_object_digest(const struct agent *a, const struct object *o, uint8_t ret[ID_BYTES]);

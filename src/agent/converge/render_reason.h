@@ -1,5 +1,4 @@
-/* render_reason.h: the reasons for rendering all objects of a node instead of one change's scope.
- */
+/* render_reason.h: the reasons for rendering all of a node's objects instead of one scope. */
 #ifndef KAR_AGENT_CONVERGE_RENDER_REASON_H
 #define KAR_AGENT_CONVERGE_RENDER_REASON_H
 

@@ -6,7 +6,7 @@
 
 #include "agent/state.h"
 
-/* Adds a repair in memory, and tells the log and the watchers. */
+/* Adds a repair in memory, logs it, and notifies the watchers. */
 void repair_log_add(struct agent *a, const object_id *id, const struct err *reason);
 /* Whether the object was repaired at this wall time or later, since kard started. */
 bool repair_log_has(const struct agent *a, const object_id *id, time_ms since);

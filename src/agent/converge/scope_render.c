@@ -19,7 +19,7 @@ static void add_name(void *ctx, const char *name)
     link_names_add(ctx, name);
 }
 
-/* What must not be cut off is looked at with every change. */
+/* Every scope includes the management interface, which must not be cut off. */
 static void add_management(
     const struct agent *a, const struct netstate *actual, struct link_names *names)
 {
@@ -30,7 +30,7 @@ static void add_management(
         link_names_add(names, now);
 }
 
-/* The loans of these links, and the bridges to which they may be given back. */
+/* Adds the saved values of these links, and the bridges to which the links may be restored. */
 static void add_loans(const struct agent *a, const struct netstate *actual, struct scope_render *v)
 {
     const struct borrowed *from = &a->converge->loans;
@@ -48,7 +48,7 @@ static bool same_verdict(const struct verdict *x, const struct verdict *y)
     return x && y ? x->type == y->type && strcmp(x->reason.what, y->reason.what) == 0 : x == y;
 }
 
-/* Whether the part says of its objects what was found by looking at all. */
+/* Whether the scope's verdicts match those of the full intent. */
 static bool verdicts_hold(
     const struct agent *a, const struct intent *part, const struct verdicts *judged)
 {
@@ -60,7 +60,8 @@ static bool verdicts_hold(
     return true;
 }
 
-/* Whether its switch stays depends on its guests, which need not be in the part. */
+/* Whether a provisional object has lost its claim. Its switch may have to stay for its guests,
+ * which need not be in the scope. */
 static bool any_lost_provisional(const struct verdicts *judged)
 {
     void *v;
@@ -100,8 +101,8 @@ static bool has_notes_outside(const struct agent *a, const struct scope_render *
     return false;
 }
 
-/* An object that was left out keeps its links where they are, which the intent no longer tells:
- * whether such a link hangs on the part from outside. */
+/* A skipped object keeps its links unchanged, so the intent no longer describes them. Returns
+ * whether such a link outside the scope is attached to one inside. */
 static bool has_leftovers(const struct agent *a, const struct scope_render *v)
 {
     static const enum netattr below[] = {NA_MASTER, NA_PARENT};
@@ -149,7 +150,7 @@ static void add_objects(const struct agent *a, const struct intent *part, struct
             map_set(ret, o->id.b, sizeof(o->id.b), ret);
 }
 
-/* What others' interfaces may have already. */
+/* Whether the scope has a VNI, VLAN tag or address, which a foreign link may already use. */
 static bool takes(const struct agent *a, const struct intent *part)
 {
     const struct object *o;
@@ -182,7 +183,8 @@ static bool same_link(const struct netstate *a, const struct netstate *b, const 
     return x && y ? netif_same(x, y) : x == y;
 }
 
-/* The scope has such a bridge without its other ports, so they must not decide its MTU. */
+/* The scope has the bridge of a routed or firewalled overlay without its other ports, so the change
+ * must leave the bridge and its MTU unchanged. */
 static bool tenant_bridges_stay(const struct intent *part, const struct scope_render *v)
 {
     const struct object *o;
@@ -194,7 +196,8 @@ static bool tenant_bridges_stay(const struct intent *part, const struct scope_re
     return true;
 }
 
-/* The members of a firewall are under names that no object has. */
+/* Extends the scope to all changed rows: a firewall's members have names that belong to no
+ * object. */
 static bool cut_changed_rows(const struct agent *a, struct scope_render *v)
 {
     const struct reconcile *r = a->converge->reconcile;

@@ -13,13 +13,13 @@
 #include "rules/admission.h"
 
 struct scope_render {
-    struct link_names names;         /* of the links around */
-    struct netstate actual, desired; /* theirs: as they are, and as the change wants them */
-    struct netstate before, after;   /* what was rendered of the parts before and after */
+    struct link_names names;         /* of the links in the scope */
+    struct netstate actual, desired; /* of these links; `desired` includes the change */
+    struct netstate before, after;   /* the scope's renders before and after the change */
     struct render_notes notes_before, notes_after;
-    struct borrowed loans;    /* that stand on these links */
-    struct map objects;       /* of the parts, on this node: their ids */
-    struct verdicts verdicts; /* of the part after */
+    struct borrowed loans;    /* the saved values of these links */
+    struct map objects;       /* the IDs of the scope's objects on this node */
+    struct verdicts verdicts; /* of the scope after the change */
 };
 
 /* `held` and `holds` have the claims of `before` and `after`. accepted: the change is in effect, so

@@ -1,8 +1,8 @@
-/* clock.c: how this node's wall clock stands to those of the others.
+/* clock.c: compares this node's wall clock with those of the other nodes.
  *
- * Nothing is refused or left out for its clock; but of two edits that are unaware of each other the
- * later one wins, so who makes changes by a clock that is off is told so first. What time it is
- * elsewhere rides on probes (gossip); a median is moved by no single clock. */
+ * No received change is rejected for its timestamp. But of two concurrent edits the later one wins,
+ * so a change on a node with a skewed clock requires --force. Gossip probes carry the other nodes'
+ * times, and the median tolerates a single wrong clock. */
 #include "agent/draft/clock.h"
 
 #include <stdlib.h>
@@ -29,7 +29,7 @@ time_ms clock_median(const time_ms *v, size_t n)
     return low > 0 ? low : high < 0 ? high : 0;
 }
 
-/* What the clock of this member is ahead of ours. */
+/* How far this member's clock is ahead of the local one. */
 static bool member_ahead(const struct agent *a, const struct cluster_member *m, time_ms *ret)
 {
     struct member_life life;
@@ -39,8 +39,8 @@ static bool member_ahead(const struct agent *a, const struct cluster_member *m, 
     return true;
 }
 
-/* How much later it is for the nodes that are reached than for this one: their median. false: none
- * of them has said. */
+/* The median of how far the reachable nodes' clocks are ahead. false: none has reported its
+ * time. */
 static bool agent_clock_behind(const struct agent *a, time_ms *ret_ms)
 {
     struct {
@@ -85,7 +85,7 @@ void agent_clock_follow(struct agent *a, const struct change *c)
         hlc_seen(&a->hlc, c->hlc);
 }
 
-/* --- the doctor's ----------------------------------------------------------------------------- */
+/* --- doctor checks ---------------------------------------------------------------------------- */
 
 static void check_ours(const struct agent *a, time_ms behind, struct checks *l)
 {

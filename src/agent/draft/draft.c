@@ -1,10 +1,10 @@
-/* draft.c: a change in the making passes its gates, in order:
+/* draft.c: builds a draft and validates it, in these stages:
  *
  *     documents -> seal -> rules -> ledger -> admission     draft_make
  *                                  live kernel -> preview   draft_kernel
  *
- * Another node's draft comes sealed: ledger and admission, as they are here, then its kernel.
- * Everything happens on forks. The first gate that refuses ends it; a gate reports all it finds. */
+ * Another node's draft arrives sealed, and passes only the ledger, admission and kernel stages.
+ * All stages work on forks. The first one that fails reports all its errors, and ends the draft. */
 #include "agent/draft/draft.h"
 
 #include <stdio.h>
@@ -65,9 +65,8 @@ void draft_at_docs(const struct draft *d, struct errs *l, size_t from)
 
 /* --- documents -------------------------------------------------------------------------------- */
 
-/* An overlay that is created again gets the VNI that it was allocated, if that is free: endpoints
- * outside the cluster depend on it. `docs` has a "create" for each object that is gone, in order.
- */
+/* A recreated overlay gets the VNI that it was allocated, if that is free: endpoints outside the
+ * cluster depend on it. `docs` has a "create" for each object that is gone, in order. */
 static void undo_keep_vnis(
     struct agent *a, const struct change *c, const struct intent *before, struct value *docs)
 {
@@ -140,7 +139,7 @@ static void after_whole(const struct agent *a, struct draft *d)
         intent_apply(d->after, d->change);
 }
 
-/* A small change is judged by what is around it. */
+/* A small change is validated within its scope. */
 static void after_make(const struct agent *a, struct draft *d)
 {
     struct change_scope scope;
@@ -171,8 +170,8 @@ int draft_seal(struct draft *d, const struct key_secret *key, struct err *e)
     return 0;
 }
 
-/* Every node is told by the change itself whether it waits for the ledger. A provisional one runs
- * before anybody gave it a VNI: it takes one for itself, which is to be seen. */
+/* The change itself records whether it waits for the ledger. A provisional one takes effect before
+ * a VNI is granted, so it picks one and records it in the object. */
 static void draft_claims(const struct agent *a, struct draft *d)
 {
     struct change *c = d->change;
@@ -265,13 +264,13 @@ static int draft_ledger(struct agent *a, struct draft *d)
         slot_decide_alone(&d->slot, &a->identity.cluster, &a->identity.self, &a->identity.key);
     if (r == 0)
         r = ledger_apply(d->ledger, &d->slot, &e);
-    if (!decides) /* judged as if it were granted; that is decided elsewhere, or later */
+    if (!decides) /* validated as if granted; the decision is made elsewhere, or later */
         slot_done(&d->slot);
     return r < 0 ? draft_err(d, &e) : 0;
 }
 
-/* What the rules let pass should stand. Where it does not, the change would make an object that
- * nobody gets; an object that could not stand before may still be edited. */
+/* An object that passes the rules should also be admitted; otherwise the change would create an
+ * object that no node applies. An object that was not admitted before may still be edited. */
 static int draft_verdicts(struct agent *a, struct draft *d, const struct verdicts *v)
 {
     int first = 0;
@@ -370,7 +369,7 @@ static void drop_warnings_of_others(const struct agent *a, struct draft *d, size
     d->warnings.n = kept;
 }
 
-/* near: of a draft that is judged by what is around it; NULL: by the whole. */
+/* incremental: the render of the draft's scope; NULL: the draft has the full intent. */
 static int kernel_judge(
     struct agent *a, struct draft *d, const struct netstate *host, struct scope_render *incremental)
 {
@@ -399,7 +398,8 @@ static int kernel_whole(struct agent *a, struct draft *d)
     return r < 0 ? draft_err(d, &e) : kernel_judge(a, d, actual, NULL);
 }
 
-/* For tests: the same of the whole, from the errors and warnings on that this gate began with. */
+/* For tests: repeats the kernel stage on the full intent, and aborts on a difference. `errs` and
+ * `warnings` are the draft's counts before that stage. */
 static void compare(struct agent *a, const struct draft *d, size_t errs, size_t warnings)
 {
     struct draft whole = {
@@ -419,7 +419,7 @@ static void compare(struct agent *a, const struct draft *d, size_t errs, size_t 
         if (x->node)
             value_to_json(x->node, 0, &texts[i]);
     }
-    bool moved = !converge_is_current(a); /* the kernel, between the two */
+    bool moved = !converge_is_current(a); /* the kernel changed between the two runs */
     if (!moved && strcmp(buf_cstr(&texts[0]), buf_cstr(&texts[1])) != 0) {
         fprintf(stderr, "incremental:\n%s\nfull:\n%s\n", buf_cstr(&texts[0]), buf_cstr(&texts[1]));
         abort();
@@ -475,7 +475,7 @@ static int draft_judge(struct agent *a, struct draft *d)
     if ((r = version_gate(a, d)) < 0 || (r = draft_format(a, d)) < 0)
         return r;
     r = rules_and_ledger(a, d);
-    if (r < 0 && d->before) { /* only all objects tell every reason: a VNI pool may be used up */
+    if (r < 0 && d->before) { /* some causes need the full intent: an exhausted VNI pool */
         errs_done(&d->errs);
         d->warnings.n = d->rules_from;
         after_whole(a, d);
@@ -578,8 +578,8 @@ static int draft_marked(
     return r;
 }
 
-/* A request for confirmation names the touched nodes and is signed with the change. Only a sealed
- * change tells which nodes it touches, so such a change is drafted twice. */
+/* A request for confirmation lists the affected nodes and is signed with the change. Those nodes
+ * are known only once the change is sealed, so such a change is drafted twice. */
 int draft_make(struct agent *a, const struct draft_ask *ask, struct draft *ret)
 {
     int r = draft_marked(a, ask, NULL, ret);
@@ -612,7 +612,7 @@ bool draft_assigns_address(const struct draft *d)
     return false;
 }
 
-/* Ports that are created at the same time draw the same address at first. A node's approval does
+/* Ports that are created at the same time pick the same address at first. A node's approval does
  * not depend on which one each gets in the end. */
 static bool spec_same(const struct value *a, const struct value *b)
 {

@@ -1,9 +1,8 @@
-/* draft_documents.c: the documents of a request to the operations of a change.
+/* draft_documents.c: converts the documents of a request to the operations of a change.
  *
- * Owns the meaning of `op`, `node`, `rev`, `to` and `source`: which object a document is about and
- * what becomes of it. The schema checks what is inside, the rules what stands beside. Every fault
- * is added to the draft's errors under its document, so that a file is told all its errors at once.
- */
+ * Interprets `op`, `node`, `rev`, `to` and `source`: which object a document refers to, and how it
+ * changes. The schema checks the object's fields, the rules its relations to others. Each error is
+ * added to the draft under its document, so that all errors of a file are reported at once. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,7 +42,7 @@ static const struct {
     {"op", VALUE_TEXT}, {"kind", VALUE_TEXT}, {"name", VALUE_TEXT}, {"node", VALUE_TEXT},
     {"rev", VALUE_TEXT}, {"take", VALUE_TEXT}, {"to", VALUE_TEXT}, {"source", VALUE_TEXT},
     {"if_present", VALUE_BOOL}, {"spec", VALUE_MAP},
-    {"nodes", VALUE_NULL}, /* text or list: nodes_parse tells */
+    {"nodes", VALUE_NULL}, /* text or list: nodes_parse checks it */
 };
 
 struct doc {
@@ -56,11 +55,11 @@ struct doc {
     bool if_present;    /* an object or entry that is absent already is no error */
     const struct kind_info *kind;
     const char *name, *node, *rev, *take;
-    const char *to;             /* its name from now on; NULL: it keeps the one that it has */
-    const char *source;         /* NULL: as it was */
-    bool prunes;                /* the request deletes what its source no longer names */
+    const char *to;             /* the new name; NULL: unchanged */
+    const char *source;         /* NULL: unchanged */
+    bool prunes;                /* the request deletes what its source no longer lists */
     const struct object *live;  /* NULL: there is none yet */
-    const struct object *taken; /* what a conflicting edit made of it; NULL: none is taken */
+    const struct object *taken; /* the conflicting version that `take` selects, or NULL */
 };
 
 #define doc_refuse(doc, member, code, what_, why_, fix_) \
@@ -70,9 +69,8 @@ struct doc {
         err_at(e_, "/docs/%zu%s", (doc)->index, member); \
     } while (0)
 
-/* --- what the document says ------------------------------------------------------------------- */
+/* --- parsing ---------------------------------------------------------------------------------- */
 
-/* A known member of another type than it has. */
 static bool doc_wrong_type(struct doc *doc, const char *at, const char *key, const struct value *v)
 {
     bool map = strcmp(key, "spec") == 0, word = v->type == VALUE_INT || v->type == VALUE_BOOL;
@@ -89,7 +87,7 @@ static bool doc_wrong_type(struct doc *doc, const char *at, const char *key, con
     return false;
 }
 
-/* No member has this name: a field in the wrong place, or a slip of the pen. */
+/* An unknown member is a misplaced field or a typo. */
 static bool doc_unknown_member(struct doc *doc, const char *at, const char *key)
 {
     const char *name = value_get_text(doc->v, "kind");
@@ -122,7 +120,7 @@ static bool doc_member_ok(struct doc *doc, const char *key, const struct value *
     return doc_unknown_member(doc, at, key);
 }
 
-/* Whether a member is given, be it wrong or in other letters: that has been told. */
+/* Whether a member is present, even with the wrong type or case, which is already reported. */
 static bool doc_has(const struct doc *doc, const char *member)
 {
     for (size_t i = 0; i < doc->v->n; i++)
@@ -198,7 +196,7 @@ static bool doc_read(struct doc *doc)
         err_at(e, "/docs/%zu/kind", doc->index);
         return false;
     }
-    /* What a node that is gone has left is deleted by its name. */
+    /* A delete may refer to a removed node, to clean up its objects. */
     if (doc->node && doc->op != DOC_DELETE && !intent_node(doc->a->intent, doc->node) &&
         !named_nic_is_shared(doc->kind, doc->node)) {
         doc_refuse(doc, "/node", ERR_NODE_UNKNOWN, what("node %.64s does not exist", doc->node),
@@ -209,7 +207,7 @@ static bool doc_read(struct doc *doc)
     return ok;
 }
 
-/* --- which object it means -------------------------------------------------------------------- */
+/* --- object lookup ---------------------------------------------------------------------------- */
 
 static bool doc_has_nodes(const struct doc *doc)
 {
@@ -217,7 +215,8 @@ static bool doc_has_nodes(const struct doc *doc)
     return v && v->type != VALUE_NULL;
 }
 
-/* The settings of a cluster are its own: an export of another one says none, or is refused. */
+/* The cluster document of another cluster's export is skipped if it has no settings, and rejected
+ * otherwise. */
 static bool doc_of_other_cluster(struct doc *doc)
 {
     const struct value *spec = value_get(doc->v, "spec");
@@ -322,7 +321,7 @@ static bool doc_rev_ok(struct doc *doc)
     return stale_edit(doc);
 }
 
-/* `take`: the change, or the revision, of a put that lost against the one in force. */
+/* `take`: the change, or the revision, of a put that lost against the one in effect. */
 static bool doc_taken(struct doc *doc)
 {
     const struct entry *e = doc->live ? intent_entry(doc->a->intent, &doc->live->id) : NULL;
@@ -349,7 +348,7 @@ static bool doc_taken(struct doc *doc)
     return false;
 }
 
-/* `to`: another name for an object that is there. */
+/* `to`: a new name for an existing object. */
 static bool doc_to_ok(struct doc *doc)
 {
     char title[OBJECT_TITLE];
@@ -380,10 +379,10 @@ static bool doc_to_ok(struct doc *doc)
     return true;
 }
 
-/* --- what becomes of it ----------------------------------------------------------------------- */
+/* --- operations ------------------------------------------------------------------------------- */
 
-/* What the agents set stays: taken out before the check (which refuses it from users) unless the
- * user means to change it, put back afterwards. */
+/* The schema rejects read-only fields from users. Unchanged ones are removed before that check, and
+ * restored by spec_keep_read_only. */
 static void spec_hide_read_only(const struct doc *doc, struct value *spec)
 {
     for (const struct field *f = doc->kind->fields; f->name; f++) {
@@ -393,8 +392,8 @@ static void spec_hide_read_only(const struct doc *doc, struct value *spec)
     }
 }
 
-/* Who asks for any VNI, or for one of a pool, has it in the number that the overlay took: a
- * provisional one has it in its own object, and not in the file that it was made from. */
+/* The overlay's current VNI satisfies a request for any VNI, or for one of its pool. A provisional
+ * overlay has that number in its object, but not in the file that created it. */
 static void spec_keep_vni(const struct doc *doc, struct value *spec)
 {
     const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
@@ -407,7 +406,7 @@ static void spec_keep_vni(const struct doc *doc, struct value *spec)
         value_set(spec, "vni", value_clone(is));
 }
 
-/* An export names the VNI that was allocated. That is no edit of an overlay that holds it. */
+/* An export contains the allocated VNI. That is no edit of the overlay that owns it. */
 static void spec_keep_pool(const struct doc *doc, struct value *spec)
 {
     const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
@@ -437,7 +436,7 @@ static void spec_keep_read_only(const struct doc *doc, struct value *spec)
     }
 }
 
-/* The router that the spec names, as the earlier documents leave it; NULL: none. */
+/* The router that the spec refers to, as the earlier documents leave it; NULL: none. */
 static const struct object *named_router(const struct doc *doc, const struct value *spec)
 {
     const char *name = value_get_text(spec, "router");
@@ -450,7 +449,7 @@ static const struct object *named_router(const struct doc *doc, const struct val
     return name ? intent_find(doc->a->intent, KIND_ROUTER, name, NULL, NULL) : NULL;
 }
 
-/* The whole document as it is to be, for the schema. NULL: its edit is refused. */
+/* The complete document after the edit, for the schema. NULL: the edit is rejected. */
 static struct value *doc_whole(const struct doc *doc)
 {
     const struct value *spec = value_get(doc->v, "spec");
@@ -501,7 +500,7 @@ static struct value *doc_whole(const struct doc *doc)
 static void draft_op_from(struct draft *d, size_t index)
 {
     size_t n = d->change->ops_n;
-    if ((n & (n - 1)) == 0) /* full: room for as many again */
+    if ((n & (n - 1)) == 0) /* full: double the capacity */
         d->doc_of_op = mem_resize(d->doc_of_op, 2 * n * sizeof(*d->doc_of_op));
     d->doc_of_op[n - 1] = index;
 }
@@ -579,7 +578,7 @@ void draft_add_edit(const struct agent *a, struct draft *d, const struct object 
     draft_op_from(d, index);
 }
 
-/* What names a renamed object follows it, unless a document of its own says what becomes of it. */
+/* Updates the references to a renamed object, except in objects that the change already edits. */
 static void doc_followers(struct doc *doc)
 {
     struct followers followers;
@@ -598,7 +597,7 @@ static void doc_followers(struct doc *doc)
     followers_done(&followers);
 }
 
-/* What its source asked for once, and no document of this request names. */
+/* Deletes the source's objects that no document of this request lists. */
 static void doc_prune(const struct doc *doc, const struct map *named)
 {
     const struct object *o;
@@ -631,7 +630,7 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
     struct {
         struct doc *v;
         size_t n, cap;
-    } later = {0}; /* what needs to know all others */
+    } later = {0}; /* prunes and renames, which depend on all other documents */
     struct map named = MAP_INIT;
     bool prunes = docs_prune(docs);
     d->keys.barrier |= prunes; /* it depends on objects that it does not name */

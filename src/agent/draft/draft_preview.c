@@ -1,10 +1,10 @@
-/* draft_preview.c: what a draft would do to this kernel, operation by operation.
+/* draft_preview.c: the operations that a draft would apply to this node's kernel.
  *
- * The same render and plan as converging, against the live state: what `karctl plan` prints is what
- * an apply does. Operations that take a link down are said before, as warnings.
+ * It renders and plans like converge, against the live state, so `karctl plan` prints exactly what
+ * an apply does. Operations that take a link down cause warnings.
  *
- * One thing cannot be known before a change is sealed: the ids of what it creates, and with them
- * the names of overlays' devices. A plan shows "vx-<blue>" in their place (docs/adr/0017). */
+ * The IDs of new objects, and hence the names of overlays' devices, are unknown until the change is
+ * sealed. A plan shows "vx-<blue>" in their place (docs/adr/0017). */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -56,9 +56,9 @@ struct value *operation_to_value(const struct kop *op, const struct intent *in)
 
 /* --- devices without a name yet ------------------------------------------ */
 
-/* What is written in the place of another word in the texts of a plan. */
+/* Word substitutions for the texts of a plan. */
 struct words_map {
-    struct map to; /* word → what takes its place, owned */
+    struct map to; /* word → replacement, owned */
 };
 
 static void words_map_add(struct words_map *m, const char *word, char *taken)
@@ -112,7 +112,7 @@ static void devices_find(const struct draft *d, bool hide, struct words_map *ret
         const struct object *o = op->object;
         char device[IFNAME_BYTES];
         if (memcmp(o->id.b, op->rev.b, sizeof(o->id.b)) != 0)
-            continue; /* it was there: its id is that of the revision which made it */
+            continue; /* not new: an object's ID is that of its first revision */
         if (o->kind == KIND_OVERLAY)
             device_add(ret, o, ifname_of_overlay(&o->id, device), hide);
         if (o->kind == KIND_VALE) {
@@ -149,8 +149,8 @@ static bool stands_on(const struct netif *l, enum netattr attr, const char *name
     return netif_has(l, attr) && strcmp(l->attr[attr].s, name) == 0;
 }
 
-/* Whether anybody loses traffic while the object's link is down: not where no guest has opened a
- * port, nor on a switch that has nothing but its uplink. */
+/* Whether traffic is lost while the object's link is down. None is on a port that no guest has
+ * opened, or on a switch that has only its uplink. */
 static bool is_used(const struct agent *a, const struct object *o, const struct netstate *actual)
 {
     const struct netif *own = netstate_link_of(actual, &o->id, o->name);
@@ -173,8 +173,8 @@ static bool is_used(const struct agent *a, const struct object *o, const struct 
     return false;
 }
 
-/* One warning per object that is taken down on the way, however many operations that takes. Drift
- * of others that is repaired by the same plan asks nobody. */
+/* One warning per interrupted object of the change, however many operations that takes. Drift
+ * repairs of other objects in the same plan need no consent. */
 static void warn_disruptive(
     struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *actual)
 {
@@ -203,7 +203,7 @@ static void warn_disruptive(
     map_done(&docs);
 }
 
-/* A node object that a faulty member has spoilt is not found before the change either. */
+/* A node object that a faulty member has damaged is not found before the change either. */
 static bool removes_self(const struct agent *a, const struct draft *d)
 {
     const char *self = ID_TEXT(&a->identity.self);
@@ -227,7 +227,7 @@ void draft_preview(
     } else if (!removes_self(a, d)) {
         converge_render(a, d->after, d->ledger, &d->verdicts, actual, &desired, &notes);
         plan_make(&desired, actual, converge_loans(a), &plan);
-    } /* else it is this node that is taken out: its network stays as it is */
+    } /* otherwise the change removes this node, whose network stays unchanged */
     if (plan.disruptive)
         warn_disruptive(a, d, &plan, actual);
     struct value *vms = guests_warn(a, d, &plan, actual);

@@ -7,14 +7,14 @@
 #include "agent/state.h"
 #include "netcfg/host/hostrows.h"
 
-/* --- who answers for it ----------------------------------------------------------------------- */
+/* --- finding the responsible operation -------------------------------------------------------- */
 
 static bool is_small(uint64_t mtu)
 {
     return mtu != 0 && mtu < IPV6_MTU_MIN;
 }
 
-/* The MTU that an operation asks for anew; 0: none. */
+/* The new MTU that an operation sets; 0: none, or unchanged. */
 static uint64_t asked_mtu(const struct agent *a, const struct op *op)
 {
     const struct object *was = intent_get(a->intent, &op->object->id);
@@ -24,8 +24,8 @@ static uint64_t asked_mtu(const struct agent *a, const struct op *op)
     return was && object_uint(was, "mtu", a->node) == mtu ? 0 : mtu;
 }
 
-/* The object's own operation, else the one that asks for a small MTU: it reaches further than its
- * own interface. ops_n: the change has nothing to do with it. */
+/* The index of the object's own operation, else of one that sets a small MTU, which also affects
+ * other interfaces. ops_n: the change is not the cause. */
 static size_t blamed(const struct agent *a, const struct draft *d, const object_id *object)
 {
     size_t found = d->change->ops_n;
@@ -50,7 +50,7 @@ static void refuse(struct agent *a, struct draft *d, const object_id *object, co
         e, "/docs/%zu%s", d->doc_of_op[op], asked_mtu(a, &d->change->ops[op]) ? "/spec/mtu" : "");
 }
 
-/* --- what others lose ------------------------------------------------------------------------- */
+/* --- loss of foreign IPv6 addresses ----------------------------------------------------------- */
 
 static const struct netaddr *their_ipv6(const struct netstate *s, const char *link)
 {
@@ -62,8 +62,8 @@ static const struct netaddr *their_ipv6(const struct netstate *s, const char *li
     return NULL;
 }
 
-/* An interface of others that takes on the MTU of another one: a VLAN on it, or its bridge. Those
- * of kar's have operations of their own. */
+/* Whether `l` is a foreign link that inherits the MTU of the operation's link: a VLAN on it, or its
+ * bridge. kar's links have operations of their own. */
 static bool follows(const struct netif *l, const struct kop *op, const struct netstate *actual)
 {
     const struct netif *is = netstate_link(actual, op->link->name);
@@ -98,9 +98,9 @@ static void check_loss(
     }
 }
 
-/* --- what does not fit ------------------------------------------------------------------------ */
+/* --- values out of range ---------------------------------------------------------------------- */
 
-/* Rendering leaves it out and says why. */
+/* Rejects the change if the render newly blocks an object for a value out of range. */
 static void check_note(struct agent *a, struct draft *d, const struct render_note *n)
 {
     struct err was = {0};

@@ -1,5 +1,5 @@
-/* fresh_read.c: see edit_lease/fresh_read.h. To be current is to pass a lease without keys that
- * waits for all earlier ones. */
+/* fresh_read.c: see edit_lease/fresh_read.h. A read becomes current by taking a barrier: a lease
+ * without keys that waits for all earlier ones. */
 #include "agent/edit_lease/fresh_read.h"
 
 #include <stdlib.h>
