@@ -52,6 +52,22 @@ static void test_the_metric_names_path_and_reason(void **state)
     buf_done(&text);
 }
 
+/* The change's own read of the uplink consumes the kernel's notification. */
+static void test_a_carrier_lost_during_a_small_change_is_reported(void **state)
+{
+    struct test_agent *t = *state;
+    struct test_call call;
+    must(t, "change.apply", APPLY(LAN));
+    uint64_t before = converge_stats(t->agent)->operations;
+    test_begin(t, &call, "change.apply", APPLY(TAP7));
+    while (converge_stats(t->agent)->operations == before)
+        assert_true(agent_work(t->agent));
+    ((struct netif *)netstate_link(kernel_fake_state(t->kernel), "eth1"))->carrier = false;
+    test_agent_wait(t, 1000);
+    test_end(&call);
+    expect_text(must(t, "status", "{}"), "not_active/0/state", "no-connectivity");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -59,6 +75,8 @@ int main(void)
             test_changes_are_counted_by_reason, setup_founded, teardown),
         cmocka_unit_test_setup_teardown(
             test_the_metric_names_path_and_reason, setup_founded, teardown),
+        cmocka_unit_test_setup_teardown(
+            test_a_carrier_lost_during_a_small_change_is_reported, setup_founded, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
