@@ -8,7 +8,6 @@
 #include "agent/cluster/confirmation.h"
 #include "agent/cluster/quorum.h"
 #include "agent/converge/converge.h"
-#include "agent/converge/pause.h"
 #include "agent/draft/affected_nodes.h"
 #include "agent/draft/draft_docs.h"
 #include "agent/draft/unplugged.h"

@@ -1,7 +1,6 @@
 /* compaction.c: what members tell each other, and their operators, about compaction. */
 #include "agent/cluster/compaction.h"
 
-#include "agent/cluster/api_tokens.h"
 #include "api/method.h"
 #include "intent/words.h"
 #include "schema/action.h"

@@ -66,7 +66,7 @@ void hostrows_journalled(struct agent *a)
 static void on_forgotten(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
-    a->converge->waiting--;
+    converge_commit_ended(a);
     if (result < 0 && !a->closing)
         agent_log(
             a, LOG_WARN, "cannot record which host addresses have moved: %s", e ? e->what : "?");

@@ -71,7 +71,7 @@ static void on_journal(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
     struct converge *g = a->converge;
-    g->waiting--;
+    converge_commit_ended(a);
     g->journal_waits = false;
     if (a->closing)
         return;
@@ -145,8 +145,8 @@ static void on_cleared(void *ctx, int result, const struct err *e)
 {
     struct agent *a = ctx;
     struct converge *g = a->converge;
-    g->waiting--;
-    g->clears--;
+    converge_commit_ended(a);
+    g->clears -= g->clears > 0;
     POINT("plan-cleared");
     if (result < 0 && !a->closing) {
         agent_log(a, LOG_WARN, "cannot clear the undo journal, will retry: %s", e ? e->what : "?");

@@ -3,6 +3,7 @@
 
 #include "agent/host/root_helper.h"
 #include "agent/rollback/kept.h"
+#include "intent/host_network.h"
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"
 #include "schema/action.h"

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "agent/edit_lease/protocol.h"
-#include "agent/peers/call.h"
 #include "agent/requests/reply.h"
 #include "base/mem.h"
 

@@ -186,6 +186,8 @@ static bool lost_nics_work(struct agent *a)
 
 static void on_change(struct agent *a, const struct delta *d)
 {
+    if (!component_runs(a, &lost_nics_component))
+        return;
     if (d->input == INPUT_KERNEL)
         lost_nics_kernel(a, d->before, d->actual);
     else if (d->all || a->lost_nics->n > 0)

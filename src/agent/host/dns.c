@@ -179,7 +179,8 @@ static void dns_judge(struct agent *a)
             health_note(a, &a->dns->wanted.v[i].object, OBJ_DEGRADED, &e);
 }
 
-struct value *dns_value(const struct agent *a)
+/* [{link, servers, search, resolver}]; NULL if kar has set none. */
+static struct value *dns_value(const struct agent *a)
 {
     const struct value *links = value_get(a->dns->result, "links");
     struct value *list = NULL;

@@ -11,7 +11,4 @@ bool dns_is_in_use(const struct agent *a);
 void dns_resolver_is(struct agent *a, uint64_t stamp, bool has_resolved);
 bool dns_has_resolved(const struct agent *a);
 
-/* For status: [{link, servers, search, resolver}] of this node; NULL if kar has set none. */
-struct value *dns_value(const struct agent *a);
-
 #endif

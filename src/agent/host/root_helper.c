@@ -53,6 +53,13 @@ int helper_ask(struct agent *a, const char *request, helper_done_fn *done, void 
     return 0;
 }
 
+void helper_forget(struct agent *a, helper_done_fn *done)
+{
+    for (size_t i = 0; i < a->helper->n; i++)
+        if (a->helper->queue[i].done == done)
+            a->helper->queue[i].done = NULL;
+}
+
 const struct value *helper_taken(const struct agent *a)
 {
     return a->helper->taken;
@@ -94,7 +101,8 @@ static void finish(struct agent *a, const struct value *result, const struct err
         if (!same)
             converge_look_again(a, FULL_HOST_ADDRESSES);
     }
-    first.done(a, first.ctx, result, e);
+    if (first.done)
+        first.done(a, first.ctx, result, e);
 }
 
 void helper_failed(struct agent *a, const struct err *e)

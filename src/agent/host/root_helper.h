@@ -16,6 +16,8 @@ bool helper_is_attached(const struct agent *a);
  * argument. Errors, after which `done` is not called: ERR_UNREACHABLE, ERR_BUSY. */
 int helper_ask(
     struct agent *a, const char *request, helper_done_fn *done, void *ctx, struct err *e);
+/* The requests with this callback are still carried out, but it is not called. */
+void helper_forget(struct agent *a, helper_done_fn *done);
 
 /* The interfaces that are taken over, as the helper last listed them; NULL: none. */
 const struct value *helper_taken(const struct agent *a);

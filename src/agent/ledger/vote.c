@@ -31,8 +31,6 @@ static void ledger_vote_done(struct agent *a)
         buf_done(&v->inbox[i].parts);
         buf_done(&v->inbox[i].early);
     }
-    *v = (struct voting){0};
-    *a->voter_incarnation = (struct voter_incarnation){0};
 }
 
 bool agent_ledger_committing(const struct agent *a)

@@ -63,7 +63,7 @@ static int check_ready(struct agent *a, const struct value *links, struct err *e
     int r = agent_is_member(a, e);
     if (r < 0)
         return r;
-    if (lockout_deadline(a) != TIME_NEVER)
+    if (lockout_is_checking(a))
         return err_set(e, ERR_BUSY, what("this node is still verifying a risky change"),
             why("a rollback could leave the interfaces without any configuration"),
             fix("try again in a minute"));
@@ -261,11 +261,18 @@ int agent_accept_restore(void *ctx, struct value **ret, struct err *e)
     return 0;
 }
 
+/* Leaving ends all deferred replies. */
+static void take_over_reset(struct agent *a)
+{
+    take_over_stop(a);
+    helper_forget(a, on_answer);
+}
+
 const struct component take_over_component = {
     .state_bytes = sizeof(struct take_over),
     .stop = take_over_stop,
     .survives_leave = true,
-    .reset = take_over_stop,
+    .reset = take_over_reset,
     .runs = RUNS_ALWAYS,
     .work = take_over_work,
     .deadline = take_over_deadline,

@@ -19,12 +19,6 @@ enum { LEARNING_GUARDED_IPS_MAX = 16 }; /* beside the port's own and its shared 
 
 void learning_judge(struct agent *a);
 
-struct learning_status {
-    object_id overlay;
-    struct bindings_status bindings;
-    size_t full_ports;
-    uint64_t rejected; /* entries, since the start */
-};
 /* `learning` of an overlay's `live` (docs/api.md), the caller's; NULL: it has none here. */
 struct value *learning_value(const struct agent *a, const object_id *overlay);
 /* The lowest IP addresses of a MAC address on a bridge, the caller's; NULL: none is known. */

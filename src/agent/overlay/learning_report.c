@@ -144,6 +144,13 @@ void learning_judge(struct agent *a)
 
 /* --- counts and addresses --------------------------------------------------------------------- */
 
+struct learning_status {
+    object_id overlay;
+    struct bindings_status bindings;
+    size_t full_ports;
+    uint64_t rejected; /* entries, since the start */
+};
+
 static bool status_of(const struct agent *a, const object_id *overlay, struct learning_status *ret)
 {
     const struct segment *s = segment_of(a, overlay);

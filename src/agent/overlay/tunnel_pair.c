@@ -129,7 +129,6 @@ static bool tunnel_pair_read(void *ctx, const void *key, size_t key_n, const voi
 
 static int tunnel_pair_load(struct agent *a, struct err *e)
 {
-    a->tunnel_pairs->at = TIME_NEVER;
     return a->store->ops->each(
         a->store, STORE_META, PREFIX, sizeof(PREFIX) - 1, tunnel_pair_read, a, e);
 }

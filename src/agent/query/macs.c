@@ -12,7 +12,6 @@
 #include "agent/converge/converge.h"
 #include "agent/overlay/learning.h"
 #include "agent/peers/survey.h"
-#include "agent/query/objects.h"
 #include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "intent/kinds/ends.h"

@@ -6,7 +6,6 @@
 #include "agent/peers/survey.h"
 #include "agent/query/firewall_counters.h"
 #include "agent/query/objects.h"
-#include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "schema/action.h"

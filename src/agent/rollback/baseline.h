@@ -46,7 +46,7 @@ struct baseline {
     time_ms verifying;  /* `since` of the rollback that is being checked; 0: none */
     bool rewrite;       /* the next commit replaces all records */
     time_ms retry_at;   /* of a commit that failed */
-    uint64_t rollbacks; /* since the start */
+    uint64_t rollbacks; /* since kard started or the node joined */
 };
 
 int baseline_load(struct agent *a, struct err *e);

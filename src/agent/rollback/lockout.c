@@ -147,7 +147,7 @@ static bool lockout_work(struct agent *a)
     if (g->phase == LOCKOUT_IDLE || g->poll_at > agent_now(a))
         return false;
     g->poll_at = agent_now(a) + LOCKOUT_POLL_MS;
-    if (!a->founded || a->removed) {
+    if (a->removed) {
         converge_hold(a, false);
         a->baseline->verifying = 0;
         lockout_stop(a);
@@ -169,7 +169,7 @@ static bool lockout_work(struct agent *a)
     return true;
 }
 
-time_ms lockout_deadline(const struct agent *a)
+static time_ms lockout_deadline(const struct agent *a)
 {
     return a->lockout->phase == LOCKOUT_IDLE ? TIME_NEVER : a->lockout->poll_at;
 }

@@ -22,6 +22,5 @@ enum {
 };
 
 bool lockout_is_checking(const struct agent *a);
-time_ms lockout_deadline(const struct agent *a);
 
 #endif

@@ -295,9 +295,11 @@ static void guest_service_stop(struct agent *a)
         disconnect(a, false);
 }
 
+/* A paused member still needs a table after a restart of kard. A node that has left is paused while
+ * its former guests run, and must not replace their table with an empty one. */
 static bool may_refresh(const struct agent *a)
 {
-    return converge_at_rest(a) && (!agent_paused(a) || !a->guest_service->scanned);
+    return converge_at_rest(a) && (!agent_paused(a) || (a->founded && !a->guest_service->scanned));
 }
 
 static void on_change(struct agent *a, const struct delta *d)

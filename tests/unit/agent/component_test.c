@@ -1,5 +1,6 @@
 /* component_test.c: takes every component through a pause, a rollback, a removal and leaving. */
 #include "agent/converge/converge.h"
+#include "agent/host/root_helper.h"
 #include "component_world.h"
 #include "intent/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
@@ -23,6 +24,7 @@ static const struct {
     {"receives VLAN beacons", &seen.beacon_filters, "yyyyy-"},
     {"learns MAC addresses", &seen.learns, "yyyy--"},
     {"updates kard-guest", &seen.serves_guests, "yyyy--"},
+    {"leaves kard-guest its table", &seen.guest_table, "yyyyyy"},
     {"configures fast switches", &seen.fast_switches, "y-yy--"},
     {"takes part in the exit election", &elects_exit, "yyyy--"},
     {"has the router's address", &has_exit_address, "yyyyyy"},
@@ -248,6 +250,23 @@ static void test_a_node_that_has_left_is_like_a_new_one(void **state)
     assert_null(value_get(members_named(c.node[0].t.agent->members, "n2")->fact, "exits"));
 }
 
+/* The root helper survives the cluster, and the client's reply does not. */
+static void test_the_root_helper_answers_after_the_node_has_left(void **state)
+{
+    struct test_agent *t = *state;
+    struct test_call call = {0};
+    struct err late;
+    helper_attach(t->agent);
+    test_begin(t, &call, "host.release", "{}");
+    must(t, "cluster.leave", "{'force':true}");
+    expect_text(call.answer, "error/fix", "use another node");
+    test_end(&call);
+    err_set(&late, ERR_TIMEOUT, what("late"), NULL, NULL);
+    assert_string_equal(helper_next(t->agent), "release");
+    while (helper_next(t->agent))
+        helper_failed(t->agent, &late);
+}
+
 int main(void)
 {
 #define FEATURES(f) cmocka_unit_test_setup_teardown(f, open_features, close_all)
@@ -256,6 +275,8 @@ int main(void)
         FEATURES(test_a_rolled_back_router_keeps_its_exit_over_a_restart),
         FEATURES(test_a_rollback_creates_no_tunnel_with_a_released_vni),
         FEATURES(test_a_node_that_has_left_is_like_a_new_one),
+        cmocka_unit_test_setup_teardown(
+            test_the_root_helper_answers_after_the_node_has_left, setup_founded, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

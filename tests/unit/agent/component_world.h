@@ -21,7 +21,7 @@ static struct observed {
     struct {
         size_t hellos, pings, arp_probes, beacons, duplicate_polls;
     } sent;
-    size_t arp_filters, beacon_filters, learns, serves_guests, fast_switches;
+    size_t arp_filters, beacon_filters, learns, serves_guests, guest_table, fast_switches;
 
     uint64_t pings[PINGS_MAX];
     size_t pings_n;
@@ -156,18 +156,19 @@ static void snoop_send(void *ctx, const struct guest_frame *f)
 
 static bool service_was_used(void *ctx)
 {
-    return false;
+    return seen.guest_table;
 }
 
 static int service_connect(void *ctx)
 {
-    seen.serves_guests = true;
+    seen.serves_guests = seen.guest_table = true;
     return 0;
 }
 
 static void service_disconnect(void *ctx, bool unused)
 {
     seen.serves_guests = seen.guest_poll = false;
+    seen.guest_table = !unused;
 }
 
 static int service_send(void *ctx, const struct value *message)

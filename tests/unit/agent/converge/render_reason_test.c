@@ -56,7 +56,7 @@ static void test_the_metric_names_path_and_reason(void **state)
 static void test_a_carrier_lost_during_a_small_change_is_reported(void **state)
 {
     struct test_agent *t = *state;
-    struct test_call call;
+    struct test_call call = {0};
     must(t, "change.apply", APPLY(LAN));
     uint64_t before = converge_stats(t->agent)->operations;
     test_begin(t, &call, "change.apply", APPLY(TAP7));
