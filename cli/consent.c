@@ -228,9 +228,9 @@ static void warn_of_ports(struct cli *c, const struct value *removal)
     value_free(warnings);
 }
 
-static void warn_of_unreceived(struct cli *c, const struct value *plan)
+static void warn_of(struct cli *c, const struct value *plan, const char *detail)
 {
-    const struct value *w = entry_with(value_get(plan, "warnings"), "detail", "unreceived-changes");
+    const struct value *w = entry_with(value_get(plan, "warnings"), "detail", detail);
     struct value *warnings = value_list();
 
     if (w && !cli_speaks_json(c))
@@ -250,7 +250,8 @@ static int judge_call(struct cli *c, struct request *r, const struct call *call,
         documents_print(&c->err, value_get(plan, "docs"));
         notices_print(c, r, plan);
     }
-    warn_of_unreceived(c, plan);
+    warn_of(c, plan, "unreceived-changes");
+    warn_of(c, plan, "active-exit");
     if (asks)
         return cli_ask(c, call->question ? call->question : "continue?") ? CONSENT_GIVEN
                                                                          : declined(c);

@@ -1,5 +1,5 @@
-/* cmd_change.c: plan, diff, apply, create, set, delete, undo: ask, show, and where kard warns, ask
- * back.
+/* cmd_change.c: plan, diff, apply, create, set, delete, undo: sends the request, shows its
+ * progress, and asks for confirmation if kard warns.
  *
  *   build ──> send ──> events: plan, progress… ──> result   exit by the states of the nodes
  *               ^  └─> error                                 exit by its code, nothing changed
@@ -20,7 +20,7 @@
 /* Beyond the time that kard itself waits for the nodes. */
 enum { ANSWER_MARGIN_MS = 15000 };
 
-/* Turns what would be done into what would be shown. */
+/* Turns the request into its dry run. */
 static void make_dry(struct request *r)
 {
     if (strcmp(r->method, "change.apply") == 0)
@@ -80,8 +80,10 @@ static int rejected(struct cli *c, const struct request *r, const struct value *
     const char *name = value_get_text(error, "code");
     int code = cli_fail_answer(c, r, error);
 
-    /* an error is the answer only as long as the change was not taken */
-    if (c->output->is_for_people && name && err_code_from_text(name) != ERR_INTERNAL)
+    const char *detail = value_get_text(error, "detail");
+    bool committed = detail && strcmp(detail, "committed") == 0;
+
+    if (c->output->is_for_people && name && err_code_from_text(name) != ERR_INTERNAL && !committed)
         screen_printf(&c->err, "nothing was changed\n");
     return code;
 }
@@ -110,7 +112,7 @@ int change_plan(
 
 /* --- the answer ------------------------------------------------------------------------------ */
 
-/* A node that was removed does not come back by an undo; what waits is put back instead. */
+/* An undo does not restore a removed node, and an unconfirmed change is rolled back instead. */
 static bool is_undone(const struct request *r)
 {
     return strcmp(r->method, "node.replace") != 0 && !value_get(r->params, "confirm_s");
@@ -176,7 +178,7 @@ static int finished(struct cli *c, struct request *r, struct report *report, str
     return view_apply.exit(result);
 }
 
-/* The change is durable: it goes on whether somebody looks or not. */
+/* The change is durable, and proceeds without the client. */
 static void interrupt_of(const struct request *r, const struct value *plan)
 {
     const char *change = value_get_text(plan, "change");

@@ -1,6 +1,6 @@
-/* claim.c: what an overlay claims in the cluster: a VNI, a pair of ends.
+/* claim.c: an overlay's claims in the cluster: a VNI and a pair of endpoints.
  *
- * The ledger decides; these rules say the same at the door, all at once and with the place. */
+ * The ledger decides them. These rules report conflicts earlier, all at once and with locations. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,7 +25,7 @@ static bool vni_is_free(struct rules *r, uint64_t number)
     return !holder || !intent_get(r->in, holder);
 }
 
-/* One more overlay wants a number: whether there is one left for it. */
+/* Whether a VNI is left for one more overlay. */
 static bool pool_has_another(struct rules *r, const char *name, const char *range)
 {
     struct pool *p = map_get_str(&r->pools, name);
@@ -104,7 +104,7 @@ static bool vni_is_taken(struct rules *r)
     return false;
 }
 
-/* Two ends that are listed have one tunnel. A mesh shares its ends, also one of two nodes. */
+/* Two listed endpoints have at most one tunnel. Meshes may share endpoints, even with two nodes. */
 void rule_overlay_tunnel(struct rules *r)
 {
     const struct site *cluster = rules_cluster(r);
@@ -146,7 +146,9 @@ bool vni_lost(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const struct value *vni = object_value(o, "vni", NULL);
     char key[24];
-    if (!value_is(vni, VALUE_INT)) /* any number serves */
+    if (entry_is_restored(intent_entry(j->in, &o->id)))
+        return false;              /* it gets a tunnel only if it still has the VNI */
+    if (!value_is(vni, VALUE_INT)) /* any VNI will do */
         return !ledger_vni(j->ledger, &o->id) && judge_undecided(j, o, v);
     snprintf(key, sizeof(key), "%lld", (long long)vni->i);
     return judge_claim(j, o, CLAIM_VNI, key, ERR_VNI_TAKEN, what("VNI %s is taken", key), v);

@@ -460,6 +460,8 @@ static void jobs_done(struct agent *a)
         else
             err_set(&e, ERR_UNREACHABLE, what("the agent is shutting down"),
                 why("nothing was changed"), fix("try again when the agent is running"));
+        if (j->state == JOB_CONVERGING)
+            err_detail(&e, "committed");
         job_fail_one(a, j, &e);
     }
     free(a->jobs->v);

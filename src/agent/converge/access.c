@@ -130,3 +130,8 @@ void converge_commit_ended(struct agent *a)
 {
     a->converge->waiting -= a->converge->waiting > 0; /* leaving the cluster resets it */
 }
+
+bool converge_each_guest(const struct agent *a, size_t *cursor, struct reconcile_guest *ret)
+{
+    return reconcile_each_guest(a->converge->reconcile, cursor, agent_now(a), ret);
+}

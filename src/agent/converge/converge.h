@@ -46,6 +46,7 @@ const struct render_notes *converge_notes(const struct agent *a);
 /* The saved values of overridden settings, and the host's rows that have moved to switches. */
 const struct borrowed *converge_loans(const struct agent *a);
 const struct hostrows *converge_hostrows(const struct agent *a);
+bool converge_each_guest(const struct agent *a, size_t *cursor, struct reconcile_guest *ret);
 /* The reconciler's state of an object. Both ret_ may be NULL; ret_since is monotonic. */
 enum object_state converge_state(
     const struct agent *a, const object_id *id, struct err *ret_reason, time_ms *ret_since);

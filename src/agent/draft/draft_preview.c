@@ -36,6 +36,7 @@
 #include "base/yield.h"
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
+#include "intent/words.h"
 #include "schema/action.h"
 
 struct value *operation_to_value(const struct kop *op, const struct intent *in)
@@ -210,6 +211,26 @@ static bool removes_self(const struct agent *a, const struct draft *d)
     return a->founded && intent_node(a->intent, self) && !intent_node(d->after, self);
 }
 
+/* Other programs know a switch only by its name, so a new one inherits a deleted one's guests. */
+static void warn_of_inherited_guests(
+    const struct agent *a, struct draft *d, const struct netstate *desired)
+{
+    struct words guests = {0};
+    struct reconcile_guest g;
+    for (size_t i = 0; !d->undoes && converge_each_guest(a, &i, &g);) {
+        const struct netif *bridge = netstate_link(desired, g.bridge);
+        if (bridge && bridge->ours && !bridge->evicts && !intent_entry(a->intent, &bridge->owner) &&
+            intent_entry(a->intent, &g.owner))
+            words_add(&guests, what("%s (%s)", g.name, g.bridge));
+    }
+    if (guests.n)
+        err_set(errs_add(&d->warnings), ERR_NAME_TAKEN,
+            what("guests of a deleted network on %s join the new one: %s", a->node,
+                words_text(&guests)),
+            why("another program attached them to a switch of the same name"),
+            fix("if they do not belong there, stop these guests or use another name"));
+}
+
 void draft_preview(
     struct agent *a, struct draft *d, const struct netstate *host, struct scope_render *incremental)
 {
@@ -231,6 +252,7 @@ void draft_preview(
     if (plan.disruptive)
         warn_disruptive(a, d, &plan, actual);
     struct value *vms = guests_warn(a, d, &plan, actual);
+    warn_of_inherited_guests(a, d, &desired);
     stp_warn(a, d, &plan, &desired, actual);
     taken_links_warn(a, d);
     member_speeds_warn(a, d, &desired, actual);

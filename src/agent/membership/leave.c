@@ -27,6 +27,7 @@
 #include "agent/peers/protocol.h"
 #include "agent/requests/reply.h"
 #include "agent/rollback/kept.h"
+#include "agent/rollback/lockout.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "rules/admission.h"
@@ -252,26 +253,38 @@ void agent_leave_done(struct agent *a)
     a->join.asked = NULL;
 }
 
-/* Leaving erases the store, so the removal waits until this node's changes are replicated. */
-static void await_replication(struct agent *a)
+/* Leaving erases the database, and ends a connectivity check without its rollback. */
+static bool would_do_harm(const struct agent *a, struct err *ret)
 {
-    struct agent_join *j = &a->join;
     const struct history_row *row = agent_stream_unreplicated(a);
-    struct deferred_reply *x = j->deferred_reply;
-    struct err e;
-    j->until = agent_now(a) + LEAVE_LOOK_MS;
-    if (row && agent_now(a) < j->began + LEAVE_REPLICATE_MS)
-        return;
-    struct value *asked = j->asked;
-    j->asked = NULL;
-    j->until = TIME_NEVER;
-    if (row) {
-        err_set(&e, ERR_UNREACHABLE,
+    if (row)
+        err_set(ret, ERR_UNREACHABLE,
             what("no other node is known to have change %.8s of %s", ID_TEXT(&row->id), a->node),
             why("leaving erases this node's database, which may have the only copy"),
             offer(fix("leave again when another node is in sync, or export the configuration and "
                       "force it"),
                 action_repeat("force")));
+    else if (lockout_is_checking(a))
+        err_set(ret, ERR_BUSY, what("%s is still checking a risky change", a->node),
+            why("leaving would cancel its rollback, and the host could stay cut off"),
+            offer(fix("leave when the check has ended, usually within a minute"),
+                action_repeat("force")));
+    return row || lockout_is_checking(a);
+}
+
+static void await_safety(struct agent *a)
+{
+    struct agent_join *j = &a->join;
+    struct deferred_reply *x = j->deferred_reply;
+    struct err e;
+    bool harms = would_do_harm(a, &e);
+    j->until = agent_now(a) + LEAVE_LOOK_MS;
+    if (harms && agent_now(a) < j->began + LEAVE_REPLICATE_MS)
+        return;
+    struct value *asked = j->asked;
+    j->asked = NULL;
+    j->until = TIME_NEVER;
+    if (harms) {
         j->deferred_reply = NULL;
         deferred_reply_fail(x, &e);
     } else {
@@ -298,7 +311,7 @@ bool agent_leave_work(struct agent *a)
     if (j->until > agent_now(a) || !j->deferred_reply)
         return false;
     if (j->asked) {
-        await_replication(a);
+        await_safety(a);
         return true;
     }
     bool handed = a->removed && (!j->successors.n || has_handed_over(a));
@@ -353,7 +366,7 @@ struct agent_task *agent_leave(
     /* An acceptor without a quorum cannot commit its removal. */
     if (alone || a->removed || (ask->force && agent_is_acceptor(a) && !quorum_is_reached(a))) {
         go_unannounced(a);
-    } else if (!ask->force && agent_stream_unreplicated(a)) {
+    } else if (!ask->force && would_do_harm(a, &e)) {
         a->join.asked = value_map();
         value_set_text(a->join.asked, "author", ask->author);
         value_set_text(a->join.asked, "message", ask->message);

@@ -9,7 +9,7 @@ struct agent;
 enum {
     LEAVE_TELL_MS = 3000,        /* the wait for a member to acknowledge the removal */
     LEAVE_TELL_ALIVE_MS = 15000, /* the same while a member is alive */
-    LEAVE_REPLICATE_MS = 5000,   /* and before that, for a member to have its changes */
+    LEAVE_REPLICATE_MS = 5000,   /* and before that, for replication and the lockout check */
     LEAVE_LOOK_MS = 50,          /* the polling interval of these waits */
 };
 

@@ -15,6 +15,7 @@
 #include "agent/cluster/self.h"
 #include "agent/draft/offline_nodes.h"
 #include "agent/requests/reply.h"
+#include "agent/tenant/exits.h"
 #include "base/mem.h"
 #include "gossip/session/join.h"
 #include "intent/history/conflict.h"
@@ -316,6 +317,8 @@ static int remove_make(
             if (o->kind != KIND_NODE && !(spoilt && ID_EQ(&o->id, &spoilt->id)))
                 add_without(a, d, o, &l);
         presence_warn_of_removed(a, d);
+        for (size_t i = 0; i < l.n; i++)
+            exits_warn_of_removal(a, l.v[i]->name, &d->warnings);
         r = draft_managed(a, d, j->author, j->message[0] ? j->message : said, e);
     }
     object_free(spoilt);

@@ -25,14 +25,26 @@ static struct value *retry(const struct agent *a)
     return action_call("retry-change", "node.retry", "node", a->node);
 }
 
+static bool has_rolled_back_deletion(const struct agent *a, const change_id *change)
+{
+    const struct baseline_entry *x;
+    for (size_t i = 0; (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
+        const struct entry *e = intent_entry(a->intent, &x->id);
+        if (e && e->revs_n && e->revs[0]->type == OP_DELETE && ID_EQ(&e->revs[0]->change, change))
+            return true;
+    }
+    return false;
+}
+
 /* The object's last change. NULL if this node's object has changed since: a label or a role may
- * then be the cause. */
+ * then be the cause, though not of a deletion. */
 static struct value *undo(const struct agent *a, const struct baseline_entry *x)
 {
     const struct object *self = intent_node(a->intent, a->node);
     const struct entry *entry = intent_entry(a->intent, &x->id);
     if (!self || !entry || !entry->revs_n ||
-        intent_entry(a->intent, &self->id)->revs[0]->hlc > entry->revs[0]->hlc)
+        (intent_entry(a->intent, &self->id)->revs[0]->hlc > entry->revs[0]->hlc &&
+            !has_rolled_back_deletion(a, &entry->revs[0]->change)))
         return NULL;
     return action_call("undo-rolled-back", "change.undo", "change",
         what("%.8s", ID_TEXT(&entry->revs[0]->change)));

@@ -492,6 +492,25 @@ const char *exit_active_node(const struct agent *a, const struct object *router)
     return x && !exit_election_is_vacant(&x->election) ? holder_name(x) : NULL;
 }
 
+void exits_warn_of_removal(const struct agent *a, const char *node, struct errs *warnings)
+{
+    struct words routers = {0};
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));) {
+        const char *active = exit_active_node(a, o);
+        if (active && strcmp(active, node) == 0 && router_exit_of(o).type == EXIT_SWITCH)
+            words_add(&routers, TITLE_OF(o));
+    }
+    if (routers.n == 0)
+        return;
+    struct err *w = errs_add(warnings);
+    err_set(w, ERR_ADDRESS_TAKEN,
+        what("%s is the active exit node of %s", node, words_text(&routers)),
+        why("it keeps their outside addresses until it reboots, so no other node can take over"),
+        fix("remove %s from their exit_nodes first, or reboot it afterwards", node));
+    err_detail(w, "active-exit");
+}
+
 static struct value *exits_value(const struct agent *a)
 {
     struct value *list = NULL;

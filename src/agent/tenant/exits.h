@@ -8,5 +8,7 @@
 
 /* NULL: the router has no exit nodes, or none is known to work. */
 const char *exit_active_node(const struct agent *a, const struct object *router);
+/* Adds a warning if removing the node would block the failover of an exit. */
+void exits_warn_of_removal(const struct agent *a, const char *node, struct errs *warnings);
 
 #endif

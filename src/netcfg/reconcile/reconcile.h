@@ -38,9 +38,9 @@
 #include "netcfg/state/link_scope.h"
 
 enum {
-    /* A plan is carried out in slices, between which requests are answered that need the agent at
-     * rest. Each has as many operations as the ones before took little time: a bridge takes 20 ms
-     * to go, a thousand addresses less. Links that go together are faster than one by one. */
+    /* A plan is applied in slices, between which requests are served. Their size adapts to the
+     * speed of the previous ones: deleting a bridge takes 20 ms, a thousand addresses less. Links
+     * are deleted faster together than one by one. */
     RECONCILE_SLICE_MIN = 32,
     RECONCILE_SLICE_MAX = 1024,
     RECONCILE_SLICE_MS = 500,
@@ -53,7 +53,7 @@ enum {
      * by themselves: systemd-networkd reconfigures a NIC each time that it leaves a bridge. */
     RECONCILE_CONTESTED_MS_MIN = 3000,
     RECONCILE_CONTESTED_MS_MAX = 3600000,
-    RECONCILE_UNDO_TRIES = 3, /* then the journal is given up: what is marked is repaired anyway */
+    RECONCILE_UNDO_TRIES = 3, /* then the journal is dropped; tagged links are repaired anyway */
 };
 
 enum object_state { /* status of an object on a node */
@@ -79,29 +79,28 @@ enum reconcile_event_type {
     /* The answer to RA_DUMP (taken over). Rendering depends on the actual state, so RE_DESIRED
      * with what this dump renders to comes just before it; an equal one costs a comparison. */
     RE_ACTUAL,
-    RE_INCREMENTAL,    /* a new desired state of a few links (`near`), when reconcile_is_still */
+    RE_INCREMENTAL,    /* a new desired state of a few links, when reconcile_is_still */
     RE_KERNEL_CHANGED, /* something in the kernel changed */
     RE_JOURNAL_DONE,   /* RA_JOURNAL is durable, or failed (code) */
     RE_RESULTS,        /* the answer to RA_APPLY: code of the call, one row per operation */
     RE_TIMER,
-    RE_PAUSE, /* nothing is carried out from now on, because of `reason`; NULL: it goes on */
+    RE_PAUSE, /* applies nothing from now on, because of `reason`; NULL resumes */
 };
 
-/* What is wanted of a few links, cut out of the whole (link_scope.h). */
+/* The state of the links in a scope (link_scope.h). */
 struct reconcile_incremental {
     struct link_names names;
-    struct netstate was, is,
-        actual;                /* as they were wanted, as they are wanted now, and as they are */
-    struct render_notes notes; /* of the objects */
-    struct map objects;        /* whose links these are; their ids */
+    struct netstate was, is, actual; /* desired before and after, and actual */
+    struct render_notes notes;       /* of the objects */
+    struct map objects;              /* the IDs of their owners */
 };
 
-/* What is taken over is moved: the caller's struct is empty afterwards. */
+/* A member that is taken over leaves the caller's struct empty. */
 struct reconcile_event {
     enum reconcile_event_type type;
     int code; /* RE_ACTUAL (then `state` is not read), RE_JOURNAL_DONE, RE_RESULTS: 0 or -ERR_* */
     struct plan *undo;          /* RE_START (taken over); NULL: none was found */
-    struct borrowed *borrowed;  /* RE_START: the loans that stand (taken over); or NULL */
+    struct borrowed *borrowed;  /* RE_START: the saved values (taken over); or NULL */
     struct netstate *state;     /* RE_DESIRED, RE_ACTUAL */
     struct render_notes *notes; /* RE_DESIRED */
     struct reconcile_incremental *incremental; /* RE_INCREMENTAL (taken over) */
@@ -115,11 +114,11 @@ enum reconcile_action_type {
                          RE_ACTUAL */
     RA_JOURNAL,       /* make `plan` (the undo) durable in place of an earlier one, and `loans`;
                          answer with RE_JOURNAL_DONE */
-    RA_JOURNAL_CLEAR, /* forget the undo and the settled `loans`, durably, no answer */
+    RA_JOURNAL_CLEAR, /* delete the undo and the restored `loans`; no answer */
     RA_APPLY,         /* carry out plan[from, from + n), answer with RE_RESULTS */
     RA_TIMER,         /* call RE_TIMER at `at` (replaces the former timer; TIME_NEVER: none) */
     RA_STATUS,    /* the state of one object changed; OBJ_PENDING: it is deleted, and gone here */
-    RA_DRIFT,     /* somebody's hand was seen (and is being repaired): `reason` names it */
+    RA_DRIFT,     /* an external change is being repaired; `reason` describes it */
     RA_CONVERGED, /* plan empty, verified */
 };
 
@@ -152,20 +151,27 @@ void reconcile_actions_done(struct reconcile_actions *a);
  */
 enum object_state reconcile_status(
     const struct reconcile *r, const object_id *id, struct err *ret_reason, time_ms *ret_since);
-/* Differences that stand now (drift): what would be repaired next. Empty when converged. */
+/* The unresolved drift, as the next repair. Empty when converged. */
 const struct plan *reconcile_pending(const struct reconcile *r);
 const struct netstate *reconcile_desired(const struct reconcile *r);
 const struct netstate *reconcile_actual(const struct reconcile *r);
-/* Of the links that are looked at now (reconcile_names), all if NULL. */
+/* Of the links in the current scope (reconcile_names), or all. */
 const struct netstate *reconcile_actual_in_scope(const struct reconcile *r);
 /* Nothing differs, nothing failed or is contested. */
 bool reconcile_converged(const struct reconcile *r);
 /* The same, and nothing is under way, paused or waited for. */
 bool reconcile_is_still(const struct reconcile *r);
-/* The links that are looked at now; NULL: all. */
+/* The links in the current scope; NULL: all. */
 const struct link_names *reconcile_names(const struct reconcile *r);
-/* All are looked at from here on. */
+/* Ends the current scope. */
 void reconcile_widen(struct reconcile *r);
 const struct render_notes *reconcile_notes(const struct reconcile *r);
+
+struct reconcile_guest { /* another program's port, which a bridge of this name gets */
+    const char *name, *bridge;
+    object_id owner; /* of the bridge in which it is or was */
+};
+bool reconcile_each_guest(
+    const struct reconcile *r, size_t *cursor, time_ms now, struct reconcile_guest *ret);
 
 #endif

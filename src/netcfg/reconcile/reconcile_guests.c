@@ -1,35 +1,34 @@
-/* reconcile_guests.c: what bridges of ours owe to ports that no object names (guest.h).
+/* reconcile_guests.c: keeps the ports that other programs attached to kar's bridges (guest.h).
  *
- * The desired state does not have them. They are remembered from every dump: a bridge that is made
- * anew gets those back that were in it and have gone nowhere else since. One that comes into a
- * bridge with VLAN filtering gets VLAN 1 untagged, as the kernel gives it on any other bridge;
- * once, so that who takes it away has the last word. */
+ * They are not in the desired state, so they are recorded from every dump. A recreated bridge gets
+ * back those that were not attached elsewhere meanwhile. A port of a bridge with VLAN filtering
+ * gets VLAN 1 untagged, as on any other bridge; only once, so that it can be removed. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/plan/plan_parts.h"
+#include "netcfg/reconcile/reconcile_cycle.h"
 #include "netcfg/reconcile/reconcile_parts.h"
 
 enum {
     VLAN_NATIVE = 1,
-    /* A bridge that is deleted takes the VLANs from its ports, then lets them go, and is there for
-     * some time still (up to 0.4 s seen): what a port lost shortly before, nobody took from it. */
+    /* Deleting a bridge removes its ports' VLANs and detaches them up to 0.4 s before it
+     * disappears. Such a recent loss is therefore not taken for intentional. */
     LEFT_MS = 2000,
-    /* Other programs know a bridge by its name: who lost one by a deletion that is undone by then
-     * gets back into the new one. */
+    /* If a deletion is undone within this time, the ports return to the new bridge of that name. */
     UNDO_MS = 600000,
 };
 
 struct guest_port {
-    uint32_t index; /* names are given again, indices are not */
+    uint32_t index; /* unlike a name, it is not reused */
     char name[IFNAME_BYTES], bridge[IFNAME_BYTES];
     object_id owner;            /* of the bridge */
-    time_ms left_at;            /* outside since then; 0: inside */
-    time_ms unwanted_at;        /* nobody wants the bridge since then; 0: it is wanted */
-    time_ms bare_at;            /* without the VLANs that it had since then; 0: with them */
-    bool had_vlans;             /* at some time: what it has since is somebody's decision */
+    time_ms left_at;            /* detached since then; 0: attached */
+    time_ms unwanted_at;        /* when its bridge left the desired state, or 0 */
+    time_ms bare_at;            /* when it lost its VLANs, or 0 */
+    bool had_vlans;             /* ever; later changes of them are intentional */
     size_t vlans_from, vlans_n; /* in guest_ports.vlans: as they were in the bridge */
 };
 
@@ -45,8 +44,7 @@ static const struct guest_port *find(const struct guest_ports *g, uint32_t index
     return g->n > 0 ? bsearch(&key, g->v, g->n, sizeof(*g->v), by_index) : NULL;
 }
 
-/* Whether the port, which is in no bridge, is to be remembered: its own is gone and comes back, or
- * may, or is about to go. */
+/* Whether a detached port stays recorded: its bridge is being deleted, or may return. */
 static bool waits(const struct guest_port *p, const struct netstate *actual, time_ms now)
 {
     bool there = netstate_link(actual, p->bridge) != NULL;
@@ -98,7 +96,7 @@ static void keep_out(struct guest_ports *now, const struct netif *port,
     VEC_PUSH(now, p);
 }
 
-/* We put it there for an object, which wants it no more: it leaves, and does not come back. */
+/* kar attached it for an object, so it is not reattached after that object has released it. */
 static bool is_lent(const struct borrowed *loans, const struct netif *port)
 {
     const struct loan *l = borrowed_find(loans, port->name, NA_MASTER);
@@ -155,12 +153,12 @@ static void put_back(const struct guest_port *port, const struct netif *bridge, 
         netmark_title(bridge, title), port->name);
 }
 
-/* On nobody's behalf: what fails for a guest is no fault of the switch. */
+/* The operations have no owner, so that their failure does not fail the switch. */
 void guest_ports_plan(
     const struct guest_ports *g, const struct netstate *desired, struct plan *plan)
 {
     static const struct netvlan native = {.vid = VLAN_NATIVE, .pvid = true, .untagged = true};
-    size_t links = plan->n; /* a guest's own operations make no bridge */
+    size_t links = plan->n; /* a guest's own operations create no bridge */
     for (size_t i = 0; i < g->n; i++) {
         const struct guest_port *p = &g->v[i];
         const struct netif *bridge = netstate_link(desired, p->bridge);
@@ -179,6 +177,18 @@ void guest_ports_plan(
             add_vlan(p, bridge, native, plan);
     }
     plan_join_vlans(plan, links);
+}
+
+bool reconcile_each_guest(
+    const struct reconcile *r, size_t *cursor, time_ms now, struct reconcile_guest *ret)
+{
+    while (*cursor < r->guests.n) {
+        const struct guest_port *p = &r->guests.v[(*cursor)++];
+        *ret = (struct reconcile_guest){p->name, p->bridge, p->owner};
+        if (!p->unwanted_at || now < p->unwanted_at + UNDO_MS)
+            return true;
+    }
+    return false;
 }
 
 void guest_ports_done(struct guest_ports *g)

@@ -181,11 +181,37 @@ static void test_a_rollback_creates_no_tunnel_with_a_released_vni(void **state)
 {
     (void)state;
     enter(ROLLED_BACK);
+    assert_non_null(
+        strstr(text_at(does(SUBJECT, "status", "{}"), "not_active/0/reason/fix"), "karctl undo"));
+    does(0, "change.apply",
+        APPLY("{'kind':'overlay','name':'next','nodes':'all','spec':{'underlay':'eth1','vni':5001}"
+              "}"));
+    run_for(5000);
+    assert_int_equal(converge_notes(subject())->n, 0);
     const struct netstate *s = converge_last_actual(subject());
     for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
         if (netif_is_tunnel(l))
-            assert_string_equal(netif_name(l, NA_MASTER), "plain");
+            assert_string_equal(
+                netif_name(l, NA_MASTER), netif_uint(l, NA_VX_ID) == 5001 ? "next" : "plain");
     assert_true(has_address(SUBJECT, "10.1.0.1"));
+}
+
+static void test_leaving_waits_for_the_connectivity_check(void **state)
+{
+    (void)state;
+    does(0, "change.apply", DELETE_TENANT);
+    run_for(2000);
+    expect_text(refuses(SUBJECT, "cluster.leave", "{}"), "code", "busy");
+    run_for(40000);
+    does(SUBJECT, "cluster.leave", "{}");
+    assert_true(has_address(SUBJECT, "10.50.0.2"));
+}
+
+static void test_removing_the_active_exit_node_warns(void **state)
+{
+    (void)state;
+    expect_text(does(0, "node.remove", "{'name':'n2','dry_run':true}"), "warnings/0/what",
+        "n2 is the active exit node of router red");
 }
 
 /* --- a node that has left, beside a new one --- */
@@ -274,6 +300,8 @@ int main(void)
         FEATURES(test_every_component_in_every_phase),
         FEATURES(test_a_rolled_back_router_keeps_its_exit_over_a_restart),
         FEATURES(test_a_rollback_creates_no_tunnel_with_a_released_vni),
+        FEATURES(test_leaving_waits_for_the_connectivity_check),
+        FEATURES(test_removing_the_active_exit_node_warns),
         FEATURES(test_a_node_that_has_left_is_like_a_new_one),
         cmocka_unit_test_setup_teardown(
             test_the_root_helper_answers_after_the_node_has_left, setup_founded, teardown),

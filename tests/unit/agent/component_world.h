@@ -274,7 +274,7 @@ static inline int open_features(void **state)
         "{'kind':'router','name':'red','nodes':'all','spec':{'exit':'public','exit_nodes':['n2'],"
         "'address':['203.0.113.100/24'],'gateway':['203.0.113.254']}},"
         "{'kind':'overlay','name':'web','nodes':'all','spec':{'underlay':'eth1','router':'red',"
-        "'subnet':'10.1.0.0/24'}},"
+        "'vni':5001,'subnet':'10.1.0.0/24'}},"
         "{'kind':'overlay','name':'plain','nodes':'all','spec':{'underlay':'eth1'}}]}");
     run_for(5000);
     does(0, "change.apply",

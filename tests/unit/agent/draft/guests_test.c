@@ -44,6 +44,16 @@ static void test_a_deletion_asks(void **state)
     assert_true(kernel_has(&c.node[0].t, "vnet1"));
 }
 
+static void test_a_new_switch_warns_of_the_guests_that_it_inherits(void **state)
+{
+    (void)state;
+    does(0, "change.apply", APPLY(LAN_BOTH));
+    plug(2, "vnet1", "lan");
+    does(0, "change.apply", "{'yes':true,'docs':[" DELETE("switch", "lan") "]}");
+    expect_text(does(0, "change.apply", APPLY(LAN_BOTH)), "warnings/0/what",
+        "guests of a deleted network on n3 join the new one: vnet1 (lan)");
+}
+
 static void test_a_vm_with_two_ports_is_named_once(void **state)
 {
     (void)state;
@@ -176,6 +186,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_a_deletion_asks),
+        THREE(test_a_new_switch_warns_of_the_guests_that_it_inherits),
         THREE(test_a_vm_with_two_ports_is_named_once),
         THREE(test_a_deletion_asks_for_guests_elsewhere),
         THREE(test_what_the_switch_stands_on_counts),
