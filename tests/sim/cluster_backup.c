@@ -88,17 +88,41 @@ void backup_force_back(struct cnode *n)
     cnode_restart(n);
 }
 
+static void edit(struct cnode *n)
+{
+    if (!n->dead)
+        life_apply(n, "{'kind':'switch','name':'restored%u','nodes':'%s','spec':{}}",
+            (unsigned)rng_below(&n->c->dice, 1000), n->name);
+    cluster_run_ms(n->c, 5000);
+}
+
+/* A restored node must not reuse the sequence number of a change that it lost. Only an isolated
+ * node is at risk, because an edit otherwise waits until the node has caught up. */
+static void edit_while_isolated(struct cnode *n)
+{
+    struct net *net = &n->c->net;
+    for (unsigned i = 0; i < net->n; i++)
+        net_cut(net, i, n->i, i != n->i);
+    edit(n);
+    net_heal(net);
+}
+
 /* A restore that nobody can notice is outside the guarantee. */
 void backup_put_back(struct cnode *n)
 {
     struct cluster *c = n->c;
-    bool decides = n->i == 0;
+    bool decides = n->i == 0, edits = n->member && rng_below(&c->dice, 2);
+    if (edits)
+        edit(n);
     for (unsigned i = 0; i < c->net.n; i++)
         decides |= !c->node[i].dead && ledger_term(c->node[i].t.agent->ledger)->slot;
     if (decides && !backup_is_safe(c))
         return;
+    life_reap(c, false); /* the restore may lose changes that were acknowledged until now */
     n->t.restored = rng_below(&c->dice, 2);
     backup_force_back(n);
+    if (edits)
+        edit_while_isolated(n);
     if (decides)
         cluster_run_ms(c, 5000);
 }
