@@ -203,7 +203,8 @@ void life_remove(struct cnode *n, struct cnode *gone)
     struct ccall k;
     ccall_begin(&k, n, "node.remove", "{'name':'%s','force':true}", gone->name);
     gone->gone_by = n->i;
-    gone->gone = ccall_wait(&k, CALM_MS) != NULL;
+    /* Its lease may wait 15 s for changes that depend on the other branch of a fork. */
+    gone->gone = ccall_wait(&k, CALM_MS + (has_copy(gone) ? 15000 : 0)) != NULL;
     if (gone->gone || ccall_code(&k)[0] == '\0')
         gone->member = false; /* also when nobody knows whether it was accepted */
     cluster_say(
