@@ -156,13 +156,10 @@ bool copy_is_named(const struct cnode *at, const struct cnode *n)
     return m != NULL && m->cloned;
 }
 
-/* A fork that replication cannot show to the others: it is compacted, or only one branch was sent.
- */
+/* Replication cannot show a compacted fork to the others. */
 static bool reports_itself(const struct cnode *n)
 {
-    const struct agent *a = n->t.agent;
-    return copy_is_named(n, n) &&
-           (n->c->compacts || !gossip_forked(a->gossip, &a->identity.self, a->identity.stream));
+    return n->c->compacts && copy_is_named(n, n);
 }
 
 void copies_end(struct cluster *c)

@@ -27,6 +27,7 @@
 #include "agent/requests/watch.h"
 #include "base/mem.h"
 #include "base/point.h"
+#include "base/yield.h"
 #include "intent/history/checkpoint.h"
 #include "intent/history/confirm_mark.h"
 #include "intent/words.h"
@@ -163,6 +164,14 @@ static void intake_accept(struct intake *t)
         agent_gossip_stored(a, t->v[i].change, t->v[i].slot);
 }
 
+static void intake_refuse(const struct intake *t, int code)
+{
+    for (const struct intake_item *x = t->v; x < VEC_END(t); x++)
+        agent_gossip_event(
+            t->agent, &(struct gossip_event){
+                          .type = GE_REFUSED, .change = x->change, .slot = x->slot, .code = code});
+}
+
 static void on_durable(void *ctx, int result, const struct err *e)
 {
     struct intake *t = ctx, **at;
@@ -177,19 +186,23 @@ static void on_durable(void *ctx, int result, const struct err *e)
     } else {
         agent_log(
             a, LOG_ERROR, "cannot store changes received from other nodes: %s", e ? e->what : "?");
-        for (size_t i = 0; i < t->n; i++)
-            agent_gossip_event(a, &(struct gossip_event){.type = GE_REFUSED,
-                                      .change = t->v[i].change,
-                                      .slot = t->v[i].slot,
-                                      .code = result});
+        intake_refuse(t, result);
     }
     intake_free(t);
 }
 
+/* A change of this node's clone may have the sequence number of the next local change. The later
+ * commit would overwrite the earlier one and break the hash chain, so the two never overlap. During
+ * a yield, the interrupted work may be a local change. */
 void intake_commit(struct intake *t)
 {
     struct agent *a = t->agent;
     struct store_batch b = {0};
+    if (intake_extends_own_stream(t) && (jobs_committing(a) || yield_is_serving())) {
+        intake_refuse(t, -ERR_BUSY);
+        intake_free(t);
+        return;
+    }
     for (size_t i = 0; i < t->n; i++) {
         if (t->v[i].change)
             batch_change(&b, t->v[i].change);

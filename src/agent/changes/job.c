@@ -9,6 +9,7 @@
 #include "agent/changes/job_end.h"
 #include "agent/changes/withdraw.h"
 #include "agent/cluster/change_log.h"
+#include "agent/cluster/intake.h"
 #include "agent/cluster/quorum.h"
 #include "agent/converge/converge.h"
 #include "agent/draft/affected_nodes.h"
@@ -412,6 +413,8 @@ static bool jobs_work(struct agent *a)
     }
     bool asked = asked_work(a);
     bool busy = a->stopping || jobs_committing(a) || agent_ledger_committing(a);
+    for (const struct intake *t = a->intakes; t && a->jobs->n; t = t->next)
+        busy |= intake_extends_own_stream(t); /* see intake_commit */
     struct job *next = busy ? jobs_planned(a) : jobs_next(a, now);
     if (next && next->state == JOB_CHECKING)
         job_continue(a, next);

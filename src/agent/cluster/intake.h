@@ -4,6 +4,7 @@
 #ifndef KAR_AGENT_CLUSTER_INTAKE_H
 #define KAR_AGENT_CLUSTER_INTAKE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* Changes and slots that came together, in their order: one batch, one commit. */
@@ -16,5 +17,8 @@ struct intake {
     } * v;
     size_t n, cap;
 };
+
+/* Whether the batch has a change of the stream that this node's next change would continue. */
+bool intake_extends_own_stream(const struct intake *t);
 
 #endif

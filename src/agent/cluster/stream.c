@@ -110,12 +110,8 @@ int agent_stream_accepts(const struct agent *a, const struct change *c, struct e
         offer(fix("make the change on another node"), action_list(KIND_NODE, NULL)));
 }
 
-/* A clone's change may be on its way to the store together with one of ours that has its number.
- * Replication counts only the first of them, so no other node can find that fork. */
 void agent_stream_made(struct agent *a, const struct change *c)
 {
-    if (a->store_is_old && c->stream == a->identity.stream && c->seq <= a->seq)
-        agent_stream_forked(a, &a->identity.self);
     a->identity.stream = c->stream;
     a->seq = c->seq;
     a->prev = c->id;
@@ -133,8 +129,6 @@ void agent_stream_returned(struct agent *a, const struct change *c)
     if (!a->store_is_old)
         voter_incarnation_give_up(a);
     a->store_is_old = true;
-    if (c->stream == a->identity.stream && c->seq == a->seq && !ID_EQ(&c->id, &a->prev))
-        agent_stream_forked(a, &a->identity.self); /* as in agent_stream_made, with ours first */
     if (c->stream != a->identity.stream || c->seq <= a->seq)
         return;
     a->seq = c->seq;

@@ -253,27 +253,6 @@ static void a_node_that_ran_on_two_hosts_is_named(void **state)
     assert_true(value_get_bool(does(0, "status", NULL), "converged", false));
 }
 
-/* On n2 its own change becomes durable first, on n3 the clone's. */
-static void two_changes_stored_with_one_number_are_reported(void **state)
-{
-    (void)state;
-    for (unsigned i = 1; i <= 2; i++) {
-        struct agent *a = c.node[i].t.agent;
-        const struct change first = {.origin = a->identity.self,
-            .stream = a->identity.stream,
-            .seq = a->seq + 1,
-            .author = (char[]){"kard"},
-            .id = {{1}}};
-        struct change second = first;
-        second.id.b[0] = 2;
-        (i == 1 ? agent_stream_made : agent_stream_returned)(a, &first);
-        agent_stream_returned(a, &first); /* a duplicate is no fork */
-        assert_int_equal(agent_stream_alone(a, NULL), 0);
-        (i == 1 ? agent_stream_returned : agent_stream_made)(a, &second);
-        assert_int_equal(agent_stream_alone(a, NULL), -ERR_DENIED);
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -285,7 +264,6 @@ int main(void)
         cmocka_unit_test(nor_do_they_with_a_change_at_every_start),
         THREE(a_restored_founder_grants_nothing_twice),
         THREE(a_founder_that_reaches_nobody_waits),
-        THREE(two_changes_stored_with_one_number_are_reported),
         ALONE(a_node_that_runs_on_two_hosts_is_named),
         ALONE(a_node_that_ran_on_two_hosts_is_named),
     };
