@@ -147,6 +147,31 @@ static void fit_advertised(const struct mover *m, struct netroute *row)
         copy_name(hostrow_home(ROW_ROUTE, row, i), wanted.home);
 }
 
+bool render_hostrow_has_to_move(const struct renderer *r, enum row_kind k, const void *row)
+{
+    union hostrow at_home;
+    char *link;
+    memcpy(&at_home, row, row_bytes(k));
+    for (size_t i = 0; (link = hostrow_link(k, &at_home, i)) != NULL; i++)
+        copy_name(link, hostrow_home(k, row, i));
+    const void *copy = rows_find(r->host->actual, k, &at_home);
+    return copy != NULL && hostrow_is_carried(k, copy) && !same_links(k, row, copy);
+}
+
+/* An object asks for the same row as the host has, as after an import. The host's is used instead,
+ * so that no copy stays on the port; after a take-over, only until it has moved. The kernel removes
+ * IPv4 routes together with the port's addresses. */
+static bool stands_in_for(const struct mover *m, const union hostrow *row, const void *of_object)
+{
+    bool would_stay = m->kind == ROW_ADDR ||
+                      (m->kind == ROW_ROUTE && row->route.dst.ip.family == 6 &&
+                          !netroute_is_advertised(&row->route) &&
+                          netroute_same_hops(&row->route, of_object));
+    return would_stay && strcmp(row->head.link, hostrow_home(m->kind, row, 0)) != 0 &&
+           (!render_is_taken(m->r, row->head.link) ||
+               render_hostrow_has_to_move(m->r, m->kind, row));
+}
+
 /* Wants a row, whose homes are set, where those lead. */
 static void want(const struct mover *m, union hostrow *row)
 {
@@ -168,9 +193,8 @@ static void want(const struct mover *m, union hostrow *row)
     for (size_t i = 0; i < m->of_objects; i++) {
         if (row_type(k)->cmp(row_at(r->out, k, i), row) != 0)
             continue;
-        /* An object asks for the same, as after an import. A copy must not stay on the port. */
-        if (a != NULL && strcmp(a->link, a->home) != 0 && !render_is_taken(r, a->link))
-            r->out->addrs.v[i] = *a;
+        if (stands_in_for(m, row, row_at(r->out, k, i)))
+            memcpy(row_at(r->out, k, i), row, row_bytes(k));
         return;
     }
     rows_push(r->out, k, row);

@@ -81,6 +81,9 @@ void render_wireguard(struct renderer *r);
 
 /* render_hostrows.c: places the host's own addresses and routes on their links. */
 void render_hostrows(struct renderer *r);
+/* Whether such a desired row is still on the interface that it leaves. An object's equal row may
+ * replace it only after the move, which removes it there. */
+bool render_hostrow_has_to_move(const struct renderer *r, enum row_kind k, const void *row);
 /* The link that gets an interface's addresses: the switch whose uplink it is, its bond, or the
  * interface itself. */
 const char *render_ip_link(const struct renderer *r, const char *name);

@@ -28,6 +28,7 @@ void render_taken(struct renderer *r)
         s->routes.v[i].supersedes = !netroute_is_hosts(&s->routes.v[i]) &&
                                     render_is_taken(r, s->routes.v[i].link);
     for (size_t i = s->routes.n; i-- > 0;) /* those that had moved with an uplink */
-        if (netroute_superseded_by(s, &s->routes.v[i]) != NULL)
+        if (netroute_superseded_by(s, &s->routes.v[i]) != NULL &&
+            !render_hostrow_has_to_move(r, ROW_ROUTE, &s->routes.v[i]))
             rows_remove(s, ROW_ROUTE, &s->routes.v[i]);
 }

@@ -375,6 +375,8 @@ static int route_add(struct netstate *s, const struct netroute *r)
         errno_ = hop_check(s, &h);
     }
     const struct netroute *old = r->replaces ? netstate_route_at(s, r) : NULL;
+    if (old == NULL && r->replaces) /* another program's route, after a take-over */
+        old = netmodel_row(s, ROW_ROUTE, r);
     if (errno_ == 0 && old != NULL)
         rows_remove(s, ROW_ROUTE, old);
     const struct netroute *row = netmodel_row(s, ROW_ROUTE, r);

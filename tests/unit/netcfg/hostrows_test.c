@@ -421,6 +421,41 @@ static void they_survive_the_store(void **state)
     world_close(&w);
 }
 
+static void expect_imported_rows_move(const char *host, bool is_taken)
+{
+    struct world w;
+    struct value *taken = value_list();
+    value_add(taken, value_text("eth0"));
+    world_open(&w, host);
+    world_add(&w, KIND_SWITCH, "vmbr0", "n1", "{\"uplink\": \"eth0\"}");
+    w.taken = is_taken ? taken : NULL;
+    world_add(&w, KIND_NIC, "eth0", "n1",
+        "{\"address\": [\"192.0.2.3/24\", \"192.0.2.4/24\", \"2001:db8::3/64\"], "
+        "\"gateway\": \"192.0.2.1\", \"gateway6\": \"2001:db8::1\"}");
+    world_converge(&w);
+    expect_at(&w, "2001:db8::3/64", "vmbr0");
+    expect_at(&w, "2001:db8::1", "vmbr0");
+    expect_at(&w, "192.0.2.3/24", "vmbr0");
+    expect_at(&w, "192.0.2.1", is_taken ? "vmbr0" : "vmbr0 vmbr0"); /* they differ in metric */
+    value_free(taken);
+    world_close(&w);
+}
+
+/* 1024 is also the metric of the object's gateway. */
+static void they_leave_an_imported_uplink(void **state)
+{
+    (void)state;
+    expect_imported_rows_move(HOST "route eth0 2001:db8::1 proto=3 metric=1024\n", false);
+}
+
+/* kar claims no addresses while it waits for a manager at boot, so they are still the host's. */
+static void they_leave_an_uplink_that_was_taken_over(void **state)
+{
+    (void)state;
+    expect_imported_rows_move(HOST "route eth0 2001:db8::1 proto=3 metric=100\n", true);
+    expect_imported_rows_move(HOST "route eth0 2001:db8::1 proto=3 metric=1024\n", true);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -442,6 +477,8 @@ int main(void)
         cmocka_unit_test(they_stay_on_a_bond_while_a_member_is_left),
         cmocka_unit_test(a_member_that_joined_later_takes_them_back),
         cmocka_unit_test(they_survive_the_store),
+        cmocka_unit_test(they_leave_an_imported_uplink),
+        cmocka_unit_test(they_leave_an_uplink_that_was_taken_over),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

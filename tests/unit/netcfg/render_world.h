@@ -14,7 +14,8 @@ struct world {
     struct kernel_features features;
     struct leases leases;
     struct borrowed loans;
-    struct hostrows hostrows; /* that moved, as the agent stores them */
+    const struct value *taken; /* the interfaces that kar has taken over */
+    struct hostrows hostrows;  /* that moved, as the agent stores them */
     const struct bootwaits *bootwaits;
     const struct render_gate *gate;
     time_ms wall;
@@ -92,6 +93,7 @@ static inline void world_render(struct world *w)
         .actual = &w->actual,
         .leases = &w->leases,
         .loans = &w->loans,
+        .taken = w->taken,
         .hostrows = &w->hostrows,
         .bootwaits = w->bootwaits,
         .gate = w->gate,
