@@ -210,7 +210,7 @@ static void self_fail(void *ctx, const struct errs *errs, const struct errs *war
 {
     struct agent *a = ctx;
     (void)warnings;
-    if (errs->v[0].code != ERR_STALE && !a->closing)
+    if (errs->v[0].code != ERR_STALE && !a->closing && !a->removed)
         agent_log(a, LOG_WARN, "cannot publish this node's addresses: %s", errs->v[0].what);
 }
 

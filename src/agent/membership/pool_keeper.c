@@ -261,7 +261,7 @@ static void edit_failed(void *ctx, const struct errs *errs, const struct errs *w
         a->pool_keeper->busy = false;
         return;
     }
-    if (!a->closing && a->pool_keeper->gap_ms < GAP_MAX_MS)
+    if (!a->closing && !a->removed && a->pool_keeper->gap_ms < GAP_MAX_MS)
         agent_log(a, LOG_WARN, "cannot update the pool addresses yet: %s", errs->v[0].what);
     edit_ended(a);
 }

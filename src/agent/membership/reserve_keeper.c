@@ -139,7 +139,7 @@ static void change_done(void *ctx, struct value *result)
 static void change_failed(void *ctx, const struct errs *errs, const struct errs *warnings)
 {
     struct agent *a = ctx;
-    bool failed = errs->v[0].code != ERR_STALE && !a->closing;
+    bool failed = errs->v[0].code != ERR_STALE && !a->closing && !a->removed;
     (void)warnings;
     if (failed) {
         agent_log(a, LOG_WARN, "cannot update the address reserve yet: %s", errs->v[0].what);
