@@ -3,6 +3,7 @@
 #include "agent/changes/commit.h"
 #include "agent/changes/job.h"
 #include "agent/cluster/change_log.h"
+#include "base/yield.h"
 #include "test_agent.h"
 
 #define SWITCH(name) "{'docs':[{'kind':'switch','name':'" name "','spec':{}}],'wait':false}"
@@ -74,6 +75,27 @@ static void the_change_of_a_clone_is_refused_during_a_local_commit(void **state)
     race(*state, false);
 }
 
+static void commit_batch(void *batch, int fd)
+{
+    (void)fd;
+    intake_commit(batch);
+}
+
+/* The interrupted work may have sealed a local change that it has not committed yet. */
+static void the_change_of_a_clone_is_refused_during_a_yield(void **state)
+{
+    struct test_agent *t = *state;
+    struct change *theirs = change_of_clone(t);
+    struct intake *batch = NULL;
+    size_t before = t->agent->history->n;
+    intake_add(&batch, t->agent, theirs, NULL);
+    yield_serve_by(&(struct yield_server){batch, commit_batch});
+    yield();
+    yield_serve_by(NULL);
+    test_agent_wait(t, 5000);
+    assert_int_equal(t->agent->history->n, before);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -81,6 +103,8 @@ int main(void)
             a_local_change_waits_for_the_change_of_a_clone, setup_founded, teardown),
         cmocka_unit_test_setup_teardown(
             the_change_of_a_clone_is_refused_during_a_local_commit, setup_founded, teardown),
+        cmocka_unit_test_setup_teardown(
+            the_change_of_a_clone_is_refused_during_a_yield, setup_founded, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
