@@ -32,6 +32,8 @@ sysctl_of() { on n1 cat "/proc/sys/net/$1"; }
 tenant_wires 2
 # The host has the address of guest c, and a default route from a router advertisement.
 ip -n n1 -batch - <<<$'address add 10.2.0.13/32 dev lo\nroute delete ::/0'
+# A neighbour advertisement without the router flag would withdraw that route (RFC 4861 §7.2.5).
+on far sh -c 'echo 1 >/proc/sys/net/ipv6/conf/eth0/forwarding'
 nsenter --net=/run/netns/far dnsmasq --no-daemon --conf-file=/dev/null --port=0 --enable-ra --ra-param=eth0,4,1800 \
     --dhcp-range=2001:db8::,ra-only --dhcp-leasefile=/dev/null 2>/dev/null &
 # On n2 new interfaces have no IPv6, and rp_filter is strict. On n1 services accept connections from VRFs.
