@@ -19,6 +19,7 @@ USUAL = {"switch": ["uplink", "address"], "port": ["switch"], "route": ["via"], 
          "overlay": ["underlay"], "loopback": ["address"], "nic": ["address"], "vlan": ["address"]}
 FREQUENT = {"address", "gateway", "gateway6", "gateway_metric", "metric", "mtu", "uplink", "type", "peer", "onlink"}
 SLOW = {"dhcp"}  # the reply waits for a lease
+SETTLE_SECONDS = 60
 NICS = [f"eth{n}" for n in range(1, 6)]
 ADDRESSES = [f"10.0.{net}.{host}" for net in (1, 2, 3) for host in (1, 2, 254)] + [
     "10.0.1.0", "10.0.1.255", "10.0.2.127", "fd00:1::1", "fd00:1::2", "fd00:1::fe", "fd00:2::1", "fd00:2::", "fe80::1"]
@@ -55,10 +56,15 @@ class Kard:
         return json.loads(self.stream.readline()).get("result")
 
     def failures(self):
+        deadline = time.monotonic() + SETTLE_SECONDS
         while True:
             states = self.call("status").get("not_active", [])
-            if not any(entry["state"] == "applying" for entry in states):
-                return [entry for entry in states if entry["state"] == "failed"]
+            failed = [entry for entry in states if entry["state"] == "failed"]
+            applying = [entry for entry in states if entry["state"] == "applying"]
+            if not applying:
+                return failed
+            if time.monotonic() > deadline:
+                return failed + [entry | {"reason": {"what": "still applying"}} for entry in applying]
             time.sleep(0.05)
 
 
