@@ -218,9 +218,25 @@ static void render_vlans(struct renderer *r)
 
 /* --- IPv6 ------------------------------------------------------------------ */
 
-static bool too_small(const struct renderer *r, const char *link, const struct ip *ip)
+/* An adopted bridge without the field `mtu` may keep a smaller MTU than its ports have. */
+static uint64_t effective_mtu(struct renderer *r, const char *link)
 {
-    uint64_t mtu = ip->family == 6 ? render_mtu_of(r, link) : 0;
+    uint64_t mtu = render_mtu_of(r, link);
+    const struct netif *l = render_find(r, link);
+    if (l == NULL || l->kind != LINK_BRIDGE || !netif_is_adopted(l))
+        return mtu;
+    const struct netif *live = netstate_link(r->host->actual, link);
+    const struct object *o = intent_get(r->in, &l->owner);
+    if (live == NULL || netif_uint(live, NA_MTU) >= IPV6_MTU_MIN || o == NULL ||
+        object_uint(o, "mtu", r->host->node) != 0)
+        return mtu;
+    r->notes->live = true;
+    return netif_uint(live, NA_MTU);
+}
+
+static bool too_small(struct renderer *r, const char *link, const struct ip *ip)
+{
+    uint64_t mtu = ip->family == 6 ? effective_mtu(r, link) : 0;
     return mtu != 0 && mtu < IPV6_MTU_MIN;
 }
 
@@ -233,12 +249,34 @@ static void say_too_small(struct renderer *r, const struct netaddr *a)
             what("%s has no address %s on %s", TITLE_OF(o), prefix_format(&a->prefix, text),
                 r->host->node),
             why("the interface has MTU %u, and IPv6 requires %d",
-                (unsigned)render_mtu_of(r, a->link), IPV6_MTU_MIN),
+                (unsigned)effective_mtu(r, a->link), IPV6_MTU_MIN),
             fix("raise the MTU of %s and of the interfaces below it, or remove the address",
                 a->link));
 }
 
-/* Only when all is rendered it is known how small a switch's ports make it. */
+/* Removes the next hops on links without IPv6. Returns whether the route has any left. */
+static bool keep_usable_hops(struct renderer *r, struct netroute *route)
+{
+    const struct object *o = route->dst.ip.family == 6 ? intent_get(r->in, &route->owner) : NULL;
+    if (o == NULL || o->kind != KIND_ROUTE)
+        return !too_small(r, route->link, &route->dst.ip);
+    const struct netroute whole = *route;
+    for (size_t i = 0; i <= whole.more_n; i++) {
+        const struct nethop h = netroute_hop(&whole, i);
+        if (!too_small(r, h.link, &whole.dst.ip))
+            continue;
+        render_note(r, o, RENDER_WAITING, ERR_NIC_INACTIVE,
+            what("%s cannot use %s on %s", TITLE_OF(o), h.link, r->host->node),
+            why("the interface has MTU %u, and IPv6 requires %d",
+                (unsigned)effective_mtu(r, h.link), IPV6_MTU_MIN),
+            fix("raise the MTU of %s and of the interfaces below it", h.link));
+        if (!netroute_leave(route, h.link))
+            return false;
+    }
+    return true;
+}
+
+/* The MTU of a switch is known only after all of its ports are rendered. */
 static void render_ipv6(struct renderer *r)
 {
     size_t addrs = 0, routes = 0;
@@ -250,8 +288,8 @@ static void render_ipv6(struct renderer *r)
             r->out->addrs.v[addrs++] = *a;
     }
     for (size_t i = 0; i < r->out->routes.n; i++) {
-        const struct netroute *route = &r->out->routes.v[i];
-        if (!too_small(r, route->link, &route->dst.ip))
+        struct netroute *route = &r->out->routes.v[i];
+        if (keep_usable_hops(r, route))
             r->out->routes.v[routes++] = *route;
     }
     r->out->addrs.n = addrs;

@@ -75,8 +75,7 @@ bool netroute_same_hops(const struct netroute *a, const struct netroute *b)
     return same;
 }
 
-/* Without the hops on a link that is gone. false: none is left. */
-static bool netroute_leave(struct netroute *r, const char *link)
+bool netroute_leave(struct netroute *r, const char *link)
 {
     struct netroute left = *r;
     size_t n = 0;

@@ -289,6 +289,8 @@ bool netroute_add_hop(struct netroute *r, const struct nethop *h);
 void netroute_sort_hops(struct netroute *r);
 /* Whether both lead through the same routers with the same weights. */
 bool netroute_same_hops(const struct netroute *a, const struct netroute *b);
+/* Removes the next hops on a link. Returns false, and changes nothing, if none would be left. */
+bool netroute_leave(struct netroute *r, const char *link);
 /* The kernel takes the hops on a link that is gone or down from all routes of a family (0: any),
  * and with the last one the route. */
 void netstate_leave_routes(struct netstate *s, const char *link, unsigned family);
