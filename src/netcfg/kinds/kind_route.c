@@ -9,6 +9,7 @@
 #include "netcfg/kinds/kind.h"
 #include "netcfg/rows/policy.h"
 #include "netcfg/rows/row.h"
+#include "rules/bond.h"
 #include "schema/action.h"
 #include "schema/hop.h"
 
@@ -202,16 +203,29 @@ static void say_hop(
         say_link(r, o, h, works);
 }
 
+/* Whether `link` is the named interface, or a bond or switch that its routes have moved to. */
+static bool is_at_or_above(const struct netstate *s, const char *link, const char *name)
+{
+    for (unsigned i = 0; i <= BONDS_NESTED_MAX && strcmp(link, name) != 0; i++) {
+        const struct netif *l = netstate_link(s, name);
+        if (l == NULL)
+            return false;
+        name = netif_name(l, NA_MASTER);
+    }
+    return strcmp(link, name) == 0;
+}
+
 /* Another program's route that the object describes, as after an import: it serves for as long as
  * it is there. */
-static bool is_described(const struct object *o, const char *node, const struct netroute *is)
+static bool is_described(
+    const struct netstate *s, const struct object *o, const char *node, const struct netroute *is)
 {
     struct hop hops[HOPS_MAX];
     size_t n = hops_of(object_value(o, "via", node), hops);
     bool same = n == is->more_n + 1u;
     for (size_t i = 0; same && i < n; i++) {
         struct nethop hop = netroute_hop(is, i);
-        same = ip_cmp(&hops[i].ip, &hop.via) == 0 && strcmp(hops[i].link, hop.link) == 0;
+        same = ip_cmp(&hops[i].ip, &hop.via) == 0 && is_at_or_above(s, hop.link, hops[i].link);
     }
     return same;
 }
@@ -240,7 +254,8 @@ static const char *rival_route(const struct netstate *s, const struct object *o,
             discard_type_text(discard->type));
     for (size_t i = 0; i < s->routes.n; i++) {
         const struct netroute *is = &s->routes.v[i];
-        if (is->proto != NET_PROTO && netroute_same_place(is, place) && !is_described(o, node, is))
+        if (is->proto != NET_PROTO && netroute_same_place(is, place) &&
+            !is_described(s, o, node, is))
             return err_text_format(
                 ret, "the existing route uses %s, and kar does not manage it", is->link);
     }

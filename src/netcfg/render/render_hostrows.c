@@ -159,17 +159,26 @@ bool render_hostrow_has_to_move(const struct renderer *r, enum row_kind k, const
 }
 
 /* An object asks for the same row as the host has, as after an import. The host's is used instead,
- * so that no copy stays on the port; after a take-over, only until it has moved. The kernel removes
- * IPv4 routes together with the port's addresses. */
+ * so that no copy stays on the port and the row returns with its attributes. After a take-over that
+ * holds only until it has moved; the kernel removes IPv4 routes with the port's addresses. */
 static bool stands_in_for(const struct mover *m, const union hostrow *row, const void *of_object)
 {
-    bool would_stay = m->kind == ROW_ADDR ||
-                      (m->kind == ROW_ROUTE && row->route.dst.ip.family == 6 &&
-                          !netroute_is_advertised(&row->route) &&
-                          netroute_same_hops(&row->route, of_object));
-    return would_stay && strcmp(row->head.link, hostrow_home(m->kind, row, 0)) != 0 &&
-           (!render_is_taken(m->r, row->head.link) ||
-               render_hostrow_has_to_move(m->r, m->kind, row));
+    bool is_route = m->kind == ROW_ROUTE && !netroute_is_advertised(&row->route) &&
+                    netroute_same_hops(&row->route, of_object);
+    if (m->kind != ROW_ADDR && !is_route)
+        return false;
+    if (!render_is_taken(m->r, row->head.link))
+        return true;
+    return (!is_route || row->route.dst.ip.family == 6) &&
+           render_hostrow_has_to_move(m->r, m->kind, row);
+}
+
+static void stand_in(const struct mover *m, const union hostrow *row, struct row_head *of_object)
+{
+    const struct object *o = intent_get(m->r->in, &of_object->owner);
+    if (o != NULL && o->kind == KIND_ROUTE) /* it is active without a row of its own */
+        VEC_PUSH(m->r->notes, ((struct render_note){.object = o->id, .outcome = RENDER_DONE}));
+    memcpy(of_object, row, row_bytes(m->kind));
 }
 
 /* Wants a row, whose homes are set, where those lead. */
@@ -194,7 +203,7 @@ static void want(const struct mover *m, union hostrow *row)
         if (row_type(k)->cmp(row_at(r->out, k, i), row) != 0)
             continue;
         if (stands_in_for(m, row, row_at(r->out, k, i)))
-            memcpy(row_at(r->out, k, i), row, row_bytes(k));
+            stand_in(m, row, row_at(r->out, k, i));
         return;
     }
     rows_push(r->out, k, row);
