@@ -343,12 +343,14 @@ static bool render_route(struct renderer *r, const struct object *o)
     if (take_hops(r, o, found, n, &route) == 0)
         return false;
     bool described = false; /* another program's route keeps the order of its hops */
-    for (size_t i = 0; route.more_n > 0 && i < r->host->actual->routes.n; i++) {
+    for (size_t i = 0; i < r->host->actual->routes.n; i++) {
         const struct netroute *is = &r->host->actual->routes.v[i];
         described |= is->proto != NET_PROTO && netroute_same_place(is, &route);
     }
     if (route.more_n > 0 && !described)
         netroute_sort_hops(&route);
+    if (described) /* active also where the host's row replaces this one (render_hostrows.c) */
+        VEC_PUSH(r->notes, ((struct render_note){.object = o->id, .outcome = RENDER_DONE}));
     VEC_PUSH(&r->out->routes, route);
     return true;
 }

@@ -258,7 +258,7 @@ static void say_too_small(struct renderer *r, const struct netaddr *a)
 static bool keep_usable_hops(struct renderer *r, struct netroute *route)
 {
     const struct object *o = route->dst.ip.family == 6 ? intent_get(r->in, &route->owner) : NULL;
-    if (o == NULL || o->kind != KIND_ROUTE)
+    if (o == NULL || value_get(o->spec, "via") == NULL) /* not configured as next hops */
         return !too_small(r, route->link, &route->dst.ip);
     const struct netroute whole = *route;
     for (size_t i = 0; i <= whole.more_n; i++) {

@@ -173,14 +173,6 @@ static bool stands_in_for(const struct mover *m, const union hostrow *row, const
            render_hostrow_has_to_move(m->r, m->kind, row);
 }
 
-static void stand_in(const struct mover *m, const union hostrow *row, struct row_head *of_object)
-{
-    const struct object *o = intent_get(m->r->in, &of_object->owner);
-    if (o != NULL && o->kind == KIND_ROUTE) /* it is active without a row of its own */
-        VEC_PUSH(m->r->notes, ((struct render_note){.object = o->id, .outcome = RENDER_DONE}));
-    memcpy(of_object, row, row_bytes(m->kind));
-}
-
 /* Wants a row, whose homes are set, where those lead. */
 static void want(const struct mover *m, union hostrow *row)
 {
@@ -203,7 +195,7 @@ static void want(const struct mover *m, union hostrow *row)
         if (row_type(k)->cmp(row_at(r->out, k, i), row) != 0)
             continue;
         if (stands_in_for(m, row, row_at(r->out, k, i)))
-            stand_in(m, row, row_at(r->out, k, i));
+            memcpy(row_at(r->out, k, i), row, row_bytes(k));
         return;
     }
     rows_push(r->out, k, row);

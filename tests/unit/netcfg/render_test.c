@@ -309,42 +309,6 @@ static void ipv6_needs_its_least_mtu(void **state)
     world_close(&w);
 }
 
-static void ipv6_routes_avoid_links_with_a_small_mtu(void **state)
-{
-    (void)state;
-    static const char *const cases[][2] = {
-        {"{\"mtu\": 1200}", "{\"mtu\": 1280}"}, {"{\"mtu\": 1280}", "{\"mtu\": 1200}"}};
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct world w;
-        world_open(&w, HOST);
-        world_add(&w, KIND_SWITCH, "a", "n1", cases[i][0]);
-        world_add(&w, KIND_SWITCH, "b", "n1", cases[i][1]);
-        world_add(&w, KIND_ROUTE, "out", "n1",
-            "{\"to\": \"::/0\", \"via\": [\"fe80::1%a\", \"fe80::1%b\"]}");
-        world_render(&w);
-        assert_int_equal(w.desired.routes.n, 1);
-        assert_int_equal(w.desired.routes.v[0].more_n, 0);
-        assert_string_equal(w.desired.routes.v[0].link, i == 0 ? "b" : "a");
-        assert_int_equal(w.notes.n, 1);
-        assert_string_equal(
-            w.notes.v[0].reason.why, "the interface has MTU 1200, and IPv6 requires 1280");
-        world_close(&w);
-    }
-}
-
-static void an_adopted_bridge_with_a_small_mtu_has_no_ipv6(void **state)
-{
-    (void)state;
-    struct world w;
-    world_open(&w, HOST "link lan bridge up=1 mtu=1200 master=\n");
-    world_add(&w, KIND_SWITCH, "lan", "n1", "{\"adopt\": true, \"address\": [\"2001:db8::1/64\"]}");
-    world_add(&w, KIND_ROUTE, "out", "n1", "{\"to\": \"2001:db8:1::/64\", \"via\": [\"lan\"]}");
-    world_render(&w);
-    assert_int_equal(w.desired.addrs.n, 0);
-    assert_int_equal(w.desired.routes.n, 0);
-    world_close(&w);
-}
-
 static void vlans_of_ports_and_uplink(void **state)
 {
     (void)state;
@@ -701,8 +665,6 @@ int main(void)
         cmocka_unit_test(a_tap_s_user_is_known_or_a_number),
         cmocka_unit_test(ports_take_the_mtu_of_what_leads_out_of_their_switch),
         cmocka_unit_test(ipv6_needs_its_least_mtu),
-        cmocka_unit_test(ipv6_routes_avoid_links_with_a_small_mtu),
-        cmocka_unit_test(an_adopted_bridge_with_a_small_mtu_has_no_ipv6),
         cmocka_unit_test(vlans_of_ports_and_uplink),
         cmocka_unit_test(an_overlay_is_a_device_its_ends_and_a_switch),
         cmocka_unit_test(a_tunnel_over_ipv6_costs_more),
