@@ -45,12 +45,17 @@ traffic() {
 
 observe() { configuration && traffic; }
 
+# systemd-resolved gets the name server of every network. Without it, one may replace another in resolv.conf.
 reference_is_complete() {
+    local names=1
+    # shellcheck disable=SC2154 # the manager's file sets it
+    [[ ${manager_packages[*]} != *systemd-resolved* ]] || names=${#networks[@]}
     reference=$(observe)
     [ "$(grep -c '^[a-z]*: address ' <<<"$reference")" -ge ${#networks[@]} ] &&
         { ! mode_has_bond "$mode" 0 || [[ $reference = *"bond0.10: address"* ]]; } &&
         [ "$(grep -c ': route default ' <<<"$reference")" = ${#networks[@]} ] &&
-        [ "$(grep -c 'gateway forwards' <<<"$reference")" = ${#networks[@]} ] && [[ $reference = *"name resolves"* ]]
+        [ "$(grep -c 'gateway forwards' <<<"$reference")" = ${#networks[@]} ] &&
+        [ "$(grep -c 'name resolves' <<<"$reference")" -ge "$names" ]
 }
 
 # Prints what differs from the reference, and the objects that are not active.
