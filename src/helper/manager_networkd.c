@@ -1,6 +1,7 @@
 /* manager_networkd.c: systemd-networkd, also where netplan writes its files. kar only adds files:
  * a .network that comes first and leaves the links unmanaged, and a drop-in for each .netdev that
  * would create one of them. */
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -44,18 +45,27 @@ static bool manages_any(const struct strings *links)
     return false;
 }
 
-static bool manages_others(const struct strings *links)
+/* Adds the links that networkd manages, apart from `links`. */
+static void other_links(const struct strings *links, struct strings *ret)
 {
     struct strings all = {0};
-    bool any = false;
     system_glob("/sys/class/net/*/ifindex", &all);
-    for (size_t i = 0; i < all.n && !any; i++) {
+    for (size_t i = 0; i < all.n; i++) {
         const char *name = all.v[i] + strlen("/sys/class/net/");
         char *link = mem_strndup(name, strcspn(name, "/"));
-        any = !strings_has(links, link) && managed_by(link);
+        if (!strings_has(links, link) && managed_by(link))
+            strings_add(ret, link);
         free(link);
     }
     strings_done(&all);
+}
+
+static bool manages_others(const struct strings *links)
+{
+    struct strings others = {0};
+    other_links(links, &others);
+    bool any = others.n > 0;
+    strings_done(&others);
     return any;
 }
 
@@ -198,25 +208,77 @@ static int exclude(const struct strings *links, struct err *e)
     return r;
 }
 
-/* systemd restarts the wait-online unit with it, and has to know its drop-in by then. */
-static int restart(struct err *e)
+enum setup { SETUP_DONE, SETUP_RUNNING, SETUP_FAILED };
+
+static enum setup link_setup(const char *link)
 {
+    char *state = system_link_state(STATES, link);
+    const char *value = text_after(state, "ADMIN_STATE=");
+    enum setup setup = SETUP_DONE;
+    if (value && !text_starts(value, "configured") && !text_starts(value, "unmanaged"))
+        setup = text_starts(value, "failed") ? SETUP_FAILED : SETUP_RUNNING;
+    free(state);
+    return setup;
+}
+
+/* When networkd starts, it sets the members of its bonds down and up. A link above a bond can lose
+ * its carrier between its address and its routes, and systemd 252 then leaves it failed for good.
+ * A link without a carrier never finishes, so the wait is bounded. */
+static void retry_failed_links(const struct strings *links)
+{
+    enum { ROUND_MS = 2000, ROUNDS_MAX = 6 };
+    bool unfinished = links->n > 0;
+    for (int round = 1; unfinished; round++) {
+        poll(NULL, 0, ROUND_MS);
+        unfinished = false;
+        for (size_t i = 0; i < links->n && round < ROUNDS_MAX; i++) {
+            enum setup setup = link_setup(links->v[i]);
+            if (setup == SETUP_FAILED)
+                system_run(ARGV("networkctl", "reconfigure", "--", links->v[i]), NULL, NULL, NULL);
+            unfinished |= setup != SETUP_DONE;
+        }
+    }
+}
+
+/* Restarts networkd to make it drop `links`, or to configure them if they are `released`. The
+ * restart also disturbs its other links; those that had failed before are not retried. */
+static int restart(const struct strings *links, bool released, struct err *e)
+{
+    struct strings others = {0}, watched = {0};
+    other_links(links, &others);
+    for (size_t i = 0; i < others.n; i++)
+        if (link_setup(others.v[i]) != SETUP_FAILED)
+            strings_add(&watched, others.v[i]);
+    if (released)
+        strings_merge(&watched, links);
+    /* systemd restarts the wait-online unit with it, and has to know its drop-in by then. */
     int r = system_run(ARGV("systemctl", "daemon-reload"), NULL, NULL, e);
-    return r < 0 ? r
-                 : system_run(
-                       ARGV("systemctl", "try-restart", "systemd-networkd.service"), NULL, NULL, e);
+    if (r == 0)
+        r = system_run(ARGV("systemctl", "try-restart", "systemd-networkd.service"), NULL, NULL, e);
+    if (r == 0)
+        retry_failed_links(&watched);
+    strings_done(&others);
+    strings_done(&watched);
+    return r;
 }
 
 /* A reload would remove the addresses of a link that becomes unmanaged. A restart keeps them. */
 static int detach(const struct strings *links, struct err *e)
 {
-    return manages_any(links) ? restart(e) : 0;
+    return manages_any(links) ? restart(links, false, e) : 0;
 }
 
 static int attach(const struct strings *links, struct err *e)
 {
-    (void)links;
-    return system_exists(STATES) ? restart(e) : 0;
+    int r = system_exists(STATES) ? restart(links, true, e) : 0;
+    for (size_t i = 0; r == 0 && i < links->n; i++)
+        if (link_setup(links->v[i]) == SETUP_FAILED)
+            r = err_set(e, ERR_IO, what("systemd-networkd failed to configure %s", links->v[i]),
+                why("the interface is released, but may lack addresses or routes"),
+                fix("correct the cause that \"journalctl -u systemd-networkd\" shows, then run "
+                    "\"networkctl reload\" and \"networkctl reconfigure %s\"",
+                    links->v[i]));
+    return r;
 }
 
 const struct manager manager_networkd = {inspect, exclude, detach, attach};

@@ -36,6 +36,30 @@ take_over() {
     return $code
 }
 
+# The kernel rejects a route whose gateway is a local address, so networkd fails the link while lo has it.
+release_with_failing_link() {
+    local dir=/run/systemd/network/bond0.10.network.d gateway=2001:db8:9::1 output
+    local break_link="ip address replace $gateway dev lo && mkdir -p $dir &&
+        printf '[Route]\\nDestination=2001:db8:8::/64\\nGateway=$gateway\\nGatewayOnLink=yes\\n' >$dir/route.conf"
+
+    step "a take-over before a persistent failure" vm karctl import --take-over --timeout 2m
+    step "the link is broken" vm sh -c "$break_link"
+    output=$(vm karctl release --timeout 2m 2>&1)
+    check "release fails if networkd cannot configure a link" $? 1
+    check_has "release names that link" "$output" "systemd-networkd failed to configure bond0.10"
+    step "the link is repaired" vm sh -c "rm -r $dir && ip address delete $gateway/128 dev lo &&
+        networkctl reload && networkctl reconfigure bond0.10"
+    verify "repaired"
+
+    step "a take-over before a transient failure" vm karctl import --take-over --timeout 2m
+    step "the link is broken until it has failed" vm sh -c "$break_link && systemd-run sh -c '
+        until networkctl list bond0.10 | grep -q failed; do sleep 0.5; done; ip address delete $gateway/128 dev lo'"
+    step "release retries the link" vm karctl release --timeout 2m
+    check_has "the retried link has its route" "$(vm ip -6 route show 2001:db8:8::/64)" "via $gateway"
+    step "the route is removed" vm sh -c "rm -r $dir && networkctl reload"
+    verify "retried"
+}
+
 give_back() {
     check_none "no other DHCP client runs" vm sh -c '! pidof dhclient'
     check_none "doctor finds no shared interface" found shared-interfaces <<<"$(vm karctl doctor)"
@@ -46,6 +70,7 @@ give_back() {
         reference=$(taken_routes <<<"$reference")
     fi
     verify "released"
+    [ "$manager" != networkd ] || release_with_failing_link
 
     step "the second take-over" vm karctl import --take-over --timeout 2m
     step "the package is removed" vm dpkg -r kar
