@@ -145,6 +145,8 @@ static void add_addresses(struct renderer *r, const struct object *port)
     for (size_t i = 0; port_each_shared(port, &i, &ip);)
         add_address(r, port, &ip);
     if (overlay_is_routed(overlay)) {
+        if (overlay_gateway(overlay, 4, &subnet))
+            add(r, port, GUARD_GATEWAYS, datum_ip(&subnet.ip));
         add_prefix(r, port, overlay, &link_local_prefix);
         if (overlay_subnet(overlay, 6, &subnet))
             add_prefix(r, port, overlay, &subnet.ip);

@@ -30,6 +30,7 @@ static const struct nft_set sets[GUARD_SETS] = {
     [GUARD_ANY_ADDRESS] = {TABLE_BRIDGE, "guard_any_address", "guest without known addresses", {NFT_IFNAME}},
     [GUARD_PREFIXES]    = {TABLE_BRIDGE, "guard_prefixes", "prefix for private addresses", {NFT_IFNAME, NFT_RAW64}, {NFT_MARK}},
     [GUARD_RESERVED]    = {TABLE_BRIDGE, "guard_reserved", "reserved address", {NFT_MARK, NFT_RAW128}},
+    [GUARD_GATEWAYS]    = {TABLE_BRIDGE, "guard_gateways", "gateway of the guest", {NFT_IFNAME, NFT_IPV4}},
 };
 
 #define DROP(reason) " goto guard_drop_" reason
@@ -41,6 +42,9 @@ static const struct nft_set sets[GUARD_SETS] = {
 #define OTHER_MAC(field) "iifname . " field " != @guard_macs"
 #define ANY_ADDRESS {"iifname @guard_any_address return", "the port has no address"}
 #define OTHER_ADDRESS {DROP("address"), "not an address of the port"}
+/* A renumbered guest renews its lease from its old address. Its requests become those of a guest
+ * without an address, which claim nothing, so that the server can refuse the old lease. */
+#define RENUMBERED "a renewal from another address"
 
 /* Another port's address in the same prefix has the form of EUI-64, or is listed as shared. The
  * mark only carries the overlay's number from one lookup to the next. */
@@ -63,6 +67,7 @@ static const struct nft_chain chains[] = {
         {"iifname . arp saddr ip @guard_ipv4 return", "the port's address"},
         {"arp saddr ip 0.0.0.0 return", "an address probe"},
         ANY_ADDRESS,
+        {"arp operation request iifname . arp daddr ip @guard_gateways arp saddr ip set 0.0.0.0 return", RENUMBERED},
         OTHER_ADDRESS)},
     {TABLE_BRIDGE, "guard_dhcp", NULL, NFT_RULES(
         {OWN_MAC("@th,288,48") " return", "the client's MAC address"},
@@ -75,6 +80,7 @@ static const struct nft_chain chains[] = {
         {"iifname . ip saddr @guard_ipv4 return", "the port's address"},
         {"ip saddr 0.0.0.0 udp dport 67 return", "a DHCP client without a lease"},
         ANY_ADDRESS,
+        {"udp sport 68 udp dport 67 ip saddr set 0.0.0.0 ip daddr set 255.255.255.255 return", RENUMBERED},
         OTHER_ADDRESS)},
     {TABLE_BRIDGE, "guard_target", NULL, NFT_RULES(IPV6_ADDRESS("@th,64,128", "@th,64,64", "@th,152,16"))},
     /* Only one option is allowed, because rules cannot walk a list of them. */

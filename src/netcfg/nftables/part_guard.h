@@ -21,6 +21,7 @@ enum guard_set {
     GUARD_ANY_ADDRESS, /* ports whose IP addresses are not checked */
     GUARD_PREFIXES, /* port, a /64 in which its guest may choose addresses → overlay's number */
     GUARD_RESERVED, /* overlay's number, an address that no guest may choose */
+    GUARD_GATEWAYS, /* port, the IPv4 address of its gateway */
     GUARD_SETS
 };
 
