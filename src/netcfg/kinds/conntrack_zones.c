@@ -4,6 +4,8 @@
  * NAT are. */
 #include "netcfg/kinds/conntrack_zones.h"
 
+#include <linux/if_ether.h>
+#include <linux/netfilter.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -91,6 +93,7 @@ void render_router_zones(struct renderer *r)
             render_exit_zones(r, l);
         if (!router_of(r, l, &ids) || !kernel_feature_require(r->host->features, KF_NFT_CONNTRACK))
             continue;
+        add(r, ZONES_TRACKED, l, datum_name(l->name), none, 0);
         add(r, ZONES_OF_BRIDGES, l, datum_name(l->name), none, ids.zone);
         add(r, ZONES_OF_HOST, l, datum_name(l->name), none, ids.zone);
         add(r, ZONES_ROUTED, l, datum_name(l->name), none, 0);
@@ -197,4 +200,42 @@ void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans)
     map_done(&z->uppers);
     free(z->v);
     free(z);
+}
+
+/* --- what is tracked -------------------------------------------------------------------------- */
+
+void render_tracked_bridge(struct renderer *r, const char *bridge)
+{
+    const struct netif *l = netstate_link(r->out, bridge);
+    element_add(r->out, &(struct element){PART_ZONES, ZONES_TRACKED, bridge,
+                            l != NULL ? &l->owner : NULL, .key = {datum_name(bridge)}});
+}
+
+bool conntrack_is_used(const struct netstate *s)
+{
+    return s->rulesets.n > 0 && s->rulesets.v[0].parts & 1U << PART_ZONES;
+}
+
+bool conntrack_is_on(const struct netstate *s, const char *bridge)
+{
+    const struct netelement e = element_row(
+        &(struct element){PART_ZONES, ZONES_TRACKED, bridge, .key = {datum_name(bridge)}});
+    return rows_find(s, ROW_ELEMENT, &e) != NULL;
+}
+
+/* No interface has this name, so these elements are in no incremental scope. */
+static void exempt(struct renderer *r, enum zones_set set, uint32_t ipv4, uint32_t ipv6)
+{
+    element_add(
+        r->out, &(struct element){PART_ZONES, set, "the host", .key = {datum_number(ipv4)}});
+    element_add(
+        r->out, &(struct element){PART_ZONES, set, "the host", .key = {datum_number(ipv6)}});
+}
+
+void render_untracked(struct renderer *r)
+{
+    if (r->host->whole != NULL || !(nft_parts_of(r->out) & 1U << PART_ZONES))
+        return;
+    exempt(r, ZONES_UNTRACKED_FRAMES, ETH_P_IP, ETH_P_IPV6);
+    exempt(r, ZONES_UNTRACKED_TUNNELS, NFPROTO_IPV4, NFPROTO_IPV6);
 }

@@ -18,6 +18,13 @@ struct zone_vlans {
 void render_router_zones(struct renderer *r);
 /* The other switches, and these VLANs of theirs. Only a node with a firewall needs them. */
 void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans);
+/* Tracks the connections of a bridge, which need not exist, for the sake of a firewall. */
+void render_tracked_bridge(struct renderer *r, const char *bridge);
+/* Last: exempts all that needs no tracking, if anything is tracked. */
+void render_untracked(struct renderer *r);
+/* Whether a sorted state tracks connections at all, and in this bridge. */
+bool conntrack_is_used(const struct netstate *s);
+bool conntrack_is_on(const struct netstate *s, const char *bridge);
 /* The zone that a sorted state gives to a VLAN (0: none) of a bridge. */
 uint16_t conntrack_zone_of(const struct netstate *s, const char *bridge, uint16_t vid);
 

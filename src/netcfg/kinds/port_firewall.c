@@ -27,7 +27,8 @@ struct firewalls {
     struct renderer *r;
     struct firewall_lists lists;
     struct zone_vlans vlans;
-    struct map links; /* the names that have their elements */
+    struct map links;   /* the names that have their elements */
+    struct map tracked; /* the same for bridges */
 };
 
 static bool lists_firewalls(const struct object *o)
@@ -60,6 +61,13 @@ static void add_list(
                                {datum_number(slot), datum_name(link)}, {datum_number(head)}});
 }
 
+/* The first and the last firewall of a bridge take the full path. */
+static void track(struct firewalls *f, const char *bridge)
+{
+    if (f->r->host->whole == NULL && map_set_str(&f->tracked, bridge, f) == NULL)
+        render_tracked_bridge(f->r, bridge);
+}
+
 /* Each interface has a list, even if its firewalls do not exist: firewalls_fit_scope counts on it.
  * false: the name has its firewalls already. */
 static bool apply(struct firewalls *f, const struct object *o, const char *link)
@@ -78,6 +86,7 @@ static bool apply(struct firewalls *f, const struct object *o, const char *link)
             what("a firewall of %s does not exist", TITLE_OF(o)),
             why("only what its other firewalls allow can pass, in both directions"),
             offer(fix("create the firewall, or remove it from the list"), action_show(o)));
+    track(f, o->kind == KIND_PORT ? object_text(o, "switch", NULL) : link);
     add_name(r, FW_IN_LINKS, o, link);
     add_name(r, FW_IN_DROPS, o, link);
     if (l.filters_out) {
@@ -250,7 +259,9 @@ void render_firewalls(struct renderer *r)
     }
     if (f.links.n > 0)
         render_owners(r);
+    render_untracked(r);
     firewall_lists_done(&f.lists);
+    map_done(&f.tracked);
     map_done(&f.links);
     free(f.vlans.v);
 }
