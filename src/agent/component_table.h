@@ -57,6 +57,7 @@
     X(joining, void) \
     /* features that read the other nodes' status */ \
     X(exits, struct exits) \
+    X(connections, struct connections) \
     X(presences, struct presences) \
     X(arrivals, struct arrivals) \
     /* health, its checks, and then the status that has their results */ \

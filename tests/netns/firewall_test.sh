@@ -153,9 +153,8 @@ must 1 port set d --firewall web
 until_none "a port that gets a firewall matches its name on other nodes" eval 'datagram d 10.1.0.13 7 7006; differs some counted c'
 must 1 port set d --unset firewall
 until_none "and no longer without it" eval 'counter_start c "udp sport 7007"; datagram d 10.1.0.13 7 7007; differs none counted c'
-ip -n n1 link add other type bridge && on n1 nft 'table ip other { chain f { type filter hook forward priority 0; policy drop; }; }' || exit 1
+on n1 nft 'table ip other { chain f { type filter hook forward priority 0; policy drop; }; }' || exit 1
 until_none "doctor has the rule for another program's table" lacks "nft insert rule ip other f 'iifname \"blue\" accept'" node 1 doctor
-check_has "and says that other bridges are tracked" "$(node 1 doctor -o json)" "kar does not manage: other"
 on n1 nft "insert rule ip other f iifname red accept" || exit 1
 check "that rule cures it" "$(ask d 10.1.0.12 80)" "b 10.2.0.14"
 on n1 nft delete table ip other
@@ -211,6 +210,12 @@ node_start 1
 node_ready 1
 until_none "an arrival ends on time" eval 'on n1 nft list map bridge kar fw_arrived | found vm'
 both_carry "after that"
+must 1 firewall set mobile --in tcp=90-91 --out tcp=90-91
+both_carry "after an edit of its rules"
+must 1 firewall set mobile --in tcp=91
+echo forbidden >"$LAB_DIR/in.server.in"
+carries "without its inbound rule, the guest's connection sends" out.client out.server
+check_none "but the connection to it has ended" found forbidden "$LAB_DIR/in.client"
 
 # --- drift, and the end ---
 

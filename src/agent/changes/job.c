@@ -20,6 +20,7 @@
 #include "agent/requests/reply.h"
 #include "agent/rollback/rollback.h"
 #include "agent/status/object_state.h"
+#include "agent/tenant/connections.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"
@@ -280,7 +281,7 @@ static bool job_is_unsettled(struct agent *a, const struct job *j)
             (waits && j->leased.n && expects_address(a, o) && agent_now(a) < job_lease_until(a, j)))
             return true;
     }
-    if (touched_wholly_unsettled(a, c) || vale_is_busy(a))
+    if (touched_wholly_unsettled(a, c) || vale_is_busy(a) || connections_are_outdated(a))
         return true;
     const struct plan *pending = converge_pending(a);
     for (size_t i = 0; deletes && !agent_paused(a) && pending && i < pending->n; i++) {

@@ -1,5 +1,5 @@
-/* exit_changes.h: follows a change of an exit in this node's kernel: announces its addresses on the
- * exit switch, and deletes the tracked connections that it has outdated. */
+/* exit_changes.h: announces an exit's addresses on its switch when they change in this node's
+ * kernel. */
 #ifndef KAR_AGENT_TENANT_EXIT_CHANGES_H
 #define KAR_AGENT_TENANT_EXIT_CHANGES_H
 

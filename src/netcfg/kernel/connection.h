@@ -1,36 +1,46 @@
-/* connection.h: which tracked connections no longer fit a router's exit. Pure.
- *
- * Linux translates a connection as it did its first packet, and every packet keeps the entry alive.
- * After a failover, a flow that never pauses would therefore never recover. */
+/* connection.h: an entry of the kernel's connection tracking table, and the edits of one. */
 #ifndef KAR_NETCFG_CONNECTION_H
 #define KAR_NETCFG_CONNECTION_H
 
 #include "base/addr.h"
 
+struct connection_end {
+    struct ip ip;
+    uint16_t port; /* 0 if the protocol has none */
+};
+
+/* The client sent the first packet that was tracked. */
 struct connection {
     uint16_t zone;
-    struct ip source, destination; /* of its first packet */
-    struct ip reply_destination;
-    bool snat, dnat;
+    uint8_t protocol;
+    struct connection_end client, server;
+    struct connection_end destination; /* the server as the client sees it */
+    struct connection_end source;      /* the client as the server sees it */
+    uint32_t mark;
+    bool answered;
+    bool mid_stream; /* TCP: the handshake was not seen, or windows are not checked */
+    bool expected;   /* by a conntrack helper */
 };
 
-struct prefix_list {
-    struct prefix *v;
-    size_t n, cap;
+struct connection_edit {
+    enum { CONNECTION_KEEP, CONNECTION_DELETE, CONNECTION_REPLACE } action;
+    /* CONNECTION_KEEP */
+    uint32_t mark;
+    bool skip_window_check;
+    /* CONNECTION_REPLACE: a new entry leads from the same client and destination to this server. */
+    struct connection_end server;
 };
 
-struct exit_zone {
-    uint16_t zone;
-    bool nat;                     /* this node translates the sources of the router's guests */
-    struct prefix_list subnets;   /* of the guests */
-    struct prefix_list addresses; /* that the exit has on this node */
-};
-
+/* `visit` gets an edit that changes nothing. It may run on another thread. */
 struct stale_filter {
-    struct exit_zone *v;
-    size_t n, cap;
+    void (*visit)(const void *ctx, const struct connection *c, struct connection_edit *edit);
+    const void *ctx;
 };
 
-bool connection_is_stale(const struct stale_filter *f, const struct connection *c);
+static inline bool connection_end_equal(
+    const struct connection_end *a, const struct connection_end *b)
+{
+    return a->port == b->port && ip_cmp(&a->ip, &b->ip) == 0;
+}
 
 #endif

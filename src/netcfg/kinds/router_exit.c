@@ -60,6 +60,15 @@ static struct prefix address_on_host(const struct exit_site *s, uint8_t family)
     return p;
 }
 
+bool exit_is_address_on_host(const struct ip *ip)
+{
+    struct prefix all = address_on_host(
+        &(struct exit_site){.ids = &(struct router_ids){.number = 0}}, ip->family);
+    all.len -= 13;
+    _Static_assert(ROUTER_NUMBER_MAX == (1 << 13) - 1, "the bits of a router's number");
+    return prefix_contains(&all, ip);
+}
+
 /* --- the active node -------------------------------------------------------------------------- */
 
 static bool has_own_address(const struct netstate *s, const struct netif *l)

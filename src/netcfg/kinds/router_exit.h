@@ -27,6 +27,8 @@ struct mac exit_link_mac(
     const struct intent *in, const object_id *router, const char *node, enum exit_link link);
 /* The active exit node has this address on its transit device, and so answers ARP probes for it. */
 struct ip exit_probe_address(void);
+/* Whether a router with `exit: host` may have this address towards its host. */
+bool exit_is_address_on_host(const struct ip *ip);
 /* Which of the exit nodes is active according to this node's kernel; -1: none. */
 int netstate_exit_node(const struct netstate *s, const struct intent *in,
     const struct object *router, const char *node);

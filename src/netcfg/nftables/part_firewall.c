@@ -1,6 +1,6 @@
 /* part_firewall.c: the rules that apply firewalls to the ports of bridges.
  *
- * Each end of a connection has a bit in the conntrack mark, which its port sets when it admits the
+ * Each end of a connection has bits in the conntrack mark, which its port sets when it admits the
  * connection. A conntrack entry alone proves nothing: the host confirms a routed packet before its
  * port sees it. While rules are searched, the packet mark holds the slot or the layer. */
 #include "netcfg/nftables/part_firewall.h"
@@ -34,40 +34,48 @@ static const struct nft_set sets[] = {
     [FW_OWNERS4] = {TABLE_BRIDGE, "fw_owners4", "firewall", {NFT_IFNAME, NFT_IPV4}},
     [FW_OWNERS6] = {TABLE_BRIDGE, "fw_owners6", "firewall", {NFT_IFNAME, NFT_IPV6}},
     [FW_ARRIVED] = {TABLE_BRIDGE, "fw_arrived", "admission of migrated connections", {NFT_IFNAME}, {NFT_MARK}, NFT_TIMEOUTS},
-    [FW_RESUMED4] = {TABLE_BRIDGE, "fw_resumed4", "migrated connection", {NFT_IFNAME, NFT_IPV4, NFT_PORT, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
-    [FW_RESUMED6] = {TABLE_BRIDGE, "fw_resumed6", "migrated connection", {NFT_IFNAME, NFT_IPV6, NFT_PORT, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
     [FW_ROUTED] = {TABLE_BRIDGE, "fw_routed", "access to the gateway", {NFT_IFNAME}},
     [FW_GATEWAYS4] = {TABLE_BRIDGE, "fw_gateways4", "access to the gateway", {NFT_IFNAME, NFT_IPV4}},
     [FW_GATEWAYS6] = {TABLE_BRIDGE, "fw_gateways6", "access to the gateway", {NFT_IFNAME, NFT_IPV6}},
 };
 
-#define CLIENT "0x10000000"
-#define SERVER "0x20000000"
-#define HAS(end) "ct mark & " end " == " end
+#define TEXT_OF(x) #x
+#define TEXT(x) TEXT_OF(x)
+#define BIT(end, name) TEXT(FW_##end##_##name)
+#define HAS(end, name) "ct mark & " BIT(end, name) " != 0"
 
-/* Most rules exist for both directions. These are the words that differ: the guest's interface and
- * its bridge, the addresses and ports of the peer and the guest, and the guest's end of a connection
- * when a packet has its original direction, and when it is a reply. */
-#define IN(RULES) RULES("in", "oifname", "meta obrname", "saddr", "daddr", "sport", "dport", SERVER, CLIENT)
-#define OUT(RULES) RULES("out", "iifname", "meta ibrname", "daddr", "saddr", "dport", "sport", CLIENT, SERVER)
+/* A packet goes to or from the guest, and its connection is inbound or outbound. These are the words
+ * that differ: the guest's interface and its bridge, the addresses of the peer and the guest, the
+ * port that rules name, those rules, and the guest's end of the connection when the packet has its
+ * original direction, and when it is a reply. */
+#define IN(RULES) RULES("in", "oifname", "meta obrname", "saddr", "daddr", "dport", INBOUND, SERVER, CLIENT)
+#define OUT(RULES) RULES("out", "iifname", "meta ibrname", "daddr", "saddr", "dport", OUTBOUND, CLIENT, SERVER)
+#define IN_REPLY(RULES) RULES("in_reply", "oifname", "meta obrname", "saddr", "daddr", "sport", OUTBOUND, SERVER, CLIENT)
+#define OUT_REPLY(RULES) RULES("out_reply", "iifname", "meta ibrname", "daddr", "saddr", "sport", INBOUND, CLIENT, SERVER)
 
-#define ESTABLISHED(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
-    {"ct state established,related ct direction original " HAS(original) " accept", "admitted before"}, \
-    {"ct state established,related ct direction reply " HAS(reply) " accept", "a reply"}, \
+#define ESTABLISHED(d, link, bridge, peer, own, port, rules, original, reply) \
+    {HAS(original, ADMITTED) " ct direction original ct state established,related accept", "admitted before"}, \
+    {HAS(reply, ADMITTED) " ct direction reply accept", "a reply"}, \
     {link " @fw_in_links goto fw_" d, "the port has a firewall"}, \
     {bridge " @fw_in_links " link " != @fw_tunnels goto fw_" d, "the overlay has a firewall"}
+
+#define CHECK_AGAIN(d, link, bridge, peer, own, port, rules, original, reply) \
+    {"ct direction original " HAS(original, rules) " goto fw_" d "_rules", "a known connection"}, \
+    {"ct direction reply " HAS(reply, rules) " goto fw_" d "_rules", "a known connection"}
 
 /* The mark of an ICMP error is that of the connection which it quotes, and the copies of a flooded
  * frame share theirs. A guest without a guard could admit a connection in another guest's name. */
 #define OF_ANOTHER_PORT(ip, v, link, own) \
     {"ct zone . " ip " " own " @fw_addresses" v " " link " . " ip " " own " != @fw_owners" v " accept", "the address is another port's"}
-#define ADMIT(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
+#define MARK_END(direction, end, rules) \
+    {"ct direction " direction " ct mark set ct mark | (" BIT(end, ADMITTED) " | " BIT(end, rules) ")", "admit the connection"}
+#define ADMIT(link, own, rules, original, reply) \
     {"ct state related accept", "admitted without its connection"}, \
     {"ether daddr & 01:00:00:00:00:00 == 01:00:00:00:00:00 accept", "admitted for this port alone"}, \
     OF_ANOTHER_PORT("ip", "4", link, own), \
     OF_ANOTHER_PORT("ip6", "6", link, own), \
-    {"ct direction original ct mark set ct mark | " original, "admit the connection"}, \
-    {"ct direction reply ct mark set ct mark | " reply, "admit the connection"}, \
+    MARK_END("original", original, rules), \
+    MARK_END("reply", reply, rules), \
     {"accept", "admitted"}
 
 /* The terms of intent/kinds/firewall_builtin.h. */
@@ -92,37 +100,33 @@ static const struct nft_set sets[] = {
 #define ACCEPT_CONNECTION "goto fw_out_admit"
 #define BUILTIN(terms, action, comment) {terms ACCEPT_##action, comment}
 
-/* A guest that migrates back still has its old conntrack entries here, whose TCP windows are out
- * of date. The packets of those connections stay invalid, so a set tracks them instead, with the
- * timeout that conntrack has. Untracked, they also pass a host that has br_netfilter and drops
- * invalid packets. */
 #define MID_STREAM "tcp flags & (syn | ack) == ack "
-#define RESUME(ip, v, link, peer, peer_port, own_port) \
-    "update @fw_resumed" v " { " link " . " ip " " peer " . tcp " peer_port " . tcp " own_port " timeout 5d } notrack"
-#define RESUMED(ip, v, link, peer, peer_port, own_port) \
-    {"ct state invalid,untracked " MID_STREAM link " . " ip " " peer " . tcp " peer_port " . tcp " own_port " @fw_resumed" v " " \
-        RESUME(ip, v, link, peer, peer_port, own_port) " accept", "a migrated connection"}
-#define MIGRATED(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
-    RESUMED("ip", "4", link, peer, peer_port, own_port), \
-    RESUMED("ip6", "6", link, peer, peer_port, own_port), \
+#define MIGRATED(d, link, ...) \
     {MID_STREAM "meta mark set " link " map @fw_arrived meta mark set 0 goto fw_" d "_arrived", "the guest has just arrived"}
-#define ARRIVED(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
-    {"ct state invalid,untracked " RESUME("ip", "4", link, peer, peer_port, own_port), "conntrack cannot follow it"}, \
-    {"ct state invalid,untracked " RESUME("ip6", "6", link, peer, peer_port, own_port), "conntrack cannot follow it"}, \
-    {"goto fw_" d "_admit", "a migrated connection"}
+/* Every connection is admitted. It counts as inbound if a rule allows that, so that it ends with the
+ * rule. */
+#define CLIENT_AND_SERVER(client, server) \
+    "tcp " client " >= " TEXT(FW_EPHEMERAL_PORT) " tcp " server " < " TEXT(FW_EPHEMERAL_PORT)
+#define ARRIVED(d, inbound, outbound, own_port, peer_port) \
+    {TABLE_BRIDGE, "fw_" d "_arrived", NULL, NFT_RULES( \
+        {CLIENT_AND_SERVER(own_port, peer_port) " goto fw_" outbound "_admit", "the guest has a client's port"}, \
+        {"jump fw_" inbound "_search", "an inbound connection"}, \
+        {"meta mark set 0 goto fw_" outbound "_admit", "an outbound connection"})}
 
 /* The host fragments a routed packet before its port sees it. */
 #define LATER_FRAGMENT(match) \
-    {match " ct direction original " HAS(SERVER) " accept", "the first fragment was admitted"}, \
-    {match " ct direction reply " HAS(CLIENT) " accept", "the first fragment was admitted"}
+    {match " ct direction original " HAS(SERVER, ADMITTED) " accept", "the first fragment was admitted"}, \
+    {match " ct direction reply " HAS(CLIENT, ADMITTED) " accept", "the first fragment was admitted"}
 
 #define SLOT(d, of, n) \
     {"meta mark set " #n " meta mark set meta mark . " of " map @fw_lists jump fw_" d "_firewall", "slot " #n}
 #define SLOTS(d, of, a, b, c, e, f, g, h, i) \
     SLOT(d, of, a), SLOT(d, of, b), SLOT(d, of, c), SLOT(d, of, e), \
     SLOT(d, of, f), SLOT(d, of, g), SLOT(d, of, h), SLOT(d, of, i)
+#define SLOTS_INBOUND(d, of) SLOTS(d, of, 1, 2, 3, 4, 5, 6, 7, 8)
+#define SLOTS_OUTBOUND(d, of) SLOTS(d, of, 17, 18, 19, 20, 21, 22, 23, 24)
 
-#define DROP(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
+#define DROP(d, link, bridge, ...) \
     {link " @fw_" d "_drops drop", "no rule allows it"}, \
     {bridge " @fw_" d "_drops drop", "no rule allows it"}, \
     {"drop", "no rule allows it"}
@@ -134,45 +138,65 @@ static const struct nft_set sets[] = {
 
 /* For `meta l4proto` among ranges, nft 1.0.6 writes an instruction that newer kernels refuse. So no
  * rule admits a packet that conntrack finds invalid. */
-#define SERVICE "meta mark . ct protocol . th dport"
+#define SERVICE(port) "meta mark . ct protocol . th " port
 #define ALLOW(d) " meta mark set 0 goto fw_" d "_admit"
-#define LAYER(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
-    {SERVICE " @fw_rules_any" ALLOW(d), "a rule for any peer"}, \
-    {SERVICE " . ip " peer " @fw_rules4" ALLOW(d), "a rule for a prefix or an overlay"}, \
-    {SERVICE " . ip6 " peer " @fw_rules6" ALLOW(d), "a rule for a prefix or an overlay"}, \
-    {"meta mark . ip " peer " @fw_members4 " SERVICE " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
-    {"meta mark . ip6 " peer " @fw_members6 " SERVICE " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
-    {"meta mark . ether " peer " @fw_member_macs " SERVICE " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
+#define LAYER(d, peer, port) \
+    {SERVICE(port) " @fw_rules_any" ALLOW(d), "a rule for any peer"}, \
+    {SERVICE(port) " . ip " peer " @fw_rules4" ALLOW(d), "a rule for a prefix or an overlay"}, \
+    {SERVICE(port) " . ip6 " peer " @fw_rules6" ALLOW(d), "a rule for a prefix or an overlay"}, \
+    {"meta mark . ip " peer " @fw_members4 " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
+    {"meta mark . ip6 " peer " @fw_members6 " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
+    {"meta mark . ether " peer " @fw_member_macs " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
     {"meta mark set meta mark map @fw_next", "the next layer"}
 
-#define SEARCH(d, link, bridge, peer, own, peer_port, own_port, original, reply) \
-    {TABLE_BRIDGE, "fw_" d "_admit", NULL, NFT_RULES(ADMIT(d, link, bridge, peer, own, peer_port, own_port, original, reply))}, \
-    {TABLE_BRIDGE, "fw_" d "_arrived", NULL, NFT_RULES(ARRIVED(d, link, bridge, peer, own, peer_port, own_port, original, reply))}, \
-    {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES(LAYER(d, link, bridge, peer, own, peer_port, own_port, original, reply))}, \
+/* The chain fw_…_search returns if no rule allows the packet. */
+#define SEARCH(d, link, bridge, peer, own, port, rules, original, reply) \
+    {TABLE_BRIDGE, "fw_" d "_admit", NULL, NFT_RULES(ADMIT(link, own, rules, original, reply))}, \
+    {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES(LAYER(d, peer, port))}, \
     {TABLE_BRIDGE, "fw_" d "_layers", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layer"))}, \
-    {TABLE_BRIDGE, "fw_" d "_firewall", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layers"))}
+    {TABLE_BRIDGE, "fw_" d "_firewall", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layers"))}, \
+    {TABLE_BRIDGE, "fw_" d "_search", NULL, NFT_RULES(SLOTS_##rules(d, link), SLOTS_##rules(d, bridge))}
+#define FIND_RULE(d, ...) {"jump fw_" d "_search", "the rules of the port and its overlay"}
+
+#define NO_OUTBOUND_RULES(d, link, bridge, ...) link " != @fw_out_links " bridge " != @fw_out_links "
+#define DNS_REPLY(v) \
+    {"meta l4proto { 6, 17 } th sport 53 " PEER_IS_GATEWAY(IN, v) "goto fw_in_reply_admit", "DNS of the gateway"}
 
 static const struct nft_chain chains[] = {
     IN(SEARCH),
     OUT(SEARCH),
+    IN_REPLY(SEARCH),
+    OUT_REPLY(SEARCH),
+    ARRIVED("in", "in", "in_reply", "dport", "sport"),
+    ARRIVED("out", "out_reply", "out", "sport", "dport"),
+    {TABLE_BRIDGE, "fw_in_rules", NULL, NFT_RULES(IN(FIND_RULE), IN(DROP))},
+    {TABLE_BRIDGE, "fw_out_reply_rules", NULL, NFT_RULES(OUT_REPLY(FIND_RULE), OUT(DROP))},
+    {TABLE_BRIDGE, "fw_out_rules", NULL, NFT_RULES(
+        {OUT(NO_OUTBOUND_RULES) "goto fw_out_admit", "everything may go out"},
+        FIREWALL_BUILTIN_OUT(BUILTIN),
+        OUT(FIND_RULE),
+        OUT(DROP))},
+    {TABLE_BRIDGE, "fw_in_reply_rules", NULL, NFT_RULES(
+        {IN(NO_OUTBOUND_RULES) "goto fw_in_reply_admit", "everything may go out"},
+        DNS_REPLY(4),
+        DNS_REPLY(6),
+        IN_REPLY(FIND_RULE),
+        IN(DROP))},
     {TABLE_BRIDGE, "fw_in", NULL, NFT_RULES(
         FIREWALL_BUILTIN_IN(BUILTIN),
         LATER_FRAGMENT("ip frag-off & 0x1fff != 0"),
         LATER_FRAGMENT("meta protocol ip6 frag frag-off != 0"),
+        IN(CHECK_AGAIN),
+        IN_REPLY(CHECK_AGAIN),
         IN(MIGRATED),
-        SLOTS("in", "oifname", 1, 2, 3, 4, 5, 6, 7, 8),
-        SLOTS("in", "meta obrname", 1, 2, 3, 4, 5, 6, 7, 8),
-        IN(DROP))},
-    {TABLE_BRIDGE, "fw_out_rules", NULL, NFT_RULES(
-        FIREWALL_BUILTIN_OUT(BUILTIN),
-        SLOTS("out", "iifname", 17, 18, 19, 20, 21, 22, 23, 24),
-        SLOTS("out", "meta ibrname", 17, 18, 19, 20, 21, 22, 23, 24),
-        OUT(DROP))},
+        {"goto fw_in_rules", "a new connection"})},
     {TABLE_BRIDGE, "fw_out", NULL, NFT_RULES(
+        OUT(CHECK_AGAIN),
+        OUT_REPLY(CHECK_AGAIN),
         OUT(MIGRATED),
-        {"iifname @fw_out_links goto fw_out_rules", "the port has outbound rules"},
-        {"meta ibrname @fw_out_links goto fw_out_rules", "the overlay has outbound rules"},
-        {"goto fw_out_admit", "everything may go out"})},
+        {"ct state new,established " MID_STREAM CLIENT_AND_SERVER("dport", "sport") " " OUT(NO_OUTBOUND_RULES)
+            "goto fw_out_reply_rules", "an inbound connection that is older than the firewall"},
+        {"goto fw_out_rules", "a new connection"})},
     {TABLE_BRIDGE, "fw_from_guest", "type filter hook prerouting priority -150", NFT_RULES(OUT(ESTABLISHED))},
     {TABLE_BRIDGE, "fw_to_guest", "type filter hook postrouting priority 0", NFT_RULES(IN(ESTABLISHED))},
 };

@@ -1,0 +1,10 @@
+/* connections.h: makes tracked connections follow the configuration (netcfg/conntrack/sweep.h). */
+#ifndef KAR_AGENT_TENANT_CONNECTIONS_H
+#define KAR_AGENT_TENANT_CONNECTIONS_H
+
+#include "agent/state.h"
+
+/* Whether open connections have yet to follow a change. INPUT_IDLE is sent when they have. */
+bool connections_are_outdated(const struct agent *a);
+
+#endif

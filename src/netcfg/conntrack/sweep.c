@@ -1,0 +1,130 @@
+/* sweep.c: see conntrack/sweep.h. */
+#include <stdlib.h>
+
+#include "netcfg/conntrack/sweep_parts.h"
+#include "netcfg/kinds/conntrack_zones.h"
+#include "netcfg/nftables/part_firewall.h"
+#include "netcfg/rows/row.h"
+
+struct sweep *sweep_new(void)
+{
+    return MEM_NEW(struct sweep);
+}
+
+void sweep_free(struct sweep *s)
+{
+    if (s == NULL)
+        return;
+    map_done_with(&s->flags, free);
+    map_done(&s->deleted);
+    sweep_nat_done(s);
+    free(s);
+}
+
+/* --- flags ------------------------------------------------------------------------------------ */
+
+struct flag_key {
+    uint8_t zone[2];
+    struct ip ip;
+};
+
+static struct flag_key key_of(uint16_t zone, const struct ip *ip)
+{
+    return (struct flag_key){
+        {(uint8_t)(zone >> 8), (uint8_t)zone}, ip != NULL ? *ip : (struct ip){0}};
+}
+
+void sweep_flag(struct sweep *s, uint16_t zone, const struct ip *ip, unsigned flags)
+{
+    const struct flag_key key = key_of(zone, ip);
+    unsigned *known = map_get(&s->flags, &key, sizeof(key));
+    if (known == NULL) {
+        known = MEM_NEW(unsigned);
+        map_set(&s->flags, &key, sizeof(key), known);
+    }
+    *known |= flags;
+    s->due = true;
+}
+
+unsigned sweep_flags(const struct sweep *s, uint16_t zone, const struct ip *ip)
+{
+    const struct flag_key key = key_of(zone, ip);
+    const unsigned *known = map_get(&s->flags, &key, sizeof(key));
+    return known != NULL ? *known : 0;
+}
+
+/* --- changes ---------------------------------------------------------------------------------- */
+
+void sweep_note_start(struct sweep *s, const struct netstate *actual)
+{
+    if (conntrack_is_used(actual))
+        s->due = s->everything = true;
+    for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++)
+        if (e->part == PART_FIREWALL && e->set == FW_ARRIVED)
+            sweep_firewall_added(s, e, actual, actual);
+}
+
+void sweep_note_plan(struct sweep *s, const struct plan *plan, const struct netstate *actual,
+    const struct netstate *desired)
+{
+    for (const struct kop *op = plan->v; op < VEC_END(plan); op++) {
+        if (op->type != KOP_ELEMENT_ADD && op->type != KOP_ELEMENT_DELETE)
+            continue;
+        const struct netelement *e = &op->element;
+        /* After a flush or an upgrade, the table may have entries of unknown rules. */
+        if (!conntrack_is_used(actual) && conntrack_is_used(desired))
+            s->due = s->everything = s->after_gap = true;
+        else if (e->part == PART_EXIT)
+            sweep_nat_note(s, e, kop_adds(op) ? desired : actual);
+        else if (e->part == PART_FIREWALL && kop_adds(op))
+            sweep_firewall_added(s, e, actual, desired);
+        else if (e->part == PART_FIREWALL)
+            sweep_firewall_removed(s, op, actual);
+    }
+}
+
+void sweep_note_release(struct sweep *s, uint16_t zone, const struct ip *ip)
+{
+    sweep_flag(s, zone, ip, SWEEP_RELEASED);
+}
+
+void sweep_note_deletion(struct sweep *s, const struct sweep_port *port)
+{
+    map_set(&s->deleted, &port->id, sizeof(port->id), s);
+    map_set(&s->deleted, &port->mac, sizeof(port->mac), s);
+    for (size_t i = 0; i < ARRAY_LEN(port->ips); i++)
+        map_set(&s->deleted, &port->ips[i], sizeof(port->ips[i]), s);
+    s->due = true;
+}
+
+bool sweep_is_due(const struct sweep *s)
+{
+    return s->due;
+}
+
+/* --- connections ------------------------------------------------------------------------------ */
+
+/* Zone 0 is shared with the host, where the address may be that of another network. */
+static bool is_released(const struct sweep *s, const struct connection *c)
+{
+    unsigned flags = sweep_flags(s, c->zone, &c->client.ip) |
+                     sweep_flags(s, c->zone, &c->server.ip);
+    return flags & SWEEP_RELEASED && (c->zone != 0 || c->mark & FW_MARK_BITS);
+}
+
+static void visit(const void *sweep, const struct connection *c, struct connection_edit *edit)
+{
+    if (is_released(sweep, c))
+        edit->action = CONNECTION_DELETE;
+    else
+        sweep_nat_visit(sweep, c, edit);
+    if (edit->action == CONNECTION_KEEP)
+        sweep_firewall_visit(sweep, c, edit);
+}
+
+struct stale_filter sweep_prepare(struct sweep *s, const struct netstate *actual)
+{
+    sweep_nat_prepare(s, actual);
+    sweep_firewall_prepare(s, actual);
+    return (struct stale_filter){visit, s};
+}

@@ -1,0 +1,218 @@
+/* sweep_nat.c: the connections whose translation differs from the one that the maps of
+ * nftables/part_exit.h would give them now. */
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "netcfg/conntrack/sweep_parts.h"
+#include "netcfg/kinds/router_exit.h"
+#include "netcfg/nftables/part_exit.h"
+#include "netcfg/nftables/part_zones.h"
+#include "netcfg/rows/row.h"
+
+/* The key of an element, with its zone in place of its interface. It has no padding. */
+struct lookup {
+    uint16_t zone, set; /* the set for IPv4 */
+    uint16_t port;
+    uint8_t protocol;
+    struct ip ip; /* only the family, if the set has no address */
+};
+
+struct subnet_list {
+    struct prefix *v;
+    size_t n, cap;
+};
+
+/* --- the maps --------------------------------------------------------------------------------- */
+
+static bool is_in(const struct netelement *e, enum exit_set set)
+{
+    return e->set == set || e->set == set + 1;
+}
+
+/* 0: the interface is in no router. */
+static uint16_t zone_of(const struct netstate *s, const char *link)
+{
+    ROWS_OF_LINK(s->elements, i, link)
+    if (s->elements.v[i].part == PART_ZONES && s->elements.v[i].set == ZONES_OF_HOST)
+        return (uint16_t)element_data(&s->elements.v[i], 0).number;
+    return 0;
+}
+
+void sweep_nat_note(struct sweep *s, const struct netelement *e, const struct netstate *in)
+{
+    if (is_in(e, EXIT_PUBLISHED))
+        sweep_flag(s, 0, NULL, SWEEP_NAT);
+    else if (is_in(e, EXIT_ADDRESSES) || is_in(e, EXIT_SNAT) || is_in(e, EXIT_FLOAT_OUT) ||
+             is_in(e, EXIT_FLOAT_IN) || is_in(e, EXIT_PORTS))
+        sweep_flag(s, zone_of(in, e->link), NULL, SWEEP_NAT);
+}
+
+static void put(struct sweep *s, struct lookup key, struct connection_end to)
+{
+    struct connection_end *copy = MEM_NEW(struct connection_end);
+    *copy = to;
+    free(map_set(&s->translations, &key, sizeof(key), copy));
+}
+
+static const struct connection_end *get(const struct sweep *s, struct lookup key)
+{
+    return map_get(&s->translations, &key, sizeof(key));
+}
+
+static void read_element(struct sweep *s, uint16_t zone, const struct netelement *e)
+{
+    if (is_in(e, EXIT_ADDRESSES))
+        put(s, (struct lookup){zone, EXIT_ADDRESSES, .ip = element_field(e, 1).ip},
+            (struct connection_end){0});
+    if (nft_set_of(e)->data[0] == NFT_NONE)
+        return;
+    struct connection_end to = {element_data(e, 0).ip};
+    if (is_in(e, EXIT_SNAT))
+        put(s, (struct lookup){zone, EXIT_SNAT, .ip.family = to.ip.family}, to);
+    if (is_in(e, EXIT_FLOAT_OUT))
+        put(s, (struct lookup){zone, EXIT_FLOAT_OUT, .ip = element_field(e, 1).ip}, to);
+    if (is_in(e, EXIT_FLOAT_IN))
+        put(s, (struct lookup){zone, EXIT_FLOAT_IN, .ip = element_field(e, 1).ip}, to);
+    if (is_in(e, EXIT_PORTS))
+        put(s,
+            (struct lookup){zone, EXIT_PORTS, (uint16_t)element_field(e, 3).number,
+                (uint8_t)element_field(e, 2).number, element_field(e, 1).ip},
+            (struct connection_end){to.ip, (uint16_t)element_data(e, 1).number});
+    if (is_in(e, EXIT_PUBLISHED))
+        put(s,
+            (struct lookup){0, EXIT_PUBLISHED, (uint16_t)element_field(e, 1).number,
+                (uint8_t)element_field(e, 0).number, {to.ip.family}},
+            to);
+}
+
+/* A gateway's address gives a subnet of its router. An address outside all routers is the host's.
+ */
+static void read_address(struct sweep *s, const struct netstate *actual, const struct netaddr *a)
+{
+    const struct netif *l = netstate_link(actual, a->link);
+    uint16_t zone = zone_of(actual, a->link);
+    if (zone == 0 && !ip_is_loopback(&a->prefix.ip))
+        put(s, (struct lookup){0, EXIT_ADDRESSES, .ip = a->prefix.ip}, (struct connection_end){0});
+    if (zone == 0 || l == NULL || l->kind != LINK_BRIDGE)
+        return;
+    struct subnet_list *list = map_get(&s->subnets, &zone, sizeof(zone));
+    if (list == NULL) {
+        list = MEM_NEW(struct subnet_list);
+        map_set(&s->subnets, &zone, sizeof(zone), list);
+    }
+    VEC_PUSH(list, a->prefix);
+    if (s->everything)
+        sweep_flag(s, zone, NULL, SWEEP_NAT);
+}
+
+void sweep_nat_prepare(struct sweep *s, const struct netstate *actual)
+{
+    const char *link = "";
+    uint16_t zone = 0;
+    sweep_nat_done(s);
+    for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++) {
+        if (e->part != PART_EXIT)
+            continue;
+        if (strcmp(link, e->link) != 0)
+            zone = zone_of(actual, e->link);
+        link = e->link;
+        read_element(s, zone, e);
+    }
+    for (size_t i = 0; i < actual->addrs.n; i++)
+        read_address(s, actual, &actual->addrs.v[i]);
+    if (s->everything)
+        sweep_flag(s, 0, NULL, SWEEP_NAT);
+}
+
+static void subnets_free(void *list)
+{
+    free(((struct subnet_list *)list)->v);
+    free(list);
+}
+
+void sweep_nat_done(struct sweep *s)
+{
+    map_done_with(&s->translations, free);
+    map_done_with(&s->subnets, subnets_free);
+}
+
+/* --- connections ------------------------------------------------------------------------------ */
+
+static bool is_inside(const struct sweep *s, uint16_t zone, const struct ip *ip)
+{
+    const struct subnet_list *list = map_get(&s->subnets, &zone, sizeof(zone));
+    for (size_t i = 0; list != NULL && i < list->n; i++)
+        if (prefix_contains(&list->v[i], ip))
+            return true;
+    return false;
+}
+
+static bool is_own(const struct sweep *s, uint16_t zone, const struct ip *ip)
+{
+    return get(s, (struct lookup){zone, EXIT_ADDRESSES, .ip = *ip}) != NULL;
+}
+
+static struct connection_end server_for(const struct sweep *s, const struct connection *c)
+{
+    const struct connection_end *d = &c->destination;
+    const struct connection_end *to = get(
+        s, (struct lookup){c->zone, EXIT_PORTS, d->port, c->protocol, d->ip});
+    if (to != NULL)
+        return *to;
+    to = get(s, (struct lookup){c->zone, EXIT_FLOAT_IN, .ip = d->ip});
+    return (struct connection_end){to != NULL ? to->ip : d->ip, d->port};
+}
+
+static bool has_right_source(const struct sweep *s, const struct connection *c)
+{
+    const struct ip *client = &c->client.ip, *server = &c->server.ip;
+    if (!is_inside(s, c->zone, client) || is_inside(s, c->zone, server) ||
+        is_own(s, c->zone, server))
+        return ip_cmp(&c->source.ip, client) == 0 ||
+               is_own(s, c->zone, &c->source.ip); /* hairpin */
+    const struct connection_end *to = get(
+        s, (struct lookup){c->zone, EXIT_FLOAT_OUT, .ip = *client});
+    if (to == NULL)
+        to = get(s, (struct lookup){c->zone, EXIT_SNAT, .ip.family = client->family});
+    return ip_cmp(&c->source.ip, to != NULL ? &to->ip : client) == 0;
+}
+
+/* If the entry of a forward were only deleted, the old guest's next packet would open the same flow
+ * from inside, because source NAT keeps a free port. */
+static void visit_in_router(
+    const struct sweep *s, const struct connection *c, struct connection_edit *edit)
+{
+    const struct connection_end server = server_for(s, c);
+    bool moved = !connection_end_equal(&server, &c->server);
+    if (moved && (c->protocol == IPPROTO_TCP || c->protocol == IPPROTO_UDP) &&
+        is_own(s, c->zone, &c->destination.ip) && connection_end_equal(&c->source, &c->client) &&
+        !connection_end_equal(&c->destination, &c->server))
+        *edit = (struct connection_edit){CONNECTION_REPLACE, .server = server};
+    else if (moved || !has_right_source(s, c))
+        edit->action = CONNECTION_DELETE;
+}
+
+/* The host keeps its TCP connections when a forward takes their port, and other programs keep their
+ * translations. */
+static bool is_stale_on_host(const struct sweep *s, const struct connection *c)
+{
+    const struct connection_end *d = &c->destination;
+    const struct connection_end *to = get(
+        s, (struct lookup){0, EXIT_PUBLISHED, d->port, c->protocol, {d->ip.family}});
+    if (connection_end_equal(d, &c->server))
+        return to != NULL && is_own(s, 0, &d->ip) && (c->protocol != IPPROTO_TCP || !c->answered);
+    return exit_is_address_on_host(&c->server.ip) &&
+           (to == NULL || ip_cmp(&to->ip, &c->server.ip) != 0);
+}
+
+void sweep_nat_visit(
+    const struct sweep *s, const struct connection *c, struct connection_edit *edit)
+{
+    if (c->expected || !(sweep_flags(s, c->zone, NULL) & SWEEP_NAT))
+        return;
+    if (c->zone != 0)
+        visit_in_router(s, c, edit);
+    else if (is_stale_on_host(s, c))
+        edit->action = CONNECTION_DELETE;
+}

@@ -1,0 +1,48 @@
+/* sweep_parts.h: shared by the files of sweep.h. */
+#ifndef KAR_NETCFG_CONNTRACK_SWEEP_PARTS_H
+#define KAR_NETCFG_CONNTRACK_SWEEP_PARTS_H
+
+#include "base/map.h"
+#include "netcfg/conntrack/sweep.h"
+
+/* Flags of an address in a zone. Those of the unspecified address of an IP family stand for all
+ * addresses that are not SWEEP_LISTED, and those of the address without a family for the zone. */
+enum sweep_flag {
+    SWEEP_RELEASED = 1 << 0,
+    SWEEP_FILTERED = 1 << 1,   /* a running guest has got its first firewall */
+    SWEEP_ARRIVED = 1 << 2,    /* a guest has migrated here */
+    SWEEP_LISTED = 1 << 3,     /* of a port here that has a firewall; zone: of a tracked bridge */
+    SWEEP_RESTRICTED = 1 << 4, /* zone: one of its interfaces may do less than before */
+    SWEEP_NAT = 1 << 5,        /* zone: its translations have changed */
+};
+
+struct sweep {
+    bool due;
+    bool everything;    /* the former rules are unknown */
+    bool after_gap;     /* packets may have passed untracked */
+    bool all_in_doubt;  /* any connection may have lost its rule */
+    struct map flags;   /* zone and address → unsigned */
+    struct map deleted; /* IDs and addresses of deleted ports */
+    /* The destination ports of removed rules, a bit each; 0 stands for protocols without ports. */
+    uint8_t services[(UINT16_MAX + 1) / 8];
+    struct map translations, subnets; /* see sweep_nat.c */
+};
+
+/* `ip` NULL: the zone. */
+void sweep_flag(struct sweep *s, uint16_t zone, const struct ip *ip, unsigned flags);
+unsigned sweep_flags(const struct sweep *s, uint16_t zone, const struct ip *ip);
+
+void sweep_nat_note(struct sweep *s, const struct netelement *e, const struct netstate *in);
+void sweep_nat_prepare(struct sweep *s, const struct netstate *actual);
+void sweep_nat_visit(
+    const struct sweep *s, const struct connection *c, struct connection_edit *edit);
+void sweep_nat_done(struct sweep *s);
+
+void sweep_firewall_added(struct sweep *s, const struct netelement *e,
+    const struct netstate *actual, const struct netstate *desired);
+void sweep_firewall_removed(struct sweep *s, const struct kop *op, const struct netstate *actual);
+void sweep_firewall_prepare(struct sweep *s, const struct netstate *actual);
+void sweep_firewall_visit(
+    const struct sweep *s, const struct connection *c, struct connection_edit *edit);
+
+#endif

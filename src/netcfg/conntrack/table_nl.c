@@ -1,0 +1,237 @@
+/* table_nl.c: edits the connection tracking table.
+ *
+ * Happy path: one socket lists the table, and a second one edits each entry as it is listed.
+ * Kernels before 6.8 cannot filter the listing by zone.
+ * Failure modes: an entry that has expired meanwhile is no error, nor is one that a packet has
+ * created before its replacement. */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
+
+#include "netcfg/kernel/connection.h"
+#include "netcfg/kernel/driver.h"
+#include "netlink/client.h"
+
+/* Longer than TCP waits between retransmissions. The client's packets extend it. */
+enum { REPLACEMENT_TIMEOUT_S = 180 };
+
+struct table_walk {
+    const struct stale_filter *visitor;
+    struct nl_client *list, *edit;
+    struct err *e;
+    int result; /* of the first failure */
+};
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static struct nlattr *member(const struct nlattr *a, int type)
+{
+    return a != NULL ? nla_find(nla_data(a), nla_len(a), type) : NULL;
+}
+
+/* Both return 0 for a missing attribute. */
+static uint16_t read16(const struct nlattr *a)
+{
+    uint16_t n;
+    return nl_attr_read(a, &n, sizeof(n)) ? ntohs(n) : 0;
+}
+
+static uint32_t read32(const struct nlattr *a)
+{
+    uint32_t n;
+    return nl_attr_read(a, &n, sizeof(n)) ? ntohl(n) : 0;
+}
+
+static bool address_read(const struct nlattr *v4, const struct nlattr *v6, struct ip *ret)
+{
+    *ret = (struct ip){.family = v4 != NULL ? 4 : 6};
+    return nl_attr_read(v4, ret->b, 4) || nl_attr_read(v6, ret->b, 16);
+}
+
+static bool tuple_read(const struct nlattr *tuple, uint8_t *ret_protocol,
+    struct connection_end *ret_from, struct connection_end *ret_to)
+{
+    const struct nlattr *ip = member(tuple, CTA_TUPLE_IP), *proto = member(tuple, CTA_TUPLE_PROTO);
+    ret_from->port = read16(member(proto, CTA_PROTO_SRC_PORT));
+    ret_to->port = read16(member(proto, CTA_PROTO_DST_PORT));
+    return nl_attr_read(member(proto, CTA_PROTO_NUM), ret_protocol, 1) &&
+           address_read(member(ip, CTA_IP_V4_SRC), member(ip, CTA_IP_V6_SRC), &ret_from->ip) &&
+           address_read(member(ip, CTA_IP_V4_DST), member(ip, CTA_IP_V6_DST), &ret_to->ip);
+}
+
+/* false also for an entry whose zone covers one direction, as only other programs make them. */
+static bool connection_read(struct nlattr **tb, struct connection *ret)
+{
+    const struct nlattr *tcp = member(tb[CTA_PROTOINFO], CTA_PROTOINFO_TCP);
+    struct nf_ct_tcp_flags flags = {0};
+    uint32_t status = read32(tb[CTA_STATUS]);
+    (void)nl_attr_read(member(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL), &flags, sizeof(flags));
+    *ret = (struct connection){.zone = read16(tb[CTA_ZONE]),
+        .mark = read32(tb[CTA_MARK]),
+        .answered = (status & IPS_SEEN_REPLY) != 0,
+        .mid_stream = (flags.flags & IP_CT_TCP_FLAG_BE_LIBERAL) != 0,
+        .expected = (status & IPS_EXPECTED) != 0};
+    return member(tb[CTA_TUPLE_ORIG], CTA_TUPLE_ZONE) == NULL &&
+           member(tb[CTA_TUPLE_REPLY], CTA_TUPLE_ZONE) == NULL &&
+           tuple_read(tb[CTA_TUPLE_ORIG], &ret->protocol, &ret->client, &ret->destination) &&
+           tuple_read(tb[CTA_TUPLE_REPLY], &ret->protocol, &ret->server, &ret->source);
+}
+
+/* --- writing; every request fits into its page ------------------------------------------------ */
+
+static struct nl_msg *request(int type, int flags, uint8_t family)
+{
+    struct nfgenmsg head = {family, NFNETLINK_V0, 0};
+    return nl_request_new(NFNL_SUBSYS_CTNETLINK << 8 | type, flags, &head, sizeof(head));
+}
+
+/* NULL: the tuple is too long. A deletion without one would flush the whole table. */
+static struct nl_msg *request_for(
+    int type, int flags, const struct nlattr *tuple, const struct connection *c)
+{
+    struct nl_msg *m = request(type, flags, c->client.ip.family == 4 ? AF_INET : AF_INET6);
+    if (nla_put(m, CTA_TUPLE_ORIG | NLA_F_NESTED, nla_len(tuple), nla_data(tuple)) == 0 &&
+        nla_put_u16(m, CTA_ZONE, htons(c->zone)) == 0)
+        return m;
+    nlmsg_free(m);
+    return NULL;
+}
+
+static void put_address(struct nl_msg *m, int v4, int v6, const struct ip *ip)
+{
+    nla_put(m, ip->family == 4 ? v4 : v6, ip->family == 4 ? 4 : 16, ip->b);
+}
+
+static void put_untranslated_reply(struct nl_msg *m, const struct connection *c)
+{
+    struct nlattr *tuple = nla_nest_start(m, CTA_TUPLE_REPLY),
+                  *ip = nla_nest_start(m, CTA_TUPLE_IP);
+    put_address(m, CTA_IP_V4_SRC, CTA_IP_V6_SRC, &c->destination.ip);
+    put_address(m, CTA_IP_V4_DST, CTA_IP_V6_DST, &c->client.ip);
+    nla_nest_end(m, ip);
+    struct nlattr *proto = nla_nest_start(m, CTA_TUPLE_PROTO);
+    nla_put_u8(m, CTA_PROTO_NUM, c->protocol);
+    nla_put_u16(m, CTA_PROTO_SRC_PORT, htons(c->destination.port));
+    nla_put_u16(m, CTA_PROTO_DST_PORT, htons(c->client.port));
+    nla_nest_end(m, proto);
+    nla_nest_end(m, tuple);
+}
+
+static void put_translation(struct nl_msg *m, const struct connection_end *server)
+{
+    struct nlattr *nat = nla_nest_start(m, CTA_NAT_DST);
+    put_address(m, CTA_NAT_V4_MINIP, CTA_NAT_V6_MINIP, &server->ip);
+    struct nlattr *ports = nla_nest_start(m, CTA_NAT_PROTO);
+    nla_put_u16(m, CTA_PROTONAT_PORT_MIN, htons(server->port));
+    nla_nest_end(m, ports);
+    nla_nest_end(m, nat);
+}
+
+static void put_no_window_check(struct nl_msg *m)
+{
+    const struct nf_ct_tcp_flags flags = {IP_CT_TCP_FLAG_BE_LIBERAL, IP_CT_TCP_FLAG_BE_LIBERAL};
+    struct nlattr *info = nla_nest_start(m, CTA_PROTOINFO),
+                  *tcp = nla_nest_start(m, CTA_PROTOINFO_TCP);
+    nla_put(m, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, sizeof(flags), &flags);
+    nla_put(m, CTA_PROTOINFO_TCP_FLAGS_REPLY, sizeof(flags), &flags);
+    nla_nest_end(m, tcp);
+    nla_nest_end(m, info);
+}
+
+/* Only the bits that differ are written, because packets set others meanwhile. */
+static struct nl_msg *update(
+    const struct nlattr *tuple, const struct connection *c, const struct connection_edit *edit)
+{
+    struct nl_msg *m = request_for(IPCTNL_MSG_CT_NEW, 0, tuple, c);
+    uint32_t changed = c->mark ^ edit->mark;
+    if (m == NULL)
+        return NULL;
+    nla_put_u32(m, CTA_MARK, htonl(edit->mark & changed));
+    nla_put_u32(m, CTA_MARK_MASK, htonl(changed));
+    if (edit->skip_window_check)
+        put_no_window_check(m);
+    return m;
+}
+
+static struct nl_msg *replacement(
+    const struct nlattr *tuple, const struct connection *c, const struct connection_end *server)
+{
+    struct nl_msg *m = request_for(IPCTNL_MSG_CT_NEW, NLM_F_CREATE | NLM_F_EXCL, tuple, c);
+    if (m == NULL)
+        return NULL;
+    put_untranslated_reply(m, c);
+    nla_put_u32(m, CTA_TIMEOUT, htonl(REPLACEMENT_TIMEOUT_S));
+    if (!connection_end_equal(server, &c->destination))
+        put_translation(m, server);
+    if (c->protocol == IPPROTO_TCP)
+        put_no_window_check(m);
+    return m;
+}
+
+/* --- the walk --------------------------------------------------------------------------------- */
+
+static void note_error(struct table_walk *w, const struct nl_client *c, int error)
+{
+    if (error != 0 && w->result == 0)
+        w->result = err_set(w->e, ERR_KERNEL, what("cannot update the tracked connections"),
+            why("%s", nl_client_strerror(c, error)),
+            fix("load the kernel module nf_conntrack_netlink"));
+}
+
+/* Returns false if the entry to be created exists. */
+static bool send_edit(struct table_walk *w, struct nl_msg *m)
+{
+    int r = m != NULL ? nl_client_request(w->edit, m, NULL, NULL) : EMSGSIZE;
+    if (r != ENOENT && r != EEXIST)
+        note_error(w, w->edit, r);
+    return r != EEXIST;
+}
+
+/* A packet of the old server may take the tuple between the two requests. A deletion finds an entry
+ * by either of its directions. */
+static void replace(struct table_walk *w, const struct nlattr *tuple, const struct connection *c,
+    const struct connection_end *server)
+{
+    enum { TRIES = 8 };
+    for (int i = 0; i < TRIES; i++) {
+        (void)send_edit(w, request_for(IPCTNL_MSG_CT_DELETE, 0, tuple, c));
+        if (send_edit(w, replacement(tuple, c, server)))
+            return;
+    }
+}
+
+static void entry_listed(void *walk, struct nlmsghdr *h)
+{
+    struct table_walk *w = walk;
+    struct nlattr *tb[CTA_MAX + 1];
+    struct connection c;
+    if (nlmsg_parse(h, sizeof(struct nfgenmsg), tb, CTA_MAX, NULL) < 0 || !connection_read(tb, &c))
+        return;
+    struct connection_edit edit = {.mark = c.mark};
+    w->visitor->visit(w->visitor->ctx, &c, &edit);
+    if (edit.action == CONNECTION_DELETE)
+        (void)send_edit(w, request_for(IPCTNL_MSG_CT_DELETE, 0, tb[CTA_TUPLE_ORIG], &c));
+    else if (edit.action == CONNECTION_REPLACE)
+        replace(w, tb[CTA_TUPLE_ORIG], &c, &edit.server);
+    else if (edit.mark != c.mark || edit.skip_window_check)
+        (void)send_edit(w, update(tb[CTA_TUPLE_ORIG], &c, &edit));
+}
+
+int conntrack_forget(struct kernel *k, const struct stale_filter *f, struct err *e)
+{
+    struct table_walk w = {.visitor = f, .e = e};
+    (void)k;
+    w.list = nl_client_open(NETLINK_NETFILTER, NL_CLIENT_PARTIAL_DUMPS);
+    w.edit = w.list != NULL ? nl_client_open(NETLINK_NETFILTER, 0) : NULL;
+    int r = errno;
+    if (w.edit != NULL)
+        r = nl_client_dump(
+            w.list, request(IPCTNL_MSG_CT_GET, 0, AF_UNSPEC), entry_listed, NULL, &w);
+    note_error(&w, w.list, r);
+    nl_client_close(w.list);
+    nl_client_close(w.edit);
+    return w.result;
+}

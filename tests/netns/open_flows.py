@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+"""Holds both ends of flows between namespaces. Answers each line of its input with one line.
+
+    open FLOW tcp|udp CLIENT SERVER ADDRESS PORT    the client connects, and the server answers
+    listen FLOW SERVER PORT                         one more end of a UDP flow
+    send FLOW FROM TO SECONDS                       "yes" if new data arrives in that time
+"""
+import ctypes
+import itertools
+import select
+import socket
+import sys
+import time
+
+PATIENCE_S = 60
+libc = ctypes.CDLL(None)
+serial = itertools.count()
+ends = {}
+peers = {}
+
+
+def socket_in(namespace, kind, port=0):
+    with open("/run/netns/" + namespace) as handle:
+        if libc.setns(handle.fileno(), 0) != 0:
+            raise OSError("cannot enter " + namespace)
+    s = socket.socket(socket.AF_INET6, kind)
+    s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    s.settimeout(PATIENCE_S)
+    s.bind(("::", int(port)))
+    return s
+
+
+def send(flow, source, target, seconds):
+    sender, receiver = ends[flow, source], ends[flow, target]
+    word = b"<%d>" % next(serial)
+    deadline = time.monotonic() + float(seconds)
+    while time.monotonic() < deadline:
+        if sender.type == socket.SOCK_DGRAM:
+            sender.sendto(word, peers[sender])
+        else:
+            sender.sendall(word)
+        while select.select([receiver], [], [], 0.5)[0]:
+            data, origin = receiver.recvfrom(65536)
+            if not data:
+                return "no"
+            if word in data and peers.setdefault(receiver, origin) == origin:
+                return "yes"
+    return "no"
+
+
+def listen(flow, server, port):
+    ends[flow, server] = socket_in(server, socket.SOCK_DGRAM, port)
+    return "yes"
+
+
+def open_flow(flow, protocol, client, server, address, port):
+    target = (address if ":" in address else "::ffff:" + address, int(port), 0, 0)
+    if protocol == "udp":
+        listen(flow, server, port)
+        listen(flow, client, 0)
+        peers[ends[flow, client]] = target
+    else:
+        with socket_in(server, socket.SOCK_STREAM, port) as listener:
+            listener.listen()
+            ends[flow, client] = socket_in(client, socket.SOCK_STREAM)
+            ends[flow, client].connect(target)
+            ends[flow, server] = listener.accept()[0]
+    if send(flow, client, server, PATIENCE_S) == "no":
+        return "no"
+    return send(flow, server, client, PATIENCE_S)
+
+
+for line in sys.stdin:
+    verb, *arguments = line.split()
+    try:
+        print({"open": open_flow, "listen": listen, "send": send}[verb](*arguments), flush=True)
+    except (ConnectionError, TimeoutError):
+        print("no", flush=True)

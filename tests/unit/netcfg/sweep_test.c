@@ -1,0 +1,216 @@
+/* sweep_test.c: which tracked connections a change edits, and which it leaves alone. */
+#include <netinet/in.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "base/mem.h"
+#include "netcfg/conntrack/sweep.h"
+#include "netcfg/nftables/part_exit.h"
+#include "netcfg/nftables/part_firewall.h"
+#include "netcfg/nftables/part_zones.h"
+
+enum { ACTIVE = 0x6001, STANDBY, ROUTED, FOREIGN = 7 };
+enum { ADMITTED = FW_SERVER_ADMITTED | FW_SERVER_INBOUND };
+
+static struct ip ip_of(const char *text)
+{
+    struct ip ip;
+    assert_int_equal(ip_parse(text, &ip), 0);
+    return ip;
+}
+
+static struct datum address(const char *text)
+{
+    const struct ip ip = ip_of(text);
+    return datum_ip(&ip);
+}
+
+static void add_zone(struct netstate *s, enum zones_set set, const char *link, uint16_t zone)
+{
+    element_add(s, &(struct element){PART_ZONES, set, link, .key = {datum_name(link)},
+                       .data = {datum_number(zone)}});
+}
+
+static void add_router(struct netstate *s, uint16_t zone, const char *bridge, const char *inner)
+{
+    struct netif link = {.kind = LINK_BRIDGE};
+    struct netaddr gateway = {.prefix = {ip_of("10.1.0.1"), 24}};
+    strncpy(link.name, bridge, IFNAME_MAX);
+    strncpy(gateway.link, bridge, IFNAME_MAX);
+    VEC_PUSH(&s->links, link);
+    VEC_PUSH(&s->addrs, gateway);
+    add_zone(s, ZONES_TRACKED, bridge, 0);
+    add_zone(s, ZONES_OF_BRIDGES, bridge, zone);
+    add_zone(s, ZONES_OF_HOST, bridge, zone);
+    add_zone(s, ZONES_OF_HOST, inner, zone);
+}
+
+static struct netstate host(void)
+{
+    const struct datum inner = datum_name("xa"), own = address("203.0.113.100");
+    const struct datum tcp = datum_number(IPPROTO_TCP), port = datum_number(80);
+    const struct element elements[] = {
+        {PART_EXIT, EXIT_ADDRESSES, "xa", .key = {inner, own}},
+        {PART_EXIT, EXIT_SNAT, "xa", .key = {inner}, .data = {own}},
+        {PART_EXIT, EXIT_PORTS, "xa", .key = {inner, own, tcp, port},
+            .data = {address("10.1.0.12"), port}},
+        {PART_EXIT, EXIT_PUBLISHED, "xa", .key = {tcp, port}, .data = {address("169.254.64.1")}},
+        {PART_EXIT, EXIT_ADDRESSES, "xr", .key = {datum_name("xr"), own}},
+    };
+    struct netstate s = {0};
+    VEC_PUSH(&s.rulesets, ((struct netruleset){.intact = true, .parts = 1U << PART_ZONES}));
+    VEC_PUSH(&s.addrs, ((struct netaddr){.link = "eth0", .prefix = {ip_of("192.0.2.1"), 24}}));
+    add_router(&s, ACTIVE, "active", "xa");
+    add_router(&s, STANDBY, "standby", "xs");
+    add_router(&s, ROUTED, "routed", "xr");
+    for (size_t i = 0; i < ARRAY_LEN(elements); i++)
+        element_add(&s, &elements[i]);
+    netstate_sort(&s);
+    return s;
+}
+
+static struct connection_edit edit_of(struct sweep *s, struct connection c)
+{
+    struct netstate actual = host();
+    const struct stale_filter v = sweep_prepare(s, &actual);
+    struct connection_edit edit = {.mark = c.mark};
+    netstate_done(&actual);
+    v.visit(v.ctx, &c, &edit);
+    return edit;
+}
+
+static struct connection inbound(uint16_t zone, uint16_t port, uint32_t mark)
+{
+    const struct connection_end client = {ip_of("10.1.0.11"), 40000},
+                                server = {ip_of("10.1.0.12"), port};
+    return (struct connection){
+        zone, IPPROTO_TCP, client, server, server, client, mark, .answered = true};
+}
+
+static struct sweep *after_a_start(void)
+{
+    struct netstate actual = host();
+    struct sweep *s = sweep_new();
+    sweep_note_start(s, &actual);
+    netstate_done(&actual);
+    return s;
+}
+
+static void note_removal(struct sweep *s, const struct element *e)
+{
+    struct netstate actual = host();
+    struct kop op = {.type = KOP_ELEMENT_DELETE, .element = element_row(e)};
+    sweep_note_plan(s, &(struct plan){.v = &op, .n = 1}, &actual, &actual);
+    netstate_done(&actual);
+}
+
+static void only_wrong_translations_are_changed(void **state)
+{
+    static const char guest[] = "10.1.0.11", target[] = "10.1.0.12", far[] = "198.18.0.9";
+    static const char own[] = "203.0.113.100", former[] = "203.0.113.101", node[] = "192.0.2.1";
+    static const struct {
+        unsigned zone, action;
+        const char *client, *source, *destination, *server;
+    } rows[] = {
+        {ACTIVE, CONNECTION_KEEP, guest, own, far, far},
+        {ACTIVE, CONNECTION_DELETE, guest, former, far, far},
+        {ACTIVE, CONNECTION_DELETE, guest, guest, far, far},
+        {ACTIVE, CONNECTION_KEEP, guest, guest, target, target},
+        {ACTIVE, CONNECTION_KEEP, far, far, own, target},
+        {ACTIVE, CONNECTION_KEEP, guest, own, own, target},
+        {ACTIVE, CONNECTION_DELETE, target, own, own, guest},
+        {ACTIVE, CONNECTION_REPLACE, far, far, own, guest},
+        {ACTIVE, CONNECTION_DELETE, far, far, own, own},
+        {ACTIVE, CONNECTION_DELETE, far, far, former, target},
+        {STANDBY, CONNECTION_DELETE, guest, own, far, far},
+        {STANDBY, CONNECTION_KEEP, guest, guest, far, far},
+        {ROUTED, CONNECTION_KEEP, guest, guest, far, far},
+        {FOREIGN, CONNECTION_KEEP, guest, former, far, far},
+        {0, CONNECTION_KEEP, far, far, node, "169.254.64.1"},
+        {0, CONNECTION_DELETE, far, far, node, "169.254.64.2"},
+        {0, CONNECTION_KEEP, far, far, node, "172.17.0.2"},
+        {0, CONNECTION_KEEP, far, far, node, node},
+    };
+    struct sweep *s = after_a_start();
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        struct connection c = inbound((uint16_t)rows[i].zone, 80, 0);
+        c.client.ip = ip_of(rows[i].client);
+        c.source.ip = ip_of(rows[i].source);
+        c.destination.ip = ip_of(rows[i].destination);
+        c.server.ip = ip_of(rows[i].server);
+        if (edit_of(s, c).action != rows[i].action)
+            fail_msg("row %zu", i);
+    }
+    sweep_free(s);
+}
+
+static void a_start_checks_all_connections_but_those_of_version_0_3(void **state)
+{
+    struct sweep *s = after_a_start();
+    (void)state;
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED | 5)).mark, FW_SERVER_INBOUND | 5);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, FW_SERVER_ADMITTED)).mark, FW_SERVER_ADMITTED);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, 0)).mark, 0);
+    assert_int_equal(edit_of(s, inbound(FOREIGN, 22, ADMITTED)).mark, ADMITTED);
+    sweep_free(s);
+}
+
+static void a_removed_rule_concerns_only_its_ports(void **state)
+{
+    struct sweep *s = sweep_new();
+    (void)state;
+    assert_false(sweep_is_due(s));
+    note_removal(s, &(struct element){PART_FIREWALL, FW_RULES_ANY, "_rule",
+                        .key = {datum_number(1), datum_range(6, 6), datum_range(20, 22)}});
+    assert_true(sweep_is_due(s));
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).mark, FW_SERVER_INBOUND);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, FW_SERVER_ADMITTED)).mark, FW_SERVER_INBOUND);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 23, ADMITTED)).mark, ADMITTED);
+    sweep_free(s);
+}
+
+static void a_deleted_member_concerns_no_other_connection(void **state)
+{
+    struct sweep *s = sweep_new();
+    struct element member = {
+        PART_FIREWALL, FW_MEMBERS4, "_member", .key = {datum_number(1), address("10.1.0.13")}};
+    (void)state;
+    sweep_note_deletion(s, &(struct sweep_port){.ips = {ip_of("10.1.0.13")}});
+    note_removal(s, &member);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).mark, ADMITTED);
+    member.key[1] = address("10.1.0.11");
+    note_removal(s, &member);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).mark, FW_SERVER_INBOUND);
+    sweep_free(s);
+}
+
+static void a_released_address_spares_other_tenants_and_the_host(void **state)
+{
+    const struct ip ip = ip_of("10.1.0.12");
+    struct sweep *s = sweep_new();
+    (void)state;
+    sweep_note_release(s, ACTIVE, &ip);
+    sweep_note_release(s, 0, &ip);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, 0)).action, CONNECTION_DELETE);
+    assert_int_equal(edit_of(s, inbound(STANDBY, 22, 0)).action, CONNECTION_KEEP);
+    assert_int_equal(edit_of(s, inbound(0, 22, ADMITTED)).action, CONNECTION_DELETE);
+    assert_int_equal(edit_of(s, inbound(0, 22, 0)).action, CONNECTION_KEEP);
+    sweep_free(s);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_wrong_translations_are_changed),
+        cmocka_unit_test(a_start_checks_all_connections_but_those_of_version_0_3),
+        cmocka_unit_test(a_removed_rule_concerns_only_its_ports),
+        cmocka_unit_test(a_deleted_member_concerns_no_other_connection),
+        cmocka_unit_test(a_released_address_spares_other_tenants_and_the_host),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
