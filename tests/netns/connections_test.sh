@@ -29,6 +29,8 @@ port() { # name, node, switch, further fields
     printf '{kind: port, name: %s, nodes: [n%d], spec: {type: veth, switch: %s, %s}}\n' "$@"
 }
 
+twin='guest_mac: "02:00:00:00:00:0c"' # of c, and of a port in another overlay that keeps its firewall
+
 exit_cluster 2
 # Another program's guest, behind a firewall bridge and a NAT bridge.
 ip netns add old
@@ -52,10 +54,12 @@ tenant_apply <<END
     forwards: [{udp: 2000, to: 10.1.0.11}, {tcp: 2001, to: 10.1.0.11}, {tcp: 2002, to: 10.1.0.11}, {address: 203.0.113.101, to: 10.1.0.12}]}}
 {kind: router, name: blue, nodes: all, spec: {exit: host, forwards: [{udp: 3000, to: 10.1.0.11}, {udp: 3001, to: 10.1.0.11}]}}
 {kind: overlay, name: red1, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
+{kind: overlay, name: red2, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.2.0.0/24}}
 {kind: overlay, name: blue1, nodes: all, spec: {underlay: eth1, router: blue, subnet: 10.1.0.0/24}}
 {kind: firewall, name: friends}
 {kind: firewall, name: web, spec: {in: [{tcp: 80-89, udp: 80-89}, {tcp: 90, from: friends}]}}
-$(port a 1 red1 "address: 10.1.0.11"; port b 2 red1 "address: 10.1.0.12"; port c 1 red1 "address: 10.1.0.13")
+$(port a 1 red1 "address: 10.1.0.11"; port b 2 red1 "address: 10.1.0.12"; port c 1 red1 "address: 10.1.0.13, $twin")
+$(port twin 2 red2 "firewall: friends, $twin")
 $(port f 1 blue1 "address: 10.1.0.11"; port g 1 blue1 "address: 10.1.0.12"; port k 1 lan ""; port l 1 lan "")
 END
 tenant_guest 1 a 10.1.0.11/24 fd00:1::a/64
@@ -109,7 +113,7 @@ opens forbidden tcp a b 10.1.0.12 70
 opens forbidden-udp udp a b fd00:1::b 70
 opens download tcp b a fd00:1::a 443
 tenant_apply <<END
-$(port b 2 red1 "address: 10.1.0.12, firewall: web"; port c 1 red1 "address: 10.1.0.13, firewall: friends"; port l 1 lan "firewall: web")
+$(port b 2 red1 "address: 10.1.0.12, firewall: web"; port c 1 red1 "address: 10.1.0.13, firewall: friends, $twin"; port l 1 lan "firewall: web")
 END
 has_ended "a first firewall ends what it forbids" forbidden a b
 has_ended "also UDP to a private IPv6 address" forbidden-udp a b

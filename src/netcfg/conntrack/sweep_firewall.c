@@ -91,7 +91,7 @@ static void rule_removed(struct sweep *s, const struct netelement *e)
 static void member_removed(struct sweep *s, const struct netelement *e)
 {
     const struct datum member = element_field(e, 1);
-    bool deleted = e->set == FW_MEMBER_MACS ? map_get(&s->deleted, &member.mac, sizeof(member.mac))
+    bool deleted = e->set >= FW_MEMBER_MACS ? map_get(&s->deleted, &member.mac, sizeof(member.mac))
                                             : map_get(&s->deleted, &member.ip, sizeof(member.ip));
     if (!deleted)
         s->due = s->all_in_doubt = true;
@@ -113,7 +113,7 @@ void sweep_firewall_removed(struct sweep *s, const struct kop *op, const struct 
     const struct netelement *e = &op->element;
     if (e->set >= FW_RULES_ANY && e->set <= FW_RULES_MEMBERS)
         rule_removed(s, e);
-    else if (e->set >= FW_MEMBERS4 && e->set <= FW_MEMBER_MACS)
+    else if (e->set >= FW_MEMBERS4 && e->set <= FW_ROUTED_MACS)
         member_removed(s, e);
     else if (e->set == FW_LISTS)
         list_removed(s, op, actual);

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/nftables/part_firewall.h"
 #include "netcfg/rows/row.h"
@@ -174,32 +175,32 @@ uint32_t firewall_list(struct firewall_lists *all, const struct object *firewall
 
 /* --- members ---------------------------------------------------------------------------------- */
 
-struct netelement firewall_shared_element(
-    unsigned set, const object_id *owner, struct datum number, struct datum address)
+void firewall_add_shared(struct netstate *to, struct element shared)
 {
-    struct netelement e = element_row(
-        &(struct element){PART_FIREWALL, set, "", owner, .key = {number, address}});
-    snprintf(e.link, sizeof(e.link), "%s", tag_of(map_hash(set, e.key, sizeof(e.key))).s);
-    return e;
-}
-
-static void render_member(struct renderer *r, const struct object *firewall, unsigned set,
-    struct datum layer, struct datum address)
-{
-    const struct netelement e = firewall_shared_element(set, &firewall->id, layer, address);
-    VEC_PUSH(&r->out->elements, e);
+    shared.link = "";
+    struct netelement e = element_row(&shared);
+    snprintf(e.link, sizeof(e.link), "%s", tag_of(map_hash(e.set, e.key, sizeof(e.key))).s);
+    VEC_PUSH(&to->elements, e);
 }
 
 static void render_addresses_of(struct renderer *r, const struct object *port,
     const struct object *firewall, struct datum layer)
 {
+    const struct object *overlay = firewall_overlay_of(r->in, port);
+    struct element e = {PART_FIREWALL, .owner = &firewall->id, .key = {layer}};
     struct ip ips[FIREWALL_MEMBER_IPS_MAX];
     struct mac mac;
-    for (size_t i = 0, n = firewall_member_ips(r->in, port, ips); i < n; i++)
-        render_member(
-            r, firewall, ips[i].family == 4 ? FW_MEMBERS4 : FW_MEMBERS6, layer, datum_ip(&ips[i]));
-    if (port_guest_mac(port, &mac))
-        render_member(r, firewall, FW_MEMBER_MACS, layer, datum_mac(&mac));
+    for (size_t i = 0, n = firewall_member_ips(r->in, port, ips); i < n; i++) {
+        e.set = ips[i].family == 4 ? FW_MEMBERS4 : FW_MEMBERS6;
+        e.key[1] = datum_ip(&ips[i]);
+        firewall_add_shared(r->out, e);
+    }
+    if (!port_guest_mac(port, &mac))
+        return;
+    e.set = overlay_is_routed(overlay) ? FW_ROUTED_MACS : FW_MEMBER_MACS;
+    e.key[1] = datum_mac(&mac);
+    e.key[2] = datum_name(overlay != NULL ? overlay->name : "");
+    firewall_add_shared(r->out, e);
 }
 
 void firewall_render_members(struct firewall_lists *all)

@@ -22,8 +22,7 @@ uint32_t firewall_list(struct firewall_lists *l, const struct object *firewall,
 /* After all lists: the addresses of the ports, of any node, whose firewall a rule refers to. */
 void firewall_render_members(struct firewall_lists *l);
 /* An element for an address that several ports may have, so that it belongs to none of them. */
-struct netelement firewall_shared_element(
-    unsigned set, const object_id *owner, struct datum number, struct datum address);
+void firewall_add_shared(struct netstate *to, struct element shared);
 void firewall_lists_done(struct firewall_lists *l);
 
 #endif

@@ -149,9 +149,9 @@ static void render_port(struct firewalls *f, const struct object *port)
 
 static void add_owner(const struct object *port, uint16_t zone, struct ip ip, struct netstate *to)
 {
-    const struct netelement e = firewall_shared_element(
-        ip.family == 4 ? FW_ADDRESSES4 : FW_ADDRESSES6, NULL, datum_number(zone), datum_ip(&ip));
-    VEC_PUSH(&to->elements, e);
+    firewall_add_shared(
+        to, (struct element){PART_FIREWALL, ip.family == 4 ? FW_ADDRESSES4 : FW_ADDRESSES6,
+                .key = {datum_number(zone), datum_ip(&ip)}});
     element_add(to, &(struct element){PART_FIREWALL, ip.family == 4 ? FW_OWNERS4 : FW_OWNERS6,
                         port->name, &port->id, {datum_name(port->name), datum_ip(&ip)}});
 }

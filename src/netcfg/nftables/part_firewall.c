@@ -29,6 +29,7 @@ static const struct nft_set sets[] = {
     [FW_MEMBERS4] = {TABLE_BRIDGE, "fw_members4", "firewall member", {NFT_MARK, NFT_IPV4}},
     [FW_MEMBERS6] = {TABLE_BRIDGE, "fw_members6", "firewall member", {NFT_MARK, NFT_IPV6}},
     [FW_MEMBER_MACS] = {TABLE_BRIDGE, "fw_member_macs", "firewall member", {NFT_MARK, NFT_MAC}},
+    [FW_ROUTED_MACS] = {TABLE_BRIDGE, "fw_routed_macs", "firewall member", {NFT_MARK, NFT_MAC, NFT_IFNAME}},
     [FW_ADDRESSES4] = {TABLE_BRIDGE, "fw_addresses4", "firewall", {NFT_ZONE, NFT_IPV4}},
     [FW_ADDRESSES6] = {TABLE_BRIDGE, "fw_addresses6", "firewall", {NFT_ZONE, NFT_IPV6}},
     [FW_OWNERS4] = {TABLE_BRIDGE, "fw_owners4", "firewall", {NFT_IFNAME, NFT_IPV4}},
@@ -140,19 +141,20 @@ static const struct nft_set sets[] = {
  * rule admits a packet that conntrack finds invalid. */
 #define SERVICE(port) "meta mark . ct protocol . th " port
 #define ALLOW(d) " meta mark set 0 goto fw_" d "_admit"
-#define LAYER(d, peer, port) \
+#define LAYER(d, bridge, peer, port) \
     {SERVICE(port) " @fw_rules_any" ALLOW(d), "a rule for any peer"}, \
     {SERVICE(port) " . ip " peer " @fw_rules4" ALLOW(d), "a rule for a prefix or an overlay"}, \
     {SERVICE(port) " . ip6 " peer " @fw_rules6" ALLOW(d), "a rule for a prefix or an overlay"}, \
     {"meta mark . ip " peer " @fw_members4 " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
     {"meta mark . ip6 " peer " @fw_members6 " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
     {"meta mark . ether " peer " @fw_member_macs " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
+    {"meta mark . ether " peer " . " bridge " @fw_routed_macs " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
     {"meta mark set meta mark map @fw_next", "the next layer"}
 
 /* The chain fw_…_search returns if no rule allows the packet. */
 #define SEARCH(d, link, bridge, peer, own, port, rules, original, reply) \
     {TABLE_BRIDGE, "fw_" d "_admit", NULL, NFT_RULES(ADMIT(link, own, rules, original, reply))}, \
-    {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES(LAYER(d, peer, port))}, \
+    {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES(LAYER(d, bridge, peer, port))}, \
     {TABLE_BRIDGE, "fw_" d "_layers", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layer"))}, \
     {TABLE_BRIDGE, "fw_" d "_firewall", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layers"))}, \
     {TABLE_BRIDGE, "fw_" d "_search", NULL, NFT_RULES(SLOTS_##rules(d, link), SLOTS_##rules(d, bridge))}

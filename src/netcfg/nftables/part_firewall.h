@@ -25,7 +25,8 @@ enum firewall_set {
     FW_MEMBERS4,
     FW_MEMBERS6,
     FW_MEMBER_MACS,
-    FW_ADDRESSES4, /* conntrack zone, address of a port of this node that has a firewall */
+    FW_ROUTED_MACS, /* and its bridge, because two overlays of a router may have one MAC address */
+    FW_ADDRESSES4,  /* conntrack zone, address of a port of this node that has a firewall */
     FW_ADDRESSES6,
     FW_OWNERS4, /* that port, its address */
     FW_OWNERS6,
