@@ -27,7 +27,8 @@ to 1.1.0 of the Container Network Interface specification, and needs *ip*(8).
 *socket*
 	The socket of *kard*(8). The default is /run/kard/kard.sock.
 
-The capabilities *ips* and *mac*, or *IP* and *MAC* in CNI_ARGS, choose the container's addresses.
+The capabilities *ips* and *mac* choose the container's addresses. Without them, *ips* and *mac* in
+the configuration's *args.cni* do, or else *IP* and *MAC* in CNI_ARGS.
 *K8S_POD_NAME* becomes the port's owner. *ipam* is not supported.
 
 # COMMANDS

@@ -4,8 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "intent/kinds/router.h"
-
 static void add_address(const struct object *overlay, const char *text, struct guest *g)
 {
     struct guest_address a = {0};
@@ -19,6 +17,20 @@ static void add_address(const struct object *overlay, const char *text, struct g
     g->addresses[g->addresses_n++] = a;
 }
 
+/* The tenant's own, or else the gateway. */
+static void read_name_servers(
+    const struct object *overlay, const struct value *own, struct guest *g)
+{
+    struct prefix gateway;
+    for (size_t i = 0; value_is(own, VALUE_LIST) && i < own->n && i < ROUTER_DNS_MAX; i++)
+        if (value_is(own->v[i], VALUE_TEXT) &&
+            ip_parse(own->v[i]->s, &g->name_servers[g->name_servers_n]) == 0)
+            g->name_servers_n++;
+    if (g->name_servers_n == 0 &&
+        overlay_gateway(overlay, g->addresses[0].prefix.ip.family, &gateway))
+        g->name_servers[g->name_servers_n++] = gateway.ip;
+}
+
 int guest_read(
     const struct value *port, const struct value *overlay, struct guest *ret, struct err *e)
 {
@@ -29,6 +41,7 @@ int guest_read(
     snprintf(ret->router, sizeof(ret->router), "%s", router ? router : "");
     add_address(&o, value_get_text(guest, "ipv4"), ret);
     add_address(&o, value_get_text(guest, "ipv6"), ret);
+    read_name_servers(&o, value_get(guest, "dns"), ret);
     if (mac && mac_parse(mac, &ret->mac) == 0 && ret->addresses_n)
         return 0;
     return err_set(e, ERR_FIELD_MISSING, "the container's port has no address",
@@ -68,18 +81,17 @@ static void result_add_address(
     value_set_text(route, "gw", ip_format(&a->gateway, text));
 }
 
-/* The configuration's, or else the router's. It answers on the first address of each subnet. */
+/* The configuration's, or else the router's. */
 static void result_add_dns(const struct cni_request *r, const struct guest *g, struct value *result)
 {
     const struct value *given = value_get(r->config, "dns");
-    struct ip server = prefix_network(&g->addresses[0].prefix).ip;
     if (value_is(given, VALUE_MAP) && given->n) {
         value_set(result, "dns", value_clone(given));
     } else if (g->router[0]) {
         struct value *dns = member_of(result, "dns", VALUE_MAP);
-        server.b[ip_bits(&server) / 8 - 1] |= 1;
-        value_add(member_of(dns, "nameservers", VALUE_LIST),
-            value_text(ip_format(&server, (char[IP_TEXT]){0})));
+        for (size_t i = 0; i < g->name_servers_n; i++)
+            value_add(member_of(dns, "nameservers", VALUE_LIST),
+                value_text(ip_format(&g->name_servers[i], (char[IP_TEXT]){0})));
         value_add(member_of(dns, "search", VALUE_LIST), value_printf("%s.internal", g->router));
     }
 }

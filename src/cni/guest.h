@@ -4,6 +4,7 @@
 #define KAR_CNI_GUEST_H
 
 #include "cni/request.h"
+#include "intent/kinds/router.h"
 
 struct guest_address {
     struct prefix prefix;
@@ -16,6 +17,8 @@ struct guest {
     struct guest_address addresses[2]; /* IPv4 first */
     size_t addresses_n;
     char router[IFNAME_BYTES]; /* "": none */
+    struct ip name_servers[ROUTER_DNS_MAX];
+    size_t name_servers_n;
 };
 
 /* `port` and `overlay` are as the API shows them. Errors: ERR_FIELD_MISSING: the port has no

@@ -117,19 +117,28 @@ static void add_address(struct value *spec, const char *text, size_t n)
     value_add(list, value_text_n(text, length < n ? length : n));
 }
 
-/* The capabilities `ips` and `mac`, or else the older arguments IP and MAC. */
-static void read_wishes(const struct cni_request *r, struct value *spec)
+static void add_addresses(struct value *spec, const struct value *ips)
 {
-    const struct value *runtime = value_get(r->config, "runtimeConfig");
-    const struct value *ips = value_get(runtime, "ips");
-    char *ip = argument(r->env.args, "IP"), *mac = argument(r->env.args, "MAC");
     for (size_t i = 0; value_is(ips, VALUE_LIST) && i < ips->n; i++)
         if (value_is(ips->v[i], VALUE_TEXT))
             add_address(spec, ips->v[i]->s, ips->v[i]->s_n);
+}
+
+/* The capabilities `ips` and `mac`, or else the same in args.cni, or else IP and MAC in CNI_ARGS.
+ */
+static void read_wishes(const struct cni_request *r, struct value *spec)
+{
+    const struct value *runtime = value_get(r->config, "runtimeConfig");
+    const struct value *args = value_get(value_get(r->config, "args"), "cni");
+    char *ip = argument(r->env.args, "IP"), *mac = argument(r->env.args, "MAC");
+    add_addresses(spec, value_get(runtime, "ips"));
+    if (!value_get(spec, "address"))
+        add_addresses(spec, value_get(args, "ips"));
     if (!value_get(spec, "address"))
         for (const char *p = ip; p && *p; p += strcspn(p, ","), p += *p == ',')
             add_address(spec, p, strcspn(p, ","));
     value_set_text(spec, "guest_mac", mac);
+    value_set_text(spec, "guest_mac", value_get_text(args, "mac"));
     value_set_text(spec, "guest_mac", value_get_text(runtime, "mac"));
     free(ip);
     free(mac);

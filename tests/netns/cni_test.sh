@@ -60,6 +60,8 @@ check "bad settings" \
     "$(overlay=none code 1 ADD c) $(overlay=bare code 1 ADD c) $(config='"port": {"colour": 1}' code 1 ADD c)" "7 7 7"
 until_is "n1 knows b" "b" eval 'node 1 port list --node n2 -o json | gojq -r ".[].spec.owner"'
 check_has "a taken address" "$(args=IP=10.1.0.12 cni 1 ADD c)" "address 10.1.0.12 is taken"
+check_has "args.cni comes before CNI_ARGS" "$(config='"args": {"cni": {"ips": ["10.1.0.12"]}}' args=IP=10.1.0.13 cni 1 ADD c)" \
+    "address 10.1.0.12 is taken"
 check "an interface of another network" "$(network=other code 1 ADD a)" 101
 check "none of these has left anything" "$(ports 1) / $(links c)" "www / lo"
 
@@ -101,6 +103,8 @@ if section "containers behind a router" vrf; then
     check "a router: CHECK" "$(overlay=app config="\"prevResult\": $result" code 1 CHECK a)" 0
     ip -n a route delete default
     check "a router: CHECK notices a missing route" "$(overlay=app config="\"prevResult\": $result" code 1 CHECK a)" 102
+    must 1 router set acme --dns 10.3.0.53,203.0.113.53
+    check "a router: the tenant's own name server" "$(overlay=app cni 1 ADD a | gojq -c .dns.nameservers)" '["10.3.0.53"]'
 fi
 
 nodes_stop

@@ -3,6 +3,7 @@
 
 #include "base/yield.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
 #include "intent/ledger/reserve.h"
 
 static bool add_addresses(const struct agent *a, const struct object *o, struct value *to)
@@ -20,11 +21,28 @@ static bool add_addresses(const struct agent *a, const struct object *o, struct 
     return to->n > before;
 }
 
+/* Those inside the tenant, which guests ask instead of the gateway. */
+static void add_name_servers(const struct intent *in, const struct object *port, struct value *to)
+{
+    const struct object *router = port_router(in, port);
+    struct ip servers[ROUTER_DNS_MAX];
+    struct value *list = NULL;
+    char text[IP_TEXT];
+    for (size_t i = 0, n = router ? router_dns(router, servers) : 0; i < n; i++) {
+        if (!router_overlay_of(in, router, &servers[i]))
+            continue;
+        list = list ? list : value_set(to, "dns", value_list());
+        value_add(list, value_text(ip_format(&servers[i], text)));
+    }
+}
+
 struct value *guest_addresses_value(const struct agent *a, const struct object *o)
 {
     struct value *v = o->kind == KIND_PORT ? value_map() : NULL;
-    if (v && add_addresses(a, o, v))
+    if (v && add_addresses(a, o, v)) {
+        add_name_servers(a->intent, o, v);
         return v;
+    }
     value_free(v);
     return NULL;
 }
