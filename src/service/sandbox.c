@@ -23,6 +23,9 @@ static const struct sandbox_call common[] = {
     /* signals and the process itself */
     {"futex"}, {"rt_sigaction"}, {"rt_sigprocmask"}, {"rt_sigreturn"}, {"exit"}, {"exit_group"},
     {"getpid"}, {"gettid"}, {"geteuid"}, {"getrandom"}, {"clock_gettime"},
+    /* the same calls on powerpc and on 32-bit architectures */
+    {"send"}, {"mmap2", {[2] = {PROT_EXEC, 0}}}, {"futex_time64"}, {"sigreturn"}, {"geteuid32"},
+    {"clock_gettime64"},
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
     {"clone"}, {"ptrace"}, {"wait4"}, {"getppid"}, {"open"}, {"stat"}, {"lseek"}, {"getdents"},
     {"getdents64"}, {"sigaltstack"}, {"nanosleep"}, {"clock_nanosleep"}, {"gettimeofday"},
