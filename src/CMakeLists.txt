@@ -72,7 +72,7 @@ install(TARGETS kard-vale DESTINATION ${CMAKE_INSTALL_SBINDIR})
 add_subdirectory(vale/client)
 
 # DHCP, router advertisements and DNS for guests: what kard shares, the pure core, and the process.
-kar_room(guest SOURCES guest/config.c guest/sockets_linux.c ROOMS service)
+kar_room(guest SOURCES guest/config.c guest/resolv_conf.c guest/saved_linux.c guest/sockets_linux.c ROOMS service)
 file(GLOB guest_core_files CONFIGURE_DEPENDS guest/core/*.c)
 kar_room(guest_core SOURCES ${guest_core_files} ROOMS guest PKG ldns)
 file(GLOB guest_server_files CONFIGURE_DEPENDS guest/server/*.c)

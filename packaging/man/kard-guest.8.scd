@@ -16,11 +16,11 @@ DNS queries. It has no settings of its own. Operators use *karctl router*, and *
 table and the sockets of each overlay.
 
 systemd starts it through *kard-guest.socket* when the node gets its first routed overlay. It exits after
-the last one. It runs without capabilities and under a seccomp filter, and limits the request rate of
+the last one. It serves without capabilities and under a seccomp filter, and limits the request rate of
 each port.
 
-Guests are served while kard is stopped. kard-guest stores nothing: after its own restart it serves
-again as soon as kard runs.
+Guests are served while kard is stopped. At its start kard-guest reads the table that kard has saved,
+opens its sockets with CAP_NET_RAW and CAP_NET_BIND_SERVICE, and drops these capabilities.
 
 # OPTIONS
 
@@ -31,6 +31,12 @@ again as soon as kard runs.
 
 *--controller* _USER_
 	The user who may control the service, in addition to root and its own user. Default: kard.
+
+# FILES
+
+/run/kard-guest/table
+	The saved table; with *--socket*, kard-guest/table beside that socket. It is valid until the host
+	reboots or the node leaves its cluster.
 
 # SEE ALSO
 

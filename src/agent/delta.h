@@ -55,6 +55,9 @@ enum delta_input {
     /* Converge is idle, so no link is down on purpose. Any link may have changed (all), or only
      * those of some ports and overlays (objects), or none. */
     INPUT_LINKS = 1 << 18,
+
+    /* The IPv6 address that the guest of a port uses may have changed (object). */
+    INPUT_GUEST_ADDRESS = 1 << 19,
 };
 
 /* Valid during the call. */

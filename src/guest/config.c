@@ -3,8 +3,10 @@
 
 #include <stdio.h>
 
-_Static_assert(sizeof(struct guest_segment) == offsetof(struct guest_segment, unused) + 1,
+_Static_assert(sizeof(struct guest_segment) == offsetof(struct guest_segment, unused) + 2,
     "memcmp compares segments");
+
+enum { TIMEOUT_MAX_S = 30, ATTEMPTS_MAX = 5 };
 
 struct value *guest_id_to_value(const object_id *id)
 {
@@ -16,6 +18,17 @@ struct value *guest_id_to_value(const object_id *id)
 bool guest_id_from_text(const char *text, object_id *ret)
 {
     return text && hex_decode(text, ret->b, sizeof(ret->b)) == 0;
+}
+
+static uint8_t clamp(int64_t x, uint8_t max)
+{
+    return (uint8_t)(x < 1 ? 1 : x > max ? max : x);
+}
+
+struct guest_retry guest_retry_of(int64_t timeout_s, int64_t attempts, bool rotate)
+{
+    return (struct guest_retry){
+        clamp(timeout_s, TIMEOUT_MAX_S), clamp(attempts, ATTEMPTS_MAX), rotate};
 }
 
 void guest_servers_add(struct guest_servers *l, const struct ip *server)
@@ -84,6 +97,9 @@ struct value *guest_segment_to_value(const struct guest_segment *s)
     set_servers(v, "announced", &s->announced);
     set_servers(v, "upstream", &s->upstream);
     value_set_bool(v, "upstream_is_hosts", s->upstream_is_hosts);
+    value_set_int(v, "timeout_s", s->retry.timeout_s);
+    value_set_int(v, "attempts", s->retry.attempts);
+    value_set_bool(v, "rotate", s->retry.rotate);
     return v;
 }
 
@@ -92,6 +108,9 @@ bool guest_segment_from_value(const struct value *v, struct guest_segment *ret)
     *ret = (struct guest_segment){.link = (uint32_t)value_get_int(v, "link", 0),
         .mtu = (uint32_t)value_get_int(v, "mtu", 0),
         .upstream_is_hosts = value_get_bool(v, "upstream_is_hosts", true)};
+    ret->retry = guest_retry_of(value_get_int(v, "timeout_s", GUEST_RETRY_DEFAULT.timeout_s),
+        value_get_int(v, "attempts", GUEST_RETRY_DEFAULT.attempts),
+        value_get_bool(v, "rotate", false));
     get_servers(v, "announced", &ret->announced);
     get_servers(v, "upstream", &ret->upstream);
     return guest_id_from_text(value_get_text(v, "id"), &ret->id) &&

@@ -32,6 +32,12 @@ struct guest_servers {
     uint8_t n;
 };
 
+struct guest_retry { /* the options of resolv.conf(5) */
+    uint8_t timeout_s, attempts;
+    bool rotate;
+};
+#define GUEST_RETRY_DEFAULT ((struct guest_retry){.timeout_s = 5, .attempts = 2})
+
 /* A routed overlay. This and guest_port have no padding: memcmp compares them. */
 struct guest_segment {
     object_id id, router;
@@ -42,14 +48,15 @@ struct guest_segment {
     struct guest_servers announced;   /* name servers for guests; none: the gateway */
     struct guest_servers upstream;    /* none: other names are refused */
     bool upstream_is_hosts;           /* they know the names of the host's own network */
-    uint8_t unused;
+    struct guest_retry retry;
+    uint8_t unused[2];
 };
 
 struct guest_port {
     object_id id, segment;
     char name[GUEST_NAME_BYTES];
     struct mac mac;
-    struct ip address4, address6; /* family 0: none */
+    struct ip address4, address6; /* the port's; one that its guest uses. Family 0: none */
 };
 
 /* name, the metric's labels `protocol` and `result`. New ones come last. */
@@ -85,6 +92,8 @@ bool guest_segment_from_value(const struct value *v, struct guest_segment *ret);
 struct value *guest_port_to_value(const struct guest_port *p);
 bool guest_port_from_value(const struct value *v, struct guest_port *ret);
 
+/* Brings the numbers into the ranges of resolv.conf(5). */
+struct guest_retry guest_retry_of(int64_t timeout_s, int64_t attempts, bool rotate);
 /* Ignores it if the list is full or has it. */
 void guest_servers_add(struct guest_servers *l, const struct ip *server);
 /* Whether the sockets of one serve the other. */

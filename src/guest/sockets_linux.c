@@ -8,9 +8,10 @@
 #include <errno.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <unistd.h>
 
-enum { BACKLOG = 128 };
+enum { BACKLOG = 128, STREAM_BUFFER_BYTES = 16384 };
 
 static const struct {
     int family, type;
@@ -75,6 +76,15 @@ static bool listen_to_solicitations(int fd, uint32_t link)
            set(fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
 }
 
+/* Connections inherit the limits, which bound a guest's share of the host's TCP memory, also after
+ * they are closed. */
+static bool listen_to_connections(int fd)
+{
+    return set(fd, SOL_SOCKET, SO_RCVBUF, STREAM_BUFFER_BYTES) &&
+           set(fd, SOL_SOCKET, SO_SNDBUF, STREAM_BUFFER_BYTES) &&
+           set(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, DNS_STALLED_MS) && listen(fd, BACKLOG) == 0;
+}
+
 static bool set_up(int fd, const struct guest_segment *s, enum guest_socket which)
 {
     bool v4 = sockets[which].family == AF_INET;
@@ -91,7 +101,7 @@ static bool set_up(int fd, const struct guest_segment *s, enum guest_socket whic
            (which != GUEST_SOCKET_DHCP || set(fd, SOL_SOCKET, SO_BROADCAST, 1)) &&
            (which != GUEST_SOCKET_RA || listen_to_solicitations(fd, s->link)) &&
            bind(fd, (struct sockaddr *)&at, at_n) == 0 &&
-           (sockets[which].type != SOCK_STREAM || listen(fd, BACKLOG) == 0);
+           (sockets[which].type != SOCK_STREAM || listen_to_connections(fd));
 }
 
 static int failed(enum guest_socket which, const char *name, int error, struct err *e)

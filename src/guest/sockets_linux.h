@@ -1,5 +1,6 @@
 /* sockets_linux.h: the sockets of a segment. kard opens them, since that takes capabilities, and
- * passes them to kard-guest. All are bound to the segment's bridge. */
+ * passes them to kard-guest, which can do so only while it starts.
+ * All are bound to the segment's bridge. */
 #ifndef KAR_GUEST_SOCKETS_LINUX_H
 #define KAR_GUEST_SOCKETS_LINUX_H
 
@@ -19,6 +20,7 @@ enum guest_socket {
 };
 
 enum { DNS_PORT = 53, DHCP_SERVER_PORT = 67, DHCP_CLIENT_PORT = 68, ND_HOP_LIMIT = 255 };
+enum { DNS_STALLED_MS = 15000 }; /* for a guest to send a query over TCP, or to read the reply */
 
 /* Whether the segment has the subnet that this socket serves. */
 bool guest_socket_is_needed(const struct guest_segment *s, enum guest_socket which);

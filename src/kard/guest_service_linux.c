@@ -6,13 +6,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "guest/saved_linux.h"
 #include "guest/sockets_linux.h"
 #include "service/control_unix.h"
 
@@ -85,30 +85,36 @@ static int receive(void *ctx, struct value **ret)
     return control_receive(g->fd, ret, NULL);
 }
 
-static struct guest_servers servers_in(const char *root, const char *file)
+static struct resolv_conf read_resolver(const char *root, const char *file, size_t servers_max)
 {
-    struct guest_servers servers = {0};
     struct buf text = BUF_INIT;
-    char *path = mem_printf("%s%s", root, file), *rest = NULL, word[64];
-    struct ip ip;
-    if (file_read(path, RESOLV_CONF_MAX, &text, NULL) == 0)
-        rest = buf_cstr(&text);
-    for (const char *line; (line = strsep(&rest, "\n"));)
-        if (sscanf(line, "nameserver %63[^ \t\r#;]", word) == 1 && ip_parse(word, &ip) == 0)
-            guest_servers_add(&servers, &ip);
+    char *path = mem_printf("%s%s", root, file);
+    if (file_read(path, RESOLV_CONF_MAX, &text, NULL) < 0)
+        buf_clear(&text);
+    const struct resolv_conf c = resolv_conf_parse(buf_cstr(&text), servers_max);
     buf_done(&text);
     free(path);
-    return servers;
+    return c;
 }
 
-static struct guest_servers host_servers(void *ctx)
+static struct resolv_conf host_resolver(void *ctx)
 {
     const struct guest_service_linux *g = ctx;
-    const struct guest_servers servers = servers_in(g->root, "/etc/resolv.conf");
-    for (size_t i = 0; i < servers.n; i++)
-        if (ip_cmp(&servers.v[i], &(struct ip){4, {127, 0, 0, 53}}) == 0)
-            return servers_in(g->root, "/run/systemd/resolve/resolv.conf");
-    return servers;
+    const struct resolv_conf c = read_resolver(
+        g->root, "/etc/resolv.conf", RESOLV_CONF_SERVERS_USED);
+    for (size_t i = 0; i < c.servers.n; i++)
+        if (ip_cmp(&c.servers.v[i], &(struct ip){4, {127, 0, 0, 53}}) == 0)
+            return read_resolver(g->root, "/run/systemd/resolve/resolv.conf", GUEST_SERVERS_MAX);
+    return c;
+}
+
+static int save(void *ctx, const struct buf *lines, bool appends, struct err *e)
+{
+    const struct guest_service_linux *g = ctx;
+    if (lines)
+        return guest_saved_write(g->socket, lines, appends, e);
+    guest_saved_delete(g->socket);
+    return 0;
 }
 
 struct guest_service_wire *guest_service_linux_new(const char *root, const char *store_dir)
@@ -116,7 +122,7 @@ struct guest_service_wire *guest_service_linux_new(const char *root, const char 
     struct guest_service_linux *g = MEM_NEW(struct guest_service_linux);
     *g = (struct guest_service_linux){
         .wire = {g, was_used, connect_to_service, disconnect, send_message, send_sockets, receive,
-            host_servers},
+            host_resolver, save},
         .root = root,
         .socket = mem_printf("%s" GUEST_SOCKET_DEFAULT, root),
         .record = mem_printf("%s/guest-service", store_dir),

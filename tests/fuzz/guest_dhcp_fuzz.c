@@ -8,14 +8,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     static struct table t;
     static time_ms now;
     struct buf reply = BUF_INIT;
-    struct ip to;
+    struct dhcp_recipients to;
     if (now == 0)
         world_init(&t);
     if (dhcp_answer(&t, world_segment(&t, 1), p, n, now += 1000, &reply, &to)) {
         const uint8_t own[] = {10, 1, 0, p[33] == 0x11 ? 11 : 12};
         FUZZ_CHECK(reply.n <= DHCP_REPLY_MAX && (p[33] == 0x11 || p[33] == 0x12));
         FUZZ_CHECK(hex_is_zero(reply.p + 16, 4) || memcmp(reply.p + 16, own, 4) == 0);
-        FUZZ_CHECK(to.b[0] == 255 || memcmp(to.b, own, 4) == 0);
+        FUZZ_CHECK(to.broadcast || memcmp(to.unicast.b, own, 4) == 0);
+        FUZZ_CHECK(!to.unicast.family || memcmp(to.unicast.b, own, 3) == 0);
     }
     buf_done(&reply);
     return 0;

@@ -20,8 +20,8 @@ static void relay(const struct dns_query *q, const uint8_t *p, size_t n)
         uint8_t *reply = mem_dup(p, length);
         reply[2] |= 0x80;
         buf_clear(&b);
-        FUZZ_CHECK(!dns_relay_reply(q, q->id ^ 1, reply, length, &b));
-        if (dns_relay_reply(q, q->id, reply, length, &b))
+        FUZZ_CHECK(dns_relay_reply(q, q->id ^ 1, reply, length, &b) == DNS_PENDING);
+        if (dns_relay_reply(q, q->id, reply, length, &b) == DNS_ANSWERED)
             check_reply(q, &b);
         free(reply);
     }

@@ -2,6 +2,7 @@
  * only for routers, which need a kernel with VRFs.
  *
  *     guest_control ROOT <MESSAGES     one of guest/config.h per line; prints the answer to a poll
+ *     guest_control ROOT save <MESSAGES     saves them for its next start instead
  */
 #include <errno.h>
 #include <poll.h>
@@ -45,6 +46,19 @@ static struct value *ask(void)
     return answer;
 }
 
+static int save(void)
+{
+    struct buf lines = BUF_INIT;
+    struct err e;
+    for (int c; (c = getchar()) != EOF;)
+        buf_add_byte(&lines, (uint8_t)c);
+    if (wire->save(wire->ctx, &lines, false, &e) < 0)
+        fail(e.why);
+    buf_done(&lines);
+    guest_service_linux_free(wire);
+    return 0;
+}
+
 int main(int argc, char **argv)
 {
     struct map segments = MAP_INIT;
@@ -52,9 +66,11 @@ int main(int argc, char **argv)
     struct buf text = BUF_INIT;
     char *line = NULL;
     size_t size = 0;
-    if (argc != 2)
-        fail("usage: guest_control ROOT <MESSAGES");
+    if (argc != 2 && (argc != 3 || strcmp(argv[2], "save") != 0))
+        fail("usage: guest_control ROOT [save] <MESSAGES");
     wire = guest_service_linux_new(argv[1], argv[1]);
+    if (argc == 3)
+        return save();
     for (int tries = 0; wire->connect(wire->ctx) < 0; tries++)
         if (tries == 6000 || poll(NULL, 0, 20) < 0)
             fail("kard-guest does not listen");

@@ -4,14 +4,15 @@
 #     a, b, stranger ── red  10.1.0.1/24, fd00:1::1/64 ─┐
 #                                                       ├─ kard-guest ── far  203.0.113.53: dnsmasq
 #                  x ── blue 10.1.0.1/24               ─┘                     203.0.113.54: a forger
+#                                                                             203.0.113.57: unreliable
 #
-# test: netns 20s 15%
+# test: netns 30s 20%
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/lib.sh"
 . "$here/guests.sh"
 
 id_of() { printf '%032x' "$1"; }
-control() { "${KARD%/*}/../tests/netns/guest_control" "$KARD_ROOT"; }
+control() { "${KARD%/*}/../tests/netns/guest_control" "$KARD_ROOT" "$@"; }
 segment() { # bridge, number, further members
     printf '{"op":"segment","id":"%s","router":"%s","router_name":"%s","link":%d,"mtu":1400,"gateway4":"10.1.0.1/24"%s}\n' \
         "$(id_of "$2")" "$(id_of "$2")" "$1" "$(<"/sys/class/net/$1/ifindex")" "${3:+,$3}"
@@ -43,7 +44,7 @@ guest() { # name, bridge, number
 cat >"$LAB_DIR/script" <<'END'
 #!/bin/sh
 [ "$1" != bound ] || ip address replace "$ip/$mask" dev eth0
-[ "$1" = deconfig ] || echo "$1 $ip/$mask $router $dns $domain $search $hostname $mtu $lease"
+[ "$1" = deconfig ] || echo "$1 $ip/$mask $router $dns $domain $search $hostname $mtu $lease $((0x${opt58:-0})) $((0x${opt59:-0}))"
 END
 chmod +x "$LAB_DIR/script"
 lease() { on "$1" busybox udhcpc -i eth0 -fqn -t 60 -T 2 -O mtu -O search -s "$LAB_DIR/script" "${@:2}" 2>/dev/null; }
@@ -59,13 +60,14 @@ for interface in all default; do echo 0 >/proc/sys/net/ipv4/conf/$interface/rp_f
 ip -batch - <<<"netns add far
     link add out up type veth peer name eth0 netns far
     address add 203.0.113.1/24 dev out" || exit 1
-printf '%s\n' "link set eth0 up" "address add 203.0.113."{53,54,55,56}"/24 dev eth0" | ip -n far -batch - || exit 1
+printf '%s\n' "link set eth0 up" "address add 203.0.113."{53,54,55,56,57}"/24 dev eth0" | ip -n far -batch - || exit 1
 on far nft -f - <<<'table ip t { chain c { type filter hook input priority 0; ip daddr 203.0.113.56 drop; }; }' || exit 1
 long=$(printf '%0250d' 0)
 on far dnsmasq -d -C /dev/null -z -a 203.0.113.53 --no-resolv --no-hosts --log-queries \
-    --host-record=example.org,192.0.2.9 --host-record=host.local,printer,x.corp.internal,192.168.0.7 \
+    --address=/example.org/192.0.2.9 --host-record=host.local,printer,x.corp.internal,192.168.0.7 \
     --txt-record="long.example.org,$long,$long,$long,$long,$long,$long" >"$LAB_DIR/dnsmasq.log" 2>&1 &
 on far python3 "$here/guest_dns.py" forger 203.0.113.54 203.0.113.55 >"$LAB_DIR/forger.log" &
+on far python3 "$here/guest_dns.py" unreliable 203.0.113.57 &
 bridge_make red
 bridge_make blue
 guest a red 11
@@ -80,10 +82,10 @@ check "it has no capability, and a seccomp filter" "$(status 'CapPrm|NoNewPrivs|
     "CapPrm:0000000000000000 NoNewPrivs:1 Seccomp:2"
 
 # --- DHCP ---
-check "a lease" "$(lease a)" "bound 10.1.0.11/24 10.1.0.1 10.1.0.1 red.internal red.internal a 1400 86400"
+check "a lease" "$(lease a)" "bound 10.1.0.11/24 10.1.0.1 10.1.0.1 red.internal red.internal a 1400 86400 3600 3660"
 check_has "another tenant with the same subnet" "$(lease x)" "bound 10.1.0.21/24 10.1.0.1 10.1.0.1 blue.internal"
 check_has "asking for a neighbour's address gets its own" "$(lease a -r 10.1.0.12)" "bound 10.1.0.11/24"
-check "a guest without a port gets none" "$(lease stranger -t 2 -T 1)" "leasefail /       "
+check "a guest without a port gets none" "$(lease stranger -t 2 -T 1)" "leasefail /        0 0"
 nsenter --net=/run/netns/x -- busybox udhcpc -i eth0 -f -T 2 -s "$LAB_DIR/script" >"$LAB_DIR/x.log" 2>&1 &
 client=$!
 until_none "a client that stays" lacks "bound 10.1.0.21" cat "$LAB_DIR/x.log"
@@ -94,6 +96,10 @@ kill -USR1 $client
 until_none "and is refused the port's former address" lacks "received DHCP NAK" cat "$LAB_DIR/x.log"
 until_none "then it gets the new one" lacks "bound 10.1.0.22" cat "$LAB_DIR/x.log"
 kill $client
+port a 11 1 10.1.0.31 | control >/dev/null
+check "a client that receives only at its former address is refused too" \
+    "$(on a python3 "$here/guest_dns.py" renew 10.1.0.11 10.1.0.1 020000000011)" NAK
+port a 11 1 10.1.0.11 fd00:1::ff:fe00:11 | control >/dev/null
 
 # --- router advertisements ---
 until_none "SLAAC by an unsolicited advertisement" lacks "fd00:1::ff:fe00:11/64" ip -n a address
@@ -127,6 +133,7 @@ check "a long answer is truncated over UDP" "$(dns a -b 4096 -u long.example.org
 check "and whole over TCP" "$(dns a -t long.example.org TXT)" "NOERROR \"$long\""
 check "pipelined queries" "$(on b python3 "$here/guest_dns.py" pipeline 10.1.0.1 example.org a.red.internal example.org)" \
     "192.0.2.9 10.1.0.11 192.0.2.9"
+check_none "they leave no source port in use" ss -Htn state time-wait dst 203.0.113.53
 check "not without upstream servers" "$(dns x example.org)" REFUSED
 check "the upstream server knows local names" "$(server=203.0.113.53 && drill -c /dev/null -Q @$server host.local)" 192.168.0.7
 for name in host.local printer x.corp.internal "-x 192.168.0.7"; do
@@ -136,8 +143,20 @@ done
 check "and so is its version" "$(dns a version.bind TXT CH)" REFUSED
 red '"upstream":["203.0.113.53"],"upstream_is_hosts":false' | control >/dev/null
 check_has "a router's own server is asked for private addresses" "$(dns a -x 192.168.0.7)" "NOERROR host.local."
+check "and for the site's names" "$(dns a host.local) $(dns a x.corp.internal)" "NOERROR 192.168.0.7 NOERROR 192.168.0.7"
 
-red '"upstream":["203.0.113.56","203.0.113.55","203.0.113.53"]' | control >/dev/null
+red '"upstream":["203.0.113.57","203.0.113.53"]' | control >/dev/null
+until_is "the first server answers" "NOERROR 192.0.2.57" dns a example.org
+check "also slowly" "$(dns a slow.example.org)" "NOERROR 192.0.2.57"
+red '"upstream":["203.0.113.57","203.0.113.53"],"timeout_s":1' | control >/dev/null
+for fate in lost servfail refused; do
+    check "$fate: the second is asked, and then the first again" "$(dns a $fate.example.org) $(dns a example.org)" \
+        "NOERROR 192.0.2.9 NOERROR 192.0.2.57"
+done
+red '"upstream":["203.0.113.57"],"timeout_s":2' | control >/dev/null
+check "a late reply counts during the next attempt" "$(dns a slow.example.org)" "NOERROR 192.0.2.57"
+
+red '"upstream":["203.0.113.56","203.0.113.55","203.0.113.53"],"timeout_s":1' | control >/dev/null
 until_none "a silent server is followed by the next" lacks "NOERROR 192.0.2.9" dns a example.org
 red '"upstream":["203.0.113.55"]' | control >/dev/null
 check "when all fail" "$(dns a -t example.org)" SERVFAIL
@@ -154,6 +173,35 @@ check "a port has eight connections" "$(on b python3 "$here/guest_dns.py" hold 1
 read -r answered seconds < <(on a python3 "$here/guest_dns.py" flood 10.1.0.1 3000)
 check "a flood is limited: $answered in $seconds s" "$((answered > 0 && answered <= 400 + 200 * seconds))" 1
 check "its neighbour is served" "$(dns b a.red.internal)" "NOERROR 10.1.0.11"
+{ red '"upstream":["203.0.113.56"]' && segment blue 2 '"upstream":["203.0.113.53"]'; } | control >/dev/null
+nsenter --net=/run/netns/a -- python3 "$here/guest_dns.py" greedy 10.1.0.1 &
+greedy=$!
+relays() { ss -Hun dst 203.0.113.56 | wc -l; }
+until_is "a guest that floods everything has 64 queries outstanding" 64 relays
+check "the other tenant's queries are relayed" \
+    "$(for transport in -u -t -u -t -u -t; do dns x $transport example.org && echo; done | sort -u)" "NOERROR 192.0.2.9"
+check_has "and its first request gets a lease" "$(lease x -t 1 -T 20)" "bound 10.1.0.22"
+kill $greedy
+
+# --- kard-guest restarts ---
+restart() {
+    kill -KILL "$guest_service_pid"
+    wait "$guest_service_pid" 2>/dev/null
+    guest_service_start
+    control </dev/null >/dev/null
+}
+{ table && printf '{"op":"po'; } | control save
+restart
+check "it serves the saved table" "$(dns b example.org) $(server=fd00:1::1 dns b -t a.red.internal)" "NOERROR 192.0.2.9 NOERROR 10.1.0.11"
+check_has "with leases" "$(lease b)" "bound 10.1.0.12"
+check "and has dropped its capabilities" "$(status 'CapPrm|Seccomp')" "CapPrm:0000000000000000 Seccomp:2"
+sed -i "1s/$(</proc/sys/kernel/random/boot_id)/$(</proc/sys/kernel/random/uuid)/" "$KARD_ROOT/run/kard-guest/table"
+restart
+check_none "but not that of another boot" ss -Hlntuw
+table | on far "${KARD%/*}/../tests/netns/guest_control" "$KARD_ROOT" save
+restart
+check_none "or of another network namespace" ss -Hlntuw
+table | control >/dev/null
 
 # --- kard restarts, and the kernel changes ---
 check "a full table keeps the sockets" "$(table | control | gojq -c .needs)" "[]"

@@ -50,9 +50,15 @@ resolves "a port's name" www 10.1.0.11
 [ "$lab_failed" = 0 ] || { journalctl -u kard -u kard-guest -n 30 --no-pager; karctl status; exit 1; }
 until_none "SLAAC" lacks "inet6 fd00:1::" ip -n tenant address
 check "it runs as its own user" "$(ps -o user:20= -C kard-guest | tr -d ' ')" kard-guest
-check "without a capability" "$(grep CapBnd "/proc/$(pidof kard-guest)/status" | tr -d '\t ')" CapBnd:0000000000000000
 does systemctl stop kard
 resolves "an outside name, while kard is stopped" example.org 192.0.2.99
+for command in "restart kard-guest" "kill -s KILL kard-guest" "stop kard-guest; systemctl start kard-guest"; do
+    does sh -c "systemctl $command"
+    resolves "and after systemctl $command" www 10.1.0.11
+done
+pid=$(pidof kard-guest)
+check "it keeps no capability" "$(grep -cE '^Cap(Inh|Prm|Eff|Amb):.0+$' "/proc/$pid/status")" 4
+check "and cannot change its table" "$(stat -c '%a %U %G' /run/kard-guest{,/table} | xargs)" "2750 kard kard-guest 640 kard kard-guest"
 does systemctl start kard
 does systemctl stop kard-guest.socket
 until_none "stopped, the router is degraded" lacks "systemctl start kard-guest.socket" karctl router show red
@@ -69,7 +75,7 @@ for object in "port www" "overlay web" "router red" "nic under"; do
     does karctl "${object% *}" delete "${object#* }" --yes --timeout 3m
 done
 unit_is "it exits after the last router" inactive
-check_none "no error in its journal" journalctl -u kard-guest -p warning -q --no-pager
+check_none "no error in its journal" journalctl -t kard-guest -p warning -q --no-pager
 kill "$upstream_pid"
 rm -r /etc/netns/tenant
 printf '%s\n' "link delete "{under,outside} "netns delete "{tenant,upstream} | ip -batch -

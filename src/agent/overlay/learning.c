@@ -65,8 +65,8 @@ static struct segment *segment_new(struct agent *a, const object_id *overlay)
     if (l->seed == 0)
         a->opt.clock.random(a->opt.clock.ctx, &l->seed, sizeof(l->seed));
     *s = (struct segment){.agent = a, .overlay = *overlay};
-    s->sync_at = s->probe_at = s->drop_at = TIME_NEVER;
-    s->quiet = s->abandoned = s->watches = MAP_INIT_SEEDED(l->seed);
+    s->sync_at = s->probe_at = s->candidates_at = s->drop_at = TIME_NEVER;
+    s->quiet = s->abandoned = s->watches = s->candidates = s->used = MAP_INIT_SEEDED(l->seed);
     map_set(&l->segments, overlay->b, sizeof(overlay->b), s);
     segment_schedule(s, &s->sync_at, 0);
     return s;
@@ -77,6 +77,7 @@ static void segment_free(struct segment *s)
 {
     struct learning *l = s->agent->learning;
     local_done(s);
+    used_done(s);
     declared_done(s);
     entries_forget(s);
     device_set(s, &s->bridge, 0);
@@ -361,8 +362,10 @@ static void timers_work(struct agent *a)
         }
         if (s->probe_at <= now)
             local_probe_due(s);
+        if (s->candidates_at <= now)
+            used_probe_due(s);
         entries_flush(a);
-        const time_ms timers[] = {s->sync_at, s->probe_at, s->drop_at};
+        const time_ms timers[] = {s->sync_at, s->probe_at, s->candidates_at, s->drop_at};
         for (size_t k = 0; k < ARRAY_LEN(timers); k++)
             l->at = timers[k] < l->at ? timers[k] : l->at;
     }

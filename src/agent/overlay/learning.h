@@ -7,6 +7,7 @@
  *                                       └──► forwarding and neighbour entries
  *
  * The addresses of port objects come from the intent instead (learning_declared).
+ * Whether a guest uses its IPv6 address is learned all the same (learning_used).
  * The entries are soft state: they bypass the plan and the journal, and continue during a pause. */
 #ifndef KAR_AGENT_OVERLAY_LEARNING_H
 #define KAR_AGENT_OVERLAY_LEARNING_H
@@ -23,6 +24,10 @@ void learning_judge(struct agent *a);
 struct value *learning_value(const struct agent *a, const object_id *overlay);
 /* The lowest IP addresses of a MAC address on a bridge, the caller's; NULL: none is known. */
 struct value *learning_ips(const struct agent *a, uint32_t bridge, const struct mac *mac);
+
+/* An address in its routed overlay's subnet at which a port's guest answers: the port's own, or
+ * else the lowest. Family 0: none is known. INPUT_GUEST_ADDRESS reports changes. */
+struct ip learning_guest_ipv6(const struct agent *a, const object_id *port);
 
 /* The method overlay.unfreeze. */
 int agent_overlay_unfreeze(

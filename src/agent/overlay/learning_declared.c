@@ -1,6 +1,6 @@
 /* learning_declared.c: the addresses that ports declare. Every node derives their entries from the
  * intent, and no learned binding overrides them. Bindings only say on which of a port's nodes its
- * guest is. */
+ * guest is, and whether it uses its IPv6 address. */
 #include "agent/overlay/learning_inner.h"
 
 #include <stdlib.h>
@@ -80,7 +80,7 @@ bool declared_permits_ip(struct port *p, const struct mac *mac, const struct ip 
     const struct declared *d = declared_mac(s, mac);
     struct binding x;
     if (declared_ip(s, ip))
-        return false;
+        return used_is_own(s, mac, ip);
     if (!d && s->declared_names.n > 0)
         d = map_get_str(&s->declared_names, name_of(p));
     if (!d || !d->guarded)
@@ -93,8 +93,9 @@ bool declared_permits_ip(struct port *p, const struct mac *mac, const struct ip 
         return false;
     if (bindings_find(bindings_of(s), &s->overlay, mac, ip, &x)) /* the first guest keeps it */
         return memcmp(&x.mac, mac, sizeof(*mac)) == 0;
+    bool has_own = d->own6.family && bindings_find(bindings_of(s), &s->overlay, mac, &d->own6, &x);
     return bindings_of_port(bindings_of(s), &s->overlay, p->link).ips <
-           LEARNING_GUARDED_IPS_MAX + d->shared_n;
+           LEARNING_GUARDED_IPS_MAX + d->shared_n + has_own;
 }
 
 /* --- the tables ------------------------------------------------------------------------------- */
@@ -144,7 +145,8 @@ static void withdraw_rivals(const struct declared *d)
         !declared_permits_mac(port_of(s, x.port), &x.mac))
         bindings_withdraw(b, &s->overlay, &x.mac, NULL, now);
     for (size_t i = 0; i < d->ips_n; i++)
-        if (bindings_find(b, &s->overlay, &d->mac, &d->ips[i], &x))
+        if (bindings_find(b, &s->overlay, &d->mac, &d->ips[i], &x) &&
+            !used_is_own(s, &x.mac, &x.ip))
             bindings_withdraw(b, &s->overlay, &x.mac, &d->ips[i], now);
 }
 
@@ -160,6 +162,7 @@ static void claim_all(struct declared *d)
             rewrite(s, &d->mac, ip,
                 ip->family == 4 && entries_may_announce(s->agent) ? SYNC_ANNOUNCE : 0);
     withdraw_rivals(d);
+    used_review(s, &d->mac);
 }
 
 static void declare(struct declared *d)
@@ -179,12 +182,14 @@ static void declared_free(struct learning *l, struct declared *d)
     free(d);
 }
 
-static void undeclare(struct declared *d)
+/* `next` replaces it, or is NULL. */
+static void undeclare(struct declared *d, const struct declared *next)
 {
     struct segment *s = d->segment;
     struct learning *l = s->agent->learning;
     bool contested = s->contested;
     void *other;
+    used_forget(d, next);
     if (release(&s->declared_macs, &d->mac, sizeof(d->mac), d))
         rewrite(s, &d->mac, NULL, 0);
     for (const struct ip *ip = d->ips; ip < d->ips + d->ips_n; ip++)
@@ -266,7 +271,10 @@ static bool read_port(
     d->guarded = port_is_guarded(in, o);
     if (port_ipv4(o, &ip) && !has_lost(a, o, overlay->name, &ip))
         d->ips[d->ips_n++] = ip;
-    d->ips_n += port_ipv6(in, o, &d->ips[d->ips_n]);
+    if (port_ipv6(in, o, &ip)) {
+        d->ips[d->ips_n++] = ip;
+        d->own6 = d->segment->routed ? ip : (struct ip){0};
+    }
     if (d->segment->subnet6.len > 0)
         d->ips[d->ips_n++] = ip_eui64(&link_local, &d->mac);
     for (size_t i = 0; port_each_shared(o, &i, &ip);)
@@ -287,7 +295,7 @@ static bool is_same(const struct declared *x, const struct declared *y)
 {
     return x->segment == y->segment && strcmp(x->name, y->name) == 0 &&
            memcmp(&x->mac, &y->mac, sizeof(x->mac)) == 0 && x->guarded == y->guarded &&
-           same_ips(x->ips, x->ips_n, y->ips, y->ips_n) &&
+           ip_cmp(&x->own6, &y->own6) == 0 && same_ips(x->ips, x->ips_n, y->ips, y->ips_n) &&
            same_ips(x->shared, x->shared_n, y->shared, y->shared_n) && x->nodes.n == y->nodes.n &&
            memcmp(x->nodes.v, y->nodes.v, x->nodes.n * sizeof(*x->nodes.v)) == 0;
 }
@@ -300,7 +308,7 @@ void declared_read(struct agent *a, const struct intent *in, const object_id *po
     bool declares = o && o->kind == KIND_PORT && read_port(a, in, o, d);
     bool same = declares && was && is_same(was, d);
     if (was && !same)
-        undeclare(was);
+        undeclare(was, declares ? d : NULL);
     if (declares && !same) {
         declare(d);
         return;
@@ -316,7 +324,7 @@ void declared_read_all(struct agent *a, const struct intent *in)
     void *d;
     for (size_t i = 0; map_each(&l->declared, &i, NULL, NULL, &d);)
         if (!intent_get(in, &((struct declared *)d)->port))
-            undeclare(d);
+            undeclare(d, NULL);
     for (size_t i = 0; l->segments.n > 0 && (o = intent_each(in, KIND_PORT, &i));)
         declared_read(a, in, &o->id);
 }

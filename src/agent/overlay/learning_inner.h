@@ -6,6 +6,7 @@
 #include "agent/overlay/learning.h"
 #include "agent/overlay/learning_wire.h"
 #include "agent/probe/snoop.h"
+#include "base/budget.h"
 #include "intent/kinds/guest_port.h"
 
 enum segment_phase {
@@ -32,8 +33,8 @@ struct segment { /* one overlay on this node */
         struct segment_end *v; /* sorted by node */
         size_t n, cap;
     } ends;
-    time_ms ageing_ms;                  /* 0: addresses are never probed */
-    time_ms sync_at, probe_at, drop_at; /* or TIME_NEVER */
+    time_ms ageing_ms;                                 /* 0: addresses are never probed */
+    time_ms sync_at, probe_at, candidates_at, drop_at; /* or TIME_NEVER */
     rev_id revision;
     bool routed;           /* its bridge has the same addresses on every node */
     struct prefix subnet6; /* len 0: none */
@@ -47,6 +48,8 @@ struct segment { /* one overlay on this node */
     struct map quiet;      /* MAC address → the struct port to which it is pinned */
     struct map abandoned;  /* set of local MAC addresses that lost their last IP */
     struct map watches;    /* local IP address → struct ip_watch of learning_local.c */
+    struct map candidates; /* IPv6 address → struct ip_candidate of learning_used.c */
+    struct map used;       /* IPv6 address → the struct declared whose `used6` it is */
     int error;             /* errno of a write since the last sync */
     unsigned failed_syncs; /* in a row */
     uint64_t rejected;
@@ -63,6 +66,7 @@ struct port { /* of a segment's bridge, except its tunnel */
     bool up;
     bool full; /* a MAC address was refused */
     size_t quiet;
+    struct budget tentative;
 };
 
 struct declared { /* a port object with a guest's MAC address */
@@ -72,6 +76,8 @@ struct declared { /* a port object with a guest's MAC address */
     struct mac mac;
     bool guarded;
     struct ip ips[3]; /* IPv4, IPv6, link-local */
+    struct ip own6;   /* the second of them, if the overlay is routed */
+    struct ip used6;  /* see learning_guest_ipv6 */
     struct ip shared[PORT_SHARED_MAX];
     size_t ips_n, shared_n;
     struct {
@@ -199,11 +205,27 @@ void local_binding_changed(struct segment *s, const struct binding *x);
 /* Asks a guest whether it has an address. */
 void local_probe(
     const struct segment *s, uint32_t link, const struct mac *mac, const struct ip *ip);
+/* Asks a guest soon whether it still has its learned addresses. */
+void local_recheck(struct segment *s, const struct mac *mac);
 void local_probe_due(struct segment *s);
 /* true: more frames may be waiting. */
 bool local_read_frames(struct agent *a);
 time_ms local_frames_deadline(const struct agent *a);
 void local_done(struct segment *s);
+
+/* --- learning_used.c --- */
+
+/* Whether it is the IPv6 address of the port with that MAC address. Of all declared addresses, only
+ * this one gets a binding, which means that the guest has answered for it. */
+bool used_is_own(const struct segment *s, const struct mac *mac, const struct ip *ip);
+/* The port of that MAC address, or a binding of it, has appeared or changed. */
+void used_review(struct segment *s, const struct mac *mac);
+void used_binding_changed(struct segment *s, const struct binding *x);
+void used_tentative_seen(struct port *p, const struct snooped *said);
+/* Before `d` is freed. `next` replaces it, or is NULL. */
+void used_forget(struct declared *d, const struct declared *next);
+void used_probe_due(struct segment *s);
+void used_done(struct segment *s);
 
 /* --- learning_backoff.c --- */
 

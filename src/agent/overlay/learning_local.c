@@ -201,6 +201,8 @@ void local_learned(struct port *p, const struct mac *mac, bool restoring)
         fits = bindings_learn(b, &s->overlay, mac, NULL, p->link, now) != -ERR_LIMIT;
     if (!fits)
         port_set_full(p, true);
+    else if (restoring)
+        used_review(s, mac);
 }
 
 /* Refused addresses cause no further notification, so only a dump finds them again. */
@@ -238,6 +240,7 @@ static void watch_renew(
 
 void local_binding_changed(struct segment *s, const struct binding *x)
 {
+    used_binding_changed(s, x);
     if (x->ip.family == 0) {
         if (x->gone || !x->local) {
             quiet_forget(s, &x->mac);
@@ -261,6 +264,19 @@ void local_probe(const struct segment *s, uint32_t link, const struct mac *mac, 
     guest_request(&s->mac, ip, &f);
     memcpy(f.bytes, mac->b, sizeof(mac->b));
     wire->send(wire->ctx, &f);
+}
+
+static void recheck(void *segment, const struct binding *x)
+{
+    struct segment *s = segment;
+    struct ip_watch *w = map_get(&s->watches, &x->ip, sizeof(x->ip));
+    if (w && w->at > agent_now(s->agent) + PROBE_MS)
+        watch_schedule(s, w, PROBE_MS);
+}
+
+void local_recheck(struct segment *s, const struct mac *mac)
+{
+    bindings_each_ip(bindings_of(s), &s->overlay, mac, recheck, s);
 }
 
 /* false: the watch has ended. */
@@ -314,7 +330,11 @@ static bool learn_ip(struct port *p, const struct snooped *said)
     time_ms now = agent_now(s->agent);
     bool local = bindings_find(b, &s->overlay, &said->mac, &said->ip, &x) && x.local;
     bool known = local && same_mac(&x.mac, &said->mac);
-    if (said->type == SNOOP_ROUTER) {
+    if (said->type == SNOOP_TENTATIVE) {
+        used_tentative_seen(p, said);
+        return false;
+    }
+    if (said->type == SNOOP_ROUTER && !declared_ip(s, &said->ip)) {
         if (local)
             bindings_withdraw(b, &s->overlay, &x.mac, &said->ip, now);
         return false;

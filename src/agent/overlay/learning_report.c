@@ -213,7 +213,8 @@ struct value *learning_ips(const struct agent *a, uint32_t bridge, const struct 
         bindings_each_ip(bindings_of(s), &s->overlay, mac, keep_lowest, &ips);
     const struct declared *d = s ? declared_mac(s, mac) : NULL;
     for (size_t i = 0; d && i < d->ips_n; i++)
-        keep_lowest(&ips, &(struct binding){.ip = d->ips[i]});
+        if (ip_cmp(&d->ips[i], &d->used6) != 0) /* that one has a binding */
+            keep_lowest(&ips, &(struct binding){.ip = d->ips[i]});
     struct value *list = ips.n > 0 ? value_list() : NULL;
     for (size_t i = 0; i < ips.n; i++)
         value_add(list, value_text(ip_format(&ips.v[i], text)));

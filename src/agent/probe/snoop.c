@@ -51,6 +51,12 @@ static bool read_nd(const uint8_t *p, size_t n, struct snooped *ret)
     ret->ip.family = 6;
     if (nd[0] == ADVERTISEMENT)
         return read_advertisement(nd, n - IPV6_BYTES, ret);
+    if (nd[0] == SOLICITATION && n >= IPV6_BYTES + ND_BYTES &&
+        hex_is_zero(p + 8, sizeof(ret->ip.b))) {
+        ret->type = SNOOP_TENTATIVE;
+        memcpy(ret->ip.b, nd + 8, sizeof(ret->ip.b));
+        return true;
+    }
     memcpy(ret->ip.b, p + 8, sizeof(ret->ip.b));
     ret->type = nd[0] == ROUTER_ADVERTISEMENT ? SNOOP_ROUTER : SNOOP_SOLICITING;
     return nd[0] == ROUTER_ADVERTISEMENT || (nd[0] == SOLICITATION && p[24] == 0xff);

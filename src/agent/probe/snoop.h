@@ -9,6 +9,7 @@ enum snoop_type {
     SNOOP_HOST,       /* ARP, or a neighbour advertisement of a host */
     SNOOP_ROUTER,     /* a neighbour or router advertisement of an IPv6 router */
     SNOOP_SOLICITING, /* a multicast solicitation, which does not show which of the two it is */
+    SNOOP_TENTATIVE,  /* duplicate address detection: the sender is about to take the address */
 };
 
 struct snooped {

@@ -11,6 +11,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
@@ -131,8 +132,7 @@ static int send_segment(struct agent *a)
     struct guest_service *g = a->guest_service;
     const void *id = NULL;
     map_each(&g->unsent_segments, &(size_t){0}, &id, NULL, NULL);
-    const struct served_segment *s = map_get(&g->segments, id, sizeof(object_id));
-    int r = send_message(a, "segment", s ? guest_segment_to_value(&s->is) : guest_id_to_value(id));
+    int r = send_message(a, "segment", guest_table_segment_value(g, id));
     mark_sent(&g->unsent_segments, r == 0);
     g->poll_at = 0;
     return r;
@@ -143,11 +143,8 @@ static int send_ports(struct agent *a)
     struct guest_service *g = a->guest_service;
     struct value *message = value_map(), *list = value_set(message, "ports", value_list());
     const void *id;
-    for (size_t i = 0;
-         list->n < PORTS_AT_ONCE && map_each(&g->unsent_ports, &i, &id, NULL, NULL);) {
-        const struct served_port *p = map_get(&g->ports, id, sizeof(object_id));
-        value_add(list, p ? guest_port_to_value(&p->is) : guest_id_to_value(id));
-    }
+    for (size_t i = 0; list->n < PORTS_AT_ONCE && map_each(&g->unsent_ports, &i, &id, NULL, NULL);)
+        value_add(list, guest_table_port_value(g, id));
     size_t n = list->n;
     int r = send_message(a, "ports", message);
     mark_sent(&g->unsent_ports, r == 0 ? n : 0);
@@ -248,18 +245,26 @@ static void read_counters(struct guest_service *g, const struct value *all)
     }
 }
 
+/* What changes without a notification is checked with each poll. */
+static void recheck(struct agent *a)
+{
+    struct guest_service *g = a->guest_service;
+    const struct resolv_conf c = a->opt.guest_service->host_resolver(a->opt.guest_service->ctx);
+    g->segments_stale |= memcmp(&c, &g->host_resolver, sizeof(c)) != 0 ||
+                         g->has_older_nodes == members_have_level(a->members, LEVEL_0_4);
+    g->host_resolver = c;
+    saved_retry(a);
+}
+
 static int read_answer(struct agent *a, const struct value *answer)
 {
     struct guest_service *g = a->guest_service;
-    const struct guest_servers servers = a->opt.guest_service->host_servers(
-        a->opt.guest_service->ctx);
     if (!g->polling)
         return -EPROTO;
     g->polling = false;
     g->answered = true;
     g->answer_by = TIME_NEVER;
-    g->segments_stale |= memcmp(&servers, &g->host_servers, sizeof(servers)) != 0;
-    g->host_servers = servers;
+    recheck(a);
     if (g->segments.n == 0 && g->unsent_segments.n == 0 && g->poll_at != 0) {
         disconnect(a, true);
         return 0;
@@ -291,6 +296,8 @@ static bool receive(struct agent *a)
 /* kard-guest keeps its table, so the guests of a removed node keep their service. */
 static void guest_service_stop(struct agent *a)
 {
+    if (a->opt.guest_service && a->guest_service->scanned)
+        saved_flush(a);
     if (a->guest_service->phase != GUEST_DISCONNECTED)
         disconnect(a, false);
 }
@@ -314,6 +321,8 @@ static void on_change(struct agent *a, const struct delta *d)
     }
     if (d->input == INPUT_OBJECT_STATE && d->object->kind == KIND_PORT && !agent_paused(a))
         guest_table_refresh_port(a, &d->object->id); /* its verdict may have changed */
+    if (d->input == INPUT_GUEST_ADDRESS)
+        guest_table_refresh_address(a, &d->object->id);
     if (d->input != INPUT_IDLE || !may_refresh(a))
         return;
     if (!g->scanned)
@@ -325,6 +334,8 @@ static void on_change(struct agent *a, const struct delta *d)
 static bool guest_service_work(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
+    if (a->opt.guest_service)
+        saved_flush(a);
     if (!g->scanned)
         return false;
     if (g->phase != GUEST_DISCONNECTED && receive(a))
@@ -344,6 +355,8 @@ static time_ms guest_service_deadline(const struct agent *a)
     const struct guest_service *g = a->guest_service;
     if (!g->scanned)
         return TIME_NEVER;
+    if (g->saved.changes.n > 0)
+        return agent_now(a);
     return g->phase != GUEST_DISCONNECTED && g->answer_by < send_at(g) ? g->answer_by : send_at(g);
 }
 
@@ -354,7 +367,7 @@ const struct component guest_service_component = {
     .runs = RUNS_PAUSED | RUNS_WITHOUT_CLUSTER,
     .work = guest_service_work,
     .deadline = guest_service_deadline,
-    .inputs = INPUT_CONFIG | INPUT_KERNEL | INPUT_OBJECT_STATE | INPUT_IDLE,
+    .inputs = INPUT_CONFIG | INPUT_KERNEL | INPUT_OBJECT_STATE | INPUT_IDLE | INPUT_GUEST_ADDRESS,
     .changed = on_change,
     .faults = guest_service_judge,
     .fault_rank = RANK_SERVICE,

@@ -1,7 +1,8 @@
 /* guest_service_inner.h: internal state of tenant/guest_service.h.
  *
  *        idle ──► guest_service_table.c ──► unsent ──► guest_service.c ──► kard-guest
- *                                                            └──► guest_service_report.c */
+ *                        │                                   └──► guest_service_report.c
+ *                        └──► guest_service_saved.c ──► the file from which kard-guest starts */
 #ifndef KAR_AGENT_TENANT_GUEST_SERVICE_INNER_H
 #define KAR_AGENT_TENANT_GUEST_SERVICE_INNER_H
 
@@ -27,7 +28,15 @@ struct served_segment {
 
 struct served_port {
     struct guest_port is;
+    struct ip configured6;
     uint64_t scan;
+};
+
+struct saved_table {
+    enum { SAVED_UNKNOWN, SAVED_ABSENT, SAVED_WRITTEN } state;
+    struct buf changes; /* lines to be appended */
+    size_t room;        /* bytes that may be appended before it is rewritten */
+    struct err error;   /* code 0: none */
 };
 
 enum guest_phase { GUEST_DISCONNECTED, GUEST_CONNECTED, GUEST_BEGUN, GUEST_COMMITTED };
@@ -35,10 +44,12 @@ enum guest_phase { GUEST_DISCONNECTED, GUEST_CONNECTED, GUEST_BEGUN, GUEST_COMMI
 struct guest_service {
     struct map routers, segments, ports; /* by id */
     struct map unsent_segments, unsent_ports;
-    struct guest_servers host_servers;
+    struct resolv_conf host_resolver;
     struct changed_objects changed; /* since the last refresh */
     uint64_t scan;                  /* the number of the last scan */
     bool scanned, segments_stale;
+    bool has_older_nodes; /* they do not report the addresses that their guests use */
+    struct saved_table saved;
 
     enum guest_phase phase;
     bool was_used;    /* kard-guest may have a table */
@@ -52,7 +63,20 @@ struct guest_service {
 /* Brings the table up to date. Converge must be idle. */
 void guest_table_refresh(struct agent *a);
 void guest_table_refresh_port(struct agent *a, const object_id *id);
+/* Only the IPv6 address that its guest uses. */
+void guest_table_refresh_address(struct agent *a, const object_id *port);
+/* As in guest/config.h, the caller's; a deletion if the table lacks it. */
+struct value *guest_table_segment_value(const struct guest_service *g, const object_id *id);
+struct value *guest_table_port_value(const struct guest_service *g, const object_id *id);
 void guest_table_done(struct guest_service *g);
+
+/* The table's entry has changed or is deleted. */
+void saved_note_segment(struct guest_service *g, const object_id *id);
+void saved_note_port(struct guest_service *g, const object_id *id);
+/* Brings the file up to date, unless the last attempt has failed. */
+void saved_flush(struct agent *a);
+void saved_retry(struct agent *a);
+
 extern const struct metric *const guest_service_metrics[];
 void guest_service_sample(struct agent *a, struct exposition *x);
 

@@ -42,6 +42,8 @@ void guest_service_checks(const struct agent *a, struct checks *ret)
         checks_add(ret, name, CHECK_OK,
             g->answered ? what("kard-guest is running") : what("kard-guest is starting"), NULL,
             NULL);
+    if (g->saved.error.code)
+        checks_add_err(ret, name, CHECK_WARN, &g->saved.error);
     for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
         if (r->upstream_is_hosts && !r->upstream.n && !r->announced.n &&
             (o = intent_get(intent_in_effect(a), &r->id)))

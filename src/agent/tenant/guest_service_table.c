@@ -6,7 +6,9 @@
 #include <stdlib.h>
 
 #include "agent/changed_objects.h"
+#include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
+#include "agent/overlay/learning.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
@@ -53,7 +55,7 @@ static void choose_servers(const struct agent *a, const struct object *o,
     struct blocked_prefixes *blocked, struct served_router *r)
 {
     const struct intent *in = intent_in_effect(a);
-    const struct guest_servers *hosts = &a->guest_service->host_servers;
+    const struct guest_servers *hosts = &a->guest_service->host_resolver.servers;
     struct ip dns[ROUTER_DNS_MAX];
     size_t n = router_dns(o, dns);
     r->announced = r->upstream = (struct guest_servers){0};
@@ -73,6 +75,18 @@ static void choose_servers(const struct agent *a, const struct object *o,
 }
 
 /* --- segments --------------------------------------------------------------------------------- */
+
+struct value *guest_table_segment_value(const struct guest_service *g, const object_id *id)
+{
+    const struct served_segment *s = map_get(&g->segments, id, sizeof(*id));
+    return s ? guest_segment_to_value(&s->is) : guest_id_to_value(id);
+}
+
+static void segment_changed(struct guest_service *g, const object_id *id)
+{
+    map_set(&g->unsent_segments, id, sizeof(*id), g);
+    saved_note_segment(g, id);
+}
 
 static void *get_or_add(struct map *m, const object_id *id, size_t bytes)
 {
@@ -122,20 +136,22 @@ static bool segment_read(struct agent *a, const struct object *overlay, const st
         .mtu = bridge ? (uint32_t)netif_uint(bridge, NA_MTU) : 0,
         .announced = r->announced,
         .upstream = r->upstream,
-        .upstream_is_hosts = r->upstream_is_hosts};
+        .upstream_is_hosts = r->upstream_is_hosts,
+        .retry = r->upstream_is_hosts ? g->host_resolver.retry : GUEST_RETRY_DEFAULT};
     snprintf(is.router_name, sizeof(is.router_name), "%s", router->name);
     (void)overlay_gateway(overlay, 4, &is.gateway4);
     if (a->kernel->ops->features(a->kernel)->has[KF_IPV6])
         (void)overlay_gateway(overlay, 6, &is.gateway6);
     bool ports_differ = s->scan == 0 || prefix_cmp(&is.gateway6, &s->is.gateway6) != 0;
-    if (memcmp(&is, &s->is, sizeof(is)) != 0)
-        map_set(&g->unsent_segments, &is.id, sizeof(is.id), g);
+    bool differs = memcmp(&is, &s->is, sizeof(is)) != 0;
     if (s->error && !guest_segment_same_sockets(&is, &s->is)) {
         free(s->error);
         s->error = NULL;
         health_changed(a);
     }
     s->is = is;
+    if (differs)
+        segment_changed(g, &is.id);
     s->scan = g->scan;
     snprintf(s->name, sizeof(s->name), "%.*s", IFNAME_MAX, overlay->name);
     return ports_differ;
@@ -165,8 +181,9 @@ static bool segments_scan(struct agent *a, const struct intent *in)
     for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);) {
         if (s->scan == g->scan)
             continue;
-        map_set(&g->unsent_segments, &s->is.id, sizeof(s->is.id), g);
-        segment_free(map_remove(&g->segments, &s->is.id, sizeof(s->is.id)));
+        map_remove(&g->segments, &s->is.id, sizeof(s->is.id));
+        segment_changed(g, &s->is.id);
+        segment_free(s);
         health_changed(a);
         ports_differ = true;
     }
@@ -197,12 +214,43 @@ static bool port_derive(const struct agent *a, const struct object *o, struct gu
     return port_guest_mac(o, &ret->mac);
 }
 
+struct value *guest_table_port_value(const struct guest_service *g, const object_id *id)
+{
+    const struct served_port *p = map_get(&g->ports, id, sizeof(*id));
+    return p ? guest_port_to_value(&p->is) : guest_id_to_value(id);
+}
+
+static void port_changed(struct guest_service *g, const object_id *id)
+{
+    map_set(&g->unsent_ports, id, sizeof(*id), g);
+    saved_note_port(g, id);
+}
+
 static void port_forget(struct guest_service *g, const object_id *id)
 {
-    if (!map_get(&g->ports, id, sizeof(*id)))
+    struct served_port *p = map_remove(&g->ports, id, sizeof(*id));
+    if (p)
+        port_changed(g, id);
+    free(p);
+}
+
+/* A client waits for minutes on an IPv6 address that the guest has not taken. */
+static void port_update(struct agent *a, struct served_port *p, struct guest_port is)
+{
+    is.address6 = learning_guest_ipv6(a, &is.id);
+    if (!is.address6.family && a->guest_service->has_older_nodes)
+        is.address6 = p->configured6;
+    if (memcmp(&is, &p->is, sizeof(is)) == 0)
         return;
-    map_set(&g->unsent_ports, id, sizeof(*id), g);
-    free(map_remove(&g->ports, id, sizeof(*id)));
+    p->is = is;
+    port_changed(a->guest_service, &is.id);
+}
+
+void guest_table_refresh_address(struct agent *a, const object_id *port)
+{
+    struct served_port *p = map_get(&a->guest_service->ports, port, sizeof(*port));
+    if (p)
+        port_update(a, p, p->is);
 }
 
 void guest_table_refresh_port(struct agent *a, const object_id *id)
@@ -215,9 +263,9 @@ void guest_table_refresh_port(struct agent *a, const object_id *id)
         return;
     }
     struct served_port *p = get_or_add(&g->ports, id, sizeof(*p));
-    if (memcmp(&is, &p->is, sizeof(is)) != 0)
-        map_set(&g->unsent_ports, id, sizeof(*id), g);
-    *p = (struct served_port){is, g->scan};
+    p->configured6 = is.address6;
+    p->scan = g->scan;
+    port_update(a, p, is);
 }
 
 static void ports_scan(struct agent *a)
@@ -237,12 +285,14 @@ void guest_table_refresh(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
     const struct intent *in = a->founded ? intent_in_effect(a) : NULL;
-    bool all = g->changed.all || !g->scanned || !in;
+    bool older = !members_have_level(a->members, LEVEL_0_4);
+    bool all = g->changed.all || !g->scanned || !in || older != g->has_older_nodes;
+    g->has_older_nodes = older;
     g->segments_stale |= (g->changed.kinds & ~K(PORT)) != 0;
     if (in && !intent_each(in, KIND_ROUTER, &(size_t){0}))
         in = NULL;
     if (in && !g->segments.n)
-        g->host_servers = a->opt.guest_service->host_servers(a->opt.guest_service->ctx);
+        g->host_resolver = a->opt.guest_service->host_resolver(a->opt.guest_service->ctx);
     if (all || g->segments_stale)
         all |= segments_scan(a, in);
     if (all)
@@ -252,6 +302,7 @@ void guest_table_refresh(struct agent *a)
     changed_objects_done(&g->changed);
     g->segments_stale = false;
     g->scanned = true;
+    saved_flush(a);
 }
 
 void guest_table_done(struct guest_service *g)
@@ -261,5 +312,6 @@ void guest_table_done(struct guest_service *g)
     map_done_with(&g->ports, free);
     map_done(&g->unsent_segments);
     map_done(&g->unsent_ports);
+    buf_done(&g->saved.changes);
     changed_objects_done(&g->changed);
 }

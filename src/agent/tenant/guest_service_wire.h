@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_TENANT_GUEST_SERVICE_WIRE_H
 #define KAR_AGENT_TENANT_GUEST_SERVICE_WIRE_H
 
-#include "guest/config.h"
+#include "guest/resolv_conf.h"
 
 struct guest_service_wire {
     void *ctx;
@@ -19,7 +19,9 @@ struct guest_service_wire {
     /* 1: the message is the caller's, and untrusted; 0: there is none. */
     int (*receive)(void *ctx, struct value **ret);
     /* The host's name servers; for the stub of systemd-resolved, the servers behind it. */
-    struct guest_servers (*host_servers)(void *ctx);
+    struct resolv_conf (*host_resolver)(void *ctx);
+    /* As guest_saved_write (guest/saved_linux.h); without lines it deletes the file. */
+    int (*save)(void *ctx, const struct buf *lines, bool appends, struct err *e);
 };
 
 #endif

@@ -24,6 +24,7 @@ enum {
     OPTION_TYPE = 53,
     OPTION_SERVER = 54,
     OPTION_RENEW = 58,
+    OPTION_REBIND = 59,
     OPTION_CLIENT = 61,
     OPTION_SEARCH = 119, /* RFC 3397 */
     OPTION_END = 255,
@@ -139,6 +140,7 @@ static void write_reply(const struct request *q, uint8_t type, const struct segm
     if (leases) {
         add_number(b, OPTION_LEASE, DHCP_LEASE_S, 4);
         add_number(b, OPTION_RENEW, DHCP_RENEW_S, 4);
+        add_number(b, OPTION_REBIND, DHCP_REBIND_S, 4);
     }
     if (type != NAK)
         add_settings(b, s, port);
@@ -160,8 +162,22 @@ static uint8_t decide(const struct request *q, const struct segment *s, const st
     return ip_cmp(q->requested.family ? &q->requested : &q->current, address) == 0 ? ACK : NAK;
 }
 
+/* Some clients renew with a socket that is bound to their address, and receives no broadcast. They
+ * get a copy of a NAK there, unless that address now leads elsewhere. */
+static struct dhcp_recipients recipients(
+    const struct table *t, const struct client *c, const struct ip *current, uint8_t type)
+{
+    const struct prefix *gateway = &c->segment->is.gateway4;
+    if (type == ACK && ip_cmp(current, &c->port->is.address4) == 0)
+        return (struct dhcp_recipients){.unicast = *current};
+    if (type == NAK && prefix_contains(gateway, current) && ip_cmp(current, &gateway->ip) != 0 &&
+        !table_by_address(t, c->segment, current))
+        return (struct dhcp_recipients){.broadcast = true, .unicast = *current};
+    return (struct dhcp_recipients){.broadcast = true};
+}
+
 bool dhcp_answer(const struct table *t, struct segment *s, const uint8_t *p, size_t n, time_ms now,
-    struct buf *reply, struct ip *ret_to)
+    struct buf *reply, struct dhcp_recipients *ret_to)
 {
     struct request q;
     if (!parse(p, n, &q)) {
@@ -177,13 +193,11 @@ bool dhcp_answer(const struct table *t, struct segment *s, const uint8_t *p, siz
         return false;
     if (q.type == DECLINE)
         segment_count(s, GUEST_DHCP_DECLINED);
-    const struct ip *address = &c.port->is.address4;
-    uint8_t type = decide(&q, s, address);
+    uint8_t type = decide(&q, s, &c.port->is.address4);
     if (type == 0)
         return false;
     write_reply(&q, type, s, &c.port->is, reply);
-    bool has_address = type == ACK && ip_cmp(&q.current, address) == 0;
-    *ret_to = has_address ? *address : (struct ip){4, {255, 255, 255, 255}};
+    *ret_to = recipients(t, &c, &q.current, type);
     segment_count(s, GUEST_DHCP_ANSWERED);
     return true;
 }

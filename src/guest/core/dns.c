@@ -142,15 +142,18 @@ static bool is_private(const struct prefix *p)
     return false;
 }
 
-/* Names that mean something else to the host than to a guest: other tenants and a cloud's metadata
- * service, multicast DNS, and single labels, which resolvers look up in their own domain. */
+/* The host's servers may have names there that are not for guests, as of a cloud's metadata. */
+static bool is_site_name(const char *name)
+{
+    return is_within(name, GUEST_TOP_DOMAIN) || is_within(name, "local") ||
+           is_within(name, "localdomain") || is_within(name, "home.arpa");
+}
+
+/* Names of the resolver itself, and single labels, which it looks up in its own domain. */
 static bool is_local_name(const char *name, uint16_t type)
 {
-    static const char *const domains[] = {
-        GUEST_TOP_DOMAIN, "local", "localhost", "localdomain", "home.arpa", "resolver.arpa"};
-    for (size_t i = 0; i < ARRAY_LEN(domains); i++)
-        if (is_within(name, domains[i]))
-            return true;
+    if (is_within(name, "localhost") || is_within(name, "resolver.arpa"))
+        return true;
     return name[0] && !strchr(name, '.') && type != LDNS_RR_TYPE_NS && type != LDNS_RR_TYPE_SOA &&
            type != LDNS_RR_TYPE_DS && type != LDNS_RR_TYPE_DNSKEY;
 }
@@ -228,7 +231,9 @@ static int resolve(
         if (covers(&own->is.gateway4, &reverse) || covers(&own->is.gateway6, &reverse))
             return is_address ? answer_address(t, own, &reverse.ip, q, m) : LDNS_RCODE_NOERROR;
     }
-    if (is_local_name(name, q->type) || (s->is.upstream_is_hosts && is_private(&reverse)))
+    bool has_own_servers = s->is.upstream.n && !s->is.upstream_is_hosts;
+    if (is_local_name(name, q->type) || (!has_own_servers && is_site_name(name)) ||
+        (s->is.upstream_is_hosts && is_private(&reverse)))
         return LDNS_RCODE_NXDOMAIN;
     return s->is.upstream.n ? RCODE_RELAY : LDNS_RCODE_REFUSED;
 }
@@ -331,22 +336,40 @@ static bool has_question(const struct dns_query *q, const uint8_t *p, size_t n)
            ldns_read_uint16(name + q->name_n + 2) == q->class;
 }
 
-bool dns_relay_reply(
+static bool is_failure(const uint8_t *p)
+{
+    int rcode = LDNS_RCODE_WIRE(p);
+    return rcode == LDNS_RCODE_SERVFAIL || rcode == LDNS_RCODE_NOTIMPL ||
+           rcode == LDNS_RCODE_REFUSED;
+}
+
+/* An empty reply of a server that neither has the zone nor recurses. */
+static bool is_lame(const struct dns_query *q, const uint8_t *p)
+{
+    return LDNS_RCODE_WIRE(p) == LDNS_RCODE_NOERROR && !LDNS_AA_WIRE(p) && !LDNS_RA_WIRE(p) &&
+           !LDNS_TC_WIRE(p) && LDNS_ANCOUNT(p) == 0 && LDNS_ARCOUNT(p) <= q->edns;
+}
+
+enum dns_outcome dns_relay_reply(
     const struct dns_query *q, uint16_t id, const uint8_t *p, size_t n, struct buf *reply)
 {
     if (n < LDNS_HEADER_SIZE || LDNS_ID_WIRE(p) != id || !LDNS_QR_WIRE(p) ||
-        LDNS_OPCODE_WIRE(p) != LDNS_PACKET_QUERY || !has_question(q, p, n))
-        return false;
+        LDNS_OPCODE_WIRE(p) != LDNS_PACKET_QUERY)
+        return DNS_PENDING;
+    if (!has_question(q, p, n)) /* some servers refuse with the header alone */
+        return LDNS_QDCOUNT(p) == 0 && is_failure(p) ? DNS_DECLINED : DNS_PENDING;
+    if (is_failure(p) || is_lame(q, p))
+        return DNS_DECLINED;
     if (n > q->reply_max) {
         write_truncated(q, reply);
-        return true;
+        return DNS_ANSWERED;
     }
     buf_add(reply, p, n);
     uint8_t *copy = reply->p + reply->n - n;
     ldns_write_uint16(copy, q->id);
     copy[2] = (uint8_t)((copy[2] & ~LDNS_RD_MASK) | (q->recursion ? LDNS_RD_MASK : 0));
     memcpy(copy + LDNS_HEADER_SIZE, q->name, q->name_n);
-    return true;
+    return DNS_ANSWERED;
 }
 
 void dns_relay_failed(const struct dns_query *q, struct buf *reply)

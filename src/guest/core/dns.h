@@ -28,10 +28,16 @@ enum dns_verdict { DNS_DROP, DNS_REPLY, DNS_RELAY };
 enum dns_verdict dns_answer(const struct table *t, const struct segment *s, const uint8_t *p,
     size_t n, bool tcp, struct dns_query *ret_query, struct buf *reply);
 
+enum dns_outcome {
+    DNS_PENDING,  /* the reply has not arrived */
+    DNS_DECLINED, /* the next server is to be asked */
+    DNS_ANSWERED,
+};
+
 /* Appends the query for an upstream server. */
 void dns_relay_query(const struct dns_query *q, uint16_t id, struct buf *ret);
-/* The message is untrusted. true: it answers that query, and the guest's reply was appended. */
-bool dns_relay_reply(
+/* The message is untrusted. DNS_ANSWERED: the guest's reply was appended. */
+enum dns_outcome dns_relay_reply(
     const struct dns_query *q, uint16_t id, const uint8_t *p, size_t n, struct buf *reply);
 /* Appends SERVFAIL. */
 void dns_relay_failed(const struct dns_query *q, struct buf *reply);

@@ -6,9 +6,10 @@
 #include "base/mem.h"
 
 /* A connection buffers up to 64 KiB; each relay and each connection has a descriptor. */
-const struct quota_limits QUOTA_RELAYS = {.client = 64, .tenant = 512, .reserved = 16, .all = 4096};
+const struct quota_limits QUOTA_RELAYS = {
+    .client = 64, .tenant = 512, .reserved = 16, .all = 4096, .strangers = 128};
 const struct quota_limits QUOTA_CONNECTIONS = {
-    .client = 8, .tenant = 128, .reserved = 4, .all = 512};
+    .client = 8, .tenant = 128, .reserved = 4, .all = 512, .strangers = 32};
 
 static const struct {
     unsigned per_s, burst;
@@ -52,6 +53,8 @@ bool client_admit(const struct client *c, enum guest_protocol protocol, time_ms 
     return admitted;
 }
 
+enum { GROUP_BYTES = offsetof(struct quota_ticket, client) }; /* a tenant's ports or strangers */
+
 static unsigned held(const struct quota *q, const void *key, size_t n)
 {
     const unsigned *count = map_get(&q->held, key, n);
@@ -79,13 +82,15 @@ bool quota_take(struct quota *q, const struct quota_limits *limits, const struct
     struct quota_ticket *ret)
 {
     const struct guest_segment *s = &c->segment->is;
-    *ret = c->port ? (struct quota_ticket){s->router, c->port->is.id, 0}
-                   : (struct quota_ticket){s->router, s->id, c->slot};
+    *ret = c->port ? (struct quota_ticket){s->router, false, c->port->is.id, 0}
+                   : (struct quota_ticket){s->router, true, s->id, c->slot};
     unsigned tenant = held(q, &ret->tenant, sizeof(ret->tenant));
     if (held(q, ret, sizeof(*ret)) >= limits->client || tenant >= limits->tenant ||
+        (ret->is_stranger && held(q, ret, GROUP_BYTES) >= limits->strangers) ||
         (tenant >= limits->reserved && q->all >= limits->all))
         return false;
     hold(q, ret, sizeof(*ret));
+    hold(q, ret, GROUP_BYTES);
     hold(q, &ret->tenant, sizeof(ret->tenant));
     q->all++;
     return true;
@@ -94,6 +99,7 @@ bool quota_take(struct quota *q, const struct quota_limits *limits, const struct
 void quota_release(struct quota *q, const struct quota_ticket *ticket)
 {
     release(q, ticket, sizeof(*ticket));
+    release(q, ticket, GROUP_BYTES);
     release(q, &ticket->tenant, sizeof(ticket->tenant));
     q->all--;
 }

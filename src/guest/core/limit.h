@@ -29,19 +29,22 @@ bool client_by_address(
 bool client_admit(const struct client *c, enum guest_protocol protocol, time_ms now);
 
 /* Things that a client holds for a while. A tenant may always have `reserved`, and more while the
- * total is below `all`. */
+ * total is below `all`. One guest can fill all slots for strangers, so those of a tenant have a
+ * limit together. */
 struct quota_limits {
-    unsigned client, tenant, reserved, all;
+    unsigned client, tenant, reserved, all, strangers;
 };
 extern const struct quota_limits QUOTA_RELAYS, QUOTA_CONNECTIONS;
 
 struct quota {
-    struct map held; /* ticket, or its tenant alone → unsigned */
+    struct map held; /* ticket, or its first one or two members → unsigned */
     unsigned all;
 };
 
 struct quota_ticket { /* outlives changes of the table */
-    object_id tenant, client;
+    object_id tenant;
+    bool is_stranger;
+    object_id client;
     uint8_t slot;
 };
 

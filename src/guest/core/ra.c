@@ -29,6 +29,42 @@ static void add_option(struct buf *b, uint8_t type, uint32_t number, const struc
     wire_pad(b, end);
 }
 
+static void add_prefix(struct buf *b, const struct prefix *p, uint32_t lifetime)
+{
+    buf_add(b, (uint8_t[]){OPTION_PREFIX, 4, p->len, ON_LINK | AUTONOMOUS}, 4);
+    wire_add32(b, lifetime); /* valid */
+    wire_add32(b, lifetime); /* preferred */
+    wire_add32(b, 0);
+    buf_add(b, p->ip.b, sizeof(p->ip.b));
+}
+
+static bool is_current(
+    const struct former *f, const struct prefix *prefix, const struct guest_servers *servers)
+{
+    for (size_t i = 0; i < servers->n; i++)
+        if (ip_cmp(&f->ip, &servers->v[i]) == 0)
+            return true;
+    return ip_cmp(&f->ip, &prefix->ip) == 0;
+}
+
+/* RFC 9096, 3.5. Guests deprecate their addresses at once, and keep them for up to two hours. */
+static void add_withdrawals(struct buf *b, const struct segment *s, const struct prefix *prefix,
+    const struct guest_servers *servers)
+{
+    struct buf list = BUF_INIT;
+    for (const struct former *f = s->former; f < s->former + FORMER_MAX; f++) {
+        if (!f->ip.family || is_current(f, prefix, servers))
+            continue;
+        if (f->prefix_len)
+            add_prefix(b, &(struct prefix){f->ip, f->prefix_len}, 0);
+        else
+            buf_add(&list, f->ip.b, sizeof(f->ip.b));
+    }
+    if (list.n)
+        add_option(b, OPTION_RDNSS, 0, &list);
+    buf_done(&list);
+}
+
 void ra_write(const struct segment *s, bool withdraws, struct buf *ret)
 {
     const struct prefix prefix = prefix_network(&s->is.gateway6);
@@ -39,11 +75,8 @@ void ra_write(const struct segment *s, bool withdraws, struct buf *ret)
     wire_add16(ret, withdraws ? 0 : ROUTER_LIFETIME_S);
     wire_add32(ret, 0); /* reachable time and retransmission timer: the guest's own */
     wire_add32(ret, 0);
-    buf_add(ret, (uint8_t[]){OPTION_PREFIX, 4, prefix.len, ON_LINK | AUTONOMOUS}, 4);
-    wire_add32(ret, lifetime); /* valid */
-    wire_add32(ret, lifetime); /* preferred */
-    wire_add32(ret, 0);
-    buf_add(ret, prefix.ip.b, sizeof(prefix.ip.b));
+    add_withdrawals(ret, s, &prefix, &servers);
+    add_prefix(ret, &prefix, lifetime);
     if (s->is.mtu >= IPV6_MTU_MIN)
         add_option(ret, OPTION_MTU, s->is.mtu, &rest);
     for (size_t i = 0; i < servers.n; i++)
@@ -88,9 +121,21 @@ bool ra_solicited(const struct table *t, struct segment *s, const struct ip *fro
     return !unspecified;
 }
 
+/* A guest that was suspended or missed a packet needs the withdrawal until its own lifetime ends.
+ */
+static void expire_withdrawals(struct segment *s, time_ms now)
+{
+    for (struct former *f = s->former; f < s->former + FORMER_MAX; f++)
+        if (f->until == 0)
+            f->until = now + (time_ms)PREFIX_LIFETIME_S * 1000;
+        else if (f->until <= now)
+            *f = (struct former){0};
+}
+
 /* Sending fails while the bridge has no carrier, which it gets with its first guest. */
 void ra_schedule(struct segment *s, bool sent, uint32_t random, time_ms now)
 {
+    expire_withdrawals(s, now);
     s->advertisements += sent && s->advertisements < INITIAL_COUNT;
     s->advertised_at = now;
     s->advertise_at = now + GAP_MS;

@@ -20,6 +20,31 @@ void table_init(struct table *t, uint64_t seed)
     t->tenants = t->segments = t->ports = t->index = MAP_INIT_SEEDED(seed);
 }
 
+/* --- outdated advertisements ------------------------------------------------------------------ */
+
+static void add_former(struct segment *s, struct ip ip, uint8_t prefix_len)
+{
+    size_t i = 0;
+    while (i < FORMER_MAX - 1 && ip_cmp(&s->former[i].ip, &ip) != 0)
+        i++;
+    memmove(s->former + 1, s->former, i * sizeof(*s->former));
+    s->former[0] = (struct former){ip, prefix_len};
+}
+
+/* Guests of `s` have received the advertisements of `was`. Either may be NULL. */
+static void readvertise(struct segment *s, const struct segment *was)
+{
+    if (!s || !was)
+        return;
+    s->advertise_at = s->advertisements = 0;
+    if (!was->is.gateway6.ip.family)
+        return;
+    const struct guest_servers servers = segment_name_servers(was, 6);
+    for (size_t i = 0; i < servers.n; i++)
+        add_former(s, servers.v[i], 0);
+    add_former(s, prefix_network(&was->is.gateway6).ip, was->is.gateway6.len);
+}
+
 /* --- ports ------------------------------------------------------------------------------------ */
 
 /* Returns the key's length; 0: the port has no such key. */
@@ -89,6 +114,8 @@ static void set_port(struct table *t, const struct value *v)
         delete_port(t, p);
     if (!exists || (!p && t->ports.n >= TABLE_PORTS_MAX))
         return;
+    if (p && !ID_EQ(&p->is.segment, &is.segment))
+        readvertise(table_segment(t, &is.segment), table_segment(t, &p->is.segment));
     if (p) {
         index_remove(t, p);
     } else {
@@ -178,7 +205,9 @@ static void set_segment(struct table *t, const struct value *v)
     if (s->tenant && !ID_EQ(&s->is.router, &is.router))
         tenant_leave(t, s);
     if (memcmp(&s->is, &is, sizeof(is)) != 0)
-        s->advertise_at = s->advertisements = 0;
+        readvertise(s, s);
+    if (memcmp(&s->is.upstream, &is.upstream, sizeof(is.upstream)) != 0)
+        s->upstreams = (struct upstreams){0};
     s->is = is;
     s->generation = t->generation;
     if (!s->tenant)

@@ -6,11 +6,13 @@
 #include "base/budget.h"
 #include "base/map.h"
 #include "guest/config.h"
+#include "guest/core/upstream.h"
 
 enum {
     TABLE_SEGMENTS_MAX = 16384,
     TABLE_PORTS_MAX = 1 << 20,
     STRANGER_SLOTS = 64, /* sources that are no port's share as many rate limits per segment */
+    FORMER_MAX = 8,
 };
 
 enum guest_protocol { PROTOCOL_DHCP, PROTOCOL_RA, PROTOCOL_DNS, PROTOCOL_COUNT };
@@ -23,8 +25,13 @@ struct tenant { /* a router; exists while it has a segment */
         size_t n, cap;
     } segments;
     uint64_t counters[GUEST_COUNTER_COUNT];
-    bool counted;      /* since kard last asked */
-    unsigned upstream; /* the server that answered last */
+    bool counted; /* since kard last asked */
+};
+
+struct former {         /* an IPv6 prefix or name server that guests may still have */
+    struct ip ip;       /* family 0: unused */
+    uint8_t prefix_len; /* 0: it is a name server */
+    time_ms until;      /* 0: not withdrawn yet */
 };
 
 struct segment {
@@ -34,7 +41,9 @@ struct segment {
     struct budget strangers[PROTOCOL_COUNT], stranger[STRANGER_SLOTS][PROTOCOL_COUNT];
     time_ms advertise_at, advertised_at; /* multicast */
     unsigned advertisements;             /* since it changed */
-    struct listener *listener;           /* its sockets, which the core does not know; or NULL */
+    struct former former[FORMER_MAX];    /* the latest first */
+    struct upstreams upstreams;
+    struct listener *listener; /* its sockets, which the core does not know; or NULL */
 };
 
 struct port {

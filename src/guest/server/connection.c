@@ -2,7 +2,7 @@
  *
  *     reading ──► waiting for the relay ──► writing ──► reading
  *
- * It is closed when a query and its reply take too long, however many bytes trickle meanwhile. */
+ * It is closed when reading or writing takes too long, however many bytes trickle meanwhile. */
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <unistd.h>
@@ -10,8 +10,6 @@
 #include "base/mem.h"
 #include "guest/server/server.h"
 #include "service/control_unix.h"
-
-enum { EXCHANGE_MS = 15000 };
 
 struct connection {
     LIST_ENTRY(connection) entry;
@@ -36,9 +34,9 @@ static void connection_free(struct server *s, struct connection *c)
     free(c);
 }
 
-static void begin_exchange(struct server *s, struct connection *c)
+static void restart_timer(struct server *s, struct connection *c)
 {
-    c->until = s->now + EXCHANGE_MS;
+    c->until = s->now + DNS_STALLED_MS;
     server_wake_at(s, c->until);
 }
 
@@ -61,7 +59,7 @@ static bool write_reply(struct server *s, struct connection *c)
 {
     int r = stream_write(c->watch.fd, &c->out);
     if (r == 1) {
-        begin_exchange(s, c);
+        restart_timer(s, c);
         watch_change(s, &c->watch, EPOLLIN);
     }
     return r >= 0;
@@ -78,6 +76,7 @@ static void on_ready(struct server *s, struct watch *w)
 void connection_reply(struct server *s, struct connection *c, const struct buf *reply)
 {
     c->waiting = false;
+    restart_timer(s, c);
     stream_add(&c->out, reply);
     watch_change(s, &c->watch, EPOLLOUT);
 }
@@ -111,7 +110,7 @@ void connection_accept(struct server *s, struct listener *l, int listening)
         return;
     }
     LIST_INSERT_HEAD(&s->connections, c, entry);
-    begin_exchange(s, c);
+    restart_timer(s, c);
     if (!watch_start(s, &c->watch, EPOLLIN))
         connection_free(s, c);
 }
@@ -120,9 +119,9 @@ void connections_expire(struct server *s, const struct listener *l)
 {
     for (struct connection *c = LIST_FIRST(&s->connections), *next; c; c = next) {
         next = LIST_NEXT(c, entry);
-        if (l ? c->listener == l : c->until <= s->now)
+        if (l ? c->listener == l : !c->waiting && c->until <= s->now)
             connection_free(s, c);
-        else
+        else if (!c->waiting)
             server_wake_at(s, c->until);
     }
 }

@@ -72,7 +72,7 @@ static void carry_out(
         take_sockets(s, message, fds);
     else if (s->compatible)
         table_apply(&s->table, message);
-    if (strcmp(op, "segment") == 0 || strcmp(op, "sockets") == 0)
+    if (strcmp(op, "poll") != 0)
         server_wake_at(s, s->now); /* an advertisement may be due */
 }
 

@@ -13,6 +13,7 @@
 
 enum { PACKET_MAX = 1500, READS_MAX = 16 };
 
+static const struct ip BROADCAST = {4, {255, 255, 255, 255}};
 static const struct ip ALL_NODES = {6, {0xff, 2, [15] = 1}};
 
 struct packet {
@@ -64,16 +65,26 @@ static bool advertise(const struct listener *l, const struct ip *to, bool withdr
     return sent;
 }
 
+static void serve_dhcp(struct server *s, const struct listener *l, const struct packet *x)
+{
+    struct buf reply = BUF_INIT;
+    struct dhcp_recipients to;
+    if (!dhcp_answer(&s->table, l->segment, x->p, x->n, s->now, &reply, &to))
+        return;
+    if (to.broadcast)
+        send_to(l, GUEST_SOCKET_DHCP, &BROADCAST, DHCP_CLIENT_PORT, &reply);
+    if (to.unicast.family)
+        send_to(l, GUEST_SOCKET_DHCP, &to.unicast, DHCP_CLIENT_PORT, &reply);
+    buf_done(&reply);
+}
+
 static void serve(struct server *s, enum guest_socket which, const struct packet *x)
 {
     const struct listener *l = x->from.listener;
-    struct ip from = guest_sockaddr_ip(&x->from.address), to;
-    struct buf reply = BUF_INIT;
+    struct ip from = guest_sockaddr_ip(&x->from.address);
     struct client client;
     if (which == GUEST_SOCKET_DHCP) {
-        if (dhcp_answer(&s->table, l->segment, x->p, x->n, s->now, &reply, &to))
-            send_to(l, which, &to, DHCP_CLIENT_PORT, &reply);
-        buf_done(&reply);
+        serve_dhcp(s, l, x);
     } else if (which == GUEST_SOCKET_RA) {
         if (ra_solicited(&s->table, l->segment, &from, x->hop_limit, x->p, x->n, s->now))
             advertise(l, &from, false);
@@ -117,8 +128,7 @@ void listener_open(struct server *s, struct segment *segment, struct fds *fds)
 void listener_close(void *server, struct segment *segment, const struct guest_segment *next)
 {
     struct listener *l = segment->listener;
-    if (l->sockets[GUEST_SOCKET_RA].fd >= 0 &&
-        (!next || ip_cmp(&next->gateway6.ip, &segment->is.gateway6.ip) != 0))
+    if (l->sockets[GUEST_SOCKET_RA].fd >= 0 && (!next || !next->gateway6.ip.family))
         advertise(l, &ALL_NODES, true);
     relays_cancel(server, l, NULL);
     connections_expire(server, l);

@@ -39,9 +39,11 @@ static const char usage[] =
         ~(uint64_t)(SOCK_NONBLOCK | SOCK_CLOEXEC), type \
     }
 
-/* No file, no bind and no socket option. New sockets are for upstream servers and sd_notify. */
+/* No file and no bind. New sockets are for upstream servers and sd_notify. */
 static const struct sandbox_call calls[] = {
+    {"recv"},
     {"recvfrom"},
+    {"setsockopt", {[1] = SANDBOX_IS(SOL_SOCKET), [2] = SANDBOX_IS(SO_LINGER)}},
     {"getpeername"},
     {"socket", {SANDBOX_IS(AF_UNIX), SOCKET_TYPE(SOCK_DGRAM)}},
     {"socket", {SANDBOX_IS(AF_INET), SOCKET_TYPE(SOCK_DGRAM), SANDBOX_IS(0)}},
@@ -102,6 +104,7 @@ static int server_open(struct server *s, int fd, const char *path, struct err *e
     table_init(&s->table, seed);
     s->table.close_sockets = listener_close;
     s->table.ctx = s;
+    server_restore(s, path);
     return sandbox_enter("kard-guest", calls, ARRAY_LEN(calls), e);
 }
 

@@ -1,6 +1,6 @@
 /* relay.c: asks upstream servers on a guest's behalf, by the guest's own transport.
  *
- * Each attempt has a connected socket of its own, so a forged reply has to guess its random port
+ * Each query has a connected socket of its own, so a forged reply has to guess its random port
  * and its random id (RFC 5452). There is no cache, which tenants could probe or poison for each
  * other. A server that fails or is silent is followed by the next; after the last comes SERVFAIL.
  */
@@ -12,8 +12,6 @@
 #include "base/mem.h"
 #include "guest/server/server.h"
 
-enum { ATTEMPT_MS = 2000, ATTEMPTS = 3 };
-
 struct relay {
     LIST_ENTRY(relay) entry;
     struct watch watch;
@@ -22,8 +20,8 @@ struct relay {
     struct quota_ticket ticket;
     struct buf in, out; /* of TCP */
     uint16_t id;
-    unsigned server, attempts; /* server: modulo their number */
-    time_ms until;
+    struct ip server; /* that the socket is connected to */
+    struct upstream_attempt attempt;
 };
 
 static void send_reply(struct server *s, const struct asker *to, const struct buf *reply)
@@ -52,82 +50,93 @@ static void finish(struct server *s, struct relay *r, struct buf *reply, enum gu
     relay_free(s, r);
 }
 
-static bool ask(struct server *s, struct relay *r, const struct ip *server)
+/* A connection ends with a reset. In TIME_WAIT, those of one guest could take all of the host's
+ * source ports for that server. */
+static bool connect_to(struct server *s, struct relay *r, const struct ip *server)
 {
+    static const struct linger reset = {.l_onoff = 1};
     bool tcp = r->asker.connection != NULL;
     struct sockaddr_storage to;
     socklen_t to_n = guest_sockaddr(server, DNS_PORT, 0, &to);
-    struct buf query = BUF_INIT;
-    r->watch.fd = socket(
-        to.ss_family, (tcp ? SOCK_STREAM : SOCK_DGRAM) | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (r->watch.fd < 0 ||
-        (connect(r->watch.fd, (struct sockaddr *)&to, to_n) < 0 && errno != EINPROGRESS))
-        return false;
-    crypto_random(&r->id, sizeof(r->id));
-    dns_relay_query(&r->query, r->id, &query);
+    watch_close(s, &r->watch);
+    r->server = *server;
     r->in.n = r->out.n = 0;
+    crypto_random(&r->id, sizeof(r->id));
+    int fd = r->watch.fd = socket(
+        to.ss_family, (tcp ? SOCK_STREAM : SOCK_DGRAM) | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    return fd >= 0 && (!tcp || setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset)) == 0) &&
+           (connect(fd, (struct sockaddr *)&to, to_n) == 0 || errno == EINPROGRESS) &&
+           watch_start(s, &r->watch, tcp ? EPOLLOUT : EPOLLIN);
+}
+
+/* A repetition keeps its socket and id, so that a late reply still counts. */
+static bool ask(struct server *s, struct relay *r, const struct ip *server)
+{
+    bool tcp = r->asker.connection != NULL;
+    bool repeats = !tcp && r->watch.fd >= 0 && ip_cmp(server, &r->server) == 0;
+    struct buf query = BUF_INIT;
+    if (!repeats && !connect_to(s, r, server))
+        return false;
+    dns_relay_query(&r->query, r->id, &query);
     if (tcp)
         stream_add(&r->out, &query);
     bool sent = tcp || send(r->watch.fd, query.p, query.n, 0) > 0;
     buf_done(&query);
-    return sent && watch_start(s, &r->watch, tcp ? EPOLLOUT : EPOLLIN);
+    return sent;
 }
 
-/* The tenant's next query begins with the server that this one got to. */
 static void attempt(struct server *s, struct relay *r)
 {
-    const struct segment *segment = r->asker.listener->segment;
-    const struct guest_servers *servers = &segment->is.upstream;
+    struct segment *x = r->asker.listener->segment;
     struct buf reply = BUF_INIT;
-    while (servers->n > 0 && r->attempts < ATTEMPTS) {
-        watch_close(s, &r->watch);
-        if (r->attempts++ > 0)
-            segment->tenant->upstream = ++r->server;
-        if (ask(s, r, &servers->v[r->server % servers->n])) {
-            r->until = s->now + ATTEMPT_MS;
-            server_wake_at(s, r->until);
+    while (upstream_next(&x->upstreams, &x->is, r->asker.connection != NULL, s->now, &r->attempt)) {
+        if (ask(s, r, &x->is.upstream.v[r->attempt.server])) {
+            server_wake_at(s, r->attempt.until);
             return;
         }
+        watch_close(s, &r->watch);
     }
     dns_relay_failed(&r->query, &reply);
     finish(s, r, &reply, GUEST_DNS_FAILED);
 }
 
-/* Results as of stream_read. A datagram that is not the reply is ignored. */
-static int receive_udp(struct relay *r, struct buf *reply)
+static enum dns_outcome receive_udp(struct relay *r, struct buf *reply)
 {
     uint8_t p[DNS_UDP_MAX + 1];
     ssize_t n = recv(r->watch.fd, p, sizeof(p), 0);
     if (n < 0)
-        return errno == EAGAIN ? 0 : -1;
+        return errno == EAGAIN ? DNS_PENDING : DNS_DECLINED;
     return dns_relay_reply(&r->query, r->id, p, (size_t)n, reply);
 }
 
-static int exchange_tcp(struct server *s, struct relay *r, struct buf *reply)
+static enum dns_outcome exchange_tcp(struct server *s, struct relay *r, struct buf *reply)
 {
     if (r->out.n > 0) {
         int written = stream_write(r->watch.fd, &r->out);
         if (written == 1)
             watch_change(s, &r->watch, EPOLLIN);
-        return written < 0 ? -1 : 0;
+        return written < 0 ? DNS_DECLINED : DNS_PENDING;
     }
     int got = stream_read(r->watch.fd, &r->in, DNS_TCP_MAX);
     if (got < 1)
-        return got;
-    return dns_relay_reply(&r->query, r->id, r->in.p + STREAM_HEAD, r->in.n - STREAM_HEAD, reply)
-               ? 1
-               : -1;
+        return got < 0 ? DNS_DECLINED : DNS_PENDING;
+    enum dns_outcome outcome = dns_relay_reply(
+        &r->query, r->id, r->in.p + STREAM_HEAD, r->in.n - STREAM_HEAD, reply);
+    return outcome == DNS_PENDING ? DNS_DECLINED : outcome;
 }
 
 static void on_ready(struct server *s, struct watch *w)
 {
     struct relay *r = w->ctx;
     struct buf reply = BUF_INIT;
-    int got = r->asker.connection ? exchange_tcp(s, r, &reply) : receive_udp(r, &reply);
-    if (got < 0)
+    enum dns_outcome outcome = r->asker.connection ? exchange_tcp(s, r, &reply)
+                                                   : receive_udp(r, &reply);
+    if (outcome == DNS_DECLINED) {
         attempt(s, r);
-    else if (got == 1)
+    } else if (outcome == DNS_ANSWERED) {
+        upstream_replied(&r->asker.listener->segment->upstreams, &r->attempt, s->now);
         finish(s, r, &reply, GUEST_DNS_RELAYED);
+    }
 }
 
 static bool relay_start(struct server *s, const struct asker *asker, const struct client *client,
@@ -139,11 +148,8 @@ static bool relay_start(struct server *s, const struct asker *asker, const struc
         return false;
     }
     struct relay *r = MEM_NEW(struct relay);
-    *r = (struct relay){.watch = {-1, on_ready, r},
-        .asker = *asker,
-        .query = *query,
-        .ticket = ticket,
-        .server = client->segment->tenant->upstream};
+    *r = (struct relay){
+        .watch = {-1, on_ready, r}, .asker = *asker, .query = *query, .ticket = ticket};
     LIST_INSERT_HEAD(&s->relays, r, entry);
     attempt(s, r);
     return true;
@@ -177,9 +183,11 @@ void relays_expire(struct server *s)
 {
     for (struct relay *r = LIST_FIRST(&s->relays), *next; r; r = next) {
         next = LIST_NEXT(r, entry);
-        if (r->until <= s->now)
-            attempt(s, r);
-        else
-            server_wake_at(s, r->until);
+        if (r->attempt.until > s->now) {
+            server_wake_at(s, r->attempt.until);
+            continue;
+        }
+        upstream_timed_out(&r->asker.listener->segment->upstreams, &r->attempt);
+        attempt(s, r);
     }
 }

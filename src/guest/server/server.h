@@ -1,6 +1,6 @@
 /* server.h: the process kard-guest: the sockets around guest/core.
  *
- *     kard ──► control.c ──► table
+ *     kard ──► control.c ──► table ◄── restore.c
  *     guests ──► listener.c ──► dhcp, ra, dns ──► relay.c ──► upstream servers
  *                    └──► connection.c (TCP) ──┘
  *
@@ -60,6 +60,9 @@ enum { STREAM_HEAD = 2 };
 void stream_add(struct buf *out, const struct buf *message);
 int stream_read(int fd, struct buf *in, size_t max);
 int stream_write(int fd, struct buf *out);
+
+/* restore.c. Needs CAP_NET_RAW and CAP_NET_BIND_SERVICE. */
+void server_restore(struct server *s, const char *socket_path);
 
 /* control.c */
 void control_on_connection(struct server *s, struct watch *w);

@@ -25,6 +25,7 @@ static const struct {
     {"learns MAC addresses", &seen.learns, "yyyy--"},
     {"updates kard-guest", &seen.serves_guests, "yyyy--"},
     {"leaves kard-guest its table", &seen.guest_table, "yyyyyy"},
+    {"has that table saved", &seen.guest_file, "yyyy--"},
     {"configures fast switches", &seen.fast_switches, "y-yy--"},
     {"takes part in the exit election", &elects_exit, "yyyy--"},
     {"has the router's address", &has_exit_address, "yyyyyy"},

@@ -21,7 +21,8 @@ static struct observed {
     struct {
         size_t hellos, pings, arp_probes, beacons, duplicate_polls;
     } sent;
-    size_t arp_filters, beacon_filters, learns, serves_guests, guest_table, fast_switches;
+    size_t arp_filters, beacon_filters, learns, serves_guests, guest_table, guest_file,
+        fast_switches;
 
     uint64_t pings[PINGS_MAX];
     size_t pings_n;
@@ -187,9 +188,15 @@ static int service_receive(void *ctx, struct value **ret)
     return 1;
 }
 
-static struct guest_servers no_servers(void *ctx)
+static struct resolv_conf no_servers(void *ctx)
 {
-    return (struct guest_servers){0};
+    return (struct resolv_conf){0};
+}
+
+static int service_save(void *ctx, const struct buf *lines, bool appends, struct err *e)
+{
+    seen.guest_file = lines != NULL;
+    return 0;
 }
 
 static void switches_order(void *ctx, const struct vale_order *order)
@@ -230,7 +237,7 @@ static inline void attach_wires(struct test_agent *t)
     static const struct learning_wire learning = {NULL, table_listen, table_notifications,
         table_dump, table_write, snoop_receive, snoop_send};
     static const struct guest_service_wire service = {NULL, service_was_used, service_connect,
-        service_disconnect, service_send, NULL, service_receive, no_servers};
+        service_disconnect, service_send, NULL, service_receive, no_servers, service_save};
     static const struct vale_driver vale = {
         NULL, "/run/kar-vale", switches_order, switches_report, switches_check};
     t->hello = &hello;

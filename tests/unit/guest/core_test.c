@@ -13,6 +13,7 @@
 #include "guest/core/limit.h"
 #include "guest/core/ra.h"
 #include "guest/core/wire.h"
+#include "guest/resolv_conf.h"
 #include "guest_world.h"
 
 enum { A = 1, NS = 2, PTR = 12, AXFR = 252, ANY = 255 };
@@ -154,13 +155,95 @@ static void ports_of_one_name_come_and_go(void **state)
     assert_int_equal(t.index.n, 4 * 3 + 1);
 }
 
+static void some_replies_lead_to_the_next_server(void **state)
+{
+    enum { QR = 0x80, AA = 4, TC = 2, RA = 0x80, SERVFAIL = 2 };
+    static const struct {
+        uint8_t flags[2], questions;
+        enum dns_outcome outcome;
+    } cases[] = {
+        {{QR, RA | NOERROR}, 1, DNS_ANSWERED},
+        {{QR, RA | NXDOMAIN}, 1, DNS_ANSWERED},
+        {{QR | AA}, 1, DNS_ANSWERED},
+        {{QR | TC}, 1, DNS_ANSWERED},
+        {{QR}, 1, DNS_DECLINED},
+        {{QR, RA | SERVFAIL}, 1, DNS_DECLINED},
+        {{QR, RA | NOTIMP}, 1, DNS_DECLINED},
+        {{QR, REFUSED}, 0, DNS_DECLINED},
+        {{QR, NXDOMAIN}, 0, DNS_PENDING},
+    };
+    (void)state;
+    write_query("example.org", A);
+    assert_int_equal(dns(1), RELAYED);
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        memcpy(in.p + 2, cases[i].flags, 2);
+        in.p[5] = cases[i].questions;
+        if (dns_relay_reply(&query, query.id, in.p, in.n, &out) != cases[i].outcome)
+            fail_msg("case %zu", i);
+    }
+}
+
+/* --- upstream servers --- */
+
+#define TWO "nameserver 192.0.2.1\nnameserver\t192.0.2.2 # the fallback\n"
+
+/* Each attempt of a query that gets no reply, as SERVER:SECONDS. */
+static const char *attempts(struct upstreams *u, const char *resolv_conf, bool tcp, time_ms now)
+{
+    char *text = mem_strdup(resolv_conf);
+    const struct resolv_conf c = resolv_conf_parse(text, RESOLV_CONF_SERVERS_USED);
+    const struct guest_segment s = {.upstream = c.servers, .retry = c.retry};
+    struct upstream_attempt a = {0};
+    free(text);
+    buf_clear(&out);
+    for (; upstream_next(u, &s, tcp, now, &a); upstream_timed_out(u, &a))
+        buf_printf(&out, "%s%u:%d", out.n ? " " : "", a.server, (int)(a.until - now) / 1000);
+    return buf_cstr(&out);
+}
+
+static void servers_are_asked_as_resolv_conf_says(void **state)
+{
+    static const struct {
+        const char *text, *first, *second;
+    } cases[] = {
+        {"nameserver\noptions\n#nameserver 192.0.2.1\nnameserver x", ""},
+        {TWO ";options rotate", "0:5 1:5 0:5 1:5"},
+        {TWO "nameserver ::3\nnameserver ::4\noptions attempts:1", "0:5 1:3 2:6"},
+        {TWO "options ndots:2 timeout:1\noptions rotate attempts:1\r\n", "0:1 1:1", "1:1 0:1"},
+        {"nameserver ::3\noptions timeout:999 attempts:0", "0:30"},
+        {"nameserver ::3\noptions timeout:-1 attempts:99", "0:1 0:1 0:1 0:1 0:1"},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        struct upstreams u = {0};
+        assert_string_equal(attempts(&u, cases[i].text, false, 1), cases[i].first);
+        assert_string_equal(attempts(&u, cases[i].text, false, 1),
+            cases[i].second ? cases[i].second : cases[i].first);
+    }
+}
+
+static void a_silent_server_keeps_its_place_with_less_time(void **state)
+{
+    const time_ms later = 1 + UPSTREAM_RECHECK_MS;
+    struct upstreams u = {0};
+    (void)state;
+    for (int i = 0; i < UPSTREAM_SILENT_TIMEOUTS; i++)
+        assert_string_equal(attempts(&u, TWO, true, 1), "0:5 1:5");
+    assert_string_equal(attempts(&u, TWO, false, 1), "0:2 1:5 0:5 1:5");
+    assert_string_equal(attempts(&u, TWO, true, later), "0:5 1:5");
+    assert_string_equal(attempts(&u, TWO, true, later), "0:2 1:5");
+    upstream_replied(&u, &(struct upstream_attempt){.server = 0}, later + 1);
+    for (int i = 0; i <= UPSTREAM_SILENT_TIMEOUTS; i++) /* it has answered others meanwhile */
+        assert_string_equal(attempts(&u, TWO, true, later), "0:5 1:5");
+}
+
 /* --- DHCP --- */
 
 enum { DISCOVER = 1, OFFER, REQUEST, DECLINE, ACK, NAK, RELEASE, INFORM };
 
 /* The type of the reply, or 0. */
 static int dhcp(uint8_t port, uint8_t type, const char *current, const char *requested,
-    const char *server, struct ip *ret_to)
+    const char *server, struct dhcp_recipients *ret_to)
 {
     const struct ip addresses[] = {world_ip(current), world_ip(requested), world_ip(server)};
     buf_clear(&in);
@@ -178,7 +261,7 @@ static int dhcp(uint8_t port, uint8_t type, const char *current, const char *req
 
 static void dhcp_gives_a_port_only_its_own_address(void **state)
 {
-    static const char all[] = "255.255.255.255", own[] = "10.1.0.11", other[] = "10.1.0.12";
+    static const char all[] = "all ", own[] = "10.1.0.11", other[] = "10.1.0.12";
     static const struct {
         uint8_t port, type;
         const char *current, *requested, *server;
@@ -189,6 +272,9 @@ static void dhcp_gives_a_port_only_its_own_address(void **state)
         {0x11, REQUEST, own, NULL, NULL, ACK, own},
         {0x11, REQUEST, NULL, other, NULL, NAK, all},
         {0x11, REQUEST, other, NULL, NULL, NAK, all},
+        {0x11, REQUEST, "10.1.0.99", NULL, NULL, NAK, "all 10.1.0.99"},
+        {0x11, REQUEST, "10.1.0.1", NULL, NULL, NAK, all},
+        {0x11, REQUEST, "10.9.0.11", NULL, NULL, NAK, all},
         {0x11, REQUEST, other, own, NULL, ACK, all},
         {0x11, REQUEST, NULL, own, "10.1.0.2"},
         {0x11, INFORM, own, NULL, NULL, ACK, own},
@@ -199,12 +285,14 @@ static void dhcp_gives_a_port_only_its_own_address(void **state)
         {0x31, DISCOVER},
     };
     char text[IP_TEXT];
-    struct ip to;
+    struct dhcp_recipients to;
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         int reply = dhcp(cases[i].port, cases[i].type, cases[i].current, cases[i].requested,
             cases[i].server, &to);
-        if (reply != cases[i].reply || (reply && strcmp(ip_format(&to, text), cases[i].to) != 0))
+        const char *sent = what(
+            "%s%s", to.broadcast ? all : "", to.unicast.family ? ip_format(&to.unicast, text) : "");
+        if (reply != cases[i].reply || (reply && strcmp(sent, cases[i].to) != 0))
             fail_msg("case %zu: reply %d", i, reply);
     }
     assert_int_equal(world_segment(&t, 1)->tenant->counters[GUEST_DHCP_DECLINED], 1);
@@ -233,6 +321,40 @@ static void an_advertisement_has_its_options(void **state)
     ra_write(world_segment(&t, 1), false, &out);
     assert_int_equal(2 * out.n, strlen(expected));
     assert_string_equal(hex_encode(out.p, out.n, text), expected);
+}
+
+static bool withdraws_first_subnet(uint32_t segment)
+{
+    char text[1024];
+    buf_clear(&out);
+    ra_write(world_segment(&t, segment), false, &out);
+    hex_encode(out.p, out.n, text);
+    bool prefix = strstr(text, "030440c0000000000000000000000000fd000001") != NULL;
+    assert_int_equal(
+        strstr(text, "1903000000000000fd000001") != NULL, prefix); /* its name server */
+    return prefix;
+}
+
+static void renumber(uint32_t segment, const char *gateway)
+{
+    struct guest_segment is = world_segment(&t, segment)->is;
+    is.gateway6 = (struct prefix){world_ip(gateway), 64};
+    world_send(&t, "segment", guest_segment_to_value(&is));
+}
+
+static void a_former_prefix_is_withdrawn_for_a_day(void **state)
+{
+    (void)state;
+    renumber(1, "fd00:9::1");
+    assert_true(withdraws_first_subnet(1));
+    renumber(1, "fd00:1::1");
+    assert_false(withdraws_first_subnet(1));
+    renumber(2, "fd00:2::1");
+    world_port(&t, 0x11, 2, "a", "10.2.0.12", NULL);
+    for (time_ms hour = 0; hour <= 24; hour++) {
+        ra_schedule(world_segment(&t, 2), true, 0, hour * 3600000);
+        assert_int_equal(withdraws_first_subnet(2), hour < 24);
+    }
 }
 
 static void solicitations_are_checked_and_multicasts_spaced(void **state)
@@ -270,7 +392,7 @@ static unsigned admitted(const char *from, unsigned n, time_ms now)
 static void a_port_has_one_rate_for_all_its_addresses(void **state)
 {
     unsigned strangers = 0;
-    struct ip to;
+    struct dhcp_recipients to;
     (void)state;
     assert_int_equal(admitted("10.1.0.11", 1000, 1000), LIMIT_DNS_BURST);
     assert_int_equal(admitted("fd00:1::ff:fe00:11", 1, 1000), 0);
@@ -311,6 +433,23 @@ static void a_tenant_keeps_its_reserve(void **state)
     quota_done(&q);
 }
 
+static void a_guest_with_many_addresses_leaves_room(void **state)
+{
+    const struct quota_limits *all[] = {&QUOTA_RELAYS, &QUOTA_CONNECTIONS};
+    struct segment *red = world_segment(&t, 1);
+    struct quota_ticket ticket;
+    (void)state;
+    for (size_t k = 0; k < ARRAY_LEN(all); k++) {
+        struct quota q = {0};
+        for (unsigned i = 0; i < 10000; i++)
+            quota_take(&q, all[k], &(struct client){red, .slot = i % STRANGER_SLOTS}, &ticket);
+        assert_int_equal(q.all, all[k]->strangers);
+        assert_true(
+            quota_take(&q, all[k], &(struct client){red, table_by_name(&t, red, "b")}, &ticket));
+        quota_done(&q);
+    }
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void)
@@ -323,6 +462,11 @@ int main(void)
         TEST(an_advertisement_has_its_options),
         TEST(solicitations_are_checked_and_multicasts_spaced),
         TEST(a_port_has_one_rate_for_all_its_addresses),
+        TEST(some_replies_lead_to_the_next_server),
+        TEST(servers_are_asked_as_resolv_conf_says),
+        TEST(a_silent_server_keeps_its_place_with_less_time),
+        TEST(a_former_prefix_is_withdrawn_for_a_day),
+        TEST(a_guest_with_many_addresses_leaves_room),
         TEST(a_tenant_keeps_its_reserve),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

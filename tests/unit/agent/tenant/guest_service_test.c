@@ -2,12 +2,15 @@
 #include <errno.h>
 
 #include "../../guest/guest_world.h"
+#include "agent/cluster/members.h"
 #include "agent/state.h"
 #include "agent/tenant/guest_service_wire.h"
 #include "agent_cluster.h"
 
 static struct {
-    struct table table;
+    struct table table, saved;
+    size_t saved_lines;
+    bool disk_is_full;
     struct guest_servers host_servers;
     bool stopped, hangs, port_is_taken, connected, used, polled;
     unsigned connections, ports_sent;
@@ -80,14 +83,35 @@ static int receive(void *ctx, struct value **ret)
     return 1;
 }
 
-static struct guest_servers host_servers(void *ctx)
+static struct resolv_conf host_resolver(void *ctx)
 {
     (void)ctx;
-    return service.host_servers;
+    return (struct resolv_conf){service.host_servers, {1, 3, true}};
+}
+
+static int save(void *ctx, const struct buf *lines, bool appends, struct err *e)
+{
+    struct value *message;
+    (void)ctx;
+    if (!appends || service.disk_is_full) {
+        table_done(&service.saved);
+        table_init(&service.saved, 1);
+        service.saved_lines = 0;
+    }
+    if (lines && service.disk_is_full)
+        return err_set(e, ERR_IO, "cannot save", "the disk is full", NULL);
+    for (size_t at = 0, n; lines && at < lines->n; at += n + 1, service.saved_lines++) {
+        const char *line = (const char *)lines->p + at;
+        n = (size_t)((const char *)memchr(line, '\n', lines->n - at) - line);
+        assert_int_equal(value_from_json(line, n, &message, e), 0);
+        assert_true(table_apply(&service.saved, message));
+        value_free(message);
+    }
+    return 0;
 }
 
 static const struct guest_service_wire wire = {
-    NULL, was_used, connect_to, disconnect, send_to, send_sockets, receive, host_servers};
+    NULL, was_used, connect_to, disconnect, send_to, send_sockets, receive, host_resolver, save};
 
 static void apply(unsigned node, const char *docs)
 {
@@ -123,7 +147,9 @@ static int open_tenant(void **state)
 static int close_tenant(void **state)
 {
     table_done(&service.table);
-    return close_all(state);
+    int r = close_all(state);
+    table_done(&service.saved);
+    return r;
 }
 
 static void expect_port(const char *name, const char *address)
@@ -221,6 +247,7 @@ static void the_last_overlay_ends_the_service(void **state)
     service.hangs = false;
     restart_kard();
     assert_int_equal(service.table.segments.n + service.table.ports.n, 0);
+    assert_int_equal(service.saved_lines, 0);
     assert_false(service.connected || service.used);
     service.connections = 0;
     restart_kard();
@@ -237,10 +264,13 @@ static void upstream_servers_are_outside_the_cluster(void **state)
         5};
     pass(6000);
     expect_servers(&segment()->is.upstream, "10.1.0.1 192.0.2.53"); /* the host's own 10.1.0.1 */
+    assert_memory_equal(
+        &segment()->is.retry, (&(struct guest_retry){1, 3, true}), sizeof(struct guest_retry));
     apply(
         0, "{'op':'set','kind':'router','name':'red','spec':{'dns':['10.1.0.11','203.0.113.53']}}");
     expect_servers(&segment()->is.announced, "10.1.0.11");
     expect_servers(&segment()->is.upstream, "203.0.113.53");
+    assert_false(segment()->is.retry.rotate);
     for (size_t i = 0; i < ARRAY_LEN(refused); i++) {
         apply(0, what("{'op':'set','kind':'router','name':'red','spec':{'dns':'%s'}}", refused[i]));
         expect_servers(&segment()->is.upstream, "");
@@ -251,12 +281,61 @@ static void upstream_servers_are_outside_the_cluster(void **state)
     expect_router("active", "");
 }
 
+static bool doctor_says(const char *text)
+{
+    struct buf b = BUF_INIT;
+    value_to_json(does(0, "doctor", "{}"), 0, &b);
+    bool says = strstr(buf_cstr(&b), text) != NULL;
+    buf_done(&b);
+    return says;
+}
+
+static void the_saved_table_is_current_or_absent(void **state)
+{
+    const size_t before = service.saved_lines;
+    (void)state;
+    service.connected = false;
+    service.stopped = true;
+    apply(1, "{'kind':'port','name':'b','spec':{'switch':'web','address':'10.1.0.12'}}");
+    apply(0, "{'op':'delete','kind':'port','name':'a'}");
+    assert_non_null(table_by_name(&service.saved, segment(), "b"));
+    assert_null(table_by_name(&service.saved, segment(), "a"));
+    assert_int_equal(service.saved_lines, before + 2);
+    service.stopped = false;
+    service.disk_is_full = true;
+    apply(1, "{'kind':'port','name':'c','spec':{'switch':'web','address':'10.1.0.13'}}");
+    assert_true(doctor_says("the disk is full"));
+    service.disk_is_full = false;
+    pass(6000);
+    assert_false(doctor_says("the disk is full"));
+    test_agent_stop(&c.node[0].t);
+    assert_int_equal(service.saved.segments.n + service.saved.ports.n, 3);
+    restart_kard();
+}
+
+static void an_older_node_cannot_confirm_addresses(void **state)
+{
+    (void)state;
+    apply(0, "{'op':'set','kind':'overlay','name':'web','spec':{'subnet':['10.1.0.0/24','fd00:1::/"
+             "64']}}");
+    for (int older = 1; older >= 0; older--) {
+        for (int i = 0; i < 60; i++) {
+            members_named(c.node[0].t.agent->members, "n2")->level = older ? LEVEL_0_3 : LEVEL_0_4;
+            pass(100);
+        }
+        assert_int_equal(
+            table_by_name(&service.table, segment(), "a")->is.address6.family, older ? 6 : 0);
+    }
+}
+
 #define TENANT(f) cmocka_unit_test_setup_teardown(f, open_tenant, close_tenant)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         TENANT(a_change_sends_only_its_port),
+        TENANT(the_saved_table_is_current_or_absent),
+        TENANT(an_older_node_cannot_confirm_addresses),
         TENANT(either_side_may_restart),
         TENANT(a_service_that_hangs_is_reported_and_catches_up),
         TENANT(the_last_overlay_ends_the_service),
