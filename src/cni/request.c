@@ -124,8 +124,7 @@ static void add_addresses(struct value *spec, const struct value *ips)
             add_address(spec, ips->v[i]->s, ips->v[i]->s_n);
 }
 
-/* The capabilities `ips` and `mac`, or else the same in args.cni, or else IP and MAC in CNI_ARGS.
- */
+/* The capabilities `ips` and `mac`, or else those of args.cni, or else of CNI_ARGS. */
 static void read_wishes(const struct cni_request *r, struct value *spec)
 {
     const struct value *runtime = value_get(r->config, "runtimeConfig");

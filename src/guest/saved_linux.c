@@ -1,5 +1,4 @@
-/* saved_linux.c: see guest/saved_linux.h. Nothing is synced, since a reboot invalidates the file.
- */
+/* saved_linux.c: see guest/saved_linux.h. Nothing is synced, since a reboot invalidates it. */
 #include "guest/saved_linux.h"
 
 #include <errno.h>

@@ -121,8 +121,7 @@ bool ra_solicited(const struct table *t, struct segment *s, const struct ip *fro
     return !unspecified;
 }
 
-/* A guest that was suspended or missed a packet needs the withdrawal until its own lifetime ends.
- */
+/* A guest that was suspended or missed a packet needs the withdrawal until the lifetime ends. */
 static void expire_withdrawals(struct segment *s, time_ms now)
 {
     for (struct former *f = s->former; f < s->former + FORMER_MAX; f++)

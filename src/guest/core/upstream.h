@@ -1,7 +1,6 @@
 /* upstream.h: which upstream server is asked next, and for how long. The order and the timeouts are
  * those of glibc's resolver, with one exception. A guest's resolver may give up after 5 s, and
- * would never get past a dead server. So one that stays silent keeps its place, but gets less time.
- */
+ * would never get past a dead server. So one that stays silent keeps its place, with less time. */
 #ifndef KAR_GUEST_CORE_UPSTREAM_H
 #define KAR_GUEST_CORE_UPSTREAM_H
 
