@@ -123,7 +123,7 @@ const char *field_value(const struct field *f, char ret_text[FLAG_TEXT])
         [F_TABLE] = "main|default|N",
         [F_PORTS] = "22,8000-8100",
         [F_PEER] = "NETWORK/LENGTH|NAME",
-        [F_TARGET] = "ADDRESS[:PORT]",
+        [F_TARGET] = "GUEST[:PORT]",
         [F_KEY] = "KEY",
     };
     const char *name = "VALUE";

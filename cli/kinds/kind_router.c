@@ -28,17 +28,17 @@ static const struct command commands[] = {
     {"create",
         .about = "Without --node, the router is on all nodes. To give it a network: karctl overlay "
                  "create web --node all --vlan fabric --router acme",
-        .example = "karctl router create acme --node all --exit host\n"
+        .example = "karctl router create acme --node all --exit host --host-networks block\n"
                    "karctl router create acme --exit public --exit-nodes n1,n2 --address "
                    "198.51.100.100/24 --gateway 198.51.100.254"},
     {"set", .about = "--forward replaces all forwards. To keep the others, use add-forward.",
         .example = "karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward "
                    "address=198.51.100.101,to=10.1.0.12"},
     {"add-forward", .help = "add port forwards or floating addresses", ENTRIES_COMMAND("add", 0),
-        .example = "karctl router add-forward acme --forward tcp=8080,to=10.1.0.12:80"},
+        .example = "karctl router add-forward acme --forward tcp=8080,to=vm1:80"},
     {"remove-forward", .help = "remove port forwards or floating addresses",
         ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
-        .example = "karctl router remove-forward acme --forward tcp=8080,to=10.1.0.12:80"},
+        .example = "karctl router remove-forward acme --forward tcp=8080,to=vm1:80"},
     {"edit", .example = "karctl router edit acme"},
     {"rename", .about = "The DNS names of its guests change with it.",
         .example = "karctl router rename acme globex"},

@@ -168,6 +168,13 @@ groups:
         annotations:
           summary: "The conntrack table of {{ $labels.instance }} is almost full"
           description: New connections of all guests are dropped when it is full. Raise net.netfilter.nf_conntrack_max, or find the guest that opens them.
+      - alert: KarForwardHidesService
+        expr: kar_forward_hidden_services > 0 unless on (job, instance) kar_agent_maintenance == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A forward takes the port of a service on {{ $labels.instance }}"
+          description: Run karctl doctor on that node, then move the forward or the service.
       - alert: KarCpuSaturated
         expr: kar_host_interrupt_percent >= 80 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

@@ -58,6 +58,7 @@
     /* features that read the other nodes' status */ \
     X(exits, struct exits) \
     X(connections, struct connections) \
+    X(exit_forwards, struct exit_forwards) \
     X(presences, struct presences) \
     X(arrivals, struct arrivals) \
     /* health, its checks, and then the status that has their results */ \
@@ -70,6 +71,7 @@
     X(arp, struct arp_watch) \
     X(duplicates, struct duplicates) \
     X(gateways, struct gateways) \
+    X(host_ports, struct host_ports) \
     X(lacp, struct lacp_watch) \
     X(tunnels, struct tunnels) \
     X(publisher, struct publisher) \

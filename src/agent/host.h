@@ -51,6 +51,14 @@ struct interrupt_load { /* of the CPU that spends the most time in hard and soft
     unsigned cpu, percent;
 };
 
+struct host_listener { /* a listening TCP socket, or an unconnected UDP socket */
+    struct ip ip;      /* all zero: any address of its family */
+    uint16_t port;
+    bool is_udp;
+    uint32_t link; /* the index of the interface to which it is bound; 0: none */
+};
+typedef void (*host_listener_fn)(void *ctx, const struct host_listener *l);
+
 struct host_files;
 
 struct host {
@@ -61,6 +69,8 @@ struct host {
     bool (*default_route)(void *ctx, char ret_ifname[IFNAME_BYTES]);
     /* The established TCP connections to port 22 of this host; returns how many. May be NULL. */
     size_t (*ssh_sessions)(void *ctx, struct ssh_session ret[SSH_SESSIONS_MAX]);
+    /* Calls `fn` for each listener, and twice for one of both IP families. May be NULL. */
+    void (*listeners)(void *ctx, host_listener_fn fn, void *fn_ctx);
     /* The VM or container behind a port: valid until the next call. NULL: unknown. This, mtu_of and
      * doctor may yield. */
     const char *(*vm_of)(void *ctx, const char *ifname);

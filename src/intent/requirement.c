@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/role.h"
+#include "intent/kinds/router.h"
 #include "intent/kinds/vale.h"
 #include "schema/hop.h"
 
@@ -104,6 +105,15 @@ static bool has_switch_underlay(const struct use *u)
     return names_kind(u, object_value(u->object, "underlay", u->node), KIND_SWITCH);
 }
 
+static bool has_named_target(const struct use *u)
+{
+    struct router_forward f;
+    for (size_t i = 0; router_each_forward(u->object, &i, &f);)
+        if (f.to_name[0])
+            return true;
+    return false;
+}
+
 /* clang-format off */
 static const struct {
     unsigned kinds;
@@ -122,6 +132,7 @@ static const struct {
     {K(BOND), has_bond_member, {"members", "a bond of bonds", {LEVEL_0_3, SCOPE_ITS_NODES}}},
     {K(VLAN), has_vlan_parent, {"parent", "a VLAN on a VLAN", {LEVEL_0_3, SCOPE_ITS_NODES}}},
     {K(OVERLAY), has_switch_underlay, {"underlay", "an overlay on a switch", {LEVEL_0_3, SCOPE_ITS_NODES}}},
+    {K(ROUTER), has_named_target, {"forwards", "a forward that names a port", {LEVEL_0_4, SCOPE_ALL_NODES}}},
 };
 /* clang-format on */
 

@@ -323,22 +323,19 @@ static bool is_scoped(const struct object *o)
     return scoped;
 }
 
-/* With `exit: host`, a forward is open on the nodes of the port that has its target address. */
+/* A forward depends on the address and the nodes of its port, and on rivals for that address. */
 static bool is_forward_target(const struct intent *in, const struct object *port)
 {
     const struct object *router = port_router(in, port);
     struct router_forward f;
-    struct ip own4 = {0}, own6 = {0}, shared;
-    if (!router || router_exit_of(router).type != EXIT_HOST)
-        return false;
-    port_ipv4(port, &own4);
-    port_ipv6(in, port, &own6);
-    for (size_t i = 0; router_each_forward(router, &i, &f);) {
-        if (ip_cmp(&f.to, &own4) == 0 || ip_cmp(&f.to, &own6) == 0)
+    for (size_t i = 0; router && router_each_forward(router, &i, &f);) {
+        if (forward_matches(in, &f, port))
             return true;
-        for (size_t k = 0; port_each_shared(port, &k, &shared);)
-            if (ip_cmp(&f.to, &shared) == 0)
-                return true;
+        if (!f.to_name[0])
+            continue;
+        forward_resolve(in, router, &f);
+        if (forward_matches(in, &(struct router_forward){.to = f.to}, port))
+            return true;
     }
     return false;
 }

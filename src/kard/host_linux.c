@@ -25,6 +25,7 @@
 #include "kard/guest_names.h"
 #include "kard/host_files.h"
 #include "kard/link_peer_linux.h"
+#include "kard/listeners_linux.h"
 
 enum {
     USER_FRESH_MS = 60000, /* a user's uid is asked for again; rendering asks often */
@@ -371,6 +372,7 @@ struct host *host_linux_new(const char *store_dir, const char *root)
         .hostname = hostname,
         .default_route = default_route,
         .ssh_sessions = ssh_sessions,
+        .listeners = listeners_each,
         .vm_of = vm_of,
         .mtu_of = mtu_of,
         .netns_exists = netns_exists,

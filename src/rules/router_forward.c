@@ -1,5 +1,6 @@
 /* router_forward.c: the rules of a router's port forwards and floating addresses. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/router.h"
@@ -15,17 +16,20 @@ static const char *protocol_of(const struct router_forward *f)
 /* Why the entry cannot work; NULL: it can. */
 static const char *entry_fault(const struct router_exit *x, const struct value *entry)
 {
-    const char *address = value_get_text(entry, "address"), *target = value_get_text(entry, "to");
+    const char *address = value_get_text(entry, "address"),
+               *family = value_get_text(entry, "family");
     bool has_port = value_get(entry, "tcp") || value_get(entry, "udp");
-    struct ip outside = {0}, to;
-    uint16_t to_port;
-    if (!target || ip_port_parse(target, 0, &to, &to_port) < 0 ||
-        (address && ip_parse(address, &outside) < 0))
+    struct ip outside = {0};
+    struct router_forward f = {0};
+    if (!router_forward_target(entry, &f) || (address && ip_parse(address, &outside) < 0))
         return "the entry is malformed";
+    const struct ip to = f.to;
+    if (family && strcmp(family, to.family == 4 ? "ipv4" : "ipv6") != 0)
+        return "the guest's address is not of the given IP family";
     const struct prefix *own = to.family == 4 ? &x->address4 : &x->address6;
     if (!has_port && !address)
         return "the entry has neither a port nor an outside address";
-    if (!has_port && to_port)
+    if (!has_port && f.to_port)
         return "a floating address forwards all ports, so its target has no port";
     if (x->type == EXIT_HOST)
         return address ? "the exit host has no outside addresses, so only ports can be forwarded"
@@ -45,7 +49,7 @@ static const char *entry_fault(const struct router_exit *x, const struct value *
 static bool collide(const struct router_forward *a, const struct router_forward *b)
 {
     bool a_floats = a->type == FORWARD_ADDRESS, b_floats = b->type == FORWARD_ADDRESS;
-    if (a_floats && b_floats && ip_cmp(&a->to, &b->to) == 0)
+    if (a_floats && b_floats && ip_cmp(&a->to, &b->to) == 0 && ifname_same(a->to_name, b->to_name))
         return true;
     return ip_cmp(&a->address, &b->address) == 0 && a->to.family == b->to.family &&
            (a_floats || b_floats || (a->type == b->type && a->port == b->port));
@@ -82,7 +86,7 @@ static void check_targets(struct rules *r)
     if (!router_each_overlay(r->in, r->o, &(size_t){0}))
         return;
     for (size_t i = 0, last = SIZE_MAX; router_each_forward(r->o, &i, &f); last = f.index)
-        if (f.index != last && !router_overlay_of(r->in, r->o, &f.to))
+        if (f.index != last && !f.to_name[0] && !router_overlay_of(r->in, r->o, &f.to))
             rule_warn(r, FORWARD_AT(f.index), ERR_REF_UNKNOWN,
                 what("%s is in no subnet of %s", ip_format(&f.to, text), TITLE_OF(r->o)),
                 why("the forward has no effect until an overlay of the router has that address"),

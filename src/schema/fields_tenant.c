@@ -2,6 +2,7 @@
 #include "schema/fields.h"
 
 static const char *const exits[] = {"none", "host", NULL};
+static const char *const accesses[] = {"allow", "block", NULL};
 static const char *const peers[] = {"any", "none", NULL};
 
 /* clang-format off */
@@ -17,8 +18,12 @@ static const struct field forward_fields[] = {
      .label = "UDP port",
      .help = "outside UDP port"},
     {"to", F_TARGET, REQUIRED,
-     .label = "guest address and port",
-     .help = "address of the guest, and its port if that differs from the outside port"},
+     .label = "target",
+     .help = "the guest, by the name of its port or by its address; then its TCP or UDP port, if that differs from "
+             "the outside port"},
+    {"family", F_ENUM, 0, .of = schema_ip_families,
+     SINCE(0_4), .label = "IP family",
+     .help = "which address of a named port is the target; unset: the family of the outside address, or else ipv4"},
     END_OF_FIELDS,
 };
 
@@ -26,6 +31,10 @@ const struct field router_fields[] = {
     {"exit", F_REF, 0, .of = exits, .refs = K(SWITCH), DEFAULT_TEXT("none"), .acts = "a veth pair",
      .label = "exit",
      .help = "how guests reach the outside: none, host (by the host's routes and addresses), or the name of a switch"},
+    {"host_networks", F_ENUM, 0, .of = accesses, .acts = "nftables table inet kar",
+     SINCE(0_4), .label = "access to host networks",
+     .help = "whether guests may connect to the subnets in which any node has an address, such as the management "
+             "network; unset: allow"},
     {"exit_nodes", F_NODE, LIST, .acts = "the default route of the VRF",
      .label = "exit nodes", .group = GROUP_EXIT,
      .help = "nodes that can be the exit, in order of preference; one is active at a time; unset with `exit: host`: "

@@ -56,7 +56,7 @@ void schema_element_text(const struct field *f, struct buf *ret)
         [F_DOMAIN] = "domain name such as example.org",
         [F_PORTS] = "list of ports and ranges such as [22, 8000-8100], or any",
         [F_PEER] = "any, none, address, subnet, or name of an overlay or a firewall",
-        [F_TARGET] = "address with optional port such as 10.1.0.12 or 10.1.0.12:22",
+        [F_TARGET] = "port name or address with optional port number such as vm1:22 or 10.1.0.12",
         [F_KEY] = "public key of 64 hexadecimal digits",
     };
     switch (f->type) {

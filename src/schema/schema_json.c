@@ -147,7 +147,8 @@ static struct value *element_of(const struct field *f)
     case F_PEER:
         return pattern_of("^([0-9A-Fa-f:.]+(/[0-9.]+)?|[A-Za-z][A-Za-z0-9._-]{0,14})$");
     case F_TARGET:
-        return pattern_of("^([0-9A-Fa-f:.]+|\\[[0-9A-Fa-f:.]+\\]:[0-9]+)$");
+        return pattern_of("^([0-9A-Fa-f:.]+|\\[[0-9A-Fa-f:.]+\\]:[0-9]+|"
+                          "[A-Za-z][A-Za-z0-9._-]{0,14}(:[0-9]+)?)$");
     case F_RANGE:
         return any_of(integer_of(f), pattern_of(range_pattern));
     case F_STRUCT:

@@ -18,6 +18,7 @@
 #include "schema/hop.h"
 #include "schema/pool.h"
 #include "schema/schema_walk.h"
+#include "schema/target.h"
 
 enum { VLAN_LAST = 4094, PORT_RANGES_MAX = 256 };
 
@@ -364,6 +365,8 @@ static struct value *check_target(struct check *c, const struct field *f, const 
     struct ip ip;
     uint16_t port;
     char text[IP_PORT_TEXT];
+    if (v->type == VALUE_TEXT && target_name_parse(v->s, 0, (char[IFNAME_BYTES]){0}, &port))
+        return value_clone(v);
     if (v->type != VALUE_TEXT || ip_port_parse(v->s, 0, &ip, &port) < 0)
         return check_wrong_type(c, f, v);
     if (ip_is_no_host(&ip))

@@ -31,6 +31,7 @@ tests:
       - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
       - {series: 'kar_interface_transmit_errors_total', values: 0+40x30}
       - {series: 'kar_host_interrupt_percent', values: 80+0x30}
+      - {series: 'kar_forward_hidden_services', values: 1+0x30}
       - {series: 'kar_conntrack_entries', values: 80+0x30}
       - {series: 'kar_conntrack_entries_limit', values: 100+0x30}
       - {series: 'kar_learning_duplicates', values: 1+0x30}
@@ -69,6 +70,7 @@ tests:
           - {labels: '{alertname="KarSubnetFilling"}', value: 1}
           - {labels: '{alertname="KarMacTableFilling"}', value: 1}
           - {labels: '{alertname="KarCpuSaturated"}', value: 1}
+          - {labels: '{alertname="KarForwardHidesService"}', value: 1}
           - {labels: '{alertname="KarConntrackTableFull"}', value: 1}
   - name: in maintenance
     interval: 1m
@@ -108,6 +110,7 @@ tests:
       - {series: 'kar_interface_receive_errors_total', values: 0+40x30}
       - {series: 'kar_interface_transmit_errors_total', values: 0+0x30}
       - {series: 'kar_host_interrupt_percent', values: 79+0x30}
+      - {series: 'kar_forward_hidden_services', values: 0+0x30}
       - {series: 'kar_conntrack_entries', values: 79+0x30}
       - {series: 'kar_conntrack_entries_limit', values: 100+0x30}
       - {series: 'kar_learning_duplicates', values: 0+0x30}

@@ -478,6 +478,7 @@ fi
 for f in vale.{vlan,overlay,cpu,batch,ring,spin_us,ageing_s,flood_pps,backend} port.{vale,direct}; do tested[$f]=1; done
 for f in router.{exit,exit_nodes,address,gateway,nat,forwards}; do tested[$f]=1; done # exit_test.sh
 tested[node.host_addresses]=1                                                           # the same
+for f in router.host_networks node.host_subnets; do tested[$f]=1; done # exit_host_test.sh
 tested[router.vni]=1 # exit_failover_test.sh sends over it; tests/unit/agent/tenant/tenant_objects_test.c names one
 tested[router.dns]=1 # guest_service_test.sh
 tested[port.guest_server]=1 # tests/vm/vale_takeover_test.sh

@@ -64,7 +64,9 @@ void tenants_begin(struct cluster *c)
     struct cnode *n = &c->node[0];
     cluster_run_ms(c, 2000);
     life_apply(n,
-        "{'kind':'router','name':'rt0','spec':{'exit':'host'}},{'kind':'router','name':'rt1'},"
+        "{'kind':'router','name':'rt0','spec':{'exit':'host','host_networks':'block',"
+        "'forwards':[{'tcp':81,'to':'g1'},{'tcp':81,'to':'g2','family':'ipv6'}]}},{'kind':'router',"
+        "'name':'rt1'},"
         "{'kind':'firewall','name':'fw0','spec':{'in':[{'tcp':22,'from':['fw0','fw1']}]}},"
         "{'kind':'firewall','name':'fw1','spec':{'out':[{'to':'fw0'}]}},"
         "{'kind':'switch','name':'pub','nodes':'all'}");
@@ -134,7 +136,7 @@ void tenants_step_router(struct cluster *c)
         life_apply(n,
             "{'kind':'router','name':'rt%u','spec':{'exit':'pub','exit_nodes':['%s','%s'],"
             "'address':'198.51.100.%u/24','gateway':'198.51.100.254',"
-            "'forwards':[{'address':'198.51.100.9','to':'10.1.0.5'}]}}",
+            "'forwards':[{'address':'198.51.100.9','to':'10.1.0.5'},{'tcp':81,'to':'g1'}]}}",
             name, c->node[0].name, c->node[1].name, 1 + below(c, 2));
     else
         life_apply(n, "{'kind':'router','name':'rt%u','spec':{%s}}", name,

@@ -10,11 +10,12 @@
 #include "agent/cluster/quorum.h"
 #include "agent/draft/draft_keys.h"
 #include "agent/draft/draft_pools.h"
+#include "agent/draft/draft_routers.h"
 #include "agent/ledger/own_reserve.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/guest_port.h"
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_forward.h"
 #include "intent/words.h"
 
 #define ASSIGNED_IP "assigned_address"
@@ -232,6 +233,20 @@ static enum availability availability(void *ctx, const struct ip *ip)
     return is;
 }
 
+/* A port gets the target address of a forward only by asking for it. */
+static bool is_forwarded(const struct guest_network *n, const struct ip *ip)
+{
+    const struct object *router = overlay_router(n->x->a->intent, n->pool.overlay);
+    const struct op *op = router ? op_on(n->x, &router->id) : NULL;
+    return router_forwards_to(op ? op->object : router, ip);
+}
+
+static enum availability availability_to_draw(void *ctx, const struct ip *ip)
+{
+    enum availability is = availability(ctx, ip);
+    return is != ADDRESS_TAKEN && is_forwarded(ctx, ip) ? ADDRESS_TAKEN : is;
+}
+
 static bool is_reserved(const struct agent *a, const struct port_claim *c, struct port_claim *ret)
 {
     const struct claim *held = ledger_address_holder(a->ledger, c);
@@ -264,7 +279,7 @@ static bool from_reserves(const struct guest_network *n,
     struct agent *a = n->x->a;
     for (const void *i = NULL; ledger_each_reserved(a->ledger, &n->pool.overlay->id, &i, ret);)
         if (ifname_same(ret->network, n->pool.overlay->name) &&
-            guest_pool_has(&n->pool, &ret->ip) && accept(a, ret) &&
+            guest_pool_has(&n->pool, &ret->ip) && accept(a, ret) && !is_forwarded(n, &ret->ip) &&
             !is_named(n->x, ret->network, ip_format(&ret->ip, (char[IP_TEXT]){0})))
             return true;
     return false;
@@ -315,6 +330,7 @@ static void refuse_exhausted(struct drawing *x, const struct port *p)
             why("all %u guest addresses of %s are in use", (unsigned)guest_pool_capacity(pool),
                 prefix_format(&pool->subnet, (char[PREFIX_TEXT]){0})),
             offer(fix("enlarge the subnet, or delete a port"), action_list(KIND_PORT, NULL)));
+    draft_routers_explain_full(x->a, pool->overlay, text.s, &e);
     err_detail(&e, "pool-exhausted");
     refuse(x, p, &e);
 }
@@ -419,7 +435,7 @@ static void draw(struct drawing *x, struct port *p)
     bool is_own = from_reserves(n, is_ours, &c);
     if (!is_own)
         draft_keys_draw(x->d, n->pool.overlay->name);
-    if (is_own || guest_pool_pick(&n->pool, &n->cursor, availability, n, &c.ip) ||
+    if (is_own || guest_pool_pick(&n->pool, &n->cursor, availability_to_draw, n, &c.ip) ||
         from_reserves(n, is_obtainable, &c) || (x->d->provisional && from_reserves(n, is_any, &c)))
         set_ip(x, p, &c.ip);
     else

@@ -16,6 +16,7 @@
 #include "agent/draft/draft_docs.h"
 #include "agent/draft/draft_keys.h"
 #include "agent/draft/draft_pools.h"
+#include "agent/draft/draft_routers.h"
 #include "agent/requests/named.h"
 #include "agent/requests/named_nic.h"
 #include "agent/rollback/rollback.h"
@@ -659,6 +660,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
         if (later.v[i].op != DOC_PRUNE)
             doc_followers(&later.v[i]);
+    if (d->errs.n == 0)
+        draft_routers_follow(a, d);
     if (d->errs.n == 0)
         draft_pools_assign(a, d);
     if (d->errs.n == 0)

@@ -27,6 +27,7 @@
 #include "agent/draft/underlay_vlans.h"
 #include "agent/draft/unplugged.h"
 #include "agent/draft/vale_preview.h"
+#include "agent/health/host_ports.h"
 #include "agent/health/switch_load.h"
 #include "agent/rollback/lockout_plan.h"
 #include "agent/rollback/risks.h"
@@ -255,6 +256,8 @@ void draft_preview(
     warn_of_inherited_guests(a, d, &desired);
     stp_warn(a, d, &plan, &desired, actual);
     taken_links_warn(a, d);
+    if (!incremental)
+        host_ports_warn(a, d->after, draft_self(a, d), &d->warnings);
     member_speeds_warn(a, d, &desired, actual);
     stranded_check(a, d, &plan, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);

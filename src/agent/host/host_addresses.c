@@ -11,12 +11,15 @@
 #include "intent/kinds/ends.h"
 #include "intent/kinds/router_exit.h"
 
-enum { HOST_ADDRESSES_MAX = 256 };
+enum {
+    HOST_ADDRESSES_MAX = 256,
+    SUBNET_LENGTH_MIN = 8, /* a shorter route is a part of a default route, as VPNs add them */
+};
 
-static const struct value *published(const struct agent *a)
+static const struct value *published(const struct agent *a, const char *field)
 {
     const struct object *o = intent_node(intent_in_effect(a), ID_TEXT(&a->identity.self));
-    return o ? value_get(o->spec, HOST_ADDRESSES_FIELD) : NULL;
+    return o ? value_get(o->spec, field) : NULL;
 }
 
 /* Needed by the exits of other nodes, or by one that only this node still has. */
@@ -27,12 +30,12 @@ static bool is_needed(const struct agent *a)
 
 bool host_addresses_are_used(const struct agent *a)
 {
-    return published(a) || is_needed(a);
+    return published(a, HOST_ADDRESSES_FIELD) || is_needed(a);
 }
 
 bool host_addresses_are_missing(const struct agent *a)
 {
-    return !published(a) && is_needed(a);
+    return !published(a, HOST_ADDRESSES_FIELD) && is_needed(a);
 }
 
 static void underlay_add(
@@ -72,12 +75,24 @@ static int by_prefix(const void *x, const void *y)
     return prefix_cmp(x, y);
 }
 
-/* NULL: there is nothing to list. */
-static struct value *list_of(const struct agent *a, const struct netstate *s)
+/* Frees `all`. NULL: there is nothing to list. */
+static struct value *list_of(struct exit_addresses all)
+{
+    struct value *list = all.n > 0 ? value_list() : NULL;
+    char text[PREFIX_TEXT];
+    if (all.n > 1)
+        qsort(all.v, all.n, sizeof(*all.v), by_prefix);
+    for (size_t i = 0; i < all.n && list->n < HOST_ADDRESSES_MAX; i++)
+        if (i == 0 || prefix_cmp(&all.v[i - 1], &all.v[i]) != 0)
+            value_add(list, value_text(prefix_format(&all.v[i], text)));
+    free(all.v);
+    return list;
+}
+
+static struct value *addresses_of(const struct agent *a, const struct netstate *s)
 {
     struct exit_addresses all = {0};
     struct map underlays = MAP_INIT;
-    char text[PREFIX_TEXT];
     underlays_find(a, s, &underlays);
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *row = &s->addrs.v[i];
@@ -87,16 +102,36 @@ static struct value *list_of(const struct agent *a, const struct netstate *s)
         if (is_hosts(a, s, row))
             VEC_PUSH(&all, prefix_network(&p));
     }
-    struct value *list = all.n > 0 ? value_list() : NULL;
-    if (all.n > 1)
-        qsort(all.v, all.n, sizeof(*all.v), by_prefix);
-    for (size_t i = 0; i < all.n && list->n < HOST_ADDRESSES_MAX; i++)
-        if (i == 0 || prefix_cmp(&all.v[i - 1], &all.v[i]) != 0)
-            value_add(list, value_text(prefix_format(&all.v[i], text)));
     map_done(&underlays);
-    free(all.v);
-    return list;
+    return list_of(all);
 }
+
+/* An address from DHCPv6, or from a cloud, is a host prefix. A route has its subnet. */
+static struct prefix subnet_of(const struct netstate *s, const struct netaddr *row)
+{
+    struct prefix p = {row->peer.family != 0 ? row->peer : row->prefix.ip, row->prefix.len};
+    for (size_t i = 0; p.len == ip_bits(&p.ip) && i < s->routes.n; i++) {
+        const struct netroute *r = &s->routes.v[i];
+        if (r->via.family == 0 && r->dst.len >= SUBNET_LENGTH_MIN &&
+            strcmp(r->link, row->link) == 0 && prefix_contains(&r->dst, &p.ip))
+            p.len = r->dst.len;
+    }
+    return prefix_network(&p);
+}
+
+static struct value *subnets_of(const struct agent *a, const struct netstate *s)
+{
+    struct exit_addresses all = {0};
+    for (size_t i = 0; i < s->addrs.n; i++)
+        if (is_hosts(a, s, &s->addrs.v[i]))
+            VEC_PUSH(&all, subnet_of(s, &s->addrs.v[i]));
+    return list_of(all);
+}
+
+static const struct host_list {
+    const char *field;
+    struct value *(*read)(const struct agent *a, const struct netstate *s);
+} lists[] = {{HOST_ADDRESSES_FIELD, addresses_of}, {HOST_SUBNETS_FIELD, subnets_of}};
 
 static bool is_router_restored_elsewhere(const struct agent *a)
 {
@@ -107,25 +142,29 @@ static bool is_router_restored_elsewhere(const struct agent *a)
 }
 
 /* If the kernel cannot be read, the list stays. */
-static struct value *list_now(struct agent *a)
+static struct value *list_now(struct agent *a, const struct host_list *l)
 {
     const struct netstate *s;
     if (!is_needed(a) && !is_router_restored_elsewhere(a))
         return NULL;
     if (converge_actual(a, &s, NULL) == 0)
-        return list_of(a, s);
-    return published(a) ? value_clone(published(a)) : NULL;
+        return l->read(a, s);
+    return published(a, l->field) ? value_clone(published(a, l->field)) : NULL;
 }
 
 bool host_addresses_are_stale(struct agent *a)
 {
-    struct value *now = list_now(a);
-    bool stale = !value_equal(now, published(a));
-    value_free(now);
+    bool stale = false;
+    for (size_t i = 0; i < ARRAY_LEN(lists) && !stale; i++) {
+        struct value *now = list_now(a, &lists[i]);
+        stale = !value_equal(now, published(a, lists[i].field));
+        value_free(now);
+    }
     return stale;
 }
 
 void host_addresses_publish(struct agent *a, struct value *spec)
 {
-    value_set(spec, HOST_ADDRESSES_FIELD, list_now(a));
+    for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+        value_set(spec, lists[i].field, list_now(a, &lists[i]));
 }

@@ -1,5 +1,5 @@
-/* host_addresses.h: while a router has an exit, each node lists the addresses of its host in its
- * node object, so that all exits can block them (intent/kinds/router_exit.h). */
+/* host_addresses.h: while a router has an exit, each node lists the addresses and subnets of its
+ * host in its node object, so that all exits can block them (intent/kinds/router_exit.h). */
 #ifndef KAR_AGENT_HOST_HOST_ADDRESSES_H
 #define KAR_AGENT_HOST_HOST_ADDRESSES_H
 
@@ -9,7 +9,7 @@
 bool host_addresses_are_used(const struct agent *a);
 bool host_addresses_are_missing(const struct agent *a);
 bool host_addresses_are_stale(struct agent *a);
-/* Sets or removes the list in the spec of this node's object. */
+/* Sets or removes the lists in the spec of this node's object. */
 void host_addresses_publish(struct agent *a, struct value *spec);
 
 #endif

@@ -91,7 +91,7 @@ static const struct object *router_publishing(const struct walk *w, struct route
     const struct object *router;
     for (size_t i = 0; (router = intent_each(w->in, KIND_ROUTER, &i));)
         if (router_exit_of(router).type == EXIT_HOST &&
-            exit_forward_of(router, &w->dst, forward_type_of(w), w->port, ret))
+            exit_forward_of(w->in, router, &w->dst, forward_type_of(w), w->port, ret))
             return router;
     return NULL;
 }
@@ -118,12 +118,23 @@ static void drop_blocked(const struct walk *w, struct value *step, const struct 
         fix("run the service in a guest, or at an address outside the hosts and their underlay"));
 }
 
+static void drop_host_network(
+    const struct walk *w, struct value *step, const struct blocked_prefix *b)
+{
+    const struct object *router = w->q->from.router;
+    step_drop(step, what("router %s blocks the hosts' networks", router->name),
+        why("%s is in %s, a subnet of node %s", IP_OF(&w->dst),
+            prefix_format(&b->prefix, (char[PREFIX_TEXT]){0}), b->object->name),
+        offer(fix("set host_networks to allow, and restrict the guests with a firewall"),
+            action_show(router)));
+}
+
 static void leave(struct walk *w, struct value *step, const struct object *router, const char *node)
 {
     const struct router_exit x = router_exit_of(router);
     const struct prefix *own = w->q->family == 4 ? &x.address4 : &x.address6;
     const struct ip guest = w->src;
-    w->src = exit_source_of(router, &guest);
+    w->src = exit_source_of(w->in, router, &guest);
     value_set_text(step, "note",
         ip_cmp(&w->src, &guest) == 0
             ? "routes without NAT"
@@ -163,7 +174,7 @@ void walk_exit_out(struct walk *w)
         walk_tunnel(w, from->network, from->node, node, NULL);
     struct value *step = exit_step(w, from->router, node);
     if (trace_router_with(w->in, &w->dst) == from->router) {
-        if (!exit_forward_of(from->router, &w->dst, forward_type_of(w), w->port, &f)) {
+        if (!exit_forward_of(w->in, from->router, &w->dst, forward_type_of(w), w->port, &f)) {
             walk_exit_in(w);
             return;
         }
@@ -171,6 +182,10 @@ void walk_exit_out(struct walk *w)
         walk_forward(w, step, from->router, &f);
     } else if (!is_published_on(w, &x, node) && exit_blocks(w->in, &w->dst, &blocked)) {
         drop_blocked(w, step, &blocked);
+    } else if (exit_closes_host_networks(from->router) && !is_published_on(w, &x, node) &&
+               !trace_router_with(w->in, &w->dst) &&
+               exit_is_host_network(w->in, &w->dst, &blocked)) {
+        drop_host_network(w, step, &blocked);
     } else {
         leave(w, step, from->router, node);
     }
@@ -182,7 +197,7 @@ void walk_exit_out(struct walk *w)
 static bool forward_to(
     const struct walk *w, const struct object *router, struct router_forward *ret)
 {
-    for (size_t i = 0; router_each_forward(router, &i, ret);)
+    for (size_t i = 0; router_each_open_forward(w->in, router, &i, ret);)
         if (ip_cmp(&ret->to, &w->dst) == 0 &&
             (ret->type == FORWARD_ADDRESS ||
                 (ret->type == forward_type_of(w) && ret->to_port == w->port)))
@@ -247,10 +262,27 @@ static void enter_to_guest(struct walk *w, const struct object *router)
     }
 }
 
+/* true: the packet is for a forward whose named port is missing. */
+static bool drop_closed(const struct walk *w, struct value *step, const struct object *router)
+{
+    struct router_forward f;
+    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+        if (ip_cmp(&f.address, &w->dst) != 0 ||
+            (f.type != FORWARD_ADDRESS && (f.type != forward_type_of(w) || f.port != w->port)))
+            continue;
+        step_drop(step, what("forward %zu of router %s is closed", f.index + 1, router->name),
+            why("the router has no port %s with an IPv%u address of its own", f.to_name,
+                f.to.family),
+            offer(fix("create the port, or correct the forward"), action_show(router)));
+        return true;
+    }
+    return false;
+}
+
 static void enter_by_address(struct walk *w, const struct object *router, const struct object *host)
 {
     struct router_forward f;
-    bool found = exit_forward_of(router, &w->dst, forward_type_of(w), w->port, &f);
+    bool found = exit_forward_of(w->in, router, &w->dst, forward_type_of(w), w->port, &f);
     struct trace_end guest = found ? trace_end_in(w->in, router, &f.to) : (struct trace_end){0};
     struct value *step = enter(w, router, &guest);
     const char *node = value_get_text(step, "node");
@@ -262,10 +294,10 @@ static void enter_by_address(struct walk *w, const struct object *router, const 
             fix("connect to an address of %s", node));
     else if (!found && !w->port)
         value_set_text(step, "note", "the router itself answers the ping");
-    else if (!found)
-        drop_unforwarded(w, step, router, false);
-    else
+    else if (found)
         walk_forward(w, step, router, &f);
+    else if (!drop_closed(w, step, router))
+        drop_unforwarded(w, step, router, false);
 }
 
 bool walk_exit_in(struct walk *w)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "intent/kinds/pools.h"
+#include "schema/target.h"
 
 bool overlay_is_routed(const struct object *o)
 {
@@ -126,17 +127,28 @@ bool router_exit_has_node(const struct router_exit *x, const char *node)
     return false;
 }
 
+bool router_forward_target(const struct value *entry, struct router_forward *f)
+{
+    const char *to = value_get_text(entry, "to"), *address = value_get_text(entry, "address");
+    const char *family = value_get_text(entry, "family");
+    if (!to || !target_name_parse(to, f->port, f->to_name, &f->to_port))
+        return to && ip_port_parse(to, f->port, &f->to, &f->to_port) == 0;
+    bool is_ipv6 = family ? strcmp(family, "ipv6") == 0 : address && strchr(address, ':');
+    f->to = (struct ip){.family = is_ipv6 ? 6 : 4};
+    return true;
+}
+
 static bool forward_parse(
     const struct object *router, const struct value *row, bool udp, struct router_forward *f)
 {
-    const char *to = value_get_text(row, "to"), *address = value_get_text(row, "address");
+    const char *address = value_get_text(row, "address");
     int64_t port = value_get_int(row, udp ? "udp" : "tcp", 0);
     bool is_whole = !value_get(row, "tcp") && !value_get(row, "udp");
     if (is_whole ? udp || !address : port < 1 || port > UINT16_MAX)
         return false;
     f->type = is_whole ? FORWARD_ADDRESS : udp ? FORWARD_UDP : FORWARD_TCP;
     f->port = (uint16_t)port;
-    if (!to || ip_port_parse(to, f->port, &f->to, &f->to_port) < 0)
+    if (!router_forward_target(row, f))
         return false;
     if (address)
         return ip_parse(address, &f->address) == 0 && f->address.family == f->to.family;

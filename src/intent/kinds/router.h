@@ -61,11 +61,14 @@ struct router_forward {
     enum forward_type type;
     struct ip address; /* outside; by default the router's own. Family 0: the host's addresses */
     uint16_t port;     /* outside; 0 with FORWARD_ADDRESS */
-    struct ip to;
-    uint16_t to_port; /* by default `port` */
-    size_t index;     /* in the field `forwards` */
+    struct ip to; /* with `to_name` only its family, until forward_resolve (router_forward.h) */
+    char to_name[IFNAME_BYTES]; /* of the target port; "": the target is an address */
+    uint16_t to_port;           /* by default `port` */
+    size_t index;               /* in the field `forwards` */
 };
 
+/* Reads the target of one entry into `to`, `to_name` and `to_port`. false: it is malformed. */
+bool router_forward_target(const struct value *entry, struct router_forward *f);
 /* for (size_t i = 0; router_each_forward(router, &i, &f);). An entry with both `tcp` and `udp`
  * yields two. Malformed entries are skipped. */
 bool router_each_forward(const struct object *router, size_t *cursor, struct router_forward *ret);

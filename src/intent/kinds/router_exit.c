@@ -8,7 +8,6 @@
 #include "intent/kinds/ends.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/static_entries.h"
-#include "intent/ledger/port_address.h"
 
 static struct prefix host_prefix(const struct ip *ip)
 {
@@ -67,16 +66,6 @@ void exit_addresses_of(const struct object *router, struct exit_addresses *ret)
         address_add(ret, host_prefix(&f.address));
 }
 
-static bool port_has(const struct intent *in, const struct object *port, const struct ip *ip)
-{
-    struct ip own;
-    for (size_t i = 0; port_each_shared(port, &i, &own);)
-        if (ip_cmp(&own, ip) == 0)
-            return true;
-    return (ip->family == 4 ? port_ipv4(port, &own) : port_ipv6(in, port, &own)) &&
-           ip_cmp(&own, ip) == 0;
-}
-
 bool exit_forward_is_on(const struct intent *in, const struct object *router,
     const struct router_forward *f, const char *node)
 {
@@ -86,11 +75,11 @@ bool exit_forward_is_on(const struct intent *in, const struct object *router,
     if (router_exit_of(router).nodes_n > 0)
         return true;
     /* The index has only IPv4 addresses, and one of the ports that share an address. */
-    port = overlay && f->to.family == 4 ? port_with_address(in, overlay, &f->to) : NULL;
-    if (port && port_ipv4(port, &own) && ip_cmp(&own, &f->to) == 0)
+    port = f->to_name[0] || f->to.family == 4 ? forward_port(in, router, f) : NULL;
+    if (port && (f->to_name[0] || (port_ipv4(port, &own) && ip_cmp(&own, &f->to) == 0)))
         return intent_on_node(in, port, node);
     for (size_t i = 0; overlay && (port = overlay_each_port(in, overlay, &i));) {
-        if (!port_has(in, port, &f->to))
+        if (!forward_matches(in, f, port))
             continue;
         if (intent_on_node(in, port, node))
             return true;
@@ -161,30 +150,33 @@ static int blocked_cmp(const void *x, const void *y)
     return c != 0 ? c : (int)a->reason - (int)b->reason;
 }
 
-void exit_blocked_prefixes(const struct intent *in, struct blocked_prefixes *ret)
+static void drop_contained(struct blocked_prefixes *l)
 {
-    struct blocked_prefixes l = {0};
-    const struct object *o;
     size_t kept = 0;
-    block_reserved(&l);
-    for (size_t i = 0; (o = intent_each(in, KIND_NODE, &i));)
-        block_node(&l, o);
-    for (size_t i = 0; (o = intent_each(in, KIND_OVERLAY, &i));)
-        block_underlay(&l, in, o);
-    if (l.n > 1)
-        qsort(l.v, l.n, sizeof(*l.v), blocked_cmp);
-    for (size_t i = 0; i < l.n; i++)
-        if (kept == 0 || !prefix_contains(&l.v[kept - 1].prefix, &l.v[i].prefix.ip))
-            l.v[kept++] = l.v[i];
-    l.n = kept;
-    *ret = l;
+    if (l->n > 1)
+        qsort(l->v, l->n, sizeof(*l->v), blocked_cmp);
+    for (size_t i = 0; i < l->n; i++)
+        if (kept == 0 || !prefix_contains(&l->v[kept - 1].prefix, &l->v[i].prefix.ip))
+            l->v[kept++] = l->v[i];
+    l->n = kept;
 }
 
-bool exit_blocks(const struct intent *in, const struct ip *ip, struct blocked_prefix *ret)
+void exit_blocked_prefixes(const struct intent *in, struct blocked_prefixes *ret)
 {
-    struct blocked_prefixes l;
+    const struct object *o;
+    *ret = (struct blocked_prefixes){0};
+    block_reserved(ret);
+    for (size_t i = 0; (o = intent_each(in, KIND_NODE, &i));)
+        block_node(ret, o);
+    for (size_t i = 0; (o = intent_each(in, KIND_OVERLAY, &i));)
+        block_underlay(ret, in, o);
+    drop_contained(ret);
+}
+
+static bool find_and_free(
+    struct blocked_prefixes l, const struct ip *ip, struct blocked_prefix *ret)
+{
     size_t i = 0;
-    exit_blocked_prefixes(in, &l);
     while (i < l.n && !prefix_contains(&l.v[i].prefix, ip))
         i++;
     if (i < l.n && ret)
@@ -193,26 +185,63 @@ bool exit_blocks(const struct intent *in, const struct ip *ip, struct blocked_pr
     return i < l.n;
 }
 
+bool exit_blocks(const struct intent *in, const struct ip *ip, struct blocked_prefix *ret)
+{
+    struct blocked_prefixes l;
+    exit_blocked_prefixes(in, &l);
+    return find_and_free(l, ip, ret);
+}
+
+/* --- the hosts' networks ---------------------------------------------------------------------- */
+
+bool exit_closes_host_networks(const struct object *router)
+{
+    const char *access = value_get_text(router->spec, "host_networks");
+    return access && strcmp(access, "allow") != 0;
+}
+
+void exit_host_networks(const struct intent *in, struct blocked_prefixes *ret)
+{
+    const struct object *node;
+    struct prefix p;
+    *ret = (struct blocked_prefixes){0};
+    for (size_t i = 0; (node = intent_each(in, KIND_NODE, &i));) {
+        const struct value *list = value_get(node->spec, HOST_SUBNETS_FIELD);
+        for (size_t k = 0; value_is(list, VALUE_LIST) && k < list->n; k++)
+            if (value_is(list->v[k], VALUE_TEXT) && prefix_parse(list->v[k]->s, &p) == 0)
+                block(ret, p, BLOCKED_HOST_NETWORK, node);
+    }
+    drop_contained(ret);
+}
+
+bool exit_is_host_network(const struct intent *in, const struct ip *ip, struct blocked_prefix *ret)
+{
+    struct blocked_prefixes l;
+    exit_host_networks(in, &l);
+    return find_and_free(l, ip, ret);
+}
+
 /* --- single packets --------------------------------------------------------------------------- */
 
-struct ip exit_source_of(const struct object *router, const struct ip *guest)
+struct ip exit_source_of(
+    const struct intent *in, const struct object *router, const struct ip *guest)
 {
     struct router_exit x = router_exit_of(router);
     struct router_forward f;
     if (x.type != EXIT_SWITCH)
         return (struct ip){0};
-    for (size_t i = 0; router_each_forward(router, &i, &f);)
+    for (size_t i = 0; router_each_open_forward(in, router, &i, &f);)
         if (f.type == FORWARD_ADDRESS && ip_cmp(&f.to, guest) == 0)
             return f.address;
     return !x.nat ? *guest : guest->family == 4 ? x.address4.ip : x.address6.ip;
 }
 
-bool exit_forward_of(const struct object *router, const struct ip *to, enum forward_type type,
-    uint16_t port, struct router_forward *ret)
+bool exit_forward_of(const struct intent *in, const struct object *router, const struct ip *to,
+    enum forward_type type, uint16_t port, struct router_forward *ret)
 {
     struct router_forward f;
     bool found = false;
-    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+    for (size_t i = 0; router_each_open_forward(in, router, &i, &f);) {
         if (f.to.family != to->family || (f.address.family != 0 && ip_cmp(&f.address, to) != 0))
             continue;
         if (f.type != FORWARD_ADDRESS && f.type == type && f.port == port) {

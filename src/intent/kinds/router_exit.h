@@ -4,10 +4,12 @@
 #ifndef KAR_INTENT_KINDS_ROUTER_EXIT_H
 #define KAR_INTENT_KINDS_ROUTER_EXIT_H
 
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_forward.h"
 
 /* The node object's field with all addresses of its host. */
 #define HOST_ADDRESSES_FIELD "host_addresses"
+/* The same with its connected subnets. */
+#define HOST_SUBNETS_FIELD "host_subnets"
 /* The IPv6 addresses of the links between routers and their hosts. */
 #define EXIT_LINK_PREFIX6 "fd6b:6172:6578::/48"
 
@@ -32,7 +34,7 @@ bool exit_forward_is_on(const struct intent *in, const struct object *router,
 
 /* --- destinations that no guest may reach through an exit --- */
 
-enum blocked_reason { BLOCKED_RESERVED, BLOCKED_NODE, BLOCKED_UNDERLAY };
+enum blocked_reason { BLOCKED_RESERVED, BLOCKED_NODE, BLOCKED_UNDERLAY, BLOCKED_HOST_NETWORK };
 
 struct blocked_prefix {
     struct prefix prefix;
@@ -48,14 +50,24 @@ void exit_blocked_prefixes(const struct intent *in, struct blocked_prefixes *ret
 /* `ret` may be NULL. */
 bool exit_blocks(const struct intent *in, const struct ip *ip, struct blocked_prefix *ret);
 
+/* --- the connected subnets of all nodes --- */
+
+/* Whether the router's guests may not connect to them, except to the outside addresses of routers.
+ */
+bool exit_closes_host_networks(const struct object *router);
+/* As exit_blocked_prefixes and exit_blocks. */
+void exit_host_networks(const struct intent *in, struct blocked_prefixes *ret);
+bool exit_is_host_network(const struct intent *in, const struct ip *ip, struct blocked_prefix *ret);
+
 /* --- single packets --- */
 
 /* The source address of a guest's packet outside. Family 0: an address of the host. */
-struct ip exit_source_of(const struct object *router, const struct ip *guest);
+struct ip exit_source_of(
+    const struct intent *in, const struct object *router, const struct ip *guest);
 /* The forward that takes a packet for `to`, from outside or from a guest of the router. With
  * `exit: host` the caller has checked that `to` is an address of the host. `type` is
  * FORWARD_ADDRESS for a protocol without ports. */
-bool exit_forward_of(const struct object *router, const struct ip *to, enum forward_type type,
-    uint16_t port, struct router_forward *ret);
+bool exit_forward_of(const struct intent *in, const struct object *router, const struct ip *to,
+    enum forward_type type, uint16_t port, struct router_forward *ret);
 
 #endif

@@ -14,6 +14,7 @@ const char *kernel_feature_text(enum kernel_feature f)
         [KF_NFT_CONNTRACK] =
             "connection tracking on bridges (nf_conntrack_bridge, nft_meta_bridge)",
         [KF_NFT_NAT] = "NAT with nftables (nft_nat, nft_masq)",
+        [KF_NFT_REJECT] = "rejects with nftables (nft_reject_bridge, nft_reject_inet)",
     };
     for (size_t k = 0; k < LINK_KINDS; k++)
         if (linkkinds[k].needs == f)

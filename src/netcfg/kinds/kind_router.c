@@ -91,6 +91,7 @@ void render_tunable(struct renderer *r, const struct object *o, const char *link
 void render_routed_link(struct renderer *r, const struct object *o, const char *link)
 {
     render_tunable(r, o, link, TUNABLE_FORWARDING4, 1);
+    render_tunable(r, o, link, TUNABLE_RP_FILTER, 2);
     render_tunable(r, o, link, TUNABLE_DISABLE_IPV6, 0);
     render_tunable(r, o, link, TUNABLE_ACCEPT_RA, 0);
 }

@@ -318,16 +318,25 @@ static void render_exit(
     free(s.addresses.v);
 }
 
+struct shared_sets { /* rendered already */
+    bool blocked, host_networks;
+};
+
 /* Also for an exit that is only preserved. */
-static void render_host_wide(struct renderer *r, const struct object *router, bool *has_blocked)
+static void render_host_wide(
+    struct renderer *r, const struct object *router, struct shared_sets *has)
 {
     struct router_exit x = router_exit_of(router);
     char inner[IFNAME_BYTES];
     if (render_find(r, exit_link_name(&router->id, EXIT_INNER, inner)) == NULL)
         return;
-    if (!*has_blocked)
+    if (!has->blocked)
         exit_render_blocked(r, &router->id);
-    *has_blocked = true;
+    has->blocked = true;
+    if (!has->host_networks && exit_closes_host_networks(router)) {
+        exit_render_host_networks(r, &router->id);
+        has->host_networks = true;
+    }
     if (x.type == EXIT_HOST)
         render_router_forwarding(r, router, 4);
 }
@@ -336,11 +345,12 @@ void render_exits(struct renderer *r)
 {
     const struct object *o;
     struct router_ids ids;
-    bool has_blocked = false;
+    struct shared_sets has = {0};
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &i)) != NULL;) {
         if (!render_router_ids(r, o, &ids))
             continue;
         render_exit(r, o, &ids);
-        render_host_wide(r, o, &has_blocked);
+        render_host_wide(r, o, &has);
+        exit_render_reject(r, o);
     }
 }

@@ -98,6 +98,9 @@ static void add_ends(struct filter *f)
         add(f, (struct element){.set = EXIT_HOST_ENDS, .key = {datum_name(s->outer)}});
     else
         add(f, (struct element){.set = EXIT_SWITCH_ENDS, .key = {datum_name(s->inner)}});
+    if (exit_closes_host_networks(s->router))
+        add(f, (struct element){.set = EXIT_CLOSED_ENDS,
+                   .key = {datum_name(s->x.type == EXIT_HOST ? s->outer : s->inner)}});
     if (s->is_active && !s->x.nat)
         add(f, (struct element){.set = EXIT_ROUTED_ENDS, .key = {datum_name(s->inner)}});
 }
@@ -206,23 +209,41 @@ void exit_render_filter(const struct exit_site *s)
         add_ends(&f);
         add_sources(&f);
     }
-    for (size_t i = 0; s->is_active && router_each_forward(s->router, &i, &w);)
+    for (size_t i = 0; s->is_active && router_each_open_forward(s->r->in, s->router, &i, &w);)
         add_forward(&f, &w);
     free(f.networks.v);
     free(f.entrances.v);
     map_done(&f.keys);
 }
 
-void exit_render_blocked(struct renderer *r, const object_id *owner)
+/* No interface has this name, so its elements are in no incremental scope. */
+static const char ALL_EXITS[] = "-exits";
+
+static void add_destinations(struct renderer *r, const object_id *owner, enum exit_set set,
+    void (*find)(const struct intent *in, struct blocked_prefixes *ret))
 {
     struct blocked_prefixes all;
-    exit_blocked_prefixes(r->in, &all);
+    find(r->in, &all);
     for (size_t i = 0; i < all.n; i++) {
-        const struct prefix *p = &all.v[i].prefix;
-        element_add(
-            r->out, &(struct element){PART_EXIT, of_family(EXIT_BLOCKED, &p->ip), "-exits", owner,
-                        .key = {datum_prefix(&(struct prefix){.ip.family = p->ip.family}),
-                            datum_prefix(p)}});
+        const struct prefix *p = &all.v[i].prefix, any = {.ip.family = p->ip.family};
+        element_add(r->out, &(struct element){PART_EXIT, of_family(set, &p->ip), ALL_EXITS, owner,
+                                .key = {datum_prefix(&any), datum_prefix(p)}});
     }
     free(all.v);
+}
+
+void exit_render_blocked(struct renderer *r, const object_id *owner)
+{
+    add_destinations(r, owner, EXIT_BLOCKED, exit_blocked_prefixes);
+}
+
+void exit_render_host_networks(struct renderer *r, const object_id *owner)
+{
+    const struct object *router;
+    struct ip ip;
+    add_destinations(r, owner, EXIT_HOST_NETWORKS, exit_host_networks);
+    for (size_t i = 0; (router = intent_each(r->in, KIND_ROUTER, &i));)
+        for (size_t k = 0; router_each_outside_address(router, &k, &ip);)
+            element_add(r->out, &(struct element){PART_EXIT, of_family(EXIT_PUBLIC, &ip), ALL_EXITS,
+                                    owner, .key = {datum_ip(&ip)}});
 }

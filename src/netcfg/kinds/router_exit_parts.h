@@ -33,5 +33,10 @@ bool exit_render_transit(const struct exit_site *s);
 void exit_render_filter(const struct exit_site *s);
 /* The destinations that all exits of the node block. */
 void exit_render_blocked(struct renderer *r, const object_id *owner);
+/* The same for those with `host_networks: block`. */
+void exit_render_host_networks(struct renderer *r, const object_id *owner);
+
+/* router_exit_reject.c: for every router, also one without an exit. */
+void exit_render_reject(struct renderer *r, const struct object *router);
 
 #endif

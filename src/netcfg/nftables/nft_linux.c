@@ -141,12 +141,14 @@ void nft_run(const struct buf *script, bool check_only, struct kop_result *ret)
 bool nftables_probe(enum kernel_feature f)
 {
     static const struct {
-        const char *family, *hook, *rules;
+        const char *family, *hook, *rules, *inet_rules;
     } probes[KF_COUNT] = {
         [KF_NFT_BRIDGE] = {"bridge", "filter hook prerouting", "limit rate 1/second counter"},
         [KF_NFT_CONNTRACK] = {"bridge", "filter hook prerouting",
             "meta ibrname \"x\" ct state new ct zone set 1"},
         [KF_NFT_NAT] = {"inet", "nat hook postrouting", "snat ip to 192.0.2.1; masquerade"},
+        [KF_NFT_REJECT] = {"bridge", "filter hook input", "ether type ip6 reject",
+            "fib daddr type local reject"},
     };
     static time_t again_at[KF_COUNT];
     struct buf script = BUF_INIT;
@@ -157,6 +159,8 @@ bool nftables_probe(enum kernel_feature f)
         return false;
     buf_printf(&script, "table %s kar_probe { chain c { type %s priority 0; %s; }; }\n",
         probes[f].family, probes[f].hook, probes[f].rules);
+    if (probes[f].inet_rules != NULL)
+        buf_printf(&script, "table inet kar_probe { chain c { %s; }; }\n", probes[f].inet_rules);
     nft_run(&script, true, &result);
     buf_done(&script);
     again_at[f] = result.code != 0 ? now.tv_sec + PROBE_AGAIN_S : 0;

@@ -4,7 +4,7 @@
 #include <string.h>
 
 extern const struct nft_part part_filter;
-extern const struct nft_part part_router;
+extern const struct nft_part part_router, part_reject;
 extern const struct nft_part part_guard, part_exit, part_zones, part_firewall;
 
 static const struct nft_part *const nft_parts[PARTS] = {
@@ -14,6 +14,7 @@ static const struct nft_part *const nft_parts[PARTS] = {
     [PART_EXIT] = &part_exit,
     [PART_ZONES] = &part_zones,
     [PART_FIREWALL] = &part_firewall,
+    [PART_REJECT] = &part_reject,
 };
 
 const struct nft_part *nft_part(enum nft_part_id id)

@@ -17,6 +17,7 @@ enum nft_part_id {
     PART_EXIT,
     PART_ZONES,
     PART_FIREWALL,
+    PART_REJECT,
     PARTS
 };
 

@@ -29,13 +29,17 @@
     [EXIT_HAIRPIN + (i)] = {TABLE_INET, "exit_hairpin" v, "hairpin NAT", \
         .key = {NFT_IFNAME, IP}, .data = {IP}, .flags = NFT_INTERVALS}, \
     [EXIT_PUBLISHED + (i)] = {TABLE_INET, "exit_published" v, "forwarded port of the host", \
-        .key = {NFT_PROTO, NFT_PORT}, .data = {IP}}
+        .key = {NFT_PROTO, NFT_PORT}, .data = {IP}}, \
+    [EXIT_HOST_NETWORKS + (i)] = {TABLE_INET, "exit_host_networks" v, "network of a host", \
+        .key = {IP, IP}, .flags = NFT_INTERVALS}, \
+    [EXIT_PUBLIC + (i)] = {TABLE_INET, "exit_public" v, "outside address of a router", .key = {IP}}
 
 static const struct nft_set sets[EXIT_SETS] = {
     [EXIT_INNER_ENDS] = {TABLE_INET, "exit_inner_ends", "exit", .key = {NFT_IFNAME}},
     [EXIT_SWITCH_ENDS] = {TABLE_INET, "exit_switch_ends", "exit by a switch", .key = {NFT_IFNAME}},
     [EXIT_ROUTED_ENDS] = {TABLE_INET, "exit_routed_ends", "exit without NAT", .key = {NFT_IFNAME}},
     [EXIT_HOST_ENDS] = {TABLE_INET, "exit_host_ends", "exit by the host", .key = {NFT_IFNAME}},
+    [EXIT_CLOSED_ENDS] = {TABLE_INET, "exit_closed_ends", "exit that blocks host networks", .key = {NFT_IFNAME}},
     SETS_OF(0, NFT_IPV4, "4"),
     SETS_OF(1, NFT_IPV6, "6"),
 };
@@ -46,6 +50,15 @@ static const struct nft_set sets[EXIT_SETS] = {
 
 #define BLOCKED(ip, v) \
     {ip " saddr . " ip " daddr @exit_blocked" v " counter drop", "a node, the underlay or a reserved address"}
+#define HOST_NETWORK(ip, v, near, far) \
+    {ip " " near " . " ip " " far " @exit_host_networks" v " " ip " " far " != @exit_public" v " counter drop", \
+        "a network of the hosts"}
+#define TO_HOST_NETWORK(ip, v) HOST_NETWORK(ip, v, "saddr", "daddr")
+#define FROM_HOST_NETWORK(ip, v) HOST_NETWORK(ip, v, "daddr", "saddr")
+/* Not related packets: the gateway that reports a smaller MTU is in such a network. */
+#define OLD_REPLY(link) \
+    {link " @exit_closed_ends ct direction reply ct state established ct status & dnat == 0 jump exit_from_host_network", \
+        "the connection may be older than the block"}
 #define SPOOFED(ip, v) {"meta sdifname . " ip " saddr @exit_subnets" v " counter drop", "a guest's address from outside"}
 #define ROUTED_IN(ip, v) \
     {"meta sdifname @exit_routed_ends meta sdifname . " ip " daddr @exit_subnets" v " return", "routed without NAT"}
@@ -69,8 +82,15 @@ static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX 
     {"ct status dnat snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, "from a guest to a forward"}
 
 static const struct nft_chain chains[] = {
-    {TABLE_INET, "exit_blocked", NULL, NFT_RULES(REPLY("accept"), BOTH(BLOCKED))},
+    {TABLE_INET, "exit_to_host_network", NULL, NFT_RULES(BOTH(TO_HOST_NETWORK))},
+    {TABLE_INET, "exit_from_host_network", NULL, NFT_RULES(BOTH(FROM_HOST_NETWORK))},
+    {TABLE_INET, "exit_blocked", NULL, NFT_RULES(
+        REPLY("accept"),
+        BOTH(BLOCKED),
+        {"iifname @exit_closed_ends goto exit_to_host_network", "by the host"},
+        {"oifname @exit_closed_ends goto exit_to_host_network", "by a switch"})},
     {TABLE_INET, "exit_inbound", NULL, NFT_RULES(
+        OLD_REPLY("meta sdifname"),
         REPLY("return"),
         BOTH(SPOOFED),
         {"ct status dnat return", "a forward"},
@@ -95,6 +115,7 @@ static const struct nft_chain chains[] = {
         {"meta sdifname @exit_inner_ends jump exit_inbound", "from outside"},
         {"oifname @exit_switch_ends goto exit_blocked", "to an exit switch"},
         {"iifname @exit_host_ends goto exit_from_router", "from a router to the host's networks"},
+        OLD_REPLY("oifname"),
         {"oifname @exit_host_ends ct direction reply accept", "a reply"},
         {"oifname @exit_host_ends ct status dnat accept", "a port of the host"},
         {"oifname @exit_host_ends counter drop", "no forward"})},

@@ -14,6 +14,7 @@ enum exit_set {
     EXIT_SWITCH_ENDS,                   /* inner ends whose outer end is in a switch */
     EXIT_ROUTED_ENDS,                   /* inner ends without NAT */
     EXIT_HOST_ENDS,                     /* outer ends of the host */
+    EXIT_CLOSED_ENDS,                   /* switch ends and host ends with `host_networks: block` */
     EXIT_BLOCKED,                       /* any source . destination */
     EXIT_SUBNETS = EXIT_BLOCKED + 2,    /* inner end . subnet of its guests */
     EXIT_ADDRESSES = EXIT_SUBNETS + 2,  /* inner end . its address */
@@ -23,7 +24,9 @@ enum exit_set {
     EXIT_PORTS = EXIT_FLOAT_IN + 2, /* input interface . address . protocol . port → guest . port */
     EXIT_HAIRPIN = EXIT_PORTS + 2,     /* switch . subnet of the client → source */
     EXIT_PUBLISHED = EXIT_HAIRPIN + 2, /* protocol . port of the host → address of an inner end */
-    EXIT_SETS = EXIT_PUBLISHED + 2
+    EXIT_HOST_NETWORKS = EXIT_PUBLISHED + 2, /* any address . subnet of a node */
+    EXIT_PUBLIC = EXIT_HOST_NETWORKS + 2,    /* outside address of any router */
+    EXIT_SETS = EXIT_PUBLIC + 2
 };
 
 #endif

@@ -7,6 +7,7 @@
 
 #include "intent/kinds/firewall_builtin.h"
 #include "intent/kinds/firewall_table.h"
+#include "netcfg/nftables/part_reject.h"
 
 _Static_assert(FIREWALLS_LISTED_MAX == 8 && FW_SLOT_IN == 1 && FW_SLOT_OUT == 17, "see SLOTS");
 _Static_assert(FIREWALL_LAYERS_MAX == 8 * 8, "see EIGHT_TIMES");
@@ -185,6 +186,7 @@ static const struct nft_chain chains[] = {
         IN_REPLY(FIND_RULE),
         IN(DROP))},
     {TABLE_BRIDGE, "fw_in", NULL, NFT_RULES(
+        {"meta mark " REJECT_MARK " accept", "the gateway refuses a connection"},
         FIREWALL_BUILTIN_IN(BUILTIN),
         LATER_FRAGMENT("ip frag-off & 0x1fff != 0"),
         LATER_FRAGMENT("meta protocol ip6 frag frag-off != 0"),

@@ -81,8 +81,10 @@ static int tunable_change(
     int value = kop_adds(op) ? op->tunable.value : conf_read(info->family, "default", info->name);
     (void)e;
     k->cache.dirty[ROW_TUNABLE] = true;
+    /* An inherited rp_filter follows `default`, without a notification, until it is written. */
+    bool pins = kop_adds(op) && op->tunable.id == TUNABLE_RP_FILTER;
     if (row_link_index(op, &results[i]) == 0 || value < 0 ||
-        conf_read(info->family, op->row.link, info->name) == value)
+        (!pins && conf_read(info->family, op->row.link, info->name) == value))
         return 0;
     int failed = conf_write(info->family, op->row.link, info->name, (unsigned)value);
     if (failed != 0 && failed != ENOENT)

@@ -1,4 +1,4 @@
-/* Settings that nodes before version 0.3 would not apply. */
+/* Settings that nodes of older versions would not apply. */
 #include "intent/requirement.h"
 
 #include "world.h"
@@ -20,8 +20,23 @@ static void only_a_list_of_cpus_is_new(void **state)
     }
 }
 
+static void only_a_named_target_is_new(void **state)
+{
+    (void)state;
+    for (int is_named = 0; is_named <= 1; is_named++) {
+        struct world w;
+        world_open(&w);
+        world_do(&w, what("router r nodes=n1 exit=host forwards=tcp=80,to=%s",
+                         is_named ? "vm1" : "10.0.0.2"));
+        const struct object *o = intent_find(w.in, KIND_ROUTER, "r", NULL, NULL);
+        assert_int_equal(requirement_unmet(w.in, o, "n2", LEVEL_0_3).field != NULL, is_named);
+        world_close(&w);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(only_a_list_of_cpus_is_new)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_a_list_of_cpus_is_new), cmocka_unit_test(only_a_named_target_is_new)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

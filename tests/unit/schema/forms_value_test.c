@@ -69,7 +69,7 @@ static const struct spelling {
             {"[ ]", "nothing or everything"}}},
     {F_PEER, "none", {"None", "[NONE]"}, {{0}}},
     {F_TARGET, "\"[fd00::1]:22\"", {"\"[FD00:0::1]:22\""},
-        {{"10.0.0.1:0", "port"}, {"10.0.0.1:65536", "port"}, {"vm1:22", "address"},
+        {{"10.0.0.1:0", "port"}, {"10.0.0.1:65536", "port"}, {"vm1:022", "address"},
             {"224.0.0.1", "multicast"}}},
     {F_RANGE, "5000-5999", {"\"5000-5999\"", "\" 5000-5999\""},
         {{"5000–5999", "characters 0-9"}, {"5,000-5,999", "thousands"}, {"05000-5999", "octal"}}},

@@ -42,7 +42,7 @@ const PLACEHOLDERS: Record<string, string> = {
   nodes: "e.g. rack=a",
   ports: "e.g. 80, 90-99",
   peer: "any",
-  target: "e.g. 10.1.0.12:22",
+  target: "e.g. vm1:22",
 };
 const [OTHER, NONE] = ["*", "-"];
 

@@ -27,7 +27,7 @@ export const TENANT_GUIDE: Guide = {
   steps: [
     [
       "router",
-      { name: "tenant1", spec: { exit: "host" } },
+      { name: "tenant1", spec: { exit: "host", host_networks: "block" } },
       "Name the tenant. With the exit “host”, its guests reach the outside through their own node, with NAT.",
     ],
     [

@@ -68,8 +68,9 @@ export function RouterCard({ item }: { item: Item }) {
   const matching = guests.filter(matches);
   const hasExit = (spec.exit ?? "none") !== "none";
   function target({ to }: Spec) {
-    const port = guests.find(({ addresses }) => addresses?.includes(targetAddress(plain(to))));
-    return port ? <ItemButton item={port} /> : "no port has this address";
+    const guest = targetAddress(plain(to));
+    const port = guests.find(({ name, addresses }) => name === guest || addresses?.includes(guest));
+    return port ? <ItemButton item={port} /> : "no such port";
   }
   return (
     <Card item={item}>
@@ -83,6 +84,7 @@ export function RouterCard({ item }: { item: Item }) {
               spec.exit_nodes &&
               object &&
               (object.exit_node ?? <State state="failed">none</State>),
+            "Host networks": hasExit && (spec.host_networks === "block" ? "blocked" : "reachable"),
             Gateway: plain(spec.gateway),
             "DNS servers": plain(spec.dns),
             Nodes: someOf(item.on, 6),

@@ -77,7 +77,7 @@ story(
       await user.click("Add port forward");
       await user.fill({
         "TCP port of port forward 1": "8443",
-        "Guest address and port of port forward 1": "10.1.0.12:443",
+        "Target of port forward 1": "10.1.0.12:443",
       });
       // The form is scrolled, so the top bar covers some of its controls.
       await user.inspect("form-router", { axe: false });

@@ -182,7 +182,7 @@ static void blocked_prefixes_are_sorted_and_disjoint(void **state)
 static void expect_source(const struct world *w, const char *guest, const char *expected)
 {
     const struct ip ip = ip_from(guest);
-    assert_ip(exit_source_of(acme(w), &ip), expected);
+    assert_ip(exit_source_of(w->in, acme(w), &ip), expected);
 }
 
 static void a_guest_leaves_with_its_floating_address_or_the_routers(void **state)
@@ -209,7 +209,7 @@ static int forward_for(const struct world *w, const char *to, enum forward_type 
 {
     const struct ip ip = ip_from(to);
     struct router_forward f;
-    return exit_forward_of(acme(w), &ip, type, port, &f) ? (int)f.index : -1;
+    return exit_forward_of(w->in, acme(w), &ip, type, port, &f) ? (int)f.index : -1;
 }
 
 static void a_forwarded_port_has_priority_over_a_floating_address(void **state)

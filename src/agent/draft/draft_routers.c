@@ -1,0 +1,193 @@
+/* draft_routers.c: see draft/draft_routers.h. */
+#include "agent/draft/draft_routers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/draft/draft_pools.h"
+#include "base/yield.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_exit.h"
+#include "intent/words.h"
+#include "schema/action.h"
+
+static bool has_entry(const struct object *router, const struct value *entry)
+{
+    const struct value *list = router ? value_get(router->spec, "forwards") : NULL;
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (value_equal(list->v[i], entry))
+            return true;
+    return false;
+}
+
+static struct value *entry_of(const struct object *router, const struct router_forward *f)
+{
+    return value_get(router->spec, "forwards")->v[f->index];
+}
+
+/* --- renames --- */
+
+static const struct op *op_on(const struct draft *d, const object_id *id)
+{
+    for (size_t i = 0; i < d->change->ops_n; i++)
+        if (ID_EQ(&d->change->ops[i].object->id, id))
+            return &d->change->ops[i];
+    return NULL;
+}
+
+/* An entry that the change itself writes has the new names already. true: `edited` has changed. */
+static bool rename_targets(
+    const struct agent *a, const struct draft *d, const struct object *live, struct object *edited)
+{
+    struct router_forward f;
+    bool any = false;
+    for (size_t i = 0, last = SIZE_MAX; router_each_forward(edited, &i, &f); last = f.index) {
+        struct value *entry = entry_of(edited, &f);
+        const struct object *port = f.to_name[0] && f.index != last
+                                        ? forward_port(a->intent, live, &f)
+                                        : NULL;
+        const struct op *op = port ? op_on(d, &port->id) : NULL;
+        if (!op || op->type != OP_PUT || strcmp(op->object->name, port->name) == 0 ||
+            !has_entry(live, entry))
+            continue;
+        const char *number = value_get_text(entry, "to") + strlen(f.to_name);
+        value_set(entry, "to", value_printf("%s%s", op->object->name, number));
+        any = true;
+    }
+    return any;
+}
+
+static void follow(const struct agent *a, struct draft *d, const struct object *live, size_t doc)
+{
+    const struct op *op = op_on(d, &live->id);
+    if (op) {
+        if (op->type == OP_PUT && rename_targets(a, d, live, op->object))
+            draft_answer_again(d, live, op->object, &(size_t){0});
+        return;
+    }
+    struct object *copy = object_clone(live);
+    if (rename_targets(a, d, live, copy))
+        draft_add_edit(a, d, live, copy, doc);
+    else
+        object_free(copy);
+}
+
+void draft_routers_follow(const struct agent *a, struct draft *d)
+{
+    struct map done = MAP_INIT;
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        const struct object *o = d->change->ops[i].object, *was = intent_get(a->intent, &o->id);
+        if (o->kind != KIND_PORT || !was || strcmp(was->name, o->name) == 0)
+            continue;
+        const struct object *router = port_router(a->intent, was);
+        if (router && !map_set(&done, router->id.b, ID_BYTES, d))
+            follow(a, d, router, d->doc_of_op[i]);
+    }
+    map_done(&done);
+}
+
+/* --- warnings --- */
+
+struct findings {
+    struct words inherited, orphaned, open_routers;
+};
+
+static void compare_targets(const struct intent *before, const struct intent *after,
+    const struct object *router, struct findings *ret)
+{
+    const struct object *old = intent_get(before, &router->id);
+    struct router_forward f;
+    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+        yield();
+        bool is_new = old != router && !has_entry(old, entry_of(router, &f));
+        const struct object *was = is_new ? NULL : forward_port(before, old, &f);
+        const struct object *is = forward_port(after, router, &f);
+        const struct object *its_past = is && !f.to_name[0] ? intent_get(before, &is->id) : NULL;
+        if (!is && (was || (is_new && f.to_name[0])))
+            words_add(&ret->orphaned, what("%s of %s (to %s)", FORWARD_TEXT(&f), router->name,
+                                          value_get_text(entry_of(router, &f), "to")));
+        if (!is || is_new || (was && ID_EQ(&was->id, &is->id)))
+            continue;
+        bool shared_it = was && its_past && port_router(before, its_past) == old &&
+                         forward_matches(before, &f, its_past);
+        if (!shared_it)
+            words_add(&ret->inherited,
+                what("%s of %s to port %s", FORWARD_TEXT(&f), router->name, is->name));
+    }
+}
+
+static bool opens_host_networks(const struct intent *before, const struct object *router)
+{
+    const struct object *old = intent_get(before, &router->id);
+    return router_exit_of(router).type != EXIT_NONE && !value_get(router->spec, "host_networks") &&
+           (!old || router_exit_of(old).type == EXIT_NONE || exit_closes_host_networks(old));
+}
+
+static void warn_of_host_networks(struct draft *d, struct words *routers)
+{
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_FIELD_MISSING,
+        what("guests of %s can reach the hosts' networks", words_text(routers)),
+        why("an exit blocks the nodes themselves, but not other machines in their subnets, such as "
+            "BMCs and switches on the management network"),
+        fix("set the router's host_networks to block, or to allow if this is intended"));
+    err_detail(w, "host-networks");
+}
+
+static void warn_of_inherited(struct draft *d, struct words *forwards)
+{
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_IN_USE, what("existing forwards get a new guest: %s", words_text(forwards)),
+        why("the port has the forward's target name or address, so it is reachable from outside"),
+        offer(fix("if the forward was meant for another guest, remove it from the router"),
+            action_list(KIND_ROUTER, NULL)));
+    err_detail(w, DETAIL_ADVISORY);
+}
+
+static void warn_of_orphaned(struct draft *d, struct words *forwards)
+{
+    err_set(errs_add(&d->warnings), ERR_REF_UNKNOWN,
+        what("forwards lead to no port: %s", words_text(forwards)),
+        why("such a forward waits for a port that is given its target name or address; kar does "
+            "not assign that address"),
+        offer(fix("remove the forward, or set its target to the name of a port of the router"),
+            action_list(KIND_PORT, NULL)));
+}
+
+void draft_routers_warn(const struct agent *a, struct draft *d)
+{
+    struct findings found = {0};
+    const struct object *router;
+    if (d->before) /* routers and the ports of forwards take the full path */
+        return;
+    for (size_t i = 0; (router = intent_each(d->after, KIND_ROUTER, &i));) {
+        compare_targets(a->intent, d->after, router, &found);
+        if (opens_host_networks(a->intent, router))
+            words_add(&found.open_routers, router->name);
+    }
+    if (found.inherited.n)
+        warn_of_inherited(d, &found.inherited);
+    if (found.orphaned.n)
+        warn_of_orphaned(d, &found.orphaned);
+    if (found.open_routers.n)
+        warn_of_host_networks(d, &found.open_routers);
+}
+
+void draft_routers_explain_full(
+    const struct agent *a, const struct object *overlay, const char *what_, struct err *e)
+{
+    const struct object *router = overlay_router(a->intent, overlay);
+    struct router_forward f;
+    struct prefix subnet;
+    for (size_t i = 0; router && router_each_forward(router, &i, &f);) {
+        if (f.to_name[0] || !overlay_subnet(overlay, 4, &subnet) ||
+            !prefix_contains(&subnet, &f.to) || forward_port(a->intent, router, &f))
+            continue;
+        err_set(e, ERR_LIMIT, what_,
+            why("%s has no port, but %s forwards %s to it", ip_format(&f.to, (char[IP_TEXT]){0}),
+                TITLE_OF(router), FORWARD_TEXT(&f)),
+            offer(fix("remove the forward, enlarge the subnet, or give the port that address"),
+                action_show(router)));
+        return;
+    }
+}

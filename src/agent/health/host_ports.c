@@ -1,0 +1,239 @@
+/* host_ports.c: see health/host_ports.h. The kernel announces no new listener, so a node with such
+ * forwards polls. A standby exit node counts too: it would take the port at a failover.
+ *
+ * The router stays active: the operator may have accepted the warning, and a fault would fail every
+ * later edit of the router. */
+#include "agent/health/host_ports.h"
+
+#include <stdlib.h>
+
+#include "agent/converge/converge.h"
+#include "base/mem.h"
+#include "intent/kinds/router_exit.h"
+#include "intent/words.h"
+#include "netcfg/state/vrf.h"
+#include "schema/action.h"
+
+enum { POLL_MS = 10000 };
+
+METRIC(forward_hidden_services, gauge, "", "Forwards that take a port on which this host listens.");
+
+struct taken_port {
+    object_id router;
+    struct router_forward forward;
+    struct ip listener; /* family 0: none */
+    bool is_logged;
+};
+
+struct host_ports {
+    struct map taken; /* port_key → struct taken_port */
+    time_ms poll_at;
+};
+
+static uint32_t port_key(uint16_t port, bool is_udp, uint8_t family)
+{
+    return (uint32_t)port << 16 | (uint32_t)is_udp << 8 | family;
+}
+
+static void taken_find(const struct intent *in, const char *node, struct map *ret)
+{
+    const struct object *o;
+    struct router_forward f;
+    for (size_t i = 0; (o = intent_each_on(in, node, KIND_ROUTER, &i));) {
+        const struct router_exit x = router_exit_of(o);
+        if (x.type != EXIT_HOST || (x.nodes_n > 0 && !router_exit_has_node(&x, node)))
+            continue;
+        for (size_t k = 0; router_each_open_forward(in, o, &k, &f);) {
+            uint32_t key = port_key(f.port, f.type == FORWARD_UDP, f.to.family);
+            if (!exit_forward_is_on(in, o, &f, node))
+                continue;
+            struct taken_port *p = MEM_NEW(struct taken_port);
+            *p = (struct taken_port){.router = o->id, .forward = f};
+            free(map_set(ret, &key, sizeof(key), p));
+        }
+    }
+}
+
+static struct taken_port *taken_each(const struct map *taken, size_t *cursor)
+{
+    void *p;
+    return map_each(taken, cursor, NULL, NULL, &p) ? p : NULL;
+}
+
+struct listener_search {
+    const struct netstate *actual;
+    struct map *taken;
+};
+
+/* No forward applies to the DHCP and DNS sockets of a gateway. */
+static bool is_in_router(const struct netstate *s, uint32_t index)
+{
+    for (size_t i = 0; index != 0 && i < s->links.n; i++)
+        if (s->links.v[i].index == index)
+            return s->links.v[i].kind == LINK_VRF || netstate_in_vrf(s, s->links.v[i].name);
+    return false;
+}
+
+static void on_listener(void *ctx, const struct host_listener *l)
+{
+    const struct listener_search *s = ctx;
+    uint32_t key = port_key(l->port, l->is_udp, l->ip.family);
+    struct taken_port *p = map_get(s->taken, &key, sizeof(key));
+    if (p && !ip_is_loopback(&l->ip) && !is_in_router(s->actual, l->link))
+        p->listener = l->ip;
+}
+
+static void listeners_find(const struct agent *a, struct map *taken)
+{
+    if (taken->n > 0 && a->opt.host->listeners)
+        a->opt.host->listeners(a->opt.host->ctx, on_listener,
+            &(struct listener_search){converge_last_actual(a), taken});
+}
+
+static void describe(const struct taken_port *p, struct words *ret)
+{
+    words_add(ret, what("%s %s", p->forward.type == FORWARD_UDP ? "UDP" : "TCP",
+                       ip_port_format(&p->listener, p->forward.port, 0, (char[IP_PORT_TEXT]){0})));
+}
+
+static void explain(const char *node, struct words *services, struct value *action, struct err *e)
+{
+    err_set(e, ERR_IN_USE,
+        what("a forward takes a port on which %s listens: %s", node, words_text(services)),
+        why("with the exit host, new connections to that port of any address of the node reach the "
+            "guest instead of the host's service"),
+        offer(fix("choose another outside port, or move the host's service"), action));
+}
+
+/* Only an edit of the router needs consent: a guest must be able to start and move unattended. */
+void host_ports_warn(
+    const struct agent *a, const struct intent *after, const char *node, struct errs *warnings)
+{
+    struct map was = MAP_INIT, is = MAP_INIT;
+    struct words services = {0};
+    const struct taken_port *p;
+    const void *key;
+    bool asks = false;
+    taken_find(intent_in_effect(a), a->node, &was);
+    taken_find(after, node, &is);
+    for (size_t i = 0; map_each(&was, &i, &key, NULL, NULL);)
+        free(map_remove(&is, key, sizeof(uint32_t)));
+    listeners_find(a, &is);
+    for (size_t i = 0; (p = taken_each(&is, &i));) {
+        const struct object *old = intent_get(intent_in_effect(a), &p->router);
+        if (!p->listener.family)
+            continue;
+        describe(p, &services);
+        asks |= !old || !value_equal(old->spec, intent_get(after, &p->router)->spec);
+    }
+    if (services.n > 0) {
+        struct err *w = errs_add(warnings);
+        explain(node, &services, asks ? action_repeat("yes") : NULL, w);
+        if (!asks)
+            err_detail(w, DETAIL_ADVISORY);
+    }
+    map_done_with(&was, free);
+    map_done_with(&is, free);
+}
+
+/* --- the health check --- */
+
+static void forget(struct agent *a)
+{
+    map_done_with(&a->host_ports->taken, free);
+}
+
+static time_ms deadline(const struct agent *a)
+{
+    return a->host_ports->taken.n > 0 ? a->host_ports->poll_at : TIME_NEVER;
+}
+
+static size_t count_hidden(const struct agent *a)
+{
+    const struct taken_port *p;
+    size_t n = 0;
+    for (size_t i = 0; (p = taken_each(&a->host_ports->taken, &i));)
+        n += p->listener.family != 0;
+    return n;
+}
+
+static void explain_one(const struct agent *a, const struct taken_port *p, struct err *e)
+{
+    const struct object *router = intent_get(intent_in_effect(a), &p->router);
+    struct words service = {0};
+    describe(p, &service);
+    explain(a->node, &service, router ? action_show(router) : NULL, e);
+}
+
+static bool poll_listeners(struct agent *a)
+{
+    struct host_ports *h = a->host_ports;
+    struct taken_port *p;
+    struct err e;
+    if (deadline(a) > agent_now(a))
+        return false;
+    h->poll_at = agent_now(a) + POLL_MS;
+    for (size_t i = 0; (p = taken_each(&h->taken, &i));)
+        p->listener = (struct ip){0};
+    listeners_find(a, &h->taken);
+    for (size_t i = 0; (p = taken_each(&h->taken, &i));) {
+        if (p->listener.family && !p->is_logged) {
+            explain_one(a, p, &e);
+            agent_log(a, LOG_WARN, "%s", e.what);
+        }
+        p->is_logged = p->listener.family != 0;
+    }
+    return true;
+}
+
+static void on_render(struct agent *a, const struct delta *d)
+{
+    struct map taken = MAP_INIT;
+    const void *key;
+    void *p;
+    if (!d->all)
+        return;
+    taken_find(intent_in_effect(a), a->node, &taken);
+    for (size_t i = 0; map_each(&taken, &i, &key, NULL, &p);) {
+        const struct taken_port *was = map_get(&a->host_ports->taken, key, sizeof(uint32_t));
+        struct taken_port *is = p;
+        if (was) {
+            is->listener = was->listener;
+            is->is_logged = was->is_logged;
+        } else {
+            a->host_ports->poll_at = agent_now(a);
+        }
+    }
+    forget(a);
+    a->host_ports->taken = taken;
+}
+
+static void check(const struct agent *a, struct checks *l)
+{
+    const struct taken_port *p;
+    struct err e;
+    for (size_t i = 0; (p = taken_each(&a->host_ports->taken, &i));) {
+        if (!p->listener.family)
+            continue;
+        explain_one(a, p, &e);
+        checks_add_err(l, "forwarded ports", CHECK_WARN, &e);
+    }
+}
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    exposition_add(x, M_forward_hidden_services, count_hidden(a), NULL);
+}
+
+const struct component host_ports_component = {
+    .state_bytes = sizeof(struct host_ports),
+    .done = forget,
+    .runs = RUNS_AS_MEMBER,
+    .work = poll_listeners,
+    .deadline = deadline,
+    .inputs = INPUT_RENDERED,
+    .changed = on_render,
+    .doctor = check,
+    .metrics = METRIC_LIST(M_forward_hidden_services),
+    .sample = sample,
+};

@@ -1,0 +1,12 @@
+/* host_ports.h: finds services of the host whose port a forward of `exit: host` takes. */
+#ifndef KAR_AGENT_HEALTH_HOST_PORTS_H
+#define KAR_AGENT_HEALTH_HOST_PORTS_H
+
+#include "agent/state.h"
+
+/* Adds one warning for the services that lose their port with a change. `after` is the full intent,
+ * and `node` this node's name in it. */
+void host_ports_warn(
+    const struct agent *a, const struct intent *after, const char *node, struct errs *warnings);
+
+#endif

@@ -1,0 +1,80 @@
+/* exit_forwards.c: logs when a forward loses its port or gets another, and counts those without
+ * one.
+ *
+ * Nobody reads the warnings of a change that a hypervisor makes, and merged changes have none. */
+#include <stdlib.h>
+
+#include "agent/state.h"
+#include "base/mem.h"
+#include "intent/kinds/router_forward.h"
+
+METRIC(forwards_without_port, gauge, "name", "Forwards of a router whose target is no port.");
+
+struct exit_forwards {
+    struct map ports; /* a forward, as text → the id of its port, or zero */
+};
+
+static const struct object *receiver_of(
+    const struct intent *in, const struct object *router, struct router_forward *f)
+{
+    return forward_resolve(in, router, f) ? forward_port(in, router, f) : NULL;
+}
+
+static void compare(struct agent *a, const struct object *router, struct map *ret)
+{
+    struct router_forward f;
+    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+        char *key = mem_printf("%s %s %s %s", ID_TEXT(&router->id), FORWARD_TEXT(&f), f.to_name,
+            ip_format(&f.to, (char[IP_TEXT]){0}));
+        const struct object *port = receiver_of(intent_in_effect(a), router, &f);
+        const object_id *was = map_get_str(&a->exit_forwards->ports, key);
+        object_id *is = MEM_NEW(object_id);
+        if (port)
+            *is = port->id;
+        if (was && !ID_EQ(was, is))
+            agent_log(a, LOG_INFO, "%s of router %s now leads to %s%s", FORWARD_TEXT(&f),
+                router->name, port ? "port " : "no port", port ? port->name : "");
+        free(map_set_str(ret, key, is));
+        free(key);
+    }
+}
+
+static void forget(struct agent *a)
+{
+    map_done_with(&a->exit_forwards->ports, free);
+}
+
+static void on_render(struct agent *a, const struct delta *d)
+{
+    struct map now = MAP_INIT;
+    const struct object *router;
+    if (!d->all)
+        return;
+    for (size_t i = 0; (router = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));)
+        compare(a, router, &now);
+    forget(a);
+    a->exit_forwards->ports = now;
+}
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    const struct intent *in = intent_in_effect(a);
+    const struct object *router;
+    struct router_forward f;
+    for (size_t i = 0; (router = intent_each_on(in, a->node, KIND_ROUTER, &i));) {
+        uint64_t n = 0;
+        for (size_t k = 0; router_each_forward(router, &k, &f);)
+            n += !receiver_of(in, router, &f);
+        if (value_get(router->spec, "forwards"))
+            exposition_add(x, M_forwards_without_port, n, LABELS(router->name));
+    }
+}
+
+const struct component exit_forwards_component = {
+    .state_bytes = sizeof(struct exit_forwards),
+    .done = forget,
+    .inputs = INPUT_RENDERED,
+    .changed = on_render,
+    .metrics = METRIC_LIST(M_forwards_without_port),
+    .sample = sample,
+};

@@ -1,0 +1,30 @@
+/* router_forward.h: the ports to which a router's forwards lead. Pure.
+ *
+ * A target's name is not a reference (intent/reference.h): hypervisors delete a port when its guest
+ * stops, and the forward is closed until a port of that name exists again. */
+#ifndef KAR_INTENT_KINDS_ROUTER_FORWARD_H
+#define KAR_INTENT_KINDS_ROUTER_FORWARD_H
+
+#include "intent/kinds/router.h"
+
+/* The port of the router that has the target's name or address; NULL: none. Of several ports that
+ * share it, one is returned. */
+const struct object *forward_port(
+    const struct intent *in, const struct object *router, const struct router_forward *f);
+/* Whether this port of the forward's router has the target's name or address. */
+bool forward_matches(
+    const struct intent *in, const struct router_forward *f, const struct object *port);
+/* Sets `to` of a forward that names a port. false: there is no such port or address, or another
+ * port claims that address too. */
+bool forward_resolve(
+    const struct intent *in, const struct object *router, struct router_forward *f);
+/* Like router_each_forward, for those that resolve. */
+bool router_each_open_forward(const struct intent *in, const struct object *router, size_t *cursor,
+    struct router_forward *ret);
+/* Whether a forward has this address, and not a name, as its target. `router` may be NULL. */
+bool router_forwards_to(const struct object *router, const struct ip *ip);
+/* "TCP port 443", "floating address 198.51.100.101". */
+const char *forward_text(const struct router_forward *f, struct err_text *ret);
+#define FORWARD_TEXT(f) forward_text(f, &(struct err_text){0})
+
+#endif

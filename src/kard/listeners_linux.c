@@ -1,0 +1,60 @@
+/* listeners_linux.c: uses sock_diag(7), because /proc/net/tcp lists every connection, and tells
+ * neither a socket's interface nor whether it also accepts IPv4. */
+#include "kard/listeners_linux.h"
+
+#include <linux/inet_diag.h>
+#include <linux/sock_diag.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <string.h>
+
+#include "netlink/client.h"
+
+struct listing {
+    host_listener_fn fn;
+    void *ctx;
+    bool is_udp;
+};
+
+static void take(void *ctx, struct nlmsghdr *h)
+{
+    const struct listing *x = ctx;
+    const struct inet_diag_msg *m = nlmsg_data(h);
+    uint8_t only_ipv6 = 0;
+    if (!nlmsg_valid_hdr(h, sizeof(*m)))
+        return;
+    struct host_listener l = {.ip.family = m->idiag_family == AF_INET ? 4 : 6,
+        .port = ntohs(m->id.idiag_sport),
+        .is_udp = x->is_udp,
+        .link = m->id.idiag_if};
+    memcpy(l.ip.b, m->id.idiag_src, ip_bits(&l.ip) / 8);
+    nl_attr_read(nlmsg_find_attr(h, sizeof(*m), INET_DIAG_SKV6ONLY), &only_ipv6, sizeof(only_ipv6));
+    if (!ip_is_mapped(&l.ip))
+        x->fn(x->ctx, &l);
+    if (ip_is_mapped(&l.ip) || (!only_ipv6 && ip_cmp(&l.ip, &(struct ip){.family = 6}) == 0)) {
+        l.ip = (struct ip){.family = 4};
+        memcpy(l.ip.b, &m->id.idiag_src[3], sizeof(m->id.idiag_src[3]));
+        x->fn(x->ctx, &l);
+    }
+}
+
+static void list(struct nl_client *c, uint8_t family, struct listing *x)
+{
+    const struct inet_diag_req_v2 request = {.sdiag_family = family,
+        .sdiag_protocol = x->is_udp ? IPPROTO_UDP : IPPROTO_TCP,
+        .idiag_states = 1U << (x->is_udp ? TCP_CLOSE : TCP_LISTEN)};
+    nl_client_dump(
+        c, nl_request_new(SOCK_DIAG_BY_FAMILY, 0, &request, sizeof(request)), take, NULL, x);
+}
+
+void listeners_each(void *ctx, host_listener_fn fn, void *fn_ctx)
+{
+    struct nl_client *c = nl_client_open(NETLINK_SOCK_DIAG, 0);
+    (void)ctx;
+    for (int is_udp = 0; c && is_udp <= 1; is_udp++) {
+        struct listing x = {fn, fn_ctx, is_udp};
+        list(c, AF_INET, &x);
+        list(c, AF_INET6, &x);
+    }
+    nl_client_close(c);
+}

@@ -1,0 +1,153 @@
+#!/bin/bash
+# Exits on real hosts: with a strict reverse path filter, with services and neighbours of their own, and
+# without IPv6. EXIT_STEPS chooses steps.
+#
+#     red   web: a 10.1.0.11 on n1, b 10.1.0.12 on n2 (with a firewall)     db: c 10.2.0.13 on n1
+#
+# test: netnslong 1s 15%
+# test.vm: kernel 300s 100%
+# needs: vrf
+. "$(dirname "$0")/exit_lib.sh"
+
+red() { tenant_apply <<<"{kind: router, name: red, nodes: all, spec: {$1}}"; } # members of its spec
+by_host='exit: host, exit_nodes: [n1], forwards: [{tcp: 8080, to: "b:80"}]'
+by_switch='exit: public, exit_nodes: [n1], address: 203.0.113.100/24, gateway: 203.0.113.254'
+by_switch+=', forwards: [{address: 203.0.113.101, to: b}]'
+strict() { on "$1" sh -c 'for link in default all; do echo 1 >/proc/sys/net/ipv4/conf/$link/rp_filter; done'; }
+
+step_paths() {
+    red "$by_host"
+    check "host: out" "$(ask a 198.18.0.9 80), $(ask b 198.18.0.9 80)" "far 203.0.113.1, far 203.0.113.1"
+    check "host: in, to a named port" "$(ask far 203.0.113.1 8080)" "b 203.0.113.254"
+    check "host: from the host itself" "$(ask n1 203.0.113.1 8080)" "b 203.0.113.1"
+    check "between overlays" "$(ask c 10.1.0.12 80)" "b 10.2.0.13"
+    red "${by_host/n1/n2}"
+    until_is "host: out by the node that was strict from the start" "far 203.0.113.2" ask_once a 198.18.0.9 80
+    red "$by_switch"
+    until_is "switch: out, with the floating address of a named port" "far 203.0.113.101" ask_once b 198.18.0.9 80
+    check "switch: in" "$(ask far 203.0.113.101 80)" "b 203.0.113.254"
+    check "switch: a hairpin" "$(ask b 203.0.113.101 80)" "b 203.0.113.100"
+    red "${by_switch/to: b/to: d}"
+    check_has "why names a missing port" "$(node 1 why 198.18.0.9 203.0.113.101 80 2>&1)" "has no port d"
+    check_has "and a metric counts it" "$(node 1 metrics)" 'kar_forwards_without_port{name="red"} 1'
+    must 1 port create d --switch web
+    until_none "the log has its new port" lacks "203.0.113.101 of router red now leads to port d" cat "$LAB_DIR/n1.log"
+}
+
+listen() { nsenter --net=/run/netns/n2 socat -u "$1" /dev/null & } # socat address
+step_listeners() {
+    local forward options=() out
+    listen TCP4-LISTEN:441,bind=192.0.2.2
+    listen TCP6-LISTEN:442,ipv6only=0
+    listen UDP4-RECV:443
+    listen TCP4-LISTEN:451,bind=127.0.0.1
+    listen TCP6-LISTEN:452,ipv6only=1
+    red 'exit: host, forwards: [{tcp: 444, to: b}]'
+    for forward in tcp=45{1,2} udp=441 tcp=53,udp=53; do options+=(--forward "$forward,to=b"); done
+    must 1 router add-forward red "${options[@]}"
+    out=$(node 1 router add-forward red --forward tcp=441,to=b --forward tcp=442,udp=443,to=b 2>&1)
+    for forward in "n2 listens" "TCP 192.0.2.2:441" "TCP 0.0.0.0:442" "UDP 0.0.0.0:443"; do
+        check_has "the command warns: $forward" "$out" "$forward"
+    done
+    listen TCP4-LISTEN:444
+    until_none "a later listener is reported" lacks "n2 listens: TCP 0.0.0.0:444" cat "$LAB_DIR/n2.log"
+    check_has "also by doctor" "$(node 2 doctor 2>&1)" "TCP 0.0.0.0:444"
+    check_has "and counted" "$(node 2 metrics)" "kar_forward_hidden_services 1"
+    must 1 router add-forward red --forward tcp=445,to=b
+    kill $!
+    until_none "until it ends" lacks "kar_forward_hidden_services 0" node 2 metrics
+}
+
+# One UDP flow from b to a neighbour of the hosts, on which both ends keep sending.
+stream_end() { # namespace, socat address
+    ping -n -i 0.3 127.0.0.1 | nsenter --net="/run/netns/$1" socat - "$2" >>"$LAB_DIR/stream-$1" 2>/dev/null &
+    streams+=($!)
+}
+closes() { # name, spec, UDP port, address and port of b's forward
+    local streams=()
+    red "$2"
+    check_has "$1: host networks are open by default" "$(ask b 203.0.113.254 80)" far
+    stream_end far "UDP4-LISTEN:$3"
+    wait_until eval "on far ss -Hlun | grep -q :$3"
+    stream_end b "UDP4:203.0.113.254:$3"
+    until_none "$1: a flow runs" lacks bytes cat "$LAB_DIR/stream-b"
+    red "$2, host_networks: block"
+    check_none "$1: blocked, also a subnet of another node" answering b 203.0.113.254 172.16.0.9 2001:db8::254
+    : >"$LAB_DIR/stream-b" 2>"$LAB_DIR/stream-far"
+    check_has "$1: the outside is open" "$(ask b 198.18.0.9 80)" far
+    check "$1: a neighbour can use a forward" "$(ask far "$4" "$5")" "b 203.0.113.254"
+    check_has "$1: and so can a guest" "$(ask c "$4" "$5")" "b "
+    check "$1: another router's address is open" "$(pings b 203.0.113.110)" yes
+    check_has "$1: why" "$(node 1 why n2/b 172.16.0.9 80 2>&1)" "172.16.0.0/24, a subnet of node n2"
+    check_none "$1: the flow has stopped in both directions" cat "$LAB_DIR"/stream-{b,far}
+    check_none "$1: although both ends send" kill "${streams[@]}"
+}
+step_networks() {
+    red "$by_host"
+    check "the subnets answer" "$(pings b 172.16.0.9) $(pings b 2001:db8::254)" "yes yes"
+    closes host "$by_host" 7001 203.0.113.1 8080
+    closes switch "$by_switch" 7002 203.0.113.101 80
+}
+
+# How many attempts in a row fail before the first retransmission would be sent.
+refusals() { # guest, SOCK_STREAM or SOCK_DGRAM, attempts
+    on "$1" perl -MSocket=:all -e 'my ($type, $n) = (eval $ARGV[0], 0);
+        $SIG{ALRM} = sub { print $n; exit };
+        for (; $n < $ARGV[1]; $n++) {
+            alarm 1;
+            socket my $s, AF_INET6, $type, 0;
+            my $to = pack_sockaddr_in6 80, inet_pton AF_INET6, "2001:db8:9::9";
+            last if connect $s, $to and send $s, "x", 0 and defined recv $s, my $data, 1, 0;
+        }
+        print $n' "$2" "$3"
+}
+fails_at_once() { # when, UDP attempts
+    local guest
+    for guest in a b; do
+        until_is "$1: $guest's TCP connections are refused" 50 refusals $guest SOCK_STREAM 50
+        until_is "$1: and its UDP packets" "$2" refusals $guest SOCK_DGRAM "$2"
+    done
+    check_has "$1: IPv6 is routed within the tenant" "$(ask c fd00:1::12 80)" "b "
+}
+step_ipv6() {
+    red "exit: none"
+    fails_at_once "no exit" 50
+    red "$by_switch"
+    fails_at_once "a switch without IPv6" 50
+    red 'exit: public, exit_nodes: [n1], address: "2001:db8::100/64"'
+    fails_at_once "no gateway" 50
+    check_has "no gateway: the switch's own subnet is reached" "$(ask b 2001:db8::254 80)" far
+    red "$by_host"
+    check_has "a host with a route" "$(ask b 2001:db8:9::9 80)" far
+    ip -n n1 route delete ::/0
+    fails_at_once "a host without a route" 1
+    ip -n n1 address delete 2001:db8::1/64 dev eth2
+    fails_at_once "a host without an address" 1
+}
+
+exit_cluster 2
+ip link set lo up
+ip -n far address add 172.16.0.9/32 dev lo
+ip -n n2 address add 172.16.0.2/24 dev eth0
+strict n2
+tenant_apply <<END
+{kind: switch, name: public, nodes: all, spec: {uplink: eth3}}
+{kind: router, name: red, nodes: all, spec: {$by_host}}
+{kind: router, name: blue, nodes: [n2], spec: {exit: public, address: 203.0.113.110/24}}
+{kind: firewall, name: http, spec: {in: [{tcp: 80}]}}
+{kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
+{kind: overlay, name: db, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.2.0.0/24, "fd00:2::/64"]}}
+{kind: port, name: a, nodes: [n1], spec: {switch: web, type: veth, address: [10.1.0.11]}}
+{kind: port, name: b, nodes: [n2], spec: {switch: web, type: veth, address: [10.1.0.12], firewall: http}}
+{kind: port, name: c, nodes: [n1], spec: {switch: db, type: veth, address: [10.2.0.13]}}
+END
+tenant_guest 1 a 10.1.0.11/24 fd00:1::11/64
+tenant_guest 2 b 10.1.0.12/24 fd00:1::12/64
+tenant_guest 1 c 10.2.0.13/24 fd00:2::13/64
+for name in far b; do serve $name 80; done
+strict n1
+check "a later default does not reach an exit" "$(on n1 sh -c 'sort -u /proc/sys/net/ipv4/conf/x[rt]-*/rp_filter')" 2
+
+for step in ${EXIT_STEPS:-paths listeners networks ipv6}; do "step_$step"; done
+check_none "the logs" nodes_log_faults
+lab_end

@@ -1,0 +1,206 @@
+/* exit_forwards_test.c: forwards stay with their guests, and changes tell what they expose. */
+#include "agent/converge/converge.h"
+#include "agent/state.h"
+#include "agent_cluster.h"
+#include "intent/kinds/guest_port.h"
+#include "netcfg/nftables/part_exit.h"
+
+#define PORT(name, node, spec) \
+    "{'kind':'port','name':'" name "','nodes':'" node "','spec':{'switch':'web'" spec "}}"
+#define SET(kind, name, rest) "{'op':'set','kind':'" kind "','name':'" name "'," rest "}"
+#define DELETE(name) "{'op':'delete','kind':'port','name':'" name "'}"
+#define FORWARDS(list) SET("router", "acme", "'spec':{'forwards':[" list "]}")
+
+static char warnings[4096];
+
+static void change(const char *options, const char *docs)
+{
+    struct buf json = BUF_INIT;
+    char *params = mem_printf("{%s'docs':[%s]}", options, docs);
+    value_to_json(value_get(does(0, "change.apply", params), "warnings"), 0, &json);
+    snprintf(warnings, sizeof(warnings), "%s", buf_cstr(&json));
+    buf_done(&json);
+    free(params);
+    pass(300);
+}
+
+static void apply(const char *docs)
+{
+    change("", docs);
+}
+
+static void expect_warning(const char *text)
+{
+    if (!strstr(warnings, text))
+        fail_msg("no \"%s\" in %s", text, warnings);
+}
+
+static const struct object *object(enum kind kind, const char *name)
+{
+    return intent_find(c.node[0].t.agent->intent, kind, name, NULL, NULL);
+}
+
+static const char *address_of(const char *port)
+{
+    static char text[IP_TEXT];
+    struct ip ip;
+    assert_true(port_ipv4(object(KIND_PORT, port), &ip));
+    return ip_format(&ip, text);
+}
+
+/* Where a node's kernel sends an outside port; "": nowhere. */
+static const char *target_on(unsigned node, uint32_t port)
+{
+    static char text[IP_TEXT];
+    const struct netstate *s = converge_last_actual(c.node[node].t.agent);
+    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++) {
+        if (e->part != PART_EXIT || (e->set != EXIT_PORTS && e->set != EXIT_PORTS + 1) ||
+            element_field(e, 3).number != port)
+            continue;
+        const struct datum to = element_data(e, 0);
+        return ip_format(&to.ip, text);
+    }
+    return "";
+}
+
+static int open_tenant(void **state)
+{
+    open_cluster(state);
+    change("'yes':true,", "{'kind':'nic','name':'eth1','nodes':'all','spec':{'address':"
+                          "{'n1':'192.0.2.1/24','n2':'192.0.2.2/24','n3':'192.0.2.3/24'}}},"
+                          "{'kind':'router','name':'acme','spec':{'exit':'host'}}");
+    apply("{'kind':'overlay','name':'web','spec':{'underlay':'eth1','router':'acme',"
+          "'subnet':['10.1.0.0/27','fd00:1::/64']}}");
+    return 0;
+}
+
+static void test_a_named_forward_follows_its_port(void **state)
+{
+    (void)state;
+    apply(FORWARDS("{'tcp':80,'udp':80,'to':'www:8080'},{'tcp':81,'to':'db'},"
+                   "{'tcp':86,'to':'www','family':'ipv6'}"));
+    expect_warning("lead to no port");
+    assert_string_equal(target_on(0, 80), "");
+    apply(PORT("www", "n1", ",'guest_mac':'02:00:00:00:00:01'") "," PORT("db", "n1", ""));
+    assert_string_equal(target_on(0, 80), address_of("www"));
+    assert_string_equal(target_on(0, 86), "fd00:1::ff:fe00:1");
+
+    change("'yes':true,", SET("port", "www", "'to':'shop'") "," SET("port", "db", "'to':'sql'"));
+    assert_null(strstr(warnings, "forwards"));
+    apply(PORT("www", "n1", ""));
+    assert_string_equal(target_on(0, 80), address_of("shop"));
+    assert_string_equal(target_on(0, 81), address_of("sql"));
+
+    change("'yes':true,", SET("overlay", "web", "'spec':{'subnet':'10.2.0.0/24'}"));
+    assert_string_equal(target_on(0, 80), address_of("shop"));
+    change("'yes':true,", SET("port", "shop", "'nodes':'n2','spec':{'address':'10.2.0.9'}"));
+    assert_string_equal(target_on(0, 80), "");
+    assert_string_equal(target_on(1, 80), "10.2.0.9");
+
+    apply(DELETE("shop"));
+    expect_warning("TCP port 80 of acme (to shop:8080)");
+    apply(PORT("next", "n2", ",'address':'10.2.0.9'"));
+    assert_string_equal(target_on(1, 80), "");
+}
+
+static void test_a_namesake_gets_no_forward(void **state)
+{
+    (void)state;
+    apply("{'kind':'router','name':'bob'},{'kind':'overlay','name':'other','spec':"
+          "{'underlay':'eth1','router':'bob','subnet':'10.1.0.0/27'}}");
+    apply("{'kind':'port','name':'www','nodes':'n3','spec':{'switch':'other'}}");
+    apply(PORT("www", "n2", ",'address':'10.1.0.2'") "," FORWARDS("{'tcp':80,'to':'www'}"));
+    apply(PORT("www", "n1", ""));
+    assert_string_equal(target_on(0, 80), "");
+    assert_string_equal(target_on(1, 80), "10.1.0.2");
+    assert_string_equal(target_on(2, 80), "");
+}
+
+static void test_a_forwarded_address_is_only_given_on_request(void **state)
+{
+    enum { OTHER_ADDRESSES = 28 };
+    (void)state;
+    apply(PORT("www", "n1", ",'address':'10.1.0.2'") "," FORWARDS("{'tcp':80,'to':'10.1.0.2'}"));
+    assert_null(strstr(warnings, "forwards"));
+    apply(DELETE("www"));
+    expect_warning("lead to no port");
+    for (int i = 0; i < OTHER_ADDRESSES; i++) {
+        apply(what(PORT("p%d", "n1", ""), i));
+        assert_string_not_equal(address_of(what("p%d", i)), "10.1.0.2");
+    }
+    expect_text(refuses(0, "change.apply", "{'docs':[" PORT("db", "n1", "") "]}"), "why",
+        "10.1.0.2 has no port, but router acme forwards TCP port 80 to it");
+    apply(PORT("db", "n1", ",'address':'10.1.0.2'"));
+    expect_warning("TCP port 80 of acme to port db");
+}
+
+static void test_contradictory_families_are_refused(void **state)
+{
+    (void)state;
+    expect_text(refuses(0, "change.apply",
+                    "{'docs':[" FORWARDS("{'tcp':80,'to':'10.1.0.2','family':'ipv6'}") "]}"),
+        "code", "field-conflict");
+}
+
+static void listens_on_443(void *ctx, host_listener_fn fn, void *fn_ctx)
+{
+    (void)ctx;
+    fn(fn_ctx, &(struct host_listener){.ip.family = 4, .port = 443});
+}
+
+static bool is_reported(unsigned node)
+{
+    struct buf json = BUF_INIT;
+    value_to_json(does(node, "doctor", "{}"), 0, &json);
+    bool is = strstr(buf_cstr(&json), "listens: TCP 0.0.0.0:443") != NULL;
+    buf_done(&json);
+    return is;
+}
+
+static void test_a_service_of_the_host_is_noticed(void **state)
+{
+    (void)state;
+    c.node[1].t.host.listeners = c.node[2].t.host.listeners = listens_on_443;
+    apply(FORWARDS("{'tcp':443,'to':'www'}"));
+    apply(PORT("www", "n2", ""));
+    expect_warning("n2 listens: TCP 0.0.0.0:443");
+    assert_true(is_reported(1) && !is_reported(2));
+#define STANDBY SET("router", "acme", "'spec':{'exit_nodes':['n1','n3']}")
+    expect_text(refuses(0, "change.apply", "{'docs':[" STANDBY "]}"), "code", "confirm-needed");
+    change("'yes':true,", STANDBY);
+    expect_warning("n3 listens");
+    pass(60000);
+    assert_true(!is_reported(0) && !is_reported(1) && is_reported(2));
+    c.node[0].t.host.listeners = listens_on_443;
+    c.node[2].t.host.listeners = NULL;
+    pass(11000);
+    assert_true(is_reported(0) && !is_reported(2));
+}
+
+static void test_a_new_exit_warns_of_the_host_networks(void **state)
+{
+    (void)state;
+    apply("{'kind':'router','name':'a','spec':{'exit':'host','host_networks':'allow'}},"
+          "{'kind':'router','name':'b','spec':{'exit':'host','host_networks':'block'}},"
+          "{'kind':'router','name':'c'}," SET("router", "acme", "'spec':{'dns':'203.0.113.9'}"));
+    assert_null(strstr(warnings, "host-networks"));
+    apply("{'kind':'router','name':'d','spec':{'exit':'host'}}");
+    expect_warning("guests of d can");
+    apply(SET("router", "c", "'spec':{'exit':'host'}"));
+    expect_warning("guests of c can");
+}
+
+#define TENANT(f) cmocka_unit_test_setup_teardown(f, open_tenant, close_all)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TENANT(test_a_named_forward_follows_its_port),
+        TENANT(test_a_namesake_gets_no_forward),
+        TENANT(test_a_forwarded_address_is_only_given_on_request),
+        TENANT(test_contradictory_families_are_refused),
+        TENANT(test_a_service_of_the_host_is_noticed),
+        TENANT(test_a_new_exit_warns_of_the_host_networks),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
