@@ -48,10 +48,10 @@ const struct field node_fields[] = {
     {"host_addresses", F_TEXT, READ_ONLY | LIST, {0, 50},
      SINCE(0_3), .label = "host addresses",
      .help = "the host's addresses and underlay subnets, which no guest may reach through an exit; published while "
-             "a router has an exit"},
+             "a router exists"},
     {"host_subnets", F_TEXT, READ_ONLY | LIST, {0, 50},
      SINCE_OPTIONAL(0_4), .label = "host subnets",
-     .help = "the host's connected subnets, for routers with `host_networks: block`; published while a router has an exit"},
+     .help = "the host's connected subnets, for routers with `host_networks: block`; published while a router exists"},
     {"underlays", F_TEXT, READ_ONLY | LIST, {0, 64},
      SINCE_OPTIONAL(0_4), .label = "underlay addresses",
      .help = "the host's own static address of each underlay interface that has none in kar, as INTERFACE=ADDRESS"},

@@ -22,10 +22,16 @@ static const struct value *published(const struct agent *a, const char *field)
     return o ? value_get(o->spec, field) : NULL;
 }
 
-/* Needed by the exits of other nodes, or by one that only this node still has. */
+static bool has_router(const struct intent *in)
+{
+    return in && intent_each(in, KIND_ROUTER, &(size_t){0});
+}
+
+/* Before a router gets an exit, or its guests would reach the nodes until these have published. The
+ * router may be one that only this node still has. */
 static bool is_needed(const struct agent *a)
 {
-    return exits_exist(a->intent) || (a->amended && exits_exist(a->amended));
+    return has_router(a->intent) || has_router(a->amended);
 }
 
 bool host_addresses_are_used(const struct agent *a)

@@ -1,4 +1,4 @@
-/* host_addresses.h: while a router has an exit, each node lists the addresses and subnets of its
+/* host_addresses.h: while a router exists, each node lists the addresses and subnets of its
  * host in its node object, so that all exits can block them (intent/kinds/router_exit.h). */
 #ifndef KAR_AGENT_HOST_HOST_ADDRESSES_H
 #define KAR_AGENT_HOST_HOST_ADDRESSES_H
