@@ -64,7 +64,7 @@ const struct field overlay_fields[] = {
      .help = "VXLAN network identifier, unique in the cluster: auto, the name of a VNI pool, or a number"},
     {"router", F_REF, RECREATES, .refs = K(ROUTER), .acts = "IFLA_MASTER of the switch",
      SINCE(0_3), .label = "router",
-     .help = "router that gives the guests addresses, names and a gateway, which is the first address of each subnet"},
+     .help = "router that gives the guests addresses, names and a gateway in each subnet"},
     {"firewall", F_REF, LIST, .refs = K(FIREWALL), .acts = "nftables table bridge kar",
      SINCE(0_3), .label = "firewalls", .group = GROUP_SECURITY,
      .help = "firewalls for every port of the overlay, in addition to the port's own"},
@@ -76,6 +76,9 @@ const struct field overlay_fields[] = {
      SINCE_OPTIONAL(0_3), .label = "assigned subnets",
      .help = "subnets that kar has chosen for `subnet: auto`; those in a document are used for a new overlay, if they "
              "are free"},
+    {"assigned_gateway", F_IP, READ_ONLY, .acts = "RTM_NEWADDR, IFA_LOCAL",
+     SINCE(0_4), .label = "assigned gateway",
+     .help = "IPv4 gateway that the overlay has kept from an earlier subnet; unset: the first address of the subnet"},
     ASSIGNED_FIELD,
     {"port", F_UINT, RECREATES | SCOPED, {1, 65535}, DEFAULT_INT(4789), .acts = "IFLA_VXLAN_PORT",
      .label = "UDP port", .group = GROUP_ADVANCED,

@@ -488,6 +488,8 @@ for f in {nic,bond,vlan,switch}.{dns,dns_search}; do tested[$f]=1; done
 for f in {nic,bond,vlan,switch,loopback}.{address_pool,assigned} overlay.{subnet,assigned,assigned_subnet} cluster.subnet_pool; do tested[$f]=1; done
 # The addresses of guests are in port_addresses_test.
 for f in port.{guest_mac,address,assigned_mac,assigned_address}; do tested[$f]=1; done
+# A kept gateway is in running_guests_test.
+tested[overlay.assigned_gateway]=1
 # These are in nic_tuning_test, and in tests/vm/nic_test.sh where a veth lacks them.
 for f in nic.{tso,gso,gro,lro,{rx,tx}_checksum,scatter_gather,{tunnel,vlan}_offload,channels,rps,xps} node.devices \
     nic.{{rx,tx}_{ring,usecs,frames},adaptive_{rx,tx},irq_affinity,sriov_vfs,vfs}; do tested[$f]=1; done

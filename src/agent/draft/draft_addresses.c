@@ -8,6 +8,7 @@
 #include "agent/cluster/member_actions.h"
 #include "agent/cluster/members.h"
 #include "agent/cluster/quorum.h"
+#include "agent/draft/draft_gateways.h"
 #include "agent/draft/draft_keys.h"
 #include "agent/draft/draft_pools.h"
 #include "agent/draft/draft_routers.h"
@@ -475,7 +476,7 @@ static void add_port(struct drawing *x, size_t op)
                             overlay ? network_of(x, overlay) : NULL, value_clone(o->spec)}));
 }
 
-/* A guest that runs has to follow, and nothing tells it to. */
+/* The operator has not named these addresses, so they need consent. */
 static void warn_of_renumbering(struct drawing *x)
 {
     struct words names = {0};
@@ -496,8 +497,8 @@ static void warn_of_renumbering(struct drawing *x)
     struct err *w = errs_add(&x->d->warnings);
     err_set(w, ERR_IN_USE, what("the guests of %s get new addresses", words_text(&names)),
         why("a guarded port passes only the MAC and IP addresses that it has"),
-        fix("restart the guests with their ports' addresses, or first set guest_mac and address to "
-            "those that they have"));
+        fix("give the guests their ports' addresses, or first set guest_mac and address to those "
+            "that they have"));
     err_at(w, "/docs/%zu", x->d->doc_of_op[first]);
 }
 
@@ -513,6 +514,7 @@ void draft_addresses_assign(struct agent *a, struct draft *d)
         keep, grant_wishes, draw, spend};
     struct drawing x = {.a = a, .d = d};
     size_t cursor = 0;
+    draft_gateways_assign(a, d);
     index_ops(&x, 0);
     for (size_t i = 0; i < d->change->ops_n; i++)
         if (d->change->ops[i].type == OP_PUT && d->change->ops[i].object->kind == KIND_OVERLAY)

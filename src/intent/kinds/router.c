@@ -35,7 +35,13 @@ bool overlay_gateway(const struct object *overlay, uint8_t family, struct prefix
 {
     if (!overlay_is_routed(overlay) || !overlay_subnet(overlay, family, ret))
         return false;
-    ret->ip.b[ip_bits(&ret->ip) / 8 - 1] |= 1;
+    const char *text = family == 4 ? value_get_text(overlay->spec, "assigned_gateway") : NULL;
+    struct ip kept;
+    if (text && ip_parse(text, &kept) == 0 && prefix_contains(ret, &kept) &&
+        !prefix_is_edge(ret, &kept))
+        ret->ip = kept;
+    else
+        ret->ip.b[ip_bits(&ret->ip) / 8 - 1] |= 1;
     return true;
 }
 

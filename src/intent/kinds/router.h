@@ -22,8 +22,8 @@ bool overlay_is_routed(const struct object *o);
 const struct object *overlay_router(const struct intent *in, const struct object *overlay);
 /* The subnet of an IP family (4 or 6), given or assigned. false: it has none. */
 bool overlay_subnet(const struct object *overlay, uint8_t family, struct prefix *ret);
-/* The first address of that subnet, with the subnet's length. false: no such subnet, or no router.
- */
+/* `assigned_gateway`, or else the first address of that subnet, with the subnet's length.
+ * false: no such subnet, or no router. */
 bool overlay_gateway(const struct object *overlay, uint8_t family, struct prefix *ret);
 
 /* --- routers --- */
