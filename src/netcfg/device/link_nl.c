@@ -76,7 +76,7 @@ void device_link_read(struct nl_client *rtnl, const struct netif *l, struct devi
 {
     const struct ifinfomsg header = {.ifi_index = (int)l->index};
     struct nl_msg *m = nl_request_new(RTM_GETLINK, 0, &header, sizeof(header));
-    nla_put_u32(m, IFLA_EXT_MASK, RTEXT_FILTER_VF | RTEXT_FILTER_SKIP_STATS);
+    nla_put_u32(m, IFLA_EXT_MASK, RTEXT_FILTER_VF); /* SKIP_STATS may drop IFLA_STATS64 too */
     (void)nl_client_request(rtnl, m, take_link, &(struct reading){l, ret});
 }
 
