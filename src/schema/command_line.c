@@ -50,6 +50,15 @@ void command_word(const char *word, struct buf *ret)
     buf_add_byte(ret, '\'');
 }
 
+const char *command_word_text(const char *word, struct err_text *ret)
+{
+    struct buf b = BUF_INIT;
+    command_word(word, &b);
+    err_text_format(ret, "%s", buf_cstr(&b));
+    buf_done(&b);
+    return ret->s;
+}
+
 static void add_word(struct buf *ret, const char *word)
 {
     buf_add_byte(ret, ' ');

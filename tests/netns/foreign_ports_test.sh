@@ -34,6 +34,16 @@ ip link add virbr0 up type bridge && guest vnet1 master virbr0 && guest routed0 
 listed() { karctl node drain n1 -o json | gojq -r '[.guests[].port | select(. != "own")] | join(" ")'; }
 until_is "drain lists all guests" "routed0 vnet0 vnet1" listed
 
+ip link add under up type veth peer name under-peer && ip link set under-peer up
+ip address add 192.0.2.1/24 dev under
+karctl overlay create red --node n1 --underlay under --vni 77 --yes >/dev/null 2>&1
+kard_stop
+ip link delete "$(ip -j link show type vxlan | gojq -r '.[].ifname // empty')"
+ip link add "vx;\$a" type vxlan id 77 dstport 4789
+kard_start
+until_none "a foreign name is quoted in a command" lacks "ip link delete 'vx;\$a'" karctl overlay show red
+karctl overlay delete red --yes >/dev/null
+
 kard_stop
 for ((i = 0; i < 510; i++)); do
     printf '%s\n' "link add a$i master lan type veth peer name b$i" "link set b$i master lan"

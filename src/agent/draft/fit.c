@@ -6,6 +6,7 @@
 #include "agent/converge/converge.h"
 #include "agent/state.h"
 #include "netcfg/host/hostrows.h"
+#include "schema/command_line.h"
 
 /* --- finding the responsible operation -------------------------------------------------------- */
 
@@ -94,7 +95,7 @@ static void check_loss(
                 text, IPV6_MTU_MIN),
             fix("choose an MTU of at least %d, or remove the address first: ip address delete %s "
                 "dev %s",
-                IPV6_MTU_MIN, text, l->name));
+                IPV6_MTU_MIN, text, SHELL_WORD(l->name)));
     }
 }
 

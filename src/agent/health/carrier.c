@@ -18,6 +18,7 @@
 #include "intent/words.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 struct finding {
     object_id object;
@@ -172,7 +173,7 @@ static void cut_off(struct scan *s, const struct object *o, const struct netif *
     vertex_of(s, root)->is_cause = true;
     if (!netif_uint(root, NA_UP))
         err_set(e, ERR_NIC_INACTIVE, what("%s is down on %s", name, node), why_,
-            fix("bring the interface up on %s: ip link set %s up", node, name));
+            fix("bring the interface up on %s: ip link set %s up", node, SHELL_WORD(name)));
     else if (root->kind == LINK_BOND)
         explain_bond(s, root, why_, e);
     else

@@ -207,16 +207,6 @@ static bool detached_look(struct agent *a)
 
 /* --- reporting -------------------------------------------------------------------------------- */
 
-/* Any byte may be in the name of another program's interface. */
-static const char *shell_word(const char *name, struct err_text *ret)
-{
-    struct buf b = BUF_INIT;
-    command_word(name, &b);
-    err_text_format(ret, "%s", buf_cstr(&b));
-    buf_done(&b);
-    return ret->s;
-}
-
 /* ifreload removes every port that the stanza of an `auto` bridge does not list. */
 static const char *prevention(const struct host_files *files, const struct netif *bridge,
     const char *port, struct err_text *ret)
@@ -247,7 +237,7 @@ static void note(struct agent *a, const struct host_files *files, const struct n
     struct err_text word, more, dismiss = {""};
     struct err e;
     bool one = ports->n == 1;
-    shell_word(first->name, &word);
+    command_word_text(first->name, &word);
     if (!first->forced_down)
         err_text_format(&dismiss, "; if the removal was intended: ip link set %s down", word.s);
     err_set(&e, ERR_BLOCKED,

@@ -11,6 +11,7 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 enum { DUPLICATES_EACH_MS = 3000 }; /* detection takes a second or two */
 
@@ -68,7 +69,7 @@ static void duplicates_judge(struct agent *a)
             why("duplicate address detection failed, so the kernel does not use the address"),
             offer(fix("give one of the two hosts another address. If you change the other host, "
                       "then have kar add the address again: ip address del %s dev %s",
-                      prefix_format(&x->prefix, prefix), x->link),
+                      prefix_format(&x->prefix, prefix), SHELL_WORD(x->link)),
                 remedy_address(a, &x->owner, &x->prefix.ip)));
         health_note(a, &x->owner, OBJ_DEGRADED, &e);
     }

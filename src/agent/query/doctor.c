@@ -31,6 +31,7 @@
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 enum { FULL_PERCENT = 90 };
 
@@ -162,7 +163,7 @@ static void check_others(const struct netstate *s, struct checks *l)
                 first->alias),
             fix("restore kard's previous database, or delete the interface if it is unused: ip "
                 "link delete %s",
-                first->name));
+                SHELL_WORD(first->name)));
 }
 
 /* --- switches --------------------------------------------------------------------------------- */

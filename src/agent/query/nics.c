@@ -16,6 +16,7 @@
 #include "netcfg/host/nic.h"
 #include "netcfg/state/altname.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 /* The node's roles that mean this interface: "uplink". NULL: none. */
 static const char *role_of(const struct agent *a, const char *ifname)
@@ -271,7 +272,7 @@ int agent_nic_show(
                        : why("the interface is administratively down"),
                 nic.up ? fix("check the cable and the switch port, or omit the statistics")
                        : fix("omit the statistics, or bring the interface up: ip link set %s up",
-                             l->name));
+                             SHELL_WORD(l->name)));
         else
             *ret = nic_described(a, &s, l, nic.active);
     }

@@ -16,6 +16,7 @@
 #include "intent/words.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 #include "vale/config.h"
 
 void way_open(struct way *w)
@@ -245,7 +246,8 @@ static bool is_cut(const struct way *w, const struct netif *l, struct err *ret)
     if (!netif_uint(l, NA_UP)) {
         err_set(ret, ERR_NIC_INACTIVE, what("%s is down", title),
             why("the interface is administratively down on %s", w->a->node),
-            fix("bring the interface up on %s: ip link set %s up", w->a->node, l->name));
+            fix("bring the interface up on %s: ip link set %s up", w->a->node,
+                SHELL_WORD(l->name)));
         return true;
     }
     if (l->carrier || l->kind == LINK_BRIDGE || netif_is_tunnel(l))

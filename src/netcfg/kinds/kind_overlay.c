@@ -22,6 +22,7 @@
 #include "netcfg/state/linkkind.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 /* --- encapsulations -------------------------------------------------------- */
 
@@ -445,7 +446,8 @@ static void check_underlay_address(
                 ? why("the addresses of %s come from DHCP or router advertisements, and may change",
                       l->name)
                 : why("%s requires a static address for its endpoint", TITLE_OF(h->o)),
-            l->loopback ? fix("add an address: ip address add ADDRESS/32 dev %s", l->name)
+            l->loopback
+                ? fix("add an address: ip address add ADDRESS/32 dev %s", SHELL_WORD(l->name))
             : master
                 ? fix("use %s as the underlay, because %s is its port", master->name, l->name)
                 : offer(fix("give %s a static address", l->name), address_action(h->in, e, l)));
@@ -481,7 +483,7 @@ static void check_underlay(struct here *h, const struct end *e, const char *fiel
                 ? offer(fix("check the cable of %s, or choose another interface", name),
                       action_nic(name, h->node), action_nics(h->node))
                 : offer(fix("bring the interface up (ip link set %s up), or choose another one",
-                            name),
+                            SHELL_WORD(name)),
                       action_nics(h->node)));
         return;
     }

@@ -11,6 +11,7 @@
 #include "netcfg/rows/row.h"
 #include "rules/bond.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 #include "schema/hop.h"
 
 enum hop_state { HOP_WORKS, HOP_NO_LINK, HOP_DOWN, HOP_UNREACHED };
@@ -160,7 +161,7 @@ static void say_link(
     render_note(r, o, works || down ? RENDER_WAITING : RENDER_UNPLUGGED, ERR_NIC_INACTIVE,
         what("%s %s on %s", link, down ? "is down" : "has no link", node),
         hop_reason(o, h, &(struct err_text){{0}}),
-        down ? fix("bring the interface up: ip link set %s up", link)
+        down ? fix("bring the interface up: ip link set %s up", SHELL_WORD(link))
         : bridge
             ? fix("attach a port or an uplink to switch %s", link)
             : offer(fix("check the cable and switch port of %s", link), action_nic(link, node)));

@@ -10,6 +10,7 @@
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/veth.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 /* The overlay's own switch; NULL: it has none here, and the fast switch runs without an uplink. */
 static const struct netif *switch_of(const struct renderer *r, const struct object *overlay)
@@ -98,7 +99,8 @@ static void validate_vale(struct here *h)
         here_refuse(h, "/spec/vlan", ERR_UPLINK_TAKEN, cannot,
             why("interface %s, which kar does not manage, has this VLAN as its parent",
                 upper->name),
-            fix("choose another VLAN, or delete that interface: ip link delete %s", upper->name));
+            fix("choose another VLAN, or delete that interface: ip link delete %s",
+                SHELL_WORD(upper->name)));
     else if (has_last_address(h, l))
         here_refuse(h, "/spec/vlan", ERR_MANAGEMENT, cannot,
             why("%s has the node's only address, which is required for management", l->name),

@@ -7,6 +7,7 @@
 #include "netcfg/kinds/kind.h"
 #include "rules/vlan.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 enum { MTU_OTHERWISE = 1500, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8 };
 
@@ -112,7 +113,8 @@ static void check_foreign_tag(struct here *h, const char *parent)
         here_refuse(h, "/spec/tag", ERR_VLAN_TAG_TAKEN,
             what("VLAN tag %u is taken on %s", (unsigned)tag, h->node),
             why("interface %s on %s, which kar does not manage, uses this tag", l->name, on),
-            fix("choose another tag, or delete that interface: ip link delete %s", l->name));
+            fix("choose another tag, or delete that interface: ip link delete %s",
+                SHELL_WORD(l->name)));
         return;
     }
 }

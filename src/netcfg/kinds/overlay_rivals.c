@@ -5,6 +5,7 @@
 #include "intent/ledger/vni_set.h"
 #include "netcfg/state/linkkind.h"
 #include "netcfg/state/tunnels.h"
+#include "schema/command_line.h"
 
 enum { VNI_BITS = 24 };
 
@@ -66,7 +67,7 @@ bool overlay_has_no_rival(
         return render_note(r, o, RENDER_BLOCKED, ERR_VNI_TAKEN,
             what("VNI %u is taken by %s on %s", vni, l->name, r->host->node), vni_use(l, &use),
             fix("stop the program that created the interface, then delete it: ip link delete %s",
-                l->name));
+                SHELL_WORD(l->name)));
     }
     return true;
 }
