@@ -15,6 +15,7 @@
 #include "agent/cluster/confirmation.h"
 #include "agent/cluster/self.h"
 #include "agent/draft/offline_nodes.h"
+#include "agent/draft/stale_guests.h"
 #include "agent/peers/call.h"
 #include "agent/requests/remedies.h"
 #include "agent/requests/reply.h"
@@ -122,6 +123,8 @@ static struct value *node_entry(const struct asked_node *c, const struct value *
         value_set_int(v, "check_ms", value_get_int(said, "check_ms", 0));
     const struct value *unplugged = value_get(said, "unplugged");
     value_set(v, "unplugged", unplugged ? value_clone(unplugged) : NULL);
+    const struct value *stale = value_get(said, STALE_GUESTS);
+    value_set(v, STALE_GUESTS, stale ? value_clone(stale) : NULL);
     return v;
 }
 
@@ -339,6 +342,16 @@ static void judge_guests(struct agent *a, struct job *j)
         draft_rules_again(a, &j->draft);
 }
 
+static void warn_of_stale_guests(const struct agent *a, struct job *j)
+{
+    struct value *all = value_map();
+    stale_guests_take(a, &j->draft, a->node, j->draft.node, all);
+    for (size_t i = 0; i < j->asked.n; i++)
+        stale_guests_take(a, &j->draft, j->asked.v[i]->name, j->asked.v[i]->node, all);
+    stale_guests_warn(&j->draft, all);
+    value_free(all);
+}
+
 void asked_judge(struct agent *a, struct job *j)
 {
     struct draft *d = &j->draft;
@@ -365,6 +378,8 @@ void asked_judge(struct agent *a, struct job *j)
     }
     presence_judge(a, d, &away);
     node_names_done(&away);
+    if (d->errs.n == 0)
+        warn_of_stale_guests(a, j);
 }
 
 static struct value *waiting_entry(const struct asked_node *c)

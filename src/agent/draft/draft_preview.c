@@ -19,6 +19,7 @@
 #include "agent/draft/member_speeds.h"
 #include "agent/draft/mtu.h"
 #include "agent/draft/next_hops.h"
+#include "agent/draft/stale_guests.h"
 #include "agent/draft/steps.h"
 #include "agent/draft/stp.h"
 #include "agent/draft/stranded.h"
@@ -289,6 +290,7 @@ void draft_preview(
     if (a->opt.probe && value_get(d->node, "risks"))
         value_set_int(d->node, "check_ms", lockout_plan_duration(&plan, host, &desired));
     value_set(d->node, "unplugged", unplugged_find(a, d, host, removes_self(a, d)));
+    value_set(d->node, STALE_GUESTS, stale_guests_here(a, d, &plan, host, vales ? &after : NULL));
     if (pause_is(a, d->after, draft_self(a, d), &paused)) {
         value_set_text(d->node, "state", object_state_text(OBJ_WAITING));
         value_set(d->node, "reason", err_to_value(&paused));

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
+#include "netcfg/state/tunnels.h"
 #include "netcfg/state/vrf.h"
 
 enum { ETHERNET_MTU = 1500 }; /* with which a guest begins that nobody tells better */
@@ -153,4 +154,68 @@ struct value *mtu_notes(const struct agent *a, const struct plan *plan,
             ETHERNET_MTU));
     value_set_text(note, "fix", how_to_tell(least, &text));
     return list;
+}
+
+/* --- running guests --------------------------------------------------------------------------- */
+
+/* 0: no limit. */
+static unsigned lower(uint64_t a, uint64_t b)
+{
+    return (unsigned)(a && (!b || a < b) ? a : b);
+}
+
+static unsigned noted(const struct map *m, const char *link)
+{
+    return (unsigned)(uintptr_t)map_get_str(m, link);
+}
+
+static void note_mtu(struct map *m, const char *link, uint64_t mtu)
+{
+    if (link[0] && mtu)
+        map_set_str(m, link, (void *)(uintptr_t)lower(noted(m, link), mtu));
+}
+
+struct mtu_plan mtu_plan_of(
+    const struct plan *plan, const struct netstate *host, const struct vale_source *vales)
+{
+    struct mtu_plan m = {host, vales, MAP_INIT, MAP_INIT};
+    for (const struct kop *op = plan->v; op < VEC_END(plan); op++) {
+        if (op->type != KOP_LINK_SET && op->type != KOP_LINK_CREATE)
+            continue;
+        const struct netif *was = netstate_link(host, op->link->name), *l = was ? was : op->link;
+        const char *master = netif_name(netif_has(op->link, NA_MASTER) ? op->link : l, NA_MASTER);
+        uint64_t mtu = netif_uint(op->link, NA_MTU);
+        if (!mtu || (was && mtu >= netif_uint(was, NA_MTU)))
+            continue;
+        note_mtu(&m.links, l->name, mtu);
+        if (l->kind == LINK_BRIDGE && was)
+            note_mtu(&m.limits, l->name, mtu);
+        else if (linkkind_is_tunnel(l->kind) && netstate_link(host, master))
+            note_mtu(&m.limits, master, mtu);
+    }
+    return m;
+}
+
+void mtu_plan_done(struct mtu_plan *m)
+{
+    map_done(&m->links);
+    map_done(&m->limits);
+}
+
+struct mtu_drop mtu_drop_of(
+    const struct agent *a, const struct mtu_plan *m, const char *ifname, const struct object *port)
+{
+    const struct host *h = a->opt.host;
+    const struct netif *l = netstate_link(m->host, ifname);
+    unsigned own = noted(&m->links, port ? port->name : ifname);
+    unsigned shared = l ? noted(&m->limits, netif_name(l, NA_MASTER)) : 0;
+    struct mtu_drop x = {.from = l ? (unsigned)netif_uint(l, NA_MTU) : 0};
+    if (!l && port && m->vales && (shared = (unsigned)mtu_on_vale(a, m->vales, port)))
+        x.from = (unsigned)vale_mtu(
+            a, vale_of_port(a->intent, intent_get(a->intent, &port->id), a->node));
+    x.to = lower(own, shared);
+    x.is_of_port = port && object_uint(port, "mtu", a->node) == x.to;
+    if (x.to && x.to < x.from && h->mtu_of)
+        x.from = lower(x.from, h->mtu_of(h->ctx, ifname));
+    return x.to < x.from ? x : (struct mtu_drop){0};
 }

@@ -7,7 +7,9 @@
 #define KAR_AGENT_DRAFT_MTU_H
 
 #include "agent/host.h"
+#include "base/map.h"
 #include "netcfg/state/netstate.h"
+#include "schema/object.h"
 
 struct agent;
 struct plan;
@@ -22,5 +24,24 @@ struct value *mtu_of_guest(
 struct value *mtu_notes(const struct agent *a, const struct plan *plan,
     const struct netstate *desired, const struct vale_source *after);
 void mtu_doctor(const struct agent *a, const struct netstate *actual, struct checks *ret);
+
+/* The MTUs that a plan lowers. */
+struct mtu_plan {
+    const struct netstate *host;
+    const struct vale_source *vales; /* may be NULL */
+    struct map links;                /* name → its new MTU */
+    struct map limits;               /* bridge → the new MTU of itself or of its tunnel */
+};
+struct mtu_plan mtu_plan_of(
+    const struct plan *plan, const struct netstate *host, const struct vale_source *vales);
+void mtu_plan_done(struct mtu_plan *m);
+
+struct mtu_drop {
+    unsigned from, to; /* to 0: the guest's MTU still fits */
+    bool is_of_port;   /* it is the port's own, and a router announces that of the switch */
+};
+/* For the guest behind an interface. `port` is as the change leaves it, or NULL. */
+struct mtu_drop mtu_drop_of(
+    const struct agent *a, const struct mtu_plan *m, const char *ifname, const struct object *port);
 
 #endif

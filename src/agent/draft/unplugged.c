@@ -11,7 +11,8 @@
 #include "vale/layout.h"
 
 /* A TAP has a carrier while a process holds it, a veth while its peer is up. */
-static bool is_running(const struct agent *a, const struct object *port, const struct netstate *s)
+bool port_has_running_guest(
+    const struct agent *a, const struct object *port, const struct netstate *s)
 {
     const struct netif *l = netstate_link(s, port->name);
     const char *guest_node = port_spans_nodes(port) ? presence_guest_node(a, port) : NULL;
@@ -90,7 +91,7 @@ struct value *unplugged_find(
         yield();
         const struct object *was = intent_get(a->intent, &d->change->ops[i].object->id);
         if (!was || was->kind != KIND_PORT || map_get(&kept, was->id.b, ID_BYTES) ||
-            !intent_on_node(a->intent, was, a->node) || !is_running(a, was, actual))
+            !intent_on_node(a->intent, was, a->node) || !port_has_running_guest(a, was, actual))
             continue;
         const char *action = action_of(a, d, was), *name = object_text(was, "owner", NULL);
         if (action)

@@ -12,4 +12,8 @@ struct value *unplugged_find(
  * caller's; NULL: none. */
 struct value *unplugged_gather(struct value *nodes);
 
+/* Whether the guest of a port of this node runs here. */
+bool port_has_running_guest(
+    const struct agent *a, const struct object *port, const struct netstate *s);
+
 #endif

@@ -237,8 +237,9 @@ static void test_a_guest_elsewhere_is_named(void **state)
     c.node[0].t.host.vm_of = vm_of_n1;
     const struct value *e = refuses(0, "change.apply", edit);
     assert_string_equal(text_at(e, "code"), "confirm-needed");
-    assert_int_equal(count_at(e, "warnings"), 1);
+    assert_int_equal(count_at(e, "warnings"), 2);
     assert_string_equal(text_at(e, "warnings/0/what"), "changing switch lan affects VM web7");
+    expect_text(e, "warnings/1/what", "running guests keep their old MTU: web7 (n3/tap7)");
     node_cut(2); /* nobody tells */
     e = refuses(0, "change.apply", edit);
     assert_string_equal(text_at(e, "warnings/0/what"), "changing switch lan affects VM tap7");
