@@ -29,14 +29,17 @@ a new hook after *systemctl reload libvirtd*.
 *prepare*, *start*
 	Create each port that this node lacks, with the domain as its owner and the source
 	libvirt:_UUID_. A vhost-user port gets the user of the domain's QEMU. A port that an operator
-	created is used as it is, except that it gets this user if it has none. If another node has a
-	port of an overlay with this name and the MAC address of the domain's interface, this node is
-	added to that port instead.
+	created is used as it is, except that it gets this user if it has none. If the domain has its
+	port on another node, this node is added to that port or gets a copy of it.
+
+*migrate*, *restore*
+	Note why the domain starts, so that *prepare* finds its port or its last address.
 
 *release*
 	Delete the ports with the domain's source. Of a port on several nodes, only this node is
-	removed. A port that another guest uses is kept. Idle ports of domains that ended without this
-	call, as in a crash of the host, are deleted too.
+	removed. A port that another guest uses is kept, and so is one with an assigned address while
+	/var/lib/libvirt/qemu has a managed save image or a snapshot of the domain. Idle ports of
+	domains that ended without this call, as in a crash of the host, are deleted too.
 
 *reconnect*
 	Create the missing ports of a running domain. This never fails.
@@ -48,7 +51,8 @@ Other operations are ignored. Nothing is written to standard output.
 If *kard*(8) is not running, does not answer within 10 seconds, or cannot accept a change now, the
 program sets the socket in *kard-vale*(8) or creates the TAP itself, and the domain starts. A
 background process then repeats the change until kard accepts it. A TAP with VLANs or on a fast switch
-stays down until then.
+stays down until then. An incoming migration is refused instead, because only kard has the port's
+settings.
 
 # EXIT STATUS
 

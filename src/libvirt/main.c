@@ -1,5 +1,6 @@
 /* main.c: kard-libvirt, the libvirt hook that creates and removes the ports of a domain.
  *
+ *     migrate, restore ► record
  *     prepare, start ──► record ──► objects ──► stand-ins for what is still missing ──► exit
  *     reconnect      ──► record ──► objects                                        │
  *     release        ──► record ──► objects and stand-ins are removed              │
@@ -125,6 +126,17 @@ static void want_ports(struct record *r, const struct domain *d)
     record_save(r, false, NULL);
 }
 
+static void note_cause(const struct domain *d, const char *operation)
+{
+    struct record r;
+    struct err e = {0};
+    int opened = record_open(root, d->uuid, &r, &e);
+    record_set_cause(&r, operation);
+    if (opened < 0 || record_save(&r, false, &e) < 0)
+        report(LOG_WARNING, "has no record of its ports", &e);
+    record_close(&r);
+}
+
 /* libvirt calls `release` after a start that has failed, also through this hook. */
 static int start(const struct domain *d, enum phase phase)
 {
@@ -132,10 +144,15 @@ static int start(const struct domain *d, enum phase phase)
     struct err e = {0}, refusal = {0};
     if (record_open(root, d->uuid, &r, &e) < 0)
         report(LOG_WARNING, "starts without a record of its ports", &e);
+    if (phase == PHASE_PREPARE)
+        record_expire_cause(&r);
     want_ports(&r, d);
     bool accepted = objects_sync(&r, phase, &e) == 0;
     if (!accepted && objects_error_is_refusal(&e))
         refusal = e;
+    else if (!accepted && phase == PHASE_PREPARE && record_cause_is(&r, "migrate"))
+        err_set(&refusal, e.code, what("its ports cannot move to this node now: %s", e.what),
+            why("without kard, the guest would lose the settings that its XML lacks"), &e.fix);
     else if (stand_ins_make(&r, phase, &refusal) == 0)
         refusal.code = ERR_OK;
     record_save(&r, false, NULL);
@@ -154,10 +171,12 @@ static void follow(const struct domain *d, bool runs)
     struct err e = {0};
     if (record_open(root, d->uuid, &r, &e) < 0)
         report(LOG_WARNING, "has no record of its ports", &e);
-    if (runs)
+    if (runs) {
         want_ports(&r, d);
-    else
+    } else {
         record_set_ports(&r, value_map());
+        record_set_cause(&r, NULL);
+    }
     if (!settle(&r, &e))
         retry_in_background(&r, &e);
     record_close(&r);
@@ -180,6 +199,9 @@ static int run(const char *operation, const struct buf *xml)
         code = start(&d, prepares ? PHASE_PREPARE : PHASE_START);
     } else if (d.ports && strcmp(operation, "reconnect") == 0) {
         follow(&d, true);
+    } else if (d.ports &&
+               (strcmp(operation, "migrate") == 0 || strcmp(operation, "restore") == 0)) {
+        note_cause(&d, operation);
     }
     domain_done(&d);
     return code;

@@ -4,18 +4,20 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "base/mem.h"
 #include "cli/client_request.h"
+#include "libvirt/arrival.h"
+#include "libvirt/saved.h"
 #include "libvirt/spec.h"
-
-#define SOURCE_PREFIX "libvirt:"
 
 enum {
     CHANGE_WAIT_MS = 5000,
     LEAVE_WAIT_MS = 3000, /* for the agent to notice that a QEMU has exited */
     LEAVE_POLL_MS = 100,
+    HISTORY_SEARCHED = 64, /* changes of ports of one name */
 };
 
 struct session {
@@ -24,7 +26,8 @@ struct session {
     struct client client;
     time_ms deadline;
     char *node;
-    struct value *ports; /* the objects on this node */
+    struct value *ports;          /* the objects on this node */
+    struct value *last_addresses; /* name of a new port → the address that its guest had */
 };
 
 /* --- the agent --- */
@@ -86,19 +89,9 @@ static int apply(struct session *s, struct value *docs, const char *message, str
 
 /* --- one object --- */
 
-/* The domain for which a hook created it; NULL: an operator did. */
-static const char *creator_of(const struct value *o)
-{
-    const char *source = value_get_text(o, "source");
-    size_t n = strlen(SOURCE_PREFIX);
-    return source && strncmp(source, SOURCE_PREFIX, n) == 0 && domain_uuid_valid(source + n)
-               ? source + n
-               : NULL;
-}
-
 static bool is_ours(const struct session *s, const struct value *o)
 {
-    return creator_of(o) && strcmp(creator_of(o), s->record->uuid) == 0;
+    return port_creator(o) && strcmp(port_creator(o), s->record->uuid) == 0;
 }
 
 static bool is_local(const struct value *o)
@@ -107,11 +100,9 @@ static bool is_local(const struct value *o)
     return value_is(nodes, VALUE_LIST) && nodes->n == 1;
 }
 
-/* A guest that is paused, or has no driver yet, holds the socket but is not `connected`. */
 static bool is_used(const struct session *s, const struct value *o)
 {
-    const struct value *live = value_get(value_get(o, "live"), s->node);
-    return value_get_bool(live, "connected", false) || value_get(live, "pid");
+    return port_is_used_on(o, s->node);
 }
 
 static struct value *doc_add(struct value *docs, const char *op, const char *name)
@@ -133,11 +124,13 @@ static struct value *doc_about(struct value *docs, const char *op, const struct 
 
 /* --- ports that the domain needs --- */
 
-static void add_create(const struct session *s, const char *name, struct value *docs)
+/* Takes `spec` over. */
+static void add_create(
+    const struct session *s, const char *name, struct value *spec, struct value *docs)
 {
     struct value *doc = doc_add(docs, "create", name);
     value_add(value_set(doc, "nodes", value_list()), value_text(s->node));
-    value_set(doc, "spec", value_clone(value_get(s->record->ports, name)));
+    value_set(doc, "spec", spec);
     value_set(doc, "source", value_printf(SOURCE_PREFIX "%s", s->record->uuid));
 }
 
@@ -148,35 +141,132 @@ static bool macs_differ(const struct value *o, const struct value *wanted)
     return its && spec_guest_mac(wanted) && strcmp(its, spec_guest_mac(wanted)) != 0;
 }
 
-/* An overlay gives an address to one port only, so the port of a guest that arrives from another
- * node has to be on both. Returns 1 if there is such a port. */
-static int add_arrival(struct session *s, const char *name, struct value *docs, struct err *e)
+/* An overlay gives a MAC or IP address to one port only. */
+static bool is_unique(struct session *s, const struct value *spec)
 {
-    const struct value *wanted = value_get(s->record->ports, name), *o = NULL;
-    struct value *params = value_map(), *result = NULL;
+    if (!spec_guest_mac(spec) || !value_get(spec, "switch"))
+        return false;
+    struct value *params = value_map();
     value_set_text(params, "kind", "overlay");
-    value_set_text(params, "name", value_get_text(wanted, "switch"));
+    value_set_text(params, "name", value_get_text(spec, "switch"));
     value_set_text(params, "node", s->node);
-    if (!spec_guest_mac(wanted))
-        value_free(params);
-    if (!spec_guest_mac(wanted) || call(s, "object.show", params, NULL, &(struct err){0}) < 0)
-        return 0;
-    value_set_text(params = value_map(), "kind", "port");
-    int r = call(s, "object.list", params, &result, e);
-    const struct value *all = value_get(result, "objects");
-    for (size_t i = 0; !o && value_is(all, VALUE_LIST) && i < all->n; i++) {
-        const struct value *x = all->v[i];
-        if (value_get_text(x, "name") && strcmp(value_get_text(x, "name"), name) == 0 &&
-            value_get(value_get(x, "guest"), "mac") && !macs_differ(x, wanted) &&
-            value_is(value_get(x, "nodes"), VALUE_LIST) &&
-            value_equal(value_get(value_get(x, "spec"), "switch"), value_get(wanted, "switch")))
-            o = x;
-    }
-    if (o)
+    return call(s, "object.show", params, NULL, &(struct err){0}) == 0;
+}
+
+/* An operator's port stays one object if it can, so that later edits reach the guest on any node.
+ * The hook's own is copied: the old node deletes it, perhaps before it has heard of this one. */
+static bool follow_guest(
+    struct session *s, const char *name, const struct arrival *x, struct value *docs)
+{
+    const struct value *o = x->port, *wanted = value_get(s->record->ports, name);
+    if (!is_local(o) || (x->can_span && !port_creator(o)) || is_unique(s, value_get(o, "spec"))) {
         value_add(value_set(doc_about(docs, "set", o), "nodes", value_clone(value_get(o, "nodes"))),
             value_text(s->node));
+        value_set_bool(s->record->joined, name, true);
+        return true;
+    }
+    if (port_creator(o) && !record_cause_is(s->record, "migrate"))
+        return false; /* it is left from an earlier run, and the XML may be newer */
+    add_create(s, name, arrival_copy(o, wanted), docs);
+    return true;
+}
+
+/* Spares most starts the list of all ports. An error counts as yes. */
+static bool has_known_mac(struct session *s, const char *name)
+{
+    const char *mac = spec_guest_mac(value_get(s->record->ports, name));
+    if (!mac)
+        return false;
+    struct value *params = value_map(), *result = NULL;
+    value_set_text(params, "kind", "port");
+    value_set_text(value_set(params, "where", value_map()), "guest_mac", mac);
+    call(s, "object.list", params, &result, &(struct err){0});
+    const struct value *found = value_get(result, "objects");
+    bool known = !found || found->n > 0;
     value_free(result);
-    return r < 0 ? r : o != NULL;
+    return known;
+}
+
+/* `ret` points into *list, which is replaced. `asks_nodes`: whether their ports have guests. */
+static int find_arrival(struct session *s, const char *name, bool asks_nodes, struct value **list,
+    struct arrival *ret, struct err *e)
+{
+    struct value *params = value_map();
+    value_set_text(params, "kind", "port");
+    value_set_bool(params, "everywhere", asks_nodes);
+    value_free(*list);
+    *list = NULL;
+    int r = call(s, "object.list", params, list, e);
+    return r < 0 ? r : arrival_find(s->record, name, s->node, value_get(*list, "objects"), ret, e);
+}
+
+/* Returns 1 if the guest has a port on another node, which then follows it. */
+static int add_arrival(struct session *s, const char *name, struct value *docs, struct err *e)
+{
+    struct value *list = NULL;
+    struct arrival x = {0};
+    if (!record_cause_is(s->record, "migrate") && !has_known_mac(s, name))
+        return 0;
+    int r = find_arrival(s, name, false, &list, &x, e);
+    if (x.namesakes > 1 && record_cause_is(s->record, "migrate"))
+        r = find_arrival(s, name, true, &list, &x, e);
+    if (r == 0 && x.port)
+        r = follow_guest(s, name, &x, docs);
+    value_free(list);
+    return r;
+}
+
+static struct value *noted_address(struct session *s, const char *name, unsigned changes)
+{
+    struct value *params = value_map(), *result = NULL;
+    struct err e = {0};
+    value_set_text(params, "kind", "port");
+    value_set_text(params, "name", name);
+    value_set_text(params, "by", "libvirt");
+    value_set_int(params, "limit", changes);
+    if (call(s, "history.list", params, &result, &e) < 0)
+        syslog(LOG_WARNING, "cannot look up the last address of port %s: %s", name, e.what);
+    struct value *address = saved_address_find(
+        value_get(result, "changes"), value_get(s->record->ports, name));
+    value_free(result);
+    return address;
+}
+
+/* The address that the guest may still have in its memory, the caller's; NULL: none. `replaced` is
+ * this node's port of that name, or NULL. */
+static struct value *last_address(struct session *s, const char *name, const struct value *replaced)
+{
+    const char *its = value_get_text(value_get(replaced, "guest"), "ipv4");
+    if (its && is_ours(s, replaced))
+        return value_text(its);
+    if (!record_cause_is(s->record, "restore"))
+        return NULL;
+    /* It is usually in the last change, and a longer list may take a scan of the whole history. */
+    struct value *address = noted_address(s, name, 1);
+    return address ? address : noted_address(s, name, HISTORY_SEARCHED);
+}
+
+static void add_from_xml(
+    struct session *s, const char *name, const struct value *replaced, struct value *docs)
+{
+    struct value *spec = value_clone(value_get(s->record->ports, name));
+    struct value *address = spec_guest_mac(spec) ? last_address(s, name, replaced) : NULL;
+    if (address) {
+        value_set(spec, "assigned_address", address);
+        value_set_text(s->last_addresses, name, address->s);
+    }
+    add_create(s, name, spec, docs);
+}
+
+static void warn_of_new_address(const struct session *s, const char *name)
+{
+    const char *was = value_get_text(s->last_addresses, name);
+    const char *is = value_get_text(value_get(value_get(s->ports, name), "guest"), "ipv4");
+    if (was && is && strcmp(was, is) != 0)
+        syslog(LOG_WARNING,
+            "port %s has %s, because %s is no longer available; fix: renew the lease of a "
+            "restored guest, or reconfigure it",
+            name, is, was);
 }
 
 /* QEMU would wait for ever for a socket that does not exist or does not accept it. */
@@ -197,13 +287,24 @@ static int adapt_port(const struct session *s, const struct value *o, const stru
     if (s->phase == PHASE_PREPARE || !spec_checks_user(spec) || spec_uid(wanted) <= 0 ||
         spec_uid(wanted) == spec_uid(spec))
         return 0;
-    if (value_get(spec, "user") && !creator_of(o))
+    if (value_get(spec, "user") && !port_creator(o))
         return err_set(e, ERR_FIELD_CONFLICT,
             what("port %s does not accept the domain's QEMU", name),
             why("the port's user is %s, and QEMU runs as %s", value_get_text(spec, "user"), user),
             fix("karctl port set %s --user %s", name, user));
     value_set_text(value_set(doc_about(docs, "set", o), "spec", value_map()), "user", user);
     return 0;
+}
+
+/* Whether a hook created this node's port for an earlier run, and it has to be replaced. */
+static bool is_left_over(const struct session *s, const char *name)
+{
+    const struct value *o = value_get(s->ports, name), *wanted = value_get(s->record->ports, name);
+    if (!port_creator(o) || !is_local(o) || is_used(s, o) || value_get(s->record->applied, name))
+        return false;
+    if (!is_ours(s, o) || macs_differ(o, wanted) || record_cause_is(s->record, "migrate"))
+        return true;
+    return !spec_asks_for(wanted, value_get(o, "spec"));
 }
 
 static int want_port(struct session *s, const char *name, struct value *docs, struct err *e)
@@ -215,17 +316,13 @@ static int want_port(struct session *s, const char *name, struct value *docs, st
             why("%s is connected to it", owner ? owner : "another guest"),
             fix("stop that guest, or give this domain a port with another name"));
     }
-    bool is_left_over = creator_of(o) && is_local(o) && !is_used(s, o) &&
-                        !value_get(s->record->applied, name) &&
-                        !(is_ours(s, o) && spec_asks_for(wanted, value_get(o, "spec")) &&
-                            !macs_differ(o, wanted));
-    if (o && !is_left_over)
+    if (o && !is_left_over(s, name))
         return adapt_port(s, o, wanted, docs, e);
-    int r = o ? 0 : add_arrival(s, name, docs, e);
     if (o)
         doc_about(docs, "delete", o);
+    int r = add_arrival(s, name, docs, e);
     if (r == 0)
-        add_create(s, name, docs);
+        add_from_xml(s, name, o, docs);
     return r < 0 ? r : 0;
 }
 
@@ -236,6 +333,7 @@ static int check_state(struct session *s, const char *name, struct err *e)
     const struct value *status = value_get(value_get(o, "status"), s->node);
     const char *state = value_get_text(status, "state");
     value_set_bool(s->record->applied, name, true);
+    warn_of_new_address(s, name);
     if (state && (strcmp(state, "blocked") == 0 || strcmp(state, "conflicted") == 0 ||
                      strcmp(state, "failed") == 0)) {
         int r = client_error(value_get(status, "reason"), e);
@@ -273,15 +371,39 @@ static int create_ports(struct session *s, struct err *e)
 
 /* --- ports that no domain needs --- */
 
-/* The domain's own, and the local ones of domains that ended without the hook, as in a crash of the
- * host. */
+/* As after a migration that has failed, or that has taken the guest back. */
+static bool has_guest_elsewhere(const struct session *s, const struct value *o)
+{
+    const struct value *status = value_get(o, "status");
+    for (size_t i = 0; value_is(status, VALUE_MAP) && i < status->n; i++) {
+        const char *is = value_get_text(status->v[i], "presence");
+        if (is && strcmp(status->keys[i], s->node) != 0 &&
+            (strcmp(is, "running") == 0 || strcmp(is, "standby") == 0))
+            return true;
+    }
+    return false;
+}
+
+static bool keeps_saved_address(const struct session *s, const struct value *o)
+{
+    const struct value *spec = value_get(o, "spec");
+    return value_get(spec, "assigned_address") && !has_guest_elsewhere(s, o) &&
+           saved_state_exists(s->record->root, value_get_text(spec, "owner"));
+}
+
+/* The domain's own; or `others`: those of domains that ended without the hook, as in a crash of the
+ * host, and those whose saved state is gone. */
 static bool is_obsolete(const struct session *s, const struct value *o, bool others)
 {
-    if (!creator_of(o) || value_get(s->record->ports, value_get_text(o, "name")) || is_used(s, o))
+    const char *name = value_get_text(o, "name");
+    if (value_get(s->record->ports, name) || is_used(s, o))
         return false;
+    if (!port_creator(o))
+        return !others && value_get(s->record->joined, name) && has_guest_elsewhere(s, o);
     if (!others)
-        return is_ours(s, o);
-    return !is_ours(s, o) && is_local(o) && !record_exists(s->record->root, creator_of(o));
+        return is_ours(s, o) && (s->record->ports->n > 0 || !keeps_saved_address(s, o));
+    return !is_ours(s, o) && !has_guest_elsewhere(s, o) &&
+           !record_exists(s->record->root, port_creator(o)) && !keeps_saved_address(s, o);
 }
 
 /* A port on `all` nodes or on a label selector has no share that could be taken out. */
@@ -301,11 +423,18 @@ static void add_removal(const struct session *s, const struct value *o, struct v
 static int remove_ports(struct session *s, bool others, struct err *e)
 {
     struct value *docs = value_list();
-    for (size_t i = 0; i < s->ports->n; i++)
-        if (is_obsolete(s, s->ports->v[i], others))
-            add_removal(s, s->ports->v[i], docs);
-    return apply(s, docs,
-        others ? "a domain no longer runs on this node" : "a domain has stopped on this node", e);
+    struct buf message = BUF_INIT;
+    buf_add_str(&message,
+        others ? "a domain no longer runs on this node" : "a domain has stopped on this node");
+    for (size_t i = 0; i < s->ports->n; i++) {
+        if (!is_obsolete(s, s->ports->v[i], others))
+            continue;
+        add_removal(s, s->ports->v[i], docs);
+        saved_address_note(s->ports->v[i], &message);
+    }
+    int r = apply(s, docs, buf_cstr(&message), e);
+    buf_done(&message);
+    return r;
 }
 
 /* --- all of it --- */
@@ -315,8 +444,10 @@ static bool expects_departure(const struct session *s)
 {
     for (size_t i = 0; i < s->ports->n; i++)
         if (is_used(s, s->ports->v[i]) &&
-            (value_get(s->record->ports, s->ports->keys[i]) ? s->phase == PHASE_PREPARE
-                                                            : is_ours(s, s->ports->v[i])))
+            (value_get(s->record->ports, s->ports->keys[i])
+                    ? s->phase == PHASE_PREPARE
+                    : is_ours(s, s->ports->v[i]) ||
+                          value_get(s->record->joined, s->ports->keys[i])))
             return true;
     return false;
 }
@@ -328,6 +459,8 @@ static int sync_connected(struct session *s, struct err *e)
     while (
         r == 0 && (r = list_ports(s, e)) == 0 && expects_departure(s) && clock_monotonic() < until)
         poll(NULL, 0, LEAVE_POLL_MS);
+    if (r == 0 && s->phase == PHASE_PREPARE) /* a kept port may have the MAC address of a new one */
+        r = remove_ports(s, false, e);
     if (r == 0)
         r = create_ports(s, e);
     if (r == 0 && s->phase == PHASE_LATER && (r = remove_ports(s, false, e)) == 0)
@@ -345,10 +478,12 @@ int objects_sync(struct record *r, enum phase phase, struct err *e)
     alarm(OBJECTS_WAIT_MS / 1000); /* connect() blocks once a hung agent's backlog is full */
     result = client_open(&s.client, path, e);
     alarm(0);
+    s.last_addresses = value_map();
     if (result == 0)
         result = sync_connected(&s, e);
     client_close(&s.client);
     value_free(s.ports);
+    value_free(s.last_addresses);
     free(s.node);
     return result;
 }

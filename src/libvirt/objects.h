@@ -1,8 +1,8 @@
 /* objects.h: makes this node's port objects match a domain's record, through the agent's API.
  *
  * The hook creates local objects, which need no quorum, and labels them with the source
- * "libvirt:UUID". It replaces and deletes no others. If the guest has a port with its addresses on
- * another node, the hook adds this node to that port instead. */
+ * "libvirt:UUID". It replaces and deletes no others. A port that the guest has on another
+ * node follows it: the hook adds this node to that port, or copies it. */
 #ifndef KAR_LIBVIRT_OBJECTS_H
 #define KAR_LIBVIRT_OBJECTS_H
 

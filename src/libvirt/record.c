@@ -12,11 +12,12 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/time.h"
 
 #define DIR_FORMAT "%s/run/kard-libvirt"
 #define RECORD_FORMAT DIR_FORMAT "/%s.json"
 
-enum { RECORD_BYTES_MAX = 16 << 20 };
+enum { RECORD_BYTES_MAX = 16 << 20, CAUSE_MS = 60000 };
 enum lock { LOCK_RECORD, LOCK_RETRY, LOCKS };
 
 /* A descriptor that holds the lock, or -1. */
@@ -57,6 +58,7 @@ static void load(struct record *r)
     r->applied = section(r->all, "applied");
     r->stand_ins = section(r->all, "stand_ins");
     r->switches = section(r->all, "switches");
+    r->joined = section(r->all, "joined");
     buf_done(&text);
     free(path);
 }
@@ -81,7 +83,7 @@ int record_save(const struct record *r, bool finished, struct err *e)
     struct buf text = BUF_INIT;
     int result = 0;
     value_to_json(r->all, 2, &text);
-    if (finished && r->ports->n == 0)
+    if (finished && r->ports->n == 0 && !value_get(r->all, "cause"))
         unlink(path);
     else
         result = file_write_atomic(path, text.p, text.n, 0600, e);
@@ -112,6 +114,24 @@ bool record_exists(const char *root, const char *uuid)
     bool exists = access(path, F_OK) == 0;
     free(path);
     return exists;
+}
+
+void record_set_cause(struct record *r, const char *operation)
+{
+    value_set(r->all, "cause", operation ? value_text(operation) : NULL);
+    value_set_int(r->all, "cause_at", clock_monotonic());
+}
+
+bool record_cause_is(const struct record *r, const char *operation)
+{
+    const char *cause = value_get_text(r->all, "cause");
+    return cause && strcmp(cause, operation) == 0;
+}
+
+void record_expire_cause(struct record *r)
+{
+    if (value_get_int(r->all, "cause_at", 0) < clock_monotonic() - CAUSE_MS)
+        record_set_cause(r, NULL);
 }
 
 int record_claim_retry(const struct record *r)

@@ -15,6 +15,7 @@ struct record {
     struct value *applied; /* name → true: the object was made to match; later edits are kept */
     struct value *stand_ins; /* name → spec of the ports that the hook made without the agent */
     struct value *switches;  /* name → true: the same for fast switches */
+    struct value *joined;    /* name → true: this node was added to the port of another */
 };
 
 /* Waits for other processes that work on this domain, then reads the record or starts an empty
@@ -26,6 +27,12 @@ void record_close(struct record *r);
 /* Takes `ports` over. */
 void record_set_ports(struct record *r, struct value *ports);
 bool record_exists(const char *root, const char *uuid);
+
+/* Why the domain starts: libvirt's operation "migrate" or "restore", or NULL. */
+void record_set_cause(struct record *r, const char *operation);
+bool record_cause_is(const struct record *r, const char *operation);
+/* Forgets a cause that no start has followed, such as an offline migration. */
+void record_expire_cause(struct record *r);
 
 /* The right to retry for this domain: a descriptor to inherit and to close, or -1 if another
  * process has it. Both taking and closing it need the open record, so that no work is missed. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "libvirt/domain.h"
 
 const char *spec_type(const struct value *spec)
 {
@@ -80,4 +81,20 @@ void spec_set_user(struct value *spec, int64_t uid)
     for (size_t i = 0; !value_get(spec, "user") && i < ARRAY_LEN(defaults); i++)
         if (getpwnam(defaults[i]))
             value_set_text(spec, "user", defaults[i]);
+}
+
+const char *port_creator(const struct value *o)
+{
+    const char *source = value_get_text(o, "source");
+    size_t n = strlen(SOURCE_PREFIX);
+    return source && strncmp(source, SOURCE_PREFIX, n) == 0 && domain_uuid_valid(source + n)
+               ? source + n
+               : NULL;
+}
+
+/* A guest that is paused, or has no driver yet, holds the socket but is not `connected`. */
+bool port_is_used_on(const struct value *o, const char *node)
+{
+    const struct value *live = value_get(value_get(o, "live"), node);
+    return value_get_bool(live, "connected", false) || value_get(live, "pid");
 }

@@ -7,8 +7,8 @@
 #
 #      n1 (the only voter)  fast, lan         n2  fast, lan ── peer, 10.1.0.1;  fast ── near, 10.2.0.1
 #
-# test: netns 15s 35% xml life
-# test.all: netnslong 55s 35%
+# test: netns 25s 35% xml life saved settings
+# test.all: netnslong 70s 35%
 # packages: libvirt0
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
@@ -232,6 +232,119 @@ scenario_addresses() {
     must 1 overlay delete web
 }
 
+# The XML of the port vm5, written by hand.
+define_vm5() { # attributes of the port
+    define web1 "<metadata><kar:ports xmlns:kar='urn:kar:libvirt:1'><kar:port name='vm5' $1/></kar:ports></metadata>
+        <devices><interface type='ethernet'><mac address='52:54:00:00:00:05'/><target dev='vm5' managed='no'/></interface></devices>"
+}
+hold_vm5() { # node; sets $guest
+    nsenter --net="/run/netns/n$1" socat -u TUN,tun-name=vm5,tun-type=tap,iff-no-pi /dev/null &
+    guest=$!
+    until_is "a guest holds the port on n$1" true ask "$1" ".live.n$1.connected" port show "n$1/vm5"
+}
+
+scenario_saved() {
+    local address image state=$LAB_DIR/n2/var/lib/libvirt/qemu
+    for i in 1 2; do must $i nic set eth0 --node n$i --address 192.0.2.$i/24; done
+    must 1 overlay create db --node all --underlay eth0 --subnet 10.4.0.0/24
+    define_vm5 "switch='db' guard='true'"
+    starts "a domain with an assigned address" 1
+    address=$(ask 1 .guest.ipv4 port show vm5)
+    stops "it is saved to a file" 1
+    until_is "its port is removed" "" vm_ports 2
+    succeeds "it is restored on another node" 2 restore prepare start
+    check "with its address" "$(ask 2 .guest.ipv4 port show vm5)" "$address"
+
+    mkdir -p "$state"/{save,snapshot/web1}
+    for image in save/web1.save snapshot/web1/before.xml; do
+        : >"$state/$image"
+        stops "libvirt has $image" 2
+        check_has "no other port gets the address" "$(node 2 port create x --switch db --address "$address" 2>&1)" "is taken"
+        define_vm5 "switch='db' guard='true' flood_pps='${#image}'"
+        starts "with other XML" 2
+        check "it has the address" "$(ask 2 '"\(.guest.ipv4) \(.spec.flood_pps)"' port show vm5)" "$address ${#image}"
+        [[ $image != save/* ]] || rm "$state/$image"
+    done
+    stops "with a snapshot" 2
+    define web2 "$tap_xml"
+    succeeds "another domain" 2 prepare release
+    check "leaves the kept port" "$(vm_ports 2)" n2/vm5:web1:active
+    rm "$state/$image"
+    succeeds "the snapshot is deleted" 2 prepare release
+    until_is "the kept port is removed" "" vm_ports 1
+
+    must 2 port create x --switch db --address "$address"
+    define_vm5 "switch='db' guard='true'"
+    succeeds "a restore after the address was taken" 2 restore prepare
+    check_has "is reported" "$(cat "$LAB_DIR/said")" "$address is no longer available"
+    stops "with another address" 2
+    must 2 port delete x
+    must 2 overlay delete db
+}
+
+scenario_settings() {
+    local source
+    limits() { ask "$1" '[.[] | select(.name == "vm5") | "\(.nodes | join(",")):\(.spec.flood_pps)"] | sort | join(" ")' port list; }
+    define_vm5 "switch='lan'"
+    starts "the hook's port" 1
+    must 1 port set vm5 --flood-pps 70
+    until_is "is edited" n1:70 limits 2
+    succeeds "a migration" 2 migrate prepare start
+    stops "a migration" 1
+    until_is "the edit has moved" n2:70 limits 1
+    stops "the hook's port" 2
+    until_is "is removed" "" limits 1
+
+    must 1 port create vm5 --switch lan --flood-pps 80
+    starts "an operator's port" 1
+    hold_vm5 1
+    source=$guest
+    succeeds "a migration" 2 migrate prepare start
+    until_is "the port is on both nodes" n1,n2:80 limits 1
+    until_is "the guest is still on the source" running ask 2 .status.n1.presence port show vm5
+    stops "the migration fails" 2
+    until_is "the port is as before" n1:80 limits 1
+    check "and has its guest" "$(ask 1 .live.n1.connected port show vm5)" true
+
+    node_kill 2
+    succeeds "a migration to a node without kard" 2 migrate
+    refused "a migration to a node without kard" 2 prepare "cannot move to this node now"
+    stops "a migration to a node without kard" 2
+    node_start 2
+    node_ready 2
+    succeeds "the next migration" 2 migrate prepare start
+    leave $source
+    stops "the next migration" 1
+    until_is "the guest has left" none ask 2 .status.n1.presence port show vm5
+    stops "on the new node" 2
+    check "the port stays, with its settings" "$(limits 2)" n1,n2:80
+    must 2 port delete vm5
+    until_none "no record is left" records
+}
+
+scenario_namesakes() {
+    define_vm5 "switch='lan'"
+    must 1 port create vm5 --switch lan --guest-mac 52:54:00:00:00:99 --flood-pps 90
+    until_is "another guest's port of the same name" n1/vm5::active vm_ports 2
+    succeeds "a migration" 2 migrate prepare start
+    check "does not follow" "$(ask 2 .spec.flood_pps port show n2/vm5)" null
+    stops "a migration" 2
+    must 2 port set n1/vm5 --guest-mac 52:54:00:00:00:05 --mac 02:00:00:00:00:05
+    succeeds "a port with a MAC address of its host" 2 migrate prepare start
+    check "is copied without it" "$(ask 2 '[.nodes, .spec.flood_pps, .spec.mac]' port show n2/vm5)" '[["n2"],90,null]'
+    stops "the copy" 2
+
+    must 2 port set n1/vm5 --unset mac
+    node_kill 1
+    starts "the domain's old node, the only voter, has failed" 2
+    until_is "the port follows" '[90,"active"]' ask 2 '[.spec.flood_pps, .status.n2.state]' port show n2/vm5
+    node_start 1
+    node_ready 1
+    stops "after the failure" 2
+    must 2 port delete vm5
+    until_is "the port is deleted" "" vm_ports 1
+}
+
 scenario_mistakes() {
     define web1 "${socket_xml/vale=\'fast\'/vale=\'slow\'}"
     refused "a fast switch that does not exist" 2 prepare slow
@@ -348,7 +461,7 @@ scenario_quorum() {
 }
 
 # shellcheck disable=SC2048 # the names have no spaces
-for scenario in ${*:-xml life operator addresses mistakes busy down quorum}; do "scenario_$scenario"; done
+for scenario in ${*:-xml life operator addresses saved settings namesakes mistakes busy down quorum}; do "scenario_$scenario"; done
 check_none "the logs have no faults" found -hE 'Sanitizer|runtime error|Assertion' "$LAB_DIR"/*.log
 [ "$lab_failed" = 0 ] || cat "$LAB_DIR/hook.log"
 nodes_stop
