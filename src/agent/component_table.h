@@ -74,6 +74,7 @@
     X(host_ports, struct host_ports) \
     X(lacp, struct lacp_watch) \
     X(tunnels, struct tunnels) \
+    X(portless, struct portless) \
     X(publisher, struct publisher) \
     /* automatic edits */ \
     X(encryption, struct encryption) \

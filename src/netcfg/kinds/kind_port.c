@@ -13,6 +13,7 @@
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/kinds/port_guard.h"
 #include "schema/action.h"
+#include "schema/command_line.h"
 
 enum { MTU_OTHERWISE = 1500 };
 
@@ -294,7 +295,7 @@ static void check_foreign_bridge(struct here *h, const char *on)
             why("%s on %s does not filter VLANs, and kar does not manage it", l->name, h->node),
             fix("remove the port's VLANs, or enable filtering: ip link set %s type bridge "
                 "vlan_filtering 1",
-                l->name));
+                SHELL_WORD(l->name)));
 }
 
 /* An interface that is there already when a port wants it; one to come is waited for. */
@@ -331,7 +332,7 @@ static void validate_port(struct here *h)
             what("%s is attached elsewhere on %s", l->name, h->node),
             why("%s is a port of %s, which kar does not manage", l->name, master->name),
             fix("remove %s from %s first: ip link set %s nomaster", l->name, master->name,
-                l->name));
+                SHELL_WORD(l->name)));
 }
 
 static bool is_of_type(const struct object *o, const char *node, const char *type)

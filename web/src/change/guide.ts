@@ -7,10 +7,13 @@ import { toYaml } from "./yaml";
 
 type Step = [kind: string, preset: Spec, explanation: string];
 
-const port = (on: string): Step => [
+const port = (
+  on: string,
+  advice = "Remove this step if your hypervisor attaches its guests to the switch.",
+): Step => [
   "port",
   { name: "vm1", spec: { switch: on } },
-  "A port connects one guest: a TAP for a VM, a veth for a container. Remove this step if your hypervisor attaches its guests to the switch.",
+  `A port connects one guest: a TAP for a VM, a veth for a container. ${advice}`,
 ];
 
 interface Guide {
@@ -35,7 +38,10 @@ export const TENANT_GUIDE: Guide = {
       { name: "net1", spec: { underlay: "", router: "tenant1" } },
       "Choose an underlay interface on which the nodes have IP addresses and reach each other. The subnets are chosen automatically unless you enter them.",
     ],
-    port("net1"),
+    port(
+      "net1",
+      "Only a guest with a port gets an address. If your hypervisor creates the interface, enter its name, the type “existing” and the guest’s MAC address.",
+    ),
   ],
 };
 
