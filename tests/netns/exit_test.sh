@@ -190,7 +190,7 @@ step_none() {
     until_none "without exits their interfaces and rules go" traces
     until_is "and forwarding is off again" 0 on n1 cat /proc/sys/net/ipv4/ip_forward
     check_none "no guest gets out" answering a 198.18.0.9 2001:db8:9::9
-    until_none "and no node lists its addresses" eval 'node 1 node list -o json | found host_addresses'
+    check_has "the nodes still list their addresses, for the next exit" "$(node 1 node list -o json)" host_addresses
 }
 
 encrypt=false underlay=eth1
