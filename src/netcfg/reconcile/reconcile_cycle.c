@@ -113,7 +113,7 @@ void reconcile_compare(struct reconcile *r, time_ms now, struct reconcile_action
     reconcile_clear_journal(r, out);
     reconcile_settle(r, now, out);
     reconcile_go(r, RS_BACKOFF);
-    r->wake_at = now + reconcile_backoff(r->round - 2);
+    r->wake_at = now + reconcile_backoff(r->round < 2 ? 0 : r->round - 2);
 }
 
 /* --- journal and apply ----------------------------------------------------- */
