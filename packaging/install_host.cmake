@@ -22,7 +22,8 @@ set(KARD "${prefix}/${KAR_SBINDIR}/kard")
 string(RANDOM LENGTH 16 run) # installs from one build directory may run in parallel
 set(made "${KAR_MADE}/units-${run}")
 foreach(unit kard.service kard-helper.socket kard-helper@.service kard-helper-guests.socket
-        kard-helper-guests@.service kard-vale.service kard-guest.socket kard-guest.service)
+        kard-helper-guests@.service kard-vale.service kard-guest.socket kard-guest.service kard-filter.socket
+        kard-filter.service)
     configure_file("${KAR_PACKAGING}/${unit}" "${made}/${unit}" @ONLY)
     file(INSTALL DESTINATION "${units}" TYPE FILE FILES "${made}/${unit}")
 endforeach()

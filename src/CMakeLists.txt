@@ -35,7 +35,7 @@ set(netcfg_nl ${netcfg_files})
 list(FILTER netcfg_files EXCLUDE REGEX "(/netlink/[a-z_]+|_nl|_linux)\\.c$")
 list(FILTER netcfg_nl INCLUDE REGEX "(/netlink/[a-z_]+|_nl|_linux)\\.c$")
 kar_room(netcfg SOURCES ${netcfg_files} ROOMS rules)
-kar_room(netcfg_nl SOURCES ${netcfg_nl} ROOMS netcfg netlink)
+kar_room(netcfg_nl SOURCES ${netcfg_nl} ROOMS netcfg netlink service)
 
 # docs/reference.md and docs/schema.json come out of the schema's table, docs/rules.md out of those of
 # the rules, docs/api.md and docs/api.json out of that of the methods and docs/api.in; a ctest compares them.
@@ -79,6 +79,11 @@ file(GLOB guest_server_files CONFIGURE_DEPENDS guest/server/*.c)
 add_executable(kard-guest ${guest_server_files})
 target_link_libraries(kard-guest PRIVATE guest_core service_sandbox version)
 install(TARGETS kard-guest DESTINATION ${CMAKE_INSTALL_SBINDIR})
+
+# The owner of the nftables tables.
+add_executable(kard-filter filter/main.c filter/hold_linux.c filter/load_linux.c)
+target_link_libraries(kard-filter PRIVATE netlink service version ${CMAKE_DL_LIBS})
+install(TARGETS kard-filter DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 # What kard needs root for.
 file(GLOB helper_files CONFIGURE_DEPENDS helper/*.c)
@@ -128,6 +133,6 @@ if(kard_uv)
     target_link_libraries(kard PRIVATE agent transport api_uv api_mhd store_lmdb schema_yaml netcfg_nl version)
     kar_pkg(kard libuv gnutls)
     kar_page(kard)
-    add_dependencies(kard kard-cni kard-guest kard-helper kard-libvirt) # tests start them from beside kard
+    add_dependencies(kard kard-cni kard-filter kard-guest kard-helper kard-libvirt) # tests start them from beside kard
     install(TARGETS kard DESTINATION ${CMAKE_INSTALL_SBINDIR})
 endif()

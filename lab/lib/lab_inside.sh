@@ -161,6 +161,15 @@ guest_service_start() { # node; its DHCP and DNS for guests, where the build has
     setsid "${at[@]}" "$kard_bin-guest" --socket "$lab_dir/$1/run/kard-guest.sock" </dev/null >>"$lab_dir/$1/log" 2>&1 &
 }
 
+filter_holder_start() { # node; the owner of its nftables tables, where the build has one
+    local at=() socket=$lab_dir/$1/run/kard-filter.sock
+    [ -x "$kard_bin-filter" ] || return 0
+    place_entering "$1"
+    mkdir -p "$lab_dir/$1/run"
+    setsid "${at[@]}" "$kard_bin-filter" --socket "$socket" </dev/null >>"$lab_dir/$1/log" 2>&1 &
+    while [ ! -S "$socket" ] && kill -0 $! 2>/dev/null; do sleep 0.01; done
+}
+
 # Whatever it answers: 4 is karctl's word for no answer.
 kard_answers() { # node
     karctl_of "$1" status >/dev/null 2>&1
@@ -185,6 +194,7 @@ kards_start() {
         mkdir -p "$lab_dir/$node/etc/kard"
         topo_nth "$topo_management" "${topo_number[$node]}"
         printf 'node: %s\nlisten: ["%s"]\n' "$node" "${topo_address%/*}" >"$lab_dir/$node/etc/kard/kard.yaml"
+        filter_holder_start "$node"
         vale_start "$node"
         guest_service_start "$node"
         kard_start "$node"

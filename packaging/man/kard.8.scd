@@ -48,6 +48,10 @@ of fast switches. Its systemd unit grants these four capabilities to the user ka
 *--check-config*
 	Validate the configuration file and exit.
 
+*--disown-filter*
+	Replace the nftables tables with unowned ones and exit; see *kard-filter*(8). This has no effect
+	while another kard is running.
+
 *--version*, *--help*
 	Print the version or the options, and exit.
 
@@ -69,6 +73,9 @@ _/run/kard/kard.sock_
 _/var/lib/kard/web-cert.pem_, _/var/lib/kard/web-key.pem_
 	Certificate and key for HTTPS. They are generated when first needed; you can replace them.
 
+_/etc/nftables.conf_, _/etc/sysconfig/nftables.conf_
+	The host's saved firewall. kard only reads it; see *filter_owner* in *kard.yaml*(5).
+
 _/run/kard/web-sessions.json_
 	Sessions of the web UI.
 
@@ -83,4 +90,4 @@ _/run/kard/web-sessions.json_
 
 # SEE ALSO
 
-*karctl*(1), *kard-guest*(8), *kard-helper*(8), *kard-vale*(8), *kard.yaml*(5), and the manual in /usr/share/doc/kar/docs
+*karctl*(1), *kard-filter*(8), *kard-guest*(8), *kard-helper*(8), *kard-vale*(8), *kard.yaml*(5), and the manual in /usr/share/doc/kar/docs

@@ -72,6 +72,11 @@ The network itself is configured with *karctl*(1), not in this file.
 	Whether kard announces this host by LLDP on its physical NICs. With auto it does unless lldpd
 	runs on the host. kard always listens for LLDP. Default: auto.
 
+*filter_owner*: auto, true or false
+	Whether kar's nftables tables are owned by *kard-filter*(8), so that no other program can change or
+	flush them. A file that names an owned table fails to load. With auto, they are therefore unowned
+	while the host's saved ruleset names them or cannot be read. Default: auto.
+
 # EXAMPLE
 
 ```

@@ -247,6 +247,21 @@ static int read_lldp_announce(struct config *c, const char *text, struct err *e)
         why("lldp_announce must be auto, true or false"), NULL);
 }
 
+static int read_filter_owner(struct config *c, const char *text, struct err *e)
+{
+    static const char *const texts[] = {[FILTER_OWNER_AUTO] = "auto",
+        [FILTER_OWNER_ALWAYS] = "true",
+        [FILTER_OWNER_NEVER] = "false"};
+    for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+        if (strcmp(text, texts[i]) == 0) {
+            c->filter_owner = (enum filter_owner_mode)i;
+            return 0;
+        }
+    }
+    return err_set(e, ERR_FIELD_RANGE, what("filter_owner cannot be %.32s", text),
+        why("filter_owner must be auto, true or false"), NULL);
+}
+
 static const struct {
     const char *name, *otherwise, *help;
     int (*read)(struct config *c, const char *text, struct err *e);
@@ -279,6 +294,8 @@ static const struct {
         .is_number = true},
     {"lldp_announce", "auto", "send LLDP: true, false, or auto (unless lldpd runs)",
         read_lldp_announce, .is_flag = true},
+    {"filter_owner", "auto", "protect the nftables tables from a flush: true, false or auto",
+        read_filter_owner, .is_flag = true},
 };
 
 void config_help(struct buf *ret)

@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "gossip/view.h"
+#include "netcfg/kernel/filter_owner.h"
 #include "schema/object.h"
 
 enum {
@@ -40,6 +41,7 @@ struct config {
     uint32_t boot_wait_s;       /* the longest wait for another network manager */
     struct config_alert alert;
     enum config_lldp lldp_announce;
+    enum filter_owner_mode filter_owner;
 };
 
 extern const struct config CONFIG_DEFAULT;

@@ -3,7 +3,9 @@
  *     options -> kard.yaml -> rights -> store (locked) -> kernel -> agent -> socket -> loop */
 #include <errno.h>
 #include <getopt.h>
+#include <libgen.h>
 #include <malloc.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,17 +32,19 @@
 #include "kard/privileges.h"
 #include "kard/probe_linux.h"
 #include "kard/vale/vale_thread.h"
+#include "netcfg/kernel/driver.h"
 #include "vale/control_unix.h"
 
 struct paths { /* each below root; owned */
     char *config, *store_dir, *run_dir, *socket, *vale_dir, *vale_record;
+    char *loader;     /* not below root */
     const char *root; /* not owned */
     bool restored;    /* the store there is a backup */
 };
 
 struct options {
     const char *root, *socket, *config;
-    bool check_config, restored;
+    bool check_config, restored, disown_filter;
 };
 
 static const char HELP[] =
@@ -53,6 +57,7 @@ static const char HELP[] =
     "  --socket PATH     listen on PATH instead of /run/kard/kard.sock\n"
     "  --restored        declare that the database was restored from a backup\n"
     "  --check-config    validate the settings and exit\n"
+    "  --disown-filter   make the nftables tables independent of kard-filter(8), and exit\n"
     "  --version         print the version\n"
     "  --help            print this help\n\n"
     "kard.yaml contains this node's own settings, one KEY: VALUE per line:\n";
@@ -75,7 +80,15 @@ static void print_help(void)
 /* Returns an exit code, or -1 to go on. */
 static int options_read(int argc, char **argv, struct options *o)
 {
-    enum { OPT_ROOT = 256, OPT_SOCKET, OPT_CONFIG, OPT_VERSION, OPT_CHECK, OPT_RESTORED };
+    enum {
+        OPT_ROOT = 256,
+        OPT_SOCKET,
+        OPT_CONFIG,
+        OPT_VERSION,
+        OPT_CHECK,
+        OPT_RESTORED,
+        OPT_DISOWN
+    };
     static const struct option longs[] = {
         {"root", required_argument, NULL, OPT_ROOT},
         {"socket", required_argument, NULL, OPT_SOCKET},
@@ -83,6 +96,7 @@ static int options_read(int argc, char **argv, struct options *o)
         {"version", no_argument, NULL, OPT_VERSION},
         {"restored", no_argument, NULL, OPT_RESTORED},
         {"check-config", no_argument, NULL, OPT_CHECK},
+        {"disown-filter", no_argument, NULL, OPT_DISOWN},
         {"help", no_argument, NULL, 'h'},
         {NULL, 0, NULL, 0},
     };
@@ -105,6 +119,9 @@ static int options_read(int argc, char **argv, struct options *o)
         case OPT_CHECK:
             o->check_config = true;
             break;
+        case OPT_DISOWN:
+            o->disown_filter = true;
+            break;
         case OPT_VERSION:
             printf("kard %s\n", kar_version);
             return EXIT_DONE;
@@ -124,11 +141,21 @@ static int options_read(int argc, char **argv, struct options *o)
     return -1;
 }
 
+/* The kard-filter beside this program. */
+static char *loader_path(void)
+{
+    char *self = realpath("/proc/self/exe", NULL);
+    char *path = mem_printf("%s/kard-filter", self ? dirname(self) : "/usr/sbin");
+    free(self);
+    return path;
+}
+
 static void paths_make(const struct options *o, struct paths *ret)
 {
     const char *root = o->root ? o->root : "";
     ret->config = o->config ? mem_strdup(o->config) : mem_printf("%s/etc/kard/kard.yaml", root);
     ret->root = root;
+    ret->loader = loader_path();
     ret->restored = o->restored;
     ret->store_dir = mem_printf("%s/var/lib/kard", root);
     ret->run_dir = mem_printf("%s/run/kard", root);
@@ -140,6 +167,7 @@ static void paths_make(const struct options *o, struct paths *ret)
 static void paths_done(struct paths *p)
 {
     free(p->config);
+    free(p->loader);
     free(p->store_dir);
     free(p->run_dir);
     free(p->socket);
@@ -201,13 +229,15 @@ static const char *boot_id(char ret[BOOT_ID_BYTES])
 }
 
 /* Its calls may take long: others are served meanwhile. */
-static int kernel_open(const char *root, struct kernel **ret, struct err *e)
+static int kernel_open(
+    const struct paths *p, const struct config *c, struct kernel **ret, struct err *e)
 {
     struct kernel *real;
-    int r = kernel_linux_open(&real, e);
+    const struct filter_owner_options owner = {c->filter_owner, p->root, p->loader};
+    int r = kernel_linux_open_owning(&owner, &real, e);
     if (r < 0)
         return r;
-    kernel_linux_set_root(real, root);
+    kernel_linux_set_root(real, p->root);
     r = kernel_thread_open(real, ret, e);
     if (r < 0)
         real->ops->close(real);
@@ -256,7 +286,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
     int r = store_lmdb_open(p->store_dir, &opt.store, e);
     if (r < 0)
         return r;
-    r = kernel_open(p->root, &opt.kernel, e);
+    r = kernel_open(p, c, &opt.kernel, e);
     if (r < 0) {
         opt.store->ops->close(opt.store);
         return r;
@@ -320,6 +350,32 @@ static int run(const struct paths *p, const struct config *c, struct err *e)
     return r;
 }
 
+enum { DISOWN_TRIES = 25, DISOWN_PAUSE_MS = 200 };
+
+/* Waits for a kard that is stopping and still has the holder's socket. One that keeps running makes
+ * the tables unowned itself, when the holder has ended. */
+static int disown_filter(const struct paths *p, struct err *e)
+{
+    struct filter_ownership now;
+    int r = privileges_take(e);
+    if (r < 0)
+        return r;
+    struct kernel *k = nftables_driver_open(
+        &(struct filter_owner_options){FILTER_OWNER_NEVER, p->root, p->loader});
+    r = k->ops->own_filter(k, &now, e);
+    for (int i = 0; i < DISOWN_TRIES && r == 0 && now.reason.cause == UNOWNED_FOREIGN; i++) {
+        (void)poll(NULL, 0, DISOWN_PAUSE_MS);
+        r = k->ops->own_filter(k, &now, e);
+    }
+    k->ops->close(k);
+    if (r == 0 && now.reason.cause == UNOWNED_FOREIGN)
+        log_line(LOG_INFO, "the tables stay owned: kard is running, or kard-filter is not");
+    if (r == 0 && now.reason.cause == UNOWNED_STUCK)
+        r = err_set(e, ERR_KERNEL, what("the nftables tables will be deleted with their socket"),
+            why("they could not be replaced: %s", now.reason.detail), fix("systemctl start kard"));
+    return r;
+}
+
 /* One arena for both threads. Dumps and answers of many MiB come and go while there is work: they
  * stay on the heap, page faults would cost more than the work itself; the loop gives the heap back
  * to the kernel when it has been idle for a while. */
@@ -352,8 +408,10 @@ int main(int argc, char **argv)
     umask(0077); /* what others may read says so */
     log_set_journal(getenv("JOURNAL_STREAM") != NULL);
     paths_make(&o, &p);
-    int r = config_load(p.config, &c, &e);
-    if (r == 0 && o.check_config) {
+    int r = o.disown_filter ? 0 : config_load(p.config, &c, &e);
+    if (o.disown_filter) {
+        r = disown_filter(&p, &e);
+    } else if (r == 0 && o.check_config) {
         printf("%s is valid\n", p.config);
     } else if (r == 0) {
         log_set_level(c.log_level);

@@ -30,12 +30,16 @@ struct nl_client {
 
 /* --- the socket ------------------------------------------------------------------------------- */
 
-/* Connecting assigns a port, and keeps other processes from sending to it. */
 struct nl_client *nl_client_open(int protocol, unsigned flags)
+{
+    return nl_client_adopt(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol), flags);
+}
+
+/* Connecting assigns a port, and keeps other processes from sending to it. */
+struct nl_client *nl_client_adopt(int fd, unsigned flags)
 {
     const struct sockaddr_nl kernel = {.nl_family = AF_NETLINK};
     const struct timeval timeout = {.tv_sec = TIMEOUT_S};
-    int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol);
     if (fd < 0)
         return NULL;
     if (connect(fd, (const struct sockaddr *)&kernel, sizeof(kernel)) < 0) {

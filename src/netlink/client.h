@@ -27,6 +27,8 @@ typedef void (*nl_reply_fn)(void *ctx, size_t request, struct nlmsghdr *h);
 
 /* Opens a socket in the calling thread's network namespace. NULL: see errno. */
 struct nl_client *nl_client_open(int protocol, unsigned flags);
+/* The same with an existing socket, which it takes over, also on failure. */
+struct nl_client *nl_client_adopt(int fd, unsigned flags);
 void nl_client_close(struct nl_client *c); /* accepts NULL */
 int nl_client_fd(const struct nl_client *c);
 uint32_t nl_client_port(const struct nl_client *c);

@@ -133,11 +133,14 @@ check "a killed kard is dead" $? 0
 try on n3 status
 check "karctl says so" $code 4
 check "its kernel keeps what it had" "$(lab exec n3 ip -j link show dev db | gojq -r '.[0].ifname')" db
+check_has "also its packet filter, after a flush" "$(lab exec n3 sh -c 'nft flush ruleset; nft list tables')" "inet kar"
 try lab kill n3
 check_has "it cannot be killed twice" "$said" "kard of n3 is not running"
 lab start
 check "it starts again" $? 0
 until_is "and is alive" "alive alive alive" members n1
+lab exec n3 sh -c 'echo "table inet kar" >$KARD_ROOT/etc/nftables.conf'
+until_none "other nodes report its unowned tables" lacks "would remove the packet filter on n3" on n1 status
 try lab log web
 check_has "a guest has no kard that says anything" "$said" "there is no node web"
 check_has "what it said is there" "$(lab log n3)" "starts, pid"

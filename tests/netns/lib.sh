@@ -124,6 +124,17 @@ guest_service_start() { # root ($KARD_ROOT), a command that runs it
     guest_service_pid=$!
 }
 
+# The kard-filter beside $KARD. With it the nftables tables are owned, as under the packaged units, and a
+# test cannot damage them. For a reboot, kill it together with kard.
+# shellcheck disable=SC2120
+filter_holder_start() { # root ($KARD_ROOT), a command that runs it
+    local socket=${1:-$KARD_ROOT}/run/kard-filter.sock
+    mkdir -p "${socket%/*}" && rm -f "$socket"
+    "${@:2}" "$KARD-filter" --socket "$socket" &
+    filter_holder_pid=$!
+    until [ -S "$socket" ]; do kill -0 $filter_holder_pid && sleep 0.02 || exit 1; done
+}
+
 helper_start() { # the kard-helper beside $KARD, confined to its root directory; socat stands in for systemd
     local socket=$KARD_ROOT/run/kard-helper.sock
     mkdir -p "$KARD_ROOT/run" && rm -f "$socket"

@@ -174,6 +174,7 @@ check "an unknown name" "$code: $(head -n 1 <<<"$err")" "5: error: nobody was no
 doctor_warnings() {
     node 1 doctor -o json | gojq -r '.checks[] | select(.result != "ok" and (.name | IN("disk", "limits", "netdev", "tun") | not)).what'
 }
+node_filter_holder 1
 until_none "a healthy lab's doctor has no warning, except of the machine that runs it" doctor_warnings
 check "a way that works" "$(broken 3 web1)" nowhere
 ip link set eth1-2 down

@@ -46,6 +46,8 @@ node_start() { # number, options of kard
     node_pid[$1]=$!
 }
 
+node_filter_holder() { filter_holder_start "$LAB_DIR/n$1" nsenter --net="/run/netns/n$1" --; } # number
+
 # Not by kill -0, to which a process lives until the shell has reaped it.
 node_lives() { # number
     local stat

@@ -49,7 +49,7 @@ if [ $# != 0 ]; then
 fi
 check "installed" "$(vm dpkg -i "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1; echo $?)" 0
 check "the service runs" "$(vm systemctl is-active kard)" active
-for program in kard kard-guest kard-vale karctl; do
+for program in kard kard-filter kard-guest kard-vale karctl; do
     check "$program --version" "$(vm $program --version)" "$program $("$lab_source/scripts/version")"
 done
 check "and is enabled" "$(vm systemctl is-enabled kard)" enabled
@@ -130,7 +130,9 @@ isolated() { vm nft list set arp kar isolated | grep '"guests"'; }
 check "a switch for guests only" "$(vm karctl switch create guests >"$vm_work/out" 2>&1; echo $?)" 0
 check_has "is isolated from the host" "$(isolated)" guests
 vm nft flush ruleset
-check "also after a flush of the ruleset" "$(wait_until quietly isolated; echo $?)" 0
+check_has "also after a flush of the ruleset" "$(isolated)" guests
+vm ip link delete guests
+check "a deleted switch is repaired" "$(wait_until quietly vm ip link show guests; echo $?)" 0
 before=$(network)
 check_has "the VLAN is there" "$before" "storage@eth0 10.0.110.1/24"
 check_has "the switch is there" "$before" "lan 192.0.2.1/24"
@@ -157,7 +159,7 @@ check_has "a browser is still signed in" "$(http 'GET /session' "$session" '')" 
 
 wait_until quietly vm karctl drift
 drift=$(vm karctl drift -o json)
-check_has "the flush is in the repair log" "$drift" "nftables"
+check_has "the deletion is in the repair log" "$drift" guests
 vm sh -c 'echo "web_listen: 192.0.2.1" >>/etc/kard/kard.yaml'
 vm_tool reboot 2>&1 | sed 's/^/  /'
 # The agent is ready (Type=notify) before network.target is reached: nothing is waited for but that.

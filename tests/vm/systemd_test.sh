@@ -21,6 +21,7 @@ works() { # when
         ip -n a address add 192.0.2.2/24 dev a-gst'
     until_none "$1: and reaches the host" lacks "1 received" vm ip netns exec a ping -c 1 -W 1 192.0.2.1
     check_has "$1: the packet filter" "$(vm nft list set arp kar isolated)" '"guests"'
+    check_has "$1: which is owned" "$(vm nft -t list table arp kar)" "flags owner"
     until_none "$1: the helper sets the name server" lacks 192.0.2.53 vm cat /etc/resolv.conf
     until_is "$1: the fast switch listens" vm1.sock vm ls /run/kard-vale/ports
     check_none "$1: no unit has failed" vm systemctl list-units --failed --no-legend 'kard*'

@@ -7,8 +7,8 @@
 
 #include "netcfg/kernel/kernel.h"
 
-/* Succeeds also on a host without nftables. */
-int nftables_driver_open(struct kernel **ret, struct err *e);
+/* Succeeds also on a host without nftables. `owner` NULL: the tables are never owned. */
+struct kernel *nftables_driver_open(const struct filter_owner_options *owner);
 /* Whether nft(8) and the kernel have one of the KF_NFT_… features; false for any other. */
 bool nftables_probe(enum kernel_feature f);
 /* Succeeds also on a host without WireGuard. */

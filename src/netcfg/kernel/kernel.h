@@ -65,6 +65,9 @@ struct dh_secret;     /* base/crypto.h */
 struct device_report; /* device/report.h */
 struct stale_filter;  /* connection.h */
 
+struct filter_owner_options; /* filter_owner.h */
+struct filter_ownership;
+
 /* An address that a bridge learned, and the port behind which it is. */
 struct learned_mac {
     struct mac mac;
@@ -181,6 +184,9 @@ struct kernel_ops {
      * Errors: ERR_KERNEL, ERR_BUSY. */
     int (*elements)(struct kernel *k, unsigned part, unsigned set, const char *link,
         struct element_counts *ret, struct err *e);
+    /* Makes kar's nftables tables owned or unowned, as the host now requires, with the same rules.
+     * Call events() afterwards. NULL in kernel_fake.c. Errors: ERR_KERNEL. */
+    int (*own_filter)(struct kernel *k, struct filter_ownership *ret, struct err *e);
     /* Only the WireGuard rows, whose changes cause no event. ret is the caller's. NULL in
      * kernel_fake.c. Errors: ERR_KERNEL. */
     int (*wireguard)(struct kernel *k, struct netstate *ret, struct err *e);
@@ -197,6 +203,9 @@ struct kernel_ops {
 
 /* The kernel of the calling thread's network namespace. Errors: ERR_DENIED, ERR_KERNEL. */
 int kernel_linux_open(struct kernel **ret_kernel, struct err *e);
+/* The same, but its nftables tables may be owned. */
+int kernel_linux_open_owning(
+    const struct filter_owner_options *owner, struct kernel **ret_kernel, struct err *e);
 /* The directory below which kard-helper has its socket; the text must outlive the kernel. */
 void kernel_linux_set_root(struct kernel *k, const char *root);
 /* Its rtnetlink driver alone: links, and no rows of other drivers (driver.h). */

@@ -14,7 +14,6 @@
 
 static int (*const driver_open[ROW_DRIVERS])(struct kernel **, struct err *) = {
     [ROW_DRIVER_RTNL] = kernel_nl_open,
-    [ROW_DRIVER_NFT] = nftables_driver_open,
     [ROW_DRIVER_WG] = wireguard_driver_open,
     [ROW_DRIVER_DEVICE] = device_driver_open,
 };
@@ -188,6 +187,12 @@ static int elements(struct kernel *k, unsigned part, unsigned set, const char *l
     return nft->ops->elements(nft, part, set, link, ret, e);
 }
 
+static int own_filter(struct kernel *k, struct filter_ownership *ret, struct err *e)
+{
+    struct kernel *nft = driver(k, ROW_DRIVER_NFT);
+    return nft->ops->own_filter(nft, ret, e);
+}
+
 /* --- requests for WireGuard alone ------------------------------------------------------------- */
 
 static int wireguard(struct kernel *k, struct netstate *ret, struct err *e)
@@ -240,9 +245,14 @@ static int cannot_wait(struct err *e)
         why("%s", strerror(errno)), fix("raise the limit on open files"));
 }
 
-static int add_driver(struct kernel_linux *k, enum row_driver d, struct err *e)
+static int add_driver(struct kernel_linux *k, enum row_driver d,
+    const struct filter_owner_options *owner, struct err *e)
 {
-    int r = driver_open[d](&k->drivers[d], e);
+    int r = 0;
+    if (d == ROW_DRIVER_NFT)
+        k->drivers[d] = nftables_driver_open(owner);
+    else
+        r = driver_open[d](&k->drivers[d], e);
     if (r < 0)
         return r;
     const struct kernel_features *f = k->drivers[d]->ops->features(k->drivers[d]);
@@ -260,6 +270,12 @@ static int add_driver(struct kernel_linux *k, enum row_driver d, struct err *e)
 }
 
 int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
+{
+    return kernel_linux_open_owning(NULL, ret_kernel, e);
+}
+
+int kernel_linux_open_owning(
+    const struct filter_owner_options *owner, struct kernel **ret_kernel, struct err *e)
 {
     static const struct kernel_ops ops = {
         .dump = dump,
@@ -279,6 +295,7 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
         .elements = elements,
         .forget_connections = conntrack_forget,
         .announce = address_announce,
+        .own_filter = own_filter,
         .wireguard = wireguard,
         .wireguard_key = wireguard_key,
         .watch = watch,
@@ -289,7 +306,7 @@ int kernel_linux_open(struct kernel **ret_kernel, struct err *e)
     k->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     int r = k->epoll_fd < 0 ? cannot_wait(e) : 0;
     for (enum row_driver d = 0; d < ROW_DRIVERS && r == 0; d++)
-        r = add_driver(k, d, e);
+        r = add_driver(k, d, owner, e);
     if (r < 0) {
         close_(&k->base);
         return r;

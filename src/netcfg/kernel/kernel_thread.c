@@ -42,6 +42,7 @@ struct call { /* what one of the operations was called with */
     struct link_counters *counters;
     struct bridge_firewall *firewall;
     struct device_report *device;
+    struct filter_ownership *ownership;
     struct element_counts *elements;
     unsigned part, set;
     const char *name;
@@ -256,6 +257,16 @@ static int forget_connections(struct kernel *k, const struct stale_filter *f, st
     return call(k, &(struct call){.run = run_forget_connections, .stale = f, .e = e});
 }
 
+static void run_own_filter(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->own_filter(real, c->ownership, c->e);
+}
+
+static int own_filter(struct kernel *k, struct filter_ownership *ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_own_filter, .ownership = ret, .e = e});
+}
+
 static void run_wireguard(struct kernel *real, struct call *c)
 {
     c->result = real->ops->wireguard(real, c->state, c->e);
@@ -359,6 +370,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .elements = real->ops->elements != NULL ? elements : NULL,
         .forget_connections = real->ops->forget_connections != NULL ? forget_connections : NULL,
         .announce = real->ops->announce != NULL ? announce : NULL,
+        .own_filter = real->ops->own_filter != NULL ? own_filter : NULL,
         .wireguard = real->ops->wireguard != NULL ? wireguard : NULL,
         .wireguard_key = real->ops->wireguard_key != NULL ? wireguard_key : NULL,
         .watch = real->ops->watch != NULL ? watch : NULL,

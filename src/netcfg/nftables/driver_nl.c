@@ -2,6 +2,7 @@
  *
  * Happy path: the rows are listed once and cached. One call of apply is one transaction: entries
  * and elements alone go over netlink, a ruleset goes through nft(8) together with all of them.
+ * The kernel cannot change whether a table is owned, so that replaces the tables, too.
  * Failure modes: when another program touches kar's tables they are listed again. A refused
  * transaction fails all of its operations. A host without nftables has no rows and lacks
  * KF_NFTABLES. */
@@ -11,17 +12,21 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/time.h"
 #include "netcfg/kernel/driver.h"
 #include "netcfg/nftables/nft.h"
 #include "netcfg/rows/row.h"
 
-enum { LIST_TRIES = 20 };
+enum { LIST_TRIES = 20, REPLACE_AGAIN_MS = 5000 };
 
 static const enum row_kind in_sets[] = {ROW_FILTER, ROW_ELEMENT};
 
 struct nft_driver {
     struct kernel base;
     struct nft_socket *socket; /* NULL: this kernel has no nftables */
+    struct nft_owner *owner;
+    struct kop_result replaced; /* the last change of ownership */
+    time_ms replace_at;         /* the next attempt, if that failed */
     struct netstate cache;
     bool stale;      /* the cache must be listed again */
     bool unreported; /* a change that events() has not returned yet */
@@ -38,11 +43,17 @@ static void drain(struct nft_driver *d)
         d->stale = d->unreported = true;
 }
 
+static bool is_foreign(const struct nft_driver *d)
+{
+    return d->socket != NULL && nft_socket_tables(d->socket).foreign != 0;
+}
+
 /* The kernel may skip or repeat elements while it resizes a set, and does not report it. A listing
  * is accepted when the next one is the same. */
 static int refresh(struct nft_driver *d, struct err *e)
 {
     drain(d);
+    d->stale |= is_foreign(d); /* such tables vanish without a notification */
     for (int i = 0; d->stale && i < LIST_TRIES; i++) {
         struct netstate listed;
         int r = nft_socket_list(d->socket, &listed, e);
@@ -225,10 +236,22 @@ static void find_omitted(const struct netstate *rows, struct netstate *ret)
             VEC_PUSH(&ret->elements, rows->elements.v[i]);
 }
 
-static void install(struct nft_driver *d, const struct change *c, struct kop_result *ret)
+static void load(struct nft_driver *d, uint32_t parts, const struct netstate *rows, bool own,
+    bool check_only, struct kop_result *ret)
+{
+    struct kernel_tables old = nft_socket_tables(d->socket);
+    struct buf script = BUF_INIT;
+    ruleset_script(parts, rows, old, own, &script);
+    if (own || old.owned != 0)
+        nft_owner_run(d->owner, d->socket, &script, check_only, ret);
+    else
+        nft_run(&script, check_only, ret);
+    buf_done(&script);
+}
+
+static void install(struct nft_driver *d, const struct change *c, bool own, struct kop_result *ret)
 {
     struct netstate all, omitted = {0};
-    struct buf script = BUF_INIT;
     uint32_t parts = c->ruleset->ruleset.parts;
     size_t kept = 0;
     netstate_copy(&all, &d->cache);
@@ -237,14 +260,14 @@ static void install(struct nft_driver *d, const struct change *c, struct kop_res
         if (parts & 1U << all.elements.v[i].part)
             all.elements.v[kept++] = all.elements.v[i];
     all.elements.n = kept;
-    ruleset_script(parts, &all, nft_socket_tables(d->socket), &script);
-    nft_run(&script, false, ret);
+    load(d, parts, &all, own, false, ret);
     find_omitted(&all, &omitted);
     if (ret->code == 0)
         result_set(d, ret, nft_socket_change(d->socket, &(struct netstate){0}, &omitted), c);
+    else if (is_foreign(d))
+        result_set(d, ret, ENOENT, c);
     (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
     netstate_done(&omitted);
-    buf_done(&script);
     netstate_done(&all);
 }
 
@@ -263,7 +286,7 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     else if (c.ruleset == NULL)
         result_set(d, &result, nft_socket_change(d->socket, &c.deleted, &c.added), &c);
     else if (kop_adds(c.ruleset))
-        install(d, &c, &result);
+        install(d, &c, nft_owner_decide(d->owner, d->socket).cause == UNOWNED_NONE, &result);
     else
         result_set(d, &result, nft_socket_delete_tables(d->socket), &c);
     if (c.ruleset == NULL && result.code == 0)
@@ -275,6 +298,62 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     netstate_done(&c.deleted);
     netstate_done(&c.added);
     return 0;
+}
+
+/* --- ownership -------------------------------------------------------------------------------- */
+
+static bool ownership_is(const struct nft_driver *d, bool own)
+{
+    struct kernel_tables t = nft_socket_tables(d->socket);
+    return t.owned == (own ? t.existing : 0);
+}
+
+/* Replaces the tables with a copy. Damaged ones are left to the reconciler. */
+static int change_ownership(struct nft_driver *d, bool own, struct err *e)
+{
+    if (!netstate_has_ruleset(&d->cache) || d->stale) {
+        snprintf(
+            d->replaced.text, sizeof(d->replaced.text), "they are damaged, or of another version");
+        return 0;
+    }
+    const struct kop copy = {.type = KOP_RULESET_ADD, .ruleset = d->cache.rulesets.v[0]};
+    install(d, &(struct change){.ruleset = &copy}, own, &d->replaced);
+    d->replace_at = d->replaced.code != 0 ? clock_monotonic() + REPLACE_AGAIN_MS : 0;
+    d->stale = true;
+    return refresh(d, e);
+}
+
+static int update_ownership(
+    struct nft_driver *d, bool wait, struct filter_ownership *ret, struct err *e)
+{
+    int r = refresh(d, e); /* a socket that owns tables must not be given up */
+    if (r == 0 && !d->stale && nft_owner_borrow(d->owner, d->socket, wait))
+        r = refresh(d, e);
+    if (r < 0)
+        return r;
+    ret->reason = nft_owner_decide(d->owner, d->socket);
+    bool own = ret->reason.cause == UNOWNED_NONE;
+    if (!ownership_is(d, own) && clock_monotonic() >= d->replace_at)
+        r = change_ownership(d, own, e);
+    ret->installed = nft_socket_tables(d->socket).existing != 0;
+    ret->owned = ret->installed && ownership_is(d, true);
+    if (is_foreign(d)) {
+        ret->reason = (struct unowned_reason){UNOWNED_FOREIGN};
+    } else if (!ownership_is(d, own)) {
+        ret->reason.cause = UNOWNED_STUCK;
+        snprintf(ret->reason.detail, sizeof(ret->reason.detail), "%s", d->replaced.text);
+    }
+    return r;
+}
+
+static int driver_own_filter(struct kernel *base, struct filter_ownership *ret, struct err *e)
+{
+    struct nft_driver *d = (struct nft_driver *)base;
+    bool untold = d->untold;
+    *ret = (struct filter_ownership){0};
+    int r = d->socket != NULL ? update_ownership(d, false, ret, e) : 0;
+    d->unreported |= d->untold && !untold;
+    return r;
 }
 
 /* --- opening and closing ---------------------------------------------------------------------- */
@@ -310,26 +389,28 @@ static void driver_close(struct kernel *base)
 {
     struct nft_driver *d = (struct nft_driver *)base;
     firewall_counters_remove(&d->firewall, d->socket);
+    if (d->socket != NULL && nft_socket_tables(d->socket).owned != 0) /* the holder may be gone */
+        (void)update_ownership(d, true, &(struct filter_ownership){0}, NULL);
     nft_socket_close(d->socket);
+    nft_owner_free(d->owner);
     netstate_done(&d->cache);
     free(d);
 }
 
-/* A ruleset that is installed already proves that the kernel accepts it. */
+/* A ruleset that is installed already proves that the kernel accepts it. Another socket's
+ * tables would fail the check. */
 static void probe(struct nft_driver *d)
 {
     struct kop_result result = {0};
-    struct buf script = BUF_INIT;
-    if (!netstate_has_ruleset(&d->cache) || !nft_is_installed()) {
-        ruleset_script(0, &(struct netstate){0}, 0, &script);
-        nft_run(&script, true, &result);
-        buf_done(&script);
-    }
+    if (!nft_is_installed())
+        nft_run(&(struct buf){0}, true, &result); /* for its error */
+    else if (!netstate_has_ruleset(&d->cache) && !is_foreign(d))
+        load(d, 0, &(struct netstate){0}, false, true, &result);
     d->features.has[KF_NFTABLES] = result.code == 0;
     snprintf(d->features.nftables_error, sizeof(d->features.nftables_error), "%s", result.text);
 }
 
-int nftables_driver_open(struct kernel **ret, struct err *e)
+struct kernel *nftables_driver_open(const struct filter_owner_options *owner)
 {
     static const struct kernel_ops ops = {
         .dump = driver_dump,
@@ -341,20 +422,22 @@ int nftables_driver_open(struct kernel **ret, struct err *e)
         .close = driver_close,
         .firewall = driver_firewall,
         .elements = driver_elements,
+        .own_filter = driver_own_filter,
     };
     struct nft_driver *d = MEM_NEW(struct nft_driver);
     struct err lacking = {0};
-    (void)e; /* kard runs without nftables, and reports the missing feature */
+    d->owner = nft_owner_new(owner);
     d->base.ops = &ops;
     d->stale = true;
-    if (nft_socket_open(&d->socket, &lacking) == 0 && refresh(d, &lacking) == 0) {
+    if (nft_socket_open(&d->socket, &lacking) == 0)
+        (void)nft_owner_borrow(d->owner, d->socket, true);
+    if (d->socket != NULL && refresh(d, &lacking) == 0) {
         probe(d);
     } else {
         nft_socket_close(d->socket);
-        *d = (struct nft_driver){.base = d->base};
+        *d = (struct nft_driver){.base = d->base, .owner = d->owner};
         snprintf(d->features.nftables_error, sizeof(d->features.nftables_error),
             "this kernel has no nftables (%.100s)", lacking.why);
     }
-    *ret = &d->base;
-    return 0;
+    return &d->base;
 }

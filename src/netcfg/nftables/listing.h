@@ -11,6 +11,8 @@ struct listing {                             /* zero at first */
     unsigned tables;                         /* that exist: 1 << enum ruleset_table */
     struct netstate entries[RULESET_TABLES]; /* the elements of all are with those of inet */
     uint32_t parts;                          /* of which a set exists */
+    uint32_t port;                           /* of the socket that lists; set by the caller */
+    unsigned owned, foreign;                 /* as in struct kernel_tables */
     uint64_t digest;
     uint32_t chain;  /* checksum of the last rule's chain */
     size_t position; /* of that rule */

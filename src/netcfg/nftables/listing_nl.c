@@ -43,6 +43,19 @@ bool listing_is_ours(struct nlmsghdr *h)
     return parse(h, tb) != RULESET_TABLES;
 }
 
+/* Another socket's table vanishes with that socket, and the kernel sends no notification. That
+ * happens when nft loads a ruleset that was saved with `flags owner`. */
+static void take_table(struct listing *l, enum ruleset_table t, struct nlattr *const *tb)
+{
+    uint32_t flags = (uint32_t)number_decode(tb[NFTA_TABLE_FLAGS]);
+    l->tables |= 1U << t;
+    if ((flags & NFT_TABLE_F_OWNER) && number_decode(tb[NFTA_TABLE_OWNER]) == l->port)
+        l->owned |= 1U << t;
+    else if (flags & NFT_TABLE_F_OWNER)
+        l->foreign |= 1U << t;
+    l->damaged |= (flags & NFT_TABLE_F_DORMANT) || l->foreign != 0;
+}
+
 static void take_rule(struct listing *l, enum ruleset_table t, struct nlattr *const *tb)
 {
     const char *name = name_decode(tb[NFTA_RULE_CHAIN]);
@@ -142,8 +155,7 @@ void listing_take(struct listing *l, struct nlmsghdr *h)
         return;
     switch (NFNL_MSG_TYPE(h->nlmsg_type)) {
     case NFT_MSG_NEWTABLE:
-        l->tables |= 1U << t;
-        l->damaged |= (number_decode(tb[NFTA_TABLE_FLAGS]) & NFT_TABLE_F_DORMANT) != 0;
+        take_table(l, t, tb);
         break;
     case NFT_MSG_NEWSET:
         if (find_set(t, tb[NFTA_SET_NAME], &set))

@@ -3,6 +3,7 @@
 #ifndef KAR_NETCFG_NFTABLES_NFT_H
 #define KAR_NETCFG_NFTABLES_NFT_H
 
+#include "netcfg/kernel/filter_owner.h"
 #include "netcfg/kernel/kernel.h"
 #include "netcfg/nftables/bridged.h"
 #include "netcfg/nftables/ruleset.h"
@@ -12,14 +13,38 @@
 bool nft_is_installed(void);
 /* Runs a script as one transaction; with check_only the kernel validates and discards it. */
 void nft_run(const struct buf *script, bool check_only, struct kop_result *ret);
+/* The same with the program `loader`, over this netlink socket. */
+void nft_load(const char *loader, int netlink, const struct buf *script, bool check_only,
+    struct kop_result *ret);
+
+/* --- owner_linux.c --- */
+
+struct nft_owner;
+struct nft_socket;
+
+/* `options` NULL: the tables are never owned. */
+struct nft_owner *nft_owner_new(const struct filter_owner_options *options);
+void nft_owner_free(struct nft_owner *o);
+/* Keeps the connection to the holder. true: s has changed to the holder's socket, which it does
+ * only while its previous socket owns no table. */
+bool nft_owner_borrow(struct nft_owner *o, struct nft_socket *s, bool wait);
+/* Why the tables must be unowned now. */
+struct unowned_reason nft_owner_decide(struct nft_owner *o, struct nft_socket *s);
+/* nft_run for a script that creates or deletes owned tables. */
+void nft_owner_run(const struct nft_owner *o, struct nft_socket *s, const struct buf *script,
+    bool check_only, struct kop_result *ret);
 
 /* --- socket_nl.c --- */
-
-struct nft_socket;
 
 /* Errors: ERR_KERNEL, where the kernel has no netfilter sockets. */
 int nft_socket_open(struct nft_socket **ret, struct err *e);
 void nft_socket_close(struct nft_socket *s);
+/* Sends all further requests over a copy of fd, which another process may have used before. */
+bool nft_socket_use(struct nft_socket *s, int fd);
+bool nft_socket_uses(const struct nft_socket *s, int fd);
+/* For a child that sends requests. Discard its unread replies afterwards. */
+int nft_socket_request_fd(const struct nft_socket *s);
+void nft_socket_discard_replies(struct nft_socket *s);
 /* Describes the errno of the last call, with the kernel's text if there is one. s may be NULL. */
 const char *nft_socket_strerror(const struct nft_socket *s, int error);
 /* Readable when notifications wait. */
@@ -30,8 +55,8 @@ bool nft_socket_changed(struct nft_socket *s);
 /* The ruleset and its entries, sorted. ret is the caller's. Errors: ERR_KERNEL; ERR_BUSY when
  * another transaction interrupted the listing. */
 int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e);
-/* The tables that the last listing found, as 1 << enum ruleset_table. */
-unsigned nft_socket_tables(const struct nft_socket *s);
+/* The tables that the last listing found. */
+struct kernel_tables nft_socket_tables(const struct nft_socket *s);
 /* Deletes and then adds entries and elements, in one transaction. Returns 0 or an errno. */
 int nft_socket_change(
     struct nft_socket *s, const struct netstate *deleted, const struct netstate *added);

@@ -1,4 +1,4 @@
-/* nft_linux.c: runs nft(8) as a child process.
+/* nft_linux.c: runs nft(8), or kard-filter(8) for owned tables, as a child process.
  *
  * Happy path: the script is its standard input, and it exits with status 0.
  * Failure modes: it is not installed, it or the kernel refuses the script (the first line of its
@@ -20,6 +20,11 @@
 #include "netcfg/nftables/nft.h"
 
 enum { NFT_TIMEOUT_MS = 120000, MESSAGE_BYTES = 512, PROBE_AGAIN_S = 10 };
+
+struct program {
+    const char *path, *argv[5];
+    int netlink; /* becomes its descriptor 3; -1: none */
+};
 
 /* Not searched in PATH: the child has CAP_NET_ADMIN, and a user's PATH lacks sbin. */
 static const char *nft_path(void)
@@ -55,9 +60,9 @@ static int script_open(const struct buf *script)
 }
 
 /* Returns 0 or an errno. The calling thread blocks all signals; the child must not. */
-static int spawn(const char *path, bool check_only, int input, int output, pid_t *ret)
+static int spawn(const struct program *p, int input, int output, pid_t *ret)
 {
-    const char *argv[] = {"nft", "--file", "-", check_only ? "--check" : NULL, NULL};
+    int unused_fd = STDERR_FILENO + 1;
     const char *envp[] = {"LC_ALL=C", NULL};
     posix_spawn_file_actions_t files;
     posix_spawnattr_t attr;
@@ -70,8 +75,10 @@ static int spawn(const char *path, bool check_only, int input, int output, pid_t
     posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
     posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
     posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
-    posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1); /* the store, above all */
-    int r = posix_spawn(ret, path, &files, &attr, (char *const *)argv, (char *const *)envp);
+    if (p->netlink >= 0)
+        posix_spawn_file_actions_adddup2(&files, p->netlink, unused_fd++);
+    posix_spawn_file_actions_addclosefrom_np(&files, unused_fd); /* the store, above all */
+    int r = posix_spawn(ret, p->path, &files, &attr, (char *const *)p->argv, (char *const *)envp);
     posix_spawn_file_actions_destroy(&files);
     posix_spawnattr_destroy(&attr);
     return r;
@@ -110,13 +117,12 @@ static void collect(pid_t child, int output, struct kop_result *ret)
         fail(ret, EINVAL, error ? error + strlen("Error: ") : message[0] ? message : "it failed");
 }
 
-void nft_run(const struct buf *script, bool check_only, struct kop_result *ret)
+static void run(const struct program *p, const struct buf *script, struct kop_result *ret)
 {
-    const char *path = nft_path();
     int output[2];
     pid_t child;
     *ret = (struct kop_result){0};
-    if (path == NULL) {
+    if (p->path == NULL) {
         fail(ret, ENOENT, "the program is not installed");
         return;
     }
@@ -127,14 +133,28 @@ void nft_run(const struct buf *script, bool check_only, struct kop_result *ret)
             close(input);
         return;
     }
-    int r = spawn(path, check_only, input, output[1], &child);
+    int r = spawn(p, input, output[1], &child);
     close(input);
     close(output[1]);
     if (r == 0)
         collect(child, output[0], ret);
     else
-        fail(ret, r, strerror(r));
+        fail(ret, r, why("%s: %s", p->path, strerror(r)));
     close(output[0]);
+}
+
+void nft_run(const struct buf *script, bool check_only, struct kop_result *ret)
+{
+    const struct program p = {
+        nft_path(), {"nft", "--file", "-", check_only ? "--check" : NULL}, -1};
+    run(&p, script, ret);
+}
+
+void nft_load(const char *loader, int netlink, const struct buf *script, bool check_only,
+    struct kop_result *ret)
+{
+    const struct program p = {loader, {"kard-filter", check_only ? "--check" : "--load"}, netlink};
+    run(&p, script, ret);
 }
 
 /* Every rendering asks for a feature that is missing, so that answer is kept for a moment. */

@@ -278,9 +278,10 @@ static void add_chain(struct buf *b, const struct nft_part *part, const struct n
     buf_add_str(b, "}\n");
 }
 
-static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts)
+static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, bool own)
 {
-    buf_printf(b, "table %s " RULESET_TABLE " {\n", ruleset_families[t].name);
+    buf_printf(b, "table %s " RULESET_TABLE " {\n%s", ruleset_families[t].name,
+        own ? "flags owner\n" : "");
     for (size_t s = 0; s < RULESET_SETS; s++)
         if (ruleset_sets[s].table == t)
             add_filter_set(b, &ruleset_sets[s]);
@@ -299,17 +300,20 @@ static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts)
     buf_add_str(b, "}\n");
 }
 
-void ruleset_script(uint32_t parts, const struct netstate *rows, unsigned existing, struct buf *ret)
+void ruleset_script(uint32_t parts, const struct netstate *rows, struct kernel_tables old, bool own,
+    struct buf *ret)
 {
     unsigned tables = ruleset_tables(parts);
     for (enum ruleset_table t = 0; t < RULESET_TABLES; t++) {
-        if (!((tables | existing) & 1U << t))
+        if (!((tables | old.existing) & 1U << t))
             continue;
-        /* Adding the table first lets the deletion succeed where there is none. */
-        buf_printf(ret, "add table %s " RULESET_TABLE "\n", ruleset_families[t].name);
+        /* Adding the table first lets the deletion succeed where there is none. An owned table
+         * refuses that, and cannot have been deleted. */
+        if (!(old.owned & 1U << t))
+            buf_printf(ret, "add table %s " RULESET_TABLE "\n", ruleset_families[t].name);
         buf_printf(ret, "delete table %s " RULESET_TABLE "\n", ruleset_families[t].name);
         if (tables & 1U << t)
-            add_table(ret, t, parts);
+            add_table(ret, t, parts, own);
     }
     add_entries(ret, rows);
     add_elements(ret, rows);

@@ -48,10 +48,16 @@ uint64_t ruleset_digest_one(
     enum ruleset_table t, const char *chain, size_t position, const char *comment);
 uint64_t ruleset_digest(uint32_t parts);
 
-/* Appends a script that replaces the `existing` tables with those of these parts, which have the
- * entries and elements of `rows`. */
-void ruleset_script(
-    uint32_t parts, const struct netstate *rows, unsigned existing, struct buf *ret);
+struct kernel_tables { /* each is a set of 1 << enum ruleset_table */
+    unsigned existing;
+    unsigned owned;   /* by the socket that listed them */
+    unsigned foreign; /* owned by another socket */
+};
+
+/* Appends a script that replaces the `old` tables with those of these parts, which have the
+ * entries and elements of `rows`. With `own`, the socket that sends it owns them. */
+void ruleset_script(uint32_t parts, const struct netstate *rows, struct kernel_tables old, bool own,
+    struct buf *ret);
 /* false: the script omits the entry, because nft cannot parse the name of one of its interfaces. */
 bool ruleset_script_has(const struct netfilter *f);
 

@@ -7,6 +7,7 @@
  * net.core.wmem_max is split. */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
@@ -29,8 +30,8 @@ enum {
 struct nft_socket {
     struct nl_client *ask, *listen;
     uint64_t generation;
-    bool changed;    /* a notification of the current drain concerns kar's tables */
-    unsigned tables; /* that the last listing found */
+    bool changed;                /* a notification of the current drain concerns kar's tables */
+    struct kernel_tables tables; /* that the last listing found */
     size_t transaction_bytes_max;
 };
 
@@ -82,6 +83,44 @@ void nft_socket_close(struct nft_socket *s)
     nl_client_close(s->ask);
     nl_client_close(s->listen);
     free(s);
+}
+
+static void discard(void *ctx, struct nlmsghdr *h)
+{
+    (void)ctx, (void)h;
+}
+
+/* This also ends an unfinished dump, which would make the next one fail. */
+void nft_socket_discard_replies(struct nft_socket *s)
+{
+    (void)nl_client_drain(s->ask, discard, NULL);
+}
+
+bool nft_socket_use(struct nft_socket *s, int fd)
+{
+    struct nl_client *ask = nl_client_adopt(fcntl(fd, F_DUPFD_CLOEXEC, 0), 0);
+    if (ask == NULL)
+        return false;
+    nl_client_close(s->ask);
+    s->ask = ask;
+    /* systemd closes a socket that reports an error. A transaction's first reply is never lost. */
+    (void)sockopt_set(fd, SOL_NETLINK, NETLINK_NO_ENOBUFS, 1);
+    nft_socket_discard_replies(s);
+    configure_ask(s);
+    (void)configure_listen(s);
+    return true;
+}
+
+bool nft_socket_uses(const struct nft_socket *s, int fd)
+{
+    struct sockaddr_nl at = {0};
+    return fd >= 0 && getsockname(fd, (struct sockaddr *)&at, &(socklen_t){sizeof(at)}) == 0 &&
+           at.nl_pid == nl_client_port(s->ask);
+}
+
+int nft_socket_request_fd(const struct nft_socket *s)
+{
+    return nl_client_fd(s->ask);
 }
 
 int nft_socket_fd(const struct nft_socket *s)
@@ -208,14 +247,14 @@ int nft_socket_list_counts(
     return nl_client_dump(s->ask, elements_request(set->table, set->name), take_counts, NULL, ret);
 }
 
-unsigned nft_socket_tables(const struct nft_socket *s)
+struct kernel_tables nft_socket_tables(const struct nft_socket *s)
 {
     return s->tables;
 }
 
 int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e)
 {
-    struct listing l = {0};
+    struct listing l = {.port = nl_client_port(s->ask)};
     struct netstate rows;
     int r = 0;
     for (enum ruleset_table t = 0; t < RULESET_TABLES && r == 0; t++)
@@ -223,7 +262,7 @@ int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e)
     if (r == 0 && l.tables != 0)
         r = dump_elements(s, &l);
     l.damaged |= r == ENOENT; /* a set is missing */
-    unsigned tables = l.tables;
+    struct kernel_tables tables = {l.tables, l.owned, l.foreign};
     listing_finish(&l, &rows);
     if (r == 0 || r == ENOENT) {
         s->tables = tables;
@@ -342,7 +381,7 @@ int nft_socket_delete_tables(struct nft_socket *s)
 {
     struct transaction t = {.s = s};
     for (enum ruleset_table table = 0; table < RULESET_TABLES; table++) {
-        if (!(s->tables & 1U << table))
+        if (!(s->tables.existing & 1U << table))
             continue;
         add(&t, table_message(NFT_MSG_NEWTABLE, 0, table)); /* so that the deletion finds one */
         add(&t, table_message(NFT_MSG_DELTABLE, 0, table));

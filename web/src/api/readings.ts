@@ -40,6 +40,7 @@ export interface Summary {
   causes: Cause[];
   ledger?: { reason?: Problem; pending?: (Omit<Trouble, "nodes"> & { change: string })[] };
   unprotected?: Problem;
+  unowned?: Problem;
   alert_hook?: { sender: string; reason?: Problem };
   first_boot?: Problem;
   catching_up?: { unit: string; done: number; total: number };

@@ -21,6 +21,7 @@ export const troublesLeftOut = signal(0);
 export const ledgerProblem = signal<Problem>();
 /** The nodes that lack the packet filter. */
 export const unprotected = signal<Problem>();
+export const unowned = signal<Problem>();
 export const alertHook = signal<Summary["alert_hook"]>();
 /** Why the join with a token file waits. */
 export const firstBoot = signal<Problem>();
@@ -91,6 +92,7 @@ async function refreshSummary(signal?: AbortSignal) {
     troublesLeftOut.value = summary.troubles_more ?? 0;
     update(ledgerProblem, summary.ledger?.reason);
     update(unprotected, summary.unprotected);
+    update(unowned, summary.unowned);
     update(alertHook, summary.alert_hook);
     update(firstBoot, summary.first_boot);
     update(unsettled, {

@@ -9,6 +9,7 @@ import {
   network,
   nodeCount,
   troublesLeftOut,
+  unowned,
   unprotected,
 } from "../live/cluster";
 import { count, joined } from "../model/format";
@@ -52,6 +53,7 @@ export function Overview() {
     <>
       <Answer />
       <Callout problem={unprotected.value} warning />
+      <Callout problem={unowned.value} warning />
       <Callout problem={alertHook.value?.reason} warning />
       <div class="cols">
         <div class="stack">
