@@ -39,7 +39,6 @@ static void check_entries(const struct netstate *s)
     buf_done(&empty);
 }
 
-/* The names of chains are printed in shell commands. */
 static void check_bridged(void *bytes, int left)
 {
     struct forward_listing l = {0};
@@ -48,8 +47,6 @@ static void check_bridged(void *bytes, int left)
         bridged_take_chain(&l, h);
         bridged_take_counts(&counts, h);
     }
-    for (const struct forward_chain *c = l.others.v; c < l.others.v + l.others.n; c++)
-        FUZZ_CHECK(!strpbrk(c->table, " ;$'\"`\n") && !strpbrk(c->name, " ;$'\"`\n"));
     for (size_t i = 0; i < counts.n; i++)
         FUZZ_CHECK(!counts.v[i].bridge[IFNAME_MAX]);
     free(counts.v);

@@ -41,6 +41,9 @@ a c ping6         | a fd00:1::13     | dropped | guard c on n1: port c lists no 
 x b               | x 10.1.0.12      | dropped | overlay other on n1: overlay other has no router
 a 203.0.113.254   | a 203.0.113.254  | dropped | overlay web on n1
 END
+asker=2 agree <<<'b c | b 10.1.0.13 | dropped | port c on n1: the guest of port c does not have 10.1.0.13'
+ip -n c address flush dev eth0 scope link
+traces 1 "the result is not certain*does not answer for 10.1.0.13" b c
 fix_opens c 10.1.0.12 c@10.1.0.99 b
 
 traces 0 "to b (10.1.0.12)" a "$guest_b"
@@ -69,6 +72,17 @@ a c@10.1.0.99 | a 10.1.0.99 | passes  | both ports are on this node
 END
 on n2 nft delete table inet host
 agree <<<'a b | a 10.1.0.12 | passes | tunnel web'
+
+# Rules of other programs count only if they can drop the packet.
+on n2 nft 'table ip host { chain nat { type nat hook postrouting priority 100; ip saddr 172.17.0.0/16 masquerade; }; }
+    table bridge host { chain pass { type filter hook forward priority 0;
+        iifname b tcp sport 80 drop; tcp dport 81 limit rate over 5/second drop; }; }'
+agree <<'END'
+a b    | a 10.1.0.12    | passes  | tunnel web
+a b 80 | a 10.1.0.12,80 | dropped | tunnel web on n2: the firewall of n2 blocks the replies*rule 1 of chain pass
+END
+traces 1 "the result is not certain*the firewall of n2 may block this connection*rule 2" a b 81
+on n2 nft 'delete table ip host; delete table bridge host'
 
 # A paused node repairs nothing: its kernel counts, not the configuration.
 must 1 node pause n1 --for 1h

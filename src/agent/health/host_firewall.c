@@ -1,16 +1,17 @@
 /* host_firewall.c: detects a host firewall that drops the packets of kar's switches, as it does
  * after Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h). */
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/converge/converge.h"
-#include "agent/state.h"
+#include "agent/health/host_rules.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
-#include "netcfg/kinds/router_exit.h"
+#include "netcfg/foreign/remedy.h"
+#include "netcfg/state/vrf.h"
 
 enum {
-    MEASURE_EACH_MS = 1000,
     /* A switch is blocked when this many packets were dropped and none has passed for this long.
      * One packet suffices if none has passed under the present rules. */
     BLOCKED_PACKETS = 3,
@@ -40,6 +41,7 @@ struct flow { /* the packets of one IP family on one switch */
 struct host_firewall {
     struct map flows;            /* by struct flow_key */
     struct bridge_firewall last; /* without its counts */
+    size_t hooks;                /* the base chains of other programs then */
     time_ms due, rules_changed;
     bool measured, has_switches;
 };
@@ -159,16 +161,17 @@ static bool host_firewall_work(struct agent *a)
     struct bridge_firewall m;
     if (host_firewall_deadline(a) > agent_now(a))
         return false;
-    w->due = agent_now(a) + MEASURE_EACH_MS;
+    w->due = host_rules_next_poll(a);
     w->has_switches = has_switches(a);
     if ((w->measured && !w->has_switches && !w->last.counting) ||
         a->kernel->ops->firewall(a->kernel, w->has_switches, &m, NULL) < 0)
         return false;
     time_ms now = agent_now(a);
-    if (m.generation != w->last.generation ||
-        memcmp(m.legacy, w->last.legacy, sizeof(m.legacy)) != 0)
+    size_t hooks = host_rules_site(a, NULL).rules->hooks.n;
+    if (m.generation != w->last.generation || hooks != w->hooks)
         w->rules_changed = now;
     w->last = m;
+    w->hooks = hooks;
     w->last.entered = w->last.passed = (struct bridged_counts){0};
     if (flows_update(a, &m, now))
         health_changed(a);
@@ -180,40 +183,27 @@ static bool host_firewall_work(struct agent *a)
 
 /* --- reporting -------------------------------------------------------------------------------- */
 
-static void add_iptables(struct buf *b, const char *variant, const struct flow_key *k)
+/* The rules that may drop some TCP packet of the switch. */
+static void find_objections(const struct agent *a, const struct flow_key *k, struct objections *ret)
 {
-    buf_printf(b, "%s%s-%s -I FORWARD -i %s -o %s -j ACCEPT", b->n ? " && " : "",
-        k->family == 6 ? "ip6tables" : "iptables", variant, k->bridge, k->bridge);
+    const struct flow_site site = host_rules_site(a, converge_last_actual(a));
+    const struct crossing_link link = {
+        k->bridge, true, .is_tenants = netstate_in_vrf(site.actual, k->bridge)};
+    crossing_check(site.rules,
+        &(struct crossing){CROSS_BRIDGED, site.actual, link, link, .family = k->family,
+            .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES},
+        ret);
 }
 
-static void add_chain(struct buf *b, const struct forward_chain *c, const struct flow_key *k)
-{
-    const char *family = c->family == 0 ? "inet" : c->family == 4 ? "ip" : "ip6";
-    if (c->family != 0 && strcmp(c->table, "filter") == 0 && strcmp(c->name, "FORWARD") == 0)
-        add_iptables(b, "nft", k);
-    else
-        buf_printf(b, "%snft insert rule %s %s %s 'iifname \"%s\" oifname \"%s\" accept'",
-            b->n ? " && " : "", family, c->table, c->name, k->bridge, k->bridge);
-}
-
-/* An accept ends only its own chain, so each chain that may drop needs the rule. Those with a
- * policy of drop are the likely ones; without any, a rule of one of the others drops. */
 static const char *accept_rules(
-    const struct bridge_firewall *m, const struct flow_key *k, struct err_text *ret)
+    const struct agent *a, const struct flow_key *k, struct err_text *ret)
 {
-    struct buf b = BUF_INIT;
-    for (int any_policy = 0; any_policy < 2 && b.n == 0; any_policy++)
-        for (const struct forward_chain *c = m->chains.v; c < VEC_END(&m->chains); c++)
-            if ((c->drops || any_policy) && (c->family == 0 || c->family == k->family))
-                add_chain(&b, c, k);
-    if (m->legacy[k->family == 6])
-        add_iptables(&b, "legacy", k);
-    if (b.n > 0 && b.n < ERR_TEXT_MAX - 64)
-        err_text_format(ret, "%s; add the same to the firewall's configuration", buf_cstr(&b));
-    else
+    struct objections l = {0};
+    find_objections(a, k, &l);
+    if (!objections_remedy(&l, ret))
         err_text_format(ret, "sysctl net.bridge.bridge-nf-call-%s=0, if no other program needs it",
             k->family == 6 ? "ip6tables" : "iptables");
-    buf_done(&b);
+    free(l.v);
     return ret->s;
 }
 
@@ -234,79 +224,10 @@ static void host_firewall_judge(struct agent *a)
                     f->key.bridge),
                 why("br_netfilter sends bridged packets through the host's forward chains, which "
                     "drop all of them; Docker sets this up when it starts"),
-                fix("%s", accept_rules(&w->last, &f->key, &rules)));
+                fix("%s", accept_rules(a, &f->key, &rules)));
             health_note(a, &f->owner, OBJ_NO_CONNECTIVITY, &e);
         }
     }
-}
-
-/* An accept in kar's tables does not override the policy of another chain. */
-static void check_policy(
-    const struct forward_chain *c, bool is_input, const char *router, struct checks *ret)
-{
-    const char *family = c->family == 0 ? "inet" : c->family == 4 ? "ip" : "ip6";
-    struct err_text command;
-    if (c->family != 0 && strcmp(c->table, "filter") == 0 &&
-        strcmp(c->name, is_input ? "INPUT" : "FORWARD") == 0)
-        err_text_format(&command, "%s-nft -I %s -i %s -j ACCEPT",
-            c->family == 6 ? "ip6tables" : "iptables", c->name, router);
-    else
-        err_text_format(&command, "nft insert rule %s %s %s 'iifname \"%s\" accept'", family,
-            c->table, c->name, router);
-    checks_add(ret, "host firewall", CHECK_WARN,
-        what("chain %s of table %s %s drops by default, which may block %s", c->name, family,
-            c->table, is_input ? "the DHCP and DNS of routers" : "routed guest traffic"),
-        why("kar's rules cannot override a drop in another table"),
-        fix("unless the chain accepts each router already, for example: %s; add the same to the "
-            "firewall's configuration",
-            command.s));
-}
-
-static void check_exit_policy(const struct forward_chain *c, struct checks *ret)
-{
-    const char *family = c->family == 0 ? "inet" : c->family == 4 ? "ip" : "ip6";
-    struct err_text command;
-    if (c->family != 0 && strcmp(c->table, "filter") == 0 && strcmp(c->name, "FORWARD") == 0)
-        err_text_format(&command, "for d in -i -o; do %s-nft -I FORWARD $d xh-+ -j ACCEPT; done",
-            c->family == 6 ? "ip6tables" : "iptables");
-    else
-        err_text_format(&command,
-            "for d in iifname oifname; do nft insert rule %s %s %s $d '\"xh-*\"' accept; done",
-            family, c->table, c->name);
-    checks_add(ret, "host firewall", CHECK_WARN,
-        what("chain %s of table %s %s drops by default, which may block the exits of routers",
-            c->name, family, c->table),
-        why("the host forwards their packets from and to the interfaces xh-*"),
-        fix("unless the chain accepts them already: %s", command.s));
-}
-
-static bool has_host_exit(const struct netstate *s)
-{
-    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
-        if (l->kind == LINK_VETH && l == netstate_exit_link(s, &l->owner, EXIT_OUTER) &&
-            netif_name(l, NA_MASTER)[0] == '\0')
-            return true;
-    return false;
-}
-
-static void check_policies(const struct agent *a, struct checks *ret)
-{
-    const struct bridge_firewall *m = &a->host_firewall->last;
-    const struct netstate *s = converge_desired(a);
-    const struct netif *vrf = s->links.v;
-    while (vrf < VEC_END(&s->links) && (vrf->kind != LINK_VRF || !vrf->ours))
-        vrf++;
-    if (vrf == VEC_END(&s->links))
-        return;
-    for (size_t i = 0; i < m->chains.n; i++)
-        if (m->chains.v[i].drops)
-            check_policy(&m->chains.v[i], false, vrf->name, ret);
-    for (size_t i = 0; i < m->chains.n; i++)
-        if (m->chains.v[i].drops && has_host_exit(s))
-            check_exit_policy(&m->chains.v[i], ret);
-    for (size_t i = 0; i < m->inputs.n; i++)
-        if (m->inputs.v[i].drops)
-            check_policy(&m->inputs.v[i], true, vrf->name, ret);
 }
 
 static void host_firewall_checks(const struct agent *a, struct checks *ret)
@@ -319,7 +240,7 @@ static void host_firewall_checks(const struct agent *a, struct checks *ret)
     void *p;
     if (!w->measured || !w->has_switches)
         return;
-    check_policies(a, ret);
+    bool applies = (w->last.filters[0] || w->last.filters[1]) && w->hooks > 0;
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, &p);) {
         const struct flow *f = p;
         blocked |= f->blocked;
@@ -330,17 +251,16 @@ static void host_firewall_checks(const struct agent *a, struct checks *ret)
             what("the host's firewall dropped some IPv%u packets bridged by %s",
                 partial->key.family, partial->key.bridge),
             why("br_netfilter sends bridged packets through the host's forward chains"),
-            fix("unless the drops are intended: %s",
-                accept_rules(&w->last, &partial->key, &rules)));
-    else if (w->last.applies && !w->last.counting)
+            fix("unless the drops are intended: %s", accept_rules(a, &partial->key, &rules)));
+    else if (applies && !w->last.counting)
         checks_add(ret, name, CHECK_WARN, what("bridged packets pass through the host's firewall"),
             why("without nftables, kar cannot detect whether the firewall drops bridged packets"),
             fix("install nftables, or: sysctl net.bridge.bridge-nf-call-iptables=0, if no other "
                 "program needs it"));
     else if (!blocked) /* otherwise the switch is listed with its state */
         checks_add(ret, name, CHECK_OK,
-            w->last.applies ? what("the host's firewall has not dropped bridged packets recently")
-                            : what("the host's firewall does not filter bridged packets"),
+            applies ? what("the host's firewall has not dropped bridged packets recently")
+                    : what("the host's firewall does not filter bridged packets"),
             NULL, NULL);
 }
 

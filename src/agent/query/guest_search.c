@@ -6,19 +6,20 @@
 #include "agent/query/macs.h"
 
 enum {
-    SEARCHES_MAX = 16,
+    SEARCHES_MAX = 128,
     ANSWERS_KEPT = 64,
     REPLIES_MAX = 4096, /* read at once */
-    LOOK_MS = 50,
-    REPEAT_LOOK = 3, /* the request is repeated at this poll, and times out at the last */
-    LAST_LOOK = 8,
+    LOOK_MS = 20,
+    REPEAT_MS = 200,
+    REQUESTS = 2,
 };
 
 struct guest_search {
     void (*done)(void *ctx); /* NULL: the slot is free */
     void *ctx;
-    struct ip ip;
-    unsigned looks;
+    struct guest_question q; /* port 0: all ports, and only `ip` is set */
+    time_ms repeat_at;
+    unsigned requests;
 };
 
 struct answer {
@@ -61,7 +62,7 @@ static bool is_guest_port(const struct agent *a, const struct netstate *s, const
 }
 
 /* The reply goes to the port's own MAC address, so the switch does not forward it. */
-static bool ask_guests(struct agent *a, const struct ip *ip)
+static bool ask_guests(struct agent *a, uint32_t port, const struct ip *ip)
 {
     const struct guest_wire *w = a->opt.guest_probe;
     const struct netstate *s;
@@ -71,7 +72,8 @@ static bool ask_guests(struct agent *a, const struct ip *ip)
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netif *l = &s->links.v[i];
         struct guest_frame f = {.link = l->index};
-        if (!l->carrier || !netif_has(l, NA_MAC) || !is_guest_port(a, s, l))
+        if ((port && l->index != port) || !l->carrier || !netif_has(l, NA_MAC) ||
+            !is_guest_port(a, s, l))
             continue;
         guest_request(&l->attr[NA_MAC].mac, ip, &f);
         sent |= w->send(w->ctx, &f);
@@ -82,9 +84,21 @@ static bool ask_guests(struct agent *a, const struct ip *ip)
 static bool is_searched(const struct guest_searches *l, const struct ip *ip)
 {
     for (size_t i = 0; i < SEARCHES_MAX; i++)
-        if (l->v[i].done && ip_cmp(&l->v[i].ip, ip) == 0)
+        if (l->v[i].done && !l->v[i].q.port && ip_cmp(&l->v[i].q.ip, ip) == 0)
             return true;
     return false;
+}
+
+static void answer_questions(struct guest_searches *l, const struct answer *heard)
+{
+    for (const struct guest_search *s = l->v; s < l->v + SEARCHES_MAX; s++) {
+        if (!s->done || !s->q.port || s->q.port != heard->port)
+            continue;
+        if (ip_cmp(&s->q.ip, &heard->ip) == 0)
+            *s->q.ret_answer = GUEST_HAS_ADDRESS;
+        else if (ip_cmp(&s->q.control, &heard->ip) == 0 && *s->q.ret_answer == GUEST_SILENT)
+            *s->q.ret_answer = GUEST_LACKS_ADDRESS;
+    }
 }
 
 static void read_replies(struct agent *a)
@@ -95,7 +109,10 @@ static void read_replies(struct agent *a)
     struct guest_frame f;
     for (int n = 0; n < REPLIES_MAX && w->receive(w->ctx, &f); n++) {
         struct answer heard = {.port = f.link, .current = true};
-        if (!guest_reply(&f, &heard.ip, &heard.mac) || !is_searched(l, &heard.ip))
+        if (!guest_reply(&f, &heard.ip, &heard.mac))
+            continue;
+        answer_questions(l, &heard);
+        if (!is_searched(l, &heard.ip))
             continue;
         const struct netif *port = link_at(s, f.link);
         struct answer *known = answer_for(l, &heard.ip);
@@ -104,25 +121,33 @@ static void read_replies(struct agent *a)
     }
 }
 
-struct guest_search *guest_search_begin(
-    struct agent *a, const struct ip *ip, void (*done)(void *ctx), void *ctx)
+struct guest_search *guest_search_ask(
+    struct agent *a, const struct guest_question *q, void (*done)(void *ctx), void *ctx)
 {
     struct guest_searches *l = a->guest_searches;
-    struct answer *known = answer_for(l, ip);
     struct guest_search *s = l->v;
     if (!a->opt.guest_probe || l->running == SEARCHES_MAX)
         return NULL;
-    if (known && !is_searched(l, ip))
-        known->current = false;
     while (s->done)
         s++;
-    *s = (struct guest_search){.done = done, .ctx = ctx, .ip = *ip};
-    if (l->running++ == 0)
-        l->at = agent_now(a) + LOOK_MS;
-    if (ask_guests(a, ip))
+    *s = (struct guest_search){done, ctx, *q, agent_now(a) + REPEAT_MS, .requests = 1};
+    if (q->port)
+        *q->ret_answer = GUEST_SILENT;
+    l->running++;
+    l->at = agent_now(a); /* a container answers at once */
+    if (ask_guests(a, q->port, &q->ip))
         return s;
     guest_search_forget(a, s);
     return NULL;
+}
+
+struct guest_search *guest_search_begin(
+    struct agent *a, const struct ip *ip, void (*done)(void *ctx), void *ctx)
+{
+    struct answer *known = answer_for(a->guest_searches, ip);
+    if (known && !is_searched(a->guest_searches, ip))
+        known->current = false;
+    return guest_search_ask(a, &(struct guest_question){.ip = *ip}, done, ctx);
 }
 
 void guest_search_forget(struct agent *a, struct guest_search *s)
@@ -139,23 +164,35 @@ static time_ms guest_searches_deadline(const struct agent *a)
     return a->guest_searches->running ? a->guest_searches->at : TIME_NEVER;
 }
 
+/* The control comes last, so a guest that answers it has seen the requests before it. */
+static void repeat(struct agent *a, struct guest_search *s)
+{
+    (void)ask_guests(a, s->q.port, &s->q.ip);
+    if (s->q.control.family)
+        (void)ask_guests(a, s->q.port, &s->q.control);
+    s->requests++;
+    s->repeat_at = agent_now(a) + REPEAT_MS;
+}
+
 static bool guest_searches_work(struct agent *a)
 {
     struct guest_searches *l = a->guest_searches;
-    if (guest_searches_deadline(a) > agent_now(a))
+    time_ms now = agent_now(a);
+    if (guest_searches_deadline(a) > now)
         return false;
-    l->at = agent_now(a) + LOOK_MS;
+    l->at = now + LOOK_MS;
     read_replies(a);
     for (struct guest_search *s = l->v; s < l->v + SEARCHES_MAX; s++) {
         if (!s->done)
             continue;
-        const struct answer *known = answer_for(l, &s->ip);
+        const struct answer *known = answer_for(l, &s->q.ip);
         struct guest_search over = *s;
-        if ((known && known->current) || ++s->looks == LAST_LOOK) {
+        bool is_found = s->q.port ? *s->q.ret_answer == GUEST_HAS_ADDRESS : known && known->current;
+        if (is_found || (now >= s->repeat_at && s->requests == REQUESTS)) {
             guest_search_forget(a, s);
             over.done(over.ctx);
-        } else if (s->looks == REPEAT_LOOK) {
-            (void)ask_guests(a, &s->ip);
+        } else if (now >= s->repeat_at) {
+            repeat(a, s);
         }
     }
     return true;

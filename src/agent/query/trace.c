@@ -1,7 +1,7 @@
 /* trace.c: see query/trace.h. Owns the rounds of queries:
  *
  *   guests   only if a name is no port's: all nodes look for a running guest of that name
- *   checks   the nodes on the path verify their steps
+ *   checks   the nodes on the path probe their guests and verify their steps
  *   checks   again, if the guest's node uses another exit node than this node expected
  *
  * The intent may change between rounds, so only values are kept. */
@@ -15,6 +15,7 @@
 #include "agent/peers/survey.h"
 #include "agent/query/trace_here.h"
 #include "agent/query/trace_path.h"
+#include "agent/query/trace_probes.h"
 #include "agent/query/way.h"
 #include "agent/query/why_causes.h"
 #include "agent/requests/reply.h"
@@ -31,6 +32,8 @@ struct trace {
     struct value *guests;     /* name → IDs of its ports; NULL: the nodes were not asked */
     struct value *exit_nodes; /* router's name → the exit node that the kernels use, or "" */
     struct value *result;     /* with the steps that are being checked; NULL: not planned yet */
+    struct value *request;    /* with the checks, while this node probes its guests */
+    struct trace_probes probes;
     unsigned plans;
     bool is_outdated; /* the plan assumed another exit node */
 };
@@ -100,6 +103,10 @@ static void take_finding(struct trace *t, struct value *step, const struct value
     }
     if (unchecked && strlen(unchecked) <= WAY_NOTE_MAX)
         value_set_text(step, "unchecked", unchecked);
+    else if (value_get(value_get(step, "check"), "flow") && !value_get(finding, "state") &&
+             !value_get_bool(finding, "flow_checked", false))
+        value_set_text(
+            step, "unchecked", "the host's firewall, which that node's kard cannot evaluate");
     value_set(step, "check", NULL);
     if (!replaces)
         return;
@@ -144,22 +151,32 @@ static void ask_for_guests(struct trace *t, struct survey *s)
     node_names_done(&all);
 }
 
-static void ask_for_checks(const struct trace *t, struct survey *s)
+static struct value *request_of(const struct trace *t)
 {
     const struct value *steps = value_get(t->result, "steps");
     struct value *params = value_clone(t->params);
     struct value *checks = value_set(params, "checks", value_list());
-    struct node_names nodes = {0};
     for (size_t i = 0; i < steps->n; i++) {
         const struct value *check = value_get(steps->v[i], "check");
         const char *node = check ? value_get_text(steps->v[i], "node") : NULL;
         value_set_text(value_add(checks, node ? value_clone(check) : value_map()), "node", node);
+    }
+    return params;
+}
+
+static void ask_for_checks(struct trace *t, struct survey *s)
+{
+    const struct value *checks = value_get(t->request, "checks");
+    struct node_names nodes = {0};
+    for (size_t i = 0; i < checks->n; i++) {
+        const char *node = value_get_text(checks->v[i], "node");
         if (node && !node_names_have(&nodes, node))
             node_names_add(&nodes, node);
     }
-    survey_again(s, params, &nodes);
+    survey_again(s, t->request, &nodes);
     node_names_done(&nodes);
-    value_free(params);
+    value_free(t->request);
+    t->request = NULL;
 }
 
 static struct value *end_value(const struct trace_end *end)
@@ -239,6 +256,10 @@ static struct value *end(void *ctx, struct survey *s, struct err *e)
 {
     struct trace *t = ctx;
     struct trace_question q;
+    if (t->request) {
+        ask_for_checks(t, s);
+        return NULL;
+    }
     if (t->result && (!t->is_outdated || t->plans == PLANS_MAX))
         return conclude(t, s);
     int r = trace_question_read(t->agent->intent, t->params, t->guests, &q, e);
@@ -246,14 +267,28 @@ static struct value *end(void *ctx, struct survey *s, struct err *e)
         ask_for_guests(t, s);
     } else if (r == 0) {
         plan(t, &q);
-        ask_for_checks(t, s);
+        t->request = request_of(t);
+        if (!trace_probes_begin(&t->probes, s, value_get(t->request, "checks")))
+            ask_for_checks(t, s);
     }
     return NULL;
+}
+
+/* For another node's trace. */
+static struct value *end_here(void *ctx, struct survey *s, struct err *e)
+{
+    struct trace *t = ctx;
+    (void)e;
+    if (!t->probes.survey && trace_probes_begin(&t->probes, s, value_get(t->params, "checks")))
+        return NULL;
+    return trace_here(t->agent, t->params);
 }
 
 static void trace_free(void *ctx)
 {
     struct trace *t = ctx;
+    trace_probes_cancel(t->agent, &t->probes);
+    value_free(t->request);
     value_free(t->params);
     value_free(t->guests);
     value_free(t->exit_nodes);
@@ -266,17 +301,16 @@ struct agent_task *agent_trace(
 {
     static const struct survey_form form = {
         .method = "trace", .here = trace_here, .take = take, .end = end, .free = trace_free};
+    static const struct survey_form form_here = {.end = end_here, .free = trace_free};
     struct agent *a = ctx;
     struct err e;
     if (agent_founded(a, &e) < 0)
         return sink_fail(sink, &e);
-    if (here) {
-        sink->done(sink->ctx, trace_here(a, params));
-        return NULL;
-    }
     struct trace *t = MEM_NEW(struct trace);
     t->agent = a;
     t->params = value_clone(params);
+    if (here)
+        return survey_start(a, &form_here, t, params, &(struct node_names){0}, sink);
     t->exit_nodes = value_map();
     value_set(t->params, "checks", NULL);
     return survey_start(a, &form, t, params, &(struct node_names){0}, sink); /* goes on in end() */

@@ -3,7 +3,9 @@
  *   trace_ends     the question as a packet and two endpoints
  *   trace_path     the steps, and what the configuration does to the packet at each;
  *                  trace_filter has those of guard and firewall, trace_exit those of an exit
- *   trace_here     each node compares its steps with its kernel
+ *   trace_probes   each node asks its guests for their addresses
+ *   trace_here     each node compares its steps with its kernel;
+ *                  trace_flow has the connection that its host's firewall must accept
  *   trace          queries the nodes, and derives the verdict */
 #ifndef KAR_AGENT_QUERY_TRACE_H
 #define KAR_AGENT_QUERY_TRACE_H

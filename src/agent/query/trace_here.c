@@ -4,15 +4,20 @@
  * for example the tunnel to a third node, so it supplies the reason or makes the step "unknown". */
 #include "agent/query/trace_here.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/health/host_rules.h"
 #include "agent/health/tunnel.h"
 #include "agent/probe/probe.h"
+#include "agent/query/guest_search.h"
+#include "agent/query/trace_flow.h"
 #include "agent/query/trace_path.h"
 #include "agent/query/way_step.h"
 #include "agent/status/object_state.h"
 #include "base/mem.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
@@ -28,6 +33,7 @@ struct step_check {
     const struct object *objects[CHECK_OBJECTS_MAX];
     size_t n;
     struct value *finding;
+    const struct err *unreadable; /* the rules of the host's firewall; NULL: they are current */
 };
 
 /* Returns false, which ends a check. */
@@ -59,10 +65,19 @@ static bool report_lack(struct step_check *c, const struct object *o, const char
 
 /* --- what every check has --------------------------------------------------------------------- */
 
+static bool report_other_version(struct step_check *c)
+{
+    struct err e;
+    err_set(&e, ERR_STALE, what("%s has another version of the configuration", c->a->node),
+        why("a change has not reached every node yet"),
+        offer(fix("try again in a moment, or check the status"),
+            action_call(NULL, "status", NULL, NULL)));
+    return report(c, "unknown", &e);
+}
+
 static bool objects_are_current(struct step_check *c)
 {
     const struct value *list = value_get(c->params, "objects");
-    struct err e;
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < CHECK_OBJECTS_MAX; i++) {
         const struct object *o = trace_object(c->a->intent, value_get_text(list->v[i], "id"));
         const char *rev = value_get_text(list->v[i], "rev");
@@ -70,13 +85,7 @@ static bool objects_are_current(struct step_check *c)
             break;
         c->objects[c->n++] = o;
     }
-    if (c->n > 0 && c->n == list->n)
-        return true;
-    err_set(&e, ERR_STALE, what("%s has another version of the configuration", c->a->node),
-        why("a change has not reached every node yet"),
-        offer(fix("try again in a moment, or check the status"),
-            action_call(NULL, "status", NULL, NULL)));
-    return report(c, "unknown", &e);
+    return (c->n > 0 && c->n == list->n) || report_other_version(c);
 }
 
 static bool op_concerns(const struct step_check *c, const struct kop *op, bool filters)
@@ -144,7 +153,80 @@ static const struct netif *own_link_up(struct step_check *c, const struct object
         what("the interface of %s %s", schema_kinds[o->kind].name, o->name));
 }
 
+/* --- the host's firewall ---------------------------------------------------------------------- */
+
+static bool report_objections(struct step_check *c, const struct objections *l, const char *subject)
+{
+    struct err e;
+    host_rules_explain(c->a, l, subject, &e);
+    return report(c, objections_worst(l)->is_certain ? "dropped" : "unknown", &e);
+}
+
+static void check_flow(struct step_check *c)
+{
+    const struct flow_site site = host_rules_site(c->a, c->way->s);
+    const struct value *v = value_get(c->params, "flow");
+    const char *state = value_get_text(c->finding, "state");
+    struct objections l = {0};
+    struct guest_flow flow;
+    if (!v || (state && strcmp(state, "dropped") == 0))
+        return;
+    value_set_bool(c->finding, "flow_checked", true);
+    if (c->unreadable)
+        report(c, "unknown", c->unreadable);
+    else if (site.rules->hooks.n > 0 && !trace_flow_read(&site, v, &flow))
+        report_other_version(c);
+    else if (site.rules->hooks.n > 0)
+        flow_check(&site, &flow, &l);
+    if (l.n > 0)
+        report_objections(c, &l,
+            objections_worst(&l)->crossing.state == TRACKED_REPLY ? "the replies"
+                                                                  : "this connection");
+    free(l.v);
+}
+
+/* Keepalives take seconds to show a new rule, but they decide what the rules leave open. */
+static bool host_admits_tunnel(struct step_check *c, const struct object *overlay,
+    const struct netif *tunnel, const char *peer, bool has_keepalives)
+{
+    const struct flow_site site = host_rules_site(c->a, c->way->s);
+    struct objections l = {0};
+    struct err_text subject;
+    struct ends ends;
+    ends_of(c->a->intent, overlay, &ends);
+    const struct end *far = ends_on_node(&ends, peer);
+    struct ip address = far ? ends_tunnel_address(c->a->intent, overlay, far) : (struct ip){0};
+    ends_done(&ends);
+    if (address.family)
+        flow_check_tunnel(&site, tunnel, &address, host_rules_tunnel_state(c->a, tunnel), &l);
+    bool admits = l.n == 0 || (has_keepalives && !objections_worst(&l)->is_certain) ||
+                  report_objections(c, &l, host_rules_tunnel_subject(&l, &subject));
+    free(l.v);
+    return admits;
+}
+
 /* --- the types -------------------------------------------------------------------------------- */
+
+static bool guest_has_address(struct step_check *c, const struct object *port)
+{
+    const char *address = value_get_text(c->params, "guest_address");
+    int64_t answer = value_get_int(c->params, "answer", GUEST_UNASKED);
+    bool lacks = answer == GUEST_LACKS_ADDRESS;
+    struct err e;
+    if (address && answer == GUEST_UNASKED)
+        value_set_text(c->finding, "unchecked", "whether the guest has its address");
+    if (!address || (!lacks && answer != GUEST_SILENT))
+        return true;
+    err_set(&e, ERR_NOT_FOUND,
+        what("the guest of port %s does not %s %.46s", port->name, lacks ? "have" : "answer for",
+            address),
+        lacks ? why("it answers a probe for its link-local address, but none for this one")
+              : why("it has another address or none, or it is paused or still booting"),
+        offer(fix("renew the guest's lease, or configure the address in it; to trace another "
+                  "address, write PORT@ADDRESS"),
+            action_show(port)));
+    return report(c, lacks ? "dropped" : "unknown", &e);
+}
 
 static bool check_port(struct step_check *c, const struct object *port)
 {
@@ -159,7 +241,7 @@ static bool check_port(struct step_check *c, const struct object *port)
     if (!link_up(c, port, bridge, what("switch %s", bridge->name)))
         return false;
     if (l->carrier)
-        return is_applied(c, false) && is_healthy(c, port, false);
+        return is_applied(c, false) && is_healthy(c, port, false) && guest_has_address(c, port);
     err_set(&e, ERR_NIC_INACTIVE, what("port %s has no link", port->name),
         why("the guest is not running, or its interface is down"),
         offer(fix("start the guest, and bring its interface up"), action_show(port)));
@@ -259,7 +341,8 @@ static bool check_exit(struct step_check *c, const struct object *router)
     return check_router(c, router);
 }
 
-static bool tunnel_reaches(struct step_check *c, const struct object *overlay, const char *peer)
+static bool tunnel_reaches(struct step_check *c, const struct object *overlay,
+    const struct netif *tunnel, const char *peer)
 {
     struct value *ends = tunnel_ends_value(c->a, &overlay->id);
     const char *state = "unknown";
@@ -283,6 +366,8 @@ static bool tunnel_reaches(struct step_check *c, const struct object *overlay, c
             offer(fix("trace the overlay to find the cause"),
                 action_call(NULL, "why", "what", overlay->name)));
     value_free(ends);
+    if (!host_admits_tunnel(c, overlay, tunnel, peer, !is_unknown))
+        return false;
     if (!works)
         return report(c, "dropped", &s.reason);
     if (s.state == OBJ_DEGRADED && strcmp(s.reason.peer, peer) == 0)
@@ -323,7 +408,7 @@ static bool check_tunnel(struct step_check *c, const struct object *overlay)
         if (netif_is_tunnel(l) && strcmp(netif_name(l, NA_MASTER), bridge->name) == 0)
             tunnel = l;
     return link_up(c, overlay, tunnel, what("the tunnel device of overlay %s", overlay->name)) &&
-           tunnel_reaches(c, overlay, peer) && is_applied(c, false) &&
+           tunnel_reaches(c, overlay, tunnel, peer) && is_applied(c, false) &&
            is_healthy(c, overlay, false) && entry_leads_to(c, overlay, bridge, peer);
 }
 
@@ -373,6 +458,7 @@ static void check_one(struct step_check *c)
     for (size_t i = 0; type && i < ARRAY_LEN(types); i++) {
         if (strcmp(type, types[i].name) == 0 && types[i].kinds & 1u << c->objects[0]->kind) {
             types[i].run(c, c->objects[0]);
+            check_flow(c);
             return;
         }
     }
@@ -385,6 +471,8 @@ static struct value *findings_of(struct agent *a, const struct value *checks)
     struct value *findings = value_list();
     struct way_target target = {0};
     struct way way = {.a = a, .t = &target};
+    struct err e;
+    const struct err *unreadable = host_rules_refresh(a, &e) < 0 ? &e : NULL;
     if (converge_actual(a, &way.s, NULL) < 0)
         return findings;
     way_open(&way);
@@ -392,7 +480,8 @@ static struct value *findings_of(struct agent *a, const struct value *checks)
         const char *node = value_get_text(checks->v[i], "node");
         if (!node || strcmp(node, a->node) != 0)
             continue;
-        struct step_check c = {a, &way, checks->v[i], .finding = value_add(findings, value_map())};
+        struct step_check c = {a, &way, checks->v[i], .finding = value_add(findings, value_map()),
+            .unreadable = unreadable};
         value_set_int(c.finding, "index", (int64_t)i);
         check_one(&c);
     }

@@ -103,6 +103,8 @@ static bool walk_port(struct walk *w, const struct trace_end *end, const char *v
 {
     const char *note = end->ip.family ? what("%s %s", verb, IP_OF(&end->ip)) : NULL;
     struct value *step = object_step(w, end->node, "port", end->port, note);
+    if (end->ip.family && !end->is_borrowed) /* a guest may route for other addresses */
+        value_set_text(value_get(step, "check"), "guest_address", IP_OF(&end->ip));
     if (end->ip.family || !end->router)
         return true;
     step_drop(step, what("port %s has no IPv%u address", end->port->name, w->q->family),
@@ -115,6 +117,7 @@ static bool walk_port(struct walk *w, const struct trace_end *end, const char *v
 static void walk_arrive(struct walk *w)
 {
     const struct trace_end *to = &w->q->to;
+    w->has_arrived = true;
     walk_firewall(w, false);
     if (to->is_borrowed || !to->ip.family)
         walk_guard(w, to);
@@ -175,6 +178,8 @@ static bool walk_edge(struct walk *w, const struct trace_end *end, bool out)
 void walk_outside(struct walk *w)
 {
     const struct trace_end *to = &w->q->to;
+    w->is_outside = true;
+    w->outside_at = w->steps->n;
     if (to->port && !to->router) {
         if (walk_edge(w, to, false))
             walk_arrive(w);
@@ -243,6 +248,7 @@ static void walk_gateway(struct walk *w, const char *node, const struct object *
         w, to->router, node, what("%s is the gateway of %s", IP_OF(&w->dst), to->network->name));
     bool is_served = w->port == DNS_PORT ||
                      (w->port == DHCP_SERVER_PORT && w->q->protocol == TRACE_UDP);
+    w->has_arrived = true;
     if (w->port && (!source || !is_served))
         step_drop(step, what("the gateway does not accept %s", walk_service(w, &service)),
             why("it answers only ping, DHCP and DNS; guests cannot reach services of the host"),
@@ -322,6 +328,7 @@ struct value *trace_path(
     const struct intent *in, const struct trace_cluster *cluster, struct trace_question *q)
 {
     struct walk w = {in, cluster, q, value_list(), q->from.ip, q->to.ip, q->port};
+    const struct trace_end asked = q->to;
     if (q->to.port)
         q->to.node = cluster->guest_node(cluster->ctx, q->to.port);
     if (q->to.port && q->to.router && !q->to.ip.family) {
@@ -341,5 +348,6 @@ struct value *trace_path(
         else
             walk_unrouted(&w);
     }
+    walk_flows(&w, &asked);
     return w.steps;
 }

@@ -1,4 +1,4 @@
-/* trace_walk.h: a packet on its path. Private to trace_path.c, trace_filter.c and trace_exit.c. */
+/* trace_walk.h: a packet on its path. Private to the files that are named below. */
 #ifndef KAR_AGENT_QUERY_TRACE_WALK_H
 #define KAR_AGENT_QUERY_TRACE_WALK_H
 
@@ -11,6 +11,9 @@ struct walk {
     struct value *steps;
     struct ip src, dst; /* as translated so far; family 0: not known */
     uint16_t port;
+    bool is_outside;   /* it has left its network, or began outside */
+    size_t outside_at; /* the first step after that */
+    bool has_arrived;  /* at a port or a gateway */
 };
 
 #define IP_OF(ip) ip_format(ip, (char[IP_TEXT]){0})
@@ -47,6 +50,12 @@ void walk_outside(struct walk *w);
 
 void walk_guard(struct walk *w, const struct trace_end *end);
 void walk_firewall(struct walk *w, bool out);
+
+/* --- trace_flow.c --- */
+
+/* After the last step: adds the flows to the checks. `asked` is the destination before a forward.
+ */
+void walk_flows(struct walk *w, const struct trace_end *asked);
 
 /* --- trace_exit.c --- */
 

@@ -60,6 +60,7 @@ struct kernel {
     const struct kernel_ops *ops;
 };
 
+struct foreign_rules; /* foreign/rules.h */
 struct nic_hardware;  /* nic.h */
 struct dh_secret;     /* base/crypto.h */
 struct device_report; /* device/report.h */
@@ -170,6 +171,10 @@ struct kernel_ops {
     int (*unread_routes)(struct kernel *k, struct netroute *places, size_t n, struct err *e);
     /* The counters of all links, much cheaper than a dump; the same. */
     int (*counters)(struct kernel *k, struct link_counters *ret, struct err *e);
+    /* The packet filters of other programs, the caller's; NULL while their digest is `known`. NULL
+     * in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
+    int (*foreign_rules)(
+        struct kernel *k, uint64_t known, struct foreign_rules **ret, struct err *e);
     /* Measures the host's firewall. Its counters are installed only while `count` is true and they
      * can show something. NULL in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
     int (*firewall)(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "netcfg/foreign/read.h"
 #include "netcfg/kernel/driver.h"
 #include "netcfg/rows/row.h"
 
@@ -291,6 +292,7 @@ int kernel_linux_open_owning(
         .dependents = dependents,
         .unread_routes = unread_routes,
         .counters = counters,
+        .foreign_rules = foreign_rules_read,
         .firewall = firewall,
         .elements = elements,
         .forget_connections = conntrack_forget,

@@ -40,6 +40,8 @@ struct call { /* what one of the operations was called with */
     struct link_dependents *dependents;
     struct netroute *places;
     struct link_counters *counters;
+    struct foreign_rules **rules;
+    uint64_t digest;
     struct bridge_firewall *firewall;
     struct device_report *device;
     struct filter_ownership *ownership;
@@ -224,6 +226,17 @@ static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
     return call(k, &(struct call){.run = run_counters, .counters = ret, .e = e});
 }
 
+static void run_foreign_rules(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->foreign_rules(real, c->digest, c->rules, c->e);
+}
+
+static int foreign_rules(
+    struct kernel *k, uint64_t known, struct foreign_rules **ret, struct err *e)
+{
+    return call(k, &(struct call){.run = run_foreign_rules, .digest = known, .rules = ret, .e = e});
+}
+
 static void run_firewall(struct kernel *real, struct call *c)
 {
     c->result = real->ops->firewall(real, c->count, c->firewall, c->e);
@@ -366,6 +379,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .dependents = real->ops->dependents != NULL ? dependents : NULL,
         .unread_routes = real->ops->unread_routes != NULL ? unread_routes : NULL,
         .counters = real->ops->counters != NULL ? counters : NULL,
+        .foreign_rules = real->ops->foreign_rules != NULL ? foreign_rules : NULL,
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
         .elements = real->ops->elements != NULL ? elements : NULL,
         .forget_connections = real->ops->forget_connections != NULL ? forget_connections : NULL,

@@ -15,12 +15,11 @@
 extern const char bridged_script[];
 
 struct forward_listing { /* zero at first */
-    struct forward_chains others, inputs;
-    size_t ours; /* chains of BRIDGED_TABLE */
+    size_t ours;         /* chains of BRIDGED_TABLE */
 };
 enum { BRIDGED_CHAINS = 2 };
 
-/* Takes a listed chain into a struct forward_listing, if it is at the forward or input hook. */
+/* Counts a listed chain in a struct forward_listing. */
 void bridged_take_chain(void *listing, struct nlmsghdr *h);
 /* Takes the listed elements of one of the two sets into a struct bridged_counts. */
 void bridged_take_counts(void *counts, struct nlmsghdr *h);

@@ -11,7 +11,6 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "netcfg/nftables/ruleset.h"
 
 /* clang-format off */
 /* Other broadcasts and multicasts are left out: firewalls drop them routinely. */
@@ -47,52 +46,19 @@ static struct nlattr *nested(const struct nlattr *a, int type)
     return a != NULL ? nla_find(nla_data(a), nla_len(a), type) : NULL;
 }
 
-static bool is_be32(const struct nlattr *a, uint32_t value)
-{
-    return a != NULL && nla_len(a) >= 4 && ntohl(nla_get_u32(a)) == value;
-}
-
 static bool is_message(struct nlmsghdr *h, int type)
 {
     return h->nlmsg_type == (NFNL_SUBSYS_NFTABLES << 8 | type) &&
            nlmsg_valid_hdr(h, sizeof(struct nfgenmsg));
 }
 
-/* These names become part of a shell command, so only plain ones are taken. */
-static bool take_name(const struct nlattr *a, char ret[FORWARD_NAME_BYTES])
-{
-    size_t n = a != NULL ? strnlen(nla_data(a), (size_t)nla_len(a)) : 0;
-    if (n == 0 || n >= FORWARD_NAME_BYTES)
-        return false;
-    memset(ret, 0, FORWARD_NAME_BYTES);
-    memcpy(ret, nla_data(a), n);
-    return strspn(ret, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789./_-") == n;
-}
-
 void bridged_take_chain(void *listing, struct nlmsghdr *h)
 {
     struct forward_listing *l = listing;
-    if (!is_message(h, NFT_MSG_NEWCHAIN))
-        return;
-    const struct nlattr *hook = nested(attr_of(h, NFTA_CHAIN_HOOK), NFTA_HOOK_HOOKNUM);
-    struct forward_chains *list = is_be32(hook, NF_INET_FORWARD) ? &l->others : &l->inputs;
-    if (list == &l->inputs && !is_be32(hook, NF_INET_LOCAL_IN))
-        return;
-    uint8_t family = ((const struct nfgenmsg *)nlmsg_data(h))->nfgen_family;
-    struct forward_chain c = {
-        .family = family == NFPROTO_IPV4   ? 4
-                  : family == NFPROTO_IPV6 ? 6
-                                           : 0,
-        .drops = is_be32(attr_of(h, NFTA_CHAIN_POLICY), NF_DROP),
-    };
-    if ((c.family == 0 && family != NFPROTO_INET) ||
-        !take_name(attr_of(h, NFTA_CHAIN_TABLE), c.table) ||
-        !take_name(attr_of(h, NFTA_CHAIN_NAME), c.name))
-        return;
-    if (c.family == 0 && strcmp(c.table, BRIDGED_TABLE) == 0)
-        l->ours++;
-    else if ((c.family != 0 || strcmp(c.table, RULESET_TABLE) != 0) && list->n < FORWARD_CHAINS_MAX)
-        list->v[list->n++] = c;
+    const struct nlattr *table = is_message(h, NFT_MSG_NEWCHAIN) ? attr_of(h, NFTA_CHAIN_TABLE)
+                                                                 : NULL;
+    l->ours += table != NULL && nla_strcmp(table, BRIDGED_TABLE) == 0 &&
+               ((const struct nfgenmsg *)nlmsg_data(h))->nfgen_family == NFPROTO_INET;
 }
 
 /* A packet that leaves through another bridge than it came from was routed. */

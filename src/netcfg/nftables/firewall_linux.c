@@ -5,43 +5,10 @@
  * notification. Failure modes: counters that cannot be installed are tried again when the rules
  * next change. */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
+#include "netcfg/foreign/read.h"
 #include "netcfg/nftables/nft.h"
-
-/* Whether a file has this line; -1 if it cannot be read. */
-static int has_line(const char *path, const char *wanted)
-{
-    char line[64];
-    bool found = false;
-    FILE *f = fopen(path, "re");
-    if (f == NULL)
-        return -1;
-    while (!found && fgets(line, sizeof(line), f) != NULL)
-        found = strcmp(line, wanted) == 0;
-    fclose(f);
-    return found;
-}
-
-/* Only root may read the list of tables. Asking through a socket would load the module. */
-static bool has_legacy_filter(const char *tables, const char *module)
-{
-    int listed = has_line(tables, "filter\n");
-    return listed < 0 ? access(module, F_OK) == 0 : listed;
-}
-
-static void read_settings(struct bridge_firewall *ret)
-{
-    ret->filters[0] = has_line("/proc/sys/net/bridge/bridge-nf-call-iptables", "1\n") > 0;
-    ret->filters[1] = has_line("/proc/sys/net/bridge/bridge-nf-call-ip6tables", "1\n") > 0;
-    ret->legacy[0] = ret->filters[0] &&
-                     has_legacy_filter("/proc/net/ip_tables_names", "/sys/module/iptable_filter");
-    ret->legacy[1] = ret->filters[1] &&
-                     has_legacy_filter("/proc/net/ip6_tables_names", "/sys/module/ip6table_filter");
-}
 
 static int list_chains(struct firewall_counters *c, struct nft_socket *s)
 {
@@ -86,14 +53,11 @@ static int read_counts(struct nft_socket *s, struct bridge_firewall *ret)
 int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool count,
     struct bridge_firewall *ret, struct err *e)
 {
-    *ret = (struct bridge_firewall){0};
-    read_settings(ret);
+    *ret = (struct bridge_firewall){
+        .filters = {bridge_netfilter_is_on(4), bridge_netfilter_is_on(6)}};
     bool filters = ret->filters[0] || ret->filters[1];
     int r = s != NULL && (filters || count || !c->listed) ? list_chains(c, s) : 0;
-    ret->chains = c->chains.others;
-    ret->inputs = c->chains.inputs;
     ret->generation = c->generation;
-    ret->applies = filters && (ret->chains.n > 0 || ret->legacy[0] || ret->legacy[1]);
     if (s != NULL && r == 0 && count && filters)
         install(c);
     else if (s != NULL && r == 0)

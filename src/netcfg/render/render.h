@@ -101,6 +101,9 @@ struct render_host {
     /* The active exit node of a router; NULL: the first of its exit nodes is. */
     enum render_election (*exit_of)(void *ctx, const struct object *router, const char **ret_node);
     void *exit_ctx;
+    /* The host's firewall may drop untracked tunnel packets that it accepts when they are tracked.
+     */
+    bool tracks_tunnels;
 };
 
 /* Objects whose verdict is not admitted are left out with a note, so are those whose need the

@@ -1,0 +1,276 @@
+/* flow.c: see foreign/flow.h.
+ *
+ * Each direction is routed on the sender's node, and only bridged on the receiver's. An exit by the
+ * host routes twice: in the VRF, and then in the host (netcfg/kinds/router_exit.h). */
+#include "netcfg/foreign/flow.h"
+
+#include <netinet/icmp6.h>
+#include <string.h>
+
+#include "netcfg/kinds/router.h"
+#include "netcfg/kinds/router_exit.h"
+#include "netcfg/state/tunnels.h"
+
+enum { ICMP_ECHOREPLY = 0, ICMP_ECHO = 8 }; /* their header has another struct ip */
+
+struct direction {
+    const struct flow_site *site;
+    const struct guest_flow *flow;
+    const struct flow_end *from, *to;
+    struct crossing packet; /* without its type and interfaces */
+    struct objections *objections;
+};
+
+/* --- interfaces and addresses ----------------------------------------------------------------- */
+
+/* A switch of the host reaches the outside through its uplink. */
+static struct crossing_link link_of(const struct flow_site *s, const struct netif *l)
+{
+    if (l == NULL || l->kind != LINK_BRIDGE)
+        return (struct crossing_link){l != NULL ? l->name : NULL};
+    const struct object *o = l->ours ? intent_get(s->in, &l->owner) : NULL;
+    const struct netif *port = NULL;
+    if (o != NULL && K_TUNNELS & 1U << o->kind)
+        port = netstate_tunnel(s->actual, o);
+    else if (o != NULL && object_text(o, "uplink", s->node) != NULL)
+        port = netstate_link(s->actual, object_text(o, "uplink", s->node));
+    return (struct crossing_link){
+        l->name, true, port != NULL && !netif_is_mesh_device(port) ? port->name : NULL};
+}
+
+static struct crossing_link exit_end(const struct direction *d, enum exit_link end)
+{
+    const struct netif *l = netstate_exit_link(d->site->actual, &d->flow->router->id, end);
+    return (struct crossing_link){l != NULL ? l->name : NULL, .is_tenants = true};
+}
+
+/* The switch of a network, with the port that leads to an end. */
+static struct crossing_link switch_to(
+    const struct direction *d, const struct object *network, const struct flow_end *end)
+{
+    const char *port = end->port;
+    if (end->place != FLOW_HERE || end->network != network)
+        port = link_of(d->site, netstate_link(d->site->actual, network->name)).port;
+    return (struct crossing_link){network->name, true, port, d->flow->router != NULL};
+}
+
+static struct ip exit_address(
+    const struct flow_site *s, const struct object *router, uint8_t family)
+{
+    char inner[IFNAME_BYTES];
+    exit_link_name(&router->id, EXIT_INNER, inner);
+    ROWS_OF_LINK(s->actual->addrs, i, inner)
+    {
+        const struct ip *ip = &s->actual->addrs.v[i].prefix.ip;
+        if (ip->family == family && (family == 4 || !ip_is_link_local(ip)))
+            return *ip;
+    }
+    return (struct ip){0};
+}
+
+bool flow_exits_here(const struct flow_site *s, const struct object *router, uint8_t family)
+{
+    return exit_address(s, router, family).family != 0;
+}
+
+/* The guest's address on the exit's veth pair. */
+static struct endpoint_address translated(const struct direction *d, const struct flow_end *guest)
+{
+    const struct guest_flow *f = d->flow;
+    struct endpoint_address a = f->published;
+    if (!f->is_forwarded)
+        a = (struct endpoint_address){
+            exit_source_of(d->site->in, f->router, &guest->address.ip), guest->address.port};
+    if (router_exit_of(f->router).type == EXIT_HOST)
+        a.ip = exit_address(d->site, f->router, f->family);
+    return a;
+}
+
+/* --- crossings -------------------------------------------------------------------------------- */
+
+static void cross(const struct direction *d, struct crossing c, enum crossing_type type,
+    struct crossing_link in, struct crossing_link out)
+{
+    c.type = type;
+    c.in = in;
+    c.out = out;
+    crossing_check(d->site->rules, &c, d->objections);
+}
+
+static enum truth host_routes_via(const struct flow_site *s, const struct ip *ip, const char *link)
+{
+    const struct netif *l = s->route(s, ip, &(struct ip){0});
+    if (ip->family == 0 || ip_is_link_local(ip))
+        return TRUTH_MAYBE;
+    return l != NULL && strcmp(l->name, link) == 0 ? TRUTH_YES : TRUTH_NO;
+}
+
+static void bridge(const struct direction *d, const struct object *network)
+{
+    struct crossing c = d->packet;
+    if (d->flow->router == NULL)
+        c.has_reverse_path = host_routes_via(d->site, &c.src.ip, network->name);
+    else if (d->from->network != network)
+        c.has_reverse_path = TRUTH_NO;
+    cross(d, c, CROSS_BRIDGED, switch_to(d, network, d->from), switch_to(d, network, d->to));
+}
+
+/* Between the exit's veth pair and the outside. */
+static void cross_edge(const struct direction *d, bool leaves)
+{
+    const struct guest_flow *f = d->flow;
+    const struct router_exit x = router_exit_of(f->router);
+    struct crossing_link inside = exit_end(d, EXIT_OUTER), outside;
+    struct crossing c = d->packet;
+    c.vrf = NULL;
+    c.outer = *(leaves ? &c.src : &c.dst) = translated(d, leaves ? d->from : d->to);
+    if (x.type == EXIT_SWITCH) {
+        inside = (struct crossing_link){x.switch_name, true, inside.name};
+        outside = link_of(d->site, netstate_link(d->site->actual, x.switch_name));
+        c.has_reverse_path = host_routes_via(d->site, &c.src.ip, x.switch_name);
+    } else {
+        const struct ip *far = &(leaves ? d->to : d->from)->address.ip;
+        outside = link_of(d->site, d->site->route(d->site, far, &c.outer.ip));
+        c.outer = f->published.ip.family != 0 ? f->published : c.outer;
+        c.is_forwarded = f->is_forwarded;
+        c.changes_src = leaves;
+        c.changes_dst = !leaves;
+    }
+    cross(d, c, x.type == EXIT_SWITCH ? CROSS_BRIDGED : CROSS_ROUTED, leaves ? inside : outside,
+        leaves ? outside : inside);
+}
+
+/* On the active exit node. A guest that uses a forward of its own router stays in the VRF. */
+static void cross_exit(const struct direction *d)
+{
+    struct crossing_link in = exit_end(d, EXIT_INNER), out = in;
+    struct crossing c = d->packet;
+    c.is_forwarded = d->flow->is_forwarded;
+    c.changes_dst = d->from->place == FLOW_OUTSIDE;
+    c.changes_src = d->to->place == FLOW_OUTSIDE;
+    c.outer = translated(d, c.changes_src ? d->from : d->to);
+    if (d->from->place == FLOW_HERE) {
+        in = switch_to(d, d->from->network, d->from);
+    } else if (d->from->place == FLOW_ELSEWHERE) {
+        in = exit_end(d, EXIT_TRANSIT);
+        c.has_reverse_path = TRUTH_NO; /* the replies take the overlay */
+    }
+    if (!c.changes_src)
+        out = switch_to(d, d->to->network, d->to);
+    cross(d, c, CROSS_ROUTED, in, out);
+    if (c.changes_src || c.changes_dst)
+        cross_edge(d, c.changes_src);
+}
+
+static void cross_gateway(const struct direction *d)
+{
+    const struct flow_end *guest = &d->flow->client;
+    struct crossing_link link = switch_to(d, guest->network, guest);
+    if (guest->place == FLOW_HERE)
+        cross(d, d->packet, d->from == guest ? CROSS_TO_HOST : CROSS_FROM_HOST, link, link);
+}
+
+static void cross_own_address(const struct direction *d)
+{
+    struct crossing_link inner = exit_end(d, EXIT_INNER);
+    bool leaves = d->from == &d->flow->server;
+    if (!d->flow->exits_here)
+        return;
+    cross(d, d->packet, leaves ? CROSS_FROM_HOST : CROSS_TO_HOST, inner, inner);
+    cross_edge(d, leaves);
+}
+
+static void check_direction(const struct direction *d)
+{
+    const struct guest_flow *f = d->flow;
+    const struct flow_end *from = d->from, *to = d->to;
+    bool uses_exit = f->is_forwarded || from->place == FLOW_OUTSIDE || to->place == FLOW_OUTSIDE;
+    if (f->server.place == FLOW_GATEWAY) {
+        cross_gateway(d);
+    } else if (from->place == FLOW_OUTSIDE && to->place == FLOW_OUTSIDE) {
+        cross_own_address(d);
+    } else if (f->router == NULL || (!uses_exit && from->network == to->network)) {
+        if (from->place == FLOW_HERE || to->place == FLOW_HERE)
+            bridge(d, from->place == FLOW_HERE ? from->network : to->network);
+    } else if (uses_exit && f->exits_here) {
+        cross_exit(d);
+    } else {
+        if (from->place == FLOW_HERE)
+            cross(d, d->packet, CROSS_ROUTED, switch_to(d, from->network, from),
+                uses_exit ? exit_end(d, EXIT_TRANSIT) : switch_to(d, to->network, to));
+        if (to->place == FLOW_HERE && (uses_exit || from->place != FLOW_HERE))
+            bridge(d, to->network);
+    }
+}
+
+/* --- connections ------------------------------------------------------------------------------ */
+
+static struct crossing first_packet(const struct flow_site *s, const struct guest_flow *f)
+{
+    struct crossing c = {.host = s->actual,
+        .family = f->family,
+        .protocol = f->protocol,
+        .icmp_type = f->family == 4 ? ICMP_ECHO : ICMP6_ECHO_REQUEST,
+        .src = f->client.address,
+        .dst = f->server.address,
+        .has_reverse_path = TRUTH_YES};
+    struct router_ids ids;
+    if (f->router != NULL && netstate_router_ids(s->actual, f->router, &ids))
+        c.vrf = netstate_link(s->actual, ids.vrf)->name;
+    if (f->hides_client)
+        c.src.ip = (struct ip){0};
+    if (f->discovery != 0) {
+        c.icmp_type = f->discovery;
+        c.state = TRACKED_NOT;
+    }
+    return c;
+}
+
+static struct crossing reply_to(const struct crossing *first, const struct guest_flow *f)
+{
+    struct crossing c = *first;
+    struct prefix gateway;
+    c.src = first->dst;
+    c.dst = first->src;
+    c.icmp_type = c.family == 4 ? ICMP_ECHOREPLY : (uint8_t)(c.icmp_type + 1);
+    if (f->discovery != 0) {
+        c.src.ip = router_link_local();
+    } else if (f->server.place == FLOW_GATEWAY && c.family == 4 && c.src.ip.b[0] == UINT8_MAX &&
+               overlay_gateway(f->client.network, 4, &gateway)) {
+        c.dst.ip = c.src.ip; /* the answer to a broadcast is a connection of its own */
+        c.src.ip = gateway.ip;
+    } else {
+        c.state = TRACKED_REPLY;
+    }
+    return c;
+}
+
+void flow_check(const struct flow_site *s, const struct guest_flow *f, struct objections *ret)
+{
+    const struct crossing first = first_packet(s, f);
+    check_direction(&(struct direction){s, f, &f->client, &f->server, first, ret});
+    check_direction(&(struct direction){s, f, &f->server, &f->client, reply_to(&first, f), ret});
+}
+
+/* Both directions go to the tunnel's port, so neither is a reply. */
+void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, const struct ip *peer,
+    enum tracked_state state, struct objections *ret)
+{
+    const struct direction d = {s, .objections = ret};
+    const struct netif *parent = netstate_link(s->actual, netif_name(tunnel, NA_PARENT));
+    struct ip local = {0};
+    struct crossing_link underlay = link_of(s, parent != NULL ? parent : s->route(s, peer, &local));
+    struct crossing c = {.host = s->actual,
+        .family = peer->family,
+        .protocol = tunnel->kind == LINK_GRETAP ? IPPROTO_GRE : IPPROTO_UDP,
+        .src = {*peer},
+        .dst = {netif_has(tunnel, NA_VX_LOCAL) ? tunnel->attr[NA_VX_LOCAL].ip : local,
+            (uint16_t)netif_uint(tunnel, NA_VX_PORT)},
+        .state = state,
+        .has_reverse_path = TRUTH_YES,
+        .is_tunnel = true};
+    cross(&d, c, CROSS_TO_HOST, underlay, underlay);
+    c.src.ip = c.dst.ip;
+    c.dst.ip = *peer;
+    cross(&d, c, CROSS_FROM_HOST, underlay, underlay);
+}

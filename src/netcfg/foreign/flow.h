@@ -1,0 +1,47 @@
+/* flow.h: checks a guest's connection, or a tunnel, against the foreign rules of one node. Pure. */
+#ifndef KAR_NETCFG_FOREIGN_FLOW_H
+#define KAR_NETCFG_FOREIGN_FLOW_H
+
+#include "intent/intent.h"
+#include "netcfg/foreign/crossing.h"
+
+enum flow_place { FLOW_OUTSIDE, FLOW_GATEWAY, FLOW_HERE, FLOW_ELSEWHERE };
+
+struct flow_end {
+    enum flow_place place;
+    const struct object *network; /* of a guest */
+    const char *port;             /* of a guest; NULL: not known */
+    struct endpoint_address address;
+};
+
+struct guest_flow {
+    const struct object *router;    /* NULL: it is only bridged */
+    struct flow_end client, server; /* both outside: the server is the router's own address */
+    uint8_t family, protocol;
+    uint8_t discovery; /* the ICMPv6 type of a solicitation; 0: none */
+    bool is_forwarded; /* the client sends to `published` */
+    struct endpoint_address published;
+    bool exits_here;   /* this node is the active exit */
+    bool hides_client; /* its address only selects the route, and stands for any */
+};
+
+struct flow_site {
+    const struct foreign_rules *rules;
+    const struct netstate *actual;
+    const struct intent *in;
+    const char *node;
+    /* The host's interface and source address towards an address; NULL: it has no route. */
+    const struct netif *(*route)(
+        const struct flow_site *s, const struct ip *to, struct ip *ret_source);
+    const void *ctx;
+};
+
+/* The first packet and its reply, as far as they cross this node. */
+void flow_check(const struct flow_site *s, const struct guest_flow *f, struct objections *ret);
+/* The packets of a tunnel device from and to a remote endpoint. */
+void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, const struct ip *peer,
+    enum tracked_state state, struct objections *ret);
+/* Whether this node is the router's active exit for an IP family. */
+bool flow_exits_here(const struct flow_site *s, const struct object *router, uint8_t family);
+
+#endif

@@ -1,0 +1,270 @@
+/* remedy.c: see foreign/remedy.h.
+ *
+ * An accept ends only its own base chain, so each one needs a rule. A command opens a whole
+ * interface only if it is a tenant's, where kar's own rules protect the host. */
+#include "netcfg/foreign/remedy.h"
+
+#include <netinet/in.h>
+
+#include <linux/netfilter.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/buf.h"
+#include "base/mem.h"
+
+#define ALSO_SAVE "; add the same to the firewall's configuration"
+#define TEXT(...) what(__VA_ARGS__)
+
+enum { REMEDY_BYTES_MAX = ERR_TEXT_MAX - 32 }; /* leaves room for a few words before it */
+
+enum manager { BY_NFT, BY_IPTABLES, BY_FIREWALLD, BY_UFW };
+
+struct opening {                              /* the packets to accept */
+    char in[IFNAME_BYTES], out[IFNAME_BYTES]; /* "": any; a final '+' is a wildcard */
+    uint8_t protocol;                         /* of a tunnel; 0: any */
+    uint16_t port;
+};
+
+struct script {
+    struct buf commands; /* each is followed by " && " */
+    struct buf trusted;  /* the options that put interfaces into firewalld's zone */
+    bool reloads_firewalld, reloads_ufw, is_volatile;
+};
+
+static enum manager manager_of(const struct foreign_hook *h)
+{
+    const struct foreign_table *t = h->chain->table;
+    void *p;
+    if (strcmp(t->name, "firewalld") == 0)
+        return BY_FIREWALLD;
+    if ((t->family != NFPROTO_IPV4 && t->family != NFPROTO_IPV6) ||
+        !NAME_IS(t->name, "filter", "mangle", "raw", "nat", "security") ||
+        !NAME_IS(h->chain->name, "PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"))
+        return BY_NFT;
+    for (size_t i = 0; map_each(&t->chains, &i, NULL, NULL, &p);) {
+        const struct foreign_chain *c = p;
+        if (NAME_IS(c->name, "ufw-user-input", "ufw6-user-input"))
+            return BY_UFW;
+        if (NAME_IS(c->name, "INPUT_ZONES", "PREROUTING_ZONES"))
+            return BY_FIREWALLD;
+    }
+    return BY_IPTABLES;
+}
+
+static const char *family_of(const struct foreign_table *t)
+{
+    static const char *const names[] = {[NFPROTO_INET] = "inet",
+        [NFPROTO_IPV4] = "ip",
+        [NFPROTO_IPV6] = "ip6",
+        [NFPROTO_BRIDGE] = "bridge",
+        [NFPROTO_NETDEV] = "netdev"};
+    return t->family < ARRAY_LEN(names) && names[t->family] != NULL ? names[t->family] : "?";
+}
+
+const char *objection_cause(const struct objection *o, struct err_text *ret)
+{
+    const struct foreign_table *t = o->chain->table;
+    return err_text_format(ret, "%s of chain %s in table %s %s%s %s",
+        o->rule != 0 ? TEXT("rule %zu", o->rule) : "the policy", o->chain->name, family_of(t),
+        t->name, t->is_legacy ? " of iptables-legacy" : "",
+        o->is_certain ? "drops the packets, and kar cannot override that"
+                      : "may drop or divert the packets, depending on a match or an address that "
+                        "kar cannot evaluate");
+}
+
+/* --- what to accept --------------------------------------------------------------------------- */
+
+/* The interfaces of exits have generated names, so one pattern covers those of all routers. */
+static bool take_name(const char *name, char ret[IFNAME_BYTES])
+{
+    if (name == NULL || !ifname_valid(name))
+        return false;
+    bool is_exit = strlen(name) == strlen("xh-01234567") &&
+                   NAME_IS(TEXT("%.3s", name), "xh-", "xr-", "xt-");
+    snprintf(ret, IFNAME_BYTES, is_exit ? "%.3s+" : "%s", name);
+    return true;
+}
+
+static bool opening_of(const struct objection *o, struct opening *ret)
+{
+    const struct crossing *c = &o->crossing;
+    *ret = (struct opening){0};
+    if (c->is_tunnel) {
+        *ret = (struct opening){.protocol = c->protocol, .port = c->dst.port};
+        return true;
+    }
+    if (c->type == CROSS_BRIDGED && o->hook->number == NF_INET_FORWARD)
+        return take_name(o->in, ret->in) && take_name(o->out, ret->out);
+    return (c->in.is_tenants && o->hook->number != NF_INET_POST_ROUTING &&
+               take_name(o->in, ret->in)) ||
+           (c->out.is_tenants && take_name(o->out, ret->out));
+}
+
+/* --- the programs ----------------------------------------------------------------------------- */
+
+static void add_once(struct buf *b, const char *text)
+{
+    if (strstr(buf_cstr(b), text) == NULL)
+        buf_add_str(b, text);
+}
+
+static void add_command(struct script *s, const char *command)
+{
+    add_once(&s->commands, TEXT("%s && ", command));
+}
+
+static void open_nft(struct script *s, const struct foreign_chain *base, const struct opening *x)
+{
+    struct err_text line;
+    err_text_format(&line, "nft insert rule %s %s %s '%s%s%saccept'", family_of(base->table),
+        base->table->name, base->name, x->in[0] ? TEXT("iifname \"%s\" ", x->in) : "",
+        x->out[0] ? TEXT("oifname \"%s\" ", x->out) : "",
+        x->port       ? TEXT("udp dport %u ", x->port)
+        : x->protocol ? "meta l4proto gre "
+                      : "");
+    for (char *p = line.s; (p = strchr(p, '+')) != NULL;)
+        *p = '*';
+    if (base->table->is_owned || strchr(line.s, '?') != NULL)
+        return;
+    add_command(s, line.s);
+    s->is_volatile = true;
+}
+
+static const char *iptables_rule(const struct opening *x, struct err_text *ret)
+{
+    return err_text_format(ret, "%s%s%s-j ACCEPT", x->in[0] ? TEXT("-i %s ", x->in) : "",
+        x->out[0] ? TEXT("-o %s ", x->out) : "",
+        x->port       ? TEXT("-p udp --dport %u ", x->port)
+        : x->protocol ? "-p gre "
+                      : "");
+}
+
+static void open_iptables(
+    struct script *s, const struct foreign_chain *base, const struct opening *x)
+{
+    const struct foreign_table *t = base->table;
+    struct err_text rule;
+    add_command(s, TEXT("%stables-%s%s -I %s %s", family_of(t), t->is_legacy ? "legacy" : "nft",
+                       strcmp(t->name, "filter") != 0 ? TEXT(" -t %s", t->name) : "", base->name,
+                       iptables_rule(x, &rule)));
+    s->is_volatile = true;
+}
+
+static bool is_ufw_keyword(const char *name)
+{
+    return NAME_IS(name, "app", "comment", "from", "in", "log", "log-all", "on", "out", "port",
+        "proto", "to", "delete", "rule", "route");
+}
+
+/* ufw drops packets for a gateway as not local, before the rules of its command line apply. Its
+ * parser also misreads some names of interfaces. */
+static void open_ufw(struct script *s, const struct objection *o, const struct opening *x)
+{
+    const char *verb = strstr(o->chain->name, "-user-") != NULL ? "prepend allow" : "allow";
+    const char *six = o->crossing.family == 6 ? "6" : "";
+    const char *hook = o->hook->number == NF_INET_FORWARD ? "forward"
+                       : x->in[0]                         ? "input"
+                                                          : "output";
+    struct err_text rule;
+    if (strcmp(o->chain->name, "ufw-not-local") == 0 || is_ufw_keyword(x->in) ||
+        is_ufw_keyword(x->out)) {
+        add_command(s,
+            TEXT("sed -i '/^# End required lines/a -A ufw%s-before-%s %s' /etc/ufw/before%s.rules",
+                six, hook, iptables_rule(x, &rule), six));
+        s->reloads_ufw = true;
+    } else if (x->protocol != 0) {
+        add_command(s, TEXT("ufw %s %s%s", verb, o->hook->number == NF_INET_LOCAL_OUT ? "out " : "",
+                           x->port ? TEXT("%u/udp", x->port) : "proto gre to any"));
+    } else {
+        add_command(s, TEXT("ufw %s%s%s%s", o->hook->number == NF_INET_FORWARD ? "route " : "",
+                           verb, x->in[0] ? TEXT(" in on %s", x->in) : "",
+                           x->out[0] ? TEXT(" out on %s", x->out) : ""));
+    }
+}
+
+/* An interface without a zone gives an empty name, which selects the default zone. */
+static void change_zone_of(struct script *s, const char *link, const char *option)
+{
+    const char *zone = link != NULL && ifname_valid(link)
+                           ? TEXT("--zone=$(firewall-cmd --get-zone-of-interface=%s) ", link)
+                           : "";
+    add_command(s, TEXT("firewall-cmd --permanent %s%s", zone, option));
+}
+
+/* `x` may be NULL. A zone forwards between its own interfaces, which suffices for a switch that the
+ * host may be on. */
+static void open_firewalld(struct script *s, const struct objection *o, const struct opening *x)
+{
+    const struct crossing *c = &o->crossing;
+    bool is_in_zone = o->hook->number == NF_INET_LOCAL_IN || o->hook->number == NF_INET_FORWARD;
+    if (o->hook->number == NF_INET_PRE_ROUTING && c->family == 6 &&
+        c->has_reverse_path != TRUTH_YES) {
+        add_command(
+            s, "sed -i 's/^IPv6_rpfilter=.*/IPv6_rpfilter=no/' /etc/firewalld/firewalld.conf");
+    } else if (x == NULL || !is_in_zone || (x->protocol == 0 && !x->in[0])) {
+        return;
+    } else if (x->protocol != 0) {
+        change_zone_of(
+            s, o->in, x->port ? TEXT("--add-port=%u/udp", x->port) : "--add-protocol=gre");
+    } else if (c->in.is_tenants) {
+        add_once(&s->trusted, TEXT("--change-interface=%s ", x->in));
+    } else {
+        change_zone_of(s, x->in, TEXT("--add-interface=%s", x->in));
+        change_zone_of(s, x->in, "--add-forward");
+    }
+    s->reloads_firewalld = true;
+}
+
+static void open_for(struct script *s, const struct objection *o)
+{
+    enum manager m = manager_of(o->hook);
+    struct opening x;
+    bool can_open = opening_of(o, &x);
+    if (m == BY_FIREWALLD)
+        open_firewalld(s, o, can_open ? &x : NULL);
+    else if (can_open && m == BY_UFW && (o->rule == 0 || strncmp(o->chain->name, "ufw", 3) == 0))
+        open_ufw(s, o, &x);
+    else if (can_open && m != BY_NFT)
+        open_iptables(s, o->hook->chain, &x);
+    else if (can_open)
+        open_nft(s, o->hook->chain, &x);
+}
+
+/* Leaves `ret` unchanged if the script is empty or too long. */
+static void write_script(struct script *s, struct err_text *ret)
+{
+    struct buf b = BUF_INIT;
+    buf_add_str(&b, buf_cstr(&s->commands));
+    if (s->trusted.n > 0)
+        buf_printf(&b, "firewall-cmd --permanent --zone=trusted %s&& ", buf_cstr(&s->trusted));
+    if (s->reloads_firewalld)
+        buf_add_str(&b, "firewall-cmd --reload && ");
+    if (s->reloads_ufw)
+        buf_add_str(&b, "ufw reload && ");
+    b.n -= b.n > 0 ? strlen(" && ") : 0;
+    if (s->is_volatile)
+        buf_add_str(&b, ALSO_SAVE);
+    if (b.n > 0 && b.n < REMEDY_BYTES_MAX)
+        err_text_format(ret, "%s", buf_cstr(&b));
+    buf_done(&b);
+}
+
+bool objections_remedy(const struct objections *l, struct err_text *ret)
+{
+    const struct objection *worst = objections_worst(l);
+    struct script s = {0};
+    ret->s[0] = '\0';
+    for (size_t i = 0; i < l->n && s.commands.n + s.trusted.n < REMEDY_BYTES_MAX; i++) {
+        if (l->v[i].is_certain != worst->is_certain)
+            continue;
+        open_for(&s, &l->v[i]);
+        write_script(&s, ret);
+    }
+    buf_done(&s.commands);
+    buf_done(&s.trusted);
+    if (ret->s[0] != '\0')
+        return true;
+    err_text_format(ret, "accept these packets in the configuration of the host's firewall");
+    return false;
+}

@@ -1,0 +1,225 @@
+/* router_services.c: see foreign/router_services.h. */
+#include "netcfg/foreign/router_services.h"
+
+#include <netinet/icmp6.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/buf.h"
+#include "base/mem.h"
+#include "base/yield.h"
+#include "netcfg/kinds/router_exit.h"
+#include "netcfg/state/tunnels.h"
+
+enum { DHCP_SERVER = 67, DHCP_CLIENT = 68, DNS = 53, HTTPS = 443 };
+
+struct sample { /* a guest of this node */
+    const struct flow_site *site;
+    struct guest_flow flow; /* from the guest to its gateway, by TCP */
+    enum flow_place remote; /* FLOW_HERE if the router has no other node */
+    struct objections *objections;
+};
+
+static bool guest_of(const struct object *overlay, uint8_t family, struct flow_end *ret)
+{
+    struct prefix p;
+    if (!overlay_gateway(overlay, family, &p))
+        return false;
+    p.ip.b[ip_bits(&p.ip) / 8 - 1]++;
+    *ret = (struct flow_end){FLOW_HERE, overlay, "(guest)", {p.ip}};
+    return true;
+}
+
+/* No packet is sent to it. Firewalls often drop the addresses for documentation. */
+static struct flow_end outside(uint8_t family)
+{
+    return (struct flow_end){.address.ip = family == 4 ? (struct ip){4, {1, 2, 3, 4}}
+                                                       : (struct ip){6, {0x2a, [15] = 1}}};
+}
+
+static void check(const struct sample *s, const struct guest_flow *f)
+{
+    flow_check(s->site, f, s->objections);
+}
+
+static void check_dhcp(const struct sample *s)
+{
+    struct guest_flow f = s->flow;
+    if (f.family != 4)
+        return;
+    f.protocol = IPPROTO_UDP;
+    f.client.address.port = DHCP_CLIENT;
+    f.server.address.port = DHCP_SERVER;
+    check(s, &f);
+    f.client.address.ip = (struct ip){4};
+    f.server.address.ip = (struct ip){4, {255, 255, 255, 255}};
+    check(s, &f);
+}
+
+static void check_discovery(const struct sample *s)
+{
+    struct guest_flow f = s->flow;
+    if (f.family != 6)
+        return;
+    f.protocol = IPPROTO_ICMPV6;
+    f.client.address.ip = (struct ip){6, {0xfe, 0x80, [15] = 2}};
+    f.server.address.ip = (struct ip){6, {0xff, 2, [11] = 1, 0xff, [15] = 1}};
+    f.discovery = ND_NEIGHBOR_SOLICIT;
+    check(s, &f);
+    f.server.address.ip = (struct ip){6, {0xff, 2, [15] = 2}};
+    f.discovery = ND_ROUTER_SOLICIT;
+    check(s, &f);
+}
+
+static void check_dns(const struct sample *s)
+{
+    struct guest_flow f = s->flow;
+    f.protocol = IPPROTO_UDP;
+    f.server.address.port = DNS;
+    check(s, &f);
+}
+
+static void check_switching(const struct sample *s)
+{
+    struct guest_flow f = s->flow;
+    f.server = f.client;
+    f.server.address.port = HTTPS;
+    check(s, &f);
+}
+
+/* To the first other overlay, so that the number of samples grows only linearly. */
+static void check_routing(const struct sample *s)
+{
+    struct guest_flow f = s->flow;
+    const struct object *o;
+    for (size_t i = 0; (o = router_each_overlay(s->site->in, f.router, &i)) != NULL;) {
+        if (o == f.client.network || !guest_of(o, f.family, &f.server))
+            continue;
+        f.server.place = s->remote;
+        f.server.address.port = HTTPS;
+        check(s, &f);
+        return;
+    }
+}
+
+/* With one remote endpoint. Keepalives decide the uncertain cases. */
+static void check_tunnel(const struct sample *s)
+{
+    const struct netstate *host = s->site->actual;
+    const struct netif *l = netstate_tunnel(host, s->flow.client.network);
+    struct objections found = {0};
+    if (l == NULL)
+        return;
+    size_t at = netrows_first(host->fdb.v, host->fdb.n, sizeof(*host->fdb.v), l->name);
+    if (at < host->fdb.n && strcmp(host->fdb.v[at].link, l->name) == 0)
+        flow_check_tunnel(s->site, l, &host->fdb.v[at].dst, TRACKED_NEW, &found);
+    for (size_t i = 0; i < found.n; i++)
+        if (found.v[i].is_certain)
+            VEC_PUSH(s->objections, found.v[i]);
+    free(found.v);
+}
+
+/* A standby exit node is checked in both of its roles, before a failover depends on it. */
+static void check_by_exit(const struct sample *s, struct guest_flow f)
+{
+    const struct router_exit x = router_exit_of(f.router);
+    bool can_exit = x.nodes_n == 0 || router_exit_has_node(&x, s->site->node);
+    if (!can_exit || x.nodes_n > 1)
+        check(s, &f);
+    f.exits_here = true;
+    if (can_exit)
+        check(s, &f);
+    (f.is_forwarded ? &f.server : &f.client)->place = s->remote;
+    if (can_exit && x.nodes_n > 0)
+        check(s, &f);
+}
+
+static void check_exit(const struct sample *s)
+{
+    struct guest_flow f = s->flow;
+    f.server = outside(f.family);
+    f.server.address.port = HTTPS;
+    if (exit_has_family(s->site->in, f.router, f.family))
+        check_by_exit(s, f);
+}
+
+/* A firewall may admit only some clients on purpose, so a drop is certain only if it hits all. */
+static void check_forward(const struct sample *s, const struct router_forward *x)
+{
+    struct objections of_one = {0};
+    struct guest_flow f = s->flow;
+    f.server = f.client;
+    f.client = outside(f.family);
+    f.protocol = x->type == FORWARD_UDP ? IPPROTO_UDP : IPPROTO_TCP;
+    f.server.address = (struct endpoint_address){x->to, x->port != 0 ? x->to_port : HTTPS};
+    f.published = (struct endpoint_address){x->address, x->port != 0 ? x->port : HTTPS};
+    f.is_forwarded = true;
+    check_by_exit(&(struct sample){s->site, f, s->remote, &of_one}, f);
+    f.hides_client = true;
+    if (of_one.n > 0)
+        check_by_exit(s, f);
+    free(of_one.v);
+}
+
+static void check_forwards(const struct sample *s)
+{
+    const struct object *router = s->flow.router;
+    struct router_forward x;
+    struct prefix subnet;
+    if (!overlay_subnet(s->flow.client.network, s->flow.family, &subnet))
+        return;
+    for (size_t i = 0; router_each_open_forward(s->site->in, router, &i, &x);)
+        if (prefix_contains(&subnet, &x.to) &&
+            (router_exit_of(router).nodes_n > 0 ||
+                exit_forward_is_on(s->site->in, router, &x, s->site->node)))
+            check_forward(s, &x);
+}
+
+static void check_overlays(const struct flow_site *site, const struct object *router,
+    void (*run)(const struct sample *s), struct objections *ret)
+{
+    const struct object *o;
+    struct prefix gateway;
+    size_t cursor = 0;
+    (void)intent_each_node_of(site->in, router, &cursor);
+    enum flow_place remote = intent_each_node_of(site->in, router, &cursor) ? FLOW_ELSEWHERE
+                                                                            : FLOW_HERE;
+    for (size_t i = 0; (o = router_each_overlay(site->in, router, &i)) != NULL;) {
+        yield();
+        for (uint8_t family = 4; family <= 6; family += 2) {
+            struct sample s = {
+                site, {router, .family = family, .protocol = IPPROTO_TCP}, remote, ret};
+            if (!overlay_gateway(o, family, &gateway) || !guest_of(o, family, &s.flow.client))
+                continue;
+            s.flow.server = (struct flow_end){FLOW_GATEWAY, .address.ip = gateway.ip};
+            run(&s);
+        }
+    }
+}
+
+void router_services_check(const struct flow_site *s, const struct object *router,
+    struct objections *ret, struct err_text *ret_names)
+{
+    static const struct {
+        const char *name;
+        void (*run)(const struct sample *s);
+    } services[] = {{"DHCP", check_dhcp}, {"DNS", check_dns},
+        {"neighbour discovery", check_discovery}, {"switching", check_switching},
+        {"routing", check_routing}, {"exit", check_exit}, {"forwards", check_forwards},
+        {"tunnels", check_tunnel}};
+    struct buf certain = BUF_INIT, possible = BUF_INIT;
+    for (size_t i = 0; i < ARRAY_LEN(services); i++) {
+        struct objections l = {0};
+        check_overlays(s, router, services[i].run, &l);
+        if (l.n == 0)
+            continue;
+        struct buf *names = objections_worst(&l)->is_certain ? &certain : &possible;
+        buf_printf(names, "%s%s", names->n > 0 ? ", " : "", services[i].name);
+        for (size_t k = 0; k < l.n; k++)
+            VEC_PUSH(ret, l.v[k]);
+        free(l.v);
+    }
+    err_text_format(ret_names, "%s", buf_cstr(certain.n > 0 ? &certain : &possible));
+    buf_done(&certain);
+    buf_done(&possible);
+}

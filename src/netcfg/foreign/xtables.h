@@ -1,0 +1,16 @@
+/* xtables.h: the matches and targets of iptables, which both of its variants store alike. Pure. */
+#ifndef KAR_NETCFG_FOREIGN_XTABLES_H
+#define KAR_NETCFG_FOREIGN_XTABLES_H
+
+#include "netcfg/foreign/evaluate.h"
+
+/* The names of matches for the fixed part of a rule of iptables-legacy. */
+#define XTABLES_HEAD4 "ipt_ip"
+#define XTABLES_HEAD6 "ip6t_ip6"
+
+/* `info` is untrusted, and need not be aligned. */
+struct foreign_expr xtables_match(const char *name, unsigned revision, const void *info, size_t n);
+struct foreign_expr xtables_target(const char *name, unsigned revision, const void *info, size_t n);
+enum truth xtables_matches(const struct foreign_expr *x, struct packet_view *p);
+
+#endif
