@@ -75,11 +75,18 @@ check "so do fragments" "$(pings old 198.18.0.9 -s 4000)" yes
 opens public tcp f b 203.0.113.101 1002
 br_netfilter 1
 opens public-br_netfilter tcp f b 203.0.113.101 1003
+on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1
+check "the host's NAT works with a zone for its firewall bridge" "$(pings old 198.18.0.9)" yes
 br_netfilter 0
+on n1 nft 'table bridge own { chain c { type filter hook forward priority 0; oifname k meta protocol ip ct state != established drop; }; }' || exit 1
+check "a stateful bridge firewall of the host gets its state" "$(pings k 10.1.0.22)" yes
+opens public-tracked tcp f b 203.0.113.101 1004
+on n1 nft delete table bridge own
+until_none "until it is gone" lacks ip6 on n1 nft list set bridge kar zones_untracked_frames
 opens lan-allowed tcp k l 10.1.0.22 80
 opens lan-forbidden tcp k l 10.1.0.22 70
 check_has "a tenant's connections are tracked" "$(tracked dport=1002)" 10.1.0.12
-check_none "those of a plain switch and of tunnels are not" tracked -E 'dst=10.1.0.22|dport=4789'
+check_none "those of a plain switch and of tunnels are not" tracked -E 'tcp.*dst=10.1.0.22|dport=4789'
 
 # --- forwards ---
 

@@ -19,14 +19,14 @@ ends = {}
 peers = {}
 
 
-def socket_in(namespace, kind, port=0):
+def socket_in(namespace, kind, port=0, address="::"):
     with open("/run/netns/" + namespace) as handle:
         if libc.setns(handle.fileno(), 0) != 0:
             raise OSError("cannot enter " + namespace)
     s = socket.socket(socket.AF_INET6, kind)
     s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     s.settimeout(PATIENCE_S)
-    s.bind(("::", int(port)))
+    s.bind((address, int(port)))
     return s
 
 
@@ -48,15 +48,15 @@ def send(flow, source, target, seconds):
     return "no"
 
 
-def listen(flow, server, port):
-    ends[flow, server] = socket_in(server, socket.SOCK_DGRAM, port)
+def listen(flow, server, port, address="::"):
+    ends[flow, server] = socket_in(server, socket.SOCK_DGRAM, port, address)
     return "yes"
 
 
 def open_flow(flow, protocol, client, server, address, port):
     target = (address if ":" in address else "::ffff:" + address, int(port), 0, 0)
     if protocol == "udp":
-        listen(flow, server, port)
+        listen(flow, server, port, address if ":" in address else "::")  # it has several IPv6 addresses
         listen(flow, client, 0)
         peers[ends[flow, client]] = target
     else:

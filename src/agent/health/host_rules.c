@@ -40,7 +40,8 @@ struct host_rules {
     struct err unreadable, blocked_tunnels, tracked_tunnels; /* each: code 0 if it does not apply */
     time_ms read_at, evaluate_at;                            /* at the earliest */
     bool is_stale;                                           /* the findings are */
-    bool needs_tracking, tracks_tunnels;                     /* as found; as rendered */
+    bool needs_tracking;                                     /* of tunnels */
+    struct host_tracking rendered;
 };
 
 /* --- for traces, too -------------------------------------------------------------------------- */
@@ -89,7 +90,7 @@ static bool tracks_tenants(const struct agent *a)
 
 enum tracked_state host_rules_tunnel_state(const struct agent *a, const struct netif *tunnel)
 {
-    return tracks_tenants(a) && !a->host_rules->tracks_tunnels && tunnel->kind != LINK_GRETAP
+    return tracks_tenants(a) && !a->host_rules->rendered.tunnels && tunnel->kind != LINK_GRETAP
                ? TRACKED_NOT
                : TRACKED_NEW;
 }
@@ -268,10 +269,17 @@ static void poll_rules(struct agent *a)
 
 /* --- the component ---------------------------------------------------------------------------- */
 
-static bool must_track(const struct host_rules *h)
+static struct host_tracking expected(const struct host_rules *h)
 {
-    return h->needs_tracking || h->unreadable.code == ERR_KERNEL ||
-           (h->unreadable.code && !h->rules->digest);
+    bool unknown = h->unreadable.code == ERR_KERNEL || (h->unreadable.code && !h->rules->digest);
+    return (struct host_tracking){
+        h->needs_tracking || unknown, h->rules->tracks_frames || unknown, h->rules->sets_zones};
+}
+
+static bool is_rendered(const struct host_rules *h)
+{
+    const struct host_tracking now = expected(h);
+    return memcmp(&now, &h->rendered, sizeof(now)) == 0;
 }
 
 static time_ms host_rules_deadline(const struct agent *a)
@@ -279,7 +287,7 @@ static time_ms host_rules_deadline(const struct agent *a)
     const struct host_rules *h = a->host_rules;
     if (!a->kernel->ops->foreign_rules)
         return TIME_NEVER;
-    return must_track(h) != h->tracks_tunnels ? agent_now(a) : h->read_at;
+    return !is_rendered(h) ? agent_now(a) : h->read_at;
 }
 
 static bool host_rules_work(struct agent *a)
@@ -289,8 +297,8 @@ static bool host_rules_work(struct agent *a)
         return false;
     poll_rules(a);
     evaluate(a);
-    if (must_track(h) != h->tracks_tunnels) {
-        h->tracks_tunnels = must_track(h);
+    if (!is_rendered(h)) {
+        h->rendered = expected(h);
         converge_invalidate(a, FULL_HOST);
     }
     return true;
@@ -312,12 +320,12 @@ static void host_rules_start(struct agent *a, struct startup *s)
     poll_rules(a);
     const struct flow_site site = host_rules_site(a, s->actual);
     evaluate_tunnels(a, &site);
-    a->host_rules->tracks_tunnels = must_track(a->host_rules);
+    a->host_rules->rendered = expected(a->host_rules);
 }
 
 static void host_rules_render_inputs(struct agent *a, struct render_host *host)
 {
-    host->tracks_tunnels = a->host_rules->tracks_tunnels;
+    host->tracking = a->host_rules->rendered;
 }
 
 static void host_rules_faults(struct agent *a)

@@ -142,7 +142,7 @@ static void ports_update(struct agent *a, const struct netstate *desired)
 static void on_change(struct agent *a, const struct delta *d)
 {
     struct connections *all = a->connections;
-    if (!a->kernel->ops->forget_connections || converge_is_alone(a))
+    if (!a->kernel->ops->edit_connections || converge_is_alone(a))
         return;
     if (d->input == INPUT_OPERATIONS)
         sweep_note_plan(all->sweep, d->plan, converge_last_actual(a), converge_desired(a));
@@ -171,8 +171,8 @@ static bool connections_work(struct agent *a)
     struct err e = {0};
     if (connections_deadline(a) > began)
         return false;
-    const struct stale_filter visitor = sweep_prepare(all->sweep, converge_last_actual(a));
-    bool failed = a->kernel->ops->forget_connections(a->kernel, &visitor, &e) < 0;
+    const struct connection_visitor visitor = sweep_prepare(all->sweep, converge_last_actual(a));
+    bool failed = a->kernel->ops->edit_connections(a->kernel, &visitor, &e) < 0;
     if (failed && all->failure.code == 0)
         agent_log(a, LOG_WARN, "%s (%s)", e.what, e.why);
     all->failure = e;
@@ -216,7 +216,7 @@ static void connections_init(struct agent *a)
 
 static void connections_start(struct agent *a, struct startup *s)
 {
-    if (a->kernel->ops->forget_connections)
+    if (a->kernel->ops->edit_connections)
         sweep_note_start(a->connections->sweep, s->actual);
 }
 

@@ -122,9 +122,9 @@ static void visit(const void *sweep, const struct connection *c, struct connecti
         sweep_firewall_visit(sweep, c, edit);
 }
 
-struct stale_filter sweep_prepare(struct sweep *s, const struct netstate *actual)
+struct connection_visitor sweep_prepare(struct sweep *s, const struct netstate *actual)
 {
     sweep_nat_prepare(s, actual);
     sweep_firewall_prepare(s, actual);
-    return (struct stale_filter){visit, s};
+    return (struct connection_visitor){visit, s};
 }

@@ -34,6 +34,6 @@ void sweep_note_deletion(struct sweep *s, const struct sweep_port *port);
 
 bool sweep_is_due(const struct sweep *s);
 /* Reads what it needs of the kernel's state after the changes. The result refers only to `s`. */
-struct stale_filter sweep_prepare(struct sweep *s, const struct netstate *actual);
+struct connection_visitor sweep_prepare(struct sweep *s, const struct netstate *actual);
 
 #endif

@@ -19,7 +19,7 @@
 enum { REPLACEMENT_TIMEOUT_S = 180 };
 
 struct table_walk {
-    const struct stale_filter *visitor;
+    const struct connection_visitor *visitor;
     struct nl_client *list, *edit;
     struct err *e;
     int result; /* of the first failure */
@@ -220,7 +220,7 @@ static void entry_listed(void *walk, struct nlmsghdr *h)
         (void)send_edit(w, update(tb[CTA_TUPLE_ORIG], &c, &edit));
 }
 
-int conntrack_forget(struct kernel *k, const struct stale_filter *f, struct err *e)
+int conntrack_edit(struct kernel *k, const struct connection_visitor *f, struct err *e)
 {
     struct table_walk w = {.visitor = f, .e = e};
     (void)k;

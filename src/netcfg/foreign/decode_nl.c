@@ -156,7 +156,8 @@ static struct foreign_expr decode_meta(struct span s)
 static struct foreign_expr decode_ct(struct span s)
 {
     if (get(s, NFTA_CT_DREG).p == NULL)
-        return foreign_act(ACT_CONTINUE);
+        return number(s, NFTA_CT_KEY) == NFT_CT_ZONE ? (struct foreign_expr){OP_SET_ZONE}
+                                                     : foreign_act(ACT_CONTINUE);
     return (struct foreign_expr){
         OP_CT, .target = reg(s, NFTA_CT_DREG), .key = number(s, NFTA_CT_KEY)};
 }

@@ -271,6 +271,8 @@ static enum truth run_expr(
             p, (p->mark & ~x->argument) ^ x->key, p->mark_known | x->argument, is_certain);
     case OP_FORGET_MARK:
         return set_mark(p, 0, 0, is_certain);
+    case OP_SET_ZONE:
+        return TRUTH_YES;
     case OP_NOTRACK:
         if (p->state == TRACKED_UNKNOWN) /* otherwise it comes too late */
             p->is_untracked = truth_or(p->is_untracked, is_certain ? TRUTH_YES : TRUTH_MAYBE);

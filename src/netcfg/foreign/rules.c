@@ -2,6 +2,7 @@
 #include "netcfg/foreign/rules.h"
 
 #include <ctype.h>
+#include <linux/netfilter.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -108,6 +109,11 @@ void foreign_hook_add(struct foreign_rules *r, const struct foreign_hook *h)
 
 void foreign_rule_add(struct foreign_rules *r, struct foreign_chain *c, struct foreign_rule *rule)
 {
+    bool is_bridge = c->table->family == NFPROTO_BRIDGE;
+    for (size_t i = 0; i < rule->n; i++) {
+        r->tracks_frames |= is_bridge && rule->v[i].op == OP_CT;
+        r->sets_zones |= !is_bridge && rule->v[i].op == OP_SET_ZONE;
+    }
     r->items += rule->n + 1;
     c->is_opaque |= r->items > FOREIGN_ITEMS_MAX;
     if (c->is_opaque)

@@ -68,6 +68,7 @@ enum foreign_op {
     OP_EDIT_MARK, /* clears the bits of `argument`, and toggles those of `key` */
     OP_FORGET_MARK,
     OP_NOTRACK,
+    OP_SET_ZONE,
     OP_VERDICT,
 };
 
@@ -121,6 +122,8 @@ struct foreign_rules {
         size_t n, cap;
     } hooks;
     bool sees_bridged[2]; /* IPv4, IPv6: br_netfilter is on */
+    bool tracks_frames;   /* a table of the bridge family reads the state of connections */
+    bool sets_zones;      /* a table of the IP layer assigns conntrack zones */
     size_t items;
     uint64_t digest; /* changes with the rules */
 };

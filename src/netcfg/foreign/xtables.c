@@ -255,15 +255,17 @@ struct foreign_expr xtables_target(const char *name, unsigned revision, const vo
 {
     union {
         struct xt_mark_tginfo2 mark;
-        uint16_t ct_flags;
+        struct xt_ct_target_info ct;
     } u = {0};
     memcpy(&u, info, n < sizeof(u) ? n : sizeof(u));
     if (strcmp(name, "MARK") == 0 && revision == 2)
         return (struct foreign_expr){OP_EDIT_MARK, .key = u.mark.mark, .argument = u.mark.mask};
     if (NAME_IS(name, "MARK", "CONNMARK", "HMARK"))
         return (struct foreign_expr){OP_FORGET_MARK};
-    if (strcmp(name, "NOTRACK") == 0 || (strcmp(name, "CT") == 0 && u.ct_flags & XT_CT_NOTRACK))
+    if (strcmp(name, "NOTRACK") == 0 || (strcmp(name, "CT") == 0 && u.ct.flags & XT_CT_NOTRACK))
         return (struct foreign_expr){OP_NOTRACK};
+    if (strcmp(name, "CT") == 0 && (u.ct.zone != 0 || u.ct.flags & XT_CT_ZONE_MARK))
+        return (struct foreign_expr){OP_SET_ZONE};
     if (NAME_IS(name, "LOG", "NFLOG", "AUDIT", "TRACE", "TCPMSS", "CHECKSUM", "CLASSIFY", "DSCP",
             "TOS", "CT", "SET", "TEE", "SECMARK", "CONNSECMARK"))
         return foreign_act(ACT_CONTINUE);

@@ -32,7 +32,7 @@ struct connection_edit {
 };
 
 /* `visit` gets an edit that changes nothing. It may run on another thread. */
-struct stale_filter {
+struct connection_visitor {
     void (*visit)(const void *ctx, const struct connection *c, struct connection_edit *edit);
     const void *ctx;
 };

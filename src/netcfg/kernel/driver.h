@@ -20,8 +20,8 @@ int device_driver_open(struct kernel **ret, struct err *e);
 void device_driver_complete(struct kernel *k, struct netstate *s, bool whole);
 void device_driver_set_root(struct kernel *k, const char *root);
 
-/* Operations of kernel.h that need no driver's state: `announce` and `forget_connections`. */
+/* Operations of kernel.h that need no driver's state: `announce` and `edit_connections`. */
 void address_announce(struct kernel *k, const struct netif *l, const struct ip *address);
-int conntrack_forget(struct kernel *k, const struct stale_filter *f, struct err *e);
+int conntrack_edit(struct kernel *k, const struct connection_visitor *f, struct err *e);
 
 #endif

@@ -60,11 +60,11 @@ struct kernel {
     const struct kernel_ops *ops;
 };
 
-struct foreign_rules; /* foreign/rules.h */
-struct nic_hardware;  /* nic.h */
-struct dh_secret;     /* base/crypto.h */
-struct device_report; /* device/report.h */
-struct stale_filter;  /* connection.h */
+struct foreign_rules;      /* foreign/rules.h */
+struct nic_hardware;       /* nic.h */
+struct dh_secret;          /* base/crypto.h */
+struct device_report;      /* device/report.h */
+struct connection_visitor; /* connection.h */
 
 struct filter_owner_options; /* filter_owner.h */
 struct filter_ownership;
@@ -178,9 +178,9 @@ struct kernel_ops {
     /* Measures the host's firewall. Its counters are installed only while `count` is true and they
      * can show something. NULL in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
     int (*firewall)(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e);
-    /* Deletes the tracked connections that the filter selects. NULL in kernel_fake.c. Errors:
+    /* Edits each tracked connection as the visitor decides. NULL in kernel_fake.c. Errors:
      * ERR_KERNEL. */
-    int (*forget_connections)(struct kernel *k, const struct stale_filter *f, struct err *e);
+    int (*edit_connections)(struct kernel *k, const struct connection_visitor *f, struct err *e);
     /* Sends a gratuitous ARP request or an unsolicited neighbour advertisement for an address of
      * the link. Best effort; does not block. NULL in kernel_fake.c. */
     void (*announce)(struct kernel *k, const struct netif *l, const struct ip *address);

@@ -295,7 +295,7 @@ int kernel_linux_open_owning(
         .foreign_rules = foreign_rules_read,
         .firewall = firewall,
         .elements = elements,
-        .forget_connections = conntrack_forget,
+        .edit_connections = conntrack_edit,
         .announce = address_announce,
         .own_filter = own_filter,
         .wireguard = wireguard,

@@ -48,7 +48,7 @@ struct call { /* what one of the operations was called with */
     struct element_counts *elements;
     unsigned part, set;
     const char *name;
-    const struct stale_filter *stale;
+    const struct connection_visitor *visitor;
     bool count;
     struct err *e;
     int result;
@@ -260,14 +260,14 @@ static int elements(struct kernel *k, unsigned part, unsigned set, const char *l
             .run = run_elements, .part = part, .set = set, .name = link, .elements = ret, .e = e});
 }
 
-static void run_forget_connections(struct kernel *real, struct call *c)
+static void run_edit_connections(struct kernel *real, struct call *c)
 {
-    c->result = real->ops->forget_connections(real, c->stale, c->e);
+    c->result = real->ops->edit_connections(real, c->visitor, c->e);
 }
 
-static int forget_connections(struct kernel *k, const struct stale_filter *f, struct err *e)
+static int edit_connections(struct kernel *k, const struct connection_visitor *f, struct err *e)
 {
-    return call(k, &(struct call){.run = run_forget_connections, .stale = f, .e = e});
+    return call(k, &(struct call){.run = run_edit_connections, .visitor = f, .e = e});
 }
 
 static void run_own_filter(struct kernel *real, struct call *c)
@@ -382,7 +382,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .foreign_rules = real->ops->foreign_rules != NULL ? foreign_rules : NULL,
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
         .elements = real->ops->elements != NULL ? elements : NULL,
-        .forget_connections = real->ops->forget_connections != NULL ? forget_connections : NULL,
+        .edit_connections = real->ops->edit_connections != NULL ? edit_connections : NULL,
         .announce = real->ops->announce != NULL ? announce : NULL,
         .own_filter = real->ops->own_filter != NULL ? own_filter : NULL,
         .wireguard = real->ops->wireguard != NULL ? wireguard : NULL,

@@ -224,18 +224,48 @@ bool conntrack_is_on(const struct netstate *s, const char *bridge)
 }
 
 /* No interface has this name, so these elements are in no incremental scope. */
-static void exempt(struct renderer *r, enum zones_set set, uint32_t ipv4, uint32_t ipv6)
+static void add_host_wide(struct netstate *to, enum zones_set set, struct datum key)
 {
-    element_add(
-        r->out, &(struct element){PART_ZONES, set, "the host", .key = {datum_number(ipv4)}});
-    element_add(
-        r->out, &(struct element){PART_ZONES, set, "the host", .key = {datum_number(ipv6)}});
+    element_add(to, &(struct element){PART_ZONES, set, "the host", .key = {key},
+                        .data = {datum_number(ZONE_BRIDGED)}});
+}
+
+static bool has_address(const struct netstate *s, const char *link)
+{
+    ROWS_OF_LINK(s->addrs, i, link)
+    if (s->addrs.v[i].prefix.ip.family == 4 || !ip_is_link_local(&s->addrs.v[i].prefix.ip))
+        return true;
+    return false;
+}
+
+/* The zone that ends an exemption overrides those of the host's rules. Hosts such as Proxmox VE
+ * need one for the firewall bridges in front of a NAT bridge, so kar assigns it. */
+static void separate_foreign_bridges(struct renderer *r)
+{
+    const struct netstate *s = r->host->actual;
+    struct map parents = MAP_INIT;
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
+        map_set_str(&parents, netif_name(l, NA_PARENT), r);
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
+        if (l->kind == LINK_BRIDGE && !l->ours && netstate_link(r->out, l->name) == NULL &&
+            !has_address(s, l->name) && map_get_str(&parents, l->name) == NULL)
+            add_host_wide(r->out, ZONES_OF_HOST, datum_name(l->name));
+    map_done(&parents);
 }
 
 void render_untracked(struct renderer *r)
 {
+    const struct host_tracking *expected = &r->host->tracking;
     if (r->host->whole != NULL || !(nft_parts_of(r->out) & 1U << PART_ZONES))
         return;
-    exempt(r, ZONES_UNTRACKED_FRAMES, ETH_P_IP, ETH_P_IPV6);
-    exempt(r, ZONES_UNTRACKED_TUNNELS, NFPROTO_IPV4, NFPROTO_IPV6);
+    if (expected->zones)
+        separate_foreign_bridges(r);
+    if (!expected->frames) {
+        add_host_wide(r->out, ZONES_UNTRACKED_FRAMES, datum_number(ETH_P_IP));
+        add_host_wide(r->out, ZONES_UNTRACKED_FRAMES, datum_number(ETH_P_IPV6));
+    }
+    if (!expected->tunnels) {
+        add_host_wide(r->out, ZONES_UNTRACKED_TUNNELS, datum_number(NFPROTO_IPV4));
+        add_host_wide(r->out, ZONES_UNTRACKED_TUNNELS, datum_number(NFPROTO_IPV6));
+    }
 }

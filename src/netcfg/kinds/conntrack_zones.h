@@ -16,7 +16,7 @@ struct zone_vlans {
 };
 
 void render_router_zones(struct renderer *r);
-/* The other switches, and these VLANs of theirs. Only a node with a firewall needs them. */
+/* The other switches, and these VLANs of theirs. */
 void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans);
 /* Tracks the connections of a bridge, which need not exist, for the sake of a firewall. */
 void render_tracked_bridge(struct renderer *r, const char *bridge);

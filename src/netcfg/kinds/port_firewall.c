@@ -252,11 +252,12 @@ void render_firewalls(struct renderer *r)
         r->notes->live |= render_link_of(&f, actual, &actual->links.v[i]);
     firewall_render_members(&f.lists);
     render_router_zones(r);
-    if (f.links.n > 0 && r->host->whole == NULL) {
+    /* In zone 0, a packet that an exit has masqueraded would clash with its own entry. */
+    if (r->host->whole == NULL &&
+        (f.links.n > 0 || (r->host->tracking.frames && nft_parts_of(r->out) & 1U << PART_EXIT)))
         render_switch_zones(r, &f.vlans);
-        for (size_t i = 0; i < r->out->links.n; i++)
-            render_gateway_access(r, &r->out->links.v[i]);
-    }
+    for (size_t i = 0; f.links.n > 0 && r->host->whole == NULL && i < r->out->links.n; i++)
+        render_gateway_access(r, &r->out->links.v[i]);
     if (f.links.n > 0)
         render_owners(r);
     render_untracked(r);

@@ -70,6 +70,12 @@ enum render_election {
 
 /* The host to render for. `actual` gives what depends on the live host: underlay MTU for overlays,
  * whether a parent or a hot-plugged port exists. */
+struct host_tracking { /* what the host's firewall expects of connection tracking */
+    bool tunnels; /* it may drop untracked tunnel packets that it accepts when they are tracked */
+    bool frames;  /* it filters bridged frames by their connection */
+    bool zones;   /* it assigns zones */
+};
+
 struct render_host {
     const char *node;
     const cluster_id *cluster;
@@ -101,9 +107,7 @@ struct render_host {
     /* The active exit node of a router; NULL: the first of its exit nodes is. */
     enum render_election (*exit_of)(void *ctx, const struct object *router, const char **ret_node);
     void *exit_ctx;
-    /* The host's firewall may drop untracked tunnel packets that it accepts when they are tracked.
-     */
-    bool tracks_tunnels;
+    struct host_tracking tracking;
 };
 
 /* Objects whose verdict is not admitted are left out with a note, so are those whose need the

@@ -76,7 +76,7 @@ static struct netstate host(void)
 static struct connection_edit edit_of(struct sweep *s, struct connection c)
 {
     struct netstate actual = host();
-    const struct stale_filter v = sweep_prepare(s, &actual);
+    const struct connection_visitor v = sweep_prepare(s, &actual);
     struct connection_edit edit = {.mark = c.mark};
     netstate_done(&actual);
     v.visit(v.ctx, &c, &edit);
