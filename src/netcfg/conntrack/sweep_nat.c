@@ -43,8 +43,8 @@ void sweep_nat_note(struct sweep *s, const struct netelement *e, const struct ne
 {
     if (is_in(e, EXIT_PUBLISHED))
         sweep_flag(s, 0, NULL, SWEEP_NAT);
-    else if (is_in(e, EXIT_ADDRESSES) || is_in(e, EXIT_SNAT) || is_in(e, EXIT_FLOAT_OUT) ||
-             is_in(e, EXIT_FLOAT_IN) || is_in(e, EXIT_PORTS))
+    else if (is_in(e, EXIT_SUBNETS) || is_in(e, EXIT_ADDRESSES) || is_in(e, EXIT_SNAT) ||
+             is_in(e, EXIT_FLOAT_OUT) || is_in(e, EXIT_FLOAT_IN) || is_in(e, EXIT_PORTS))
         sweep_flag(s, zone_of(in, e->link), NULL, SWEEP_NAT);
 }
 
@@ -167,10 +167,10 @@ static struct connection_end server_for(const struct sweep *s, const struct conn
 static bool has_right_source(const struct sweep *s, const struct connection *c)
 {
     const struct ip *client = &c->client.ip, *server = &c->server.ip;
+    bool is_hairpin = is_own(s, c->zone, &c->destination.ip) && is_own(s, c->zone, &c->source.ip);
     if (!is_inside(s, c->zone, client) || is_inside(s, c->zone, server) ||
         is_own(s, c->zone, server))
-        return ip_cmp(&c->source.ip, client) == 0 ||
-               is_own(s, c->zone, &c->source.ip); /* hairpin */
+        return ip_cmp(&c->source.ip, client) == 0 || is_hairpin;
     const struct connection_end *to = get(
         s, (struct lookup){c->zone, EXIT_FLOAT_OUT, .ip = *client});
     if (to == NULL)

@@ -120,6 +120,7 @@ static void only_wrong_translations_are_changed(void **state)
         {ACTIVE, CONNECTION_DELETE, guest, former, far, far},
         {ACTIVE, CONNECTION_DELETE, guest, guest, far, far},
         {ACTIVE, CONNECTION_KEEP, guest, guest, target, target},
+        {ACTIVE, CONNECTION_DELETE, guest, own, target, target},
         {ACTIVE, CONNECTION_KEEP, far, far, own, target},
         {ACTIVE, CONNECTION_KEEP, guest, own, own, target},
         {ACTIVE, CONNECTION_DELETE, target, own, own, guest},
