@@ -1,5 +1,5 @@
 /* host_addresses.c: see host/host_addresses.h. An address is listed as a host prefix; one of an
- * underlay interface as its whole subnet. */
+ * underlay interface also as its whole subnet. */
 #include "agent/host/host_addresses.h"
 
 #include <stdlib.h>
@@ -102,11 +102,12 @@ static struct value *addresses_of(const struct agent *a, const struct netstate *
     underlays_find(a, s, &underlays);
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *row = &s->addrs.v[i];
-        struct prefix p = row->prefix;
-        if (!map_get_str(&underlays, row->link) || row->peer.family != 0)
-            p.len = (uint8_t)ip_bits(&p.ip);
-        if (is_hosts(a, s, row))
-            VEC_PUSH(&all, prefix_network(&p));
+        const struct ip *ip = &row->prefix.ip;
+        if (!is_hosts(a, s, row))
+            continue;
+        VEC_PUSH(&all, ((struct prefix){*ip, (uint8_t)ip_bits(ip)}));
+        if (map_get_str(&underlays, row->link) && row->peer.family == 0)
+            VEC_PUSH(&all, prefix_network(&row->prefix));
     }
     map_done(&underlays);
     return list_of(all);
