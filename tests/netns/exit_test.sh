@@ -188,9 +188,12 @@ step_none() {
     router blue "exit: none"
     traces() { { ip -n n1 link && ip -n n1 route && on n1 nft list table inet kar; } | found -E 'x[rht]-|exit_'; }
     until_none "without exits their interfaces and rules go" traces
-    until_is "and forwarding is off again" 0 on n1 cat /proc/sys/net/ipv4/ip_forward
+    check "forwarding stays on, or the routers would lose packets" "$(on n1 cat /proc/sys/net/ipv4/ip_forward)" 1
     check_none "no guest gets out" answering a 198.18.0.9 2001:db8:9::9
     check_has "the nodes still list their addresses, for the next exit" "$(node 1 node list -o json)" host_addresses
+    tenant_delete_all
+    until_is "forwarding is off after the last router" 0 on n1 cat /proc/sys/net/ipv4/ip_forward
+    until_none "and no node lists its addresses" eval 'node 1 node list -o json | found host_addresses'
 }
 
 encrypt=false underlay=eth1

@@ -214,6 +214,10 @@ void render_routers(struct renderer *r)
     }
     if (r->out->vrf_rules.n == 0)
         return;
+    /* Turning it off for the host would also do so for the interfaces of all routers. */
+    if (r->host->loans != NULL && borrowed_find(r->host->loans, "all", LOAN_FORWARDING4) != NULL &&
+        (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &(size_t){0})) != NULL)
+        render_router_forwarding(r, o, 4);
     /* IPv4 forwarding is decided by the input interface, that of IPv6 only for the whole host. */
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_OVERLAY, &i)) != NULL;) {
         const struct object *router = overlay_router(r->in, o);
