@@ -32,6 +32,7 @@ port() { # name, node, switch, further fields
 twin='guest_mac: "02:00:00:00:00:0c"' # of c, and of a port in another overlay that keeps its firewall
 
 exit_cluster 2
+node_filter_holder 2
 # Another program's guest, behind a firewall bridge and a NAT bridge.
 ip netns add old
 ip -n n1 -batch - <<<"link add natbr up type bridge
@@ -41,7 +42,7 @@ ip -n n1 -batch - <<<"link add natbr up type bridge
     link set fwpr master natbr up
     link add old0 up master fwbr type veth peer name eth0 netns old" || exit 1
 ip -n old -batch - <<<$'address add 172.30.0.2/24 dev eth0\nlink set eth0 up\nroute add default via 172.30.0.1' || exit 1
-br_netfilter() { on n1 sh -c "echo $1 >/proc/sys/net/bridge/bridge-nf-call-iptables" || exit 1; }
+br_netfilter() { on n1 sh -c "cd /proc/sys/net/bridge; echo $1 >bridge-nf-call-iptables; echo $1 >bridge-nf-call-ip6tables" || exit 1; }
 br_netfilter 0
 on n1 sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward; exec nft -f -' \
     <<<'table ip own { chain out { type nat hook postrouting priority 100; ip saddr 172.30.0.0/24 oifname eth2 masquerade; }; }' || exit 1
@@ -75,6 +76,10 @@ check "so do fragments" "$(pings old 198.18.0.9 -s 4000)" yes
 opens public tcp f b 203.0.113.101 1002
 br_netfilter 1
 opens public-br_netfilter tcp f b 203.0.113.101 1003
+check "a guest reaches its own forward" "$(serve a 2002 >/dev/null && ask a 203.0.113.100 2002; kill $!)" "a 203.0.113.100"
+counter_start a 'ip saddr 10.1.0.11'
+on a ping -b -c 1 -W 1 10.1.0.255 >/dev/null 2>&1
+check "but does not get its own broadcasts" "$(counted a)" none
 on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1
 check "the host's NAT works with a zone for its firewall bridge" "$(pings old 198.18.0.9)" yes
 br_netfilter 0
@@ -83,6 +88,7 @@ check "a stateful bridge firewall of the host gets its state" "$(pings k 10.1.0.
 opens public-tracked tcp f b 203.0.113.101 1004
 on n1 nft delete table bridge own
 until_none "until it is gone" lacks ip6 on n1 nft list set bridge kar zones_untracked_frames
+until_none "hairpin mode ends with br_netfilter" lacks "hairpin off" ip -n n1 -d link show dev a
 opens lan-allowed tcp k l 10.1.0.22 80
 opens lan-forbidden tcp k l 10.1.0.22 70
 check_has "a tenant's connections are tracked" "$(tracked dport=1002)" 10.1.0.12
@@ -115,6 +121,7 @@ goes_on "and so does an outbound one" outbound a far
 
 # --- firewalls ---
 
+handles=$(on n2 nft -j list tables)
 opens allowed tcp a b 10.1.0.12 80
 opens forbidden tcp a b 10.1.0.12 70
 opens forbidden-udp udp a b fd00:1::b 70
@@ -149,6 +156,7 @@ goes_on "a flow resumes with its rule" ruled-udp a b
 # --- the next owner of an address, seen from the exit node ---
 
 must 1 port set n2/b --unset firewall
+check "the first and the last firewall replace no table" "$(on n2 nft -j list tables)" "$handles"
 opens former udp b far 203.0.113.254 4000
 check_has "the exit node tracks a flow of another node's guest" "$(tracked 'dport=4000 ')" 10.1.0.12
 must 1 port set n2/b --address 10.1.0.32

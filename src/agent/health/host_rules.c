@@ -272,8 +272,8 @@ static void poll_rules(struct agent *a)
 static struct host_tracking expected(const struct host_rules *h)
 {
     bool unknown = h->unreadable.code == ERR_KERNEL || (h->unreadable.code && !h->rules->digest);
-    return (struct host_tracking){
-        h->needs_tracking || unknown, h->rules->tracks_frames || unknown, h->rules->sets_zones};
+    return (struct host_tracking){h->needs_tracking || unknown, h->rules->tracks_frames || unknown,
+        h->rules->sets_zones, h->rules->sees_bridged[0] || h->rules->sees_bridged[1]};
 }
 
 static bool is_rendered(const struct host_rules *h)

@@ -353,4 +353,5 @@ void render_exits(struct renderer *r)
         render_host_wide(r, o, &has);
         exit_render_reject(r, o);
     }
+    exit_end_reflections(r);
 }

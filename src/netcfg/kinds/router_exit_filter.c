@@ -2,13 +2,14 @@
  *
  * The kernel refuses a whole transaction for one duplicate key or overlapping prefix. Rules refuse
  * those too, but concurrent edits can produce them; the first one counts. */
-#include <netinet/in.h>
+#include <linux/netfilter.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
+#include "netcfg/state/vrf.h"
 
 struct network { /* an overlay of the router that has its switch here */
     const char *bridge;
@@ -154,12 +155,42 @@ static void add_hairpin(struct filter *f, const struct network *target, const st
                        .data = {datum_ip(source)}});
 }
 
+/* br_netfilter bridges a packet whose new destination is in the same switch, and so has to send
+ * that of the target itself back through its port. */
+static void add_reflection(struct filter *f, const struct router_forward *w)
+{
+    struct renderer *r = f->s->r;
+    const struct object *port = r->host->tracking.bridged ? forward_port(r->in, f->s->router, w)
+                                                          : NULL;
+    struct netif *l = port != NULL ? render_find(r, port->name) : NULL;
+    if (l == NULL || !ID_EQ(&l->owner, &port->id) || netif_name(l, NA_MASTER)[0] == '\0')
+        return;
+    netif_set_uint(l, NA_PORT_HAIRPIN, 1);
+    add(f, (struct element){
+               .set = EXIT_REFLECTING, .key = {datum_name(l->name), datum_name(l->name)}});
+}
+
+void exit_end_reflections(struct renderer *r)
+{
+    for (struct netif *l = r->out->links.v; r->host->whole == NULL && l < VEC_END(&r->out->links);
+         l++) {
+        const struct netif *is = netstate_link(r->host->actual, l->name);
+        if (is == NULL || netif_uint(is, NA_PORT_HAIRPIN) == 0 || netif_has(l, NA_PORT_HAIRPIN) ||
+            netif_name(l, NA_MASTER)[0] == '\0' ||
+            !netstate_in_vrf(r->host->actual, netif_name(is, NA_MASTER)))
+            continue;
+        netif_set_uint(l, NA_PORT_HAIRPIN, 0);
+        r->notes->live = true;
+    }
+}
+
 static void forward_on_switch(struct filter *f, const struct router_forward *w,
     const struct network *target, const struct ip *own)
 {
     for (size_t i = 0; i < f->entrances.n; i++)
         add_target(f, w, f->entrances.v[i], &w->address);
     add_hairpin(f, target, own);
+    add_reflection(f, w);
     if (w->type == FORWARD_ADDRESS)
         add(f, (struct element){.set = of_family(EXIT_FLOAT_OUT, own),
                    .key = {datum_name(f->s->inner), datum_ip(&w->to)},
@@ -234,6 +265,10 @@ static void add_destinations(struct renderer *r, const object_id *owner, enum ex
 
 void exit_render_blocked(struct renderer *r, const object_id *owner)
 {
+    static const uint8_t families[] = {NFPROTO_IPV4, NFPROTO_IPV6};
+    for (size_t i = 0; i < ARRAY_LEN(families); i++)
+        element_add(r->out, &(struct element){PART_EXIT, EXIT_READY, ALL_EXITS, owner,
+                                .key = {datum_number(families[i])}});
     add_destinations(r, owner, EXIT_BLOCKED, exit_blocked_prefixes);
 }
 

@@ -36,6 +36,8 @@ void exit_render_blocked(struct renderer *r, const object_id *owner);
 /* The same for those with `host_networks: block`. */
 void exit_render_host_networks(struct renderer *r, const object_id *owner);
 
+/* After all exits: turns hairpin mode off on the ports that no longer need it. */
+void exit_end_reflections(struct renderer *r);
 /* router_exit_reject.c: for every router, also one without an exit. */
 void exit_render_reject(struct renderer *r, const struct object *router);
 

@@ -1,8 +1,8 @@
 /* driver_nl.c: the driver of the nftables row types: ruleset, filter and element.
  *
- * Happy path: the rows are listed once and cached. One call of apply is one transaction: entries
- * and elements alone go over netlink, a ruleset goes through nft(8) together with all of them.
- * The kernel cannot change whether a table is owned, so that replaces the tables, too.
+ * Happy path: the rows are listed once and cached. Entries and elements alone go over netlink, in
+ * one transaction. New tables and parts go through nft(8) together with theirs. The kernel cannot
+ * change whether a table is owned, so that replaces the tables.
  * Failure modes: when another program touches kar's tables they are listed again. A refused
  * transaction fails all of its operations. A host without nftables has no rows and lacks
  * KF_NFTABLES. */
@@ -225,41 +225,52 @@ static void result_set(
                                    : "an nftables set has a conflicting element");
 }
 
-/* The rows that a script cannot name. */
+/* The rows that a script omits. */
 static void find_omitted(const struct netstate *rows, struct netstate *ret)
 {
     for (size_t i = 0; i < rows->filters.n; i++)
         if (!ruleset_script_has(&rows->filters.v[i]))
             VEC_PUSH(&ret->filters, rows->filters.v[i]);
     for (size_t i = 0; i < rows->elements.n; i++)
-        if (!element_is_plain(&rows->elements.v[i]))
+        if (!ruleset_script_has_element(&rows->elements.v[i]))
             VEC_PUSH(&ret->elements, rows->elements.v[i]);
+}
+
+/* Frees the script. */
+static void run_script(
+    struct nft_driver *d, struct buf *script, bool own, bool check_only, struct kop_result *ret)
+{
+    if (own || nft_socket_tables(d->socket).owned != 0)
+        nft_owner_run(d->owner, d->socket, script, check_only, ret);
+    else
+        nft_run(script, check_only, ret);
+    buf_done(script);
 }
 
 static void load(struct nft_driver *d, uint32_t parts, const struct netstate *rows, bool own,
     bool check_only, struct kop_result *ret)
 {
-    struct kernel_tables old = nft_socket_tables(d->socket);
     struct buf script = BUF_INIT;
-    ruleset_script(parts, rows, old, own, &script);
-    if (own || old.owned != 0)
-        nft_owner_run(d->owner, d->socket, &script, check_only, ret);
-    else
-        nft_run(&script, check_only, ret);
-    buf_done(&script);
+    ruleset_script(parts, rows, nft_socket_tables(d->socket), own, &script);
+    run_script(d, &script, own, check_only, ret);
+}
+
+static void keep_parts(struct netstate *s, uint32_t parts)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < s->elements.n; i++)
+        if (parts & 1U << s->elements.v[i].part)
+            s->elements.v[kept++] = s->elements.v[i];
+    s->elements.n = kept;
 }
 
 static void install(struct nft_driver *d, const struct change *c, bool own, struct kop_result *ret)
 {
     struct netstate all, omitted = {0};
     uint32_t parts = c->ruleset->ruleset.parts;
-    size_t kept = 0;
     netstate_copy(&all, &d->cache);
     cache_update(&all, c);
-    for (size_t i = 0; i < all.elements.n; i++)
-        if (parts & 1U << all.elements.v[i].part)
-            all.elements.v[kept++] = all.elements.v[i];
-    all.elements.n = kept;
+    keep_parts(&all, parts);
     load(d, parts, &all, own, false, ret);
     find_omitted(&all, &omitted);
     if (ret->code == 0)
@@ -269,6 +280,67 @@ static void install(struct nft_driver *d, const struct change *c, bool own, stru
     (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
     netstate_done(&omitted);
     netstate_done(&all);
+}
+
+static bool ownership_is(const struct nft_driver *d, bool own)
+{
+    struct kernel_tables t = nft_socket_tables(d->socket);
+    return t.owned == (own ? t.existing : 0);
+}
+
+static bool remove_parts(struct nft_driver *d, uint32_t parts, uint32_t kept, bool own)
+{
+    struct kop_result result;
+    struct buf script = BUF_INIT;
+    ruleset_remove_parts(parts, kept, &script);
+    run_script(d, &script, own, false, &result);
+    return result.code == 0;
+}
+
+static bool edit_parts(struct nft_driver *d, uint32_t parts, const struct change *c)
+{
+    struct netstate deleted, added;
+    netstate_copy(&deleted, &c->deleted);
+    netstate_copy(&added, &c->added);
+    keep_parts(&deleted, parts);
+    keep_parts(&added, parts);
+    int r = nft_socket_change(d->socket, &deleted, &added);
+    netstate_done(&deleted);
+    netstate_done(&added);
+    return r == 0;
+}
+
+static bool add_parts(struct nft_driver *d, uint32_t parts, const struct change *c, bool own)
+{
+    struct netstate rows, omitted = {0};
+    struct kop_result result;
+    struct buf script = BUF_INIT;
+    netstate_copy(&rows, &c->added);
+    keep_parts(&rows, parts);
+    rows.filters.n = 0;
+    find_omitted(&rows, &omitted);
+    ruleset_add_parts(parts, &rows, own, &script);
+    run_script(d, &script, own, false, &result);
+    bool done = result.code == 0 &&
+                nft_socket_change(d->socket, &(struct netstate){0}, &omitted) == 0;
+    netstate_done(&omitted);
+    netstate_done(&rows);
+    return done;
+}
+
+/* A replacement of the tables resets their counters and dynamic sets, and a packet can slip through
+ * it. So the parts that stay are not touched, unless a step fails. */
+static void change_parts(struct nft_driver *d, const struct change *c, struct kop_result *ret)
+{
+    bool own = nft_owner_decide(d->owner, d->socket).cause == UNOWNED_NONE;
+    bool done = netstate_has_ruleset(&d->cache) && !d->stale && ownership_is(d, own);
+    uint32_t was = done ? d->cache.rulesets.v[0].parts : 0, is = c->ruleset->ruleset.parts;
+    done = done && (!(was & ~is) || remove_parts(d, was & ~is, was & is, own)) &&
+           edit_parts(d, was & is, c) && (!(is & ~was) || add_parts(d, is & ~was, c, own));
+    if (done)
+        (void)nft_socket_changed(d->socket); /* as in install */
+    else
+        install(d, c, own, ret);
 }
 
 static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
@@ -286,7 +358,7 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     else if (c.ruleset == NULL)
         result_set(d, &result, nft_socket_change(d->socket, &c.deleted, &c.added), &c);
     else if (kop_adds(c.ruleset))
-        install(d, &c, nft_owner_decide(d->owner, d->socket).cause == UNOWNED_NONE, &result);
+        change_parts(d, &c, &result);
     else
         result_set(d, &result, nft_socket_delete_tables(d->socket), &c);
     if (c.ruleset == NULL && result.code == 0)
@@ -301,12 +373,6 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
 }
 
 /* --- ownership -------------------------------------------------------------------------------- */
-
-static bool ownership_is(const struct nft_driver *d, bool own)
-{
-    struct kernel_tables t = nft_socket_tables(d->socket);
-    return t.owned == (own ? t.existing : 0);
-}
 
 /* Replaces the tables with a copy. Damaged ones are left to the reconciler. */
 static int change_ownership(struct nft_driver *d, bool own, struct err *e)

@@ -29,6 +29,9 @@ enum nft_set_flag {
     NFT_TIMEOUTS = 1 << 2, /* an element that expires while it is wanted is drift */
     NFT_LIMITS = 1 << 3,   /* a lookup matches only above the element's packet rate */
     NFT_DYNAMIC = 1 << 4,  /* filled by rules; its elements are not rows */
+    /* Filled in a second transaction. Linux activates the elements of new interval sets some
+     * milliseconds after their rules, so a rule that must not miss them depends on such a set. */
+    NFT_LATE = 1 << 5,
 };
 
 enum { NFT_NAME = 64, NFT_COMMENT = 128 };

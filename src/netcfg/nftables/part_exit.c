@@ -40,12 +40,15 @@ static const struct nft_set sets[EXIT_SETS] = {
     [EXIT_ROUTED_ENDS] = {TABLE_INET, "exit_routed_ends", "exit without NAT", .key = {NFT_IFNAME}},
     [EXIT_HOST_ENDS] = {TABLE_INET, "exit_host_ends", "exit by the host", .key = {NFT_IFNAME}},
     [EXIT_CLOSED_ENDS] = {TABLE_INET, "exit_closed_ends", "exit that blocks host networks", .key = {NFT_IFNAME}},
+    [EXIT_REFLECTING] = {TABLE_BRIDGE, "exit_reflecting", "hairpin mode", .key = {NFT_IFNAME, NFT_IFNAME}},
+    [EXIT_READY] = {TABLE_INET, "exit_ready", "exit", .key = {NFT_NFPROTO}, .flags = NFT_LATE},
     SETS_OF(0, NFT_IPV4, "4"),
     SETS_OF(1, NFT_IPV6, "6"),
 };
 
 #define BOTH(RULE) RULE("ip", "4"), RULE("ip6", "6")
 #define REPLY(verdict) {"ct direction reply " verdict, "a reply"}
+#define NOT_READY {"ct state new meta nfproto != @exit_ready counter drop", "the prefixes may not be in effect yet"}
 #define PORTS "meta l4proto { tcp, udp } "
 
 #define BLOCKED(ip, v) \
@@ -86,12 +89,14 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "exit_from_host_network", NULL, NFT_RULES(BOTH(FROM_HOST_NETWORK))},
     {TABLE_INET, "exit_blocked", NULL, NFT_RULES(
         REPLY("accept"),
+        NOT_READY,
         BOTH(BLOCKED),
         {"iifname @exit_closed_ends goto exit_to_host_network", "by the host"},
         {"oifname @exit_closed_ends goto exit_to_host_network", "by a switch"})},
     {TABLE_INET, "exit_inbound", NULL, NFT_RULES(
         OLD_REPLY("meta sdifname"),
         REPLY("return"),
+        NOT_READY,
         BOTH(SPOOFED),
         {"ct status dnat return", "a forward"},
         BOTH(ROUTED_IN),
@@ -107,6 +112,10 @@ static const struct nft_chain chains[] = {
         {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
     {TABLE_BRIDGE, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
         {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
+    {TABLE_BRIDGE, "exit_reflected", "type filter hook forward priority -10", NFT_RULES(
+        {"iifname . oifname != @exit_reflecting accept", "to another port"},
+        {"ct status dnat accept", "from a guest to its own forward"},
+        {"drop", "a guest must not get its own frames back"})},
     {TABLE_INET, "exit_input", "type filter hook input priority -5", NFT_RULES(
         {"iifname != @exit_host_ends accept", "not from an exit"},
         REPLY("accept"),

@@ -6,7 +6,7 @@
 
 /* clang-format off */
 static const struct nft_set sets[] = {
-    [REJECT_GATEWAYS] = {TABLE_BRIDGE, "reject_gateways", "router without an IPv6 exit", .key = {NFT_MAC}},
+    [REJECT_GATEWAYS] = {TABLE_BRIDGE, "reject_gateways", "router without an IPv6 exit", .key = {NFT_MAC}, .flags = NFT_LATE},
     [REJECT_SUBNETS] = {TABLE_BRIDGE, "reject_subnets", "routed IPv6 subnet",
         .key = {NFT_MAC, NFT_IPV6}, .flags = NFT_INTERVALS},
     [REJECT_ON_LINK] = {TABLE_BRIDGE, "reject_on_link", "IPv6 prefix of an exit switch",
@@ -21,6 +21,7 @@ static const struct nft_set sets[] = {
 
 static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "reject_request", NULL, NFT_RULES(
+        {"tcp flags & (syn | ack) != syn accept", "an open connection outlasts a change of the subnets"},
         ROUTABLE("daddr"),
         {"icmpv6 type 0-127 accept", "an error gets no error"},
         {"ether type ip6 meta l4proto 6 counter reject with tcp reset", "no IPv6 exit"},

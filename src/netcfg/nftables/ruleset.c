@@ -174,6 +174,11 @@ bool ruleset_script_has(const struct netfilter *f)
     return nft_name_is_plain(f->link) && nft_name_is_plain(f->underlay);
 }
 
+bool ruleset_script_has_element(const struct netelement *e)
+{
+    return element_is_plain(e) && !(nft_set_of(e)->flags & NFT_LATE);
+}
+
 static void add_entry(struct buf *b, const struct ruleset_set *s, const struct netfilter *f)
 {
     char ip[IP_TEXT];
@@ -248,7 +253,7 @@ static void add_elements(struct buf *b, const struct netstate *s)
             struct command c = {set->table, set->name, false};
             for (size_t i = 0; i < s->elements.n; i++) {
                 const struct netelement *e = &s->elements.v[i];
-                if (e->part != p || e->set != k || !element_is_plain(e))
+                if (e->part != p || e->set != k || !ruleset_script_has_element(e))
                     continue;
                 command_item(b, &c);
                 add_element(b, e);
@@ -278,7 +283,8 @@ static void add_chain(struct buf *b, const struct nft_part *part, const struct n
     buf_add_str(b, "}\n");
 }
 
-static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, bool own)
+/* `kept`: parts that the table has already. The sets of filter entries are always declared. */
+static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, uint32_t kept, bool own)
 {
     buf_printf(b, "table %s " RULESET_TABLE " {\n%s", ruleset_families[t].name,
         own ? "flags owner\n" : "");
@@ -287,6 +293,8 @@ static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, bool 
             add_filter_set(b, &ruleset_sets[s]);
     EACH_PART(p, parts)
     {
+        if (kept & 1U << p)
+            continue;
         for (size_t s = 0; s < nft_part(p)->sets_n; s++) {
             if (nft_part(p)->sets[s].table != t)
                 continue;
@@ -313,8 +321,42 @@ void ruleset_script(uint32_t parts, const struct netstate *rows, struct kernel_t
             buf_printf(ret, "add table %s " RULESET_TABLE "\n", ruleset_families[t].name);
         buf_printf(ret, "delete table %s " RULESET_TABLE "\n", ruleset_families[t].name);
         if (tables & 1U << t)
-            add_table(ret, t, parts, own);
+            add_table(ret, t, parts, 0, own);
     }
     add_entries(ret, rows);
     add_elements(ret, rows);
+}
+
+void ruleset_add_parts(uint32_t parts, const struct netstate *rows, bool own, struct buf *ret)
+{
+    for (enum ruleset_table t = 0; t < RULESET_TABLES; t++)
+        if (ruleset_tables(parts) & 1U << t)
+            add_table(ret, t, parts, 1U << PART_FILTER, own);
+    add_elements(ret, rows);
+}
+
+static void add_command(struct buf *b, const char *verb, enum ruleset_table t, const char *name)
+{
+    buf_printf(b, "%s %s " RULESET_TABLE " %s\n", verb, ruleset_families[t].name, name);
+}
+
+/* All rules go first, because they refer to chains and sets, also of other parts. */
+void ruleset_remove_parts(uint32_t parts, uint32_t kept, struct buf *ret)
+{
+    for (enum nft_part_id p = 0; p < PARTS; p++)
+        for (size_t i = 0; parts & 1U << p && i < nft_part(p)->chains_n; i++)
+            add_command(
+                ret, "flush chain", nft_part(p)->chains[i].table, nft_part(p)->chains[i].name);
+    for (enum nft_part_id p = 0; p < PARTS; p++) {
+        const struct nft_part *part = nft_part(p);
+        if (!(parts & 1U << p))
+            continue;
+        for (size_t i = 0; i < part->chains_n; i++)
+            add_command(ret, "delete chain", part->chains[i].table, part->chains[i].name);
+        for (size_t i = 0; i < part->sets_n; i++)
+            add_command(ret, "delete set", part->sets[i].table, part->sets[i].name);
+    }
+    for (enum ruleset_table t = 0; t < RULESET_TABLES; t++)
+        if (ruleset_tables(parts) & ~ruleset_tables(kept) & 1U << t)
+            add_command(ret, "delete table", t, "");
 }

@@ -60,5 +60,12 @@ void ruleset_script(uint32_t parts, const struct netstate *rows, struct kernel_t
     struct buf *ret);
 /* false: the script omits the entry, because nft cannot parse the name of one of its interfaces. */
 bool ruleset_script_has(const struct netfilter *f);
+/* The same for an element, which may also be NFT_LATE. */
+bool ruleset_script_has_element(const struct netelement *e);
+
+/* Append scripts that leave the other parts of intact tables alone. `rows` has the elements of the
+ * new parts. */
+void ruleset_add_parts(uint32_t parts, const struct netstate *rows, bool own, struct buf *ret);
+void ruleset_remove_parts(uint32_t parts, uint32_t kept, struct buf *ret);
 
 #endif

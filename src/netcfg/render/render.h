@@ -74,6 +74,7 @@ struct host_tracking { /* what the host's firewall expects of connection trackin
     bool tunnels; /* it may drop untracked tunnel packets that it accepts when they are tracked */
     bool frames;  /* it filters bridged frames by their connection */
     bool zones;   /* it assigns zones */
+    bool bridged; /* br_netfilter shows it bridged packets */
 };
 
 struct render_host {
