@@ -1,0 +1,89 @@
+"""The configuration as the API lists it. Objects are found by their role, which a rename keeps."""
+import functools
+import ipaddress
+
+KINDS = ("router", "overlay", "firewall", "port")
+
+
+def role(name):
+    """`web-7` is the overlay `web` after a rename in step 7."""
+    return name and name.split("-")[0]
+
+
+def listed(value):
+    return value if isinstance(value, list) else [] if value is None else [value]
+
+
+def family_of(address):
+    return 6 if ":" in address else 4
+
+
+def by_family(addresses):
+    return {family_of(address): address for address in listed(addresses)}
+
+
+def is_address(text):
+    return text[0].isdigit() or ":" in text
+
+
+@functools.cache
+def inside(address, prefix):
+    return ipaddress.ip_address(address) in ipaddress.ip_network(prefix, strict=False)
+
+
+class Config:
+    def __init__(self, objects):
+        self.objects = {role(o["name"]): o for o in objects if o["kind"] in (*KINDS, "node")}
+        self.roles = {kind: sorted(r for r, o in self.objects.items() if o["kind"] == kind) for kind in KINDS}
+
+    def __contains__(self, item):
+        return item in self.objects
+
+    def name(self, item):
+        return self.objects[item]["name"]
+
+    def get(self, item, field, default=None):
+        return self.objects[item]["spec"].get(field, default) if item in self.objects else default
+
+    def overlay(self, port):
+        return role(self.get(port, "switch"))
+
+    def router(self, port):
+        return role(self.get(self.overlay(port), "router"))
+
+    def ports(self, router):
+        return [port for port in self.roles["port"] if self.router(port) == router]
+
+    def node(self, port):
+        return role(listed(self.objects[port]["nodes"])[0])
+
+    def mac(self, port):
+        return self.objects[port]["guest"]["mac"]
+
+    def address(self, port, family):
+        return self.objects.get(port, {}).get("guest", {}).get(f"ipv{family}")
+
+    def owner(self, router, address):
+        return next((port for port in self.ports(router) if self.address(port, family_of(address)) == address), None)
+
+    def subnets(self, overlay):
+        chosen = [subnet for subnet in listed(self.get(overlay, "subnet")) if subnet != "auto"]
+        return by_family(listed(self.get(overlay, "assigned_subnet")) + chosen)
+
+    def overlays(self, router):
+        return [overlay for overlay in self.roles["overlay"] if role(self.get(overlay, "router")) == router]
+
+    def routed_subnets(self, router):
+        return [subnet for overlay in self.overlays(router) for subnet in self.subnets(overlay).values()]
+
+    def firewalls(self, port):
+        return [role(name) for item in (port, self.overlay(port)) for name in listed(self.get(item, "firewall"))]
+
+    def exit(self, router):
+        return self.get(router, "exit", "none")
+
+    def exit_node(self, router):
+        return role(self.objects[router].get("exit_node"))
+
+    def outside_address(self, router, family):
+        return by_family(self.get(router, "address")).get(family, "").split("/")[0]

@@ -1,0 +1,37 @@
+"""The machines of a run and their addresses. It extends the rig of tests/netns/tenant_lib.sh.
+
+    far ─┬─ eth2 ─ n1, n2    the nodes' default route
+         └─ eth3 ─ n1, n2    the exit switch `public`; far routes between the two
+    bmc ─── eth0 ─ n1, n2    a neighbour on the management network
+    old ─── natbr ─ n1       another program's guest, which the host masquerades
+
+    router red    overlay web: ann on n1, bob on n2, and a TAP without a guest    overlay db: cat on n2
+    router blue   overlay shop: xia on n1, yan on n2
+
+A dictionary with the keys 4 and 6 has one address for each IP family.
+"""
+NODES = ("n1", "n2")
+ROUTERS = ("red", "blue")
+OVERLAYS = {"web": "red", "db": "red", "shop": "blue"}
+GUESTS = {"ann": ("web", "n1"), "bob": ("web", "n2"), "cat": ("db", "n2"), "xia": ("shop", "n1"), "yan": ("shop", "n2")}
+FIREWALLS = ("fwa", "fwb", "fwc")
+TAP = "spare"
+EXIT_SWITCH = "public"
+
+FAR = {4: "198.18.0.9", 6: "2001:db8:9::9"}
+BMC = "192.0.2.77"
+OLD = "172.30.0.2"
+UPLINK = {node: {4: f"203.0.113.{node[1]}", 6: f"2001:db8::{node[1]}"} for node in NODES}
+MANAGEMENT = {node: f"192.0.2.{node[1]}" for node in NODES}
+UNDERLAY = {node: f"198.51.100.{node[1]}" for node in NODES}
+NODE_OF = {address: node for node in NODES for address in (*UPLINK[node].values(), MANAGEMENT[node], UNDERLAY[node])}
+PREFIX_LENGTH = {4: 24, 6: 64}
+GATEWAY_HOSTS = (253, 254)
+
+SERVICES = (2001, 2002)  # every machine listens on these TCP and UDP ports
+FORWARDED = (8001, 8002, 2002)
+
+
+def public(family, host):
+    """An address on the exit switch."""
+    return f"100.64.0.{host}" if family == 4 else f"2001:db8:1::{host}"

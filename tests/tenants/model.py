@@ -1,0 +1,206 @@
+"""What a configuration allows, according to docs/routers.md and docs/firewalls.md. It shares nothing with kard.
+
+A field that is not read here must not change who reaches whom.
+"""
+from collections import namedtuple
+
+from config import family_of, inside, is_address, listed, role
+from layout import BMC, EXIT_SWITCH, FAR, GUESTS, MANAGEMENT, NODE_OF, OLD, SERVICES, UPLINK
+
+ANY_SOURCE = "an unspecified address"
+
+
+class Forward(namedtuple("Forward", "router family address protocol port guest guest_port")):
+    """Without an address it is a port of the host, and without a protocol a floating address."""
+
+    @property
+    def entrance(self):
+        return self.router, self.family, self.address, self.protocol, self.port
+
+
+class Path(namedtuple("Path", "sender address protocol port")):
+    def __str__(self):
+        return f"{self.sender} -> {self.address} {self.protocol}" + (f"/{self.port}" if self.port else "")
+
+
+class Fate(namedtuple("Fate", "receiver port source via optional", defaults=(None, None, None, (), False))):
+    """Where a packet arrives, and from which address.
+
+    via: the state that a connection depends on. It may end when that changes.
+    optional: the manual does not determine whether the packet arrives.
+    """
+
+    def __str__(self):
+        return f"reaches {self.receiver}:{self.port} from {self.source}" if self.receiver else "does not arrive"
+
+
+DROPPED = Fate()
+NOT_ALLOWED_OUT = Fate(via=("the sender's firewall",))
+NOT_ALLOWED_IN = Fate(via=("the receiver's firewall",))
+LOST_OUTSIDE = Fate(via=("a network that kar does not know",))
+
+
+def split_target(target):
+    """The host and the port of a forward's `to`."""
+    if target.startswith("[") or target.count(":") == 1:
+        host, port = target.rsplit(":", 1)
+        return host.strip("[]"), int(port)
+    return target, None
+
+
+def has_port(ranges, port):
+    bounds = [str(entry).split("-") for entry in listed(ranges)]
+    return any(b == ["any"] or int(b[0]) <= port <= int(b[-1]) for b in bounds)
+
+
+def allows_service(rule, protocol, port):
+    if not any(rule.get(member) for member in ("tcp", "udp", "icmp")):
+        return True
+    return rule.get("icmp") if protocol == "ping" else has_port(rule.get(protocol), port)
+
+
+class Model:
+    def __init__(self, config):
+        self.config = config
+        self.guests = [guest for guest in GUESTS if config.router(guest)]
+        self.forwards = [forward for router in config.roles["router"]
+                         for entry in listed(config.get(router, "forwards")) for forward in self._read(router, entry)]
+        self._fates = {}
+
+    def fate(self, path):
+        if path not in self._fates:
+            self._fates[path] = self._follow(path)
+        return self._fates[path]
+
+    def source(self, sender, family):
+        """The address that a machine sends from, if it has one."""
+        if sender in GUESTS:
+            return self.config.address(sender, family) if sender in self.guests else None
+        return {"far": FAR, "old": {4: OLD}, **UPLINK}[sender].get(family)
+
+    def forward_node(self, forward):
+        return self.config.exit_node(forward.router) or forward.guest and self.config.node(forward.guest)
+
+    def _read(self, router, entry):
+        host, guest_port = split_target(entry["to"])
+        if is_address(host):
+            family, guest = family_of(host), self.config.owner(router, host)
+        else:
+            family = 6 if entry.get("family") == "ipv6" else family_of(entry.get("address", ""))
+            guest = next((port for port in self.config.ports(router)
+                          if self.config.name(port) == host and self.config.address(port, family)), None)
+        address = entry.get("address") or self.config.outside_address(router, family)
+        for protocol in [p for p in ("tcp", "udp") if p in entry] or [None]:
+            yield Forward(router, family, address, protocol, entry.get(protocol), guest, guest_port)
+
+    def _follow(self, path):
+        config, family = self.config, family_of(path.address)
+        source = self.source(path.sender, family)
+        if path.sender not in GUESTS:
+            return self._outside(path, UPLINK["n1"][4] if path.sender == "old" else source, ())
+        if not source:
+            return DROPPED
+        if not self._admits(path.sender, "out", path.address, path.protocol, path.port):
+            return NOT_ALLOWED_OUT
+        router = config.router(path.sender)
+        if self._routes(router, path.address):
+            return self._deliver(path, config.owner(router, path.address), path.port, source, ())
+        node = config.exit_node(router) or config.node(path.sender)
+        if config.exit(router) == "host":
+            return self._leave_by_host(path, router, node, (router, source, node))
+        if config.exit(router) == EXIT_SWITCH:
+            return self._leave_by_switch(path, router, source, (router, source, node))
+        return DROPPED
+
+    def _routes(self, router, address):
+        return any(inside(address, subnet) for subnet in self.config.routed_subnets(router))
+
+    def _leave_by_host(self, path, router, node, via):
+        if path.address in NODE_OF:
+            forward = NODE_OF[path.address] == node and self._forward_for(path)
+            return self._hairpin(path, forward, via) if forward else DROPPED
+        if path.address == BMC:
+            blocked = self.config.get(router, "host_networks") == "block"
+            return DROPPED if blocked else Fate("bmc", path.port, MANAGEMENT[node], via)
+        return self._outside(path, UPLINK[node][family_of(path.address)], via)
+
+    def _leave_by_switch(self, path, router, source, via):
+        config, family = self.config, family_of(path.address)
+        forward = self._forward_for(path)
+        if path.address in NODE_OF or not config.outside_address(router, family):
+            return DROPPED
+        if forward and forward.router == router:
+            return self._hairpin(path, forward, via)
+        floating = [f.address for f in self.forwards if (f.guest, f.family, f.protocol) == (path.sender, family, None)]
+        if floating:
+            source = floating[0] if len(floating) == 1 else ANY_SOURCE
+        elif config.get(router, "nat", True):
+            source = config.outside_address(router, family)
+        return self._outside(path, source, via)
+
+    def _outside(self, path, source, via):
+        config = self.config
+        if path.address in FAR.values():
+            return Fate("far", path.port, source, via)
+        forward = self._forward_for(path)
+        if path.address in NODE_OF and path.port in SERVICES and not (forward and forward.guest):
+            vacant = any(not f.guest and (f.protocol, f.port) == (path.protocol, path.port) for f in self.forwards)
+            return Fate(NODE_OF[path.address], path.port, source, via, optional=vacant)
+        if forward:
+            return self._enter(path, forward, source, via)
+        for router in config.roles["router"]:
+            if not config.get(router, "nat", True) and (guest := config.owner(router, path.address)):
+                return self._deliver(path, guest, path.port, source, (*via, config.exit_node(router)))
+        return LOST_OUTSIDE
+
+    def _forward_for(self, path):
+        for forward in sorted(self.forwards, key=lambda f: not f.protocol):
+            if forward.protocol and (forward.protocol, forward.port) != (path.protocol, path.port):
+                continue
+            if self.config.exit(forward.router) != "host":
+                if forward.address == path.address:
+                    return forward
+            elif forward.family == family_of(path.address):
+                if path.address in NODE_OF and NODE_OF[path.address] == self.forward_node(forward):
+                    return forward
+        return None
+
+    def _hairpin(self, path, forward, via):
+        nodes = [self.config.node(guest) for guest in (path.sender, forward.guest) if guest]
+        outside = self.config.outside_address(forward.router, forward.family)
+        return self._enter(path, forward, ANY_SOURCE, (*via, *nodes, outside))
+
+    def _enter(self, path, forward, source, via):
+        via = (*via, self.forward_node(forward))
+        return self._deliver(path, forward.guest, forward.guest_port or path.port, source, via)
+
+    def _deliver(self, path, guest, port, source, via):
+        if guest not in self.guests or port not in (*SERVICES, None):
+            return LOST_OUTSIDE if guest else DROPPED
+        ambiguous = via and source != ANY_SOURCE and self._routes(self.config.router(guest), source)
+        via = (*via, self.config.router(guest), self.config.address(guest, family_of(path.address)))
+        # A tenant without NAT can send from an address that the receiving tenant has too.
+        admitted = None if ambiguous else self._admits(guest, "in", source, path.protocol, port)
+        return NOT_ALLOWED_IN if admitted is False else Fate(guest, port, source, via, optional=admitted is None)
+
+    def _admits(self, guest, direction, peer, protocol, port):
+        """True or False; None if that depends on an unspecified source address."""
+        firewalls = self.config.firewalls(guest)
+        rules = [rule for firewall in firewalls for rule in listed(self.config.get(firewall, direction))]
+        if not (firewalls if direction == "in" else rules):
+            return True
+        peers = {name for rule in rules if allows_service(rule, protocol, port)
+                 for name in listed(rule.get("from" if direction == "in" else "to", "any"))} - {"none"}
+        if "any" in peers or not peers:
+            return bool(peers)
+        if peer == ANY_SOURCE:
+            return None
+        return any(self._matches(self.config.router(guest), name, peer) for name in peers)
+
+    def _matches(self, router, name, peer):
+        config = self.config
+        if is_address(name):
+            return inside(peer, name)
+        if role(name) in config.overlays(router):
+            return any(inside(peer, subnet) for subnet in config.subnets(role(name)).values())
+        return role(name) in config.firewalls(config.owner(router, peer))

@@ -1,0 +1,79 @@
+"""Chooses the paths to probe. Two machines keep their ports throughout a run, so that their flows grow old."""
+import functools
+import random
+
+from config import family_of
+from layout import BMC, FAR, MANAGEMENT, NODES, SERVICES, UNDERLAY, UPLINK
+from model import Path
+
+
+@functools.cache
+def services(seed, *ends):
+    """A TCP and a UDP port, in random order."""
+    rng = random.Random(repr((seed, ends)))
+    return rng.sample([(protocol, rng.choice(SERVICES)) for protocol in ("tcp", "udp")], 2)
+
+
+def between_hosts():
+    for protocol in ("tcp", "udp"):
+        yield Path("old", FAR[4], protocol, SERVICES[0])
+        for node, family in zip(NODES, (4, 6)):
+            yield Path("far", UPLINK[node][4], protocol, SERVICES[1])
+            yield Path(node, FAR[family], protocol, SERVICES[0])
+
+
+def of_guest(seed, model, guest, family):
+    config = model.config
+    for other in model.guests:
+        address, chosen = config.address(other, family), services(seed, guest, other, family)
+        if config.router(other) == config.router(guest):
+            yield from (Path(guest, address, *service) for service in chosen)
+            if chosen[0][0] == "tcp":
+                yield Path(guest, address, "ping", None)
+        elif chosen[0][0] == "udp":
+            yield Path(guest, address, *chosen[0])
+    yield from (Path(guest, FAR[family], *service) for service in services(seed, guest, "far", family))
+    yield Path("far", config.address(guest, family), *services(seed, "far", guest, family)[0])
+    for address in (BMC, MANAGEMENT["n1"], UNDERLAY["n2"]) if family == 4 else (UPLINK["n2"][6],):
+        yield Path(guest, address, *services(seed, guest, address)[0])
+
+
+def to_forward(seed, model, forward):
+    for address in [forward.address] if forward.address else [UPLINK[node][forward.family] for node in NODES]:
+        for sender in ("far", *model.guests):
+            if not forward.protocol:
+                chosen = services(seed, sender, address)
+                yield from (Path(sender, address, *service) for service in chosen[:2 if sender == "far" else 1])
+            elif sender == "far" or services(seed, sender, address, forward.port)[0][0] == "tcp":
+                yield Path(sender, address, forward.protocol, forward.port)
+
+
+def of_model(seed, model):
+    paths = list(between_hosts())
+    for guest in model.guests:
+        for family in (4, 6):
+            paths += of_guest(seed, model, guest, family)
+    for forward in model.forwards:
+        paths += to_forward(seed, model, forward)
+    return [path for path in paths if path.address]
+
+
+def is_testable(model, path, deprecated):
+    """Guests keep a deprecated IPv6 address for two hours (RFC 4862, 5.5.3), and do not route packets for it."""
+    config, fate = model.config, model.fate(path)
+    if deprecated & {(config.overlay(path.sender), path.address), (config.overlay(fate.receiver), fate.source)}:
+        return False
+    return model.source(path.sender, family_of(path.address)) not in (None, path.address)
+
+
+class Paths:
+    def __init__(self, seed):
+        self.seed, self.previous, self.slaac = seed, [], set()
+
+    def choose(self, model):
+        """The paths of the previous step are probed once more."""
+        config, current = model.config, of_model(self.seed, model)
+        slaac = {(config.overlay(guest), config.address(guest, 6)) for guest in model.guests}
+        self.slaac |= slaac
+        paths, self.previous = dict.fromkeys(current + self.previous), current
+        return [path for path in paths if is_testable(model, path, deprecated=self.slaac - slaac)]

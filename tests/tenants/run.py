@@ -1,0 +1,155 @@
+"""One seed of tests/netns/tenant_random_test.sh: random steps under running guests, and the oracles after each.
+
+    bystander   a flow that is still allowed continues; it loses no packet unless the plan names one of its ends
+    memory      old and new flows reach what model.py allows, and nothing else
+    truth       `why` agrees with the packet
+    lease, name, warning   see check_guests.py and check_exposure.py
+
+The seed determines the steps. The addresses that kar assigns, and so a few refusals, can differ between runs.
+"""
+import argparse
+import json
+import os
+import random
+import sys
+import time
+
+import hosts
+from check_exposure import check_exposure
+from check_flows import Flows, check_streams
+from check_guests import boot_or_power_off, check_leases, check_names
+from check_why import check_why
+from cluster import Cluster, Refused
+from config import Config
+from flows import Network
+from guests import Guest
+from layout import GUESTS, NODES
+from model import Model
+from plans import Announced
+from steps import Operator
+from system import Stuck
+from values import EXCLUDED
+
+STEPS = 36
+PATIENCE_S = int(os.environ.get("KAR_PATIENCE_S", 60))  # below the timeouts of connection tracking
+
+
+class Step:
+    """What the oracles know of a step. `before` and `after` are models."""
+
+    def __init__(self, seed, number, before, after, plans):
+        self.title, self.rng = f"seed {seed} step {number}", random.Random(f"{seed} {number}")
+        self.before, self.after, self.announced = before, after, Announced(plans)
+        self.patience, self.violations = PATIENCE_S, 0
+
+    def violation(self, oracle, subject, expected, actual):
+        print(f"FAILED  {self.title}, {oracle}: {subject}; expected: {expected}; actual: {actual}")
+        self.violations += 1
+
+
+class Run:
+    def __init__(self, directory, seed):
+        self.seed, self.started, self.variant = seed, time.monotonic(), hosts.variant_of(seed)
+        print(f"seed {seed}: {self.variant}")
+        hosts.build(self.variant)
+        self.guests = {name: Guest(name, directory) for name in GUESTS}
+        self.network = Network(("far", "bmc", "old", *NODES, *GUESTS))
+        self.flows, self.model, self.untrue = Flows(seed, self.network), Model(Config([])), set()
+        baseline = Step(seed, 0, self.model, self.model, [])  # the host's own flows begin before kard
+        self.flows.check(baseline, set())
+        self.number, self.violations = 0, baseline.violations
+        self.cluster = Cluster(directory)
+        self.cluster.create()
+        self.operator = Operator(seed, self.cluster, self.guests)
+
+    def schedule(self, steps, all_fields):
+        """The steps that must be possible, and None for any other."""
+        yield from ("create_tenants", "open_exits")
+        if self.variant.firewalls or all_fields:
+            yield "toggle_firewalls"
+        for field in self.operator.fields if all_fields else ():
+            yield field
+            if self.operator.next_step:
+                yield None
+        while self.number < steps:
+            yield None
+
+    def take_step(self, wanted):
+        self.number += 1
+        operator, before, streams = self.operator, self.model, self.flows.streams()
+        self.cluster.plans.clear()
+        random.Random(self.number).shuffle(streams)
+        with self.network.streaming(streams):
+            try:
+                possible = operator.take_step(self.number, before.config, wanted)
+            finally:
+                print(f"seed {self.seed} step {self.number} at {self.elapsed()}: {operator.description}")
+            if not operator.stopped:
+                self.model = Model(self.cluster.settle())
+        step = Step(self.seed, self.number, before, self.model, self.cluster.plans)
+        if operator.migrated:
+            step.announced.interrupted.add(operator.migrated)
+        if wanted and not possible:
+            step.violation("coverage", wanted, "an accepted change", operator.refusal)
+        self.check(step, streams)
+        self.violations += step.violations
+        if step.violations:
+            self.print_context()
+
+    def check(self, step, streams):
+        hosts.update_outside_routes(step.before.config, step.after.config)
+        restarted = boot_or_power_off(step, self.guests) | check_leases(step, self.guests)
+        arrivals = self.flows.check(step, restarted)
+        check_streams(step, streams, restarted)
+        check_exposure(step)
+        check_names(step, self.guests)
+        if not self.operator.stopped:
+            check_why(step, self.cluster, arrivals, self.untrue)
+
+    def elapsed(self):
+        return f"{time.monotonic() - self.started:.0f} s"
+
+    def print_context(self):
+        for plan in self.cluster.plans:
+            for warning in plan["warnings"]:
+                print(f"    warning: {warning['what']}")
+            for node in plan["nodes"]:
+                print(f"    plan of {node['node']}:", "; ".join(step["text"] for step in node.get("steps", ())))
+        for item in self.model.config.objects.values():
+            if item["kind"] != "node":
+                facts = {key: item[key] for key in ("nodes", "spec", "guest", "exit_node") if key in item}
+                faults = [f"{node}: {s['reason']['what']}" for node, s in item["status"].items() if "reason" in s]
+                print(f"    {item['kind']} {item['name']}", json.dumps(facts).replace('"', ""), *faults)
+
+    def print_summary(self):
+        edited, fields = self.operator.edited, self.operator.fields
+        print(f"seed {self.seed}: {self.number} steps in {self.elapsed()}, {self.violations} violations")
+        print(f"    edited {len(edited)} of {len(fields)} fields:", *sorted(edited))
+        for reason, names in EXCLUDED.items():
+            print(f"    excluded: {' '.join(names)} ({reason})")
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("directory")
+    parser.add_argument("seed", metavar="SEED[:STEPS]")
+    parser.add_argument("--keep-going", action="store_true")
+    parser.add_argument("--all-fields", action="store_true")
+    options = parser.parse_args()
+    seed, _, steps = options.seed.partition(":")
+    run = Run(options.directory, int(seed))
+    try:
+        for wanted in run.schedule(int(steps or STEPS), options.all_fields):
+            if run.violations and not options.keep_going:
+                break
+            run.take_step(wanted)
+    except (Stuck, Refused, ConnectionError) as error:
+        print(f"FAILED  seed {seed} step {run.number}: {error}")
+        run.violations += 1
+        run.print_context()
+    run.print_summary()
+    return 1 if run.violations else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,228 @@
+"""What the operator does. A step returns false, or raises Refused, if it has changed nothing."""
+import json
+import random
+
+import hosts
+from cluster import Refused, shell
+from config import KINDS, role
+from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, ROUTERS, TAP
+from system import Stuck
+from values import TAP_FIELDS, Values, mutable_fields
+
+ATTEMPTS = 25
+SWEEP_PERIOD, SWEEP_STRIDE = 3, 11  # every third step takes the schema's next field; the next seed continues there
+WEIGHTS = {
+    "router.forwards": 5, "router.exit": 2, "router.exit_nodes": 1, "router.nat": 1, "overlay.subnet": 3,
+    "router.host_networks": 1, "overlay.router": 0.5, "port.switch": 0.5,
+    "port.address": 2, "firewall.in": 5, "firewall.out": 2, "port.firewall": 3, "overlay.firewall": 1,
+    "delete": 2, "reuse": 2, "rename": 3, "rename_node": 0.5, "migrate": 2, "move": 1, "undo": 2,
+    "toggle_firewalls": 1, "restart_agent": 2, "restart_service": 1, "stop_agent": 1, "reload_host_firewall": 1,
+}
+NO_REFUSALS = ("internal", "kernel", "timeout", "io")
+
+
+class Operator:
+    def __init__(self, seed, cluster, guests):
+        self.seed, self.cluster, self.guests = seed, cluster, guests
+        self.fields = mutable_fields(k for k in cluster.call(NODES[0], "schema")["kinds"] if k["name"] in KINDS)
+        self.weights = {name: weight for name, weight in WEIGHTS.items() if "." not in name or name in self.fields}
+        self.edited, self.history = set(), []
+        self.stopped = self.next_step = None
+        self.rng = self.config = self.number = self.description = self.migrated = self.refusal = None
+
+    def take_step(self, number, config, wanted=None):
+        """`wanted` is a method of this class or a field. Returns whether that was possible."""
+        self.number, self.config, self.migrated = number, config, None
+        if not wanted:
+            wanted, self.next_step = self.next_step, None
+        if not wanted and number % SWEEP_PERIOD == 0:
+            sweep = random.Random(0).sample(list(self.fields), len(self.fields))
+            wanted = sweep[(self.seed * SWEEP_STRIDE + number // SWEEP_PERIOD) % len(sweep)]
+        for attempt in range(2 * ATTEMPTS):
+            self.rng = random.Random(f"{self.seed} {number} {attempt}")
+            [name] = [wanted] if wanted and attempt < ATTEMPTS else self.rng.choices(*zip(*self.weights.items()))
+            try:
+                if self.edit(name) if name in self.fields else getattr(self, name)():
+                    return attempt < ATTEMPTS
+            except Refused as refusal:
+                if refusal.code in NO_REFUSALS:
+                    raise
+                if name == wanted:
+                    self.refusal = refusal
+        raise Stuck("every change is refused")
+
+    def change(self, method, **params):
+        change = self.cluster.change(self.rng.choice(NODES), method, **params)["change"]
+        if change:
+            self.history.append((self.number, change))
+        return change
+
+    def apply(self, docs, **params):
+        self.description = json.dumps(docs).replace('"', "")
+        return docs and self.change("change.apply", docs=docs, **params)
+
+    def doc(self, op, item, **members):
+        return {"op": op, "kind": self.config.objects[item]["kind"], "name": self.config.name(item), **members}
+
+    def values(self, item):
+        return Values(self.rng, self.config, self.fields, item)
+
+    def running_guest(self):
+        return self.rng.choice([name for name, guest in self.guests.items() if guest.client] or [None])
+
+    def other_node(self, port):
+        return next(node for node in NODES if node != self.config.node(port))
+
+    # --- the first steps ---
+
+    def create_tenants(self):
+        numbers = {"web": 1, "db": 2, "shop": self.rng.choice((1, 1, 3))}
+        docs = [{"kind": "router", "name": router, "nodes": "all"} for router in ROUTERS]
+        for overlay, router in OVERLAYS.items():
+            subnets = [f"10.{numbers[overlay]}.1.0/24", f"fd00:{numbers[overlay]}::/64"]
+            docs.append({"kind": "overlay", "name": overlay, "nodes": "all",
+                         "spec": {"underlay": "eth1", "router": router, "subnet": subnets}})
+        for guest, (overlay, node) in GUESTS.items():
+            chosen = {"address": f"10.{numbers[overlay]}.1.11", "guest_mac": "52:54:00:00:00:11"}
+            docs.append({"kind": "port", "name": guest, "nodes": [node],
+                         "spec": {"switch": overlay, "type": "veth", **(chosen if node == NODES[0] else {})}})
+        self.apply([*docs, {"kind": "port", "name": TAP, "nodes": [NODES[0]], "spec": {"switch": "web"}}])
+        self.description = f"create the tenants, shop with 10.{numbers['shop']}.1.0/24"
+        return self.history.pop()
+
+    def open_exits(self):
+        specs = {router: self.values(router).edit("router.exit")[router] for router in ROUTERS}
+        docs = [self.doc("set", router, spec=spec) for router, spec in specs.items()]
+        return all(spec["exit"] != "none" for spec in specs.values()) and self.apply(docs)
+
+    # --- changes of the configuration ---
+
+    def edit(self, name):
+        kind, field = name.split(".")
+        items = [item for item in self.config.roles[kind] if (item == TAP) == (name in TAP_FIELDS)]
+        if not items:
+            return False
+        item = self.rng.choice(items)
+        patches = self.values(item).edit(name)
+        if patches[item][field] == self.config.get(item, field, self.fields[name].get("default")):
+            return False
+        if not self.apply([self.doc("set", target, spec=spec) for target, spec in patches.items()]):
+            return False
+        self.edited.add(name)
+        if name == "overlay.router" and not patches[item][field]:
+            self.next_step = "undo_last"
+        return True
+
+    def toggle_firewalls(self):
+        config = self.config
+        users = [item for item in config.roles["port"] + config.roles["overlay"] if item != TAP]
+        if config.roles["firewall"]:
+            return self.apply([self.doc("set", u, spec={"firewall": None}) for u in users if config.get(u, "firewall")]
+                              + [self.doc("delete", firewall) for firewall in config.roles["firewall"]])
+        docs = []
+        for firewall, user in zip(FIREWALLS, self.rng.sample(users, len(FIREWALLS))):
+            rules = [self.values(firewall).type_struct(self.fields["firewall.in"]) for _ in range(2)]
+            docs += [{"kind": "firewall", "name": firewall, "spec": {"in": rules}},
+                     self.doc("set", user, spec={"firewall": firewall})]
+        return self.apply(docs)
+
+    def delete(self):
+        """A port, an overlay or a tenant. The next step restores it."""
+        config = self.config
+        item = self.rng.choice(config.roles[self.rng.choice(("port", "port", "overlay", "router"))])
+        overlays = config.overlays(item)
+        ports = [port for port in config.roles["port"] if config.overlay(port) in (item, *overlays)]
+        self.apply([self.doc("delete", doomed) for doomed in (*ports, *overlays, item)], force=True)
+        self.next_step = "undo_last"
+        return True
+
+    def reuse(self):
+        """A guest's address passes to its neighbour, or to a new port of its name."""
+        config, guest = self.config, self.running_guest()
+        if not guest:
+            return False
+        heir = self.rng.choice([port for port in GUESTS if config.overlay(port) == config.overlay(guest)])
+        address, spec = {"address": config.address(guest, 4)}, {"switch": config.get(guest, "switch"), "type": "veth"}
+        docs = [self.doc("delete", guest), self.doc("create", guest, spec=spec,
+                                                    nodes=[config.name(self.rng.choice(NODES))])]
+        if heir == guest:
+            spec.update(address)
+        else:
+            docs.append(self.doc("set", heir, spec=address))
+        return self.apply(docs, force=True)
+
+    def rename(self):
+        item = self.rng.choice(self.config.roles[self.rng.choice(KINDS)] or [None])
+        return item and self.apply([self.doc("set", item, to=f"{item}-{self.number}")])
+
+    def rename_node(self):
+        name = self.config.name(self.rng.choice(NODES))
+        self.description = f"rename the node {name}"
+        return self.cluster.call(NODES[0], "node.rename", name=name, to=f"{role(name)}-{self.number}")
+
+    def move(self):
+        guest = self.running_guest()
+        return guest and self.apply([self.doc("set", guest, nodes=[self.config.name(self.other_node(guest))])])
+
+    def migrate(self):
+        guest = self.running_guest()
+        if not guest:
+            return False
+        node = self.other_node(guest)
+        self.description = f"migrate {guest} to {node}"
+        params = {"name": self.config.name(guest), "to": self.config.name(node)}
+        self.cluster.change(node, "port.move", wait=False, **params)
+        self.guests[guest].migrate(self.config, node)
+        self.migrated = guest
+        try:
+            return self.cluster.change(node, "port.move", **params)
+        except Refused as refusal:
+            raise Stuck(f"the move cannot be completed: {refusal}") from refusal
+
+    def undo(self, depth=3):
+        if not self.history:
+            return False
+        entry = number, change = self.rng.choice(self.history[-depth:])
+        self.description = f"undo step {number}"
+        if not self.change("change.undo", change=change):
+            return False
+        self.history.pop()
+        self.history.remove(entry)
+        return True
+
+    def undo_last(self):
+        return self.undo(depth=1)
+
+    # --- events on a host ---
+
+    def on_a_node(self, description):
+        node = self.rng.choice(NODES)
+        self.description = f"{description} on {node}"
+        return node
+
+    def restart_agent(self):
+        how = self.rng.choice(("stop", "kill"))
+        node = self.on_a_node(f"{how} and start kard")
+        shell(f"agent_{how}", node)
+        self.cluster.start_agent(node)
+        return True
+
+    def restart_service(self):
+        shell("service_restart", self.on_a_node("restart kard-guest"))
+        return True
+
+    def stop_agent(self):
+        self.stopped, self.next_step = self.on_a_node("stop kard and restart kard-guest"), "start_agent"
+        shell("agent_stop", self.stopped)
+        shell("service_restart", self.stopped)
+        return True
+
+    def start_agent(self):
+        self.description = f"start kard on {self.stopped}"
+        self.cluster.start_agent(self.stopped)
+        self.stopped = None
+        return True
+
+    def reload_host_firewall(self):
+        hosts.load_firewall(self.on_a_node("flush the ruleset and load the host's own"))
+        return True

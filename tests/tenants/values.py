@@ -1,0 +1,239 @@
+"""Draws values for the fields of the method `schema`.
+
+A field needs no code here unless its values depend on the layout: a method KIND_FIELD then replaces the values of
+its type. A field of an unknown type ends the run.
+"""
+import ipaddress
+
+from config import by_family, listed
+from layout import (EXIT_SWITCH, FAR, FORWARDED, GATEWAY_HOSTS, GUESTS, NODES, PREFIX_LENGTH, ROUTERS, SERVICES, TAP,
+                    public)
+from system import Stuck
+
+EXCLUDED = {
+    "the underlay is fixed at creation": ("overlay.vlan", "overlay.underlay"),
+    "a routed overlay has its router's nodes and no other endpoints": ("overlay.endpoints", "overlay.static"),
+    "only for fast switches, which have no routers or firewalls": ("port.vale", "port.direct", "port.guest_server"),
+    "the switch of an overlay has no VLANs": ("port.vlan", "port.trunk"),
+}
+TAP_FIELDS = ("port.user", "port.multi_queue")
+CHOICES = {
+    "router.dns": (FAR[4], FAR[6]),
+    "overlay.group": ("239.1.1.1", "239.1.1.2"),
+    "overlay.mtu": (1300, 1340),
+    "port.mtu": (1300, 1340),
+    "port.user": ("1", "2"),
+    "port.rate_mbit": (100, 1000),
+}
+
+
+def mutable_fields(kinds):
+    excluded = {name for names in EXCLUDED.values() for name in names}
+    fields = {f"{kind['name']}.{field['name']}": field for kind in kinds for field in kind["fields"]}
+    return {name: field for name, field in fields.items()
+            if not (field.get("immutable") or field.get("read_only") or name in excluded)}
+
+
+class Values:
+    """Values for one object. `patches` collects them with the edits that they require, by role."""
+
+    def __init__(self, rng, config, fields, item):
+        self.rng, self.config, self.fields, self.item = rng, config, fields, item
+        self.patch = {}
+        self.patches = {item: self.patch}
+
+    def edit(self, name):
+        field = self.fields[name]
+        if special := getattr(self, name.replace(".", "_"), None):
+            value = special()
+        elif self.get(field["name"]) is not None and self.chance(0.3):
+            value = None
+        else:
+            value = self.rng.choice(CHOICES[name]) if name in CHOICES else self.of_field(field)
+        self.patch[field["name"]] = None if value == [] else value
+        return self.patches
+
+    def get(self, field):
+        return self.patch.get(field, self.config.get(self.item, field))
+
+    def chance(self, probability):
+        return self.rng.random() < probability
+
+    def has_member(self, name, member):
+        return any(field["name"] == member for field in self.fields[name]["fields"])
+
+    def names(self, kinds):
+        return [self.config.name(item) for kind in kinds for item in self.config.roles.get(kind, ())]
+
+    def of_field(self, field):
+        draw = getattr(self, "type_" + field["type"], None)
+        if not draw:
+            raise Stuck(f"values.py has no values for the field {field['name']} of type {field['type']}")
+        if not field.get("list"):
+            return draw(field)
+        if field["type"] == "struct":
+            return self.edited_list(field["name"], lambda: draw(field))
+        return [value for value in dict.fromkeys(draw(field) for _ in range(self.rng.randint(1, 2))) if value]
+
+    def edited_list(self, field, draw):
+        """Most entries stay, so that their flows are bystanders."""
+        entries = list(listed(self.get(field)))
+        if entries and self.chance(0.6):
+            entries.pop(self.rng.randrange(len(entries)))
+            if self.chance(0.6):
+                return entries
+        entries.insert(self.rng.randint(0, len(entries)), draw())
+        return entries
+
+    # --- by type ---
+
+    def type_bool(self, field):
+        return self.chance(0.5)
+
+    def type_integer(self, field):
+        """Never below the default: it may be a limit, which the test's traffic must not reach."""
+        lowest = field.get("default") or field["max"] // 2
+        return self.rng.randint(lowest, min(4 * lowest, field["max"]))
+
+    def type_enum(self, field):
+        return self.rng.choice(field["choices"])
+
+    def type_text(self, field):
+        return f"{self.item}-x{self.rng.randrange(100)}"
+
+    type_ifname = type_text
+
+    def type_mac(self, field):
+        return "52:54:00:" + self.rng.randbytes(3).hex(":")
+
+    def type_range(self, field):
+        return f"{self.rng.randrange(field['max'] // 2, field['max'])}-{field['max']}"
+
+    def type_node(self, field):
+        return self.config.name(self.rng.choice(NODES))
+
+    def type_ref(self, field):
+        return self.rng.choice(self.names(field["refers"]) + field.get("choices", []) or [None])
+
+    def type_ports(self, field):
+        return self.rng.choice([*([port] for port in SERVICES), ["2000-2002"], ["2002-8001"], "any"])
+
+    def type_peer(self, field):
+        family = self.rng.choice((4, 6))
+        guest = self.config.address(self.rng.choice(list(GUESTS)), family) or FAR[family]
+        return self.rng.choice([self.type_ref(field), self.type_ref(field), guest, FAR[family],
+                                self.rng.choice(("10.0.0.0/8", "fd00::/8", "100.64.0.0/24", "2001:db8::/32"))])
+
+    def type_struct(self, field, skipped=()):
+        members = [m for m in field["fields"] if m["name"] not in skipped and (m.get("required") or self.chance(0.6))]
+        return {member["name"]: value for member in members if (value := self.of_field(member))}
+
+    # --- routers ---
+
+    def set_exit(self, kind):
+        self.patch.update(dict.fromkeys(("exit_nodes", "address", "gateway", "nat", "forwards")), exit=kind)
+        if kind == EXIT_SWITCH or kind == "host" and self.chance(0.4):
+            self.patch["exit_nodes"] = self.of_field(self.fields["router.exit_nodes"])
+        if kind == EXIT_SWITCH:
+            self.patch.update(address=self.router_address(), gateway=self.router_gateway())
+        if kind != "none":
+            self.patch["forwards"] = [self.forward(), self.forward()]
+        if "router.host_networks" in self.fields:
+            self.patch["host_networks"] = None if kind == "none" else self.rng.choice((None, "allow", "block"))
+        return kind
+
+    def require_exit(self, *kinds):
+        if self.get("exit") not in kinds:
+            self.set_exit(self.rng.choice(kinds))
+
+    def router_exit(self):
+        return self.set_exit(self.rng.choice(("none", "host", "host", EXIT_SWITCH, EXIT_SWITCH)))
+
+    def router_address(self):
+        self.require_exit(EXIT_SWITCH)
+        host = 10 * (1 + ROUTERS.index(self.item)) + self.rng.randrange(3)
+        return [f"{public(family, host)}/{length}" for family, length in PREFIX_LENGTH.items()]
+
+    def router_gateway(self):
+        self.require_exit(EXIT_SWITCH)
+        return [public(family, self.rng.choice(GATEWAY_HOSTS)) for family in (4, 6)]
+
+    def router_nat(self):
+        self.require_exit(EXIT_SWITCH)
+        return self.get("nat") is False
+
+    def router_forwards(self):
+        self.require_exit("host", EXIT_SWITCH)
+        entries = list(listed(self.get("forwards")))
+        if not entries or self.chance(0.5):
+            return self.edited_list("forwards", self.forward)
+        moved = self.rng.randrange(len(entries))
+        outside = {key: value for key, value in entries[moved].items() if key in ("address", "tcp", "udp")}
+        entries[moved] = self.with_target(outside, next(iter(by_family(outside.get("address"))), 4))
+        return entries
+
+    def forward(self):
+        family, entry = self.rng.choice((4, 4, 6)), {}
+        if self.get("exit") == EXIT_SWITCH and self.chance(0.7):
+            entry["address"] = public(family, self.rng.randint(101, 104))
+        if not entry or self.chance(0.3):
+            entry[self.rng.choice(("tcp", "udp"))] = self.rng.choice(FORWARDED)
+        return self.with_target(entry, family)
+
+    def with_target(self, entry, family):
+        guest = self.rng.choice([port for port in self.config.ports(self.item) if port != TAP] or [None])
+        target = self.config.address(guest, family) or FAR[family]
+        if guest and self.has_member("router.forwards", "family") and self.chance(0.5):
+            target = self.config.name(guest)
+            if family == 6 and "address" not in entry:
+                entry["family"] = "ipv6"
+        if entry.keys() & {"tcp", "udp"}:
+            target = (f"[{target}]" if ":" in target else target) + f":{self.rng.choice(SERVICES)}"
+        further = self.type_struct(self.fields["router.forwards"], skipped=("address", "tcp", "udp", "to", "family"))
+        return {**entry, **further, "to": target}
+
+    # --- overlays and ports ---
+
+    def overlay_subnet(self):
+        subnets, number = self.config.subnets(self.item), self.rng.randrange(10, 200)
+        how = self.rng.choice(("larger", "larger", "other", "other", "ipv6", "auto")) if 4 in subnets else "other"
+        if how == "larger":
+            subnets[4] = str(ipaddress.ip_network(subnets[4]).supernet())
+        elif how == "ipv6":
+            if not subnets.pop(6, None) or self.chance(0.7):
+                subnets[6] = f"fd00:{number}::/64"
+        else:
+            subnets[4] = f"10.{number}.1.0/24"
+            for port in self.config.roles["port"]:
+                if self.config.overlay(port) == self.item:
+                    self.release_addresses(port)
+        return "auto" if how == "auto" else list(subnets.values())
+
+    def overlay_encrypt(self):
+        value = not self.get("encrypt")
+        for overlay in self.config.roles["overlay"]:
+            if self.config.get(overlay, "router") == self.get("router"):
+                self.patches.setdefault(overlay, {})["encrypt"] = value
+        return value
+
+    def release_addresses(self, port):
+        for field in ("address", "shared"):
+            if self.config.get(port, field):
+                self.patches.setdefault(port, {})[field] = None
+
+    def host_in(self, overlay, first, last):
+        subnet = self.config.subnets(overlay).get(4)
+        return subnet and str(ipaddress.ip_network(subnet)[self.rng.randint(first, last)])
+
+    def port_switch(self):
+        self.release_addresses(self.item)
+        return self.rng.choice(self.names(["overlay"]))
+
+    def port_address(self):
+        return None if self.chance(0.2) else self.host_in(self.config.overlay(self.item), 11, 14)
+
+    def port_shared(self):
+        return None if self.chance(0.2) else self.host_in(self.config.overlay(self.item), 50, 51)
+
+    def port_mirror(self):
+        return None if self.get("mirror") or TAP not in self.config else self.config.name(TAP)
