@@ -170,6 +170,17 @@ const struct field port_fields[] = {
      SINCE(0_3), .label = "flood limit", .group = GROUP_SECURITY,
      .help = "storm control: limit for broadcast and multicast frames per second from the guest; 0: no limit; unset: "
              "1000 on a guarded port, else no limit"},
+    {"connections_max", F_UINT, SCOPED, {0, 4194304}, .acts = "nftables table bridge kar",
+     SINCE_ON_NODE(0_4), .label = "connection limit", .group = GROUP_SECURITY,
+     .help = "tracked connections that the guest may open, rounded up to a power of two of at least 128; 0: no limit; "
+             "unset: an eighth of the node's conntrack table"},
+    {"addresses_max", F_UINT, SCOPED, {16, 1000000}, .acts = "nftables table bridge kar",
+     SINCE_ON_NODE(0_4), .label = "IP address limit", .group = GROUP_SECURITY,
+     .help = "source IP addresses that the guest of a router may use per minute; unset: 64 on a guarded port, else 256"},
+    {"macs_max", F_UINT, SCOPED, {0, 1000000}, .acts = "nftables table bridge kar",
+     SINCE_ON_NODE(0_4), .label = "MAC address limit", .group = GROUP_SECURITY,
+     .help = "source MAC addresses that a guest without a guard may use per minute; 0: no limit; unset: 1024 in an "
+             "overlay with a router, else no limit"},
     {"mirror", F_REF, 0, .refs = K(PORT), .acts = "tc mirred",
      SINCE(0_3), .label = "mirror to port", .group = GROUP_SECURITY,
      .help = "port on the same node that receives a copy of every frame to and from this port"},
