@@ -355,16 +355,40 @@ static void print_apply(struct screen *s, const struct value *result)
         node_result_print(s, nodes->v[i], width);
 }
 
+static bool member_is(const struct value *v, const char *member, const char *text)
+{
+    const char *is = value_get_text(v, member);
+    return is && strcmp(is, text) == 0;
+}
+
+/* A guest's load must not make the operator's changes fail. */
+static bool is_at_limit(const struct value *object)
+{
+    return member_is(object, "state", "degraded") &&
+           member_is(value_get(object, "reason"), "code", "limit");
+}
+
+static bool has_guest_at_limit(const struct value *node)
+{
+    const struct value *objects = value_get(node, "objects");
+    for (size_t i = 0; value_is(objects, VALUE_LIST) && i < objects->n; i++)
+        if (is_at_limit(objects->v[i]))
+            return member_is(node, "state", "degraded");
+    return false;
+}
+
 static int exit_of_apply(const struct value *result)
 {
     const struct value *nodes = value_get(result, "nodes");
 
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++) {
         const struct value *objects = value_get(nodes->v[i], "objects");
-        if (state_is_failure(value_get_text(nodes->v[i], "state")))
+        if (state_is_failure(value_get_text(nodes->v[i], "state")) &&
+            !has_guest_at_limit(nodes->v[i]))
             return EXIT_DIFFERS;
         for (size_t k = 0; value_is(objects, VALUE_LIST) && k < objects->n; k++)
-            if (state_is_failure(value_get_text(objects->v[k], "state")))
+            if (state_is_failure(value_get_text(objects->v[k], "state")) &&
+                !is_at_limit(objects->v[k]))
                 return EXIT_DIFFERS;
     }
     if (value_get_bool(value_get(result, "confirm"), "expired", false))

@@ -210,6 +210,10 @@ static void line_drops(struct table *t, const struct value *drops)
         {"server", "by the guard as from a DHCP server or router"},
         {"flood", "by storm control"},
         {"rate", "by the rate limit"},
+        {"connections", "by the connection limit"},
+        {"resolve", "by the address resolution limit"},
+        {"addresses", "by the IP address limit"},
+        {"macs", "by the MAC address limit"},
     };
     const char *label = "dropped";
     struct err_text text;
@@ -425,6 +429,8 @@ static void lines_of_live(struct table *t, const struct value *live, const char 
     lines_of_probes(t, live);
     lines_of_stats(t, value_get(live, "stats"));
     line_drops(t, value_get(live, "drops"));
+    line_drops(t, value_get(live, "limit_drops"));
+    line_value(t, "limit", value_get(live, "connections_max"), "connections");
 }
 
 void lines_print(struct screen *s, struct table *t)

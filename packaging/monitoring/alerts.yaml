@@ -175,6 +175,13 @@ groups:
         annotations:
           summary: "A forward takes the port of a service on {{ $labels.instance }}"
           description: Run karctl doctor on that node, then move the forward or the service.
+      - alert: KarGuestLimitReached
+        expr: rate(kar_limit_drops_total[5m]) > 0 unless on (job, instance) kar_agent_maintenance == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.name }} on {{ $labels.instance }} is at its limit ({{ $labels.limit }})"
+          description: Its packets are dropped to protect the host's tables. Run karctl status, then reduce the guest's load or raise the limit.
       - alert: KarCpuSaturated
         expr: kar_host_interrupt_percent >= 80 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

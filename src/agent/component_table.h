@@ -77,6 +77,7 @@
     X(lacp, struct lacp_watch) \
     X(tunnels, struct tunnels) \
     X(portless, struct portless) \
+    X(limit_watch, struct limit_watch) \
     X(publisher, struct publisher) \
     /* automatic edits */ \
     X(encryption, struct encryption) \

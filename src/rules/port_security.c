@@ -9,8 +9,8 @@
 
 static void check_vale(struct rules *r)
 {
-    static const char *const fields[] = {
-        "guest_mac", "address", "shared", "guard", "firewall", "rate_mbit", "flood_pps", "mirror"};
+    static const char *const fields[] = {"guest_mac", "address", "shared", "guard", "firewall",
+        "rate_mbit", "flood_pps", "connections_max", "addresses_max", "macs_max", "mirror"};
     for (size_t i = 0; i < ARRAY_LEN(fields); i++) {
         const struct value *v = value_get(r->o->spec, fields[i]);
         char at[ERR_AT_MAX];

@@ -56,6 +56,14 @@ const struct field router_fields[] = {
     {"dns", F_IP, LIST,
      .label = "upstream DNS servers", .group = GROUP_ADVANCED,
      .help = "name servers for names outside the tenant; unset: those of the host, or none with `exit: none`"},
+    {"connections_max", F_UINT, 0, {0, 4194304}, .acts = "nftables tables bridge kar and inet kar",
+     SINCE_ON_NODE(0_4), .label = "connection limit", .group = GROUP_ADVANCED,
+     .help = "tracked connections of all guests on each node, rounded up to a power of two of at least 128; 0: no "
+             "limit; unset: a quarter of the node's conntrack table"},
+    {"resolve_pps", F_UINT, 0, {16, 1000000}, .unit = "pps", .acts = "nftables tables bridge kar and inet kar",
+     SINCE_ON_NODE(0_4), .label = "address resolution limit", .group = GROUP_ADVANCED,
+     .help = "unknown addresses per second that each node resolves for the guests by ARP or neighbour discovery; "
+             "unset: 64"},
     {"vni", F_VNI, IMMUTABLE | RECREATES, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
      .label = "VNI", .group = GROUP_ADVANCED,
      .help = "VNI of the traffic to and from exit nodes, unique in the cluster: auto, the name of a VNI pool, or a number"},

@@ -32,6 +32,7 @@ tests:
       - {series: 'kar_interface_transmit_errors_total', values: 0+40x30}
       - {series: 'kar_host_interrupt_percent', values: 80+0x30}
       - {series: 'kar_forward_hidden_services', values: 1+0x30}
+      - {series: 'kar_limit_drops_total', values: 0+1x30}
       - {series: 'kar_conntrack_entries', values: 80+0x30}
       - {series: 'kar_conntrack_entries_limit', values: 100+0x30}
       - {series: 'kar_learning_duplicates', values: 1+0x30}
@@ -72,6 +73,7 @@ tests:
           - {labels: '{alertname="KarCpuSaturated"}', value: 1}
           - {labels: '{alertname="KarForwardHidesService"}', value: 1}
           - {labels: '{alertname="KarConntrackTableFull"}', value: 1}
+          - {labels: '{alertname="KarGuestLimitReached"}', value: 1}
   - name: in maintenance
     interval: 1m
     input_series:
@@ -111,6 +113,7 @@ tests:
       - {series: 'kar_interface_transmit_errors_total', values: 0+0x30}
       - {series: 'kar_host_interrupt_percent', values: 79+0x30}
       - {series: 'kar_forward_hidden_services', values: 0+0x30}
+      - {series: 'kar_limit_drops_total', values: 9+0x30}
       - {series: 'kar_conntrack_entries', values: 79+0x30}
       - {series: 'kar_conntrack_entries_limit', values: 100+0x30}
       - {series: 'kar_learning_duplicates', values: 0+0x30}

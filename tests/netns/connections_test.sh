@@ -52,7 +52,8 @@ tenant_apply <<END
 {kind: switch, name: public, nodes: all, spec: {uplink: eth3}}
 {kind: switch, name: lan, nodes: [n1]}
 {kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n1], address: 203.0.113.100/24, gateway: 203.0.113.254, \
-    forwards: [{udp: 2000, to: 10.1.0.11}, {tcp: 2001, to: 10.1.0.11}, {tcp: 2002, to: 10.1.0.11}, {address: 203.0.113.101, to: 10.1.0.12}]}}
+    forwards: [{udp: 2000, to: 10.1.0.11}, {tcp: 2001, to: 10.1.0.11}, {tcp: 2002, to: 10.1.0.11}, {tcp: 2003, to: 10.1.0.11}, \
+    {address: 203.0.113.101, to: 10.1.0.12}]}}
 {kind: router, name: blue, nodes: all, spec: {exit: host, forwards: [{udp: 3000, to: 10.1.0.11}, {udp: 3001, to: 10.1.0.11}]}}
 {kind: overlay, name: red1, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: overlay, name: red2, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.2.0.0/24}}
@@ -76,8 +77,9 @@ check "so do fragments" "$(pings old 198.18.0.9 -s 4000)" yes
 opens public tcp f b 203.0.113.101 1002
 br_netfilter 1
 opens public-br_netfilter tcp f b 203.0.113.101 1003
-check "a guest reaches its own forward" "$(serve a 2002 >/dev/null && ask a 203.0.113.100 2002; kill $!)" "a 203.0.113.100"
-counter_start a 'ip saddr 10.1.0.11'
+serve a 2003
+check "a guest reaches its own forward" "$(ask a 203.0.113.100 2003)" "a 203.0.113.100"
+counter_start a 'ip saddr 10.1.0.11 meta pkttype broadcast' # not its looped-back copy
 on a ping -b -c 1 -W 1 10.1.0.255 >/dev/null 2>&1
 check "but does not get its own broadcasts" "$(counted a)" none
 on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1

@@ -499,6 +499,8 @@ for f in firewall.{in,out} {port,overlay}.firewall; do tested[$f]=1; done
 for f in overlay.router port.shared; do tested[$f]=1; done
 # These are in guard_test.
 for f in port.{guard,shared,flood_pps,rate_mbit,mirror}; do tested[$f]=1; done
+# These are in limits_test.
+for f in port.{connections,addresses,macs}_max router.{connections_max,resolve_pps}; do tested[$f]=1; done
 # These are in link_fields_test.
 for f in bond.{updelay,downdelay,arp_interval,arp_ip_target,arp_validate,primary,mac} switch.{mac,uplink_vlans}; do tested[$f]=1; done
 for f in "${fields[@]}"; do

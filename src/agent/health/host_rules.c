@@ -12,7 +12,7 @@
 #include "base/yield.h"
 #include "netcfg/foreign/remedy.h"
 #include "netcfg/foreign/router_services.h"
-#include "netcfg/nftables/part.h"
+#include "netcfg/kinds/conntrack_zones.h"
 #include "netcfg/state/tunnels.h"
 
 #define CHECK_NAME "host firewall"
@@ -82,15 +82,10 @@ struct flow_site host_rules_site(const struct agent *a, const struct netstate *a
         a->host_rules->rules, actual, intent_in_effect(a), a->node, route_to, a->opt.gateway_probe};
 }
 
-static bool tracks_tenants(const struct agent *a)
-{
-    const struct netstate *s = converge_desired(a);
-    return s->rulesets.n > 0 && s->rulesets.v[0].parts & 1U << PART_ZONES;
-}
-
 enum tracked_state host_rules_tunnel_state(const struct agent *a, const struct netif *tunnel)
 {
-    return tracks_tenants(a) && !a->host_rules->rendered.tunnels && tunnel->kind != LINK_GRETAP
+    return conntrack_is_used(converge_desired(a)) && !a->host_rules->rendered.tunnels &&
+                   tunnel->kind != LINK_GRETAP
                ? TRACKED_NOT
                : TRACKED_NEW;
 }
@@ -347,7 +342,7 @@ static void host_rules_checks(const struct agent *a, struct checks *ret)
         checks_add_err(ret, CHECK_NAME, CHECK_WARN, &h->unreadable);
     if (h->blocked_tunnels.code)
         checks_add_err(ret, CHECK_NAME, CHECK_WARN, &h->blocked_tunnels);
-    if (h->tracked_tunnels.code && tracks_tenants(a))
+    if (h->tracked_tunnels.code && conntrack_is_used(converge_desired(a)))
         checks_add_err(ret, CHECK_NAME, CHECK_WARN, &h->tracked_tunnels);
     for (size_t i = 0; i < h->routers.n && ret->n < before + WARNINGS_MAX; i++) {
         const struct finding *f = &h->routers.v[i];

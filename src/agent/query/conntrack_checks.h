@@ -3,13 +3,12 @@
 #define KAR_AGENT_QUERY_CONNTRACK_CHECKS_H
 
 #include "agent/host.h"
-#include "netcfg/state/netstate.h"
 
 struct agent;
 
 /* false: kar tracks no connections on this node. */
 bool conntrack_usage(const struct agent *a, uint64_t *ret_entries, uint64_t *ret_max);
-/* For doctor: a table that is almost full, and other programs' bridges that are tracked, too. */
-void conntrack_checks(const struct agent *a, const struct netstate *actual, struct checks *ret);
+/* For doctor: a table that is almost full. */
+void conntrack_checks(const struct agent *a, struct checks *l);
 
 #endif

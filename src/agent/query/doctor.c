@@ -413,7 +413,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_switches(a, s, &l);
     mtu_doctor(a, s, &l);
     subnets_doctor(a, s, &l);
-    conntrack_checks(a, s, &l);
+    conntrack_checks(a, &l);
     same_switches_checks(a, s, &l);
     agent_clock_checks(a, &l);
     check_store(a, &l);

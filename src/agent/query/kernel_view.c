@@ -10,6 +10,7 @@
 #include "agent/converge/converge.h"
 #include "agent/draft/mtu.h"
 #include "agent/health/gateway.h"
+#include "agent/health/limit_watch.h"
 #include "agent/health/tunnel.h"
 #include "agent/overlay/learning.h"
 #include "agent/query/macs.h"
@@ -398,6 +399,8 @@ struct value *live_object(const struct agent *a, const struct live *l, const str
         value_set(here, "device", live_device(l, o));
     if (l->in_full)
         set_list(here, "used_by", link_used_by(a, link));
+    if (l->in_full)
+        limit_watch_show(a, o, link->name, here);
     if (l->in_full && link->kind == LINK_BRIDGE)
         set_list(here, "macs", macs_of_bridge(a, &l->state, link));
     return v;

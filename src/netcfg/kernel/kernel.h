@@ -24,6 +24,7 @@ enum kernel_feature {
     KF_NFT_CONNTRACK, /* in the bridge family */
     KF_NFT_NAT,
     KF_NFT_REJECT,
+    KF_NFT_CONNLIMIT,
     KF_COUNT
 };
 struct kernel_features {
@@ -38,7 +39,7 @@ struct kernel_features {
 static inline bool kernel_feature_is_probed_late(enum kernel_feature f)
 {
     return f == KF_GRETAP || f == KF_IFB || f == KF_NFT_BRIDGE || f == KF_NFT_CONNTRACK ||
-           f == KF_NFT_NAT || f == KF_NFT_REJECT;
+           f == KF_NFT_NAT || f == KF_NFT_REJECT || f == KF_NFT_CONNLIMIT;
 }
 /* For a feature that an object requires. */
 bool kernel_feature_require(const struct kernel_features *features, enum kernel_feature f);

@@ -15,6 +15,8 @@ const char *kernel_feature_text(enum kernel_feature f)
             "connection tracking on bridges (nf_conntrack_bridge, nft_meta_bridge)",
         [KF_NFT_NAT] = "NAT with nftables (nft_nat, nft_masq)",
         [KF_NFT_REJECT] = "rejects with nftables (nft_reject_bridge, nft_reject_inet)",
+        [KF_NFT_CONNLIMIT] =
+            "connection limits on bridges (nft_connlimit, nft_numgen, NF_CONNTRACK_TIMEOUT)",
     };
     for (size_t k = 0; k < LINK_KINDS; k++)
         if (linkkinds[k].needs == f)

@@ -9,6 +9,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/mtu.h"
 #include "intent/kinds/vale.h"
+#include "netcfg/kinds/guest_limits.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/kinds/port_guard.h"
@@ -349,6 +350,7 @@ static void port_needs(struct here *h)
         here_need(h, KF_VETH, "/spec/type");
     firewall_needs(h);
     port_guard_needs(h);
+    guest_limits_needs(h);
 }
 
 static bool borrows(const struct object *o, const char *node)

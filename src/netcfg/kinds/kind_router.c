@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "intent/kinds/router.h"
+#include "netcfg/kinds/guest_limits.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
@@ -237,6 +238,7 @@ static void router_needs(struct here *h)
         here_need(h, KF_NFT_CONNTRACK, "/spec/exit");
     }
     here_need(h, KF_NFT_BRIDGE, "");
+    guest_limits_needs(h);
 }
 
 const struct kind_netcfg netcfg_of_router = {

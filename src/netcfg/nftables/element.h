@@ -51,7 +51,7 @@ struct element {
     const char *link; /* the interface in whose incremental scope it is; need not exist */
     const object_id *owner;
     struct datum key[ELEMENT_KEY_FIELDS], data[ELEMENT_DATA_FIELDS];
-    uint32_t limit;     /* NFT_LIMITS: packets per second */
+    uint32_t limit;     /* NFT_LIMITS: packets per second or minute, and the burst */
     uint32_t timeout_s; /* NFT_TIMEOUTS; 0: none */
 };
 

@@ -22,19 +22,19 @@ static void put_value(struct nl_msg *m, int type, const uint8_t *bytes, size_t n
 }
 
 /* An element that has expressions must have all those of its set. */
-static void put_limit(struct nl_msg *m, uint32_t per_second, bool counts)
+static void put_limit(struct nl_msg *m, uint32_t rate, unsigned flags)
 {
     struct nlattr *list = nest(m, NFTA_SET_ELEM_EXPRESSIONS), *item = nest(m, NFTA_LIST_ELEM);
     nla_put_string(m, NFTA_EXPR_NAME, "limit");
     struct nlattr *data = nest(m, NFTA_EXPR_DATA);
-    nla_put_u64(m, NFTA_LIMIT_RATE, htobe64(per_second));
-    nla_put_u64(m, NFTA_LIMIT_UNIT, htobe64(1));
-    nla_put_u32(m, NFTA_LIMIT_BURST, htobe32(per_second));
+    nla_put_u64(m, NFTA_LIMIT_RATE, htobe64(rate));
+    nla_put_u64(m, NFTA_LIMIT_UNIT, htobe64(flags & NFT_PER_MINUTE ? 60 : 1));
+    nla_put_u32(m, NFTA_LIMIT_BURST, htobe32(rate));
     nla_put_u32(m, NFTA_LIMIT_TYPE, htobe32(NFT_LIMIT_PKTS));
     nla_put_u32(m, NFTA_LIMIT_FLAGS, htobe32(NFT_LIMIT_F_INV));
     nla_nest_end(m, data);
     nla_nest_end(m, item);
-    if (counts) {
+    if (flags & NFT_COUNTERS) {
         item = nest(m, NFTA_LIST_ELEM);
         nla_put_string(m, NFTA_EXPR_NAME, "counter");
         nla_nest_end(m, item);
@@ -62,7 +62,7 @@ void element_encode(const struct netelement *e, bool adds, struct nl_msg *m)
     if (e->timeout_s != 0)
         nla_put_u64(m, NFTA_SET_ELEM_TIMEOUT, htobe64(e->timeout_s * 1000ULL));
     if (e->limit != 0)
-        put_limit(m, e->limit, set->flags & NFT_COUNTERS);
+        put_limit(m, e->limit, set->flags);
     if (e->link[0] != '\0')
         comment_encode(NFTA_SET_ELEM_USERDATA, e->link, m);
 }

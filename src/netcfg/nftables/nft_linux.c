@@ -161,7 +161,7 @@ void nft_load(const char *loader, int netlink, const struct buf *script, bool ch
 bool nftables_probe(enum kernel_feature f)
 {
     static const struct {
-        const char *family, *hook, *rules, *inet_rules;
+        const char *family, *hook, *rules, *inet_rules, *objects;
     } probes[KF_COUNT] = {
         [KF_NFT_BRIDGE] = {"bridge", "filter hook prerouting", "limit rate 1/second counter"},
         [KF_NFT_CONNTRACK] = {"bridge", "filter hook prerouting",
@@ -169,6 +169,9 @@ bool nftables_probe(enum kernel_feature f)
         [KF_NFT_NAT] = {"inet", "nat hook postrouting", "snat ip to 192.0.2.1; masquerade"},
         [KF_NFT_REJECT] = {"bridge", "filter hook input", "ether type ip6 reject",
             "fib daddr type local reject"},
+        [KF_NFT_CONNLIMIT] = {"bridge", "filter hook prerouting",
+            "numgen random mod 2 0 ct count over 1 ct timeout set \"t\"",
+            .objects = "ct timeout t { protocol tcp; l3proto ip; policy = { close : 1 }; };"},
     };
     static time_t again_at[KF_COUNT];
     struct buf script = BUF_INIT;
@@ -177,10 +180,11 @@ bool nftables_probe(enum kernel_feature f)
     clock_gettime(CLOCK_MONOTONIC, &now);
     if (probes[f].family == NULL || now.tv_sec < again_at[f])
         return false;
-    buf_printf(&script, "table %s kar_probe { chain c { type %s priority 0; %s; }; }\n",
-        probes[f].family, probes[f].hook, probes[f].rules);
     if (probes[f].inet_rules != NULL)
         buf_printf(&script, "table inet kar_probe { chain c { %s; }; }\n", probes[f].inet_rules);
+    buf_printf(&script, "table %s kar_probe { %s chain c { type %s priority 0; %s; }; }\n",
+        probes[f].family, probes[f].objects != NULL ? probes[f].objects : "", probes[f].hook,
+        probes[f].rules);
     nft_run(&script, true, &result);
     buf_done(&script);
     again_at[f] = result.code != 0 ? now.tv_sec + PROBE_AGAIN_S : 0;

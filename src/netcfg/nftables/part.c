@@ -6,6 +6,7 @@
 extern const struct nft_part part_filter;
 extern const struct nft_part part_router, part_reject;
 extern const struct nft_part part_guard, part_exit, part_zones, part_firewall;
+extern const struct nft_part part_limits, part_exit_limits, part_mac_limits;
 
 static const struct nft_part *const nft_parts[PARTS] = {
     [PART_FILTER] = &part_filter,
@@ -15,6 +16,9 @@ static const struct nft_part *const nft_parts[PARTS] = {
     [PART_ZONES] = &part_zones,
     [PART_FIREWALL] = &part_firewall,
     [PART_REJECT] = &part_reject,
+    [PART_LIMITS] = &part_limits,
+    [PART_EXIT_LIMITS] = &part_exit_limits,
+    [PART_MAC_LIMITS] = &part_mac_limits,
 };
 
 const struct nft_part *nft_part(enum nft_part_id id)

@@ -18,6 +18,9 @@ enum nft_part_id {
     PART_ZONES,
     PART_FIREWALL,
     PART_REJECT,
+    PART_LIMITS,
+    PART_EXIT_LIMITS,
+    PART_MAC_LIMITS,
     PARTS
 };
 
@@ -32,9 +35,11 @@ enum nft_set_flag {
     /* Filled in a second transaction. Linux activates the elements of new interval sets some
      * milliseconds after their rules, so a rule that must not miss them depends on such a set. */
     NFT_LATE = 1 << 5,
+    NFT_LARGE = 1 << 6,      /* a dynamic set of NFT_LARGE_SIZE elements instead of 65,535 */
+    NFT_PER_MINUTE = 1 << 7, /* the unit of NFT_LIMITS, instead of a second */
 };
 
-enum { NFT_NAME = 64, NFT_COMMENT = 128 };
+enum { NFT_NAME = 64, NFT_COMMENT = 128, NFT_LARGE_SIZE = 1 << 20 };
 
 struct nft_set {
     enum ruleset_table table;
@@ -56,6 +61,12 @@ struct nft_chain {
     const struct nft_rule *rules;
 };
 
+struct nft_object { /* a stateful object */
+    enum ruleset_table table;
+    const char *type; /* "ct timeout"; NULL: there is none */
+    const char *name, *body;
+};
+
 struct nft_part {
     const char *name;
     const struct nft_set *sets;
@@ -64,6 +75,7 @@ struct nft_part {
     size_t chains_n;
     unsigned needs;          /* 1 << enum nft_part_id: parts whose sets or chains it uses */
     bool is_always_rendered; /* also for objects that are left out, so nothing is preserved */
+    struct nft_object object;
 };
 
 #define NFT_LIST(array) (array), ARRAY_LEN(array)

@@ -57,6 +57,8 @@ static void add_declaration(struct buf *b, const struct nft_set *s)
             before = ", ";
         }
     }
+    if (s->flags & NFT_LARGE)
+        buf_printf(b, "\nsize %d", NFT_LARGE_SIZE);
     buf_printf(b, "\n%s%s\n", s->flags & NFT_LIMITS ? "limit rate over 1/second " : "",
         s->flags & NFT_COUNTERS ? "counter" : "");
 }
@@ -68,6 +70,7 @@ static uint32_t checksum(const struct nft_part *part)
         add_declaration(&sets, &part->sets[s]);
     uint32_t hash = nft_checksum(NFT_CHECKSUM_START, buf_cstr(&sets));
     buf_done(&sets);
+    hash = nft_checksum(hash, part->object.body);
     for (size_t c = 0; c < part->chains_n; c++) {
         hash = nft_checksum(hash, part->chains[c].hook);
         for (const struct nft_rule *r = part->chains[c].rules; r->text != NULL; r++)
@@ -198,7 +201,8 @@ static void add_element(struct buf *b, const struct netelement *e)
 {
     element_format_key(e, true, b);
     if (e->limit != 0)
-        buf_printf(b, " limit rate over %u/second burst %u packets%s", e->limit, e->limit,
+        buf_printf(b, " limit rate over %u/%s burst %u packets%s", e->limit,
+            nft_set_of(e)->flags & NFT_PER_MINUTE ? "minute" : "second", e->limit,
             nft_set_of(e)->flags & NFT_COUNTERS ? " counter" : "");
     if (e->timeout_s != 0)
         buf_printf(b, " timeout %us", e->timeout_s);
@@ -295,6 +299,9 @@ static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, uint3
     {
         if (kept & 1U << p)
             continue;
+        const struct nft_object *o = &nft_part(p)->object;
+        if (o->type != NULL && o->table == t)
+            buf_printf(b, "%s %s {\n%s\n}\n", o->type, o->name, o->body);
         for (size_t s = 0; s < nft_part(p)->sets_n; s++) {
             if (nft_part(p)->sets[s].table != t)
                 continue;
@@ -355,6 +362,10 @@ void ruleset_remove_parts(uint32_t parts, uint32_t kept, struct buf *ret)
             add_command(ret, "delete chain", part->chains[i].table, part->chains[i].name);
         for (size_t i = 0; i < part->sets_n; i++)
             add_command(ret, "delete set", part->sets[i].table, part->sets[i].name);
+        if (part->object.type != NULL) {
+            buf_add_str(ret, "delete ");
+            add_command(ret, part->object.type, part->object.table, part->object.name);
+        }
     }
     for (enum ruleset_table t = 0; t < RULESET_TABLES; t++)
         if (ruleset_tables(parts) & ~ruleset_tables(kept) & 1U << t)

@@ -103,6 +103,9 @@ struct render_host {
      * 1970; 0, or NULL: it does not. */
     uint32_t (*arrived_until)(void *ctx, const struct object *port);
     void *arrived_ctx;
+    /* The size of the conntrack table; 0, or NULL: not known. */
+    uint32_t (*conntrack_max)(void *ctx);
+    void *conntrack_ctx;
     /* The whole desired state, if only the scope of a change is rendered; else NULL. */
     const struct netstate *whole;
     /* The active exit node of a router; NULL: the first of its exit nodes is. */

@@ -10,6 +10,7 @@
 #include "intent/kinds/router.h"
 #include "intent/kinds/static_entries.h"
 #include "netcfg/host/advertised.h"
+#include "netcfg/kinds/guest_limits.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/nftables/part.h"
 #include "netcfg/render/render_parts.h"
@@ -224,6 +225,7 @@ void render_filter(struct renderer *r)
     }
     keep_foreign_entries(r, &host_links);
     render_firewalls(r);
+    render_guest_limits(r);
     keep_foreign_elements(r);
     map_done(&host_links);
     map_done(&confined);

@@ -154,7 +154,7 @@ static void element_format(const struct kop *op, char text[KOP_TEXT])
     element_format_key(e, false, &b);
     element_format_data(e, false, &b);
     if (e->limit != 0)
-        buf_printf(&b, " at %u/s", e->limit);
+        buf_printf(&b, " at %u/%s", e->limit, nft_set_of(e)->flags & NFT_PER_MINUTE ? "min" : "s");
     kop_text_add(text, "%s %s %s %s (%s)", kop_adds(op) ? "add" : "remove", buf_cstr(&b),
         kop_adds(op) ? "to" : "from", nft_set_of(e)->name, nft_set_of(e)->purpose);
     buf_done(&b);

@@ -1,0 +1,304 @@
+/* guest_limits.c: the elements of nftables/part_limits.c. They follow from the links and zones of
+ * the desired state, so an object that is left out keeps its limits. */
+#include "netcfg/kinds/guest_limits.h"
+
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "intent/ifname.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
+#include "netcfg/kinds/router.h"
+#include "netcfg/kinds/router_exit.h"
+#include "netcfg/nftables/part_limits.h"
+#include "netcfg/nftables/part_zones.h"
+#include "netcfg/state/vrf.h"
+
+/* No interface has this name, so its elements are in no incremental scope. */
+static const char WHOLE_HOST[] = "the host";
+
+struct limits {
+    struct renderer *r;
+    uint32_t table; /* the size of the conntrack table; 0: connections are not counted */
+};
+
+/* The part, link and owner of some elements. */
+struct place {
+    struct netstate *out;
+    enum nft_part_id part;
+    const char *link;
+    const object_id *owner;
+};
+
+static void add_pair(const struct place *p, unsigned set, struct datum first, struct datum second)
+{
+    element_add(p->out, &(struct element){p->part, set, p->link, p->owner, .key = {first, second}});
+}
+
+static void add_rate(const struct place *p, unsigned set, struct datum key, uint32_t rate)
+{
+    element_add(
+        p->out, &(struct element){p->part, set, p->link, p->owner, .key = {key}, .limit = rate});
+}
+
+static void add_name(const struct place *p, unsigned set, const char *name)
+{
+    add_rate(p, set, datum_name(name), 0);
+}
+
+static uint32_t field_or(const struct object *o, const char *field, uint32_t fallback)
+{
+    return (uint32_t)value_get_int(o->spec, field, fallback);
+}
+
+/* --- connections ------------------------------------------------------------------------------ */
+
+/* A field is rounded up, and a share of the table down. */
+static void add_connections(
+    const struct place *p, unsigned set, struct datum key, const struct object *o, uint32_t share)
+{
+    uint32_t least = field_or(o, "connections_max", share / 2 + 1), limit = CONNECTION_LIMIT_MIN;
+    while (limit < least && limit < CONNECTION_LIMIT_MAX)
+        limit *= 2;
+    if (least != 0)
+        add_pair(p, set, key, datum_number(limit));
+}
+
+static void add_churn(const struct limits *x, enum nft_part_id part)
+{
+    add_rate(&(struct place){x->r->out, part, WHOLE_HOST, NULL}, LIMIT_CHURN,
+        datum_number(IPPROTO_TCP), x->table / CONNTRACK_CHURN_SHARE + 1);
+}
+
+static void limit_switch_zones(const struct limits *x)
+{
+    struct netstate *out = x->r->out;
+    for (size_t i = 0, n = out->elements.n; i < n; i++) {
+        const struct netelement e = out->elements.v[i];
+        if (e.part != PART_ZONES || (e.set != ZONES_OF_BRIDGES && e.set != ZONES_OF_TAGS))
+            continue;
+        const struct object *o = intent_get(x->r->in, &e.owner);
+        const struct datum zone = element_data(&e, 0);
+        if (o != NULL && zone.number > ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX)
+            add_connections(&(struct place){out, PART_LIMITS, e.link, &o->id}, LIMIT_OF_ZONES, zone,
+                o, x->table / CONNTRACK_SWITCH_SHARE);
+    }
+}
+
+uint32_t netstate_connection_limit(const struct netstate *s, const char *link)
+{
+    ROWS_OF_LINK(s->elements, i, link)
+    {
+        const struct netelement *e = &s->elements.v[i];
+        if (e->part == PART_LIMITS && (e->set == LIMIT_OF_LINKS || e->set == LIMIT_OF_ZONES))
+            return element_field(e, 1).number;
+    }
+    return 0;
+}
+
+/* --- ports ------------------------------------------------------------------------------------ */
+
+static void limit_macs(struct renderer *r, const struct netif *l, uint32_t macs)
+{
+    const struct place p = {r->out, PART_MAC_LIMITS, l->name, &l->owner};
+    if (macs == 0 || !kernel_feature_require(r->host->features, KF_NFT_BRIDGE))
+        return;
+    add_name(&p, LIMIT_MAC_PORTS, l->name);
+    add_rate(&p, LIMIT_MACS, datum_name(l->name), macs);
+}
+
+static void limit_port(const struct limits *x, const struct netif *l, const struct object *port)
+{
+    const struct place p = {x->r->out, PART_LIMITS, l->name, &port->id};
+    bool routed = overlay_is_routed(port_overlay(x->r->in, port));
+    bool guarded = port_is_guarded(x->r->in, port);
+    uint32_t addresses = guarded ? GUARDED_ADDRESSES_DEFAULT : UNGUARDED_ADDRESSES_DEFAULT;
+    if (!guarded)
+        limit_macs(x->r, l, field_or(port, "macs_max", routed ? ROUTED_MACS_DEFAULT : 0));
+    if (x->table == 0)
+        return;
+    add_name(&p, LIMIT_GUESTS, l->name);
+    add_connections(&p, LIMIT_OF_LINKS, datum_name(l->name), port, x->table / CONNTRACK_PORT_SHARE);
+    if (routed)
+        add_rate(
+            &p, LIMIT_ADDRESSES, datum_name(l->name), field_or(port, "addresses_max", addresses));
+}
+
+/* --- routers ---------------------------------------------------------------------------------- */
+
+/* Concurrent edits can make subnets overlap, and the kernel would refuse the whole transaction. */
+static bool overlaps_earlier(
+    const struct intent *in, const struct object *overlay, const struct prefix *subnet)
+{
+    const struct object *router = overlay_router(in, overlay), *o;
+    struct prefix p;
+    for (size_t i = 0; (o = router_each_overlay(in, router, &i)) != NULL && o != overlay;)
+        if (overlay_subnet(o, subnet->ip.family, &p) &&
+            (prefix_contains(&p, &subnet->ip) || prefix_contains(subnet, &p.ip)))
+            return true;
+    return false;
+}
+
+static void limit_overlay(struct renderer *r, const struct netif *l, const struct object *overlay)
+{
+    const struct place p = {r->out, PART_LIMITS, l->name, &overlay->id};
+    const struct object *router = overlay_router(r->in, overlay);
+    char tunnel[IFNAME_BYTES];
+    struct prefix gateway;
+    if (router == NULL)
+        return;
+    const struct mac mac = router_gateway_mac(router);
+    add_name(&p, LIMIT_ROUTED, l->name);
+    add_name(&p, LIMIT_TUNNELS, ifname_of_overlay(&overlay->id, tunnel));
+    add_pair(&p, LIMIT_ROUTERS, datum_name(l->name), datum_mac(&mac));
+    for (uint8_t family = 4; family <= 6; family += 2) {
+        if (!overlay_gateway(overlay, family, &gateway) ||
+            overlaps_earlier(r->in, overlay, &gateway))
+            continue;
+        add_pair(&p, family == 4 ? LIMIT_SUBNETS4 : LIMIT_SUBNETS6, datum_mac(&mac),
+            datum_prefix(&gateway));
+        add_pair(&p, family == 4 ? LIMIT_GATEWAYS4 : LIMIT_GATEWAYS6, datum_mac(&mac),
+            datum_ip(&gateway.ip));
+    }
+}
+
+static void limit_exit(const struct limits *x, const struct object *router, uint16_t zone)
+{
+    const struct netif *inner = netstate_exit_link(x->r->out, &router->id, EXIT_INNER);
+    uint32_t share = x->table / CONNTRACK_ROUTER_SHARE;
+    uint32_t pps = field_or(router, "resolve_pps", RESOLVE_PPS_DEFAULT);
+    char outer[IFNAME_BYTES], transit[IFNAME_BYTES];
+    if (inner == NULL)
+        return;
+    const struct place p = {x->r->out, PART_EXIT_LIMITS, inner->name, &router->id};
+    exit_link_name(&router->id, EXIT_OUTER, outer);
+    add_name(&p, LIMIT_ENTRANCES, inner->name);
+    add_name(&p, LIMIT_ENTRANCES, exit_link_name(&router->id, EXIT_TRANSIT, transit));
+    add_connections(&p, LIMIT_OF_ZONES, datum_number(zone), router, share);
+    add_connections(&p, LIMIT_OF_LINKS, datum_name(outer), router, share);
+    add_rate(&p, LIMIT_RESOLVE, datum_name(inner->name), pps);
+    add_rate(&p, LIMIT_RESOLVE, datum_name(outer), pps);
+}
+
+static void limit_router(const struct limits *x, const struct netif *vrf, const struct object *o)
+{
+    const struct place p = {x->r->out, PART_LIMITS, vrf->name, &o->id};
+    const struct mac mac = router_gateway_mac(o);
+    struct router_ids ids;
+    /* A preserved link has no attributes. */
+    if (!netstate_router_ids(vrf->set != 0 ? x->r->out : x->r->host->actual, o, &ids))
+        return;
+    add_connections(
+        &p, LIMIT_OF_ZONES, datum_number(ids.zone), o, x->table / CONNTRACK_ROUTER_SHARE);
+    add_rate(&p, LIMIT_RESOLVE, datum_mac(&mac), field_or(o, "resolve_pps", RESOLVE_PPS_DEFAULT));
+    limit_exit(x, o, ids.zone);
+}
+
+/* --- the whole host --------------------------------------------------------------------------- */
+
+struct subnets {
+    struct prefix *v;
+    size_t n, cap;
+};
+
+static bool is_foreign(const struct netstate *s, const struct netaddr *a)
+{
+    const struct netif *l = netstate_link(s, a->link);
+    return l != NULL && !l->ours && a->proto != NET_PROTO;
+}
+
+static void find_subnets(const struct netstate *s, bool foreign_only, struct subnets *ret)
+{
+    for (const struct netaddr *a = s->addrs.v; a < VEC_END(&s->addrs); a++)
+        if (a->prefix.ip.family == 4 && a->prefix.len < 31 && !netstate_in_vrf(s, a->link) &&
+            (!foreign_only || is_foreign(s, a)))
+            VEC_PUSH(ret, prefix_network(&a->prefix));
+}
+
+/* A subnet comes before those that it contains. */
+static int subnet_cmp(const void *x, const void *y)
+{
+    const struct prefix *a = x, *b = y;
+    int c = ip_cmp(&a->ip, &b->ip);
+    return c != 0 ? c : a->len - b->len;
+}
+
+static void add_host_subnets(struct renderer *r)
+{
+    const struct place p = {r->out, PART_EXIT_LIMITS, WHOLE_HOST, NULL};
+    const struct prefix any = {.ip.family = 4}, *last = NULL;
+    struct subnets all = {0};
+    find_subnets(r->out, false, &all);
+    find_subnets(r->host->actual, true, &all);
+    if (all.n > 1)
+        qsort(all.v, all.n, sizeof(*all.v), subnet_cmp);
+    for (size_t i = 0; i < all.n; i++) {
+        if (last != NULL && prefix_contains(last, &all.v[i].ip))
+            continue;
+        last = &all.v[i];
+        add_pair(&p, LIMIT_ON_LINK, datum_prefix(&any), datum_prefix(last));
+    }
+    free(all.v);
+}
+
+static void limit_host(const struct limits *x)
+{
+    limit_switch_zones(x);
+    add_churn(x, PART_LIMITS);
+    if (!(nft_parts_of(x->r->out) & 1U << PART_EXIT_LIMITS))
+        return;
+    add_churn(x, PART_EXIT_LIMITS);
+    add_host_subnets(x->r);
+}
+
+/* --- all -------------------------------------------------------------------------------------- */
+
+static uint32_t table_size(const struct renderer *r)
+{
+    const struct render_host *h = r->host;
+    uint32_t parts = nft_parts_of(r->out);
+    if (h->whole != NULL && h->whole->rulesets.n > 0)
+        parts |= h->whole->rulesets.v[0].parts;
+    if (!(parts & 1U << PART_ZONES) || !kernel_feature_require(h->features, KF_NFT_CONNLIMIT))
+        return 0;
+    uint32_t size = h->conntrack_max != NULL ? h->conntrack_max(h->conntrack_ctx) : 0;
+    return size != 0 ? size : CONNTRACK_DEFAULT_MAX;
+}
+
+void render_guest_limits(struct renderer *r)
+{
+    const struct limits x = {r, table_size(r)};
+    for (size_t i = 0; i < r->out->links.n; i++) {
+        const struct netif *l = &r->out->links.v[i];
+        const struct object *o = intent_get(r->in, &l->owner);
+        if (o == NULL)
+            continue;
+        if (o->kind == KIND_PORT && l->role[0] == '\0' && l->kind != LINK_BRIDGE &&
+            value_get(o->spec, "switch") != NULL)
+            limit_port(&x, l, o);
+        else if (x.table != 0 && l->kind == LINK_BRIDGE && overlay_is_routed(o))
+            limit_overlay(r, l, o);
+        else if (x.table != 0 && l->kind == LINK_VRF)
+            limit_router(&x, l, o);
+    }
+    if (x.table != 0 && r->host->whole == NULL)
+        limit_host(&x);
+}
+
+void guest_limits_needs(struct here *h)
+{
+    static const struct {
+        const char *at;
+        enum kernel_feature feature;
+    } fields[] = {
+        {"/spec/connections_max", KF_NFT_CONNLIMIT},
+        {"/spec/addresses_max", KF_NFT_CONNLIMIT},
+        {"/spec/resolve_pps", KF_NFT_CONNLIMIT},
+        {"/spec/macs_max", KF_NFT_BRIDGE},
+    };
+    for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+        if (field_or(h->o, fields[i].at + strlen("/spec/"), 0) != 0)
+            here_need(h, fields[i].feature, fields[i].at);
+}
