@@ -53,10 +53,10 @@
 #define FROM_CONFINED "iifname . iifname @confined "
 /* The host would send its answer into another network. Its own multicast loops back here. */
 #define FOREIGN_SOURCE(match) \
-    {FROM_CONFINED match " fib saddr type != local fib saddr . iif oif missing counter drop", \
+    {match " fib saddr type != local fib saddr . iif oif missing counter drop", \
         "not from the overlay's subnet"}
 /* Linux lowers the MTU of whichever path the message names, also that of the underlay. */
-#define TOO_BIG(match) {FROM_CONFINED match " counter drop", "a guest is not on the path"}
+#define TOO_BIG(match) {match " counter drop", "a guest is not on the path"}
 /* A bridge passes frames for the addresses that IEEE 802.1Q reserves up on the port, not on itself.
  * No IP or ARP traffic uses them, but a guest could. */
 #define RESERVED {"meta pkttype multicast ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 counter drop", \
@@ -88,27 +88,36 @@ static const struct nft_chain chains[] = {
         {GRE " . ip daddr @routed4 accept", "to an endpoint of a routed overlay"},
         {GRE " @vnis4 counter drop", "not to an endpoint on the underlay"},
         END}},
-    {TABLE_INET, "input", HOOK("input"), (const struct nft_rule[]){
-        ISOLATED,
-        {FROM_CONFINED "fib daddr . iif type != { local, broadcast, multicast } counter drop",
+    {TABLE_INET, "confined_input", NULL, (const struct nft_rule[]){
+        {"fib daddr . iif type != { local, broadcast, multicast } counter drop",
             "not to the host's address in the overlay"},
-        {FROM_CONFINED "icmpv6 type { nd-router-advert, nd-redirect } counter drop", "a guest is not a router"},
+        {"icmpv6 type { nd-router-advert, nd-redirect } counter drop", "a guest is not a router"},
         FOREIGN_SOURCE("ip saddr != 0.0.0.0"),
         FOREIGN_SOURCE("ip6 saddr != :: ip6 saddr != fe80::/10"),
         TOO_BIG("icmp type destination-unreachable icmp code frag-needed"),
         TOO_BIG("icmpv6 type packet-too-big"),
+        END}},
+    /* With br_netfilter, bridged frames are forwarded, too: in and out through the same switch. */
+    {TABLE_INET, "isolated_forward", NULL, (const struct nft_rule[]){
+        {"oifname @isolated accept", "bridged, not routed"},
+        ISOLATED,
+        END}},
+    {TABLE_INET, "confined_forward", NULL, (const struct nft_rule[]){
+        {"iifname . oifname @confined accept", "bridged within an overlay"},
+        {"counter drop", "routed out of an overlay"},
+        END}},
+    {TABLE_INET, "input", HOOK("input"), (const struct nft_rule[]){
+        ISOLATED,
+        {FROM_CONFINED "jump confined_input", "from an overlay with a subnet"},
         RESERVED,
         TO_GRE("gre_input"),
         NOT_UDP,
         BOTH_FAMILIES(INPUT),
         {"frag frag-off 0 frag more-fragments 1 meta l4proto udp jump first_fragment", "IPv6 fragments"},
         END}},
-    /* With br_netfilter, bridged frames pass this hook, too: in and out through the same switch. */
     {TABLE_INET, "forward", HOOK("forward"), (const struct nft_rule[]){
-        {"iifname @isolated oifname @isolated accept", "bridged, not routed"},
-        ISOLATED,
-        {"iifname . oifname @confined accept", "bridged within an overlay"},
-        {FROM_CONFINED "counter drop", "routed out of an overlay"},
+        {"iifname @isolated goto isolated_forward", "from a switch without an address"},
+        {FROM_CONFINED "goto confined_forward", "from an overlay with a subnet"},
         {"oifname . oifname @confined counter drop", "routed into an overlay"},
         TO_GRE("gre_forward"),
         NOT_UDP,

@@ -47,7 +47,7 @@ static const struct nft_chain chains[] = {
         {"udp dport { 67, 68, 546, 547 } counter drop", "each node serves DHCP itself"},
         {"icmpv6 type { nd-router-solicit, nd-router-advert } counter drop", "each node advertises itself"})},
     {TABLE_BRIDGE, "router_postrouting", "type filter hook postrouting priority -10", NFT_RULES(
-        {"oifname @router_tunnels goto router_tunnel", "to another node"})},
+        {"meta l4proto != 6 oifname @router_tunnels goto router_tunnel", "to another node"})},
 };
 /* clang-format on */
 
