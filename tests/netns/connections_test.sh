@@ -78,9 +78,9 @@ opens public tcp f b 203.0.113.101 1002
 br_netfilter 1
 opens public-br_netfilter tcp f b 203.0.113.101 1003
 serve a 2003
-check "a guest reaches its own forward" "$(ask a 203.0.113.100 2003)" "a 203.0.113.100"
-counter_start a 'ip saddr 10.1.0.11 meta pkttype broadcast' # not its looped-back copy
-on a ping -b -c 1 -W 1 10.1.0.255 >/dev/null 2>&1
+check "a guest reaches its own forward" "$(ask a 203.0.113.100 2003)" "a 192.0.0.8"
+counter_start a 'arp saddr ip 10.1.0.11'
+on a ping -c 1 -W 1 10.1.0.99 >/dev/null
 check "but does not get its own broadcasts" "$(counted a)" none
 on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1
 check "the host's NAT works with a zone for its firewall bridge" "$(pings old 198.18.0.9)" yes
@@ -123,7 +123,7 @@ goes_on "and so does an outbound one" outbound a far
 
 # --- firewalls ---
 
-handles=$(on n2 nft -j list tables)
+handles=$(on n2 nft -a -t list ruleset | grep ^table)
 opens allowed tcp a b 10.1.0.12 80
 opens forbidden tcp a b 10.1.0.12 70
 opens forbidden-udp udp a b fd00:1::b 70
@@ -158,7 +158,7 @@ goes_on "a flow resumes with its rule" ruled-udp a b
 # --- the next owner of an address, seen from the exit node ---
 
 must 1 port set n2/b --unset firewall
-check "the first and the last firewall replace no table" "$(on n2 nft -j list tables)" "$handles"
+check "the first and the last firewall replace no table" "$(on n2 nft -a -t list ruleset | grep ^table)" "$handles"
 opens former udp b far 203.0.113.254 4000
 check_has "the exit node tracks a flow of another node's guest" "$(tracked 'dport=4000 ')" 10.1.0.12
 must 1 port set n2/b --address 10.1.0.32

@@ -245,7 +245,7 @@ static struct kernel *ground_open(struct model *m, struct gen_options *ret_opt)
     m->host = r;
     r->kernel.ops = &ops;
     must(kernel_nl_open(&r->hands, NULL) == 0, "no adapter", NULL);
-    must(nftables_driver_open(&r->filter, NULL) == 0, "no nftables driver", NULL);
+    r->filter = nftables_driver_open(NULL);
     host_make(r);
     r->agents = adapter_open();
     r->features = *r->agents->ops->features(r->agents);

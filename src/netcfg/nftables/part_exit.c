@@ -84,6 +84,15 @@ static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX 
 #define HAIRPIN(ip, v) \
     {"ct status dnat snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, "from a guest to a forward"}
 
+/* With br_netfilter, a guest's packet to its own forward is bridged, and the bridge confirms the
+ * connection before source NAT. So its source is replaced without state, by an address that nobody
+ * has: the dummy address of RFC 7600, or the first of EXIT_LINK_PREFIX6. */
+#define STAND_IN(RULE) RULE("ip", "192.0.0.8"), RULE("ip6", "fd6b:6172:6578::")
+#define REFLECT(ip, address) \
+    {"ct status dnat " ip " saddr set " address " ether saddr set 02:00:00:00:00:00 accept", "from a guest to its own forward"}
+#define REFLECTED_REPLY(ip, address) \
+    {ip " daddr " address " iifname . iifname @exit_reflecting " ip " daddr set " ip " saddr", "a guest's reply to itself"}
+
 static const struct nft_chain chains[] = {
     {TABLE_INET, "exit_to_host_network", NULL, NFT_RULES(BOTH(TO_HOST_NETWORK))},
     {TABLE_INET, "exit_from_host_network", NULL, NFT_RULES(BOTH(FROM_HOST_NETWORK))},
@@ -111,10 +120,11 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
         {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
     {TABLE_BRIDGE, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
+        STAND_IN(REFLECTED_REPLY),
         {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
     {TABLE_BRIDGE, "exit_reflected", "type filter hook forward priority -10", NFT_RULES(
         {"iifname . oifname != @exit_reflecting accept", "to another port"},
-        {"ct status dnat accept", "from a guest to its own forward"},
+        STAND_IN(REFLECT),
         {"drop", "a guest must not get its own frames back"})},
     {TABLE_INET, "exit_input", "type filter hook input priority -5", NFT_RULES(
         {"iifname != @exit_host_ends accept", "not from an exit"},

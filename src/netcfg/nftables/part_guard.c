@@ -116,8 +116,8 @@ static const struct nft_chain chains[] = {
         {"meta protocol arp goto guard_arp", "ARP"})},
     /* Before connection tracking, which reassembles fragments. */
     {TABLE_BRIDGE, "guard", "type filter hook prerouting priority -310", NFT_RULES(
-        {"@ll,0,8 & 1 == 0 ether type ip ip protocol 6 iifname . ip saddr @guard_ipv4 iifname . ether saddr @guard_macs accept",
-            "unicast TCP needs no other check"},
+        {"@ll,0,8 & 1 == 0 ether type < 0x8100 ip protocol 6 iifname . ip saddr @guard_ipv4 iifname . ether saddr @guard_macs accept",
+            "untagged unicast TCP needs no other check"},
         {"iifname @guard_ports jump guard_frame", "from a guarded port"},
         {"@ll,0,8 & 1 == 1 iifname @guard_flood drop", "broadcast and multicast above the limit"})},
     /* Frames for the addresses that IEEE 802.1Q reserves skip prerouting, and on some kernels this hook,
