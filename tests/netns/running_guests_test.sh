@@ -29,6 +29,8 @@ must 1 port create b --switch web --type veth --address 10.3.0.1
 tenant_guest 1 b
 check "a new guest gets the same gateway" "$(tenant_lease b)" "10.3.0.1/23 10.3.1.1 10.3.1.1"
 check "the old guest reaches it with its old netmask" "$(pings a 10.3.0.1)" yes
+check_has "a port's MTU, which its switch takes, warns of its neighbours" \
+    "$(node 1 port set b --mtu 1300 --dry-run 2>&1 | grep 'old MTU')" n1/a
 
 attach fixed
 ip -n fixed address add 10.3.0.9/23 dev eth0

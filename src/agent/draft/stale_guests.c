@@ -159,7 +159,7 @@ struct value *stale_guests_here(const struct agent *a, const struct draft *d,
 {
     struct mtu_plan here = mtu_plan_of(plan, host, vales);
     const struct search x = {a, d, a->node, &here, value_map()};
-    bool all = edits_networks(a, d);
+    bool all = edits_networks(a, d) || here.limits.n > 0; /* a port can lower its switch's MTU */
     visit_ports(&x, all);
     for (size_t i = 0; all && i < host->links.n; i++)
         visit_attached(&x, &host->links.v[i]);
@@ -213,7 +213,8 @@ void stale_guests_warn(struct draft *d, const struct value *all)
                 n > 1 ? " of the first" : "", value_get_text(v, "from"), value_get_text(v, "to"),
                 settings[s].effect),
             settings[s].automatic && value_get_bool(v, "dhcp", false)
-                ? fix("%s; reconfigure or restart the others", settings[s].automatic)
+                ? fix("%s; reconfigure or restart the others, and those with udhcpc",
+                      settings[s].automatic)
                 : fix("set the new %s in each guest or its hypervisor", settings[s].label));
         err_detail(w, DETAIL_ADVISORY);
     }
