@@ -903,12 +903,12 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-vni*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
-	karctl router create acme --node all --exit host
+	karctl router create acme --node all --exit host --host-networks block
 	karctl router create acme --exit public --exit-nodes n1,n2 --address 198.51.100.100/24 --gateway 198.51.100.254
 	```
 
@@ -920,7 +920,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -936,7 +936,7 @@ A change that touches the management interface, an SSH session, the default rout
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
-	karctl router add-forward acme --forward tcp=8080,to=10.1.0.12:80
+	karctl router add-forward acme --forward tcp=8080,to=vm1:80
 	```
 
 *karctl router remove\-forward NAME \[options\]*
@@ -947,7 +947,7 @@ A change that touches the management interface, an SSH session, the default rout
 	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
-	karctl router remove-forward acme --forward tcp=8080,to=10.1.0.12:80
+	karctl router remove-forward acme --forward tcp=8080,to=vm1:80
 	```
 
 *karctl router edit NAME \[options\]*
@@ -1420,7 +1420,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-mirror*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1437,7 +1437,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-mirror*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
