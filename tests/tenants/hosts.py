@@ -1,7 +1,7 @@
 """The parts of layout.py that kar does not manage."""
 from collections import namedtuple
 
-from config import family_of
+from config import family_of, inside
 from layout import BMC, FAR, GATEWAY_HOSTS, GUESTS, NODES, OLD, public
 from system import ip, run, sysctl
 
@@ -56,9 +56,11 @@ def load_firewall(node):
 
 def outside_routes(config):
     """Routers with NAT get routes too, which must not lead into them."""
-    routers = sorted(config.roles["router"], key=lambda router: not config.get(router, "nat", True))
-    return {subnet: hop for router in routers for subnet in config.routed_subnets(router)
-            if (hop := config.outside_address(router, family_of(subnet)))}
+    routed = [router for router in config.roles["router"] if not config.get(router, "nat", True)]
+    taken = [subnet for router in routed for subnet in config.routed_subnets(router)]
+    return {subnet: hop for router in config.roles["router"] for subnet in config.routed_subnets(router)
+            if (router in routed or not any(inside(subnet.split("/")[0], other) for other in taken))
+            and (hop := config.outside_address(router, family_of(subnet)))}
 
 
 def update_outside_routes(before, after):
