@@ -175,7 +175,7 @@ static void restored(struct cluster *c, struct cnode *n)
     EXPECT(c, ports_create(x, "again", 3) == 3);
     check_addresses_at_rest(c);
     world_split(c, 1U << x->i);
-    given_run(c, DETECT_MS);
+    given_run(c, 2 * (time_ms)DETECT_MS); /* edit leases wait for suspects, and it has three */
     EXPECT(c, ports_create(x, "trusted", 3) == 3);
 }
 
