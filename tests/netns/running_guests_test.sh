@@ -31,6 +31,9 @@ check "a new guest gets the same gateway" "$(tenant_lease b)" "10.3.0.1/23 10.3.
 check "the old guest reaches it with its old netmask" "$(pings a 10.3.0.1)" yes
 check_has "a port's MTU, which its switch takes, warns of its neighbours" \
     "$(node 1 port set b --mtu 1300 --dry-run 2>&1 | grep 'old MTU')" n1/a
+must 1 router set red --dns 203.0.113.254
+until_none "doctor reports an upstream server that is down" eval 'on a busybox nslookup example.org 10.3.1.1 >/dev/null 2>&1
+    lacks "DNS queries of router red have failed" node 1 doctor'
 
 attach fixed
 ip -n fixed address add 10.3.0.9/23 dev eth0

@@ -239,9 +239,14 @@ static void read_counters(struct guest_service *g, const struct value *all)
     for (size_t i = 0; value_is(all, VALUE_MAP) && i < all->n; i++) {
         struct served_router *r = find_by_text(&g->routers, all->keys[i]);
         const struct value *l = all->v[i];
-        for (size_t k = 0; r && value_is(l, VALUE_LIST) && k < l->n && k < GUEST_COUNTER_COUNT; k++)
+        if (!r)
+            continue;
+        uint64_t relayed = r->counters[GUEST_DNS_RELAYED];
+        for (size_t k = 0; value_is(l, VALUE_LIST) && k < l->n && k < GUEST_COUNTER_COUNT; k++)
             if (value_is(l->v[k], VALUE_INT) && l->v[k]->i >= 0)
                 r->counters[k] = (uint64_t)l->v[k]->i;
+        if (relayed != r->counters[GUEST_DNS_RELAYED])
+            r->failed_before = r->counters[GUEST_DNS_FAILED];
     }
 }
 

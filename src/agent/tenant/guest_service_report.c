@@ -28,30 +28,46 @@ void guest_service_judge(struct agent *a)
             note_refused(a, intent_get(intent_in_effect(a), &r->id), &r->refused);
 }
 
+static const char CHECK_NAME[] = "guest-service";
+
+/* Only a warning: a guest can ask for names that no server resolves. */
+static void check_upstream(
+    const struct served_router *r, const struct object *o, struct checks *ret)
+{
+    enum { FAILURES_MIN = 3 };
+    if (r->upstream_is_hosts && !r->upstream.n && !r->announced.n)
+        checks_add(ret, CHECK_NAME, CHECK_WARN,
+            what("guests of router %s cannot resolve outside names", o->name),
+            why("/etc/resolv.conf names no server except on this host, whose local names "
+                "guests must not see"),
+            offer(fix("set the router's dns to a server outside the cluster"), action_show(o)));
+    else if (r->upstream.n && r->counters[GUEST_DNS_FAILED] >= r->failed_before + FAILURES_MIN)
+        checks_add(ret, CHECK_NAME, CHECK_WARN,
+            what("the latest DNS queries of router %s have failed", o->name),
+            why("no upstream server has answered them; the first is %s",
+                ip_format(&r->upstream.v[0], (char[IP_TEXT]){0})),
+            offer(fix("check that server, and this node's route and firewall rules for it"),
+                action_show(o)));
+}
+
 void guest_service_checks(const struct agent *a, struct checks *ret)
 {
-    static const char name[] = "guest-service";
     const struct guest_service *g = a->guest_service;
     const struct served_router *r;
     const struct object *o;
     if (g->segments.n == 0)
         return;
     if (g->down.code)
-        checks_add_err(ret, name, CHECK_FAIL, &g->down);
+        checks_add_err(ret, CHECK_NAME, CHECK_FAIL, &g->down);
     else
-        checks_add(ret, name, CHECK_OK,
+        checks_add(ret, CHECK_NAME, CHECK_OK,
             g->answered ? what("kard-guest is running") : what("kard-guest is starting"), NULL,
             NULL);
     if (g->saved.error.code)
-        checks_add_err(ret, name, CHECK_WARN, &g->saved.error);
+        checks_add_err(ret, CHECK_NAME, CHECK_WARN, &g->saved.error);
     for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
-        if (r->upstream_is_hosts && !r->upstream.n && !r->announced.n &&
-            (o = intent_get(intent_in_effect(a), &r->id)))
-            checks_add(ret, name, CHECK_WARN,
-                what("guests of router %s cannot resolve outside names", o->name),
-                why("/etc/resolv.conf names no server except on this host, whose local names "
-                    "guests must not see"),
-                offer(fix("set the router's dns to a server outside the cluster"), action_show(o)));
+        if ((o = intent_get(intent_in_effect(a), &r->id)))
+            check_upstream(r, o, ret);
 }
 
 /* false: this node does not need kard-guest. */

@@ -18,18 +18,31 @@ static bool gets_less_time(struct upstream *x, time_ms now)
     return false;
 }
 
+/* Else the queries that wait for a silent server would use up a busy guest's quota. */
+static bool may_wait_for(struct upstream *x, time_ms now)
+{
+    if (now < x->skipped_until)
+        return false;
+    x->skipped_until = now + UPSTREAM_SILENT_GAP_MS;
+    return true;
+}
+
 bool upstream_next(struct upstreams *u, const struct guest_segment *s, bool tcp, time_ms now,
     struct upstream_attempt *a)
 {
     const unsigned n = s->upstream.n;
+    bool is_silent;
     if (n == 0 || a->count >= n * (tcp ? 1u : s->retry.attempts))
         return false;
-    if (a->count++ > 0)
-        a->server = (a->server + 1) % n;
-    else if (s->retry.rotate)
-        a->server = u->rotation++ % n;
+    do {
+        if (a->count++ > 0)
+            a->server = (a->server + 1) % n;
+        else if (s->retry.rotate)
+            a->server = u->rotation++ % n;
+        is_silent = a->count < n && gets_less_time(&u->v[a->server], now);
+    } while (is_silent && !may_wait_for(&u->v[a->server], now));
     time_ms wait = timeout_of(s, a->server);
-    if (a->count < n && wait > UPSTREAM_SILENT_WAIT_MS && gets_less_time(&u->v[a->server], now))
+    if (is_silent && wait > UPSTREAM_SILENT_WAIT_MS)
         wait = UPSTREAM_SILENT_WAIT_MS;
     a->since = now;
     a->until = now + wait;

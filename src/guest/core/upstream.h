@@ -10,14 +10,15 @@
 enum {
     UPSTREAM_SILENT_TIMEOUTS = 3, /* without a reply in between */
     UPSTREAM_SILENT_WAIT_MS = 2000,
-    UPSTREAM_RECHECK_MS = 60000, /* so often one query waits in full: it may only be slow */
+    UPSTREAM_SILENT_GAP_MS = 100, /* between its queries; others skip it in their first round */
+    UPSTREAM_RECHECK_MS = 60000,  /* so often one query waits in full: it may only be slow */
 };
 
 struct upstreams { /* of a segment, so that no tenant affects another; zeroed at first */
     unsigned rotation;
     struct upstream {
         unsigned timeouts;
-        time_ms replied_at, recheck_at;
+        time_ms replied_at, recheck_at, skipped_until;
     } v[GUEST_SERVERS_MAX];
 };
 

@@ -230,6 +230,7 @@ static void a_silent_server_keeps_its_place_with_less_time(void **state)
     for (int i = 0; i < UPSTREAM_SILENT_TIMEOUTS; i++)
         assert_string_equal(attempts(&u, TWO, true, 1), "0:5 1:5");
     assert_string_equal(attempts(&u, TWO, false, 1), "0:2 1:5 0:5 1:5");
+    assert_string_equal(attempts(&u, TWO, false, UPSTREAM_SILENT_GAP_MS), "1:5 0:5 1:5");
     assert_string_equal(attempts(&u, TWO, true, later), "0:5 1:5");
     assert_string_equal(attempts(&u, TWO, true, later), "0:2 1:5");
     upstream_replied(&u, &(struct upstream_attempt){.server = 0}, later + 1);
