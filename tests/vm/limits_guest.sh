@@ -140,6 +140,9 @@ step_tenant() {
     check_holds "the host's entries of a forward count" far 203.0.113.1 190 256
     end_loads
     check_has "at the exit" "$(on n1 nft list set inet kar limit_exit_link_lists)" ". 257 ct count"
+    listen x 81 keep
+    must 1 router add-forward blue --forward tcp=81,to=x
+    check_holds "connections from an exit switch have their own count" far 203.0.113.100 190 256
     check_holds "a guest of another node" y 198.18.0.9 190 256
     check_has "is counted on the exit node" "$(on n1 nft list set inet kar limit_exit_zone_lists)" ". 257 ct count"
     end_loads
@@ -156,6 +159,7 @@ step_fields() {
     check_within "ports stay on the incremental path" $(($(incremental_renders) - renders)) 2 9
     must 1 port set s --connections-max 128 --addresses-max 16
     check_holds "connections_max" s 198.18.0.9 120 128
+    until_none "why names the limit" lacks "too many connections" node 1 why s 198.18.0.9 80
     check_has "a guest at its limit gets a lease" "$(tenant_lease s)" 10.1.0.12/20
     must 1 port set s --connections-max 512
     check_holds "a higher limit helps at once" s 198.18.0.9 350 512

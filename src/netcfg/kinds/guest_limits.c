@@ -177,7 +177,8 @@ static void limit_exit(const struct limits *x, const struct object *router, uint
     add_name(&p, LIMIT_ENTRANCES, inner->name);
     add_name(&p, LIMIT_ENTRANCES, exit_link_name(&router->id, EXIT_TRANSIT, transit));
     add_connections(&p, LIMIT_OF_ZONES, datum_number(zone), router, share);
-    add_connections(&p, LIMIT_OF_LINKS, datum_name(outer), router, share);
+    add_connections(&p, LIMIT_OF_LINKS,
+        datum_name(router_exit_of(router).type == EXIT_HOST ? outer : inner->name), router, share);
     add_rate(&p, LIMIT_RESOLVE, datum_name(inner->name), pps);
     add_rate(&p, LIMIT_RESOLVE, datum_name(outer), pps);
 }

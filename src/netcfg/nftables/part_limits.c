@@ -185,10 +185,12 @@ static const struct nft_set exit_sets[] = {
 
 static const struct nft_chain exit_chains[] = {
     COUNT(TABLE_INET, "limit_zone", "limit_exit_", "zone", "ct zone", "meta sdifname"),
+    COUNT(TABLE_INET, "limit_switch_in", "limit_exit_", "link", "meta sdifname", "meta sdifname"),
     COUNT(TABLE_INET, "limit_host_out", "limit_exit_", "link", "iifname", "iifname"),
     COUNT(TABLE_INET, "limit_host_in", "limit_exit_", "link", "oifname", "oifname"),
     {TABLE_INET, "limit_connection", NULL, NFT_RULES(
-        {"meta sdifname @limit_exit_entrances jump limit_zone", "from outside, or from another node"},
+        {"meta sdifname @exit_switch_ends jump limit_switch_in", "a scan from outside must not stop the guests"},
+        {"meta sdifname @limit_exit_entrances meta sdifname != @exit_switch_ends jump limit_zone", "from the host, or from another node"},
         CHURN("meta sdifname @limit_exit_entrances ", "limit_exit_"),
         {"iifname != @exit_host_ends oifname != @exit_host_ends accept", "not translated by the host"},
         {"iifname @exit_host_ends jump limit_host_out", "from a router"},
