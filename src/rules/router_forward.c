@@ -4,6 +4,7 @@
 
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_forward.h"
 #include "rules/tenant.h"
 
 #define FORWARD_AT(index) what("/spec/forwards/%zu", index)
@@ -71,7 +72,8 @@ static void check_collisions(struct rules *r)
                 what("forwards %zu and %zu of %s conflict", seen.v[k].index + 1, f.index + 1,
                     TITLE_OF(r->o)),
                 why("an outside port or floating address leads to one guest, and a guest has one "
-                    "floating address"),
+                    "floating address; the second entry is %s",
+                    FORWARD_TEXT(&f)),
                 fix("remove one of the two entries, or choose another port or address"));
         VEC_PUSH(&seen, f);
     }

@@ -27,6 +27,11 @@ step_paths() {
     until_is "switch: out, with the floating address of a named port" "far 203.0.113.101" ask_once b 198.18.0.9 80
     check "switch: in" "$(ask far 203.0.113.101 80)" "b 203.0.113.254"
     check "switch: a hairpin" "$(ask b 203.0.113.101 80)" "b 203.0.113.100"
+    on n1 nft 'table ip other { chain c { type filter hook input priority 0; tcp dport 1 drop; }; }' || exit 1
+    red "${by_switch/to: b/to: 10.1.0.1}"
+    check_has "why refuses the gateway as a target" "$(node 1 why 198.18.0.9 203.0.113.101 udp/53 2>&1)" "serves only its guests"
+    must 1 port set a --shared 10.1.0.50
+    check_has "and doubts a shared address that nobody holds" "$(node 1 why c 10.1.0.50 2>&1)" "does not hold"
     red "${by_switch/to: b/to: d}"
     check_has "why names a missing port" "$(node 1 why 198.18.0.9 203.0.113.101 80 2>&1)" "has no port d"
     check_has "and a metric counts it" "$(node 1 metrics)" 'kar_forwards_without_port{name="red"} 1'
@@ -49,6 +54,8 @@ step_listeners() {
     for forward in "n2 listens" "TCP 192.0.2.2:441" "TCP 0.0.0.0:442" "UDP 0.0.0.0:443"; do
         check_has "the command warns: $forward" "$out" "$forward"
     done
+    on n2 nft 'table ip other { chain c { type nat hook prerouting priority -100; tcp dport 446 dnat to 172.17.0.2; }; }' || exit 1
+    until_none "and of a port that another program publishes" lacks "n2 listens" node 1 router add-forward red --forward tcp=446,to=b --dry-run
     listen TCP4-LISTEN:444
     until_none "a later listener is reported" lacks "n2 listens: TCP 0.0.0.0:444" cat "$LAB_DIR/n2.log"
     check_has "also by doctor" "$(node 2 doctor 2>&1)" "TCP 0.0.0.0:444"

@@ -72,7 +72,7 @@ resolves() { on a timeout 5 busybox nslookup -type=a b.red.internal "$1" 2>&1 | 
 # The fixes of doctor for the findings that match a pattern.
 fixes() { # pattern
     { node 1 doctor -o json || true; } |
-        gojq -r --arg p "$1" '.checks[] | select(.result != "ok" and (.what | test($p))).fix | sub("; .*"; "")'
+        gojq -r --arg p "$1" '.checks[] | select(.result != "ok" and (.what | test($p))).fix'
 }
 offers() { fix=$(fixes "$1") && fix=${fix%%$'\n'*} && [ -n "$fix" ]; } # pattern
 is_withdrawn() { ! offers "$1" || [ "$fix" != "$2" ]; }                # pattern, fix

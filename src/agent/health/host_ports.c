@@ -5,16 +5,19 @@
  * later edit of the router. */
 #include "agent/health/host_ports.h"
 
+#include <netinet/in.h>
 #include <stdlib.h>
 
 #include "agent/converge/converge.h"
+#include "agent/health/host_rules.h"
 #include "base/mem.h"
+#include "base/yield.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/words.h"
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
-enum { POLL_MS = 10000 };
+enum { POLL_MS = 10000, PUBLISHED_CHECKS_MAX = 4096 };
 
 METRIC(forward_hidden_services, gauge, "", "Forwards that take a port on which this host listens.");
 
@@ -90,6 +93,28 @@ static void listeners_find(const struct agent *a, struct map *taken)
             &(struct listener_search){converge_last_actual(a), taken});
 }
 
+/* Container runtimes can publish a port without a listener. */
+static void published_find(const struct agent *a, struct map *taken)
+{
+    const struct netstate *s = converge_last_actual(a);
+    const struct flow_site site = host_rules_site(a, s);
+    size_t left = taken->n > 0 && site.rules->hooks.n > 0 ? PUBLISHED_CHECKS_MAX : 0;
+    struct taken_port *p;
+    for (const struct netaddr *x = s->addrs.v; left > 0 && x < VEC_END(&s->addrs); x++) {
+        const struct ip *ip = &x->prefix.ip;
+        if (ip_is_loopback(ip) || ip_is_link_local(ip) || netstate_in_vrf(s, x->link))
+            continue;
+        for (size_t i = 0; left > 0 && (p = taken_each(taken, &i)); left--) {
+            const struct router_forward *f = &p->forward;
+            yield();
+            if (!p->listener.family && f->to.family == ip->family &&
+                flow_is_published(
+                    &site, x, f->type == FORWARD_UDP ? IPPROTO_UDP : IPPROTO_TCP, f->port))
+                p->listener = *ip;
+        }
+    }
+}
+
 static void describe(const struct taken_port *p, struct words *ret)
 {
     words_add(ret, what("%s %s", p->forward.type == FORWARD_UDP ? "UDP" : "TCP",
@@ -119,6 +144,7 @@ void host_ports_warn(
     for (size_t i = 0; map_each(&was, &i, &key, NULL, NULL);)
         free(map_remove(&is, key, sizeof(uint32_t)));
     listeners_find(a, &is);
+    published_find(a, &is);
     for (size_t i = 0; (p = taken_each(&is, &i));) {
         const struct object *old = intent_get(intent_in_effect(a), &p->router);
         if (!p->listener.family)

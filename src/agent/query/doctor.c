@@ -59,7 +59,8 @@ static void check_kernel(struct agent *a, const struct value *status, struct che
             continue; /* blocks no object; overlay/protection.c checks it */
         const char *text = kernel_feature_text((enum kernel_feature)i);
         char name[CHECK_NAME_MAX + 1];
-        snprintf(name, sizeof(name), "kernel: %s", text);
+        if (snprintf(name, sizeof(name), "kernel: %s", text) > CHECK_NAME_MAX)
+            name[strcspn(name, "(") - 1] = '\0'; /* without the list of modules */
         if (f->has[i])
             checks_add(l, name, CHECK_OK, what("supported by Linux %s", f->release), NULL, NULL);
         else if (kernel_feature_is_probed_late((enum kernel_feature)i) &&

@@ -115,7 +115,11 @@ static void drop_blocked(const struct walk *w, struct value *step, const struct 
         : b->reason == BLOCKED_RESERVED
             ? why("%s is a reserved range", prefix)
             : why("%s is an underlay, where a guest could send into other tenants", prefix),
-        fix("run the service in a guest, or at an address outside the hosts and their underlay"));
+        node && router_publishing(w, &(struct router_forward){0})
+            ? fix("use the address of the forward's target; a port of a host is open only to "
+                  "guests whose packets leave by that host")
+            : fix("run the service in a guest, or at an address outside the hosts and their "
+                  "underlay"));
 }
 
 static void drop_host_network(

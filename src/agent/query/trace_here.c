@@ -129,6 +129,8 @@ static bool is_healthy(struct step_check *c, const struct object *o, bool shows_
     if (s.state == OBJ_NO_CONNECTIVITY && s.reason.code == ERR_BLOCKED &&
         K_SWITCHES & 1u << o->kind)
         return report(c, "unknown", &s.reason);
+    if (s.state == OBJ_DEGRADED && s.reason.code == ERR_LIMIT) /* it drops some packets */
+        return report(c, "unknown", &s.reason);
     if (s.state == OBJ_ACTIVE || (is_health && (!shows_degraded || s.state != OBJ_DEGRADED)))
         return true;
     if (!s.reason.what[0])
@@ -217,6 +219,14 @@ static bool guest_has_address(struct step_check *c, const struct object *port)
         value_set_text(c->finding, "unchecked", "whether the guest has its address");
     if (!address || (!lacks && answer != GUEST_SILENT))
         return true;
+    if (value_get_bool(c->params, "shared", false)) {
+        err_set(&e, ERR_NOT_FOUND,
+            what("the guest of port %s does not hold %.46s", port->name, address),
+            why("the address is shared, so another guest may hold it, or none"),
+            offer(fix("trace to the other ports that share it, as PORT@ADDRESS"),
+                action_list(KIND_PORT, NULL)));
+        return report(c, "unknown", &e);
+    }
     err_set(&e, ERR_NOT_FOUND,
         what("the guest of port %s does not %s %.46s", port->name, lacks ? "have" : "answer for",
             address),

@@ -103,7 +103,11 @@ static bool walk_port(struct walk *w, const struct trace_end *end, const char *v
 {
     const char *note = end->ip.family ? what("%s %s", verb, IP_OF(&end->ip)) : NULL;
     struct value *step = object_step(w, end->node, "port", end->port, note);
-    if (end->ip.family && !end->is_borrowed) /* a guest may route for other addresses */
+    bool is_shared = end == &w->q->to && trace_port_shares(end->port, &end->ip);
+    if (is_shared)
+        value_set_bool(value_get(step, "check"), "shared", true);
+    if (end->ip.family &&
+        (!end->is_borrowed || is_shared)) /* a guest may route for other addresses */
         value_set_text(value_get(step, "check"), "guest_address", IP_OF(&end->ip));
     if (end->ip.family || !end->router)
         return true;
@@ -251,7 +255,9 @@ static void walk_gateway(struct walk *w, const char *node, const struct object *
     w->has_arrived = true;
     if (w->port && (!source || !is_served))
         step_drop(step, what("the gateway does not accept %s", walk_service(w, &service)),
-            why("it answers only ping, DHCP and DNS; guests cannot reach services of the host"),
+            source ? why("it answers only ping, DHCP and DNS; guests cannot reach services of the "
+                         "host")
+                   : why("it serves only its guests, and cannot be the target of a forward"),
             fix("run the service in a guest, or outside the cluster"));
 }
 

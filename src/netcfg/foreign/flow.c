@@ -5,6 +5,7 @@
 #include "netcfg/foreign/flow.h"
 
 #include <netinet/icmp6.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "netcfg/kinds/router.h"
@@ -247,9 +248,35 @@ static struct crossing reply_to(const struct crossing *first, const struct guest
 
 void flow_check(const struct flow_site *s, const struct guest_flow *f, struct objections *ret)
 {
+    /* A gateway serves only guests, and only a router has an outside address. */
+    if (f->client.place == FLOW_OUTSIDE &&
+        (f->server.place == FLOW_GATEWAY || (f->server.place == FLOW_OUTSIDE && f->router == NULL)))
+        return;
     const struct crossing first = first_packet(s, f);
     check_direction(&(struct direction){s, f, &f->client, &f->server, first, ret});
     check_direction(&(struct direction){s, f, &f->server, &f->client, reply_to(&first, f), ret});
+}
+
+static bool is_diverted(
+    const struct flow_site *s, const struct netaddr *a, uint8_t protocol, uint16_t port)
+{
+    const struct crossing c = {CROSS_TO_HOST, s->actual, {a->link}, .family = a->prefix.ip.family,
+        .protocol = protocol, .dst = {a->prefix.ip, port}, .has_reverse_path = TRUTH_YES};
+    struct objections l = {0};
+    bool diverted = false;
+    crossing_check(s->rules, &c, &l);
+    for (size_t i = 0; i < l.n; i++)
+        diverted |= l.v[i].hook->is_nat;
+    free(l.v);
+    return diverted;
+}
+
+/* A rule that cannot be evaluated would seem to divert every port, also the reserved one. */
+bool flow_is_published(
+    const struct flow_site *s, const struct netaddr *a, uint8_t protocol, uint16_t port)
+{
+    enum { RESERVED_PORT = 1023 };
+    return is_diverted(s, a, protocol, port) && !is_diverted(s, a, protocol, RESERVED_PORT);
 }
 
 /* Both directions go to the tunnel's port, so neither is a reply. */

@@ -41,6 +41,9 @@ void flow_check(const struct flow_site *s, const struct guest_flow *f, struct ob
 /* The packets of a tunnel device from and to a remote endpoint. */
 void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, const struct ip *peer,
     enum tracked_state state, struct objections *ret);
+/* Whether another program's destination NAT takes this port of an address of the host. */
+bool flow_is_published(
+    const struct flow_site *s, const struct netaddr *a, uint8_t protocol, uint16_t port);
 /* Whether this node is the router's active exit for an IP family. */
 bool flow_exits_here(const struct flow_site *s, const struct object *router, uint8_t family);
 

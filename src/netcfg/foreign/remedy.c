@@ -13,10 +13,11 @@
 #include "base/buf.h"
 #include "base/mem.h"
 
-#define ALSO_SAVE "; add the same to the firewall's configuration"
+#define ALSO_SAVE " # add the same to the saved rules"
+#define MORE " # then run doctor for more"
 #define TEXT(...) what(__VA_ARGS__)
 
-enum { REMEDY_BYTES_MAX = ERR_TEXT_MAX - 32 }; /* leaves room for a few words before it */
+enum { REMEDY_BYTES_MAX = ERR_TEXT_MAX - 56 }; /* leaves room for a few words around it */
 
 enum manager { BY_NFT, BY_IPTABLES, BY_FIREWALLD, BY_UFW };
 
@@ -29,7 +30,7 @@ struct opening {                              /* the packets to accept */
 struct script {
     struct buf commands; /* each is followed by " && " */
     struct buf trusted;  /* the options that put interfaces into firewalld's zone */
-    bool reloads_firewalld, reloads_ufw, is_volatile;
+    bool reloads_firewalld, reloads_ufw, is_volatile, is_cut;
 };
 
 static enum manager manager_of(const struct foreign_hook *h)
@@ -245,7 +246,8 @@ static void write_script(struct script *s, struct err_text *ret)
     b.n -= b.n > 0 ? strlen(" && ") : 0;
     if (s->is_volatile)
         buf_add_str(&b, ALSO_SAVE);
-    if (b.n > 0 && b.n < REMEDY_BYTES_MAX)
+    s->is_cut = b.n >= REMEDY_BYTES_MAX;
+    if (b.n > 0 && !s->is_cut)
         err_text_format(ret, "%s", buf_cstr(&b));
     buf_done(&b);
 }
@@ -255,7 +257,7 @@ bool objections_remedy(const struct objections *l, struct err_text *ret)
     const struct objection *worst = objections_worst(l);
     struct script s = {0};
     ret->s[0] = '\0';
-    for (size_t i = 0; i < l->n && s.commands.n + s.trusted.n < REMEDY_BYTES_MAX; i++) {
+    for (size_t i = 0; i < l->n && !s.is_cut; i++) {
         if (l->v[i].is_certain != worst->is_certain)
             continue;
         open_for(&s, &l->v[i]);
@@ -263,6 +265,8 @@ bool objections_remedy(const struct objections *l, struct err_text *ret)
     }
     buf_done(&s.commands);
     buf_done(&s.trusted);
+    if (ret->s[0] != '\0' && s.is_cut)
+        err_text_format(ret, "%s" MORE, TEXT("%s", ret->s));
     if (ret->s[0] != '\0')
         return true;
     err_text_format(ret, "accept these packets in the configuration of the host's firewall");
