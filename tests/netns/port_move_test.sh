@@ -41,7 +41,10 @@ until_is "its interface has moved" n2 holders web
 check_has "repeating that changes nothing" "$(said 1 port move n1/web --to n2)" "nothing to change"
 check_has "the new node is required" "$(said 1 port move web)" "needs --to"
 check "and must exist" "$(node 1 port move web --to n9 -o json 2>&1 | gojq -c '.error | [.code, .at]')" '["node-unknown","/to"]'
-must 1 port move web --to n1
+must 2 port create capture --switch red
+must 2 port set web --mirror capture
+check_has "a move ends a mirror that cannot follow" "$(said 1 port move web --to n1)" "ends the mirror of port web"
+must 2 port delete capture
 
 # --- the guest stays --------------------------------------------------------------------------------
 

@@ -240,6 +240,19 @@ static void on_changed(void *ctx, struct value *outcome)
     enter(m, m->drops ? MOVE_FINISH : MOVE_ASK, 0);
 }
 
+/* Else the last change would be refused, after the guest has migrated. */
+static void end_mirror(struct port_move *m, const struct object *port, struct value *doc)
+{
+    const char *to = value_get_text(port->spec, "mirror");
+    if (!to || intent_find(m->agent->intent, KIND_PORT, to, m->ask.to, NULL))
+        return;
+    value_set(value_set(doc, "spec", value_map()), "mirror", value_null());
+    struct err e;
+    err_set(&e, ERR_REF_UNKNOWN, what("the move ends the mirror of port %s", port->name),
+        why("there is no port %s on %s", to, m->ask.to), fix("set mirror to a port of that node"));
+    value_add(value_get(m->result, "warnings"), err_to_value(&e));
+}
+
 /* Takes ownership of `nodes`. `rev` makes the change fail if the port was edited since the
  * survey. */
 static void set_nodes(struct port_move *m, const struct object *port, struct value *nodes)
@@ -251,6 +264,8 @@ static void set_nodes(struct port_move *m, const struct object *port, struct val
     value_set_text(doc, "name", ID_TEXT(&port->id));
     value_set_text(doc, "rev", ID_TEXT(&m->rev));
     value_set(doc, "nodes", nodes);
+    if (m->drops)
+        end_mirror(m, port, doc);
     const struct agent_change_ask change = {.docs = docs,
         .dry = m->ask.dry,
         .message = m->ask.message ? m->ask.message
