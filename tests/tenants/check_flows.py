@@ -125,6 +125,9 @@ def check_streams(step, flows, restarted):
         ends = (flow.path.sender, before.receiver)
         if {before, after} == {NOT_ALLOWED_IN, NOT_ALLOWED_OUT}:
             continue  # two nodes do not apply a change at the same moment
+        config = step.before.config
+        if before != after and config.owner(config.router(flow.path.sender), flow.path.address) in restarted:
+            continue  # until then it has its old address, behind its new firewall
         if not before.receiver and not after.receiver:
             oracle, expected = "memory", 0
         elif before != after or before.optional:

@@ -3,6 +3,8 @@ import re
 
 from config import role
 
+QDISC_FIELDS = ("spec.mirror", "spec.rate_mbit")  # Linux stops an interface while it adds or removes a qdisc
+
 
 class Announced:
     def __init__(self, plans):
@@ -10,6 +12,8 @@ class Announced:
         ports = [vm["port"] for node in nodes for vm in node.get("vms", ())]
         ports += [entry["port"] for plan in plans for entry in plan.get("unplugged", ())]
         disrupted = [op.get("name") for node in nodes for op in node["operations"] if op["disruptive"]]
+        ports += [doc["name"] for plan in plans for doc in plan["docs"]
+                  if any(change["field"] in QDISC_FIELDS for change in doc.get("changes", ()))]
         self.interrupted = {role(name) for name in ports + disrupted if name}
         self.edited = {role(doc["name"]) for plan in plans for doc in plan["docs"]}
         self.warnings = ""
