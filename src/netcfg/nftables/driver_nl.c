@@ -455,6 +455,7 @@ static void driver_close(struct kernel *base)
 {
     struct nft_driver *d = (struct nft_driver *)base;
     firewall_counters_remove(&d->firewall, d->socket);
+    d->replace_at = 0; /* the signal that stops kard may have ended the last attempt */
     if (d->socket != NULL && nft_socket_tables(d->socket).owned != 0) /* the holder may be gone */
         (void)update_ownership(d, true, &(struct filter_ownership){0}, NULL);
     nft_socket_close(d->socket);
