@@ -90,7 +90,7 @@ step_host() {
         add rule inet other forward iifname "red" accept'
     check_none "host: the host's own firewall applies" answering a 198.18.0.9
     until_none "host: doctor names it" lacks "the firewall of n1 blocks router red" node 1 doctor
-    on n1 sh -c "$(node 1 doctor -o json | gojq -r '.checks[] | select(.what | contains("blocks router red")).fix | sub("; .*"; "")' | head -n 1)"
+    on n1 sh -c "$(node 1 doctor -o json | gojq -r '.checks[] | select(.what | contains("blocks router red")).fix' | head -n 1)"
     check "host: and its fix works" "$(ask a 198.18.0.9 80)" "far 203.0.113.1"
     on n1 nft delete table inet other
     fails_closed host

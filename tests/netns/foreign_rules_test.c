@@ -227,7 +227,7 @@ static void one_remedy_opens_every_firewall(void **state)
     sh("nft 'table inet t { chain c { type filter hook prerouting priority 0; drop; }; }'");
     sh("iptables-nft -t mangle -P INPUT DROP && iptables-legacy -A INPUT -j REJECT");
     assert_int_equal(passes_now(*state, &remedy), TRUTH_NO);
-    sh("%.*s", (int)strcspn(remedy.s, ";"), remedy.s);
+    sh("%s", remedy.s);
     assert_int_equal(passes_now(*state, &remedy), TRUTH_YES);
     assert_true(arrives("127.0.0.1", FIRST_PORT, ARRIVES_MS));
 }

@@ -42,6 +42,7 @@ struct host_firewall {
     struct map flows;            /* by struct flow_key */
     struct bridge_firewall last; /* without its counts */
     size_t hooks;                /* the base chains of other programs then */
+    uint64_t digest;             /* of their rules; iptables-legacy has no generation */
     time_ms due, rules_changed;
     bool measured, has_switches;
 };
@@ -167,11 +168,12 @@ static bool host_firewall_work(struct agent *a)
         a->kernel->ops->firewall(a->kernel, w->has_switches, &m, NULL) < 0)
         return false;
     time_ms now = agent_now(a);
-    size_t hooks = host_rules_site(a, NULL).rules->hooks.n;
-    if (m.generation != w->last.generation || hooks != w->hooks)
+    const struct foreign_rules *rules = host_rules_site(a, NULL).rules;
+    if (m.generation != w->last.generation || rules->digest != w->digest)
         w->rules_changed = now;
     w->last = m;
-    w->hooks = hooks;
+    w->hooks = rules->hooks.n;
+    w->digest = rules->digest;
     w->last.entered = w->last.passed = (struct bridged_counts){0};
     if (flows_update(a, &m, now))
         health_changed(a);
