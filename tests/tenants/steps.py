@@ -171,7 +171,9 @@ class Operator:
         node = self.other_node(guest)
         self.description = f"migrate {guest} to {node}"
         params = {"name": self.config.name(guest), "to": self.config.name(node)}
-        self.cluster.change(node, "port.move", wait=False, **params)
+        warnings = self.cluster.change(node, "port.move", wait=False, **params)["warnings"]
+        self.cluster.plans.append({"docs": [params], "nodes": [],  # a move reports no plan
+                                   "warnings": [w for w in warnings if w.get("detail") == "advisory"]})
         self.guests[guest].migrate(self.config, node)
         self.migrated = guest
         try:
