@@ -17,7 +17,7 @@ ONE_WAY = 0  # in place of a probe's number: it is counted, and gets no reply
 RESET_ON_CLOSE = struct.pack("ii", 1, 0)
 FAMILIES = {4: socket.AF_INET, 6: socket.AF_INET6}
 ICMP = {4: (socket.IPPROTO_ICMP, b"\x08" + bytes(7)), 6: (socket.IPPROTO_ICMPV6, b"\x80" + bytes(7))}
-SOURCE_PORTS = range(20000, 65000)
+SOURCE_PORTS = range(32768, 65000)  # ephemeral ones, by which a node recognizes the client after a migration
 STREAM_BURST, STREAM_PAUSE_S = 6, 0.1
 
 
