@@ -107,6 +107,7 @@ static const struct nft_chain chains[] = {
         REPLY("return"),
         NOT_READY,
         BOTH(SPOOFED),
+        {"oifname @exit_inner_ends counter drop", "the target's subnet has no route yet, and the connection would keep the source NAT"},
         {"ct status dnat return", "a forward"},
         BOTH(ROUTED_IN),
         {"counter drop", "no forward"})},
