@@ -192,12 +192,11 @@ static bool connections_work(struct agent *a)
 
 /* --- the component ---------------------------------------------------------------------------- */
 
-METRIC(conntrack_sweeps_total, counter, "",
-    "Times that tracked connections were adapted to a change.");
+METRIC(conntrack_sweeps, counter, "", "Times that tracked connections were adapted to a change.");
 
 static void sample(struct agent *a, struct exposition *x)
 {
-    exposition_add(x, M_conntrack_sweeps_total, a->connections->sweeps, NULL);
+    exposition_add(x, M_conntrack_sweeps, a->connections->sweeps, NULL);
 }
 
 static void check(const struct agent *a, struct checks *l)
@@ -237,6 +236,6 @@ const struct component connections_component = {
     .inputs = INPUT_CONFIG | INPUT_RENDERED | INPUT_OPERATIONS | INPUT_IDLE,
     .changed = on_change,
     .doctor = check,
-    .metrics = METRIC_LIST(M_conntrack_sweeps_total),
+    .metrics = METRIC_LIST(M_conntrack_sweeps),
     .sample = sample,
 };
