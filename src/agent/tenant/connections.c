@@ -56,7 +56,8 @@ static bool port_read(const struct agent *a, const struct object *o, const struc
     if (!bridge || !conntrack_is_on(desired, bridge))
         return false;
     *ret = (struct sweep_port){o->id,
-        .zone = conntrack_zone_of(desired, bridge, (uint16_t)value_get_int(o->spec, "vlan", 0))};
+        .zone = conntrack_zone_of(desired, bridge, (uint16_t)value_get_int(o->spec, "vlan", 0)),
+        .is_here = intent_on_node(intent_in_effect(a), o, a->node)};
     (void)port_guest_mac(o, &ret->mac);
     if (!port_ipv4(o, &ret->ips[0]))
         ret->ips[0] = (struct ip){0};
@@ -85,6 +86,9 @@ static void port_compare(struct agent *a, const object_id *id, const struct nets
         if (was->ips[i].family != 0 && (!o || is_given_up(was, &is, i)) &&
             count_owners(all, was->zone, &was->ips[i], 0) == 1)
             sweep_note_release(all->sweep, was->zone, &was->ips[i]);
+    for (size_t i = 0; was->is_here && !is.is_here && i < ARRAY_LEN(is.ips); i++)
+        if (is.ips[i].family != 0)
+            sweep_note_departure(all->sweep, is.zone, &is.ips[i]);
     if (!o && was->ips[0].family != 0)
         sweep_note_deletion(all->sweep, was);
 }

@@ -88,6 +88,11 @@ void sweep_note_release(struct sweep *s, uint16_t zone, const struct ip *ip)
     sweep_flag(s, zone, ip, SWEEP_RELEASED);
 }
 
+void sweep_note_departure(struct sweep *s, uint16_t zone, const struct ip *ip)
+{
+    sweep_flag(s, zone, ip, SWEEP_DEPARTED);
+}
+
 void sweep_note_deletion(struct sweep *s, const struct sweep_port *port)
 {
     map_set(&s->deleted, &port->id, sizeof(port->id), s);

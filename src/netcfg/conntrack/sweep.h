@@ -20,6 +20,7 @@ struct sweep_port {
     struct mac mac;
     struct ip ips[2]; /* IPv4 and IPv6; family 0: none */
     uint16_t zone;
+    bool is_here;
 };
 
 /* An earlier agent may have ended before its sweep. */
@@ -29,6 +30,8 @@ void sweep_note_plan(struct sweep *s, const struct plan *plan, const struct nets
     const struct netstate *desired);
 /* The port that had this address no longer has it. Its connections are deleted. */
 void sweep_note_release(struct sweep *s, uint16_t zone, const struct ip *ip);
+/* The port that has this address has moved to another node. */
+void sweep_note_departure(struct sweep *s, uint16_t zone, const struct ip *ip);
 /* Before the plan that removes the port. Its elements then outdate no other port's connections. */
 void sweep_note_deletion(struct sweep *s, const struct sweep_port *port);
 

@@ -206,9 +206,22 @@ static bool is_stale_on_host(const struct sweep *s, const struct connection *c)
            (to == NULL || ip_cmp(&to->ip, &c->server.ip) != 0);
 }
 
+/* br_netfilter bridges a local guest's connection to a forward without source NAT. From another
+ * node it needs that, or the replies would bypass this one. */
+static bool lacks_hairpin(const struct sweep *s, const struct connection *c)
+{
+    return c->zone != 0 && !connection_end_equal(&c->destination, &c->server) &&
+           ip_cmp(&c->source.ip, &c->client.ip) == 0 && is_own(s, c->zone, &c->destination.ip) &&
+           sweep_flags(s, c->zone, &c->client.ip) & SWEEP_DEPARTED;
+}
+
 void sweep_nat_visit(
     const struct sweep *s, const struct connection *c, struct connection_edit *edit)
 {
+    if (lacks_hairpin(s, c)) {
+        edit->action = CONNECTION_DELETE;
+        return;
+    }
     if (c->expected || !(sweep_flags(s, c->zone, NULL) & SWEEP_NAT))
         return;
     if (c->zone != 0)

@@ -14,6 +14,7 @@ enum sweep_flag {
     SWEEP_LISTED = 1 << 3,     /* of a port here that has a firewall; zone: of a tracked bridge */
     SWEEP_RESTRICTED = 1 << 4, /* zone: one of its interfaces may do less than before */
     SWEEP_NAT = 1 << 5,        /* zone: its translations have changed */
+    SWEEP_DEPARTED = 1 << 6,
 };
 
 struct sweep {
