@@ -104,6 +104,8 @@ static void visit_port(const struct search *x, const struct object *was)
     const struct intent *before = x->a->intent, *after = x->d->after;
     const struct object *is = intent_get(after, &was->id);
     yield();
+    if (!is) /* a new port of that name takes over the interface, and so the guest */
+        is = intent_find(after, KIND_PORT, was->name, x->node, NULL);
     if (!is || !intent_on_node(after, is, x->node) ||
         (x->here && !port_has_running_guest(x->a, was, x->here->host)))
         return;

@@ -11,7 +11,7 @@
 
 static const struct value *request(const char *method, const char *docs)
 {
-    char *params = mem_printf("{'yes':true,'docs':[%s]}", docs);
+    char *params = mem_printf("{'yes':true,'force':true,'docs':[%s]}", docs);
     const struct value *v = does(0, method, params);
     free(params);
     pass(300);
@@ -149,6 +149,9 @@ static void test_each_setting_names_its_guests(void **state)
         {SET("port", "a", "'guest_mac':'02:00:00:00:00:09'"),
             "IPv6 address: n1/a*; MAC address: n1/a"},
         {SET("port", "a", "'switch':'db'"), "network configuration: n1/a*"},
+        {"{'op':'delete','kind':'port','name':'a'},"
+         "{'op':'create','kind':'port','name':'a','nodes':'n1','spec':{'switch':'db'}}",
+            "network configuration: n1/a*; MAC address: n1/a"},
         {SET("overlay", "web", "'router':'globex'"), "network configuration: " ALL},
         {SUBNET("10.3.0.0/23"), "netmask: " ALL},
         {SUBNET("10.7.0.0/24"), "IPv4 address: n1/a, n2/b*; gateway: " ALL},
