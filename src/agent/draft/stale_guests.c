@@ -215,8 +215,8 @@ void stale_guests_warn(struct draft *d, const struct value *all)
                 n > 1 ? " of the first" : "", value_get_text(v, "from"), value_get_text(v, "to"),
                 settings[s].effect),
             settings[s].automatic && value_get_bool(v, "dhcp", false)
-                ? fix("%s; reconfigure or restart the others, and those with udhcpc",
-                      settings[s].automatic)
+                ? fix("%s; reconfigure or restart the others%s", settings[s].automatic,
+                      s == GUEST_ADDRESS6 ? "" : ", and those with udhcpc")
                 : fix("set the new %s in each guest or its hypervisor", settings[s].label));
         err_detail(w, DETAIL_ADVISORY);
     }
