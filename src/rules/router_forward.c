@@ -80,19 +80,35 @@ static void check_collisions(struct rules *r)
     free(seen.v);
 }
 
+static void check_target(struct rules *r, const struct router_forward *f)
+{
+    const struct object *overlay = router_overlay_of(r->in, r->o, &f->to);
+    struct prefix gateway, subnet;
+    char text[IP_TEXT];
+    ip_format(&f->to, text);
+    if (!overlay)
+        rule_warn(r, FORWARD_AT(f->index), ERR_REF_UNKNOWN,
+            what("%s is in no subnet of %s", text, TITLE_OF(r->o)),
+            why("the forward has no effect until an overlay of the router has that address"),
+            offer(fix("use the address of a guest"), action_list(KIND_PORT, NULL)));
+    else if ((overlay_gateway(overlay, f->to.family, &gateway) &&
+                 ip_cmp(&gateway.ip, &f->to) == 0) ||
+             (overlay_subnet(overlay, f->to.family, &subnet) && prefix_is_edge(&subnet, &f->to)))
+        rule_warn(r, FORWARD_AT(f->index), ERR_REF_UNKNOWN,
+            what("a forward of %s leads to %s, which no guest can have", TITLE_OF(r->o), text),
+            why("it is the gateway, network or broadcast address of %s", TITLE_OF(overlay)),
+            offer(fix("use the address of a guest"), action_list(KIND_PORT, NULL)));
+}
+
 /* A router is often created before its overlays. */
 static void check_targets(struct rules *r)
 {
     struct router_forward f;
-    char text[IP_TEXT];
     if (!router_each_overlay(r->in, r->o, &(size_t){0}))
         return;
     for (size_t i = 0, last = SIZE_MAX; router_each_forward(r->o, &i, &f); last = f.index)
-        if (f.index != last && !f.to_name[0] && !router_overlay_of(r->in, r->o, &f.to))
-            rule_warn(r, FORWARD_AT(f.index), ERR_REF_UNKNOWN,
-                what("%s is in no subnet of %s", ip_format(&f.to, text), TITLE_OF(r->o)),
-                why("the forward has no effect until an overlay of the router has that address"),
-                offer(fix("use the address of a guest"), action_list(KIND_PORT, NULL)));
+        if (f.index != last && !f.to_name[0])
+            check_target(r, &f);
 }
 
 void rule_router_forwards(struct rules *r)
