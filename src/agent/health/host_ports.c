@@ -17,7 +17,7 @@
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
-enum { POLL_MS = 10000, PUBLISHED_CHECKS_MAX = 4096 };
+enum { POLL_MS = 10000, REST_FACTOR = 50, REST_MS_MAX = 60000, PUBLISHED_CHECKS_MAX = 4096 };
 
 METRIC(forward_hidden_services, gauge, "", "Forwards that take a port on which this host listens.");
 
@@ -196,12 +196,15 @@ static bool poll_listeners(struct agent *a)
     struct host_ports *h = a->host_ports;
     struct taken_port *p;
     struct err e;
-    if (deadline(a) > agent_now(a))
+    time_ms began = agent_now(a);
+    if (deadline(a) > began)
         return false;
-    h->poll_at = agent_now(a) + POLL_MS;
     for (size_t i = 0; (p = taken_each(&h->taken, &i));)
         p->listener = (struct ip){0};
     listeners_find(a, &h->taken);
+    published_find(a, &h->taken);
+    time_ms rest = (agent_now(a) - began) * REST_FACTOR; /* for large rulesets */
+    h->poll_at = began + (rest < POLL_MS ? POLL_MS : rest < REST_MS_MAX ? rest : REST_MS_MAX);
     for (size_t i = 0; (p = taken_each(&h->taken, &i));) {
         if (p->listener.family && !p->is_logged) {
             explain_one(a, p, &e);
