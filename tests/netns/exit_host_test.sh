@@ -15,11 +15,20 @@ by_switch='exit: public, exit_nodes: [n1], address: 203.0.113.100/24, gateway: 2
 by_switch+=', forwards: [{address: 203.0.113.101, to: b}]'
 strict() { on "$1" sh -c 'for link in default all; do echo 1 >/proc/sys/net/ipv4/conf/$link/rp_filter; done'; }
 
+# The kernel prefers them as sources: the first interface for IPv4, the longest common prefix for IPv6.
+overlapping_addresses() { printf "address $1 %s dev lo\n" 10.1.0.200/32 fd00:1::200/128 | ip -n n1 -batch - || exit 1; }
+
 step_paths() {
+    local target
     red "$by_host"
     check "host: out" "$(ask a 198.18.0.9 80), $(ask b 198.18.0.9 80)" "far 203.0.113.1, far 203.0.113.1"
     check "host: in, to a named port" "$(ask far 203.0.113.1 8080)" "b 203.0.113.254"
     check "host: from the host itself" "$(ask n1 203.0.113.1 8080)" "b 203.0.113.1"
+    overlapping_addresses add
+    red "${by_host%]}, {tcp: 8080, family: ipv6, to: \"b:80\"}]"
+    check "host: a hairpin, while the host has addresses in the guests' subnets" \
+        "$(ask a 203.0.113.1 8080), $(ask a 2001:db8::1 8080)" "b 203.0.113.1, b $(full6 2001 db8 0 1)"
+    overlapping_addresses delete
     check "between overlays" "$(ask c 10.1.0.12 80)" "b 10.2.0.13"
     red "${by_host/n1/n2}"
     until_is "host: out by the node that was strict from the start" "far 203.0.113.2" ask_once a 198.18.0.9 80
@@ -28,6 +37,9 @@ step_paths() {
     check "switch: in" "$(ask far 203.0.113.101 80)" "b 203.0.113.254"
     check "switch: a hairpin" "$(ask b 203.0.113.101 80)" "b 203.0.113.100"
     on n1 nft 'table ip other { chain c { type filter hook input priority 0; tcp dport 1 drop; }; }' || exit 1
+    for target in 10.1.0.{1,255}; do
+        check_has "a forward to $target warns" "$(node 1 router add-forward red --forward "tcp=81,to=$target" --dry-run 2>&1)" "no guest can have"
+    done
     red "${by_switch/to: b/to: 10.1.0.1}"
     check_has "why refuses the gateway as a target" "$(node 1 why 198.18.0.9 203.0.113.101 udp/53 2>&1)" "serves only its guests"
     must 1 port set a --shared 10.1.0.50
@@ -63,6 +75,10 @@ step_listeners() {
     must 1 router add-forward red --forward tcp=445,to=b
     kill $!
     until_none "until it ends" lacks "kar_forward_hidden_services 0" node 2 metrics
+    on n2 nft add rule ip other c tcp dport 445 dnat to 172.17.0.2 || exit 1
+    until_none "so is a port that is published later" lacks "kar_forward_hidden_services 1" node 2 metrics
+    on n2 nft delete table ip other
+    until_none "until its rule is deleted" lacks "kar_forward_hidden_services 0" node 2 metrics
 }
 
 # One UDP flow from b to a neighbour of the hosts, on which both ends keep sending.

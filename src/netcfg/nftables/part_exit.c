@@ -83,6 +83,10 @@ static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX 
 /* Else the target would answer the client directly, with its own address. */
 #define HAIRPIN(ip, v) \
     {"ct status dnat snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, "from a guest to a forward"}
+/* The host's ends have no address, so masquerading would take any, even one in a guest's subnet. */
+#define HOST_HAIRPIN(ip, v) \
+    {"meta nfproto ipv" v " iifname @exit_host_ends oifname @exit_host_ends snat " ip " to ct original " ip " daddr", \
+        "from a guest to a port of the host"}
 
 /* With br_netfilter, a guest's packet to its own forward is bridged, and the bridge confirms the
  * connection before source NAT. So its source is replaced without state, by an address that nobody
@@ -160,6 +164,7 @@ static const struct nft_chain chains[] = {
         BOTH(FLOAT_OUT),
         BOTH(SNAT),
         BOTH(HAIRPIN),
+        BOTH(HOST_HAIRPIN),
         {"iifname @exit_host_ends masquerade", "the host's address"})},
 };
 /* clang-format on */
