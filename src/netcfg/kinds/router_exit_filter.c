@@ -170,18 +170,31 @@ static void add_reflection(struct filter *f, const struct router_forward *w)
                .set = EXIT_REFLECTING, .key = {datum_name(l->name), datum_name(l->name)}});
 }
 
+static void end_reflection(struct renderer *r, const struct netif *is)
+{
+    if (is == NULL || netif_uint(is, NA_PORT_HAIRPIN) == 0)
+        return;
+    struct netif *l = render_find(r, is->name);
+    if (l == NULL || netif_has(l, NA_PORT_HAIRPIN) || netif_name(l, NA_MASTER)[0] == '\0')
+        return;
+    netif_set_uint(l, NA_PORT_HAIRPIN, 0);
+    r->notes->live = true;
+}
+
+/* Only its element tells kar's hairpin mode from another program's, and a flush removes that. */
 void exit_end_reflections(struct renderer *r)
 {
-    for (struct netif *l = r->out->links.v; r->host->whole == NULL && l < VEC_END(&r->out->links);
-         l++) {
-        const struct netif *is = netstate_link(r->host->actual, l->name);
-        if (is == NULL || netif_uint(is, NA_PORT_HAIRPIN) == 0 || netif_has(l, NA_PORT_HAIRPIN) ||
-            netif_name(l, NA_MASTER)[0] == '\0' ||
-            !netstate_in_vrf(r->host->actual, netif_name(is, NA_MASTER)))
-            continue;
-        netif_set_uint(l, NA_PORT_HAIRPIN, 0);
-        r->notes->live = true;
-    }
+    const struct netstate *s = r->host->actual;
+    if (r->host->whole != NULL)
+        return;
+    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
+        if (e->part == PART_EXIT && e->set == EXIT_REFLECTING)
+            end_reflection(r, netstate_link(s, element_field(e, 0).text));
+    if (!r->host->tracking.bridged || netstate_has_ruleset(s))
+        return;
+    for (const struct netif *is = s->links.v; is < VEC_END(&s->links); is++)
+        if (netstate_in_vrf(s, netif_name(is, NA_MASTER)))
+            end_reflection(r, is);
 }
 
 static void forward_on_switch(struct filter *f, const struct router_forward *w,
