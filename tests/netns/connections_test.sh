@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Open connections follow changes of rules, forwards and ports, and tracking harms nobody else.
 #
-#     router red   exit switch on n1   a c (n1)  b (n2)
+#     router red   exit switch on n1   a c (n1)  b (n2)  m (both)
 #     router blue  exit host           f g (n1)
 #     switch lan   no addresses        k l (n1)
 #
@@ -61,12 +61,13 @@ tenant_apply <<END
 {kind: firewall, name: friends}
 {kind: firewall, name: web, spec: {in: [{tcp: 80-89, udp: 80-89}, {tcp: 90, from: friends}]}}
 $(port a 1 red1 "address: 10.1.0.11"; port b 2 red1 "address: 10.1.0.12"; port c 1 red1 "address: 10.1.0.13, $twin")
-$(port twin 2 red2 "firewall: friends, $twin")
+{kind: port, name: m, nodes: all, spec: {type: veth, switch: red1, address: 10.1.0.14}}
+$(port twin 2 red2 "firewall: friends, $twin"; port vepa 1 red2 "")
 $(port f 1 blue1 "address: 10.1.0.11"; port g 1 blue1 "address: 10.1.0.12"; port k 1 lan ""; port l 1 lan "")
 END
 tenant_guest 1 a 10.1.0.11/24 fd00:1::a/64
 tenant_guest 2 b 10.1.0.12/24 fd00:1::b/64
-for guest in c:13 f:11 g:12 k:21 l:22; do tenant_guest 1 ${guest%:*} 10.1.0.${guest#*:}/24; done
+for guest in c:13 m:14 f:11 g:12 k:21 l:22; do tenant_guest 1 ${guest%:*} 10.1.0.${guest#*:}/24; done
 check "the exit works" "$(pings b 198.18.0.9)" yes
 
 # --- what is tracked ---
@@ -75,6 +76,7 @@ goes_on "a connection through the host's NAT survives the first router" foreign 
 opens new-foreign tcp old far 198.18.0.9 1001
 check "so do fragments" "$(pings old 198.18.0.9 -s 4000)" yes
 opens public tcp f b 203.0.113.101 1002
+ip -n n1 link set dev vepa type bridge_slave hairpin on || exit 1
 br_netfilter 1
 opens public-br_netfilter tcp f b 203.0.113.101 1003
 serve a 2003
@@ -82,6 +84,10 @@ check "a guest reaches its own forward" "$(ask a 203.0.113.100 2003)" "a 192.0.0
 counter_start a 'arp saddr ip 10.1.0.11'
 on a ping -c 1 -W 1 10.1.0.99 >/dev/null
 check "but does not get its own broadcasts" "$(counted a)" none
+opens bridged tcp m b 203.0.113.101 1005
+check_has "a local guest's connection to a forward has no source NAT" "$(tracked 'dport=1005 ')" dst=10.1.0.14
+ip -n m link set eth0 down
+until_none "so it ends when the guest leaves the node, even if the port stays" tracked 'dport=1005 '
 on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1
 check "the host's NAT works with a zone for its firewall bridge" "$(pings old 198.18.0.9)" yes
 br_netfilter 0
@@ -91,6 +97,7 @@ opens public-tracked tcp f b 203.0.113.101 1004
 on n1 nft delete table bridge own
 until_none "until it is gone" lacks ip6 on n1 nft list set bridge kar zones_untracked_frames
 until_none "hairpin mode ends with br_netfilter" lacks "hairpin off" ip -n n1 -d link show dev a
+check_has "unless another program has set it" "$(ip -n n1 -d link show dev vepa)" "hairpin on"
 opens lan-allowed tcp k l 10.1.0.22 80
 opens lan-forbidden tcp k l 10.1.0.22 70
 check_has "a tenant's connections are tracked" "$(tracked dport=1002)" 10.1.0.12

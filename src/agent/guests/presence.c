@@ -18,6 +18,7 @@
 #include "agent/status/peer_status.h"
 #include "agent/status/published_state.h"
 #include "agent/tenant/arrivals.h"
+#include "agent/tenant/connections.h"
 #include "base/mem.h"
 #include "intent/kinds/vale.h"
 #include "vale/config.h"
@@ -318,6 +319,8 @@ static void look(struct agent *a)
         w->published = p;
         if (p >= PRESENCE_STANDBY && p > w->last_known)
             arrivals_note(a, port);
+        if (port && p != PRESENCE_UNKNOWN && p < w->last_known)
+            connections_note_departure(a, &port->id);
         w->last_known = p != PRESENCE_UNKNOWN ? p : w->last_known;
         all->attached += p >= PRESENCE_STANDBY;
         if (!port)

@@ -73,6 +73,20 @@ static bool is_given_up(const struct sweep_port *was, const struct sweep_port *i
            (is->ips[i].family != 0 && ip_cmp(&is->ips[i], &was->ips[i]) != 0);
 }
 
+static void note_departure(struct connections *all, const struct sweep_port *port)
+{
+    for (size_t i = 0; i < ARRAY_LEN(port->ips); i++)
+        if (port->ips[i].family != 0)
+            sweep_note_departure(all->sweep, port->zone, &port->ips[i]);
+}
+
+void connections_note_departure(struct agent *a, const object_id *port)
+{
+    const struct sweep_port *known = map_get(&a->connections->ports, port->b, ID_BYTES);
+    if (known)
+        note_departure(a->connections, known);
+}
+
 static void port_compare(struct agent *a, const object_id *id, const struct netstate *desired)
 {
     struct connections *all = a->connections;
@@ -86,9 +100,8 @@ static void port_compare(struct agent *a, const object_id *id, const struct nets
         if (was->ips[i].family != 0 && (!o || is_given_up(was, &is, i)) &&
             count_owners(all, was->zone, &was->ips[i], 0) == 1)
             sweep_note_release(all->sweep, was->zone, &was->ips[i]);
-    for (size_t i = 0; was->is_here && !is.is_here && i < ARRAY_LEN(is.ips); i++)
-        if (is.ips[i].family != 0)
-            sweep_note_departure(all->sweep, is.zone, &is.ips[i]);
+    if (was->is_here && !is.is_here)
+        note_departure(all, &is);
     if (!o && was->ips[0].family != 0)
         sweep_note_deletion(all->sweep, was);
 }

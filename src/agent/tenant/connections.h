@@ -6,5 +6,7 @@
 
 /* Whether open connections have yet to follow a change. INPUT_IDLE is sent when they have. */
 bool connections_are_outdated(const struct agent *a);
+/* The guest of a port that spans nodes has stopped running on this node. */
+void connections_note_departure(struct agent *a, const object_id *port);
 
 #endif
