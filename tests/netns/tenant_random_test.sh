@@ -43,7 +43,7 @@ run_seed() { # arguments of run.py
         "$command" "$number" 3<&- 4>&-
         echo $? >&4
     done 3<"$LAB_DIR/commands" 4>"$LAB_DIR/results"
-    wait $runner
+    wait $runner && ! nodes_log_faults | grep .
 }
 
 if [ -n "${SCENARIO:-}" ]; then

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/log.h"
 #include "base/mem.h"
 #include "base/time.h"
 #include "netcfg/kernel/driver.h"
@@ -333,14 +334,17 @@ static bool add_parts(struct nft_driver *d, uint32_t parts, const struct change 
 static void change_parts(struct nft_driver *d, const struct change *c, struct kop_result *ret)
 {
     bool own = nft_owner_decide(d->owner, d->socket).cause == UNOWNED_NONE;
-    bool done = netstate_has_ruleset(&d->cache) && !d->stale && ownership_is(d, own);
-    uint32_t was = done ? d->cache.rulesets.v[0].parts : 0, is = c->ruleset->ruleset.parts;
-    done = done && (!(was & ~is) || remove_parts(d, was & ~is, was & is, own)) &&
-           edit_parts(d, was & is, c) && (!(is & ~was) || add_parts(d, is & ~was, c, own));
-    if (done)
+    bool intact = netstate_has_ruleset(&d->cache) && !d->stale && ownership_is(d, own);
+    uint32_t was = intact ? d->cache.rulesets.v[0].parts : 0, is = c->ruleset->ruleset.parts;
+    if (intact && (!(was & ~is) || remove_parts(d, was & ~is, was & is, own)) &&
+        edit_parts(d, was & is, c) && (!(is & ~was) || add_parts(d, is & ~was, c, own))) {
         (void)nft_socket_changed(d->socket); /* as in install */
-    else
-        install(d, c, own, ret);
+        return;
+    }
+    intact = intact && nft_socket_tables(d->socket).existing != 0; /* not flushed meanwhile */
+    install(d, c, own, ret);
+    if (intact && ret->code == 0)
+        log_line(LOG_WARN, "cannot change the nftables tables in place; they were replaced");
 }
 
 static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
