@@ -51,6 +51,7 @@ struct port_move {
     struct err unready;     /* why the port is not active on the new node; code 0: it is */
     bool had_guest;         /* an old node had one at some time during this move */
     bool added, drops;      /* the new node was added; the last change is under way */
+    bool ends_mirror;       /* the result has that warning */
     time_ms settling_since; /* TIME_NEVER: the guest has not left the old nodes */
     struct err waiting;     /* the reason last reported to the caller */
 };
@@ -247,6 +248,9 @@ static void end_mirror(struct port_move *m, const struct object *port, struct va
     if (!to || intent_find(m->agent->intent, KIND_PORT, to, m->ask.to, NULL))
         return;
     value_set(value_set(doc, "spec", value_map()), "mirror", value_null());
+    if (m->ends_mirror)
+        return;
+    m->ends_mirror = true;
     struct err e;
     err_set(&e, ERR_REF_UNKNOWN, what("the move ends the mirror of port %s", port->name),
         why("there is no port %s on %s", to, m->ask.to), fix("set mirror to a port of that node"));
