@@ -1,0 +1,124 @@
+/* backup_test.c: a restore replaces the whole store, or changes nothing. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include <fcntl.h>
+
+#include "test_dir.h"
+#include "words.h"
+
+static struct test_dir dir;
+static char path[512];
+static int backup;
+
+static struct store *opened(void)
+{
+    struct store *s = NULL;
+    assert_int_equal(store_lmdb_open(dir.path, &s, &(struct err){0}), 0);
+    return s;
+}
+
+static void put(const char *text)
+{
+    struct store *s = opened();
+    struct store_batch batch = {0};
+    words_put(&batch, STORE_META, "key", text);
+    assert_int_equal(store_commit_wait(s, &batch, &(struct err){0}), 0);
+    s->ops->close(s);
+}
+
+static void assert_stored(const char *text)
+{
+    struct store *s = opened();
+    struct buf found = BUF_INIT;
+    assert_int_equal(s->ops->get(s, STORE_META, "key", 3, &found, NULL), 0);
+    assert_string_equal(buf_cstr(&found), text);
+    assert_int_equal(access(test_dir_file(&dir, "restore", path), F_OK), -1);
+    buf_done(&found);
+    s->ops->close(s);
+}
+
+static int prepare(void *result, struct store *former, struct store *copy, struct err *e)
+{
+    (void)former, (void)copy, (void)e;
+    return *(int *)result;
+}
+
+static int restore(int result_of_prepare)
+{
+    return store_lmdb_restore(dir.path, backup, prepare, &result_of_prepare, &(struct err){0});
+}
+
+/* The backup has "old", and the store "new". */
+static int setup(void **state)
+{
+    (void)state;
+    test_dir_make(&dir);
+    put("old");
+    backup = open(test_dir_file(&dir, "backup", path), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    int r = store_lmdb_backup(dir.path, backup, &(struct err){0});
+    put("new");
+    return r;
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    test_dir_remove(&dir);
+    return close(backup);
+}
+
+static void test_restore_keeps_the_replaced_file(void **state)
+{
+    (void)state;
+    char replaced[512];
+    assert_int_equal(restore(0), 0);
+    assert_stored("old");
+    test_dir_file(&dir, "kard.mdb.replaced", replaced);
+    assert_int_equal(rename(replaced, test_dir_file(&dir, "kard.mdb", path)), 0);
+    assert_stored("new");
+}
+
+static void test_restore_replaces_a_damaged_store(void **state)
+{
+    (void)state;
+    assert_int_equal(truncate(test_dir_file(&dir, "kard.mdb", path), 100), 0);
+    assert_int_equal(restore(0), 0);
+    assert_stored("old");
+}
+
+static void test_failed_restore_changes_nothing(void **state)
+{
+    (void)state;
+    assert_int_equal(restore(-ERR_DENIED), -ERR_DENIED);
+    assert_stored("new");
+    assert_int_equal(ftruncate(backup, 100), 0);
+    assert_int_equal(restore(0), -ERR_STORE_CORRUPT);
+    assert_stored("new");
+}
+
+static void test_backup_errors(void **state)
+{
+    (void)state;
+    struct err e;
+    int full = open("/dev/full", O_RDWR | O_CLOEXEC);
+    assert_int_equal(store_lmdb_backup(dir.path, full, &e), -ERR_STORE_FULL);
+    close(full);
+    assert_int_equal(
+        store_lmdb_backup(test_dir_file(&dir, "none", path), backup, &e), -ERR_NOT_FOUND);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_restore_keeps_the_replaced_file, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_restore_replaces_a_damaged_store, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_failed_restore_changes_nothing, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_backup_errors, setup, teardown),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
