@@ -78,6 +78,8 @@ class Flows:
             return None
         if before[:2] != after[:2]:
             return DROPPED
+        if any(step.before.config.id(end) != step.after.config.id(end) for end in (path.sender, before.receiver)):
+            return None  # a deleted port's connections are forgotten, even if a new port keeps its interface
         return after if before == after else None
 
     def _await(self, step, probes):

@@ -39,6 +39,9 @@ class Config:
     def __contains__(self, item):
         return item in self.objects
 
+    def id(self, item):
+        return self.objects[item]["id"] if item in self.objects else None
+
     def name(self, item):
         return self.objects[item]["name"]
 
