@@ -12,6 +12,7 @@
 # test: netnslong 1s 15%
 # test.vm: vm 45s 100% 1:16
 # test.vm_hairpin: kernel 140s 100% 7:2 102:2 2764315:20
+# test.vm_reuse: kernel 140s 100% 3100031:31
 # test.vm_fields: kernel 150s 100% --all-fields
 # test.vm_fresh1: kernel 1200s 100% --fresh=10
 # test.vm_fresh2: kernel 1200s 100% --fresh=10+10

@@ -20,7 +20,7 @@ struct connections {
     struct sweep *sweep;            /* the next one */
     struct changed_objects changed; /* since `ports` was updated */
     struct map ports;               /* object ID → struct sweep_port, in tracked bridges */
-    struct map owners;              /* struct owner_key → how many ports have the address */
+    struct map owners;              /* struct owner_key → how many committed ports have it */
     time_ms not_before;
     struct err failure; /* of the last sweep */
     uint64_t sweeps;
@@ -33,7 +33,6 @@ struct owner_key {
 
 /* --- the owners of addresses ------------------------------------------------------------------ */
 
-/* The deletion of a conflicted port must leave the other port's connections alone. */
 static int count_owners(struct connections *all, uint16_t zone, const struct ip *ip, int more)
 {
     const struct owner_key key = {{(uint8_t)(zone >> 8), (uint8_t)zone}, *ip};
@@ -48,6 +47,13 @@ static int count_owners(struct connections *all, uint16_t zone, const struct ip 
     return n;
 }
 
+/* The deletion of a conflicted port must leave the other port's connections alone. A pending port
+ * does not count: it exists beside the one that it replaces. */
+static bool has_other_owner(struct connections *all, const struct sweep_port *port, size_t i)
+{
+    return count_owners(all, port->zone, &port->ips[i], 0) > (port->is_pending ? 0 : 1);
+}
+
 /* false: this node tracks no connections in its network. */
 static bool port_read(const struct agent *a, const struct object *o, const struct netstate *desired,
     struct sweep_port *ret)
@@ -57,7 +63,8 @@ static bool port_read(const struct agent *a, const struct object *o, const struc
         return false;
     *ret = (struct sweep_port){o->id,
         .zone = conntrack_zone_of(desired, bridge, (uint16_t)value_get_int(o->spec, "vlan", 0)),
-        .is_here = intent_on_node(intent_in_effect(a), o, a->node)};
+        .is_here = intent_on_node(intent_in_effect(a), o, a->node),
+        .is_pending = entry_status(intent_entry(intent_in_effect(a), &o->id)) != CHANGE_COMMITTED};
     (void)port_guest_mac(o, &ret->mac);
     if (!port_ipv4(o, &ret->ips[0]))
         ret->ips[0] = (struct ip){0};
@@ -93,16 +100,21 @@ static void port_compare(struct agent *a, const object_id *id, const struct nets
     const struct object *o = intent_get(intent_in_effect(a), id);
     const struct sweep_port *was = map_get(&all->ports, id->b, ID_BYTES);
     struct sweep_port is = {0};
+    bool keeps_connections = false;
     if (!was)
         return;
     (void)port_read(a, o, desired, &is);
-    for (size_t i = 0; i < ARRAY_LEN(was->ips); i++)
-        if (was->ips[i].family != 0 && (!o || is_given_up(was, &is, i)) &&
-            count_owners(all, was->zone, &was->ips[i], 0) == 1)
+    for (size_t i = 0; i < ARRAY_LEN(was->ips); i++) {
+        if (was->ips[i].family == 0 || (o && !is_given_up(was, &is, i)))
+            continue;
+        if (has_other_owner(all, was, i))
+            keeps_connections = true;
+        else
             sweep_note_release(all->sweep, was->zone, &was->ips[i]);
+    }
     if (was->is_here && !is.is_here)
         note_departure(all, &is);
-    if (!o && was->ips[0].family != 0)
+    if (!o && was->ips[0].family != 0 && !keeps_connections)
         sweep_note_deletion(all->sweep, was);
 }
 
@@ -110,7 +122,7 @@ static void port_record(struct agent *a, const object_id *id, const struct netst
 {
     struct connections *all = a->connections;
     struct sweep_port *port = map_remove(&all->ports, id->b, ID_BYTES), is;
-    for (size_t i = 0; port && i < ARRAY_LEN(port->ips); i++)
+    for (size_t i = 0; port && !port->is_pending && i < ARRAY_LEN(port->ips); i++)
         count_owners(all, port->zone, &port->ips[i], -1);
     free(port);
     if (!port_read(a, intent_get(intent_in_effect(a), id), desired, &is))
@@ -118,7 +130,7 @@ static void port_record(struct agent *a, const object_id *id, const struct netst
     port = MEM_NEW(struct sweep_port);
     *port = is;
     map_set(&all->ports, id->b, ID_BYTES, port);
-    for (size_t i = 0; i < ARRAY_LEN(is.ips); i++)
+    for (size_t i = 0; !is.is_pending && i < ARRAY_LEN(is.ips); i++)
         count_owners(all, is.zone, &is.ips[i], 1);
 }
 

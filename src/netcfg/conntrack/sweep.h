@@ -21,6 +21,7 @@ struct sweep_port {
     struct ip ips[2]; /* IPv4 and IPv6; family 0: none */
     uint16_t zone;
     bool is_here;
+    bool is_pending; /* its addresses are not granted yet */
 };
 
 /* An earlier agent may have ended before its sweep. */
@@ -32,7 +33,8 @@ void sweep_note_plan(struct sweep *s, const struct plan *plan, const struct nets
 void sweep_note_release(struct sweep *s, uint16_t zone, const struct ip *ip);
 /* The port that has this address has moved to another node. */
 void sweep_note_departure(struct sweep *s, uint16_t zone, const struct ip *ip);
-/* Before the plan that removes the port. Its elements then outdate no other port's connections. */
+/* Before the plan that removes a port whose addresses are all released. Its elements then outdate
+ * no other port's connections. */
 void sweep_note_deletion(struct sweep *s, const struct sweep_port *port);
 
 bool sweep_is_due(const struct sweep *s);
