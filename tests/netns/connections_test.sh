@@ -192,6 +192,13 @@ until_is "a renewal from the old address gets a NAK" 6 renewal
 check_none "the guest has not claimed that address" eval 'ip -n n2 neighbour show dev red1 | found "^10.1.0.12 .*lladdr"'
 check_none "and cannot use it" answering b 10.1.0.1 10.1.0.11
 
+# --- a migrating guest ---
+
+move_warnings() { node 1 port move a --to n2 --dry-run 2>&1 | found 'old MTU'; }
+check_none "a move does not warn of the MTU" move_warnings
+must 1 port set n2/b --mtu 1300 --yes
+check_has "unless a port has lowered it on the new node" "$(move_warnings)" n2/a
+
 check_none "no log shows a fault" nodes_log_faults
 check_none "nor a failed sweep" found "tracked connections" "$LAB_DIR"/n?.log
 nodes_stop

@@ -7,6 +7,7 @@
 #include "agent/guests/vale_wanted.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
 #include "netcfg/state/tunnels.h"
@@ -217,5 +218,20 @@ struct mtu_drop mtu_drop_of(
     x.is_of_port = port && object_uint(port, "mtu", a->node) == x.to;
     if (x.to && x.to < x.from && h->mtu_of)
         x.from = lower(x.from, h->mtu_of(h->ctx, ifname));
+    return x.to < x.from ? x : (struct mtu_drop){0};
+}
+
+/* A switch has the MTU of its smallest port, which may be on this node only. */
+struct mtu_drop mtu_drop_at_arrival(const struct agent *a, const struct mtu_plan *m,
+    const struct object *overlay, const struct object *port)
+{
+    char device[IFNAME_BYTES];
+    ifname_of_overlay(&overlay->id, device);
+    const struct netif *tunnel = netstate_link(m->host, device);
+    const struct netif *bridge = netstate_link(m->host, overlay->name);
+    if (!tunnel || !bridge)
+        return (struct mtu_drop){0};
+    const struct mtu_drop x = {lower(netif_uint(tunnel, NA_MTU), object_uint(port, "mtu", a->node)),
+        (unsigned)netif_uint(bridge, NA_MTU)};
     return x.to < x.from ? x : (struct mtu_drop){0};
 }

@@ -43,5 +43,8 @@ struct mtu_drop {
 /* For the guest behind an interface. `port` is as the change leaves it, or NULL. */
 struct mtu_drop mtu_drop_of(
     const struct agent *a, const struct mtu_plan *m, const char *ifname, const struct object *port);
+/* For a guest that migrates into this node's switch of an overlay. */
+struct mtu_drop mtu_drop_at_arrival(const struct agent *a, const struct mtu_plan *m,
+    const struct object *overlay, const struct object *port);
 
 #endif

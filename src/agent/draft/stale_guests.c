@@ -6,9 +6,11 @@
 #include "agent/converge/converge.h"
 #include "agent/draft/mtu.h"
 #include "agent/draft/unplugged.h"
+#include "agent/guests/presence.h"
 #include "base/yield.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_settings.h"
+#include "intent/kinds/router.h"
 #include "intent/words.h"
 #include "netcfg/host/guest.h"
 
@@ -132,6 +134,26 @@ static void visit_ports(const struct search *x, bool all)
     }
 }
 
+/* A migration begins by adding this node to the port. Only a router depends on a switch's own MTU.
+ */
+static void visit_arrival(const struct search *x, const object_id *id)
+{
+    const struct intent *before = x->a->intent, *after = x->d->after;
+    const struct object *was = intent_get(before, id), *is = intent_get(after, id);
+    if (!was || !is || !port_spans_nodes(is) || intent_on_node(before, was, x->node) ||
+        !intent_on_node(after, is, x->node))
+        return;
+    const struct object *overlay = port_overlay(after, is);
+    if (!overlay_is_routed(overlay))
+        return;
+    struct guest g = {.ifname = is->name,
+        .owner = object_text(is, "owner", NULL),
+        .mtu = mtu_drop_at_arrival(x->a, x->here, overlay, is)};
+    guest_settings_of(after, is, overlay, &g.is);
+    g.was = g.is;
+    add_guest(x, &g);
+}
+
 static void visit_attached(const struct search *x, const struct netif *l)
 {
     const struct netif *bridge = guest_bridge(l, x->here->host, converge_desired(x->a));
@@ -163,6 +185,8 @@ struct value *stale_guests_here(const struct agent *a, const struct draft *d,
     const struct search x = {a, d, a->node, &here, value_map()};
     bool all = edits_networks(a, d) || here.limits.n > 0; /* a port can lower its switch's MTU */
     visit_ports(&x, all);
+    for (size_t i = 0; i < d->change->ops_n; i++)
+        visit_arrival(&x, &d->change->ops[i].object->id);
     for (size_t i = 0; all && i < host->links.n; i++)
         visit_attached(&x, &host->links.v[i]);
     mtu_plan_done(&here);
