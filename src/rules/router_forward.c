@@ -4,7 +4,7 @@
 
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/router.h"
-#include "intent/kinds/router_forward.h"
+#include "intent/kinds/router_exit.h"
 #include "rules/tenant.h"
 
 #define FORWARD_AT(index) what("/spec/forwards/%zu", index)
@@ -166,18 +166,11 @@ static const char *host_service(const struct intent *in, const struct router_for
     return NULL;
 }
 
-static bool opens_ports_on(const struct intent *in, const struct object *router, const char *node)
-{
-    const struct router_exit x = router_exit_of(router);
-    return x.type == EXIT_HOST && intent_on_node(in, router, node) &&
-           (x.nodes_n == 0 || router_exit_has_node(&x, node));
-}
-
 static bool share_a_host(const struct intent *in, const struct object *a, const struct object *b)
 {
     const char *node;
     for (size_t i = 0; (node = intent_each_node_of(in, a, &i));)
-        if (opens_ports_on(in, a, node) && opens_ports_on(in, b, node))
+        if (exit_uses_host(in, a, node) && exit_uses_host(in, b, node))
             return true;
     return false;
 }

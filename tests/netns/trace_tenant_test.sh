@@ -5,7 +5,7 @@
 #     router blue, exit pub on n2:  n1: x, n2: y ══ app 10.1.0.0/24
 #
 # test: netns 1s 15%
-# test.vm: kernel 150s 100%
+# test.vm: kernel 180s 100%
 # needs: vrf
 . "$(dirname "$0")/trace_lib.sh"
 
@@ -58,5 +58,21 @@ traces 1 "port y has no IPv6 address" x y ping6
 
 fix_opens a 10.2.0.12,81 a b 81
 fix_opens far 203.0.113.100,80 203.0.113.254 y 80
+
+# Both routers forward one port, each on its own host. Both hosts have 172.17.0.1, as with Docker.
+for host in n1 n2; do ip -n $host address add 172.17.0.1/16 dev eth0; done
+tenant_apply <<'END'
+{kind: router, name: red, spec: {exit: host, exit_nodes: [n1], forwards: [{tcp: 8080, to: "b:80"}]}}
+{kind: router, name: blue, spec: {exit: host, exit_nodes: [n2], forwards: [{tcp: 8080, to: "y:80"}]}}
+{op: set, kind: port, name: a, spec: {firewall: null}}
+{op: set, kind: port, name: b, spec: {firewall: null}}
+END
+agree <<'END'
+203.0.113.254 203.0.113.1 8080   | far 203.0.113.1,8080   | passes  | exit red*port b
+203.0.113.254 203.0.113.2 8080   | far 203.0.113.2,8080   | passes  | exit blue*port y
+a 172.17.0.1 8080                | a 172.17.0.1,8080      | passes  | exit red*port b
+x 172.17.0.1 8080                | x 172.17.0.1,8080      | passes  | exit blue*port y
+a 203.0.113.2 8080               | a 203.0.113.2,8080     | dropped | exit red on n1: *node n2
+END
 
 lab_end

@@ -43,8 +43,7 @@ static void taken_find(const struct intent *in, const char *node, struct map *re
     const struct object *o;
     struct router_forward f;
     for (size_t i = 0; (o = intent_each_on(in, node, KIND_ROUTER, &i));) {
-        const struct router_exit x = router_exit_of(o);
-        if (x.type != EXIT_HOST || (x.nodes_n > 0 && !router_exit_has_node(&x, node)))
+        if (!exit_uses_host(in, o, node))
             continue;
         for (size_t k = 0; router_each_open_forward(in, o, &k, &f);) {
             uint32_t key = port_key(f.port, f.type == FORWARD_UDP, f.to.family);

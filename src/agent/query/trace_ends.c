@@ -132,14 +132,16 @@ static bool lists_address(const struct value *list, const struct ip *ip)
     return false;
 }
 
-const struct object *trace_node_with(const struct intent *in, const struct ip *ip)
+const struct object *trace_node_with(
+    const struct intent *in, const struct ip *ip, const char *preferred)
 {
-    const struct object *node;
+    const struct object *node, *found = NULL;
     for (size_t i = 0; (node = intent_each(in, KIND_NODE, &i));)
-        if (lists_address(value_get(node->spec, "addresses"), ip) ||
-            lists_address(value_get(node->spec, HOST_ADDRESSES_FIELD), ip))
-            return node;
-    return NULL;
+        if ((!found || (preferred && strcmp(node->name, preferred) == 0)) &&
+            (lists_address(value_get(node->spec, "addresses"), ip) ||
+                lists_address(value_get(node->spec, HOST_ADDRESSES_FIELD), ip)))
+            found = node;
+    return found;
 }
 
 const struct object *trace_router_with(const struct intent *in, const struct ip *ip)
@@ -382,7 +384,7 @@ int trace_question_read(const struct intent *in, const struct value *params,
             offer(fix("name the port that sends the packet, as PORT@ADDRESS"),
                 action_list(KIND_PORT, NULL)));
     if (!q.from.port && !q.to.port && !q.to.router && !trace_router_with(in, &q.to.ip) &&
-        !trace_node_with(in, &q.to.ip))
+        !trace_node_with(in, &q.to.ip, NULL))
         return err_set(e, ERR_NOT_FOUND, what("neither endpoint is in the cluster"),
             why("no port has either address, and no router or node has the destination address"),
             offer(fix("name a port as one of the endpoints"), action_list(KIND_PORT, NULL)));

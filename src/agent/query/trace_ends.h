@@ -39,8 +39,10 @@ bool trace_port_shares(const struct object *port, const struct ip *ip);
 /* The guest with this address in a router: its port, or else the first port that shares it. */
 struct trace_end trace_end_in(
     const struct intent *in, const struct object *router, const struct ip *ip);
-/* The node whose host has the address; NULL: none. */
-const struct object *trace_node_with(const struct intent *in, const struct ip *ip);
+/* The node whose host has the address; NULL: none. Several may have it, such as that of docker0.
+ * `preferred` may be NULL. */
+const struct object *trace_node_with(
+    const struct intent *in, const struct ip *ip, const char *preferred);
 /* The router that has the address on its exit switch; NULL: none. */
 const struct object *trace_router_with(const struct intent *in, const struct ip *ip);
 

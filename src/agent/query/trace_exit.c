@@ -85,37 +85,43 @@ static void walk_forward(
 
 /* --- outwards --------------------------------------------------------------------------------- */
 
-/* The router that publishes the packet's port on its hosts; NULL: none. */
-static const struct object *router_publishing(const struct walk *w, struct router_forward *ret)
+static const struct object *destination_host(const struct walk *w)
 {
-    const struct object *router;
+    return trace_node_with(w->in, &w->dst, w->exit_node);
+}
+
+/* The router that publishes the packet's port on this host, or else on another; NULL: none. */
+static const struct object *router_publishing(const struct walk *w, const struct object *host)
+{
+    const struct object *router, *found = NULL;
+    struct router_forward f;
     for (size_t i = 0; (router = intent_each(w->in, KIND_ROUTER, &i));)
         if (router_exit_of(router).type == EXIT_HOST &&
-            exit_forward_of(w->in, router, &w->dst, forward_type_of(w), w->port, ret))
-            return router;
-    return NULL;
+            (!found || exit_uses_host(w->in, router, host->name)) &&
+            exit_forward_of(w->in, router, &w->dst, forward_type_of(w), w->port, &f))
+            found = router;
+    return found;
 }
 
 /* A host takes its own published ports before the filter for guests applies. */
 static bool is_published_on(const struct walk *w, const struct router_exit *x, const char *node)
 {
-    struct router_forward f;
-    const struct object *host = trace_node_with(w->in, &w->dst);
+    const struct object *host = destination_host(w);
     return x->type == EXIT_HOST && host && strcmp(host->name, node) == 0 &&
-           router_publishing(w, &f);
+           router_publishing(w, host);
 }
 
 static void drop_blocked(const struct walk *w, struct value *step, const struct blocked_prefix *b)
 {
     char prefix[PREFIX_TEXT];
-    const struct object *node = trace_node_with(w->in, &w->dst);
+    const struct object *node = destination_host(w);
     prefix_format(&b->prefix, prefix);
     step_drop(step, what("the exit blocks %s", IP_OF(&w->dst)),
         node ? why("it is an address of node %s, and guests must not reach the hosts", node->name)
         : b->reason == BLOCKED_RESERVED
             ? why("%s is a reserved range", prefix)
             : why("%s is an underlay, where a guest could send into other tenants", prefix),
-        node && router_publishing(w, &(struct router_forward){0})
+        node && router_publishing(w, node)
             ? fix("use the address of the forward's target; a port of a host is open only to "
                   "guests whose packets leave by that host")
             : fix("run the service in a guest, or at an address outside the hosts and their "
@@ -174,6 +180,7 @@ void walk_exit_out(struct walk *w)
     const char *node = exit_node_for(w, from->router, from->node);
     if (!node)
         return;
+    w->exit_node = node;
     if (strcmp(node, from->node) != 0) /* the router's own VNI takes the overlay's path */
         walk_tunnel(w, from->network, from->node, node, NULL);
     struct value *step = exit_step(w, from->router, node);
@@ -306,12 +313,11 @@ static void enter_by_address(struct walk *w, const struct object *router, const 
 
 bool walk_exit_in(struct walk *w)
 {
-    struct router_forward f;
     struct err_text service;
     const struct object *router = trace_router_with(w->in, &w->dst);
-    const struct object *host = router ? NULL : trace_node_with(w->in, &w->dst);
+    const struct object *host = router ? NULL : destination_host(w);
     if (host)
-        router = router_publishing(w, &f);
+        router = router_publishing(w, host);
     if (w->q->to.router)
         enter_to_guest(w, w->q->to.router);
     else if (router)

@@ -341,7 +341,8 @@ static bool check_exit(struct step_check *c, const struct object *router)
             offer(fix("try again in a moment, or check the router"), action_show(router)));
         return report(c, "dropped", &e);
     }
-    if (address && kernel && ip_parse(address, &ip) == 0 && !trace_node_with(c->a->intent, &ip) &&
+    if (address && kernel && ip_parse(address, &ip) == 0 &&
+        !trace_node_with(c->a->intent, &ip, NULL) &&
         !kernel->route(kernel->ctx, NULL, &ip, &route)) {
         err_set(&e, ERR_UNREACHABLE, what("%s has no route to %s", c->a->node, address),
             why("with the exit host, guests use the routes of the host"),

@@ -11,9 +11,10 @@ struct walk {
     struct value *steps;
     struct ip src, dst; /* as translated so far; family 0: not known */
     uint16_t port;
-    bool is_outside;   /* it has left its network, or began outside */
-    size_t outside_at; /* the first step after that */
-    bool has_arrived;  /* at a port or a gateway */
+    const char *exit_node; /* by which it leaves its router; NULL: none */
+    bool is_outside;       /* it has left its network, or began outside */
+    size_t outside_at;     /* the first step after that */
+    bool has_arrived;      /* at a port or a gateway */
 };
 
 #define IP_OF(ip) ip_format(ip, (char[IP_TEXT]){0})

@@ -66,6 +66,13 @@ void exit_addresses_of(const struct object *router, struct exit_addresses *ret)
         address_add(ret, host_prefix(&f.address));
 }
 
+bool exit_uses_host(const struct intent *in, const struct object *router, const char *node)
+{
+    const struct router_exit x = router_exit_of(router);
+    return x.type == EXIT_HOST && intent_on_node(in, router, node) &&
+           (x.nodes_n == 0 || router_exit_has_node(&x, node));
+}
+
 bool exit_forward_is_on(const struct intent *in, const struct object *router,
     const struct router_forward *f, const char *node)
 {

@@ -27,6 +27,9 @@ struct exit_addresses {
 /* The addresses on the exit switch: the router's own, then those of its forwards as host prefixes.
  * `v` is the caller's to free. */
 void exit_addresses_of(const struct object *router, struct exit_addresses *ret);
+/* Whether the router has `exit: host`, and this node may become its exit. Routers that use
+ * different hosts can forward the same port. */
+bool exit_uses_host(const struct intent *in, const struct object *router, const char *node);
 /* With `exit: host` and no exit nodes, a forward is open on the nodes of the port that has its
  * target address, or on all nodes if no port has it. Otherwise the active exit node has it. */
 bool exit_forward_is_on(const struct intent *in, const struct object *router,
