@@ -42,10 +42,12 @@ disk_image() {
 
 # Options of every `up` and `run`: id, disk, root, mem, nics. Sets qemu_args.
 qemu_compose() {
-    local dir=$1 i append khz netdev
+    local dir=$1 i append khz netdev accel=(-accel "tcg,thread=multi")
     append="console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0 no_timer_check tsc=reliable audit=0 net.ifnames=0"
     # Else the guest measures, and on a busy host errs: vmlink/tsc.c.
-    khz=$("$vm_vmlink" tsc 2>/dev/null) && append+=" tsc_early_khz=$khz"
+    khz=$("$vm_vmlink" tsc 2>/dev/null) || khz=""
+    [ -z "${KAR_VM_ICOUNT:-}" ] || accel=(-accel tcg -icount shift=1) khz=1000000
+    append+=${khz:+ tsc_early_khz=$khz}
     # The emulator keeps what it translated by address: where each program lies elsewhere at every start,
     # it translates anew, and a program takes twice as long to start.
     append+=" norandmaps"
@@ -55,7 +57,7 @@ qemu_compose() {
     # A plain processor is emulated faster: with newer features the guest clears pages byte by byte
     # (ERMS), walks five levels of page tables and saves more registers.
     local cpu=max,-erms,-la57,-smap,-xsave,-avx,-avx2,-fma,-f16c,-vaes,-mpx,-pku
-    qemu_args=(-name "kar-vm-$vm_id" -machine "q35,sata=off,smbus=off,hpet=off" -accel "tcg,thread=multi"
+    qemu_args=(-name "kar-vm-$vm_id" -machine "q35,sata=off,smbus=off,hpet=off" "${accel[@]}"
         -cpu "$cpu" -smp "${vm_cpus:-2}" -m "$vm_mem" -nodefaults -no-user-config -display none -no-reboot
         -serial "file:$dir/console.log" -kernel "$vm_kernel/vmlinux" -initrd "$vm_initramfs"
         -virtfs "local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap"
