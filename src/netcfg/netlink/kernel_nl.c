@@ -97,7 +97,7 @@ static void await_deletion(struct kernel_nl *k)
     if (!k->cache.went_down)
         return;
     if (request_add(k, message_link(RTM_SETLINK, 0, INT32_MAX), 0, NULL, &ignored, &e) == 0)
-        (void)request_flush(k, &ignored, &e);
+        (void)request_flush(k, &e);
     k->unreported |= notifications_drain(k);
     k->cache.went_down = false;
 }

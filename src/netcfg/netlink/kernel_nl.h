@@ -161,7 +161,7 @@ bool vlans_announced(struct kernel_cache *c, const struct bridge_message *m, boo
 enum { REQUEST_TOLERATED = 4 };
 
 struct request {
-    size_t op;                        /* index of the operation it belongs to */
+    struct kop_result *result;        /* of the operation it belongs to; may be NULL */
     int tolerated[REQUEST_TOLERATED]; /* errnos that count as success */
     bool optional;                    /* every errno counts as success */
     uint32_t port;                    /* the link whose saved settings it restores; 0: none */
@@ -206,15 +206,15 @@ enum {
 int kernel_nl_sockets_open(struct kernel_nl *k, struct err *e);
 void kernel_nl_sockets_close(struct kernel_nl *k);
 /* Queues and frees a request for operation `op`. `tolerated` has errnos, padded with 0, or is NULL.
- * A full batch is flushed first. */
+ * A full batch is flushed first. `results` must stay valid until the next flush. */
 int request_add(struct kernel_nl *k, struct nl_msg *m, size_t op,
     const int tolerated[REQUEST_TOLERATED], struct kop_result *results, struct err *e);
 /* Ensures that the next n requests are sent in one datagram. */
-int request_room(struct kernel_nl *k, size_t n, struct kop_result *results, struct err *e);
+int request_room(struct kernel_nl *k, size_t n, struct err *e);
 /* *ret_done, initially false, becomes true if the request added last succeeds. */
 void request_note(struct kernel_nl *k, bool *ret_done);
 /* Sends the queued requests and reads the replies. An operation's first failure sets its result. */
-int request_flush(struct kernel_nl *k, struct kop_result *results, struct err *e);
+int request_flush(struct kernel_nl *k, struct err *e);
 /* Sends and frees a dump request, and passes each reply to fn. Errors: ERR_KERNEL; ERR_BUSY if a
  * change interrupted the dump, which the caller then repeats. */
 int dump_ask(struct kernel_nl *k, struct nl_msg *m, void (*fn)(void *ctx, struct nlmsghdr *h),

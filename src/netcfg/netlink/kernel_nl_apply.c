@@ -139,7 +139,7 @@ static int run_each(
         for (size_t i = 0; i < n && r == 0; i++)
             r = (row != NULL ? row->change : one[ops[i].type])(k, &ops[i], i, results, e);
     if (r == 0)
-        r = request_flush(k, results, e);
+        r = request_flush(k, e);
     if (r == 0 && row != NULL && row->after != NULL)
         r = row->after(k, ops, n, results, e);
     return r;

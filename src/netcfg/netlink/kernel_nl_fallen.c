@@ -100,7 +100,7 @@ int fallen_rows_finish(struct kernel_nl *k, const struct netstate *had, const ch
 {
     struct plan p;
     fallen_plan(had, link, &p);
-    int r = p.n > 0 ? request_flush(k, results, e) : 0;
+    int r = p.n > 0 ? request_flush(k, e) : 0;
     if (r == 0 && p.n > 0)
         r = addresses_settle(k, p.v, p.n, e);
     if (r == 0)

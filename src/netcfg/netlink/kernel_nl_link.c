@@ -191,7 +191,7 @@ static int mark_add(struct kernel_nl *k, const struct netif *l, uint32_t index, 
     struct kop_result *results, struct err *e)
 {
     const struct link_row *row = kernel_cache_link(&k->cache, index);
-    int r = request_room(k, 2, results, e);
+    int r = request_room(k, 2, e);
     if (r == 0 && row != NULL && row->link.ours && !ID_IS_ZERO(&row->link.owner) &&
         !link_same_mark(&row->link, l))
         r = request_add(k,
@@ -342,7 +342,7 @@ static int create_start(struct kernel_nl *k, const struct netif *l, size_t op, s
         kop_result_no_device(&results[op], parent);
         return 0;
     }
-    int r = request_room(k, 2, results, e); /* both in one datagram */
+    int r = request_room(k, 2, e); /* both in one datagram */
     if (r == 0)
         r = request_add(k, create_message(l), op, NULL, results, e);
     if (r == 0)
@@ -362,7 +362,7 @@ static int unmark(struct kernel_nl *k, const struct netif *l, struct err *e)
     struct kop_result ignored = {0};
     int r = request_add(
         k, altname_message(RTM_DELLINKPROP, 0, l->name, &l->owner, l->role), 0, gone, &ignored, e);
-    return r != 0 ? r : request_flush(k, &ignored, e);
+    return r != 0 ? r : request_flush(k, e);
 }
 
 static int create_step(struct kernel_nl *k, const struct netif *l, size_t op, struct creation *c,
@@ -394,19 +394,19 @@ int links_create(
     for (size_t i = 0; i < n && r == 0; i++)
         r = create_start(k, ops[i].link, i, &c[i], results, e);
     if (r == 0)
-        r = request_flush(k, results, e);
+        r = request_flush(k, e);
     devices_keep(ops, n, r == 0, c, results);
     POINT("link-made");
     for (size_t i = 0; i < n && r == 0; i++)
         r = create_step(k, ops[i].link, i, &c[i], results, e);
     if (r == 0)
-        r = request_flush(k, results, e);
+        r = request_flush(k, e);
     struct kop_result ignored = {0};
     for (size_t i = 0; i < n && r == 0; i++)
         if (c[i].index != 0 && results[i].code != 0)
             r = request_add(k, message_link(RTM_DELLINK, 0, c[i].index), 0, gone, &ignored, e);
     if (r == 0)
-        r = request_flush(k, &ignored, e);
+        r = request_flush(k, e);
     free(c);
     return r;
 }
@@ -456,7 +456,7 @@ static int rename_once(
     struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
     nla_put_string(m, IFLA_IFNAME, name);
     int r = request_add(k, m, 0, NULL, result, e);
-    return r != 0 ? r : request_flush(k, result, e);
+    return r != 0 ? r : request_flush(k, e);
 }
 
 /* Kernels before 6.2 rename only what is down (EBUSY). */

@@ -373,7 +373,7 @@ void ports_restore(struct kernel_nl *k)
         if (expired || !restore(k, p))
             link_set_add(&finished, p->index);
     }
-    if (request_flush(k, NULL, &e) < 0)
+    if (request_flush(k, &e) < 0)
         log_err(LOG_WARN, "cannot restore the settings of bridge ports", &e);
     (void)notifications_drain(k);
     for (size_t i = 0; i < finished.n; i++)

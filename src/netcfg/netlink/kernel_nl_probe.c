@@ -26,7 +26,7 @@ static bool kind_is_known(struct kernel_nl *k, const char *kind)
     struct nlattr *info = nla_nest_start(m, IFLA_LINKINFO);
     nla_put_string(m, IFLA_INFO_KIND, kind);
     nla_nest_end(m, info);
-    if (request_add(k, m, 0, NULL, &result, NULL) != 0 || request_flush(k, &result, NULL) != 0)
+    if (request_add(k, m, 0, NULL, &result, NULL) != 0 || request_flush(k, NULL) != 0)
         return false;
     return result.errno_ == EADDRNOTAVAIL;
 }
@@ -36,7 +36,7 @@ static bool kind_is_known(struct kernel_nl *k, const char *kind)
 static int refusal(struct kernel_nl *k, struct nl_msg *m)
 {
     struct kop_result result = {0};
-    if (request_add(k, m, 0, NULL, &result, NULL) != 0 || request_flush(k, &result, NULL) != 0)
+    if (request_add(k, m, 0, NULL, &result, NULL) != 0 || request_flush(k, NULL) != 0)
         return EIO;
     return result.errno_;
 }

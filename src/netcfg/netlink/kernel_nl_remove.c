@@ -87,7 +87,7 @@ static int group_fill(struct kernel_nl *k, struct links_going *r, struct err *e)
     for (size_t i = 0; i < r->n && failed == 0; i++)
         if (r->v[i].index != 0 && r->v[i].ours)
             failed = group_set(k, r->v[i].index, r->group, &r->v[i].grouped, &ignored, e);
-    return failed != 0 ? failed : request_flush(k, &ignored, e);
+    return failed != 0 ? failed : request_flush(k, e);
 }
 
 static int group_delete(struct kernel_nl *k, struct links_going *r, struct err *e)
@@ -97,11 +97,11 @@ static int group_delete(struct kernel_nl *k, struct links_going *r, struct err *
     nla_put_u32(m, IFLA_GROUP, r->group);
     int failed = request_add(k, m, 0, NULL, &result, e);
     if (failed == 0)
-        failed = request_flush(k, &result, e);
+        failed = request_flush(k, e);
     for (size_t i = 0; i < r->n && failed == 0 && result.code != 0; i++)
         if (r->v[i].grouped) /* what cannot be deleted keeps what it had */
             failed = group_set(k, r->v[i].index, r->v[i].group, NULL, &ignored, e);
-    return failed != 0 ? failed : request_flush(k, &ignored, e);
+    return failed != 0 ? failed : request_flush(k, e);
 }
 
 static int delete_together(struct kernel_nl *k, struct links_going *r, struct err *e)
@@ -131,8 +131,7 @@ int links_delete(
     for (size_t i = 0; i < n && failed == 0 && bonds == 1;
          i++) /* its members are down for a moment */
         if (ops[i].link->kind == LINK_BOND)
-            failed = request_room(
-                k, n + bond_members_requests(&had, ops[i].link->name), results, e);
+            failed = request_room(k, n + bond_members_requests(&had, ops[i].link->name), e);
     for (size_t i = 0; i < n && failed == 0; i++)
         if (r.v[i].index != 0 && link_index(ops[i].link->name) == r.v[i].index)
             failed = request_add(
@@ -168,6 +167,6 @@ void removal_forget(struct kernel_nl *k)
     int failed = dump_ask(k, link_dump_message(false), left_look, &l, NULL);
     for (size_t i = 0; i < l.n && (failed == 0 || failed == -ERR_BUSY); i++)
         failed = group_set(k, l.v[i], 0, NULL, &ignored, NULL);
-    (void)request_flush(k, &ignored, NULL);
+    (void)request_flush(k, NULL);
     free(l.v);
 }

@@ -14,6 +14,7 @@
 #include <net/if.h>
 
 #include "base/mem.h"
+#include "base/point.h"
 #include "base/sockopt.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
@@ -150,42 +151,38 @@ uint32_t link_index_made(const struct kernel_nl *k, const char *name)
 
 /* --- requests --------------------------------------------------------------------------------- */
 
-static void request_lost(struct kernel_nl *k, const struct request *r, struct kop_result *results)
+static void request_lost(struct kernel_nl *k, const struct request *r)
 {
     for (size_t i = 0; i < CLASSES; i++)
         k->cache.dirty[i] = true;
-    if (results != NULL && results[r->op].code == 0)
-        kop_result_set(&results[r->op], ENOBUFS, "");
+    if (r->result != NULL && r->result->code == 0)
+        kop_result_set(r->result, ENOBUFS, "");
 }
-
-struct flush {
-    struct kernel_nl *k;
-    struct kop_result *results;
-};
 
 static void request_answered(void *ctx, size_t i, struct nlmsghdr *h)
 {
-    const struct flush *f = ctx;
-    struct request *r = &f->k->pending.v[i];
-    struct kop_result *results = f->results;
+    struct kernel_nl *k = ctx;
+    struct request *r = &k->pending.v[i];
     int failed = nl_ack_errno(h);
     if (h->nlmsg_type != NLMSG_ERROR)
         return;
     r->answered = true;
     if (failed != 0 && r->port != 0)
-        port_refused(f->k, r, h);
+        port_refused(k, r, h);
     if (r->ret_done != NULL)
         *r->ret_done = failed == 0;
     for (size_t t = 0; t < ARRAY_LEN(r->tolerated); t++)
         if (failed == r->tolerated[t])
             failed = 0;
-    if (failed != 0 && !r->optional && results != NULL && results[r->op].code == 0)
-        kop_result_set(&results[r->op], failed, nl_ack_text(h));
+    if (failed != 0 && !r->optional && r->result != NULL && r->result->code == 0)
+        kop_result_set(r->result, failed, nl_ack_text(h));
 }
 
-int request_flush(struct kernel_nl *k, struct kop_result *results, struct err *e)
+int request_flush(struct kernel_nl *k, struct err *e)
 {
-    int r = nl_client_batch(k->ask, &k->out, request_answered, &(struct flush){k, results});
+    if (k->pending.n > 0)
+        POINT("kernel-datagram");
+    int r = nl_client_batch(k->ask, &k->out, request_answered, k);
     size_t n = k->pending.n;
     k->pending.n = 0;
     if (r != 0 && r != ENOBUFS)
@@ -193,16 +190,16 @@ int request_flush(struct kernel_nl *k, struct kop_result *results, struct err *e
             e, ERR_KERNEL, what("cannot send to the kernel"), why("%s", strerror(r)), NULL);
     for (size_t i = 0; i < n; i++)
         if (!k->pending.v[i].answered)
-            request_lost(k, &k->pending.v[i], results);
+            request_lost(k, &k->pending.v[i]);
     return 0;
 }
 
-int request_room(struct kernel_nl *k, size_t n, struct kop_result *results, struct err *e)
+int request_room(struct kernel_nl *k, size_t n, struct err *e)
 {
     if (k->pending.n + n <= NL_BATCH_REQUESTS_MAX &&
         k->out.n + n * NL_REQUEST_BYTES <= NL_BATCH_BYTES_MAX)
         return 0;
-    return request_flush(k, results, e);
+    return request_flush(k, e);
 }
 
 void request_note(struct kernel_nl *k, bool *ret_done)
@@ -216,12 +213,12 @@ int request_add(struct kernel_nl *k, struct nl_msg *m, size_t op,
     struct nlmsghdr *h = nlmsg_hdr(m);
     int r = 0;
     if (k->pending.n >= NL_BATCH_REQUESTS_MAX || k->out.n + h->nlmsg_len > NL_BATCH_BYTES_MAX)
-        r = request_flush(k, results, e);
+        r = request_flush(k, e);
     if (r != 0) {
         nlmsg_free(m);
         return r;
     }
-    struct request q = {.op = op};
+    struct request q = {.result = results != NULL ? &results[op] : NULL};
     if (tolerated != NULL)
         memcpy(q.tolerated, tolerated, sizeof(q.tolerated));
     h->nlmsg_flags |= NLM_F_ACK;

@@ -34,7 +34,7 @@ int bond_member_moves(struct kernel_nl *k, struct netif *l, uint32_t index, size
     if (netif_uint(&row->link, NA_UP) != 0)
         r = state_read(k, false, ret_had, e);
     if (r == 0)
-        r = request_room(k, MOVE_REQUESTS + fallen_rows_count(ret_had, l->name), results, e);
+        r = request_room(k, MOVE_REQUESTS + fallen_rows_count(ret_had, l->name), e);
     if (r == 0 && leaves) { /* first: the kernel then restores its MTU and MAC address */
         struct nl_msg *release = message_link(RTM_NEWLINK, 0, index);
         nla_put_u32(release, IFLA_MASTER, 0);

@@ -234,7 +234,7 @@ int addresses_settle(struct kernel_nl *k, const struct kop *ops, size_t n, struc
         if (ops[i].type == KOP_ADDR_ADD && ops[i].addr.prefix.ip.family == 6 &&
             is_replayed(&ops[i].addr))
             r = settle_one(k, &ops[i].addr, &tries, e);
-    return r == 0 ? request_flush(k, NULL, e) : r;
+    return r == 0 ? request_flush(k, e) : r;
 }
 
 /* Several nodes have a router's addresses, at the same time or after a failover. */

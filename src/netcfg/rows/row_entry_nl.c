@@ -287,10 +287,9 @@ static bool entry_event(struct kernel_cache *c, struct nlmsghdr *h)
 
 /* The kernel refuses a nexthop on a link without carrier, and a NIC that joins a bond renegotiates
  * its link. */
-static int carrier_wait(
-    struct kernel_nl *k, uint32_t index, struct kop_result *results, struct err *e)
+static int carrier_wait(struct kernel_nl *k, uint32_t index, struct err *e)
 {
-    int r = request_flush(k, results, e);
+    int r = request_flush(k, e);
     for (int ms = 0; r == 0 && ms < CARRIER_WAIT_MS; ms += KERNEL_PAUSE_MS) {
         r = links_read(k, NULL, &index, 1, NULL, e);
         k->unreported |= r > 0 ? 1U << KERNEL_CHANGED : 0;
@@ -357,7 +356,7 @@ static int entry_change(
             k, neighbour_message(x, index, add), i, add ? NULL : row_is_gone, results, e);
     if (!add)
         return 0; /* never planned: see hostrow_moves_in_place */
-    int r = x->type == ENTRY_NEXTHOP ? carrier_wait(k, index, results, e) : 0;
+    int r = x->type == ENTRY_NEXTHOP ? carrier_wait(k, index, e) : 0;
     k->cache.dirty[ROW_ROUTE] = true;
     return r != 0 ? r : request_add(k, nexthop_message(x, index), i, NULL, results, e);
 }

@@ -164,10 +164,9 @@ static struct nl_msg *fdb_message(
 
 /* The kernel's own entry for a group names the underlay; without that, ours would be a second one
  * and every broadcast would be sent twice. */
-static int group_link_put(struct kernel_nl *k, struct nl_msg *m, uint32_t index,
-    struct kop_result *results, struct err *e)
+static int group_link_put(struct kernel_nl *k, struct nl_msg *m, uint32_t index, struct err *e)
 {
-    int r = request_flush(k, results, e);
+    int r = request_flush(k, e);
     if (r == 0)
         r = links_refresh(k, e);
     const struct link_row *device = r == 0 ? kernel_cache_link(&k->cache, index) : NULL;
@@ -187,7 +186,7 @@ static int fdb_change(
     if (index == 0)
         return 0;
     struct nl_msg *m = fdb_message(index, f, add ? RTM_NEWNEIGH : RTM_DELNEIGH, add ? flags : 0);
-    int r = ip_is_multicast(&f->dst) ? group_link_put(k, m, index, results, e) : 0;
+    int r = ip_is_multicast(&f->dst) ? group_link_put(k, m, index, e) : 0;
     if (r != 0) {
         nlmsg_free(m);
         return r;
@@ -238,7 +237,7 @@ static int forget_of_one(
         r = request_add(k, fdb_message(g->index, &g->rows.v[i].fdb, RTM_DELNEIGH, 0), g->first,
             row_is_gone, results, e);
     free(g->rows.v);
-    return r == 0 ? request_flush(k, results, e) : r;
+    return r == 0 ? request_flush(k, e) : r;
 }
 
 /* What was learned of ends that these operations deleted is deleted, too. */

@@ -377,7 +377,7 @@ static int traffic_after(
         if (!used)
             r = request_add(k, clsact_message(RTM_DELQDISC, index), i, gone, results, e);
         if (r == 0)
-            r = request_flush(k, results, e);
+            r = request_flush(k, e);
     }
     return r;
 }

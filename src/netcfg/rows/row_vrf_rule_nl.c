@@ -99,7 +99,7 @@ static int step(struct kernel_nl *k, enum which which, bool add, unsigned family
     else
         nla_put_u32(m, FRA_TABLE, RT_TABLE_LOCAL);
     int r = request_add(k, m, 0, add ? NULL : row_is_gone, result, e);
-    return r != 0 ? r : request_flush(k, result, e);
+    return r != 0 ? r : request_flush(k, e);
 }
 
 static int vrf_rule_change(
@@ -107,7 +107,7 @@ static int vrf_rule_change(
 {
     unsigned family = op->vrf_rule.family;
     struct census c = {0};
-    int r = request_flush(k, results, e);
+    int r = request_flush(k, e);
     k->cache.dirty[ROW_VRF_RULE] = true;
     if (r == 0)
         r = census_take(k, family, &c, e);
