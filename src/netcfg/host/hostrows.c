@@ -30,25 +30,27 @@ void hostrows_of(const struct netstate *desired, struct hostrows *ret)
     }
 }
 
-static bool index_has(const struct hostrow_index *x, enum row_kind k, const void *row)
+static bool index_has(
+    const struct hostrow_index *x, enum row_kind k, const void *row, bool same_link)
 {
     uint64_t identity = hostrow_identity(k, row);
     const void *other;
     for (size_t i = 0; (other = hostrow_index_each(x, identity, &i)) != NULL;)
-        if (strcmp(hostrow_home(k, other, 0), hostrow_home(k, row, 0)) == 0)
+        if (strcmp(hostrow_home(k, other, 0), hostrow_home(k, row, 0)) == 0 &&
+            (!same_link || strcmp(hostrow_link(k, other, 0), hostrow_link(k, row, 0)) == 0))
             return true;
     return false;
 }
 
 /* The rows of `from` that `h` lacks; the caller frees v. */
 static struct row_list beyond(
-    const struct hostrows *h, const struct hostrows *from, enum row_kind k)
+    const struct hostrows *h, const struct hostrows *from, enum row_kind k, bool same_link)
 {
     struct hostrow_index known;
     struct row_list more = {0};
     hostrow_index_make(&h->rows[k], k, &known);
     for (size_t i = 0; i < from->rows[k].n; i++)
-        if (!index_has(&known, k, row_of(&from->rows[k], k, i)))
+        if (!index_has(&known, k, row_of(&from->rows[k], k, i), same_link))
             row_list_push(&more, row_of(&from->rows[k], k, i), row_bytes(k));
     free(known.v);
     return more;
@@ -58,7 +60,7 @@ void hostrows_merge(struct hostrows *h, const struct hostrows *from)
 {
     for (size_t n = 0; n < HOSTROW_KINDS; n++) {
         enum row_kind k = hostrow_kinds[n];
-        struct row_list more = beyond(h, from, k);
+        struct row_list more = beyond(h, from, k, false);
         for (size_t i = 0; i < more.n; i++)
             row_list_push(&h->rows[k], row_of(&more, k, i), row_bytes(k));
         free(more.v);
@@ -70,7 +72,7 @@ bool hostrows_equal(const struct hostrows *a, const struct hostrows *b)
     bool same = true;
     for (size_t n = 0; same && n < HOSTROW_KINDS; n++) {
         enum row_kind k = hostrow_kinds[n];
-        struct row_list more = beyond(b, a, k);
+        struct row_list more = beyond(b, a, k, true);
         same = a->rows[k].n == b->rows[k].n && more.n == 0;
         free(more.v);
     }

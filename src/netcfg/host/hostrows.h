@@ -79,7 +79,9 @@ void hostrows_done(struct hostrows *h);
 void hostrows_of(const struct netstate *desired, struct hostrows *ret);
 /* Appends what `from` has beyond `h`. */
 void hostrows_merge(struct hostrows *h, const struct hostrows *from);
-/* Whether both have the same rows with the same homes; where the rows are now does not matter. */
+/* Whether both have the same rows with the same homes, on the same links. The link matters: a row
+ * that is missing from a bond counts as removed by its owner, unless it is known to be on a switch.
+ */
 bool hostrows_equal(const struct hostrows *a, const struct hostrows *b);
 
 /* The lease that moved to this switch, NULL when there is none. */
