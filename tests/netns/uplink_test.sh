@@ -110,7 +110,7 @@ karctl switch create vmbr0 --uplink eth1 >/dev/null
 check "the lease is on the switch" "$(where 192.0.2.50)" vmbr0
 sleep 15 # longer than it was granted for: the host's own client hears no server now
 check "where it is renewed" "$(where 192.0.2.50)" vmbr0
-check_none "and is never without it" found 'vmbr0 has lost its lease' "$LAB_DIR/kard.log"
+check_none "and is never without it" found 'vmbr0 has lost its DHCP lease' "$LAB_DIR/kard.log"
 check_has "by a client of kar's" "$(cat "$LAB_DIR/leases" "$LAB_DIR/kard.log")" "vmbr0 obtained the DHCP lease 192.0.2.50/24"
 karctl switch delete vmbr0 >/dev/null
 check "and gives it back" "$(where 192.0.2.50)" eth1

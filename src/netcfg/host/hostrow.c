@@ -80,6 +80,12 @@ bool hostrow_moves_in_place(enum row_kind k, const void *row)
     return k == ROW_ENTRY && ((const struct netentry *)row)->type <= ENTRY_NEXTHOP_GROUP;
 }
 
+bool hostrow_waits(enum row_kind k, const void *row)
+{
+    return hostrow_moves_in_place(k, row) ||
+           (k == ROW_ROUTE && ((const struct netroute *)row)->src.family == 6);
+}
+
 bool hostrow_falls(enum row_kind k, const void *row)
 {
     if (k == ROW_ADDR)

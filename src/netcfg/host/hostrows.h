@@ -46,6 +46,9 @@ char *hostrow_home(enum row_kind k, const void *row, size_t i);
 bool hostrow_is_home(enum row_kind k, const void *row);
 /* Whether adding it on another link moves it there, so that no old row is left to delete. */
 bool hostrow_moves_in_place(enum row_kind k, const void *row);
+/* Whether it can be added only some time after its link and addresses: a nexthop needs a carrier,
+ * and an IPv6 source address must have become usable. */
+bool hostrow_waits(enum row_kind k, const void *row);
 /* Whether the kernel removes it from a link that goes down. */
 bool hostrow_falls(enum row_kind k, const void *row);
 /* Whether a row with this `home` is deleted from `link` because that joins a switch now. */

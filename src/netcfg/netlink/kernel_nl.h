@@ -180,6 +180,11 @@ struct kernel_nl {
         struct request *v;
         size_t n, cap;
     } pending;
+    struct { /* the earlier runs of a handover, whose requests may not be sent yet */
+        const struct kop *v;
+        size_t n;
+    } queued;
+    struct plan fallen; /* restored addresses that await fallen_addresses_settle */
     struct kernel_cache cache;
     unsigned unreported; /* events that a dump found and events() has not returned yet */
     bool applied;        /* nothing was read since the last operations */
@@ -215,6 +220,8 @@ int request_room(struct kernel_nl *k, size_t n, struct err *e);
 void request_note(struct kernel_nl *k, bool *ret_done);
 /* Sends the queued requests and reads the replies. An operation's first failure sets its result. */
 int request_flush(struct kernel_nl *k, struct err *e);
+/* Drops the queued requests after an error, because their results are about to become invalid. */
+void requests_discard(struct kernel_nl *k);
 /* Sends and frees a dump request, and passes each reply to fn. Errors: ERR_KERNEL; ERR_BUSY if a
  * change interrupted the dump, which the caller then repeats. */
 int dump_ask(struct kernel_nl *k, struct nl_msg *m, void (*fn)(void *ctx, struct nlmsghdr *h),
@@ -311,12 +318,17 @@ int bond_member_moves(struct kernel_nl *k, struct netif *l, uint32_t index, size
     struct netstate *ret_had, struct kop_result *results, struct err *e);
 /* kernel_nl_fallen.c. After the requests that take a link up again: the rows of other programs that
  * it and the VLANs on it lost. fallen_rows_add queues at most fallen_rows_count requests;
- * fallen_rows_finish sends them, and adds the rows that have to wait for the kernel. */
+ * fallen_rows_finish adds the rows that have to wait for the kernel, and sends the queue only if
+ * there are any. */
 size_t fallen_rows_count(const struct netstate *had, const char *link);
 int fallen_rows_add(struct kernel_nl *k, const struct netstate *had, const char *link, size_t op,
     struct kop_result *results, struct err *e);
 int fallen_rows_finish(struct kernel_nl *k, const struct netstate *had, const char *link, size_t op,
     struct kop_result *results, struct err *e);
+/* Reads `had` for these: the kernel's state, and the rows that queued operations add. */
+int fallen_state_read(struct kernel_nl *k, struct netstate *ret, struct err *e);
+/* Sends the queue, and waits until the restored addresses are usable. */
+int fallen_addresses_settle(struct kernel_nl *k, struct err *e);
 /* After the request that deletes a bond: sets its members up and restores their rows. The second
  * function counts the requests for that. */
 int bond_members_stay_up(struct kernel_nl *k, const struct netstate *had, const char *bond,

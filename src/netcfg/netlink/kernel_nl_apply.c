@@ -1,8 +1,9 @@
 /* kernel_nl_apply.c: operations → requests, in runs.
  *
  * Operations of one type that do not need each other's outcome form a run: their requests go out
- * together, and each answer finds its operation by its number. Links: kernel_nl_link.c and
- * kernel_nl_remove.c; what hangs on them: rows/row_*_nl.c. */
+ * together, and each answer finds its operation by its number. A batch is one run, or all runs of a
+ * handover (plan_handover.c). Links: kernel_nl_link.c and kernel_nl_remove.c; what hangs on them:
+ * rows/row_*_nl.c. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -106,17 +107,33 @@ static bool depends(const struct kop *run, size_t n, const struct netif *l)
     return false;
 }
 
-static size_t run_length(const struct kop *ops, size_t n, const struct taken *taken)
+static size_t run_length(const struct kop *ops, size_t n)
 {
     size_t i = 1;
-    while (i < n && i < RUN_OPS_MAX && ops[i].type == ops[0].type && !taken_has(taken, &ops[i]) &&
+    while (i < n && i < RUN_OPS_MAX && ops[i].type == ops[0].type &&
            ops[0].type != KOP_LINK_RENAME &&
            (ops[0].type != KOP_LINK_CREATE || !depends(ops, i, ops[i].link)))
         i++;
     return i;
 }
 
-static int run_each(
+static bool is_followed(const struct kop *ops, size_t n, size_t i)
+{
+    return i + 1 < n && ops[i + 1].joined;
+}
+
+/* A run ends where a handover begins. */
+static size_t batch_length(const struct kop *ops, size_t n, const struct taken *taken)
+{
+    bool handover = is_followed(ops, n, 0);
+    size_t i = 1, end = handover ? n : run_length(ops, n);
+    while (i < end && !taken_has(taken, &ops[i]) &&
+           (handover ? ops[i].joined : !is_followed(ops, n, i)))
+        i++;
+    return i;
+}
+
+static int run_queue(
     struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results, struct err *e)
 {
     static int (*const one[KOP_TYPES])(
@@ -138,10 +155,35 @@ static int run_each(
     else
         for (size_t i = 0; i < n && r == 0; i++)
             r = (row != NULL ? row->change : one[ops[i].type])(k, &ops[i], i, results, e);
+    return r;
+}
+
+static int batch_apply(
+    struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results, struct err *e)
+{
+    int r = 0;
+    k->queued.v = ops;
+    for (size_t from = 0, run; from < n && r == 0; from += run) {
+        run = run_length(ops + from, n - from);
+        k->queued.n = from;
+        r = run_queue(k, ops + from, run, results + from, e);
+    }
+    k->queued.n = 0;
     if (r == 0)
         r = request_flush(k, e);
-    if (r == 0 && row != NULL && row->after != NULL)
-        r = row->after(k, ops, n, results, e);
+    if (r == 0 && k->fallen.n > 0)
+        r = fallen_addresses_settle(k, e);
+    for (size_t from = 0, run; from < n && r == 0; from += run) {
+        const struct row_nl *row = kop_is_row(&ops[from]) ? row_nls[kop_row_kind(&ops[from])]
+                                                          : NULL;
+        run = run_length(ops + from, n - from);
+        if (row != NULL && row->after != NULL)
+            r = row->after(k, ops + from, run, results + from, e);
+    }
+    if (r != 0) {
+        requests_discard(k);
+        plan_done(&k->fallen);
+    }
     return r;
 }
 
@@ -191,9 +233,9 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
             from++;
             continue;
         }
-        size_t run = run_length(ops + from, n - from, &taken);
+        size_t run = batch_length(ops + from, n - from, &taken);
         POINT("kernel-run");
-        r = run_each(k, ops + from, run, ret_results + from, e);
+        r = batch_apply(k, ops + from, run, ret_results + from, e);
         if (r != 0)
             break;
         taken_note(&taken, ops + from, run, ret_results + from);

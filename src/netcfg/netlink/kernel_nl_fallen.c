@@ -13,6 +13,17 @@
 
 enum { VLAN_DEPTH_MAX = 8 };
 
+int fallen_state_read(struct kernel_nl *k, struct netstate *ret, struct err *e)
+{
+    int r = state_read(k, false, ret, e);
+    for (size_t i = 0; r == 0 && i < k->queued.n; i++) {
+        const struct kop *op = &k->queued.v[i];
+        if (kop_is_row(op) && kop_adds(op))
+            rows_push(ret, kop_row_kind(op), &op->row);
+    }
+    return r;
+}
+
 static bool goes_down_with(const struct netstate *had, const char *name, const char *link)
 {
     for (int depth = 0; depth < VLAN_DEPTH_MAX; depth++) {
@@ -60,11 +71,9 @@ size_t fallen_rows_count(const struct netstate *had, const char *link)
     return n;
 }
 
-/* Nexthops need a carrier, and an IPv6 source address must have become usable. */
 static bool waits(const struct kop *op)
 {
-    return hostrow_moves_in_place(kop_row_kind(op), &op->row) ||
-           (op->type == KOP_ROUTE_ADD && op->route.src.family == 6);
+    return hostrow_waits(kop_row_kind(op), &op->row);
 }
 
 static int add_some(struct kernel_nl *k, const struct plan *p, bool waiting, size_t op,
@@ -99,12 +108,25 @@ int fallen_rows_finish(struct kernel_nl *k, const struct netstate *had, const ch
     struct kop_result *results, struct err *e)
 {
     struct plan p;
+    bool any_waits = false;
     fallen_plan(had, link, &p);
-    int r = p.n > 0 ? request_flush(k, e) : 0;
-    if (r == 0 && p.n > 0)
-        r = addresses_settle(k, p.v, p.n, e);
+    for (size_t i = 0; i < p.n; i++) {
+        any_waits |= waits(&p.v[i]);
+        if (p.v[i].type == KOP_ADDR_ADD)
+            plan_add_copy(&k->fallen, &p.v[i]);
+    }
+    int r = any_waits ? fallen_addresses_settle(k, e) : 0;
     if (r == 0)
         r = add_some(k, &p, true, op, results, e);
     plan_done(&p);
+    return r;
+}
+
+int fallen_addresses_settle(struct kernel_nl *k, struct err *e)
+{
+    int r = request_flush(k, e);
+    if (r == 0)
+        r = addresses_settle(k, k->fallen.v, k->fallen.n, e);
+    plan_done(&k->fallen);
     return r;
 }

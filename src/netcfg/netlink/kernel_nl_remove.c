@@ -125,7 +125,7 @@ int links_delete(
         there += r.v[i].index != 0;
         bonds += ops[i].link->kind == LINK_BOND;
     }
-    int failed = bonds > 0 ? state_read(k, false, &had, e) : 0;
+    int failed = bonds > 0 ? fallen_state_read(k, &had, e) : 0;
     if (failed == 0 && there >= GROUP_LINKS_MIN)
         failed = delete_together(k, &r, e);
     for (size_t i = 0; i < n && failed == 0 && bonds == 1;

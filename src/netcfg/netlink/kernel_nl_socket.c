@@ -194,6 +194,12 @@ int request_flush(struct kernel_nl *k, struct err *e)
     return 0;
 }
 
+void requests_discard(struct kernel_nl *k)
+{
+    k->pending.n = 0;
+    buf_clear(&k->out);
+}
+
 int request_room(struct kernel_nl *k, size_t n, struct err *e)
 {
     if (k->pending.n + n <= NL_BATCH_REQUESTS_MAX &&

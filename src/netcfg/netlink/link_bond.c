@@ -32,7 +32,7 @@ int bond_member_moves(struct kernel_nl *k, struct netif *l, uint32_t index, size
     if (!netif_has(l, NA_UP))
         netif_set_uint(l, NA_UP, netif_uint(&row->link, NA_UP));
     if (netif_uint(&row->link, NA_UP) != 0)
-        r = state_read(k, false, ret_had, e);
+        r = fallen_state_read(k, ret_had, e);
     if (r == 0)
         r = request_room(k, MOVE_REQUESTS + fallen_rows_count(ret_had, l->name), e);
     if (r == 0 && leaves) { /* first: the kernel then restores its MTU and MAC address */

@@ -27,11 +27,14 @@ enum kop_type {
     /* clang-format on */
 };
 
+enum { HANDOVER_OPS_MAX = 128 }; /* more do not fit into one netlink datagram */
+
 struct kop {
     enum kop_type type;
     object_id object; /* the object on whose behalf; zero for none */
     bool disruptive;  /* the link is taken down or made anew */
     bool final;       /* it has no inverse */
+    bool joined;      /* is sent together with the operation before it (plan_handover.c) */
     char reason[160]; /* "vlan storage: mtu 1500 → 9000" */
     union {
         struct netif *link;   /* owned by the plan */

@@ -374,6 +374,7 @@ void plan_make(const struct netstate *desired, const struct netstate *actual,
     plan_hostrows_leave(&p);
     plan_taken(&p);
     plan_join_vlans(&out, 0);
+    plan_handovers(&p);
 
     for (size_t i = 0; i < out.n; i++)
         out.disruptive |= out.v[i].disruptive;

@@ -141,6 +141,9 @@ void plan_hostrows_order(struct plan *out, size_t from);
 /* Appends the inverse of an operation on a row that moves in place; false: it is no such row. */
 bool plan_invert_in_place(struct inverter *v, const struct netstate *before, const struct kop *op);
 
+/* plan_handover.c: sets kop.joined, when the plan is complete. */
+void plan_handovers(struct planner *p);
+
 /* row_sysctl.c: before links are deleted, and before addresses are added. */
 void plan_sysctls_save(struct planner *p);
 void plan_sysctls_copy(struct planner *p);

@@ -145,7 +145,8 @@ void reconcile_slice(struct reconcile *r, const struct plan *p, struct reconcile
     left = left < r->slice ? left : r->slice;
     for (r->n = 0; r->n < left && (p != &r->plan || !taken_has(&r->taken, &p->v[r->from + r->n]));)
         r->n++;
-    while (r->n > 0 && r->from + r->n < p->n && kop_continues_transaction(p->v, r->from + r->n))
+    while (r->n > 0 && r->from + r->n < p->n &&
+           (p->v[r->from + r->n].joined || kop_continues_transaction(p->v, r->from + r->n)))
         r->n++;
     r->n = until_elements_are_added(p->v + r->from, r->n);
     struct reconcile_action *a = action_add(out, RA_APPLY);

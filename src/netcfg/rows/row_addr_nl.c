@@ -202,13 +202,14 @@ static struct nl_msg *replay(
     return m;
 }
 
-static bool is_tentative(const struct kernel_cache *c, uint32_t index, const struct netaddr *a)
+static bool is_tentative(
+    const struct kernel_cache *c, uint32_t index, const struct netaddr *a, bool if_absent)
 {
     const struct addr_row *rows = c->rows[ROW_ADDR].v;
     for (size_t i = 0; i < c->rows[ROW_ADDR].n; i++)
         if (rows[i].index == index && netaddr_same_anywhere(&rows[i].addr, a))
             return (kept_flags(&rows[i].addr) & IFA_F_TENTATIVE) != 0;
-    return true;
+    return if_absent;
 }
 
 static int settle_one(struct kernel_nl *k, const struct netaddr *a, int *tries, struct err *e)
@@ -216,11 +217,15 @@ static int settle_one(struct kernel_nl *k, const struct netaddr *a, int *tries, 
     uint32_t index = link_index(a->link);
     const struct link_set link = {.v = &index, .n = 1};
     int r = index != 0 ? links_refresh(k, e) : 0;
-    while (index != 0 && r == 0 && is_tentative(&k->cache, index, a) && (*tries)++ < SETTLE_TRIES) {
+    bool unread = true; /* an address that a fresh list lacks has moved on, or was refused */
+    while (index != 0 && r == 0 && is_tentative(&k->cache, index, a, unread) &&
+           (*tries)++ < SETTLE_TRIES) {
         kernel_pause();
         r = class_refresh_of(k, ROW_ADDR, &link, e);
+        unread = false;
     }
-    if (index == 0 || r != 0 || is_tentative(&k->cache, index, a) || (kept_flags(a) & IFA_F_NODAD))
+    if (index == 0 || r != 0 || is_tentative(&k->cache, index, a, true) ||
+        (kept_flags(a) & IFA_F_NODAD))
         return r == -ERR_BUSY ? 0 : r;
     return request_add(k, replay(a, index, NLM_F_REPLACE, 0), 0, NULL, NULL, e);
 }

@@ -158,12 +158,28 @@ static int token_set(struct kernel_nl *k, const struct netsysctl *x, uint32_t in
     return request_add(k, m, i, refused, results, e);
 }
 
+/* Copies or restores the setting with this name, or with NULL all. */
+static void settings_write(
+    const struct kernel_nl *k, const struct netsysctl *x, const char *name, struct kop_result *ret)
+{
+    struct buf settings = BUF_INIT;
+    const struct setting *s;
+    bool restores = strcmp(x->from, x->link) == 0;
+    if (!restores)
+        settings_read(k, x->from, &settings);
+    for (size_t n = 0; (s = setting_at(restores ? &k->sysctls : &settings, n)) != NULL; n++) {
+        if (strcmp(s->link, x->from) != 0 || (name != NULL && strcmp(s->name, name) != 0))
+            continue;
+        int failed = setting_write(x->link, s->folder, s->name, s->value);
+        fail(ret, failed == EINVAL ? 0 : failed, s->name); /* an MTU above the link's */
+    }
+    buf_done(&settings);
+}
+
 static int sysctl_change(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
 {
     const struct netsysctl *x = &op->sysctl;
-    struct buf settings = BUF_INIT;
-    const struct setting *s;
     uint32_t index = row_link_index(op, &results[i]);
     int r = index != 0 ? links_refresh(k, e) : 0;
     if (index == 0 || r != 0)
@@ -172,19 +188,25 @@ static int sysctl_change(
         settings_save(k, x->link);
         return 0;
     }
-    bool restores = strcmp(x->from, x->link) == 0;
-    if (!restores)
-        settings_read(k, x->from, &settings);
-    for (size_t n = 0; (s = setting_at(restores ? &k->sysctls : &settings, n)) != NULL; n++) {
-        if (strcmp(s->link, x->from) != 0)
-            continue;
-        int failed = setting_write(x->link, s->folder, s->name, s->value);
-        fail(&results[i], failed == EINVAL ? 0 : failed, s->name); /* an MTU above the link's */
-    }
-    buf_done(&settings);
+    settings_write(k, x, NULL, &results[i]);
     if (x->advertised)
         accept_advertisements(x, &results[i]);
     return x->token.family == 6 ? token_set(k, x, index, i, results, e) : 0;
+}
+
+/* In a handover the files are written before the link gets its ports and its MTU, which resets the
+ * IPv6 MTU. */
+static int sysctl_after(
+    struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results, struct err *e)
+{
+    int r = 0;
+    for (size_t i = 0; i < n && r == 0; i++) {
+        if (!ops[i].joined)
+            continue;
+        r = links_refresh(k, e);
+        settings_write(k, &ops[i].sysctl, "mtu", &results[i]);
+    }
+    return r;
 }
 
 static int sysctl_list(struct kernel_nl *k, uint32_t of, struct err *e)
@@ -198,4 +220,5 @@ const struct row_nl row_sysctl_nl = {
     .list = sysctl_list,
     .decode_many = rows_none_listed,
     .change = sysctl_change,
+    .after = sysctl_after,
 };

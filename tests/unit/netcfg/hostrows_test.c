@@ -421,6 +421,60 @@ static void they_survive_the_store(void **state)
     world_close(&w);
 }
 
+/* Otherwise the stored list would still name the bond after a restart. */
+static void a_move_from_a_bond_to_its_switch_changes_the_list(void **state)
+{
+    (void)state;
+    struct world w;
+    struct hostrows on_bond = {0};
+    world_open(&w, HOST);
+    world_add(&w, KIND_BOND, "up0", "n1", "{\"members\": [\"eth0\", \"eth1\"]}");
+    world_converge(&w);
+    hostrows_merge(&on_bond, &w.hostrows);
+    world_add(&w, KIND_SWITCH, "vmbr0", "n1", "{\"uplink\": \"up0\"}");
+    world_converge(&w);
+    assert_false(hostrows_equal(&on_bond, &w.hostrows));
+    hostrows_merge(&on_bond, &w.hostrows);
+    assert_int_equal(on_bond.addrs.n, 3);
+    hostrows_done(&on_bond);
+    world_close(&w);
+}
+
+/* One character for each operation: "+" if it is joined to the one before it. */
+static void expect_joined(struct world *w, const char *expected)
+{
+    struct plan p, inverse;
+    struct buf b = BUF_INIT;
+    world_render(w);
+    plan_make(&w->desired, &w->actual, &w->loans, &p);
+    for (size_t i = 0; i < p.n; i++)
+        buf_printf(&b, "%c", p.v[i].joined ? '+' : '.');
+    assert_string_equal(buf_cstr(&b), expected);
+    plan_invert(&p, &w->actual, &inverse);
+    for (size_t i = 0; i < inverse.n; i++)
+        assert_false(inverse.v[i].joined);
+    plan_done(&inverse);
+    plan_done(&p);
+    buf_done(&b);
+}
+
+static void only_a_handover_is_joined(void **state)
+{
+    (void)state;
+    struct world w;
+    open_with_switch(&w);
+    expect_joined(&w, "..+++++++++");
+    world_converge(&w);
+    world_add(&w, KIND_SWITCH, "lan", "n1", "{\"uplink\": \"eth1\"}");
+    expect_joined(&w, "....");
+    world_converge(&w);
+    world_delete(&w, KIND_SWITCH, "vmbr0");
+    expect_joined(&w, ".++++");
+    assert_int_equal(ip_parse("2001:db8::3", &w.actual.routes.v[0].src), 0);
+    expect_joined(&w, ".....");
+    world_close(&w);
+}
+
 static void expect_imported_rows_move(const char *host, bool is_taken)
 {
     struct world w;
@@ -477,6 +531,8 @@ int main(void)
         cmocka_unit_test(they_stay_on_a_bond_while_a_member_is_left),
         cmocka_unit_test(a_member_that_joined_later_takes_them_back),
         cmocka_unit_test(they_survive_the_store),
+        cmocka_unit_test(a_move_from_a_bond_to_its_switch_changes_the_list),
+        cmocka_unit_test(only_a_handover_is_joined),
         cmocka_unit_test(they_leave_an_imported_uplink),
         cmocka_unit_test(they_leave_an_uplink_that_was_taken_over),
     };
