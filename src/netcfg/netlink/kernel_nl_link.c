@@ -386,13 +386,25 @@ static int create_step(struct kernel_nl *k, const struct netif *l, size_t op, st
     return attributes_add(k, l, c->index, with, op, results, e);
 }
 
+/* A kernel without VLAN filtering reports it as off, but refuses to set that. The undo of a
+ * deletion has all attributes that were reported. */
+static struct netif without_unsupported(const struct kernel_nl *k, const struct netif *l)
+{
+    struct netif wanted = *l;
+    if (!k->features.has[KF_BR_VLAN_FILTERING] && netif_uint(l, NA_BR_VLAN_FILTERING) == 0)
+        wanted.set &= ~(1ULL << NA_BR_VLAN_FILTERING);
+    return wanted;
+}
+
 int links_create(
     struct kernel_nl *k, const struct kop *ops, size_t n, struct kop_result *results, struct err *e)
 {
     struct creation *c = mem_alloc(n * sizeof(*c));
     int r = 0;
-    for (size_t i = 0; i < n && r == 0; i++)
-        r = create_start(k, ops[i].link, i, &c[i], results, e);
+    for (size_t i = 0; i < n && r == 0; i++) {
+        const struct netif l = without_unsupported(k, ops[i].link);
+        r = create_start(k, &l, i, &c[i], results, e);
+    }
     if (r == 0)
         r = request_flush(k, e);
     devices_keep(ops, n, r == 0, c, results);
