@@ -49,15 +49,16 @@ completes() { # arguments of karctl…
 
 killed_before() { # datagram, arguments of karctl…; false if the change has fewer datagrams
     local code=0
+    until_none "${*:2}: kard is idle before" kard_settled
     echo "kernel-datagram $1" >"$KAR_POINT"
     quietly karctl "${@:2}" --yes --force || code=$?
-    if [ $code != 4 ]; then
-        : >"$KAR_POINT"
-        check "${*:2}: done" $code 0
-        kill -0 "$kard_pid" 2>/dev/null && return 1
-    fi
-    wait "$kard_pid" 2>/dev/null
     : >"$KAR_POINT"
+    [ $code = 4 ] || check "${*:2}: done" $code 0
+    # The exit status tells of a kill that came after the reply, too. A new process counts afresh.
+    if kard_stop 2>/dev/null; then
+        kard_start
+        return 1
+    fi
     until_none "${*:2}: the host answers after a kill before datagram $1" unanswered
     kard_start
     until_none "${*:2}: no drift is left after a kill before datagram $1" kard_settled
@@ -76,7 +77,6 @@ each_datagram() { # a change, the change that reverses it
                 kills=$((kills + 1))
             else
                 finished[$change]=1
-                kard_stop && kard_start # it counts on while the point keeps its number
             fi
         done
     done
@@ -87,7 +87,11 @@ each_datagram() { # a change, the change that reverses it
 
 home=eth1
 if [ -z "${KAR_HOST_LACKS_ONLY:-}" ]; then
+    # The kernel deletes this route if the host is without its address for a moment.
+    lab_nics eth3
+    ip route add 10.99.0.0/16 dev eth3 src 192.0.2.3
     each_datagram "switch create vmbr0 --uplink eth1" "switch delete vmbr0"
+    check_has "no restart took the address away" "$(ip route show dev eth3)" 10.99.0.0/16
     completes switch create vmbr0
     each_datagram "switch set vmbr0 --uplink eth1" "switch set vmbr0 --unset uplink"
     completes switch set vmbr0 --uplink eth2
@@ -103,4 +107,5 @@ if section "a bond, and a switch on it" bond; then
     home=up0
     each_datagram "switch create vmbr0 --uplink up0" "switch delete vmbr0"
 fi
+check_none "no sanitizer reported a fault" found Sanitizer "$LAB_DIR/kard.log"
 lab_end
