@@ -25,7 +25,8 @@ kept=0 inherited=""
 for fd in "/proc/$kard_pid/fdinfo/"*; do
     n=${fd##*/}
     [ ! -e "/proc/$$/fd/$n" ] || continue # this shell's, which kard was given
-    flags=$(awk '$1 == "flags:" { print $2 }' "$fd")
+    flags=$(awk '$1 == "flags:" { print $2 }' "$fd" 2>/dev/null)
+    [ -n "$flags" ] || continue # closed since the listing
     if ((flags & 02000000)); then kept=$((kept + 1)); else inherited+=" $(readlink "/proc/$kard_pid/fd/$n")"; fi
 done
 check "kard has descriptors" $((kept > 5)) 1
@@ -34,7 +35,7 @@ check "no child gets one of them" "$inherited" ""
 # --- more notifications than the socket holds ------------------------------------------------------
 # libuv stops a poll handle on POLLERR, which is how the kernel says that some are lost.
 sleep 4 # so that no timer is due, which would have it look before libuv does
-polled() { awk '$1 == "tfd:" { print $2 }' "/proc/$kard_pid/fdinfo/"* | sort -n | paste -sd' '; }
+polled() { cat "/proc/$kard_pid/fdinfo/"* 2>/dev/null | awk '$1 == "tfd:" { print $2 }' | sort -n | paste -sd' '; }
 polled_before=$(polled)
 kill -STOP "$kard_pid"
 for i in $(seq 1 8000); do echo "link set eth1 mtu $((1400 + i % 2))"; done >"$LAB_DIR/many"
