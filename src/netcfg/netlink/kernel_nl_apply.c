@@ -2,7 +2,7 @@
  *
  * Operations of one type that do not need each other's outcome form a run: their requests go out
  * together, and each answer finds its operation by its number. A batch is one run, or all runs of a
- * handover (plan_handover.c). Links: kernel_nl_link.c and kernel_nl_remove.c; what hangs on them:
+ * handover (plan_handover.c). Links: kernel_nl_link.c and kernel_nl_remove.c; their rows:
  * rows/row_*_nl.c. */
 #include <errno.h>
 #include <stdio.h>
