@@ -56,9 +56,13 @@ killed_before() { # datagram, arguments of karctl…; false if the change has fe
     [ $code = 4 ] || check "${*:2}: done" $code 0
     # The exit status tells of a kill that came after the reply, too. A new process counts afresh.
     if kard_stop 2>/dev/null; then
+        until_none "${*:2}: the host answers after the whole change" unanswered
         kard_start
         return 1
     fi
+    check "${*:2}: kard died at the point" "$(grep -v '^[0-9]' "$LAB_DIR/kard.log" | tail -n 1)" \
+        "point kernel-datagram $1: dies here"
+    echo "restarted" >>"$LAB_DIR/kard.log"
     until_none "${*:2}: the host answers after a kill before datagram $1" unanswered
     kard_start
     until_none "${*:2}: no drift is left after a kill before datagram $1" kard_settled
