@@ -89,6 +89,12 @@ each_datagram() { # a change, the change that reverses it
         gojq -rs 'map(.[].dev) | join(" ")')" "$home $home"
 }
 
+# The kernel may reset this value when the carrier arrives late, so the caller repeats the move.
+moved_ipv6_mtu() {
+    quietly karctl switch create vmbr0 --uplink eth1 --yes --force && cat /proc/sys/net/ipv6/conf/vmbr0/mtu
+    quietly karctl switch delete vmbr0 --yes --force
+}
+
 home=eth1
 if [ -z "${KAR_HOST_LACKS_ONLY:-}" ]; then
     # The kernel deletes this route if the host is without its address for a moment.
@@ -101,6 +107,9 @@ if [ -z "${KAR_HOST_LACKS_ONLY:-}" ]; then
     completes switch set vmbr0 --uplink eth2
     each_datagram "switch set vmbr0 --uplink eth1" "switch set vmbr0 --uplink eth2"
     completes switch delete vmbr0
+    ip link set eth1 mtu 9000 && echo 8000 >/proc/sys/net/ipv6/conf/eth1/mtu
+    until_is "the IPv6 MTU is copied after the switch has got its MTU" 8000 moved_ipv6_mtu
+    ip link set eth1 mtu 1500
 fi
 if section "a switch that filters VLANs" vlan_filtering; then
     each_datagram "switch create vmbr0 --uplink eth1 --vlan-filtering" "switch delete vmbr0"
