@@ -128,7 +128,9 @@ def check_streams(step, flows, restarted):
         if {before, after} == {NOT_ALLOWED_IN, NOT_ALLOWED_OUT}:
             continue  # two nodes do not apply a change at the same moment
         config = step.before.config
-        if before != after and config.owner(config.router(flow.path.sender), flow.path.address) in restarted:
+        routers = [router for router in config.roles["router"]
+                   if router == config.router(flow.path.sender) or not config.get(router, "nat", True)]
+        if before != after and any(config.owner(router, flow.path.address) in restarted for router in routers):
             continue  # until then it has its old address, behind its new firewall
         if not before.receiver and not after.receiver:
             oracle, expected = "memory", 0
