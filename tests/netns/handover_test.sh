@@ -29,6 +29,9 @@ ip route add default via 192.0.2.1
 ip route add default via fd00:2::1
 # 20 rows, the documented limit, make a plan longer than the reconciler's first slice.
 printf 'route add 10.%s.0.0/16 via 192.0.2.1\n' {1..16} | ip -batch -
+# The kernel deletes this route if the host is without its address for a moment.
+lab_nics eth3
+ip route add 10.99.0.0/16 dev eth3 src 192.0.2.3
 
 export KAR_POINT=$LAB_DIR/point
 kard_start
@@ -85,6 +88,7 @@ each_datagram() { # a change, the change that reverses it
         done
     done
     check "$1: kard was killed, and the last datagram was reached" "$((kills > 1)) ${#finished[@]}" "1 2"
+    check_has "$2: the host was never without its address" "$(ip route show dev eth3)" 10.99.0.0/16
     check "$2: the routes are on $home" "$({ ip -4 -j route show default && ip -6 -j route show default; } |
         gojq -rs 'map(.[].dev) | join(" ")')" "$home $home"
 }
@@ -97,11 +101,7 @@ moved_ipv6_mtu() {
 
 home=eth1
 if [ -z "${KAR_HOST_LACKS_ONLY:-}" ]; then
-    # The kernel deletes this route if the host is without its address for a moment.
-    lab_nics eth3
-    ip route add 10.99.0.0/16 dev eth3 src 192.0.2.3
     each_datagram "switch create vmbr0 --uplink eth1" "switch delete vmbr0"
-    check_has "no restart took the address away" "$(ip route show dev eth3)" 10.99.0.0/16
     completes switch create vmbr0
     each_datagram "switch set vmbr0 --uplink eth1" "switch set vmbr0 --unset uplink"
     completes switch set vmbr0 --uplink eth2

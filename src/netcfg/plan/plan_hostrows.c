@@ -46,13 +46,19 @@ static bool is_rule(enum row_kind k, const void *row)
 
 /* --- moves ----------------------------------------------------------------- */
 
+static bool loses_master(const struct planner *p, uint32_t h)
+{
+    return (p->lost[h] & LOST_MASTER) != 0;
+}
+
 bool plan_hostrow_is_home(const struct planner *p, enum row_kind k, const void *row)
 {
     const char *link;
     for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
-        uint32_t h = strcmp(link, hostrow_home(k, row, i)) == 0 ? plan_link_index(p->have, link)
-                                                                : LINK_NONE;
-        if (h == LINK_NONE || have_is_doomed(p, h))
+        const char *home = hostrow_home(k, row, i);
+        uint32_t h = home[0] ? plan_link_index(p->have, link) : LINK_NONE;
+        if (h == LINK_NONE || have_is_doomed(p, h) ||
+            (strcmp(link, home) != 0 && !loses_master(p, h)))
             return false;
     }
     return true;

@@ -440,6 +440,26 @@ static void a_move_from_a_bond_to_its_switch_changes_the_list(void **state)
     world_close(&w);
 }
 
+static void they_reach_the_bond_before_its_switch_is_deleted(void **state)
+{
+    (void)state;
+    struct world w;
+    world_open(&w, HOST);
+    world_add(&w, KIND_BOND, "up0", "n1", "{\"members\": [\"eth0\", \"eth1\"]}");
+    world_add(&w, KIND_SWITCH, "vmbr0", "n1", "{\"uplink\": \"up0\"}");
+    world_converge(&w);
+    world_delete(&w, KIND_SWITCH, "vmbr0");
+    char *plan = plan_now(&w);
+    const char *added = strstr(plan, "add 192.0.2.3/24 to up0");
+    assert_non_null(added);
+    assert_non_null(strstr(added, "delete bridge vmbr0"));
+    free(plan);
+    world_converge(&w);
+    expect_at(&w, "192.0.2.3/24", "up0");
+    expect_at(&w, "192.0.2.1", "up0");
+    world_close(&w);
+}
+
 /* One character for each operation: "+" if it is joined to the one before it. */
 static void expect_joined(struct world *w, const char *expected)
 {
@@ -532,6 +552,7 @@ int main(void)
         cmocka_unit_test(a_member_that_joined_later_takes_them_back),
         cmocka_unit_test(they_survive_the_store),
         cmocka_unit_test(a_move_from_a_bond_to_its_switch_changes_the_list),
+        cmocka_unit_test(they_reach_the_bond_before_its_switch_is_deleted),
         cmocka_unit_test(only_a_handover_is_joined),
         cmocka_unit_test(they_leave_an_imported_uplink),
         cmocka_unit_test(they_leave_an_uplink_that_was_taken_over),
