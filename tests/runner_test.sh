@@ -49,6 +49,10 @@ run "a failure ends the run" "$failure"
 check_has "with its output" "$said" "the cause"
 check_has "and names what is left" "$said" "not run because of that failure: second"
 
+script new.sh '# test: first 1s 10%' 'echo FAILED early; seq 50; exit 1'
+run "a failure with much output" "$failure"
+check_has "is named in the last lines" "$(tail -n 8 <<<"$said")" "FAILED early"
+
 script new.sh true
 run "a test without a suite" "1 0 passed, 1 failed, 0 skipped"
 check_has "is named" "$said" "new belongs to no suite"

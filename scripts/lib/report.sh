@@ -2,6 +2,7 @@
 # shellcheck shell=bash
 
 progress_pid=""
+error_pattern='FAILED|ERROR|error: |Sanitizer|✖'
 
 progress_of() { # the log of ninja or ctest
     awk '/^\[[0-9]+\/[0-9]+\]/ { line = "building " $1 }
@@ -55,10 +56,16 @@ report_not_run() { [ $# = 0 ] || echo "not run because of that failure: ${*:1:10
 report_failure() { # name, log, preset
     printf '\n--- FAILED %s (%s)\n' "$1" "$2"
     {
-        head -n -40 "$2" | grep -a -m 8 -A 8 -E 'FAILED|ERROR|error: |Sanitizer|✖' && echo "[…]"
+        head -n -40 "$2" | grep -a -m 8 -A 8 -E "$error_pattern" && echo "[…]"
         tail -n 40 "$2"
     } | cut -c 1-400
     [ -z "$3" ] || echo "to run it alone: ctest --test-dir build/$3 -V -R '^$1\$'"
+}
+
+# For readers who see only the end of the output.
+report_first_error() { # name, log
+    echo "$1:"
+    grep -a -m 1 -A 3 -E "$error_pattern" "$2" | cut -c 1-200 | sed 's/^/  /'
 }
 
 report_end() { # false if anything failed
@@ -69,6 +76,9 @@ report_end() { # false if anything failed
         [ "$state" != failed ] || report_failure "$name" "$log" "$preset"
     done < <(grep -h '^test' "${results[@]}")
     printf '\n%d min %d s; logs in %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$log_dir"
+    while IFS=$'\t' read -r _ name _ _ log _; do
+        report_first_error "$name" "$log"
+    done < <(awk -F '\t' '$1 == "test" && $3 == "failed" && n++ < 3' "${results[@]}")
     [ ${#failed_parts[@]} = 0 ] || echo "to repeat what failed: scripts/test ${quick:+--quick }${failed_parts[*]}"
     awk -v EVERYTHING="$everything" -v LIST="$log_dir/sections" -f scripts/lib/summary.awk tests/needs "${results[@]}" &&
         [ ${#failed_parts[@]} = 0 ]
