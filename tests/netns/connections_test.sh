@@ -100,8 +100,8 @@ until_none "hairpin mode ends with br_netfilter" lacks "hairpin off" ip -n n1 -d
 check_has "unless another program has set it" "$(ip -n n1 -d link show dev vepa)" "hairpin on"
 opens lan-allowed tcp k l 10.1.0.22 80
 opens lan-forbidden tcp k l 10.1.0.22 70
-check_has "a tenant's connections are tracked" "$(tracked dport=1002)" 10.1.0.12
-check_none "those of a plain switch and of tunnels are not" tracked -E 'tcp.*dst=10.1.0.22|dport=4789'
+check_has "a tenant's connections are tracked" "$(tracked 'dport=1002 ')" 10.1.0.12
+check_none "those of a plain switch and of tunnels are not" tracked -E 'tcp.*dst=10.1.0.22|dport=4789 '
 
 # --- forwards ---
 
@@ -158,6 +158,7 @@ has_ended "the first outbound rule ends other flows" upload b a
 goes_on "but not its own" download b a
 goes_on "nor inbound ones" friend c b
 must 1 port set c --unset firewall
+check_has "the command waits for the node that has the rule" "$(<"$LAB_DIR/out")" " n2 "
 has_ended "a connection ends when its client loses the firewall that a rule names" friend c b
 must 1 firewall add-rule web --in udp=81
 goes_on "a flow resumes with its rule" ruled-udp a b

@@ -163,6 +163,15 @@ static enum object_state taken_add(struct agent *a, struct value *objects)
     return worst;
 }
 
+/* Ports and overlays of other nodes can be peers in this node's rules. */
+static bool peer_change_is_paused(const struct agent *a, const struct change *c)
+{
+    for (size_t i = 0; agent_paused(a) && converge_pending(a)->n && i < c->ops_n; i++)
+        if (c->ops[i].object->kind == KIND_PORT || c->ops[i].object->kind == KIND_OVERLAY)
+            return true;
+    return false;
+}
+
 /* This node's part of the answer. */
 static struct value *node_value(struct agent *a, const struct job *j)
 {
@@ -185,6 +194,10 @@ static struct value *node_value(struct agent *a, const struct job *j)
     }
     if (objects->n == 0)
         worst = riders_add(a, j->draft.change, standing, objects);
+    if (objects->n == 0 && peer_change_is_paused(a, j->draft.change)) {
+        worst = OBJ_WAITING;
+        value_set(v, "reason", err_to_value(agent_paused(a)));
+    }
     value_set_text(v, "node", a->node);
     value_set_text(v, "state", object_state_text(worst));
     value_set_int(v, "elapsed_ms", agent_now(a) - j->started);

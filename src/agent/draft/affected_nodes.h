@@ -7,9 +7,9 @@
 
 struct draft;
 
-/* The members but this one on which some object of the change stands, before it or after; whose own
- * node object it edits, since that decides what stands there; and who have an end of a tunnel of
- * which it moves another. ret is the caller's. */
+/* The other members on which an object of the change is configured, before or after it; whose node
+ * object it edits; whose tunnels have a remote endpoint that it moves; or whose rules name a
+ * firewall that it adds to, or removes from, an existing port or overlay. The caller frees ret. */
 void touched_others(const struct agent *a, const struct draft *d, struct node_names *ret);
 /* Whether some object of the change stands on this node, before it or after. */
 bool touched_here(const struct agent *a, const struct draft *d);

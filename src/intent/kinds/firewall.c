@@ -111,7 +111,7 @@ void firewall_rule_text(
             buf_printf(ret, "%s%s", i ? "," : " ", rule->peers->v[i]->s);
 }
 
-static bool has_firewall(const struct port_firewalls *l, const struct object *firewall)
+bool firewalls_include(const struct port_firewalls *l, const struct object *firewall)
 {
     for (size_t i = 0; i < l->n; i++)
         if (ID_EQ(&l->v[i]->id, &firewall->id))
@@ -131,7 +131,7 @@ static void add_listed(const struct intent *in, const struct object *o, struct p
                                             : NULL;
         l->is_missing |= !firewall;
         l->filters_out |= firewall && value_get(firewall->spec, "out");
-        if (firewall && !has_firewall(l, firewall))
+        if (firewall && !firewalls_include(l, firewall))
             l->v[l->n++] = firewall;
     }
     l->filters_out |= l->is_missing;
@@ -171,7 +171,7 @@ const struct object *firewall_each_port(
     const struct object *o;
     while ((o = intent_each(in, KIND_PORT, cursor))) {
         const struct port_firewalls l = port_firewalls_of(in, o);
-        if (has_firewall(&l, firewall))
+        if (firewalls_include(&l, firewall))
             return o;
     }
     return NULL;

@@ -55,6 +55,7 @@ struct port_firewalls {
     bool is_missing;  /* one that is named does not exist */
 };
 
+bool firewalls_include(const struct port_firewalls *l, const struct object *firewall);
 /* The overlay that the port is attached to, or that is the uplink of its switch; NULL: none. */
 const struct object *firewall_overlay_of(const struct intent *in, const struct object *port);
 /* Those that a port or an overlay lists itself. */
