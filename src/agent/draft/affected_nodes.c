@@ -196,9 +196,10 @@ void touched_others(const struct agent *a, const struct draft *d, struct node_na
         touch_nodes(&t, a->intent, object_before(a, d, id));
         touch_nodes(&t, after, intent_get(after, id));
         touch_far(&t, after, id);
-        add_changed_firewalls(&firewalls, after, object_before(a, d, id), intent_get(after, id));
+        add_changed_firewalls(
+            &firewalls, a->intent, object_before(a, d, id), intent_get(after, id));
     }
-    touch_rule_nodes(&t, after, &firewalls);
+    touch_rule_nodes(&t, a->intent, &firewalls); /* `after` may be only the change's scope */
     map_done(&firewalls);
     for (size_t i = 0; i < a->members->n; i++)
         if (t.is[i])

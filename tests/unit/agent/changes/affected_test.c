@@ -25,15 +25,21 @@ static void tenant_create(void)
 }
 
 /* "n1:active n2:waiting" */
-static void expect_nodes(const char *params, const char *expected)
+static void expect_nodes_through(unsigned node, const char *params, const char *expected)
 {
-    const struct value *nodes = value_get(does(0, "change.apply", params), "nodes");
+    const struct value *nodes = value_get(does(node, "change.apply", params), "nodes");
     struct buf b = BUF_INIT;
-    for (size_t i = 0; i < nodes->n; i++)
-        buf_printf(&b, "%s%s:%s", i ? " " : "", text_at(nodes->v[i], "node"),
-            text_at(nodes->v[i], "state"));
+    for (char name[] = "n1"; name[1] <= '3'; name[1]++)
+        for (size_t i = 0; i < nodes->n; i++)
+            if (strcmp(text_at(nodes->v[i], "node"), name) == 0)
+                buf_printf(&b, "%s%s:%s", b.n ? " " : "", name, text_at(nodes->v[i], "state"));
     assert_string_equal(buf_cstr(&b), expected);
     buf_done(&b);
+}
+
+static void expect_nodes(const char *params, const char *expected)
+{
+    expect_nodes_through(0, params, expected);
 }
 
 static void test_the_node_with_the_rule_is_awaited(void **state)
@@ -43,6 +49,18 @@ static void test_the_node_with_the_rule_is_awaited(void **state)
     expect_nodes(APPLY(CLIENT("")), "n1:active n2:active");
     expect_nodes(APPLY(CLIENT(HAS("friends"))), "n1:active n2:active");
     expect_nodes(APPLY(CLIENT(HAS("other"))), "n1:active n2:active");
+}
+
+/* These drafts hold only the change's scope, which lacks the server. */
+static void test_the_rule_is_found_outside_the_scope(void **state)
+{
+    (void)state;
+    tenant_create();
+    assert_int_equal(count_at(does(2, "change.plan", APPLY(CLIENT(""))), "nodes"), 2);
+    expect_nodes_through(2, APPLY(CLIENT("")), "n1:active n2:active");
+    does(0, "change.apply", APPLY(PORT("second", "n1", "red", HAS("friends"))));
+    expect_nodes(APPLY(CLIENT(HAS("friends"))), "n1:active n2:active");
+    expect_nodes(APPLY(CLIENT("")), "n1:active n2:active");
 }
 
 static void test_overlays_have_firewalls_too(void **state)
@@ -85,6 +103,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_the_node_with_the_rule_is_awaited),
+        THREE(test_the_rule_is_found_outside_the_scope),
         THREE(test_overlays_have_firewalls_too),
         THREE(test_other_changes_of_ports_wait_for_no_other_node),
         THREE(test_an_unreachable_node_is_named),
