@@ -18,6 +18,7 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/kinds/firewall_members.h"
 #include "intent/ledger/port_address.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -167,7 +168,7 @@ static enum object_state taken_add(struct agent *a, struct value *objects)
 static bool peer_change_is_paused(const struct agent *a, const struct change *c)
 {
     for (size_t i = 0; agent_paused(a) && converge_pending(a)->n && i < c->ops_n; i++)
-        if (c->ops[i].object->kind == KIND_PORT || c->ops[i].object->kind == KIND_OVERLAY)
+        if (firewall_can_have_member(c->ops[i].object))
             return true;
     return false;
 }

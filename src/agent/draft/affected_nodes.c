@@ -13,7 +13,7 @@
 #include "agent/status/object_state.h"
 #include "base/mem.h"
 #include "intent/kinds/ends.h"
-#include "intent/kinds/firewall.h"
+#include "intent/kinds/firewall_members.h"
 
 /* --- who is touched --------------------------------------------------------------------------- */
 
@@ -50,6 +50,12 @@ static void touch_nodes(struct touched *t, const struct intent *in, const struct
         if (!t->is[i] && map_get_str(&t->names, name) && intent_on_node(in, o, name))
             touch(t, i);
     }
+}
+
+static void touch_dependent(void *ctx, const struct object *o)
+{
+    struct touched *t = ctx;
+    touch_nodes(t, t->a->intent, o);
 }
 
 static const struct value *address_on(
@@ -110,71 +116,6 @@ static const struct intent *intent_after(const struct agent *a, const struct dra
     return d->repeated ? a->intent : d->after;
 }
 
-/* --- nodes whose rules name a firewall that gains or loses a member --------------------------- */
-
-static void add_difference(
-    struct map *ids, const struct port_firewalls *all, const struct port_firewalls *except)
-{
-    for (size_t i = 0; i < all->n; i++)
-        if (!firewalls_include(except, all->v[i]))
-            map_set(ids, all->v[i]->id.b, ID_BYTES, ids);
-}
-
-/* New and deleted objects do not count: no connection is open to them, and a guest's start or stop
- * must not wait for other nodes. */
-static void add_changed_firewalls(
-    struct map *ids, const struct intent *in, const struct object *was, const struct object *is)
-{
-    if (!was || !is || (is->kind != KIND_PORT && is->kind != KIND_OVERLAY))
-        return;
-    bool is_port = is->kind == KIND_PORT;
-    const struct port_firewalls before = is_port ? port_firewalls_of(in, was)
-                                                 : firewalls_listed_by(in, was);
-    const struct port_firewalls after = is_port ? port_firewalls_of(in, is)
-                                                : firewalls_listed_by(in, is);
-    add_difference(ids, &before, &after);
-    add_difference(ids, &after, &before);
-}
-
-static bool rules_name_any(
-    const struct intent *in, const struct object *firewall, const struct map *ids)
-{
-    struct firewall_rule rule;
-    struct firewall_peer peer;
-    for (enum firewall_direction d = FIREWALL_IN; d <= FIREWALL_OUT; d++)
-        for (size_t i = 0; firewall_each_rule(firewall, d, &i, &rule);)
-            for (size_t k = 0; firewall_each_peer(in, &rule, &k, &peer);)
-                if (peer.type == PEER_FIREWALL && map_get(ids, peer.object->id.b, ID_BYTES))
-                    return true;
-    return false;
-}
-
-static void touch_users(
-    struct touched *t, const struct intent *in, enum kind kind, const struct map *ids)
-{
-    const struct object *o;
-    for (size_t i = 0; ids->n && t->left && (o = intent_each(in, kind, &i));) {
-        const struct port_firewalls l = firewalls_listed_by(in, o);
-        for (size_t k = 0; k < l.n; k++)
-            if (map_get(ids, l.v[k]->id.b, ID_BYTES))
-                touch_nodes(t, in, o);
-    }
-}
-
-static void touch_rule_nodes(struct touched *t, const struct intent *in, const struct map *changed)
-{
-    struct map naming = MAP_INIT;
-    const struct object *o;
-    for (size_t i = 0; changed->n && t->left && (o = intent_each(in, KIND_FIREWALL, &i));)
-        if (rules_name_any(in, o, changed))
-            map_set(&naming, o->id.b, ID_BYTES, &naming);
-    touch_users(t, in, KIND_OVERLAY, &naming);
-    touch_users(t, in, KIND_PORT, &naming);
-    map_done(&naming);
-}
-
-/* --- queries ---------------------------------------------------------------------------------- */
-
 void touched_others(const struct agent *a, const struct draft *d, struct node_names *ret)
 {
     const struct change *c = d->change;
@@ -196,10 +137,11 @@ void touched_others(const struct agent *a, const struct draft *d, struct node_na
         touch_nodes(&t, a->intent, object_before(a, d, id));
         touch_nodes(&t, after, intent_get(after, id));
         touch_far(&t, after, id);
-        add_changed_firewalls(
+        firewall_members_compare(
             &firewalls, a->intent, object_before(a, d, id), intent_get(after, id));
     }
-    touch_rule_nodes(&t, a->intent, &firewalls); /* `after` may be only the change's scope */
+    /* `after` may be only the change's scope. */
+    firewall_each_dependent(a->intent, &firewalls, touch_dependent, &t);
     map_done(&firewalls);
     for (size_t i = 0; i < a->members->n; i++)
         if (t.is[i])
