@@ -173,6 +173,35 @@ must 1 port set n2/b --address 10.1.0.32
 until_none "and forgets it with the port's address" tracked 'dport=4000 '
 goes_on "another tenant's guest with that address is not affected" host-moved far g
 
+# --- admissions by the wrong rules ---
+
+mover='address: 10.1.0.40, guest_mac: "02:00:00:00:00:28"'
+tenant_apply <<END
+{kind: firewall, name: inside, spec: {in: [{udp: 95}]}}
+$(port c 1 red1 "address: 10.1.0.13, firewall: inside, $twin"; port mover 2 red1 "$mover")
+END
+tenant_guest 2 mover 10.1.0.40/24
+opens flooded udp a mover 10.1.0.40 95
+# As when the bridge has already forgotten the guest that moves.
+ip -n a neighbour replace 10.1.0.40 dev eth0 lladdr 02:00:00:00:00:99 || exit 1
+flows send flooded a mover 0.1 >/dev/null
+ip -n a neighbour replace 10.1.0.40 dev eth0 lladdr 02:00:00:00:00:28 || exit 1
+check_has "a neighbour's firewall admits a flooded flow" "$(tracked 'dport=95 ')" "mark=$((0x22000000)) "
+must 1 port set mover --nodes n1 --firewall friends
+tenant_guest 1 mover:moved 10.1.0.40/24
+counter_start moved 'udp dport 95'
+flows send flooded a mover 0.1 >/dev/null
+check "but not for the port that brings the address here" "$(pings moved 10.1.0.11) $(counted moved)" "yes none"
+
+br_netfilter 1
+opens translated tcp c a 203.0.113.100 2002
+must 1 firewall set inside --out to=10.1.0.0/24
+flows send translated a c 1 >/dev/null
+check "a reply does not admit a connection to a forward by its target" "$(flows send translated c a 1)" no
+must 1 firewall set inside --out to=203.0.113.100
+check "its outside address does" "$(flows send translated c a "$patience") $(flows send translated a c "$patience")" "yes yes"
+br_netfilter 0
+
 # --- a renumbered guest ---
 
 renewal() { # prints the type of the reply

@@ -65,10 +65,23 @@ static bool was_filtered(const struct netstate *actual, const char *link)
     return false;
 }
 
+static bool is_address(const struct netelement *e)
+{
+    return e->part == PART_FIREWALL && (e->set == FW_ADDRESSES4 || e->set == FW_ADDRESSES6);
+}
+
+static void flag_address(struct sweep *s, const struct netelement *e, unsigned flags)
+{
+    const struct ip ip = element_field(e, 1).ip;
+    sweep_flag(s, (uint16_t)element_field(e, 0).number, &ip, flags);
+}
+
 void sweep_firewall_added(struct sweep *s, const struct netelement *e,
     const struct netstate *actual, const struct netstate *desired)
 {
     const char *bridge = bridge_of(e->set == FW_ARRIVED ? desired : actual, e->link);
+    if (is_address(e))
+        flag_address(s, e, SWEEP_NEW);
     if (bridge == NULL)
         return;
     if (e->set == FW_ARRIVED)
@@ -121,12 +134,9 @@ void sweep_firewall_removed(struct sweep *s, const struct kop *op, const struct 
 
 void sweep_firewall_prepare(struct sweep *s, const struct netstate *actual)
 {
-    for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++) {
-        if (e->part != PART_FIREWALL || (e->set != FW_ADDRESSES4 && e->set != FW_ADDRESSES6))
-            continue;
-        const struct ip ip = element_field(e, 1).ip;
-        sweep_flag(s, (uint16_t)element_field(e, 0).number, &ip, SWEEP_LISTED);
-    }
+    for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++)
+        if (is_address(e))
+            flag_address(s, e, SWEEP_LISTED);
     for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++)
         if (e->part == PART_ZONES && e->set == ZONES_TRACKED)
             flag_in_bridge(s, actual, e->link, NULL, SWEEP_LISTED);
@@ -189,10 +199,12 @@ static void visit_end(
     /* The connection may have run untracked, or on another node. */
     if (adopted || (s->after_gap && (c->zone != 0 || c->mark & FW_MARK_BITS)))
         edit->skip_window_check = c->protocol == IPPROTO_TCP && !c->mid_stream;
-    if (!adopted && !(admitted && in_doubt))
+    /* Until an address is listed, any port's firewall can admit a flooded copy of its packets. */
+    bool inherited = admitted && rules != 0 && flags & SWEEP_NEW;
+    if (!adopted && !inherited && !(admitted && in_doubt))
         return;
     /* A reply that left before this sweep has been taken for a new outbound connection. */
-    if (rules == 0 || (flags & SWEEP_FILTERED && flags & SWEEP_LISTED))
+    if (rules == 0 || inherited || (flags & SWEEP_FILTERED && flags & SWEEP_LISTED))
         rules = is_client != is_reversed(c) ? bit->outbound : bit->inbound;
     if (is_symmetric(c))
         rules &= ~bit->inbound;

@@ -15,6 +15,7 @@ enum sweep_flag {
     SWEEP_RESTRICTED = 1 << 4, /* zone: one of its interfaces may do less than before */
     SWEEP_NAT = 1 << 5,        /* zone: its translations have changed */
     SWEEP_DEPARTED = 1 << 6,
+    SWEEP_NEW = 1 << 7, /* it has just become SWEEP_LISTED */
 };
 
 struct sweep {

@@ -71,11 +71,16 @@ static const struct nft_set sets[] = {
     {"ct zone . " ip " " own " @fw_addresses" v " " link " . " ip " " own " != @fw_owners" v " accept", "the address is another port's"}
 #define MARK_END(direction, end, rules) \
     {"ct direction " direction " ct mark set ct mark | (" BIT(end, ADMITTED) " | " BIT(end, rules) ")", "admit the connection"}
+/* br_netfilter restores a bridged reply's source after these rules, so they have seen the target of
+ * a forward instead of the address that the guest used. */
+#define UNTRANSLATED(end) \
+    {"ct direction reply ct status dnat " HAS(end, OUTBOUND) " accept", "only a request admits it again"}
 #define ADMIT(link, own, rules, original, reply) \
     {"ct state related accept", "admitted without its connection"}, \
     {"ether daddr & 01:00:00:00:00:00 == 01:00:00:00:00:00 accept", "admitted for this port alone"}, \
     OF_ANOTHER_PORT("ip", "4", link, own), \
     OF_ANOTHER_PORT("ip6", "6", link, own), \
+    UNTRANSLATED(reply), \
     MARK_END("original", original, rules), \
     MARK_END("reply", reply, rules), \
     {"accept", "admitted"}

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "netcfg/conntrack/sweep.h"
+#include "netcfg/conntrack/sweep_parts.h"
 #include "netcfg/nftables/part_exit.h"
 #include "netcfg/nftables/part_firewall.h"
 #include "netcfg/nftables/part_zones.h"
@@ -190,6 +190,24 @@ static void a_deleted_member_concerns_no_other_connection(void **state)
     sweep_free(s);
 }
 
+static void a_new_address_inherits_no_admission(void **state)
+{
+    enum { AS_INBOUND = FW_CLIENT_ADMITTED | FW_CLIENT_INBOUND };
+    const struct element listed = {
+        PART_FIREWALL, FW_ADDRESSES4, "new", .key = {datum_number(ACTIVE), address("10.1.0.11")}};
+    struct kop op = {.type = KOP_ELEMENT_ADD, .element = element_row(&listed)};
+    struct netstate actual = host();
+    struct sweep *s = sweep_new();
+    (void)state;
+    sweep_note_plan(s, &(struct plan){.v = &op, .n = 1}, &actual, &actual);
+    netstate_done(&actual);
+    sweep_flag(s, ACTIVE, &listed.key[1].ip, SWEEP_LISTED);
+    assert_int_equal(
+        edit_of(s, inbound(ACTIVE, 22, AS_INBOUND | ADMITTED)).mark, FW_CLIENT_OUTBOUND | ADMITTED);
+    assert_int_equal(edit_of(s, inbound(STANDBY, 22, AS_INBOUND)).mark, AS_INBOUND);
+    sweep_free(s);
+}
+
 static void a_released_address_spares_other_tenants_and_the_host(void **state)
 {
     const struct ip ip = ip_of("10.1.0.12");
@@ -211,6 +229,7 @@ int main(void)
         cmocka_unit_test(a_start_checks_all_connections_but_those_of_version_0_3),
         cmocka_unit_test(a_removed_rule_concerns_only_its_ports),
         cmocka_unit_test(a_deleted_member_concerns_no_other_connection),
+        cmocka_unit_test(a_new_address_inherits_no_admission),
         cmocka_unit_test(a_released_address_spares_other_tenants_and_the_host),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
