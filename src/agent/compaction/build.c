@@ -45,6 +45,7 @@ void build_free(struct build *b)
     snapshot_reader_done(&b->reader);
     change_free(b->ahead);
     free(b->later.v);
+    ledger_cursor_done(&b->dumped);
     buf_done(&b->record);
     buf_done(&b->unwritten);
     store_batch_done(&b->batch);

@@ -7,116 +7,6 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/ledger/ledger_inner.h"
-#include "intent/ledger/port_address.h"
-
-struct claim_key claim_key(enum claim_type type, const char *key)
-{
-    struct claim_key k;
-    size_t n = strnlen(key, CLAIM_KEY_MAX);
-    bool exclusive = type == CLAIM_ADDRESS && !port_claim_key_is_shared(key);
-    const char *user = exclusive ? memrchr(key, ' ', n) : NULL;
-    n = user ? (size_t)(user - key) : n;
-    k.b[0] = (char)type;
-    memcpy(k.b + 1, key, n);
-    k.b[1 + n] = 0;
-    k.n = 1 + n;
-    return k;
-}
-
-const struct holding *ledger_holding(const struct ledger *l, enum claim_type type, const char *key)
-{
-    struct claim_key k = claim_key(type, key);
-    return map_get(&l->by_key, k.b, k.n);
-}
-
-const struct holding *ledger_held(const struct ledger *l, const object_id *holder)
-{
-    return map_get(&l->by_owner, holder->b, sizeof(holder->b));
-}
-
-uint32_t claim_vni_number(const struct claim *c)
-{
-    char *end;
-    if (c->type != CLAIM_VNI || c->key[0] < '1' || c->key[0] > '9')
-        return 0;
-    unsigned long n = strtoul(c->key, &end, 10);
-    return *end == 0 && n <= VNI_MAX ? (uint32_t)n : 0;
-}
-
-static void ledger_take(struct ledger *l, const struct claim *c)
-{
-    struct claim_key k = claim_key(c->type, c->key);
-    if (map_get(&l->by_key, k.b, k.n))
-        return; /* it stays with its holder */
-    struct holding *h = MEM_NEW(struct holding);
-    struct claim_range range;
-    if (c->type == CLAIM_SUBNET &&
-        !(claim_range_parse(c->type, c->key, &range) && subnet_index_add(&l->subnets, &range, h))) {
-        free(h);
-        return;
-    }
-    h->claim = (struct claim){c->type, mem_strdup(c->key), c->holder};
-    h->vni = claim_vni_number(c);
-    struct holding *first = map_get(&l->by_owner, c->holder.b, sizeof(c->holder.b));
-    if (!first)
-        map_set(&l->by_owner, c->holder.b, sizeof(c->holder.b), h);
-    for (; first; first = first->next) { /* behind the others: what was taken first stays first */
-        if (!first->next) {
-            first->next = h;
-            break;
-        }
-    }
-    map_set(&l->by_key, k.b, k.n, h);
-    ledger_network_count(l, c, 1);
-    if (h->vni)
-        vni_set_take(&l->vnis, h->vni);
-}
-
-static void holding_free(void *p)
-{
-    struct holding *h = p;
-    if (h)
-        free(h->claim.key);
-    free(h);
-}
-
-static void range_released(struct ledger *l, const struct claim *c, const struct claim_key *k)
-{
-    struct claim_range range;
-    if (c->type == CLAIM_SUBNET && claim_range_parse(c->type, c->key, &range))
-        subnet_index_remove(&l->subnets, &range);
-    if (c->type != CLAIM_ADDRESS)
-        return;
-    if (l->released.n >= RELEASED_ADDRESSES_MAX) {
-        map_done_with(&l->released, free);
-        l->released = MAP_INIT_SEEDED(l->by_key.seed);
-    }
-    free(map_set(&l->released, k->b, k->n, mem_strdup(c->key)));
-}
-
-static void ledger_give(struct ledger *l, const struct claim *c)
-{
-    struct claim_key k = claim_key(c->type, c->key);
-    struct holding *h = map_get(&l->by_key, k.b, k.n);
-    if (!h || !ID_EQ(&h->claim.holder, &c->holder))
-        return; /* not his to free */
-    map_remove(&l->by_key, k.b, k.n);
-    struct holding *first = map_get(&l->by_owner, c->holder.b, sizeof(c->holder.b));
-    if (first == h && !h->next) {
-        map_remove(&l->by_owner, c->holder.b, sizeof(c->holder.b));
-    } else if (first == h) {
-        map_set(&l->by_owner, c->holder.b, sizeof(c->holder.b), h->next);
-    } else {
-        while (first->next != h)
-            first = first->next;
-        first->next = h->next;
-    }
-    if (h->vni)
-        vni_set_give(&l->vnis, h->vni);
-    range_released(l, &h->claim, &k);
-    ledger_network_count(l, &h->claim, -1);
-    holding_free(h);
-}
 
 static void decision_free(void *p)
 {
@@ -141,17 +31,9 @@ static struct decision *decision_copy(const struct decision *d)
     return copy;
 }
 
-/* Takes the decision over. */
-static void decision_set(struct map *m, const uint8_t change[HASH_BYTES], struct decision *taken)
-{
-    struct decision *former = map_set(m, change, HASH_BYTES, taken);
-    if (former)
-        decision_free(former);
-}
-
 static const struct removed *ledger_removal(const struct ledger *l, const node_id *node)
 {
-    return map_get(&l->removed, node->b, sizeof(node->b));
+    return cow_map_get(&l->removed, node->b, sizeof(node->b));
 }
 
 static void ledger_remove(struct ledger *l, const struct removal *r, uint64_t slot)
@@ -162,23 +44,21 @@ static void ledger_remove(struct ledger *l, const struct removal *r, uint64_t sl
     *own = (struct removed){.is = *r, .slot = slot};
     own->is.limits = r->limits_n ? mem_dup(r->limits, r->limits_n * sizeof(*r->limits)) : NULL;
     own->is.limits_cap = r->limits_n;
-    map_set(&l->removed, r->node.b, sizeof(r->node.b), own);
+    cow_map_set(&l->removals, &l->removed.n, sizeof(size_t), own);
+    cow_map_set(&l->removed, r->node.b, sizeof(r->node.b), own);
 }
 
 struct ledger *ledger_new(void)
 {
+    static const struct cow_type decision = {NULL, decision_free}, removal = {NULL, removal_free},
+                                 unowned = {NULL, NULL};
     struct ledger *l = MEM_NEW(struct ledger);
     uint64_t seed; /* keys are names that others chose; nothing that comes out depends on it */
     crypto_random(&seed, sizeof(seed));
-    l->by_key = MAP_INIT_SEEDED(seed);
-    l->by_owner = MAP_INIT_SEEDED(seed);
-    l->released = MAP_INIT_SEEDED(seed);
-    l->networks = MAP_INIT_SEEDED(seed);
-    l->decisions = MAP_INIT_SEEDED(seed);
-    l->removed = MAP_INIT_SEEDED(seed);
-    l->left_out = MAP_INIT_SEEDED(seed);
-    l->decided = MEM_NEW(struct decided);
-    *l->decided = (struct decided){.refs = 1, .by_change = MAP_INIT_SEEDED(seed)};
+    ledger_claims_init(l, seed);
+    l->decisions = COW_MAP_INIT(&decision, seed);
+    l->removed = COW_MAP_INIT(&removal, seed);
+    l->removals = l->left_out = COW_MAP_INIT(&unowned, seed);
     return l;
 }
 
@@ -186,20 +66,12 @@ void ledger_free(struct ledger *l)
 {
     if (!l)
         return;
-    map_done_with(&l->by_key, holding_free);
-    map_done(&l->by_owner);
-    map_done_with(&l->released, free);
-    ledger_networks_done(l);
-    free(l->subnets.v);
-    map_done_with(&l->decisions, decision_free);
-    if (--l->decided->refs == 0) {
-        map_done_with(&l->decided->by_change, decision_free);
-        free(l->decided);
-    }
-    map_done_with(&l->removed, removal_free);
-    map_done(&l->left_out);
+    ledger_claims_done(l);
+    cow_map_done(&l->decisions);
+    cow_map_done(&l->removed);
+    cow_map_done(&l->removals);
+    cow_map_done(&l->left_out);
     free(l->terms.v);
-    vni_set_done(&l->vnis);
     vni_set_done(&l->foreign);
     vni_set_done(&l->used);
     vni_set_done(&l->unconfirmed);
@@ -214,8 +86,8 @@ static void decision_free_yielding(void *p)
 
 void ledger_free_big(struct ledger *l)
 {
-    if (l->decided->refs == 1)
-        map_done_with(&l->decided->by_change, decision_free_yielding);
+    static const struct cow_type yielding = {NULL, decision_free_yielding};
+    l->decisions.type = &yielding;
     ledger_free(l);
 }
 
@@ -223,31 +95,15 @@ void ledger_free_big(struct ledger *l)
 static struct ledger *fork_begin(const struct ledger *l)
 {
     struct ledger *f = MEM_NEW(struct ledger);
-    const void *key;
-    size_t n;
-    void *value;
     f->last = l->last;
     if (l->terms.n)
         VEC_PUSH(&f->terms, *ledger_term(l));
     memcpy(f->last_hash, l->last_hash, sizeof(f->last_hash));
-    f->decided = l->decided;
-    f->decided->refs++;
-    f->decisions = MAP_INIT_SEEDED(l->decisions.seed);
-    f->removed = MAP_INIT_SEEDED(l->removed.seed);
-    for (size_t i = 0; map_each(&l->decisions, &i, &key, &n, &value);)
-        map_set(&f->decisions, key, n, decision_copy(value));
-    for (size_t i = 0; map_each(&l->removed, &i, NULL, NULL, &value);) {
-        const struct removed *r = value;
-        ledger_remove(f, &r->is, r->slot);
-    }
-    f->left_out = MAP_INIT_SEEDED(l->left_out.seed);
-    for (size_t i = 0; map_each(&l->left_out, &i, &key, &n, &value);)
-        map_set(&f->left_out, key, n, value);
+    f->decisions = cow_map_fork(&l->decisions);
+    f->removed = cow_map_fork(&l->removed);
+    f->removals = cow_map_fork(&l->removals);
+    f->left_out = cow_map_fork(&l->left_out);
     vni_set_copy(&f->foreign, &l->foreign);
-    f->by_key = MAP_INIT_SEEDED(l->by_key.seed);
-    f->by_owner = MAP_INIT_SEEDED(l->by_owner.seed);
-    f->released = MAP_INIT_SEEDED(l->released.seed);
-    f->networks = MAP_INIT_SEEDED(l->networks.seed);
     f->has_ranges = l->has_ranges;
     return f;
 }
@@ -255,13 +111,11 @@ static struct ledger *fork_begin(const struct ledger *l)
 struct ledger *ledger_fork(const struct ledger *l)
 {
     struct ledger *f = fork_begin(l);
-    void *held;
+    ledger_claims_fork(f, l);
     vni_set_copy(&f->used, &l->used);
     vni_set_copy(&f->unconfirmed, &l->unconfirmed);
     memcpy(f->recent, l->recent, sizeof(f->recent));
     f->recent_n = l->recent_n;
-    for (size_t i = 0; map_each(&l->by_key, &i, NULL, NULL, &held);)
-        ledger_take(f, &((const struct holding *)held)->claim);
     return f;
 }
 
@@ -269,9 +123,13 @@ struct ledger *ledger_part(const struct ledger *l, const struct map *objects)
 {
     struct ledger *f = fork_begin(l);
     const void *id;
-    for (size_t i = 0; map_each(objects, &i, &id, NULL, NULL);)
-        for (const struct holding *h = map_get(&l->by_owner, id, ID_BYTES); h; h = h->next)
-            ledger_take(f, &h->claim);
+    ledger_claims_init(f, l->by_key.seed);
+    for (size_t i = 0; map_each(objects, &i, &id, NULL, NULL);) {
+        const struct holdings *held = holdings_get(&l->by_owner, id, ID_BYTES);
+        for (size_t k = 0; k < held->n; k++)
+            if (!held->v[k]->reserve)
+                ledger_take(f, &held->v[k]->claim);
+    }
     return f;
 }
 
@@ -329,18 +187,7 @@ static int slot_follows(const struct ledger *l, const struct slot *s, struct err
 static void ledger_note(struct ledger *l, const struct slot *s)
 {
     const struct decision d = {s->number, s->granted, s->refusal};
-    struct map *own = &l->decisions;
-    if (l->decided->refs == 1) { /* nobody else reads it: what came meanwhile joins it */
-        const void *key;
-        size_t n;
-        void *value;
-        own = &l->decided->by_change;
-        for (size_t i = 0; map_each(&l->decisions, &i, &key, &n, &value);)
-            decision_set(own, key, value);
-        map_done(&l->decisions);
-        l->decisions = MAP_INIT_SEEDED(own->seed);
-    }
-    decision_set(own, s->change.b, decision_copy(&d));
+    cow_map_set(&l->decisions, s->change.b, HASH_BYTES, decision_copy(&d));
 }
 
 void ledger_effects(struct ledger *l, const struct slot *s)
@@ -380,15 +227,12 @@ int ledger_apply(struct ledger *l, const struct slot *s, struct err *e)
 
 void ledger_forget(struct ledger *l, const change_id *change)
 {
-    struct decision *d = map_remove(&l->decided->by_change, change->b, sizeof(change->b));
-    if (d)
-        decision_free(d);
+    cow_map_remove(&l->decisions, change->b, sizeof(change->b));
 }
 
 const struct decision *ledger_decision(const struct ledger *l, const change_id *change)
 {
-    const struct decision *d = map_get(&l->decisions, change->b, sizeof(change->b));
-    return d ? d : map_get(&l->decided->by_change, change->b, sizeof(change->b));
+    return cow_map_get(&l->decisions, change->b, sizeof(change->b));
 }
 
 bool ledger_removed(const struct ledger *l, const node_id *node, struct key_public *ret_key)
@@ -407,7 +251,7 @@ const struct removal *ledger_removal_of(const struct ledger *l, const node_id *n
 
 static uint64_t left_out_by(const struct ledger *l, const node_id *node)
 {
-    return (uintptr_t)map_get(&l->left_out, node->b, sizeof(node->b));
+    return (uintptr_t)cow_map_get(&l->left_out, node->b, sizeof(node->b));
 }
 
 uint64_t ledger_removed_by(const struct ledger *l, const node_id *node)
@@ -421,18 +265,19 @@ bool ledger_leave_out(struct ledger *l, const node_id *node, uint64_t slot)
     if (left_out_by(l, node) == slot)
         return false;
     if (slot)
-        map_set(&l->left_out, node->b, sizeof(node->b), (void *)(uintptr_t)slot);
+        cow_map_set(&l->left_out, node->b, sizeof(node->b), (void *)(uintptr_t)slot);
     else
-        map_remove(&l->left_out, node->b, sizeof(node->b));
+        cow_map_remove(&l->left_out, node->b, sizeof(node->b));
     return true;
 }
 
 bool ledger_removed_each(const struct ledger *l, size_t *cursor, node_id *ret_node)
 {
-    void *r;
-    if (!map_each(&l->removed, cursor, NULL, NULL, &r))
+    const struct removed *r = cow_map_get(&l->removals, cursor, sizeof(*cursor));
+    if (!r)
         return false;
-    *ret_node = ((const struct removed *)r)->is.node;
+    ++*cursor;
+    *ret_node = r->is.node;
     return true;
 }
 
@@ -459,9 +304,10 @@ uint64_t ledger_stream_limit(const struct ledger *l, const node_id *origin, uint
 
 uint32_t ledger_vni(const struct ledger *l, const object_id *overlay)
 {
-    for (const struct holding *h = ledger_held(l, overlay); h; h = h->next)
-        if (h->vni)
-            return h->vni;
+    const struct holdings *held = ledger_held(l, overlay);
+    for (size_t i = 0; i < held->n; i++)
+        if (held->v[i]->vni)
+            return held->v[i]->vni;
     return 0;
 }
 
@@ -495,7 +341,7 @@ enum change_status ledger_change_status(const struct ledger *l, const struct cha
 
 bool ledger_holds(const struct ledger *l, const object_id *object)
 {
-    return ledger_held(l, object) != NULL;
+    return ledger_held(l, object)->n > 0;
 }
 
 const object_id *ledger_claim_owner(const struct ledger *l, enum claim_type type, const char *key)
@@ -512,7 +358,7 @@ const struct claim *ledger_claim_rival(
     size_t at = 0;
     if (type == CLAIM_SUBNET && claim_range_parse(type, key, &range))
         do
-            h = subnet_index_overlap(&l->subnets, &range, &at);
+            h = subnet_index_overlap(&l->subnets->index, &range, &at);
         while (h && except && ID_EQ(&h->claim.holder, except));
     return h && !(except && ID_EQ(&h->claim.holder, except)) ? &h->claim : NULL;
 }
@@ -520,7 +366,7 @@ const struct claim *ledger_claim_rival(
 const char *ledger_last_address_claim(const struct ledger *l, const char *key)
 {
     struct claim_key k = claim_key(CLAIM_ADDRESS, key);
-    const struct holding *h = map_get(&l->by_key, k.b, k.n);
+    const struct holding *h = cow_map_get(&l->by_key, k.b, k.n);
     return h ? h->claim.key : map_get(&l->released, k.b, k.n);
 }
 

@@ -116,9 +116,11 @@ struct ledger *ledger_new(void);
 void ledger_free(struct ledger *l);
 /* The same, and it yields: nobody else may still reach it. */
 void ledger_free_big(struct ledger *l);
-/* A copy, for trying a change beside intent_fork: plan shows the VNI that an overlay would get. */
+/* An independent copy, for trying a change beside intent_fork: plan shows the VNI that an overlay
+ * would get. It takes constant time; the two share all that neither changes. */
 struct ledger *ledger_fork(const struct ledger *l);
-/* The same, of claims only those that these objects hold (ids are the keys). */
+/* The same, of claims only those that these objects hold (ids are the keys), without the
+ * addresses that overlays reserve for nodes. */
 struct ledger *ledger_part(const struct ledger *l, const struct map *objects);
 uint64_t ledger_last(const struct ledger *l); /* number of the last slot applied; 0: none */
 
@@ -272,14 +274,18 @@ bool change_removes(const struct change *c);
 /* A provisional removal: it counts only by a slot that begins a new line. */
 bool change_begins_line(const struct change *c);
 
-/* --- ledger_dump.c: the ledger in a snapshot; only for one that was never forked --- */
+/* --- ledger_dump.c: the ledger in a snapshot --- */
 
 /* Drops the decision of a collected change. */
 void ledger_forget(struct ledger *l, const change_id *change);
 struct ledger_cursor {
     size_t decision, claim;
+    struct cow_item *decisions, *claims;
 };
-/* Appends the next record of decisions and claims. false: there is none. */
+/* Only needed if the dump is abandoned before its end. */
+void ledger_cursor_done(struct ledger_cursor *at);
+/* Appends the next record of decisions and claims. false: there is none. The ledger must not change
+ * meanwhile. */
 bool ledger_dump(const struct ledger *l, struct ledger_cursor *at, struct buf *ret);
 /* Takes such a record, which is hostile. Errors: ERR_SYNTAX. */
 int ledger_restore(struct ledger *l, const uint8_t *p, size_t n);

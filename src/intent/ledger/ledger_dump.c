@@ -1,27 +1,40 @@
 /* ledger_dump.c: the ledger in a snapshot. Decisions and claims are written as bodies of slots, so
  * that they need no codec of their own. */
+#include <stdlib.h>
+
 #include "intent/ledger/ledger_inner.h"
 
 enum { DUMP_CLAIMS = 64 };
+
+void ledger_cursor_done(struct ledger_cursor *at)
+{
+    free(at->decisions);
+    free(at->claims);
+    at->decisions = at->claims = NULL;
+}
 
 bool ledger_dump(const struct ledger *l, struct ledger_cursor *at, struct buf *ret)
 {
     struct claim claims[DUMP_CLAIMS];
     struct slot s = {.number = 1, .granted = true, .voted = true, .claims = {.v = claims}};
-    const void *change;
-    void *p;
-    bool decides = map_each(&l->decided->by_change, &at->decision, &change, NULL, &p);
+    if (!at->decisions) {
+        at->decisions = cow_map_list(&l->decisions);
+        at->claims = cow_map_list(&l->by_key);
+    }
+    bool decides = at->decision < l->decisions.n;
     if (decides) {
-        const struct decision *d = p;
-        memcpy(s.change.b, change, HASH_BYTES);
+        const struct decision *d = at->decisions[at->decision].value;
+        memcpy(s.change.b, at->decisions[at->decision++].key, HASH_BYTES);
         s.number = d->slot;
         s.granted = d->granted;
         s.refusal = d->refusal;
     }
-    while (!decides && s.claims.n < DUMP_CLAIMS && map_each(&l->by_key, &at->claim, NULL, NULL, &p))
-        claims[s.claims.n++] = ((const struct holding *)p)->claim;
-    if (!decides && !s.claims.n)
+    while (!decides && s.claims.n < DUMP_CLAIMS && at->claim < l->by_key.n)
+        claims[s.claims.n++] = ((const struct holding *)at->claims[at->claim++].value)->claim;
+    if (!decides && !s.claims.n) {
+        ledger_cursor_done(at);
         return false;
+    }
     slot_body_encode(&s, ret);
     return true;
 }

@@ -8,48 +8,6 @@
 
 /* --- the index --- */
 
-static void network_free(void *p)
-{
-    struct network_claims *n = p;
-    map_done(&n->sharers);
-    free(n);
-}
-
-void ledger_networks_done(struct ledger *l)
-{
-    map_done_with(&l->networks, network_free);
-}
-
-static uintptr_t sharers_of(const struct network_claims *n, const struct ip *ip)
-{
-    return n ? (uintptr_t)map_get(&n->sharers, ip, sizeof(*ip)) : 0;
-}
-
-void ledger_network_count(struct ledger *l, const struct claim *claim, int step)
-{
-    struct port_claim c;
-    if (!port_claim_parse(claim, &c))
-        return;
-    struct network_claims *n = map_get_str(&l->networks, c.network);
-    if (!n) {
-        n = MEM_NEW(struct network_claims);
-        n->sharers = MAP_INIT_SEEDED(l->by_key.seed);
-        map_set_str(&l->networks, c.network, n);
-    }
-    uintptr_t sharers = sharers_of(n, &c.ip) + (uintptr_t)step;
-    if (c.use == ADDRESS_OF_PORT)
-        n->of_ports += (uint32_t)step;
-    else if (c.use == ADDRESS_SHARED && sharers)
-        map_set(&n->sharers, &c.ip, sizeof(c.ip), (void *)sharers);
-    else if (c.use == ADDRESS_SHARED)
-        map_remove(&n->sharers, &c.ip, sizeof(c.ip));
-    else if (step > 0)
-        n->last_reserved = c.ip;
-    n->claims += (uint32_t)step;
-    if (n->claims == 0)
-        network_free(map_remove_str(&l->networks, c.network));
-}
-
 /* Of by_key: the same for a port's own claim and a reserve's. */
 static struct claim_key address_key(const struct port_claim *c)
 {
@@ -58,10 +16,54 @@ static struct claim_key address_key(const struct port_claim *c)
     return claim_key(CLAIM_ADDRESS, PORT_CLAIM_KEY(&own));
 }
 
+static const struct holdings *sharers_of(const struct ledger *l, const struct port_claim *c)
+{
+    const struct claim_key k = address_key(c);
+    return holdings_get(&l->sharers, k.b, k.n);
+}
+
+const struct network_claims *ledger_network(const struct ledger *l, const char *overlay)
+{
+    const struct port_claim c = port_claim_of(overlay, &(struct ip){0});
+    return cow_map_get(&l->networks, c.network, strlen(c.network));
+}
+
+/* Returns whether the address has got its first sharer, or lost its last. */
+static bool sharers_count(
+    struct ledger *l, const struct port_claim *c, const struct holding *h, int step)
+{
+    const struct claim_key k = address_key(c);
+    const size_t addresses = l->sharers.n;
+    if (step > 0)
+        holdings_add(&l->sharers, k.b, k.n, h);
+    else
+        holdings_remove(&l->sharers, k.b, k.n, h);
+    return l->sharers.n != addresses;
+}
+
+void ledger_network_count(struct ledger *l, const struct holding *h, int step)
+{
+    struct port_claim c;
+    if (!port_claim_parse(&h->claim, &c))
+        return;
+    struct network_claims *n = cow_map_edit(&l->networks, c.network, strlen(c.network));
+    if (!n) {
+        n = MEM_NEW(struct network_claims);
+        cow_map_set(&l->networks, c.network, strlen(c.network), n);
+    }
+    if (c.use == ADDRESS_OF_PORT || (c.use == ADDRESS_SHARED && sharers_count(l, &c, h, step)))
+        n->used += (uint32_t)step;
+    else if (c.use == ADDRESS_RESERVED && step > 0)
+        n->last_reserved = c.ip;
+    n->claims += (uint32_t)step;
+    if (n->claims == 0)
+        cow_map_remove(&l->networks, c.network, strlen(c.network));
+}
+
 const struct holding *ledger_address_holding(const struct ledger *l, const struct port_claim *c)
 {
     const struct claim_key k = address_key(c);
-    return map_get(&l->by_key, k.b, k.n);
+    return cow_map_get(&l->by_key, k.b, k.n);
 }
 
 const struct claim *ledger_address_holder(const struct ledger *l, const struct port_claim *c)
@@ -73,16 +75,15 @@ const struct claim *ledger_address_holder(const struct ledger *l, const struct p
 enum availability ledger_address_availability(const struct ledger *l, const struct port_claim *c)
 {
     const struct claim_key k = address_key(c);
-    if (map_get(&l->by_key, k.b, k.n) || sharers_of(map_get_str(&l->networks, c->network), &c->ip))
+    if (cow_map_get(&l->by_key, k.b, k.n) || cow_map_get(&l->sharers, k.b, k.n))
         return ADDRESS_TAKEN;
     return map_get(&l->released, k.b, k.n) ? ADDRESS_RELEASED : ADDRESS_FREE;
 }
 
 uint32_t ledger_addresses_used(const struct ledger *l, const char *overlay)
 {
-    const struct port_claim c = port_claim_of(overlay, &(struct ip){0});
-    const struct network_claims *n = map_get_str(&l->networks, c.network);
-    return n ? n->of_ports + (uint32_t)n->sharers.n : 0;
+    const struct network_claims *n = ledger_network(l, overlay);
+    return n ? n->used : 0;
 }
 
 /* --- what an object needs --- */
@@ -162,17 +163,10 @@ static int refuse(struct proposal *p, const struct port_claim *c, const object_i
 /* A port that shares the address, and goes on doing so. */
 static const object_id *sharer_of(const struct proposal *p, const struct port_claim *c)
 {
-    struct port_claim its;
-    void *held;
-    if (!sharers_of(map_get_str(&p->l->networks, c->network), &c->ip))
-        return NULL;
-    for (size_t i = 0; map_each(&p->l->by_key, &i, NULL, NULL, &held);) {
-        const struct holding *h = held;
-        if (port_claim_key_is_shared(h->claim.key) && port_claim_parse(&h->claim, &its) &&
-            ip_cmp(&its.ip, &c->ip) == 0 && strcmp(its.network, c->network) == 0 &&
-            !proposal_frees(p, h))
-            return &h->claim.holder;
-    }
+    const struct holdings *all = sharers_of(p->l, c);
+    for (size_t i = 0; i < all->n; i++)
+        if (!proposal_frees(p, all->v[i]))
+            return &all->v[i]->claim.holder;
     return NULL;
 }
 
@@ -222,7 +216,7 @@ static int check_endpoints(struct proposal *p, const struct object *overlay)
 {
     struct claim_range range;
     if (!ifname_valid(overlay->name) || !value_get(overlay->spec, "assigned") ||
-        !map_get_str(&p->l->networks, port_claim_of(overlay->name, &(struct ip){0}).network))
+        !ledger_network(p->l, overlay->name))
         return 0;
     for (size_t i = 0; i < p->slot.claims.n; i++) {
         const struct claim *claim = &p->slot.claims.v[i];

@@ -39,6 +39,8 @@ int claim_refuse(
 bool object_keeps_port_claim(const struct object *o, const struct claim *c);
 /* Whether the addresses of this object are claimed: it is a port of an overlay. */
 bool port_is_claimant(const struct proposal *p, const struct object *o);
+/* NULL: no address of the overlay is claimed. */
+const struct network_claims *ledger_network(const struct ledger *l, const char *overlay);
 /* The claim of a port or a reserve on this address. */
 const struct holding *ledger_address_holding(const struct ledger *l, const struct port_claim *c);
 int proposal_claim_address(struct proposal *p, const struct port_claim *c, const object_id *port);

@@ -129,13 +129,15 @@ static void free_unneeded(struct proposal *p, const struct op *op)
     struct need need = {0}; /* a delete's */
     if (!intent_fits(p->before, op) || (op->type == OP_DELETE && !delete_is_whole(p, op)))
         return;
-    const struct holding *h = ledger_held(p->l, &op->object->id);
-    if (h && op->type == OP_PUT)
+    const struct holdings *held = ledger_held(p->l, &op->object->id);
+    if (held->n && op->type == OP_PUT)
         need_of(p, op->object, &need);
-    for (; h; h = h->next)
+    for (size_t i = 0; i < held->n; i++) {
+        const struct holding *h = held->v[i];
         if (op->type == OP_DELETE ||
             (!need_keeps(&need, &h->claim) && !others_keep(p, op, &h->claim)))
             proposal_free(p, h);
+    }
     need_done(&need);
 }
 
@@ -203,7 +205,7 @@ static int claim_subnet(struct proposal *p, const char *key, const object_id *ho
     size_t at = 0;
     if (!claim_range_parse(CLAIM_SUBNET, key, &range))
         return 0;
-    while ((h = subnet_index_overlap(&p->l->subnets, &range, &at))) {
+    while ((h = subnet_index_overlap(&p->l->subnets->index, &range, &at))) {
         struct claim_key k = claim_key(CLAIM_SUBNET, h->claim.key);
         if (!map_get(&p->freed, k.b, k.n))
             return claim_again(p, &h->claim, key, holder);
@@ -254,7 +256,7 @@ static int claim_all_named(struct proposal *p, const struct op *op)
 static bool is_established(const struct object *rival, const void *ctx)
 {
     const struct proposal *p = ctx;
-    if (!ledger_held(p->l, &rival->id))
+    if (!ledger_holds(p->l, &rival->id))
         return false;
     for (size_t i = 0; i < p->c->ops_n; i++)
         if (ID_EQ(&p->c->ops[i].object->id, &rival->id))
@@ -317,13 +319,11 @@ static bool has_vni(const struct proposal *p, const object_id *id)
 {
     if (map_get(&p->picked, id->b, sizeof(id->b)))
         return true;
-    const struct holding *h = ledger_held(p->l, id);
-    while (h && !h->vni)
-        h = h->next;
-    if (!h)
-        return false;
-    struct claim_key k = claim_key(CLAIM_VNI, h->claim.key);
-    return !map_get(&p->freed, k.b, k.n);
+    const struct holdings *held = ledger_held(p->l, id);
+    for (size_t i = 0; i < held->n; i++)
+        if (held->v[i]->vni)
+            return !proposal_frees(p, held->v[i]);
+    return false;
 }
 
 static int refuse_exhausted(struct proposal *p, const char *pool, const struct uint_range *range)
@@ -589,7 +589,7 @@ bool ledger_concerns_now(const struct ledger *l, const struct change *c)
         const struct op *op = &c->ops[i];
         const struct object *o = op->object;
         /* A NIC claims no name, but may hold addresses, or name some that it has lost. */
-        if (ledger_held(l, &o->id) || (op->type == OP_PUT && pools_are_used(o)) ||
+        if (ledger_holds(l, &o->id) || (op->type == OP_PUT && pools_are_used(o)) ||
             names_addresses(op) || change_has_reserve(c))
             return true;
         bool spans = op->type == OP_PUT && (has_vni_field(o) || !nodes_is_local(&o->nodes));
@@ -621,9 +621,9 @@ static bool op_claims_anew(const struct proposal *p, const struct op *op)
     struct need need;
     need_of(p, op->object, &need);
     bool name = !need.name[0], vni = !need.vni[0] && !need.pool, tunnel = !need.tunnel;
-    const struct holding *h = ID_IS_ZERO(&op->object->id) ? NULL
-                                                          : ledger_held(p->l, &op->object->id);
-    for (; h; h = h->next) {
+    const struct holdings *held = ledger_held(p->l, &op->object->id);
+    for (size_t i = 0; !ID_IS_ZERO(&op->object->id) && i < held->n; i++) {
+        const struct holding *h = held->v[i];
         if (!need_keeps(&need, &h->claim))
             continue;
         name |= h->claim.type == CLAIM_NAME;

@@ -14,23 +14,28 @@ enum { FILLS_MAX = 4096 };
 
 static bool is_reserve(const struct holding *h, struct port_claim *ret)
 {
-    return h && port_claim_parse(&h->claim, ret) && ret->use == ADDRESS_RESERVED;
+    if (!h || !h->reserve)
+        return false;
+    *ret = *h->reserve;
+    return true;
 }
 
 bool ledger_each_reserved(
     const struct ledger *l, const object_id *overlay, const void **cursor, struct port_claim *ret)
 {
-    const struct holding *last = *cursor, *h = last ? last->next : ledger_held(l, overlay);
-    while (h && !is_reserve(h, ret))
-        h = h->next;
-    *cursor = h;
-    return h != NULL;
+    const struct holdings *held = ledger_held(l, overlay);
+    const struct holding *const *last = *cursor;
+    for (size_t i = last ? (size_t)(last - held->v) + 1 : 0; i < held->n; i++) {
+        *cursor = &held->v[i];
+        if (is_reserve(held->v[i], ret))
+            return true;
+    }
+    return false;
 }
 
 uint32_t ledger_reserve_position(const struct ledger *l, const struct guest_pool *p)
 {
-    const struct port_claim c = port_claim_of(p->overlay->name, &(struct ip){0});
-    const struct network_claims *n = map_get_str(&l->networks, c.network);
+    const struct network_claims *n = ledger_network(l, p->overlay->name);
     return n ? guest_pool_position_after(p, &n->last_reserved) : 0;
 }
 
@@ -119,19 +124,21 @@ static void release(struct proposal *p, const struct holding *h, const struct po
 void proposal_release_reserves(struct proposal *p)
 {
     struct port_claim c, held;
-    void *any;
     for (struct release_cursor i = {0}; change_each_release(p->c, &i, &c);) {
         const struct holding *h = ledger_address_holding(p->l, &c);
         yield();
         if (is_reserve(h, &held) && ID_EQ(&held.node, &c.node))
             release(p, h, &c);
     }
-    for (size_t i = 0; p->removes && p->slot.freed.n < SLOT_CLAIMS_MAX / 2 &&
-                       map_each(&p->l->by_key, &i, NULL, NULL, &any);) {
+    if (!p->removes)
+        return;
+    struct cow_item *all = cow_map_list(&p->l->by_key);
+    for (size_t i = 0; p->slot.freed.n < SLOT_CLAIMS_MAX / 2 && i < p->l->by_key.n; i++) {
         yield();
-        if (is_reserve(any, &held) && is_gone(p, &held.node))
-            release(p, any, &held);
+        if (is_reserve(all[i].value, &held) && is_gone(p, &held.node))
+            release(p, all[i].value, &held);
     }
+    free(all);
 }
 
 static bool change_lists(const struct change *change, const struct port_claim *held)
@@ -235,7 +242,9 @@ static void hold(struct filling *f, const node_id *node)
 static void count_reserves(struct filling *f)
 {
     struct port_claim c;
-    for (const struct holding *h = ledger_held(f->p->l, &f->pool.overlay->id); h; h = h->next) {
+    const struct holdings *held = ledger_held(f->p->l, &f->pool.overlay->id);
+    for (size_t i = 0; i < held->n; i++) {
+        const struct holding *h = held->v[i];
         if (!is_reserve(h, &c) || proposal_frees(f->p, h))
             continue;
         if (is_gone(f->p, &c.node))

@@ -1,4 +1,6 @@
 /* ledger_term.c: who decides which slot, and what they may be offered. */
+#include <stdlib.h>
+
 #include "intent/ledger/ledger_inner.h"
 
 const struct term *ledger_term_of(const struct ledger *l, uint64_t number)
@@ -55,13 +57,13 @@ bool ledger_may_follow(const struct ledger *l, const struct slot *s)
 
 void ledger_free_orphans(const struct ledger *l, const struct intent *in, struct slot *s)
 {
-    void *held;
-    for (size_t i = 0;
-         s->freed.n < SLOT_CLAIMS_MAX && map_each(&l->by_key, &i, NULL, NULL, &held);) {
-        const struct claim *c = &((const struct holding *)held)->claim;
+    struct cow_item *all = cow_map_list(&l->by_key);
+    for (size_t i = 0; s->freed.n < SLOT_CLAIMS_MAX && i < l->by_key.n; i++) {
+        const struct claim *c = &((const struct holding *)all[i].value)->claim;
         if (!intent_entry(in, &c->holder))
             claims_add(&s->freed, c->type, c->key, &c->holder);
     }
+    free(all);
 }
 
 bool change_begins_line(const struct change *c)

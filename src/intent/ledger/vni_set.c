@@ -10,25 +10,27 @@
 enum { WORD = 64, WORDS = VNI_PAGE / WORD };
 
 struct vni_page {
-    uint32_t taken;
+    uint32_t taken, refs;
     uint64_t bits[WORDS];
 };
 
 void vni_set_done(struct vni_set *s)
 {
-    for (size_t i = 0; i < s->pages_n; i++)
-        free(s->pages[i]);
-    free(s->pages);
+    if (s->refs && --*s->refs == 0) {
+        for (size_t i = 0; i < s->pages_n; i++)
+            if (s->pages[i] && --s->pages[i]->refs == 0)
+                free(s->pages[i]);
+        free(s->pages);
+        free(s->refs);
+    }
     *s = (struct vni_set){0};
 }
 
 void vni_set_copy(struct vni_set *dst, const struct vni_set *src)
 {
-    dst->pages_n = src->pages_n;
-    dst->pages = src->pages ? mem_dup(src->pages, src->pages_n * sizeof(*src->pages)) : NULL;
-    for (size_t i = 0; dst->pages && i < dst->pages_n; i++)
-        if (src->pages[i])
-            dst->pages[i] = mem_dup(src->pages[i], sizeof(struct vni_page));
+    *dst = *src;
+    if (dst->refs)
+        ++*dst->refs;
 }
 
 static struct vni_page *page_of(const struct vni_set *s, uint32_t vni)
@@ -52,15 +54,36 @@ bool vni_set_has(const struct vni_set *s, uint32_t vni)
     return p && (*word_of(p, vni) & bit_of(vni));
 }
 
+static void table_own(struct vni_set *s)
+{
+    if (s->refs && *s->refs == 1)
+        return;
+    if (s->refs) {
+        --*s->refs;
+        s->pages = mem_dup(s->pages, s->pages_n * sizeof(*s->pages));
+        for (size_t i = 0; i < s->pages_n; i++)
+            if (s->pages[i])
+                s->pages[i]->refs++;
+    }
+    s->refs = mem_dup(&(size_t){1}, sizeof(size_t));
+}
+
+/* The VNI's page, which no other set uses. */
 static struct vni_page *page_make(struct vni_set *s, uint32_t vni)
 {
+    table_own(s);
     if (vni / VNI_PAGE >= s->pages_n)
         s->pages = mem_resize(s->pages, (vni / VNI_PAGE + 1) * sizeof(*s->pages));
     while (vni / VNI_PAGE >= s->pages_n)
         s->pages[s->pages_n++] = NULL;
     struct vni_page **p = &s->pages[vni / VNI_PAGE];
-    if (!*p)
+    if (!*p) {
         *p = MEM_NEW(struct vni_page);
+    } else if ((*p)->refs > 1) {
+        (*p)->refs--;
+        *p = mem_dup(*p, sizeof(**p));
+    }
+    (*p)->refs = 1;
     return *p;
 }
 
@@ -108,9 +131,9 @@ void vni_set_join(struct vni_set *s, const struct vni_set *other)
 
 void vni_set_give(struct vni_set *s, uint32_t vni)
 {
-    struct vni_page *p = page_of(s, vni);
     if (!vni_set_has(s, vni))
         return;
+    struct vni_page *p = page_make(s, vni);
     *word_of(p, vni) &= ~bit_of(vni);
     p->taken--;
 }

@@ -3,6 +3,7 @@
 #define KAR_INTENT_LEDGER_VNI_SET_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 enum { VNI_MAX = 0xffffff, VNI_PAGE = 4096, VNI_RANGES_MAX = 65536 };
@@ -12,9 +13,11 @@ struct value;
 struct vni_set {
     struct vni_page **pages; /* up to the highest that was ever used */
     uint32_t pages_n;
+    size_t *refs; /* the sets that share `pages` */
 };
 
 void vni_set_done(struct vni_set *s);
+/* In constant time: a page is copied when either set changes it. */
 void vni_set_copy(struct vni_set *dst, const struct vni_set *src);
 /* Numbers above VNI_MAX are ignored. */
 void vni_set_take(struct vni_set *s, uint32_t vni);
