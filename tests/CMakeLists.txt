@@ -10,6 +10,7 @@ kar_unit_tests(schema schema schema_yaml)
 kar_unit_tests(store store store_lmdb)
 kar_unit_tests(intent intent store_lmdb)
 target_link_options(intent_ballot_test PRIVATE "-Wl,--wrap=vote_sign,--wrap=vote_verify")
+target_link_options(intent_fork_test PRIVATE "-Wl,--wrap=mem_alloc,--wrap=mem_dup") # counted
 kar_unit_tests(rules rules)
 kar_unit_tests(netcfg netcfg)
 target_link_libraries(netcfg_removal_test PRIVATE netcfg_nl)
@@ -44,6 +45,7 @@ foreach(heard agent_call_answered agent_call_serve agent_fact_heard) # spoiled o
     target_link_options(agent_faulty_test PRIVATE "-Wl,--wrap=${heard}")
 endforeach()
 target_link_options(agent_published_test PRIVATE "-Wl,--wrap=object_status") # states as it likes
+target_link_options(agent_keeper_cost_test PRIVATE "-Wl,--wrap=ledger_each_reserved") # counted
 target_sources(agent_liar_test PRIVATE unit/gossip/mouth.c)
 target_include_directories(agent_liar_test PRIVATE unit/gossip)
 kar_unit_tests(cli cli)

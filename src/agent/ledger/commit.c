@@ -148,6 +148,7 @@ int agent_ledger_slot(struct agent *a, const struct slot *s, bool *ret_nodes, st
         log_decision(a, s);
         log_acceptors(a, s);
         ledger_queue_slot(a, s, c);
+        own_reserve_slot(a, s, c);
         vni_reuse_slot(a, s, c);
     }
     change_free(c);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/changed_objects.h"
 #include "agent/cluster/change_log.h"
 #include "agent/cluster/record.h"
 #include "agent/cluster/stream.h"
@@ -19,6 +20,7 @@ static const char META_RESERVE[] = "reserve";
 
 struct own_reserve {
     struct map spent; /* key of the claim → the id of the last change that lists it */
+    struct reserve_reviews reviews;
     bool known;
     unsigned signs; /* bit mask: the signs of a restore seen in this run */
     bool restored, saved_restored, saving;
@@ -37,6 +39,67 @@ static int own_reserve_load(struct agent *a, struct err *e)
 static void own_reserve_done(struct agent *a)
 {
     map_done_with(&a->reserve->spent, free);
+    map_done(&a->reserve->reviews.overlays);
+}
+
+/* --- the overlays to review --- */
+
+struct reserve_reviews *own_reserve_reviews(struct agent *a)
+{
+    return &a->reserve->reviews;
+}
+
+static void note_overlay(struct agent *a, const object_id *id)
+{
+    struct reserve_reviews *x = &a->reserve->reviews;
+    x->all |= x->overlays.n >= CHANGED_OBJECTS_MAX;
+    if (!x->all)
+        map_set(&x->overlays, id->b, ID_BYTES, x);
+}
+
+/* An overlay of other nodes only matters while it has a reserve of this node, and only a change of
+ * that overlay or of a node leads to that. */
+static void note_network(struct agent *a, const char *name)
+{
+    const struct object *o = intent_find(a->intent, KIND_OVERLAY, name, a->node, NULL);
+    if (o)
+        note_overlay(a, &o->id);
+}
+
+static void note_change(struct agent *a, const struct change *c)
+{
+    const struct value *listed = change_has_reserve(c) ? c->ops[0].reserve : NULL;
+    struct port_claim claim;
+    for (size_t i = 0; listed && i < listed->n; i++)
+        note_network(a, listed->keys[i]);
+    for (const struct op *op = c->ops; !a->reserve->reviews.all && op < c->ops + c->ops_n; op++) {
+        if (op->object->kind == KIND_OVERLAY)
+            note_overlay(a, &op->object->id);
+        else if (op->type == OP_PUT && port_each_claim(op->object, &(size_t){0}, &claim))
+            note_network(a, claim.network);
+    }
+}
+
+static void note_claims(struct agent *a, const struct claims *l)
+{
+    struct port_claim claim;
+    for (const struct claim *c = l->v; !a->reserve->reviews.all && c < VEC_END(l); c++) {
+        if (!port_claim_parse(c, &claim))
+            continue;
+        if (claim.use == ADDRESS_RESERVED && ID_EQ(&claim.node, &a->identity.self))
+            note_overlay(a, &c->holder);
+        else
+            note_network(a, claim.network);
+    }
+}
+
+void own_reserve_slot(struct agent *a, const struct slot *s, const struct change *c)
+{
+    a->reserve->reviews.all |= !s->granted; /* objects may return to older revisions */
+    note_claims(a, &s->claims);
+    note_claims(a, &s->freed);
+    if (c)
+        note_change(a, c);
 }
 
 /* --- spent addresses --- */
@@ -51,6 +114,7 @@ static bool is_undecided(const struct agent *a, const change_id *id)
 void own_reserve_change(struct agent *a, const struct change *c)
 {
     struct port_claim claim;
+    note_change(a, c);
     if (!ID_EQ(&c->origin, &a->identity.self) || ledger_decision(a->ledger, &c->id))
         return;
     for (struct release_cursor i = {0}; change_each_release(c, &i, &claim);)

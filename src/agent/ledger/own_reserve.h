@@ -12,6 +12,15 @@ struct agent;
 
 /* Call when a change has become durable. */
 void own_reserve_change(struct agent *a, const struct change *c);
+/* Call when a ledger entry has been applied. `c`: its change, or NULL. */
+void own_reserve_slot(struct agent *a, const struct slot *s, const struct change *c);
+
+/* The overlays whose reserves the changes and ledger entries so far may have affected. */
+struct reserve_reviews {
+    bool all;
+    struct map overlays; /* their ids; the reviewer removes them */
+};
+struct reserve_reviews *own_reserve_reviews(struct agent *a);
 
 /* Whether this node knows all the addresses that it has spent. */
 bool own_reserve_is_known(struct agent *a);

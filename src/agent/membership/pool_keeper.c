@@ -20,11 +20,12 @@ enum {
     STANDBY_MS = 2000, /* between checks of whether this node has become the keeper */
     GAP_MAX_MS = 8000, /* between consecutive edits */
 };
+enum { K_POOLED = K_ADDRESSED | K(OVERLAY) };
 static const char MESSAGE[] = "pool addresses updated";
 
 struct pool_keeper {
-    bool has_pools; /* as of the last change */
-    bool busy;      /* a job is under way */
+    struct changed_objects to_review; /* all: every object with pools */
+    bool busy;                        /* a job is under way */
     time_ms due;
     time_ms edited_at, gap_ms;
 };
@@ -32,6 +33,11 @@ struct pool_keeper {
 static void pool_keeper_init(struct agent *a)
 {
     a->pool_keeper->due = TIME_NEVER;
+}
+
+static void pool_keeper_done(struct agent *a)
+{
+    changed_objects_done(&a->pool_keeper->to_review);
 }
 
 static void look_in(struct agent *a, time_ms ms)
@@ -42,40 +48,72 @@ static void look_in(struct agent *a, time_ms ms)
     k->due = at < k->due ? at : k->due;
 }
 
-/* The next object with a revision that uses pools. */
-static const struct entry *each_pooled(const struct agent *a, size_t *cursor)
+/* The object's entry, if one of its revisions uses pools. */
+static const struct entry *pooled(const struct agent *a, const object_id *id)
 {
-    const struct object *o;
-    while ((o = intent_each(a->intent, -1, cursor))) {
-        const struct entry *e = (K_ADDRESSED | K(OVERLAY)) & 1U << o->kind
-                                    ? intent_entry(a->intent, &o->id)
-                                    : NULL;
-        for (size_t i = 0; e && i < e->revs_n; i++)
-            if (e->revs[i]->type == OP_PUT && pools_are_used(e->revs[i]->object))
-                return e;
-    }
+    const struct entry *e = intent_get(a->intent, id) ? intent_entry(a->intent, id) : NULL;
+    for (size_t i = 0; e && i < e->revs_n; i++)
+        if (e->revs[i]->type == OP_PUT && K_POOLED & 1U << e->revs[i]->object->kind &&
+            pools_are_used(e->revs[i]->object))
+            return e;
     return NULL;
 }
 
-/* Ports neither use nor release the addresses of pools. */
-static bool only_ports_changed(const struct delta *d)
+struct cursor {
+    int kind;
+    size_t at;
+};
+
+static const struct entry *each_pooled(const struct agent *a, struct cursor *i)
 {
-    bool only = !d->all;
-    for (size_t i = 0; i < d->objects_n; i++)
-        only &= d->objects[i].kind == KIND_PORT;
-    return only;
+    const struct object *o;
+    const struct entry *e;
+    for (; i->kind < KIND_COUNT; i->kind++, i->at = 0)
+        while (K_POOLED & 1U << i->kind && (o = intent_each(a->intent, i->kind, &i->at)))
+            if ((e = pooled(a, &o->id)))
+                return e;
+    return NULL;
+}
+
+static const struct entry *each_due(const struct agent *a, struct cursor *i)
+{
+    const struct changed_objects *set = &a->pool_keeper->to_review;
+    const struct entry *e = NULL;
+    if (set->all)
+        return each_pooled(a, i);
+    while (!e && i->at < set->n)
+        e = pooled(a, &set->v[i->at++].id);
+    return e;
+}
+
+/* A new overlay or router releases no address, and changes the pools of no other object. */
+static bool affects_only_itself(const struct agent *a, const struct changed_object *x)
+{
+    const struct entry *e = intent_entry(a->intent, &x->id);
+    return (x->kind == KIND_OVERLAY || x->kind == KIND_ROUTER) && e && e->revs_n == 1 &&
+           e->revs[0]->type == OP_PUT && e->revs[0]->hlc == e->created;
 }
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    struct pool_keeper *k = a->pool_keeper;
-    size_t cursor = 0;
-    if (only_ports_changed(d))
-        return;
-    /* A change on the incremental path has no pools, and must not cost a walk over all objects. */
-    if (d->all)
-        k->has_pools = each_pooled(a, &cursor) != NULL;
-    if (k->has_pools)
+    struct changed_objects *set = &a->pool_keeper->to_review;
+    bool all = d->all, any = false;
+    for (size_t i = 0; i < d->objects_n; i++) {
+        const struct changed_object *x = &d->objects[i];
+        if (x->kind == KIND_PORT || x->kind == KIND_FIREWALL)
+            continue; /* they neither use nor release the addresses of pools */
+        if (!affects_only_itself(a, x)) {
+            all = true;
+        } else if (pooled(a, &x->id)) {
+            changed_objects_add(set, *x);
+            any = true;
+        }
+    }
+    if (all)
+        any = set->all = each_pooled(a, &(struct cursor){0}) != NULL;
+    if (all && !any)
+        changed_objects_done(set);
+    if (any)
         look_in(a, SOON_MS);
 }
 
@@ -191,13 +229,13 @@ static void edits_find(struct agent *a, struct change *ret)
     } previous = {0};
     struct merge *m = MEM_NEW(struct merge);
     const struct entry *e;
-    for (size_t i = 0; (e = each_pooled(a, &i));) {
+    for (struct cursor i = {0}; (e = each_due(a, &i));) {
         if (!merge_find(a, e, m))
             continue;
         merge_add(m, all);
         VEC_PUSH(&previous, m->kept->object);
     }
-    struct assigner *x = assigner_new(a->intent, a->ledger, all);
+    struct assigner *x = previous.n ? assigner_new(a->intent, a->ledger, all) : NULL;
     for (size_t i = 0; i < previous.n; i++) {
         const struct op *op = &all->ops[i];
         const struct object *o = op->object;
@@ -229,8 +267,10 @@ static int edit_make(
     (void)b, (void)ctx;
     edits_find(a, d->change);
     edits_skip_refused(a, d->change);
-    if (d->change->ops_n == 0)
+    if (d->change->ops_n == 0) {
+        changed_objects_done(&a->pool_keeper->to_review);
         return err_set(e, ERR_STALE, what("the pool addresses are up to date"), NULL, NULL);
+    }
     d->gated = true;
     return draft_managed(a, d, "kard", MESSAGE, e);
 }
@@ -277,7 +317,7 @@ static bool pool_keeper_work(struct agent *a)
     if (pool_keeper_deadline(a) > agent_now(a))
         return false;
     k->due = TIME_NEVER;
-    if (!k->has_pools || !a->founded || a->removed)
+    if (!changed_objects_any(&k->to_review) || !a->founded || a->removed)
         return true;
     if (!is_keeper(a)) {
         look_in(a, STANDBY_MS);
@@ -293,6 +333,7 @@ static bool pool_keeper_work(struct agent *a)
 const struct component pool_keeper_component = {
     .state_bytes = sizeof(struct pool_keeper),
     .init = pool_keeper_init,
+    .done = pool_keeper_done,
     .runs = RUNS_UNTIL_STOP,
     .work = pool_keeper_work,
     .deadline = pool_keeper_deadline,

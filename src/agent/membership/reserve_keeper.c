@@ -56,8 +56,9 @@ static void look_in(struct agent *a, time_ms ms)
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    (void)d;
-    if (ledger_has_ranges(a->ledger))
+    struct reserve_reviews *due = own_reserve_reviews(a);
+    due->all |= d->input != INPUT_CONFIG;
+    if (ledger_has_ranges(a->ledger) && (due->all || due->overlays.n))
         look_in(a, SOON_MS);
 }
 
@@ -98,14 +99,29 @@ static bool review(struct agent *a, const struct object *o, struct change *c)
     return releases || asks;
 }
 
-static bool review_all(struct agent *a, struct change *c)
+/* The same for the overlays that changes have affected. Each stays due until it needs nothing. */
+static bool review_due(struct agent *a, struct change *c)
 {
+    struct reserve_reviews *due = own_reserve_reviews(a);
     const struct object *o;
+    const void *key;
     bool any = false;
-    for (size_t i = 0; (c || !any) && (o = intent_each(a->intent, KIND_OVERLAY, &i));) {
+    for (size_t i = 0; due->all && (o = intent_each(a->intent, KIND_OVERLAY, &i));)
+        map_set(&due->overlays, o->id.b, ID_BYTES, due);
+    due->all = false;
+    for (size_t i = 0; (c || !any) && map_each(&due->overlays, &i, &key, NULL, NULL);) {
+        const object_id id = *(const object_id *)key;
         yield();
-        any |= ledger_vni(a->ledger, &o->id) && review(a, o, c);
+        o = intent_get(a->intent, &id);
+        if (!o)
+            free(map_remove(&a->reserve_keeper->asked, id.b, ID_BYTES));
+        if (o && o->kind == KIND_OVERLAY && ledger_vni(a->ledger, &id) && review(a, o, c))
+            any = true;
+        else
+            map_remove(&due->overlays, id.b, ID_BYTES);
     }
+    if (due->overlays.n == 0)
+        map_done(&due->overlays);
     return any;
 }
 
@@ -118,7 +134,7 @@ static int change_make(
     (void)b, (void)ctx;
     a->opt.clock.random(a->opt.clock.ctx, &id, sizeof(id));
     reserve_add_placeholder(d->change, &id);
-    if (!own_reserve_is_known(a) || !review_all(a, d->change))
+    if (!own_reserve_is_known(a) || !review_due(a, d->change))
         return err_set(e, ERR_STALE, what("the address reserve is up to date"), NULL, NULL);
     return draft_managed(a, d, "kard", "address reserve updated", e);
 }
@@ -144,6 +160,7 @@ static void change_failed(void *ctx, const struct errs *errs, const struct errs 
     if (failed) {
         agent_log(a, LOG_WARN, "cannot update the address reserve yet: %s", errs->v[0].what);
         forget_requests(a->reserve_keeper);
+        own_reserve_reviews(a)->all = true;
     }
     change_ended(a, failed ? RETRY_MS : SOON_MS);
 }
@@ -159,7 +176,7 @@ static bool reserve_keeper_work(struct agent *a)
     if (reserve_keeper_deadline(a) > agent_now(a))
         return false;
     k->due = TIME_NEVER;
-    if (!a->founded || a->removed || !review_all(a, NULL))
+    if (!a->founded || a->removed || !review_due(a, NULL))
         return true;
     /* Without a quorum the reserve is all that this node has. */
     if (agent_is_member(a, NULL) < 0 || !quorum_is_reached(a) || !own_reserve_is_known(a)) {
@@ -180,6 +197,6 @@ const struct component reserve_keeper_component = {
     .runs = RUNS_UNTIL_STOP,
     .work = reserve_keeper_work,
     .deadline = reserve_keeper_deadline,
-    .inputs = INPUT_CONFIG | INPUT_GOSSIP,
+    .inputs = INPUT_CONFIG | INPUT_NODES | INPUT_GOSSIP,
     .changed = on_change,
 };

@@ -147,10 +147,21 @@ static bool is_replaced(const struct assigner *x, const object_id *id)
     return e && op->bases_n >= e->revs_n;
 }
 
+static void note_kind(struct assigner *x, int kind)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(x->in, kind, &i));) {
+        const struct entry *e = intent_entry(x->in, &o->id);
+        yield();
+        for (size_t k = 0; !is_replaced(x, &o->id) && k < e->revs_n; k++)
+            if (e->revs[k]->type == OP_PUT && e->revs[k]->standing != CHANGE_REFUSED)
+                note_object(x, e->revs[k]->object, true);
+    }
+}
+
 struct assigner *assigner_new(const struct intent *in, const struct ledger *l, struct change *c)
 {
     struct assigner *x = MEM_NEW(struct assigner);
-    const struct object *o;
     *x = (struct assigner){.in = in, .ledger = l, .change = c, .ops = MAP_INIT, .used = MAP_INIT};
     for (size_t i = 0; c && i < c->ops_n; i++) {
         if (!ID_IS_ZERO(&c->ops[i].object->id))
@@ -161,13 +172,9 @@ struct assigner *assigner_new(const struct intent *in, const struct ledger *l, s
             value_get(c->ops[i].object->spec, "address"))
             VEC_PUSH(&x->ports, c->ops[i].object);
     }
-    for (size_t i = 0; (o = intent_each(in, -1, &i));) {
-        const struct entry *e = intent_entry(in, &o->id);
-        yield();
-        for (size_t k = 0; !is_replaced(x, &o->id) && k < e->revs_n; k++)
-            if (e->revs[k]->type == OP_PUT && e->revs[k]->standing != CHANGE_REFUSED)
-                note_object(x, e->revs[k]->object, true);
-    }
+    for (int kind = 0; kind < KIND_COUNT; kind++)
+        if (kind != KIND_PORT && kind != KIND_FIREWALL) /* they name only addresses of guests */
+            note_kind(x, kind);
     return x;
 }
 
@@ -496,7 +503,7 @@ bool assigner_fill(struct assigner *x, size_t op, const struct object *previous,
     struct value *before = value_clone(o->spec);
     fill_subnets(x, o, previous);
     const struct address_pools pools = pools_of(o);
-    struct recipients l = recipients_of(x, o);
+    struct recipients l = pools.n ? recipients_of(x, o) : (struct recipients){0};
     for (size_t k = 0; l.n && k < pools.n; k++)
         fill_pool(x, o, previous, &pools.v[k], draws, &l, k);
     value_set(o->spec, "assigned", assigned_value(o, &pools, &l));
