@@ -16,6 +16,7 @@
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/addresses.h"
+#include "intent/kinds/count_limit.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/ends.h"
 #include "intent/kinds/firewall.h"
@@ -478,26 +479,6 @@ static bool becomes_local(const struct intent *in, const struct op *op)
            nodes_is_local(&was->nodes) != nodes_is_local(&op->object->nodes);
 }
 
-/* The cluster limits the switches per node, including those of overlays. A scope cannot count them,
- * so it is used only well below the limit. */
-static bool may_be_too_many(const struct intent *in, const struct change *c)
-{
-    size_t i = 0;
-    const struct object *cluster = intent_each(in, KIND_CLUSTER, &i);
-    uint64_t most = cluster ? object_uint(cluster, "switches_per_node_max", NULL) : UINT64_MAX;
-    const char *node;
-    bool too_many = false;
-    for (size_t k = 0; k < c->ops_n && !too_many; k++) {
-        const struct object *o = c->ops[k].object;
-        const struct object *was = intent_get(in, &o->id);
-        bool adds = c->ops[k].type == OP_PUT && K_SWITCHES & 1u << o->kind;
-        for (i = 0; adds && !too_many && (node = intent_each_node_of(in, o, &i));)
-            too_many = !(was && intent_on_node(in, was, node)) &&
-                       count(in, node, K_SWITCHES) + c->ops_n > most;
-    }
-    return too_many;
-}
-
 /* The addresses of an uplink may move onto its switch, and back. */
 static bool moves_ways_around(
     const struct intent *in, const struct change *c, const struct change_scope *a)
@@ -564,7 +545,7 @@ static enum scope_limit scope_change(const struct intent *in, const struct ledge
 {
     if (c->ops_n == 0 || c->ops_n > SCOPE_OPS_MAX)
         return NO_SCOPE_SIZE;
-    if (may_be_too_many(in, c))
+    if (change_may_exceed_count(in, c)) /* a scope cannot count */
         return NO_SCOPE_SWITCH_LIMIT;
     for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
         enum scope_limit limit = op_limit(in, op);

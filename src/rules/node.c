@@ -82,20 +82,27 @@ static void rule_pool_used(struct rules *r)
 
 /* --- limits --- */
 
-static void rule_limit_lowered(struct rules *r)
+static void check_limit_lowered(struct rules *r, enum switch_class which)
 {
-    if (!r->s->before || !r->s->after)
-        return;
-    uint64_t before = object_uint(r->s->before, "switches_per_node_max", NULL);
-    uint64_t after = object_uint(r->s->after, "switches_per_node_max", NULL);
-    unsigned there = after < before ? rules_site(r, AFTER)->switches : 0;
+    const struct switch_limit *limit = &switch_limits[which];
+    uint64_t before = object_uint(r->s->before, limit->field, NULL);
+    uint64_t after = object_uint(r->s->after, limit->field, NULL);
+    unsigned there = after < before ? rules_site(r, AFTER)->switches[which] : 0;
     if (there <= after)
         return;
-    rule_warn(r, "/spec/switches_per_node_max", ERR_SWITCHES_MAX,
-        what("%s has %u switches, more than %u", r->node, there, (unsigned)after),
-        why("the existing switches remain, but no switch can be added on this node"),
-        offer(fix("delete unused switches, or keep a higher limit"),
-            action_list(KIND_SWITCH, r->node)));
+    rule_warn(r, what("/spec/%s", limit->field), ERR_SWITCHES_MAX,
+        what("%s has %u %s, more than %u", r->node, there, limit->nouns, (unsigned)after),
+        why("the existing %s remain, but no %s can be added on this node", limit->nouns,
+            limit->noun),
+        offer(fix("delete unused %s, or keep a higher limit", limit->nouns),
+            action_list(limit->kind, r->node)));
+}
+
+static void rule_limit_lowered(struct rules *r)
+{
+    for (enum switch_class which = 0; r->s->before && r->s->after && which < SWITCH_CLASSES;
+         which++)
+        check_limit_lowered(r, which);
 }
 
 /* --- roles --- */
@@ -212,8 +219,9 @@ static const struct rule cluster_rows[] = {
         .why = "overlays keep the VNIs allocated from a removed pool, but cannot be created again with that "
                "pool"},
     {"limit-lowered", RULE_MOVE, K(CLUSTER), rule_limit_lowered,
-        .warns = "… has … switches, more than …",
-        .why = "existing switches remain, but no switch can be added on that node"},
+        .warns = "… has … switches, more than …\n"
+                 "… has … routed overlays, more than …",
+        .why = "existing switches and overlays remain, but none can be added on that node"},
 };
 /* clang-format on */
 

@@ -542,7 +542,7 @@ static void takes_of_overlay(struct site *s, const struct object *o)
 {
     site_add_name(s, o, TAKE_ITSELF, "/name", o->name);
     site_add_name(s, o, TAKE_DEVICE, "/name", ifname_of_overlay(&o->id, (char[IFNAME_BYTES]){0}));
-    s->switches++;
+    s->switches[switch_class_of(o)]++;
     struct ends ends;
     ends_of_node(s->in, o, s->node, &ends);
     for (size_t i = 0; i < ends.n; i++)

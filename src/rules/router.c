@@ -94,6 +94,21 @@ static void check_switch_exit(struct rules *r, const struct router_exit *x)
     check_gateway(r, &x->address6, &x->gateway6);
 }
 
+/* An exit node cannot publish its view of more routers, and they would get no active exit. */
+static void rule_exit_node_routers(struct rules *r)
+{
+    const struct router_exit x = router_exit_of(r->o);
+    const struct router_exit was = r->s->before ? router_exit_of(r->s->before)
+                                                : (struct router_exit){0};
+    for (size_t i = 0; i < x.nodes_n; i++)
+        if (!router_exit_has_node(&was, x.nodes[i]) &&
+            routers_of_exit_node(r->in, x.nodes[i]) > EXIT_NODE_ROUTERS_MAX)
+            rule_refuse(r, "/spec/exit_nodes", ERR_LIMIT,
+                what("%s would be an exit node of too many routers", x.nodes[i]),
+                why("the limit is %d routers for each exit node", EXIT_NODE_ROUTERS_MAX),
+                offer(fix("choose other exit nodes"), action_list(KIND_NODE, NULL)));
+}
+
 static void rule_router_exit(struct rules *r)
 {
     const struct router_exit x = router_exit_of(r->o);
@@ -216,6 +231,9 @@ static const struct rule rows[] = {
     {"router-count", RULE_OBJECT, K(ROUTER), rule_router_count, .merge = MERGE_TOLERATED,
         .refuses = "the cluster would have too many routers",
         .why = "a cluster has at most 4096 routers"},
+    {"exit-node-routers", RULE_OBJECT, K(ROUTER), rule_exit_node_routers, .merge = MERGE_TOLERATED,
+        .refuses = "… would be an exit node of too many routers",
+        .why = "a node is an exit node of at most 512 routers"},
     {"router-exit", RULE_OBJECT, K(ROUTER), rule_router_exit, .merge = MERGE_STATE,
         .refuses = "… with the exit … does not support …\n"
                    "… has too many values for …\n"

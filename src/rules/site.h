@@ -11,6 +11,7 @@
 #define KAR_RULES_SITE_H
 
 #include "base/map.h"
+#include "intent/kinds/count_limit.h"
 #include "intent/kinds/ends.h"
 #include "intent/ledger/ledger.h"
 
@@ -69,7 +70,7 @@ struct site {
     } users;
     struct map take_heads, user_heads; /* key → index + 1 of the first one */
     struct map first_takes;            /* object id → index + 1 of its first take */
-    unsigned switches;                 /* bridges of ours, those of overlays too */
+    unsigned switches[SWITCH_CLASSES]; /* bridges of ours, those of overlays too */
 };
 
 /* `in` and `l` must outlive the site. ret is the caller's (site_done). */

@@ -64,15 +64,10 @@ static const struct object *cluster_of(const struct intent *in)
     return intent_each(in, KIND_CLUSTER, &i);
 }
 
-static uint64_t switches_max(const struct intent *in)
-{
-    const struct object *cluster = cluster_of(in);
-    return cluster ? object_uint(cluster, "switches_per_node_max", NULL) : UINT64_MAX;
-}
-
 static bool comes_here(const struct rules *r, const struct subject *s)
 {
-    return s && !(s->before && intent_on_node(r->intents[BEFORE], s->before, r->node));
+    return s && !(s->before && intent_on_node(r->intents[BEFORE], s->before, r->node) &&
+                    switch_class_of(s->before) == switch_class_of(s->after));
 }
 
 static bool makes_switch(const struct object *o)
@@ -85,32 +80,36 @@ static void count_comers(struct rules *r, const struct site *site)
 {
     if (r->comers.node == r->node)
         return;
+    memset(&r->comers, 0, sizeof(r->comers));
     r->comers.node = r->node;
-    r->comers.all = r->comers.seen = 0;
-    for (size_t i = 0; i < site->objects.n; i++)
-        r->comers.all += makes_switch(site->objects.v[i]) &&
-                         comes_here(r, rules_subject(r, &site->objects.v[i]->id));
+    for (size_t i = 0; i < site->objects.n; i++) {
+        const struct object *o = site->objects.v[i];
+        r->comers.all[switch_class_of(o)] += makes_switch(o) &&
+                                             comes_here(r, rules_subject(r, &o->id));
+    }
 }
 
 /* The last ones of the change are refused, as many as there are too many. */
 static void rule_switches_max(struct rules *r)
 {
-    uint64_t most = switches_max(r->in);
+    const enum switch_class which = switch_class_of(r->o);
+    const struct switch_limit *limit = &switch_limits[which];
+    const uint64_t most = switch_limit_of(r->in, which);
     const struct site *site = rules_site(r, r->state);
-    if (site->switches <= most || r->state == BEFORE || !comes_here(r, r->s))
+    if (site->switches[which] <= most || r->state == BEFORE || !comes_here(r, r->s))
         return;
     count_comers(r, site);
-    uint64_t number = site->switches - r->comers.all + ++r->comers.seen;
+    uint64_t number = site->switches[which] - r->comers.all[which] + ++r->comers.seen[which];
     if (number <= most)
         return;
     rule_refuse(r, "", ERR_SWITCHES_MAX,
-        what("%s would have more than %u switches", r->node, (unsigned)most),
-        why("%s would be switch number %u; each overlay also counts as a switch", TITLE_OF(r->o),
-            (unsigned)number),
-        offer(fix("raise the limit switches_per_node_max, or delete a switch"),
-            action_set("raise-switch-limit", OTHER(r, cluster_of(r->in)), "switches_per_node_max",
-                value_int(site->switches)),
-            action_list(KIND_SWITCH, r->node)));
+        what("%s would have more than %u %s", r->node, (unsigned)most, limit->nouns),
+        why("%s would be %s number %u%s", TITLE_OF(r->o), limit->noun, (unsigned)number,
+            which == SWITCH_PLAIN ? "; each overlay without a router also counts as a switch" : ""),
+        offer(fix("raise the limit %s, or delete a %s", limit->field, limit->noun),
+            action_set("raise-switch-limit", OTHER(r, cluster_of(r->in)), limit->field,
+                value_int(site->switches[which])),
+            action_list(limit->kind, r->node)));
 }
 
 enum { PORTS_CLEARED_MAX = 4 }; /* more do not fit into one action */
@@ -175,7 +174,7 @@ static void takes_of_switch(struct site *s, const struct object *o)
 {
     site_add_name(s, o, TAKE_ITSELF, "/name", o->name);
     site_add_addresses(s, o);
-    s->switches++;
+    s->switches[SWITCH_PLAIN]++;
     const char *uplink = object_text(o, "uplink", s->node);
     if (!uplink)
         return;
@@ -183,7 +182,7 @@ static void takes_of_switch(struct site *s, const struct object *o)
     /* An overlay that leads out of a switch makes none of its own. */
     const struct object *maker = site_maker(s, uplink);
     if (maker && makes_switch(maker))
-        s->switches--;
+        s->switches[switch_class_of(maker)]--;
     site_add_take(s, o, TAKE_SLAVE, TAKE_ITSELF, "/spec/uplink",
         ifname_key(intent_ifname(s->in, s->node, uplink), (char[IFNAME_KEY]){0}));
 }
@@ -201,9 +200,10 @@ static const struct rule rows[] = {
         .why = "Linux delivers tagged frames to a VLAN interface on the uplink instead of the switch, but "
                "ports of the switch use this tag"},
     {"switches-max", RULE_SITE, K(SWITCH) | K(OVERLAY), rule_switches_max, .merge = MERGE_TOLERATED,
-        .refuses = "… would have more than … switches",
+        .refuses = "… would have more than … switches\n"
+                   "… would have more than … routed overlays",
         .why = "the cluster's `switches_per_node_max` limits the switches of a node, including those of "
-               "overlays"},
+               "overlays without a router; `routed_overlays_per_node_max` limits the other overlays"},
     {"switch-filtering", RULE_SITE, K(SWITCH), rule_switch_filtering, .merge = MERGE_AUDIT,
         .refuses = "… needs VLAN filtering on …",
         .why = "ports of the switch have VLANs, which require VLAN filtering"},

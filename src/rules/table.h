@@ -128,7 +128,7 @@ struct rules {
     struct map addresses[STATES]; /* IP as text → struct holder of address.c */
     struct {                      /* switches that the change brings to a node */
         const char *node;
-        unsigned all, seen;
+        unsigned all[SWITCH_CLASSES], seen[SWITCH_CLASSES];
     } comers;
 
     /* What is being judged: set by the runner before each rule. */

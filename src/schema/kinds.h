@@ -10,7 +10,7 @@ enum kind_traits {
     HAS_ADDRESSES = 1 << 1,   /* those of its field `address` */
     HAS_GATEWAY = 1 << 2,     /* frames leave by it: the fields `gateway` and `mtu` */
     CAN_BE_UNDERLAY = 1 << 3, /* the ends of overlays can stand on it */
-    CARRIES_PORTS = 1 << 4,   /* it makes a switch, one of `switches_per_node_max` */
+    CARRIES_PORTS = 1 << 4,   /* it makes a switch, whose number is limited */
     DEPENDS_ON_ROUTING = 1 << 5, /* by the addresses and routes that the node has */
     IS_INCREMENTAL = 1 << 6,     /* what is done to one is felt around it only (intent/scope.h) */
     HAS_VNI = 1 << 7,            /* the ledger grants it one: the field `vni` */

@@ -368,6 +368,7 @@ if behaviour cluster switches_per_node_max; then
     karctl cluster set --switches-per-node-max 100 --yes >/dev/null 2>&1
     sweep
 fi
+tested[cluster.routed_overlays_per_node_max]=1 # needs a router: count_limit_test.c
 tested[node.underlays]=1        # host_underlay_test.sh
 tested[cluster.probe_targets]=1 # needs a router: ping_test.sh
 tested[cluster.history_days]=1  # needs old changes: compaction_test.sh

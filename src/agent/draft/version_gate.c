@@ -5,8 +5,10 @@
 
 #include "agent/cluster/members.h"
 #include "base/yield.h"
+#include "intent/kinds/count_limit.h"
 #include "intent/requirement.h"
 #include "intent/words.h"
+#include "schema/action.h"
 
 static bool is_kind(const struct requirement *r)
 {
@@ -64,6 +66,34 @@ static int check_op(
     return code;
 }
 
+/* Before 0.4, routed overlays count as switches. Beyond that limit the node would report a fault,
+ * and refuse changes that the others accept. */
+static int check_switch_count(
+    const struct agent *a, struct draft *d, const struct cluster_member *m)
+{
+    const struct change *c = d->change;
+    const struct object *cluster = intent_each(d->after, KIND_CLUSTER, &(size_t){0});
+    const uint64_t most = switch_limit_of(d->after, SWITCH_PLAIN);
+    size_t op = c->ops_n;
+    while (op > 0 && !switch_is_added(a->intent, &c->ops[op - 1], m->name))
+        op--;
+    const size_t routed = op ? switches_after(a->intent, c, m->name, SWITCH_ROUTED) : 0;
+    const size_t all = routed ? routed + switches_after(a->intent, c, m->name, SWITCH_PLAIN) : 0;
+    if (all <= most)
+        return 0;
+    const char *field = switch_limits[SWITCH_PLAIN].field;
+    struct err *e = errs_add(&d->errs);
+    int code = err_set(e, ERR_SWITCHES_MAX,
+        what("%s would have more than %u switches", m->name, (unsigned)most),
+        why("%s runs kar %s, in which routed overlays count as switches", m->name,
+            level_text(m->level)),
+        offer(fix("upgrade kar on %s, or raise the limit %s", m->name, field),
+            action_set("raise-switch-limit", cluster, field, value_int((int64_t)all))));
+    if (d->doc_of_op)
+        err_at(e, "/docs/%zu", d->doc_of_op[op - 1]);
+    return code;
+}
+
 int version_gate(const struct agent *a, struct draft *d)
 {
     int first = 0;
@@ -76,6 +106,8 @@ int version_gate(const struct agent *a, struct draft *d)
             int r = d->change->ops[op].type == OP_PUT ? check_op(a, d, op, m) : 0;
             first = first ? first : r;
         }
+        if (!first && member_lacks_level(m, LEVEL_0_4))
+            first = check_switch_count(a, d, m);
     }
     return first;
 }

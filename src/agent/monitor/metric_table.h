@@ -76,6 +76,8 @@
     X(conntrack_entries, gauge, "", "Entries in the conntrack table, on a node with a router or a firewall.") \
     X(conntrack_entries_limit, gauge, "", "Size of the conntrack table.") \
     X(host_interrupt_percent, gauge, "", "Share of the busiest CPU's time that is spent in interrupts, where the kernel forwards packets.") \
+    X(node_switches, gauge, "routed", "Switches and overlays on this node, with or without a router.") \
+    X(node_switches_limit, gauge, "routed", "The cluster's limit on each of these two numbers.") \
     X(switch_ports, gauge, "name", "Ports of a switch or overlay, including its uplink or tunnel.") \
     X(switch_macs, gauge, "name", "Learned MAC addresses of a switch or overlay.") \
     X(switch_macs_limit, gauge, "name", "Size limit of a switch's MAC table, if it has one.") \

@@ -25,6 +25,7 @@
 #include "agent/query/cabling_check.h"
 #include "agent/query/objects.h"
 #include "agent/query/port_drops.h"
+#include "agent/query/switch_count.h"
 #include "agent/query/vale_live.h"
 #include "agent/rollback/rollback.h"
 #include "agent/status/object_state.h"
@@ -107,6 +108,16 @@ static void read_store(struct agent *a, struct exposition *x)
     exposition_add(x, M_store_changes, a->history->n, NULL);
     exposition_add(x, M_store_commits, s.batches, NULL);
     exposition_add(x, M_store_commit_failures, s.failed, NULL);
+}
+
+static void read_switch_counts(struct agent *a, struct exposition *x)
+{
+    for (enum switch_class which = 0; which < SWITCH_CLASSES; which++) {
+        const char *routed = which == SWITCH_ROUTED ? "true" : "false";
+        exposition_add(
+            x, M_node_switches, switches_in_use(a, converge_last_actual(a), which), LABELS(routed));
+        exposition_add(x, M_node_switches_limit, switch_limit_of(a->intent, which), LABELS(routed));
+    }
 }
 
 static void read_pools(const struct object *o, struct exposition *x, const struct metric *which)
@@ -381,8 +392,8 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_links_down, read_port_drops, nic_metrics_read, read_switches, read_cabling, read_vales,
-        firewall_metrics_read, read_api_tokens};
+        read_links_down, read_port_drops, nic_metrics_read, read_switch_counts, read_switches,
+        read_cabling, read_vales, firewall_metrics_read, read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();

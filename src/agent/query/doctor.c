@@ -24,6 +24,7 @@
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
 #include "agent/query/same_switches.h"
+#include "agent/query/switch_count.h"
 #include "agent/query/tuning.h"
 #include "agent/status/object_state.h"
 #include "api/method.h"
@@ -165,44 +166,6 @@ static void check_others(const struct netstate *s, struct checks *l)
             fix("restore kard's previous database, or delete the interface if it is unused: ip "
                 "link delete %s",
                 SHELL_WORD(first->name)));
-}
-
-/* --- switches --------------------------------------------------------------------------------- */
-
-static uint64_t switches_max(const struct agent *a)
-{
-    size_t i = 0;
-    const struct object *cluster = intent_each(a->intent, KIND_CLUSTER, &i);
-    return cluster ? object_uint(cluster, "switches_per_node_max", a->node) : 0;
-}
-
-/* NULL: `to` exceeds the field's range. */
-static struct value *raise_switch_limit(const struct agent *a, uint64_t to)
-{
-    static const char field[] = "switches_per_node_max";
-    const struct object *cluster = intent_each(a->intent, KIND_CLUSTER, &(size_t){0});
-    if (to > schema_field(schema_kinds[KIND_CLUSTER].fields, field)->range.max)
-        return NULL;
-    return action_set("raise-switch-limit-early", cluster, field, value_int((int64_t)to));
-}
-
-static void check_switches(struct agent *a, const struct netstate *s, struct checks *l)
-{
-    uint64_t n = 0, max = switches_max(a);
-    for (size_t i = 0; i < s->links.n; i++)
-        n += s->links.v[i].ours && s->links.v[i].kind == LINK_BRIDGE;
-    if (max && n * 100 >= max * FULL_PERCENT)
-        checks_add(l, "switches", CHECK_WARN,
-            what("%llu of %llu switches are in use on this node", (unsigned long long)n,
-                (unsigned long long)max),
-            why("the cluster setting switches_per_node_max limits the switches on each node"),
-            offer(fix("raise the limit, or delete unused switches"),
-                raise_switch_limit(a, 2 * (n > max ? n : max))));
-    else if (max)
-        checks_add(l, "switches", CHECK_OK,
-            what("%llu of %llu switches are in use on this node", (unsigned long long)n,
-                (unsigned long long)max),
-            NULL, NULL);
 }
 
 /* --- the agent itself ------------------------------------------------------------------------- */
@@ -411,7 +374,7 @@ int agent_doctor(void *ctx, struct value **ret, struct err *e)
     check_management(a, s, &l);
     cabling_checks(a, &l);
     check_others(s, &l);
-    check_switches(a, s, &l);
+    switch_count_checks(a, s, &l);
     mtu_doctor(a, s, &l);
     subnets_doctor(a, s, &l);
     conntrack_checks(a, &l);

@@ -28,7 +28,6 @@ enum {
     FIRST_ELECTION_MS = AWAIT_MS + 2000,
     VACANCY_MS = 3000, /* a shorter one is a handover, not a fault */
     KEY_BYTES = 13,
-    FACT_ROUTERS_MAX = 256,
 };
 
 struct exit {
@@ -114,7 +113,7 @@ static struct value *exits_fact(const struct agent *a)
     struct exit *x;
     for (size_t i = 0; v && map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);) {
         const struct object *router = intent_get(intent_in_effect(a), &x->router);
-        if (!router || !is_published(x) || v->n == FACT_ROUTERS_MAX)
+        if (!router || !is_published(x) || v->n == EXIT_NODE_ROUTERS_MAX)
             continue;
         struct value *row = value_set(v, key_of(router, key), value_list());
         value_add(row, value_text(key_of(holder_node(x), key)));

@@ -11,6 +11,7 @@ enum {
     ROUTERS_MAX = 4096, /* of a cluster; each needs a /31 of 169.254.64.0/18 on its nodes */
     ROUTER_FORWARDS_MAX = 1024,
     ROUTER_EXIT_NODES_MAX = 8,
+    EXIT_NODE_ROUTERS_MAX = 512, /* of one exit node; each takes 37 bytes of its published status */
     ROUTER_DNS_MAX = 4,
 };
 

@@ -82,6 +82,20 @@ static const struct rules_case rules_tenant_cases[] = {
 
     /* --- exits --- */
     {"router-count", "4096*router r#", "router acme", .says = {{"limit", "/docs/0"}}},
+    {"exit-node-routers", "512*router r# exit=host exit_nodes=n1", "router acme exit=host exit_nodes=n2,n1", .says = {
+        {"limit", "/docs/0/spec/exit_nodes"}}},
+    {"exit-node-routers", "512*router r# exit=host exit_nodes=n1", "router acme exit=host exit_nodes=n2"},
+    {"switches-max", "set cluster kar switches_per_node_max=1 routed_overlays_per_node_max=2\n" T_WEB, T_OVERLAY("db", "acme") "subnet=10.2.0.0/24"},
+    {"switches-max", "set cluster kar switches_per_node_max=2\n" T_WEB, "switch lan nodes=n1"},
+    {"switches-max", "set cluster kar routed_overlays_per_node_max=1\n" T_WEB, T_OVERLAY("db", "acme") "subnet=10.2.0.0/24", .says = {
+        {"switches-max", "/docs/0", "karctl cluster set --routed-overlays-per-node-max 2"},
+        {"switches-max", "/docs/0", "karctl cluster set --routed-overlays-per-node-max 2"}}},
+    {"switches-max", "set cluster kar switches_per_node_max=1\n" T_WEB, "overlay db nodes=n1,n2 vlan=fabric", .says = {
+        {"switches-max", "/docs/0", "karctl cluster set --switches-per-node-max 2"},
+        {"switches-max", "/docs/0", "karctl cluster set --switches-per-node-max 2"}}},
+    {"limit-lowered", T_WEB T_OVERLAY("db", "acme") "subnet=10.2.0.0/24", "set cluster kar routed_overlays_per_node_max=1", .says = {
+        {"W switches-max", "/docs/0/spec/routed_overlays_per_node_max"},
+        {"W switches-max", "/docs/0/spec/routed_overlays_per_node_max"}}},
     {"router-exit", NULL, "router acme exit_nodes=n1 forwards=tcp=80,to=10.1.0.2", .says = {
         {"field-conflict", "/docs/0/spec/exit_nodes"}, {"field-conflict", "/docs/0/spec/forwards"}}},
     {"router-exit", NULL, "router acme exit=host nat=false gateway=192.0.2.1", .says = {
