@@ -56,8 +56,25 @@ static const struct column history_columns[] = {
     {NULL},
 };
 
-const struct view view_history = {
-    .noun = "change", .nouns = "changes", .list = "changes", .columns = history_columns};
+/* Where the list reaches the beginning of the history. */
+static void remark_compacted(struct screen *s, const struct value *result)
+{
+    const struct value *compacted = value_get(result, "compacted");
+    const char *until = value_get_text(compacted, "until");
+    const char *why = value_get_text(value_get(compacted, "shortened"), "why");
+    if (!until || value_get(result, "next"))
+        return;
+    if (why)
+        screen_printf(s, "%s\n", why);
+    else
+        screen_printf(s, "the changes up to %s were compacted\n", until);
+}
+
+const struct view view_history = {.noun = "change",
+    .nouns = "changes",
+    .list = "changes",
+    .columns = history_columns,
+    .remark = remark_compacted};
 
 /* --- one change ------------------------------------------------------------------------------ */
 

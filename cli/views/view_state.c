@@ -284,8 +284,12 @@ static void print_compaction(struct screen *s, const struct value *v)
 {
     const char *state = value_get_text(v, "state");
     int64_t collected = value_get_int(v, "collected", 0);
+    const struct value *shortened = value_get(value_get(v, "compacted"), "shortened");
     if (collected)
         screen_printf(s, "%lld old changes are compacted\n", (long long)collected);
+    if (shortened)
+        screen_printf(
+            s, "%s: %s\n", value_get_text(shortened, "what"), value_get_text(shortened, "why"));
     if (state && strcmp(state, "idle") != 0)
         screen_printf(s, "snapshot: %s\n", state);
     print_warning(s, value_get(v, "reason"));

@@ -31,6 +31,10 @@ const struct field cluster_fields[] = {
     {"history_days", F_UINT, 0, {1, HISTORY_DAYS_MAX}, DEFAULT_INT(90),
      SINCE_OPTIONAL(0_2), .label = "days of history",
      .help = "days for which changes remain in the history and can be undone; older changes may be compacted"},
+    {"history_mib", F_UINT, 0, {1, HISTORY_MIB_MAX}, DEFAULT_INT(8),
+     SINCE_OPTIONAL(0_4), .label = "size of history",
+     .help = "MiB of the newest changes that remain in the history; changes beyond that may be compacted before "
+             "history_days have passed"},
     END_OF_FIELDS,
 };
 

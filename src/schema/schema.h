@@ -17,8 +17,9 @@ enum {                                /* characters of what the agents write int
     SESSION_TEXT_MAX = 2 * (32 + 64), /* X25519 key, Ed25519 signature: hexadecimal */
     ENDPOINT_TEXT_MAX = 54,           /* [IPv6]:port */
     HISTORY_DAYS_MAX = 36500,
-    PAUSED_UNTIL_MAX = 24, /* 2026-01-31T12:00:00.000Z */
-    PAUSED_BY_MAX = 200,   /* an author, " on ", a node */
+    HISTORY_MIB_MAX = 16384, /* as much as a store holds */
+    PAUSED_UNTIL_MAX = 24,   /* 2026-01-31T12:00:00.000Z */
+    PAUSED_BY_MAX = 200,     /* an author, " on ", a node */
 };
 
 enum field_type {

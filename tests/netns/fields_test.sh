@@ -371,6 +371,7 @@ fi
 tested[cluster.routed_overlays_per_node_max]=1 # needs a router: count_limit_test.c
 tested[node.underlays]=1        # host_underlay_test.sh
 tested[cluster.probe_targets]=1 # needs a router: ping_test.sh
+tested[cluster.history_mib]=1   # needs old changes: compaction_run
 tested[cluster.history_days]=1  # needs old changes: compaction_test.sh
 behaviour cluster vlan_tags_unique # rules_test; on the kernel:
 if section cluster.vlan_tags_unique vlan; then

@@ -86,6 +86,18 @@ static bool may_lack(const struct cnode *n)
            (n->sponsor && !n->sponsor->member);
 }
 
+/* A change may go early if history_mib of newer ones stay. */
+static time_ms age_required(const struct agent *a, const struct checkpoint *k)
+{
+    const struct object *cluster = intent_each(a->intent, KIND_CLUSTER, &(size_t){0});
+    uint64_t stays = 0;
+    for (const struct history_row *row = a->history->v; row < VEC_END(a->history); row++)
+        stays += CHECKPOINT_COVERS(k, row) ? 0 : row->length;
+    return cluster && stays >> 20 >= object_uint(cluster, "history_mib", NULL)
+               ? 5 * 60000
+               : (time_ms)HISTORY_DAYS * DAY_MS;
+}
+
 static void check_checkpoint(struct cnode *n, const struct checkpoint *k)
 {
     struct cluster *c = n->c;
@@ -94,7 +106,7 @@ static void check_checkpoint(struct cnode *n, const struct checkpoint *k)
     archive_compactions += !received;
     for (size_t i = 0; i < k->heads.n && !received; i++) {
         const struct change last = head_change(&k->heads.v[i]);
-        if (n->t.wall - hlc_wall(last.hlc) < (time_ms)HISTORY_DAYS * DAY_MS)
+        if (n->t.wall - hlc_wall(last.hlc) < age_required(n->t.agent, k))
             cluster_fail(c, "%s collects a change that is not old", n->name);
         for (const struct cnode *other = c->node; other < c->node + c->net.n; other++)
             if (!n->restored && !may_lack(other) && !disk_has(other, &last))

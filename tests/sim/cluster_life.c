@@ -23,12 +23,14 @@ static bool on_line(void *ctx, struct buf *line, bool last)
 void ccall_begin(struct ccall *k, struct cnode *n, const char *method, const char *params, ...)
 {
     struct buf b = BUF_INIT, p = BUF_INIT;
-    char text[4096];
+    char *text;
     va_list args;
     va_start(args, params);
-    vsnprintf(text, sizeof(text), params, args);
+    if (vasprintf(&text, params, args) < 0)
+        mem_exhausted();
     va_end(args);
     buf_add_str(&p, text);
+    free(text);
     for (size_t i = 0; i < p.n; i++)
         p.p[i] = p.p[i] == '\'' ? '"' : p.p[i];
     buf_printf(&b, "{\"id\":1,\"method\":\"%s\",\"params\":%s}", method, buf_cstr(&p));

@@ -1,10 +1,10 @@
 /* compaction_run.c: the scenarios of compaction, and broken variants that they have to notice.
  *
- *   compaction_run scenarios SEEDS | broken | many NODES | NAME SEED */
+ *   compaction_run scenarios|sizes SEEDS | broken | many NODES | NAME SEED */
 #include "agent/compaction/inner.h"
 #include "compaction.h"
 
-const struct cnode *unable_node;
+const struct cnode *unable_node, *older_node;
 unsigned pieces_received;
 
 enum flaw { NO_FLAW, HASTY, AGELESS, TOMBSTONE, RANK, CLAIMS, UNREAD, GULLIBLE, UNCHECKED, FLAWS };
@@ -33,12 +33,19 @@ WRAP(struct value *, compaction_fact, (const struct agent *a))
     return cnode_running() == unable_node ? NULL : __real_compaction_fact(a);
 }
 
+WRAP(bool, member_lacks_level, (const struct cluster_member *m, enum feature_level level))
+{
+    if (m && older_node && strcmp(m->name, older_node->name) == 0 && cnode_running() != older_node)
+        return level > LEVEL_0_3;
+    return __real_member_lacks_level(m, level);
+}
+
 WRAP(bool, compaction_waits, (const struct agent *a, struct err *e))
 {
     return flaw != HASTY && __real_compaction_waits(a, e);
 }
 
-WRAP(bool, cut_is_old, (const struct agent *a, const struct checkpoint *k))
+WRAP(bool, cut_is_old, (struct agent * a, const struct checkpoint *k))
 {
     return flaw == AGELESS || __real_cut_is_old(a, k);
 }
@@ -82,6 +89,7 @@ static struct cluster cluster = {.compacts = true};
 static bool play(const struct scenario *s, uint64_t seed)
 {
     struct cluster *c = &cluster;
+    older_node = NULL;
     world_found(c, s->nodes, seed);
     world_rest(c);
     s->run(c, c->node);
@@ -90,11 +98,17 @@ static bool play(const struct scenario *s, uint64_t seed)
     return !c->failure[0];
 }
 
-static bool run(const char *name, uint64_t seed)
+static const struct scenario *find(const struct scenario *s, const char *name)
 {
-    const struct scenario *s = compaction_scenarios;
     while (s->name && strcmp(s->name, name) != 0)
         s++;
+    return s;
+}
+
+static bool run(const char *name, uint64_t seed)
+{
+    const struct scenario *s = find(compaction_scenarios, name);
+    s = s->name ? s : find(size_scenarios, name);
     return s->name ? play(s, seed) : cluster_fail(&cluster, "there is no such scenario");
 }
 
@@ -132,16 +146,18 @@ int main(int argc, char **argv)
     if (argc == 2 && strcmp(argv[1], "broken") == 0)
         return run_broken();
     if (argc != 3) {
-        fprintf(stderr, "usage: %s scenarios SEEDS | broken | many NODES | NAME SEED\n", argv[0]);
+        fprintf(
+            stderr, "usage: %s scenarios|sizes SEEDS | broken | many NODES | NAME SEED\n", argv[0]);
         return 2;
     }
     uint64_t number = strtoull(argv[2], NULL, 10);
     if (strcmp(argv[1], "many") == 0)
         return run_many(number);
-    cluster.trace = strcmp(argv[1], "scenarios") != 0;
+    const bool sizes = strcmp(argv[1], "sizes") == 0;
+    cluster.trace = !sizes && strcmp(argv[1], "scenarios") != 0;
     if (cluster.trace)
         return !run(argv[1], number);
-    for (const struct scenario *s = compaction_scenarios; s->name; s++) {
+    for (const struct scenario *s = sizes ? size_scenarios : compaction_scenarios; s->name; s++) {
         uint64_t seed = 1;
         while (seed <= number && run(s->name, seed))
             seed++;

@@ -6,12 +6,6 @@
 #include "agent/status/published_state.h"
 #include "compaction.h"
 
-#define LAN(name, ageing) \
-    "{'kind':'switch','name':'" name "','nodes':'all','spec':{'ageing_s':" #ageing "}}"
-#define DELETE(name) "{'op':'delete','kind':'switch','name':'" name "'}"
-
-enum { ROUND_MS = 30000 };
-
 /* Returns the id of the change. */
 static change_id change_with(struct cnode *n, const char *options, const char *docs)
 {
@@ -20,19 +14,18 @@ static change_id change_with(struct cnode *n, const char *options, const char *d
     ccall_begin(&k, n, "change.apply", "{'yes':true,'force':true,%s,'docs':[%s]}", options, docs);
     const char *text = value_get_text(ccall_wait(&k, 20000), "change");
     if (!text || hex_decode(text, id.b, sizeof(id.b)) < 0)
-        cluster_fail(n->c, "%s refuses %s: %s", n->name, docs, ccall_code(&k));
+        cluster_fail(n->c, "%s refuses %.200s: %s", n->name, docs, ccall_code(&k));
     ccall_end(&k);
     world_run(n->c, 200);
     return id;
 }
 
-static change_id change(struct cnode *n, const char *docs)
+change_id change(struct cnode *n, const char *docs)
 {
     return change_with(n, "'wait':false", docs);
 }
 
-/* 0: there is no such switch. */
-static int64_t ageing_of(const struct cnode *n, const char *name)
+int64_t ageing_of(const struct cnode *n, const char *name)
 {
     const struct object *o = n->dead
                                  ? NULL
@@ -40,7 +33,7 @@ static int64_t ageing_of(const struct cnode *n, const char *name)
     return o ? value_get_int(o->spec, "ageing_s", -1) : 0;
 }
 
-static uint64_t collected(const struct cnode *n)
+uint64_t collected(const struct cnode *n)
 {
     return n->dead ? 0 : n->t.agent->history->collected;
 }

@@ -177,7 +177,7 @@ static int change_meant(
     const struct history_row *row = NULL;
     if (!ask->change)
         return only_waiting(a, ask->author, ret, e);
-    int r = history_prefix(a->history, ask->change, &row, e);
+    int r = history_prefix(a, ask->change, &row, e);
     if (r == 0)
         *ret = row->id;
     return r;

@@ -8,6 +8,7 @@
 #include "agent/cluster/change_log.h"
 #include "agent/cluster/confirmation.h"
 #include "agent/cluster/members.h"
+#include "agent/cluster/retention.h"
 #include "agent/cluster/snapshot.h"
 #include "agent/state.h"
 #include "base/mem.h"
@@ -172,13 +173,15 @@ void history_add_at(struct history *h, const struct change *c, uint32_t at)
         .author = author_copy(h, c->author),
         .objects = ids_new(h, c->ops_n),
         .objects_n = (uint32_t)c->ops_n,
+        .length = (uint32_t)change_length(c),
         .remnant = c->notes ? at + 1 : 0,
     };
     h->remnants += c->notes != NULL;
     h->ops += c->notes ? 0 : c->ops_n;
+    h->length += c->notes ? 0 : row.length;
     for (size_t i = 0; i < c->ops_n; i++)
         row.objects[i] = c->ops[i].object->id;
-    uint64_t bytes = history_bytes(h, &c->origin) + change_length(c);
+    uint64_t bytes = history_bytes(h, &c->origin) + row.length;
     map_set(&h->bytes, c->origin.b, sizeof(c->origin.b), (void *)(uintptr_t)bytes);
     VEC_PUSH(h, row);
     row_settle(h);
@@ -237,9 +240,22 @@ const struct history_row *history_find(const struct history *h, const change_id 
     return i ? &h->v[i - 1] : NULL;
 }
 
-int history_prefix(
-    struct history *h, const char *prefix, const struct history_row **ret, struct err *e)
+static int refuse_compacted(const struct agent *a, const char *prefix, bool existed, struct err *e)
 {
+    struct err reach;
+    retention_explain(a, &reach);
+    return err_set(e, ERR_NOT_FOUND,
+        what("change %.64s was compacted%s", prefix, existed ? "" : ", or never existed"),
+        reach.why,
+        offer(fix("choose a change that is still in the history; a compacted one can be neither "
+                  "shown nor undone"),
+            action_call(NULL, "history.list", NULL, NULL)));
+}
+
+int history_prefix(
+    struct agent *a, const char *prefix, const struct history_row **ret, struct err *e)
+{
+    struct history *h = a->history;
     const struct history_row *found = NULL;
     size_t n = strlen(prefix);
     history_order(h);
@@ -255,11 +271,7 @@ int history_prefix(
         found = &h->v[i];
     }
     if (h->collected && (!found || found->remnant))
-        return err_set(e, ERR_NOT_FOUND,
-            what("change %.64s was compacted%s", prefix, found ? "" : ", or never existed"),
-            why("changes older than the cluster's history_days can be neither shown nor undone"),
-            offer(fix("choose a change that is still in the history"),
-                action_call(NULL, "history.list", NULL, NULL)));
+        return refuse_compacted(a, prefix, found != NULL, e);
     if (!found)
         return err_set(e, ERR_NOT_FOUND, what("change %.64s does not exist", prefix), NULL,
             offer(fix("check the change's ID"), action_call(NULL, "history.list", NULL, NULL)));

@@ -16,6 +16,7 @@ struct history_row {
     const char *author; /* one copy per author, in `authors` */
     object_id *objects; /* that it made, edited or deleted */
     uint32_t objects_n;
+    uint32_t length;  /* of its encoding, in bytes */
     uint32_t remnant; /* it is collected: where the snapshot keeps a part of it, + 1; else 0 */
 };
 
@@ -34,6 +35,7 @@ struct history { /* in the order of (hlc, origin, stream, seq) */
     uint64_t collected;   /* changes, by the checkpoint */
     size_t remnants;      /* of them, those that have a row */
     uint64_t ops;         /* of the other rows */
+    uint64_t length;      /* of the same, in bytes */
 };
 
 /* It may yield before the row is there. */
@@ -59,7 +61,7 @@ size_t history_latest(
 const struct history_row *history_find(const struct history *h, const change_id *id);
 /* By the start of its id. Errors: ERR_NOT_FOUND (none, several, or collected). */
 int history_prefix(
-    struct history *h, const char *prefix, const struct history_row **ret, struct err *e);
+    struct agent *a, const char *prefix, const struct history_row **ret, struct err *e);
 /* ret is the caller's. Errors: ERR_STORE_*. */
 int history_load(
     struct agent *a, const struct history_row *row, struct change **ret, struct err *e);

@@ -125,6 +125,21 @@ bool compaction_waits(const struct agent *a, struct err *ret)
     return worst != HINDERS_NOT;
 }
 
+bool compaction_by_size_waits(const struct agent *a, struct err *ret)
+{
+    struct words names = {0};
+    for (size_t i = 0; i < a->members->n; i++)
+        if (compaction_concerns(a, a->members->v[i]) &&
+            member_lacks_level(a->members->v[i], LEVEL_0_4))
+            words_add(&names, a->members->v[i]->name);
+    if (names.n)
+        err_set(ret, ERR_BUSY, what("the history is larger than history_mib"),
+            why("versions before 0.4 compact only by age, and one runs on %s", words_text(&names)),
+            offer(fix("upgrade kar on those nodes, or raise the cluster's history_mib"),
+                action_list(KIND_NODE, NULL)));
+    return names.n > 0;
+}
+
 /* --- for operators --- */
 
 static bool reason_of(const struct agent *a, struct err *ret)
@@ -148,6 +163,7 @@ struct value *compaction_value(const struct agent *a)
     value_set_text(v, "state", states[x->state]);
     value_set_int(v, "collected", (int64_t)checkpoint_changes(a->checkpoint));
     value_set_int(v, "snapshot_bytes", a->checkpoint->bytes);
+    value_set(v, "compacted", retention_value(a));
     value_set(v, "reason", hindered ? err_to_value(&reason) : NULL);
     return v;
 }
@@ -157,4 +173,11 @@ void compaction_checks(const struct agent *a, struct checks *l)
     struct err e;
     if (reason_of(a, &e))
         checks_add_err(l, "store: compaction", a->compaction->behind ? CHECK_FAIL : CHECK_WARN, &e);
+    /* Both are normal, in an upgrade and in a busy cluster. */
+    if (a->compaction->oversized && compaction_by_size_waits(a, &e)) {
+        checks_add(l, "store: history", CHECK_OK, what("%s: %s", e.what, e.why), NULL, NULL);
+    } else if (retention_is_shortened(a)) {
+        retention_explain(a, &e);
+        checks_add(l, "store: history", CHECK_OK, what("%s: %s", e.what, e.why), NULL, NULL);
+    }
 }

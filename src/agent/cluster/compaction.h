@@ -11,10 +11,9 @@
 #define KAR_AGENT_CLUSTER_COMPACTION_H
 
 #include "agent/cluster/members.h"
+#include "agent/cluster/retention.h"
 #include "agent/state.h"
 #include "intent/history/checkpoint.h"
-
-enum { DAY_MS = 86400000 };
 
 enum compaction_state {
     COMPACTION_IDLE,
@@ -31,9 +30,10 @@ struct compaction {
     time_ms rest_ms;  /* between two surveys, and between two builds */
 
     enum compaction_state state;
-    int64_t history_days; /* as last seen */
+    struct retention retention; /* as last seen */
     struct checkpoint next;
     bool due;             /* enough history is old, by the last survey */
+    bool oversized;       /* the same by size, but an older member would object */
     bool next_has_ranges; /* a fetched `next` has records of format 4 */
     bool behind;          /* `next` collects changes or slots that are not here */
     struct err problem;   /* why the last attempt ended */
@@ -74,6 +74,9 @@ bool compaction_concerns(const struct agent *a, const struct cluster_member *m);
 /* Whether some member holds compaction up; *ret (may be NULL) names it. In READY that includes
  * those who have not agreed to `next`. */
 bool compaction_waits(const struct agent *a, struct err *ret);
+
+/* Whether a member's version compacts only by age; *ret (may be NULL) names it. */
+bool compaction_by_size_waits(const struct agent *a, struct err *ret);
 
 /* `compaction` of status; NULL: there is nothing to tell. */
 struct value *compaction_value(const struct agent *a);

@@ -168,20 +168,25 @@ const struct history_row *agent_stream_unreplicated(const struct agent *a)
     return last;
 }
 
+time_ms agent_stream_compactable_until(const struct agent *a)
+{
+    enum { DAY_MARGIN_MS = 23 * 3600 * 1000 }; /* history_days is a day at least */
+    bool may_be_restored = members_count(a->members) > 1 && !was_in_sync(a, 0);
+    return agent_wall(a) - (may_be_restored ? RETENTION_AGE_MIN_MS : DAY_MARGIN_MS);
+}
+
 int agent_stream_outdated(const struct agent *a, const struct change *c, struct err *e)
 {
     enum { CUT_MARGIN_MS = 3600000 };
-    /* history_days may have been lowered since a backup was taken. */
-    const struct object *cluster = intent_each(a->intent, KIND_CLUSTER, &(size_t){0});
-    const struct value *kept = cluster ? object_value(cluster, "history_days", NULL) : NULL;
-    bool known = value_is(kept, VALUE_INT) && kept->i >= 1 && kept->i <= HISTORY_DAYS_MAX;
-    int64_t days = known && !a->opt.restored ? kept->i : 1;
+    /* The settings may have been lowered, and the history may have filled up, since a backup. */
+    const time_ms kept_ms = a->opt.restored || retention_is_shortened(a)
+                                ? RETENTION_AGE_MIN_MS
+                                : retention_of(a).days * DAY_MS - CUT_MARGIN_MS;
     const struct op *op = c->ops, *end = c->ops + c->ops_n;
     while (op < end && (op->type != OP_PUT || !op->bases_n || op->object->kind <= KIND_NODE))
         op++;
     if (op == end || members_count(a->members) < 2 || !a->hlc_at_start ||
-        agent_wall(a) - hlc_wall(a->hlc_at_start) < days * DAY_MS - CUT_MARGIN_MS ||
-        was_in_sync(a, 0))
+        agent_wall(a) - hlc_wall(a->hlc_at_start) < kept_ms || was_in_sync(a, 0))
         return 0;
     return err_set(e, ERR_STALE, what("%s may have been deleted elsewhere", TITLE_OF(op->object)),
         why("%s has not been in sync since it started with an old database; if the object was "

@@ -8,23 +8,32 @@
 
 enum {
     MARGIN_MS = 3600000, /* members whose clocks are that far behind the proposer's still agree */
-    WORTH_ONE_IN = 4, /* operations: a round reads all that stay, so it must gain in proportion */
+    WORTH_ONE_IN = 4,    /* a round reads all that stays, so it must gain in proportion */
+    SIZE_MARGIN_ONE_IN = 16, /* members that lack the newest changes still agree */
 };
 
-/* Any member may have written anything into the setting. */
-int64_t cut_history_days(const struct agent *a)
+/* What was stamped until then is old. */
+static time_ms age_horizon(const struct agent *a)
 {
-    size_t i = 0;
-    const struct object *cluster = intent_each(a->intent, KIND_CLUSTER, &i);
-    const struct value *days = cluster ? object_value(cluster, "history_days", NULL) : NULL;
-    bool good = days && days->type == VALUE_INT && days->i >= 1 && days->i <= HISTORY_DAYS_MAX;
-    return good ? days->i : HISTORY_DAYS_MAX;
+    return agent_wall(a) - retention_of(a).days * DAY_MS;
 }
 
-/* What was stamped until then is old. */
-static time_ms horizon(const struct agent *a)
+/* What was stamped until then is at least `age_ms` old, and followed by `bytes` of changes. 0:
+ * nothing is. */
+static time_ms size_horizon(struct agent *a, uint64_t bytes, time_ms age_ms)
 {
-    return agent_wall(a) - cut_history_days(a) * DAY_MS;
+    uint64_t newer = 0;
+    history_order(a->history);
+    for (size_t i = a->history->n; a->history->length > bytes && i-- > 0;) {
+        const struct history_row *row = &a->history->v[i];
+        yield();
+        newer += row->remnant ? 0 : row->length;
+        if (newer >= bytes) {
+            const time_ms before = hlc_wall(row->hlc) - 1, aged = agent_wall(a) - age_ms;
+            return before < aged ? before : aged;
+        }
+    }
+    return 0;
 }
 
 /* A stamp in the far future would never be; removing its node is the way out. */
@@ -34,9 +43,10 @@ static bool is_old(const struct agent *a, const struct head *h, time_ms until)
                                             hlc_wall(h->hlc) > agent_wall(a) + DAY_MS);
 }
 
-bool cut_is_old(const struct agent *a, const struct checkpoint *k)
+bool cut_is_old(struct agent *a, const struct checkpoint *k)
 {
-    time_ms until = horizon(a);
+    const time_ms by_size = size_horizon(a, retention_of(a).bytes, RETENTION_AGE_MIN_MS);
+    const time_ms until = by_size > age_horizon(a) ? by_size : age_horizon(a);
     for (size_t i = 0; i < k->heads.n; i++) {
         const struct head *h = &k->heads.v[i];
         if (!CHECKPOINT_COVERS(a->checkpoint, &h->at) && !is_old(a, h, until))
@@ -45,10 +55,27 @@ bool cut_is_old(const struct agent *a, const struct checkpoint *k)
     return true;
 }
 
-bool cut_plan(struct agent *a, struct checkpoint *ret)
+/* An estimate of the bytes of a change that a snapshot would not keep. */
+static uint64_t obsolete_length(const struct agent *a, const struct history_row *row)
 {
-    time_ms until = horizon(a) - MARGIN_MS;
-    uint64_t all = 0, old = 0;
+    uint64_t gone = 0;
+    for (size_t i = 0; i < row->objects_n; i++) {
+        const struct entry *x = intent_entry(a->intent, &row->objects[i]);
+        gone += !x || !x->revs_n || x->revs[0]->type != OP_PUT ||
+                !ID_EQ(&x->revs[0]->change, &row->id);
+    }
+    return gone ? row->length * gone / row->objects_n : 0;
+}
+
+struct gain {
+    uint64_t ops, all_ops;
+    uint64_t bytes, all_bytes; /* `bytes` are obsolete */
+};
+
+/* *ret is the caller's. */
+static struct gain cut_at(struct agent *a, time_ms until, struct checkpoint *ret)
+{
+    struct gain g = {0};
     *ret = (struct checkpoint){.slot = a->checkpoint->slot};
     for (size_t i = 0; i < a->checkpoint->heads.n; i++)
         checkpoint_set(ret, &a->checkpoint->heads.v[i]);
@@ -57,20 +84,47 @@ bool cut_plan(struct agent *a, struct checkpoint *ret)
         yield();
         const struct history_row *row = &a->history->v[i];
         const struct head h = {{row->origin, row->stream, row->seq}, row->id, row->hlc};
-        all += row->objects_n;
+        g.all_ops += row->objects_n;
+        g.all_bytes += row->length;
         if (!row->remnant) {
             if (!is_old(a, &h, until) ||
                 row->seq != checkpoint_seq(ret, &row->origin, row->stream) + 1 ||
                 row->seq > ledger_stream_limit(a->ledger, &row->origin, row->stream))
                 continue;
             checkpoint_set(ret, &h);
-            old += row->objects_n;
+            g.ops += row->objects_n;
+            g.bytes += obsolete_length(a, row);
         }
         const struct decision *d = ledger_decision(a->ledger, &row->id);
         if (d && d->slot > ret->slot)
             ret->slot = d->slot;
     }
-    return old >= a->compaction->ops_min && old * WORTH_ONE_IN >= all &&
+    return g;
+}
+
+/* Changes that only created what still exists take as much room in a snapshot, so they never
+ * shorten the history. */
+static bool plan_by_size(struct agent *a, struct checkpoint *ret)
+{
+    const uint64_t bytes = retention_of(a).bytes;
+    const time_ms until = size_horizon(
+        a, bytes + bytes / SIZE_MARGIN_ONE_IN, 2 * RETENTION_AGE_MIN_MS);
+    *ret = (struct checkpoint){0};
+    if (until <= 0 || until <= age_horizon(a) - MARGIN_MS)
+        return false;
+    const struct gain g = cut_at(a, until, ret);
+    return g.bytes * WORTH_ONE_IN >= g.all_bytes && !vni_reuse_needs_slot(a, ret->slot);
+}
+
+bool cut_plan(struct agent *a, struct checkpoint *ret)
+{
+    const bool by_size = plan_by_size(a, ret);
+    a->compaction->oversized = by_size && compaction_by_size_waits(a, NULL);
+    if (by_size && !a->compaction->oversized)
+        return true;
+    checkpoint_done(ret);
+    const struct gain g = cut_at(a, age_horizon(a) - MARGIN_MS, ret);
+    return g.ops >= a->compaction->ops_min && g.ops * WORTH_ONE_IN >= g.all_ops &&
            !vni_reuse_needs_slot(a, ret->slot);
 }
 

@@ -18,10 +18,11 @@ void round_offered(struct agent *a);
 void round_give_up(struct agent *a, const struct err *e);
 
 /* --- cut.c */
-int64_t cut_history_days(const struct agent *a);
-/* Heads and slot of what is old enough; *ret is the caller's. false: that is not worth a round. */
+/* Heads and slot of what is old enough; *ret is the caller's. false: that is not worth a round.
+ * Sets `oversized`. */
 bool cut_plan(struct agent *a, struct checkpoint *ret);
-bool cut_is_old(const struct agent *a, const struct checkpoint *k);
+/* Whether the cut leaves what history_days or history_mib asks for, by this node's clock. */
+bool cut_is_old(struct agent *a, const struct checkpoint *k);
 /* Whether the checkpoint continues the history that is here, and whether it goes beyond it.
  * Errors: ERR_CHAIN. */
 int cut_fits(struct agent *a, const struct checkpoint *k, bool *ret_behind, struct err *e);

@@ -5,6 +5,7 @@
 #include "agent/cluster/change_log.h"
 #include "agent/cluster/record.h"
 #include "agent/compaction/inner.h"
+#include "agent/exposition.h"
 #include "agent/ledger/vote.h"
 #include "agent/overlay/vni_reuse.h"
 #include "agent/status/published_state.h"
@@ -15,7 +16,8 @@
 enum {
     OPS_MIN = 1000, /* about half a MiB */
     REST_MS = 600000,
-    READY_RESTS = 3, /* outlasts REST_MS of a member that has just built another snapshot */
+    BUSY_SURVEYS = 10, /* in REST_MS, while the history is larger than history_mib */
+    READY_RESTS = 3,   /* outlasts REST_MS of a member that has just built another snapshot */
     LOOK_MS = 1000,
     HEARD_MS = 20, /* coalesces status updates of other nodes */
     ASK_AGAIN_MS = 250,
@@ -33,14 +35,19 @@ void compaction_clear(struct agent *a)
     map_done(&x->stored);
     checkpoint_done(&x->next);
     checkpoint_done(a->checkpoint);
-    *x = (struct compaction){.ops_min = x->ops_min, .rest_ms = x->rest_ms, .look_at = TIME_NEVER};
+    *x = (struct compaction){.ops_min = x->ops_min,
+        .rest_ms = x->rest_ms,
+        .retention.bytes = UINT64_MAX,
+        .look_at = TIME_NEVER};
     build_free(build);
 }
 
 static void compaction_init(struct agent *a)
 {
-    *a->compaction = (struct compaction){
-        .ops_min = OPS_MIN, .rest_ms = REST_MS, .look_at = TIME_NEVER};
+    *a->compaction = (struct compaction){.ops_min = OPS_MIN,
+        .rest_ms = REST_MS,
+        .retention.bytes = UINT64_MAX,
+        .look_at = TIME_NEVER};
 }
 
 /* Without the record `ret` is empty. */
@@ -165,7 +172,8 @@ void round_offered(struct agent *a)
         r = trust_snapshot(a, &x->next, &e);
     if (r == 0 && !lacks && !agreed && !cut_is_old(a, &x->next))
         r = err_set(&e, ERR_CLOCK, what("the history cannot be compacted yet"),
-            why("%s would compact changes that are newer than history_days by this node's clock",
+            why("%s would compact changes that are newer than history_days and history_mib allow, "
+                "by this node's clock",
                 members_name(a->members, &x->source)),
             fix("synchronize the clocks: timedatectl"));
     if (r == 0 && !lacks && !agreed && vni_reuse_needs_slot(a, x->next.slot))
@@ -233,10 +241,11 @@ static void compaction_heard(struct agent *a, const node_id *member)
 
 static void read_settings(struct agent *a)
 {
-    int64_t days = cut_history_days(a);
-    if (days != a->compaction->history_days)
-        a->compaction->survey_at = 0;
-    a->compaction->history_days = days;
+    struct compaction *x = a->compaction;
+    const struct retention now = retention_of(a);
+    if (now.days != x->retention.days || now.bytes != x->retention.bytes)
+        x->survey_at = 0;
+    x->retention = now;
 }
 
 static void settle(struct agent *a)
@@ -250,7 +259,12 @@ static void settle(struct agent *a)
 
 static time_ms survey_at(const struct agent *a)
 {
-    return a->history->ops >= a->compaction->ops_min ? a->compaction->survey_at : TIME_NEVER;
+    const struct compaction *x = a->compaction;
+    if (a->history->length <= x->retention.bytes)
+        return a->history->ops >= x->ops_min ? x->survey_at : TIME_NEVER;
+    /* A busy cluster fills its history within minutes. */
+    return x->due || x->oversized ? x->survey_at
+                                  : x->survey_at - x->rest_ms + x->rest_ms / BUSY_SURVEYS;
 }
 
 static void survey(struct agent *a, bool proposes)
@@ -382,6 +396,11 @@ static void installing(struct agent *a)
     agent_log(a, LOG_INFO, "%s a snapshot of %u KiB in place of %llu old changes",
         behind ? "received" : "stored", a->checkpoint->bytes >> 10,
         (unsigned long long)a->history->collected);
+    if (retention_is_shortened(a)) {
+        struct err e;
+        retention_explain(a, &e);
+        agent_log(a, LOG_NOTE, "%s: %s", e.what, e.why);
+    }
     x->due = false;
     x->failures = 0;
     x->survey_at = x->build_at = x->ask_at = 0;
@@ -463,7 +482,7 @@ static bool compaction_work(struct agent *a)
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    if (d->input == INPUT_CONFIG)
+    if (d->input != INPUT_PEER_STATUS)
         read_settings(a);
     else
         compaction_heard(a, &d->member->is.id);
@@ -472,6 +491,25 @@ static void on_change(struct agent *a, const struct delta *d)
 static bool reports(const struct agent *a, enum condition c)
 {
     return c == COND_COMMITTING && a->compaction->writes;
+}
+
+METRIC(history_size_bytes, gauge, "", "Size of the changes that are not compacted.");
+METRIC(history_limit_bytes, gauge, "", "The cluster's history_mib.");
+METRIC(history_age_seconds, gauge, "",
+    "Age of the newest compacted change: how far back the history reaches.");
+METRIC(history_shortened, gauge, "",
+    "Whether history_mib has made the history shorter than history_days.");
+
+static void sample(struct agent *a, struct exposition *x)
+{
+    const time_ms until = retention_compacted_until(a);
+    if (!a->founded)
+        return;
+    exposition_add(x, M_history_size_bytes, a->history->length, NULL);
+    exposition_add(x, M_history_limit_bytes, retention_of(a).bytes, NULL);
+    exposition_add(x, M_history_shortened, retention_is_shortened(a), NULL);
+    if (until)
+        exposition_add(x, M_history_age_seconds, (uint64_t)(agent_wall(a) - until), NULL);
 }
 
 const struct component compaction_component = {
@@ -483,10 +521,13 @@ const struct component compaction_component = {
     .runs = RUNS_ALWAYS,
     .work = compaction_work,
     .deadline = compaction_deadline,
-    .inputs = INPUT_CONFIG | INPUT_PEER_STATUS,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_PEER_STATUS,
     .changed = on_change,
     .reports = reports,
     .publish = {"store", compaction_fact},
     .status = {"compaction", compaction_value},
     .doctor = compaction_checks,
+    .metrics = METRIC_LIST(
+        M_history_size_bytes, M_history_limit_bytes, M_history_age_seconds, M_history_shortened),
+    .sample = sample,
 };

@@ -100,7 +100,7 @@ static int draft_undo(struct agent *a, const struct draft_ask *ask, struct draft
     struct change *c = NULL;
     struct intent *before = NULL;
     struct value *docs = NULL;
-    int r = history_prefix(a->history, ask->undo, &row, &e);
+    int r = history_prefix(a, ask->undo, &row, &e);
     if (r < 0)
         err_at(&e, "/change");
     if (r == 0)
@@ -206,7 +206,7 @@ static int draft_stamp(struct agent *a, struct draft *d)
         return draft_err(d, &e);
     if (ledger_claims(a->ledger, a->intent, c))
         draft_claims(a, d);
-    lineage_stamp(a->intent, c, d->by_operator, agent_wall(a));
+    lineage_stamp(a->intent, c, d->by_operator, agent_stream_compactable_until(a));
     d->hlc = a->hlc;
     c->cluster = a->identity.cluster;
     c->origin = a->identity.self;

@@ -5,6 +5,7 @@
 #include "agent/cluster/change_log.h"
 #include "agent/cluster/members.h"
 #include "agent/cluster/past_vnis.h"
+#include "agent/cluster/retention.h"
 #include "agent/query/objects.h"
 #include "agent/requests/named.h"
 #include "api/method.h"
@@ -24,7 +25,7 @@ static int intent_after(
         return 0;
     }
     const struct history_row *row = NULL;
-    int r = history_prefix(a->history, at, &row, e);
+    int r = history_prefix(a, at, &row, e);
     if (r < 0)
         err_at(e, "/%s", param);
     return r < 0 ? r : history_intent(a, (size_t)(row - a->history->v) + 1, ret, e);
@@ -57,7 +58,7 @@ int agent_history_list(
     struct agent *a = ctx;
     const struct history_row *before = NULL;
     history_order(a->history);
-    int r = ask->before ? history_prefix(a->history, ask->before, &before, e) : 0;
+    int r = ask->before ? history_prefix(a, ask->before, &before, e) : 0;
     if (r < 0) {
         err_at(e, "/before");
         return r;
@@ -80,6 +81,7 @@ int agent_history_list(
             value_set(value_add(list, change_head(a, c)), "docs", change_docs_short(c));
         change_free(c);
     }
+    value_set(result, "compacted", retention_value(a));
     *ret = result;
     return 0;
 }
@@ -115,7 +117,7 @@ int agent_history_show(void *ctx, const char *change, struct value **ret, struct
     struct agent *a = ctx;
     const struct history_row *row = NULL;
     struct change *c;
-    int r = history_prefix(a->history, change, &row, e);
+    int r = history_prefix(a, change, &row, e);
     if (r < 0)
         err_at(e, "/change");
     if (r == 0)
@@ -219,7 +221,7 @@ static int vnis_released_since(struct agent *a, const char *at, struct map *ret,
 {
     const struct history_row *row = NULL;
     uint64_t slot = 0;
-    int r = at ? history_prefix(a->history, at, &row, e) : 0;
+    int r = at ? history_prefix(a, at, &row, e) : 0;
     if (r < 0 || !at)
         return r;
     for (const struct history_row *x = a->history->v; x <= row; x++) {

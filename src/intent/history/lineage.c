@@ -15,7 +15,6 @@ enum {
     THIS_CHANGE = 1, /* of a port: the change creates the target. Its clock must not be in the
                         operations, whose hash identifies the plan */
     NO_PORTS = 1,    /* of a target: below every stamp */
-    COMPACTABLE_MS = 23 * 3600 * 1000, /* history is kept for a day at least */
 };
 
 static const enum kind target_kinds[] = {KIND_SWITCH, KIND_OVERLAY, KIND_VALE};
@@ -234,24 +233,25 @@ static int64_t port_stamp(const struct stamping *s, const struct object *port)
     return first ? target_stamp(s->in, first) : same ? kept : 0;
 }
 
-static int64_t created_stamp(const struct stamping *s, const struct op *op, time_ms wall)
+static int64_t created_stamp(const struct stamping *s, const struct op *op, time_ms until)
 {
     const struct entry *e = intent_entry(s->in, &op->object->id);
     if (!e || !e->revs_n || op->object->kind <= KIND_NODE)
         return 0;
     if (!s->by_operator && lineage_is_revived(s->in, op->object))
         return e->revs[0]->lineage.created;
-    return wall - hlc_wall(e->created) >= COMPACTABLE_MS ? (int64_t)(e->created & INT64_MAX) : 0;
+    return hlc_wall(e->created) <= until ? (int64_t)(e->created & INT64_MAX) : 0;
 }
 
-void lineage_stamp(const struct intent *before, struct change *c, bool by_operator, time_ms wall)
+void lineage_stamp(
+    const struct intent *before, struct change *c, bool by_operator, time_ms compactable_until)
 {
     struct stamping s = {before, by_operator, MAP_INIT};
     for (struct op *op = c->ops; op && op < c->ops + c->ops_n; op++) {
         if (op->type != OP_PUT)
             continue;
         yield();
-        op->lineage.created = created_stamp(&s, op, wall);
+        op->lineage.created = created_stamp(&s, op, compactable_until);
         if (!is_target(op->object))
             continue;
         int64_t kept = stamps(before, &op->object->id).network;

@@ -10,8 +10,9 @@
 
 /* Stamps the puts of an unsealed change; a port that has its stamp already keeps it. Only an
  * operator's change moves a port to another object of the same name, or accepts a revived object.
- */
-void lineage_stamp(const struct intent *before, struct change *c, bool by_operator, time_ms wall);
+ * An edit of an object that was created up to `compactable_until` records that time. */
+void lineage_stamp(
+    const struct intent *before, struct change *c, bool by_operator, time_ms compactable_until);
 /* The stamps of an operation of a sealed change, as its revision has them. */
 struct lineage lineage_of(const struct change *c, const struct op *op);
 

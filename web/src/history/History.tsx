@@ -23,12 +23,18 @@ const matches = (...texts: (string | undefined)[]) =>
 
 const PAGE = 100;
 
+interface Compacted {
+  shortened?: unknown;
+}
+
 function Changes({
   changes,
   limit,
+  compacted,
   onOlder,
 }: {
   changes: ChangeRecord[];
+  compacted?: Compacted;
   limit: number;
   onOlder: () => void;
 }) {
@@ -76,6 +82,13 @@ function Changes({
             Older changes
           </button>
         )}
+        {compacted && !changes[limit] && (
+          <p class="outcome">
+            {compacted.shortened
+              ? "Older changes were compacted, because the history has reached the size set in history_mib."
+              : "Older changes were compacted."}
+          </p>
+        )}
       </div>
       {selected && (
         <Details
@@ -114,7 +127,7 @@ function Repairs() {
 export function History() {
   const [limit, setLimit] = useState(PAGE);
   // One more than is shown: the last row needs its predecessor for the diff.
-  const list = useQuery<{ changes: ChangeRecord[] }>(
+  const list = useQuery<{ changes: ChangeRecord[]; compacted?: Compacted }>(
     "history.list",
     { limit: limit + 1 },
     { on: ["change", "confirm"] },
@@ -147,7 +160,14 @@ export function History() {
       ) : show === "conflicts" ? (
         conflicts && <Conflicts rows={conflicts.filter((row) => matches(titleOf(row)))} />
       ) : (
-        changes && <Changes changes={changes} limit={limit} onOlder={() => setLimit(limit + PAGE)} />
+        changes && (
+          <Changes
+            changes={changes}
+            limit={limit}
+            compacted={list.data?.compacted}
+            onOlder={() => setLimit(limit + PAGE)}
+          />
+        )
       )}
     </>
   );

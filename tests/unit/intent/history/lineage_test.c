@@ -55,7 +55,7 @@ static object_id commit(struct side *s, enum author author)
     struct buf bytes = BUF_INIT;
     struct change *c;
     if (author != OLD_VERSION)
-        lineage_stamp(s->in, s->next, author == OPERATOR, wall);
+        lineage_stamp(s->in, s->next, author == OPERATOR, wall - 23 * 3600 * 1000);
     change_encode(test_change_end(&s->node, s->next), &bytes);
     assert_int_equal(change_decode(bytes.p, bytes.n, &c, NULL), 0);
     intent_apply(s->in, c);
