@@ -73,4 +73,10 @@ void causes_print(struct screen *s, const struct value *status)
     }
     if (more > 0)
         screen_printf(s, "\nand %lld more causes: karctl status -o json\n", (long long)more);
+    more = value_get_int(status, "not_active_more", 0);
+    if (more > 0)
+        screen_printf(s,
+            "\n%lld objects that are not active are only counted here; `karctl KIND list` shows "
+            "them\n",
+            (long long)more);
 }

@@ -96,7 +96,9 @@ struct component {
 
     /* --- reports --- */
     struct status_member publish; /* of the status that this node sends to the others */
-    struct status_member status;  /* of the method `status` */
+    /* That member may be long. It is sent in the annex, and composed only after status_publish. */
+    bool publishes_list;
+    struct status_member status; /* of the method `status` */
     void (*doctor)(const struct agent *a, struct checks *l);
     const struct metric *const *metrics; /* METRIC_LIST */
     void (*sample)(

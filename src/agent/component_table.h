@@ -32,6 +32,7 @@
     X(repair_log, struct repair_log) \
     X(nic_watch, void) \
     X(object_states, void) \
+    X(frontier, struct frontier) \
     X(host_rules, struct host_rules) \
     X(host_firewall, struct host_firewall) \
     X(boot, struct boot) \

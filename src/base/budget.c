@@ -11,3 +11,12 @@ bool budget_take(struct budget *b, size_t n, unsigned per_s, unsigned burst, tim
     b->spent_milli += (uint64_t)n * 1000;
     return true;
 }
+
+bool budget_borrow(struct budget *b, size_t n, unsigned per_s, unsigned burst, time_ms now)
+{
+    size_t owed = n > burst / 2 ? n - burst / 2 : 0;
+    if (!budget_take(b, n - owed, per_s, burst, now))
+        return false;
+    b->spent_milli += (uint64_t)owed * 1000;
+    return true;
+}

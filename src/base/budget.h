@@ -14,5 +14,7 @@ struct budget {
 };
 /* Takes n tokens. false: there are not so many, and none is taken. */
 bool budget_take(struct budget *b, size_t n, unsigned per_s, unsigned burst, time_ms now);
+/* The same for an n that may exceed the burst: half a burst suffices, and the rest is owed. */
+bool budget_borrow(struct budget *b, size_t n, unsigned per_s, unsigned burst, time_ms now);
 
 #endif

@@ -6,6 +6,7 @@
 void gossip_action_done(struct gossip_action *x)
 {
     buf_done(&x->bytes);
+    buf_done(&x->annex);
     change_free(x->change);
     if (x->slot)
         slot_done(x->slot);

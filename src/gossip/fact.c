@@ -1,12 +1,10 @@
 /* fact.c: what each node says about itself: who said what last, and who is told.
  *
- *   FACT    node (16) ‖ epoch (4) ‖ version (8) ‖ signature (64) ‖ bytes
  *   DIGEST  low (16) ‖ high (16) ‖ any number of (node ‖ epoch ‖ version), ascending: all that the
  *           sender has of nodes from low to high
  *   PULL    any number of node
  *
- * The signature is the node's, over "kar fact 1", a zero byte, cluster, node, epoch, version and
- * the bytes: whoever carries a fact cannot change it. */
+ * fact_record.h has the messages that carry a fact. */
 #include "gossip/fact.h"
 
 #include <stdlib.h>
@@ -15,27 +13,22 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "gossip/bytes.h"
+#include "gossip/fact_pieces.h"
+#include "gossip/fact_record.h"
 #include "gossip/fact_relay.h"
 
 enum {
-    FACT_HEAD = ID_BYTES + 4 + 8 + SIGNATURE_BYTES,
-    FACT_VERSION_BYTES = ID_BYTES + 4 + 8,
-    FACT_TURN_MS = 1200, /* the greater id waits that much longer, so that one of both asks */
-    FACT_BURST = 8,      /* versions of one node that are taken at once … */
-    FACT_REFILL_MS = 250 /* … and then one in so long */
+    FACT_TURN_MS = 1200,  /* the greater id waits that much longer, so that one of both asks */
+    FACT_BURST = 8,       /* versions of one node that are taken at once … */
+    FACT_REFILL_MS = 250, /* … and then one in so long */
+    FACT_ASKS_PER_S = 20, /* to one member, after deltas that did not apply */
 };
 
-static const char fact_context[] = "kar fact 1"; /* signed with its zero byte */
-
 struct fact {
-    node_id node;
-    uint32_t epoch;
-    uint64_t version;
-    uint8_t signature[SIGNATURE_BYTES];
-    uint8_t *p;
-    size_t n;
-    bool counts; /* in the fingerprint */
-    bool waits;  /* in facts.relay */
+    struct fact_record is;
+    uint64_t relayed; /* the version of this epoch that the neighbors have; 0: none */
+    bool counts;      /* in the fingerprint */
+    bool waits;       /* in facts.relay */
     unsigned room;
     time_ms room_at;
 };
@@ -52,7 +45,7 @@ struct fact_peer {
     bool progress;
     time_ms differs_since, ask_at, gap_ms;
     time_ms answers_until; /* what it sends is taken for an answer to us */
-    struct budget served;
+    struct budget served, asked;
 };
 
 struct facts {
@@ -66,32 +59,19 @@ struct facts {
     bool asked;           /* anybody, since the start */
     struct fact **sorted; /* by node; NULL: sorted when it is needed */
     struct fact_relay relay;
+    struct fact_pieces pieces;
     time_ms heard_at, digest_at; /* the last new fact came; our last digest went */
     time_ms forget_at;           /* no `until` of the gone is before */
 };
 
 /* --- the set ---------------------------------------------------------------------------------- */
 
-static int fact_order(const struct fact *f, uint32_t epoch, uint64_t version)
-{
-    if (f->epoch != epoch)
-        return f->epoch < epoch ? -1 : 1;
-    return (f->version > version) - (f->version < version);
-}
-
-static void version_encode(struct buf *b, const struct fact *f)
-{
-    buf_add(b, f->node.b, sizeof(f->node.b));
-    bytes_add_u32(b, f->epoch);
-    bytes_add_u64(b, f->version);
-}
-
 /* Adds the fact to the fingerprint, or takes it away. */
 static void facts_toggle(struct facts *f, const struct fact *x)
 {
     uint8_t one[16];
     struct buf b = BUF_INIT;
-    version_encode(&b, x);
+    fact_version_encode(&x->is, &b);
     crypto_digest(one, sizeof(one), b.p, b.n);
     for (size_t i = 0; i < sizeof(f->sum); i++)
         f->sum[i] ^= one[i];
@@ -119,7 +99,7 @@ static void facts_unsort(struct facts *f)
 static void fact_free(void *p)
 {
     struct fact *x = p;
-    free(x->p);
+    fact_record_done(&x->is);
     free(x);
 }
 
@@ -130,29 +110,29 @@ static void facts_forget(struct facts *f, const node_id *id, struct fact_news *n
         return;
     facts_unsort(f);
     fact_count(f, x, false);
-    f->bytes -= x->n;
-    VEC_PUSH(news, ((__typeof__(*news->v)){.member = *id}));
+    f->bytes -= fact_record_bytes(&x->is);
+    VEC_PUSH(news, ((struct gossip_action){.type = GA_FACT, .member = *id, .new_annex = true}));
     fact_free(x);
 }
 
-static void fact_put(struct facts *f, struct fact *x, const struct fact *from)
+/* Takes `next` over. */
+static void fact_put(struct facts *f, struct fact *x, struct fact_record *next)
 {
     fact_count(f, x, false);
-    f->bytes += from->n;
-    f->bytes -= x->n;
-    free(x->p);
-    x->p = mem_dup(from->p, from->n);
-    x->n = from->n;
-    x->epoch = from->epoch;
-    x->version = from->version;
-    memcpy(x->signature, from->signature, sizeof(x->signature));
-    fact_count(f, x, !map_get(&f->gone, x->node.b, sizeof(x->node.b)));
+    f->bytes += fact_record_bytes(next);
+    f->bytes -= fact_record_bytes(&x->is);
+    if (!x->waits || x->is.epoch != next->epoch)
+        x->relayed = x->is.epoch == next->epoch ? x->is.version : 0;
+    fact_record_done(&x->is);
+    x->is = *next;
+    *next = (struct fact_record){0};
+    fact_count(f, x, !map_get(&f->gone, x->is.node.b, ID_BYTES));
 }
 
 static struct fact *fact_add(struct facts *f, const node_id *id, time_ms now)
 {
     struct fact *x = MEM_NEW(struct fact);
-    *x = (struct fact){.node = *id, .room = FACT_BURST, .room_at = now};
+    *x = (struct fact){.is.node = *id, .room = FACT_BURST, .room_at = now};
     map_set(&f->of, id->b, sizeof(id->b), x);
     facts_unsort(f);
     return x;
@@ -185,6 +165,7 @@ void facts_free(struct facts *f)
     map_done_with(&f->peers, free);
     free(f->sorted);
     free(f->relay.v);
+    fact_pieces_done(&f->pieces);
     crypto_wipe(&f->opt.identity, sizeof(f->opt.identity));
     free(f);
 }
@@ -192,63 +173,27 @@ void facts_free(struct facts *f)
 void fact_news_done(struct fact_news *l)
 {
     for (size_t i = 0; i < l->n; i++)
-        buf_done(&l->v[i].bytes);
+        gossip_action_done(&l->v[i]);
     free(l->v);
     *l = (struct fact_news){0};
 }
 
-/* --- bytes ------------------------------------------------------------------------------------ */
+/* --- saying and hearing ----------------------------------------------------------------------- */
 
-static void fact_signed_bytes(const struct facts *f, const struct fact *x, struct buf *ret)
-{
-    buf_add(ret, fact_context, sizeof(fact_context));
-    buf_add(ret, f->opt.cluster.b, sizeof(f->opt.cluster.b));
-    version_encode(ret, x);
-    buf_add(ret, x->p, x->n);
-}
-
-static bool fact_is_signed(const struct facts *f, const struct fact *x, const struct key_public *k)
-{
-    struct buf b = BUF_INIT;
-    fact_signed_bytes(f, x, &b);
-    bool good = crypto_verify(k, b.p, b.n, x->signature);
-    buf_done(&b);
-    return good;
-}
-
-static void fact_encode(const struct fact *x, struct buf *ret)
-{
-    version_encode(ret, x);
-    buf_add(ret, x->signature, sizeof(x->signature));
-    buf_add(ret, x->p, x->n);
-}
-
-/* Points into the input. */
-static bool fact_decode(const uint8_t *p, size_t n, struct fact *ret)
-{
-    struct bytes in = {p, n, false};
-    *ret = (struct fact){0};
-    bytes_copy(&in, ret->node.b, sizeof(ret->node.b));
-    ret->epoch = bytes_u32(&in);
-    ret->version = bytes_u64(&in);
-    bytes_copy(&in, ret->signature, sizeof(ret->signature));
-    if (in.bad || in.n > GOSSIP_FACT_MAX)
-        return false;
-    ret->n = in.n;
-    ret->p = (uint8_t *)(uintptr_t)in.p;
-    return true;
-}
-
-static void fact_send(const struct fact *x, const node_id *to, size_t to_n, struct outbox *out)
+/* To nodes that have version `base` of its epoch; 0: none. */
+static void fact_send(
+    const struct fact *x, uint64_t base, const node_id *to, size_t to_n, struct outbox *out)
 {
     struct buf body = BUF_INIT;
-    fact_encode(x, &body);
-    for (size_t i = 0; i < to_n; i++)
-        outbox_add(out, &to[i], MESSAGE_FACT, false, body.p, body.n);
+    enum message_type type = fact_encode(&x->is, base, &body);
+    for (size_t i = 0; i < to_n; i++) {
+        if (body.n > FACT_PIECE_BYTES)
+            fact_pieces_send(&body, &to[i], out);
+        else
+            outbox_add(out, &to[i], type, false, body.p, body.n);
+    }
     buf_done(&body);
 }
-
-/* --- saying and hearing ----------------------------------------------------------------------- */
 
 static void facts_relay(struct facts *f, time_ms now, struct outbox *out)
 {
@@ -260,10 +205,10 @@ static void facts_relay(struct facts *f, time_ms now, struct outbox *out)
         struct fact *x = facts_find(f, &f->relay.v[sent]);
         if (!x)
             continue;
-        if (!fact_relay_fits(&f->relay, FACT_HEAD + x->n, now))
+        if (!fact_relay_fits(&f->relay, fact_encoded_bytes(&x->is, x->relayed), now))
             break;
         x->waits = false;
-        fact_send(x, to, to_n, out);
+        fact_send(x, x->relayed, to, to_n, out);
     }
     fact_relay_end(&f->relay, sent);
 }
@@ -271,43 +216,41 @@ static void facts_relay(struct facts *f, time_ms now, struct outbox *out)
 static void fact_forward(struct facts *f, struct fact *x, time_ms now, struct outbox *out)
 {
     if (!x->waits)
-        VEC_PUSH(&f->relay, x->node);
+        VEC_PUSH(&f->relay, x->is.node);
     x->waits = true;
     facts_relay(f, now, out);
 }
 
-/* Signs these bytes as the next version of our own fact, and sends it. */
-static void fact_publish(
-    struct facts *f, struct fact *x, const uint8_t *p, size_t n, time_ms now, struct outbox *out)
+/* Signs this content as the next version of our own fact, and sends it. */
+static void fact_publish(struct facts *f, struct fact *x, struct span head, struct span annex,
+    bool as_delta, time_ms now, struct outbox *out)
 {
     node_id to[FACT_DIRECT_MAX];
-    struct fact said = {
-        .node = f->opt.self, .epoch = f->opt.epoch, .version = ++f->version, .n = n};
-    struct buf b = BUF_INIT;
-    said.p = mem_dup(p, n);
-    fact_signed_bytes(f, &said, &b);
-    crypto_sign_message(&f->opt.identity, b.p, b.n, said.signature);
-    buf_done(&b);
-    fact_put(f, x, &said);
-    free(said.p);
+    struct fact_record next = {.node = f->opt.self, .epoch = f->opt.epoch, .version = ++f->version};
+    fact_record_fill(&next, &x->is, head, annex, as_delta);
+    fact_sign(&next, &f->opt.cluster, &f->opt.identity);
+    fact_put(f, x, &next);
     if (fact_relay_is_used(&f->opt.peers))
         fact_forward(f, x, now, out);
     else
-        fact_send(x, to, f->opt.peers.draw(f->opt.peers.ctx, FACT_DIRECT_MAX, NULL, to), out);
+        fact_send(
+            x, x->relayed, to, f->opt.peers.draw(f->opt.peers.ctx, FACT_DIRECT_MAX, NULL, to), out);
 }
 
-int facts_set(struct facts *f, const uint8_t *p, size_t n, time_ms now, struct outbox *out)
+int facts_set(struct facts *f, const struct gossip_event *ev, time_ms now, struct outbox *out)
 {
     struct fact *x = facts_find(f, &f->opt.self);
-    if (n > GOSSIP_FACT_MAX)
+    struct span head = {ev->bytes, ev->bytes_n};
+    struct span annex = ev->annex ? (struct span){ev->annex->p, ev->annex->n} : (struct span){0};
+    if (head.n > GOSSIP_FACT_MAX || annex.n > GOSSIP_ANNEX_MAX)
         return -ERR_LIMIT;
-    if (x && x->n == n && (n == 0 || memcmp(x->p, p, n) == 0))
+    if (x && span_equal(head, fact_head(&x->is)) && span_equal(annex, fact_annex(&x->is)))
         return 0;
-    fact_publish(f, x ? x : fact_add(f, &f->opt.self, now), p, n, now, out);
+    fact_publish(f, x ? x : fact_add(f, &f->opt.self, now), head, annex, ev->number == 0, now, out);
     return 0;
 }
 
-/* Whether one more version of this node is taken now. */
+/* Whether one more version of this node may be taken now. */
 static bool fact_has_room(struct fact *x, time_ms now)
 {
     time_ms passed = (now - x->room_at) / FACT_REFILL_MS;
@@ -315,10 +258,7 @@ static bool fact_has_room(struct fact *x, time_ms now)
         x->room = passed >= FACT_BURST - (time_ms)x->room ? FACT_BURST : x->room + (unsigned)passed;
         x->room_at = now;
     }
-    if (x->room == 0)
-        return false;
-    x->room--;
-    return true;
+    return x->room > 0;
 }
 
 static struct fact_peer *fact_peer(struct facts *f, const node_id *id)
@@ -332,60 +272,136 @@ static struct fact_peer *fact_peer(struct facts *f, const node_id *id)
     return p;
 }
 
+/* A digest of this one fact, which is answered with the steps that it lacks. */
+static void fact_ask(const struct fact *x, const node_id *to, struct outbox *out)
+{
+    struct buf body = BUF_INIT;
+    buf_add(&body, x->is.node.b, ID_BYTES);
+    buf_add(&body, x->is.node.b, ID_BYTES);
+    fact_version_encode(&x->is, &body);
+    outbox_add(out, to, MESSAGE_FACT_DIGEST, false, body.p, body.n);
+    buf_done(&body);
+}
+
+/* A delta was of no use. Without `x`, the whole fact is requested. */
+static void fact_fetch(struct facts *f, const node_id *from, const node_id *node,
+    const struct fact *x, time_ms now, struct outbox *out)
+{
+    struct fact_peer *k = fact_peer(f, from);
+    if (!budget_take(&k->asked, 1, FACT_ASKS_PER_S, FACT_ASKS_PER_S, now))
+        return;
+    k->answers_until = now + FACT_GAP_MS;
+    if (x)
+        fact_ask(x, from, out);
+    else
+        outbox_add(out, from, MESSAGE_FACT_PULL, false, node->b, ID_BYTES);
+}
+
 /* After a restore the members hold a fact of ours with a later version, and would ignore ours. So
  * we continue from that version. Only we can have signed it. */
-static int own_fact_heard(struct facts *f, const struct fact *said, time_ms now, struct outbox *out,
-    struct fact_news *news)
+static void own_fact_heard(struct facts *f, const struct fact_record *said, time_ms now,
+    struct outbox *out, struct fact_news *news)
 {
     struct fact *x = facts_find(f, &f->opt.self);
-    struct key_public key;
-    if (fact_order(said, f->opt.epoch, f->version) <= 0)
-        return 0;
-    if (x && !fact_has_room(x, now))
-        return -ERR_LIMIT;
-    crypto_key_public(&f->opt.identity, &key);
-    if (!fact_is_signed(f, said, &key))
-        return -ERR_SIGNATURE;
     if (said->epoch > f->opt.epoch)
         news->own_epoch = said->epoch;
     f->opt.epoch = said->epoch;
     f->version = said->version;
     if (x)
-        fact_publish(f, x, x->p, x->n, now, out);
-    return 0;
+        fact_publish(f, x, fact_head(&x->is), fact_annex(&x->is), false, now, out);
 }
 
-static int fact_heard(struct facts *f, const node_id *from, const uint8_t *p, size_t n, time_ms now,
-    struct outbox *out, struct fact_news *news)
+/* Takes `said` over. */
+static void other_fact_heard(struct facts *f, const node_id *from, struct fact_record *said,
+    time_ms now, struct outbox *out, struct fact_news *news)
 {
-    struct fact said;
-    struct member_record m;
-    if (!fact_decode(p, n, &said))
-        return -ERR_SYNTAX;
-    if (ID_EQ(&said.node, &f->opt.self))
-        return own_fact_heard(f, &said, now, out, news);
-    struct fact *x = facts_find(f, &said.node);
-    if ((x && fact_order(x, said.epoch, said.version) >= 0) ||
-        map_get(&f->gone, said.node.b, sizeof(said.node.b)) ||
-        !f->opt.view->member_get(f->opt.view->ctx, &said.node, &m) || m.removed)
-        return 0;
-    if (f->bytes + said.n > FACTS_BYTES_MAX || (x && !fact_has_room(x, now)))
-        return -ERR_LIMIT;
-    if (!fact_is_signed(f, &said, &m.key))
-        return -ERR_SIGNATURE;
+    struct fact *x = facts_find(f, &said->node);
     struct fact_peer *k = fact_peer(f, from);
     /* What a node fetches after its start, the others have. */
-    bool fetched = !x && now < k->answers_until && !ID_EQ(from, &said.node);
+    bool fetched = !x && now < k->answers_until && !ID_EQ(from, &said->node);
     if (!x)
-        x = fact_add(f, &said.node, now);
-    fact_put(f, x, &said);
+        x = fact_add(f, &said->node, now);
+    struct gossip_action told = {.type = GA_FACT,
+        .member = said->node,
+        .number = said->epoch,
+        .new_annex = said->annex != x->is.annex};
+    buf_add(&told.bytes, said->head, said->head_n);
+    if (told.new_annex && said->annex)
+        buf_add(&told.annex, said->annex->p, said->annex->n);
+    VEC_PUSH(news, told);
+    fact_put(f, x, said);
     k->progress = true;
     f->heard_at = now;
-    VEC_PUSH(news, ((__typeof__(*news->v)){.member = x->node}));
-    buf_add(&news->v[news->n - 1].bytes, x->p, x->n);
     if (!fetched && fact_relay_is_used(&f->opt.peers))
         fact_forward(f, x, now, out);
-    return 0;
+}
+
+/* Whether this version is news, and by which key it must be signed. */
+static bool fact_is_news(
+    const struct facts *f, const struct fact_record *said, struct key_public *ret_key)
+{
+    const struct fact *x = facts_find(f, &said->node);
+    struct member_record m;
+    if (ID_EQ(&said->node, &f->opt.self)) {
+        crypto_key_public(&f->opt.identity, ret_key);
+        return fact_order(said, f->opt.epoch, f->version) > 0;
+    }
+    if ((x && fact_order(&x->is, said->epoch, said->version) >= 0) ||
+        map_get(&f->gone, said->node.b, ID_BYTES) ||
+        !f->opt.view->member_get(f->opt.view->ctx, &said->node, &m) || m.removed)
+        return false;
+    *ret_key = m.key;
+    return true;
+}
+
+/* A relay may have stored bad steps that led to the right result for it, so a delta that fails is
+ * followed by a request for the whole fact. */
+static int fact_heard(struct facts *f, const node_id *from, const struct message *msg, time_ms now,
+    struct outbox *out, struct fact_news *news)
+{
+    static const struct fact_record none;
+    struct fact_record said;
+    struct key_public key;
+    if (!fact_header_decode(msg, &said))
+        return -ERR_SYNTAX;
+    if (!fact_is_news(f, &said, &key))
+        return 0;
+    struct fact *x = facts_find(f, &said.node);
+    const struct fact_record *have = x ? &x->is : &none;
+    if (x && !fact_has_room(x, now))
+        return -ERR_LIMIT;
+    if (!fact_applies(msg, &said, have)) {
+        fact_fetch(f, from, &said.node, x, now, out);
+        return 0;
+    }
+    if (x)
+        x->room--;
+    int r = !fact_decode(msg, have, &said)                  ? -ERR_SYNTAX
+            : !fact_is_signed(&said, &f->opt.cluster, &key) ? -ERR_SIGNATURE
+                                                            : 0;
+    if (r < 0 && msg->type == MESSAGE_FACT_DELTA)
+        fact_fetch(f, from, &said.node, NULL, now, out);
+    else if (r == 0 && ID_EQ(&said.node, &f->opt.self))
+        own_fact_heard(f, &said, now, out, news);
+    else if (r == 0 &&
+             f->bytes - fact_record_bytes(have) + fact_record_bytes(&said) > FACTS_BYTES_MAX)
+        r = -ERR_LIMIT;
+    else if (r == 0)
+        other_fact_heard(f, from, &said, now, out, news);
+    fact_record_done(&said);
+    return r;
+}
+
+static int piece_heard(struct facts *f, const node_id *from, const struct message *msg, time_ms now,
+    struct outbox *out, struct fact_news *news)
+{
+    struct buf body = BUF_INIT;
+    int r = fact_pieces_take(&f->pieces, from, msg, &body);
+    if (body.n)
+        r = fact_heard(
+            f, from, &(struct message){MESSAGE_FACT_DELTA, body.p, body.n}, now, out, news);
+    buf_done(&body);
+    return r;
 }
 
 /* --- digests ---------------------------------------------------------------------------------- */
@@ -393,7 +409,7 @@ static int fact_heard(struct facts *f, const node_id *from, const uint8_t *p, si
 static int fact_by_node(const void *a, const void *b)
 {
     const struct fact *const *x = a, *const *y = b;
-    return ID_CMP(&(*x)->node, &(*y)->node);
+    return ID_CMP(&(*x)->is.node, &(*y)->is.node);
 }
 
 /* All facts, sorted by node; until one is added or forgotten. */
@@ -424,15 +440,15 @@ static void facts_digest(struct facts *f, const node_id *to, struct outbox *out)
         first = x % (n / (FACT_DIGEST_MAX - 1) + 1) * (FACT_DIGEST_MAX - 1);
         first = first < n - FACT_DIGEST_MAX ? first : n - FACT_DIGEST_MAX;
         if (first > 0)
-            low = l[first]->node;
+            low = l[first]->is.node;
         if (first + FACT_DIGEST_MAX < n)
-            high = l[first + FACT_DIGEST_MAX - 1]->node;
+            high = l[first + FACT_DIGEST_MAX - 1]->is.node;
         n = FACT_DIGEST_MAX;
     }
     buf_add(&body, low.b, sizeof(low.b));
     buf_add(&body, high.b, sizeof(high.b));
     for (size_t i = 0; i < n; i++)
-        version_encode(&body, l[first + i]);
+        fact_version_encode(&l[first + i]->is, &body);
     outbox_add(out, to, MESSAGE_FACT_DIGEST, false, body.p, body.n);
     buf_done(&body);
 }
@@ -482,19 +498,29 @@ int facts_summary_heard(struct facts *f, const node_id *from, const uint8_t *p, 
 /* Takes n bytes of what a member may be sent. */
 static bool fact_allow(struct fact_peer *k, size_t n, time_ms now)
 {
-    return budget_take(&k->served, n, FACT_SERVE_BYTES_PER_S, FACT_ANSWER_BYTES_MAX, now);
+    return budget_borrow(&k->served, n, FACT_SERVE_BYTES_PER_S, FACT_ANSWER_BYTES_MAX, now);
 }
 
-/* One row of a digest, and what we have of that node. Older: it is pulled; newer: it is sent. */
-static void digest_row(struct facts *f, struct fact_peer *k, const struct fact *row,
+static void fact_serve(
+    struct fact_peer *k, const struct fact *x, uint64_t base, time_ms now, struct outbox *out)
+{
+    if (fact_allow(k, fact_encoded_bytes(&x->is, base), now))
+        fact_send(x, base, &k->id, 1, out);
+}
+
+/* One row of a digest, and what we have of that node. Older: it is requested; newer: it is sent. */
+static void digest_row(struct facts *f, struct fact_peer *k, const struct fact_record *row,
     struct buf *pull, time_ms now, struct outbox *out)
 {
     const struct fact *x = facts_find(f, &row->node);
-    int order = x ? fact_order(x, row->epoch, row->version) : -1;
-    if (order > 0 && fact_allow(k, FACT_HEAD + x->n, now))
-        fact_send(x, &k->id, 1, out);
-    if (order < 0 && pull->n < FACT_PULL_MAX * ID_BYTES &&
-        !map_get(&f->gone, row->node.b, sizeof(row->node.b)))
+    int order = x ? fact_order(&x->is, row->epoch, row->version) : -1;
+    if (order > 0)
+        fact_serve(k, x, x->is.epoch == row->epoch ? row->version : 0, now, out);
+    if (order >= 0 || map_get(&f->gone, row->node.b, sizeof(row->node.b)))
+        return;
+    if (x && x->is.annex && x->is.epoch == row->epoch)
+        fact_fetch(f, &k->id, &row->node, x, now, out);
+    else if (pull->n < FACT_PULL_MAX * ID_BYTES)
         buf_add(pull, row->node.b, sizeof(row->node.b));
 }
 
@@ -503,9 +529,10 @@ static size_t digest_missing(struct fact_peer *k, struct fact **l, size_t n, con
     const node_id *high, time_ms now, struct outbox *out)
 {
     size_t i = 0;
-    for (; i < n && (below ? ID_CMP(&l[i]->node, below) < 0 : ID_CMP(&l[i]->node, high) <= 0); i++)
-        if (l[i]->counts && fact_allow(k, FACT_HEAD + l[i]->n, now))
-            fact_send(l[i], &k->id, 1, out);
+    for (; i < n && (below ? ID_CMP(&l[i]->is.node, below) < 0 : ID_CMP(&l[i]->is.node, high) <= 0);
+         i++)
+        if (l[i]->counts)
+            fact_serve(k, l[i], 0, now, out);
     return i;
 }
 
@@ -524,10 +551,10 @@ static int digest_heard(struct facts *f, const node_id *from, const uint8_t *p, 
     if (!fact_allow(k, n, now))
         return -ERR_LIMIT;
     struct fact **l = facts_sorted(f, &all_n);
-    while (at < all_n && ID_CMP(&l[at]->node, &low) < 0)
+    while (at < all_n && ID_CMP(&l[at]->is.node, &low) < 0)
         at++;
     for (bool first = true; in.n > 0; first = false) {
-        struct fact row = {0};
+        struct fact_record row = {0};
         bytes_copy(&in, row.node.b, sizeof(row.node.b));
         row.epoch = bytes_u32(&in);
         row.version = bytes_u64(&in);
@@ -538,7 +565,7 @@ static int digest_heard(struct facts *f, const node_id *from, const uint8_t *p, 
         }
         last = row.node;
         at += digest_missing(k, l + at, all_n - at, &row.node, &high, now, out);
-        at += at < all_n && ID_EQ(&l[at]->node, &row.node);
+        at += at < all_n && ID_EQ(&l[at]->is.node, &row.node);
         digest_row(f, k, &row, &pull, now, out);
     }
     if (!in.bad)
@@ -560,8 +587,8 @@ static int pull_heard(struct facts *f, const node_id *from, const uint8_t *p, si
         node_id id;
         bytes_copy(&in, id.b, sizeof(id.b));
         const struct fact *x = facts_find(f, &id);
-        if (x && fact_allow(k, FACT_HEAD + x->n, now))
-            fact_send(x, from, 1, out);
+        if (x)
+            fact_serve(k, x, 0, now, out);
     }
     return 0;
 }
@@ -571,7 +598,10 @@ int facts_message(struct facts *f, const node_id *from, const struct message *ms
 {
     switch (msg->type) {
     case MESSAGE_FACT:
-        return fact_heard(f, from, msg->body, msg->n, now, out, news);
+    case MESSAGE_FACT_DELTA:
+        return fact_heard(f, from, msg, now, out, news);
+    case MESSAGE_FACT_PIECE:
+        return piece_heard(f, from, msg, now, out, news);
     case MESSAGE_FACT_DIGEST:
         return digest_heard(f, from, msg->body, msg->n, now, out);
     case MESSAGE_FACT_PULL:

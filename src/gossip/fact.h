@@ -1,11 +1,12 @@
 /* fact.h: replicates the status that each node publishes (Scuttlebutt, van Renesse et al. 2008:
  * one writer each, the highest version wins).
  *
- * A fact is one signed blob per node, kept in memory only. Its version is the epoch of the
- * node's start and a counter. The node pushes it, in a large cluster along fact_relay.h. Every
- * probe carries a fingerprint of all facts; if that differs, a digest of versions finds the
- * stale ones. A fact is dropped when its node is removed, or has been dead or stopped for
- * FACT_KEEP_MS. Facts of dead nodes are not part of the fingerprint. */
+ * A fact is one signed record per node, kept in memory only: a small head, and an annex that may be
+ * large and costs nothing while it is unchanged. Its version is the epoch of the node's start and a
+ * counter. The node pushes the difference from the previous version (fact_record.h), in a large
+ * cluster along fact_relay.h. Every probe carries a fingerprint of all facts; if that differs, a
+ * digest of versions finds the stale ones. A fact is dropped when its node is removed, or has been
+ * dead or stopped for FACT_KEEP_MS. Facts of dead nodes are not part of the fingerprint. */
 #ifndef KAR_GOSSIP_FACT_H
 #define KAR_GOSSIP_FACT_H
 
@@ -15,10 +16,10 @@
 
 enum {
     FACTS_SUMMARY_BYTES = 8,
-    FACTS_BYTES_MAX = 64 << 20, /* of all nodes together */
-    FACT_KEEP_MS = 60000,       /* after its node was held for dead */
-    FACT_DIGEST_MAX = 1024,     /* versions in one digest: 28 KiB */
-    FACT_PULL_MAX = 64,         /* nodes that one pull names */
+    FACTS_BYTES_MAX = 2 * GOSSIP_ANNEXES_BYTES, /* of all nodes together */
+    FACT_KEEP_MS = 60000,                       /* after its node was held for dead */
+    FACT_DIGEST_MAX = 1024,                     /* versions in one digest: 28 KiB */
+    FACT_PULL_MAX = 64,                         /* nodes that one pull names */
     FACT_ANSWER_BYTES_MAX = 128 * 1024,
     FACT_GAP_MS = 1000,      /* between two digests to one member; doubled … */
     FACT_GAP_MAX_MS = 60000, /* … up to this while they bring nothing */
@@ -39,12 +40,8 @@ struct facts_options {
     struct entropy entropy;
 };
 
-/* For GA_FACT: bytes.n == 0: forgotten. */
 struct fact_news {
-    struct {
-        node_id member;
-        struct buf bytes; /* the caller may take it over */
-    } * v;
+    struct gossip_action *v; /* GA_FACT; the caller may take them over */
     size_t n, cap;
     uint32_t own_epoch; /* for GA_EPOCH; 0: none */
 };
@@ -53,11 +50,10 @@ void fact_news_done(struct fact_news *l);
 struct facts *facts_new(const struct facts_options *opt, time_ms now);
 void facts_free(struct facts *f);
 
-/* GE_FACT: our own, at most GOSSIP_FACT_MAX bytes; the same again says nothing.
- * Errors: ERR_LIMIT. */
-int facts_set(struct facts *f, const uint8_t *p, size_t n, time_ms now, struct outbox *out);
+/* GE_FACT; the same content again is not published. Errors: ERR_LIMIT. */
+int facts_set(struct facts *f, const struct gossip_event *ev, time_ms now, struct outbox *out);
 
-/* FACT, FACT_DIGEST or FACT_PULL of an authenticated member.
+/* Any MESSAGE_FACT* of an authenticated member.
  * Errors, for statistics: ERR_SYNTAX, ERR_SIGNATURE, ERR_LIMIT. */
 int facts_message(struct facts *f, const node_id *from, const struct message *msg, time_ms now,
     struct outbox *out, struct fact_news *news);

@@ -32,7 +32,7 @@ size_t fact_relay_begin(struct fact_relay *q, const struct peers *peers, const n
 
 bool fact_relay_fits(struct fact_relay *q, size_t bytes, time_ms now)
 {
-    return budget_take(&q->bytes, bytes, FACT_RELAY_BYTES_PER_S, FACT_RELAY_BURST_BYTES, now);
+    return budget_borrow(&q->bytes, bytes, FACT_RELAY_BYTES_PER_S, FACT_RELAY_BURST_BYTES, now);
 }
 
 void fact_relay_end(struct fact_relay *q, size_t sent)

@@ -366,11 +366,8 @@ static void tell_takes(struct gossip *g, struct gossip_actions *ret)
 
 static void tell_facts(struct gossip *g, struct gossip_actions *ret)
 {
-    for (size_t i = 0; i < g->fact_news.n; i++) {
-        struct gossip_action a = {
-            .type = GA_FACT, .member = g->fact_news.v[i].member, .bytes = g->fact_news.v[i].bytes};
-        VEC_PUSH(ret, a);
-    }
+    for (size_t i = 0; i < g->fact_news.n; i++)
+        VEC_PUSH(ret, g->fact_news.v[i]);
     g->fact_news.n = 0;
     if (g->fact_news.own_epoch)
         VEC_PUSH(ret, ((struct gossip_action){.type = GA_EPOCH, .number = g->fact_news.own_epoch}));
@@ -411,7 +408,7 @@ static void take_event(
         members_changed(g, now, ret);
         break;
     case GE_FACT:
-        if (facts_set(g->facts, ev->bytes, ev->bytes_n, now, &g->out) < 0)
+        if (facts_set(g->facts, ev, now, &g->out) < 0)
             g->stats.dropped_limit++;
         break;
     case GE_CALL:

@@ -103,6 +103,8 @@ static int message_take(struct gossip *g, const node_id *from, const struct mess
     case MESSAGE_FACT:
     case MESSAGE_FACT_DIGEST:
     case MESSAGE_FACT_PULL:
+    case MESSAGE_FACT_DELTA:
+    case MESSAGE_FACT_PIECE:
         return facts_message(g->facts, from, m, now, &g->out, &g->fact_news);
     case MESSAGE_BINDINGS:
     case MESSAGE_BINDINGS_PULL:

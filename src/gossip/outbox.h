@@ -35,6 +35,8 @@ enum message_type {
     MESSAGE_FACT = 32,
     MESSAGE_FACT_DIGEST = 33,
     MESSAGE_FACT_PULL = 34,
+    MESSAGE_FACT_DELTA = 35,
+    MESSAGE_FACT_PIECE = 36,
     /* bindings.c */
     MESSAGE_BINDINGS = 40,
     MESSAGE_BINDINGS_PULL = 41,

@@ -16,11 +16,13 @@
 
 enum {
     GOSSIP_PORT = 8747,
-    GOSSIP_DATAGRAM_MAX = 1232,   /* IPv6's least MTU of 1280 less IPv6 and UDP headers */
-    GOSSIP_PLAIN_MAX = 1200,      /* of it, less the transport header and the tag (32) */
-    GOSSIP_FRAME_MAX = 64 * 1024, /* one sealed packet on a stream, behind 4 bytes of length */
-    GOSSIP_CALL_MAX = 48 * 1024,  /* a part of a question to another agent, or of its answer */
-    GOSSIP_FACT_MAX = 32 * 1024,  /* what a node publishes about itself, as one value */
+    GOSSIP_DATAGRAM_MAX = 1232,       /* IPv6's least MTU of 1280 less IPv6 and UDP headers */
+    GOSSIP_PLAIN_MAX = 1200,          /* of it, less the transport header and the tag (32) */
+    GOSSIP_FRAME_MAX = 64 * 1024,     /* one sealed packet on a stream, behind 4 bytes of length */
+    GOSSIP_CALL_MAX = 48 * 1024,      /* a part of a question to another agent, or of its answer */
+    GOSSIP_FACT_MAX = 32 * 1024,      /* the head of what a node publishes about itself */
+    GOSSIP_ANNEX_MAX = 768 * 1024,    /* the rest; less than may wait for one member */
+    GOSSIP_ANNEXES_BYTES = 128 << 20, /* of all nodes; each keeps to its share */
     GOSSIP_MEMBERS_MAX = 16384,
 };
 
@@ -49,7 +51,7 @@ enum gossip_event_type {
     GE_STORED,    /* `change` or `slot` is durable and applied here, ours or taken */
     GE_REFUSED,   /* the agent did not take it (`change` or `slot`; code): asked for again later */
     GE_MEMBERS,   /* the view's members changed: read them again */
-    GE_FACT,      /* bytes: all that this node says about itself now */
+    GE_FACT,      /* bytes, annex: this node's status; number 1: some members read no deltas */
     GE_CALL,      /* ask `node`: bytes, number; comes back as GA_ANSWERED, once */
     GE_ANSWER,    /* our answer to a GA_CALLED, the same node and number; code 0 or -ERR_* */
     GE_REDEEMED,  /* the answer to GA_REDEEM, the same number: code 0 and `change`, the durable
@@ -71,6 +73,7 @@ struct gossip_event {
     uint64_t stream;      /* GE_STREAM; what others opened has STREAM_IN set */
     const uint8_t *bytes; /* the caller's, for the call */
     size_t bytes_n;
+    const struct buf *annex; /* GE_FACT; NULL: empty */
     const struct change *change;
     const struct slot *slot;
     struct change_place at;
@@ -87,7 +90,7 @@ enum gossip_action_type {
     GA_TAKE_CHANGE, /* verified: signature, chain, origin. Store and apply, then GE_STORED */
     GA_TAKE_SLOT,   /* the same; slots come in order */
     GA_MEMBER,      /* `member` is now in `state` */
-    GA_FACT,        /* what `member` says about itself; empty: forgotten */
+    GA_FACT,        /* the status of `member` in epoch `number`: bytes (empty: forgotten), annex */
     GA_CALLED,      /* `member` asks; answer with GE_ANSWER */
     GA_ANSWERED,    /* the answer, or code -ERR_UNREACHABLE, -ERR_TIMEOUT, … */
     GA_REDEEM,      /* a joiner knew the secret of a token of ours: admit it durably, use the token
@@ -117,7 +120,9 @@ struct gossip_action {
     enum gossip_action_type type;
     struct endpoint to;
     uint64_t stream;
-    struct buf bytes;      /* taken over by the caller */
+    struct buf bytes; /* taken over by the caller */
+    struct buf annex; /* the same; only with new_annex */
+    bool new_annex;
     struct change *change; /* the same */
     struct slot *slot;     /* the same: slot_done, free */
     node_id member;        /* also: from whom the change or slot came */

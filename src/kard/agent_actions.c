@@ -85,7 +85,7 @@ static void act(struct agent *a, struct gossip_action *x)
         agent_member_moved(a, &x->member, x->state);
         break;
     case GA_FACT:
-        agent_fact_heard(a, &x->member, &x->bytes);
+        agent_fact_heard(a, x);
         break;
     case GA_CALLED:
         if (!fetch_serve(a, &x->member, x->number, &x->bytes))

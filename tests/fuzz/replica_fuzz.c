@@ -322,7 +322,7 @@ static void hear(struct machine *m, unsigned from, unsigned type, const uint8_t 
     struct replica_out out = {.letters = &letters};
     struct fact_news news = {0};
     struct message msg = {type, p, n};
-    if (type >= MESSAGE_FACT && type <= MESSAGE_FACT_PULL)
+    if (type >= MESSAGE_FACT && type <= MESSAGE_FACT_PIECE)
         facts_message(m->facts, &ids[from], &msg, m->now, &letters, &news);
     else if (type == MESSAGE_PING)
         replica_summary_heard(m->replica, &ids[from], p, n, m->now, &out);

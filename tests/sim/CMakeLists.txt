@@ -49,7 +49,7 @@ add_library(cluster OBJECT cluster_net.c cluster_node.c cluster_life.c cluster_b
     cluster_isolation.c cluster_slots.c cluster_archive.c cluster_broken.c export_check.c)
 target_link_libraries(cluster PUBLIC agent)
 set(cluster_wrapped member_refute intent_apply_as replay_take session_open ledger_apply
-    tunnel_pair_of agent_stream_look agent_stream_forked published_compose vni_releases_wait
+    tunnel_pair_of agent_stream_look agent_stream_forked published_update vni_releases_wait
     ledger_permits_vni)
 function(cluster_program name)
     cmake_parse_arguments(C "" "" "SOURCES;WRAP" ${ARGN})

@@ -140,16 +140,19 @@ int __wrap_session_open(struct sessions *s, const struct endpoint *from, bool st
 }
 
 /* What is kept of the states of objects gives what a look at all of them does. */
-void __real_published_compose(struct agent *a, struct published *p, size_t room);
-void __wrap_published_compose(struct agent *a, struct published *p, size_t room);
-void __wrap_published_compose(struct agent *a, struct published *p, size_t room)
+void __real_published_update(struct agent *a, struct published *p, bool reasons);
+void __wrap_published_update(struct agent *a, struct published *p, bool reasons);
+void __wrap_published_update(struct agent *a, struct published *p, bool reasons)
 {
     struct published all = {.ahead = p->ahead};
-    __real_published_compose(a, p, room);
-    __real_published_compose(a, &all, room);
-    if (the != NULL && (p->n != all.n || p->more != all.more || p->bytes.n != all.bytes.n ||
-                           (p->bytes.n && memcmp(p->bytes.p, all.bytes.p, p->bytes.n) != 0) ||
-                           memcmp(p->counts, all.counts, sizeof(p->counts)) != 0))
+    struct buf kept = BUF_INIT, fresh = BUF_INIT;
+    __real_published_update(a, p, reasons);
+    __real_published_update(a, &all, true);
+    published_causes(a, p, GOSSIP_ANNEX_MAX, &kept);
+    published_causes(a, &all, GOSSIP_ANNEX_MAX, &fresh);
+    if (the != NULL && (kept.n != fresh.n || (kept.n && memcmp(kept.p, fresh.p, kept.n) != 0)))
         cluster_fail(the, "%s publishes other states than its objects have", a->node);
+    buf_done(&kept);
+    buf_done(&fresh);
     published_done(&all);
 }

@@ -214,12 +214,12 @@ static void a_split_heals(void **state)
     story_run(s, 8000);
     expect_trace(s, "65.20 n1: n2 is suspect\n"
                     "65.20 n1: n3 is alive\n"
-                    "65.20 n2: n3 is alive\n"
                     "65.20 n3: n1 is alive\n"
+                    "65.20 n2: n3 is alive\n"
                     "65.20 n3: has change 6 of n1\n"
                     "65.20 n1: has change 3 of n3\n"
-                    "65.22 n3: n2 is alive\n"
                     "65.22 n1: n2 is alive\n"
+                    "65.22 n3: n2 is alive\n"
                     "65.22 n2: has change 3 of n3\n");
     const struct object *lan = intent_find(
         s->c.node[1].t.agent->intent, KIND_SWITCH, "lan", NULL, NULL);

@@ -4,14 +4,53 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/map.h"
 #include "base/mem.h"
+#include "gossip/bytes.h"
+#include "netcfg/reconcile/reconcile.h"
+#include "schema/err_value.h"
 #include "schema/pack.h"
 #include "schema/pack_head.h"
 
-struct heard_objects {
-    struct buf bytes; /* until they are read */
-    struct value *list;
+struct place {
+    const uint8_t *entry;
+    const struct heard_cause *cause;
 };
+
+struct heard_objects {
+    struct buf bytes; /* causes; until a legacy list is parsed, that list */
+    bool legacy, parsed, malformed;
+    struct {
+        struct heard_cause *v;
+        size_t n, cap;
+    } causes;
+    size_t n, exceptions;
+    struct place *index; /* n, by object ID; NULL until the first search */
+};
+
+void heard_entry_add(struct buf *entries, const object_id *id, int64_t since_s)
+{
+    buf_add(entries, id->b, ID_BYTES);
+    bytes_add_u32(entries, since_s > 0 && since_s <= UINT32_MAX ? (uint32_t)since_s : 0);
+}
+
+void heard_cause_add(
+    struct buf *causes, const char *state, const struct buf *reason, const struct buf *entries)
+{
+    pack_array(causes, 3);
+    pack_text(causes, state);
+    pack_bin(causes, reason->p, reason->n);
+    pack_bin(causes, entries->p, entries->n);
+}
+
+struct heard_objects *heard_objects_new(const uint8_t *causes, size_t n)
+{
+    struct heard_objects *x = MEM_NEW(struct heard_objects);
+    buf_add(&x->bytes, causes, n);
+    return x;
+}
+
+/* --- the list of versions before 0.4 ---------------------------------------------------------- */
 
 /* The length of the value that begins here; 0: it is cut off, or none. */
 static size_t value_bytes(const uint8_t *p, size_t n)
@@ -52,8 +91,8 @@ struct heard_objects *heard_objects_take(const struct buf *said, struct buf *ret
                 break;
             if (!is_key(said->p + at, key, "objects"))
                 continue;
-            struct heard_objects *x = MEM_NEW(struct heard_objects);
-            buf_add(&x->bytes, said->p + at + key, n);
+            struct heard_objects *x = heard_objects_new(said->p + at + key, n);
+            x->legacy = true;
             pack_map(ret_rest, head.count - 1);
             buf_add(ret_rest, said->p + head.bytes, at - head.bytes);
             buf_add(ret_rest, said->p + at + key + n, said->n - at - key - n);
@@ -64,14 +103,164 @@ struct heard_objects *heard_objects_take(const struct buf *said, struct buf *ret
     return NULL;
 }
 
-const struct value *heard_objects_list(struct heard_objects *x)
+struct legacy_cause {
+    const char *state;
+    struct buf reason, entries;
+};
+
+static void legacy_row_add(struct map *causes, const struct value *row)
 {
-    if (x && x->bytes.n) {
-        if (value_from_msgpack(x->bytes.p, x->bytes.n, &x->list, NULL) < 0)
-            x->list = NULL;
-        buf_done(&x->bytes);
+    struct buf key = BUF_INIT;
+    object_id id;
+    if (!value_is(row, VALUE_LIST) || row->n < 3 || !value_is(row->v[0], VALUE_TEXT) ||
+        !value_is(row->v[1], VALUE_TEXT) || row->v[1]->s_n > HEARD_STATE_MAX ||
+        !value_is(row->v[2], VALUE_INT) || hex_decode(row->v[0]->s, id.b, sizeof(id.b)) < 0)
+        return;
+    if (row->n > 3 && value_is(row->v[3], VALUE_MAP))
+        value_to_msgpack(row->v[3], &key);
+    size_t reason_n = key.n;
+    buf_add(&key, row->v[1]->s, row->v[1]->s_n + 1);
+    struct legacy_cause *c = map_get(causes, key.p, key.n);
+    if (!c) {
+        c = MEM_NEW(struct legacy_cause);
+        c->state = row->v[1]->s;
+        buf_add(&c->reason, key.p, reason_n);
+        map_set(causes, key.p, key.n, c);
     }
-    return x ? x->list : NULL;
+    heard_entry_add(&c->entries, &id, row->v[2]->i);
+    buf_done(&key);
+}
+
+static void legacy_convert(struct heard_objects *x)
+{
+    struct map causes = MAP_INIT;
+    struct legacy_cause *c;
+    struct value *list = NULL;
+    x->malformed = value_from_msgpack(x->bytes.p, x->bytes.n, &list, NULL) < 0 ||
+                   !value_is(list, VALUE_LIST);
+    buf_done(&x->bytes);
+    for (size_t i = 0; !x->malformed && i < list->n; i++)
+        legacy_row_add(&causes, list->v[i]);
+    for (size_t i = 0; map_each(&causes, &i, NULL, NULL, (void **)&c);) {
+        heard_cause_add(&x->bytes, c->state, &c->reason, &c->entries);
+        buf_done(&c->reason);
+        buf_done(&c->entries);
+    }
+    map_done_with(&causes, free);
+    value_free(list);
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static bool cause_read(struct unpack *u, struct heard_cause *ret)
+{
+    size_t entries_n = 0;
+    *ret = (struct heard_cause){0};
+    unpack_array_of(u, 3);
+    char *state = unpack_text(u, HEARD_STATE_MAX);
+    if (state)
+        memcpy(ret->state, state, strlen(state));
+    free(state);
+    ret->reason = unpack_bin(u, SIZE_MAX, &ret->reason_n);
+    ret->entries = unpack_bin(u, SIZE_MAX, &entries_n);
+    ret->n = entries_n / HEARD_ENTRY_BYTES;
+    return !u->bad && ret->n > 0 && entries_n % HEARD_ENTRY_BYTES == 0;
+}
+
+/* false: x is NULL. */
+static bool parse(struct heard_objects *x)
+{
+    struct heard_cause c;
+    if (!x || x->parsed)
+        return x != NULL;
+    x->parsed = true;
+    if (x->legacy)
+        legacy_convert(x);
+    for (struct unpack u = {x->bytes.p, x->bytes.n, false}; u.n > 0 && !x->malformed;) {
+        x->malformed = !cause_read(&u, &c);
+        if (x->malformed)
+            break;
+        VEC_PUSH(&x->causes, c);
+        x->n += c.n;
+        x->exceptions += heard_cause_is_active(&c) ? 0 : c.n;
+    }
+    return true;
+}
+
+bool heard_objects_are_legacy(const struct heard_objects *x)
+{
+    return x && x->legacy;
+}
+
+bool heard_objects_are_malformed(struct heard_objects *x)
+{
+    return parse(x) && x->malformed;
+}
+
+size_t heard_objects_exceptions(struct heard_objects *x)
+{
+    return parse(x) ? x->exceptions : 0;
+}
+
+const struct heard_cause *heard_objects_cause(struct heard_objects *x, size_t i)
+{
+    return parse(x) && i < x->causes.n ? &x->causes.v[i] : NULL;
+}
+
+bool heard_cause_is_active(const struct heard_cause *c)
+{
+    return strcmp(c->state, object_state_text(OBJ_ACTIVE)) == 0;
+}
+
+static struct heard_object object_at(struct place place)
+{
+    struct bytes in = {place.entry, HEARD_ENTRY_BYTES, false};
+    struct heard_object o = {.cause = place.cause};
+    bytes_copy(&in, o.id.b, ID_BYTES);
+    o.since = (time_ms)bytes_u32(&in) * 1000;
+    return o;
+}
+
+struct heard_object heard_cause_object(const struct heard_cause *c, size_t i)
+{
+    return object_at((struct place){c->entries + i * HEARD_ENTRY_BYTES, c});
+}
+
+struct value *heard_cause_reason(const struct heard_cause *c)
+{
+    struct value *said = NULL, *full = NULL;
+    if (c->reason_n && value_from_msgpack(c->reason, c->reason_n, &said, NULL) == 0 &&
+        said->type == VALUE_MAP)
+        full = err_value_expand(said);
+    value_free(said);
+    return full;
+}
+
+static int place_cmp(const void *x, const void *y)
+{
+    return memcmp(((const struct place *)x)->entry, ((const struct place *)y)->entry, ID_BYTES);
+}
+
+static void index_make(struct heard_objects *x)
+{
+    struct place *next = x->index = mem_alloc(x->n * sizeof(*x->index));
+    for (const struct heard_cause *c = x->causes.v; c < VEC_END(&x->causes); c++)
+        for (size_t i = 0; i < c->n; i++)
+            *next++ = (struct place){c->entries + i * HEARD_ENTRY_BYTES, c};
+    qsort(x->index, x->n, sizeof(*x->index), place_cmp);
+}
+
+bool heard_objects_find(struct heard_objects *x, const object_id *id, struct heard_object *ret)
+{
+    if (!parse(x) || x->n == 0)
+        return false;
+    if (!x->index)
+        index_make(x);
+    const struct place *found = bsearch(
+        &(struct place){.entry = id->b}, x->index, x->n, sizeof(*x->index), place_cmp);
+    if (found)
+        *ret = object_at(*found);
+    return found != NULL;
 }
 
 void heard_objects_free(struct heard_objects *x)
@@ -79,6 +268,7 @@ void heard_objects_free(struct heard_objects *x)
     if (!x)
         return;
     buf_done(&x->bytes);
-    value_free(x->list);
+    free(x->causes.v);
+    free(x->index);
     free(x);
 }

@@ -15,6 +15,7 @@
 static void member_free(struct cluster_member *m)
 {
     value_free(m->fact);
+    value_free(m->lists);
     heard_objects_free(m->objects);
     free(m->let_in.v);
     free(m);
@@ -330,6 +331,12 @@ struct cluster_member *members_named(const struct members *l, const char *name)
         if (!l->v[i]->is.removed && strcmp(l->v[i]->name, name) == 0)
             return l->v[i];
     return NULL;
+}
+
+const struct value *member_published(const struct cluster_member *m, const char *key)
+{
+    const struct value *v = value_get(m->fact, key);
+    return v ? v : value_get(m->lists, key);
 }
 
 bool member_is_reached(const struct cluster_member *m)

@@ -55,6 +55,9 @@ struct cluster_member {
     struct value *fact;            /* what it says about itself; NULL: nothing */
     enum feature_level level;      /* by its last fact; at most LEVEL_CURRENT */
     struct heard_objects *objects; /* and of its objects */
+    struct value *lists;           /* the long members of its status; see member_published */
+    uint64_t epoch;                /* of its last status */
+    time_ms started_at;            /* when the first status of that epoch arrived */
 
     /* What the ledger needs to know of it (cluster/quorum.h, cluster/voter_incarnation.h). */
     time_ms moved_at;                 /* since when it is reached, or away; 0: since our start */
@@ -112,6 +115,8 @@ void members_refresh(struct members *l, const struct intent *in, const struct le
 struct cluster_member *members_find(const struct members *l, const node_id *id);
 /* A member of now, by its name. NULL: there is none. */
 struct cluster_member *members_named(const struct members *l, const char *name);
+/* A member of its published status, from the head or the annex; NULL: it has none. */
+const struct value *member_published(const struct cluster_member *m, const char *key);
 /* Whether it is heard now, and still a member; m may be NULL. */
 bool member_is_reached(const struct cluster_member *m);
 /* Whether it is another member that is known to be older than this; m may be NULL. */

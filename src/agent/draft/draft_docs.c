@@ -6,7 +6,7 @@
 #include "agent/cluster/members.h"
 #include "agent/peers/call.h"
 #include "agent/status/object_state.h"
-#include "agent/status/peer_status.h"
+#include "agent/status/peer_objects.h"
 #include "base/yield.h"
 #include "intent/history/diff.h"
 #include "intent/words.h"
@@ -48,12 +48,10 @@ static void status_on(struct agent *a, const struct object *o, const struct clus
         agent_call_unanswered(a, m->name, 0, &ret->reason);
         return;
     }
-    struct value *said = member_object_status(a, m->name, &o->id);
-    if (!said && value_get(m->fact, "more")) /* its status was too long to list active objects */
-        ret->state = OBJ_ACTIVE;
-    for (int s = 0; said && s < OBJ_STATES; s++)
-        if (strcmp(value_get_text(said, "state"), object_state_text((enum object_state)s)) == 0)
-            ret->state = (enum object_state)s;
+    struct peer_object x = peer_object_of(a, m, o);
+    struct value *said = peer_object_value(a, m, o);
+    if (x.report == REPORT_KNOWN && x.state != OBJ_STATES)
+        ret->state = x.state;
     if (value_get(said, "reason"))
         err_from_value(value_get(said, "reason"), &ret->reason);
     value_free(said);

@@ -26,10 +26,11 @@
 
 enum {
     PROBE_EACH_MS = 500,
-    PROBE_FRAMES = 2,     /* one more than a stopped QEMU reads */
-    PROBE_MISSES_MAX = 3, /* a busy guest may miss a round */
-    KEY_CHARS = 12,       /* of an object ID in the published status */
-    FACT_PORTS_MAX = 512, /* 6 KiB */
+    PROBE_FRAMES = 2,      /* one more than a stopped QEMU reads */
+    PROBE_MISSES_MAX = 3,  /* a busy guest may miss a round */
+    KEY_CHARS = 12,        /* of an object ID in the published status */
+    FACT_PORTS_MAX = 4096, /* 48 KiB, less than VALUE_TEXT_MAX */
+    LEGACY_FACT_PORTS_MAX = 512,
 };
 
 struct watched { /* a port of this node that spans nodes */
@@ -125,7 +126,7 @@ static enum presence presence_published(const struct cluster_member *m, const ob
 {
     if (!member_is_reached(m) || !m->fact)
         return PRESENCE_UNKNOWN;
-    const struct value *guests = value_get(m->fact, "guests");
+    const struct value *guests = member_published(m, "guests");
     for (enum presence p = PRESENCE_STANDBY; guests && p < PRESENCES; p++) {
         const struct value *keys = value_get(guests, texts[p]);
         if (value_is(keys, VALUE_TEXT) &&
@@ -155,11 +156,11 @@ static struct value *keys_value(const struct presences *all, enum presence p, si
 static struct value *presence_fact(const struct agent *a)
 {
     const struct presences *all = a->presences;
-    size_t room = FACT_PORTS_MAX;
+    size_t room = status_is_legacy(a) ? LEGACY_FACT_PORTS_MAX : FACT_PORTS_MAX;
     if (all->attached == 0)
         return NULL;
     struct value *v = value_map();
-    if (all->attached > FACT_PORTS_MAX)
+    if (all->attached > room)
         value_set_bool(v, "more", true);
     value_set(v, texts[PRESENCE_RUNNING], keys_value(all, PRESENCE_RUNNING, &room));
     value_set(v, texts[PRESENCE_STANDBY], keys_value(all, PRESENCE_STANDBY, &room));
@@ -208,7 +209,7 @@ static bool may_be_attached_elsewhere(const struct agent *a, const struct object
 {
     for (size_t i = 0; i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
-        if (!is_self(a, m) && member_is_reached(m) && value_get(m->fact, "guests") &&
+        if (!is_self(a, m) && member_is_reached(m) && member_published(m, "guests") &&
             has_port(a, m, port) && presence_published(m, &port->id) != PRESENCE_NONE)
             return true;
     }
@@ -387,6 +388,7 @@ const struct component presences_component = {
               INPUT_BACK_END | INPUT_IDLE,
     .changed = on_change,
     .publish = {"guests", presence_fact},
+    .publishes_list = true,
     .metrics = METRIC_LIST(M_port_guest_running),
     .sample = sample,
 };

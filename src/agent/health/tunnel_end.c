@@ -43,7 +43,7 @@ static bool says_hello(const struct tunnel_end *e)
 {
     const struct cluster_member *m = e->is_member ? members_find(e->agent->members, &e->node)
                                                   : NULL;
-    return m && member_says_hello(m, &e->tunnel->overlay);
+    return m && member_says_hello(e->agent, m, &e->tunnel->overlay);
 }
 
 /* Whether the last ping ended well after the last hello. */

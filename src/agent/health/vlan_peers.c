@@ -4,11 +4,9 @@
  * link. */
 #include "agent/health/vlan_peers.h"
 
-#include <string.h>
-
 #include "agent/cluster/maintenance.h"
 #include "agent/cluster/members.h"
-#include "agent/status/peer_status.h"
+#include "agent/status/peer_objects.h"
 
 enum { ADJACENT_FRESH_MS = 10000 };
 
@@ -33,30 +31,16 @@ static enum subnets subnets_of(const struct value *ours, const struct value *the
 
 enum peer_state { PEER_UNKNOWN, PEER_ABSENT, PEER_TROUBLED, PEER_WELL };
 
-static bool is_state(const struct value *status, enum object_state state)
-{
-    return strcmp(value_get_text(status, "state"), object_state_text(state)) == 0;
-}
-
-/* A member with many objects publishes only some of their states. */
 static enum peer_state state_of(
-    const struct agent *a, const struct cluster_member *m, const object_id *id)
+    const struct agent *a, const struct cluster_member *m, const struct object *vlan)
 {
-    const struct value *counts = value_get(m->fact, "counts");
-    struct value *status = member_object_status(a, m->name, id);
-    if (!status && !value_get(m->fact, "more"))
-        return PEER_ABSENT;
-    if (!status)
-        return value_get(counts, object_state_text(OBJ_ACTIVE)) && counts->n == 1 ? PEER_WELL
-                                                                                  : PEER_UNKNOWN;
-    const char *code = value_get_text(value_get(status, "reason"), "code");
-    bool unplugged = code && strcmp(code, err_code_text(ERR_NIC_INACTIVE)) == 0;
-    bool runs = is_state(status, OBJ_NO_CONNECTIVITY) || is_state(status, OBJ_DEGRADED);
-    enum peer_state state = is_state(status, OBJ_ACTIVE) ? PEER_WELL
-                            : runs && !unplugged         ? PEER_TROUBLED
-                                                         : PEER_ABSENT;
-    value_free(status);
-    return state;
+    struct peer_object x = peer_object_of(a, m, vlan);
+    if (x.report == REPORT_CUT)
+        return PEER_UNKNOWN;
+    if (x.state == OBJ_ACTIVE)
+        return PEER_WELL;
+    bool runs = x.state == OBJ_NO_CONNECTIVITY || x.state == OBJ_DEGRADED;
+    return runs && peer_object_code(&x) != ERR_NIC_INACTIVE ? PEER_TROUBLED : PEER_ABSENT;
 }
 
 static void peer_add(
@@ -85,7 +69,7 @@ void vlan_peers_find(const struct agent *a, const struct object *vlan, const str
         enum subnets subnets = subnets_of(ours, object_value(vlan, "address", m->name));
         if (subnets == SUBNETS_APART)
             continue;
-        enum peer_state state = heard || subnets == SUBNETS_SHARED ? state_of(a, m, &vlan->id)
+        enum peer_state state = heard || subnets == SUBNETS_SHARED ? state_of(a, m, vlan)
                                                                    : PEER_UNKNOWN;
         if (state == PEER_UNKNOWN && !(heard && agent_now(a) - *heard < ADJACENT_FRESH_MS))
             ret->unproven = true;

@@ -8,7 +8,10 @@
 #include "agent/cluster/members.h"
 #include "agent/cluster/record.h"
 #include "agent/cluster/self.h"
+#include "agent/monitor/alert_evidence.h"
+#include "agent/query/causes.h"
 #include "agent/requests/reply.h"
+#include "agent/status/published_state.h"
 #include "base/mem.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -32,6 +35,17 @@ void alert_hook_attach(struct agent *a, const char *type, time_ms delay_ms)
     a->alert_hook->type = type;
     a->alert_hook->delay_ms = delay_ms;
     a->alert_hook->unpublished = true;
+    for (size_t i = 0; i < a->members->n; i++)
+        alert_hook_heard(a, a->members->v[i]);
+}
+
+void alert_hook_forget(struct agent *a)
+{
+    struct alert_hook *h = a->alert_hook;
+    map_done_with(&h->due, free);
+    map_done_with(&h->evidence, evidence_free);
+    h->due = h->evidence = MAP_INIT;
+    h->delayed = 0;
 }
 
 void alert_hook_clear(struct agent *a)
@@ -40,11 +54,10 @@ void alert_hook_clear(struct agent *a)
     while (h->queue_n)
         message_free(h, h->queue[--h->queue_n]);
     alerts_done(&h->table);
-    map_done_with(&h->due, free);
-    h->due = MAP_INIT;
+    alert_hook_forget(a);
     value_free(h->published);
     h->published = NULL;
-    h->is_sender = h->is_full = h->unsaved = false;
+    h->is_sender = h->unsaved = false;
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
@@ -92,14 +105,14 @@ static bool is_self(const struct agent *a, const struct cluster_member *m)
 static bool has_hook(const struct agent *a, const struct cluster_member *m)
 {
     return is_self(a, m) ? a->alert_hook->type && !a->removed
-                         : member_is_reached(m) && value_get(m->fact, "alerts");
+                         : member_is_reached(m) && member_published(m, "alerts");
 }
 
 static bool is_failing(const struct agent *a, const struct cluster_member *m)
 {
     const struct alert_hook *h = a->alert_hook;
     if (!is_self(a, m))
-        return value_get_bool(value_get(m->fact, "alerts"), "failing", false);
+        return value_get_bool(member_published(m, "alerts"), "failing", false);
     return h->failures >= ALERT_FAILOVER_FAILURES &&
            agent_now(a) - h->failed_at < ALERT_FAILOVER_MS;
 }
@@ -130,7 +143,7 @@ const struct cluster_member *alert_hook_sender(const struct agent *a)
 
 static const struct value *sent_by(const struct cluster_member *m)
 {
-    return value_get(value_get(m->fact, "alerts"), "sent");
+    return value_get(member_published(m, "alerts"), "sent");
 }
 
 struct value *alert_hook_fact(const struct agent *a)
@@ -147,7 +160,8 @@ struct value *alert_hook_fact(const struct agent *a)
         alerts_merge(&known, sent_by(sender), TIME_NEVER);
     value_set(v, "sent",
         alerts_to_value(&a->alert_hook->table, sender == self ? NULL : &known,
-            ALERTS_FACT_BYTES - FACT_HEAD_BYTES));
+            (status_is_legacy(a) ? ALERTS_LEGACY_FACT_BYTES : ALERTS_FACT_BYTES) -
+                FACT_HEAD_BYTES));
     alerts_done(&known);
     return v;
 }
@@ -337,6 +351,13 @@ struct agent_task *agent_alert_test(void *ctx, const struct agent_sink *sink)
 
 /* --- reports ---------------------------------------------------------------------------------- */
 
+void alert_hook_explain_delay(size_t delayed, struct err *ret)
+{
+    err_set(ret, ERR_LIMIT, what("the alerts of %zu further faults are delayed", delayed),
+        why("at most %d alerts are open at a time, for at most %d causes", ALERTS_MAX, CAUSES_MAX),
+        offer(fix("resolve some of the faults"), action_call(NULL, "status", NULL, NULL)));
+}
+
 /* This node's own failure, else that of other nodes, else a full table. */
 static bool has_problem(const struct agent *a, struct err *ret)
 {
@@ -353,11 +374,9 @@ static bool has_problem(const struct agent *a, struct err *ret)
         err_set(ret, ERR_IO, what("the alert hook fails on %s", words_text(&failing)),
             why("a node whose hook works sends the alerts instead, if there is one"),
             fix("run the checks on that node for the reason"));
-    else if (h->is_full)
-        err_set(ret, ERR_LIMIT, what("further alerts are delayed"),
-            why("at most %d alerts are open at a time", ALERTS_MAX),
-            offer(fix("resolve some of the faults"), action_call(NULL, "status", NULL, NULL)));
-    return failing.n || h->is_full;
+    else if (h->delayed)
+        alert_hook_explain_delay(h->delayed, ret);
+    return failing.n || h->delayed;
 }
 
 struct value *alert_hook_value(const struct agent *a)

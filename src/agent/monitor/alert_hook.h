@@ -13,7 +13,8 @@
 struct cluster_member;
 
 enum {
-    ALERTS_FACT_BYTES = 6144,
+    ALERTS_FACT_BYTES = 128 * 1024, /* ALERTS_MAX, unless their names are very long */
+    ALERTS_LEGACY_FACT_BYTES = 6144,
     ALERT_QUEUE_MAX = 64,
     ALERT_RETRY_MS = 1000, /* doubled after each failure … */
     ALERT_RETRY_MAX_MS = 60000,
@@ -35,9 +36,10 @@ struct alert_hook {
     bool unsaved, unpublished; /* the table or this node's role has changed */
     struct value *published;   /* the last result of alert_hook_fact */
     bool is_sender;
-    struct map due;  /* monitor/alerts.c: event → when it was first seen */
-    time_ms look_at; /* monitor/alerts.c: the next evaluation */
-    bool is_full;    /* monitor/alerts.c: the table or the queue is full */
+    struct map due;      /* monitor/alerts.c: event → when it was first seen */
+    time_ms look_at;     /* monitor/alerts.c: the next evaluation */
+    struct map evidence; /* monitor/alerts.c: key of an open alert → struct alert_evidence */
+    size_t delayed;      /* monitor/alerts.c: causes that have no alert for lack of room */
     struct alert_message *queue[ALERT_QUEUE_MAX];
     size_t queue_n;
     struct alert_message *running; /* the first of the queue, or the test */
@@ -71,12 +73,16 @@ void alert_hook_result(struct agent *a, const struct err *failure);
 /* The member that sends; NULL: this node has no hook, or is no member. */
 const struct cluster_member *alert_hook_sender(const struct agent *a);
 void alert_hook_save(struct agent *a);
+/* Forgets what the sender has observed. */
+void alert_hook_forget(struct agent *a);
 void alert_hook_drop_queue(struct agent *a);
 const struct alert_message *alert_hook_queued(
     const struct alert_hook *h, const struct alert_key *k);
 /* Completes `body` (consumed) and queues it. The queue must have room. */
 void alert_hook_queue(struct agent *a, const struct alert_key *k, bool open, struct value *body);
 
+/* Why `delayed` causes have no alert. */
+void alert_hook_explain_delay(size_t delayed, struct err *ret);
 /* `alerts` of the published status; NULL without a hook. */
 struct value *alert_hook_fact(const struct agent *a);
 void alert_hook_heard(struct agent *a, const struct cluster_member *m);

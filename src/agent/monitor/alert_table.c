@@ -28,12 +28,23 @@ const char *alert_key_text(const struct alert_key *k, char ret[ALERT_KEY_TEXT])
     return ret;
 }
 
+size_t alerts_place(const struct alert_table *t, const struct alert_key *k)
+{
+    size_t low = 0, high = t->n;
+    while (low < high) {
+        size_t mid = low + (high - low) / 2;
+        if (memcmp(&t->v[mid].key, k, sizeof(*k)) < 0)
+            low = mid + 1;
+        else
+            high = mid;
+    }
+    return low;
+}
+
 const struct alert *alert_find(const struct alert_table *t, const struct alert_key *k)
 {
-    for (size_t i = 0; i < t->n; i++)
-        if (memcmp(&t->v[i].key, k, sizeof(*k)) == 0)
-            return &t->v[i];
-    return NULL;
+    size_t i = alerts_place(t, k);
+    return i < t->n && memcmp(&t->v[i].key, k, sizeof(*k)) == 0 ? &t->v[i] : NULL;
 }
 
 size_t alerts_open(const struct alert_table *t)
@@ -54,18 +65,21 @@ bool alerts_put(struct alert_table *t, const struct alert *x)
     const struct alert *old = alert_find(t, &x->key);
     if (old && !is_newer(x, old))
         return false;
-    if (!old && t->n < ALERTS_MAX) {
-        VEC_PUSH(t, *x);
-        return true;
-    }
-    if (!old) {
+    if (!old && t->n == ALERTS_MAX) {
         for (size_t i = 0; i < t->n; i++)
             if (!t->v[i].open && (!old || t->v[i].at < old->at))
                 old = &t->v[i];
         if (!old || (!x->open && x->at <= old->at))
             return false;
     }
-    t->v[old - t->v] = *x;
+    if (old) {
+        size_t i = (size_t)(old - t->v);
+        memmove(t->v + i, t->v + i + 1, (--t->n - i) * sizeof(*t->v));
+    }
+    size_t place = alerts_place(t, &x->key);
+    VEC_PUSH(t, *x);
+    memmove(t->v + place + 1, t->v + place, (t->n - 1 - place) * sizeof(*t->v));
+    t->v[place] = *x;
     return true;
 }
 
@@ -106,7 +120,9 @@ static int by_urgency(const void *a, const void *b)
     const struct alert *x = a, *y = b;
     if (x->open != y->open)
         return x->open ? -1 : 1;
-    return (x->at < y->at) - (x->at > y->at);
+    if (x->at != y->at)
+        return x->at < y->at ? 1 : -1;
+    return memcmp(&x->key, &y->key, sizeof(x->key));
 }
 
 struct value *alerts_to_value(

@@ -9,7 +9,7 @@
 #include "schema/object.h"
 
 enum {
-    ALERTS_MAX = 64,
+    ALERTS_MAX = 1024,
     ALERT_WORD_MAX = 31,
     ALERT_KEY_TEXT = 2 * ALERT_WORD_MAX + OBJECT_NAME_MAX + NODE_NAME_MAX + 4,
 };
@@ -25,7 +25,7 @@ struct alert {
     bool open;
 };
 
-struct alert_table {
+struct alert_table { /* sorted by key */
     struct alert *v;
     size_t n, cap;
 };
@@ -35,6 +35,8 @@ struct alert_key alert_key(const char *kind, const char *name, const char *code,
 const char *alert_key_text(const struct alert_key *k, char ret[ALERT_KEY_TEXT]);
 
 const struct alert *alert_find(const struct alert_table *t, const struct alert_key *k);
+/* The index of the first alert whose key is not less than k. */
+size_t alerts_place(const struct alert_table *t, const struct alert_key *k);
 size_t alerts_open(const struct alert_table *t);
 /* Returns whether the table changed. An open alert is never evicted. */
 bool alerts_put(struct alert_table *t, const struct alert *x);

@@ -3,35 +3,41 @@
  *
  * Level-triggered, so a new sender needs nothing but the table. The object that heads a cause may
  * change, so a cause is new on a node only if no open alert names any of its objects there. An
- * alert is resolved when its own object has recovered. */
+ * alert is resolved when its own object has recovered (alert_evidence.h). */
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/cluster/maintenance.h"
 #include "agent/cluster/members.h"
+#include "agent/monitor/alert_evidence.h"
 #include "agent/monitor/alert_hook.h"
 #include "agent/query/objects.h"
 #include "agent/state.h"
+#include "agent/status/peer_status.h"
 #include "agent/status/published_state.h"
 #include "base/mem.h"
 #include "intent/words.h"
+#include "schema/err_value.h"
 
 enum {
     LOOK_MS = 5000,
     START_MS = 30000, /* the longest wait for the other nodes' status after a start */
     AFFECTED_MAX = 20,
     LISTED_NODES_MAX = 100,
+    CLUSTER_ALERTS = 4, /* places of the table that only the cluster's own alerts get */
 };
 
 struct look {
     struct agent *agent;
     const struct value *status;
-    struct alert_table open;                   /* delivered or queued */
-    bool faulty[ALERTS_MAX + ALERT_QUEUE_MAX]; /* by index in `open`: the fault persists */
-    struct map covered;                        /* a cause on a node → has an open alert */
-    struct map due;                            /* replaces that of the hook */
-    size_t firing;                             /* alerts queued by this evaluation */
-    bool minority;                             /* this node reaches fewer than half of the nodes */
+    struct alert_table open; /* delivered or queued */
+    bool faulty[ALERTS_MAX]; /* by index in `open`: the fault persists */
+    struct map covered;      /* a cause on a node → has an open alert */
+    struct map due;          /* replaces that of the hook */
+    struct map evidence;     /* the same */
+    size_t delayed;          /* causes without room */
+    size_t firing;           /* alerts queued by this evaluation */
+    bool minority;           /* this node reaches fewer than half of the nodes */
 };
 
 struct event {
@@ -56,15 +62,25 @@ static bool is_kind(const char *text, enum kind kind)
     return strcmp(text, schema_kinds[kind].name) == 0;
 }
 
-/* Transient states are not faults; a link that is down is one. */
 static bool is_fault(const struct value *row)
 {
-    const char *state = text_of(row, "state");
-    if (strcmp(state, object_state_text(OBJ_WAITING)) == 0)
-        return !is_kind(text_of(row, "kind"), KIND_PORT) &&
-               strcmp(code_of(row), err_code_text(ERR_NIC_INACTIVE)) == 0;
-    return strcmp(state, object_state_text(OBJ_PENDING)) != 0 &&
-           strcmp(state, object_state_text(OBJ_APPLYING)) != 0;
+    return alert_is_fault(text_of(row, "kind"), text_of(row, "state"), code_of(row));
+}
+
+/* With `is_new`, this node is about to raise the alert. */
+static struct alert_evidence *evidence_of(struct look *l, const struct alert_key *key, bool is_new)
+{
+    struct alert_evidence *x = map_get(&l->evidence, key, sizeof(*key));
+    if (x)
+        return x;
+    x = map_remove(&l->agent->alert_hook->evidence, key, sizeof(*key));
+    if (!x) {
+        x = MEM_NEW(struct alert_evidence);
+        if (!is_new)
+            evidence_inherit(l->agent, key, x);
+    }
+    map_set(&l->evidence, key, sizeof(*key), x);
+    return x;
 }
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -82,17 +98,17 @@ static bool is_due(struct look *l, const struct alert_key *key, bool open)
     map_set(&l->due, &event, sizeof(event), since);
     if (agent_now(l->agent) - *since < h->delay_ms)
         return false;
-    if (h->queue_n == ALERT_QUEUE_MAX || (open && l->open.n + l->firing >= ALERTS_MAX)) {
-        h->is_full = true;
+    size_t room = is_kind(key->kind, KIND_CLUSTER) ? ALERTS_MAX : ALERTS_MAX - CLUSTER_ALERTS;
+    bool is_full = open && l->open.n + l->firing >= room;
+    l->delayed += is_full;
+    if (is_full || h->queue_n == ALERT_QUEUE_MAX)
         return false;
-    }
     l->firing += open;
     return true;
 }
 
-static struct value *affected_value(const struct value *cause)
+static struct value *affected_value(const struct value *victims)
 {
-    const struct value *victims = value_get(cause, "victims");
     struct value *list = value_list();
     for (size_t i = 0; victims && i < victims->n && list->n < AFFECTED_MAX; i++)
         value_add(list,
@@ -100,9 +116,9 @@ static struct value *affected_value(const struct value *cause)
     return list;
 }
 
-/* `cause` has `state`, `reason` and perhaps `victims`. Consumes `nodes`. */
-static void fire(
-    struct look *l, const struct alert_key *key, const struct value *cause, struct value *nodes)
+/* `cause` has `state` and `reason`; `group` (may be NULL) has the victims. Consumes `nodes`. */
+static void fire(struct look *l, const struct alert_key *key, const struct value *cause,
+    const struct value *group, struct value *nodes)
 {
     const struct value *reason = value_get(cause, "reason");
     const struct alert *known = alert_find(&l->open, key);
@@ -114,8 +130,19 @@ static void fire(
     }
     struct value *v = value_map();
     struct words names = {0};
-    for (size_t i = 0; !is_kind(key->kind, KIND_NODE) && i < nodes->n; i++)
+    struct alert_evidence *evidence = evidence_of(l, key, true);
+    const struct value *victims = value_get(group, "victims");
+    int64_t affected = (victims ? (int64_t)victims->n : 0) +
+                       value_get_int(group, "victims_more", 0);
+    for (size_t i = 0; !is_kind(key->kind, KIND_NODE) && i < nodes->n; i++) {
         words_add(&names, nodes->v[i]->s);
+        evidence_note_fault(
+            evidence, nodes->v[i]->s, text_of(cause, "state"), value_get_text(reason, "peer"));
+    }
+    if (nodes->n > LISTED_NODES_MAX)
+        value_set_int(v, "nodes_more", (int64_t)nodes->n - LISTED_NODES_MAX);
+    if (affected > AFFECTED_MAX)
+        value_set_int(v, "affected_more", affected - AFFECTED_MAX);
     while (nodes->n > LISTED_NODES_MAX)
         value_free(nodes->v[--nodes->n]);
     value_set(v, "text",
@@ -125,7 +152,7 @@ static void fire(
     value_set_text(v, "state", value_get_text(cause, "state"));
     value_set_text(v, "why", value_get_text(reason, "why"));
     value_set_text(v, "fix", value_get_text(reason, "fix"));
-    value_set(v, "affected", affected_value(cause));
+    value_set(v, "affected", affected_value(victims));
     alert_hook_queue(l->agent, key, true, v);
 }
 
@@ -147,11 +174,11 @@ static void resolve(struct look *l, const struct alert_key *key)
 
 /* --- objects ---------------------------------------------------------------------------------- */
 
-static bool names_object(const struct alert_key *k, const struct value *row, const char *node)
+/* Whether the alert at this place has the kind and name of `object`. */
+static bool is_namesake(const struct look *l, size_t place, const struct alert_key *object)
 {
-    return strcmp(k->name, text_of(row, "name")) == 0 &&
-           strcmp(k->kind, text_of(row, "kind")) == 0 &&
-           (!k->node[0] || strcmp(k->node, node) == 0);
+    return place < l->open.n &&
+           memcmp(&l->open.v[place].key, object, offsetof(struct alert_key, code)) == 0;
 }
 
 static void match_rows(struct look *l)
@@ -160,10 +187,14 @@ static void match_rows(struct look *l)
     for (size_t i = 0; i < rows->n; i++) {
         const struct value *row = rows->v[i];
         const char *node = text_of(row, "node");
-        for (size_t k = 0; k < l->open.n && is_fault(row); k++) {
-            if (!names_object(&l->open.v[k].key, row, node))
+        struct alert_key object = alert_key(text_of(row, "kind"), text_of(row, "name"), "", "");
+        for (size_t k = alerts_place(&l->open, &object); is_namesake(l, k, &object); k++) {
+            const struct alert_key *key = &l->open.v[k].key;
+            if (!is_fault(row) || (key->node[0] && strcmp(key->node, node) != 0))
                 continue;
             l->faulty[k] = true;
+            evidence_note_fault(evidence_of(l, key, false), node, text_of(row, "state"),
+                value_get_text(value_get(row, "reason"), "peer"));
             if (strcmp(l->open.v[k].key.code, code_of(row)) == 0)
                 map_set_str(&l->covered,
                     what("%lld %s", (long long)value_get_int(row, "cause", -1), node), l);
@@ -182,18 +213,12 @@ static void check_object(struct look *l, const struct value *cause, size_t place
     struct alert_key key = alert_key(text_of(cause, "kind"), text_of(cause, "name"), code_of(cause),
         nodes->n == 1 ? nodes->v[0]->s : "");
     if (nodes->n || all->n == 0)
-        fire(l, &key, cause, nodes);
+        fire(l, &key, cause, cause, nodes);
     else
         value_free(nodes);
 }
 
 /* --- nodes and the cluster -------------------------------------------------------------------- */
-
-static bool is_absent(const struct agent *a, const struct cluster_member *m)
-{
-    return m && !m->is.removed && !ID_EQ(&m->is.id, &a->identity.self) &&
-           (!member_is_reached(m) || !m->fact) && !member_is_drained(a, &m->is.id);
-}
 
 /* `status` lists all absent nodes as one cause; each is an alert of its own. */
 static void check_nodes(struct look *l, const struct value *cause)
@@ -205,22 +230,26 @@ static void check_nodes(struct look *l, const struct value *cause)
             continue;
         struct value *absence = member_absence(l->agent, m, false), *nodes = value_list();
         struct alert_key key = alert_key(text_of(cause, "kind"), m->name, code_of(absence), "");
-        value_set(absence, "victims", value_clone(value_get(cause, "victims")));
         value_add(nodes, value_text(m->name));
-        fire(l, &key, absence, nodes);
+        fire(l, &key, absence, cause, nodes);
         value_free(absence);
     }
 }
 
+static struct alert_key cluster_key(const struct look *l, const char *code)
+{
+    return alert_key(schema_kinds[KIND_CLUSTER].name,
+        text_of(value_get(l->status, "cluster"), "name"), code, "");
+}
+
 static void check_cluster(struct look *l, const char *code, const struct value *reason)
 {
-    struct alert_key key = alert_key(schema_kinds[KIND_CLUSTER].name,
-        text_of(value_get(l->status, "cluster"), "name"), code, "");
+    struct alert_key key = cluster_key(l, code);
     if (!reason)
         return;
     struct value *cause = value_map();
     value_set(cause, "reason", value_clone(reason));
-    fire(l, &key, cause, value_list());
+    fire(l, &key, cause, NULL, value_list());
     value_free(cause);
 }
 
@@ -232,7 +261,7 @@ static void check_partition(struct look *l)
     for (size_t i = 0; i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
         all += !m->is.removed && !member_is_drained(a, &m->is.id);
-        absent += is_absent(a, m);
+        absent += alert_node_is_absent(a, m);
     }
     l->minority = 2 * absent > all;
     if (!l->minority) {
@@ -248,13 +277,35 @@ static void check_partition(struct look *l)
     value_free(reason);
 }
 
+static void check_protection(struct look *l)
+{
+    const struct members *members = l->agent->members;
+    struct alert_key key = cluster_key(l, "unprotected");
+    check_cluster(l, key.code, value_get(l->status, "unprotected"));
+    for (size_t i = 0; i < members->n; i++)
+        if (value_get(members->v[i]->fact, "unprotected"))
+            evidence_note_fault(
+                evidence_of(l, &key, !alert_find(&l->open, &key)), members->v[i]->name, "", NULL);
+}
+
+static void check_limit(struct look *l)
+{
+    struct err e;
+    l->delayed += (size_t)value_get_int(l->status, "causes_more", 0);
+    alert_hook_explain_delay(l->delayed, &e);
+    struct value *reason = l->delayed ? err_to_value(&e) : NULL;
+    check_cluster(l, err_code_text(e.code), reason);
+    value_free(reason);
+}
+
 /* --- evaluation ------------------------------------------------------------------------------- */
 
-/* A fault that this node cannot see has not been resolved. */
-static bool is_hidden(const struct look *l, const struct alert_key *k)
+/* A node that is cut off cannot judge the cluster. */
+static void check_recovery(struct look *l, const struct alert_key *key, bool persists)
 {
-    const char *node = is_kind(k->kind, KIND_NODE) ? k->name : k->node;
-    return node[0] ? is_absent(l->agent, members_named(l->agent->members, node)) : l->minority;
+    persists |= l->minority && is_kind(key->kind, KIND_CLUSTER);
+    if (evidence_is_complete(l->agent, key, evidence_of(l, key, false), persists) && !persists)
+        resolve(l, key);
 }
 
 static void check_causes(struct look *l)
@@ -262,37 +313,34 @@ static void check_causes(struct look *l)
     const struct value *causes = value_get(l->status, "causes");
     match_rows(l);
     check_partition(l);
-    check_cluster(l, "unprotected", value_get(l->status, "unprotected"));
+    check_protection(l);
     for (size_t i = 0; i < causes->n; i++) {
         if (!value_get(causes->v[i], "id"))
             check_nodes(l, causes->v[i]);
         else if (is_fault(causes->v[i]))
             check_object(l, causes->v[i], i);
     }
+    check_limit(l);
     for (size_t i = 0; i < l->open.n; i++)
-        if (!l->faulty[i] && !is_hidden(l, &l->open.v[i].key))
-            resolve(l, &l->open.v[i].key);
+        check_recovery(l, &l->open.v[i].key, l->faulty[i]);
 }
 
 static void look(struct agent *a)
 {
     struct alert_hook *h = a->alert_hook;
-    struct look l = {.agent = a};
-    struct value *status;
-    struct err e;
-    if (agent_status(a, &status, &e) < 0)
-        return;
-    l.status = status;
+    struct value *status = status_of(a, !agent_is_drained(a));
+    struct look l = {.agent = a, .status = status};
     for (size_t i = 0; i < h->table.n; i++)
         if (h->table.v[i].open)
             VEC_PUSH(&l.open, h->table.v[i]);
     for (size_t i = 0; i < h->queue_n; i++)
         if (h->queue[i]->open && !alert_find(&l.open, &h->queue[i]->key))
-            VEC_PUSH(&l.open, ((struct alert){.key = h->queue[i]->key, .open = true}));
-    h->is_full = false;
+            alerts_put(&l.open, &(struct alert){.key = h->queue[i]->key, .open = true});
     check_causes(&l);
-    map_done_with(&h->due, free);
+    alert_hook_forget(a);
     h->due = l.due;
+    h->evidence = l.evidence;
+    h->delayed = l.delayed;
     map_done(&l.covered);
     alerts_done(&l.open);
     value_free(status);
@@ -305,7 +353,7 @@ static bool is_starting(const struct agent *a)
         return true;
     for (size_t i = 0; agent_now(a) - a->started < START_MS && i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
-        if (is_absent(a, m) && m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
+        if (alert_node_is_absent(a, m) && m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
             return true;
     }
     return false;
@@ -321,9 +369,7 @@ static void follow_sender(struct agent *a)
         return;
     if (!h->failures)
         alert_hook_drop_queue(a);
-    map_done_with(&h->due, free);
-    h->due = MAP_INIT;
-    h->is_full = false;
+    alert_hook_forget(a);
 }
 
 /* The status is published again only if this node's part of it differs. */
@@ -374,7 +420,8 @@ static time_ms alerts_deadline(const struct agent *a)
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    alert_hook_heard(a, d->member);
+    if (peer_status_changed(d, "alerts"))
+        alert_hook_heard(a, d->member);
 }
 
 static void alerts_reset(struct agent *a)
@@ -413,6 +460,7 @@ const struct component alert_hook_component = {
     .inputs = INPUT_PEER_STATUS,
     .changed = on_change,
     .publish = {"alerts", alert_hook_fact},
+    .publishes_list = true,
     .status = {"alert_hook", alert_hook_value},
     .doctor = alert_hook_checks,
     .metrics = METRIC_LIST(

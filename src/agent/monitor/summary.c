@@ -9,6 +9,7 @@
 #include "agent/monitor/layout.h"
 #include "agent/monitor/monitor.h"
 #include "agent/query/objects.h"
+#include "agent/status/peer_objects.h"
 #include "api/method.h"
 
 enum { TROUBLES_MAX = 500 };
@@ -78,21 +79,13 @@ static void add_pending(struct troubles *t, const struct object *o, const char *
 }
 
 /* An object of which a node has said nothing yet must not pass for active there. */
-static void add_unreported(
-    struct troubles *t, const struct layout_node *node, const struct cluster_member *m)
+static void add_unreported(const struct agent *a, struct troubles *t,
+    const struct layout_node *node, const struct cluster_member *m)
 {
-    const struct value *said = heard_objects_list(m->objects);
-    struct map ids = MAP_INIT;
-    for (size_t i = 0; value_is(said, VALUE_LIST) && i < said->n; i++) {
-        struct value *entry = said->v[i];
-        if (value_is(entry, VALUE_LIST) && entry->n && value_is(entry->v[0], VALUE_TEXT))
-            map_set_str(&ids, entry->v[0]->s, entry);
-    }
     for (size_t i = 0; i < node->n; i++)
         for (size_t k = 0; k < node->v[i]->objects.n; k++)
-            if (!map_get_str(&ids, ID_TEXT(&node->v[i]->objects.v[k]->id)))
+            if (peer_object_of(a, m, node->v[i]->objects.v[k]).report == REPORT_AWAITED)
                 add_pending(t, node->v[i]->objects.v[k], m->name);
-    map_done(&ids);
 }
 
 static void complete_node(
@@ -113,7 +106,7 @@ static void complete_node(
         return;
     const struct cluster_member *m = members_named(a->members, node->object->name);
     if (m && m->fact && !value_get(m->fact, "more"))
-        add_unreported(t, node, m);
+        add_unreported(a, t, node, m);
     else if (reported < node->objects) /* its list is cut, so only their number is known */
         t->all += node->objects - reported;
 }

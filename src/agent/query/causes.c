@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/heard_objects.h"
 #include "agent/query/carriers.h"
 #include "agent/status/object_state.h"
 #include "base/map.h"
@@ -39,6 +40,7 @@ struct cause {
 
 struct graph {
     const struct intent *intent;
+    const struct map *abridged;
     struct trouble *v;
     size_t n;
     struct map by_place;   /* object id and node → trouble */
@@ -115,16 +117,22 @@ struct place {
     char node[NODE_NAME_MAX + 1];
 };
 
-static struct place place_of(const struct object *o, const char *node)
+static struct place place_of(object_id id, const char *node)
 {
-    struct place p = {.id = o->id};
+    struct place p = {.id = id};
     memcpy(p.node, node, strnlen(node, NODE_NAME_MAX));
     return p;
 }
 
+/* An object without a row is represented by the first one that has the same reason. */
 static struct trouble *trouble_at(const struct graph *g, const struct object *o, const char *node)
 {
-    struct place p = place_of(o, node);
+    struct place p = place_of(o->id, node);
+    struct trouble *t = map_get(&g->by_place, &p, sizeof(p));
+    struct heard_object listed;
+    if (t || !g->abridged || !heard_objects_find(map_get_str(g->abridged, node), &o->id, &listed))
+        return t;
+    p.id = heard_cause_object(listed.cause, 0).id;
     return map_get(&g->by_place, &p, sizeof(p));
 }
 
@@ -140,7 +148,7 @@ static void graph_read(struct graph *g, struct value *others, struct value *not_
         if (is_node(t)) {
             map_set_str(&g->away, t->node, t);
         } else if (t->object) {
-            struct place p = place_of(t->object, t->node);
+            struct place p = place_of(t->object->id, t->node);
             map_set(&g->by_place, &p, sizeof(p), t);
         }
     }
@@ -341,10 +349,7 @@ static void group(struct graph *g)
 /* OBJ_STATES: of a node, or of a later version. */
 static enum object_state state_of(const struct trouble *t)
 {
-    int s = 0;
-    while (s < OBJ_STATES && !is(t, (enum object_state)s))
-        s++;
-    return (enum object_state)s;
+    return object_state_from_text(t->state);
 }
 
 /* The worst first. */
@@ -386,6 +391,7 @@ static void add_victims(const struct cause *c, struct value *to)
     int64_t more = 0;
     for (size_t i = 0; i < c->troubles.n; i++) {
         const struct trouble *t = c->troubles.v[i];
+        more += value_get_int(t->row, "more", 0);
         if (is_head(t))
             continue;
         buf_clear(&key);
@@ -512,10 +518,11 @@ static void cause_free(void *p)
     free(c);
 }
 
-void causes_derive(const struct intent *in, struct value *others, struct value *status)
+void causes_derive(
+    const struct intent *in, const struct map *abridged, struct value *others, struct value *status)
 {
     struct value *not_active = value_get(status, "not_active");
-    struct graph g = {.intent = in};
+    struct graph g = {.intent = in, .abridged = abridged};
     value_set(status, "causes", value_list());
     if (others->n + not_active->n == 0)
         return;

@@ -6,6 +6,7 @@
 #ifndef KAR_AGENT_QUERY_CAUSES_H
 #define KAR_AGENT_QUERY_CAUSES_H
 
+#include "base/map.h"
 #include "intent/intent.h"
 
 enum { CAUSES_MAX = 500, CAUSE_VICTIMS_MAX = 500 };
@@ -13,7 +14,9 @@ enum { CAUSES_MAX = 500, CAUSE_VICTIMS_MAX = 500 };
 /* Completes the answer of the method `status` (docs/api.md): reads `not_active` and `nodes`, and
  * sets `causes`, `causes_more`, `cause` of each object, and `at_fault` and `affected` of nodes.
  * `others` has further rows like those of `not_active`: unreachable nodes, with the kind "node",
- * and faults that are on no particular node. */
-void causes_derive(const struct intent *in, struct value *others, struct value *status);
+ * and faults that are on no particular node. `abridged` (may be NULL) maps the names of nodes whose
+ * rows have `more` to their struct heard_objects. */
+void causes_derive(const struct intent *in, const struct map *abridged, struct value *others,
+    struct value *status);
 
 #endif

@@ -20,6 +20,7 @@
 #include "agent/requests/named_nic.h"
 #include "agent/rollback/rollback.h"
 #include "agent/status/object_state.h"
+#include "agent/status/peer_objects.h"
 #include "agent/status/peer_status.h"
 #include "agent/tenant/exits.h"
 #include "api/method.h"
@@ -58,10 +59,10 @@ struct value *member_absence(
 
 /* What a node said before it fell silent may no longer be true. */
 static struct value *status_on(
-    const struct agent *a, const struct cluster_member *m, const object_id *id)
+    const struct agent *a, const struct cluster_member *m, const struct object *o)
 {
-    struct value *said = member_object_status(a, m->name, id);
-    if (m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
+    struct value *said = m->fact ? peer_object_value(a, m, o) : NULL;
+    if (said && m->state != MEMBER_DEAD && m->state != MEMBER_LEFT)
         return said;
     struct value *v = member_absence(a, m, false);
     value_set_text(v, "last_state", value_get_text(said, "state"));
@@ -78,11 +79,9 @@ static struct value *status_value(struct agent *a, const struct object *o)
         if (m->is.removed || strcmp(m->name, a->node) == 0 || schema_kinds[o->kind].is_managed ||
             !intent_on_node(a->intent, o, m->name))
             continue;
-        struct value *there = status_on(a, m, &o->id);
-        if (there && port_spans_nodes(o))
+        struct value *there = value_set(v, m->name, status_on(a, m, o));
+        if (port_spans_nodes(o))
             value_set_text(there, "presence", presence_text(presence_on(a, o, m->name)));
-        if (there)
-            value_set(v, m->name, there);
     }
     if (!intent_on_node(a->intent, o, a->node))
         return v;

@@ -9,6 +9,7 @@ struct cluster_member;
 /* A member in status and lists: name, id, self, member, heard_ms?, rtt_ms?, at?, in_sync?. */
 struct value *member_value(const struct agent *a, const struct cluster_member *m);
 
+enum { STATUS_ROWS_MAX = 4096 };           /* of `not_active`: about 4 MB */
 enum { DENIAL_SHOWN_MS = 10 * 60 * 1000 }; /* since it was said last */
 
 /* The names of those who say without proof that we are out; NULL: nobody does. */

@@ -24,6 +24,19 @@ static struct value *nothing_here(struct agent *a, const struct value *params)
     return NULL;
 }
 
+/* The node's own answer has what its published status may lack: the reason, and the time at which
+ * an active object became so. */
+static void take_status(struct value *published, const struct value *own)
+{
+    const struct value *reason = value_get(own, "reason");
+    if (!published || !value_get_text(own, "state"))
+        return;
+    value_set_text(published, "state", value_get_text(own, "state"));
+    value_set_text(published, "since", value_get_text(own, "since"));
+    value_set(published, "reason", value_is(reason, VALUE_MAP) ? value_clone(reason) : NULL);
+    value_set(published, "last_state", NULL);
+}
+
 static void take(void *ctx, const char *node, const struct value *said)
 {
     struct showing *x = ctx;
@@ -31,6 +44,8 @@ static void take(void *ctx, const char *node, const struct value *said)
     struct value *live = value_get(x->object, "live");
     if (value_is(there, VALUE_MAP) && value_is(live, VALUE_MAP))
         value_set(live, node, value_clone(there));
+    take_status(value_get(value_get(x->object, "status"), node),
+        value_get(value_get(said, "status"), node));
     firewall_counters_merge(x->object, said);
 }
 

@@ -20,9 +20,11 @@
 #include "agent/query/objects.h"
 #include "agent/rollback/rollback.h"
 #include "agent/status/object_state.h"
+#include "agent/status/peer_objects.h"
 #include "agent/status/peer_status.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "base/yield.h"
 #include "schema/err_value.h"
 
 struct tally { /* of objects on this node, per state */
@@ -99,6 +101,11 @@ struct others { /* accumulates the status of the other members */
     bool converged;
     struct value *counts, *not_active, *nodes;
     struct value *faults; /* unreachable nodes and open conflicts */
+    struct {
+        const struct cluster_member **v;
+        size_t n, cap;
+    } reporting;         /* the reachable ones: the last status of the others may be stale */
+    struct map abridged; /* for causes_derive */
 };
 
 static void add_counts(struct value *sum, const struct value *counts)
@@ -110,26 +117,64 @@ static void add_counts(struct value *sum, const struct value *counts)
                 sum, counts->keys[i], value_get_int(sum, counts->keys[i], 0) + counts->v[i]->i);
 }
 
-/* Only for reachable members: the last status of an unreachable one may be stale. */
-static void add_not_active(struct agent *a, const struct cluster_member *m, struct value *list)
+/* How many rows there are if no cause on a node has more than `most`. */
+static size_t rows_count(const struct others *o, size_t most)
 {
-    const struct value *l = heard_objects_list(m->objects);
-    for (size_t i = 0; value_is(l, VALUE_LIST) && i < l->n; i++) {
-        const struct value *x = l->v[i];
-        object_id id;
-        if (!value_is(x, VALUE_LIST) || x->n < 3 || !value_is(x->v[0], VALUE_TEXT) ||
-            !value_is(x->v[1], VALUE_TEXT) || strcmp(x->v[1]->s, "active") == 0 ||
-            hex_decode(x->v[0]->s, id.b, sizeof(id.b)) < 0)
+    const struct heard_cause *c;
+    size_t n = 0;
+    for (size_t i = 0; i < o->reporting.n; i++)
+        for (size_t k = 0; (c = heard_objects_cause(o->reporting.v[i]->objects, k)); k++)
+            n += heard_cause_is_active(c) ? 0 : c->n < most ? c->n : most;
+    return n;
+}
+
+/* The longest causes are shortened first, and each keeps a row. */
+static size_t rows_per_cause(const struct others *o)
+{
+    size_t most = STATUS_ROWS_MAX;
+    while (most > 1 && rows_count(o, most) + o->not_active->n > STATUS_ROWS_MAX)
+        most /= 2;
+    return most;
+}
+
+/* The last row counts the objects that get none. */
+static void add_cause_rows(struct agent *a, const struct cluster_member *m,
+    const struct heard_cause *c, size_t most, struct others *o)
+{
+    struct value *reason = heard_cause_reason(c), *row = NULL;
+    size_t i = 0;
+    for (size_t rows = 0; i < c->n && rows < most; i++) {
+        struct heard_object x = heard_cause_object(c, i);
+        const struct object *object = intent_get(a->intent, &x.id);
+        if (!object)
             continue;
-        const struct object *o = intent_get(a->intent, &id);
-        struct value *v = o ? member_object_status(a, m->name, &id) : NULL;
-        if (!v)
-            continue;
-        value_set_text(v, "kind", schema_kinds[o->kind].name);
-        value_set_text(v, "name", o->name);
-        value_set_text(v, "id", ID_TEXT(&o->id));
-        value_set_text(v, "node", m->name);
-        value_add(list, v);
+        rows++;
+        row = value_add(o->not_active, value_map());
+        value_set_text(row, "state", c->state);
+        value_set(row, "reason", reason ? value_clone(reason) : NULL);
+        value_set(row, "since", time_value(x.since));
+        value_set_text(row, "kind", schema_kinds[object->kind].name);
+        value_set_text(row, "name", object->name);
+        value_set_text(row, "id", ID_TEXT(&object->id));
+        value_set_text(row, "node", m->name);
+    }
+    if (i < c->n) {
+        value_set_int(row, "more", (int64_t)(c->n - i));
+        map_set_str(&o->abridged, m->name, m->objects);
+    }
+    value_free(reason);
+}
+
+static void add_not_active(struct agent *a, struct others *o)
+{
+    const struct heard_cause *c;
+    size_t most = rows_per_cause(o);
+    for (size_t i = 0; i < o->reporting.n; i++) {
+        const struct cluster_member *m = o->reporting.v[i];
+        yield();
+        for (size_t k = 0; (c = heard_objects_cause(m->objects, k)); k++)
+            if (!heard_cause_is_active(c))
+                add_cause_rows(a, m, c, most, o);
     }
 }
 
@@ -185,6 +230,11 @@ static void add_other(struct agent *a, const struct cluster_member *m, struct ot
             value_set(v, "objects", value_clone(counts));
         return;
     }
+    if (a->removed) { /* the others are right not to answer it */
+        value_set_text(v, "member", member_state_text(MEMBER_UNKNOWN));
+        value_set_text(v, "state", "waiting");
+        return;
+    }
     if (!member_is_reached(m) || !m->fact) {
         struct value *fault = value_add(o->faults, member_absence(a, m, true));
         value_set_text(fault, "kind", schema_kinds[KIND_NODE].name);
@@ -205,7 +255,9 @@ static void add_other(struct agent *a, const struct cluster_member *m, struct ot
     value_set_bool(v, "converged", converged);
     value_set(v, "objects", all);
     add_counts(o->counts, all);
-    add_not_active(a, m, o->not_active);
+    if (peer_objects_unlisted(m))
+        value_set_int(v, "unlisted", (int64_t)peer_objects_unlisted(m));
+    VEC_PUSH(&o->reporting, m);
     o->converged = o->converged && converged && value_get_bool(v, "in_sync", true);
 }
 
@@ -267,7 +319,8 @@ struct value *status_of(struct agent *a, bool with_own_faults)
     struct tally t = {.not_active = value_list()};
     struct value *v = agent_identity_value(a), *nodes = value_list();
     bool converged = !a->founded || add_self(a, !with_own_faults, &t, nodes);
-    struct others others = {converged, tally_counts(&t), t.not_active, nodes, value_list()};
+    struct others others = {
+        converged, tally_counts(&t), t.not_active, nodes, .faults = value_list()};
     conflicts_add_open(a, others.faults);
     if (others.faults->n) {
         value_set_int(v, "conflicts", (int64_t)others.faults->n);
@@ -278,6 +331,7 @@ struct value *status_of(struct agent *a, bool with_own_faults)
         if (!m->is.removed && !ID_EQ(&m->is.id, &a->identity.self))
             add_other(a, m, &others);
     }
+    add_not_active(a, &others);
     if (nodes->n > 2) /* this node stays first */
         qsort(nodes->v + 1, nodes->n - 1, sizeof(*nodes->v), name_cmp);
     if (a->removed)
@@ -301,7 +355,9 @@ struct value *status_of(struct agent *a, bool with_own_faults)
     value_set(v, "nodes", nodes);
     value_set(v, "objects", others.counts);
     value_set(v, "not_active", t.not_active);
-    causes_derive(a->intent, others.faults, v);
+    causes_derive(a->intent, &others.abridged, others.faults, v);
+    map_done(&others.abridged);
+    free(others.reporting.v);
     value_free(others.faults);
     value_set(v, "confirm", confirmation_value(a, confirmation_waiting(a)));
     value_set(v, "confirms", confirmations_value(a));
@@ -309,10 +365,26 @@ struct value *status_of(struct agent *a, bool with_own_faults)
     return v;
 }
 
+/* After the causes are derived from all rows. This node's come first. */
+static void rows_cut(struct value *status)
+{
+    struct value *rows = value_get(status, "not_active");
+    const struct value *counts = value_get(status, "objects");
+    int64_t more = 0;
+    while (rows->n > STATUS_ROWS_MAX)
+        value_free(rows->v[--rows->n]);
+    for (size_t i = 0; i < counts->n; i++)
+        more += strcmp(counts->keys[i], object_state_text(OBJ_ACTIVE)) != 0 ? counts->v[i]->i : 0;
+    more -= (int64_t)rows->n;
+    if (more > 0)
+        value_set_int(status, "not_active_more", more);
+}
+
 int agent_status(void *ctx, struct value **ret, struct err *e)
 {
     (void)e;
     *ret = status_of(ctx, !agent_is_drained(ctx));
+    rows_cut(*ret);
     return 0;
 }
 

@@ -134,7 +134,7 @@ static void add_removed(const struct agent *a, unsigned kinds, struct value **li
          a->baseline->rolled_back && (x = baseline_each(a, BASELINE_ROLLED_BACK, &i));) {
         const struct object *here = baseline_object(a, a->intent, &x->id);
         if (!x->good || !(kinds & 1u << x->good->kind) || x->deferred ||
-            (here && here->kind != KIND_NODE) || (*list && (*list)->n == ROLLBACK_REMOVED_MAX))
+            (here && here->kind != KIND_NODE))
             continue;
         *list = *list ? *list : value_list();
         value_add(*list, entry_value(a, x, x->good));
@@ -150,14 +150,25 @@ struct value *rollback_removed(const struct agent *a)
     return list;
 }
 
+/* The last entry counts those that are left out. */
+static struct value *removed_fact(const struct agent *a)
+{
+    struct value *list = rollback_removed(a);
+    if (list && list->n > ROLLBACK_REMOVED_MAX)
+        value_set_int(
+            list->v[ROLLBACK_REMOVED_MAX - 1], "more", (int64_t)list->n - ROLLBACK_REMOVED_MAX);
+    while (list && list->n > ROLLBACK_REMOVED_MAX)
+        value_free(list->v[--list->n]);
+    return list;
+}
+
 int64_t rollback_removed_add(const struct value *removed, const char *node, struct value *list)
 {
     int64_t n = 0;
     for (size_t i = 0; value_is(removed, VALUE_LIST) && i < removed->n; i++) {
         static const char *const texts[] = {"kind", "name", "id", "since"};
         const struct value *x = removed->v[i], *reason = value_get(x, "reason");
-        if (n == ROLLBACK_REMOVED_MAX || !value_get_text(x, "id") || !value_get_text(x, "kind") ||
-            !value_get_text(x, "name"))
+        if (!value_get_text(x, "id") || !value_get_text(x, "kind") || !value_get_text(x, "name"))
             continue;
         struct value *v = value_add(list, value_map());
         for (size_t k = 0; k < ARRAY_LEN(texts); k++)
@@ -165,7 +176,10 @@ int64_t rollback_removed_add(const struct value *removed, const char *node, stru
         value_set_text(v, "node", node);
         value_set_text(v, "state", object_state_text(OBJ_ROLLED_BACK));
         value_set(v, "reason", value_is(reason, VALUE_MAP) ? err_value_expand(reason) : NULL);
-        n++;
+        int64_t more = value_get_int(x, "more", 0) & UINT16_MAX;
+        if (more)
+            value_set_int(v, "more", more);
+        n += 1 + more;
     }
     return n;
 }
@@ -467,7 +481,7 @@ const struct component rollback_component = {
     .reports = reports,
     .amend = with_rollbacks,
     .override_state = rollback_status,
-    .publish = {"rolled_back", rollback_removed},
+    .publish = {"rolled_back", removed_fact},
     .metrics = METRIC_LIST(M_rolled_back_objects, M_rollbacks),
     .sample = sample,
 };

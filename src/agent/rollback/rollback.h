@@ -5,7 +5,7 @@
 
 #include "agent/state.h"
 
-enum { ROLLBACK_REMOVED_MAX = 4 }; /* entries in rollback_removed */
+enum { ROLLBACK_REMOVED_MAX = 4 }; /* entries of rollback_removed that are published */
 
 /* Ends the trial: its objects are rolled back, or accepted if `lost` is NULL. If that sets
  * baseline.verifying, they are `applying` until rollback_verified. */

@@ -2,6 +2,8 @@
  * health checks. */
 #include "agent/status/object_state.h"
 
+#include <string.h>
+
 #include "agent/converge/converge.h"
 #include "agent/requests/watch.h"
 #include "agent/state.h"
@@ -38,6 +40,14 @@ static int rank(enum object_state s)
 int object_state_cmp(enum object_state x, enum object_state y)
 {
     return rank(x) - rank(y);
+}
+
+enum object_state object_state_from_text(const char *text)
+{
+    enum object_state s = 0;
+    while (s < OBJ_STATES && strcmp(text, object_state_text(s)) != 0)
+        s++;
+    return s;
 }
 
 bool object_state_is_settled(enum object_state s)

@@ -15,6 +15,8 @@ struct object_status {
 };
 void object_status(struct agent *a, const struct object *o, struct object_status *ret);
 bool object_state_is_settled(enum object_state s); /* neither pending nor applying */
+/* OBJ_STATES: a state of a later version, or none. */
+enum object_state object_state_from_text(const char *text);
 /* > 0: x is worse than y. */
 int object_state_cmp(enum object_state x, enum object_state y);
 /* Tells the log, the watchers and the components of a new state. `reason` may be NULL. */

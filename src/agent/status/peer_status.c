@@ -3,39 +3,10 @@
 
 #include "agent/cluster/quorum.h"
 #include "agent/requests/watch.h"
+#include "agent/status/peer_objects.h"
 #include "base/mem.h"
 #include "gossip/bindings/bindings.h"
-#include "schema/err_value.h"
-
-/* Entries are [id, state, since, reason?]. They are untrusted; malformed ones are skipped. */
-static const struct value *heard_object(struct heard_objects *objects, const object_id *id)
-{
-    const struct value *l = heard_objects_list(objects);
-    const char *text = ID_TEXT(id);
-    for (size_t i = 0; value_is(l, VALUE_LIST) && i < l->n; i++) {
-        const struct value *x = l->v[i];
-        if (value_is(x, VALUE_LIST) && x->n >= 3 && value_is(x->v[0], VALUE_TEXT) &&
-            value_is(x->v[1], VALUE_TEXT) && value_is(x->v[2], VALUE_INT) &&
-            strcmp(x->v[0]->s, text) == 0)
-            return x;
-    }
-    return NULL;
-}
-
-struct value *member_object_status(const struct agent *a, const char *node, const object_id *id)
-{
-    const struct cluster_member *m = members_named(a->members, node);
-    const struct value *x = m ? heard_object(m->objects, id) : NULL;
-    if (!x)
-        return NULL;
-    struct value *v = value_map();
-    value_set_text(v, "state", x->v[1]->s);
-    if (x->n > 3 && value_is(x->v[3], VALUE_MAP))
-        value_set(v, "reason", err_value_expand(x->v[3]));
-    int64_t since_s = x->v[2]->i;
-    value_set(v, "since", time_value(since_s > 0 && since_s <= UINT32_MAX ? since_s * 1000 : 0));
-    return v;
-}
+#include "schema/pack.h"
 
 /* Versions before 0.4 publish no level. Each is recognised by a member that it introduced. */
 static enum feature_level level_of(const struct value *fact)
@@ -48,34 +19,19 @@ static enum feature_level level_of(const struct value *fact)
                                       : LEVEL_0_1;
 }
 
-bool member_says_hello(const struct cluster_member *m, const object_id *overlay)
+bool member_says_hello(
+    const struct agent *a, const struct cluster_member *m, const object_id *overlay)
 {
     static const enum object_state made[] = {
         OBJ_ACTIVE, OBJ_NO_CONNECTIVITY, OBJ_DEGRADED, OBJ_HELD, OBJ_CONTESTED};
-    if (!value_get_bool(m->fact, "hello", false))
+    const struct object *o = intent_get(a->intent, overlay);
+    if (!o || !value_get_bool(m->fact, "hello", false))
         return false;
-    const struct value *x = heard_object(m->objects, overlay);
-    for (size_t i = 0; x && i < ARRAY_LEN(made); i++)
-        if (strcmp(x->v[1]->s, object_state_text(made[i])) == 0)
+    struct peer_object x = peer_object_of(a, m, o);
+    for (size_t i = 0; i < ARRAY_LEN(made); i++)
+        if (x.state == made[i])
             return true;
-    return !x && value_get(m->fact, "more"); /* its list of objects was truncated */
-}
-
-/* Sends a watch event for each of the member's objects whose state has changed. */
-static void watch_heard(struct agent *a, const struct cluster_member *m, struct heard_objects *was)
-{
-    const struct value *l = heard_objects_list(m->objects);
-    for (size_t i = 0; value_is(l, VALUE_LIST) && i < l->n; i++) {
-        const struct value *x = l->v[i];
-        object_id id;
-        if (!value_is(x, VALUE_LIST) || x->n < 3 || !value_is(x->v[0], VALUE_TEXT) ||
-            !value_is(x->v[1], VALUE_TEXT) || hex_decode(x->v[0]->s, id.b, sizeof(id.b)) < 0)
-            continue;
-        const struct object *o = intent_get(a->intent, &id);
-        const struct value *before = heard_object(was, &id);
-        if (o && !(before && strcmp(before->v[1]->s, x->v[1]->s) == 0))
-            watch_object_at(a, o, m->name, x->v[1]->s, x->n > 3 ? x->v[3] : NULL);
-    }
+    return x.report == REPORT_CUT;
 }
 
 static void bindings_heard(struct agent *a, const node_id *from, const char *text)
@@ -88,34 +44,61 @@ static void bindings_heard(struct agent *a, const node_id *from, const char *tex
         bindings_version_heard(gossip_bindings(a->gossip), from, version, n, agent_now(a));
 }
 
-void agent_fact_heard(struct agent *a, const node_id *from, const struct buf *bytes)
+/* NULL: it is empty, or no map. */
+static struct value *map_decode(const uint8_t *p, size_t n)
 {
-    struct cluster_member *m = members_find(a->members, from);
     struct value *v = NULL;
+    if (n > 0 && value_from_msgpack(p, n, &v, NULL) == 0 && v->type == VALUE_MAP)
+        return v;
+    value_free(v);
+    return NULL;
+}
+
+/* The annex is the lists, as a binary, followed by the causes. If the binary is malformed, the
+ * causes are so too. */
+static void annex_take(struct cluster_member *m, const struct buf *annex)
+{
+    struct unpack u = {annex->p, annex->n, false};
+    size_t n = 0;
+    const uint8_t *lists = annex->n ? unpack_bin(&u, SIZE_MAX, &n) : NULL;
+    m->lists = lists ? map_decode(lists, n) : NULL;
+    m->objects = u.bad ? heard_objects_new(annex->p, 1) : heard_objects_new(u.p, u.n);
+}
+
+/* Takes time in proportion to the head, and to the annex only if that has changed. A malformed head
+ * counts as no status. */
+void agent_fact_heard(struct agent *a, const struct gossip_action *fact)
+{
+    struct cluster_member *m = members_find(a->members, &fact->member);
     struct buf rest = BUF_INIT;
-    if (!m || ID_EQ(from, &a->identity.self))
+    if (!m || ID_EQ(&fact->member, &a->identity.self))
         return;
-    struct heard_objects *objects = heard_objects_take(bytes, &rest);
-    bool good = rest.n == 0 ||
-                (value_from_msgpack(rest.p, rest.n, &v, NULL) == 0 && v->type == VALUE_MAP);
+    const struct cluster_member was = *m;
+    struct heard_objects *legacy = heard_objects_take(&fact->bytes, &rest);
+    m->fact = map_decode(rest.p, rest.n);
     buf_done(&rest);
-    if (!good) {
-        value_free(v);
-        heard_objects_free(objects);
-        return;
+    if (fact->new_annex)
+        annex_take(m, &fact->annex);
+    if (legacy && m->objects != was.objects)
+        heard_objects_free(m->objects);
+    if (legacy || heard_objects_are_legacy(m->objects))
+        m->objects = legacy;
+    if (m->fact) {
+        m->level = level_of(m->fact);
+        m->started_at = m->epoch == fact->number ? m->started_at : agent_now(a);
+        m->epoch = fact->number;
     }
-    struct value *was = m->fact;
-    struct heard_objects *objects_were = m->objects;
-    m->fact = v;
-    m->level = v ? level_of(v) : m->level;
     quorum_fact_heard(m);
-    m->objects = objects;
-    if (objects && watch_wants_objects(a))
-        watch_heard(a, m, objects_were);
-    bindings_heard(a, from, value_get_text(v, "bindings"));
-    components_notify(a, (struct delta){INPUT_PEER_STATUS, .member = m, .status_before = was});
-    value_free(was);
-    heard_objects_free(objects_were);
+    if (m->fact && watch_wants_objects(a))
+        peer_objects_announce(a, m, &was);
+    bindings_heard(a, &fact->member, value_get_text(m->fact, "bindings"));
+    components_notify(a, (struct delta){INPUT_PEER_STATUS, .member = m, .status_before = was.fact,
+                             .lists_before = was.lists});
+    value_free(was.fact);
+    if (was.lists != m->lists)
+        value_free(was.lists);
+    if (was.objects != m->objects)
+        heard_objects_free(was.objects);
 }
 
 static const char *const member_texts[MEMBER_STATES] = {
@@ -149,5 +132,8 @@ void agent_member_moved(struct agent *a, const node_id *id, enum member_state st
 
 bool peer_status_changed(const struct delta *d, const char *key)
 {
-    return !value_equal(value_get(d->status_before, key), value_get(d->member->fact, key));
+    const struct value *before = value_get(d->status_before, key);
+    const struct value *after = member_published(d->member, key);
+    before = before ? before : value_get(d->lists_before, key);
+    return before != after && !value_equal(before, after);
 }

@@ -1,9 +1,12 @@
 /* published_state.c: composes this node's published status.
  *
- * {version, level, converged, counts: {active: 3, …}, objects: [[id, state, since, reason?]…],
- * more, …}, and the member `publish` of each component. It has no counters or rates, so that it
- * changes only when something has happened. Unhealthy objects come first; those that do not fit are
- * counted in `more`, and requested from the node itself. */
+ *   head    {version, level, converged, counts: {active: 3, …}, frontier, …}, and the member
+ *           `publish` of each component
+ *   annex   the long members, and the objects that are not active (published_objects.h)
+ *
+ * It has no counters or rates, so that it changes only when something has happened. While a member
+ * before 0.4 is running, there is no annex: the head has the long members, and lists as many
+ * objects as fit, active ones too. */
 #include "agent/status/published_state.h"
 
 #include <stdio.h>
@@ -15,6 +18,7 @@
 #include "agent/converge/management.h"
 #include "agent/peers/protocol.h"
 #include "agent/state.h"
+#include "agent/status/frontier.h"
 #include "agent/status/published_objects.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -23,9 +27,13 @@
 #include "schema/pack.h"
 
 struct publisher {
-    time_ms at;      /* when it is composed again; TIME_NEVER: it is current */
-    struct buf said; /* the last published status */
+    time_ms at; /* when it is composed again; TIME_NEVER: it is current */
+    bool has_published;
+    bool legacy; /* as published */
+    bool stale;  /* the annex, or the legacy list, may have changed */
     struct published objects;
+    struct buf annex;
+    struct legacy_list list;
     bool keeps_up;       /* as published */
     uint64_t bindings;   /* bindings_counter, as published */
     time_ms bindings_at; /* when a new counter may be published next */
@@ -34,12 +42,13 @@ struct publisher {
 static void agent_fact_init(struct agent *a)
 {
     a->publisher->at = TIME_NEVER;
+    a->publisher->stale = true;
 }
 
 enum { BINDINGS_FACT_MS = 1000 }; /* their version only repairs lost pushes */
 
 enum {
-    OBJECTS_BYTES_MAX = 25024, /* leaves room for the usual other members */
+    OBJECTS_BYTES_MAX = 25024, /* of a legacy list; leaves room for the usual other members */
     COUNTS_BYTES = 256,        /* of `counts`, `more` and the headers */
 };
 
@@ -53,9 +62,11 @@ static struct value *kinds_known(void)
     return list;
 }
 
-static struct value *counts_value(const int64_t counts[OBJ_STATES])
+static struct value *counts_value(const struct agent *a)
 {
     struct value *v = value_map();
+    int64_t counts[OBJ_STATES];
+    published_counts(a, &a->publisher->objects, counts);
     for (int s = 0; s < OBJ_STATES; s++)
         if (counts[s])
             value_set_int(v, object_state_text((enum object_state)s), counts[s]);
@@ -111,7 +122,8 @@ static struct value *members_value(struct agent *a)
     value_set_bool(v, "pauses", true); /* it supports paused_until */
     value_set_text(v, "version", a->opt.version);
     FOR_COMPONENTS (a, c, publish.key)
-        value_set(v, c->publish.key, c->publish.value(a));
+        if (!c->publishes_list || a->publisher->legacy)
+            value_set(v, c->publish.key, c->publish.value(a));
     return v;
 }
 
@@ -125,21 +137,112 @@ static size_t room_beside(const struct value *members)
 }
 
 /* One map with sorted keys. The objects are cached in their encoded form. */
-static void status_write(struct agent *a, struct buf *ret)
+static void legacy_write(struct agent *a, struct buf *ret)
 {
-    struct published *p = &a->publisher->objects;
+    struct publisher *p = a->publisher;
     struct value *v = members_value(a);
-    published_compose(a, p, room_beside(v));
-    value_set(v, "counts", counts_value(p->counts));
-    if (p->more)
-        value_set_int(v, "more", p->more);
+    size_t room = room_beside(v);
+    if (p->stale || p->list.bytes.n > room)
+        published_legacy_list(a, &p->objects, room, &p->list);
+    buf_done(&p->annex);
+    value_set(v, "counts", counts_value(a));
+    if (p->list.more)
+        value_set_int(v, "more", (int64_t)p->list.more);
     pack_map(ret, v->n + 1);
     members_write(v, true, ret);
     pack_text(ret, "objects");
-    pack_array(ret, p->n);
-    buf_add(ret, p->bytes.p, p->bytes.n);
+    pack_array(ret, p->list.n);
+    buf_add(ret, p->list.bytes.p, p->list.bytes.n);
     members_write(v, false, ret);
     value_free(v);
+}
+
+/* Every node stores the annexes of all others. */
+static size_t causes_room(const struct agent *a, size_t used)
+{
+    size_t share = GOSSIP_ANNEXES_BYTES / (members_count(a->members) + 1);
+    return share < GOSSIP_ANNEX_MAX - used ? share : GOSSIP_ANNEX_MAX - used;
+}
+
+/* The components bound their lists, which together stay below half of GOSSIP_ANNEX_MAX. */
+static void annex_write(struct agent *a)
+{
+    struct publisher *p = a->publisher;
+    struct value *lists = value_map();
+    struct buf b = BUF_INIT;
+    FOR_COMPONENTS (a, c, publishes_list)
+        value_set(lists, c->publish.key, c->publish.value(a));
+    if (lists->n)
+        value_to_msgpack(lists, &b);
+    buf_clear(&p->annex);
+    pack_bin(&p->annex, b.p, b.n);
+    size_t used = p->annex.n;
+    published_causes(a, &p->objects, causes_room(a, used), &p->annex);
+    if (lists->n == 0 && p->annex.n == used)
+        buf_done(&p->annex);
+    buf_done(&b);
+    value_free(lists);
+}
+
+static void head_write(struct agent *a, struct buf *ret)
+{
+    struct value *v = members_value(a);
+    value_set(v, "counts", counts_value(a));
+    value_set(v, "frontier", frontier_value(a));
+    value_to_msgpack(v, ret);
+    value_free(v);
+}
+
+static bool needs_legacy(const struct cluster_member *m)
+{
+    return member_lacks_level(m, LEVEL_0_4) && m->state != MEMBER_DEAD && m->state != MEMBER_LEFT;
+}
+
+static bool any_needs_legacy(const struct agent *a)
+{
+    for (size_t i = 0; i < a->members->n; i++)
+        if (needs_legacy(a->members->v[i]))
+            return true;
+    return false;
+}
+
+bool status_is_legacy(const struct agent *a)
+{
+    return a->publisher->legacy;
+}
+
+static void publish(struct agent *a)
+{
+    struct publisher *p = a->publisher;
+    struct buf head = BUF_INIT;
+    bool legacy = any_needs_legacy(a);
+    p->stale |= published_is_stale(a, &p->objects) || legacy != p->legacy;
+    p->legacy = legacy;
+    published_update(a, &p->objects, p->stale);
+    if (legacy) {
+        legacy_write(a, &head);
+    } else {
+        if (p->stale)
+            annex_write(a);
+        head_write(a, &head);
+    }
+    p->stale = false;
+    p->has_published = true;
+    agent_gossip_event(a, &(struct gossip_event){.type = GE_FACT,
+                              .bytes = head.p,
+                              .bytes_n = head.n,
+                              .annex = &p->annex,
+                              .number = legacy});
+    buf_done(&head);
+}
+
+/* A single node publishes nothing; the first join changes the intent, which calls this again. A
+ * status that was published earlier is kept current, since a joining node receives it at once. */
+static void head_changed(struct agent *a)
+{
+    if (a->gossip && a->publisher->at == TIME_NEVER &&
+        (a->publisher->has_published || members_count(a->members) > 1))
+        a->publisher->at = agent_now(a) + FACT_COALESCE_MS;
 }
 
 void status_changed(struct agent *a, const object_id *id)
@@ -151,39 +254,28 @@ void status_changed(struct agent *a, const object_id *id)
     status_publish(a);
 }
 
-/* A single node publishes nothing; the first join changes the intent, which calls this again. A
- * status that was published earlier is kept current, since a joining node receives it at once. */
 void status_publish(struct agent *a)
 {
-    if (a->gossip && a->publisher->at == TIME_NEVER &&
-        (a->publisher->said.n || members_count(a->members) > 1))
-        a->publisher->at = agent_now(a) + FACT_COALESCE_MS;
+    a->publisher->stale = true;
+    head_changed(a);
 }
 
 static bool agent_fact_work(struct agent *a)
 {
     bool keeps_up = a->gossip && gossip_keeps_up(a->gossip, agent_now(a));
     if (keeps_up != a->publisher->keeps_up)
-        status_publish(a);
+        head_changed(a);
     if (bindings_due(a) <= agent_now(a)) {
         a->publisher->bindings = bindings_counter(gossip_bindings(a->gossip));
         a->publisher->bindings_at = agent_now(a) + BINDINGS_FACT_MS;
-        status_publish(a);
+        head_changed(a);
     }
     if (a->publisher->at > agent_now(a))
         return false;
     a->publisher->keeps_up = keeps_up;
     a->publisher->at = TIME_NEVER;
-    if (!a->gossip)
-        return true;
-    struct buf b = BUF_INIT;
-    status_write(a, &b);
-    bool same = b.n == a->publisher->said.n && memcmp(b.p, a->publisher->said.p, b.n) == 0;
-    buf_done(&a->publisher->said);
-    a->publisher->said = b;
-    if (!same)
-        agent_gossip_event(
-            a, &(struct gossip_event){.type = GE_FACT, .bytes = b.p, .bytes_n = b.n});
+    if (a->gossip)
+        publish(a);
     return true;
 }
 
@@ -195,21 +287,33 @@ static time_ms agent_fact_deadline(const struct agent *a)
 static void agent_fact_done(struct agent *a)
 {
     published_done(&a->publisher->objects);
-    buf_done(&a->publisher->said);
+    buf_done(&a->publisher->annex);
+    buf_done(&a->publisher->list.bytes);
 }
 
-/* A node's name and labels decide which objects are on it. */
+/* A node's name and labels decide which objects are on it. A reason may name any object but a port
+ * of another node, so such a port costs no look at this node's exceptions. */
+static void object_changed(struct agent *a, const struct changed_object *x)
+{
+    const struct object *o = intent_get(a->intent, &x->id);
+    if (x->here || (o && intent_on_node(a->intent, o, a->node)))
+        status_changed(a, schema_kinds[x->kind].is_managed ? NULL : &x->id);
+    else if (x->kind != KIND_PORT)
+        status_publish(a);
+}
+
 static void on_change(struct agent *a, const struct delta *d)
 {
-    for (size_t i = 0; i < d->objects_n; i++) {
-        const struct changed_object *x = &d->objects[i];
-        if (x->here)
-            status_changed(a, schema_kinds[x->kind].is_managed ? NULL : &x->id);
-    }
-    if (d->all)
-        status_changed(a, NULL);
-    else if (d->input == INPUT_IDLE)
+    bool legacy = a->publisher->legacy;
+    for (size_t i = 0; i < d->objects_n; i++)
+        object_changed(a, &d->objects[i]);
+    if (d->input == INPUT_RENDERED || d->input == INPUT_BACK_END)
         status_publish(a);
+    else if (d->all)
+        status_changed(a, NULL);
+    else if (d->member ? needs_legacy(d->member) != legacy && any_needs_legacy(a) != legacy
+                       : d->input == INPUT_IDLE)
+        head_changed(a);
 }
 
 const struct component publisher_component = {
@@ -219,6 +323,7 @@ const struct component publisher_component = {
     .runs = RUNS_ALWAYS,
     .work = agent_fact_work,
     .deadline = agent_fact_deadline,
-    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_OBJECT_STATE | INPUT_IDLE,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_MEMBER | INPUT_PEER_STATUS | INPUT_RENDERED |
+              INPUT_OBJECT_STATE | INPUT_BACK_END | INPUT_IDLE,
     .changed = on_change,
 };

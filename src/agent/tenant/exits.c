@@ -106,14 +106,16 @@ static bool is_published(const struct exit *x)
     return x->examined && x->situation.self != EXIT_NOBODY;
 }
 
+/* Concurrent changes can give a node more routers than the rules allow. */
 static struct value *exits_fact(const struct agent *a)
 {
     struct value *v = a->exits->published ? value_map() : NULL;
+    size_t most = status_is_legacy(a) ? EXIT_NODE_ROUTERS_MAX : ROUTERS_MAX;
     char key[KEY_BYTES];
     struct exit *x;
     for (size_t i = 0; v && map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);) {
         const struct object *router = intent_get(intent_in_effect(a), &x->router);
-        if (!router || !is_published(x) || v->n == EXIT_NODE_ROUTERS_MAX)
+        if (!router || !is_published(x) || v->n == most)
             continue;
         struct value *row = value_set(v, key_of(router, key), value_list());
         value_add(row, value_text(key_of(holder_node(x), key)));
@@ -152,7 +154,7 @@ static struct exit_candidate candidate_of(
     char key[KEY_BYTES];
     if (!m || (m->state != MEMBER_ALIVE && m->state != MEMBER_UNKNOWN))
         return c;
-    const struct value *row = value_get(value_get(m->fact, "exits"), key_of(router, key));
+    const struct value *row = value_get(member_published(m, "exits"), key_of(router, key));
     if (!(m->state == MEMBER_ALIVE && candidate_read(a, spec, row, &c)) &&
         agent_now(a) < x->began + AWAIT_MS)
         c.state = CANDIDATE_AWAITED;
@@ -605,6 +607,7 @@ const struct component exits_component = {
     .faults = exits_judge,
     .fault_rank = RANK_PATH,
     .publish = {"exits", exits_fact},
+    .publishes_list = true,
     .status = {"exits", exits_value},
     .metrics = METRIC_LIST(M_exit_available, M_exit_active, M_exit_takeovers),
     .sample = sample,

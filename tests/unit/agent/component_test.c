@@ -274,7 +274,7 @@ static void test_a_node_that_has_left_is_like_a_new_one(void **state)
     observe();
     assert_true(seen.sent.pings > 0);
     assert_false(elects_exit);
-    assert_null(value_get(members_named(c.node[0].t.agent->members, "n2")->fact, "exits"));
+    assert_null(member_published(members_named(c.node[0].t.agent->members, "n2"), "exits"));
 }
 
 /* The root helper survives the cluster, and the client's reply does not. */

@@ -13,6 +13,7 @@
 #include "base/rng.h"
 #include "gossip/bytes.h"
 #include "gossip/fact.h"
+#include "gossip/fact_record.h"
 #include "gossip/fact_relay.h"
 
 enum { WORLD_NODES = 40, N1 = 0, N2, N3, N4 };
@@ -28,7 +29,8 @@ struct node {
     struct gossip_view view;
     struct facts *facts;
     struct buf knows[WORLD_NODES]; /* each node's fact, as the news have told it */
-    size_t news, forgotten;
+    struct buf annex;              /* of n1 */
+    size_t news, forgotten, annexes;
     bool member, deaf;
 };
 
@@ -107,6 +109,7 @@ static void entropy_fill(void *ctx, void *p, size_t n)
 static void node_forget(struct node *me)
 {
     facts_free(me->facts);
+    buf_done(&me->annex);
     for (unsigned i = 0; i < WORLD_NODES; i++)
         buf_done(&me->knows[i]);
 }
@@ -161,6 +164,11 @@ static void node_news(struct node *me, struct fact_news *news)
         buf_add(known, news->v[i].bytes.p, news->v[i].bytes.n);
         me->news += news->v[i].bytes.n > 0;
         me->forgotten += news->v[i].bytes.n == 0;
+        if (known != &me->knows[N1] || !news->v[i].new_annex)
+            continue;
+        buf_clear(&me->annex);
+        buf_add(&me->annex, news->v[i].annex.p, news->v[i].annex.n);
+        me->annexes++;
     }
     fact_news_done(news);
 }
@@ -193,11 +201,15 @@ static void world_carry(struct world *w, unsigned from, struct outbox *letters)
     outbox_done(letters);
 }
 
+static int head_set(struct facts *f, const void *p, size_t n, time_ms now, struct outbox *out)
+{
+    return facts_set(f, &(struct gossip_event){.bytes = p, .bytes_n = n}, now, out);
+}
+
 static void say(struct world *w, unsigned node, const char *text)
 {
     struct outbox letters = {0};
-    assert_int_equal(
-        facts_set(w->node[node].facts, (const uint8_t *)text, strlen(text), w->now, &letters), 0);
+    assert_int_equal(head_set(w->node[node].facts, text, strlen(text), w->now, &letters), 0);
     buf_clear(&w->node[node].knows[node]);
     buf_add(&w->node[node].knows[node], text, strlen(text));
     world_carry(w, node, &letters);
@@ -272,8 +284,8 @@ static void a_noisy_node_has_one_place_in_the_queue(void **state)
     struct outbox out = {0}, quiet = {0};
     struct fact_news news = {0};
     for (uint8_t i = 0; i < 100; i++)
-        facts_set(f, &i, 1, w->now, &out);
-    facts_set(w->node[N2].facts, (const uint8_t *)"q", 1, w->now, &quiet);
+        head_set(f, &i, 1, w->now, &out);
+    head_set(w->node[N2].facts, "q", 1, w->now, &quiet);
     const struct buf *q = &quiet.v[0].message;
     struct message m = {MESSAGE_FACT, q->p + MESSAGE_HEAD, q->n - MESSAGE_HEAD};
     assert_int_equal(facts_message(f, &w->node[N2].id, &m, w->now, &out, &news), 0);
@@ -332,8 +344,7 @@ static void a_later_start_is_believed_above_any_number(void **state)
 static void fact_of(struct world *w, unsigned node, const char *text, struct buf *ret)
 {
     struct outbox letters = {0};
-    assert_int_equal(
-        facts_set(w->node[node].facts, (const uint8_t *)text, strlen(text), w->now, &letters), 0);
+    assert_int_equal(head_set(w->node[node].facts, text, strlen(text), w->now, &letters), 0);
     buf_add(ret, letters.v[0].message.p + MESSAGE_HEAD, letters.v[0].message.n - MESSAGE_HEAD);
     outbox_done(&letters);
 }
@@ -451,8 +462,8 @@ static void what_is_too_large_or_malformed_is_refused(void **state)
             fail_msg("case %zu was taken", i);
     }
     assert_int_equal(
-        facts_set(w->node[N1].facts, zeros, GOSSIP_FACT_MAX + 1, w->now, &letters), -ERR_LIMIT);
-    assert_int_equal(facts_set(w->node[N1].facts, zeros, GOSSIP_FACT_MAX, w->now, &letters), 0);
+        head_set(w->node[N1].facts, zeros, GOSSIP_FACT_MAX + 1, w->now, &letters), -ERR_LIMIT);
+    assert_int_equal(head_set(w->node[N1].facts, zeros, GOSSIP_FACT_MAX, w->now, &letters), 0);
     world_carry(w, N1, &letters);
     assert_int_equal(w->node[N2].knows[N1].n, GOSSIP_FACT_MAX);
     world_free(w);
@@ -464,13 +475,180 @@ static void who_asks_without_end_gets_so_much(void **state)
     static uint8_t large[GOSSIP_FACT_MAX];
     struct world *w = world_new(3);
     struct outbox letters = {0};
-    assert_int_equal(facts_set(w->node[N1].facts, large, sizeof(large), w->now, &letters), 0);
+    assert_int_equal(head_set(w->node[N1].facts, large, sizeof(large), w->now, &letters), 0);
     outbox_done(&letters);
     struct message m = {MESSAGE_FACT_PULL, w->node[N1].id.b, ID_BYTES};
     for (int i = 0; i < 1000; i++)
         assert_int_equal(world_give(w, N2, N1, &m), 0);
     assert_true(w->bytes > sizeof(large));
     assert_true(w->bytes < 2 * FACT_ANSWER_BYTES_MAX);
+    world_free(w);
+}
+
+/* --- annexes and deltas ----------------------------------------------------------------------- */
+
+enum { HEAD_BYTES = 600, DELTA_BYTES = 250 };
+
+struct content {
+    struct buf head, annex;
+};
+
+static struct content content_new(struct world *w, size_t annex_bytes)
+{
+    struct content x = {0};
+    buf_reserve(&x.head, HEAD_BYTES);
+    buf_reserve(&x.annex, annex_bytes);
+    rng_bytes(&w->rng, x.head.p, x.head.n = HEAD_BYTES);
+    rng_bytes(&w->rng, x.annex.p, x.annex.n = annex_bytes);
+    return x;
+}
+
+static void content_done(struct content *x)
+{
+    buf_done(&x->head);
+    buf_done(&x->annex);
+}
+
+static void content_set(struct world *w, const struct content *x, bool whole, struct outbox *out)
+{
+    struct gossip_event ev = {
+        .bytes = x->head.p, .bytes_n = x->head.n, .annex = &x->annex, .number = whole};
+    w->now += 1000;
+    assert_int_equal(facts_set(w->node[N1].facts, &ev, w->now, out), 0);
+}
+
+/* Of n1. Returns the bytes that all nodes have sent. */
+static size_t publish(struct world *w, const struct content *x)
+{
+    struct outbox letters = {0};
+    size_t before = w->bytes;
+    content_set(w, x, false, &letters);
+    world_carry(w, N1, &letters);
+    return w->bytes - before;
+}
+
+static void expect_content(const struct world *w, const struct content *x)
+{
+    for (const struct node *n = &w->node[N2]; n < w->node + w->n; n++) {
+        assert_true(span_equal(
+            (struct span){n->knows[N1].p, n->knows[N1].n}, (struct span){x->head.p, x->head.n}));
+        assert_true(span_equal(
+            (struct span){n->annex.p, n->annex.n}, (struct span){x->annex.p, x->annex.n}));
+    }
+}
+
+static void a_small_change_of_a_large_fact_is_small(void **state)
+{
+    (void)state;
+    for (unsigned n = 4; n <= WORLD_NODES; n += WORLD_NODES - 4) {
+        struct world *w = world_new(n);
+        struct content x = content_new(w, n == 4 ? GOSSIP_ANNEX_MAX : 100000);
+        size_t letters = n == 4 ? n - 1 : FACT_FORWARD * n;
+        publish(w, &x);
+        expect_content(w, &x);
+        x.head.p[20]++;
+        x.head.p[400]++;
+        assert_in_range(publish(w, &x), 1, letters * DELTA_BYTES);
+        expect_content(w, &x);
+        assert_int_equal(w->node[N2].annexes, 1); /* an unchanged one is not handed over again */
+        memmove(x.annex.p + 1000, x.annex.p + 1021, 50000);
+        assert_in_range(publish(w, &x), 1, letters * DELTA_BYTES);
+        expect_content(w, &x);
+        x.annex.n = 0;
+        publish(w, &x);
+        expect_content(w, &x);
+        content_done(&x);
+        world_free(w);
+    }
+}
+
+static void lost_deltas_are_fetched_as_deltas(void **state)
+{
+    (void)state;
+    struct world *w = world_new(2);
+    struct content x = content_new(w, 100000);
+    publish(w, &x);
+    for (int lost = 1; lost <= FACT_STEPS_MAX + 1; lost++) {
+        w->node[N2].deaf = true;
+        for (int i = 0; i < lost; i++, publish(w, &x))
+            x.annex.p[i * 100]++;
+        w->node[N2].deaf = false;
+        size_t before = w->bytes;
+        x.head.p[0] ^= (uint8_t)(lost % 2);
+        publish(w, &x); /* an odd number is revealed by the next delta, an even one by a probe */
+        for (int i = 0; lost % 2 == 0 && i < 3; i++)
+            probe_all(w);
+        expect_content(w, &x);
+        assert_int_equal(w->bytes - before > x.annex.n, lost > FACT_STEPS_MAX);
+    }
+    node_boot(&w->node[N2]);
+    x.head.p[0]++;
+    publish(w, &x);
+    expect_content(w, &x);
+    content_done(&x);
+    world_free(w);
+}
+
+static void a_relay_cannot_change_a_delta(void **state)
+{
+    (void)state;
+    struct world *w = world_new(3);
+    struct content x = content_new(w, 1000);
+    struct outbox letters = {0};
+    publish(w, &x);
+    x.annex.p[500]++;
+    content_set(w, &x, false, &letters);
+    struct buf *b = &letters.v[0].message;
+    struct message m = {b->p[0], b->p + MESSAGE_HEAD, b->n - MESSAGE_HEAD};
+    assert_int_equal(m.type, MESSAGE_FACT_DELTA);
+    for (size_t at = MESSAGE_HEAD; at < b->n; at++) {
+        w->now += 1000;
+        b->p[at] ^= 1;
+        world_give(w, N3, N2, &m);
+        b->p[at] ^= 1;
+        assert_int_equal(w->node[N2].news, 1);
+    }
+    w->now += 1000;
+    b->p[b->n - 1] ^= 1; /* its sender has the true fact, which is fetched instead */
+    assert_int_not_equal(world_give(w, N1, N2, &m), 0);
+    world_give(w, N1, N3, &m);
+    expect_content(w, &x);
+    outbox_done(&letters);
+    content_done(&x);
+    world_free(w);
+}
+
+static void older_members_get_whole_facts(void **state)
+{
+    (void)state;
+    struct world *w = world_new(2);
+    struct content x = content_new(w, 0);
+    struct outbox letters = {0};
+    publish(w, &x);
+    x.head.p[0]++;
+    content_set(w, &x, true, &letters);
+    assert_int_equal(letters.v[0].message.p[0], MESSAGE_FACT);
+    outbox_done(&letters);
+    content_done(&x);
+    world_free(w);
+}
+
+static void a_restored_node_passes_its_later_version(void **state)
+{
+    (void)state;
+    struct world *w = world_new(3);
+    struct content x = content_new(w, 1000);
+    w->epoch = 5;
+    node_boot(&w->node[N1]);
+    publish(w, &x);
+    w->epoch = 2;
+    node_boot(&w->node[N1]);
+    x.annex.p[0]++;
+    publish(w, &x);
+    for (int i = 0; i < 4; i++)
+        probe_all(w);
+    expect_content(w, &x);
+    content_done(&x);
     world_free(w);
 }
 
@@ -488,6 +666,11 @@ int main(void)
         cmocka_unit_test(a_node_that_says_too_much_is_slowed_down),
         cmocka_unit_test(what_is_too_large_or_malformed_is_refused),
         cmocka_unit_test(who_asks_without_end_gets_so_much),
+        cmocka_unit_test(a_small_change_of_a_large_fact_is_small),
+        cmocka_unit_test(lost_deltas_are_fetched_as_deltas),
+        cmocka_unit_test(a_relay_cannot_change_a_delta),
+        cmocka_unit_test(older_members_get_whole_facts),
+        cmocka_unit_test(a_restored_node_passes_its_later_version),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -261,7 +261,8 @@ static void test_an_older_node_is_named(void **state)
     seconds(5);
     value_set_text(fact, "version", "0.1.0");
     value_to_msgpack(fact, &b);
-    agent_fact_heard(c.node[0].t.agent, &c.node[1].t.agent->identity.self, &b);
+    agent_fact_heard(c.node[0].t.agent,
+        &(struct gossip_action){.member = c.node[1].t.agent->identity.self, .bytes = b});
     value_free(fact);
     buf_done(&b);
     expect_error(refuses(0, "change.apply", TIMED(SWITCH("lan", 1400))), "kernel-lacks", "",

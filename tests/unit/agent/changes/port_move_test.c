@@ -126,7 +126,8 @@ static void expect_presence(const char *guests, const char *presence)
     struct buf b = BUF_INIT;
     assert_int_equal(value_from_json(json, strlen(json), &v, NULL), 0);
     value_to_msgpack(v, &b);
-    agent_fact_heard(c.node[0].t.agent, &c.node[1].t.agent->identity.self, &b);
+    agent_fact_heard(c.node[0].t.agent,
+        &(struct gossip_action){.member = c.node[1].t.agent->identity.self, .bytes = b});
     const struct value *shown = does(0, "object.show", SHOW);
     expect_text(shown, "status/n2/presence", presence);
     assert_int_equal(value_get(shown, "guest_node") != NULL, strcmp(presence, "running") == 0);

@@ -10,7 +10,9 @@ static void encode(const char *json, struct buf *ret)
     value_free(v);
 }
 
-/* objects: as JSON; NULL: there are none. */
+#define ID(digit) "\"" digit "0000000000000000000000000000000\""
+
+/* objects: a line for each; NULL: there are none. */
 static void expect_taken(const char *said, const char *rest, const char *objects)
 {
     struct buf all = BUF_INIT, left = BUF_INIT, expected = BUF_INIT;
@@ -21,10 +23,21 @@ static void expect_taken(const char *said, const char *rest, const char *objects
     assert_memory_equal(left.p, expected.p, left.n);
     assert_int_equal(x != NULL, objects != NULL);
     for (int i = 0; objects && i < 2; i++) { /* they are there again and again */
-        struct buf json = BUF_INIT;
-        value_to_json(heard_objects_list(x), 0, &json);
-        assert_string_equal(buf_cstr(&json), objects);
-        buf_done(&json);
+        struct buf text = BUF_INIT;
+        const struct heard_cause *c;
+        for (size_t k = 0; (c = heard_objects_cause(x, k)); k++) {
+            struct value *reason = heard_cause_reason(c);
+            buf_printf(&text, "%s %s:", c->state, reason ? value_get_text(reason, "what") : "-");
+            for (size_t n = 0; n < c->n; n++) {
+                struct heard_object o = heard_cause_object(c, n);
+                buf_printf(&text, " %.1s@%lld", ID_TEXT(&o.id), (long long)o.since);
+            }
+            buf_add_str(&text, "\n");
+            value_free(reason);
+        }
+        buf_add_str(&text, heard_objects_are_malformed(x) ? "malformed" : "");
+        assert_string_equal(buf_cstr(&text), objects);
+        buf_done(&text);
     }
     heard_objects_free(x);
     buf_done(&all);
@@ -35,12 +48,16 @@ static void expect_taken(const char *said, const char *rest, const char *objects
 static void test_they_are_taken_out(void **state)
 {
     (void)state;
-    expect_taken("{\"a\":[1,{\"objects\":2}],\"objects\":[[\"x\",\"active\",7]],\"z\":null}",
-        "{\"a\":[1,{\"objects\":2}],\"z\":null}", "[[\"x\",\"active\",7]]");
-    expect_taken("{\"objects\":5}", "{}", "5");
+    expect_taken("{\"a\":[1,{\"objects\":2}],\"objects\":[[" ID("1") ",\"active\",7]],\"z\":null}",
+        "{\"a\":[1,{\"objects\":2}],\"z\":null}", "active -: 1@7000\n");
+    expect_taken(
+        "{\"objects\":[[" ID("1") ",\"failed\",1,{\"what\":\"a\"}],[" ID(
+            "2") ",\"failed\",2,{\"what\":\"b\"}],[" ID("3") ",\"failed\",-3,{\"what\":\"a\"}]]}",
+        "{}", "failed a: 1@1000 3@0\nfailed b: 2@2000\n");
+    expect_taken("{\"objects\":5}", "{}", "malformed");
     expect_taken("{\"object\":5,\"objectss\":6}", "{\"object\":5,\"objectss\":6}", NULL);
     expect_taken("[\"objects\",1]", "[\"objects\",1]", NULL);
-    assert_null(heard_objects_list(NULL));
+    assert_null(heard_objects_cause(NULL, 0));
 }
 
 /* Every byte of it turned, and every end cut off: it may be read as anything, and never beyond its
@@ -57,7 +74,7 @@ static void test_hostile_bytes(void **state)
                 bad.p[i] ^= (uint8_t)turn;
                 struct heard_objects *x = heard_objects_take(&bad, &rest);
                 assert_true(x ? rest.n < n : rest.n == n);
-                (void)heard_objects_list(x);
+                (void)heard_objects_cause(x, 0);
                 heard_objects_free(x);
                 buf_done(&bad);
                 buf_done(&rest);

@@ -16,7 +16,8 @@ static void n2_says(const char *json)
     struct buf b = BUF_INIT;
     assert_int_equal(value_from_json(json, strlen(json), &v, NULL), 0);
     value_to_msgpack(v, &b);
-    agent_fact_heard(c.node[0].t.agent, &c.node[1].t.agent->identity.self, &b);
+    agent_fact_heard(c.node[0].t.agent,
+        &(struct gossip_action){.member = c.node[1].t.agent->identity.self, .bytes = b});
     value_free(v);
     buf_done(&b);
 }

@@ -1,7 +1,8 @@
 /* operations_test.c: tokens with several uses, maintenance, and which node sends each alert. */
 #include "agent/cluster/quorum.h"
+#include "agent/monitor/alert_evidence.h"
 #include "agent/monitor/alert_hook.h"
-#include "agent_cluster.h"
+#include "agent_faults.h"
 
 enum { DELAY_MS = 2000, DETECTED_MS = 20000 };
 
@@ -212,6 +213,116 @@ static void a_failing_hook_passes_the_alerts_on(void **state)
     node_start(&c.node[dead]);
 }
 
+/* --- evidence of recovery --- */
+
+/* The port `p0` loses its bridge on both nodes that do not send. */
+static unsigned fault_on_two_nodes(void)
+{
+    unsigned first = sender();
+    for (unsigned i = 1; i < NODES; i++) {
+        bridge_add((first + i) % NODES, "br");
+        ports_create((first + i) % NODES, "p", 1, "br");
+    }
+    for (unsigned i = 1; i < NODES; i++)
+        bridge_remove((first + i) % NODES, "br");
+    expect_alerts(4 * DELAY_MS, "firing port/p0/ref-unknown;", 0);
+    return first;
+}
+
+static void one_node_of_two_recovers(void **state)
+{
+    (void)state;
+    unsigned first = fault_on_two_nodes(), well = (first + 1) % NODES, away = (first + 2) % NODES;
+    c.node[away].cut = true;
+    bridge_add(well, "br");
+    alert_hook_clear(c.node[away].t.agent);
+    c.node[away].t.agent->alert_hook->type = NULL;
+    expect_alerts(DETECTED_MS, "firing node/n#/unreachable;", away);
+    restart(first); /* it no longer knows which nodes had the fault */
+    alert_hook_attach(c.node[first].t.agent, "command", DELAY_MS);
+    expect_alerts(PROBING_MS + DETECTED_MS, "", 0);
+    bridge_add(away, "br");
+    c.node[away].cut = false;
+    expect_alerts(PROBING_MS + DETECTED_MS,
+        "resolved node/n#/unreachable;resolved port/p0/ref-unknown;", away);
+}
+
+static void a_node_that_has_recovered_may_fail(void **state)
+{
+    (void)state;
+    unsigned first = fault_on_two_nodes(), away = (first + 1) % NODES;
+    bridge_add(away, "br");
+    expect_alerts(4 * DELAY_MS, "", 0);
+    test_agent_stop(&c.node[away].t);
+    bridge_add((first + 2) % NODES, "br");
+    expect_alerts(DETECTED_MS, "firing node/n#/unreachable;resolved port/p0/ref-unknown;", away);
+}
+
+/* The sender has the node's counts, but not its entry for the port. */
+static void a_fault_that_is_cut_off_stays_open(void **state)
+{
+    (void)state;
+    unsigned first = sender(), node = (first + 1) % NODES;
+    struct agent *a = c.node[node].t.agent;
+    bridge_add(node, "br");
+    ports_create(node, "p", 1, "br");
+    bridge_remove(node, "br");
+    expect_alerts(4 * DELAY_MS, "firing port/p0/ref-unknown@n#;", node);
+    struct cluster_member *m = members_find(c.node[first].t.agent->members, &a->identity.self);
+    heard_objects_free(m->objects);
+    m->objects = NULL;
+    expect_alerts(4 * DELAY_MS, "", 0);
+    bridge_add(node, "br");
+    expect_alerts(4 * DELAY_MS, "resolved port/p0/ref-unknown@n#;", node);
+}
+
+static bool is_detected;
+
+static size_t duplicates(void *ctx, struct duplicate ret[DUPLICATES_MAX])
+{
+    (void)ctx;
+    ret[0] = (struct duplicate){.link = "eth2", .ip = {6, {0xfd, [15] = 2}}};
+    return is_detected;
+}
+
+static void a_restart_is_no_recovery(void **state)
+{
+    (void)state;
+    unsigned node = (sender() + 1) % NODES;
+    c.node[node].t.duplicates = duplicates;
+    for (int round = 0; round < 2; round++) {
+        is_detected = false;
+        restart(node);
+        hooks_attach();
+        expect_alerts(PROBING_MS / 2, "", 0);
+        does(node, "change.apply",
+            "{'yes':true,'docs':[{'kind':'nic','name':'eth2','spec':{'address':['fd00::2/64']}}]}");
+        is_detected = true;
+        expect_alerts(PROBING_MS, round ? "" : "firing nic/eth2/address-taken@n#;", node);
+    }
+    is_detected = false;
+    expect_alerts(DETECTED_MS, "resolved nic/eth2/address-taken@n#;", node);
+}
+
+static void a_full_table_raises_an_alert_of_its_own(void **state)
+{
+    (void)state;
+    unsigned first = sender(), node = (first + 1) % NODES, away = (first + 2) % NODES;
+    struct agent *a = c.node[first].t.agent;
+    bridge_add(node, "br");
+    ports_create(node, "p", 1, "br");
+    test_agent_stop(&c.node[away].t);
+    expect_alerts(DETECTED_MS, "firing node/n#/unreachable;", away);
+    for (int i = 0; i < ALERTS_MAX - 3; i++) {
+        struct alert_key key = alert_key("vlan", what("v%d", i), "kernel", what("n%u", away + 1));
+        alerts_put(&a->alert_hook->table, &(struct alert){key, 10, true});
+    }
+    bridge_remove(node, "br");
+    expect_alerts(5 * DELAY_MS, "firing cluster/lab/limit;", 0);
+    assert_int_equal(alerts_open(&c.node[node].t.agent->alert_hook->table), ALERTS_MAX - 1);
+    expect_text(does(first, "status", NULL), "alert_hook/reason/code", "limit");
+}
+
 static void the_table_is_bounded_and_hostile_rows_are_ignored(void **state)
 {
     (void)state;
@@ -249,6 +360,11 @@ int main(void)
         THREE(an_alert_survives_its_sender),
         THREE(each_side_of_a_partition_sends_one_alert),
         THREE(a_failing_hook_passes_the_alerts_on),
+        THREE(one_node_of_two_recovers),
+        THREE(a_node_that_has_recovered_may_fail),
+        THREE(a_fault_that_is_cut_off_stays_open),
+        THREE(a_restart_is_no_recovery),
+        THREE(a_full_table_raises_an_alert_of_its_own),
         cmocka_unit_test(the_table_is_bounded_and_hostile_rows_are_ignored),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -121,19 +121,24 @@ void __wrap_agent_call_serve(
     buf_done(&other);
 }
 
-void __real_agent_fact_heard(struct agent *a, const node_id *from, const struct buf *bytes);
-void __wrap_agent_fact_heard(struct agent *a, const node_id *from, const struct buf *bytes);
-void __wrap_agent_fact_heard(struct agent *a, const node_id *from, const struct buf *bytes)
+void __real_agent_fact_heard(struct agent *a, const struct gossip_action *fact);
+void __wrap_agent_fact_heard(struct agent *a, const struct gossip_action *fact);
+void __wrap_agent_fact_heard(struct agent *a, const struct gossip_action *fact)
 {
     struct buf other = BUF_INIT;
     struct value *v = NULL;
-    if (bytes->n && is_faulty(a, from) && value_from_msgpack(bytes->p, bytes->n, &v, NULL) == 0) {
+    struct gossip_action heard = *fact;
+    if (is_faulty(a, &fact->member) && fact->annex.n)
+        fact->annex.p[rng_below(&dice, fact->annex.n)] ^= 1;
+    if (fact->bytes.n && is_faulty(a, &fact->member) &&
+        value_from_msgpack(fact->bytes.p, fact->bytes.n, &v, NULL) == 0) {
         struct value *bad = spoil(v, NULL);
         value_to_msgpack(bad, &other);
         value_free(bad);
         value_free(v);
     }
-    __real_agent_fact_heard(a, from, other.n ? &other : bytes);
+    heard.bytes = other.n ? other : fact->bytes;
+    __real_agent_fact_heard(a, &heard);
     buf_done(&other);
 }
 

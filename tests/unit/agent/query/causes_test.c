@@ -112,7 +112,7 @@ static struct value *derive(const struct intent *in, const struct row *rows, siz
         value_set(value_add(nodes, value_map()), "name", value_printf("n%d", i));
     for (size_t i = 0; i < n && rows[i].kind; i++)
         value_add(strcmp(rows[i].kind, "node") ? not_active : others, row_value(in, &rows[i]));
-    causes_derive(in, others, status);
+    causes_derive(in, NULL, others, status);
     value_free(others);
     return status;
 }

@@ -1,10 +1,12 @@
-/* published_test.c: what a node publishes of its objects is kept and only brought up to date: the
- * same bytes as a walk over all of them writes, whatever states they had before. The states are the
- * test's, the objects are real. */
+/* published_test.c: a node keeps its exceptions and only brings them up to date. A receiver reads
+ * from them what a walk over all objects finds, whatever states these had before, and however
+ * little room there is. The states are the test's, the objects are real. */
+#include "agent/cluster/heard_objects.h"
 #include "agent/status/published_objects.h"
+#include "schema/pack.h"
 #include "test_agent.h"
 
-enum { PORTS = 200, MOMENTS = 4000, ROOM_MAX = 6000 };
+enum { PORTS = 200, MOMENTS = 4000, ROOM_MAX = 6000, AMPLE = 100000 };
 
 /* --- states ----------------------------------------------------------------------------------- */
 
@@ -43,62 +45,73 @@ static struct state *state_of(const object_id *id)
 
 /* --- the walk over all objects ---------------------------------------------------------------- */
 
-struct walk {
-    struct buf bytes;
-    size_t n, room;
-    int64_t more, counts[OBJ_STATES];
-};
-
-static void walk_object(struct walk *w, const struct object *o, const struct object_status *s)
-{
-    struct value *v = value_list();
-    struct buf b = BUF_INIT;
-    value_add(v, value_text(ID_TEXT(&o->id)));
-    value_add(v, value_text(object_state_text(s->state)));
-    value_add(v, value_int(s->since / 1000));
-    if (s->reason.what[0])
-        value_add(v, err_to_value(&s->reason));
-    value_to_msgpack(v, &b);
-    if (w->more || w->bytes.n + b.n > w->room) {
-        w->more++;
-    } else {
-        buf_add(&w->bytes, b.p, b.n);
-        w->n++;
-    }
-    buf_done(&b);
-    value_free(v);
-}
-
-/* First what is in trouble, then what is active. */
-static void walk_all(struct agent *a, struct walk *w)
+/* Returns how many of the objects are listed. With `is_whole`, no reason may be missing. */
+static size_t expect_listed(
+    struct agent *a, struct heard_objects *heard, bool is_whole, int64_t ret_counts[OBJ_STATES])
 {
     struct object_status s;
+    struct heard_object x;
     const struct object *o;
-    for (int active = 0; active < 2; active++) {
-        for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));) {
-            if (schema_kinds[o->kind].is_managed)
-                continue;
-            object_status(a, o, &s);
-            if ((s.state == OBJ_ACTIVE) != active)
-                continue;
-            w->counts[s.state]++;
-            walk_object(w, o, &s);
-        }
+    size_t n = 0;
+    memset(ret_counts, 0, OBJ_STATES * sizeof(*ret_counts));
+    assert_false(heard_objects_are_malformed(heard));
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));) {
+        if (schema_kinds[o->kind].is_managed)
+            continue;
+        object_status(a, o, &s);
+        ret_counts[s.state]++;
+        if (!heard_objects_find(heard, &o->id, &x))
+            continue;
+        struct value *reason = heard_cause_reason(x.cause);
+        assert_string_equal(x.cause->state, object_state_text(s.state));
+        assert_int_equal(x.since, s.since / 1000 * 1000);
+        if (reason && (is_whole || strcmp(text_at(reason, "code"), "limit") != 0))
+            expect_text(reason, "what", s.reason.what);
+        assert_int_equal(reason != NULL, s.state != OBJ_ACTIVE);
+        value_free(reason);
+        n++;
     }
+    return n;
 }
 
-static void expect_the_same(struct agent *a, struct published *p, size_t room)
+static void expect_causes(struct agent *a, const struct published *p, size_t room)
 {
-    struct walk w = {.room = room};
-    published_compose(a, p, room);
-    walk_all(a, &w);
-    assert_int_equal(p->n, w.n);
-    assert_int_equal(p->more, w.more);
-    assert_memory_equal(p->counts, w.counts, sizeof(w.counts));
-    assert_int_equal(p->bytes.n, w.bytes.n);
-    if (w.bytes.n)
-        assert_memory_equal(p->bytes.p, w.bytes.p, w.bytes.n);
-    buf_done(&w.bytes);
+    int64_t counts[OBJ_STATES], walked[OBJ_STATES];
+    struct buf bytes = BUF_INIT;
+    published_counts(a, p, counts);
+    published_causes(a, p, room, &bytes);
+    struct heard_objects *heard = heard_objects_new(bytes.p, bytes.n);
+    size_t n = expect_listed(a, heard, room == AMPLE, walked);
+    assert_memory_equal(counts, walked, sizeof(counts));
+    assert_int_equal(heard_objects_exceptions(heard), n);
+    assert_true(bytes.n <= room);
+    if (room == AMPLE)
+        assert_int_equal(n, intent_count_on(a->intent, a->node, -1) - (size_t)walked[OBJ_ACTIVE]);
+    heard_objects_free(heard);
+    buf_done(&bytes);
+}
+
+static void expect_legacy_list(struct agent *a, const struct published *p, size_t room)
+{
+    int64_t walked[OBJ_STATES];
+    struct legacy_list l = {0};
+    struct buf head = BUF_INIT, rest = BUF_INIT;
+    published_legacy_list(a, p, room, &l);
+    pack_map(&head, 1);
+    pack_text(&head, "objects");
+    pack_array(&head, l.n);
+    buf_add(&head, l.bytes.p, l.bytes.n);
+    struct heard_objects *heard = heard_objects_take(&head, &rest);
+    size_t all = intent_count_on(a->intent, a->node, -1);
+    assert_int_equal(expect_listed(a, heard, true, walked), l.n);
+    assert_int_equal(l.n + l.more, all);
+    assert_true(l.bytes.n <= room && (room < AMPLE || l.more == 0));
+    size_t exceptions = all - (size_t)walked[OBJ_ACTIVE];
+    assert_int_equal(heard_objects_exceptions(heard), l.n < exceptions ? l.n : exceptions);
+    heard_objects_free(heard);
+    buf_done(&l.bytes);
+    buf_done(&head);
+    buf_done(&rest);
 }
 
 /* --- histories -------------------------------------------------------------------------------- */
@@ -121,6 +134,7 @@ static void state_moves(struct test_agent *t, struct published *p, bool ill)
     struct state *s = state_of(&id);
     s->state = ill ? (enum object_state)rng_below(&t->rng, OBJ_STATES) : OBJ_ACTIVE;
     s->since = t->now;
+    s->reason = (unsigned)rng_below(&t->rng, 3);
     published_moved(p, &id);
 }
 
@@ -181,7 +195,11 @@ static void test_it_is_what_a_walk_over_all_writes(void **state)
     for (int i = 0; i < MOMENTS; i++) {
         for (uint64_t n = rng_below(&t->rng, 3); n > 0; n--)
             something_moves(t, &p);
-        expect_the_same(t->agent, &p, i % 200 < 100 ? ROOM_MAX : rng_below(&t->rng, ROOM_MAX));
+        size_t room = i % 200 < 100 ? AMPLE : rng_below(&t->rng, ROOM_MAX);
+        published_update(t->agent, &p, true);
+        expect_causes(t->agent, &p, room);
+        if (i % 4 == 0)
+            expect_legacy_list(t->agent, &p, room);
     }
     published_done(&p);
     map_done_with(&states, free);
