@@ -37,6 +37,8 @@ struct rebuild {
     int r;
 };
 
+/* A change that is durable but not in the history yet is applied in its turn. Applied now, it could
+ * be committed for good although a slot before it in the same batch refuses it. */
 static bool rebuild_change(
     void *ctx, const void *key, size_t key_n, const void *value, size_t value_n)
 {
@@ -44,7 +46,7 @@ static bool rebuild_change(
     struct change *c = NULL;
     (void)key, (void)key_n;
     x->r = change_decode(value, value_n, &c, NULL);
-    if (x->r == 0 && !CHECKPOINT_COVERS(x->a->checkpoint, c))
+    if (x->r == 0 && !CHECKPOINT_COVERS(x->a->checkpoint, c) && history_find(x->a->history, &c->id))
         intent_apply_as(x->in, c, ledger_change_status(x->a->ledger, c));
     change_free(c);
     return x->r == 0;
