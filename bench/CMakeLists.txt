@@ -56,6 +56,9 @@ target_link_libraries(bench_vale_upgrade PRIVATE vale karvale)
 target_compile_definitions(bench_vale_upgrade PRIVATE KARD_VALE="$<TARGET_FILE:kard-vale>")
 add_dependencies(bench_vale_upgrade kard-vale)
 
+add_executable(bench_crowd crowd.c large_past.c)
+target_link_libraries(bench_crowd PRIVATE agent store_lmdb)
+
 add_executable(bench_evpn evpn.c ../src/kard/learning_message.c)
 target_link_libraries(bench_evpn PRIVATE netlink)
 

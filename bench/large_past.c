@@ -14,6 +14,7 @@
 #include "agent/cluster/record.h"
 #include "base/mem.h"
 #include "gossip/session/join.h"
+#include "intent/kinds/ends.h"
 
 enum { PER_HOST = PAST_OBJECTS / PAST_HOSTS, PER_SWITCH = 20, PER_OVERLAY = 50 };
 
@@ -113,9 +114,9 @@ static void commit(struct past *p, struct author *by, struct change *c)
     change_free(c);
 }
 
-static void admit(struct past *p, unsigned host)
+/* underlay: as the node publishes it; may be NULL. */
+static void admit(struct past *p, unsigned host, struct author *h, const char *underlay)
 {
-    struct author *h = &p->hosts[host];
     struct member_record r = {0};
     struct dh_secret session;
     uint8_t signature[SIGNATURE_BYTES];
@@ -128,6 +129,11 @@ static void admit(struct past *p, unsigned host)
     *o = (struct object){
         .kind = KIND_NODE, .name = mem_printf("host%u", host), .spec = value_map()};
     member_to_spec(&r, signature, o->spec);
+    if (underlay) {
+        struct value *list = value_list();
+        value_add(list, value_text(underlay));
+        value_set(o->spec, UNDERLAYS_FIELD, list);
+    }
     object_node_id(o, &h->id, NULL);
     change_add_put(c, o, NULL, 0);
     commit(p, &p->founder, c);
@@ -177,7 +183,7 @@ static struct object *object_number(unsigned i)
 static void add_hosts(struct past *p)
 {
     for (unsigned host = 0; host < PAST_HOSTS; host++)
-        admit(p, host);
+        admit(p, host, &p->hosts[host], NULL);
 }
 
 static void add_change(struct past *p, size_t first, size_t n)
@@ -237,5 +243,21 @@ void past_write_hosts(const char *dir)
     struct past p;
     past_open(&p, dir);
     add_hosts(&p);
+    past_close(&p);
+}
+
+void past_write_crowd(const char *dir, unsigned hosts, uint32_t first_address, node_id *ret_ids)
+{
+    struct past p;
+    past_open(&p, dir);
+    for (unsigned host = 0; host < hosts; host++) {
+        struct author h = {0};
+        uint32_t x = first_address + host;
+        char *underlay = mem_printf(
+            "eth1=%u.%u.%u.%u", x >> 24, x >> 16 & 255, x >> 8 & 255, x & 255);
+        admit(&p, host, &h, underlay);
+        ret_ids[host] = h.id;
+        free(underlay);
+    }
     past_close(&p);
 }

@@ -4,6 +4,8 @@
 
 #include <stddef.h>
 
+#include "base/id.h"
+
 enum { PAST_HOSTS = 100, PAST_OBJECTS = 100000 };
 #define PAST_LAST_PORT "host99/tap99999i0"
 
@@ -14,5 +16,7 @@ size_t past_write(const char *dir, size_t objects_per_change);
  * ago; then the hosts, for whom a compaction would wait. */
 void past_write_old(const char *dir, size_t objects_per_change);
 void past_write_hosts(const char *dir);
+/* Adds only hosts, whose interfaces eth1 have consecutive IPv4 addresses. */
+void past_write_crowd(const char *dir, unsigned hosts, uint32_t first_address, node_id *ret_ids);
 
 #endif

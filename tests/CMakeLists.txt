@@ -2,7 +2,7 @@
 set(slow agent_cost_test agent_exit_failover_test agent_incremental_test gossip_member_test intent_change_test
     intent_reload_test netcfg_plan_random_test rules_ledger_random_test store_crash_test store_damage_test)
 # These run under sanitizers only with --long.
-set(slowest agent_nonsense_test agent_published_test rules_random_test)
+set(slowest agent_nonsense_test agent_published_test agent_tunnel_scale_test rules_random_test)
 
 # Unit suites: one *_test.c per module, in the folder of its room.
 kar_unit_tests(base base)
@@ -78,6 +78,8 @@ foreach(t agent_faulty agent_incremental cli_words_random intent_intent intent_i
         store_crash store_damage)
     kar_test_suites(${t}_test unitlong)
 endforeach()
+kar_test(agent_tunnel_scale_test.long SUITES unitlong SECONDS 300
+    COMMAND agent_tunnel_scale_test --long)
 
 # The modules without I/O, and their tests except those that repeat a few paths thousands of times.
 set(pure_modules "schema store intent rules gossip")

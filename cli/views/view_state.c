@@ -381,6 +381,7 @@ static void print_status(struct screen *s, const struct value *result)
     print_warning(s, value_get(result, "restored"));
     print_warning(s, value_get(result, "unprotected"));
     print_warning(s, value_get(result, "unowned"));
+    print_warning(s, value_get(value_get(result, "monitoring"), "overload"));
     print_warning(s, value_get(result, "first_boot"));
     kept_print(s, result);
     print_warning(s, value_get(value_get(result, "alert_hook"), "reason"));

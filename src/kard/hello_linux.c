@@ -16,7 +16,7 @@
 #include "base/mem.h"
 #include "base/packet_socket.h"
 
-enum { QUEUE_BYTES = 4 << 20 }; /* many polling intervals of hellos from 1,000 tunnels */
+enum { QUEUE_BYTES = 4 << 20 }; /* about 10,000 frames */
 
 struct hello_linux {
     struct hello_wire wire;
@@ -83,11 +83,23 @@ static size_t receive_all(void *ctx, struct hello_frame v[HELLO_BATCH])
     return n > 0 ? (size_t)n : 0;
 }
 
+/* Reading the statistics resets them. */
+static uint64_t take_drops(void *ctx)
+{
+    const struct hello_linux *h = ctx;
+    struct tpacket_stats stats = {0};
+    socklen_t n = sizeof(stats);
+    if (h->fd < 0 || getsockopt(h->fd, SOL_PACKET, PACKET_STATISTICS, &stats, &n) < 0)
+        return 0;
+    return stats.tp_drops;
+}
+
 struct hello_wire *hello_linux_new(void)
 {
     struct hello_linux *h = MEM_NEW(struct hello_linux);
     *h = (struct hello_linux){
-        .wire = {.ctx = h, .send = send_all, .receive = receive_all}, .fd = -1};
+        .wire = {.ctx = h, .send = send_all, .receive = receive_all, .dropped = take_drops},
+        .fd = -1};
     return &h->wire;
 }
 

@@ -4,15 +4,19 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
-#include "agent/health/tunnel_end.h"
+#include "agent/health/tunnel_inner.h"
 #include "agent/probe/reachability.h"
 #include "base/mem.h"
 
 enum { PING_EACH_MS = 1000, PING_SILENT_MS = 3000 }; /* the latter after a lost ping */
+enum { PING_EACH_HOST_MS = 10 }; /* times the hosts, if longer: one host gets 100 pings a second */
+enum {
+    PINGS_MAX = 64
+}; /* concurrent ones of each purpose; the rest of ECHO_ASKED_MAX is for others */
 enum { MEASURE_EACH_MS = 10000 }; /* plus 1 s per host: under one ping a second in all */
 enum { SEARCHES_MAX = 16 };       /* concurrent path MTU searches */
 
-struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const struct ip *to)
+struct far_host *far_host_of(struct agent *a, const struct transport *t, const struct ip *to)
 {
     struct map *all = &a->tunnels->hosts;
     struct echo_ask ask;
@@ -27,33 +31,30 @@ struct far_host *far_host_of(struct agent *a, const struct tunnel *t, const stru
         h->search_at = agent_now(a) + PING_EACH_MS; /* by then all its tunnels have set `needed` */
         map_set(all, &ask, sizeof(ask), h);
     }
-    h->used = true;
+    h->paths++;
     return h;
 }
 
-void far_hosts_sweep(struct agent *a)
+void far_host_release(struct far_host *h)
 {
-    struct map *all = &a->tunnels->hosts;
-    void *p;
-    for (size_t i = 0; map_each(all, &i, NULL, NULL, &p);) {
-        struct far_host *h = p;
-        bool used = h->used;
-        h->used = false;
-        if (used)
-            continue;
-        echo_forget(a, h->ping);
-        echo_forget(a, h->measuring);
-        echo_forget(a, h->probing);
-        a->tunnels->searches -= h->path.probe != 0;
-        map_remove(all, &h->ask, sizeof(h->ask));
-        free(h);
-    }
+    struct agent *a = h->agent;
+    if (--h->paths > 0)
+        return;
+    echo_forget(a, h->ping);
+    echo_forget(a, h->measuring);
+    echo_forget(a, h->probing);
+    a->tunnels->pings -= h->ping != 0;
+    a->tunnels->measurements -= h->measuring != 0;
+    a->tunnels->searches -= h->path.probe != 0;
+    map_remove(&a->tunnels->hosts, &h->ask, sizeof(h->ask));
+    free(h);
 }
 
 static void on_answer(void *ctx, const struct echo_answer *answer)
 {
     struct far_host *h = ctx;
     h->ping = 0;
+    h->agent->tunnels->pings--;
     if (!answer->heard && answer->error != 0)
         return; /* nothing was sent */
     h->told = agent_now(h->agent);
@@ -71,19 +72,24 @@ void far_host_route(struct far_host *h)
 
 void far_host_ping(struct far_host *h)
 {
+    struct tunnels *all = h->agent->tunnels;
     time_ms now = agent_now(h->agent);
-    if (h->ping || h->ping_at > now)
+    if (h->ping || h->ping_at > now || all->pings >= PINGS_MAX)
         return;
     far_host_route(h);
     h->ping = echo_begin(h->agent, &h->ask, on_answer, h);
-    if (h->ping)
-        h->ping_at = now + (h->answers ? PING_EACH_MS : PING_SILENT_MS);
+    if (!h->ping)
+        return;
+    all->pings++;
+    h->ping_at = now + longer(h->answers ? PING_EACH_MS : PING_SILENT_MS,
+                           (time_ms)all->hosts.n * PING_EACH_HOST_MS);
 }
 
 static void on_measured(void *ctx, const struct echo_answer *answer)
 {
     struct far_host *h = ctx;
     h->measuring = 0;
+    h->agent->tunnels->measurements--;
     h->rtt_us = answer->rtt_us;
 }
 
@@ -94,10 +100,13 @@ static time_ms measure_interval(const struct far_host *h)
 
 void far_host_measure(struct far_host *h, time_ms now)
 {
-    if (h->ping || h->measuring || now - h->measured < measure_interval(h))
+    struct tunnels *all = h->agent->tunnels;
+    if (h->ping || h->measuring || now - h->measured < measure_interval(h) ||
+        all->measurements >= PINGS_MAX)
         return;
     h->measured = now;
     h->measuring = echo_begin(h->agent, &h->ask, on_measured, h);
+    all->measurements += h->measuring != 0;
 }
 
 static void on_probed(void *ctx, const struct echo_answer *answer)

@@ -1,337 +1,291 @@
-/* tunnel.c: tracks this node's tunnels and their remote endpoints.
+/* tunnel.c: finds this node's tunnels, and polls their keepalives.
  *
- * Sends and receives the hellos; health/tunnel_end.c derives each endpoint's state from them. A
- * poll costs one read and one write of the socket for up to HELLO_BATCH tunnels, and there are no
- * wake-ups between polls, so 1,000 tunnels cost almost nothing (bench/tunnels.sh). */
+ * A poll reads the socket in batches, visits a bounded number of paths, ends and exceptions, and
+ * sends what is due. There are no wake-ups between polls (bench/tunnels.sh, bench/monitoring.sh).
+ */
 #include "agent/health/tunnel.h"
-#include "agent/converge/converge.h"
-#include "agent/health/tunnel_end.h"
-#include "agent/status/health.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/cluster/members.h"
+#include "agent/converge/converge.h"
+#include "agent/health/tunnel_inner.h"
 #include "agent/overlay/encryption.h"
+#include "agent/status/health.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/encapsulation.h"
-#include "intent/kinds/static_entries.h"
+#include "intent/kinds/ends.h"
 #include "netcfg/state/tunnels.h"
+
+enum {
+    READS_MAX = 256,    /* batches in one poll: more than the socket holds */
+    READS_BUSY = 8,     /* after so many, the socket is read again … */
+    READ_AGAIN_MS = 50, /* … this soon */
+    STALL_MS = HELLO_SILENT_MS,
+};
 
 /* --- discovery -------------------------------------------------------------------------------- */
 
-static void tunnel_free(struct tunnel *t)
+static void links_forget(struct tunnels *l, struct tunnel *t)
 {
-    for (size_t i = 0; i < t->n; i++)
-        free(t->v[i]);
-    free(t->v);
-    free(t);
+    if (map_get(&l->by_link, &t->link, sizeof(t->link)) == t)
+        map_remove(&l->by_link, &t->link, sizeof(t->link));
+    for (size_t i = 0; i < t->links.n; i++)
+        map_remove(&l->by_link, &t->links.v[i], sizeof(t->link));
+    t->links.n = 0;
 }
 
-static struct tunnel_end *end_of(struct agent *a, const struct tunnel *was, const struct end *e)
+static void links_read(
+    struct agent *a, struct tunnel *t, const struct object *o, const struct netif *device)
 {
-    const struct cluster_member *m = e->node ? members_named(a->members, e->node) : NULL;
-    for (size_t i = 0; was && i < was->n; i++) {
-        struct tunnel_end *x = was->v[i];
-        bool same = x && x->is_member == (m != NULL) && ip_cmp(&x->at, &e->address) == 0 &&
-                    (!m || ID_EQ(&x->node, &m->is.id));
-        if (!same)
+    struct tunnels *l = a->tunnels;
+    links_forget(l, t);
+    t->link = device->index;
+    t->mac = device->attr[NA_MAC].mac;
+    t->shared = !overlay_has_device_per_end(o);
+    map_set(&l->by_link, &t->link, sizeof(t->link), t);
+    for (size_t i = 0; !t->shared && i < t->mesh->members; i++) {
+        struct tunnel_name name = tunnel_name_of(o, &t->mesh->by_node[i]->path->host->ask.to);
+        const struct netif *link = netstate_link(converge_last_actual(a), name.name);
+        if (!link)
             continue;
-        was->v[i] = NULL;
-        return x;
+        VEC_PUSH(&t->links, link->index);
+        map_set(&l->by_link, &link->index, sizeof(link->index), t);
     }
-    struct tunnel_end *x = MEM_NEW(struct tunnel_end);
-    *x = (struct tunnel_end){
-        .agent = a, .is_member = m != NULL, .at = e->address, .heard = agent_now(a)};
-    if (m)
-        x->node = m->is.id;
-    return x;
 }
 
-/* 0: the overlay has one device for all endpoints, or this endpoint's is missing. */
-static uint32_t own_link_of(const struct agent *a, const struct object *o, const struct ip *remote)
+static void transport_read(
+    struct agent *a, const struct object *o, const struct netif *device, struct transport *t)
 {
-    if (!overlay_has_device_per_end(o))
-        return 0;
-    struct tunnel_name t = tunnel_name_of(o, remote);
-    const struct netif *l = netstate_link(converge_last_actual(a), t.name);
-    return l ? l->index : 0;
-}
-
-/* Updates the underlay interface and the remote endpoints. Known endpoints keep their state. */
-static void tunnel_read(struct agent *a, struct tunnel *t, const struct object *o)
-{
-    struct ends ends;
-    struct tunnel was = *t;
-    t->v = NULL;
-    t->n = t->cap = 0;
-    ends_of(intent_in_effect(a), o, &ends);
-    ends_add_static(o, &ends);
-    const struct end *own = ends_on_node(&ends, a->node);
-    if (!t->under[0] && own && own->under)
-        snprintf(t->under, sizeof(t->under), "%.*s", IFNAME_MAX,
-            intent_ifname(intent_in_effect(a), a->node, own->under));
-    if (!t->local.family && own) /* a Geneve device has none */
-        t->local = own->address.family ? own->address
-                                       : netstate_address(converge_last_actual(a), t->under);
-    for (size_t i = 0; i < ends.n; i++) {
-        const struct end *e = &ends.v[i];
-        if ((e->node && strcmp(e->node, a->node) == 0) || e->address.family != t->local.family)
-            continue;
-        struct tunnel_end *x = end_of(a, &was, e);
-        x->tunnel = t;
-        x->link = own_link_of(a, o, &x->at);
-        if (x->link)
-            map_set(&a->tunnels->by_link, &x->link, sizeof(x->link), t);
-        x->host = far_host_of(a, t, &x->at);
-        VEC_PUSH(t, x);
-    }
-    ends_done(&ends);
-    for (size_t i = 0; i < was.n; i++)
-        free(was.v[i]);
-    free(was.v);
+    const struct netstate *actual = converge_last_actual(a);
+    struct ends own;
+    memset(t, 0, sizeof(*t));
+    t->kind = device->kind;
+    t->mtu = (uint32_t)netif_uint(device, NA_MTU);
+    t->port = (uint16_t)netif_uint(device, NA_VX_PORT);
+    t->local = device->attr[NA_VX_LOCAL].ip;
+    if (t->kind == LINK_VXLAN)
+        t->group = device->attr[NA_VX_REMOTE].ip;
+    const struct netif *under = encryption_underlay(a, actual, device, &t->local);
+    t->encrypted = under != NULL;
+    t->filtered = object_bool(o, "filter", a->node);
+    if (t->filtered && !t->encrypted && a->kernel->ops->features(a->kernel)->has[KF_NFTABLES])
+        t->only_link = device->parent_index;
+    const char *name = under ? under->name : netif_name(device, NA_PARENT);
+    ends_of_node(intent_in_effect(a), o, a->node, &own);
+    if (!name[0] && own.n && own.v[0].under)
+        name = intent_ifname(intent_in_effect(a), a->node, own.v[0].under);
+    snprintf(t->under, sizeof(t->under), "%.*s", IFNAME_MAX, name);
+    if (!t->local.family && own.n) /* a Geneve device has none */
+        t->local = own.v[0].address.family ? own.v[0].address : netstate_address(actual, t->under);
+    ends_done(&own);
 }
 
 /* The tunnel's kernel device; NULL unless it is up and the overlay is active. */
 static const struct netif *device_of(const struct agent *a, const struct object *o)
 {
+    if (!o || o->kind != KIND_OVERLAY || !intent_on_node(intent_in_effect(a), o, a->node))
+        return NULL;
     const struct netif *l = netstate_tunnel(converge_last_actual(a), o);
     bool made = converge_state(a, &o->id, NULL, NULL) == OBJ_ACTIVE;
     return made && l && l->ours && netif_is_tunnel(l) && netif_uint(l, NA_UP) ? l : NULL;
 }
 
-static void tunnel_add(struct agent *a, const struct object *o, struct map *known)
+static void tunnel_free(struct agent *a, struct tunnel *t)
+{
+    links_forget(a->tunnels, t);
+    tunnel_unqueue(a, t);
+    mesh_leave(a, t);
+    map_remove(&a->tunnels->by_overlay, t->overlay.b, ID_BYTES);
+    free(t->links.v);
+    free(t);
+}
+
+/* Adds, updates or removes the overlay's tunnel. */
+static void tunnel_read(struct agent *a, const object_id *overlay, struct map *names)
 {
     struct tunnels *l = a->tunnels;
-    const struct netif *device = intent_on_node(intent_in_effect(a), o, a->node) ? device_of(a, o)
-                                                                                 : NULL;
-    if (!device)
-        return;
-    struct tunnel *t = map_remove(known, o->id.b, sizeof(o->id.b));
-    if (!t) {
-        t = MEM_NEW(struct tunnel);
-        t->overlay = o->id;
-    }
-    const rev_id *revision = &intent_entry(intent_in_effect(a), &o->id)->revs[0]->rev;
-    bool changed = !ID_EQ(revision, &t->revision) || t->mtu != netif_uint(device, NA_MTU);
-    t->revision = *revision;
-    t->link = device->index;
-    t->mtu = (uint32_t)netif_uint(device, NA_MTU);
-    t->mac = device->attr[NA_MAC].mac;
-    t->local = device->attr[NA_VX_LOCAL].ip;
-    const struct netif *under = encryption_underlay(a, converge_last_actual(a), device, &t->local);
-    t->encrypted = under != NULL;
-    t->kind = device->kind;
-    t->group = t->kind == LINK_VXLAN ? device->attr[NA_VX_REMOTE].ip : (struct ip){0};
-    t->port = (uint16_t)netif_uint(device, NA_VX_PORT);
-    memcpy(t->under, under ? under->name : netif_name(device, NA_PARENT),
-        sizeof(t->under)); /* "": routes decide */
-    bool filtered = a->kernel->ops->features(a->kernel)->has[KF_NFTABLES] &&
-                    object_bool(o, "filter", a->node);
-    t->only_link = filtered && !t->encrypted ? device->parent_index : 0;
-    tunnel_read(a, t, o);
-    t->overhead = ends_overhead(o, t->local.family);
-    for (size_t i = 0; changed && i < t->n; i++)
-        end_reconfigured(t->v[i]);
-    t->place = l->n;
-    VEC_PUSH(l, t);
-    map_set(&l->by_overlay, t->overlay.b, ID_BYTES, t);
-    map_set(&l->by_link, &t->link, sizeof(t->link), t);
-}
-
-/* The last of the list takes its place. */
-static void tunnel_take_out(struct tunnels *l, struct tunnel *t, struct map *ret_known)
-{
-    l->v[t->place] = l->v[--l->n];
-    l->v[t->place]->place = t->place;
-    map_remove(&l->by_link, &t->link, sizeof(t->link));
-    for (size_t i = 0; i < t->n; i++)
-        map_remove(&l->by_link, &t->v[i]->link, sizeof(t->link));
-    map_remove(&l->by_overlay, t->overlay.b, ID_BYTES);
-    map_set(ret_known, t->overlay.b, ID_BYTES, t);
-}
-
-/* Moves the tunnels that have to be rescanned from the list to ret_known. */
-static void take_out(struct tunnels *l, const struct delta *d, struct map *ret_known)
-{
-    while (d->all && l->n)
-        tunnel_take_out(l, l->v[l->n - 1], ret_known);
-    for (size_t i = 0; i < d->objects_n; i++) {
-        struct tunnel *t = map_get(&l->by_overlay, d->objects[i].id.b, ID_BYTES);
+    const struct object *o = intent_get(intent_in_effect(a), overlay);
+    const struct netif *device = device_of(a, o);
+    struct tunnel *t = map_get(&l->by_overlay, overlay->b, ID_BYTES);
+    struct transport transport;
+    bool is_new = !t;
+    if (!device) {
         if (t)
-            tunnel_take_out(l, t, ret_known);
+            tunnel_free(a, t);
+        return;
     }
+    if (is_new) {
+        t = MEM_NEW(struct tunnel);
+        *t = (struct tunnel){.overlay = *overlay, .added = agent_now(a)};
+        map_set(&l->by_overlay, overlay->b, ID_BYTES, t);
+    }
+    t->scan = l->scan;
+    transport_read(a, o, device, &transport);
+    mesh_join(a, t, o, &transport, names);
+    links_read(a, t, o, device);
+    if (is_new && (!mesh_is_large(t->mesh) || t->mesh->legacy_paths))
+        tunnel_queue(a, t, EXTRA_ANSWER); /* it need not wait for its turn */
+}
+
+static void tunnels_scan(struct agent *a, struct map *names)
+{
+    struct tunnels *l = a->tunnels;
+    const struct object *o;
+    void *t;
+    l->scan++;
+    for (size_t i = 0; (o = intent_each(intent_in_effect(a), KIND_OVERLAY, &i));)
+        tunnel_read(a, &o->id, names);
+    for (size_t i = 0; map_each(&l->by_overlay, &i, NULL, NULL, &t);)
+        if (((struct tunnel *)t)->scan != l->scan)
+            tunnel_free(a, t);
+}
+
+static bool may_move_ends(const struct delta *d)
+{
+    bool moves = d->all;
+    for (size_t i = 0; i < d->objects_n && !moves; i++)
+        moves = (K_MANAGED | K_CARRIERS) & 1u << d->objects[i].kind;
+    return moves;
 }
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    struct map known = MAP_INIT;
-    const struct object *o;
-    void *gone;
-    take_out(a->tunnels, d, &known);
-    for (size_t i = 0;
-         a->opt.hello && d->all && (o = intent_each(intent_in_effect(a), KIND_OVERLAY, &i));)
-        tunnel_add(a, o, &known);
-    for (size_t i = 0; a->opt.hello && i < d->objects_n; i++)
-        if ((o = intent_get(intent_in_effect(a), &d->objects[i].id)))
-            tunnel_add(a, o, &known);
-    for (size_t i = 0; map_each(&known, &i, NULL, NULL, &gone);)
-        tunnel_free(gone);
-    map_done(&known);
-    if (d->all)
-        far_hosts_sweep(a);
-}
-
-/* --- receiving -------------------------------------------------------------------------------- */
-
-static void hello_heard(struct agent *a, const struct hello_frame *f)
-{
-    struct tunnel *t = map_get(&a->tunnels->by_link, &f->link, sizeof(f->link));
-    struct hello h;
-    if (!t || !hello_read(f, &h))
+    struct tunnels *l = a->tunnels;
+    struct map names = MAP_INIT;
+    if (d->input == INPUT_CONFIG)
+        l->config += may_move_ends(d);
+    if (d->input == INPUT_CONFIG || !a->opt.hello)
         return;
-    for (size_t i = 0; i < t->n; i++)
-        if (t->v[i]->is_member && ID_EQ(&t->v[i]->node, &h.from))
-            end_hears(t->v[i], &h);
-    t->answers |= h.asks;
+    if (l->by_overlay.n == 0)
+        l->at = l->read_at = agent_now(a);
+    if (d->all || l->scanned != l->config)
+        tunnels_scan(a, &names);
+    l->scanned = l->config;
+    for (size_t i = 0; i < d->objects_n; i++)
+        tunnel_read(a, &d->objects[i].id, &names);
+    map_done(&names);
+    meshes_sweep(a);
+    schedule_update(a);
 }
 
-static void hellos_hear(struct agent *a)
+/* --- polling ---------------------------------------------------------------------------------- */
+
+static void hellos_receive(struct agent *a, time_ms now)
 {
+    const struct hello_wire *wire = a->opt.hello;
+    struct tunnels *l = a->tunnels;
     struct hello_frame v[HELLO_BATCH];
-    size_t n = HELLO_BATCH, most = 2 * a->tunnels->n / HELLO_BATCH + 16;
-    for (size_t k = 0; n == HELLO_BATCH && k < most; k++) {
-        n = a->opt.hello->receive(a->opt.hello->ctx, v);
-        for (size_t i = 0; i < n; i++)
-            hello_heard(a, &v[i]);
+    struct hello h;
+    size_t n = HELLO_BATCH, reads = 0;
+    uint64_t dropped = wire->dropped ? wire->dropped(wire->ctx) : 0;
+    l->dropped += dropped;
+    if (now - l->at >= STALL_MS)
+        overload_note(a, OVERLOAD_STALL);
+    else if (dropped > 0)
+        overload_note(a, OVERLOAD_SOCKET);
+    for (; n == HELLO_BATCH && reads < READS_MAX; reads++) {
+        n = wire->receive(wire->ctx, v);
+        l->received += n;
+        for (size_t i = 0; i < n; i++) {
+            struct tunnel *t = map_get(&l->by_link, &v[i].link, sizeof(v[i].link));
+            if (t && hello_read(&v[i], &h))
+                tunnel_hears(a, t, &h);
+        }
     }
+    if (n == HELLO_BATCH)
+        overload_note(a, OVERLOAD_BUDGET);
+    l->read_at = reads >= READS_BUSY ? now + READ_AGAIN_MS : TIME_NEVER;
 }
 
-/* --- sending ---------------------------------------------------------------------------------- */
-
-struct post { /* a batch of outgoing frames */
-    struct agent *agent;
-    struct hello_frame v[HELLO_BATCH];
-    size_t n;
-};
-
-static void post_send(struct post *p)
-{
-    if (p->n)
-        p->agent->opt.hello->send(p->agent->opt.hello->ctx, p->v, p->n);
-    p->n = 0;
-}
-
-static void post_add(struct post *p, const struct hello *h, uint32_t link)
-{
-    hello_write(h, link, &p->v[p->n++]);
-    if (p->n == HELLO_BATCH)
-        post_send(p);
-}
-
-static void say_hello(struct post *p, struct tunnel *t)
-{
-    time_ms now = agent_now(p->agent);
-    struct hello h = {.mac = t->mac, .from = p->agent->identity.self, .mtu = t->mtu};
-    bool members = false;
-    for (size_t i = 0; i < t->n; i++) {
-        const struct tunnel_end *e = t->v[i];
-        members |= e->is_member;
-        h.asks |= end_is_late(e, now);
-        if (e->is_member && now - e->heard >= HELLO_SILENT_MS && h.unheard_n < HELLO_UNHEARD_MAX)
-            h.unheard[h.unheard_n++] = e->node;
-    }
-    t->answers = false;
-    t->said = now;
-    if (!members)
-        return; /* endpoints outside the cluster do not understand hellos */
-    h.has_sequence = true;
-    h.sequence = t->sequence++;
-    bool shared = false;
-    for (size_t i = 0; i < t->n; i++) {
-        shared |= t->v[i]->link == 0;
-        if (t->v[i]->link && t->v[i]->is_member)
-            post_add(p, &h, t->v[i]->link);
-    }
-    if (shared)
-        post_add(p, &h, t->link);
-}
-
-/* The interval is shorter if an endpoint has requested a hello, or its own is late. */
-static bool is_due(const struct tunnel *t, time_ms now)
-{
-    bool urgent = t->answers;
-    for (size_t i = 0; i < t->n && !urgent; i++)
-        urgent = end_is_late(t->v[i], now);
-    return now - t->said >= (urgent ? HELLO_ASKS_MS : HELLO_EACH_MS - HELLO_LOOK_MS / 2);
-}
-
-/* Sends at most twice the average number per poll. That staggers tunnels that were created
- * together, and bounds the cost when all fail at once. */
-static void hellos_say(struct agent *a)
+static bool paths_look(struct agent *a, time_ms now)
 {
     struct tunnels *l = a->tunnels;
-    struct post post = {.agent = a};
-    size_t left = 2 * (l->n * HELLO_LOOK_MS / HELLO_EACH_MS + 1), from = l->next;
-    time_ms now = agent_now(a);
-    for (size_t i = 0; i < l->n && left > 0; i++) {
-        size_t k = (from + i) % l->n;
-        if (!is_due(l->v[k], now))
-            continue;
-        say_hello(&post, l->v[k]);
-        l->next = k + 1;
-        left--;
+    bool changed = false;
+    for (size_t i = 0; i < l->paths.n && i < VISITS_PER_POLL; i++, l->visits++) {
+        l->paths.next = (l->paths.next + 1) % l->paths.n;
+        changed |= path_look(a, l->paths.v[l->paths.next], now);
     }
-    post_send(&post);
+    return changed;
+}
+
+static bool ends_look(struct agent *a, time_ms now)
+{
+    struct tunnels *l = a->tunnels;
+    size_t left = VISITS_PER_POLL;
+    bool changed = false;
+    for (size_t i = 0; i < l->meshes.n && left > 0; i++) {
+        struct mesh *m = l->meshes.v[l->meshes.next %= l->meshes.n];
+        for (; l->meshes.next_end < m->ends.n && left > 0; left--, l->visits++)
+            changed |= end_look(a, m, &m->ends.v[l->meshes.next_end++], now);
+        if (l->meshes.next_end >= m->ends.n) {
+            l->meshes.next++;
+            l->meshes.next_end = 0;
+        }
+    }
+    return changed;
+}
+
+/* Backwards, because the last exception takes the place of one that is freed. */
+static bool exceptions_look(struct agent *a, time_ms now)
+{
+    struct tunnels *l = a->tunnels;
+    size_t *next = &l->exceptions.next;
+    size_t left = l->exceptions.n < VISITS_PER_POLL ? l->exceptions.n : VISITS_PER_POLL;
+    bool changed = false;
+    for (; left > 0 && l->exceptions.n > 0; left--, l->visits++) {
+        *next = (*next == 0 || *next > l->exceptions.n ? l->exceptions.n : *next) - 1;
+        changed |= exception_look(a, l->exceptions.v[*next], now);
+    }
+    return changed;
 }
 
 static time_ms tunnels_deadline(const struct agent *a)
 {
-    return a->tunnels->n ? a->tunnels->at : TIME_NEVER;
+    const struct tunnels *l = a->tunnels;
+    return l->by_overlay.n == 0 ? TIME_NEVER : l->at < l->read_at ? l->at : l->read_at;
 }
 
 static bool tunnels_look(struct agent *a)
 {
     struct tunnels *l = a->tunnels;
     time_ms now = agent_now(a);
-    bool news = false;
-    if (l->n == 0 || l->at > now)
+    if (tunnels_deadline(a) > now)
         return false;
-    hellos_hear(a);
-    for (size_t i = 0; i < l->n; i++)
-        for (size_t k = 0; k < l->v[i]->n; k++)
-            news |= end_look(l->v[i]->v[k], now);
-    hellos_say(a);
+    hellos_receive(a, now);
+    if (l->at > now)
+        return false;
+    bool changed = paths_look(a, now);
+    changed |= ends_look(a, now);
+    changed |= exceptions_look(a, now);
+    schedule_update(a);
+    hellos_send(a, now);
     l->at = now + HELLO_LOOK_MS;
-    return health_changed_if(a, news);
+    l->generation += changed;
+    return health_changed_if(a, changed);
 }
 
-/* --- faults and metrics ----------------------------------------------------------------------- */
-
-static void tunnels_judge(struct agent *a)
-{
-    for (size_t i = 0; i < a->tunnels->n; i++) {
-        const struct tunnel *t = a->tunnels->v[i];
-        enum object_state state;
-        struct err reason;
-        if (tunnel_is_ill(a, t, &state, &reason))
-            health_note(a, &t->overlay, state, &reason);
-    }
-}
+/* --- the component ---------------------------------------------------------------------------- */
 
 static void tunnels_done(struct agent *a)
 {
     struct tunnels *l = a->tunnels;
-    for (size_t i = 0; i < l->n; i++)
-        tunnel_free(l->v[i]);
-    free(l->v);
+    void *t;
+    for (size_t i = 0; map_each(&l->by_overlay, &i, NULL, NULL, &t);)
+        tunnel_free(a, t);
+    meshes_sweep(a);
+    witnesses_done(a);
+    for (enum extra kind = 0; kind < EXTRAS; kind++)
+        free(l->extras[kind].v);
+    free(l->meshes.v);
+    free(l->paths.v);
+    free(l->exceptions.v);
+    map_done(&l->meshes.by_key);
+    map_done(&l->paths.by_key);
     map_done(&l->by_link);
     map_done(&l->by_overlay);
-    witnesses_done(a);
-    far_hosts_sweep(a); /* the first sweep only clears `used` of hosts in use */
-    far_hosts_sweep(a);
     map_done(&l->hosts);
 }
 
@@ -340,82 +294,19 @@ static struct value *sends_hellos(const struct agent *a)
     return a->opt.hello ? value_bool(true) : NULL;
 }
 
-METRIC(tunnel_loss_percent, gauge, "name device",
-    "Highest packet loss from a remote endpoint, over its last 32 keepalives.");
-METRIC(tunnel_round_trip_max_seconds, gauge, "name device",
-    "Highest current round-trip time to a remote endpoint, over the underlay.");
-METRIC(tunnel_path_mtu_bytes, gauge, "name device",
-    "The smallest path MTU, if a path drops the largest packets of the tunnel.");
-METRIC(tunnel_ends_without_handshake, gauge, "name device",
-    "Remote endpoints of an encrypted overlay without a WireGuard handshake in the last 3 "
-    "minutes.");
-METRIC(tunnel_ends, gauge, "name device", "Remote endpoints of an overlay.");
-METRIC(tunnel_ends_unreached, gauge, "name device",
-    "Remote endpoints of an overlay that are unreachable.");
-
-static void read_paths(const struct tunnel *t, const char *const *labels, struct exposition *x)
-{
-    unsigned loss = 0, mtu = 0;
-    int64_t rtt_us = 0;
-    for (size_t i = 0; i < t->n; i++) {
-        const struct tunnel_end *e = t->v[i];
-        if (end_is_drained(e))
-            continue;
-        loss = loss_percent(&e->loss) > loss ? loss_percent(&e->loss) : loss;
-        rtt_us = e->host->rtt_us > rtt_us ? e->host->rtt_us : rtt_us;
-        mtu = e->path_limit && (mtu == 0 || e->path_limit < mtu) ? e->path_limit : mtu;
-    }
-    exposition_add(x, M_tunnel_loss_percent, loss, labels);
-    if (rtt_us)
-        exposition_add(x, M_tunnel_round_trip_max_seconds, ms_rounded_up(rtt_us), labels);
-    if (mtu)
-        exposition_add(x, M_tunnel_path_mtu_bytes, mtu, labels);
-}
-
-static void read_sessions(
-    const struct agent *a, const struct tunnel *t, const char *const *labels, struct exposition *x)
-{
-    uint64_t lacking = 0;
-    for (size_t i = 0; i < t->n; i++)
-        lacking += !encryption_has_session(a, &t->v[i]->node);
-    exposition_add(x, M_tunnel_ends_without_handshake, lacking, labels);
-}
-
-static void sample(struct agent *a, struct exposition *x)
-{
-    for (size_t i = 0; i < a->tunnels->n; i++) {
-        const struct tunnel *t = a->tunnels->v[i];
-        const struct object *o = intent_get(intent_in_effect(a), &t->overlay);
-        char device[IFNAME_BYTES];
-        uint64_t unreached = 0;
-        if (!o)
-            continue;
-        for (size_t k = 0; k < t->n; k++)
-            unreached += t->v[k]->class != END_WELL && !end_is_drained(t->v[k]);
-        render_overlay_device(&o->id, device);
-        if (overlay_has_device_per_end(o))
-            snprintf(device, sizeof(device), "%.*s", IFNAME_MAX, o->name); /* their switch */
-        exposition_add(x, M_tunnel_ends, t->n, LABELS(o->name, device));
-        exposition_add(x, M_tunnel_ends_unreached, unreached, LABELS(o->name, device));
-        read_paths(t, LABELS(o->name, device), x);
-        if (t->encrypted)
-            read_sessions(a, t, LABELS(o->name, device), x);
-    }
-}
-
 const struct component tunnels_component = {
     .state_bytes = sizeof(struct tunnels),
     .done = tunnels_done,
     .runs = RUNS_AS_MEMBER,
     .work = tunnels_look,
     .deadline = tunnels_deadline,
-    .inputs = INPUT_TARGETS,
+    .inputs = INPUT_CONFIG | INPUT_TARGETS,
     .changed = on_change,
     .faults = tunnels_judge,
     .fault_rank = RANK_PATH,
     .publish = {"hello", sends_hellos},
-    .metrics = METRIC_LIST(M_tunnel_loss_percent, M_tunnel_round_trip_max_seconds,
-        M_tunnel_path_mtu_bytes, M_tunnel_ends_without_handshake, M_tunnel_ends,
-        M_tunnel_ends_unreached),
-    .sample = sample,
+    .status = {"monitoring", tunnels_status},
+    .doctor = overload_check,
+    .metrics = tunnel_metrics,
+    .sample = tunnels_sample,
 };

@@ -9,6 +9,7 @@
 
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
+#include "agent/health/overload.h"
 #include "agent/health/vlan_peers.h"
 #include "agent/probe/frames.h"
 #include "agent/state.h"
@@ -25,6 +26,7 @@ enum {
     BEACON_DOUBT_MS = 30000, /* by then gossip has found a member that died */
 };
 
+enum { SEARCH_MEMBERS = 64 }; /* a search for peers in vain waits an interval per so many members */
 enum { READS_MAX = 1024, GOSSIP_AFTER_MS = 1000 };
 
 struct parent {
@@ -204,6 +206,7 @@ static bool beacons_read(struct agent *a)
         if (beacon_read(&f, &b))
             beacon_heard(a, &f, &b);
     }
+    overload_note(a, OVERLOAD_BEACONS);
     return false;
 }
 
@@ -251,6 +254,7 @@ static void unanswered(struct agent *a, struct vlan_watch *w)
     if (peers.unproven && peers.names.n < 2)
         beacon_send(a, w, (struct beacon){.untagged = true, .asks = true});
     if (peers.names.n == 0) {
+        w->due += interval(a->vlan_watches) * (time_ms)(a->members->n / SEARCH_MEMBERS);
         w->asks = 0;
         fault_set(a, w, NULL);
         return;

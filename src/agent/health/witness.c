@@ -5,23 +5,28 @@
 #include <stdlib.h>
 
 #include "agent/cluster/members.h"
-#include "agent/health/tunnel_end.h"
+#include "agent/health/tunnel_inner.h"
 #include "agent/peers/call.h"
 #include "agent/requests/reply.h"
 #include "base/mem.h"
 
-enum { WITNESS_EACH_MS = 3000 }; /* minimum interval between requests to one node */
+enum {
+    WITNESS_EACH_MS = 3000,      /* minimum interval between requests to one node, … */
+    WITNESS_EACH_MEMBER_MS = 30, /* … or this for each member: all of them ask the same node */
+    WITNESS_REQUESTS_MAX = 32,   /* concurrent ones: each may need a handshake */
+};
 
 struct witness {
     struct agent *agent;
     struct agent_task *task; /* the request in flight */
-    time_ms asked, answered;
+    time_ms ask_at, answered;
 };
 
 static void on_done(void *ctx, struct value *result)
 {
     struct witness *w = ctx;
     w->task = NULL;
+    w->agent->tunnels->witnesses--;
     w->answered = agent_now(w->agent);
     value_free(result);
 }
@@ -31,6 +36,7 @@ static void on_fail(void *ctx, const struct errs *errs, const struct errs *warni
     struct witness *w = ctx;
     (void)warnings;
     w->task = NULL;
+    w->agent->tunnels->witnesses--;
     if (errs->v[0].code != ERR_UNREACHABLE && errs->v[0].code != ERR_TIMEOUT)
         w->answered = agent_now(w->agent); /* a refusal is an answer */
 }
@@ -39,7 +45,9 @@ static void ask(struct witness *w, const node_id *node)
 {
     struct value *params = value_map();
     value_set(params, "objects", value_list());
-    w->asked = agent_now(w->agent);
+    w->ask_at = agent_now(w->agent) +
+                longer(WITNESS_EACH_MS, (time_ms)w->agent->members->n * WITNESS_EACH_MEMBER_MS);
+    w->agent->tunnels->witnesses++;
     w->task = agent_ask(w->agent, members_name(w->agent->members, node), "overlay.hold", params,
         &(struct agent_sink){.ctx = w, .event = sink_skips, .done = on_done, .fail = on_fail});
     value_free(params);
@@ -56,10 +64,11 @@ bool witness_saw(struct agent *a, const node_id *node, time_ms since)
     if (!w) {
         w = MEM_NEW(struct witness);
         w->agent = a;
-        w->asked = w->answered = -WITNESS_EACH_MS; /* long ago */
+        w->answered = -WITNESS_EACH_MS; /* long ago */
         map_set(all, node->b, sizeof(node->b), w);
     }
-    if (w->answered < since && !w->task && agent_now(a) - w->asked >= WITNESS_EACH_MS)
+    if (w->answered < since && !w->task && w->ask_at <= agent_now(a) &&
+        a->tunnels->witnesses < WITNESS_REQUESTS_MAX)
         ask(w, node);
     return w->answered >= since;
 }

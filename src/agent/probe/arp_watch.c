@@ -168,7 +168,9 @@ static void probe_send(const struct agent *a, const struct arp_probe *p)
 
 static void address_probe(struct agent *a, struct address *x)
 {
-    time_ms each = (time_ms)a->members->n * ARP_EACH_MEMBER_MS;
+    time_ms for_all = (time_ms)a->arp->addresses.n * ARP_EACH_ADDRESS_MS;
+    time_ms each = (time_ms)a->members->n *
+                   (for_all > ARP_EACH_MEMBER_MS ? for_all : ARP_EACH_MEMBER_MS);
     if (mac_is_unicast(&x->other) && x->unanswered++ == UNANSWERED_MAX) {
         health_changed_if(a, x->conflict);
         x->other = (struct mac){{0}};

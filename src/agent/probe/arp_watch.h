@@ -12,6 +12,8 @@ enum {
     ARP_TICK_MS = 1000,
     ARP_EACH_MS = 3000,       /* between the probes of one address, … */
     ARP_EACH_MEMBER_MS = 200, /* … or this for each member, if that is longer */
+    ARP_EACH_ADDRESS_MS =
+        20, /* … or this for each member and address: all members get each probe */
     ARP_PROBES_PER_TICK = 5,  /* switches with ARP inspection shut a port down at 15 a second */
     ARP_QUERY_PROBES_MAX = 8, /* for the same reason */
     ARP_QUERY_MS = 50,        /* delays a change; a slower host is found after it */

@@ -16,7 +16,8 @@
 enum {
     HELLO_ETHERTYPE = 0x88b5, /* IEEE 802: local experiments */
     HELLO_UNHEARD_MAX = 16,   /* named in one: the others are named when these are heard again */
-    HELLO_FRAME_MAX = 320,
+    HELLO_ASKED_MAX = 8,
+    HELLO_FRAME_MAX = 448,
     HELLO_BATCH = 64, /* frames carried at once */
 };
 
@@ -29,6 +30,19 @@ struct hello {
     size_t unheard_n;
     bool has_sequence; /* version 0.2 sends none */
     uint16_t sequence;
+
+    /* Versions before 0.4 send none of the rest, and use every tunnel every 2 s. */
+    bool rotates;
+    bool in_turn;                   /* part of the rotation; otherwise a request or an answer */
+    bool busy;                      /* the sender's answers are delayed by its rate limit */
+    size_t unheard_here;            /* the first of `unheard` are unheard only in this overlay */
+    uint32_t overlay;               /* the first bytes of its ID */
+    uint32_t turn;                  /* counts the keepalives of the rotation */
+    uint16_t overlays;              /* in the rotation */
+    uint32_t step_ms;               /* until the next keepalive of the rotation */
+    uint32_t path_ms;               /* the longest interval on any path of the sender */
+    node_id asked[HELLO_ASKED_MAX]; /* with `asks`: the nodes that should answer; none: all */
+    size_t asked_n;
 };
 
 struct hello_frame {
@@ -47,6 +61,8 @@ struct hello_wire {
     void *ctx;
     void (*send)(void *ctx, const struct hello_frame *v, size_t n); /* at most HELLO_BATCH */
     size_t (*receive)(void *ctx, struct hello_frame v[HELLO_BATCH]);
+    /* The frames lost to a full receive queue since the last call. May be NULL. */
+    uint64_t (*dropped)(void *ctx);
 };
 
 /* Of the calling thread's network namespace. A node that may not open its socket sends nothing, and

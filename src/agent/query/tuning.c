@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "agent/health/tunnel_end.h"
+#include "agent/health/tunnel_inner.h"
 #include "agent/host.h"
 #include "agent/query/objects.h"
 #include "intent/ifname.h"
@@ -28,11 +28,11 @@ struct value *tuning_describe(struct agent *a, const struct netif *l)
 }
 
 /* On a routed underlay, the routes to the remote endpoints choose the interfaces. */
-static bool carries(const struct netstate *s, const struct tunnel *t, const struct netif *l)
+static bool carries(const struct netstate *s, const struct mesh *m, const struct netif *l)
 {
-    bool found = t->under[0] && management_uses(s, t->under, l->name);
-    for (size_t i = 0; !found && i < t->n; i++)
-        found = t->v[i]->host && t->v[i]->host->route_link == l->index;
+    bool found = m->transport.under[0] && management_uses(s, m->transport.under, l->name);
+    for (size_t i = 0; !found && i < m->ends.n; i++)
+        found = m->ends.v[i].path->host->route_link == l->index;
     return found;
 }
 
@@ -40,9 +40,11 @@ static bool carries(const struct netstate *s, const struct tunnel *t, const stru
 static const struct object *overlay_above(
     const struct agent *a, const struct netstate *s, const struct netif *l)
 {
-    for (size_t i = 0; i < a->tunnels->n; i++)
-        if (!a->tunnels->v[i]->encrypted && carries(s, a->tunnels->v[i], l))
-            return intent_get(a->intent, &a->tunnels->v[i]->overlay);
+    for (size_t i = 0; i < a->tunnels->meshes.n; i++) {
+        const struct mesh *m = a->tunnels->meshes.v[i];
+        if (!m->transport.encrypted && carries(s, m, l))
+            return intent_get(a->intent, &m->tunnels.v[0]->overlay);
+    }
     return NULL;
 }
 

@@ -145,11 +145,19 @@ static bool candidate_read(const struct agent *a, const struct router_exit *spec
 
 /* --- the situation ---------------------------------------------------------------------------- */
 
+/* Every step looks up the exit nodes of all routers, so it must not search the members for each. */
+static const struct cluster_member *member_of(const struct agent *a, const char *name)
+{
+    const struct object *node = intent_node(intent_in_effect(a), name);
+    const struct cluster_member *m = node ? members_of_object(a->members, &node->id) : NULL;
+    return m && !m->is.removed && strcmp(m->name, name) == 0 ? m : members_named(a->members, name);
+}
+
 static struct exit_candidate candidate_of(
     const struct exit *x, const struct object *router, const struct router_exit *spec, size_t i)
 {
     const struct agent *a = x->agent;
-    const struct cluster_member *m = members_named(a->members, spec->nodes[i]);
+    const struct cluster_member *m = member_of(a, spec->nodes[i]);
     struct exit_candidate c = {CANDIDATE_SILENT, false, {EXIT_NOBODY}};
     char key[KEY_BYTES];
     if (!m || (m->state != MEMBER_ALIVE && m->state != MEMBER_UNKNOWN))

@@ -229,7 +229,7 @@ static int switches_check(void *ctx, const struct vale_item *sw, struct err *e)
 
 static inline void attach_wires(struct test_agent *t)
 {
-    static const struct hello_wire hello = {NULL, hello_send, hello_receive};
+    static const struct hello_wire hello = {.send = hello_send, .receive = hello_receive};
     static const struct echo echo = {NULL, ping_start};
     static const struct frame_wire frames = {
         NULL, frame_send, watch_arp, watch_beacons, frame_receive};

@@ -17,7 +17,18 @@ static const struct hello full = {.mac = {{2, 1, 2, 3, 4, 5}},
     .unheard = {{{1}}, {{2}}},
     .unheard_n = 2,
     .has_sequence = true,
-    .sequence = 0x1234};
+    .sequence = 0x1234,
+    .rotates = true,
+    .in_turn = true,
+    .busy = true,
+    .unheard_here = 1,
+    .overlay = 0x01020304,
+    .turn = 0x80000001,
+    .overlays = 1000,
+    .step_ms = 4000,
+    .path_ms = 40000,
+    .asked = {{{3}}},
+    .asked_n = 1};
 
 static void test_there_and_back(void **state)
 {
@@ -38,6 +49,17 @@ static void test_there_and_back(void **state)
         assert_int_equal(h.sequence, cases[i].sequence);
         assert_int_equal(h.unheard_n, cases[i].unheard_n);
         assert_memory_equal(h.unheard, cases[i].unheard, h.unheard_n * sizeof(h.unheard[0]));
+        assert_int_equal(h.rotates, cases[i].rotates);
+        assert_int_equal(h.in_turn, cases[i].in_turn);
+        assert_int_equal(h.busy, cases[i].busy);
+        assert_int_equal(h.unheard_here, cases[i].unheard_here);
+        assert_int_equal(h.overlay, cases[i].overlay);
+        assert_int_equal(h.turn, cases[i].turn);
+        assert_int_equal(h.overlays, cases[i].overlays);
+        assert_int_equal(h.step_ms, cases[i].step_ms);
+        assert_int_equal(h.path_ms, cases[i].path_ms);
+        assert_int_equal(h.asked_n, cases[i].asked_n);
+        assert_memory_equal(h.asked, cases[i].asked, h.asked_n * sizeof(h.asked[0]));
     }
 }
 
