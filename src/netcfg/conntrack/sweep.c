@@ -43,7 +43,28 @@ void sweep_flag(struct sweep *s, uint16_t zone, const struct ip *ip, unsigned fl
         map_set(&s->flags, &key, sizeof(key), known);
     }
     *known |= flags;
+    s->any_flags |= flags;
     s->due = true;
+}
+
+void sweep_list_new(struct sweep *s)
+{
+    struct {
+        uint16_t *v;
+        size_t n, cap;
+    } zones = {0};
+    const void *key;
+    void *flags;
+    for (size_t i = 0; map_each(&s->flags, &i, &key, NULL, &flags);) {
+        const uint8_t *zone = ((const struct flag_key *)key)->zone;
+        if (!(*(unsigned *)flags & SWEEP_NEW))
+            continue;
+        *(unsigned *)flags |= SWEEP_LISTED;
+        VEC_PUSH(&zones, (uint16_t)(zone[0] << 8 | zone[1]));
+    }
+    for (size_t i = 0; i < zones.n; i++)
+        sweep_flag(s, zones.v[i], NULL, SWEEP_LISTED);
+    free(zones.v);
 }
 
 unsigned sweep_flags(const struct sweep *s, uint16_t zone, const struct ip *ip)

@@ -98,7 +98,7 @@ static void rule_removed(struct sweep *s, const struct netelement *e)
     const struct datum ports = element_field(e, 2);
     for (uint32_t port = ports.number; port <= ports.last_number && port <= UINT16_MAX; port++)
         s->services[port / 8] |= (uint8_t)(1U << port % 8);
-    s->due = true;
+    s->due = s->lost_rules = true;
 }
 
 static void member_removed(struct sweep *s, const struct netelement *e)
@@ -132,8 +132,19 @@ void sweep_firewall_removed(struct sweep *s, const struct kop *op, const struct 
         list_removed(s, op, actual);
 }
 
+/* Otherwise only connections of new addresses can change, as after the creation of a port. */
+static bool concerns_old_addresses(const struct sweep *s)
+{
+    return s->everything || s->all_in_doubt || s->lost_rules ||
+           s->any_flags & (SWEEP_FILTERED | SWEEP_ARRIVED | SWEEP_RESTRICTED);
+}
+
 void sweep_firewall_prepare(struct sweep *s, const struct netstate *actual)
 {
+    if (!concerns_old_addresses(s)) {
+        sweep_list_new(s);
+        return;
+    }
     for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++)
         if (is_address(e))
             flag_address(s, e, SWEEP_LISTED);

@@ -111,6 +111,8 @@ void sweep_nat_prepare(struct sweep *s, const struct netstate *actual)
     const char *link = "";
     uint16_t zone = 0;
     sweep_nat_done(s);
+    if (!s->everything && !(s->any_flags & (SWEEP_NAT | SWEEP_DEPARTED)))
+        return;
     for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++) {
         if (e->part != PART_EXIT)
             continue;

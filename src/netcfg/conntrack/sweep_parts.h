@@ -23,6 +23,8 @@ struct sweep {
     bool everything;    /* the former rules are unknown */
     bool after_gap;     /* packets may have passed untracked */
     bool all_in_doubt;  /* any connection may have lost its rule */
+    unsigned any_flags; /* the union of `flags` */
+    bool lost_rules;    /* `services` is not empty */
     struct map flags;   /* zone and address → unsigned */
     struct map deleted; /* IDs and addresses of deleted ports */
     /* The destination ports of removed rules, a bit each; 0 stands for protocols without ports. */
@@ -32,6 +34,8 @@ struct sweep {
 
 /* `ip` NULL: the zone. */
 void sweep_flag(struct sweep *s, uint16_t zone, const struct ip *ip, unsigned flags);
+/* Sets SWEEP_LISTED for the addresses that have SWEEP_NEW, and for their zones. */
+void sweep_list_new(struct sweep *s);
 unsigned sweep_flags(const struct sweep *s, uint16_t zone, const struct ip *ip);
 
 void sweep_nat_note(struct sweep *s, const struct netelement *e, const struct netstate *in);

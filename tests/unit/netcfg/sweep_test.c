@@ -201,7 +201,6 @@ static void a_new_address_inherits_no_admission(void **state)
     (void)state;
     sweep_note_plan(s, &(struct plan){.v = &op, .n = 1}, &actual, &actual);
     netstate_done(&actual);
-    sweep_flag(s, ACTIVE, &listed.key[1].ip, SWEEP_LISTED);
     assert_int_equal(
         edit_of(s, inbound(ACTIVE, 22, AS_INBOUND | ADMITTED)).mark, FW_CLIENT_OUTBOUND | ADMITTED);
     assert_int_equal(edit_of(s, inbound(STANDBY, 22, AS_INBOUND)).mark, AS_INBOUND);
