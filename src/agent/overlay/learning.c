@@ -211,6 +211,8 @@ static void segment_read_devices(struct segment *s)
                                         : NULL;
     bool attached = bridge && bridge->ours && bridge->kind == LINK_BRIDGE;
     device_set(s, &s->tunnel, attached ? tunnel->index : 0);
+    if (attached && s->bridge != bridge->index)
+        ports_outdate(s);
     if (attached) {
         device_set(s, &s->bridge, bridge->index);
         s->underlay = tunnel->parent_index;
@@ -249,22 +251,9 @@ static void overlay_read(struct agent *a, const struct intent *in, const struct 
     segment_read_static(s, in, o);
 }
 
-/* A port's entries also depend on its overlay and its nodes. */
-static void ports_read(struct agent *a, const struct intent *in)
+static void overlays_read_all(struct agent *a, const struct intent *in)
 {
     struct learning *l = a->learning;
-    if (!l->began || l->changed.all || l->changed.kinds & (K(OVERLAY) | K(NODE)))
-        declared_read_all(a, in);
-    else
-        for (size_t i = 0; i < l->changed.n; i++)
-            declared_read(a, in, &l->changed.v[i].id);
-    changed_objects_done(&l->changed);
-}
-
-static void intent_read(struct agent *a)
-{
-    struct learning *l = a->learning;
-    const struct intent *in = intent_in_effect(a);
     const struct object *o;
     void *p;
     for (size_t i = 0; (o = intent_each_on(in, a->node, KIND_OVERLAY, &i));)
@@ -276,7 +265,45 @@ static void intent_read(struct agent *a)
         else
             segment_drop(s);
     }
-    ports_read(a, in);
+    l->devices_changed = true;
+}
+
+/* Returns whether the overlay has a segment. */
+static bool overlay_read_one(struct agent *a, const struct intent *in, const object_id *id)
+{
+    const struct object *o = intent_get(in, id);
+    if (o && intent_on_node(in, o, a->node))
+        overlay_read(a, in, o);
+    struct segment *s = map_get(&a->learning->segments, id->b, ID_BYTES);
+    if (!s)
+        return false;
+    if (!s->listed) {
+        segment_drop(s);
+        return false;
+    }
+    s->listed = false;
+    segment_read_devices(s);
+    return true;
+}
+
+/* An overlay's endpoints depend on the interfaces below it, and a port's entries on its overlay and
+ * its nodes. */
+static void intent_read(struct agent *a)
+{
+    struct learning *l = a->learning;
+    const struct intent *in = intent_in_effect(a);
+    const struct changed_objects *changed = &l->changed;
+    bool all = !l->began || changed->all || changed->kinds & K(NODE);
+    if (all || changed->kinds & (K_UNDERLAYS | K(CLUSTER)))
+        overlays_read_all(a, in);
+    for (const struct changed_object *x = changed->v; !all && x < VEC_END(changed); x++)
+        if (x->kind == KIND_OVERLAY && overlay_read_one(a, in, &x->id))
+            declared_read_overlay(a, in, intent_get(in, &x->id));
+    for (size_t i = 0; !all && i < changed->n; i++)
+        declared_read(a, in, &changed->v[i].id);
+    if (all)
+        declared_read_all(a, in);
+    changed_objects_done(&l->changed);
     l->began = l->links_changed = true;
 }
 
@@ -285,10 +312,11 @@ static void links_read(struct agent *a)
     struct learning *l = a->learning;
     void *s;
     l->links_changed = false;
-    for (size_t i = 0; map_each(&l->segments, &i, NULL, NULL, &s);)
+    for (size_t i = 0; l->devices_changed && map_each(&l->segments, &i, NULL, NULL, &s);)
         segment_read_devices(s);
+    l->devices_changed &= !converge_at_rest(a); /* a read reaches the state when its change ends */
     if (l->segments.n > 0)
-        ports_refresh(a, converge_last_actual(a));
+        ports_refresh(a, converge_last_actual(a), converge_at_rest(a));
 }
 
 /* --- work ------------------------------------------------------------------------------------- */
@@ -328,6 +356,29 @@ static void learning_stop(struct agent *a)
     (void)listen_as_needed(a);
 }
 
+/* Marks what `s` has and `other` has differently, or not at all. */
+static void note_links(struct learning *l, const struct netstate *s, const struct netstate *other)
+{
+    for (const struct netif *x = s->links.v; x < VEC_END(&s->links); x++) {
+        const struct netif *same = netstate_link(other, x->name);
+        struct port *p = map_get(&l->ports, &x->index, sizeof(x->index));
+        if (same && netif_same(x, same))
+            continue;
+        l->devices_changed |= x->ours && (x->kind == LINK_BRIDGE || x->kind == LINK_VXLAN);
+        if (p)
+            p->current = false;
+    }
+}
+
+static void note_kernel(struct learning *l, const struct delta *d)
+{
+    if (l->segments.n == 0)
+        return;
+    note_links(l, d->before, d->actual);
+    note_links(l, d->actual, d->before);
+    l->links_changed |= d->all;
+}
+
 static void on_change(struct agent *a, const struct delta *d)
 {
     if (a->removed)
@@ -336,7 +387,9 @@ static void on_change(struct agent *a, const struct delta *d)
         forget_all(a);
     else if (d->input == INPUT_CONFIG)
         changed_objects_merge(&a->learning->changed, d);
-    else if (d->input == INPUT_IDLE || d->all)
+    else if (d->input == INPUT_KERNEL)
+        note_kernel(a->learning, d);
+    else
         a->learning->links_changed = true;
 }
 

@@ -317,6 +317,14 @@ void declared_read(struct agent *a, const struct intent *in, const object_id *po
     free(d);
 }
 
+void declared_read_overlay(struct agent *a, const struct intent *in, const struct object *overlay)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(in, KIND_PORT, &i));)
+        if (port_overlay(in, o) == overlay)
+            declared_read(a, in, &o->id);
+}
+
 void declared_read_all(struct agent *a, const struct intent *in)
 {
     struct learning *l = a->learning;

@@ -64,7 +64,8 @@ struct port { /* of a segment's bridge, except its tunnel */
     uint32_t link;
     char name[IFNAME_BYTES]; /* empty: not known yet */
     bool up;
-    bool full; /* a MAC address was refused */
+    bool current; /* it is up, and its link has not changed since */
+    bool full;    /* a MAC address was refused */
     size_t quiet;
     struct budget tentative;
 };
@@ -113,6 +114,7 @@ struct learning {
     struct map declared;  /* port id → struct declared */
     bool listening;
     bool began, links_changed, busy;
+    bool devices_changed;           /* a bridge or tunnel is among those links */
     struct changed_objects changed; /* since the intent was last read */
     time_ms at;                     /* no timer of a segment is earlier */
     uint64_t seed;                  /* of maps whose keys guests choose */
@@ -158,6 +160,7 @@ struct segment *segment_of_device(const struct agent *a, uint32_t link);
 
 /* Reads from the intent one object, which may be deleted or not a port; or all ports. */
 void declared_read(struct agent *a, const struct intent *in, const object_id *port);
+void declared_read_overlay(struct agent *a, const struct intent *in, const struct object *overlay);
 void declared_read_all(struct agent *a, const struct intent *in);
 /* NULL: no port has the address. */
 const struct declared *declared_mac(const struct segment *s, const struct mac *mac);
@@ -192,8 +195,10 @@ void entries_flush(struct agent *a);
 struct port *port_of(struct segment *s, uint32_t link);
 /* Before a dump shows which ports are full. */
 void ports_reset(struct segment *s);
+/* Makes the next ports_refresh visit the segment's ports. */
+void ports_outdate(struct segment *s);
 /* Follows the links' master and carrier. */
-void ports_refresh(struct agent *a, const struct netstate *actual);
+void ports_refresh(struct agent *a, const struct netstate *actual, bool is_final);
 /* The bridge has the address on a local port. `restoring`: since before this start. */
 void local_learned(struct port *p, const struct mac *mac, bool restoring);
 /* The port may have room for an address that was refused. */

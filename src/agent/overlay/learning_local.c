@@ -147,23 +147,42 @@ void ports_reset(struct segment *s)
             port_set_full(p, false);
 }
 
-/* `actual` may not have a new port yet, so only quiet addresses are withdrawn by it. The bridge
- * itself reports the others. */
-void ports_refresh(struct agent *a, const struct netstate *actual)
+void ports_outdate(struct segment *s)
 {
-    struct map links = MAP_INIT;
+    void *p;
+    for (size_t i = 0; map_each(&s->agent->learning->ports, &i, NULL, NULL, &p);)
+        if (((struct port *)p)->segment == s)
+            ((struct port *)p)->current = false;
+}
+
+static const struct netif *link_of(const struct netstate *actual, const struct port *p)
+{
+    const struct netif *l = netstate_link(actual, p->name);
+    if (l && l->index == p->link)
+        return l;
+    for (l = actual->links.v; l < VEC_END(&actual->links); l++)
+        if (l->index == p->link)
+            return l;
+    return NULL;
+}
+
+/* `actual` may not have a new port yet, so only quiet addresses are withdrawn by it. The bridge
+ * itself reports the others. `is_final`: it has all that was read. */
+void ports_refresh(struct agent *a, const struct netstate *actual, bool is_final)
+{
     void *v;
-    for (size_t i = 0; i < actual->links.n; i++)
-        map_set(&links, &actual->links.v[i].index, sizeof(uint32_t), &actual->links.v[i]);
     for (size_t i = 0; map_each(&a->learning->ports, &i, NULL, NULL, &v);) {
         struct port *p = v;
         const struct segment *s = p->segment;
-        const struct netif *l = map_get(&links, &p->link, sizeof(p->link));
+        if (p->current)
+            continue;
+        const struct netif *l = link_of(actual, p);
         const struct netif *master = l ? netstate_link(actual, netif_name(l, NA_MASTER)) : NULL;
         bool attached = master && master->index == s->bridge;
         if (l)
             memcpy(p->name, l->name, sizeof(p->name));
         p->up = attached && l->carrier;
+        p->current = p->up && is_final;
         if (p->up)
             continue;
         quiet_evict(p, p->quiet);
@@ -171,7 +190,6 @@ void ports_refresh(struct agent *a, const struct netstate *actual)
         if (!attached && bindings_of_port(bindings_of(s), &s->overlay, p->link).macs == 0)
             port_free(p);
     }
-    map_done(&links);
 }
 
 static bool has_room(struct port *p, const struct mac *mac)
