@@ -21,3 +21,15 @@ int client_request(struct client *c, const char *method, struct value *params, t
     value_free(params);
     return r;
 }
+
+int client_request_without_live(struct client *c, const char *method, struct value *params,
+    time_ms wait_ms, struct value **ret, struct err *e)
+{
+    struct value *brief = value_clone(params);
+    value_set_bool(brief, "live", false);
+    int r = client_request(c, method, brief, wait_ms, ret, e);
+    if (r == -ERR_FIELD_UNKNOWN) /* kard 0.3 */
+        return client_request(c, method, params, wait_ms, ret, e);
+    value_free(params);
+    return r;
+}

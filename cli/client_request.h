@@ -8,6 +8,9 @@
  * Errors: those of client_call, and the method's. */
 int client_request(struct client *c, const char *method, struct value *params, time_ms wait_ms,
     struct value **ret, struct err *e);
+/* The same for object.show and object.list, without the live state. */
+int client_request_without_live(struct client *c, const char *method, struct value *params,
+    time_ms wait_ms, struct value **ret, struct err *e);
 /* Fills *e from an error or a reason of the API, and returns its negative code. */
 int client_error(const struct value *v, struct err *e);
 

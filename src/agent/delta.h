@@ -30,7 +30,8 @@ enum delta_input {
     /* This node's object lacks a field that only this node can supply. */
     INPUT_NODE_FIELD = 1 << 7,
 
-    /* The kernel was read: all of it, or the scope of a change (all, before, actual). */
+    /* The kernel was read: all of it, the scope of a change, or links whose change needs no render
+     * (all, before, actual). */
     INPUT_KERNEL = 1 << 8,
     /* Converge is about to decide whether this state needs a full render (actual). */
     INPUT_RENDERING = 1 << 9,

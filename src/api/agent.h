@@ -80,6 +80,7 @@ struct agent_list_ask { /* any member may be NULL or 0 */
     const struct value *where; /* a map from fields of the kind to values */
     const object_id *after;
     unsigned limit;
+    bool without_live;
 };
 
 struct agent_check_ask { /* what a node asks about a change that it is going to make */
@@ -179,7 +180,7 @@ struct agent_api {
     int (*object_list)(
         void *ctx, const struct agent_list_ask *ask, struct value **ret, struct err *e);
     int (*object_show)(void *ctx, const struct kind_info *kind, const char *name, const char *node,
-        struct value **ret, struct err *e);
+        bool with_live, struct value **ret, struct err *e);
     int (*nic_list)(void *ctx, const char *node, struct value **ret, struct err *e);
     int (*nic_show)(void *ctx, const char *name, const char *node, bool stats, struct value **ret,
         struct err *e);

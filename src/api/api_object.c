@@ -12,6 +12,7 @@ static const struct method_param list_params[] = {
         "with kind: only objects whose fields have or contain these values"},
     {"limit", VALUE_INT, false, 1, 10000, "size of a page; pages are ordered by ID"},
     {"after", VALUE_TEXT, false, 0, 0, "the member next of the previous page"},
+    {"live", VALUE_BOOL, false, 0, 0, "false: omit the live state and counters, which is faster"},
     PARAMS_OF_FRESHNESS,
     {NULL},
 };
@@ -21,6 +22,7 @@ static const struct method_param show_params[] = {
     {"name", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "name of the object"},
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX,
         "the object's node, if the name exists on several nodes"},
+    {"live", VALUE_BOOL, false, 0, 0, "false: omit the live state and counters, which is faster"},
     PARAMS_OF_FRESHNESS,
     {NULL},
 };
@@ -39,13 +41,14 @@ static void run_list(struct api_call *call, struct value *params)
         .node = node,
         .source = value_get_text(params, "source"),
         .where = value_is(where, VALUE_MAP) ? where : NULL,
-        .limit = (unsigned)value_get_int(params, "limit", 0)};
+        .limit = (unsigned)value_get_int(params, "limit", 0),
+        .without_live = !value_get_bool(params, "live", true)};
     object_id after;
     if (!api_object_id(call, params, "after", &after, &ask.after))
         return;
     int r = a->object_list(a->ctx, &ask, &v, &e);
-    if (r == 0 && kind && !node && value_get_bool(params, "everywhere", false) &&
-        !api_peer(call)->is_node) {
+    if (r == 0 && kind && !node && !ask.without_live &&
+        value_get_bool(params, "everywhere", false) && !api_peer(call)->is_node) {
         struct agent_sink sink = api_sink(call);
         api_wait(call, a->list_elsewhere(a->ctx, kind, v, &sink));
         return;
@@ -62,7 +65,7 @@ static void hint_kind(struct agent_api *a, const struct kind_info *asked, const 
         const struct kind_info *kind = &schema_kinds[k];
         struct value *v = NULL;
         if (kind == asked || !kind->is_interface || !asked->is_interface ||
-            a->object_show(a->ctx, kind, name, node, &v, NULL) < 0)
+            a->object_show(a->ctx, kind, name, node, false, &v, NULL) < 0)
             continue;
         value_free(v);
         bool makes_it = kind->kind == KIND_OVERLAY && asked->kind == KIND_SWITCH;
@@ -88,10 +91,11 @@ static void run_show(struct api_call *call, struct value *params)
     struct value *v = NULL;
     struct err e = {0};
     const char *name = value_get_text(params, "name"), *node = value_get_text(params, "node");
-    int r = a->object_show(a->ctx, kind, name, node, &v, &e);
+    bool live = value_get_bool(params, "live", true);
+    int r = a->object_show(a->ctx, kind, name, node, live, &v, &e);
     if (r == -ERR_NOT_FOUND)
         hint_kind(a, kind, name, node, &e);
-    if (r == 0 && !node && kind->is_interface && !api_peer(call)->is_node) {
+    if (r == 0 && live && !node && kind->is_interface && !api_peer(call)->is_node) {
         struct agent_sink sink = api_sink(call);
         api_wait(call, a->object_elsewhere(a->ctx, v, &sink));
         return;

@@ -56,7 +56,7 @@ static int show(
     value_set_text(params, "kind", kind);
     value_set_text(params, "name", name);
     value_set_text(params, "node", s->node);
-    return call(s, "object.show", params, ret, e);
+    return client_request_without_live(&s->client, "object.show", params, CALL_WAIT_MS, ret, e);
 }
 
 int overlay_get(struct agent_session *s, const char *name, struct value **ret, struct err *e)
@@ -164,7 +164,8 @@ int ports_collect(struct agent_session *s, const struct cni_request *r, struct e
     valid_sources(r, &valid);
     value_set_text(params, "kind", "port");
     value_set_text(params, "node", s->node);
-    int code = call(s, "object.list", params, &result, e);
+    int code = client_request_without_live(
+        &s->client, "object.list", params, CALL_WAIT_MS, &result, e);
     const struct value *ports = value_get(result, "objects");
     for (size_t i = 0; value_is(ports, VALUE_LIST) && i < ports->n; i++) {
         const char *source = value_get_text(ports->v[i], "source");

@@ -125,6 +125,10 @@ const struct object *intent_name_rival(const struct intent *in, const struct obj
 bool intent_on_node(const struct intent *in, const struct object *o, const char *node);
 /* The object's nodes, from *cursor = 0 until NULL. That of a local object need not be a member. */
 const char *intent_each_node_of(const struct intent *in, const struct object *o, size_t *cursor);
+/* Whether an object on the node, other than `except` (may be NULL), has or refers to this interface
+ * name. Roles are not resolved. */
+bool intent_names_link(
+    const struct intent *in, const char *node, const char *name, const struct object *except);
 /* Resolves a role of the node (uplink: eno1) to its interface; other names are unchanged. */
 const char *intent_ifname(const struct intent *in, const char *node, const char *name_or_role);
 

@@ -366,6 +366,29 @@ void mentions_each_tunnel(
     mentions_each_but_ports(in, node, apart(BY_TUNNEL, name, (char[IFNAME_KEY + 1]){0}), fn, ctx);
 }
 
+struct other_user {
+    const struct object *except;
+    bool found;
+};
+
+static void note_user(void *ctx, const struct object *o)
+{
+    struct other_user *u = ctx;
+    u->found |= o != u->except;
+}
+
+bool intent_names_link(
+    const struct intent *in, const char *node, const char *name, const struct object *except)
+{
+    struct other_user u = {except, false};
+    mentions_each_but_ports(in, node, name, note_user, &u);
+    if (!u.found)
+        mentions_each_tunnel(in, node, name, note_user, &u);
+    if (!u.found)
+        mentions_each(in, node, name, note_user, &u);
+    return u.found;
+}
+
 static void each_anywhere(const struct intent *in, const char *name, mentioned_fn fn, void *ctx)
 {
     if (!in->mentions->made)

@@ -39,6 +39,13 @@ static int call(
     return client_request(&s->client, method, params, s->deadline - clock_monotonic(), ret, e);
 }
 
+static int call_without_live(
+    struct session *s, const char *method, struct value *params, struct value **ret, struct err *e)
+{
+    return client_request_without_live(
+        &s->client, method, params, s->deadline - clock_monotonic(), ret, e);
+}
+
 static int find_node(struct session *s, struct err *e)
 {
     struct value *info = NULL;
@@ -57,7 +64,7 @@ static int list_ports(struct session *s, struct err *e)
     struct value *params = value_map(), *result = NULL;
     value_set_text(params, "kind", "port");
     value_set_text(params, "node", s->node);
-    int r = call(s, "object.list", params, &result, e);
+    int r = call_without_live(s, "object.list", params, &result, e);
     const struct value *objects = value_get(result, "objects");
     value_free(s->ports);
     s->ports = value_map();
@@ -100,9 +107,21 @@ static bool is_local(const struct value *o)
     return value_is(nodes, VALUE_LIST) && nodes->n == 1;
 }
 
-static bool is_used(const struct session *s, const struct value *o)
+/* The list has no live state, so this asks for the port's, once. An error counts as yes. */
+static bool is_used(struct session *s, const struct value *o)
 {
-    return port_is_used_on(o, s->node);
+    struct value *listed = value_get(s->ports, value_get_text(o, "name")), *shown = NULL;
+    if (value_get(listed, "live"))
+        return port_is_used_on(listed, s->node);
+    struct value *params = value_map();
+    value_set_text(params, "kind", "port");
+    value_set_text(params, "name", value_get_text(o, "id"));
+    value_set_text(params, "node", s->node);
+    int r = call(s, "object.show", params, &shown, &(struct err){0});
+    if (value_get(shown, "live"))
+        value_set(listed, "live", value_clone(value_get(shown, "live")));
+    value_free(shown);
+    return r < 0 ? r != -ERR_NOT_FOUND : port_is_used_on(listed, s->node);
 }
 
 static struct value *doc_add(struct value *docs, const char *op, const char *name)
@@ -150,7 +169,7 @@ static bool is_unique(struct session *s, const struct value *spec)
     value_set_text(params, "kind", "overlay");
     value_set_text(params, "name", value_get_text(spec, "switch"));
     value_set_text(params, "node", s->node);
-    return call(s, "object.show", params, NULL, &(struct err){0}) == 0;
+    return call_without_live(s, "object.show", params, NULL, &(struct err){0}) == 0;
 }
 
 /* An operator's port stays one object if it can, so that later edits reach the guest on any node.
@@ -180,7 +199,7 @@ static bool has_known_mac(struct session *s, const char *name)
     struct value *params = value_map(), *result = NULL;
     value_set_text(params, "kind", "port");
     value_set_text(value_set(params, "where", value_map()), "guest_mac", mac);
-    call(s, "object.list", params, &result, &(struct err){0});
+    call_without_live(s, "object.list", params, &result, &(struct err){0});
     const struct value *found = value_get(result, "objects");
     bool known = !found || found->n > 0;
     value_free(result);
@@ -196,7 +215,7 @@ static int find_arrival(struct session *s, const char *name, bool asks_nodes, st
     value_set_bool(params, "everywhere", asks_nodes);
     value_free(*list);
     *list = NULL;
-    int r = call(s, "object.list", params, list, e);
+    int r = (asks_nodes ? call : call_without_live)(s, "object.list", params, list, e);
     return r < 0 ? r : arrival_find(s->record, name, s->node, value_get(*list, "objects"), ret, e);
 }
 
@@ -297,7 +316,7 @@ static int adapt_port(const struct session *s, const struct value *o, const stru
 }
 
 /* Whether a hook created this node's port for an earlier run, and it has to be replaced. */
-static bool is_left_over(const struct session *s, const char *name)
+static bool is_left_over(struct session *s, const char *name)
 {
     const struct value *o = value_get(s->ports, name), *wanted = value_get(s->record->ports, name);
     if (!port_creator(o) || !is_local(o) || is_used(s, o) || value_get(s->record->applied, name))
@@ -396,7 +415,7 @@ static bool keeps_saved_address(const struct session *s, const struct value *o)
 static bool is_obsolete(const struct session *s, const struct value *o, bool others)
 {
     const char *name = value_get_text(o, "name");
-    if (value_get(s->record->ports, name) || is_used(s, o))
+    if (value_get(s->record->ports, name))
         return false;
     if (!port_creator(o))
         return !others && value_get(s->record->joined, name) && has_guest_elsewhere(s, o);
@@ -427,7 +446,7 @@ static int remove_ports(struct session *s, bool others, struct err *e)
     buf_add_str(&message,
         others ? "a domain no longer runs on this node" : "a domain has stopped on this node");
     for (size_t i = 0; i < s->ports->n; i++) {
-        if (!is_obsolete(s, s->ports->v[i], others))
+        if (!is_obsolete(s, s->ports->v[i], others) || is_used(s, s->ports->v[i]))
             continue;
         add_removal(s, s->ports->v[i], docs);
         saved_address_note(s->ports->v[i], &message);
@@ -440,14 +459,14 @@ static int remove_ports(struct session *s, bool others, struct err *e)
 /* --- all of it --- */
 
 /* Whether a port that should have no guest seems to have one. */
-static bool expects_departure(const struct session *s)
+static bool expects_departure(struct session *s)
 {
     for (size_t i = 0; i < s->ports->n; i++)
-        if (is_used(s, s->ports->v[i]) &&
-            (value_get(s->record->ports, s->ports->keys[i])
+        if ((value_get(s->record->ports, s->ports->keys[i])
                     ? s->phase == PHASE_PREPARE
                     : is_ours(s, s->ports->v[i]) ||
-                          value_get(s->record->joined, s->ports->keys[i])))
+                          value_get(s->record->joined, s->ports->keys[i])) &&
+            is_used(s, s->ports->v[i]))
             return true;
     return false;
 }

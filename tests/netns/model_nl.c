@@ -143,6 +143,11 @@ static unsigned real_events(struct kernel *k)
     return real_of(k)->agents->ops->events(real_of(k)->agents);
 }
 
+static void real_changes(struct kernel *k, struct link_changes *to)
+{
+    real_of(k)->agents->ops->changes(real_of(k)->agents, to);
+}
+
 static const struct kernel_features *real_features(struct kernel *k)
 {
     return &real_of(k)->features;
@@ -236,6 +241,7 @@ static struct kernel *ground_open(struct model *m, struct gen_options *ret_opt)
         .apply = real_apply,
         .fd = real_fd,
         .events = real_events,
+        .changes = real_changes,
         .features = real_features,
         .close = real_close,
         .hardware = real_hardware,

@@ -132,7 +132,7 @@ static struct value *show_here(struct agent *a, const struct value *params)
     struct value *shown = NULL;
     struct err e;
     int r = a->api.object_show(
-        a, &schema_kinds[KIND_PORT], value_get_text(params, "name"), NULL, &shown, &e);
+        a, &schema_kinds[KIND_PORT], value_get_text(params, "name"), NULL, true, &shown, &e);
     return r < 0 ? NULL : shown;
 }
 

@@ -18,6 +18,7 @@ const struct plan *converge_pending(const struct agent *a)
 
 int converge_dump_stats(struct agent *a, struct netstate *ret, struct err *e)
 {
+    a->converge->stats.dumps++;
     return a->kernel->ops->dump(a->kernel, true, ret, e);
 }
 

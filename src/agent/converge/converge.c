@@ -1,7 +1,7 @@
 /* converge.c: drives the reconciler, and carries out its actions on the kernel.
  *
  *     new intent   ──► admit, render ──► RE_DESIRED ──┐
- *     kernel event ──► RE_KERNEL_CHANGED ─────────────┤
+ *     kernel event ──► relevant? RE_KERNEL_CHANGED ───┤
  *     timer        ──► RE_TIMER ──────────────────────┼──► reconcile_step ──► actions
  *     dump, results, journal durable ─────────────────┘         │
  *            ▲                                                  │
@@ -144,18 +144,53 @@ static void watch_devices(struct agent *a)
     devices_watch(a, intent_in_effect(a), converge_node(a));
 }
 
-/* Drains the kernel's events. true: there were any. */
-static bool kernel_moved(struct agent *a)
+static void drain_events(struct agent *a)
 {
     watch_devices(a);
-    if (a->kernel->ops->events(a->kernel) == 0)
-        return false;
-    a->converge->fresh_actual = false;
-    return true;
+    if (a->kernel->ops->events(a->kernel) != 0)
+        link_events_note(a);
+}
+
+static int look_at(struct agent *a, const struct link_names *names, struct netstate *ret,
+    bool *ret_more, struct err *e)
+{
+    const char **v = mem_alloc((names->n + 1) * sizeof(*v));
+    for (size_t i = 0; i < names->n; i++)
+        v[i] = names->v[i];
+    a->converge->stats.looks++;
+    int r = a->kernel->ops->look(a->kernel, v, names->n, ret, ret_more, e);
+    free(v);
+    return r;
+}
+
+int converge_look(
+    struct agent *a, const struct link_names *names, struct netstate *ret, bool *ret_more)
+{
+    struct err e = {0};
+    int r = look_at(a, names, ret, ret_more, &e);
+    if (r < 0)
+        agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
+    converge_disown(a, ret);
+    return r;
+}
+
+int converge_look_stats(
+    struct agent *a, const struct link_names *names, struct netstate *ret, struct err *e)
+{
+    const struct kernel_ops *ops = a->kernel->ops;
+    int r = look_at(a, names, ret, &(bool){0}, e);
+    for (size_t i = 0; r == 0 && ops->counters && i < ret->links.n; i++) {
+        struct link_counters counted = {0};
+        if (ops->counters(a->kernel, ret->links.v[i].index, &counted, NULL) == 0 && counted.n == 1)
+            ret->links.v[i].stats = counted.v[0].stats;
+        free(counted.v);
+    }
+    return r;
 }
 
 static int look(struct agent *a, struct netstate *ret, struct err *e)
 {
+    a->converge->stats.dumps++;
     int r = a->kernel->ops->dump(a->kernel, false, ret, e);
     if (r == 0)
         converge_disown(a, ret);
@@ -172,9 +207,10 @@ static bool do_dump(struct agent *a)
     int incremental = incremental_look(a);
     if (incremental != 0)
         return incremental > 0;
-    kernel_moved(a); /* the queued events predate this dump */
+    drain_events(a); /* they predate this dump */
     if (look(a, &actual, &e) < 0)
         return false;
+    link_events_dumped(a);
     components_notify(a, (struct delta){INPUT_KERNEL, .all = true,
                              .before = converge_last_actual(a), .actual = &actual});
     render_again(a, &actual);
@@ -230,15 +266,14 @@ static bool do_due(struct agent *a)
 int converge_actual(struct agent *a, const struct netstate **ret, struct err *e)
 {
     struct converge *g = a->converge;
-    bool moved = kernel_moved(a);
+    drain_events(a);
+    link_events_work(a);
     if (g->fresh_actual) {
         *ret = reconcile_actual(g->reconcile);
         return 0;
     }
     struct netstate now = {0};
     int r = look(a, &now, e);
-    if (moved) /* the reconciler has to learn of the drained events */
-        converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
     if (r < 0)
         return r;
     netstate_done(&g->look);
@@ -303,6 +338,7 @@ static void converge_done(struct agent *a)
 {
     struct converge *g = a->converge;
     incremental_done(a);
+    link_events_done(&g->link_events);
     reconcile_free(g->reconcile);
     free(g->due.v);
     borrowed_done(&g->loans);
@@ -339,14 +375,17 @@ static bool converge_work(struct agent *a)
 {
     struct converge *g = a->converge;
     if (a->removed && !converge_is_active(a)) {
-        kernel_moved(a); /* drain the events, or they would wake the loop again at once */
+        drain_events(a); /* or they would wake the loop again at once */
         g->quiet = g->restored = true;
         return false;
     }
     if (do_due(a))
         return true;
-    if (g->due.n == 0 && kernel_moved(a)) /* otherwise a dump follows anyway */
-        converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
+    if (g->due.n == 0) { /* otherwise a read follows anyway */
+        drain_events(a);
+        if (link_events_work(a) && g->link_events.due)
+            return true;
+    }
     if (g->stale && !confirmations_defer_rendering(a)) {
         const struct netstate *actual;
         struct err e = {0};
@@ -378,6 +417,8 @@ static bool converge_work(struct agent *a)
         components_notify(a, (struct delta){INPUT_IDLE});
         return !g->quiet;
     }
+    if (g->quiet)
+        incremental_compare(a);
     return false;
 }
 

@@ -38,6 +38,9 @@ void converge_store_note(struct agent *a, struct store_batch *b);
 int converge_actual(struct agent *a, const struct netstate **ret, struct err *e);
 /* A new dump with counters; the caller's. */
 int converge_dump_stats(struct agent *a, struct netstate *ret, struct err *e);
+/* The same for the links of these names, with their rows. Only their own counters are read. */
+int converge_look_stats(
+    struct agent *a, const struct link_names *names, struct netstate *ret, struct err *e);
 /* Without reading the kernel: its state at the last read, the desired one, and the difference. */
 const struct netstate *converge_last_actual(const struct agent *a);
 const struct netstate *converge_desired(const struct agent *a);
@@ -84,6 +87,7 @@ bool converge_has_journal(const struct agent *a);
 
 struct converge_stats { /* since the start */
     uint64_t operations, failures, apply_ms;
+    uint64_t dumps, looks; /* reads of all links, and of some */
     struct render_counts renders;
 };
 

@@ -3,6 +3,7 @@
 #define KAR_AGENT_CONVERGE_CONVERGE_INNER_H
 
 #include "agent/converge/converge.h"
+#include "agent/converge/link_events.h"
 #include "netcfg/state/link_scope.h"
 
 struct converge {
@@ -27,10 +28,11 @@ struct converge {
     time_ms clear_at;             /* when a failed one is repeated, or TIME_NEVER */
     unsigned waiting;             /* commits that must be durable before converge is idle */
 
-    enum render_reason stale;           /* the first reason why a full render is due */
-    struct buf inputs;                  /* of the last render (render_inputs) */
-    bool rendered_live;                 /* it also depended on the state of kar's own links */
-    struct incremental *incremental;    /* incremental.c */
+    enum render_reason stale;        /* the first reason why a full render is due */
+    struct buf inputs;               /* of the last render (render_inputs) */
+    bool rendered_live;              /* it also depended on the state of kar's own links */
+    struct incremental *incremental; /* incremental.c */
+    struct link_events link_events;
     struct foreign_links foreign_links; /* of reconcile's actual state */
     bool fresh_actual;    /* the kernel has announced no change since that state was read */
     bool restored;        /* it has been idle once since the start */
@@ -44,6 +46,9 @@ struct converge {
 
 /* Passes an event to reconcile, and carries out or queues its actions. */
 void converge_feed(struct agent *a, struct reconcile_event *ev);
+/* The kernel's operation `look`. Logs its errors. */
+int converge_look(
+    struct agent *a, const struct link_names *names, struct netstate *ret, bool *ret_more);
 /* Encodes what rendering reads of the host. */
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
 

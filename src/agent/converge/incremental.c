@@ -30,7 +30,7 @@ struct incremental {
         struct netstate desired; /* rendered from `in` */
         struct render_notes notes;
     } after;
-    bool others_changed; /* a read during this change found changes outside its scope */
+    bool others_changed; /* a read during this change found changes that reach beyond its scope */
     bool compares;       /* a change took the incremental path since the last comparison */
     struct changed_objects changed;
 };
@@ -173,6 +173,7 @@ static void begin(struct agent *a, struct intent *after, struct scope_render *v)
         .objects = v->objects};
     link_scope_cut(converge_desired(a), &v->names, &incremental.was);
     inputs_read(a, &v->actual, &n->inputs);
+    link_events_scope_begin(a, &incremental);
     n->compares = a->opt.compares;
     n->others_changed = false;
     n->live = v->notes_before.live || v->notes_after.live;
@@ -292,29 +293,14 @@ static bool wants_the_same(struct agent *a, const struct netstate *part)
     return same;
 }
 
-static int look(struct agent *a, struct netstate *ret, bool *ret_more)
-{
-    const struct link_names *names = reconcile_names(a->converge->reconcile);
-    struct err e = {0};
-    const char **v = mem_alloc((names->n + 1) * sizeof(*v));
-    for (size_t i = 0; i < names->n; i++)
-        v[i] = names->v[i];
-    int r = a->kernel->ops->look(a->kernel, v, names->n, ret, ret_more, &e);
-    free(v);
-    if (r < 0)
-        agent_log(a, LOG_ERROR, "cannot read the kernel's network state: %s (%s)", e.what, e.why);
-    converge_disown(a, ret);
-    return r;
-}
-
-/* more: links outside the scope have changed too, so a full dump follows this change. */
+/* more: objects outside the scope may be affected, so a full dump follows this change. */
 static void answer(struct agent *a, struct netstate *part, bool more)
 {
     struct converge *g = a->converge;
     components_notify(a, (struct delta){INPUT_KERNEL,
                              .before = reconcile_actual_in_scope(g->reconcile), .actual = part});
     foreign_links_renew(&g->foreign_links, reconcile_names(g->reconcile), part);
-    g->fresh_actual = !more;
+    g->fresh_actual = !more && !g->link_events.due;
     if (more)
         converge_feed(a, &(struct reconcile_event){.type = RE_KERNEL_CHANGED});
     converge_feed(a, &(struct reconcile_event){.type = RE_ACTUAL, .state = part});
@@ -327,10 +313,12 @@ int incremental_look(struct agent *a)
     bool more = false;
     if (!reconcile_names(a->converge->reconcile))
         return 0;
-    int r = look(a, &part, &more);
+    int r = converge_look(a, reconcile_names(a->converge->reconcile), &part, &more);
     bool moved = r == 0 && host_moved(a, &part);
     bool incremental = r == 0 && ((!moved && !n->live) || wants_the_same(a, &part));
-    n->others_changed |= more || moved; /* a later read would not report it again */
+    if (r == 0)
+        link_events_scope_read(a, more);
+    n->others_changed |= moved && link_events_scope_leaks(a, &part);
     if (incremental)
         answer(a, &part, n->others_changed);
     else if (r == 0)
@@ -433,6 +421,11 @@ static void compare_render(struct agent *a, const struct netstate *actual)
     admission_done(&verdicts);
     netstate_done(&desired);
     render_notes_done(&notes);
+}
+
+void incremental_request_comparison(struct agent *a)
+{
+    a->converge->incremental->compares = true;
 }
 
 void incremental_compare(struct agent *a)

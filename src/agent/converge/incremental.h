@@ -22,6 +22,8 @@ void incremental_slot(struct agent *a, const struct slot *s, const struct change
 void incremental_invalidate(struct agent *a, enum render_reason reason);
 /* For tests, when idle: aborts if a full render differs from the incremental result. */
 void incremental_compare(struct agent *a);
+/* For tests: makes the next incremental_compare check a render that was skipped. */
+void incremental_request_comparison(struct agent *a);
 /* Answers RA_DUMP from the scope of an incremental change, and returns 1. 0: a full dump is needed,
  * because no such change is in progress, or its scope now renders differently. < 0: the kernel
  * could not be read. */

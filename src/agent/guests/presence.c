@@ -261,7 +261,7 @@ static void probe(struct agent *a)
     struct link_counters counters = {0};
     struct watched *w;
     struct err e;
-    if (a->kernel->ops->counters(a->kernel, &counters, &e) < 0)
+    if (a->kernel->ops->counters(a->kernel, 0, &counters, &e) < 0)
         agent_log(a, LOG_WARN, "cannot read the counters of ports: %s (%s)", e.what, e.why);
     all->probe_at = TIME_NEVER;
     for (size_t i = 0; map_each(&all->ports, &i, NULL, NULL, (void **)&w);) {

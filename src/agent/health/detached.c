@@ -288,7 +288,13 @@ static void detached_judge(struct agent *a)
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    if (d->all)
+    bool due = d->input == INPUT_TARGETS && d->all;
+    /* No object depends on a port that has left its switch, so it causes no INPUT_TARGETS. */
+    for (size_t i = 0; d->input == INPUT_KERNEL && !d->all && i < d->before->links.n; i++) {
+        const struct netif *l = &d->before->links.v[i];
+        due |= !netif_name(l, NA_MASTER)[0] && map_get_str(&a->detached->by_name, l->name);
+    }
+    if (due)
         detached_refresh(a);
 }
 
@@ -300,7 +306,7 @@ const struct component detached_component = {
     .runs = RUNS_AS_MEMBER,
     .work = detached_look,
     .deadline = detached_deadline,
-    .inputs = INPUT_TARGETS,
+    .inputs = INPUT_TARGETS | INPUT_KERNEL,
     .changed = on_change,
     .faults = detached_judge,
     .fault_rank = RANK_SWITCHING,

@@ -347,10 +347,36 @@ static time_ms cabled_nics_deadline(const struct agent *a)
     return c->send_at < c->publish_at ? c->send_at : c->publish_at;
 }
 
+/* Veths count only on a host without hardware, and then not those of guests. */
+static bool may_have_cable(const struct agent *a, const struct netif *l)
+{
+    const struct netif *peer = netstate_link(converge_desired(a), netif_name(l, NA_VETH_PEER));
+    if (!netif_uint(l, NA_UP) || netif_name(l, NA_MASTER)[0])
+        return false;
+    return l->kind != LINK_VETH || (a->cabled_nics->kinds.n == 0 && !(peer && peer->ours));
+}
+
+/* Whether `s` has a virtual NIC that is different in `other`. A change of any other NIC causes a
+ * full read. */
+static bool has_changed_nic(
+    const struct agent *a, const struct netstate *s, const struct netstate *other)
+{
+    const struct lldp *neighbors[NEIGHBORS_MAX];
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++) {
+        const struct netif *same = netstate_link(other, l->name);
+        if (nic_is(l) && !(same && netif_same(l, same)) &&
+            (may_have_cable(a, l) || neighbors_of(a, l->index, neighbors) > 0))
+            return true;
+    }
+    return false;
+}
+
 static void on_change(struct agent *a, const struct delta *d)
 {
     if (d->all)
         cabled_nics_kernel(a, d->actual);
+    else if (has_changed_nic(a, d->before, d->actual) || has_changed_nic(a, d->actual, d->before))
+        cabled_nics_kernel(a, converge_last_actual(a));
 }
 
 const struct component cabled_nics_component = {

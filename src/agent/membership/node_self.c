@@ -23,6 +23,7 @@
 #include "base/mem.h"
 #include "gossip/session/join.h"
 #include "intent/history/conflict.h"
+#include "netcfg/rows/row.h"
 
 struct self_edit {
     time_ms at, last; /* of the next check, and of the last edit */
@@ -229,6 +230,22 @@ void agent_self_touch(struct agent *a)
                                : a->self_edit->last + AGENT_SELF_GAP_MS;
 }
 
+/* The link-local addresses of containers' interfaces come and go all the time. */
+static bool has_new_address(const struct netstate *before, const struct netstate *after)
+{
+    for (const struct netaddr *x = after->addrs.v; x < VEC_END(&after->addrs); x++)
+        if (!ip_is_link_local(&x->prefix.ip) && !netstate_addr(before, x))
+            return true;
+    return false;
+}
+
+static bool changes_addresses(const struct delta *d)
+{
+    return d->input == INPUT_KERNEL &&
+           (!rows_equal(d->before, d->actual, ROW_ROUTE) || has_new_address(d->before, d->actual) ||
+               has_new_address(d->actual, d->before));
+}
+
 /* INPUT_NODES counts because any member can write this node's object. */
 static void on_change(struct agent *a, const struct delta *d)
 {
@@ -236,7 +253,7 @@ static void on_change(struct agent *a, const struct delta *d)
         (d->object && a->gossip && underlay_is_missing(a, d->object)))
         a->self_edit->at = agent_now(a);
     else if (d->input == INPUT_CONFIG ? host_addresses_are_missing(a)
-                                      : d->all || d->input == INPUT_NODES)
+                                      : d->all || d->input == INPUT_NODES || changes_addresses(d))
         agent_self_touch(a);
 }
 

@@ -123,7 +123,7 @@ void interfaces_count(struct agent *a, struct link_counters *ret)
 {
     struct err e;
     *ret = (struct link_counters){0};
-    if (a->kernel->ops->counters && a->kernel->ops->counters(a->kernel, ret, &e) < 0)
+    if (a->kernel->ops->counters && a->kernel->ops->counters(a->kernel, 0, ret, &e) < 0)
         agent_log(a, LOG_WARN, "cannot read the counters of interfaces: %s (%s)", e.what, e.why);
 }
 

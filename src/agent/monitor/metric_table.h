@@ -46,6 +46,7 @@
     X(reconcile_operation_failures, counter, "", "Operations that the kernel rejected.") \
     X(reconcile_apply_seconds, counter, "", "Time spent in kernel operations.") \
     X(renders, counter, "stage path reason", "Renders of the desired state, and why a full one was needed.") \
+    X(kernel_reads, counter, "links", "Reads of the kernel's interfaces.") \
     X(drift_standing, gauge, "", "Unresolved differences between the kernel and this node's configuration.") \
     X(objects, gauge, "state", "Objects on this node.") \
     X(object_not_active, gauge, "kind name id state", "An object that is not active on this node; always 1.") \

@@ -211,6 +211,8 @@ static void read_reconcile(struct agent *a, struct exposition *x)
     exposition_add(x, M_reconcile_apply_seconds, g->apply_ms, NULL);
     add_renders(x, "apply", g->renders.applied);
     add_renders(x, "preview", g->renders.previewed);
+    exposition_add(x, M_kernel_reads, g->dumps, LABELS("all"));
+    exposition_add(x, M_kernel_reads, g->looks, LABELS("some"));
     if (agent_drift(a, &drift, &e) == 0)
         exposition_add(x, M_drift_standing, value_get(drift, "standing")->n, NULL);
     value_free(drift);

@@ -70,20 +70,57 @@ static void hops_apart(struct netstate *s)
     }
 }
 
-int live_open(struct agent *a, struct live *ret, struct err *e)
+/* Takes `state` over. */
+static struct live live_of(struct netstate state)
 {
-    struct live l = {0};
-    int r = converge_dump_stats(a, &l.state, e);
-    if (r < 0)
-        return r;
+    struct live l = {.state = state};
     index_ports(&l);
     hops_apart(&l.state);
     INDEX(&l.addrs, l.state.addrs);
     INDEX(&l.fdb, l.state.fdb);
     INDEX(&l.vlans, l.state.vlans);
     INDEX(&l.routes, l.state.routes);
-    *ret = l;
-    return 0;
+    return l;
+}
+
+int live_open(struct agent *a, struct live *ret, struct err *e)
+{
+    struct netstate state;
+    int r = converge_dump_stats(a, &state, e);
+    if (r == 0)
+        *ret = live_of(state);
+    return r;
+}
+
+/* The port's interface, its switch, and the devices that its traffic is redirected to. */
+static void add_port_links(const struct agent *a, const struct object *o, struct link_names *ret)
+{
+    const struct netstate *known = converge_last_actual(a);
+    const char *name = intent_ifname(a->intent, a->node, o->name);
+    const char *bridge = object_text(o, "switch", a->node);
+    const struct netif *link = netstate_link(known, name);
+    link_names_add(ret, name);
+    link_names_add(ret, o->name);
+    link_names_add(ret, bridge ? bridge : "");
+    link_names_add(ret, link ? netif_name(link, NA_MASTER) : "");
+    ROWS_OF_LINK(known->traffics, i, name)
+    link_names_add(ret, known->traffics.v[i].target);
+    link_names_sort(ret);
+}
+
+int live_open_for(struct agent *a, const struct object *o, struct live *ret, struct err *e)
+{
+    const struct netif *link = netstate_link(converge_last_actual(a), o->name);
+    struct link_names names = {0};
+    struct netstate state = {0};
+    if (o->kind != KIND_PORT || (link && link->kind != LINK_TAP && link->kind != LINK_VETH))
+        return live_open(a, ret, e);
+    add_port_links(a, o, &names);
+    int r = converge_look_stats(a, &names, &state, e);
+    if (r == 0)
+        *ret = live_of(state);
+    link_names_done(&names);
+    return r;
 }
 
 static void rows_done(struct live_rows *r)

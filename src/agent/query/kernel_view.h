@@ -18,6 +18,8 @@ struct live {
 
 /* Dumps the kernel for one response. ret is the caller's (live_done). Errors: ERR_KERNEL. */
 int live_open(struct agent *a, struct live *ret, struct err *e);
+/* The same for one object. For the port of a guest it reads only the links that are shown. */
+int live_open_for(struct agent *a, const struct object *o, struct live *ret, struct err *e);
 void live_done(struct live *l);
 
 struct value *live_stats(const struct netif *link);

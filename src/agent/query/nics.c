@@ -69,7 +69,10 @@ static bool uses(const struct agent *a, const struct object *o, const struct net
 struct value *link_used_by(const struct agent *a, const struct netif *l)
 {
     struct value *list = value_list();
-    const struct object *o;
+    const struct object *o = l->ours ? intent_get(a->intent, &l->owner) : NULL;
+    if (o && !l->altnames[0][0] && !role_of(a, l->name) &&
+        !intent_names_link(a->intent, a->node, l->name, o))
+        return list;
     for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));) {
         if (!uses(a, o, l))
             continue;

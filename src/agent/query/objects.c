@@ -139,10 +139,13 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     return v;
 }
 
+/* `live` may be NULL. */
 static struct value *object_value_of(
     struct agent *a, const struct object *o, const struct live *live)
 {
     struct value *v = object_with_status(a, o);
+    if (!live)
+        return v;
     vale_live(a, o, value_set(v, "live", live_object(a, live, o)));
     guest_config_add(a, live, o, value_get(v, "live"));
     return v;
@@ -186,7 +189,7 @@ int agent_object_list(
     int r = agent_node_known(a, ask->node, e);
     if (r == 0)
         r = object_page_select(a, ask, &page, e);
-    if (r == 0)
+    if (r == 0 && !ask->without_live)
         r = live_open(a, &live, e);
     if (r < 0) {
         free(page.v);
@@ -195,7 +198,7 @@ int agent_object_list(
     struct value *list = value_list();
     for (size_t i = 0; i < page.n; i++) {
         yield();
-        value_add(list, object_value_of(a, page.v[i], &live));
+        value_add(list, object_value_of(a, page.v[i], ask->without_live ? NULL : &live));
     }
     live_done(&live);
     *ret = value_map();
@@ -209,7 +212,7 @@ int agent_object_list(
 }
 
 int agent_object_show(void *ctx, const struct kind_info *kind, const char *name, const char *node,
-    struct value **ret, struct err *e)
+    bool with_live, struct value **ret, struct err *e)
 {
     struct agent *a = ctx;
     struct live live = {0};
@@ -219,13 +222,14 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
         rollback_explain_absent(a, kind, name, node, e);
         err_at(e, "/name");
     }
-    if (r == 0)
-        r = live_open(a, &live, e);
+    if (r == 0 && with_live)
+        r = live_open_for(a, o, &live, e);
     if (r < 0)
         return r;
     live.in_full = true;
-    *ret = object_value_of(a, o, &live);
-    firewall_counters_show(a, o, *ret);
+    *ret = object_value_of(a, o, with_live ? &live : NULL);
+    if (with_live)
+        firewall_counters_show(a, o, *ret);
     value_set(*ret, "fixed", fixed_fields(o));
     value_set(*ret, "history", object_history(a, o));
     live_done(&live);

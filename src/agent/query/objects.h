@@ -33,7 +33,7 @@ struct value *object_with_status(struct agent *a, const struct object *o);
 int agent_object_list(
     void *ctx, const struct agent_list_ask *ask, struct value **ret, struct err *e);
 int agent_object_show(void *ctx, const struct kind_info *kind, const char *name, const char *node,
-    struct value **ret, struct err *e);
+    bool with_live, struct value **ret, struct err *e);
 /* query/objects_elsewhere.c */
 struct agent_task *agent_object_elsewhere(
     void *ctx, struct value *object, const struct agent_sink *sink);

@@ -7,6 +7,7 @@
 
 #include "netcfg/kernel/bridge_firewall.h"
 #include "netcfg/plan/plan.h"
+#include "netcfg/state/link_changes.h"
 #include "netcfg/state/netstate.h"
 
 /* Probed at start. An object that needs a missing one is blocked: "this kernel lacks 802.1Q
@@ -150,6 +151,9 @@ struct kernel_ops {
     int (*fd)(struct kernel *k);
     /* Drains the events. Returns a set of 1 << enum kernel_event_type; 0: nothing of interest. */
     unsigned (*events)(struct kernel *k);
+    /* Moves to `to` the changes that events() and reads have found since the last call. Rows that
+     * are listed as a whole, such as routes, count once a read has listed them. Does not block. */
+    void (*changes)(struct kernel *k, struct link_changes *to);
     const struct kernel_features *(*features)(struct kernel *k);
     void (*close)(struct kernel *k);
     /* What the driver and the host's files tell of a link (nic.h): asked on request. NULL where a
@@ -170,8 +174,9 @@ struct kernel_ops {
     /* Sets `proto` of each place (destination, table and metric) to that of a route there which no
      * state has, such as a routing daemon's. They are sorted by netroute_place_cmp. The same. */
     int (*unread_routes)(struct kernel *k, struct netroute *places, size_t n, struct err *e);
-    /* The counters of all links, much cheaper than a dump; the same. */
-    int (*counters)(struct kernel *k, struct link_counters *ret, struct err *e);
+    /* The counters of the link with index `of`, or with 0 of all; much cheaper than a dump. The
+     * same. */
+    int (*counters)(struct kernel *k, uint32_t of, struct link_counters *ret, struct err *e);
     /* The packet filters of other programs, the caller's; NULL while their digest is `known`. NULL
      * in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
     int (*foreign_rules)(

@@ -24,6 +24,7 @@ struct kernel_linux {
     struct kernel *drivers[ROW_DRIVERS];
     struct kernel_features features;
     int epoll_fd;
+    bool others_changed; /* a driver other than rtnetlink has reported since changes() */
 };
 
 static struct kernel *driver(struct kernel *k, enum row_driver d)
@@ -90,6 +91,7 @@ static int look(struct kernel *k, const char *const *names, size_t n, struct net
         if (r == 0)
             merge(&all, &one, d);
         *ret_more |= more;
+        ((struct kernel_linux *)k)->others_changed |= more && d != ROW_DRIVER_RTNL;
     }
     return finish(r, &all, ret);
 }
@@ -102,9 +104,21 @@ static int fd(struct kernel *k)
 static unsigned events(struct kernel *k)
 {
     unsigned seen = 0;
-    for (enum row_driver d = 0; d < ROW_DRIVERS; d++)
-        seen |= driver(k, d)->ops->events(driver(k, d));
+    for (enum row_driver d = 0; d < ROW_DRIVERS; d++) {
+        unsigned its = driver(k, d)->ops->events(driver(k, d));
+        ((struct kernel_linux *)k)->others_changed |= its != 0 && d != ROW_DRIVER_RTNL;
+        seen |= its;
+    }
     return seen;
+}
+
+static void changes(struct kernel *base, struct link_changes *to)
+{
+    struct kernel_linux *k = (struct kernel_linux *)base;
+    struct kernel *rtnl = driver(base, ROW_DRIVER_RTNL);
+    rtnl->ops->changes(rtnl, to);
+    to->unknown |= k->others_changed;
+    k->others_changed = false;
 }
 
 static const struct kernel_features *features(struct kernel *k)
@@ -167,10 +181,10 @@ static int dependents(
     return rtnl->ops->dependents(rtnl, l, ret, e);
 }
 
-static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
+static int counters(struct kernel *k, uint32_t of, struct link_counters *ret, struct err *e)
 {
     struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
-    return rtnl->ops->counters(rtnl, ret, e);
+    return rtnl->ops->counters(rtnl, of, ret, e);
 }
 
 /* --- requests for nftables alone -------------------------------------------------------------- */
@@ -284,6 +298,7 @@ int kernel_linux_open_owning(
         .apply = apply,
         .fd = fd,
         .events = events,
+        .changes = changes,
         .features = features,
         .close = close_,
         .hardware = hardware,

@@ -39,6 +39,7 @@ struct call { /* what one of the operations was called with */
     struct neighbours *neighbours;
     struct link_dependents *dependents;
     struct netroute *places;
+    uint32_t index;
     struct link_counters *counters;
     struct foreign_rules **rules;
     uint64_t digest;
@@ -218,12 +219,12 @@ static int dependents(
 
 static void run_counters(struct kernel *real, struct call *c)
 {
-    c->result = real->ops->counters(real, c->counters, c->e);
+    c->result = real->ops->counters(real, c->index, c->counters, c->e);
 }
 
-static int counters(struct kernel *k, struct link_counters *ret, struct err *e)
+static int counters(struct kernel *k, uint32_t of, struct link_counters *ret, struct err *e)
 {
-    return call(k, &(struct call){.run = run_counters, .counters = ret, .e = e});
+    return call(k, &(struct call){.run = run_counters, .index = of, .counters = ret, .e = e});
 }
 
 static void run_foreign_rules(struct kernel *real, struct call *c)
@@ -332,6 +333,12 @@ static unsigned events(struct kernel *k)
     return real->ops->events(real);
 }
 
+static void changes(struct kernel *k, struct link_changes *to)
+{
+    struct kernel *real = ((struct kernel_thread *)k)->real;
+    real->ops->changes(real, to);
+}
+
 static const struct kernel_features *features(struct kernel *k)
 {
     struct kernel *real = ((struct kernel_thread *)k)->real;
@@ -371,6 +378,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .apply = apply,
         .fd = fd,
         .events = events,
+        .changes = changes,
         .features = features,
         .close = close_,
         .hardware = real->ops->hardware != NULL ? hardware : NULL,

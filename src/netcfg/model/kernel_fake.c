@@ -20,7 +20,8 @@ struct kernel_fake {
     bool changed;         /* since events() was last asked */
     struct netstate told; /* as the last dump or look found it, where something was done since */
     bool touched;
-    bool dumped; /* a dump has shown a change that events() has not reported yet */
+    struct link_changes changes; /* up to `told` */
+    bool dumped;                 /* a dump has shown a change that events() has not reported yet */
 };
 
 static struct kernel_fake *fake_of(struct kernel *k)
@@ -37,9 +38,18 @@ static void touch(struct kernel_fake *f)
     f->touched = true;
 }
 
-static void tell(struct kernel_fake *f)
+static void add_untold(struct kernel_fake *f, struct link_changes *to)
 {
     netstate_sort(&f->state);
+    if (!f->touched || to->unknown)
+        return;
+    netstate_sort(&f->told);
+    link_changes_between(to, &f->told, &f->state);
+}
+
+static void tell(struct kernel_fake *f)
+{
+    add_untold(f, &f->changes);
     netstate_done(&f->told);
     f->touched = false;
 }
@@ -172,6 +182,12 @@ static unsigned fake_events(struct kernel *k)
     return events;
 }
 
+static void fake_changes(struct kernel *k, struct link_changes *to)
+{
+    link_changes_move(to, &fake_of(k)->changes);
+    add_untold(fake_of(k), to);
+}
+
 static const struct kernel_features *fake_features(struct kernel *k)
 {
     return &fake_of(k)->features;
@@ -181,6 +197,7 @@ static void fake_close(struct kernel *k)
 {
     netstate_done(&fake_of(k)->state);
     netstate_done(&fake_of(k)->told);
+    link_changes_done(&fake_of(k)->changes);
     free(k);
 }
 
@@ -190,6 +207,7 @@ static const struct kernel_ops fake_ops = {
     .apply = fake_apply,
     .fd = fake_fd,
     .events = fake_events,
+    .changes = fake_changes,
     .features = fake_features,
     .close = fake_close,
 };

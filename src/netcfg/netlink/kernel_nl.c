@@ -143,6 +143,11 @@ static unsigned adapter_events(struct kernel *base)
     return seen;
 }
 
+static void adapter_changes(struct kernel *base, struct link_changes *to)
+{
+    link_changes_move(to, &((struct kernel_nl *)base)->cache.changes);
+}
+
 static const struct kernel_features *adapter_features(struct kernel *base)
 {
     return &((struct kernel_nl *)base)->features;
@@ -167,6 +172,7 @@ int kernel_nl_open(struct kernel **ret_kernel, struct err *e)
         .apply = kernel_nl_apply,
         .fd = adapter_fd,
         .events = adapter_events,
+        .changes = adapter_changes,
         .features = adapter_features,
         .close = adapter_close,
         .hardware = kernel_nl_hardware,

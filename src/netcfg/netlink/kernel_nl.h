@@ -97,6 +97,7 @@ struct kernel_cache {
         } gone;
         bool any; /* the changed links are unknown */
     } moved;
+    struct link_changes changes; /* since the operation `changes`, whoever has read meanwhile */
 };
 
 void kernel_cache_done(struct kernel_cache *c);
@@ -119,7 +120,9 @@ void kernel_cache_set_ageing(struct kernel_cache *c, const struct netif *set);
 void kernel_cache_again(struct kernel_cache *c, unsigned class, uint32_t index);
 /* Records that a row of the link changed. */
 void kernel_cache_moved(struct kernel_cache *c, uint32_t index);
-/* Resets change tracking, after the caller has received a full or partial state. */
+/* The same only for `changes`, after all rows of a class were listed. 0: a row without a link. */
+void kernel_cache_listed_change(struct kernel_cache *c, uint32_t index);
+/* Resets `moved`, after the caller has received a full or partial state. */
 void kernel_cache_told(struct kernel_cache *c);
 /* Whether any other link changed since then. `names` has these links and deleted ones. */
 bool kernel_cache_others_moved(
@@ -401,7 +404,7 @@ int links_delete(struct kernel_nl *k, const struct kop *ops, size_t n, struct ko
 int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
     struct kop_result *ret_results, struct err *e);
 void kernel_nl_probe(struct kernel_nl *k);
-int kernel_nl_counters(struct kernel *base, struct link_counters *ret, struct err *e);
+int kernel_nl_counters(struct kernel *base, uint32_t of, struct link_counters *ret, struct err *e);
 int kernel_nl_dependents(
     struct kernel *base, const struct netif *l, struct link_dependents *ret, struct err *e);
 int kernel_nl_unread_routes(struct kernel *base, struct netroute *places, size_t n, struct err *e);

@@ -103,15 +103,16 @@ static void rows_part(struct rows *rows, const struct link_set *of, struct rows 
 }
 
 /* Notes the links of rows that only one of two lists has. Both in order. */
-static void rows_moved(
-    struct kernel_cache *c, unsigned class, const struct rows *before, const struct rows *now)
+static void rows_moved(struct kernel_cache *c, unsigned class, const struct rows *before,
+    const struct rows *now, void (*note)(struct kernel_cache *c, uint32_t index))
 {
+    bool host_wide = row_type(class)->scope == ROW_HOST_WIDE;
     for (size_t b = 0, n = 0; b < before->n || n < now->n;) {
         const struct cached_row *was = (const void *)(before->v + b * before->size);
         const struct cached_row *is = (const void *)(now->v + n * now->size);
         int cmp = b == before->n ? 1 : n == now->n ? -1 : cached_cmp(class, was, is);
         if (cmp != 0 || !row_same(class, &was->row, &is->row))
-            kernel_cache_moved(c, (cmp <= 0 ? was : is)->index);
+            note(c, host_wide ? 0 : (cmp <= 0 ? was : is)->index);
         b += cmp <= 0;
         n += cmp >= 0;
     }
@@ -141,8 +142,8 @@ int class_list_whole(struct kernel_nl *k, unsigned class, const struct link_set 
         seen = now;
         rows_tidy(&seen);
     } while (lost > 0 && fruitless < FRUITLESS_MAX);
-    if (of != NULL)
-        rows_moved(&k->cache, class, &before, &seen);
+    rows_moved(&k->cache, class, &before, &seen,
+        of != NULL ? kernel_cache_moved : kernel_cache_listed_change);
     free(before.v);
     bool made_of_two = seen.n > listed;
     for (size_t i = 0; i < others.n; i++)

@@ -20,6 +20,7 @@ void kernel_cache_done(struct kernel_cache *c)
     for (size_t i = 0; i < CLASSES; i++)
         free(c->again[i].v);
     free(c->moved.gone.v);
+    link_changes_done(&c->changes);
     free(c->links.v);
     for (enum row_kind k = 0; k < ROW_KINDS; k++)
         free(c->rows[k].v);
@@ -107,6 +108,8 @@ static struct link_row *link_row_of(struct kernel_cache *c, uint32_t index)
 static void link_moved(struct kernel_cache *c, uint32_t index)
 {
     struct link_row *row = index != 0 ? link_row_of(c, index) : NULL;
+    if (row != NULL)
+        link_changes_add(&c->changes, row->link.name);
     if (row == NULL || row->moved == c->moved.readings + 1)
         return;
     row->moved = c->moved.readings + 1;
@@ -137,8 +140,16 @@ void kernel_cache_moved(struct kernel_cache *c, uint32_t index)
     link_moved(c, index);
 }
 
+void kernel_cache_listed_change(struct kernel_cache *c, uint32_t index)
+{
+    const struct link_row *row = kernel_cache_link(c, index);
+    if (row != NULL || index == 0)
+        link_changes_add(&c->changes, row != NULL ? row->link.name : "");
+}
+
 static void name_gone(struct kernel_cache *c, const char name[IFNAME_BYTES])
 {
+    link_changes_add(&c->changes, name);
     if (c->moved.gone.n == GONE_MAX) {
         c->moved.any = true;
         return;
@@ -242,7 +253,7 @@ static bool link_compare(
     if (was != NULL && netif_uint(&was->link, NA_UP) != netif_uint(&row->link, NA_UP))
         (void)mark_link(c, ROW_ROUTE, row->link.index);
     if (was != NULL && strcmp(was->link.name, row->link.name) != 0)
-        c->moved.any = true;
+        c->moved.any = c->changes.unknown = true;
     link_moved(c, row->link.index);
     return true;
 }

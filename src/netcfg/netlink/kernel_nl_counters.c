@@ -1,4 +1,4 @@
-/* kernel_nl_counters.c: the counters of all links by RTM_GETSTATS, whose messages are much smaller
+/* kernel_nl_counters.c: the counters of links by RTM_GETSTATS, whose messages are much smaller
  * than RTM_GETLINK's. The adapter's cache is not touched. */
 #include <stdlib.h>
 
@@ -17,13 +17,19 @@ static void take_counters(void *ctx, struct nlmsghdr *h)
         VEC_PUSH(list, c);
 }
 
-int kernel_nl_counters(struct kernel *base, struct link_counters *ret, struct err *e)
+int kernel_nl_counters(struct kernel *base, uint32_t of, struct link_counters *ret, struct err *e)
 {
-    struct if_stats_msg head = {.filter_mask = IFLA_STATS_FILTER_BIT(IFLA_STATS_LINK_64)};
+    struct kernel_nl *k = (struct kernel_nl *)base;
+    struct if_stats_msg head = {
+        .ifindex = of, .filter_mask = IFLA_STATS_FILTER_BIT(IFLA_STATS_LINK_64)};
     struct link_counters list = {0};
     struct nl_msg *m = message_new(RTM_GETSTATS, 0);
     nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO);
-    int r = dump_ask((struct kernel_nl *)base, m, take_counters, &list, e);
+    int r = 0;
+    if (of == 0)
+        r = dump_ask(k, m, take_counters, &list, e);
+    else /* a link that is gone is left out */
+        (void)nl_client_request(k->ask, m, take_counters, &list);
     if (r < 0 && r != -ERR_BUSY) { /* an interrupted list only lacks some links */
         free(list.v);
         return r;

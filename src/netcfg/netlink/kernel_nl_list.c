@@ -59,14 +59,17 @@ int links_list(struct kernel_nl *k, bool with_stats, struct err *e)
 {
     struct kernel_cache *c = &k->cache;
     struct link_rows before = c->links;
+    struct link_changes changes = c->changes;
     int r = -ERR_BUSY;
     c->links = (struct link_rows){0};
+    c->changes = (struct link_changes){.unknown = true}; /* ignores the links as they are listed */
     c->again[CLASS_LINK].n = 0;
     for (int i = 0; i < DUMP_TRIES && r == -ERR_BUSY; i++) {
         kernel_cache_dump_begin(c, CLASS_LINK);
         r = rows_ask(k, CLASS_LINK, 0, link_dump_message(with_stats), e);
     }
     c->dirty[CLASS_LINK] = r != 0;
+    c->changes = changes;
     bool differ = kernel_cache_relisted(c, &before);
     free(before.v);
     return r == 0 ? differ : r;

@@ -268,5 +268,6 @@ unsigned notifications_drain(struct kernel_nl *k)
         return d.changed ? 1U << KERNEL_CHANGED : 0;
     for (size_t i = 0; i < CLASSES; i++)
         k->cache.dirty[i] = true;
+    k->cache.changes.unknown = true;
     return 1U << KERNEL_OVERRUN | 1U << KERNEL_CHANGED;
 }

@@ -110,10 +110,22 @@ static int driver_look(struct kernel *base, const char *const *names, size_t n,
     return 0;
 }
 
+static int get_counts(
+    struct nft_driver *d, const struct nft_set *set, const char *link, struct element_counts *ret)
+{
+    int r = 0;
+    ROWS_OF_LINK(d->cache.elements, i, link)
+    if (r == 0 && nft_set_of(&d->cache.elements.v[i]) == set)
+        r = nft_socket_get_count(d->socket, &d->cache.elements.v[i], ret);
+    return r;
+}
+
 static int list_counts(
     struct nft_driver *d, const struct nft_set *set, const char *link, struct element_counts *ret)
 {
     size_t kept = ret->n = 0;
+    if (link != NULL && !d->stale && set->key[0] == NFT_IFNAME && set->key[1] == NFT_NONE)
+        return get_counts(d, set, link, ret); /* at most one element */
     int r = nft_socket_list_counts(d->socket, set, ret);
     for (size_t i = 0; i < ret->n; i++)
         if (link == NULL || strcmp(ret->v[i].element.link, link) == 0)

@@ -72,6 +72,9 @@ int nft_socket_list_set(
     struct nft_socket *s, const char *inet_table, const char *set, nft_take_fn take, void *ctx);
 int nft_socket_list_counts(
     struct nft_socket *s, const struct nft_set *set, struct element_counts *ret);
+/* Appends the counter of one element of a set without intervals. */
+int nft_socket_get_count(
+    struct nft_socket *s, const struct netelement *row, struct element_counts *ret);
 int nft_socket_delete_inet_table(struct nft_socket *s, const char *table);
 
 /* --- firewall_linux.c --- */

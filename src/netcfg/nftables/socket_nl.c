@@ -247,6 +247,19 @@ int nft_socket_list_counts(
     return nl_client_dump(s->ask, elements_request(set->table, set->name), take_counts, NULL, ret);
 }
 
+int nft_socket_get_count(
+    struct nft_socket *s, const struct netelement *row, struct element_counts *ret)
+{
+    struct nl_msg *m = table_message(NFT_MSG_GETSETELEM, 0, nft_set_of(row)->table);
+    nla_put_string(m, NFTA_SET_ELEM_LIST_SET, nft_set_of(row)->name);
+    struct nlattr *list = nla_nest_start(m, NLA_F_NESTED | NFTA_SET_ELEM_LIST_ELEMENTS);
+    struct nlattr *element = nla_nest_start(m, NLA_F_NESTED | NFTA_LIST_ELEM);
+    element_encode(row, false, m);
+    nla_nest_end(m, element);
+    nla_nest_end(m, list);
+    return nl_client_request(s->ask, m, take_counts, ret);
+}
+
 struct kernel_tables nft_socket_tables(const struct nft_socket *s)
 {
     return s->tables;

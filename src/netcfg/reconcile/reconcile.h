@@ -161,6 +161,10 @@ const struct netstate *reconcile_actual_in_scope(const struct reconcile *r);
 bool reconcile_converged(const struct reconcile *r);
 /* The same, and nothing is under way, paused or waited for. */
 bool reconcile_is_still(const struct reconcile *r);
+/* Updates a part of the actual state (link_scope_cut) while reconcile_is_still. The caller knows
+ * that the difference needs no operation. false: `before` is not such a part. */
+bool reconcile_update_actual(
+    struct reconcile *r, const struct netstate *before, const struct netstate *after);
 /* The links in the current scope; NULL: all. */
 const struct link_names *reconcile_names(const struct reconcile *r);
 /* Ends the current scope. */

@@ -135,6 +135,17 @@ void reconcile_widen(struct reconcile *r)
     aside_free(a);
 }
 
+bool reconcile_update_actual(
+    struct reconcile *r, const struct netstate *before, const struct netstate *after)
+{
+    assert(reconcile_is_still(r));
+    if (!link_scope_replace(&r->actual, before, after))
+        return false;
+    for (const struct netif *l = after->links.v; l < VEC_END(&after->links); l++)
+        *netstate_link(&r->actual, l->name) = *l; /* also the members that netif_same ignores */
+    return true;
+}
+
 /* --- what is known ---------------------------------------------------------------------------- */
 
 /* What is blocked may have a link under another name than its own. */

@@ -35,7 +35,7 @@ static int name_cmp(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-static void names_sort(struct link_names *l)
+void link_names_sort(struct link_names *l)
 {
     size_t kept = 0;
     if (l->n == 0)
@@ -117,7 +117,7 @@ static void add_named(struct link_names *names, const struct netstate *actual,
         for (size_t k = 0; l != NULL && k < ALTNAMES_KEPT && l->altnames[k][0]; k++)
             if (names_have(names, names->n, l->altnames[k])) {
                 link_names_add(names, l->name);
-                names_sort(names);
+                link_names_sort(names);
                 break;
             }
     }
@@ -131,7 +131,7 @@ void link_scope_close(struct link_names *names, const struct netstate *actual,
     for (size_t i = 0; has_tag_vni_or_address && i < foreign_links->n; i++)
         if (foreign_links->v[i].has_tag_vni_or_address)
             link_names_add(names, foreign_links->v[i].name);
-    names_sort(names);
+    link_names_sort(names);
     add_named(names, actual, foreign_links);
     do {
         before = names->n;
@@ -147,7 +147,7 @@ void link_scope_close(struct link_names *names, const struct netstate *actual,
                 !names_have(names, before, x->name))
                 link_names_add(names, x->name);
         }
-        names_sort(names);
+        link_names_sort(names);
     } while (names->n > before);
 }
 
@@ -408,6 +408,6 @@ bool link_scope_extend(
         }
         free(edits.v);
     }
-    names_sort(names);
+    link_names_sort(names);
     return covers;
 }

@@ -14,6 +14,7 @@ struct link_names { /* sorted by link_scope_close */
     size_t n, cap;
 };
 void link_names_add(struct link_names *l, const char *name);
+void link_names_sort(struct link_names *l); /* also removes duplicates */
 void link_names_done(struct link_names *l);
 bool link_names_have(const struct link_names *l, const char *name); /* after link_scope_close */
 

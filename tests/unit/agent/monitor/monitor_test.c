@@ -108,12 +108,14 @@ static time_ms counting_since;
 static unsigned readings;
 
 /* Every link but a bridge receives 1000 bytes a second and sends 2000. */
-static int steady_counters(struct kernel *k, struct link_counters *ret, struct err *e)
+static int steady_counters(struct kernel *k, uint32_t of, struct link_counters *ret, struct err *e)
 {
     struct netstate s = {0};
     uint64_t ms = (uint64_t)(c.node[0].t.now - counting_since);
     assert_int_equal(k->ops->dump(k, false, &s, e), 0);
     for (size_t i = 0; i < s.links.n; i++) {
+        if (of != 0 && s.links.v[i].index != of)
+            continue;
         uint64_t n = s.links.v[i].kind == LINK_BRIDGE ? 0 : ms;
         VEC_PUSH(ret, ((struct link_counter){
                           s.links.v[i].index, {.rx_bytes = n, .tx_bytes = 2 * n, .rx_errors = 1}}));
