@@ -132,12 +132,13 @@ void rule_subnet_overlap(struct rules *r)
     const struct object *o;
     if (!pools_are_used(r->o) && !value_get(r->o->spec, "address"))
         return;
-    for (size_t i = 0; (o = intent_each_on(r->in, r->node, is_host ? KIND_OVERLAY : -1, &i));) {
-        if (is_host && value_get(o->spec, "subnet") && !rules_subject(r, &o->id))
+    for (size_t i = 0; is_host && (o = intent_each_on(r->in, r->node, KIND_OVERLAY, &i));)
+        if (value_get(o->spec, "subnet") && !rules_subject(r, &o->id))
             check_pair(r, o, r->o);
-        else if (!is_host && K_ADDRESSED & 1U << o->kind)
+    for (int kind = 0; !is_host && kind < KIND_COUNT; kind++)
+        for (size_t i = 0;
+             K_ADDRESSED & 1U << kind && (o = intent_each_on(r->in, r->node, kind, &i));)
             check_pair(r, r->o, o);
-    }
 }
 
 void rule_subnet_nodes(struct rules *r)

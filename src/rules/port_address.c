@@ -94,6 +94,8 @@ void rule_overlay_port_addresses(struct rules *r)
     struct guest_address a;
     struct err_text reason;
     char ip[IP_TEXT];
+    if (r->intents[BEFORE] == r->intents[AFTER])
+        return; /* an audit checks each port by itself */
     if (!overlay_subnet(r->o, 4, &(struct prefix){0}) &&
         !overlay_subnet(r->o, 6, &(struct prefix){0}))
         return;

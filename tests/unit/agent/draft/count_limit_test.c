@@ -1,6 +1,7 @@
 /* The limits on switches and routed overlays, as the API shows them. */
 #include "agent/status/peer_status.h"
 #include "agent_cluster.h"
+#include "base/yield.h"
 
 /* Tenants first..last on n2, each a router with two overlays. The caller's. */
 static char *tenants(int first, int last)
@@ -92,7 +93,42 @@ static void an_exit_node_publishes_all_its_routers(void **state)
     buf_done(&b);
     pass(1000);
     const struct cluster_member *n2 = members_named(c.node[0].t.agent->members, "n2");
-    assert_int_equal(at(n2->fact, "exits")->n, ROUTERS);
+    const struct value *exits = member_published(n2, "exits");
+    assert_int_equal(exits ? exits->n : 0, ROUTERS);
+}
+
+static void count_step(void *ctx, int fd)
+{
+    (void)fd;
+    ++*(size_t *)ctx;
+}
+
+/* A loop over objects yields at each step. */
+static size_t steps_of_conflicts(void)
+{
+    size_t steps = 0;
+    pass(1000);
+    yield_serve_by(&(struct yield_server){&steps, count_step});
+    does(0, "conflicts.list", NULL);
+    yield_serve_by(NULL);
+    return steps;
+}
+
+static void listing_conflicts_does_not_visit_each_port_for_each_overlay(void **state)
+{
+    enum { TENANTS = 20, PORTS = 100 };
+    struct buf b = BUF_INIT;
+    (void)state;
+    submit("change.apply", 1, TENANTS, true);
+    const size_t without = steps_of_conflicts();
+    buf_add_str(&b, "{'yes':true,'wait':false,'docs':[");
+    for (int i = 0; i < PORTS; i++)
+        buf_printf(&b, "%s{'kind':'port','name':'p%d','nodes':['n2'],'spec':{'switch':'o%d-0'}}",
+            i ? "," : "", i, 1 + i % TENANTS);
+    buf_add_str(&b, "]}");
+    does(0, "change.apply", buf_cstr(&b));
+    buf_done(&b);
+    assert_in_range(steps_of_conflicts(), without, without + PORTS * TENANTS);
 }
 
 static void set_level(unsigned node, enum feature_level level)
@@ -124,6 +160,7 @@ int main(void)
         TEST(the_defaults_allow_more_tenants_than_switches),
         TEST(routed_overlays_have_a_limit_of_their_own),
         TEST(an_exit_node_publishes_all_its_routers),
+        TEST(listing_conflicts_does_not_visit_each_port_for_each_overlay),
         TEST(an_older_node_keeps_the_common_limit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
