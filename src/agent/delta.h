@@ -35,7 +35,8 @@ enum delta_input {
     INPUT_KERNEL = 1 << 8,
     /* Converge is about to decide whether this state needs a full render (actual). */
     INPUT_RENDERING = 1 << 9,
-    /* There is a new desired state (all, actual, desired, notes). */
+    /* There is a new desired state (actual, desired, notes; all, or the objects of a tenant scope).
+     */
     INPUT_RENDERED = 1 << 10,
     /* A plan is about to be journalled (plan). */
     INPUT_PLAN = 1 << 11,
@@ -51,10 +52,11 @@ enum delta_input {
     INPUT_IDLE = 1 << 16,
 
     /* For health checks; status/health.c coalesces these from the inputs above. */
-    /* Any object except a port, or the host, has changed (all); or only some overlays (objects). */
+    /* Any object except a port or firewall, or the host, has changed (all); or only some overlays
+     * and routers (objects). */
     INPUT_TARGETS = 1 << 17,
     /* Converge is idle, so no link is down on purpose. Any link may have changed (all), or only
-     * those of some ports and overlays (objects), or none. */
+     * those of some ports, overlays and routers (objects), or none. */
     INPUT_LINKS = 1 << 18,
 
     /* The IPv6 address that the guest of a port uses may have changed (object). */

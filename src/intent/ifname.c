@@ -27,6 +27,19 @@ char *ifname_of_overlay(const object_id *overlay, char ret_name[IFNAME_BYTES])
     return ret_name;
 }
 
+char *exit_link_name(const object_id *router, enum exit_link link, char ret_name[IFNAME_BYTES])
+{
+    memset(ret_name, 0, IFNAME_BYTES);
+    snprintf(ret_name, IFNAME_BYTES, "x%c-%.8s", "rht"[link], ID_TEXT(router));
+    return ret_name;
+}
+
+char *ifname_of_queue(const object_id *port, char ret_name[IFNAME_BYTES])
+{
+    snprintf(ret_name, IFNAME_BYTES, "ifb-%.10s", ID_TEXT(port));
+    return ret_name;
+}
+
 bool ifname_is_reserved(const char *name)
 {
     size_t prefix = sizeof(DEVICE_PREFIX) - 1;

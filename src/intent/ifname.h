@@ -17,6 +17,12 @@ char *ifname_of_overlay(const object_id *overlay, char ret_name[IFNAME_BYTES]);
 /* Whether a name has that form: nobody else may take one. */
 bool ifname_is_reserved(const char *name);
 
+/* The veth pair and the transit device of a router's exit. */
+enum exit_link { EXIT_INNER, EXIT_OUTER, EXIT_TRANSIT };
+char *exit_link_name(const object_id *router, enum exit_link link, char ret_name[IFNAME_BYTES]);
+/* The IFB device that queues the frames from a port with a rate limit. */
+char *ifname_of_queue(const object_id *port, char ret_name[IFNAME_BYTES]);
+
 /* The far end of a veth port: its `peer`, or its name cut to 11 characters and "-gst". */
 char *ifname_of_peer(const struct object *port, char ret_name[IFNAME_BYTES]);
 

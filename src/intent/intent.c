@@ -430,20 +430,28 @@ static void part_add(struct intent *part, const struct item *from)
     part->existing++;
 }
 
-struct intent *intent_of_scope(const struct intent *in, const struct change_scope *a)
+void intent_add_scope(struct intent *part, const struct intent *in, const struct map *ids)
 {
-    struct intent *part = intent_new();
-    const struct object *o;
     const void *key;
-    for (int kind = KIND_CLUSTER; kind <= KIND_NODE; kind++)
-        for (size_t i = 0; (o = intent_each(in, kind, &i));)
-            part_add(part, intent_item(in, &o->id));
-    for (size_t i = 0; map_each(&a->ids, &i, &key, NULL, NULL);) {
+    for (size_t i = 0; map_each(ids, &i, &key, NULL, NULL);) {
         object_id id;
         memcpy(id.b, key, sizeof(id.b));
         const struct item *it = intent_item(in, &id);
         if (it)
             part_add(part, it);
     }
+    orders_forget(part);
+    mentions_free(part->mentions);
+    part->mentions = mentions_new();
+}
+
+struct intent *intent_of_scope(const struct intent *in, const struct change_scope *a)
+{
+    struct intent *part = intent_new();
+    const struct object *o;
+    for (int kind = KIND_CLUSTER; kind <= KIND_NODE; kind++)
+        for (size_t i = 0; (o = intent_each(in, kind, &i));)
+            part_add(part, intent_item(in, &o->id));
+    intent_add_scope(part, in, &a->ids);
     return part;
 }

@@ -117,6 +117,8 @@ const struct item *names_namesake(const struct intent *in, const struct object *
  * end's), and those that its fields mention: another object's, a role's, or a bare interface's. */
 typedef void (*mention_fn)(void *ctx, const char *name);
 void object_names(const struct object *o, mention_fn fn, void *ctx);
+/* Those that kar derives from its id, which no other object can have or mention. */
+void object_device_names(const struct object *o, mention_fn fn, void *ctx);
 void object_mentions(const struct object *o, mention_fn fn, void *ctx);
 /* The same without its references (intent/reference.h). */
 void object_uses(const struct object *o, mention_fn fn, void *ctx);
@@ -127,6 +129,8 @@ void object_shares(const struct object *o, mention_fn fn, void *ctx);
 void object_ips(const struct object *o, mention_fn fn, void *ctx);
 /* The MAC and IP addresses of a port's guest, whatever its network, for mentions_each_ip. */
 void port_member_keys(const struct object *o, bool with_ips, mention_fn fn, void *ctx);
+/* The same for the ports of the hosts that a router forwards. */
+void router_host_port_keys(const struct object *o, mention_fn fn, void *ctx);
 struct mentions *mentions_new(void);
 void mentions_free(struct mentions *m);
 /* As names_add and names_remove. */
@@ -144,6 +148,9 @@ void mentions_each_tunnel(
     const struct intent *in, const char *node, const char *name, mentioned_fn fn, void *ctx);
 /* The objects that have the address, or lead to it as their gateway, on any node. */
 void mentions_each_ip(const struct intent *in, const char *ip, mentioned_fn fn, void *ctx);
+/* The objects of all nodes that are attached to this name or refer to it: ports, switches by their
+ * uplink, overlays by their router or firewalls, and firewalls by their rules. */
+void mentions_each_user(const struct intent *in, const char *name, mentioned_fn fn, void *ctx);
 /* The objects that name this claim (ledger_named). */
 void mentions_each_claim(
     const struct intent *in, enum claim_type type, const char *key, mentioned_fn fn, void *ctx);
@@ -153,5 +160,6 @@ void mentions_each_claim(
 void orders_follow(struct intent *in, size_t place, const struct face *was, bool piecewise);
 void orders_copy(struct intent *dst, const struct intent *src);
 void orders_done(struct intent *in);
+void orders_forget(struct intent *in);
 
 #endif

@@ -3,8 +3,8 @@
  *
  * Made when it is first asked for; then it follows each change. Names compare in lower case. A
  * local object is listed under its node, so that a name which every host has ("vmbr0") finds those
- * of one. Only a keyed 64-bit hash of each name is kept: a collision would add one object to what
- * is looked at around a change. */
+ * of one. Only a keyed 32-bit hash of each name is kept: a collision adds unrelated objects to
+ * a result, which callers tolerate. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +15,7 @@
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router.h"
 #include "intent/kinds/vale.h"
 #include "intent/ledger/port_address.h"
 #include "intent/reference.h"
@@ -23,8 +24,7 @@
 enum { KEY_TEXT = NODE_NAME_MAX + 1 + IFNAME_KEY }; /* node "/" name */
 
 struct mention {
-    uint64_t key;
-    uint32_t place, next; /* next: its number, from 1 */
+    uint32_t key, place, next; /* next: its number, from 1 */
 };
 
 struct mentions {
@@ -92,6 +92,15 @@ void object_names(const struct object *o, mention_fn fn, void *ctx)
         fn(ctx, ifname_of_peer(o, name));
 }
 
+void object_device_names(const struct object *o, mention_fn fn, void *ctx)
+{
+    char name[IFNAME_BYTES];
+    if (value_get(o->spec, "rate_mbit"))
+        fn(ctx, ifname_of_queue(&o->id, name));
+    for (enum exit_link link = 0; o->kind == KIND_ROUTER && link <= EXIT_TRANSIT; link++)
+        fn(ctx, exit_link_name(&o->id, link, name));
+}
+
 void object_shares(const struct object *o, mention_fn fn, void *ctx)
 {
     char tag[16];
@@ -113,7 +122,10 @@ static void ips_of_value(const struct value *v, mention_fn fn, void *ctx)
 
 void object_ips(const struct object *o, mention_fn fn, void *ctx)
 {
+    struct ip ip;
     port_index_keys(o, fn, ctx);
+    for (size_t i = 0; o->kind == KIND_ROUTER && router_each_outside_address(o, &i, &ip);)
+        fn(ctx, ip_format(&ip, (char[IP_TEXT]){0}));
     if (!(K_ADDRESSED & 1u << o->kind))
         return;
     ips_of_value(value_get(o->spec, "address"), fn, ctx);
@@ -142,6 +154,18 @@ void port_member_keys(const struct object *o, bool with_ips, mention_fn fn, void
         fn(ctx, key);
 }
 
+void router_host_port_keys(const struct object *o, mention_fn fn, void *ctx)
+{
+    struct router_forward f;
+    char key[32];
+    if (o->kind != KIND_ROUTER || router_exit_of(o).type != EXIT_HOST)
+        return;
+    for (size_t i = 0; router_each_forward(o, &i, &f);) {
+        snprintf(key, sizeof(key), "#%d/%u/%u", (int)f.type, f.to.family, f.port);
+        fn(ctx, key);
+    }
+}
+
 /* --- the index -------------------------------------------------------------------------------- */
 
 struct filing;
@@ -153,14 +177,14 @@ struct filing {
     filing_fn fn;
 };
 
-static uint64_t key_of(const struct mentions *m, const char *node, const char *name)
+static uint32_t key_of(const struct mentions *m, const char *node, const char *name)
 {
     char text[KEY_TEXT];
     size_t n = strnlen(node, NODE_NAME_MAX);
     memcpy(text, node, n);
     text[n] = '/';
     ifname_key(name, text + n + 1);
-    return map_hash(m->seed, text, strlen(text));
+    return (uint32_t)map_hash(m->seed, text, strlen(text));
 }
 
 static const char *filed_under(const struct object *o)
@@ -171,7 +195,7 @@ static const char *filed_under(const struct object *o)
 /* No node is called so. */
 #define ANYWHERE "*"
 
-static uint32_t *head_of(const struct mentions *m, uint64_t key)
+static uint32_t *head_of(const struct mentions *m, uint32_t key)
 {
     return &m->heads[key & (m->heads_n - 1)];
 }
@@ -213,7 +237,7 @@ static void file_under(const struct filing *f, const char *node, const char *nam
 static void take_out(const struct filing *f, const char *node, const char *name)
 {
     struct mentions *m = f->m;
-    uint64_t key = key_of(m, node, name);
+    uint32_t key = key_of(m, node, name);
     for (uint32_t *at = head_of(m, key); *at; at = &m->all.v[*at - 1].next) {
         uint32_t number = *at;
         struct mention *x = &m->all.v[number - 1];
@@ -234,7 +258,7 @@ static void with_name(void *ctx, const char *name)
 
 /* What tunnels and ports mention is filed apart, so that a search for the other objects of a name
  * need not go through thousands of them. */
-enum { BY_TUNNEL = '^', BY_PORT = '+' };
+enum { BY_TUNNEL = '^', BY_PORT = '+', BY_USER = '>' };
 
 static char *apart(char by, const char *name, char ret_key[IFNAME_KEY + 1])
 {
@@ -257,6 +281,16 @@ static void with_ip(void *ctx, const char *ip)
 {
     struct filing *f = ctx;
     f->fn(f, ANYWHERE, ip);
+}
+
+static void with_used(void *ctx, const char *name)
+{
+    with_ip(ctx, apart(BY_USER, name, (char[IFNAME_KEY + 1]){0}));
+}
+
+static void with_reference(void *ctx, const struct reference *ref)
+{
+    with_used(ctx, ref->name->s);
 }
 
 /* Those of a tunnel are longer than a name. */
@@ -291,7 +325,12 @@ static void each_key(const struct intent *in, size_t place, filing_fn fn)
     object_shares(o, with_name, &f);
     object_ips(o, with_ip, &f);
     port_member_keys(o, true, with_ip, &f);
+    router_host_port_keys(o, with_ip, &f);
     ledger_named(in, o, with_claim, &f);
+    if ((K(PORT) | K(SWITCH)) & 1u << o->kind)
+        object_mentions(o, with_used, &f);
+    else if ((K(OVERLAY) | K(FIREWALL)) & 1u << o->kind)
+        references_each(o, with_reference, &f);
 }
 
 void mentions_add(struct intent *in, size_t place)
@@ -334,7 +373,7 @@ static void each_filed(const struct intent *in, const char *node, const char *un
     const char *name, mentioned_fn fn, void *ctx)
 {
     const struct mentions *m = in->mentions;
-    uint64_t key = key_of(m, under, name);
+    uint32_t key = key_of(m, under, name);
     for (uint32_t i = *head_of(m, key); i; i = m->all.v[i - 1].next) {
         if (m->all.v[i - 1].key != key)
             continue;
@@ -399,6 +438,11 @@ static void each_anywhere(const struct intent *in, const char *name, mentioned_f
 void mentions_each_ip(const struct intent *in, const char *ip, mentioned_fn fn, void *ctx)
 {
     each_anywhere(in, ip, fn, ctx);
+}
+
+void mentions_each_user(const struct intent *in, const char *name, mentioned_fn fn, void *ctx)
+{
+    each_anywhere(in, apart(BY_USER, name, (char[IFNAME_KEY + 1]){0}), fn, ctx);
 }
 
 void mentions_each_claim(

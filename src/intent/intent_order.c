@@ -76,6 +76,14 @@ void orders_done(struct intent *in)
     free(in->orders);
 }
 
+void orders_forget(struct intent *in)
+{
+    for (size_t i = 0; i < ORDERS; i++)
+        in->orders->of[i].valid = false;
+    for (size_t i = 0; i < NODE_ORDERS; i++)
+        in->orders->on[i].order.valid = false;
+}
+
 static void order_follow(const struct intent *in, struct order *o, uint32_t place, bool before,
     bool after, bool piecewise)
 {

@@ -1,262 +1,21 @@
-/* scope.c: walks from the changed objects to all objects that affect them or depend on them.
- *
- *     port ─── parent ───► switch ── above it: all its ports, VLANs, their dependants …
- *                            └── below it: its uplink, its parents …, and its other users
- *
- * Follows names, each once in each direction, so that a switch with many ports is walked once.
- * References (a router, a firewall, a mirror) are followed only downwards. A port of an overlay
- * with a router or a firewall does not add the overlay's other ports (docs/adr/0058). */
+/* scope.c: decides whether a change has a scope, and collects it from the revisions of the changed
+ * objects before and after the change (scope_walk.h, scope_tenant.h). */
 #include "intent/scope.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/count_limit.h"
 #include "intent/kinds/encapsulation.h"
+#include "intent/kinds/encryption.h"
 #include "intent/kinds/ends.h"
-#include "intent/kinds/firewall.h"
-#include "intent/kinds/guest_port.h"
-#include "intent/kinds/router_exit.h"
+#include "intent/scope_rivals.h"
+#include "intent/scope_tenant.h"
 
-enum way {
-    UP = 1 << 0,     /* objects that have or refer to the name, and their dependants */
-    DOWN = 1 << 1,   /* the object that has the name, and its dependencies */
-    BESIDE = 1 << 2, /* only the objects that refer to the name */
-};
-
-struct step {
-    char name[IFNAME_KEY];
-    enum way way;
-};
-
-struct walk {
-    const struct intent *in;
-    const struct ledger *l;
-    const char *node;
-    const struct value *roles; /* of the node, or NULL */
-    struct change_scope *ret;
-    struct map seen; /* the directions and names queued so far */
-    struct {
-        struct step *v;
-        size_t n, cap;
-    } steps;                 /* remaining */
-    const struct step *step; /* the current one */
-    bool is_unbounded;       /* an object's dependants cannot be found */
-};
-
-struct naming {
-    struct walk *w;
-    enum way way;
-};
-
-static struct walk walk_on(
-    const struct intent *in, const struct ledger *l, const char *node, struct change_scope *ret)
-{
-    const struct object *o = intent_node(in, node);
-    const struct value *roles = o ? value_get(o->spec, "roles") : NULL;
-    return (struct walk){.in = in,
-        .l = l,
-        .node = node,
-        .roles = value_is(roles, VALUE_MAP) ? roles : NULL,
-        .ret = ret};
-}
-
-static const char *meant(const struct walk *w, const char *name)
-{
-    return w->roles && value_get(w->roles, name) ? intent_ifname(w->in, w->node, name) : name;
-}
-
-/* Queues a step. A role and its interface count as one name. */
-static void go(void *ctx, const char *name)
-{
-    const struct naming *n = ctx;
-    struct walk *w = n->w;
-    char key[IFNAME_KEY + 1] = {'a' + (char)n->way};
-    struct step s = {.way = n->way};
-    ifname_key(meant(w, name), s.name);
-    memcpy(key + 1, s.name, sizeof(s.name));
-    if (!map_set_str(&w->seen, key, w))
-        VEC_PUSH(&w->steps, s);
-}
-
-static void go_mentioned(struct walk *w, const struct object *o, enum way way)
-{
-    (way == DOWN ? object_mentions : object_uses)(o, go, &(struct naming){w, way});
-}
-
-static void go_named(struct walk *w, const struct object *o, enum way way)
-{
-    object_names(o, go, &(struct naming){w, way});
-    object_shares(o, go, &(struct naming){w, way});
-}
-
-static bool has_name(const struct walk *w, const struct object *o, const char *name)
-{
-    return ifname_same(o->name, name) || ifname_same(meant(w, o->name), name);
-}
-
-static void add(struct change_scope *a, const object_id *id)
-{
-    map_set(&a->ids, id->b, sizeof(id->b), a);
-}
-
-/* Also adds a namesake on another node, so that messages still qualify the name. */
-static void add_named(void *ctx, const struct object *o)
-{
-    struct walk *w = ctx;
-    const struct item *other = nodes_is_local(&o->nodes) ? names_namesake(w->in, o) : NULL;
-    add(w->ret, &o->id);
-    if (other)
-        add(w->ret, &other->pub.id);
-}
-
-/* Adds the claim's owner, and the other objects that request it. */
-static void claimed(void *ctx, enum claim_type type, const char *key)
-{
-    struct walk *w = ctx;
-    const struct claim *held = w->l ? ledger_claim_rival(w->l, type, key, NULL) : NULL;
-    const object_id *id = held ? &held->holder : NULL;
-    const struct object *holder = id ? intent_get(w->in, id) : NULL;
-    mentions_each_claim(w->in, type, key, add_named, w);
-    if (holder)
-        add_named(w, holder);
-    else if (id)
-        add(w->ret, id);
-}
-
-/* Adds the underlay interfaces, which have the addresses of the tunnel's endpoints. */
-static void add_carriers(struct walk *w, const struct object *tunnel)
-{
-    struct ends ends;
-    ends_of(w->in, tunnel, &ends);
-    for (size_t i = 0; i < ends.n; i++) {
-        const struct object *o = end_carrier(w->in, &ends.v[i]);
-        if (o)
-            add_named(w, o);
-    }
-    ends_done(&ends);
-}
-
-static void add_object(struct walk *w, const struct object *o)
-{
-    add_named(w, o);
-    ledger_named(w->in, o, claimed, w);
-    if (K_TUNNELS & 1u << o->kind)
-        add_carriers(w, o);
-}
-
-static void reached(void *ctx, const struct object *o)
-{
-    struct walk *w = ctx;
-    const struct step s = *w->step;
-    if ((s.way == DOWN || o->kind == KIND_FIREWALL) && !has_name(w, o, s.name))
-        return;
-    /* An exit is a port of its switch, and is rendered from all overlays of its router. */
-    w->is_unbounded |= s.way != DOWN && (K(ROUTER) | K(FIREWALL)) & 1u << o->kind;
-    add_object(w, o);
-    if (s.way == UP)
-        go_named(w, o, UP);
-    if (s.way != BESIDE)
-        go_mentioned(w, o, DOWN);
-}
-
-/* A tunnel affects its underlay interface, but not the other users of that interface. */
-static void each_of_name(struct walk *w, const char *name)
-{
-    (w->step->way == DOWN ? mentions_each_but_ports : mentions_each)(
-        w->in, w->node, name, reached, w);
-    if (w->step->way == UP)
-        mentions_each_tunnel(w->in, w->node, name, reached, w);
-}
-
-static void step_go(struct walk *w, const struct step *s)
-{
-    w->step = s;
-    each_of_name(w, s->name);
-    for (size_t i = 0; w->roles && i < w->roles->n; i++)
-        if (ifname_same(meant(w, w->roles->keys[i]), s->name))
-            each_of_name(w, w->roles->keys[i]);
-}
-
-/* For the object's parent, also visits the other users of the parent's own parent. */
-static void hangs_on(void *ctx, const struct object *o)
-{
-    struct walk *w = ctx;
-    if (has_name(w, o, w->step->name))
-        go_mentioned(w, o, BESIDE);
-}
-
-static void ip_of(void *ctx, const char *ip)
-{
-    struct walk *w = ctx;
-    mentions_each_ip(w->in, ip, add_named, w);
-}
-
-/* Takes the remaining steps. Returns whether the scope is still small and complete. */
-static enum scope_limit walk_end(struct walk *w)
-{
-    while (w->steps.n && w->ret->ids.n <= SCOPE_OBJECTS_MAX) {
-        const struct step s = w->steps.v[--w->steps.n];
-        step_go(w, &s);
-    }
-    map_done(&w->seen);
-    free(w->steps.v);
-    if (w->is_unbounded)
-        return NO_SCOPE_TENANTS;
-    return w->ret->ids.n <= SCOPE_OBJECTS_MAX ? SCOPE_FOUND : NO_SCOPE_SIZE;
-}
-
-struct sharing {
-    const struct object *overlay;
-    bool is_shared;
-};
-
-static void note_sharing(void *ctx, const struct object *o)
-{
-    struct sharing *s = ctx;
-    s->is_shared |= o != s->overlay && o->kind != KIND_FIREWALL;
-}
-
-/* Whether the port and the other ports of its overlay have nothing in common but their bridge: no
- * VLANs, no host-side MAC address, and no switch above the overlay. */
-static bool is_independent(const struct walk *w, const struct object *o)
-{
-    struct sharing s = {o->kind == KIND_PORT ? port_overlay(w->in, o) : NULL, false};
-    if (!s.overlay || !(overlay_is_routed(s.overlay) || value_get(s.overlay->spec, "firewall")) ||
-        value_get(o->spec, "mac") || value_get(o->spec, "vlan") || value_get(o->spec, "trunk"))
-        return false;
-    mentions_each_but_ports(w->in, w->node, s.overlay->name, note_sharing, &s);
-    return !s.is_shared;
-}
-
-static void walk_from(struct walk *w, const struct object *o)
-{
-    add_object(w, o);
-    object_ips(o, ip_of, w);
-    size_t from = w->steps.n;
-    go_named(w, o, UP);
-    if (is_independent(w, o)) {
-        go_mentioned(w, o, DOWN);
-        return;
-    }
-    if (K_TUNNELS & 1u << o->kind) {
-        go_mentioned(w, o, DOWN);
-        go_mentioned(w, o, BESIDE);
-    } else {
-        go_mentioned(w, o, UP);
-    }
-    for (size_t i = from, to = w->steps.n; i < to; i++) {
-        const struct step s = w->steps.v[i];
-        w->step = &s;
-        mentions_each_but_ports(w->in, w->node, s.name, hangs_on, w);
-    }
-    go_mentioned(w, o, DOWN);
-}
+/* --- limits ----------------------------------------------------------------------------------- */
 
 static size_t count(const struct intent *in, const char *node, unsigned kinds)
 {
@@ -324,122 +83,28 @@ static bool is_scoped(const struct object *o)
     return scoped;
 }
 
-/* A forward depends on the address and the nodes of its port, and on rivals for that address. */
-static bool is_forward_target(const struct intent *in, const struct object *port)
-{
-    const struct object *router = port_router(in, port);
-    struct router_forward f;
-    for (size_t i = 0; router && router_each_forward(router, &i, &f);) {
-        if (forward_matches(in, &f, port))
-            return true;
-        if (!f.to_name[0])
-            continue;
-        forward_resolve(in, router, &f);
-        if (forward_matches(in, &(struct router_forward){.to = f.to}, port))
-            return true;
-    }
-    return false;
-}
-
-struct twin_search {
-    const struct intent *in;
-    const struct object *port, *routed_overlay;
-    bool found;
-};
-
-static void note_twin(void *ctx, const struct object *o)
-{
-    struct twin_search *s = ctx;
-    s->found |= o->kind == KIND_PORT && !ID_EQ(&o->id, &s->port->id) &&
-                (!s->routed_overlay || port_overlay(s->in, o) != s->routed_overlay);
-}
-
-static void find_twins(void *ctx, const char *key)
-{
-    const struct twin_search *s = ctx;
-    mentions_each_ip(s->in, key, note_twin, ctx);
-}
-
-/* A firewall has an address once for a whole network, which may be several overlays or switches.
- * Whether a port outside the scope may have one of this port's addresses. */
-static bool has_twin(const struct intent *in, const struct object *port)
-{
-    const struct object *overlay = port_overlay(in, port);
-    struct twin_search s = {in, port, overlay_is_routed(overlay) ? overlay : NULL, false};
-    if (port_firewalls_of(in, port).filters_in)
-        port_member_keys(port, !s.routed_overlay, find_twins, &s);
-    return s.found;
-}
-
-/* Exits block the underlays of all overlays, and firewalls tell networks apart by their switches,
- * on every node. */
-static bool may_affect_tenants(const struct intent *in, const struct object *o)
-{
-    if (o->kind == KIND_PORT)
-        return is_forward_target(in, o) || has_twin(in, o);
-    return intent_each(in, KIND_FIREWALL, &(size_t){0}) || exits_exist(in);
-}
-
-/* Other nodes have its addresses in the sets of firewalls and guards. */
-static bool is_rendered_everywhere(const struct intent *in, const struct object *o)
-{
-    return o->kind == KIND_PORT &&
-           (value_get(o->spec, "shared") || port_firewalls_of(in, o).filters_in);
-}
-
-static enum scope_limit object_limit(const struct intent *in, const struct object *o)
+static enum scope_limit object_limit(
+    const struct scope_search *s, const struct change *c, const struct object *o)
 {
     const char *node;
     if (!is_scoped(o))
         return K_INCREMENTAL & 1u << o->kind ? NO_SCOPE_FIELD : NO_SCOPE_KIND;
-    if (may_affect_tenants(in, o))
-        return NO_SCOPE_TENANTS;
-    if (K_TUNNELS & 1u << o->kind && depends_on_routes(in, o))
+    enum scope_limit limit = tenant_limit(s, c, o);
+    if (limit)
+        return limit;
+    if (K_TUNNELS & 1u << o->kind && depends_on_routes(s->in, o))
         return NO_SCOPE_ROUTING;
-    for (size_t i = 0; (node = intent_each_node_of(in, o, &i));)
-        if (moves_ways(in, o, node) || shares_default_route(in, o, node))
+    for (size_t i = 0; is_addressed(o) && (node = intent_each_node_of(s->in, o, &i));)
+        if (moves_ways(s->in, o, node) || shares_default_route(s->in, o, node))
             return NO_SCOPE_ROUTING;
-    return SCOPE_FOUND;
+    /* The name of an object without nodes may be in use on any node. */
+    return intent_each_node_of(s->in, o, &(size_t){0}) ? SCOPE_FOUND : NO_SCOPE_PLACEMENT;
 }
 
 bool intent_is_elsewhere(const struct intent *in, const struct object *o, const char *node)
 {
-    bool is = is_scoped(o) && !intent_on_node(in, o, node);
-    return is && !moves_ways(in, o, node) && !may_affect_tenants(in, o) &&
-           !is_rendered_everywhere(in, o);
-}
-
-/* here: the node that will render the scope; may be NULL. */
-static enum scope_limit scope_object(const struct intent *in, const struct ledger *l,
-    const struct object *o, const char *here, struct change_scope *ret)
-{
-    const char *node;
-    size_t nodes = 0;
-    enum scope_limit limit = object_limit(in, o);
-    for (size_t i = 0; !limit && (node = intent_each_node_of(in, o, &i)); nodes++) {
-        struct walk w = walk_on(in, l, node, ret);
-        walk_from(&w, o);
-        limit = walk_end(&w);
-    }
-    if (!limit && here && !intent_on_node(in, o, here) && is_rendered_everywhere(in, o)) {
-        struct walk w = walk_on(in, l, here, ret);
-        go_mentioned(&w, o, DOWN);
-        limit = walk_end(&w);
-    }
-    /* The name of an object without nodes may be in use on any node. */
-    return limit || nodes > 0 ? limit : NO_SCOPE_PLACEMENT;
-}
-
-/* Covers all revisions, since the change may put another one into effect. */
-static enum scope_limit scope_entry(const struct intent *in, const struct ledger *l,
-    const object_id *id, const char *here, struct change_scope *ret)
-{
-    const struct entry *e = intent_entry(in, id);
-    enum scope_limit limit = SCOPE_FOUND;
-    for (size_t i = 0; !limit && e && i < e->revs_n; i++)
-        if (e->revs[i]->type == OP_PUT)
-            limit = scope_object(in, l, e->revs[i]->object, here, ret);
-    return limit;
+    return is_scoped(o) && !intent_on_node(in, o, node) && !moves_ways(in, o, node) &&
+           tenant_is_elsewhere(in, o, node);
 }
 
 /* The object's uplink, if that is a host interface or a bond; else NULL. */
@@ -471,11 +136,12 @@ static bool moves_host_rows(const struct intent *in, const struct op *op)
     return moves;
 }
 
-/* Whether it changes between local and spanning; namesakes may then be outside the scope. */
+/* Whether it changes between local and spanning, so that its name may mean another object outside
+ * the scope. Only objects of its own network refer to a port. */
 static bool becomes_local(const struct intent *in, const struct op *op)
 {
     const struct object *was = intent_get(in, &op->object->id);
-    return was && op->type == OP_PUT &&
+    return was && was->kind != KIND_PORT && op->type == OP_PUT &&
            nodes_is_local(&was->nodes) != nodes_is_local(&op->object->nodes);
 }
 
@@ -516,7 +182,7 @@ static bool reaches_device_per_end(
     const struct intent *in, const struct change *c, const struct change_scope *a)
 {
     const void *id;
-    for (size_t i = 0; i < c->ops_n; i++)
+    for (size_t i = 0; c && i < c->ops_n; i++)
         if (overlay_has_device_per_end(c->ops[i].object))
             return true;
     for (size_t i = 0; map_each(&a->ids, &i, &id, NULL, NULL);) {
@@ -540,89 +206,161 @@ static enum scope_limit op_limit(const struct intent *in, const struct op *op)
     return moves_host_rows(in, op) ? NO_SCOPE_HOST_UPLINK : SCOPE_FOUND;
 }
 
-static enum scope_limit scope_change(const struct intent *in, const struct ledger *l,
-    const struct change *c, const char *here, struct change_scope *ret)
+/* --- collecting ------------------------------------------------------------------------------- */
+
+struct revisions {
+    const struct object **v;
+    size_t n, cap;
+};
+
+static void revisions_add(void *ctx, const struct object *o)
 {
-    if (c->ops_n == 0 || c->ops_n > SCOPE_OPS_MAX)
-        return NO_SCOPE_SIZE;
-    if (change_may_exceed_count(in, c)) /* a scope cannot count */
-        return NO_SCOPE_SWITCH_LIMIT;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
-        enum scope_limit limit = op_limit(in, op);
-        if (!limit)
-            limit = scope_entry(in, l, &op->object->id, here, ret);
-        if (!limit && op->type != OP_DELETE)
-            limit = scope_object(in, l, op->object, here, ret);
-        if (limit)
-            return limit;
-        add(ret, &op->object->id);
-        ret->changed[ret->changed_n++] = op->object->id;
-    }
-    if (moves_ways_around(in, c, ret))
-        return NO_SCOPE_ROUTING;
-    if (reaches_vale(in, ret))
-        return NO_SCOPE_FAST_SWITCH;
-    return reaches_device_per_end(in, c, ret) ? NO_SCOPE_DEVICE_PER_ENDPOINT : SCOPE_FOUND;
+    struct revisions *l = ctx;
+    VEC_PUSH(l, o);
 }
 
-enum scope_limit change_scope_find(const struct intent *in, const struct ledger *l,
-    const struct change *c, const char *here, struct change_scope *ret)
+/* All revisions count, since a change may put another one into effect. */
+static void revisions_add_entry(struct revisions *l, const struct intent *in, const object_id *id)
+{
+    const struct entry *e = intent_entry(in, id);
+    for (size_t i = 0; e && i < e->revs_n; i++)
+        if (e->revs[i]->type == OP_PUT)
+            revisions_add(l, e->revs[i]->object);
+}
+
+/* Whether the object keeps its name and nodes, so that the references to it keep their meaning. */
+static bool keeps_its_place(const struct intent *in, const struct change *c, const object_id *id)
+{
+    const struct entry *e = intent_entry(in, id);
+    const struct object *was = intent_get(in, id);
+    for (const struct op *op = c ? c->ops : NULL; c && op < c->ops + c->ops_n; op++)
+        if (ID_EQ(&op->object->id, id) &&
+            (!was || op->type != OP_PUT || entry_status(e) != CHANGE_COMMITTED || e->revs_n > 1 ||
+                strcmp(was->name, op->object->name) != 0 ||
+                !nodes_equal(&was->nodes, &op->object->nodes)))
+            return false;
+    return true;
+}
+
+static enum scope_limit walk_on_node(
+    struct scope_search *s, const struct change *c, const struct object *o, const char *node)
+{
+    bool is_referenced = (K(ROUTER) | K(FIREWALL)) & 1u << o->kind;
+    if (!intent_on_node(s->in, o, node) || (is_referenced && keeps_its_place(s->in, c, &o->id)))
+        return scope_walk_below(s, &o, 1, node);
+    return scope_walk_from(s, o, node);
+}
+
+static enum scope_limit add_wireguard_twin(
+    struct scope_search *s, const struct change *c, const struct object *o)
+{
+    const struct object *twin = overlay_wireguard_twin(s->in, c, o);
+    if (!twin)
+        return NO_SCOPE_FIELD;
+    scope_add(s, twin);
+    return s->here && intent_on_node(s->in, twin, s->here) ? scope_walk_below(s, &twin, 1, s->here)
+                                                           : SCOPE_FOUND;
+}
+
+static enum scope_limit add_revision(
+    struct scope_search *s, const struct change *c, const struct object *o)
+{
+    const char *node;
+    enum scope_limit limit = object_limit(s, c, o);
+    if (limit)
+        return limit;
+    scope_add(s, o);
+    if (overlay_is_encrypted(o))
+        limit = add_wireguard_twin(s, c, o);
+    /* What a port is attached to on its own node decides which firewalls' rules admit it. */
+    bool walks_others = s->use == SCOPE_FOR_RULES || o->kind == KIND_PORT;
+    for (size_t i = 0; !limit && walks_others && (node = intent_each_node_of(s->in, o, &i));)
+        if (!s->here || strcmp(node, s->here) != 0)
+            limit = s->use == SCOPE_FOR_RULES ? walk_on_node(s, c, o, node)
+                                              : scope_walk_below(s, &o, 1, node);
+    if (!limit && s->here && !intent_is_elsewhere(s->in, o, s->here))
+        limit = walk_on_node(s, c, o, s->here);
+    return limit;
+}
+
+static enum scope_limit add_tenants(
+    struct scope_search *s, const struct change *c, struct revisions *l)
+{
+    for (size_t i = 0, n = l->n; i < n; i++)
+        if (l->v[i]->kind == KIND_FIREWALL && !keeps_its_place(s->in, c, &l->v[i]->id))
+            tenant_each_referrer(s->in, l->v[i], revisions_add, l);
+    return tenant_scope_add(s, l->v, l->n);
+}
+
+/* Frees `l`. */
+static enum scope_limit collect(const struct scope_request *q, const struct change *c,
+    struct revisions *l, struct change_scope *ret)
+{
+    struct scope_search s = {q->in, q->ledger, q->here, q->use, ret};
+    enum scope_limit limit = SCOPE_FOUND;
+    ret->has_tenants = q->with_tenants;
+    for (size_t i = 0; i < l->n && !ret->has_tenants; i++)
+        ret->has_tenants = tenant_scope_is_needed(&s, c, l->v[i]);
+    for (size_t i = 0; i < l->n && !limit; i++)
+        limit = add_revision(&s, c, l->v[i]);
+    if (!limit && ret->has_tenants)
+        limit = add_tenants(&s, c, l);
+    map_done(&s.expanded);
+    free(l->v);
+    if (!limit && reaches_vale(q->in, ret))
+        return NO_SCOPE_FAST_SWITCH;
+    return !limit && reaches_device_per_end(q->in, c, ret) ? NO_SCOPE_DEVICE_PER_ENDPOINT : limit;
+}
+
+static enum scope_limit scope_change(
+    const struct scope_request *q, const struct change *c, struct change_scope *ret)
+{
+    struct revisions l = {0};
+    enum scope_limit limit = SCOPE_FOUND;
+    if (c->ops_n == 0 || c->ops_n > SCOPE_OPS_MAX)
+        return NO_SCOPE_SIZE;
+    if (q->use == SCOPE_FOR_RULES && change_may_exceed_count(q->in, c)) /* a scope cannot count */
+        return NO_SCOPE_SWITCH_LIMIT;
+    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+        if ((limit = op_limit(q->in, op)))
+            return limit;
+    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+        revisions_add_entry(&l, q->in, &op->object->id);
+        if (op->type != OP_DELETE)
+            revisions_add(&l, op->object);
+        map_set(&ret->ids, op->object->id.b, ID_BYTES, ret);
+    }
+    limit = collect(q, c, &l, ret);
+    return !limit && moves_ways_around(q->in, c, ret) ? NO_SCOPE_ROUTING : limit;
+}
+
+static enum scope_limit found_or_empty(enum scope_limit limit, struct change_scope *scope)
+{
+    if (limit)
+        change_scope_done(scope);
+    return limit;
+}
+
+enum scope_limit change_scope_find(
+    const struct scope_request *q, const struct change *c, struct change_scope *ret)
 {
     *ret = (struct change_scope){0};
-    enum scope_limit limit = scope_change(in, l, c, here, ret);
-    if (limit)
-        change_scope_done(ret);
-    return limit;
+    return found_or_empty(scope_change(q, c, ret), ret);
+}
+
+enum scope_limit object_scope_find(const struct scope_request *q, const struct intent *past,
+    const object_id *id, struct change_scope *ret)
+{
+    struct revisions l = {0};
+    *ret = (struct change_scope){0};
+    revisions_add_entry(&l, q->in, id);
+    if (past)
+        revisions_add_entry(&l, past, id);
+    return found_or_empty(collect(q, NULL, &l, ret), ret);
 }
 
 void change_scope_done(struct change_scope *a)
 {
     map_done(&a->ids);
     *a = (struct change_scope){0};
-}
-
-/* --- names ------------------------------------------------------------------------------------ */
-
-struct search {
-    const char *name;
-    bool found;
-};
-
-static void search_name(void *ctx, const char *name)
-{
-    struct search *s = ctx;
-    s->found |= ifname_same(name, s->name);
-}
-
-bool object_refers_to(const struct object *o, const char *name)
-{
-    struct search s = {name, false};
-    object_mentions(o, search_name, &s);
-    return s.found;
-}
-
-struct telling {
-    const struct walk *names;
-    void (*fn)(void *ctx, const char *name);
-    void *ctx;
-};
-
-static void tell(void *ctx, const char *name)
-{
-    const struct telling *t = ctx;
-    t->fn(t->ctx, meant(t->names, name));
-}
-
-void intent_ifnames(
-    const struct intent *in, const char *node, void (*fn)(void *ctx, const char *name), void *ctx)
-{
-    struct walk w = walk_on(in, NULL, node, NULL);
-    struct telling t = {&w, fn, ctx};
-    const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(in, node, -1, &i));) {
-        if (schema_kinds[o->kind].is_managed)
-            continue;
-        object_names(o, tell, &t);
-        object_mentions(o, tell, &t);
-    }
 }

@@ -83,8 +83,8 @@ enum {
      SINCE_ON_NODE(0_3), .label = "point-to-point peers", .group = GROUP_ROUTING, \
      .help = "other end of a point-to-point address; the nth peer of an IP family belongs to the nth address " \
              "of that family, whose prefix length then applies to the peer"}
-#define ASSIGNED_FIELD \
-    {"assigned", F_PREFIX, READ_ONLY | LIST | PER_NODE, .acts = "RTM_NEWADDR, IFA_LOCAL", \
+#define ASSIGNED_FIELD(flags) \
+    {"assigned", F_PREFIX, READ_ONLY | LIST | PER_NODE | (flags), .acts = "RTM_NEWADDR, IFA_LOCAL", \
      SINCE_OPTIONAL(0_3), .label = "assigned addresses", \
      .help = "addresses that kar has assigned to each node; those in a document are used for nodes that have " \
              "none yet, if they are free"}
@@ -93,7 +93,7 @@ enum {
      SINCE(0_3), .label = "address pools", \
      .help = "subnet, or range FIRST-LAST/LENGTH, from which every node without an address gets its own; " \
              "one address from each pool"}, \
-    ASSIGNED_FIELD
+    ASSIGNED_FIELD(0)
 #define FORWARDING_FIELD(flags) \
     {"forwarding", F_ENUM, LIST | (flags), .of = schema_ip_families, .acts = "net.ipv4.conf.all.forwarding, net.ipv6.conf.all.forwarding", \
      SINCE_ON_NODE(0_3), .label = "IP forwarding", .group = GROUP_ROUTING, \

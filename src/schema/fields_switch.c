@@ -163,7 +163,7 @@ const struct field port_fields[] = {
     {"firewall", F_REF, LIST | SCOPED, .refs = K(FIREWALL), .acts = "nftables table bridge kar",
      SINCE(0_3), .label = "firewalls", .group = GROUP_SECURITY,
      .help = "firewalls of the port; a connection passes if any of these, or of its overlay's, allows it"},
-    {"rate_mbit", F_UINT, 0, {1, 400000}, .unit = "Mbit/s", .acts = "tc tbf, and an IFB device",
+    {"rate_mbit", F_UINT, SCOPED, {1, 400000}, .unit = "Mbit/s", .acts = "tc tbf, and an IFB device",
      SINCE(0_3), .label = "rate limit", .group = GROUP_SECURITY,
      .help = "bandwidth limit in each direction; unset: no limit"},
     {"flood_pps", F_UINT, SCOPED, {0, 10000000}, .unit = "pps", .acts = "nftables table bridge kar",
@@ -181,7 +181,7 @@ const struct field port_fields[] = {
      SINCE_ON_NODE(0_4), .label = "MAC address limit", .group = GROUP_SECURITY,
      .help = "source MAC addresses that a guest without a guard may use per minute; 0: no limit; unset: 1024 in an "
              "overlay with a router, else no limit"},
-    {"mirror", F_REF, 0, .refs = K(PORT), .acts = "tc mirred",
+    {"mirror", F_REF, SCOPED, .refs = K(PORT), .acts = "tc mirred",
      SINCE(0_3), .label = "mirror to port", .group = GROUP_SECURITY,
      .help = "port on the same node that receives a copy of every frame to and from this port"},
     END_OF_FIELDS,

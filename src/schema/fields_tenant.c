@@ -28,43 +28,43 @@ static const struct field forward_fields[] = {
 };
 
 const struct field router_fields[] = {
-    {"exit", F_REF, 0, .of = exits, .refs = K(SWITCH), DEFAULT_TEXT("none"), .acts = "a veth pair",
+    {"exit", F_REF, SCOPED, .of = exits, .refs = K(SWITCH), DEFAULT_TEXT("none"), .acts = "a veth pair",
      .label = "exit",
      .help = "how guests reach the outside: none, host (by the host's routes and addresses), or the name of a switch"},
-    {"host_networks", F_ENUM, 0, .of = accesses, .acts = "nftables table inet kar",
+    {"host_networks", F_ENUM, SCOPED, .of = accesses, .acts = "nftables table inet kar",
      SINCE(0_4), .label = "access to host networks",
      .help = "whether guests may connect to the subnets in which any node has an address, such as the management "
              "network; unset: allow"},
-    {"exit_nodes", F_NODE, LIST, .acts = "the default route of the VRF",
+    {"exit_nodes", F_NODE, LIST | SCOPED, .acts = "the default route of the VRF",
      .label = "exit nodes", .group = GROUP_EXIT,
      .help = "nodes that can be the exit, in order of preference; one is active at a time; unset with `exit: host`: "
              "each node is the exit of its own guests"},
-    {"address", F_PREFIX, LIST, .acts = "RTM_NEWADDR on the active exit node",
+    {"address", F_PREFIX, LIST | SCOPED, .acts = "RTM_NEWADDR on the active exit node",
      .label = "outside addresses", .group = GROUP_EXIT,
      .help = "the router's IPv4 address, IPv6 address, or both, on the exit switch"},
-    {"gateway", F_IP, LIST, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
+    {"gateway", F_IP, LIST | SCOPED, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "outside gateways", .group = GROUP_EXIT,
      .help = "next hop on the exit switch, one for each IP family"},
-    {"nat", F_BOOL, 0, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
+    {"nat", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
      .label = "source NAT", .group = GROUP_EXIT,
      .help = "translate the guests' addresses at the exit; false needs an exit switch, and routes to the subnets on "
              "the outside"},
-    {"forwards", F_STRUCT, LIST, .fields = forward_fields, .acts = "nftables table inet kar",
+    {"forwards", F_STRUCT, LIST | SCOPED, .fields = forward_fields, .acts = "nftables table inet kar",
      .label = "port forwards and floating addresses", .group = GROUP_EXIT,
      .help = "outside ports or whole addresses that lead to guests; with `exit: host` only ports, which are opened on "
              "the guest's node"},
-    {"dns", F_IP, LIST,
+    {"dns", F_IP, LIST | SCOPED,
      .label = "upstream DNS servers", .group = GROUP_ADVANCED,
      .help = "name servers for names outside the tenant; unset: those of the host, or none with `exit: none`"},
-    {"connections_max", F_UINT, 0, {0, 4194304}, .acts = "nftables tables bridge kar and inet kar",
+    {"connections_max", F_UINT, SCOPED, {0, 4194304}, .acts = "nftables tables bridge kar and inet kar",
      SINCE_ON_NODE(0_4), .label = "connection limit", .group = GROUP_ADVANCED,
      .help = "tracked connections of all guests on each node, rounded up to a power of two of at least 128; 0: no "
              "limit; unset: a quarter of the node's conntrack table"},
-    {"resolve_pps", F_UINT, 0, {16, 1000000}, .unit = "pps", .acts = "nftables tables bridge kar and inet kar",
+    {"resolve_pps", F_UINT, SCOPED, {16, 1000000}, .unit = "pps", .acts = "nftables tables bridge kar and inet kar",
      SINCE_ON_NODE(0_4), .label = "address resolution limit", .group = GROUP_ADVANCED,
      .help = "unknown addresses per second that each node resolves for the guests by ARP or neighbour discovery; "
              "unset: 64"},
-    {"vni", F_VNI, IMMUTABLE | RECREATES, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
+    {"vni", F_VNI, IMMUTABLE | RECREATES | SCOPED, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
      .label = "VNI", .group = GROUP_ADVANCED,
      .help = "VNI of the traffic to and from exit nodes, unique in the cluster: auto, the name of a VNI pool, or a number"},
     END_OF_FIELDS,
@@ -98,10 +98,10 @@ static const struct field out_fields[] = {
 };
 
 const struct field firewall_fields[] = {
-    {"in", F_STRUCT, LIST, .fields = in_fields, .acts = "nftables table bridge kar",
+    {"in", F_STRUCT, LIST | SCOPED, .fields = in_fields, .acts = "nftables table bridge kar",
      .label = "inbound rules",
      .help = "connections that may be opened to the guest; unset: none"},
-    {"out", F_STRUCT, LIST, .fields = out_fields, .acts = "nftables table bridge kar",
+    {"out", F_STRUCT, LIST | SCOPED, .fields = out_fields, .acts = "nftables table bridge kar",
      .label = "outbound rules",
      .help = "connections that the guest may open; all, if none of its firewalls has such rules; the rule `to: none` "
              "allows nothing"},

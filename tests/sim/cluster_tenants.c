@@ -10,17 +10,15 @@ const char *const tenant_event_names[TENANT_EVENTS] = {
     "routed ports on their own node", "ports with a firewall on other nodes"};
 unsigned tenant_events[TENANT_EVENTS];
 
-enum render_reason __real_scope_render_open(struct agent *a, const struct intent *before,
-    const struct ledger *held, const struct intent *after, const struct ledger *holds,
-    bool accepted, struct scope_render *ret);
+enum render_reason __real_scope_render_open(
+    struct agent *a, const struct scope_sides *s, bool accepted, struct scope_render *ret);
 __typeof__(__real_scope_render_open) __wrap_scope_render_open;
 
-enum render_reason __wrap_scope_render_open(struct agent *a, const struct intent *before,
-    const struct ledger *held, const struct intent *after, const struct ledger *holds,
-    bool accepted, struct scope_render *ret)
+enum render_reason __wrap_scope_render_open(
+    struct agent *a, const struct scope_sides *s, bool accepted, struct scope_render *ret)
 {
-    enum render_reason reason = __real_scope_render_open(
-        a, before, held, after, holds, accepted, ret);
+    enum render_reason reason = __real_scope_render_open(a, s, accepted, ret);
+    const struct intent *after = s->after;
     const struct object *port = intent_each(after, KIND_PORT, &(size_t){0});
     if (reason || !accepted || !port)
         return reason;

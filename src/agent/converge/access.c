@@ -22,16 +22,21 @@ int converge_dump_stats(struct agent *a, struct netstate *ret, struct err *e)
     return a->kernel->ops->dump(a->kernel, true, ret, e);
 }
 
-bool converge_is_quiet(const struct agent *a)
+bool converge_is_between_plans(const struct agent *a)
 {
     const struct converge *g = a->converge;
     bool soon = g->timer != TIME_NEVER && g->timer - agent_now(a) <= RECONCILE_COALESCE_MS;
-    return g->due.n == 0 && g->waiting == 0 && !g->stale && !soon;
+    return g->due.n == 0 && g->waiting == 0 && !soon;
+}
+
+bool converge_is_quiet(const struct agent *a)
+{
+    return converge_is_between_plans(a) && !converge_render_is_due(a);
 }
 
 bool converge_at_rest(const struct agent *a)
 {
-    return a->converge->quiet && !a->converge->stale;
+    return a->converge->quiet && !converge_render_is_due(a);
 }
 
 void converge_hold(struct agent *a, bool held)
@@ -61,7 +66,7 @@ bool agent_is_restored(const struct agent *a)
 
 bool converge_render_is_due(const struct agent *a)
 {
-    return a->converge->stale != FULL_NONE;
+    return a->converge->stale != FULL_NONE || a->converge->scope_due;
 }
 
 bool converge_is_current(const struct agent *a)
@@ -76,7 +81,7 @@ bool converge_has_journal(const struct agent *a)
 
 bool converge_is_converged(const struct agent *a)
 {
-    return !a->converge->stale && reconcile_converged(a->converge->reconcile);
+    return !converge_render_is_due(a) && reconcile_converged(a->converge->reconcile);
 }
 
 const struct render_notes *converge_notes(const struct agent *a)

@@ -99,7 +99,7 @@ static enum render_reason reason_to_render(struct agent *a, const struct netstat
 {
     const struct converge *g = a->converge;
     struct buf now = BUF_INIT;
-    if (g->stale || g->rendered_live)
+    if (g->stale || g->rendered_live || incremental_is_live(a))
         return g->stale ? g->stale : FULL_LIVE_STATE;
     converge_inputs(a, actual, &now);
     bool same = now.n > 0 && g->inputs.n == now.n && memcmp(g->inputs.p, now.p, now.n) == 0;
@@ -124,6 +124,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
         return;
     a->converge->stats.renders.applied[reason]++;
     a->converge->stale = FULL_NONE;
+    incremental_rendered_all(a);
     incoming_preflight_run(a, actual);
     converge_render(a, a->intent, a->ledger, a->verdicts, actual, &desired, &notes);
     components_notify(a, (struct delta){INPUT_RENDERED, .all = true, .actual = actual,
@@ -386,6 +387,8 @@ static bool converge_work(struct agent *a)
         if (link_events_work(a) && g->link_events.due)
             return true;
     }
+    if (incremental_work(a))
+        return true;
     if (g->stale && !confirmations_defer_rendering(a)) {
         const struct netstate *actual;
         struct err e = {0};

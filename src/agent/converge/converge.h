@@ -72,6 +72,10 @@ bool converge_is_alone(const struct agent *a);
 const char *converge_node(const struct agent *a);
 const cluster_id *converge_cluster(const struct agent *a);
 
+/* Renders the scope of an object again, after news about it that is no change of the intent. If it
+ * has no scope, all objects are rendered for this reason. */
+void converge_refresh(struct agent *a, const object_id *object, enum render_reason reason);
+
 /* --- progress --- */
 
 /* Whether it has nothing left to do. */

@@ -29,6 +29,7 @@ struct converge {
     unsigned waiting;             /* commits that must be durable before converge is idle */
 
     enum render_reason stale;        /* the first reason why a full render is due */
+    bool scope_due;                  /* an incremental render is due (incremental.c) */
     struct buf inputs;               /* of the last render (render_inputs) */
     bool rendered_live;              /* it also depended on the state of kar's own links */
     struct incremental *incremental; /* incremental.c */
@@ -52,14 +53,25 @@ int converge_look(
 /* Encodes what rendering reads of the host. */
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
 
+/* --- access.c --- */
+
+/* Whether the reconciler has nothing to do, although a render may be due. */
+bool converge_is_between_plans(const struct agent *a);
+
+/* --- compare.c --- */
+
+/* Aborts if the verdicts, the desired state or the known links differ from those of a full render
+ * and dump. */
+void converge_compare_with_full(struct agent *a);
+
 /* --- desired.c --- */
 
 /* Recomputes intent_in_effect. */
 void converge_amend(struct agent *a);
 /* converge_render for the scope of a change, on top of the current desired state. */
 void converge_render_scope(struct agent *a, const struct intent *in, const struct ledger *l,
-    const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
-    struct render_notes *ret_notes);
+    const struct verdicts *v, const struct netstate *actual, const struct render_scope *scope,
+    struct netstate *ret_desired, struct render_notes *ret_notes);
 
 /* --- disown.c --- */
 

@@ -100,10 +100,10 @@ void converge_render(struct agent *a, const struct intent *in, const struct ledg
 }
 
 void converge_render_scope(struct agent *a, const struct intent *in, const struct ledger *l,
-    const struct verdicts *v, const struct netstate *actual, struct netstate *ret_desired,
-    struct render_notes *ret_notes)
+    const struct verdicts *v, const struct netstate *actual, const struct render_scope *scope,
+    struct netstate *ret_desired, struct render_notes *ret_notes)
 {
     struct render_host host = converge_host(a, actual);
-    host.whole = converge_desired(a);
+    host.scope = scope;
     render_for(a, in, l, v, host, ret_desired, ret_notes);
 }

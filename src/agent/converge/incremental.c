@@ -1,7 +1,6 @@
-/* incremental.c: see converge/incremental.h. Keeps a copy of a scope from before its change. */
+/* incremental.c: see converge/incremental.h. Keeps a copy of a scope from before its changes. */
 #include "agent/converge/incremental.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,21 +14,37 @@
 #include "intent/scope.h"
 #include "rules/admission.h"
 
+/* Changes wait this long at most for the reconciler to finish earlier work. */
+enum { SCOPE_WAIT_MS_MAX = 2000 };
+
+struct side {          /* a scope before or after its changes */
+    struct intent *in; /* NULL: none */
+    struct verdicts verdicts;
+};
+
 struct incremental {
-    struct change_scope scope;
-    struct intent *before;     /* the scope before the change; NULL: none was noted */
-    struct ledger *ledger;     /* the claims of `before` */
+    struct noted {                 /* the changes since the last render */
+        struct change_scope scope; /* the union of theirs */
+        struct map changed;        /* the IDs of their objects */
+        struct side before, after;
+        struct ledger *claims;    /* of `before` */
+        struct verdicts verdicts; /* of the full intent, as they were for `before` */
+        change_id last;
+        time_ms since;
+    } noted;
     bool elsewhere;            /* a change can affect this node only through rejected objects */
     enum render_reason beyond; /* why the changes need a full render */
-    struct map freed;          /* objects whose claims the ledger has released */
-    struct buf inputs;         /* the host's inputs to the render (render_inputs) */
-    bool live;                 /* the render also depends on the state of kar's own links */
-    struct after {             /* the scope after the change */
-        struct intent *in;     /* NULL: none */
-        struct verdicts verdicts;
-        struct netstate desired; /* rendered from `in` */
+    struct map refreshed;      /* objects whose scope is due for converge_refresh */
+    enum render_reason refresh_reason;
+    struct buf inputs; /* the host's inputs to the render (render_inputs) */
+    bool live;         /* the render also depends on the state of kar's own links */
+    struct applying {  /* the scope that the reconciler works on */
+        struct side side;
+        bool has_tenants;
+        struct netstate desired; /* rendered from `side` */
         struct render_notes notes;
-    } after;
+    } applying;
+    struct map live_objects; /* the IDs of those whose last scope was such a one */
     bool others_changed; /* a read during this change found changes that reach beyond its scope */
     bool compares;       /* a change took the incremental path since the last comparison */
     struct changed_objects changed;
@@ -40,35 +55,51 @@ void incremental_make(struct agent *a)
     a->converge->incremental = MEM_NEW(struct incremental);
 }
 
-static void after_done(struct after *x)
+static void side_done(struct side *x)
 {
     intent_free(x->in);
     admission_done(&x->verdicts);
-    netstate_done(&x->desired);
-    render_notes_done(&x->notes);
-    *x = (struct after){0};
+    *x = (struct side){0};
 }
 
-static void forget(struct incremental *n)
+static void applying_done(struct applying *x)
 {
-    intent_free(n->before);
-    ledger_free(n->ledger);
-    change_scope_done(&n->scope);
-    map_done(&n->freed);
-    n->freed = MAP_INIT;
-    n->before = NULL;
-    n->ledger = NULL;
-    n->elsewhere = false;
-    n->beyond = FULL_NONE;
+    side_done(&x->side);
+    netstate_done(&x->desired);
+    render_notes_done(&x->notes);
+    *x = (struct applying){0};
+}
+
+static void noted_done(struct noted *x)
+{
+    change_scope_done(&x->scope);
+    map_done(&x->changed);
+    side_done(&x->before);
+    side_done(&x->after);
+    ledger_free(x->claims);
+    admission_done(&x->verdicts);
+    *x = (struct noted){0};
+}
+
+static void forget_noted(struct agent *a)
+{
+    struct incremental *n = a->converge->incremental;
+    a->converge->scope_due = false;
+    noted_done(&n->noted);
+    map_done(&n->refreshed);
+    n->refreshed = MAP_INIT;
+    n->refresh_reason = FULL_NONE;
 }
 
 void incremental_done(struct agent *a)
 {
-    forget(a->converge->incremental);
-    after_done(&a->converge->incremental->after);
-    buf_done(&a->converge->incremental->inputs);
-    changed_objects_done(&a->converge->incremental->changed);
-    free(a->converge->incremental);
+    struct incremental *n = a->converge->incremental;
+    forget_noted(a);
+    applying_done(&n->applying);
+    map_done(&n->live_objects);
+    buf_done(&n->inputs);
+    changed_objects_done(&n->changed);
+    free(n);
 }
 
 /* --- noting changes --------------------------------------------------------------------------- */
@@ -95,32 +126,80 @@ static bool is_elsewhere(const struct agent *a, const struct change *c)
     return true;
 }
 
-/* Whether the change is already noted. It is seen again with the ledger entry that grants it. */
-static bool is_noted(const struct incremental *n, const struct change *c)
+static struct scope_request request_of(const struct agent *a)
 {
-    size_t i = 0;
-    while (n->before && i < c->ops_n && i < n->scope.changed_n &&
-           ID_EQ(&c->ops[i].object->id, &n->scope.changed[i]))
-        i++;
-    return n->before && i == c->ops_n;
+    return (struct scope_request){a->intent, a->ledger, a->node, SCOPE_FOR_RENDER,
+        a->converge->incremental->noted.scope.has_tenants};
+}
+
+/* An object that is not in the scope yet has had no effect on this node since the last render, so
+ * it is still as it was then. Frees `more`. */
+static void extend(struct agent *a, struct change_scope *more)
+{
+    struct noted *x = &a->converge->incremental->noted;
+    struct map added = MAP_INIT;
+    const void *id;
+    for (size_t i = 0; map_each(&more->ids, &i, &id, NULL, NULL);)
+        if (!map_set(&x->scope.ids, id, ID_BYTES, x))
+            map_set(&added, id, ID_BYTES, x);
+    if (x->before.in) {
+        intent_add_scope(x->before.in, a->intent, &added);
+        ledger_part_add(x->claims, a->ledger, &added);
+    } else {
+        x->before.in = intent_of_scope(a->intent, more);
+        x->claims = ledger_part(a->ledger, &added);
+        x->since = agent_now(a);
+    }
+    admission_renew(&x->verdicts, &added, a->verdicts);
+    map_done(&added);
+    change_scope_done(more);
+}
+
+/* A tenant scope needs the whole networks of the changes that were noted without one. */
+static enum scope_limit add_earlier_tenants(struct agent *a)
+{
+    struct noted *x = &a->converge->incremental->noted;
+    enum scope_limit limit = SCOPE_FOUND;
+    const void *id;
+    x->scope.has_tenants = true;
+    const struct scope_request q = request_of(a);
+    for (size_t i = 0; !limit && map_each(&x->changed, &i, &id, NULL, NULL);) {
+        struct change_scope more;
+        if (!(limit = object_scope_find(&q, x->before.in, id, &more)))
+            extend(a, &more);
+    }
+    return limit;
+}
+
+/* Frees `more`. */
+static enum scope_limit note_scope(struct agent *a, struct change_scope *more)
+{
+    struct noted *x = &a->converge->incremental->noted;
+    bool widens = more->has_tenants && !x->scope.has_tenants;
+    extend(a, more);
+    enum scope_limit limit = widens ? add_earlier_tenants(a) : SCOPE_FOUND;
+    return limit || x->scope.ids.n <= SCOPE_OBJECTS_MAX ? limit : NO_SCOPE_SIZE;
 }
 
 static void note(struct agent *a, const struct change *c)
 {
     struct incremental *n = a->converge->incremental;
-    if (n->beyond || is_noted(n, c))
+    const struct scope_request q = request_of(a);
+    struct change_scope scope;
+    /* A change is seen again with the ledger entry that grants it. */
+    if (n->beyond || (n->noted.before.in && ID_EQ(&n->noted.last, &c->id)))
         return;
     if (is_elsewhere(a, c)) {
         n->elsewhere = true;
         return;
     }
-    n->beyond = n->before ? FULL_BATCH
-                          : render_reason_of(
-                                change_scope_find(a->intent, a->ledger, c, a->node, &n->scope));
-    if (!n->beyond) {
-        n->before = intent_of_scope(a->intent, &n->scope);
-        n->ledger = ledger_part(a->ledger, &n->scope.ids);
-    }
+    enum scope_limit limit = change_scope_find(&q, c, &scope);
+    n->beyond = render_reason_of(limit ? limit : note_scope(a, &scope));
+    if (n->beyond == FULL_SIZE && n->noted.changed.n > 0)
+        n->beyond = FULL_BATCH;
+    n->noted.last = c->id;
+    for (size_t i = 0; !n->beyond && i < c->ops_n; i++)
+        map_set(&n->noted.changed, c->ops[i].object->id.b, ID_BYTES, n);
 }
 
 static void note_objects(struct agent *a, const struct change *c)
@@ -140,14 +219,38 @@ void incremental_change(struct agent *a, const struct change *c)
         incremental_invalidate(a, a->founded ? FULL_LEDGER : FULL_MEMBERSHIP);
 }
 
+/* Adds the scope of an object that no noted change edits. false: it has none. */
+static bool note_object(struct agent *a, const object_id *id)
+{
+    const struct scope_request q = request_of(a);
+    struct change_scope scope;
+    if (object_scope_find(&q, NULL, id, &scope) || note_scope(a, &scope))
+        return false;
+    map_set(&a->converge->incremental->noted.changed, id->b, ID_BYTES, a);
+    return true;
+}
+
+/* The change that deletes or edits the holder may arrive after the ledger entry. */
+static void note_freed(struct agent *a, const struct claim *freed)
+{
+    struct incremental *n = a->converge->incremental;
+    const struct object *o = intent_get(a->intent, &freed->holder);
+    /* No verdict and nothing in the kernel depends on which port has claimed an address. */
+    if (!o || n->beyond || port_claim_parse(freed, &(struct port_claim){0}) ||
+        map_get(&n->noted.changed, o->id.b, ID_BYTES))
+        return;
+    if (intent_is_elsewhere(a->intent, o, a->node))
+        n->elsewhere = true;
+    else if (!note_object(a, &o->id))
+        n->beyond = FULL_LEDGER;
+}
+
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c)
 {
     if (c)
         note_objects(a, c);
-    /* No verdict and nothing in the kernel depends on which port has claimed an address. */
-    for (size_t i = 0; i < s->freed.n; i++)
-        if (!port_claim_parse(&s->freed.v[i], &(struct port_claim){0}))
-            map_set(&a->converge->incremental->freed, s->freed.v[i].holder.b, ID_BYTES, a);
+    for (size_t i = 0; a->founded && i < s->freed.n; i++)
+        note_freed(a, &s->freed.v[i]);
     if (!a->founded || !s->granted || s->removals.n)
         incremental_invalidate(a, a->founded ? FULL_LEDGER : FULL_MEMBERSHIP);
     else if (!c || ledger_change_status(a->ledger, c) == CHANGE_COMMITTED)
@@ -162,10 +265,168 @@ static void inputs_read(struct agent *a, const struct netstate *part, struct buf
     converge_inputs(a, part, ret);
 }
 
-/* Passes the scope to the reconciler. Takes ownership of `after`. */
-static void begin(struct agent *a, struct intent *after, struct scope_render *v)
+/* Such a verdict may name or depend on an object of another node. One that waits for the ledger
+ * entry of its own change does not. */
+static bool has_rejections(const struct agent *a)
+{
+    const void *id;
+    for (size_t i = 0; map_each(&a->verdicts->by_id, &i, &id, NULL, NULL);) {
+        const struct entry *e = intent_entry(a->intent, id);
+        if (admission_verdict(a->verdicts, id)->type != VERDICT_PENDING ||
+            (e && entry_status(e) != CHANGE_PENDING &&
+                !map_get(&a->converge->incremental->noted.changed, id, ID_BYTES)))
+            return true;
+    }
+    return false;
+}
+
+static enum render_reason noted_limit(const struct agent *a, const struct incremental *n)
+{
+    if (n->beyond)
+        return n->beyond;
+    if (!n->noted.before.in && !n->elsewhere)
+        return FULL_LEDGER;
+    return n->elsewhere && has_rejections(a) ? FULL_NOT_ADMITTED : FULL_NONE;
+}
+
+static struct scope_sides sides_of(const struct agent *a, const struct noted *x)
+{
+    return (struct scope_sides){x->before.in, x->after.in, x->claims, a->ledger,
+        &x->before.verdicts, &x->after.verdicts, x->scope.has_tenants};
+}
+
+/* The verdicts are renewed at once, so that states reflect the change before it is rendered. */
+static void take_full_path(struct agent *a, enum render_reason reason)
+{
+    struct verdicts verdicts;
+    forget_noted(a);
+    admission_judge(a->intent, a->ledger, a->node, &verdicts);
+    admission_done(a->verdicts);
+    *a->verdicts = verdicts;
+    a->converge->incremental->changed.all = true;
+    converge_invalidate(a, reason);
+}
+
+/* The same for the noted scope. false: it is too small for that. */
+static bool take_scope(struct agent *a)
 {
     struct incremental *n = a->converge->incremental;
+    struct noted *x = &n->noted;
+    struct map objects = MAP_INIT;
+    if (x->after.in) /* an object may come and go between two renders */
+        scope_objects(a, x->after.in, &objects);
+    side_done(&x->after);
+    admission_done(&x->before.verdicts);
+    x->after.in = intent_of_scope(a->intent, &x->scope);
+    admission_judge(x->before.in, x->claims, a->node, &x->before.verdicts);
+    admission_judge(x->after.in, a->ledger, a->node, &x->after.verdicts);
+    const struct scope_sides sides = sides_of(a, x);
+    if (!scope_verdicts_hold(a, &sides, &x->verdicts)) {
+        map_done(&objects);
+        return false;
+    }
+    scope_objects(a, x->before.in, &objects);
+    scope_objects(a, x->after.in, &objects);
+    for (size_t i = 0; i < n->changed.n; i++)
+        n->changed.v[i].here = map_get(&objects, n->changed.v[i].id.b, ID_BYTES) != NULL;
+    admission_renew(a->verdicts, &objects, &x->after.verdicts);
+    map_done(&objects);
+    a->converge->scope_due = true;
+    return true;
+}
+
+void agent_intent_changed(struct agent *a)
+{
+    struct incremental *n = a->converge->incremental;
+    bool was_amended = a->amended != NULL;
+    a->generation++;
+    converge_amend(a);
+    if (was_amended || a->amended || confirmations_defer_rendering(a))
+        incremental_invalidate(a, FULL_ROLLBACK);
+    enum render_reason reason = noted_limit(a, n);
+    if (!reason && n->noted.before.in && !take_scope(a))
+        reason = FULL_NOT_ADMITTED;
+    n->elsewhere = false;
+    n->beyond = FULL_NONE;
+    if (reason)
+        take_full_path(a, reason);
+    converge_wake(a);
+    components_notify_objects(a, INPUT_CONFIG, &n->changed);
+}
+
+void converge_reconfigure(struct agent *a, enum render_reason reason)
+{
+    incremental_invalidate(a, reason);
+    agent_intent_changed(a);
+}
+
+void converge_refresh(struct agent *a, const object_id *object, enum render_reason reason)
+{
+    struct incremental *n = a->converge->incremental;
+    map_set(&n->refreshed, object->b, ID_BYTES, n);
+    n->refresh_reason = n->refresh_reason ? n->refresh_reason : reason;
+    if (!a->converge->scope_due)
+        n->noted.since = agent_now(a);
+    a->converge->scope_due = true;
+    converge_wake(a);
+}
+
+/* --- rendering -------------------------------------------------------------------------------- */
+
+/* Adds the scopes of the refreshed objects. false: one has none. */
+static bool note_refreshed(struct agent *a)
+{
+    struct incremental *n = a->converge->incremental;
+    const void *id;
+    if (n->refreshed.n > SCOPE_OPS_MAX || a->amended)
+        return false;
+    for (size_t i = 0; map_each(&n->refreshed, &i, &id, NULL, NULL);)
+        if (!note_object(a, id))
+            return false;
+    return take_scope(a);
+}
+
+/* The rows of a network's unchanged objects may have changed too. */
+static void list_rendered(const struct agent *a, const struct noted *x, struct changed_objects *ret)
+{
+    const void *id;
+    for (size_t i = 0; x->scope.has_tenants && map_each(&x->scope.ids, &i, &id, NULL, NULL);) {
+        const struct object *o = intent_get(x->after.in, id);
+        o = o ? o : intent_get(x->before.in, id);
+        if (o)
+            VEC_PUSH(ret,
+                ((struct changed_object){o->id, o->kind, intent_on_node(x->after.in, o, a->node)}));
+    }
+}
+
+/* An object that waits for the ledger depends on the live state only until it is rendered again. */
+static void note_live(struct incremental *n, const struct map *objects, bool is_live)
+{
+    const void *id;
+    for (size_t i = 0; map_each(objects, &i, &id, NULL, NULL);)
+        if (is_live)
+            map_set(&n->live_objects, id, ID_BYTES, n);
+        else
+            map_remove(&n->live_objects, id, ID_BYTES);
+}
+
+bool incremental_is_live(const struct agent *a)
+{
+    return a->converge->incremental->live_objects.n > 0;
+}
+
+void incremental_rendered_all(struct agent *a)
+{
+    forget_noted(a);
+    map_done(&a->converge->incremental->live_objects);
+    a->converge->incremental->live_objects = MAP_INIT;
+}
+
+/* Passes the scope to the reconciler. */
+static void begin(struct agent *a, struct scope_render *v)
+{
+    struct incremental *n = a->converge->incremental;
+    struct changed_objects rendered = {0};
     struct reconcile_incremental incremental = {.names = v->names,
         .is = v->desired,
         .actual = v->actual,
@@ -177,11 +438,14 @@ static void begin(struct agent *a, struct intent *after, struct scope_render *v)
     n->compares = a->opt.compares;
     n->others_changed = false;
     n->live = v->notes_before.live || v->notes_after.live;
-    a->converge->rendered_live |= v->notes_after.live;
-    after_done(&n->after);
-    n->after = (struct after){after, v->verdicts, v->after, v->notes_after};
-    n->after.notes.v = mem_dup(v->notes_after.v, v->notes_after.n * sizeof(*v->notes_after.v));
-    v->verdicts = (struct verdicts){0};
+    note_live(n, &v->objects, v->notes_after.live);
+    list_rendered(a, &n->noted, &rendered);
+    applying_done(&n->applying);
+    n->applying = (struct applying){
+        n->noted.after, n->noted.scope.has_tenants, v->after, v->notes_after};
+    n->applying.notes.v = mem_dup(v->notes_after.v, v->notes_after.n * sizeof(*v->notes_after.v));
+    n->noted.after = (struct side){0};
+    forget_noted(a);
     v->after = (struct netstate){0};
     v->names = (struct link_names){0};
     v->desired = v->actual = (struct netstate){0};
@@ -190,80 +454,41 @@ static void begin(struct agent *a, struct intent *after, struct scope_render *v)
     converge_feed(
         a, &(struct reconcile_event){.type = RE_INCREMENTAL, .incremental = &incremental});
     a->converge->stats.renders.applied[FULL_NONE]++;
-    components_notify(a, (struct delta){INPUT_RENDERED, .actual = converge_last_actual(a),
+    components_notify(a, (struct delta){INPUT_RENDERED, .objects = rendered.v,
+                             .objects_n = rendered.n, .actual = converge_last_actual(a),
                              .desired = converge_desired(a), .notes = converge_notes(a)});
+    changed_objects_done(&rendered);
 }
 
-/* Whether an object that has lost a claim still exists. Its deletion or edit may arrive later. */
-static bool takes_away(const struct agent *a, const struct incremental *n)
-{
-    const void *id;
-    bool takes = false;
-    for (size_t i = 0; !takes && map_each(&n->freed, &i, &id, NULL, NULL);)
-        takes = intent_get(a->intent, id) != NULL;
-    return takes;
-}
-
-static enum render_reason noted_limit(const struct agent *a, const struct incremental *n)
-{
-    if (n->beyond)
-        return n->beyond;
-    if ((!n->before && !n->elsewhere) || takes_away(a, n))
-        return FULL_LEDGER;
-    /* The reason of a verdict may name an object of another node. */
-    return n->elsewhere && a->verdicts->by_id.n ? FULL_NOT_ADMITTED : FULL_NONE;
-}
-
-/* The verdicts are renewed at once, so that states reflect the change before it is rendered. */
-static void take_full_path(struct agent *a, enum render_reason reason)
-{
-    struct verdicts verdicts;
-    admission_judge(a->intent, a->ledger, a->node, &verdicts);
-    admission_done(a->verdicts);
-    *a->verdicts = verdicts;
-    a->converge->incremental->changed.all = true;
-    converge_invalidate(a, reason);
-}
-
-static void take_scope(struct agent *a, struct scope_render *v)
-{
-    struct changed_objects *changed = &a->converge->incremental->changed;
-    admission_renew(a->verdicts, &v->objects, &v->verdicts);
-    for (size_t i = 0; i < changed->n; i++)
-        changed->v[i].here = map_get(&v->objects, changed->v[i].id.b, ID_BYTES) != NULL;
-}
-
-void agent_intent_changed(struct agent *a)
+static enum render_reason render_noted(struct agent *a)
 {
     struct incremental *n = a->converge->incremental;
-    struct scope_render scope = {0};
-    bool was_amended = a->amended != NULL;
-    a->generation++;
-    converge_amend(a);
-    if (was_amended || a->amended || confirmations_defer_rendering(a))
-        incremental_invalidate(a, FULL_ROLLBACK);
-    enum render_reason reason = noted_limit(a, n);
-    struct intent *after = !reason && n->before ? intent_of_scope(a->intent, &n->scope) : NULL;
-    if (after)
-        reason = scope_render_open(a, n->before, n->ledger, after, a->ledger, true, &scope);
-    forget(n);
-    if (reason)
-        take_full_path(a, reason);
-    else if (after)
-        take_scope(a, &scope);
-    converge_wake(a);
-    components_notify_objects(a, INPUT_CONFIG, &n->changed);
-    if (after && !converge_render_is_due(a)) /* a component may have requested one just now */
-        begin(a, after, &scope);
-    else
-        intent_free(after);
+    struct scope_render scope;
+    if (confirmations_defer_rendering(a))
+        return FULL_ROLLBACK;
+    if (n->refreshed.n > 0 && !note_refreshed(a))
+        return n->refresh_reason;
+    const struct scope_sides sides = sides_of(a, &n->noted);
+    a->converge->scope_due = false;
+    enum render_reason reason = scope_render_open(a, &sides, true, &scope);
+    if (!reason)
+        begin(a, &scope);
     scope_render_done(&scope);
+    return reason;
 }
 
-void converge_reconfigure(struct agent *a, enum render_reason reason)
+bool incremental_work(struct agent *a)
 {
-    incremental_invalidate(a, reason);
-    agent_intent_changed(a);
+    const struct converge *g = a->converge;
+    if (!g->scope_due || (!g->stale && !converge_is_between_plans(a) &&
+                             agent_now(a) < g->incremental->noted.since + SCOPE_WAIT_MS_MAX))
+        return false;
+    enum render_reason reason = g->stale ? g->stale : render_noted(a);
+    if (reason) {
+        forget_noted(a);
+        converge_invalidate(a, reason);
+    }
+    return true;
 }
 
 /* --- the kernel ------------------------------------------------------------------------------- */
@@ -282,10 +507,13 @@ static bool host_moved(struct agent *a, const struct netstate *part)
 /* Whether the scope still renders to the same result with the links' current state. */
 static bool wants_the_same(struct agent *a, const struct netstate *part)
 {
-    const struct after *was = &a->converge->incremental->after;
+    const struct applying *was = &a->converge->incremental->applying;
+    const struct render_scope rest = {
+        converge_desired(a), converge_last_actual(a), was->has_tenants};
     struct netstate desired;
     struct render_notes notes;
-    converge_render_scope(a, was->in, a->ledger, &was->verdicts, part, &desired, &notes);
+    converge_render_scope(
+        a, was->side.in, a->ledger, &was->side.verdicts, part, &rest, &desired, &notes);
     link_scope_drop_host_rows(&desired);
     bool same = netstate_equal(&desired, &was->desired) && render_notes_equal(&notes, &was->notes);
     netstate_done(&desired);
@@ -329,100 +557,6 @@ int incremental_look(struct agent *a)
 
 /* --- for tests -------------------------------------------------------------------------------- */
 
-static void differs(const struct agent *a, const char *what_)
-{
-    fprintf(stderr, "%s: the incremental and the full path differ in their %s\n", a->node, what_);
-    abort();
-}
-
-static void compare_states(const struct agent *a, const struct netstate *whole,
-    const struct netstate *parts, const char *what_)
-{
-    struct plan plan;
-    char text[KOP_TEXT];
-    if (netstate_equal(whole, parts))
-        return;
-    plan_make(whole, parts, NULL, &plan);
-    for (size_t i = 0; i < plan.n; i++)
-        fprintf(stderr, "  %s (%s)\n", kop_format(&plan.v[i], text), plan.v[i].reason);
-    differs(a, what_);
-}
-
-static void show_verdicts(const struct agent *a, const struct verdicts *v, const char *of)
-{
-    const void *id;
-    void *p;
-    for (size_t i = 0; map_each(&v->by_id, &i, &id, NULL, &p);) {
-        const struct verdict *x = p;
-        const struct object *o = intent_get(a->intent, id);
-        fprintf(
-            stderr, "  %s: %s: %s (%s)\n", of, o ? o->name : "?", x->reason.what, x->reason.why);
-    }
-}
-
-static void compare_verdicts(const struct agent *a, const struct verdicts *whole)
-{
-    const void *id;
-    void *p;
-    if (whole->by_id.n != a->verdicts->by_id.n) {
-        show_verdicts(a, whole, "full");
-        show_verdicts(a, a->verdicts, "incremental");
-        differs(a, "verdicts");
-    }
-    for (size_t i = 0; map_each(&whole->by_id, &i, &id, NULL, &p);) {
-        const struct verdict *x = p, *y = map_get(&a->verdicts->by_id, id, ID_BYTES);
-        if (!y || x->type != y->type || strcmp(x->reason.what, y->reason.what) != 0 ||
-            strcmp(x->reason.why, y->reason.why) != 0)
-            differs(a, "verdicts");
-    }
-}
-
-/* The text of a note that repeats a verdict may be outdated; object_status shows the verdict's. */
-static char *note_text(const struct agent *a, const struct render_note *n)
-{
-    bool has_verdict = admission_verdict(a->verdicts, &n->object) != NULL;
-    return mem_printf("%s %d %d %s (%s)", ID_TEXT(&n->object), (int)n->outcome, (int)n->reason.code,
-        has_verdict ? "" : n->reason.what, has_verdict ? "" : n->reason.why);
-}
-
-/* In any order: the incremental path appends the notes of its scope. */
-static void compare_notes(const struct agent *a, const struct render_notes *full)
-{
-    const struct render_notes *incremental = converge_notes(a);
-    struct map texts = MAP_INIT;
-    if (full->n != incremental->n)
-        differs(a, "number of notes");
-    for (size_t i = 0; i < incremental->n; i++) {
-        char *text = note_text(a, &incremental->v[i]);
-        map_set_str(&texts, text, &incremental->v[i]);
-        free(text);
-    }
-    for (size_t i = 0; i < full->n; i++) {
-        char *text = note_text(a, &full->v[i]);
-        if (!map_get_str(&texts, text)) {
-            fprintf(stderr, "  only in the full render: %s\n", text);
-            differs(a, "notes");
-        }
-        free(text);
-    }
-    map_done(&texts);
-}
-
-static void compare_render(struct agent *a, const struct netstate *actual)
-{
-    struct netstate desired;
-    struct render_notes notes;
-    struct verdicts verdicts;
-    admission_judge(a->intent, a->ledger, a->node, &verdicts);
-    compare_verdicts(a, &verdicts);
-    converge_render(a, a->intent, a->ledger, &verdicts, actual, &desired, &notes);
-    compare_states(a, &desired, converge_desired(a), "desired links");
-    compare_notes(a, &notes);
-    admission_done(&verdicts);
-    netstate_done(&desired);
-    render_notes_done(&notes);
-}
-
 void incremental_request_comparison(struct agent *a)
 {
     a->converge->incremental->compares = true;
@@ -431,19 +565,9 @@ void incremental_request_comparison(struct agent *a)
 void incremental_compare(struct agent *a)
 {
     struct incremental *n = a->converge->incremental;
-    struct netstate dumped = {0};
-    struct err e;
     if (!n->compares || !reconcile_is_still(a->converge->reconcile) ||
         components_report(a, COND_RENDER_PENDING))
         return;
     n->compares = false;
-    /* Other programs may change a real kernel at any time, so a new dump of it proves nothing. */
-    if (a->kernel->ops->fd(a->kernel) >= 0) {
-        compare_render(a, converge_last_actual(a));
-    } else if (a->kernel->ops->dump(a->kernel, false, &dumped, &e) == 0) {
-        converge_disown(a, &dumped);
-        compare_render(a, &dumped);
-        compare_states(a, &dumped, converge_last_actual(a), "actual links");
-        netstate_done(&dumped);
-    }
+    converge_compare_with_full(a);
 }

@@ -1,9 +1,9 @@
-/* incremental.h: the incremental path: a small committed change is validated, rendered and applied
- * within its affected set.
+/* incremental.h: the incremental path: small committed changes are validated, rendered and applied
+ * within their affected set.
  *
- *     change accepted ──► only one, and small? ──► scope ──► RE_INCREMENTAL ──► read these links
- *                               │ no
- *                               └─► full validation and rendering (converge.c)
+ *     change accepted ──► small? ──► scope ──► reconciler idle ──► RE_INCREMENTAL ──► read links
+ *                           │ no       ▲ further changes extend it
+ *                           └─► full validation and rendering (converge.c)
  */
 #ifndef KAR_AGENT_CONVERGE_INCREMENTAL_H
 #define KAR_AGENT_CONVERGE_INCREMENTAL_H
@@ -20,6 +20,13 @@ void incremental_change(struct agent *a, const struct change *c);
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c);
 /* Makes the next agent_intent_changed take the full path. */
 void incremental_invalidate(struct agent *a, enum render_reason reason);
+/* Renders the changes since the last render, once the reconciler has finished earlier work. false:
+ * nothing was due. */
+bool incremental_work(struct agent *a);
+/* Drops these changes, because a full render covers them. */
+void incremental_rendered_all(struct agent *a);
+/* Whether a scope since the last full render depends on the state of kar's own links. */
+bool incremental_is_live(const struct agent *a);
 /* For tests, when idle: aborts if a full render differs from the incremental result. */
 void incremental_compare(struct agent *a);
 /* For tests: makes the next incremental_compare check a render that was skipped. */

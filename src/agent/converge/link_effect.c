@@ -24,7 +24,7 @@ static bool is_settled(const struct agent *a, const struct render_note *n)
 bool link_effects_are_known(struct agent *a)
 {
     const struct render_notes *notes = converge_notes(a);
-    if (!a->founded || a->removed || a->amended || converge_render_is_due(a) ||
+    if (!a->founded || a->removed || a->amended || a->converge->stale ||
         components_report(a, COND_AWAITS_MANAGER))
         return false;
     for (size_t i = 0; i < notes->n; i++)

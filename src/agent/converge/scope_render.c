@@ -9,10 +9,14 @@
 #include "agent/converge/management.h"
 #include "agent/converge/preflight_incoming.h"
 #include "base/mem.h"
+#include "intent/kinds/encryption.h"
 #include "intent/kinds/router.h"
 #include "intent/scope.h"
 #include "netcfg/kinds/port_firewall.h"
+#include "netcfg/kinds/router_exit.h"
+#include "netcfg/rows/row.h"
 #include "rules/admission.h"
+#include "rules/site.h"
 
 static void add_name(void *ctx, const char *name)
 {
@@ -48,18 +52,6 @@ static bool same_verdict(const struct verdict *x, const struct verdict *y)
     return x && y ? x->type == y->type && strcmp(x->reason.what, y->reason.what) == 0 : x == y;
 }
 
-/* Whether the scope's verdicts match those of the full intent. */
-static bool verdicts_hold(
-    const struct agent *a, const struct intent *part, const struct verdicts *judged)
-{
-    const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(part, a->node, -1, &i));)
-        if (!same_verdict(
-                admission_verdict(judged, &o->id), admission_verdict(a->verdicts, &o->id)))
-            return false;
-    return true;
-}
-
 /* Whether a provisional object has lost its claim. Its switch may have to stay for its guests,
  * which need not be in the scope. */
 static bool any_lost_provisional(const struct verdicts *judged)
@@ -71,32 +63,46 @@ static bool any_lost_provisional(const struct verdicts *judged)
     return false;
 }
 
-/* Checks that the partial render has the same notes as the full one. A skipped object may own a
- * link of any name, so it forces a full render. */
+bool scope_verdicts_hold(
+    const struct agent *a, const struct scope_sides *s, const struct verdicts *whole)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(s->before, a->node, -1, &i));)
+        if (!same_verdict(
+                admission_verdict(s->verdicts_before, &o->id), admission_verdict(whole, &o->id)))
+            return false;
+    return !any_lost_provisional(s->verdicts_after);
+}
+
+static uint64_t note_hash(const struct render_note *n)
+{
+    return map_hash(
+        map_hash(n->outcome, n->object.b, ID_BYTES), n->reason.what, strlen(n->reason.what));
+}
+
+/* Checks that the partial render has the same notes as the full one, in any order. A blocked object
+ * may own a link of any name, so it forces a full render. */
 static bool notes_hold(const struct agent *a, const struct scope_render *v)
 {
     const struct render_notes *all = converge_notes(a), *was = &v->notes_before;
-    size_t at = 0;
-    for (size_t i = 0; i < all->n; i++) {
-        const struct render_note *n = &all->v[i];
+    uint64_t sum = 0;
+    for (const struct render_note *n = all->v; n < VEC_END(all); n++) {
         if (!map_get(&v->objects, n->object.b, ID_BYTES))
             continue;
-        if (n->outcome != RENDER_UNPLUGGED && n->outcome != RENDER_WAITING &&
-            n->outcome != RENDER_PENDING && n->outcome != RENDER_DONE)
+        if (n->outcome == RENDER_BLOCKED || n->outcome == RENDER_CONFLICTED)
             return false;
-        if (at == was->n || !ID_EQ(&was->v[at].object, &n->object) ||
-            was->v[at].outcome != n->outcome || strcmp(was->v[at].reason.what, n->reason.what) != 0)
-            return false;
-        at++;
+        sum += note_hash(n);
     }
-    return at == was->n;
+    for (const struct render_note *n = was->v; n < VEC_END(was); n++)
+        sum -= note_hash(n);
+    return sum == 0;
 }
 
 static bool has_notes_outside(const struct agent *a, const struct scope_render *v)
 {
     const struct render_notes *all = converge_notes(a);
-    for (size_t i = 0; i < all->n; i++)
-        if (!map_get(&v->objects, all->v[i].object.b, ID_BYTES))
+    for (const struct render_note *n = all->v; n < VEC_END(all); n++)
+        if (n->outcome != RENDER_DONE && !map_get(&v->objects, n->object.b, ID_BYTES))
             return true;
     return false;
 }
@@ -138,11 +144,11 @@ static enum render_reason node_limit(struct agent *a)
         return FULL_BOOT;
     if (incoming_preflights_refused(a))
         return FULL_NOT_ADMITTED;
-    return g->fresh_actual && converge_is_quiet(a) && reconcile_is_still(g->reconcile) ? FULL_NONE
-                                                                                       : FULL_BUSY;
+    bool is_applied = converge_is_quiet(a) && reconcile_is_still(g->reconcile);
+    return g->fresh_actual && is_applied ? FULL_NONE : FULL_BUSY;
 }
 
-static void add_objects(const struct agent *a, const struct intent *part, struct map *ret)
+void scope_objects(const struct agent *a, const struct intent *part, struct map *ret)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(part, a->node, -1, &i));)
@@ -161,9 +167,9 @@ static bool takes(const struct agent *a, const struct intent *part)
     return false;
 }
 
-static void cut(struct agent *a, const struct intent *before, const struct intent *after,
-    struct scope_render *v)
+static void cut(struct agent *a, const struct scope_sides *s, struct scope_render *v)
 {
+    const struct intent *before = s->before, *after = s->after;
     const struct converge *g = a->converge;
     const struct netstate *actual = reconcile_actual(g->reconcile);
     add_management(a, actual, &v->names);
@@ -173,8 +179,8 @@ static void cut(struct agent *a, const struct intent *before, const struct inten
     add_loans(a, actual, v);
     link_scope_cut(actual, &v->names, &v->actual);
     link_scope_cut(reconcile_desired(g->reconcile), &v->names, &v->desired);
-    add_objects(a, before, &v->objects);
-    add_objects(a, after, &v->objects);
+    scope_objects(a, before, &v->objects);
+    scope_objects(a, after, &v->objects);
 }
 
 static bool same_link(const struct netstate *a, const struct netstate *b, const char *name)
@@ -196,13 +202,27 @@ static bool tenant_bridges_stay(const struct intent *part, const struct scope_re
     return true;
 }
 
+/* The same for an exit switch, whose other ports may give it a smaller MTU. */
+static bool exit_switches_stay(
+    const struct agent *a, const struct intent *part, const struct scope_render *v)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each_on(part, a->node, KIND_ROUTER, &i));) {
+        const char *name = router_exit_of(o).switch_name;
+        if (name && !same_link(&v->before, &v->desired, name))
+            return false;
+    }
+    return true;
+}
+
 /* Extends the scope to all changed rows: a firewall's members have names that belong to no
  * object. */
-static bool cut_changed_rows(const struct agent *a, struct scope_render *v)
+static bool cut_changed_rows(
+    const struct agent *a, const struct scope_states *s, struct scope_render *v)
 {
     const struct reconcile *r = a->converge->reconcile;
     size_t n = v->names.n;
-    if (!link_scope_extend(&v->names, &v->before, &v->after))
+    if (!link_scope_extend(&v->names, s->before, s->after))
         return false;
     if (v->names.n == n)
         return true;
@@ -213,47 +233,88 @@ static bool cut_changed_rows(const struct agent *a, struct scope_render *v)
     return true;
 }
 
+/* An owner that is no router has set the row for good. A draft's new router is the youngest. */
+static bool owner_precedes(void *ctx, const object_id *owner, const object_id *other)
+{
+    const struct intent *in = ((const struct agent *)ctx)->intent;
+    const struct object *x = intent_get(in, owner), *y = intent_get(in, other);
+    return x && (x->kind != KIND_ROUTER || !y || site_rank(in, x, y) < 0);
+}
+
+/* The interface and its peers serve all encrypted overlays of the node. */
+static bool wireguard_stays(const struct scope_states *s)
+{
+    return same_link(s->before, s->after, WIREGUARD_LINK) &&
+           rows_equal(s->before, s->after, ROW_WIREGUARD);
+}
+
+/* Adds the rows that the scope's tenants share with others to both renders. */
+static bool complete_tenants(const struct scope_states *s)
+{
+    struct netstate *both[] = {s->before, s->after};
+    bool fits = exits_complete_scope(s);
+    for (size_t i = 0; fits && i < ARRAY_LEN(both); i++)
+        netstate_sort(both[i]);
+    fits = fits && firewalls_complete_scope(s);
+    for (size_t i = 0; fits && i < ARRAY_LEN(both); i++) {
+        netstate_sort(both[i]);
+        rows_drop_duplicates(both[i], ROW_ELEMENT);
+    }
+    return fits;
+}
+
 /* Patches the difference between the two renders into the scope's desired state. */
 static enum render_reason patch(
-    const struct agent *a, const struct intent *after, struct scope_render *v)
+    struct agent *a, const struct scope_sides *sides, struct scope_render *v)
 {
-    const struct netstate *whole = converge_desired(a);
-    if (!link_scope_leaves_host_rows(whole, &v->before, &v->after) ||
-        !firewalls_fit_scope(whole, &v->before, &v->after) || !tenant_bridges_stay(after, v))
+    struct netstate after = {
+        0}; /* v->after is kept as rendered, to be compared with a new render */
+    struct scope_states s = {
+        converge_desired(a), &v->before, &v->after, sides->before, sides->after, owner_precedes, a};
+    bool bridges_stay = sides->has_tenants ? exit_switches_stay(a, sides->before, v) &&
+                                                 exit_switches_stay(a, sides->after, v)
+                                           : tenant_bridges_stay(sides->after, v);
+    if (!bridges_stay || !link_scope_leaves_host_rows(&s) || !wireguard_stays(&s) ||
+        !(sides->has_tenants || firewalls_fit_scope(&s)))
         return FULL_SHARED_STATE;
     link_scope_drop_host_rows(&v->before);
     link_scope_drop_host_rows(&v->after);
-    bool fits = notes_hold(a, v) && cut_changed_rows(a, v) &&
-                link_scope_replace(&v->desired, &v->before, &v->after);
-    return fits ? FULL_NONE : FULL_SCOPE_MISMATCH;
+    if (sides->has_tenants) {
+        netstate_copy(&after, &v->after);
+        s.after = &after;
+    }
+    enum render_reason reason = FULL_NONE;
+    if (sides->has_tenants && !complete_tenants(&s))
+        reason = FULL_SHARED_STATE;
+    else if (!notes_hold(a, v) || !cut_changed_rows(a, &s, v) ||
+             !link_scope_replace(&v->desired, s.before, s.after))
+        reason = FULL_SCOPE_MISMATCH;
+    netstate_done(&after);
+    return reason;
 }
 
-enum render_reason scope_render_open(struct agent *a, const struct intent *before,
-    const struct ledger *held, const struct intent *after, const struct ledger *holds,
-    bool accepted, struct scope_render *ret)
+enum render_reason scope_render_open(
+    struct agent *a, const struct scope_sides *s, bool accepted, struct scope_render *ret)
 {
-    struct verdicts was;
     *ret = (struct scope_render){0};
     enum render_reason reason = node_limit(a);
     if (reason)
         return reason;
-    admission_judge(before, held, a->node, &was);
-    admission_judge(after, holds, a->node, &ret->verdicts);
-    bool incremental = verdicts_hold(a, before, &was) && !any_lost_provisional(&ret->verdicts);
-    if (incremental)
-        cut(a, before, after, ret);
-    incremental = incremental && !has_leftovers(a, ret);
-    if (incremental && accepted)
-        incoming_preflight_scope(a, after, &ret->verdicts, &ret->actual);
-    incremental = incremental && !incoming_preflights_refused(a);
-    if (incremental) {
-        converge_render_scope(
-            a, before, held, &was, &ret->actual, &ret->before, &ret->notes_before);
-        converge_render_scope(
-            a, after, holds, &ret->verdicts, &ret->actual, &ret->after, &ret->notes_after);
-    }
-    admission_done(&was);
-    return incremental ? patch(a, after, ret) : FULL_NOT_ADMITTED;
+    cut(a, s, ret);
+    if (has_leftovers(a, ret))
+        return FULL_NOT_ADMITTED;
+    if (accepted)
+        incoming_preflight_scope(a, s->after, s->verdicts_after, &ret->actual);
+    if (incoming_preflights_refused(a))
+        return FULL_NOT_ADMITTED;
+    struct render_scope rest = {
+        converge_desired(a), converge_last_actual(a), s->has_tenants, converge_notes(a)};
+    converge_render_scope(a, s->before, s->claims_before, s->verdicts_before, &ret->actual, &rest,
+        &ret->before, &ret->notes_before);
+    rest.as_rendered = NULL;
+    converge_render_scope(a, s->after, s->claims_after, s->verdicts_after, &ret->actual, &rest,
+        &ret->after, &ret->notes_after);
+    return patch(a, s, ret);
 }
 
 void scope_render_done(struct scope_render *v)
@@ -267,5 +328,4 @@ void scope_render_done(struct scope_render *v)
     render_notes_done(&v->notes_after);
     borrowed_done(&v->loans);
     map_done(&v->objects);
-    admission_done(&v->verdicts);
 }

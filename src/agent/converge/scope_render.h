@@ -12,22 +12,34 @@
 #include "netcfg/state/link_scope.h"
 #include "rules/admission.h"
 
+/* The objects of a scope before and after its change, with their claims and verdicts. */
+struct scope_sides {
+    const struct intent *before, *after;
+    const struct ledger *claims_before, *claims_after;
+    const struct verdicts *verdicts_before, *verdicts_after;
+    bool has_tenants; /* of struct change_scope */
+};
+
 struct scope_render {
     struct link_names names;         /* of the links in the scope */
     struct netstate actual, desired; /* of these links; `desired` includes the change */
     struct netstate before, after;   /* the scope's renders before and after the change */
     struct render_notes notes_before, notes_after;
-    struct borrowed loans;    /* the saved values of these links */
-    struct map objects;       /* the IDs of the scope's objects on this node */
-    struct verdicts verdicts; /* of the scope after the change */
+    struct borrowed loans; /* the saved values of these links */
+    struct map objects;    /* the IDs of the scope's objects on this node */
 };
 
-/* `held` and `holds` have the claims of `before` and `after`. accepted: the change is in effect, so
- * objects from other nodes are validated first (preflight_incoming.h). Returns why a full render is
- * needed instead. ret is the caller's (scope_render_done) either way. */
-enum render_reason scope_render_open(struct agent *a, const struct intent *before,
-    const struct ledger *held, const struct intent *after, const struct ledger *holds,
-    bool accepted, struct scope_render *ret);
+/* Whether the scope is large enough for its verdicts. `whole`: those of the full intent before the
+ * change. */
+bool scope_verdicts_hold(
+    const struct agent *a, const struct scope_sides *s, const struct verdicts *whole);
+/* Adds the IDs of the scope's objects on this node. */
+void scope_objects(const struct agent *a, const struct intent *part, struct map *ret);
+/* accepted: the change is in effect, so objects from other nodes are validated first
+ * (preflight_incoming.h). Returns why a full render is needed instead. ret is the caller's
+ * (scope_render_done) either way. */
+enum render_reason scope_render_open(
+    struct agent *a, const struct scope_sides *s, bool accepted, struct scope_render *ret);
 void scope_render_done(struct scope_render *v);
 
 #endif

@@ -141,10 +141,12 @@ static void after_whole(const struct agent *a, struct draft *d)
 }
 
 /* A small change is validated within its scope. */
-static void after_make(const struct agent *a, struct draft *d)
+static void after_make(const struct agent *a, struct draft *d, enum scope_use use)
 {
     struct change_scope scope;
-    d->scope_limit = change_scope_find(a->intent, a->ledger, d->change, a->node, &scope);
+    const struct scope_request q = {a->intent, a->ledger, a->node, use};
+    d->scope_limit = change_scope_find(&q, d->change, &scope);
+    d->has_tenants = scope.has_tenants;
     if (d->scope_limit) {
         after_whole(a, d);
         return;
@@ -432,6 +434,20 @@ static void compare(struct agent *a, const struct draft *d, size_t errs, size_t 
     draft_done(&whole);
 }
 
+static enum render_reason render_scope(
+    struct agent *a, const struct draft *d, struct scope_render *ret)
+{
+    struct verdicts before;
+    admission_judge(d->before, a->ledger, a->node, &before);
+    const struct scope_sides s = {
+        d->before, d->after, a->ledger, d->ledger, &before, &d->verdicts, d->has_tenants};
+    enum render_reason reason = scope_verdicts_hold(a, &s, a->verdicts)
+                                    ? scope_render_open(a, &s, false, ret)
+                                    : FULL_NOT_ADMITTED;
+    admission_done(&before);
+    return reason;
+}
+
 int draft_kernel(struct agent *a, struct draft *d)
 {
     struct scope_render incremental = {0};
@@ -440,8 +456,7 @@ int draft_kernel(struct agent *a, struct draft *d)
     size_t errs = d->errs.n, warnings = d->warnings.n;
     enum render_reason reason = d->scope_limit ? render_reason_of(d->scope_limit) : FULL_BUSY;
     if (d->before && converge_actual(a, &actual, &e) == 0)
-        reason = scope_render_open(
-            a, d->before, a->ledger, d->after, d->ledger, false, &incremental);
+        reason = render_scope(a, d, &incremental);
     converge_count_preview(a, reason);
     if (!reason) {
         int r = kernel_judge(a, d, actual, &incremental);
@@ -472,7 +487,7 @@ static int draft_judge(struct agent *a, struct draft *d)
     int r = d->change->ops_n ? draft_stamp(a, d) : 0;
     if (r < 0)
         return r;
-    after_make(a, d);
+    after_make(a, d, SCOPE_FOR_RULES);
     if ((r = version_gate(a, d)) < 0 || (r = draft_format(a, d)) < 0)
         return r;
     r = rules_and_ledger(a, d);
@@ -491,7 +506,7 @@ int draft_take(struct agent *a, struct draft *d)
     d->doc_of_op = mem_alloc((d->change->ops_n + 1) * sizeof(*d->doc_of_op));
     for (size_t i = 0; i < d->change->ops_n; i++)
         d->doc_of_op[i] = i;
-    after_make(a, d);
+    after_make(a, d, SCOPE_FOR_RENDER);
     int r = draft_ledger(a, d);
     return r < 0 ? r : draft_admit(a, d);
 }

@@ -18,6 +18,7 @@ struct draft {
     struct intent *after;  /* with the change applied: the full intent, or the change's scope */
     struct intent *before; /* the scope without the change; NULL: `after` is the full intent */
     enum scope_limit scope_limit; /* why `after` is the full intent */
+    bool has_tenants;             /* of struct change_scope */
     struct ledger *ledger;        /* with the slot applied */
     struct verdicts verdicts;     /* of this node, with both */
     struct slot slot;             /* number 0: no claims, or another node decides them */

@@ -257,8 +257,9 @@ void draft_preview(
     warn_of_inherited_guests(a, d, &desired);
     stp_warn(a, d, &plan, &desired, actual);
     taken_links_warn(a, d);
-    if (!incremental)
-        host_ports_warn(a, d->after, draft_self(a, d), &d->warnings);
+    if (!incremental || d->has_tenants)
+        host_ports_warn(a, incremental ? d->before : intent_in_effect(a), d->after,
+            draft_self(a, d), &d->warnings);
     member_speeds_warn(a, d, &desired, actual);
     stranded_check(a, d, &plan, &desired, actual);
     fit_check(a, d, &plan, &notes, actual);

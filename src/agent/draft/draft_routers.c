@@ -158,11 +158,12 @@ void draft_routers_warn(const struct agent *a, struct draft *d)
 {
     struct findings found = {0};
     const struct object *router;
-    if (d->before) /* routers and the ports of forwards take the full path */
+    const struct intent *before = d->before ? d->before : a->intent;
+    if (d->before && !d->has_tenants)
         return;
     for (size_t i = 0; (router = intent_each(d->after, KIND_ROUTER, &i));) {
-        compare_targets(a->intent, d->after, router, &found);
-        if (opens_host_networks(a->intent, router))
+        compare_targets(before, d->after, router, &found);
+        if (opens_host_networks(before, router))
             words_add(&found.open_routers, router->name);
     }
     if (found.inherited.n)

@@ -136,7 +136,10 @@ static void gateway_add(
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    if (!d->all)
+    bool matters = d->all;
+    for (size_t i = 0; i < d->objects_n; i++)
+        matters |= d->objects[i].kind == KIND_ROUTER;
+    if (!matters)
         return;
     struct gateways *l = a->gateways, was = *l;
     const struct netstate *desired = converge_desired(a);

@@ -38,22 +38,27 @@ static uint32_t port_key(uint16_t port, bool is_udp, uint8_t family)
     return (uint32_t)port << 16 | (uint32_t)is_udp << 8 | family;
 }
 
+static void taken_add(
+    const struct intent *in, const struct object *router, const char *node, struct map *ret)
+{
+    struct router_forward f;
+    if (!router || !exit_uses_host(in, router, node))
+        return;
+    for (size_t k = 0; router_each_open_forward(in, router, &k, &f);) {
+        uint32_t key = port_key(f.port, f.type == FORWARD_UDP, f.to.family);
+        if (!exit_forward_is_on(in, router, &f, node))
+            continue;
+        struct taken_port *p = MEM_NEW(struct taken_port);
+        *p = (struct taken_port){.router = router->id, .forward = f};
+        free(map_set(ret, &key, sizeof(key), p));
+    }
+}
+
 static void taken_find(const struct intent *in, const char *node, struct map *ret)
 {
     const struct object *o;
-    struct router_forward f;
-    for (size_t i = 0; (o = intent_each_on(in, node, KIND_ROUTER, &i));) {
-        if (!exit_uses_host(in, o, node))
-            continue;
-        for (size_t k = 0; router_each_open_forward(in, o, &k, &f);) {
-            uint32_t key = port_key(f.port, f.type == FORWARD_UDP, f.to.family);
-            if (!exit_forward_is_on(in, o, &f, node))
-                continue;
-            struct taken_port *p = MEM_NEW(struct taken_port);
-            *p = (struct taken_port){.router = o->id, .forward = f};
-            free(map_set(ret, &key, sizeof(key), p));
-        }
-    }
+    for (size_t i = 0; (o = intent_each_on(in, node, KIND_ROUTER, &i));)
+        taken_add(in, o, node, ret);
 }
 
 static struct taken_port *taken_each(const struct map *taken, size_t *cursor)
@@ -130,15 +135,15 @@ static void explain(const char *node, struct words *services, struct value *acti
 }
 
 /* Only an edit of the router needs consent: a guest must be able to start and move unattended. */
-void host_ports_warn(
-    const struct agent *a, const struct intent *after, const char *node, struct errs *warnings)
+void host_ports_warn(const struct agent *a, const struct intent *before, const struct intent *after,
+    const char *node, struct errs *warnings)
 {
     struct map was = MAP_INIT, is = MAP_INIT;
     struct words services = {0};
     const struct taken_port *p;
     const void *key;
     bool asks = false;
-    taken_find(intent_in_effect(a), a->node, &was);
+    taken_find(before, a->node, &was);
     taken_find(after, node, &is);
     for (size_t i = 0; map_each(&was, &i, &key, NULL, NULL);)
         free(map_remove(&is, key, sizeof(uint32_t)));
@@ -214,26 +219,42 @@ static bool poll_listeners(struct agent *a)
     return true;
 }
 
-static void on_render(struct agent *a, const struct delta *d)
+/* Replaces the ports of one router, or of all if it is NULL. Frees `taken`. */
+static void taken_replace(struct agent *a, const object_id *router, struct map *taken)
 {
-    struct map taken = MAP_INIT;
+    struct map *all = &a->host_ports->taken;
+    struct taken_port *p;
     const void *key;
-    void *p;
-    if (!d->all)
-        return;
-    taken_find(intent_in_effect(a), a->node, &taken);
-    for (size_t i = 0; map_each(&taken, &i, &key, NULL, &p);) {
-        const struct taken_port *was = map_get(&a->host_ports->taken, key, sizeof(uint32_t));
-        struct taken_port *is = p;
+    for (size_t i = 0; map_each(all, &i, &key, NULL, (void **)&p);)
+        if ((!router || ID_EQ(&p->router, router)) && !map_get(taken, key, sizeof(uint32_t)))
+            free(map_remove(all, key, sizeof(uint32_t)));
+    for (size_t i = 0; map_each(taken, &i, &key, NULL, (void **)&p);) {
+        struct taken_port *was = map_set(all, key, sizeof(uint32_t), p);
         if (was) {
-            is->listener = was->listener;
-            is->is_logged = was->is_logged;
+            p->listener = was->listener;
+            p->is_logged = was->is_logged;
         } else {
             a->host_ports->poll_at = agent_now(a);
         }
+        free(was);
     }
-    forget(a);
-    a->host_ports->taken = taken;
+    map_done(taken);
+}
+
+static void on_render(struct agent *a, const struct delta *d)
+{
+    if (d->all) {
+        struct map taken = MAP_INIT;
+        taken_find(intent_in_effect(a), a->node, &taken);
+        taken_replace(a, NULL, &taken);
+    }
+    for (const struct changed_object *x = d->objects; x < d->objects + d->objects_n; x++) {
+        struct map taken = MAP_INIT;
+        if (x->kind != KIND_ROUTER)
+            continue;
+        taken_add(intent_in_effect(a), intent_get(intent_in_effect(a), &x->id), a->node, &taken);
+        taken_replace(a, &x->id, &taken);
+    }
 }
 
 static void check(const struct agent *a, struct checks *l)

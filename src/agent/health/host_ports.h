@@ -4,9 +4,9 @@
 
 #include "agent/state.h"
 
-/* Adds one warning for the services that lose their port with a change. `after` is the full intent,
- * and `node` this node's name in it. */
-void host_ports_warn(
-    const struct agent *a, const struct intent *after, const char *node, struct errs *warnings);
+/* Adds one warning for the services that lose their port with a change. The intents may be a tenant
+ * scope. `node` is this node's name in `after`. */
+void host_ports_warn(const struct agent *a, const struct intent *before, const struct intent *after,
+    const char *node, struct errs *warnings);
 
 #endif

@@ -304,7 +304,7 @@ static void on_links(struct agent *a, const struct delta *d)
 {
     bool matters = d->all;
     for (size_t i = 0; i < d->objects_n; i++)
-        matters |= (K_TUNNELS & 1U << d->objects[i].kind) != 0;
+        matters |= ((K_TUNNELS | K(ROUTER)) & 1U << d->objects[i].kind) != 0;
     a->host_rules->is_stale |= d->all || d->objects_n > 0;
     if (matters)
         evaluate(a);

@@ -11,6 +11,7 @@
 #include "agent/rollback/baseline.h"
 #include "base/mem.h"
 #include "netcfg/rows/row.h"
+#include "netcfg/state/vrf.h"
 
 static const char KEY[] = "addresses";
 
@@ -124,13 +125,14 @@ static void note(
         VEC_PUSH(&ret->addrs, row);
 }
 
-/* A claimed address that is no longer desired stays claimed until it is removed. */
+/* A claimed address that is no longer desired stays claimed until it is removed. The order of a
+ * tenant's addresses does not matter: each is in a subnet or scope of its own. */
 static void record_now(const struct agent *a, struct netstate *ret)
 {
     const struct netstate *desired = converge_desired(a), *was = a->address_record;
     const struct netaddr *v = desired->addrs.v;
     for (size_t i = 0, n = desired->addrs.n; i < n; i++)
-        if (!v[i].home[0] && !ID_IS_ZERO(&v[i].owner))
+        if (!v[i].home[0] && !ID_IS_ZERO(&v[i].owner) && !netstate_in_vrf(desired, v[i].link))
             note(a, &v[i],
                 (i > 0 && are_siblings(&v[i - 1], &v[i])) ||
                     (i + 1 < n && are_siblings(&v[i], &v[i + 1])),

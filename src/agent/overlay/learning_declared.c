@@ -317,12 +317,14 @@ void declared_read(struct agent *a, const struct intent *in, const object_id *po
     free(d);
 }
 
+static void read_visited(void *ctx, const struct object *port)
+{
+    declared_read(ctx, intent_in_effect(ctx), &port->id);
+}
+
 void declared_read_overlay(struct agent *a, const struct intent *in, const struct object *overlay)
 {
-    const struct object *o;
-    for (size_t i = 0; (o = intent_each(in, KIND_PORT, &i));)
-        if (port_overlay(in, o) == overlay)
-            declared_read(a, in, &o->id);
+    overlay_visit_ports(in, overlay, read_visited, a);
 }
 
 void declared_read_all(struct agent *a, const struct intent *in)

@@ -191,8 +191,8 @@ void tunnel_pair_record(struct agent *a, const node_id *peer, const object_id *v
         tunnel_pair_say(h, NULL);
         tunnel_pair_key(&v[i], key);
         meta_put(&b, key, peer->b, sizeof(peer->b));
+        converge_refresh(a, &v[i], FULL_TUNNEL_PEER);
     }
-    converge_invalidate(a, FULL_TUNNEL_PEER);
     POINT("hold-recording");
     a->store->ops->commit(a->store, &b, on_recorded, c);
 }
@@ -268,7 +268,7 @@ static void tunnel_pair_changed(struct agent *a)
 /* A member became reachable or unreachable. */
 static void tunnel_pair_member(struct agent *a, const node_id *id)
 {
-    bool reached = member_is_reached(members_find(a->members, id)), any = false;
+    bool reached = member_is_reached(members_find(a->members, id));
     void *p;
     for (size_t i = 0; map_each(&a->tunnel_pairs->by_object, &i, NULL, NULL, &p);) {
         struct tunnel_pair *h = p;
@@ -276,10 +276,8 @@ static void tunnel_pair_member(struct agent *a, const node_id *id)
             continue;
         if (reached)
             now_ready(a, h, id);
-        any = true;
+        converge_refresh(a, &h->object, FULL_TUNNEL_PEER);
     }
-    if (any)
-        converge_invalidate(a, FULL_TUNNEL_PEER);
 }
 
 void tunnel_pair_again(struct agent *a, struct tunnel_pair *h, const struct err *why_not, bool said)
@@ -293,7 +291,7 @@ void tunnel_pair_again(struct agent *a, struct tunnel_pair *h, const struct err 
     h->waits = true;
     h->said = said;
     tunnel_pair_say(h, why_not);
-    converge_invalidate(a, FULL_TUNNEL_PEER);
+    converge_refresh(a, &h->object, FULL_TUNNEL_PEER);
 }
 
 /* The time of the next request, or the end of the grace period in `applying`. */
@@ -306,7 +304,7 @@ static time_ms tunnel_pair_due(struct agent *a, struct tunnel_pair *h)
     if (!h->waits && patience > agent_now(a))
         return patience < at ? patience : at;
     if (!h->waits)
-        converge_invalidate(a, FULL_TUNNEL_PEER);
+        converge_refresh(a, &h->object, FULL_TUNNEL_PEER);
     h->waits = true;
     return at;
 }

@@ -292,10 +292,20 @@ void baseline_settle(struct agent *a)
     }
 }
 
+/* Most changes are of ports, which are not tracked, or of objects on other nodes. */
+static void note_changes(struct agent *a, const struct delta *d)
+{
+    a->baseline->stale |= d->all;
+    for (const struct changed_object *x = d->objects; x < d->objects + d->objects_n; x++) {
+        const struct object *o = intent_get(a->intent, &x->id);
+        a->baseline->stale |= baseline_find(a, &x->id) || (x->here && o && is_tracked(a, o));
+    }
+}
+
 static void on_change(struct agent *a, const struct delta *d)
 {
     if (d->input == INPUT_CONFIG) {
-        a->baseline->stale = true;
+        note_changes(a, d);
         return;
     }
     baseline_review(a);

@@ -179,9 +179,9 @@ static void on_idle(struct agent *a)
 static void note_object(struct agent_health *h, struct changed_object x)
 {
     changed_objects_add(&h->links, x);
-    if (K_TUNNELS & 1u << x.kind)
+    if ((K_TUNNELS | K(ROUTER)) & 1u << x.kind)
         changed_objects_add(&h->targets, x);
-    else if (x.kind != KIND_PORT)
+    else if (!((K(PORT) | K(FIREWALL)) & 1u << x.kind))
         h->targets.all = h->links.all = true;
 }
 

@@ -45,7 +45,7 @@ void arrivals_note(struct agent *a, const struct object *port)
     if (!port_firewalls_of(intent_in_effect(a), port).filters_in)
         return;
     add(a, port->name, (uint32_t)(agent_wall(a) / 1000 + FW_ARRIVAL_S));
-    converge_invalidate(a, FULL_GUEST_ARRIVAL);
+    converge_refresh(a, &port->id, FULL_GUEST_ARRIVAL);
 }
 
 /* The first call takes over the arrivals that an earlier kard has left in the kernel. */
@@ -82,12 +82,16 @@ static bool arrivals_work(struct agent *a)
         return false;
     all->due = TIME_NEVER;
     for (size_t i = 0; map_each(&all->ports, &i, &name, &n, (void **)&x);) {
-        if (x->ends <= agent_now(a))
-            free(map_remove(&all->ports, name, n));
-        else if (x->ends < all->due)
-            all->due = x->ends;
+        if (x->ends > agent_now(a)) {
+            all->due = x->ends < all->due ? x->ends : all->due;
+            continue;
+        }
+        const struct object *port = intent_find(intent_in_effect(a), KIND_PORT,
+            what("%.*s", (int)n, (const char *)name), a->node, NULL);
+        if (port)
+            converge_refresh(a, &port->id, FULL_GUEST_ARRIVAL);
+        free(map_remove(&all->ports, name, n));
     }
-    converge_invalidate(a, FULL_GUEST_ARRIVAL);
     return true;
 }
 

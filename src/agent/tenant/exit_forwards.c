@@ -11,7 +11,7 @@
 METRIC(forwards_without_port, gauge, "name", "Forwards of a router whose target is no port.");
 
 struct exit_forwards {
-    struct map ports; /* a forward, as text → the id of its port, or zero */
+    struct map routers; /* object ID → struct map: a forward, as text → its port's ID, or zero */
 };
 
 static const struct object *receiver_of(
@@ -20,14 +20,16 @@ static const struct object *receiver_of(
     return forward_resolve(in, router, f) ? forward_port(in, router, f) : NULL;
 }
 
-static void compare(struct agent *a, const struct object *router, struct map *ret)
+/* `before` may be NULL. */
+static void compare(
+    struct agent *a, const struct object *router, const struct map *before, struct map *ret)
 {
     struct router_forward f;
     for (size_t i = 0; router_each_forward(router, &i, &f);) {
-        char *key = mem_printf("%s %s %s %s", ID_TEXT(&router->id), FORWARD_TEXT(&f), f.to_name,
-            ip_format(&f.to, (char[IP_TEXT]){0}));
+        char *key = mem_printf(
+            "%s %s %s", FORWARD_TEXT(&f), f.to_name, ip_format(&f.to, (char[IP_TEXT]){0}));
         const struct object *port = receiver_of(intent_in_effect(a), router, &f);
-        const object_id *was = map_get_str(&a->exit_forwards->ports, key);
+        const object_id *was = before ? map_get_str(before, key) : NULL;
         object_id *is = MEM_NEW(object_id);
         if (port)
             *is = port->id;
@@ -39,21 +41,46 @@ static void compare(struct agent *a, const struct object *router, struct map *re
     }
 }
 
+static void ports_free(void *ports)
+{
+    if (ports)
+        map_done_with(ports, free);
+    free(ports);
+}
+
 static void forget(struct agent *a)
 {
-    map_done_with(&a->exit_forwards->ports, free);
+    map_done_with(&a->exit_forwards->routers, ports_free);
+}
+
+static void update(struct agent *a, object_id id)
+{
+    const struct object *router = intent_get(intent_in_effect(a), &id);
+    struct map *before = map_remove(&a->exit_forwards->routers, id.b, ID_BYTES);
+    if (router && value_get(router->spec, "forwards") &&
+        intent_on_node(intent_in_effect(a), router, a->node)) {
+        struct map *now = MEM_NEW(struct map);
+        compare(a, router, before, now);
+        map_set(&a->exit_forwards->routers, id.b, ID_BYTES, now);
+    }
+    ports_free(before);
 }
 
 static void on_render(struct agent *a, const struct delta *d)
 {
-    struct map now = MAP_INIT;
+    struct map *routers = &a->exit_forwards->routers;
     const struct object *router;
-    if (!d->all)
-        return;
-    for (size_t i = 0; (router = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));)
-        compare(a, router, &now);
-    forget(a);
-    a->exit_forwards->ports = now;
+    const void *id;
+    for (size_t i = 0; d->all && map_each(routers, &i, &id, NULL, NULL);)
+        if (!(router = intent_get(intent_in_effect(a), id)) ||
+            !intent_on_node(intent_in_effect(a), router, a->node))
+            ports_free(map_remove(routers, id, ID_BYTES));
+    for (size_t i = 0;
+         d->all && (router = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));)
+        update(a, router->id);
+    for (size_t i = 0; i < d->objects_n; i++)
+        if (d->objects[i].kind == KIND_ROUTER)
+            update(a, d->objects[i].id);
 }
 
 static void sample(struct agent *a, struct exposition *x)

@@ -49,6 +49,7 @@ struct exit {
 
 struct exits {
     struct map routers; /* object ID → struct exit */
+    bool is_read;       /* `routers` follows the intent */
     struct exit_changes *changes;
     size_t published;
     bool intent_changed, at_rest, stale;
@@ -368,7 +369,7 @@ static void outcome_tell(struct exit *x, const struct object *router, const stru
             a, LOG_NOTE, "%s is the active exit node of %s", holder_name(x), TITLE_OF(router));
     if ((moved || x->rendered != election_state(x)) &&
         intent_on_node(intent_in_effect(a), router, a->node))
-        converge_invalidate(a, FULL_EXIT);
+        converge_refresh(a, &router->id, FULL_EXIT);
     x->rendered = election_state(x);
     if (moved || x->election.view.term != before->election.view.term || x->fit != before->fit ||
         is_published(x) != is_published(before))
@@ -414,37 +415,58 @@ static void exit_add(struct agent *a, const struct object *router, const struct 
 
 /* --- work ------------------------------------------------------------------------------------- */
 
+/* Until the kernel has been restored, rendering keeps the exit node that it finds there. */
+static bool is_running(const struct agent *a)
+{
+    return agent_is_restored(a);
+}
+
+static void router_read(struct agent *a, object_id id)
+{
+    const struct object *o = intent_get(intent_in_effect(a), &id);
+    const struct router_exit spec = o ? router_exit_of(o) : (struct router_exit){0};
+    const struct exit *x = exit_of(a, &id);
+    if (spec.nodes_n > 0 && !x)
+        exit_add(a, o, &spec);
+    if (spec.nodes_n > 0 || !x)
+        return;
+    health_changed_if(a, x->faulty);
+    exit_free(map_remove(&a->exits->routers, id.b, ID_BYTES));
+    status_publish(a);
+}
+
 static void routers_read(struct agent *a)
 {
     const struct object *o;
     struct exit *x;
-    for (size_t i = 0; map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);) {
-        o = intent_get(intent_in_effect(a), &x->router);
-        if (o && router_exit_of(o).nodes_n > 0)
-            continue;
-        health_changed_if(a, x->faulty);
-        exit_free(map_remove(&a->exits->routers, x->router.b, ID_BYTES));
-        status_publish(a);
-    }
-    for (size_t i = 0; (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));) {
-        struct router_exit spec = router_exit_of(o);
-        if (spec.nodes_n > 0 && !exit_of(a, &o->id))
-            exit_add(a, o, &spec);
+    for (size_t i = 0; map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);)
+        router_read(a, x->router);
+    for (size_t i = 0; (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));)
+        router_read(a, o->id);
+    a->exits->is_read = true;
+}
+
+/* A new exit is known before it is rendered, so that the kernel's state is not taken for its past.
+ */
+static void on_config(struct agent *a, const struct delta *d)
+{
+    struct exits *all = a->exits;
+    all->is_read &= !d->all;
+    all->intent_changed |= d->all;
+    for (const struct changed_object *x = d->objects; x < d->objects + d->objects_n; x++) {
+        all->intent_changed |= x->kind != KIND_PORT && x->kind != KIND_FIREWALL;
+        if (x->kind == KIND_ROUTER && all->is_read)
+            router_read(a, x->id);
     }
 }
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    a->exits->intent_changed |= d->input == INPUT_CONFIG;
+    if (d->input == INPUT_CONFIG)
+        on_config(a, d);
     a->exits->at_rest |= d->input == INPUT_IDLE;
     if (d->input == INPUT_MEMBER || (d->member && peer_status_changed(d, "exits")))
         a->exits->stale |= a->exits->routers.n > 0;
-}
-
-/* Until the kernel has been restored, rendering keeps the exit node that it finds there. */
-static bool is_running(const struct agent *a)
-{
-    return agent_is_restored(a);
 }
 
 static time_ms exits_deadline(const struct agent *a)
@@ -462,7 +484,8 @@ static bool exits_work(struct agent *a)
         return false;
     if (!all->changes)
         all->changes = exit_changes_new();
-    routers_read(a);
+    if (!all->is_read)
+        routers_read(a);
     all->intent_changed = all->stale = false;
     all->at = TIME_NEVER;
     all->published = 0;

@@ -314,12 +314,26 @@ static bool may_refresh(const struct agent *a)
     return converge_at_rest(a) && (!agent_paused(a) || (a->founded && !a->guest_service->scanned));
 }
 
+/* The overlays of a changed router are not changed themselves. A full render may have replaced the
+ * scope that would have listed them. */
+static void note_rendered(struct guest_service *g, const struct delta *d)
+{
+    g->segments_stale |= d->all;
+    for (size_t i = 0; i < d->objects_n; i++)
+        if (d->objects[i].kind == KIND_OVERLAY || d->objects[i].kind == KIND_ROUTER)
+            changed_objects_add(&g->changed, d->objects[i]);
+}
+
 static void on_change(struct agent *a, const struct delta *d)
 {
     struct guest_service *g = a->guest_service;
     g->segments_stale |= d->input == INPUT_KERNEL && d->all;
     if (d->input == INPUT_CONFIG)
         changed_objects_merge(&g->changed, d);
+    if (d->input == INPUT_RENDERED) {
+        note_rendered(g, d);
+        return;
+    }
     if (!a->opt.guest_service || !component_runs(a, &guest_service_component)) {
         guest_service_stop(a);
         return;
@@ -372,7 +386,8 @@ const struct component guest_service_component = {
     .runs = RUNS_PAUSED | RUNS_WITHOUT_CLUSTER,
     .work = guest_service_work,
     .deadline = guest_service_deadline,
-    .inputs = INPUT_CONFIG | INPUT_KERNEL | INPUT_OBJECT_STATE | INPUT_IDLE | INPUT_GUEST_ADDRESS,
+    .inputs = INPUT_CONFIG | INPUT_KERNEL | INPUT_RENDERED | INPUT_OBJECT_STATE | INPUT_IDLE |
+              INPUT_GUEST_ADDRESS,
     .changed = on_change,
     .faults = guest_service_judge,
     .fault_rank = RANK_SERVICE,

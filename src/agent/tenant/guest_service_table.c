@@ -163,6 +163,24 @@ static void segment_free(void *p)
     free(p);
 }
 
+/* NULL: its guests are not served here. */
+static const struct object *serving_router(const struct agent *a, const struct object *overlay)
+{
+    const struct intent *in = intent_in_effect(a);
+    return overlay && intent_on_node(in, overlay, a->node) &&
+                   entry_status(intent_entry(in, &overlay->id)) == CHANGE_COMMITTED
+               ? overlay_router(in, overlay)
+               : NULL;
+}
+
+static void segment_drop(struct agent *a, struct served_segment *s)
+{
+    map_remove(&a->guest_service->segments, &s->is.id, sizeof(s->is.id));
+    segment_changed(a->guest_service, &s->is.id);
+    segment_free(s);
+    health_changed(a);
+}
+
 /* Returns whether the ports have to be read again. */
 static bool segments_scan(struct agent *a, const struct intent *in)
 {
@@ -174,19 +192,14 @@ static bool segments_scan(struct agent *a, const struct intent *in)
     bool ports_differ = false;
     g->scan++;
     for (size_t i = 0; in && (o = intent_each_on(in, a->node, KIND_OVERLAY, &i));)
-        if ((router = overlay_router(in, o)) &&
-            entry_status(intent_entry(in, &o->id)) == CHANGE_COMMITTED)
+        if ((router = serving_router(a, o)))
             ports_differ |= segment_read(a, o, router, router_read(a, router, &blocked));
     free(blocked.v);
-    for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);) {
-        if (s->scan == g->scan)
-            continue;
-        map_remove(&g->segments, &s->is.id, sizeof(s->is.id));
-        segment_changed(g, &s->is.id);
-        segment_free(s);
-        health_changed(a);
-        ports_differ = true;
-    }
+    for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);)
+        if (s->scan != g->scan) {
+            segment_drop(a, s);
+            ports_differ = true;
+        }
     for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
         if (r->scan != g->scan) {
             free(map_remove(&g->routers, &r->id, sizeof(r->id)));
@@ -281,6 +294,60 @@ static void ports_scan(struct agent *a)
             port_forget(g, &p->is.id);
 }
 
+/* --- tenants ---------------------------------------------------------------------------------- */
+
+static void refresh_visited(void *ctx, const struct object *port)
+{
+    guest_table_refresh_port(ctx, &port->id);
+}
+
+static void refresh_segment(struct agent *a, const object_id *id, struct blocked_prefixes *blocked)
+{
+    struct guest_service *g = a->guest_service;
+    const struct object *o = intent_get(intent_in_effect(a), id), *router = serving_router(a, o);
+    struct served_segment *s = map_get(&g->segments, id, sizeof(*id));
+    const struct served_port *p;
+    if (router && segment_read(a, o, router, router_read(a, router, blocked)))
+        overlay_visit_ports(intent_in_effect(a), o, refresh_visited, a);
+    if (router || !s)
+        return;
+    segment_drop(a, s);
+    for (size_t i = 0; map_each(&g->ports, &i, NULL, NULL, (void **)&p);) {
+        const object_id port = p->is.id;
+        if (ID_EQ(&p->is.segment, id))
+            guest_table_refresh_port(a, &port);
+    }
+}
+
+static bool has_segment(const struct guest_service *g, const object_id *router)
+{
+    const struct served_segment *s;
+    for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);)
+        if (ID_EQ(&s->is.router, router))
+            return true;
+    return false;
+}
+
+/* A tenant scope lists a router together with all of its overlays. */
+static void refresh_tenants(struct agent *a)
+{
+    struct guest_service *g = a->guest_service;
+    const struct changed_objects *l = &g->changed;
+    struct blocked_prefixes blocked = {0};
+    g->scan++;
+    for (size_t i = 0; i < l->n; i++)
+        if (l->v[i].kind == KIND_OVERLAY)
+            refresh_segment(a, &l->v[i].id, &blocked);
+    free(blocked.v);
+    for (size_t i = 0; i < l->n; i++) {
+        const struct served_router *r = map_get(&g->routers, &l->v[i].id, sizeof(object_id));
+        if (r && r->scan != g->scan && !has_segment(g, &r->id)) {
+            free(map_remove(&g->routers, &l->v[i].id, sizeof(object_id)));
+            health_changed(a);
+        }
+    }
+}
+
 void guest_table_refresh(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
@@ -288,17 +355,21 @@ void guest_table_refresh(struct agent *a)
     bool older = !members_have_level(a->members, LEVEL_0_4);
     bool all = g->changed.all || !g->scanned || !in || older != g->has_older_nodes;
     g->has_older_nodes = older;
-    g->segments_stale |= (g->changed.kinds & ~K(PORT)) != 0;
+    g->segments_stale |= (g->changed.kinds & ~(K(PORT) | K(OVERLAY) | K(ROUTER) | K(FIREWALL))) !=
+                         0;
     if (in && !intent_each(in, KIND_ROUTER, &(size_t){0}))
         in = NULL;
     if (in && !g->segments.n)
         g->host_resolver = a->opt.guest_service->host_resolver(a->opt.guest_service->ctx);
     if (all || g->segments_stale)
         all |= segments_scan(a, in);
+    else if (g->changed.kinds & (K(OVERLAY) | K(ROUTER)))
+        refresh_tenants(a);
     if (all)
         ports_scan(a);
     for (size_t i = 0; !all && i < g->changed.n; i++)
-        guest_table_refresh_port(a, &g->changed.v[i].id);
+        if (g->changed.v[i].kind == KIND_PORT)
+            guest_table_refresh_port(a, &g->changed.v[i].id);
     changed_objects_done(&g->changed);
     g->segments_stale = false;
     g->scanned = true;

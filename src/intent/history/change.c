@@ -248,3 +248,11 @@ void change_key(const struct change *c, uint8_t ret_key[CHANGE_KEY_BYTES])
     memcpy(ret_key, c->origin.b, ID_BYTES);
     put_be64(put_be64(ret_key + ID_BYTES, c->stream), c->seq);
 }
+
+bool change_edits(const struct change *c, const object_id *id)
+{
+    for (size_t i = 0; c && i < c->ops_n; i++)
+        if (ID_EQ(&c->ops[i].object->id, id))
+            return true;
+    return false;
+}

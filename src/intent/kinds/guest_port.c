@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "intent/intent_inner.h"
 #include "intent/kinds/router.h"
 
 const struct object *port_overlay(const struct intent *in, const struct object *port)
@@ -30,6 +31,26 @@ const struct object *overlay_each_port(
             return o;
     }
     return NULL;
+}
+
+struct port_visit {
+    const struct intent *in;
+    const struct object *overlay;
+    void (*fn)(void *ctx, const struct object *port);
+    void *ctx;
+};
+
+static void visit_port(void *ctx, const struct object *o)
+{
+    const struct port_visit *v = ctx;
+    if (o->kind == KIND_PORT && port_overlay(v->in, o) == v->overlay)
+        v->fn(v->ctx, o);
+}
+
+void overlay_visit_ports(const struct intent *in, const struct object *overlay,
+    void (*fn)(void *ctx, const struct object *port), void *ctx)
+{
+    mentions_each_user(in, overlay->name, visit_port, &(struct port_visit){in, overlay, fn, ctx});
 }
 
 bool port_guest_mac(const struct object *port, struct mac *ret)

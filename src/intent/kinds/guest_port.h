@@ -17,6 +17,9 @@ const struct object *port_router(const struct intent *in, const struct object *p
  * loop visits every port of `in`. */
 const struct object *overlay_each_port(
     const struct intent *in, const struct object *overlay, size_t *cursor);
+/* The same in no particular order, without visiting other ports. One may come more than once. */
+void overlay_visit_ports(const struct intent *in, const struct object *overlay,
+    void (*fn)(void *ctx, const struct object *port), void *ctx);
 
 /* Given, or else assigned. false: the port has none. */
 bool port_guest_mac(const struct object *port, struct mac *ret);

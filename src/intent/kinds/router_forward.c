@@ -81,6 +81,22 @@ bool router_each_open_forward(const struct intent *in, const struct object *rout
     return false;
 }
 
+bool port_is_forward_target(const struct intent *in, const struct object *port)
+{
+    const struct object *router = port_router(in, port);
+    struct router_forward f;
+    for (size_t i = 0; router && router_each_forward(router, &i, &f);) {
+        if (forward_matches(in, &f, port))
+            return true;
+        if (!f.to_name[0])
+            continue;
+        forward_resolve(in, router, &f);
+        if (forward_matches(in, &(struct router_forward){.to = f.to}, port))
+            return true;
+    }
+    return false;
+}
+
 bool router_forwards_to(const struct object *router, const struct ip *ip)
 {
     struct router_forward f;

@@ -26,5 +26,7 @@ bool router_forwards_to(const struct object *router, const struct ip *ip);
 /* "TCP port 443", "floating address 198.51.100.101". */
 const char *forward_text(const struct router_forward *f, struct err_text *ret);
 #define FORWARD_TEXT(f) forward_text(f, &(struct err_text){0})
+/* Whether a forward of the port's router leads to it, or to another port with its address. */
+bool port_is_forward_target(const struct intent *in, const struct object *port);
 
 #endif

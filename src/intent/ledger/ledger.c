@@ -119,17 +119,22 @@ struct ledger *ledger_fork(const struct ledger *l)
     return f;
 }
 
-struct ledger *ledger_part(const struct ledger *l, const struct map *objects)
+void ledger_part_add(struct ledger *f, const struct ledger *l, const struct map *objects)
 {
-    struct ledger *f = fork_begin(l);
     const void *id;
-    ledger_claims_init(f, l->by_key.seed);
     for (size_t i = 0; map_each(objects, &i, &id, NULL, NULL);) {
         const struct holdings *held = holdings_get(&l->by_owner, id, ID_BYTES);
         for (size_t k = 0; k < held->n; k++)
             if (!held->v[k]->reserve)
                 ledger_take(f, &held->v[k]->claim);
     }
+}
+
+struct ledger *ledger_part(const struct ledger *l, const struct map *objects)
+{
+    struct ledger *f = fork_begin(l);
+    ledger_claims_init(f, l->by_key.seed);
+    ledger_part_add(f, l, objects);
     return f;
 }
 

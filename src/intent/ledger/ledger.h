@@ -122,6 +122,8 @@ struct ledger *ledger_fork(const struct ledger *l);
 /* The same, of claims only those that these objects hold (ids are the keys), without the
  * addresses that overlays reserve for nodes. */
 struct ledger *ledger_part(const struct ledger *l, const struct map *objects);
+/* Adds the claims of more objects to such a part. */
+void ledger_part_add(struct ledger *f, const struct ledger *l, const struct map *objects);
 uint64_t ledger_last(const struct ledger *l); /* number of the last slot applied; 0: none */
 
 /* What was decided of a change; NULL: nothing (yet). Valid until the ledger is freed. */

@@ -178,6 +178,21 @@ static void render_zone(struct zones *z, struct zone *zone)
     add(z->r, ZONES_OF_PVIDS, zone->bridge, vid, name, zone->number);
 }
 
+/* Once a scope's change is in the desired state, its new switches have their numbers there. */
+static void take_from_whole(struct zones *z, const struct netstate *whole)
+{
+    bool lacks = false;
+    for (struct zone *zone = z->v; zone < VEC_END(z); zone++) {
+        if (zone->number == 0)
+            take(z, zone, zone_in(whole, zone->bridge->name, zone->vid));
+        lacks |= zone->number == 0;
+    }
+    for (const struct netelement *e = whole->elements.v; lacks && e < VEC_END(&whole->elements);
+         e++)
+        if (e->part == PART_ZONES && (e->set == ZONES_OF_BRIDGES || e->set == ZONES_OF_TAGS))
+            take(z, &(struct zone){0}, element_data(e, 0).number);
+}
+
 void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans)
 {
     struct zones *z = MEM_NEW(struct zones);
@@ -194,6 +209,8 @@ void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans)
             want_zone(z, netstate_link(r->out, vlans->v[i].bridge), vlans->v[i].vid);
     for (size_t i = 0; i < z->n; i++) /* another number would lose a switch its connections */
         take(z, &z->v[i], zone_in(r->host->actual, z->v[i].bridge->name, z->v[i].vid));
+    if (r->host->scope != NULL)
+        take_from_whole(z, r->host->scope->desired);
     for (size_t i = 0; i < z->n; i++)
         render_zone(z, &z->v[i]);
     map_done(&z->known);
@@ -223,10 +240,9 @@ bool conntrack_is_on(const struct netstate *s, const char *bridge)
     return rows_find(s, ROW_ELEMENT, &e) != NULL;
 }
 
-/* No interface has this name, so these elements are in no incremental scope. */
 static void add_host_wide(struct netstate *to, enum zones_set set, struct datum key)
 {
-    element_add(to, &(struct element){PART_ZONES, set, "the host", .key = {key},
+    element_add(to, &(struct element){PART_ZONES, set, ELEMENTS_OF_HOST, .key = {key},
                         .data = {datum_number(ZONE_BRIDGED)}});
 }
 
@@ -256,7 +272,7 @@ static void separate_foreign_bridges(struct renderer *r)
 void render_untracked(struct renderer *r)
 {
     const struct host_tracking *expected = &r->host->tracking;
-    if (r->host->whole != NULL || !(nft_parts_of(r->out) & 1U << PART_ZONES))
+    if (r->host->scope != NULL || !(nft_parts_of(r->out) & 1U << PART_ZONES))
         return;
     if (expected->zones)
         separate_foreign_bridges(r);

@@ -161,16 +161,26 @@ static uint32_t render_once(const struct list *l, uint32_t next)
 uint32_t firewall_list(struct firewall_lists *all, const struct object *firewall,
     enum firewall_direction d, const struct firewall_network *network, uint16_t vlan)
 {
-    const struct netstate *whole = all->r->host->whole;
     const struct list shared = {all, firewall, d, NULL, hash_object(d, firewall)};
     const struct list own = {
         all, firewall, d, network, hash_number(hash_number(shared.hash, network->key), vlan)};
-    if (whole == NULL)
+    if (render_has_networks(all->r))
         return render_once(&own, render_once(&shared, 0));
     const struct firewall_tag tag = tag_of(own.hash);
     const struct netelement *head = (const void *)rows_each_on(
-        whole, ROW_ELEMENT, tag.s, &(size_t){0});
+        all->r->host->scope->desired, ROW_ELEMENT, tag.s, &(size_t){0});
     return head != NULL ? element_field(head, 0).number : 0;
+}
+
+void firewall_render_shared(
+    const struct intent *in, const struct object *firewall, struct netstate *to)
+{
+    struct renderer r = {.in = in, .out = to};
+    struct firewall_lists all = {.r = &r};
+    for (enum firewall_direction d = FIREWALL_IN; d <= FIREWALL_OUT; d++)
+        if (d == FIREWALL_IN || value_get(firewall->spec, "out") != NULL)
+            render_once(&(struct list){&all, firewall, d, NULL, hash_object(d, firewall)}, 0);
+    firewall_lists_done(&all);
 }
 
 /* --- members ---------------------------------------------------------------------------------- */
@@ -206,7 +216,7 @@ static void render_addresses_of(struct renderer *r, const struct object *port,
 void firewall_render_members(struct firewall_lists *all)
 {
     struct renderer *r = all->r;
-    const struct netstate *groups = r->host->whole != NULL ? r->host->whole : &all->groups;
+    const struct netstate *groups = render_has_networks(r) ? &all->groups : r->host->scope->desired;
     const struct object *port;
     netstate_sort(&all->groups);
     for (size_t i = 0; groups->elements.n > 0 && (port = intent_each(r->in, KIND_PORT, &i));) {

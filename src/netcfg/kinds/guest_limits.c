@@ -16,9 +16,6 @@
 #include "netcfg/nftables/part_zones.h"
 #include "netcfg/state/vrf.h"
 
-/* No interface has this name, so its elements are in no incremental scope. */
-static const char WHOLE_HOST[] = "the host";
-
 struct limits {
     struct renderer *r;
     uint32_t table; /* the size of the conntrack table; 0: connections are not counted */
@@ -68,7 +65,7 @@ static void add_connections(
 
 static void add_churn(const struct limits *x, enum nft_part_id part)
 {
-    add_rate(&(struct place){x->r->out, part, WHOLE_HOST, NULL}, LIMIT_CHURN,
+    add_rate(&(struct place){x->r->out, part, ELEMENTS_OF_HOST, NULL}, LIMIT_CHURN,
         datum_number(IPPROTO_TCP), x->table / CONNTRACK_CHURN_SHARE + 1);
 }
 
@@ -228,7 +225,7 @@ static int subnet_cmp(const void *x, const void *y)
 
 static void add_host_subnets(struct renderer *r)
 {
-    const struct place p = {r->out, PART_EXIT_LIMITS, WHOLE_HOST, NULL};
+    const struct place p = {r->out, PART_EXIT_LIMITS, ELEMENTS_OF_HOST, NULL};
     const struct prefix any = {.ip.family = 4}, *last = NULL;
     struct subnets all = {0};
     find_subnets(r->out, false, &all);
@@ -246,7 +243,6 @@ static void add_host_subnets(struct renderer *r)
 
 static void limit_host(const struct limits *x)
 {
-    limit_switch_zones(x);
     add_churn(x, PART_LIMITS);
     if (!(nft_parts_of(x->r->out) & 1U << PART_EXIT_LIMITS))
         return;
@@ -260,8 +256,8 @@ static uint32_t table_size(const struct renderer *r)
 {
     const struct render_host *h = r->host;
     uint32_t parts = nft_parts_of(r->out);
-    if (h->whole != NULL && h->whole->rulesets.n > 0)
-        parts |= h->whole->rulesets.v[0].parts;
+    if (h->scope != NULL)
+        parts |= netstate_parts(h->scope->desired);
     if (!(parts & 1U << PART_ZONES) || !kernel_feature_require(h->features, KF_NFT_CONNLIMIT))
         return 0;
     uint32_t size = h->conntrack_max != NULL ? h->conntrack_max(h->conntrack_ctx) : 0;
@@ -284,7 +280,9 @@ void render_guest_limits(struct renderer *r)
         else if (x.table != 0 && l->kind == LINK_VRF)
             limit_router(&x, l, o);
     }
-    if (x.table != 0 && r->host->whole == NULL)
+    if (x.table != 0 && render_has_networks(r))
+        limit_switch_zones(&x);
+    if (x.table != 0 && r->host->scope == NULL)
         limit_host(&x);
 }
 

@@ -200,6 +200,8 @@ static bool pair_holds(struct renderer *r, const struct object *o, const struct 
     const struct end *other = ends_other(ends, r->host->node);
     struct render_note n = {.object = o->id, .pair = true};
     enum render_pair is = PAIR_HELD;
+    if (other != NULL && render_is_replay(r))
+        return !render_replay_wait(r, o);
     if (g != NULL && other != NULL)
         is = g->pair(g->ctx, o, other->node, &n.reason);
     if (is == PAIR_HELD)

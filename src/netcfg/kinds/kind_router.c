@@ -9,6 +9,7 @@
 #include "netcfg/kinds/guest_limits.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/vrf.h"
+#include "rules/site.h"
 #include "schema/action.h"
 
 /* --- numbers ---------------------------------------------------------------------------------- */
@@ -68,7 +69,7 @@ static uint16_t choose_number(const struct renderer *r, const struct object *o)
         return ids.number;
     bool taken[ROUTER_NUMBER_MAX + 1] = {false};
     unsigned start = (unsigned)o->id.b[0] << 8 | o->id.b[1];
-    mark_taken(r->host->actual, taken);
+    mark_taken(r->host->scope != NULL ? r->host->scope->actual : r->host->actual, taken);
     mark_taken(r->out, taken);
     for (unsigned i = 0; i < ROUTER_NUMBER_MAX; i++) {
         uint16_t number = (uint16_t)((start + i) % ROUTER_NUMBER_MAX + 1);
@@ -170,8 +171,7 @@ static void render_lookups(struct renderer *r, const object_id *router, uint32_t
     bool first = r->out->vrf_rules.n == 0;
     uint8_t last = r->host->features->has[KF_IPV6] ? 6 : 4;
     for (uint8_t family = 4; family <= last; family += 2) {
-        VEC_PUSH(&r->out->unreachables,
-            ((struct netunreachable){.owner = *router, .family = family, .table = table}));
+        VEC_PUSH(&r->out->unreachables, netunreachable_of(router, family, table));
         if (first)
             VEC_PUSH(
                 &r->out->vrf_rules, ((struct netvrf_rule){.owner = *router, .family = family}));
@@ -202,11 +202,24 @@ static void drop_stranded_gateways(struct renderer *r)
     r->out->addrs.n = kept;
 }
 
+static const struct object *oldest_with_ipv6(const struct renderer *r)
+{
+    const struct object *o, *oldest = NULL;
+    struct router_ids ids;
+    struct prefix subnet;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_OVERLAY, &i)) != NULL;) {
+        const struct object *router = overlay_router(r->in, o);
+        if (render_router_ids(r, router, &ids) && overlay_subnet(o, 6, &subnet) &&
+            (oldest == NULL || site_rank(r->in, router, oldest) < 0))
+            oldest = router;
+    }
+    return oldest;
+}
+
 void render_routers(struct renderer *r)
 {
     const struct object *o;
     struct router_ids ids;
-    struct prefix subnet;
     drop_stranded_gateways(r);
     for (size_t i = 0; i < r->out->links.n; i++) {
         const struct netif *l = &r->out->links.v[i];
@@ -220,11 +233,8 @@ void render_routers(struct renderer *r)
         (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &(size_t){0})) != NULL)
         render_router_forwarding(r, o, 4);
     /* IPv4 forwarding is decided by the input interface, that of IPv6 only for the whole host. */
-    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_OVERLAY, &i)) != NULL;) {
-        const struct object *router = overlay_router(r->in, o);
-        if (render_router_ids(r, router, &ids) && overlay_subnet(o, 6, &subnet))
-            render_router_forwarding(r, router, 6);
-    }
+    if ((o = oldest_with_ipv6(r)) != NULL)
+        render_router_forwarding(r, o, 6);
 }
 
 /* Without the packet filter, guests would reach the host's services at their gateway. */

@@ -61,10 +61,10 @@ static void add_list(
                                {datum_number(slot), datum_name(link)}, {datum_number(head)}});
 }
 
-/* The first and the last firewall of a bridge take the full path. */
+/* The first and the last firewall of a bridge have a tenant scope. */
 static void track(struct firewalls *f, const char *bridge)
 {
-    if (f->r->host->whole == NULL && map_set_str(&f->tracked, bridge, f) == NULL)
+    if (render_has_networks(f->r) && map_set_str(&f->tracked, bridge, f) == NULL)
         render_tracked_bridge(f->r, bridge);
 }
 
@@ -123,10 +123,21 @@ static bool is_filtered(const struct renderer *r, const struct object *port)
            has_its_name(r, port) && kernel_feature_require(r->host->features, KF_NFT_CONNTRACK);
 }
 
-static void render_arrival(struct renderer *r, const struct object *port)
+static uint32_t arrived_until(const struct renderer *r, const struct object *port)
 {
     const struct render_host *h = r->host;
-    uint32_t until = h->arrived_until != NULL ? h->arrived_until(h->arrived_ctx, port) : 0;
+    if (!render_is_replay(r))
+        return h->arrived_until != NULL ? h->arrived_until(h->arrived_ctx, port) : 0;
+    const struct netstate *s = h->scope->desired;
+    ROWS_OF_LINK(s->elements, i, port->name)
+    if (s->elements.v[i].part == PART_FIREWALL && s->elements.v[i].set == FW_ARRIVED)
+        return element_data(&s->elements.v[i], 0).number;
+    return 0;
+}
+
+static void render_arrival(struct renderer *r, const struct object *port)
+{
+    uint32_t until = arrived_until(r, port);
     if (until != 0 && is_filtered(r, port))
         element_add(r->out,
             &(struct element){PART_FIREWALL, FW_ARRIVED, port->name, &port->id,
@@ -158,7 +169,7 @@ static void add_owner(const struct object *port, uint16_t zone, struct ip ip, st
 
 static void add_owned(const struct renderer *r, const struct object *port, struct netstate *to)
 {
-    const struct netstate *zones = r->host->whole != NULL ? r->host->whole : r->out;
+    const struct netstate *zones = render_has_networks(r) ? r->out : r->host->scope->desired;
     const struct ip link_local = router_link_local();
     struct ip ips[FIREWALL_MEMBER_IPS_MAX];
     struct mac mac;
@@ -199,7 +210,7 @@ static const struct netif *switch_above(
 static bool render_link_of(struct firewalls *f, const struct netstate *s, const struct netif *l)
 {
     const struct object *o = l->ours ? intent_get(f->r->in, &l->owner) : NULL;
-    if (!lists_firewalls(o))
+    if (!lists_firewalls(o) || !intent_on_node(f->r->in, o, f->r->host->node))
         return false;
     if (o->kind == KIND_PORT)
         return l->role[0] == '\0' && value_get(o->spec, "switch") != NULL && apply(f, o, l->name);
@@ -252,11 +263,13 @@ void render_firewalls(struct renderer *r)
         r->notes->live |= render_link_of(&f, actual, &actual->links.v[i]);
     firewall_render_members(&f.lists);
     render_router_zones(r);
+    uint32_t parts = r->host->scope != NULL ? netstate_parts(r->host->scope->desired) : 0;
+    bool is_used = f.links.n > 0 || parts & 1U << PART_FIREWALL;
     /* In zone 0, a packet that an exit has masqueraded would clash with its own entry. */
-    if (r->host->whole == NULL &&
-        (f.links.n > 0 || (r->host->tracking.frames && nft_parts_of(r->out) & 1U << PART_EXIT)))
+    if (render_has_networks(r) &&
+        (is_used || (r->host->tracking.frames && (parts | nft_parts_of(r->out)) & 1U << PART_EXIT)))
         render_switch_zones(r, &f.vlans);
-    for (size_t i = 0; f.links.n > 0 && r->host->whole == NULL && i < r->out->links.n; i++)
+    for (size_t i = 0; is_used && render_has_networks(r) && i < r->out->links.n; i++)
         render_gateway_access(r, &r->out->links.v[i]);
     if (f.links.n > 0)
         render_owners(r);
@@ -267,40 +280,7 @@ void render_firewalls(struct renderer *r)
     free(f.vlans.v);
 }
 
-/* --- the incremental path --------------------------------------------------------------------- */
-
 bool firewalls_are_rendered(const struct netstate *s)
 {
-    return s->rulesets.n > 0 && s->rulesets.v[0].parts & 1U << PART_FIREWALL;
-}
-
-static bool is_list(const struct netelement *e)
-{
-    return e->part == PART_FIREWALL && e->set == FW_LISTS;
-}
-
-/* Whether an element of `s` that `except` lacks has the same list as `of`. */
-static bool has_list(
-    const struct netstate *s, const struct netelement *of, const struct netstate *except)
-{
-    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
-        if (is_list(e) && memcmp(e->data, of->data, sizeof(e->data)) == 0 &&
-            rows_find(except, ROW_ELEMENT, e) == NULL)
-            return true;
-    return false;
-}
-
-bool firewalls_fit_scope(
-    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
-{
-    const struct netstate none = {0};
-    for (size_t i = 0; i < after->elements.n; i++)
-        if (is_list(&after->elements.v[i]) && element_data(&after->elements.v[i], 0).number == 0)
-            return false;
-    for (size_t i = 0; i < before->elements.n; i++) {
-        const struct netelement *e = &before->elements.v[i];
-        if (is_list(e) && !has_list(after, e, &none) && !has_list(whole, e, before))
-            return false;
-    }
-    return true;
+    return netstate_parts(s) & 1U << PART_FIREWALL;
 }

@@ -3,7 +3,7 @@
 #define KAR_NETCFG_KINDS_PORT_FIREWALL_H
 
 #include "intent/kinds/firewall.h"
-#include "netcfg/state/netstate.h"
+#include "netcfg/state/link_scope.h"
 
 struct here;
 struct renderer;
@@ -16,10 +16,13 @@ void firewall_needs(struct here *h);
 void render_firewalls(struct renderer *r);
 
 bool firewalls_are_rendered(const struct netstate *s);
-/* A scope has no elements that ports share. Whether those of the whole desired state stay as they
- * are when ports of the scope change from `before` to `after`. */
-bool firewalls_fit_scope(
-    const struct netstate *whole, const struct netstate *before, const struct netstate *after);
+
+/* port_firewall_scope.c. A scope without tenants has no elements that ports share. Whether those of
+ * the whole desired state stay as they are. */
+bool firewalls_fit_scope(const struct scope_states *s);
+/* Adds the layers that other networks use as well to both renders of a tenant scope, and leaves
+ * these unsorted. false: the change needs a full render. */
+bool firewalls_complete_scope(const struct scope_states *s);
 
 /* The `link` of the elements that stand for a rule, and count its packets. Equal rules of one
  * firewall have the same. */

@@ -1,9 +1,9 @@
 /* port_guard.c: a port's elements in the sets of nftables/part_guard.c, and its traffic control. */
 #include "netcfg/kinds/port_guard.h"
 
-#include <stdio.h>
 #include <string.h>
 
+#include "intent/ifname.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/vale.h"
@@ -24,13 +24,6 @@ static uint64_t rate_of(const struct object *port, const char *node)
     return vale_named_by(port) ? 0 : object_uint(port, "rate_mbit", node) * BYTES_PER_MBIT;
 }
 
-static char *queue_name(const struct object *port, char ret[IFNAME_BYTES])
-{
-    const uint8_t *id = port->id.b;
-    snprintf(ret, IFNAME_BYTES, "ifb-%02x%02x%02x%02x%02x", id[0], id[1], id[2], id[3], id[4]);
-    return ret;
-}
-
 bool port_guard_is_possible(struct renderer *r, const struct object *port)
 {
     char queue[IFNAME_BYTES];
@@ -38,7 +31,8 @@ bool port_guard_is_possible(struct renderer *r, const struct object *port)
         !(render_needs(r, port, KF_NFTABLES) && render_needs(r, port, KF_NFT_BRIDGE)))
         return false;
     return rate_of(port, r->host->node) == 0 ||
-           (render_needs(r, port, KF_IFB) && render_name_is_free(r, port, queue_name(port, queue)));
+           (render_needs(r, port, KF_IFB) &&
+               render_name_is_free(r, port, ifname_of_queue(&port->id, queue)));
 }
 
 void port_guard_needs(struct here *h)
@@ -70,7 +64,7 @@ void render_port_rate(struct renderer *r, const struct object *port)
     char queue[IFNAME_BYTES];
     if (rate == 0)
         return;
-    struct netif *l = render_link(r, port, queue_name(port, queue), LINK_IFB, "rate");
+    struct netif *l = render_link(r, port, ifname_of_queue(&port->id, queue), LINK_IFB, "rate");
     if (r->host->features->has[KF_IPV6])
         netif_set_uint(l, NA_ADDRGENMODE, 1);
     add_traffic(r, port, port->name, TRAFFIC_LIMIT, rate, "");

@@ -15,13 +15,6 @@ enum { MTU_USUAL = 1500, VLAN_NATIVE = 1, METRIC = 1024 };
 
 /* --- names and addresses ---------------------------------------------------------------------- */
 
-char *exit_link_name(const object_id *router, enum exit_link link, char ret_name[IFNAME_BYTES])
-{
-    memset(ret_name, 0, IFNAME_BYTES);
-    snprintf(ret_name, IFNAME_BYTES, "x%c-%.8s", "rht"[link], ID_TEXT(router));
-    return ret_name;
-}
-
 const struct netif *netstate_exit_link(
     const struct netstate *s, const object_id *router, enum exit_link link)
 {
@@ -102,25 +95,37 @@ int netstate_exit_node(const struct netstate *s, const struct intent *in,
 
 /* A node that knows of no active exit node tries the first, unless it is an exit node itself: two
  * of those would send packets to each other. */
+static const char *node_or_first(const struct exit_site *s, int at)
+{
+    if (at >= 0)
+        return s->x.nodes[at];
+    return exit_node_index(&s->x, s->r->host->node) < 0 ? s->x.nodes[0] : NULL;
+}
+
 static const char *active_node(const struct exit_site *s)
 {
     const struct render_host *host = s->r->host;
     const char *node = s->x.nodes[0];
+    if (render_is_replay(s->r)) {
+        (void)render_replay_wait(s->r, s->router);
+        return node_or_first(
+            s, netstate_exit_node(host->scope->desired, s->r->in, s->router, host->node));
+    }
     enum render_election state = host->exit_of != NULL
                                      ? host->exit_of(host->exit_ctx, s->router, &node)
                                      : ELECTION_DECIDED;
     int at = state == ELECTION_DECIDED ? exit_node_index(&s->x, node) : -1;
     if (state == ELECTION_UNKNOWN) {
-        s->r->notes->live = true;
         at = netstate_exit_node(host->actual, s->r->in, s->router, host->node);
+        s->r->notes->live |= at >= 0;
     }
-    if (at >= 0)
-        return s->x.nodes[at];
-    if (state == ELECTION_UNKNOWN || state == ELECTION_RUNNING)
+    if (at < 0 && (state == ELECTION_UNKNOWN || state == ELECTION_RUNNING)) {
         render_note(s->r, s->router, RENDER_ASKED, ERR_BUSY,
             what("%s has no active exit node yet", TITLE_OF(s->router)),
             why("an exit node first checks that no other one has the role"), NULL);
-    return exit_node_index(&s->x, host->node) < 0 ? s->x.nodes[0] : NULL;
+        s->r->notes->v[s->r->notes->n - 1].awaits_exit = true;
+    }
+    return node_or_first(s, at);
 }
 
 /* --- rows ------------------------------------------------------------------------------------- */

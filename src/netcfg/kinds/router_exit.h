@@ -7,14 +7,12 @@
 #ifndef KAR_NETCFG_ROUTER_EXIT_H
 #define KAR_NETCFG_ROUTER_EXIT_H
 
+#include "intent/ifname.h"
 #include "intent/kinds/router_exit.h"
-#include "netcfg/state/netstate.h"
+#include "netcfg/state/link_scope.h"
 
 struct renderer;
 
-enum exit_link { EXIT_INNER, EXIT_OUTER, EXIT_TRANSIT };
-
-char *exit_link_name(const object_id *router, enum exit_link link, char ret_name[IFNAME_BYTES]);
 /* NULL: the state has no such link of this router. */
 const struct netif *netstate_exit_link(
     const struct netstate *s, const object_id *router, enum exit_link link);
@@ -35,5 +33,8 @@ int netstate_exit_node(const struct netstate *s, const struct intent *in,
 
 /* After all kinds, because an exit depends on overlays and switches. */
 void render_exits(struct renderer *r);
+/* Adds the elements that all exits share to both renders of a tenant scope, as far as the change
+ * alters them, and leaves these unsorted. false: the change needs a full render. */
+bool exits_complete_scope(const struct scope_states *s);
 
 #endif

@@ -2,7 +2,7 @@
  *
  * The kernel refuses a whole transaction for one duplicate key or overlapping prefix. Rules refuse
  * those too, but concurrent edits can produce them; the first one counts. */
-#include <linux/netfilter.h>
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -60,11 +60,6 @@ static void links_find(struct filter *f)
 
 /* --- elements of the exit --------------------------------------------------------------------- */
 
-static unsigned of_family(enum exit_set set, const struct ip *ip)
-{
-    return (unsigned)set + (ip->family == 6);
-}
-
 static struct netelement row_of(const struct filter *f, struct element e)
 {
     e.part = PART_EXIT;
@@ -113,15 +108,15 @@ static void add_sources(struct filter *f)
     for (size_t i = 0; i < f->networks.n; i++) {
         const struct prefix *p = &f->networks.v[i].subnet;
         add(f, (struct element){
-                   .set = of_family(EXIT_SUBNETS, &p->ip), .key = {inner, datum_prefix(p)}});
+                   .set = exit_set_of(EXIT_SUBNETS, &p->ip), .key = {inner, datum_prefix(p)}});
     }
     for (size_t i = 0; i < s->addresses.n; i++) {
         const struct ip *ip = &s->addresses.v[i].ip;
         add(f,
-            (struct element){.set = of_family(EXIT_ADDRESSES, ip), .key = {inner, datum_ip(ip)}});
+            (struct element){.set = exit_set_of(EXIT_ADDRESSES, ip), .key = {inner, datum_ip(ip)}});
         if (s->x.nat) /* the first of each family */
             add(f, (struct element){
-                       .set = of_family(EXIT_SNAT, ip), .key = {inner}, .data = {datum_ip(ip)}});
+                       .set = exit_set_of(EXIT_SNAT, ip), .key = {inner}, .data = {datum_ip(ip)}});
     }
 }
 
@@ -136,12 +131,12 @@ static void add_target(
     struct filter *f, const struct router_forward *w, const char *link, const struct ip *address)
 {
     if (w->type == FORWARD_ADDRESS)
-        add(f, (struct element){.set = of_family(EXIT_FLOAT_IN, address),
+        add(f, (struct element){.set = exit_set_of(EXIT_FLOAT_IN, address),
                    .key = {datum_name(link), datum_ip(address)},
                    .data = {datum_ip(&w->to)}});
     else
         add(f,
-            (struct element){.set = of_family(EXIT_PORTS, address),
+            (struct element){.set = exit_set_of(EXIT_PORTS, address),
                 .key = {datum_name(link), datum_ip(address), protocol_of(w), datum_number(w->port)},
                 .data = {datum_ip(&w->to), datum_number(w->to_port)}});
 }
@@ -150,7 +145,7 @@ static void add_hairpin(struct filter *f, const struct network *target, const st
 {
     for (size_t i = 0; i < f->networks.n; i++)
         if (f->networks.v[i].subnet.ip.family == source->family)
-            add(f, (struct element){.set = of_family(EXIT_HAIRPIN, source),
+            add(f, (struct element){.set = exit_set_of(EXIT_HAIRPIN, source),
                        .key = {datum_name(target->bridge), datum_prefix(&f->networks.v[i].subnet)},
                        .data = {datum_ip(source)}});
 }
@@ -185,12 +180,12 @@ static void end_reflection(struct renderer *r, const struct netif *is)
 void exit_end_reflections(struct renderer *r)
 {
     const struct netstate *s = r->host->actual;
-    if (r->host->whole != NULL)
+    if (!render_has_networks(r))
         return;
     for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
         if (e->part == PART_EXIT && e->set == EXIT_REFLECTING)
             end_reflection(r, netstate_link(s, element_field(e, 0).text));
-    if (!r->host->tracking.bridged || netstate_has_ruleset(s))
+    if (r->host->scope != NULL || !r->host->tracking.bridged || netstate_has_ruleset(s))
         return;
     for (const struct netif *is = s->links.v; is < VEC_END(&s->links); is++)
         if (netstate_in_vrf(s, netif_name(is, NA_MASTER)))
@@ -205,7 +200,7 @@ static void forward_on_switch(struct filter *f, const struct router_forward *w,
     add_hairpin(f, target, own);
     add_reflection(f, w);
     if (w->type == FORWARD_ADDRESS)
-        add(f, (struct element){.set = of_family(EXIT_FLOAT_OUT, own),
+        add(f, (struct element){.set = exit_set_of(EXIT_FLOAT_OUT, own),
                    .key = {datum_name(f->s->inner), datum_ip(&w->to)},
                    .data = {datum_ip(&w->address)}});
 }
@@ -215,7 +210,7 @@ static void forward_on_host(struct filter *f, const struct router_forward *w, co
 {
     const struct exit_site *s = f->s;
     struct netstate *out = s->r->out;
-    struct netelement row = row_of(f, (struct element){.set = of_family(EXIT_PUBLISHED, own),
+    struct netelement row = row_of(f, (struct element){.set = exit_set_of(EXIT_PUBLISHED, own),
                                           .key = {protocol_of(w), datum_number(w->port)},
                                           .data = {datum_ip(own)}});
     if (w->type == FORWARD_ADDRESS || !exit_forward_is_on(s->r->in, s->router, w, s->r->host->node))
@@ -258,40 +253,4 @@ void exit_render_filter(const struct exit_site *s)
     free(f.networks.v);
     free(f.entrances.v);
     map_done(&f.keys);
-}
-
-/* No interface has this name, so its elements are in no incremental scope. */
-static const char ALL_EXITS[] = "-exits";
-
-static void add_destinations(struct renderer *r, const object_id *owner, enum exit_set set,
-    void (*find)(const struct intent *in, struct blocked_prefixes *ret))
-{
-    struct blocked_prefixes all;
-    find(r->in, &all);
-    for (size_t i = 0; i < all.n; i++) {
-        const struct prefix *p = &all.v[i].prefix, any = {.ip.family = p->ip.family};
-        element_add(r->out, &(struct element){PART_EXIT, of_family(set, &p->ip), ALL_EXITS, owner,
-                                .key = {datum_prefix(&any), datum_prefix(p)}});
-    }
-    free(all.v);
-}
-
-void exit_render_blocked(struct renderer *r, const object_id *owner)
-{
-    static const uint8_t families[] = {NFPROTO_IPV4, NFPROTO_IPV6};
-    for (size_t i = 0; i < ARRAY_LEN(families); i++)
-        element_add(r->out, &(struct element){PART_EXIT, EXIT_READY, ALL_EXITS, owner,
-                                .key = {datum_number(families[i])}});
-    add_destinations(r, owner, EXIT_BLOCKED, exit_blocked_prefixes);
-}
-
-void exit_render_host_networks(struct renderer *r, const object_id *owner)
-{
-    const struct object *router;
-    struct ip ip;
-    add_destinations(r, owner, EXIT_HOST_NETWORKS, exit_host_networks);
-    for (size_t i = 0; (router = intent_each(r->in, KIND_ROUTER, &i));)
-        for (size_t k = 0; router_each_outside_address(router, &k, &ip);)
-            element_add(r->out, &(struct element){PART_EXIT, of_family(EXIT_PUBLIC, &ip), ALL_EXITS,
-                                    owner, .key = {datum_ip(&ip)}});
 }

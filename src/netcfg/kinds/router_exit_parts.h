@@ -31,7 +31,7 @@ bool exit_render_transit(const struct exit_site *s);
 
 /* router_exit_filter.c: address translation and filter. */
 void exit_render_filter(const struct exit_site *s);
-/* The destinations that all exits of the node block. */
+/* router_exit_shared.c: the destinations that all exits of the node block. */
 void exit_render_blocked(struct renderer *r, const object_id *owner);
 /* The same for those with `host_networks: block`. */
 void exit_render_host_networks(struct renderer *r, const object_id *owner);

@@ -10,8 +10,6 @@
 #include "netcfg/nftables/part_router.h"
 #include "netcfg/state/vrf.h"
 
-/* No interface has this name, so its elements are in no incremental scope. */
-static const char WHOLE_HOST[] = "the host";
 static const object_id nobody;
 
 static void add(struct renderer *r, enum router_set set, const char *link, const object_id *owner,
@@ -58,10 +56,10 @@ static void filter_uplinks(struct renderer *r, unsigned family)
         if (l == NULL || ip_is_link_local(&s->addrs.v[i].prefix.ip) || !is_uplink(r, l))
             continue;
         const struct datum name = datum_name(l->name);
-        add(r, ROUTER_UPLINKS, WHOLE_HOST, &nobody,
+        add(r, ROUTER_UPLINKS, ELEMENTS_OF_HOST, &nobody,
             datum_number(family == 4 ? NFPROTO_IPV4 : NFPROTO_IPV6), name);
         if (l->kind == LINK_BRIDGE)
-            add(r, ROUTER_BRIDGED, WHOLE_HOST, &nobody, name, name);
+            add(r, ROUTER_BRIDGED, ELEMENTS_OF_HOST, &nobody, name, name);
     }
 }
 
@@ -76,6 +74,8 @@ void render_router_filter(struct renderer *r)
         else if (l->kind == LINK_BRIDGE && netstate_in_vrf(r->out, l->name))
             filter_overlay(r, intent_get(r->in, &l->owner));
     }
+    if (r->host->scope != NULL) /* the host's addresses are among the inputs (render_inputs) */
+        return;
     filter_uplinks(r, 4);
     filter_uplinks(r, 6);
 }

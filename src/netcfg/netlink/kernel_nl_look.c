@@ -178,6 +178,23 @@ static int look_at_all(struct kernel_nl *k, const char *const *names, size_t n,
     return r;
 }
 
+/* Rows that have a name but no link are not found by the links' indices. */
+static void add_rows_by_name(
+    const struct kernel_cache *c, const char *const *names, size_t n, struct netstate *ret)
+{
+    for (enum row_kind kind = 0; kind < ROW_KINDS; kind++) {
+        struct netstate all = {0}, named;
+        if (row_nls[kind] == NULL || !row_type(kind)->has_no_link)
+            continue;
+        kernel_cache_rows(c, kind, &all);
+        kernel_select(&all, names, n, false, &named);
+        for (size_t i = 0; i < named.rows[kind].n; i++)
+            rows_push(ret, kind, row_at(&named, kind, i));
+        netstate_done(&named);
+        netstate_done(&all);
+    }
+}
+
 static int look_at_few(struct kernel_nl *k, const char *const *names, size_t n,
     const struct link_set *found, struct netstate *ret, bool *ret_more, struct err *e)
 {
@@ -189,6 +206,7 @@ static int look_at_few(struct kernel_nl *k, const char *const *names, size_t n,
     if (r != 0)
         return r;
     state_of_cache(k, found, ret);
+    add_rows_by_name(&k->cache, names, n, ret);
     *ret_more = kernel_cache_others_moved(&k->cache, found, names, n);
     return 0;
 }

@@ -3,6 +3,8 @@
 #ifndef KAR_NETCFG_NFTABLES_ELEMENT_H
 #define KAR_NETCFG_NFTABLES_ELEMENT_H
 
+#include <string.h>
+
 #include "base/buf.h"
 #include "netcfg/state/netstate.h"
 
@@ -78,5 +80,14 @@ void element_format_data(const struct netelement *e, bool script, struct buf *re
 /* The declaration of the types of its set: "type ifname . ipv4_addr : mark". */
 struct nft_set;
 void element_format_type(const struct nft_set *set, struct buf *ret);
+
+/* The `link` of elements that serve the whole host, or all of its exits. No interface has such a
+ * name, so a scope has them only if it changes them. */
+#define ELEMENTS_OF_HOST "the host"
+#define ELEMENTS_OF_EXITS "-exits"
+static inline bool element_is_host_wide(const struct netelement *e)
+{
+    return strcmp(e->link, ELEMENTS_OF_HOST) == 0 || strcmp(e->link, ELEMENTS_OF_EXITS) == 0;
+}
 
 #endif

@@ -65,6 +65,11 @@ uint32_t nft_parts_of(const struct netstate *s)
     return nft_parts_complete(parts);
 }
 
+uint32_t netstate_parts(const struct netstate *s)
+{
+    return s->rulesets.n > 0 ? s->rulesets.v[0].parts : 0;
+}
+
 uint32_t nft_checksum(uint32_t hash, const char *text)
 {
     for (; text != NULL && *text != '\0'; text++)

@@ -90,6 +90,8 @@ bool nft_set_find(const char *name, struct netelement *ret);
 uint32_t nft_parts_complete(uint32_t parts);
 /* The parts that the elements of a state need. */
 uint32_t nft_parts_of(const struct netstate *s);
+/* Those that its ruleset has. */
+uint32_t netstate_parts(const struct netstate *s);
 
 /* FNV-1a of a text, continued from `hash`. It tells versions of kar apart, and is no defence
  * against root. */

@@ -31,4 +31,10 @@ enum exit_set {
     EXIT_SETS = EXIT_PUBLIC + 2
 };
 
+/* The set for the address's IP family. */
+static inline unsigned exit_set_of(enum exit_set set, const struct ip *ip)
+{
+    return (unsigned)set + (ip->family == 6);
+}
+
 #endif

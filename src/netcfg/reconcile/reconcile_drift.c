@@ -175,8 +175,9 @@ static bool drift_of_row(const struct kop *op, const struct netstate *verified,
     const struct row_type *t = row_type(kop_row_kind(op));
     bool adds = kop_adds(op);
     char done[KOP_TEXT];
-    if (t->scope != ROW_HOST_WIDE && (netstate_link(verified, op->row.link) == NULL ||
-                                         netstate_link(actual, op->row.link) == NULL))
+    if (t->scope != ROW_HOST_WIDE && !t->has_no_link &&
+        (netstate_link(verified, op->row.link) == NULL ||
+            netstate_link(actual, op->row.link) == NULL))
         return false;
     if (has_row(verified, op) != adds || has_row(actual, op) == adds)
         return false;

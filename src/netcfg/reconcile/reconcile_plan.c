@@ -164,8 +164,8 @@ static bool is_new(const struct reconcile *r, const struct kop *op)
 static bool lacks_protection(const struct reconcile *r)
 {
     for (enum row_kind k = 0; k < ROW_KINDS; k++)
-        if (row_type(k)->scope == ROW_HOST_WIDE && row_type(k)->protects &&
-            !rows_equal(&r->desired, &r->actual, k))
+        if ((row_type(k)->scope == ROW_HOST_WIDE || row_type(k)->has_no_link) &&
+            row_type(k)->protects && !rows_equal(&r->desired, &r->actual, k))
             return true;
     return false;
 }

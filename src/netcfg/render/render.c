@@ -36,6 +36,27 @@ void render_notes_done(struct render_notes *n)
     *n = (struct render_notes){0};
 }
 
+bool render_is_replay(const struct renderer *r)
+{
+    return r->host->scope != NULL && r->host->scope->as_rendered != NULL;
+}
+
+bool render_replay_wait(struct renderer *r, const struct object *o)
+{
+    const struct render_notes *all = r->host->scope->as_rendered;
+    for (const struct render_note *n = all->v; n < VEC_END(all); n++)
+        if (ID_EQ(&n->object, &o->id) && (n->pair || n->awaits_exit)) {
+            VEC_PUSH(r->notes, *n);
+            return true;
+        }
+    return false;
+}
+
+bool render_has_networks(const struct renderer *r)
+{
+    return r->host->scope == NULL || r->host->scope->has_tenants;
+}
+
 void render_overlay_device(const object_id *overlay, char ret_name[IFNAME_BYTES])
 {
     ifname_of_overlay(overlay, ret_name);

@@ -25,6 +25,7 @@ struct render_note {
     enum render_outcome outcome;
     struct err reason;
     bool pair;          /* made here but for the other end of the tunnel (struct render_gate) */
+    bool awaits_exit;   /* no exit node is active yet */
     struct ip off_link; /* a next hop that is on no subnet of the node; family 0: none */
 };
 struct render_notes {
@@ -77,6 +78,15 @@ struct host_tracking { /* what the host's firewall expects of connection trackin
     bool bridged; /* br_netfilter shows it bridged packets */
 };
 
+/* The rest of the node, when only the scope of a change is rendered. */
+struct render_scope {
+    const struct netstate *desired, *actual; /* of all links */
+    bool has_tenants;                        /* of struct change_scope */
+    /* Set for the scope before its change: the notes of the last render. What other nodes and
+     * guests have reported since then is ignored, so that the result matches `desired`. */
+    const struct render_notes *as_rendered;
+};
+
 struct render_host {
     const char *node;
     const cluster_id *cluster;
@@ -106,8 +116,7 @@ struct render_host {
     /* The size of the conntrack table; 0, or NULL: not known. */
     uint32_t (*conntrack_max)(void *ctx);
     void *conntrack_ctx;
-    /* The whole desired state, if only the scope of a change is rendered; else NULL. */
-    const struct netstate *whole;
+    const struct render_scope *scope; /* NULL: all objects are rendered */
     /* The active exit node of a router; NULL: the first of its exit nodes is. */
     enum render_election (*exit_of)(void *ctx, const struct object *router, const char **ret_node);
     void *exit_ctx;

@@ -33,7 +33,7 @@ static void render_mtus(struct renderer *r)
     uint64_t *min = mem_alloc((r->out->links.n + 1) * sizeof(*min));
     for (size_t i = 0; i < r->out->links.n; i++) {
         const struct netif *l = &r->out->links.v[i];
-        if (netif_name(l, NA_MASTER)[0] != '\0')
+        if (netif_name(l, NA_MASTER)[0] != '\0' && l->kind != LINK_BRIDGE) /* that is in a VRF */
             mtu_note(r, l->attr[NA_MASTER].s, render_mtu_of(r, l->name), min);
     }
     for (size_t i = 0; i < r->host->actual->links.n; i++) {

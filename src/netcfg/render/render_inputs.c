@@ -22,7 +22,7 @@ static bool is_free(const struct netif *l, const struct netstate *desired)
     return !l->ours && (wanted == NULL || !netif_has(wanted, NA_MASTER));
 }
 
-/* A foreign link by everything that render asks of one; of a pair of ours the far end's name. Which
+/* A foreign link by everything that render asks of one; of a port's veth the peer's name. Which
  * bridge a link is in matters only as long as nobody wanted it there. */
 static void add_link(struct buf *b, const struct netif *l, const struct netstate *desired)
 {
@@ -30,11 +30,11 @@ static void add_link(struct buf *b, const struct netif *l, const struct netstate
         netif_uint(l, NA_BR_VLAN_FILTERING)};
     if (!l->ours || l->kind == LINK_BOND || netif_is_adopted(l))
         buf_add(b, netif_own_mac(l), sizeof(struct mac));
-    if (l->kind == LINK_VRF) {
+    if (l->kind == LINK_VRF && !l->ours) {
         add_text(b, l->name);
         buf_add(b, &l->attr[NA_VRF_TABLE].u, sizeof(uint64_t));
     }
-    if (l->ours && l->kind != LINK_VETH)
+    if (l->ours && (l->kind != LINK_VETH || l->role[0] != '\0'))
         return;
     add_text(b, l->name);
     add_text(b, netif_name(l, NA_VETH_PEER));

@@ -175,6 +175,13 @@ struct mac render_mac_on(
 /* Adds a note with a reason. Returns false for the caller to return. */
 bool render_note(struct renderer *r, const struct object *o, enum render_outcome outcome,
     enum err_code code, const char *what_, const char *why_, const struct fix *fix_);
+/* Whether the scope is rendered as it was before its change (struct render_scope). */
+bool render_is_replay(const struct renderer *r);
+/* In such a render, repeats the object's note that it waits for another node. false: it had none.
+ */
+bool render_replay_wait(struct renderer *r, const struct object *o);
+/* Whether the rows that the ports of a network share are rendered: its zone and its firewalls. */
+bool render_has_networks(const struct renderer *r);
 /* The outcome for an object whose parent `id` is not rendered: the parent's if that only waits for
  * its remote tunnel endpoint, else RENDER_BLOCKED. */
 enum render_outcome render_outcome_above(const struct renderer *r, const object_id *id);

@@ -25,6 +25,8 @@ enum row_scope {
 struct row_type {
     enum row_scope scope;
     bool protects;    /* its drift is repaired however often it recurs, and is never contested */
+    bool has_no_link; /* ROW_BY_NAME, under a name that no link has */
+    bool is_shared;   /* host-wide, and owned by the oldest of the routers that need it */
     bool fails_alone; /* if only such rows of an object fail, nothing of the object is undone */
 
     /* --- state --- */
@@ -52,7 +54,7 @@ struct row_type {
     /* Whether an actual row stays wanted while its link's object is left out. NULL: never. */
     bool (*is_preserved)(const void *row);
     /* Host-wide rows: whether an incremental change from `was` to `is` leaves those of the whole
-     * desired state as they are. NULL: only if neither part renders one. */
+     * desired state as they are. NULL: only if neither part renders one, unless it `is_shared`. */
     bool (*is_unaffected)(
         const struct netstate *whole, const struct netstate *was, const struct netstate *is);
 

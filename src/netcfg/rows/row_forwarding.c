@@ -32,14 +32,6 @@ static void forwarding_plan_delete(struct planner *p, const void *want, const vo
             ->forwarding = (struct netforwarding){.family = f->family, .temporary = true};
 }
 
-/* An object that sets the field always takes the full path. */
-static bool forwarding_is_unaffected(
-    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
-{
-    (void)whole;
-    return rows_equal(before, after, ROW_FORWARDING);
-}
-
 static void forwarding_to_value(const void *row, struct value *v)
 {
     value_set_int(v, "family", ((const struct netforwarding *)row)->family);
@@ -65,7 +57,7 @@ const struct row_type row_forwarding = {
     .cmp = forwarding_cmp,
     .plan_delete = forwarding_plan_delete,
     .plan_add = forwarding_plan_add,
-    .is_unaffected = forwarding_is_unaffected,
+    .is_shared = true,
     .to_value = forwarding_to_value,
     .from_value = forwarding_from_value,
     .format = forwarding_format,

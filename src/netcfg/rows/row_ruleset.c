@@ -1,6 +1,7 @@
 /* row_ruleset.c: kar's nftables tables with their chains, rules and empty sets, as one host-wide
  * row. It is wanted as long as any filter entry (row_filter.c) or element (row_element.c) is. */
 #include "netcfg/model/netmodel.h"
+#include "netcfg/nftables/element.h"
 #include "netcfg/nftables/part.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/rows/row.h"
@@ -39,12 +40,12 @@ static void ruleset_plan_add(struct planner *p, const void *want, const void *ha
             ->ruleset = wanted;
 }
 
-/* Counts no further than `most`. */
+/* Counts no further than `most`. Host-wide elements exist only as long as others do. */
 static size_t count_elements(const struct netstate *s, enum nft_part_id part, size_t most)
 {
     size_t n = 0;
     for (size_t i = 0; i < s->elements.n && n < most; i++)
-        n += s->elements.v[i].part == part;
+        n += s->elements.v[i].part == part && !element_is_host_wide(&s->elements.v[i]);
     return n;
 }
 
@@ -57,7 +58,7 @@ static size_t count_rows(const struct netstate *s)
 static bool ruleset_is_unaffected(
     const struct netstate *whole, const struct netstate *before, const struct netstate *after)
 {
-    uint32_t installed = whole->rulesets.n > 0 ? whole->rulesets.v[0].parts : 0;
+    uint32_t installed = netstate_parts(whole);
     for (enum nft_part_id p = 0; p < PARTS; p++) {
         size_t was = count_elements(before, p, SIZE_MAX), is = count_elements(after, p, 1);
         if (is > 0 ? !(installed & 1U << p) : was > 0 && count_elements(whole, p, was + 1) <= was)

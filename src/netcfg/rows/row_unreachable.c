@@ -1,13 +1,27 @@
 /* row_unreachable.c: the default route that keeps a VRF's lookups out of the host's tables. It has
- * no link: it is added before its VRF, and deleted after it. */
+ * no link, but a name of its own: it is added before its VRF, and deleted after it. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/netvalue.h"
+#include "netcfg/state/vrf.h"
+
+/* No object has a name that begins with an underscore. */
+struct netunreachable netunreachable_of(const object_id *owner, uint8_t family, uint32_t table)
+{
+    struct netunreachable x = {.owner = *owner, .family = family, .table = table};
+    snprintf(x.link, sizeof(x.link), "_vrf%010" PRIu32, table);
+    return x;
+}
 
 static int unreachable_cmp(const void *x, const void *y)
 {
     const struct netunreachable *a = x, *b = y;
-    return a->table != b->table ? CMP(a->table, b->table) : CMP(a->family, b->family);
+    int c = strcmp(a->link, b->link);
+    return c != 0 ? c : CMP(a->family, b->family);
 }
 
 static void unreachable_plan_add(struct planner *p, const void *want, const void *have)
@@ -28,14 +42,6 @@ static void unreachable_plan_delete(struct planner *p, const void *want, const v
             ->unreachable = *x;
 }
 
-/* A router always takes the full path. */
-static bool unreachable_is_unaffected(
-    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
-{
-    (void)whole;
-    return rows_equal(before, after, ROW_UNREACHABLE);
-}
-
 static void unreachable_to_value(const void *row, struct value *v)
 {
     const struct netunreachable *x = row;
@@ -48,7 +54,7 @@ static int unreachable_from_value(const struct value *v, void *row, struct err *
     struct netunreachable *x = row;
     uint64_t table = 0;
     int code = netvalue_uint(v, "table", UINT32_MAX, &table, e);
-    x->table = (uint32_t)table;
+    *x = netunreachable_of(&x->owner, 0, (uint32_t)table);
     return code == 0 ? netvalue_family(v, &x->family, e) : code;
 }
 
@@ -59,12 +65,12 @@ static void unreachable_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_unreachable = {
-    .scope = ROW_HOST_WIDE,
+    .scope = ROW_BY_NAME,
+    .has_no_link = true,
     .protects = true,
     .cmp = unreachable_cmp,
     .plan_delete = unreachable_plan_delete,
     .plan_add = unreachable_plan_add,
-    .is_unaffected = unreachable_is_unaffected,
     .to_value = unreachable_to_value,
     .from_value = unreachable_from_value,
     .format = unreachable_format,

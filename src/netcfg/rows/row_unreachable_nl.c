@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "netcfg/netlink/kernel_nl_row.h"
+#include "netcfg/state/vrf.h"
 
 /* After all other routes: Documentation/networking/vrf.rst recommends this metric. */
 static const uint32_t METRIC_LAST = 4278198272;
@@ -18,8 +19,7 @@ static bool unreachable_decode(struct nlmsghdr *h, void *cached)
         !take_uint(nlmsg_find_attr(h, sizeof(*rt), RTA_TABLE), 4, &table) ||
         !take_uint(nlmsg_find_attr(h, sizeof(*rt), RTA_PRIORITY), 4, &metric))
         return false;
-    x->family = rt->rtm_family == AF_INET ? 4 : 6;
-    x->table = (uint32_t)table;
+    *x = netunreachable_of(&(object_id){{0}}, rt->rtm_family == AF_INET ? 4 : 6, (uint32_t)table);
     return metric == METRIC_LAST;
 }
 

@@ -35,14 +35,6 @@ static void vrf_rule_plan_delete(struct planner *p, const void *want, const void
             const struct netvrf_rule *)have;
 }
 
-/* A router always takes the full path. */
-static bool vrf_rule_is_unaffected(
-    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
-{
-    (void)whole;
-    return rows_equal(before, after, ROW_VRF_RULE);
-}
-
 static void vrf_rule_to_value(const void *row, struct value *v)
 {
     value_set_int(v, "family", ((const struct netvrf_rule *)row)->family);
@@ -65,7 +57,7 @@ const struct row_type row_vrf_rule = {
     .same = vrf_rule_same,
     .plan_delete = vrf_rule_plan_delete,
     .plan_add = vrf_rule_plan_add,
-    .is_unaffected = vrf_rule_is_unaffected,
+    .is_shared = true,
     .to_value = vrf_rule_to_value,
     .from_value = vrf_rule_from_value,
     .format = vrf_rule_format,

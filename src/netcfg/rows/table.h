@@ -107,7 +107,8 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         bool temporary; /* desired: if it was off, it is turned off again after its last user */) \
     /* The policy rule that looks up a VRF's table before the host's own addresses. Key: family. */ \
     X(VRF_RULE, vrf_rule, vrf_rules, RTNL, uint8_t family; bool misplaced; /* actual */) \
-    /* The unreachable default route that ends the lookup in a VRF's table. Key: both members. */ \
+    /* The unreachable default route that ends the lookup in a VRF's table. Key: link (which \
+     * netunreachable_of derives from the table) and family. */ \
     X(UNREACHABLE, unreachable, unreachables, RTNL, uint8_t family; uint32_t table;) \
     /* A route that discards packets, ours or the administrator's. Key: dst, table, metric. */ \
     X(DISCARD, discard, discards, RTNL, \

@@ -190,14 +190,44 @@ void link_scope_cut(const struct netstate *s, const struct link_names *names, st
         rows_cut(s, k, names, ret);
 }
 
-bool link_scope_leaves_host_rows(
-    const struct netstate *whole, const struct netstate *before, const struct netstate *after)
+bool scope_keeps_owner(const struct scope_states *s, const object_id *whole,
+    const object_id *before, const object_id *after)
+{
+    bool is_same = before != NULL && after != NULL ? ID_EQ(before, after) : before == after;
+    if (is_same)
+        return true;
+    if (whole == NULL || (before != NULL && ID_EQ(before, whole)))
+        return false;
+    return after == NULL || s->precedes(s->ctx, whole, after);
+}
+
+static const object_id *owner_in(const struct netstate *s, enum row_kind k, const void *key)
+{
+    const struct row_head *row = rows_find(s, k, key);
+    return row != NULL ? &row->owner : NULL;
+}
+
+static bool keeps_shared_rows(const struct scope_states *s, enum row_kind k)
+{
+    const struct netstate *parts[] = {s->before, s->after};
+    for (size_t n = 0; n < ARRAY_LEN(parts); n++)
+        for (size_t i = 0; i < parts[n]->rows[k].n; i++) {
+            const void *key = row_at(parts[n], k, i);
+            if (!scope_keeps_owner(s, owner_in(s->whole, k, key), owner_in(s->before, k, key),
+                    owner_in(s->after, k, key)))
+                return false;
+        }
+    return true;
+}
+
+bool link_scope_leaves_host_rows(const struct scope_states *s)
 {
     for (enum row_kind k = 0; k < ROW_KINDS; k++) {
         const struct row_type *t = row_type(k);
         if (t->scope == ROW_HOST_WIDE &&
-            (t->is_unaffected != NULL ? !t->is_unaffected(whole, before, after)
-                                      : before->rows[k].n + after->rows[k].n > 0))
+            !(t->is_shared                 ? keeps_shared_rows(s, k)
+                : t->is_unaffected != NULL ? t->is_unaffected(s->whole, s->before, s->after)
+                                           : s->before->rows[k].n + s->after->rows[k].n == 0))
             return false;
     }
     return true;

@@ -41,10 +41,23 @@ void link_scope_close(struct link_names *names, const struct netstate *actual,
     const struct foreign_links *foreign_links, bool has_tag_vni_or_address);
 /* The links of these names and all that is theirs. ret is the caller's. */
 void link_scope_cut(const struct netstate *s, const struct link_names *names, struct netstate *ret);
-/* A part has no host-wide rows. Whether a change of a rendered part from `was` to `is` leaves those
- * of the whole desired state as they are; if not, it needs the full path. */
-bool link_scope_leaves_host_rows(
-    const struct netstate *whole, const struct netstate *before, const struct netstate *after);
+
+/* The renders of a scope before and after its change, beside the desired state of all links. */
+struct scope_states {
+    const struct netstate *whole;
+    struct netstate *before, *after;
+    const struct intent *intent_before, *intent_after;
+    /* Whether the first object keeps a shared row that the second one needs too. */
+    bool (*precedes)(void *ctx, const object_id *owner, const object_id *other);
+    void *ctx;
+};
+/* Whether a shared row stays as it is. Takes its owner in each state; NULL: that has no such row.
+ */
+bool scope_keeps_owner(const struct scope_states *s, const object_id *whole,
+    const object_id *before, const object_id *after);
+/* A part has no host-wide rows. Whether its change leaves those of the whole desired state as they
+ * are; if not, it needs the full path. */
+bool link_scope_leaves_host_rows(const struct scope_states *s);
 /* Removes them from a part that was rendered. */
 void link_scope_drop_host_rows(struct netstate *part);
 /* Adds the names under which rows that need no link (ROW_BY_NAME) differ between two rendered

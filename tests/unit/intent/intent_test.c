@@ -565,12 +565,13 @@ static void test_nothing_is_around_the_superseded(void **state)
     intent_apply(there, made);
     struct change *edit = test_edit(
         &n2, 2, there, &id, test_object(KIND_SWITCH, "lan", "n1", "{\"stp\":true}"));
-    assert_int_equal(change_scope_find(here, NULL, edit, NULL, &around), SCOPE_FOUND);
+    assert_int_equal(change_scope_find(&(struct scope_request){here}, edit, &around), SCOPE_FOUND);
     change_scope_done(&around);
     intent_apply(there, edit);
     struct change *gone = test_delete(&n2, 3, there, &id);
     intent_apply(here, gone); /* before the edit */
-    assert_int_equal(change_scope_find(here, NULL, edit, NULL, &around), NO_SCOPE_SUPERSEDED);
+    assert_int_equal(
+        change_scope_find(&(struct scope_request){here}, edit, &around), NO_SCOPE_SUPERSEDED);
     intent_free(here);
     intent_free(there);
     change_free(made);

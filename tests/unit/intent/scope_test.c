@@ -33,7 +33,8 @@ static void test_undeclared_fields_take_the_full_path(void **state)
         if (cases[i].newer_field != NULL)
             value_set_text(o->spec, cases[i].newer_field, "web");
         struct change *c = test_create(&n1, 1, o);
-        assert_int_equal(change_scope_find(in, NULL, c, NULL, &around), cases[i].limit);
+        assert_int_equal(
+            change_scope_find(&(struct scope_request){in}, c, &around), cases[i].limit);
         assert_int_equal(intent_is_elsewhere(in, c->ops[0].object, "n2"), !cases[i].limit);
         change_scope_done(&around);
         change_free(c);

@@ -303,7 +303,7 @@ static void incremental_change(struct rng *r, struct world *w, size_t smaller[KI
     struct change_scope around;
     near_lines(r, w, &lines);
     struct change *c = world_change(w, buf_cstr(&lines));
-    if (change_scope_find(w->in, w->ledger, c, NULL, &around) != SCOPE_FOUND) {
+    if (change_scope_find(&(struct scope_request){w->in, w->ledger}, c, &around) != SCOPE_FOUND) {
         change_free(c);
         buf_done(&lines);
         return;

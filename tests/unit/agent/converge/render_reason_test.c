@@ -20,8 +20,10 @@ static void test_changes_are_counted_by_reason(void **state)
     } changes[] = {
         {APPLY(LAN), FULL_HOST_UPLINK},
         {APPLY(PORT("tap1", "")), FULL_NONE},
-        {APPLY(PORT("tap2", ",'rate_mbit':10")), FULL_FIELD},
-        {APPLY("{'kind':'firewall','name':'web'}"), FULL_KIND},
+        {APPLY(PORT("tap2", ",'rate_mbit':10")), FULL_NONE},
+        {APPLY("{'kind':'switch','name':'leased','spec':{'dhcp':true}}"), FULL_FIELD},
+        {APPLY("{'kind':'loopback','name':'ends'}"), FULL_KIND},
+        {APPLY("{'kind':'firewall','name':'web'}"), FULL_NONE},
         {APPLY("{'kind':'switch','name':'dmz'}"), FULL_TENANTS},
     };
     struct test_agent *t = *state;

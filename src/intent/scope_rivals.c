@@ -1,0 +1,226 @@
+/* scope_rivals.c: see intent/scope_rivals.h. */
+#include "intent/scope_rivals.h"
+
+#include "base/mem.h"
+#include "intent/intent_inner.h"
+#include "intent/kinds/addresses.h"
+#include "intent/kinds/encryption.h"
+#include "intent/kinds/firewall.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/pools.h"
+#include "intent/kinds/router_exit.h"
+#include "schema/hop.h"
+
+/* --- ports ------------------------------------------------------------------------------------ */
+
+struct twin_search {
+    const struct intent *in;
+    const struct object *port, *routed_overlay;
+    bool found;
+};
+
+static void note_twin(void *ctx, const struct object *o)
+{
+    struct twin_search *s = ctx;
+    s->found |= o->kind == KIND_PORT && !ID_EQ(&o->id, &s->port->id) &&
+                (!s->routed_overlay || port_overlay(s->in, o) != s->routed_overlay);
+}
+
+static void find_twins(void *ctx, const char *key)
+{
+    const struct twin_search *s = ctx;
+    mentions_each_ip(s->in, key, note_twin, ctx);
+}
+
+bool port_has_twin(const struct intent *in, const struct object *port)
+{
+    const struct object *overlay = port_overlay(in, port);
+    struct twin_search s = {in, port, overlay_is_routed(overlay) ? overlay : NULL, false};
+    if (port_firewalls_of(in, port).filters_in)
+        port_member_keys(port, !s.routed_overlay, find_twins, &s);
+    return s.found;
+}
+
+/* --- subnets ---------------------------------------------------------------------------------- */
+
+static bool pools_overlap(const struct address_pools *l, const struct prefix *p)
+{
+    for (size_t i = 0; i < l->n; i++)
+        if (prefixes_overlap(&l->v[i].subnet, p))
+            return true;
+    return false;
+}
+
+static bool is_within(const struct address_pools *subnets, const struct object *o,
+    struct address_pools (*pools)(const struct object *))
+{
+    const struct address_pools its = pools(o);
+    for (size_t i = 0; i < its.n; i++)
+        if (pools_overlap(subnets, &its.v[i].subnet))
+            return true;
+    return false;
+}
+
+/* `v`: addresses or next hops, for all nodes or by node. */
+static bool value_overlaps(const struct address_pools *subnets, const struct value *v)
+{
+    struct prefix p;
+    struct hop hop;
+    if (value_is(v, VALUE_TEXT) && prefix_parse(v->s, &p) == 0)
+        return pools_overlap(subnets, &p);
+    if (value_is(v, VALUE_TEXT) && hop_parse(v->s, &hop) == 0 && hop.ip.family)
+        return pools_overlap(subnets, &(struct prefix){hop.ip, (uint8_t)ip_bits(&hop.ip)});
+    for (size_t i = 0; (value_is(v, VALUE_LIST) || value_is(v, VALUE_MAP)) && i < v->n; i++)
+        if (value_overlaps(subnets, v->v[i]))
+            return true;
+    return false;
+}
+
+/* The rules compare the addresses of all nodes; rendering only needs those of one. */
+static bool overlaps_hosts(const struct scope_search *s, const struct address_pools *subnets)
+{
+    const struct object *o;
+    for (int k = 0; k < KIND_COUNT; k++)
+        for (size_t i = 0; (K_ADDRESSED | K(ROUTE)) & 1u << k &&
+                           (o = s->use == SCOPE_FOR_RULES ? intent_each(s->in, k, &i)
+                                                          : intent_each_on(s->in, s->here, k, &i));)
+            if (value_overlaps(subnets, value_get(o->spec, k == KIND_ROUTE ? "via" : "address")) ||
+                (pools_are_used(o) && is_within(subnets, o, pools_of)))
+                return true;
+    return false;
+}
+
+static bool lacks_nat(const struct object *o)
+{
+    return o && o->kind == KIND_ROUTER && !value_get_bool(o->spec, "nat", true);
+}
+
+static bool change_lacks_nat(const struct change *c)
+{
+    for (size_t i = 0; c && i < c->ops_n; i++)
+        if (lacks_nat(c->ops[i].object))
+            return true;
+    return false;
+}
+
+static bool any_lacks_nat(const struct intent *in)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(in, KIND_ROUTER, &i));)
+        if (lacks_nat(o))
+            return true;
+    return false;
+}
+
+/* Subnets without a router or without NAT are unique in the cluster. The ledger compares those
+ * without a router. */
+static bool overlaps_public(const struct intent *in, const struct object *overlay)
+{
+    const struct address_pools subnets = subnets_of_overlay(overlay);
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(in, KIND_OVERLAY, &i));) {
+        bool is_public = overlay_is_routed(o) ? lacks_nat(overlay_router(in, o))
+                                              : overlay_is_routed(overlay);
+        if (is_public && !ID_EQ(&o->id, &overlay->id) && is_within(&subnets, o, subnets_of_overlay))
+            return true;
+    }
+    return false;
+}
+
+bool overlay_has_subnet_rival(
+    const struct scope_search *s, const struct change *c, const struct object *overlay)
+{
+    const struct address_pools subnets = pools_of(overlay);
+    if (!pools_are_used(overlay))
+        return false;
+    if (subnets.n > 0 && overlaps_hosts(s, &subnets))
+        return true;
+    return s->use == SCOPE_FOR_RULES &&
+           (overlay_is_routed(overlay)
+                   ? change_lacks_nat(c) || lacks_nat(overlay_router(s->in, overlay))
+                   : any_lacks_nat(s->in)) &&
+           overlaps_public(s->in, overlay);
+}
+
+/* --- routers ---------------------------------------------------------------------------------- */
+
+struct router_search {
+    const struct intent *in;
+    const struct object *router;
+    bool found;
+};
+
+static void note_other(void *ctx, const struct object *o)
+{
+    struct router_search *s = ctx;
+    s->found |= !ID_EQ(&o->id, &s->router->id);
+}
+
+static void find_other(void *ctx, const char *key)
+{
+    const struct router_search *s = ctx;
+    mentions_each_ip(s->in, key, note_other, ctx);
+}
+
+bool router_shares_host_port(const struct intent *in, const struct object *router)
+{
+    struct router_search s = {in, router, false};
+    router_host_port_keys(router, find_other, &s);
+    return s.found;
+}
+
+static bool forwards_tunnel_port(const struct intent *in, const struct object *router)
+{
+    const struct object *o;
+    struct router_forward f;
+    struct map ports = MAP_INIT;
+    bool found = false;
+    for (size_t i = 0; router_each_forward(router, &i, &f);)
+        if (f.type == FORWARD_UDP)
+            map_set(&ports, &f.port, sizeof(f.port), &ports);
+    for (size_t i = 0; ports.n && !found && (o = intent_each(in, KIND_OVERLAY, &i));)
+        found = map_get(
+            &ports, &(uint16_t){(uint16_t)object_uint(o, "port", NULL)}, sizeof(f.port));
+    map_done(&ports);
+    return found;
+}
+
+static void note_public_overlap(void *ctx, const struct object *o)
+{
+    struct router_search *s = ctx;
+    s->found = s->found || (o->kind == KIND_OVERLAY && overlaps_public(s->in, o));
+}
+
+bool router_has_rival(const struct scope_search *s, const struct object *router)
+{
+    struct router_search search = {s->in, router, false};
+    object_ips(router, find_other, &search);
+    if (s->use != SCOPE_FOR_RULES)
+        return search.found;
+    if (lacks_nat(router))
+        mentions_each_user(s->in, router->name, note_public_overlap, &search);
+    return search.found ||
+           (router_exit_of(router).type == EXIT_HOST && forwards_tunnel_port(s->in, router));
+}
+
+/* --- encryption ------------------------------------------------------------------------------- */
+
+static bool has_same_tunnels(const struct object *a, const struct object *b)
+{
+    static const char *const fields[] = {"underlay", "vlan", "endpoints", "mtu", "encrypt"};
+    for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+        if (!value_equal(value_get(a->spec, fields[i]), value_get(b->spec, fields[i])))
+            return false;
+    return nodes_equal(&a->nodes, &b->nodes);
+}
+
+const struct object *overlay_wireguard_twin(
+    const struct intent *in, const struct change *c, const struct object *overlay)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(in, KIND_OVERLAY, &i)) && !ID_EQ(&o->id, &overlay->id);)
+        if (overlay_is_encrypted(o) && has_same_tunnels(o, overlay) && !change_edits(c, &o->id) &&
+            entry_status(intent_entry(in, &o->id)) == CHANGE_COMMITTED)
+            return o;
+    return NULL;
+}

@@ -1,0 +1,24 @@
+/* scope_rivals.h: finds objects of other networks that share something with a changed object. The
+ * rules mostly refuse such a change, so it takes the full path. Private to scope*.c. */
+#ifndef KAR_INTENT_SCOPE_RIVALS_H
+#define KAR_INTENT_SCOPE_RIVALS_H
+
+#include "intent/scope_walk.h"
+
+/* A firewall has an address once for a whole network, which may be several overlays or switches.
+ * Whether a port outside the scope may have one of this port's addresses. */
+bool port_has_twin(const struct intent *in, const struct object *port);
+/* Whether another router forwards one of the same ports of the hosts. */
+bool router_shares_host_port(const struct intent *in, const struct object *router);
+/* Whether the rules would compare the router with other objects. */
+bool router_has_rival(const struct scope_search *s, const struct object *router);
+/* Whether a subnet of the overlay overlaps an address, next hop or subnet from which no VRF
+ * separates it. `c` may be NULL. */
+bool overlay_has_subnet_rival(
+    const struct scope_search *s, const struct change *c, const struct object *overlay);
+/* An older encrypted overlay with the same endpoints and MTU, which keeps the WireGuard interface
+ * and its peers as they are; NULL: none. */
+const struct object *overlay_wireguard_twin(
+    const struct intent *in, const struct change *c, const struct object *overlay);
+
+#endif

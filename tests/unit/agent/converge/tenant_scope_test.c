@@ -1,0 +1,281 @@
+/* tenant_scope_test.c: the everyday changes of tenants are rendered within their scope, on every
+ * node. Each agent compares the result with a full render (agent_options.compares). */
+#include "agent/converge/converge.h"
+#include "agent/state.h"
+#include "agent_cluster.h"
+
+#define DOC(kind, name, nodes, spec) \
+    "{'kind':'" kind "','name':'" name "','nodes':'" nodes "','spec':{" spec "}}"
+#define DELETE(kind, name) "{'op':'delete','kind':'" kind "','name':'" name "'}"
+#define ROUTER(name, spec) DOC("router", name, "n1,n2", "'host_networks':'block'," spec)
+#define OVERLAY(name, spec) DOC("overlay", name, "n1,n2", "'underlay':'eth1'," spec)
+#define FIREWALL(name, spec) DOC("firewall", name, "all", spec)
+#define PORT(name, nodes, on, spec) DOC("port", name, nodes, "'switch':'" on "'" spec)
+#define BY_SWITCH(address) \
+    "'exit':'pub','exit_nodes':['n1','n2'],'gateway':'198.51.100.254','address':'" address "/24'"
+#define DUAL_STACK "'subnet':['10.1.0.0/24','fd00:1::/64']"
+
+static const char *const reason_names[FULL_REASONS] = {"",
+#define REASON_NAME(constant, name) name,
+    RENDER_REASONS(REASON_NAME)};
+
+static const struct render_counts *counts_of(unsigned node)
+{
+    return &converge_stats(c.node[node].t.agent)->renders;
+}
+
+static void apply(const char *docs)
+{
+    char *params = mem_printf("{'yes':true,'docs':[%s]}", docs);
+    does(0, "change.apply", params);
+    free(params);
+    pass(3000);
+}
+
+/* The first router, exit, firewall and encrypted overlay of a node need a full render. */
+static int open_first_tenant(void **state)
+{
+    static const char *const changes[] = {
+        DOC("nic", "eth1", "all",
+            "'address':{'n1':'192.0.2.1/24','n2':'192.0.2.2/24','n3':'192.0.2.3/24'}"),
+        DOC("switch", "pub", "n1,n2", "'uplink':'eth2'"),
+        ROUTER("first", "'exit':'host'") "," FIREWALL("base", "'in':[{'tcp':22}]"),
+        OVERLAY("firstnet", "'router':'first','firewall':'base'," DUAL_STACK),
+        PORT("first1", "n1", "firstnet", ",'rate_mbit':5") "," PORT("first2", "n2", "firstnet", ""),
+        PORT("public1", "n1", "pub", ",'guard':true,'macs_max':9") "," PORT(
+            "public2", "n2", "pub", ",'macs_max':9"),
+        DOC("overlay", "shared", "all", "'underlay':'eth1'"),
+    };
+    open_cluster(state);
+    for (size_t i = 0; i < ARRAY_LEN(changes); i++)
+        apply(changes[i]);
+    pass(20000);
+    return 0;
+}
+
+static unsigned report_full_renders(const struct render_counts before[NODES], const char *docs)
+{
+    unsigned n = 0;
+    for (unsigned node = 0; node < NODES; node++)
+        for (size_t i = FULL_NONE + 1; i < FULL_REASONS; i++) {
+            uint64_t applied = counts_of(node)->applied[i] - before[node].applied[i];
+            uint64_t previewed = counts_of(node)->previewed[i] - before[node].previewed[i];
+            n += applied + previewed > 0;
+            if (applied + previewed > 0)
+                print_error("n%u: %u renders and %u previews for the reason %s: %s\n", node + 1,
+                    (unsigned)applied, (unsigned)previewed, reason_names[i], docs);
+        }
+    return n;
+}
+
+static void test_everyday_changes_need_no_full_render(void **state)
+{
+    static const char *const changes[] = {
+        /* a tenant at once, and its guests */
+        ROUTER("acme", "'exit':'host'") "," OVERLAY("web",
+            "'router':'acme'," DUAL_STACK) "," OVERLAY("db", "'router':'acme'") "," FIREWALL("www",
+            "'in':[{'tcp':80}]") "," FIREWALL("sql", "'in':[{'tcp':5432,'from':'www'}]"),
+        PORT("w1", "n1", "web", ",'firewall':['www','base']"),
+        PORT("d1", "n2", "db", ",'firewall':'sql','rate_mbit':100"),
+        PORT("w2", "n1", "web", ",'firewall':'www','mirror':'w1','mtu':1300"),
+        DELETE("port", "w2"),
+        /* rules */
+        FIREWALL("www", "'in':[{'tcp':[80,443]},{'icmp':true,'from':['db','sql']}]"),
+        FIREWALL("sql", "'in':[{'tcp':5432,'from':'www'}],'out':[{'to':'192.0.2.0/24'}]"),
+        FIREWALL("base", "'in':[{'tcp':22,'from':'10.0.0.0/8'}]"),
+        /* forwards, and a guest that moves with one */
+        ROUTER("acme", "'exit':'host','forwards':[{'tcp':8080,'to':'w1:80'}]"),
+        PORT("w1", "n1,n2", "web", ",'firewall':['www','base']"),
+        PORT("w1", "n2", "web", ",'firewall':['www','base']"),
+        ROUTER("acme", BY_SWITCH("198.51.100.1")),
+        ROUTER(
+            "acme", BY_SWITCH("198.51.100.1") ",'forwards':[{'address':'198.51.100.9','to':'d1'}]"),
+        ROUTER("acme", BY_SWITCH("198.51.100.1")),
+        PORT("public3", "n1", "pub", ",'firewall':'base'"),
+        DELETE("port", "public3"),
+        /* overlays */
+        OVERLAY("db", "'router':'acme','firewall':'base','mtu':1400"),
+        OVERLAY("plain", "'learning':'gossip'"),
+        PORT("p1", "n1", "plain", ",'firewall':'base'"),
+        DELETE("port", "p1") "," DELETE("overlay", "plain"),
+        "{'kind':'overlay','name':'pair','spec':{'underlay':'eth1','endpoints':[{'node':'n1'},"
+        "{'node':'n2'}]}}",
+        DELETE("overlay", "pair"),
+        /* a tenant step by step */
+        ROUTER("globex", BY_SWITCH("198.51.100.2")),
+        OVERLAY("shop", "'router':'globex'," DUAL_STACK),
+        DELETE("overlay", "shop"),
+        DELETE("router", "globex"),
+        /* the end of a tenant */
+        DELETE("port", "w1"),
+        DELETE("port", "d1"),
+        DELETE("firewall", "www") "," DELETE("firewall", "sql") "," DELETE(
+            "overlay", "web") "," DELETE("overlay", "db") "," DELETE("router", "acme"),
+    };
+    unsigned full = 0;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
+        struct render_counts before[NODES];
+        for (unsigned node = 0; node < NODES; node++)
+            before[node] = *counts_of(node);
+        apply(changes[i]);
+        full += report_full_renders(before, changes[i]);
+    }
+    assert_int_equal(full, 0);
+}
+
+/* Each node makes changes while it applies those of the others. */
+static void test_simultaneous_changes_need_no_full_render(void **state)
+{
+    enum { CALLS = 24 };
+    static struct test_call calls[CALLS];
+    struct render_counts before[NODES];
+    (void)state;
+    apply(FIREWALL("www", "'in':[{'tcp':80,'from':'www'}]"));
+    for (unsigned node = 0; node < NODES; node++)
+        before[node] = *counts_of(node);
+    for (unsigned i = 0; i < CALLS; i++) {
+        char *params = mem_printf("{'docs':[" PORT("c%u", "n%u", "firstnet", "%s") "]}", i,
+            1 + i % 2, i % 4 < 2 ? "" : ",'firewall':'www'");
+        test_begin(&c.node[i % NODES].t, &calls[i], "change.apply", params);
+        free(params);
+    }
+    pass(20000);
+    for (unsigned i = 0; i < CALLS; i++) {
+        assert_non_null(netstate_link(kernel_fake_state(c.node[i % 2].t.kernel), what("c%u", i)));
+        test_end(&calls[i]);
+    }
+    assert_int_equal(report_full_renders(before, "ports"), 0);
+}
+
+/* --- random changes --- */
+
+static struct rng dice;
+
+static const char *one_of(const char *const *v, size_t n)
+{
+    return v[rng_below(&dice, n)];
+}
+#define ONE_OF(...)                            \
+    one_of((const char *const[]){__VA_ARGS__}, \
+        sizeof((const char *const[]){__VA_ARGS__}) / sizeof(char *))
+
+static void add_router(struct buf *b, unsigned i)
+{
+    buf_printf(b, "{'kind':'router','name':'r%u','nodes':'%s','spec':{%s", i,
+        i == 2 ? "all" : "n1,n2", ONE_OF("'host_networks':'block'", "'host_networks':'allow'"));
+    switch (rng_below(&dice, 4)) {
+    case 0:
+        buf_printf(b, "," BY_SWITCH("198.51.100.%u") "%s", 1 + i,
+            ONE_OF("", ",'nat':false", ",'forwards':[{'address':'198.51.100.9','to':'g1'}]",
+                ",'forwards':[{'tcp':80,'to':'10.1.0.5'}]"));
+        break;
+    case 1:
+        break;
+    default:
+        buf_printf(b, ",'exit':'host'%s",
+            ONE_OF("", ",'exit_nodes':['n2']", ",'forwards':[{'tcp':80,'to':'10.1.0.5'}]",
+                ",'forwards':[{'tcp':81,'to':'g1'},{'udp':82,'to':'g2','family':'ipv6'}]",
+                ",'connections_max':5000"));
+    }
+    buf_add_str(b, "}}");
+}
+
+static void add_overlay(struct buf *b, unsigned i)
+{
+    bool is_routed = i < 4;
+    buf_printf(b, "{'kind':'overlay','name':'o%u','nodes':'%s','spec':{'underlay':'eth1'%s%s%s", i,
+        i == 2 || i == 5 ? "all" : "n1,n2", ONE_OF("", "", "", ",'mtu':1380"),
+        ONE_OF("", "", ",'firewall':'f0'", ",'firewall':['f1','f2']"),
+        i % 4 == 1 ? ",'encrypt':true" : "");
+    if (is_routed)
+        buf_printf(b, ",'router':'r%u','subnet':['10.1.%u.0/24'%s]", i % 3, i / 3,
+            ONE_OF("", i < 3 ? ",'fd00:1::/64'" : ",'fd00:2::/64'"));
+    else
+        buf_add_str(b, ONE_OF("", ",'subnet':'172.20.0.0/24'", ",'subnet':'10.1.0.0/24'"));
+    buf_add_str(b, "}}");
+}
+
+static void add_firewall(struct buf *b, unsigned i)
+{
+    buf_printf(b, "{'kind':'firewall','name':'f%u','spec':{'in':[%s]%s}}", i,
+        ONE_OF("{'tcp':[80,443]}", "{'icmp':true,'from':['o0','o3']}", "{'from':'f0'}",
+            "{'udp':53,'from':['f1','192.0.2.0/24','192.0.2.8/29']}", "{'from':'f2'},{'tcp':22}"),
+        ONE_OF("", "", ",'out':[{'to':'none'}]", ",'out':[{'tcp':25},{'to':'f0'}]"));
+}
+
+static void add_port(struct buf *b, unsigned i)
+{
+    buf_printf(b, PORT("g%u", "%s", "%s", "%s%s%s"), i,
+        ONE_OF(i % 2 ? "n1" : "n2", i % 2 ? "n1" : "n2", "n1,n2"),
+        ONE_OF("o0", "o0", "o1", "o2", "o3", "o4", "o5", "pub"),
+        ONE_OF("", ",'firewall':'f0'", ",'firewall':'f1'", ",'firewall':['f0','f2']"),
+        ONE_OF("", "", "", "", ",'address':'10.1.0.5'", ",'shared':['10.1.0.14']"),
+        ONE_OF("", "", "", "", ",'mtu':1300", ",'rate_mbit':10", ",'mirror':'g0'",
+            ",'guest_mac':'52:54:00:00:00:01'"));
+}
+
+static void add_document(struct buf *b)
+{
+    static const struct {
+        const char *kind;
+        char prefix;
+        unsigned count;
+        void (*add)(struct buf *b, unsigned i);
+    } kinds[] = {{"router", 'r', 3, add_router}, {"overlay", 'o', 6, add_overlay},
+        {"firewall", 'f', 3, add_firewall}, {"port", 'g', 6, add_port}, {"port", 'g', 6, add_port}};
+    const __typeof__(kinds[0]) *k = &kinds[rng_below(&dice, ARRAY_LEN(kinds))];
+    unsigned i = (unsigned)rng_below(&dice, k->count);
+    if (rng_below(&dice, 3) == 0)
+        buf_printf(b, "{'op':'delete','kind':'%s','name':'%c%u'}", k->kind, k->prefix, i);
+    else
+        k->add(b, i);
+}
+
+static void test_random_changes_render_as_they_do_in_full(void **state)
+{
+    enum { STEPS = 200, AT_ONCE = 3 };
+    const char *seed = getenv("KAR_SEED");
+    (void)state;
+    rng_seed(&dice, seed ? strtoull(seed, NULL, 0) : 1);
+    for (unsigned step = 0; step < STEPS; step++) {
+        struct test_call calls[AT_ONCE] = {0};
+        unsigned n = rng_below(&dice, 3) ? 1 : AT_ONCE;
+        if (step == STEPS / 2) /* from now on, the first and the last of a node come and go */
+            does(0, "change.apply",
+                "{'yes':true,'force':true,'docs':[" DELETE("port", "first1") "," DELETE("port",
+                    "first2") "," DELETE("overlay", "firstnet") "," DELETE("router", "first") "]}");
+        for (unsigned i = 0; i < n; i++) {
+            struct buf b = BUF_INIT;
+            buf_add_str(&b, "{'yes':true,'docs':[");
+            add_document(&b);
+            for (; rng_below(&dice, 5) == 0; add_document(&b))
+                buf_add_str(&b, ",");
+            buf_add_str(&b, "]}");
+            if (getenv("KAR_SHOW"))
+                fprintf(stderr, "%u n%u %s\n", step, i + 1, buf_cstr(&b));
+            test_begin(&c.node[i].t, &calls[i], "change.apply", buf_cstr(&b));
+            buf_done(&b);
+        }
+        pass(1000);
+        for (unsigned i = 0; i < n; i++)
+            test_end(&calls[i]);
+    }
+    for (size_t i = 0; i < FULL_REASONS; i++)
+        if (counts_of(0)->applied[i])
+            print_message("    %s: %u\n", i ? reason_names[i] : "incremental",
+                (unsigned)counts_of(0)->applied[i]);
+    assert_true(counts_of(0)->applied[FULL_NONE] > STEPS / 2);
+}
+
+#define TENANTS(f) cmocka_unit_test_setup_teardown(f, open_first_tenant, close_all)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TENANTS(test_everyday_changes_need_no_full_render),
+        TENANTS(test_simultaneous_changes_need_no_full_render),
+        TENANTS(test_random_changes_render_as_they_do_in_full),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
