@@ -1,6 +1,7 @@
 /* Tunnel monitoring in clusters of many nodes and overlays: what it costs, and how soon it finds a
  * fault. */
 #include "agent/status/health.h"
+#include "agent/status/peer_status.h"
 #include "tunnel_world.h"
 
 static const struct size small = {0, 20}, medium = {28, 25}, large = {68, 12},
@@ -264,6 +265,53 @@ static void test_a_path(void **state)
     expect_no_fault();
 }
 
+static void test_requests_are_shared(void **state)
+{
+    (void)state;
+    w.requests = 0;
+    w.fault = (struct fault){1, ANY, 3, 100};
+    expect_within(overlay_bound_ms(), 0, "n2 (10.50.0.2): no tunnel packets", 1);
+    expect_within(interval_ms(), 2, "n2 (10.50.0.2): no tunnel packets", 1);
+    assert_in_range(w.requests, 3, 5); /* each of the two needs three */
+}
+
+static void test_gossip_finds_a_dead_host_first(void **state)
+{
+    (void)state;
+    w.cut[1] = true;
+    wait_ms(500);
+    agent_member_moved(agent_of(0), &agent_of(1)->identity.self, MEMBER_DEAD);
+    expect_within(HELLO_SILENT_MS + 500, 0, "n2 (10.50.0.2): no answer", w.size.overlays);
+    agent_member_moved(agent_of(0), &agent_of(1)->identity.self, MEMBER_ALIVE);
+}
+
+/* To n1, the hosts then have agents whose overlays are active. */
+static void publish_for_hosts(bool published)
+{
+    for (unsigned i = 0; i < w.size.hosts; i++) {
+        struct cluster_member *m = members_find(agent_of(0)->members, &w.hosts[i]);
+        value_free(m->fact);
+        m->fact = published ? value_map() : NULL;
+        if (published) {
+            value_set_bool(m->fact, "hello", true);
+            value_set_int(m->fact, "more", 0);
+        }
+    }
+}
+
+/* Requests would name only a few endpoints at a time. */
+static void test_an_overlay_that_receives_nothing(void **state)
+{
+    (void)state;
+    w.copies = w.size.hosts;
+    wait_ms(10000);
+    publish_for_hosts(true);
+    w.fault = (struct fault){ANY, 0, 3, 100};
+    expect_within(round_ms() + 4 * interval_ms(), 0,
+        what("and %u other endpoints: no tunnel packets", peers() - 1), 1);
+    publish_for_hosts(false);
+}
+
 static void test_mtus(void **state)
 {
     (void)state;
@@ -411,8 +459,10 @@ int main(int argc, char **argv)
         TEST(test_address_probes_are_flat), TEST(test_changes_visit_no_endpoints), FAULTS,
         TEST(test_loss), TEST(test_rare_loss_and_restarts)};
     const struct CMUnitTest in_large[] = {TEST(test_cost_is_flat),
-        TEST(test_dead_hosts_are_pinged_slowly), TEST(test_an_older_member_gets_the_old_rate),
-        FAULTS, TEST(test_loss), TEST(test_rare_loss_and_restarts)};
+        TEST(test_dead_hosts_are_pinged_slowly), TEST(test_requests_are_shared),
+        TEST(test_gossip_finds_a_dead_host_first), TEST(test_an_overlay_that_receives_nothing),
+        TEST(test_an_older_member_gets_the_old_rate), FAULTS, TEST(test_loss),
+        TEST(test_rare_loss_and_restarts)};
     const struct CMUnitTest alone[] = {
         cmocka_unit_test_teardown(test_overlapping_meshes, close_all)};
     if (argc > 1 && strcmp(argv[1], "--long") == 0) {

@@ -34,7 +34,7 @@ static struct {
         uint64_t number;
         struct ip to;
     } pings[NODES * ECHO_ASKED_MAX];
-    size_t pings_n, pings_sent, arp_probes;
+    size_t pings_n, pings_sent, arp_probes, requests;
     node_id hosts[HOSTS_MAX];
     struct rng rng;
 
@@ -105,6 +105,7 @@ static void wire_send(void *ctx, const struct hello_frame *v, size_t n)
             &agent_of(from)->tunnels->by_link, &v[i].link, sizeof(v[i].link));
         struct hello h;
         assert_true(hello_read(&v[i], &h));
+        w.requests += h.asks;
         w.at[from].packets += t->mesh->ends.n;
         for (unsigned to = 0; to < NODES; to++)
             if (to != from)

@@ -188,6 +188,24 @@ static void test_a_member_without_a_cable(void **state)
     assert_string_equal(status_on(1).reason.what, "eth1 has no link on n2");
 }
 
+static bool receive_without_end(void *ctx, enum frame_class class, struct frame *ret)
+{
+    (void)ctx;
+    ret->n = 0;
+    return class == FRAME_BEACON;
+}
+
+static void test_a_member_that_cannot_read_all_frames(void **state)
+{
+    (void)state;
+    VLAN("'all'", "");
+    pass(5000);
+    w.wire[2].receive = receive_without_end;
+    assert_string_equal(reported_within(SETTLES_MS), "");
+    expect_text(does(2, "status", NULL), "monitoring/overload/what",
+        "n3 drops probes: VLAN probes arrive faster than kard reads them");
+}
+
 static void test_many_vlans_take_few_frames(void **state)
 {
     enum { VLANS = 500, SECONDS = 30, FRAMES_PER_SECOND_MAX = 100 };
@@ -221,6 +239,7 @@ int main(void)
         WIRED(test_a_member_of_an_older_version),
         WIRED(test_a_member_that_dies),
         WIRED(test_a_member_without_a_cable),
+        WIRED(test_a_member_that_cannot_read_all_frames),
         WIRED(test_many_vlans_take_few_frames),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
