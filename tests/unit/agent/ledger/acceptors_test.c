@@ -59,11 +59,38 @@ static void another_past_stops_nobody(void **state)
     assert_int_equal(count_at(does(2, "status", NULL), "nodes"), 2);
 }
 
+/* n3 has the first of two provisional changes. It then gets both refusals and the second change in
+ * one batch, and the first refusal makes it rebuild its intent from the store. */
+static void a_rebuild_commits_no_change_before_its_refusal(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"first", "second"};
+    c.node[0].cut = true;
+    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+        const char *docs = what("'docs':[{'kind':'switch','name':'%s','nodes':'all'}]", names[i]);
+        does(1, "change.apply", what("{'provisional':true,'yes':true,'wait':false,%s}", docs));
+        pass(100);
+        c.node[2].cut = true;
+        does(0, "change.apply", what("{'yes':true,'wait':false,%s}", docs));
+    }
+    c.node[0].cut = false;
+    pass(20000);
+    c.node[2].cut = false;
+    pass(20000);
+    const struct intent *in = c.node[2].t.agent->intent;
+    const struct object *o;
+    size_t refused = 0;
+    for (size_t i = 0; (o = intent_each(in, KIND_SWITCH, &i));)
+        refused += entry_status(intent_entry(in, &o->id)) == CHANGE_REFUSED;
+    assert_int_equal(refused, ARRAY_LEN(names));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(a_slot_larger_than_a_frame_is_decided),
         THREE(another_past_stops_nobody),
+        THREE(a_rebuild_commits_no_change_before_its_refusal),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
