@@ -93,6 +93,8 @@ struct component {
         struct err *reason, time_ms *since);
     void (*faults)(struct agent *a); /* calls health_note for each (status/health.h) */
     enum fault_rank fault_rank;
+    /* How long after a start it may take to find a fault, if that can exceed PROBING_MS. */
+    time_ms (*probing_ms)(const struct agent *a);
 
     /* --- reports --- */
     struct status_member publish; /* of the status that this node sends to the others */

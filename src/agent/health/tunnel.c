@@ -294,6 +294,13 @@ static struct value *sends_hellos(const struct agent *a)
     return a->opt.hello ? value_bool(true) : NULL;
 }
 
+/* Both directions of one overlay in a large mesh, or the loss on a path. */
+static time_ms tunnels_probing_ms(const struct agent *a)
+{
+    const struct tunnels *l = a->tunnels;
+    return l->by_overlay.n > 0 ? 5 * l->round + 24 * l->interval : 0;
+}
+
 const struct component tunnels_component = {
     .state_bytes = sizeof(struct tunnels),
     .done = tunnels_done,
@@ -304,6 +311,7 @@ const struct component tunnels_component = {
     .changed = on_change,
     .faults = tunnels_judge,
     .fault_rank = RANK_PATH,
+    .probing_ms = tunnels_probing_ms,
     .publish = {"hello", sends_hellos},
     .status = {"monitoring", tunnels_status},
     .doctor = overload_check,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/cluster/maintenance.h"
+#include "agent/status/health.h"
 #include "agent/status/object_state.h"
 #include "agent/status/peer_objects.h"
 #include "base/mem.h"
@@ -110,6 +111,13 @@ static bool object_has_recovered(struct agent *a, const struct alert_key *k,
     return is_recovery(k, x.state, peer_object_code(&x));
 }
 
+static bool has_probed(const struct agent *a, const struct cluster_member *m)
+{
+    if (is_self(a, m))
+        return agent_now(a) - a->started >= health_probing_ms(a);
+    return agent_now(a) - m->started_at >= value_get_int(m->fact, "probing_ms", PROBING_MS);
+}
+
 /* Draining or removing a node ends its faults. */
 static bool node_reports_recovery(struct agent *a, const struct alert_key *k,
     const struct alert_evidence *x, const struct cluster_member *m, const void *role)
@@ -123,7 +131,7 @@ static bool node_reports_recovery(struct agent *a, const struct alert_key *k,
         return false;
     if (!o)
         return lists_all_rollbacks(m);
-    if (x->by_probe && agent_now(a) - (is_self(a, m) ? a->started : m->started_at) < PROBING_MS)
+    if (x->by_probe && !has_probed(a, m))
         return false;
     return role == &role_peer || object_has_recovered(a, k, m, o);
 }

@@ -11,8 +11,6 @@
 #include "agent/monitor/alert_table.h"
 #include "agent/state.h"
 
-enum { PROBING_MS = 60000 }; /* after a start of kard, its health checks may not have a result */
-
 struct alert_evidence {
     struct map nodes; /* name → its role, for those whose report is needed */
     bool by_probe;    /* a health check may have found the fault */

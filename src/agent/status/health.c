@@ -118,6 +118,15 @@ bool health_of(const struct agent *a, const object_id *object, enum object_state
     return true;
 }
 
+time_ms health_probing_ms(const struct agent *a)
+{
+    time_ms ms = PROBING_MS;
+    FOR_COMPONENTS (a, c, probing_ms)
+        for (time_ms needed = c->probing_ms(a); ms < needed;)
+            ms *= 2;
+    return ms;
+}
+
 /* --- work ------------------------------------------------------------------------------------- */
 
 void health_changed(struct agent *a)

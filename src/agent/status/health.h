@@ -10,6 +10,8 @@
 
 struct agent;
 
+enum { PROBING_MS = 60000 }; /* after a start of kard, most checks have a result by then */
+
 /* A check's faults have changed. The hook `faults` of every check is called soon. */
 void health_changed(struct agent *a);
 /* The same if `changed`, which it returns. */
@@ -20,5 +22,7 @@ void health_note(
 /* The object's worst fault; false: it has none. ret_since is monotonic. */
 bool health_of(const struct agent *a, const object_id *object, enum object_state *ret_state,
     struct err *ret_reason, time_ms *ret_since);
+/* The time after a start by which all checks have a result: PROBING_MS times a power of two. */
+time_ms health_probing_ms(const struct agent *a);
 
 #endif

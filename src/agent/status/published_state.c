@@ -19,6 +19,7 @@
 #include "agent/peers/protocol.h"
 #include "agent/state.h"
 #include "agent/status/frontier.h"
+#include "agent/status/health.h"
 #include "agent/status/published_objects.h"
 #include "api/method.h"
 #include "base/mem.h"
@@ -120,6 +121,8 @@ static struct value *members_value(struct agent *a)
     value_set_text(v, "management", management_moved(a));
     value_set(v, "mtu", management_mtu_fact(a));
     value_set_bool(v, "pauses", true); /* it supports paused_until */
+    if (health_probing_ms(a) > PROBING_MS)
+        value_set_int(v, "probing_ms", health_probing_ms(a));
     value_set_text(v, "version", a->opt.version);
     FOR_COMPONENTS (a, c, publish.key)
         if (!c->publishes_list || a->publisher->legacy)

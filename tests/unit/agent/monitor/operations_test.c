@@ -1,7 +1,7 @@
 /* operations_test.c: tokens with several uses, maintenance, and which node sends each alert. */
 #include "agent/cluster/quorum.h"
-#include "agent/monitor/alert_evidence.h"
 #include "agent/monitor/alert_hook.h"
+#include "agent/status/health.h"
 #include "agent_faults.h"
 
 enum { DELAY_MS = 2000, DETECTED_MS = 20000 };
