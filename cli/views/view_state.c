@@ -387,6 +387,9 @@ static void print_status(struct screen *s, const struct value *result)
     print_warning(s, value_get(value_get(result, "alert_hook"), "reason"));
     print_warning(s, value_get(value_get(result, "ledger"), "reason"));
     not_active_print(s, value_get(value_get(result, "ledger"), "pending"));
+    int64_t more = value_get_int(value_get(result, "ledger"), "pending_more", 0);
+    if (more > 0)
+        screen_printf(s, "\nand %lld more edits wait: karctl conflicts\n", (long long)more);
     print_compaction(s, value_get(result, "compaction"));
     print_released_vnis(s, value_get(result, "released_vnis"));
     if (value_get(result, "causes"))
@@ -618,6 +621,11 @@ static void print_conflicts(struct screen *s, const struct value *result)
     print_edits(s, value_get(result, "pending"));
     if (n == 0)
         screen_printf(s, "no conflicts\n");
+    if (value_get_text(result, "only_node"))
+        screen_style(s, STYLE_WARN,
+            "in a cluster of this size, only the objects of %s are validated; for the other nodes: "
+            "karctl status\n",
+            value_get_text(result, "only_node"));
 }
 
 /* What only waits decides itself. */

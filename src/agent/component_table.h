@@ -75,6 +75,7 @@
     X(duplicates, struct duplicates) \
     X(gateways, struct gateways) \
     X(host_ports, struct host_ports) \
+    X(host_addresses, struct host_addresses) \
     X(lacp, struct lacp_watch) \
     X(tunnels, struct tunnels) \
     X(portless, struct portless) \

@@ -164,15 +164,17 @@ static struct value *pending_edit(
 }
 
 /* Their objects run as they were, so no state of an object shows them. NULL: there are none. */
-static struct value *pending_edits(const struct agent *a)
+static struct value *pending_edits(const struct agent *a, int64_t *ret_more)
 {
     enum { SHOWN_MAX = 100 };
     struct value *list = value_list();
     const struct entry *x;
+    size_t all = 0;
     for (size_t i = 0; !a->removed && (x = intent_each_conflict(a->intent, &i));)
-        for (size_t k = 1; k < x->revs_n && list->n < SHOWN_MAX; k++)
-            if (x->revs[k]->standing == CHANGE_PENDING)
+        for (size_t k = 1; k < x->revs_n; k++)
+            if (x->revs[k]->standing == CHANGE_PENDING && all++ < SHOWN_MAX)
                 value_add(list, pending_edit(a, x->revs[0]->object, x->revs[k]));
+    *ret_more = (int64_t)(all - list->n);
     if (list->n)
         return list;
     value_free(list);
@@ -190,7 +192,10 @@ struct value *quorum_value(const struct agent *a)
     if (ledger_term(a->ledger)->line)
         value_set_text(
             v, "line", what("%016llx", (unsigned long long)ledger_term(a->ledger)->line));
-    value_set(v, "pending", pending_edits(a));
+    int64_t more;
+    value_set(v, "pending", pending_edits(a, &more));
+    if (more)
+        value_set_int(v, "pending_more", more);
     if (has_trouble(a, &e))
         value_set(v, "reason", err_to_value(&e));
     return v;

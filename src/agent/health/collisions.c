@@ -9,12 +9,13 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "rules/rules.h"
+#include "schema/action.h"
 
 enum {
     DELAY_MS = 1000,
     DELAY_PER_COST = 100, /* the audit takes at most 1 % of the time */
     CHEAP_MS = 20,
-    COLLISIONS_MAX = 1024, /* conflicts.list has all */
+    COLLISIONS_MAX = 1024, /* with their reasons; conflicts.list has all */
 };
 
 struct collisions {
@@ -23,6 +24,10 @@ struct collisions {
         struct err reason;
     } * v;
     size_t n, cap;
+    struct {
+        object_id *v;
+        size_t n, cap;
+    } further;
     bool audited; /* since the last change */
     time_ms due, cost_ms;
 };
@@ -37,6 +42,8 @@ static void on_found(void *ctx, const struct object *o, const struct err *e)
     struct collisions *l = ctx;
     if (l->n < COLLISIONS_MAX)
         VEC_PUSH(l, ((struct collision){o->id, *e}));
+    else
+        VEC_PUSH(&l->further, o->id);
 }
 
 static bool collisions_look(struct agent *a)
@@ -50,7 +57,7 @@ static bool collisions_look(struct agent *a)
         l->due = had && l->cost_ms <= CHEAP_MS ? now : now + DELAY_MS + DELAY_PER_COST * l->cost_ms;
     if (now < l->due)
         return false;
-    l->n = 0;
+    l->n = l->further.n = 0;
     l->audited = true;
     l->due = TIME_NEVER;
     rules_audit(a->intent, a->ledger, a->node, on_found, l);
@@ -60,8 +67,17 @@ static bool collisions_look(struct agent *a)
 
 static void collisions_judge(struct agent *a)
 {
+    struct err e;
     for (size_t i = 0; i < a->collisions->n; i++)
         health_note(a, &a->collisions->v[i].object, OBJ_DEGRADED, &a->collisions->v[i].reason);
+    if (a->collisions->further.n == 0)
+        return;
+    err_set(&e, ERR_LIMIT, what("the object collides with another one"),
+        why("%s has more than %d collisions, and keeps no further reasons", a->node,
+            COLLISIONS_MAX),
+        offer(fix("list the collisions"), action_call(NULL, "conflicts.list", NULL, NULL)));
+    for (size_t i = 0; i < a->collisions->further.n; i++)
+        health_note(a, &a->collisions->further.v[i], OBJ_DEGRADED, &e);
 }
 
 static time_ms collisions_deadline(const struct agent *a)
@@ -72,6 +88,7 @@ static time_ms collisions_deadline(const struct agent *a)
 static void collisions_done(struct agent *a)
 {
     free(a->collisions->v);
+    free(a->collisions->further.v);
 }
 
 static void on_change(struct agent *a, const struct delta *d)

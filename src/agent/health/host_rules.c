@@ -344,13 +344,22 @@ static void host_rules_checks(const struct agent *a, struct checks *ret)
         checks_add_err(ret, CHECK_NAME, CHECK_WARN, &h->blocked_tunnels);
     if (h->tracked_tunnels.code && conntrack_is_used(converge_desired(a)))
         checks_add_err(ret, CHECK_NAME, CHECK_WARN, &h->tracked_tunnels);
-    for (size_t i = 0; i < h->routers.n && ret->n < before + WARNINGS_MAX; i++) {
+    size_t more = 0;
+    for (size_t i = 0; i < h->routers.n; i++) {
         const struct finding *f = &h->routers.v[i];
         struct err shown;
-        if (!health_of(a, &f->router, &(enum object_state){0}, &shown, &(time_ms){0}) ||
-            strcmp(shown.what, f->reason.what) != 0)
+        if (health_of(a, &f->router, &(enum object_state){0}, &shown, &(time_ms){0}) &&
+            strcmp(shown.what, f->reason.what) == 0)
+            continue;
+        if (ret->n < before + WARNINGS_MAX)
             checks_add_err(ret, CHECK_NAME, CHECK_WARN, &f->reason);
+        else
+            more++;
     }
+    if (more)
+        checks_add(ret, CHECK_NAME, CHECK_WARN,
+            what("its rules have %zu more findings for routers", more), NULL,
+            fix("repair the findings above, and the next ones are shown"));
     if (ret->n == before && h->routers.n == 0 && h->rules->hooks.n > 0)
         checks_add(
             ret, CHECK_NAME, CHECK_OK, what("its rules block no router or tunnel"), NULL, NULL);

@@ -7,6 +7,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/rollback/rollback.h"
+#include "agent/status/health.h"
 #include "base/mem.h"
 #include "intent/kinds/ends.h"
 #include "intent/kinds/router_exit.h"
@@ -14,6 +15,10 @@
 enum {
     HOST_ADDRESSES_MAX = 256,
     SUBNET_LENGTH_MIN = 8, /* a shorter route is a part of a default route, as VPNs add them */
+};
+
+struct host_addresses {
+    size_t left_out[2]; /* by index in `lists`, when they were read last */
 };
 
 static const struct value *published(const struct agent *a, const char *field)
@@ -81,21 +86,35 @@ static int by_prefix(const void *x, const void *y)
     return prefix_cmp(x, y);
 }
 
+/* A prefix sorts before those that it contains. */
+static void drop_repeated(struct exit_addresses *l, bool also_contained)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < l->n; i++)
+        if (n == 0 || (also_contained ? !prefix_contains(&l->v[n - 1], &l->v[i].ip)
+                                      : prefix_cmp(&l->v[n - 1], &l->v[i]) != 0))
+            l->v[n++] = l->v[i];
+    l->n = n;
+}
+
 /* Frees `all`. NULL: there is nothing to list. */
-static struct value *list_of(struct exit_addresses all)
+static struct value *list_of(struct exit_addresses all, size_t *ret_left_out)
 {
     struct value *list = all.n > 0 ? value_list() : NULL;
     char text[PREFIX_TEXT];
     if (all.n > 1)
         qsort(all.v, all.n, sizeof(*all.v), by_prefix);
-    for (size_t i = 0; i < all.n && list->n < HOST_ADDRESSES_MAX; i++)
-        if (i == 0 || prefix_cmp(&all.v[i - 1], &all.v[i]) != 0)
-            value_add(list, value_text(prefix_format(&all.v[i], text)));
+    drop_repeated(&all, false);
+    if (all.n > HOST_ADDRESSES_MAX)
+        drop_repeated(&all, true);
+    for (size_t i = 0; i < all.n && i < HOST_ADDRESSES_MAX; i++)
+        value_add(list, value_text(prefix_format(&all.v[i], text)));
+    *ret_left_out = all.n > HOST_ADDRESSES_MAX ? all.n - HOST_ADDRESSES_MAX : 0;
     free(all.v);
     return list;
 }
 
-static struct value *addresses_of(const struct agent *a, const struct netstate *s)
+static struct exit_addresses addresses_of(const struct agent *a, const struct netstate *s)
 {
     struct exit_addresses all = {0};
     struct map underlays = MAP_INIT;
@@ -110,7 +129,7 @@ static struct value *addresses_of(const struct agent *a, const struct netstate *
             VEC_PUSH(&all, prefix_network(&row->prefix));
     }
     map_done(&underlays);
-    return list_of(all);
+    return all;
 }
 
 /* An address from DHCPv6, or from a cloud, is a host prefix. A route has its subnet. */
@@ -126,19 +145,20 @@ static struct prefix subnet_of(const struct netstate *s, const struct netaddr *r
     return prefix_network(&p);
 }
 
-static struct value *subnets_of(const struct agent *a, const struct netstate *s)
+static struct exit_addresses subnets_of(const struct agent *a, const struct netstate *s)
 {
     struct exit_addresses all = {0};
     for (size_t i = 0; i < s->addrs.n; i++)
         if (is_hosts(a, s, &s->addrs.v[i]))
             VEC_PUSH(&all, subnet_of(s, &s->addrs.v[i]));
-    return list_of(all);
+    return all;
 }
 
 static const struct host_list {
-    const char *field;
-    struct value *(*read)(const struct agent *a, const struct netstate *s);
-} lists[] = {{HOST_ADDRESSES_FIELD, addresses_of}, {HOST_SUBNETS_FIELD, subnets_of}};
+    const char *field, *noun;
+    struct exit_addresses (*read)(const struct agent *a, const struct netstate *s);
+} lists[] = {
+    {HOST_ADDRESSES_FIELD, "addresses", addresses_of}, {HOST_SUBNETS_FIELD, "subnets", subnets_of}};
 
 static bool is_router_restored_elsewhere(const struct agent *a)
 {
@@ -152,11 +172,16 @@ static bool is_router_restored_elsewhere(const struct agent *a)
 static struct value *list_now(struct agent *a, const struct host_list *l)
 {
     const struct netstate *s;
+    struct value *list = NULL;
+    size_t *left_out = &a->host_addresses->left_out[l - lists], before = *left_out;
     if (!is_needed(a) && !is_router_restored_elsewhere(a))
-        return NULL;
-    if (converge_actual(a, &s, NULL) == 0)
-        return l->read(a, s);
-    return published(a, l->field) ? value_clone(published(a, l->field)) : NULL;
+        *left_out = 0;
+    else if (converge_actual(a, &s, NULL) == 0)
+        list = list_of(l->read(a, s), left_out);
+    else if (published(a, l->field))
+        list = value_clone(published(a, l->field));
+    health_changed_if(a, *left_out != before);
+    return list;
 }
 
 bool host_addresses_are_stale(struct agent *a)
@@ -175,3 +200,49 @@ void host_addresses_publish(struct agent *a, struct value *spec)
     for (size_t i = 0; i < ARRAY_LEN(lists); i++)
         value_set(spec, lists[i].field, list_now(a, &lists[i]));
 }
+
+/* --- lists that are too long ------------------------------------------------------------------ */
+
+/* Subnets matter only to a router that blocks them; `router` NULL stands for any. */
+static bool is_cut(const struct agent *a, const struct object *router, struct err *ret)
+{
+    for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
+        size_t n = a->host_addresses->left_out[i];
+        if (n == 0 || (lists[i].read == subnets_of && router && !exit_closes_host_networks(router)))
+            continue;
+        err_set(ret, ERR_LIMIT,
+            what("exits do not block %zu of the %s of %s", n, lists[i].noun, a->node),
+            why("a node publishes at most %d in its field %s, the lowest first", HOST_ADDRESSES_MAX,
+                lists[i].field),
+            fix("remove addresses from the host, or block them in the guests' firewalls; to list "
+                "them: ip address"));
+        return true;
+    }
+    return false;
+}
+
+static void note_faults(struct agent *a)
+{
+    const struct object *o;
+    struct err e;
+    if (!is_cut(a, NULL, &e))
+        return;
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));)
+        if (router_exit_of(o).type != EXIT_NONE && is_cut(a, o, &e))
+            health_note(a, &o->id, OBJ_DEGRADED, &e);
+}
+
+/* The node may have no router that could show the fault. */
+static void checks(const struct agent *a, struct checks *l)
+{
+    struct err e;
+    if (is_cut(a, NULL, &e))
+        checks_add_err(l, "host addresses", CHECK_WARN, &e);
+}
+
+const struct component host_addresses_component = {
+    .state_bytes = sizeof(struct host_addresses),
+    .faults = note_faults,
+    .fault_rank = RANK_SERVICE,
+    .doctor = checks,
+};

@@ -276,6 +276,7 @@ int agent_conflicts(void *ctx, struct value **ret, struct err *e)
     if (a->members->n > 1)
         rules_audit(a->intent, a->ledger, all ? NULL : a->node, on_collision, &collisions);
     value_set(*ret, "leftovers", leftovers(a));
+    value_set_text(*ret, "only_node", all ? NULL : a->node);
     admission_done(&verdicts);
     return 0;
 }

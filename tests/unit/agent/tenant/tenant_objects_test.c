@@ -244,6 +244,33 @@ static void test_a_port_costs_the_same_among_many(void **state)
     assert_in_range(steps_of_one_port(), 1, few + MANY);
 }
 
+static void host_addresses_add(const char *link, uint8_t first, unsigned n)
+{
+    struct netstate *s = kernel_fake_state(c.node[1].t.kernel);
+    for (unsigned i = 0; i < n; i++) {
+        struct netaddr row = {
+            .prefix = {{4, {first, 16, (uint8_t)(i / 200), (uint8_t)(1 + i % 200)}}, 16}};
+        snprintf(row.link, sizeof(row.link), "%s", link);
+        VEC_PUSH(&s->addrs, row);
+    }
+    netstate_sort(s);
+    pass(20000);
+}
+
+/* Those of the underlay are blocked by their subnet. */
+static void test_host_addresses_without_room_are_reported(void **state)
+{
+    (void)state;
+    const char *show = "{'kind':'router','name':'acme'}";
+    host_addresses_add("eth1", 172, 300);
+    expect_text(does(0, "object.show", show), "status/n2/state", "active");
+    host_addresses_add("eth2", 11, 300);
+    const struct value *v = does(0, "object.show", show);
+    expect_text(v, "status/n2/state", "degraded");
+    expect_text(v, "status/n2/reason/code", "limit");
+    expect_text(v, "status/n1/state", "active");
+}
+
 #define TENANT(f) cmocka_unit_test_setup_teardown(f, open_tenant, close_all)
 
 int main(void)
@@ -258,6 +285,7 @@ int main(void)
         TENANT(test_a_routed_guest_needs_no_advice_on_its_mtu),
         TENANT(test_entries_are_added_and_removed),
         TENANT(test_a_port_costs_the_same_among_many),
+        TENANT(test_host_addresses_without_room_are_reported),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
