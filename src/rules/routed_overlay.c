@@ -174,11 +174,14 @@ static void check_overlaps(struct rules *r, const struct object *overlay)
     char text[PREFIX_TEXT];
     struct prefix p;
     for (size_t i = 0; (other = intent_each(r->in, KIND_OVERLAY, &i));) {
-        if (other == overlay || !(router || overlay_is_routed(other)) ||
-            !is_compared_with(r, other) || !find_overlap(overlay, other, &p))
+        const char *its = value_get_text(other->spec, "router");
+        if (other == overlay || !(router || its))
             continue;
-        bool is_sibling = router && overlay_router(r->in, other) == router;
+        bool is_sibling = router && its && ifname_same(its, router->name) &&
+                          overlay_router(r->in, other) == router;
         if (is_sibling ? r->o != overlay : !public || !is_public(r->in, other))
+            continue;
+        if (!is_compared_with(r, other) || !find_overlap(overlay, other, &p))
             continue;
         rule_refuse(r, r->o == overlay ? "/spec/subnet" : "/spec/nat", ERR_ADDRESS_TAKEN,
             what("subnet %s of %s overlaps %s", prefix_format(&p, text), TITLE_OF(overlay),
