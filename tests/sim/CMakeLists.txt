@@ -46,7 +46,7 @@ endif()
 # Whole agents on a simulated network (cluster.h). Some functions are wrapped by the linker: those
 # that the broken variants break or the checks watch, and, for thousands of lives, what keys cost.
 add_library(cluster OBJECT cluster_net.c cluster_node.c cluster_life.c cluster_backup.c cluster_check.c
-    cluster_isolation.c cluster_slots.c cluster_archive.c cluster_broken.c export_check.c)
+    cluster_isolation.c cluster_slots.c cluster_archive.c cluster_broken.c cluster_underlay.c export_check.c)
 target_link_libraries(cluster PUBLIC agent)
 set(cluster_wrapped member_refute intent_apply_as replay_take session_open ledger_apply
     tunnel_pair_of agent_stream_look agent_stream_forked published_update vni_releases_wait
@@ -98,6 +98,15 @@ if(NOT KAR_SANITIZE)
     sim_test(sim_model_broken sim_model_test --broken)
     sim_test(sim_cluster_broken cluster_run --broken)
     sim_test(sim_cluster_liar_broken cluster_liar --broken)
+endif()
+
+# Health checks, status and alerts among dead hosts and other faults.
+cluster_program(cluster_health SOURCES cluster_crypto.c cluster_faults.c cluster_health.c WRAP ${cluster_cheap})
+# An overlay has one reason on each node, so the faults firewall, mtu and loss hide each other and vni.
+set(health_faults --faults host,vni,carrier,bridge,gateway,duplicate,loop,lacp)
+sim_test(sim_cluster_health cluster_health --nodes 13 --overlays 3 --quiet 20 ${health_faults})
+if(NOT KAR_SANITIZE)
+    kar_test(sim_cluster_health.large SUITES simlong SECONDS 1500 COMMAND cluster_health ${health_faults})
 endif()
 
 # Old history is collected (compaction.h): in random lives, and in scenarios.

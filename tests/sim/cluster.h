@@ -3,6 +3,7 @@
  *
  *   cluster_net    the clock, datagrams, streams
  *   cluster_node   one agent between them: its process, disk and clocks
+ *   cluster_underlay keepalives and pings between their kernels
  *   cluster_life   founding, joining, changes: what operators do, through the API's own lines
  *   cluster_backup stores that are copied and put back
  *   cluster_check  what must hold once everybody is at rest
@@ -112,6 +113,7 @@ struct cluster {
     bool ports;         /* ports are on several nodes, and move */
     bool tenants;       /* routers, firewalls and their guests */
     bool timers;        /* changes have confirmation timers; stores are restored meanwhile */
+    bool monitored;     /* agents have an underlay for their health checks */
     bool isolates;      /* check_isolation runs whenever a kernel is programmed */
     bool between;       /* some datagrams come while an agent works */
     bool excused;       /* the failure is one that docs/protocol.md allows */
@@ -137,12 +139,13 @@ struct cluster {
     time_ms wall_ahead_ms; /* all wall clocks have jumped */
     struct map granted;    /* struct granted → set: what the ledger ever granted */
 
-    struct map terms;        /* slot hash → struct term after it; by cluster_slots.c */
-    struct map decided;      /* line ‖ number → slot hash; the same */
-    int64_t sync_us;         /* every disk takes exactly so long; 0: it is drawn */
-    struct map packets;      /* that were taken, of all; by cluster_broken.c */
-    uint64_t arrivals;       /* for BROKEN_ORDER */
-    struct archive *archive; /* with `compacts` */
+    struct map terms;          /* slot hash → struct term after it; by cluster_slots.c */
+    struct map decided;        /* line ‖ number → slot hash; the same */
+    int64_t sync_us;           /* every disk takes exactly so long; 0: it is drawn */
+    struct map packets;        /* that were taken, of all; by cluster_broken.c */
+    uint64_t arrivals;         /* for BROKEN_ORDER */
+    struct archive *archive;   /* with `compacts` */
+    struct underlay *underlay; /* with `monitored` */
 };
 
 /* --- cluster_node.c -----------------------------------------------------------------------------
@@ -158,6 +161,7 @@ void cnode_enter(struct cnode *n);
 struct cnode *cnode_running(void);
 void cnode_crash(struct cnode *n);   /* what was not durable is lost */
 void cnode_restart(struct cnode *n); /* starts again, crashing it first if it runs */
+void cnode_reboot(struct cnode *n);  /* the same, with an empty kernel */
 void cluster_run_ms(struct cluster *c, time_ms ms);
 double cluster_s(const struct cluster *c); /* virtual seconds since the start */
 /* Notes the first thing that did not hold. Returns false. */

@@ -79,8 +79,10 @@ enum { CALM_MS = 8000, BATCH_TEXT = 3000 };
 /* The NIC on which the overlays of this node stand. */
 static void nic(struct cnode *n)
 {
-    life_apply(n, "{'kind':'nic','name':'eth2','nodes':'%s','spec':{'address':'10.50.0.%u/24'}}",
-        n->name, n->i + 1);
+    enum { HOSTS_PER_BYTE = 250 };
+    life_apply(n, "{'kind':'nic','name':'eth2','nodes':'%s','spec':{'address':'10.50.%u.%u/%u'}}",
+        n->name, n->i / HOSTS_PER_BYTE, n->i % HOSTS_PER_BYTE + 1,
+        n->c->net.n > HOSTS_PER_BYTE ? 16U : 24U);
 }
 
 bool life_found(struct cnode *n)

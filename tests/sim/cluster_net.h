@@ -15,7 +15,7 @@
 #include "gossip/view.h"
 
 enum {
-    NET_NODES_MAX = 128,
+    NET_NODES_MAX = 512,
     NET_PATHS = 2, /* networks that every node is in: 10.0.x.y and 10.1.x.y */
     NET_PORT = 8747,
     NET_BREAK_US = 10 * 1000 * 1000, /* a stream that is cut for so long breaks */

@@ -4,6 +4,7 @@
 #include "agent/cluster/compaction.h"
 #include "base/yield.h"
 #include "cluster.h"
+#include "cluster_underlay.h"
 
 enum {
     BETWEEN_ONE_IN = 8, /* datagrams … */
@@ -148,7 +149,9 @@ static int host_apply(
     struct kernel *k, const struct kop *ops, size_t n, struct kop_result *results, struct err *e)
 {
     int r = the->t.kernel_real->apply(k, ops, n, results, e);
-    check_tunnels(the);
+    underlay_invalidate(the);
+    if (!the->c->monitored) /* that has only meshes, and large states */
+        check_tunnels(the);
     if (the->c->isolates)
         check_isolation(the->c);
     return r;
@@ -233,6 +236,7 @@ static int64_t on_work(void *ctx, int64_t now_us)
 {
     struct cnode *n = ctx;
     cnode_enter(n);
+    underlay_work(n);
     for (int slices = 0; agent_work(n->t.agent) || n->between.bytes.n > 0; slices++) {
         if (n->between.bytes.n > 0 && slices > 0)
             hear_between(n, false);
@@ -245,6 +249,8 @@ static int64_t on_work(void *ctx, int64_t now_us)
         return NET_NEVER;
     time_ms at = agent_deadline(n->t.agent);
     int64_t due = at == TIME_NEVER ? NET_NEVER : us_of(n, at > n->t.now ? at : n->t.now + 1);
+    int64_t ping_due = underlay_deadline_us(n);
+    due = ping_due < due ? ping_due : due;
     due = n->sync_at < due ? n->sync_at : due;
     return due > now_us ? due : now_us + 1;
 }
@@ -280,21 +286,29 @@ static void start(struct cnode *n)
     net_up(&n->c->net, n->i, true);
 }
 
+static struct kernel *kernel_open(void)
+{
+    static const char *const nics[] = {"eth0", "eth1", "eth2"};
+    return kernel_fake_open(nics, ARRAY_LEN(nics));
+}
+
 /* What agent_world.h opens for one agent, but started only once it has a network. */
 static void open_node(struct cluster *c, struct cnode *n)
 {
-    static const char *const nics[] = {"eth0", "eth1", "eth2"};
     *n = (struct cnode){.c = c, .i = net_add(&c->net, n), .sync_at = NET_NEVER};
     snprintf(n->name, sizeof(n->name), "n%u", n->i + 1);
     n->network = (struct network){
         .ctx = n, .send = node_send, .stream = node_stream, .addresses = node_addresses};
-    test_agent_make(&n->t, kernel_fake_open(nics, ARRAY_LEN(nics)));
+    test_agent_make(&n->t, kernel_open());
     rng_seed(&n->t.rng, rng_next(&c->rng));
     n->t.network = &n->network;
+    n->t.renders_once = c->monitored;
     n->t.host.hostname = node_hostname;
     n->t.store_ops.commit = disk_commit;
     n->t.store_ops.dispatch = disk_dispatch;
     n->t.kernel_ops.apply = host_apply;
+    if (c->monitored)
+        underlay_attach(n);
     start(n);
 }
 
@@ -302,11 +316,12 @@ void cluster_open(struct cluster *c, unsigned n, uint64_t seed)
 {
     enum broken broken = c->broken;
     bool trace = c->trace, backups = c->backups, compacts = c->compacts, timers = c->timers,
-         ports = c->ports, tenants = c->tenants;
+         ports = c->ports, tenants = c->tenants, monitored = c->monitored;
     *c = (struct cluster){.seed = seed,
         .broken = broken,
         .trace = trace,
         .tenants = tenants,
+        .monitored = monitored,
         .backups = backups,
         .compacts = compacts,
         .ports = ports,
@@ -335,11 +350,23 @@ void cnode_crash(struct cnode *n)
     n->dead = true;
     n->sync_at = NET_NEVER;
     test_agent_crash(&n->t);
+    underlay_reset(n);
 }
 
 void cnode_restart(struct cnode *n)
 {
     cnode_crash(n);
+    start(n);
+}
+
+void cnode_reboot(struct cnode *n)
+{
+    cnode_crash(n);
+    n->t.kernel_real->close(n->t.kernel);
+    n->t.kernel = kernel_open();
+    n->t.kernel->ops = &n->t.kernel_ops;
+    if (n->c->monitored)
+        underlay_attach(n);
     start(n);
 }
 
@@ -352,6 +379,7 @@ void cluster_close(struct cluster *c)
         if (c->node[i].backup != NULL)
             c->node[i].backup->ops->close(c->node[i].backup);
     }
+    underlay_close(c);
     net_done(&c->net);
     free(c->node);
     free(c->acks.v);

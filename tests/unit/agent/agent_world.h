@@ -22,11 +22,12 @@ struct test_agent {
     struct kernel_ops kernel_ops;
     const struct kernel_ops *kernel_real;
     struct host host;
-    const char *boot;                               /* another one: the machine was started anew */
-    bool restored;                                  /* it is started with --restored */
-    const struct network *network;                  /* NULL: it stays alone */
-    const struct echo *echo;                        /* NULL: far ends are not asked */
-    const struct hello_wire *hello;                 /* NULL: tunnels are not watched */
+    const char *boot;               /* another one: the machine was started anew */
+    bool restored;                  /* it is started with --restored */
+    bool renders_once;              /* as a release does; otherwise in both ways, to compare them */
+    const struct network *network;  /* NULL: it stays alone */
+    const struct echo *echo;        /* NULL: far ends are not asked */
+    const struct hello_wire *hello; /* NULL: tunnels are not watched */
     const struct frame_wire *frames;                /* NULL: addresses and VLANs are not probed */
     const struct guest_service_wire *guest_service; /* NULL: guests are not served */
     const struct probe_wire *probe;                 /* NULL: nothing is rolled back */
@@ -142,7 +143,7 @@ static inline struct store *store_copy(struct store *from)
 static inline int test_agent_start(struct test_agent *t, struct err *e)
 {
     t->opt = (struct agent_options){
-        .compares = true,
+        .compares = !t->renders_once,
         .restored = t->restored,
         .store = t->store,
         .kernel = t->kernel,
