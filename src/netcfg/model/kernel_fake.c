@@ -152,6 +152,13 @@ static int fake_apply(struct kernel *k, const struct kop *ops, size_t n,
         if (is_of_nftables(&ops[i]) && (i == 0 || !is_of_nftables(&ops[i - 1])))
             nftables_copy(&before, &f->state);
         int aborted = kop_continues_transaction(ops, i) ? ret_results[i - 1].errno_ : 0;
+        bool is_undisturbed = aborted == 0 && f->fail_in == 0 && taken.n == 0;
+        size_t added = is_undisturbed ? netmodel_add_endpoints(&f->state, &ops[i], n - i) : 0;
+        if (added > 0) {
+            memset(r, 0, added * sizeof(*r));
+            i += added - 1;
+            continue;
+        }
         *r = (struct kop_result){.errno_ = aborted != 0 ? aborted : apply_one(f, &ops[i])};
         if (r->errno_ != 0) {
             r->code = r->errno_ == EOPNOTSUPP ? -ERR_KERNEL_LACKS : -ERR_KERNEL;

@@ -30,6 +30,45 @@ int netmodel_row_apply(struct netstate *s, const struct kop *op)
     return 0;
 }
 
+static bool adds_endpoint(const struct netstate *s, const struct kop *op)
+{
+    const struct netif *l = op->type == KOP_FDB_ADD ? netstate_link(s, op->fdb.link) : NULL;
+    return l ? l->kind == LINK_VXLAN : op->type == KOP_FILTER_ADD && netstate_has_ruleset(s);
+}
+
+/* Both are sorted, and have no key in common. */
+static void rows_merge(struct netstate *s, enum row_kind k, const struct netstate *more)
+{
+    size_t old = s->rows[k].n, added = more->rows[k].n;
+    for (size_t i = 0; i < added; i++)
+        rows_push(s, k, row_at(more, k, i));
+    while (added > 0) {
+        void *to = row_at(s, k, old + added - 1);
+        if (old > 0 && row_type(k)->cmp(row_at(s, k, old - 1), row_at(more, k, added - 1)) > 0)
+            memcpy(to, row_at(s, k, --old), row_bytes(k));
+        else
+            memcpy(to, row_at(more, k, --added), row_bytes(k));
+    }
+}
+
+size_t netmodel_add_endpoints(struct netstate *s, const struct kop *ops, size_t n)
+{
+    if (n == 0 || !adds_endpoint(s, &ops[0]))
+        return 0;
+    enum row_kind k = kop_row_kind(&ops[0]);
+    struct netstate more = {0};
+    size_t i = 0;
+    netstate_sort(s);
+    for (; i < n && ops[i].type == ops[0].type && adds_endpoint(s, &ops[i]); i++)
+        if (!rows_find(s, k, &ops[i].row))
+            rows_push(&more, k, &ops[i].row)->owner = (object_id){{0}};
+    netstate_sort(&more);
+    rows_drop_duplicates(&more, k);
+    rows_merge(s, k, &more);
+    netstate_done(&more);
+    return i;
+}
+
 static int link_mark(struct netstate *s, const struct netif *wanted)
 {
     struct netif *l = netstate_link(s, wanted->name);

@@ -14,6 +14,10 @@
  * Work that is already done succeeds. The state stays sorted. */
 int netmodel_apply(struct netstate *s, const struct kop *op);
 
+/* Applies the leading operations, as long as they add endpoints of tunnels to one list and succeed.
+ * Returns their number. A large mesh has too many of these rows to sort the state after each. */
+size_t netmodel_add_endpoints(struct netstate *s, const struct kop *ops, size_t n);
+
 /* The row with this key, also in an unsorted state; NULL when there is none. */
 void *netmodel_row(const struct netstate *s, enum row_kind k, const void *key);
 /* Adds, replaces or deletes the operation's row, without side effects. */
