@@ -5,11 +5,11 @@ set -u
 system=kar cluster=$1 ports=$2
 lab_dir=${KARD_ROOT%/*} scratch=$KARD_ROOT
 nodes=(n1 n2 n3)
-burst_size=60 networks_per_change=100 patience_s=1800
+burst_size=60 networks_per_change=50 patience_s=1800
 
 on() { KARD_ROOT=$lab_dir/$1 karctl "${@:2}"; } # node, arguments
 change() { karctl "$@" --yes --timeout ${patience_s}s; }
-apply() { change apply --no-wait -f -; } # n4 never applies it
+apply() { change apply -f -; }
 document() { printf -- '---\nkind: %s\nname: %s\nnodes: %s\nspec: {%s}\n' "$@"; }
 names() { seq -f "$1%g" "$times"; } # prefix
 
