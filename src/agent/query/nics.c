@@ -174,12 +174,24 @@ static bool is_listed(const struct netif *l)
     return !l->ours && nic_is_listed(l) && !(netmark_alias(l->alias) && !nic_is(l));
 }
 
+/* Asks the index of names: a host may have thousands of links that no object refers to. */
+static bool may_be_named(const struct agent *a, const struct netif *l)
+{
+    const struct object *node = a->founded ? intent_node(a->intent, a->node) : NULL;
+    const struct value *roles = node ? value_get(node->spec, "roles") : NULL;
+    for (size_t i = 0; value_is(roles, VALUE_MAP) && i < roles->n; i++)
+        if (netif_is_named(l, intent_ifname(a->intent, a->node, roles->keys[i])))
+            return true;
+    return l->altnames[0][0] || intent_names_link(a->intent, a->node, l->name, NULL);
+}
+
 bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netif *l)
 {
     const struct object *o;
     if (!is_listed(l))
         return false;
-    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, -1, &i));)
+    bool is_named = may_be_named(a, l);
+    for (size_t i = 0; is_named && (o = intent_each_on(a->intent, a->node, -1, &i));)
         if (uses(a, o, l))
             return true;
     bool configured = settings_of(a, l) && netif_uint(l, NA_UP);
