@@ -192,6 +192,8 @@ static void follow_overlay(struct drawing *x, size_t op)
              : !overlay_subnet(o, 4, &(struct prefix){0}) && !overlay_is_routed(o))
         return;
     /* A new overlay gets the ports that a deleted one of its name has left. */
+    if (!live && !any_port_names(x->a->intent, o->name))
+        return;
     for (size_t i = 0; (port = intent_each(x->a->intent, KIND_PORT, &i));)
         if (overlay_of(x, port) == o && (live || is_within(x, port, o)) && !op_on(x, &port->id) &&
             is_outdated(port, &network_of(x, o)->pool) &&

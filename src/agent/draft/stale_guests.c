@@ -124,8 +124,9 @@ static void visit_port(const struct search *x, const struct object *was)
 
 static void visit_ports(const struct search *x, bool all)
 {
+    const struct intent *in = x->d->before ? x->d->before : x->a->intent;
     const struct object *o;
-    for (size_t i = 0; all && (o = intent_each_on(x->a->intent, x->node, KIND_PORT, &i));)
+    for (size_t i = 0; all && (o = intent_each_on(in, x->node, KIND_PORT, &i));)
         visit_port(x, o);
     for (size_t i = 0; !all && i < x->d->change->ops_n; i++) {
         o = intent_get(x->a->intent, &x->d->change->ops[i].object->id);
@@ -173,7 +174,8 @@ static void visit_attached(const struct search *x, const struct netif *l)
 static bool edits_networks(const struct agent *a, const struct draft *d)
 {
     for (const struct op *op = d->change->ops; op < d->change->ops + d->change->ops_n; op++)
-        if (op->object->kind != KIND_PORT && (!d->before || intent_get(a->intent, &op->object->id)))
+        if (!((K(PORT) | K(FIREWALL)) & 1u << op->object->kind) &&
+            (!d->before || intent_get(a->intent, &op->object->id)))
             return true;
     return false;
 }

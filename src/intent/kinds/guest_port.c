@@ -53,6 +53,18 @@ void overlay_visit_ports(const struct intent *in, const struct object *overlay,
     mentions_each_user(in, overlay->name, visit_port, &(struct port_visit){in, overlay, fn, ctx});
 }
 
+static void note_port(void *ctx, const struct object *o)
+{
+    *(bool *)ctx |= o->kind == KIND_PORT;
+}
+
+bool any_port_names(const struct intent *in, const char *name)
+{
+    bool found = false;
+    mentions_each_user(in, name, note_port, &found);
+    return found;
+}
+
 bool port_guest_mac(const struct object *port, struct mac *ret)
 {
     const char *text = value_get_text(port->spec, "guest_mac");

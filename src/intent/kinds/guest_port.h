@@ -20,6 +20,8 @@ const struct object *overlay_each_port(
 /* The same in no particular order, without visiting other ports. One may come more than once. */
 void overlay_visit_ports(const struct intent *in, const struct object *overlay,
     void (*fn)(void *ctx, const struct object *port), void *ctx);
+/* Whether a port of any node may be attached to this name, even if nothing has it. */
+bool any_port_names(const struct intent *in, const char *name);
 
 /* Given, or else assigned. false: the port has none. */
 bool port_guest_mac(const struct object *port, struct mac *ret);
