@@ -43,7 +43,8 @@ bool jobs_committing(const struct agent *a)
 /* When the job can take its next step towards the commit; TIME_NEVER: it waits for an event.
  *
  * A change is validated against a host that has applied the previous one. That wait is limited,
- * because converge may never become idle. */
+ * because converge may never become idle; in a queue it counts from the last step that was taken at
+ * rest. */
 static time_ms job_due(const struct agent *a, const struct job *j)
 {
     time_ms since = j->started;
@@ -51,8 +52,10 @@ static time_ms job_due(const struct agent *a, const struct job *j)
         return TIME_NEVER;
     if (j->lease && (since = edit_lease_ready_at(j->lease)) == TIME_NEVER)
         return TIME_NEVER;
-    bool is_validated = j->validated && !j->reconsiders;
-    return j->make || is_validated || converge_at_rest(a) ? since : since + JOB_REST_MS;
+    bool is_current = j->validated && !j->reconsiders && j->generation == a->generation;
+    if (j->make || is_current || converge_at_rest(a))
+        return since;
+    return (since > a->jobs->stepped_at ? since : a->jobs->stepped_at) + JOB_REST_MS;
 }
 
 /* The next job that is due. Drafted jobs come before queued ones. */
@@ -417,6 +420,8 @@ static bool jobs_work(struct agent *a)
     for (const struct intake *t = a->intakes; t && a->jobs->n; t = t->next)
         busy |= intake_extends_own_stream(t); /* see intake_commit */
     struct job *next = busy ? jobs_planned(a) : jobs_next(a, now);
+    if (next && converge_at_rest(a))
+        a->jobs->stepped_at = now;
     if (next && next->state == JOB_CHECKING)
         job_continue(a, next);
     else if (next)

@@ -74,6 +74,7 @@ struct jobs {
     bool look;      /* a job may have ended */
     struct job **v; /* in order of arrival */
     size_t n, cap;
+    time_ms stepped_at; /* when a job last went on while converge was at rest */
 };
 
 /* The API handlers. */
