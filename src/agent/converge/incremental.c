@@ -26,12 +26,14 @@ struct incremental {
     struct noted {                 /* the changes since the last render */
         struct change_scope scope; /* the union of theirs */
         struct map changed;        /* the IDs of their objects */
+        struct map skipped;        /* the same of later changes that were only elsewhere */
         struct side before, after;
         struct ledger *claims;    /* of `before` */
         struct verdicts verdicts; /* of the full intent, as they were for `before` */
         change_id last;
         time_ms since;
     } noted;
+    bool is_explained;         /* a change was noted for the next agent_intent_changed */
     bool elsewhere;            /* a change can affect this node only through rejected objects */
     enum render_reason beyond; /* why the changes need a full render */
     struct map refreshed;      /* objects whose scope is due for converge_refresh */
@@ -74,6 +76,7 @@ static void noted_done(struct noted *x)
 {
     change_scope_done(&x->scope);
     map_done(&x->changed);
+    map_done(&x->skipped);
     side_done(&x->before);
     side_done(&x->after);
     ledger_free(x->claims);
@@ -133,15 +136,22 @@ static struct scope_request request_of(const struct agent *a)
 }
 
 /* An object that is not in the scope yet has had no effect on this node since the last render, so
- * it is still as it was then. Frees `more`. */
-static void extend(struct agent *a, struct change_scope *more)
+ * it is still as it was then. That is unknown for one that changed while the intent was ahead of
+ * the render. Frees `more`. */
+static enum scope_limit extend(struct agent *a, struct change_scope *more)
 {
     struct noted *x = &a->converge->incremental->noted;
     struct map added = MAP_INIT;
+    enum scope_limit limit = SCOPE_FOUND;
     const void *id;
-    for (size_t i = 0; map_each(&more->ids, &i, &id, NULL, NULL);)
-        if (!map_set(&x->scope.ids, id, ID_BYTES, x))
-            map_set(&added, id, ID_BYTES, x);
+    for (size_t i = 0; map_each(&more->ids, &i, &id, NULL, NULL);) {
+        if (map_set(&x->scope.ids, id, ID_BYTES, x))
+            continue;
+        map_set(&added, id, ID_BYTES, x);
+        if (x->scope.ids.n > SCOPE_OBJECTS_MAX ||
+            (more->has_tenants && map_get(&x->skipped, id, ID_BYTES)))
+            limit = NO_SCOPE_SIZE;
+    }
     if (x->before.in) {
         intent_add_scope(x->before.in, a->intent, &added);
         ledger_part_add(x->claims, a->ledger, &added);
@@ -153,6 +163,7 @@ static void extend(struct agent *a, struct change_scope *more)
     admission_renew(&x->verdicts, &added, a->verdicts);
     map_done(&added);
     change_scope_done(more);
+    return limit;
 }
 
 /* A tenant scope needs the whole networks of the changes that were noted without one. */
@@ -166,7 +177,7 @@ static enum scope_limit add_earlier_tenants(struct agent *a)
     for (size_t i = 0; !limit && map_each(&x->changed, &i, &id, NULL, NULL);) {
         struct change_scope more;
         if (!(limit = object_scope_find(&q, x->before.in, id, &more)))
-            extend(a, &more);
+            limit = extend(a, &more);
     }
     return limit;
 }
@@ -176,9 +187,8 @@ static enum scope_limit note_scope(struct agent *a, struct change_scope *more)
 {
     struct noted *x = &a->converge->incremental->noted;
     bool widens = more->has_tenants && !x->scope.has_tenants;
-    extend(a, more);
-    enum scope_limit limit = widens ? add_earlier_tenants(a) : SCOPE_FOUND;
-    return limit || x->scope.ids.n <= SCOPE_OBJECTS_MAX ? limit : NO_SCOPE_SIZE;
+    enum scope_limit limit = extend(a, more);
+    return !limit && widens ? add_earlier_tenants(a) : limit;
 }
 
 static void note(struct agent *a, const struct change *c)
@@ -186,11 +196,14 @@ static void note(struct agent *a, const struct change *c)
     struct incremental *n = a->converge->incremental;
     const struct scope_request q = request_of(a);
     struct change_scope scope;
+    n->is_explained = true;
     /* A change is seen again with the ledger entry that grants it. */
     if (n->beyond || (n->noted.before.in && ID_EQ(&n->noted.last, &c->id)))
         return;
     if (is_elsewhere(a, c)) {
         n->elsewhere = true;
+        for (size_t i = 0; n->noted.scope.has_tenants && i < c->ops_n; i++)
+            map_set(&n->noted.skipped, c->ops[i].object->id.b, ID_BYTES, n);
         return;
     }
     enum scope_limit limit = change_scope_find(&q, c, &scope);
@@ -284,7 +297,7 @@ static enum render_reason noted_limit(const struct agent *a, const struct increm
 {
     if (n->beyond)
         return n->beyond;
-    if (!n->noted.before.in && !n->elsewhere)
+    if (!n->is_explained && !n->elsewhere)
         return FULL_LEDGER;
     return n->elsewhere && has_rejections(a) ? FULL_NOT_ADMITTED : FULL_NONE;
 }
@@ -346,7 +359,7 @@ void agent_intent_changed(struct agent *a)
     enum render_reason reason = noted_limit(a, n);
     if (!reason && n->noted.before.in && !take_scope(a))
         reason = FULL_NOT_ADMITTED;
-    n->elsewhere = false;
+    n->is_explained = n->elsewhere = false;
     n->beyond = FULL_NONE;
     if (reason)
         take_full_path(a, reason);
