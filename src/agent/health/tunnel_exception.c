@@ -11,10 +11,12 @@
 #include "base/mem.h"
 
 enum {
-    EXCEPTIONS_SPARE = 4096,    /* up to this many are kept although they are no faults */
-    EXCEPTIONS_PER_PATH = 4,    /* further ones, for overlays that fail towards all nodes */
-    EXCEPTIONS_PER_TUNNEL = 8,  /* are always allowed, so every faulty overlay is reported */
-    DOUBT_MS = 1400,            /* at least, from the missed keepalive to the verdict */
+    EXCEPTIONS_SPARE = 4096,   /* up to this many are kept although they are no faults */
+    EXCEPTIONS_PER_PATH = 4,   /* further ones, for overlays that fail towards all nodes */
+    EXCEPTIONS_PER_TUNNEL = 8, /* are always allowed, so every faulty overlay is reported */
+    DOUBT_MS = 1400,           /* at least, from the missed keepalive to the verdict */
+    BUSY_MISSES_MAX =
+        4, /* from then on, delayed answers are no excuse: our requests may delay them */
     TUNNEL_MISSES = 16,         /* in a row, of all ends: the fault is on this node */
     TUNNEL_SILENT_INTERVALS = 4 /* the same; longer than an outage that leaves the paths up */
 };
@@ -83,7 +85,7 @@ static bool doubt_look(struct agent *a, struct exception *x, time_ms now)
         return true;
     if (mesh_is_large(t->mesh) && x->misses < 2)
         return false;
-    if (x->requests.n > 0 && x->path->busy_at >= x->requests.first)
+    if (x->requests.n > 0 && x->path->busy_at >= x->requests.first && x->misses < BUSY_MISSES_MAX)
         x->requests = (struct requests){0};
     if (requests_expired(&x->requests, now) && x->path->heard >= x->requests.first &&
         now - x->missed >= DOUBT_MS)
@@ -103,9 +105,9 @@ static bool is_uncarried(struct agent *a, struct exception *x, time_ms now)
     }
     if (x->misses == 0)
         return false;
-    bool excused = path_is_silent(a, p, now) || overload_since(a, x->missed - HELLO_EACH_MS);
+    bool excused = p->unheard || overload_since(a, x->missed - HELLO_EACH_MS);
     if (path_expects(a, p, x->tunnel) && (x->uncarried || !excused))
-        return x->uncarried || doubt_look(a, x, now);
+        return x->uncarried || (!path_is_silent(a, p, now) && doubt_look(a, x, now));
     x->misses = 0;
     x->heard = now;
     x->requests = (struct requests){0};

@@ -104,6 +104,7 @@ struct tunnel_path {
     time_ms deaf_since; /* 0: it hears us */
     const struct mesh *deaf_mesh; /* in which it said so; only compared */
     struct requests requests;
+    const struct tunnel *request_tunnel; /* chosen for the next one; only compared */
 };
 
 /* What the keepalives of a remote endpoint show beyond its reachability. */
@@ -202,7 +203,7 @@ struct tunnel {
     bool owes_answer, queued[2];
 };
 
-/* Keepalives outside the rotation. Each kind has a budget of HELLO_RATE. */
+/* Keepalives outside the rotation. Each kind has its own budget. */
 enum extra { EXTRA_ANSWER, EXTRA_REQUEST, EXTRAS };
 
 struct extra_queue {

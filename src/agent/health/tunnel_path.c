@@ -62,7 +62,10 @@ void path_hears(
     enum { INTERVAL_MAX_MS = 600000 }; /* several times that of the largest cluster */
     time_ms now = agent_now(a);
     if (path_is_silent(a, p, now)) {
-        p->resumed = now;
+        /* In a large mesh, a short silence may be only a run of broken overlays. */
+        bool is_short = now - silent_at(a, p) < silent_at(a, p) - p->heard;
+        if (p->unheard || !is_short || !mesh_is_large(p->lead))
+            p->resumed = now;
         if (!mesh_is_large(t->mesh))
             tunnel_queue(a, t, EXTRA_ANSWER); /* reports the recovery at once */
     }
@@ -131,6 +134,7 @@ static void request(struct agent *a, struct tunnel_path *p)
               : p->requests.n >= REQUESTS_SMALL_MAX)
         return;
     struct tunnel *t = expected_tunnel(a, p);
+    p->request_tunnel = t;
     if (t && requests_are_due(a, &p->requests, p->lead))
         tunnel_queue(a, t, EXTRA_REQUEST);
 }

@@ -1,7 +1,8 @@
 /* tunnel_send.c: schedules and sends keepalives.
  *
- * The rotations of all meshes together use HELLO_RATE. Keepalives that paths need beyond that,
- * requests and answers each have the same budget again, and normally use little of it. */
+ * The rotations of all meshes together use HELLO_RATE. Keepalives that paths need beyond that
+ * have the same budget again, and so do requests. Answers have twice as much, so that one node's
+ * requests never wait for them. Without faults, these budgets are hardly used. */
 #include <string.h>
 
 #include "agent/health/tunnel_inner.h"
@@ -116,6 +117,14 @@ static size_t request_add(const struct agent *a, const struct mesh *m, struct re
     return 1;
 }
 
+/* A request for a path may join others, but not on a tunnel that is in doubt itself. */
+static bool may_request_on(
+    const struct agent *a, const struct tunnel_path *p, const struct tunnel *t)
+{
+    const struct exception *x = exception_find(t, p);
+    return t == p->request_tunnel || (!(x && x->misses > 0) && path_expects(a, p, t));
+}
+
 static void fill_requests(const struct agent *a, const struct tunnel *t, struct hello *h)
 {
     const struct mesh *m = t->mesh;
@@ -127,7 +136,7 @@ static void fill_requests(const struct agent *a, const struct tunnel *t, struct 
     }
     for (size_t i = 0; i < m->members; i++) {
         struct tunnel_path *path = m->by_node[i]->path;
-        if (path->requests.pending && path_expects(a, path, t))
+        if (path->requests.pending && may_request_on(a, path, t))
             n += request_add(a, m, &path->requests, &path->key.node, h);
     }
     h->asks = n > 0;
@@ -274,9 +283,10 @@ static void extras_send(struct post *p, enum extra kind, time_ms now)
 {
     struct tunnels *l = p->agent->tunnels;
     struct extra_queue *q = &l->extras[kind];
+    int64_t rate = kind == EXTRA_ANSWER ? 2 * HELLO_RATE : HELLO_RATE;
     int64_t burst = longer(HELLO_RATE, (int64_t)l->largest) * REQUESTS_LARGE * 1000;
     size_t kept = 0;
-    q->credit = l->credited ? q->credit + (now - l->credited) * HELLO_RATE : burst;
+    q->credit = l->credited ? q->credit + (now - l->credited) * rate : burst;
     q->credit = q->credit < burst ? q->credit : burst;
     for (size_t i = 0; i < q->n; i++) {
         struct tunnel *t = q->v[i];

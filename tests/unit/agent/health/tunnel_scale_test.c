@@ -12,8 +12,9 @@ static struct size group_size;
 static int open_sized(void **state)
 {
     (void)state;
-    open_hosts(group_size);
+    open_agents(group_size);
     add_overlays(false);
+    add_hosts();
     return 0;
 }
 
@@ -166,7 +167,8 @@ static void test_changes_visit_no_endpoints(void **state)
 static void test_overlapping_meshes(void **state)
 {
     (void)state;
-    open_hosts(overlapping);
+    open_agents(overlapping);
+    add_hosts();
     add_overlays(true);
     assert_int_equal(agent_of(0)->tunnels->meshes.n, w.size.overlays);
     assert_true(packets_per_second(30000) <= 2 * (size_t)HELLO_RATE);
@@ -189,8 +191,9 @@ static void test_dead_hosts_are_pinged_slowly(void **state)
     wait_ms(10000);
     w.copies = 0;
     w.hosts_are_dead = true;
-    expect_within(path_bound_ms(), 0, what("and %u other endpoints: no answer", w.size.hosts - 1),
-        w.size.overlays);
+    wait_ms(path_bound_ms());
+    assert_int_equal(reporting(0, "no answer through eth2"), w.size.overlays);
+    assert_int_equal(agent_of(0)->tunnels->meshes.v[0]->summary.lost_n, w.size.hosts);
     w.pings_sent = 0;
     assert_true(packets_per_second(30000) <= HELLO_RATE * 11 / 10);
     assert_true(w.pings_sent <= 30 * (size_t)110);
@@ -377,14 +380,11 @@ static void expect_overload(const char *text)
     fail_msg("doctor does not say: %s", text);
 }
 
-/* The queue is full before any keepalive of n2 arrives. */
 static void flood(time_ms ms)
 {
-    for (time_ms i = 0; i < ms; i += STEP_MS) {
-        while (w.at[0].n < QUEUE_MAX)
-            enqueue(0, &(struct hello){0}, 0);
-        step();
-    }
+    w.overflows = true;
+    wait_ms(ms);
+    w.overflows = false;
 }
 
 static void test_a_full_queue_blames_nobody(void **state)
@@ -446,7 +446,7 @@ static void test_an_older_member_gets_the_old_rate(void **state)
     expect_no_fault();
 }
 
-/* With --long: in a cluster whose paths get a keepalive less often than every 2 s. */
+/* With --long [PATTERN]: in a cluster whose paths get a keepalive less often than every 2 s. */
 int main(int argc, char **argv)
 {
 #define TEST(f) cmocka_unit_test_teardown(f, repair)
@@ -467,6 +467,7 @@ int main(int argc, char **argv)
         cmocka_unit_test_teardown(test_overlapping_meshes, close_all)};
     if (argc > 1 && strcmp(argv[1], "--long") == 0) {
         group_size = huge;
+        cmocka_set_test_filter(argv[2]);
         return cmocka_run_group_tests(in_large, open_sized, close_all);
     }
     group_size = small;

@@ -46,6 +46,7 @@ static struct {
         bool except; /* all other overlays instead */
     } fault;
     bool cut[NODES], hosts_are_dead;
+    bool overflows;  /* the queue of n1 is full whenever a keepalive arrives */
     unsigned copies; /* of each keepalive of n3 that n1 gets, in the names of the hosts */
 } w;
 
@@ -65,7 +66,7 @@ static const struct object *overlay_of(unsigned node, unsigned number)
 
 static void enqueue(unsigned to, const struct hello *h, uint32_t link)
 {
-    if (w.at[to].n == QUEUE_MAX)
+    if (w.at[to].n == QUEUE_MAX || (to == 0 && w.overflows))
         w.at[to].dropped++;
     else
         hello_write(h, link, &w.at[to].v[(w.at[to].first + w.at[to].n++) % QUEUE_MAX]);
@@ -250,7 +251,7 @@ static void start(unsigned node)
     agent_of(node)->opt.compares = false; /* rendering is not the subject, and costs most here */
 }
 
-static void open_hosts(struct size size)
+static void open_agents(struct size size)
 {
     memset(&w, 0, sizeof(w));
     w.size = size;
@@ -264,11 +265,15 @@ static void open_hosts(struct size size)
     apply("{'kind':'nic','name':'eth2','nodes':'n1','spec':{'address':'10.50.0.1/16'}},"
           "{'kind':'nic','name':'eth2','nodes':'n2','spec':{'address':'10.50.0.2/16'}},"
           "{'kind':'nic','name':'eth2','nodes':'n3','spec':{'address':'10.50.0.3/16'}}");
-    if (size.hosts > 0)
+}
+
+static void add_hosts(void)
+{
+    if (w.size.hosts > 0)
         job_make(agent_of(0), draft_hosts, NULL, free,
             &(struct agent_sink){.event = sink_skips, .done = hosts_added, .fail = hosts_refused});
-    wait_ms(3000);
-    assert_int_equal(members_count(agent_of(2)->members), NODES + size.hosts);
+    wait_ms(20000);
+    assert_int_equal(members_count(agent_of(2)->members), NODES + w.size.hosts);
 }
 
 /* With `distinct`, overlay i lacks host i. */
