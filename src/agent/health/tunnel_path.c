@@ -40,7 +40,7 @@ static void set_legacy(struct agent *a, struct tunnel_path *p, const struct clus
 {
     bool sends_legacy = p->ever_heard && !p->rotates && p->class == END_WELL;
     bool legacy = m && m->level < LEVEL_0_4 &&
-                  (sends_legacy || (p->reached && m->level != LEVEL_NONE));
+                  (sends_legacy || (member_is_reached(m) && m->level != LEVEL_NONE));
     if (legacy == p->legacy)
         return;
     p->legacy = legacy;
@@ -52,7 +52,7 @@ static void set_legacy(struct agent *a, struct tunnel_path *p, const struct clus
 void path_read_member(struct agent *a, struct tunnel_path *p)
 {
     const struct cluster_member *m = member_of(a, p);
-    p->reached = member_is_reached(m);
+    p->reached = m && m->state == MEMBER_ALIVE;
     set_legacy(a, p, m);
 }
 

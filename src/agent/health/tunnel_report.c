@@ -332,8 +332,10 @@ static void tunnel_judge(struct agent *a, const struct tunnel *t)
     struct err e;
     if (!reported->path)
         return;
+    size_t only_here = s.lost_n - s.mesh->lost_n;
+    size_t alike = only_here ? only_here : s.mesh->lost_n - s.mesh->dead_n;
     if (reported == &s.lost)
-        tell(a, &t->mesh->transport, reported, s.lost_n - s.mesh->dead_n - 1, &e);
+        tell(a, &t->mesh->transport, reported, alike - 1, &e);
     else if (reported == &s.unlike)
         tell_mtu(a, t, reported, &e);
     else if (reported == &s.lossy)
