@@ -175,14 +175,17 @@ static bool is_listed(const struct netif *l)
 }
 
 /* Asks the index of names: a host may have thousands of links that no object refers to. */
-static bool may_be_named(const struct agent *a, const struct netif *l)
+static bool may_be_named(const struct agent *a, const struct netstate *s, const struct netif *l)
 {
+    const struct netif *peer = netstate_link(s, netif_name(l, NA_VETH_PEER));
+    const struct object *port = peer && peer->ours ? intent_get(a->intent, &peer->owner) : NULL;
+    port = port && port->kind == KIND_PORT ? port : NULL; /* it names its peer, and uses no NIC */
     const struct object *node = a->founded ? intent_node(a->intent, a->node) : NULL;
     const struct value *roles = node ? value_get(node->spec, "roles") : NULL;
     for (size_t i = 0; value_is(roles, VALUE_MAP) && i < roles->n; i++)
         if (netif_is_named(l, intent_ifname(a->intent, a->node, roles->keys[i])))
             return true;
-    return l->altnames[0][0] || intent_names_link(a->intent, a->node, l->name, NULL);
+    return l->altnames[0][0] || intent_names_link(a->intent, a->node, l->name, port);
 }
 
 bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const struct netif *l)
@@ -190,7 +193,7 @@ bool agent_nic_is_used(const struct agent *a, const struct netstate *s, const st
     const struct object *o;
     if (!is_listed(l))
         return false;
-    bool is_named = may_be_named(a, l);
+    bool is_named = may_be_named(a, s, l);
     for (size_t i = 0; is_named && (o = intent_each_on(a->intent, a->node, -1, &i));)
         if (uses(a, o, l))
             return true;
