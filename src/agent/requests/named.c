@@ -35,6 +35,9 @@ static const struct object *local_names(
 {
     const struct object *o;
     struct local l = {0};
+    bool several = false;
+    if (!intent_find(in, kind->kind, name, NULL, &several) && !several)
+        return NULL; /* the usual case, as for each new container */
     for (size_t i = 0; (o = intent_each(in, (int)kind->kind, &i));)
         if (nodes_is_local(&o->nodes) && name_same(kind, o->name, name))
             VEC_PUSH(&l, o);
