@@ -16,8 +16,9 @@ static const char KEY[] = "bootwait";
 
 struct boot {
     struct bootwaits waits;
-    struct buf stored; /* their record, as it was last read or written */
-    time_ms retry_at;  /* when a failed write is repeated, or TIME_NEVER */
+    struct link_names adopted; /* includes all adopted interfaces of the kernel */
+    struct buf stored;         /* their record, as it was last read or written */
+    time_ms retry_at;          /* when a failed write is repeated, or TIME_NEVER */
 };
 
 static void boot_init(struct agent *a)
@@ -27,6 +28,7 @@ static void boot_init(struct agent *a)
 
 static void boot_done(struct agent *a)
 {
+    link_names_done(&a->boot->adopted);
     bootwaits_done(&a->boot->waits);
     buf_done(&a->boot->stored);
 }
@@ -194,13 +196,23 @@ static void record(
     VEC_PUSH(all, w);
 }
 
+static void note_adopted(struct boot *g, const struct netstate *s)
+{
+    for (size_t i = 0; i < s->links.n; i++)
+        if (netif_is_adopted(&s->links.v[i]))
+            link_names_add(&g->adopted, s->links.v[i].name);
+    link_names_sort(&g->adopted);
+}
+
 static void record_all(struct agent *a, const struct netstate *actual)
 {
     const struct hostrows *moved = converge_hostrows(a);
     struct managers m = {0};
-    for (size_t i = 0; i < actual->links.n; i++)
-        if (netif_is_adopted(&actual->links.v[i]))
-            record(a, &m, actual, &actual->links.v[i]);
+    for (size_t i = 0; i < a->boot->adopted.n; i++) {
+        const struct netif *l = netstate_link(actual, a->boot->adopted.v[i]);
+        if (l != NULL && netif_is_adopted(l))
+            record(a, &m, actual, l);
+    }
     for (size_t i = 0; i < moved->addrs.n; i++)
         record(a, &m, actual, netstate_link(actual, moved->addrs.v[i].home));
     host_files_done(&m.files);
@@ -253,6 +265,8 @@ static void boot_observe(struct agent *a, const struct netstate *actual)
             converge_invalidate(a, FULL_BOOT);
     }
     host_files_done(&m.files);
+    g->adopted.n = 0;
+    note_adopted(g, actual);
     record_all(a, actual);
 }
 
@@ -347,6 +361,8 @@ static void on_change(struct agent *a, const struct delta *d)
 {
     if (d->input == INPUT_RENDERING)
         boot_observe(a, d->actual);
+    else if (d->input == INPUT_KERNEL)
+        note_adopted(a->boot, d->actual);
     else if (d->input == INPUT_IDLE)
         boot_rest(a);
     else if (d->all)
@@ -371,7 +387,7 @@ const struct component boot_component = {
     .runs = RUNS_ALWAYS,
     .work = boot_work,
     .deadline = boot_deadline,
-    .inputs = INPUT_RENDERING | INPUT_RENDERED | INPUT_IDLE,
+    .inputs = INPUT_KERNEL | INPUT_RENDERING | INPUT_RENDERED | INPUT_IDLE,
     .changed = on_change,
     .reports = reports,
     .render_inputs = add_render_inputs,

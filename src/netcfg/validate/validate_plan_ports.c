@@ -1,6 +1,8 @@
 /* validate_plan_ports.c: see validate/validate_plan.h. */
 #include "netcfg/validate/validate_plan.h"
 
+#include <string.h>
+
 #include "base/map.h"
 
 static bool sets_master(const struct kop *op)
@@ -20,15 +22,22 @@ static size_t count_port(struct map *ports, const char *bridge)
 void validate_plan_ports(const struct plan_check *c)
 {
     struct map moved = MAP_INIT, ports = MAP_INIT; /* name → its last operation; → count */
+    const char *only = NULL; /* the one bridge that gets ports; "": several do */
     struct err e;
-    for (size_t i = 0; i < c->plan->n; i++)
-        if (sets_master(&c->plan->v[i]) || c->plan->v[i].type == KOP_LINK_DELETE)
-            map_set_str(&moved, c->plan->v[i].link->name, &c->plan->v[i]);
-    bool may_fill = moved.n > 0 && c->host->links.n + moved.n > BRIDGE_PORTS_MAX;
+    for (size_t i = 0; i < c->plan->n; i++) {
+        struct kop *op = &c->plan->v[i];
+        const char *bridge = sets_master(op) ? netif_name(op->link, NA_MASTER) : "";
+        if (sets_master(op) || op->type == KOP_LINK_DELETE)
+            map_set_str(&moved, op->link->name, op);
+        if (bridge[0])
+            only = only == NULL || strcmp(only, bridge) == 0 ? bridge : "";
+    }
+    bool may_fill = only != NULL && c->host->links.n + moved.n > BRIDGE_PORTS_MAX;
     for (size_t i = 0; may_fill && i < c->host->links.n; i++) {
         const struct netif *l = &c->host->links.v[i];
-        if (!map_get_str(&moved, l->name))
-            count_port(&ports, netif_name(l, NA_MASTER));
+        const char *bridge = netif_name(l, NA_MASTER);
+        if ((!only[0] || strcmp(only, bridge) == 0) && !map_get_str(&moved, l->name))
+            count_port(&ports, bridge);
     }
     for (size_t i = 0; may_fill && i < c->plan->n; i++) {
         const struct kop *op = &c->plan->v[i];
