@@ -271,6 +271,39 @@ static void events_during_a_change_wait_for_its_end(void **state)
     assert_int_equal(netif_uint(link_of(t, "red"), NA_UP), 1);
 }
 
+static void never_dispatch(struct store *s)
+{
+    (void)s;
+}
+
+/* The disk is slow, so the last change is queued for seconds. */
+static void containers_that_start_together_cost_nothing(void **state)
+{
+    struct test_agent *t = *state;
+    struct test_call calls[30] = {0};
+    char params[128];
+    for (size_t i = 0; i < ARRAY_LEN(calls); i++) {
+        snprintf(params, sizeof(params), APPLY(PORT("c%zu", ",'type':'veth'")), i);
+        test_begin(t, &calls[i], "change.apply", params);
+    }
+    time_ms began = t->now;
+    for (size_t done = 0; done < ARRAY_LEN(calls);) {
+        t->store_ops.dispatch = never_dispatch;
+        test_agent_work(t);
+        t->store_ops.dispatch = t->store_real->dispatch;
+        t->store_ops.dispatch(t->store);
+        t->now += 50;
+        assert_in_range(t->now - began, 0, 60000);
+        if (!calls[done].answer)
+            continue;
+        snprintf(params, sizeof(params), "c%zu", done);
+        move_peer_away(t, params);
+        test_end(&calls[done++]);
+    }
+    assert_true(t->now - began > 3000);
+    EXPECT_CHEAP(t);
+}
+
 int main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup_host, teardown)
@@ -282,6 +315,7 @@ int main(void)
         TEST(a_hypervisors_interface_costs_nothing_once_attached),
         TEST(a_link_that_came_unnoticed_is_missed_by_its_port),
         TEST(drift_is_repaired_among_other_changes),
+        TEST(containers_that_start_together_cost_nothing),
         TEST(events_during_a_change_wait_for_its_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
