@@ -61,7 +61,7 @@ static void try_objects(struct heard_objects *x)
     for (size_t i = 0; (c = heard_objects_cause(x, i)); i++) {
         struct heard_object last = heard_cause_object(c, c->n - 1);
         FUZZ_CHECK(heard_objects_find(x, &last.id, &found) && ID_EQ(&found.id, &last.id));
-        value_free(heard_cause_reason(c));
+        value_free(heard_cause_reason(c, "a-name"));
     }
     heard_objects_free(x);
 }

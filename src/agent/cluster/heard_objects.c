@@ -1,6 +1,7 @@
 /* heard_objects.c: see agent/cluster/heard_objects.h. */
 #include "agent/cluster/heard_objects.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,6 +12,8 @@
 #include "schema/err_value.h"
 #include "schema/pack.h"
 #include "schema/pack_head.h"
+
+enum { REASON_BYTES_MAX = 2 * sizeof(struct err) }; /* a reader copies it for each object */
 
 struct place {
     const uint8_t *entry;
@@ -48,6 +51,45 @@ struct heard_objects *heard_objects_new(const uint8_t *causes, size_t n)
     struct heard_objects *x = MEM_NEW(struct heard_objects);
     buf_add(&x->bytes, causes, n);
     return x;
+}
+
+/* --- names in reasons ------------------------------------------------------------------------- */
+
+static bool is_in_word(char c)
+{
+    return isalnum((unsigned char)c) || c == '.' || c == '_' || c == '-';
+}
+
+void heard_text_rename(const char *text, const char *from, const char *to, struct buf *ret)
+{
+    const char *done = text;
+    size_t n = strlen(from);
+    for (const char *at = text; n > 0 && (at = strstr(at, from)); at += n) {
+        if ((at > text && is_in_word(at[-1])) || is_in_word(at[n]))
+            continue;
+        buf_add(ret, done, (size_t)(at - done));
+        buf_add_str(ret, to);
+        done = at + n;
+    }
+    buf_add_str(ret, done);
+}
+
+void heard_reason_rename(struct value *reason, const char *from, const char *to)
+{
+    for (size_t i = 0; (reason->type == VALUE_MAP || reason->type == VALUE_LIST) && i < reason->n;
+         i++) {
+        struct value **v = &reason->v[i];
+        struct buf text = BUF_INIT;
+        if ((*v)->type != VALUE_TEXT) {
+            heard_reason_rename(*v, from, to);
+        } else if ((*v)->s_n < ERR_ACTIONS_MAX &&
+                   !(reason->keys && strcmp(reason->keys[i], "what") == 0)) {
+            heard_text_rename((*v)->s, from, to, &text);
+            value_free(*v);
+            *v = value_text(buf_cstr(&text));
+        }
+        buf_done(&text);
+    }
 }
 
 /* --- the list of versions before 0.4 ---------------------------------------------------------- */
@@ -226,12 +268,20 @@ struct heard_object heard_cause_object(const struct heard_cause *c, size_t i)
     return object_at((struct place){c->entries + i * HEARD_ENTRY_BYTES, c});
 }
 
-struct value *heard_cause_reason(const struct heard_cause *c)
+bool heard_cause_has_name(const struct heard_cause *c)
+{
+    return c->reason_n && memmem(c->reason, c->reason_n, HEARD_NAME, strlen(HEARD_NAME));
+}
+
+struct value *heard_cause_reason(const struct heard_cause *c, const char *name)
 {
     struct value *said = NULL, *full = NULL;
-    if (c->reason_n && value_from_msgpack(c->reason, c->reason_n, &said, NULL) == 0 &&
-        said->type == VALUE_MAP)
+    if (c->reason_n && c->reason_n <= REASON_BYTES_MAX &&
+        value_from_msgpack(c->reason, c->reason_n, &said, NULL) == 0 && said->type == VALUE_MAP) {
+        if (heard_cause_has_name(c))
+            heard_reason_rename(said, HEARD_NAME, name);
         full = err_value_expand(said);
+    }
     value_free(said);
     return full;
 }

@@ -5,6 +5,8 @@
  *   causes   any number of MessagePack arrays [state, reason (binary), entries (binary)]
  *   entry    object ID (16) ‖ since (4: seconds since 1970, big-endian)
  *
+ * In a reason, HEARD_NAME stands for the name of each object, so that they can share it.
+ *
  * A version before 0.4 lists active objects too, as `objects`: [[id, state, since, reason?]…]. */
 #ifndef KAR_AGENT_CLUSTER_HEARD_OBJECTS_H
 #define KAR_AGENT_CLUSTER_HEARD_OBJECTS_H
@@ -14,6 +16,8 @@
 #include "schema/value.h"
 
 enum { HEARD_ENTRY_BYTES = ID_BYTES + 4, HEARD_STATE_MAX = 23 };
+
+#define HEARD_NAME "\xef\xbf\xbc" /* U+FFFC, the object replacement character */
 
 struct heard_cause {
     char state[HEARD_STATE_MAX + 1];
@@ -46,8 +50,15 @@ bool heard_objects_find(struct heard_objects *x, const object_id *id, struct hea
 
 bool heard_cause_is_active(const struct heard_cause *c);
 struct heard_object heard_cause_object(const struct heard_cause *c, size_t i);
-/* In its full form, the caller's. NULL: it has none. */
-struct value *heard_cause_reason(const struct heard_cause *c);
+/* Whether the reason differs between its objects. */
+bool heard_cause_has_name(const struct heard_cause *c);
+/* Of the object with this name, in its full form; the caller's. NULL: it has none. */
+struct value *heard_cause_reason(const struct heard_cause *c, const char *name);
+
+/* Appends the text with `to` in place of each whole word `from`. */
+void heard_text_rename(const char *text, const char *from, const char *to, struct buf *ret);
+/* The same in all texts of a reason, except `what`: that tells causes apart. */
+void heard_reason_rename(struct value *reason, const char *from, const char *to);
 
 /* The writer's side. */
 void heard_entry_add(struct buf *entries, const object_id *id, int64_t since_s);

@@ -315,14 +315,19 @@ static void add_without_nodes(const char *text, const struct trouble *t, struct 
     buf_add_byte(ret, '\n');
 }
 
-/* The ends of a tunnel name each other in `what` and `fix`, but agree on `why`. */
+/* The ends of a tunnel name each other in `what` and `fix`, but agree on `why`. Objects
+ * that lack the same thing each name themselves in `fix`. */
 static void key_of(const struct trouble *root, struct buf *ret)
 {
     buf_clear(ret);
     buf_printf(ret, "%d %s\n", (int)root->code, root->code ? "" : root->state);
     add_without_nodes(root->peer ? root->why : root->what, root, ret);
-    if (!root->peer)
-        add_without_nodes(root->fix, root, ret);
+    if (root->peer)
+        return;
+    struct buf fix_ = BUF_INIT;
+    heard_text_rename(root->fix, root->name, "", &fix_);
+    add_without_nodes(buf_cstr(&fix_), root, ret);
+    buf_done(&fix_);
 }
 
 static void group(struct graph *g)

@@ -141,14 +141,18 @@ static size_t rows_per_cause(const struct others *o)
 static void add_cause_rows(struct agent *a, const struct cluster_member *m,
     const struct heard_cause *c, size_t most, struct others *o)
 {
-    struct value *reason = heard_cause_reason(c), *row = NULL;
+    struct value *reason = NULL, *row = NULL;
+    bool has_name = heard_cause_has_name(c);
     size_t i = 0;
     for (size_t rows = 0; i < c->n && rows < most; i++) {
         struct heard_object x = heard_cause_object(c, i);
         const struct object *object = intent_get(a->intent, &x.id);
         if (!object)
             continue;
-        rows++;
+        if (rows++ == 0 || has_name) {
+            value_free(reason);
+            reason = heard_cause_reason(c, object->name);
+        }
         row = value_add(o->not_active, value_map());
         value_set_text(row, "state", c->state);
         value_set(row, "reason", reason ? value_clone(reason) : NULL);

@@ -40,7 +40,7 @@ struct peer_object peer_object_of(
 
 enum err_code peer_object_code(const struct peer_object *x)
 {
-    struct value *reason = x->heard.cause ? heard_cause_reason(x->heard.cause) : NULL;
+    struct value *reason = x->heard.cause ? heard_cause_reason(x->heard.cause, "") : NULL;
     const char *text = value_get_text(reason, "code");
     enum err_code code = text ? err_code_from_text(text) : ERR_OK;
     value_free(reason);
@@ -56,11 +56,12 @@ static const char *state_text(const struct peer_object *x)
     return x->heard.cause ? x->heard.cause->state : object_state_text(x->state);
 }
 
-static struct value *reason_value(const struct cluster_member *m, const struct peer_object *x)
+static struct value *reason_value(
+    const struct cluster_member *m, const struct object *o, const struct peer_object *x)
 {
     struct err e;
     if (x->report != REPORT_CUT)
-        return x->heard.cause ? heard_cause_reason(x->heard.cause) : NULL;
+        return x->heard.cause ? heard_cause_reason(x->heard.cause, o->name) : NULL;
     err_set(&e, ERR_LIMIT, what("%s has not published the state of this object", m->name),
         why("%zu of its objects are not active, and do not fit its published status",
             peer_objects_unlisted(m)),
@@ -76,7 +77,7 @@ struct value *peer_object_value(
     struct value *v = value_map();
     time_ms changed = hlc_wall(intent_entry(a->intent, &o->id)->revs[0]->hlc);
     value_set_text(v, "state", state_text(&x));
-    value_set(v, "reason", reason_value(m, &x));
+    value_set(v, "reason", reason_value(m, o, &x));
     if (x.report != REPORT_CUT)
         value_set(v, "since", time_value(x.heard.cause ? x.heard.since : changed));
     return v;
@@ -100,7 +101,7 @@ static void announce(struct announcing *x, const object_id *id)
     struct peer_object is = peer_object_of(a, x->after, o), was = peer_object_of(a, x->before, o);
     if (is.report != REPORT_KNOWN || strcmp(state_text(&is), state_text(&was)) == 0)
         return;
-    struct value *reason = reason_value(x->after, &is);
+    struct value *reason = reason_value(x->after, o, &is);
     watch_object_at(a, o, x->after->name, state_text(&is), reason);
     value_free(reason);
 }

@@ -53,39 +53,45 @@ void published_moved(struct published *p, const object_id *id)
 
 /* --- causes ----------------------------------------------------------------------------------- */
 
-static void reason_encode(const struct err *e, struct buf *ret)
+static void reason_encode(const struct err *e, const char *name, struct buf *ret)
 {
-    struct value *v = e->what[0] ? err_to_short_value(e) : NULL;
-    if (v)
-        value_to_msgpack(v, ret);
+    if (!e->what[0])
+        return;
+    struct value *v = err_to_short_value(e);
+    heard_reason_rename(v, name, HEARD_NAME);
+    value_to_msgpack(v, ret);
     value_free(v);
 }
 
 /* Much cheaper than the encoding, and different wherever that is. */
-static void key_write(const struct object_status *s, struct buf *ret)
+static void key_write(const struct object_status *s, const char *name, struct buf *ret)
 {
     const struct err *e = &s->reason;
     const char *const texts[] = {
-        e->what, e->why, e->fix.text, e->fix.actions, e->at, e->detail, e->node, e->peer};
+        e->why, e->fix.text, e->fix.actions, e->at, e->detail, e->node, e->peer};
     buf_add_byte(ret, (uint8_t)s->state);
     if (!e->what[0])
         return;
     buf_add_byte(ret, (uint8_t)e->code);
-    for (size_t i = 0; i < ARRAY_LEN(texts); i++)
-        buf_add(ret, texts[i], strlen(texts[i]) + 1);
+    buf_add_str(ret, e->what);
+    for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+        buf_add_byte(ret, 0);
+        heard_text_rename(texts[i], name, HEARD_NAME, ret);
+    }
 }
 
-static struct published_cause *cause_use(struct published *p, const struct object_status *s)
+static struct published_cause *cause_use(
+    struct published *p, const struct object_status *s, const char *name)
 {
     struct buf key = BUF_INIT;
-    key_write(s, &key);
+    key_write(s, name, &key);
     struct published_cause *c = map_get(&p->causes, key.p, key.n);
     if (c) {
         buf_done(&key);
     } else {
         c = MEM_NEW(struct published_cause);
         *c = (struct published_cause){.state = s->state, .key = key};
-        reason_encode(&s->reason, &c->reason);
+        reason_encode(&s->reason, name, &c->reason);
         map_set(&p->causes, key.p, key.n, c);
     }
     c->objects++;
@@ -138,7 +144,7 @@ static void look_at(struct agent *a, struct published *p, object_id id)
             x = MEM_NEW(struct exception);
             map_set(&p->exceptions, id.b, ID_BYTES, x);
         }
-        *x = (struct exception){id, cause_use(p, &s), since_s_of(p, &s)};
+        *x = (struct exception){id, cause_use(p, &s, o->name), since_s_of(p, &s)};
     }
     if (before)
         cause_release(p, before);
@@ -228,7 +234,7 @@ static void substitute_write(
     err_set(&e, ERR_LIMIT, what("the reason is not published"),
         why("the node has more different faults than fit its published status"),
         fix("show the object, or check the status on %s", a->node));
-    reason_encode(&e, &reason);
+    reason_encode(&e, "", &reason);
     heard_cause_add(ret, object_state_text(state), &reason, entries);
     buf_done(&reason);
 }
@@ -263,14 +269,17 @@ void published_causes(
 /* --- the list for versions before 0.4 --------------------------------------------------------- */
 
 /* false: it has no room. */
-static bool legacy_add(struct legacy_list *l, const struct exception *x, size_t room)
+static bool legacy_add(struct agent *a, const struct published *p, const struct object *o,
+    size_t room, struct legacy_list *l)
 {
     size_t before = l->bytes.n;
-    pack_array(&l->bytes, x->cause->reason.n ? 4 : 3);
-    pack_text(&l->bytes, ID_TEXT(&x->id));
-    pack_text(&l->bytes, object_state_text(x->cause->state));
-    pack_int(&l->bytes, x->since_s);
-    buf_add(&l->bytes, x->cause->reason.p, x->cause->reason.n);
+    struct object_status s;
+    object_status(a, o, &s);
+    pack_array(&l->bytes, s.reason.what[0] ? 4 : 3);
+    pack_text(&l->bytes, ID_TEXT(&o->id));
+    pack_text(&l->bytes, object_state_text(s.state));
+    pack_int(&l->bytes, since_s_of(p, &s));
+    reason_encode(&s.reason, "", &l->bytes);
     if (l->bytes.n > room) {
         l->bytes.n = before;
         return false;
@@ -280,14 +289,15 @@ static bool legacy_add(struct legacy_list *l, const struct exception *x, size_t 
 }
 
 /* One object of each cause comes first, so that the copies of one reason hide no other. */
-static bool legacy_add_exceptions(const struct published *p, size_t room, struct legacy_list *l)
+static bool legacy_add_exceptions(
+    struct agent *a, const struct published *p, size_t room, struct legacy_list *l)
 {
     struct exception *all = exceptions_sorted(p);
     bool fits = true;
     for (int copies = 0; copies < 2; copies++)
         for (size_t i = 0; fits && i < p->exceptions.n; i++)
             if ((i > 0 && all[i - 1].cause == all[i].cause) == copies)
-                fits = legacy_add(l, &all[i], room);
+                fits = legacy_add(a, p, intent_get(a->intent, &all[i].id), room, l);
     free(all);
     return fits;
 }
@@ -295,17 +305,14 @@ static bool legacy_add_exceptions(const struct published *p, size_t room, struct
 void published_legacy_list(
     struct agent *a, const struct published *p, size_t room, struct legacy_list *ret)
 {
-    struct published_cause active = {.state = OBJ_ACTIVE};
     const struct object *o;
-    struct object_status s;
     buf_clear(&ret->bytes);
     ret->n = 0;
-    bool fits = legacy_add_exceptions(p, room, ret);
+    bool fits = legacy_add_exceptions(a, p, room, ret);
     for (size_t i = 0; fits && (o = intent_each_on(a->intent, a->node, -1, &i));) {
         if (schema_kinds[o->kind].is_managed || map_get(&p->exceptions, o->id.b, ID_BYTES))
             continue;
-        object_status(a, o, &s);
-        fits = legacy_add(ret, &(struct exception){o->id, &active, since_s_of(p, &s)}, room);
+        fits = legacy_add(a, p, o, room, ret);
     }
     ret->more = intent_count_on(a->intent, a->node, -1) - ret->n;
 }

@@ -26,7 +26,7 @@ static void expect_taken(const char *said, const char *rest, const char *objects
         struct buf text = BUF_INIT;
         const struct heard_cause *c;
         for (size_t k = 0; (c = heard_objects_cause(x, k)); k++) {
-            struct value *reason = heard_cause_reason(c);
+            struct value *reason = heard_cause_reason(c, "x");
             buf_printf(&text, "%s %s:", c->state, reason ? value_get_text(reason, "what") : "-");
             for (size_t n = 0; n < c->n; n++) {
                 struct heard_object o = heard_cause_object(c, n);

@@ -98,7 +98,15 @@ static void a_port_costs_the_same_at_any_size(void **state)
     assert_int_equal(listed(N3, "port", "n1", "blocked"), MANY);
     const struct value *status = does(N3, "status", NULL);
     assert_int_equal(count_at(status, "not_active"), MANY);
-    assert_int_equal(count_at(status, "causes") + value_get_int(status, "causes_more", 0), MANY);
+    assert_int_equal(count_at(status, "causes"), 1);
+    assert_null(heard_objects_cause(member(N3, N1)->objects, 1));
+    struct value *own = value_clone(
+        at(does(N1, "object.show", "{'kind':'port','name':'f7'}"), "status/n1/reason"));
+    struct value *heard_of = peer_object_value(
+        agent(N3), member(N3, N1), intent_find(agent(N3)->intent, KIND_PORT, "f7", "n1", NULL));
+    assert_true(own && value_equal(own, value_get(heard_of, "reason")));
+    value_free(own);
+    value_free(heard_of);
 }
 
 static void exceptions_are_not_visited_for_a_foreign_port(void **state)

@@ -27,7 +27,8 @@ void __wrap_object_status(struct agent *a, const struct object *o, struct object
         ret->state = s->state;
         ret->since_mono = s->since;
         if (s->state != OBJ_ACTIVE)
-            err_set(&ret->reason, ERR_BUSY, what("reason %u", s->reason), NULL, NULL);
+            err_set(&ret->reason, ERR_BUSY, what("reason %u", s->reason),
+                why("port n1/%s is not p1x", o->name), NULL);
     }
     ret->since = agent_wall(a) - agent_now(a) + ret->since_mono;
 }
@@ -62,11 +63,13 @@ static size_t expect_listed(
         ret_counts[s.state]++;
         if (!heard_objects_find(heard, &o->id, &x))
             continue;
-        struct value *reason = heard_cause_reason(x.cause);
+        struct value *reason = heard_cause_reason(x.cause, o->name);
         assert_string_equal(x.cause->state, object_state_text(s.state));
         assert_int_equal(x.since, s.since / 1000 * 1000);
-        if (reason && (is_whole || strcmp(text_at(reason, "code"), "limit") != 0))
+        if (reason && (is_whole || strcmp(text_at(reason, "code"), "limit") != 0)) {
             expect_text(reason, "what", s.reason.what);
+            expect_text(reason, "why", s.reason.why);
+        }
         assert_int_equal(reason != NULL, s.state != OBJ_ACTIVE);
         value_free(reason);
         n++;
