@@ -4,7 +4,7 @@
 #
 #      n1, n2, n3 ── eth1 ── fabric, 198.51.100.N/24
 #
-# test: netns 40s 40%
+# test: netns 30s 100%
 # shellcheck disable=SC2317 # functions are called through until_is
 here=$(dirname "$0")
 . "$here/release.sh"
@@ -49,6 +49,7 @@ nodes_make 3
 nodes_wire eth1 198.51.100
 nodes_join
 nodes_address eth1 198.51.100
+applies 3 < <(ports 1 c $many)
 applies 1 < <(overlay before)
 
 restart 1 "$new_kard"
@@ -56,14 +57,13 @@ ports 1 a 1 >"$LAB_DIR/a" && ports 2 b 1 >"$LAB_DIR/b"
 applies 2 < <(overlay by-old && cat "$LAB_DIR/a")
 KARCTL=$new_karctl applies 1 < <(overlay by-new && cat "$LAB_DIR/b")
 KARCTL=$new_karctl until_is "so does one that changes nothing" active applied 1
-everywhere "the ports of both versions" "2 active" states
+everywhere "the ports of both versions" "$((many + 2)) active" states
 ip -n n1 link delete dev a
 ip -n n2 link delete dev b
 everywhere "the faults of both versions" "port a1, port b1" causes
 
 # While the last old node is stopped, the others publish as this version does.
 restart 2 "$new_kard"
-applies 3 < <(ports 1 c $many)
 kill "${node_pid[3]}" && wait "${node_pid[3]}"
 ip -n n1 link delete dev c
 until_is "n2 has every state" "$((many + 2)) blocked" states 2

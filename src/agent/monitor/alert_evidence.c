@@ -131,7 +131,8 @@ static bool node_reports_recovery(struct agent *a, const struct alert_key *k,
         return false;
     if (!o)
         return lists_all_rollbacks(m);
-    if (x->by_probe && !has_probed(a, m))
+    bool by_link = strcmp(k->code, err_code_text(ERR_NIC_INACTIVE)) == 0; /* known at once */
+    if (x->by_probe && !by_link && !has_probed(a, m))
         return false;
     return role == &role_peer || object_has_recovered(a, k, m, o);
 }
