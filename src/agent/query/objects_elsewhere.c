@@ -24,7 +24,7 @@ static struct value *nothing_here(struct agent *a, const struct value *params)
     return NULL;
 }
 
-/* The node's own answer has what its published status may lack: the reason, the guest, and the time
+/* The node's own answer has what its published status may lack: the reason, and the time
  * at which an active object became so. */
 static void take_status(struct value *published, const struct value *own)
 {
@@ -35,8 +35,6 @@ static void take_status(struct value *published, const struct value *own)
     value_set_text(published, "since", value_get_text(own, "since"));
     value_set(published, "reason", value_is(reason, VALUE_MAP) ? value_clone(reason) : NULL);
     value_set(published, "last_state", NULL);
-    if (value_get(published, "presence"))
-        value_set_text(published, "presence", value_get_text(own, "presence"));
 }
 
 static void take(void *ctx, const char *node, const struct value *said)
