@@ -15,7 +15,7 @@ release_build 3d4af2d
 . "$here/nodes.sh"
 overlays=${OVERLAYS:-10}
 
-faults() { grep -hE 'overlay o[0-9]+ is (degraded|no-connectivity)' "$LAB_DIR"/n[123].log || :; }
+faults() { grep -E 'overlay o[0-9]+ is (degraded|no-connectivity)' "$LAB_DIR"/n[123].log || :; }
 active() { node "$1" status -o json | gojq '.nodes[] | select(.self) | .objects.active'; }
 reason() { node "$1" overlay show o1 -o json | gojq -r ".status.n$1.reason.what // \"\""; }
 all_active() { for i in 1 2 3; do until_is "all objects of n$i are active" $((overlays + 1)) active $i; done; }
@@ -24,6 +24,7 @@ watch() { # the stage
     sleep 7 # two timeouts
     check_none "no false fault $1" faults
 }
+logs_clear() { for i in 1 2 3; do : >"$LAB_DIR/n$i.log"; done; }
 upgrade() {
     kill "${node_pid[$1]}" && wait "${node_pid[$1]}"
     node_start "$1" && node_ready "$1"
@@ -37,7 +38,7 @@ one_fault() { # from, to
     check "only that overlay has a fault" "$(faults | grep -vc 'overlay o1 ')" 0
     nsenter --net="/run/netns/n$2" nft delete table inet t
     all_active
-    for i in 1 2 3; do : >"$LAB_DIR/n$i.log"; done
+    logs_clear
 }
 
 nodes_make 3
@@ -49,6 +50,9 @@ for ((i = 1; i <= overlays; i++)); do
     printf -- '---\n{kind: overlay, name: o%d, nodes: all, spec: {underlay: eth1, vni: %d}}\n' $i $((5000 + i))
 done | node 1 apply --yes --timeout 5m -f - >"$LAB_DIR/out" 2>&1 || { head "$LAB_DIR/out"; exit 1; }
 all_active
+sleep 4 # on a busy machine, 0.3 reports tunnels that another node is still creating
+all_active
+logs_clear
 
 upgrade 1
 watch "with one new node"

@@ -13,6 +13,7 @@
 #include "agent/health/tunnel_inner.h"
 #include "agent/overlay/encryption.h"
 #include "agent/status/health.h"
+#include "agent/status/published_state.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/encapsulation.h"
@@ -24,6 +25,7 @@ enum {
     READS_BUSY = 8,     /* after so many, the socket is read again … */
     READ_AGAIN_MS = 50, /* … this soon */
     STALL_MS = HELLO_SILENT_MS,
+    FIRST_POLLS = HELLO_EACH_MS / HELLO_LOOK_MS + 3, /* until every tunnel has had a keepalive */
 };
 
 /* --- discovery -------------------------------------------------------------------------------- */
@@ -262,6 +264,8 @@ static bool tunnels_look(struct agent *a)
     changed |= exceptions_look(a, now);
     schedule_update(a);
     hellos_send(a, now);
+    if (l->polls < FIRST_POLLS && ++l->polls == FIRST_POLLS)
+        status_publish(a);
     l->at = now + HELLO_LOOK_MS;
     l->generation += changed;
     return health_changed_if(a, changed);
@@ -289,9 +293,10 @@ static void tunnels_done(struct agent *a)
     map_done(&l->hosts);
 }
 
+/* Not during the start, when other nodes would wait for keepalives in vain. */
 static struct value *sends_hellos(const struct agent *a)
 {
-    return a->opt.hello ? value_bool(true) : NULL;
+    return a->tunnels->polls == FIRST_POLLS ? value_bool(true) : NULL;
 }
 
 /* Both directions of one overlay in a large mesh, or the loss on a path. */

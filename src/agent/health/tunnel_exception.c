@@ -105,7 +105,8 @@ static bool is_uncarried(struct agent *a, struct exception *x, time_ms now)
     }
     if (x->misses == 0)
         return false;
-    bool excused = p->unheard || overload_since(a, x->missed - HELLO_EACH_MS);
+    bool excused = p->unheard || path_is_starting(a, p, now) ||
+                   overload_since(a, x->missed - HELLO_EACH_MS);
     if (path_expects(a, p, x->tunnel) && (x->uncarried || !excused))
         return x->uncarried || (!path_is_silent(a, p, now) && doubt_look(a, x, now));
     x->misses = 0;

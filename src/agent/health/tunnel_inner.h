@@ -239,6 +239,7 @@ struct tunnels {
     uint64_t scan;       /* counts the full scans */
     uint64_t generation; /* counts the changes of verdicts */
     bool cover_stale, schedule_stale;
+    unsigned polls;          /* only the first ones are counted */
     time_ms interval, round; /* in which every path, and every tunnel, gets a keepalive */
     size_t largest;          /* members of a mesh */
     struct extra_queue extras[EXTRAS];
@@ -298,6 +299,8 @@ bool path_look(struct agent *a, struct tunnel_path *p, time_ms now);
 /* Copies what gossip knows of its node. */
 void path_read_member(struct agent *a, struct tunnel_path *p);
 bool path_is_silent(const struct agent *a, const struct tunnel_path *p, time_ms now);
+/* Gossip has reached or lost its node a moment ago, so its status may be that of an earlier run. */
+bool path_is_starting(const struct agent *a, const struct tunnel_path *p, time_ms now);
 /* The route to the endpoint does not use the underlay interface, so the packet filter drops the
  * tunnel's packets. Pings do not show that: they are bound to the underlay. */
 bool path_is_misrouted(const struct tunnel_path *p);

@@ -4,6 +4,7 @@
 #include "agent/health/tunnel_inner.h"
 #include "agent/status/peer_status.h"
 
+enum { STARTUP_MS = 10000 };     /* an agent takes part in gossip before it has found its tunnels */
 enum { REQUESTS_SMALL_MAX = 5 }; /* they also tell the other end soon that it is not heard */
 
 static const struct cluster_member *member_of(const struct agent *a, const struct tunnel_path *p)
@@ -32,6 +33,12 @@ static time_ms silent_at(const struct agent *a, const struct tunnel_path *p)
 bool path_is_silent(const struct agent *a, const struct tunnel_path *p, time_ms now)
 {
     return now >= silent_at(a, p);
+}
+
+bool path_is_starting(const struct agent *a, const struct tunnel_path *p, time_ms now)
+{
+    const struct cluster_member *m = member_of(a, p);
+    return m && m->moved_at != 0 && now < m->moved_at + STARTUP_MS;
 }
 
 /* --- keepalives ------------------------------------------------------------------------------- */
@@ -143,7 +150,10 @@ static void request(struct agent *a, struct tunnel_path *p)
 static bool is_blocked(struct agent *a, struct tunnel_path *p, time_ms now)
 {
     bool large = mesh_is_large(p->lead);
-    if (is_gone(member_of(a, p)) && !p->witnessed)
+    const struct cluster_member *m = member_of(a, p);
+    if (is_gone(m) && !p->witnessed)
+        return false;
+    if (path_is_starting(a, p, now) && m->moved_at > p->heard && p->class != END_UNCARRIED)
         return false;
     if (!expected_tunnel(a, p) || !witness_saw(a, &p->key.node, due_at(a, p) + HELLO_ASKS_MS))
         return false;
