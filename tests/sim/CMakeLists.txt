@@ -102,11 +102,9 @@ endif()
 
 # Health checks, status and alerts among dead hosts and other faults.
 cluster_program(cluster_health SOURCES cluster_crypto.c cluster_faults.c cluster_health.c WRAP ${cluster_cheap})
-# An overlay has one reason on each node, so the faults firewall, mtu and loss hide each other and vni.
-set(health_faults --faults host,vni,carrier,bridge,gateway,duplicate,loop,lacp)
-sim_test(sim_cluster_health cluster_health --nodes 13 --overlays 3 --quiet 20 ${health_faults})
+sim_test(sim_cluster_health cluster_health --nodes 13 --overlays 3 --quiet 20)
 if(NOT KAR_SANITIZE)
-    kar_test(sim_cluster_health.large SUITES simlong SECONDS 1500 COMMAND cluster_health ${health_faults})
+    kar_test(sim_cluster_health.large SUITES simlong SECONDS 1500 COMMAND cluster_health)
 endif()
 
 # Old history is collected (compaction.h): in random lives, and in scenarios.

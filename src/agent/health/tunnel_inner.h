@@ -153,7 +153,10 @@ struct exception {
 struct mesh_summary {
     uint64_t generation; /* of struct tunnels */
     size_t lost_n, drained_n, without_handshake;
-    size_t dead_n; /* of the lost: those whose nodes gossip does not reach either */
+    size_t dead_n;            /* of the lost: those whose nodes gossip does not reach either */
+    size_t lossy_n, narrow_n; /* of the others */
+    size_t silent_n;
+    const struct tunnel_end *silent; /* the first of the lost whose host does not answer */
     const struct tunnel_end *lost, *dead, *unlike, *lossy, *narrow; /* the first of each */
     unsigned loss_percent, path_mtu;                                /* the worst */
     int64_t rtt_us;

@@ -14,7 +14,10 @@
 #include "schema/action.h"
 #include "schema/err_value.h"
 
-enum { IPV4_MTU_MIN = 68 };
+enum {
+    IPV4_MTU_MIN = 68,
+    LOCAL_FAULT_ENDS_MIN = 3, /* with fewer, the fault may as well be that of the remote hosts */
+};
 
 /* --- the state of a tunnel -------------------------------------------------------------------- */
 
@@ -50,8 +53,14 @@ static void summary_add(struct mesh_summary *s, const struct tunnel_end *e)
     s->dead_n += is_dead;
     if (is_dead && !s->dead)
         s->dead = e;
-    if (is_lost && !is_dead && !s->lost)
+    bool is_silent = !is_dead && e->path->class == END_SILENT;
+    s->silent_n += is_silent;
+    if (is_silent && !s->silent)
+        s->silent = e;
+    if (is_lost && !is_dead && !is_silent && !s->lost)
         s->lost = e;
+    s->lossy_n += !is_lost && e->measures.reported_loss;
+    s->narrow_n += !is_lost && e->path_limit;
     if (!is_lost && e->measures.unlike && !s->unlike)
         s->unlike = e;
     if (!is_lost && e->measures.reported_loss && !s->lossy)
@@ -79,6 +88,9 @@ static const struct mesh_summary *summary_of(const struct agent *a, struct mesh 
         else
             summary_add(s, e);
     }
+    /* The more frequent symptom stands for all. */
+    if (2 * s->silent_n >= s->lost_n - s->dead_n)
+        s->lost = s->silent;
     a->tunnels->visits += m->ends.n;
     return s;
 }
@@ -88,13 +100,14 @@ struct tunnel_state {
     struct view lost, unlike, lossy, narrow;
     size_t lost_n;
     unsigned loss_percent;
+    size_t lossy_n;
 };
 
 static struct tunnel_state state_of(const struct agent *a, const struct tunnel *t)
 {
     const struct mesh_summary *m = summary_of(a, t->mesh);
     struct tunnel_state s = {m, view_of(m->lost, NULL), view_of(m->unlike, NULL),
-        view_of(m->lossy, NULL), view_of(m->narrow, NULL), m->lost_n, m->loss_percent};
+        view_of(m->lossy, NULL), view_of(m->narrow, NULL), m->lost_n, m->loss_percent, m->lossy_n};
     void *p;
     for (size_t i = 0; map_each(&t->exceptions, &i, NULL, NULL, &p);) {
         const struct exception *x = p;
@@ -102,11 +115,14 @@ static struct tunnel_state state_of(const struct agent *a, const struct tunnel *
             continue;
         struct view v = view_of(mesh_end(t->mesh, &x->path->key.node), x);
         s.lost_n += v.class != END_WELL;
-        /* A fault of this overlay alone comes first: the others show those of the mesh. */
-        if (v.class != END_WELL && (!s.lost.path || s.lost.path->class != END_WELL))
+        /* A fault of this overlay alone comes first, unless most paths are lost: the other overlays
+         * show those of the mesh. */
+        bool is_first = 2 * (m->lost_n - m->dead_n) <= t->mesh->ends.n;
+        if (v.class != END_WELL && (!s.lost.path || (is_first && s.lost.path->class != END_WELL)))
             s.lost = v;
         if (v.class == END_WELL && v.mtu->unlike && !s.unlike.path)
             s.unlike = v;
+        s.lossy_n += v.loss == &x->measures && v.loss->reported_loss;
         if (v.loss->reported_loss && !s.lossy.path)
             s.lossy = v;
         s.loss_percent = (unsigned)longer(s.loss_percent, loss_percent(&v.loss->loss));
@@ -231,11 +247,21 @@ static void tell_blocked(const struct transport *t, const char *what_, struct er
             t->group.family ? ", and check multicast snooping and the TTL on the underlay" : ""));
 }
 
+static void tell_vni_blocked(const char *what_, struct err *ret)
+{
+    err_set(ret, ERR_UNREACHABLE, what_,
+        why("other overlays reach the remote host, so only this overlay's packets are dropped"),
+        fix("look for a rule that matches its VNI, in the firewalls of both hosts and between "
+            "them; to list the hosts' rules: nft list ruleset"));
+}
+
 static void tell(const struct agent *a, const struct transport *t, const struct view *e,
     size_t others, struct err *ret)
 {
     char at[IP_TEXT], more[48] = "";
     const char *name = name_of(a, e);
+    const char *symptom = e->class == END_DEAF ? "does not receive this node's tunnel packets"
+                                               : "no tunnel packets arrive";
     ip_format(&e->path->host->ask.to, at);
     if (others)
         snprintf(more, sizeof(more), " and %zu other endpoint%s", others, others == 1 ? "" : "s");
@@ -264,12 +290,10 @@ static void tell(const struct agent *a, const struct transport *t, const struct 
                 WIREGUARD_PORT, t->port, WIREGUARD_LINK),
             fix("allow both in the firewalls of both hosts; to list their rules: nft list "
                 "ruleset"));
+    else if (e->path->class == END_WELL)
+        tell_vni_blocked(what("%s (%s)%s: %s", name, at, more, symptom), ret);
     else
-        tell_blocked(t,
-            e->class == END_DEAF
-                ? what("%s (%s)%s: does not receive this node's tunnel packets", name, at, more)
-                : what("%s (%s)%s: no tunnel packets arrive", name, at, more),
-            ret);
+        tell_blocked(t, what("%s (%s)%s: %s", name, at, more, symptom), ret);
 }
 
 static void tell_mtu(
@@ -301,15 +325,13 @@ static void tell_loss(
             action_param(remedy_ping(a->node, at), "count", value_int(50))));
 }
 
-static void tell_path_mtu(
-    const struct agent *a, const struct tunnel *t, const struct view *e, struct err *ret)
+static void tell_path_mtu(const struct agent *a, const struct tunnel *t, const struct view *e,
+    const char *whom, struct err *ret)
 {
     const struct object *o = intent_get(intent_in_effect(a), &t->overlay);
     unsigned fits = e->path_limit > t->mesh->overhead ? e->path_limit - t->mesh->overhead : 0;
-    char at[IP_TEXT];
     err_set(ret, ERR_FIELD_RANGE,
-        what("the path MTU to %s (%s) is %u, and the tunnel needs %u", name_of(a, e),
-            ip_format(&e->path->host->ask.to, at), e->path_limit,
+        what("the path MTU to %s is %u, and the tunnel needs %u", whom, e->path_limit,
             (unsigned)t->mesh->transport.mtu + t->mesh->overhead),
         why("the network drops larger packets, so frames of more than %u bytes are lost", fits),
         offer(
@@ -319,10 +341,39 @@ static void tell_path_mtu(
                                       : NULL));
 }
 
+static bool is_most_ends(const struct mesh *m, size_t n)
+{
+    const struct mesh_summary *s = &m->summary;
+    return n >= LOCAL_FAULT_ENDS_MIN && n > s->lost_n - s->dead_n &&
+           2 * n > m->ends.n - s->drained_n - s->lost_n;
+}
+
+/* A symptom on most paths is a fault at this node. It goes before the faults of other nodes, which
+ * those report themselves, and has this node as its peer. false: there is none. */
+static bool tell_local(
+    const struct agent *a, const struct tunnel *t, const struct tunnel_state *s, struct err *ret)
+{
+    const struct mesh *m = t->mesh;
+    const char *under = m->transport.under[0] ? m->transport.under : "the underlay";
+    if (is_most_ends(m, s->lossy_n)) {
+        err_set(ret, ERR_UNREACHABLE, what("packet loss from most endpoints, through %s", under),
+            why("keepalives from most other hosts are lost, so the fault is near this one"),
+            offer(fix("check %s, its cable and its switch port for errors and congestion", under),
+                action_nics(a->node)));
+    } else if (is_most_ends(m, m->summary.narrow_n)) {
+        tell_path_mtu(a, t, &s->narrow, "most endpoints", ret);
+    } else {
+        return false;
+    }
+    err_peer(ret, a->node);
+    return true;
+}
+
 /* A node that gossip does not reach either is reported as such, so it hides no other fault. */
 static void tunnel_judge(struct agent *a, const struct tunnel *t)
 {
     struct tunnel_state s = state_of(a, t);
+    char at[IP_TEXT];
     const struct view dead = view_of(s.mesh->dead, NULL);
     const struct view *reported = s.lost.path     ? &s.lost
                                   : s.unlike.path ? &s.unlike
@@ -332,8 +383,12 @@ static void tunnel_judge(struct agent *a, const struct tunnel *t)
     struct err e;
     if (!reported->path)
         return;
+    if (tell_local(a, t, &s, &e)) {
+        health_note(a, &t->overlay, OBJ_DEGRADED, &e);
+        return;
+    }
     size_t only_here = s.lost_n - s.mesh->lost_n;
-    size_t alike = only_here ? only_here : s.mesh->lost_n - s.mesh->dead_n;
+    size_t alike = reported->path->class == END_WELL ? only_here : s.mesh->lost_n - s.mesh->dead_n;
     if (reported == &s.lost)
         tell(a, &t->mesh->transport, reported, alike - 1, &e);
     else if (reported == &s.unlike)
@@ -341,7 +396,9 @@ static void tunnel_judge(struct agent *a, const struct tunnel *t)
     else if (reported == &s.lossy)
         tell_loss(a, t, reported, &e);
     else if (reported == &s.narrow)
-        tell_path_mtu(a, t, reported, &e);
+        tell_path_mtu(a, t, reported,
+            what("%s (%s)", name_of(a, reported), ip_format(&reported->path->host->ask.to, at)),
+            &e);
     else
         tell(a, &t->mesh->transport, reported, s.mesh->dead_n - 1, &e);
     if (reported->path->is_member)

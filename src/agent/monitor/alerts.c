@@ -181,6 +181,24 @@ static bool is_namesake(const struct look *l, size_t place, const struct alert_k
            memcmp(&l->open.v[place].key, object, offsetof(struct alert_key, code)) == 0;
 }
 
+/* An alert without a node names its object on all nodes, also where that is a victim of another
+ * cause. It stands only for the cause that its object heads, as long as there is one. */
+static bool stands_for(const struct look *l, const struct alert_key *key, int64_t cause)
+{
+    const struct value *causes = value_get(l->status, "causes");
+    bool heads_another = false;
+    for (size_t i = 0; !key->node[0] && i < causes->n; i++) {
+        const struct value *c = causes->v[i];
+        if (strcmp(text_of(c, "name"), key->name) != 0 ||
+            strcmp(text_of(c, "kind"), key->kind) != 0 || strcmp(code_of(c), key->code) != 0)
+            continue;
+        if ((int64_t)i == cause)
+            return true;
+        heads_another = true;
+    }
+    return !heads_another;
+}
+
 static void match_rows(struct look *l)
 {
     const struct value *rows = value_get(l->status, "not_active");
@@ -195,9 +213,9 @@ static void match_rows(struct look *l)
             l->faulty[k] = true;
             evidence_note_fault(evidence_of(l, key, false), node, text_of(row, "state"),
                 value_get_text(value_get(row, "reason"), "peer"));
-            if (strcmp(l->open.v[k].key.code, code_of(row)) == 0)
-                map_set_str(&l->covered,
-                    what("%lld %s", (long long)value_get_int(row, "cause", -1), node), l);
+            int64_t cause = value_get_int(row, "cause", -1);
+            if (strcmp(key->code, code_of(row)) == 0 && stands_for(l, key, cause))
+                map_set_str(&l->covered, what("%lld %s", (long long)cause, node), l);
         }
     }
 }

@@ -24,6 +24,7 @@ struct trouble { /* one object on one node */
     const char *kind, *name, *node, *state, *what, *why, *fix;
     enum err_code code;
     const char *peer;       /* the remote node of its reason; NULL: none */
+    bool is_local;          /* its paths to most nodes have the fault */
     struct trouble *parent; /* that explains it; NULL: it is a root */
     bool from_below;        /* the parent is on the same node */
     struct cause *cause;
@@ -100,6 +101,7 @@ static void trouble_read(const struct intent *in, struct value *row, struct trou
     if (ret->node[0] && hex_decode(text_of(row, "id"), id.b, sizeof(id.b)) == 0)
         ret->object = intent_get(in, &id);
     ret->peer = peer_of(in, ret, text_of(reason, "peer"));
+    ret->is_local = ret->object && same(text_of(reason, "peer"), ret->node);
 }
 
 /* Lower layers first, and the same on every node. */
@@ -212,9 +214,13 @@ static void link_below(struct graph *g)
 static struct trouble *fault_of_peer(const struct graph *g, const struct trouble *t)
 {
     struct trouble *far = map_get_str(&g->away, t->peer);
-    if (far || t->code != ERR_UNREACHABLE)
+    if (far)
         return far;
     far = trouble_at(g, t->object, t->peer);
+    if (far && far->is_local && far->code == t->code && is(t, OBJ_DEGRADED))
+        return far;
+    if (t->code != ERR_UNREACHABLE)
+        return NULL;
     if (!far)
         return trouble_below(g, t, t->object, t->peer, &(unsigned){DEPTH_MAX});
     return far->from_below || (!far->peer && !is(far, OBJ_DEGRADED)) ? far : NULL;
@@ -261,12 +267,12 @@ static bool names_first_end(struct graph *g, const struct trouble *t)
 static struct trouble *worse_end(struct graph *g, const struct trouble *t)
 {
     struct trouble *far = trouble_at(g, t->object, t->peer);
-    if (!far || far->code != t->code)
+    if (!far || far->code != t->code || far->is_local)
         return NULL;
     if (!same(far->state, t->state))
         return is(far, OBJ_NO_CONNECTIVITY) ? far : NULL;
     bool outvoted = accusers_of(g, t->peer) > accusers_of(g, t->node);
-    return outvoted && !names_first_end(g, t) ? far : NULL;
+    return outvoted && !far->parent && !names_first_end(g, t) ? far : NULL;
 }
 
 static void link_peers(struct graph *g)
@@ -319,10 +325,11 @@ static void add_without_nodes(const char *text, const struct trouble *t, struct 
  * that lack the same thing each name themselves in `fix`. */
 static void key_of(const struct trouble *root, struct buf *ret)
 {
+    bool of_tunnel = root->peer || root->is_local;
     buf_clear(ret);
     buf_printf(ret, "%d %s\n", (int)root->code, root->code ? "" : root->state);
-    add_without_nodes(root->peer ? root->why : root->what, root, ret);
-    if (root->peer)
+    add_without_nodes(of_tunnel ? root->why : root->what, root, ret);
+    if (of_tunnel)
         return;
     struct buf fix_ = BUF_INIT;
     heard_text_rename(root->fix, root->name, "", &fix_);
