@@ -3,6 +3,7 @@
  * state is polled. */
 #include "agent/health/lacp.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/converge/converge.h"
@@ -20,10 +21,13 @@ struct lacp_idle { /* a bond member that has a link but carries no traffic */
     bool other; /* it has a partner, but is in another aggregator; false: no partner */
 };
 
-enum { LACP_IDLE_MAX = 16 }; /* further ones are reported once these are repaired */
+struct lacp_idle_list {
+    struct lacp_idle *v;
+    size_t n, cap;
+};
+
 struct lacp_watch {
-    struct lacp_idle v[LACP_IDLE_MAX];
-    size_t n;
+    struct lacp_idle_list idle;
     struct lacp_ends ends;
     bool any;   /* a desired bond uses LACP */
     time_ms at; /* of the next poll */
@@ -38,7 +42,7 @@ const struct lacp_ends *lacp_ends_here(const struct agent *a)
  * were. */
 static bool lacp_forget_released(struct agent *a)
 {
-    struct lacp_watch *l = a->lacp;
+    struct lacp_idle_list *l = &a->lacp->idle;
     const struct netstate *desired = converge_desired(a);
     size_t kept = 0, before = l->n;
     for (size_t i = 0; i < l->n; i++) {
@@ -48,7 +52,6 @@ static bool lacp_forget_released(struct agent *a)
         if (bond && netif_has(bond, NA_BOND_LACP_RATE))
             l->v[kept++] = l->v[i];
     }
-    memset(l->v + kept, 0, (l->n - kept) * sizeof(*l->v));
     l->n = kept;
     return kept < before;
 }
@@ -72,45 +75,44 @@ static bool is_idle(const struct netif *member, const struct netif *bond)
                member->member.aggregator != bond->lacp.aggregator);
 }
 
-static size_t find_idle(const struct netstate *s, struct lacp_idle ret[LACP_IDLE_MAX])
+static struct lacp_idle_list find_idle(const struct netstate *s)
 {
-    size_t n = 0;
-    for (size_t i = 0; i < s->links.n && n < LACP_IDLE_MAX; i++) {
+    struct lacp_idle_list all = {0};
+    for (size_t i = 0; i < s->links.n; i++) {
         const struct netif *l = &s->links.v[i];
         const struct netif *bond = netstate_link(s, netif_name(l, NA_MASTER));
         if (!bond || !bond->ours || !bond->lacp.aggregator || !is_idle(l, bond))
             continue;
-        ret[n].bond = bond->owner;
-        memcpy(ret[n].link, l->name, sizeof(ret[n].link));
-        ret[n++].other = (l->member.partner & LACP_SYNCHRONIZED) != 0;
+        struct lacp_idle x = {
+            .bond = bond->owner, .other = (l->member.partner & LACP_SYNCHRONIZED) != 0};
+        memcpy(x.link, l->name, sizeof(x.link));
+        VEC_PUSH(&all, x);
     }
-    return n;
+    return all;
 }
 
 static time_ms lacp_deadline(const struct agent *a)
 {
-    return a->lacp->any || a->lacp->n || a->lacp->ends.n ? a->lacp->at : TIME_NEVER;
+    return a->lacp->any || a->lacp->idle.n || a->lacp->ends.n ? a->lacp->at : TIME_NEVER;
 }
 
 static bool lacp_look(struct agent *a)
 {
     struct lacp_watch *l = a->lacp;
-    struct lacp_idle now[LACP_IDLE_MAX] = {0};
     struct netstate s = {0};
-    if ((!l->any && l->n == 0 && l->ends.n == 0) || l->at > agent_now(a))
+    if ((!l->any && l->idle.n == 0 && l->ends.n == 0) || l->at > agent_now(a))
         return false;
     l->at = agent_now(a) + LACP_EACH_MS;
     if (l->any && converge_dump_stats(a, &s, NULL) < 0)
         return false;
-    size_t n = find_idle(&s, now);
+    bool had_idle = l->idle.n > 0;
+    free(l->idle.v);
+    l->idle = find_idle(&s);
     if (lacp_ends_take(&l->ends, &s))
         status_publish(a);
     netstate_done(&s);
-    bool same = n == l->n && memcmp(now, l->v, sizeof(now)) == 0;
-    memcpy(l->v, now, sizeof(now));
-    l->n = n;
-    return health_changed_if(
-        a, !same || n > 0); /* the reason also depends on other nodes' status */
+    /* Also if the list is the same: the reason depends on other nodes' status. */
+    return health_changed_if(a, had_idle || l->idle.n > 0);
 }
 
 /* Two passive bonds never start LACP, and both may be in this cluster. The cabling is then unknown,
@@ -165,7 +167,7 @@ static void explain(
 
 static void lacp_judge(struct agent *a)
 {
-    const struct lacp_watch *l = a->lacp;
+    const struct lacp_idle_list *l = &a->lacp->idle;
     for (size_t i = 0; i < l->n; i++) {
         const struct object *o = intent_get(intent_in_effect(a), &l->v[i].bond);
         struct err e;
@@ -189,8 +191,14 @@ static struct value *lacp_publish(const struct agent *a)
     return lacp_ends_value(&a->lacp->ends);
 }
 
+static void lacp_done(struct agent *a)
+{
+    free(a->lacp->idle.v);
+}
+
 const struct component lacp_component = {
     .state_bytes = sizeof(struct lacp_watch),
+    .done = lacp_done,
     .runs = RUNS_AS_MEMBER,
     .work = lacp_look,
     .deadline = lacp_deadline,

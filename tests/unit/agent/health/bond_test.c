@@ -44,6 +44,36 @@ static void test_a_member_without_a_partner(void **state)
     expect_state(OBJ_ACTIVE, "", "");
 }
 
+static void test_every_bond_with_an_idle_member_is_degraded(void **state)
+{
+    enum { BONDS = 20 };
+    struct netstate *s = kernel_fake_state(c.node[0].t.kernel);
+    (void)state;
+    for (int i = 0; i < BONDS; i++) {
+        struct netif nic = *netstate_link(s, "eth1");
+        struct netif *l = netstate_add_link(s, what("nic%d", i), nic.kind);
+        memcpy(nic.name, l->name, sizeof(nic.name));
+        nic.index = 1000 + (uint32_t)i;
+        *l = nic;
+    }
+    pass(1000);
+    for (int i = 0; i < BONDS; i++)
+        does(0, "change.apply",
+            what("{'docs':[{'kind':'bond','name':'up%d','nodes':['n1'],'spec':{'members':"
+                 "['nic%d'],'mode':'802.3ad'}}],'yes':true}",
+                i, i));
+    assert_int_equal(count_at(does(0, "status", NULL), "not_active"), 0);
+    for (int i = 0; i < BONDS; i++) {
+        netstate_link(s, what("nic%d", i))->member = (struct bond_member){
+            .is = true, .link = true, .aggregator = 1};
+        netstate_link(s, what("up%d", i))->lacp = (struct bond_lacp){.aggregator = 1, .members = 1};
+    }
+    pass(2 * LACP_EACH_MS);
+    for (int i = 0; i < BONDS; i++)
+        expect_text(does(0, "object.show", what("{'kind':'bond','name':'up%d'}", i)),
+            "status/n1/reason/what", what("nic%d has no LACP partner", i));
+}
+
 static void test_two_ends_that_only_answer(void **state)
 {
     (void)state;
@@ -207,6 +237,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_a_member_without_a_partner),
+        THREE(test_every_bond_with_an_idle_member_is_degraded),
         THREE(test_two_ends_that_only_answer),
         THREE(test_joined_ends_are_not_both_passive),
         THREE(test_who_else_only_answers_is_named),
