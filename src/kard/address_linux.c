@@ -23,11 +23,11 @@ size_t address_duplicates(void *ctx, struct duplicate ret[DUPLICATES_MAX])
     size_t n = 0;
     (void)ctx;
     FILE *f = fopen("/proc/net/if_inet6", "re");
-    while (f && n < DUPLICATES_MAX && fgets(line, sizeof(line), f)) {
+    while (f && fgets(line, sizeof(line), f)) {
         if (sscanf(line, "%32s %*x %*x %*x %x %15s", address, &flags, name) != 3 ||
             !(flags & IFA_F_DADFAILED))
             continue;
-        struct duplicate *d = &ret[n];
+        struct duplicate unlisted, *d = n < DUPLICATES_MAX ? &ret[n] : &unlisted;
         *d = (struct duplicate){.ip.family = 6};
         memcpy(d->link, name, sizeof(d->link));
         n += hex_decode(address, d->ip.b, sizeof(d->ip.b)) == 0;

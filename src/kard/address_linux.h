@@ -6,6 +6,7 @@
 #include "agent/host.h"
 #include "agent/probe/probe.h"
 
+/* Returns the number of all duplicates, which may exceed those in `ret`. */
 size_t address_duplicates(void *ctx, struct duplicate ret[DUPLICATES_MAX]);
 /* The MTU of the way from one of our addresses to another host's; 0: there is none. */
 uint32_t address_mtu_to(void *ctx, const struct ip *from, const struct ip *to);

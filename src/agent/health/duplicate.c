@@ -10,6 +10,7 @@
 #include "agent/state.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "netcfg/state/vrf.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
 
@@ -17,7 +18,7 @@ enum { DUPLICATES_EACH_MS = 3000 }; /* detection takes a second or two */
 
 struct duplicates {
     struct duplicate v[DUPLICATES_MAX];
-    size_t n;
+    size_t n, unlisted;
     bool any_ipv6; /* in the desired state; the kernel checks only IPv6 addresses */
     time_ms at;    /* of the next poll */
 };
@@ -47,11 +48,27 @@ static bool duplicates_look(struct agent *a)
     if (!l->any_ipv6 || l->at > agent_now(a))
         return false;
     l->at = agent_now(a) + DUPLICATES_EACH_MS;
-    size_t n = a->opt.duplicates(a->opt.clock.ctx, now);
-    bool same = n == l->n && memcmp(now, l->v, n * sizeof(now[0])) == 0;
+    size_t all = a->opt.duplicates(a->opt.clock.ctx, now);
+    size_t n = all < DUPLICATES_MAX ? all : DUPLICATES_MAX;
+    bool same = all == l->n + l->unlisted && memcmp(now, l->v, n * sizeof(now[0])) == 0;
     memcpy(l->v, now, n * sizeof(now[0]));
     l->n = n;
+    l->unlisted = all - n;
     return health_changed_if(a, !same);
+}
+
+/* Any configured address may be among them, except those of routers, which skip the detection. */
+static void note_unlisted(struct agent *a)
+{
+    const struct netstate *s = converge_desired(a);
+    struct err e;
+    err_set(&e, ERR_LIMIT, what("the object may have duplicate IPv6 addresses"),
+        why("%s has %zu duplicate addresses, and kar examines only %d", a->node,
+            a->duplicates->n + a->duplicates->unlisted, DUPLICATES_MAX),
+        fix("resolve the duplicates; to list them: ip -6 address show dadfailed"));
+    for (const struct netaddr *x = s->addrs.v; x < VEC_END(&s->addrs); x++)
+        if (x->prefix.ip.family == 6 && !ID_IS_ZERO(&x->owner) && !netstate_in_vrf(s, x->link))
+            health_note(a, &x->owner, OBJ_DEGRADED, &e);
 }
 
 static void duplicates_judge(struct agent *a)
@@ -73,6 +90,8 @@ static void duplicates_judge(struct agent *a)
                 remedy_address(a, &x->owner, &x->prefix.ip)));
         health_note(a, &x->owner, OBJ_DEGRADED, &e);
     }
+    if (l->unlisted > 0)
+        note_unlisted(a);
 }
 
 static void on_change(struct agent *a, const struct delta *d)
@@ -86,6 +105,7 @@ static void on_change(struct agent *a, const struct delta *d)
         l->any_ipv6 = s->addrs.v[i].prefix.ip.family == 6;
     l->at = agent_now(a);
     duplicates_look(a);
+    health_changed_if(a, l->unlisted > 0);
 }
 
 const struct component duplicates_component = {

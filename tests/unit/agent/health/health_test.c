@@ -26,10 +26,11 @@ static struct {
     } asked[64];
     size_t asked_n;
     unsigned number[NODES];
-    bool cut[NODES];   /* neither pings nor tunnels */
-    bool drops[NODES]; /* frames of tunnels that come to it */
-    bool mute[NODES];  /* pings to it are not answered */
-    bool twice;        /* another host has fd00::2, too */
+    bool cut[NODES];           /* neither pings nor tunnels */
+    bool drops[NODES];         /* frames of tunnels that come to it */
+    bool mute[NODES];          /* pings to it are not answered */
+    bool twice;                /* another host has fd00::2, too */
+    size_t foreign_duplicates; /* they are listed first */
 } w;
 
 /* --- the wire --------------------------------------------------------------------------------- */
@@ -95,8 +96,11 @@ static void echo_answers(void)
 static size_t wire_duplicates(void *ctx, struct duplicate ret[DUPLICATES_MAX])
 {
     (void)ctx;
-    ret[0] = (struct duplicate){.link = "eth2", .ip = {6, {0xfd, [15] = 2}}};
-    return w.twice;
+    for (size_t i = 0; i < w.foreign_duplicates && i < DUPLICATES_MAX; i++)
+        ret[i] = (struct duplicate){.link = "eth0", .ip = {6, {0xfc, [15] = (uint8_t)i}}};
+    if (w.foreign_duplicates < DUPLICATES_MAX)
+        ret[w.foreign_duplicates] = (struct duplicate){.link = "eth2", .ip = {6, {0xfd, [15] = 2}}};
+    return w.foreign_duplicates + w.twice;
 }
 
 static void wait_ms(time_ms ms)
@@ -417,6 +421,23 @@ static void test_a_duplicate_address(void **state)
     expect_seen(0, "nic", "eth2", "n2", "active", "");
 }
 
+static void test_more_duplicates_than_are_listed(void **state)
+{
+    (void)state;
+    w.foreign_duplicates = DUPLICATES_MAX;
+    apply("{'yes':true,'docs':[{'kind':'nic','name':'eth2','nodes':'n2','spec':{'address':"
+          "['10.50.0.2/24','fd00::2/64']}}]}");
+    wait_ms(5000);
+    expect_seen(0, "nic", "eth2", "n2", "active", "");
+    w.twice = true;
+    wait_ms(5000);
+    expect_seen(0, "nic", "eth2", "n2", "degraded", "may have duplicate IPv6 addresses");
+    expect_seen(0, "nic", "eth2", "n1", "active", ""); /* it has no IPv6 address */
+    w.twice = false;
+    wait_ms(5000);
+    expect_seen(0, "nic", "eth2", "n2", "active", "");
+}
+
 static unsigned count_logged(unsigned node, const char *text)
 {
     unsigned n = 0;
@@ -493,6 +514,7 @@ int main(void)
         WATCHED(test_a_saturated_cpu),
         WATCHED(test_half_duplex),
         WATCHED(test_a_duplicate_address),
+        WATCHED(test_more_duplicates_than_are_listed),
         WATCHED(test_two_things_wrong_with_one_object),
         WATCHED(test_news_of_objects_keeps_what_was_found),
         WATCHED(test_deleted_while_lost),
