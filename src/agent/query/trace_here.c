@@ -24,14 +24,16 @@
 #include "schema/action.h"
 #include "schema/err_value.h"
 
-enum { CHECK_OBJECTS_MAX = 32 };
+enum { CHECK_OBJECTS_MAX = 32 }; /* in a request */
 
 struct step_check {
     struct agent *a;
     struct way *way; /* the kernel's state and tables */
     const struct value *params;
-    const struct object *objects[CHECK_OBJECTS_MAX];
-    size_t n;
+    struct {
+        const struct object **v;
+        size_t n, cap;
+    } objects;
     struct value *finding;
     const struct err *unreadable; /* the rules of the host's firewall; NULL: they are current */
 };
@@ -83,9 +85,9 @@ static bool objects_are_current(struct step_check *c)
         const char *rev = value_get_text(list->v[i], "rev");
         if (!o || !rev || strcmp(rev, ID_TEXT(&intent_entry(c->a->intent, &o->id)->revs[0]->rev)))
             break;
-        c->objects[c->n++] = o;
+        VEC_PUSH(&c->objects, o);
     }
-    return (c->n > 0 && c->n == list->n) || report_other_version(c);
+    return (c->objects.n > 0 && c->objects.n == list->n) || report_other_version(c);
 }
 
 static bool op_concerns(const struct step_check *c, const struct kop *op, bool filters)
@@ -94,9 +96,9 @@ static bool op_concerns(const struct step_check *c, const struct kop *op, bool f
         return filters;
     if (kop_is_row(op) && kop_row_kind(op) == ROW_ELEMENT && !filters)
         return false;
-    for (size_t i = 0; i < c->n; i++)
-        if (ID_EQ(&op->object, &c->objects[i]->id) ||
-            (kop_is_row(op) && strcmp(op->row.link, c->objects[i]->name) == 0))
+    for (size_t i = 0; i < c->objects.n; i++)
+        if (ID_EQ(&op->object, &c->objects.v[i]->id) ||
+            (kop_is_row(op) && strcmp(op->row.link, c->objects.v[i]->name) == 0))
             return true;
     return false;
 }
@@ -262,9 +264,9 @@ static bool check_filter(struct step_check *c, const struct object *port)
 {
     (void)port;
     bool ok = is_applied(c, true);
-    for (size_t i = 0; ok && i < c->n; i++)
-        ok = c->objects[i]->kind == KIND_FIREWALL ? is_healthy(c, c->objects[i], true) : true;
-    return ok && is_healthy(c, c->objects[0], false);
+    for (size_t i = 0; ok && i < c->objects.n; i++)
+        ok = c->objects.v[i]->kind == KIND_FIREWALL ? is_healthy(c, c->objects.v[i], true) : true;
+    return ok && is_healthy(c, c->objects.v[0], false);
 }
 
 static bool check_switch(struct step_check *c, const struct object *network)
@@ -306,9 +308,8 @@ static bool check_router(struct step_check *c, const struct object *router)
     if (!link_up(c, router, has_vrf ? netstate_link(c->way->s, ids.vrf) : NULL,
             what("the VRF of router %s", router->name)))
         return false;
-    for (size_t i = 0;
-         c->n < CHECK_OBJECTS_MAX && (overlay = router_each_overlay(c->a->intent, router, &i));)
-        c->objects[c->n++] = overlay; /* they have the gateways */
+    for (size_t i = 0; (overlay = router_each_overlay(c->a->intent, router, &i));)
+        VEC_PUSH(&c->objects, overlay); /* they have the gateways */
     return is_applied(c, true) && is_healthy(c, router, true);
 }
 
@@ -467,8 +468,8 @@ static void check_one(struct step_check *c)
     if (!objects_are_current(c))
         return;
     for (size_t i = 0; type && i < ARRAY_LEN(types); i++) {
-        if (strcmp(type, types[i].name) == 0 && types[i].kinds & 1u << c->objects[0]->kind) {
-            types[i].run(c, c->objects[0]);
+        if (strcmp(type, types[i].name) == 0 && types[i].kinds & 1u << c->objects.v[0]->kind) {
+            types[i].run(c, c->objects.v[0]);
             check_flow(c);
             return;
         }
@@ -495,6 +496,7 @@ static struct value *findings_of(struct agent *a, const struct value *checks)
             .unreadable = unreadable};
         value_set_int(c.finding, "index", (int64_t)i);
         check_one(&c);
+        free(c.objects.v);
     }
     way_close(&way);
     return findings;
