@@ -40,7 +40,8 @@ static enum peer_state state_of(
     if (x.state == OBJ_ACTIVE)
         return PEER_WELL;
     bool runs = x.state == OBJ_NO_CONNECTIVITY || x.state == OBJ_DEGRADED;
-    return runs && peer_object_code(&x) != ERR_NIC_INACTIVE ? PEER_TROUBLED : PEER_ABSENT;
+    enum err_code code = peer_object_code(&x); /* ERR_LIMIT: it may not probe this VLAN */
+    return runs && code != ERR_NIC_INACTIVE && code != ERR_LIMIT ? PEER_TROUBLED : PEER_ABSENT;
 }
 
 static void peer_add(

@@ -55,6 +55,10 @@ struct vlan_watch {
 struct vlan_watches {
     struct map vlans;   /* object id → struct vlan_watch */
     struct map parents; /* interface index → struct parent */
+    struct {
+        object_id *v;
+        size_t n, cap;
+    } unprobed; /* the VLANs of parents beyond FRAME_PARENTS_MAX */
     size_t cursor;
     time_ms at;
     bool deaf; /* capturing failed on a parent, so silence proves nothing */
@@ -111,6 +115,8 @@ static void watch_add(struct agent *a, const struct object *o, struct vlan_watch
         return;
     const struct netif *below = netstate_link(s, netif_name(link, NA_PARENT));
     struct parent *parent = below ? parent_add(a->vlan_watches, below, was) : NULL;
+    if (below && !parent)
+        VEC_PUSH(&a->vlan_watches->unprobed, o->id);
     if (!parent)
         return;
     struct vlan_watch *w = map_get(&was->vlans, o->id.b, ID_BYTES);
@@ -138,6 +144,7 @@ static void on_change(struct agent *a, const struct delta *d)
     void *p;
     bool alone = members_count(a->members) < 2;
     l->vlans = l->parents = MAP_INIT;
+    l->unprobed.n = 0;
     for (size_t i = 0; !alone && (o = intent_each_on(intent_in_effect(a), a->node, KIND_VLAN, &i));)
         watch_add(a, o, &was);
     for (size_t i = 0; map_each(&was.vlans, &i, NULL, NULL, &p);)
@@ -147,7 +154,7 @@ static void on_change(struct agent *a, const struct delta *d)
     for (size_t i = 0; map_each(&l->parents, &i, NULL, NULL, &p);)
         links[n++] = ((const struct parent *)p)->link;
     l->deaf = !a->opt.frames->watch_beacons(a->opt.frames->ctx, links, n);
-    health_changed_if(a, news);
+    health_changed_if(a, news || was.unprobed.n > 0 || l->unprobed.n > 0);
 }
 
 /* --- receiving -------------------------------------------------------------------------------- */
@@ -315,6 +322,19 @@ static bool vlan_watches_look(struct agent *a)
     return false;
 }
 
+/* Other members recognize ERR_LIMIT, and expect no beacons (vlan_peers.c). */
+static void note_unprobed(struct agent *a)
+{
+    const struct vlan_watches *l = a->vlan_watches;
+    struct err e;
+    err_set(&e, ERR_LIMIT, what("the VLAN is not probed on %s", a->node),
+        why("a node probes the VLANs of %d parent interfaces, which leaves out %zu here",
+            FRAME_PARENTS_MAX, l->unprobed.n),
+        fix("put the VLANs on fewer parents, or monitor this one in another way"));
+    for (size_t i = 0; i < l->unprobed.n; i++)
+        health_note(a, &l->unprobed.v[i], OBJ_DEGRADED, &e);
+}
+
 static void vlan_watches_judge(struct agent *a)
 {
     void *p;
@@ -323,12 +343,15 @@ static void vlan_watches_judge(struct agent *a)
         if (w->fault)
             health_note(a, &w->object, OBJ_NO_CONNECTIVITY, w->fault);
     }
+    if (a->vlan_watches->unprobed.n > 0)
+        note_unprobed(a);
 }
 
 static void vlan_watches_done(struct agent *a)
 {
     map_done_with(&a->vlan_watches->vlans, watch_free);
     map_done_with(&a->vlan_watches->parents, parent_free);
+    free(a->vlan_watches->unprobed.v);
 }
 
 static void vlan_watches_stop(struct agent *a)

@@ -228,6 +228,51 @@ static void test_many_vlans_take_few_frames(void **state)
     assert_string_equal(reported_within((time_ms)2 * LONG_MS), "3");
 }
 
+static size_t count_reasons(unsigned node, const char *text)
+{
+    struct agent *a = c.node[node].t.agent;
+    const struct object *o;
+    size_t n = 0;
+    for (size_t i = 0; (o = intent_each_on(a->intent, a->node, KIND_VLAN, &i));) {
+        struct object_status s;
+        object_status(a, o, &s);
+        n += s.state != OBJ_ACTIVE && strstr(s.reason.what, text) != NULL;
+    }
+    return n;
+}
+
+/* With eth2, these fill the list of parents on n1 and n3. */
+static void add_stacked_vlans(void)
+{
+    struct buf b = BUF_INIT;
+    buf_add_str(&b, "{'yes':true,'docs':[");
+    for (int tag = 1; tag < FRAME_PARENTS_MAX; tag++)
+        buf_printf(&b,
+            "%s{'kind':'vlan','name':'outer%d','nodes':['n1','n3'],'spec':{'parent':'eth2',"
+            "'tag':%d}},{'kind':'vlan','name':'inner%d','nodes':['n1','n3'],'spec':{'tag':%d,"
+            "'parent':'outer%d'}}",
+            tag > 1 ? "," : "", tag, 100 + tag, tag, 200 + tag, tag);
+    buf_add_str(&b, "]}");
+    does(0, "change.apply", buf_cstr(&b));
+    buf_done(&b);
+}
+
+static void test_more_parents_than_are_watched(void **state)
+{
+    (void)state;
+    w.rack[2] = 1;
+    add_stacked_vlans();
+    pass(2000);
+    assert_int_equal(count_reasons(0, ""), 0);
+    PAIR("10.7.0.2/24");
+    assert_string_equal(reported_within(LONG_MS), ""); /* n2 expects no beacons from n1 */
+    assert_int_equal(count_reasons(0, ""), 1);
+    assert_string_equal(status_on(0).reason.what, "the VLAN is not probed on n1");
+    does(0, "change.apply", "{'yes':true,'docs':[{'op':'delete','kind':'vlan','name':'inner1'}]}");
+    pass(2000);
+    assert_int_equal(count_reasons(0, ""), 0);
+}
+
 int main(void)
 {
 #define WIRED(f) cmocka_unit_test_setup_teardown(f, open_wired, close_all)
@@ -241,6 +286,7 @@ int main(void)
         WIRED(test_a_member_without_a_cable),
         WIRED(test_a_member_that_cannot_read_all_frames),
         WIRED(test_many_vlans_take_few_frames),
+        WIRED(test_more_parents_than_are_watched),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
