@@ -123,13 +123,15 @@ static void look(struct agent *a)
     dns_wanted(
         intent_in_effect(a), converge_node(a), converge_last_actual(a), &a->dhcp->held, &d->wanted);
     buf_add_str(&request, "dns");
-    for (size_t i = 0; i < d->wanted.n; i++) {
+    for (size_t i = 0, needed = 0; i < d->wanted.n; i++) {
         struct dns_link *x = &d->wanted.v[i];
         if (!is_needed(d, x))
             continue;
-        buf_printf(
-            &request, " link=%s%s%s", x->link, buf_cstr(&x->settings), buf_cstr(&x->inherited));
         buf_printf(&key, "%u ", x->index); /* a recreated link has lost its settings */
+        x->is_left_out = ++needed > DNS_LINKS_MAX;
+        if (!x->is_left_out)
+            buf_printf(
+                &request, " link=%s%s%s", x->link, buf_cstr(&x->settings), buf_cstr(&x->inherited));
     }
     bool repeat = d->repeat && (key.n || d->error.code);
     buf_add(&key, request.p, request.n);
@@ -171,12 +173,23 @@ static bool dns_work(struct agent *a)
     return true;
 }
 
+static bool left_out_of(const struct dns_link *x, struct err *ret)
+{
+    if (x->is_left_out)
+        err_set(ret, ERR_LIMIT, what("the name servers of %s are not set", x->link),
+            why("kar sets the name servers of at most %d interfaces of a node", DNS_LINKS_MAX),
+            fix("unset dns and dns_search, or dhcp, on interfaces that do not need them"));
+    return x->is_left_out;
+}
+
 static void dns_judge(struct agent *a)
 {
     struct err e;
-    for (size_t i = 0; a->founded && i < a->dns->wanted.n; i++)
-        if (failure_of(a->dns, &a->dns->wanted.v[i], &e))
-            health_note(a, &a->dns->wanted.v[i].object, OBJ_DEGRADED, &e);
+    for (size_t i = 0; a->founded && i < a->dns->wanted.n; i++) {
+        const struct dns_link *x = &a->dns->wanted.v[i];
+        if (left_out_of(x, &e) || failure_of(a->dns, x, &e))
+            health_note(a, &x->object, OBJ_DEGRADED, &e);
+    }
 }
 
 /* [{link, servers, search, resolver}]; NULL if kar has set none. */
@@ -204,8 +217,16 @@ static void dns_checks(const struct agent *a, struct checks *l)
 {
     const struct agent_dns *d = a->dns;
     bool needed = false;
-    for (size_t i = 0; i < d->wanted.n; i++)
-        needed |= is_needed(d, &d->wanted.v[i]);
+    for (size_t i = 0; i < d->wanted.n; i++) {
+        const struct dns_link *x = &d->wanted.v[i];
+        needed |= is_needed(d, x);
+        if (x->values_ignored > 0 && !x->is_left_out)
+            checks_add(l, "name-servers", CHECK_WARN,
+                what("kar ignores %zu of the name servers and search domains of %s",
+                    x->values_ignored, x->link),
+                why("only the first %d values of dns and of dns_search are used", DNS_VALUES_MAX),
+                fix("shorten these fields"));
+    }
     if (d->error.code && (needed || d->error.code != ERR_UNREACHABLE))
         checks_add(l, "name-servers", CHECK_WARN, what("name servers are not updated"),
             why("%s: %s", d->error.what, d->error.why), &d->error.fix);

@@ -60,7 +60,7 @@ static const struct netif *outermost(const struct netstate *s, const struct neti
     return l;
 }
 
-/* NULL: the link is not there, or there are too many. */
+/* NULL: the link is not there. */
 static struct dns_link *entry_of(
     struct dns_links *all, const struct netif *l, const object_id *object)
 {
@@ -69,8 +69,6 @@ static struct dns_link *entry_of(
     for (size_t i = 0; i < all->n; i++)
         if (all->v[i].index == l->index)
             return &all->v[i];
-    if (all->n == DNS_LINKS_MAX)
-        return NULL;
     struct dns_link x = {.index = l->index, .object = *object};
     memcpy(x.link, l->name, sizeof(x.link));
     VEC_PUSH(all, x);
@@ -98,6 +96,8 @@ static void add_list(
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < DNS_VALUES_MAX; i++)
         if (value_is(list->v[i], VALUE_TEXT))
             add(x, list->v[i]->s);
+    if (value_is(list, VALUE_LIST) && list->n > DNS_VALUES_MAX)
+        x->values_ignored += list->n - DNS_VALUES_MAX;
 }
 
 struct source {
@@ -130,7 +130,7 @@ static void add_fields(const struct source *s, const struct object *o, struct dn
 static void add_ports(const struct source *s, const struct object *o, struct dns_links *ret)
 {
     const char *name;
-    for (size_t i = 0; i < DNS_VALUES_MAX && (name = dns_port_of(s->in, o, s->node, i)); i++) {
+    for (size_t i = 0; (name = dns_port_of(s->in, o, s->node, i)); i++) {
         const struct netif *port = netstate_named(s->actual, name);
         if (!port || (port->ours && !netif_is_adopted(port)) || !ifname_valid(port->name))
             continue;

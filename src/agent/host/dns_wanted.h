@@ -6,15 +6,20 @@
 #include "netcfg/host/lease.h"
 #include "netcfg/state/netstate.h"
 
-enum { DNS_LINKS_MAX = 64, DNS_VALUES_MAX = 8 }; /* of each list of a link; more are ignored */
+enum {
+    DNS_LINKS_MAX = 64, /* in the request to the root helper, whose size is limited */
+    DNS_VALUES_MAX = 8, /* of each field */
+};
 
 struct dns_link {
     char link[IFNAME_BYTES];
     uint32_t index;
-    object_id object;     /* whose state shows a failure */
-    struct buf settings;  /* " server=IP search=NAME", as the root helper takes them */
-    struct buf inherited; /* " from=eth0": ports whose settings in systemd-resolved follow to it */
+    object_id object;      /* whose state shows a failure */
+    struct buf settings;   /* " server=IP search=NAME", as the root helper takes them */
+    struct buf inherited;  /* " from=eth0": ports whose settings in systemd-resolved follow to it */
+    size_t values_ignored; /* beyond DNS_VALUES_MAX */
     bool has_field, has_server_field;
+    bool is_left_out; /* of the request, beyond DNS_LINKS_MAX; set by dns.c */
 };
 
 struct dns_links { /* those with fields first: the order is that of /etc/resolv.conf */
