@@ -2,6 +2,7 @@
  * and that what was refused changed nothing anywhere. */
 #include "agent/changes/job.h"
 #include "agent/changes/preflight.h"
+#include "agent/state.h"
 #include "agent_cluster.h"
 
 /* --- the worlds ------------------------------------------------------------------------------- */
@@ -283,6 +284,36 @@ static void test_a_vni_of_another_program(void **state)
     expect_unchanged(&before);
     does(0, "change.apply", WITH("'vni':4096,'port':4791")); /* as was offered */
     assert_true(has_vni(2, 4096));
+}
+
+static const char *doctor_on_vnis(unsigned node)
+{
+    const struct value *checks = value_get(does(node, "doctor", NULL), "checks");
+    for (size_t i = 0; i < checks->n; i++)
+        if (strcmp(text_at(checks->v[i], "name"), "foreign VNIs") == 0)
+            return text_at(checks->v[i], "what");
+    return "";
+}
+
+static void test_many_vnis_of_another_program(void **state)
+{
+    (void)state;
+    give_addresses();
+    for (unsigned vni = 4096; vni < 4696; vni++)
+        tunnel_of_another(2, what("other%u", vni), vni, 4789);
+    pass(1000);
+    does(0, "change.apply", "{'yes':true,'docs':[" MESH "]}");
+    assert_true(has_vni(0, 4696) && has_vni(2, 4696));
+    assert_string_equal(doctor_on_vnis(2), "");
+
+    for (unsigned vni = 5000; vni < 5260; vni += 2) /* 130 ranges, after the two above */
+        tunnel_of_another(2, what("other%u", vni), vni, 4789);
+    pass(1000);
+    assert_string_equal(
+        doctor_on_vnis(2), "other nodes do not know 4 of the VNIs that other programs use on n3");
+    assert_true(ledger_is_foreign(c.node[0].t.agent->ledger, 5250));
+    assert_false(ledger_is_foreign(c.node[0].t.agent->ledger, 5249));
+    assert_true(ledger_is_foreign(c.node[2].t.agent->ledger, 5258));
 }
 
 /* --- who is away ------------------------------------------------------------------------------ */
@@ -604,6 +635,7 @@ int main(void)
         THREE(test_warnings_elsewhere_ask_here),
         THREE(test_a_guest_elsewhere_is_named),
         THREE(test_a_vni_of_another_program),
+        THREE(test_many_vnis_of_another_program),
         THREE(test_who_is_dead_waits),
         THREE(test_who_is_silent_waits),
         THREE(test_a_tunnel_needs_both_ends),
