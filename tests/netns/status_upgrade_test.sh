@@ -25,6 +25,7 @@ states() {
         | map("\(length) \(.[0])") | join(", ")'
 }
 causes() { node "$1" status -o json | gojq -r '[.causes[] | "\(.kind) \(.name)"] | sort | join(", ")'; }
+converged() { node "$1" status -o json | gojq .converged; }
 everywhere() { # what, expected, command
     for i in 1 2 3; do until_is "n$i: $1" "$2" "$3" $i; done
 }
@@ -53,6 +54,7 @@ applies 3 < <(ports 1 c $many)
 applies 1 < <(overlay before)
 
 restart 1 "$new_kard"
+everywhere "n1 is back" true converged # an apply does not wait for a stopped node
 ports 1 a 1 >"$LAB_DIR/a" && ports 2 b 1 >"$LAB_DIR/b"
 applies 2 < <(overlay by-old && cat "$LAB_DIR/a")
 KARCTL=$new_karctl applies 1 < <(overlay by-new && cat "$LAB_DIR/b")
