@@ -1712,7 +1712,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl cluster set \[options\]*
 	Change the cluster's settings.
 
-	Fields (see *\-\-help*): *\-\-vni\-range*, *\-\-vni\-pool*, *\-\-subnet\-pool*, *\-\-switches\-per\-node\-max*, *\-\-vlan\-tags\-unique*, *\-\-probe\-targets*, *\-\-history\-days*.
+	Fields (see *\-\-help*): *\-\-vni\-range*, *\-\-vni\-pool*, *\-\-subnet\-pool*, *\-\-switches\-per\-node\-max*, *\-\-routed\-overlays\-per\-node\-max*, *\-\-vlan\-tags\-unique*, *\-\-probe\-targets*, *\-\-history\-days*, *\-\-history\-mib*.
 
 	Common options: *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
