@@ -30,6 +30,7 @@ static void entry_free(void *p)
 static void baseline_done(struct agent *a)
 {
     map_done_with(&a->baseline->entries, entry_free);
+    changed_objects_done(&a->baseline->changed);
     *a->baseline = (struct baseline){.retry_at = TIME_NEVER};
 }
 
@@ -221,11 +222,11 @@ static void follow_rename(struct agent *a)
     b->rewrite = true;
 }
 
-static void review(struct agent *a)
+static void review_all(struct agent *a)
 {
     const struct object *o;
     void *p;
-    a->baseline->stale = false;
+    changed_objects_done(&a->baseline->changed);
     if (strcmp(a->baseline->node, a->node) != 0)
         follow_rename(a);
     release_superseded(a);
@@ -235,6 +236,20 @@ static void review(struct agent *a)
             track(a, o);
     for (size_t i = 0; map_each(&a->baseline->entries, &i, NULL, NULL, &p);)
         review_entry(a, p);
+}
+
+static void review_changed(struct agent *a)
+{
+    struct changed_objects *changed = &a->baseline->changed;
+    release_superseded(a);
+    for (const struct changed_object *c = changed->v; c < VEC_END(changed); c++) {
+        if (!schema_kinds[c->kind].is_managed)
+            track(a, baseline_object(a, a->intent, &c->id));
+        struct baseline_entry *x = baseline_find(a, &c->id);
+        if (x)
+            review_entry(a, x);
+    }
+    changed_objects_done(changed);
 }
 
 /* A restored intent may be older than the baseline, and a removal deletes this node's objects. */
@@ -247,9 +262,13 @@ static bool is_frozen(const struct agent *a)
 
 void baseline_review(struct agent *a)
 {
-    if (!a->opt.probe || !a->founded || !a->baseline->stale || is_frozen(a))
+    const struct baseline *b = a->baseline;
+    if (!a->opt.probe || !a->founded || !changed_objects_any(&b->changed) || is_frozen(a))
         return;
-    review(a);
+    if (b->changed.all || strcmp(b->node, a->node) != 0)
+        review_all(a);
+    else
+        review_changed(a);
     baseline_save(a, false);
 }
 
@@ -262,7 +281,7 @@ void baseline_start(struct agent *a)
         return;
     }
     if (!is_frozen(a))
-        review(a);
+        review_all(a);
     for (size_t i = 0; first && (x = baseline_each(a, BASELINE_CHANGED, &i));)
         accept_entry(a, x);
     baseline_save(a, false);
@@ -295,10 +314,12 @@ void baseline_settle(struct agent *a)
 /* Most changes are of ports, which are not tracked, or of objects on other nodes. */
 static void note_changes(struct agent *a, const struct delta *d)
 {
-    a->baseline->stale |= d->all;
+    a->baseline->changed.all |= d->all;
     for (const struct changed_object *x = d->objects; x < d->objects + d->objects_n; x++) {
         const struct object *o = intent_get(a->intent, &x->id);
-        a->baseline->stale |= baseline_find(a, &x->id) || (x->here && o && is_tracked(a, o));
+        if (baseline_find(a, &x->id) ||
+            (o && is_tracked(a, o) && intent_on_node(a->intent, o, a->node)))
+            changed_objects_add(&a->baseline->changed, *x);
     }
 }
 
@@ -319,7 +340,7 @@ static bool baseline_work(struct agent *a)
 {
     struct baseline *b = a->baseline;
     if (a->opt.probe && a->founded && !b->node[0]) { /* a new member: its baseline is empty */
-        review(a);
+        review_all(a);
     } else if (b->retry_at > agent_now(a)) {
         return false;
     }

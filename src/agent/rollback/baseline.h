@@ -11,6 +11,7 @@
 #ifndef KAR_AGENT_ROLLBACK_BASELINE_H
 #define KAR_AGENT_ROLLBACK_BASELINE_H
 
+#include "agent/changed_objects.h"
 #include "agent/state.h"
 
 enum baseline_state { BASELINE_SETTLED, BASELINE_CHANGED, BASELINE_ON_TRIAL, BASELINE_ROLLED_BACK };
@@ -37,9 +38,9 @@ struct baseline_entry {
 };
 
 struct baseline {
-    struct map entries;           /* object id → struct baseline_entry */
-    char node[NODE_NAME_MAX + 1]; /* this node's name in `good`; "": nothing is stored yet */
-    bool stale;                   /* the intent has changed since the last review */
+    struct map entries;             /* object id → struct baseline_entry */
+    char node[NODE_NAME_MAX + 1];   /* this node's name in `good`; "": nothing is stored yet */
+    struct changed_objects changed; /* since the last review */
     size_t unsettled, on_trial, rolled_back; /* entries, as of the last review or save */
     size_t deferred;                         /* of those that are rolled back */
     time_ms deferral_at;                     /* when they are checked next */

@@ -277,7 +277,7 @@ static struct intent *with_rollbacks(struct agent *a, const struct intent *in)
     if (!a->baseline->rolled_back)
         return NULL;
     if (in == a->intent) {
-        a->baseline->stale = true;
+        a->baseline->changed.all = true;
         baseline_review(a);
     }
     struct change *c = change_new();
