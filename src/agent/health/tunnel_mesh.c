@@ -147,6 +147,11 @@ static void mesh_key(const struct object *overlay, const struct transport *t, st
     }
 }
 
+static bool has_transport(const struct mesh *m, const struct transport *t)
+{
+    return memcmp(m->key.p, (const uint8_t *)t, sizeof(*t)) == 0; /* the key begins with it */
+}
+
 static struct mesh *mesh_of(struct agent *a, const struct object *overlay,
     const struct transport *transport, const struct mesh *was, struct map *names)
 {
@@ -234,7 +239,7 @@ void mesh_join(struct agent *a, struct tunnel *t, const struct object *overlay,
     struct mesh *was = t->mesh, *m = was;
     void *x;
     if (!was || !ID_EQ(revision, &t->revision) || t->config != a->tunnels->config ||
-        memcmp(&was->transport, transport, sizeof(*transport)) != 0)
+        !has_transport(was, transport))
         m = mesh_of(a, overlay, transport, was, names);
     t->revision = *revision;
     t->config = a->tunnels->config;

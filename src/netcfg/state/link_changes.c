@@ -15,6 +15,12 @@ void link_changes_add(struct link_changes *c, const char *name)
         map_set(&c->names, name, strlen(name) + 1, &member);
 }
 
+/* Unlike netif_same, it covers every member. Different padding only causes a needless read. */
+static bool is_copy(const struct netif *x, const struct netif *y)
+{
+    return memcmp((const uint8_t *)x, (const uint8_t *)y, sizeof(*x)) == 0;
+}
+
 static void add_links(
     struct link_changes *c, const struct netstate *before, const struct netstate *after)
 {
@@ -22,7 +28,7 @@ static void add_links(
         const struct netif *was = b < before->links.n ? &before->links.v[b] : NULL;
         const struct netif *is = a < after->links.n ? &after->links.v[a] : NULL;
         int order = was == NULL ? 1 : is == NULL ? -1 : netif_cmp(was, is);
-        if (order != 0 || memcmp(was, is, sizeof(*was)) != 0)
+        if (order != 0 || !is_copy(was, is))
             link_changes_add(c, (order <= 0 ? was : is)->name);
         b += order <= 0;
         a += order >= 0;

@@ -27,6 +27,16 @@ interface Compacted {
   shortened?: unknown;
 }
 
+function CompactedNote({ compacted }: { compacted: Compacted }) {
+  return (
+    <p class="outcome">
+      {compacted.shortened
+        ? "Older changes were compacted, because the history has reached the size set in history_mib."
+        : "Older changes were compacted."}
+    </p>
+  );
+}
+
 function Changes({
   changes,
   limit,
@@ -82,13 +92,7 @@ function Changes({
             Older changes
           </button>
         )}
-        {compacted && !changes[limit] && (
-          <p class="outcome">
-            {compacted.shortened
-              ? "Older changes were compacted, because the history has reached the size set in history_mib."
-              : "Older changes were compacted."}
-          </p>
-        )}
+        {compacted && !changes[limit] && <CompactedNote compacted={compacted} />}
       </div>
       {selected && (
         <Details
