@@ -10,6 +10,7 @@
 #include <sys/resource.h>
 
 #include "agent/monitor/alert_hook.h"
+#include "agent/status/health.h"
 #include "base/crypto.h"
 #include "base/log.h"
 #include "cluster_faults.h"
@@ -22,7 +23,7 @@ enum {
     DEAD_ONE_IN = 20,
     ALERT_DELAY_MS = 30000,
     STABLE_S = ALERT_DELAY_MS / 1000 + 15, /* so that the alerts follow */
-    ALERTS_MAX_S = 120,                    /* a node that has just started proves no recovery */
+    ALERTS_MAX_S = 60,
     STAGE_MAX_S = 600,
     SECOND_MS = 1000,
 };
@@ -431,9 +432,11 @@ static const struct injected *with_wrong_alerts(const struct run *r)
     return NULL;
 }
 
+/* A node that has just started proves no recovery until it has probed its tunnels. */
 static void alerts_await(struct run *r)
 {
-    for (unsigned s = 0; with_wrong_alerts(r) && s < ALERTS_MAX_S && !has_failed(r); s++)
+    time_ms most_s = ALERTS_MAX_S + health_probing_ms(next_node(r)->t.agent) / SECOND_MS;
+    for (time_ms s = 0; with_wrong_alerts(r) && s < most_s && !has_failed(r); s++)
         second_passes(r);
     const struct injected *x = with_wrong_alerts(r);
     if (x)
