@@ -42,17 +42,17 @@ static void compare_verdicts(const struct agent *a, const struct verdicts *whole
 {
     const void *id;
     void *p;
-    if (whole->by_id.n != a->verdicts->by_id.n) {
-        show_verdicts(a, whole, "full");
-        show_verdicts(a, a->verdicts, "incremental");
-        differs(a, "verdicts");
-    }
-    for (size_t i = 0; map_each(&whole->by_id, &i, &id, NULL, &p);) {
+    bool same = whole->by_id.n == a->verdicts->by_id.n;
+    for (size_t i = 0; same && map_each(&whole->by_id, &i, &id, NULL, &p);) {
         const struct verdict *x = p, *y = map_get(&a->verdicts->by_id, id, ID_BYTES);
-        if (!y || x->type != y->type || strcmp(x->reason.what, y->reason.what) != 0 ||
-            strcmp(x->reason.why, y->reason.why) != 0)
-            differs(a, "verdicts");
+        same = y && x->type == y->type && strcmp(x->reason.what, y->reason.what) == 0 &&
+               strcmp(x->reason.why, y->reason.why) == 0;
     }
+    if (same)
+        return;
+    show_verdicts(a, whole, "full");
+    show_verdicts(a, a->verdicts, "incremental");
+    differs(a, "verdicts");
 }
 
 /* The text of a note that repeats a verdict may be outdated; object_status shows the verdict's. */

@@ -293,13 +293,30 @@ static bool has_rejections(const struct agent *a)
     return false;
 }
 
+/* The verdict on a refused object names the claim's holder, whose scope need not contain it. */
+static bool changes_named_holder(const struct agent *a)
+{
+    const struct map *changed = &a->converge->incremental->noted.changed;
+    const void *id;
+    for (size_t i = 0; map_each(&a->verdicts->by_id, &i, &id, NULL, NULL);) {
+        const struct entry *e = intent_entry(a->intent, id);
+        const struct decision *d = e && e->revs_n > 0
+                                       ? ledger_decision(a->ledger, &e->revs[0]->change)
+                                       : NULL;
+        if (d && !d->granted && map_get(changed, d->refusal.claim.holder.b, ID_BYTES))
+            return true;
+    }
+    return false;
+}
+
 static enum render_reason noted_limit(const struct agent *a, const struct incremental *n)
 {
     if (n->beyond)
         return n->beyond;
     if (!n->is_explained && !n->elsewhere)
         return FULL_LEDGER;
-    return n->elsewhere && has_rejections(a) ? FULL_NOT_ADMITTED : FULL_NONE;
+    return (n->elsewhere && has_rejections(a)) || changes_named_holder(a) ? FULL_NOT_ADMITTED
+                                                                          : FULL_NONE;
 }
 
 static struct scope_sides sides_of(const struct agent *a, const struct noted *x)
