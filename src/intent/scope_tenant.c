@@ -109,7 +109,8 @@ bool tenant_scope_is_needed(
         return overlay_is_routed(o) || value_get(o->spec, "firewall") || tenants_exist(s->in);
     if (o->kind != KIND_PORT)
         return (K(ROUTER) | K(FIREWALL)) & 1u << o->kind;
-    if (port_is_forward_target(s->in, o))
+    /* The rows of a shared address stay while any port of the network has it. */
+    if (port_is_forward_target(s->in, o) || value_get(o->spec, "shared"))
         return true;
     if (!s->here || !intent_on_node(s->in, o, s->here))
         return false;
