@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/count_limit.h"
@@ -283,9 +284,25 @@ static enum scope_limit add_revision(
     return limit;
 }
 
+struct namesakes {
+    const struct object *of;
+    struct revisions *found;
+};
+
+static void add_namesake_port(void *ctx, const struct object *o)
+{
+    const struct namesakes *x = ctx;
+    if (o->kind == KIND_PORT && !ID_EQ(&o->id, &x->of->id) && ifname_same(o->name, x->of->name))
+        revisions_add(x->found, o);
+}
+
+/* A port that is not admitted has its firewalls only while no other object has its name. */
 static enum scope_limit add_tenants(
     struct scope_search *s, const struct change *c, struct revisions *l)
 {
+    for (size_t i = 0, n = l->n; s->here && i < n; i++)
+        mentions_each(
+            s->in, s->here, l->v[i]->name, add_namesake_port, &(struct namesakes){l->v[i], l});
     for (size_t i = 0, n = l->n; i < n; i++)
         if (l->v[i]->kind == KIND_FIREWALL && !keeps_its_place(s->in, c, &l->v[i]->id))
             tenant_each_referrer(s->in, l->v[i], revisions_add, l);

@@ -63,6 +63,18 @@ static bool any_lost_provisional(const struct verdicts *judged)
     return false;
 }
 
+/* Whether an object begins or ceases to lose a claim. The scope has it as a rival, without the
+ * objects that depend on it. */
+static bool conflict_changes(const struct verdicts *x, const struct verdicts *y)
+{
+    const void *id;
+    struct verdict *v;
+    for (size_t i = 0; map_each(&x->by_id, &i, &id, NULL, (void **)&v);)
+        if (v->type == VERDICT_CONFLICTED && !same_verdict(v, admission_verdict(y, id)))
+            return true;
+    return false;
+}
+
 bool scope_verdicts_hold(
     const struct agent *a, const struct scope_sides *s, const struct verdicts *whole)
 {
@@ -71,7 +83,9 @@ bool scope_verdicts_hold(
         if (!same_verdict(
                 admission_verdict(s->verdicts_before, &o->id), admission_verdict(whole, &o->id)))
             return false;
-    return !any_lost_provisional(s->verdicts_after);
+    return !any_lost_provisional(s->verdicts_after) &&
+           !conflict_changes(s->verdicts_before, s->verdicts_after) &&
+           !conflict_changes(s->verdicts_after, s->verdicts_before);
 }
 
 static uint64_t note_hash(const struct render_note *n)
