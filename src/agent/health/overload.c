@@ -30,7 +30,7 @@ bool overload_reason(const struct agent *a, struct err *ret)
     if (o->at == 0 || agent_now(a) - o->at > OVERLOAD_SHOWN_MS)
         return false;
     err_set(ret, ERR_BUSY, what("%s drops probes: %s", a->node, causes[o->cause].what),
-        why("meanwhile it reports only those new faults of other nodes that a ping confirms"),
+        why("each time, for a few seconds it reports only those new faults that a ping confirms"),
         fix("%s", causes[o->cause].fix));
     return true;
 }

@@ -169,6 +169,8 @@ static void exception_hears(struct agent *a, struct exception *x, const struct h
     time_ms now = agent_now(a);
     if (x->uncarried && !mesh_is_large(x->tunnel->mesh))
         tunnel_queue(a, x->tunnel, EXTRA_ANSWER); /* reports the recovery at once */
+    if (x->misses > 0 && !x->uncarried)
+        path_note_recovery(a, x->path);
     x->misses = 0;
     x->heard = now;
     x->requests = (struct requests){0};

@@ -15,6 +15,7 @@ enum {
     EXCEPTIONS_PER_PATH = 4,   /* further ones, for overlays that fail towards all nodes */
     EXCEPTIONS_PER_TUNNEL = 8, /* are always allowed, so every faulty overlay is reported */
     DOUBT_MS = 1400,           /* at least, from the missed keepalive to the verdict */
+    LOSSY_REQUESTS = 20, /* on a path that loses packets; at 50 %, one in a million is wrong */
     BUSY_MISSES_MAX =
         4, /* from then on, delayed answers are no excuse: our requests may delay them */
     TUNNEL_MISSES = 16,         /* in a row, of all ends: the fault is on this node */
@@ -88,7 +89,8 @@ static bool doubt_look(struct agent *a, struct exception *x, time_ms now)
     if (x->requests.n > 0 && x->path->busy_at >= x->requests.first && x->misses < BUSY_MISSES_MAX)
         x->requests = (struct requests){0};
     if (requests_expired(&x->requests, now) && x->path->heard >= x->requests.first &&
-        now - x->missed >= DOUBT_MS)
+        now - x->missed >= DOUBT_MS &&
+        (x->requests.n > LOSSY_REQUESTS || !path_loses_packets(a, x->path)))
         return true;
     if (requests_are_due(a, &x->requests, t->mesh))
         tunnel_queue(a, t, EXTRA_REQUEST);

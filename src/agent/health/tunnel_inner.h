@@ -102,6 +102,8 @@ struct tunnel_path {
     time_ms busy_at;    /* the last keepalive with `busy` */
     time_ms witnessed;  /* since when its agent is known to run during this silence; 0: it is not */
     time_ms deaf_since; /* 0: it hears us */
+    time_ms recovered;  /* the last keepalive on a tunnel that was in doubt */
+    unsigned recoveries;          /* such keepalives in close succession */
     const struct mesh *deaf_mesh; /* in which it said so; only compared */
     struct requests requests;
     const struct tunnel *request_tunnel; /* chosen for the next one; only compared */
@@ -299,6 +301,10 @@ void requests_overheard(const struct agent *a, struct requests *r, const struct 
 void path_hears(
     struct agent *a, struct tunnel_path *p, struct tunnel *t, const struct hello *h, bool named);
 bool path_look(struct agent *a, struct tunnel_path *p, time_ms now);
+/* A tunnel of the path has lost a keepalive, and then received one. */
+void path_note_recovery(const struct agent *a, struct tunnel_path *p);
+/* Whether that keeps happening, so that a few more lost keepalives prove nothing. */
+bool path_loses_packets(const struct agent *a, const struct tunnel_path *p);
 /* Copies what gossip knows of its node. */
 void path_read_member(struct agent *a, struct tunnel_path *p);
 bool path_is_silent(const struct agent *a, const struct tunnel_path *p, time_ms now);

@@ -4,7 +4,8 @@
 #include "agent/health/tunnel_inner.h"
 #include "agent/status/peer_status.h"
 
-enum { STARTUP_MS = 10000 };     /* an agent takes part in gossip before it has found its tunnels */
+enum { STARTUP_MS = 10000 }; /* an agent takes part in gossip before it has found its tunnels */
+enum { LOSSY_RECOVERIES = 4, LOSSY_INTERVALS = 16 }; /* at most this far apart */
 enum { REQUESTS_SMALL_MAX = 5 }; /* they also tell the other end soon that it is not heard */
 
 static const struct cluster_member *member_of(const struct agent *a, const struct tunnel_path *p)
@@ -92,6 +93,22 @@ void path_hears(
     p->unheard = false;
     p->witnessed = 0;
     p->requests = (struct requests){0};
+}
+
+static bool has_recovered_lately(const struct agent *a, const struct tunnel_path *p)
+{
+    return agent_now(a) - p->recovered < LOSSY_INTERVALS * interval_of(a, p);
+}
+
+void path_note_recovery(const struct agent *a, struct tunnel_path *p)
+{
+    p->recoveries = has_recovered_lately(a, p) ? p->recoveries + 1 : 1;
+    p->recovered = agent_now(a);
+}
+
+bool path_loses_packets(const struct agent *a, const struct tunnel_path *p)
+{
+    return p->recoveries >= LOSSY_RECOVERIES && has_recovered_lately(a, p);
 }
 
 bool path_expects(const struct agent *a, const struct tunnel_path *p, const struct tunnel *t)

@@ -340,6 +340,17 @@ static void test_loss(void **state)
     expect_recovery(17 * round_ms());
 }
 
+static void test_loss_is_no_blocked_vni(void **state)
+{
+    (void)state;
+    w.fault = (struct fault){1, 0, ANY, 35};
+    for (time_ms ms = 0; ms < 60000; ms += HELLO_LOOK_MS) {
+        wait_ms(HELLO_LOOK_MS);
+        assert_int_equal(reporting(0, "no tunnel packets"), 0);
+    }
+    assert_true(reporting(0, "packet loss of about") > 0);
+}
+
 static void test_loss_in_one_overlay(void **state)
 {
     (void)state;
@@ -454,7 +465,8 @@ int main(int argc, char **argv)
     TEST(test_one_overlay_between_two_nodes), TEST(test_all_overlays_but_one), TEST(test_a_path), \
         TEST(test_mtus), TEST(test_a_full_queue_blames_nobody), TEST(test_loss_in_one_overlay)
     const struct CMUnitTest in_small[] = {FAULTS, TEST(test_an_exhausted_budget_blames_nobody),
-        TEST(test_a_stall_blames_nobody), TEST(test_rare_loss_and_restarts)};
+        TEST(test_a_stall_blames_nobody), TEST(test_rare_loss_and_restarts),
+        TEST(test_loss_is_no_blocked_vni)};
     const struct CMUnitTest in_medium[] = {TEST(test_cost_is_flat),
         TEST(test_address_probes_are_flat), TEST(test_changes_visit_no_endpoints), FAULTS,
         TEST(test_loss), TEST(test_rare_loss_and_restarts)};
