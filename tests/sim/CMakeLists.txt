@@ -102,7 +102,7 @@ endif()
 
 # Health checks, status and alerts among dead hosts and other faults.
 cluster_program(cluster_health SOURCES cluster_crypto.c cluster_faults.c cluster_health.c WRAP ${cluster_cheap})
-sim_test(sim_cluster_health cluster_health --nodes 13 --overlays 3 --quiet 20)
+sim_test(sim_cluster_health cluster_health --nodes 15 --overlays 3 --quiet 20)
 if(NOT KAR_SANITIZE)
     kar_test(sim_cluster_health.large SUITES simlong SECONDS 1500 COMMAND cluster_health)
 endif()

@@ -161,6 +161,7 @@ const struct fault_type fault_types[FAULT_TYPES] = {
         .set = duplicate_set},
     {"loop", "port", "vm2", "blocked", .configure = loop_configure, .set = loop_set},
     {"lacp", "bond", "up0", "nic-inactive", .configure = lacp_configure, .set = lacp_set},
+    {"second", "overlay", FAULT_OVERLAY, "unreachable", "tunnel packets", true, .set = vni_set},
 };
 
 static bool names_node(const struct report *r, const struct cnode *n)

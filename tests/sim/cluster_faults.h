@@ -21,7 +21,7 @@ struct fault {
     bool active;
 };
 
-enum { FAULT_TYPES = 10 };
+enum { FAULT_TYPES = 11 };
 extern const struct fault_type fault_types[FAULT_TYPES], fault_dead_host;
 /* The overlay whose VNI is blocked; the caller creates it. */
 #define FAULT_OVERLAY "o3"

@@ -17,7 +17,7 @@
 #include "cluster_underlay.h"
 
 enum {
-    NODES_MIN = FAULT_TYPES + 3, /* one for each fault, a peer, a dead one and a healthy one */
+    NODES_MIN = FAULT_TYPES + 4, /* one for each fault, two peers, a dead one and a healthy one */
     OVERLAYS_MIN = 3,
     OVERLAYS_PER_CHANGE = 10,
     DEAD_ONE_IN = 20,

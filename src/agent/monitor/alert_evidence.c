@@ -118,13 +118,25 @@ static bool has_probed(const struct agent *a, const struct cluster_member *m)
     return agent_now(a) - m->started_at >= value_get_int(m->fact, "probing_ms", PROBING_MS);
 }
 
+static const struct object *follow_object(
+    const struct agent *a, const struct alert_key *k, struct alert_evidence *x, const char *node)
+{
+    const struct object *o = object_on(a, k, node);
+    if (o) {
+        x->object = o->id;
+        return o;
+    }
+    o = intent_get(a->intent, &x->object);
+    return o && intent_on_node(a->intent, o, node) ? o : NULL;
+}
+
 /* Draining or removing a node ends its faults. */
 static bool node_reports_recovery(struct agent *a, const struct alert_key *k,
-    const struct alert_evidence *x, const struct cluster_member *m, const void *role)
+    struct alert_evidence *x, const struct cluster_member *m, const void *role)
 {
     if (member_is_drained(a, &m->is.id))
         return true;
-    const struct object *o = object_on(a, k, m->name);
+    const struct object *o = follow_object(a, k, x, m->name);
     if (!o && role == &role_peer)
         return true;
     if (!is_self(a, m) && (m->state != MEMBER_ALIVE || !m->fact))

@@ -12,8 +12,10 @@
 #include "agent/state.h"
 
 struct alert_evidence {
-    struct map nodes; /* name → its role, for those whose report is needed */
-    bool by_probe;    /* a health check may have found the fault */
+    struct map nodes;                   /* name → its role, for those whose report is needed */
+    bool by_probe;                      /* a health check may have found the fault */
+    object_id object;                   /* that had the alert's name last; it may be renamed */
+    char first_node[NODE_NAME_MAX + 1]; /* of those that the alert listed; "": unknown */
 };
 
 /* Whether the state and code of an object make a fault. Transient states are none; a link that is

@@ -4,6 +4,7 @@
  * Level-triggered, so a new sender needs nothing but the table. The object that heads a cause may
  * change, so a cause is new on a node only if no open alert names any of its objects there. An
  * alert is resolved when its own object has recovered (alert_evidence.h). */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -139,6 +140,8 @@ static void fire(struct look *l, const struct alert_key *key, const struct value
         evidence_note_fault(
             evidence, nodes->v[i]->s, text_of(cause, "state"), value_get_text(reason, "peer"));
     }
+    if (nodes->n > 0)
+        snprintf(evidence->first_node, sizeof(evidence->first_node), "%s", nodes->v[0]->s);
     if (nodes->n > LISTED_NODES_MAX)
         value_set_int(v, "nodes_more", (int64_t)nodes->n - LISTED_NODES_MAX);
     if (affected > AFFECTED_MAX)
@@ -181,22 +184,34 @@ static bool is_namesake(const struct look *l, size_t place, const struct alert_k
            memcmp(&l->open.v[place].key, object, offsetof(struct alert_key, code)) == 0;
 }
 
+static bool lists_node(const struct value *cause, const char *node)
+{
+    const struct value *nodes = value_get(cause, "nodes");
+    for (size_t i = 0; i < nodes->n; i++)
+        if (strcmp(nodes->v[i]->s, node) == 0)
+            return true;
+    return false;
+}
+
 /* An alert without a node names its object on all nodes, also where that is a victim of another
- * cause. It stands only for the cause that its object heads, as long as there is one. */
-static bool stands_for(const struct look *l, const struct alert_key *key, int64_t cause)
+ * cause. It stands only for a cause that its object heads, as long as there is one; of several, for
+ * the one that it was raised for. */
+static bool stands_for(const struct look *l, const struct alert_key *key,
+    const struct alert_evidence *x, int64_t cause)
 {
     const struct value *causes = value_get(l->status, "causes");
-    bool heads_another = false;
+    bool heads_it = false, heads_another = false;
     for (size_t i = 0; !key->node[0] && i < causes->n; i++) {
         const struct value *c = causes->v[i];
         if (strcmp(text_of(c, "name"), key->name) != 0 ||
             strcmp(text_of(c, "kind"), key->kind) != 0 || strcmp(code_of(c), key->code) != 0)
             continue;
-        if ((int64_t)i == cause)
-            return true;
-        heads_another = true;
+        if (lists_node(c, x->first_node))
+            return (int64_t)i == cause;
+        heads_it |= (int64_t)i == cause;
+        heads_another |= (int64_t)i != cause;
     }
-    return !heads_another;
+    return heads_it || !heads_another;
 }
 
 static void match_rows(struct look *l)
@@ -211,16 +226,18 @@ static void match_rows(struct look *l)
             if (!is_fault(row) || (key->node[0] && strcmp(key->node, node) != 0))
                 continue;
             l->faulty[k] = true;
-            evidence_note_fault(evidence_of(l, key, false), node, text_of(row, "state"),
+            struct alert_evidence *evidence = evidence_of(l, key, false);
+            evidence_note_fault(evidence, node, text_of(row, "state"),
                 value_get_text(value_get(row, "reason"), "peer"));
             int64_t cause = value_get_int(row, "cause", -1);
-            if (strcmp(key->code, code_of(row)) == 0 && stands_for(l, key, cause))
+            if (strcmp(key->code, code_of(row)) == 0 && stands_for(l, key, evidence, cause))
                 map_set_str(&l->covered, what("%lld %s", (long long)cause, node), l);
         }
     }
 }
 
-/* A cause that begins on several nodes is one alert. */
+/* A cause that begins on several nodes is one alert. If another cause has that key, it gets the key
+ * of its first node. */
 static void check_object(struct look *l, const struct value *cause, size_t place)
 {
     const struct value *all = value_get(cause, "nodes");
@@ -230,6 +247,8 @@ static void check_object(struct look *l, const struct value *cause, size_t place
             value_add(nodes, value_clone(all->v[i]));
     struct alert_key key = alert_key(text_of(cause, "kind"), text_of(cause, "name"), code_of(cause),
         nodes->n == 1 ? nodes->v[0]->s : "");
+    if (nodes->n > 1 && nodes->n == all->n && alert_find(&l->open, &key))
+        key = alert_key(key.kind, key.name, key.code, nodes->v[0]->s);
     if (nodes->n || all->n == 0)
         fire(l, &key, cause, cause, nodes);
     else

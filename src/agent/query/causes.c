@@ -337,12 +337,51 @@ static void key_of(const struct trouble *root, struct buf *ret)
     buf_done(&fix_);
 }
 
-static void group(struct graph *g)
+/* Disjoint sets of the nodes that tunnel faults with one key connect. */
+struct node_set {
+    struct node_set *parent;
+};
+
+static struct node_set *node_set_of(struct map *sets, struct buf *key, const char *node)
+{
+    size_t n = key->n;
+    buf_add_str(key, node);
+    struct node_set *x = map_get(sets, key->p, key->n);
+    if (!x) {
+        x = MEM_NEW(struct node_set);
+        x->parent = x;
+        map_set(sets, key->p, key->n, x);
+    }
+    key->n = n;
+    for (; x->parent != x; x = x->parent)
+        x->parent = x->parent->parent;
+    return x;
+}
+
+static void connect_peers(struct graph *g, struct map *sets)
 {
     struct buf key = BUF_INIT;
     for (struct trouble *t = g->v; t < VEC_END(g); t++) {
+        if (!t->peer || root_of(t) != t)
+            continue;
+        key_of(t, &key);
+        struct node_set *far = node_set_of(sets, &key, t->peer);
+        node_set_of(sets, &key, t->node)->parent = far;
+    }
+    buf_done(&key);
+}
+
+/* The same symptom between other nodes is another fault. */
+static void group(struct graph *g)
+{
+    struct buf key = BUF_INIT;
+    struct map sets = MAP_INIT;
+    connect_peers(g, &sets);
+    for (struct trouble *t = g->v; t < VEC_END(g); t++) {
         struct trouble *root = root_of(t);
         key_of(root, &key);
+        if (root->peer)
+            buf_printf(&key, "%p", (void *)node_set_of(&sets, &key, root->node));
         struct cause *c = map_get(&g->causes, key.p, key.n);
         if (!c) {
             c = MEM_NEW(struct cause);
@@ -355,6 +394,7 @@ static void group(struct graph *g)
         t->cause = c;
         VEC_PUSH(&c->troubles, t);
     }
+    map_done_with(&sets, free);
     buf_done(&key);
 }
 

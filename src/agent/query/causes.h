@@ -2,7 +2,8 @@
  *
  * An object is a victim of the interface below it, of the remote end of its tunnel, or of an
  * unreachable node. The remaining objects are one cause if they give the same reason, on one node
- * or on many. The `key` of a cause, KIND/NAME/CODE, does not depend on any sentence. */
+ * or on many; tunnel faults must also share a node. The `key` of a cause, KIND/NAME/CODE, does not
+ * depend on any sentence. */
 #ifndef KAR_AGENT_QUERY_CAUSES_H
 #define KAR_AGENT_QUERY_CAUSES_H
 

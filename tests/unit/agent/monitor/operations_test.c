@@ -277,11 +277,13 @@ static void a_fault_that_is_cut_off_stays_open(void **state)
 }
 
 static bool is_detected;
+static const char *duplicate_link;
 
 static size_t duplicates(void *ctx, struct duplicate ret[DUPLICATES_MAX])
 {
     (void)ctx;
-    ret[0] = (struct duplicate){.link = "eth2", .ip = {6, {0xfd, [15] = 2}}};
+    ret[0] = (struct duplicate){.ip = {6, {0xfd, [15] = 2}}};
+    snprintf(ret[0].link, sizeof(ret[0].link), "%s", duplicate_link);
     return is_detected;
 }
 
@@ -290,6 +292,7 @@ static void a_restart_is_no_recovery(void **state)
     (void)state;
     unsigned node = (sender() + 1) % NODES;
     c.node[node].t.duplicates = duplicates;
+    duplicate_link = "eth2";
     for (int round = 0; round < 2; round++) {
         is_detected = false;
         restart(node);
@@ -302,6 +305,28 @@ static void a_restart_is_no_recovery(void **state)
     }
     is_detected = false;
     expect_alerts(DETECTED_MS, "resolved nic/eth2/address-taken@n#;", node);
+}
+
+static void a_rename_is_no_recovery(void **state)
+{
+    (void)state;
+    unsigned node = (sender() + 1) % NODES;
+    c.node[node].t.duplicates = duplicates;
+    restart(node);
+    hooks_attach();
+    expect_alerts(PROBING_MS, "", 0);
+    is_detected = true;
+    duplicate_link = "old";
+    does(node, "change.apply",
+        "{'yes':true,'docs':[{'kind':'switch','name':'old','spec':{'address':['fd00::2/64']}}]}");
+    expect_alerts(DETECTED_MS, "firing switch/old/address-taken@n#;", node);
+    duplicate_link = "new";
+    does(node, "change.apply",
+        "{'yes':true,'docs':[{'op':'set','kind':'switch','name':'old','to':'new'}]}");
+    expect_alerts(DETECTED_MS, "firing switch/new/address-taken@n#;", node);
+    is_detected = false;
+    expect_alerts(DETECTED_MS,
+        "resolved switch/new/address-taken@n#;resolved switch/old/address-taken@n#;", node);
 }
 
 static void a_full_table_raises_an_alert_of_its_own(void **state)
@@ -363,6 +388,7 @@ int main(void)
         THREE(one_node_of_two_recovers),
         THREE(a_node_that_has_recovered_may_fail),
         THREE(a_fault_that_is_cut_off_stays_open),
+        THREE(a_rename_is_no_recovery),
         THREE(a_restart_is_no_recovery),
         THREE(a_full_table_raises_an_alert_of_its_own),
         cmocka_unit_test(the_table_is_bounded_and_hostile_rows_are_ignored),
