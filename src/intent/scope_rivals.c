@@ -9,6 +9,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router_exit.h"
+#include "intent/ledger/port_address.h"
 #include "schema/hop.h"
 
 /* --- ports ------------------------------------------------------------------------------------ */
@@ -38,6 +39,13 @@ bool port_has_twin(const struct intent *in, const struct object *port)
     struct twin_search s = {in, port, overlay_is_routed(overlay) ? overlay : NULL, false};
     if (port_firewalls_of(in, port).filters_in)
         port_member_keys(port, !s.routed_overlay, find_twins, &s);
+    return s.found;
+}
+
+bool port_has_local_twin(const struct intent *in, const struct object *port)
+{
+    struct twin_search s = {in, port, NULL, false};
+    port_index_keys(port, find_twins, &s);
     return s.found;
 }
 

@@ -8,6 +8,8 @@
 /* A firewall has an address once for a whole network, which may be several overlays or switches.
  * Whether a port outside the scope may have one of this port's addresses. */
 bool port_has_twin(const struct intent *in, const struct object *port);
+/* The same within its own overlay, as after a partition or a restore. */
+bool port_has_local_twin(const struct intent *in, const struct object *port);
 /* Whether another router forwards one of the same ports of the hosts. */
 bool router_shares_host_port(const struct intent *in, const struct object *router);
 /* Whether the rules would compare the router with other objects. */

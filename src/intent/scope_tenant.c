@@ -109,8 +109,9 @@ bool tenant_scope_is_needed(
         return overlay_is_routed(o) || value_get(o->spec, "firewall") || tenants_exist(s->in);
     if (o->kind != KIND_PORT)
         return (K(ROUTER) | K(FIREWALL)) & 1u << o->kind;
-    /* The rows of a shared address stay while any port of the network has it. */
-    if (port_is_forward_target(s->in, o) || value_get(o->spec, "shared"))
+    /* The rows of an address stay while any port of the network has it. */
+    if (port_is_forward_target(s->in, o) || value_get(o->spec, "shared") ||
+        port_has_local_twin(s->in, o))
         return true;
     if (!s->here || !intent_on_node(s->in, o, s->here))
         return false;

@@ -79,6 +79,11 @@ static void test_everyday_changes_need_no_full_render(void **state)
         PORT("d1", "n2", "db", ",'firewall':'sql','rate_mbit':100"),
         PORT("w2", "n1", "web", ",'firewall':'www','mirror':'w1','mtu':1300"),
         DELETE("port", "w2"),
+        /* an address that two ports of another node share */
+        PORT("s1", "n2", "web", ",'firewall':'www','shared':['10.1.0.99','fd00:1::99']"),
+        PORT("s2", "n2", "web", ",'firewall':'www','shared':['10.1.0.99','fd00:1::99']"),
+        DELETE("port", "s1"),
+        DELETE("port", "s2"),
         /* rules */
         FIREWALL("www", "'in':[{'tcp':[80,443]},{'icmp':true,'from':['db','sql']}]"),
         FIREWALL("sql", "'in':[{'tcp':5432,'from':'www'}],'out':[{'to':'192.0.2.0/24'}]"),
