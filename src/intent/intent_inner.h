@@ -109,6 +109,9 @@ const struct item *names_find(const struct intent *in, enum scope scope, enum ki
 const struct item *names_find_only_local(
     const struct intent *in, enum kind kind, const char *name, bool *ret_several);
 
+/* Any local object of this one's kind and name on another node, or NULL. It does not visit the
+ * others: every node may have an `eth0`. */
+const struct item *names_on_other_node(const struct intent *in, const struct object *o);
 /* One of the same kind and name as this local object that is not of its node; NULL: the name alone
  * says which one is meant. */
 const struct item *names_namesake(const struct intent *in, const struct object *o);

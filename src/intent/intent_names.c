@@ -210,15 +210,19 @@ const struct item *names_find_only_local(
     return best;
 }
 
-const struct item *names_namesake(const struct intent *in, const struct object *o)
+const struct item *names_on_other_node(const struct intent *in, const struct object *o)
 {
     const struct query q = {SCOPE_SOME_LOCAL, o->kind, o->name, NULL};
-    const struct item *it = names_find(in, SCOPE_SPAN, o->kind, o->name, NULL, NULL, NULL);
+    const struct item *it;
     uint32_t hash = query_hash(in, &q), number = names_first(in, hash);
-    if (it)
-        return it;
     while ((it = names_next(in, &q, hash, &number)))
         if (strcmp(item_object(it)->nodes.names[0], o->nodes.names[0]) != 0)
             return it;
     return NULL;
+}
+
+const struct item *names_namesake(const struct intent *in, const struct object *o)
+{
+    const struct item *it = names_find(in, SCOPE_SPAN, o->kind, o->name, NULL, NULL, NULL);
+    return it ? it : names_on_other_node(in, o);
 }

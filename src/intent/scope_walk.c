@@ -96,13 +96,6 @@ static void add_id(struct scope_search *s, const object_id *id)
     map_set(&s->ret->ids, id->b, sizeof(id->b), s->ret);
 }
 
-static bool is_on_other_node(const struct intent *in, const struct object *o, const void *ctx)
-{
-    const struct object *local = ctx;
-    (void)in;
-    return strcmp(o->nodes.names[0], local->nodes.names[0]) != 0;
-}
-
 /* Also adds namesakes on other nodes, so that messages still qualify the name. The spanning one may
  * be the object itself, before it moves. */
 static void add_named(void *ctx, const struct object *o)
@@ -113,7 +106,7 @@ static void add_named(void *ctx, const struct object *o)
         return;
     const struct item *others[] = {
         names_find(s->in, SCOPE_SPAN, o->kind, o->name, NULL, NULL, NULL),
-        names_find(s->in, SCOPE_SOME_LOCAL, o->kind, o->name, NULL, is_on_other_node, o)};
+        names_on_other_node(s->in, o)};
     for (size_t i = 0; i < ARRAY_LEN(others); i++)
         if (others[i])
             add_id(s, &others[i]->pub.id);
