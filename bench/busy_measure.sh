@@ -61,12 +61,21 @@ calm_down() {
     echo "note $system is not idle at $ports ports in $cluster, so its figures there are inexact"
 }
 
+# Prints the mean load, and sets `idle` to the median of its periods, per second. A periodic audit can
+# multiply the mean; subtracted from a step that had none, it would make that step look free.
 idle_measure() {
-    local key
-    measured sleep "$BUSY_IDLE_S"
-    for key in "${!used[@]}"; do
-        idle[$key]=${used[$key]}
-        [ "$key" = clock ] || figure idle "$key" $((used[$key] * 1000000 / used[clock]))
+    local key i periods=$((BUSY_IDLE_S / 2))
+    local -A sum=() rates=()
+    for ((i = 0; i < periods; i++)); do
+        measured sleep 2
+        for key in "${!used[@]}"; do
+            sum[$key]=$((${sum[$key]:-0} + used[$key]))
+            rates[$key]+=$((used[$key] * 1000000 / used[clock]))$'\n'
+        done
+    done
+    for key in "${!sum[@]}"; do
+        idle[$key]=$(printf %s "${rates[$key]}" | sort -n | sed -n "$(((periods + 1) / 2))p")
+        [ "$key" = clock ] || figure idle "$key" $((sum[$key] * 1000000 / sum[clock]))
     done
 }
 
@@ -101,7 +110,7 @@ step_measure() { # step
     measured series "$1"
     ! is_function series_ended || series_ended "$1"
     for key in "${!used[@]}"; do
-        [ "$key" = clock ] || figure "$1" "$key" $(((used[$key] - idle[$key] * used[clock] / idle[clock]) / times))
+        [ "$key" = clock ] || figure "$1" "$key" $(((used[$key] - idle[$key] * used[clock] / 1000000) / times))
     done
     figure "$1" elapsed $((elapsed / times))
     if is_function "$1_after"; then
