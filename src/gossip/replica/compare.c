@@ -362,6 +362,7 @@ static int compare_buckets(
     struct answer a = {0};
     struct known *k = replica_known(r, from);
     size_t entries_n = 0, first;
+    bool equal = true;
     for (int last = -1; in->n > 0;) {
         int at = bytes_u8(in);
         bytes_copy(in, theirs[at], BUCKET_SUM_BYTES);
@@ -371,9 +372,12 @@ static int compare_buckets(
     }
     if (!serve_allow(k, SERVE_COST_BYTES, now))
         return -ERR_LIMIT;
-    for (unsigned i = 0; i < VECTOR_BUCKETS; i++)
-        if (memcmp(theirs[i], r->have.bucket[i].b, BUCKET_SUM_BYTES) != 0)
-            entries_n += vector_bucket(&r->have, i, &first);
+    for (unsigned i = 0; i < VECTOR_BUCKETS; i++) {
+        if (memcmp(theirs[i], r->have.bucket[i].b, BUCKET_SUM_BYTES) == 0)
+            continue;
+        entries_n += vector_bucket(&r->have, i, &first);
+        equal = false;
+    }
     /* More than one answer holds: start anywhere, so that none is left out for ever. */
     unsigned i = entries_n > VECTOR_ENTRIES_MAX ? replica_draw(r, VECTOR_BUCKETS) : 0;
     for (; i < VECTOR_BUCKETS; i++)
@@ -381,7 +385,7 @@ static int compare_buckets(
             answer_bucket(r, i, &a);
     if (k->compare_at < now + VECTOR_GAP_MS)
         k->compare_at = now + VECTOR_GAP_MS; /* it has begun; we need not */
-    if (a.buckets_n > 0)
+    if (a.buckets_n > 0 || equal) /* a joining node waits for the answer, even an empty one */
         answer_send(r, from, &a, out);
     buf_done(&a.buckets);
     buf_done(&a.entries);

@@ -74,6 +74,29 @@ static void the_rest_is_pulled_right_after_a_snapshot(void **state)
     story_close(&s);
 }
 
+/* Among many members, the next probe between two of them may be minutes away. */
+static void a_comparison_of_equals_ends_without_a_probe(void **state)
+{
+    (void)state;
+    struct story s;
+    struct gossip_backlog backlog;
+    story_open(&s, COLLECTED);
+    s.l->node[N2].full = true;
+    lab_run(s.l, 10000);
+    s.l->probes = s.l->node[N2].full = false;
+    const struct change *last = s.c[CHANGES - 1];
+    checkpoint_set(
+        &s.k, &(struct head){{last->origin, last->stream, last->seq}, last->id, last->hlc});
+    lab_collect(s.l, N1, &s.k);
+    lab_collect(s.l, N2, &s.k);
+    replica_backlog(s.l->node[N2].replica, &backlog);
+    assert_true(backlog.compares);
+    lab_run(s.l, 1000);
+    replica_backlog(s.l->node[N2].replica, &backlog);
+    assert_false(backlog.compares);
+    story_close(&s);
+}
+
 static void another_head_is_reported_and_stops_nothing(void **state)
 {
     (void)state;
@@ -97,6 +120,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(collecting_leaves_the_fingerprint),
         cmocka_unit_test(the_rest_is_pulled_right_after_a_snapshot),
+        cmocka_unit_test(a_comparison_of_equals_ends_without_a_probe),
         cmocka_unit_test(another_head_is_reported_and_stops_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
