@@ -167,6 +167,7 @@ static bool repairs(void)
         exit(2);
     }
     test_agent_open_on(&t, k);
+    t.agent->opt.compares = false; /* as in kard; a test agent renders everything twice */
     want(&t);
     drain(&t);
     struct cost repair = measure(&t, of_ours, true), look = measure(&t, others, false);
