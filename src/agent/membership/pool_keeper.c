@@ -26,6 +26,7 @@ static const char MESSAGE[] = "pool addresses updated";
 struct pool_keeper {
     struct changed_objects to_review; /* all: every object with pools */
     bool busy;                        /* a job is under way */
+    bool none_pooled;                 /* a search found no object with pools, and none has come */
     time_ms due;
     time_ms edited_at, gap_ms;
 };
@@ -96,21 +97,27 @@ static bool affects_only_itself(const struct agent *a, const struct changed_obje
 
 static void on_change(struct agent *a, const struct delta *d)
 {
-    struct changed_objects *set = &a->pool_keeper->to_review;
+    struct pool_keeper *k = a->pool_keeper;
+    struct changed_objects *set = &k->to_review;
     bool all = d->all, any = false;
+    k->none_pooled = k->none_pooled && !d->all;
     for (size_t i = 0; i < d->objects_n; i++) {
         const struct changed_object *x = &d->objects[i];
         if (x->kind == KIND_PORT || x->kind == KIND_FIREWALL)
             continue; /* they neither use nor release the addresses of pools */
+        bool is_pooled = pooled(a, &x->id) != NULL;
+        k->none_pooled = k->none_pooled && !is_pooled;
         if (!affects_only_itself(a, x)) {
             all = true;
-        } else if (pooled(a, &x->id)) {
+        } else if (is_pooled) {
             changed_objects_add(set, *x);
             any = true;
         }
     }
-    if (all)
-        any = set->all = each_pooled(a, &(struct cursor){0}) != NULL;
+    if (all) {
+        any = set->all = !k->none_pooled && each_pooled(a, &(struct cursor){0}) != NULL;
+        k->none_pooled = !any;
+    }
     if (all && !any)
         changed_objects_done(set);
     if (any)
