@@ -194,9 +194,9 @@ static bool lists_node(const struct value *cause, const char *node)
 }
 
 /* An alert without a node names its object on all nodes, also where that is a victim of another
- * cause. It stands only for a cause that its object heads, as long as there is one; of several, for
- * the one that it was raised for. */
-static bool stands_for(const struct look *l, const struct alert_key *key,
+ * cause. If its object is the root of any causes, the alert covers only those; among several, only
+ * the one that raised it. */
+static bool covers_cause(const struct look *l, const struct alert_key *key,
     const struct alert_evidence *x, int64_t cause)
 {
     const struct value *causes = value_get(l->status, "causes");
@@ -230,7 +230,7 @@ static void match_rows(struct look *l)
             evidence_note_fault(evidence, node, text_of(row, "state"),
                 value_get_text(value_get(row, "reason"), "peer"));
             int64_t cause = value_get_int(row, "cause", -1);
-            if (strcmp(key->code, code_of(row)) == 0 && stands_for(l, key, evidence, cause))
+            if (strcmp(key->code, code_of(row)) == 0 && covers_cause(l, key, evidence, cause))
                 map_set_str(&l->covered, what("%lld %s", (long long)cause, node), l);
         }
     }
