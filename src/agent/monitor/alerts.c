@@ -12,6 +12,7 @@
 #include "agent/cluster/members.h"
 #include "agent/monitor/alert_evidence.h"
 #include "agent/monitor/alert_hook.h"
+#include "agent/query/causes.h"
 #include "agent/query/objects.h"
 #include "agent/state.h"
 #include "agent/status/peer_status.h"
@@ -184,15 +185,6 @@ static bool is_namesake(const struct look *l, size_t place, const struct alert_k
            memcmp(&l->open.v[place].key, object, offsetof(struct alert_key, code)) == 0;
 }
 
-static bool lists_node(const struct value *cause, const char *node)
-{
-    const struct value *nodes = value_get(cause, "nodes");
-    for (size_t i = 0; i < nodes->n; i++)
-        if (strcmp(nodes->v[i]->s, node) == 0)
-            return true;
-    return false;
-}
-
 /* An alert without a node names its object on all nodes, also where that is a victim of another
  * cause. If its object is the root of any causes, the alert covers only those; among several, only
  * the one that raised it. */
@@ -206,7 +198,7 @@ static bool covers_cause(const struct look *l, const struct alert_key *key,
         if (strcmp(text_of(c, "name"), key->name) != 0 ||
             strcmp(text_of(c, "kind"), key->kind) != 0 || strcmp(code_of(c), key->code) != 0)
             continue;
-        if (lists_node(c, x->first_node))
+        if (cause_lists_node(c, x->first_node))
             return (int64_t)i == cause;
         heads_it |= (int64_t)i == cause;
         heads_another |= (int64_t)i != cause;

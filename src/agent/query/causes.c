@@ -591,3 +591,12 @@ void causes_derive(
     map_done(&g.first_ends);
     free(g.v);
 }
+
+bool cause_lists_node(const struct value *cause, const char *node)
+{
+    const struct value *nodes = value_get(cause, "nodes");
+    for (size_t i = 0; i < nodes->n; i++)
+        if (strcmp(nodes->v[i]->s, node) == 0)
+            return true;
+    return false;
+}

@@ -20,4 +20,7 @@ enum { CAUSES_MAX = 500, CAUSE_VICTIMS_MAX = 500 };
 void causes_derive(const struct intent *in, const struct map *abridged, struct value *others,
     struct value *status);
 
+/* Whether the node is among the `nodes` of a cause in a status. */
+bool cause_lists_node(const struct value *cause, const char *node);
+
 #endif

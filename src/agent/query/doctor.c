@@ -313,15 +313,6 @@ static void check_cause(
     checks_add_err(l, name ? name : title.s, CHECK_WARN, &e);
 }
 
-static bool is_on(const struct value *cause, const char *node)
-{
-    const struct value *nodes = value_get(cause, "nodes");
-    for (size_t i = 0; i < nodes->n; i++)
-        if (strcmp(nodes->v[i]->s, node) == 0)
-            return true;
-    return false;
-}
-
 /* The causes of this node's objects, wherever they are, and those that concern every node. */
 static void check_causes(struct agent *a, const struct value *status, struct checks *l)
 {
@@ -333,7 +324,7 @@ static void check_causes(struct agent *a, const struct value *status, struct che
         int64_t k = value_get_int(row, "cause", -1);
         if (k < 0 || strcmp(value_get_text(row, "node"), a->node) != 0)
             continue;
-        if (is_on(causes->v[k], a->node) &&
+        if (cause_lists_node(causes->v[k], a->node) &&
             value_equal(value_get(row, "name"), value_get(causes->v[k], "name")))
             shown[k] = row;
         else if (!shown[k])
