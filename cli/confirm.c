@@ -75,9 +75,9 @@ void confirm_print(struct screen *s, const struct value *confirm)
         reason_print(s, value_get(confirm, "reason"), 4);
     } else if (waits && value_get_int(confirm, "left_ms", 0) > 0) {
         screen_printf(s,
-            "  to confirm: karctl confirm %s; for more time add --extend 1m; or: karctl rollback "
-            "%s\n",
-            id, id);
+            "  to confirm: karctl confirm %s\n  for more time: karctl confirm %s --extend 1m\n"
+            "  to roll back: karctl rollback %s\n",
+            id, id, id);
     }
 }
 

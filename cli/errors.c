@@ -4,11 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/hints.h"
+#include "cli/fix.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
 
-static void part(struct screen *s, const char *label, const char *text, const char *hint)
+static void part(struct screen *s, const char *label, const char *text)
 {
     char copy[INPUT_PLACE];
 
@@ -17,7 +17,7 @@ static void part(struct screen *s, const char *label, const char *text, const ch
     snprintf(copy, sizeof(copy), "%s", text);
     text_make_printable(copy);
     screen_style(s, STYLE_DIM, "  %s: ", label);
-    screen_printf(s, "%s%s\n", copy, hint);
+    screen_printf(s, "%s\n", copy);
 }
 
 static const char *place_of(const struct err *e, const struct input *in, char ret_text[INPUT_PLACE])
@@ -34,9 +34,12 @@ static void error_print(struct screen *s, const struct err *e, const struct inpu
     text_make_printable(text);
     screen_style(s, STYLE_BAD, "error:");
     screen_printf(s, " %s\n", *text ? text : err_code_text(e->code));
-    part(s, "at", place_of(e, in, place), "");
-    part(s, "why", e->why, "");
-    part(s, "fix", e->fix.text, hint_of(e->detail));
+    part(s, "at", place_of(e, in, place));
+    part(s, "why", e->why);
+    struct value *reason = err_to_value(e);
+    value_make_printable(reason);
+    fix_print(s, reason, 2);
+    value_free(reason);
 }
 
 void errors_print(struct screen *s, const struct errs *errs, const struct input *in)

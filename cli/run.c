@@ -9,6 +9,7 @@
 #include "cli/errors.h"
 #include "cli/help.h"
 #include "cli/views/snippets.h"
+#include "schema/action.h"
 
 /* --- errors ---------------------------------------------------------------------------------- */
 
@@ -125,7 +126,9 @@ static int name_cluster(struct cli *c, struct client *client, struct request *r)
         code = cli_fail_answer(c, NULL, a.error);
     } else if (!name) {
         err_set(&e, ERR_NO_CLUSTER, "this node is not in a cluster", NULL,
-            fix("create one: karctl init --cluster NAME"));
+            offer(fix("create a cluster, or join one with a token"),
+                action_call("init", "cluster.init", NULL, NULL)));
+        err_detail(&e, "no-cluster");
         code = cli_fail(c, &e);
     } else {
         request_name_cluster(r, name);

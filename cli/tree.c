@@ -151,8 +151,9 @@ static void print_init(struct screen *s, const struct value *result)
         id_short(value_get_text(cluster, "id"), id));
     screen_printf(s, "this node is %s (%s)\n", node_name ? node_name : "?",
         id_short(value_get_text(node, "id"), id));
-    screen_printf(s, "next: karctl nic list, then karctl apply -f net.yaml; other nodes: karctl "
-                     "token create\n");
+    screen_printf(s, "to see the interfaces: karctl nic list\n"
+                     "to configure them: karctl apply -f net.yaml\n"
+                     "to add a node: karctl token create\n");
     kept_print(s, result);
 }
 

@@ -7,6 +7,7 @@
 
 #include "cli/change.h"
 #include "cli/cli.h"
+#include "schema/action.h"
 
 /* One question before the change itself. ret_result is the caller's. */
 static int ask_first(
@@ -114,15 +115,18 @@ int run_adopt(struct cli *c, const struct invocation *in)
 static int check_adopted(struct cli *c, const struct value *doc, const struct value *object)
 {
     const char *kind = value_get_text(doc, "kind"), *name = value_get_text(doc, "name");
+    const char *node = value_get_text(doc, "node");
+    enum kind id = schema_kind(kind)->kind;
     struct err e;
 
     if (value_get_bool(value_get(object, "spec"), "adopt", false))
         return EXIT_DONE;
     err_set(&e, ERR_REF_KIND, what("%s %s was not adopted", kind, name),
         why("kar created its interface, and deletes it with the object"),
-        fix("to keep the interface: karctl %s set %s --adopt, then release it; to remove it: "
-            "karctl %s delete %s",
-            kind, name, kind, name));
+        offer(fix("to keep the interface, mark it as adopted and release it; otherwise delete it"),
+            action_field(
+                action_document("mark-adopted", "set", id, name, node), "adopt", value_bool(true)),
+            action_document("delete-created", "delete", id, name, node)));
     return cli_fail(c, &e);
 }
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "cli/hints.h"
+#include "cli/fix.h"
 #include "cli/human.h"
 
 void value_to_words(const struct value *v, const char *separator, struct buf *ret)
@@ -116,13 +116,11 @@ const char *reason_what(const struct value *reason)
 
 void reason_print(struct screen *s, const struct value *reason, unsigned indent)
 {
-    const char *why_ = value_get_text(reason, "why"), *fix_ = value_get_text(reason, "fix");
+    const char *why_ = value_get_text(reason, "why");
 
     if (why_ && *why_)
-        screen_printf(s, "%*swhy: %s\n", (int)indent, "", why_);
-    if (fix_ && *fix_)
-        screen_printf(
-            s, "%*sfix: %s%s\n", (int)indent, "", fix_, hint_of(value_get_text(reason, "detail")));
+        fix_line_print(s, indent, "why", why_);
+    fix_print(s, reason, indent);
 }
 
 void cell_text(struct table *t, const struct row *r, const char *member)

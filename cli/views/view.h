@@ -80,7 +80,7 @@ const char *id_short(const char *hex, char ret_text[16]);
 void pause_to_phrase(const struct screen *s, const struct value *paused, struct buf *ret);
 /* An error value {what, why, fix}: its first sentence, or "". */
 const char *reason_what(const struct value *reason);
-/* Prints why and fix of a reason, one line each, where they say something. */
+/* Prints why and fix of a reason, where it has them. */
 void reason_print(struct screen *s, const struct value *reason, unsigned indent);
 
 /* Cells. */

@@ -20,7 +20,7 @@ static void remark_token(struct screen *s, const struct value *result)
     const char *until = value_get_text(result, "expires");
     long long uses = value_get_int(result, "uses", 1);
 
-    screen_printf(s, "on the new node: karctl join TOKEN; %s, valid until %s\n",
+    screen_printf(s, "%s, valid until %s\non the new node: karctl join TOKEN\n",
         uses > 1 ? what("%lld uses", uses) : "single-use", until ? until : "?");
 }
 

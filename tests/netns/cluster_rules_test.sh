@@ -121,7 +121,8 @@ karctl node list" <<<'{kind: switch, name: far, nodes: [n1, n9]}'
         <<<'{kind: switch, name: far, nodes: [n1, n3], spec: {address: {n2: 10.0.0.1/24}}}'
     refused_docs host 3 "error: there is no switch nowhere on n2
 why: port n2/late refers to this switch
-fix: create the switch, or choose another one; run: karctl switch create nowhere --node n2" <<END
+fix: create the switch, or choose another one
+run: karctl switch create nowhere --node n2" <<END
 {kind: switch, name: good, nodes: [n1, n2, n3]}
 ---
 {kind: port, name: late, nodes: [n2], spec: {switch: nowhere}}
@@ -175,20 +176,24 @@ karctl switch delete core" port create core --node n3 --switch mesh
     world_was=""
     refused host 1 "error: the name theirs is taken on n2
 why: an interface that kar does not manage has this name
-fix: choose another name; see: karctl nic list --node n2" switch create theirs --node n2
+fix: choose another name
+see: karctl nic list --node n2" switch create theirs --node n2
     ip -n n2 link del theirs
     world_was=""
     refused host 1 "error: there is no interface eth3 on n3
 why: eth3 is required to be the uplink of switch n3/third
-fix: choose another interface; see: karctl nic list --node n3" switch create third --node n3 --uplink eth3
+fix: choose another interface
+see: karctl nic list --node n3" switch create third --node n3 --uplink eth3
     refused host 1 "error: there is no interface eth3 on n3
 why: eth3 is required to be the uplink of switch third
-fix: choose another interface; see: karctl nic list --node n3" switch create third --node all --uplink eth3
+fix: choose another interface
+see: karctl nic list --node n3" switch create third --node all --uplink eth3
     refused uplink-taken 3 "error: eth2 is attached to another switch on n2
 karctl switch set n2/lan --unset uplink" switch create third --node n2 --uplink eth2
     refused host 1 "error: lo cannot be the uplink of switch n3/third
 why: lo is the loopback interface of n3
-fix: choose another interface; see: karctl nic list --node n3" switch create third --node n3 --uplink lo
+fix: choose another interface
+see: karctl nic list --node n3" switch create third --node n3 --uplink lo
     ip link set eth2-3 down
     until_carrier 3 eth2 0
     done_on 1 switch create third --node n3 --uplink eth2 --yes
@@ -222,7 +227,8 @@ changed fields: stp
 rules_port() {
     refused host 3 "error: there is no switch nowhere on n2
 why: port n2/guest refers to this switch
-fix: create the switch, or choose another one; run: karctl switch create nowhere --node n2" port create guest --node n2 --switch nowhere
+fix: create the switch, or choose another one
+run: karctl switch create nowhere --node n2" port create guest --node n2 --switch nowhere
     refused port-switch 3 "error: port n2/guest cannot be attached to web
 karctl switch list --node n2" port create guest --node n2 --switch web
     refused port-fields 1 "error: port n2/guest of type existing does not support mac" port create guest --node n2 --switch lan --type existing --mac 02:00:00:00:00:01
@@ -247,7 +253,9 @@ karctl port set n2/web --unset mac" \
         on $i status
         check_has "what is blocked on n2, asked on n$i" "$out" "short does not exist on n2
     why: port n2/twin is attached to this switch
-    fix: create the switch, or delete the port; run: karctl switch create short --node n2; or: karctl port delete n2/twin"
+    fix: create the switch, or delete the port
+    run: karctl switch create short --node n2
+     or: karctl port delete n2/twin"
     done
     done_on 1 port delete n2/twin --yes
     done_on 1 port delete twin --yes
@@ -278,11 +286,13 @@ karctl switch set half --address n2=ADDRESS/LENGTH" \
     world_was=""
     refused host 2 "error: there is no interface eth3 on n3
 why: overlay third has this interface as its underlay
-fix: choose another underlay interface; see: karctl nic list --node n3" \
+fix: choose another underlay interface
+see: karctl nic list --node n3" \
         overlay create third --endpoint node=n2,address=10.99.0.2 --endpoint node=n3,address=10.99.0.3 --underlay eth3 --yes
     refused host 3 "error: eth2 has no static address on n1
 why: overlay third requires a static address for its endpoint
-fix: give eth2 a static address; run: karctl nic set n1/eth2 --address ADDRESS/LENGTH" \
+fix: give eth2 a static address
+run: karctl nic set n1/eth2 --address ADDRESS/LENGTH" \
         overlay create third --endpoint node=n2,address=10.99.0.2 --endpoint node=n1,address=10.99.0.1 --underlay eth2 --yes
     ip -n n1 addr add 10.99.0.1/24 dev eth2 valid_lft 3000 preferred_lft 3000
     world_was=""
@@ -304,7 +314,8 @@ why: the addresses of eth2 come from DHCP or router advertisements, and may chan
     until_carrier 1 eth1 0
     refused host 3 "error: eth1 is inactive on n1
 why: eth1 has no link
-fix: check the cable of eth1, or choose another interface; see: karctl nic show eth1 --node n1" \
+fix: check the cable of eth1, or choose another interface
+see: karctl nic show eth1 --node n1" \
         overlay create third --endpoint node=n3 --endpoint node=n1 --underlay eth1 --yes
     ip link set eth1-1 up
     until_carrier 1 eth1 1
@@ -364,7 +375,8 @@ rules_presence() {
     ip link set eth1-3 nomaster
     refused host 1 "error: n3 (198.51.100.3) does not answer n2 (198.51.100.2) through eth1
 why: overlay third would carry no traffic between these nodes
-fix: check the cable, trunk and VLAN tag between eth1 on n2 and eth1 on n3; override this check if a firewall drops pings; repeat with --force" \
+fix: check the cable, trunk and VLAN tag between eth1 on n2 and eth1 on n3; override this check if a firewall drops pings
+     repeat with --force" \
         overlay create third --endpoint node=n2 --endpoint node=n3 --underlay eth1 --yes
     ip link set eth1-3 master eth1
     node_kill 3
@@ -373,11 +385,13 @@ fix: check the cable, trunk and VLAN tag between eth1 on n2 and eth1 on n3; over
     refused away 1 "error: n3, an endpoint of overlay third, is offline
 why: the node last responded
 ago, and a tunnel between two nodes needs both
-fix: create the overlay when n3 is back, or choose other nodes; see: karctl node list" \
+fix: create the overlay when n3 is back, or choose other nodes
+see: karctl node list" \
         overlay create third --endpoint node=n2 --endpoint node=n3 --underlay eth1 --yes
     told away 2 "warning: overlay third starts without n3
 why: the node is unreachable
-fix: no action is needed: a node joins the overlay when it returns; see: karctl node list" \
+fix: no action is needed: a node joins the overlay when it returns
+see: karctl node list" \
         overlay create third --node all --underlay eth1
     on 2 overlay create third --node all --underlay eth1 --yes
     check "a mesh is made without it ($err)" "$code" 0
@@ -493,10 +507,12 @@ karctl vlan delete storage" \
         vlan create other --node n2 --parent eth2 --tag 110
     refused host 1 "error: there is no interface eth3 on n3
 why: eth3 is required to carry vlan n3/other
-fix: choose another interface; see: karctl nic list --node n3" vlan create other --node n3 --parent eth3 --tag 5
+fix: choose another interface
+see: karctl nic list --node n3" vlan create other --node n3 --parent eth3 --tag 5
     refused host 2 "error: lo cannot carry vlan n3/other
 why: lo is the loopback interface of n3
-fix: choose another interface; see: karctl nic list --node n3" vlan create other --node n3 --parent lo --tag 5
+fix: choose another interface
+see: karctl nic list --node n3" vlan create other --node n3 --parent lo --tag 5
     refused vlan-parent 3 "error: other cannot be the parent of vlan n2/other on n2" vlan create other --node n2 --parent other --tag 5
     ip link set eth2-3 down
     until_carrier 3 eth2 0
@@ -556,14 +572,16 @@ instead of DHCP" \
     until_carrier 3 eth1 0
     refused host 2 "error: vlan storage is not active on n3
 why: the parent of storage has no link
-fix: repair the VLAN first; see: karctl vlan show storage" \
+fix: repair the VLAN first
+see: karctl vlan show storage" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage
     ip link set eth1-3 up
     until_carrier 3 eth1 1
     ip link set eth1-3 nomaster
     refused host 2 "error: n3 (10.0.110.3) does not answer n1 (10.0.110.1) through storage
 why: overlay third would carry no traffic between these nodes
-fix: check the cable, trunk and VLAN tag between storage on n1 and storage on n3; override this check if a firewall drops pings; repeat with --force" \
+fix: check the cable, trunk and VLAN tag between storage on n1 and storage on n3; override this check if a firewall drops pings
+     repeat with --force" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage
     ip link set eth1-3 master eth1
     refused moves-ends 3 "warning: changing vlan storage moves the endpoints of overlay mesh, overlay pair" vlan set storage --address n1=10.0.110.1/24,n2=10.0.110.22/24,n3=10.0.110.3/24

@@ -65,7 +65,7 @@ refused_then_done() {
     shift
     said=$(node "$at" "$@" 2>&1)
     check "on n$at, $*: not done" "$(($? != 0))" 1
-    fix=$(sed -n 's/^ *fix: //p' <<<"$said")
+    fix=$(sed -nE 's/^ *(fix|run|or|see): //p' <<<"$said")
     complaint=$(grep -E '^(error|warning): ' <<<"$said" | grep -v 'not confirmed' | head -n 1)
     mapfile -t fixes < <(offered "$fix")
     check "on n$at, $*: something is offered ($fix)" "$((${#fixes[@]} > 0))" 1

@@ -51,7 +51,7 @@ fix_opens() { # namespace, target, arguments of why…
     local command
     traces 1 "the packet is dropped*run: karctl" "${@:3}"
     command=$(<"$LAB_DIR/trace")
-    command=${command#*run: } command=${command%%[;$'\n']*}
+    command=${command#*run: } command=${command%%$'\n'*}
     eval "${command//karctl /node 1 } --yes --timeout 3m" >"$LAB_DIR/out" 2>&1 || cat "$LAB_DIR/out"
     check "after $command, the packet arrives" "$(arrives "$1" "$2")" yes
     traces 0 "the packet passes" "${@:3}"

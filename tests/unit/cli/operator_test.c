@@ -95,7 +95,7 @@ static void a_token_stands_alone(void **state)
     struct run r = run_line(&(struct run_around){.socket = k.path}, "karctl token create");
     assert_string_equal(r.out, "KARD1-ab\n");
     assert_string_equal(r.err,
-        "on the new node: karctl join TOKEN; single-use, valid until 2026-02-01T12:00:00Z\n");
+        "single-use, valid until 2026-02-01T12:00:00Z\non the new node: karctl join TOKEN\n");
     run_done(&r);
     fake_stop(&k);
 }

@@ -145,7 +145,7 @@ static void without_a_cluster_the_fix_is_init(void **state)
     fake_start(&k, script);
     struct run r = run_line(&(struct run_around){.socket = k.path}, "karctl cluster show");
     assert_int_equal(r.code, EXIT_NOT_FOUND);
-    assert_non_null(strstr(r.err, "fix: create one: karctl init --cluster NAME\n"));
+    assert_non_null(strstr(r.err, "\n  run: karctl init\n   or: karctl join TOKEN\n"));
     run_done(&r);
     fake_stop(&k);
 }
