@@ -56,6 +56,8 @@ enum option_id { /* in the order in which help shows them */
     O_UNSET,
     O_IF_PRESENT,
     O_WHERE,
+    O_SELECTOR,
+    O_COMMENT,
     O_STATS,
     O_SNIPPET,
     O_AT,

@@ -105,11 +105,26 @@ static void set_pairs(const struct invocation *in, struct request *r, enum optio
     }
 }
 
+/* The values of a repeated option, separated by commas. */
+static void set_joined(
+    const struct invocation *in, enum option_id id, struct value *to, const char *member)
+{
+    struct buf b = BUF_INIT;
+    const char *text;
+
+    for (size_t i = 0; (text = given_each(in, id, &i));)
+        buf_printf(&b, "%s%s", b.n ? "," : "", text);
+    if (b.n || (id == O_SELECTOR && given(in, id))) /* an empty selector must not select all */
+        value_set_text(to, member, buf_cstr(&b));
+    buf_done(&b);
+}
+
 void build_list(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "kind", in->command->kind->name);
     value_set_text(r->params, "node", given_text(in, O_NODE_FILTER));
     set_pairs(in, r, O_WHERE, "where", "a filter", "mtu=9000");
+    set_joined(in, O_SELECTOR, r->params, "selector");
     if (!given(in, O_NODE_FILTER) && !in->command->kind->is_managed)
         value_set_bool(r->params, "everywhere", true);
 }
@@ -134,6 +149,7 @@ void build_macs(const struct invocation *in, struct request *r)
 
 void build_nic_list(const struct invocation *in, struct request *r)
 {
+    set_joined(in, O_SELECTOR, r->params, "selector");
     value_set_text(r->params, "node", given_text(in, O_NODE_FILTER));
 }
 
@@ -382,21 +398,6 @@ static void unset_field(
     err_at(e, "--unset");
 }
 
-static void set_nodes(const struct invocation *in, struct value *doc)
-{
-    struct buf b = BUF_INIT;
-    static const enum option_id ids[] = {O_NODE_ON, O_NODES};
-
-    for (size_t k = 0; k < ARRAY_LEN(ids); k++) {
-        const char *text;
-        for (size_t i = 0; (text = given_each(in, ids[k], &i));)
-            buf_printf(&b, "%s%s", b.n ? "," : "", text);
-    }
-    if (b.n)
-        value_set_text(doc, "nodes", buf_cstr(&b));
-    buf_done(&b);
-}
-
 /* create n1/storage: there is none yet that could be meant, so n1 is where it shall stand. */
 static void place_new(struct request *r, struct value *doc, const char *typed)
 {
@@ -409,6 +410,15 @@ static void place_new(struct request *r, struct value *doc, const char *typed)
     value_set(doc, "node", NULL);
 }
 
+/* The spec of a command with --comment has only lists of maps. */
+static void set_comments(struct value *spec, const char *comment)
+{
+    for (size_t i = 0; i < spec->n; i++)
+        for (size_t k = 0; value_is(spec->v[i], VALUE_LIST) && k < spec->v[i]->n; k++)
+            if (!value_get(spec->v[i]->v[k], "comment"))
+                value_set_text(spec->v[i]->v[k], "comment", comment);
+}
+
 static struct value *typed_spec(const struct invocation *in, struct request *r)
 {
     struct value *spec = value_map();
@@ -419,6 +429,8 @@ static struct value *typed_spec(const struct invocation *in, struct request *r)
             set_field(spec, in->command->kind, &in->v[i], r);
     for (size_t i = 0; (name = given_each(in, O_UNSET, &i));)
         unset_field(spec, in->command->kind, name, r);
+    if (given(in, O_COMMENT))
+        set_comments(spec, given_text(in, O_COMMENT));
     return spec;
 }
 
@@ -437,7 +449,7 @@ void build_object(const struct invocation *in, struct request *r)
             set_name(in, r, doc, argument(in, i));
         else
             r->wants_cluster = true;
-        set_nodes(in, doc);
+        set_joined(in, given(in, O_NODES) ? O_NODES : O_NODE_ON, doc, "nodes");
         if (given(in, O_IF_PRESENT))
             value_set_bool(doc, "if_present", true);
         if (strcmp(op, "create") == 0)

@@ -301,6 +301,8 @@ void table_print(const struct table *t, struct screen *s, bool with_titles, unsi
     bool below = t->columns_n > 0 && is_below(t, s, widths, last, left);
     size_t beside = below ? last : last + 1;
 
+    while (beside > 1 && !widths[beside - 1])
+        beside--;
     if (with_titles)
         print_titles(t, s, widths, beside, indent);
     for (size_t r = 0; r < table_rows(t); r++) {

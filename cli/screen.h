@@ -37,7 +37,7 @@ void value_make_printable(struct value *v);
 void text_make_printable(char *text);
 
 /* A table: columns as wide as their widest cell, two spaces between, nothing after the last. */
-enum { TABLE_COLUMNS_MAX = 24 };
+enum { TABLE_COLUMNS_MAX = 28 };
 
 struct table {
     struct table_column {

@@ -171,7 +171,10 @@ static void show_changed_rows(struct watching *w, struct table *now)
 
     forget_ages(now);
     for (size_t c = 0; c < now->columns_n; c++) {
-        table_add_column(&changed, now->columns[c].title, now->columns[c].right, false);
+        const char *title = now->columns[c].title; /* these two appear once they are used */
+        bool is_rare = strcmp(title, "DESCRIPTION") == 0 || strcmp(title, "LABELS") == 0;
+        table_add_column(&changed, title, now->columns[c].right,
+            is_rare && now->columns[c].optional && w->widths[c] == 0);
         changed.columns[c].width = w->widths[c];
     }
     for (size_t r = 0; r < table_rows(now); r++)

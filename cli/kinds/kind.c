@@ -20,7 +20,7 @@ static const struct listed {
 static const struct command common[] = {
     {.name = "list",
         .help = "list MANY",
-        .options = LISTING | O_BIT(O_WHERE) | O_BIT(O_CURRENT),
+        .options = LISTING | O_BIT(O_WHERE) | O_BIT(O_SELECTOR) | O_BIT(O_CURRENT),
         .run = run_read,
         .method = "object.list",
         .build = build_list},

@@ -84,8 +84,9 @@ static const struct command commands[] = {
         .about = "--in and --out replace all rules of that direction. To keep the others, use "
                  "add-rule.",
         .example = "karctl firewall set https --in tcp=443 --in udp=443"},
-    {"add-rule", .help = "add rules to a firewall", ENTRIES_COMMAND("add", 0),
-        .example = "karctl firewall add-rule https --in tcp=8080-8090,from=10.0.0.0/8"},
+    {"add-rule", .help = "add rules to a firewall", ENTRIES_COMMAND("add", O_BIT(O_COMMENT)),
+        .example = "karctl firewall add-rule https --in tcp=8080-8090,from=10.0.0.0/8\n"
+                   "karctl firewall add-rule https --in tcp=22,from=192.0.2.7 --comment backup"},
     {"remove-rule", .help = "remove rules from a firewall",
         ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
         .about = "Established connections continue. The last outbound rule cannot be removed this "

@@ -34,7 +34,8 @@ static const struct command commands[] = {
     {"set", .about = "--forward replaces all forwards. To keep the others, use add-forward.",
         .example = "karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward "
                    "address=198.51.100.101,to=10.1.0.12"},
-    {"add-forward", .help = "add port forwards or floating addresses", ENTRIES_COMMAND("add", 0),
+    {"add-forward", .help = "add port forwards or floating addresses",
+        ENTRIES_COMMAND("add", O_BIT(O_COMMENT)),
         .example = "karctl router add-forward acme --forward tcp=8080,to=vm1:80"},
     {"remove-forward", .help = "remove port forwards or floating addresses",
         ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),

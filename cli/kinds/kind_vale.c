@@ -16,7 +16,7 @@ static const struct command commands[] = {
         .about = "A switch is labelled Fully Connected if it has guest ports and a parent, "
                  "Isolated if it has only guest ports, and Unused if it has none.",
         .example = "karctl vale list\nkarctl vale list --node n2 -o wide",
-        .options = LISTING,
+        .options = LISTING | O_BIT(O_SELECTOR),
         .run = run_read,
         .method = "vale.list",
         .build = build_nic_list,

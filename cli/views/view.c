@@ -68,7 +68,7 @@ void value_to_phrase(const struct value *v, struct buf *ret)
         return;
     }
     for (size_t i = 0; i < v->n; i++) {
-        if (is_usual(v->keys[i], v->v[i]))
+        if (is_usual(v->keys[i], v->v[i]) || v->v[i] == value_get(v, "comment"))
             continue;
         if (i > 0)
             buf_add_byte(ret, ' ');
@@ -80,6 +80,8 @@ void value_to_phrase(const struct value *v, struct buf *ret)
             buf_add_byte(ret, ' ');
         value_to_words(v->v[i], ",", ret);
     }
+    if (value_get_text(v, "comment"))
+        buf_printf(ret, "  # %s", value_get_text(v, "comment"));
 }
 
 void thing_to_title(const struct value *thing, struct buf *ret)
@@ -184,12 +186,53 @@ void view_keep_node(const struct view *v, struct value *result, const char *node
     }
 }
 
-static void add_row(
-    const struct view *v, const struct screen *s, const struct row *row, struct table *ret)
+/* Of an object, or of the nic object of an interface. Only -o wide shows all of a long text. */
+static void cell_annotation(struct table *t, const struct row *r, const char *field)
 {
-    for (const struct column *c = v->columns; c->title; c++)
+    enum { CHARACTERS_MAX = 40 };
+    const struct value *settings = value_get(r->thing, "settings");
+    struct buf b = BUF_INIT;
+    size_t n = 0;
+
+    value_to_words(value_get(value_get(settings ? settings : r->thing, "spec"), field), ",", &b);
+    const char *text = buf_cstr(&b);
+    for (unsigned i = 0; n < b.n && (r->screen->wide || i < CHARACTERS_MAX); i++)
+        do
+            n++;
+        while ((text[n] & 0xc0) == 0x80); /* the rest of a character in UTF-8 */
+    table_printf(t, STYLE_PLAIN, "%.*s%s", (int)n, text, n < b.n ? "..." : "");
+    buf_done(&b);
+}
+
+struct columns {
+    const struct column **v;
+    size_t n, cap;
+};
+
+/* The view's own, and in lists of objects their labels and description. */
+static struct columns columns_of(const struct view *v, const struct screen *s)
+{
+    static const struct column labels = {"LABELS", COL_MAYBE, cell_annotation, "labels"};
+    static const struct column description = {
+        "DESCRIPTION", COL_MAYBE | COL_SPARE, cell_annotation, "description"};
+    struct columns l = {0};
+    bool lacks_labels = s->wide;
+    const struct column *c = v->columns;
+
+    for (; c->title && !(c->flags & COL_BELOW); c++) {
+        lacks_labels &= strcmp(c->title, labels.title) != 0;
         if (!(c->flags & COL_WIDE) || s->wide)
-            c->cell(ret, row, c->arg);
+            VEC_PUSH(&l, c);
+    }
+    if (v->list && (strcmp(v->list, "objects") == 0 || strcmp(v->list, "nics") == 0)) {
+        if (lacks_labels)
+            VEC_PUSH(&l, &labels);
+        VEC_PUSH(&l, &description);
+    }
+    for (; c->title; c++)
+        if (!(c->flags & COL_WIDE) || s->wide)
+            VEC_PUSH(&l, c);
+    return l;
 }
 
 struct rows {
@@ -253,11 +296,11 @@ void view_to_table(
 {
     const struct value *list = v->list ? value_get(result, v->list) : result;
     struct rows rows = {0};
+    struct columns columns = columns_of(v, s);
 
     *ret = TABLE_INIT;
-    for (const struct column *c = v->columns; c->title; c++) {
-        if ((c->flags & COL_WIDE) && !s->wide)
-            continue;
+    for (size_t i = 0; i < columns.n; i++) {
+        const struct column *c = columns.v[i];
         table_add_column(ret, c->title, c->flags & COL_RIGHT, c->flags & COL_MAYBE);
         ret->columns[ret->columns_n - 1].spare = c->flags & COL_SPARE;
         ret->columns[ret->columns_n - 1].below = c->flags & COL_BELOW;
@@ -267,6 +310,8 @@ void view_to_table(
     if (v->by_name && rows.n > 1)
         qsort(rows.v, rows.n, sizeof(*rows.v), row_cmp);
     for (size_t i = 0; i < rows.n; i++)
-        add_row(v, s, &rows.v[i], ret);
+        for (size_t k = 0; k < columns.n; k++)
+            columns.v[k]->cell(ret, &rows.v[i], columns.v[k]->arg);
+    free(columns.v);
     free(rows.v);
 }

@@ -387,7 +387,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-selector*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl nic list
@@ -417,7 +417,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*, *\-\-tso*, *\-\-gso*, *\-\-gro*, *\-\-lro*, *\-\-rx\-checksum*, *\-\-tx\-checksum*, *\-\-scatter\-gather*, *\-\-tunnel\-offload*, *\-\-vlan\-offload*, *\-\-channels*, *\-\-rx\-ring*, *\-\-tx\-ring*, *\-\-adaptive\-rx*, *\-\-adaptive\-tx*, *\-\-rx\-usecs*, *\-\-tx\-usecs*, *\-\-rx\-frames*, *\-\-tx\-frames*, *\-\-rps*, *\-\-xps*, *\-\-irq\-affinity*, *\-\-sriov\-vfs*, *\-\-vf*.
+	Fields (see *\-\-help*): *\-\-mtu*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-dns*, *\-\-dns\-search*, *\-\-tso*, *\-\-gso*, *\-\-gro*, *\-\-lro*, *\-\-rx\-checksum*, *\-\-tx\-checksum*, *\-\-scatter\-gather*, *\-\-tunnel\-offload*, *\-\-vlan\-offload*, *\-\-channels*, *\-\-rx\-ring*, *\-\-tx\-ring*, *\-\-adaptive\-rx*, *\-\-adaptive\-tx*, *\-\-rx\-usecs*, *\-\-tx\-usecs*, *\-\-rx\-frames*, *\-\-tx\-frames*, *\-\-rps*, *\-\-xps*, *\-\-irq\-affinity*, *\-\-sriov\-vfs*, *\-\-vf*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -461,7 +461,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl bond list
@@ -488,7 +488,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -503,7 +503,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-members*, *\-\-mode*, *\-\-hash\-policy*, *\-\-lacp*, *\-\-lacp\-rate*, *\-\-min\-links*, *\-\-miimon*, *\-\-updelay*, *\-\-downdelay*, *\-\-arp\-interval*, *\-\-arp\-ip\-target*, *\-\-arp\-validate*, *\-\-primary*, *\-\-mac*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -560,7 +560,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl vlan list
@@ -585,7 +585,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-parent*, *\-\-tag*, *\-\-protocol*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-parent*, *\-\-tag*, *\-\-protocol*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -600,7 +600,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -657,7 +657,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl loopback list
@@ -684,7 +684,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*.
+	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -698,7 +698,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*.
+	Fields (see *\-\-help*): *\-\-address*, *\-\-address\-pool*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -754,7 +754,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl firewall list
@@ -781,7 +781,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
+	Fields (see *\-\-help*): *\-\-in*, *\-\-out*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -798,7 +798,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
+	Fields (see *\-\-help*): *\-\-in*, *\-\-out*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -809,12 +809,16 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl firewall add\-rule NAME \[options\]*
 	Add rules to a firewall.
 
+	*\-\-comment* _TEXT_
+		The comment of the given entries, also of those that exist; an empty text removes it.
+
 	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl firewall add-rule https --in tcp=8080-8090,from=10.0.0.0/8
+	karctl firewall add-rule https --in tcp=22,from=192.0.2.7 --comment backup
 	```
 
 *karctl firewall remove\-rule NAME \[options\]*
@@ -876,7 +880,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl router list
@@ -903,7 +907,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -920,7 +924,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -930,6 +934,9 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl router add\-forward NAME \[options\]*
 	Add port forwards or floating addresses.
+
+	*\-\-comment* _TEXT_
+		The comment of the given entries, also of those that exist; an empty text removes it.
 
 	Fields (see *\-\-help*): *\-\-forward*.
 
@@ -996,7 +1003,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl overlay list
@@ -1025,7 +1032,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*.
+	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1039,7 +1046,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*.
+	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1121,7 +1128,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl switch list
@@ -1171,7 +1178,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1186,7 +1193,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*.
+	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1246,7 +1253,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-output*, *\-\-watch*.
+	Common options: *\-\-selector*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl vale list
@@ -1304,7 +1311,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-vlan*, *\-\-overlay*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*, *\-\-backend*.
+	Fields (see *\-\-help*): *\-\-vlan*, *\-\-overlay*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*, *\-\-backend*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1320,7 +1327,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-vlan*, *\-\-overlay*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*.
+	Fields (see *\-\-help*): *\-\-vlan*, *\-\-overlay*, *\-\-cpu*, *\-\-batch*, *\-\-ring*, *\-\-spin\-us*, *\-\-ageing\-s*, *\-\-flood\-pps*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1392,7 +1399,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl port list
@@ -1420,7 +1427,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1437,7 +1444,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1512,7 +1519,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl route list
@@ -1539,7 +1546,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-type*, *\-\-metric*, *\-\-table*.
+	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-type*, *\-\-metric*, *\-\-table*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1556,7 +1563,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-type*, *\-\-metric*, *\-\-table*.
+	Fields (see *\-\-help*): *\-\-to*, *\-\-via*, *\-\-type*, *\-\-metric*, *\-\-table*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1611,7 +1618,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl rule list
@@ -1638,7 +1645,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-priority*, *\-\-from*, *\-\-to*, *\-\-table*, *\-\-action*, *\-\-family*, *\-\-iif*, *\-\-oif*, *\-\-fwmark*, *\-\-fwmask*, *\-\-invert*, *\-\-suppress\-prefix*.
+	Fields (see *\-\-help*): *\-\-priority*, *\-\-from*, *\-\-to*, *\-\-table*, *\-\-action*, *\-\-family*, *\-\-iif*, *\-\-oif*, *\-\-fwmark*, *\-\-fwmask*, *\-\-invert*, *\-\-suppress\-prefix*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1652,7 +1659,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-priority*, *\-\-from*, *\-\-to*, *\-\-table*, *\-\-action*, *\-\-family*, *\-\-iif*, *\-\-oif*, *\-\-fwmark*, *\-\-fwmask*, *\-\-invert*, *\-\-suppress\-prefix*.
+	Fields (see *\-\-help*): *\-\-priority*, *\-\-from*, *\-\-to*, *\-\-table*, *\-\-action*, *\-\-family*, *\-\-iif*, *\-\-oif*, *\-\-fwmark*, *\-\-fwmask*, *\-\-invert*, *\-\-suppress\-prefix*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1712,7 +1719,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl cluster set \[options\]*
 	Change the cluster's settings.
 
-	Fields (see *\-\-help*): *\-\-vni\-range*, *\-\-vni\-pool*, *\-\-subnet\-pool*, *\-\-switches\-per\-node\-max*, *\-\-routed\-overlays\-per\-node\-max*, *\-\-vlan\-tags\-unique*, *\-\-probe\-targets*, *\-\-history\-days*, *\-\-history\-mib*.
+	Fields (see *\-\-help*): *\-\-vni\-range*, *\-\-vni\-pool*, *\-\-subnet\-pool*, *\-\-switches\-per\-node\-max*, *\-\-routed\-overlays\-per\-node\-max*, *\-\-vlan\-tags\-unique*, *\-\-probe\-targets*, *\-\-history\-days*, *\-\-history\-mib*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1744,7 +1751,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		List only objects on NODE.
 
-	Common options: *\-\-where*, *\-\-current*, *\-\-output*, *\-\-watch*.
+	Common options: *\-\-where*, *\-\-selector*, *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl node list
@@ -1765,7 +1772,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl node set NAME \[options\]*
 	Set a node's labels, roles and management interface.
 
-	Fields (see *\-\-help*): *\-\-label*, *\-\-role*, *\-\-management*.
+	Fields (see *\-\-help*): *\-\-label*, *\-\-role*, *\-\-management*, *\-\-description*.
 
 	Common options: *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -2304,6 +2311,9 @@ A change that touches the management interface, an SSH session, the default rout
 
 *\-\-where* _FIELD=VALUE_
 	List only objects whose field has or contains VALUE; repeat for other fields.
+
+*\-l*, *\-\-selector* _SELECTOR_
+	List only objects whose labels match, such as env=prod,tier!=db.
 
 *\-\-current*
 	First get all acknowledged changes; exit with 4 if this node is cut off.

@@ -78,6 +78,7 @@ struct agent_list_ask { /* any member may be NULL or 0 */
     const struct kind_info *kind;
     const char *node, *source;
     const struct value *where; /* a map from fields of the kind to values */
+    const char *selector;      /* of labels, in normal form */
     const object_id *after;
     unsigned limit;
     bool without_live;
@@ -101,6 +102,7 @@ enum { API_MACS_MAX = 10000, API_MACS_OTHERWISE = 1000 }; /* rows of one answer 
 struct agent_vale_ask { /* copied */
     enum agent_vale_question { ASK_VALE_LIST, ASK_VALE_STATS, ASK_VALE_MACS } question;
     const char *name, *node; /* NULL: all */
+    const char *selector;    /* of labels, in normal form; NULL: all */
     unsigned limit;          /* of addresses */
     bool here;               /* another node asks for this one's part */
 };

@@ -1,9 +1,12 @@
 /* api_nic.c: the physical interfaces, found and never made. */
 #include "api/methods.h"
+#include "api/selector_param.h"
+#include "schema/label_selector.h"
 #include "schema/object.h"
 
 static const struct method_param list_params[] = {
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to query; default: this node"},
+    PARAM_OF_SELECTOR,
     {NULL},
 };
 
@@ -15,12 +18,29 @@ static const struct method_param show_params[] = {
     {NULL},
 };
 
+/* The labels of an interface are those of its nic object. */
+static void keep_selected(struct value *result, const char *selector)
+{
+    const struct value *all = value_get(result, "nics");
+    struct value *kept = value_list();
+    for (size_t i = 0; value_is(all, VALUE_LIST) && i < all->n; i++) {
+        const struct value *spec = value_get(value_get(all->v[i], "settings"), "spec");
+        if (label_selector_match(selector, value_get(spec, "labels")))
+            value_add(kept, value_clone(all->v[i]));
+    }
+    value_set(result, "nics", kept);
+}
+
 static void run_list(struct api_call *call, struct value *params)
 {
+    if (!api_selector(call, params))
+        return;
     struct agent_api *a = api_agent(call);
     struct value *v = NULL;
     struct err e = {0};
     int r = a->nic_list(a->ctx, value_get_text(params, "node"), &v, &e);
+    if (r == 0 && value_get_text(params, "selector"))
+        keep_selected(v, value_get_text(params, "selector"));
     api_answer(call, r, v, &e);
 }
 

@@ -1,6 +1,10 @@
 /* api_object.c: the objects, as they are wanted and as they are. */
+#include <stdlib.h>
+
 #include "api/methods.h"
+#include "api/selector_param.h"
 #include "schema/action.h"
+#include "schema/label_selector.h"
 #include "schema/object.h"
 
 static const struct method_param list_params[] = {
@@ -10,6 +14,7 @@ static const struct method_param list_params[] = {
     {"source", VALUE_TEXT, false, 1, SOURCE_MAX, "only objects with this source"},
     {"where", VALUE_MAP, false, 0, 16,
         "with kind: only objects whose fields have or contain these values"},
+    PARAM_OF_SELECTOR,
     {"limit", VALUE_INT, false, 1, 10000, "size of a page; pages are ordered by ID"},
     {"after", VALUE_TEXT, false, 0, 0, "the member next of the previous page"},
     {"live", VALUE_BOOL, false, 0, 0, "false: omit the live state and counters, which is faster"},
@@ -27,10 +32,26 @@ static const struct method_param show_params[] = {
     {NULL},
 };
 
+bool api_selector(struct api_call *call, struct value *params)
+{
+    const char *text = value_get_text(params, "selector");
+    char *selector = NULL;
+    struct err e = {0};
+    int r = text ? label_selector_parse(text, "selector", &selector, &e) : 0;
+    if (r < 0) {
+        err_at(&e, "/selector");
+        api_fail(call, &e);
+        return false;
+    }
+    value_set_text(params, "selector", selector);
+    free(selector);
+    return true;
+}
+
 static void run_list(struct api_call *call, struct value *params)
 {
     const struct kind_info *kind;
-    if (!api_kind(call, params, "kind", &kind))
+    if (!api_kind(call, params, "kind", &kind) || !api_selector(call, params))
         return;
     struct agent_api *a = api_agent(call);
     struct value *v = NULL;
@@ -41,6 +62,7 @@ static void run_list(struct api_call *call, struct value *params)
         .node = node,
         .source = value_get_text(params, "source"),
         .where = value_is(where, VALUE_MAP) ? where : NULL,
+        .selector = value_get_text(params, "selector"),
         .limit = (unsigned)value_get_int(params, "limit", 0),
         .without_live = !value_get_bool(params, "live", true)};
     object_id after;

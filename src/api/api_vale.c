@@ -1,10 +1,12 @@
 /* api_vale.c: the fast switches of all nodes. */
 #include "api/methods.h"
+#include "api/selector_param.h"
 #include "schema/object.h"
 
 static const struct method_param list_params[] = {
     {"name", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this fast switch"},
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "only entries of this node"},
+    PARAM_OF_SELECTOR,
     {NULL},
 };
 
@@ -15,15 +17,17 @@ static const struct method_param macs_params[] = {
     {NULL},
 };
 
-static void run(
-    struct api_call *call, const struct value *params, enum agent_vale_question question)
+static void run(struct api_call *call, struct value *params, enum agent_vale_question question)
 {
+    if (!api_selector(call, params))
+        return;
     struct agent_api *a = api_agent(call);
     struct agent_sink sink = api_sink(call);
     struct agent_vale_ask ask = {
         .question = question,
         .name = value_get_text(params, "name"),
         .node = value_get_text(params, "node"),
+        .selector = value_get_text(params, "selector"),
         .limit = (unsigned)value_get_int(params, "limit", API_MACS_OTHERWISE),
         .here = api_peer(call)->is_node,
     };

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "libvirt/spec.h"
+#include "schema/annotation.h"
 
 /* Evidence that a port is the domain's; a higher bit outweighs all lower ones. */
 enum {
@@ -70,7 +71,7 @@ struct value *arrival_copy(const struct value *port, const struct value *wanted)
 static bool same_copy(const struct value *a, const struct value *b)
 {
     struct value *x = arrival_copy(a, NULL), *y = arrival_copy(b, NULL);
-    bool same = value_equal(x, y);
+    bool same = settings_equal(schema_kinds[KIND_PORT].fields, x, y);
     value_free(x);
     value_free(y);
     return same;

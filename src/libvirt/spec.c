@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "libvirt/domain.h"
+#include "schema/annotation.h"
 
 const char *spec_type(const struct value *spec)
 {
@@ -42,7 +43,7 @@ bool spec_asks_for(const struct value *wanted, const struct value *spec)
         value_set(both[i], "assigned_mac", NULL);
         value_set(both[i], "assigned_address", NULL);
     }
-    bool same = value_equal(both[0], both[1]);
+    bool same = settings_equal(schema_kinds[KIND_PORT].fields, both[0], both[1]);
     value_free(both[0]);
     value_free(both[1]);
     return same;

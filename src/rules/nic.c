@@ -3,11 +3,12 @@
 
 #include "intent/kinds/nic.h"
 #include "rules/kind.h"
+#include "schema/annotation.h"
 
 /* Without settings it takes nothing: that is how it is given up. */
 static void takes_of_nic(struct site *s, const struct object *o)
 {
-    if (o->spec->n == 0)
+    if (settings_are_empty(schema_kinds[KIND_NIC].fields, o->spec))
         return;
     site_add_name(s, o, TAKE_ITSELF, "/name", intent_ifname(s->in, s->node, o->name));
     site_add_addresses(s, o);

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "intent/kinds/router.h"
 #include "rules/kind.h"
+#include "schema/annotation.h"
 
 /* Deepest: VLAN, overlay, switch on the overlay, port. */
 enum { USE_DEPTH_MAX = 4 };
@@ -129,7 +130,7 @@ static bool fields_changed(const struct rules *r, const char *node, struct words
     bool any = false;
     for (const struct field *f = kind->fields; f->name; f++) {
         bool is_guests = strstr(f->name, "subnet") && overlay_is_routed(after);
-        if (is_unnoticed(f) && !is_guests)
+        if (field_is_annotation(f) || (is_unnoticed(f) && !is_guests))
             continue;
         if (node ? value_equal(schema_value(kind, before->spec, f->name, node),
                        schema_value(kind, after->spec, f->name, node))

@@ -13,7 +13,16 @@ static void add_scalar(const struct value *v, struct buf *ret)
         buf_add_str(ret, v->b ? "true" : "false");
 }
 
-void command_value(const struct value *v, struct buf *ret)
+static void add_comment(const char *text, struct buf *ret)
+{
+    bool quoted = strpbrk(text, " ,;\"'") != NULL;
+    buf_add_str(ret, quoted ? "\"" : "");
+    for (const char *p = text; *p; p++)
+        buf_printf(ret, "%s%c", quoted && (*p == '"' || *p == '\\') ? "\\" : "", *p);
+    buf_add_str(ret, quoted ? "\"" : "");
+}
+
+static void add_members(const struct value *v, bool is_entry, struct buf *ret)
 {
     bool list = value_is(v, VALUE_LIST), map = value_is(v, VALUE_MAP);
     if (!list && !map) {
@@ -28,9 +37,17 @@ void command_value(const struct value *v, struct buf *ret)
                 buf_add_byte(ret, ',');
             if (map)
                 buf_printf(ret, "%s=", v->keys[i]);
-            command_value(several ? child->v[k] : child, ret);
+            if (is_entry && map && child->type == VALUE_TEXT && strcmp(v->keys[i], "comment") == 0)
+                add_comment(child->s, ret);
+            else
+                add_members(several ? child->v[k] : child, false, ret);
         }
     }
+}
+
+void command_value(const struct value *v, struct buf *ret)
+{
+    add_members(v, false, ret);
 }
 
 void command_word(const char *word, struct buf *ret)
@@ -75,18 +92,20 @@ static void add_flag(struct buf *ret, const char *no, const char *field, bool en
     }
 }
 
-static void add_value(struct buf *ret, const char *field, bool entries, const struct value *v)
+static void add_value(
+    struct buf *ret, const char *field, const struct field *f, const struct value *v)
 {
     struct buf text = BUF_INIT;
-    command_value(v, &text);
-    add_flag(ret, "", field, entries);
+    bool is_entry = f && f->type == F_STRUCT;
+    add_members(v, is_entry, &text);
+    add_flag(ret, "", field, is_entry || (f && f->flags & FIELD_MAP));
     add_word(ret, buf_cstr(&text));
     buf_done(&text);
 }
 
 void command_add_option(const char *name, const struct value *v, struct buf *ret)
 {
-    add_value(ret, name, false, v);
+    add_value(ret, name, NULL, v);
 }
 
 void command_add_field(const struct field *f, const struct value *v, struct buf *ret)
@@ -95,8 +114,8 @@ void command_add_field(const struct field *f, const struct value *v, struct buf 
         add_flag(ret, v->b ? "" : "no-", f->name, false);
     } else if (f->type == F_STRUCT && value_is(v, VALUE_LIST)) {
         for (size_t i = 0; i < v->n; i++)
-            add_value(ret, f->name, true, v->v[i]);
+            add_value(ret, f->name, f, v->v[i]);
     } else {
-        add_value(ret, f->name, f->flags & FIELD_MAP, v);
+        add_value(ret, f->name, f, v);
     }
 }

@@ -5,6 +5,7 @@
 #ifndef KAR_SCHEMA_FIELDS_H
 #define KAR_SCHEMA_FIELDS_H
 
+#include "schema/annotation.h"
 #include "schema/schema.h"
 
 extern const struct field cluster_fields[], node_fields[], nic_fields[], bond_fields[],
@@ -70,12 +71,30 @@ enum {
 #define GROUP_SECURITY "Security and limits"
 #define GROUP_EXIT "Exit settings"
 #define GROUP_TUNING "Performance"
+/* field_is_annotation compares their addresses. */
+extern const char GROUP_ANNOTATIONS[], LABEL_COMMENT[];
 
 /* clang-format off */
 /* The release that introduced a row, by the nodes that need it (level.h). */
 #define SINCE(release) .since = {LEVEL_##release, SCOPE_ALL_NODES}
 #define SINCE_ON_NODE(release) .since = {LEVEL_##release, SCOPE_ITS_NODES}
 #define SINCE_OPTIONAL(release) .since = {LEVEL_##release, SCOPE_NO_NODES}
+
+/* All nodes need the release: an older one refuses to edit an object with a field that it does not
+ * know, and takes a firewall rule with such a member to allow nothing. */
+#define DESCRIPTION_FIELD \
+    {"description", F_TEXT, SCOPED, {0, ANNOTATION_TEXT_MAX}, \
+     SINCE(0_4), .label = "description", .group = GROUP_ANNOTATIONS, \
+     .help = "one line of free text, shown in lists"}
+#define ANNOTATION_FIELDS \
+    DESCRIPTION_FIELD, \
+    {"labels", F_TEXT, MAP | SCOPED, {0, 63}, \
+     SINCE(0_4), .label = "labels", .group = GROUP_ANNOTATIONS, \
+     .help = "labels by which lists select objects, such as env=prod"}
+#define COMMENT_FIELD \
+    {"comment", F_TEXT, 0, {0, ANNOTATION_TEXT_MAX}, \
+     SINCE(0_4), .label = LABEL_COMMENT, \
+     .help = "one line of free text; entries that differ only in it count as the same"}
 
 /* The same in all kinds that have a gateway. */
 #define PEER_FIELD(flags) \

@@ -35,6 +35,7 @@ const struct field cluster_fields[] = {
      SINCE_OPTIONAL(0_4), .label = "size of history",
      .help = "MiB of the newest changes that remain in the history; changes beyond that may be compacted before "
              "history_days have passed"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
@@ -88,6 +89,7 @@ const struct field node_fields[] = {
     {"drained_by", F_TEXT, READ_ONLY, {0, PAUSED_BY_MAX},
      SINCE(0_3), .label = "drained by",
      .help = "user who drained the node"},
+    DESCRIPTION_FIELD,
     END_OF_FIELDS,
 };
 /* clang-format on */

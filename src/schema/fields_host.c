@@ -84,6 +84,7 @@ const struct field bond_fields[] = {
      .label = "adopt the existing interface", .group = GROUP_ADVANCED,
      .help = "manage the existing bond of this name, and leave it in place when the object is deleted"},
     DNS_FIELDS(PER_NODE),
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
@@ -121,6 +122,7 @@ const struct field vlan_fields[] = {
      SINCE_ON_NODE(0_2), .label = "adopt the existing interface", .group = GROUP_ADVANCED,
      .help = "manage the existing VLAN interface of this name, and leave it in place when the object is deleted"},
     DNS_FIELDS(PER_NODE),
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
@@ -129,6 +131,7 @@ const struct field loopback_fields[] = {
      .label = "IP addresses",
      .help = "static addresses with prefix length: /32, or /128 for IPv6"},
     POOL_FIELDS,
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
@@ -151,6 +154,7 @@ const struct field route_fields[] = {
     {"table", F_TABLE, 0, {1, UINT32_MAX}, DEFAULT_TEXT("main"), .acts = "RTA_TABLE",
      .label = "routing table", .group = GROUP_ADVANCED,
      .help = "routing table: main, default, or a table number"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
@@ -191,6 +195,7 @@ const struct field rule_fields[] = {
     {"suppress_prefix", F_UINT, 0, {0, 128}, .unit = "bits", .acts = "FRA_SUPPRESS_PREFIXLEN",
      .label = "suppressed prefix length", .group = GROUP_ADVANCED,
      .help = "ignore routes of the table with at most this prefix length; 0 ignores default routes"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 /* clang-format on */

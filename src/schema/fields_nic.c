@@ -103,6 +103,7 @@ const struct field nic_fields[] = {
     {"vfs", F_STRUCT, LIST, .fields = vf_fields, .acts = "IFLA_VFINFO_LIST",
      SINCE(0_3), .label = "virtual functions", .group = SRIOV,
      .help = "settings of single virtual functions"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 /* clang-format on */

@@ -122,6 +122,7 @@ const struct field overlay_fields[] = {
      SINCE(0_3), .label = "encrypt with WireGuard",
      .help = "encrypt the tunnels with WireGuard (UDP port 8749), which lowers the automatic MTU by 80; only for VXLAN "
              "between nodes of the cluster"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 /* clang-format on */

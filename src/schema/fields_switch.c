@@ -57,6 +57,7 @@ const struct field switch_fields[] = {
      SINCE_ON_NODE(0_2), .label = "adopt the existing interface", .group = GROUP_ADVANCED,
      .help = "manage the existing bridge of this name, and leave it in place when the object is deleted"},
     DNS_FIELDS(PER_NODE),
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
@@ -91,6 +92,7 @@ const struct field vale_fields[] = {
     {"backend", F_ENUM, IMMUTABLE, .of = vale_backends, DEFAULT_TEXT("embedded"),
      .label = "backend", .group = GROUP_ADVANCED,
      .help = "data plane: embedded (the kard-vale service), or netmap (the kernel's VALE)"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
@@ -184,6 +186,7 @@ const struct field port_fields[] = {
     {"mirror", F_REF, SCOPED, .refs = K(PORT), .acts = "tc mirred",
      SINCE(0_3), .label = "mirror to port", .group = GROUP_SECURITY,
      .help = "port on the same node that receives a copy of every frame to and from this port"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 /* clang-format on */

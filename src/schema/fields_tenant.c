@@ -24,6 +24,7 @@ static const struct field forward_fields[] = {
     {"family", F_ENUM, 0, .of = schema_ip_families,
      SINCE(0_4), .label = "IP family",
      .help = "which address of a named port is the target; unset: the family of the outside address, or else ipv4"},
+    COMMENT_FIELD,
     END_OF_FIELDS,
 };
 
@@ -67,6 +68,7 @@ const struct field router_fields[] = {
     {"vni", F_VNI, IMMUTABLE | RECREATES | SCOPED, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
      .label = "VNI", .group = GROUP_ADVANCED,
      .help = "VNI of the traffic to and from exit nodes, unique in the cluster: auto, the name of a VNI pool, or a number"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
@@ -86,6 +88,7 @@ static const struct field in_fields[] = {
     {"from", F_PEER, LIST, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
      .label = "sources",
      .help = "addresses, subnets, overlays (their subnets) or firewalls (the addresses of their ports); unset: any"},
+    COMMENT_FIELD,
     END_OF_FIELDS,
 };
 
@@ -94,6 +97,7 @@ static const struct field out_fields[] = {
     {"to", F_PEER, LIST, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
      .label = "destinations",
      .help = "addresses, subnets, overlays (their subnets) or firewalls (the addresses of their ports); unset: any"},
+    COMMENT_FIELD,
     END_OF_FIELDS,
 };
 
@@ -105,6 +109,7 @@ const struct field firewall_fields[] = {
      .label = "outbound rules",
      .help = "connections that the guest may open; all, if none of its firewalls has such rules; the rule `to: none` "
              "allows nothing"},
+    ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 /* clang-format on */

@@ -1,34 +1,12 @@
 /* nodes.c: which nodes an object stands on.
  *
- * Owns the words for it: all, names, selectors. A selector is a list of terms that must all hold,
- * LABEL=VALUE or LABEL!=VALUE; a node without the label differs from every value. */
+ * Owns the words for it: all, names, or a selector (label_selector.h). */
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "schema/label_selector.h"
 #include "schema/object.h"
-
-enum { SELECTOR_TERMS_MAX = 16 };
-
-static int text_cmp(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
-/* Sorts, and drops what comes twice. Returns how many are left. */
-static size_t texts_unique(char **v, size_t n)
-{
-    size_t kept = 0;
-    qsort(v, n, sizeof(*v), text_cmp);
-    for (size_t i = 0; i < n; i++) {
-        if (kept > 0 && strcmp(v[kept - 1], v[i]) == 0)
-            free(v[i]);
-        else
-            v[kept++] = v[i];
-    }
-    return kept;
-}
 
 static int nodes_name_invalid(const char *name, struct err *e)
 {
@@ -38,88 +16,6 @@ static int nodes_name_invalid(const char *name, struct err *e)
                                        "63 characters from A-Z a-z 0-9 . -",
         fix("use node names, all, or a selector such as rack=a"));
 }
-
-/* --- selectors --- */
-
-struct term {
-    char label[LABEL_MAX + 1], value[LABEL_MAX + 1];
-    bool equal;
-};
-
-/* One term of n bytes. */
-static bool term_parse(const char *s, size_t n, struct term *ret)
-{
-    const char *equals = memchr(s, '=', n);
-    if (!equals)
-        return false;
-    ret->equal = equals == s || equals[-1] != '!';
-    size_t label_n = (size_t)(equals - s) - !ret->equal, value_n = n - (size_t)(equals - s) - 1;
-    if (label_n > LABEL_MAX || value_n > LABEL_MAX || value_n == 0)
-        return false;
-    memcpy(ret->label, s, label_n);
-    ret->label[label_n] = 0;
-    memcpy(ret->value, equals + 1, value_n);
-    ret->value[value_n] = 0;
-    return schema_label_valid(ret->label) && !strchr(ret->value, '=') &&
-           utf8_printable(ret->value, value_n);
-}
-
-static char *term_format(const struct term *t)
-{
-    return mem_printf("%s%s%s", t->label, t->equal ? "=" : "!=", t->value);
-}
-
-static int selector_invalid(const char *text, struct err *e)
-{
-    return err_set(e, ERR_NAME_INVALID, what("%.64s is not a valid node selector", text),
-        why("a selector has up to %d comma-separated terms of the form LABEL=VALUE or LABEL!=VALUE",
-            SELECTOR_TERMS_MAX),
-        fix("use a selector such as rack=a or rack=a,tier!=x"));
-}
-
-static int selector_parse(const char *text, struct nodes *ret, struct err *e)
-{
-    char *terms[SELECTOR_TERMS_MAX];
-    size_t n = 0;
-    bool good = true;
-    for (const char *s = text; good && s; s = strchr(s, ',') ? strchr(s, ',') + 1 : NULL) {
-        struct term t;
-        s += strspn(s, " ");
-        size_t bytes = strcspn(s, ",");
-        while (bytes > 0 && s[bytes - 1] == ' ')
-            bytes--;
-        good = n < SELECTOR_TERMS_MAX && term_parse(s, bytes, &t);
-        if (good)
-            terms[n++] = term_format(&t);
-    }
-    n = texts_unique(terms, n);
-    struct buf b = BUF_INIT;
-    for (size_t i = 0; i < n; i++) {
-        buf_printf(&b, "%s%s", i ? "," : "", terms[i]);
-        free(terms[i]);
-    }
-    if (!good) {
-        buf_done(&b);
-        return selector_invalid(text, e);
-    }
-    *ret = (struct nodes){.type = NODES_SELECTOR, .selector = buf_take(&b)};
-    return 0;
-}
-
-static bool selector_match(const char *selector, const struct value *labels)
-{
-    for (const char *s = selector; s; s = strchr(s, ',') ? strchr(s, ',') + 1 : NULL) {
-        struct term t;
-        if (!term_parse(s, strcspn(s, ","), &t))
-            return false;
-        const char *has = value_get_text(labels, t.label);
-        if ((has && strcmp(has, t.value) == 0) != t.equal)
-            return false;
-    }
-    return true;
-}
-
-/* --- names --- */
 
 struct node_names {
     char **v;
@@ -185,8 +81,13 @@ int nodes_parse(const struct value *v, struct nodes *ret, struct err *e)
         *ret = (struct nodes){.type = NODES_ALL};
         return 0;
     }
-    if (value_is(v, VALUE_TEXT) && strchr(v->s, '='))
-        return selector_parse(v->s, ret, e);
+    if (value_is(v, VALUE_TEXT) && strchr(v->s, '=')) {
+        char *selector;
+        r = label_selector_parse(v->s, "node selector", &selector, e);
+        if (r == 0)
+            *ret = (struct nodes){.type = NODES_SELECTOR, .selector = selector};
+        return r;
+    }
     if (value_is(v, VALUE_TEXT))
         r = node_names_from_text(v->s, &l, e);
     else if (value_is(v, VALUE_LIST))
@@ -236,8 +137,8 @@ bool nodes_match(const struct nodes *n, const char *node_name, const struct valu
     if (n->type == NODES_ALL)
         return true;
     if (n->type == NODES_SELECTOR)
-        return selector_match(n->selector, labels);
-    return n->n > 0 && bsearch(&node_name, n->names, n->n, sizeof(*n->names), text_cmp);
+        return label_selector_match(n->selector, labels);
+    return n->n > 0 && bsearch(&node_name, n->names, n->n, sizeof(*n->names), texts_cmp);
 }
 
 void nodes_done(struct nodes *n)

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "schema/annotation.h"
 #include "schema/command_line.h"
 #include "schema/schema_walk.h"
 
@@ -41,12 +42,27 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
     return 0;
 }
 
-static bool list_has(const struct value *list, const struct value *entry)
+/* The entry of the list that differs from `entry` in its comment at most; NULL: none. */
+static struct value *list_find(
+    const struct field *f, const struct value *list, const struct value *entry)
 {
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
-        if (value_equal(list->v[i], entry))
-            return true;
-    return false;
+        if (f->fields ? settings_equal(f->fields, list->v[i], entry)
+                      : value_equal(list->v[i], entry))
+            return list->v[i];
+    return NULL;
+}
+
+/* `raw` is the entry as it was given: an empty comment, which removes one, has no normal form. */
+static void list_add(
+    const struct field *f, struct value *list, const struct value *entry, const struct value *raw)
+{
+    struct value *same = list_find(f, list, entry);
+    const struct value *comment = value_get(entry, "comment");
+    if (!same)
+        value_add(list, value_clone(entry));
+    else if (comment || value_get(raw, "comment"))
+        value_set(same, "comment", comment ? value_clone(comment) : NULL);
 }
 
 static int refuse_absent(const struct field *f, const struct value *entry, struct err *e)
@@ -54,7 +70,7 @@ static int refuse_absent(const struct field *f, const struct value *entry, struc
     struct buf text = BUF_INIT;
     command_value(entry, &text);
     int r = err_set(e, ERR_NOT_FOUND, what("%s has no entry %.120s", f->name, buf_cstr(&text)),
-        why("an entry is removed only if all of its members match"),
+        why("an entry is removed only if all of its members match, except for a comment"),
         fix("give the entry exactly as the object shows it"));
     err_detail(e, "entry-absent");
     buf_done(&text);
@@ -62,20 +78,19 @@ static int refuse_absent(const struct field *f, const struct value *entry, struc
 }
 
 static int edit_list(const struct field *f, struct value *spec, const struct value *entries,
-    enum patch_mode mode, struct err *e)
+    const struct value *raw, enum patch_mode mode, struct err *e)
 {
     const struct value *was = value_get(spec, f->name);
     bool removes = mode != PATCH_ADD;
     for (size_t i = 0; mode == PATCH_REMOVE && i < entries->n; i++)
-        if (!list_has(was, entries->v[i]))
+        if (!list_find(f, was, entries->v[i]))
             return refuse_absent(f, entries->v[i], e);
     struct value *list = value_list();
     for (size_t i = 0; value_is(was, VALUE_LIST) && i < was->n; i++)
-        if (!removes || !list_has(entries, was->v[i]))
+        if (!removes || !list_find(f, entries, was->v[i]))
             value_add(list, value_clone(was->v[i]));
     for (size_t i = 0; !removes && i < entries->n; i++)
-        if (!list_has(list, entries->v[i]))
-            value_add(list, value_clone(entries->v[i]));
+        list_add(f, list, entries->v[i], raw->type == VALUE_LIST && i < raw->n ? raw->v[i] : raw);
     value_set(spec, f->name, list);
     return 0;
 }
@@ -91,7 +106,7 @@ static int edit_field(const struct kind_info *kind, const struct field *f, struc
     if (r < 0)
         *e = errs.v[0];
     else if (entries)
-        r = edit_list(f, spec, entries, mode, e);
+        r = edit_list(f, spec, entries, raw, mode, e);
     value_free(entries);
     buf_done(&c.at);
     errs_done(&errs);

@@ -14,7 +14,8 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
     const struct value *patch, struct err *e);
 enum patch_mode { PATCH_ADD, PATCH_REMOVE, PATCH_REMOVE_IF_PRESENT };
 /* Adds the entries of each list in `entries` to the same list of the spec, unless they are there,
- * or removes them. On failure the spec may be half edited. Errors: those of schema_check;
+ * or removes them. Comments are not compared: adding an entry that is there sets its comment, if
+ * it has that member. On failure the spec may be half edited. Errors: those of schema_check;
  * ERR_FIELD_TYPE: a field is no list; ERR_NOT_FOUND: an entry for PATCH_REMOVE. */
 int patch_entries(const struct kind_info *kind, struct value *spec, const struct value *entries,
     enum patch_mode mode, struct err *e);

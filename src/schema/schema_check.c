@@ -10,6 +10,7 @@
 #include "base/map.h"
 #include "base/utf8.h"
 #include "schema/action.h"
+#include "schema/annotation.h"
 #include "schema/fields.h"
 #include "schema/schema_walk.h"
 
@@ -76,6 +77,11 @@ static struct value *check_struct(struct check *c, const struct field *f, const 
     c->first = 0;
     c->inside = f;
     struct value *out = check_fields(c, f->fields, v);
+    if (c->first == 0 && out->n > 0 && settings_are_empty(f->fields, out))
+        check_refuse(c, f, ERR_FIELD_MISSING, what("an entry of %s has only a comment", f->name),
+            "a rule without a protocol and a peer would allow everything",
+            "move the comment into the rule that it describes; to allow everything, add the peer "
+            "any");
     c->inside = outer;
     if (c->first != 0) {
         value_free(out);
@@ -93,10 +99,11 @@ static struct value *check_one(struct check *c, const struct field *f, const str
 
 static bool check_entries(struct check *c, const struct field *f, const struct value *v)
 {
-    if (v->n <= ENTRIES_MAX)
+    unsigned max = field_is_annotation(f) ? ANNOTATION_LABELS_MAX : ENTRIES_MAX;
+    if (v->n <= max)
         return true;
     check_refuse(c, f, ERR_LIMIT, what("%s has %zu entries", f->name, v->n),
-        why("the limit is %d entries", ENTRIES_MAX), "remove some entries");
+        why("the limit is %u entries", max), "remove some entries");
     return false;
 }
 

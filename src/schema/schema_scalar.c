@@ -15,6 +15,7 @@
 #include "base/nearest.h"
 #include "base/pci.h"
 #include "base/utf8.h"
+#include "schema/annotation.h"
 #include "schema/hop.h"
 #include "schema/pool.h"
 #include "schema/schema_walk.h"
@@ -139,6 +140,17 @@ static struct value *check_text(struct check *c, const struct field *f, const st
         return check_refuse(c, f, ERR_FIELD_TYPE, what("%s cannot be %s", f->name, SHOWN(v)),
             "the value must be one line of printable text", "correct the value");
     return value_clone(v);
+}
+
+/* An empty one is unset. A folded block of YAML ends with a line break. */
+static struct value *check_annotation(struct check *c, const struct field *f, const struct value *v)
+{
+    size_t n = v->s_n;
+    while (n > 0 && (v->s[n - 1] == '\n' || v->s[n - 1] == ' '))
+        n--;
+    struct value *line = value_text_n(v->s, n), *out = n > 0 ? check_text(c, f, line) : NULL;
+    value_free(line);
+    return out;
 }
 
 static struct value *check_enum(struct check *c, const struct field *f, const struct value *v)
@@ -596,6 +608,8 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
         [F_KEY] = check_key,
     };
     assert((size_t)f->type < ARRAY_LEN(by_type) && by_type[f->type]);
+    if (v->type == VALUE_TEXT && field_is_annotation(f) && !(f->flags & FIELD_MAP))
+        return check_annotation(c, f, v);
     struct value *bare = v->type == VALUE_TEXT && f->type != F_TEXT ? text_trim(v) : NULL;
     struct value *out = by_type[f->type](c, f, bare ? bare : v);
     value_free(bare);

@@ -7,15 +7,52 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "schema/annotation.h"
 #include "schema/schema_walk.h"
+
+/* The closing quote of the text that begins at `s`; NULL: there is none. Within the quotes, a
+ * backslash escapes the next character. */
+static const char *quote_end(const char *s)
+{
+    if (*s != '"' && *s != '\'')
+        return NULL;
+    const char *p = s + 1;
+    while (*p && *p != *s)
+        p += p[0] == '\\' && p[1] ? 2 : 1;
+    return *p ? p : NULL;
+}
+
+/* Removes the quotes and escapes in place. false: they do not enclose the whole text. */
+static bool unquote(char *s)
+{
+    if (*s != '"' && *s != '\'')
+        return true;
+    const char *end = quote_end(s);
+    if (!end || end[1])
+        return false;
+    for (const char *p = s + 1; p < end; p++)
+        *s++ = *p == '\\' ? *++p : *p;
+    *s = 0;
+    return true;
+}
+
+/* As strcspn. With `quotes`, it passes over quoted values. */
+static size_t piece_length(const char *s, const char *at, bool quotes)
+{
+    const char *p = s;
+    for (; *p && !strchr(at, *p); p++)
+        if (quotes && *p == '=' && quote_end(p + 1))
+            p = quote_end(p + 1);
+    return (size_t)(p - s);
+}
 
 /* Cuts the next piece off at any of `at`; NULL when nothing is left. Empty pieces are skipped, and
  * spaces around a piece fall away. */
-static char *piece_next(char **rest, const char *at)
+static char *piece_next(char **rest, const char *at, bool quotes)
 {
     while (*rest) {
         char *p = *rest + strspn(*rest, " ");
-        char *end = p + strcspn(p, at);
+        char *end = p + piece_length(p, at, quotes);
         *rest = *end ? end + 1 : NULL;
         *end = 0;
         for (; end > p && end[-1] == ' '; end--)
@@ -46,7 +83,7 @@ static struct value *map_from_text(const char *text, bool list)
     char *copy = mem_strdup(text), *rest = copy, *piece;
     const char *key = NULL;
     struct value *map = value_map();
-    while (map && (piece = piece_next(&rest, ","))) {
+    while (map && (piece = piece_next(&rest, ",", false))) {
         char *equals = strchr(piece, '=');
         if (equals) {
             *equals = 0;
@@ -75,11 +112,15 @@ static struct value *struct_from_text(const struct field *f, char *text)
 {
     struct value *map = value_map();
     const struct field *last = NULL;
-    for (char *piece; (piece = piece_next(&text, ","));) {
+    for (char *piece; (piece = piece_next(&text, ",", true));) {
         char *equals = strchr(piece, '=');
         if (equals)
             *equals = 0;
         const struct field *m = schema_field(f->fields, piece);
+        if (equals && field_is_annotation(m) && !unquote(equals + 1)) {
+            value_free(map);
+            return NULL;
+        }
         if (equals) {
             last = m && takes_list(m) ? m : NULL;
             if (last && !equals[1]) /* not "unset": that would widen a firewall rule */
@@ -104,7 +145,7 @@ static struct value *structs_from_text(const struct field *f, const char *text)
 {
     char *copy = mem_strdup(text), *rest = copy, *piece;
     struct value *list = value_list();
-    while (list && (piece = piece_next(&rest, ";"))) {
+    while (list && (piece = piece_next(&rest, ";", true))) {
         struct value *one = struct_from_text(f, piece);
         if (one) {
             value_add(list, one);
@@ -121,7 +162,7 @@ static struct value *list_from_text(const char *text)
 {
     char *copy = mem_strdup(text), *rest = copy, *piece;
     struct value *list = value_list();
-    while ((piece = piece_next(&rest, ",")))
+    while ((piece = piece_next(&rest, ",", false)))
         value_add(list, value_text(piece));
     free(copy);
     return list;
@@ -230,7 +271,8 @@ static int text_refuse(const struct field *f, const char *text, struct err *e)
     struct buf type = BUF_INIT, form = BUF_INIT;
     schema_type_text(f, &type);
     for (const struct field *m = f->fields; m && m->name; m++)
-        buf_printf(&form, "%s%s=…", m == f->fields ? "" : ",", m->name);
+        buf_printf(&form, "%s%s=%s", m == f->fields ? "" : ",", m->name,
+            field_is_annotation(m) ? "\"…\"" : "…");
     if (form.n == 0)
         buf_printf(
             &form, "%s=VALUE, separated by commas", f->flags & FIELD_PER_NODE ? "NODE" : "KEY");

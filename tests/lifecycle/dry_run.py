@@ -96,6 +96,8 @@ class Generator:
         return pick(VALUES.get(kind, NETWORKS))
 
     def value(self, field):
+        if field.get("map"):
+            return {"key": self.scalar(field)}
         if field.get("list"):
             return [self.scalar(field) for _ in range(self.rng.choice([1, 1, 2]))]
         return self.scalar(field)

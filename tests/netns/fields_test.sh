@@ -505,6 +505,8 @@ for f in port.{guard,shared,flood_pps,rate_mbit,mirror}; do tested[$f]=1; done
 for f in port.{connections,addresses,macs}_max router.{connections_max,resolve_pps}; do tested[$f]=1; done
 # These are in link_fields_test.
 for f in bond.{updelay,downdelay,arp_interval,arp_ip_target,arp_validate,primary,mac} switch.{mac,uplink_vlans}; do tested[$f]=1; done
+# These are in annotations_test.
+for f in "${fields[@]}"; do [[ $f != *.description && $f != *.labels ]] || tested[$f]=1; done
 for f in "${fields[@]}"; do
     check "$f has a case" "${tested[$f]:-none}" 1
 done

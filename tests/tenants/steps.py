@@ -7,7 +7,7 @@ from cluster import Refused, shell
 from config import KINDS, role
 from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, ROUTERS, TAP
 from system import Stuck
-from values import TAP_FIELDS, Values, mutable_fields
+from values import ANNOTATIONS, TAP_FIELDS, Values, mutable_fields
 
 ATTEMPTS = 25
 SWEEP_PERIOD, SWEEP_STRIDE = 3, 11  # every third step takes the schema's next field; the next seed continues there
@@ -36,7 +36,8 @@ class Operator:
         if not wanted:
             wanted, self.next_step = self.next_step, None
         if not wanted and number % SWEEP_PERIOD == 0:
-            sweep = random.Random(0).sample(list(self.fields), len(self.fields))
+            settings = [name for name in self.fields if name.split(".")[1] not in ANNOTATIONS]
+            sweep = random.Random(0).sample(settings, len(settings))
             wanted = sweep[(self.seed * SWEEP_STRIDE + number // SWEEP_PERIOD) % len(sweep)]
         for attempt in range(2 * ATTEMPTS):
             self.rng = random.Random(f"{self.seed} {number} {attempt}")

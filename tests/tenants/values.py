@@ -17,6 +17,7 @@ EXCLUDED = {
     "the switch of an overlay has no VLANs": ("port.vlan", "port.trunk"),
 }
 TAP_FIELDS = ("port.user", "port.multi_queue")
+ANNOTATIONS = ("description", "labels")
 CHOICES = {
     "router.dns": (FAR[4], FAR[6]),
     "overlay.group": ("239.1.1.1", "239.1.1.2"),
@@ -69,6 +70,8 @@ class Values:
         draw = getattr(self, "type_" + field["type"], None)
         if not draw:
             raise Stuck(f"values.py has no values for the field {field['name']} of type {field['type']}")
+        if field.get("map"):
+            return {self.rng.choice(("env", "tier")): draw(field)}
         if not field.get("list"):
             return draw(field)
         if field["type"] == "struct":
@@ -125,8 +128,13 @@ class Values:
                                 self.rng.choice(("10.0.0.0/8", "fd00::/8", "100.64.0.0/24", "2001:db8::/32"))])
 
     def type_struct(self, field, skipped=()):
-        members = [m for m in field["fields"] if m["name"] not in skipped and (m.get("required") or self.chance(0.6))]
-        return {member["name"]: value for member in members if (value := self.of_field(member))}
+        """A comment takes no random number, so that the fixed seeds keep their steps."""
+        members = [m for m in field["fields"]
+                   if m["name"] not in (*skipped, "comment") and (m.get("required") or self.chance(0.6))]
+        entry = {member["name"]: value for member in members if (value := self.of_field(member))}
+        if len(entry) % 2 and any(m["name"] == "comment" for m in field["fields"]):
+            entry["comment"] = f"for {self.item}, by the test"
+        return entry
 
     # --- routers ---
 

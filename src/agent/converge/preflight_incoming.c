@@ -12,6 +12,7 @@
 #include "base/yield.h"
 #include "netcfg/validate/validate.h"
 #include "rules/admission.h"
+#include "schema/annotation.h"
 
 struct face { /* a digest */
     uint8_t b[ID_BYTES];
@@ -46,12 +47,13 @@ static struct incoming_preflight *preflight_find(const struct agent *a, const ob
     return map_get(&a->incoming_preflights->by_object, id->b, sizeof(id->b));
 }
 
-static void add_ends(const struct agent *a, const struct value *ends, struct buf *b)
+static void add_ends(
+    const struct agent *a, const struct field *f, const struct value *ends, struct buf *b)
 {
     for (size_t i = 0; value_is(ends, VALUE_LIST) && i < ends->n; i++) {
         const char *name = value_get_text(ends->v[i], "node");
         const struct object *node = name ? intent_node(a->intent, name) : NULL;
-        struct value *end = value_clone(ends->v[i]);
+        struct value *end = annotations_strip(f->fields, ends->v[i]);
         if (node)
             value_set_text(end, "node", ID_TEXT(&node->id));
         value_to_msgpack(end, b);
@@ -69,10 +71,12 @@ static struct face face_of(const struct agent *a, const struct object *o)
     struct face face;
     buf_add(&b, o->name, strlen(o->name) + 1);
     for (const struct field *f = kind->fields; f->name; f++) {
+        if (field_is_annotation(f))
+            continue;
         const struct value *v = schema_value(kind, o->spec, f->name, a->node);
         buf_add(&b, f->name, strlen(f->name) + 1);
         if (f->type == F_STRUCT)
-            add_ends(a, v, &b);
+            add_ends(a, f, v, &b);
         else if (v)
             value_to_msgpack(v, &b);
     }

@@ -10,12 +10,14 @@
 #include "intent/kinds/router_exit.h"
 #include "intent/words.h"
 #include "schema/action.h"
+#include "schema/annotation.h"
 
 static bool has_entry(const struct object *router, const struct value *entry)
 {
     const struct value *list = router ? value_get(router->spec, "forwards") : NULL;
+    const struct field *f = schema_field(schema_kinds[KIND_ROUTER].fields, "forwards");
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
-        if (value_equal(list->v[i], entry))
+        if (settings_equal(f->fields, list->v[i], entry))
             return true;
     return false;
 }

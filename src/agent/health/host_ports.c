@@ -16,6 +16,7 @@
 #include "intent/words.h"
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
+#include "schema/annotation.h"
 
 enum { POLL_MS = 10000, REST_FACTOR = 50, REST_MS_MAX = 60000, PUBLISHED_CHECKS_MAX = 4096 };
 
@@ -154,7 +155,8 @@ void host_ports_warn(const struct agent *a, const struct intent *before, const s
         if (!p->listener.family)
             continue;
         describe(p, &services);
-        asks |= !old || !value_equal(old->spec, intent_get(after, &p->router)->spec);
+        asks |= !old || !settings_equal(schema_kinds[old->kind].fields, old->spec,
+                            intent_get(after, &p->router)->spec);
     }
     if (services.n > 0) {
         struct err *w = errs_add(warnings);

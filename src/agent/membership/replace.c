@@ -145,6 +145,8 @@ static void put_new(
     after->name = mem_strdup(old->name);
     inherit(after, old, "labels");
     inherit(after, old, "roles");
+    if (!value_get(after->spec, "description"))
+        value_set_text(after->spec, "description", value_get_text(old->spec, "description"));
     draft_put(a, d, after);
 }
 

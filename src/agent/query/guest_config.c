@@ -10,6 +10,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/host/adopt.h"
+#include "schema/annotation.h"
 
 enum { ETHERNET_MTU = 1500, QUEUES = 2 };
 
@@ -146,8 +147,8 @@ static void add_metadata(struct buf *b, const struct object *port, const char *n
                    "    <kar:port name='");
     add_escaped(b, port->name);
     for (const struct field *f = schema_kinds[KIND_PORT].fields; f->name; f++) {
-        if (!value_get(port->spec, f->name) || strcmp(f->name, "owner") == 0 ||
-            strcmp(f->name, "mac") == 0)
+        if (!value_get(port->spec, f->name) || field_is_annotation(f) ||
+            strcmp(f->name, "owner") == 0 || strcmp(f->name, "mac") == 0)
             continue;
         buf_printf(b, "' %s='", f->name);
         add_field_value(b, object_value(port, f->name, node));

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/mem.h"
+#include "schema/label_selector.h"
 
 /* NULL: it is no string, integer or boolean. */
 static const char *scalar_text(const struct value *v, struct err_text *ret)
@@ -86,6 +87,7 @@ static bool matches(const struct agent *a, const struct agent_list_ask *ask,
 {
     if ((ask->after && ID_CMP(&o->id, ask->after) <= 0) ||
         (ask->node && !intent_on_node(a->intent, o, ask->node)) ||
+        !label_selector_match(ask->selector, value_get(o->spec, "labels")) ||
         (ask->source && (!o->source || strcmp(o->source, ask->source) != 0)))
         return false;
     for (size_t i = 0; i < wanted->n; i++)

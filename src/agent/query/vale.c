@@ -18,6 +18,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "schema/action.h"
+#include "schema/label_selector.h"
 #include "vale/config.h"
 
 struct inquiry {
@@ -178,6 +179,7 @@ static struct value *vales_meant(
     struct value *objects = value_list();
     for (size_t i = 0; (o = intent_each(a->intent, KIND_VALE, &i));) {
         if ((ask->name && !ifname_same(ask->name, o->name)) ||
+            !label_selector_match(ask->selector, value_get(o->spec, "labels")) ||
             (only && !intent_on_node(a->intent, o, only->name)))
             continue;
         struct value *live = value_set(
@@ -201,7 +203,7 @@ static struct agent_task *ask_nodes(struct agent *a, const struct agent_vale_ask
     struct node_names nodes = {0};
     struct inquiry *q = MEM_NEW(struct inquiry);
     *q = (struct inquiry){ask->question, ask->limit, vales_meant(a, ask, &nodes)};
-    if (ask->name && q->objects->n == 0) {
+    if (ask->name && !ask->selector && q->objects->n == 0) {
         struct err e;
         err_set(&e, ERR_NOT_FOUND,
             what("there is no vale %s%s%s", ask->name, ask->node ? " on " : "",

@@ -13,6 +13,7 @@
 #include "intent/ledger/port_address.h"
 #include "intent/words.h"
 #include "schema/action.h"
+#include "schema/annotation.h"
 
 enum {
     AUTO4_LEN = 24,
@@ -123,7 +124,8 @@ static void note_object(struct assigner *x, const struct object *o, bool decided
     for (size_t i = 0; value_is(spec, VALUE_MAP) && i < spec->n; i++) {
         const char *field = spec->keys[i];
         bool is_pool = strstr(field, "subnet") || strcmp(field, "address_pool") == 0;
-        if (!is_pool && (decided || !pools_field_is_assigned(field)))
+        if (!is_pool && !field_is_annotation(schema_field(schema_kinds[o->kind].fields, field)) &&
+            (decided || !pools_field_is_assigned(field)))
             note_value(x, spec->v[i], field);
     }
     struct address_pools l = pools_of(o);

@@ -28,7 +28,7 @@ static bool rule_parse(const struct value *row, enum firewall_direction d, struc
     r->any_protocol = !r->tcp && !r->udp && !icmp;
     r->peers = value_get(row, firewall_peers_field(d));
     int known = (r->tcp != NULL) + (r->udp != NULL) + (icmp != NULL) + (r->peers != NULL);
-    return (size_t)known == row->n;
+    return (size_t)known + (value_get(row, "comment") != NULL) == row->n;
 }
 
 bool firewall_each_rule(const struct object *firewall, enum firewall_direction d, size_t *cursor,

@@ -6,6 +6,7 @@
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/pools.h"
+#include "schema/annotation.h"
 #include "schema/fields_nic.h"
 
 const struct object *nic_shared(const struct intent *in, const char *name)
@@ -56,7 +57,7 @@ static bool sets_any(const struct object *o, bool tuning)
 {
     for (size_t i = 0; i < o->spec->n; i++) {
         const struct field *f = schema_field(schema_kinds[KIND_NIC].fields, o->spec->keys[i]);
-        if ((f && nic_field_is_tuning(f)) == tuning)
+        if (!field_is_annotation(f) && (f && nic_field_is_tuning(f)) == tuning)
             return true;
     }
     return false;

@@ -140,6 +140,8 @@ static struct reading read_field(
         buf_printf(&b, "  %s:\n    one: %s\n", f->name, text);
     else
         buf_printf(&b, "  %s: %s\n", f->name, text);
+    if (strcmp(f->name, "comment") == 0) /* it is refused alone */
+        buf_add_str(&b, "    tcp: 22\n");
     for (const struct field *r = inside ? inside->fields : NULL; r && r->name; r++)
         if ((r->flags & FIELD_REQUIRED) && r != f)
             buf_printf(&b, "    %s: %s\n", r->name, any_of(r));

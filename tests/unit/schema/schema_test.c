@@ -203,7 +203,7 @@ static const struct {
         "the fields are: uplink, stp, stp_priority, vlan_filtering, uplink_vlans, mac, ageing_s, "
         "mac_table_max, address, address_pool, assigned, peer, dhcp, gateway, gateway6, "
         "gateway_metric, onlink, forwarding, "
-        "multicast_snooping, mtu, adopt, dns, dns_search",
+        "multicast_snooping, mtu, adopt, dns, dns_search, description, labels",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
         "remove a/b; see: karctl explain switch"},

@@ -1,0 +1,24 @@
+/* annotation.h: the fields that are only for people and their tools: an object's description and
+ * labels, and the comment of a rule or forward. Pure.
+ *
+ * They never affect the network, so code that asks whether settings have changed compares without
+ * them. A node's labels are no annotation, because they select objects. */
+#ifndef KAR_SCHEMA_ANNOTATION_H
+#define KAR_SCHEMA_ANNOTATION_H
+
+#include "schema/schema.h"
+
+enum { ANNOTATION_TEXT_MAX = 255, ANNOTATION_LABELS_MAX = 64 };
+
+/* `f` may be NULL. */
+bool field_is_annotation(const struct field *f);
+
+/* A copy of a spec, or of one entry of a list of maps, without the annotations among `fields` and
+ * their members. The caller's. */
+struct value *annotations_strip(const struct field *fields, const struct value *map);
+/* Whether two specs or entries differ in annotations at most. */
+bool settings_equal(const struct field *fields, const struct value *a, const struct value *b);
+/* Whether a spec or entry has annotations at most. */
+bool settings_are_empty(const struct field *fields, const struct value *map);
+
+#endif
