@@ -5,7 +5,7 @@
 #define KAR_CLI_CLI_H
 
 #include "base/addr.h"
-#include "cli/client.h"
+#include "cli/client_servers.h"
 #include "cli/output.h"
 #include "cli/request.h"
 
@@ -27,6 +27,8 @@ struct cli {
     int argc;
     char socket[SOCKET_PATH]; /* filled by cli_run */
     const struct output *output;
+    struct server_options remote; /* from the environment; cli_run adds the options */
+    struct servers *servers;      /* of `remote`, once a client was opened */
 };
 
 /* Parses, runs, prints. Returns karctl's exit code. */
@@ -36,6 +38,9 @@ int cli_run(struct cli *c, int argc, char *const *argv);
 
 /* Builds the command's request; prints what is wrong with it. Returns an exit code. */
 int cli_build(struct cli *c, const struct invocation *in, struct request *ret);
+/* Opens a client of the servers, or else of the socket. Errors: those of servers_new, client_open
+ * and client_open_remote. */
+int cli_client(struct cli *c, struct client *ret, struct err *e);
 /* Connects and, where the request wants it, asks for the cluster's name. Returns an exit code. */
 int cli_connect(struct cli *c, struct request *r, struct client *ret);
 /* Both of these. Leaves nothing to free unless it returns EXIT_DONE. */

@@ -81,6 +81,9 @@ int client_open(struct client *c, const char *path, struct err *e)
 
 void client_close(struct client *c)
 {
+    if (c->transport)
+        c->transport->close(c->ctx);
+    c->transport = NULL;
     if (c->fd >= 0)
         close(c->fd);
     c->fd = -1;
@@ -91,6 +94,33 @@ void answer_done(struct answer *a)
 {
     value_free(a->line);
     *a = (struct answer){0};
+}
+
+int answer_parse(const char *line, size_t n, struct answer *ret, struct err *e)
+{
+    struct value *v = NULL;
+    int r = value_from_json_within(line, n, ANSWER_VALUES_MAX, &v, e);
+
+    if (r < 0)
+        return r;
+    if (!value_is(v, VALUE_MAP)) {
+        value_free(v);
+        return err_set(e, ERR_SYNTAX, "the response is not a JSON object", NULL, NULL);
+    }
+    *ret = (struct answer){v, value_get(v, "result"), value_get(v, "error"), value_get(v, "event")};
+    return 0;
+}
+
+void request_to_line(int64_t id, const char *method, const struct value *params, struct buf *ret)
+{
+    struct value *request = value_map();
+
+    value_set_int(request, "id", id);
+    value_set_text(request, "method", method);
+    value_set(request, "params", params ? value_clone(params) : value_map());
+    value_to_json(request, 0, ret);
+    buf_add_byte(ret, '\n');
+    value_free(request);
 }
 
 /* Whether it had taken a change is not known here, but what becomes of it either way is. */
@@ -107,16 +137,12 @@ static int went_away(const struct client *c, const char *cause, struct err *e)
 
 int client_send(struct client *c, const char *method, const struct value *params, struct err *e)
 {
-    struct value *request = value_map();
     struct buf b = BUF_INIT;
     int r = 0;
 
-    value_set_int(request, "id", ++c->id_last);
-    value_set_text(request, "method", method);
-    value_set(request, "params", params ? value_clone(params) : value_map());
-    value_to_json(request, 0, &b);
-    buf_add_byte(&b, '\n');
-    value_free(request);
+    if (c->transport)
+        return c->transport->send(c->ctx, method, params, e);
+    request_to_line(++c->id_last, method, params, &b);
     for (size_t sent = 0; sent < b.n && r == 0;) {
         ssize_t n = send(c->fd, b.p + sent, b.n - sent, MSG_NOSIGNAL);
         if (n >= 0)
@@ -183,30 +209,22 @@ int client_receive(struct client *c, time_ms wait_ms, struct answer *ret, struct
     time_ms deadline = wait_ms == TIME_NEVER ? TIME_NEVER : clock_monotonic() + wait_ms;
 
     *ret = (struct answer){0};
+    if (c->transport)
+        return c->transport->receive(c->ctx, wait_ms, ret, e);
     for (;;) {
         const char *line;
         size_t n;
-        struct value *v = NULL;
         struct err cause;
         int r = read_line(c, deadline, &line, &n, e);
         if (r < 0)
             return r;
-        r = value_from_json_within(line, n, ANSWER_VALUES_MAX, &v, &cause);
-        if (r < 0 || !value_is(v, VALUE_MAP)) {
-            value_free(v);
+        if (answer_parse(line, n, ret, &cause) < 0)
             return err_set(e, ERR_UNREACHABLE, what("the program on %s is not kard", c->path),
-                r < 0 ? cause.what : "the response is not a JSON object",
-                fix("give kard's socket with --socket"));
-        }
-        const struct value *id = value_get(v, "id");
-        bool ours = value_is(id, VALUE_INT) && id->i == c->id_last;
-        if (!ours && !value_is(id, VALUE_NULL)) { /* a late answer to an earlier request */
-            value_free(v);
-            continue;
-        }
-        *ret = (struct answer){
-            v, value_get(v, "result"), value_get(v, "error"), value_get(v, "event")};
-        if (ret->result || ret->error || ret->event)
+                cause.what, fix("give kard's socket with --socket"));
+        const struct value *id = value_get(ret->line, "id");
+        /* Any other is a late answer to an earlier request. */
+        bool ours = value_is(id, VALUE_NULL) || (value_is(id, VALUE_INT) && id->i == c->id_last);
+        if (ours && (ret->result || ret->error || ret->event))
             return 0;
         answer_done(ret);
     }
@@ -231,6 +249,8 @@ bool client_ready(struct client *c, time_ms wait_ms)
 {
     struct pollfd p = {.fd = c->fd, .events = POLLIN};
 
+    if (c->transport)
+        return c->transport->ready(c->ctx, wait_ms);
     if (c->in.n > c->used && memchr(c->in.p + c->used, '\n', c->in.n - c->used))
         return true;
     return poll(&p, 1, (int)wait_ms) > 0;

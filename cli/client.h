@@ -1,4 +1,4 @@
-/* client.h: one connection to kard's socket, one request at a time, blocking.
+/* client.h: one connection to kard, one request at a time, blocking.
  *
  * Handles lines of JSON, and is independent of the methods. Line length and waits are bounded. */
 #ifndef KAR_CLI_CLIENT_H
@@ -9,7 +9,19 @@
 
 enum { CLIENT_LINE_MAX = 64 << 20, CLIENT_WAIT_MS = 30000 };
 
+struct answer;
+
+/* Replaces the socket (client_remote.h). The functions are those below. */
+struct client_transport {
+    int (*send)(void *ctx, const char *method, const struct value *params, struct err *e);
+    int (*receive)(void *ctx, time_ms wait_ms, struct answer *ret, struct err *e);
+    bool (*ready)(void *ctx, time_ms wait_ms);
+    void (*close)(void *ctx);
+};
+
 struct client {
+    const struct client_transport *transport; /* NULL: the socket */
+    void *ctx;
     int fd;
     const char *path;
     struct buf in;
@@ -35,6 +47,10 @@ struct answer {
     struct value *event;  /* one event of a stream; more lines follow */
 };
 void answer_done(struct answer *a);
+/* The members may all be NULL. Errors: ERR_SYNTAX, ERR_LIMIT. */
+int answer_parse(const char *line, size_t n, struct answer *ret, struct err *e);
+/* Appends {id, method, params} and a line end. params may be NULL. */
+void request_to_line(int64_t id, const char *method, const struct value *params, struct buf *ret);
 
 /* Sends {id, method, params}. Errors: ERR_UNREACHABLE. */
 int client_send(struct client *c, const char *method, const struct value *params, struct err *e);

@@ -7,7 +7,8 @@
 #include "base/mem.h"
 
 /* What every command takes. */
-static const option_set options_common = O_BIT(O_HELP) | O_BIT(O_SOCKET) | O_BIT(O_COLOR);
+static const option_set options_common = O_BIT(O_HELP) | O_BIT(O_SOCKET) | O_BIT(O_SERVER) |
+                                         O_BIT(O_TOKEN_FILE) | O_BIT(O_CA_FILE) | O_BIT(O_COLOR);
 
 static bool is_named(const char *name, const char *word)
 {

@@ -115,6 +115,9 @@ enum option_id { /* in the order in which help shows them */
     O_VERSION,
     O_COLOR,
     O_SOCKET,
+    O_SERVER,
+    O_TOKEN_FILE,
+    O_CA_FILE,
     O_HELP,
     O_COUNT
 };

@@ -57,6 +57,7 @@ static struct value *error_to_value(const struct err *e, const struct input *in)
     char place[INPUT_PLACE];
 
     value_set_text(v, "code", err_code_text(e->code));
+    value_set_text(v, "detail", e->detail[0] ? e->detail : NULL);
     value_set_text(v, "what", e->what);
     value_set_text(v, "why", e->why);
     value_set_text(v, "fix", e->fix.text);

@@ -53,6 +53,13 @@ static const char *editor_of_operator(void)
     return isatty(STDIN_FILENO) == 1 ? "vi" : NULL; /* it would wait for somebody for ever */
 }
 
+/* An empty variable counts as unset. */
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name);
+    return value && *value ? value : NULL;
+}
+
 int main(int argc, char **argv)
 {
     struct cli c = {.in = stdin, .out = screen_of(stdout), .err = screen_of(stderr)};
@@ -64,6 +71,10 @@ int main(int argc, char **argv)
     c.no_color = (no_color && *no_color) || is_dumb();
     c.env_socket = getenv("KARD_SOCKET");
     c.env_root = getenv("KARD_ROOT");
+    c.remote = (struct server_options){.urls = variable("KAR_SERVER"),
+        .token_file = variable("KAR_TOKEN_FILE"),
+        .token = variable("KAR_TOKEN"),
+        .ca_file = variable("KAR_CA_FILE")};
     c.login = login_find;
     c.browse = browser_open;
     c.editor = editor_of_operator();

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "cli/cli.h"
+#include "cli/client_remote.h"
 #include "cli/consent.h"
 #include "cli/errors.h"
 #include "cli/help.h"
@@ -148,13 +149,36 @@ static void name_login(const struct cli *c, struct request *r)
         value_set_text(r->params, "login", address);
 }
 
+static void warn_of_failover(void *ctx, const char *text)
+{
+    struct cli *c = ctx;
+
+    if (cli_speaks_json(c))
+        return;
+    fflush(c->out.f);
+    screen_style(&c->err, STYLE_WARN, "warning:");
+    screen_printf(&c->err, " %s\n", text);
+}
+
+int cli_client(struct cli *c, struct client *ret, struct err *e)
+{
+    if (!c->remote.urls)
+        return client_open(ret, c->socket, e);
+    int r = c->servers ? 0 : servers_new(&c->remote, &c->servers, e);
+    if (r < 0)
+        return r;
+    c->servers->warn = warn_of_failover;
+    c->servers->ctx = c;
+    return client_open_remote(ret, c->servers, e);
+}
+
 int cli_connect(struct cli *c, struct request *r, struct client *ret)
 {
     struct err e;
     int code = EXIT_DONE;
 
     name_login(c, r);
-    if (client_open(ret, c->socket, &e) < 0)
+    if (cli_client(c, ret, &e) < 0)
         return cli_fail(c, &e);
     if (r->wants_cluster)
         code = name_cluster(c, ret, r);
@@ -311,6 +335,25 @@ static void set_color(struct cli *c, const char *when)
     c->err.color = always || (!never && c->err.is_terminal);
 }
 
+/* An option overrides the environment. */
+static int set_remote(struct cli *c, const struct invocation *in, struct err *e)
+{
+    if (given(in, O_SERVER) && given(in, O_SOCKET))
+        return err_set(e, ERR_USAGE, "--server and --socket exclude each other", NULL,
+            fix("use --server for other hosts, and --socket for an agent on this one"));
+    if (given(in, O_SERVER) || given(in, O_SOCKET))
+        c->remote.urls = given_text(in, O_SERVER);
+    if (given(in, O_TOKEN_FILE))
+        c->remote.token_file = given_text(in, O_TOKEN_FILE);
+    if (given(in, O_CA_FILE))
+        c->remote.ca_file = given_text(in, O_CA_FILE);
+    if (!c->remote.urls && (given(in, O_TOKEN_FILE) || given(in, O_CA_FILE)))
+        return err_set(e, ERR_USAGE, "--token-file and --ca-file require --server",
+            "without it, the command would use the agent on this host",
+            fix("add --server URL, or set KAR_SERVER"));
+    return 0;
+}
+
 int cli_run(struct cli *c, int argc, char *const *argv)
 {
     struct invocation in;
@@ -325,6 +368,8 @@ int cli_run(struct cli *c, int argc, char *const *argv)
     if (r == 0)
         r = client_path(
             given_text(&in, O_SOCKET), c->env_socket, c->env_root, c->socket, SOCKET_PATH, &e);
+    if (r == 0)
+        r = set_remote(c, &in, &e);
     if (r < 0 && argc <= 1) { /* nothing asked: say what could be */
         help_print(&c->err, command_root(), "");
         code = EXIT_USAGE;
@@ -337,6 +382,8 @@ int cli_run(struct cli *c, int argc, char *const *argv)
     else
         code = in.command->run(c, &in);
     invocation_done(&in);
+    servers_free(c->servers);
+    c->servers = NULL;
     /* a reader that has seen enough (head, grep -q) is no error */
     if (fflush(c->out.f) != 0 && errno != EPIPE && code == EXIT_DONE) {
         err_set(&e, ERR_IO, "cannot write the output", NULL, NULL);

@@ -52,6 +52,7 @@ target_link_options(agent_peer_objects_test PRIVATE
 target_sources(agent_liar_test PRIVATE unit/gossip/mouth.c)
 target_include_directories(agent_liar_test PRIVATE unit/gossip)
 kar_unit_tests(cli cli)
+target_link_libraries(cli_client_policy_test PRIVATE api)
 # Completion is tried in real shells, with the real karctl.
 add_dependencies(cli_complete_test karctl)
 target_compile_definitions(cli_complete_test PRIVATE KARCTL_DIR="$<TARGET_FILE_DIR:karctl>")

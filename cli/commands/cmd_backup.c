@@ -13,6 +13,7 @@
 
 #include "base/mem.h"
 #include "cli/cli.h"
+#include "cli/client_policy.h"
 
 enum { ANSWER_BYTES_MAX = 16384 };
 
@@ -91,6 +92,9 @@ static int run_kard(struct cli *c, const char *verb, int file)
 /* Another agent's socket says nothing of where its database is. */
 static int check_local(struct cli *c, const struct invocation *in)
 {
+    struct err e;
+    if (c->remote.urls && local_only("it works on the files in /var/lib/kard", &e) < 0)
+        return cli_fail(c, &e);
     if (!given(in, O_SOCKET) && (!c->env_socket || c->env_root))
         return EXIT_DONE;
     return fail(c, ERR_USAGE, "this command does not use the agent's socket",

@@ -42,7 +42,9 @@ static void fill(void *ctx, const char *socket, enum value_of of, const struct k
     } else {
         value_set_text(params, "kind", of == OF_NODE ? "node" : kind->name);
     }
-    if (client_open(&client, socket ? socket : c->socket, &e) == 0) {
+    if ((socket ? client_open(&client, socket, &e) : cli_client(c, &client, &e)) == 0) {
+        if (c->servers)
+            c->servers->warn = NULL;
         if (client_call(&client, method, params, COMPLETE_WAIT_MS, &a, &e) == 0 && a.result) {
             value_make_printable(a.result);
             add_names(value_get(a.result, list), ret);

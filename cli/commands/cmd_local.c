@@ -59,7 +59,7 @@ int run_version(struct cli *c, const struct invocation *in)
     struct err e;
     const char *agent = NULL;
 
-    if (!given(in, O_VERSION) && client_open(&client, c->socket, &e) == 0) {
+    if (!given(in, O_VERSION) && cli_client(c, &client, &e) == 0) {
         if (client_call(&client, "agent.info", NULL, CLIENT_WAIT_MS, &a, &e) == 0)
             agent = value_get_text(a.result, "version");
         client_close(&client);
@@ -74,7 +74,8 @@ int run_version(struct cli *c, const struct invocation *in)
         if (agent)
             screen_printf(&c->out, "kard %s\n", value_get_text(v, "kard"));
         else if (!given(in, O_VERSION))
-            screen_printf(&c->out, "kard does not respond on %s\n", c->socket);
+            screen_printf(&c->out, "kard does not respond on %s\n",
+                c->remote.urls ? "any of the servers" : c->socket);
     }
     answer_done(&a);
     value_free(v);

@@ -281,7 +281,7 @@ static int watch_reading(struct cli *c, struct request *r, const struct view *vi
     struct answer a;
     struct err e;
 
-    if (client_open(&events, c->socket, &e) < 0)
+    if (cli_client(c, &events, &e) < 0)
         return cli_fail(c, &e);
     int code = cli_connect(c, r, &reader);
     if (code != EXIT_DONE) {

@@ -2363,6 +2363,15 @@ A change that touches the management interface, an SSH session, the default rout
 *\-\-socket* _PATH_
 	The agent's socket (default: KARD\_SOCKET, or KARD\_ROOT/run/kard/kard\.sock).
 
+*\-\-server* _URL,\.\.\._
+	Use the first of these nodes that responds, over HTTPS (default: KAR\_SERVER).
+
+*\-\-token\-file* _FILE_
+	The API token for \-\-server (default: KAR\_TOKEN\_FILE, or the token in KAR\_TOKEN).
+
+*\-\-ca\-file* _FILE_
+	The trust anchor for \-\-server (default: KAR\_CA\_FILE, or the system's).
+
 *\-h*, *\-\-help*
 	Show this help.
 
@@ -2392,7 +2401,7 @@ Colour is used only on a terminal, and carries no information of its own.
 |  2
 :  usage error
 |  3
-:  rejected by validation, or not confirmed
+:  rejected by validation, not confirmed, or a certificate is not trusted
 |  4
 :  the agent cannot be reached
 |  5
@@ -2409,6 +2418,15 @@ Colour is used only on a terminal, and carries no information of its own.
 
 *KARD_ROOT*
 	The agent's root directory: the socket is _KARD_ROOT_/run/kard/kard.sock.
+
+*KAR_SERVER*
+	The nodes to use over HTTPS instead of the socket, separated by commas; each is a URL, _HOST_ or _HOST_:_PORT_. *--server* and *--socket* take precedence.
+
+*KAR_TOKEN_FILE*, *KAR_TOKEN*
+	A file with the API token for those nodes, or the token itself. *--token-file* takes precedence, then *KAR_TOKEN_FILE*.
+
+*KAR_CA_FILE*
+	The only certificates that are trusted for those nodes (default: the system's). *--ca-file* takes precedence.
 
 *VISUAL*, *EDITOR*
 	The editor for *edit*: the first one that is set, otherwise vi.

@@ -10,8 +10,7 @@
 #include "api/http_session.h"
 #include "api/http_throttle.h"
 #include "api/turns.h"
-
-enum { HTTP_PORT = 8748 };
+#include "base/https.h"
 
 struct http_file { /* a list of them ends with path NULL */
     const char *path, *etag;

@@ -60,6 +60,8 @@ struct value *job_plan_value(struct agent *a, const struct job *j)
     notices_gather(nodes, v);
     value_set(v, "nodes", nodes);
     value_set(v, "warnings", errs_to_value(&d->warnings));
+    if (d->repeated)
+        value_set_bool(v, "repeated", true);
     return v;
 }
 
