@@ -603,6 +603,7 @@ static void print_details(struct screen *s, const struct value *object, const st
 
     screen_style(s, STYLE_STRONG, "%s %s\n", kind_name ? kind_name : "object", name ? name : "?");
     line_value(&t, "nodes", value_get(object, "nodes"), NULL);
+    line_value(&t, "interface", value_get(object, "interface"), NULL);
     line_value(&t, "guest runs on", value_get(object, "guest_node"), NULL);
     line_value(&t, "active exit node", value_get(object, "exit_node"), NULL);
     if (kind)

@@ -12,6 +12,7 @@
 
 #include "base/err.h"
 #include "base/id.h"
+#include "base/name.h"
 
 int mac_parse(const char *text, struct mac *ret)
 {
@@ -289,7 +290,8 @@ bool ifname_valid(const char *name)
 
 bool ifname_same(const char *a, const char *b)
 {
-    return strcasecmp(a, b) == 0;
+    return strcasecmp(a, b) == 0 ||
+           (strncasecmp(a, b, 2) == 0 && strcasecmp(IFNAME_OF(a), IFNAME_OF(b)) == 0);
 }
 
 bool ip_scan(const char **cursor, struct ip *ret)

@@ -71,9 +71,9 @@ bool prefix_same_subnet(const struct prefix *a, const struct prefix *b);
 bool prefix_is_edge(const struct prefix *net, const struct ip *a);
 struct prefix prefix_network(const struct prefix *p); /* host bits cleared */
 
-/* An interface name as an object may have one: [A-Za-z][A-Za-z0-9._-]{0,14}. */
+/* An interface name that kar accepts: [A-Za-z][A-Za-z0-9._-]{0,14}. */
 bool ifname_valid(const char *name);
-/* Whether two interface names are one to us: letter case does not matter. */
+/* Whether two names mean one interface: letter case and derivation (name.h) do not matter. */
 bool ifname_same(const char *a, const char *b);
 
 #endif

@@ -5,7 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/name.h"
 #include "intent/ifname.h"
+#include "intent/intent_inner.h"
 #include "intent/kinds/role.h"
 
 enum { DEVICE_DIGITS = 8, PEER_STEM_MAX = 11 };
@@ -15,6 +17,8 @@ static const char DEVICE_PREFIX[] = "vx-", PEER_SUFFIX[] = "-gst";
 char *ifname_key(const char *name, char ret_key[IFNAME_KEY])
 {
     size_t n = 0;
+    if (name_is_long(name))
+        return ifname_derive(name, "", ret_key);
     for (; name[n] && n + 1 < IFNAME_KEY; n++)
         ret_key[n] = (char)tolower((unsigned char)name[n]);
     ret_key[n] = 0;
@@ -56,9 +60,54 @@ char *ifname_of_peer(const struct object *port, char ret_name[IFNAME_BYTES])
     const char *given = value_get_text(port->spec, "peer");
     if (given)
         snprintf(ret_name, IFNAME_BYTES, "%.*s", IFNAME_MAX, given);
+    else if (name_is_long(port->name))
+        ifname_of_unique_peer(port->name, ret_name);
     else
         snprintf(ret_name, IFNAME_BYTES, "%.*s%s", PEER_STEM_MAX, port->name, PEER_SUFFIX);
     return ret_name;
+}
+
+char *ifname_of_unique_peer(const char *port, char ret_name[IFNAME_BYTES])
+{
+    return ifname_derive(port, "peer", ret_name);
+}
+
+struct owner_search {
+    const char *ifname;
+    const struct object *candidate, *found;
+};
+
+static void compare_name(void *ctx, const char *name)
+{
+    struct owner_search *s = ctx;
+    if (ifname_same(name, s->ifname))
+        s->found = s->candidate;
+}
+
+static void try_owner(void *ctx, const struct object *o)
+{
+    ((struct owner_search *)ctx)->candidate = o;
+    if (schema_kinds[o->kind].is_interface)
+        object_names(o, compare_name, ctx);
+}
+
+const struct object *ifname_owner(const struct intent *in, const char *node, const char *ifname)
+{
+    struct owner_search s = {.ifname = ifname};
+    mentions_each_but_ports(in, node, ifname, try_owner, &s);
+    return s.found;
+}
+
+const char *ifname_long_name(const struct intent *in, const char *node, const char *ifname)
+{
+    for (enum kind k = 0; ifname_may_be_derived(ifname) && k < KIND_COUNT; k++) {
+        const struct object *o = schema_kinds[k].is_interface
+                                     ? intent_find(in, k, ifname, node, NULL)
+                                     : NULL;
+        if (o)
+            return o->name;
+    }
+    return ifname;
 }
 
 const struct object *ifname_nic(const struct intent *in, const char *node, const char *ifname)

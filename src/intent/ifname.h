@@ -7,7 +7,7 @@
 
 #include "intent/intent.h"
 
-/* The form in which names compare: lower case. Longer names are cut: they are invalid. */
+/* The form in which names compare: the interface name in lower case. Other text is cut to fit. */
 enum { IFNAME_KEY = 64 };
 char *ifname_key(const char *name, char ret_key[IFNAME_KEY]);
 
@@ -23,8 +23,17 @@ char *exit_link_name(const object_id *router, enum exit_link link, char ret_name
 /* The IFB device that queues the frames from a port with a rate limit. */
 char *ifname_of_queue(const object_id *port, char ret_name[IFNAME_BYTES]);
 
-/* The far end of a veth port: its `peer`, or its name cut to 11 characters and "-gst". */
+/* The peer of a veth port: its `peer`; else its name cut to 11 characters and "-gst"; or for a long
+ * name the unique one. */
 char *ifname_of_peer(const struct object *port, char ret_name[IFNAME_BYTES]);
+/* A name for the peer that depends on the whole name of the port. */
+char *ifname_of_unique_peer(const char *port, char ret_name[IFNAME_BYTES]);
+
+/* The object on the node that creates an interface of this name; NULL: none. */
+const struct object *ifname_owner(const struct intent *in, const char *node, const char *ifname);
+
+/* For display: the long name from which the interface name is derived, or else `ifname`. */
+const char *ifname_long_name(const struct intent *in, const char *node, const char *ifname);
 
 /* The nic object that holds the settings of an interface of the node, be it named by the
  * interface's name or by a role of the node. NULL: it has none. */

@@ -32,7 +32,7 @@ static const struct object *object_or_null(const struct item *it)
     return it ? item_object(it) : NULL;
 }
 
-/* The object of this id, when the text is one; no name of an interface is that long. */
+/* The object of this id, when the text is one; no name has that form. */
 static const struct object *find_id(const struct intent *in, enum kind kind, const char *text)
 {
     object_id id;

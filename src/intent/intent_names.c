@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/intent_inner.h"
 
 enum { NAMES_FIRST = 64 };
@@ -40,7 +41,7 @@ static uint32_t query_hash(const struct intent *in, const struct query *q)
     bool fold = schema_kinds[q->kind].is_interface;
     uint64_t h = hash_byte(in->seed ^ 0xcbf29ce484222325u, (uint8_t)link_scope(q));
     h = hash_byte(h, (uint8_t)q->kind);
-    h = hash_text(h, q->name, fold);
+    h = hash_text(h, fold ? IFNAME_OF(q->name) : q->name, fold);
     if (link_scope(q) == SCOPE_LOCAL)
         h = hash_text(h, q->node, false);
     h ^= in->seed >> 7;

@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
+#include "intent/intent_inner.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/role.h"
 #include "intent/kinds/router.h"
@@ -51,6 +53,25 @@ static bool has_free_vale_name(const struct use *u)
     const struct object *o = u->object;
     return !vale_name_is_identifier(o->name) &&
            (o->kind == KIND_VALE || (vale_named_by(o) && !vale_port_is(o, "existing")));
+}
+
+/* Older versions cut it, also where they only validate another node's change. */
+static bool has_long_name(const struct use *u)
+{
+    return name_is_long(u->object->name) ||
+           (u->object->kind == KIND_VALE && strlen(u->object->name) > VALE_SWITCH_NAME_MAX);
+}
+
+static void note_long_name(void *ctx, const char *name)
+{
+    *(bool *)ctx |= name_is_long(name);
+}
+
+static bool mentions_long_name(const struct use *u)
+{
+    bool found = false;
+    object_mentions(u->object, note_long_name, &found);
+    return found;
 }
 
 static bool has_several_cpus(const struct use *u)
@@ -120,6 +141,8 @@ static const struct {
     bool (*applies)(const struct use *u);
     struct requirement requirement;
 } uses[] = {
+    {K_PLACED, has_long_name, {"name", "a name of this length", {LEVEL_0_4, SCOPE_ALL_NODES}}},
+    {K_PLACED, mentions_long_name, {"spec", "names of more than 15 characters", {LEVEL_0_4, SCOPE_ALL_NODES}}},
     {K(NODE), has_device_roles, {"roles", "roles by MAC or PCI address", {LEVEL_0_3, SCOPE_ALL_NODES}}},
     {K(VALE) | K(PORT), has_free_vale_name,
         {"name", "- or . in the name of a fast switch or its port", {LEVEL_0_3, SCOPE_ALL_NODES}}},

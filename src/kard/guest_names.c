@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "kard/link_peer_linux.h"
 #include "netcfg/host/guest.h"
 
@@ -169,13 +170,13 @@ const char *guest_names_find(
     struct guest_names *g, const struct vale_layout *vales, const char *port)
 {
     char link[IFNAME_BYTES];
-    return value_get_text(entry_of(g, vales, guest_link(port, link)), "name");
+    return value_get_text(entry_of(g, vales, guest_link(IFNAME_OF(port), link)), "name");
 }
 
 uint32_t guest_names_mtu(struct guest_names *g, const struct vale_layout *vales, const char *port)
 {
     char link[IFNAME_BYTES];
-    port = guest_link(port, link);
+    port = guest_link(IFNAME_OF(port), link);
     uint32_t mtu = link_peer_mtu(port);
     return mtu ? mtu : (uint16_t)value_get_int(entry_of(g, vales, port), "mtu", 0);
 }

@@ -12,6 +12,7 @@
 #include "base/addr.h"
 #include "base/libvirt.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/utf8.h"
 #include "libvirt/domain.h"
 #include "schema/schema.h"
@@ -91,11 +92,11 @@ static int read_port(struct value *ports, const char **attributes, struct err *e
 {
     const char *name = attribute(attributes, "name");
     struct value *spec = NULL;
-    if (!name || !ifname_valid(name) || value_get(ports, name))
+    if (!name || !name_valid(name) || value_get(ports, name))
         return err_set(e, ERR_NAME_INVALID,
             what("a <kar:port> has no name, an invalid name, or the name of another one"),
             why("a name begins with a letter, and has at most %d letters, digits and ._-",
-                IFNAME_MAX),
+                LONG_NAME_MAX),
             fix("copy the element from: karctl port show NAME"));
     if (ports->n == DOMAIN_PORTS_MAX)
         return err_set(e, ERR_LIMIT, what("the domain names more than %d ports", DOMAIN_PORTS_MAX),

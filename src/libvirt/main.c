@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/version.h"
 #include "libvirt/spec.h"
 #include "libvirt/stand_in.h"
@@ -119,7 +120,7 @@ static void want_ports(struct record *r, const struct domain *d)
         if (value_get(ports->v[i], "switch"))
             value_set_text(ports->v[i],
                 value_get(ports->v[i], "guest_mac") ? "guest_mac" : "assigned_mac",
-                value_get_text(d->macs, ports->keys[i]));
+                value_get_text(d->macs, IFNAME_OF(ports->keys[i])));
         value_set_text(ports->v[i], "owner", d->name[0] ? d->name : d->uuid);
     }
     record_set_ports(r, ports);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "cli/client_request.h"
 #include "libvirt/arrival.h"
 #include "libvirt/saved.h"
@@ -366,7 +367,7 @@ static int check_state(struct session *s, const char *name, struct err *e)
     if (state && strcmp(state, "active") == 0 && !spec_is(value_get(o, "spec"), "tap")) {
         const char *vale = value_get_text(value_get(o, "spec"), "vale");
         value_set(s->record->stand_ins, name, NULL); /* the agent looks after it now */
-        value_set(s->record->switches, vale ? vale : "", NULL);
+        value_set(s->record->switches, vale ? IFNAME_OF(vale) : "", NULL);
     }
     return 0;
 }

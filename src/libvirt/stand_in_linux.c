@@ -12,6 +12,7 @@
 #include "base/file.h"
 #include "base/libvirt.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/time.h"
 #include "libvirt/spec.h"
 #include "libvirt/stand_in.h"
@@ -58,7 +59,7 @@ static const char *link_file(const char *link, const char *file, char ret[64])
  * guard or a firewall, as all do in a bridge that is in a router's VRF. */
 static void tap_attach(const char *name, const struct value *spec)
 {
-    const char *bridge = value_get_text(spec, "switch");
+    const char *bridge = IFNAME_OF(value_get_text(spec, "switch"));
     char mtu[64];
     if (!bridge || !*LINK_FILE(bridge, "bridge/bridge_id") || value_get(spec, "vlan") ||
         value_get(spec, "trunk") || spec_is_filtered(spec) || *LINK_FILE(bridge, "master/ifindex"))
@@ -68,11 +69,12 @@ static void tap_attach(const char *name, const struct value *spec)
         IP("link", "set", "dev", name, "up");
 }
 
-static int tap_make(struct record *r, const char *name, const struct value *spec, struct err *e)
+static int tap_make(struct record *r, const char *port, const struct value *spec, struct err *e)
 {
+    const char *name = IFNAME_OF(port);
     if (if_nametoindex(name))
         return 0;
-    remember(r, r->stand_ins, name, value_clone(spec));
+    remember(r, r->stand_ins, port, value_clone(spec));
     if (!IP("tuntap", "add", "dev", name, "mode", "tap", "user", "0",
             value_get_bool(spec, "multi_queue", false) ? "multi_queue" : NULL))
         return if_nametoindex(name) /* the agent was faster */
@@ -107,7 +109,7 @@ static int vale_connect(const struct record *r, int *fd, struct err *e)
 static int vale_call(int fd, const char *op, const char *name, struct value **ret, struct err *e)
 {
     struct value *request = value_map();
-    value_set_text(request, "name", name);
+    value_set_text(request, "name", IFNAME_OF(name));
     return vale_control_call(fd, op, request, NULL, ret, NULL, e);
 }
 
@@ -121,7 +123,7 @@ static int find_on(
     const struct value *ports = value_get(answer, "ports");
     for (size_t i = 0; value_is(ports, VALUE_LIST) && i < ports->n; i++, r++)
         if (vale_status_from_value(ports->v[i], &status, NULL) == 0 &&
-            strcmp(status.config.name, name) == 0)
+            ifname_is_of(status.config.name, name))
             *ret = status;
     value_free(answer);
     return r;
@@ -176,8 +178,8 @@ static int socket_make(struct record *r, enum phase phase, int fd, const char *n
     if (is.config.name[0]) {
         c = is.config;
     } else {
-        snprintf(c.name, sizeof(c.name), "%s", name);
-        snprintf(c.vale, sizeof(c.vale), "%s", vale ? vale : "");
+        ifname_copy(c.name, name);
+        ifname_copy(c.vale, vale ? vale : "");
         c.guest_server = spec_guest_listens(spec);
         remember(r, r->stand_ins, name, value_clone(spec));
     }
@@ -226,7 +228,7 @@ int stand_ins_remove(struct record *r, struct err *e)
         if (value_get(r->ports, name))
             continue;
         if (spec_is(r->stand_ins->v[i], "tap"))
-            tap_remove(name);
+            tap_remove(IFNAME_OF(name));
         else if ((result = vale_connect(r, &fd, e)) == 0)
             result = socket_remove(fd, name, e);
         if (result == 0)

@@ -46,9 +46,10 @@ void rule_name(struct rules *r)
         if (!rival)
             continue;
         const char *mine = name_of(t), *theirs = name_of(rival);
-        const char *how = !ifname_same(mine, theirs)  ? ", through a role"
-                          : strcmp(mine, theirs) != 0 ? "; names are not case-sensitive"
-                                                      : "";
+        const char *how = !ifname_same(mine, theirs)      ? ", through a role"
+                          : strcasecmp(mine, theirs) != 0 ? ", as the name of its interface"
+                          : strcmp(mine, theirs) != 0     ? "; names are not case-sensitive"
+                                                          : "";
         rule_refuse(r, t->field, ERR_NAME_TAKEN, what("the name %s is taken on %s", mine, r->node),
             why("the name is used by %s%s%s%s", held_as(rival), TITLE_OF(rival->by),
                 SINCE_OF(r, rival->by), how),

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/history/lineage.h"
 #include "intent/ifname.h"
 #include "intent/reference.h"
@@ -183,10 +184,11 @@ static void node_follows(
 {
     const struct value *roles = value_get(node->spec, "roles");
     if (names_directly(value_get(node->spec, "management"), from))
-        value_set_text(follower(ret, node)->spec, "management", to);
+        value_set_text(follower(ret, node)->spec, "management", IFNAME_OF(to));
     for (size_t i = 0; value_is(roles, VALUE_MAP) && i < roles->n; i++)
         if (names_directly(roles->v[i], from))
-            value_set_text(value_get(follower(ret, node)->spec, "roles"), roles->keys[i], to);
+            value_set_text(
+                value_get(follower(ret, node)->spec, "roles"), roles->keys[i], IFNAME_OF(to));
 }
 
 static void references_follow(

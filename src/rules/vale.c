@@ -17,11 +17,11 @@ static void rule_vale_name(struct rules *r)
     bool of_netmap = is_vale ? vale_is_netmap(r->o) : vale_port_is(r->o, "netmap");
     const char *cannot = what(
         "%s cannot be named %s", is_vale ? "a fast switch" : "a netmap port", r->o->name);
-    if (is_vale && strlen(r->o->name) > VALE_SWITCH_NAME_MAX)
+    if (is_vale && of_netmap && strlen(r->o->name) > VALE_SWITCH_NAME_MAX)
         rule_refuse(r, "/name", ERR_NAME_INVALID, cannot,
             why("VALE names have the form valeSWITCH:PORT, and SWITCH has at most %d characters",
                 VALE_SWITCH_NAME_MAX),
-            fix("choose a shorter name"));
+            fix("choose a shorter name, or use the embedded backend"));
     else if (of_netmap && !vale_name_is_identifier(r->o->name))
         rule_refuse(r, "/name", ERR_NAME_INVALID, cannot,
             why("netmap allows only A-Z a-z 0-9 _ in this name"),

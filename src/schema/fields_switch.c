@@ -134,7 +134,8 @@ const struct field port_fields[] = {
      .help = "create a multi-queue TAP"},
     {"peer", F_IFNAME, RECREATES | SCOPED, .acts = "VETH_INFO_PEER",
      .label = "veth peer name", .group = GROUP_ADVANCED,
-     .help = "name of the veth peer; unset: the first 11 characters of the port's name, followed by -gst"},
+     .help = "name of the veth peer; unset: the first 11 characters of the port's name, followed by -gst, or a "
+             "derived name if that is taken or the port's name has more than 15"},
     {"direct", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "bpf_redirect_peer",
      SINCE_ON_NODE(0_2), .label = "direct delivery", .group = GROUP_ADVANCED,
      .help = "on a fast switch, deliver frames directly into the veth peer's namespace; faster, but they bypass tc "

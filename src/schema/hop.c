@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "base/name.h"
 
 /* " weight 2": the digits alone, within the range. */
 static bool weight_parse(const char *text, uint16_t *ret)
@@ -29,7 +30,7 @@ int hop_parse(const char *text, struct hop *ret)
     char ip[IP_TEXT];
     struct hop h = {.weight = 1};
     size_t n = strcspn(text, "% ");
-    if (ifname_valid(text)) {
+    if (name_valid(text)) {
         memcpy(h.link, text, n);
         *ret = h;
         return 0;
@@ -43,11 +44,11 @@ int hop_parse(const char *text, struct hop *ret)
     text += n;
     if (*text == '%') {
         n = strcspn(++text, " ");
-        if (n > IFNAME_MAX)
+        if (n > LONG_NAME_MAX)
             return -ERR_SYNTAX;
         memcpy(h.link, text, n);
         text += n;
-        if (!ifname_valid(h.link))
+        if (!name_valid(h.link))
             return -ERR_SYNTAX;
     }
     if (*text && !weight_parse(text, &h.weight))

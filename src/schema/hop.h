@@ -3,21 +3,22 @@
 #define KAR_SCHEMA_HOP_H
 
 #include "base/addr.h"
+#include "base/name.h"
 #include "schema/value.h"
 
 enum {
     HOPS_MAX = 8,         /* of one route */
     HOP_WEIGHT_MAX = 256, /* the kernel has eight bits for it, from 1 */
-    HOP_TEXT = IP_TEXT + IFNAME_BYTES + 16,
+    HOP_TEXT = IP_TEXT + LONG_NAME_BYTES + 16,
     TABLE_DEFAULT = 253, /* as in /etc/iproute2/rt_tables of every host */
     TABLE_MAIN = 254,
     TABLE_LOCAL = 255, /* the kernel's own */
 };
 
 struct hop {
-    struct ip ip;            /* family 0: no router, the destination is on `link` */
-    char link[IFNAME_BYTES]; /* an interface, an object's or a role's; "": where its subnet is */
-    uint16_t weight;         /* 1..HOP_WEIGHT_MAX */
+    struct ip ip;               /* family 0: no router, the destination is on `link` */
+    char link[LONG_NAME_BYTES]; /* an interface, an object's or a role's; "": where its subnet is */
+    uint16_t weight;            /* 1..HOP_WEIGHT_MAX */
 };
 
 /* "10.0.1.1", "fe80::1%eth1", "10.0.1.1 weight 2", "eth1". Errors: ERR_SYNTAX. */

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/utf8.h"
 #include "schema/action.h"
 
@@ -82,12 +83,15 @@ static int name_check(const struct kind_info *k, const struct value *v, struct e
             "-",
             fix("choose another name"));
     }
-    if (!ifname_valid(v->s))
+    if (k->kind == KIND_NIC && v->s_n > IFNAME_MAX)
         return err_set(e, ERR_NAME_INVALID, what("the %s cannot be named %.64s", k->name, v->s),
-            v->s_n > IFNAME_MAX
-                ? why("the name has %zu characters, but the kernel allows %d", v->s_n, IFNAME_MAX)
-                : why("a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 "
-                      ". _ -"),
+            why("the name has %zu characters, but the kernel allows %d", v->s_n, IFNAME_MAX),
+            fix("use the name or a role of the interface"));
+    if (!name_valid(v->s))
+        return err_set(e, ERR_NAME_INVALID, what("the %s cannot be named %.64s", k->name, v->s),
+            v->s_n > LONG_NAME_MAX
+                ? why("the name has %zu characters, but the limit is %d", v->s_n, LONG_NAME_MAX)
+                : NAME_SYNTAX,
             fix("choose another name"));
     if (k->is_interface && name_is_taken_by_kernel(v->s))
         return err_set(e, ERR_NAME_INVALID, what("the %s cannot be named %s", k->name, v->s),
@@ -99,7 +103,8 @@ static int name_check(const struct kind_info *k, const struct value *v, struct e
 static bool member_is_known(const char *name)
 {
     static const char *const known[] = {"kind", "name", "nodes", "spec", "op", "node", "rev", "id",
-        "created", "changed", "author", "vni", "status", "live", "silent", "fixed", "history"};
+        "created", "changed", "author", "vni", "status", "live", "silent", "fixed", "history",
+        "interface"};
     for (size_t i = 0; i < ARRAY_LEN(known); i++)
         if (strcmp(name, known[i]) == 0)
             return true;

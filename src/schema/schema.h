@@ -30,7 +30,7 @@ enum field_type {
     F_MAC,    /* unicast, aa:bb:cc:dd:ee:ff */
     F_IP,     /* v4 or v6 address */
     F_PREFIX, /* address with length: 10.0.0.1/24 */
-    F_IFNAME, /* interface name, [A-Za-z][A-Za-z0-9._-]{0,14}, or a role of the node (uplink) */
+    F_IFNAME, /* interface name or role of the node (uplink); a long name is stored as derived */
     F_REF,    /* name of an object of one of `refs`, or of a nic that the node has */
     F_NODE,   /* name of a node */
     F_VNI,    /* auto, the name of a pool, or 1..16777215 */

@@ -8,14 +8,14 @@ static const char mac_pattern[] = "^[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){5}$";
 static const char device_pattern[] =
     "^([0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){5}|(pci-)?([0-9A-Fa-f]{4,5}:)?"
     "[0-9A-Fa-f]{2}:[01][0-9A-Fa-f]\\.[0-7])$";
-static const char ifname_pattern[] = "^[A-Za-z][A-Za-z0-9._-]{0,14}$";
+static const char ifname_pattern[] = "^[A-Za-z][A-Za-z0-9._-]{0,62}$";
 static const char node_pattern[] = "^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$";
 static const char label_pattern[] = "^[A-Za-z0-9][A-Za-z0-9._/-]{0,62}$";
 static const char prefix_pattern[] = "^[0-9A-Fa-f:.]+/[0-9]{1,3}$";
 static const char range_pattern[] = "^[0-9]+(-[0-9]+)?$";
 static const char hop_pattern[] =
-    "^([0-9A-Fa-f:.]+(%[A-Za-z][A-Za-z0-9._-]{0,14})?( +weight +[0-9]{1,3})?"
-    "|[A-Za-z][A-Za-z0-9._-]{0,14})$";
+    "^([0-9A-Fa-f:.]+(%[A-Za-z][A-Za-z0-9._-]{0,62})?( +weight +[0-9]{1,3})?"
+    "|[A-Za-z][A-Za-z0-9._-]{0,62})$";
 static const char domain_pattern[] = "^~?[A-Za-z0-9._-]{1,253}$";
 static const char key_pattern[] = "^[0-9A-Fa-f]{64}$";
 
@@ -145,10 +145,10 @@ static struct value *element_of(const struct field *f)
     case F_PORTS:
         return ports_of(f, true);
     case F_PEER:
-        return pattern_of("^([0-9A-Fa-f:.]+(/[0-9.]+)?|[A-Za-z][A-Za-z0-9._-]{0,14})$");
+        return pattern_of("^([0-9A-Fa-f:.]+(/[0-9.]+)?|[A-Za-z][A-Za-z0-9._-]{0,62})$");
     case F_TARGET:
         return pattern_of("^([0-9A-Fa-f:.]+|\\[[0-9A-Fa-f:.]+\\]:[0-9]+|"
-                          "[A-Za-z][A-Za-z0-9._-]{0,14}(:[0-9]+)?)$");
+                          "[A-Za-z][A-Za-z0-9._-]{0,62}(:[0-9]+)?)$");
     case F_RANGE:
         return any_of(integer_of(f), pattern_of(range_pattern));
     case F_STRUCT:

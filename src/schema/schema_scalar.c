@@ -12,6 +12,7 @@
 #include "base/domain.h"
 #include "base/id.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/nearest.h"
 #include "base/pci.h"
 #include "base/utf8.h"
@@ -330,11 +331,14 @@ static struct value *check_ifname(struct check *c, const struct field *f, const 
         return value_text(pci);
     if (f->flags & FIELD_MAP && !ifname_valid(v->s) && mac_parse(v->s, &(struct mac){{0}}) == 0)
         return check_mac(c, f, v);
-    if (!ifname_valid(v->s))
+    bool is_role = f->flags & FIELD_MAP;
+    if (is_role ? !ifname_valid(v->s) : !name_valid(v->s))
         return check_refuse(c, f, ERR_NAME_INVALID, what("%s cannot be %s", f->name, SHOWN(v)),
-            "a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 . _ -",
+            is_role
+                ? "a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 . _ -"
+                : NAME_SYNTAX,
             "correct the name");
-    return value_clone(v);
+    return f->type == F_IFNAME ? value_text(IFNAME_OF(v->s)) : value_clone(v);
 }
 
 /* The keyword of the field that the value is; NULL: none. */
@@ -363,7 +367,7 @@ static struct value *check_peer(struct check *c, const struct field *f, const st
     if (ip_parse(v->s, &p.ip) == 0)
         p.len = (uint8_t)ip_bits(&p.ip);
     else if (prefix_parse(v->s, &p) < 0)
-        return ifname_valid(v->s) ? check_ref(c, f, v) : check_wrong_type(c, f, v);
+        return name_valid(v->s) ? check_ref(c, f, v) : check_wrong_type(c, f, v);
     struct prefix net = prefix_network(&p);
     if (prefix_cmp(&net, &p) != 0)
         return check_refuse(c, f, ERR_FIELD_RANGE, what("%s %s has host bits set", f->name, v->s),
@@ -377,7 +381,7 @@ static struct value *check_target(struct check *c, const struct field *f, const 
     struct ip ip;
     uint16_t port;
     char text[IP_PORT_TEXT];
-    if (v->type == VALUE_TEXT && target_name_parse(v->s, 0, (char[IFNAME_BYTES]){0}, &port))
+    if (v->type == VALUE_TEXT && target_name_parse(v->s, 0, (char[LONG_NAME_BYTES]){0}, &port))
         return value_clone(v);
     if (v->type != VALUE_TEXT || ip_port_parse(v->s, 0, &ip, &port) < 0)
         return check_wrong_type(c, f, v);

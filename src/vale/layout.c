@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 
 static struct vale_item *item_in(const struct vale_layout *l, const struct map *m, const char *name)
 {
@@ -14,12 +15,12 @@ static struct vale_item *item_in(const struct vale_layout *l, const struct map *
 
 struct vale_item *vale_layout_switch(const struct vale_layout *l, const char *name)
 {
-    return item_in(l, &l->switches, name);
+    return item_in(l, &l->switches, IFNAME_OF(name));
 }
 
 struct vale_item *vale_layout_port(const struct vale_layout *l, const char *name)
 {
-    return item_in(l, &l->ports, name);
+    return item_in(l, &l->ports, IFNAME_OF(name));
 }
 
 struct vale_item *vale_layout_find(const struct vale_layout *l, const struct vale_item *like)

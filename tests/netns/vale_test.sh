@@ -85,7 +85,7 @@ check "at most as many as asked for" "$(ask '[(.macs | length), .total >= 2]' va
 
 # --- mistakes ---
 mistake "a NIC as parent" 3 "a NIC would lose its address" vale set fast --vlan eth1 --yes
-mistake "a name that VALE(4) does not allow" 3 "valeSWITCH:PORT" vale create elevenchars
+mistake "a name that VALE(4) does not allow" 3 "valeSWITCH:PORT" vale create elevenchars --backend netmap
 mistake "a port named as an interface" 3 "the name eth1 is taken" port create eth1 --vale fast --type memif
 mistake "a processor that is not there" 3 "there is no CPU 1023" vale set fast --cpu 1023
 mistake "a vale with guests" 3 "VM web1" vale delete fast

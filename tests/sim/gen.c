@@ -1,5 +1,6 @@
 /* gen.c: see gen.h. Names come from small pools, so that objects meet, clash and depend. */
 #include "gen.h"
+#include "base/name.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,8 +32,9 @@ static const char *nic(struct gen *g)
     return g->opt.nics[below(g, g->opt.nics_n)];
 }
 
-/* "v0", "s2", …: one letter a kind. */
-static const char *name_of(const struct gen *g, enum kind kind, uint64_t i, char ret[IFNAME_BYTES])
+/* "v0", "s1", …: one letter a kind. The last of each pool has a derived interface name. */
+static const char *name_of(
+    const struct gen *g, enum kind kind, uint64_t i, char ret[LONG_NAME_BYTES])
 {
     static const char letters[KIND_COUNT] = {[KIND_VLAN] = 'v',
         [KIND_OVERLAY] = 'o',
@@ -40,11 +42,12 @@ static const char *name_of(const struct gen *g, enum kind kind, uint64_t i, char
         [KIND_PORT] = 'p',
         [KIND_ROUTE] = 'r',
         [KIND_LOOPBACK] = 'l'};
-    snprintf(ret, IFNAME_BYTES, "%s%c%u", g->opt.prefix, letters[kind], (unsigned)i);
+    snprintf(ret, LONG_NAME_BYTES, "%s%c%s%u", g->opt.prefix, letters[kind],
+        i == POOL - 1 ? "-with-a-long-name" : "", (unsigned)i);
     return ret;
 }
 
-static const char *any(struct gen *g, enum kind kind, char ret[IFNAME_BYTES])
+static const char *any(struct gen *g, enum kind kind, char ret[LONG_NAME_BYTES])
 {
     return name_of(g, kind, below(g, POOL), ret);
 }
@@ -112,7 +115,7 @@ static void spec_vlan(struct gen *g, struct value *spec, uint64_t i)
 
 static void spec_switch(struct gen *g, struct value *spec, uint64_t i)
 {
-    char name[IFNAME_BYTES];
+    char name[LONG_NAME_BYTES];
     switch (below(g, 5)) {
     case 0:
         value_set_text(spec, "uplink", nic(g));
@@ -164,7 +167,7 @@ static const char *any_existing(struct gen *g, enum kind kind)
 
 static void spec_overlay(struct gen *g, struct value *spec, uint64_t i)
 {
-    char name[IFNAME_BYTES];
+    char name[LONG_NAME_BYTES];
     bool listed = one_in(g, 2);
     if (listed) {
         struct value *ends = value_list(), *end = value_map();
@@ -195,7 +198,7 @@ static void spec_overlay(struct gen *g, struct value *spec, uint64_t i)
 
 static void spec_port(struct gen *g, struct value *spec, bool spare)
 {
-    char name[IFNAME_BYTES];
+    char name[LONG_NAME_BYTES];
     bool veth = g->opt.veths && (!g->opt.taps || one_in(g, 3));
     value_set_text(spec, "switch", any(g, one_in(g, 4) ? KIND_OVERLAY : KIND_SWITCH, name));
     value_set_text(spec, "type", spare ? "existing" : veth ? "veth" : "tap");
@@ -289,7 +292,7 @@ static struct value *document(
 
 static struct value *doc_put(struct gen *g)
 {
-    char name[IFNAME_BYTES];
+    char name[LONG_NAME_BYTES];
     enum kind kind = any_kind(g);
     uint64_t i = below(g, POOL);
     bool spare = kind == KIND_PORT && g->opt.spares_n > 0 && one_in(g, 3);

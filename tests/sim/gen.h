@@ -5,6 +5,7 @@
 #ifndef KAR_SIM_GEN_H
 #define KAR_SIM_GEN_H
 
+#include "base/name.h"
 #include "base/rng.h"
 #include "netcfg/plan/plan.h"
 #include "schema/schema.h"
@@ -25,7 +26,7 @@ struct gen_options {
 
 struct gen_object { /* that exists, as far as was told */
     enum kind kind;
-    char name[IFNAME_BYTES];
+    char name[LONG_NAME_BYTES];
 };
 
 struct gen {

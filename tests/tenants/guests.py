@@ -11,7 +11,7 @@ import subprocess
 import time
 from collections import namedtuple
 
-from system import entered, ip, link_index, open_socket, sysctl, wait_for
+from system import entered, ip, link_index, open_socket, peer_of, sysctl, wait_for
 
 Lease = namedtuple("Lease", "address length gateway mtu rebind", defaults=(None,))
 SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "udhcpc.sh")
@@ -43,7 +43,8 @@ class Guest:
         return link_index(self.name, self.cable) is not None
 
     def _take_peer(self, config, node):
-        peer = config.get(self.name, "peer", config.name(self.name)[:11] + "-gst")
+        name = config.name(self.name)
+        peer = config.get(self.name, "peer") or wait_for(f"the peer of {name} on {node}", lambda: peer_of(node, name))
         wait_for(f"the interface {peer} on {node}", lambda: link_index(node, peer))
         self.cables += 1
         ip(node, f"link set {peer} netns {self.name} name {self.cable}")

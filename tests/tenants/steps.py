@@ -154,7 +154,8 @@ class Operator:
 
     def rename(self):
         item = self.rng.choice(self.config.roles[self.rng.choice(KINDS)] or [None])
-        return item and self.apply([self.doc("set", item, to=f"{item}-{self.number}")])
+        tail = "-with-a-long-name" if self.number % 2 else ""
+        return item and self.apply([self.doc("set", item, to=f"{item}-{self.number}{tail}")])
 
     def rename_node(self):
         name = self.config.name(self.rng.choice(NODES))

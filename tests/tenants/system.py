@@ -2,6 +2,7 @@
 import contextlib
 import ctypes
 import functools
+import json
 import os
 import socket
 import subprocess
@@ -72,3 +73,10 @@ def link_index(machine, name):
     with entered(machine), contextlib.suppress(OSError):
         return socket.if_nametoindex(name)
     return None
+
+
+def peer_of(machine, name):
+    """The name of a veth's peer, if both are there. `name` may be an alternative name."""
+    with entered(machine):
+        shown = subprocess.run(["ip", "-j", "link", "show", name], capture_output=True, check=False)
+    return json.loads(shown.stdout)[0].get("link") if shown.returncode == 0 else None

@@ -15,6 +15,7 @@
 #include "agent/draft/draft_bases.h"
 #include "agent/draft/draft_docs.h"
 #include "agent/draft/draft_keys.h"
+#include "agent/draft/draft_peers.h"
 #include "agent/draft/draft_pools.h"
 #include "agent/draft/draft_routers.h"
 #include "agent/requests/named.h"
@@ -22,6 +23,7 @@
 #include "agent/rollback/rollback.h"
 #include "base/map.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/nearest.h"
 #include "base/yield.h"
 #include "intent/history/conflict.h"
@@ -273,6 +275,13 @@ static bool doc_find(struct doc *doc)
         rollback_explain_absent(doc->a, doc->kind, doc->name, doc->node, &e);
         err_at(&e, "/docs/%zu/name", doc->index);
         *errs_add(&doc->d->errs) = e;
+        return false;
+    }
+    if (doc->live && name_is_long(doc->name) && strcasecmp(doc->name, doc->live->name) != 0) {
+        doc_refuse(doc, "/name", ERR_NAME_TAKEN, what("the name %s cannot be used", doc->name),
+            why("it has the same interface name, %s, as %s", IFNAME_OF(doc->name),
+                TITLE_OF(doc->live)),
+            fix("choose another name"));
         return false;
     }
     if (doc->live && doc->op == DOC_CREATE && draft_deletes(doc->d, &doc->live->id))
@@ -543,6 +552,7 @@ static void doc_put(struct doc *doc)
     spec_keep_read_only(doc, o->spec);
     draft_pools_carry(doc->live, o);
     draft_addresses_carry(doc->live, o);
+    draft_peers_carry(doc->live, o);
     if (doc->live)
         o->id = doc->live->id;
     if (doc->to)
@@ -666,6 +676,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
         draft_pools_assign(a, d);
     if (d->errs.n == 0)
         draft_addresses_assign(a, d);
+    if (d->errs.n == 0)
+        draft_peers_assign(a, d);
     map_done(&named);
     free(later.v);
 }

@@ -7,6 +7,7 @@
 #include "agent/guests/vale_wanted.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
@@ -167,7 +168,7 @@ static unsigned lower(uint64_t a, uint64_t b)
 
 static unsigned noted(const struct map *m, const char *link)
 {
-    return (unsigned)(uintptr_t)map_get_str(m, link);
+    return (unsigned)(uintptr_t)map_get_str(m, IFNAME_OF(link));
 }
 
 static void note_mtu(struct map *m, const char *link, uint64_t mtu)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/status/health.h"
+#include "base/name.h"
 #include "intent/kinds/ends.h"
 #include "intent/words.h"
 #include "netcfg/host/management.h"
@@ -37,7 +38,7 @@ static void check_connectivity(
 static void check_management(struct agent *a, struct draft *d, size_t op, const struct object *vlan)
 {
     const char *management = management_field(d->after, draft_self(a, d));
-    if (!management || strcmp(management, vlan->name) != 0)
+    if (!management || !ifname_is_of(management, vlan->name))
         return;
     struct err *w = errs_add(&d->warnings);
     err_set(w, ERR_MANAGEMENT, what("%s is the management interface of %s", vlan->name, a->node),

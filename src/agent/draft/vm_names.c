@@ -10,6 +10,7 @@
 #include "agent/draft/draft.h"
 #include "agent/guests/presence.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/yield.h"
 #include "intent/words.h"
 #include "netcfg/host/guest.h"
@@ -96,7 +97,7 @@ struct vm_list {
 
 static void vm_list_add(struct vm_list *l, const char *port, const char *name, bool disconnected)
 {
-    if (!port || map_set_str(&l->ports, port, l))
+    if (!port || map_set_str(&l->ports, IFNAME_OF(port), l))
         return;
     if (!l->vms)
         l->vms = value_list();

@@ -12,6 +12,7 @@
 #include "agent/guests/vale_wanted.h"
 #include "agent/status/object_state.h"
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -334,7 +335,9 @@ static void sample(struct agent *a, struct exposition *x)
         const struct vale_item *p = &l->v[i];
         if (p->port.type != VALE_VHOST_USER || !p->outcome.made)
             continue;
-        const char *const *labels = LABELS(p->port.name, p->port.vale);
+        const char *const *labels = LABELS(
+            ifname_long_name(intent_in_effect(a), a->node, p->port.name),
+            ifname_long_name(intent_in_effect(a), a->node, p->port.vale));
         exposition_add(x, M_vale_port_dirty_logging, p->outcome.dirty_logging, labels);
         exposition_add(x, M_vale_port_queue_stuck, p->outcome.stuck, labels);
     }

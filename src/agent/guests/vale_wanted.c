@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/name.h"
 #include "intent/history/lineage.h"
 #include "intent/kinds/vale.h"
 
@@ -26,7 +27,7 @@ static struct vale_item port_on(const struct vale_item *sw, enum vale_role role,
 {
     struct vale_item x = *sw;
     x.role = role;
-    snprintf(x.port.name, VALE_NAME, "%s", name);
+    ifname_copy(x.port.name, name);
     memcpy(x.port.vale, sw->sw.name, VALE_NAME);
     return x;
 }
@@ -52,7 +53,7 @@ static void add_vale(const struct vale_source *from, const struct object *o, str
         .object = o->id,
         .netmap = vale_is_netmap(o),
         .keep = is_left_out(from, o),
-        .sw = vale_switch_defaults(o->name)};
+        .sw = vale_switch_defaults(IFNAME_OF(o->name))};
     const struct value *cpus = object_value(o, "cpu", from->node);
     if (value_is(cpus, VALUE_INT))
         x.sw.cpu = (int)cpus->i;

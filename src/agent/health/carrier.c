@@ -13,6 +13,7 @@
 #include "agent/state.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
@@ -78,7 +79,7 @@ static bool is_uplink(const struct scan *s, const struct netif *port, const stru
     const struct object *o = bridge->ours ? intent_get(intent_in_effect(a), &bridge->owner) : NULL;
     const char *ref = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", a->node) : NULL;
     return is_hardware(port) ||
-           (ref && strcmp(intent_ifname(intent_in_effect(a), a->node, ref), port->name) == 0);
+           (ref && ifname_is_of(port->name, intent_ifname(intent_in_effect(a), a->node, ref)));
 }
 
 /* A bridge without an uplink is isolated on purpose. */
@@ -166,7 +167,7 @@ static struct err *finding_add(const struct scan *s, const struct object *o)
 static void cut_off(struct scan *s, const struct object *o, const struct netif *root)
 {
     const char *node = s->agent->node, *name = root->name;
-    bool itself = o->kind == KIND_NIC || strcmp(o->name, name) == 0;
+    bool itself = o->kind == KIND_NIC || ifname_is_of(name, o->name);
     const char *why_ = itself ? why("no packets pass through %s", name)
                               : why("%s depends on %s", TITLE_OF(o), name);
     struct err *e = finding_add(s, o);

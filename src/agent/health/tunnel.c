@@ -15,6 +15,7 @@
 #include "agent/status/health.h"
 #include "agent/status/published_state.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/ends.h"
@@ -79,7 +80,7 @@ static void transport_read(
     ends_of_node(intent_in_effect(a), o, a->node, &own);
     if (!name[0] && own.n && own.v[0].under)
         name = intent_ifname(intent_in_effect(a), a->node, own.v[0].under);
-    snprintf(t->under, sizeof(t->under), "%.*s", IFNAME_MAX, name);
+    ifname_copy(t->under, name);
     if (!t->local.family && own.n) /* a Geneve device has none */
         t->local = own.v[0].address.family ? own.v[0].address : netstate_address(actual, t->under);
     ends_done(&own);

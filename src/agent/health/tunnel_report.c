@@ -9,6 +9,7 @@
 #include "agent/overlay/encryption.h"
 #include "agent/requests/remedies.h"
 #include "agent/status/health.h"
+#include "base/name.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/encryption.h"
 #include "schema/action.h"
@@ -455,7 +456,7 @@ static void tunnel_sample(const struct agent *a, const struct tunnel *t, struct 
     struct tunnel_state s = state_of(a, t);
     render_overlay_device(&o->id, device);
     if (overlay_has_device_per_end(o))
-        snprintf(device, sizeof(device), "%.*s", IFNAME_MAX, o->name); /* their switch */
+        ifname_copy(device, o->name); /* their switch */
     const char *const *labels = LABELS(o->name, device);
     exposition_add(x, M_tunnel_ends, t->mesh->ends.n, labels);
     exposition_add(x, M_tunnel_ends_unreached, s.lost_n, labels);

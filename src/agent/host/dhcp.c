@@ -14,6 +14,7 @@
 #include "agent/host/boot.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/state/altname.h"
@@ -213,7 +214,8 @@ static bool asks(const struct agent *a, const struct object *o)
 {
     return (object_is(o, "dhcp", converge_node(a)) &&
                !vale_above(intent_in_effect(a), o, converge_node(a))) ||
-           bootwaits_need_lease(boot_waits(a), o->name) || hosts_lease(a, o->name) != NULL;
+           bootwaits_need_lease(boot_waits(a), o->name) ||
+           hosts_lease(a, IFNAME_OF(o->name)) != NULL;
 }
 
 struct askers {
@@ -237,7 +239,7 @@ static struct askers askers_of(const struct agent *a)
 static bool is_asked_for(const struct agent *a, const struct askers *all, const char *link)
 {
     for (size_t i = 0; i < all->n; i++)
-        if (strcmp(link_of(a, all->v[i]), link) == 0)
+        if (ifname_is_of(link, link_of(a, all->v[i])))
             return true;
     const struct netstate *desired = converge_desired(a);
     return moved_lease(a, desired->addrs.v, desired->addrs.n, link) != NULL; /* about to move */

@@ -9,6 +9,7 @@
 #include "agent/rollback/rollback.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/ends.h"
 #include "intent/kinds/router_exit.h"
 
@@ -53,7 +54,7 @@ static void underlay_add(
     const struct agent *a, const struct netstate *s, const struct end *e, struct map *links)
 {
     if (e->under)
-        map_set_str(links, intent_ifname(intent_in_effect(a), a->node, e->under), links);
+        map_set_str(links, IFNAME_OF(intent_ifname(intent_in_effect(a), a->node, e->under)), links);
     for (size_t i = 0; e->address.family != 0 && i < s->addrs.n; i++)
         if (ip_cmp(&s->addrs.v[i].prefix.ip, &e->address) == 0)
             map_set_str(links, s->addrs.v[i].link, links);

@@ -6,6 +6,7 @@
 #include "agent/monitor/metric_table.h"
 #include "agent/query/conntrack_checks.h"
 #include "agent/query/firewall_counters.h"
+#include "intent/ifname.h"
 
 enum { RULE_LABEL_MAX = 128 };
 
@@ -28,7 +29,8 @@ static void read_rules(struct firewall_counts *c, const struct object *firewall,
     }
 }
 
-static void read_drops(const struct map *drops, enum firewall_direction d, struct exposition *x)
+static void read_drops(
+    const struct agent *a, const struct map *drops, enum firewall_direction d, struct exposition *x)
 {
     char link[IFNAME_BYTES];
     const void *key;
@@ -36,8 +38,8 @@ static void read_drops(const struct map *drops, enum firewall_direction d, struc
     size_t n;
     for (size_t i = 0; map_each(drops, &i, &key, &n, (void **)&packets);) {
         snprintf(link, sizeof(link), "%.*s", (int)n, (const char *)key);
-        exposition_add(
-            x, M_firewall_dropped_packets, *packets, LABELS(link, firewall_direction_field(d)));
+        exposition_add(x, M_firewall_dropped_packets, *packets,
+            LABELS(ifname_long_name(a->intent, a->node, link), firewall_direction_field(d)));
     }
 }
 
@@ -50,7 +52,7 @@ void firewall_metrics_read(struct agent *a, struct exposition *x)
     for (enum firewall_direction d = FIREWALL_IN; d <= FIREWALL_OUT; d++) {
         for (size_t i = 0; c.rules.n && (firewall = intent_each(a->intent, KIND_FIREWALL, &i));)
             read_rules(&c, firewall, d, x);
-        read_drops(&c.drops[d], d, x);
+        read_drops(a, &c.drops[d], d, x);
     }
     firewall_counters_done(&c);
     if (!conntrack_usage(a, &entries, &max))

@@ -9,6 +9,7 @@
 #include "agent/converge/management.h"
 #include "agent/guests/vale.h"
 #include "agent/guests/vale_driver.h"
+#include "base/name.h"
 #include "base/yield.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/host/adopt.h"
@@ -105,10 +106,11 @@ static bool describe_vale_port(
     if (!o || o->kind != KIND_PORT)
         return false;
     const struct netif *l = netstate_link(links_of(a), item->port.name);
+    const struct object *vale = vale_of_port(a->intent, o, a->node);
     *ret = (struct interface){
         .kind = schema_kinds[KIND_PORT].name,
-        .name = item->port.name,
-        .on = item->port.vale,
+        .name = ifname_is_of(item->port.name, o->name) ? o->name : item->port.name,
+        .on = vale && ifname_is_of(item->port.vale, vale->name) ? vale->name : item->port.vale,
         .on_kind = schema_kinds[KIND_VALE].name,
         .owner = value_get_text(o->spec, "owner"),
         .link = l,

@@ -32,6 +32,7 @@
 #include "agent/status/peer_status.h"
 #include "api/http_site.h"
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router_exit.h"
@@ -279,19 +280,19 @@ static void read_links_down(struct agent *a, struct exposition *x)
         if (l->carrier)
             continue;
         if (o ? schema_field(kind->fields, "members") != NULL : agent_nic_is_used(a, s, l))
-            exposition_add(x, M_link_down, 1, LABELS(kind->name, l->name));
+            exposition_add(x, M_link_down, 1, LABELS(kind->name, o ? o->name : l->name));
     }
 }
 
-static void read_churn(const struct netif *bond, const struct netif *l, struct exposition *x)
+static void read_churn(
+    const struct agent *a, const struct netif *bond, const struct netif *l, struct exposition *x)
 {
     const struct bond_member *m = &l->member;
     if (!bond->ours || !m->partner_churn.known)
         return;
-    exposition_add(
-        x, M_bond_lacp_churns, m->actor_churn.count, LABELS(bond->name, l->name, "actor"));
-    exposition_add(
-        x, M_bond_lacp_churns, m->partner_churn.count, LABELS(bond->name, l->name, "partner"));
+    const char *name = ifname_long_name(a->intent, a->node, bond->name);
+    exposition_add(x, M_bond_lacp_churns, m->actor_churn.count, LABELS(name, l->name, "actor"));
+    exposition_add(x, M_bond_lacp_churns, m->partner_churn.count, LABELS(name, l->name, "partner"));
 }
 
 /* The kernel announces neither the size of a MAC table nor churn, so the links are read again. */
@@ -307,18 +308,19 @@ static void read_switches(struct agent *a, struct exposition *x)
         if (!master)
             continue;
         ports[master - s.links.v]++;
-        read_churn(master, &s.links.v[i], x);
+        read_churn(a, master, &s.links.v[i], x);
     }
     for (size_t i = 0; i < s.links.n; i++) {
         const struct netif *l = &s.links.v[i];
         uint64_t limit = netif_uint(l, NA_BR_FDB_MAX_LEARNED);
         if (!l->ours || l->kind != LINK_BRIDGE)
             continue;
-        exposition_add(x, M_switch_ports, ports[i], LABELS(l->name));
+        const char *name = ifname_long_name(a->intent, a->node, l->name);
+        exposition_add(x, M_switch_ports, ports[i], LABELS(name));
         if (l->macs_learned >= 0)
-            exposition_add(x, M_switch_macs, (uint64_t)l->macs_learned, LABELS(l->name));
+            exposition_add(x, M_switch_macs, (uint64_t)l->macs_learned, LABELS(name));
         if (limit)
-            exposition_add(x, M_switch_macs_limit, limit, LABELS(l->name));
+            exposition_add(x, M_switch_macs_limit, limit, LABELS(name));
     }
     free(ports);
     netstate_done(&s);
@@ -380,14 +382,21 @@ static void read_operations(struct agent *a, struct exposition *x)
             exposition_add(x, M_node_maintenance, 1, LABELS(node->name));
 }
 
-static void add_port_drops(void *x, const char *port, const char *reason, uint64_t packets)
+struct drop_listing {
+    const struct agent *agent;
+    struct exposition *to;
+};
+
+static void add_port_drops(void *ctx, const char *link, const char *reason, uint64_t packets)
 {
-    exposition_add(x, M_port_drops, packets, LABELS(port, reason));
+    const struct drop_listing *l = ctx;
+    const char *port = ifname_long_name(l->agent->intent, l->agent->node, link);
+    exposition_add(l->to, M_port_drops, packets, LABELS(port, reason));
 }
 
 static void read_port_drops(struct agent *a, struct exposition *x)
 {
-    port_drops_each(a, NULL, add_port_drops, x);
+    port_drops_each(a, NULL, add_port_drops, &(struct drop_listing){a, x});
 }
 
 struct value *agent_metrics(void *ctx, bool openmetrics)

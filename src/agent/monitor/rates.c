@@ -37,7 +37,7 @@ struct question {
 };
 
 struct row {
-    char key[ROW_KEY_BYTES], on[IFNAME_BYTES];
+    char key[ROW_KEY_BYTES], on[OBJECT_NAME_MAX + 1];
     int64_t nodes;     /* in the sum; 0: the row is one node's */
     int64_t numbers[]; /* a sum has as many again: an estimate of what each lacks */
 };

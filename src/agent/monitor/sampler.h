@@ -19,10 +19,10 @@ enum {
 };
 
 struct meter {
-    char key[METER_KEY_BYTES]; /* "vlan/storage", or "node" */
-    char on[IFNAME_BYTES];     /* the switch of a port */
-    int64_t figures[FIGURES];  /* rates over the last interval; counters of errors and drops */
-    struct series *history;    /* may be NULL */
+    char key[METER_KEY_BYTES];    /* "vlan/storage", or "node" */
+    char on[OBJECT_NAME_MAX + 1]; /* the switch of a port */
+    int64_t figures[FIGURES];     /* rates over the last interval; counters of errors and drops */
+    struct series *history;       /* may be NULL */
 
     time_ms seen;            /* time of the last sample that included it */
     bool measured;           /* `counted` is known */

@@ -9,6 +9,7 @@
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/router.h"
 #include "intent/ledger/port_address.h"
 #include "netcfg/state/altname.h"
@@ -267,7 +268,7 @@ static bool read_port(
     if (!d->segment)
         return false;
     d->port = o->id;
-    strncpy(d->name, o->name, IFNAME_MAX);
+    ifname_copy(d->name, o->name);
     d->guarded = port_is_guarded(in, o);
     if (port_ipv4(o, &ip) && !has_lost(a, o, overlay->name, &ip))
         d->ips[d->ips_n++] = ip;

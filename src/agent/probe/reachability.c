@@ -10,6 +10,7 @@
 #include "agent/cluster/self.h"
 #include "agent/state.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/validate/validate_far.h"
 
 struct asker {
@@ -39,7 +40,7 @@ void echo_through(const struct netstate *s, const char *link, struct echo_ask *r
     const struct netif *l = netstate_link(s, link);
     memset(ret->link, 0, sizeof(ret->link));
     if (!l || !netif_is_routed(l))
-        snprintf(ret->link, sizeof(ret->link), "%.*s", IFNAME_MAX, link);
+        ifname_copy(ret->link, link);
 }
 
 void echo_forget(struct agent *a, uint64_t number)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "base/name.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/nftables/part_firewall.h"
 
@@ -93,7 +94,7 @@ static void add_drops(const struct firewall_counts *c, const char *link, struct 
         return;
     struct value *drops = value_set(live, "firewall_drops", value_map());
     for (enum firewall_direction d = FIREWALL_IN; d <= FIREWALL_OUT; d++) {
-        const uint64_t *n = map_get_str(&c->drops[d], link);
+        const uint64_t *n = map_get_str(&c->drops[d], IFNAME_OF(link));
         value_set_int(drops, firewall_direction_field(d), n ? (int64_t)(*n & INT64_MAX) : 0);
     }
 }
@@ -107,7 +108,7 @@ void firewall_counters_show(struct agent *a, const struct object *o, struct valu
         add_rows(&c, o, FIREWALL_IN, rows);
         add_rows(&c, o, FIREWALL_OUT, rows);
     } else if (value_get(o->spec, "firewall")) {
-        read_drops(a, o->name, &c);
+        read_drops(a, IFNAME_OF(o->name), &c);
         add_drops(&c, o->name, value_get(value_get(shown, "live"), a->node));
     }
     firewall_counters_done(&c);

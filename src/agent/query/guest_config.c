@@ -7,6 +7,7 @@
 #include "agent/guests/vale.h"
 #include "base/ifupdown.h"
 #include "base/libvirt.h"
+#include "base/name.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/host/adopt.h"
@@ -32,7 +33,7 @@ struct attachment {
  * guest must not be able to. */
 static struct value *qemu_arguments(const struct attachment *x, const char *reconnect)
 {
-    const char *n = x->o->name;
+    const char *n = IFNAME_OF(x->o->name);
     const uint8_t *id = x->o->id.b;
     struct mac mac;
     struct buf b = BUF_INIT;
@@ -90,13 +91,13 @@ static void add_source(struct buf *b, const char *in, const struct attachment *x
 {
     switch (x->by) {
     case BY_BRIDGE:
-        add_line(b, in, "  <source bridge='", x->o->name, "'/>");
+        add_line(b, in, "  <source bridge='", IFNAME_OF(x->o->name), "'/>");
         break;
     case BY_OUR_TAP:
-        add_line(b, in, "  <target dev='", x->o->name, "' managed='no'/>");
+        add_line(b, in, "  <target dev='", IFNAME_OF(x->o->name), "' managed='no'/>");
         break;
     case BY_GUESTS_TAP:
-        add_line(b, in, "  <target dev='", x->o->name, "'/>");
+        add_line(b, in, "  <target dev='", IFNAME_OF(x->o->name), "'/>");
         break;
     case BY_SOCKET:
         add_line(b, in, "  <source type='unix' path='", x->socket,
@@ -241,7 +242,7 @@ static bool describe_port(
     x->by = vale_port_is(o, "tap") ? BY_OUR_TAP : BY_GUESTS_TAP;
     if (x->by == BY_OUR_TAP)
         return here != NULL;
-    return vale_port_is(o, "existing") && libvirt_can_create(o->name, link);
+    return vale_port_is(o, "existing") && libvirt_can_create(IFNAME_OF(o->name), link);
 }
 
 /* An overlay that is the uplink of a switch has no bridge of its own. */

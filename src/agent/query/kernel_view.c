@@ -16,6 +16,7 @@
 #include "agent/query/macs.h"
 #include "agent/query/port_drops.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/state/tunnels.h"
 
 /* --- the index -------------------------------------------------------------------------------- */
@@ -96,7 +97,7 @@ int live_open(struct agent *a, struct live *ret, struct err *e)
 static void add_port_links(const struct agent *a, const struct object *o, struct link_names *ret)
 {
     const struct netstate *known = converge_last_actual(a);
-    const char *name = intent_ifname(a->intent, a->node, o->name);
+    const char *name = IFNAME_OF(intent_ifname(a->intent, a->node, o->name));
     const char *bridge = object_text(o, "switch", a->node);
     const struct netif *link = netstate_link(known, name);
     link_names_add(ret, name);

@@ -14,6 +14,7 @@
 #include "agent/peers/survey.h"
 #include "agent/requests/reply.h"
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/kinds/ends.h"
 #include "netcfg/state/altname.h"
 #include "netcfg/state/tunnels.h"
@@ -102,11 +103,11 @@ static struct value *mac_value(
     struct value *v = value_map();
     char text[IP_TEXT];
     value_set_text(v, "mac", mac_format(&m->mac, text));
-    value_set_text(v, "switch", m->bridge);
+    value_set_text(v, "switch", ifname_long_name(a->intent, a->node, m->bridge));
     if (m->vlan)
         value_set_int(v, "vlan", m->vlan);
     value_set_text(v, "node", a->node);
-    value_set_text(v, "port", m->port);
+    value_set_text(v, "port", ifname_long_name(a->intent, a->node, m->port));
     value_set_text(v, "from", from_texts[p->from]);
     value_set_text(v, "behind", p->end_node);
     if (m->end.family)
@@ -279,10 +280,10 @@ static struct value *row_read(const char *node, const struct value *said)
         return NULL;
     struct value *v = value_map();
     value_set_text(v, "mac", mac_format(&mac, mac_text));
-    copy_text(v, said, "switch", IFNAME_MAX);
+    copy_text(v, said, "switch", OBJECT_NAME_MAX);
     copy_int(v, said, "vlan", 4094);
     value_set_text(v, "node", node);
-    copy_text(v, said, "port", IFNAME_MAX);
+    copy_text(v, said, "port", OBJECT_NAME_MAX);
     value_set_text(v, "from", from_texts[i]);
     copy_text(v, said, "behind", NODE_NAME_MAX);
     copy_text(v, said, "end", IP_TEXT - 1);

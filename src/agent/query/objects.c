@@ -24,6 +24,7 @@
 #include "agent/status/peer_status.h"
 #include "agent/tenant/exits.h"
 #include "api/method.h"
+#include "base/name.h"
 #include "base/yield.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/ends.h"
@@ -121,6 +122,8 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     struct value *v = object_to_value(o);
     value_set_text(v, "rev", ID_TEXT(&rev->rev));
     value_set_text(v, "source", o->source);
+    if (K_INTERFACE & ~K(FIREWALL) & 1u << o->kind && name_is_long(o->name))
+        value_set_text(v, "interface", IFNAME_OF(o->name));
     value_set(v, "created", time_value(hlc_wall(entry->created)));
     value_set(v, "changed", time_value(hlc_wall(rev->hlc)));
     if (row)

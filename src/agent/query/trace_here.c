@@ -17,6 +17,7 @@
 #include "agent/query/way_step.h"
 #include "agent/status/object_state.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/ends.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
@@ -98,7 +99,7 @@ static bool op_concerns(const struct step_check *c, const struct kop *op, bool f
         return false;
     for (size_t i = 0; i < c->objects.n; i++)
         if (ID_EQ(&op->object, &c->objects.v[i]->id) ||
-            (kop_is_row(op) && strcmp(op->row.link, c->objects.v[i]->name) == 0))
+            (kop_is_row(op) && ifname_is_of(op->row.link, c->objects.v[i]->name)))
             return true;
     return false;
 }
@@ -434,7 +435,7 @@ static bool check_neighbour(struct step_check *c, const struct object *overlay)
         return false;
     for (size_t i = 0; i < c->way->neighbours.n; i++) {
         const struct neighbour *n = &c->way->neighbours.v[i];
-        if (ip_cmp(&n->ip, &t->ip) != 0 || strcmp(n->link, overlay->name) != 0)
+        if (ip_cmp(&n->ip, &t->ip) != 0 || !ifname_is_of(n->link, overlay->name))
             continue;
         err_set(&e, ERR_NOT_FOUND, what("a guest uses %s, but no port lists it", address), NULL,
             offer(fix("find the guest's port, and write the destination as PORT@ADDRESS"),

@@ -15,6 +15,7 @@
 #include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "schema/action.h"
@@ -34,7 +35,7 @@ static struct value *macs_here(const struct agent *a, const struct object *o, si
     struct value *v = value_map(), *macs = value_set(v, "macs", value_list());
     struct err e;
     int n = a->opt.vale && !vale_is_netmap(o)
-                ? a->opt.vale->macs(a->opt.vale->ctx, o->name, max, macs, &e)
+                ? a->opt.vale->macs(a->opt.vale->ctx, IFNAME_OF(o->name), max, macs, &e)
                 : err_set(&e, ERR_KERNEL_LACKS,
                       what("the MAC table of vale %s is not available", o->name),
                       why("netmap does not expose its MAC table"), NULL);

@@ -7,6 +7,7 @@
 #include "agent/guests/vale.h"
 #include "agent/guests/vale_driver.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/vale.h"
 #include "vale/config.h"
 #include "vale/control_unix.h"
@@ -83,11 +84,11 @@ static void describe_attached(const struct agent *a, const struct object *vale, 
     for (size_t i = 0; i < l->n; i++) {
         const struct vale_item *x = &l->v[i];
         const struct object *o = intent_get(a->intent, &x->object);
-        if (!o || strcmp(x->port.vale, vale->name) != 0)
+        if (!o || !ifname_is_of(x->port.vale, vale->name))
             continue;
         struct value *v = value_add(attached, value_map());
         bool parent = x->role == VALE_ROLE_PARENT;
-        value_set_text(v, "name", x->port.name);
+        value_set_text(v, "name", parent ? x->port.name : o->name);
         value_set_text(v, "type", parent ? "parent" : object_text(o, "type", NULL));
         value_set_text(v, "owner", value_get_text(o->spec, "owner"));
         describe_port(a, x, v);

@@ -14,6 +14,7 @@
 #include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/state/tunnels.h"
@@ -128,7 +129,7 @@ static void home_behind_vale(const struct way *w, struct home *h)
     char text[MAC_TEXT];
     struct err e;
     mac_format(&w->t->mac, text);
-    (void)a->opt.vale->macs(a->opt.vale->ctx, vale->name, MACS_MAX, macs, &e);
+    (void)a->opt.vale->macs(a->opt.vale->ctx, IFNAME_OF(vale->name), MACS_MAX, macs, &e);
     for (size_t i = 0; i < macs->n && !h->object; i++) {
         const char *mac = value_get_text(macs->v[i], "mac");
         const char *port = value_get_text(macs->v[i], "port");

@@ -23,6 +23,7 @@
 #include "agent/requests/reply.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "schema/action.h"
 
 enum {
@@ -299,7 +300,7 @@ static void compare(struct why *y)
 static bool is_meant(const struct why *y, const struct object *o, const char *node)
 {
     static const char *const fields[] = {"owner", "mac", "address", "assigned"};
-    if (strcmp(o->name, y->what) == 0)
+    if (strcmp(o->name, y->what) == 0 || ifname_is_of(y->what, o->name))
         return true;
     for (size_t i = 0; i < ARRAY_LEN(fields); i++) {
         const struct value *v = schema_field(schema_kinds[o->kind].fields, fields[i])

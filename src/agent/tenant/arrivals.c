@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "agent/converge/converge.h"
+#include "base/name.h"
 #include "intent/kinds/firewall.h"
 #include "netcfg/nftables/part_firewall.h"
 
@@ -44,7 +45,7 @@ void arrivals_note(struct agent *a, const struct object *port)
 {
     if (!port_firewalls_of(intent_in_effect(a), port).filters_in)
         return;
-    add(a, port->name, (uint32_t)(agent_wall(a) / 1000 + FW_ARRIVAL_S));
+    add(a, IFNAME_OF(port->name), (uint32_t)(agent_wall(a) / 1000 + FW_ARRIVAL_S));
     converge_refresh(a, &port->id, FULL_GUEST_ARRIVAL);
 }
 
@@ -63,7 +64,7 @@ static void arrivals_restore(struct agent *a, const struct netstate *actual)
 static uint32_t arrivals_until(void *ctx, const struct object *port)
 {
     const struct agent *a = ctx;
-    const struct arrival *x = map_get_str(&a->arrivals->ports, port->name);
+    const struct arrival *x = map_get_str(&a->arrivals->ports, IFNAME_OF(port->name));
     return x ? x->until_s : 0;
 }
 

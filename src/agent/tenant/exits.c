@@ -17,6 +17,7 @@
 #include "agent/tenant/exit_changes.h"
 #include "agent/tenant/exit_election.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/words.h"
 #include "netcfg/kinds/router_exit.h"
 #include "schema/action.h"
@@ -184,6 +185,7 @@ static bool is_isolated(const struct agent *a)
 static bool uplink_has_carrier(const struct netstate *s, const char *bridge)
 {
     bool has_uplink = false;
+    bridge = IFNAME_OF(bridge);
     for (size_t i = 0; i < s->links.n; i++) {
         const struct netif *l = &s->links.v[i];
         if (l->kind == LINK_TAP || (l->kind == LINK_VETH && l->ours) ||

@@ -22,7 +22,7 @@ struct served_router {
 
 struct served_segment {
     struct guest_segment is;
-    char name[IFNAME_BYTES];
+    char name[OBJECT_NAME_MAX + 1];
     struct err *error; /* of opening its sockets; NULL: none */
     uint64_t scan;
 };

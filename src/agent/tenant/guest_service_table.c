@@ -11,6 +11,7 @@
 #include "agent/overlay/learning.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_exit.h"
 #include "rules/admission.h"
@@ -118,7 +119,7 @@ static const struct netif *bridge_of(
 {
     const struct netif *l = netstate_link(converge_last_actual(a), overlay->name);
     return l && l->ours && l->kind == LINK_BRIDGE && ID_EQ(&l->owner, &overlay->id) &&
-                   strcmp(netif_name(l, NA_MASTER), router->name) == 0
+                   ifname_is_of(netif_name(l, NA_MASTER), router->name)
                ? l
                : NULL;
 }
@@ -153,7 +154,7 @@ static bool segment_read(struct agent *a, const struct object *overlay, const st
     if (differs)
         segment_changed(g, &is.id);
     s->scan = g->scan;
-    snprintf(s->name, sizeof(s->name), "%.*s", IFNAME_MAX, overlay->name);
+    snprintf(s->name, sizeof(s->name), "%s", overlay->name);
     return ports_differ;
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/be64.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/yield.h"
 #include "intent/kinds/nic.h"
 #include "intent/kinds/router.h"
@@ -380,7 +381,7 @@ static struct recipients recipients_of(const struct assigner *x, const struct ob
 /* Whether a port of the overlay has the address, or a node has it in reserve. */
 static bool is_of_guest(const struct assigner *x, const struct object *o, const struct ip *ip)
 {
-    if (o->kind != KIND_OVERLAY || !ifname_valid(o->name))
+    if (o->kind != KIND_OVERLAY || !name_valid(o->name))
         return false;
     const struct port_claim c = port_claim_of(o->name, ip);
     bool named = ledger_address_availability(x->ledger, &c) == ADDRESS_TAKEN;

@@ -9,6 +9,7 @@
 
 #include "base/map.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 
@@ -30,7 +31,7 @@ struct firewall_network firewall_network_of_overlay(
 struct firewall_network firewall_network_of_port(const struct intent *in, const struct object *port)
 {
     const struct object *overlay = firewall_overlay_of(in, port);
-    const char *name = value_get_text(port->spec, "switch");
+    const char *name = IFNAME_OF(value_get_text(port->spec, "switch"));
     int64_t vlan = value_get_int(port->spec, "vlan", VLAN_NATIVE);
     if (overlay)
         return firewall_network_of_overlay(in, overlay);

@@ -5,6 +5,7 @@
 #ifndef KAR_INTENT_KINDS_ROUTER_H
 #define KAR_INTENT_KINDS_ROUTER_H
 
+#include "base/name.h"
 #include "intent/intent.h"
 
 enum {
@@ -63,9 +64,9 @@ struct router_forward {
     struct ip address; /* outside; by default the router's own. Family 0: the host's addresses */
     uint16_t port;     /* outside; 0 with FORWARD_ADDRESS */
     struct ip to; /* with `to_name` only its family, until forward_resolve (router_forward.h) */
-    char to_name[IFNAME_BYTES]; /* of the target port; "": the target is an address */
-    uint16_t to_port;           /* by default `port` */
-    size_t index;               /* in the field `forwards` */
+    char to_name[LONG_NAME_BYTES]; /* of the target port; "": the target is an address */
+    uint16_t to_port;              /* by default `port` */
+    size_t index;                  /* in the field `forwards` */
 };
 
 /* Reads the target of one entry into `to`, `to_name` and `to_port`. false: it is malformed. */

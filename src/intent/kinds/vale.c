@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/name.h"
 #include "intent/ifname.h"
 
 static const struct object *find_on(
@@ -42,7 +43,7 @@ char *vale_parent_ifname(
 {
     if (parent->kind == KIND_OVERLAY)
         return vale_uplink_ifname(&vale->id, ret_name);
-    snprintf(ret_name, IFNAME_BYTES, "%.*s", IFNAME_MAX, parent->name);
+    ifname_copy(ret_name, parent->name);
     return ret_name;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router.h"
@@ -72,7 +73,7 @@ bool object_subnets_each(const struct object *o, claim_range_fn fn, void *ctx)
         if ((!router || is_drawn(o, text)) &&
             !fn(ctx, CLAIM_SUBNET, claim_subnet_key(&l.v[i].subnet, key)))
             return false;
-        if (!router || !ifname_valid(router))
+        if (!router || !name_valid(router))
             continue;
         snprintf(key, sizeof(key), "router.%s %s", ifname_key(router, name), text);
         if (!fn(ctx, CLAIM_SUBNET, key))

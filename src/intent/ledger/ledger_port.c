@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ledger/ledger_proposal.h"
 #include "intent/ledger/reserve.h"
 
@@ -215,7 +216,7 @@ int proposal_claim_address(struct proposal *p, const struct port_claim *c, const
 static int check_endpoints(struct proposal *p, const struct object *overlay)
 {
     struct claim_range range;
-    if (!ifname_valid(overlay->name) || !value_get(overlay->spec, "assigned") ||
+    if (!name_valid(overlay->name) || !value_get(overlay->spec, "assigned") ||
         !ledger_network(p->l, overlay->name))
         return 0;
     for (size_t i = 0; i < p->slot.claims.n; i++) {

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/yield.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_forward.h"
@@ -208,7 +209,7 @@ static void note_overlays(struct proposal *p, struct map *all, struct map *chang
             intent_superseded(p->before, op))
             continue;
         map_set(changed, o->id.b, ID_BYTES, p);
-        if (op->type == OP_PUT && !ID_IS_ZERO(&o->id) && ifname_valid(o->name) &&
+        if (op->type == OP_PUT && !ID_IS_ZERO(&o->id) && name_valid(o->name) &&
             (overlay_is_routed(o) || ledger_addresses_used(p->l, o->name) ||
                 map_get_str(all, port_claim_of(o->name, &(struct ip){0}).network)))
             filling_of(p, all, o->name)->overlay = o;

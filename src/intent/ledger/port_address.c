@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/name.h"
 #include "base/yield.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
@@ -76,7 +77,7 @@ bool port_claim_key_is_shared(const char *key)
 static const char *network_of(const struct object *o)
 {
     const char *name = o->kind == KIND_PORT ? value_get_text(o->spec, "switch") : NULL;
-    return name && ifname_valid(name) ? name : NULL;
+    return name && name_valid(name) ? name : NULL;
 }
 
 bool port_each_claim(const struct object *o, size_t *cursor, struct port_claim *ret)
@@ -248,7 +249,7 @@ bool guest_pool_init(struct guest_pool *p, const struct object *overlay)
     struct static_entry entry;
     struct prefix gateway;
     *p = (struct guest_pool){.overlay = overlay, .own = MAP_INIT};
-    if (!overlay || !ifname_valid(overlay->name) || !overlay_subnet(overlay, 4, &p->subnet) ||
+    if (!overlay || !name_valid(overlay->name) || !overlay_subnet(overlay, 4, &p->subnet) ||
         subnet_fault(&p->subnet))
         return false;
     const struct address_pool all = address_pool_of(&p->subnet);

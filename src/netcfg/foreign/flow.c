@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/name.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
@@ -49,7 +50,10 @@ static struct crossing_link exit_end(const struct direction *d, enum exit_link e
 static struct crossing_link switch_to(
     const struct direction *d, const struct object *network, const struct flow_end *end)
 {
-    const char *port = end->port;
+    const struct netif *own = end->port != NULL && name_is_long(end->port)
+                                  ? netstate_link(d->site->actual, end->port)
+                                  : NULL;
+    const char *port = own != NULL ? own->name : end->port;
     if (end->place != FLOW_HERE || end->network != network)
         port = link_of(d->site, netstate_link(d->site->actual, network->name)).port;
     return (struct crossing_link){network->name, true, port, d->flow->router != NULL};

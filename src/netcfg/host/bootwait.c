@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "schema/value.h"
 
 enum { MASTERS_MAX = 4 }; /* a NIC in a bond in a bond in a switch */
@@ -19,7 +20,7 @@ void bootwaits_done(struct bootwaits *l)
 struct bootwait *bootwaits_find(const struct bootwaits *l, const char *name)
 {
     for (size_t i = 0; l != NULL && i < l->n; i++)
-        if (strcmp(l->v[i].name, name) == 0)
+        if (ifname_is_of(l->v[i].name, name))
             return &l->v[i];
     return NULL;
 }
@@ -29,7 +30,7 @@ bool bootwaits_need_lease(const struct bootwaits *l, const char *link)
 {
     for (size_t i = 0; l != NULL && i < l->n; i++) {
         const struct bootwait *w = &l->v[i];
-        if (w->fallback[0] && strcmp(w->carrier, link) == 0 && strcmp(w->name, link) != 0)
+        if (w->fallback[0] && ifname_is_of(w->carrier, link) && !ifname_is_of(w->name, link))
             return true;
     }
     return false;

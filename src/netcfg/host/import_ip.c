@@ -205,7 +205,7 @@ static void add_route(struct importer *im, const struct netroute *r)
     for (size_t i = 0; i <= r->more_n; i++) {
         struct nethop is = netroute_hop(r, i);
         struct hop hop = {.ip = is.via, .weight = is.weight != 0 ? is.weight : 1};
-        memcpy(hop.link, is.link, sizeof(hop.link));
+        memcpy(hop.link, is.link, sizeof(is.link));
         insert(spec, "via", hop_format(&hop, text), false);
     }
     import_add_route(im, r, spec);

@@ -7,6 +7,7 @@
 
 #include "base/id.h"
 #include "base/mem.h"
+#include "base/name.h"
 
 static int malformed(struct err *e, const char *line)
 {
@@ -82,7 +83,7 @@ int lease_from_line(const char *link, const char *line, enum lease_event *ret_ev
 const struct lease *leases_find(const struct leases *l, const char *link)
 {
     for (size_t i = 0; l != NULL && i < l->n; i++)
-        if (strcmp(l->v[i].link, link) == 0)
+        if (ifname_is_of(l->v[i].link, link))
             return &l->v[i];
     return NULL;
 }

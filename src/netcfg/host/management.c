@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/name.h"
 #include "intent/intent.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/state/vrf.h"
@@ -42,7 +43,7 @@ static bool leads_out(const struct netif *l)
 static bool stands_on(
     const struct netstate *s, const struct netif *l, const char *ifname, int depth)
 {
-    if (strcmp(l->name, ifname) == 0)
+    if (ifname_is_of(l->name, ifname))
         return true;
     if (depth == 0)
         return false;
@@ -64,7 +65,7 @@ bool management_uses(const struct netstate *s, const char *named, const char *if
 {
     const struct netif *l = management_link(s, named), *way = netstate_link(s, named);
     for (int i = 0; way && i < MANAGEMENT_DEPTH_MAX; i++, way = above(s, way))
-        if (strcmp(way->name, ifname) == 0)
+        if (ifname_is_of(way->name, ifname))
             return true;
     return l && stands_on(s, l, ifname, MANAGEMENT_DEPTH_MAX);
 }
@@ -170,5 +171,7 @@ const char *management_now(const struct intent *in, const char *node, const stru
     const struct object *o = l->kind == LINK_BRIDGE ? intent_get(in, &l->owner) : NULL;
     const char *uplink = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", node) : NULL;
     uplink = uplink ? intent_ifname(in, node, uplink) : NULL;
+    const struct netif *port = uplink && name_is_long(uplink) ? netstate_link(s, uplink) : NULL;
+    uplink = port ? port->name : uplink;
     return uplink && management_link(s, uplink) == l ? uplink : l->name;
 }

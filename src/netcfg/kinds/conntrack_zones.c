@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/router.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
@@ -37,7 +38,7 @@ static struct zone_vlan key_of(const char *bridge, uint16_t vid)
 {
     struct zone_vlan key;
     memset(&key, 0, sizeof(key));
-    memcpy(key.bridge, bridge, strnlen(bridge, IFNAME_MAX));
+    ifname_copy(key.bridge, bridge);
     key.vid = vid;
     return key;
 }
@@ -160,6 +161,7 @@ static uint16_t zone_in(const struct netstate *s, const char *bridge, uint16_t v
 
 uint16_t conntrack_zone_of(const struct netstate *s, const char *bridge, uint16_t vid)
 {
+    bridge = IFNAME_OF(bridge);
     uint16_t zone = zone_in(s, bridge, vid);
     return zone != 0 ? zone : zone_in(s, bridge, 0);
 }

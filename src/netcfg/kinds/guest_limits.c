@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
@@ -86,6 +87,7 @@ static void limit_switch_zones(const struct limits *x)
 
 uint32_t netstate_connection_limit(const struct netstate *s, const char *link)
 {
+    link = IFNAME_OF(link);
     ROWS_OF_LINK(s->elements, i, link)
     {
         const struct netelement *e = &s->elements.v[i];

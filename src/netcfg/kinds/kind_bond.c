@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/words.h"
 #include "netcfg/host/nic.h"
@@ -55,7 +56,8 @@ void render_memberships(struct renderer *r)
                 continue; /* rules and admission know better than to let two have it */
             struct uplink *u = MEM_NEW(struct uplink);
             *u = (struct uplink){.by = o, .held = !stands(r, o), .bond = true};
-            free(map_set_str(&r->uplinks, name, u));
+            ifname_copy(u->link, o->name);
+            free(map_set_str(&r->uplinks, IFNAME_OF(name), u));
         }
     }
 }

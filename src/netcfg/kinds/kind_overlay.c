@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/encryption.h"
@@ -241,7 +242,7 @@ static struct value *remote_address_action(const struct intent *in, const struct
 {
     /* Only its own node knows more about the interface. */
     struct netif nic = {.loopback = strcmp(e->under, "lo") == 0};
-    snprintf(nic.name, sizeof(nic.name), "%.*s", IFNAME_MAX, e->under);
+    ifname_copy(nic.name, e->under);
     return address_action(in, e, e->on_vlan ? NULL : &nic);
 }
 
@@ -292,7 +293,7 @@ static void render_flooding(struct renderer *r, const struct object *o, const ch
     const struct ip *to, uint16_t port)
 {
     struct netfdb f = {.dst = *to, .port = port, .owner = o->id};
-    snprintf(f.link, sizeof(f.link), "%.*s", IFNAME_MAX, device);
+    ifname_copy(f.link, device);
     VEC_PUSH(&r->out->fdb, f);
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/rows/policy.h"
 #include "netcfg/rows/row.h"
@@ -135,7 +136,7 @@ static void find_hop(const struct renderer *r, struct found_hop *h)
     /* The kernel has a route to an IPv6 peer only after duplicate address detection. */
     h->to.onlink = h->hop.ip.family != 0 && !ip_is_link_local(&h->hop.ip) &&
                    (b.link == NULL || (b.is_peer && h->hop.ip.family == 6));
-    strncpy(h->to.link, link, IFNAME_MAX);
+    ifname_copy(h->to.link, link);
     h->state = state_of(r, link);
 }
 

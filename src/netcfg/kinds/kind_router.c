@@ -1,5 +1,6 @@
 /* kind_router.c: a router is a VRF. The switch of each of its overlays is in that VRF, and has the
  * same gateway addresses on every node (docs/adr/0060). */
+#include "base/name.h"
 #include "netcfg/kinds/router.h"
 
 #include <string.h>
@@ -85,7 +86,7 @@ void render_tunable(struct renderer *r, const struct object *o, const char *link
     enum tunable_id id, unsigned value)
 {
     struct nettunable x = {.owner = o->id, .id = (uint8_t)id, .value = (uint8_t)value};
-    strncpy(x.link, link, IFNAME_MAX);
+    ifname_copy(x.link, link);
     if (tunable_infos[id].family == 4 || r->host->features->has[KF_IPV6])
         VEC_PUSH(&r->out->tunables, x);
 }
@@ -126,7 +127,7 @@ bool render_router_is_ready(struct renderer *r, const struct object *overlay)
 static void add_address(struct renderer *r, const struct object *overlay, struct prefix p)
 {
     struct netaddr a = {.owner = overlay->id, .prefix = p, .proto = NET_PROTO};
-    strncpy(a.link, overlay->name, IFNAME_MAX);
+    ifname_copy(a.link, overlay->name);
     VEC_PUSH(&r->out->addrs, a);
 }
 

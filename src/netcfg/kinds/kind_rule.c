@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/policy_rule.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/rows/policy.h"
@@ -18,7 +19,7 @@ static void link_of(
     if (ref == NULL)
         return;
     render_ref(r, ref, name);
-    strncpy(ret, render_ip_link(r, name), IFNAME_MAX);
+    ifname_copy(ret, render_ip_link(r, name));
 }
 
 static struct netrule rule_of(const struct renderer *r, const struct object *o)

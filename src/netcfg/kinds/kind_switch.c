@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
 #include "schema/action.h"
@@ -14,7 +15,7 @@ enum { CENTISECONDS = 100 };
 
 const struct uplink *render_uplink(const struct renderer *r, const char *ifname)
 {
-    return map_get_str(&r->uplinks, ifname);
+    return map_get_str(&r->uplinks, IFNAME_OF(ifname));
 }
 
 /* Whether the switch is rendered at all, without saying why not. */
@@ -32,7 +33,7 @@ static bool stands(const struct renderer *r, const struct object *o)
 
 void render_leads(struct renderer *r, const char *bridge, const char *ifname)
 {
-    free(map_set_str(&r->leads, bridge, mem_strdup(ifname)));
+    free(map_set_str(&r->leads, IFNAME_OF(bridge), mem_strdup(ifname)));
 }
 
 void render_uplinks(struct renderer *r)
@@ -50,6 +51,7 @@ void render_uplinks(struct renderer *r)
             continue; /* rules and admission know better than to let two have it */
         struct uplink *u = MEM_NEW(struct uplink);
         *u = (struct uplink){.by = o, .held = held};
+        ifname_copy(u->link, o->name);
         free(map_set_str(&r->uplinks, name, u));
         render_leads(r, o->name, name);
     }
@@ -112,7 +114,7 @@ static bool replaces_rival(const struct renderer *r, const struct netif *l)
     const struct netif *is = netstate_link(r->host->actual, l->name);
     bool other = is != NULL && is->ours && !ID_EQ(&is->owner, &l->owner);
     const struct object *rival = other ? intent_get(r->in, &is->owner) : NULL;
-    return rival != NULL && strcmp(rival->name, l->name) == 0 &&
+    return rival != NULL && ifname_is_of(l->name, rival->name) &&
            intent_on_node(r->in, rival, r->host->node);
 }
 

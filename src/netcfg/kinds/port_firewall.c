@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
@@ -64,7 +65,7 @@ static void add_list(
 /* The first and the last firewall of a bridge have a tenant scope. */
 static void track(struct firewalls *f, const char *bridge)
 {
-    if (render_has_networks(f->r) && map_set_str(&f->tracked, bridge, f) == NULL)
+    if (render_has_networks(f->r) && map_set_str(&f->tracked, IFNAME_OF(bridge), f) == NULL)
         render_tracked_bridge(f->r, bridge);
 }
 
@@ -129,7 +130,8 @@ static uint32_t arrived_until(const struct renderer *r, const struct object *por
     if (!render_is_replay(r))
         return h->arrived_until != NULL ? h->arrived_until(h->arrived_ctx, port) : 0;
     const struct netstate *s = h->scope->desired;
-    ROWS_OF_LINK(s->elements, i, port->name)
+    const char *link = IFNAME_OF(port->name);
+    ROWS_OF_LINK(s->elements, i, link)
     if (s->elements.v[i].part == PART_FIREWALL && s->elements.v[i].set == FW_ARRIVED)
         return element_data(&s->elements.v[i], 0).number;
     return 0;
@@ -151,10 +153,10 @@ static void render_port(struct firewalls *f, const struct object *port)
     if (bridge == NULL)
         return;
     render_arrival(f->r, port);
-    if (!lists_firewalls(port) || !has_its_name(f->r, port) || !apply(f, port, port->name) ||
-        vlan.vid == 0)
+    if (!lists_firewalls(port) || !has_its_name(f->r, port) ||
+        !apply(f, port, IFNAME_OF(port->name)) || vlan.vid == 0)
         return;
-    strncpy(vlan.bridge, bridge, IFNAME_MAX);
+    ifname_copy(vlan.bridge, bridge);
     VEC_PUSH(&f->vlans, vlan);
 }
 

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
@@ -51,8 +52,8 @@ static void add_traffic(struct renderer *r, const struct object *port, const cha
     enum traffic_role role, uint64_t rate, const char *target)
 {
     struct nettraffic t = {.owner = port->id, .role = role, .rate = rate};
-    strncpy(t.link, link, IFNAME_MAX);
-    strncpy(t.target, target, IFNAME_MAX);
+    ifname_copy(t.link, link);
+    ifname_copy(t.target, target);
     VEC_PUSH(&r->out->traffics, t);
 }
 
@@ -183,7 +184,8 @@ static bool find_elements(struct renderer *r, const struct object *o, bool keep)
     const struct netstate *s = r->host->actual;
     bool any = false;
     r->notes->live = true;
-    ROWS_OF_LINK(s->elements, i, o->name)
+    const char *link = IFNAME_OF(o->name);
+    ROWS_OF_LINK(s->elements, i, link)
     {
         any |= s->elements.v[i].part == PART_GUARD;
         if (keep && s->elements.v[i].part == PART_GUARD)
@@ -212,7 +214,8 @@ static void render_guard(struct renderer *r, const struct object *port, struct m
     const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &port->id) : NULL;
     enum verdict_type verdict = v != NULL ? v->type : VERDICT_ADMITTED;
     if (vale_named_by(port) || (verdict == VERDICT_ADMITTED && !has_elements(r->in, port)) ||
-        !has_interface(r, port, verdict) || map_set_str(names, port->name, names) != NULL)
+        !has_interface(r, port, verdict) ||
+        map_set_str(names, IFNAME_OF(port->name), names) != NULL)
         return;
     if ((verdict != VERDICT_ADMITTED || !can_guard(r)) && find_elements(r, port, true))
         return;

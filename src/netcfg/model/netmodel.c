@@ -76,6 +76,7 @@ static int link_mark(struct netstate *s, const struct netif *wanted)
         return ENODEV;
     netif_mark(l, &wanted->owner, wanted->role, wanted->alias);
     l->ours = wanted->ours;
+    l->long_named = wanted->long_named;
     return 0;
 }
 

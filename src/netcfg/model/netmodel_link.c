@@ -219,6 +219,7 @@ int netmodel_link_rename(struct netstate *s, const char *from_, const char *to_)
     if (netstate_link(s, to) != NULL)
         return EEXIST;
     memcpy(l->name, to, sizeof(to));
+    l->long_named &= netmark_derives(l->alias, to);
     static const enum netattr refs[] = {NA_MASTER, NA_PARENT, NA_VETH_PEER, NA_BOND_PRIMARY};
     for (size_t i = 0; i < s->links.n; i++) {
         for (size_t j = 0; j < ARRAY_LEN(refs); j++) {

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/netlink/kernel_nl.h"
 #include "netcfg/state/altname.h"
 #include "netcfg/state/tunnels.h"
@@ -223,6 +224,8 @@ static void take_mark(struct netif *l, struct nlattr *list)
             continue;
         if (netmark_parse(name, &l->owner, l->role))
             l->ours = true;
+        else if (name_is_long(name) && strcmp(name, netmark_name(l->alias)) == 0)
+            l->long_named = true;
         else
             netif_add_altname(l, name);
     }

@@ -159,19 +159,42 @@ static int attributes_add(struct kernel_nl *k, const struct netif *l, uint32_t i
 /* --- the mark --------------------------------------------------------------------------------- */
 
 /* Adds or removes an alternative name; the link by index, or by name where index is 0. */
-static struct nl_msg *altname_message(
-    uint16_t type, uint32_t index, const char *name, const object_id *owner, const char *role)
+static struct nl_msg *property_message(
+    uint16_t type, uint32_t index, const char *name, const char *altname)
 {
-    char altname[ALTNAME_MAX + 1];
     uint16_t flags = type == RTM_NEWLINKPROP ? NLM_F_CREATE | NLM_F_EXCL | NLM_F_APPEND : 0;
     struct nl_msg *m = message_link(type, flags, index);
     if (index == 0)
         nla_put_string(m, IFLA_IFNAME, name);
-    netmark_altname(owner, role, altname);
     struct nlattr *list = nla_nest_start(m, IFLA_PROP_LIST | NLA_F_NESTED);
     nla_put_string(m, IFLA_ALT_IFNAME, altname);
     nla_nest_end(m, list);
     return m;
+}
+
+static struct nl_msg *altname_message(
+    uint16_t type, uint32_t index, const char *name, const object_id *owner, const char *role)
+{
+    char altname[ALTNAME_MAX + 1];
+    netmark_altname(owner, role, altname);
+    return property_message(type, index, name, altname);
+}
+
+static int long_name_add(struct kernel_nl *k, const struct netif *l, uint32_t index, size_t op,
+    struct kop_result *results, struct err *e)
+{
+    if (!l->long_named)
+        return 0;
+    return request_add(k, property_message(RTM_NEWLINKPROP, index, "", netmark_name(l->alias)), op,
+        exists, results, e);
+}
+
+/* `l` is the link as it is. */
+static int long_name_remove(struct kernel_nl *k, const struct netif *l, size_t op,
+    struct kop_result *results, struct err *e)
+{
+    return request_add(k, property_message(RTM_DELLINKPROP, l->index, "", netmark_name(l->alias)),
+        op, gone, results, e);
 }
 
 bool link_same_mark(const struct netif *a, const struct netif *b)
@@ -214,6 +237,12 @@ int link_mark(
     int r = links_refresh(k, e);
     if (r == 0)
         r = mark_add(k, op->link, index, i, results, e);
+    const struct link_row *row = kernel_cache_link(&k->cache, index);
+    if (r == 0 && row != NULL && row->link.long_named &&
+        (!op->link->long_named || strcmp(row->link.alias, op->link->alias) != 0))
+        r = long_name_remove(k, &row->link, i, results, e);
+    if (r == 0)
+        r = long_name_add(k, op->link, index, i, results, e);
     struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
     fill_alias(m, op->link->alias);
     return r == 0 ? request_add(k, m, i, NULL, results, e) : (nlmsg_free(m), r);
@@ -277,7 +306,10 @@ static int adopt(struct kernel_nl *k, const struct netif *l, uint32_t index, siz
     for (size_t a = 0; a < NA_COUNT; a++)
         if (netattrs[a].flags & NETATTR_RECREATE)
             rest.set &= ~(1ULL << a);
-    return attributes_add(k, &rest, index, WITH_ALIAS | WITH_LINK | WITH_INFO, op, results, e);
+    r = long_name_add(k, l, index, op, results, e);
+    return r != 0 ? r
+                  : attributes_add(
+                        k, &rest, index, WITH_ALIAS | WITH_LINK | WITH_INFO, op, results, e);
 }
 
 /* A TAP lives as long as our descriptor until it is told to stay: that comes after its mark. */
@@ -383,7 +415,8 @@ static int create_step(struct kernel_nl *k, const struct netif *l, size_t op, st
     if (l->kind == LINK_WIREGUARD)
         wireguard_enable_ipv6(l->name);
     unsigned with = WITH_ALIAS | (linkkind_of(l->kind)->create != NULL ? WITH_LINK | HAS_IPV6 : 0);
-    return attributes_add(k, l, c->index, with, op, results, e);
+    int r = long_name_add(k, l, c->index, op, results, e);
+    return r != 0 ? r : attributes_add(k, l, c->index, with, op, results, e);
 }
 
 /* A kernel without VLAN filtering reports it as off, but refuses to set that. The undo of a
@@ -471,6 +504,18 @@ static int rename_once(
     return r != 0 ? r : request_flush(k, e);
 }
 
+/* A long name goes with the interface name that is derived from it: another link may get both. */
+static int long_name_release(struct kernel_nl *k, const struct kop *op, uint32_t index, size_t i,
+    struct kop_result *results, struct err *e)
+{
+    int r = links_refresh(k, e);
+    const struct link_row *row = r == 0 ? kernel_cache_link(&k->cache, index) : NULL;
+    if (row == NULL || !row->link.long_named || netmark_derives(row->link.alias, op->new_name))
+        return r;
+    r = long_name_remove(k, &row->link, i, results, e);
+    return r != 0 ? r : request_flush(k, e);
+}
+
 /* Kernels before 6.2 rename only what is down (EBUSY). */
 int link_rename(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
@@ -482,7 +527,9 @@ int link_rename(
         return 0;
     }
     struct netif flags = {0};
-    int r = rename_once(k, index, op->new_name, &results[i], e);
+    int r = long_name_release(k, op, index, i, results, e);
+    if (r == 0)
+        r = rename_once(k, index, op->new_name, &results[i], e);
     if (r != 0 || results[i].errno_ != EBUSY)
         return r;
     memset(&results[i], 0, sizeof(results[i]));

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/name.h"
 #include "netcfg/nftables/part.h"
 
 enum shape { TEXT, ADDRESS, MAC, NUMBER, HOST_NUMBER };
@@ -34,7 +35,7 @@ static const struct field {
 struct datum datum_name(const char *name)
 {
     struct datum d = {0};
-    strncpy(d.text, name, IFNAME_MAX);
+    ifname_copy(d.text, name);
     return d;
 }
 
@@ -154,7 +155,7 @@ struct netelement element_row(const struct element *e)
     struct netelement row = {.part = (uint8_t)e->part, .set = (uint8_t)e->set};
     const struct nft_set *set = nft_set_of(&row);
     bool ranges = set->flags & NFT_INTERVALS;
-    strncpy(row.link, e->link, IFNAME_MAX);
+    ifname_copy(row.link, e->link);
     if (e->owner != NULL)
         row.owner = *e->owner;
     for (size_t i = 0; i < count_of(set->key, ELEMENT_KEY_FIELDS); i++) {

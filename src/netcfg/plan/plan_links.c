@@ -157,7 +157,8 @@ static bool mark_differs(const struct netif *wanted, const struct netif *actual)
 {
     return !wanted->borrowed &&
            (!ID_EQ(&wanted->owner, &actual->owner) || strcmp(wanted->role, actual->role) != 0 ||
-               strcmp(wanted->alias, actual->alias) != 0);
+               strcmp(wanted->alias, actual->alias) != 0 ||
+               wanted->long_named != actual->long_named);
 }
 
 /* A bridge's mtu waits until its ports are there: given at creation the kernel forgets it with the

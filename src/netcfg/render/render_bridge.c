@@ -210,7 +210,7 @@ static void render_vlans(struct renderer *r)
             add_vid(r, l, &l->owner, VLAN_NATIVE, true, true);
         const struct netif *b = filtering_bridge(r, l);
         const struct uplink *u = render_uplink(r, l->name);
-        if (b != NULL && u != NULL && strcmp(u->by->name, b->name) == 0)
+        if (b != NULL && u != NULL && strcmp(u->link, b->name) == 0)
             add_uplink_vlans(r, u->by, l, b, used_of(&by_bridge, b));
     }
     map_done_with(&by_bridge, free);

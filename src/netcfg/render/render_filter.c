@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/static_entries.h"
 #include "netcfg/host/advertised.h"
@@ -63,7 +64,7 @@ static void filter_tunnel(struct renderer *r, const struct netif *wanted)
         return;
     struct netfilter f = entry_of(wanted, FILTER_VNI);
     if (netif_is_mesh_device(wanted)) /* its devices come and go, its switch stays */
-        strncpy(f.link, o->name, IFNAME_MAX);
+        ifname_copy(f.link, o->name);
     f.port = l->kind == LINK_GRETAP ? FILTER_PORT_GRETAP : (uint16_t)netif_uint(l, NA_VX_PORT);
     f.vni = (uint32_t)netif_uint(l, NA_VX_ID);
     f.peer.family = l->attr[of_family].ip.family;

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/render/render_parts.h"
@@ -24,10 +25,10 @@ static const struct uplink *last_uplink(
     const struct uplink *u = render_uplink(r, name);
     *ret_by = name;
     for (unsigned i = 0; i < BONDS_NESTED_MAX && u != NULL && u->bond && !u->held; i++) {
-        const struct uplink *above = render_uplink(r, u->by->name);
+        const struct uplink *above = render_uplink(r, u->link);
         if (above == NULL)
             break;
-        *ret_by = u->by->name;
+        *ret_by = u->link;
         u = above;
     }
     return u;
@@ -40,7 +41,7 @@ const char *render_ip_link(const struct renderer *r, const char *name)
     if (u == NULL)
         return name;
     if (!u->held)
-        return u->by->name;
+        return u->link;
     const struct netif *l = netstate_link(r->host->actual, by);
     const struct netif *in = l ? netstate_link(r->host->actual, netif_name(l, NA_MASTER)) : NULL;
     if (in != NULL && in->ours && ID_EQ(&in->owner, &u->by->id))
@@ -67,13 +68,6 @@ static bool stands(const struct renderer *r, const char *home, const char *where
     const struct netif *s = netstate_link(r->host->actual, where);
     return l != NULL && s != NULL && strcmp(home, where) != 0 &&
            (!falls || netif_uint(s, NA_UP) != 0) && strcmp(netif_name(l, NA_MASTER), where) == 0;
-}
-
-static void copy_name(char to[IFNAME_BYTES], const char *from)
-{
-    char name[IFNAME_BYTES] = "";
-    memcpy(name, from, strnlen(from, IFNAME_MAX));
-    memcpy(to, name, sizeof(name));
 }
 
 /* On behalf of the switch; of nobody where the interface has them back. */
@@ -144,7 +138,7 @@ static void fit_advertised(const struct mover *m, struct netroute *row)
     *row = *found;
     row->owner = wanted.owner;
     for (size_t i = 0; i <= row->more_n; i++)
-        copy_name(hostrow_home(ROW_ROUTE, row, i), wanted.home);
+        ifname_copy(hostrow_home(ROW_ROUTE, row, i), wanted.home);
 }
 
 bool render_hostrow_has_to_move(const struct renderer *r, enum row_kind k, const void *row)
@@ -153,7 +147,7 @@ bool render_hostrow_has_to_move(const struct renderer *r, enum row_kind k, const
     char *link;
     memcpy(&at_home, row, row_bytes(k));
     for (size_t i = 0; (link = hostrow_link(k, &at_home, i)) != NULL; i++)
-        copy_name(link, hostrow_home(k, row, i));
+        ifname_copy(link, hostrow_home(k, row, i));
     const void *copy = rows_find(r->host->actual, k, &at_home);
     return copy != NULL && hostrow_is_carried(k, copy) && !same_links(k, row, copy);
 }
@@ -182,7 +176,7 @@ static void want(const struct mover *m, union hostrow *row)
     row->head.owner = (object_id){{0}};
     for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
         const char *home = hostrow_home(k, row, i);
-        copy_name(link, render_ip_link(r, home));
+        ifname_copy(link, render_ip_link(r, home));
         if (ID_IS_ZERO(&row->head.owner))
             row->head.owner = owner_of(r, home, link);
     }
@@ -207,7 +201,7 @@ static void want(const struct mover *m, union hostrow *row)
 static bool is_member(const struct renderer *r, const char *name, const char *bond)
 {
     const struct uplink *u = render_uplink(r, name);
-    return u != NULL && u->bond && strcmp(u->by->name, bond) == 0;
+    return u != NULL && u->bond && ifname_is_of(u->link, bond);
 }
 
 /* Whether the interface is about to join a bond that has other members already. */
@@ -219,7 +213,7 @@ static bool joins_running_bond(const struct renderer *r, const char *name)
     if (u == NULL || !u->bond || l == NULL || netif_name(l, NA_MASTER)[0])
         return false;
     for (size_t i = 0; i < s->links.n; i++)
-        if (strcmp(netif_name(&s->links.v[i], NA_MASTER), u->by->name) == 0)
+        if (strcmp(netif_name(&s->links.v[i], NA_MASTER), u->link) == 0)
             return true;
     return false;
 }
@@ -278,7 +272,7 @@ static void hand_over(const struct mover *m, union hostrow *row)
     for (size_t i = 0; hostrow_link(m->kind, row, i) != NULL; i++) {
         const char *member = remaining_member(m->r, hostrow_home(m->kind, row, i));
         if (member != NULL)
-            copy_name(hostrow_home(m->kind, row, i), member);
+            ifname_copy(hostrow_home(m->kind, row, i), member);
         if (member != NULL && m->kind == ROW_ADDR)
             row->addr.joined_later = false;
     }
@@ -327,7 +321,7 @@ static bool find_homes(const struct mover *m, union hostrow *row)
     const char *link;
     for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
         const char *behind = advertised ? home_behind(m->r, link) : NULL;
-        copy_name(hostrow_home(k, row, i), behind != NULL ? behind : link);
+        ifname_copy(hostrow_home(k, row, i), behind != NULL ? behind : link);
         moves |= behind != NULL || leaves(m->r, link);
     }
     return moves &&
@@ -423,7 +417,7 @@ static void refresh(enum row_kind k, union hostrow *row, const void *fresh)
     if (k == ROW_ADDR)
         row->addr.joined_later = stored.addr.joined_later;
     for (size_t i = 0; hostrow_link(k, row, i) != NULL; i++)
-        copy_name(hostrow_home(k, row, i), hostrow_home(k, &stored, i));
+        ifname_copy(hostrow_home(k, row, i), hostrow_home(k, &stored, i));
 }
 
 static void take_moved(const struct mover *m)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/render/render_parts.h"
 #include "schema/action.h"
 #include "schema/hop.h"
@@ -41,7 +42,7 @@ static bool is_fixed_above(const struct renderer *r, const char *link)
     for (int depth = 0; depth < NESTING_MAX && (u = render_uplink(r, link)) != NULL; depth++) {
         if (u->held || object_uint(u->by, "mtu", r->host->node) != 0)
             return true;
-        link = u->by->name;
+        link = u->link;
     }
     return false;
 }
@@ -52,7 +53,7 @@ static uint64_t offered_mtu(const struct renderer *r, const char *link)
     const struct leases *all = r->host->leases;
     for (size_t i = 0; all != NULL && i < all->n; i++)
         if (all->v[i].options.mtu != 0 &&
-            strcmp(render_ip_link(r, all->v[i].link), render_ip_link(r, link)) == 0)
+            strcmp(render_ip_link(r, all->v[i].link), render_ip_link(r, IFNAME_OF(link))) == 0)
             return is_fixed_above(r, link) ? 0 : all->v[i].options.mtu;
     return 0;
 }
@@ -123,7 +124,7 @@ static void add_route(struct renderer *r, const struct leased *x, const struct l
         route.via = (struct ip){0};
     else if (route.via.family != 0 && prefix_is_edge(address, &route.via))
         return;
-    strncpy(route.link, render_ip_link(r, x->lease->link), IFNAME_MAX);
+    ifname_copy(route.link, render_ip_link(r, x->lease->link));
     for (size_t i = 0; i < r->out->routes.n; i++)
         if (same_destination(&r->out->routes.v[i], &route) &&
             strcmp(r->out->routes.v[i].link, route.link) == 0 &&

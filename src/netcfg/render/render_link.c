@@ -5,6 +5,7 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/assign.h"
@@ -55,6 +56,7 @@ bool render_needs(struct renderer *r, const struct object *o, enum kernel_featur
 
 bool render_name_is_free(struct renderer *r, const struct object *o, const char *name)
 {
+    name = IFNAME_OF(name);
     const struct netif *l = netstate_named(r->host->actual, name);
     if (l == NULL || ((l->ours || object_adopts(o)) && strcmp(l->name, name) == 0))
         return true; /* whether it can be adopted plan sees */
@@ -72,7 +74,7 @@ bool render_name_is_free(struct renderer *r, const struct object *o, const char 
 
 struct netif *render_find(const struct renderer *r, const char *name)
 {
-    size_t i = (size_t)(uintptr_t)map_get_str(&r->links, name);
+    size_t i = (size_t)(uintptr_t)map_get_str(&r->links, IFNAME_OF(name));
     return i == 0 ? NULL : &r->out->links.v[i - 1];
 }
 
@@ -137,11 +139,10 @@ void render_ref(const struct renderer *r, const char *ref, char ret_name[IFNAME_
         if (netcfg_of(o->kind)->ifname != NULL)
             netcfg_of(o->kind)->ifname(&o->id, ret_name);
         else
-            strncpy(ret_name, o->name, IFNAME_MAX);
+            ifname_copy(ret_name, o->name);
         return;
     }
-    const char *name = render_ifname(r, ref);
-    memcpy(ret_name, name, strnlen(name, IFNAME_MAX));
+    ifname_copy(ret_name, render_ifname(r, ref));
 }
 
 const char *render_ifname(const struct renderer *r, const char *ref)
@@ -172,7 +173,7 @@ uint64_t render_mtu_of_bridge(const struct renderer *r, const char *bridge)
         return render_mtu_of(r, bridge);
     if (netif_has(b, NA_MTU))
         return b->attr[NA_MTU].u;
-    const char *out = map_get_str(&r->leads, bridge);
+    const char *out = map_get_str(&r->leads, b->name);
     return out != NULL ? render_mtu_of(r, out) : 0;
 }
 
@@ -205,7 +206,7 @@ static void add_address(
     struct renderer *r, const struct object *o, const char *link, const struct prefix *p)
 {
     struct netaddr a = {.prefix = *p, .proto = NET_PROTO, .owner = o->id};
-    strncpy(a.link, link, IFNAME_MAX);
+    ifname_copy(a.link, link);
     VEC_PUSH(&r->out->addrs, a);
 }
 
@@ -243,6 +244,7 @@ static void await_pool(struct renderer *r, const struct object *o)
 
 void render_addresses(struct renderer *r, const struct object *o, const char *link_)
 {
+    link_ = IFNAME_OF(link_);
     const char *link = render_ip_link(r, link_), *node = r->host->node;
     struct static_address a;
     for (size_t i = 0; addresses_each(o, node, &i, &a);) {
@@ -317,6 +319,7 @@ static bool host_reaches(struct renderer *r, const char *link, const struct ip *
 void render_gateway(struct renderer *r, const struct object *o, const char *link)
 {
     const char *node = r->host->node;
+    link = IFNAME_OF(link);
     const struct lease *lease = leases_find(r->host->leases, link);
     bool dhcp = render_wants_lease(r, o);
     uint32_t metric = addresses_gateway_metric(o, node);
@@ -337,7 +340,7 @@ void render_gateway(struct renderer *r, const struct object *o, const char *link
                 render_await_address(r, o, o, RENDER_UNPLUGGED, &g.ip);
             continue;
         }
-        strncpy(route.link, render_ip_link(r, link), IFNAME_MAX);
+        ifname_copy(route.link, render_ip_link(r, link));
         VEC_PUSH(&r->out->routes, route);
     }
     if (dhcp && lease != NULL)

@@ -11,6 +11,7 @@
  * its own. Neither keeps the address of an interface that it releases. */
 #include <string.h>
 
+#include "base/name.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/state/bond_options.h"
 #include "rules/bond.h"
@@ -151,7 +152,7 @@ static void find_addressed(const struct renderer *r, struct map *ret)
         for (size_t i = 0;
              K_WITH_GATEWAY & 1u << k && (o = intent_each_on(r->in, r->host->node, k, &i)) != NULL;)
             if (object_is(o, "dhcp", r->host->node))
-                map_set_str(ret, render_ip_link(r, render_ifname(r, o->name)), ret);
+                map_set_str(ret, render_ip_link(r, render_ifname(r, IFNAME_OF(o->name))), ret);
 }
 
 /* Earlier versions left the generated address on a switch with `address` or `dhcp`. Its neighbours
@@ -174,7 +175,7 @@ static bool runs_with_generated(
 static void choose_for_switch(
     struct renderer *r, const struct object *o, struct netif *l, bool has_host)
 {
-    const char *uplink = map_get_str(&r->leads, o->name);
+    const char *uplink = map_get_str(&r->leads, l->name);
     bool adopted = netif_is_adopted(l);
     if (!adopted && (!has_host || uplink == NULL))
         return; /* render_bridge_common generated one */
@@ -203,6 +204,6 @@ void render_macs(struct renderer *r)
     render_boot_host_links(r, &addressed);
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_SWITCH, &i)) != NULL;)
         if ((l = rendered(r, o)) != NULL && !set_given(r, o, l))
-            choose_for_switch(r, o, l, map_get_str(&addressed, o->name) != NULL);
+            choose_for_switch(r, o, l, map_get_str(&addressed, l->name) != NULL);
     map_done(&addressed);
 }

@@ -36,7 +36,8 @@ struct renderer {
 /* The uplink of a switch, or a member of a bond. */
 struct uplink {
     const struct object *by;
-    bool held; /* the switch or bond is left out, so the interface is preserved */
+    char link[IFNAME_BYTES]; /* of that switch or bond */
+    bool held;               /* the switch or bond is left out, so the interface is preserved */
     bool bond;
     bool awaited; /* preserved until its manager has finished (render_boot.c) */
 };

@@ -1,5 +1,6 @@
 /* altname.c: see altname.h. */
 #include "netcfg/state/altname.h"
+#include "base/name.h"
 #include "intent/kinds/role.h"
 
 #include <string.h>
@@ -32,7 +33,7 @@ bool netif_is_named(const struct netif *l, const char *name)
 {
     if (role_is_device(name))
         return is_device(l, name);
-    bool is = strcmp(l->name, name) == 0;
+    bool is = ifname_is_of(l->name, name);
     for (size_t i = 0; i < ALTNAMES_KEPT && l->altnames[i][0] && !is; i++)
         is = strcmp(l->altnames[i], name) == 0;
     return is;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
 #include "netcfg/state/tunnels.h"
@@ -14,6 +15,7 @@
 void link_names_add(struct link_names *l, const char *name)
 {
     char copy[IFNAME_BYTES] = "";
+    name = IFNAME_OF(name);
     if (!name[0] || strlen(name) > IFNAME_MAX)
         return; /* no link is called so */
     strncpy(copy, name, IFNAME_MAX);

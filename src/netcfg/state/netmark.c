@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/libvirt.h"
+#include "base/name.h"
 #include "netcfg/state/netstate.h"
 
 static const char prefix[] = "kard-";
@@ -44,6 +45,17 @@ bool netmark_alias(const char *alias)
     return name != NULL && kind > alias + 4 && name > kind + 1 && name[1] != '\0';
 }
 
+const char *netmark_name(const char *alias)
+{
+    return netmark_alias(alias) ? strchr(strchr(alias + 4, ':'), '/') + 1 : "";
+}
+
+bool netmark_derives(const char *alias, const char *ifname)
+{
+    const char *name = netmark_name(alias);
+    return name_is_long(name) && ifname_is_of(ifname, name);
+}
+
 bool netif_is_stand_in(const struct netif *l)
 {
     return l != NULL && !l->ours && l->kind == LINK_TAP &&
@@ -58,6 +70,7 @@ void netif_mark(struct netif *l, const object_id *owner, const char *role, const
     strncpy(l->role, role, sizeof(l->role) - 1);
     memset(l->alias, 0, sizeof(l->alias));
     strncpy(l->alias, alias, sizeof(l->alias) - 1);
+    l->long_named = netmark_derives(alias, l->name);
 }
 
 char *netmark_title(const struct netif *l, char ret_text[NETMARK_TITLE])

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/netattr.h"
 
@@ -93,7 +94,8 @@ bool netif_same(const struct netif *a, const struct netif *b)
 {
     if (strcmp(a->name, b->name) != 0 || a->kind != b->kind || a->set != b->set ||
         a->ours != b->ours || a->borrowed != b->borrowed || !ID_EQ(&a->owner, &b->owner) ||
-        strcmp(a->role, b->role) != 0 || strcmp(a->alias, b->alias) != 0)
+        strcmp(a->role, b->role) != 0 || strcmp(a->alias, b->alias) != 0 ||
+        a->long_named != b->long_named)
         return false;
     if (a->index != b->index || a->parent_index != b->parent_index ||
         a->peer_index != b->peer_index || a->carrier != b->carrier || a->mtu_min != b->mtu_min ||
@@ -128,6 +130,7 @@ bool netstate_equal(const struct netstate *a, const struct netstate *b)
 
 struct netif *netstate_link(const struct netstate *s, const char *name)
 {
+    name = IFNAME_OF(name);
     if (!s->links.sorted) {
         for (size_t i = 0; i < s->links.n; i++) {
             if (strcmp(s->links.v[i].name, name) == 0)
@@ -169,7 +172,7 @@ struct netif *netstate_link_of(const struct netstate *s, const object_id *owner,
 struct netif *netstate_add_link(struct netstate *s, const char *name, enum linkkind kind)
 {
     struct netif l = {.kind = kind};
-    strncpy(l.name, name, IFNAME_MAX);
+    ifname_copy(l.name, name);
     s->links.sorted = s->links.n == 0 ||
                       (s->links.sorted && strcmp(s->links.v[s->links.n - 1].name, l.name) < 0);
     if (s->links.front > 0)
@@ -214,7 +217,7 @@ void netstate_erase_link(struct netstate *s, size_t at)
 void netstate_remove_link(struct netstate *s, const char *name)
 {
     char gone[IFNAME_BYTES] = "";
-    strncpy(gone, name, IFNAME_MAX); /* name may point into the row that moves */
+    ifname_copy(gone, name); /* name may point into the row that moves */
     struct netif *l = netstate_link(s, gone);
     if (l != NULL) {
         size_t after = s->links.n - (size_t)(l - s->links.v) - 1;
@@ -246,7 +249,7 @@ void netif_set_uint(struct netif *l, enum netattr a, uint64_t u)
 void netif_set_name(struct netif *l, enum netattr a, const char *name)
 {
     l->attr[a] = (union netval){0};
-    strncpy(l->attr[a].s, name, IFNAME_MAX);
+    ifname_copy(l->attr[a].s, name);
     l->set |= 1ULL << a;
 }
 

@@ -164,6 +164,7 @@ struct netif { /* one interface */
     /* ownership mark: altname "kard-<object id>[-role]" and ifalias "kar:<cluster>:<kind>/<name>"
      */
     bool ours;
+    bool long_named;  /* the long name in its alias is also an alternative name (base/name.h) */
     bool borrowed;    /* desired: a foreign link of which attributes are set */
     bool exact_vlans; /* desired: as a bridge port it has no VLANs but the desired ones */
     bool evicts;      /* desired: a bridge that replaces another object's, without its ports */
@@ -226,7 +227,7 @@ bool netstate_equal(const struct netstate *a, const struct netstate *b);
 /* The same of one link. */
 bool netif_same(const struct netif *a, const struct netif *b);
 struct netif *netstate_link(
-    const struct netstate *s, const char *name); /* exact name; binary search when sorted */
+    const struct netstate *s, const char *name); /* exact or long name; binary search when sorted */
 /* The link of ours that an object made for itself, under this name or the one that it had before it
  * was renamed. */
 struct netif *netstate_link_of(const struct netstate *s, const object_id *owner, const char *name);
@@ -255,7 +256,7 @@ struct prefix netaddr_subnet(const struct netaddr *a);
 bool netaddr_is_static(const struct netaddr *a);
 /* The first such address of a link, IPv4 before IPv6; family 0: none. */
 struct ip netstate_address(const struct netstate *s, const char *link);
-/* Appends; the pointer ends with the next call. A name longer than IFNAME_MAX is cut. */
+/* Appends; the pointer ends with the next call. It gets the interface name of `name`. */
 struct netif *netstate_add_link(struct netstate *s, const char *name, enum linkkind kind);
 /* One row of the links alone. Rows are large, so those on the shorter side of it are moved. */
 void netstate_insert_link(struct netstate *s, size_t at, const struct netif *l);
@@ -341,6 +342,10 @@ bool netmark_parse(const char *altname, object_id *ret_owner, char ret_role[8]);
  * marking it failed half way. plan gives it its mark back where it is wanted and removes it
  * otherwise; its like on a NIC means nothing. */
 bool netmark_alias(const char *alias);
+/* The object's name within such an alias; "": it is not one of ours. */
+const char *netmark_name(const char *alias);
+/* Whether the alias has a long name from which this interface name is derived. */
+bool netmark_derives(const char *alias, const char *ifname);
 /* Whether it is a TAP that the libvirt hook created while the agent could not. A port of type tap
  * borrows it, because its guest would not survive a new one. `l` may be NULL. */
 bool netif_is_stand_in(const struct netif *l);

@@ -177,6 +177,8 @@ struct value *netif_to_value(const struct netif *l)
     netid_set(v, "owner", &l->owner);
     if (l->ours)
         value_set_bool(v, "ours", true);
+    if (l->long_named)
+        value_set_bool(v, "long_named", true);
     if (l->role[0])
         value_set_text(v, "role", l->role);
     if (l->alias[0])
@@ -208,7 +210,8 @@ static int attrs_from_value(const struct value *v, struct netif *l, struct err *
 
 int netif_from_value(const struct value *v, struct netif *ret, struct err *e)
 {
-    struct netif l = {.ours = value_get_bool(v, "ours", false)};
+    struct netif l = {.ours = value_get_bool(v, "ours", false),
+        .long_named = value_get_bool(v, "long_named", false)};
     const char *role = value_get_text(v, "role"), *alias = value_get_text(v, "alias");
     uint64_t kind;
     int code = netvalue_name(v, "name", l.name, e);

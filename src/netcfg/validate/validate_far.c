@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/ends.h"
 #include "netcfg/state/tunnels.h"
@@ -64,8 +65,7 @@ static void search_overlay(const struct far_search *s, size_t op, const struct o
     ends_of(s->in, overlay, &ends);
     const struct end *own = ends_on_node(&ends, s->node);
     if (own && own->under && !is_made_now(s, own)) {
-        snprintf(near_end.link, sizeof(near_end.link), "%.*s", IFNAME_MAX,
-            intent_ifname(s->in, s->node, own->under));
+        ifname_copy(near_end.link, intent_ifname(s->in, s->node, own->under));
         near_end.from = own->address.family ? own->address
                                             : netstate_address(s->actual, near_end.link);
         if (near_end.from.family && netstate_link(s->actual, near_end.link))

@@ -9,7 +9,7 @@
 
 static const struct rules_case rules_vale_cases[] = {
     {"vale-name", NULL,
-        "vale elevenchars nodes=n1", .says = {
+        "vale elevenchars nodes=n1 backend=netmap", .says = {
         {"name-invalid", "/docs/0/name"}}},
     {"vale-name", NULL,
         "vale my-vale nodes=n1 backend=netmap", .says = {

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "schema/object.h"
 #include "value_text.h"
 
@@ -227,11 +228,10 @@ static void documents_refused(void **state)
             "every switch needs a name", NULL},
         {"{'kind':'switch','name':7}", ERR_NAME_INVALID, "/docs/0/name", "name must be a string",
             NULL, "quote the name if it looks like a number"},
-        {"{'kind':'switch','name':'a-very-long-name'}", ERR_NAME_INVALID, "/docs/0/name",
-            "the switch cannot be named a-very-long-name",
+        {"{'kind':'nic','name':'a-very-long-name'}", ERR_NAME_INVALID, "/docs/0/name",
+            "the nic cannot be named a-very-long-name",
             "the name has 16 characters, but the kernel allows 15", NULL},
-        {"{'kind':'switch','name':'7lan'}", ERR_NAME_INVALID, "/docs/0/name", NULL,
-            "a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 . _ -",
+        {"{'kind':'switch','name':'7lan'}", ERR_NAME_INVALID, "/docs/0/name", NULL, NAME_SYNTAX,
             NULL},
         {"{'kind':'switch','name':'a/b'}", ERR_NAME_INVALID, "/docs/0/name", NULL, NULL, NULL},
         {"{'kind':'switch','name':''}", ERR_NAME_INVALID, "/docs/0/name", NULL, NULL, NULL},

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/utf8.h"
 #include "schema/object.h"
 #include "schema/schema.h"
@@ -235,8 +236,7 @@ static const struct {
     {"vlan", "{'parent': 'eth1', 'tag': 1, 'protocol': 'ipx'}", ERR_FIELD_RANGE, "/spec/protocol",
         NULL, NULL, "choose one of the valid values"},
     {"vlan", "{'parent': 'eth 1', 'tag': 1}", ERR_NAME_INVALID, "/spec/parent",
-        "parent cannot be \"eth 1\"",
-        "a name starts with a letter and has at most 15 characters from A-Z a-z 0-9 . _ -", NULL},
+        "parent cannot be \"eth 1\"", NAME_SYNTAX, NULL},
     {"vlan", "{'parent': {'n1': 'eth1', 'n 2': 'eth1'}, 'tag': 1}", ERR_NAME_INVALID,
         "/spec/parent/n 2", "parent cannot have an entry \"n 2\"", "each key must be a node name",
         NULL},

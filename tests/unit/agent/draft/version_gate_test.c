@@ -100,6 +100,18 @@ static void test_an_older_node_holds_back_what_is_new_of_vales(void **state)
         "{'kind':'port','name':'vnet-0','spec':{'vale':'fast','type':'existing'}}]}");
 }
 
+static void test_long_names_need_all_nodes(void **state)
+{
+    (void)state;
+    n2_says("{\"level\":3}");
+    expect_error(
+        refuses(0, "change.plan", "{'docs':[{'kind':'switch','name':'storage-backend-1'}]}"),
+        "field-unknown", "/docs/0/name", "n2 does not support a name of this length");
+    expect_error(refuses(0, "change.plan", "{'docs':[{'kind':'vale','name':'elevenchars'}]}"),
+        "field-unknown", "/docs/0/name", "upgrade kar on n2");
+    does(0, "change.plan", "{'docs':[{'kind':'switch','name':'storage-backend'}]}");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -107,6 +119,7 @@ int main(void)
         THREE(test_new_fields_are_not_given_to_an_older_node),
         THREE(test_an_older_node_holds_back_what_is_new_of_vales),
         THREE(test_the_published_level_decides),
+        THREE(test_long_names_need_all_nodes),
         THREE(test_a_label_brings_no_new_field_to_an_older_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
