@@ -6,6 +6,8 @@ set(lint ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh)
 kar_test(format SUITES tidy quick SECONDS 10 COMMAND ${lint} format)
 kar_test(shellcheck SUITES tidy quick SECONDS 40 COMMAND ${lint} shellcheck)
 kar_test(flake8 SUITES tidy quick COMMAND ${lint} flake8)
+kar_test(mypy SUITES lint COMMAND ${lint} mypy)
+kar_test(ansible_lint SUITES lint SECONDS 10 COMMAND ${lint} ansible-lint)
 # They read headers that the build generates.
 kar_test(clang_tidy SUITES lint quick SECONDS 200 BUILDS programs COMMAND ${lint} clang-tidy)
 foreach(n RANGE 1 3)

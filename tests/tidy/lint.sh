@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# lint.sh format|shellcheck|flake8|clang-tidy|analyzer [N/OF]: runs a linter on the tracked files, or on every
-# OFth of them. With KAR_CHANGED_ONLY, on those that differ from the upstream branch (else from main), or
-# if none does, on those of the last commit.
+# lint.sh format|shellcheck|flake8|mypy|ansible-lint|clang-tidy|analyzer [N/OF]: runs a linter on the tracked
+# files, or on every OFth of them. With KAR_CHANGED_ONLY, on those that differ from the upstream branch (else
+# from main), or if none does, on those of the last commit. mypy and ansible-lint check all of ansible/.
 #
 # A file that has passed is not checked again until it, what it includes, the tool or its settings change.
 set -u -o pipefail
@@ -52,6 +52,21 @@ clang_tidy() { # changes to the checks of .clang-tidy
 
 shellcheck_one() { unless_passed "$(cat - "$1" <<<"$settings" | sha256sum)" shellcheck -S warning "$1"; }
 
+# Runs in a copy, since the linters write beside the sources, and Ansible finds modules by the folder's name.
+in_collection() ( # command…
+    work=$(mktemp -d) || exit
+    trap 'rm -rf "$work"' EXIT
+    mkdir -p "$work/ansible_collections/kar" && cp -r ansible "$work/ansible_collections/kar/net" &&
+        cd "$work/ansible_collections/kar/net" &&
+        LC_ALL=C.UTF-8 XDG_CACHE_HOME=$work/cache ANSIBLE_HOME=$work/home ANSIBLE_COLLECTIONS_PATH=$work "$@" </dev/null
+)
+
+collection() { # a linter and its arguments
+    local hash
+    hash=$({ echo "$*" && command -v "$1" && dpkg-query -W "$1" ansible-core && git ls-files -z ansible | xargs -0 sha256sum; } |
+        sha256sum) && unless_passed "$hash" in_collection "$@"
+}
+
 [ -e .git ] || skip git_history
 mkdir -p "$cache" && find "$cache" -type f -mtime +30 -delete
 case $tool in
@@ -65,7 +80,9 @@ shellcheck)
     { files | xargs -r grep -lE '^#!.*(sh|bash)$'; files '*.sh'; } | sort -u | for_each shellcheck_one
     ;;
 flake8) files '*.py' | xargs -r flake8 --max-line-length 120 --extend-ignore E203 ;;
+mypy) collection mypy --strict --ignore-missing-imports --explicit-package-bases plugins ;; # Ansible has no types
+ansible-lint) collection ansible-lint --offline --strict --nocolor ;;
 clang-tidy) clang_tidy '-clang-analyzer-*' ;;
 analyzer) clang_tidy '' ;;
-*) echo "usage: $0 format|shellcheck|flake8|clang-tidy|analyzer [N/OF]" >&2 && exit 2 ;;
+*) echo "usage: $0 format|shellcheck|flake8|mypy|ansible-lint|clang-tidy|analyzer [N/OF]" >&2 && exit 2 ;;
 esac
