@@ -7,7 +7,7 @@ endif()
 find_program(SCDOC scdoc REQUIRED)
 set(out ${CMAKE_CURRENT_BINARY_DIR})
 
-foreach(page kard.8 kard-cni.8 kard-filter.8 kard-guest.8 kard-helper.8 kard-libvirt.8 kard-vale.8 kard.yaml.5 karctl.1)
+foreach(page kard.8 kard-cni.8 kard-filter.8 kard-guest.8 kard-helper.8 kard-libvirt.8 kard-netavark.8 kard-vale.8 kard.yaml.5 karctl.1)
     add_custom_command(OUTPUT ${out}/${page}
         COMMAND ${SCDOC} < ${CMAKE_CURRENT_SOURCE_DIR}/man/${page}.scd > ${out}/${page}
         DEPENDS man/${page}.scd VERBATIM)
@@ -18,15 +18,18 @@ add_custom_command(OUTPUT ${out}/karctl.bash ${out}/_karctl
     DEPENDS karctl VERBATIM)
 add_custom_target(installed_files ALL
     DEPENDS ${out}/kard.8 ${out}/kard-guest.8 ${out}/kard-helper.8 ${out}/kard-vale.8 ${out}/kard.yaml.5
-        ${out}/kard-cni.8 ${out}/kard-filter.8 ${out}/kard-libvirt.8 ${out}/karctl.1 ${out}/karctl.bash ${out}/_karctl)
+        ${out}/kard-cni.8 ${out}/kard-filter.8 ${out}/kard-libvirt.8 ${out}/kard-netavark.8
+        ${out}/karctl.1 ${out}/karctl.bash ${out}/_karctl)
 
 install(FILES ${out}/kard.8 ${out}/kard-guest.8 ${out}/kard-helper.8 ${out}/kard-libvirt.8 ${out}/kard-vale.8
-    ${out}/kard-cni.8 ${out}/kard-filter.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
+    ${out}/kard-cni.8 ${out}/kard-filter.8 ${out}/kard-netavark.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
 install(FILES ${out}/kard.yaml.5 DESTINATION ${CMAKE_INSTALL_MANDIR}/man5)
 install(FILES ${out}/karctl.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${out}/karctl.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME karctl)
 install(FILES ${out}/_karctl DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
 install(FILES monitoring/alerts.yaml monitoring/dashboard.json DESTINATION ${CMAKE_INSTALL_DATADIR}/kar)
+install(DIRECTORY ../ansible/ DESTINATION ${CMAKE_INSTALL_DATADIR}/ansible/collections/ansible_collections/kar/net
+    PATTERN __pycache__ EXCLUDE PATTERN ".*" EXCLUDE)
 # The operator's manual: the pages that its index lists before the heading "Internals".
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ../docs/README.md)
 file(READ ../docs/README.md index)

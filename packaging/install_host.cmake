@@ -1,5 +1,6 @@
 # install_host.cmake: what the host's own programs look for in places of theirs, whatever the prefix is:
-# the unit, the user, the settings, libvirt's hook, the CNI plug-in. Runs when `cmake --install` does, since --prefix is known only then.
+# the unit, the user, the settings, libvirt's hook, the CNI and netavark plug-ins. Runs when
+# `cmake --install` does, since --prefix is known only then.
 #
 #   prefix           settings        unit, user
 #   /usr             /etc/kard       /lib/systemd/system, /usr/lib/sysusers.d
@@ -23,7 +24,7 @@ string(RANDOM LENGTH 16 run) # installs from one build directory may run in para
 set(made "${KAR_MADE}/units-${run}")
 foreach(unit kard.service kard-helper.socket kard-helper@.service kard-helper-guests.socket
         kard-helper-guests@.service kard-vale.service kard-guest.socket kard-guest.service kard-filter.socket
-        kard-filter.service)
+        kard-filter.service kard-netavark.service)
     configure_file("${KAR_PACKAGING}/${unit}" "${made}/${unit}" @ONLY)
     file(INSTALL DESTINATION "${units}" TYPE FILE FILES "${made}/${unit}")
 endforeach()
@@ -32,6 +33,8 @@ configure_file("${KAR_PACKAGING}/libvirt-hook" "${made}/kar" @ONLY)
 file(INSTALL DESTINATION "${etc}/libvirt/hooks/qemu.d" TYPE PROGRAM FILES "${made}/kar")
 file(CREATE_LINK "${prefix}/${KAR_SBINDIR}/kard-cni" "${made}/cni" SYMBOLIC)
 file(INSTALL DESTINATION "${lib}/cni" TYPE FILE RENAME kar FILES "${made}/cni")
+file(CREATE_LINK "${prefix}/${KAR_SBINDIR}/kard-netavark" "${made}/netavark" SYMBOLIC)
+file(INSTALL DESTINATION "${prefix}/libexec/netavark" TYPE FILE RENAME kar FILES "${made}/netavark")
 file(REMOVE_RECURSE "${made}")
 file(INSTALL DESTINATION "${lib}/sysusers.d" TYPE FILE RENAME kar.conf FILES "${KAR_PACKAGING}/kard.sysusers")
 if(NOT EXISTS "$ENV{DESTDIR}${settings}/kard.yaml") # an operator's own stay

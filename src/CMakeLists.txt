@@ -101,11 +101,14 @@ add_executable(kard-libvirt ${libvirt_files})
 target_link_libraries(kard-libvirt PRIVATE libvirt_domain cli vale version)
 install(TARGETS kard-libvirt DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
-# The CNI plug-in, another client of the agent.
-kar_room(cni SOURCES cni/request.c cni/guest.c ROOMS intent)
-add_executable(kard-cni cni/main.c cni/port.c cni/container_linux.c)
-target_link_libraries(kard-cni PRIVATE cni cli version)
-install(TARGETS kard-cni DESTINATION ${CMAKE_INSTALL_SBINDIR})
+# The CNI and netavark plug-ins, further clients of the agent.
+kar_room(cni SOURCES cni/attachment.c cni/request.c cni/guest.c cni/netavark.c ROOMS intent)
+kar_room(cni_linux SOURCES cni/plugin.c cni/port.c cni/container_linux.c ROOMS cni cli)
+add_executable(kard-cni cni/main.c)
+add_executable(kard-netavark cni/netavark_main.c)
+target_link_libraries(kard-cni PRIVATE cni_linux version)
+target_link_libraries(kard-netavark PRIVATE cni_linux version)
+install(TARGETS kard-cni kard-netavark DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})
@@ -133,6 +136,6 @@ if(kard_uv)
     target_link_libraries(kard PRIVATE agent transport api_uv api_mhd store_lmdb schema_yaml netcfg_nl version)
     kar_pkg(kard libuv gnutls)
     kar_page(kard)
-    add_dependencies(kard kard-cni kard-filter kard-guest kard-helper kard-libvirt) # tests start them from beside kard
+    add_dependencies(kard kard-cni kard-filter kard-guest kard-helper kard-libvirt kard-netavark) # tests start them from beside kard
     install(TARGETS kard DESTINATION ${CMAKE_INSTALL_SBINDIR})
 endif()

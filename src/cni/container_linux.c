@@ -41,12 +41,12 @@ int container_open(const char *netns, const char *ifname, struct container *ret,
             errno == ENOENT   ? ERR_NOT_FOUND
             : errno == EINVAL ? ERR_USAGE
                               : ERR_DENIED,
-            what("cannot enter the network namespace CNI_NETNS, %s", netns),
-            why("%s", strerror(errno)), fix("run the container as root"));
+            what("cannot enter the network namespace %s", netns), why("%s", strerror(errno)),
+            fix("run the container as root"));
     enter(ret->host);
     if (fstat(ret->netns, &its) == 0 && fstat(ret->host, &ours) == 0 && its.st_ino == ours.st_ino &&
         its.st_dev == ours.st_dev)
-        return err_set(e, ERR_USAGE, "CNI_NETNS is the host's network namespace",
+        return err_set(e, ERR_USAGE, what("%s is the host's network namespace", netns),
             "the container's addresses and routes would replace those of the host", NULL);
     return 0;
 }

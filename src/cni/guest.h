@@ -16,7 +16,7 @@ struct guest {
     struct mac mac;
     struct guest_address addresses[2]; /* IPv4 first */
     size_t addresses_n;
-    char router[IFNAME_BYTES]; /* "": none */
+    char router[OBJECT_NAME_MAX + 1]; /* "": none */
     struct ip name_servers[ROUTER_DNS_MAX];
     size_t name_servers_n;
 };

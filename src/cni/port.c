@@ -1,12 +1,14 @@
 /* port.c: see cni/port.h. */
 #include "cni/port.h"
 
+#include <net/if.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/map.h"
 #include "base/mem.h"
+#include "intent/ifname.h"
 
 enum {
     CHANGE_WAIT_MS = 30000,
@@ -19,12 +21,12 @@ static int call(struct agent_session *s, const char *method, struct value *param
     return client_request(&s->client, method, params, CALL_WAIT_MS, ret, e);
 }
 
-int session_open(const struct cni_request *r, struct agent_session *ret, struct err *e)
+int session_open(const struct attachment *a, struct agent_session *ret, struct err *e)
 {
     struct value *info = NULL;
-    *ret = (struct agent_session){.client.fd = -1};
+    *ret = (struct agent_session){.client.fd = -1, .protocol = a->protocol};
     int result = client_path(
-        r->socket, getenv("KARD_SOCKET"), getenv("KARD_ROOT"), ret->path, sizeof(ret->path), e);
+        a->socket, getenv("KARD_SOCKET"), getenv("KARD_ROOT"), ret->path, sizeof(ret->path), e);
     alarm(CALL_WAIT_MS / 1000); /* connect() blocks once a hung agent's backlog is full */
     if (result == 0)
         result = client_open(&ret->client, ret->path, e);
@@ -64,8 +66,7 @@ int overlay_get(struct agent_session *s, const char *name, struct value **ret, s
     return show(s, "overlay", name, ret, e);
 }
 
-int port_get(
-    struct agent_session *s, const struct cni_attachment *a, struct value **ret, struct err *e)
+int port_get(struct agent_session *s, const struct attachment *a, struct value **ret, struct err *e)
 {
     struct value *port = NULL;
     int r = show(s, "port", a->port, &port, e);
@@ -95,6 +96,20 @@ int port_works(const struct agent_session *s, const struct value *port, struct e
     return -(int)e->code;
 }
 
+char *port_peer(const struct value *port, char ret[IFNAME_BYTES])
+{
+    char name[OBJECT_NAME_MAX + 1];
+    const char *given = value_get_text(port, "name");
+    snprintf(name, sizeof(name), "%s", given ? given : "");
+    return ifname_of_peer(
+        &(struct object){.kind = KIND_PORT, .name = name, .spec = value_get(port, "spec")}, ret);
+}
+
+bool port_is_vacant(const struct value *port)
+{
+    return if_nametoindex(port_peer(port, (char[IFNAME_BYTES]){0})) != 0;
+}
+
 /* --- changing --- */
 
 /* Takes `docs` over. */
@@ -102,7 +117,7 @@ static int apply(struct agent_session *s, struct value *docs, const char *messag
 {
     struct value *params = value_map();
     value_set(params, "docs", docs);
-    value_set_text(params, "author", "cni");
+    value_set_text(params, "author", protocol_names[s->protocol]);
     value_set_text(params, "message", message);
     value_set_bool(params, "yes", true);
     value_set_int(params, "timeout_ms", CHANGE_WAIT_MS);
@@ -118,16 +133,16 @@ static struct value *doc_add(struct value *docs, const char *op, const char *nam
     return doc;
 }
 
-int port_create(struct agent_session *s, const struct cni_request *r, struct err *e)
+int port_create(struct agent_session *s, const struct attachment *a, struct err *e)
 {
-    struct value *docs = value_list(), *doc = doc_add(docs, "create", r->attachment.port);
+    struct value *docs = value_list(), *doc = doc_add(docs, "create", a->port);
     value_add(value_set(doc, "nodes", value_list()), value_text(s->node));
-    value_set(doc, "spec", value_clone(r->spec));
-    value_set_text(doc, "source", r->attachment.source);
+    value_set(doc, "spec", value_clone(a->spec));
+    value_set_text(doc, "source", a->source);
     return apply(s, docs, "a container starts on this node", e);
 }
 
-int port_delete(struct agent_session *s, const struct cni_attachment *a, struct err *e)
+int port_delete(struct agent_session *s, const struct attachment *a, struct err *e)
 {
     struct value *port = NULL;
     int r = port_get(s, a, &port, e);
@@ -140,43 +155,23 @@ int port_delete(struct agent_session *s, const struct cni_attachment *a, struct 
     return r == -ERR_NOT_FOUND || r == -ERR_EXISTS ? 0 : r;
 }
 
-static void valid_sources(const struct cni_request *r, struct map *ret)
-{
-    /* The first text of the specification 1.1 had the second name, and some runtimes follow it. */
-    static const char *const keys[] = {"cni.dev/valid-attachments", "cni.dev/attachments"};
-    for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
-        const struct value *list = value_get(r->config, keys[k]);
-        for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
-            const char *container = value_get_text(list->v[i], "containerID");
-            const char *ifname = value_get_text(list->v[i], "ifname");
-            if (!container || !ifname)
-                continue;
-            const struct cni_attachment a = cni_attachment_of(r->network, container, ifname);
-            map_set_str(ret, a.source, ret);
-        }
-    }
-}
-
-int ports_collect(struct agent_session *s, const struct cni_request *r, struct err *e)
+int ports_collect(struct agent_session *s, bool (*is_lost)(const struct value *port, void *context),
+    void *context, struct err *e)
 {
     struct value *params = value_map(), *result = NULL, *docs = value_list();
-    struct map valid = MAP_INIT;
-    valid_sources(r, &valid);
     value_set_text(params, "kind", "port");
     value_set_text(params, "node", s->node);
     int code = client_request_without_live(
         &s->client, "object.list", params, CALL_WAIT_MS, &result, e);
     const struct value *ports = value_get(result, "objects");
-    for (size_t i = 0; value_is(ports, VALUE_LIST) && i < ports->n; i++) {
-        const char *source = value_get_text(ports->v[i], "source");
-        if (cni_source_is_of(source, r->network) && !map_get_str(&valid, source))
-            doc_add(docs, "delete", value_get_text(ports->v[i], "id"));
-    }
+    for (size_t i = 0; value_is(ports, VALUE_LIST) && i < ports->n; i++)
+        if (is_lost(ports->v[i], context))
+            value_set_bool(
+                doc_add(docs, "delete", value_get_text(ports->v[i], "id")), "if_present", true);
     if (docs->n)
         code = apply(s, docs, "containers no longer run on this node", e);
     else
         value_free(docs);
     value_free(result);
-    map_done(&valid);
     return code;
 }

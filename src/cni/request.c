@@ -1,20 +1,11 @@
 /* request.c: see cni/request.h. */
 #include "cni/request.h"
 
-#include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/crypto.h"
-#include "base/id.h"
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "schema/schema.h"
-
-#define SOURCE_PREFIX "cni:"
-
-enum { CONTAINER_MAX = 255, OWNER_MAX = 63, SHORT_ID = 12 };
 
 const char *const cni_versions[CNI_VERSIONS] = {"0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0"};
 
@@ -32,49 +23,6 @@ static const struct {
 
 #define REFUSE(e, code, what_, why_, fix_) (err_set(e, ERR_USAGE, what_, why_, fix_), code)
 
-/* --- names --- */
-
-/* "cni" and 40 bits: 11 characters, which is as much as the default name of a veth peer keeps. */
-struct cni_attachment cni_attachment_of(
-    const char *network, const char *container, const char *ifname)
-{
-    struct cni_attachment a = {"cni", ""};
-    char *text = mem_printf("%s %s %s", network, container, ifname), hex[33];
-    uint8_t hash[16];
-    crypto_digest(hash, sizeof(hash), text, strlen(text));
-    for (size_t i = 0; i < 8; i++)
-        a.port[3 + i] = "0123456789abcdefghjkmnpqrstvwxyz"[hash[i] % 32];
-    hex_encode(hash, sizeof(hash), hex);
-    snprintf(a.source, sizeof(a.source), SOURCE_PREFIX "%.63s:%s", network, hex);
-    free(text);
-    return a;
-}
-
-bool cni_source_is_of(const char *source, const char *network)
-{
-    char prefix[CNI_SOURCE];
-    int n = snprintf(prefix, sizeof(prefix), SOURCE_PREFIX "%.63s:", network);
-    return source && strncmp(source, prefix, (size_t)n) == 0;
-}
-
-/* The specification's form of container IDs and network names. */
-static bool is_identifier(const char *s, size_t max)
-{
-    size_t n = 0;
-    while (s && (isalnum((uint8_t)s[n]) || (n && s[n] && strchr("_.-", s[n]))))
-        n++;
-    return n > 0 && n <= max && !s[n];
-}
-
-/* As the kernel has it; with a % the kernel would choose the name. */
-static bool is_ifname(const char *s)
-{
-    size_t n = 0;
-    while (s && isgraph((uint8_t)s[n]) && !strchr("/:%", s[n]))
-        n++;
-    return n > 0 && n <= IFNAME_MAX && !s[n] && strcmp(s, ".") != 0 && strcmp(s, "..") != 0;
-}
-
 /* --- the environment --- */
 
 static int invalid_variable(const char *name, const char *reason, struct err *e)
@@ -85,15 +33,17 @@ static int invalid_variable(const char *name, const char *reason, struct err *e)
 static int read_attachment(struct cni_request *r, struct err *e)
 {
     const struct cni_environment *env = &r->env;
-    if (!is_identifier(env->container, CONTAINER_MAX))
+    if (!is_identifier(env->container, CONTAINER_ID_MAX))
         return invalid_variable("CNI_CONTAINERID", "an ID has letters, digits and ._-", e);
-    if (!is_ifname(env->ifname))
+    if (!is_container_ifname(env->ifname))
         return invalid_variable(
             "CNI_IFNAME", "a name has at most 15 characters, and no space, slash or colon", e);
     if (r->command != CNI_DEL &&
         (!env->netns || !*env->netns || !utf8_printable(env->netns, strlen(env->netns))))
         return invalid_variable("CNI_NETNS", "it is the path of the container's namespace", e);
-    r->attachment = cni_attachment_of(r->network, env->container, env->ifname);
+    r->attachment.netns = env->netns;
+    r->attachment.ifname = env->ifname;
+    attachment_identify(&r->attachment, env->container);
     return 0;
 }
 
@@ -143,44 +93,22 @@ static void read_wishes(const struct cni_request *r, struct value *spec)
     free(mac);
 }
 
-/* Kubernetes and Podman name the pod or container. */
-static void set_owner(const struct cni_request *r, struct value *spec)
-{
-    char *name = argument(r->env.args, "K8S_POD_NAME");
-    bool named = is_identifier(name, SIZE_MAX);
-    value_set(spec, "owner",
-        value_printf("%.*s", named ? OWNER_MAX : SHORT_ID, named ? name : r->env.container));
-    free(name);
-}
-
 static int read_spec(struct cni_request *r, struct err *e)
 {
-    static const char *const own[] = {
-        "switch", "vale", "type", "peer", "owner", "mac", "guest_mac", "address"};
     const struct value *given = value_get(r->config, "port");
-    struct errs errs = {0};
     if (given && !value_is(given, VALUE_MAP))
         return REFUSE(e, CNI_INVALID_CONFIG, "port must be a map", NULL,
             fix("write \"port\": {\"firewall\": \"NAME\"}"));
-    for (size_t i = 0; i < ARRAY_LEN(own); i++)
-        if (value_get(given, own[i]))
-            return REFUSE(e, CNI_INVALID_CONFIG, what("port.%s cannot be configured", own[i]),
-                "the plug-in sets this field for each container", fix("remove it"));
-    struct value *spec = given ? value_clone(given) : value_map();
-    value_set_text(spec, "switch", r->overlay);
-    value_set_text(spec, "type", "veth");
-    if (!value_get(spec, "guard"))
-        value_set_bool(spec, "guard", true);
-    set_owner(r, spec);
-    read_wishes(r, spec);
-    int code = schema_check(&schema_kinds[KIND_PORT], spec, "", &r->spec, &errs) < 0
-                   ? CNI_INVALID_CONFIG
-                   : 0;
-    if (code)
-        *e = errs.v[0];
-    errs_done(&errs);
-    value_free(spec);
-    return code;
+    for (size_t i = 0; given && i < given->n; i++)
+        if (attachment_field_check(given->keys[i], e) < 0)
+            return CNI_INVALID_CONFIG;
+    struct value *fields = given ? value_clone(given) : value_map();
+    char *name = argument(r->env.args, "K8S_POD_NAME"); /* Podman sets it too */
+    read_wishes(r, fields);
+    int result = attachment_set_spec(&r->attachment, fields, r->env.container, name, e);
+    free(name);
+    value_free(fields);
+    return result < 0 ? CNI_INVALID_CONFIG : 0;
 }
 
 /* --- the configuration --- */
@@ -203,16 +131,17 @@ static int read_version(struct cni_request *r, struct err *e)
 
 static int read_network(struct cni_request *r, struct err *e)
 {
-    r->network = value_get_text(r->config, "name");
-    r->overlay = value_get_text(r->config, "overlay");
-    r->socket = value_get_text(r->config, "socket");
-    if (!is_identifier(r->network, CNI_NETWORK_MAX))
+    struct attachment *a = &r->attachment;
+    a->network = value_get_text(r->config, "name");
+    a->overlay = value_get_text(r->config, "overlay");
+    a->socket = value_get_text(r->config, "socket");
+    if (!is_identifier(a->network, CNI_NETWORK_MAX))
         return REFUSE(e, CNI_INVALID_CONFIG, "the network has no valid name",
             why("a name has at most %d letters, digits and ._-", CNI_NETWORK_MAX), NULL);
     /* A runtime also deletes what it has failed to add, and repeats that until it succeeds. */
     if (r->command == CNI_DEL || r->command == CNI_GC)
         return 0;
-    if (!r->overlay || !ifname_valid(r->overlay))
+    if (!is_identifier(a->overlay, OBJECT_NAME_MAX))
         return REFUSE(e, CNI_INVALID_CONFIG, "the configuration names no overlay", NULL,
             fix("add \"overlay\": \"NAME\"; see: karctl overlay list"));
     if (value_get_text(value_get(r->config, "ipam"), "type"))
@@ -233,7 +162,7 @@ int cni_request_parse(const struct cni_environment *env, const char *config, siz
     if (ret->command == CNI_COMMANDS)
         return invalid_variable("CNI_COMMAND", "it is ADD, DEL, CHECK, GC, STATUS or VERSION", e);
     struct err syntax = {.what = "it is too long, or not a JSON object"};
-    if ((n > CNI_CONFIG_MAX || value_from_json(config, n, &ret->config, &syntax) < 0 ||
+    if ((n > PLUGIN_INPUT_MAX || value_from_json(config, n, &ret->config, &syntax) < 0 ||
             !value_is(ret->config, VALUE_MAP)) &&
         ret->command != CNI_VERSION)
         return REFUSE(
@@ -249,6 +178,6 @@ int cni_request_parse(const struct cni_environment *env, const char *config, siz
 void cni_request_done(struct cni_request *r)
 {
     value_free(r->config);
-    value_free(r->spec);
+    value_free(r->attachment.spec);
     *r = (struct cni_request){0};
 }

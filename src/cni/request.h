@@ -2,14 +2,9 @@
 #ifndef KAR_CNI_REQUEST_H
 #define KAR_CNI_REQUEST_H
 
-#include "base/addr.h"
-#include "schema/value.h"
+#include "cni/attachment.h"
 
-enum {
-    CNI_CONFIG_MAX = 1 << 20,
-    CNI_NETWORK_MAX = 63,
-    CNI_SOURCE = 128,
-};
+enum { CNI_NETWORK_MAX = 63 };
 
 enum cni_command { CNI_ADD, CNI_DEL, CNI_CHECK, CNI_GC, CNI_STATUS, CNI_VERSION, CNI_COMMANDS };
 enum cni_version { CNI_0_3_0, CNI_0_3_1, CNI_0_4_0, CNI_1_0_0, CNI_1_1_0, CNI_VERSIONS };
@@ -35,29 +30,18 @@ struct cni_environment {
     const char *command, *container, *netns, *ifname, *args;
 };
 
-struct cni_attachment {
-    char port[IFNAME_BYTES];
-    char source[CNI_SOURCE]; /* labels the port as this attachment's */
-};
-
 struct cni_request {
     enum cni_command command;
     enum cni_version version; /* the newest one until the configuration is read */
     struct cni_environment env;
     struct value *config;
-    const char *network, *overlay, *socket; /* in `config`; the socket may be NULL */
-    struct cni_attachment attachment;       /* ADD, DEL, CHECK */
-    struct value *spec;                     /* ADD: of the port */
+    struct attachment
+        attachment; /* its port and source with ADD, DEL and CHECK; its spec with ADD */
 };
 
 /* Returns 0 or an enum cni_code, with *e filled. Call cni_request_done in any case. */
 int cni_request_parse(const struct cni_environment *env, const char *config, size_t n,
     struct cni_request *ret, struct err *e);
 void cni_request_done(struct cni_request *r);
-
-struct cni_attachment cni_attachment_of(
-    const char *network, const char *container, const char *ifname);
-/* Whether a port's source (may be NULL) is that of an attachment to this network. */
-bool cni_source_is_of(const char *source, const char *network);
 
 #endif

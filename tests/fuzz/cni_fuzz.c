@@ -26,10 +26,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     FUZZ_CHECK(r.version < CNI_VERSIONS && (code == 0 || e.what[0]));
     if (code == 0 && r.command <= CNI_CHECK) {
         FUZZ_CHECK(ifname_valid(r.attachment.port) && strlen(env.ifname) <= IFNAME_MAX);
-        FUZZ_CHECK(cni_source_is_of(r.attachment.source, r.network));
+        FUZZ_CHECK(attachment_has_source(r.attachment.source, PROTOCOL_CNI, r.attachment.network));
     }
     if (code == 0 && r.command == CNI_ADD) {
-        FUZZ_CHECK(strcmp(value_get_text(r.spec, "switch"), r.overlay) == 0);
+        FUZZ_CHECK(strcmp(value_get_text(r.attachment.spec, "switch"), r.attachment.overlay) == 0);
         value_free(guest_result(&r, &g));
     }
     if (code == 0 && r.command == CNI_CHECK)

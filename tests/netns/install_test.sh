@@ -27,6 +27,11 @@ check "--prefix /usr: libvirt's hook" "$([ -x "$hook" ] && sed -n 's/^program=//
 check "--prefix /usr: and its program" "$("$LAB_DIR/host/usr/sbin/kard-libvirt" --version >/dev/null; echo $?)" 0
 check "--prefix /usr: the CNI plug-in" "$(readlink "$LAB_DIR/host/usr/lib/cni/kar")" /usr/sbin/kard-cni
 check "--prefix /usr: and its program" "$("$LAB_DIR/host/usr/sbin/kard-cni" --version >/dev/null; echo $?)" 0
+check "--prefix /usr: the netavark plug-in" "$(readlink "$LAB_DIR/host/usr/libexec/netavark/kar")" /usr/sbin/kard-netavark
+check "--prefix /usr: and its unit" "$(exec_start lib/systemd/system/kard-netavark.service)" "/usr/sbin/kard-netavark collect"
+check "--prefix /usr: the Ansible collection, with its documentation" \
+    "$(LC_ALL=C.UTF-8 ANSIBLE_HOME=$LAB_DIR ANSIBLE_COLLECTIONS_PATH=$LAB_DIR/host/usr/share/ansible/collections \
+        ansible-doc kar.net.{apply,info,status,init,join,join_token} 2>&1 </dev/null | grep -c 'The kar project')" 6
 echo "log_level: warn" >"$LAB_DIR/host/etc/kard/kard.yaml"
 DESTDIR=$LAB_DIR/host cmake --install "$build" --prefix /usr >/dev/null
 check "installed again: an operator's settings stay" "$(cat "$LAB_DIR/host/etc/kard/kard.yaml")" "log_level: warn"

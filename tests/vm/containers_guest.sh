@@ -62,12 +62,14 @@ make_image() { # busybox; as a system container, its init does nothing
 
 # --- the page --------------------------------------------------------------------------------------------
 
+# netavark_test.sh runs those of the driver kar.
 run_examples() { # program
     local command n=0
     while IFS= read -r -u 3 command; do
         must bash -c "${command//IMAGE/busybox}" </dev/null
         n=$((n + 1))
-    done 3< <(awk -f "$source_dir/tests/netns/manual.awk" "$page" | cut -f 3,4 | sed -n "s/^n1\t\($1 \)/\1/p")
+    done 3< <(awk -f "$source_dir/tests/netns/manual.awk" <(sed "/^## Podman's driver/,/^## /d" "$page") |
+        cut -f 3,4 | sed -n "s/^n1\t\($1 \)/\1/p")
     check "the page has commands of $1" $((n > 1)) 1
 }
 
