@@ -215,12 +215,13 @@ static void check_member(struct rules *r, const struct site *site, const char *n
                 u->by->kind == KIND_BOND ? "member" : u->field, TITLE_OF(u->by),
                 SINCE_OF(r, u->by)),
             offer(fix("choose another member, or release %s from %s", name, TITLE_OF(u->by)),
-                action_nics(r->node), rules_release(r, u->by, u->field)));
+                action_nics(r->node), action_show(OTHER(r, u->by)),
+                rules_release(r, u->by, u->field)));
     else if (nic && nic_sets_link(nic))
         refuse_member(r, name,
             why("%s has its own settings, but a member uses those of its bond", TITLE_OF(nic)),
             offer(fix("choose another member, or delete the settings of %s", name),
-                action_show(OTHER(r, nic)), rules_delete_holder(r, nic)));
+                action_show(OTHER(r, nic)), action_delete("delete-holder", OTHER(r, nic))));
     else if (maker)
         check_nesting(r, site, r->o, maker);
 }

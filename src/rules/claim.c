@@ -90,7 +90,7 @@ void rule_overlay_vni(struct rules *r)
             continue;
         rule_refuse(r, t->field, ERR_VNI_TAKEN, what("VNI %s is taken", take_text(t)),
             why("the VNI is used by %s%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
-            rules_or_delete(r, rival->by, fix("choose another VNI or auto")));
+            rules_show_holder(r, rival->by, fix("choose another VNI or auto")));
     }
 }
 
@@ -118,7 +118,7 @@ void rule_overlay_tunnel(struct rules *r)
             what("%.*s and %s are already connected by a tunnel", (int)(space - pair), pair,
                 space + 1),
             why("the endpoints are used by %s%s", TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
-            offer(rules_or_delete(r, rival->by,
+            offer(rules_show_holder(r, rival->by,
                       fix("choose other endpoints, or create a mesh with nodes instead of "
                           "endpoints")),
                 r->s->before ? NULL : advice_mesh(r->o, !vni_is_taken(r))));

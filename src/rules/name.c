@@ -27,16 +27,6 @@ static const char *name_of(const struct take *t)
     return t->what == TAKE_ITSELF ? t->by->name : take_text(t);
 }
 
-/* An interface that kar did not create keeps its name when its object is deleted. */
-static struct fix *free_name(const struct rules *r, const struct object *holder, struct fix *f)
-{
-    bool stays = schema_kinds[holder->kind].is_interface
-                     ? holder->kind == KIND_PORT && vale_port_is(holder, "existing") &&
-                           schema_kinds[r->o->kind].is_interface
-                     : holder->kind != r->o->kind;
-    return stays ? offer(f, action_show(OTHER(r, holder))) : rules_or_delete(r, holder, f);
-}
-
 void rule_name(struct rules *r)
 {
     const struct site *site = rules_site(r, r->state);
@@ -53,7 +43,7 @@ void rule_name(struct rules *r)
         rule_refuse(r, t->field, ERR_NAME_TAKEN, what("the name %s is taken on %s", mine, r->node),
             why("the name is used by %s%s%s%s", held_as(rival), TITLE_OF(rival->by),
                 SINCE_OF(r, rival->by), how),
-            free_name(r, rival->by, fix("choose another name")));
+            rules_show_holder(r, rival->by, fix("choose another name")));
     }
 }
 
@@ -81,7 +71,7 @@ void rule_name_span(struct rules *r)
             why("the name is used by %s%s, and objects on several nodes need cluster-wide unique "
                 "names",
                 TITLE_OF(rival->by), SINCE_OF(r, rival->by)),
-            rules_or_delete(r, rival->by, fix("choose another name")));
+            rules_show_holder(r, rival->by, fix("choose another name")));
     }
 }
 

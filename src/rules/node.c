@@ -123,7 +123,7 @@ static void rule_role_name(struct rules *r)
             what("the name %s is taken on %s", roles->keys[i], r->node),
             why("the name is used by %s%s, and a role cannot have the name of an interface",
                 TITLE_OF(t->by), SINCE_OF(r, t->by)),
-            rules_or_delete(r, t->by, fix("choose another name for the role")));
+            rules_show_holder(r, t->by, fix("choose another name for the role")));
     }
 }
 

@@ -42,7 +42,7 @@ static void rule_route_taken(struct rules *r)
             what("%s has two routes to %s", r->node, take_text(t)),
             why("the same destination and metric are used by %s%s", TITLE_OF(rival->by),
                 SINCE_OF(r, rival->by)),
-            rules_or_delete(r, rival->by,
+            rules_show_holder(r, rival->by,
                 fix("choose another metric, or list all next hops in one ECMP route")));
     }
 }

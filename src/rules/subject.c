@@ -168,19 +168,9 @@ const struct object *rules_target(
     return s && !s->blamed ? NULL : words_target(r->intents[BEFORE], o, ret);
 }
 
-struct value *rules_delete_holder(const struct rules *r, const struct object *holder)
+struct fix *rules_show_holder(const struct rules *r, const struct object *holder, struct fix *f)
 {
-    if (object_is(holder, "adopt", NULL)) /* its interface would remain */
-        return NULL;
-    return action_delete("delete-holder", OTHER(r, holder));
-}
-
-struct fix *rules_or_delete(const struct rules *r, const struct object *holder, struct fix *f)
-{
-    struct value *delete = rules_delete_holder(r, holder);
-    if (delete)
-        fix_format(f, "%s, or delete %s", f->text, TITLE_OF(holder));
-    return offer(f, action_show(OTHER(r, holder)), delete);
+    return offer(f, action_show(OTHER(r, holder)));
 }
 
 /* The value that unsets a per-node field. For a subject on one node, other nodes keep theirs. */
@@ -202,5 +192,5 @@ struct value *rules_release(const struct rules *r, const struct object *user, co
     const char *connection = rules_connected_by(user, r->node);
     if (f && (f->flags & FIELD_PER_NODE) && connection && strcmp(field, connection) == 0)
         return action_set("free-uplink", OTHER(r, user), field, unset_here(r, user, field));
-    return rules_delete_holder(r, user);
+    return NULL;
 }

@@ -186,12 +186,11 @@ const char *rules_vm(const struct rules *r, const struct object *port);
 const struct object *rules_target(
     const struct rules *r, const struct object *o, struct words_target *ret);
 #define OTHER(r, o) rules_target(r, o, &(struct words_target){.id = ""})
-/* Deletes an object that has what the subject needs. NULL if that would not release it. */
-struct value *rules_delete_holder(const struct rules *r, const struct object *holder);
-/* Adds to the advice in `f` the alternative of deleting the holder, if that helps. Returns `f`. */
-struct fix *rules_or_delete(const struct rules *r, const struct object *holder, struct fix *f);
-/* Makes an object stop using an interface: unsets `field` where that is possible, else deletes the
- * object. */
+/* Adds to `f` the action that shows the object that has what the subject needs. Returns `f`. Its
+ * deletion is never offered: the host or another program's guests may use it, which the
+ * configuration does not show. */
+struct fix *rules_show_holder(const struct rules *r, const struct object *holder, struct fix *f);
+/* Makes an object stop using an interface by unsetting `field`. NULL: that is not possible. */
 struct value *rules_release(const struct rules *r, const struct object *user, const char *field);
 
 /* --- the rules that stand in a table of another file --- */

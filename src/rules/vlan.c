@@ -51,7 +51,7 @@ static void rule_vlan_tag(struct rules *r)
             why("the tag is used on %s by %s%s%s", theirs ? theirs : "another parent",
                 TITLE_OF(rival->by), SINCE_OF(r, rival->by),
                 same ? "" : ", and tags must be unique on a node"),
-            offer(rules_or_delete(r, rival->by,
+            offer(rules_show_holder(r, rival->by,
                       fix("choose another tag%s",
                           same ? "" : ", or allow the same tag on different parents")),
                 same ? NULL : tags_per_parent(r)));

@@ -528,7 +528,7 @@ see: karctl nic list --node n3" vlan create other --node n3 --parent lo --tag 5
     world_was=""
     refused host 1 "error: VLAN tag 333 is taken on n3
 why: interface theirs on eth2, which kar does not manage, uses this tag
-fix: choose another tag, or delete that interface: ip link delete theirs" vlan create other --node n3 --parent eth2 --tag 333
+fix: choose another tag, or adopt that interface" vlan create other --node n3 --parent eth2 --tag 333
     ip -n n3 link del theirs
 
     check "asked on n3, the list has every node's" \

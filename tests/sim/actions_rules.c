@@ -153,12 +153,8 @@ static void value_for_removed(struct cluster *c, struct cnode *n)
 /* clang-format off */
 static const struct action_row rows[] = {
     /* --- another object has what the change needs --- */
-    {"delete-holder", .setup = {VLAN}, .ask = "switch create v", .code = "name-taken"},
-    {"delete-holder", .setup = {VLAN}, .ask = "vlan create w --parent eth1 --tag 110", .code = "vlan-tag-taken"},
     {"delete-holder", .setup = {"nic set eth1 --mtu 9000"}, .ask = "bond create up0 --members eth1",
         .code = "uplink-taken"},
-    {"delete-holder", .setup = {VLAN_WITH_ADDRESS, "overlay create blue --vlan v --vni 5000"},
-        .ask = "overlay create red --vlan v --vni 5000", .code = "vni-taken"},
     {"free-uplink", .setup = {"switch create a --uplink eth1"}, .ask = "bond create up0 --members eth1",
         .code = "uplink-taken"},
     {"free-uplink", 2, {"switch create a --node n1,n2 --uplink eth1"}, .ask = "switch create b --uplink eth1",

@@ -37,8 +37,7 @@ static const struct object *refused_pair(
     return found;
 }
 
-static int range_taken(const struct claim *c, const char *title, const char *or_delete,
-    struct value *show, struct value *delete, struct err *e)
+static int range_taken(const struct claim *c, const char *title, struct value *show, struct err *e)
 {
     struct claim_range range = {.user = NULL};
     char text[PREFIX_TEXT];
@@ -47,8 +46,7 @@ static int range_taken(const struct claim *c, const char *title, const char *or_
         return err_set(e, ERR_ADDRESS_TAKEN,
             what("subnet %s is taken", prefix_format(&range.prefix, text)),
             why("the subnet overlaps that of %s", title),
-            offer(fix("choose another subnet or auto%s", or_delete), show, delete));
-    value_free(delete);
+            offer(fix("choose another subnet or auto"), show));
     if (port_claim_parse(c, &(struct port_claim){0}))
         return err_set(e, ERR_ADDRESS_TAKEN,
             what("address %s is taken", ip_format(&range.prefix.ip, text)),
@@ -70,24 +68,19 @@ static int taken(
     if (o)
         object_title(o, title);
     struct value *show = action_show(TARGET_OF(in, o));
-    struct value *delete = o && !object_is(o, "adopt", NULL) && schema_kinds[o->kind].is_interface
-                               ? action_delete("delete-holder", TARGET_OF(in, o))
-                               : NULL;
-    const char *or_delete = delete ? what(", or delete %s", title) : "";
     switch (r->claim.type) {
     case CLAIM_VNI:
         return err_set(e, ERR_VNI_TAKEN, what("VNI %s is taken", key),
-            why("the VNI is used by %s", title),
-            offer(fix("choose another VNI or auto%s", or_delete), show, delete));
+            why("the VNI is used by %s", title), offer(fix("choose another VNI or auto"), show));
     case CLAIM_NAME:
         return err_set(e, ERR_NAME_TAKEN, what("the name %s is taken", key),
             o && nodes_is_local(&o->nodes)
                 ? why("the name is used by %s on %s", title, o->nodes.names[0])
                 : why("the name is used cluster-wide by %s", title),
-            offer(fix("choose another name%s", or_delete), show, delete));
+            offer(fix("choose another name"), show));
     case CLAIM_SUBNET:
     case CLAIM_ADDRESS:
-        return range_taken(&r->claim, title, or_delete, show, delete, e);
+        return range_taken(&r->claim, title, show, e);
     case CLAIM_TUNNEL:
         break;
     }
@@ -95,10 +88,8 @@ static int taken(
     return err_set(e, ERR_TUNNEL_TAKEN,
         what("the endpoints %s are already connected by a tunnel", key),
         why("the endpoints are used by %s", title),
-        offer(fix("choose other endpoints, or create a mesh with nodes instead of endpoints%s",
-                  or_delete),
-            show, second && !intent_get(in, &second->id) ? advice_mesh(second, true) : NULL,
-            delete));
+        offer(fix("choose other endpoints, or create a mesh with nodes instead of endpoints"), show,
+            second && !intent_get(in, &second->id) ? advice_mesh(second, true) : NULL));
 }
 
 static struct value *doctor(void)

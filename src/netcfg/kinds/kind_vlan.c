@@ -113,8 +113,8 @@ static void check_foreign_tag(struct here *h, const char *parent)
         here_refuse(h, "/spec/tag", ERR_VLAN_TAG_TAKEN,
             what("VLAN tag %u is taken on %s", (unsigned)tag, h->node),
             why("interface %s on %s, which kar does not manage, uses this tag", l->name, on),
-            fix("choose another tag, or delete that interface: ip link delete %s",
-                SHELL_WORD(l->name)));
+            offer(
+                fix("choose another tag, or adopt that interface"), action_nic(l->name, h->node)));
         return;
     }
 }

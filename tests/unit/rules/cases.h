@@ -82,18 +82,18 @@ static const struct rules_case rules_cases[] = {
         "port vm1 nodes=n1 switch=lan type=veth peer=vx-00c0ffee", .says = {
         {"name-invalid", "/docs/0/spec/peer"}}},
     {"name-spans", "switch lan nodes=rack=a", "switch LAN@n2 nodes=rack=b", .says = {
-        {"name-taken", "/docs/0/name", "karctl switch delete lan"}}},
+        {"name-taken", "/docs/0/name", ""}}},
     {"name", "vlan storage nodes=n1 parent=eth1 tag=110", "switch Storage nodes=n1", .says = {
-        {"name-taken", "/docs/0/name", "karctl vlan delete n1/storage"}}},
+        {"name-taken", "/docs/0/name", ""}}},
     {"name", "vlan storage nodes=n1,n2 parent=eth1 tag=110", "vlan storage@n3 nodes=n2 parent=eth1 tag=111", .says = {
-        {"name-taken", "/docs/0/name", "karctl vlan delete storage"}}},
+        {"name-taken", "/docs/0/name", ""}}},
     {"name", NULL, "switch lan nodes=n1\nport lan nodes=n1 switch=lan", .says = {
         {"name-taken", "/docs/1/name"}}},
     {"name", "switch lan nodes=n1\nport vm1 nodes=n1 switch=lan type=veth", "switch vm1-gst nodes=n1", .says = {
-        {"name-taken", "/docs/0/name", "karctl port delete n1/vm1"}}},
+        {"name-taken", "/docs/0/name", ""}}},
     {"name", "switch lan nodes=n1\nswitch guest nodes=n1",
         "port vm1 nodes=n1 switch=lan type=veth peer=guest", .says = {
-        {"name-taken", "/docs/0/spec/peer", "karctl switch delete n1/guest"}}},
+        {"name-taken", "/docs/0/spec/peer", ""}}},
     {"name", "nic eth1 nodes=n1 mtu=9000", "vlan eth1 nodes=n1 parent=eth2 tag=110", .says = {
         {"name-taken", "/docs/0/name"}}},
     {"nic-overridden", "nic eth1 nodes=n1 mtu=1500", "nic eth1@all nodes=n1,n2 mtu=9000", .says = {
@@ -107,17 +107,17 @@ static const struct rules_case rules_cases[] = {
     {"nic-vfs", NULL, "nic eth1 nodes=n1,n2 vfs=index=0,mac=52:54:00:00:00:01", .says = {
         {"field-conflict", "/docs/0/spec/vfs/0"}}},
     {"name", "set node n1 roles=uplink=pci-0000:3B:00.0 devices=0000:3b:00.0=eno1\nnic uplink nodes=n1 mtu=9000", "nic eno1 nodes=n1 mtu=1400", .says = {
-        {"name-taken", "/docs/0/name", "karctl nic delete n1/uplink"}}},
+        {"name-taken", "/docs/0/name", ""}}},
     {"name", "switch br0 nodes=n1", "nic br0 nodes=n1 mtu=9000", .says = {
-        {"name-taken", "/docs/0/name", "karctl switch delete n1/br0"}}},
+        {"name-taken", "/docs/0/name", ""}}},
     {"name", "set node n1 roles=uplink=eno1\nnic uplink nodes=n1 mtu=9000", "nic eno1 nodes=n1 mtu=1400", .says = {
-        {"name-taken", "/docs/0/name", "karctl nic delete n1/uplink"}}},
+        {"name-taken", "/docs/0/name", ""}}},
     {"name-meant", "vlan storage nodes=n1 parent=eth1 tag=110", "switch eth1 nodes=n1", .says = {
         {"name-taken", "/docs/0/name"}}},
     {"name-role", "set node n1 roles=uplink=eno1", "switch uplink nodes=n1", .says = {
         {"name-taken", "/docs/0/name"}}},
     {"role-name", "switch lan nodes=n1", "set node n1 roles=lan=eno1", .says = {
-        {"name-taken", "/docs/0/spec/roles/lan", "karctl switch delete n1/lan"}}},
+        {"name-taken", "/docs/0/spec/roles/lan", ""}}},
 
     /* --- addresses --- */
     {"address", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
@@ -168,10 +168,10 @@ static const struct rules_case rules_cases[] = {
 
     /* --- VLANs --- */
     {"vlan-tag", "vlan storage nodes=n1 parent=eth1 tag=110", "vlan backup nodes=n1 parent=eth1 tag=110", .says = {
-        {"vlan-tag-taken", "/docs/0/spec/tag", "karctl vlan delete n1/storage"}}},
+        {"vlan-tag-taken", "/docs/0/spec/tag", ""}}},
     {"vlan-tag", "vlan storage nodes=n1 parent=eth1 tag=110", "vlan backup nodes=n1 parent=eth2 tag=110", .says = {
         {"vlan-tag-taken", "/docs/0/spec/tag",
-            "karctl cluster set --vlan-tags-unique parent | karctl vlan delete n1/storage"}}},
+            "karctl cluster set --vlan-tags-unique parent"}}},
     {"vlan-tag", NULL, "vlan storage nodes=n1 parent=eth1 tag=110\nvlan backup nodes=n1 parent=eth1 tag=110", .says = {
         {"vlan-tag-taken", "/docs/1/spec/tag"}}},
     /* Who was there keeps it, although it is edited by a later document. */
@@ -179,13 +179,13 @@ static const struct rules_case rules_cases[] = {
         {"vlan-tag-taken", "/docs/0/spec/tag"}}},
     {"vlan-tag", "set cluster kar vlan_tags_unique=parent\nvlan storage nodes=n1 parent=eth1 tag=110",
         "vlan backup nodes=n1 parent=eth1 tag=110", .says = {
-        {"vlan-tag-taken", "/docs/0/spec/tag", "karctl vlan delete n1/storage"}}},
+        {"vlan-tag-taken", "/docs/0/spec/tag", ""}}},
     {"vlan-tag", "set cluster kar vlan_tags_unique=parent\nvlan storage nodes=n1 parent=eth1 tag=110\n--\nvlan backup nodes=n1 parent=eth2 tag=110",
         "set cluster kar vlan_tags_unique=node", .says = {
-        {"vlan-tag-taken", "/docs/0/spec/vlan_tags_unique", "karctl vlan delete n1/storage"}}},
+        {"vlan-tag-taken", "/docs/0/spec/vlan_tags_unique", ""}}},
     {"vlan-tag", "vlan storage nodes=n1 parent=eth1 tag=110\nvlan backup nodes=rack=c parent=eth1 tag=110",
         "set node n1 labels=rack=c", .says = {
-        {"vlan-tag-taken", "/docs/0/spec/labels", "karctl vlan delete n1/storage"}}},
+        {"vlan-tag-taken", "/docs/0/spec/labels", ""}}},
     /* --- bonds --- */
     {"bond-fields", NULL, "bond up0 nodes=n1 members=eth1 lacp_rate=fast", .says = {
         {"field-conflict", "/docs/0/spec/lacp_rate"}}},
@@ -214,9 +214,9 @@ static const struct rules_case rules_cases[] = {
     {"vlan-parent", "vlan a nodes=n1 parent=eth1 tag=1\nvlan b nodes=n1 parent=a tag=2\nvlan c nodes=n1 parent=b tag=3", "vlan d nodes=n1 parent=c tag=4", .says = {
         {"vlan-parent", "/docs/0/spec/parent"}}},
     {"bond-members", "vlan storage nodes=n1 parent=eth1 tag=110", "bond up0 nodes=n1 members=eth1,eth2", .says = {
-        {"uplink-taken", "/docs/0/spec/members", "karctl vlan delete n1/storage"}}},
+        {"uplink-taken", "/docs/0/spec/members", ""}}},
     {"bond-members", "bond up1 nodes=n1 members=eth2", "bond up0 nodes=n1 members=eth1,eth2", .says = {
-        {"uplink-taken", "/docs/0/spec/members", "karctl bond delete n1/up1"}}},
+        {"uplink-taken", "/docs/0/spec/members", ""}}},
     {"bond-members", "nic eth1 nodes=n1 mtu=9000", "bond up0 nodes=n1 members=eth1", .says = {
         {"uplink-taken", "/docs/0/spec/members", "karctl nic delete n1/eth1"}}},
     {"bond-members", "switch lan nodes=n1", "bond up0 nodes=n1 members=lan", .says = {

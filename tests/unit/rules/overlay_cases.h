@@ -182,9 +182,9 @@ static const struct rules_case rules_overlay_cases[] = {
     {"loses-ends", "bond up0 nodes=n1 members=eth1 address=10.0.1.1/24\noverlay blue nodes=n1 underlay=up0", "set bond up0 address=", .says = {
         {"W in-use", "/docs/0/spec/address", "--yes"}}},
     {"overlay-vni", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue nodes=n1 vlan=storage vni=5000", "overlay red nodes=n1 vlan=storage vni=5000", .says = {
-        {"vni-taken", "/docs/0/spec/vni", "karctl overlay delete n1/blue"}}},
+        {"vni-taken", "/docs/0/spec/vni", ""}}},
     {"overlay-vni", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue nodes=n1 vlan=storage", "overlay red nodes=n1 vlan=storage vni=4096", .says = {
-        {"vni-taken", "/docs/0/spec/vni", "karctl overlay delete n1/blue"}}},
+        {"vni-taken", "/docs/0/spec/vni", ""}}},
     {"overlay-vni", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24", "overlay red nodes=n1 vlan=storage vni=gold", .says = {
         {"ref-unknown", "/docs/0/spec/vni",
             "karctl cluster set --vni-pool gold=FIRST-LAST"}}},
@@ -198,17 +198,17 @@ static const struct rules_case rules_overlay_cases[] = {
     {"overlay-tunnel", "vlan storage nodes=n1,n2 parent=eth1 tag=110 address=n1=10.0.110.1/24,n2=10.0.110.2/24\noverlay blue endpoints=node=n1,vlan=storage;node=n2,vlan=storage",
         "overlay red endpoints=node=n2,vlan=storage;node=n1,vlan=Storage", .says = {
         {"tunnel-taken", "/docs/0/spec/endpoints",
-            "karctl overlay create red --node n1,n2 --vlan Storage | karctl overlay delete blue"}}},
+            "karctl overlay create red --node n1,n2 --vlan Storage"}}},
     /* A VNI that is taken is not offered again; ends on two VLANs, or at addresses, are no mesh. */
     {"overlay-tunnel", "nic eth1 nodes=n1 address=10.0.0.1/24\nnic eth1 nodes=n2 address=10.0.0.2/24\noverlay blue underlay=eth1 vni=7001 endpoints=node=n1;node=n2",
         "overlay red underlay=eth1 vni=7001 mtu=1400 endpoints=node=n1;node=n2", .says = {
-        {"vni-taken", "/docs/0/spec/vni", "karctl overlay delete blue"},
+        {"vni-taken", "/docs/0/spec/vni", ""},
         {"tunnel-taken", "/docs/0/spec/endpoints",
-            "karctl overlay create red --node n1,n2 --underlay eth1 --mtu 1400 | karctl overlay delete blue"},
+            "karctl overlay create red --node n1,n2 --underlay eth1 --mtu 1400"},
         {"W overlay-underlay", "/docs/0/spec/underlay"}}},
     {"overlay-tunnel", "vlan a nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\nvlan b nodes=n2 parent=eth1 tag=110 address=10.0.110.2/24\noverlay blue endpoints=node=n1,vlan=a;node=n2,vlan=b",
         "overlay red endpoints=node=n1,vlan=a;node=n2,vlan=b", .says = {
-        {"tunnel-taken", "/docs/0/spec/endpoints", "karctl overlay delete blue"}}},
+        {"tunnel-taken", "/docs/0/spec/endpoints", ""}}},
     {"overlay-gossip-outside", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
         "overlay blue learning=gossip endpoints=node=n1,vlan=storage;address=10.0.110.9 static=mac=52:54:00:00:00:01,endpoint=10.0.110.8", .says = {
         {"W overlay-ends", "/docs/0/spec/learning"}}},

@@ -8,7 +8,7 @@
 static const struct rules_case rules_route_cases[] = {
     {"name", "route spine nodes=n1 to=10.20.0.0/16 via=10.0.1.1",
         "route Spine@n2 nodes=n1 to=10.30.0.0/16 via=10.0.1.1", .says = {
-        {"name-taken", "/docs/0/name", "karctl route delete n1/spine"}}},
+        {"name-taken", "/docs/0/name", ""}}},
     {"isolates", "vlan storage nodes=n1 parent=eth1 tag=110\n"
                  "route spine nodes=n1 to=10.20.0.0/16 via=10.0.1.1%storage",
         "delete vlan storage", .says = {
@@ -18,7 +18,7 @@ static const struct rules_case rules_route_cases[] = {
         "route third nodes=n1 to=10.20.0.0/16 via=10.0.2.1 metric=101\n"
         "route fourth nodes=n1 to=10.20.0.0/16 via=10.0.2.1 metric=100 table=200\n"
         "route fifth nodes=n3 to=10.20.0.0/16 via=10.0.2.1 metric=100", .says = {
-        {"field-conflict", "/docs/0/spec/metric", "karctl route delete spine"}}},
+        {"field-conflict", "/docs/0/spec/metric", ""}}},
     {"route-gateway", "vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24 gateway=10.0.110.254",
         "route all nodes=n1 to=0.0.0.0/0 via=10.0.1.1 metric=1134\n"
         "route rest nodes=n1 to=0.0.0.0/0 via=10.0.1.1\n"

@@ -116,7 +116,7 @@ static const struct rules_case rules_tenant_cases[] = {
         "set router acme " T_EXIT "address=198.51.100.101/24 forwards=address=10.0.110.3,to=10.1.0.2", .says = {
         {"address-taken", "/docs/0/spec/address"}, {"address-taken", "/docs/0/spec/forwards"}}},
     {"overlay-vni", T_BASE "overlay red nodes=n1,n2 vlan=fabric vni=77", "router globex vni=77", .says = {
-        {"vni-taken", "/docs/0/spec/vni", "karctl overlay delete red"}}},
+        {"vni-taken", "/docs/0/spec/vni", ""}}},
 
     /* --- forwards --- */
     {"router-forwards", T_BASE, "set router acme forwards=1025*tcp=#,to=10.1.0.2", .says = {

@@ -58,7 +58,7 @@ static const struct rules_case rules_vale_cases[] = {
         {"uplink-taken", "/docs/0/spec/vlan", "karctl switch set n1/lan --unset uplink"}}},
     {"vale-parent-used", "vlan v nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue endpoints=node=n1,vlan=v;address=10.0.110.9",
         "vale fast nodes=n1 vlan=v", .says = {
-        {"uplink-taken", "/docs/0/spec/vlan", "karctl overlay delete n1/blue"},
+        {"uplink-taken", "/docs/0/spec/vlan", ""},
         {"W in-use", "/docs/0/spec/vlan", "--yes"}}},
     {"vale-parent-used", "vlan v nodes=n1 parent=eth1 tag=110\nvale fast nodes=n1 vlan=v",
         "vale two nodes=n1 vlan=v", .says = {

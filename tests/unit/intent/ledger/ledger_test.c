@@ -176,7 +176,7 @@ static void test_refusals(void **state)
     int r = create(&w, KIND_OVERLAY, "x", "n1", "{\"vni\":5}", NULL);
     assert_refused(&w, r, ERR_VNI_TAKEN, "overlay first");
     r = create(&w, KIND_SWITCH, "FIRST", "all", "{}", NULL); /* one space over all kinds */
-    assert_refused(&w, r, ERR_NAME_TAKEN, "karctl overlay delete first");
+    assert_refused(&w, r, ERR_NAME_TAKEN, "karctl overlay show first");
     r = create(&w, KIND_OVERLAY, "x", "n1,n2", pair_turned, NULL);
     assert_refused(&w, r, ERR_TUNNEL_TAKEN, "overlay first");
     r = create(&w, KIND_OVERLAY, "x", "n1", "{\"vni\":\"lab\"}", NULL);
