@@ -198,6 +198,12 @@ static bool add_fields(const struct kind_info *kind, const struct value *spec, s
     return true;
 }
 
+/* The noun of the command that adds entries to the kind's lists; NULL: there is none. */
+static const char *entry_noun(const struct kind_info *kind)
+{
+    return kind->kind == KIND_FIREWALL ? "rule" : kind->kind == KIND_ROUTER ? "forward" : NULL;
+}
+
 static bool add_document(const struct value *doc, struct buf *ret)
 {
     const char *name = value_get_text(doc, "kind");
@@ -205,9 +211,13 @@ static bool add_document(const struct value *doc, struct buf *ret)
     const struct value *nodes = value_get(doc, "nodes");
     bool creates = has_op(doc, "create"), sets = has_op(doc, "set");
     const char *template = "karctl {kind} {op} [{node}/]{name}";
-    if (!kind || !(creates || sets || has_op(doc, "delete")))
+    bool adds = kind && has_op(doc, "add") && entry_noun(kind);
+    struct err_text text;
+    if (!kind || !(creates || sets || adds || has_op(doc, "delete")))
         return false;
-    if (sets && value_get(doc, "take"))
+    if (adds)
+        template = err_text_format(&text, "karctl {kind} add-%s [{node}/]{name}", entry_noun(kind));
+    else if (sets && value_get(doc, "take"))
         template = "karctl conflicts resolve {kind} [{node}/]{name} --take {take}";
     else if (keeps_current(doc))
         template = "karctl conflicts resolve {kind} [{node}/]{name}";
@@ -232,6 +242,8 @@ static void label_document(const struct value *doc, struct buf *ret)
     if (has_op(doc, "create") || has_op(doc, "delete"))
         buf_printf(ret, "%s %s", has_op(doc, "create") ? "create" : "delete",
             only_settings ? "settings of " : "");
+    else if (has_op(doc, "add"))
+        buf_printf(ret, "add a %s to ", entry_noun(kind));
     else if (value_get(doc, "take"))
         expand("keep version {take} of ", doc, false, ret);
     else if (keeps_current(doc))

@@ -25,7 +25,7 @@ static const struct action_row rows[] = {
     {"allow-connection", .nodes = 2,
         .setup = {TENANT(""), "firewall create db --out to=none", "port set a --firewall db"},
         .ask = "why a b", .code = "blocked"},
-    {"add-firewall", .nodes = 2,
+    {"allow-connection", .nodes = 2,
         .setup = {TENANT(""), "firewall create db", "port set b --firewall db"},
         .prepare = many_rules, .ask = "why a b udp/53", .code = "blocked"},
     {"share-address", .nodes = 2, .setup = {TENANT("")}, .ask = "why a@10.1.0.99 b",

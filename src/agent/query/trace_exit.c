@@ -222,10 +222,12 @@ static void drop_unforwarded(
     struct err_text service;
     struct value *action = NULL;
     if (is_inside && w->port) {
-        struct value *f = value_map();
+        struct value *list = value_list(), *f = value_add(list, value_map());
         value_set_int(f, trace_protocol_name(w->q->protocol), w->port);
         value_set_text(f, "to", IP_OF(&w->dst));
-        action = action_set("add-forward", router, "forwards", list_with(router, "forwards", f));
+        action = action_document("add-forward", "add", KIND_ROUTER, router->name,
+            nodes_is_local(&router->nodes) ? router->nodes.names[0] : NULL);
+        action_field(action, "forwards", list);
     }
     step_drop(step,
         what("router %s has no forward for %s to %s", router->name, walk_service(w, &service),

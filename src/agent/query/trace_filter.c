@@ -110,23 +110,6 @@ static struct value *rule_for(const struct walk *w, enum firewall_direction d)
     return rule;
 }
 
-/* A new firewall with only this rule, in addition to the port's others. */
-static struct value *action_new_firewall(
-    const struct walk *w, const struct object *port, enum firewall_direction d)
-{
-    const struct value *listed = value_get(port->spec, "firewall");
-    struct err_text name;
-    unsigned number = 1;
-    if (value_is(listed, VALUE_LIST) && listed->n >= FIREWALLS_LISTED_MAX)
-        return NULL;
-    while (intent_find(w->in, KIND_FIREWALL, err_text_format(&name, "allow%u", number), NULL, NULL))
-        number++;
-    struct value *create = action_document("add-firewall", "create", KIND_FIREWALL, name.s, NULL);
-    return action_then(action_field(create, firewall_direction_field(d), list_of(rule_for(w, d))),
-        action_set(NULL, port, "firewall", list_with(port, "firewall", value_text(name.s))));
-}
-
-/* An action repeats all rules of its firewall, and so fits only a short list. */
 static void firewall_drop(const struct walk *w, struct value *step, const struct object *port,
     const struct port_firewalls *l, enum firewall_direction d)
 {
@@ -136,14 +119,14 @@ static void firewall_drop(const struct walk *w, struct value *step, const struct
     struct err_text service;
     for (size_t i = 0; i < l->n && !firewall; i++)
         firewall = d == FIREWALL_IN || value_get(l->v[i]->spec, field) ? l->v[i] : NULL;
-    struct fix *f = offer(fix("add a rule; it applies to every port that has the firewall"),
-        firewall ? action_set("allow-connection", firewall, field,
-                       list_with(firewall, field, rule_for(w, d)))
-                 : NULL);
-    if (strlen(f->text) == f->advice_n) {
-        *f = *fix("add a rule to a firewall of the port, or give the port a further firewall");
-        offer(f, action_new_firewall(w, port, d), action_show(firewall));
-    }
+    const struct fix *f =
+        firewall
+            ? offer(fix("add a rule; it applies to every port that has the firewall"),
+                  action_field(
+                      action_document("allow-connection", "add", KIND_FIREWALL, firewall->name,
+                          nodes_is_local(&firewall->nodes) ? firewall->nodes.names[0] : NULL),
+                      field, list_of(rule_for(w, d))))
+            : offer(fix("create that firewall, or remove it from the port"), action_show(port));
     step_drop(step,
         what("no %s rule of port %s allows %s%s", d == FIREWALL_OUT ? "outbound" : "inbound",
             port->name, walk_service(w, &service),

@@ -47,8 +47,11 @@ function showPing({ node = self(), from, to, size }: Params) {
 function openChange(_: Params, { label, params, inputs = [] }: FixAction) {
   const docs = params!.docs as Spec[];
   if (docs.every(({ op }) => op === "delete")) openDelete(docs as unknown as ObjectRef[]);
-  // Renames and resolved conflicts have no fields to show in a form.
-  else if (!inputs[0] && docs.every(({ op, spec, nodes }) => op === "set" && !spec && !nodes))
+  // Renames, resolved conflicts and added entries have no fields to show in a form.
+  else if (
+    !inputs[0] &&
+    docs.every(({ op, spec, nodes }) => op === "add" || (op === "set" && !spec && !nodes))
+  )
     openReview({
       title: `${label}?`,
       verb: "Apply",

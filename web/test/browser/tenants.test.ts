@@ -103,9 +103,9 @@ story(
       await assert.rejects(ping(scene));
       await user.inspect("tenants-trace");
       const question = page.url();
-      await user.click(/^Set inbound rules of firewall https/);
-      await user.see("Allows ICMP from 10.1.0.11");
-      await user.apply(APPLY);
+      await user.click(/^Add a rule to firewall https/);
+      await user.see("10.1.0.11", page.getByRole("dialog"));
+      await user.answer(/^Apply/);
       await eventually(() => ping(scene));
       await page.goto(question);
       await eventually(async () => {
