@@ -106,15 +106,43 @@ static void warn(struct editor *ed, const struct line *l, const char *effect)
     free(text);
 }
 
-/* The routes, rules and addresses that such a command made are imported from the kernel. */
-static bool adds_route_or_address(const struct strings *w)
+/* "ip link set [dev] eth0 up mtu 9000", from word `i` on, which follows "set". */
+static bool sets_mtu_or_up(const struct editor *ed, const struct strings *w, size_t i)
+{
+    i += i < w->n && IS(w->v[i], "dev");
+    if (i + 1 >= w->n || !strings_has(ed->links, w->v[i]))
+        return false;
+    for (i++; i < w->n; i++)
+        if (!IS(w->v[i], "up") && !(IS(w->v[i], "mtu") && ++i < w->n))
+            return false;
+    return true;
+}
+
+static bool enables_forwarding(const char *program, const struct strings *w)
+{
+    struct buf b = BUF_INIT;
+    for (size_t i = 2; i < w->n; i++)
+        buf_add_str(&b, IS(w->v[i], "-w", "-q", "-qw") ? "" : w->v[i]);
+    bool does = IS(program, "echo")
+                    ? IS(buf_cstr(&b), "1>/proc/sys/net/ipv4/ip_forward",
+                          "1>/proc/sys/net/ipv6/conf/all/forwarding")
+                    : IS(program, "sysctl") && IS(buf_cstr(&b), "net.ipv4.ip_forward=1",
+                                                   "net.ipv6.conf.all.forwarding=1");
+    buf_done(&b);
+    return does;
+}
+
+/* The routes, rules, addresses and settings that such a command made are read from the kernel. */
+static bool is_imported(const struct editor *ed, const struct strings *w)
 {
     const char *slash = strrchr(w->v[1], '/'), *program = slash ? slash + 1 : w->v[1];
     size_t object = w->n > 2 && IS(w->v[2], "-4", "-6") ? 3 : 2;
     for (size_t i = 0; i < w->n; i++)
         if (strpbrk(w->v[i], ";&`"))
             return false;
-    return IS(program, "route") ||
+    if (IS(program, "ip") && w->n > 3 && IS(w->v[2], "link") && IS(w->v[3], "set"))
+        return sets_mtu_or_up(ed, w, 4);
+    return IS(program, "route") || enables_forwarding(program, w) ||
            (IS(program, "ip") && w->n > object &&
                IS(w->v[object], "route", "ro", "r", "rule", "ru", "address", "addr", "a"));
 }
@@ -124,8 +152,7 @@ static void check_option(struct editor *ed, const struct line *l)
     static const char *const unmatched[] = {
         "wpa-", "wireless-", "ethtool-", "ethernet-", "offload-", "link-", "ovs", "vrf", "vxlan-"};
     const char *option = l->words.v[0];
-    if (IS(option, "pre-up", "up", "post-up") && l->words.n > 1 &&
-        !adds_route_or_address(&l->words))
+    if (IS(option, "pre-up", "up", "post-up") && l->words.n > 1 && !is_imported(ed, &l->words))
         warn(ed, l, "will no longer run at boot");
     for (size_t i = 0; i < ARRAY_LEN(unmatched); i++)
         if (text_starts(option, unmatched[i]))

@@ -94,6 +94,25 @@ static void check_names_what_is_lost(void **state)
     assert_file(RECORD, "(missing)");
 }
 
+static void commands_whose_result_is_imported_are_not_lost(void **state)
+{
+    (void)state;
+    put(INTERFACES, "iface eth0 inet manual\n"
+                    "  post-up echo 1 > /proc/sys/net/ipv4/ip_forward\n"
+                    "  post-up /sbin/sysctl -w net.ipv6.conf.all.forwarding=1\n"
+                    "  pre-up /sbin/ip link set dev eth0 mtu 9000 up\n");
+    assert_int_equal(ask("take-over-check link=eth0"), 0);
+    assert_answer_has("\"warnings\":[]");
+    put(INTERFACES, "iface eth0 inet manual\n"
+                    "  up echo 1 > /proc/sys/net/ipv4/conf/eth0/proxy_arp\n"
+                    "  up ip link set eth0 promisc on\n"
+                    "  up ip link set eth9 up\n");
+    assert_int_equal(ask("take-over-check link=eth0"), 0);
+    assert_answer_has("line 2:");
+    assert_answer_has("line 3:");
+    assert_answer_has("line 4:");
+}
+
 static void release_keeps_later_edits(void **state)
 {
     (void)state;
@@ -207,6 +226,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {ROOT_TEST(ifupdown_there_and_back),
         ROOT_TEST(a_placeholder_stays_unless_it_is_started), ROOT_TEST(check_names_what_is_lost),
+        ROOT_TEST(a_placeholder_stays_unless_it_is_started),
+        ROOT_TEST(commands_whose_result_is_imported_are_not_lost),
         ROOT_TEST(release_keeps_later_edits), ROOT_TEST(a_failed_take_over_is_undone),
         ROOT_TEST(ifupdown2_forgets_its_state), ROOT_TEST(networkd_and_netplan),
         ROOT_TEST(ifupdown2_forgets_its_state), ROOT_TEST(services_of_networkd_are_losses),
