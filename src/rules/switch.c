@@ -103,7 +103,8 @@ static void rule_switches_max(struct rules *r)
     if (number <= most)
         return;
     rule_refuse(r, "", ERR_SWITCHES_MAX,
-        what("%s would have more than %u %s", r->node, (unsigned)most, limit->nouns),
+        what("%s would have more than %u %s", r->node, (unsigned)most,
+            most == 1 ? limit->noun : limit->nouns),
         why("%s would be %s number %u%s", TITLE_OF(r->o), limit->noun, (unsigned)number,
             which == SWITCH_PLAIN ? "; each overlay without a router also counts as a switch" : ""),
         offer(fix("raise the limit %s, or delete a %s", limit->field, limit->noun),
@@ -200,8 +201,7 @@ static const struct rule rows[] = {
         .why = "Linux delivers tagged frames to a VLAN interface on the uplink instead of the switch, but "
                "ports of the switch use this tag"},
     {"switches-max", RULE_SITE, K(SWITCH) | K(OVERLAY), rule_switches_max, .merge = MERGE_TOLERATED,
-        .refuses = "… would have more than … switches\n"
-                   "… would have more than … routed overlays",
+        .refuses = "… would have more than …",
         .why = "the cluster's `switches_per_node_max` limits the switches of a node, including those of "
                "overlays without a router; `routed_overlays_per_node_max` limits the other overlays"},
     {"switch-filtering", RULE_SITE, K(SWITCH), rule_switch_filtering, .merge = MERGE_AUDIT,

@@ -34,7 +34,7 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
             return err_set(e, ERR_FIELD_CONFLICT, what("%s has one value for all nodes", f->name),
                 why("a per-node value would remove the shared value from the other nodes, "
                     "including future ones"),
-                fix("unset the field first, then give every node its own value as NODE=VALUE"));
+                fix("give every node of the object its own value as NODE=VALUE, in one change"));
     for (const struct field *f = kind->fields; f->name; f++)
         if (field_is_split(f, spec, patch))
             value_set(spec, f->name, value_for_each(nodes, value_get(spec, f->name)));

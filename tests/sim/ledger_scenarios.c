@@ -325,7 +325,7 @@ static void lost_majority(struct cluster *c, struct cnode *n)
     const char *all = "{'name':'n1','also':['n2','n3'],'lost':true,'force':true}";
     claim_ask(by, 101);
     world_run(c, 30000);
-    EXPECT(c, answers(by, "node.remove", all, "quorum is not lost"));
+    EXPECT(c, answers(by, "node.remove", all, "too early to give up the quorum"));
     world_run(c, 45000);
     EXPECT(c, answers(by, "node.remove", "{'name':'n1','lost':true}", "split brain"));
     EXPECT(c, answers(by, "node.remove", "{'name':'n1','lost':true,'force':true}",

@@ -57,7 +57,8 @@ static bool job_wait(struct agent *a, struct job *j)
                           (j->ask.awaits_checks ? asked_check_ms(j, NULL) : 0);
         others_ask(a, j);
     } else if (job_awaits_decision(a, j)) {
-        j->deadline = j->committed + DECISION_MS;
+        bool is_given = !j->make && !j->ask.awaits_checks && j->ask.timeout_ms > 0;
+        j->deadline = j->committed + (is_given ? j->ask.timeout_ms : DECISION_MS);
     } else {
         job_done(a, j, false);
         return false;

@@ -12,6 +12,7 @@
 #include "agent/converge/converge.h"
 #include "agent/converge/pause.h"
 #include "agent/converge/scope_render.h"
+#include "agent/draft/adoption.h"
 #include "agent/draft/dns_preview.h"
 #include "agent/draft/draft.h"
 #include "agent/draft/fit.h"
@@ -31,6 +32,7 @@
 #include "agent/health/host_ports.h"
 #include "agent/health/switch_load.h"
 #include "agent/rollback/lockout_plan.h"
+#include "agent/rollback/reapplied.h"
 #include "agent/rollback/risks.h"
 #include "api/method.h"
 #include "base/map.h"
@@ -233,6 +235,24 @@ static void warn_of_inherited_guests(
             fix("if they do not belong there, stop these guests or use another name"));
 }
 
+/* This host replaces a node, and lacks something that the objects of that node require. */
+static void warn_of_inherited_objects(
+    const struct agent *a, struct draft *d, const struct render_notes *notes)
+{
+    const char *name = draft_self(a, d);
+    if (strcmp(name, a->node) == 0 || !intent_node(a->intent, name))
+        return;
+    for (size_t i = 0; i < notes->n; i++) {
+        const struct render_note *n = &notes->v[i];
+        const struct object *o = intent_get(a->intent, &n->object);
+        if (o && !intent_on_node(a->intent, o, a->node) &&
+            (n->outcome == RENDER_BLOCKED || n->reason.code == ERR_NOT_FOUND))
+            err_set(errs_add(&d->warnings), ERR_BLOCKED,
+                what("%s will not work on the new host %s", TITLE_OF(o), a->node),
+                why("once that host is %s: %s", name, n->reason.what), &n->reason.fix);
+    }
+}
+
 void draft_preview(
     struct agent *a, struct draft *d, const struct netstate *host, struct scope_render *incremental)
 {
@@ -251,6 +271,10 @@ void draft_preview(
         converge_render(a, d->after, d->ledger, &d->verdicts, actual, &desired, &notes);
         plan_make(&desired, actual, converge_loans(a), &plan);
     } /* otherwise the change removes this node, whose network stays unchanged */
+    adoption_drop_warnings(a, d, &plan, host);
+    if (!incremental)
+        reapplied_warn(a, d->after, &d->warnings);
+    warn_of_inherited_objects(a, d, &notes);
     if (plan.disruptive)
         warn_disruptive(a, d, &plan, actual);
     struct value *vms = guests_warn(a, d, &plan, actual);

@@ -84,7 +84,7 @@ static int check_switch_count(
     const char *field = switch_limits[SWITCH_PLAIN].field;
     struct err *e = errs_add(&d->errs);
     int code = err_set(e, ERR_SWITCHES_MAX,
-        what("%s would have more than %u switches", m->name, (unsigned)most),
+        what("%s would have more than %u switch%s", m->name, (unsigned)most, most == 1 ? "" : "es"),
         why("%s runs kar %s, in which routed overlays count as switches", m->name,
             level_text(m->level)),
         offer(fix("upgrade kar on %s, or raise the limit %s", m->name, field),

@@ -11,6 +11,7 @@
 #include "agent/guests/vale_driver.h"
 #include "agent/guests/vale_wanted.h"
 #include "agent/status/object_state.h"
+#include "base/err_cause.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
@@ -145,7 +146,8 @@ static void judge(struct agent *a)
         j->state = item_state(a, x, &j->reason);
         if (j->state == OBJ_ACTIVE && x->role == VALE_ROLE_SWITCH)
             j->state = parent_state(a, o, &j->reason);
-        j->since = was && was->state == j->state ? was->since : agent_now(a);
+        bool lasts = was && was->state == j->state && err_same_cause(&was->reason, &j->reason);
+        j->since = lasts ? was->since : agent_now(a);
         j->is_new = !was || was->state != j->state || strcmp(was->reason.why, j->reason.why) != 0;
         map_set(&states, o->id.b, ID_BYTES, j);
     }

@@ -106,6 +106,10 @@ void ledger_removals(const struct agent *a, const struct change *c, struct slot 
 
 static int line_allowed(const struct agent *a, const struct slot *s, struct err *e)
 {
+    if (!quorum_is_lost(a) && !quorum_is_reached(a))
+        return err_set(e, ERR_BUSY, what("it is too early to give up the quorum"),
+            why("the quorum has been missing for less than %d s", QUORUM_LOST_MS / 1000),
+            fix("bring the unreachable nodes back, or try again in a minute"));
     if (!quorum_is_lost(a) || gossip_has_taken(a->gossip, &(struct change_place){.seq = s->number}))
         return err_set(e, ERR_DENIED, what("the quorum is not lost"),
             why("a majority of the voting nodes has not been unreachable for %d s",

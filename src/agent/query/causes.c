@@ -520,6 +520,13 @@ static bool is_everywhere(const struct graph *g, const struct cause *c)
     return all <= failing;
 }
 
+/* A route over a switch without guests starts to work with the first of them. */
+static bool is_idle(const struct trouble *t)
+{
+    return is(t, OBJ_WAITING) &&
+           same(text_of(value_get(t->row, "reason"), "detail"), "empty-switch");
+}
+
 static void mark_nodes(const struct graph *g, struct value *nodes)
 {
     struct map at_fault = MAP_INIT, affected = MAP_INIT;
@@ -529,7 +536,7 @@ static void mark_nodes(const struct graph *g, struct value *nodes)
         bool blames = c->head->code && !is_everywhere(g, c);
         for (size_t k = 0; k < c->troubles.n; k++) {
             struct trouble *t = c->troubles.v[k];
-            if (c->head->code)
+            if (c->head->code && !is_idle(c->head))
                 map_set_str(blames && !t->parent ? &at_fault : &affected, t->node, t);
         }
     }

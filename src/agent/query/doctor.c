@@ -29,8 +29,10 @@
 #include "agent/status/object_state.h"
 #include "api/method.h"
 #include "intent/words.h"
+#include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
+#include "netcfg/kernel/kernel_feature.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
 
@@ -75,9 +77,7 @@ static void check_kernel(struct agent *a, const struct value *status, struct che
         else
             checks_add(l, name, CHECK_WARN, what("not supported by Linux %s", f->release),
                 why("objects that require this kernel feature are blocked"),
-                i < KF_ALTNAME ? fix("load the kernel module with modprobe, or boot a kernel with "
-                                     "this feature")
-                               : fix("boot a kernel with this feature"));
+                fix("%s", kernel_feature_advice((enum kernel_feature)i)));
     }
 }
 
@@ -145,6 +145,23 @@ static void check_management(struct agent *a, const struct netstate *s, struct c
             NULL);
 }
 
+/* Neither the host's own, nor part of a stack, nor with an address or a guest. */
+static bool is_unused(const struct netstate *s, const struct netif *link)
+{
+    if (strcmp(link->role, ADOPT_ROLE) == 0 || netif_name(link, NA_MASTER)[0])
+        return false;
+    for (size_t i = 0; i < s->links.n; i++)
+        if (strcmp(netif_name(&s->links.v[i], NA_MASTER), link->name) == 0 ||
+            strcmp(netif_name(&s->links.v[i], NA_PARENT), link->name) == 0)
+            return false;
+    ROWS_OF_LINK(s->addrs, i, link->name)
+    {
+        if (!ip_is_link_local(&s->addrs.v[i].prefix.ip))
+            return false;
+    }
+    return true;
+}
+
 /* Links with another cluster's ownership tag (converge/disown.c). Adds no check if none exist. */
 static void check_others(const struct netstate *s, struct checks *l)
 {
@@ -163,9 +180,12 @@ static void check_others(const struct netstate *s, struct checks *l)
                 n == 1 ? "was" : "were"),
             why("kar does not touch such interfaces, for example %s (%s)", first->name,
                 first->alias),
-            fix("restore kard's previous database, or delete the interface if it is unused: ip "
-                "link delete %s",
-                SHELL_WORD(first->name)));
+            is_unused(s, first) ? fix("restore kard's previous database, or delete the unused "
+                                      "interface: ip link delete %s",
+                                      SHELL_WORD(first->name))
+                                : fix("restore kard's previous database; otherwise %s keeps "
+                                      "running, unmanaged, until the next reboot",
+                                      first->name));
 }
 
 /* --- the agent itself ------------------------------------------------------------------------- */

@@ -8,6 +8,7 @@
 #include "agent/query/makers.h"
 #include "agent/query/objects.h"
 #include "agent/query/tuning.h"
+#include "agent/rollback/kept.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"
@@ -235,6 +236,17 @@ int agent_nic_list(void *ctx, const char *node, struct value **ret, struct err *
     return 0;
 }
 
+static int refuse_kept(const struct agent *a, const struct netif *l, struct err *e)
+{
+    int r = err_set(e, ERR_NOT_FOUND,
+        what("%s belongs to the network of a former cluster", l->name),
+        why("this host has kept that network, and kar still manages it"),
+        a->founded ? fix("import the kept objects into this cluster")
+                   : fix("create or join a cluster, and import the kept objects"));
+    err_detail(e, a->founded ? "kept-network" : "kept-alone");
+    return r;
+}
+
 static int nic_find(const struct agent *a, const struct netstate *s, const char *name,
     const struct netif **ret, struct err *e)
 {
@@ -243,9 +255,14 @@ static int nic_find(const struct agent *a, const struct netstate *s, const char 
         *ret = l;
         return 0;
     }
+    if (l && l->ours && kept_has(a, &l->owner))
+        return refuse_kept(a, l, e);
     int r = l ? err_set(e, ERR_NOT_FOUND, what("%s is not a physical interface", l->name),
-                    l->ours ? why("the interface was created by kar: %s", l->alias)
-                            : why("the interface is virtual"),
+                    l->ours
+                        ? why("kar manages it as %s", netmark_title(l, (char[NETMARK_TITLE]){0}))
+                    : netmark_alias(l->alias)
+                        ? why("it has another cluster's ownership tag until the next reboot")
+                        : why("the interface is virtual"),
                     offer(fix("check the name of the interface"),
                         action_nics(a->founded ? a->node : NULL)))
               : err_set(e, ERR_NOT_FOUND, what("there is no interface %.64s", name), NULL,

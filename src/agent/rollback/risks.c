@@ -177,16 +177,27 @@ static bool covers_internet(const struct prefix *p)
     return p->len <= (p->ip.family == 6 ? 3 : 1);
 }
 
-static const char *default_route(const struct search *s)
+static uint32_t table_of(const struct kop *op)
+{
+    if (op->type == KOP_ROUTE_ADD || op->type == KOP_ROUTE_DELETE)
+        return op->route.table;
+    return op->type == KOP_DISCARD_ADD || op->type == KOP_DISCARD_DELETE ? op->discard.table
+                                                                         : TABLE_MAIN;
+}
+
+/* In the main table, or in any other. */
+static const char *default_route(const struct search *s, bool main_table)
 {
     for (size_t i = 0; i < s->plan->n; i++) {
         const struct prefix *p = rerouted(s, &s->plan->v[i]);
-        if (p && covers_internet(p))
+        if (p && covers_internet(p) && (table_of(&s->plan->v[i]) == TABLE_MAIN) == main_table)
             return kop_link(&s->plan->v[i]);
     }
     for (size_t i = 0; i < s->actual->routes.n; i++) {
         const struct netroute *r = &s->actual->routes.v[i];
-        for (size_t k = 0; covers_internet(&r->dst) && !is_tenants(r) && k <= r->more_n; k++) {
+        if (!covers_internet(&r->dst) || is_tenants(r) || (r->table == TABLE_MAIN) != main_table)
+            continue;
+        for (size_t k = 0; k <= r->more_n; k++) {
             const char *link = k ? r->more[k - 1].link : r->link;
             if (s->changes_rules || is_touched(s, link))
                 return link;
@@ -242,7 +253,9 @@ static struct value *find(const struct agent *a, const struct intent *after,
     if (s->touched.n || s->reroutes) {
         report(s, "management", management(s, warnings), "the management interface");
         report(s, "ssh", ssh(s, a), "the path of an SSH session");
-        report(s, "default-route", default_route(s), "the default route");
+        const char *link = default_route(s, true);
+        report(s, "default-route", link ? link : default_route(s, false),
+            link ? "the default route" : "the default route of a policy routing table");
         report(s, "cluster", cluster(s, a), "the path to other nodes");
     }
     map_done(&s->touched);

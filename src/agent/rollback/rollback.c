@@ -25,6 +25,12 @@ static struct value *retry(const struct agent *a)
     return action_call("retry-change", "node.retry", "node", a->node);
 }
 
+static struct value *force(const char *node)
+{
+    return action_param(
+        action_call("force-change", "node.retry", "node", node), "force", value_bool(true));
+}
+
 static bool has_rolled_back_deletion(const struct agent *a, const change_id *change)
 {
     const struct baseline_entry *x;
@@ -97,9 +103,7 @@ bool rollback_status(const struct agent *a, const object_id *id, enum object_sta
     err_set(ret_reason, ERR_ROLLED_BACK, x->what, x->why,
         offer(fix("correct or undo the change, apply it again once the cause is fixed, or force it "
                   "if the loss is intended"),
-            undo(a, x), retry(a),
-            action_param(action_call("force-change", "node.retry", "node", a->node), "force",
-                value_bool(true))));
+            undo(a, x), retry(a), force(a->node)));
     return true;
 }
 
@@ -224,7 +228,12 @@ void rollback_explain_absent(const struct agent *a, const struct kind_info *kind
     const struct value *reason = value_get(found->v[0], "reason");
     for (size_t i = 0; i < found->n; i++)
         words_add(&nodes, value_get_text(found->v[i], "node"));
-    fix_from_value(reason, &advice);
+    if (found->n == 1)
+        fix_from_value(reason, &advice);
+    else
+        fix_format(&advice, "undo the deletion, or force it on each of these nodes");
+    for (size_t i = 0; found->n > 1 && i < found->n && i < ACTIONS_MAX; i++)
+        offer(&advice, force(value_get_text(found->v[i], "node")));
     err_set(e, ERR_NOT_FOUND,
         what("%s %.64s was deleted, but %s rolled that back", kind->name, name, words_text(&nodes)),
         value_get_text(reason, "what"), &advice);

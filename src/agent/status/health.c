@@ -13,6 +13,7 @@
 #include "agent/state.h"
 #include "agent/status/object_state.h"
 #include "agent/status/published_state.h"
+#include "base/err_cause.h"
 #include "base/mem.h"
 
 struct agent_health {
@@ -76,7 +77,7 @@ static void settle(struct agent *a, struct ailment *x)
                 strcmp(was->why, reason->why) != 0;
     if (!news && strcmp(was->fix.text, reason->fix.text) == 0)
         return;
-    if (turned)
+    if (turned || !err_same_cause(was, reason))
         x->since = agent_now(a);
     x->is = x->noted;
     if (news)

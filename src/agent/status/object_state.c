@@ -8,6 +8,7 @@
 #include "agent/requests/watch.h"
 #include "agent/state.h"
 #include "agent/status/health.h"
+#include "intent/kinds/guest_port.h"
 #include "intent/kinds/vale.h"
 #include "intent/ledger/port_address.h"
 #include "intent/words.h"
@@ -105,8 +106,12 @@ void object_status(struct agent *a, const struct object *o, struct object_status
     /* It is configured correctly, but may still pass no traffic. */
     if (ret->state == OBJ_ACTIVE || unplugged)
         (void)health_of(a, &o->id, &ret->state, &ret->reason, &since);
-    if (ret->state == OBJ_ACTIVE && port_lacks_addresses(a->intent, o, &ret->reason))
+    if (ret->state == OBJ_ACTIVE && port_lacks_addresses(a->intent, o, &ret->reason)) {
+        time_ms overlay_changed = changed_at(a, port_overlay(a->intent, o));
         ret->state = OBJ_DEGRADED;
+        ret->since = overlay_changed > ret->since ? overlay_changed : ret->since;
+        return;
+    }
     if (ret->state != OBJ_PENDING) {
         ret->since = agent_wall(a) - (agent_now(a) - since);
         ret->since_mono = since;

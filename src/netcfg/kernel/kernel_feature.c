@@ -1,4 +1,6 @@
 /* kernel_feature.c: how a kernel feature is called in messages to operators. */
+#include "netcfg/kernel/kernel_feature.h"
+
 #include "netcfg/state/linkkind.h"
 
 const char *kernel_feature_text(enum kernel_feature f)
@@ -22,6 +24,15 @@ const char *kernel_feature_text(enum kernel_feature f)
         if (linkkinds[k].needs == f)
             return linkkinds[k].feature;
     return text[f];
+}
+
+const char *kernel_feature_advice(enum kernel_feature f)
+{
+    if (f == KF_ALTNAME || f == KF_ADDR_PROTO || f == KF_BR_FDB_MAX)
+        return "boot a kernel of that version or a later one";
+    if (f == KF_BR_VLAN_FILTERING || f == KF_IPV6)
+        return "boot a kernel that has this feature enabled";
+    return "load the kernel module, or boot a kernel with this feature";
 }
 
 bool kernel_feature_require(const struct kernel_features *features, enum kernel_feature f)

@@ -166,6 +166,8 @@ static void say_link(
         : bridge
             ? fix("attach a port or an uplink to switch %s", link)
             : offer(fix("check the cable and switch port of %s", link), action_nic(link, node)));
+    if (bridge && !down)
+        err_detail(&r->notes->v[r->notes->n - 1].reason, "empty-switch");
 }
 
 static void say_off_link(struct renderer *r, const struct object *o, const struct ip *hop)

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/err_cause.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "netcfg/reconcile/reconcile_parts.h"
@@ -67,7 +68,7 @@ void status_set(struct statuses *s, const object_id *object, enum object_state s
     struct status *st = status_entry(s, object, now);
     if (st->state == state && same_reason(st->reason, reason))
         return;
-    if (st->state != state)
+    if (st->state != state || !err_same_cause(st->reason, reason))
         st->since = now;
     struct err *kept = reason != NULL ? mem_dup(reason, sizeof(*reason)) : NULL;
     free(st->reason);

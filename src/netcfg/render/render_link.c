@@ -10,6 +10,7 @@
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/assign.h"
 #include "intent/kinds/role.h"
+#include "netcfg/kernel/kernel_feature.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/plan/plan.h"
 #include "netcfg/state/altname.h"
@@ -48,7 +49,7 @@ bool render_needs(struct renderer *r, const struct object *o, enum kernel_featur
     render_note(r, o, RENDER_BLOCKED, ERR_KERNEL_LACKS,
         what("this kernel lacks %s", kernel_feature_text(f)),
         why("%s requires this feature", TITLE_OF(o)),
-        offer(fix("load the kernel module, or boot a kernel with this feature"),
+        offer(fix("%s", kernel_feature_advice(f)),
             action_call(NULL, "doctor", "node", r->host->node)));
     err_detail(&r->notes->v[r->notes->n - 1].reason, kernel_feature_text(f));
     return false;

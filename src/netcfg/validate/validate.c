@@ -14,6 +14,7 @@
 #include "intent/kinds/role.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
+#include "netcfg/kernel/kernel_feature.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/altname.h"
 #include "schema/action.h"
@@ -159,8 +160,7 @@ void here_need(struct here *h, enum kernel_feature f, const char *field)
     here_refuse(h, field, ERR_KERNEL_LACKS, what("this kernel lacks %s", kernel_feature_text(f)),
         why("%s requires this feature, and %s runs kernel %s", TITLE_OF(h->o), h->node,
             h->features->release[0] ? h->features->release : "unknown"),
-        offer(fix("load the kernel module, or boot a kernel with this feature"),
-            action_call(NULL, "doctor", "node", h->node)));
+        offer(fix("%s", kernel_feature_advice(f)), action_call(NULL, "doctor", "node", h->node)));
 }
 
 static bool has_ipv6(const struct object *o, const char *node)

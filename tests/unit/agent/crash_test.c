@@ -306,6 +306,10 @@ static void test_lost_store(void **state)
     assert_int_equal(links(t), before);
     assert_true(value_get_bool(must(t, "status", NULL), "converged", false));
     assert_true(doctor_says(t, "other-cluster"));
+    struct buf checks = BUF_INIT; /* these interfaces are in use */
+    value_to_json(must(t, "doctor", NULL), 0, &checks);
+    assert_null(strstr(buf_cstr(&checks), "ip link delete"));
+    buf_done(&checks);
 
     must(t, "cluster.init", "{'node':'n1'}");
     must(t, "change.apply", "{'docs':[{'kind':'switch','name':'more','spec':{}}]}");

@@ -54,12 +54,12 @@ static const struct validate_case validate_cases[] = {
         {"kernel-lacks", "/docs/0/spec/vlan_filtering",
             "this kernel lacks VLAN filtering on bridges",
             "switch n1/lan requires this feature, and n1 runs kernel 6.1.0",
-            "load the kernel module, or boot a kernel with this feature; see: karctl doctor --node n1"}}},
+            "boot a kernel that has this feature enabled; see: karctl doctor --node n1"}}},
     {.change = "switch lan nodes=n1 mac_table_max=100", .has_lack = true, .lacks = KF_BR_FDB_MAX, .says = {
         {"kernel-lacks", "/docs/0/spec/mac_table_max",
             "this kernel lacks a limit for a bridge's MAC table (6.7)",
             "switch n1/lan requires this feature, and n1 runs kernel 6.1.0",
-            "load the kernel module, or boot a kernel with this feature; see: karctl doctor --node n1"}}},
+            "boot a kernel of that version or a later one; see: karctl doctor --node n1"}}},
     {.change = "switch lan nodes=n1", .has_lack = true, .lacks = KF_BRIDGE, .says = {
         {"kernel-lacks", "/docs/0",
             "this kernel lacks bridges (bridge)",
@@ -69,12 +69,12 @@ static const struct validate_case validate_cases[] = {
         {"kernel-lacks", "/docs/0/spec/address",
             "this kernel lacks IPv6",
             "switch n1/lan requires this feature, and n1 runs kernel 6.1.0",
-            "load the kernel module, or boot a kernel with this feature; see: karctl doctor --node n1"}}},
+            "boot a kernel that has this feature enabled; see: karctl doctor --node n1"}}},
     {.change = "nic eth1 nodes=n1 address=10.0.0.1/24", .has_lack = true, .lacks = KF_ADDR_PROTO, .says = {
         {"kernel-lacks", "/docs/0/spec/address",
             "this kernel lacks address protocols (5.18)",
             "nic n1/eth1 requires this feature, and n1 runs kernel 6.1.0",
-            "load the kernel module, or boot a kernel with this feature; see: karctl doctor --node n1"}}},
+            "boot a kernel of that version or a later one; see: karctl doctor --node n1"}}},
     {.given = "switch lan nodes=n1", .change = "port vm1 nodes=n1 switch=lan", .has_lack = true, .lacks = KF_TAP, .says = {
         {"kernel-lacks", "/docs/0/spec/type",
             "this kernel lacks TAP interfaces (/dev/net/tun)",
@@ -187,12 +187,12 @@ static const struct validate_case validate_cases[] = {
         {"vlan-tag-taken", "/docs/0/spec/tag",
             "VLAN tag 110 is taken on n1",
             "interface eth0.110 on eth0, which kar does not manage, uses this tag",
-            "choose another tag, or delete that interface: ip link delete eth0.110"}}},
+            "choose another tag, or adopt that interface; see: karctl nic show eth0.110 --node n1"}}},
     {.change = "switch lan nodes=n1\nvlan storage nodes=n1 parent=lan tag=110", .state = HOST "link eth0.110 vlan parent=eth0 vlan.id=110 up=1", .says = {
         {"vlan-tag-taken", "/docs/1/spec/tag",
             "VLAN tag 110 is taken on n1",
             "interface eth0.110 on eth0, which kar does not manage, uses this tag",
-            "choose another tag, or delete that interface: ip link delete eth0.110"}}},
+            "choose another tag, or adopt that interface; see: karctl nic show eth0.110 --node n1"}}},
     {.change = "vlan storage nodes=n1 parent=eth1 tag=110 mtu=9000", .says = {
         {"field-range", "/docs/0/spec/mtu",
             "MTU 9000 of vlan n1/storage is above that of its parent on n1",

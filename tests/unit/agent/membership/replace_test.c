@@ -82,6 +82,20 @@ static void test_what_does_not_go(void **state)
         "there is no quorum");
 }
 
+static void test_the_new_host_lacks_an_interface(void **state)
+{
+    struct pair *p = *state;
+    must(&p->n1, "change.apply",
+        APPLY("{'kind':'switch','name':'up','nodes':['n3'],'spec':{'uplink':'eth9'}}"));
+    carry(p);
+    test_agent_wait(&p->n1, 10000);
+    struct buf plan = BUF_INIT;
+    value_to_json(must(&p->n1, "node.replace", "{'name':'n3','by':'n1','dry_run':true}"), 0, &plan);
+    assert_non_null(strstr(buf_cstr(&plan), "switch n3/up will not work on the new host n1"));
+    assert_non_null(strstr(buf_cstr(&plan), "karctl node set n3 --role eth9="));
+    buf_done(&plan);
+}
+
 /* Both had a storage VLAN of their own: nobody knows which one is meant. */
 static void test_two_of_one_name(void **state)
 {
@@ -108,6 +122,7 @@ int main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup_three, teardown_pair)
     const struct CMUnitTest tests[] = {
         TEST(test_name_and_objects),
+        TEST(test_the_new_host_lacks_an_interface),
         TEST(test_what_does_not_go),
         TEST(test_two_of_one_name),
     };
