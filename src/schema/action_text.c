@@ -198,10 +198,16 @@ static bool add_fields(const struct kind_info *kind, const struct value *spec, s
     return true;
 }
 
-/* The noun of the command that adds entries to the kind's lists; NULL: there is none. */
-static const char *entry_noun(const struct kind_info *kind)
+/* The noun of the command that adds the document's entries to their list; NULL: there is none. */
+static const char *entry_noun(const struct value *doc)
 {
-    return kind->kind == KIND_FIREWALL ? "rule" : kind->kind == KIND_ROUTER ? "forward" : NULL;
+    static const struct {
+        const char *field, *noun;
+    } lists[] = {{"in", "rule"}, {"out", "rule"}, {"forwards", "forward"}};
+    for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+        if (value_get(value_get(doc, "spec"), lists[i].field))
+            return lists[i].noun;
+    return NULL;
 }
 
 static bool add_document(const struct value *doc, struct buf *ret)
@@ -211,12 +217,12 @@ static bool add_document(const struct value *doc, struct buf *ret)
     const struct value *nodes = value_get(doc, "nodes");
     bool creates = has_op(doc, "create"), sets = has_op(doc, "set");
     const char *template = "karctl {kind} {op} [{node}/]{name}";
-    bool adds = kind && has_op(doc, "add") && entry_noun(kind);
+    bool adds = has_op(doc, "add") && entry_noun(doc);
     struct err_text text;
     if (!kind || !(creates || sets || adds || has_op(doc, "delete")))
         return false;
     if (adds)
-        template = err_text_format(&text, "karctl {kind} add-%s [{node}/]{name}", entry_noun(kind));
+        template = err_text_format(&text, "karctl {kind} add-%s [{node}/]{name}", entry_noun(doc));
     else if (sets && value_get(doc, "take"))
         template = "karctl conflicts resolve {kind} [{node}/]{name} --take {take}";
     else if (keeps_current(doc))
@@ -243,7 +249,7 @@ static void label_document(const struct value *doc, struct buf *ret)
         buf_printf(ret, "%s %s", has_op(doc, "create") ? "create" : "delete",
             only_settings ? "settings of " : "");
     else if (has_op(doc, "add"))
-        buf_printf(ret, "add a %s to ", entry_noun(kind));
+        buf_printf(ret, "add a %s to ", entry_noun(doc));
     else if (value_get(doc, "take"))
         expand("keep version {take} of ", doc, false, ret);
     else if (keeps_current(doc))

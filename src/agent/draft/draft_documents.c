@@ -18,6 +18,7 @@
 #include "agent/draft/draft_peers.h"
 #include "agent/draft/draft_pools.h"
 #include "agent/draft/draft_routers.h"
+#include "agent/draft/shared_values.h"
 #include "agent/requests/named.h"
 #include "agent/requests/named_nic.h"
 #include "agent/rollback/rollback.h"
@@ -459,26 +460,6 @@ static const struct object *named_router(const struct doc *doc, const struct val
     return name ? intent_find(doc->a->intent, KIND_ROUTER, name, NULL, NULL) : NULL;
 }
 
-static bool has_every_node(const struct doc *doc, const struct value *by_node)
-{
-    const struct object *o = doc->taken ? doc->taken : doc->live;
-    const char *node;
-    for (size_t i = 0; (node = intent_each_node_of(doc->a->intent, o, &i));)
-        if (!value_get(by_node, node))
-            return false;
-    return true;
-}
-
-/* An edit that gives every node its own value replaces the one that they share. */
-static void drop_shared_values(const struct doc *doc, struct value *spec, const struct value *edit)
-{
-    for (const struct field *f = doc->kind->fields; f->name; f++)
-        if ((f->flags & FIELD_PER_NODE) && value_is(value_get(edit, f->name), VALUE_MAP) &&
-            !value_is(value_get(spec, f->name), VALUE_MAP) &&
-            has_every_node(doc, value_get(edit, f->name)))
-            value_set(spec, f->name, NULL);
-}
-
 /* The complete document after the edit, for the schema. NULL: the edit is rejected. */
 static struct value *doc_whole(const struct doc *doc)
 {
@@ -493,8 +474,7 @@ static struct value *doc_whole(const struct doc *doc)
         enum patch_mode mode = doc->adds         ? PATCH_ADD
                                : doc->if_present ? PATCH_REMOVE_IF_PRESENT
                                                  : PATCH_REMOVE;
-        if (nodes->type != NODES_LIST)
-            drop_shared_values(doc, s, spec);
+        shared_values_drop(doc->a->intent, doc->taken ? doc->taken : doc->live, s, spec);
         int r = doc->adds || doc->removes ? patch_entries(doc->kind, s, spec, mode, &e)
                                           : patch_spec(doc->kind, nodes, s, spec, &e);
         if (r < 0) {

@@ -270,10 +270,9 @@ void draft_preview(
     } else if (!removes_self(a, d)) {
         converge_render(a, d->after, d->ledger, &d->verdicts, actual, &desired, &notes);
         plan_make(&desired, actual, converge_loans(a), &plan);
+        reapplied_warn(a, d->after, &d->warnings);
     } /* otherwise the change removes this node, whose network stays unchanged */
     adoption_drop_warnings(a, d, &plan, host);
-    if (!incremental)
-        reapplied_warn(a, d->after, &d->warnings);
     warn_of_inherited_objects(a, d, &notes);
     if (plan.disruptive)
         warn_disruptive(a, d, &plan, actual);

@@ -45,6 +45,11 @@ static void commands_follow_the_advice(void **state)
     assert_string_equal(
         offer(fix("advice"), action_call("test", "node.resume", "name", "a b;c"))->text,
         "advice; run: karctl node resume 'a b;c'");
+    struct value *rules = value_list();
+    value_set_bool(value_add(rules, value_map()), "icmp", true);
+    struct value *add = action_document("x", "add", KIND_FIREWALL, "web", NULL);
+    assert_string_equal(offer(fix("advice"), action_field(add, "in", rules))->text,
+        "advice; run: karctl firewall add-rule web --in icmp=true");
 }
 
 static void an_input_is_named_and_asked_for(void **state)
