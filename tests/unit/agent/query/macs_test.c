@@ -64,7 +64,8 @@ static void test_what_is_no_row(void **state)
     static const char *const lies[] = {"{}", "{'macs':7,'total':'x'}", "{'macs':[1,null,[],{}]}",
         "{'macs':[{'mac':'zz','from':'port'}]}", "{'macs':[{'mac':'02:00:00:00:00:01'}]}",
         "{'macs':[" ROW("02:00:00:00:00:01", "") "],'own':[1,'x',{}]}",
-        "{'macs':[{'mac':'02:00:00:00:00:01','from':'tunnel','switch':'a-name-longer-than-any',"
+        "{'macs':[{'mac':'02:00:00:00:00:01','from':'tunnel','switch':"
+        "'a-name-that-is-longer-than-the-63-characters-which-an-object-can-have',"
         "'vlan':99999,'idle_s':-1,'behind':[],'guest':{}}],'total':-5}"};
     for (size_t i = 0; i < ARRAY_LEN(lies); i++) {
         const struct value *v = macs_where_n2_says(lies[i]);
