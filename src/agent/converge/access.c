@@ -1,6 +1,8 @@
 /* access.c: the functions of converge/converge.h that only read or mark its state. */
 #include "agent/converge/converge_inner.h"
 
+#include "netcfg/state/link_title.h"
+
 const struct netstate *converge_last_actual(const struct agent *a)
 {
     return reconcile_actual(a->converge->reconcile);
@@ -102,7 +104,10 @@ const struct hostrows *converge_hostrows(const struct agent *a)
 enum object_state converge_state(
     const struct agent *a, const object_id *id, struct err *ret_reason, time_ms *ret_since)
 {
-    return reconcile_status(a->converge->reconcile, id, ret_reason, ret_since);
+    enum object_state state = reconcile_status(a->converge->reconcile, id, ret_reason, ret_since);
+    if (ret_reason && state != OBJ_PENDING)
+        err_use_link_titles(ret_reason, converge_desired(a));
+    return state;
 }
 
 const struct converge_stats *converge_stats(const struct agent *a)

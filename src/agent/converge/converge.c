@@ -30,6 +30,7 @@
 #include "base/point.h"
 #include "base/yield.h"
 #include "intent/kinds/vale.h"
+#include "netcfg/state/link_title.h"
 #include "rules/admission.h"
 #include "schema/pack.h"
 #include "schema/value.h"
@@ -39,6 +40,8 @@
 static void notify_state(struct agent *a, const struct reconcile_action *x)
 {
     const struct object *o = intent_get(a->intent, &x->object);
+    if (o && x->reason)
+        err_use_link_titles(x->reason, converge_desired(a));
     if (o)
         components_notify(a,
             (struct delta){INPUT_RECONCILED, .object = o, .state = x->state, .reason = x->reason});

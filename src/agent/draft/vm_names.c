@@ -14,6 +14,7 @@
 #include "base/yield.h"
 #include "intent/words.h"
 #include "netcfg/host/guest.h"
+#include "netcfg/plan/kop_describe.h"
 #include "schema/action.h"
 
 static struct vm *guest_find(const struct guests *g, const object_id *port)
@@ -305,13 +306,12 @@ static void concern_warn(
     const struct agent *a, struct draft *d, size_t i, const struct object *was, struct concern *c)
 {
     struct words names = {0};
-    char text[KOP_TEXT];
     struct err *w = errs_add(&d->warnings);
     err_set(w, ERR_IN_USE,
         what("%s %s %s %s", intent_get(d->after, &was->id) ? "changing" : "deleting", TITLE_OF(was),
             c->isolates ? "isolates" : "affects", concern_names(a, c, &names)),
         why("another program attached these guests on %s; the change would %s", a->node,
-            kop_format(c->first, text)),
+            KOP_DESCRIBE(c->first, converge_last_actual(a))),
         offer(fix("move the guests to another switch first, or accept the interruption"),
             action_repeat("yes")));
     err_at(w, "/docs/%zu", d->doc_of_op[i]);

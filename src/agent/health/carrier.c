@@ -17,6 +17,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
@@ -153,7 +154,7 @@ static void explain_bond(struct scan *s, const struct netif *bond, const char *w
                             : what("no ARP target answers");
     err_set(e, ERR_NIC_INACTIVE, what("%s has no link on %s: %s", bond->name, node, cause), why_,
         down.n ? offer(fix("check the cables of %s", names), action_nics(node))
-               : offer(fix("check the members and the link monitor of %s", bond->name),
+               : offer(fix("check the members and the link monitor of %s", NETIF_TITLE(bond)),
                      action_nics(node)));
 }
 

@@ -17,7 +17,9 @@
 #include "agent/state.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "intent/kinds/router.h"
 #include "netcfg/rows/row.h"
+#include "netcfg/state/link_title.h"
 #include "schema/action.h"
 #include "schema/hop.h"
 
@@ -323,9 +325,23 @@ static bool gateways_look(struct agent *a)
     return false;
 }
 
+/* A router's exit and a switch have no cable of their own. */
+static const char *path_to_check(const struct gateway *g, struct err_text *ret)
+{
+    const struct object *o = intent_get(intent_in_effect(g->agent), &g->object);
+    const struct netstate *s = converge_desired(g->agent);
+    const struct netif *l = netstate_link(s, g->ask.link);
+    const char *bridge = o && o->kind == KIND_ROUTER ? router_exit_of(o).switch_name : NULL;
+    if (bridge || (l && l->kind == LINK_BRIDGE))
+        return err_text_format(ret, "that the uplink of switch %s is in the gateway's network",
+            bridge ? bridge : NETIF_TITLE(l));
+    return err_text_format(ret, "the cable and VLAN tag of %s", LINK_TITLE(s, g->ask.link));
+}
+
 static void gateways_judge(struct agent *a)
 {
     char via[IP_TEXT];
+    struct err_text path;
     struct err e;
     for (size_t i = 0; i < a->gateways->n; i++) {
         const struct gateway *g = a->gateways->v[i];
@@ -335,9 +351,8 @@ static void gateways_judge(struct agent *a)
             what("gateway %s does not answer through %s", ip_format(&g->ask.to, via), g->ask.link),
             g->shares ? why("the ECMP flows that use this next hop are lost")
                       : why("destinations behind this gateway are unreachable"),
-            offer(fix("check that the gateway is up and has this address, and check the cable and "
-                      "VLAN tag of %s",
-                      g->ask.link),
+            offer(fix("check that the gateway is up and has this address, and check %s",
+                      path_to_check(g, &path)),
                 remedy_gateway(a, &g->object, &g->ask.to),
                 remedy_ping(a->node, ip_format(&g->ask.to, via))));
         health_note(a, &g->object, g->shares ? OBJ_DEGRADED : OBJ_NO_CONNECTIVITY, &e);

@@ -9,6 +9,7 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "netcfg/foreign/remedy.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/state/vrf.h"
 
 enum {
@@ -251,7 +252,7 @@ static void host_firewall_checks(const struct agent *a, struct checks *ret)
     if (partial)
         checks_add(ret, name, CHECK_WARN,
             what("the host's firewall dropped some IPv%u packets bridged by %s",
-                partial->key.family, partial->key.bridge),
+                partial->key.family, LINK_TITLE(converge_desired(a), partial->key.bridge)),
             why("br_netfilter sends bridged packets through the host's forward chains"),
             fix("unless the drops are intended: %s", accept_rules(a, &partial->key, &rules)));
     else if (applies && !w->last.counting)

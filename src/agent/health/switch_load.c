@@ -2,6 +2,7 @@
 #include "agent/health/switch_load.h"
 
 #include "netcfg/plan/plan.h"
+#include "netcfg/state/link_title.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
 
@@ -45,7 +46,7 @@ static void check_macs(const struct agent *a, const struct netstate *s, struct c
                           : 0;
         if (max ? used * 100 >= max * FULL_PERCENT : used >= MACS_WARN)
             checks_add(l, "mac-tables", CHECK_WARN,
-                what("the MAC table of %s has %lld entries", b->name, (long long)used),
+                what("the MAC table of %s has %lld entries", NETIF_TITLE(b), (long long)used),
                 max ? why("the table is limited to %lld entries; frames to further addresses are "
                           "flooded",
                           (long long)max)

@@ -25,6 +25,7 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "netcfg/state/link_title.h"
 #include "schema/err_value.h"
 
 struct tally { /* of objects on this node, per state */
@@ -394,18 +395,28 @@ int agent_status(void *ctx, struct value **ret, struct err *e)
 
 /* --- drift ------------------------------------------------------------------------------------ */
 
+/* The reason of a rename gives the interface's present name, which has to stay. */
+static const char *drift_text(const struct agent *a, const struct kop *op, struct err_text *ret)
+{
+    bool is_wanted = op->type == KOP_LINK_RENAME ||
+                     netstate_link(converge_desired(a), kop_link(op));
+    return link_titles_in(
+        is_wanted ? converge_desired(a) : converge_last_actual(a), op->reason, ret);
+}
+
 /* Unresolved drift: one row per operation of the next plan. */
 static struct value *drift_standing(struct agent *a)
 {
     struct value *list = value_list();
     const struct plan *pending = converge_pending(a);
     for (size_t i = 0; pending && i < pending->n; i++) {
+        struct err_text text;
         struct value *op = operation_to_value(&pending->v[i], a->intent);
         struct value *v = value_add(list, value_map());
         value_set_text(v, "node", a->node);
         value_set_text(v, "kind", value_get_text(op, "kind"));
         value_set_text(v, "name", value_get_text(op, "name"));
-        value_set_text(v, "text", pending->v[i].reason);
+        value_set_text(v, "text", drift_text(a, &pending->v[i], &text));
         value_free(op);
     }
     return list;

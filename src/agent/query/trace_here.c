@@ -21,6 +21,7 @@
 #include "intent/kinds/ends.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
+#include "netcfg/plan/kop_describe.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
@@ -108,14 +109,13 @@ static bool op_concerns(const struct step_check *c, const struct kop *op, bool f
 static bool is_applied(struct step_check *c, bool filters)
 {
     const struct plan *pending = converge_pending(c->a);
-    char text[KOP_TEXT];
     struct err e;
     for (size_t i = 0; i < pending->n; i++) {
         if (!op_concerns(c, &pending->v[i], filters))
             continue;
-        kop_format(&pending->v[i], text);
         err_set(&e, ERR_BUSY, what("the kernel of %s differs from the configuration", c->a->node),
-            why("this operation is still due: %.300s", text),
+            why("this operation is still due: %.300s",
+                KOP_DESCRIBE(&pending->v[i], converge_desired(c->a))),
             offer(fix("wait for the repair, or resume the node if it is paused"), action_drift(c)));
         return report(c, "unknown", &e);
     }

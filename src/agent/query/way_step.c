@@ -14,6 +14,7 @@
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/static_entries.h"
 #include "intent/words.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
@@ -46,6 +47,9 @@ const struct object *way_object_of(const struct way *w, const struct netif *l)
 
 static const char *kind_of(const struct way *w, const struct netif *l)
 {
+    const struct object *o = l->ours ? way_object_of(w, l) : NULL;
+    if (o && netif_is_internal(l))
+        return schema_kinds[o->kind].name;
     if (l->kind == LINK_BRIDGE)
         return schema_kinds[KIND_SWITCH].name;
     if (netif_is_tunnel(l))
@@ -54,14 +58,13 @@ static const char *kind_of(const struct way *w, const struct netif *l)
         return schema_kinds[KIND_VLAN].name;
     if (netif_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT)
         return schema_kinds[KIND_PORT].name;
-    const struct object *o = l->ours ? way_object_of(w, l) : NULL;
     return schema_kinds[o ? o->kind : KIND_NIC].name;
 }
 
-/* A tunnel's device has a name that nobody knows. */
+/* Users do not know the names that kar derives for interfaces. */
 static const char *name_of(const struct way *w, const struct netif *l)
 {
-    const struct object *o = netif_is_tunnel(l) ? way_object_of(w, l) : NULL;
+    const struct object *o = netif_is_tunnel(l) || l->ours ? way_object_of(w, l) : NULL;
     return o ? o->name : l->name;
 }
 
@@ -182,7 +185,7 @@ static void note_switch(const struct way *w, const struct netif *l, struct buf *
     char end[IP_TEXT];
     if (!node && m->end.family) /* an endpoint outside the cluster */
         node = ip_format(&m->end, end);
-    buf_printf(ret, "forwards to %s", node ? node : m->port);
+    buf_printf(ret, "forwards to %s", node ? node : LINK_TITLE(w->s, m->port));
 }
 
 static void note_overlay(const struct way *w, const struct netif *l, struct buf *ret)
@@ -226,7 +229,7 @@ static struct value *note_of(const struct way *w, const struct netif *l)
         note_overlay(w, l, &b);
     else if (l->kind == LINK_VLAN)
         buf_printf(&b, "tag %llu on %s", (unsigned long long)netif_uint(l, NA_VLAN_ID),
-            netif_name(l, NA_PARENT));
+            LINK_TITLE(w->s, netif_name(l, NA_PARENT)));
     else if (strcmp(kind, schema_kinds[KIND_PORT].name) == 0)
         note_port(w, l, &b);
     else
@@ -253,16 +256,25 @@ static bool is_cut(const struct way *w, const struct netif *l, struct err *ret)
     if (l->carrier || l->kind == LINK_BRIDGE || netif_is_tunnel(l))
         return false;
     bool port = netif_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;
-    if (port)
+    if (netif_is_internal(l))
+        err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", NETIF_TITLE(l)),
+            why("the other end of this virtual link is down"),
+            offer(fix("wait for the repair, or check the drift"),
+                action_call(NULL, "drift.list", "node", w->a->node)));
+    else if (port)
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
             why("the guest is not running, or its interface is down"),
             fix("start the guest, and bring its interface up"));
     else if (l->kind == LINK_VLAN)
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
-            why("its parent %s has no link", netif_name(l, NA_PARENT)),
-            offer(fix("check the parent interface %s", netif_name(l, NA_PARENT)),
+            why("its parent %s has no link", LINK_TITLE(w->s, netif_name(l, NA_PARENT))),
+            offer(fix("check the parent interface %s", LINK_TITLE(w->s, netif_name(l, NA_PARENT))),
                 action_call(
                     NULL, "why", "what", what("%s/%s", w->a->node, netif_name(l, NA_PARENT)))));
+    else if (l->kind == LINK_BOND)
+        err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
+            why("too few of its members have a link"),
+            offer(fix("check the cables of its members"), action_nics(w->a->node)));
     else
         err_set(ret, ERR_NIC_INACTIVE, what("%s has no link", title),
             why("the cable is unplugged, or the switch port is down"),

@@ -76,6 +76,7 @@ struct nft_part {
     unsigned needs;          /* 1 << enum nft_part_id: parts whose sets or chains it uses */
     bool is_always_rendered; /* also for objects that are left out, so nothing is preserved */
     struct nft_object object;
+    const char *purpose; /* for users, as in "Update the filter rules of web1" */
 };
 
 #define NFT_LIST(array) (array), ARRAY_LEN(array)

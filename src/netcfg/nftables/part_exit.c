@@ -169,5 +169,5 @@ static const struct nft_chain chains[] = {
 };
 /* clang-format on */
 
-const struct nft_part part_exit = {
-    "exit", NFT_LIST(sets), NFT_LIST(chains), .needs = 1 << PART_ZONES | 1 << PART_ROUTER};
+const struct nft_part part_exit = {"exit", NFT_LIST(sets), NFT_LIST(chains),
+    .needs = 1 << PART_ZONES | 1 << PART_ROUTER, .purpose = "the NAT rules and forwards"};

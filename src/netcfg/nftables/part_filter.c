@@ -128,4 +128,5 @@ static const struct nft_chain chains[] = {
 };
 /* clang-format on */
 
-const struct nft_part part_filter = {"filter", NULL, 0, NFT_LIST(chains), .needs = 0};
+const struct nft_part part_filter = {
+    "filter", NULL, 0, NFT_LIST(chains), .needs = 0, .purpose = "the packet filter"};

@@ -211,5 +211,5 @@ static const struct nft_chain chains[] = {
 };
 /* clang-format on */
 
-const struct nft_part part_firewall = {
-    "firewall", NFT_LIST(sets), NFT_LIST(chains), 1U << PART_ZONES, .is_always_rendered = true};
+const struct nft_part part_firewall = {"firewall", NFT_LIST(sets), NFT_LIST(chains),
+    1U << PART_ZONES, .is_always_rendered = true, .purpose = "the filter rules"};

@@ -129,4 +129,4 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_guard = {
-    "guard", NFT_LIST(sets), NFT_LIST(chains), .is_always_rendered = true};
+    "guard", NFT_LIST(sets), NFT_LIST(chains), .is_always_rendered = true, .purpose = "the guard"};

@@ -50,5 +50,5 @@ static const struct nft_chain chains[] = {
 };
 /* clang-format on */
 
-const struct nft_part part_reject = {
-    "reject", NFT_LIST(sets), NFT_LIST(chains), .is_always_rendered = true};
+const struct nft_part part_reject = {"reject", NFT_LIST(sets), NFT_LIST(chains),
+    .is_always_rendered = true, .purpose = "the rejection of unroutable IPv6 packets"};

@@ -51,4 +51,5 @@ static const struct nft_chain chains[] = {
 };
 /* clang-format on */
 
-const struct nft_part part_router = {"router", NFT_LIST(sets), NFT_LIST(chains)};
+const struct nft_part part_router = {
+    "router", NFT_LIST(sets), NFT_LIST(chains), .purpose = "the isolation rules"};

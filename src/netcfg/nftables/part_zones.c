@@ -68,5 +68,5 @@ static const struct nft_chain chains[] = {
 };
 /* clang-format on */
 
-const struct nft_part part_zones = {
-    "zones", NFT_LIST(sets), NFT_LIST(chains), .is_always_rendered = true};
+const struct nft_part part_zones = {"zones", NFT_LIST(sets), NFT_LIST(chains),
+    .is_always_rendered = true, .purpose = "the connection tracking"};

@@ -9,7 +9,6 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "netcfg/plan/plan_steps_parts.h"
-#include "netcfg/state/tunnels.h"
 
 struct link_fate *narrator_link(struct narrator *n, const char *name)
 {
@@ -22,37 +21,70 @@ struct link_fate *narrator_link(struct narrator *n, const char *name)
     return f;
 }
 
-const char *narrator_tunnel(const struct netif *l, struct err_text *ret)
+const struct netif *narrator_netif(const struct narrator *n, const char *name)
 {
-    char title[NETMARK_TITLE], ip[IP_TEXT];
-    netmark_title(l, title);
-    return netif_is_mesh_device(l) ? err_text_format(ret, "the tunnel of %s to %s", title,
-                                         ip_format(&l->attr[NA_VX_REMOTE].ip, ip))
-                                   : err_text_format(ret, "the tunnel of %s", title);
+    const struct link_fate *f = map_get_str(&n->links, name);
+    if (f == NULL)
+        return netstate_link(n->actual, name);
+    return f->created != NULL ? f->created->link : f->marked != NULL ? f->marked->link : f->before;
 }
 
-const char *narrator_name(struct narrator *n, const char *name, struct err_text *ret)
+static const struct netif *find_link(const void *n, const char *name)
 {
-    const struct link_fate *f = narrator_link(n, name);
-    const struct netif *l = f->created != NULL ? f->created->link : f->before;
-    return l != NULL && netif_is_tunnel(l) && l->ours ? narrator_tunnel(l, ret) : name;
+    return narrator_netif(n, name);
 }
 
-void narrator_say(struct narrator *n, const struct kop *op, const char *fmt, ...)
+const char *narrator_titles(const struct narrator *n, const char *sentence, struct err_text *ret)
 {
-    char text[ERR_TEXT_MAX];
-    va_list args;
-    va_start(args, fmt);
-    vsnprintf(text, sizeof(text), fmt, args);
-    va_end(args);
-    text[0] = (char)toupper((unsigned char)text[0]);
+    return link_titles_by(sentence, find_link, n, ret);
+}
+
+static bool is_vrf(const struct narrator *n, const char *name)
+{
+    const struct netif *l = narrator_netif(n, name);
+    return l != NULL && l->kind == LINK_VRF && l->ours;
+}
+
+bool narrator_is_routed(const struct narrator *n, const char *name)
+{
+    const struct link_fate *f = map_get_str(&n->links, name);
+    const struct netif *l = narrator_netif(n, name);
+    const struct netif *before = f != NULL ? f->before : l;
+    const struct kop *moves = f != NULL ? f->last_set[NA_MASTER] : NULL;
+    return is_vrf(n, name) || (l != NULL && is_vrf(n, netif_name(l, NA_MASTER))) ||
+           (before != NULL && is_vrf(n, netif_name(before, NA_MASTER))) ||
+           (moves != NULL && is_vrf(n, netif_name(moves->link, NA_MASTER)));
+}
+
+/* Tunnels are internal links too, but their endpoints and settings are those of the overlay. */
+static bool is_plumbing(const struct netif *l)
+{
+    return l != NULL && netif_is_internal(l) &&
+           (netif_belongs_to(l, "router") || l->kind == LINK_VETH || l->kind == LINK_IFB);
+}
+
+struct plan_step *narrator_add(struct narrator *n, const struct kop *op, const char *text)
+{
     struct plan_step step = {
         .object = op->object,
         .disruptive = op->disruptive ||
                       (!kop_is_row(op) && narrator_link(n, op->link->name)->disruptive),
+        .internal = is_plumbing(narrator_netif(n, kop_link(op))),
         .text = mem_strdup(text),
     };
+    step.text[0] = (char)toupper((unsigned char)text[0]);
     VEC_PUSH(n->out, step);
+    return &n->out->v[n->out->n - 1];
+}
+
+struct plan_step *narrator_say(struct narrator *n, const struct kop *op, const char *fmt, ...)
+{
+    struct err_text text;
+    va_list args;
+    va_start(args, fmt);
+    vsnprintf(text.s, sizeof(text.s), fmt, args);
+    va_end(args);
+    return narrator_add(n, op, NARRATOR_TITLES(n, text.s));
 }
 
 static void note_link(struct narrator *n, const struct kop *op)
@@ -63,7 +95,10 @@ static void note_link(struct narrator *n, const struct kop *op)
         f->created = op;
     if (op->type == KOP_LINK_DELETE)
         f->deleted = op;
+    if (op->type == KOP_LINK_MARK && op->link->ours)
+        f->marked = op;
     if (op->type == KOP_LINK_RENAME) {
+        narrator_link(n, op->new_name)->is_renamed = true;
         narrator_link(n, op->new_name)->before = f->before;
         f->last_set[NA_UP] = NULL; /* it is down only to be renamed */
     }
@@ -85,7 +120,6 @@ static void complete(struct narrator *n)
     for (size_t i = 0; i < n->plan->n; i++) {
         const struct kop *op = &n->plan->v[i];
         uintptr_t at = (uintptr_t)map_get(&steps, op->object.b, sizeof(op->object.b));
-        char text[KOP_TEXT];
         if (at != 0) {
             n->out->v[at - 1].disruptive |= op->disruptive;
             continue;
@@ -93,9 +127,9 @@ static void complete(struct narrator *n)
         if (ID_EQ(&op->object, &nobody) && n->out->n > 0 && !op->disruptive)
             continue;
         if (kop_is_row(op))
-            narrator_say(n, op, "%s", kop_format(op, text));
+            steps_of_row_in_general(n, op);
         else
-            narrator_say(n, op, "Update the settings of %s", NAME_IN_STEP(n, op->link->name));
+            narrator_say(n, op, "Update the settings of %s", op->link->name)->internal = true;
         map_set(&steps, op->object.b, sizeof(op->object.b), (void *)(uintptr_t)n->out->n);
     }
     map_done(&steps);

@@ -3,7 +3,7 @@
  * Steps describe the net effect. A deletion and a creation of one link are one step, an address
  * that changes its interface is moved, and details that follow from another step (ownership tags,
  * flood entries, filter entries, defaults of a new link) are left out. Every object that has an
- * operation has at least one step. */
+ * operation has at least one step. Links are referred to by their titles (state/link_title.h). */
 #ifndef KAR_NETCFG_PLAN_STEPS_H
 #define KAR_NETCFG_PLAN_STEPS_H
 
@@ -12,6 +12,9 @@
 struct plan_step {
     object_id object; /* zero for none */
     bool disruptive;
+    bool internal;     /* how kar implements the object, rather than an effect for its user */
+    bool host_wide;    /* it concerns the host, although one object causes it */
+    bool lacks_object; /* no link names the object, so the reader of the intent appends " of …" */
     char *text;
 };
 struct plan_steps {

@@ -93,7 +93,7 @@ static bool differs(const struct netif *before, const struct netif *after, enum 
 
 static bool is_port(const struct netif *l)
 {
-    return strstr(l->alias, ":port/") != NULL;
+    return netif_belongs_to(l, "port");
 }
 
 /* "switch lan", "port vm1", "the tunnel of overlay blue" */
@@ -104,13 +104,12 @@ static const char *noun_of(const struct netif *l, struct err_text *ret)
         [LINK_VLAN] = "VLAN interface",
         [LINK_BOND] = "bond",
         [LINK_DUMMY] = "loopback",
-        [LINK_VRF] = "VRF",
-        [LINK_WIREGUARD] = "WireGuard interface",
+        [LINK_VRF] = "router",
     };
-    if (netif_is_tunnel(l))
-        return narrator_tunnel(l, ret);
+    if (netif_is_internal(l))
+        return netif_title(l, ret);
     const char *noun = nouns[l->kind] ? nouns[l->kind] : is_port(l) ? "port" : "interface";
-    return err_text_format(ret, "%s %s", noun, l->name);
+    return err_text_format(ret, "%s %s", noun, NETIF_TITLE(l));
 }
 #define NOUN_OF(l) noun_of(l, &(struct err_text){{0}})
 
@@ -118,8 +117,7 @@ static const char *noun_of(const struct netif *l, struct err_text *ret)
 
 static bool is_bond(struct narrator *n, const char *name)
 {
-    const struct link_fate *f = narrator_link(n, name);
-    const struct netif *l = f->created != NULL ? f->created->link : f->before;
+    const struct netif *l = narrator_netif(n, name);
     return l != NULL && l->kind == LINK_BOND;
 }
 
@@ -127,12 +125,15 @@ static void say_master(struct narrator *n, const struct kop *op, const struct ne
 {
     const char *from = before != NULL ? netif_name(before, NA_MASTER) : "";
     const char *to = netif_name(op->link, NA_MASTER);
-    struct err_text text;
-    const char *name = narrator_name(n, op->link->name, &text);
+    const char *name = op->link->name;
     if (strcmp(from, to) == 0 || (from[0] && to[0] && narrator_link(n, to)->before != NULL &&
                                      strcmp(narrator_link(n, to)->before->name, from) == 0))
-        return; /* its master is recreated or renamed */
-    if (from[0] && to[0])
+        return;                      /* its master is recreated or renamed */
+    if (narrator_is_routed(n, name)) /* the user's view is the gateway */
+        narrator_say(
+            n, op, to[0] ? "Attach %s to %s" : "Detach %s from %s", name, to[0] ? to : from)
+            ->internal = true;
+    else if (from[0] && to[0])
         narrator_say(n, op, "Move %s from %s to %s", name, from, to);
     else if (to[0])
         narrator_say(n, op, is_bond(n, to) ? "Add %s to bond %s" : "Attach %s to %s", name, to);
@@ -145,8 +146,7 @@ static void say_setting(
     struct narrator *n, const struct kop *op, const struct netif *before, enum netattr a)
 {
     const struct setting *s = &settings[a];
-    struct err_text text;
-    const char *name = narrator_name(n, op->link->name, &text);
+    const char *name = op->link->name;
     if (s->noun == NULL || !differs(before, op->link, a))
         return;
     if (s->unit == UNIT_ON_OFF)
@@ -178,8 +178,7 @@ static void say_set(struct narrator *n, const struct kop *op)
         else if (a != NA_UP)
             say_setting(n, op, f->before, a);
         else if (f->created == NULL && differs(f->before, l, a))
-            narrator_say(
-                n, op, "Bring %s %s", NAME_IN_STEP(n, l->name), l->attr[a].u ? "up" : "down");
+            narrator_say(n, op, "Bring %s %s", l->name, l->attr[a].u ? "up" : "down");
     }
 }
 
@@ -207,7 +206,7 @@ static void describe_new(const struct netif *l, char text[KOP_TEXT])
         kop_text_add(text, "%sVLAN %s on %s as %s",
             netif_uint(l, NA_VLAN_PROTOCOL) == 0x88a8 ? "802.1ad " : "", VALUE_OF(l, NA_VLAN_ID),
             parent, l->name);
-    else if (l->kind == LINK_TAP || l->kind == LINK_VETH)
+    else if ((l->kind == LINK_TAP || l->kind == LINK_VETH) && !netif_is_internal(l))
         kop_text_add(text, "%s %s%s%s", l->kind == LINK_TAP ? "TAP" : "veth", NOUN_OF(l),
             master[0] ? " on " : "", master);
     else
@@ -221,7 +220,9 @@ static void describe_new(const struct netif *l, char text[KOP_TEXT])
         netif_has(l, NA_VX_REMOTE) && !netif_is_mesh_device(l)
             ? what("destination %s", VALUE_OF(l, NA_VX_REMOTE))
             : NULL,
-        netif_has(l, NA_VETH_PEER) ? what("peer %s", netif_name(l, NA_VETH_PEER)) : NULL,
+        netif_has(l, NA_VETH_PEER) && !netif_is_internal(l)
+            ? what("peer %s", netif_name(l, NA_VETH_PEER))
+            : NULL,
         netif_uint(l, NA_BR_VLAN_FILTERING) != 0 ? "VLAN filtering" : NULL,
         netif_uint(l, NA_BR_STP) != 0 ? "STP" : NULL,
         netif_uint(l, NA_PORT_ISOLATED) != 0 ? "port isolation" : NULL,
@@ -269,22 +270,41 @@ static void say_created(struct narrator *n, const struct kop *op)
         return;
     }
     if (!master[0] && narrator_link(n, netif_name(l, NA_VETH_PEER))->created != NULL)
-        return; /* the sentence about its peer names it */
+        return; /* the sentence about its peer covers it */
     describe_new(l, text);
     narrator_say(n, op, "Create %s", text);
     bool own_switch = m->created != NULL && ID_EQ(&m->created->object, &op->object);
-    if (master[0] && !own_switch && l->kind != LINK_TAP && l->kind != LINK_VETH)
+    bool names_master = (l->kind == LINK_TAP || l->kind == LINK_VETH) && !netif_is_internal(l);
+    if (master[0] && !own_switch && !names_master)
         say_master(n, op, NULL);
 }
 
 static void say_mark(struct narrator *n, const struct kop *op)
 {
-    const struct netif *before = narrator_link(n, op->link->name)->before;
+    const struct link_fate *f = narrator_link(n, op->link->name);
+    const struct netif *before = f->before;
     char title[NETMARK_TITLE];
     if (!op->link->ours)
         narrator_say(n, op, "Release %s and leave it running", op->link->name);
     else if (before != NULL && !before->ours)
-        narrator_say(n, op, "Adopt %s as %s", op->link->name, netmark_title(op->link, title));
+        narrator_add(n, op, what("Adopt %s as %s", op->link->name, netmark_title(op->link, title)));
+    else if (before != NULL && !f->is_renamed && !netif_is_internal(before) &&
+             ID_EQ(&before->owner, &op->link->owner) &&
+             strcmp(NETIF_TITLE(before), NETIF_TITLE(op->link)) != 0)
+        narrator_add(n, op, what("Rename %s to %s", NETIF_TITLE(before), NETIF_TITLE(op->link)));
+}
+
+/* If the title stays the same, another program has renamed the interface. */
+static void say_renamed(struct narrator *n, const struct kop *op)
+{
+    const struct kop *mark = narrator_link(n, op->new_name)->marked;
+    struct err_text old, new;
+    const char *from = netif_title(op->link, &old);
+    const char *to = mark != NULL ? netif_title(mark->link, &new) : op->new_name;
+    if (netif_is_internal(op->link) || (mark == NULL && strcmp(from, op->link->name) != 0))
+        narrator_add(n, op, what("Restore the interface name of %s", from));
+    else
+        narrator_add(n, op, what("Rename %s to %s", from, to));
 }
 
 void steps_of_link(struct narrator *n, const struct kop *op)
@@ -296,7 +316,7 @@ void steps_of_link(struct narrator *n, const struct kop *op)
     else if (op->type == KOP_LINK_MARK)
         say_mark(n, op);
     else if (op->type == KOP_LINK_RENAME)
-        narrator_say(n, op, "Rename %s to %s", op->link->name, op->new_name);
+        say_renamed(n, op);
     else if (!is_recreated(narrator_link(n, op->link->name)))
         narrator_say(n, op, "Delete %s", NOUN_OF(op->link));
 }

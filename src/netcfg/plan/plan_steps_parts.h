@@ -4,13 +4,14 @@
 
 #include "base/map.h"
 #include "netcfg/plan/plan_steps.h"
+#include "netcfg/state/link_title.h"
 
 /* What the whole plan does to one link. */
 struct link_fate {
     const struct netif *before; /* NULL: it does not exist yet */
-    const struct kop *created, *deleted;
+    const struct kop *created, *deleted, *marked;
     const struct kop *last_set[NA_COUNT];
-    bool disruptive;
+    bool disruptive, is_renamed;
 };
 
 struct narrator {
@@ -19,25 +20,32 @@ struct narrator {
     struct plan_steps *out;
     struct map links;          /* name → struct link_fate, owned */
     struct map added, removed; /* description of a row → name of its link */
+    struct map said;           /* steps that stand for several rows */
     struct map lists;          /* steps that collect items (plan_steps_rows.c), owned */
 };
 
 /* Never NULL. */
 struct link_fate *narrator_link(struct narrator *n, const char *name);
-/* How a step refers to a link: its name, or "the tunnel of overlay blue". */
-const char *narrator_name(struct narrator *n, const char *name, struct err_text *ret);
-#define NAME_IN_STEP(n, name) narrator_name(n, name, &(struct err_text){{0}})
-/* Adds a step for the operation's object, with a capital first letter. */
-void narrator_say(struct narrator *n, const struct kop *op, const char *fmt, ...)
+/* The link as the plan creates it, or else as it is; NULL: there is none. */
+const struct netif *narrator_netif(const struct narrator *n, const char *name);
+/* The sentence with titles in place of the names of links. */
+const char *narrator_titles(const struct narrator *n, const char *sentence, struct err_text *ret);
+#define NARRATOR_TITLES(n, sentence) narrator_titles(n, sentence, &(struct err_text){{0}})
+/* Adds a step for the operation's object, with a capital first letter and with titles in place of
+ * the names of links. The result is valid until the next step is added. */
+struct plan_step *narrator_say(struct narrator *n, const struct kop *op, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
-
-/* "the tunnel of overlay blue", with its remote endpoint if the overlay has several devices. */
-const char *narrator_tunnel(const struct netif *l, struct err_text *ret);
+/* The same for a finished sentence. */
+struct plan_step *narrator_add(struct narrator *n, const struct kop *op, const char *text);
+/* Whether the link is a VRF, or is or was in one. */
+bool narrator_is_routed(const struct narrator *n, const char *name);
 
 void steps_of_link(struct narrator *n, const struct kop *op);
 
 void steps_rows_begin(struct narrator *n);
 void steps_of_row(struct narrator *n, const struct kop *op);
 void steps_rows_end(struct narrator *n);
+/* "Update the addresses of lan": for a row that has no step of its own. */
+void steps_of_row_in_general(struct narrator *n, const struct kop *op);
 
 #endif

@@ -75,15 +75,20 @@ static void say_movable(struct narrator *n, const struct kop *op, const char *te
 {
     const char *link = op->row.link, *from = map_get_str(&n->removed, text);
     bool route = kop_row_kind(op) == ROW_ROUTE;
+    /* Tenants reuse addresses, so those of routers never move. */
+    bool is_routed = narrator_is_routed(n, link);
+    struct plan_step *s = NULL;
     if (!kop_adds(op)) {
         if (map_get_str(&n->added, text) == NULL)
-            narrator_say(n, op, "Remove %s from %s", text, link);
-    } else if (from == NULL) {
-        narrator_say(n, op, "%s %s %s %s", route && op->route.replaces ? "Set" : "Add", text,
+            s = narrator_say(n, op, "Remove %s from %s", text, link);
+    } else if (from == NULL || (is_routed && strcmp(from, link) != 0)) {
+        s = narrator_say(n, op, "%s %s %s %s", route && op->route.replaces ? "Set" : "Add", text,
             route ? "on" : "to", link);
     } else if (strcmp(from, link) != 0) {
-        narrator_say(n, op, "Move %s from %s to %s", text, from, link);
+        s = narrator_say(n, op, "Move %s from %s to %s", text, from, link);
     }
+    if (s != NULL && is_routed)
+        s->internal = true;
 }
 
 /* --- steps that list several rows ------------------------------------------ */
@@ -103,7 +108,7 @@ static void say_item(
     if (l == NULL) {
         l = MEM_NEW(struct list_step);
         l->step = n->out->n;
-        kop_text_add(l->tail, "%s", tail);
+        kop_text_add(l->tail, "%s", NARRATOR_TITLES(n, tail));
         map_set_str(&n->lists, key, l);
         narrator_say(n, op, "%s", head);
     }
@@ -123,6 +128,7 @@ void steps_rows_end(struct narrator *n)
     map_done_with(&n->lists, free);
     map_done(&n->added);
     map_done(&n->removed);
+    map_done(&n->said);
 }
 
 /* VLAN 1 is where a port starts, and a switch itself follows its ports. */
@@ -132,8 +138,8 @@ static void say_vlan(struct narrator *n, const struct kop *op)
     const struct link_fate *f = narrator_link(n, v->link);
     bool joins = f->created != NULL || f->last_set[NA_MASTER] != NULL;
     bool single = kop_vid_last(op) == v->vid;
-    struct err_text text, range;
-    const char *name = narrator_name(n, v->link, &text);
+    struct err_text range;
+    const char *name = v->link;
     const char *vids = single ? err_text_format(&range, "%u", v->vid)
                               : err_text_format(&range, "%u-%u", v->vid, op->vid_last);
     if (v->self || (joins && single && v->vid == 1))
@@ -157,9 +163,7 @@ static void say_endpoint(struct narrator *n, const struct kop *op)
     if (memcmp(&op->fdb.mac, &flood, sizeof(flood)) != 0 ||
         (kop_adds(op) && rows_find(n->actual, ROW_FDB, &op->fdb) != NULL))
         return;
-    say_item(n, op,
-        kop_adds(op) ? what("Connect %s to", NAME_IN_STEP(n, name))
-                     : what("Disconnect %s from", NAME_IN_STEP(n, name)),
+    say_item(n, op, kop_adds(op) ? what("Connect %s to", name) : what("Disconnect %s from", name),
         ip_format(&op->fdb.dst, ip), "");
 }
 
@@ -168,7 +172,7 @@ static void say_static_entry(struct narrator *n, const struct kop *op)
     char mac[MAC_TEXT];
     if (op->fdb.dst.family != 0)
         say_item(n, op, kop_adds(op) ? "Add a static entry for" : "Remove the static entry for",
-            mac_format(&op->fdb.mac, mac), what(" on %s", NAME_IN_STEP(n, op->row.link)));
+            mac_format(&op->fdb.mac, mac), what(" on %s", op->row.link));
 }
 
 static void say_neighbour(struct narrator *n, const struct kop *op)
@@ -192,27 +196,54 @@ static void say_setting(struct narrator *n, const struct kop *op)
             n, op, what("%s to", head), what("[%s]", setting_format(x->id, &x->value, value)), "");
     else if (info->class != SC_FEATURE)
         narrator_say(n, op, "%s", kop_format(op, text));
-    else if (!map_set_str(&n->added, head, n))
+    else if (!map_set_str(&n->said, head, n))
         narrator_say(n, op, "%s to %s", head, setting_format(x->id, &x->value, value));
 }
 
-/* All elements of one part and link are one step, unless they go with the link. */
-static void say_element(struct narrator *n, const struct kop *op)
+/* --- rows that implement an object ------------------------------------------ */
+
+static const char *purpose_of(const struct kop *op)
 {
-    const char *link = op->row.link, *part = nft_part(op->element.part)->name;
-    bool is_link = narrator_link(n, link)->before != NULL ||
-                   narrator_link(n, link)->created != NULL;
-    const char *step = is_link ? what("Update the %s rules of %s", part, link)
-                               : what("Update the %s rules", part);
-    if (narrator_link(n, link)->deleted == NULL && !map_set_str(&n->added, step, n))
-        narrator_say(n, op, "%s", step);
+    enum row_kind k = kop_row_kind(op);
+    return k == ROW_ELEMENT ? nft_part(op->element.part)->purpose : row_type(k)->purpose;
+}
+
+static bool serves_host(const struct kop *op)
+{
+    return row_type(kop_row_kind(op))->scope == ROW_HOST_WIDE ||
+           (kop_row_kind(op) == ROW_ELEMENT && element_is_host_wide(&op->element));
+}
+
+void steps_of_row_in_general(struct narrator *n, const struct kop *op)
+{
+    const char *link = op->row.link, *purpose = purpose_of(op);
+    bool is_link = narrator_netif(n, link) != NULL, is_shared = serves_host(op);
+    struct plan_step *s = is_link     ? narrator_say(n, op, "Update %s of %s", purpose, link)
+                          : is_shared ? narrator_say(n, op, "Update %s of the host", purpose)
+                                      : narrator_say(n, op, "Update %s", purpose);
+    s->internal = true;
+    s->lacks_object = !is_link && !is_shared;
+}
+
+/* All such rows of one link or object are one step, unless they go with their link. */
+static void say_once(struct narrator *n, const struct kop *op)
+{
+    const char *link = op->row.link;
+    bool is_link = narrator_netif(n, link) != NULL, is_shared = serves_host(op);
+    const char *key = what("%s\n%s", purpose_of(op),
+        is_link     ? link
+        : is_shared ? ""
+                    : ID_TEXT(&op->object));
+    if (is_link && narrator_link(n, link)->deleted != NULL)
+        return;
+    if (!map_set_str(&n->said, key, n))
+        steps_of_row_in_general(n, op);
 }
 
 /* A port's own row stands for those of its queue, and one direction of a mirror for both. */
 static void say_traffic(struct narrator *n, const struct kop *op)
 {
-    const struct link_fate *f = narrator_link(n, op->row.link);
-    const struct netif *l = f->created != NULL ? f->created->link : f->before;
+    const struct netif *l = narrator_netif(n, op->row.link);
     const struct nettraffic *t = &op->traffic;
     char text[KOP_TEXT];
     if (t->role == TRAFFIC_LIMIT && l != NULL && l->kind != LINK_IFB)
@@ -223,32 +254,80 @@ static void say_traffic(struct narrator *n, const struct kop *op)
         narrator_say(n, op, "Stop mirroring %s", t->link);
 }
 
+/* The line of these operations is a sentence already. */
+static struct plan_step *say_operation(struct narrator *n, const struct kop *op)
+{
+    char text[KOP_TEXT];
+    return narrator_say(n, op, "%s", kop_format(op, text));
+}
+
+static void say_filter(struct narrator *n, const struct kop *op)
+{
+    if (op->filter.role == FILTER_ISOLATE && narrator_link(n, op->row.link)->deleted == NULL)
+        say_operation(n, op);
+}
+
+static void say_peer(struct narrator *n, const struct kop *op)
+{
+    char ip[IP_TEXT];
+    if (op->wireguard.is_peer)
+        say_item(n, op, kop_adds(op) ? "Add WireGuard peer" : "Remove WireGuard peer",
+            ip_format(&op->wireguard.endpoint, ip), "");
+}
+
+/* No default: the compiler asks for the steps of a new row type. */
 void steps_of_row(struct narrator *n, const struct kop *op)
 {
     enum row_kind k = kop_row_kind(op);
     char text[KOP_TEXT];
-    if (describe(k, &op->row, text))
-        say_movable(n, op, text);
-    else if (k == ROW_VLAN)
+    switch (k) {
+    case ROW_ADDR:
+    case ROW_ROUTE:
+    case ROW_ENTRY:
+        if (describe(k, &op->row, text))
+            say_movable(n, op, text);
+        break;
+    case ROW_VLAN:
         say_vlan(n, op);
-    else if (k == ROW_NEIGH)
+        break;
+    case ROW_NEIGH:
         say_neighbour(n, op);
-    else if (k == ROW_FDB && mac_is_unicast(&op->fdb.mac))
-        say_static_entry(n, op);
-    else if (k == ROW_ELEMENT)
-        say_element(n, op);
-    else if (k == ROW_TRAFFIC)
+        break;
+    case ROW_FDB:
+        if (mac_is_unicast(&op->fdb.mac))
+            say_static_entry(n, op);
+        else
+            say_endpoint(n, op);
+        break;
+    case ROW_TRAFFIC:
         say_traffic(n, op);
-    else if (k == ROW_SETTING)
+        break;
+    case ROW_SETTING:
         say_setting(n, op);
-    else if (k == ROW_FDB)
-        say_endpoint(n, op);
-    else if (k == ROW_WIREGUARD && op->wireguard.is_peer)
-        say_item(n, op, kop_adds(op) ? "Add WireGuard peer" : "Remove WireGuard peer",
-            ip_format(&op->wireguard.endpoint, text), "");
-    else if (k == ROW_FORWARDING || k == ROW_ACCEPT_RA || k == ROW_VRF_RULE || k == ROW_RULE ||
-             k == ROW_DISCARD ||
-             (k == ROW_FILTER && op->filter.role == FILTER_ISOLATE &&
-                 narrator_link(n, op->row.link)->deleted == NULL))
-        narrator_say(n, op, "%s", kop_format(op, text));
+        break;
+    case ROW_WIREGUARD:
+        say_peer(n, op);
+        break;
+    case ROW_FILTER:
+        say_filter(n, op);
+        break;
+    case ROW_FORWARDING:
+        say_operation(n, op)->host_wide = true;
+        break;
+    case ROW_RULE:
+    case ROW_DISCARD:
+        say_operation(n, op);
+        break;
+    case ROW_ELEMENT:
+    case ROW_ACCEPT_RA:
+    case ROW_VRF_RULE:
+        say_once(n, op);
+        break;
+    case ROW_RULESET: /* these follow from other steps */
+    case ROW_UNREACHABLE:
+    case ROW_SYSCTL:
+    case ROW_TUNABLE:
+    case ROW_KINDS:
+        break;
+    }
 }

@@ -7,9 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "netcfg/plan/kop_describe.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/reconcile/reconcile_parts.h"
 #include "netcfg/rows/row.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/state/netattr.h"
 
 static const char *short_name(enum netattr a)
@@ -50,11 +52,14 @@ static bool follows(enum netattr a, const struct netif *before, const struct net
            netstate_link(actual, before->attr[a].s) == NULL;
 }
 
-/* "mtu set externally to 1400, set down externally" */
+/* "mtu set externally to 1400, set down externally". The report names the object, so only its
+ * internal links need a title. */
 static void say_bits(const struct netif *is, uint64_t bits, char *text, size_t n)
 {
-    size_t at = 0;
     text[0] = '\0';
+    if (netif_is_internal(is))
+        snprintf(text, n, "%.110s: ", NETIF_TITLE(is));
+    size_t start = strlen(text), at = start;
     for (; bits != 0 && at < n; bits &= bits - 1) {
         enum netattr a = (enum netattr)__builtin_ctzll(bits);
         char value[NETATTR_TEXT] = "nothing";
@@ -65,7 +70,7 @@ static void say_bits(const struct netif *is, uint64_t bits, char *text, size_t n
             change = netif_uint(is, a) ? "set up externally" : "set down externally";
         else if (a == NA_MASTER && !netif_name(is, a)[0])
             change = "detached externally";
-        int wrote = snprintf(text + at, n - at, "%s%s", at > 0 ? ", " : "", change);
+        int wrote = snprintf(text + at, n - at, "%s%s", at > start ? ", " : "", change);
         at += wrote > 0 ? (size_t)wrote : 0;
     }
 }
@@ -122,11 +127,11 @@ static bool drift_of_create(const struct kop *op, const struct moved *m, char te
     if (m->is == NULL) { /* with its parent or far end, it is they who were deleted */
         if (netif_has(m->was, NA_PARENT) && follows(NA_PARENT, m->was, m->verified, m->actual))
             return false;
-        snprintf(text, DRIFT_TEXT, "%s deleted externally", op->link->name);
+        snprintf(text, DRIFT_TEXT, "%.130s deleted externally", NETIF_TITLE(op->link));
         return true;
     }
     if (m->is->kind != op->link->kind) {
-        snprintf(text, DRIFT_TEXT, "%s replaced externally", op->link->name);
+        snprintf(text, DRIFT_TEXT, "%.130s replaced externally", NETIF_TITLE(op->link));
         return true;
     }
     uint64_t bits = drifted_bits(op->link, netattr_recreate_bits() & op->link->set, m);
@@ -147,13 +152,15 @@ static bool drift_of_link(const struct kop *op, const struct netstate *verified,
     case KOP_LINK_MARK:
         if (was == NULL || !same_owner(was, op->link) || strcmp(was->alias, op->link->alias) != 0)
             return false;
-        snprintf(text, DRIFT_TEXT, "ownership tag of %s changed externally", op->link->name);
+        snprintf(
+            text, DRIFT_TEXT, "ownership tag of %.120s changed externally", NETIF_TITLE(op->link));
         return true;
     case KOP_LINK_RENAME:
         was = netstate_link(verified, op->new_name);
         if (was == NULL || !ID_EQ(&was->owner, &op->link->owner))
             return false;
-        snprintf(text, DRIFT_TEXT, "%s renamed externally to %s", op->new_name, op->link->name);
+        snprintf(
+            text, DRIFT_TEXT, "%.110s renamed externally to %s", NETIF_TITLE(was), op->link->name);
         return true;
     default:
         return false;
@@ -174,7 +181,6 @@ static bool drift_of_row(const struct kop *op, const struct netstate *verified,
 {
     const struct row_type *t = row_type(kop_row_kind(op));
     bool adds = kop_adds(op);
-    char done[KOP_TEXT];
     if (t->scope != ROW_HOST_WIDE && !t->has_no_link &&
         (netstate_link(verified, op->row.link) == NULL ||
             netstate_link(actual, op->row.link) == NULL))
@@ -185,7 +191,7 @@ static bool drift_of_row(const struct kop *op, const struct netstate *verified,
         return false;
     struct kop hand = *op; /* what the hand did is the opposite of what repairs it */
     hand.type = kop_row_type(kop_row_kind(op), !adds);
-    snprintf(text, DRIFT_TEXT, "external change: %.130s", kop_format(&hand, done));
+    snprintf(text, DRIFT_TEXT, "external change: %.140s", KOP_DESCRIBE(&hand, verified));
     return true;
 }
 

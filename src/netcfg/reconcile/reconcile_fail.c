@@ -6,9 +6,11 @@
 #include "base/map.h"
 #include "base/yield.h"
 #include "netcfg/host/hostrows.h"
+#include "netcfg/plan/kop_describe.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/reconcile/reconcile_cycle.h"
 #include "netcfg/rows/row.h"
+#include "netcfg/state/link_title.h"
 #include "schema/action.h"
 
 struct failures {
@@ -84,17 +86,21 @@ static void hold(struct reconcile *r, const struct failures *f, size_t i, time_m
 {
     const struct kop *op = &r->plan.v[i];
     const char *below = failed_below(f, i);
-    char text[KOP_TEXT];
+    struct err_text text;
+    const char *title = below != NULL ? link_title(&r->desired, below, &text) : NULL;
     struct held_one *h = held_add(
         &r->held, &op->object, below != NULL ? OBJ_BLOCKED : OBJ_FAILED, now);
     h->fingerprint = netstate_fingerprint(&r->desired, &op->object);
     if (below != NULL)
-        err_set(&h->reason, ERR_BLOCKED, what("the required interface %s is missing", below),
-            why("the kernel could not create %s", below),
-            offer(fix("repair %s first", below), action_call(NULL, "status", NULL, NULL)));
+        err_set(&h->reason, ERR_BLOCKED, what("the required interface %s is missing", title),
+            why("the kernel could not create %s", title),
+            offer(fix("repair %s first", title), action_call(NULL, "status", NULL, NULL)));
     else
         err_set(&h->reason, (enum err_code) - r->results[i].code,
-            what("cannot %s: %s", kop_format(op, text), r->results[i].text),
+            what("cannot %s: %s",
+                kop_describe(
+                    op, netstate_link(&r->desired, kop_link(op)) ? &r->desired : &r->actual, &text),
+                r->results[i].text),
             why("the kernel rejected the operation; the object's other operations %s",
                 fails_alone(op) ? "stay in effect" : "were undone"),
             fix("change the object, or wait for the automatic retry"));

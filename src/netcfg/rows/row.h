@@ -23,6 +23,7 @@ enum row_scope {
 };
 
 struct row_type {
+    const char *purpose; /* for users, as in "Update the addresses of lan" */
     enum row_scope scope;
     bool protects;    /* its drift is repaired however often it recurs, and is never contested */
     bool has_no_link; /* ROW_BY_NAME, under a name that no link has */

@@ -81,6 +81,7 @@ static int accept_ra_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_accept_ra = {
+    .purpose = "the handling of router advertisements",
     .scope = ROW_HOST_WIDE,
     .cmp = accept_ra_cmp,
     .same = accept_ra_same,

@@ -312,6 +312,7 @@ static int addr_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_addr = {
+    .purpose = "the addresses",
     .cmp = netaddr_cmp,
     .same = addr_same,
     .plan_delete = addr_plan_delete,

@@ -122,6 +122,7 @@ static void discard_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_discard = {
+    .purpose = "the routes that discard packets",
     .scope = ROW_HOST_WIDE,
     .cmp = discard_cmp,
     .same = discard_same,

@@ -33,31 +33,38 @@ static int element_cmp(const void *x, const void *y)
     return c != 0 ? c : CMP(a->limit, b->limit);
 }
 
+/* What precedes the reason. The `link` of a firewall's element is a hash. */
+static const char *subject_of(const struct netif *l, struct err_text *ret)
+{
+    char title[NETMARK_TITLE];
+    return l != NULL ? err_text_format(ret, "%s: ", netmark_title(l, title)) : "";
+}
+
 /* --- plan ------------------------------------------------------------------------------------- */
 
 static void element_plan_delete(struct planner *p, const void *want, const void *have)
 {
     const struct netelement *e = have;
-    char title[NETMARK_TITLE];
+    struct err_text subject;
     if (want != NULL)
         return;
     const struct netif *l = netstate_link(p->have, e->link);
     if (l == NULL || !l->ours)
         l = netstate_link(p->want, e->link);
-    plan_add(p->out, KOP_ELEMENT_DELETE, l != NULL ? &l->owner : &e->owner, "%s: %s not configured",
-        l != NULL ? netmark_title(l, title) : e->link, nft_set_of(e)->purpose)
+    plan_add(p->out, KOP_ELEMENT_DELETE, l != NULL ? &l->owner : &e->owner, "%s%s not configured",
+        subject_of(l, &subject), nft_set_of(e)->purpose)
         ->element = *e;
 }
 
 static void element_plan_add(struct planner *p, const void *want, const void *have)
 {
     const struct netelement *e = want;
-    char title[NETMARK_TITLE];
+    struct err_text subject;
     if (have != NULL)
         return;
     const struct netif *l = netstate_link(p->want, e->link);
-    plan_add(p->out, KOP_ELEMENT_ADD, &e->owner, "%s: %s configured",
-        l != NULL ? netmark_title(l, title) : e->link, nft_set_of(e)->purpose)
+    plan_add(p->out, KOP_ELEMENT_ADD, &e->owner, "%s%s configured", subject_of(l, &subject),
+        nft_set_of(e)->purpose)
         ->element = *e;
 }
 
@@ -174,6 +181,7 @@ static int element_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_element = {
+    .purpose = "the packet filter",
     .scope = ROW_BY_NAME,
     .protects = true,
     .cmp = element_cmp,

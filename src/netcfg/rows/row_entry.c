@@ -95,6 +95,7 @@ static void entry_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_entry = {
+    .purpose = "the nexthop objects, neighbours and rules",
     .cmp = entry_cmp,
     .plan_add = entry_plan_add,
     .invert = entry_invert,

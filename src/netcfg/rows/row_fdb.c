@@ -122,6 +122,7 @@ static int fdb_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_fdb = {
+    .purpose = "the forwarding entries",
     .cmp = netfdb_cmp,
     .plan_delete = fdb_plan_delete,
     .plan_add = fdb_plan_add,

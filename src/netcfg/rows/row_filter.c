@@ -146,6 +146,7 @@ static int filter_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_filter = {
+    .purpose = "the packet filter",
     .scope = ROW_BY_NAME,
     .protects = true,
     .cmp = filter_cmp,

@@ -53,6 +53,7 @@ static void forwarding_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_forwarding = {
+    .purpose = "IP forwarding",
     .scope = ROW_HOST_WIDE,
     .cmp = forwarding_cmp,
     .plan_delete = forwarding_plan_delete,

@@ -68,6 +68,7 @@ static void neigh_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_neigh = {
+    .purpose = "the static neighbours",
     .cmp = neigh_cmp,
     .same = neigh_same,
     .plan_delete = neigh_plan_delete,

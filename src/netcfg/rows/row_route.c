@@ -398,6 +398,7 @@ static int route_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_route = {
+    .purpose = "the routes",
     .cmp = netroute_cmp,
     .same = route_same,
     .other_links = route_other_links,

@@ -140,6 +140,7 @@ static void rule_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_rule = {
+    .purpose = "the policy rules",
     .scope = ROW_HOST_WIDE,
     .cmp = rule_cmp,
     .same = rule_same,

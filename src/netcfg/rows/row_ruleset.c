@@ -111,6 +111,7 @@ static int ruleset_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_ruleset = {
+    .purpose = "the packet filter",
     .scope = ROW_HOST_WIDE,
     .protects = true,
     .cmp = ruleset_cmp,

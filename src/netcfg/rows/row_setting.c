@@ -128,6 +128,7 @@ static int setting_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_setting = {
+    .purpose = "the driver settings",
     .fails_alone = true,
     .cmp = setting_cmp,
     .same = setting_same,

@@ -154,6 +154,7 @@ static int sysctl_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_sysctl = {
+    .purpose = "the IP settings",
     .cmp = sysctl_cmp,
     .invert = sysctl_invert,
     .to_value = sysctl_to_value,

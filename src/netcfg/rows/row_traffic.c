@@ -127,6 +127,7 @@ static void traffic_link_changed(struct netstate *s, const char *from, const cha
 }
 
 const struct row_type row_traffic = {
+    .purpose = "the traffic control",
     .cmp = traffic_cmp,
     .same = traffic_same,
     .other_link_changed = traffic_link_changed,

@@ -110,6 +110,7 @@ static bool tunable_is_side_effect(
 }
 
 const struct row_type row_tunable = {
+    .purpose = "the IP settings",
     .cmp = tunable_cmp,
     .same = tunable_same,
     .plan_delete = tunable_plan_delete,

@@ -65,6 +65,7 @@ static void unreachable_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_unreachable = {
+    .purpose = "the routing table",
     .scope = ROW_BY_NAME,
     .has_no_link = true,
     .protects = true,

@@ -220,6 +220,7 @@ static int vlan_model(struct netstate *s, const struct kop *op)
 }
 
 const struct row_type row_vlan = {
+    .purpose = "the VLANs",
     .cmp = netvlan_cmp,
     .same = vlan_same,
     .plan_delete = vlan_plan_delete,

@@ -52,6 +52,7 @@ static void vrf_rule_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_vrf_rule = {
+    .purpose = "the policy rule for routers",
     .scope = ROW_HOST_WIDE,
     .cmp = vrf_rule_cmp,
     .same = vrf_rule_same,

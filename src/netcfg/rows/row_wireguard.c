@@ -117,6 +117,7 @@ static void wireguard_format(const struct kop *op, char text[KOP_TEXT])
 }
 
 const struct row_type row_wireguard = {
+    .purpose = "the keys and peers",
     .protects = true,
     .cmp = wireguard_cmp,
     .same = wireguard_same,

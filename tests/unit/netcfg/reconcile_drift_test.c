@@ -63,7 +63,7 @@ static void a_deleted_port_is_the_only_hand(void **state)
     forget(&g);
     hand(&g, KOP_LINK_DELETE, "link vx vxlan\n");
     rig_wait(&g, 10);
-    expect(&g, "102 A drift: vx deleted externally\n"
+    expect(&g, "102 A drift: the tunnel of vxlan A deleted externally\n"
                "102 journal, 0 loans\n"
                "102   create vxlan vx id 5 master blue mtu 1450\n"
                "102   set blue mtu 1450\n"

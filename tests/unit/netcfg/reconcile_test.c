@@ -105,7 +105,7 @@ static void a_failed_object_is_undone_and_others_go_on(void **state)
         "100   delete vxlan vx\n"
         "100   delete bridge blue\n"
         "100 clear, 0 loans\n"
-        "100 D failed: cannot create vxlan vx id 5 master blue mtu 1500: No space left on device\n"
+        "100 D failed: cannot create the tunnel of vxlan D: No space left on device\n"
         "100 A active\n");
     assert_int_equal(g.timer, 100 + RECONCILE_RETRY_MS_MIN);
     assert_false(reconcile_converged(g.r));
