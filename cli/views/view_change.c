@@ -167,6 +167,11 @@ static void print_guests(
         screen_printf(s, "\n");
 }
 
+static bool is_internal(const struct value *step)
+{
+    return value_get_bool(step, "internal", false);
+}
+
 /* An unreachable or paused node has a state. An older node sends operations, but no steps. */
 static void print_node_plan(struct screen *s, const struct value *node)
 {
@@ -174,8 +179,10 @@ static void print_node_plan(struct screen *s, const struct value *node)
     const struct value *lines = steps ? steps : value_get(node, "operations");
     const struct value *vms = value_get(node, "vms");
     const char *name = value_get_text(node, "node");
-    size_t n = value_is(lines, VALUE_LIST) ? lines->n : 0;
+    size_t all = value_is(lines, VALUE_LIST) ? lines->n : 0, n = 0;
 
+    for (size_t i = 0; i < all; i++)
+        n += !is_internal(lines->v[i]);
     screen_printf(s, "\n");
     if (value_get_text(node, "state")) {
         node_line_print(s, node, 0);
@@ -187,8 +194,9 @@ static void print_node_plan(struct screen *s, const struct value *node)
             screen_style(s, STYLE_BAD, "  ! disruptive: traffic is interrupted briefly");
         screen_printf(s, "\n");
     }
-    for (size_t i = 0; i < n; i++)
-        print_operation(s, i + 1, lines->v[i]);
+    for (size_t i = 0, number = 0; i < all; i++)
+        if (!is_internal(lines->v[i]))
+            print_operation(s, ++number, lines->v[i]);
     print_guests(s, vms, "disconnected", "guests that stay disconnected");
     print_guests(s, vms, "interrupted", "guests that may be interrupted briefly");
 }

@@ -3,9 +3,18 @@ import type { Problem } from "../api/types";
 import { count, someOf } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { State } from "../ui/State";
-import { changesAnything, forEditor, groupsOf, vmsOf, warningsOf } from "./plan";
+import {
+  changesAnything,
+  forEditor,
+  effectsOf,
+  groupsOf,
+  internalsOf,
+  variantsOf,
+  vmsOf,
+  warningsOf,
+} from "./plan";
 import { useSome } from "./Some";
-import type { NodePlan, Plan } from "./types";
+import type { NodePlan, Plan, Step } from "./types";
 
 export function Problems({ of, warning }: { of: Problem[]; warning?: boolean }) {
   const [some, more] = useSome(of, 3);
@@ -38,8 +47,8 @@ function Vms({ plan, lost }: { plan: Plan; lost: boolean }) {
   ) : null;
 }
 
-function StepList({ of }: { of: NonNullable<NodePlan["steps"]> }) {
-  const [some, more] = useSome(of);
+function StepList({ of, most }: { of: Step[]; most?: number }) {
+  const [some, more] = useSome(of, most);
   return (
     <>
       <ol>
@@ -55,8 +64,34 @@ function StepList({ of }: { of: NonNullable<NodePlan["steps"]> }) {
   );
 }
 
-function Steps({ names, steps, operations, reason, notes = [] }: ReturnType<typeof groupsOf>[number]) {
-  const sentences = steps?.[0] ? steps : operations;
+function Details({ of }: { of: NodePlan[] }) {
+  const variants = variantsOf(of);
+  const [some, more] = useSome(variants, 3);
+  const { operations } = variants[0]!;
+  return (
+    <details>
+      <summary>{variants[1] ? "Kernel operations" : count(operations.length, "kernel operation")}</summary>
+      {some.map((variant) => (
+        <div>
+          {variants[1] && <b>{someOf(variant.names, 12)}</b>}
+          {internalsOf(variant).map(([title, steps]) => (
+            <>
+              <div>{title}</div>
+              <StepList of={steps} />
+            </>
+          ))}
+          {internalsOf(variant)[0] && <div>All operations, in order</div>}
+          <StepList of={variant.operations} />
+        </div>
+      ))}
+      {more}
+    </details>
+  );
+}
+
+function Steps(group: ReturnType<typeof groupsOf>[number]) {
+  const { names, same, operations, reason, notes = [] } = group;
+  const sentences = effectsOf(group);
   return (
     <li>
       <b>{someOf(names, 12)}</b>{" "}
@@ -67,13 +102,8 @@ function Steps({ names, steps, operations, reason, notes = [] }: ReturnType<type
             ? count(sentences.length, "step") + (names[1] ? " each" : "")
             : "no kernel changes"}
       </span>
-      <StepList of={sentences} />
-      {sentences === steps && operations[0] && (
-        <details>
-          <summary>{count(operations.length, "kernel operation")}</summary>
-          <StepList of={operations} />
-        </details>
-      )}
+      <StepList of={sentences} most={20} />
+      {sentences !== operations && same.some((node) => node.operations[0]) && <Details of={same} />}
       <Callout problem={reason} warning />
       {notes.map((note) => (
         <Callout problem={note} warning quiet={!note.warning} />

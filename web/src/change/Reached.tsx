@@ -7,6 +7,7 @@ import { isHealthy, toneOf } from "../model/states";
 import { Callout } from "../ui/Callout";
 import { Panel } from "../ui/Panel";
 import { State } from "../ui/State";
+import { effectsOf } from "./plan";
 import { rollout } from "./rollout";
 import { useSome } from "./Some";
 import type { NodeResult } from "./types";
@@ -34,7 +35,7 @@ function Row({ change, node, onState }: Props & { node: string }) {
     (problem ? "unknown" : ours?.running ? "applying" : "pending");
   const reason = data?.reason ?? data?.objects?.find((object) => object.reason)?.reason ?? problem;
   const planned = ours?.plan?.nodes.find((each) => each.node === node);
-  const steps = (planned?.steps ?? planned?.operations)?.length;
+  const steps = planned && effectsOf(planned).length;
   useEffect(() => onState?.(node, state), [state]);
   return (
     <li>

@@ -2,7 +2,7 @@
 import type { ObjectRef, Problem } from "../api/types";
 import { compareNames, count, joined, kindName } from "../model/format";
 import { groupBy } from "../model/network";
-import type { NodePlan, Plan } from "./types";
+import type { NodePlan, Plan, Step } from "./types";
 
 export const titleOf = ({ kind, name }: ObjectRef) => `${kindName(kind)} ${name}`;
 
@@ -43,19 +43,33 @@ export const vmsOf = (plan?: Plan) =>
     })),
   );
 
-/** Nodes that will do the same share one entry, so that 100 nodes stay readable. */
-export function groupsOf(plan: Plan) {
-  const groups = new Map<string, NodePlan & { names: string[] }>();
-  for (const node of byName(plan)) {
-    const key = JSON.stringify([
-      [...(node.steps ?? []), ...node.operations].map((step) => [step.text, step.disruptive]),
-      node.reason,
-      node.notes,
-    ]);
-    groups.set(key, { ...node, names: [...(groups.get(key)?.names ?? []), node.node] });
-  }
-  return [...groups.values()];
-}
+/** The steps that say what changes. A node of version 0.2 sends only operations. */
+export const effectsOf = ({ steps, operations }: NodePlan): Step[] =>
+  steps?.[0] ? steps.filter(({ internal }) => !internal) : operations;
+
+/** The other steps, under the title of the object that causes them. */
+export const internalsOf = ({ steps = [] }: NodePlan) => [
+  ...groupBy(
+    steps.filter(({ internal }) => internal),
+    ({ kind, name }) => (kind && name ? titleOf({ kind, name }) : "Other"),
+  ),
+];
+
+const lines = (steps: Step[]) => steps.map(({ text, disruptive }) => [text, disruptive]);
+const merge = (nodes: NodePlan[], keyOf: (node: NodePlan) => unknown) =>
+  [...groupBy(nodes, (node) => JSON.stringify(keyOf(node))).values()].map((same) => ({
+    ...same[0]!,
+    names: same.map(({ node }) => node),
+    same,
+  }));
+
+/** Nodes with the same effects share one entry, so that 100 nodes stay readable. */
+export const groupsOf = (plan: Plan) =>
+  merge(byName(plan), (node) => [lines(effectsOf(node)), node.reason, node.notes]);
+
+/** The nodes of such an entry may still differ in their internal steps and operations. */
+export const variantsOf = (nodes: NodePlan[]) =>
+  merge(nodes, ({ steps = [], operations }) => lines([...steps, ...operations]));
 
 export const changesAnything = (plan: Plan) => plan.docs.some((doc) => doc.action !== "none");
 const onlyDeletes = (plan: Plan) => plan.docs.every((doc) => doc.action === "delete");

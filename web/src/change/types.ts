@@ -58,11 +58,20 @@ export interface DocChange extends ObjectRef {
   changes: FieldChange[];
 }
 
+export interface Step {
+  text: string;
+  kind?: string;
+  name?: string;
+  disruptive?: boolean;
+  /** Another step explains it. A node of version 0.3 marks none. */
+  internal?: boolean;
+}
+
 export interface NodePlan {
   node: string;
   operations: { op: string; text: string; disruptive: boolean }[];
   /** The operations as sentences. A node of version 0.2 sends none. */
-  steps?: { text: string; disruptive?: boolean }[];
+  steps?: Step[];
   vms?: { port: string; name: string; effect?: "interrupted" | "disconnected" }[];
   notes?: (Problem & { warning?: boolean })[];
   reason?: Problem;

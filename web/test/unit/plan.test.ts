@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { baseFor } from "../../src/change/bases";
-import { consequence, errorsOf, groupsOf, warningsOf } from "../../src/change/plan";
+import {
+  consequence,
+  effectsOf,
+  errorsOf,
+  groupsOf,
+  internalsOf,
+  variantsOf,
+  warningsOf,
+} from "../../src/change/plan";
 import type { NodePlan, Plan } from "../../src/change/types";
 
 const node = (name: string, text: string, ...vms: string[]): NodePlan => ({
@@ -34,6 +42,31 @@ test("nodes with the same steps share an entry, unless one waits", () => {
     groups.map(({ names }) => names),
     [["n2", "n10"], ["n3"], ["n4"]],
   );
+});
+
+test("internal steps are folded under their object, and do not separate nodes", () => {
+  const withTunnelTo = (name: string, peer: string): NodePlan => ({
+    ...node(name, `add forwarding to ${peer}`),
+    steps: [
+      { text: "Create router red", kind: "router", name: "red" },
+      { text: `Connect to ${peer}`, kind: "overlay", name: "web", internal: true },
+      { text: "Update the packet filter of the host", internal: true },
+    ],
+  });
+  const [group, ...others] = groupsOf(plan("create", withTunnelTo("n1", "n2"), withTunnelTo("n2", "n1")));
+  assert.deepEqual([group!.names, others], [["n1", "n2"], []]);
+  assert.deepEqual(effectsOf(group!), group!.steps!.slice(0, 1));
+  assert.deepEqual(
+    internalsOf(group!).map(([title]) => title),
+    ["overlay web", "Other"],
+  );
+  assert.equal(variantsOf(group!.same).length, 2);
+});
+
+test("the plan of an older node is shown whole", () => {
+  const steps = [{ text: "Create switch lan" }];
+  assert.deepEqual(effectsOf({ ...node("n1", "a"), steps }), steps);
+  assert.deepEqual(effectsOf(node("n1", "a")), node("n1", "a").operations);
 });
 
 test("a document keeps its base when it moves, and does not take a namesake's", () => {
