@@ -81,6 +81,14 @@ END
     tenant_apply <<<"{kind: port, name: customer-web2, spec: {switch: $lan, type: veth}}"
     check "which stays when the usual one is free" "$(link_of 1 customer-web2 .ifindex)" "$index"
     exports_unchanged "$other"
+
+    KARD_ROOT=$LAB_DIR/n1 vale_start nsenter --net=/run/netns/n1
+    must 1 vale create "$(long fast)"
+    must 1 port create "$(long socket)" --vale "$(long fast)" --type vhost-user
+    until_none "a fast switch counts its port" \
+        lacks "receive_bytes_total{kind=\"port\",name=\"$(long socket)\",switch=\"$(long fast)\"" node 1 metrics
+    must 1 port delete "$(long socket)"
+    must 1 vale delete "$(long fast)"
     must 1 route delete "$(long route)"
     tenant_delete_all
     until_none "no interface is left" found custom <(ip -n n1 link)

@@ -85,7 +85,7 @@ static bool describe_link(
 static void count_vale_port(const struct agent *a, struct interface *x)
 {
     struct value *traffic = value_map();
-    a->opt.vale->traffic(a->opt.vale->ctx, x->name, traffic);
+    a->opt.vale->traffic(a->opt.vale->ctx, IFNAME_OF(x->name), traffic);
     const struct value *stats = value_get(traffic, "stats");
     x->counted = stats != NULL;
     x->stats = (struct netif_stats){
