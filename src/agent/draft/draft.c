@@ -24,6 +24,7 @@
 #include "agent/draft/confirm_gate.h"
 #include "agent/draft/confirm_request.h"
 #include "agent/draft/draft_docs.h"
+#include "agent/draft/draft_firewalls.h"
 #include "agent/draft/draft_routers.h"
 #include "agent/draft/encrypt_check.h"
 #include "agent/draft/idempotency.h"
@@ -588,8 +589,10 @@ static int draft_marked(
         d->change->ops[0].confirm = value_clone(request);
     idempotency_record(ask, d);
     int r = draft_judge(a, d);
-    if (r == 0)
+    if (r == 0) {
         draft_routers_warn(a, d);
+        draft_firewalls_warn(a, d);
+    }
     /* With a request it is the second draft of the same documents. */
     if (r == 0 && !d->dry && !request && confirm_gate(a, d->change, &e) < 0)
         return draft_err(d, &e);

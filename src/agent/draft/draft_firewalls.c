@@ -1,0 +1,148 @@
+/* draft_firewalls.c: see draft/draft_firewalls.h. */
+#include "agent/draft/draft_firewalls.h"
+
+#include "base/yield.h"
+#include "intent/kinds/firewall.h"
+#include "intent/words.h"
+
+enum { OPEN_IPV4 = 1, OPEN_IPV6 = 2, OPEN_BOTH = OPEN_IPV4 | OPEN_IPV6 };
+
+/* --- which IP families are unfiltered --- */
+
+static unsigned families_from_anywhere(const struct intent *in, const struct firewall_rule *rule)
+{
+    struct firewall_peer peer;
+    unsigned families = 0;
+    for (size_t i = 0; firewall_each_peer(in, rule, &i, &peer);) {
+        if (peer.type == PEER_ANY)
+            families = OPEN_BOTH;
+        else if (peer.type == PEER_PREFIX && peer.prefix.len == 0)
+            families |= peer.prefix.ip.family == 4 ? OPEN_IPV4 : OPEN_IPV6;
+    }
+    return families;
+}
+
+static bool has_all_ports(const struct value *ports)
+{
+    struct uint_range r;
+    return firewall_each_range(ports, &(size_t){0}, &r) && r.first == 1 && r.last == UINT16_MAX;
+}
+
+/* All TCP and UDP ports count as everything. */
+static unsigned open_by_rules(const struct intent *in, const struct object *const *firewalls,
+    size_t n, enum firewall_direction d)
+{
+    struct firewall_rule rule;
+    unsigned tcp = 0, udp = 0;
+    for (size_t k = 0; k < n; k++)
+        for (size_t i = 0; firewall_each_rule(firewalls[k], d, &i, &rule);) {
+            if (rule.any_protocol || has_all_ports(rule.tcp))
+                tcp |= families_from_anywhere(in, &rule);
+            if (rule.any_protocol || has_all_ports(rule.udp))
+                udp |= families_from_anywhere(in, &rule);
+        }
+    return tcp & udp;
+}
+
+static unsigned open_for(
+    const struct intent *in, const struct port_firewalls *l, enum firewall_direction d)
+{
+    bool filters = d == FIREWALL_IN ? l->filters_in : l->filters_out;
+    return filters ? open_by_rules(in, l->v, l->n, d) : OPEN_BOTH;
+}
+
+/* --- what the change opens --- */
+
+enum sort { RULE_IN, RULE_OUT, NO_OUT, GUEST_IN, GUEST_OUT, SORTS };
+
+static const struct {
+    const char *what, *why, *fix;
+} texts[SORTS] = {
+    [RULE_IN] = {"all inbound traffic will pass",
+        "an inbound rule allows every port from any source",
+        "give the rule ports or sources, unless this is intended"},
+    [RULE_OUT] = {"all outbound traffic will pass",
+        "an outbound rule allows every port to any destination",
+        "give the rule ports or destinations, unless this is intended"},
+    [NO_OUT] = {"all outbound traffic will pass",
+        "a firewall without outbound rules does not restrict outbound traffic",
+        "to block it instead, keep an outbound rule whose destination is none"},
+    [GUEST_IN] = {"inbound traffic will no longer be filtered for",
+        "no firewall applies any more, or one that applies allows everything in",
+        "keep the previous firewalls, unless this is intended"},
+    [GUEST_OUT] = {"outbound traffic will no longer be filtered for",
+        "no firewall with outbound rules applies any more, or one that applies allows everything "
+        "out",
+        "keep the previous firewalls, unless this is intended"},
+};
+
+struct comparison {
+    const struct intent *before, *after;
+    struct words opened[SORTS];
+};
+
+/* `was` is NULL for a new firewall. */
+static void compare_rules(struct comparison *x, const struct object *was, const struct object *is)
+{
+    for (enum firewall_direction d = FIREWALL_IN; d <= FIREWALL_OUT; d++) {
+        const char *field = firewall_direction_field(d);
+        unsigned old = open_by_rules(x->before, &was, was != NULL, d);
+        if (open_by_rules(x->after, &is, 1, d) & ~old)
+            words_add(&x->opened[d == FIREWALL_IN ? RULE_IN : RULE_OUT], TITLE_OF(is));
+        else if (d == FIREWALL_OUT && was && old != OPEN_BOTH && value_get(was->spec, field) &&
+                 !value_get(is->spec, field))
+            words_add(&x->opened[NO_OUT], TITLE_OF(is));
+    }
+}
+
+static struct port_firewalls firewalls_of(const struct intent *in, const struct object *o)
+{
+    return o->kind == KIND_PORT ? port_firewalls_of(in, o) : firewalls_listed_by(in, o);
+}
+
+static void compare_guests(struct comparison *x, const struct object *was, const struct object *is)
+{
+    const struct port_firewalls old = firewalls_of(x->before, was);
+    if (!old.filters_in)
+        return;
+    const struct port_firewalls now = firewalls_of(x->after, is);
+    for (enum firewall_direction d = FIREWALL_IN; d <= FIREWALL_OUT; d++)
+        if (open_for(x->after, &now, d) & ~open_for(x->before, &old, d))
+            words_add(&x->opened[d == FIREWALL_IN ? GUEST_IN : GUEST_OUT], TITLE_OF(is));
+}
+
+/* The object itself, or the one that the change deletes to create it again. */
+static const struct object *predecessor(const struct comparison *x, const struct object *o)
+{
+    const struct object *was = intent_get(x->before, &o->id);
+    if (was)
+        return was;
+    const char *node = o->nodes.type == NODES_LIST && o->nodes.n ? o->nodes.names[0] : NULL;
+    was = intent_find(x->before, o->kind, o->name, node, NULL);
+    return was && !intent_get(x->after, &was->id) ? was : NULL;
+}
+
+void draft_firewalls_warn(const struct agent *a, struct draft *d)
+{
+    struct comparison x = {.before = a->intent, .after = d->after};
+    for (const struct op *op = d->change->ops; op < d->change->ops + d->change->ops_n; op++) {
+        const struct object *is = op->object;
+        yield();
+        if (op->type != OP_PUT || !((K(FIREWALL) | K(OVERLAY) | K(PORT)) & 1u << is->kind))
+            continue;
+        const struct object *was = predecessor(&x, is);
+        if (is->kind == KIND_FIREWALL)
+            compare_rules(&x, was, is);
+        else if (was)
+            compare_guests(&x, was, is);
+    }
+    /* A warning that does not fit into the list would need consent. */
+    for (enum sort s = 0; s < SORTS && d->warnings.n < ERRS_MAX; s++) {
+        if (!x.opened[s].n)
+            continue;
+        struct err *w = errs_add(&d->warnings);
+        err_set(w, ERR_CONFIRM_NEEDED, what("%s %s", texts[s].what, words_text(&x.opened[s])),
+            texts[s].why, fix("%s", texts[s].fix));
+        err_detail(w, DETAIL_ADVISORY);
+    }
+}

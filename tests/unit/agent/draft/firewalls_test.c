@@ -1,0 +1,96 @@
+/* firewalls_test.c: a change that opens a firewall entirely is warned of, and needs no consent. */
+#include "agent_cluster.h"
+
+#define FIREWALL(name, spec) "{'kind':'firewall','name':'" name "','spec':{" spec "}}"
+#define WWW(spec) FIREWALL("www", spec)
+#define PORT(name, spec) "{'kind':'port','name':'" name "','nodes':'n2','spec':{" spec "}}"
+#define OVERLAY(spec) "{'kind':'overlay','name':'web','nodes':'all','spec':{" spec "}}"
+#define IN "'in':[{'tcp':443}]"
+#define OUT "'out':[{'tcp':5432}]"
+
+#define PASS_IN "all inbound traffic will pass firewall "
+#define PASS_OUT "all outbound traffic will pass firewall "
+#define LOSE_IN "inbound traffic will no longer be filtered for "
+#define LOSE_OUT "outbound traffic will no longer be filtered for "
+
+/* clang-format off */
+static const char *const objects[] = {
+    "{'kind':'nic','name':'eth1','nodes':'all','spec':{'address':"
+        "{'n1':'192.0.2.1/24','n2':'192.0.2.2/24','n3':'192.0.2.3/24'}}}",
+    "{'kind':'switch','name':'lan','nodes':'all'}",
+    WWW(IN "," OUT), FIREWALL("ssh", "'in':[{'tcp':22}]"), FIREWALL("open", "'in':[{}],'out':[{}]"),
+    FIREWALL("six", "'in':[{'from':'::/0'}]"),
+    OVERLAY("'underlay':'eth1','firewall':'ssh'"),
+    PORT("own", "'switch':'lan','firewall':'www'"), PORT("heir", "'switch':'web'"),
+    PORT("both", "'switch':'web','firewall':'six'"), PORT("bare", "'switch':'lan'"),
+};
+
+static const struct {
+    const char *docs, *warnings;
+} rows[] = {
+    {WWW(IN), PASS_OUT "www;"},
+    {"{'op':'set','kind':'firewall','name':'www','spec':{'out':null}}", PASS_OUT "www;"},
+    {WWW(IN ",'out':[{'to':'any'}]"), PASS_OUT "www;"},
+    {WWW("'in':[{'tcp':443},{}]," OUT), PASS_IN "www;"},
+    {WWW("'in':[{'from':'0.0.0.0/0'}]," OUT), PASS_IN "www;"},
+    {WWW("'in':[{'tcp':'any'},{'udp':'1-65535'}]," OUT), PASS_IN "www;"},
+    {FIREWALL("six", "'in':[{}]"), PASS_IN "six;"},
+    {FIREWALL("new", "'in':[{}]") "," WWW("'in':[{}]"), PASS_IN "new, firewall www;" PASS_OUT "www;"},
+    {PORT("own", "'switch':'lan'"), LOSE_IN "port n2/own;" LOSE_OUT "port n2/own;"},
+    {PORT("own", "'switch':'lan','firewall':'ssh'"), LOSE_OUT "port n2/own;"},
+    {PORT("own", "'switch':'lan','firewall':['www','open']"), LOSE_IN "port n2/own;" LOSE_OUT "port n2/own;"},
+    {PORT("heir", "'switch':'lan'"), LOSE_IN "port n2/heir;"},
+    {"{'op':'delete','kind':'port','name':'own','node':'n2'},"
+        "{'op':'create','kind':'port','name':'own','nodes':'n2','spec':{'switch':'lan','firewall':'ssh'}}",
+        LOSE_OUT "port n2/own;"},
+    {OVERLAY("'underlay':'eth1'"), LOSE_IN "overlay web;"},
+
+    {WWW(IN ",'out':[{'to':'none'}]"), ""},
+    {WWW(OUT), ""},
+    {WWW("'in':[{'tcp':'any','icmp':true},{'from':'10.0.0.0/8'}]," OUT), ""},
+    {FIREWALL("new", IN), ""},
+    {FIREWALL("open", "'in':[{},{'tcp':1}]"), ""},
+    {PORT("heir", "'switch':'web','owner':'shop'"), ""},
+    {PORT("both", "'switch':'web'"), ""},
+    {PORT("bare", "'switch':'lan','firewall':'open'"), ""},
+    {PORT("new", "'switch':'lan'"), ""},
+    {"{'op':'delete','kind':'port','name':'own','node':'n2'}", ""},
+};
+/* clang-format on */
+
+static void expect_warnings(const char *method, const char *docs, const char *expected)
+{
+    struct buf found = BUF_INIT;
+    char *params = mem_printf("{'docs':[%s]}", docs);
+    const struct value *list = value_get(does(0, method, params), "warnings");
+    for (size_t i = 0; i < list->n; i++)
+        if (strstr(value_get_text(list->v[i], "what"), "bound traffic"))
+            buf_printf(&found, "%s;", value_get_text(list->v[i], "what"));
+    if (strcmp(buf_cstr(&found), expected) != 0)
+        fail_msg("%s: \"%s\" instead of \"%s\"", docs, buf_cstr(&found), expected);
+    buf_done(&found);
+    free(params);
+}
+
+static void test_opening_is_warned_of(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(objects); i++) {
+        char *params = mem_printf("{'yes':true,'docs':[%s]}", objects[i]);
+        does(0, "change.apply", params);
+        free(params);
+        pass(300);
+    }
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++)
+        expect_warnings("change.plan", rows[i].docs, rows[i].warnings);
+    expect_warnings("change.apply", WWW(IN), PASS_OUT "www;"); /* without `yes` */
+    expect_warnings("change.apply", WWW("'in':[{'tcp':80}]"), "");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_opening_is_warned_of, open_cluster, close_all),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
