@@ -8,6 +8,7 @@
 #include "agent/cluster/maintenance.h"
 #include "agent/cluster/members.h"
 #include "agent/health/tunnel_inner.h"
+#include "agent/status/health.h"
 #include "base/mem.h"
 #include "intent/kinds/static_entries.h"
 
@@ -232,6 +233,21 @@ static void mesh_refresh(
         exceptions_prune(a, m->tunnels.v[i]);
 }
 
+/* An edit that lowers the overlay's MTU to this node's lowers that of the other ends, too. Their
+ * next keepalives show whether it has. */
+static void forget_larger_mtus(struct agent *a, struct mesh *m, const struct object *overlay)
+{
+    const struct value *mtu = value_get(overlay->spec, "mtu");
+    if (!value_is(mtu, VALUE_INT) || mtu->i != m->transport.mtu)
+        return;
+    for (struct tunnel_end *e = m->ends.v; e < VEC_END(&m->ends); e++)
+        if (e->measures.unlike && e->measures.mtu > m->transport.mtu) {
+            end_reconfigured(m, e);
+            a->tunnels->generation++;
+            health_changed(a);
+        }
+}
+
 void mesh_join(struct agent *a, struct tunnel *t, const struct object *overlay,
     const struct transport *transport, struct map *names)
 {
@@ -241,6 +257,8 @@ void mesh_join(struct agent *a, struct tunnel *t, const struct object *overlay,
     if (!was || !ID_EQ(revision, &t->revision) || t->config != a->tunnels->config ||
         !has_transport(was, transport))
         m = mesh_of(a, overlay, transport, was, names);
+    if (was && !ID_EQ(revision, &t->revision))
+        forget_larger_mtus(a, m, overlay);
     t->revision = *revision;
     t->config = a->tunnels->config;
     if (m->config != a->tunnels->config)

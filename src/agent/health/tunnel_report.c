@@ -10,6 +10,7 @@
 #include "agent/requests/remedies.h"
 #include "agent/status/health.h"
 #include "base/name.h"
+#include "intent/kinds/advice.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/encryption.h"
 #include "schema/action.h"
@@ -302,14 +303,17 @@ static void tell_mtu(
 {
     const struct object *o = intent_get(intent_in_effect(a), &t->overlay);
     unsigned least = t->mesh->transport.mtu < e->mtu->mtu ? t->mesh->transport.mtu : e->mtu->mtu;
-    const char *name = name_of(a, e);
+    bool is_here = least == t->mesh->transport.mtu;
+    unsigned needed = (is_here ? e->mtu->mtu : t->mesh->transport.mtu) + t->mesh->overhead;
+    const char *name = name_of(a, e), *smaller = is_here ? a->node : name;
     err_set(ret, ERR_FIELD_RANGE,
         what("MTU mismatch: %u on this node, %u on %s", (unsigned)t->mesh->transport.mtu,
             (unsigned)e->mtu->mtu, name),
         why("frames of more than %u bytes are dropped", least),
-        offer(fix("give the underlay interface the same MTU on all nodes, or lower the overlay's "
-                  "MTU to %u",
-                  least),
+        offer(fix("raise the MTU of the underlay interface on %s to %u, or lower that of the "
+                  "overlay and of all its guests to %u",
+                  smaller, needed, least),
+            o ? advice_underlay_mtu(intent_in_effect(a), o, smaller, needed) : NULL,
             o ? action_set("match-overlay-mtu", o, "mtu", value_int(least)) : NULL));
 }
 

@@ -44,6 +44,38 @@ struct value *advice_endpoint_addresses(
     return all;
 }
 
+enum { LOWER_LINKS_MAX = 4 }; /* a switch on stacked VLANs on a NIC; also ends a loop */
+
+static struct value *raise_link_mtu(const struct intent *in, struct end e, unsigned mtu)
+{
+    for (int depth = 0; e.under && strcmp(e.under, "lo") != 0 && depth < LOWER_LINKS_MAX; depth++) {
+        const struct object *by = intent_find(in, KIND_VLAN, e.under, e.node, NULL);
+        e.on_vlan = by != NULL;
+        by = end_carrier(in, &e);
+        if (!by || by->kind == KIND_NIC)
+            return action_field(action_document("raise-endpoint-mtu", "set", KIND_NIC,
+                                    by ? by->name : e.under, e.node),
+                "mtu", value_int(mtu));
+        uint64_t own = object_uint(by, "mtu", e.node);
+        if (by->kind == KIND_BOND && own < mtu)
+            return action_set("raise-endpoint-mtu", TARGET_OF(in, by), "mtu", value_int(mtu));
+        if ((by->kind != KIND_VLAN && by->kind != KIND_SWITCH) || (own && own < mtu))
+            return NULL;
+        e.under = object_text(by, by->kind == KIND_VLAN ? "parent" : "uplink", e.node);
+    }
+    return NULL;
+}
+
+struct value *advice_underlay_mtu(
+    const struct intent *in, const struct object *overlay, const char *node, unsigned mtu)
+{
+    struct ends ends;
+    ends_of_node(in, overlay, node, &ends);
+    struct value *action = ends.n && mtu <= UINT16_MAX ? raise_link_mtu(in, ends.v[0], mtu) : NULL;
+    ends_done(&ends);
+    return action;
+}
+
 /* A mesh has one VLAN or underlay for all its ends, each at the first static address there. */
 static bool make_mesh(struct object *o)
 {

@@ -10,6 +10,11 @@
 struct value *advice_endpoint_addresses(
     const struct intent *in, const struct end *const *ends, size_t n);
 
+/* Raises the MTU of the NIC or bond below the overlay's endpoint on a node, so that the underlay
+ * has `mtu`. */
+struct value *advice_underlay_mtu(
+    const struct intent *in, const struct object *overlay, const char *node, unsigned mtu);
+
 /* Creates the overlay as a mesh, which may share its endpoints with other overlays. `keep_vni`:
  * whether its VNI is free. */
 struct value *advice_mesh(const struct object *overlay, bool keep_vni);
