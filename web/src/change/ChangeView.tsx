@@ -8,9 +8,10 @@ import { State } from "../ui/State";
 import { baseFor } from "./bases";
 import { Consent } from "./Consent";
 import { Diff } from "./Diff";
-import { closeDraft, draft, isRead, readDraft, reading, updateDraft, yamlShown } from "./draft";
+import { closeDraft, draft, isRead, kinds, readDraft, reading, updateDraft, yamlShown } from "./draft";
 import { chooseFiles, dropZone } from "./files";
 import { Form } from "./Form";
+import { gapsOf } from "./gaps";
 import { Action, Check, Text } from "./inputs";
 import { isBlank, Missing } from "./Missing";
 import { Outdated } from "./Outdated";
@@ -87,8 +88,16 @@ function Heading() {
 export function ChangeView() {
   const { text, message, bases } = draft.value;
   const { docs, problem } = reading.value;
-  const review = useReview("change.apply", draftParams());
+  const review = useReview("change.apply", draftParams(), gapsOf(docs, kinds.value));
   const columns = useRef<HTMLDivElement>(null);
+  const foot = useRef<HTMLDivElement>(null);
+  // The form's Next button stays above this bar, whose height depends on how it wraps.
+  useEffect(() => {
+    const [bar, style] = [foot.current!, columns.current!.style];
+    const observer = new ResizeObserver(() => style.setProperty("--foot", `${bar.offsetHeight}px`));
+    observer.observe(bar);
+    return () => observer.disconnect();
+  }, []);
   useEffect(() => {
     if (watching.value) void readDraft();
   }, [watching.value]);
@@ -125,7 +134,7 @@ export function ChangeView() {
         {yamlShown.value && <YamlEditor errors={mistakes} />}
         <PlanPanel review={review} mistakes={mistakes} />
       </div>
-      <div class="foot">
+      <div class="foot" ref={foot}>
         <Text
           label="Reason"
           hint="optional, for the history"

@@ -2,31 +2,27 @@
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
 import type { Json, Spec } from "../api/types";
-import { capital } from "../model/format";
-import { forwardText, ruleText } from "../model/tenants";
-import { Icon } from "../ui/Icon";
 import {
   Control,
   errorsAt,
   hasCheckboxes,
   isCheckbox,
+  labelOf,
   pointerOf,
   type ControlProps,
   type FieldProps,
 } from "./controls";
 import { nextAddress } from "./documents";
-import { editDraft, reveal } from "./draft";
+import { editDraft } from "./draft";
 import { Mistake } from "./Mistake";
-import type { Field } from "./types";
-import { isMap, listOf, textOf, valueAt } from "./values";
-
-export const labelOf = ({ label, name, unit }: Field) =>
-  capital(label ?? name) + (unit ? ` (${unit === "us" ? "µs" : unit})` : "");
+import { Prose } from "./Prose";
+import { OutboundPolicy, Rows } from "./Rows";
+import { isMap, textOf, valueAt } from "./values";
 
 /** The first error of the field, or else its help. */
 export function Help({ scope, field, path, id }: ControlProps) {
   const [error] = errorsAt(scope.errors, pointerOf(scope, path));
-  const commas = field.list && !field.fields && !hasCheckboxes(field) && " Separate several with commas.";
+  const hasCommas = (field.list || field.map) && !field.fields && !hasCheckboxes(field);
   return (
     <div id={id + "-help"}>
       {error ? (
@@ -38,97 +34,11 @@ export function Help({ scope, field, path, id }: ControlProps) {
       ) : (
         field.help && (
           <p class="hint">
-            {capital(field.help)}.{commas}
+            <Prose text={field.help + (hasCommas ? ". Separate several with commas" : "")} />
           </p>
         )
       )}
     </div>
-  );
-}
-
-interface RadiosProps {
-  label: string;
-  options: string[];
-  value: number;
-  onChange: (index: number) => void;
-}
-
-export function Radios({ label, options, value, onChange }: RadiosProps) {
-  const id = useId();
-  return (
-    <div role="radiogroup" aria-labelledby={id}>
-      <div class="label" id={id}>
-        {label}
-      </div>
-      <div class="checks">
-        {options.map((option, i) => (
-          <label class="ck">
-            <input type="radio" name={id} checked={i === value} onChange={() => onChange(i)} />
-            {option}
-          </label>
-        ))}
-      </div>
-    </div>
-  );
-}
-
-/** What a row means, where its empty fields have a meaning too. */
-const SUMMARIES: Record<string, (row: Spec, spec: Spec) => string> = {
-  "firewall.in": (rule) => `Allows ${ruleText(rule, "in")}.`,
-  "firewall.out": (rule) => `Allows ${ruleText(rule, "out")}.`,
-  "router.forwards": (forward, router) =>
-    `${capital(forwardText(forward, router))} goes to ${textOf(forward.to) || "…"}.`,
-};
-
-function Rows({ scope, field, path, id }: ControlProps) {
-  const value = valueAt(scope.doc, path);
-  const noun = (field.label ?? field.name).replace(/s( and .*)?$/, "");
-  const rows = listOf(value);
-  const { doc } = scope;
-  const parts = field.fields!.map((part) => (part.type === "bool" ? { default: false, ...part } : part));
-  const summary = SUMMARIES[`${textOf(doc.kind)}.${field.name}`];
-  function add() {
-    editDraft(scope.index, path, [...rows, {}]);
-    reveal(pointerOf(scope, [...path, rows.length]));
-  }
-  return (
-    <>
-      {rows.map((row, i) => {
-        const node = textOf(valueAt(row, ["node"]));
-        return (
-          <div class="row">
-            {parts.map((part) => (
-              <div title={part.help} class={part.type}>
-                <small>{labelOf(part)}</small>
-                <Control
-                  id={id}
-                  scope={node ? { ...scope, nodes: [node] } : scope}
-                  field={part}
-                  path={[...path, ...(isMap(value) ? [] : [i]), part.name]}
-                  label={`${labelOf(part)} of ${noun} ${i + 1}`}
-                />
-              </div>
-            ))}
-            <button
-              class="btn quiet"
-              aria-label={`Remove ${noun} ${i + 1}`}
-              onClick={() => editDraft(scope.index, rows[1] ? [...path, i] : path)}
-            >
-              <Icon name="x" />
-            </button>
-            {summary && isMap(row) && <p>{summary(row, isMap(doc.spec) ? doc.spec : {})}</p>}
-          </div>
-        );
-      })}
-      <button class="btn sm" onClick={add}>
-        Add {noun}
-      </button>
-      {(rows[0] ? parts : []).map((part) => (
-        <p class="hint">
-          {labelOf(part)}: {part.help}.
-        </p>
-      ))}
-    </>
   );
 }
 
@@ -179,7 +89,8 @@ function usePerNode({ scope, field, path }: FieldProps): [boolean, ComponentChil
   function toggle() {
     const each = (shared: Json) => Object.fromEntries(scope.nodes.map((node) => [node, shared]));
     setPreferred(!on);
-    editDraft(scope.index, path, isMap(value) ? Object.values(value)[0] : value ? each(value) : undefined);
+    const toggled = isMap(value) ? Object.values(value)[0] : value ? each(value) : undefined;
+    editDraft(scope.index, path, toggled ?? (field.required ? "" : undefined));
   }
   const button = field.per_node && (on || several) && (
     <button class="btn sm quiet" onClick={toggle}>
@@ -196,6 +107,13 @@ export function FormField(props: FieldProps & Pick<ControlProps, "follow">) {
   const [perNode, toggle] = usePerNode(props);
   const note = field.immutable && props.scope.exists ? "fixed at creation" : field.required && "required";
   const inline = isCheckbox(field) && !perNode;
+  if (props.scope.doc.kind === "firewall" && field.name === "out")
+    return (
+      <div class="f">
+        <OutboundPolicy {...props} id={id} />
+        <Help {...props} field={{ ...field, help: undefined }} id={id} />
+      </div>
+    );
   const Label = perNode || field.fields || hasCheckboxes(field) ? "span" : "label";
   return (
     <div class="f">

@@ -2,27 +2,29 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Json, Problem } from "../api/types";
-import { network, nodes } from "../live/cluster";
+import { nodes } from "../live/cluster";
 import { capital } from "../model/format";
 import { groupBy } from "../model/network";
 import { baseFor } from "./bases";
 import { errorsAt, pointerOf, type Scope } from "./controls";
-import { nodesOf, referencesTo } from "./documents";
-import { draft, editDraft, focusRequest, kinds, reading } from "./draft";
-import { FormField, Radios } from "./Field";
+import { nodesOf } from "./documents";
+import { draft, editDraft, focusRequest, reading } from "./draft";
+import { FormField } from "./Field";
+import { followName } from "./follow";
+import { Radios } from "./inputs";
 import { NodesField } from "./NodesField";
 import type { Choice, Doc, Field, Kind } from "./types";
-import { textOf, valueAt } from "./values";
+import { valueAt } from "./values";
 
 interface Props {
   scope: Scope;
   kind: Kind;
 }
 
-const INTERFACE_NAME = "also the interface's name on the hosts; at most 15 characters";
+const INTERFACE_NAME = "up to 63 characters; with at most 15 it is also the interface's name on the hosts";
 const NAME_HELP: Record<string, string> = {
-  firewall: "at most 15 characters",
-  router: "guests are called PORT.NAME.internal; at most 15 characters",
+  firewall: "up to 63 characters",
+  router: "up to 63 characters; guests are called PORT.NAME.internal",
 };
 const RENAME: Field = {
   name: "to",
@@ -42,12 +44,12 @@ function Member({ scope, kind, name, required }: Props & { name: string; require
   return <FormField scope={scope} field={required ? { ...field, required } : field} path={pathTo(name)} />;
 }
 
-/** The value with which an option's first field begins. */
-function initialValue(field?: Field): Json | undefined {
+/** The value with which an option's first field begins. While it is empty, the form is incomplete. */
+function initialValue(field?: Field): Json {
   if (!field) return "all";
   if (field.type === "bool") return true;
   const key = field.fields?.find(({ type }) => type === "node")?.name;
-  return key && [0, 1].map((i) => (nodes.value[i] ? { [key]: nodes.value[i].name } : {}));
+  return key ? [0, 1].map((i) => (nodes.value[i] ? { [key]: nodes.value[i].name } : {})) : "";
 }
 
 function Alternatives({ scope, kind, choice }: Props & { choice: Choice }) {
@@ -64,8 +66,7 @@ function Alternatives({ scope, kind, choice }: Props & { choice: Choice }) {
     for (const name of namesIn(choice))
       if (!options[to]!.fields.includes(name) && valueAt(doc, pathTo(name)) !== undefined)
         editDraft(index, pathTo(name));
-    const value = first && !isSet(doc, first) && initialValue(fieldOf(kind, first));
-    if (value) editDraft(index, pathTo(first), value);
+    if (first && !isSet(doc, first)) editDraft(index, pathTo(first), initialValue(fieldOf(kind, first)));
     setLast(to);
   }
   const isImplied = (name: string) => name === fields[0] && valueAt(doc, pathTo(name)) === true;
@@ -117,12 +118,7 @@ function Name({ scope, kind }: Props) {
         required: true,
         help: kind.interface ? (NAME_HELP[kind.name] ?? INTERFACE_NAME) : undefined,
       };
-  function follow() {
-    const name = textOf(reading.value.docs[scope.index]?.name);
-    const exists = scope.nodes.some((node) => network.value.find(name, node));
-    const references = exists ? [] : referencesTo({ kind: kind.name, name }, reading.value.docs, kinds.value);
-    return (to: Json) => references.forEach(({ index, path }) => editDraft(index, path, to));
-  }
+  const follow = isNic ? undefined : () => followName(scope.index, kind.name);
   return <FormField {...{ scope, field, follow }} path={["name"]} />;
 }
 

@@ -19,12 +19,26 @@ import {
   titleOfDoc,
 } from "./draft";
 import { Fields } from "./Fields";
+import { GUIDES, openGuide } from "./guide";
 import type { Doc } from "./types";
 import { textOf } from "./values";
 
 function Kinds() {
   return (
     <div class="kinds">
+      {!reading.value.docs[0] && (
+        <>
+          <h3>Guided: a network for guests</h3>
+          <div class="buttons">
+            {GUIDES.map(({ button, note, steps }) => (
+              <button class="btn" title={note} onClick={() => openGuide(steps)}>
+                {button}
+              </button>
+            ))}
+          </div>
+          <h3>A single object</h3>
+        </>
+      )}
       {kinds.value
         .filter((kind) => !kind.managed)
         .map(({ name, label, help }) => (
@@ -78,7 +92,7 @@ function Document({ index, doc, errors }: { index: number; doc: Doc; errors: Pro
       ) : (
         <p class="mute">This document has no form. Choose Show YAML to edit it.</p>
       )}
-      <div class="doc-actions">
+      <div class={next ? "doc-actions has-next" : "doc-actions"}>
         <button class="btn quiet" onClick={remove}>
           <Icon name="x" />
           Remove from this change

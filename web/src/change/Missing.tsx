@@ -2,6 +2,7 @@
 import type { Problem } from "../api/types";
 import { capital } from "../model/format";
 import { kindOf, reading, reveal, titleOfDoc } from "./draft";
+import { rowNoun } from "./Rows";
 import { textOf, valueAt } from "./values";
 
 export function isBlank({ code, at = "" }: Problem) {
@@ -10,10 +11,15 @@ export function isBlank({ code, at = "" }: Problem) {
 }
 
 function describe({ at = "", what }: Problem) {
-  const [, , index, member, name] = at.split("/");
+  const [, , index, member, name, row = ""] = at.split("/");
   const doc = reading.value.docs[Number(index)];
+  const field = kindOf(doc?.kind)?.fields.find((each) => each.name === name);
   const label =
-    member === "spec" ? kindOf(doc?.kind)?.fields.find((each) => each.name === name)?.label : member;
+    member !== "spec"
+      ? member
+      : field?.fields && /^\d+$/.test(row)
+        ? `${rowNoun(field)} ${+row + 1}`
+        : field?.label;
   return capital(doc && label ? `${label} of ${titleOfDoc(doc)}` : what);
 }
 

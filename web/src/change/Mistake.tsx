@@ -1,16 +1,9 @@
 // The error of a field, with a valid value if one is known. The plan shows its advice and actions.
 import type { Json, Problem } from "../api/types";
-import { objects } from "../live/cluster";
+import { network } from "../live/cluster";
 import { Shape } from "../ui/State";
 import { reading } from "./draft";
-import { valueAt } from "./values";
-
-const TAG_MAX = 4094;
-
-function nextFreeTag(after: number) {
-  const taken = new Set([...objects.value, ...reading.value.docs].map(({ spec }) => valueAt(spec, ["tag"])));
-  for (let tag = after + 1; tag <= TAG_MAX; tag++) if (!taken.has(tag)) return tag;
-}
+import { unusedTag } from "./proposals";
 
 interface Props {
   problem: Problem;
@@ -19,7 +12,9 @@ interface Props {
 }
 
 export function Mistake({ problem: { code, what, why }, value, onMend }: Props) {
-  const free = code === "vlan-tag-taken" && nextFreeTag(Number(value));
+  const free =
+    code === "vlan-tag-taken" &&
+    unusedTag(Number(value) + 1, { network: network.value, docs: reading.value.docs });
   return (
     <p class="msg">
       <Shape of="stop" />

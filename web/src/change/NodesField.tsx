@@ -4,7 +4,8 @@ import { nodes } from "../live/cluster";
 import { Checkboxes, TextInput, type Scope } from "./controls";
 import { isSelector } from "./documents";
 import { editDraft } from "./draft";
-import { Help, Radios } from "./Field";
+import { Help } from "./Field";
+import { Radios } from "./inputs";
 import type { Field, Kind } from "./types";
 import { isMap, valueAt } from "./values";
 

@@ -1,9 +1,11 @@
 // The interfaces and objects that a field can refer to, and what a user should know before choosing one.
+import type { Json } from "../api/types";
 import { health, network } from "../live/cluster";
 import { addressesOn } from "../model/describe";
 import { compareNames, joined, someOf } from "../model/format";
 import { groupBy, type Item } from "../model/network";
 import { isHealthy } from "../model/states";
+import { guestsOf, overlaysOf } from "../model/tenants";
 import { referencesTo } from "./documents";
 import { kinds, reading } from "./draft";
 import type { Doc, Field } from "./types";
@@ -99,4 +101,19 @@ export function candidatesOf({ refers = [] }: Field, doc: Doc, nodes: string[]):
   return all
     .filter(({ kind, name }) => kind === "nic" || kind !== doc.kind || name !== doc.name)
     .sort((a, b) => refers.indexOf(a.kind) - refers.indexOf(b.kind) || compareNames(a.name, b.name));
+}
+
+/** The ports in the overlays of a router, also those that the draft adds. */
+export function guestsOfRouter({ name, op }: Doc): Candidate[] {
+  const router = op === "create" ? undefined : network.value.routerOrFirewall(textOf(name));
+  const overlays = router ? overlaysOf(network.value, router) : [];
+  const draftedWith = (field: string, names: Json[]) =>
+    reading.value.docs.filter((doc) => doc.name && names.includes(textOf(valueAt(doc, ["spec", field]))));
+  const overlayNames = [...overlays, ...draftedWith("router", name ? [name] : [])].map((each) => each.name!);
+  const notes = new Map(draftedWith("switch", overlayNames).map((doc) => [textOf(doc.name), "new"]));
+  for (const port of overlays.flatMap((overlay) => guestsOf(network.value, overlay)))
+    notes.set(port.name, joined([port.spec.owner, port.addresses?.[0], someOf(port.on)], " · "));
+  return [...notes]
+    .map(([name, note]) => ({ name, kind: "port", note }))
+    .sort((a, b) => compareNames(a.name, b.name));
 }

@@ -4,7 +4,8 @@ import type { Json, Problem } from "../api/types";
 import { nodes as clusterNodes } from "../live/cluster";
 import { capital, joined } from "../model/format";
 import { groupBy } from "../model/network";
-import { candidatesOf, type Candidate } from "./candidates";
+import { candidatesOf, guestsOfRouter, type Candidate } from "./candidates";
+import { targetParts } from "./documents";
 import { editDraft, focused, kindOf } from "./draft";
 import type { Doc, Field } from "./types";
 import { listOf, textOf, valueAt, valueOf, type Path } from "./values";
@@ -40,11 +41,14 @@ const PLACEHOLDERS: Record<string, string> = {
   mac: "e.g. 52:54:00:12:34:56",
   vlans: "e.g. 10, 20-30",
   nodes: "e.g. rack=a",
-  ports: "e.g. 80, 90-99",
+  ports: "e.g. https, 90-99",
   peer: "any",
   target: "e.g. vm1:22",
 };
 const [OTHER, NONE] = ["*", "-"];
+
+export const labelOf = ({ label, name, unit }: Field) =>
+  capital(label ?? name) + (unit ? ` (${unit === "us" ? "µs" : unit})` : "");
 
 export const pointerOf = (scope: Scope, path: Path) => ["/docs", scope.index, ...path].join("/");
 
@@ -68,9 +72,9 @@ function attributes({ scope, path, id, label }: ControlProps) {
   };
 }
 
-/** A required member of the document stays in place while it is empty. */
+/** A required member of the document or of its spec stays in place while it is empty. */
 function store({ scope, field, path }: FieldProps, text: string) {
-  const value = valueOf(field, text) ?? (field.required && path.length === 1 ? "" : undefined);
+  const value = valueOf(field, text) ?? (field.required && path.length <= 2 ? "" : undefined);
   editDraft(scope.index, path, value);
   return value;
 }
@@ -79,8 +83,14 @@ function placeholderOf(field: Field) {
   if (field.default != null) return textOf(field.default);
   if (field.map) return "name=value, …";
   if (field.type === "integer" && field.required) return `${field.min}–${field.max}`;
-  return PLACEHOLDERS[field.type];
+  return field.unit === "Mbit/s" ? "e.g. 100 or 1G" : PLACEHOLDERS[field.type];
 }
+
+/** Other numbers can be written with letters, as in "https" or "1G", which a phone's number pad lacks. */
+const isPlainNumber = ({ type, list, unit, name }: Field) =>
+  type === "integer" && !list && !unit && name !== "tcp" && name !== "udp";
+
+const isFreeText = ({ name }: Field) => name === "description" || name === "comment";
 
 export function TextInput(props: ControlProps & { list?: string }) {
   // While it has the focus it shows the text as typed, not as the value is spelled.
@@ -93,10 +103,11 @@ export function TextInput(props: ControlProps & { list?: string }) {
       value={typed ?? textOf(valueAt(props.scope.doc, props.path))}
       list={props.list}
       placeholder={placeholderOf(props.field)}
-      inputMode={props.field.type === "integer" && !props.field.list ? "numeric" : undefined}
+      inputMode={isPlainNumber(props.field) ? "numeric" : undefined}
       autocomplete="off"
       autocapitalize="off"
-      spellcheck={false}
+      spellcheck={isFreeText(props.field)}
+      dir={isFreeText(props.field) ? "auto" : undefined}
       onFocus={() => {
         common.onFocus();
         follower.notify = props.follow?.();
@@ -128,6 +139,22 @@ function Peers(props: ControlProps) {
           .map(({ name, kind }) => (
             <option value={[...complete, name].join(", ")}>{kind}</option>
           ))}
+      </datalist>
+    </>
+  );
+}
+
+/** The router's ports are suggested, each with the TCP or UDP port that is typed so far. */
+function Target(props: ControlProps) {
+  const id = useId();
+  const { suffix } = targetParts(textOf(valueAt(props.scope.doc, props.path)));
+  return (
+    <>
+      <TextInput {...props} list={id} />
+      <datalist id={id}>
+        {guestsOfRouter(props.scope.doc).map(({ name, note }) => (
+          <option value={name + suffix}>{note}</option>
+        ))}
       </datalist>
     </>
   );
@@ -269,6 +296,7 @@ export function Control(props: ControlProps) {
   if (isCheckbox(field)) return <Checkbox {...props} />;
   if (field.type === "bool") return <Select {...props} options={["true", "false"]} />;
   if (field.type === "peer") return <Peers {...props} />;
+  if (field.type === "target") return <Target {...props} />;
   if (field.type === "node" && field.list) return <OrderedNodes {...props} />;
   if (hasCheckboxes(field)) {
     const options = field.choices?.map((name) => ({ name, note: "" }));

@@ -21,21 +21,33 @@ export function nodesOf(doc: Doc, nodes: Pick<NodeStatus, "name" | "labels">[]) 
   return (chosen[0] ? chosen : nodes).map(({ name }) => name);
 }
 
+/** "vm1" and ":22" of a forward's target. */
+export function targetParts(target: string) {
+  const [, guest = target, suffix = ""] = /^([^:]*|\[.*\])(:[\w-]*)$/.exec(target) ?? [];
+  return { guest, suffix };
+}
+
+const refersOf = ({ type, refers }: Field) => (type === "target" ? ["port"] : refers);
+
 function referencesIn(field: Field, value: Json | undefined, path: Path): [Field, Path][] {
   if (Array.isArray(value)) return value.flatMap((item, i) => referencesIn(field, item, [...path, i]));
-  if (!isMap(value)) return field.refers && value != null ? [[field, path]] : [];
+  if (!isMap(value)) return refersOf(field) && value != null ? [[field, path]] : [];
   return Object.entries(value).flatMap(([key, member]) =>
     referencesIn(field.fields?.find(({ name }) => name === key) ?? field, member, [...path, key]),
   );
 }
 
-/** Where `docs` refer to an object: the index of each document, and the path in it. */
+/** Where `docs` refer to an object: the index of each document, the path in it, and what follows the name. */
 export const referencesTo = (target: { kind: string; name: string }, docs: Doc[], kinds: Kind[]) =>
   docs.flatMap((doc, index) => {
     const fields = kinds.find(({ name }) => name === doc.kind)?.fields;
-    return referencesIn({ name: "spec", type: "struct", fields }, doc.spec, ["spec"])
-      .filter(([field, path]) => field.refers!.includes(target.kind) && valueAt(doc, path) === target.name)
-      .map(([, path]) => ({ index, path }));
+    return referencesIn({ name: "spec", type: "struct", fields }, doc.spec, ["spec"]).flatMap(
+      ([field, path]) => {
+        const text = textOf(valueAt(doc, path));
+        const { guest, suffix } = field.type === "target" ? targetParts(text) : { guest: text, suffix: "" };
+        return refersOf(field)!.includes(target.kind) && guest === target.name ? { index, path, suffix } : [];
+      },
+    );
   });
 
 /** RFC 7396. */

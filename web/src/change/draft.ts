@@ -5,6 +5,7 @@ import { call, problemOf } from "../api/client";
 import type { Json, Problem } from "../api/types";
 import type { Base } from "./bases";
 import { appendText, editText } from "./edit";
+import { withBlankMarked } from "./gaps";
 import type { Doc, Kind, Lines } from "./types";
 import { textOf, withValue, type Path } from "./values";
 
@@ -18,7 +19,7 @@ export interface Draft {
   provisional?: boolean;
   /** The text as New or Edit opened it. While it is unchanged, there is no work to lose. */
   opened?: string;
-  /** The first-run guide's explanation for each kind. */
+  /** The guide's explanation for each kind. */
   guide?: Record<string, string>;
   /** The draft that was last applied or discarded, in case it is wanted again. */
   previous?: Draft;
@@ -119,7 +120,8 @@ export function editDraft(index: number, path: Path, value?: Json) {
   void enqueue(() => {
     const { docs, problem } = reading.value;
     if (problem || !docs[index]) return;
-    const edited = withValue(docs[index], path, value) as Doc | undefined;
+    const changed = withValue(docs[index], path, value) as Doc | undefined;
+    const edited = changed && withBlankMarked(changed, path);
     const text = editText(draft.value.text, docs, index, edited, path);
     batch(() => {
       reading.value = { text, docs: withValue(docs, [index], edited) as Doc[] };

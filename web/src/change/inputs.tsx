@@ -1,6 +1,6 @@
 // Small controls that the views which write have in common.
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useId, useState } from "preact/hooks";
 import { canWrite } from "../live/connection";
 import { Icon } from "../ui/Icon";
 
@@ -31,6 +31,32 @@ export function Check({ label, value, onChange, disabled }: Control<boolean> & {
       <input type="checkbox" checked={!!value} disabled={disabled} onChange={() => onChange(!value)} />
       {label}
     </label>
+  );
+}
+
+interface RadiosProps {
+  label: string;
+  options: string[];
+  value: number;
+  onChange: (index: number) => void;
+}
+
+export function Radios({ label, options, value, onChange }: RadiosProps) {
+  const id = useId();
+  return (
+    <div role="radiogroup" aria-labelledby={id}>
+      <div class="label" id={id}>
+        {label}
+      </div>
+      <div class="checks">
+        {options.map((option, i) => (
+          <label class="ck">
+            <input type="radio" name={id} checked={i === value} onChange={() => onChange(i)} />
+            {option}
+          </label>
+        ))}
+      </div>
+    </div>
   );
 }
 

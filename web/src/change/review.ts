@@ -5,6 +5,7 @@ import type { Problem } from "../api/types";
 import type { Override } from "../fix/advice";
 import { canWrite } from "../live/connection";
 import { useQuery } from "../live/query";
+import { errorsAt } from "./controls";
 import { changesAnything, errorsOf, mayLockOut, vmsOf } from "./plan";
 import { apply } from "./rollout";
 import type { Plan, Request } from "./types";
@@ -12,8 +13,11 @@ import type { Plan, Request } from "./types";
 /** These take no dry_run. */
 const UNPLANNED = ["node.rename", "cluster.leave"];
 
-/** Without `params` there is nothing to plan yet. */
-export function useReview(method: Request["method"], params?: object) {
+/**
+ * Without `params` there is nothing to plan yet. `gaps` are missing values, which the agent may not miss.
+ * They withhold the plan, and take the place of its errors about the same values.
+ */
+export function useReview(method: Request["method"], params?: object, gaps: Problem[] = []) {
   const overrides = useSignal<Partial<Record<Override, true>>>({});
   const countdown = useSignal<boolean>();
   const seconds = useSignal("60");
@@ -28,7 +32,8 @@ export function useReview(method: Request["method"], params?: object) {
   const refused = refusal.value?.key === key ? refusal.value?.problem : undefined;
   // A refusal means that the plan in sight is out of date.
   const replan = { on: ["change", "member"], everyMs: refused ? 5000 : 15_000 };
-  const { data: plan, problem } = useQuery<Plan>(isApply ? "change.plan" : method, dry, replan);
+  const { data, problem } = useQuery<Plan>(isApply ? "change.plan" : method, dry, replan);
+  const plan = gaps[0] ? undefined : data;
 
   const canCount = method.startsWith("change.");
   const mustCount = !!plan && mayLockOut(plan);
@@ -52,8 +57,10 @@ export function useReview(method: Request["method"], params?: object) {
     busy.value = false;
   }
 
-  const errors = errorsOf(problem ?? refused);
-  const checking = !!dry && !plan && !problem;
+  const reported = errorsOf(problem ?? refused);
+  const covered = gaps.flatMap(({ at }) => errorsAt(reported, at!));
+  const errors = [...gaps, ...reported.filter((error) => !covered.includes(error))];
+  const checking = !!dry && !data && !problem;
   return {
     plan,
     errors,

@@ -3,6 +3,7 @@ import { call } from "../api/client";
 import type { FixAction } from "../api/types";
 import { closeDialog, showProblem } from "../change/dialog";
 import { Action } from "../change/inputs";
+import { Prose } from "../change/Prose";
 import { useQuery } from "../live/query";
 import { Callout } from "../ui/Callout";
 import { Dialog } from "../ui/Dialog";
@@ -49,7 +50,9 @@ export function Explain({ kind, field }: { kind?: string; field?: string }) {
       {(chosen[0] ? chosen : all).map(({ name, label, help, takes }) => (
         <div>
           <b>{label}</b> <code>{name}</code>
-          <p>{help}</p>
+          <p>
+            <Prose text={help} />
+          </p>
           {takes && <p class="mute">Accepts: {takes}</p>}
         </div>
       ))}

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import type { Spec } from "../../src/api/types";
 import type { Lab } from "./harness/lab";
-import { eventually } from "./harness/page";
+import { DESKTOP, eventually } from "./harness/page";
 import { story } from "./harness/story";
 import { userOf } from "./harness/user";
 
@@ -22,7 +22,10 @@ story(
       await user.field("Name").clear();
       await page.keyboard.type("eth10"); // passes the name of a NIC
       await user.fill({ "Parent interface": "eth2" });
+      await user.fill({ Name: "eth2" }); // the parent must not follow from here
+      await user.field("VLAN tag").focus();
       await user.fill({ Name: "tenant" });
+      await eventually(async () => assert.match(await user.yaml(), /name: tenant.*parent: eth2/s));
       await user.click("Next: switch lan");
       assert.equal(await user.field("Uplink").inputValue(), "tenant");
       await user.click("Discard");
@@ -34,16 +37,24 @@ story(
       await user.click("Discard");
     },
 
-    async "the guide leads to guests that reach each other"({ user, lab }) {
+    async "the guide leads to guests that reach each other"({ user, page, lab }) {
       await user.open("Overview");
       await user.click("Use a NIC");
-      await user.see("Uplink of switch vmbr0");
+      assert.equal(await user.field("Uplink").inputValue(), "eth2");
       await user.offers("Uplink", /^eth0 — management/);
       await user.offers("Uplink", /^eth2 — free/);
       await lab.lab("cut", "n2", "eth1");
       await user.offers("Uplink", /^eth1 — down on n2/);
       await user.fill({ Name: "lan", Uplink: "eth2" });
       await user.inspect("guide");
+      await page.setViewportSize({ width: 1366, height: 600 });
+      await page.evaluate("scrollTo(0, 0)");
+      const [next, bar] = [
+        await user.button(/^Next/).boundingBox(),
+        await page.locator(".foot").boundingBox(),
+      ];
+      assert.ok(next!.y + next!.height <= bar!.y, "the Apply bar covers Next");
+      await page.setViewportSize(DESKTOP);
       await user.click("Next: port vm1");
       await user.fill({ "Port type": "veth" });
       await user.add("port", { Name: "vm2", Nodes: ["n2"], Switch: "lan", "Port type": "veth" });
@@ -59,7 +70,19 @@ story(
       await user.click("Change");
       await user.add("switch", { Name: "dmz", "IP configuration": "DHCP" });
       await eventually(async () => assert.match(await user.yaml(), /dhcp: true/));
-      await user.fill({ "IP configuration": "Static", "IP addresses on n1": "10.7.0.1/24" });
+      for (const [option, label, missing] of [
+        ["From a pool", "Address pools", "Address pools of switch dmz"],
+        ["Static", "IP addresses on n1", "IP addresses of switch dmz"],
+      ] as const) {
+        await user.fill({ "IP configuration": option });
+        await user.see(missing);
+        await user.fill({ [label]: "10.7.0.9/24" });
+        await user.button(missing).waitFor({ state: "detached" });
+        await user.fill({ [label]: "" });
+        await user.see(missing);
+        assert.ok(await user.button(/^Apply/).isDisabled());
+      }
+      await user.fill({ "IP addresses on n1": "10.7.0.1/24" });
       await user.click("Number the other nodes consecutively");
       await user.fill({ Nodes: ["n2"], "Spanning tree": true, "Multicast snooping": false });
       await user.apply("Apply to 1 node");
@@ -122,6 +145,21 @@ story(
       await eventually(async () =>
         assert.match(await lab.exec("n1", "ip", "-d", "link", "show", "vm3"), /veth/),
       );
+    },
+
+    async "a forward's target is offered, and follows its port"({ user, page }) {
+      await user.click("Change");
+      await user.click("Use a router");
+      await page.getByText("Exit settings").click();
+      await user.click("Add port forward");
+      await user.fill({ "TCP port of port forward 1": "2222", "Target of port forward 1": ":22" });
+      const offered = page.locator(".row datalist option[value$=':22']");
+      await user.fill({ "Target of port forward 1": (await offered.getAttribute("value"))! });
+      await user.click(/^Port vm/);
+      await user.fill({ Name: "shop" });
+      await user.click("Router tenant1");
+      assert.equal(await user.field("Target of port forward 1").inputValue(), "shop:22");
+      await user.click("Discard");
     },
 
     async "the forms of the other kinds, with all their fields"({ user, page }) {

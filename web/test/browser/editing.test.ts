@@ -185,6 +185,32 @@ story(
       await user.see(/^tenant on n1/, page.locator(".lanes .on"));
     },
 
+    async "a firewall is opened only on purpose, and with a warning"({ user, page, lab }) {
+      await lab.apply("n1", "{kind: firewall, name: www, spec: {in: [{tcp: 443}], out: [{tcp: 5432}]}}");
+      await user.open("Tenants");
+      await page.locator(".tabs").getByRole("link", { name: "Firewalls" }).click();
+      await user.click("Edit");
+      await user.click("Add inbound rule");
+      await user.see("Inbound rule 2 of firewall www");
+      await user.fill({ "Sources of inbound rule 2": "any" });
+      await user.see("all inbound traffic will pass firewall www");
+      await user.fill({ "Sources of inbound rule 2": "" });
+      await user.see("Inbound rule 2 of firewall www");
+      assert.ok(await user.button(/^Apply/).isDisabled());
+      await user.fill({ "TCP ports of inbound rule 2": "22", "Outbound policy": "Allow all" });
+      await user.see("all outbound traffic will pass firewall www");
+      await user.fill({ "Outbound policy": "Allow by rules" });
+      await user.see("Allows TCP 5432 to anywhere.");
+      await user.inspect("form-firewall-policy");
+      await user.click("Remove outbound rule 1");
+      await page.getByRole("radio", { name: "Block all", checked: true }).waitFor();
+      await user.apply(/^Apply/);
+      assert.deepEqual(await specOf(lab, "firewall", "www"), {
+        in: [{ tcp: [443] }, { tcp: [22] }],
+        out: [{ to: ["none"] }],
+      });
+    },
+
     async "a link asks for its session once, so that no answer overtakes another"({ user, page, lab }) {
       const asked: string[] = [];
       const link = await lab.link("n2");

@@ -54,7 +54,7 @@ story(
       await user.click("New firewall");
       await user.fill({ Name: "https" });
       await user.click("Add inbound rule");
-      await user.see("Allows all protocols from anywhere.");
+      await user.see("Incomplete");
       await page.keyboard.type("80, 443");
       await user.see("Allows TCP 80, 443 from anywhere.");
       await user.click("Add inbound rule");

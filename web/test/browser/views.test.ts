@@ -156,7 +156,7 @@ await test("Tenants: a trace shows its steps, and a rule in the form says what i
   await show(page, "tenants?list=Firewalls");
   await button(page, "Create the first firewall").click();
   await button(page, "Add inbound rule").click();
-  await says(page.locator(".row"), "Allows all protocols from anywhere.");
+  await says(page.locator(".row"), "Incomplete");
   await page.getByLabel("TCP ports of inbound rule 1").fill("80, 443");
   await page.getByLabel("ICMP of inbound rule 1").check();
   await page.getByLabel("Sources of inbound rule 1").fill("red");
