@@ -8,6 +8,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "schema/respell.h"
 
 /* --- usage ----------------------------------------------------------------------------------- */
 
@@ -100,6 +101,10 @@ static void add_remarks(const struct command *c, const struct field *f, struct b
         sep = ", ";
     } else if (f->flags & (FIELD_LIST | FIELD_MAP)) {
         buf_printf(b, "%smay be repeated", sep);
+        sep = ", ";
+    }
+    if (respell_examples(f)) {
+        buf_printf(b, "%s%s", sep[0] == ',' ? "; also " : " (also ", respell_examples(f));
         sep = ", ";
     }
     if (sep[0] == ',')

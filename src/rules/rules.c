@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "rules/table.h"
+#include "schema/annotation.h"
 
 /* --- what was found --- */
 
@@ -36,6 +37,8 @@ struct err *rule_refuse(struct rules *r, const char *field, enum err_code code, 
 struct err *rule_warn(struct rules *r, const char *field, enum err_code code, const char *what_,
     const char *why_, const struct fix *fix_)
 {
+    if (r->s->before && !r->s->blamed && edit_only_annotates(r->s->before, r->s->after))
+        return NULL; /* it was given when the settings were made */
     return finding_add(r, true, field, code, what_, why_, fix_);
 }
 

@@ -1,7 +1,10 @@
 /* annotation.c: see annotation.h. */
 #include "schema/annotation.h"
 
+#include <string.h>
+
 #include "schema/fields.h"
+#include "schema/object.h"
 
 const char GROUP_ANNOTATIONS[] = "Description and labels";
 const char LABEL_COMMENT[] = "comment";
@@ -64,4 +67,15 @@ bool settings_equal(const struct field *fields, const struct value *a, const str
 bool settings_are_empty(const struct field *fields, const struct value *map)
 {
     return settings_equal(fields, map, &(const struct value){.type = VALUE_MAP});
+}
+
+bool edit_only_annotates(const struct object *before, const struct object *after)
+{
+    const struct field *fields = after ? schema_kinds[after->kind].fields : NULL;
+    if (!after || !before)
+        return fields == nic_fields && after->spec->n > 0 &&
+               settings_are_empty(fields, after->spec);
+    return !value_equal(before->spec, after->spec) &&
+           settings_equal(fields, before->spec, after->spec) &&
+           strcmp(before->name, after->name) == 0 && nodes_equal(&before->nodes, &after->nodes);
 }

@@ -21,4 +21,9 @@ bool settings_equal(const struct field *fields, const struct value *a, const str
 /* Whether a spec or entry has annotations at most. */
 bool settings_are_empty(const struct field *fields, const struct value *map);
 
+struct object;
+/* Whether an edit changes annotations and nothing else. Either object may be NULL. A new nic object
+ * without settings counts, because its interface was there before. */
+bool edit_only_annotates(const struct object *before, const struct object *after);
+
 #endif

@@ -10,12 +10,15 @@
 #include "base/map.h"
 #include "base/utf8.h"
 #include "schema/action.h"
+#include "schema/address_range.h"
 #include "schema/annotation.h"
 #include "schema/fields.h"
 #include "schema/schema_walk.h"
 
 /* A mesh may list each of its nodes (NODES_MAX of object.h); nothing else comes near. */
 enum { ENTRIES_MAX = 10000 };
+/* In one object: what both directions of the largest firewall can hold. */
+enum { RANGE_PREFIXES_IN_ALL_MAX = 32768 };
 
 /* A value as a sentence can show it: short, on one line. */
 const char *check_shown(const struct value *v, struct shown *ret)
@@ -68,10 +71,8 @@ struct value *check_wrong_type(struct check *c, const struct field *f, const str
 
 /* --- shapes ----------------------------------------------------------------------------------- */
 
-static struct value *check_struct(struct check *c, const struct field *f, const struct value *v)
+static struct value *check_members(struct check *c, const struct field *f, const struct value *v)
 {
-    if (v->type != VALUE_MAP)
-        return check_wrong_type(c, f, v);
     int before = c->first;
     const struct field *outer = c->inside;
     c->first = 0;
@@ -89,6 +90,32 @@ static struct value *check_struct(struct check *c, const struct field *f, const 
     }
     if (before != 0)
         c->first = before;
+    return out;
+}
+
+/* A copy with its members' names in lower case. A name that is there twice stays, as unknown. */
+static struct value *entry_in_lower_case(const struct field *f, const struct value *v)
+{
+    struct value *map = value_map();
+    for (size_t i = 0; i < v->n; i++) {
+        const struct field *m = entry_member(f, v->keys[i]);
+        bool is_free = m && !value_get(v, m->name) && !value_get(map, m->name);
+        value_append(map, is_free ? m->name : v->keys[i], value_clone(v->v[i]));
+    }
+    return map;
+}
+
+/* A text must name a protocol. YAML splits [tcp=22,from=web] at the comma, and the two halves
+ * would allow much more than the whole. */
+static struct value *check_struct(struct check *c, const struct field *f, const struct value *v)
+{
+    struct value *map = v->type == VALUE_MAP    ? entry_in_lower_case(f, v)
+                        : v->type == VALUE_TEXT ? entry_from_text(f, v->s)
+                                                : NULL;
+    bool has_protocol = value_get(map, "tcp") || value_get(map, "udp") || value_get(map, "icmp");
+    struct value *out = v->type == VALUE_MAP || has_protocol ? check_members(c, f, map)
+                                                             : check_wrong_type(c, f, v);
+    value_free(map);
     return out;
 }
 
@@ -121,29 +148,56 @@ static bool check_new_in_list(
     return false;
 }
 
+/* Adds the prefixes of an address range to the list. false: the value is no such range. */
+static bool check_address_range(struct check *c, const struct field *f, const struct value *v,
+    struct map *seen, struct value *list)
+{
+    struct range_prefixes prefixes;
+    const char *reason;
+    char text[PREFIX_TEXT];
+    if (f->type != F_PEER || v->type != VALUE_TEXT)
+        return false;
+    if (!address_range_parse(v->s, &prefixes, &reason)) {
+        if (reason)
+            check_refuse(c, f, ERR_FIELD_RANGE, what("%s cannot be %s", f->name, SHOWN(v)), reason,
+                "use a subnet, or a range such as 10.0.0.5-10.0.0.20");
+        return reason != NULL;
+    }
+    c->range_prefixes += prefixes.n;
+    if (c->range_prefixes > RANGE_PREFIXES_IN_ALL_MAX) {
+        check_refuse(c, f, ERR_LIMIT, what("%s has too many address ranges", f->name),
+            "each range is stored as up to 64 prefixes", "use subnets, or a second firewall");
+        return true;
+    }
+    for (size_t i = 0; i < prefixes.n; i++)
+        if (!map_set_str(seen, prefix_format(&prefixes.v[i], text), seen))
+            value_add(list, value_text(text));
+    return true;
+}
+
 static struct value *check_items(struct check *c, const struct field *f, const struct value *v)
 {
     struct value *list = value_list();
-    if (v->type != VALUE_LIST) {
-        struct value *one = check_one(c, f, v);
-        if (one)
-            value_add(list, one);
-        return list;
-    }
-    if (!check_entries(c, f, v))
+    bool is_list = v->type == VALUE_LIST;
+    if (is_list && !check_entries(c, f, v))
         return list;
     struct map seen = MAP_INIT;
-    for (size_t i = 0; i < v->n; i++) {
+    for (size_t i = 0; i < (is_list ? v->n : 1); i++) {
+        const struct value *item = is_list ? v->v[i] : v;
         size_t here = c->at.n;
-        buf_printf(&c->at, "/%zu", i);
-        struct value *one = check_one(c, f, v->v[i]);
-        if (one && check_new_in_list(c, f, &seen, one))
+        if (is_list)
+            buf_printf(&c->at, "/%zu", i);
+        struct value *one = check_address_range(c, f, item, &seen, list) ? NULL
+                                                                         : check_one(c, f, item);
+        if (one && (!is_list || check_new_in_list(c, f, &seen, one)))
             value_add(list, one);
         else
             value_free(one);
         c->at.n = here;
     }
     map_done(&seen);
+    if (list->n > ENTRIES_MAX) /* with the prefixes of ranges */
+        check_entries(c, f, list);
     return list;
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "schema/respell.h"
 #include "schema/schema_walk.h"
 
 /* --- types in words --- */
@@ -112,6 +113,13 @@ void schema_type_text(const struct field *f, struct buf *ret)
         buf_add_str(ret, "; one value for all nodes, or a map with a value per node");
 }
 
+static void type_and_spellings(const struct field *f, struct buf *ret)
+{
+    schema_type_text(f, ret);
+    if (respell_examples(f))
+        buf_printf(ret, "; also written as %s", respell_examples(f));
+}
+
 /* "required, immutable": what the flags mean to who writes a document. */
 static void flags_text(const struct field *f, struct buf *ret)
 {
@@ -146,14 +154,19 @@ static void explain_field(const char *path, const struct field *f, struct buf *r
     flags_text(f, &flags);
     buf_printf(ret, "%s: %s\n", path, f->help);
     explain_line(ret, "type", buf_cstr(&type));
+    explain_line(ret, "also", respell_examples(f));
     explain_line(ret, "default", f->otherwise);
     explain_line(ret, "rules", buf_cstr(&flags));
     explain_line(ret, "kernel", f->acts);
     for (const struct field *m = f->fields; m && m->name; m++) {
         buf_clear(&type);
-        schema_type_text(m, &type);
+        type_and_spellings(m, &type);
         buf_printf(ret, "  %s.%s: %s\n    %s\n", f->name, m->name, m->help, buf_cstr(&type));
     }
+    buf_clear(&type);
+    if (field_is_protocol(f))
+        service_names_text(&type);
+    explain_line(ret, "services", buf_cstr(&type));
     buf_done(&type);
     buf_done(&flags);
 }
@@ -251,7 +264,7 @@ static void markdown_row(const char *prefix, const struct field *f, struct buf *
     struct buf text = BUF_INIT;
     buf_printf(ret, "| `%s%s` | ", prefix, f->name);
     cell(ret, f->help);
-    schema_type_text(f, &text);
+    type_and_spellings(f, &text);
     cell(ret, buf_cstr(&text));
     if (f->otherwise)
         buf_printf(ret, "`%s`", f->otherwise);

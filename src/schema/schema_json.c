@@ -2,6 +2,7 @@
  * before it gets here. It accepts what schema_check accepts, as far as a row alone can say. */
 #include <string.h>
 
+#include "schema/respell.h"
 #include "schema/schema_walk.h"
 
 static const char mac_pattern[] = "^[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){5}$";
@@ -93,13 +94,39 @@ static struct value *text_of(const struct field *f)
 
 static struct value *fields_of(const struct field *fields);
 
+/* Also a text: a service name, or a number with a unit. */
+static struct value *number_of(const struct field *f)
+{
+    struct value *v = integer_of(f);
+    if (!respell_examples(f))
+        return v;
+    struct value *types = value_set(v, "type", value_list());
+    value_add(types, value_text("integer"));
+    value_add(types, value_text("string"));
+    value_set_text(v, "pattern",
+        field_is_protocol(f) ? "^[A-Za-z][A-Za-z0-9-]*$" : "^[0-9]+(\\.[0-9]+)? *[A-Za-zµμ/]+$");
+    return v;
+}
+
+/* A rule or forward may be a text. */
+static struct value *entry_of(const struct field *f)
+{
+    struct value *v = fields_of(f->fields);
+    if (!respell_examples(f))
+        return v;
+    struct value *types = value_set(v, "type", value_list());
+    value_add(types, value_text("object"));
+    value_add(types, value_text("string"));
+    return v;
+}
+
 /* A list of types instead of anyOf, which would nest deeper than VALUE_DEPTH_MAX. */
 static struct value *ports_of(const struct field *f, bool or_list)
 {
     struct value *v = integer_of(f), *types = value_set(v, "type", value_list());
     value_add(types, value_text("integer"));
     value_add(types, value_text("string"));
-    value_set_text(v, "pattern", "^([0-9]+(-[0-9]+)?|any)$");
+    value_set_text(v, "pattern", "^([0-9]+([-:][0-9]+)?|[A-Za-z][A-Za-z0-9-]*)$");
     if (or_list) {
         value_add(types, value_text("array"));
         value_set(v, "items", ports_of(f, false));
@@ -115,7 +142,7 @@ static struct value *element_of(const struct field *f)
     case F_BOOL:
         return type_of("boolean");
     case F_UINT:
-        return integer_of(f);
+        return number_of(f);
     case F_TEXT:
         return text_of(f);
     case F_ENUM:
@@ -123,7 +150,7 @@ static struct value *element_of(const struct field *f)
     case F_MAC:
         return pattern_of(mac_pattern);
     case F_IP:
-        return ip_of();
+        return field_is_guest_address(f) ? pattern_of("^[0-9A-Fa-f:.]+(/[0-9.]+)?$") : ip_of();
     case F_PREFIX:
     case F_NET:
         return pattern_of(prefix_pattern);
@@ -137,7 +164,7 @@ static struct value *element_of(const struct field *f)
     case F_VNI: /* auto or a pool */
         return any_of(integer_of(f), pattern_of("^[A-Za-z][A-Za-z0-9._/-]{0,62}$"));
     case F_MTU:
-        return any_of(integer_of(f), enum_of(autos));
+        return any_of(number_of(f), enum_of(autos));
     case F_VLANS: {
         struct value *one = any_of(integer_of(f), pattern_of(range_pattern));
         return any_of(value_clone(one), list_of(one));
@@ -145,14 +172,16 @@ static struct value *element_of(const struct field *f)
     case F_PORTS:
         return ports_of(f, true);
     case F_PEER:
-        return pattern_of("^([0-9A-Fa-f:.]+(/[0-9.]+)?|[A-Za-z][A-Za-z0-9._-]{0,62})$");
+        return pattern_of(
+            "^([0-9A-Fa-f:.]+(/[0-9.]+| *- *[0-9A-Fa-f:.]+)?|[A-Za-z][A-Za-z0-9._-]{0,62})$");
     case F_TARGET:
-        return pattern_of("^([0-9A-Fa-f:.]+|\\[[0-9A-Fa-f:.]+\\]:[0-9]+|"
-                          "[A-Za-z][A-Za-z0-9._-]{0,62}(:[0-9]+)?)$");
+        return pattern_of("^([0-9A-Fa-f:.]+|([0-9.]+|\\[[0-9A-Fa-f:.]+\\]):[A-Za-z0-9-]+|"
+                          "[A-Za-z][A-Za-z0-9._-]{0,62}(:[A-Za-z0-9-]+)?)$");
     case F_RANGE:
-        return any_of(integer_of(f), pattern_of(range_pattern));
+        return any_of(integer_of(f),
+            pattern_of(respell_examples(f) ? "^[0-9]+([-:][0-9]+)?$" : range_pattern));
     case F_STRUCT:
-        return fields_of(f->fields);
+        return entry_of(f);
     case F_HOP:
         return pattern_of(hop_pattern);
     case F_TABLE:

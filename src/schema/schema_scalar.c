@@ -19,6 +19,7 @@
 #include "schema/annotation.h"
 #include "schema/hop.h"
 #include "schema/pool.h"
+#include "schema/respell.h"
 #include "schema/schema_walk.h"
 #include "schema/target.h"
 
@@ -201,10 +202,27 @@ static const char *ip_is_no_host(const struct ip *a)
                : NULL;
 }
 
+/* 10.1.0.0/24 would mean the whole subnet to its author. */
+static struct value *check_guest_prefix(
+    struct check *c, const struct field *f, const struct prefix *p)
+{
+    char text[PREFIX_TEXT];
+    const struct prefix net = prefix_network(p);
+    if (ip_is_no_host(&p->ip) || (p->len + 2U <= ip_bits(&p->ip) && prefix_cmp(&net, p) == 0))
+        return check_refuse(c, f, ERR_FIELD_RANGE,
+            what("%s %s is not a host address", f->name, prefix_format(p, text)),
+            ip_is_no_host(&p->ip) ? ip_is_no_host(&p->ip) : "it is the address of a whole subnet",
+            "use a single unicast address of the guest");
+    return value_text(c->keeps_lengths ? prefix_format(p, text) : ip_format(&p->ip, text));
+}
+
 static struct value *check_ip(struct check *c, const struct field *f, const struct value *v)
 {
     struct ip a;
+    struct prefix p;
     char text[IP_TEXT];
+    if (v->type == VALUE_TEXT && field_is_guest_address(f) && prefix_parse(v->s, &p) == 0)
+        return check_guest_prefix(c, f, &p);
     if (v->type != VALUE_TEXT || ip_parse(v->s, &a) < 0)
         return check_wrong_type(c, f, v);
     const char *reason = ip_is_no_host(&a);
@@ -551,7 +569,8 @@ static struct value *check_ports(struct check *c, const struct field *f, const s
         if (!port_range_of(items[i], &ranges[i]))
             return check_refuse(c, f, ERR_FIELD_RANGE,
                 what("%s cannot contain %s", f->name, SHOWN(items[i])),
-                why("an entry is a port from 1 to 65535, a range such as 8000-8100, or any%s",
+                why("an entry is a port from 1 to 65535, a range such as 8000-8100, a service name "
+                    "such as https, or any%s",
                     check_spelling(f, items[i])),
                 "correct the entry");
     return ranges_join(ranges, n);
@@ -615,7 +634,9 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
     if (v->type == VALUE_TEXT && field_is_annotation(f) && !(f->flags & FIELD_MAP))
         return check_annotation(c, f, v);
     struct value *bare = v->type == VALUE_TEXT && f->type != F_TEXT ? text_trim(v) : NULL;
-    struct value *out = by_type[f->type](c, f, bare ? bare : v);
+    struct value *usual = respell(f, bare ? bare : v);
+    struct value *out = by_type[f->type](c, f, usual ? usual : bare ? bare : v);
+    value_free(usual);
     value_free(bare);
     return out;
 }

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "schema/quantity.h"
+#include "schema/respell.h"
 #include "schema/schema_walk.h"
 
 static bool is_digit(char c)
@@ -60,8 +62,25 @@ static const char *address_spelling(const char *s)
     return strchr(s, ' ') || strchr(s, ',') ? "; write several addresses as a list: [A, B]" : "";
 }
 
-const char *check_spelling(const struct field *f, const struct value *v)
+static const char *quantity_spelling(const struct field *f, const char *s, struct err_text *ret)
 {
+    const char *reason, *number = number_spelling(s);
+    if (field_is_protocol(f) && has_between(s, ":-"))
+        return "; a forward has one outside port, and the guest's port follows the target, as in "
+               "vm1:80";
+    if (field_is_protocol(f))
+        return *number ? number : ", or a service name such as https";
+    if (!quantity_parse(f, s, &(int64_t){0}, &reason) && reason)
+        return err_text_format(ret, "; %s", reason);
+    if (*number || !quantity_examples(f))
+        return number;
+    return err_text_format(ret, ", or a value with a unit such as %s", quantity_examples(f));
+}
+
+const char *check_spelling_text(const struct field *f, const struct value *v, struct err_text *ret)
+{
+    if (f->type == F_UINT && field_is_protocol(f) && v->type == VALUE_LIST)
+        return "; write one forward for each port";
     if (f->type == F_MAC && v->type == VALUE_INT)
         return "; some parsers read digits with colons as a number, so quote the address";
     if (v->type != VALUE_TEXT)
@@ -71,10 +90,13 @@ const char *check_spelling(const struct field *f, const struct value *v)
     case F_PORTS:
         if (strchr(v->s, ','))
             return "; write several values as a list: [A, B]";
+        if (f->type == F_PORTS && has_between(v->s, ":"))
+            return "; FIRST:LAST is a range, with the lower port first";
         return number_spelling(v->s);
     case F_UINT:
-    case F_VNI:
     case F_MTU:
+        return quantity_spelling(f, v->s, ret);
+    case F_VNI:
     case F_RANGE:
     case F_TABLE:
         return number_spelling(v->s);

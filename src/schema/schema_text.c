@@ -5,9 +5,11 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/mem.h"
 #include "schema/annotation.h"
+#include "schema/respell.h"
 #include "schema/schema_walk.h"
 
 /* The closing quote of the text that begins at `s`; NULL: there is none. Within the quotes, a
@@ -106,38 +108,106 @@ static bool takes_list(const struct field *f)
     return f->flags & FIELD_LIST || f->type == F_VLANS || f->type == F_PORTS;
 }
 
-/* node=n1,vlan=storage, or tcp=80,443,icmp,from=web: a piece without a key sets the switch of that
- * name, or continues the last list. NULL when it can do neither. */
-static struct value *struct_from_text(const struct field *f, char *text)
+const struct field *entry_member(const struct field *f, const char *name)
 {
-    struct value *map = value_map();
-    const struct field *last = NULL;
-    for (char *piece; (piece = piece_next(&text, ",", true));) {
-        char *equals = strchr(piece, '=');
-        if (equals)
-            *equals = 0;
-        const struct field *m = schema_field(f->fields, piece);
-        if (equals && field_is_annotation(m) && !unquote(equals + 1)) {
-            value_free(map);
-            return NULL;
-        }
-        if (equals) {
-            last = m && takes_list(m) ? m : NULL;
-            if (last && !equals[1]) /* not "unset": that would widen a firewall rule */
-                value_set(map, piece, value_list());
-            else
-                entry_add(map, piece, equals + 1, last != NULL);
-        } else if (m && (m->type == F_BOOL || m->type == F_PORTS)) {
-            entry_add(map, piece, m->type == F_BOOL ? "true" : "any", false);
-            last = NULL;
-        } else if (last) {
-            entry_add(map, last->name, piece, true);
-        } else {
-            value_free(map);
-            return NULL;
-        }
+    for (const struct field *m = f->fields; m->name; m++)
+        if (strcasecmp(m->name, name) == 0)
+            return m;
+    return NULL;
+}
+
+struct typed_entry {
+    const struct field *field;
+    struct value *map;
+    const struct field *last; /* the list that a piece without a key continues; NULL: none */
+    struct value *ports;      /* that wait for their protocol: the 80 of 80,443/tcp */
+};
+
+/* KEY=VALUE */
+static bool entry_add_pair(struct typed_entry *x, const char *key, char *text)
+{
+    const struct field *m = entry_member(x->field, key);
+    if (field_is_annotation(m) && !unquote(text))
+        return false;
+    x->last = m && takes_list(m) ? m : NULL;
+    if (x->last && !*text) /* not "unset": that would widen a firewall rule */
+        value_set(x->map, m->name, value_list());
+    else
+        entry_add(x->map, m ? m->name : key, text, x->last != NULL);
+    return true;
+}
+
+/* A second port of a forward makes a list, which is refused rather than replacing the first. */
+static void entry_add_port(struct typed_entry *x, const struct field *m, const char *port)
+{
+    struct value *former = value_get(x->map, m->name);
+    if (value_is(former, VALUE_TEXT)) {
+        former = value_clone(former);
+        value_add(value_set(x->map, m->name, value_list()), former);
     }
-    return map;
+    entry_add(x->map, m->name, port, takes_list(m) || former);
+}
+
+/* 443/tcp or tcp/443. false: the piece is neither, and is unchanged. */
+static bool entry_add_slashed(struct typed_entry *x, char *piece)
+{
+    char *slash = strchr(piece, '/');
+    if (!slash || slash == piece || !slash[1])
+        return false;
+    *slash = 0;
+    const struct field *after = entry_member(x->field, slash + 1);
+    const struct field *m = after ? after : entry_member(x->field, piece);
+    if (!m || !field_is_protocol(m) || (!after && x->ports->n > 0)) {
+        *slash = '/';
+        return false;
+    }
+    for (size_t i = 0; i < x->ports->n; i++)
+        entry_add_port(x, m, x->ports->v[i]->s);
+    entry_add_port(x, m, after ? piece : slash + 1);
+    value_free(x->ports);
+    x->ports = value_list();
+    x->last = !after && takes_list(m) ? m : NULL;
+    return true;
+}
+
+/* A piece without a key sets the switch of that name, continues the last list, or is a port. */
+static bool entry_add_piece(struct typed_entry *x, char *piece)
+{
+    char *equals = strchr(piece, '=');
+    const struct field *m = entry_member(x->field, piece);
+    if (equals) {
+        *equals = 0;
+        return x->ports->n == 0 && entry_add_pair(x, piece, equals + 1);
+    }
+    if (m && (m->type == F_BOOL || m->type == F_PORTS)) {
+        entry_add(x->map, m->name, m->type == F_BOOL ? "true" : "any", false);
+        x->last = NULL;
+        return x->ports->n == 0;
+    }
+    if (entry_add_slashed(x, piece))
+        return true;
+    if (x->last)
+        entry_add(x->map, x->last->name, piece, true);
+    else
+        value_add(x->ports, value_text(piece));
+    return true;
+}
+
+/* node=n1,vlan=storage, or tcp=80,443,icmp,from=web, or 80,443/tcp */
+struct value *entry_from_text(const struct field *f, const char *text)
+{
+    char *copy = mem_strdup(text), *rest = copy, *piece;
+    struct typed_entry x = {.field = f, .map = value_map(), .ports = value_list()};
+    bool good = true;
+    while (good && (piece = piece_next(&rest, ",", true)))
+        good = entry_add_piece(&x, piece);
+    if (!good || x.ports->n > 0) {
+        value_free(x.map);
+        x.map = NULL;
+    }
+    value_free(x.ports);
+    free(copy);
+    return x.map;
 }
 
 /* Several are separated by ";". */
@@ -146,7 +216,7 @@ static struct value *structs_from_text(const struct field *f, const char *text)
     char *copy = mem_strdup(text), *rest = copy, *piece;
     struct value *list = value_list();
     while (list && (piece = piece_next(&rest, ";", true))) {
-        struct value *one = struct_from_text(f, piece);
+        struct value *one = entry_from_text(f, piece);
         if (one) {
             value_add(list, one);
         } else {
@@ -244,7 +314,7 @@ static int field_set(const struct kind_info *kind, struct value *spec, const str
     struct value *raw, struct err *e)
 {
     struct errs errs = {0};
-    struct check c = {.kind = kind, .errs = &errs};
+    struct check c = {.kind = kind, .errs = &errs, .keeps_lengths = true};
     buf_printf(&c.at, "/spec");
     value_pointer_add(&c.at, f->name);
     struct value *v = check_field(&c, f, raw);

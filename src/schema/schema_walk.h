@@ -11,7 +11,9 @@ struct check {
     const struct field *inside; /* the F_STRUCT field whose members are walked, or NULL */
     struct buf at;              /* JSON pointer */
     struct errs *errs;
-    int first; /* the first error's code, 0 */
+    int first;             /* the first error's code, 0 */
+    size_t range_prefixes; /* that address ranges have become so far */
+    bool keeps_lengths;    /* of guests' addresses, for the agent to compare with the subnet */
 };
 
 /* Adds an error at the place where the walk stands. */
@@ -25,7 +27,8 @@ struct value *check_wrong_type(struct check *c, const struct field *f, const str
 
 /* Why a program or person may have spelled a value so that it is not the field's: "; 012 is octal
  * to some programs", to end a sentence with; "" when nothing is known. */
-const char *check_spelling(const struct field *f, const struct value *v);
+const char *check_spelling_text(const struct field *f, const struct value *v, struct err_text *ret);
+#define check_spelling(f, v) check_spelling_text(f, v, &(struct err_text){{0}})
 
 /* A value as a sentence can show it: short, on one line. */
 enum { SHOWN_MAX = 64 };
@@ -44,6 +47,12 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
 struct value *check_field(struct check *c, const struct field *f, const struct value *v);
 /* The normal form of a whole map; never NULL, c->first says whether it is good. */
 struct value *check_fields(struct check *c, const struct field *fields, const struct value *spec);
+
+/* One entry of a list of maps, as after a flag: tcp=22,from=web. NULL: the text lacks that shape.
+ */
+struct value *entry_from_text(const struct field *f, const char *text);
+/* The member of a F_STRUCT field, by its name in any case; NULL: none. */
+const struct field *entry_member(const struct field *f, const char *name);
 
 /* What one element of a field takes: "an integer from 1 to 4094". Appended to ret. */
 void schema_element_text(const struct field *f, struct buf *ret);

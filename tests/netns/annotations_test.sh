@@ -16,7 +16,7 @@ karctl apply -f - --yes >/dev/null <<'END' || exit 1
  {kind: port, name: vm1, spec: {switch: lan, type: veth}},
  {kind: overlay, name: red, spec: {underlay: eth2}},
  {kind: nic, name: eth3, spec: {mtu: 1400}},
- {kind: route, name: far, spec: {to: 10.20.0.0/16, via: 192.0.2.254}},
+ {kind: route, name: far, spec: {to: 10.20.0.0/16, type: blackhole}},
  {kind: rule, name: second, spec: {priority: 1000, table: 100}},
  {kind: firewall, name: web, spec: {in: [{tcp: 80}]}}]
 END
@@ -33,7 +33,7 @@ for object in switch/lan port/vm1 overlay/red firewall/web nic/eth3 route/far ru
     kind=${object%/*} name=${object#*/}
     check "$kind: the edit has no plan and no warning" \
         "$(karctl "$kind" set "$name" --description "$text" --label env=prod --dry-run -o json |
-            gojq -c '[.nodes[].plan[]?, .warnings[]?]')" "[]"
+            gojq -c '[.nodes[].operations[], .warnings[]?]')" "[]"
     karctl "$kind" set "$name" --description "$text" --label env=prod,tier=web >/dev/null
     check "$kind: it needs no consent" $? 0
     check_has "$kind: show has the description" "$(karctl "$kind" show "$name")" "$text"
@@ -44,6 +44,9 @@ done
 check_none "the kernel is as it was" diff "$LAB_DIR/before" <(kernel_snapshot)
 check_has "edits were rendered incrementally" "$(karctl metrics)" 'stage="apply",path="incremental"'
 check_none "the fields caused no full render" found 'reason="field"' <(karctl metrics)
+
+karctl nic set eth2 --description uplink >/dev/null && karctl nic set eth2 --label env=office >/dev/null
+check "the management interface is described without --yes" "$? $(karctl nic show eth2 -o json | gojq .management)" "0 true"
 
 karctl switch create other --label env=test >/dev/null
 check "a missing label differs from every value" "$(names switch list -l tier!=web)" other

@@ -23,6 +23,9 @@ scenario_wrong_gateway() {
     node 1 switch create lan >/dev/null
     check "another change is not blocked" "$? $(ifname_of lan -n n1)" "0 lan"
     check_none "nor is it shown as risky" found risk <(node 1 switch create lan2 --dry-run)
+    node 1 nic set eth0 --description office --label env=prod >/dev/null 2>&1
+    check "a description does not try the change again" \
+        "$(node 1 nic list | grep -c office) $(metric rolled_back_objects) $(metric rollbacks_total)" "1 1 1"
     restart
     until_none "still rolled back after a restart" status_lacks 1 "cut the node off"
     check_has "and not applied again" "$(ip -n n1 route show default)" 192.0.2.254

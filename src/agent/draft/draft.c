@@ -42,6 +42,7 @@
 #include "rules/admission.h"
 #include "rules/rules.h"
 #include "schema/action.h"
+#include "schema/annotation.h"
 
 static int draft_err(struct draft *d, const struct err *e)
 {
@@ -354,7 +355,7 @@ static int draft_admit(struct agent *a, struct draft *d)
 }
 
 /* validate_change sees only the state after the change, so it takes another node's eth0 for one
- * that is being taken from this node. */
+ * that is being taken from this node, and a new description for a change of the interface. */
 static void drop_warnings_of_others(const struct agent *a, struct draft *d, size_t from)
 {
     static const char head[] = "/docs/";
@@ -366,6 +367,8 @@ static void drop_warnings_of_others(const struct agent *a, struct draft *d, size
         const object_id *id = op < d->change->ops_n ? &d->change->ops[op].object->id : NULL;
         const struct object *before = id ? intent_get(a->intent, id) : NULL;
         const struct object *after = id ? intent_get(d->after, id) : NULL;
+        if (id && edit_only_annotates(before, after))
+            continue;
         if (!id || (before && intent_on_node(a->intent, before, a->node)) ||
             (after && intent_on_node(d->after, after, draft_self(a, d))))
             d->warnings.v[kept++] = *w;

@@ -541,3 +541,46 @@ void draft_addresses_assign(struct agent *a, struct draft *d)
     map_done_with(&x.networks, network_free);
     map_done(&x.named);
 }
+
+/* --- prefix lengths --- */
+
+/* The schema drops the prefix length of an address, so it is read from the document. */
+static void check_lengths(struct drawing *x, size_t op, const struct value *doc, const char *field)
+{
+    const struct value *given = value_get(value_get(doc, "spec"), field);
+    const struct object *overlay = given ? overlay_of(x, x->d->change->ops[op].object) : NULL;
+    struct prefix p, subnet;
+    char text[2][PREFIX_TEXT];
+    for (size_t i = 0; overlay && i < (given->type == VALUE_LIST ? given->n : 1); i++) {
+        const struct value *v = given->type == VALUE_LIST ? given->v[i] : given;
+        if (v->type != VALUE_TEXT || prefix_parse(v->s, &p) < 0 || p.len == ip_bits(&p.ip) ||
+            !overlay_subnet(overlay, p.ip.family, &subnet) || p.len == subnet.len)
+            continue;
+        struct err *e = errs_add(&x->d->errs);
+        err_set(e, ERR_FIELD_CONFLICT,
+            what("%s %s does not have the prefix length of its subnet", field,
+                prefix_format(&p, text[0])),
+            why("%s has the subnet %s", TITLE_OF(overlay), prefix_format(&subnet, text[1])),
+            fix("write /%u, or omit the prefix length", subnet.len));
+        err_at(e, "/docs/%zu/spec/%s", x->d->doc_of_op[op], field);
+    }
+}
+
+void draft_addresses_check_lengths(struct agent *a, const struct value *docs, struct draft *d)
+{
+    struct drawing x = {.a = a, .d = d};
+    index_ops(&x, 0);
+    for (size_t i = 0; i < d->change->ops_n; i++) {
+        const struct op *op = &d->change->ops[i];
+        const struct value *doc = docs->v[d->doc_of_op[i]];
+        const char *name = value_get_text(doc, value_get_text(doc, "to") ? "to" : "name");
+        /* A port that only follows another object's edit has that object's document. */
+        if (op->type != OP_PUT || op->object->kind != KIND_PORT || !name ||
+            !ifname_same(name, op->object->name))
+            continue;
+        check_lengths(&x, i, doc, "address");
+        check_lengths(&x, i, doc, "shared");
+    }
+    map_done(&x.ops);
+    map_done(&x.overlays);
+}

@@ -15,5 +15,7 @@ bool draft_addresses_are_outdated(const struct agent *a, const struct object *o)
 /* Once the overlays have their subnets. It also edits the ports of an overlay whose subnet or
  * router changes. Errors go to d->errs. */
 void draft_addresses_assign(struct agent *a, struct draft *d);
+/* Refuses an address in `docs` whose prefix length is not that of its overlay's subnet. */
+void draft_addresses_check_lengths(struct agent *a, const struct value *docs, struct draft *d);
 
 #endif

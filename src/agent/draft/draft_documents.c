@@ -679,6 +679,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
     if (d->errs.n == 0)
         draft_addresses_assign(a, d);
     if (d->errs.n == 0)
+        draft_addresses_check_lengths(a, docs, d);
+    if (d->errs.n == 0)
         draft_peers_assign(a, d);
     map_done(&named);
     free(later.v);

@@ -45,6 +45,8 @@ static bool scalar_matches(const struct field *f, const struct value *v, const s
         return false;
     if (wanted->type == VALUE_INT && schema_range_parse(is, 0, UINT32_MAX, &range) == 0)
         return range.first <= (uint64_t)wanted->i && (uint64_t)wanted->i <= range.last;
+    if (f->type == F_IP) /* a guest's address may be given with its prefix length */
+        return strlen(is) == strcspn(text, "/") && strncasecmp(is, text, strlen(is)) == 0;
     return (f->type == F_TEXT ? strcmp(is, text) : strcasecmp(is, text)) == 0;
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/mem.h"
 #include "forms.h"
+#include "schema/respell.h"
 
 enum { SPELLINGS_MAX = 24 };
 
@@ -25,7 +26,7 @@ static const struct spelling {
     {F_UINT, "110", {"\"110\"", "'110'", "+110", "0x6e", "0x6E", "0o156", "110.0", "\" 110 \""},
         {{"0110", "octal"}, {"1_10", "accept _ in a number"}, {"1,100", "thousands"},
             {"1.100", "thousands"}, {"110.5", "thousands separator"}, {"1:50", "base-60"},
-            {"2026-12-17", "integer"}, {"１１０", "characters 0-9"}, {"110 bytes", "integer"},
+            {"2026-12-17", "integer"}, {"１１０", "characters 0-9"}, {"110 apples", "integer"},
             {"no", "integer"}, {"-110", ""}, {"1e2", "integer"}, {"[]", ""}, {"NaN", "integer"}}},
     {F_MTU, "1400", {"\"1400\"", "0x578", "1400.0"}, {{"01400", "octal"}, {"1,400", "thousands"}}},
     {F_VNI, "5001", {"\"5001\"", "5001.0"}, {{"05001", "octal"}, {"5.001", "thousands"}}},
@@ -61,7 +62,7 @@ static const struct spelling {
         {{"[010]", "octal"}, {"[20-030]", "octal"}, {"10:20", "base-60"},
             {"20–30", "characters 0-9"}, {"[2026-12-17]", ""}, {"10,20", "list"}}},
     {F_PORTS, "[22, 80-82]", {"[80-82, 22]", "[\"22\", 80, 81-82, 81]"},
-        {{"[0]", "1 to 65535"}, {"65536", "1 to 65535"}, {"[82-80]", "range"}, {"ssh", "port"},
+        {{"[0]", "1 to 65535"}, {"65536", "1 to 65535"}, {"[82-80]", "range"}, {"shs", "port"},
             {"22,80", "list"}, {"[]", "nothing or everything"}}},
     {F_PORTS, "any", {"Any", "1-65535", "[22, any]"}, {{0}}},
     {F_PEER, "10.0.0.1/32", {"10.0.0.1", "[10.0.0.1]"},
@@ -168,6 +169,9 @@ static void check_spellings(const struct kind_info *k, const struct field *insid
         /* One value stands for a list of one, none for no value. */
         if (strcmp(s->refused[i].text, "[]") == 0 && (f->flags & FIELD_LIST))
             continue;
+        if ((strcmp(s->refused[i].text, "1:50") == 0 && field_is_protocol(f)) ||
+            (strcmp(s->refused[i].text, "10.0.0.1/24") == 0 && field_is_guest_address(f)))
+            continue; /* respell_test.c has these */
         struct reading r = read_field(k, inside, f, s->refused[i].text);
         if (r.objects)
             fail_msg("%s.%s: %s is accepted", k->name, f->name, s->refused[i].text);

@@ -47,6 +47,22 @@ static void test_the_published_level_decides(void **state)
     expect_text(does(0, "status", NULL), "nodes/1/feature_level", "0.3");
 }
 
+/* To version 0.3, a rule with a comment allows nothing. */
+static void test_annotations_need_all_nodes(void **state)
+{
+    (void)state;
+    n2_says("{\"level\":3}");
+    expect_error(
+        refuses(0, "change.apply",
+            "{'docs':[{'kind':'firewall','name':'www','spec':{'in':{'tcp':22,'comment':'x'}}}]}"),
+        "field-unknown", "/docs/0/spec/in", "n2 does not support comment");
+    expect_error(
+        refuses(0, "change.apply",
+            "{'docs':[{'kind':'switch','name':'lan','nodes':'n1','spec':{'description':'x'}}]}"),
+        "field-unknown", "/docs/0/spec/description", "requires kar 0.4 on all nodes");
+    does(0, "change.apply", "{'docs':[{'kind':'firewall','name':'www','spec':{'in':'ssh/tcp'}}]}");
+}
+
 static void test_a_label_brings_no_new_field_to_an_older_node(void **state)
 {
     (void)state;
@@ -120,6 +136,7 @@ int main(void)
         THREE(test_an_older_node_holds_back_what_is_new_of_vales),
         THREE(test_the_published_level_decides),
         THREE(test_long_names_need_all_nodes),
+        THREE(test_annotations_need_all_nodes),
         THREE(test_a_label_brings_no_new_field_to_an_older_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -190,6 +190,47 @@ static void test_entries_are_added_and_removed(void **state)
     expect_field(KIND_FIREWALL, "db", "in", "");
 }
 
+#define GUEST(address) \
+    "{'kind':'port','name':'vm1','spec':{'switch':'web','firewall':'db','address':'" address "'}}"
+
+static void test_a_prefix_length_must_be_the_subnets(void **state)
+{
+    (void)state;
+    expect_error(refuses(0, "change.apply", PARAMS(GUEST("10.1.0.5/24"))), "field-conflict",
+        "/docs/0/spec/address", "has the subnet 10.1.0.0/16");
+    apply(0, PARAMS(GUEST("10.1.0.5/32")));
+    const struct value *v = does(0, "change.apply", PARAMS(GUEST("10.1.0.5/16")));
+    expect_text(v, "docs/0/action", "none");
+    v = does(0, "object.list", "{'kind':'port','where':{'address':'10.1.0.5/16'}}");
+    expect_text(v, "objects/0/spec/address/0", "10.1.0.5");
+}
+
+static void test_annotations_leave_a_tenant_alone(void **state)
+{
+    (void)state;
+#define NOTE(kind, name)                                                                           \
+    "{'op':'set','kind':'" kind "','name':'" name "','spec':{'description':'x','labels':{'a':'b'}" \
+    "}}"
+#define FORWARD(more)                                                                           \
+    "{'op':'add','kind':'router','name':'acme','spec':{'forwards':{'tcp':22,'to':'vm1:22'" more \
+    "}}}"
+    static const char *const edits[] = {NOTE("router", "acme"), NOTE("overlay", "web"),
+        NOTE("port", "vm1"), NOTE("firewall", "db"), FORWARD(",'comment':'ssh'"),
+        ("{'op':'add','kind':'firewall','name':'db','spec':{'in':'1/tcp,from=web,db,comment=c'}}")};
+    apply(0, PARAMS(GUEST("10.1.0.5") "," FORWARD("")));
+    for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+        const struct value *v = does(0, "change.plan", what("{'docs':[%s]}", edits[i]));
+        const struct value *nodes = value_get(v, "nodes");
+        expect_text(v, "docs/0/action", "change");
+        assert_true(nodes->n > 0);
+        for (size_t k = 0; k < nodes->n; k++)
+            assert_int_equal(value_get(nodes->v[k], "operations")->n, 0);
+        does(0, "change.apply", what("{'docs':[%s]}", edits[i])); /* without consent */
+    }
+    apply(0, PARAMS("{'op':'set','kind':'port','name':'vm1','to':'vm2'}"));
+    expect_field(KIND_ROUTER, "acme", "forwards", "[{'comment':'ssh','tcp':22,'to':'vm2:22'}]");
+}
+
 /* --- cost: loops over objects and links yield at each step, and the steps are counted --- */
 
 static size_t yields;
@@ -284,6 +325,8 @@ int main(void)
         TENANT(test_a_router_uses_the_vni_that_it_names),
         TENANT(test_a_routed_guest_needs_no_advice_on_its_mtu),
         TENANT(test_entries_are_added_and_removed),
+        TENANT(test_a_prefix_length_must_be_the_subnets),
+        TENANT(test_annotations_leave_a_tenant_alone),
         TENANT(test_a_port_costs_the_same_among_many),
         TENANT(test_host_addresses_without_room_are_reported),
     };
