@@ -6,6 +6,7 @@
 
 #include "agent/draft/draft_pools.h"
 #include "base/yield.h"
+#include "intent/kinds/firewall.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/words.h"
@@ -91,8 +92,93 @@ void draft_routers_follow(const struct agent *a, struct draft *d)
 /* --- warnings --- */
 
 struct findings {
-    struct words inherited, orphaned, open_routers;
+    struct words inherited, orphaned, dropped, open_routers;
+    const struct object *firewall; /* one that drops the first of `dropped` */
 };
+
+static bool rule_has_service(const struct firewall_rule *rule, const struct router_forward *f)
+{
+    const struct value *ports = f->type == FORWARD_TCP ? rule->tcp : rule->udp;
+    struct uint_range range;
+    if (rule->any_protocol || f->type == FORWARD_ADDRESS)
+        return true;
+    for (size_t i = 0; ports && firewall_each_range(ports, &i, &range);)
+        if (f->to_port >= range.first && f->to_port <= range.last)
+            return true;
+    return false;
+}
+
+/* Overlays and firewalls as peers stand for the tenant's own guests. */
+static bool rule_has_outside_peer(const struct intent *in, const struct object *router,
+    const struct firewall_rule *rule, uint8_t family)
+{
+    struct firewall_peer peer;
+    struct prefix subnet;
+    for (size_t i = 0; firewall_each_peer(in, rule, &i, &peer);) {
+        if (peer.type == PEER_ANY)
+            return true;
+        if (peer.type != PEER_PREFIX || peer.prefix.ip.family != family)
+            continue;
+        const struct object *overlay = router_overlay_of(in, router, &peer.prefix.ip);
+        if (!overlay || !overlay_subnet(overlay, family, &subnet) || peer.prefix.len < subnet.len)
+            return true;
+    }
+    return false;
+}
+
+/* A firewall of the forward's port, if they admit no client from outside; else NULL. With `edits`,
+ * only ports outside its scope count, and its firewalls replace those of `in`. */
+static const struct object *dropping_firewall(const struct intent *in, const struct draft *edits,
+    const struct object *router, const struct router_forward *f)
+{
+    const struct object *port = forward_port(in, router, f);
+    if (!port || (edits && intent_get(edits->before, &port->id)))
+        return NULL;
+    const struct port_firewalls l = port_firewalls_of(in, port);
+    struct firewall_rule rule;
+    for (size_t i = 0; i < l.n; i++) {
+        const struct op *op = edits ? op_on(edits, &l.v[i]->id) : NULL;
+        for (size_t k = 0; firewall_each_rule(op ? op->object : l.v[i], FIREWALL_IN, &k, &rule);)
+            if (rule_has_service(&rule, f) &&
+                rule_has_outside_peer(in, router, &rule, f->to.family))
+                return NULL;
+    }
+    return l.n ? l.v[0] : NULL;
+}
+
+/* Notes the forwards that are dropped after the change, and were not before. */
+static void compare_filters(const struct intent *before, const struct intent *after,
+    const struct draft *edits, const struct object *router, struct findings *ret)
+{
+    const struct object *old = intent_get(before, &router->id);
+    struct router_forward f;
+    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+        yield();
+        const struct object *firewall = dropping_firewall(after, edits, router, &f);
+        if (!firewall || ((old == router || has_entry(old, entry_of(router, &f))) &&
+                             dropping_firewall(before, NULL, old, &f)))
+            continue;
+        words_add(&ret->dropped, what("%s of %s (to %s)", FORWARD_TEXT(&f), router->name,
+                                     value_get_text(entry_of(router, &f), "to")));
+        ret->firewall = ret->firewall ? ret->firewall : firewall;
+    }
+}
+
+/* The scope of a firewall has only the networks that use it on this node. */
+static void compare_filters_elsewhere(
+    const struct agent *a, const struct draft *d, struct findings *ret)
+{
+    const struct object *router;
+    const char *field = firewall_direction_field(FIREWALL_IN);
+    bool edits_rules = false;
+    for (size_t i = 0; d->before && i < d->change->ops_n; i++) {
+        const struct op *op = &d->change->ops[i];
+        const struct object *was = intent_get(d->before, &op->object->id);
+        edits_rules |= op->type == OP_PUT && was && value_get(was->spec, field);
+    }
+    for (size_t i = 0; edits_rules && (router = intent_each(a->intent, KIND_ROUTER, &i));)
+        compare_filters(a->intent, a->intent, d, router, ret);
+}
 
 static void compare_targets(const struct intent *before, const struct intent *after,
     const struct object *router, struct findings *ret)
@@ -105,7 +191,8 @@ static void compare_targets(const struct intent *before, const struct intent *af
         const struct object *was = is_new ? NULL : forward_port(before, old, &f);
         const struct object *is = forward_port(after, router, &f);
         const struct object *its_past = is && !f.to_name[0] ? intent_get(before, &is->id) : NULL;
-        if (!is && (was || (is_new && f.to_name[0])))
+        /* The rules warn of an address outside the router's subnets. */
+        if (!is && (was || (is_new && (f.to_name[0] || router_overlay_of(after, router, &f.to)))))
             words_add(&ret->orphaned, what("%s of %s (to %s)", FORWARD_TEXT(&f), router->name,
                                           value_get_text(entry_of(router, &f), "to")));
         if (!is || is_new || (was && ID_EQ(&was->id, &is->id)))
@@ -156,6 +243,19 @@ static void warn_of_orphaned(struct draft *d, struct words *forwards)
             action_list(KIND_PORT, NULL)));
 }
 
+static void warn_of_dropped(struct draft *d, struct findings *found)
+{
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_FIELD_CONFLICT,
+        what("a firewall drops forwards: %s", words_text(&found->dropped)),
+        why("no inbound rule of the guest's firewalls allows the target port from outside the "
+            "tenant"),
+        offer(fix("add an inbound rule for the target port, for example to firewall %s",
+                  found->firewall->name),
+            action_show(found->firewall)));
+    err_detail(w, "forward-dropped");
+}
+
 void draft_routers_warn(const struct agent *a, struct draft *d)
 {
     struct findings found = {0};
@@ -165,9 +265,13 @@ void draft_routers_warn(const struct agent *a, struct draft *d)
         return;
     for (size_t i = 0; (router = intent_each(d->after, KIND_ROUTER, &i));) {
         compare_targets(before, d->after, router, &found);
+        compare_filters(before, d->after, NULL, router, &found);
         if (opens_host_networks(before, router))
             words_add(&found.open_routers, router->name);
     }
+    compare_filters_elsewhere(a, d, &found);
+    if (found.dropped.n)
+        warn_of_dropped(d, &found);
     if (found.inherited.n)
         warn_of_inherited(d, &found.inherited);
     if (found.orphaned.n)

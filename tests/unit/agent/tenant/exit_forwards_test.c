@@ -134,6 +134,57 @@ static void test_a_forwarded_address_is_only_given_on_request(void **state)
     expect_warning("TCP port 80 of acme to port db");
 }
 
+static void test_a_forward_to_an_unused_address_warns(void **state)
+{
+    (void)state;
+    apply(FORWARDS("{'tcp':80,'to':'10.1.0.9'}"));
+    expect_warning("lead to no port: TCP port 80 of acme (to 10.1.0.9)");
+    apply(SET("router", "acme", "'spec':{'dns':'203.0.113.9'}"));
+    assert_null(strstr(warnings, "forwards"));
+}
+
+#define RULES(list) SET("firewall", "fw", "'spec':{'in':[" list "]}")
+#define DROPPED "a firewall drops forwards: TCP port 2222 of acme (to www:22)\""
+
+/* The node that takes the changes has the port, or not: their scopes differ. */
+static void check_dropped_forwards(const char *port)
+{
+    static const char *const closed[] = {RULES("{'tcp':2222}"), RULES("{'udp':22}"),
+        RULES("{'tcp':22,'from':'web'}"), RULES("{'from':'10.1.0.8/29'}"),
+        RULES("{'tcp':22,'from':'2001:db8::/32'}")};
+    static const char *const open[] = {RULES("{'tcp':'20-30'}"), RULES("{'from':'10.1.0.0/16'}"),
+        RULES("{'tcp':22,'from':['web','203.0.113.9']}"), RULES("{'tcp':'any'}"),
+        RULES("{'udp':53},{'tcp':22}")};
+    apply("{'kind':'firewall','name':'fw','spec':{'in':[{'tcp':80}]}}");
+    apply(port);
+    apply(FORWARDS("{'tcp':2222,'to':'www:22'},{'tcp':80,'to':'www'}"));
+    expect_warning(DROPPED);
+    apply(FORWARDS("{'tcp':2222,'to':'www:22'}"));
+    assert_null(strstr(warnings, "drops"));
+    for (size_t i = 0; i < ARRAY_LEN(open); i++) {
+        change("'yes':true,", open[i]);
+        assert_null(strstr(warnings, "drops"));
+        change("'yes':true,", closed[i]);
+        expect_warning(DROPPED);
+    }
+    change("'yes':true,", SET("port", "www", "'spec':{'firewall':null}"));
+    assert_null(strstr(warnings, "drops"));
+    change("'yes':true,", SET("overlay", "web", "'spec':{'firewall':'fw'}"));
+    expect_warning(DROPPED);
+}
+
+static void test_a_dropped_forward_warns(void **state)
+{
+    (void)state;
+    check_dropped_forwards(PORT("www", "n1", ",'firewall':'fw'"));
+}
+
+static void test_a_dropped_forward_of_another_node_warns(void **state)
+{
+    (void)state;
+    check_dropped_forwards(PORT("www", "n2", ",'firewall':'fw'"));
+}
+
 static void test_contradictory_families_are_refused(void **state)
 {
     (void)state;
@@ -198,6 +249,9 @@ int main(void)
         TENANT(test_a_named_forward_follows_its_port),
         TENANT(test_a_namesake_gets_no_forward),
         TENANT(test_a_forwarded_address_is_only_given_on_request),
+        TENANT(test_a_forward_to_an_unused_address_warns),
+        TENANT(test_a_dropped_forward_warns),
+        TENANT(test_a_dropped_forward_of_another_node_warns),
         TENANT(test_contradictory_families_are_refused),
         TENANT(test_a_service_of_the_host_is_noticed),
         TENANT(test_a_new_exit_warns_of_the_host_networks),
