@@ -76,6 +76,9 @@ _/var/lib/kard/web-cert.pem_, _/var/lib/kard/web-key.pem_
 _/etc/nftables.conf_, _/etc/sysconfig/nftables.conf_
 	The host's saved firewall. kard only reads it; see *filter_owner* in *kard.yaml*(5).
 
+_/run/kard/traffic_
+	The traffic of the last hour.
+
 _/run/kard/web-sessions.json_
 	Sessions of the web UI.
 

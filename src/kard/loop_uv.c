@@ -38,6 +38,7 @@
 #include "kard/guest_service_linux.h"
 #include "kard/helper_uv.h"
 #include "kard/learning_linux.h"
+#include "kard/traffic_file.h"
 
 enum {
     SLICE_MS = 5,               /* work between two looks at the descriptors */
@@ -69,6 +70,7 @@ struct loop {
     struct transport *transport;
     struct echo_uv *echo;
     struct lldp_uv *lldp;
+    struct traffic_file traffic;
     uv_poll_t store_poll, kernel_poll, vale_poll, learning_poll, guest_poll;
     uv_timer_t timer, watchdog, trim;
     uv_signal_t term, intr, hup;
@@ -184,6 +186,7 @@ static void pump(struct loop *l)
     }
     if (l->dhcp != NULL)
         dhcp_follow(l->dhcp);
+    traffic_file_work(&l->traffic);
     l->is_busy = more || server_unix_waits(l->server) || web_waits(l->web) || l->echoed.n > 0;
     set_timer(l);
     if (worked && !more)
@@ -397,7 +400,9 @@ int loop_run(const struct loop_options *opt, struct err *e)
         echo_uv_start(opt->echo, &l.uv, on_echoed, &l);
         lldp_uv_start(opt->lldp, &l.uv, opt->agent);
         log_line(LOG_INFO, "listening at %s", opt->server.path);
+        traffic_file_open(&l.traffic, opt->agent, opt->web.run_dir);
         work_until_stopped(&l);
+        traffic_file_close(&l.traffic);
     }
     uv_run(&l.uv, UV_RUN_DEFAULT); /* the handles close */
     uv_loop_close(&l.uv);

@@ -1,7 +1,7 @@
 /* rates.c: the method `rates`: meters of many nodes, summed and ranked.
  *
  * Each node answers {total, lost?, rows: [text]}. `lost` is the number of steps, from the oldest
- * on, that it lost by a restart. A row is "KEY ON NUMBER…": the figures, then their histories, -1
+ * on, that precede its restart. A row is "KEY ON NUMBER…": the figures, then their histories, -1
  * for unknown. One text is far cheaper to parse than a JSON value for each number. */
 #include <inttypes.h>
 #include <stdio.h>
@@ -178,8 +178,8 @@ static struct row *row_parse(const struct question *q, const struct value *text)
     return NULL;
 }
 
-/* A restarted node is missing from the first `lost` steps of a sum. Its highest value since then
- * estimates by how much; until it has one, any amount is possible. */
+/* A restarted node is missing from those of the first `lost` steps for which it has no saved value.
+ * Its highest value estimates by how much; until it has one, any amount is possible. */
 static void sum_lacks(const struct question *q, struct row *sum, const struct row *r, size_t lost)
 {
     for (size_t at = FIGURES; lost > 0 && at < q->numbers; at += q->steps) {
@@ -187,8 +187,9 @@ static void sum_lacks(const struct question *q, struct row *sum, const struct ro
         for (size_t i = 0; i < q->steps; i++)
             highest = r->numbers[at + i] > highest ? r->numbers[at + i] : highest;
         for (size_t i = 0; i < lost; i++)
-            lacks[i] = highest < 0 || lacks[i] + highest > FIGURE_MAX ? FIGURE_MAX
-                                                                      : lacks[i] + highest;
+            if (r->numbers[at + i] == FIGURE_UNKNOWN)
+                lacks[i] = highest < 0 || lacks[i] + highest > FIGURE_MAX ? FIGURE_MAX
+                                                                          : lacks[i] + highest;
     }
 }
 

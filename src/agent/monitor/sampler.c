@@ -11,6 +11,9 @@
 #include "base/yield.h"
 #include "netcfg/state/tunnels.h"
 
+/* A fast switch reports its ports some time after the start. */
+enum { SAVED_KEPT_MS = 60000 };
+
 static void meter_free(void *p)
 {
     struct meter *m = p;
@@ -28,6 +31,8 @@ static struct meter *meter_for(struct sampler *s, const char *kind, const char *
         m = MEM_NEW(struct meter);
         memcpy(m->key, key, sizeof(key));
         map_set_str(&s->meters, key, m);
+        m->history = s->histories < SAMPLER_HISTORIES_MAX ? map_remove_str(&s->saved, key) : NULL;
+        s->histories += m->history != NULL;
     }
     if (m->seen != s->at) {
         m->seen = s->at;
@@ -134,6 +139,8 @@ static void sample(struct agent *a)
     s->due = now + SAMPLE_EACH_MS;
     count_all(a, &counters);
     free(counters.v);
+    if (s->saved.n && s->at - s->first > SAVED_KEPT_MS)
+        map_done_with(&s->saved, free);
     for (size_t i = 0; map_each(&s->meters, &i, NULL, NULL, &p);) {
         struct meter *m = p;
         yield();
@@ -154,6 +161,51 @@ const struct sampler *sampler_fresh(struct agent *a)
         sample(a);
     return s;
 }
+
+/* --- across restarts: a header, then for each history its key, a NUL and its struct series --- */
+
+struct saved_header {
+    char format[16]; /* to be changed with the meaning of struct series */
+    size_t series_bytes;
+};
+
+static const struct saved_header saved_header = {"kar traffic 1", sizeof(struct series)};
+
+bool sampler_save(const struct agent *a, struct buf *ret)
+{
+    void *p;
+    if (a->sampler->at == 0)
+        return false;
+    buf_add(ret, &saved_header, sizeof(saved_header));
+    for (size_t i = 0; map_each(&a->sampler->meters, &i, NULL, NULL, &p);) {
+        const struct meter *m = p;
+        if (!m->history)
+            continue;
+        buf_add(ret, m->key, strlen(m->key) + 1);
+        buf_add(ret, m->history, sizeof(*m->history));
+    }
+    return true;
+}
+
+void sampler_restore(struct agent *a, const uint8_t *p, size_t n)
+{
+    struct sampler *s = a->sampler;
+    struct series series;
+    size_t at = sizeof(saved_header);
+    if (!s->restarted || n < at || memcmp(p, &saved_header, at) != 0)
+        return;
+    while (at < n && s->saved.n < SAMPLER_HISTORIES_MAX) {
+        const char *key = (const char *)p + at;
+        at += strnlen(key, n - at) + 1 + sizeof(series);
+        if (at > n)
+            return;
+        memcpy(&series, p + at - sizeof(series), sizeof(series));
+        if (series_is_valid(&series, agent_wall(a)))
+            free(map_set_str(&s->saved, key, mem_dup(&series, sizeof(series))));
+    }
+}
+
+/* --- the component --- */
 
 static int sampler_load(struct agent *a, struct err *e)
 {
@@ -180,6 +232,7 @@ static bool sampler_work(struct agent *a)
 static void sampler_done(struct agent *a)
 {
     map_done_with(&a->sampler->meters, meter_free);
+    map_done_with(&a->sampler->saved, free);
 }
 
 const struct component sampler_component = {

@@ -16,6 +16,7 @@ enum {
     SAMPLE_FRESH_MS = 900,
     SAMPLER_HISTORIES_MAX = 16384, /* 20 MiB; further meters have rates and no history */
     METER_KEY_BYTES = 16 + OBJECT_NAME_MAX + 1,
+    SAMPLER_SAVED_BYTES_MAX = 32 << 20, /* the largest result of sampler_save is 23 MiB */
 };
 
 struct meter {
@@ -34,15 +35,22 @@ struct meter {
 struct sampler {
     struct map meters; /* by key */
     size_t histories;
+    struct map saved; /* key → struct series from before the restart, until its meter exists */
     /* Samples are timed by the monotonic clock plus the wall clock's offset at the first one, so
      * that steps begin together on all nodes and setting the clock distorts nothing. */
     time_ms lead, at;
     time_ms due;    /* monotonic */
-    bool restarted; /* the node was in a cluster before kard started, and its history is lost */
+    bool restarted; /* the node was in a cluster before kard started, so its history has a gap */
     time_ms first;  /* the time of the first sample */
 };
 
 /* The meters, sampled now unless they are fresh. */
 const struct sampler *sampler_fresh(struct agent *a);
+
+/* Appends the histories, for the next kard on this host. false: nothing was sampled yet. */
+bool sampler_save(const struct agent *a, struct buf *ret);
+/* Before the first sample. Ignores another format, and histories that are damaged or lie in the
+ * future. */
+void sampler_restore(struct agent *a, const uint8_t *p, size_t n);
 
 #endif

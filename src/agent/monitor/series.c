@@ -70,6 +70,23 @@ void series_add(struct series *s, time_ms from, time_ms to, const double counted
     }
 }
 
+bool series_is_valid(const struct series *s, time_ms now)
+{
+    const uint16_t code_max = compress(FIGURE_MAX);
+    bool ok = true;
+    for (size_t i = 0; i < SERIES_TIERS; i++) {
+        const struct series_step *step = &s->running[i];
+        ok &= step->number >= 0 && step->number <= now / tiers[i].step_ms;
+        ok &= step->covered_ms >= 0 && step->covered_ms <= 2 * tiers[i].step_ms;
+        for (enum figure f = 0; f < FIGURES; f++)
+            ok &= step->sums[f] >= 0; /* false for NaN */
+    }
+    for (size_t i = 0; i < SERIES_FINE_STEPS + SERIES_COARSE_STEPS; i++)
+        for (enum figure f = 0; f < FIGURES; f++)
+            ok &= s->finished[i][f] <= code_max;
+    return ok;
+}
+
 static const struct tier *tier_for(time_ms span_ms)
 {
     return &tiers[span_ms > tiers[0].steps * tiers[0].step_ms];

@@ -5,6 +5,7 @@
 #ifndef KAR_AGENT_MONITOR_SERIES_H
 #define KAR_AGENT_MONITOR_SERIES_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -28,6 +29,9 @@ struct series { /* starts as {0} */
 
 /* Records what was counted between two times, 0 <= from < to. Intervals must not go back. */
 void series_add(struct series *s, time_ms from, time_ms to, const double counted[FIGURES]);
+
+/* Whether series_add could have produced these bytes by `now`. */
+bool series_is_valid(const struct series *s, time_ms now);
 
 /* The step in which a span of history is reported, and how many of them cover it. */
 time_ms series_step_ms(time_ms span_ms);

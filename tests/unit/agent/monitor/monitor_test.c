@@ -194,6 +194,44 @@ static void test_a_restart_leaves_a_gap_in_sums(void **state)
     expect(does(0, "rates", sum), "rows/0/history/rx_bps", "[24000,24000,24000,24000,24000]");
 }
 
+/* Returns the history of n2's NIC once its agent has started with these bytes. */
+static const struct value *restart_with(const struct buf *saved, size_t n)
+{
+    test_agent_stop(&c.node[1].t);
+    assert_int_equal(test_agent_start(&c.node[1].t, &(struct err){0}), 0);
+    sampler_restore(c.node[1].t.agent, saved->p, n);
+    pass(2 * (time_ms)SAMPLE_EACH_MS);
+    return at(does(1, "rates", "{'of':['nic/eth1@n2'],'history_s':300}"), "rows/0/history/rx_bps");
+}
+
+static size_t known_steps(const struct value *history)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < history->n; i++)
+        n += value_is(history->v[i], VALUE_INT);
+    return n;
+}
+
+static void test_a_saved_history_survives_a_restart(void **state)
+{
+    static const char sum[] = "{'of':['nic/eth1'],'history_s':70}";
+    struct buf saved = BUF_INIT;
+    (void)state;
+    traffic();
+    pass(6 * (time_ms)SAMPLE_EACH_MS);
+    assert_true(sampler_save(c.node[1].t.agent, &saved));
+    pass(3 * (time_ms)SAMPLE_EACH_MS); /* not saved, as before a crash */
+    assert_in_range(known_steps(restart_with(&saved, saved.n)), 8, 10);
+    expect(does(0, "rates", sum), "rows/0/history/rx_bps",
+        "[24000,24000,null,null,24000,24000,24000]");
+
+    assert_in_range(known_steps(restart_with(&saved, 100)), 2, 3);
+    for (uint8_t *p = saved.p; (p = memmem(p, saved.n - (size_t)(p - saved.p), "nic/eth1", 9)); p++)
+        memset(p + 9, 0xff, sizeof(struct series));
+    assert_in_range(known_steps(restart_with(&saved, saved.n)), 2, 3);
+    buf_done(&saved);
+}
+
 static void test_only_nodes_concerned_are_asked(void **state)
 {
     (void)state;
@@ -275,6 +313,7 @@ int main(void)
         THREE(test_rates_and_sums),
         THREE(test_counters_that_start_anew),
         THREE(test_a_restart_leaves_a_gap_in_sums),
+        THREE(test_a_saved_history_survives_a_restart),
         THREE(test_only_nodes_concerned_are_asked),
         THREE(test_selectors_are_checked),
         THREE(test_malformed_answers_are_skipped),
