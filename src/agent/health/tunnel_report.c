@@ -13,6 +13,7 @@
 #include "intent/kinds/advice.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/encryption.h"
+#include "netcfg/state/link_title.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
 
@@ -262,6 +263,7 @@ static void tell(const struct agent *a, const struct transport *t, const struct 
 {
     char at[IP_TEXT], more[48] = "";
     const char *name = name_of(a, e);
+    const char *under = LINK_TITLE(converge_desired(a), t->under);
     const char *symptom = e->class == END_DEAF ? "does not receive this node's tunnel packets"
                                                : "no tunnel packets arrive";
     ip_format(&e->path->host->ask.to, at);
@@ -273,14 +275,14 @@ static void tell(const struct agent *a, const struct transport *t, const struct 
             why("the route to %s uses %s, but tunnel packets may use only the underlay interface "
                 "%s",
                 at, name_of_link(a, e->path->host->route_link), t->under),
-            fix("route %s through %s; to see the route: ip route get %s", at, t->under, at));
+            fix("route %s through %s; to see the route: ip route get %s", at, under, at));
     else if (e->class == END_SILENT)
         err_set(ret, ERR_UNREACHABLE,
             what("%s (%s)%s: no answer through %s", name, at, more, t->under),
             why("the endpoint responds neither through the tunnel nor to pings"),
             offer(fix("check that the remote host is up, and check the cable, trunk and VLAN tag "
                       "of %s at both ends",
-                      t->under),
+                      under),
                 remedy_ping(a->node, at)));
     else if (t->encrypted && !encryption_has_session(a, &e->path->key.node))
         tell_no_handshake(a, t, what("%s (%s)%s", name, at, more), ret);
@@ -288,10 +290,12 @@ static void tell(const struct agent *a, const struct transport *t, const struct 
         err_set(ret, ERR_UNREACHABLE,
             what("%s (%s)%s: encrypted packets do not get through", name, at, more),
             why("the remote host is reachable, but UDP port %d is blocked between the two hosts, "
-                "or UDP port %u on %s",
-                WIREGUARD_PORT, t->port, WIREGUARD_LINK),
-            fix("allow both in the firewalls of both hosts; to list their rules: nft list "
-                "ruleset"));
+                "or UDP port %u inside WireGuard",
+                WIREGUARD_PORT, t->port),
+            fix("allow both in the firewalls of both hosts, the second on the WireGuard interface "
+                "%s; to list their rules: nft list "
+                "ruleset",
+                WIREGUARD_LINK));
     else if (e->path->class == END_WELL)
         tell_vni_blocked(what("%s (%s)%s: %s", name, at, more, symptom), ret);
     else
@@ -326,7 +330,9 @@ static void tell_loss(
         what("packet loss of about %u %% from %s (%s)", e->loss->reported_loss, name_of(a, e), at),
         why("that percentage of the tunnel's keepalives does not arrive"),
         offer(fix("check %s at both ends, and the switches between them, for errors and congestion",
-                  t->mesh->transport.under[0] ? t->mesh->transport.under : "the underlay"),
+                  t->mesh->transport.under[0]
+                      ? LINK_TITLE(converge_desired(a), t->mesh->transport.under)
+                      : "the underlay"),
             action_param(remedy_ping(a->node, at), "count", value_int(50))));
 }
 
@@ -359,7 +365,8 @@ static bool tell_local(
     const struct agent *a, const struct tunnel *t, const struct tunnel_state *s, struct err *ret)
 {
     const struct mesh *m = t->mesh;
-    const char *under = m->transport.under[0] ? m->transport.under : "the underlay";
+    const char *under = m->transport.under[0] ? LINK_TITLE(converge_desired(a), m->transport.under)
+                                              : "the underlay";
     if (is_most_ends(m, s->lossy_n)) {
         err_set(ret, ERR_UNREACHABLE, what("packet loss from most endpoints, through %s", under),
             why("keepalives from most other hosts are lost, so the fault is near this one"),

@@ -15,6 +15,7 @@
 #include "agent/status/published_state.h"
 #include "base/err_cause.h"
 #include "base/mem.h"
+#include "netcfg/state/link_title.h"
 
 struct agent_health {
     struct map ailments;                   /* object ID → struct ailment */
@@ -49,6 +50,7 @@ void health_note(
         map_set(&a->health->ailments, object->b, sizeof(object->b), x);
     }
     x->noted = (struct ill){state, *reason};
+    err_use_link_titles(&x->noted.reason, converge_desired(a));
 }
 
 static void tell(struct agent *a, const struct ailment *x)

@@ -326,6 +326,23 @@ static void test_a_gateway(void **state)
     expect_seen(1, "nic", "eth2", "n1", "active", "");
 }
 
+static void test_the_gateway_of_an_exit(void **state)
+{
+    (void)state;
+    apply("{'yes':true,'docs':[{'kind':'switch','name':'public','nodes':'n1'},"
+          "{'kind':'router','name':'red','nodes':'n1','spec':{'exit':'public',"
+          "'address':'203.0.113.100/24','gateway':'203.0.113.254'}}]}");
+    wait_ms(5000);
+    w.mute[0] = true;
+    wait_ms(5000);
+    expect_seen(1, "router", "red", "n1", LOST,
+        "gateway 203.0.113.254 does not answer through the exit of router red");
+    struct object_status s;
+    struct agent *a = c.node[0].t.agent;
+    object_status(a, intent_find(a->intent, KIND_ROUTER, "red", "n1", NULL), &s);
+    assert_non_null(strstr(s.reason.fix.text, "check that the uplink of switch public is in"));
+}
+
 #define FABRIC                                                                                  \
     "{'kind':'vlan','name':'fabric','nodes':['n1'],'spec':{'parent':'eth1','tag':7,'address':'" \
     "10.60.0.1/24','gateway':'10.60.0.254'}}"
@@ -509,6 +526,7 @@ int main(void)
         WATCHED(test_an_end_that_says_no_hello),
         WATCHED(test_unlike_mtus),
         WATCHED(test_a_gateway),
+        WATCHED(test_the_gateway_of_an_exit),
         WATCHED(test_a_vlan_without_connectivity_is_a_warning),
         WATCHED(test_an_overlay_on_the_management_vlan),
         WATCHED(test_a_saturated_cpu),
