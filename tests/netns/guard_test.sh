@@ -29,7 +29,7 @@ tenant_apply <<END
 {kind: port, name: spy, nodes: [n1], spec: {switch: aside, type: veth}}
 END
 check_none "ports without a guard need no bridge table" tables
-check_has "a dry run shows the guard" "$(node 1 port create a --switch lan --guard --dry-run)" "Update the guard of a"
+check_has "a dry run shows the guard" "$(node 1 port create a --switch lan --guard --dry-run)" "Guard a against forged source addresses"
 must 1 port create a --switch lan --type veth --guest-mac $a --address 10.1.0.11,fd00:1::11 --shared 10.1.0.100
 must 1 port create m --switch lan --type veth --guest-mac $m --guard
 for guest in a m u w; do

@@ -4,8 +4,8 @@
 #include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
 #include "agent/converge/rebuild.h"
-#include "agent/draft/steps.h"
 #include "agent/rollback/risks.h"
+#include "agent/steps/steps.h"
 #include "netcfg/host/adopt.h"
 #include "schema/action.h"
 

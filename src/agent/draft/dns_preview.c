@@ -1,9 +1,9 @@
 /* dns_preview.c: compares each object of a draft with its current version. */
 #include "agent/draft/dns_preview.h"
 
-#include "agent/draft/steps.h"
 #include "agent/host/dns.h"
 #include "agent/host/dns_wanted.h"
+#include "agent/steps/steps.h"
 
 struct edit {
     const struct object *object;   /* for its name */

@@ -38,6 +38,7 @@
 #include "intent/history/undo.h"
 #include "intent/ledger/reserve.h"
 #include "intent/scope.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/validate/validate.h"
 #include "rules/admission.h"
 #include "rules/rules.h"
@@ -391,8 +392,12 @@ static int kernel_judge(
         r = lacp_sides_check(a, d);
     if (r == 0)
         draft_preview(a, d, host, incremental);
-    for (size_t i = errs; i < d->errs.n; i++)
+    for (size_t i = errs; i < d->errs.n; i++) {
         err_node(&d->errs.v[i], a->node);
+        err_use_link_titles(&d->errs.v[i], host);
+    }
+    for (size_t i = warnings; i < d->warnings.n; i++)
+        err_use_link_titles(&d->warnings.v[i], host);
     return r;
 }
 

@@ -21,7 +21,6 @@
 #include "agent/draft/mtu.h"
 #include "agent/draft/next_hops.h"
 #include "agent/draft/stale_guests.h"
-#include "agent/draft/steps.h"
 #include "agent/draft/stp.h"
 #include "agent/draft/stranded.h"
 #include "agent/draft/subnets.h"
@@ -34,6 +33,7 @@
 #include "agent/rollback/lockout_plan.h"
 #include "agent/rollback/reapplied.h"
 #include "agent/rollback/risks.h"
+#include "agent/steps/steps.h"
 #include "api/method.h"
 #include "base/map.h"
 #include "base/mem.h"
@@ -41,6 +41,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
+#include "netcfg/plan/kop_describe.h"
 #include "schema/action.h"
 
 struct value *operation_to_value(const struct kop *op, const struct intent *in)
@@ -197,10 +198,10 @@ static void warn_disruptive(
         map_remove(&docs, op->object.b, sizeof(op->object.b));
         if (!is_used(a, o, actual))
             continue;
-        char title[OBJECT_TITLE], text[KOP_TEXT];
+        char title[OBJECT_TITLE];
         struct err *w = errs_add(&d->warnings);
         err_set(w, ERR_CONFIRM_NEEDED, what("%s is interrupted", object_title(o, title)),
-            why("%s: %s", kop_format(op, text), op->reason),
+            why("%s: %s", KOP_DESCRIBE(op, actual), op->reason),
             offer(fix("continue if a short interruption of its traffic is acceptable"),
                 action_repeat("yes")));
         err_at(w, "/docs/%zu", (size_t)doc - 1);
@@ -253,6 +254,18 @@ static void warn_of_inherited_objects(
     }
 }
 
+static struct value *draft_steps(const struct agent *a, const struct draft *d,
+    const struct plan *plan, const struct netstate *actual)
+{
+    const struct effects x = {.change = d->change,
+        .before = d->before ? d->before : a->intent,
+        .after = d->after,
+        .whole = a->intent,
+        .node_before = a->node,
+        .node = draft_self(a, d)};
+    return steps_with_effects(x, plan, actual);
+}
+
 void draft_preview(
     struct agent *a, struct draft *d, const struct netstate *host, struct scope_render *incremental)
 {
@@ -289,7 +302,7 @@ void draft_preview(
     kernel_limits_check(a, d, &plan, &desired, host);
     next_hops_check(a, d, &notes);
     underlay_vlans_check(a, d);
-    struct value *ops = value_list(), *steps = steps_to_value(&plan, actual, a->intent, d->after);
+    struct value *ops = value_list(), *steps = draft_steps(a, d, &plan, actual);
     for (size_t i = 0; i < plan.n; i++) {
         yield();
         bool gone = !intent_get(d->after, &plan.v[i].object);

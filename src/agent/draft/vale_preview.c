@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "agent/draft/steps.h"
 #include "agent/guests/vale.h"
 #include "agent/guests/vale_driver.h"
+#include "agent/steps/steps.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
 #include "schema/action.h"

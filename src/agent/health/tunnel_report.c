@@ -293,8 +293,7 @@ static void tell(const struct agent *a, const struct transport *t, const struct 
                 "or UDP port %u inside WireGuard",
                 WIREGUARD_PORT, t->port),
             fix("allow both in the firewalls of both hosts, the second on the WireGuard interface "
-                "%s; to list their rules: nft list "
-                "ruleset",
+                "%s; to list their rules: nft list ruleset",
                 WIREGUARD_LINK));
     else if (e->path->class == END_WELL)
         tell_vni_blocked(what("%s (%s)%s: %s", name, at, more, symptom), ret);

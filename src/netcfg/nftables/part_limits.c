@@ -239,6 +239,6 @@ const struct nft_part part_limits = {"limit", NFT_LIST(sets), NFT_LIST(chains),
     .purpose = "the connection and address limits"};
 const struct nft_part part_exit_limits = {"exit limit", NFT_LIST(exit_sets), NFT_LIST(exit_chains),
     1U << PART_EXIT, .is_always_rendered = true, .object = SHORT_TIMEOUTS(TABLE_INET),
-    .purpose = "the limits at the exit"};
+    .purpose = "the connection limits"};
 const struct nft_part part_mac_limits = {"MAC limit", NFT_LIST(mac_sets), NFT_LIST(mac_chains),
     .is_always_rendered = true, .purpose = "the MAC address limit"};

@@ -1,0 +1,364 @@
+/* effects_tenant.c: the effects of a change on routers, their overlays and their guests.
+ *
+ * Each setting of an object is a feature. A feature that is new or has another value is a step, and
+ * so is one that ends. Values have no names of the object, so a rename changes none. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/steps/effects.h"
+#include "base/mem.h"
+#include "base/yield.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_exit.h"
+#include "intent/words.h"
+
+struct feature {
+    char *value;
+    char *begins, *ends; /* the steps; NULL: there is none */
+};
+
+struct features {
+    const struct intent *in;
+    const char *node;
+    struct map by_key; /* struct feature, owned */
+};
+
+typedef void (*features_fn)(struct features *l, const struct object *o);
+
+static void feature_free(void *p)
+{
+    struct feature *f = p;
+    if (!f)
+        return;
+    free(f->value);
+    free(f->begins);
+    free(f->ends);
+    free(f);
+}
+
+static void feature_add(
+    struct features *l, const char *key, const char *value, const char *begins, const char *ends)
+{
+    struct feature *f = MEM_NEW(struct feature);
+    *f = (struct feature){mem_strdup(value), mem_strdup(begins), ends ? mem_strdup(ends) : NULL};
+    feature_free(map_set_str(&l->by_key, key, f));
+}
+
+static void compare(struct effects *x, struct object_edit e, features_fn list)
+{
+    struct features was = {x->before, x->node_before}, is = {x->after, x->node};
+    const void *key;
+    size_t n;
+    void *p;
+    if (!e.is)
+        return;
+    if (e.was)
+        list(&was, e.was);
+    list(&is, e.is);
+    for (size_t i = 0; map_each(&was.by_key, &i, &key, &n, &p);) {
+        const struct feature *f = p;
+        if (f->ends && !map_get(&is.by_key, key, n))
+            effects_say(x, e.is, f->ends);
+    }
+    for (size_t i = 0; map_each(&is.by_key, &i, &key, &n, &p);) {
+        const struct feature *f = p, *old = map_get(&was.by_key, key, n);
+        if (!old || strcmp(old->value, f->value) != 0)
+            effects_say(x, e.is, f->begins);
+    }
+    map_done_with(&was.by_key, feature_free);
+    map_done_with(&is.by_key, feature_free);
+}
+
+/* A number, or a list of texts. */
+static const char *value_words(const struct value *v, struct err_text *ret)
+{
+    struct words items = {0};
+    if (value_is(v, VALUE_INT))
+        return err_text_format(ret, "%lld", (long long)v->i);
+    for (size_t i = 0; value_is(v, VALUE_LIST) && i < v->n; i++)
+        if (value_is(v->v[i], VALUE_TEXT))
+            words_add(&items, v->v[i]->s);
+    return err_text_format(ret, "%s", words_text(&items));
+}
+#define WORDS_OF(o, field) value_words(value_get((o)->spec, field), &(struct err_text){{0}})
+
+/* A field whose label says all. */
+static void add_field(struct features *l, const struct object *o, const char *name)
+{
+    const struct field *f = schema_field(schema_kinds[o->kind].fields, name);
+    const char *kind = schema_kinds[o->kind].label;
+    if (!value_get(o->spec, name))
+        return;
+    const char *value = what(
+        "%s%s%s", WORDS_OF(o, name), f->unit ? " " : "", f->unit ? f->unit : "");
+    feature_add(l, name, value, what("Set the %s of %s %s to %s", f->label, kind, o->name, value),
+        what("Reset the %s of %s %s", f->label, kind, o->name));
+}
+
+/* --- routers ---------------------------------------------------------------------------------- */
+
+static const char *exit_text(const struct object *router, struct err_text *ret)
+{
+    const struct router_exit x = router_exit_of(router);
+    struct buf b = BUF_INIT;
+    if (x.type == EXIT_SWITCH)
+        buf_printf(&b, "switch %s", x.switch_name);
+    else
+        buf_add_str(&b, x.nodes_n ? "the host" : "each guest's host");
+    if (x.address4.ip.family || x.address6.ip.family)
+        buf_printf(&b, " as %s", WORDS_OF(router, "address"));
+    if (x.gateway4.family || x.gateway6.family)
+        buf_printf(&b, " via %s", WORDS_OF(router, "gateway"));
+    for (size_t i = 0; i < x.nodes_n; i++)
+        buf_printf(&b, "%s %s", i ? " or" : " on", x.nodes[i]);
+    err_text_format(ret, "%s, %s NAT", buf_cstr(&b), x.nat ? "with" : "without");
+    buf_done(&b);
+    return ret->s;
+}
+
+static void router_features(struct features *l, const struct object *o)
+{
+    struct err_text exit;
+    if (router_exit_of(o).type != EXIT_NONE) {
+        exit_text(o, &exit);
+        feature_add(l, "exit", exit.s,
+            what("Connect router %s to the outside through %s", o->name, exit.s),
+            what("Disconnect router %s from the outside", o->name));
+    }
+    if (exit_closes_host_networks(o))
+        feature_add(l, "host_networks", "",
+            what("Block connections from the guests of router %s to the hosts' networks", o->name),
+            what("Stop blocking connections from the guests of router %s to the hosts' networks",
+                o->name));
+    add_field(l, o, "dns");
+    add_field(l, o, "connections_max");
+    add_field(l, o, "resolve_pps");
+}
+
+/* "TCP 2222 of the host", "all traffic for 203.0.113.9" */
+static const char *outside_text(const struct router_forward *f, struct err_text *ret)
+{
+    char ip[IP_TEXT];
+    const char *address = f->address.family   ? ip_format(&f->address, ip)
+                          : f->to.family == 6 ? "the host's IPv6 addresses"
+                                              : "the host";
+    if (f->type == FORWARD_ADDRESS)
+        return err_text_format(ret, "all traffic for %s", address);
+    return err_text_format(
+        ret, "%s %u of %s", f->type == FORWARD_TCP ? "TCP" : "UDP", f->port, address);
+}
+
+static void add_forward(struct features *l, const struct object *router, struct router_forward *f)
+{
+    struct err_text outside;
+    char ip[IP_TEXT];
+    outside_text(f, &outside);
+    if (!forward_resolve(l->in, router, f)) {
+        feature_add(l, outside.s, f->to_name,
+            what("Keep %s closed until port %s has an address in router %s", outside.s, f->to_name,
+                router->name),
+            NULL);
+        return;
+    }
+    if (router_exit_of(router).type == EXIT_HOST && !exit_forward_is_on(l->in, router, f, l->node))
+        return;
+    ip_format(&f->to, ip);
+    const char *port = f->type == FORWARD_ADDRESS ? "" : what("port %u of ", f->to_port);
+    feature_add(l, outside.s, what("%s%s", port, ip),
+        what("Forward %s to %s%s", outside.s, port,
+            f->to_name[0] ? what("%s (%s)", f->to_name, ip) : ip),
+        what("Stop forwarding %s", outside.s));
+}
+
+static void forward_features(struct features *l, const struct object *router)
+{
+    struct router_forward f;
+    for (size_t i = 0; router_each_forward(router, &i, &f);)
+        add_forward(l, router, &f);
+}
+
+/* --- overlays --------------------------------------------------------------------------------- */
+
+/* The subnets or the gateways of both IP families. */
+static const char *prefixes_text(const struct object *overlay, bool gateways, struct err_text *ret)
+{
+    struct words all = {0};
+    char text[PREFIX_TEXT];
+    struct prefix p;
+    for (uint8_t family = 4; family <= 6; family += 2)
+        if (gateways ? overlay_gateway(overlay, family, &p) : overlay_subnet(overlay, family, &p))
+            words_add(&all, gateways ? ip_format(&p.ip, text) : prefix_format(&p, text));
+    return err_text_format(ret, "%s %s", gateways ? "gateway" : "subnet", words_text(&all));
+}
+
+static void overlay_features(struct features *l, const struct object *o)
+{
+    const struct object *router = overlay_router(l->in, o);
+    struct err_text gateways;
+    struct prefix p;
+    if (!router)
+        return;
+    prefixes_text(o, true, &gateways);
+    feature_add(l, "gateway", what("%s %s", ID_TEXT(&router->id), gateways.s),
+        what("Connect %s to router %s, with %s", o->name, router->name, gateways.s),
+        what("Disconnect %s from router %s", o->name, router->name));
+    const char *services = !overlay_subnet(o, 4, &p)  ? "router advertisements and DNS"
+                           : overlay_subnet(o, 6, &p) ? "DHCP, router advertisements and DNS"
+                                                      : "DHCP and DNS";
+    feature_add(l, "services", services, what("Serve %s on %s", services, o->name),
+        what("Stop serving %s on %s", services, o->name));
+}
+
+static void subnet_feature(struct features *l, const struct object *o)
+{
+    struct err_text subnets;
+    if (!overlay_is_routed(o))
+        return;
+    prefixes_text(o, false, &subnets);
+    feature_add(l, "subnet", subnets.s, what("Give %s the %s", o->name, subnets.s), NULL);
+}
+
+/* --- ports ------------------------------------------------------------------------------------ */
+
+static void add_addresses(struct features *l, const struct object *port)
+{
+    const struct object *router = port_router(l->in, port);
+    struct words all = {0};
+    char text[IP_TEXT];
+    struct ip ip;
+    if (port_ipv4(port, &ip))
+        words_add(&all, ip_format(&ip, text));
+    if (port_ipv6(l->in, port, &ip))
+        words_add(&all, ip_format(&ip, text));
+    if (all.n == 0)
+        return;
+    const char *list = words_text(&all), *noun = all.n > 1 ? "addresses" : "address";
+    feature_add(l, "address", list,
+        router ? what("Give the guest of %s the %s %s", port->name, noun, list)
+               : what("Reserve the %s %s for the guest of %s", noun, list, port->name),
+        what("Release the %s %s of %s", noun, list, port->name));
+}
+
+static void port_features(struct features *l, const struct object *o)
+{
+    add_addresses(l, o);
+    if (value_get(o->spec, "shared"))
+        feature_add(l, "shared", WORDS_OF(o, "shared"),
+            what("Let the guest of %s also use %s", o->name, WORDS_OF(o, "shared")),
+            what("Stop letting the guest of %s use %s", o->name, WORDS_OF(o, "shared")));
+    if (port_is_guarded(l->in, o))
+        feature_add(l, "guard", "", what("Guard %s against forged source addresses", o->name),
+            what("Stop guarding %s against forged source addresses", o->name));
+    add_field(l, o, "flood_pps");
+    add_field(l, o, "connections_max");
+    add_field(l, o, "addresses_max");
+    add_field(l, o, "macs_max");
+}
+
+/* --- the change ------------------------------------------------------------------------------- */
+
+typedef void (*edit_fn)(struct effects *x, struct object_edit e);
+
+static void each_edit(struct effects *x, enum kind kind, edit_fn fn)
+{
+    for (size_t i = 0; i < x->change->ops_n; i++) {
+        const struct object *o = x->change->ops[i].object;
+        if (o->kind != kind)
+            continue;
+        yield();
+        fn(x, effects_edit_of(x, &o->id));
+    }
+}
+
+/* One step in place of the kernel's. false: this node's kernel does not change. */
+static bool say_whole(struct effects *x, const struct object *o, const char *text)
+{
+    if (!map_get(&x->planned, o->id.b, ID_BYTES))
+        return false;
+    effects_say(x, o, text);
+    effects_note(&x->replaced, o);
+    return true;
+}
+
+static void router_edited(struct effects *x, struct object_edit e)
+{
+    if (e.was || (e.is && say_whole(x, e.is, what("Create router %s", e.is->name))))
+        compare(x, e, router_features);
+}
+
+static void overlay_edited(struct effects *x, struct object_edit e)
+{
+    struct err_text subnets;
+    if (e.was)
+        compare(x, e, subnet_feature);
+    else if (!overlay_is_routed(e.is) ||
+             !say_whole(x, e.is,
+                 what("Create %soverlay %s with %s",
+                     object_is(e.is, "encrypt", NULL) ? "encrypted " : "", e.is->name,
+                     prefixes_text(e.is, false, &subnets))))
+        return;
+    compare(x, e, overlay_features);
+}
+
+static void port_edited(struct effects *x, struct object_edit e)
+{
+    compare(x, e, port_features);
+}
+
+static void network_deleted(struct effects *x, struct object_edit e)
+{
+    if (!e.was || e.is)
+        return;
+    if (e.was->kind == KIND_ROUTER)
+        say_whole(x, e.was,
+            what("Delete router %s%s", e.was->name,
+                router_exit_of(e.was).type == EXIT_NONE ? ""
+                : value_get(e.was->spec, "forwards")    ? " with its exit and forwards"
+                                                        : " with its exit"));
+    else if (overlay_is_routed(e.was))
+        say_whole(x, e.was, what("Delete overlay %s with its gateway", e.was->name));
+}
+
+/* A port opens or closes the forwards that lead to it. */
+static void note_forwarding_router(
+    const struct intent *in, const struct object *port, struct map *routers)
+{
+    const struct object *router = port ? port_router(in, port) : NULL;
+    if (router && !map_get(routers, router->id.b, ID_BYTES) && port_is_forward_target(in, port))
+        effects_note(routers, router);
+}
+
+static void compare_forwards(struct effects *x)
+{
+    struct map routers = MAP_INIT;
+    const void *id;
+    for (size_t i = 0; i < x->change->ops_n; i++) {
+        const struct object *o = x->change->ops[i].object;
+        if (o->kind == KIND_ROUTER)
+            effects_note(&routers, o);
+        if (o->kind != KIND_PORT)
+            continue;
+        const struct object_edit e = effects_edit_of(x, &o->id);
+        note_forwarding_router(x->before, e.was, &routers);
+        note_forwarding_router(x->after, e.is, &routers);
+    }
+    for (size_t i = 0; map_each(&routers, &i, &id, NULL, NULL);) {
+        yield();
+        compare(x, effects_edit_of(x, id), forward_features);
+    }
+    map_done(&routers);
+}
+
+void effects_on_networks(struct effects *x)
+{
+    each_edit(x, KIND_ROUTER, router_edited);
+    each_edit(x, KIND_OVERLAY, overlay_edited);
+}
+
+void effects_on_guests(struct effects *x)
+{
+    each_edit(x, KIND_PORT, port_edited);
+    compare_forwards(x);
+    each_edit(x, KIND_OVERLAY, network_deleted);
+    each_edit(x, KIND_ROUTER, network_deleted);
+}
