@@ -4,10 +4,10 @@
   hosts: n1
   vars:
     lan: {kind: switch, name: lan, nodes: all, spec: {ageing_s: 100}}
-    port: {kind: port, name: vm1, nodes: [n1], spec: {switch: lan, type: veth, owner: "$HOME é"}}
+    vm1: {kind: port, name: vm1, nodes: [n1], spec: {switch: lan, type: veth, owner: "$HOME é"}}
   tasks:
     - name: Check mode reports a creation
-      kar.net.apply: {documents: ["{{ lan }}", "{{ port }}"]}
+      kar.net.apply: {documents: ["{{ lan }}", "{{ vm1 }}"]}
       check_mode: true
       register: result
       failed_when: result is failed or result is not changed or result.change is not none
@@ -16,7 +16,7 @@
       register: result
       failed_when: result.objects != []
     - name: Create
-      kar.net.apply: {documents: ["{{ lan }}", "{{ port }}"], label: site, reason: "--$HOME"}
+      kar.net.apply: {documents: ["{{ lan }}", "{{ vm1 }}"], label: site, reason: "--$HOME"}
       register: result
       failed_when: result is failed or result is not changed or result.change is none
     - name: The history has the reason as it was written
@@ -30,11 +30,16 @@
       register: result
       failed_when: result.objects | map(attribute='spec.owner') | list != ['$HOME é']
     - name: The same again changes nothing, in check mode too
-      kar.net.apply: {documents: ["{{ lan }}", "{{ port }}"], label: site, prune: true}
+      kar.net.apply: {documents: ["{{ lan }}", "{{ vm1 }}"], label: site, prune: true}
       check_mode: "{{ item }}"
       loop: [true, false]
       register: result
       failed_when: result is failed or result is changed
+    - name: Check mode reports a new label
+      kar.net.apply: {documents: ["{{ lan }}"], label: other, prune: true}
+      check_mode: true
+      register: result
+      failed_when: result is failed or result is not changed
     - name: Edit by a file's content, and prune
       kar.net.apply:
         content: |
@@ -98,10 +103,10 @@
         documents: ["{{ lan }}", {kind: port, name: vm2, nodes: [n2]}, {kind: switch, name: taken}]
         state: absent
         accept_warnings: true
-      check_mode: "{{ item == 'check' }}"
-      loop: [check, real, again]
+      check_mode: "{{ 'check' in item }}"
+      loop: [check, real, again, check again]
       register: result
-      failed_when: result is failed or result.changed != (item != 'again')
+      failed_when: result is failed or result.changed != ('again' not in item)
     - name: Nothing is left
       kar.net.info: {kind: switch}
       register: result
@@ -111,6 +116,10 @@
       kar.net.info: {kind: nic, name: eth1, node: n2}
       register: result
       failed_when: result.objects | length != 1
+    - name: Read the cluster's object
+      kar.net.info: {kind: cluster}
+      register: result
+      failed_when: result.objects[0].name != 'kar'
     - name: Wait until the cluster is healthy
       kar.net.status:
       register: result

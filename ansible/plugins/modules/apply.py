@@ -249,7 +249,9 @@ def main() -> None:
     result["warnings"] = [each for each in result["warnings"] if each.get("detail") != "not-active"]
     karctl.warn_of(result)
     differing = [each for each in result["docs"] if each["action"] != "none"]
-    changed = bool(differing or result.get("change"))
+    # A new label changes no field. A plan then has the object without its revision.
+    relabelled = karctl.check_mode and any("id" in each and "rev" not in each for each in result["docs"])
+    changed = bool(differing or relabelled or result.get("change"))
     returned = {
         "change": result.get("change"),
         "documents": result["docs"],

@@ -15,7 +15,7 @@ options:
   kind:
     description:
       - The kind, such as C(overlay), C(port) or C(node).
-      - C(nic) returns the interfaces of one node, as C(karctl nic list) does.
+      - C(nic) returns the interfaces of one node, as C(karctl nic list) does. It and C(cluster) ignore I(current).
     type: str
     required: true
   name:
@@ -74,7 +74,7 @@ def main() -> None:
     arguments = options({"node": karctl.params["node"], "current": karctl.params["current"] and kind != "nic"})
     for field, value in (karctl.params["where"] or {}).items():
         arguments.append(f"--where={field}={str(value).lower() if isinstance(value, bool) else value}")
-    objects = karctl.run([kind, "list", *arguments])
+    objects = [karctl.run([kind, "show"])] if kind == "cluster" else karctl.run([kind, "list", *arguments])
     karctl.exit(False, objects=[each for each in objects if name in (None, each.get("name"))])
 
 
