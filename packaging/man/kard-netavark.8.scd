@@ -56,8 +56,8 @@ Any other option is a field of the port, and replaces the network's value.
 	Delete the port. It is no error if the port or the container is gone.
 
 *collect*
-	Delete this node's ports of the driver whose peer is in no container. *setup* and *teardown* do
-	that too, and kard-netavark.service runs it whenever kard has started.
+	Delete this node's ports of the driver whose peer is in no container, or that are left from an
+	earlier boot. *setup* and *teardown* do that too, and kard-netavark.service runs it whenever kard has started.
 
 An error is printed as JSON, and the exit status is 1.
 

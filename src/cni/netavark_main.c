@@ -2,8 +2,10 @@
  * plug-in does.
  *
  * Podman calls no teardown after a crash of the host, does not repeat one that has failed, and has
- * no command that lists its containers to a plug-in. But kard recreates the veth pair of such a
- * container's port, with both ends on the host. Setup, teardown and collect delete these ports. */
+ * no command that lists its containers to a plug-in. Setup, teardown and collect delete the ports
+ * of such containers. kard recreates their veth pairs with both ends on the host; and for those
+ * that it has not recreated yet, the port's source ends with the boot in which the container
+ * started. */
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -13,12 +15,16 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/mem.h"
 #include "base/version.h"
 #include "cni/netavark.h"
 #include "cni/plugin.h"
 
-enum { LOCK_WAIT_S = 120 }; /* more than one setup waits for kard */
+enum {
+    LOCK_WAIT_S = 120, /* more than one setup waits for kard */
+    BOOT_SUFFIX = 10,
+};
 
 /* --- lost ports --- */
 
@@ -38,18 +44,35 @@ static int take_turn(struct operation *x)
         cause == EINTR ? "another kard-netavark has not finished" : strerror(cause), NULL);
 }
 
-static bool is_lost(const struct value *port, void *context)
+/* A colon and the start of the boot ID, if the kernel has one. */
+static char *boot_suffix(char ret[BOOT_SUFFIX])
 {
-    (void)context;
-    return attachment_has_source(value_get_text(port, "source"), PROTOCOL_NETAVARK, NULL) &&
-           port_is_vacant(port);
+    struct buf id = BUF_INIT;
+    file_read("/proc/sys/kernel/random/boot_id", 64, &id, NULL);
+    snprintf(ret, BOOT_SUFFIX, ":%.8s", buf_cstr(&id));
+    buf_done(&id);
+    return ret;
+}
+
+/* A missing interface alone proves nothing: rootless Podman has a network namespace of its own. */
+static bool is_lost(const struct value *port, void *boot)
+{
+    const char *source = value_get_text(port, "source");
+    if (!attachment_has_source(source, PROTOCOL_NETAVARK, NULL))
+        return false;
+    return port_is_vacant(port) || (strcmp(strrchr(source, ':'), boot) != 0 && !port_exists(port));
+}
+
+static int collect(struct operation *x, struct err *e)
+{
+    return ports_collect(&x->agent, is_lost, boot_suffix((char[BOOT_SUFFIX]){0}), e);
 }
 
 /* Other containers' ports are no reason for this one to fail. */
 static void collect_or_warn(struct operation *x)
 {
     struct err e;
-    if (ports_collect(&x->agent, is_lost, NULL, &e) < 0)
+    if (collect(x, &e) < 0)
         fprintf(stderr, "kar: cannot delete the ports of lost containers: %s\n", e.what);
 }
 
@@ -95,7 +118,7 @@ static bool release(struct netavark_request *r, struct operation *x)
     if (result < 0 || take_turn(x) < 0)
         return result == -ERR_NO_CLUSTER;
     if (!r->attachment.network)
-        return ports_collect(&x->agent, is_lost, NULL, &x->error) == 0;
+        return collect(x, &x->error) == 0;
     if (port_delete(&x->agent, x->attachment, &x->error) < 0)
         return false;
     collect_or_warn(x);
@@ -140,6 +163,9 @@ static int run(const struct command *command, const char *netns)
         done = netavark_request_parse(command->input, netns, text, input.n, &request, &x.error) ==
                0;
     }
+    char *source = request.attachment.source;
+    const size_t n = strlen(source);
+    snprintf(source + n, ATTACHMENT_SOURCE - n, "%s", boot_suffix((char[BOOT_SUFFIX]){0}));
     done = done && command->run(&request, &x);
     if (!done)
         x.result = error_value(&x.error);

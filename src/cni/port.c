@@ -110,6 +110,12 @@ bool port_is_vacant(const struct value *port)
     return if_nametoindex(port_peer(port, (char[IFNAME_BYTES]){0})) != 0;
 }
 
+bool port_exists(const struct value *port)
+{
+    const char *name = value_get_text(port, value_get(port, "interface") ? "interface" : "name");
+    return name && if_nametoindex(name) != 0;
+}
+
 /* --- changing --- */
 
 /* Takes `docs` over. */

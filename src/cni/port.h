@@ -28,6 +28,8 @@ int port_works(const struct agent_session *s, const struct value *port, struct e
 char *port_peer(const struct value *port, char ret[IFNAME_BYTES]);
 /* Whether the peer is in this network namespace, and so in no container. */
 bool port_is_vacant(const struct value *port);
+/* Whether its own interface is in this network namespace. */
+bool port_exists(const struct value *port);
 int port_create(struct agent_session *s, const struct attachment *a, struct err *e);
 /* It is no error if there is none. */
 int port_delete(struct agent_session *s, const struct attachment *a, struct err *e);

@@ -80,6 +80,12 @@ check "deletes only the lost container's port" "$(ports)" "mine name-a"
 for _ in 1 2; do check_none "teardown, also with bad options" call teardown a "" '"options": {"colour": 1}'; done
 check "deletes the port" "$(ports) $(ip -n a -br link | wc -l)" "mine 1"
 
+long=web-of-a-tenant-with-a-name-of-40-letters
+tenant_apply <<<"{kind: overlay, name: $long, nodes: all, spec: {underlay: eth1, subnet: 10.2.0.0/24}}"
+named="\"options\": {\"host_interface_name\": \"port-in-$long\"}"
+check_has "long names" "$(call setup a "$named" "\"options\": {\"overlay\": \"$long\"}")" '"10.2.0.'
+check_none "and their teardown" call teardown a "$named"
+
 pids=()
 for i in 1 2 3 4; do
     ip netns add p$i
@@ -88,6 +94,16 @@ for i in 1 2 3 4; do
 done
 wait "${pids[@]}"
 check "containers that start together keep their ports" "$(ports) $(peers)" "mine name-p1 name-p2 name-p3 name-p4 1"
+
+# After a reboot, kard may not have recreated the ports yet.
+must 1 node pause n1
+ip netns delete p1
+until_is "an interface is gone" 3 eval 'ip -n n1 -br link | grep -c ^pod'
+check_none "collect" plugin collect
+check "keeps its port in the same boot" "$(ports)" "mine name-p1 name-p2 name-p3 name-p4"
+echo another-boot >"$LAB_DIR/boot_id" && mount --bind "$LAB_DIR/boot_id" /proc/sys/kernel/random/boot_id
+check_none "collect" plugin collect
+check "deletes it in the next, but none that is in use" "$(ports)" "mine name-p2 name-p3 name-p4"
 
 nodes_stop
 check_end
