@@ -91,14 +91,30 @@ void confirms_print(struct screen *s, const struct value *status)
         confirm_print(s, all->v[i]);
 }
 
+static bool same_node(const struct value *risks, size_t i, size_t k)
+{
+    return k < risks->n && strcmp(text_of(risks->v[i], "node"), text_of(risks->v[k], "node")) == 0;
+}
+
+/* One line for each node. The verb that its risks share is printed once. */
 void risks_print(struct screen *s, const struct value *risks)
 {
-    if (!value_is(risks, VALUE_LIST))
-        return;
-    for (size_t i = 0; i < risks->n; i++) {
-        screen_style(s, STYLE_WARN, "risk:");
-        screen_printf(
-            s, " on %s it %s\n", text_of(risks->v[i], "node"), text_of(risks->v[i], "text"));
+    for (size_t i = 0, first = 0; value_is(risks, VALUE_LIST) && i < risks->n; i++) {
+        const char *text = text_of(risks->v[i], "text");
+        size_t verb = strcspn(text, " ") + 1;
+        bool last = !same_node(risks, i, i + 1);
+        if (i == first) {
+            screen_style(s, STYLE_WARN, "risk:");
+            screen_printf(s, " on %s it %s", text_of(risks->v[i], "node"), text);
+        } else {
+            bool shared = text[verb - 1] &&
+                          strncmp(text, text_of(risks->v[first], "text"), verb) == 0;
+            screen_printf(s, "%s %s", last ? " and" : ",", shared ? text + verb : text);
+        }
+        if (last) {
+            screen_printf(s, "\n");
+            first = i + 1;
+        }
     }
 }
 
@@ -131,7 +147,7 @@ static void print_confirm(struct screen *s, const struct value *result)
     warnings_print(s, value_get(result, "warnings"));
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
         if (!state_is(nodes->v[i], "active"))
-            node_result_print(s, nodes->v[i], 0);
+            node_result_print(s, nodes->v[i], 0, NULL);
 }
 
 static int exit_of_confirm(const struct value *result)

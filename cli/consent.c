@@ -7,6 +7,7 @@
 #include "cli/confirm.h"
 #include "cli/views/view_change.h"
 #include "intent/words.h"
+#include "schema/action_text.h"
 #include "schema/err_value.h"
 
 enum { OFFERED_CONFIRM_S = 60 };
@@ -59,6 +60,26 @@ void consent_notify(struct cli *c, struct request *r, struct value *plan)
         notices_print(c, r, notices);
     }
     value_free(notices);
+}
+
+/* Whether the fix of the warning is to repeat the command with --yes. */
+static bool asks_for_yes(const struct value *warning)
+{
+    const struct value *repeat = entry_with(value_get(warning, "actions"), "method", ACTION_REPEAT);
+
+    return value_get_bool(value_get(repeat, "params"), "yes", false);
+}
+
+void consent_mark_accepted(struct value *plan)
+{
+    static const char *const members[] = {"fix", "advice", "actions"};
+    const struct value *warnings = value_get(plan, "warnings");
+
+    for (size_t i = 0; value_is(warnings, VALUE_LIST) && i < warnings->n; i++) {
+        bool accepted = asks_for_yes(warnings->v[i]);
+        for (size_t k = 0; accepted && k < ARRAY_LEN(members); k++)
+            value_set(warnings->v[i], members[k], NULL);
+    }
 }
 
 static int declined(struct cli *c)
@@ -133,8 +154,10 @@ static int judge_change(
 
     value_make_printable(plan);
     if (whole) {
-        view_plan.print(&c->out, plan);
-        r->warned = r->notified = true;
+        if (r->yes)
+            consent_mark_accepted(plan);
+        view_plan_untimed.print(&c->out, plan);
+        r->warned = r->notified = r->previewed = true;
     } else if (asks || (listed && c->output->is_for_people)) {
         documents_print(c->output->is_for_people ? &c->out : &c->err, docs);
     }

@@ -21,5 +21,7 @@ int consent_to_call(
 /* Prints the risks and unplugged guests of a plan or result to standard error, once per request.
  * With -o json they are in the result instead. */
 void consent_notify(struct cli *c, struct request *r, struct value *plan);
+/* Removes the advice to accept them from the warnings of a change that has been accepted. */
+void consent_mark_accepted(struct value *plan);
 
 #endif

@@ -10,6 +10,7 @@
 
 #include "base/file.h"
 #include "base/mem.h"
+#include "cli/command.h"
 #include "schema/document.h"
 
 static int add_error(struct errs *errs, const struct err *e, const char *place)
@@ -242,14 +243,23 @@ static void path_of(const char *rest, char *ret, size_t n)
     ret[to] = '\0';
 }
 
+/* The option of a field, which may be in the singular; NULL: no kind has the field. */
+static const char *flag_of(const char *name, char ret_text[FLAG_TEXT])
+{
+    for (size_t k = 0; k < KIND_COUNT; k++) {
+        const struct field *f = schema_field(schema_kinds[k].fields, name);
+        if (f)
+            return field_flag(f, ret_text);
+    }
+    return NULL;
+}
+
 static char *typed_place(const char *rest, char ret_text[INPUT_PLACE])
 {
     if (strncmp(rest, "spec/", 5) == 0) {
-        size_t n = strcspn(rest + 5, "/");
-        snprintf(ret_text, INPUT_PLACE, "--%.*s", (int)n, rest + 5);
-        for (char *p = ret_text; *p; p++)
-            if (*p == '_')
-                *p = '-';
+        const char *flag = flag_of(
+            what("%.*s", (int)strcspn(rest + 5, "/"), rest + 5), (char[FLAG_TEXT]){0});
+        snprintf(ret_text, INPUT_PLACE, "%s", flag ? flag : "");
     } else if (strcmp(rest, "name") == 0) {
         snprintf(ret_text, INPUT_PLACE, "NAME");
     } else if (strncmp(rest, "node", 4) == 0) {

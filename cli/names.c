@@ -5,10 +5,18 @@
 #include <fnmatch.h>
 #include <string.h>
 
+bool names_all_nodes(const char *node)
+{
+    return node && strcmp(node, "all") == 0;
+}
+
+/* For a NIC, all means the settings that the nodes share. */
 static bool is_pattern(const struct value *doc)
 {
-    const char *name = value_get_text(doc, "name");
-    return name && strpbrk(name, "*?[") != NULL;
+    const char *name = value_get_text(doc, "name"), *kind = value_get_text(doc, "kind");
+    return name &&
+           (strpbrk(name, "*?[") != NULL ||
+               (kind && strcmp(kind, "nic") != 0 && names_all_nodes(value_get_text(doc, "node"))));
 }
 
 bool names_are_patterns(const struct request *r)
@@ -36,7 +44,7 @@ static bool fits(const struct value *doc, const struct value *object)
     const char *stands = node_of(object);
 
     return name && fnmatch(value_get_text(doc, "name"), name, FNM_CASEFOLD) == 0 &&
-           (!node || (stands && strcmp(stands, node) == 0));
+           (!node || names_all_nodes(node) || (stands && strcmp(stands, node) == 0));
 }
 
 static bool has_document(const struct value *docs, const struct value *doc)
@@ -79,6 +87,7 @@ static int expand_one(struct cli *c, struct client *client, struct request *r,
 {
     const char *kind = value_get_text(doc, "kind"), *node = value_get_text(doc, "node");
     struct value *params = value_map();
+    node = names_all_nodes(node) ? NULL : node;
     struct answer a;
     struct err e;
     int code = EXIT_DONE;
@@ -93,7 +102,7 @@ static int expand_one(struct cli *c, struct client *client, struct request *r,
     } else if (add_fitting(r, doc, value_get(a.result, "objects"), docs) == 0 &&
                !value_get(doc, "if_present")) {
         err_set(&e, ERR_NOT_FOUND,
-            what("no %s%s%s matches %s", kind, node ? " on" : "", node ? node : "",
+            what("no %s%s%s matches %s", kind, node ? " on " : "", node ? node : "",
                 value_get_text(doc, "name")),
             NULL, fix("karctl %s list shows them", kind));
         code = cli_fail(c, &e);

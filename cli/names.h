@@ -4,7 +4,9 @@
 
 #include "cli/cli.h"
 
-/* Whether a document of the request names its object with * ? or [. */
+/* Whether the value of --node means every node. May be NULL. */
+bool names_all_nodes(const char *node);
+/* Whether a document of the request names its object with * ? or [, or on all nodes. */
 bool names_are_patterns(const struct request *r);
 /* Asks kard for the objects of the kind and puts one document for each that fits in the place of
  * the pattern. Prints what is wrong. Returns an exit code. */

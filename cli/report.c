@@ -8,13 +8,16 @@
 
 void report_init(struct report *r, struct screen *s)
 {
-    *r = (struct report){.s = s, .nodes = value_list()};
+    *r = (struct report){
+        .s = s, .nodes = value_list(), .warnings = value_list(), .explained = value_map()};
 }
 
 void report_done(struct report *r)
 {
     value_free(r->nodes);
     value_free(r->planned);
+    value_free(r->warnings);
+    value_free(r->explained);
     *r = (struct report){0};
 }
 
@@ -76,7 +79,8 @@ static void start(struct report *r, const struct value *plan)
 {
     const struct value *nodes = value_get(plan, "nodes");
 
-    plan_head_print(r->s, plan);
+    if (!r->headless)
+        plan_head_print(r->s, plan);
     r->started = true;
     r->planned = nodes ? value_clone(nodes) : NULL;
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++) {
@@ -150,7 +154,7 @@ static void progress(struct report *r, const struct value *event)
             continue;
         update_object(node, event);
         if (!r->live && !value_get(node, "printed") && has_settled(value_get(node, "objects"))) {
-            node_result_print(r->s, node, node_name_width(r->nodes));
+            node_result_print(r->s, node, node_name_width(r->nodes), r->explained);
             value_set_text(node, "printed", value_get_text(node, "state"));
         }
     }
@@ -187,12 +191,12 @@ void report_finish(struct report *r, const struct value *result)
     const struct value *nodes = value_get(result, "nodes");
     unsigned width = node_name_width(nodes);
 
-    if (!r->started)
+    if (!r->started && !r->headless)
         plan_head_print(r->s, result);
     rewind_lines(r);
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
         if (!was_printed(r, nodes->v[i]))
-            node_result_print(r->s, nodes->v[i], width);
+            node_result_print(r->s, nodes->v[i], width, r->explained);
     fflush(r->s->f);
 }
 

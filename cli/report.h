@@ -16,9 +16,12 @@ struct report {
     /* list of {node, state, elapsed_ms?, reason?, objects: [...], printed?}: the state that its
      * line says, where it is not drawn in place */
     struct value *nodes;
-    struct value *planned; /* the plan's nodes, NULL: none came */
-    size_t lines_drawn;    /* on a terminal: below the plan's line */
+    struct value *planned;   /* the plan's nodes, NULL: none came */
+    size_t lines_drawn;      /* on a terminal: below the plan's line */
+    struct value *warnings;  /* those that were printed */
+    struct value *explained; /* for node_result_print */
     bool live, started;
+    bool headless; /* the line of the plan was printed with a preview */
 };
 
 void report_init(struct report *r, struct screen *s);

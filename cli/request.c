@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/names.h"
 #include "intent/history/confirm_mark.h"
 
 enum { APPLY_WAIT_MS = 30000, TOKEN_LINE_MAX = 4096 };
@@ -122,10 +123,12 @@ static void set_joined(
 void build_list(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "kind", in->command->kind->name);
-    value_set_text(r->params, "node", given_text(in, O_NODE_FILTER));
+    const char *node = given_text(in, O_NODE_FILTER);
+
+    value_set_text(r->params, "node", names_all_nodes(node) ? NULL : node);
     set_pairs(in, r, O_WHERE, "where", "a filter", "mtu=9000");
     set_joined(in, O_SELECTOR, r->params, "selector");
-    if (!given(in, O_NODE_FILTER) && !in->command->kind->is_managed)
+    if (!value_get(r->params, "node") && !in->command->kind->is_managed)
         value_set_bool(r->params, "everywhere", true);
 }
 
@@ -336,8 +339,8 @@ void request_set_consent(const struct invocation *in, struct request *r)
         value_set_int(r->params, "confirm_s", (given_number(in, O_CONFIRM, 0) + 999) / 1000);
     if (given(in, O_NO_WAIT))
         value_set_bool(r->params, "wait", false);
-    else if (given(in, O_TIMEOUT) ||
-             (command_takes(in->command, O_TIMEOUT) && !request_is_change(r)))
+    if (given(in, O_TIMEOUT) ||
+        (command_takes(in->command, O_TIMEOUT) && !given(in, O_NO_WAIT) && !request_is_change(r)))
         value_set_int(r->params, "timeout_ms", given_number(in, O_TIMEOUT, APPLY_WAIT_MS));
 }
 

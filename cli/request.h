@@ -15,6 +15,8 @@ struct request {
     bool warned;          /* the operator has seen its warnings and goes on */
     bool yes;             /* --yes was given */
     bool notified;        /* its risks were printed */
+    bool previewed;       /* its whole plan was printed */
+    bool awaits_leases;   /* a later step of the command waits for DHCP leases */
     FILE *stdin_;
     struct input input;
     struct errs errs; /* what is wrong with the command line or the files; nothing is sent then */

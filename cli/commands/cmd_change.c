@@ -135,22 +135,58 @@ static void after_words(struct cli *c, const struct request *r, const struct val
     }
 }
 
-/* After a plan that was shown, only those that no plan has. */
-static void result_warnings_print(
-    struct cli *c, const struct request *r, const struct value *result)
+static bool was_shown(const struct value *shown, const struct value *warning)
 {
-    const struct value *all = value_get(result, "warnings");
-    struct value *shown = value_list();
+    for (size_t i = 0; i < shown->n; i++)
+        if (strcmp(reason_what(shown->v[i]), reason_what(warning)) == 0)
+            return true;
+    return false;
+}
 
+/* The warnings of an accepted change's plan or result that the operator has not seen. */
+static void new_warnings_print(
+    struct cli *c, const struct request *r, struct report *report, struct value *answer)
+{
+    const struct value *all = value_get(answer, "warnings");
+    struct value *fresh = value_list();
+
+    consent_mark_accepted(answer);
     for (size_t i = 0; value_is(all, VALUE_LIST) && i < all->n; i++) {
         const char *detail = value_get_text(all->v[i], "detail");
-        if (!r->warned ||
-            (detail && (strcmp(detail, "unasked") == 0 || strcmp(detail, "not-active") == 0)))
-            value_add(shown, value_clone(all->v[i]));
+        bool is_late = detail &&
+                       (strcmp(detail, "unasked") == 0 || strcmp(detail, "not-active") == 0);
+        if ((!r->warned || is_late) && !was_shown(report->warnings, all->v[i]))
+            value_add(fresh, value_clone(all->v[i]));
     }
     fflush(c->out.f);
-    warnings_print(&c->err, shown);
-    value_free(shown);
+    warnings_print(&c->err, fresh);
+    for (size_t i = 0; i < fresh->n; i++)
+        value_add(report->warnings, value_clone(fresh->v[i]));
+    value_free(fresh);
+}
+
+/* A lease that the command goes on to wait for is no fault yet. `v` is an event or a result. */
+static void excuse_leases(struct value *v)
+{
+    const struct value *nodes = value_get(v, "nodes"), *objects = value_get(v, "objects");
+    const char *detail = value_get_text(value_get(v, "reason"), "detail");
+    const char *state = value_get_text(v, "state");
+    bool only_leases = value_is(objects, VALUE_LIST) && objects->n > 0;
+
+    for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
+        excuse_leases(nodes->v[i]);
+    for (size_t i = 0; value_is(objects, VALUE_LIST) && i < objects->n; i++) {
+        excuse_leases(objects->v[i]);
+        only_leases &= !state_is_failure(value_get_text(objects->v[i], "state"));
+    }
+    if (detail && strcmp(detail, "no-lease") == 0) {
+        struct value *reason = value_map();
+        value_set_text(reason, "what", reason_what(value_get(v, "reason")));
+        value_set(v, "reason", reason);
+        value_set_text(v, "state", "waiting");
+    } else if (only_leases && state && strcmp(state, "degraded") == 0) {
+        value_set_text(v, "state", "waiting");
+    }
 }
 
 static int finished(struct cli *c, struct request *r, struct report *report, struct value *result)
@@ -161,9 +197,11 @@ static int finished(struct cli *c, struct request *r, struct report *report, str
         return view_apply.exit(result);
     }
     value_make_printable(result);
+    if (r->awaits_leases)
+        excuse_leases(result);
     if (!report->started && !value_get_text(result, "change")) {
         screen_printf(&c->out, "nothing to change\n");
-        result_warnings_print(c, r, result);
+        new_warnings_print(c, r, report, result);
         return view_apply.exit(result);
     }
     if (value_get_bool(result, "repeated", false))
@@ -171,8 +209,9 @@ static int finished(struct cli *c, struct request *r, struct report *report, str
             &c->out, "this idempotency key was used before; the result of that request:\n");
     report_finish(report, result);
     guests_print(&c->out, value_get(result, "guests"));
-    result_warnings_print(c, r, result);
-    notes_print(&c->err, report->planned);
+    new_warnings_print(c, r, report, result);
+    if (!r->previewed)
+        notes_print(&c->err, report->planned);
     confirm_print(&c->out, value_get(result, "confirm"));
     after_words(c, r, result);
     return view_apply.exit(result);
@@ -202,6 +241,7 @@ static int attempt(struct cli *c, struct client *client, struct request *r, bool
 
     *ret_again = false;
     report_init(&report, &c->out);
+    report.headless = r->previewed;
     interrupt_says("\ninterrupted during validation; to see whether the change was accepted: "
                    "karctl history\n");
     got = client_send(client, r->method, r->params, &e);
@@ -212,7 +252,10 @@ static int attempt(struct cli *c, struct client *client, struct request *r, bool
             break;
         if (a.event && c->output->is_for_people) {
             value_make_printable(a.event);
+            if (r->awaits_leases)
+                excuse_leases(a.event);
             if (!report.started) { /* now: the change may cut this session off */
+                new_warnings_print(c, r, &report, a.event);
                 consent_notify(c, r, a.event);
                 interrupt_of(r, a.event);
             }
@@ -240,13 +283,15 @@ static int attempt(struct cli *c, struct client *client, struct request *r, bool
     return code;
 }
 
-static int plan_only(struct cli *c, struct client *client, const struct request *r)
+static int plan_only(
+    struct cli *c, const struct invocation *in, struct client *client, const struct request *r)
 {
     struct value *plan = NULL;
     int code = change_plan(c, client, r, &plan);
 
     if (code == EXIT_DONE)
-        code = cli_print(c, &view_plan, plan);
+        code = cli_print(
+            c, command_takes(in->command, O_CONFIRM) ? &view_plan : &view_plan_untimed, plan);
     value_free(plan);
     return code;
 }
@@ -296,7 +341,7 @@ int run_change(struct cli *c, const struct invocation *in)
     if (code == EXIT_DONE && patterns && value_get(r.params, "docs")->n == 0)
         nothing_selected(c, r.wants_unused ? "no vale is unused" : "nothing to change");
     else if (code == EXIT_DONE)
-        code = given(in, O_DRY_RUN) ? plan_only(c, &client, &r)
+        code = given(in, O_DRY_RUN) ? plan_only(c, in, &client, &r)
                                     : change_make(c, &client, &r,
                                           in->command->plan_first          ? SHOWN_PLAN
                                           : patterns || given(in, O_PRUNE) ? SHOWN_DELETED

@@ -32,7 +32,7 @@ static void print_dry_run(struct screen *s, const struct value *result)
     struct buf from = BUF_INIT;
 
     if (value_get(result, "plan"))
-        view_plan.print(s, value_get(result, "plan"));
+        view_plan_untimed.print(s, value_get(result, "plan"));
     value_to_words(value_get(result, "from"), ", ", &from);
     if (value_get(result, "waiting"))
         screen_printf(s, "the move waits for the guest on %s, then removes the port from %s\n",
@@ -47,7 +47,7 @@ static void print_moved(struct screen *s, const struct value *result)
     const char *port = text_of(result, "port"), *to = text_of(result, "to");
 
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
-        node_result_print(s, nodes->v[i], node_name_width(nodes));
+        node_result_print(s, nodes->v[i], node_name_width(nodes), NULL);
     if (waiting) {
         screen_style(s, STYLE_WARN, "port %s has not moved%s: %s\n", port,
             value_get_bool(result, "timed_out", false) ? " in time" : " yet", reason_what(waiting));

@@ -12,6 +12,7 @@
 #include "cli/change.h"
 #include "cli/commands/take_over_documents.h"
 #include "cli/views/view_change.h"
+#include "intent/words.h"
 
 enum { HELPER_WAIT_MS = 600000, BUSY_RETRY_MS = 500 };
 
@@ -82,7 +83,7 @@ static int change(struct session *s)
     int code = dry ? change_plan(s->c, &s->client, &s->request, &answer)
                    : call(s, s->request.method, s->request.params, 0, &answer);
     if (code == EXIT_DONE && for_people)
-        cli_print(s->c, &view_plan, answer);
+        cli_print(s->c, &view_plan_untimed, answer);
     else if (code == EXIT_DONE && !dry)
         code = view_apply.exit(answer);
     value_set(s->result, dry ? "plan" : "change", answer);
@@ -224,6 +225,18 @@ static bool is_stored(struct session *s)
     return stored;
 }
 
+/* The reason in the history, unless the operator has given one. */
+static void set_message(struct session *s, const char *action, const char *links)
+{
+    const struct value *list = value_get(s->result, links);
+    struct words names = {0};
+    for (size_t i = 0; i < count(s->result, links); i++)
+        if (value_is(list->v[i], VALUE_TEXT))
+            words_add(&names, list->v[i]->s);
+    if (!given(s->in, O_MESSAGE))
+        value_set_text(s->request.params, "message", what("%s of %s", action, words_text(&names)));
+}
+
 static int take_over(struct session *s)
 {
     struct value *done = NULL;
@@ -241,6 +254,8 @@ static int take_over(struct session *s)
     print_list(s, "files to write", "files", true);
     print_list(s, "notes", "notes", true);
     print_list(s, "lost in the take-over", "warnings", true);
+    set_message(s, "take-over", "links");
+    s->request.awaits_leases = true;
     code = refuse_losses(s);
     if (code == EXIT_DONE)
         code = ask(s, "take them over?");
@@ -447,6 +462,7 @@ static int release(struct session *s)
         return EXIT_DONE;
     }
     print_list(s, "interfaces", "released", false);
+    set_message(s, "release", "released");
     say(s, "edits made with karctl are not carried over to the network manager's files");
     value_set_bool(s->request.params, "yes", true);
     value_set_bool(s->request.params, "force", true);

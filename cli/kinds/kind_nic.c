@@ -1,4 +1,5 @@
 /* kind_nic.c: commands on the interfaces that the host has. view_nic.c has how they look. */
+#include "cli/commands/cmd_nic_list.h"
 #include "cli/kinds/kind.h"
 
 static const struct command commands[] = {
@@ -6,7 +7,7 @@ static const struct command commands[] = {
         .help = "list the host's own interfaces and their state",
         .example = "karctl nic list\nkarctl nic list -o wide",
         .options = LISTING | O_BIT(O_SELECTOR),
-        .run = run_read,
+        .run = run_nic_list,
         .method = "nic.list",
         .build = build_nic_list,
         .view = &view_nics},

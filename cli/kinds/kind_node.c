@@ -204,7 +204,7 @@ static const struct command commands[] = {
         .example = "karctl node rebuild n2 --dry-run\nkarctl node rebuild n2",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
         .options = O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_DRY_RUN) | O_BIT(O_OUTPUT),
-        .run = run_read,
+        .run = run_retry,
         .method = "node.rebuild",
         .build = build_node_retry,
         .view = &view_rebuilt},

@@ -19,19 +19,28 @@ static void cell_address(struct table *t, const struct row *r, const char *membe
     table_add(t, STYLE_PLAIN, value_get_text(value_get(r->thing, "guest"), member));
 }
 
+static void cell_guest_mac(struct table *t, const struct row *r, const char *arg)
+{
+    (void)arg;
+    if (value_get(value_get(r->thing, "guest"), "mac"))
+        cell_address(t, r, "mac");
+    else
+        cell_field(t, r, "guest_mac");
+}
+
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"NODE", 0, cell_node, NULL},
     {"SWITCH", 0, cell_switch, NULL},
     {"ADDRESS", COL_MAYBE, cell_address, "ipv4"},
+    {"GUEST-MAC", COL_MAYBE | COL_SPARE, cell_guest_mac, NULL},
     {"TYPE", COL_SPARE, cell_field, "type"},
     {"OWNER", COL_SPARE, cell_field, "owner"},
     {"VLAN", COL_RIGHT | COL_MAYBE, cell_field, "vlan"},
     {"TRUNK", COL_MAYBE | COL_SPARE, cell_field, "trunk"},
-    {"MAC", COL_SPARE, cell_live_or_field, "mac"},
     {"FIREWALL", COL_MAYBE | COL_SPARE, cell_field, "firewall"},
     {"MTU", COL_WIDE | COL_RIGHT, cell_live_or_field, "mtu"},
-    {"GUEST-MAC", COL_WIDE | COL_MAYBE, cell_address, "mac"},
+    {"HOST-MAC", COL_WIDE, cell_live_or_field, "mac"},
     {"IPV6", COL_WIDE | COL_MAYBE, cell_address, "ipv6"},
     {"PEER", COL_WIDE, cell_field, "peer"},
     {"RX", COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},

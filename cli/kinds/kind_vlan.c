@@ -6,6 +6,7 @@ static const struct column columns[] = {
     {"NODE", 0, cell_node, NULL},
     {"PARENT", COL_SPARE, cell_field, "parent"},
     {"TAG", COL_RIGHT, cell_field, "tag"},
+    {"PORTS", COL_RIGHT | COL_MAYBE | COL_SPARE, cell_live, "guest_ports"},
     {"ADDRESS", 0, cell_field, "address"},
     {"GATEWAY", COL_WIDE, cell_field, "gateway"},
     {"MTU", COL_RIGHT | COL_SPARE, cell_live_or_field, "mtu"},

@@ -1,9 +1,11 @@
 /* view_change.c: what a change would do (plan, diff), did (apply), or undid. */
 #include "cli/views/view_change.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
+#include "base/map.h"
 #include "base/mem.h"
 #include "cli/confirm.h"
 #include "cli/human.h"
@@ -51,6 +53,25 @@ static void print_field(struct screen *s, const struct value *c, bool local)
     buf_done(&b);
 }
 
+/* A renamed object is shown under the name that it has now. */
+static void document_to_title(const struct value *doc, struct buf *ret)
+{
+    const struct value *changes = value_get(doc, "changes");
+    struct value *thing = value_map();
+
+    value_set_text(thing, "kind", value_get_text(doc, "kind"));
+    value_set_text(thing, "node", value_get_text(doc, "node"));
+    value_set_text(thing, "name", value_get_text(doc, "name"));
+    for (size_t i = 0; value_is(changes, VALUE_LIST) && i < changes->n; i++) {
+        const char *field = value_get_text(changes->v[i], "field");
+        const char *from = value_get_text(changes->v[i], "from");
+        if (field && from && strcmp(field, "name") == 0)
+            value_set_text(thing, "name", from);
+    }
+    thing_to_title(thing, ret);
+    value_free(thing);
+}
+
 void documents_print(struct screen *s, const struct value *docs)
 {
     for (size_t i = 0; value_is(docs, VALUE_LIST) && i < docs->n; i++) {
@@ -59,7 +80,7 @@ void documents_print(struct screen *s, const struct value *docs)
         struct buf title = BUF_INIT;
         if (!look)
             continue;
-        thing_to_title(docs->v[i], &title);
+        document_to_title(docs->v[i], &title);
         screen_style(s, look->style, "  %c %s\n", look->sign, buf_cstr(&title));
         buf_done(&title);
         /* of an object that goes, its fields say nothing */
@@ -282,22 +303,82 @@ bool state_is_failure(const char *state)
     return false;
 }
 
-/* What of a node's objects is worth a line: those that are not simply done. */
-static void print_unfinished(struct screen *s, const struct value *objects)
+/* Prints why and fix, unless `explained` (may be NULL) has them already. */
+static void explain_once(
+    struct screen *s, const struct value *reason, unsigned indent, struct value *explained)
 {
+    struct buf key = BUF_INIT;
+
+    value_to_words(value_get(reason, "why"), "", &key);
+    value_to_words(value_get(reason, "fix"), "", &key);
+    if (!value_get(explained, buf_cstr(&key)))
+        reason_print(s, reason, indent);
+    if (explained)
+        value_set_bool(explained, buf_cstr(&key), true);
+    buf_done(&key);
+}
+
+enum { OBJECTS_SHOWN = 8 };
+
+struct shared_cause {
+    const struct value *first;
+    struct buf others;
+    size_t others_n;
+};
+
+struct shared_causes {
+    struct shared_cause *v;
+    size_t n, cap;
+};
+
+/* Groups the objects that are not done by their state and what has happened. */
+static void causes_of(const struct value *objects, struct shared_causes *ret)
+{
+    struct map places = MAP_INIT; /* state and text → index + 1 */
+
     for (size_t i = 0; value_is(objects, VALUE_LIST) && i < objects->n; i++) {
-        const struct value *o = objects->v[i], *reason = value_get(o, "reason");
+        const struct value *o = objects->v[i];
         const char *state = value_get_text(o, "state");
-        struct buf title = BUF_INIT;
         if (!state || strcmp(state, "active") == 0 || strcmp(state, "deleted") == 0)
             continue;
-        thing_to_title(o, &title);
+        char *key = mem_printf("%s %s", state, reason_what(value_get(o, "reason")));
+        size_t place = (size_t)(uintptr_t)map_get_str(&places, key);
+        struct shared_cause *c = place && ret->v ? &ret->v[place - 1] : NULL;
+        if (!c) {
+            VEC_PUSH(ret, ((struct shared_cause){o, BUF_INIT, 0}));
+            map_set_str(&places, key, (void *)(uintptr_t)ret->n);
+        } else if (c->others_n++ < OBJECTS_SHOWN) {
+            buf_add_str(&c->others, c->others.n ? ", " : "");
+            thing_to_title(o, &c->others);
+        }
+        free(key);
+    }
+    map_done(&places);
+}
+
+static void print_unfinished(struct screen *s, const struct value *objects, struct value *explained)
+{
+    struct shared_causes causes = {0};
+
+    causes_of(objects, &causes);
+    for (size_t i = 0; i < causes.n; i++) {
+        struct shared_cause *c = &causes.v[i];
+        const struct value *reason = value_get(c->first, "reason");
+        const char *state = value_get_text(c->first, "state");
+        struct buf title = BUF_INIT;
+        thing_to_title(c->first, &title);
         screen_printf(s, "    %s ", buf_cstr(&title));
         screen_style(s, state_style(state), "%s", state);
         screen_printf(s, "%s%s\n", *reason_what(reason) ? ": " : "", reason_what(reason));
-        reason_print(s, reason, 6);
+        explain_once(s, reason, 6, explained);
+        if (c->others_n > OBJECTS_SHOWN)
+            buf_printf(&c->others, " and %zu more", c->others_n - OBJECTS_SHOWN);
+        if (c->others_n > 0)
+            screen_printf(s, "      also affects: %s\n", buf_cstr(&c->others));
         buf_done(&title);
+        buf_done(&c->others);
     }
+    free(causes.v);
 }
 
 void node_line_print(struct screen *s, const struct value *node, unsigned name_width)
@@ -327,11 +408,12 @@ unsigned node_name_width(const struct value *nodes)
     return width;
 }
 
-void node_result_print(struct screen *s, const struct value *node, unsigned name_width)
+void node_result_print(
+    struct screen *s, const struct value *node, unsigned name_width, struct value *explained)
 {
     node_line_print(s, node, name_width);
-    reason_print(s, value_get(node, "reason"), 4);
-    print_unfinished(s, value_get(node, "objects"));
+    explain_once(s, value_get(node, "reason"), 4, explained);
+    print_unfinished(s, value_get(node, "objects"), explained);
 }
 
 void guests_print(struct screen *s, const struct value *guests)
@@ -357,10 +439,12 @@ static void print_apply(struct screen *s, const struct value *result)
 {
     const struct value *nodes = value_get(result, "nodes");
     unsigned width = node_name_width(nodes);
+    struct value *explained = value_map();
 
     plan_head_print(s, result);
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
-        node_result_print(s, nodes->v[i], width);
+        node_result_print(s, nodes->v[i], width, explained);
+    value_free(explained);
 }
 
 static bool member_is(const struct value *v, const char *member, const char *text)

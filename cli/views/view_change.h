@@ -13,8 +13,11 @@ void warnings_print(struct screen *s, const struct value *warnings);
 void notes_print(struct screen *s, const struct value *nodes);
 /* " n1 ✓ active  0.04s" of {node, state, elapsed_ms, reason?}. */
 void node_line_print(struct screen *s, const struct value *node, unsigned name_width);
-/* The same, and below it each object that is not simply done, with its reason and fix. */
-void node_result_print(struct screen *s, const struct value *node, unsigned name_width);
+/* The same, and below it the causes of the objects that are not active, each once with its objects.
+ * `explained` (a map; may be NULL) records every why and fix, so that other nodes do not repeat it.
+ */
+void node_result_print(
+    struct screen *s, const struct value *node, unsigned name_width, struct value *explained);
 unsigned node_name_width(const struct value *nodes);
 /* The addresses that the ports of a change give their guests. */
 void guests_print(struct screen *s, const struct value *guests);

@@ -372,6 +372,35 @@ static void lines_of_members(struct table *t, const struct value *members)
     value_free(plain);
 }
 
+static bool is_tagged(const struct value *vlan)
+{
+    return !value_get_bool(vlan, "untagged", false) && !value_get_bool(vlan, "pvid", false);
+}
+
+/* "1 (untagged, pvid), 10-20, 30" */
+static void line_vlans(struct table *t, const struct value *vlans)
+{
+    struct buf b = BUF_INIT;
+
+    for (size_t i = 0; value_is(vlans, VALUE_LIST) && i < vlans->n; i++) {
+        const struct value *v = vlans->v[i];
+        long long first = value_get_int(v, "vlan", 0), last = first;
+        bool untagged = value_get_bool(v, "untagged", false);
+        bool pvid = value_get_bool(v, "pvid", false);
+        for (; is_tagged(v) && i + 1 < vlans->n && is_tagged(vlans->v[i + 1]) &&
+               value_get_int(vlans->v[i + 1], "vlan", 0) - 1 == last;
+             i++)
+            last++;
+        buf_printf(&b, "%s%lld", b.n ? ", " : "", first);
+        if (last > first)
+            buf_printf(&b, "-%lld", last);
+        if (!is_tagged(v))
+            buf_printf(&b, " (%s)", !pvid ? "untagged" : untagged ? "untagged, pvid" : "pvid");
+    }
+    line_add(t, "vlans", STYLE_PLAIN, buf_cstr(&b));
+    buf_done(&b);
+}
+
 static void line_users(struct table *t, const struct value *live)
 {
     struct buf b = BUF_INIT;
@@ -420,7 +449,7 @@ static void lines_of_live(struct table *t, const struct value *live, const char 
     line_users(t, live);
     lines_of_members(t, value_get(live, "members"));
     line_lacp(t, value_get(live, "lacp"));
-    lines_phrases(t, "vlans", value_get(live, "vlans"));
+    line_vlans(t, value_get(live, "vlans"));
     lines_phrases(t, "routes", value_get(live, "routes"));
     line_mac_table(t, value_get(live, "mac_table"));
     line_learning(t, value_get(live, "learning"));

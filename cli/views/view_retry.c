@@ -42,24 +42,42 @@ const struct view view_retried = {.print = print_retried, .exit = exit_of_retrie
 
 static void print_rebuilt(struct screen *s, const struct value *result)
 {
-    const struct value *steps = value_get(result, "steps");
+    const struct value *steps = value_get(result, "steps"), *failed = value_get(result, "failed");
     const char *node = value_get_text(result, "node");
     bool started = value_get_bool(result, "started", false);
 
     node = node ? node : "?";
     if (!value_is(steps, VALUE_LIST) || steps->n == 0) {
-        screen_printf(s, "nothing to rebuild: kar has created no such interface on %s\n", node);
+        screen_printf(s,
+            "nothing to rebuild: kar has created no bond, VLAN, switch or tunnel on %s, and "
+            "does not recreate adopted ones\n",
+            node);
         return;
     }
-    screen_printf(s, started ? "%s is rebuilding:\n" : "%s would rebuild:\n", node);
+    screen_printf(s, "%s %s:\n", node,
+        failed    ? "has rebuilt"
+        : started ? "is rebuilding"
+                  : "would rebuild");
     for (size_t i = 0; i < steps->n; i++) {
         const char *text = value_get_text(steps->v[i], "text");
         screen_printf(s, "  %s\n", text ? text : "?");
     }
-    if (started)
+    if (failed)
+        not_active_print(s, failed);
+    else if (started)
         screen_printf(s, "to see the result: karctl status\n");
     else
         risks_print(s, value_get(result, "risks"));
 }
 
-const struct view view_rebuilt = {.print = print_rebuilt, .shows_dry_run = true};
+static int exit_of_rebuilt(const struct value *result)
+{
+    const struct value *failed = value_get(result, "failed");
+
+    if (value_get_bool(result, "timed_out", false))
+        return EXIT_TIMEOUT;
+    return failed && failed->n > 0 ? EXIT_DIFFERS : EXIT_DONE;
+}
+
+const struct view view_rebuilt = {
+    .print = print_rebuilt, .exit = exit_of_rebuilt, .shows_dry_run = true};

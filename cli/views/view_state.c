@@ -329,6 +329,18 @@ void kept_print(struct screen *s, const struct value *result)
     print_warning(s, value_get(value_get(result, "kept"), "unmanaged"));
 }
 
+static bool has_drained_objects(const struct value *status)
+{
+    const struct value *nodes = value_get(status, "nodes");
+
+    for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++) {
+        const struct value *objects = value_get(nodes->v[i], "objects");
+        if (value_get(nodes->v[i], "maintenance") && value_is(objects, VALUE_MAP) && objects->n > 0)
+            return true;
+    }
+    return false;
+}
+
 static void print_status(struct screen *s, const struct value *result)
 {
     static const struct {
@@ -365,7 +377,8 @@ static void print_status(struct screen *s, const struct value *result)
     catching_up_print(s, result);
     print_status_nodes(s, value_get(result, "nodes"), removed, level == LEVEL_ILL);
     screen_printf(s, "objects: ");
-    print_counts(s, value_get(result, "objects"), "none");
+    print_counts(s, value_get(result, "objects"),
+        has_drained_objects(result) ? "not counted on nodes in maintenance" : "none");
     screen_printf(s, "\n");
     if (value_is(change, VALUE_MAP)) {
         const char *message = value_get_text(change, "message");

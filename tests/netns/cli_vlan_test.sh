@@ -26,8 +26,8 @@ check "vlan create: the kernel" \
 # It has the only address, and is found to be the management interface a moment later: a change.
 until_is "the VLAN is the management interface" storage eval 'karctl node show n1 -o json | gojq -r .spec.management'
 try vlan list
-check_has "vlan list: titles" "$out" "NAME     NODE  PARENT  TAG  ADDRESS         MTU  STATUS"
-check_has "vlan list: a row" "$out" "storage  n1    eth2    110  10.0.110.1/24  1500  active"
+check_has "vlan list: titles" "$out" "NAME     NODE  PARENT  TAG  PORTS  ADDRESS         MTU  STATUS"
+check_has "vlan list: a row" "$out" "storage  n1    eth2    110      0  10.0.110.1/24  1500  active"
 try vlan show storage
 for part in "parent    eth2" "tag       110" "mac   " "mtu   " "received" "10.0.110.1/24"; do
     check_has "vlan show: $part" "$out" "$part"

@@ -169,9 +169,9 @@ rules_switch() {
 
     refused name 3 "error: the name LAN is taken on n2
 switch n2/lan
-karctl switch delete n2/lan" switch create LAN --node n2
+karctl switch show n2/lan" switch create LAN --node n2
     refused name 2 "error: the name core is taken on n3
-karctl switch delete core" port create core --node n3 --switch mesh
+karctl switch show core" port create core --node n3 --switch mesh
     ip -n n2 link add theirs type bridge
     world_was=""
     refused host 1 "error: the name theirs is taken on n2
@@ -321,7 +321,7 @@ see: karctl nic show eth1 --node n1" \
     until_carrier 1 eth1 1
 
     refused overlay-vni 2 "error: VNI 7002 is taken
-karctl overlay delete mesh" overlay create third --node n1,n2 --underlay eth1 --vni 7002 --yes
+karctl overlay show mesh" overlay create third --node n1,n2 --underlay eth1 --vni 7002 --yes
     refused overlay-vni 2 "error: there is no VNI pool red
 karctl cluster set --vni-pool red=FIRST-LAST" overlay create third --node n1,n2 --underlay eth1 --vni red --yes
     done_on 1 cluster set --vni-pool red=7002-7002 --yes
@@ -333,7 +333,7 @@ fix:" <<<'{kind: overlay, name: third, nodes: [n1, n2], spec: {underlay: eth1, v
 fix:" <<<'{kind: overlay, name: third, nodes: [n1, n2], spec: {underlay: eth1, vni: 16777216}}'
     refused overlay-tunnel 3 "error: n1/eth1 and n2/eth1 are already connected by a tunnel
 karctl overlay create third --node n1,n2 --underlay eth1
-karctl overlay delete pair" \
+karctl overlay show pair" \
         overlay create third --endpoint node=n2 --endpoint node=n1 --underlay eth1 --yes
 
     refused immutable 3 "error: the vni of overlay pair cannot be changed
@@ -500,10 +500,10 @@ fix:" <<<'{kind: vlan, name: other, nodes: [n2], spec: {parent: eth2, tag: 0}}'
     refused_docs schema 1 "error: tag
 fix:" <<<'{kind: vlan, name: other, nodes: [n2], spec: {parent: eth2, tag: 4095}}'
     refused vlan-tag 3 "error: VLAN tag 110 is taken on n2
-karctl vlan delete storage" vlan create other --node n2 --parent eth1 --tag 110
+karctl vlan show storage" vlan create other --node n2 --parent eth1 --tag 110
     refused vlan-tag 3 "error: VLAN tag 110 is taken on n2
 karctl cluster set --vlan-tags-unique parent
-karctl vlan delete storage" \
+karctl vlan show storage" \
         vlan create other --node n2 --parent eth2 --tag 110
     refused host 1 "error: there is no interface eth3 on n3
 why: eth3 is required to carry vlan n3/other
@@ -587,7 +587,7 @@ fix: check the cable, trunk and VLAN tag between storage on n1 and storage on n3
     refused moves-ends 3 "warning: changing vlan storage moves the endpoints of overlay mesh, overlay pair" vlan set storage --address n1=10.0.110.1/24,n2=10.0.110.22/24,n3=10.0.110.3/24
     refused overlay-tunnel 3 "error: n1/storage and n2/storage are already connected by a tunnel
 karctl overlay create third --node n1,n2 --vlan storage
-karctl overlay delete pair" \
+karctl overlay show pair" \
         overlay create third --endpoint node=n2,vlan=storage --endpoint node=n1,vlan=storage
     refused overlay-fixed 3 "error: the vlan of overlay mesh cannot be changed
 karctl overlay delete mesh" overlay set mesh --vlan odd

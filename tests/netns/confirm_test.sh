@@ -27,7 +27,7 @@ check_none "a switch of its own risks nothing" risks switch create lan --node al
 check_none "nor does a spare interface" risks nic set n2/eth1 --mtu 1400
 check "management" "$(risks switch create br --node n2 --uplink eth0)" "n2 management, n2 cluster"
 check "default route" "$(risks route create out --to 0.0.0.0/0 --via 198.51.100.9)" "n1 default-route"
-check_has "way to n1" "$(node 1 "${astray[@]}" --dry-run)" "risk: on n2 it touches the path to other nodes"
+check_has "way to n1" "$(node 1 "${astray[@]}" --dry-run)" " the path to other nodes"
 ip netns exec n2 socat -u TCP6-LISTEN:22 /dev/null &
 ip netns exec n1 socat -u TCP:198.51.100.2:22,retry=600,interval=0.1 /dev/null &
 until_none "a client is connected to port 22" has_session

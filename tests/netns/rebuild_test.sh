@@ -56,7 +56,7 @@ check_none "none of these changed anything" replaced
 nodes_settle 60
 must 1 node rebuild n2
 expected=$(printf '%s\n' lan red tunnel "${stack[@]}" | sort | xargs)
-until_is "kar's interfaces are new, those of guests and NICs are not" "$expected" replaced
+check "kar's interfaces are new, those of guests and NICs are not" "$(replaced)" "$expected"
 nodes_settle 60 || check "the cluster is at rest" "$nodes_lack" ""
 check "traffic passes again" "$(traffic)" "yes yes yes"
 check_has "the host's own route is back" "$(ip -n n2 route)" "10.77.0.0/16 via 10.2.0.1 dev lan"

@@ -49,7 +49,7 @@ scenario_retry() {
     rolls_back far 192.0.2.1 nic set eth0 --gateway 192.0.2.99
     said=$(node 1 node retry --no-wait 2>&1)
     check_has "retry names the object" "$said" "nic eth0"
-    check_has "and the risk" "$said" "risk: on n1 it touches the default route"
+    check_has "and the risk" "$said" " the default route (eth"
     until_none "it is applied again" still_reached far 192.0.2.1
     until_none "and rolled back again" unreached far 192.0.2.1
     said=$(node 1 node retry 2>&1)

@@ -50,7 +50,9 @@ doctor_has "doctor recommends the take-over" "karctl import --take-over"
 said=$(karctl import --take-over 2>&1)
 check "a command that would be lost refuses it" $? 3
 check_has "and is named" "$said" 'interfaces line 10: "up iptables -t nat -A POSTROUTING -j MASQUERADE" will no longer run'
-check_has "a dry run names the files" "$(karctl import --take-over --dry-run 2>&1)" /etc/network/interfaces
+said=$(karctl import --take-over --dry-run 2>&1)
+check_has "a dry run names the files" "$said" /etc/network/interfaces
+check_none "and no option that the command lacks" found -e --confirm <<<"$said"
 check "neither changes anything" "$(objects), $(<"$interfaces")" "br0, $original"
 echo '    up ip rule add table main suppress_prefixlength 0 priority 600' >>"$interfaces"
 rules=$'rule add table main suppress_prefixlength 0 priority 600\nrule add to 10.99.0.0/24 prohibit priority 600'
@@ -78,6 +80,7 @@ kill "$pinger" && wait "$pinger"
 check "no packet is lost" "$(awk -F'icmp_seq=' 'NF > 1 { n++; last = $2 + 0 } END { print (n > 10), last - n }' "$LAB_DIR/ping")" "1 0"
 check "the stanzas are disabled" "$(stanzas)" "lo "
 check "the objects are there" "$(objects)" "br0 eth2 route"
+check_has "the history names the take-over" "$(karctl history)" "take-over of "
 doctor_has "doctor lists the interfaces" "taken over from the host's network manager"
 karctl import --take-over --force >/dev/null 2>&1
 check "it can be repeated" "$? $(objects)" "0 br0 eth2 route"
@@ -112,6 +115,7 @@ echo 'iface eth3 inet dhcp' >>"$interfaces"
 said=$(karctl import --take-over --force --timeout 3s 2>&1)
 check "without a lease of its own kar leaves the manager in place" "$? $(stanzas)" "1 lo br0 eth2 eth3 "
 check_has "and says why" "$said" "kar has no DHCP lease for eth3 yet"
+check_none "a lease that is awaited is no fault" found -E 'degraded|static address' <<<"$said"
 ip netns exec far /usr/sbin/dnsmasq --no-daemon --user=root --conf-file=/dev/null --port=0 --no-ping --leasefile-ro \
     --dhcp-authoritative --dhcp-range=10.7.0.50,10.7.0.50 >/dev/null 2>&1 &
 said=$(karctl import --take-over --force --timeout 2m 2>&1)

@@ -17,6 +17,7 @@
 #include "agent/query/port_drops.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "intent/kinds/vale.h"
 #include "netcfg/state/tunnels.h"
 
 /* --- the index -------------------------------------------------------------------------------- */
@@ -414,6 +415,20 @@ static struct value *live_device(const struct live *l, const struct object *over
     return v;
 }
 
+/* The other ports of the switch or fast switch whose uplink the VLAN is. */
+static int64_t ports_above(const struct agent *a, const struct live *l, const struct object *vlan,
+    const struct netif *link)
+{
+    const struct object *vale = vale_above(a->intent, vlan, a->node), *o;
+    const char *bridge = netif_name(link, NA_MASTER);
+    int64_t n = 0;
+    for (size_t i = 0; vale && (o = intent_each_on(a->intent, a->node, KIND_PORT, &i));)
+        n += vale_of_port(a->intent, o, a->node) == vale;
+    for (size_t i = 0; !vale && bridge[0] && rows_each(&l->ports, bridge, &i);)
+        n += &l->state.links.v[i - 1] != link;
+    return n;
+}
+
 struct value *live_object(const struct agent *a, const struct live *l, const struct object *o)
 {
     struct value *v = value_map();
@@ -433,6 +448,8 @@ struct value *live_object(const struct agent *a, const struct live *l, const str
         if (l->in_full)
             value_set(here, "drops", port_drops_value(a, &l->state, link->name));
     }
+    if (o->kind == KIND_VLAN)
+        value_set_int(here, "guest_ports", ports_above(a, l, o, link));
     if (o->kind == KIND_OVERLAY)
         value_set(here, "device", live_device(l, o));
     if (l->in_full)

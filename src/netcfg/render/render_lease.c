@@ -20,15 +20,17 @@ void render_lease_note(
     const struct leases *leases = r->host->leases;
     if (!render_wants_lease(r, o) || leases_find(leases, link) != NULL)
         return;
-    if (leases != NULL && leases->no_client)
+    if (leases != NULL && leases->no_client) {
         render_note(r, o, RENDER_WAITING, ERR_BUSY, what("%s has no DHCP client", TITLE_OF(o)),
             why("udhcpc is not installed on %s", node),
             fix("install the package udhcpc on %s; kard uses it within seconds", node));
-    else
-        render_note(r, o, RENDER_WAITING, ERR_BUSY, what("%s has no DHCP lease yet", TITLE_OF(o)),
-            why("no DHCP server has answered on %s", where),
-            offer(fix("check the DHCP server and the path to it, or use a static address"),
-                render_address_action(o, node)));
+        return;
+    }
+    render_note(r, o, RENDER_WAITING, ERR_BUSY, what("%s has no DHCP lease yet", TITLE_OF(o)),
+        why("no DHCP server has answered on %s", where),
+        offer(fix("check the DHCP server and the path to it, or use a static address"),
+            render_address_action(o, node)));
+    err_detail(&r->notes->v[r->notes->n - 1].reason, "no-lease");
 }
 
 /* --- MTU -------------------------------------------------------------------------------------- */

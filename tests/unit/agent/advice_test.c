@@ -106,6 +106,18 @@ static void test_a_route_over_an_empty_switch_blames_nobody(void **state)
     }
 }
 
+static void test_a_vlan_counts_its_guest_ports(void **state)
+{
+    (void)state;
+    does(0, "change.apply",
+        APPLY("{'kind':'vlan','name':'v','spec':{'parent':'eth1','tag':7}},"
+              "{'kind':'switch','name':'lan','spec':{'uplink':'v'}}," TAP7));
+    assert_int_equal(at(does(1, "object.list", "{'kind':'vlan','everywhere':true}"),
+                         "objects/0/live/n1/guest_ports")
+                         ->i,
+        1);
+}
+
 static void test_a_limit_of_one(void **state)
 {
     (void)state;
@@ -219,6 +231,7 @@ int main(void)
         THREE(test_a_default_route_of_another_table),
         THREE(test_every_node_gets_its_own_value),
         THREE(test_a_route_over_an_empty_switch_blames_nobody),
+        THREE(test_a_vlan_counts_its_guest_ports),
         THREE(test_a_limit_of_one),
         THREE(test_a_kept_interface_is_imported),
         cmocka_unit_test(test_causes_differ_in_more_than_figures),
