@@ -5,11 +5,15 @@
 #include <string.h>
 
 #include "agent/query/carriers.h"
+#include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
 
-enum { SPEC_ENTRIES_MAX = 12 }; /* a longer list or map is left out of a spec */
+enum {
+    SPEC_ENTRIES_MAX = 12, /* a longer list or map is left out of a spec, except the labels */
+    COMMENTS_MAX = 256,    /* of the lists that are left out of one spec */
+};
 
 static struct node_set *set_of(struct layout *l, const struct nodes *nodes)
 {
@@ -131,15 +135,30 @@ static void set_property(const struct intent *in, const struct object *o,
 
 /* --- objects --- */
 
-static struct value *short_spec(const struct value *spec)
+/* A search finds a firewall or router by them, however many rules or forwards it has. */
+static void add_comments(const struct value *list, struct value *to)
 {
-    struct value *v = value_map();
+    struct value *comments = value_get(to, "comments");
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        const char *comment = value_get_text(list->v[i], "comment");
+        if (comment && !comments)
+            comments = value_set(to, "comments", value_list());
+        if (comment && comments->n < COMMENTS_MAX)
+            value_add(comments, value_text(comment));
+    }
+}
+
+static void add_short_spec(const struct value *spec, struct value *to)
+{
+    struct value *v = value_set(to, "spec", value_map());
     for (size_t i = 0; value_is(spec, VALUE_MAP) && i < spec->n; i++) {
         const struct value *x = spec->v[i];
-        if ((x->type != VALUE_LIST && x->type != VALUE_MAP) || x->n <= SPEC_ENTRIES_MAX)
+        if ((x->type != VALUE_LIST && x->type != VALUE_MAP) || x->n <= SPEC_ENTRIES_MAX ||
+            strcmp(spec->keys[i], "labels") == 0)
             value_append(v, spec->keys[i], value_clone(x));
+        else
+            add_comments(x, to);
     }
-    return v;
 }
 
 static void add_guest(const struct intent *in, const struct object *port, struct value *to)
@@ -181,6 +200,7 @@ void layout_describe(struct layout *l, const struct ledger *ledger, struct value
         value_set_text(v, "id", ID_TEXT(&o->id));
         value_set_text(v, "kind", schema_kinds[o->kind].name);
         value_set_text(v, "name", o->name);
+        object_interface_add(o, v);
         value_set_int(v, "set", set->number);
         set_property(l->intent, o, set, carriers_of, "on", "on_by_node", v);
         if (o->kind == KIND_VALE)
@@ -189,6 +209,6 @@ void layout_describe(struct layout *l, const struct ledger *ledger, struct value
             add_guest(l->intent, o, v);
         if (vni)
             value_set_int(v, "vni", vni);
-        value_set(v, "spec", short_spec(o->spec));
+        add_short_spec(o->spec, v);
     }
 }

@@ -11,6 +11,7 @@
 #include "agent/query/objects.h"
 #include "agent/status/peer_objects.h"
 #include "api/method.h"
+#include "base/mem.h"
 
 enum { TROUBLES_MAX = 500 };
 
@@ -91,10 +92,13 @@ static void add_unreported(const struct agent *a, struct troubles *t,
 static void complete_node(
     const struct agent *a, const struct layout_node *node, struct value *row, struct troubles *t)
 {
-    const struct value *labels = value_get(node->object->spec, "labels");
+    static const char *const fields[] = {"labels", "description", "addresses"};
     const struct value *counts = value_get(row, "objects");
     int64_t reported = 0;
-    value_set(row, "labels", labels ? value_clone(labels) : NULL);
+    for (size_t i = 0; i < ARRAY_LEN(fields); i++) {
+        const struct value *v = value_get(node->object->spec, fields[i]);
+        value_set(row, fields[i], v ? value_clone(v) : NULL);
+    }
     if (value_get(row, "maintenance"))
         return;
     for (enum object_state s = 0; s < OBJ_STATES; s++) {

@@ -113,6 +113,12 @@ static struct value *node_member(const struct agent *a, const struct object *o)
 
 /* --- one object ------------------------------------------------------------------------------- */
 
+void object_interface_add(const struct object *o, struct value *to)
+{
+    if (K_INTERFACE & ~K(FIREWALL) & 1u << o->kind && name_is_long(o->name))
+        value_set_text(to, "interface", IFNAME_OF(o->name));
+}
+
 struct value *object_with_status(struct agent *a, const struct object *o)
 {
     const struct entry *entry = intent_entry(a->intent, &o->id);
@@ -122,8 +128,7 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     struct value *v = object_to_value(o);
     value_set_text(v, "rev", ID_TEXT(&rev->rev));
     value_set_text(v, "source", o->source);
-    if (K_INTERFACE & ~K(FIREWALL) & 1u << o->kind && name_is_long(o->name))
-        value_set_text(v, "interface", IFNAME_OF(o->name));
+    object_interface_add(o, v);
     value_set(v, "created", time_value(hlc_wall(entry->created)));
     value_set(v, "changed", time_value(hlc_wall(rev->hlc)));
     if (row)

@@ -57,4 +57,7 @@ int agent_drift(void *ctx, struct value **ret, struct err *e);
 int agent_conflicts(void *ctx, struct value **ret, struct err *e);
 int agent_doctor(void *ctx, struct value **ret, struct err *e);
 
+/* Sets the member `interface`, if the object has one whose name differs from its own. */
+void object_interface_add(const struct object *o, struct value *to);
+
 #endif

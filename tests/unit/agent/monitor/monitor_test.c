@@ -59,6 +59,30 @@ static void test_layout(void **state)
     free(have);
 }
 
+static void test_layout_keeps_what_a_search_needs(void **state)
+{
+    struct buf rules = BUF_INIT, labels = BUF_INIT;
+    (void)state;
+    for (int i = 1; i <= 13; i++) {
+        buf_printf(&rules, "{'tcp':%d},", i);
+        buf_printf(&labels, "'l%d':'x',", i);
+    }
+    char *params = mem_printf(
+        APPLY("{'kind':'firewall','name':'fw','spec':{'in':[%s{'comment':'last','udp':1}],"
+              "'labels':{%s'env':'prod'}}},"
+              "{'op':'set','kind':'node','name':'n1','spec':{'description':'top'}}"),
+        buf_cstr(&rules), buf_cstr(&labels));
+    does(0, "change.apply", params);
+    const struct value *v = does(0, "summary", NULL);
+    assert_null(at(v, "objects/0/spec/in"));
+    expect(v, "objects/0/comments", "['last']");
+    expect_text(v, "objects/0/spec/labels/env", "prod");
+    expect_text(v, "nodes/0/description", "top");
+    free(params);
+    buf_done(&rules);
+    buf_done(&labels);
+}
+
 static void test_before_founding(void **state)
 {
     (void)state;
@@ -307,6 +331,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_layout),
+        THREE(test_layout_keeps_what_a_search_needs),
         ALONE(test_before_founding),
         THREE(test_one_trouble_for_many_nodes),
         THREE(test_inventory),
