@@ -16,7 +16,6 @@
 #include "cli/client.h"
 
 enum {
-    CONNECT_MS = 3000,
     KEEPALIVE_S = 2,
     UNACKNOWLEDGED_MS = 10000, /* after this, the connection counts as dead */
     POLL_MS = 1000,
@@ -191,7 +190,6 @@ void http_client_post(struct http_client *h, const struct http_post *p)
     curl.easy_setopt(c, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)p->body->n);
     curl.easy_setopt(c, CURLOPT_COPYPOSTFIELDS, p->body->p);
     curl.easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
-    curl.easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
     curl.easy_setopt(c, CURLOPT_TCP_KEEPALIVE, 1L);
     curl.easy_setopt(c, CURLOPT_TCP_KEEPIDLE, (long)KEEPALIVE_S);
     curl.easy_setopt(c, CURLOPT_TCP_KEEPINTVL, (long)KEEPALIVE_S);

@@ -33,6 +33,7 @@ static const struct method_policy {
     {"host.release", REQUEST_ONCE, .local = HOST_FILES},
     {"host.release_kept", REQUEST_ONCE, .local = HOST_FILES},
     {"host.take_over", REQUEST_ONCE, .local = HOST_FILES},
+    {"https.rotate", .class = REQUEST_ONCE},
     {"node.drain", REQUEST_IDEMPOTENT, .node = "name"},
     {"node.pause", REQUEST_IDEMPOTENT, .node = "name"},
     {"node.rebuild", REQUEST_ONCE, .node = "node"},

@@ -91,7 +91,9 @@ static int choose_first(struct remote *x, time_ms wait_ms, struct err *e)
 
 static int choose(struct remote *x, time_ms wait_ms, struct err *e)
 {
-    time_ms probe_ms = wait_ms < SERVER_PROBE_MS ? wait_ms : SERVER_PROBE_MS;
+    /* A slow node is given up early only if another one can take its place. */
+    time_ms most = x->means_this_node || x->servers->n == 1 ? CLIENT_WAIT_MS : SERVER_PROBE_MS;
+    time_ms probe_ms = wait_ms < most ? wait_ms : most;
     time_ms until = clock_monotonic() + (x->is_resumable ? RECONNECT_WATCH_MS
                                             : x->lost_on ? RECONNECT_MS
                                                          : 0);

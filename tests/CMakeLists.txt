@@ -40,6 +40,8 @@ kar_unit_tests(agent agent transport)
 kar_unit_tests(kard agent transport)
 target_link_libraries(agent_guest_service_test PRIVATE guest_core)
 target_link_libraries(agent_http_test PRIVATE api_mhd)
+target_sources(agent_https_test PRIVATE ${CMAKE_SOURCE_DIR}/src/kard/x509_gnutls.c)
+kar_pkg(agent_https_test gnutls)
 target_link_libraries(agent_named_test PRIVATE cli) # it types whole command lines
 foreach(heard agent_call_answered agent_call_serve agent_fact_heard) # spoiled on the way
     target_link_options(agent_faulty_test PRIVATE "-Wl,--wrap=${heard}")

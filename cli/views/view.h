@@ -56,7 +56,7 @@ extern const struct view view_vales, view_vale_stats, view_vale_macs;
 extern const struct view view_status, view_drift, view_doctor, view_conflicts;
 extern const struct view view_history, view_change, view_history_diff, view_documents, view_import;
 extern const struct view view_plan, view_plan_diff, view_apply;
-extern const struct view view_web_link, view_drained, view_undrained;
+extern const struct view view_web_link, view_https, view_drained, view_undrained;
 extern const struct view view_token, view_tokens, view_revoked, view_joined, view_left,
     view_restore_accepted, view_member_changed, view_paused, view_resumed, view_retried,
     view_rebuilt;

@@ -2177,6 +2177,48 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl api-token revoke prometheus
 	```
 
+*karctl https \[COMMAND\] \[options\]*
+	Show the nodes' URLs and the trust anchor, for access from other machines.
+
+	Common options: *\-\-output*.
+
+	```
+	karctl https
+	```
+
+*karctl https anchor \[options\]*
+	Print the certificate that verifies the HTTPS of all nodes.
+
+	It is one PEM certificate, for \-\-ca\-file, curl \-\-cacert or a browser\. Exits with 5 if the cluster has none yet\.
+
+	Common options: *\-\-output*.
+
+	```
+	karctl https anchor
+	```
+
+*karctl https urls \[options\]*
+	Print the nodes' URLs as a list for \-\-server.
+
+	Prints at most 64\. Exits with 5 if no node serves HTTPS\.
+
+	Common options: *\-\-output*.
+
+	```
+	karctl https urls
+	```
+
+*karctl https rotate \[options\]*
+	Replace the trust anchor and its key, and print the new anchor.
+
+	Do this after removing a node that had the key, or that was compromised\. Clients cannot connect until they have the new anchor\.
+
+	Common options: *\-\-yes*, *\-\-output*.
+
+	```
+	karctl https rotate --yes
+	```
+
 *karctl alert test \[options\]*
 	Send a test alert through a node's alert hook.
 

@@ -71,7 +71,7 @@ _/run/kard/kard.sock_
 	The socket of *karctl*(1). Root and the members of group kard may use it.
 
 _/var/lib/kard/web-cert.pem_, _/var/lib/kard/web-key.pem_
-	Certificate and key for HTTPS. They are generated when first needed; you can replace them.
+	The node's own certificate and key for HTTPS. They are generated when first needed, and serve until the cluster issues a certificate; see *karctl https*. A certificate that you install here has precedence.
 
 _/etc/nftables.conf_, _/etc/sysconfig/nftables.conf_
 	The host's saved firewall. kard only reads it; see *filter_owner* in *kard.yaml*(5).

@@ -55,6 +55,8 @@ struct agent_options {
     const struct vale_driver *vale;
     /* To kard-guest (guest_service_wire.h); must outlive the agent. NULL: guests are not served. */
     const struct guest_service_wire *guest_service;
+    /* Must outlive the agent. NULL: this node has no part in the trust anchor for HTTPS. */
+    const struct x509 *x509;
     /* Of address_linux.h, or a test's, called with clock.ctx. NULL: nothing is known. */
     size_t (*duplicates)(void *ctx, struct duplicate ret[DUPLICATES_MAX]);
     uint32_t (*mtu_to)(void *ctx, const struct ip *from, const struct ip *to);

@@ -97,6 +97,7 @@
     X(jobs, struct jobs) \
     X(port_moves, struct port_move) \
     /* background work */ \
+    X(https, struct https) \
     X(sampler, struct sampler) \
     X(alert_hook, struct alert_hook) \
     X(compaction, struct compaction) \

@@ -170,6 +170,15 @@ struct agent_api_token_ask {      /* copied */
     bool may_write, force;
 };
 
+enum https_method { HTTPS_SHOW, HTTPS_ROTATE, HTTPS_FETCH, HTTPS_SIGN };
+
+struct https_identity { /* borrowed until the agent works again */
+    const char *anchor; /* PEM; NULL: the cluster has none */
+    /* What the cluster has issued to this node; all NULL: nothing. */
+    const char *certificate, *key, *fingerprint;
+    bool has_addresses;
+};
+
 enum agent_take_over_step { STEP_CHECK, STEP_TAKE_OVER, STEP_RELEASE, STEP_HAND_BACK };
 
 /* Reads answer at once: 0 with *ret the caller's, or -ERR_* with *e filled. Texts may be NULL where
@@ -216,6 +225,11 @@ struct agent_api {
      * borrowed. Errors: ERR_DENIED with a detail, ERR_BUSY. */
     int (*api_token_check)(
         void *ctx, const api_token_hash *hash, const struct api_token **ret, struct err *e);
+
+    /* These two may also be called in the middle of the agent's work. `unready` is NULL if a load
+     * balancer should use this node, else the reason. */
+    const char *(*unready)(void *ctx);
+    void (*https_identity)(void *ctx, struct https_identity *ret);
 
     /* What another node answers: whether `node` is another one (with `reached`: that is reachable
      * and has this level), and a method asked there. */
@@ -270,6 +284,9 @@ struct agent_api {
         void *ctx, const char *change, time_ms timeout_ms, const struct agent_sink *sink);
     struct agent_task *(*change_check)(
         void *ctx, const struct agent_check_ask *ask, const struct agent_sink *sink);
+    /* With the method's checked parameters. `from`: the node that asks; NULL: a client. */
+    struct agent_task *(*https)(void *ctx, enum https_method method, const node_id *from,
+        const struct value *params, const struct agent_sink *sink);
     /* Edit leases, with the method's checked parameters. */
     struct agent_task *(*lease)(void *ctx, enum lease_method method, const node_id *from,
         const struct value *params, const struct agent_sink *sink);

@@ -8,7 +8,8 @@ enum { READER_BODY_MAX = 1 << 20 }; /* only changes are large */
 
 struct http_route {
     const char *method, *path, *allow;
-    enum { ANYBODY, SAME_ORIGIN, SCRAPER, SESSION, SESSION_AND_CSRF } access;
+    /* A PROBE is checked for nothing, and may lack the Host header. */
+    enum { PROBE, ANYBODY, SAME_ORIGIN, SCRAPER, SESSION, SESSION_AND_CSRF } access;
     size_t body_max;
     void (*run)(struct http_exchange *x, const struct http_request *r);
 };
@@ -195,6 +196,16 @@ static void run_metrics(struct http_exchange *x, const struct http_request *r)
     }
 }
 
+static void run_health(struct http_exchange *x, const struct http_request *r)
+{
+    const struct agent_api *agent = x->site->opt.agent;
+    const char *reason = agent->unready(agent->ctx);
+    struct value *v = value_map();
+    (void)r;
+    value_set_text(v, "status", reason ? reason : "ok");
+    http_exchange_reply(x, reason ? 503 : 200, v);
+}
+
 /* --- the table, and the checks ---------------------------------------------------------------- */
 
 static const struct http_route routes[] = {
@@ -204,12 +215,16 @@ static const struct http_route routes[] = {
     {"POST", "/api", "POST", SESSION_AND_CSRF, API_LINE_MAX, run_api},
     {"GET", "/events", "GET", SESSION, 0, run_events},
     {"GET", "/metrics", "GET", SCRAPER, 0, run_metrics},
+    {"GET", "/health", "GET, HEAD", PROBE, 0, run_health},
+    {"HEAD", "/health", "GET, HEAD", PROBE, 0, run_health},
     {"GET", NULL, "GET, HEAD", ANYBODY, 0, run_file}, /* every other path */
     {"HEAD", NULL, "GET, HEAD", ANYBODY, 0, run_file},
 };
 
 static void check_head(struct http_exchange *x, const struct http_request *r)
 {
+    if (!r->host && !r->is_ambiguous && strcmp(r->path, "/health") == 0)
+        return; /* load balancers check with HTTP/1.0 */
     if (r->is_ambiguous || !r->host)
         http_exchange_refuse(x, 400, ERR_SYNTAX, "the request is malformed",
             "the Host header is missing, or a header is repeated", NULL);
@@ -269,6 +284,8 @@ static int authenticate(struct http_exchange *x, const struct http_request *r, s
 static void check_access(struct http_exchange *x, const struct http_request *r)
 {
     struct err e;
+    if (x->route->access == PROBE)
+        return;
     if (!http_is_same_origin(r)) {
         if (x->route->access >= SAME_ORIGIN)
             http_exchange_refuse(x, 403, ERR_DENIED, "the request comes from another site",

@@ -31,13 +31,32 @@ static const char *scheme(const struct http_site *s)
     return s->fingerprint ? "https" : "http";
 }
 
-/* Of all addresses of the host, that of the user's SSH login is known to be reachable. */
-static struct value *link_url(const struct http_site *s, const struct ip *login, const char *ticket)
+bool http_site_prefers(const struct http_site *s, const struct https_identity *issued)
+{
+    return s->is_provisional && issued->has_addresses;
+}
+
+/* Of all addresses of the host, that of the user's SSH login is known to be reachable. NULL: the
+ * link has the host's name. */
+static const struct ip *link_address(const struct http_site *s, const struct ip *login)
 {
     const struct ip *ip = &s->opt.ip;
+    if (!hex_is_zero(ip->b, sizeof(ip->b)))
+        return ip;
+    return login->family == 4 || login->family == ip->family ? login : NULL;
+}
+
+static const char *link_fingerprint(const struct http_site *s, const struct ip *ip)
+{
+    struct https_identity issued = {0};
+    if (ip && s->is_provisional)
+        s->opt.agent->https_identity(s->opt.agent->ctx, &issued);
+    return http_site_prefers(s, &issued) ? issued.fingerprint : s->fingerprint;
+}
+
+static struct value *link_url(const struct http_site *s, const struct ip *ip, const char *ticket)
+{
     char at[IP_PORT_TEXT];
-    if (hex_is_zero(ip->b, sizeof(ip->b)))
-        ip = login->family == 4 || login->family == ip->family ? login : NULL;
     if (!ip)
         return value_printf(
             "%s://%s:%u/#ticket=%s", scheme(s), s->opt.host_name, s->opt.port, ticket);
@@ -57,13 +76,14 @@ int http_site_link(
     secret_draw(s, ticket);
     http_sessions_add(&s->tickets, ticket, peer, wall);
     struct value *v = value_map();
-    value_set(v, "url", link_url(s, &peer->login, ticket));
+    const struct ip *ip = link_address(s, &peer->login);
+    value_set(v, "url", link_url(s, ip, ticket));
     value_set_text(v, "user", peer->user);
     value_set_text(v, "role", peer->may_write ? "write" : "read");
     value_set_text(v, "expires", time_wall_format(wall + HTTP_TICKET_MS, expires));
     value_set_int(v, "valid_s", HTTP_TICKET_MS / 1000);
     value_set_text(v, "listen", ip_port_format(&s->opt.ip, s->opt.port, 0, at));
-    value_set_text(v, "fingerprint", s->fingerprint);
+    value_set_text(v, "fingerprint", link_fingerprint(s, ip));
     crypto_wipe(ticket, sizeof(ticket));
     *ret = v;
     return 0;

@@ -36,6 +36,9 @@ struct http_site {
     struct http_site_options opt;
     struct err down;         /* why nothing listens; ERR_OK: it does */
     const char *fingerprint; /* of the certificate; NULL: plain HTTP */
+    /* That certificate is kard's stand-in until the cluster issues one; else it has precedence. */
+    bool is_provisional;
+    time_ms expires_wall; /* of that certificate; 0: never */
     struct http_sessions tickets, sessions;
     struct http_throttle throttle;
     struct {
@@ -50,6 +53,9 @@ struct http_site {
 
 void http_site_init(struct http_site *s, const struct http_site_options *opt);
 void http_site_done(struct http_site *s);
+
+/* Whether clients that name no host get the cluster's certificate. */
+bool http_site_prefers(const struct http_site *s, const struct https_identity *issued);
 
 /* The answer of web.link: a ticket for `peer`. Errors: those of `down`. */
 int http_site_link(

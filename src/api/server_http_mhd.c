@@ -35,10 +35,17 @@ enum {
 static const char TLS_PRIORITIES[] =
     "NORMAL:-VERS-ALL:+VERS-TLS1.3:-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1";
 
+/* GnuTLS uses them without a copy, so they last as long as their connections. */
+struct credentials {
+    gnutls_certificate_credentials_t tls;
+    unsigned references;
+};
+
 struct conn {
     struct server_http *server;
     struct MHD_Connection *mhd;
     struct conn *next;
+    struct credentials *credentials; /* NULL: the library's */
     int fd;
     struct ip local;
     uint64_t client; /* its IPv4 address, or its /64 */
@@ -56,7 +63,46 @@ struct server_http {
     int epoll_fd;       /* the library's descriptor, and those of parked connections */
     struct conn *conns; /* oldest first */
     time_ms now, tick_at;
+    struct credentials *credentials; /* for new connections; NULL: the library's */
 };
+
+/* --- certificates ----------------------------------------------------------------------------- */
+
+static void credentials_release(struct credentials *c)
+{
+    if (!c || --c->references > 0)
+        return;
+    gnutls_certificate_free_credentials(c->tls);
+    free(c);
+}
+
+int server_http_set_certificates(
+    struct server_http *s, const struct tls_certificate *v, size_t n, struct err *e)
+{
+    struct credentials *c = n > 0 ? mem_dup(&(struct credentials){.references = 1}, sizeof(*c))
+                                  : NULL;
+    int r = 0;
+    if (c && gnutls_certificate_allocate_credentials(&c->tls) < 0)
+        mem_exhausted();
+    for (size_t i = 0; r >= 0 && i < n; i++)
+        r = gnutls_certificate_set_x509_key_mem(c->tls,
+            &(gnutls_datum_t){(uint8_t *)v[i].certificate, (unsigned)strlen(v[i].certificate)},
+            &(gnutls_datum_t){(uint8_t *)v[i].key, (unsigned)strlen(v[i].key)},
+            GNUTLS_X509_FMT_PEM);
+    if (r < 0) {
+        credentials_release(c);
+        return err_set(e, ERR_IO, "the web server cannot use a certificate",
+            why("%s", gnutls_strerror(r)), NULL);
+    }
+    credentials_release(s->credentials);
+    s->credentials = c;
+    return 0;
+}
+
+static gnutls_session_t tls_session(const struct conn *c)
+{
+    return MHD_get_connection_info(c->mhd, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session;
+}
 
 /* --- connections ------------------------------------------------------------------------------ */
 
@@ -151,6 +197,11 @@ static struct conn *conn_new(struct server_http *s, struct MHD_Connection *mhd)
     struct ip client = address_of(c->fd, false);
     memcpy(&c->client, client.b, sizeof(c->client));
     c->owner = c->client;
+    if (s->credentials &&
+        gnutls_credentials_set(tls_session(c), GNUTLS_CRD_CERTIFICATE, s->credentials->tls) == 0) {
+        c->credentials = s->credentials;
+        c->credentials->references++;
+    }
     conn_prolong(c);
     return c;
 }
@@ -176,6 +227,7 @@ static void on_connection(
     } else if (c) {
         *at = c->next;
         conn_end_exchange(c);
+        credentials_release(c->credentials);
         free(c);
     }
 }
@@ -202,8 +254,7 @@ static void tick(struct server_http *s)
 
 static bool handshake_is_done(const struct conn *c)
 {
-    char *agreed = gnutls_session_get_desc(
-        MHD_get_connection_info(c->mhd, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
+    char *agreed = gnutls_session_get_desc(tls_session(c));
     bool done = agreed != NULL;
     gnutls_free(agreed);
     return done;
@@ -417,5 +468,6 @@ void server_http_close(struct server_http *s)
     MHD_stop_daemon(s->mhd);
     close(s->epoll_fd);
     http_exchanges_work(s->opt.site);
+    credentials_release(s->credentials);
     free(s);
 }

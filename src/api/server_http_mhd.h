@@ -24,6 +24,13 @@ struct server_http_options {
 /* Errors: ERR_IO. */
 int server_http_open(
     const struct server_http_options *opt, struct server_http **ret, struct err *e);
+struct tls_certificate {
+    const char *certificate, *key; /* PEM */
+};
+/* For new connections, instead of the certificate of the options, to which n = 0 returns. A client
+ * gets the one that has the name it asks for, else the first. Errors: ERR_IO. */
+int server_http_set_certificates(
+    struct server_http *s, const struct tls_certificate *v, size_t n, struct err *e);
 /* Readable when server_http_run has work. */
 int server_http_fd(const struct server_http *s);
 /* Accepts, reads and writes without blocking; never calls the agent. Returns when it is due next,

@@ -12,10 +12,12 @@
 #include "agent/changes/preflight.h"
 #include "agent/changes/retry.h"
 #include "agent/cluster/api_tokens.h"
+#include "agent/cluster/readiness.h"
 #include "agent/cluster/self.h"
 #include "agent/converge/management.h"
 #include "agent/edit_lease/fresh_read.h"
 #include "agent/edit_lease/holder.h"
+#include "agent/host/https.h"
 #include "agent/ledger/vote.h"
 #include "agent/membership/api_token.h"
 #include "agent/membership/drain.h"
@@ -133,6 +135,9 @@ static struct agent_api api_table(struct agent *a)
         .api_token_create = agent_api_token_create,
         .api_token_list = agent_api_token_list,
         .api_token_revoke = agent_api_token_revoke,
+        .unready = agent_unready,
+        .https_identity = agent_https_identity,
+        .https = agent_https,
         .token_create = agent_token_create,
         .token_list = agent_token_list,
         .token_revoke = agent_token_revoke,

@@ -6,6 +6,7 @@
 
 #include <gnutls/x509.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/crypto.h"
 #include "base/file.h"
@@ -14,6 +15,11 @@
 #include "base/time.h"
 
 enum { PEM_BYTES_MAX = 64 * 1024, CLOCK_SKEW_S = 24 * 3600 };
+#define NEVER_S INT64_C(253370764800) /* the year 9999 (RFC 5280 §4.1.2.5) */
+
+/* The unit in the subject. Earlier versions set none, and their certificates stay in use. */
+static const char PROVISIONAL[] = "kar provisional certificate";
+static const char PEM_END[] = "-----END CERTIFICATE-----\n";
 
 static bool add_name(gnutls_x509_crt_t crt, const char *name)
 {
@@ -40,6 +46,8 @@ static bool describe(gnutls_x509_crt_t crt, const char *host_name, const struct 
            gnutls_x509_crt_set_expiration_time(crt, (time_t)-1) == 0 &&
            gnutls_x509_crt_set_dn_by_oid(
                crt, GNUTLS_OID_X520_COMMON_NAME, 0, host_name, (unsigned)strlen(host_name)) == 0 &&
+           gnutls_x509_crt_set_dn_by_oid(crt, GNUTLS_OID_X520_ORGANIZATIONAL_UNIT_NAME, 0,
+               PROVISIONAL, sizeof(PROVISIONAL) - 1) == 0 &&
            gnutls_x509_crt_set_basic_constraints(crt, 0, -1) == 0 &&
            gnutls_x509_crt_set_key_usage(crt, GNUTLS_KEY_DIGITAL_SIGNATURE) == 0 &&
            gnutls_x509_crt_set_key_purpose_oid(crt, GNUTLS_KP_TLS_WWW_SERVER, 0) == 0 &&
@@ -70,6 +78,29 @@ static int make(const char *path, const char *key_path, const char *host_name, c
     gnutls_x509_crt_deinit(crt);
     gnutls_x509_privkey_deinit(key);
     return r;
+}
+
+/* Of the first certificate in the file. */
+static void inspect(struct certificate *c)
+{
+    const gnutls_datum_t pem = {(uint8_t *)buf_cstr(&c->pem), (unsigned)c->pem.n};
+    const char *end = strstr(buf_cstr(&c->pem), PEM_END);
+    gnutls_x509_crt_t crt;
+    char unit[sizeof(PROVISIONAL)];
+    size_t n = sizeof(unit);
+    if (gnutls_x509_crt_init(&crt) < 0)
+        mem_exhausted();
+    if (gnutls_x509_crt_import(crt, &pem, GNUTLS_X509_FMT_PEM) == 0) {
+        int64_t expires_s = gnutls_x509_crt_get_expiration_time(crt);
+        c->expires_wall = expires_s > 0 && expires_s < NEVER_S ? expires_s * 1000 : 0;
+        c->is_provisional = end &&
+                            gnutls_x509_crt_get_dn_by_oid(crt,
+                                GNUTLS_OID_X520_ORGANIZATIONAL_UNIT_NAME, 0, 0, unit, &n) == 0 &&
+                            strcmp(unit, PROVISIONAL) == 0;
+    }
+    if (c->is_provisional) /* without the anchor */
+        c->pem.n = (size_t)(end - (const char *)c->pem.p) + strlen(PEM_END);
+    gnutls_x509_crt_deinit(crt);
 }
 
 /* Checks that the key is the certificate's, and fills in the fingerprint. */
@@ -107,8 +138,10 @@ int certificate_load(const char *dir, const char *host_name, const struct ip *ip
         r = file_read(path, PEM_BYTES_MAX, &c.pem, e);
     if (r == 0)
         r = file_read(key_path, PEM_BYTES_MAX, &c.key_pem, e);
-    if (r == 0)
+    if (r == 0) {
+        inspect(&c);
         r = check(&c, path, e);
+    }
     if (r == 0)
         *ret = c;
     else
@@ -116,6 +149,24 @@ int certificate_load(const char *dir, const char *host_name, const struct ip *ip
     free(path);
     free(key_path);
     return r;
+}
+
+int certificate_append(
+    const char *dir, const struct certificate *c, const char *anchor, struct err *e)
+{
+    char *path = mem_printf("%s/web-cert.pem", dir);
+    char *wanted = mem_printf(
+        "%.*s%s", (int)c->pem.n, (const char *)c->pem.p, anchor ? anchor : "");
+    struct buf now = BUF_INIT;
+    int r = file_read(path, PEM_BYTES_MAX, &now, e);
+    /* The operator may have replaced or removed the file since it was loaded. */
+    if (r == 0 && strncmp(buf_cstr(&now), wanted, c->pem.n) == 0 &&
+        strcmp(buf_cstr(&now), wanted) != 0)
+        r = file_write_atomic(path, wanted, strlen(wanted), 0644, e);
+    buf_done(&now);
+    free(wanted);
+    free(path);
+    return r == -ERR_NOT_FOUND ? 0 : r;
 }
 
 void certificate_done(struct certificate *c)

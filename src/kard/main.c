@@ -32,6 +32,7 @@
 #include "kard/privileges.h"
 #include "kard/probe_linux.h"
 #include "kard/vale/vale_thread.h"
+#include "kard/x509_gnutls.h"
 #include "netcfg/kernel/driver.h"
 #include "vale/control_unix.h"
 
@@ -257,6 +258,7 @@ static int start_agent(const struct paths *p, const struct config *c, const stru
         .compares = true,
 #endif
         .host = host,
+        .x509 = &x509_gnutls,
         .boot = boot_id(boot),
         .boot_wait_ms = c->boot_wait_s * INT64_C(1000),
         .network = transport_network(ret->transport),

@@ -8,6 +8,7 @@
 #include <limits.h>
 #include <netinet/tcp.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 #include <uv.h>
 
@@ -33,6 +34,7 @@ struct web {
     struct http_site site;
     struct server_http *server; /* NULL: see site.down */
     struct certificate certificate;
+    char *anchor, *issued; /* the cluster's certificates that are in use; NULL: none */
     char host_name[HOST_NAME_MAX + 1];
     char *sessions_path, *policy;
     uv_poll_t poll;
@@ -66,6 +68,40 @@ static void sessions_load(struct web *w)
     buf_done(&json);
 }
 
+/* --- the certificate from the cluster --------------------------------------------------------- */
+
+/* Returns whether *copy was another text. Either may be NULL. */
+static bool follow(char **copy, const char *text)
+{
+    if (*copy && text ? strcmp(*copy, text) == 0 : *copy == text)
+        return false;
+    free(*copy);
+    *copy = text ? mem_strdup(text) : NULL;
+    return true;
+}
+
+static void certificates_follow(struct web *w)
+{
+    const struct agent_api *agent = w->site.opt.agent;
+    struct https_identity id;
+    struct err e;
+    if (!w->server || !w->site.fingerprint)
+        return;
+    agent->https_identity(agent->ctx, &id);
+    if (follow(&w->anchor, id.anchor) && w->certificate.is_provisional &&
+        certificate_append(w->opt.store_dir, &w->certificate, id.anchor, &e) < 0)
+        log_err(LOG_WARN, "web-cert.pem lacks the cluster's trust anchor", &e);
+    if (!follow(&w->issued, id.certificate))
+        return;
+    bool is_first = http_site_prefers(&w->site, &id);
+    struct tls_certificate both[2];
+    both[!is_first] = (struct tls_certificate){id.certificate, id.key};
+    both[is_first] = (struct tls_certificate){
+        buf_cstr(&w->certificate.pem), buf_cstr(&w->certificate.key_pem)};
+    if (server_http_set_certificates(w->server, both, id.certificate && id.key ? 2 : 0, &e) < 0)
+        log_err(LOG_WARN, "the certificate from the cluster is not in use", &e);
+}
+
 /* --- on the loop ------------------------------------------------------------------------------ */
 
 static void on_timer(uv_timer_t *t);
@@ -77,6 +113,7 @@ static void on_after_poll(uv_check_t *h)
     uv_idle_stop(&w->no_wait);
     uv_check_stop(&w->after_poll);
     uv_timer_stop(&w->timer);
+    certificates_follow(w);
     time_ms due = server_http_run(w->server, now);
     if (due != TIME_NEVER)
         uv_timer_start(&w->timer, on_timer, (uint64_t)(due - now), 0);
@@ -149,6 +186,8 @@ static int start(struct web *w, struct err *e)
         opt.certificate = buf_cstr(&w->certificate.pem);
         opt.key = buf_cstr(&w->certificate.key_pem);
         w->site.fingerprint = buf_cstr(&w->certificate.fingerprint);
+        w->site.is_provisional = w->certificate.is_provisional;
+        w->site.expires_wall = w->certificate.expires_wall;
     }
     r = listen_at(at, &opt.listen_fd, e);
     if (r == 0)
@@ -227,6 +266,8 @@ struct web *web_open(struct uv_loop_s *loop, const struct web_options *opt, stru
 
 bool web_work(struct web *w)
 {
+    if (w)
+        certificates_follow(w);
     return w && http_exchanges_work(&w->site);
 }
 
@@ -264,5 +305,7 @@ void web_free(struct web *w)
     certificate_done(&w->certificate);
     free(w->sessions_path);
     free(w->policy);
+    free(w->anchor);
+    free(w->issued);
     free(w);
 }

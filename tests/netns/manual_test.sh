@@ -21,6 +21,7 @@ shopt -s extglob
 #   command   with a real value for each placeholder
 # shellcheck disable=SC2016
 describe() {
+    [[ $page != docs/remote.md ]] || { tested_by=tests/netns/remote_test.sh && return; }
     [[ $page != docs/@(tenants|routers|firewalls).md ]] || needs=vrf
     case $command in
     packaging/build-deb* | scripts/*) tested_by=scripts/clean-build-check ;;

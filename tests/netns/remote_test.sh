@@ -4,7 +4,10 @@
 #
 #     karctl, 192.0.2.100 ---+--- n1, n2, n3: https://192.0.2.N:8748
 #
-# test: netns 25s 30%
+# With the argument "short", it leaves out the cases that wait for timeouts.
+#
+# test: netns 25s 30% short
+# test.all: netnslong 70s 30%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -16,6 +19,9 @@ refusal() { # karctl's arguments; prints the exit code and the error's detail
     remote "$@" -o json >/dev/null 2>"$LAB_DIR/error"
     echo "$? $(gojq -r '.error.detail // .error.code' "$LAB_DIR/error")"
 }
+# shellcheck disable=SC2317
+certificates() { node 1 https -o json | gojq -r '[.nodes[].certificate] | join(" ")'; }
+health() { curl -q -sS -m 60 --cacert "$LAB_DIR/ca.pem" -w ' %{http_code}' "https://192.0.2.$1:8748/health" | tr -d '\n'; }
 changes_of() { node "$1" history --name "$2" -o json | gojq length; } # node, name
 node_start() { # number; each has its own crash point
     KAR_POINT=$LAB_DIR/n$1/point nsenter --net="/run/netns/n$1" -- "$KARD" --root "$LAB_DIR/n$1" >>"$LAB_DIR/n$1.log" 2>&1 &
@@ -35,7 +41,10 @@ nodes_join
 node 1 api-token create ci --role write >"$LAB_DIR/token" 2>/dev/null
 nodes_acceptors 3
 nodes_settle 120
-cat "$LAB_DIR"/n?/var/lib/kard/web-cert.pem >"$LAB_DIR/ca.pem"
+until_is "every node has a certificate" "cluster cluster cluster" certificates
+node 3 https anchor >"$LAB_DIR/ca.pem"
+check "the URLs" "$(node 2 https urls)" https://192.0.2.1:8748,https://192.0.2.2:8748,https://192.0.2.3:8748
+for i in 1 2 3; do check "curl verifies n$i, which is healthy" "$(health $i)" '{"status":"ok"} 200'; done
 
 # --- reads and writes ---
 check "a remote read equals a local one" "$(remote export)" "$(node 1 export)"
@@ -99,6 +108,38 @@ start_n1
 check "the key in the advice finds it" \
     "$(remote --server 192.0.2.3 switch create five --node n2 --idempotency-key "${key#* }" -o json | gojq .repeated) $(changes_of 2 five)" \
     "true 1"
+
+if [ "${1:-}" != short ]; then
+    # --- the connection breaks, and the node lives ---
+    relay() { setsid socat TCP-LISTEN:9000,bind=127.0.0.1,reuseaddr,fork TCP:192.0.2.2:8748 & }
+    relay
+    until_none "the relay listens" lacks :9000 ss -Hltn
+    relay_pid=$!
+    remote --server 127.0.0.1:9000 watch -o json >"$LAB_DIR/resumed" 2>&1 &
+    until_none "a watch through a forwarded port" lacks watching cat "$LAB_DIR/resumed"
+    kill -- "-$relay_pid" && wait "$relay_pid"
+    node 2 switch create missed >/dev/null
+    relay
+    until_none "gets the events that it has missed" lacks '"missed"' cat "$LAB_DIR/resumed"
+    check_none "without a gap" found '"gap"' "$LAB_DIR/resumed"
+
+    # --- a write without a key is not repeated ---
+    echo change-stored >"$LAB_DIR/n1/point"
+    check "its outcome is unknown" "$(refusal api-token create once) $(node 2 api-token list -o name | grep -c once)" "4 outcome-unknown 0"
+    start_n1
+
+    # --- n1 hangs, and then its host goes silent ---
+    kill -STOP "${node_pid[1]}"
+    check_has "a node that hangs is skipped" "$(remote switch list 2>&1)" "using node n2"
+    kill -CONT "${node_pid[1]}"
+    nodes_settle 120
+    remote watch -o json >"$LAB_DIR/silent" 2>&1 &
+    until_none "a watch on n1" lacks watching cat "$LAB_DIR/silent"
+    ip link set eth0-1 down
+    until_none "notices that the host is silent" lacks '"gap":true' cat "$LAB_DIR/silent"
+    ip link set eth0-1 up
+    nodes_settle 120
+fi
 
 node 1 api-token revoke ci >/dev/null
 check "a revoked token" "$(refusal status)" "7 token-revoked"

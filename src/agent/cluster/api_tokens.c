@@ -96,8 +96,7 @@ int agent_api_token_list(void *ctx, struct value **ret, struct err *e)
 
 /* --- checking --------------------------------------------------------------------------------- */
 
-/* A joining or restored node may have a token's creation and still lack its revocation. */
-static bool may_lack_revocations(const struct agent *a)
+bool agent_may_lack_revocations(const struct agent *a)
 {
     bool is_behind = a->join.told || a->compaction->newcomer || a->opt.restored;
     return is_behind && (a->join.told || members_count(a->members) > 1) &&
@@ -135,7 +134,7 @@ int agent_api_token_check(
     if (a->removed)
         return deny(e, "node-removed", what("%s no longer accepts API tokens", a->node),
             why("%s was removed from the cluster, and receives no revocations", a->node));
-    if (may_lack_revocations(a))
+    if (agent_may_lack_revocations(a))
         return err_set(e, ERR_BUSY, what("%s does not accept API tokens yet", a->node),
             why("%s has just joined or was restored from a backup, and has not been in sync with "
                 "another node",

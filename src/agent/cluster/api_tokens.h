@@ -14,6 +14,9 @@ const struct api_token *agent_api_tokens_each(const struct agent *a, size_t *cur
 /* As the API shows it, without its hash. */
 struct value *agent_api_token_value(const struct agent *a, const struct api_token *t);
 
+/* A joining or restored node may have a token's creation and still lack its revocation. */
+bool agent_may_lack_revocations(const struct agent *a);
+
 /* The API handlers. */
 int agent_api_token_list(void *ctx, struct value **ret, struct err *e);
 int agent_api_token_check(

@@ -29,6 +29,8 @@ static const struct {
     {"doctor", false},
     {"drift.list", false},
     {"host.import", false},
+    {"https.fetch", false},
+    {"https.sign", false},
     {"inventory", false},
     {"lease.acquire", false},
     {"lease.fence", false},

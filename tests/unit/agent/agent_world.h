@@ -33,6 +33,7 @@ struct test_agent {
     const struct probe_wire *probe;                 /* NULL: nothing is rolled back */
     const struct learning_wire *learning;           /* NULL: no addresses are learned */
     const struct vale_driver *vale;                 /* NULL: fast switches are blocked */
+    const struct x509 *x509;                        /* NULL: there is no trust anchor */
     size_t (*duplicates)(void *ctx, struct duplicate ret[DUPLICATES_MAX]); /* may be NULL */
     struct agent_options opt;
     struct api_peer peer;
@@ -157,6 +158,7 @@ static inline int test_agent_start(struct test_agent *t, struct err *e)
         .probe = t->probe,
         .learning = t->learning,
         .vale = t->vale,
+        .x509 = t->x509,
         .duplicates = t->duplicates,
         .clock = {.ctx = t, .monotonic = test_now, .wall = test_wall, .random = test_random},
         .pid = 1,

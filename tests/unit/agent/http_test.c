@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "agent/state.h"
 #include "http_world.h"
 
 #define CALL(method) "{\"id\":1,\"method\":\"" method "\"}"
@@ -119,6 +120,21 @@ static void test_a_reader_is_denied_every_method_that_writes(void **state)
             expect_last(request(&reader, "POST /api", line), "this session is read-only");
         free(line);
     }
+}
+
+static void test_health_needs_no_session_and_no_host(void **state)
+{
+    static const char probe[] = "GET /health HTTP/1.0\r\nOrigin: http://a\r\nCookie: a=b\r\n\r\n";
+    (void)state;
+    expect_last(request(NULL, "HEAD /health", ""), " 503 ");
+    expect_last(request(NULL, "GET /health", ""), "{\"status\":\"no-cluster\"}");
+    expect_last(request(&writer, "POST /api", CALL("cluster.init")), "\"result\"");
+    int fd = world_connect();
+    world_send(fd, probe, strlen(probe));
+    expect_last(fd, "{\"status\":\"ok\"}");
+    world.t.agent->join.told = true;
+    expect_last(request(NULL, "GET /health", ""), "{\"status\":\"syncing\"}");
+    world.t.agent->join.told = false;
 }
 
 static void test_trickling_does_not_move_the_deadline(void **state)
@@ -246,6 +262,7 @@ int main(void)
         TEST(test_a_busy_agent_answers_only_quick_methods),
         TEST(test_who_leaves_before_its_turn_has_asked_nothing),
         TEST(test_a_reader_is_denied_every_method_that_writes),
+        TEST(test_health_needs_no_session_and_no_host),
         TEST(test_trickling_does_not_move_the_deadline),
         TEST(test_a_crowd_pushes_out_only_its_own),
         TEST(test_full_buffers_are_kept_for_writers),

@@ -13,6 +13,7 @@ import { numberColumn, stateColumn, textColumn } from "../table/columns";
 import { List } from "../table/List";
 import { Callout } from "../ui/Callout";
 import { ApiTokens } from "./ApiTokens";
+import { Https } from "./Https";
 import { Tokens } from "./Tokens";
 
 const items = computed(() =>
@@ -81,6 +82,7 @@ export function Nodes() {
         Cluster settings
       </Action>
       <ApiTokens />
+      <Https />
     </div>
   );
   return (

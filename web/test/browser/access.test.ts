@@ -2,6 +2,7 @@
 //
 // test: web 20s 100%
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { eventually } from "./harness/page";
 import { story } from "./harness/story";
 
@@ -30,6 +31,18 @@ story(
       await user.see("read, revoked");
       await user.see("write, expires");
       await user.inspect("api-tokens");
+    },
+
+    async "download the trust anchor"({ user, page, lab }) {
+      await user.see("No node serves HTTPS");
+      const anchor = await lab.karctl("n1", "https", "rotate", "--yes");
+      await page.reload();
+      const [file] = await Promise.all([
+        page.waitForEvent("download"),
+        user.click("Download the trust anchor"),
+      ]);
+      assert.equal((await readFile(await file.path(), "utf8")).trim(), anchor.trim());
+      await user.inspect("trust-anchor");
     },
 
     async "sign in with it on another node"({ user, page, lab }) {
