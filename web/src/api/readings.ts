@@ -21,6 +21,8 @@ export interface SummaryObject {
   id: string;
   kind: string;
   name: string;
+  /** The name of its interface, if that differs. */
+  interface?: string;
   set: number;
   on?: string[];
   on_by_node?: Record<string, string[]>;
@@ -30,6 +32,8 @@ export interface SummaryObject {
   /** Of a port: its guest's. */
   addresses?: string[];
   dns_name?: string;
+  /** Of the rules or forwards that `spec` leaves out. */
+  comments?: string[];
   spec: Spec;
 }
 
@@ -44,6 +48,7 @@ export interface Summary {
   alert_hook?: { sender: string; reason?: Problem };
   first_boot?: Problem;
   catching_up?: { unit: string; done: number; total: number };
+  exits?: { router: string; node?: string }[];
   layout: string;
   sets?: string[][];
   objects?: SummaryObject[];
@@ -104,8 +109,9 @@ export interface Guest {
 
 export interface Drift {
   node: string;
-  kind: string;
-  name: string;
+  /** Both are absent if the object has been deleted. */
+  kind?: string;
+  name?: string;
   text: string;
   at?: string;
 }

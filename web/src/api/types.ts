@@ -76,6 +76,9 @@ export interface NodeStatus {
   /** How many objects are in each state; absent while the node is not reached. */
   objects?: Record<string, number>;
   labels?: Record<string, string>;
+  description?: string;
+  /** Its cluster addresses, some with a port. */
+  addresses?: string[];
   heard_ms?: number;
   rtt_ms?: number;
   at?: string;

@@ -1,7 +1,7 @@
 // Summarizes a plan: its errors, warnings, steps and effect on VMs.
 import type { ObjectRef, Problem } from "../api/types";
 import { compareNames, count, joined, kindName } from "../model/format";
-import { groupBy } from "../model/network";
+import { groupBy, isProcess } from "../model/network";
 import type { NodePlan, Plan, Step } from "./types";
 
 export const titleOf = ({ kind, name }: ObjectRef) => `${kindName(kind)} ${name}`;
@@ -36,7 +36,7 @@ const byName = (plan: Plan) => [...plan.nodes].sort((a, b) => compareNames(a.nod
 export const vmsOf = (plan?: Plan) =>
   (plan ? byName(plan) : []).flatMap(({ node, vms = [] }) =>
     [...groupBy(vms, ({ name }) => name)].map(([name, ports]) => ({
-      name,
+      name: isProcess(name) ? `${ports[0]!.port} (${name})` : name,
       node,
       port: ports[0]!.port,
       disconnected: ports.some(({ effect }) => (effect ? effect === "disconnected" : onlyDeletes(plan!))),

@@ -3,7 +3,7 @@ import type { Live, Nic, Probe } from "../api/readings";
 import type { Kind } from "../change/types";
 import { Remedy } from "../fix/Remedy";
 import { traceLink } from "../frame/selection";
-import { health, network, nodes } from "../live/cluster";
+import { health, network, nodeItems, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { rateKey } from "../live/rates";
 import { guestOf, labelsOf, linkOf, neighborsOf, subnetsOf } from "../model/describe";
@@ -11,6 +11,7 @@ import { joined, kindName, percent, plain, roundTrip, someOf, UNKNOWN } from "..
 import { carriersOn, type Item } from "../model/network";
 import { toneOf } from "../model/states";
 import { exitText, firewallsOf, overlaysOf, protectedBy, routerOf } from "../model/tenants";
+import { About } from "../ui/About";
 import { Age } from "../ui/Age";
 import { Callout } from "../ui/Callout";
 import { Chips } from "../ui/Chips";
@@ -45,11 +46,20 @@ function nodeFacts(name: string) {
   const node = nodes.value.find((one) => one.name === name);
   return {
     Address: node?.at,
-    Labels: plain(node?.labels),
     Objects: plain(node?.objects),
     Version: node?.version,
   };
 }
+
+const specOf = (item: Item) => (nodeItems.value.find(({ id }) => id === item.id) ?? item).spec;
+
+const routingFacts = ({ spec }: Item) => ({
+  Priority: plain(spec.priority),
+  From: plain(spec.from),
+  To: plain(spec.to),
+  Via: plain(spec.via),
+  Table: plain(spec.table),
+});
 
 function tenantFacts(item: Item) {
   if (item.kind === "firewall") return { "Applies to": chips(protectedBy(network.value, item)) };
@@ -172,22 +182,20 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
         </section>
       )}
       <section>
+        <About spec={specOf(item)} />
         <Facts
           of={{
             State: <ItemState item={item} node={chosen} />,
             Kind: joined([kindName(item.nic?.type ?? item.kind), ...labelsOf(item)]),
-            VM: item.vm,
+            Interface: item.interface,
+            VM: item.process ?? item.vm,
             Guest: guestOf(item),
             Mode: item.kind === "bond" && <BondMode item={item} />,
             Tag: plain(item.spec.tag),
             VNI: item.vni,
             Subnet: subnetsOf(item),
             "Address pool": plain(item.spec.address_pool),
-            Priority: plain(item.spec.priority),
-            From: plain(item.spec.from),
-            To: plain(item.spec.to),
-            Via: plain(item.spec.via),
-            Table: plain(item.spec.table),
+            ...routingFacts(item),
             ...tenantFacts(item),
             Nodes: !item.node && someOf(item.on),
             ...(item.nic && nicFacts(item.nic)),

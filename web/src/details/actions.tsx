@@ -8,6 +8,7 @@ import { canWrite } from "../live/connection";
 import type { Item } from "../model/network";
 import { overlaysOf } from "../model/tenants";
 import { nodeActions } from "../nodes/actions";
+import { openAssign, openDeleteTenant } from "../tenants/dialogs";
 
 export interface Action {
   text: string;
@@ -26,7 +27,7 @@ export const refOf = ({ kind, name, node, shared }: Item): ObjectRef => ({
 
 export const isSwitch = (item: Item) => ["switch", "overlay", "vale"].includes(item.kind);
 
-/** The other kinds have no traffic counters, and no place in the topology. */
+/** The other kinds have no traffic counters. */
 export const isLink = (item: Item) => !["route", "rule", "router", "firewall"].includes(item.kind);
 
 export function tabsOf(item: Item) {
@@ -65,13 +66,14 @@ export function changesOf(item: Item): Action[] {
     });
   if (kind === "router")
     actions.push({ text: "New overlay", run: () => openCreate("overlay", overlayFor(item)) });
+  if (kind === "firewall") actions.push({ text: "Assign…", run: () => openAssign(item) });
   if (kind === "port" && objectId) actions.push({ text: "Move…", run: () => openMove(item) });
   if (objectId)
     actions.push({
       text: isNic ? "Restore original settings…" : "Delete…",
       common: !isNic,
       destroys: true,
-      run: () => openDelete(refOf(item)),
+      run: () => (kind === "router" ? openDeleteTenant(item) : openDelete(refOf(item))),
     });
   return actions.map((action) => ({ ...action, writes: true }));
 }

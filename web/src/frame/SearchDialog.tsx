@@ -1,11 +1,12 @@
 // Finds anything: objects, VMs, addresses, nodes, commands.
 import { useState } from "preact/hooks";
 import { openCreate } from "../change/open";
-import { network, nodes } from "../live/cluster";
+import { network, nodeItems } from "../live/cluster";
 import { canWrite } from "../live/connection";
 import { useMatcher } from "../live/search";
-import { count, kindName, someOf } from "../model/format";
-import { nodeItem, type Item } from "../model/network";
+import { aboutOf, commentsOf } from "../model/describe";
+import { count, joined, kindName, someOf } from "../model/format";
+import type { Item } from "../model/network";
 import { moveFocus } from "../ui/arrows";
 import { Dialog } from "../ui/Dialog";
 import { Icon } from "../ui/Icon";
@@ -46,10 +47,16 @@ const commands = (): Result[] => [
   })),
 ];
 
-const resultOf = (item: Item): Result => ({
+const resultOf = (item: Item, typed: string): Result => ({
   icon: item.kind,
   name: item.vm ?? item.name,
-  note: item.kind === "node" ? "node" : `${kindName(item.kind)} on ${someOf(item.on)}`,
+  note: joined(
+    [
+      item.kind === "node" ? "node" : `${kindName(item.kind)} on ${someOf(item.on)}`,
+      commentsOf(item).find((comment) => comment.toLowerCase().includes(typed)) ?? aboutOf(item),
+    ],
+    " · ",
+  ),
   run: () => (location.hash = listLink(item)),
 });
 
@@ -64,10 +71,10 @@ export function SearchDialog() {
   const matches = useMatcher(text);
   const typed = text.trim().toLowerCase();
   const fit = ({ name }: Result) => +name.toLowerCase().includes(typed) + +(name.toLowerCase() === typed);
-  const items = typed
-    ? [...nodes.value.map(({ name }) => nodeItem(name)), ...network.value.items].filter(matches)
-    : [];
-  const results = [...items.map(resultOf), ...commands().filter(fit)].sort((a, b) => fit(b) - fit(a));
+  const items = typed ? [...nodeItems.value, ...network.value.items].filter(matches) : [];
+  const results = [...items.map((item) => resultOf(item, typed)), ...commands().filter(fit)].sort(
+    (a, b) => fit(b) - fit(a),
+  );
   return (
     <Dialog
       title="Find anything"
@@ -94,7 +101,7 @@ export function SearchDialog() {
           <input
             class="in"
             aria-label="Find anything"
-            placeholder="Name, VM, MAC, address, node, command"
+            placeholder="Name, VM, MAC, address, label, description, command"
             onInput={(event) => setText(event.currentTarget.value)}
           />
         </form>

@@ -29,12 +29,8 @@ function useAnnouncedFindings() {
 function Navigation() {
   const sick = network.value.items.filter((item) => health.value.isCause(item));
   useAnnouncedFindings();
-  // Leaving a view scrolls to the top. On a phone the bar scrolls to the new one.
+  // Leaving a view scrolls to the top.
   useLayoutEffect(() => () => scrollTo(0, 0), [view.value]);
-  useEffect(() => {
-    const link = document.querySelector<HTMLElement>(".top [aria-current]");
-    link?.parentElement!.scrollTo(link.offsetLeft - innerWidth / 3, 0);
-  }, [view.value]);
   return (
     <nav aria-label="Views">
       {Object.values(VIEW_KEYS).map((title) => {

@@ -5,6 +5,7 @@ import { titleOf } from "../change/plan";
 import type { ChangeRecord } from "../change/types";
 import { href, params } from "../frame/router";
 import { repairs, standing } from "../live/cluster";
+import { placeOfDrift } from "../model/describe";
 import { useQuery } from "../live/query";
 import { Age } from "../ui/Age";
 import { Callout } from "../ui/Callout";
@@ -106,19 +107,14 @@ function Changes({
 }
 
 function Repairs() {
-  const rows = [...standing.value, ...repairs.value].filter((row) =>
-    matches(titleOf(row), row.node, row.text),
-  );
+  const rows = [...standing.value, ...repairs.value].filter((row) => matches(placeOfDrift(row), row.text));
   return (
     <section class="panel">
       {rows.map((row) => (
         <div class="entry">
           {row.at ? <Age at={row.at} /> : "now"}
           <div>
-            <b>
-              {titleOf(row)} on {row.node}
-            </b>{" "}
-            <State state={row.at ? "repaired" : "not repaired"} />
+            <b>{placeOfDrift(row)}</b> <State state={row.at ? "repaired" : "not repaired"} />
             <p class="mute">{row.text}</p>
           </div>
         </div>

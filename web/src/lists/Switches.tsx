@@ -65,8 +65,8 @@ const uplinkOf = (item: Item) =>
 export function Switches() {
   const tables = useQuery<Inventory>("inventory", { parts: ["switches"] }, { everyMs: 30_000 }).data
     ?.switches;
-  function learned({ name, spec }: Item) {
-    const macs = tables?.find((table) => table.name === name)?.macs;
+  function learned({ name, spec, interface: link }: Item) {
+    const macs = tables?.find((table) => table.name === name || table.name === link)?.macs;
     return macs !== undefined && spec.mac_table_max ? `${macs} of ${plain(spec.mac_table_max)}` : macs;
   }
   const columns = [

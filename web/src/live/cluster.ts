@@ -5,7 +5,7 @@ import type { Cause, Drift, Guest, Inventory, Nic, Summary, Trouble } from "../a
 import type { AgentInfo, NodeStatus, Problem } from "../api/types";
 import { findingsOf, rootCauses, type Unsettled } from "../model/findings";
 import { awayNodes, Health } from "../model/health";
-import { Network, placed, type Item } from "../model/network";
+import { Network, nodeItem, placed, type Item } from "../model/network";
 import { isHealthy } from "../model/states";
 import { keepFresh } from "./query";
 
@@ -29,17 +29,28 @@ const unsettled = signal<Unsettled>({});
 const troubles = signal<Trouble[]>([]);
 const causes = signal<Cause[]>([]);
 const affected = signal<string[]>([]);
+const paused = signal<string[]>([]);
+const exits = signal<Summary["exits"]>();
+/** By router: its active exit node, as far as this node knows. */
+export const activeExits = computed(() => new Map(exits.value?.map(({ router, node }) => [router, node])));
 const away = signal<[string, string][]>([]);
 
 export const standing = signal<Drift[]>([]);
 
 export const network = signal(new Network([]));
 export const health = computed(() => {
-  const healthOf = (of: Cause[]) => new Health(troubles.value, away.value, of, affected.value);
+  const healthOf = (of: Cause[]) => new Health(troubles.value, away.value, of, affected.value, paused.value);
   return healthOf(causes.value[0] ? rootCauses(network.value, healthOf(causes.value)) : []);
 });
 export const findings = computed(() =>
   findingsOf(network.value, health.value, standing.value, unsettled.value),
+);
+/** The nodes as items that a list shows and a search finds. */
+export const nodeItems = computed(() =>
+  nodes.value.map(({ name, at, labels, description }): Item => ({
+    ...nodeItem(name),
+    spec: { address: at ?? "", labels: labels ?? {}, description: description ?? "" },
+  })),
 );
 export const nodeCount = computed(() => nodes.value.length);
 /** A large cluster is drawn in racks, and is asked less often. */
@@ -87,6 +98,11 @@ async function refreshSummary(signal?: AbortSignal) {
       affected,
       summary.nodes.filter((node) => node.affected).map((node) => node.name),
     );
+    update(
+      paused,
+      summary.nodes.filter((node) => node.paused).map((node) => node.name),
+    );
+    update(exits, summary.exits);
     update(away, awayNodes(summary.nodes));
     nodes.value = summary.nodes;
     troublesLeftOut.value = summary.troubles_more ?? 0;
@@ -98,7 +114,6 @@ async function refreshSummary(signal?: AbortSignal) {
     update(unsettled, {
       edits: summary.ledger?.pending,
       backlog: summary.catching_up,
-      paused: summary.nodes.filter((node) => node.paused).map((node) => node.name),
     });
     objects.value = parts.objects;
     if (linked) network.value = linked;

@@ -1,6 +1,7 @@
 // Items in a few words.
-import type { Nic } from "../api/readings";
-import { joined, kindName, plain } from "./format";
+import type { Drift, Nic } from "../api/readings";
+import type { Json, Spec } from "../api/types";
+import { capital, joined, kindName, plain } from "./format";
 import { labelOn, valueOn, type Item } from "./network";
 
 export const linkOf = (nic?: Nic) =>
@@ -25,6 +26,26 @@ export const subnetsOf = (item: Item) => plain(subnetListOf(item));
 
 /** The labels that a VALE switch has on its nodes. */
 export const labelsOf = (item: Item) => [...new Set(item.on.flatMap((node) => labelOn(item, node) ?? []))];
+
+/** An object's labels, as selectors are written: "env=prod". */
+export const labelTexts = (labels?: Json) =>
+  Object.entries(labels ?? {}).map(([key, value]) => `${key}=${plain(value as Json)}`);
+
+/** The description and the labels on one line. */
+export const aboutOf = ({ spec }: Item) =>
+  joined([plain(spec.description), ...labelTexts(spec.labels)], " · ");
+
+/** Those of a firewall's rules, or of a router's forwards. */
+export const commentsOf = ({ spec, comments = [] }: Item) => [
+  ...([spec.in, spec.out, spec.forwards].flat() as (Spec | undefined)[]).flatMap(
+    (one) => plain(one?.comment) || [],
+  ),
+  ...comments,
+];
+
+/** "Port web1 on n2"; only the node, if the object has been deleted. */
+export const placeOfDrift = ({ kind, name, node }: Drift) =>
+  kind ? `${capital(kindName(kind))} ${name} on ${node}` : `On ${node}`;
 
 /** What stands beside the name in the topology: on one node, or for all. */
 export function caption(item: Item, node?: string) {
@@ -57,10 +78,14 @@ export const searchText = (item: Item) =>
   joined(
     [
       item.name,
+      item.interface,
       item.kind,
       OTHER_NAMES[item.kind],
       item.nic?.type,
       item.vm,
+      item.process,
+      item.comments,
+      labelTexts(item.spec.labels),
       item.vni,
       item.label,
       item.addresses,

@@ -168,27 +168,38 @@ function ofCauses(network: Network, health: Health): Finding[] {
   });
 }
 
-function ofDrift(network: Network, standing: Drift[], paused: string[] = []): Finding[] {
-  return [...groupBy(standing, (drift) => drift.node)].map(([node, drifts]) => ({
-    id: `drift@${node}`,
-    state: "changed externally",
-    item: network.find(drifts[0]!.name, node),
-    nodes: [node],
-    what: `The network of ${node} was changed outside kar`,
-    why: someOf(drifts.map((drift) => `${drift.name}: ${drift.text}`)),
-    fix: `${paused.includes(node) ? "resume the node to repair the drift" : "undo the change on the host"}, or make the same change in kar`,
-    actions: [
-      ...(paused.includes(node) ? [resumeNode(node)] : []),
-      { label: `Show the drift on ${node}`, method: "drift.list", params: { node } },
-    ],
-  }));
+const driftText = ({ name, text }: Drift) => (name && !text.includes(name) ? `${name}: ${text}` : text);
+
+/** A paused node applies no changes either, so its differences need not come from outside. */
+function ofDrift(network: Network, standing: Drift[], paused: string[]): Finding[] {
+  return [...groupBy(standing, (drift) => drift.node)].map(([node, drifts]) => {
+    const show = { label: `Show the drift on ${node}`, method: "drift.list", params: { node } };
+    return {
+      id: `drift@${node}`,
+      item: network.find(drifts[0]!.name ?? "", node),
+      nodes: [node],
+      why: someOf([...new Set(drifts.map(driftText))]),
+      ...(paused.includes(node)
+        ? {
+            state: "waiting",
+            what: `${node} is paused, and its network differs from the configuration`,
+            fix: "resume the node, which applies the waiting changes and reverts those made outside kar",
+            actions: [resumeNode(node), show],
+          }
+        : {
+            state: "changed externally",
+            what: `The network of ${node} was changed outside kar`,
+            fix: "undo the change on the host, or make the same change in kar",
+            actions: [show],
+          }),
+    };
+  });
 }
 
 /** What no object's state shows: an undecided edit leaves its object running as it was. */
 export interface Unsettled {
   edits?: NonNullable<Summary["ledger"]>["pending"];
   backlog?: Summary["catching_up"];
-  paused?: string[];
 }
 
 function ofEdits(network: Network, edits: Unsettled["edits"] = []): Finding[] {
@@ -240,7 +251,7 @@ export function findingsOf(
   return [
     ...ofAwayNodes(health),
     ...ofCauses(network, health),
-    ...ofDrift(network, unexplained, unsettled.paused),
+    ...ofDrift(network, unexplained, health.paused),
     ...ofBacklog(unsettled.backlog),
     ...ofEdits(network, unsettled.edits),
   ].sort(

@@ -41,6 +41,7 @@ export class Health {
     away: [string, string][] = [],
     readonly causes: Cause[] = [],
     readonly affected: string[] = [],
+    readonly paused: string[] = [],
   ) {
     this.#victims = new Set(
       causes.flatMap(({ victims }) => victims.flatMap((one) => one.nodes.map((node) => placeOf(one, node)))),
@@ -68,7 +69,8 @@ export class Health {
     if (this.affected.includes(node)) return "affected";
     const all = this.troubles.filter((trouble) => trouble.nodes.includes(node));
     const own = all.filter((trouble) => !this.#victims.has(placeOf(trouble, node)));
-    return worstOf((own.length ? own : all).map(stateOfFault));
+    const state = worstOf((own.length ? own : all).map(stateOfFault));
+    return isHealthy(state) && this.paused.includes(node) ? "paused" : state;
   }
 
   stateOn(item: Item, node: string) {

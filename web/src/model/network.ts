@@ -9,6 +9,7 @@ export interface Item extends Pick<
   | "id"
   | "kind"
   | "name"
+  | "interface"
   | "spec"
   | "vni"
   | "label"
@@ -16,6 +17,7 @@ export interface Item extends Pick<
   | "on_by_node"
   | "addresses"
   | "dns_name"
+  | "comments"
 > {
   /** The nodes on which it stands, and the node if that is only one. */
   on: string[];
@@ -27,7 +29,10 @@ export interface Item extends Pick<
   nic?: Nic;
   /** Of a NIC: its settings are those of several nodes. */
   shared?: boolean;
+  /** Of a port: its guest's name; its own, if the guest is a bare process. */
   vm?: string;
+  /** That process: "PROGRAM PID". */
+  process?: string;
   /** Of a port: whether a guest is attached and up. */
   connected?: boolean;
   /** Of a port on several nodes: those on which its guest runs. */
@@ -53,10 +58,13 @@ export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
       on_by_node,
       addresses,
       dns_name,
+      interface: object.interface,
+      comments: object.comments,
       carriers: object.on,
       on,
       node,
       vm,
+      process: undefined,
       connected: undefined,
       guestNodes: undefined,
     };
@@ -74,8 +82,11 @@ export const nodeItem = (name: string): Item => ({ ...localItem("node", name, na
 
 export const byName = (a: Item, b: Item) => compareNames(a.vm ?? a.name, b.vm ?? b.name);
 
+/** A router needs its exit switch only on its exit nodes. */
 export const carriersOn = (item: Item, node: string) =>
-  ownValue(item.on_by_node, node) ?? item.carriers ?? [];
+  item.kind === "router" && (item.spec.exit_nodes as string[] | undefined)?.includes(node) === false
+    ? []
+    : (ownValue(item.on_by_node, node) ?? item.carriers ?? []);
 export const labelOn = (item: Item, node: string) => ownValue(item.label_by_node, node) ?? item.label;
 
 /** A node may be called "constructor". */
@@ -99,6 +110,12 @@ export function groupBy<K, V>(values: Iterable<V>, keyOf: (value: V) => K) {
 /** Routes and policy rules have name spaces of their own, and no interface. */
 export const isRouting = (kind: string) => kind === "route" || kind === "rule";
 
+/** Whether a guest's name is "PROGRAM PID", which means less to an operator than the name of its port. */
+export const isProcess = (name: string) => /. \d+$/.test(name);
+
+const guestNames = (port: Item, found?: string) =>
+  port.vm || !found || !isProcess(found) ? { vm: port.vm ?? found } : { vm: port.name, process: found };
+
 export class Network {
   readonly items: Item[] = [];
   readonly byId = new Map<string, Item>();
@@ -106,6 +123,7 @@ export class Network {
   readonly #byName = new Map<string, Item>();
   readonly #tenantObjects = new Map<string, Item>();
   readonly #users = new Map<Item, Item[]>();
+  readonly #naming = new Map<string, Item[]>();
 
   constructor(objects: Item[], nics: Nic[] = [], guests: Guest[] = []) {
     for (const object of objects) {
@@ -120,7 +138,7 @@ export class Network {
     for (const { node, port, on, vm, connected, presence, foreign } of guests) {
       const item = this.find(port, node);
       if (item && presence === "running") item.guestNodes = [...(item.guestNodes ?? []), node];
-      if (item) Object.assign(item, { vm: item.vm ?? vm, connected: connected || !!item.connected });
+      if (item) Object.assign(item, guestNames(item, vm), { connected: connected || !!item.connected });
       else if (foreign && on && this.find(on, node))
         this.#add({ ...localItem("port", port, node), carriers: [on], vm, connected });
     }
@@ -141,8 +159,13 @@ export class Network {
     this.items.push(item);
     this.byId.set(item.id, item);
     if (item.kind === "nic" && item.objectId) this.byId.set(item.objectId, item);
-    if (!isRouting(item.kind)) this.#byName.set(item.node ? `${item.name}@${item.node}` : item.name, item);
+    // The kernel's reports, and references, may use the interface's name.
+    for (const name of isRouting(item.kind) ? [] : [item.name, item.interface])
+      if (name) this.#byName.set(item.node ? `${name}@${item.node}` : name, item);
     if (item.kind === "router" || item.kind === "firewall") this.#tenantObjects.set(item.name, item);
+    const { router, firewall } = item.spec;
+    for (const name of router || firewall ? [router ?? [], firewall ?? []].flat() : [])
+      append(this.#naming, name as string, item);
     return item;
   }
 
@@ -158,6 +181,11 @@ export class Network {
 
   routerOrFirewall(name: string) {
     return this.#tenantObjects.get(name);
+  }
+
+  /** The overlays and ports that name this router or firewall. */
+  naming(name: string) {
+    return [...(this.#naming.get(name) ?? [])];
   }
 
   ofKind(...kinds: string[]) {

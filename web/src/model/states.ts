@@ -9,7 +9,7 @@ const STATES: Record<Tone, string[]> = {
   stop: ["failed", "blocked", "rolled-back", "no link", "refused", "fail", "dropped"],
   look: [],
   move: ["pending", "waiting", "applying"],
-  calm: ["affected", "maintenance"],
+  calm: ["affected", "maintenance", "paused"],
   ok: ["active", "repaired", "alive", "up", "ok", "backup", "answers", "reached", "passes"],
 };
 

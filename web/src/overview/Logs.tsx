@@ -5,7 +5,7 @@ import { deedsOf, headline } from "../history/words";
 import { repairs } from "../live/cluster";
 import { canWrite, lostSince } from "../live/connection";
 import { useQuery } from "../live/query";
-import { capital, kindName } from "../model/format";
+import { placeOfDrift } from "../model/describe";
 import { groupBy } from "../model/network";
 import { Age } from "../ui/Age";
 import { Panel } from "../ui/Panel";
@@ -79,16 +79,14 @@ export function Repairs() {
   return latestOfEach.length ? (
     <Panel title="Drift repaired">
       <ul class="log">
-        {latestOfEach.slice(0, ENTRIES).map(({ at, kind, name, node, text }) => (
+        {latestOfEach.slice(0, ENTRIES).map((drift) => (
           <li>
             <span class="t">
-              <Age at={at!} />
+              <Age at={drift.at!} />
             </span>
             <div>
-              <b>
-                {capital(kindName(kind))} {name} on {node}
-              </b>
-              <div class="by">{text}</div>
+              <b>{placeOfDrift(drift)}</b>
+              <div class="by">{drift.text}</div>
             </div>
           </li>
         ))}

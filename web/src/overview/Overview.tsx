@@ -12,7 +12,7 @@ import {
   unowned,
   unprotected,
 } from "../live/cluster";
-import { count, joined } from "../model/format";
+import { count, joined, someOf } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { Head } from "../ui/Panel";
 import { Findings } from "./Findings";
@@ -34,12 +34,13 @@ function Answer() {
         .filter((guest) => guest.connected && guest.presence !== "standby" && !isCutOff(guest))
         .map((guest) => `${guest.vm ?? guest.port}@${guest.node}`),
     ).size;
-  const { absent, away } = health.value;
+  const { absent, away, paused } = health.value;
   const drained = away.size - absent.length;
   const note = joined(
     [
       `${nodeCount.value - away.size} of ${count(nodeCount.value - drained, "node")} reachable.`,
       drained && `${drained} in maintenance.`,
+      paused[0] && `Paused: ${someOf(paused)}.`,
       connected !== undefined && `${count(connected, "VM")} connected.`,
       troublesLeftOut.value && `${troublesLeftOut.value} more unhealthy objects are not shown.`,
     ],

@@ -124,7 +124,9 @@ export function BusiestVms() {
             <tr key={port.id}>
               {nameCell(port)}
               <td class="p2 mute">{port.node}</td>
-              <td class="p3 mute">{port.carriers}</td>
+              <td class="p3 mute" title={port.carriers?.join()}>
+                {port.carriers}
+              </td>
               {trafficCells(port)}
             </tr>
           ))}

@@ -7,7 +7,8 @@ import { params } from "../frame/router";
 import { health, network } from "../live/cluster";
 import { canWrite } from "../live/connection";
 import { useMatcher } from "../live/search";
-import { kindName } from "../model/format";
+import { aboutOf, labelTexts } from "../model/describe";
+import { kindName, plain } from "../model/format";
 import { append, type Item } from "../model/network";
 import { downloadCsv } from "../ui/download";
 import { FilterBar, Pill } from "../ui/Filters";
@@ -45,11 +46,15 @@ async function exportCsv(name: string, items: Item[], columns: Column[]) {
       ...filled.map(({ title, rate }) => (rate?.field.endsWith("bps") ? `${title} (b/s)` : title)),
       "Kind",
       "On nodes",
+      "Description",
+      "Labels",
     ],
     ...items.map((item) => [
       ...filled.map((column) => valueIn(column, item, rates)),
       item.kind,
       item.on.join(" "),
+      plain(item.spec.description),
+      labelTexts(item.spec.labels).join(","),
     ]),
   ]);
 }
@@ -77,7 +82,8 @@ export function List(props: ListProps) {
     () => chosen.filter((item) => matches(item) || network.value.portsOf(item).some(matches)),
     [chosen, matches],
   );
-  const columns = [textColumn(noun, 160, 0, (item) => item.name), ...props.columns];
+  const isWordy = useMemo(() => all.some((item) => item.name.length > 15 || aboutOf(item)), [all]);
+  const columns = [textColumn(noun, isWordy ? 280 : 160, 0, (item) => item.name), ...props.columns];
   const order = useOrder(items, columns, groups?.keyOf);
   return (
     <>

@@ -5,7 +5,7 @@ import { params, setParams } from "../frame/router";
 import { select } from "../frame/selection";
 import { network } from "../live/cluster";
 import { useQuery } from "../live/query";
-import { addressesOn } from "../model/describe";
+import { aboutOf, addressesOn } from "../model/describe";
 import { isolate, joined, plain, roundTrip, someOf } from "../model/format";
 import { labelOn, type Item } from "../model/network";
 import { Icon } from "../ui/Icon";
@@ -88,6 +88,7 @@ export function Row({
     [roomy, item.name, item.node, item.objectId, item.nic?.editable, item.kind === "node" && item],
   );
   const opened = params.value.open?.split(".") ?? [];
+  const about = aboutOf(item);
   const isOpen = opened.includes(item.id);
   const toggle = () =>
     setParams({ open: (isOpen ? opened.filter((id) => id !== item.id) : [...opened, item.id]).join(".") });
@@ -111,6 +112,11 @@ export function Row({
               </button>
             )}
           </div>
+          {about && (
+            <small class="first" title={about}>
+              <bdi>{about}</bdi>
+            </small>
+          )}
         </td>
         {columns.map((column) => cellOf(column, item))}
         <td class="actions">{!gone && actions}</td>

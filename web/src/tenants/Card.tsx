@@ -2,12 +2,16 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { LiveObject } from "../api/readings";
+import type { Spec } from "../api/types";
 import { ActionButton, changesOf } from "../details/actions";
 import { select } from "../frame/selection";
 import { health, isLarge } from "../live/cluster";
+import { canWrite } from "../live/connection";
 import { useQuery } from "../live/query";
+import { plain } from "../model/format";
 import type { Item } from "../model/network";
 import { toneOf } from "../model/states";
+import { About } from "../ui/About";
 import { Callout } from "../ui/Callout";
 import { Icon } from "../ui/Icon";
 import { ItemState } from "../ui/ItemState";
@@ -21,6 +25,17 @@ export const useObject = ({ kind, name }: Item, node?: string) =>
     { kind, name, node },
     { on: ["change", "object", "member"], everyMs: isLarge.value ? 30_000 : 5000 },
   ).data;
+
+export const Comment = ({ of }: { of: Spec }) =>
+  of.comment ? <small class="comment">{plain(of.comment)}</small> : null;
+
+export function RemoveButton({ what, onClick }: { what: string; onClick: () => void }) {
+  return (
+    <button class="btn sm end" aria-label={`Remove ${what}`} disabled={!canWrite.value} onClick={onClick}>
+      Remove…
+    </button>
+  );
+}
 
 export const ItemButton = ({ item }: { item: Item }) => (
   <button class="name" onClick={() => select(item)}>
@@ -46,6 +61,7 @@ export function Card({ item, children }: { item: Item; children: ComponentChildr
           ))}
         </div>
       </header>
+      <About spec={item.spec} />
       {trouble && (
         <Callout
           problem={trouble.reason}
@@ -65,14 +81,19 @@ interface PartProps<Row> {
   cellsOf: (row: Row, index: number) => ComponentChildren[];
   /** Shown in place of a table without rows. */
   empty: string;
+  /** Buttons beside the title. */
+  children?: ComponentChildren;
 }
 
 /** On a phone each row becomes a list of labelled values. */
-export function Part<Row>({ title, heads, rows, cellsOf, empty }: PartProps<Row>) {
+export function Part<Row>({ title, heads, rows, cellsOf, empty, children }: PartProps<Row>) {
   const [limit, setLimit] = useState(ROWS_AT_A_TIME);
   return (
     <div class="part">
-      <h3>{title}</h3>
+      <div class="buttons">
+        <h3 class="grow">{title}</h3>
+        {children}
+      </div>
       {rows.length ? (
         <table aria-label={title}>
           <thead>

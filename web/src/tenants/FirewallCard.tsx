@@ -3,11 +3,10 @@ import type { Spec } from "../api/types";
 import { listOf } from "../change/values";
 import { network } from "../live/cluster";
 import { capital, someOf, UNKNOWN } from "../model/format";
-import type { Item } from "../model/network";
-import { protectedBy, ruleText } from "../model/tenants";
-import { Chips } from "../ui/Chips";
-import { Facts } from "../ui/Facts";
-import { Card, Part, useObject } from "./Card";
+import { byName, type Item } from "../model/network";
+import { protectedBy, routerOf, ruleText } from "../model/tenants";
+import { Card, Comment, ItemButton, Part, RemoveButton, useObject } from "./Card";
+import { openUnassign } from "./dialogs";
 
 const DIRECTIONS = [
   ["in", "Inbound rules", "None: this firewall admits no connection to the guest."],
@@ -26,28 +25,35 @@ export function FirewallCard({ item }: { item: Item }) {
   const silent = object?.silent?.map(({ node }) => node);
   return (
     <Card item={item}>
-      <div class="part">
-        <Facts
-          of={{
-            "Applies to": (
-              <Chips
-                items={protectedBy(network.value, item)}
-                otherwise="nothing yet: edit a port or an overlay, and select this firewall"
-              />
-            ),
-            Counters: silent && `without those of ${someOf(silent)}`,
-          }}
-        />
-      </div>
+      <Part
+        title="Applies to"
+        heads={["Port or overlay", "Tenant", "Nodes", "Action"]}
+        rows={protectedBy(network.value, item).sort(byName)}
+        cellsOf={(target) => [
+          <ItemButton item={target} />,
+          routerOf(network.value, target)?.name ?? UNKNOWN,
+          someOf(target.on),
+          <RemoveButton what={`from ${target.name}`} onClick={() => openUnassign(item, target)} />,
+        ]}
+        empty="Nothing yet. Assign it to a port or an overlay."
+      />
       {DIRECTIONS.map(([direction, title, empty]) => (
         <Part
           title={title}
           heads={["Rule", "Allows", "Connections"]}
           rows={listOf((object?.spec ?? item.spec)[direction]) as Spec[]}
-          cellsOf={(rule, i) => [i + 1, capital(ruleText(rule, direction)), admitted(direction, i)]}
+          cellsOf={(rule, i) => [
+            i + 1,
+            <>
+              {capital(ruleText(rule, direction))}
+              <Comment of={rule} />
+            </>,
+            admitted(direction, i),
+          ]}
           empty={object ? empty : ""}
         />
       ))}
+      {silent?.[0] && <p class="part mute">The counters lack those of {someOf(silent)}.</p>}
     </Card>
   );
 }

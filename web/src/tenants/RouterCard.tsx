@@ -1,13 +1,15 @@
 // One tenant: its exit, subnets, guests and forwards.
+import type { LiveObject } from "../api/readings";
 import type { Spec } from "../api/types";
+import { Action } from "../change/inputs";
 import { listOf } from "../change/values";
 import { params } from "../frame/router";
 import { traceLink } from "../frame/selection";
-import { health, network } from "../live/cluster";
+import { health, network, nodes } from "../live/cluster";
 import { useMatcher } from "../live/search";
 import { subnetListOf } from "../model/describe";
 import { capital, count, joined, plain, someOf } from "../model/format";
-import { byName, type Item } from "../model/network";
+import type { Item } from "../model/network";
 import {
   capacityOf,
   exitText,
@@ -16,12 +18,15 @@ import {
   guestsOf,
   overlaysOf,
   targetAddress,
+  tenantGuestsOf,
 } from "../model/tenants";
+import { About } from "../ui/About";
 import { Chips } from "../ui/Chips";
 import { Facts } from "../ui/Facts";
 import { ItemState } from "../ui/ItemState";
 import { State } from "../ui/State";
-import { Card, ItemButton, Part, useObject } from "./Card";
+import { Card, Comment, ItemButton, Part, RemoveButton, useObject } from "./Card";
+import { openAddForward, openAddGuest, openAssign, openRemoveForward } from "./dialogs";
 
 const lines = (texts: string[] = []) => texts.map((text) => <div>{text}</div>);
 const firewalls = (item: Item) => <Chips items={firewallsOf(network.value, item)} otherwise="none" />;
@@ -42,7 +47,8 @@ function Use({ overlay }: { overlay: Item }) {
 const guestCells = (port: Item) => [
   <>
     <ItemButton item={port} />
-    <small>{joined([port.dns_name, port.vm])}</small>
+    <small>{joined([port.dns_name, port.vm !== port.name && port.vm])}</small>
+    <About spec={port.spec} />
   </>,
   lines(port.addresses),
   someOf(port.guestNodes ?? port.on),
@@ -56,6 +62,42 @@ const guestCells = (port: Item) => [
   </a>,
 ];
 
+function Forwards({ router, object, guests }: { router: Item; object?: LiveObject; guests: Item[] }) {
+  const spec = object?.spec ?? router.spec;
+  function forwardCells(forward: Spec) {
+    const guest = targetAddress(plain(forward.to));
+    const port = guests.find(({ name, addresses }) => name === guest || addresses?.includes(guest));
+    const openOn = spec.exit_nodes ? [object?.exit_node] : (port?.guestNodes ?? port?.on);
+    const outside = forwardText(
+      forward,
+      spec,
+      nodes.value.filter(({ name }) => openOn?.includes(name)),
+    );
+    return [
+      <>
+        {capital(outside)}
+        <Comment of={forward} />
+      </>,
+      plain(forward.to),
+      port ? <ItemButton item={port} /> : <State state="degraded">no such port</State>,
+      <RemoveButton what={outside} onClick={() => openRemoveForward(router, forward, outside)} />,
+    ];
+  }
+  return (
+    <Part
+      title="Forwards"
+      heads={["Outside", "Forwarded to", "Port", "Action"]}
+      rows={listOf(spec.forwards) as Spec[]}
+      cellsOf={forwardCells}
+      empty={spec.nat === false ? "None." : "None: no connection can be opened from outside."}
+    >
+      <Action look="sm" disabled={!guests[0]} onClick={() => openAddForward(router)}>
+        Add forward…
+      </Action>
+    </Part>
+  );
+}
+
 export function RouterCard({ item }: { item: Item }) {
   const object = useObject(
     item,
@@ -64,14 +106,9 @@ export function RouterCard({ item }: { item: Item }) {
   const matches = useMatcher(params.value.q);
   const spec = object?.spec ?? item.spec;
   const overlays = overlaysOf(network.value, item);
-  const guests = overlays.flatMap((overlay) => guestsOf(network.value, overlay)).sort(byName);
+  const guests = tenantGuestsOf(network.value, item);
   const matching = guests.filter(matches);
   const hasExit = (spec.exit ?? "none") !== "none";
-  function target({ to }: Spec) {
-    const guest = targetAddress(plain(to));
-    const port = guests.find(({ name, addresses }) => name === guest || addresses?.includes(guest));
-    return port ? <ItemButton item={port} /> : "no such port";
-  }
   return (
     <Card item={item}>
       <div class="part">
@@ -96,7 +133,10 @@ export function RouterCard({ item }: { item: Item }) {
         heads={["Overlay", "Subnets", "Addresses in use", "Firewalls", "State"]}
         rows={overlays}
         cellsOf={(overlay) => [
-          <ItemButton item={overlay} />,
+          <>
+            <ItemButton item={overlay} />
+            <About spec={overlay.spec} />
+          </>,
           lines(subnetListOf(overlay)),
           <Use overlay={overlay} />,
           firewalls(overlay),
@@ -110,16 +150,15 @@ export function RouterCard({ item }: { item: Item }) {
         rows={matching[0] && !matches(item) ? matching : guests}
         cellsOf={guestCells}
         empty="Its overlays have no port yet."
-      />
-      {hasExit && (
-        <Part
-          title="Forwards"
-          heads={["Outside", "Forwarded to", "Port"]}
-          rows={listOf(spec.forwards) as Spec[]}
-          cellsOf={(forward) => [capital(forwardText(forward, spec)), plain(forward.to), target(forward)]}
-          empty={spec.nat === false ? "None." : "None: no connection can be opened from outside."}
-        />
-      )}
+      >
+        <Action look="sm" disabled={!overlays[0]} onClick={() => openAddGuest(item)}>
+          Add guest…
+        </Action>
+        <Action look="sm" disabled={!overlays[0]} onClick={() => openAssign(item)}>
+          Add firewall…
+        </Action>
+      </Part>
+      {hasExit && <Forwards router={item} object={object} guests={guests} />}
     </Card>
   );
 }

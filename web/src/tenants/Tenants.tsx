@@ -91,7 +91,7 @@ export function Tenants() {
       {name === "Trace" ? (
         <Head title="Tenants" />
       ) : (
-        <FilterBar title="Tenants" hint="Name, VM, address">
+        <FilterBar title="Tenants" hint="Name, VM, address, label">
           <span class="grow" />
           <div class="buttons">
             <Action onClick={() => openGuide(TENANT_GUIDE.steps)}>New tenant</Action>

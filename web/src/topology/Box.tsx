@@ -8,7 +8,7 @@ import { toneOf } from "../model/states";
 import { Name } from "../ui/Name";
 import { Traffic } from "../ui/Rate";
 import { Shape } from "../ui/State";
-import { isTraced } from "./picture";
+import { isTraced, roleOn } from "./picture";
 
 interface Props {
   item: Item;
@@ -17,8 +17,13 @@ interface Props {
   /** What is drawn before the state; the sentence says the same. */
   children?: ComponentChildren;
   note?: string;
-  /** What stands in place of the state while that is as asked; by default the traffic. */
+  /** What stands in place of the state while that is as asked; by default the traffic, or a router's exit. */
   calm?: ComponentChildren;
+}
+
+function Role({ router, node }: { router: Item; node: string }) {
+  const role = roleOn(router, node);
+  return <span class={role === "exit" ? "r b" : "r"}>{role ? <bdi>{role}</bdi> : <Shape of="ok" />}</span>;
 }
 
 export function Box({
@@ -27,7 +32,7 @@ export function Box({
   look = "box",
   children,
   note,
-  calm = <Traffic of={rateKey(item, node)} />,
+  calm = item.kind === "router" ? <Role router={item} node={node} /> : <Traffic of={rateKey(item, node)} />,
 }: Props) {
   const state = health.value.stateOn(item, node);
   const tone = toneOf(health.value.emphasisOn(item, node));

@@ -11,6 +11,7 @@ import { Traffic } from "../ui/Rate";
 import { viewWidth } from "../ui/width";
 import { flagsOf, NAMES_WIDTH, positionsOf, TOTALS_WIDTH } from "./columns";
 import type { Row } from "./layout";
+import { roleOn } from "./picture";
 
 const positions = computed(() => positionsOf(racks.value, viewWidth.value - NAMES_WIDTH - TOTALS_WIDTH));
 const xOf = (node: string) => positions.value.get(node) ?? 0;
@@ -61,6 +62,17 @@ export function DotHeads() {
       </div>
     </>
   );
+}
+
+/** Where each node is its own exit, the caption says so instead. */
+function exitMarks(row: Row, nodes: string[]) {
+  const router = !row.folded && row.items.find(({ spec }) => spec.exit_nodes);
+  return (router ? nodes : []).map((node) => {
+    const role = router && roleOn(router, node);
+    return (
+      role && <path class={role === "exit" ? "exit active" : "exit"} d={`M${xOf(node)} 5l7 8-7 8-7-8z`} />
+    );
+  });
 }
 
 export function Dots({ row }: { row: Row }) {
@@ -116,6 +128,7 @@ export function Dots({ row }: { row: Row }) {
                 d={[11.5, 14.5].map((y) => `M${xOf(nodes[0]!)} ${y}H${xOf(nodes.at(-1)!)}`).join("")}
               />
             )}
+            {exitMarks(row, nodes)}
             {Object.entries(MARKS).map(([tone, mark]) => {
               const some = byTone.get(tone as Tone);
               return some && <path class={tone} d={some.map((node) => `M${xOf(node)} 13${mark}`).join("")} />;
@@ -127,7 +140,9 @@ export function Dots({ row }: { row: Row }) {
         {working < nodes.length ? <b>{tally}</b> : nodes.length}
       </div>
       <div role="gridcell" class="num">
-        {!row.folded && <Traffic of={row.items.length > 1 ? row.id : rateKey(row.items[0]!)} />}
+        {!row.folded && row.kind !== "router" && (
+          <Traffic of={row.items.length > 1 ? row.id : rateKey(row.items[0]!)} />
+        )}
       </div>
     </>
   );

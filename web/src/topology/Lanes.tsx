@@ -2,9 +2,9 @@
 import { Fragment } from "preact";
 import { href, params } from "../frame/router";
 import { health, info, network } from "../live/cluster";
-import { caption } from "../model/describe";
 import { joined } from "../model/format";
 import { byName, carriersOn, nodeItem, type Item } from "../model/network";
+import { firewallsIn, firewallsOf } from "../model/tenants";
 import { moveFocus } from "../ui/arrows";
 import { Icon } from "../ui/Icon";
 import { ItemState } from "../ui/ItemState";
@@ -12,7 +12,7 @@ import { Name } from "../ui/Name";
 import { Traffic } from "../ui/Rate";
 import { Box, NodeButton } from "./Box";
 import { hasRow, oddCarrier, wiresOf, type Row } from "./layout";
-import { drawWires, Fold, isTraced, separatorBefore, useRows } from "./picture";
+import { captionOf, drawWires, Fold, isTraced, separatorBefore, useRows } from "./picture";
 
 const VMS_MAX = 12;
 
@@ -48,12 +48,14 @@ function Vms({ item, node }: { item: Item; node: string }) {
   const shown = ports.filter(
     (port, i) => (!hide && i < VMS_MAX) || port.id === sel || health.value.isSick(port),
   );
-  return shown.length ? (
+  const firewalls = firewallsIn(network.value, item, node).slice(0, VMS_MAX);
+  return shown.length || firewalls.length ? (
     <div class="vms">
       {shown.map((port) => (
         <Box key={port.id} item={port} node={node} look="vm" calm="">
           <Icon name="port" />
-          <bdi>{port.vm ?? port.name}</bdi>
+          <bdi title={port.vm ?? port.name}>{port.vm ?? port.name}</bdi>
+          {firewallsOf(network.value, port)[0] && <Icon name="firewall" />}
         </Box>
       ))}
       {shown.length < ports.length && (
@@ -61,6 +63,12 @@ function Vms({ item, node }: { item: Item; node: string }) {
           {ports.length - shown.length} more
         </a>
       )}
+      {firewalls.map((firewall) => (
+        <Box key={firewall.id} item={firewall} node={node} look="vm wall" calm="">
+          <Icon name="firewall" />
+          <bdi title={`Firewall ${firewall.name}`}>{firewall.name}</bdi>
+        </Box>
+      ))}
     </div>
   ) : null;
 }
@@ -72,7 +80,7 @@ function Cell({ row, node }: { row: Row; node: string }) {
   const odd = oddCarrier(row, node);
   return (
     <div class="w">
-      <Box item={item} node={node} note={joined([odd && `on ${odd}`, caption(item, node)], " · ")}>
+      <Box item={item} node={node} note={joined([odd && `on ${odd}`, captionOf(item, node)], " · ")}>
         <Icon name={item.kind} />
         <Name of={item.name} />
       </Box>

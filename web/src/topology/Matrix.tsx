@@ -1,27 +1,32 @@
 // The two narrow densities: names at the left, and for each node a small cell or a dot.
 import { Fragment } from "preact";
 import { select } from "../frame/selection";
-import { caption } from "../model/describe";
-import { joined } from "../model/format";
+import { network } from "../live/cluster";
+import { joined, someOf } from "../model/format";
+import { firewallsIn } from "../model/tenants";
 import { moveFocus } from "../ui/arrows";
 import { Icon } from "../ui/Icon";
 import { Name } from "../ui/Name";
 import { Box, NodeButton } from "./Box";
 import { DotHeads, Dots } from "./Dots";
 import { wiresOf, type Row } from "./layout";
-import { drawWires, Fold, separatorBefore, traced, useRows } from "./picture";
+import { captionOf, drawWires, Fold, separatorBefore, traced, useRows } from "./picture";
 
 function RowName({ row }: { row: Row }) {
   const item = row.items[0]!;
+  const names = someOf(firewallsIn(network.value, item).map(({ name }) => name));
+  const firewalls = names && `firewalls: ${names}`;
   return (
     <button
       class="name"
-      aria-label={`${row.name} ${caption(item)}`}
+      aria-label={joined([`${row.name} ${captionOf(item)}`, firewalls])}
+      title={joined([captionOf(item), firewalls])}
       data-sel={item.id}
       onClick={() => select(item)}
     >
       <Icon name={row.kind} />
-      <Name of={row.name} /> <small>{caption(item)}</small>
+      <Name of={row.name} /> <small>{captionOf(item)}</small>
+      {firewalls && <Icon name="firewall" />}
     </button>
   );
 }

@@ -1,7 +1,7 @@
 // A network is a row, a node is a column. The width of a column decides how much of it is drawn.
 import { WithDetails } from "../details/Details";
 import { href, params } from "../frame/router";
-import { findings, isLarge } from "../live/cluster";
+import { activeExits, findings, isLarge } from "../live/cluster";
 import { Findings } from "../overview/Findings";
 import { GroupBy, Racks, racks } from "../overview/Racks";
 import { FilterBar, Pill, Tabs } from "../ui/Filters";
@@ -41,6 +41,7 @@ function Networks() {
         <span class="grow" />
         <span class="mute p3">
           Each row is one network. Each {density === "dots" ? "dot" : "column"} is one node.
+          {density === "dots" && activeExits.value.size > 0 && " Diamonds are exit nodes."}
           {isLarge.value && " Totals update every 10 s."}
         </span>
       </FilterBar>

@@ -1,6 +1,7 @@
 // The rows of the topology: a tree in a fixed order, so the same cluster always gives the same picture. Pure.
 import { compareNames, count, kindName } from "../model/format";
 import { isRouting, carriersOn, groupBy, type Item, type Network } from "../model/network";
+import { overlaysOf, protectedBy, routerOf } from "../model/tenants";
 
 /** One network. Objects of one kind and name on different nodes share it. */
 export interface Branch {
@@ -26,10 +27,12 @@ export const ROWS_MAX = 40;
 /** How many siblings of a kind stay beside their fold, and how many more each opening shows. */
 const SIBLINGS_KEPT = 3;
 const SIBLINGS_OPENED = 30;
-const KIND_ORDER = ["bond", "nic", "loopback", "vlan", "overlay", "switch", "vale"];
+/** A dead node makes the overlays of all tenants sick, and one letter matches most of them. */
+const SIBLINGS_PINNED = 30;
+const KIND_ORDER = ["bond", "nic", "loopback", "vlan", "overlay", "router", "switch", "vale"];
 
 const idOf = (item: Item) => `${item.kind}/${item.name}`;
-const isIsolated = (root: Branch) => root.kind === "switch" || root.kind === "vale";
+const isIsolated = (root: Branch) => ["router", "switch", "vale"].includes(root.kind);
 
 /** A NIC has a row of its own if it carries something directly. The others stand above the rows. */
 export const hasRow = (network: Network, item: Item) =>
@@ -54,6 +57,16 @@ function commonestCarrier(network: Network, branch: Branch) {
   );
 }
 
+/** A router is drawn between its overlays and the underlay that they share, so that a tenant folds as one. */
+function parentOf(network: Network, branch: Branch) {
+  const item = branch.items[0]!;
+  const router = item.kind === "overlay" && routerOf(network, item);
+  if (router) return idOf(router);
+  const overlays = item.kind === "router" ? overlaysOf(network, item).slice(0, 1) : undefined;
+  if (!overlays) return commonestCarrier(network, branch);
+  return overlays[0] ? commonestCarrier(network, branchOf("", overlays)) : "";
+}
+
 const descendsFrom = (branch: Branch | undefined, ancestor: Branch): boolean =>
   !!branch && (branch === ancestor || descendsFrom(branch.parent, ancestor));
 
@@ -74,7 +87,7 @@ export function treeOf(network: Network) {
     );
   const byId = new Map(branches.map((branch) => [branch.id, branch]));
   for (const branch of branches) {
-    const parent = byId.get(commonestCarrier(network, branch));
+    const parent = byId.get(parentOf(network, branch));
     // Nodes that stack the same names in opposite orders would close a circle.
     if (!parent || branch.kind === "bond" || descendsFrom(parent, branch)) continue;
     branch.parent = parent;
@@ -86,8 +99,12 @@ export function treeOf(network: Network) {
 export interface Choice {
   /** Rows that pass are shown, with what carries them. */
   shows: (branch: Branch) => boolean;
-  /** Rows that pass never fold, nor does what carries them. */
+  /** Rows that pass do not fold, nor does what carries them, up to a limit among siblings. */
   pins: (branch: Branch) => boolean;
+  /** What a fold says of the pinned rows beyond that limit: "with issues". */
+  pinnedAs?: string;
+  /** The same without a limit. */
+  keeps?: (branch: Branch) => boolean;
   /** The ids of folds, once for each time that they were opened. */
   opened: string[];
 }
@@ -95,7 +112,10 @@ export interface Choice {
 const anyIn = (branch: Branch, test: (branch: Branch) => boolean): boolean =>
   test(branch) || branch.children.some((child) => anyIn(child, test));
 
-export function rowsOf(roots: Branch[], { shows, pins, opened }: Choice): Row[] {
+export function rowsOf(
+  roots: Branch[],
+  { shows, pins, pinnedAs = "marked", keeps = () => false, opened }: Choice,
+): Row[] {
   function walk(siblings: Branch[], kept: number, above?: Row): Row[] {
     const place = (branch: Branch): Row => ({
       ...branch,
@@ -110,14 +130,18 @@ export function rowsOf(roots: Branch[], { shows, pins, opened }: Choice): Row[] 
     ].flatMap(([kind, ofKind]) => {
       const id = `${above?.id ?? ""}/${kind}`;
       const most = kept + SIBLINGS_OPENED * opened.filter((one) => one === id).length;
-      const hidden = new Set(ofKind.slice(most).filter((branch) => !anyIn(branch, pins)));
+      const rest = ofKind.slice(most).filter((branch) => !anyIn(branch, keeps));
+      const pinned = rest.filter((branch) => anyIn(branch, pins));
+      const hidden = new Set(rest);
+      for (const branch of pinned.splice(0, SIBLINGS_PINNED + most - kept)) hidden.delete(branch);
       if (hidden.size < 2) hidden.clear();
       const rows = ofKind
         .filter((branch) => !hidden.has(branch))
         .map(place)
         .flatMap((row) => [row, ...walk(row.children, kept, row)]);
       if (!hidden.size) return rows;
-      const name = count(hidden.size, `more ${kindName(kind)}`);
+      const name =
+        count(hidden.size, `more ${kindName(kind)}`) + (pinned[0] ? `, ${pinned.length} ${pinnedAs}` : "");
       return [
         ...rows,
         {
@@ -135,6 +159,15 @@ export function rowsOf(roots: Branch[], { shows, pins, opened }: Choice): Row[] 
   }
   const all = walk(roots, Infinity);
   return all.length > ROWS_MAX ? walk(roots, SIBLINGS_KEPT) : all;
+}
+
+/** The whole way of an item, from cable to VM, with the routers on it. A firewall's is what it applies to. */
+export function wayOf(network: Network, item: Item) {
+  if (item.kind === "firewall")
+    return [item, ...protectedBy(network, item).flatMap((target) => network.towardsVms(target))];
+  const starts = item.kind === "router" ? [item, ...overlaysOf(network, item)] : [item];
+  const way = starts.flatMap((start) => [...network.towardsCable(start), ...network.towardsVms(start)]);
+  return [...way, ...way.flatMap((step) => (step.kind === "overlay" && routerOf(network, step)) || [])];
 }
 
 /** A strip left of a cell: a line that passes (v), a branch (t), an end (l), or nothing. */
@@ -161,7 +194,8 @@ export function wiresOf(rows: Row[], has: (row: Row) => boolean): Wire[][] {
 /** What carries a cell where that is not the parent of its row. */
 export function oddCarrier(row: Row, node: string) {
   const item = row.cells.get(node);
-  if (!item || row.folded || row.kind === "bond") return undefined;
+  if (!item || row.folded || row.kind === "bond" || row.kind === "router") return undefined;
   const [carrier] = carriersOn(item, node);
-  return carrier === row.parent?.name ? undefined : (carrier ?? "nothing");
+  const parent = row.parent?.kind === "router" ? row.parent.parent : row.parent;
+  return carrier === parent?.name ? undefined : (carrier ?? "nothing");
 }

@@ -14,6 +14,9 @@ export function ItemState({ item, node }: { item: Item; node?: string }) {
   return (
     <>
       <State state={isVictim ? "affected" : state}>{text}</State>
+      {item.kind === "node" && state !== "paused" && health.value.paused.includes(item.name) && (
+        <State state="paused" />
+      )}
       {other && (
         <State state={other.state}>
           {other.state} on {other.nodes.length}

@@ -1,10 +1,11 @@
 // How the page behaves while two real nodes change under it: steady rows, keys, hostile text, lost agents.
 //
-// test: weblong 40s 100%
+// test: weblong 70s 100%
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Rates } from "../../src/api/readings";
 import { ROOT, startLab } from "./harness/lab";
 import { eventually, openPage } from "./harness/page";
 import { button, details, rowOf, says, show } from "./harness/views";
@@ -175,6 +176,25 @@ await test("without its agent the web UI stays readable, writes nothing, and goe
   await says(page.getByRole("banner"), "Live from n1");
   await apply([aSwitch("aad")]);
   await rowsAre("aab", "aac", "aad");
+});
+
+await test("the traffic history survives a crash of the agent", async () => {
+  async function rateAt(time: number) {
+    const answer = await lab.karctl("n1", "traffic", "node", "n1", "--last", "5m", "-o", "json");
+    const { rows, until } = JSON.parse(answer) as Rates;
+    return rows[0]!.history!.rx_bps.at(Math.floor((time - Date.parse(until!)) / 10_000));
+  }
+  // The last two steps may not be saved yet.
+  const [time, rate] = await eventually(async () => {
+    const past = Date.now() - 40_000;
+    const found = await rateAt(past);
+    assert.equal(typeof found, "number");
+    return [past, found] as const;
+  });
+  await lab.lab("kill", "n1");
+  await lab.lab("start", "n1");
+  await eventually(async () => assert.equal(await rateAt(time), rate));
+  await says(page.getByRole("banner"), "Live from n1");
 });
 
 await test("New with a name that is taken does not replace that object", async () => {

@@ -89,7 +89,7 @@ story(
       const rows = card(scene, "router acme").locator("tr");
       await says(rows, "web", "10.1.0.0/24", "2 of 253");
       await says(rows, "vm2.acme.internal", "10.1.0.12", "fd00:1::", "n2", "https");
-      await says(rows, "TCP 8443 to the host", "10.1.0.12:443", "vm2");
+      await says(rows, /TCP 8443 on n[12] \(10\.10\.0\.\d\)/, "10.1.0.12:443", "vm2");
       await says(card(scene, "router acme").locator("dl"), /Active exit\s*n[12]/);
       await user.inspect("tenants-routers");
     },
@@ -122,7 +122,12 @@ story(
       const { user, page } = scene;
       await user.open("Topology");
       await eventually(async () =>
-        assert.deepEqual(await page.getByRole("rowheader").allTextContents(), ["Cables", "eth1", "web"]),
+        assert.deepEqual(await page.getByRole("rowheader").allTextContents(), [
+          "Cables",
+          "eth1",
+          "acme",
+          "web",
+        ]),
       );
       await user.open("Interfaces");
       await page.locator("tr[data-sel^=nic]").first().waitFor();

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Network, type Item } from "../../src/model/network";
+import { exitRole, exitSummary } from "../../src/model/tenants";
 import { densityOf, flagsOf, positionsOf, racksOf } from "../../src/topology/columns";
-import { oddCarrier, rowsOf, treeOf, wiresOf, type Choice, type Row } from "../../src/topology/layout";
+import { oddCarrier, rowsOf, treeOf, wayOf, wiresOf, type Choice, type Row } from "../../src/topology/layout";
 import { item, ITEMS, network } from "./network";
 
 const layOut = (items: Item[], choice: Partial<Choice> = {}) =>
@@ -70,6 +71,49 @@ test("above 40 rows siblings fold, but never what is pinned or carries it", () =
   const fold = rows.at(-1)!.id;
   assert.equal(layOut(overlays, { opened: [fold] }).at(-1)!.name, "27 more overlays");
   assert.equal(layOut(overlays, { opened: [fold, fold] }).length, 61);
+});
+
+const tenant = (name: string, nodes: string, spec = {}) => [
+  item(`router ${name}`, nodes, { spec }),
+  item(`overlay ${name}-net on eth1`, nodes, { spec: { router: name } }),
+];
+
+test("a router stands between its overlays and their underlay, and its way includes its exit", () => {
+  const items = [
+    ...tenant("acme", "n1 n2 n3", { exit: "pub", exit_nodes: ["n1", "n2"] }),
+    item("switch pub on eth2", "n1 n2"),
+    item("router empty", "n1 n2 n3"),
+    item("firewall fw", "n1 n2 n3"),
+    item("port p on acme-net", "n3", { spec: { switch: "acme-net", firewall: ["fw"] } }),
+  ];
+  const router = Object.assign(items[0]!, { carriers: ["pub"] });
+  const rows = layOut(items);
+  assert.deepEqual(draw(rows), ["eth1", "└acme", " └acme-net", "eth2", "└pub", "empty"]);
+  assert.deepEqual(
+    rows.flatMap((row) => oddCarrier(row, "n1") ?? []).filter((name) => name !== "nothing"),
+    [],
+  );
+  assert.deepEqual(
+    router.on.map((node) => exitRole(router, node, "n2")),
+    ["standby", "exit", undefined],
+  );
+  assert.equal(exitSummary(router, "n2"), "exit by pub on n2");
+  const all = new Network(items);
+  const way = (name: string) =>
+    [...new Set(wayOf(all, all.find(name, "n3")!).map((step) => step.name))].sort();
+  assert.deepEqual(way("acme"), ["acme", "acme-net", "eth1", "eth2", "p", "pub"]);
+  assert.deepEqual(way("p"), ["acme", "acme-net", "eth1", "p"]);
+  assert.deepEqual(way("fw"), ["fw", "p"]);
+});
+
+test("500 tenants on 100 nodes fold, also when all are sick, but the selected one never does", () => {
+  const nodes = Array.from({ length: 100 }, (_, i) => `n${i}`).join(" ");
+  const tree = treeOf(new Network(Array.from({ length: 500 }, (_, i) => tenant(`t${i}`, nodes)).flat()));
+  const rows = (choice: Partial<Choice>) =>
+    rowsOf(tree, { shows: () => true, pins: () => false, opened: [], ...choice });
+  assert.deepEqual(draw(rows({})).slice(-3), ["├t2", "│└t2-net", "└497 more routers"]);
+  const sick = rows({ pins: () => true, pinnedAs: "with issues", keeps: ({ name }) => name === "t400-net" });
+  assert.deepEqual(draw(sick).slice(-3), ["├t400", "│└t400-net", "└466 more routers, 466 with issues"]);
 });
 
 test("a way leads from a port to the cables of its own node, and back", () => {

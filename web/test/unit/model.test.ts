@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Cause, Trouble } from "../../src/api/readings";
 import { toCsv } from "../../src/model/csv";
+import { searchText } from "../../src/model/describe";
 import { findingsOf } from "../../src/model/findings";
 import { quantity } from "../../src/model/format";
 import { Health } from "../../src/model/health";
-import { nodeItem } from "../../src/model/network";
-import { network } from "./network";
+import { Network, nodeItem } from "../../src/model/network";
+import { item, network } from "./network";
 
 function trouble(name: string, node: string, state: string, code = "kernel", since?: string): Trouble {
   const { id, kind } = network.find(name, node)!;
@@ -58,6 +59,37 @@ test("a drained node is no finding, and does not change the state of a shared ob
   assert.deepEqual(findingsOf(network, health), []);
   assert.equal(health.stateOf(nodeItem("n3")).state, "maintenance");
   assert.equal(health.stateOf(network.find("red", "n3")!).state, "active");
+});
+
+test("the differences of a paused node wait for it, also those of a deleted object", () => {
+  const health = new Health([], [], [], [], ["n2"]);
+  const [finding] = findingsOf(network, health, [{ node: "n2", text: "port vm2: no longer configured" }]);
+  assert.deepEqual([finding?.state, finding?.why], ["waiting", "port vm2: no longer configured"]);
+  assert.match(finding!.what, /^n2 is paused/);
+  assert.equal(health.stateOf(nodeItem("n2")).text, "paused");
+});
+
+test("a port is shown by its guest's name, but not by a process id", () => {
+  const guests = Object.entries({ web1: "sleep 196", tap0: "shop" });
+  const ports = new Network(
+    guests.map(([name]) => item(`port ${name}`, "n1")),
+    [],
+    guests.map(([port, vm]) => ({ node: "n1", port, vm, connected: true })),
+  ).items;
+  assert.deepEqual(
+    ports.map(({ vm, process }) => [vm, process]),
+    [
+      ["web1", "sleep 196"],
+      ["shop", undefined],
+    ],
+  );
+});
+
+test("a search looks at descriptions, labels and comments", () => {
+  const spec = { description: "Office access", labels: { env: "prod" }, in: [{ comment: "Ticket 12" }] };
+  const text = searchText(item("firewall f", "n1", { spec, comments: ["left out"] }));
+  for (const word of ["office access", "env=prod", "ticket 12", "left out"])
+    assert.ok(text.includes(word), word);
 });
 
 test("nodes come first, then stopped, cut off, without reserve; each with the oldest first", () => {

@@ -1,0 +1,175 @@
+// Everyday tasks on the cards of tenants and firewalls, beside another operator.
+//
+// test: weblong 300s 200%
+import assert from "node:assert/strict";
+import type { Spec } from "../../src/api/types";
+import { ROOT } from "./harness/lab";
+import { eventually } from "./harness/page";
+import { story, type Scene } from "./harness/story";
+import { button, details, says, show } from "./harness/views";
+
+const APPLY = /^Apply/;
+const card = ({ page }: Scene, name: string) => page.getByRole("region", { name, exact: true });
+const ping = ({ lab }: Scene) => lab.exec("vm1", "ping", "-c", "1", "-w", "3", "10.1.0.12");
+const apply = ({ lab }: Scene, ...docs: object[]) =>
+  eventually(() => lab.apply("n2", docs.map((doc) => JSON.stringify(doc)).join("\n---\n")));
+
+async function specOf({ lab }: Scene, kind: string, name: string) {
+  return (JSON.parse(await lab.karctl("n1", kind, "show", name, "-o", "json")) as { spec: Spec }).spec;
+}
+
+/** Selects the option whose text begins so. */
+async function pick({ user }: Scene, label: string, start: string) {
+  const select = user.dialog.getByLabel(label, { exact: true });
+  const option = select.locator("option", { hasText: new RegExp(`^${start}`) });
+  await select.selectOption(await option.getAttribute("value"));
+}
+
+async function submit(scene: Scene, name: RegExp, view = "tenants") {
+  await scene.user.answer(name);
+  await scene.user.applied();
+  await show(scene.page, view);
+}
+
+const tenant = (name: string, overlay: string, spec: Spec) => [
+  { kind: "router", name, nodes: "all", spec: { exit: "host", host_networks: "block", ...spec } },
+  { kind: "overlay", name: overlay, spec: { underlay: "eth1", router: name, subnet: "10.1.0.0/24" } },
+];
+
+story(
+  "cards",
+  { tenants: true, topology: ROOT + "web/test/browser/fixtures/tenants.topology" },
+  {
+    async "a card adds guests, which reach each other"(scene) {
+      const { user, page, lab } = scene;
+      const address = { n1: "10.0.100.1/24", n2: "10.0.100.2/24" };
+      await apply(
+        scene,
+        { kind: "nic", name: "eth1", nodes: "all", spec: { address } },
+        ...tenant("acme", "web", {}),
+        ...tenant("globex", "lab", { exit_nodes: ["n2", "n1"] }),
+        {
+          kind: "firewall",
+          name: "ping",
+          nodes: "all",
+          spec: { in: [{ icmp: true }, { tcp: 22, from: "web" }] },
+        },
+        { kind: "port", name: "other", nodes: ["n1"], spec: { switch: "lab", firewall: "ping" } },
+      );
+      await show(page, "tenants");
+      for (const n of [1, 2]) {
+        await says(card(scene, "router acme"), `${n - 1} of 253`);
+        await user.click("Add guest…", card(scene, "router acme"));
+        assert.equal(await user.field("Port name").inputValue(), `vm${n}`);
+        await user.fill({ Node: `n${n}`, Type: "veth", "IP address": `10.1.0.1${n}` });
+        await says(user.dialog.locator(".diff"), `port vm${n} on n${n}`, `10.1.0.1${n}`);
+        if (n === 1) await user.inspect("card-add-guest");
+        await submit(scene, APPLY);
+        await eventually(() => lab.lab("guest", `n${n}`, `vm${n}`, `10.1.0.1${n}/24`));
+      }
+      await eventually(() => ping(scene));
+    },
+
+    async "a card adds a new firewall, and a firewall's card assigns it"(scene) {
+      const { user, page } = scene;
+      await user.click("Add firewall…", card(scene, "router acme"));
+      await pick(scene, "Firewall", "A new firewall");
+      await user.fill({ Name: "www", "Allowed TCP ports": "80, 443" });
+      await pick(scene, "Applies to", "vm2");
+      await says(user.dialog.locator(".diff"), "firewall www", "443", "port vm2");
+      await user.inspect("card-add-firewall");
+      await submit(scene, APPLY, "tenants?list=Firewalls");
+      await eventually(() => assert.rejects(ping(scene)));
+
+      await user.click("Assign…", card(scene, "firewall ping"));
+      await pick(scene, "Network", "web");
+      await pick(scene, "Applies to", "vm2");
+      await submit(scene, APPLY, "tenants?list=Firewalls");
+      await eventually(() => ping(scene));
+      assert.deepEqual(((await specOf(scene, "port", "n2/vm2")).firewall as string[]).sort(), [
+        "ping",
+        "www",
+      ]);
+      await says(card(scene, "firewall ping").locator("tr"), "vm2", "acme", "n2");
+      await user.inspect("card-firewalls");
+      await user.click("Remove from other", card(scene, "firewall ping"));
+      await says(user.dialog, "The guest accepts every connection afterwards");
+      await user.click("Keep it");
+      await show(page, "tenants");
+    },
+
+    async "a forward that a firewall drops warns, and another operator's forward is kept"(scene) {
+      const { user, page } = scene;
+      await user.click("Add forward…", card(scene, "router acme"));
+      await pick(scene, "Guest", "vm2 — 10.1.0.12, n2");
+      await user.fill({ "Outside port": "2222", "Guest port": "22" });
+      await says(user.dialog.locator(".callout"), "a firewall drops forwards: TCP port 2222 of acme");
+      await user.inspect("card-add-forward");
+      await user.fill({ "Outside port": "8443", "Guest port": "443", Comment: "Web shop" });
+      await says(user.dialog.locator(".diff"), "8443", "vm2:443");
+      assert.doesNotMatch(await user.dialog.innerText(), /drops forwards/);
+      // The other change is made after the click, before this one reaches the agent.
+      await page.route("**/api", async (route) => {
+        if (route.request().postData()?.includes('"change.apply"'))
+          await apply(scene, {
+            op: "add",
+            kind: "router",
+            name: "acme",
+            spec: { forwards: [{ udp: 5353, to: "vm1:53" }] },
+          });
+        await route.continue();
+      });
+      await submit(scene, APPLY);
+      await page.unroute("**/api");
+      const rows = card(scene, "router acme").locator("tr");
+      await says(rows, /TCP 8443 on n2 \(10\.10\.0\.\d\)/, "Web shop", "vm2:443");
+      await says(rows, /UDP 5353 on n1 \(10\.10\.0\.\d\)/, "vm1:53");
+      await user.inspect("card-routers");
+      await user.click(/^Remove UDP 5353/);
+      await submit(scene, /^Remove(,|$)/);
+      assert.deepEqual((await specOf(scene, "router", "acme")).forwards, [
+        { tcp: 8443, to: "vm2:443", comment: "Web shop" },
+      ]);
+    },
+
+    async "the dialog that deletes a port names its forward"(scene) {
+      const { user, page } = scene;
+      await button(card(scene, "router acme"), "vm2").first().click();
+      await says(details(page), /sleep \d+/);
+      await user.click("Delete…", details(page));
+      await says(user.dialog.locator(".callout"), "TCP port 8443 of acme (to vm2:443)");
+      await user.click("Keep vm2");
+    },
+
+    async "Topology shows routers, exits and firewalls, and ports by their names"({ user, page }) {
+      await show(page, "topology");
+      await says(button(page, /^acme on n1, active/), "exit by each host");
+      await says(page.locator("[role=row]:has(.box)"), /globex.*exit by n[12]/s, "standby");
+      await user.click(/^www on n2, active/);
+      await says(page.locator(".vm.on"), "vm2 on n2");
+      assert.doesNotMatch(await page.locator(".lanes").innerText(), /sleep/);
+      await user.inspect("card-topology");
+    },
+
+    async "a tenant is deleted with its contents, in one change"(scene) {
+      const { user, page, lab } = scene;
+      await show(page, "tenants");
+      await user.click("Delete…", card(scene, "router acme"));
+      await says(
+        user.dialog.locator("dl"),
+        /Running guests\s*vm1 on n1\s*vm2 on n2/,
+        /Networks\s*web/,
+        /Firewalls\s*www/,
+        /Not deleted\s*firewall ping \(used by other/,
+      );
+      await button(user.dialog, /^Delete, and disconnect 2 VMs/).waitFor();
+      await user.inspect("card-delete");
+      await submit(scene, /^Delete,/);
+      await card(scene, "router acme").waitFor({ state: "detached" });
+      const left = await lab.karctl("n1", "export");
+      assert.doesNotMatch(left, /\b(acme|web|www|vm1|vm2)\b/);
+      assert.match(left, /name: other/);
+      assert.deepEqual((await specOf(scene, "firewall", "ping")).in, [{ icmp: true }]);
+    },
+  },
+);
