@@ -176,7 +176,7 @@ const struct command token_commands[] = {
                  "cluster, so treat it like a password.",
         .example = "karctl token create\nkarctl token create --expires 30m\n"
                    "karctl token create --uses 40 --label rack=a",
-        .options = O_BIT(O_EXPIRES) | O_BIT(O_USES) | O_BIT(O_TOKEN_LABEL) | READING,
+        .options = O_BIT(O_EXPIRES) | O_BIT(O_USES) | O_BIT(O_TOKEN_LABEL) | O_BIT(O_YES) | READING,
         .run = run_read,
         .method = "token.create",
         .build = build_token_create,
@@ -207,7 +207,7 @@ static const struct command before_kinds[] = {
         .about = "Generates the node's key and creates a cluster with this node as its first "
                  "member. A single node is fully functional; other nodes join with a token.",
         .example = "karctl init --cluster lab --node n1",
-        .options = O_BIT(O_CLUSTER_NAME) | O_BIT(O_NODE_NAME) | READING,
+        .options = O_BIT(O_CLUSTER_NAME) | O_BIT(O_NODE_NAME) | O_BIT(O_YES) | READING,
         .run = run_read,
         .method = "cluster.init",
         .build = build_init,
@@ -250,7 +250,7 @@ static const struct command before_kinds[] = {
             "and history, and this node's secret key. --force replaces an existing file.",
         .example = "karctl backup n1.backup",
         .arguments = {{"FILE", OF_FILE}},
-        .options = O_BIT(O_FORCE) | READING,
+        .options = O_BIT(O_YES) | O_BIT(O_FORCE) | READING,
         .run = run_backup},
     {.name = "restore",
         .help = "replace this node's database by a backup",
@@ -468,7 +468,7 @@ static const struct command after_kinds[] = {
             "The link signs one browser in for 12 hours, with your user name and permissions. On a "
             "terminal it is opened with the program in BROWSER, or with xdg-open on a desktop.",
         .example = "karctl web\nkarctl web --read-only --no-open",
-        .options = O_BIT(O_READ_ONLY) | O_BIT(O_NO_OPEN) | O_BIT(O_OUTPUT),
+        .options = O_BIT(O_READ_ONLY) | O_BIT(O_NO_OPEN) | O_BIT(O_YES) | O_BIT(O_OUTPUT),
         .run = run_web,
         .method = "web.link",
         .build = build_web,

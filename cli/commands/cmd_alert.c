@@ -18,7 +18,7 @@ const struct command alert_commands[] = {
         .about = "The hook is a command or a webhook, configured in kard.yaml. Waits for the "
                  "delivery, and prints the reason if it fails.",
         .example = "karctl alert test\nkarctl alert test --node n2",
-        .options = O_BIT(O_OF_NODE) | READING,
+        .options = O_BIT(O_OF_NODE) | O_BIT(O_YES) | READING,
         .run = run_read,
         .method = "alert.test",
         .build = build_of_node,

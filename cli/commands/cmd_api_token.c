@@ -98,8 +98,8 @@ const struct command api_token_commands[] = {
         .example = "karctl api-token create prometheus\n"
                    "karctl api-token create ann --role write --expires 90d",
         .arguments = {{"NAME", OF_NEW_NAME}},
-        .options = O_BIT(O_ROLE) | O_BIT(O_API_EXPIRES) | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) |
-                   READING,
+        .options = O_BIT(O_ROLE) | O_BIT(O_API_EXPIRES) | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
+                   O_BIT(O_FORCE) | READING,
         .run = run_read,
         .method = "api_token.create",
         .build = build_create,
@@ -118,7 +118,7 @@ const struct command api_token_commands[] = {
         .about = "TOKEN is a name or an id. A revocation cannot be undone.",
         .example = "karctl api-token revoke prometheus",
         .arguments = {{"TOKEN", OF_TEXT}},
-        .options = O_BIT(O_MESSAGE) | READING,
+        .options = O_BIT(O_MESSAGE) | O_BIT(O_YES) | READING,
         .run = run_read,
         .method = "api_token.revoke",
         .build = build_revoke,

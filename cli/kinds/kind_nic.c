@@ -5,7 +5,7 @@
 static const struct command commands[] = {
     {.name = "list",
         .help = "list the host's own interfaces and their state",
-        .example = "karctl nic list\nkarctl nic list -o wide",
+        .example = "karctl nic list\nkarctl nic list --node all -o wide",
         .options = LISTING | O_BIT(O_SELECTOR),
         .run = run_nic_list,
         .method = "nic.list",

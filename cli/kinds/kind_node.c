@@ -165,8 +165,8 @@ static const struct command commands[] = {
                  "again. NAME defaults to this node.",
         .example = "karctl node drain n2 -m 'kernel upgrade'\nkarctl node drain",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
-        .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) | O_BIT(O_TIMEOUT) |
-                   O_BIT(O_OUTPUT),
+        .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |
+                   O_BIT(O_TIMEOUT) | O_BIT(O_OUTPUT),
         .run = run_drain,
         .method = "node.drain",
         .build = build_node_pause,
@@ -177,7 +177,7 @@ static const struct command commands[] = {
                  "to this node.",
         .example = "karctl node undrain n2",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
-        .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
+        .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_OUTPUT),
         .run = run_read,
         .method = "node.undrain",
         .build = build_node_pause,
@@ -203,7 +203,8 @@ static const struct command commands[] = {
                  "requires --yes without one. NAME defaults to this node.",
         .example = "karctl node rebuild n2 --dry-run\nkarctl node rebuild n2",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
-        .options = O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_DRY_RUN) | O_BIT(O_OUTPUT),
+        .options = O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_DRY_RUN) | O_BIT(O_NO_WAIT) |
+                   O_BIT(O_TIMEOUT) | O_BIT(O_OUTPUT),
         .run = run_retry,
         .method = "node.rebuild",
         .build = build_node_retry,

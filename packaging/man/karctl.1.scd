@@ -44,7 +44,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NAME_
 		This node's name (default: the host name).
 
-	Common options: *\-\-output*.
+	Common options: *\-\-yes*, *\-\-output*.
 
 	```
 	karctl init --cluster lab --node n1
@@ -64,7 +64,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-label* _LABEL=VALUE_
 		A label for each node that joins with the token; may be repeated.
 
-	Common options: *\-\-output*.
+	Common options: *\-\-yes*, *\-\-output*.
 
 	```
 	karctl token create
@@ -131,7 +131,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Works while kard runs, and requires root\. The file has the cluster's configuration and history, and this node's secret key\. \-\-force replaces an existing file\.
 
-	Common options: *\-\-force*, *\-\-output*.
+	Common options: *\-\-yes*, *\-\-force*, *\-\-output*.
 
 	```
 	karctl backup n1.backup
@@ -391,7 +391,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl nic list
-	karctl nic list -o wide
+	karctl nic list --node all -o wide
 	```
 
 *karctl nic show NAME \[options\]*
@@ -1861,7 +1861,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	The node hands over its vote, and raises no alerts until karctl node undrain is run, also across reboots\. Lists the guests that are still connected; kar does not move them\. Exits with 0 if the host can be stopped, and with 1 if guests remain or are unknown, or the quorum needs its vote\. Run it again to check again\. NAME defaults to this node\.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-force*, *\-\-timeout*, *\-\-output*.
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl node drain n2 -m 'kernel upgrade'
@@ -1873,7 +1873,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Its faults raise alerts again, and it can become a voting node\. NAME defaults to this node\.
 
-	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-force*, *\-\-output*.
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
 
 	```
 	karctl node undrain n2
@@ -1896,7 +1896,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	Recreates the bonds, VLANs, switches and tunnels that kar created on the node, which interrupts their traffic briefly\. Guests keep their interfaces and are reattached\. Adopted interfaces remain\. Asks for confirmation on a terminal, and requires \-\-yes without one\. NAME defaults to this node\.
 
-	Common options: *\-\-dry\-run*, *\-\-yes*, *\-\-force*, *\-\-output*.
+	Common options: *\-\-dry\-run*, *\-\-yes*, *\-\-force*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl node rebuild n2 --dry-run
@@ -2121,7 +2121,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-no\-open*
 		Print the link without opening a browser.
 
-	Common options: *\-\-output*.
+	Common options: *\-\-yes*, *\-\-output*.
 
 	```
 	karctl web
@@ -2131,7 +2131,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl web revoke \[options\]*
 	Sign out every browser on this node, and cancel unused links.
 
-	Common options: *\-\-output*.
+	Common options: *\-\-yes*, *\-\-output*.
 
 	```
 	karctl web revoke
@@ -2148,7 +2148,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-expires* _TIME_
 		How long the token is valid: 12h, 90d (default: until it is revoked).
 
-	Common options: *\-\-message*, *\-\-force*, *\-\-output*.
+	Common options: *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-output*.
 
 	```
 	karctl api-token create prometheus
@@ -2171,7 +2171,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	TOKEN is a name or an id\. A revocation cannot be undone\.
 
-	Common options: *\-\-message*, *\-\-output*.
+	Common options: *\-\-message*, *\-\-yes*, *\-\-output*.
 
 	```
 	karctl api-token revoke prometheus
@@ -2227,7 +2227,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Run on NODE (default: this node).
 
-	Common options: *\-\-output*.
+	Common options: *\-\-yes*, *\-\-output*.
 
 	```
 	karctl alert test

@@ -149,6 +149,43 @@ static void every_field_has_its_flag(void **state)
     }
 }
 
+/* `api` is the text of docs/api.json, which is nested too deeply for value_from_json. */
+static bool method_writes(const char *api, const char *method)
+{
+    static const char yes[] = "\"x-writes\":true";
+    const char *entry = strstr(api, what("\n      \"name\":\"%s\",", method));
+    const char *member = entry ? strstr(entry, "\"x-writes\"") : NULL;
+
+    if (!member)
+        fail_msg("the API has no method %s", method);
+    return member && strncmp(member, yes, strlen(yes)) == 0;
+}
+
+/* A command without a method writes, unless it is named here. */
+static void check_yes(void *api, const struct command *c, const char *path)
+{
+    static const char readers[] = ",explain,version,completion,help,";
+    bool writes = c->method ? method_writes(api, c->method) : !strstr(readers, what(",%s,", path));
+
+    if (c->run && writes && !command_takes(c, O_YES))
+        fail_msg("karctl %s writes, and has no option --yes", path);
+}
+
+static void every_command_that_writes_takes_yes(void **state)
+{
+    const char *here = __FILE__, *slash = strstr(here, "/tests/unit/cli/");
+    char *path = mem_printf("%.*s/docs/api.json", (int)(slash - here), here);
+    struct buf json = BUF_INIT;
+
+    (void)state;
+    assert_int_equal(file_read(path, 4 << 20, &json, NULL), 0);
+    assert_true(method_writes(buf_cstr(&json), "change.apply"));
+    assert_false(method_writes(buf_cstr(&json), "status"));
+    command_walk(command_root(), check_yes, json.p);
+    buf_done(&json);
+    free(path);
+}
+
 static void help_fits_a_terminal(void **state)
 {
     struct run r = run_line(&(struct run_around){.terminal = true}, "karctl overlay create --help");
@@ -232,6 +269,7 @@ int main(void)
         cmocka_unit_test(every_command_has_help_with_an_example),
         cmocka_unit_test(no_name_means_two_things),
         cmocka_unit_test(every_field_has_its_flag),
+        cmocka_unit_test(every_command_that_writes_takes_yes),
         cmocka_unit_test(help_fits_a_terminal),
         cmocka_unit_test(version_needs_no_agent),
         cmocka_unit_test(explain_walks_the_schema),

@@ -174,6 +174,7 @@ static void a_rebuild_and_a_forced_retry_wait(void **state)
             {RESULT("'not_active':[{'kind':'vlan','name':'v','node':'n2','state':'failed'}]")}});
     expect_count(outcome.asked, "node.retry", 2);
     expect_count(outcome.run.out, "vlan v on n2: failed", 1);
+    RUN("karctl node rebuild n2 --yes --timeout 100ms", EXIT_TIMEOUT, REBUILT, CHECKING("true"));
     RUN("karctl node retry n2 --force", EXIT_DONE, CHECKING("false"),
         {"node.retry",
             {RESULT("'node':'n2','check_ms':15000,'objects':[{'kind':'nic','name':'e'}]")}},
