@@ -105,7 +105,7 @@ set_tests_properties(suites_test PROPERTIES RESOURCE_LOCK configuration) # it co
 kar_test(reference SUITES lint quick COMMAND generate_docs --check ${CMAKE_SOURCE_DIR}/docs)
 if(TARGET installed_files)
     add_dependencies(programs installed_files)
-    foreach(page karctl.1 kard.8 kard-guest.8 kard-helper.8 kard-libvirt.8 kard-vale.8 kard.yaml.5)
+    foreach(page karctl.1 kard.8 kard-guest.8 kard-helper.8 kard-libvirt.8 kard-netavark.8 kard-vale.8 kard.yaml.5)
         kar_test(man_${page} SUITES lint quick BUILDS installed_files
             COMMAND mandoc -Tlint -W error ${CMAKE_BINARY_DIR}/packaging/${page})
     endforeach()

@@ -32,6 +32,7 @@ hosts_start() { # in no cluster
     for i in 1 2 3; do node_ready $i; done
 }
 clusters() { for i in 1 2 3; do node $i status -o json; done | gojq -rs '[.[].cluster.id | values] | "\(length) in \(unique | length)"'; }
+certificates() { node 1 https -o json | gojq -r '[.nodes[].certificate] | join(" ")'; }
 open_tokens() { node "$1" token list -o json | gojq '[.[] | select(.state == "open")] | length'; }
 role() { # the play's further keys, options of ansible-playbook
     echo "- {hosts: kar, roles: [kar.net.kar]${1:+, $1}}" >role.yml
@@ -104,11 +105,12 @@ remote() {
     ip address add 192.0.2.100/24 dev eth0
     unset "${!KAR_SERVER@}" "${!KAR_TOKEN@}" "${!KAR_CA_FILE@}" https_proxy HTTPS_PROXY all_proxy ALL_PROXY
     node 1 api-token create ansible --role write >api-token 2>/dev/null
-    cat n?/var/lib/kard/web-cert.pem >ca.pem
     example remote.yml | sed 's|https://n\([123]\).example.org|https://192.0.2.\1|g' >remote.yml
     echo '{kind: switch, name: lan, nodes: all}' >net.yaml
     PATH=$LAB_DIR/bin:$PATH
     nodes_acceptors 3 && nodes_settle 120
+    until_is "every node has a certificate" "cluster cluster cluster" certificates
+    node 1 https anchor >ca.pem
     check_play "the manual's playbook for another machine" "changed localhost" play remote.yml
     check "creates the switch" "$(node 2 history --name lan -o json | gojq -r '.[].author')" token:ansible
 

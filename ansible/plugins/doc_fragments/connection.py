@@ -26,6 +26,6 @@ options:
     description: A file that has the API token, on the host that runs the task.
     type: path
   ca_file:
-    description: A file that has the cluster's CA certificate, on the host that runs the task.
+    description: A file that has the output of C(karctl https anchor), on the host that runs the task.
     type: path
 """
