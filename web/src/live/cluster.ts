@@ -25,6 +25,8 @@ export const unowned = signal<Problem>();
 export const alertHook = signal<Summary["alert_hook"]>();
 /** Why the join with a token file waits. */
 export const firstBoot = signal<Problem>();
+/** Where the nodes serve HTTPS. It is needed once this node cannot be asked. */
+export const nodeUrls = signal<{ name: string; url?: string }[]>([]);
 const unsettled = signal<Unsettled>({});
 const troubles = signal<Trouble[]>([]);
 const causes = signal<Cause[]>([]);
@@ -135,6 +137,10 @@ async function refreshInventory(signal: AbortSignal) {
   });
 }
 
+async function refreshUrls(signal: AbortSignal) {
+  nodeUrls.value = (await call<{ nodes: typeof nodeUrls.value }>("https.show", {}, { signal })).nodes;
+}
+
 export function followCluster() {
   const on = ["object", "change", "member", "nic", "drift"];
   const inCluster = computed(() => !!info.value?.cluster);
@@ -152,6 +158,11 @@ export function followCluster() {
           later(refreshInventory),
           isLarge.value ? { on, everyMs: 30_000, pauseMs: 10_000 } : { on, everyMs: 10_000 },
         )
+      : undefined,
+  );
+  effect(() =>
+    inCluster.value
+      ? keepFresh(later(refreshUrls), { on: ["member"], everyMs: 60_000, pauseMs: 10_000 })
       : undefined,
   );
 }

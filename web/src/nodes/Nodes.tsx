@@ -1,27 +1,19 @@
 // Nodes: the members of the cluster, their replication state, and the join command.
-import { computed } from "@preact/signals";
 import type { KarObject, NodeStatus } from "../api/types";
 import { Action } from "../change/inputs";
 import { openEdit } from "../change/open";
 import { titleOf } from "../change/plan";
 import { textOf } from "../change/values";
-import { health, info, ledgerProblem, nodes } from "../live/cluster";
+import { health, info, ledgerProblem, nodeItems, nodes } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { age, someOf, UNKNOWN } from "../model/format";
-import { nodeItem, type Item } from "../model/network";
+import type { Item } from "../model/network";
 import { numberColumn, stateColumn, textColumn } from "../table/columns";
 import { List } from "../table/List";
 import { Callout } from "../ui/Callout";
 import { ApiTokens } from "./ApiTokens";
 import { Https } from "./Https";
 import { Tokens } from "./Tokens";
-
-const items = computed(() =>
-  nodes.value.map(({ name, at, labels }): Item => ({
-    ...nodeItem(name),
-    spec: { address: at ?? "", labels: textOf(labels) },
-  })),
-);
 
 const fromStatus = (read: (node: NodeStatus) => string | false | undefined) => (item: Item) => {
   const node = nodes.value.find(({ name }) => name === item.name);
@@ -91,7 +83,7 @@ export function Nodes() {
       noun="Node"
       hint="Name, address, label"
       kinds={[]}
-      items={items.value}
+      items={nodeItems.value}
       columns={columns}
       aside={aside}
     />

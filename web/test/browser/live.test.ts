@@ -165,8 +165,19 @@ await test("a hidden tab asks for nothing, and catches up when it returns", asyn
 });
 
 await test("without its agent the web UI stays readable, writes nothing, and goes on after a restart", async () => {
+  await lab.exec("n2", "sh", "-c", 'echo "web_listen: 10.10.0.2" >>"$KARD_ROOT/etc/kard/kard.yaml"');
+  await lab.lab("kill", "n2");
+  await lab.lab("start", "n2");
+  await eventually(async () => {
+    const urls = page.waitForResponse((response) => !!response.request().postData()?.includes("https.show"));
+    await page.reload();
+    assert.match(await (await urls).text(), /https:\/\/10\.10\.0\.2/);
+  });
+  await rowsAre("aab", "aac");
   await lab.lab("kill", "n1");
   await says(page.getByRole("alert"), "n1 has not responded since");
+  const link = page.getByRole("alert").getByRole("link", { name: "n2" });
+  assert.equal(await link.getAttribute("href"), "https://10.10.0.2:8748");
   await says(page.getByRole("banner"), "As of");
   await rowsAre("aab", "aac");
   for (const write of [button(page, "Change"), button(page, "New switch"), button(details(page), "Delete…")])
