@@ -1,5 +1,6 @@
 /* api_https.c: the cluster's trust anchor for HTTPS, and the nodes' URLs. */
 #include "api/methods.h"
+#include "schema/action.h"
 
 enum { PUBLIC_KEY_MAX = 1024, ADDRESSES_MAX = 16 };
 
@@ -37,7 +38,8 @@ static void run_rotate(struct api_call *call, struct value *params)
         return;
     }
     err_set(&e, ERR_CONFIRM_NEEDED, "not confirmed, the trust anchor was not replaced",
-        "clients cannot connect until they have the new anchor", fix("accept that with --yes"));
+        "clients cannot connect until they have the new anchor",
+        offer(fix("confirm the rotation"), action_repeat("yes")));
     api_fail(call, &e);
 }
 

@@ -105,6 +105,14 @@ struct agent_api *agent_api(struct agent *a)
     return &a->api;
 }
 
+static void api_add_web_access(struct agent_api *api)
+{
+    api->api_token_check = agent_api_token_check;
+    api->unready = agent_unready;
+    api->https_identity = agent_https_identity;
+    api->https = agent_https;
+}
+
 static struct agent_api api_table(struct agent *a)
 {
     return (struct agent_api){
@@ -131,13 +139,9 @@ static struct agent_api api_table(struct agent *a)
         .init = agent_init,
         .join = agent_join,
         .leave = agent_leave,
-        .api_token_check = agent_api_token_check,
         .api_token_create = agent_api_token_create,
         .api_token_list = agent_api_token_list,
         .api_token_revoke = agent_api_token_revoke,
-        .unready = agent_unready,
-        .https_identity = agent_https_identity,
-        .https = agent_https,
         .token_create = agent_token_create,
         .token_list = agent_token_list,
         .token_revoke = agent_token_revoke,
@@ -198,6 +202,7 @@ int agent_open(const struct agent_options *opt, struct agent **ret, struct err *
     a->store = opt->store;
     a->kernel = opt->kernel;
     a->api = api_table(a);
+    api_add_web_access(&a->api);
     a->components = components;
     a->carry_out = agent_actions_hear;
     a->started = agent_now(a);

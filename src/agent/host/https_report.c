@@ -17,7 +17,7 @@ METRIC(https_removed_signers, gauge, "", "Removed nodes that had the key of the 
 const struct metric *const https_metrics[] = {M_https_certificate_expiry_timestamp_seconds,
     M_https_certificate_trusted, M_https_removed_signers, NULL};
 
-#define ROTATE "run karctl https rotate, and give every client the new anchor"
+#define ROTATE "rotate the trust anchor, and give every client the new one"
 
 bool https_leaf_has(const struct x509_leaf *leaf, const struct ip *ip)
 {
@@ -154,8 +154,8 @@ static void check_certificate(const struct agent *a, struct checks *l)
     static const char NAME[] = "https: certificate";
     const struct https *h = a->https;
     enum check_result result = expiry_result(a, h->leaf.until_wall);
-    const struct fix *wait = fix("see which nodes can sign with karctl https, and check that one "
-                                 "is reachable and has the right time");
+    const struct fix *wait = fix(
+        "check that a node with the key of the trust anchor is reachable, and has the right time");
     const char *cause = h->failure.code             ? h->failure.what
                         : !h->anchor.fingerprint[0] ? "the first trust anchor is created when most "
                                                       "nodes are reachable"
@@ -171,7 +171,7 @@ static void check_certificate(const struct agent *a, struct checks *l)
         checks_add(l, NAME, CHECK_WARN,
             what("the trust anchor does not permit %s", ip_format(&h->addresses.v[0], ip)),
             "the cluster had no public address when the anchor was created; clients can verify "
-            "this node only as " HTTPS_CLUSTER_NAME ", as karctl does",
+            "this node only as " HTTPS_CLUSTER_NAME,
             fix(ROTATE));
     else if (h->addresses.n > 0 && !https_leaf_has(&h->leaf, &h->addresses.v[0]))
         checks_add(l, NAME, CHECK_WARN,

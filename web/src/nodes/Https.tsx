@@ -1,5 +1,7 @@
 // What a client on another machine needs besides a token: the trust anchor and the nodes' URLs.
-import { Command } from "../change/inputs";
+import { call } from "../api/client";
+import { closeDialog, showDialog, showProblem } from "../change/dialog";
+import { Action, Command } from "../change/inputs";
 import { useQuery } from "../live/query";
 import { Callout } from "../ui/Callout";
 import { download } from "../ui/download";
@@ -10,7 +12,27 @@ interface Access {
   nodes: { name: string; url?: string; certificate?: string }[];
 }
 
-const SERVERS_MAX = 64; // of karctl --server
+const FILE = "kar-ca.pem";
+const SERVERS_MAX = 64; // that the command-line client accepts
+
+// The new anchor is saved at once: without it, this browser may be unable to connect again.
+function askToRotate() {
+  const save = ({ anchor }: Access) => {
+    download(FILE, anchor!.pem);
+    closeDialog();
+  };
+  showDialog(
+    "Rotate the trust anchor?",
+    <>
+      <p>
+        Browsers and programs cannot connect by HTTPS until they have the new anchor. This cannot be undone.
+      </p>
+      <Action look="end" onClick={() => call<Access>("https.rotate", { yes: true }).then(save, showProblem)}>
+        Rotate and download
+      </Action>
+    </>,
+  );
+}
 
 export function Https() {
   const { data, problem } = useQuery<Access>("https.show", {}, { on: ["member"], everyMs: 10_000 });
@@ -28,7 +50,7 @@ export function Https() {
         )}
         {urls.length > 0 && (
           <>
-            <p class="mute">The URLs of the nodes, as a list for karctl --server:</p>
+            <p class="mute">The URLs of the nodes, as a list for clients that fail over:</p>
             <Command text={urls.join(",")} />
           </>
         )}
@@ -36,18 +58,16 @@ export function Https() {
           <>
             <p class="mute">The trust anchor verifies every node. Its SHA-256 fingerprint:</p>
             <Command text={anchor.fingerprint} />
-            <button type="button" class="btn" onClick={() => download("kar-ca.pem", anchor.pem)}>
+            <button type="button" class="btn" onClick={() => download(FILE, anchor.pem)}>
               Download the trust anchor
             </button>
+            <Action onClick={askToRotate}>Rotate the trust anchor…</Action>
             {own.length > 0 && (
-              <p class="mute">
-                On {own.join(", ")}, browsers get the node's own certificate instead. karctl is not affected.
-              </p>
+              <p class="mute">On {own.join(", ")}, browsers get the node's own certificate instead.</p>
             )}
             {anchor.removed_signers.length > 0 && (
               <p role="alert">
-                A removed node had the anchor's key: {anchor.removed_signers.join(", ")}. Replace the anchor
-                with karctl https rotate.
+                A removed node had the anchor's key: {anchor.removed_signers.join(", ")}. Rotate the anchor.
               </p>
             )}
           </>

@@ -42,7 +42,12 @@ story(
         user.click("Download the trust anchor"),
       ]);
       assert.equal((await readFile(await file.path(), "utf8")).trim(), anchor.trim());
+      await user.click("Rotate the trust anchor…");
       await user.inspect("trust-anchor");
+      const [next] = await Promise.all([page.waitForEvent("download"), user.click("Rotate and download")]);
+      const rotated = (await readFile(await next.path(), "utf8")).trim();
+      assert.notEqual(rotated, anchor.trim());
+      assert.equal(rotated, (await lab.karctl("n1", "https", "anchor")).trim());
     },
 
     async "sign in with it on another node"({ user, page, lab }) {
