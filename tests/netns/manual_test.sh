@@ -22,7 +22,7 @@ shopt -s extglob
 # shellcheck disable=SC2016
 describe() {
     [[ $page != docs/remote.md ]] || { tested_by=tests/netns/remote_test.sh && return; }
-    [[ $page != docs/@(tenants|routers|firewalls).md ]] || needs=vrf
+    [[ $page != docs/@(tenants|routers|firewalls).md && $command != *@(acme|allow-https)* ]] || needs=vrf
     case $command in
     packaging/build-deb* | scripts/*) tested_by=scripts/clean-build-check ;;
     'systemctl daemon-reload' | 'systemctl restart docker') tested_by=tests/vm/containers_test.sh ;;
@@ -41,6 +41,10 @@ describe() {
     'karctl router create'*) setup=guest_services ;;
     'karctl overlay create web --vlan fabric'*)
         setup='must vlan create fabric --node all --parent eth1 --tag 100 --address-pool 10.0.100.0/24 --timeout 5m'
+        ;;
+    'karctl overlay create acme-web'*)
+        setup='delete_all && must router create acme --exit host --host-networks block &&
+            must vlan create fabric --node all --parent eth1 --tag 100 --address-pool 10.0.100.0/24 --timeout 5m'
         ;;
     'ping -I acme'*) setup=routed_guest command+=' -c 1 -w 120' ;;
     'karctl why vm1'*) needs=vrf expect=1 ;; # no guest runs
@@ -167,7 +171,7 @@ delete_all() {
     local kind id
     while read -r kind id; do
         must "$kind" delete "$id" --yes --force --timeout 5m </dev/null || return
-    done < <(for kind in port switch overlay rule route loopback vlan bond; do node 1 $kind list -o json; done |
+    done < <(for kind in port switch overlay router firewall rule route loopback vlan bond; do node 1 $kind list -o json; done |
         gojq -r '.[] | "\(.kind) \(.id)"')
 }
 guest() {
