@@ -24,11 +24,15 @@ const SUMMARIES: Record<string, (row: Spec, spec: Spec) => string> = {
 /** "inbound rule" of "inbound rules" */
 export const rowNoun = ({ label, name }: Field) => (label ?? name).replace(/s( and .*)?$/, "");
 
+const isComment = ({ name }: Field) => name === "comment";
+
 function Summary({ scope: { doc }, field, row }: Pick<ControlProps, "scope" | "field"> & { row: Spec }) {
   const summary = SUMMARIES[`${textOf(doc.kind)}.${field.name}`];
   if (isBlankRule(doc, field.name, row))
     return (
-      <p class="caution">Incomplete: enter ports or addresses, or the address “any” to allow everything.</p>
+      <p class="caution">
+        Incomplete: enter ports or addresses. To allow everything, type “any” as the address.
+      </p>
     );
   return summary ? <p>{summary(row, isMap(doc.spec) ? doc.spec : {})}</p> : null;
 }
@@ -52,6 +56,22 @@ export function Rows({ scope, field, path, id, removeLast }: ControlProps & { re
     <>
       {rows.map((row, i) => {
         const node = textOf(valueAt(row, ["node"]));
+        const cell = (part: Field) => (
+          <div
+            title={part.help?.replaceAll("`", "")}
+            class={isComment(part) ? part.name : part.type}
+            onFocusIn={() => setHelp(part.help)}
+          >
+            <small>{labelOf(part)}</small>
+            <Control
+              id={id}
+              scope={node ? { ...scope, nodes: [node] } : scope}
+              field={part}
+              path={[...path, ...(isMap(value) ? [] : [i]), part.name]}
+              label={`${labelOf(part)} of ${noun} ${i + 1}`}
+            />
+          </div>
+        );
         const removeButton = (
           <button class="btn quiet" aria-label={`Remove ${noun} ${i + 1}`} onClick={() => remove(i)}>
             <Icon name="x" />
@@ -70,23 +90,9 @@ export function Rows({ scope, field, path, id, removeLast }: ControlProps & { re
           );
         return (
           <div class="row">
-            {parts.map((part) => (
-              <div
-                title={part.help?.replaceAll("`", "")}
-                class={part.name === "comment" ? part.name : part.type}
-                onFocusIn={() => setHelp(part.help)}
-              >
-                <small>{labelOf(part)}</small>
-                <Control
-                  id={id}
-                  scope={node ? { ...scope, nodes: [node] } : scope}
-                  field={part}
-                  path={[...path, ...(isMap(value) ? [] : [i]), part.name]}
-                  label={`${labelOf(part)} of ${noun} ${i + 1}`}
-                />
-              </div>
-            ))}
+            {parts.filter((part) => !isComment(part)).map(cell)}
             {removeButton}
+            {parts.filter(isComment).map(cell)}
             <Summary {...{ scope, field, row }} />
           </div>
         );

@@ -79,7 +79,9 @@ function store({ scope, field, path }: FieldProps, text: string) {
   return value;
 }
 
-function placeholderOf(field: Field) {
+function placeholderOf({ scope, field, path }: FieldProps) {
+  // In a blank rule, no peer does not mean any.
+  if (field.type === "peer" && valueAt(scope.doc, path) === "") return "address or name";
   if (field.default != null) return textOf(field.default);
   if (field.map) return "name=value, …";
   if (field.type === "integer" && field.required) return `${field.min}–${field.max}`;
@@ -102,7 +104,7 @@ export function TextInput(props: ControlProps & { list?: string }) {
       {...common}
       value={typed ?? textOf(valueAt(props.scope.doc, props.path))}
       list={props.list}
-      placeholder={placeholderOf(props.field)}
+      placeholder={placeholderOf(props)}
       inputMode={isPlainNumber(props.field) ? "numeric" : undefined}
       autocomplete="off"
       autocapitalize="off"

@@ -162,6 +162,45 @@ story(
       await user.click("Discard");
     },
 
+    async "long names, descriptions, labels, comments and the agent's spellings"({ user, lab }) {
+      const name = "allow-ssh-and-https-from-the-office-in-the-second-floor-staging";
+      await user.click("Change");
+      await user.add("firewall", { Name: name, Description: "Büro: #2, left", Labels: "env=prod, floor=2" });
+      await user.click("Add inbound rule");
+      await user.fill({ "Comment of inbound rule 1": "SSH, HTTPS" });
+      await user.see("Incomplete");
+      await user.fill({
+        "TCP ports of inbound rule 1": "https, 8000:8100",
+        "Sources of inbound rule 1": "10.0.0.4-10.0.0.9",
+      });
+      await user.add("port", {
+        Name: name.replace("allow", "guest"),
+        Nodes: "By label",
+        "Node labels": "rack=none",
+        Switch: "lan",
+        "Guest IP addresses": "10.1.0.5/24",
+        "Rate limit (Mbit/s)": "1G",
+      });
+      await user.click(`Firewall ${name}`);
+      await user.inspect("form-long-names");
+      await user.apply(/^Apply/);
+      assert.deepEqual((await show(lab, "firewall", name)).spec, {
+        description: "Büro: #2, left",
+        labels: { env: "prod", floor: "2" },
+        in: [{ tcp: [443, "8000-8100"], from: ["10.0.0.4/30", "10.0.0.8/31"], comment: "SSH, HTTPS" }],
+      });
+      const { address, rate_mbit } = (await show(lab, "port", name.replace("allow", "guest"))).spec;
+      assert.deepEqual([address, rate_mbit], [["10.1.0.5"], 1000]);
+    },
+
+    async "a rule that is written as one text gets no controls that would replace it"({ user }) {
+      await user.click("Change");
+      await user.fill({ YAML: "{kind: firewall, name: short, spec: {in: [443/tcp]}}" });
+      await user.see("Choose Show YAML to edit this inbound rule.");
+      assert.equal(await user.field("Sources of inbound rule 1").count(), 0);
+      await user.click("Discard");
+    },
+
     async "the forms of the other kinds, with all their fields"({ user, page }) {
       async function inspect(name: string) {
         await user.button("Remove from this change").waitFor();

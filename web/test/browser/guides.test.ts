@@ -4,6 +4,7 @@
 // test: web 25s 100% KAR_GUIDES=native
 // test.all: weblong 240s 200%
 import assert from "node:assert/strict";
+import type { KarObject } from "../../src/api/types";
 import { GUIDES, type Guide } from "../../src/change/guides";
 import { ROOT, type Lab } from "./harness/lab";
 import { eventually } from "./harness/page";
@@ -73,6 +74,23 @@ async function renameThroughTakenNames({ user, page }: Scene) {
   await user.click("Discard");
 }
 
+async function listTargets({ user, page, lab }: Scene) {
+  const ports = JSON.parse(await lab.karctl("n1", "port", "list", "-o", "json")) as KarObject[];
+  const expected = ports.filter(({ spec }) => spec.switch === "net2").map(({ name }) => name);
+  assert.equal(expected.length, 2);
+  await user.open("Tenants");
+  await user.click("Edit", page.getByRole("region", { name: "router tenant2", exact: true }));
+  await page.getByText("Exit settings").click();
+  await user.click("Add port forward");
+  await eventually(async () => {
+    const options = await page.locator(".target option").all();
+    assert.deepEqual(
+      await Promise.all(options.map((option) => option.getAttribute("value"))),
+      expected.sort(),
+    );
+  });
+}
+
 story(
   "guides",
   { tenants: !native, topology: ROOT + "web/test/browser/fixtures/guides.topology" },
@@ -81,5 +99,6 @@ story(
       GUIDES.filter((guide) => !native || !needsVm(guide)).map((guide) => [guide.title, twice(guide)]),
     ),
     "references follow a name that was taken or empty meanwhile": renameThroughTakenNames,
+    ...(!native && { "a forward's target lists the ports of its tenant only": listTargets }),
   },
 );
