@@ -71,9 +71,10 @@ function Alternatives({ scope, kind, choice }: Props & { choice: Choice }) {
   }
   const isImplied = (name: string) => name === fields[0] && valueAt(doc, pathTo(name)) === true;
   // A field of another option is shown while it has a value, so that the form hides nothing.
-  const names = namesIn(choice).filter((name) =>
-    fields.includes(name) ? !isImplied(name) : isSet(doc, name),
-  );
+  const names = [
+    ...fields.filter((name) => !isImplied(name)),
+    ...namesIn(choice).filter((name) => !fields.includes(name) && isSet(doc, name)),
+  ];
   return (
     <>
       <Radios
