@@ -87,6 +87,7 @@ static void create_empty_switch(const char *name)
 {
     does(0, "change.apply", what(APPLY("{'kind':'switch','name':'%s','spec':{}}"), name));
     netstate_link(kernel(), name)->carrier = false;
+    test_agent_stop(&c.node[0].t);
     test_agent_restart(&c.node[0].t);
     pass(2000);
 }
