@@ -1,8 +1,10 @@
 /* draft_firewalls.c: see draft/draft_firewalls.h. */
 #include "agent/draft/draft_firewalls.h"
 
+#include "base/map.h"
 #include "base/yield.h"
 #include "intent/kinds/firewall.h"
+#include "intent/kinds/guest_port.h"
 #include "intent/words.h"
 
 enum { OPEN_IPV4 = 1, OPEN_IPV6 = 2, OPEN_BOTH = OPEN_IPV4 | OPEN_IPV6 };
@@ -79,6 +81,7 @@ static const struct {
 struct comparison {
     const struct intent *before, *after;
     struct words opened[SORTS];
+    struct map compared; /* IDs of ports */
 };
 
 /* `was` is NULL for a new firewall. */
@@ -111,6 +114,25 @@ static void compare_guests(struct comparison *x, const struct object *was, const
             words_add(&x->opened[d == FIREWALL_IN ? GUEST_IN : GUEST_OUT], TITLE_OF(is));
 }
 
+static void compare_port(void *ctx, const struct object *was)
+{
+    struct comparison *x = ctx;
+    const struct object *is = intent_get(x->after, &was->id);
+    if (is && !map_set(&x->compared, &was->id, sizeof(was->id), x))
+        compare_guests(x, was, is);
+}
+
+/* A firewall of an overlay also opens the ports that have their own. They are named only if the
+ * overlay is not. */
+static void compare_overlay(struct comparison *x, const struct object *was, const struct object *is)
+{
+    size_t before = x->opened[GUEST_IN].n + x->opened[GUEST_OUT].n;
+    compare_guests(x, was, is);
+    if (x->opened[GUEST_IN].n + x->opened[GUEST_OUT].n == before &&
+        !value_equal(value_get(was->spec, "firewall"), value_get(is->spec, "firewall")))
+        overlay_visit_ports(x->before, was, compare_port, x);
+}
+
 /* The object itself, or the one that the change deletes to create it again. */
 static const struct object *predecessor(const struct comparison *x, const struct object *o)
 {
@@ -133,9 +155,12 @@ void draft_firewalls_warn(const struct agent *a, struct draft *d)
         const struct object *was = predecessor(&x, is);
         if (is->kind == KIND_FIREWALL)
             compare_rules(&x, was, is);
-        else if (was)
+        else if (was && is->kind == KIND_OVERLAY)
+            compare_overlay(&x, was, is);
+        else if (was && !map_set(&x.compared, &was->id, sizeof(was->id), &x))
             compare_guests(&x, was, is);
     }
+    map_done(&x.compared);
     /* A warning that does not fit into the list would need consent. */
     for (enum sort s = 0; s < SORTS && d->warnings.n < ERRS_MAX; s++) {
         if (!x.opened[s].n)

@@ -23,6 +23,8 @@ static const char *const objects[] = {
     OVERLAY("'underlay':'eth1','firewall':'ssh'"),
     PORT("own", "'switch':'lan','firewall':'www'"), PORT("heir", "'switch':'web'"),
     PORT("both", "'switch':'web','firewall':'six'"), PORT("bare", "'switch':'lan'"),
+    "{'kind':'overlay','name':'plain','nodes':'all','spec':{'underlay':'eth1'}}",
+    PORT("shop", "'switch':'plain','firewall':'ssh'"),
 };
 
 static const struct {
@@ -44,6 +46,7 @@ static const struct {
         "{'op':'create','kind':'port','name':'own','nodes':'n2','spec':{'switch':'lan','firewall':'ssh'}}",
         LOSE_OUT "port n2/own;"},
     {OVERLAY("'underlay':'eth1'"), LOSE_IN "overlay web;"},
+    {"{'op':'set','kind':'overlay','name':'plain','spec':{'firewall':'open'}}", LOSE_IN "port n2/shop;"},
 
     {WWW(IN ",'out':[{'to':'none'}]"), ""},
     {WWW(OUT), ""},
