@@ -5,6 +5,8 @@
 
 enum { STEM = 6, ID_DIGITS = 32 };
 
+static const char digits[] = "0123456789abcdefghjkmnpqrstvwxyz";
+
 static char lower(char c)
 {
     return c >= 'A' && c <= 'Z' ? (char)(c | 0x20) : c;
@@ -49,7 +51,7 @@ static uint64_t hash_text(uint64_t h, const char *text)
 
 char *ifname_derive(const char *name, const char *part, char ret[IFNAME_BYTES])
 {
-    static const char digits[] = "0123456789abcdefghjkmnpqrstvwxyz";
+
     uint64_t h = hash_text(hash_text(0xcbf29ce484222325u, name), part);
     size_t n = 0;
     h = (h ^ h >> 32) * 0xd6e8feb86659fd93u;
@@ -63,7 +65,8 @@ char *ifname_derive(const char *name, const char *part, char ret[IFNAME_BYTES])
 
 bool ifname_may_be_derived(const char *ifname)
 {
-    return strnlen(ifname, IFNAME_BYTES) == IFNAME_MAX && ifname[STEM] == '_';
+    return strnlen(ifname, IFNAME_BYTES) == IFNAME_MAX && ifname[STEM] == '_' &&
+           strspn(ifname + STEM + 1, digits) == IFNAME_MAX - STEM - 1;
 }
 
 const char *ifname_of(const char *name, char ret[IFNAME_BYTES])

@@ -61,15 +61,18 @@ char *ifname_of_peer(const struct object *port, char ret_name[IFNAME_BYTES])
     if (given)
         snprintf(ret_name, IFNAME_BYTES, "%.*s", IFNAME_MAX, given);
     else if (name_is_long(port->name))
-        ifname_of_unique_peer(port->name, ret_name);
+        ifname_of_unique_peer(port->name, 0, ret_name);
     else
         snprintf(ret_name, IFNAME_BYTES, "%.*s%s", PEER_STEM_MAX, port->name, PEER_SUFFIX);
     return ret_name;
 }
 
-char *ifname_of_unique_peer(const char *port, char ret_name[IFNAME_BYTES])
+char *ifname_of_unique_peer(const char *port, unsigned attempt, char ret_name[IFNAME_BYTES])
 {
-    return ifname_derive(port, "peer", ret_name);
+    char part[16] = "peer";
+    if (attempt > 0)
+        snprintf(part, sizeof(part), "peer%u", attempt);
+    return ifname_derive(port, part, ret_name);
 }
 
 struct owner_search {

@@ -26,8 +26,9 @@ char *ifname_of_queue(const object_id *port, char ret_name[IFNAME_BYTES]);
 /* The peer of a veth port: its `peer`; else its name cut to 11 characters and "-gst"; or for a long
  * name the unique one. */
 char *ifname_of_peer(const struct object *port, char ret_name[IFNAME_BYTES]);
-/* A name for the peer that depends on the whole name of the port. */
-char *ifname_of_unique_peer(const char *port, char ret_name[IFNAME_BYTES]);
+/* A name for the peer that depends on the whole name of the port. A renamed port keeps its peer,
+ * so a later port of that name needs another attempt. */
+char *ifname_of_unique_peer(const char *port, unsigned attempt, char ret_name[IFNAME_BYTES]);
 
 /* The object on the node that creates an interface of this name; NULL: none. */
 const struct object *ifname_owner(const struct intent *in, const char *node, const char *ifname);

@@ -80,6 +80,10 @@ END
     must 1 port delete customer-web1
     tenant_apply <<<"{kind: port, name: customer-web2, spec: {switch: $lan, type: veth}}"
     check "which stays when the usual one is free" "$(link_of 1 customer-web2 .ifindex)" "$index"
+    must 1 port create "$(long web)" --switch "$lan" --type veth
+    must 1 port rename "$(long web)" old
+    must 1 port create "$(long web)" --switch "$lan" --type veth
+    check "a renamed port keeps its peer, and its successor gets another" "$(states port)" active
     exports_unchanged "$other"
 
     KARD_ROOT=$LAB_DIR/n1 vale_start nsenter --net=/run/netns/n1

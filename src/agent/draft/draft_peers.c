@@ -5,11 +5,12 @@
 
 #include "agent/draft/draft_pools.h"
 #include "base/map.h"
+#include "base/name.h"
 #include "base/yield.h"
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 
-enum { KEY_BYTES = NODE_NAME_MAX + 1 + IFNAME_KEY };
+enum { KEY_BYTES = NODE_NAME_MAX + 1 + IFNAME_KEY, ATTEMPTS_MAX = 1000 };
 
 struct peers {
     const struct intent *in;
@@ -58,8 +59,7 @@ static bool may_choose(const struct peers *x, const struct object *port)
 void draft_peers_carry(const struct object *live, struct object *o)
 {
     const char *was = live && is_veth(o) ? value_get_text(live->spec, "peer") : NULL;
-    if (was && !value_get(o->spec, "peer") &&
-        ifname_same(was, ifname_of_unique_peer(live->name, (char[IFNAME_BYTES]){0})))
+    if (was && !value_get(o->spec, "peer") && ifname_may_be_derived(was))
         value_set_text(o->spec, "peer", was);
 }
 
@@ -79,11 +79,11 @@ void draft_peers_assign(const struct agent *a, struct draft *d)
         yield();
         if (op->type != OP_PUT || !is_veth(o) || !may_choose(&x, o))
             continue;
-        if (is_taken(&x, o)) {
-            value_set_text(
-                o->spec, "peer", ifname_of_unique_peer(o->name, (char[IFNAME_BYTES]){0}));
+        unsigned attempt = 0;
+        for (char peer[IFNAME_BYTES]; attempt < ATTEMPTS_MAX && is_taken(&x, o); attempt++)
+            value_set_text(o->spec, "peer", ifname_of_unique_peer(o->name, attempt, peer));
+        if (attempt > 0)
             draft_answer_again(d, NULL, o, &cursor);
-        }
         take(&x, o);
     }
     map_done(&x.edited);
