@@ -42,13 +42,36 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
     return 0;
 }
 
+/* The caller's. A rule's peer `any` is the same as none. */
+static struct value *without_any_peer(const struct field *f, const struct value *entry)
+{
+    struct value *v = value_clone(entry);
+    for (const struct field *m = f->fields; m->name; m++) {
+        const struct value *peers = m->type == F_PEER ? value_get(v, m->name) : NULL;
+        if (value_is(peers, VALUE_LIST) && peers->n == 1 && value_is(peers->v[0], VALUE_TEXT) &&
+            strcmp(peers->v[0]->s, "any") == 0)
+            value_set(v, m->name, NULL);
+    }
+    return v;
+}
+
+static bool entries_equal(const struct field *f, const struct value *a, const struct value *b)
+{
+    if (!f->fields || !value_is(a, VALUE_MAP) || !value_is(b, VALUE_MAP))
+        return value_equal(a, b);
+    struct value *x = without_any_peer(f, a), *y = without_any_peer(f, b);
+    bool equal = settings_equal(f->fields, x, y);
+    value_free(x);
+    value_free(y);
+    return equal;
+}
+
 /* The entry of the list that differs from `entry` in its comment at most; NULL: none. */
 static struct value *list_find(
     const struct field *f, const struct value *list, const struct value *entry)
 {
     for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
-        if (f->fields ? settings_equal(f->fields, list->v[i], entry)
-                      : value_equal(list->v[i], entry))
+        if (entries_equal(f, list->v[i], entry))
             return list->v[i];
     return NULL;
 }
@@ -65,15 +88,24 @@ static void list_add(
         value_set(same, "comment", comment ? value_clone(comment) : NULL);
 }
 
-static int refuse_absent(const struct field *f, const struct value *entry, struct err *e)
+static int refuse_absent(
+    const struct field *f, const struct value *list, const struct value *entry, struct err *e)
 {
-    struct buf text = BUF_INIT;
+    enum { SHOWN_BYTES = 200 };
+    struct buf text = BUF_INIT, known = BUF_INIT;
+    size_t shown = 0, n = value_is(list, VALUE_LIST) ? list->n : 0;
     command_value(entry, &text);
+    for (; shown < n && known.n < SHOWN_BYTES; shown++) {
+        buf_add_str(&known, shown ? "; " : "");
+        command_value(list->v[shown], &known);
+    }
     int r = err_set(e, ERR_NOT_FOUND, what("%s has no entry %.120s", f->name, buf_cstr(&text)),
         why("an entry is removed only if all of its members match, except for a comment"),
-        fix("give the entry exactly as the object shows it"));
+        n ? fix("give one of its entries: %s%s", buf_cstr(&known), shown < n ? "; and more" : "")
+          : fix("check the field; this one has no entries"));
     err_detail(e, "entry-absent");
     buf_done(&text);
+    buf_done(&known);
     return r;
 }
 
@@ -84,7 +116,7 @@ static int edit_list(const struct field *f, struct value *spec, const struct val
     bool removes = mode != PATCH_ADD;
     for (size_t i = 0; mode == PATCH_REMOVE && i < entries->n; i++)
         if (!list_find(f, was, entries->v[i]))
-            return refuse_absent(f, entries->v[i], e);
+            return refuse_absent(f, was, entries->v[i], e);
     struct value *list = value_list();
     for (size_t i = 0; value_is(was, VALUE_LIST) && i < was->n; i++)
         if (!removes || !list_find(f, entries, was->v[i]))

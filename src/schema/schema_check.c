@@ -271,7 +271,7 @@ static const char *empty_list_advice(const struct check *c, const struct field *
     if (f->type == F_PEER)
         return "list the peers, or write any or none";
     return c->kind->fields == firewall_fields && strcmp(f->name, "out") == 0
-               ? "to allow nothing, write the rule {to: none}; to allow everything, omit out"
+               ? "to allow nothing, write the rule {to: none}; to allow everything, unset out"
                : NULL;
 }
 

@@ -104,6 +104,13 @@ static void absent_differs_from_ambiguous(void **state)
         "spans-nodes");
     expect_detail(
         "{'op':'remove','kind':'firewall','name':'www','spec':{'in':[{'tcp':1}]}}", "entry-absent");
+    expect_error(
+        refuses(0, "change.apply",
+            "{'docs':[{'op':'remove','kind':'firewall','name':'www','spec':{'in':[{'tcp':1}]}}]}"),
+        "not-found", "/docs/0/spec", "give one of its entries: tcp=22; tcp=80");
+    does(0, "change.plan",
+        "{'docs':[{'op':'remove','kind':'firewall','name':'www','spec':{'in':[{'tcp':22,'from':'"
+        "any'}]}}]}");
     expect_text(refuses(0, "object.show", "{'kind':'vlan','name':'lan'}"), "detail", "absent");
     const struct value *v = apply(2,
         "{'op':'delete','kind':'switch','name':'none','if_present':true},"
