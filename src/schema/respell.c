@@ -31,8 +31,7 @@ static const struct {
 };
 /* clang-format on */
 
-/* 0: the name is unknown. */
-static unsigned service_name_port(const char *name)
+unsigned service_name_port(const char *name)
 {
     for (size_t i = 0; i < ARRAY_LEN(services); i++)
         if (strcasecmp(services[i].name, name) == 0)

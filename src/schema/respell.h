@@ -11,6 +11,8 @@
 struct value *respell(const struct field *f, const struct value *v);
 /* For help: "100mbit, 1G or 2.5Gbit/s". NULL: the field has no other spellings. */
 const char *respell_examples(const struct field *f);
+/* 0: the name is unknown. */
+unsigned service_name_port(const char *name);
 /* Appends "ftp-data 20, ftp 21, …". */
 void service_names_text(struct buf *ret);
 

@@ -50,6 +50,7 @@ traces 0 "to b (10.1.0.12)" a "$guest_b"
 traces 2 "twin matches several ports*n?/twin or n?/twin" twin x
 traces 1 "dropped at port twin on n2" x n2/twin
 traces 2 "tcp/0 is not a protocol and port" a b tcp/0
+for port in 443/tcp TCP=443 https tcp/https; do traces 0 "tcp/443 over" a b $port; done
 traces 2 "both IPv4 and IPv6" 10.1.0.11 b ping6
 traces 5 "nobody was not found" a nobody
 traces 5 "neither endpoint is in the cluster" 203.0.113.77 203.0.113.78

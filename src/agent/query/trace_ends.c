@@ -11,6 +11,7 @@
 #include "intent/kinds/router_exit.h"
 #include "intent/kinds/vale.h"
 #include "schema/action.h"
+#include "schema/respell.h"
 
 /* --- the packet ------------------------------------------------------------------------------- */
 
@@ -19,9 +20,24 @@ const char *trace_protocol_name(uint8_t protocol)
     return protocol == TRACE_TCP ? "tcp" : protocol == TRACE_UDP ? "udp" : "icmp";
 }
 
-/* 443, tcp/443, udp6/53, ping, icmp6. */
-static int service_read(const char *text, struct trace_question *q, struct err *e)
+/* 443/tcp, tcp=443 and tcp/https as tcp/443, and https as 443. */
+static const char *service_respell(const char *text, struct err_text *ret)
 {
+    char first[16], second[16];
+    int end = 0;
+    if (sscanf(text, "%15[^/=]%*1[/=]%15[^/=]%n", first, second, &end) != 2 || text[end])
+        return service_name_port(text) ? err_text_format(ret, "%u", service_name_port(text)) : text;
+    bool reversed = strncasecmp(second, "tcp", 3) == 0 || strncasecmp(second, "udp", 3) == 0;
+    const char *protocol = reversed ? second : first, *port = reversed ? first : second;
+    return service_name_port(port)
+               ? err_text_format(ret, "%s/%u", protocol, service_name_port(port))
+               : err_text_format(ret, "%s/%s", protocol, port);
+}
+
+/* 443, tcp/443, udp6/53, ping, icmp6. */
+static int service_read(const char *given, struct trace_question *q, struct err *e)
+{
+    const char *text = service_respell(given, &(struct err_text){0});
     static const struct {
         const char *name;
         uint8_t protocol;
@@ -45,7 +61,7 @@ static int service_read(const char *text, struct trace_question *q, struct err *
         q->port = (uint16_t)range.first;
         return 0;
     }
-    err_set(e, ERR_USAGE, what("%s is not a protocol and port", text), NULL,
+    err_set(e, ERR_USAGE, what("%s is not a protocol and port", given), NULL,
         fix("write 443, tcp/443, udp/53 or ping; for IPv6, tcp6/443, udp6/53 or ping6"));
     err_at(e, "/port");
     return -ERR_USAGE;
