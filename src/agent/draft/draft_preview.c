@@ -201,7 +201,8 @@ static void warn_disruptive(
         char title[OBJECT_TITLE];
         struct err *w = errs_add(&d->warnings);
         err_set(w, ERR_CONFIRM_NEEDED, what("%s is interrupted", object_title(o, title)),
-            why("%s: %s", KOP_DESCRIBE(op, actual), op->reason),
+            op->type == KOP_LINK_SET ? op->reason
+                                     : why("%s: %s", KOP_DESCRIBE(op, actual), op->reason),
             offer(fix("continue if a short interruption of its traffic is acceptable"),
                 action_repeat("yes")));
         err_at(w, "/docs/%zu", (size_t)doc - 1);
