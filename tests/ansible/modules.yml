@@ -29,6 +29,10 @@
       delegate_to: n3
       register: result
       failed_when: result.objects | map(attribute='spec.owner') | list != ['$HOME é']
+    - name: A selector leaves out objects without the label
+      kar.net.info: {kind: port, selector: env=prod}
+      register: result
+      failed_when: result is failed or result.objects != []
     - name: The same again changes nothing, in check mode too
       kar.net.apply: {documents: ["{{ lan }}", "{{ vm1 }}"], label: site, prune: true}
       check_mode: "{{ item }}"

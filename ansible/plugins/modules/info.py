@@ -27,6 +27,9 @@ options:
   where:
     description: Only objects whose fields have or contain these values, written as in karctl's options.
     type: dict
+  selector:
+    description: Only objects whose labels match, such as C(env=prod,tier!=db).
+    type: str
   current:
     description: First get all acknowledged changes, and fail if the node is cut off from the cluster.
     type: bool
@@ -64,6 +67,7 @@ def main() -> None:
             "name": {"type": "str"},
             "node": {"type": "str"},
             "where": {"type": "dict"},
+            "selector": {"type": "str"},
             "current": {"type": "bool", "default": True},
         },
         remote=True,
@@ -71,7 +75,8 @@ def main() -> None:
     kind, name = karctl.params["kind"], karctl.params["name"]
     if not re.fullmatch("[a-z]+", kind):
         karctl.fail(f"there is no kind {kind}; karctl explain lists the kinds")
-    arguments = options({"node": karctl.params["node"], "current": karctl.params["current"] and kind != "nic"})
+    given = {key: karctl.params[key] for key in ("node", "selector")}
+    arguments = options({**given, "current": karctl.params["current"] and kind != "nic"})
     for field, value in (karctl.params["where"] or {}).items():
         arguments.append(f"--where={field}={str(value).lower() if isinstance(value, bool) else value}")
     objects = [karctl.run([kind, "show"])] if kind == "cluster" else karctl.run([kind, "list", *arguments])
