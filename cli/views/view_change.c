@@ -32,6 +32,33 @@ static const struct action_look *action_look(const struct value *doc)
     return NULL; /* none: the document says what already is */
 }
 
+static bool is_list_of_entries(const struct value *v)
+{
+    return value_is(v, VALUE_LIST) && v->n > 0 && value_is(v->v[0], VALUE_MAP);
+}
+
+/* Prints the entries of `list` that `other` lacks, and returns their number. */
+static size_t print_own_entries(struct screen *s, const char *field, char sign,
+    const struct value *list, const struct value *other)
+{
+    size_t n = 0;
+
+    for (size_t i = 0; i < list->n; i++) {
+        struct buf text = BUF_INIT;
+        size_t k = 0;
+
+        while (k < other->n && !value_equal(list->v[i], other->v[(i + k) % other->n]))
+            k++;
+        if (k < other->n)
+            continue;
+        value_to_words(list->v[i], ", ", &text);
+        screen_printf(s, "      %s: %c %s\n", field, sign, buf_cstr(&text));
+        buf_done(&text);
+        n++;
+    }
+    return n;
+}
+
 static void print_field(struct screen *s, const struct value *c, bool local)
 {
     const struct value *from = value_get(c, "from"), *to = value_get(c, "to");
@@ -42,6 +69,12 @@ static void print_field(struct screen *s, const struct value *c, bool local)
         return;
     if (strncmp(field, "spec.", 5) == 0)
         field += 5;
+    if (is_list_of_entries(from) && is_list_of_entries(to)) {
+        size_t removed = print_own_entries(s, field, '-', from, to);
+
+        if (print_own_entries(s, field, '+', to, from) + removed > 0)
+            return;
+    }
     value_to_words(from, ", ", &a);
     value_to_words(to, ", ", &b);
     if (!from)

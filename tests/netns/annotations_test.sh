@@ -66,6 +66,8 @@ karctl firewall add-rule web --in tcp=22,from=192.0.2.0/24 --comment "$text" >/d
 check "a rule has a comment" "$(spec firewall web '.in[1].comment')" '"Frankfurt, \"rack 2\"; a=b"'
 check_has "show has it" "$(karctl firewall show web)" "# $text"
 check_has "the rule is in effect" "$(karctl firewall list)" "tcp 22 from 192.0.2.0/24"
+check "a plan lists only the rule that changes" \
+    "$(karctl firewall add-rule web --in 25/tcp --dry-run | grep ' in: ')" "      in: + tcp=25"
 karctl firewall add-rule web --in 'tcp=80,comment="HTTP, for ACME"' --in tcp=22,from=192.0.2.0/24 >/dev/null
 check "adding a rule again sets or keeps its comment" "$(spec firewall web '.in | map(.comment[:4])')" '["HTTP","Fran"]'
 
