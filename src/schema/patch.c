@@ -42,27 +42,29 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
     return 0;
 }
 
-/* The caller's. A rule's peer `any` is the same as none. */
-static struct value *without_any_peer(const struct field *f, const struct value *entry)
+/* The member of a rule whose peer is `any`, which is the same as no member; NULL: it has none. */
+static const char *any_peer(const struct field *f, const struct value *entry)
 {
-    struct value *v = value_clone(entry);
     for (const struct field *m = f->fields; m->name; m++) {
-        const struct value *peers = m->type == F_PEER ? value_get(v, m->name) : NULL;
+        const struct value *peers = m->type == F_PEER ? value_get(entry, m->name) : NULL;
         if (value_is(peers, VALUE_LIST) && peers->n == 1 && value_is(peers->v[0], VALUE_TEXT) &&
             strcmp(peers->v[0]->s, "any") == 0)
-            value_set(v, m->name, NULL);
+            return m->name;
     }
-    return v;
+    return NULL;
 }
 
 static bool entries_equal(const struct field *f, const struct value *a, const struct value *b)
 {
-    if (!f->fields || !value_is(a, VALUE_MAP) || !value_is(b, VALUE_MAP))
+    if (!f->fields)
         return value_equal(a, b);
-    struct value *x = without_any_peer(f, a), *y = without_any_peer(f, b);
-    bool equal = settings_equal(f->fields, x, y);
-    value_free(x);
-    value_free(y);
+    const char *of_a = any_peer(f, a), *of_b = any_peer(f, b);
+    if (!of_a == !of_b)
+        return settings_equal(f->fields, a, b);
+    struct value *bare = value_clone(of_a ? a : b);
+    value_set(bare, of_a ? of_a : of_b, NULL);
+    bool equal = settings_equal(f->fields, bare, of_a ? b : a);
+    value_free(bare);
     return equal;
 }
 
