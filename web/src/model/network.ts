@@ -111,7 +111,7 @@ export function groupBy<K, V>(values: Iterable<V>, keyOf: (value: V) => K) {
 export const isRouting = (kind: string) => kind === "route" || kind === "rule";
 
 /** Whether a guest's name is "PROGRAM PID", which means less to an operator than the name of its port. */
-export const isProcess = (name: string) => /. \d+$/.test(name);
+export const isProcess = (name: string) => /^[^\sA-Z]+ \d+$/.test(name);
 
 const guestNames = (port: Item, found?: string) =>
   port.vm || !found || !isProcess(found) ? { vm: port.vm ?? found } : { vm: port.name, process: found };

@@ -70,7 +70,7 @@ test("the differences of a paused node wait for it, also those of a deleted obje
 });
 
 test("a port is shown by its guest's name, but not by a process id", () => {
-  const guests = Object.entries({ web1: "sleep 196", tap0: "shop" });
+  const guests = Object.entries({ web1: "sleep 196", tap0: "Windows 11" });
   const ports = new Network(
     guests.map(([name]) => item(`port ${name}`, "n1")),
     [],
@@ -80,7 +80,7 @@ test("a port is shown by its guest's name, but not by a process id", () => {
     ports.map(({ vm, process }) => [vm, process]),
     [
       ["web1", "sleep 196"],
-      ["shop", undefined],
+      ["Windows 11", undefined],
     ],
   );
 });
