@@ -172,7 +172,8 @@ scenario_repair() {
 
 scenario_changes() {
     check_has "a plan has no names that the change will not have" \
-        "$(node 1 vale create two --node all --overlay blue --dry-run 2>&1)" "vo-<two> on blue with peer vu-<two>"
+        "$(node 1 vale create two --node all --overlay blue --dry-run -v 2>&1)" "vo-<two>"
+    check_none "and its steps name no interfaces" found '<two>' <(node 1 vale create two --node all --overlay blue --dry-run 2>&1)
     check_none "and the change has no placeholders" found '<two>' <(node 1 vale create two --node all --overlay blue -o json --yes)
     guest_make 2 c --vale=two 10.1.0.4/24
     carries "two fast switches share an overlay" 10.1.0.4

@@ -6,6 +6,7 @@
 #include "agent/guests/vale.h"
 #include "agent/guests/vale_driver.h"
 #include "agent/steps/steps.h"
+#include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -80,15 +81,24 @@ static struct value *step_text(enum vale_step step, const struct vale_item *x)
     return value_printf("%s %s in %s", verb, VALE_NAME_OF(x), x->netmap ? "netmap" : "kard-vale");
 }
 
-static const char *sentence_of(enum vale_step step, const struct vale_item *x, struct err_text *ret)
+static const char *sentence_of(
+    const struct preview *p, enum vale_step step, const struct vale_item *x, struct err_text *ret)
 {
     static const char *const verbs[] = {"Delete", "Create", "Change the settings of"};
+    const struct intent *in = step == VALE_REMOVE ? p->a->intent : p->after->in;
+    const char *vale = ifname_long_name(
+        in, p->after->node, x->role == VALE_ROLE_SWITCH ? x->sw.name : x->port.vale);
+    const char *port = x->role == VALE_ROLE_PARENT &&
+                               ifname_same(x->port.name,
+                                   vale_uplink_ifname(&x->object, (char[IFNAME_BYTES]){0}))
+                           ? "the uplink"
+                           : ifname_long_name(in, p->after->node, x->port.name);
     if (x->role == VALE_ROLE_SWITCH)
-        return err_text_format(ret, "%s fast switch %s", verbs[step], x->sw.name);
+        return err_text_format(ret, "%s fast switch %s", verbs[step], vale);
     if (step == VALE_CHANGE)
-        return err_text_format(ret, "%s port %s", verbs[step], x->port.name);
+        return err_text_format(ret, "%s port %s", verbs[step], port);
     return err_text_format(ret, "%s %s %s fast switch %s", step == VALE_ADD ? "Attach" : "Detach",
-        x->port.name, step == VALE_ADD ? "to" : "from", x->port.vale);
+        port, step == VALE_ADD ? "to" : "from", vale);
 }
 
 static void add_step(void *ctx, enum vale_step step, const struct vale_item *x)
@@ -121,7 +131,7 @@ static void add_step(void *ctx, enum vale_step step, const struct vale_item *x)
     value_set_text(v, "kind", schema_kinds[o->kind].name);
     value_set_text(v, "name", o->name);
     value_set_bool(v, "disruptive", disruptive);
-    steps_add(p->steps, o, sentence_of(step, x, &(struct err_text){{0}}), disruptive);
+    steps_add(p->steps, o, sentence_of(p, step, x, &(struct err_text){{0}}), disruptive);
     p->disruptive |= disruptive;
 }
 
