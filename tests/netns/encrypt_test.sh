@@ -67,7 +67,7 @@ check "a clear overlay accepts a member's clear packet" "$(injected 198.51.100.1
 
 step "turned on, and created"
 check_has "the plan names the interface" "$(node 1 overlay set red --encrypt --dry-run 2>&1)" \
-    "Create WireGuard interface kar-wg with MTU 1440"
+    "Create the WireGuard interface with MTU 1440"
 must 1 overlay set red --encrypt --timeout 3m
 phase encrypted
 must 2 overlay create blue --node all --underlay eth1 --vni 5002 --encrypt --timeout 3m
