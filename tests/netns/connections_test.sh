@@ -184,9 +184,10 @@ tenant_guest 2 mover 10.1.0.40/24
 opens flooded udp a mover 10.1.0.40 95
 # As when the bridge has already forgotten the guest that moves.
 ip -n a neighbour replace 10.1.0.40 dev eth0 lladdr 02:00:00:00:00:99 || exit 1
-flows send flooded a mover 1 >/dev/null
+# shellcheck disable=SC2317 # called by until_none
+flood() { flows send flooded a mover 1 >/dev/null && tracked 'dport=95 '; }
+until_none "a neighbour's firewall admits a flooded flow" lacks "mark=$((0x22000000)) " flood
 ip -n a neighbour replace 10.1.0.40 dev eth0 lladdr 02:00:00:00:00:28 || exit 1
-check_has "a neighbour's firewall admits a flooded flow" "$(tracked 'dport=95 ')" "mark=$((0x22000000)) "
 must 1 port set mover --nodes n1 --firewall friends
 tenant_guest 1 mover:moved 10.1.0.40/24
 counter_start moved 'udp dport 95'
