@@ -94,19 +94,18 @@ static void a_failed_object_is_undone_and_others_go_on(void **state)
     kernel_fake_fail(g.k, 3, ENOSPC, false); /* the overlay's device */
     rig_want(&g, "link blue bridge ours=D role=sw up=1 mtu=1500 master=\n" LAN
                  "link vx vxlan ours=D vxlan.id=5 up=1 mtu=1500 master=blue\n");
-    expect(&g,
-        "100 D applying\n"
-        "100 A applying\n"
-        "100 journal, 0 loans\n"
-        "100   create bridge blue\n"
-        "100   create bridge lan\n"
-        "100   create vxlan vx id 5 master blue mtu 1500 -> No space left on device\n"
-        "100   set vx up -> No such device\n"
-        "100   delete vxlan vx\n"
-        "100   delete bridge blue\n"
-        "100 clear, 0 loans\n"
-        "100 D failed: cannot create the tunnel of vxlan D: No space left on device\n"
-        "100 A active\n");
+    expect(&g, "100 D applying\n"
+               "100 A applying\n"
+               "100 journal, 0 loans\n"
+               "100   create bridge blue\n"
+               "100   create bridge lan\n"
+               "100   create vxlan vx id 5 master blue mtu 1500 -> No space left on device\n"
+               "100   set vx up -> No such device\n"
+               "100   delete vxlan vx\n"
+               "100   delete bridge blue\n"
+               "100 clear, 0 loans\n"
+               "100 D failed: cannot create the tunnel of vxlan D: No space left on device\n"
+               "100 A active\n");
     assert_int_equal(g.timer, 100 + RECONCILE_RETRY_MS_MIN);
     assert_false(reconcile_converged(g.r));
     /* Tried again by itself. */
