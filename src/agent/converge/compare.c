@@ -63,13 +63,25 @@ static char *note_text(const struct agent *a, const struct render_note *n)
         has_verdict ? "" : n->reason.what, has_verdict ? "" : n->reason.why);
 }
 
+static void show_notes(const struct agent *a, const struct render_notes *notes, const char *of)
+{
+    for (size_t i = 0; i < notes->n; i++) {
+        char *text = note_text(a, &notes->v[i]);
+        fprintf(stderr, "  %s: %s\n", of, text);
+        free(text);
+    }
+}
+
 /* In any order: the incremental path appends the notes of its scope. */
 static void compare_notes(const struct agent *a, const struct render_notes *full)
 {
     const struct render_notes *incremental = converge_notes(a);
     struct map texts = MAP_INIT;
-    if (full->n != incremental->n)
+    if (full->n != incremental->n) {
+        show_notes(a, full, "full");
+        show_notes(a, incremental, "incremental");
         differs(a, "number of notes");
+    }
     for (size_t i = 0; i < incremental->n; i++) {
         char *text = note_text(a, &incremental->v[i]);
         map_set_str(&texts, text, &incremental->v[i]);
