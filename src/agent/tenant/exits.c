@@ -453,7 +453,8 @@ static void routers_read(struct agent *a)
 static void on_config(struct agent *a, const struct delta *d)
 {
     struct exits *all = a->exits;
-    all->is_read &= !d->all;
+    if (d->all && all->is_read)
+        routers_read(a);
     all->intent_changed |= d->all;
     for (const struct changed_object *x = d->objects; x < d->objects + d->objects_n; x++) {
         all->intent_changed |= x->kind != KIND_PORT && x->kind != KIND_FIREWALL;
