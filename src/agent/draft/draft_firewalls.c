@@ -1,7 +1,10 @@
 /* draft_firewalls.c: see draft/draft_firewalls.h. */
 #include "agent/draft/draft_firewalls.h"
 
+#include <stdlib.h>
+
 #include "base/map.h"
+#include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/guest_port.h"
@@ -11,16 +14,54 @@ enum { OPEN_IPV4 = 1, OPEN_IPV6 = 2, OPEN_BOTH = OPEN_IPV4 | OPEN_IPV6 };
 
 /* --- which IP families are unfiltered --- */
 
-static unsigned families_from_anywhere(const struct intent *in, const struct firewall_rule *rule)
+struct prefixes {
+    struct prefix *v;
+    size_t n, cap;
+};
+
+static void add_peers(
+    const struct intent *in, const struct firewall_rule *rule, struct prefixes *to)
 {
     struct firewall_peer peer;
-    unsigned families = 0;
     for (size_t i = 0; firewall_each_peer(in, rule, &i, &peer);) {
-        if (peer.type == PEER_ANY)
-            families = OPEN_BOTH;
-        else if (peer.type == PEER_PREFIX && peer.prefix.len == 0)
-            families |= peer.prefix.ip.family == 4 ? OPEN_IPV4 : OPEN_IPV6;
+        if (peer.type == PEER_PREFIX)
+            VEC_PUSH(to, prefix_network(&peer.prefix));
+        for (uint8_t family = 4; peer.type == PEER_ANY && family <= 6; family += 2)
+            VEC_PUSH(to, ((struct prefix){{family}, 0}));
     }
+}
+
+static int outermost_first(const void *a, const void *b)
+{
+    const struct prefix *x = a, *y = b;
+    int r = ip_cmp(&x->ip, &y->ip);
+    return r != 0 ? r : x->len - y->len;
+}
+
+/* Whether the prefixes are the two halves of one, the lower first. */
+static bool are_halves(const struct prefix *x, const struct prefix *y)
+{
+    return x->len > 0 && x->len == y->len &&
+           prefix_contains(&(struct prefix){x->ip, (uint8_t)(x->len - 1)}, &y->ip);
+}
+
+/* The families of which the prefixes cover every address, as 0.0.0.0/1 and 128.0.0.0/1 do together.
+ * Frees the list. */
+static unsigned families_covered(struct prefixes *p)
+{
+    unsigned families = 0;
+    size_t n = 0; /* the merged ones, at the front of the list */
+    if (p->n > 0)
+        qsort(p->v, p->n, sizeof(*p->v), outermost_first);
+    for (size_t i = 0; i < p->n; i++) {
+        if (n > 0 && prefix_contains(&p->v[n - 1], &p->v[i].ip))
+            continue;
+        for (p->v[n++] = p->v[i]; n > 1 && are_halves(&p->v[n - 2], &p->v[n - 1]); n--)
+            p->v[n - 2].len--;
+        if (p->v[n - 1].len == 0)
+            families |= p->v[n - 1].ip.family == 4 ? OPEN_IPV4 : OPEN_IPV6;
+    }
+    free(p->v);
     return families;
 }
 
@@ -35,15 +76,15 @@ static unsigned open_by_rules(const struct intent *in, const struct object *cons
     size_t n, enum firewall_direction d)
 {
     struct firewall_rule rule;
-    unsigned tcp = 0, udp = 0;
+    struct prefixes tcp = {0}, udp = {0};
     for (size_t k = 0; k < n; k++)
         for (size_t i = 0; firewall_each_rule(firewalls[k], d, &i, &rule);) {
             if (rule.any_protocol || has_all_ports(rule.tcp))
-                tcp |= families_from_anywhere(in, &rule);
+                add_peers(in, &rule, &tcp);
             if (rule.any_protocol || has_all_ports(rule.udp))
-                udp |= families_from_anywhere(in, &rule);
+                add_peers(in, &rule, &udp);
         }
-    return tcp & udp;
+    return families_covered(&tcp) & families_covered(&udp);
 }
 
 static unsigned open_for(
