@@ -217,3 +217,10 @@ groups:
         annotations:
           summary: "The MAC table of {{ $labels.name }} on {{ $labels.instance }} is over 90 % full"
           description: Frames to further addresses are flooded. See karctl switch macs, or raise mac_table_max.
+      - alert: KarCertificateExpiring
+        expr: kar_https_certificate_expiry_timestamp_seconds - time() < 10 * 86400 unless on (job, instance) kar_agent_maintenance == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The HTTPS certificate ({{ $labels.certificate }}) of {{ $labels.instance }} expires within 10 days"
+          description: Clients will refuse the node. Run karctl doctor on it.

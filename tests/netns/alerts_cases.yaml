@@ -38,6 +38,7 @@ tests:
       - {series: 'kar_learning_duplicates', values: 1+0x30}
       - {series: 'kar_guest_addresses{state="used"}', values: 91+0x30}
       - {series: 'kar_guest_addresses{state="free"}', values: 9+0x30}
+      - {series: 'kar_https_certificate_expiry_timestamp_seconds{certificate="cluster"}', values: 864000+0x30}
       - {series: 'kar_switch_macs', values: 91+0x30}
       - {series: 'kar_switch_macs_limit', values: 100+0x30}
     promql_expr_test:
@@ -74,6 +75,7 @@ tests:
           - {labels: '{alertname="KarForwardHidesService"}', value: 1}
           - {labels: '{alertname="KarConntrackTableFull"}', value: 1}
           - {labels: '{alertname="KarGuestLimitReached"}', value: 1}
+          - {labels: '{alertname="KarCertificateExpiring"}', value: 1}
   - name: in maintenance
     interval: 1m
     input_series:
@@ -120,6 +122,7 @@ tests:
       - {series: 'kar_guest_addresses{state="used"}', values: 90+0x30}
       - {series: 'kar_guest_addresses{state="reserved"}', values: 2+0x30}
       - {series: 'kar_guest_addresses{state="free"}', values: 8+0x30}
+      - {series: 'kar_https_certificate_expiry_timestamp_seconds{certificate="cluster"}', values: 866000+0x30}
       - {series: 'kar_switch_macs', values: 89+0x30}
       - {series: 'kar_switch_macs_limit', values: 100+0x30}
     promql_expr_test:
