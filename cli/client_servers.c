@@ -157,12 +157,24 @@ void server_post(const struct servers *s, const struct server *to, struct http_c
     free(url);
 }
 
+static bool has_port(const char *url)
+{
+    const char *authority = strchr(url, '/') + 2;
+    size_t n = strcspn(authority, "/");
+    while (n > 0 && isdigit((unsigned char)authority[n - 1]))
+        n--;
+    return n > 0 && authority[n - 1] == ':';
+}
+
 static int explain(const struct server *from, struct err *cause, struct err *e)
 {
     text_make_printable(cause->why); /* it may quote a certificate */
     if (cause->code == ERR_IO)
         return err_set(e, ERR_USAGE, "cannot read the trust anchor", cause->why,
             fix("check --ca-file and KAR_CA_FILE: they name a file of PEM certificates"));
+    if (cause->code != ERR_SIGNATURE && !has_port(from->url))
+        return err_set(e, cause->code, what("%s does not respond", from->url), cause->why,
+            fix("add :%d to the URL, unless a proxy is in front of kard", HTTP_PORT));
     if (cause->code != ERR_SIGNATURE)
         return err_set(e, cause->code, what("%s does not respond", from->url), cause->why,
             fix("check that kard runs there, and that web_listen in its kard.yaml has this "

@@ -60,6 +60,7 @@ for command in "backup $LAB_DIR/backup" web init "leave --yes"; do
     # shellcheck disable=SC2086
     check "$command is local" "$(refusal $command)" "2 local-only"
 done
+check_has "a URL without a port" "$(remote --server https://192.0.2.1/ status 2>&1)" "add :8748 to the URL"
 echo karapi_wrong >"$LAB_DIR/wrong"
 check "a wrong token" "$(refusal status --token-file "$LAB_DIR/wrong")" "7 token-unknown"
 
