@@ -58,7 +58,8 @@ static char *term_format(const struct term *t)
 
 static int selector_invalid(const char *text, const char *noun, struct err *e)
 {
-    return err_set(e, ERR_NAME_INVALID, what("%.64s is not a valid %s", text, noun),
+    return err_set(e, ERR_NAME_INVALID,
+        *text ? what("%.64s is not a valid %s", text, noun) : what("the %s is empty", noun),
         why("a selector has up to %d comma-separated terms of the form LABEL=VALUE or LABEL!=VALUE",
             SELECTOR_TERMS_MAX),
         fix("use a selector such as rack=a or rack=a,tier!=x"));

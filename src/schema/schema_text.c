@@ -335,6 +335,12 @@ static int field_set(const struct kind_info *kind, struct value *spec, const str
     return 0;
 }
 
+static bool is_one_port(const char *text)
+{
+    return service_name_port(text) != 0 ||
+           schema_range_parse(text, 1, UINT16_MAX, &(struct uint_range){0}) == 0;
+}
+
 /* The text lacks the shape that the field asks for. */
 static int text_refuse(const struct field *f, const char *text, struct err *e)
 {
@@ -343,6 +349,10 @@ static int text_refuse(const struct field *f, const char *text, struct err *e)
     for (const struct field *m = f->fields; m && m->name; m++)
         buf_printf(&form, "%s%s=%s", m == f->fields ? "" : ",", m->name,
             field_is_annotation(m) ? "\"…\"" : "…");
+    if (f->fields && schema_field(f->fields, "tcp") && is_one_port(text)) {
+        buf_clear(&form);
+        buf_printf(&form, "its protocol too: tcp=%s or udp=%s", text, text);
+    }
     if (form.n == 0)
         buf_printf(
             &form, "%s=VALUE, separated by commas", f->flags & FIELD_PER_NODE ? "NODE" : "KEY");

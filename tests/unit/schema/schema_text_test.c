@@ -105,6 +105,10 @@ static void wrong_flags(void **state)
             "write node=…,vlan=…,address=…,port=…"},
         {"overlay", "endpoints", "nod=n1", ERR_FIELD_UNKNOWN, "endpoints has no field nod",
             "did you mean node?"},
+        {"firewall", "in", "https", ERR_FIELD_TYPE, "in cannot be https",
+            "write its protocol too: tcp=https or udp=https"},
+        {"firewall", "in", "22", ERR_FIELD_TYPE, "in cannot be 22",
+            "write its protocol too: tcp=22 or udp=22"},
         {"port", "trunk", "10,x", ERR_FIELD_RANGE, "trunk cannot contain \"x\"", NULL},
         {"port", "type", "tup", ERR_FIELD_RANGE, "type cannot be \"tup\"", "did you mean tap?"},
     };
