@@ -60,6 +60,7 @@ lab_is_up() { # dir
 
 lab_want() {
     if [ -d "$lab_dir" ] && [ ! -O "$lab_dir" ]; then die "$lab_dir belongs to another user" "use another --id"; fi
+    ! process_lives "$lab_dir/maker" || die "the lab $lab_id is being created" "wait until lab/lab up has ended"
     lab_is_up "$lab_dir" ||
         die "no lab named $lab_id is up" "lab/lab up$lab_option; lab/lab list shows those that are"
 }

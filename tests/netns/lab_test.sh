@@ -54,6 +54,11 @@ lab exec n1 sh -c 'exit 7'
 check "exit codes come out" $? 7
 check "standard input goes in" "$(echo hello | "$lab_source/lab/lab" exec n1 cat)" hello
 check "the directory is the same" "$(cd "$lab_source/tests" && lab exec n1 pwd)" "$lab_source/tests"
+maker=$KAR_LAB_RUN/kar-lab-$EUID-one/maker
+echo "$$ $(cut -d' ' -f22 "/proc/$$/stat")" >"$maker"
+try lab exec n1 true
+check_has "a lab that is not finished is refused" "$code $said" "is being created"
+rm "$maker"
 try lab exec n4 true
 check "there is no n4" $code 255
 check_has "who is there is said" "$said" "it has n1 n2 n3"
