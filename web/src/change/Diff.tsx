@@ -1,6 +1,6 @@
 // The fields that differ, object by object.
 import { dateTime, isTimestamp } from "../model/format";
-import { titleOf } from "./plan";
+import { sidesOf, titleOf } from "./plan";
 import { useSome } from "./Some";
 import type { DocChange } from "./types";
 import { inline } from "./yaml";
@@ -17,15 +17,14 @@ export function Diff({ docs }: { docs: DocChange[] }) {
             <b>{titleOf(doc)}</b> {doc.node && `on ${doc.node}`}{" "}
             <span class="mute">{ACTIONS[doc.action]}</span>
           </div>
-          {doc.changes.map(({ field, from, to }) =>
-            [from, to].map(
-              (value, added) =>
-                value !== undefined && (
-                  <div class={added ? "p" : "m"}>
-                    {added ? "+" : "−"} {field.replace("spec.", "")}:{" "}
-                    {isTimestamp(value) ? dateTime(value as string) : inline(value)}
-                  </div>
-                ),
+          {doc.changes.map((change) =>
+            sidesOf(change).map((values, added) =>
+              values.map((value) => (
+                <div class={added ? "p" : "m"}>
+                  {added ? "+" : "−"} {change.field.replace("spec.", "")}:{" "}
+                  {isTimestamp(value) ? dateTime(value as string) : inline(value)}
+                </div>
+              )),
             ),
           )}
         </>

@@ -1,8 +1,9 @@
 // Summarizes a plan: its errors, warnings, steps and effect on VMs.
-import type { ObjectRef, Problem } from "../api/types";
+import type { Json, ObjectRef, Problem } from "../api/types";
 import { compareNames, count, joined, kindName } from "../model/format";
 import { groupBy, isProcess } from "../model/network";
-import type { NodePlan, Plan, Step } from "./types";
+import type { FieldChange, NodePlan, Plan, Step } from "./types";
+import { isMap } from "./values";
 
 export const titleOf = ({ kind, name }: ObjectRef) => `${kindName(kind)} ${name}`;
 
@@ -29,6 +30,18 @@ export const forEditor = (problem: Problem): Problem =>
   problem.code === "stale" && problem.detail === "concurrent-edit"
     ? { ...problem, advice: "choose above which version to keep", actions: [] }
     : problem;
+
+const isEntries = (value?: Json): value is Json[] => Array.isArray(value) && isMap(value[0]);
+function without(entries: Json[], others: Json[]) {
+  const texts = new Set(others.map((entry) => JSON.stringify(entry)));
+  return entries.filter((entry) => !texts.has(JSON.stringify(entry)));
+}
+
+/** The values that a change removes and adds. Of rules or forwards, only the entries that differ. */
+export function sidesOf({ from, to }: FieldChange): Json[][] {
+  const entries = isEntries(from) && isEntries(to) ? [without(from, to), without(to, from)] : [];
+  return entries.flat()[0] ? entries : [from, to].map((value) => (value === undefined ? [] : [value]));
+}
 
 const byName = (plan: Plan) => [...plan.nodes].sort((a, b) => compareNames(a.node, b.node));
 

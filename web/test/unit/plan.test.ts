@@ -7,6 +7,7 @@ import {
   errorsOf,
   groupsOf,
   internalsOf,
+  sidesOf,
   variantsOf,
   warningsOf,
 } from "../../src/change/plan";
@@ -114,4 +115,15 @@ test("a warning about VMs is left out only if the plan lists them", () => {
   const warnings = ["affects-vms", undefined].map((detail) => ({ code: "in-use", what: "", detail }));
   assert.deepEqual(warningsOf({ ...plan("delete", node("n1", "a", "db")), warnings }), warnings.slice(1));
   assert.deepEqual(warningsOf({ ...plan("delete", node("n1", "a")), warnings }), warnings);
+});
+
+test("a diff has only the rules that differ, unless only their order does", () => {
+  const [ssh, web, mail] = [{ tcp: 22 }, { tcp: 443 }, { tcp: 25 }];
+  assert.deepEqual(sidesOf({ field: "spec.in", from: [ssh, web], to: [ssh, mail] }), [[web], [mail]]);
+  assert.deepEqual(sidesOf({ field: "spec.in", from: [ssh], to: [ssh, web] }), [[], [web]]);
+  assert.deepEqual(sidesOf({ field: "spec.in", from: [ssh, web], to: [web, ssh] }), [
+    [[ssh, web]],
+    [[web, ssh]],
+  ]);
+  assert.deepEqual(sidesOf({ field: "spec.mtu", to: 0 }), [[], [0]]);
 });
