@@ -7,7 +7,7 @@
 #                          │                  └─ vm3: vhost-user, server  eth3, 10.0.3.2
 #                          ├─ vm1: kar's TAP, 2 queue pairs               eth1, 10.0.1.2
 #                          └─ libvirt's own TAP                           eth2, 10.0.2.2
-#             overlay db ─── guarded: with an assigned address            eth4
+#             overlay db ─── guarded: long names, an assigned address     eth4
 #
 # A node has its own network, host name, /run and /var. libvirt's packages are unpacked, not installed.
 #
@@ -174,12 +174,13 @@ guest_make 1 peer net 10.0.{0,1,2,3}.1/24
 must 1 port create vm0 --vale fast --type vhost-user
 must 1 port create vm1 --switch net --multi-queue
 must 1 port create vm3 --vale fast --type vhost-user --guest-server
-must 1 overlay create db --node all --underlay eth1 --subnet 10.4.0.0/24
-must 1 port create guarded --switch db --guard
+db=customer-acme-production-europe-database guarded=customer-acme-production-europe-guarded1
+must 1 overlay create "$db" --node all --underlay eth1 --subnet 10.4.0.0/24
+must 1 port create "$guarded" --switch "$db" --guard
 domain_make "$(node 1 port show vm0 --for libvirt)" "$(node 1 port show vm1 --for libvirt)" \
     "$(node 1 overlay show net --for libvirt)" "$(node 1 port show vm3 --for libvirt)" \
-    "$(node 1 port show guarded --for libvirt | sed "s/ assigned_address='[^']*'//")"
-must 1 port delete 'vm*' guarded
+    "$(node 1 port show "$guarded" --for libvirt | sed "s/ assigned_address='[^']*'//")"
+must 1 port delete 'vm*' "$guarded"
 
 boot 1
 until_is "the hook has created the ports" "$(ports_on 1)" vm_ports 1
@@ -192,7 +193,7 @@ nsenter --net=/run/netns/peer "$guest_tool" send 10.0.0.2 5000 1000000 >"$LAB_DI
 sender=$!
 flows "after the start"
 
-address=$(ask 1 .guest.ipv4 port show guarded)
+address=$(ask 1 .guest.ipv4 port show "$guarded")
 must 1 port set vm1 --flood-pps 700
 virsh_on 1 migrate --live web1 "$(uri 2)" tcp://192.0.2.2 --listen-address 198.51.100.2 >"$LAB_DIR/out" 2>&1
 check_has "a migration to a port where QEMU does not listen fails" "$(cat "$LAB_DIR/out")" "Connection refused"
@@ -209,13 +210,13 @@ does 2 save web1 /var/tmp/web1.saved
 until_is "a saved guest has no ports" "" vm_ports 2
 does 2 restore /var/tmp/web1.saved
 until_is "a restored one has them again" "$(ports_on 2)" vm_ports 2
-check "with its assigned address" "$(ask 2 .guest.ipv4 port show guarded)" "$address"
+check "with its assigned address" "$(ask 2 .guest.ipv4 port show "$guarded")" "$address"
 does 2 define "$LAB_DIR/web1.xml"
 does 2 managedsave web1
-check "a managed save keeps the port that has an address" "$(ask 2 .guest.ipv4 port show guarded)" "$address"
+check "a managed save keeps the port that has an address" "$(ask 2 .guest.ipv4 port show "$guarded")" "$address"
 does 2 start web1
 does 2 undefine web1
-check "and so does the start" "$(ask 2 .guest.ipv4 port show guarded)" "$address"
+check "and so does the start" "$(ask 2 .guest.ipv4 port show "$guarded")" "$address"
 flows "after the restore"
 has_network "after the restore" 0 1 2 3
 
