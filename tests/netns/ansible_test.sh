@@ -40,7 +40,7 @@ role() { # the play's further keys, options of ansible-playbook
 }
 
 manual() {
-    local history
+    local history i
     hosts_start
     check_play "the manual's playbook" "changed n1 n2 n3" play site.yml -e kar_deb= -vvv
     check "forms one cluster" "$(clusters)" "3 in 1"
@@ -53,6 +53,8 @@ manual() {
     check_play "a second run" unchanged play site.yml -e kar_deb=
     check "adds nothing to the history" "$(node 1 history -o name)" "$history"
     ip netns delete a && ip netns delete b
+    tenant_delete_all
+    for i in 1 2 3; do until_none "n$i has no tunnel left" ip -n "n$i" link show type vxlan; done
 }
 
 batches() {
