@@ -119,6 +119,8 @@ karctl port create guest0 --switch br0 >/dev/null
 reboot 600
 until_none "the adopted switch waits" lacks waiting state_of switch br0
 until_none "its port is there for the guest" lacks guest0 ifname_of guest0
+check "a take-over has to wait too" "$(socat -t 60 - "UNIX:$KARD_ROOT/run/kard/kard.sock" \
+    <<<'{"id":1,"method":"host.take_over","params":{"links":["br0"]}}' | gojq -r .error.code)" busy
 check_none "its uplink stays down" ip -o link show dev eth1 up
 check_none "its manager can create it" ifup
 is_active "then it is kar's again" br0

@@ -40,6 +40,11 @@ static int check_link(struct agent *a, const char *name, struct err *e)
     const struct object *o = ifname_nic(a->intent, a->node, name);
     struct object_status s;
     o = o || !l ? o : intent_get(a->intent, &l->owner);
+    if (!l && (components_report(a, COND_AWAITS_MANAGER) || converge_render_is_due(a)))
+        return err_set(e, ERR_BUSY, what("kar has not configured %s yet", name),
+            why("after a boot it first waits for the host's network manager"),
+            offer(fix("try again when the node has converged"),
+                action_call(NULL, "status", NULL, NULL)));
     if (!l || !o)
         return err_set(e, ERR_NOT_FOUND, what("no object configures %s", name),
             why("the interface would stay down after a reboot"), fix("import the interface first"));
