@@ -26,6 +26,7 @@ endfunction()
 
 kar_fuzz(json intent)
 kar_fuzz(yaml schema_yaml)
+kar_fuzz(option schema)
 kar_fuzz(smartos cli)
 kar_fuzz(msgpack intent)
 kar_fuzz(record intent netcfg)
