@@ -57,6 +57,15 @@ static bool share_a_node(const struct rules *r, const struct object *a, const st
     return false;
 }
 
+/* Whether rule_name reports the collision. It tolerates one that a local object had before. */
+static bool is_reported_on_a_node(const struct rules *r, const struct object *rival)
+{
+    const struct object *was = r->s->before;
+    bool is_tolerated = was && nodes_is_local(&was->nodes) && ifname_same(was->name, r->o->name) &&
+                        share_a_node(r, was, rival);
+    return !is_tolerated && share_a_node(r, r->o, rival);
+}
+
 /* Objects that span nodes claim their name in the cluster, also where they share no node. */
 void rule_name_span(struct rules *r)
 {
@@ -64,7 +73,7 @@ void rule_name_span(struct rules *r)
     const struct take *t;
     for (size_t i = 0; (t = site_take(cluster, r->o, &i));) {
         const struct take *rival = t->type == TAKE_SPAN ? rules_rival(r, cluster, t) : NULL;
-        if (!rival || share_a_node(r, r->o, rival->by))
+        if (!rival || is_reported_on_a_node(r, rival->by))
             continue;
         rule_refuse(r, "/name", ERR_NAME_TAKEN,
             what("the name %s is taken in the cluster", r->o->name),

@@ -83,6 +83,9 @@ static const struct rules_case rules_cases[] = {
         {"name-invalid", "/docs/0/spec/peer"}}},
     {"name-spans", "switch lan nodes=rack=a", "switch LAN@n2 nodes=rack=b", .says = {
         {"name-taken", "/docs/0/name", ""}}},
+    {"name-spans", "switch lan nodes=rack=a\n--\nvlan LAN nodes=n1 parent=eth1 tag=110",
+        "set vlan LAN nodes=n1,n2", .says = {
+        {"name-taken", "/docs/0/name", ""}}},
     {"name", "vlan storage nodes=n1 parent=eth1 tag=110", "switch Storage nodes=n1", .says = {
         {"name-taken", "/docs/0/name", ""}}},
     {"name", "vlan storage nodes=n1,n2 parent=eth1 tag=110", "vlan storage@n3 nodes=n2 parent=eth1 tag=111", .says = {
