@@ -291,6 +291,7 @@ static void test_gossip_finds_a_dead_host_first(void **state)
 /* To n1, the hosts then have agents whose overlays are active. */
 static void publish_for_hosts(bool published)
 {
+    w.hosts_are_steady = published;
     for (unsigned i = 0; i < w.size.hosts; i++) {
         struct cluster_member *m = members_find(agent_of(0)->members, &w.hosts[i]);
         value_free(m->fact);

@@ -46,8 +46,9 @@ static struct {
         bool except; /* all other overlays instead */
     } fault;
     bool cut[NODES], hosts_are_dead;
-    bool overflows;  /* the queue of n1 is full whenever a keepalive arrives */
-    unsigned copies; /* of each keepalive of n3 that n1 gets, in the names of the hosts */
+    bool hosts_are_steady; /* n1 ignores that gossip keeps losing them, which would excuse them */
+    bool overflows;        /* the queue of n1 is full whenever a keepalive arrives */
+    unsigned copies;       /* of each keepalive of n3 that n1 gets, in the names of the hosts */
 } w;
 
 static struct agent *agent_of(unsigned node)
@@ -169,6 +170,8 @@ static void step(void)
         c.node[i].t.now += STEP_MS;
         c.node[i].t.wall += STEP_MS;
     }
+    for (unsigned i = 0; w.hosts_are_steady && i < w.size.hosts; i++)
+        members_find(agent_of(0)->members, &w.hosts[i])->moved_at = 0;
     settle();
     while (w.pings_n > 0) {
         unsigned node = w.pings[--w.pings_n].node;
