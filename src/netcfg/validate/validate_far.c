@@ -11,6 +11,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/ends.h"
 #include "netcfg/state/tunnels.h"
+#include "rules/bond.h"
 #include "schema/action.h"
 
 struct far_search {
@@ -56,6 +57,15 @@ static void add_others(const struct far_search *s, size_t op, const struct objec
     }
 }
 
+/* An uplink's addresses are on its switch, and so are those of a bond's member on the bond. */
+static const char *addressed_link(const struct netstate *s, const char *name)
+{
+    const struct netif *l = netstate_link(s, name);
+    for (unsigned i = 0; i <= BONDS_NESTED_MAX && l && !netstate_address(s, l->name).family; i++)
+        l = netstate_link(s, netif_name(l, NA_MASTER));
+    return l ? l->name : name;
+}
+
 static void search_overlay(const struct far_search *s, size_t op, const struct object *overlay)
 {
     struct ends ends;
@@ -65,7 +75,8 @@ static void search_overlay(const struct far_search *s, size_t op, const struct o
     ends_of(s->in, overlay, &ends);
     const struct end *own = ends_on_node(&ends, s->node);
     if (own && own->under && !is_made_now(s, own)) {
-        ifname_copy(near_end.link, intent_ifname(s->in, s->node, own->under));
+        ifname_copy(
+            near_end.link, addressed_link(s->actual, intent_ifname(s->in, s->node, own->under)));
         near_end.from = own->address.family ? own->address
                                             : netstate_address(s->actual, near_end.link);
         if (near_end.from.family && netstate_link(s->actual, near_end.link))
