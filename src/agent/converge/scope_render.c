@@ -229,6 +229,21 @@ static bool exit_switches_stay(
     return true;
 }
 
+/* Overlays outside the scope derive their MTU from the switch that has their underlay address. */
+static bool underlay_mtus_stay(const struct agent *a, const struct scope_render *v)
+{
+    if (intent_count_on(a->intent, a->node, KIND_OVERLAY) == 0)
+        return true;
+    for (const struct netif *l = v->after.links.v; l < VEC_END(&v->after.links); l++) {
+        const struct netif *was = l->kind == LINK_BRIDGE ? netstate_link(&v->before, l->name)
+                                                         : NULL;
+        if (was && netif_uint(was, NA_MTU) != netif_uint(l, NA_MTU) &&
+            netstate_address(&v->actual, l->name).family)
+            return false;
+    }
+    return true;
+}
+
 /* Extends the scope to all changed rows: a firewall's members have names that belong to no
  * object. */
 static bool cut_changed_rows(
@@ -288,8 +303,8 @@ static enum render_reason patch(
     bool bridges_stay = sides->has_tenants ? exit_switches_stay(a, sides->before, v) &&
                                                  exit_switches_stay(a, sides->after, v)
                                            : tenant_bridges_stay(sides->after, v);
-    if (!bridges_stay || !link_scope_leaves_host_rows(&s) || !wireguard_stays(&s) ||
-        !(sides->has_tenants || firewalls_fit_scope(&s)))
+    if (!bridges_stay || !underlay_mtus_stay(a, v) || !link_scope_leaves_host_rows(&s) ||
+        !wireguard_stays(&s) || !(sides->has_tenants || firewalls_fit_scope(&s)))
         return FULL_SHARED_STATE;
     link_scope_drop_host_rows(&v->before);
     link_scope_drop_host_rows(&v->after);

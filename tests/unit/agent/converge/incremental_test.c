@@ -331,6 +331,24 @@ static void test_a_left_out_port_is_near_its_old_switch(void **state)
     test_agent_close(&t);
 }
 
+static void test_a_port_mtu_reaches_the_overlays_on_its_switch(void **state)
+{
+    struct test_agent t;
+    (void)state;
+    test_agent_open(&t);
+    must(&t, "cluster.init", "{'cluster':'lab','node':'n1'}");
+    address_underlay(&t);
+    must(&t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'switch','name':'a','spec':{'uplink':'eth0'}},"
+        "{'kind':'overlay','name':'ov','spec':{'underlay':'eth0'}}]}");
+    test_agent_wait(&t, 1000);
+    must(&t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'port','name':'p1','spec':{'switch':'a','mtu':1400}}]}");
+    test_agent_wait(&t, 1000);
+    assert_int_equal(netif_uint(netstate_link(kernel_fake_state(t.kernel), "ov"), NA_MTU), 1350);
+    test_agent_close(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -339,6 +357,7 @@ int main(void)
         cmocka_unit_test(test_routes_count_for_an_overlay_on_a_loopback),
         cmocka_unit_test(test_a_foreign_tunnel_is_near_every_overlay),
         cmocka_unit_test(test_a_left_out_port_is_near_its_old_switch),
+        cmocka_unit_test(test_a_port_mtu_reaches_the_overlays_on_its_switch),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
