@@ -299,12 +299,32 @@ static void check_foreign_bridge(struct here *h, const char *on)
                 SHELL_WORD(l->name)));
 }
 
+/* A switch without an MTU of its own has that of its smallest port. */
+static void check_switch_mtu(struct here *h, const char *name)
+{
+    const struct object *sw = intent_find(h->in, KIND_SWITCH, name, h->node, NULL);
+    const struct netif *l = sw ? here_link(h, name) : NULL;
+    uint64_t mtu = object_uint(h->o, "mtu", h->node), now = l ? netif_uint(l, NA_MTU) : 0;
+    if (mtu == 0 || mtu >= now || object_uint(sw, "mtu", h->node) != 0 ||
+        !netstate_address(h->actual, l->name).family)
+        return;
+    here_warn(h, "/spec/mtu", ERR_FIELD_RANGE,
+        what("%s lowers the MTU of %s from %u to %u", TITLE_OF(h->o), TITLE_OF(sw), (unsigned)now,
+            (unsigned)mtu),
+        why("the host's own traffic uses this switch, as do the overlays on it, whose guests then "
+            "lose their large packets"),
+        offer(fix("set the MTU of the switch, so that it no longer follows its smallest port"),
+            action_set("keep-switch-mtu", sw, "mtu", value_int((int64_t)now))));
+}
+
 /* An interface that is there already when a port wants it; one to come is waited for. */
 static void validate_port(struct here *h)
 {
     const char *bridge_name = object_text(h->o, "switch", h->node);
     if (bridge_name && !site_maker(&h->site, bridge_name))
         check_foreign_bridge(h, bridge_name);
+    else if (bridge_name)
+        check_switch_mtu(h, bridge_name);
     const char *type = object_text(h->o, "type", h->node);
     const char *on = vale_named_by(h->o) ? vale_named_by(h->o) : bridge_name;
     const struct netif *l = here_link(h, h->o->name);
@@ -368,6 +388,8 @@ static const struct validate_text texts[] = {
         .why = "kar does not manage the bridge, and it does not filter VLANs"},
     {K(PORT), .refuses = "… is attached elsewhere on …",
         .why = "the interface is a port of a bridge that kar does not manage"},
+    {K(PORT), .warns = "… lowers the MTU of …",
+        .why = "a switch without `mtu` follows its smallest port, and this one has an address of the host"},
     {0},
 };
 /* clang-format on */
