@@ -230,15 +230,17 @@ static bool exit_switches_stay(
 }
 
 /* Overlays outside the scope derive their MTU from the switch that has their underlay address. */
-static bool underlay_mtus_stay(const struct agent *a, const struct scope_render *v)
+static bool underlay_mtus_stay(
+    const struct agent *a, const struct intent *part, const struct scope_render *v)
 {
+    const struct object *o;
     if (intent_count_on(a->intent, a->node, KIND_OVERLAY) == 0)
         return true;
-    for (const struct netif *l = v->after.links.v; l < VEC_END(&v->after.links); l++) {
-        const struct netif *was = l->kind == LINK_BRIDGE ? netstate_link(&v->before, l->name)
-                                                         : NULL;
-        if (was && netif_uint(was, NA_MTU) != netif_uint(l, NA_MTU) &&
-            netstate_address(&v->actual, l->name).family)
+    for (size_t i = 0; (o = intent_each_on(part, a->node, KIND_SWITCH, &i));) {
+        const struct netif *was = netstate_link(&v->before, o->name);
+        const struct netif *is = netstate_link(&v->after, o->name);
+        if (was && is && netif_uint(was, NA_MTU) != netif_uint(is, NA_MTU) &&
+            netstate_address(&v->actual, is->name).family)
             return false;
     }
     return true;
@@ -303,8 +305,9 @@ static enum render_reason patch(
     bool bridges_stay = sides->has_tenants ? exit_switches_stay(a, sides->before, v) &&
                                                  exit_switches_stay(a, sides->after, v)
                                            : tenant_bridges_stay(sides->after, v);
-    if (!bridges_stay || !underlay_mtus_stay(a, v) || !link_scope_leaves_host_rows(&s) ||
-        !wireguard_stays(&s) || !(sides->has_tenants || firewalls_fit_scope(&s)))
+    if (!bridges_stay || !underlay_mtus_stay(a, sides->after, v) ||
+        !link_scope_leaves_host_rows(&s) || !wireguard_stays(&s) ||
+        !(sides->has_tenants || firewalls_fit_scope(&s)))
         return FULL_SHARED_STATE;
     link_scope_drop_host_rows(&v->before);
     link_scope_drop_host_rows(&v->after);
