@@ -99,8 +99,11 @@ int agent_api_token_list(void *ctx, struct value **ret, struct err *e)
 bool agent_may_lack_revocations(const struct agent *a)
 {
     bool is_behind = a->join.told || a->compaction->newcomer || a->opt.restored;
-    return is_behind && (a->join.told || members_count(a->members) > 1) &&
-           !agent_stream_was_in_sync(a);
+    if (!is_behind || (!a->join.told && members_count(a->members) <= 1))
+        return false;
+    /* Remembered, because until a probe confirms it, each new change ends the agreement. */
+    a->api_tokens->was_in_sync |= agent_stream_was_in_sync(a);
+    return !a->api_tokens->was_in_sync;
 }
 
 static int deny(struct err *e, const char *detail, const char *what_, const char *why_)

@@ -44,6 +44,7 @@ enum api_token_state { API_TOKEN_ACTIVE, API_TOKEN_EXPIRED, API_TOKEN_REVOKED, A
 
 struct api_tokens {     /* zeroed: empty */
     struct map by_hash; /* of struct api_token */
+    bool was_in_sync;   /* with another node's, at some moment since the start */
 };
 
 void api_token_format(const uint8_t random[API_TOKEN_RANDOM_BYTES], char ret[API_TOKEN_TEXT]);

@@ -112,6 +112,24 @@ static void a_restored_node_waits_for_the_revocations(void **state)
     expect_on(2, &kept, "accepted");
 }
 
+static void a_restored_node_keeps_accepting_after_a_new_change(void **state)
+{
+    (void)state;
+    struct node *n = &c.node[2];
+    const api_token_hash kept = create(0, "kept");
+    expect_everywhere(&kept, "accepted");
+    test_agent_stop(&n->t);
+    create(0, "missed");
+    n->t.restored = true;
+    node_start(n);
+    for (int i = 0; i < 3000 && agent_may_lack_revocations(n->t.agent); i++)
+        pass(10);
+    expect_on(2, &kept, "accepted");
+    n->cut = true;
+    create(2, "later");
+    expect_on(2, &kept, "accepted");
+}
+
 static void a_node_outside_the_cluster_accepts_none(void **state)
 {
     (void)state;
@@ -153,6 +171,7 @@ int main(void)
         THREE(undo_and_rollback_leave_tokens_alone),
         THREE(both_sides_of_a_partition),
         THREE(a_restored_node_waits_for_the_revocations),
+        THREE(a_restored_node_keeps_accepting_after_a_new_change),
         THREE(a_node_outside_the_cluster_accepts_none),
         THREE(compaction_waits_for_a_node_that_would_drop_the_records),
     };
