@@ -60,6 +60,9 @@ check "beside the cluster's" "$(as_cluster ca.pem 192.0.2.1)" ok
 check "doctor sees it expire" "$(doctor 1 "own certificate")" warn
 check_has "and so does Prometheus" "$(remote 192.0.2.1 metrics)" 'kar_https_certificate_expiry_timestamp_seconds{certificate="own"}'
 until_is "the list" "own - cluster" shown 3 '[.nodes[] | .certificate // "-"] | join(" ")'
+# Shortly after its join, version 0.3 drops the clients with a token at each change.
+old_takes_a_change() { ca=pinned.pem remote 192.0.2.2 switch create "try$SRANDOM" >/dev/null 2>&1 && echo yes; }
+until_is "the old node has settled" yes old_takes_a_change
 ca=pinned.pem remote 192.0.2.2 switch create old >/dev/null
 check "karctl changes an old node" "$? $(ifname_of old -n n2)" "0 old"
 restart 2
