@@ -57,7 +57,7 @@ static void add_others(const struct far_search *s, size_t op, const struct objec
     }
 }
 
-/* An uplink's addresses are on its switch, and so are those of a bond's member on the bond. */
+/* The link that has the addresses of `name`: itself, or the bond or switch that contains it. */
 static const char *addressed_link(const struct netstate *s, const char *name)
 {
     const struct netif *l = netstate_link(s, name);
