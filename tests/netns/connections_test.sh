@@ -11,18 +11,8 @@
 # test.vm: vm,vmasan 120s 100%
 # needs: bridge_conntrack vrf br_netfilter
 . "$(dirname "$0")/exit_lib.sh"
+. "$(dirname "$0")/open_flows.sh"
 
-mkfifo "$LAB_DIR"/flows.{in,out}
-/usr/bin/python3 -S "$(dirname "$0")/open_flows.py" <"$LAB_DIR/flows.in" >"$LAB_DIR/flows.out" &
-exec {flows_in}>"$LAB_DIR/flows.in" {flows_out}<"$LAB_DIR/flows.out"
-flows() {
-    local answer
-    echo "$*" >&"$flows_in" && read -r answer <&"$flows_out" && echo "$answer"
-}
-opens() { check "$1 opens" "$(flows open "$@")" yes; } # flow, protocol, client, server, address, port
-both_ways() { echo "$(flows send "$1" "$3" "$2" "$4") $(flows send "$1" "$2" "$3" "$4")"; }
-goes_on() { check "$1" "$(both_ways "${@:2}" "$patience")" "yes yes"; } # what, flow, client, server
-has_ended() { check "$1" "$(both_ways "${@:2}" 1)" "no no"; }
 tracked() { on n1 cat /proc/net/nf_conntrack | found "$@"; }
 
 port() { # name, node, switch, further fields

@@ -4,12 +4,15 @@
     open FLOW tcp|udp CLIENT SERVER ADDRESS PORT    the client connects, and the server answers
     listen FLOW SERVER PORT                         one more end of a UDP flow
     send FLOW FROM TO SECONDS                       "yes" if new data arrives in that time
+    keep FLOW CLIENT SERVER                         from now on, data goes back and forth without a pause
+    kept FLOW                                       "yes" if that has never failed, and more arrives
 """
 import ctypes
 import itertools
 import select
 import socket
 import sys
+import threading
 import time
 
 PATIENCE_S = 60
@@ -17,6 +20,7 @@ libc = ctypes.CDLL(None)
 serial = itertools.count()
 ends = {}
 peers = {}
+keepers = {}
 
 
 def socket_in(namespace, kind, port=0, address="::"):
@@ -70,9 +74,28 @@ def open_flow(flow, protocol, client, server, address, port):
     return send(flow, server, client, PATIENCE_S)
 
 
+def keep(flow, client, server):
+    def exchange():
+        while send(flow, client, server, PATIENCE_S) == send(flow, server, client, PATIENCE_S) == "yes":
+            round_done.set()
+            time.sleep(0.1)
+
+    round_done = threading.Event()
+    keepers[flow] = threading.Thread(target=exchange, daemon=True), round_done
+    keepers[flow][0].start()
+    return kept(flow)
+
+
+def kept(flow):
+    thread, round_done = keepers[flow]
+    round_done.clear()
+    return "yes" if thread.is_alive() and round_done.wait(PATIENCE_S) else "no"
+
+
+VERBS = {"open": open_flow, "listen": listen, "send": send, "keep": keep, "kept": kept}
 for line in sys.stdin:
     verb, *arguments = line.split()
     try:
-        print({"open": open_flow, "listen": listen, "send": send}[verb](*arguments), flush=True)
+        print(VERBS[verb](*arguments), flush=True)
     except (ConnectionError, TimeoutError):
         print("no", flush=True)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# release.sh: kard and karctl of a released version, built from git, once, into build/. Sourced before
+# release.sh: the programs of a released version, built from git, once, into build/. Sourced before
 # lib.sh; a checkout without that commit skips the test.
 #
 #     release_build 0b09f67   # sets release_kard and release_karctl
@@ -11,7 +11,7 @@ release_build() { # commit
     dir=$source/build/$1
     # shellcheck disable=SC2034
     release_kard=$dir/out/src/kard release_karctl=$dir/out/cli/karctl
-    [ ! -e "$dir/built" ] || return 0
+    [ ! -e "$dir/complete" ] || return 0
     if ! git -C "$source" cat-file -e "$1^{commit}" 2>/dev/null; then
         echo "skipped the upgrade: needs git_history"
         exit 77
@@ -19,7 +19,7 @@ release_build() { # commit
     mkdir -p "$dir"
     (
         flock 9
-        [ ! -e "$dir/built" ] || exit 0
+        [ ! -e "$dir/complete" ] || exit 0
         # These versions ask pkg-config for msgpack, which Debian 13 calls msgpack-c.
         if ! pkg-config --exists msgpack; then
             printf 'Name: msgpack\nDescription: msgpack-c\nVersion: 0\nLibs: -lmsgpack-c\n' >"$dir/msgpack.pc"
@@ -27,7 +27,9 @@ release_build() { # commit
         fi
         git -C "$source" archive "$1" | tar -x -C "$dir" &&
             cmake -S "$dir" -B "$dir/out" -G Ninja -DCMAKE_BUILD_TYPE=None -DKAR_TESTS=OFF -DKAR_BENCH=OFF \
-                -DKAR_WEB=OFF && cmake --build "$dir/out" -j 2 --target kard karctl && touch "$dir/built"
+                -DKAR_WEB=OFF && cmake --build "$dir/out" -j 2 --target kard karctl || exit
+        [ ! -d "$dir/src/guest" ] || cmake --build "$dir/out" -j 2 --target kard-guest || exit
+        touch "$dir/complete"
     ) 9>"$dir/lock" >>"$dir/log" 2>&1 || { tail -n 30 "$dir/log" && exit 1; }
 }
 
