@@ -506,8 +506,8 @@ static const struct command after_kinds[] = {
             "packet "
             "from WHAT to TO through guards, firewalls, routers, tunnels and exits, and names the "
             "rule that allows it or the step that drops it. Both are then IP addresses, ports or "
-            "guests. PORT is 443, tcp/443, udp/53 or ping (the default); tcp6, udp6 and ping6 "
-            "select "
+            "guests. PORT is 443, tcp/443, udp/53, esp, protocol/50 or ping (the default); "
+            "tcp6, udp6, esp6 and ping6 select "
             "IPv6. Exits with 1 unless the packet passes.",
         .example = "karctl why 52:54:00:12:34:56\nkarctl why 10.0.110.2\nkarctl why web1\n"
                    "karctl why web1 db1 5432\nkarctl why web1 192.0.2.53 udp/53",

@@ -79,7 +79,9 @@ static const struct command commands[] = {
                  "apply the firewall: karctl port set vm1 --firewall https",
         .example =
             "karctl firewall create https --in tcp=80,443 --in tcp=22,icmp,from=192.0.2.0/24\n"
-            "karctl firewall create db --in tcp=5432,from=https --out to=none"},
+            "karctl firewall create db --in tcp=5432,from=https --out to=none\n"
+            "karctl firewall create vpn --in udp=500,4500,protocol=esp --in protocol=vrrp\n"
+            "karctl firewall create internet --out to=0.0.0.0/0,except=10.0.0.0/8"},
     {"set",
         .about = "--in and --out replace all rules of that direction. To keep the others, use "
                  "add-rule.",
@@ -89,7 +91,8 @@ static const struct command commands[] = {
                    "karctl firewall add-rule https --in tcp=22,from=192.0.2.7 --comment backup"},
     {"remove-rule", .help = "remove rules from a firewall",
         ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
-        .about = "Established connections continue. The last outbound rule cannot be removed this "
+        .about = "Connections that no rule allows any more end. The last outbound rule cannot be "
+                 "removed this "
                  "way, because everything could then go out.",
         .example = "karctl firewall remove-rule https --in tcp=8080-8090,from=10.0.0.0/8"},
     {"edit", .example = "karctl firewall edit https"},

@@ -24,8 +24,10 @@ static void print_header(struct screen *s, const struct value *result)
 
     if (port)
         screen_printf(s, "%s/%lld", text_of(result, "protocol"), (long long)port);
-    else
+    else if (strcmp(text_of(result, "protocol"), "icmp") == 0)
         screen_printf(s, "ping");
+    else
+        screen_printf(s, "protocol %s", text_of(result, "protocol"));
     screen_printf(s, " over IPv%lld from ", (long long)value_get_int(result, "family", 0));
     print_end(s, value_get(result, "from"));
     screen_printf(s, " to ");

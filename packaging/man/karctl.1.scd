@@ -788,6 +788,8 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 	karctl firewall create https --in tcp=80,443 --in tcp=22,icmp,from=192.0.2.0/24
 	karctl firewall create db --in tcp=5432,from=https --out to=none
+	karctl firewall create vpn --in udp=500,4500,protocol=esp --in protocol=vrrp
+	karctl firewall create internet --out to=0.0.0.0/0,except=10.0.0.0/8
 	```
 
 *karctl firewall set NAME \[options\]*
@@ -824,7 +826,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl firewall remove\-rule NAME \[options\]*
 	Remove rules from a firewall.
 
-	Established connections continue\. The last outbound rule cannot be removed this way, because everything could then go out\.
+	Connections that no rule allows any more end\. The last outbound rule cannot be removed this way, because everything could then go out\.
 
 	Fields (see *\-\-help*): *\-\-in*, *\-\-out*.
 
@@ -2251,7 +2253,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl why WHAT \[TO\] \[PORT\] \[options\]*
 	Trace the path to an address, guest or object, or a packet between two guests.
 
-	WHAT is a MAC address, IP address or VNI, or the name of an object, interface, guest or node (also NODE/NAME)\. Traces the path from its owner through port, switch, tunnel and VLAN to the NIC, and on to the switches of other nodes\. Each step shows its state and its forwarding entry\. Exits with 1 if the path is broken\. With TO, follows a packet from WHAT to TO through guards, firewalls, routers, tunnels and exits, and names the rule that allows it or the step that drops it\. Both are then IP addresses, ports or guests\. PORT is 443, tcp/443, udp/53 or ping (the default); tcp6, udp6 and ping6 select IPv6\. Exits with 1 unless the packet passes\.
+	WHAT is a MAC address, IP address or VNI, or the name of an object, interface, guest or node (also NODE/NAME)\. Traces the path from its owner through port, switch, tunnel and VLAN to the NIC, and on to the switches of other nodes\. Each step shows its state and its forwarding entry\. Exits with 1 if the path is broken\. With TO, follows a packet from WHAT to TO through guards, firewalls, routers, tunnels and exits, and names the rule that allows it or the step that drops it\. Both are then IP addresses, ports or guests\. PORT is 443, tcp/443, udp/53, esp, protocol/50 or ping (the default); tcp6, udp6, esp6 and ping6 select IPv6\. Exits with 1 unless the packet passes\.
 
 	Common options: *\-\-output*.
 

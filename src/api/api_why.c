@@ -37,7 +37,8 @@ static const struct method_param trace_params[] = {
         "the source: an IP address, or the name of a port or guest"},
     {"to", VALUE_TEXT, true, 1, API_WHY_MAX, "the destination, written like the source"},
     {"port", VALUE_TEXT, false, 1, 32,
-        "protocol and destination port: 443, tcp/443, udp/53 or ping (the default); tcp6, udp6 "
+        "protocol and destination port: 443, tcp/443, udp/53, esp, protocol/50 or ping (the "
+        "default); tcp6, udp6, esp6 "
         "and ping6 select IPv6"},
     {"checks", VALUE_LIST, false, 0, 64, "only between nodes: the steps to verify"},
     {NULL},

@@ -26,7 +26,7 @@ static void check_direction(struct rules *r, enum firewall_direction d)
             why("%s has %zu rules, and the limit is %d", field, list->n, FIREWALL_RULES_MAX),
             fix("list several ports or addresses in one rule, or use a second firewall"));
     for (size_t i = 0; firewall_each_rule(r->o, d, &i, &rule);) {
-        if (rule.any_protocol || rule.tcp || rule.udp || rule.icmp)
+        if (rule.any_protocol || rule.tcp || rule.udp || rule.icmp || rule.protocols)
             continue;
         snprintf(at, sizeof(at), "/spec/%s/%zu/icmp", field, rule.index);
         rule_refuse(r, at, ERR_FIELD_CONFLICT,
@@ -43,15 +43,42 @@ static void check_size(struct rules *r, enum firewall_direction d)
     firewall_table_size(r->in, r->o, d, &matches, &layers);
     if (matches > FIREWALL_MATCHES_MAX)
         rule_refuse(r, at, ERR_LIMIT, what("%s is too large", TITLE_OF(r->o)),
-            why("its rules have %zu combinations of a peer and a port range, and the limit is %d",
-                matches, FIREWALL_MATCHES_MAX),
-            fix("use shorter prefixes or port ranges, or a second firewall"));
+            why("its rules have more than %d combinations of a peer and a port range or protocol; "
+                "an exception splits a peer into up to 32 prefixes, or 128 for IPv6",
+                FIREWALL_MATCHES_MAX),
+            fix("use shorter prefixes or port ranges, fewer exceptions, or a second firewall"));
     else if (layers > FIREWALL_LAYERS_MAX)
         rule_refuse(r, at, ERR_LIMIT, what("%s is too large", TITLE_OF(r->o)),
-            why("each firewall that its rules name, and each level of nested prefixes, needs a "
-                "lookup; it needs %zu, and the limit is %d",
+            why("each firewall that its rules name, each overlay with exceptions, and each level "
+                "of nested prefixes needs a lookup; it needs %zu, and the limit is %d",
                 layers, FIREWALL_LAYERS_MAX),
             fix("give the peers a common firewall and name that, or use a second firewall"));
+}
+
+static void check_except(struct rules *r, enum firewall_direction d)
+{
+    struct firewall_rule rule;
+    struct firewall_peer peer;
+    char at[ERR_AT_MAX];
+    for (size_t i = 0; firewall_each_rule(r->o, d, &i, &rule);)
+        for (size_t k = 0; rule.except && firewall_each_peer(r->in, &rule, &k, &peer);) {
+            if (peer.type != PEER_FIREWALL)
+                continue;
+            snprintf(
+                at, sizeof(at), "/spec/%s/%zu/except", firewall_direction_field(d), rule.index);
+            rule_refuse(r, at, ERR_FIELD_CONFLICT,
+                what("a rule that names firewall %s cannot have exceptions", peer.object->name),
+                why("its ports are also recognised by their MAC addresses, so an excepted address "
+                    "would still match"),
+                fix("name the firewall in a rule without except, or use an overlay or a subnet"));
+            break;
+        }
+}
+
+static void rule_firewall_except(struct rules *r)
+{
+    check_except(r, FIREWALL_IN);
+    check_except(r, FIREWALL_OUT);
 }
 
 static void rule_firewall_size(struct rules *r)
@@ -97,10 +124,13 @@ static const struct rule rows[] = {
     {"firewall-rules", RULE_OBJECT, K(FIREWALL), rule_firewall_rules, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many rules\na rule of … allows no protocol",
         .why = "a firewall has at most 4096 rules in each direction, and rules can only allow"},
+    {"firewall-except", RULE_OBJECT, K(FIREWALL), rule_firewall_except, .merge = MERGE_TOLERATED,
+        .refuses = "a rule that names firewall … cannot have exceptions",
+        .why = "exceptions are subtracted from prefixes, and a firewall's ports also match by MAC address"},
     {"firewall-size", RULE_OBJECT, K(FIREWALL), rule_firewall_size, .merge = MERGE_TOLERATED,
         .refuses = "… is too large",
-        .why = "the rules of one direction have at most 16384 combinations of a peer and a port range, and need "
-               "at most 64 lookups"},
+        .why = "the rules of one direction have at most 16384 combinations of a prefix and a port range or "
+               "protocol, and need at most 64 lookups"},
     {"firewall-count", RULE_OBJECT, K(OVERLAY) | K(PORT), rule_firewall_count, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many firewalls",
         .why = "a port and its overlay each name at most 8 firewalls"},

@@ -75,19 +75,27 @@ const struct field router_fields[] = {
 #define PROTOCOL_FIELDS \
     {"tcp", F_PORTS, 0, {1, 65535}, \
      .label = "TCP ports", \
-     .help = "TCP destination ports; a rule without tcp, udp and icmp allows all protocols"}, \
+     .help = "TCP destination ports; a rule without tcp, udp, icmp and protocol allows all protocols"}, \
     {"udp", F_PORTS, 0, {1, 65535}, \
      .label = "UDP ports", \
      .help = "UDP destination ports"}, \
     {"icmp", F_BOOL, 0, \
      .label = "ICMP", \
-     .help = "allow ICMP and ICMPv6, such as ping"}
+     .help = "allow ICMP and ICMPv6, such as ping"}, \
+    {"protocol", F_UINT, LIST, {1, 255}, \
+     SINCE(0_4), .label = "other protocols", \
+     .help = "other IP protocols, by number or by a name such as esp, ah, gre, ipip, ospf, sctp or vrrp"}
+#define EXCEPT_FIELD \
+    {"except", F_PEER, LIST, \
+     SINCE(0_4), .label = "exceptions", \
+     .help = "addresses and subnets that this rule leaves out; another rule can still allow them"}
 
 static const struct field in_fields[] = {
     PROTOCOL_FIELDS,
     {"from", F_PEER, LIST, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
      .label = "sources",
      .help = "addresses, subnets, overlays (their subnets) or firewalls (the addresses of their ports); unset: any"},
+    EXCEPT_FIELD,
     COMMENT_FIELD,
     END_OF_FIELDS,
 };
@@ -97,6 +105,7 @@ static const struct field out_fields[] = {
     {"to", F_PEER, LIST, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
      .label = "destinations",
      .help = "addresses, subnets, overlays (their subnets) or firewalls (the addresses of their ports); unset: any"},
+    EXCEPT_FIELD,
     COMMENT_FIELD,
     END_OF_FIELDS,
 };

@@ -29,6 +29,17 @@ static const struct {
     {"amqps", 5671}, {"amqp", 5672}, {"vnc", 5900}, {"redis", 6379}, {"http-alt", 8080},
     {"git", 9418}, {"memcache", 11211}, {"mongodb", 27017}, {"wireguard", 51820},
 };
+
+/* The first name of a number is the one that is shown. */
+static const struct {
+    const char *name;
+    unsigned number;
+} protocols[] = {
+    {"icmp", 1}, {"igmp", 2}, {"ipip", 4}, {"tcp", 6}, {"udp", 17}, {"dccp", 33}, {"ipv6-encap", 41},
+    {"rsvp", 46}, {"gre", 47}, {"esp", 50}, {"ah", 51}, {"icmpv6", 58}, {"ipv6-icmp", 58},
+    {"eigrp", 88}, {"ospf", 89}, {"etherip", 97}, {"pim", 103}, {"ipcomp", 108}, {"vrrp", 112},
+    {"carp", 112}, {"l2tp", 115}, {"sctp", 132}, {"udplite", 136},
+};
 /* clang-format on */
 
 unsigned service_name_port(const char *name)
@@ -43,6 +54,47 @@ void service_names_text(struct buf *ret)
 {
     for (size_t i = 0; i < ARRAY_LEN(services); i++)
         buf_printf(ret, "%s%s %u", i ? ", " : "", services[i].name, services[i].port);
+}
+
+unsigned ip_protocol_number(const char *name)
+{
+    for (size_t i = 0; i < ARRAY_LEN(protocols); i++)
+        if (strcasecmp(protocols[i].name, name) == 0)
+            return protocols[i].number;
+    return 0;
+}
+
+const char *ip_protocol_text(unsigned number, struct err_text *ret)
+{
+    for (size_t i = 0; i < ARRAY_LEN(protocols); i++)
+        if (protocols[i].number == number)
+            return protocols[i].name;
+    return err_text_format(ret, "%u", number);
+}
+
+void ip_protocol_names_text(struct buf *ret)
+{
+    for (size_t i = 0, n = 0; i < ARRAY_LEN(protocols); i++)
+        if (!ip_protocol_member(protocols[i].number))
+            buf_printf(ret, "%s%s %u", n++ ? ", " : "", protocols[i].name, protocols[i].number);
+}
+
+const char *ip_protocol_member(unsigned number)
+{
+    if (number == 1 || number == 58)
+        return "icmp";
+    return number == 6 ? "tcp" : number == 17 ? "udp" : NULL;
+}
+
+/* Hop-by-hop options, routing, fragment, no next header, destination options. */
+bool ip_protocol_is_extension(unsigned number)
+{
+    return number == 0 || number == 43 || number == 44 || number == 59 || number == 60;
+}
+
+bool field_is_ip_protocol(const struct field *f)
+{
+    return f->type == F_UINT && strcmp(f->name, "protocol") == 0;
 }
 
 bool field_is_protocol(const struct field *f)
@@ -84,7 +136,9 @@ static struct value *respell_target(const char *text)
 static struct value *respell_text(const struct field *f, const char *text)
 {
     const char *reason;
-    int64_t number = field_is_protocol(f) ? service_name_port(text) : 0;
+    int64_t number = field_is_protocol(f)      ? service_name_port(text)
+                     : field_is_ip_protocol(f) ? ip_protocol_number(text)
+                                               : 0;
     if (number != 0 || quantity_parse(f, text, &number, &reason))
         return value_int(number);
     if (is_port_range(f))
@@ -110,6 +164,8 @@ const char *respell_examples(const struct field *f)
         return "TCP=443, 443/tcp or tcp=https";
     if (field_is_protocol(f))
         return f->type == F_PORTS ? "https or 8000:8100" : "https";
+    if (field_is_ip_protocol(f))
+        return "esp, gre or vrrp";
     if (is_port_range(f))
         return "49152:65535";
     if (field_is_guest_address(f))

@@ -5,6 +5,7 @@
 #ifndef KAR_SCHEMA_RESPELL_H
 #define KAR_SCHEMA_RESPELL_H
 
+#include "base/err.h"
 #include "schema/schema.h"
 
 /* The value in its usual spelling, which is the caller's; NULL: there is nothing to rewrite. */
@@ -16,8 +17,22 @@ unsigned service_name_port(const char *name);
 /* Appends "ftp-data 20, ftp 21, …". */
 void service_names_text(struct buf *ret);
 
+/* The number of an IP protocol such as esp; 0: the name is unknown. */
+unsigned ip_protocol_number(const char *name);
+/* Its name, or else its number. */
+const char *ip_protocol_text(unsigned number, struct err_text *ret);
+#define IP_PROTOCOL_TEXT(number) ip_protocol_text(number, &(struct err_text){0})
+/* Appends "igmp 2, ipip 4, …". */
+void ip_protocol_names_text(struct buf *ret);
+/* The member of a rule that allows this protocol: "tcp", "udp" or "icmp"; NULL: `protocol`. */
+const char *ip_protocol_member(unsigned number);
+/* An IPv6 extension header that no rule can match, because the kernel skips it. */
+bool ip_protocol_is_extension(unsigned number);
+
 /* The member tcp or udp of a rule or forward. */
 bool field_is_protocol(const struct field *f);
+/* The member `protocol` of a rule. */
+bool field_is_ip_protocol(const struct field *f);
 /* An address of a port, which may be written with the prefix length of its subnet. */
 bool field_is_guest_address(const struct field *f);
 

@@ -4,6 +4,7 @@
  * type of a single value accepts stands in schema_scalar.c. Every function takes a raw value and
  * returns the normal one, or NULL after it has told what is wrong with it. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/addr.h"
@@ -13,6 +14,7 @@
 #include "schema/address_range.h"
 #include "schema/annotation.h"
 #include "schema/fields.h"
+#include "schema/respell.h"
 #include "schema/schema_walk.h"
 
 /* A mesh may list each of its nodes (NODES_MAX of object.h); nothing else comes near. */
@@ -112,7 +114,8 @@ static struct value *check_struct(struct check *c, const struct field *f, const 
     struct value *map = v->type == VALUE_MAP    ? entry_in_lower_case(f, v)
                         : v->type == VALUE_TEXT ? entry_from_text(f, v->s)
                                                 : NULL;
-    bool has_protocol = value_get(map, "tcp") || value_get(map, "udp") || value_get(map, "icmp");
+    bool has_protocol = value_get(map, "tcp") || value_get(map, "udp") || value_get(map, "icmp") ||
+                        value_get(map, "protocol");
     struct value *out = v->type == VALUE_MAP || has_protocol ? check_members(c, f, map)
                                                              : check_wrong_type(c, f, v);
     value_free(map);
@@ -201,9 +204,17 @@ static struct value *check_items(struct check *c, const struct field *f, const s
     return list;
 }
 
+static int number_cmp(const void *a, const void *b)
+{
+    const struct value *const *x = a, *const *y = b;
+    return ((*x)->i > (*y)->i) - ((*x)->i < (*y)->i);
+}
+
 static struct value *check_list(struct check *c, const struct field *f, const struct value *v)
 {
     struct value *list = check_items(c, f, v);
+    if (field_is_ip_protocol(f) && list->n > 1) /* so that the same protocols are the same value */
+        qsort(list->v, list->n, sizeof(struct value *), number_cmp);
     if (!(f->flags & FIELD_BARE_SINGLE) || list->n != 1)
         return list;
     struct value *one = value_clone(list->v[0]);
@@ -268,8 +279,11 @@ static const char *empty_list_advice(const struct check *c, const struct field *
 {
     if (f->type == F_PORTS)
         return "list the ports, or write any";
+    if (field_is_ip_protocol(f))
+        return "list the protocols, or omit the member";
     if (f->type == F_PEER)
-        return "list the peers, or write any or none";
+        return f->refs ? "list the peers, or write any or none"
+                       : "list the addresses, or omit the member";
     return c->kind->fields == firewall_fields && strcmp(f->name, "out") == 0
                ? "to allow nothing, write the rule {to: none}; to allow everything, unset out"
                : NULL;

@@ -92,6 +92,9 @@ void schema_element_text(const struct field *f, struct buf *ret)
         buf_add_str(ret,
             f->flags & FIELD_MAP ? "interface name, MAC address or PCI address" : words[f->type]);
         break;
+    case F_PEER:
+        buf_add_str(ret, f->refs ? words[f->type] : "address or subnet");
+        break;
     case F_STRUCT:
         struct_text(f, ret);
         break;
@@ -167,6 +170,10 @@ static void explain_field(const char *path, const struct field *f, struct buf *r
     if (field_is_protocol(f))
         service_names_text(&type);
     explain_line(ret, "services", buf_cstr(&type));
+    buf_clear(&type);
+    if (field_is_ip_protocol(f))
+        ip_protocol_names_text(&type);
+    explain_line(ret, "names", buf_cstr(&type));
     buf_done(&type);
     buf_done(&flags);
 }

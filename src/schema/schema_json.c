@@ -104,7 +104,8 @@ static struct value *number_of(const struct field *f)
     value_add(types, value_text("integer"));
     value_add(types, value_text("string"));
     value_set_text(v, "pattern",
-        field_is_protocol(f) ? "^[A-Za-z][A-Za-z0-9-]*$" : "^[0-9]+(\\.[0-9]+)? *[A-Za-zµμ/]+$");
+        field_is_protocol(f) || field_is_ip_protocol(f) ? "^[A-Za-z][A-Za-z0-9-]*$"
+                                                        : "^[0-9]+(\\.[0-9]+)? *[A-Za-zµμ/]+$");
     return v;
 }
 
@@ -172,6 +173,8 @@ static struct value *element_of(const struct field *f)
     case F_PORTS:
         return ports_of(f, true);
     case F_PEER:
+        if (!f->refs)
+            return pattern_of("^[0-9A-Fa-f]*[:.][0-9A-Fa-f:.]*(/[0-9.]+| *- *[0-9A-Fa-f:.]+)?$");
         return pattern_of(
             "^([0-9A-Fa-f:.]+(/[0-9.]+| *- *[0-9A-Fa-f:.]+)?|[A-Za-z][A-Za-z0-9._-]{0,62})$");
     case F_TARGET:

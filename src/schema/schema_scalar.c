@@ -126,6 +126,28 @@ static struct value *check_uint(struct check *c, const struct field *f, const st
     return value_int(i);
 }
 
+/* TCP and UDP are refused, because protocol=udp,53 would open every UDP port. */
+static struct value *check_ip_protocol(
+    struct check *c, const struct field *f, const struct value *v)
+{
+    int64_t i;
+    if (!value_to_int(v, &i) || i < 0 || i > UINT8_MAX)
+        return check_uint(c, f, v);
+    const char *member = ip_protocol_member((unsigned)i);
+    if (member)
+        return check_refuse(c, f, ERR_FIELD_RANGE,
+            what("%s cannot be %" PRId64 " (%s)", f->name, i, IP_PROTOCOL_TEXT((unsigned)i)),
+            "TCP, UDP and ICMP have their own members in a rule",
+            strcmp(member, "icmp") == 0
+                ? "write icmp, which allows ICMP and ICMPv6"
+                : what("write %s=PORT, or %s=any for all ports", member, member));
+    if (ip_protocol_is_extension((unsigned)i))
+        return check_refuse(c, f, ERR_FIELD_RANGE, what("%s cannot be %" PRId64, f->name, i),
+            "it is an IPv6 extension header, and rules match the protocol that follows it",
+            "name that protocol; to allow all protocols, give the rule only peers");
+    return value_int(i);
+}
+
 /* Labels and users are often numbers or words that YAML takes for something else. */
 static struct value *check_text(struct check *c, const struct field *f, const struct value *v)
 {
@@ -384,6 +406,10 @@ static struct value *check_peer(struct check *c, const struct field *f, const st
         return check_wrong_type(c, f, v);
     if (ip_parse(v->s, &p.ip) == 0)
         p.len = (uint8_t)ip_bits(&p.ip);
+    else if (!f->refs && name_valid(v->s))
+        return check_refuse(c, f, ERR_FIELD_TYPE, what("%s cannot be %s", f->name, SHOWN(v)),
+            "only addresses, ranges and subnets can be excepted, not names or keywords",
+            "write the addresses, or the subnets of the overlay");
     else if (prefix_parse(v->s, &p) < 0)
         return name_valid(v->s) ? check_ref(c, f, v) : check_wrong_type(c, f, v);
     struct prefix net = prefix_network(&p);
@@ -635,7 +661,9 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
         return check_annotation(c, f, v);
     struct value *bare = v->type == VALUE_TEXT && f->type != F_TEXT ? text_trim(v) : NULL;
     struct value *usual = respell(f, bare ? bare : v);
-    struct value *out = by_type[f->type](c, f, usual ? usual : bare ? bare : v);
+    const struct value *given = usual ? usual : bare ? bare : v;
+    struct value *out = field_is_ip_protocol(f) ? check_ip_protocol(c, f, given)
+                                                : by_type[f->type](c, f, given);
     value_free(usual);
     value_free(bare);
     return out;

@@ -68,6 +68,8 @@ static const char *quantity_spelling(const struct field *f, const char *s, struc
     if (field_is_protocol(f) && has_between(s, ":-"))
         return "; a forward has one outside port, and the guest's port follows the target, as in "
                "vm1:80";
+    if (field_is_ip_protocol(f))
+        return *number ? number : ", or a protocol name such as esp, gre or vrrp";
     if (field_is_protocol(f))
         return *number ? number : ", or a service name such as https";
     if (!quantity_parse(f, s, &(int64_t){0}, &reason) && reason)

@@ -353,6 +353,10 @@ static int text_refuse(const struct field *f, const char *text, struct err *e)
         buf_clear(&form);
         buf_printf(&form, "its protocol too: tcp=%s or udp=%s", text, text);
     }
+    if (f->fields && schema_field(f->fields, "protocol") && ip_protocol_number(text) != 0) {
+        buf_clear(&form);
+        buf_printf(&form, "protocol=%s", text);
+    }
     if (form.n == 0)
         buf_printf(
             &form, "%s=VALUE, separated by commas", f->flags & FIELD_PER_NODE ? "NODE" : "KEY");

@@ -180,6 +180,9 @@ ask() { # namespace, address, port
     wait_until ask_once "$@"
 }
 
+# Packets of other IP protocols; raw_packets.py describes its input.
+raw_packets() { /usr/bin/python3 -BS "$lab_source/tests/netns/raw_packets.py" 2>&1; }
+
 # "yes" as soon as a ping is answered, also if the route or the address is yet to come.
 pings() { # namespace, address, further options of ping
     wait_until quietly on "$1" ping -n -c 1 -i 0.3 -w 5 "${@:3}" "$2" && echo yes || echo no

@@ -6,7 +6,8 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/yield.h"
-#include "intent/kinds/firewall.h"
+#include "intent/kinds/firewall_except.h"
+#include "intent/kinds/firewall_table.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/words.h"
 
@@ -14,28 +15,21 @@ enum { OPEN_IPV4 = 1, OPEN_IPV6 = 2, OPEN_BOTH = OPEN_IPV4 | OPEN_IPV6 };
 
 /* --- which IP families are unfiltered --- */
 
-struct prefixes {
-    struct prefix *v;
-    size_t n, cap;
-};
+/* Validation refuses a firewall with more prefixes. */
+enum { PREFIXES_MAX = 2 * FIREWALLS_LISTED_MAX * 2 * FIREWALL_MATCHES_MAX };
 
 static void add_peers(
-    const struct intent *in, const struct firewall_rule *rule, struct prefixes *to)
+    const struct intent *in, const struct firewall_rule *rule, struct firewall_prefixes *to)
 {
+    struct firewall_prefixes except = firewall_exceptions_of(rule);
     struct firewall_peer peer;
     for (size_t i = 0; firewall_each_peer(in, rule, &i, &peer);) {
         if (peer.type == PEER_PREFIX)
-            VEC_PUSH(to, prefix_network(&peer.prefix));
+            firewall_subtract(&peer.prefix, &except, PREFIXES_MAX, to);
         for (uint8_t family = 4; peer.type == PEER_ANY && family <= 6; family += 2)
-            VEC_PUSH(to, ((struct prefix){{family}, 0}));
+            firewall_subtract(&(struct prefix){{family}, 0}, &except, PREFIXES_MAX, to);
     }
-}
-
-static int outermost_first(const void *a, const void *b)
-{
-    const struct prefix *x = a, *y = b;
-    int r = ip_cmp(&x->ip, &y->ip);
-    return r != 0 ? r : x->len - y->len;
+    free(except.v);
 }
 
 /* Whether the prefixes are the two halves of one, the lower first. */
@@ -47,12 +41,12 @@ static bool are_halves(const struct prefix *x, const struct prefix *y)
 
 /* The families of which the prefixes cover every address, as 0.0.0.0/1 and 128.0.0.0/1 do together.
  * Frees the list. */
-static unsigned families_covered(struct prefixes *p)
+static unsigned families_covered(struct firewall_prefixes *p)
 {
     unsigned families = 0;
     size_t n = 0; /* the merged ones, at the front of the list */
     if (p->n > 0)
-        qsort(p->v, p->n, sizeof(*p->v), outermost_first);
+        qsort(p->v, p->n, sizeof(*p->v), firewall_outermost_first);
     for (size_t i = 0; i < p->n; i++) {
         if (n > 0 && prefix_contains(&p->v[n - 1], &p->v[i].ip))
             continue;
@@ -76,7 +70,7 @@ static unsigned open_by_rules(const struct intent *in, const struct object *cons
     size_t n, enum firewall_direction d)
 {
     struct firewall_rule rule;
-    struct prefixes tcp = {0}, udp = {0};
+    struct firewall_prefixes tcp = {0}, udp = {0};
     for (size_t k = 0; k < n; k++)
         for (size_t i = 0; firewall_each_rule(firewalls[k], d, &i, &rule);) {
             if (rule.any_protocol || has_all_ports(rule.tcp))
@@ -122,7 +116,8 @@ static const struct {
 struct comparison {
     const struct intent *before, *after;
     struct words opened[SORTS];
-    struct map compared; /* IDs of ports */
+    unsigned families[SORTS]; /* that rules open */
+    struct map compared;      /* IDs of ports */
 };
 
 /* `was` is NULL for a new firewall. */
@@ -131,8 +126,11 @@ static void compare_rules(struct comparison *x, const struct object *was, const 
     for (enum firewall_direction d = FIREWALL_IN; d <= FIREWALL_OUT; d++) {
         const char *field = firewall_direction_field(d);
         unsigned old = open_by_rules(x->before, &was, was != NULL, d);
-        if (open_by_rules(x->after, &is, 1, d) & ~old)
-            words_add(&x->opened[d == FIREWALL_IN ? RULE_IN : RULE_OUT], TITLE_OF(is));
+        unsigned opened = open_by_rules(x->after, &is, 1, d) & ~old;
+        enum sort sort = d == FIREWALL_IN ? RULE_IN : RULE_OUT;
+        x->families[sort] |= opened;
+        if (opened)
+            words_add(&x->opened[sort], TITLE_OF(is));
         else if (d == FIREWALL_OUT && was && old != OPEN_BOTH && value_get(was->spec, field) &&
                  !value_get(is->spec, field))
             words_add(&x->opened[NO_OUT], TITLE_OF(is));
@@ -187,6 +185,7 @@ static const struct object *predecessor(const struct comparison *x, const struct
 
 void draft_firewalls_warn(const struct agent *a, struct draft *d)
 {
+    static const char *const only[] = {"", " over IPv4", " over IPv6", ""};
     struct comparison x = {.before = a->intent, .after = d->after};
     for (const struct op *op = d->change->ops; op < d->change->ops + d->change->ops_n; op++) {
         const struct object *is = op->object;
@@ -208,7 +207,7 @@ void draft_firewalls_warn(const struct agent *a, struct draft *d)
             continue;
         struct err *w = errs_add(&d->warnings);
         err_set(w, ERR_CONFIRM_NEEDED, what("%s %s", texts[s].what, words_text(&x.opened[s])),
-            texts[s].why, fix("%s", texts[s].fix));
+            why("%s%s", texts[s].why, only[x.families[s]]), fix("%s", texts[s].fix));
         err_detail(w, DETAIL_ADVISORY);
     }
 }

@@ -23,6 +23,7 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/kinds/router_exit.h"
+#include "schema/respell.h"
 
 enum { GUEST_PORTS_MAX = 64, PLANS_MAX = 2 };
 
@@ -203,7 +204,8 @@ static void plan(struct trace *t, struct trace_question *q)
     t->is_outdated = false;
     value_set(t->result, "from", end_value(&q->from));
     value_set(t->result, "to", end_value(&q->to));
-    value_set_text(t->result, "protocol", trace_protocol_name(q->protocol));
+    value_set_text(
+        t->result, "protocol", trace_is_ping(q) ? "icmp" : IP_PROTOCOL_TEXT(q->protocol));
     if (q->port)
         value_set_int(t->result, "port", q->port);
     value_set_int(t->result, "family", q->family);

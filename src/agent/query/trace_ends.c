@@ -17,7 +17,35 @@
 
 const char *trace_protocol_name(uint8_t protocol)
 {
-    return protocol == TRACE_TCP ? "tcp" : protocol == TRACE_UDP ? "udp" : "icmp";
+    return ip_protocol_member(protocol);
+}
+
+bool trace_is_ping(const struct trace_question *q)
+{
+    return q->protocol == TRACE_ICMP || q->protocol == TRACE_ICMP6;
+}
+
+/* esp, esp6, protocol/50 or protocol6/esp. false: the text is none of these. */
+static bool protocol_read(const char *text, struct trace_question *q)
+{
+    char name[16];
+    struct uint_range number = {0};
+    size_t n = strcspn(text, "/");
+    bool has_family = n > 0 && (text[n - 1] == '4' || text[n - 1] == '6');
+    if (n >= sizeof(name))
+        return false;
+    snprintf(name, sizeof(name), "%.*s", (int)(n - has_family), text);
+    if (text[n] && (strcasecmp(name, "protocol") != 0))
+        return false;
+    const char *given = text[n] ? text + n + 1 : name;
+    if (!text[n] || strchr(given, '-') || schema_range_parse(given, 1, UINT8_MAX, &number) < 0)
+        number.first = ip_protocol_number(given);
+    unsigned protocol = (unsigned)number.first;
+    if (protocol == 0 || ip_protocol_member(protocol) || ip_protocol_is_extension(protocol))
+        return false;
+    q->protocol = (uint8_t)protocol;
+    q->family = has_family ? (uint8_t)(text[n - 1] - '0') : 0;
+    return true;
 }
 
 /* 443/tcp, tcp=443 and tcp/https as tcp/443, and https as 443. */
@@ -45,6 +73,8 @@ static int service_read(const char *given, struct trace_question *q, struct err 
         {"tcp", TRACE_TCP}, {"udp", TRACE_UDP}, {"icmp", TRACE_ICMP}, {"ping", TRACE_ICMP}};
     const char *rest = text;
     struct uint_range range;
+    if (protocol_read(text, q))
+        return 0;
     q->protocol = TRACE_TCP;
     for (size_t i = 0; i < ARRAY_LEN(names) && rest == text; i++) {
         if (strncasecmp(text, names[i].name, strlen(names[i].name)) != 0)
@@ -62,7 +92,8 @@ static int service_read(const char *given, struct trace_question *q, struct err 
         return 0;
     }
     err_set(e, ERR_USAGE, what("%s is not a protocol and port", given), NULL,
-        fix("write 443, tcp/443, udp/53 or ping; for IPv6, tcp6/443, udp6/53 or ping6"));
+        fix("write 443, tcp/443, udp/53, ping, esp or protocol/50; for IPv6, tcp6/443, udp6/53, "
+            "ping6 or esp6"));
     err_at(e, "/port");
     return -ERR_USAGE;
 }

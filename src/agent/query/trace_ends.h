@@ -28,8 +28,9 @@ int trace_question_read(const struct intent *in, const struct value *params,
 /* The name in an endpoint, without its node and address. */
 const char *trace_name_in(const char *text, struct err_text *ret);
 
-/* "tcp", "udp" or "icmp". */
+/* "tcp", "udp" or "icmp"; NULL for any other protocol. */
 const char *trace_protocol_name(uint8_t protocol);
+bool trace_is_ping(const struct trace_question *q);
 /* NULL: the intent has no object with this hexadecimal ID, or `id` is NULL. */
 const struct object *trace_object(const struct intent *in, const char *id);
 /* The port of a switch or overlay that has this address as its own; NULL: none. */

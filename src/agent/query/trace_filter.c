@@ -103,8 +103,11 @@ static struct value *rule_for(const struct walk *w, enum firewall_direction d)
 {
     const struct ip *peer = d == FIREWALL_OUT ? &w->dst : &w->src;
     struct value *rule = value_map();
-    value_set(rule, trace_protocol_name(w->q->protocol),
-        w->port ? list_of(value_int(w->port)) : value_bool(true));
+    if (w->port || trace_is_ping(w->q))
+        value_set(rule, trace_protocol_name(w->q->protocol),
+            w->port ? list_of(value_int(w->port)) : value_bool(true));
+    else
+        value_set(rule, "protocol", list_of(value_int(w->q->protocol)));
     if (peer->family)
         value_set(rule, firewall_peers_field(d), list_of(value_text(IP_OF(peer))));
     return rule;
@@ -157,11 +160,15 @@ static void note_rule(
 static bool rule_has_service(const struct walk *w, const struct firewall_rule *rule)
 {
     struct uint_range range;
+    uint8_t protocol;
     const struct value *ports = w->q->protocol == TRACE_TCP ? rule->tcp : rule->udp;
     for (size_t i = 0; w->port && ports && firewall_each_range(ports, &i, &range);)
         if (w->port >= range.first && w->port <= range.last)
             return true;
-    return rule->any_protocol || (!w->port && rule->icmp);
+    for (size_t i = 0; firewall_each_protocol(rule, &i, &protocol);)
+        if (protocol == w->q->protocol)
+            return true;
+    return rule->any_protocol || (trace_is_ping(w->q) && rule->icmp);
 }
 
 static bool depends_on_peer(
@@ -209,9 +216,12 @@ void walk_firewall(struct walk *w, bool out)
     if (v.kind == FIREWALL_RULE)
         note_rule(step, &v, d);
     else if (v.kind == FIREWALL_BUILT_IN)
-        value_set_text(step, "note", "DHCP, and DNS to the gateway, always pass");
+        value_set_text(step, "note",
+            w->port ? "DHCP, and DNS to the gateway, always pass" : "IGMP always passes");
     else if (v.kind == FIREWALL_OUT_UNSET)
         value_set_text(step, "note", "no outbound rules, so everything may go out");
+    else if (!firewall_sees_protocol(w->q->protocol, w->q->family))
+        step_doubt(step, "the protocol inside AH, which is the one that rules match over IPv6");
     else if (!(out ? w->dst : w->src).family && depends_on_peer(w, &l, d))
         step_doubt(step, other->port && !other->ip.family
                              ? "rules for certain addresses, because the other port lists none; "

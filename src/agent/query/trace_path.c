@@ -6,6 +6,7 @@
 #include "intent/kinds/router.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
+#include "schema/respell.h"
 
 enum { DNS_PORT = 53, DHCP_SERVER_PORT = 67, VLAN_NATIVE = 1 };
 
@@ -62,8 +63,10 @@ void step_doubt(struct value *step, const char *unchecked)
 
 const char *walk_service(const struct walk *w, struct err_text *ret)
 {
-    if (w->q->protocol != TRACE_TCP && w->q->protocol != TRACE_UDP)
+    if (trace_is_ping(w->q))
         return err_text_format(ret, "ping");
+    if (w->q->protocol != TRACE_TCP && w->q->protocol != TRACE_UDP)
+        return err_text_format(ret, "protocol %s", IP_PROTOCOL_TEXT(w->q->protocol));
     return err_text_format(ret, "%s port %u", w->q->protocol == TRACE_TCP ? "TCP" : "UDP", w->port);
 }
 
@@ -253,7 +256,7 @@ static void walk_gateway(struct walk *w, const char *node, const struct object *
     bool is_served = w->port == DNS_PORT ||
                      (w->port == DHCP_SERVER_PORT && w->q->protocol == TRACE_UDP);
     w->has_arrived = true;
-    if (w->port && (!source || !is_served))
+    if (!trace_is_ping(w->q) && (!source || !is_served))
         step_drop(step, what("the gateway does not accept %s", walk_service(w, &service)),
             source ? why("it answers only ping, DHCP and DNS; guests cannot reach services of the "
                          "host")

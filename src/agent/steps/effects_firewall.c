@@ -11,6 +11,7 @@
 #include "base/yield.h"
 #include "intent/kinds/firewall.h"
 #include "intent/words.h"
+#include "schema/respell.h"
 
 enum { RULE_STEPS_MAX = 32 }; /* of one firewall and direction; one more step counts the rest */
 
@@ -146,6 +147,8 @@ struct listing {
     const struct map *other; /* NULL, or the permissions that are left out */
     const char *subjects;
     size_t steps;
+    const struct value *except; /* of the current rule */
+    uint64_t except_hash;
 };
 
 /* A name in an old rule is given as it is after the change, so that a rename changes no rule. */
@@ -167,10 +170,11 @@ static const char *peer_text(const struct listing *l, const char *peer, struct e
     return peer;
 }
 
-/* A permission is one service of one peer. Returns whether it is to be listed. */
+/* A permission is one service of one peer with its exceptions. Returns whether it is to be listed.
+ */
 static bool take(struct listing *l, const char *protocol, const char *ports, const char *peer)
 {
-    const char *key = what("%s %s %s", protocol, ports, peer);
+    const char *key = what("%s %s %s %" PRIx64, protocol, ports, peer, l->except_hash);
     if (l->collects)
         map_set_str(l->collects, key, l);
     return !l->collects && !(l->other && map_get_str(l->other, key));
@@ -201,11 +205,18 @@ static void add_ports(struct listing *l, const char *protocol, const struct valu
 static void services_of(
     struct listing *l, const struct firewall_rule *rule, const char *peer, struct buf *ret)
 {
+    struct words others = {0};
+    uint8_t number;
     buf_clear(ret);
     add_ports(l, "TCP", rule->tcp, peer, ret);
     add_ports(l, "UDP", rule->udp, peer, ret);
     if (rule->icmp && take(l, "ICMP", "", peer))
         add_service(ret, "ICMP");
+    for (size_t i = 0; firewall_each_protocol(rule, &i, &number);)
+        if (take(l, "protocol", IP_PROTOCOL_TEXT(number), peer))
+            words_add(&others, IP_PROTOCOL_TEXT(number));
+    if (others.n > 0)
+        add_service(ret, what("protocol %s", words_text(&others)));
     if (rule->any_protocol && take(l, "all", "", peer))
         add_service(ret, "all traffic");
 }
@@ -215,12 +226,17 @@ static void say_rule(struct listing *l, const char *services, struct words *peer
 {
     bool inbound = l->direction == FIREWALL_IN;
     if (peers->n > 0 && l->steps++ < RULE_STEPS_MAX) {
-        const char *list = words_text(peers);
+        struct words except = {0};
+        for (size_t i = 0; l->except && i < l->except->n; i++)
+            words_add(&except, peer_text(l, l->except->v[i]->s, &(struct err_text){0}));
+        char *list = mem_printf("%s%s%s", words_text(peers), except.n ? " except " : "",
+            except.n ? words_text(&except) : "");
         char *text = mem_printf("%s %s from %s to %s",
             l->is_old ? "Remove the rule that allows" : "Allow", services,
             inbound ? list : l->subjects, inbound ? l->subjects : list);
         effects_say(l->x, l->firewall, text);
         free(text);
+        free(list);
     }
     *peers = (struct words){0};
 }
@@ -231,6 +247,10 @@ static void list_rule(struct listing *l, const struct firewall_rule *rule)
     struct buf services = BUF_INIT, last = BUF_INIT;
     struct words peers = {0};
     size_t n = !rule->peers ? 1 : value_is(rule->peers, VALUE_LIST) ? rule->peers->n : 0;
+    l->except = rule->except;
+    l->except_hash = 0;
+    for (size_t i = 0; rule->except && i < rule->except->n; i++) /* in any order */
+        l->except_hash += map_hash(0, rule->except->v[i]->s, rule->except->v[i]->s_n);
     for (size_t i = 0; i < n; i++) {
         const struct value *v = rule->peers ? rule->peers->v[i] : NULL;
         struct err_text text;

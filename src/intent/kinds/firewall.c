@@ -5,6 +5,9 @@
 #include <string.h>
 
 #include "intent/kinds/guest_port.h"
+#include "schema/respell.h"
+
+enum { AH = 51 };
 
 const char *firewall_direction_field(enum firewall_direction d)
 {
@@ -16,7 +19,17 @@ const char *firewall_peers_field(enum firewall_direction d)
     return d == FIREWALL_IN ? "from" : "to";
 }
 
-/* A member that this version does not know may narrow the rule, so such a rule allows nothing. */
+static bool is_prefix_list(const struct value *list)
+{
+    struct prefix p;
+    for (size_t i = 0; list->type == VALUE_LIST && i < list->n; i++)
+        if (!value_is(list->v[i], VALUE_TEXT) || prefix_parse(list->v[i]->s, &p) < 0)
+            return false;
+    return list->type == VALUE_LIST;
+}
+
+/* A member or an exception that this version does not know may narrow the rule, so such a rule
+ * allows nothing. */
 static bool rule_parse(const struct value *row, enum firewall_direction d, struct firewall_rule *r)
 {
     if (!value_is(row, VALUE_MAP))
@@ -25,10 +38,13 @@ static bool rule_parse(const struct value *row, enum firewall_direction d, struc
     r->tcp = value_get(row, "tcp");
     r->udp = value_get(row, "udp");
     r->icmp = value_get_bool(row, "icmp", false);
-    r->any_protocol = !r->tcp && !r->udp && !icmp;
+    r->protocols = value_get(row, "protocol");
+    r->any_protocol = !r->tcp && !r->udp && !icmp && !r->protocols;
     r->peers = value_get(row, firewall_peers_field(d));
-    int known = (r->tcp != NULL) + (r->udp != NULL) + (icmp != NULL) + (r->peers != NULL);
-    return (size_t)known + (value_get(row, "comment") != NULL) == row->n;
+    r->except = value_get(row, "except");
+    int known = (r->tcp != NULL) + (r->udp != NULL) + (icmp != NULL) + (r->protocols != NULL) +
+                (r->peers != NULL) + (r->except != NULL) + (value_get(row, "comment") != NULL);
+    return (size_t)known == row->n && (!r->except || is_prefix_list(r->except));
 }
 
 bool firewall_each_rule(const struct object *firewall, enum firewall_direction d, size_t *cursor,
@@ -48,6 +64,23 @@ bool firewall_each_rule(const struct object *firewall, enum firewall_direction d
 bool firewall_each_range(const struct value *ports, size_t *cursor, struct uint_range *ret)
 {
     return schema_ports_each(ports, cursor, ret);
+}
+
+bool firewall_each_protocol(const struct firewall_rule *rule, size_t *cursor, uint8_t *ret)
+{
+    while (value_is(rule->protocols, VALUE_LIST) && *cursor < rule->protocols->n) {
+        const struct value *v = rule->protocols->v[(*cursor)++];
+        if (value_is(v, VALUE_INT) && v->i > 0 && v->i <= UINT8_MAX) {
+            *ret = (uint8_t)v->i;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool firewall_sees_protocol(uint8_t protocol, uint8_t family)
+{
+    return protocol != AH || family != 6;
 }
 
 static bool peer_parse(const struct intent *in, const char *text, struct firewall_peer *ret)
@@ -94,21 +127,34 @@ static void ports_text(const char *protocol, const struct value *ports, size_t s
     }
 }
 
+static void addresses_text(const char *member, const struct value *list, struct buf *b)
+{
+    if (list)
+        buf_printf(b, " %s", member);
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (value_is(list->v[i], VALUE_TEXT))
+            buf_printf(b, "%s%s", i ? "," : " ", list->v[i]->s);
+}
+
 void firewall_rule_text(
     const struct firewall_rule *rule, enum firewall_direction d, struct buf *ret)
 {
     size_t start = ret->n;
+    uint8_t protocol;
     ports_text("tcp", rule->tcp, start, ret);
     ports_text("udp", rule->udp, start, ret);
     if (rule->icmp)
         buf_add_str(ret, ret->n > start ? " icmp" : "icmp");
+    for (size_t i = 0, n = 0; firewall_each_protocol(rule, &i, &protocol); n++)
+        buf_printf(ret, "%s%s",
+            n                ? ","
+            : ret->n > start ? " protocol "
+                             : "protocol ",
+            IP_PROTOCOL_TEXT(protocol));
     if (ret->n == start)
         buf_add_str(ret, rule->any_protocol ? "all" : "nothing");
-    if (rule->peers)
-        buf_printf(ret, " %s", firewall_peers_field(d));
-    for (size_t i = 0; value_is(rule->peers, VALUE_LIST) && i < rule->peers->n; i++)
-        if (value_is(rule->peers->v[i], VALUE_TEXT))
-            buf_printf(ret, "%s%s", i ? "," : " ", rule->peers->v[i]->s);
+    addresses_text(firewall_peers_field(d), rule->peers, ret);
+    addresses_text("except", rule->except, ret);
 }
 
 bool firewalls_include(const struct port_firewalls *l, const struct object *firewall)

@@ -22,8 +22,10 @@ struct firewall_rule {
     size_t index;                  /* in the field `in` or `out` */
     const struct value *tcp, *udp; /* destination ports (firewall_each_range); NULL: not allowed */
     bool icmp;                     /* ICMP and ICMPv6 */
-    bool any_protocol;             /* it has none of these three */
+    const struct value *protocols; /* others, for firewall_each_protocol; NULL: none */
+    bool any_protocol;             /* it has none of these four */
     const struct value *peers;     /* for firewall_each_peer; NULL: any */
+    const struct value *except;    /* a list of prefixes that are no peers; NULL: none */
 };
 
 /* for (size_t i = 0; firewall_each_rule(firewall, FIREWALL_IN, &i, &rule);) */
@@ -32,6 +34,11 @@ bool firewall_each_rule(const struct object *firewall, enum firewall_direction d
 /* for (size_t i = 0; firewall_each_range(rule.tcp, &i, &range);), ascending. */
 bool firewall_each_range(const struct value *ports, size_t *cursor, struct uint_range *ret);
 
+/* for (size_t i = 0; firewall_each_protocol(&rule, &i, &number);) */
+bool firewall_each_protocol(const struct firewall_rule *rule, size_t *cursor, uint8_t *ret);
+/* Whether `protocol` can match it. In IPv6, AH is an extension header, which conntrack skips. */
+bool firewall_sees_protocol(uint8_t protocol, uint8_t family);
+
 struct firewall_peer {
     enum { PEER_ANY, PEER_PREFIX, PEER_OVERLAY, PEER_FIREWALL } type;
     struct prefix prefix;        /* PEER_PREFIX */
@@ -39,10 +46,11 @@ struct firewall_peer {
 };
 
 /* for (size_t i = 0; firewall_each_peer(in, &rule, &i, &peer);). A rule without peers yields
- * PEER_ANY once. "none" and unknown names yield nothing. */
+ * PEER_ANY once. "none" and unknown names yield nothing. The caller subtracts `except`
+ * (firewall_except.h). */
 bool firewall_each_peer(const struct intent *in, const struct firewall_rule *rule, size_t *cursor,
     struct firewall_peer *ret);
-/* Appends "tcp 22,80 from web". */
+/* Appends "tcp 22,80 protocol esp from web except 10.1.0.5/32". */
 void firewall_rule_text(
     const struct firewall_rule *rule, enum firewall_direction d, struct buf *ret);
 

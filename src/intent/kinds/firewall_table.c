@@ -10,6 +10,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "intent/kinds/firewall_except.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 
@@ -65,6 +66,7 @@ static void add_services(
     struct firewall_table *t, const struct firewall_rule *rule, struct firewall_match peer)
 {
     struct uint_range ports;
+    uint8_t protocol;
     peer.rule = rule->index;
     if (rule->any_protocol)
         add(t, peer, 0, NULL);
@@ -76,31 +78,51 @@ static void add_services(
         add(t, peer, ICMP, NULL);
     if (rule->icmp && peer.prefix.ip.family != 4)
         add(t, peer, ICMPV6, NULL);
+    for (size_t i = 0; t->n < FIREWALL_MATCHES_MAX && firewall_each_protocol(rule, &i, &protocol);)
+        add(t, peer, protocol, NULL);
 }
 
-static void add_overlay(
-    struct firewall_table *t, const struct firewall_rule *rule, const struct object *overlay)
+/* Appends what the exceptions leave of a peer's addresses, until `to` has `max` prefixes. */
+static void prefixes_of(const struct firewall_peer *peer, const struct firewall_prefixes *except,
+    size_t max, struct firewall_prefixes *to)
 {
-    struct prefix subnet;
-    for (uint8_t family = 4; family <= 6; family += 2)
-        if (overlay_subnet(overlay, family, &subnet))
-            add_services(
-                t, rule, (struct firewall_match){MATCH_OVERLAY, .prefix = prefix_network(&subnet)});
+    if (peer->type == PEER_PREFIX)
+        firewall_subtract(&peer->prefix, except, max, to);
+    for (uint8_t family = 4; family <= 6; family += 2) {
+        struct prefix p = {{family}, 0};
+        if (peer->type == PEER_ANY ||
+            (peer->type == PEER_OVERLAY && overlay_subnet(peer->object, family, &p))) {
+            p = prefix_network(&p);
+            firewall_subtract(&p, except, max, to);
+        }
+    }
 }
 
-static void add_peer(const struct intent *in, const struct firewall_rule *rule,
-    const struct firewall_peer *peer, const struct firewall_network *network,
-    struct firewall_table *t)
+static bool belongs_to_table(const struct intent *in, const struct firewall_peer *peer,
+    const struct firewall_network *network)
 {
-    if (peer->type == PEER_ANY && !network)
+    if (!network || !peer->object)
+        return !network && !peer->object;
+    return peer->type == PEER_FIREWALL ||
+           (network->overlay && firewall_network_of_overlay(in, peer->object).key == network->key);
+}
+
+/* A firewall's ports are also recognised by their MAC addresses, from which nothing can be
+ * subtracted. Beside exceptions they match nothing; validation refuses such a rule. */
+static void add_peer(struct firewall_table *t, const struct firewall_rule *rule,
+    const struct firewall_peer *peer, const struct firewall_prefixes *except)
+{
+    enum match_type type = peer->type == PEER_OVERLAY ? MATCH_OVERLAY : MATCH_PREFIX;
+    struct firewall_prefixes left = {0};
+    if (peer->type == PEER_ANY && !rule->except)
         add_services(t, rule, (struct firewall_match){MATCH_ANY});
-    else if (peer->type == PEER_PREFIX && !network)
-        add_services(t, rule, (struct firewall_match){MATCH_PREFIX, .prefix = peer->prefix});
-    else if (peer->type == PEER_FIREWALL && network)
+    else if (peer->type == PEER_FIREWALL && !rule->except)
         add_services(t, rule, (struct firewall_match){MATCH_MEMBERS, peer->object});
-    else if (peer->type == PEER_OVERLAY && network && network->overlay &&
-             firewall_network_of_overlay(in, peer->object).key == network->key)
-        add_overlay(t, rule, peer->object);
+    else
+        prefixes_of(peer, except, FIREWALL_MATCHES_MAX - t->n, &left);
+    for (size_t i = 0; i < left.n; i++)
+        add_services(t, rule, (struct firewall_match){type, .prefix = left.v[i]});
+    free(left.v);
 }
 
 /* --- matches to layers ------------------------------------------------------------------------ */
@@ -177,9 +199,13 @@ struct firewall_table firewall_table_of(const struct intent *in, const struct ob
     struct firewall_table t = {0};
     struct firewall_rule rule;
     struct firewall_peer peer;
-    for (size_t i = 0; firewall_each_rule(firewall, d, &i, &rule);)
+    for (size_t i = 0; firewall_each_rule(firewall, d, &i, &rule);) {
+        struct firewall_prefixes except = firewall_exceptions_of(&rule);
         for (size_t k = 0; t.n < FIREWALL_MATCHES_MAX && firewall_each_peer(in, &rule, &k, &peer);)
-            add_peer(in, &rule, &peer, network, &t);
+            if (belongs_to_table(in, &peer, network))
+                add_peer(&t, &rule, &peer, &except);
+        free(except.v);
+    }
     if (t.n < 2)
         return t;
     qsort(t.v, t.n, sizeof(*t.v), match_cmp);
@@ -195,11 +221,24 @@ static size_t services_of(const struct firewall_rule *rule)
 {
     struct uint_range ports;
     size_t n = rule->any_protocol ? 1 : rule->icmp ? 2 : 0;
+    for (size_t i = 0; firewall_each_protocol(rule, &i, &(uint8_t){0});)
+        n++;
     for (size_t i = 0; firewall_each_range(rule->tcp, &i, &ports);)
         n++;
     for (size_t i = 0; firewall_each_range(rule->udp, &i, &ports);)
         n++;
     return n;
+}
+
+/* The prefixes that a peer needs. The count ends above the limit. */
+static size_t places_of(const struct firewall_peer *peer, const struct firewall_prefixes *except)
+{
+    struct firewall_prefixes left = {0};
+    if (except->n == 0)
+        return peer->type == PEER_OVERLAY ? 2 : 1;
+    prefixes_of(peer, except, FIREWALL_MATCHES_MAX + 1, &left);
+    free(left.v);
+    return left.n;
 }
 
 void firewall_table_size(const struct intent *in, const struct object *firewall,
@@ -208,17 +247,24 @@ void firewall_table_size(const struct intent *in, const struct object *firewall,
     struct map named = MAP_INIT;
     struct firewall_rule rule;
     struct firewall_peer peer;
+    size_t split = 0; /* rules whose parts of subnets can nest in those of other rules */
     *ret_matches = 0;
     for (size_t i = 0; firewall_each_rule(firewall, d, &i, &rule);) {
+        struct firewall_prefixes except = firewall_exceptions_of(&rule);
         size_t services = services_of(&rule);
-        for (size_t k = 0; firewall_each_peer(in, &rule, &k, &peer);) {
-            *ret_matches += peer.type == PEER_OVERLAY ? 2 * services : services;
+        bool names_overlay = false;
+        for (size_t k = 0; services > 0 && *ret_matches <= FIREWALL_MATCHES_MAX &&
+                           firewall_each_peer(in, &rule, &k, &peer);) {
+            *ret_matches += places_of(&peer, &except) * services;
+            names_overlay |= peer.type == PEER_OVERLAY;
             if (peer.type == PEER_FIREWALL)
                 map_set(&named, peer.object->id.b, ID_BYTES, &named);
         }
+        split += names_overlay && except.n > 0;
+        free(except.v);
     }
     struct firewall_table t = firewall_table_of(in, firewall, d, NULL);
-    *ret_layers = 1 + named.n; /* all overlays share one */
+    *ret_layers = 1 + split + named.n; /* all whole overlays share one */
     for (size_t i = 0; i < t.n; i++)
         *ret_layers += i == 0 || !firewall_same_layer(&t.v[i - 1], &t.v[i]);
     free(t.v);

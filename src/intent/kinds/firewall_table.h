@@ -8,7 +8,7 @@
 #include "intent/kinds/firewall.h"
 
 enum {
-    FIREWALL_MATCHES_MAX = 16384, /* in each direction: port ranges times peers, over all rules */
+    FIREWALL_MATCHES_MAX = 16384, /* in each direction: services times prefixes, over all rules */
     FIREWALL_LAYERS_MAX = 64,     /* in each direction */
 };
 
@@ -47,7 +47,8 @@ struct firewall_table firewall_table_of(const struct intent *in, const struct ob
     enum firewall_direction d, const struct firewall_network *network);
 bool firewall_same_layer(const struct firewall_match *a, const struct firewall_match *b);
 
-/* The most matches and layers that the rules of one direction can need in any network. */
+/* The most matches and layers that the rules of one direction can need in any network. The
+ * count ends soon after FIREWALL_MATCHES_MAX. */
 void firewall_table_size(const struct intent *in, const struct object *firewall,
     enum firewall_direction d, size_t *ret_matches, size_t *ret_layers);
 

@@ -91,8 +91,13 @@ static bool matches(const struct question *q, const struct firewall_match *m)
     const struct firewall_packet *p = q->packet;
     if ((m->protocol != 0 && m->protocol != p->protocol) || p->port < m->first || p->port > m->last)
         return false;
+    if (m->protocol != 0 && !firewall_sees_protocol(p->protocol, p->dst.family))
+        return false;
     if (m->type == MATCH_MEMBERS)
         return is_member(q, m->members);
+    /* An unknown peer is given as 0.0.0.0 or ::, and may be one of a rule's exceptions. */
+    if (m->prefix.len > 0 && ip_cmp(q->peer, &(struct ip){q->peer->family}) == 0)
+        return false;
     return m->type == MATCH_ANY || prefix_contains(&m->prefix, q->peer);
 }
 

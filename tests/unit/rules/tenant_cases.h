@@ -62,6 +62,10 @@ static const struct rules_case rules_tenant_cases[] = {
     {"firewall-rules", NULL, "firewall db in=4097*tcp=#", .says = {{"limit", "/docs/0/spec/in"}}},
     {"firewall-size", NULL, "firewall db in=4096*tcp=#,5000,5002,5004,5006", .says = {{"limit", "/docs/0/spec/in"}}},
     {"firewall-size", NULL, "firewall db in=64*from=::/#", .says = {{"limit", "/docs/0/spec/in"}}},
+    {"firewall-size", NULL, "firewall db in=200*tcp=#,except=fd00::1", .says = {{"limit", "/docs/0/spec/in"}}},
+    {"firewall-except", T_WEB, "firewall db in=from=web,except=10.1.0.7;from=web,db,except=10.1.0.7", .says = {
+        {"field-conflict", "/docs/0/spec/in/1/except"}}},
+    {"firewall-rules", NULL, "firewall db in=icmp=false,protocol=esp"},
     {"firewall-size", NULL, "firewall db in=63*from=::/#"},
     {"firewall-count", T_LAN "firewall a\nfirewall b\nfirewall c\nfirewall d\nfirewall e\nfirewall f\nfirewall g\n"
                        "firewall h\nfirewall i", "set port tap1 firewall=a,b,c,d,e,f,g,h,i", .says = {

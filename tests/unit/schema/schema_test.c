@@ -34,7 +34,7 @@ static void row_is_sound(const struct kind_info *k, const struct field *f)
     assert_true(utf8_printable(f->help, strlen(f->help)));
     assert_int_not_equal(f->help[strlen(f->help) - 1], '.');
     assert_true(f->refs || (f->type == F_ENUM) == (f->of != NULL));
-    assert_int_equal(f->type == F_REF || f->type == F_PEER, f->refs != 0);
+    assert_int_equal(f->type == F_REF || (f->type == F_PEER && f->of), f->refs != 0);
     assert_int_equal(f->type == F_STRUCT, f->fields != NULL);
     assert_true(f->range.min <= f->range.max);
     if (f->type == F_UINT || f->type == F_VNI || f->type == F_RANGE || f->type == F_VLANS)

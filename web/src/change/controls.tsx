@@ -79,9 +79,13 @@ function store({ scope, field, path }: FieldProps, text: string) {
   return value;
 }
 
+const isProtocol = ({ type, name }: Field) => type === "integer" && name === "protocol";
+
 function placeholderOf({ scope, field, path }: FieldProps) {
   // In a blank rule, no peer does not mean any.
   if (field.type === "peer" && valueAt(scope.doc, path) === "") return "address or name";
+  if (field.type === "peer" && !field.refers) return "e.g. 10.0.0.0/8";
+  if (isProtocol(field)) return "e.g. esp, vrrp, 47";
   if (field.default != null) return textOf(field.default);
   if (field.map) return "name=value, …";
   if (field.type === "integer" && field.required) return `${field.min}–${field.max}`;
@@ -297,7 +301,7 @@ export function Control(props: ControlProps) {
   const { scope, field } = props;
   if (isCheckbox(field)) return <Checkbox {...props} />;
   if (field.type === "bool") return <Select {...props} options={["true", "false"]} />;
-  if (field.type === "peer") return <Peers {...props} />;
+  if (field.type === "peer" && field.refers) return <Peers {...props} />;
   if (field.type === "target") return <Target {...props} />;
   if (field.type === "node" && field.list) return <OrderedNodes {...props} />;
   if (hasCheckboxes(field)) {

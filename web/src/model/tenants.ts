@@ -56,16 +56,37 @@ export function capacityOf(subnets: string[]) {
 const portsText = (protocol: string, ports?: Json) =>
   plain(ports) && `${protocol} ${["any", "1-65535"].includes(plain(ports)) ? "(all ports)" : plain(ports)}`;
 
-/** "TCP 80, 443 and ICMP from web" */
+/** The agent stores numbers. A draft may still have names. */
+const PROTOCOLS: Record<string, string> = {
+  4: "ipip",
+  47: "gre",
+  50: "esp",
+  51: "ah",
+  89: "ospf",
+  112: "vrrp",
+  132: "sctp",
+};
+
+const protocolsText = (protocols?: Json) =>
+  plain(protocols) &&
+  `protocol ${plain(namesIn(protocols).map((each) => (Object.hasOwn(PROTOCOLS, each) ? PROTOCOLS[each]! : each)))}`;
+
+/** "TCP 80, 443 and ICMP from web except 10.1.0.7/32" */
 export function ruleText(rule: Spec, direction: string) {
   const side = direction === "in" ? "from" : "to";
   const peers = plain(rule[side]);
   if (peers === "none") return "nothing";
   const protocols = joined(
-    [portsText("TCP", rule.tcp), portsText("UDP", rule.udp), rule.icmp && "ICMP"],
+    [
+      portsText("TCP", rule.tcp),
+      portsText("UDP", rule.udp),
+      rule.icmp && "ICMP",
+      protocolsText(rule.protocol),
+    ],
     " and ",
   );
-  return `${protocols || "all protocols"} ${side} ${!peers || peers === "any" ? "anywhere" : peers}`;
+  const except = plain(rule.except) && ` except ${plain(rule.except)}`;
+  return `${protocols || "all protocols"} ${side} ${!peers || peers === "any" ? "anywhere" : peers}${except}`;
 }
 
 export interface Host {

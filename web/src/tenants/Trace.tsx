@@ -14,7 +14,7 @@ const SUGGESTIONS_MAX = 50;
 const INPUTS = [
   ["from", "From", "port, guest or IP address"],
   ["to", "To", "port, guest or IP address"],
-  ["port", "Protocol and port", "443, udp/53, tcp6/22; empty: ping"],
+  ["port", "Protocol and port", "443, udp/53, tcp6/22, esp; empty: ping"],
 ] as const;
 const VERDICTS = {
   passes: ["ok", "The packet passes"],

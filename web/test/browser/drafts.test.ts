@@ -172,7 +172,10 @@ story(
       await user.fill({
         "TCP ports of inbound rule 1": "https, 8000:8100",
         "Sources of inbound rule 1": "10.0.0.4-10.0.0.9",
+        "Other protocols of inbound rule 1": "vrrp, 50",
+        "Exceptions of inbound rule 1": "10.0.0.5",
       });
+      await user.see("protocol vrrp, esp from 10.0.0.4-10.0.0.9 except 10.0.0.5");
       await user.add("port", {
         Name: name.replace("allow", "guest"),
         Nodes: "By label",
@@ -187,7 +190,15 @@ story(
       assert.deepEqual((await show(lab, "firewall", name)).spec, {
         description: "Büro: #2, left",
         labels: { env: "prod", floor: "2" },
-        in: [{ tcp: [443, "8000-8100"], from: ["10.0.0.4/30", "10.0.0.8/31"], comment: "SSH, HTTPS" }],
+        in: [
+          {
+            tcp: [443, "8000-8100"],
+            protocol: [50, 112],
+            from: ["10.0.0.4/30", "10.0.0.8/31"],
+            except: ["10.0.0.5/32"],
+            comment: "SSH, HTTPS",
+          },
+        ],
       });
       const { address, rate_mbit } = (await show(lab, "port", name.replace("allow", "guest"))).spec;
       assert.deepEqual([address, rate_mbit], [["10.1.0.5"], 1000]);

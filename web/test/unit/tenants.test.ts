@@ -15,6 +15,8 @@ test("a rule says what its empty fields allow", () => {
   );
   assert.equal(ruleText({ udp: "any", from: "any" }, "in"), "UDP (all ports) from anywhere");
   assert.equal(ruleText({ tcp: 22, to: ["none"] }, "out"), "nothing");
+  assert.equal(ruleText({ protocol: [50, 99, "gre"] }, "in"), "protocol esp, 99, gre from anywhere");
+  assert.equal(ruleText({ except: "10.0.0.0/8" }, "out"), "all protocols to anywhere except 10.0.0.0/8");
 });
 
 test("a forward names its outside, and its target without the port", () => {

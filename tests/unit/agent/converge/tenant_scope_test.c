@@ -87,6 +87,8 @@ static void test_everyday_changes_need_no_full_render(void **state)
         /* rules */
         FIREWALL("www", "'in':[{'tcp':[80,443]},{'icmp':true,'from':['db','sql']}]"),
         FIREWALL("sql", "'in':[{'tcp':5432,'from':'www'}],'out':[{'to':'192.0.2.0/24'}]"),
+        FIREWALL("base", "'in':[{'protocol':['esp','vrrp'],'except':['10.0.0.0/8','fd00::/8']}]"),
+        FIREWALL("base", "'in':[{'tcp':22,'from':'web'},{'from':'web','except':'10.1.0.7'}]"),
         FIREWALL("base", "'in':[{'tcp':22,'from':'10.0.0.0/8'}]"),
         /* forwards, and a guest that moves with one */
         ROUTER("acme", "'exit':'host','forwards':[{'tcp':8080,'to':'w1:80'}]"),

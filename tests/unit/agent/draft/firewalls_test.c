@@ -40,6 +40,8 @@ static const struct {
     {WWW("'in':[{'from':'c000::/2'},{'from':['::/1','fd00::/8','8000::/2']}]," OUT), PASS_IN "www;"},
     {WWW("'in':[{'from':['0.0.0.0-10.0.0.4','10.0.0.5-255.255.255.255']}]," OUT), PASS_IN "www;"},
     {WWW("'in':[{'tcp':['1-1023','1024-65535'],'udp':'any'}]," OUT), PASS_IN "www;"},
+    {WWW(IN ",'out':[{'except':'10.0.0.0/8'}]"), PASS_OUT "www;"}, /* IPv6 */
+    {WWW("'in':[{'from':'::/0','except':'fd00::/8'},{'from':'fc00::/7'}]," OUT), PASS_IN "www;"},
     {FIREWALL("six", "'in':[{}]"), PASS_IN "six;"},
     {FIREWALL("new", "'in':[{}]") "," WWW("'in':[{}]"), PASS_IN "new, firewall www;" PASS_OUT "www;"},
     {PORT("own", "'switch':'lan'"), LOSE_IN "port n2/own;" LOSE_OUT "port n2/own;"},
@@ -54,6 +56,8 @@ static const struct {
 
     {WWW(IN ",'out':[{'to':'none'}]"), ""},
     {WWW(OUT), ""},
+    {WWW("'in':[{'protocol':'vrrp'}],'out':[{'to':'0.0.0.0/0','except':'10.0.0.0/8'}]"), ""},
+    {WWW("'in':[{'except':['10.0.0.1','fd00::/8']}]," OUT), ""},
     {WWW("'in':[{'tcp':'any','icmp':true},{'from':'10.0.0.0/8'}]," OUT), ""},
     {WWW("'in':[{'from':['0.0.0.0/1','8000::/1','128.0.0.0/2','224.0.0.0/3']}]," OUT), ""},
     {FIREWALL("new", IN), ""},

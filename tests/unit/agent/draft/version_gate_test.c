@@ -47,7 +47,7 @@ static void test_the_published_level_decides(void **state)
     expect_text(does(0, "status", NULL), "nodes/1/feature_level", "0.3");
 }
 
-/* To version 0.3, a rule with a comment allows nothing. */
+/* To version 0.3, a rule with a comment, a protocol or an exception allows nothing. */
 static void test_annotations_need_all_nodes(void **state)
 {
     (void)state;
@@ -56,6 +56,13 @@ static void test_annotations_need_all_nodes(void **state)
         refuses(0, "change.apply",
             "{'docs':[{'kind':'firewall','name':'www','spec':{'in':{'tcp':22,'comment':'x'}}}]}"),
         "field-unknown", "/docs/0/spec/in", "n2 does not support comment");
+    expect_error(refuses(0, "change.apply",
+                     "{'docs':[{'kind':'firewall','name':'www','spec':{'in':{'protocol':50}}}]}"),
+        "field-unknown", "/docs/0/spec/in", "n2 does not support other protocols");
+    expect_error(
+        refuses(0, "change.apply",
+            "{'docs':[{'kind':'firewall','name':'www','spec':{'out':{'except':'10.0.0.0/8'}}}]}"),
+        "field-unknown", "/docs/0/spec/out", "n2 does not support exceptions");
     expect_error(
         refuses(0, "change.apply",
             "{'docs':[{'kind':'switch','name':'lan','nodes':'n1','spec':{'description':'x'}}]}"),

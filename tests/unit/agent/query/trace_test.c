@@ -49,11 +49,44 @@ static void test_drift_on_the_last_overlay_of_a_router(void **state)
     assert_non_null(strstr(text_at(step, "reason/why"), last->name));
 }
 
+static void test_other_protocols(void **state)
+{
+    static const char *const rows[][4] = {
+        {"b", "esp", "esp", "passes"},
+        {"b", "protocol=50", "esp", "passes"},
+        {"b", "protocol6/ESP", "esp", "passes"},
+        {"b", "udplite", "udplite", "dropped"},
+        {"b", "protocol/99", "99", "dropped"},
+        {"b", "ping", "icmp", "dropped"},
+        {"b", "ah6", "ah", "unknown"},
+        {"10.1.0.1", "esp", "esp", "dropped"},
+    };
+    struct test_agent *t = *state;
+    must(t, "change.apply",
+        "{'yes':true,'docs':[{'kind':'router','name':'acme'},"
+        "{'kind':'nic','name':'eth1','spec':{'address':'192.0.2.1/24'}},"
+        "{'kind':'overlay','name':'net','spec':{'underlay':'eth1','router':'acme',"
+        "'subnet':['10.1.0.0/24','fd00:1::/64']}},"
+        "{'kind':'firewall','name':'vpn','spec':{'in':{'protocol':['esp','ah']}}},"
+        "{'kind':'port','name':'a','spec':{'switch':'net'}},"
+        "{'kind':'port','name':'b','spec':{'switch':'net','firewall':'vpn'}}]}");
+    netstate_link(kernel_fake_state(t->kernel), "a")->carrier = true;
+    netstate_link(kernel_fake_state(t->kernel), "b")->carrier = true;
+    test_agent_wait(t, 1000);
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        const struct value *v = must(
+            t, "trace", what("{'from':'a','to':'%s','port':'%s'}", rows[i][0], rows[i][1]));
+        expect_text(v, "protocol", rows[i][2]);
+        expect_text(v, "verdict", rows[i][3]);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(
             test_drift_on_the_last_overlay_of_a_router, setup_founded, teardown),
+        cmocka_unit_test_setup_teardown(test_other_protocols, setup_founded, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -111,6 +111,11 @@ static void edits_of_a_tenant(void **state)
             "Allow all outbound connections from web1\n"},
         {WWW("'in':[{'tcp':443},{'tcp':80}],'out':[{'tcp':5432,'to':'net'},{}]"),
             "Allow all traffic from web1 to anywhere\n"},
+        {WWW("'in':[{'tcp':[80,443],'protocol':['vrrp',99]}],"
+             "'out':[{'tcp':5432,'to':'net','except':['10.1.0.7','10.1.0.8/30']}]"),
+            "Allow protocol 99, vrrp from anywhere to web1\n"
+            "Remove the rule that allows TCP 5432 from web1 to net\n"
+            "Allow TCP 5432 from web1 to net except 10.1.0.7, 10.1.0.8/30\n"},
         {PORT("web1", ",'address':'10.1.0.11'"), "Remove firewall www from web1\n"
                                                  "Allow all inbound connections to web1\n"
                                                  "Allow all outbound connections from web1\n"},

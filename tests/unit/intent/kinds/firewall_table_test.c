@@ -42,6 +42,12 @@ static void matches_of_one_layer_do_not_overlap(void **state)
         {"firewall f in=tcp=65535;tcp=65535", "any 6/65535-65535 #0"},
         {"firewall f in=udp=53;tcp=53", "any 6/53-53 #1, any 17/53-53 #0"},
         {"firewall f in=tcp=22;from=any", "any 0 #1"},
+        {"firewall f in=protocol=vrrp,50;protocol=esp", "any 50 #0, any 112 #0"},
+        {"firewall f in=except=64.0.0.0/2", "0.0.0.0/2 0 #0, 128.0.0.0/1 0 #0, ::/0 0 #0"},
+        {"firewall f in=from=10.1.0.0/16,except=10.0.0.0/8", ""},
+        {"firewall f "
+         "in=from=10.0.0.0/30,except=10.0.0.3,9.0.0.0/8,10.0.0.0,::/0;tcp=22,from=10.0.0.3",
+            "10.0.0.1/32 0 #0, 10.0.0.2/32 0 #0, 10.0.0.3/32 6/22-22 #1"},
         {"firewall f in=icmp=true", "any 1 #0, any 58 #0"},
         {"firewall f in=icmp=true,from=192.0.2.0/24,2001:db8::/32",
             "192.0.2.0/24 1 #0, 2001:db8::/32 58 #0"},
@@ -76,6 +82,44 @@ static void an_overlay_matches_only_within_its_router(void **state)
     firewall_table_size(w.in, tenant_find(&w, KIND_FIREWALL, "f"), FIREWALL_IN, &matches, &layers);
     assert_int_equal(matches, 4);
     assert_int_equal(layers, 3);
+    world_do(&w, "firewall f in=tcp=22,from=web;from=web,f,except=10.1.0.0/25,fd00::/8");
+    expect_table(&w, "own", "10.1.0.128/25 0 #1 | 10.1.0.0/24 6/22-22 #0, fd00:1::/64 6/22-22 #0");
+    expect_table(&w, "foreign", "");
+    firewall_table_size(w.in, tenant_find(&w, KIND_FIREWALL, "f"), FIREWALL_IN, &matches, &layers);
+    assert_int_equal(matches, 3);
+    assert_true(layers >= 2);
+    world_close(&w);
+}
+
+/* Every pair of exceptions within 10.0.0.0/28, against every address. */
+static void exceptions_leave_exactly_the_other_addresses(void **state)
+{
+    enum { PREFIXES = 31, ADDRESSES = 16 };
+    char text[2][PREFIX_TEXT], line[160];
+    struct prefix all[PREFIXES];
+    struct world w;
+    size_t n = 0;
+    (void)state;
+    for (unsigned len = 28; len <= 32; len++)
+        for (unsigned host = 0; host < ADDRESSES; host += 1U << (32 - len))
+            all[n++] = (struct prefix){{4, {10, 0, 0, (uint8_t)host}}, (uint8_t)len};
+    world_open(&w);
+    for (const struct prefix *a = all; a < all + n; a++)
+        for (const struct prefix *b = all; b < a; b++) {
+            snprintf(line, sizeof(line), "firewall f in=from=10.0.0.0/28,except=%s,%s",
+                prefix_format(a, text[0]), prefix_format(b, text[1]));
+            world_do(&w, line);
+            struct firewall_table t = firewall_table_of(
+                w.in, tenant_find(&w, KIND_FIREWALL, "f"), FIREWALL_IN, NULL);
+            for (const struct prefix *x = all + n - ADDRESSES; x < all + n; x++) {
+                size_t found = 0;
+                for (size_t i = 0; i < t.n; i++)
+                    found += prefix_contains(&t.v[i].prefix, &x->ip);
+                if (found != !(prefix_contains(a, &x->ip) || prefix_contains(b, &x->ip)))
+                    fail_msg("%s: 10.0.0.%d has %zu matches", line, x->ip.b[3], found);
+            }
+            free(t.v);
+        }
     world_close(&w);
 }
 
@@ -112,6 +156,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(matches_of_one_layer_do_not_overlap),
         cmocka_unit_test(an_overlay_matches_only_within_its_router),
+        cmocka_unit_test(exceptions_leave_exactly_the_other_addresses),
         cmocka_unit_test(a_network_is_a_router_or_an_overlay_or_a_vlan),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -30,6 +30,8 @@ static void a_rule_is_shown_with_its_protocols_and_peers(void **state)
         {"in=icmp=true", "icmp"},
         {"in=icmp=false", "nothing"},
         {"in=from=192.0.2.0/24,web", "all from 192.0.2.0/24,web"},
+        {"in=udp=500,protocol=99,esp", "udp 500 protocol esp,99"},
+        {"out=except=10.0.0.0/8,fd00::1", "all except 10.0.0.0/8,fd00::1/128"},
         {"out=udp=123,to=web", "udp 123 to web"},
     };
     struct world w;
@@ -57,6 +59,9 @@ static void an_unreadable_rule_is_skipped_and_the_others_keep_their_index(void *
     (void)state;
     expect_rules(spec, FIREWALL_IN, "3: icmp; 4: all; ");
     expect_rules(spec, FIREWALL_OUT, "");
+    expect_rules("{\"in\":[{\"except\":[\"web\"]},{\"except\":\"10.0.0.0/"
+                 "8\"},{\"protocol\":[0,256,\"x\"]}]}",
+        FIREWALL_IN, "2: nothing; ");
     expect_rules("{\"in\":\"all\"}", FIREWALL_IN, "");
 }
 

@@ -74,6 +74,16 @@ static void only_what_a_rule_allows_comes_in(void **state)
         {IN,  "192.0.2.255", GRE,    0,  "f#2"},
         {IN,  "192.0.2.255", TCP,    80, "f#2"}, /* the most specific peer counts */
         {OUT, "192.0.3.0",   TCP,    25, "out unset"});
+    world_do(&w, "firewall f in=protocol=gre,ah,except=10.0.0.0/8;protocol=gre,from=10.0.0.5");
+    EXPECT(&w,
+        {IN,  "192.0.3.0",   GRE,    0,  "f#0"},
+        {IN,  "192.0.3.0",   TCP,    47, "dropped"},
+        {IN,  "10.0.0.4",    GRE,    0,  "dropped"},
+        {IN,  "10.0.0.5",    GRE,    0,  "f#1"},
+        {IN,  "0.0.0.0",     GRE,    0,  "dropped"}, /* an unknown source */
+        {IN,  "::",          GRE,    0,  "f#0"},
+        {IN,  "192.0.3.0",   51,     0,  "f#0"},
+        {IN,  "2001:db8::1", 51,     0,  "dropped"});
     world_close(&w);
 }
 
