@@ -85,9 +85,13 @@ static const char *struct_value(const struct field *f, char ret_text[FLAG_TEXT])
     size_t n = 0;
 
     ret_text[0] = '\0';
-    for (const struct field *m = f->fields; m && m->name && n < FLAG_TEXT; m++)
-        n += (size_t)snprintf(ret_text + n, FLAG_TEXT - n, "%s%s=%s", n ? "," : "", m->name,
-            m->type == F_NODE ? "NODE" : "…");
+    for (const struct field *m = f->fields; m && m->name; m++) {
+        const char *next = what("%s%s=%s", n ? "," : "", m->name, m->type == F_NODE ? "NODE" : "…");
+        bool fits = n + strlen(next) + (m[1].name ? strlen(",…") : 0) < FLAG_TEXT;
+        n += (size_t)snprintf(ret_text + n, FLAG_TEXT - n, "%s", fits ? next : ",…");
+        if (!fits)
+            break;
+    }
     return ret_text;
 }
 
