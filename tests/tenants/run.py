@@ -61,6 +61,8 @@ class Run:
         self.cluster = Cluster(directory)
         self.cluster.create()
         self.operator = Operator(seed, self.cluster, self.guests)
+        for rules in (self.operator.fields["firewall.in"], self.operator.fields["firewall.out"]):  # not in the model
+            rules["fields"] = [member for member in rules["fields"] if member["name"] not in ("protocol", "except")]
 
     def schedule(self, steps, all_fields):
         """The steps that must be possible, and None for any other."""
