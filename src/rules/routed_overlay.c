@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "intent/kinds/encryption.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router.h"
 #include "rules/tenant.h"
@@ -160,17 +161,10 @@ static bool find_overlap(const struct object *a, const struct object *b, struct 
     return false;
 }
 
-/* Whether its subnets are visible outside its router. */
-static bool is_public(const struct intent *in, const struct object *overlay)
-{
-    const struct object *router = overlay_router(in, overlay);
-    return router ? !router_exit_of(router).nat : !overlay_is_routed(overlay);
-}
-
 static void check_overlaps(struct rules *r, const struct object *overlay)
 {
     const struct object *router = overlay_router(r->in, overlay), *other;
-    bool public = is_public(r->in, overlay);
+    bool public = overlay_is_public(r->in, overlay);
     char text[PREFIX_TEXT];
     struct prefix p;
     for (size_t i = 0; (other = intent_each(r->in, KIND_OVERLAY, &i));) {
@@ -179,7 +173,7 @@ static void check_overlaps(struct rules *r, const struct object *overlay)
             continue;
         bool is_sibling = router && its && ifname_same(its, router->name) &&
                           overlay_router(r->in, other) == router;
-        if (is_sibling ? r->o != overlay : !public || !is_public(r->in, other))
+        if (is_sibling ? r->o != overlay : !public || !overlay_is_public(r->in, other))
             continue;
         if (!is_compared_with(r, other) || !find_overlap(overlay, other, &p))
             continue;

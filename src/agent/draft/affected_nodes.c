@@ -14,6 +14,8 @@
 #include "base/mem.h"
 #include "intent/kinds/ends.h"
 #include "intent/kinds/firewall_members.h"
+#include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 
 /* --- who is touched --------------------------------------------------------------------------- */
 
@@ -94,6 +96,19 @@ static void touch_far(struct touched *t, const struct intent *after, const objec
     }
 }
 
+/* Every node of the router has a port's routes. The start or stop of a guest does not wait for
+ * them. */
+static void touch_routing_nodes(struct touched *t, const struct intent *after,
+    const struct object *was, const struct object *is)
+{
+    if (!was || !is || value_equal(was->spec, is->spec))
+        return;
+    if (port_has_routes(was))
+        touch_nodes(t, t->a->intent, port_router(t->a->intent, was));
+    if (port_has_routes(is))
+        touch_nodes(t, after, port_router(after, is));
+}
+
 /* Those that count down for a change; not those that were away before it and still are. */
 static void touch_counting(struct touched *t, const struct confirmation *x)
 {
@@ -137,6 +152,7 @@ void touched_others(const struct agent *a, const struct draft *d, struct node_na
         touch_nodes(&t, a->intent, object_before(a, d, id));
         touch_nodes(&t, after, intent_get(after, id));
         touch_far(&t, after, id);
+        touch_routing_nodes(&t, after, object_before(a, d, id), intent_get(after, id));
         firewall_members_compare(
             &firewalls, a->intent, object_before(a, d, id), intent_get(after, id));
     }

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "base/yield.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/nic.h"
 #include "intent/kinds/router.h"
 #include "intent/ledger/claim_range.h"
@@ -307,6 +308,16 @@ static bool is_listed(const struct value *list, const struct prefix *subnet)
     return false;
 }
 
+static void note_guest_routes(struct assigner *x, const struct object *overlay)
+{
+    struct guest_routes l;
+    guest_routes_of(x->in, overlay_router(x->in, overlay), &l);
+    for (size_t i = 0; i < l.n; i++)
+        VEC_PUSH(&x->tenant_nets,
+            ((struct tenant_net){value_get_text(overlay->spec, "router"), l.v[i].prefix}));
+    guest_routes_done(&l);
+}
+
 /* One subnet of each IP family for which none is given; all of them or none. */
 static void fill_subnets(struct assigner *x, struct object *o, const struct object *previous)
 {
@@ -315,6 +326,7 @@ static void fill_subnets(struct assigner *x, struct object *o, const struct obje
     value_set(o->spec, "assigned_subnet", NULL);
     if (!subnet_is_auto(o))
         return;
+    note_guest_routes(x, o);
     const struct address_pools given = subnets_of_overlay(o);
     bool settled = previous && value_get(previous->spec, "assigned_subnet") &&
                    value_equal(value_get(previous->spec, "subnet"), value_get(o->spec, "subnet"));

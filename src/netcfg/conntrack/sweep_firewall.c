@@ -4,6 +4,7 @@
  * either direction, because only it knows the port of every address. Clearing too many is harmless.
  */
 #include <netinet/in.h>
+#include <string.h>
 
 #include "netcfg/conntrack/sweep_parts.h"
 #include "netcfg/kinds/conntrack_zones.h"
@@ -40,20 +41,29 @@ static bool is_owner(const struct netelement *e)
     return e->part == PART_FIREWALL && (e->set == FW_OWNERS4 || e->set == FW_OWNERS6);
 }
 
-/* A guest chooses IPv6 addresses itself, and IPv4 addresses if its port has none. */
+static bool is_next_hop(const struct netstate *s, const char *bridge, const struct ip *ip)
+{
+    for (const struct netroute *r = s->routes.v; r < VEC_END(&s->routes); r++)
+        if (ip_cmp(&r->via, ip) == 0 && strcmp(r->link, bridge) == 0)
+            return true;
+    return false;
+}
+
+/* A guest chooses IPv6 addresses itself, and IPv4 addresses if its port has none or has routes. */
 static void flag_guest(struct sweep *s, const struct netstate *desired, const char *link,
     const char *bridge, unsigned flags)
 {
-    bool has_ipv4 = false;
+    bool has_ipv4 = false, routes_ipv4 = false;
     ROWS_OF_LINK(desired->elements, i, link)
     {
         if (!is_owner(&desired->elements.v[i]))
             continue;
         const struct ip ip = element_field(&desired->elements.v[i], 1).ip;
         has_ipv4 |= ip.family == 4;
+        routes_ipv4 |= ip.family == 4 && is_next_hop(desired, bridge, &ip);
         flag_in_bridge(s, desired, bridge, &ip, flags);
     }
-    for (uint8_t family = has_ipv4 ? 6 : 4; family <= 6; family += 2)
+    for (uint8_t family = has_ipv4 && !routes_ipv4 ? 6 : 4; family <= 6; family += 2)
         flag_in_bridge(s, desired, bridge, &(struct ip){family}, flags);
 }
 

@@ -10,6 +10,7 @@
 #include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
@@ -19,7 +20,8 @@
 
 struct limits {
     struct renderer *r;
-    uint32_t table; /* the size of the conntrack table; 0: connections are not counted */
+    uint32_t table;     /* the size of the conntrack table; 0: connections are not counted */
+    struct map *routes; /* for port_each_range */
 };
 
 /* The part, link and owner of some elements. */
@@ -114,6 +116,7 @@ static void limit_port(const struct limits *x, const struct netif *l, const stru
     bool routed = overlay_is_routed(port_overlay(x->r->in, port));
     bool guarded = port_is_guarded(x->r->in, port);
     uint32_t addresses = guarded ? GUARDED_ADDRESSES_DEFAULT : UNGUARDED_ADDRESSES_DEFAULT;
+    const struct guest_range *range;
     if (!guarded)
         limit_macs(x->r, l, field_or(port, "macs_max", routed ? ROUTED_MACS_DEFAULT : 0));
     if (x->table == 0)
@@ -123,6 +126,9 @@ static void limit_port(const struct limits *x, const struct netif *l, const stru
     if (routed)
         add_rate(
             &p, LIMIT_ADDRESSES, datum_name(l->name), field_or(port, "addresses_max", addresses));
+    for (size_t i = 0; guarded && (range = port_each_range(x->routes, x->r->in, port, &i));)
+        add_pair(&p, range->first.family == 4 ? LIMIT_ROUTES4 : LIMIT_ROUTES6, datum_name(l->name),
+            datum_ip_range(&range->first, &range->last));
 }
 
 /* --- routers ---------------------------------------------------------------------------------- */
@@ -268,7 +274,8 @@ static uint32_t table_size(const struct renderer *r)
 
 void render_guest_limits(struct renderer *r)
 {
-    const struct limits x = {r, table_size(r)};
+    struct map routes = MAP_INIT;
+    const struct limits x = {r, table_size(r), &routes};
     for (size_t i = 0; i < r->out->links.n; i++) {
         const struct netif *l = &r->out->links.v[i];
         const struct object *o = intent_get(r->in, &l->owner);
@@ -282,6 +289,7 @@ void render_guest_limits(struct renderer *r)
         else if (x.table != 0 && l->kind == LINK_VRF)
             limit_router(&x, l, o);
     }
+    guest_routes_cache_done(&routes);
     if (x.table != 0 && render_has_networks(r))
         limit_switch_zones(&x);
     if (x.table != 0 && r->host->scope == NULL)

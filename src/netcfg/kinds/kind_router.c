@@ -229,6 +229,9 @@ void render_routers(struct renderer *r)
     }
     if (r->out->vrf_rules.n == 0)
         return;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &i)) != NULL;)
+        if (render_router_ids(r, o, &ids))
+            render_guest_routes(r, o, &ids);
     /* Turning it off for the host would also do so for the interfaces of all routers. */
     if (r->host->loans != NULL && borrowed_find(r->host->loans, "all", LOAN_FORWARDING4) != NULL &&
         (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &(size_t){0})) != NULL)

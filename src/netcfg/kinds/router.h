@@ -42,6 +42,9 @@ bool render_router_is_ready(struct renderer *r, const struct object *overlay);
 void render_overlay_gateway(struct renderer *r, const struct object *overlay);
 /* What the routers need of the whole host, after all kinds. */
 void render_routers(struct renderer *r);
+/* router_routes.c: after the gateways. */
+void render_guest_routes(
+    struct renderer *r, const struct object *router, const struct router_ids *ids);
 /* router_filter.c: when the desired state is complete and sorted. */
 void render_router_filter(struct renderer *r);
 

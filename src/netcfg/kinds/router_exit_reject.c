@@ -1,6 +1,7 @@
 /* router_exit_reject.c: the elements of nftables/part_reject.h. */
 #include <stdlib.h>
 
+#include "intent/kinds/guest_route.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_reject.h"
 
@@ -26,10 +27,16 @@ static void reject_at_gateway(
 {
     const struct mac mac = router_gateway_mac(router);
     struct exit_addresses own;
+    struct guest_routes routes;
     struct prefix p;
     add(r, router, REJECT_GATEWAYS, datum_mac(&mac), (struct datum){0});
     for (size_t i = 0; each_subnet(r, router, &i, &p);)
         add(r, router, REJECT_SUBNETS, datum_mac(&mac), datum_prefix(&p));
+    guest_routes_of(r->in, router, &routes);
+    for (size_t i = 0; i < routes.n; i++)
+        if (routes.v[i].is_outermost && routes.v[i].prefix.ip.family == 6)
+            add(r, router, REJECT_SUBNETS, datum_mac(&mac), datum_prefix(&routes.v[i].prefix));
+    guest_routes_done(&routes);
     exit_addresses_of(router, &own);
     for (size_t i = 0; i < own.n; i++) {
         p = prefix_network(prefix_contains(outside, &own.v[i].ip) ? outside : &own.v[i]);

@@ -88,12 +88,17 @@ static const struct nft_set sets[] = {
     [LIMIT_SOURCES6] = {TABLE_BRIDGE, "limit_sources6", ADDRESSES, {NFT_IFNAME, NFT_IPV6}, .flags = RECENT},
     [LIMIT_ADVERTISED] = {TABLE_BRIDGE, "limit_advertised", ADDRESSES, {NFT_IFNAME, NFT_RAW128}, .flags = RECENT},
     [LIMIT_ADDRESS_DROPS] = {TABLE_BRIDGE, "limit_address_drops", ADDRESSES, {NFT_IFNAME}, .flags = RECENT},
+    [LIMIT_ROUTES4] = {TABLE_BRIDGE, "limit_routes4", ADDRESSES, {NFT_IFNAME, NFT_IPV4}, .flags = NFT_INTERVALS},
+    [LIMIT_ROUTES6] = {TABLE_BRIDGE, "limit_routes6", ADDRESSES, {NFT_IFNAME, NFT_IPV6}, .flags = NFT_INTERVALS},
 };
 
 /* An address costs one token a minute, however many frames have it. */
 #define SOURCE(match, field, set) \
     {match "iifname . " field " != @limit_" set " jump limit_address", "a new address"}, \
     {match "add @limit_" set " { iifname . " field " timeout 1m }", "within the limit"}
+
+/* A source behind a guest's route has no neighbour entry: the guard keeps it out of ARP and ND. */
+#define IP_SOURCE(ip, v) SOURCE("iifname . " ip " saddr != @limit_routes" v " ", ip " saddr", "sources" v)
 
 #define UNKNOWN(ip, v) \
     {"ether daddr . " ip " daddr @limit_subnets" v " ether daddr . " ip " daddr != @limit_gateways" v \
@@ -104,8 +109,10 @@ static const struct nft_set sets[] = {
 #define ASKED(match, target, v) \
     {match " ether saddr . " target " != @limit_asked" v " add @limit_asked" v " { ether saddr . " target " timeout 500ms }" \
         " ether saddr @limit_resolve update @limit_scanned { ether saddr timeout 10s }", "too many requests"}
+/* Any address behind a guest's route has a MAC address, so a scan would fill the set. */
 #define ANSWERED(ip, v) \
-    {"update @limit_answered" v " { ether saddr . " ip " daddr timeout 1h }", "its MAC address was found"}
+    {"ether saddr . " ip " daddr @limit_subnets" v " update @limit_answered" v " { ether saddr . " ip " daddr timeout 1h }", \
+        "its MAC address was found"}
 
 #define ESTABLISHED {"ct state established accept", "counted before"}
 #define MULTICAST "@ll,0,8 & 1 == 1 "
@@ -126,8 +133,8 @@ static const struct nft_chain chains[] = {
         {"iifname != @limit_guests update @limit_unmanaged { iifname timeout 1m limit rate over 256/minute burst 256 packets }"
             DROP("limit_address", "meta ibrname"), "an interface without a port object"})},
     {TABLE_BRIDGE, "limit_to_gateway", NULL, NFT_RULES(
-        SOURCE("", "ip saddr", "sources4"),
-        SOURCE("", "ip6 saddr", "sources6"),
+        IP_SOURCE("ip", "4"),
+        IP_SOURCE("ip6", "6"),
         {"ether daddr != @limit_scanned return", "the router resolves few addresses"},
         UNKNOWN("ip", "4"),
         UNKNOWN("ip6", "6"))},

@@ -47,6 +47,8 @@ enum limit_set {
     LIMIT_SOURCES6,
     LIMIT_ADVERTISED,
     LIMIT_ADDRESS_DROPS,
+    LIMIT_ROUTES4, /* guarded port . sources behind its routes */
+    LIMIT_ROUTES6,
 };
 
 enum exit_limit_set {
