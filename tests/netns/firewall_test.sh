@@ -78,11 +78,12 @@ overlay() { # name, router, number, further fields
 tenant_apply <<END
 {kind: firewall, name: closed, spec: {out: [{to: none}]}}
 {kind: firewall, name: web, spec: {in: [{tcp: 80}, {icmp: true, from: red2}, {udp: 7, from: web}]}}
+{kind: firewall, name: esp, spec: {in: [{protocol: esp, except: 10.2.0.15}]}}
 {kind: firewall, name: many, spec: {in: [$(for ((i = 1; i <= many; i++)); do printf '{tcp: %d, from: 10.2.0.14}, ' $((2000 + i)); done)]}}
 {kind: firewall, name: mobile, spec: {in: [{tcp: 90}], out: [{tcp: 91}]}}
 {kind: router, name: red, nodes: all, spec: {exit: host, forwards: [{tcp: 8080, to: "10.1.0.12:80"}, {tcp: 80, to: "10.1.0.12:81"}]}}
 $(overlay red1 red 1; overlay red2 red 2; overlay blue1 blue 1 "firewall: web")
-$(port a 1 red1 11 "address: 10.1.0.11, firewall: closed"; port b 1 red1 12 "address: 10.1.0.12, firewall: [web, many]")
+$(port a 1 red1 11 "address: 10.1.0.11, firewall: closed"; port b 1 red1 12 "address: 10.1.0.12, firewall: [web, many, esp]")
 $(port c 2 red1 13 "address: 10.1.0.13, firewall: web"; port d 1 red2 14 "address: 10.2.0.14"; port e 2 red2 15 "address: 10.2.0.15")
 $(port f 1 blue1 11 "address: 10.1.0.11")
 {kind: port, name: vm, nodes: [n1], spec: {type: existing, switch: red1, guest_mac: "02:00:00:00:00:14", address: 10.1.0.20, firewall: mobile}}
@@ -95,6 +96,9 @@ check "and IPv6" "$(pings d fd00:1::ff:fe00:c -s 4000)" yes
 serve b $((2000 + many))
 check "the last of $many rules, in a second firewall" "$(ask d 10.1.0.12 $((2000 + many)))" "b 10.2.0.14"
 until_none "an ICMP error about an allowed packet comes back" lacks exceeded on b ping -n -c 1 -W 2 -t 1 10.2.0.15
+
+check "a rule for a protocol holds for all but its exception" \
+    "$(raw_packets <<<$'d 10.1.0.12 50 b passes\ne 10.1.0.12 50 b dropped\nd 10.1.0.12 47 b dropped')" ""
 
 serve far 80
 serve b 80
@@ -230,7 +234,7 @@ $(overlay blue1 blue 1)
 {kind: overlay, name: flat, nodes: all, spec: {underlay: eth1, subnet: [10.3.0.0/24, "fd00:3::/64"]}}
 END
 must 1 port delete {a..n} vm --force
-must 1 firewall delete fw{0..4} closed web many mobile
+must 1 firewall delete fw{0..4} closed web many esp mobile
 until_none "the last firewall takes its rules along" eval 'on n1 nft list ruleset | found fw_'
 must 1 overlay delete red1 red2 blue1
 until_none "and the last routed overlay the tracking" eval 'on n1 nft list ruleset | found "ct zone"'
