@@ -36,7 +36,8 @@ static const struct command commands[] = {
                    "address=198.51.100.101,to=10.1.0.12"},
     {"add-forward", .help = "add port forwards or floating addresses",
         ENTRIES_COMMAND("add", O_BIT(O_COMMENT)),
-        .example = "karctl router add-forward acme --forward tcp=8080,to=vm1:80"},
+        .example = "karctl router add-forward acme --forward tcp=8080,to=vm1:80\n"
+                   "karctl router add-forward acme --forward udp=10000-20000,to=pbx"},
     {"remove-forward", .help = "remove port forwards or floating addresses",
         ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
         .example = "karctl router remove-forward acme --forward tcp=8080,to=vm1:80"},

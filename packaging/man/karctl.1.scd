@@ -946,6 +946,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl router add-forward acme --forward tcp=8080,to=vm1:80
+	karctl router add-forward acme --forward udp=10000-20000,to=pbx
 	```
 
 *karctl router remove\-forward NAME \[options\]*

@@ -71,6 +71,8 @@ struct host {
     size_t (*ssh_sessions)(void *ctx, struct ssh_session ret[SSH_SESSIONS_MAX]);
     /* Calls `fn` for each listener, and twice for one of both IP families. May be NULL. */
     void (*listeners)(void *ctx, host_listener_fn fn, void *fn_ctx);
+    /* Whether the kernel may choose one of these ports for a socket. May be NULL. */
+    bool (*has_ephemeral_port)(void *ctx, uint16_t first, uint16_t last);
     /* The VM or container behind a port: valid until the next call. NULL: unknown. This, mtu_of and
      * doctor may yield. */
     const char *(*vm_of)(void *ctx, const char *ifname);

@@ -15,7 +15,7 @@
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_host_ports.h"
 #include "intent/kinds/vale.h"
 #include "intent/ledger/port_address.h"
 #include "intent/reference.h"
@@ -158,12 +158,16 @@ void router_host_port_keys(const struct object *o, mention_fn fn, void *ctx)
 {
     struct router_forward f;
     char key[32];
-    if (o->kind != KIND_ROUTER || router_exit_of(o).type != EXIT_HOST)
+    bool has_range = false;
+    if (!router_forwards_host_ports(o))
         return;
     for (size_t i = 0; router_each_forward(o, &i, &f);) {
+        has_range |= forward_is_range(&f);
         snprintf(key, sizeof(key), "#%d/%u/%u", (int)f.type, f.to.family, f.port);
         fn(ctx, key);
     }
+    if (has_range)
+        fn(ctx, HOST_RANGES_KEY);
 }
 
 /* --- the index -------------------------------------------------------------------------------- */

@@ -9,7 +9,7 @@
 #include "intent/intent_inner.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/role.h"
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_forward.h"
 #include "intent/kinds/vale.h"
 #include "schema/hop.h"
 
@@ -135,6 +135,16 @@ static bool has_named_target(const struct use *u)
     return false;
 }
 
+/* Older versions skip such a forward, and would refuse each edit of the router. */
+static bool has_port_range(const struct use *u)
+{
+    struct router_forward f;
+    for (size_t i = 0; router_each_forward(u->object, &i, &f);)
+        if (forward_is_range(&f))
+            return true;
+    return false;
+}
+
 /* clang-format off */
 static const struct {
     unsigned kinds;
@@ -156,6 +166,7 @@ static const struct {
     {K(VLAN), has_vlan_parent, {"parent", "a VLAN on a VLAN", {LEVEL_0_3, SCOPE_ITS_NODES}}},
     {K(OVERLAY), has_switch_underlay, {"underlay", "an overlay on a switch", {LEVEL_0_3, SCOPE_ITS_NODES}}},
     {K(ROUTER), has_named_target, {"forwards", "a forward that names a port", {LEVEL_0_4, SCOPE_ALL_NODES}}},
+    {K(ROUTER), has_port_range, {"forwards", "a forward of a port range", {LEVEL_0_4, SCOPE_ALL_NODES}}},
 };
 /* clang-format on */
 

@@ -1,6 +1,8 @@
 /* scope_rivals.c: see intent/scope_rivals.h. */
 #include "intent/scope_rivals.h"
 
+#include <stdlib.h>
+
 #include "base/mem.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/addresses.h"
@@ -8,7 +10,7 @@
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/pools.h"
-#include "intent/kinds/router_exit.h"
+#include "intent/kinds/router_host_ports.h"
 #include "intent/ledger/port_address.h"
 #include "schema/hop.h"
 
@@ -170,10 +172,62 @@ static void find_other(void *ctx, const char *key)
     mentions_each_ip(s->in, key, note_other, ctx);
 }
 
+struct host_port_search {
+    const struct intent *in;
+    const struct object *router;
+    struct host_port_index own;
+    struct map compared;
+    bool found;
+};
+
+/* Returns whether one of the forwards is a range. */
+static bool index_forwards(const struct object *router, struct host_port_index *ret)
+{
+    struct router_forward f;
+    bool has_range = false;
+    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+        host_port_index_add(ret, &f, router);
+        has_range |= forward_is_range(&f);
+    }
+    host_port_index_sort(ret);
+    return has_range;
+}
+
+static void compare_host_ports(void *ctx, const struct object *o)
+{
+    struct host_port_search *s = ctx;
+    struct router_forward f;
+    bool overlaps = false;
+    if (s->found || ID_EQ(&o->id, &s->router->id) || !router_forwards_host_ports(o) ||
+        map_set(&s->compared, o->id.b, ID_BYTES, s))
+        return;
+    for (size_t i = 0; !overlaps && router_each_forward(o, &i, &f);)
+        overlaps = host_port_index_find(&s->own, &f) != NULL;
+    s->found = overlaps && routers_share_host(s->in, s->router, o);
+}
+
+static void compare_by_key(void *ctx, const char *key)
+{
+    const struct host_port_search *s = ctx;
+    mentions_each_ip(s->in, key, compare_host_ports, ctx);
+}
+
+/* The index cannot list the single ports within a range, so a range is compared with all. */
 bool router_shares_host_port(const struct intent *in, const struct object *router)
 {
-    struct router_search s = {in, router, false};
-    router_host_port_keys(router, find_other, &s);
+    struct host_port_search s = {in, router};
+    const struct object *o;
+    if (!router_forwards_host_ports(router))
+        return false;
+    if (index_forwards(router, &s.own)) {
+        for (size_t i = 0; !s.found && (o = intent_each(in, KIND_ROUTER, &i));)
+            compare_host_ports(&s, o);
+    } else {
+        router_host_port_keys(router, compare_by_key, &s);
+        compare_by_key(&s, HOST_RANGES_KEY);
+    }
+    free(s.own.v);
+    map_done(&s.compared);
     return s.found;
 }
 
@@ -181,16 +235,27 @@ static bool forwards_tunnel_port(const struct intent *in, const struct object *r
 {
     const struct object *o;
     struct router_forward f;
-    struct map ports = MAP_INIT;
+    struct host_port_index udp = {0};
     bool found = false;
-    for (size_t i = 0; router_each_forward(router, &i, &f);)
+    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+        f.to.family = 0;
         if (f.type == FORWARD_UDP)
-            map_set(&ports, &f.port, sizeof(f.port), &ports);
-    for (size_t i = 0; ports.n && !found && (o = intent_each(in, KIND_OVERLAY, &i));)
-        found = map_get(
-            &ports, &(uint16_t){(uint16_t)object_uint(o, "port", NULL)}, sizeof(f.port));
-    map_done(&ports);
+            host_port_index_add(&udp, &f, router);
+    }
+    host_port_index_sort(&udp);
+    for (size_t i = 0; udp.n && !found && (o = intent_each(in, KIND_OVERLAY, &i));) {
+        uint16_t port = (uint16_t)object_uint(o, "port", NULL);
+        found = host_port_index_find(
+            &udp, &(struct router_forward){FORWARD_UDP, .port = port, .port_last = port});
+    }
+    free(udp.v);
     return found;
+}
+
+bool overlay_has_port_rival(const struct scope_search *s, const struct object *overlay)
+{
+    return s->use == SCOPE_FOR_RULES &&
+           router_forwarding_udp(s->in, (uint16_t)object_uint(overlay, "port", NULL));
 }
 
 static void note_public_overlap(void *ctx, const struct object *o)

@@ -10,7 +10,7 @@
 bool port_has_twin(const struct intent *in, const struct object *port);
 /* The same within its own overlay, as after a partition or a restore. */
 bool port_has_local_twin(const struct intent *in, const struct object *port);
-/* Whether another router forwards one of the same ports of the hosts. */
+/* Whether another router forwards one of the same ports of a common host. */
 bool router_shares_host_port(const struct intent *in, const struct object *router);
 /* Whether the rules would compare the router with other objects. */
 bool router_has_rival(const struct scope_search *s, const struct object *router);
@@ -18,6 +18,8 @@ bool router_has_rival(const struct scope_search *s, const struct object *router)
  * separates it. `c` may be NULL. */
 bool overlay_has_subnet_rival(
     const struct scope_search *s, const struct change *c, const struct object *overlay);
+/* Whether a router forwards the UDP port of the overlay's tunnels. */
+bool overlay_has_port_rival(const struct scope_search *s, const struct object *overlay);
 /* An older encrypted overlay with the same endpoints and MTU, which keeps the WireGuard interface
  * and its peers as they are; NULL: none. */
 const struct object *overlay_wireguard_twin(

@@ -148,7 +148,7 @@ enum scope_limit tenant_limit(
         is_bounded = false;
     else if (o->kind == KIND_OVERLAY) /* a namesake on any node makes such a rule ambiguous */
         is_bounded = !(nodes_is_local(&o->nodes) && kinds_of_users(s->in, o) & K(FIREWALL)) &&
-                     !overlay_has_subnet_rival(s, c, o);
+                     !overlay_has_subnet_rival(s, c, o) && !overlay_has_port_rival(s, o);
     else
         is_bounded = o->kind == KIND_FIREWALL || (!s->ret->has_tenants && !tenants_exist(s->in));
     return is_bounded ? SCOPE_FOUND : NO_SCOPE_TENANTS;

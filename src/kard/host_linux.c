@@ -373,6 +373,7 @@ struct host *host_linux_new(const char *store_dir, const char *root)
         .default_route = default_route,
         .ssh_sessions = ssh_sessions,
         .listeners = listeners_each,
+        .has_ephemeral_port = listeners_has_ephemeral_port,
         .vm_of = vm_of,
         .mtu_of = mtu_of,
         .netns_exists = netns_exists,

@@ -6,8 +6,10 @@
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "netlink/client.h"
 
 struct listing {
@@ -57,4 +59,32 @@ void listeners_each(void *ctx, host_listener_fn fn, void *fn_ctx)
         list(c, AF_INET6, &x);
     }
     nl_client_close(c);
+}
+
+/* The first port from `port` on that is not in the ascending list "8080,10000-20000". */
+static unsigned long first_unreserved(const char *list, unsigned long port)
+{
+    for (char *end; *list >= '0' && *list <= '9'; list = end + (*end == ',')) {
+        unsigned long first = strtoul(list, &end, 10);
+        unsigned long last = *end == '-' ? strtoul(end + 1, &end, 10) : first;
+        if (port >= first && port <= last)
+            port = last + 1;
+    }
+    return port;
+}
+
+/* Both settings apply to IPv6 too. */
+bool listeners_has_ephemeral_port(void *ctx, uint16_t first, uint16_t last)
+{
+    enum { TEXT_MAX = 1 << 18 };
+    struct buf range = BUF_INIT, reserved = BUF_INIT;
+    char *end;
+    (void)ctx;
+    (void)file_read("/proc/sys/net/ipv4/ip_local_port_range", TEXT_MAX, &range, NULL);
+    (void)file_read("/proc/sys/net/ipv4/ip_local_reserved_ports", TEXT_MAX, &reserved, NULL);
+    unsigned long low = strtoul(buf_cstr(&range), &end, 10), high = strtoul(end, NULL, 10);
+    unsigned long port = first_unreserved(buf_cstr(&reserved), first > low ? first : low);
+    buf_done(&range);
+    buf_done(&reserved);
+    return port <= last && port <= high;
 }

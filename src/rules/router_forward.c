@@ -3,8 +3,7 @@
 #include <string.h>
 
 #include "intent/kinds/encryption.h"
-#include "intent/kinds/router.h"
-#include "intent/kinds/router_exit.h"
+#include "intent/kinds/router_host_ports.h"
 #include "rules/tenant.h"
 
 #define FORWARD_AT(index) what("/spec/forwards/%zu", index)
@@ -12,6 +11,12 @@
 static const char *protocol_of(const struct router_forward *f)
 {
     return f->type == FORWARD_TCP ? "TCP" : "UDP";
+}
+
+static bool has_range(const struct value *entry, enum forward_type type)
+{
+    struct router_forward f = {0};
+    return router_forward_ports(entry, type, &f) && forward_is_range(&f);
 }
 
 /* Why the entry cannot work; NULL: it can. */
@@ -32,6 +37,9 @@ static const char *entry_fault(const struct router_exit *x, const struct value *
         return "the entry has neither a port nor an outside address";
     if (!has_port && f.to_port)
         return "a floating address forwards all ports, so its target has no port";
+    if (f.to_port && (has_range(entry, FORWARD_TCP) || has_range(entry, FORWARD_UDP)))
+        return "each port of a range leads to the same port of the guest, so its target has no "
+               "port";
     if (x->type == EXIT_HOST)
         return address ? "the exit host has no outside addresses, so only ports can be forwarded"
                        : NULL;
@@ -53,7 +61,7 @@ static bool collide(const struct router_forward *a, const struct router_forward 
     if (a_floats && b_floats && ip_cmp(&a->to, &b->to) == 0 && ifname_same(a->to_name, b->to_name))
         return true;
     return ip_cmp(&a->address, &b->address) == 0 && a->to.family == b->to.family &&
-           (a_floats || b_floats || (a->type == b->type && a->port == b->port));
+           (a_floats || b_floats || forward_ports_overlap(a, b));
 }
 
 static void check_collisions(struct rules *r)
@@ -72,8 +80,8 @@ static void check_collisions(struct rules *r)
                 what("forwards %zu and %zu of %s conflict", seen.v[k].index + 1, f.index + 1,
                     TITLE_OF(r->o)),
                 why("an outside port or floating address leads to one guest, and a guest has one "
-                    "floating address; the second entry is %s",
-                    FORWARD_TEXT(&f)),
+                    "floating address; the entries are %s and %s",
+                    FORWARD_TEXT(&seen.v[k]), FORWARD_TEXT(&f)),
                 fix("remove one of the two entries, or choose another port or address"));
         VEC_PUSH(&seen, f);
     }
@@ -83,7 +91,6 @@ static void check_collisions(struct rules *r)
 static void check_target(struct rules *r, const struct router_forward *f)
 {
     const struct object *overlay = router_overlay_of(r->in, r->o, &f->to);
-    struct prefix gateway, subnet;
     char text[IP_TEXT];
     ip_format(&f->to, text);
     if (!overlay)
@@ -91,9 +98,7 @@ static void check_target(struct rules *r, const struct router_forward *f)
             what("%s is in no subnet of %s", text, TITLE_OF(r->o)),
             why("the forward has no effect until an overlay of the router has that address"),
             offer(fix("use the address of a guest"), action_list(KIND_PORT, NULL)));
-    else if ((overlay_gateway(overlay, f->to.family, &gateway) &&
-                 ip_cmp(&gateway.ip, &f->to) == 0) ||
-             (overlay_subnet(overlay, f->to.family, &subnet) && prefix_is_edge(&subnet, &f->to)))
+    else if (forward_target_reserved_by(r->in, r->o, f))
         rule_warn(r, FORWARD_AT(f->index), ERR_REF_UNKNOWN,
             what("a forward of %s leads to %s, which no guest can have", TITLE_OF(r->o), text),
             why("it is the gateway, network or broadcast address of %s", TITLE_OF(overlay)),
@@ -122,7 +127,7 @@ void rule_router_forwards(struct rules *r)
         rule_refuse(r, "/spec/forwards", ERR_LIMIT,
             what("%s has too many forwards", TITLE_OF(r->o)),
             why("it has %zu, and the limit is %d", list->n, ROUTER_FORWARDS_MAX),
-            fix("use floating addresses for guests with many ports"));
+            fix("use port ranges or floating addresses for guests with many ports"));
         return;
     }
     for (size_t i = 0; i < list->n; i++) {
@@ -141,81 +146,113 @@ void rule_router_forwards(struct rules *r)
 
 /* --- ports of the host --- */
 
-/* What the nodes use the port for; NULL: nothing that kar knows of. */
-static const char *host_service(const struct intent *in, const struct router_forward *f)
+static bool takes(const struct router_forward *f, uint16_t port, uint16_t *ret)
+{
+    *ret = port;
+    return forward_has_port(f, f->type, port);
+}
+
+/* What the nodes use one of the ports for, and which; NULL: nothing that kar knows of. */
+static const char *host_service(
+    const struct intent *in, const struct router_forward *f, uint16_t *ret_port)
 {
     enum { CLUSTER_PORT = 8747, WEB_PORT = 8748 };
     const struct object *o;
     struct ip ip;
     uint16_t port;
-    if (f->port == CLUSTER_PORT)
+    if (takes(f, CLUSTER_PORT, ret_port))
         return "cluster traffic";
     for (size_t i = 0; (o = intent_each(in, KIND_NODE, &i));) {
         const struct value *at = object_value(o, "addresses", NULL);
         for (size_t k = 0; at && k < at->n; k++)
-            if (ip_port_parse(at->v[k]->s, CLUSTER_PORT, &ip, &port) == 0 && port == f->port)
+            if (ip_port_parse(at->v[k]->s, CLUSTER_PORT, &ip, &port) == 0 &&
+                takes(f, port, ret_port))
                 return "cluster traffic";
     }
     if (f->type == FORWARD_TCP)
-        return f->port == WEB_PORT ? "the web UI" : NULL;
-    if (f->port == WIREGUARD_PORT)
+        return takes(f, WEB_PORT, ret_port) ? "the web UI" : NULL;
+    if (takes(f, WIREGUARD_PORT, ret_port))
         return "encrypted overlays";
     for (size_t i = 0; (o = intent_each(in, KIND_OVERLAY, &i));)
-        if (object_uint(o, "port", NULL) == f->port)
+        if (takes(f, (uint16_t)object_uint(o, "port", NULL), ret_port))
             return "tunnels";
     return NULL;
 }
 
-static bool share_a_host(const struct intent *in, const struct object *a, const struct object *b)
-{
-    const char *node;
-    for (size_t i = 0; (node = intent_each_node_of(in, a, &i));)
-        if (exit_uses_host(in, a, node) && exit_uses_host(in, b, node))
-            return true;
-    return false;
-}
-
-static uint32_t port_key(const struct router_forward *f)
-{
-    return (uint32_t)f->port << 16 | (uint32_t)f->type << 8 | f->to.family;
-}
-
-/* port_key → the router that forwards it on a host of the subject. */
-static void index_rivals(const struct rules *r, struct map *ret)
+/* The forwards of the other routers on a host of the subject, each with its router. */
+static void index_rivals(const struct rules *r, struct host_port_index *ret)
 {
     const struct object *o;
     struct router_forward f;
     for (size_t i = 0; (o = intent_each(r->in, KIND_ROUTER, &i));) {
         const struct subject *s = rules_subject(r, &o->id);
-        if ((s && s >= r->s) || !value_get(o->spec, "forwards") || !share_a_host(r->in, r->o, o))
+        if ((s && s >= r->s) || !router_forwards_host_ports(o) ||
+            !routers_share_host(r->in, r->o, o))
             continue;
         for (size_t k = 0; router_each_forward(o, &k, &f);)
-            map_set(ret, &(uint32_t){port_key(&f)}, sizeof(uint32_t), (void *)o);
+            host_port_index_add(ret, &f, o);
     }
+    host_port_index_sort(ret);
+}
+
+static uint16_t first_common_port(const struct router_forward *f, const struct object *rival)
+{
+    struct router_forward other;
+    for (size_t i = 0; router_each_forward(rival, &i, &other);)
+        if (other.to.family == f->to.family && forward_ports_overlap(f, &other))
+            return other.port > f->port ? other.port : f->port;
+    return f->port;
+}
+
+static void check_host_port(
+    struct rules *r, const struct router_forward *f, const struct object *rival)
+{
+    enum { SSH_PORT = 22 };
+    uint16_t port = rival ? first_common_port(f, rival) : 0;
+    const char *service = rival ? NULL : host_service(r->in, f, &port);
+    if (rival || service)
+        rule_refuse(r, FORWARD_AT(f->index), ERR_ADDRESS_TAKEN,
+            what("%s port %u of the hosts is taken", protocol_of(f), port),
+            rival ? why("the port is forwarded by %s", TITLE_OF(rival))
+                  : why("the nodes use the port for %s", service),
+            forward_is_range(f)
+                ? fix("choose another range than %u-%u, or split it", f->port, f->port_last)
+                : fix("choose another outside port"));
+    else if (forward_has_port(f, FORWARD_TCP, SSH_PORT))
+        rule_warn(r, FORWARD_AT(f->index), ERR_IN_USE,
+            what("%s takes over the SSH port of a host", TITLE_OF(r->o)),
+            why("new connections to TCP port 22 of that node would reach the guest"),
+            offer(forward_is_range(f) ? fix("choose a range without port 22")
+                                      : fix("choose another outside port, such as 2222"),
+                action_repeat("yes")));
 }
 
 void rule_router_host_ports(struct rules *r)
 {
-    enum { SSH_PORT = 22 };
-    struct map rivals = MAP_INIT;
+    struct host_port_index rivals = {0};
     struct router_forward f;
-    if (router_exit_of(r->o).type != EXIT_HOST || !value_get(r->o->spec, "forwards"))
+    if (!router_forwards_host_ports(r->o))
         return;
     index_rivals(r, &rivals);
-    for (size_t i = 0; router_each_forward(r->o, &i, &f);) {
-        const struct object *rival = map_get(&rivals, &(uint32_t){port_key(&f)}, sizeof(uint32_t));
-        const char *service = host_service(r->in, &f);
-        if (f.type != FORWARD_ADDRESS && (rival || service))
-            rule_refuse(r, FORWARD_AT(f.index), ERR_ADDRESS_TAKEN,
-                what("%s port %u of the hosts is taken", protocol_of(&f), f.port),
-                rival ? why("the port is forwarded by %s", TITLE_OF(rival))
-                      : why("the nodes use the port for %s", service),
-                fix("choose another outside port"));
-        else if (f.type == FORWARD_TCP && f.port == SSH_PORT)
-            rule_warn(r, FORWARD_AT(f.index), ERR_IN_USE,
-                what("%s takes over the SSH port of a host", TITLE_OF(r->o)),
-                why("new connections to TCP port 22 of that node would reach the guest"),
-                offer(fix("choose another outside port, such as 2222"), action_repeat("yes")));
-    }
-    map_done(&rivals);
+    for (size_t i = 0; router_each_forward(r->o, &i, &f);)
+        if (f.type != FORWARD_ADDRESS)
+            check_host_port(r, &f, host_port_index_find(&rivals, &f));
+    free(rivals.v);
+}
+
+/* A router of the same change is refused by its own rule. */
+void rule_tunnel_port_forwarded(struct rules *r)
+{
+    const struct object *before = r->s->before, *after = r->s->after;
+    uint16_t port = after ? (uint16_t)object_uint(after, "port", NULL) : 0;
+    if (port == 0 || (before && object_uint(before, "port", NULL) == port))
+        return;
+    const struct object *router = router_forwarding_udp(r->in, port);
+    if (router && !rules_subject(r, &router->id))
+        rule_refuse(r, "/spec/port", ERR_ADDRESS_TAKEN,
+            what("UDP port %u of the hosts is taken", port),
+            why("the port is forwarded by %s, whose guest would get the tunnel's packets",
+                TITLE_OF(router)),
+            offer(fix("remove the port from that forward, or choose another port for the tunnel"),
+                action_show(router)));
 }

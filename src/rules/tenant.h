@@ -11,6 +11,7 @@ void rule_referenced(struct rules *r);
 /* router_forward.c */
 void rule_router_forwards(struct rules *r);
 void rule_router_host_ports(struct rules *r);
+void rule_tunnel_port_forwarded(struct rules *r);
 
 /* routed_overlay.c */
 void rule_routed_fields(struct rules *r);

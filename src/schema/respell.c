@@ -107,9 +107,11 @@ bool field_is_guest_address(const struct field *f)
     return f->type == F_IP && f->group && strcmp(f->group, GROUP_GUEST) == 0;
 }
 
+/* Not in a forward, where 80:8080 means two single ports to a user of Docker. */
 static bool is_port_range(const struct field *f)
 {
-    return f->type == F_PORTS || (f->type == F_RANGE && f->range.max == UINT16_MAX);
+    return f->type == F_PORTS ||
+           (f->type == F_RANGE && f->range.max == UINT16_MAX && !field_is_protocol(f));
 }
 
 /* FIRST:LAST, as iptables and ufw have it. */

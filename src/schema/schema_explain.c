@@ -85,8 +85,8 @@ void schema_element_text(const struct field *f, struct buf *ret)
             ret, "main, default, or integer %" PRIu64 "..%" PRIu64, f->range.min, f->range.max);
         break;
     case F_RANGE:
-        buf_printf(
-            ret, "range FIRST-LAST within %" PRIu64 "..%" PRIu64, f->range.min, f->range.max);
+        buf_printf(ret, "%srange FIRST-LAST within %" PRIu64 "..%" PRIu64,
+            field_is_protocol(f) ? "integer or " : "", f->range.min, f->range.max);
         break;
     case F_IFNAME:
         buf_add_str(ret,

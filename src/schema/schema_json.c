@@ -94,7 +94,7 @@ static struct value *text_of(const struct field *f)
 
 static struct value *fields_of(const struct field *fields);
 
-/* Also a text: a service name, or a number with a unit. */
+/* Also a text: a protocol name, or a number with a unit. */
 static struct value *number_of(const struct field *f)
 {
     struct value *v = integer_of(f);
@@ -104,8 +104,7 @@ static struct value *number_of(const struct field *f)
     value_add(types, value_text("integer"));
     value_add(types, value_text("string"));
     value_set_text(v, "pattern",
-        field_is_protocol(f) || field_is_ip_protocol(f) ? "^[A-Za-z][A-Za-z0-9-]*$"
-                                                        : "^[0-9]+(\\.[0-9]+)? *[A-Za-zµμ/]+$");
+        field_is_ip_protocol(f) ? "^[A-Za-z][A-Za-z0-9-]*$" : "^[0-9]+(\\.[0-9]+)? *[A-Za-zµμ/]+$");
     return v;
 }
 
@@ -127,7 +126,9 @@ static struct value *ports_of(const struct field *f, bool or_list)
     struct value *v = integer_of(f), *types = value_set(v, "type", value_list());
     value_add(types, value_text("integer"));
     value_add(types, value_text("string"));
-    value_set_text(v, "pattern", "^([0-9]+([-:][0-9]+)?|[A-Za-z][A-Za-z0-9-]*)$");
+    value_set_text(v, "pattern",
+        f->type == F_PORTS ? "^([0-9]+([-:][0-9]+)?|[A-Za-z][A-Za-z0-9-]*)$"
+                           : "^([0-9]+(-[0-9]+)?|[A-Za-z][A-Za-z0-9-]*)$");
     if (or_list) {
         value_add(types, value_text("array"));
         value_set(v, "items", ports_of(f, false));
@@ -181,6 +182,8 @@ static struct value *element_of(const struct field *f)
         return pattern_of("^([0-9A-Fa-f:.]+|([0-9.]+|\\[[0-9A-Fa-f:.]+\\]):[A-Za-z0-9-]+|"
                           "[A-Za-z][A-Za-z0-9._-]{0,62}(:[A-Za-z0-9-]+)?)$");
     case F_RANGE:
+        if (field_is_protocol(f))
+            return ports_of(f, false);
         return any_of(integer_of(f),
             pattern_of(respell_examples(f) ? "^[0-9]+([-:][0-9]+)?$" : range_pattern));
     case F_STRUCT:

@@ -478,10 +478,22 @@ static struct value *check_mtu(struct check *c, const struct field *f, const str
     return check_uint(c, f, v);
 }
 
+/* Of a forward. A single port is a number, as older versions and clients expect. */
+static struct value *check_port_or_range(
+    struct check *c, const struct field *f, const struct value *v)
+{
+    struct uint_range r;
+    if (v->type != VALUE_TEXT || schema_range_parse(v->s, f->range.min, f->range.max, &r) < 0)
+        return check_uint(c, f, v);
+    return r.first == r.last ? value_int((int64_t)r.first) : value_clone(v);
+}
+
 static struct value *check_range(struct check *c, const struct field *f, const struct value *v)
 {
     struct uint_range r;
     char text[24];
+    if (field_is_protocol(f))
+        return check_port_or_range(c, f, v);
     if (v->type != VALUE_TEXT && v->type != VALUE_INT)
         return check_wrong_type(c, f, v);
     if (v->type == VALUE_INT)

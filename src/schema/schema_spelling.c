@@ -62,12 +62,28 @@ static const char *address_spelling(const char *s)
     return strchr(s, ' ') || strchr(s, ',') ? "; write several addresses as a list: [A, B]" : "";
 }
 
+static const char *outside_port_spelling(const char *s)
+{
+    const char *number = number_spelling(s);
+    if (has_between(s, ":"))
+        return "; write a range as FIRST-LAST, and the guest's port after the target, as in vm1:80";
+    if (*number)
+        return number;
+    return has_between(s, "-") ? "; a range has the lower port first"
+                               : ", or a service name such as https";
+}
+
+static const char *target_spelling(const char *s)
+{
+    const char *port = strrchr(s, ':');
+    return port && has_between(port, "-") ? "; each port of a range leads to the same port of the "
+                                            "guest, so its target has no port"
+                                          : "";
+}
+
 static const char *quantity_spelling(const struct field *f, const char *s, struct err_text *ret)
 {
     const char *reason, *number = number_spelling(s);
-    if (field_is_protocol(f) && has_between(s, ":-"))
-        return "; a forward has one outside port, and the guest's port follows the target, as in "
-               "vm1:80";
     if (field_is_ip_protocol(f))
         return *number ? number : ", or a protocol name such as esp, gre or vrrp";
     if (field_is_protocol(f))
@@ -81,8 +97,8 @@ static const char *quantity_spelling(const struct field *f, const char *s, struc
 
 const char *check_spelling_text(const struct field *f, const struct value *v, struct err_text *ret)
 {
-    if (f->type == F_UINT && field_is_protocol(f) && v->type == VALUE_LIST)
-        return "; write one forward for each port";
+    if (f->type == F_RANGE && field_is_protocol(f) && v->type == VALUE_LIST)
+        return "; write one forward for each port or range";
     if (f->type == F_MAC && v->type == VALUE_INT)
         return "; some parsers read digits with colons as a number, so quote the address";
     if (v->type != VALUE_TEXT)
@@ -98,8 +114,11 @@ const char *check_spelling_text(const struct field *f, const struct value *v, st
     case F_UINT:
     case F_MTU:
         return quantity_spelling(f, v->s, ret);
-    case F_VNI:
     case F_RANGE:
+        return field_is_protocol(f) ? outside_port_spelling(v->s) : number_spelling(v->s);
+    case F_TARGET:
+        return target_spelling(v->s);
+    case F_VNI:
     case F_TABLE:
         return number_spelling(v->s);
     case F_IP:

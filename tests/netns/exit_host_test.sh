@@ -81,6 +81,64 @@ step_listeners() {
     until_none "until its rule is deleted" lacks "kar_forward_hidden_services 0" node 2 metrics
 }
 
+udp_echo() { on "$1" socat -t 2 - "UDP:$2" <<<udp; } # namespace, ADDRESS:PORT[,options]
+source_ports() { on "$1" sh -c "echo $2 >/proc/sys/net/ipv4/ip_local_port_range" || exit 1; } # namespace, first and last
+ranges_work() { # name, spec, outside IPv4 and IPv6 address
+    local name
+    red "$2, forwards: [{tcp: 10000-20000, udp: 10000-20000, to: a}, {tcp: 10000-20000, to: \"fd00:1::11\"}]"
+    check "$1: the first and the last port" "$(ask far "$3" 10000), $(ask far "$3" 20000)" "a 203.0.113.254, a 203.0.113.254"
+    check "$1: IPv6" "$(ask far "$4" 20000)" "a $(full6 2001 db8 0 254)"
+    until_is "$1: UDP" udp udp_echo far "$3:15000"
+    check_none "$1: not the ports beside the range" answering far "$3",{9999,20001} "$4",20001
+    for name in a b c; do check_has "$1: from guest $name" "$(ask $name "$3" 10000)" "a "; done
+    check_has "$1: from a guest by IPv6" "$(ask c "$4" 10000)" "a "
+    for name in c n1; do
+        source_ports $name "15000 15100"
+        check_has "$1: $name connects from a port in the range" "$(ask $name 198.18.0.9 80)" "far 203.0.113."
+        source_ports $name "32768 60999"
+    done
+    check_has "$1: why" "$(node 1 why 198.18.0.9 "$3" 20000 2>&1)" "to 10.1.0.11:20000"
+    check_has "$1: why finds the range of a guest's port" "$(node 1 why 198.18.0.9 a udp/15000 2>&1)" "forward 1 translates"
+    check_has "$1: and none for another port" "$(node 1 why 198.18.0.9 a 20001 2>&1)" "has no forward"
+}
+step_ranges() {
+    local port out add=(router add-forward red --dry-run --forward)
+    for port in 9999 10000 20000 20001; do serve a $port; done
+    nsenter --net=/run/netns/a socat UDP4-RECVFROM:15000,fork PIPE &
+    ranges_work switch 'exit: public, exit_nodes: [n1], address: [203.0.113.100/24, "2001:db8::100/64"], gateway: 203.0.113.254' \
+        203.0.113.100 2001:db8::100
+    ranges_work host 'exit: host, exit_nodes: [n1]' 203.0.113.1 2001:db8::1
+    check "host: from the host itself" "$(ask n1 203.0.113.1 20000)" "a 203.0.113.1"
+    check_has "router show has the range" "$(node 1 router show red)" 10000-20000
+
+    # Conntrack has not seen this connection of the host, and the peer sends first.
+    on n1 nft 'table ip blind { chain i { type filter hook prerouting priority -300; tcp dport 12345 notrack; }
+        chain o { type filter hook output priority -300; tcp sport 12345 notrack; }; }' || exit 1
+    mkfifo "$LAB_DIR/late"
+    nsenter --net=/run/netns/far socat -u - TCP4-LISTEN:81 <>"$LAB_DIR/late" &
+    nsenter --net=/run/netns/n1 socat -u TCP4:198.18.0.9:81,sp=12345,retry=30 - >"$LAB_DIR/late.out" &
+    echo early 1<>"$LAB_DIR/late"
+    until_none "the host has an untracked connection from a port in the range" lacks early cat "$LAB_DIR/late.out"
+    on n1 nft delete table ip blind
+    echo late 1<>"$LAB_DIR/late"
+    until_none "and keeps it" lacks late cat "$LAB_DIR/late.out"
+
+    check_has "ephemeral ports are a warning" "$(node 1 "${add[@]}" tcp=30000-40000,to=a 2>&1)" "ephemeral ports of n1"
+    on n1 sh -c 'echo 80,32000-40000 >/proc/sys/net/ipv4/ip_local_reserved_ports' || exit 1
+    out=$(node 1 "${add[@]}" tcp=30000-40000,to=a 2>&1)
+    check_has "the plan has the range" "$out" "Forward TCP 30000-40000 of the host to the same ports of a"
+    check_none "reserved ports are not ephemeral" found ephemeral <<<"$out"
+    on n1 nft 'table ip other { chain d { type nat hook prerouting priority -100; tcp dport 31000 dnat to 172.17.0.2
+        udp dport { 31001, 31500 } dnat to 172.17.0.2; }; }' || exit 1
+    on n1 iptables-nft -t nat -A PREROUTING -p tcp -m multiport --dports 7,31002 -j DNAT --to 172.17.0.2 || exit 1
+    for port in 31000 31001 31002; do
+        until_none "a range warns of another program's port $port" lacks ":$port" node 1 "${add[@]}" tcp=30000-31100,udp=30000-31100,to=a
+    done
+    on n1 nft 'delete table ip other; delete table ip nat'
+    must 1 router remove-forward red --forward tcp=10000-20000,udp=10000-20000,to=a
+    check "remove-forward closes one range" "$(answering far 203.0.113.1,10000 2001:db8::1,10000)" 2001:db8::1,10000
+}
+
 # One UDP flow from b to a neighbour of the hosts, on which both ends keep sending.
 stream_end() { # namespace, socat address
     ping -n -i 0.3 127.0.0.1 | nsenter --net="/run/netns/$1" socat - "$2" >>"$LAB_DIR/stream-$1" 2>/dev/null &
@@ -171,6 +229,6 @@ for name in far b; do serve $name 80; done
 strict n1
 check "a later default does not reach an exit" "$(on n1 sh -c 'sort -u /proc/sys/net/ipv4/conf/x[rt]-*/rp_filter')" 2
 
-for step in ${EXIT_STEPS:-paths listeners networks ipv6}; do "step_$step"; done
+for step in ${EXIT_STEPS:-paths listeners ranges networks ipv6}; do "step_$step"; done
 check_none "the logs" nodes_log_faults
 lab_end

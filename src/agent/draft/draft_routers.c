@@ -92,7 +92,7 @@ void draft_routers_follow(const struct agent *a, struct draft *d)
 /* --- warnings --- */
 
 struct findings {
-    struct words inherited, orphaned, dropped, open_routers;
+    struct words inherited, orphaned, reserved, dropped, open_routers;
     const struct object *firewall; /* one that drops the first of `dropped` */
 };
 
@@ -103,7 +103,7 @@ static bool rule_has_service(const struct firewall_rule *rule, const struct rout
     if (rule->any_protocol || f->type == FORWARD_ADDRESS)
         return true;
     for (size_t i = 0; ports && firewall_each_range(ports, &i, &range);)
-        if (f->to_port >= range.first && f->to_port <= range.last)
+        if (forward_guest_port(f, f->port_last) >= range.first && f->to_port <= range.last)
             return true;
     return false;
 }
@@ -195,6 +195,11 @@ static void compare_targets(const struct intent *before, const struct intent *af
         if (!is && (was || (is_new && (f.to_name[0] || router_overlay_of(after, router, &f.to)))))
             words_add(&ret->orphaned, what("%s of %s (to %s)", FORWARD_TEXT(&f), router->name,
                                           value_get_text(entry_of(router, &f), "to")));
+        /* They see only a router that the change edits. */
+        if (!is && old == router && forward_target_reserved_by(after, router, &f) &&
+            !forward_target_reserved_by(before, old, &f))
+            words_add(&ret->reserved, what("%s of %s (to %s)", FORWARD_TEXT(&f), router->name,
+                                          value_get_text(entry_of(router, &f), "to")));
         if (!is || is_new || (was && ID_EQ(&was->id, &is->id)))
             continue;
         bool shared_it = was && its_past && port_router(before, its_past) == old &&
@@ -243,6 +248,15 @@ static void warn_of_orphaned(struct draft *d, struct words *forwards)
             action_list(KIND_PORT, NULL)));
 }
 
+static void warn_of_reserved(struct draft *d, struct words *forwards)
+{
+    err_set(errs_add(&d->warnings), ERR_REF_UNKNOWN,
+        what("forwards lead to an address that no guest can have: %s", words_text(forwards)),
+        why("it is the gateway, network or broadcast address of an overlay of the router"),
+        offer(fix("set the forward's target to the name or address of a port"),
+            action_list(KIND_PORT, NULL)));
+}
+
 static void warn_of_dropped(struct draft *d, struct findings *found)
 {
     struct err *w = errs_add(&d->warnings);
@@ -276,6 +290,8 @@ void draft_routers_warn(const struct agent *a, struct draft *d)
         warn_of_inherited(d, &found.inherited);
     if (found.orphaned.n)
         warn_of_orphaned(d, &found.orphaned);
+    if (found.reserved.n)
+        warn_of_reserved(d, &found.reserved);
     if (found.open_routers.n)
         warn_of_host_networks(d, &found.open_routers);
 }

@@ -67,7 +67,7 @@ static void walk_forward(
     struct walk *w, struct value *step, const struct object *router, const struct router_forward *f)
 {
     struct err_text outside, inside;
-    uint16_t port = f->type == FORWARD_ADDRESS ? w->port : f->to_port;
+    uint16_t port = forward_guest_port(f, w->port);
     value_set_text(step, "note",
         what("forward %zu translates %s to %s", f->index + 1,
             target_text(&w->dst, w->port, &outside), target_text(&f->to, port, &inside)));
@@ -211,7 +211,7 @@ static bool forward_to(
     for (size_t i = 0; router_each_open_forward(w->in, router, &i, ret);)
         if (ip_cmp(&ret->to, &w->dst) == 0 &&
             (ret->type == FORWARD_ADDRESS ||
-                (ret->type == forward_type_of(w) && ret->to_port == w->port)))
+                (ret->type == forward_type_of(w) && forward_outside_port(ret, w->port) != 0)))
             return true;
     return false;
 }
@@ -268,7 +268,7 @@ static void enter_to_guest(struct walk *w, const struct object *router)
         walk_inside(w, value_get_text(step, "node"), NULL);
     } else if (forward_to(w, router, &f)) {
         w->dst = f.address;
-        w->port = f.type == FORWARD_ADDRESS ? w->port : f.port;
+        w->port = forward_outside_port(&f, w->port);
         walk_forward(w, step, router, &f);
     } else {
         drop_unforwarded(w, step, router, true);
@@ -281,7 +281,7 @@ static bool drop_closed(const struct walk *w, struct value *step, const struct o
     struct router_forward f;
     for (size_t i = 0; router_each_forward(router, &i, &f);) {
         if (ip_cmp(&f.address, &w->dst) != 0 ||
-            (f.type != FORWARD_ADDRESS && (f.type != forward_type_of(w) || f.port != w->port)))
+            (f.type != FORWARD_ADDRESS && !forward_has_port(&f, forward_type_of(w), w->port)))
             continue;
         step_drop(step, what("forward %zu of router %s is closed", f.index + 1, router->name),
             why("the router has no port %s with an IPv%u address of its own", f.to_name,

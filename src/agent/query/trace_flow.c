@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "agent/query/trace_walk.h"
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_forward.h"
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
@@ -64,8 +64,8 @@ static void add_forward(const struct walk *w, const struct trace_end *asked, str
         if (f.index == (size_t)index &&
             (f.type == FORWARD_ADDRESS || (f.type == FORWARD_TCP) == (w->q->protocol == TRACE_TCP)))
             value_set(flow, "published",
-                end_value(
-                    NULL, asked->router ? &f.address : &asked->ip, f.port ? f.port : w->port));
+                end_value(NULL, asked->router ? &f.address : &asked->ip,
+                    forward_outside_port(&f, w->port)));
 }
 
 /* A router answers a ping to its outside address. For its own guests it does so as their gateway.

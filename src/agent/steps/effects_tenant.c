@@ -20,7 +20,8 @@ struct feature {
 struct features {
     const struct intent *in;
     const char *node;
-    struct map by_key; /* struct feature, owned */
+    const struct object *counterpart; /* on the other side of the change; may be NULL */
+    struct map by_key;                /* struct feature, owned */
 };
 
 typedef void (*features_fn)(struct features *l, const struct object *o);
@@ -46,7 +47,7 @@ static void feature_add(
 
 static void compare(struct effects *x, struct object_edit e, features_fn list)
 {
-    struct features was = {x->before, x->node_before}, is = {x->after, x->node};
+    struct features was = {x->before, x->node_before, e.is}, is = {x->after, x->node, e.was};
     const void *key;
     size_t n;
     void *p;
@@ -144,8 +145,8 @@ static const char *outside_text(const struct router_forward *f, struct err_text 
                                               : "the host";
     if (f->type == FORWARD_ADDRESS)
         return err_text_format(ret, "all traffic for %s", address);
-    return err_text_format(
-        ret, "%s %u of %s", f->type == FORWARD_TCP ? "TCP" : "UDP", f->port, address);
+    return err_text_format(ret, "%s %s of %s", f->type == FORWARD_TCP ? "TCP" : "UDP",
+        PORT_RANGE_TEXT(f->port, f->port_last), address);
 }
 
 static void add_forward(struct features *l, const struct object *router, struct router_forward *f)
@@ -163,18 +164,53 @@ static void add_forward(struct features *l, const struct object *router, struct 
     if (router_exit_of(router).type == EXIT_HOST && !exit_forward_is_on(l->in, router, f, l->node))
         return;
     ip_format(&f->to, ip);
-    const char *port = f->type == FORWARD_ADDRESS ? "" : what("port %u of ", f->to_port);
+    const char *port = f->type == FORWARD_ADDRESS ? ""
+                       : forward_is_range(f)      ? "the same ports of "
+                                                  : what("port %u of ", f->to_port);
     feature_add(l, outside.s, what("%s%s", port, ip),
         what("Forward %s to %s%s", outside.s, port,
             f->to_name[0] ? what("%s (%s)", f->to_name, ip) : ip),
         what("Stop forwarding %s", outside.s));
 }
 
+struct forward_list {
+    struct router_forward *v;
+    size_t n, cap;
+};
+
+/* The first piece of a range, up to where one of `others` begins or ends. */
+static struct router_forward first_piece(struct router_forward f, const struct forward_list *others)
+{
+    for (size_t i = 0; i < others->n && forward_is_range(&f); i++) {
+        const struct router_forward *o = &others->v[i];
+        if (o->to.family != f.to.family || ip_cmp(&o->address, &f.address) != 0 ||
+            !forward_ports_overlap(o, &f))
+            continue;
+        if (o->port > f.port)
+            f.port_last = (uint16_t)(o->port - 1);
+        else if (o->port_last < f.port_last)
+            f.port_last = o->port_last;
+    }
+    return f;
+}
+
+/* Ranges are compared in pieces, so that the steps name only the ports that change. */
 static void forward_features(struct features *l, const struct object *router)
 {
+    struct forward_list others = {0};
     struct router_forward f;
-    for (size_t i = 0; router_each_forward(router, &i, &f);)
-        add_forward(l, router, &f);
+    for (size_t i = 0; l->counterpart && router_each_forward(l->counterpart, &i, &f);)
+        VEC_PUSH(&others, f);
+    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+        for (;;) {
+            struct router_forward piece = first_piece(f, &others);
+            add_forward(l, router, &piece);
+            if (piece.port_last == f.port_last)
+                break;
+            f.port = f.to_port = (uint16_t)(piece.port_last + 1);
+        }
+    }
+    free(others.v);
 }
 
 /* --- overlays --------------------------------------------------------------------------------- */

@@ -133,6 +133,20 @@ bool router_exit_has_node(const struct router_exit *x, const char *node)
     return false;
 }
 
+bool router_forward_ports(
+    const struct value *entry, enum forward_type type, struct router_forward *f)
+{
+    const struct value *v = value_get(entry, type == FORWARD_UDP ? "udp" : "tcp");
+    struct uint_range r;
+    if (value_is(v, VALUE_INT) && v->i >= 1 && v->i <= UINT16_MAX)
+        r = (struct uint_range){(uint64_t)v->i, (uint64_t)v->i};
+    else if (!value_is(v, VALUE_TEXT) || schema_range_parse(v->s, 1, UINT16_MAX, &r) < 0)
+        return false;
+    f->port = (uint16_t)r.first;
+    f->port_last = (uint16_t)r.last;
+    return true;
+}
+
 bool router_forward_target(const struct value *entry, struct router_forward *f)
 {
     const char *to = value_get_text(entry, "to"), *address = value_get_text(entry, "address");
@@ -148,13 +162,11 @@ static bool forward_parse(
     const struct object *router, const struct value *row, bool udp, struct router_forward *f)
 {
     const char *address = value_get_text(row, "address");
-    int64_t port = value_get_int(row, udp ? "udp" : "tcp", 0);
     bool is_whole = !value_get(row, "tcp") && !value_get(row, "udp");
-    if (is_whole ? udp || !address : port < 1 || port > UINT16_MAX)
-        return false;
     f->type = is_whole ? FORWARD_ADDRESS : udp ? FORWARD_UDP : FORWARD_TCP;
-    f->port = (uint16_t)port;
-    if (!router_forward_target(row, f))
+    if (is_whole ? udp || !address : !router_forward_ports(row, f->type, f))
+        return false;
+    if (!router_forward_target(row, f) || (f->port_last != f->port && f->to_port != f->port))
         return false;
     if (address)
         return ip_parse(address, &f->address) == 0 && f->address.family == f->to.family;

@@ -62,13 +62,17 @@ enum forward_type { FORWARD_ADDRESS, FORWARD_TCP, FORWARD_UDP };
 struct router_forward {
     enum forward_type type;
     struct ip address; /* outside; by default the router's own. Family 0: the host's addresses */
-    uint16_t port;     /* outside; 0 with FORWARD_ADDRESS */
+    uint16_t port, port_last; /* outside; equal unless it is a range; 0 with FORWARD_ADDRESS */
     struct ip to; /* with `to_name` only its family, until forward_resolve (router_forward.h) */
     char to_name[LONG_NAME_BYTES]; /* of the target port; "": the target is an address */
-    uint16_t to_port;              /* by default `port` */
+    uint16_t to_port;              /* that of `port`; by default, and with a range, the same */
     size_t index;                  /* in the field `forwards` */
 };
 
+/* Reads the outside ports of one entry into `port` and `port_last`. false: it has none of this
+ * protocol, or they are malformed. */
+bool router_forward_ports(
+    const struct value *entry, enum forward_type type, struct router_forward *f);
 /* Reads the target of one entry into `to`, `to_name` and `to_port`. false: it is malformed. */
 bool router_forward_target(const struct value *entry, struct router_forward *f);
 /* for (size_t i = 0; router_each_forward(router, &i, &f);). An entry with both `tcp` and `udp`

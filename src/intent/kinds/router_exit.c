@@ -251,7 +251,7 @@ bool exit_forward_of(const struct intent *in, const struct object *router, const
     for (size_t i = 0; router_each_open_forward(in, router, &i, &f);) {
         if (f.to.family != to->family || (f.address.family != 0 && ip_cmp(&f.address, to) != 0))
             continue;
-        if (f.type != FORWARD_ADDRESS && f.type == type && f.port == port) {
+        if (forward_has_port(&f, type, port)) {
             *ret = f; /* a port has priority over its whole address */
             return true;
         }

@@ -106,12 +106,65 @@ bool router_forwards_to(const struct object *router, const struct ip *ip)
     return false;
 }
 
+/* In IPv6, the first address of a subnet is the anycast address of its routers (RFC 4291). */
+const struct object *forward_target_reserved_by(
+    const struct intent *in, const struct object *router, const struct router_forward *f)
+{
+    const struct object *overlay = f->to_name[0] ? NULL : router_overlay_of(in, router, &f->to);
+    struct prefix gateway, subnet;
+    if (!overlay || !overlay_subnet(overlay, f->to.family, &subnet))
+        return NULL;
+    subnet = prefix_network(&subnet);
+    bool is_edge = f->to.family == 4 ? prefix_is_edge(&subnet, &f->to)
+                                     : ip_cmp(&subnet.ip, &f->to) == 0;
+    bool is_gateway = overlay_gateway(overlay, f->to.family, &gateway) &&
+                      ip_cmp(&gateway.ip, &f->to) == 0;
+    return is_edge || is_gateway ? overlay : NULL;
+}
+
+/* --- TCP and UDP ports --- */
+
+bool forward_is_range(const struct router_forward *f)
+{
+    return f->port != f->port_last;
+}
+
+bool forward_has_port(const struct router_forward *f, enum forward_type type, uint16_t port)
+{
+    return type != FORWARD_ADDRESS && f->type == type && port >= f->port && port <= f->port_last;
+}
+
+bool forward_ports_overlap(const struct router_forward *a, const struct router_forward *b)
+{
+    return forward_has_port(a, b->type, b->port) || forward_has_port(b, a->type, a->port);
+}
+
+uint16_t forward_guest_port(const struct router_forward *f, uint16_t port)
+{
+    return f->type == FORWARD_ADDRESS || forward_is_range(f) ? port : f->to_port;
+}
+
+uint16_t forward_outside_port(const struct router_forward *f, uint16_t guest_port)
+{
+    if (f->type == FORWARD_ADDRESS ||
+        (forward_is_range(f) && forward_has_port(f, f->type, guest_port)))
+        return guest_port;
+    return f->to_port == guest_port ? f->port : 0;
+}
+
+const char *port_range_text(uint16_t first, uint16_t last, struct err_text *ret)
+{
+    return first == last ? err_text_format(ret, "%u", first)
+                         : err_text_format(ret, "%u-%u", first, last);
+}
+
 const char *forward_text(const struct router_forward *f, struct err_text *ret)
 {
     char text[IP_TEXT];
     const char *address = f->address.family ? ip_format(&f->address, text) : "";
     if (f->type == FORWARD_ADDRESS)
         return err_text_format(ret, "floating address %s", address);
-    return err_text_format(ret, "%s port %u%s%s", f->type == FORWARD_TCP ? "TCP" : "UDP", f->port,
+    return err_text_format(ret, "%s port%s %s%s%s", f->type == FORWARD_TCP ? "TCP" : "UDP",
+        forward_is_range(f) ? "s" : "", PORT_RANGE_TEXT(f->port, f->port_last),
         address[0] ? " at " : "", address);
 }

@@ -18,6 +18,12 @@ struct lookup {
     struct ip ip; /* only the family, if the set has no address */
 };
 
+struct range_translation {
+    struct lookup key; /* with the first port */
+    uint16_t last;
+    struct ip to;
+};
+
 struct subnet_list {
     struct prefix *v;
     size_t n, cap;
@@ -41,10 +47,11 @@ static uint16_t zone_of(const struct netstate *s, const char *link)
 
 void sweep_nat_note(struct sweep *s, const struct netelement *e, const struct netstate *in)
 {
-    if (is_in(e, EXIT_PUBLISHED))
+    if (is_in(e, EXIT_PUBLISHED) || is_in(e, EXIT_PUBLISHED_RANGES))
         sweep_flag(s, 0, NULL, SWEEP_NAT);
     else if (is_in(e, EXIT_SUBNETS) || is_in(e, EXIT_ADDRESSES) || is_in(e, EXIT_SNAT) ||
-             is_in(e, EXIT_FLOAT_OUT) || is_in(e, EXIT_FLOAT_IN) || is_in(e, EXIT_PORTS))
+             is_in(e, EXIT_FLOAT_OUT) || is_in(e, EXIT_FLOAT_IN) || is_in(e, EXIT_PORTS) ||
+             is_in(e, EXIT_RANGES))
         sweep_flag(s, zone_of(in, e->link), NULL, SWEEP_NAT);
 }
 
@@ -58,6 +65,33 @@ static void put(struct sweep *s, struct lookup key, struct connection_end to)
 static const struct connection_end *get(const struct sweep *s, struct lookup key)
 {
     return map_get(&s->translations, &key, sizeof(key));
+}
+
+static void put_range(struct sweep *s, struct lookup key, struct datum ports, const struct ip *to)
+{
+    key.port = (uint16_t)ports.number;
+    VEC_PUSH(&s->ranges, ((struct range_translation){key, (uint16_t)ports.last_number, *to}));
+}
+
+/* Ranges of one set are equal or apart, so those that overlap compare as equal. */
+static int range_cmp(const void *x, const void *y)
+{
+    const struct range_translation *a = x, *b = y;
+    struct lookup without_port = a->key;
+    without_port.port = b->key.port;
+    int c = memcmp(&without_port, &b->key, sizeof(b->key));
+    return c != 0 ? c : (a->key.port > b->last) - (a->last < b->key.port);
+}
+
+/* NULL: no range has the key's port. */
+static const struct ip *get_in_range(const struct sweep *s, struct lookup key)
+{
+    const struct range_translation one = {key, key.port};
+    const struct range_translation *found = s->ranges.n > 0
+                                                ? bsearch(&one, s->ranges.v, s->ranges.n,
+                                                      sizeof(one), range_cmp)
+                                                : NULL;
+    return found != NULL ? &found->to : NULL;
 }
 
 static void read_element(struct sweep *s, uint16_t zone, const struct netelement *e)
@@ -84,6 +118,16 @@ static void read_element(struct sweep *s, uint16_t zone, const struct netelement
             (struct lookup){0, EXIT_PUBLISHED, (uint16_t)element_field(e, 1).number,
                 (uint8_t)element_field(e, 0).number, {to.ip.family}},
             to);
+    if (is_in(e, EXIT_RANGES))
+        put_range(s,
+            (struct lookup){
+                zone, EXIT_RANGES, 0, (uint8_t)element_field(e, 2).number, element_field(e, 1).ip},
+            element_field(e, 3), &to.ip);
+    if (is_in(e, EXIT_PUBLISHED_RANGES))
+        put_range(s,
+            (struct lookup){
+                0, EXIT_PUBLISHED_RANGES, 0, (uint8_t)element_field(e, 0).number, {to.ip.family}},
+            element_field(e, 1), &to.ip);
 }
 
 /* A gateway's address gives a subnet of its router. An address outside all routers is the host's.
@@ -121,6 +165,8 @@ void sweep_nat_prepare(struct sweep *s, const struct netstate *actual)
         link = e->link;
         read_element(s, zone, e);
     }
+    if (s->ranges.n > 1)
+        qsort(s->ranges.v, s->ranges.n, sizeof(*s->ranges.v), range_cmp);
     for (size_t i = 0; i < actual->addrs.n; i++)
         read_address(s, actual, &actual->addrs.v[i]);
     if (s->everything)
@@ -137,6 +183,8 @@ void sweep_nat_done(struct sweep *s)
 {
     map_done_with(&s->translations, free);
     map_done_with(&s->subnets, subnets_free);
+    free(s->ranges.v);
+    memset(&s->ranges, 0, sizeof(s->ranges));
 }
 
 /* --- connections ------------------------------------------------------------------------------ */
@@ -162,6 +210,10 @@ static struct connection_end server_for(const struct sweep *s, const struct conn
         s, (struct lookup){c->zone, EXIT_PORTS, d->port, c->protocol, d->ip});
     if (to != NULL)
         return *to;
+    const struct ip *guest = get_in_range(
+        s, (struct lookup){c->zone, EXIT_RANGES, d->port, c->protocol, d->ip});
+    if (guest != NULL)
+        return (struct connection_end){*guest, d->port};
     to = get(s, (struct lookup){c->zone, EXIT_FLOAT_IN, .ip = d->ip});
     return (struct connection_end){to != NULL ? to->ip : d->ip, d->port};
 }
@@ -200,12 +252,15 @@ static void visit_in_router(
 static bool is_stale_on_host(const struct sweep *s, const struct connection *c)
 {
     const struct connection_end *d = &c->destination;
-    const struct connection_end *to = get(
+    const struct connection_end *single = get(
         s, (struct lookup){0, EXIT_PUBLISHED, d->port, c->protocol, {d->ip.family}});
+    const struct ip *to = single != NULL
+                              ? &single->ip
+                              : get_in_range(s, (struct lookup){0, EXIT_PUBLISHED_RANGES, d->port,
+                                                    c->protocol, {d->ip.family}});
     if (connection_end_equal(d, &c->server))
         return to != NULL && is_own(s, 0, &d->ip) && (c->protocol != IPPROTO_TCP || !c->answered);
-    return exit_is_address_on_host(&c->server.ip) &&
-           (to == NULL || ip_cmp(&to->ip, &c->server.ip) != 0);
+    return exit_is_address_on_host(&c->server.ip) && (to == NULL || ip_cmp(to, &c->server.ip) != 0);
 }
 
 /* br_netfilter bridges a local guest's connection to a forward without source NAT. From another

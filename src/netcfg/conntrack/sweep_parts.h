@@ -30,6 +30,10 @@ struct sweep {
     /* The destination ports of removed rules, a bit each; 0 stands for protocols without ports. */
     uint8_t services[(UINT16_MAX + 1) / 8];
     struct map translations, subnets; /* see sweep_nat.c */
+    struct {
+        struct range_translation *v; /* sorted */
+        size_t n, cap;
+    } ranges;
 };
 
 /* `ip` NULL: the zone. */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/name.h"
+#include "netcfg/foreign/xtables.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
@@ -281,6 +282,55 @@ bool flow_is_published(
 {
     enum { RESERVED_PORT = 1023 };
     return is_diverted(s, a, protocol, port) && !is_diverted(s, a, protocol, RESERVED_PORT);
+}
+
+struct port_visitor {
+    void (*fn)(void *ctx, uint16_t port);
+    void *ctx;
+};
+
+static void visit_rule_ports(const struct foreign_rule *rule, const struct port_visitor *v)
+{
+    for (size_t i = 0; i < rule->n; i++) {
+        const struct foreign_expr *x = &rule->v[i];
+        if (x->op == OP_RANGE && x->bytes == sizeof(uint16_t))
+            v->fn(v->ctx, (uint16_t)(x->data[0] << 8 | x->data[1]));
+        else if (x->op == OP_MATCH)
+            xtables_each_port(x, v->fn, v->ctx);
+    }
+}
+
+/* Each field of a key begins at a multiple of four bytes. */
+static void visit_set_ports(const struct foreign_set *set, const struct port_visitor *v)
+{
+    for (size_t i = 0; i < set->n; i++)
+        for (size_t at = 0; at + 2 <= set->key_bytes && at < FOREIGN_VALUE_BYTES; at += 4)
+            v->fn(v->ctx, (uint16_t)(set->v[i].first[at] << 8 | set->v[i].first[at + 1]));
+}
+
+static bool has_nat(const struct foreign_rules *r, const struct foreign_table *t)
+{
+    for (size_t i = 0; i < r->hooks.n; i++)
+        if (r->hooks.v[i].is_nat && r->hooks.v[i].chain->table == t)
+            return true;
+    return false;
+}
+
+void flow_each_nat_port(const struct flow_site *s, void (*fn)(void *ctx, uint16_t port), void *ctx)
+{
+    const struct port_visitor v = {fn, ctx};
+    const struct foreign_chain *chain;
+    const struct foreign_set *set;
+    for (size_t i = 0; i < s->rules->tables.n; i++) {
+        const struct foreign_table *t = s->rules->tables.v[i];
+        if (!has_nat(s->rules, t))
+            continue;
+        for (size_t k = 0; map_each(&t->chains, &k, NULL, NULL, (void **)&chain);)
+            for (size_t n = 0; n < chain->n; n++)
+                visit_rule_ports(&chain->v[n], &v);
+        for (size_t k = 0; map_each(&t->sets, &k, NULL, NULL, (void **)&set);)
+            visit_set_ports(set, &v);
+    }
 }
 
 /* Both directions go to the tunnel's port, so neither is a reply. */

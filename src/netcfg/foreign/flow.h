@@ -44,6 +44,9 @@ void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, co
 /* Whether another program's destination NAT takes this port of an address of the host. */
 bool flow_is_published(
     const struct flow_site *s, const struct netaddr *a, uint8_t protocol, uint16_t port);
+/* Calls `fn` with the numbers in tables with NAT that may be a port, or the first of a range. Only
+ * at these can flow_is_published turn true. A number may come several times. */
+void flow_each_nat_port(const struct flow_site *s, void (*fn)(void *ctx, uint16_t port), void *ctx);
 /* Whether this node is the router's active exit for an IP family. */
 bool flow_exits_here(const struct flow_site *s, const struct object *router, uint8_t family);
 

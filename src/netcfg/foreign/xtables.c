@@ -238,6 +238,20 @@ enum truth xtables_matches(const struct foreign_expr *x, struct packet_view *p)
     return matches[x->key].run(x->data, p);
 }
 
+void xtables_each_port(
+    const struct foreign_expr *x, void (*fn)(void *ctx, uint16_t port), void *ctx)
+{
+    const void *info = x->data;
+    const struct xt_multiport_v1 *several = info;
+    if (matches[x->key].run == match_tcp)
+        fn(ctx, ((const struct xt_tcp *)info)->dpts[0]);
+    else if (matches[x->key].run == match_udp)
+        fn(ctx, ((const struct xt_udp *)info)->dpts[0]);
+    else if (matches[x->key].run == match_multiport)
+        for (size_t i = 0; i < several->count && i < XT_MULTI_PORTS; i++)
+            fn(ctx, several->ports[i]);
+}
+
 struct foreign_expr xtables_match(const char *name, unsigned revision, const void *info, size_t n)
 {
     for (uint32_t i = 0; i < ARRAY_LEN(matches); i++)

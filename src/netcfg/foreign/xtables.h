@@ -12,5 +12,8 @@
 struct foreign_expr xtables_match(const char *name, unsigned revision, const void *info, size_t n);
 struct foreign_expr xtables_target(const char *name, unsigned revision, const void *info, size_t n);
 enum truth xtables_matches(const struct foreign_expr *x, struct packet_view *p);
+/* Calls `fn` with the first port of each range of destination ports in a match. */
+void xtables_each_port(
+    const struct foreign_expr *x, void (*fn)(void *ctx, uint16_t port), void *ctx);
 
 #endif

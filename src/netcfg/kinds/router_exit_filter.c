@@ -27,6 +27,10 @@ struct filter {
         size_t n, cap;
     } entrances; /* the links by which packets enter the VRF */
     struct map keys;
+    struct {
+        struct router_forward *v;
+        size_t n, cap;
+    } ranges; /* the forwards of port ranges so far */
 };
 
 static void network_add(struct filter *f, const char *bridge, const struct prefix *subnet)
@@ -134,6 +138,11 @@ static void add_target(
         add(f, (struct element){.set = exit_set_of(EXIT_FLOAT_IN, address),
                    .key = {datum_name(link), datum_ip(address)},
                    .data = {datum_ip(&w->to)}});
+    else if (forward_is_range(w))
+        add(f, (struct element){.set = exit_set_of(EXIT_RANGES, address),
+                   .key = {datum_name(link), datum_ip(address), protocol_of(w),
+                       datum_range(w->port, w->port_last)},
+                   .data = {datum_ip(&w->to)}});
     else
         add(f,
             (struct element){.set = exit_set_of(EXIT_PORTS, address),
@@ -205,22 +214,44 @@ static void forward_on_switch(struct filter *f, const struct router_forward *w,
                    .data = {datum_ip(&w->address)}});
 }
 
+/* Whether two elements for ports of the host have one in common. */
+static bool share_host_port(const struct netelement *a, const struct netelement *b)
+{
+    const struct datum x = element_field(a, 1), y = element_field(b, 1);
+    return element_field(a, 0).number == element_field(b, 0).number && x.number <= y.last_number &&
+           y.number <= x.last_number;
+}
+
 /* The host's ports are shared by all routers. */
 static void forward_on_host(struct filter *f, const struct router_forward *w, const struct ip *own)
 {
     const struct exit_site *s = f->s;
     struct netstate *out = s->r->out;
-    struct netelement row = row_of(f, (struct element){.set = exit_set_of(EXIT_PUBLISHED, own),
-                                          .key = {protocol_of(w), datum_number(w->port)},
-                                          .data = {datum_ip(own)}});
+    unsigned ports = exit_set_of(EXIT_PUBLISHED, own);
+    unsigned ranges = exit_set_of(EXIT_PUBLISHED_RANGES, own);
+    struct netelement row = row_of(
+        f, (struct element){.set = forward_is_range(w) ? ranges : ports,
+               .key = {protocol_of(w), datum_range(w->port, w->port_last)},
+               .data = {datum_ip(own)}});
     if (w->type == FORWARD_ADDRESS || !exit_forward_is_on(s->r->in, s->router, w, s->r->host->node))
         return;
     for (const struct netelement *e = out->elements.v; e < VEC_END(&out->elements); e++)
-        if (e->part == row.part && e->set == row.set &&
-            memcmp(e->key, row.key, sizeof(row.key)) == 0)
+        if (e->part == PART_EXIT && (e->set == ports || e->set == ranges) &&
+            share_host_port(e, &row))
             return;
     VEC_PUSH(&out->elements, row);
     add_target(f, w, s->inner, own);
+}
+
+/* false: it overlaps an earlier range of the router. */
+static bool range_add(struct filter *f, const struct router_forward *w)
+{
+    for (const struct router_forward *x = f->ranges.v; x < VEC_END(&f->ranges); x++)
+        if (x->to.family == w->to.family && ip_cmp(&x->address, &w->address) == 0 &&
+            forward_ports_overlap(x, w))
+            return false;
+    VEC_PUSH(&f->ranges, *w);
+    return true;
 }
 
 static void add_forward(struct filter *f, const struct router_forward *w)
@@ -229,7 +260,7 @@ static void add_forward(struct filter *f, const struct router_forward *w)
     size_t i = 0;
     while (i < f->networks.n && !prefix_contains(&f->networks.v[i].subnet, &w->to))
         i++;
-    if (own == NULL || i == f->networks.n)
+    if (own == NULL || i == f->networks.n || (forward_is_range(w) && !range_add(f, w)))
         return;
     if (f->s->x.type == EXIT_HOST)
         forward_on_host(f, w, own);
@@ -252,5 +283,6 @@ void exit_render_filter(const struct exit_site *s)
         add_forward(&f, &w);
     free(f.networks.v);
     free(f.entrances.v);
+    free(f.ranges.v);
     map_done(&f.keys);
 }

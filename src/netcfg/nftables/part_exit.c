@@ -30,6 +30,10 @@
         .key = {NFT_IFNAME, IP}, .data = {IP}, .flags = NFT_INTERVALS}, \
     [EXIT_PUBLISHED + (i)] = {TABLE_INET, "exit_published" v, "forwarded port of the host", \
         .key = {NFT_PROTO, NFT_PORT}, .data = {IP}}, \
+    [EXIT_RANGES + (i)] = {TABLE_INET, "exit_ranges" v, "port range forward", \
+        .key = {NFT_IFNAME, IP, NFT_PROTO, NFT_PORT}, .data = {IP}, .flags = NFT_INTERVALS}, \
+    [EXIT_PUBLISHED_RANGES + (i)] = {TABLE_INET, "exit_published_ranges" v, "forwarded port range of the host", \
+        .key = {NFT_PROTO, NFT_PORT}, .data = {IP}, .flags = NFT_INTERVALS}, \
     [EXIT_HOST_NETWORKS + (i)] = {TABLE_INET, "exit_host_networks" v, "network of a host", \
         .key = {IP, IP}, .flags = NFT_INTERVALS}, \
     [EXIT_PUBLIC + (i)] = {TABLE_INET, "exit_public" v, "outside address of a router", .key = {IP}}
@@ -72,12 +76,16 @@ static const struct nft_set sets[EXIT_SETS] = {
 
 #define PORT_IN(ip, v) \
     {PORTS "dnat " ip " to iifname . " ip " daddr . meta l4proto . th dport map @exit_ports" v, "a port forward"}
+#define RANGE_IN(ip, v) \
+    {PORTS "dnat " ip " to iifname . " ip " daddr . meta l4proto . th dport map @exit_ranges" v, "a port range"}
 #define FLOAT_IN(ip, v) {"dnat " ip " to iifname . " ip " daddr map @exit_floating_in" v, "a floating address"}
 /* Not inside a router, where an address of the host may be a guest's. */
 #define ON_HOST "ct zone != 24576-32767 "
 static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX == 32767, "ON_HOST");
 #define PUBLISHED(ip, v) \
     {"meta nfproto ipv" v " dnat " ip " to meta l4proto . th dport map @exit_published" v, "a port of the host"}
+#define PUBLISHED_RANGE(ip, v) \
+    {"meta nfproto ipv" v " dnat " ip " to meta l4proto . th dport map @exit_published_ranges" v, "a port range of the host"}
 #define FLOAT_OUT(ip, v) {"snat " ip " to oifname . " ip " saddr map @exit_floating_out" v, "a floating address"}
 #define SNAT(ip, v) {"meta nfproto ipv" v " snat " ip " to oifname map @exit_snat" v, "the router's address"}
 /* Else the target would answer the client directly, with its own address. */
@@ -120,7 +128,10 @@ static const struct nft_chain chains[] = {
         {"ct status & dnat == 0 goto exit_blocked", "to the outside"},
         REPLY("accept"),
         {"oifname != @exit_host_ends counter drop", "a port that another program forwards"})},
-    {TABLE_INET, "exit_published", NULL, NFT_RULES(BOTH(PUBLISHED))},
+    {TABLE_INET, "exit_published", NULL, NFT_RULES(
+        BOTH(PUBLISHED),
+        {"tcp flags & (syn | ack) != syn return", "may belong to an untracked connection from an ephemeral port of the host"},
+        BOTH(PUBLISHED_RANGE))},
 
     {TABLE_INET, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
         {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
@@ -154,6 +165,7 @@ static const struct nft_chain chains[] = {
 
     {TABLE_INET, "exit_dnat", "type nat hook prerouting priority -101", NFT_RULES(
         BOTH(PORT_IN),
+        BOTH(RANGE_IN),
         BOTH(FLOAT_IN),
         {ON_HOST "iifname != @isolated " PORTS "fib daddr type local goto exit_published", "to the host"})},
     {TABLE_INET, "exit_dnat_local", "type nat hook output priority -101", NFT_RULES(

@@ -26,8 +26,10 @@ enum exit_set {
     EXIT_PORTS = EXIT_FLOAT_IN + 2, /* input interface . address . protocol . port → guest . port */
     EXIT_HAIRPIN = EXIT_PORTS + 2,     /* switch . subnet of the client → source */
     EXIT_PUBLISHED = EXIT_HAIRPIN + 2, /* protocol . port of the host → address of an inner end */
-    EXIT_HOST_NETWORKS = EXIT_PUBLISHED + 2, /* any address . subnet of a node */
-    EXIT_PUBLIC = EXIT_HOST_NETWORKS + 2,    /* outside address of any router */
+    EXIT_RANGES = EXIT_PUBLISHED + 2,  /* input interface . address . protocol . ports → guest */
+    EXIT_PUBLISHED_RANGES = EXIT_RANGES + 2,        /* as EXIT_PUBLISHED */
+    EXIT_HOST_NETWORKS = EXIT_PUBLISHED_RANGES + 2, /* any address . subnet of a node */
+    EXIT_PUBLIC = EXIT_HOST_NETWORKS + 2,           /* outside address of any router */
     EXIT_SETS = EXIT_PUBLIC + 2
 };
 

@@ -20,23 +20,24 @@ static void only_a_list_of_cpus_is_new(void **state)
     }
 }
 
-static void only_a_named_target_is_new(void **state)
+static void only_named_targets_and_port_ranges_are_new(void **state)
 {
+    static const char *const forwards[] = {"tcp=80,to=10.0.0.2", "tcp=80-80,to=10.0.0.2",
+        "tcp=80,to=vm1", "tcp=80,udp=80-81,to=10.0.0.2"};
     (void)state;
-    for (int is_named = 0; is_named <= 1; is_named++) {
+    for (size_t i = 0; i < ARRAY_LEN(forwards); i++) {
         struct world w;
         world_open(&w);
-        world_do(&w, what("router r nodes=n1 exit=host forwards=tcp=80,to=%s",
-                         is_named ? "vm1" : "10.0.0.2"));
+        world_do(&w, what("router r nodes=n1 exit=host forwards=%s", forwards[i]));
         const struct object *o = intent_find(w.in, KIND_ROUTER, "r", NULL, NULL);
-        assert_int_equal(requirement_unmet(w.in, o, "n2", LEVEL_0_3).field != NULL, is_named);
+        assert_int_equal(requirement_unmet(w.in, o, "n2", LEVEL_0_3).field != NULL, i >= 2);
         world_close(&w);
     }
 }
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_a_list_of_cpus_is_new), cmocka_unit_test(only_a_named_target_is_new)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(only_a_list_of_cpus_is_new),
+        cmocka_unit_test(only_named_targets_and_port_ranges_are_new)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -59,6 +59,15 @@ static struct netstate host(void)
         {PART_EXIT, EXIT_PORTS, "xa", .key = {inner, own, tcp, port},
             .data = {address("10.1.0.12"), port}},
         {PART_EXIT, EXIT_PUBLISHED, "xa", .key = {tcp, port}, .data = {address("169.254.64.1")}},
+        {PART_EXIT, EXIT_RANGES, "xa", .key = {inner, own, tcp, datum_range(1000, 2000)},
+            .data = {address("10.1.0.12")}},
+        {PART_EXIT, EXIT_RANGES, "active",
+            .key = {datum_name("active"), own, tcp, datum_range(1000, 2000)},
+            .data = {address("10.1.0.12")}},
+        {PART_EXIT, EXIT_RANGES, "xa", .key = {inner, own, tcp, datum_range(2001, 3000)},
+            .data = {address("10.1.0.11")}},
+        {PART_EXIT, EXIT_PUBLISHED_RANGES, "xa", .key = {tcp, datum_range(1000, 2000)},
+            .data = {address("169.254.64.1")}},
         {PART_EXIT, EXIT_ADDRESSES, "xr", .key = {datum_name("xr"), own}},
     };
     struct netstate s = {0};
@@ -150,6 +159,38 @@ static void only_wrong_translations_are_changed(void **state)
     sweep_free(s);
 }
 
+static void a_narrowed_range_keeps_the_connections_of_its_ports(void **state)
+{
+    static const struct {
+        uint16_t port;
+        const char *server; /* in the router */
+        unsigned on_host;
+    } rows[] = {{999, "203.0.113.100", CONNECTION_DELETE}, {1000, NULL, CONNECTION_KEEP},
+        {2000, NULL, CONNECTION_KEEP}, {2001, "10.1.0.11", CONNECTION_DELETE},
+        {3001, "203.0.113.100", CONNECTION_DELETE}};
+    const struct datum tcp = datum_number(IPPROTO_TCP), all = datum_range(1, 4000);
+    struct sweep *s = sweep_new();
+    (void)state;
+    note_removal(s, &(struct element){PART_EXIT, EXIT_RANGES, "xa",
+                        .key = {datum_name("xa"), address("203.0.113.100"), tcp, all}});
+    note_removal(s, &(struct element){PART_EXIT, EXIT_PUBLISHED_RANGES, "xa", .key = {tcp, all}});
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        struct connection c = inbound(ACTIVE, rows[i].port, 0);
+        c.client.ip = c.source.ip = ip_of("198.18.0.9");
+        c.destination.ip = ip_of("203.0.113.100");
+        const struct connection_edit edit = edit_of(s, c);
+        assert_int_equal(edit.action, rows[i].server ? CONNECTION_REPLACE : CONNECTION_KEEP);
+        if (rows[i].server)
+            assert_true(connection_end_equal(
+                &edit.server, &(struct connection_end){ip_of(rows[i].server), rows[i].port}));
+        c.zone = 0;
+        c.destination.ip = ip_of("192.0.2.1");
+        c.server.ip = ip_of("169.254.64.1");
+        assert_int_equal(edit_of(s, c).action, rows[i].on_host);
+    }
+    sweep_free(s);
+}
+
 static void a_start_checks_all_connections_but_those_of_version_0_3(void **state)
 {
     struct sweep *s = after_a_start();
@@ -225,6 +266,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_wrong_translations_are_changed),
+        cmocka_unit_test(a_narrowed_range_keeps_the_connections_of_its_ports),
         cmocka_unit_test(a_start_checks_all_connections_but_those_of_version_0_3),
         cmocka_unit_test(a_removed_rule_concerns_only_its_ports),
         cmocka_unit_test(a_deleted_member_concerns_no_other_connection),

@@ -135,6 +135,19 @@ static const struct rules_case rules_tenant_cases[] = {
                                "address=198.51.100.7,to=10.1.0.2;address=198.51.100.8,to=10.1.0.2;tcp=81,to=10.2.0.2", .says = {
         {"field-conflict", "/docs/0/spec/forwards/2"}, {"field-conflict", "/docs/0/spec/forwards/4"},
         {"W ref-unknown", "/docs/0/spec/forwards/5"}}},
+    {"router-forwards", T_WEB, "set router acme forwards=udp=100-200,to=10.1.0.2:300;tcp=80,udp=300-400,to=10.1.0.2:300", .says = {
+        {"field-conflict", "/docs/0/spec/forwards/0"}, {"field-conflict", "/docs/0/spec/forwards/1"}}},
+    {"router-forwards", T_WEB, "set router acme forwards=udp=100-200,to=10.1.0.2;udp=201,tcp=100-200,to=10.1.0.3;"
+                               "udp=200,to=10.1.0.3;tcp=50-100,to=10.1.0.2;tcp=80,to=10.1.0.255", .says = {
+        {"field-conflict", "/docs/0/spec/forwards/2"}, {"field-conflict", "/docs/0/spec/forwards/3"},
+        {"field-conflict", "/docs/0/spec/forwards/4"}, {"W ref-unknown", "/docs/0/spec/forwards/4"}}},
+    {"router-host-ports", T_WEB T_ROUTER("globex") "exit=host forwards=tcp=100-200,to=10.1.0.2",
+        "set router acme forwards=tcp=200-300,to=10.1.0.2;udp=4000-5000,to=10.1.0.2;tcp=8000-9000,to=10.1.0.2;"
+        "tcp=20-99,udp=100-200,to=10.1.0.2", .says = {
+        {"address-taken", "/docs/0/spec/forwards/0"}, {"address-taken", "/docs/0/spec/forwards/1"},
+        {"address-taken", "/docs/0/spec/forwards/2"}, {"W in-use", "/docs/0/spec/forwards/3", "--yes"}}},
+    {"tunnel-port-forwarded", T_BASE T_ROUTER("globex") "exit=host forwards=udp=4000-5000,to=10.1.0.2", T_OVERLAY("web", "acme") "subnet=10.1.0.0/24", .says = {
+        {"address-taken", "/docs/0/spec/port"}}},
     {"router-host-ports", T_WEB T_ROUTER("globex") "exit=host forwards=tcp=80,to=10.1.0.2",
         "set router acme forwards=tcp=80,udp=80,to=10.1.0.2;udp=4789,to=10.1.0.2;tcp=8747,to=10.1.0.2;tcp=22,to=10.1.0.2", .says = {
         {"address-taken", "/docs/0/spec/forwards/0"}, {"address-taken", "/docs/0/spec/forwards/1"},

@@ -85,6 +85,7 @@ function placeholderOf({ scope, field, path }: FieldProps) {
   // In a blank rule, no peer does not mean any.
   if (field.type === "peer" && valueAt(scope.doc, path) === "") return "address or name";
   if (field.type === "peer" && !field.refers) return "e.g. 10.0.0.0/8";
+  if (field.type === "range" && ["tcp", "udp"].includes(field.name)) return "e.g. 443 or 100-200";
   if (isProtocol(field)) return "e.g. esp, vrrp, 47";
   if (field.default != null) return textOf(field.default);
   if (field.map) return "name=value, …";
@@ -93,8 +94,7 @@ function placeholderOf({ scope, field, path }: FieldProps) {
 }
 
 /** Other numbers can be written with letters, as in "https" or "1G", which a phone's number pad lacks. */
-const isPlainNumber = ({ type, list, unit, name }: Field) =>
-  type === "integer" && !list && !unit && name !== "tcp" && name !== "udp";
+const isPlainNumber = ({ type, list, unit }: Field) => type === "integer" && !list && !unit;
 
 const isFreeText = ({ name }: Field) => name === "description" || name === "comment";
 

@@ -37,7 +37,7 @@ export function textOf(value?: Json): string {
   return String(value ?? "");
 }
 
-const NUMERIC = ["integer", "vni", "mtu", "vlans", "ports", "table"];
+const NUMERIC = ["integer", "vni", "mtu", "vlans", "ports", "range", "table"];
 
 /** What typed text means in a field. Text that fits nothing stays text, for the agent to explain. */
 export function valueOf(field: Field, typed: string): Json | undefined {

@@ -56,6 +56,9 @@ export const firewallDoc = ({ name, tcp, sources }: Picks<"name" | "tcp" | "sour
   spec: wordsOf(tcp)[0] ? { in: [filled({ tcp: wordsOf(tcp).map(numberOf), from: wordsOf(sources) })] } : {},
 });
 
+/** Each port of a range leads to the same port of the guest. A service name may have a hyphen too. */
+export const isPortRange = (port: string) => /^\s*\d+-/.test(port);
+
 /**
  * Undefined while a required value is missing. Without protocols it is a floating address. The target is the
  * port's name, which survives a new address, unless another of `guests` has that name too.
@@ -67,7 +70,7 @@ export function forwardOf(
 ): Spec | undefined {
   const protocols = wordsOf(picks.protocols);
   const [port, address] = [picks.port.trim(), picks.address.trim()];
-  const guestPort = protocols[0] && picks.guestPort.trim();
+  const guestPort = protocols[0] && !isPortRange(port) && picks.guestPort.trim();
   const isIpv6 = address ? address.includes(":") : picks.family === "ipv6";
   const host = guests.some((other) => other !== guest && other.name === guest.name)
     ? guest.addresses?.find((one) => one.includes(":") === isIpv6)

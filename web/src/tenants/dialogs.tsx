@@ -11,7 +11,15 @@ import { useQuery } from "../live/query";
 import { subnetsOf } from "../model/describe";
 import { capital, compareNames, count, joined, plain, someOf } from "../model/format";
 import type { Item } from "../model/network";
-import { entryDoc, firewallDoc, forwardOf, guestDoc, removalOf, type Removal } from "../model/tenantEdits";
+import {
+  entryDoc,
+  firewallDoc,
+  forwardOf,
+  guestDoc,
+  isPortRange,
+  removalOf,
+  type Removal,
+} from "../model/tenantEdits";
 import { firewallsOf, guestsOf, namesIn, overlaysOf, tenantGuestsOf } from "../model/tenants";
 import { Callout } from "../ui/Callout";
 import { Facts } from "../ui/Facts";
@@ -116,8 +124,8 @@ function AddForward({ router }: { router: Item }) {
       />
       {picks.protocols && (
         <>
-          <Pick label="Outside port" hint="e.g. 2222" {...bind("port")} />
-          <Pick label="Guest port" hint="the same" {...bind("guestPort")} />
+          <Pick label="Outside port" hint="e.g. 2222 or 10000-20000" {...bind("port")} />
+          {!isPortRange(picks.port) && <Pick label="Guest port" hint="the same" {...bind("guestPort")} />}
         </>
       )}
       {!onHost && (

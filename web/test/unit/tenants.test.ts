@@ -44,6 +44,8 @@ test("a picked forward names its guest, or has its address if the name is ambigu
   const both = [guest, item("port www on web", "n2")];
   const picks = { protocols: "tcp", port: "2222", guestPort: "22", address: "", family: "", comment: "" };
   assert.deepEqual(forwardOf(guest, [guest], picks), { tcp: 2222, to: "www:22" });
+  assert.deepEqual(forwardOf(guest, [guest], { ...picks, port: "100-200" }), { tcp: "100-200", to: "www" });
+  assert.deepEqual(forwardOf(guest, [guest], { ...picks, port: "http-alt" })?.to, "www:22");
   assert.deepEqual(forwardOf(guest, both, picks), { tcp: 2222, to: "10.1.0.2:22" });
   assert.equal(forwardOf(guest, both, { ...picks, family: "ipv6" })?.to, "[fd00::2]:22");
   assert.equal(forwardOf(guest, [guest], { ...picks, port: " ", address: "198.51.100.9" }), undefined);

@@ -92,8 +92,12 @@ static void test_everyday_changes_need_no_full_render(void **state)
         FIREWALL("base", "'in':[{'tcp':22,'from':'10.0.0.0/8'}]"),
         /* forwards, and a guest that moves with one */
         ROUTER("acme", "'exit':'host','forwards':[{'tcp':8080,'to':'w1:80'}]"),
+        ROUTER("first", "'exit':'host','forwards':[{'udp':'20001-30000','to':'first1'}]"),
+        ROUTER("acme", "'exit':'host','forwards':[{'udp':'10000-20000','to':'w1'}]"),
+        ROUTER("acme", "'exit':'host','forwards':[{'tcp':8080,'udp':'10000-15000','to':'w1'}]"),
         PORT("w1", "n1,n2", "web", ",'firewall':['www','base']"),
         PORT("w1", "n2", "web", ",'firewall':['www','base']"),
+        ROUTER("acme", BY_SWITCH("198.51.100.1") ",'forwards':[{'udp':'1-65535','to':'d1'}]"),
         ROUTER("acme", BY_SWITCH("198.51.100.1")),
         ROUTER(
             "acme", BY_SWITCH("198.51.100.1") ",'forwards':[{'address':'198.51.100.9','to':'d1'}]"),
@@ -183,6 +187,7 @@ static void add_router(struct buf *b, unsigned i)
         buf_printf(b, ",'exit':'host'%s",
             ONE_OF("", ",'exit_nodes':['n2']", ",'forwards':[{'tcp':80,'to':'10.1.0.5'}]",
                 ",'forwards':[{'tcp':81,'to':'g1'},{'udp':82,'to':'g2','family':'ipv6'}]",
+                ",'forwards':[{'tcp':'70-80','udp':'82-90','to':'g1'}]",
                 ",'connections_max':5000"));
     }
     buf_add_str(b, "}}");

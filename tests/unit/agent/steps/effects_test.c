@@ -127,6 +127,10 @@ static void edits_of_a_tenant(void **state)
             "Stop forwarding TCP 2222 of the host\n"
             "Forward UDP 53 of the host to port 53 of 10.1.0.11\n"
             "Keep TCP 80 of the host closed until port web2 has an address in router red\n"},
+        {ROUTER("'exit':'host','forwards':[{'tcp':'2000-3000','to':'web1'}]"),
+            "Forward TCP 2000-2221 of the host to the same ports of web1 (10.1.0.11)\n"
+            "Forward TCP 2222 of the host to port 2222 of web1 (10.1.0.11)\n"
+            "Forward TCP 2223-3000 of the host to the same ports of web1 (10.1.0.11)\n"},
         {ROUTER(FORWARD ",'dns':'192.0.2.53'"),
             "Set the upstream DNS servers of router red to 192.0.2.53\n"},
         {ROUTER(""), "Disconnect router red from the outside\n"

@@ -228,6 +228,79 @@ static void test_a_service_of_the_host_is_noticed(void **state)
     assert_true(is_reported(0) && !is_reported(2));
 }
 
+static void test_a_range_warns_only_of_the_services_that_it_adds(void **state)
+{
+    (void)state;
+    c.node[1].t.host.listeners = listens_on_443;
+    apply(PORT("www", "n2", "") "," FORWARDS("{'tcp':'400-442','udp':'400-500','to':'www'}"));
+    assert_null(strstr(warnings, "listens"));
+#define WIDER FORWARDS("{'tcp':'400-500','to':'www'}")
+    expect_text(refuses(0, "change.apply", "{'docs':[" WIDER "]}"), "code", "confirm-needed");
+    change("'yes':true,", WIDER);
+    expect_warning("n2 listens: TCP 0.0.0.0:443");
+    apply(FORWARDS("{'tcp':'443-600','to':'www'}"));
+    assert_null(strstr(warnings, "listens"));
+    assert_true(is_reported(1));
+    apply(FORWARDS("{'tcp':'444-600','to':'www'}"));
+    assert_false(is_reported(1));
+}
+
+static size_t elements_on(unsigned node)
+{
+    return converge_last_actual(c.node[node].t.agent)->elements.n;
+}
+
+static void test_a_range_costs_as_much_as_one_port(void **state)
+{
+    (void)state;
+    apply(PORT("www", "n1", "") "," FORWARDS("{'udp':'10000-10000','to':'www'}"));
+    const struct value *entry = value_get(object(KIND_ROUTER, "acme")->spec, "forwards")->v[0];
+    assert_int_equal(value_get_int(entry, "udp", 0), 10000);
+    size_t of_one = elements_on(0);
+    apply(FORWARDS("{'udp':'10000-50000','to':'www'}"));
+    assert_string_equal(target_on(0, 10000), "");
+    assert_int_equal(elements_on(0), of_one);
+}
+
+static void expect_refusal(const char *docs, const char *text)
+{
+    char *params = mem_printf("{'yes':true,'docs':[%s]}", docs);
+    struct buf json = BUF_INIT;
+    value_to_json(refuses(0, "change.apply", params), 0, &json);
+    if (!strstr(buf_cstr(&json), text))
+        fail_msg("no \"%s\" in %s", text, buf_cstr(&json));
+    buf_done(&json);
+    free(params);
+}
+
+#define BOB(list) "{'kind':'router','name':'bob','spec':{'exit':'host','forwards':[" list "]}}"
+
+/* The rules run on a tenant's scope, which has neither the other router nor the other overlay. */
+static void test_a_range_takes_no_port_of_another_tenant(void **state)
+{
+    (void)state;
+    apply(BOB("") "," FORWARDS("{'udp':'10000-20000','to':'www'},{'udp':30000,'to':'www'}"));
+    expect_refusal(BOB("{'udp':15000,'to':'db'}"), "UDP port 15000 of the hosts is taken");
+    expect_refusal(BOB("{'udp':'19000-21000','to':'db'}"), "UDP port 19000 of the hosts is taken");
+    expect_refusal(BOB("{'udp':'20001-40000','to':'db'}"), "UDP port 30000 of the hosts is taken");
+    expect_refusal(BOB("{'udp':'4000-5000','to':'db'}"), "UDP port 4789 of the hosts is taken");
+    expect_refusal("{'kind':'overlay','name':'lan','spec':{'underlay':'eth1','port':15000}}",
+        "UDP port 15000 of the hosts is taken");
+    apply(BOB("{'udp':'20001-29999','tcp':'10000-20000','to':'db'}"));
+}
+
+static void test_a_later_overlay_warns_of_a_target_that_it_reserves(void **state)
+{
+    (void)state;
+    apply(FORWARDS(
+        "{'tcp':80,'to':'10.2.0.1'},{'tcp':81,'to':'10.2.0.255'},{'tcp':82,'to':'fd00:1::'}"));
+    expect_warning("leads to fd00:1::, which no guest can have");
+    apply("{'kind':'overlay','name':'db','spec':{'underlay':'eth1','router':'acme',"
+          "'subnet':'10.2.0.0/24'}}");
+    expect_warning("no guest can have: TCP port 80 of acme (to 10.2.0.1)");
+    expect_warning("TCP port 81 of acme (to 10.2.0.255)");
+}
+
 static void test_a_new_exit_warns_of_the_host_networks(void **state)
 {
     (void)state;
@@ -254,6 +327,10 @@ int main(void)
         TENANT(test_a_dropped_forward_of_another_node_warns),
         TENANT(test_contradictory_families_are_refused),
         TENANT(test_a_service_of_the_host_is_noticed),
+        TENANT(test_a_range_warns_only_of_the_services_that_it_adds),
+        TENANT(test_a_range_costs_as_much_as_one_port),
+        TENANT(test_a_range_takes_no_port_of_another_tenant),
+        TENANT(test_a_later_overlay_warns_of_a_target_that_it_reserves),
         TENANT(test_a_new_exit_warns_of_the_host_networks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

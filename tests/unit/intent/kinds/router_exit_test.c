@@ -1,6 +1,7 @@
 /* router_exit_test.c: the addresses, forwards and blocked destinations of a router's exit. */
 #include "intent/kinds/router_exit.h"
 
+#include "intent/kinds/router_host_ports.h"
 #include "tenant_world.h"
 
 #define BY_SWITCH "set router acme exit=public exit_nodes=n2,n1 "
@@ -235,6 +236,76 @@ static void a_forwarded_port_has_priority_over_a_floating_address(void **state)
     world_close(&w);
 }
 
+static struct router_forward udp_ports(uint16_t first, uint16_t last)
+{
+    return (struct router_forward){FORWARD_UDP, .port = first, .port_last = last, .to.family = 4};
+}
+
+static void each_port_of_a_range_leads_to_the_same_port(void **state)
+{
+    const struct ip host = {.family = 4};
+    struct world w;
+    struct router_forward f;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "set router acme exit=host forwards=udp=100-200,to=10.1.0.12;"
+                 "udp=300-400,to=10.1.0.12:500;udp=201,to=10.1.0.12:53");
+    assert_false(exit_forward_of(w.in, acme(&w), &host, FORWARD_UDP, 99, &f));
+    assert_false(exit_forward_of(w.in, acme(&w), &host, FORWARD_TCP, 100, &f));
+    assert_false(exit_forward_of(w.in, acme(&w), &host, FORWARD_UDP, 300, &f));
+    assert_true(exit_forward_of(w.in, acme(&w), &host, FORWARD_UDP, 200, &f));
+    assert_string_equal(FORWARD_TEXT(&f), "UDP ports 100-200");
+    assert_int_equal(forward_guest_port(&f, 150), 150);
+    assert_int_equal(forward_outside_port(&f, 150), 150);
+    assert_int_equal(forward_outside_port(&f, 201), 0);
+    assert_true(exit_forward_of(w.in, acme(&w), &host, FORWARD_UDP, 201, &f));
+    assert_int_equal(forward_guest_port(&f, 201), 53);
+    assert_int_equal(forward_outside_port(&f, 53), 201);
+    assert_int_equal(forward_outside_port(&f, 201), 0);
+    assert_ptr_equal(router_forwarding_udp(w.in, 150), acme(&w));
+    assert_null(router_forwarding_udp(w.in, 202));
+    world_close(&w);
+}
+
+static void the_index_of_host_ports_finds_every_overlap(void **state)
+{
+    enum { LAST = 24 };
+    const struct router_forward all[] = {
+        udp_ports(20, 20), udp_ports(3, 12), udp_ports(5, 6), udp_ports(15, 17), udp_ports(8, 8)};
+    struct host_port_index index = {0};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(all); i++)
+        host_port_index_add(&index, &all[i], &all[i]);
+    host_port_index_sort(&index);
+    for (unsigned n = 0; n < LAST * LAST; n++) {
+        struct router_forward f = udp_ports((uint16_t)(n / LAST), (uint16_t)(n / LAST + n % LAST));
+        const struct router_forward *found = host_port_index_find(&index, &f);
+        bool overlaps = false;
+        for (size_t i = 0; i < ARRAY_LEN(all); i++)
+            overlaps |= all[i].port <= f.port_last && f.port <= all[i].port_last;
+        assert_int_equal(found && forward_ports_overlap(found, &f), overlaps);
+        assert_int_equal(found != NULL, overlaps);
+        f.to.family = 6;
+        assert_null(host_port_index_find(&index, &f));
+    }
+    free(index.v);
+}
+
+static void routers_share_a_host_that_may_be_the_exit_of_both(void **state)
+{
+    struct world w;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w, "set router acme exit=host");
+    world_do(&w, "router globex nodes=n1,n2 exit=host");
+    assert_true(routers_share_host(w.in, acme(&w), tenant_find(&w, KIND_ROUTER, "globex")));
+    world_do(&w, "set router globex exit_nodes=n2");
+    assert_true(routers_share_host(w.in, acme(&w), tenant_find(&w, KIND_ROUTER, "globex")));
+    world_do(&w, "set router acme exit_nodes=n1");
+    assert_false(routers_share_host(w.in, acme(&w), tenant_find(&w, KIND_ROUTER, "globex")));
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -246,6 +317,9 @@ int main(void)
         cmocka_unit_test(blocked_prefixes_are_sorted_and_disjoint),
         cmocka_unit_test(a_guest_leaves_with_its_floating_address_or_the_routers),
         cmocka_unit_test(a_forwarded_port_has_priority_over_a_floating_address),
+        cmocka_unit_test(each_port_of_a_range_leads_to_the_same_port),
+        cmocka_unit_test(the_index_of_host_ports_finds_every_overlap),
+        cmocka_unit_test(routers_share_a_host_that_may_be_the_exit_of_both),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
