@@ -3,7 +3,8 @@
 
 #include <stdio.h>
 
-_Static_assert(sizeof(struct guest_segment) == offsetof(struct guest_segment, unused) + 2,
+_Static_assert(sizeof(struct guest_segment) ==
+                   offsetof(struct guest_segment, boot) + sizeof(struct guest_boot),
     "memcmp compares segments");
 
 enum { TIMEOUT_MAX_S = 30, ATTEMPTS_MAX = 5 };
@@ -82,6 +83,38 @@ static bool get_ip(const struct value *from, const char *key, int family, struct
     return !text || (ip_parse(text, ret) == 0 && ret->family == family);
 }
 
+static const char *const boot_files[GUEST_BOOT_FILES] = {"file", "uefi", "http", "ipxe"};
+
+void guest_boot_to_value(const struct guest_boot *boot, struct value *to)
+{
+    char text[IP_TEXT];
+    if (hex_is_zero((const uint8_t *)boot, sizeof(*boot)))
+        return;
+    struct value *v = value_set(to, "boot", value_map());
+    if (boot->server.family)
+        value_set_text(v, "server", ip_format(&boot->server, text));
+    for (size_t i = 0; i < GUEST_BOOT_FILES; i++)
+        if (boot->files[i][0])
+            value_set_text(v, boot_files[i], boot->files[i]);
+}
+
+bool guest_boot_from_value(const struct value *from, struct guest_boot *ret)
+{
+    const struct value *v = value_get(from, "boot");
+    *ret = (struct guest_boot){0};
+    if (!get_ip(v, "server", 4, &ret->server))
+        ret->server = (struct ip){0};
+    for (size_t i = 0; i < GUEST_BOOT_FILES; i++)
+        guest_boot_set_file(ret, i, value_get_text(v, boot_files[i]));
+    return v != NULL;
+}
+
+void guest_boot_set_file(struct guest_boot *boot, size_t which, const char *file)
+{
+    if (file && strlen(file) < GUEST_BOOT_FILE_BYTES)
+        memcpy(boot->files[which], file, strlen(file) + 1);
+}
+
 struct value *guest_segment_to_value(const struct guest_segment *s)
 {
     char text[PREFIX_TEXT];
@@ -100,6 +133,9 @@ struct value *guest_segment_to_value(const struct guest_segment *s)
     value_set_int(v, "timeout_s", s->retry.timeout_s);
     value_set_int(v, "attempts", s->retry.attempts);
     value_set_bool(v, "rotate", s->retry.rotate);
+    if (s->ntp.n)
+        set_servers(v, "ntp", &s->ntp);
+    guest_boot_to_value(&s->boot, v);
     return v;
 }
 
@@ -113,6 +149,8 @@ bool guest_segment_from_value(const struct value *v, struct guest_segment *ret)
         value_get_bool(v, "rotate", false));
     get_servers(v, "announced", &ret->announced);
     get_servers(v, "upstream", &ret->upstream);
+    get_servers(v, "ntp", &ret->ntp);
+    (void)guest_boot_from_value(v, &ret->boot);
     return guest_id_from_text(value_get_text(v, "id"), &ret->id) &&
            guest_id_from_text(value_get_text(v, "router"), &ret->router) &&
            get_name(v, "router_name", ret->router_name) &&

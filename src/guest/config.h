@@ -4,11 +4,13 @@
  *   begin     {protocol}                 kard is about to send everything; the old table still
  * serves commit                               whatever was not sent since `begin` is deleted
  *   segment   a guest_segment, or {id}   creates or replaces it, or deletes it
- *   ports     {ports: [...]}             the same for each guest_port
+ *   ports     {ports: [...]}             the same for each guest_port, with its own `boot`, if any
  *   sockets   {id, link} and descriptors those of guest/sockets_linux.h for a segment
  *   poll                                 the only request that is answered:
- *             {protocol, version, needs: [ids of segments without sockets],
- *              counters: {router id: [enum guest_counter]}, of routers whose counters changed} */
+ *             {protocol, revision, version, needs: [ids of segments without sockets],
+ *              counters: {router id: [enum guest_counter]}, of routers whose counters changed}
+ *
+ * Both sides ignore unknown members, so a new one needs only a new revision. */
 #ifndef KAR_GUEST_CONFIG_H
 #define KAR_GUEST_CONFIG_H
 
@@ -21,7 +23,9 @@
 
 enum {
     GUEST_PROTOCOL = 1,
+    GUEST_REVISION = 1, /* 1: `ntp` and `boot` */
     GUEST_NAME_BYTES = 64,
+    GUEST_BOOT_FILE_BYTES = 255, /* a DHCP option */
     GUEST_SERVERS_MAX = 8,
     GUEST_NEEDS_MAX = 1024,   /* in one answer, */
     GUEST_COUNTERS_MAX = 256, /* so that it fits a message */
@@ -38,6 +42,13 @@ struct guest_retry { /* the options of resolv.conf(5) */
 };
 #define GUEST_RETRY_DEFAULT ((struct guest_retry){.timeout_s = 5, .attempts = 2})
 
+enum { GUEST_BOOT_DEFAULT, GUEST_BOOT_UEFI, GUEST_BOOT_HTTP, GUEST_BOOT_IPXE, GUEST_BOOT_FILES };
+
+struct guest_boot {
+    struct ip server;                                    /* of TFTP; family 0: none */
+    char files[GUEST_BOOT_FILES][GUEST_BOOT_FILE_BYTES]; /* padded with zeros; "": none */
+};
+
 /* A routed overlay. This and guest_port have no padding: memcmp compares them. */
 struct guest_segment {
     object_id id, router;
@@ -49,7 +60,8 @@ struct guest_segment {
     struct guest_servers upstream;    /* none: other names are refused */
     bool upstream_is_hosts;           /* they know the names of the host's own network */
     struct guest_retry retry;
-    uint8_t unused[2];
+    struct guest_servers ntp;
+    struct guest_boot boot; /* for ports without their own */
 };
 
 struct guest_port {
@@ -74,7 +86,10 @@ struct guest_port {
     X(DNS_FAILED, "dns", "failed")       \
     X(DNS_REFUSED, "dns", "refused")     \
     X(DNS_INVALID, "dns", "invalid")     \
-    X(DNS_LIMITED, "dns", "limited")
+    X(DNS_LIMITED, "dns", "limited")     \
+    X(BOOT_ANSWERED, "boot", "answered") \
+    X(BOOT_NO_FILE, "boot", "no_file")   \
+    X(BOOT_TOO_LONG, "boot", "too_long")
 
 enum guest_counter {
 #define X(name, protocol, result) GUEST_##name,
@@ -91,9 +106,15 @@ struct value *guest_segment_to_value(const struct guest_segment *s);
 bool guest_segment_from_value(const struct value *v, struct guest_segment *ret);
 struct value *guest_port_to_value(const struct guest_port *p);
 bool guest_port_from_value(const struct value *v, struct guest_port *ret);
+/* The member `boot` of a segment or a port. The writer omits an empty one. The reader skips invalid
+ * parts, and returns false if there is no such member. */
+void guest_boot_to_value(const struct guest_boot *boot, struct value *to);
+bool guest_boot_from_value(const struct value *from, struct guest_boot *ret);
 
 /* Brings the numbers into the ranges of resolv.conf(5). */
 struct guest_retry guest_retry_of(int64_t timeout_s, int64_t attempts, bool rotate);
+/* Ignores NULL, and a name that is too long: a part of it would be another file. */
+void guest_boot_set_file(struct guest_boot *boot, size_t which, const char *file);
 /* Ignores it if the list is full or has it. */
 void guest_servers_add(struct guest_servers *l, const struct ip *server);
 /* Whether the sockets of one serve the other. */

@@ -9,6 +9,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/advice.h"
 #include "intent/kinds/pools.h"
+#include "rules/dhcp_options.h"
 #include "rules/kind.h"
 #include "rules/learning_overlay.h"
 #include "rules/overlay_encapsulation.h"
@@ -638,6 +639,7 @@ static const struct rule rows[] = {
     {"overlay-decrypt", RULE_CHANGE, K(OVERLAY), rule_overlay_decrypt,
         .warns = "… will no longer be encrypted", .why = "a document without `encrypt` turns encryption off"},
     OVERLAY_LEARNING_RULES,
+    DHCP_OPTIONS_RULE,
     {"overlay-port-addresses", RULE_OBJECT, K(OVERLAY), rule_overlay_port_addresses, .merge = MERGE_AUDIT,
         .refuses = "… cannot keep address …",
         .why = "kar renumbers the ports of a new subnet only where it has assigned the address"},

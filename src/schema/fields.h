@@ -57,6 +57,7 @@ enum {
     GATEWAY_METRIC_MAX = INT32_MAX,
     MIN_LINKS_MAX = 255,
     BOND_DELAY_MAX = 600000, /* milliseconds */
+    BOOT_FILE_MAX = 254,     /* a DHCP option, less the terminating zero */
     TABLE_MAX = 1000000,     /* entries of a forwarding table, and seconds of ageing */
 };
 
@@ -70,6 +71,8 @@ enum {
 #define GROUP_GUEST "Guest addresses"
 #define GROUP_SECURITY "Security and limits"
 #define GROUP_EXIT "Exit settings"
+#define GROUP_DHCP "NTP and network boot"
+#define GROUP_BOOT "Network boot"
 #define GROUP_TUNING "Performance"
 /* field_is_annotation compares their addresses. */
 extern const char GROUP_ANNOTATIONS[], LABEL_COMMENT[];
@@ -137,6 +140,23 @@ extern const char GROUP_ANNOTATIONS[], LABEL_COMMENT[];
     {"dns_search", F_DOMAIN, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
      SINCE_ON_NODE(0_3), .label = "DNS search domains", .group = GROUP_ROUTING, \
      .help = "search domains, of which the first 8 are used; ~DOMAIN is a routing domain of systemd-resolved"}
+
+#define BOOT_FIELDS(heading, server_note) \
+    {"boot_server", F_IP, SCOPED, \
+     SINCE_ON_NODE(0_4), .label = "boot server", .group = (heading), \
+     .help = "IPv4 address of the TFTP server for network boot (DHCP next server and option 66)" server_note}, \
+    {"boot_file", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
+     SINCE_ON_NODE(0_4), .label = "boot file", .group = (heading), \
+     .help = "file on the boot server, or URL, for BIOS and for PXE clients without a file of their own (DHCP option 67)"}, \
+    {"boot_file_uefi", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
+     SINCE_ON_NODE(0_4), .label = "UEFI boot file", .group = (heading), \
+     .help = "file on the boot server for UEFI firmware that boots by PXE; unset: boot_file"}, \
+    {"boot_file_http", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
+     SINCE_ON_NODE(0_4), .label = "UEFI HTTP boot URL", .group = (heading), \
+     .help = "URL of the program or ISO image for UEFI firmware that boots by HTTP"}, \
+    {"boot_file_ipxe", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
+     SINCE_ON_NODE(0_4), .label = "iPXE script", .group = (heading), \
+     .help = "URL or file on the boot server for iPXE, which QEMU's network cards run; unset: the file for its firmware"}
 /* clang-format on */
 
 #endif

@@ -187,6 +187,7 @@ const struct field port_fields[] = {
     {"mirror", F_REF, SCOPED, .refs = K(PORT), .acts = "tc mirred",
      SINCE(0_3), .label = "mirror to port", .group = GROUP_SECURITY,
      .help = "port on the same node that receives a copy of every frame to and from this port"},
+    BOOT_FIELDS(GROUP_BOOT, "; a port with any boot field uses none of its overlay's"),
     ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };

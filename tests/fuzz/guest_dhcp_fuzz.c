@@ -9,11 +9,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     static time_ms now;
     struct buf reply = BUF_INIT;
     struct dhcp_recipients to;
-    if (now == 0)
+    if (now == 0) {
         world_init(&t);
+        memset(
+            world_segment(&t, 1)->is.boot.files[GUEST_BOOT_HTTP], 'x', GUEST_BOOT_FILE_BYTES - 1);
+    }
     if (dhcp_answer(&t, world_segment(&t, 1), p, n, now += 1000, &reply, &to)) {
         const uint8_t own[] = {10, 1, 0, p[33] == 0x11 ? 11 : 12};
-        FUZZ_CHECK(reply.n <= DHCP_REPLY_MAX && (p[33] == 0x11 || p[33] == 0x12));
+        FUZZ_CHECK(p[33] == 0x11 || p[33] == 0x12);
+        FUZZ_CHECK(reply.n <= DHCP_REPLY_MAX || memmem(p + 240, n - 240, "\x39\2", 2));
+        FUZZ_CHECK(reply.n <= 1450 - 28 && reply.p[235] == 0); /* the file's name is terminated */
         FUZZ_CHECK(hex_is_zero(reply.p + 16, 4) || memcmp(reply.p + 16, own, 4) == 0);
         FUZZ_CHECK(to.broadcast || memcmp(to.unicast.b, own, 4) == 0);
         FUZZ_CHECK(!to.unicast.family || memcmp(to.unicast.b, own, 3) == 0);

@@ -503,6 +503,8 @@ for f in overlay.router port.shared; do tested[$f]=1; done
 for f in port.{guard,shared,flood_pps,rate_mbit,mirror}; do tested[$f]=1; done
 # These are in limits_test.
 for f in port.{connections,addresses,macs}_max router.{connections_max,resolve_pps}; do tested[$f]=1; done
+# These are in netboot_test.
+for f in overlay.ntp {overlay,port}.boot_{server,file,file_{uefi,http,ipxe}}; do tested[$f]=1; done
 # These are in link_fields_test.
 for f in bond.{updelay,downdelay,arp_interval,arp_ip_target,arp_validate,primary,mac} switch.{mac,uplink_vlans}; do tested[$f]=1; done
 # These are in annotations_test.

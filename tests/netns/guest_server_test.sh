@@ -101,6 +101,14 @@ check "a client that receives only at its former address is refused too" \
     "$(on a python3 "$here/guest_dns.py" renew 10.1.0.11 10.1.0.1 020000000011)" NAK
 port a 11 1 10.1.0.11 fd00:1::ff:fe00:11 | control >/dev/null
 
+printf '%s\n' '#!/bin/sh' '[ "$1" != bound ] || echo "$ntpsrv|$siaddr $tftp|$boot_file $bootfile"' >"$LAB_DIR/options"
+chmod +x "$LAB_DIR/options"
+options() { lease a -s "$LAB_DIR/options" "$@"; }
+red '"ntp":["10.1.0.5","10.1.0.6"],"boot":{"server":"10.1.0.7","file":"bios.0","uefi":"uefi.efi"}' | control >/dev/null
+check "NTP servers" "$(options)" "10.1.0.5 10.1.0.6| | "
+check "and a boot file for firmware" "$(options -B -C -V PXEClient -x 93:0007)" "10.1.0.5 10.1.0.6|10.1.0.7 10.1.0.7|uefi.efi uefi.efi"
+red | control >/dev/null
+
 # --- router advertisements ---
 until_none "SLAAC by an unsolicited advertisement" lacks "fd00:1::ff:fe00:11/64" ip -n a address
 check_has "with a default route" "$(ip -n a -6 route show default)" "via fe80::1 dev eth0 proto ra"

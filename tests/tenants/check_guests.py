@@ -1,6 +1,7 @@
 """Running guests follow a change by DHCP and DNS, and the plan warns of what they cannot follow at once."""
 import time
 
+from check_options import check_options
 from config import inside
 from flows import resolve
 
@@ -46,6 +47,8 @@ def check_leases(step, guests):
             step.violation("lease", name, expected, actual)
         elif old:
             check_renewal(step, guests[name], old, output)
+        if new:
+            check_options(step, name, output)
         if "event deconfig" in output:
             reset.add(name)
     return reset

@@ -64,7 +64,8 @@ class Guest:
         ip(self.name, f"link set {self.cable} master eth0 up", f"link set eth0 address {self.mac} up")
         with open(self.lease_file, "w"), entered(self.name):
             self.client = subprocess.Popen(
-                ["busybox", "udhcpc", "-f", "-T", "3", "-A", "1", "-O", "mtu", "-O", "59", "-s", SCRIPT],
+                ["busybox", "udhcpc", "-f", "-T", "3", "-A", "1", "-O", "mtu", "-O", "59", "-O", "bootfile",
+                 "-s", SCRIPT],
                 env={**os.environ, "LEASE_FILE": self.lease_file}, bufsize=0,
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         # udhcpc misses a reply that arrives before it has closed the socket of its renewal, and then waits 3 s.

@@ -1,6 +1,8 @@
 #!/bin/sh
 # Applies a guest's lease, and reports each event to guests.py. An address that stays keeps its connections.
 # shellcheck disable=SC2154 # udhcpc sets the variables
+[ "$1" != bound ] && [ "$1" != renew ] || echo "options $ntpsrv|$siaddr|$bootfile"
+[ -n "$LEASE_FILE" ] || exit 0 # firmware configures nothing
 read -r old_address old_rest <"$LEASE_FILE"
 case $1 in
 deconfig)

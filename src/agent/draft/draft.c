@@ -23,6 +23,7 @@
 #include "agent/draft/clock.h"
 #include "agent/draft/confirm_gate.h"
 #include "agent/draft/confirm_request.h"
+#include "agent/draft/draft_boot.h"
 #include "agent/draft/draft_docs.h"
 #include "agent/draft/draft_firewalls.h"
 #include "agent/draft/draft_routers.h"
@@ -600,6 +601,7 @@ static int draft_marked(
     if (r == 0) {
         draft_routers_warn(a, d);
         draft_firewalls_warn(a, d);
+        draft_boot_warn(a, d);
     }
     /* With a request it is the second draft of the same documents. */
     if (r == 0 && !d->dry && !request && confirm_gate(a, d->change, &e) < 0)

@@ -21,7 +21,8 @@ enum {
     ANSWER_MS = 20000,
     RECONNECT_MS = 1000,
     FULL_MS = 10,        /* until a full socket is tried again */
-    PORTS_AT_ONCE = 256, /* each has less than 300 bytes */
+    PORTS_AT_ONCE = 256, /* each has less than 300 bytes, */
+    BOOTS_AT_ONCE = 16,  /* and less than 2200 more with boot settings */
 };
 
 static void guest_service_done(struct agent *a)
@@ -143,8 +144,13 @@ static int send_ports(struct agent *a)
     struct guest_service *g = a->guest_service;
     struct value *message = value_map(), *list = value_set(message, "ports", value_list());
     const void *id;
-    for (size_t i = 0; list->n < PORTS_AT_ONCE && map_each(&g->unsent_ports, &i, &id, NULL, NULL);)
-        value_add(list, guest_table_port_value(g, id));
+    size_t boots = 0;
+    for (size_t i = 0; list->n < PORTS_AT_ONCE && boots < BOOTS_AT_ONCE &&
+                       map_each(&g->unsent_ports, &i, &id, NULL, NULL);) {
+        struct value *port = guest_table_port_value(g, id);
+        boots += value_get(port, "boot") != NULL;
+        value_add(list, port);
+    }
     size_t n = list->n;
     int r = send_message(a, "ports", message);
     mark_sent(&g->unsent_ports, r == 0 ? n : 0);
@@ -280,6 +286,7 @@ static int read_answer(struct agent *a, const struct value *answer)
         return 0;
     }
     set_down(a, NULL, NULL);
+    g->is_outdated = value_get_int(answer, "revision", 0) < GUEST_REVISION;
     read_counters(g, value_get(answer, "counters"));
     return meet_needs(a, value_get(answer, "needs"));
 }

@@ -50,6 +50,19 @@ static void check_upstream(
                 action_show(o)));
 }
 
+static bool has_dhcp_options(const struct guest_service *g)
+{
+    const struct served_segment *s;
+    const struct served_port *p;
+    for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);)
+        if (s->is.ntp.n || !hex_is_zero((const uint8_t *)&s->is.boot, sizeof(s->is.boot)))
+            return true;
+    for (size_t i = 0; map_each(&g->ports, &i, NULL, NULL, (void **)&p);)
+        if (p->boot)
+            return true;
+    return false;
+}
+
 void guest_service_checks(const struct agent *a, struct checks *ret)
 {
     const struct guest_service *g = a->guest_service;
@@ -63,6 +76,10 @@ void guest_service_checks(const struct agent *a, struct checks *ret)
         checks_add(ret, CHECK_NAME, CHECK_OK,
             g->answered ? what("kard-guest is running") : what("kard-guest is starting"), NULL,
             NULL);
+    if (g->answered && g->is_outdated && has_dhcp_options(g))
+        checks_add(ret, CHECK_NAME, CHECK_WARN,
+            what("guests on %s get no NTP servers or boot files", a->node),
+            why("the running kard-guest is older than kard"), fix("systemctl restart kard-guest"));
     if (g->saved.error.code)
         checks_add_err(ret, CHECK_NAME, CHECK_WARN, &g->saved.error);
     for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)

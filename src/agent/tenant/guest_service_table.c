@@ -12,6 +12,7 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "intent/kinds/dhcp_options.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_exit.h"
 #include "rules/admission.h"
@@ -73,6 +74,29 @@ static void choose_servers(const struct agent *a, const struct object *o,
     for (size_t i = 0; r->upstream_is_hosts && i < hosts->n; i++)
         if (!is_on_host(a, &hosts->v[i]))
             guest_servers_add(&r->upstream, &hosts->v[i]);
+}
+
+/* --- DHCP options ----------------------------------------------------------------------------- */
+
+static bool read_boot(const struct object *o, struct guest_boot *ret)
+{
+    struct boot_settings s;
+    if (!boot_settings_of(o, &s))
+        return false;
+    *ret = (struct guest_boot){.server = s.server};
+    guest_boot_set_file(ret, GUEST_BOOT_DEFAULT, s.files[BOOT_FILE]);
+    guest_boot_set_file(ret, GUEST_BOOT_UEFI, s.files[BOOT_FILE_UEFI]);
+    guest_boot_set_file(ret, GUEST_BOOT_HTTP, s.files[BOOT_FILE_HTTP]);
+    guest_boot_set_file(ret, GUEST_BOOT_IPXE, s.files[BOOT_FILE_IPXE]);
+    return true;
+}
+
+static void read_options(const struct object *overlay, struct guest_segment *ret)
+{
+    struct ip ntp[OVERLAY_NTP_MAX];
+    for (size_t i = 0, n = overlay_ntp(overlay, ntp); i < n; i++)
+        guest_servers_add(&ret->ntp, &ntp[i]);
+    (void)read_boot(overlay, &ret->boot);
 }
 
 /* --- segments --------------------------------------------------------------------------------- */
@@ -140,6 +164,7 @@ static bool segment_read(struct agent *a, const struct object *overlay, const st
         .upstream_is_hosts = r->upstream_is_hosts,
         .retry = r->upstream_is_hosts ? g->host_resolver.retry : GUEST_RETRY_DEFAULT};
     snprintf(is.router_name, sizeof(is.router_name), "%s", router->name);
+    read_options(overlay, &is);
     (void)overlay_gateway(overlay, 4, &is.gateway4);
     if (a->kernel->ops->features(a->kernel)->has[KF_IPV6])
         (void)overlay_gateway(overlay, 6, &is.gateway6);
@@ -231,7 +256,10 @@ static bool port_derive(const struct agent *a, const struct object *o, struct gu
 struct value *guest_table_port_value(const struct guest_service *g, const object_id *id)
 {
     const struct served_port *p = map_get(&g->ports, id, sizeof(*id));
-    return p ? guest_port_to_value(&p->is) : guest_id_to_value(id);
+    struct value *v = p ? guest_port_to_value(&p->is) : guest_id_to_value(id);
+    if (p && p->boot)
+        guest_boot_to_value(p->boot, v);
+    return v;
 }
 
 static void port_changed(struct guest_service *g, const object_id *id)
@@ -240,21 +268,41 @@ static void port_changed(struct guest_service *g, const object_id *id)
     saved_note_port(g, id);
 }
 
-static void port_forget(struct guest_service *g, const object_id *id)
+static void port_free(void *p)
 {
-    struct served_port *p = map_remove(&g->ports, id, sizeof(*id));
-    if (p)
-        port_changed(g, id);
+    free(((struct served_port *)p)->boot);
     free(p);
 }
 
+static void port_forget(struct guest_service *g, const object_id *id)
+{
+    struct served_port *p = map_remove(&g->ports, id, sizeof(*id));
+    if (!p)
+        return;
+    port_changed(g, id);
+    port_free(p);
+}
+
+/* Returns whether they have changed. */
+static bool port_read_boot(const struct object *o, struct served_port *p)
+{
+    struct guest_boot boot;
+    bool has = read_boot(o, &boot);
+    if (has ? p->boot && memcmp(p->boot, &boot, sizeof(boot)) == 0 : !p->boot)
+        return false;
+    free(p->boot);
+    p->boot = has ? mem_dup(&boot, sizeof(boot)) : NULL;
+    return true;
+}
+
 /* A client waits for minutes on an IPv6 address that the guest has not taken. */
-static void port_update(struct agent *a, struct served_port *p, struct guest_port is)
+static void port_update(
+    struct agent *a, struct served_port *p, struct guest_port is, bool boot_changed)
 {
     is.address6 = learning_guest_ipv6(a, &is.id);
     if (!is.address6.family && a->guest_service->has_older_nodes)
         is.address6 = p->configured6;
-    if (memcmp(&is, &p->is, sizeof(is)) == 0)
+    if (!boot_changed && memcmp(&is, &p->is, sizeof(is)) == 0)
         return;
     p->is = is;
     port_changed(a->guest_service, &is.id);
@@ -264,7 +312,7 @@ void guest_table_refresh_address(struct agent *a, const object_id *port)
 {
     struct served_port *p = map_get(&a->guest_service->ports, port, sizeof(*port));
     if (p)
-        port_update(a, p, p->is);
+        port_update(a, p, p->is, false);
 }
 
 void guest_table_refresh_port(struct agent *a, const object_id *id)
@@ -279,7 +327,7 @@ void guest_table_refresh_port(struct agent *a, const object_id *id)
     struct served_port *p = get_or_add(&g->ports, id, sizeof(*p));
     p->configured6 = is.address6;
     p->scan = g->scan;
-    port_update(a, p, is);
+    port_update(a, p, is, port_read_boot(o, p));
 }
 
 static void ports_scan(struct agent *a)
@@ -381,7 +429,7 @@ void guest_table_done(struct guest_service *g)
 {
     map_done_with(&g->routers, free);
     map_done_with(&g->segments, segment_free);
-    map_done_with(&g->ports, free);
+    map_done_with(&g->ports, port_free);
     map_done(&g->unsent_segments);
     map_done(&g->unsent_ports);
     buf_done(&g->saved.changes);

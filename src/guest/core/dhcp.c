@@ -1,4 +1,4 @@
-/* dhcp.c: see guest/core/dhcp.h. Options are those of RFC 2132.
+/* dhcp.c: see guest/core/dhcp.h.
  *
  * A client without its address is answered by broadcast, which RFC 2131, 4.1 allows. Unicast would
  * take a packet socket, with which this process could send any frame on any interface. */
@@ -6,32 +6,16 @@
 
 #include <ctype.h>
 
+#include "guest/core/boot.h"
+#include "guest/core/dhcp_options.h"
 #include "guest/core/limit.h"
 #include "guest/core/wire.h"
 
 enum { DISCOVER = 1, OFFER, REQUEST, DECLINE, ACK, NAK, RELEASE, INFORM };
 
-enum {
-    OPTION_PAD = 0,
-    OPTION_NETMASK = 1,
-    OPTION_ROUTER = 3,
-    OPTION_NAME_SERVERS = 6,
-    OPTION_HOST_NAME = 12,
-    OPTION_DOMAIN = 15,
-    OPTION_MTU = 26,
-    OPTION_REQUESTED = 50,
-    OPTION_LEASE = 51,
-    OPTION_TYPE = 53,
-    OPTION_SERVER = 54,
-    OPTION_RENEW = 58,
-    OPTION_REBIND = 59,
-    OPTION_CLIENT = 61,
-    OPTION_SEARCH = 119, /* RFC 3397 */
-    OPTION_END = 255,
-};
-
-enum { XID_AT = 4, FLAGS_AT = 10, CIADDR_AT = 12, GIADDR_AT = 24, CHADDR_AT = 28, COOKIE_AT = 236 };
-enum { OPTIONS_AT = 240, BOOTP_MIN = 300 };
+enum { XID_AT = 4, FLAGS_AT = 10, CIADDR_AT = 12, SIADDR_AT = 20, GIADDR_AT = 24, CHADDR_AT = 28 };
+enum { FILE_AT = 108, COOKIE_AT = 236, OPTIONS_AT = 240, BOOTP_MIN = 300 };
+enum { HEADER_BYTES = 28 }; /* IP and UDP */
 
 static const uint8_t COOKIE[] = {99, 130, 83, 99};
 
@@ -40,6 +24,8 @@ struct request {
     uint8_t type;
     struct mac mac;
     struct ip current, requested, server; /* family 0: not given */
+    size_t packet_max;                    /* that it accepts; 0: not given */
+    struct boot_client boot;
 };
 
 static struct ip address_at(const uint8_t *p)
@@ -69,24 +55,51 @@ static bool parse(const uint8_t *p, size_t n, struct request *ret)
             ret->server = address_at(option + 2);
         else if (option[0] == OPTION_CLIENT)
             ret->client = option;
+        else if (option[0] == OPTION_MESSAGE_MAX && option[1] == 2)
+            ret->packet_max = (size_t)option[2] << 8 | option[3];
+        else
+            boot_client_note(&ret->boot, option[0], option + 2, option[1]);
         at += 1 + (size_t)option[1];
     }
     return ret->type != 0;
 }
 
-/* An option that is empty or does not fit is left out. */
-static void add_option(struct buf *b, uint8_t code, const void *p, size_t n)
+struct reply {
+    struct buf *b;
+    size_t bytes_max;
+};
+
+/* The client's maximum includes the IP and UDP headers. Firmware does not reassemble fragments. */
+static size_t reply_bytes_max(const struct request *q, const struct segment *s)
 {
-    if (n == 0 || b->n + 2 + n >= DHCP_REPLY_MAX)
-        return;
-    buf_add(b, (uint8_t[]){code, (uint8_t)n}, 2);
-    buf_add(b, p, n);
+    size_t n = s->is.mtu && s->is.mtu < q->packet_max ? s->is.mtu : q->packet_max;
+    return n > DHCP_REPLY_MAX + HEADER_BYTES ? n - HEADER_BYTES : DHCP_REPLY_MAX;
 }
 
-static void add_number(struct buf *b, uint8_t code, uint32_t x, size_t bytes)
+/* An option that is empty or does not fit is left out, and the result is false. */
+static bool add_option(const struct reply *r, uint8_t code, const void *p, size_t n)
+{
+    if (n == 0 || r->b->n + 2 + n >= r->bytes_max)
+        return false;
+    buf_add(r->b, (uint8_t[]){code, (uint8_t)n}, 2);
+    buf_add(r->b, p, n);
+    return true;
+}
+
+static void add_number(const struct reply *r, uint8_t code, uint32_t x, size_t bytes)
 {
     const uint8_t v[] = {(uint8_t)(x >> 24), (uint8_t)(x >> 16), (uint8_t)(x >> 8), (uint8_t)x};
-    add_option(b, code, v + sizeof(v) - bytes, bytes);
+    add_option(r, code, v + sizeof(v) - bytes, bytes);
+}
+
+static void add_servers(const struct reply *r, uint8_t code, const struct guest_servers *l)
+{
+    uint8_t list[4 * GUEST_SERVERS_MAX];
+    size_t n = 0;
+    for (size_t i = 0; i < l->n; i++)
+        if (l->v[i].family == 4)
+            memcpy(list + 4 * n++, l->v[i].b, 4);
+    add_option(r, code, list, 4 * n);
 }
 
 /* Clients reject other names, some of them together with the lease. */
@@ -98,31 +111,70 @@ static bool is_host_name(const char *name)
     return true;
 }
 
-static void add_settings(struct buf *b, const struct segment *s, const struct guest_port *port)
+static void add_network(const struct reply *r, const struct segment *s)
 {
     const struct guest_servers servers = segment_name_servers(s, 4);
-    char domain[SEGMENT_DOMAIN_BYTES];
-    struct buf list = BUF_INIT;
-    add_number(b, OPTION_NETMASK, (uint32_t)(UINT64_MAX << (32 - s->is.gateway4.len)), 4);
-    add_option(b, OPTION_ROUTER, s->is.gateway4.ip.b, 4);
+    add_number(r, OPTION_NETMASK, (uint32_t)(UINT64_MAX << (32 - s->is.gateway4.len)), 4);
+    add_option(r, OPTION_ROUTER, s->is.gateway4.ip.b, 4);
     if (s->is.mtu)
-        add_number(b, OPTION_MTU, s->is.mtu, 2);
-    for (size_t i = 0; i < servers.n; i++)
-        buf_add(&list, servers.v[i].b, 4);
-    add_option(b, OPTION_NAME_SERVERS, list.p, list.n);
-    buf_clear(&list);
-    segment_domain_labels(s, &list);
-    add_option(b, OPTION_SEARCH, list.p, list.n);
+        add_number(r, OPTION_MTU, s->is.mtu, 2);
+    add_servers(r, OPTION_NAME_SERVERS, &servers);
+}
+
+static void add_names(const struct reply *r, const struct segment *s, const struct guest_port *port)
+{
+    char domain[SEGMENT_DOMAIN_BYTES];
+    struct buf labels = BUF_INIT;
+    segment_domain_labels(s, &labels);
+    add_option(r, OPTION_SEARCH, labels.p, labels.n);
     segment_domain(s, domain);
-    add_option(b, OPTION_DOMAIN, domain, list.n ? strlen(domain) : 0);
+    add_option(r, OPTION_DOMAIN, domain, labels.n ? strlen(domain) : 0);
     if (is_host_name(port->name))
-        add_option(b, OPTION_HOST_NAME, port->name, strlen(port->name));
-    buf_done(&list);
+        add_option(r, OPTION_HOST_NAME, port->name, strlen(port->name));
+    buf_done(&labels);
+}
+
+/* Some clients read only the header's fields, and others only the options. The file's option ends
+ * with a zero, which some firmware needs and RFC 2132, 2 tells all clients to accept. Only
+ * HTTPClient is echoed: after PXEClient, firmware would ask this server for a boot menu. */
+static enum guest_counter add_boot(
+    const struct reply *r, const struct boot_client *client, const struct guest_boot *boot)
+{
+    const char *file = boot_file_for(boot, client);
+    size_t n = strlen(file);
+    char server[IP_TEXT];
+    if (n > 0 && client->http)
+        add_option(r, OPTION_VENDOR_CLASS, BOOT_HTTP_CLASS, strlen(BOOT_HTTP_CLASS));
+    if (n < COOKIE_AT - FILE_AT)
+        memcpy(r->b->p + FILE_AT, file, n);
+    bool fits = add_option(r, OPTION_BOOT_FILE, file, n ? n + 1 : 0) || n < COOKIE_AT - FILE_AT;
+    if (boot->server.family) {
+        memcpy(r->b->p + SIADDR_AT, boot->server.b, 4);
+        ip_format(&boot->server, server);
+        add_option(r, OPTION_TFTP_SERVER, server, strlen(server));
+    }
+    return n == 0 ? GUEST_BOOT_NO_FILE : fits ? GUEST_BOOT_ANSWERED : GUEST_BOOT_TOO_LONG;
+}
+
+/* In the order of their importance, since the last may not fit. */
+static void add_settings(const struct reply *r, const struct request *q, const struct segment *s,
+    const struct port *port)
+{
+    bool is_firmware = boot_client_is_firmware(&q->boot);
+    add_network(r, s);
+    if (is_firmware || q->boot.asks) {
+        enum guest_counter result = add_boot(r, &q->boot, port->boot ? port->boot : &s->is.boot);
+        if (q->type == DISCOVER && (is_firmware || result != GUEST_BOOT_NO_FILE))
+            segment_count(s, result);
+    }
+    add_servers(r, OPTION_NTP_SERVERS, &s->is.ntp);
+    add_names(r, s, &port->is);
 }
 
 static void write_reply(const struct request *q, uint8_t type, const struct segment *s,
-    const struct guest_port *port, struct buf *b)
+    const struct port *port, struct buf *b)
 {
+    const struct reply r = {b, reply_bytes_max(q, s)};
     bool leases = type != NAK && q->type != INFORM;
     buf_add(b, (uint8_t[]){2, 1, sizeof(q->mac), 0}, 4);
     buf_add(b, q->p + XID_AT, 4);
@@ -130,22 +182,22 @@ static void write_reply(const struct request *q, uint8_t type, const struct segm
     buf_add(b, q->p + FLAGS_AT, 2);
     buf_add(b, q->current.b, type == ACK ? 4 : 0);
     wire_pad(b, CIADDR_AT + 4);
-    buf_add(b, port->address4.b, leases ? 4 : 0);
+    buf_add(b, port->is.address4.b, leases ? 4 : 0);
     wire_pad(b, CHADDR_AT);
     buf_add(b, &q->mac, sizeof(q->mac));
     wire_pad(b, COOKIE_AT);
     buf_add(b, COOKIE, sizeof(COOKIE));
-    add_number(b, OPTION_TYPE, type, 1);
-    add_option(b, OPTION_SERVER, s->is.gateway4.ip.b, 4);
+    add_number(&r, OPTION_TYPE, type, 1);
+    add_option(&r, OPTION_SERVER, s->is.gateway4.ip.b, 4);
     if (leases) {
-        add_number(b, OPTION_LEASE, DHCP_LEASE_S, 4);
-        add_number(b, OPTION_RENEW, DHCP_RENEW_S, 4);
-        add_number(b, OPTION_REBIND, DHCP_REBIND_S, 4);
+        add_number(&r, OPTION_LEASE, DHCP_LEASE_S, 4);
+        add_number(&r, OPTION_RENEW, DHCP_RENEW_S, 4);
+        add_number(&r, OPTION_REBIND, DHCP_REBIND_S, 4);
     }
     if (type != NAK)
-        add_settings(b, s, port);
+        add_settings(&r, q, s, port);
     if (q->client) /* RFC 6842 */
-        add_option(b, OPTION_CLIENT, q->client + 2, q->client[1]);
+        add_option(&r, OPTION_CLIENT, q->client + 2, q->client[1]);
     buf_add_byte(b, OPTION_END);
     wire_pad(b, BOOTP_MIN);
 }
@@ -196,7 +248,7 @@ bool dhcp_answer(const struct table *t, struct segment *s, const uint8_t *p, siz
     uint8_t type = decide(&q, s, &c.port->is.address4);
     if (type == 0)
         return false;
-    write_reply(&q, type, s, &c.port->is, reply);
+    write_reply(&q, type, s, c.port, reply);
     *ret_to = recipients(t, &c, &q.current, type);
     segment_count(s, GUEST_DHCP_ANSWERED);
     return true;

@@ -9,7 +9,7 @@ enum {
     DHCP_LEASE_S = 86400,
     DHCP_RENEW_S = 3600,  /* early, so that changes arrive and most of the lease is always left */
     DHCP_REBIND_S = 3660, /* the broadcast finds a gateway that has another address by now */
-    DHCP_REPLY_MAX = 548, /* what every client accepts (RFC 2131, 2) */
+    DHCP_REPLY_MAX = 548, /* unless the client accepts more (RFC 2131, 2) */
 };
 
 struct dhcp_recipients {

@@ -102,12 +102,14 @@ static void delete_port(struct table *t, struct port *p)
 {
     index_remove(t, p);
     map_remove(&t->ports, &p->is.id, sizeof(p->is.id));
+    free(p->boot);
     free(p);
 }
 
 static void set_port(struct table *t, const struct value *v)
 {
     struct guest_port is;
+    struct guest_boot boot;
     bool exists = guest_port_from_value(v, &is);
     struct port *p = map_get(&t->ports, &is.id, sizeof(is.id));
     if (p && !exists)
@@ -123,6 +125,8 @@ static void set_port(struct table *t, const struct value *v)
         map_set(&t->ports, &is.id, sizeof(is.id), p);
     }
     p->is = is;
+    free(p->boot);
+    p->boot = guest_boot_from_value(v, &boot) ? mem_dup(&boot, sizeof(boot)) : NULL;
     p->generation = t->generation;
     index_add(t, p);
 }

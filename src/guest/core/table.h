@@ -48,6 +48,7 @@ struct segment {
 
 struct port {
     struct guest_port is;
+    struct guest_boot *boot; /* owned; NULL: that of its segment */
     uint64_t generation;
     struct budget budgets[PROTOCOL_COUNT];
     struct port *next[PORT_KEYS]; /* with the same key: ports of different nodes share names */

@@ -39,6 +39,7 @@ static void answer_poll(struct server *s)
 {
     struct value *answer = value_map();
     value_set_int(answer, "protocol", GUEST_PROTOCOL);
+    value_set_int(answer, "revision", GUEST_REVISION);
     value_set_text(answer, "version", kar_version);
     add_needs(&s->table, value_set(answer, "needs", value_list()));
     add_counters(&s->table, value_set(answer, "counters", value_map()));

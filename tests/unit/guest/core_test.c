@@ -300,6 +300,133 @@ static void dhcp_gives_a_port_only_its_own_address(void **state)
     assert_int_equal(world_segment(&t, 1)->tenant->counters[GUEST_DHCP_UNKNOWN], 2);
 }
 
+/* The reply to a DISCOVER with these options is in `out`. */
+static void discover(uint8_t port, const char *options, size_t n)
+{
+    static time_ms now;
+    struct dhcp_recipients to;
+    buf_clear(&in);
+    buf_clear(&out);
+    buf_add(&in, (uint8_t[28]){1, 1, 6, [10] = 0x80}, 28);
+    buf_add(&in, (uint8_t[]){2, 0, 0, 0, 0, port}, 6);
+    wire_pad(&in, 236);
+    buf_add(&in, (uint8_t[]){99, 130, 83, 99, 53, 1, DISCOVER}, 7);
+    buf_add(&in, options, n);
+    assert_true(dhcp_answer(&t, world_segment(&t, 1), in.p, in.n, now += 1000, &out, &to));
+    assert_true(to.broadcast && out.p[10] == 0x80);
+}
+
+#define OPTIONS(text) text, sizeof(text) - 1
+#define PXE "\x3c\x0ePXEClient:Arch"
+#define HTTP "\x3c\x0fHTTPClient:Arch"
+#define ARCH(type) "\x5d\2\0" type
+#define IPXE "\x4d\4iPXE"
+
+/* expected NULL: the reply lacks the option. */
+static void expect_option(uint8_t code, const char *expected, size_t n)
+{
+    const uint8_t *p = out.p + 240;
+    while (*p != 255 && *p != code)
+        p += 2 + p[1];
+    assert_int_equal(*p, expected ? code : 255);
+    if (expected) {
+        assert_int_equal(p[1], n);
+        assert_memory_equal(p + 2, expected, n);
+    }
+}
+
+static void expect_file(const char *file)
+{
+    assert_string_equal((char *)out.p + 108, strlen(file) < 128 ? file : "");
+    expect_option(67, *file ? file : NULL, strlen(file) + 1);
+}
+
+static void each_firmware_gets_its_boot_file(void **state)
+{
+    static const struct {
+        const char *options;
+        size_t n;
+        const char *file;
+    } cases[] = {
+        {OPTIONS(PXE), "bios.0"}, {OPTIONS(PXE ARCH("\0") "\x3d\3\0id"), "bios.0"},
+        {OPTIONS(PXE ARCH("\7")), "uefi.efi"}, {OPTIONS(ARCH("\x09") PXE), "uefi.efi"},
+        {OPTIONS(PXE ARCH("\x0b")), "uefi.efi"}, {OPTIONS(PXE "\x5d\2\1\7"), "bios.0"},
+        {OPTIONS(HTTP ARCH("\x10")), "http://h/a.efi"},
+        {OPTIONS(PXE ARCH("\7") IPXE), "http://h/script"},
+        {OPTIONS("\x4d\5\4iPXE"), "http://h/script"}, {OPTIONS("\x37\2\1\x43"), "bios.0"},
+        {OPTIONS("\x37\2\1\3\x3c\3PXE"), ""}, /* an operating system */
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        const char *file = cases[i].file;
+        discover(0x11, cases[i].options, cases[i].n);
+        expect_file(file);
+        assert_memory_equal(out.p + 16, "\12\1\0\13", 4);
+        assert_memory_equal(out.p + 20, *file ? "\12\1\0\5" : "\0\0\0\0", 4);
+        expect_option(66, *file ? "10.1.0.5" : NULL, 8);
+        expect_option(60, strstr(file, "a.efi") ? "HTTPClient" : NULL, 10);
+        expect_option(42, OPTIONS("\12\1\0\5\300\0\2\173"));
+    }
+    assert_int_equal(
+        world_segment(&t, 1)->tenant->counters[GUEST_BOOT_ANSWERED], ARRAY_LEN(cases) - 1);
+}
+
+static void set_own_file(const char *file)
+{
+    const struct port *p = table_by_name(&t, world_segment(&t, 1), "b");
+    struct value *v = guest_port_to_value(&p->is);
+    if (file)
+        value_set_text(value_set(v, "boot", value_map()), "file", file);
+    world_send_port(&t, v);
+}
+
+static void a_port_replaces_all_boot_settings(void **state)
+{
+    (void)state;
+    set_own_file("tftp://h/own");
+    discover(0x12, OPTIONS(PXE ARCH("\7") IPXE));
+    expect_file("tftp://h/own");
+    expect_option(66, NULL, 0);
+    discover(0x12, OPTIONS(HTTP));
+    expect_file("");
+    expect_option(60, NULL, 0);
+    assert_int_equal(world_segment(&t, 1)->tenant->counters[GUEST_BOOT_NO_FILE], 1);
+    set_own_file(NULL);
+    discover(0x12, OPTIONS(PXE));
+    expect_file("bios.0");
+}
+
+static void a_boot_file_is_sent_whole_or_not_at_all(void **state)
+{
+    enum {
+        LONGEST = 548 - 240 - 57 - 4
+    }; /* beside the header, the network's options and the end */
+    struct segment *s = world_segment(&t, 1);
+    char file[GUEST_BOOT_FILE_BYTES + 1] = "";
+    (void)state;
+    s->is.announced = (struct guest_servers){
+        {world_ip("10.1.0.2"), world_ip("10.1.0.3"), world_ip("10.1.0.4")}, 3};
+    for (size_t n = 1; n < GUEST_BOOT_FILE_BYTES; n++) {
+        file[n - 1] = 'x';
+        set_own_file(file);
+        discover(0x12, OPTIONS(PXE "\x39\2\5\xc0")); /* accepts 1472 bytes */
+        expect_file(file);
+        expect_option(12, "b", 1);
+        discover(0x12, OPTIONS(PXE "\x39\2\0\1"));
+        expect_file(n <= LONGEST ? file : "");
+        assert_true(out.n <= DHCP_REPLY_MAX);
+    }
+    assert_int_equal(s->tenant->counters[GUEST_BOOT_TOO_LONG], GUEST_BOOT_FILE_BYTES - 1 - LONGEST);
+    s->is.mtu = 600;
+    discover(0x12, OPTIONS(PXE "\x39\2\xff\xff"));
+    expect_file(file);
+    assert_true(out.n <= 600 - 28);
+    file[GUEST_BOOT_FILE_BYTES - 1] = 'x';
+    set_own_file(file);
+    discover(0x12, OPTIONS(PXE "\x39\2\5\xc0"));
+    expect_file("");
+}
+
 /* --- router advertisements --- */
 
 static void an_advertisement_has_its_options(void **state)
@@ -460,6 +587,9 @@ int main(void)
         TEST(only_a_plain_question_is_relayed),
         TEST(ports_of_one_name_come_and_go),
         TEST(dhcp_gives_a_port_only_its_own_address),
+        TEST(each_firmware_gets_its_boot_file),
+        TEST(a_port_replaces_all_boot_settings),
+        TEST(a_boot_file_is_sent_whole_or_not_at_all),
         TEST(an_advertisement_has_its_options),
         TEST(solicitations_are_checked_and_multicasts_spaced),
         TEST(a_port_has_one_rate_for_all_its_addresses),

@@ -1,8 +1,8 @@
 /* guest_world.h: a table of two tenants with the same subnet, for unit tests and fuzzers.
  *
- *     red   segment 1: 10.1.0.1/24, fd00:1::1/64   a .11, b .12     upstream: the host's
- *           segment 2: 10.2.0.1/24                 db .11
- *     blue  segment 3: 10.1.0.1/24                 x .11            no upstream */
+ *     red   segment 1: 10.1.0.1/24, fd00:1::1/64   a .11, b .12     upstream: the host's; NTP, boot
+ * files segment 2: 10.2.0.1/24                 db .11 blue  segment 3: 10.1.0.1/24 x .11 no
+ * upstream */
 #ifndef KAR_TESTS_GUEST_WORLD_H
 #define KAR_TESTS_GUEST_WORLD_H
 
@@ -60,7 +60,9 @@ static inline void world_init(struct table *t)
     const struct guest_segment segments[] = {
         {world_id(1), world_id(1), 1, 1450, "Red", {world_ip("10.1.0.1"), 24},
             {world_ip("fd00:1::1"), 64}, .upstream = {{world_ip("192.0.2.53")}, 1},
-            .upstream_is_hosts = true},
+            .upstream_is_hosts = true, .ntp = {{world_ip("10.1.0.5"), world_ip("192.0.2.123")}, 2},
+            .boot = {world_ip("10.1.0.5"),
+                {"bios.0", "uefi.efi", "http://h/a.efi", "http://h/script"}}},
         {world_id(2), world_id(1), 2, 1450, "Red", {world_ip("10.2.0.1"), 24}},
         {world_id(3), world_id(2), 3, 1450, "blue", {world_ip("10.1.0.1"), 24}},
     };

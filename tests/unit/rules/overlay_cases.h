@@ -224,6 +224,21 @@ static const struct rules_case rules_overlay_cases[] = {
     {"vni-pool-used", "set cluster kar vni_pools=gold=7000-7001\nvlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue nodes=n1 vlan=storage vni=gold",
         "set cluster kar vni_pools=gold=", .says = {
         {"W field-conflict", "/docs/0/spec/vni_pools/gold"}}},
+
+#define D_NET "vlan fabric nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\nrouter acme nodes=n1\n" \
+              "overlay web nodes=n1 vlan=fabric router=acme subnet=10.1.0.0/24\n"
+    {"dhcp-options", D_NET, "set overlay web ntp=10.1.0.5,192.0.2.1 boot_server=10.1.0.5 boot_file=undionly.kpxe "
+                            "boot_file_http=HTTPS://a/b boot_file_ipxe=menu.ipxe"},
+    {"dhcp-options", D_NET, "port a nodes=n1 switch=web boot_file=http://a/b"},
+    {"dhcp-options", D_NET, "set overlay web ntp=fd00::1,240.0.1.1,10.0.0.3,10.0.0.4,10.0.0.5 boot_server=127.0.0.1", .says = {
+        {"limit", "/docs/0/spec/ntp"}, {"field-range", "/docs/0/spec/ntp"}, {"field-range", "/docs/0/spec/ntp"},
+        {"field-range", "/docs/0/spec/boot_server"}}},
+    {"dhcp-options", D_NET, "set overlay web boot_file_http=tftp://a/b\nport a nodes=n1 switch=web boot_file_uefi=grub.efi", .says = {
+        {"field-type", "/docs/0/spec/boot_file_http"}, {"field-missing", "/docs/1/spec/boot_file_uefi"}}},
+    {"dhcp-options", D_NET, "set overlay web boot_server=10.1.0.5 boot_file_uefi=x86/ipxe.efi", .says = {
+        {"W field-missing", "/docs/0/spec/boot_file_uefi"}}},
+    {"dhcp-options", "switch lan nodes=n1", "port a nodes=n1 switch=lan boot_server=10.1.0.5", .says = {
+        {"W field-conflict", "/docs/0"}}},
 };
 /* clang-format on */
 

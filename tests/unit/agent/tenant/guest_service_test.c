@@ -6,13 +6,14 @@
 #include "agent/state.h"
 #include "agent/tenant/guest_service_wire.h"
 #include "agent_cluster.h"
+#include "service/control_unix.h"
 
 static struct {
     struct table table, saved;
     size_t saved_lines;
     bool disk_is_full;
     struct guest_servers host_servers;
-    bool stopped, hangs, port_is_taken, connected, used, polled;
+    bool stopped, hangs, port_is_taken, is_older, connected, used, polled;
     unsigned connections, ports_sent;
     uint32_t sockets_link; /* that the only segment's sockets are bound to */
 } service;
@@ -53,6 +54,10 @@ static int send_to(void *ctx, const struct value *message)
     (void)ctx;
     if (service.hangs || !service.connected)
         return service.hangs ? -EAGAIN : -EPIPE;
+    struct buf text = BUF_INIT;
+    value_to_json(message, 0, &text);
+    assert_true(text.n < CONTROL_MESSAGE_MAX);
+    buf_done(&text);
     service.ports_sent += ports ? (unsigned)ports->n : 0;
     service.polled |= !table_apply(&service.table, message);
     return 0;
@@ -76,6 +81,8 @@ static int receive(void *ctx, struct value **ret)
     service.polled = false;
     *ret = value_map();
     value_set_int(*ret, "protocol", GUEST_PROTOCOL);
+    if (!service.is_older)
+        value_set_int(*ret, "revision", GUEST_REVISION);
     struct value *needs = value_set(*ret, "needs", value_list());
     value_add(needs, value_int(7));
     if (segment() && segment()->is.link != service.sockets_link)
@@ -328,6 +335,97 @@ static void an_older_node_cannot_confirm_addresses(void **state)
     }
 }
 
+#define SET(kind, name, spec) "{'op':'set','kind':'" kind "','name':'" name "','spec':{" spec "}}"
+
+static void dhcp_options_follow_their_fields(void **state)
+{
+    const struct table *tables[] = {&service.table, &service.saved};
+    (void)state;
+    service.is_older = true;
+    pass(6000);
+    assert_false(doctor_says("older than kard"));
+    apply(1, SET("overlay", "web",
+                 "'ntp':['10.1.0.5','192.0.2.1'],'boot_server':'10.1.0.5',"
+                 "'boot_file':'boot\\\\x \\'}','boot_file_uefi':'u','boot_file_http':'http://h',"
+                 "'boot_file_ipxe':'i'"));
+    apply(1, SET("port", "a", "'boot_file_ipxe':'http://own'"));
+    for (size_t i = 0; i < ARRAY_LEN(tables); i++) {
+        const struct segment *s = table_segment(tables[i], &segment()->is.id);
+        const struct guest_boot all = {world_ip("10.1.0.5"), {"boot\\x \"}", "u", "http://h", "i"}};
+        const struct guest_boot own = {.files[GUEST_BOOT_IPXE] = "http://own"};
+        expect_servers(&s->is.ntp, "10.1.0.5 192.0.2.1");
+        assert_memory_equal(&s->is.boot, &all, sizeof(all));
+        assert_memory_equal(table_by_name(tables[i], s, "a")->boot, &own, sizeof(own));
+    }
+    assert_true(doctor_says("older than kard"));
+    service.is_older = false;
+    pass(6000);
+    assert_false(doctor_says("older than kard"));
+    apply(1, SET("port", "a", "'boot_file_ipxe':null"));
+    assert_null(table_by_name(&service.table, segment(), "a")->boot);
+}
+
+static void many_long_boot_files_fit_into_messages(void **state)
+{
+    enum { PORTS = 70 };
+    struct buf docs = BUF_INIT, file = BUF_INIT;
+    (void)state;
+    buf_add_str(&file, "http://");
+    for (int i = 7; i < GUEST_BOOT_FILE_BYTES - 1; i++)
+        buf_add_str(&file, "\\\\");
+    const char *f = buf_cstr(&file);
+    for (int i = 0; i < PORTS; i++)
+        buf_printf(&docs,
+            "%s{'kind':'port','name':'p%d','spec':{'switch':'web','boot_file':'%s',"
+            "'boot_file_uefi':'%s','boot_file_http':'%s','boot_file_ipxe':'%s'}}",
+            i ? "," : "{'docs':[", i, f, f, f, f);
+    buf_add_str(&docs, "]}");
+    does(0, "change.apply", buf_cstr(&docs));
+    pass(2000);
+    restart_kard();
+    assert_int_equal(service.table.ports.n, 1 + PORTS);
+    buf_done(&docs);
+    buf_done(&file);
+}
+
+/* why NULL: no warning of TFTP. */
+static void expect_tftp_warning(const char *docs, const char *why_)
+{
+    struct buf b = BUF_INIT;
+    value_to_json(does(0, "change.apply", what("{'yes':true,'docs':[%s]}", docs)), 0, &b);
+    const char *warning = strstr(buf_cstr(&b), "network boot by TFTP may fail");
+    if (why_ ? !warning || !strstr(warning, why_) : warning != NULL)
+        fail_msg("%s: %s", docs, warning ? warning : "no warning");
+    buf_done(&b);
+    pass(200);
+}
+
+static void obstacles_to_tftp_are_announced_once(void **state)
+{
+    static const struct {
+        const char *docs, *why;
+    } steps[] = {
+        {SET("overlay", "web", "'boot_server':'192.0.2.69','boot_file':'http://h/a'")},
+        {SET("overlay", "web", "'boot_file':'a'"), "NAT"},
+        {SET("overlay", "web", "'boot_file':'b'")},
+        {SET("router", "red", "'exit':'none'"), "has no exit"},
+        {"{'kind':'port','name':'tftp','spec':{'switch':'web','address':'10.1.0.5'}},"
+         "{'kind':'firewall','name':'client'},{'kind':'firewall','name':'server'}," SET(
+             "overlay", "web", "'boot_server':'10.1.0.5'")},
+        {SET("port", "tftp", "'firewall':'server'"), "UDP port 69 from"},
+        {SET("firewall", "server", "'in':[{'udp':69}],'out':[{'udp':69}]"), "of its firewalls"},
+        {SET("firewall", "server", "'out':[{'to':'web'}]")},
+        {SET("port", "a", "'firewall':'client'"), "all UDP ports from the boot server"},
+        {"{'kind':'port','name':'b','spec':{'switch':'web','firewall':'client'}}", "for b"},
+        {SET("firewall", "client", "'in':[{'udp':'any','from':'server'}]")},
+        {"{'kind':'port','name':'c','spec':{'switch':'web','firewall':'client'}}"},
+        {SET("firewall", "client", "'out':[{'tcp':80}]"), "UDP port 69 to"},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(steps); i++)
+        expect_tftp_warning(steps[i].docs, steps[i].why);
+}
+
 #define TENANT(f) cmocka_unit_test_setup_teardown(f, open_tenant, close_tenant)
 
 int main(void)
@@ -336,6 +434,9 @@ int main(void)
         TENANT(a_change_sends_only_its_port),
         TENANT(the_saved_table_is_current_or_absent),
         TENANT(an_older_node_cannot_confirm_addresses),
+        TENANT(dhcp_options_follow_their_fields),
+        TENANT(many_long_boot_files_fit_into_messages),
+        TENANT(obstacles_to_tftp_are_announced_once),
         TENANT(either_side_may_restart),
         TENANT(a_service_that_hangs_is_reported_and_catches_up),
         TENANT(the_last_overlay_ends_the_service),
