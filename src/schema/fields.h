@@ -155,7 +155,7 @@ extern const char GROUP_ANNOTATIONS[], LABEL_COMMENT[];
      SINCE_ON_NODE(0_4), .label = "UEFI HTTP boot URL", .group = (heading), \
      .help = "URL of the program or ISO image for UEFI firmware that boots by HTTP"}, \
     {"boot_file_ipxe", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
-     SINCE_ON_NODE(0_4), .label = "iPXE script", .group = (heading), \
+     SINCE_ON_NODE(0_4), .label = "script for iPXE", .group = (heading), \
      .help = "URL or file on the boot server for iPXE, which QEMU's network cards run; unset: the file for its firmware"}
 /* clang-format on */
 

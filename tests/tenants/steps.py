@@ -6,8 +6,9 @@ import hosts
 from cluster import Refused, shell
 from config import KINDS, role
 from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, ROUTERS, TAP
+from option_values import OptionValues
 from system import Stuck
-from values import ANNOTATIONS, TAP_FIELDS, Values, mutable_fields
+from values import ANNOTATIONS, TAP_FIELDS, mutable_fields
 
 ATTEMPTS = 25
 SWEEP_PERIOD, SWEEP_STRIDE = 3, 11  # every third step takes the schema's next field; the next seed continues there
@@ -66,7 +67,7 @@ class Operator:
         return {"op": op, "kind": self.config.objects[item]["kind"], "name": self.config.name(item), **members}
 
     def values(self, item):
-        return Values(self.rng, self.config, self.fields, item)
+        return OptionValues(self.rng, self.config, self.fields, item)
 
     def running_guest(self):
         return self.rng.choice([name for name, guest in self.guests.items() if guest.client] or [None])
