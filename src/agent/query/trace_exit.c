@@ -305,7 +305,7 @@ static void enter_by_address(struct walk *w, const struct object *router, const 
         step_drop(step, what("the forward is open on %s, not on %s", node, host->name),
             why("with the exit host, a forward is open only where the guest's packets leave"),
             fix("connect to an address of %s", node));
-    else if (!found && !w->port)
+    else if (!found && trace_is_ping(w->q))
         value_set_text(step, "note", "the router itself answers the ping");
     else if (found)
         walk_forward(w, step, router, &f);

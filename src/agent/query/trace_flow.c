@@ -72,7 +72,7 @@ static void add_forward(const struct walk *w, const struct trace_end *asked, str
  */
 static void attach_router_ping(const struct walk *w)
 {
-    const struct object *router = w->port ? NULL : trace_router_with(w->in, &w->dst);
+    const struct object *router = trace_is_ping(w->q) ? trace_router_with(w->in, &w->dst) : NULL;
     const struct trace_end gateway = {.network = w->q->from.network};
     if (router)
         attach(w, w->outside_at, w->steps->n,

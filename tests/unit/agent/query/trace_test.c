@@ -52,18 +52,17 @@ static void test_drift_on_the_last_overlay_of_a_router(void **state)
 static void test_other_protocols(void **state)
 {
     static const char *const rows[][4] = {
-        {"b", "esp", "esp", "passes"},
-        {"b", "protocol=50", "esp", "passes"},
-        {"b", "protocol6/ESP", "esp", "passes"},
-        {"b", "udplite", "udplite", "dropped"},
-        {"b", "protocol/99", "99", "dropped"},
-        {"b", "ping", "icmp", "dropped"},
-        {"b", "ah6", "ah", "unknown"},
-        {"10.1.0.1", "esp", "esp", "dropped"},
+        {"b", "esp", "esp", "passes"}, {"b", "protocol=50", "esp", "passes"},
+        {"b", "protocol6/ESP", "esp", "passes"}, {"b", "udplite", "udplite", "dropped"},
+        {"b", "protocol/99", "99", "dropped"}, {"b", "ping", "icmp", "dropped"},
+        {"b", "ah6", "ah", "unknown"}, {"10.1.0.1", "esp", "esp", "dropped"},
+        {"203.0.113.100", "esp", "esp", "dropped"}, /* a router answers only pings */
     };
     struct test_agent *t = *state;
     must(t, "change.apply",
-        "{'yes':true,'docs':[{'kind':'router','name':'acme'},"
+        "{'yes':true,'docs':[{'kind':'switch','name':'pub','spec':{'uplink':'eth2'}},"
+        "{'kind':'router','name':'acme','spec':{'exit':'pub','exit_nodes':'n1','address':'203.0."
+        "113.100/24'}},"
         "{'kind':'nic','name':'eth1','spec':{'address':'192.0.2.1/24'}},"
         "{'kind':'overlay','name':'net','spec':{'underlay':'eth1','router':'acme',"
         "'subnet':['10.1.0.0/24','fd00:1::/64']}},"
