@@ -76,7 +76,7 @@ must 1 port set a --shared 10.1.0.101
 check_none "a change of addresses takes effect" probes "watch w
     w | a | the new one | eth:$w,$a ip:10.1.0.101,10.1.0.12 udp:9,9
     - | a | the old one | eth:$w,$a ip:10.1.0.100,10.1.0.12 udp:9,9"
-rules() { on n1 nft -s list table bridge kar 2>&1 | tr -s ',{} \t' '\n' | sort; }
+rules() { on n1 nft -s list table bridge kar 2>&1 | sed '/^\tset drop_/,/^\t}/d' | tr -s ',{} \t' '\n' | sort; }
 before=$(rules) counted=$(drops a .server)
 node_kill 1
 node_start 1

@@ -26,6 +26,7 @@ enum kernel_feature {
     KF_NFT_NAT,
     KF_NFT_REJECT,
     KF_NFT_CONNLIMIT,
+    KF_NFT_DROP_LOG,
     KF_COUNT
 };
 struct kernel_features {
@@ -40,7 +41,7 @@ struct kernel_features {
 static inline bool kernel_feature_is_probed_late(enum kernel_feature f)
 {
     return f == KF_GRETAP || f == KF_IFB || f == KF_NFT_BRIDGE || f == KF_NFT_CONNTRACK ||
-           f == KF_NFT_NAT || f == KF_NFT_REJECT || f == KF_NFT_CONNLIMIT;
+           f == KF_NFT_NAT || f == KF_NFT_REJECT || f == KF_NFT_CONNLIMIT || f == KF_NFT_DROP_LOG;
 }
 /* For a feature that an object requires. */
 bool kernel_feature_require(const struct kernel_features *features, enum kernel_feature f);
@@ -123,6 +124,7 @@ static inline int link_counter_cmp(const void *a, const void *b)
 struct element_count {
     struct netelement element;
     uint64_t packets, bytes;
+    uint32_t expires_ms; /* what is left of its timeout */
 };
 struct element_counts {
     struct element_count *v;

@@ -19,6 +19,7 @@ const char *kernel_feature_text(enum kernel_feature f)
         [KF_NFT_REJECT] = "rejects with nftables (nft_reject_bridge, nft_reject_inet)",
         [KF_NFT_CONNLIMIT] =
             "connection limits on bridges (nft_connlimit, nft_numgen, NF_CONNTRACK_TIMEOUT)",
+        [KF_NFT_DROP_LOG] = "dynamic nftables sets on bridges (nft_limit)",
     };
     for (size_t k = 0; k < LINK_KINDS; k++)
         if (linkkinds[k].needs == f)

@@ -120,6 +120,15 @@ static int get_counts(
     return r;
 }
 
+/* Rules write no comment, so an element of theirs belongs to the interface in its key. */
+static bool is_of_link(const struct netelement *e, const char *link)
+{
+    const struct nft_set *set = nft_set_of(e);
+    if (set->flags & NFT_DYNAMIC && set->key[0] == NFT_IFNAME)
+        return strcmp(element_field(e, 0).text, link) == 0;
+    return strcmp(e->link, link) == 0;
+}
+
 static int list_counts(
     struct nft_driver *d, const struct nft_set *set, const char *link, struct element_counts *ret)
 {
@@ -128,7 +137,7 @@ static int list_counts(
         return get_counts(d, set, link, ret); /* at most one element */
     int r = nft_socket_list_counts(d->socket, set, ret);
     for (size_t i = 0; i < ret->n; i++)
-        if (link == NULL || strcmp(ret->v[i].element.link, link) == 0)
+        if (link == NULL || is_of_link(&ret->v[i].element, link))
             ret->v[kept++] = ret->v[i];
     ret->n = kept;
     return r;

@@ -145,6 +145,7 @@ bool element_decode(struct nlattr *a, struct element_count *ret)
     comment_decode(member(a, NFTA_SET_ELEM_USERDATA), comment);
     memcpy(e->link, comment, strnlen(comment, IFNAME_MAX));
     e->timeout_s = (uint32_t)(number_decode(member(a, NFTA_SET_ELEM_TIMEOUT)) / 1000);
+    ret->expires_ms = (uint32_t)number_decode(member(a, NFTA_SET_ELEM_EXPIRATION));
     take_expression(member(a, NFTA_SET_ELEM_EXPR), ret);
     take_expressions(member(a, NFTA_SET_ELEM_EXPRESSIONS), ret);
     return sound && element_is_valid(e);

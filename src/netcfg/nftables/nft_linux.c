@@ -172,6 +172,13 @@ bool nftables_probe(enum kernel_feature f)
         [KF_NFT_CONNLIMIT] = {"bridge", "filter hook prerouting",
             "numgen random mod 2 0 ct count over 1 ct timeout set \"t\"",
             .objects = "ct timeout t { protocol tcp; l3proto ip; policy = { close : 1 }; };"},
+        [KF_NFT_DROP_LOG] = {"bridge", "filter hook prerouting",
+            "update @b { iifname . meta mark timeout 1m limit rate 1/minute } "
+            "update @e { iifname . meta mark . meta l4proto . th dport & 0 . ip6 saddr "
+            "timeout 1m counter }",
+            .objects = "set b { type ifname . mark; flags dynamic, timeout; }; "
+                       "set e { type ifname . mark . inet_proto . inet_service . ipv6_addr; "
+                       "flags dynamic, timeout; };"},
     };
     static time_t again_at[KF_COUNT];
     struct buf script = BUF_INIT;

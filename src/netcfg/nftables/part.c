@@ -7,6 +7,7 @@ extern const struct nft_part part_filter;
 extern const struct nft_part part_router, part_reject;
 extern const struct nft_part part_guard, part_exit, part_zones, part_firewall;
 extern const struct nft_part part_limits, part_exit_limits, part_mac_limits;
+extern const struct nft_part part_drop_hook, part_drop_log;
 
 static const struct nft_part *const nft_parts[PARTS] = {
     [PART_FILTER] = &part_filter,
@@ -19,6 +20,8 @@ static const struct nft_part *const nft_parts[PARTS] = {
     [PART_LIMITS] = &part_limits,
     [PART_EXIT_LIMITS] = &part_exit_limits,
     [PART_MAC_LIMITS] = &part_mac_limits,
+    [PART_DROP_HOOK] = &part_drop_hook,
+    [PART_DROP_LOG] = &part_drop_log,
 };
 
 const struct nft_part *nft_part(enum nft_part_id id)

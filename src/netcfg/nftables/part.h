@@ -21,6 +21,8 @@ enum nft_part_id {
     PART_LIMITS,
     PART_EXIT_LIMITS,
     PART_MAC_LIMITS,
+    PART_DROP_HOOK,
+    PART_DROP_LOG,
     PARTS
 };
 
@@ -59,6 +61,7 @@ struct nft_chain {
     const char *name; /* unique in its table */
     const char *hook; /* "type filter hook input priority 0"; NULL: a regular chain */
     const struct nft_rule *rules;
+    bool is_filling; /* a part that this one needs has the chain, without rules */
 };
 
 struct nft_object { /* a stateful object */

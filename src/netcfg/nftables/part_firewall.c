@@ -7,6 +7,7 @@
 
 #include "intent/kinds/firewall_builtin.h"
 #include "intent/kinds/firewall_table.h"
+#include "netcfg/nftables/part_drop_log.h"
 #include "netcfg/nftables/part_reject.h"
 
 _Static_assert(FIREWALLS_LISTED_MAX == 8 && FW_SLOT_IN == 1 && FW_SLOT_OUT == 17, "see SLOTS");
@@ -138,6 +139,10 @@ static const struct nft_set sets[] = {
     {bridge " @fw_" d "_drops drop", "no rule allows it"}, \
     {"drop", "no rule allows it"}
 
+#define LOG(dropped, invalid) \
+    {"meta mark set " DROPPED_##dropped " ct state invalid meta mark set " DROPPED_##invalid, "the reason"}, \
+    {"jump " DROP_HOOK, "record the drop"}
+
 /* nftables has no loops. */
 #define ONCE(chain) {"meta mark != 0 jump " chain, "while layers are left"}
 #define EIGHT_TIMES(chain) \
@@ -177,18 +182,20 @@ static const struct nft_chain chains[] = {
     OUT_REPLY(SEARCH),
     ARRIVED("in", "in", "in_reply", "dport", "sport"),
     ARRIVED("out", "out_reply", "out", "sport", "dport"),
-    {TABLE_BRIDGE, "fw_in_rules", NULL, NFT_RULES(IN(FIND_RULE), IN(DROP))},
-    {TABLE_BRIDGE, "fw_out_reply_rules", NULL, NFT_RULES(OUT_REPLY(FIND_RULE), OUT(DROP))},
+    {TABLE_BRIDGE, "fw_in_rules", NULL, NFT_RULES(IN(FIND_RULE), LOG(IN, IN_INVALID), IN(DROP))},
+    {TABLE_BRIDGE, "fw_out_reply_rules", NULL, NFT_RULES(OUT_REPLY(FIND_RULE), LOG(OUT_REPLY, OUT_INVALID), OUT(DROP))},
     {TABLE_BRIDGE, "fw_out_rules", NULL, NFT_RULES(
         {OUT(NO_OUTBOUND_RULES) "goto fw_out_admit", "everything may go out"},
         FIREWALL_BUILTIN_OUT(BUILTIN),
         OUT(FIND_RULE),
+        LOG(OUT, OUT_INVALID),
         OUT(DROP))},
     {TABLE_BRIDGE, "fw_in_reply_rules", NULL, NFT_RULES(
         {IN(NO_OUTBOUND_RULES) "goto fw_in_reply_admit", "everything may go out"},
         DNS_REPLY(4),
         DNS_REPLY(6),
         IN_REPLY(FIND_RULE),
+        LOG(IN_REPLY, IN_INVALID),
         IN(DROP))},
     {TABLE_BRIDGE, "fw_in", NULL, NFT_RULES(
         {"meta mark " REJECT_MARK " accept", "the gateway refuses a connection"},
@@ -212,4 +219,5 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_firewall = {"firewall", NFT_LIST(sets), NFT_LIST(chains),
-    1U << PART_ZONES, .is_always_rendered = true, .purpose = "the filter rules"};
+    1U << PART_ZONES | 1U << PART_DROP_HOOK, .is_always_rendered = true,
+    .purpose = "the filter rules"};

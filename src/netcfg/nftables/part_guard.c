@@ -5,6 +5,8 @@
  * does not match, so each chain lists what passes and drops the rest. */
 #include "netcfg/nftables/part_guard.h"
 
+#include "netcfg/nftables/part_drop_log.h"
+
 const char *const guard_drop_reasons[GUARD_DROPS] = {
     [GUARD_DROP_MAC] = "mac",
     [GUARD_DROP_ADDRESS] = "address",
@@ -34,33 +36,34 @@ static const struct nft_set sets[GUARD_SETS] = {
 };
 
 #define DROP(reason) " goto guard_drop_" reason
-#define DROP_CHAIN(reason) {TABLE_BRIDGE, "guard_drop_" reason, NULL, NFT_RULES( \
-    {"iifname @guard_drop_" reason, "count"}, \
-    {"drop", "drop"})}
+#define DROP_CHAIN(name, ...) {TABLE_BRIDGE, "guard_drop_" name, NULL, NFT_RULES(__VA_ARGS__, {"drop", "drop"})}
+#define COUNT(reason) {"iifname @guard_drop_" reason, "count"}
+#define LOG(dropped) {"meta mark set " dropped " jump " DROP_HOOK, "record the drop"}
 
 #define OWN_MAC(field) "iifname . " field " @guard_raw_macs"
 #define OTHER_MAC(field) "iifname . " field " != @guard_macs"
 #define ANY_ADDRESS {"iifname @guard_any_address return", "the port has no address"}
-#define OTHER_ADDRESS {DROP("address"), "not an address of the port"}
+#define OTHER_ADDRESS(drop) {DROP(drop), "not an address of the port"}
 /* A renumbered guest renews its lease from its old address. Its requests become those of a guest
  * without an address, which claim nothing, so that the server can refuse the old lease. */
 #define RENUMBERED "a renewal from another address"
 
 /* Another port's address in the same prefix has the form of EUI-64, or is listed as shared. The
  * mark only carries the overlay's number from one lookup to the next. */
-#define IPV6_ADDRESS(field, prefix, middle) \
+#define IPV6_ADDRESS(field, prefix, middle, drop) \
     {"iifname . " field " @guard_ipv6 return", "the port's address"}, \
     ANY_ADDRESS, \
-    {middle " 0xfffe" DROP("address"), "derived from another MAC address"}, \
+    {middle " 0xfffe" DROP(drop), "derived from another MAC address"}, \
     {"meta mark set iifname . " prefix " map @guard_prefixes " \
         "meta mark . " field " != @guard_reserved meta mark set 0 return", "a private address"}, \
-    OTHER_ADDRESS
+    OTHER_ADDRESS(drop)
 
 static const struct nft_chain chains[] = {
-    DROP_CHAIN("mac"),
-    DROP_CHAIN("address"),
-    DROP_CHAIN("protocol"),
-    DROP_CHAIN("server"),
+    DROP_CHAIN("mac", COUNT("mac"), LOG(DROPPED_MAC)),
+    DROP_CHAIN("address", COUNT("address"), LOG(DROPPED_ADDRESS)),
+    DROP_CHAIN("target", COUNT("address"), LOG(DROPPED_TARGET)),
+    DROP_CHAIN("protocol", COUNT("protocol")),
+    DROP_CHAIN("server", COUNT("server")),
     {TABLE_BRIDGE, "guard_arp", NULL, NFT_RULES(
         {"@nh,0,48 != 0x000108000604" DROP("protocol"), "not for IPv4 over Ethernet"},
         {OTHER_MAC("arp saddr ether") DROP("mac"), "the sender's MAC address"},
@@ -68,7 +71,7 @@ static const struct nft_chain chains[] = {
         {"arp saddr ip 0.0.0.0 return", "an address probe"},
         ANY_ADDRESS,
         {"arp operation request iifname . arp daddr ip @guard_gateways arp saddr ip set 0.0.0.0 return", RENUMBERED},
-        OTHER_ADDRESS)},
+        OTHER_ADDRESS("address"))},
     {TABLE_BRIDGE, "guard_dhcp", NULL, NFT_RULES(
         {OWN_MAC("@th,288,48") " return", "the client's MAC address"},
         {DROP("mac"), "a request for another client"})},
@@ -81,8 +84,8 @@ static const struct nft_chain chains[] = {
         {"ip saddr 0.0.0.0 udp dport 67 return", "a DHCP client without a lease"},
         ANY_ADDRESS,
         {"udp sport 68 udp dport 67 ip saddr set 0.0.0.0 ip daddr set 255.255.255.255 return", RENUMBERED},
-        OTHER_ADDRESS)},
-    {TABLE_BRIDGE, "guard_target", NULL, NFT_RULES(IPV6_ADDRESS("@th,64,128", "@th,64,64", "@th,152,16"))},
+        OTHER_ADDRESS("address"))},
+    {TABLE_BRIDGE, "guard_target", NULL, NFT_RULES(IPV6_ADDRESS("@th,64,128", "@th,64,64", "@th,152,16", "target"))},
     /* Only one option is allowed, because rules cannot walk a list of them. */
     {TABLE_BRIDGE, "guard_nd", NULL, NFT_RULES(
         {"ip6 nexthdr != 58" DROP("protocol"), "fragmented, or behind an extension header"},
@@ -100,7 +103,7 @@ static const struct nft_chain chains[] = {
         {"icmpv6 type { nd-router-advert, nd-redirect }" DROP("server"), "a guest is not a router"},
         {"icmpv6 type { 133, 135, 136 } jump guard_nd", "neighbour discovery"},
         {"ip6 saddr :: icmpv6 type { 131, 133, 135, 143 } return", "before the first address"},
-        IPV6_ADDRESS("@nh,64,128", "@nh,64,64", "@nh,152,16"))},
+        IPV6_ADDRESS("@nh,64,128", "@nh,64,64", "@nh,152,16", "address"))},
     /* RFC 7113: an extension header after the fragment header can move the ICMPv6 header into a
      * later fragment. */
     {TABLE_BRIDGE, "guard_ipv6", NULL, NFT_RULES(
@@ -128,5 +131,5 @@ static const struct nft_chain chains[] = {
 };
 /* clang-format on */
 
-const struct nft_part part_guard = {
-    "guard", NFT_LIST(sets), NFT_LIST(chains), .is_always_rendered = true, .purpose = "the guard"};
+const struct nft_part part_guard = {"guard", NFT_LIST(sets), NFT_LIST(chains), 1U << PART_DROP_HOOK,
+    .is_always_rendered = true, .purpose = "the guard"};

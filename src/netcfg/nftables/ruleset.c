@@ -105,7 +105,8 @@ uint64_t ruleset_digest(uint32_t parts)
     {
         for (size_t i = 0; i < nft_part(p)->chains_n; i++) {
             const struct nft_chain *c = &nft_part(p)->chains[i];
-            sum += ruleset_digest_one(c->table, c->name, 0, "");
+            if (!c->is_filling)
+                sum += ruleset_digest_one(c->table, c->name, 0, "");
             for (size_t r = 0; c->rules[r].text != NULL; r++)
                 sum += ruleset_digest_one(
                     c->table, c->name, r + 1, comment_of(nft_part(p), &c->rules[r], comment));
@@ -359,7 +360,8 @@ void ruleset_remove_parts(uint32_t parts, uint32_t kept, struct buf *ret)
         if (!(parts & 1U << p))
             continue;
         for (size_t i = 0; i < part->chains_n; i++)
-            add_command(ret, "delete chain", part->chains[i].table, part->chains[i].name);
+            if (!part->chains[i].is_filling)
+                add_command(ret, "delete chain", part->chains[i].table, part->chains[i].name);
         for (size_t i = 0; i < part->sets_n; i++)
             add_command(ret, "delete set", part->sets[i].table, part->sets[i].name);
         if (part->object.type != NULL) {

@@ -12,6 +12,7 @@
 #include "intent/kinds/static_entries.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/kinds/guest_limits.h"
+#include "netcfg/kinds/port_drop_log.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/nftables/part.h"
 #include "netcfg/render/render_parts.h"
@@ -210,6 +211,7 @@ static void keep_foreign_elements(struct renderer *r)
 void render_filter(struct renderer *r)
 {
     struct map host_links = MAP_INIT, confined = MAP_INIT, meshes = MAP_INIT;
+    render_drop_logs(r);
     if (!r->host->features->has[KF_NFTABLES])
         return;
     find_host_links(r, &host_links, &confined);

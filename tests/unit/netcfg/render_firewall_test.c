@@ -50,7 +50,7 @@ static void an_unused_firewall_tracks_nothing(void **state)
     world_close(&w);
 }
 
-static void a_thousand_rules_are_one_lookup_and_a_port_is_five_elements(void **state)
+static void a_thousand_rules_are_one_lookup_and_a_port_is_six_elements(void **state)
 {
     (void)state;
     struct world w;
@@ -70,8 +70,8 @@ static void a_thousand_rules_are_one_lookup_and_a_port_is_five_elements(void **s
     world_render(&w);
     plan_make(&w.desired, &w.actual, NULL, &p);
     for (size_t i = 0; i < p.n; i++) /* before the link is created */
-        assert_int_equal(p.v[i].type == KOP_ELEMENT_ADD, i < 5);
-    assert_true(p.n > 5);
+        assert_int_equal(p.v[i].type == KOP_ELEMENT_ADD, i < 6);
+    assert_true(p.n > 6);
     plan_done(&p);
     buf_done(&rules);
     world_close(&w);
@@ -195,7 +195,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_unused_firewall_tracks_nothing),
-        cmocka_unit_test(a_thousand_rules_are_one_lookup_and_a_port_is_five_elements),
+        cmocka_unit_test(a_thousand_rules_are_one_lookup_and_a_port_is_six_elements),
         cmocka_unit_test(an_interface_is_filtered_before_it_appears_and_until_it_is_renamed),
         cmocka_unit_test(a_missing_firewall_closes_both_directions),
         cmocka_unit_test(no_port_is_created_that_the_kernel_cannot_filter),

@@ -5,6 +5,7 @@
 
 #define PORT(fields) "{\"switch\":\"lan\"" fields "}"
 #define FIREWALL ",\"firewall\":[\"web\"]"
+#define FIREWALL_PARTS (1U << PART_FIREWALL | 1U << PART_ZONES | 1U << PART_DROP_HOOK)
 
 static void open_with_port(struct world *w, const char *spec)
 {
@@ -50,7 +51,19 @@ static void a_kernel_without_limits_keeps_its_firewalls(void **state)
     open_with_port(&w, PORT(FIREWALL));
     w.features.has[KF_NFT_CONNLIMIT] = false;
     world_render(&w);
-    assert_int_equal(nft_parts_of(&w.desired), 1U << PART_FIREWALL | 1U << PART_ZONES);
+    assert_int_equal(nft_parts_of(&w.desired), FIREWALL_PARTS | 1U << PART_DROP_LOG);
+    world_close(&w);
+}
+
+static void a_kernel_without_the_drop_log_keeps_its_firewalls_and_guards(void **state)
+{
+    (void)state;
+    struct world w;
+    open_with_port(&w, PORT(FIREWALL ",\"guard\":true"));
+    w.features.has[KF_NFT_DROP_LOG] = false;
+    world_render(&w);
+    assert_int_equal(
+        nft_parts_of(&w.desired), FIREWALL_PARTS | 1U << PART_GUARD | 1U << PART_LIMITS);
     world_close(&w);
 }
 
@@ -59,6 +72,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(limits_follow_the_fields),
         cmocka_unit_test(a_kernel_without_limits_keeps_its_firewalls),
+        cmocka_unit_test(a_kernel_without_the_drop_log_keeps_its_firewalls_and_guards),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
