@@ -60,6 +60,7 @@ enum option_id { /* in the order in which help shows them */
     O_COMMENT,
     O_STATS,
     O_SNIPPET,
+    O_DROPS,
     O_AT,
     O_LIMIT,
     O_MACS_LIMIT,

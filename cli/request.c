@@ -139,6 +139,8 @@ void build_show(const struct invocation *in, struct request *r)
         set_name(in, r, r->params, argument(in, 0));
     else
         r->wants_cluster = true;
+    if (given(in, O_DROPS))
+        value_set_bool(r->params, "drops", true);
 }
 
 void build_macs(const struct invocation *in, struct request *r)

@@ -102,6 +102,8 @@ const struct option options[O_COUNT] = {
         "include packet, byte, error and drop counters"},
     [O_SNIPPET] = {"for", 0, OF_SNIPPET, false, "PROGRAM",
         "print only the configuration for libvirt, libvirt-interface, proxmox, qemu or qemu-9.2"},
+    [O_DROPS] = {"drops", 0, OF_NOTHING, false, NULL,
+        "list what its firewalls and its guard have dropped in the last 10 minutes"},
     [O_AT] = {"at", 0, OF_CHANGE, false, "CHANGE",
         "use the configuration as it was right after CHANGE"},
     [O_LIMIT] = {"limit", 0, OF_UINT, false, "N", "show only the last N changes"},

@@ -62,8 +62,9 @@ const struct view view_ports = {.noun = "port",
 
 static const struct command commands[] = {
     {"list", .example = "karctl port list"},
-    {"show", .options = O_BIT(O_SNIPPET),
-        .example = "karctl port show web1\nkarctl port show web1 --for libvirt"},
+    {"show", .options = O_BIT(O_SNIPPET) | O_BIT(O_DROPS),
+        .example = "karctl port show web1\nkarctl port show web1 --for libvirt\n"
+                   "karctl port show web1 --drops"},
     {"create", .help = "attach a VM or a container to a switch",
         .example = "karctl port create web1 --switch br0 --type tap --owner web1\n"
                    "karctl port create db1 --switch br0 --type veth --vlan 20\n"

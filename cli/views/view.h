@@ -117,6 +117,8 @@ void vale_ports_print(struct screen *s, const struct value *attached);
 /* What one switch has learned on a node, the first rows of it. */
 void macs_print(
     struct screen *s, const struct value *macs, const char *of_switch, const char *node);
+/* The result of `port show --drops`. */
+void drops_print(struct screen *s, const struct value *port);
 /* The `steps` of `why` or `trace` as a table, and the whole result of `trace`. */
 void steps_print(struct screen *s, const struct value *steps);
 void trace_print(struct screen *s, const struct value *result);

@@ -670,7 +670,10 @@ static void print_object(struct screen *s, const struct value *raw)
     struct value *object = value_clone(raw);
 
     value_make_printable(object);
-    print_details(s, object, raw);
+    if (value_get(object, "drops"))
+        drops_print(s, object);
+    else
+        print_details(s, object, raw);
     value_free(object);
 }
 

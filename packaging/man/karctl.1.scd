@@ -1417,11 +1417,15 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-for* _PROGRAM_
 		Print only the configuration for libvirt, libvirt\-interface, proxmox, qemu or qemu\-9\.2.
 
+	*\-\-drops*
+		List what its firewalls and its guard have dropped in the last 10 minutes.
+
 	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
 
 	```
 	karctl port show web1
 	karctl port show web1 --for libvirt
+	karctl port show web1 --drops
 	```
 
 *karctl port create NAME \[options\]*

@@ -301,7 +301,11 @@ struct agent_api {
      * stands have in their kernels. */
     struct agent_task *(*object_elsewhere)(
         void *ctx, struct value *object, const struct agent_sink *sink);
-    /* The same for what object_list said of this kind. */
+    /* Completes what object_show said of a port (taken over) by its recent drops on its nodes, or
+     * on `node`. With `here`, the result is only this node's part, for another node. */
+    struct agent_task *(*port_drops)(
+        void *ctx, struct value *port, const char *node, bool here, const struct agent_sink *sink);
+    /* As object_elsewhere, for what object_list said of this kind. */
     struct agent_task *(*list_elsewhere)(
         void *ctx, const struct kind_info *kind, struct value *list, const struct agent_sink *sink);
     /* What switches have learned, on all nodes at once. */

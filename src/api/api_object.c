@@ -28,6 +28,8 @@ static const struct method_param show_params[] = {
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX,
         "the object's node, if the name exists on several nodes"},
     {"live", VALUE_BOOL, false, 0, 0, "false: omit the live state and counters, which is faster"},
+    {"drops", VALUE_BOOL, false, 0, 0,
+        "of a port: list its recent drops instead of its live state"},
     PARAMS_OF_FRESHNESS,
     {NULL},
 };
@@ -113,10 +115,23 @@ static void run_show(struct api_call *call, struct value *params)
     struct value *v = NULL;
     struct err e = {0};
     const char *name = value_get_text(params, "name"), *node = value_get_text(params, "node");
-    bool live = value_get_bool(params, "live", true);
+    bool drops = value_get_bool(params, "drops", false);
+    bool live = !drops && value_get_bool(params, "live", true);
+    if (drops && kind->kind != KIND_PORT) {
+        err_set(&e, ERR_FIELD_CONFLICT, what("kind %s has no list of drops", kind->name),
+            why("drops are recorded for each port"), fix("omit drops, or show a port"));
+        err_at(&e, "/drops");
+        api_fail(call, &e);
+        return;
+    }
     int r = a->object_show(a->ctx, kind, name, node, live, &v, &e);
     if (r == -ERR_NOT_FOUND)
         hint_kind(a, kind, name, node, &e);
+    if (r == 0 && drops) {
+        struct agent_sink sink = api_sink(call);
+        api_wait(call, a->port_drops(a->ctx, v, node, api_peer(call)->is_node, &sink));
+        return;
+    }
     if (r == 0 && live && !node && kind->is_interface && !api_peer(call)->is_node) {
         struct agent_sink sink = api_sink(call);
         api_wait(call, a->object_elsewhere(a->ctx, v, &sink));

@@ -454,6 +454,8 @@ static bool ask_elsewhere(struct api_call *call, const struct method *m, const s
 {
     struct agent_api *a = call->agent;
     const char *node = m->at && !call->peer.is_node ? value_get_text(params, "node") : NULL;
+    if (value_get_bool(params, "drops", false))
+        return false; /* this node collects them, and reports the nodes that cannot answer */
     if (!node || !a->is_elsewhere(a->ctx, node, m->at == AT_NODE_REACHED, level_of_params(params)))
         return false;
     struct agent_sink sink = api_sink(call);

@@ -30,6 +30,7 @@
 #include "agent/membership/take_over.h"
 #include "agent/membership/token.h"
 #include "agent/monitor/alert_hook.h"
+#include "agent/monitor/drop_list.h"
 #include "agent/monitor/monitor.h"
 #include "agent/overlay/learning.h"
 #include "agent/overlay/tunnel_pair.h"
@@ -120,6 +121,7 @@ static struct agent_api api_table(struct agent *a)
         .info = agent_info,
         .object_list = agent_object_list,
         .object_show = agent_object_show,
+        .port_drops = agent_port_drops,
         .nic_list = agent_nic_list,
         .nic_show = agent_nic_show,
         .import = agent_import,

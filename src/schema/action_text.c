@@ -45,6 +45,8 @@ static const struct call {
     {"node.retry", NULL, WRITES, "node retry[ {node}]", "Apply again[ on {node}]"},
     {"node.undrain", NULL, WRITES, "node undrain[ {name}]", "End the maintenance[ of {name}]"},
     {"object.list", NULL, READS, "{kind} list[ --node {node}]", "Show the {kind} list[ of {node}]"},
+    {"object.show", "drops", READS, "{kind} show [{node}/]{name} --drops",
+        "Show the recent drops of {name}"},
     {"object.show", NULL, READS, "{kind} show [{node}/]{name}", "Show {kind} {name}[ on {node}]"},
     {"overlay.unfreeze", NULL, WRITES, "overlay unfreeze {name}[ --node {node}]",
         "Unfreeze the addresses of {name}"},

@@ -2,12 +2,18 @@
 #include <string.h>
 
 #include "agent/query/trace_walk.h"
+#include "agent/requests/remedies.h"
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/firewall_verdict.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 #include "intent/words.h"
 #include "schema/action.h"
+
+static struct value *show_drops(const struct object *port)
+{
+    return action_param(action_show(port), "drops", value_bool(true));
+}
 
 /* --- the guard -------------------------------------------------------------------------------- */
 
@@ -65,9 +71,8 @@ static void guard_drop(const struct walk *w, struct value *step, const struct tr
                           : why("the guest may use only the port's own and shared addresses"),
         can_share
             ? offer(fix("use the port's own address, or add this one to its shared addresses"),
-                  action_set("share-address", port, "shared",
-                      list_with(port, "shared", value_text(IP_OF(&end->ip)))))
-            : offer(fix("use the port's own address"), action_show(port)));
+                  remedy_share(port, &end->ip), show_drops(port))
+            : offer(fix("use the port's own address"), action_show(port), show_drops(port)));
 }
 
 void walk_guard(struct walk *w, const struct trace_end *end)
@@ -116,20 +121,13 @@ static struct value *rule_for(const struct walk *w, enum firewall_direction d)
 static void firewall_drop(const struct walk *w, struct value *step, const struct object *port,
     const struct port_firewalls *l, enum firewall_direction d)
 {
-    const char *field = firewall_direction_field(d);
     const struct ip *peer = d == FIREWALL_OUT ? &w->dst : &w->src;
-    const struct object *firewall = NULL;
+    struct value *allow = remedy_allow(l, d, rule_for(w, d));
     struct err_text service;
-    for (size_t i = 0; i < l->n && !firewall; i++)
-        firewall = d == FIREWALL_IN || value_get(l->v[i]->spec, field) ? l->v[i] : NULL;
     const struct fix *f =
-        firewall
-            ? offer(fix("add a rule; it applies to every port that has the firewall"),
-                  action_field(
-                      action_document("allow-connection", "add", KIND_FIREWALL, firewall->name,
-                          nodes_is_local(&firewall->nodes) ? firewall->nodes.names[0] : NULL),
-                      field, list_of(rule_for(w, d))))
-            : offer(fix("create that firewall, or remove it from the port"), action_show(port));
+        allow ? offer(fix("add a rule; it applies to every port that has the firewall"), allow,
+                    show_drops(port))
+              : offer(fix("create that firewall, or remove it from the port"), action_show(port));
     step_drop(step,
         what("no %s rule of port %s allows %s%s", d == FIREWALL_OUT ? "outbound" : "inbound",
             port->name, walk_service(w, &service),

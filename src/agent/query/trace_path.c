@@ -70,14 +70,6 @@ const char *walk_service(const struct walk *w, struct err_text *ret)
     return err_text_format(ret, "%s port %u", w->q->protocol == TRACE_TCP ? "TCP" : "UDP", w->port);
 }
 
-struct value *list_with(const struct object *o, const char *field, struct value *entry)
-{
-    const struct value *old = value_get(o->spec, field);
-    struct value *list = value_is(old, VALUE_LIST) ? value_clone(old) : value_list();
-    value_add(list, entry);
-    return list;
-}
-
 struct value *walk_router(
     struct walk *w, const struct object *router, const char *node, const char *note)
 {

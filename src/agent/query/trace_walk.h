@@ -32,8 +32,6 @@ void step_drop(struct value *step, const char *what_, const char *why_, const st
 void step_doubt(struct value *step, const char *unchecked);
 /* "TCP port 443", "ping". */
 const char *walk_service(const struct walk *w, struct err_text *ret);
-/* A copy of a field's list with one more entry, which it takes over. */
-struct value *list_with(const struct object *o, const char *field, struct value *entry);
 
 struct value *walk_router(
     struct walk *w, const struct object *router, const char *node, const char *note);

@@ -3,6 +3,7 @@
 
 #include "intent/intent.h"
 #include "intent/kinds/addresses.h"
+#include "intent/kinds/guest_port.h"
 #include "schema/action.h"
 #include "schema/hop.h"
 
@@ -80,4 +81,33 @@ struct value *remedy_resume(const char *node)
 struct value *remedy_status(void)
 {
     return action_call(NULL, "status", NULL, NULL);
+}
+
+struct value *remedy_allow(
+    const struct port_firewalls *l, enum firewall_direction d, struct value *rule)
+{
+    const char *field = firewall_direction_field(d);
+    for (size_t i = 0; rule && i < l->n; i++) {
+        const struct object *o = l->v[i];
+        if (d == FIREWALL_OUT && !value_get(o->spec, field))
+            continue;
+        struct value *rules = value_list();
+        value_add(rules, rule);
+        return action_field(action_document("allow-connection", "add", o->kind, o->name,
+                                nodes_is_local(&o->nodes) ? o->nodes.names[0] : NULL),
+            field, rules);
+    }
+    value_free(rule);
+    return NULL;
+}
+
+struct value *remedy_share(const struct object *port, const struct ip *ip)
+{
+    const struct value *old = value_get(port->spec, "shared");
+    char text[IP_TEXT];
+    if (value_is(old, VALUE_LIST) && old->n >= PORT_SHARED_MAX)
+        return NULL;
+    struct value *list = value_is(old, VALUE_LIST) ? value_clone(old) : value_list();
+    value_add(list, value_text(ip_format(ip, text)));
+    return action_set("share-address", port, "shared", list);
 }

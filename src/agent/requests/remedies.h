@@ -3,6 +3,7 @@
 #define KAR_AGENT_REQUESTS_REMEDIES_H
 
 #include "agent/state.h"
+#include "intent/kinds/firewall.h"
 
 /* These replace one value of an object on this node with one that the user supplies. NULL: the
  * object does not have that value, as with an address or gateway from DHCP. */
@@ -13,5 +14,12 @@ struct value *remedy_gateway(const struct agent *a, const object_id *id, const s
 struct value *remedy_ping(const char *node, const char *to);
 struct value *remedy_resume(const char *node);
 struct value *remedy_status(void);
+
+/* Adds the rule, which it takes over, to the first of these firewalls that filters the direction.
+ * NULL: none does, or `rule` is NULL. */
+struct value *remedy_allow(
+    const struct port_firewalls *l, enum firewall_direction d, struct value *rule);
+/* Adds the address to the port's shared ones. NULL: it has too many. */
+struct value *remedy_share(const struct object *port, const struct ip *ip);
 
 #endif

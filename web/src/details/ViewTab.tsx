@@ -22,6 +22,7 @@ import { Legend, Sparkline } from "../ui/Rate";
 import { State } from "../ui/State";
 import { isLink, isSwitch } from "./actions";
 import { Device } from "./Device";
+import { Drops } from "./Drops";
 import { MacTable } from "./MacTable";
 import { Properties } from "./Properties";
 import { Snippets } from "./Snippets";
@@ -217,6 +218,11 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
       {isSwitch(item) && (
         <Folded title="MAC table entries">
           <MacTable item={item} node={chosen} />
+        </Folded>
+      )}
+      {item.kind === "port" && item.objectId && item.spec.switch && (
+        <Folded title="Recent drops">
+          <Drops name={item.objectId} node={chosen} />
         </Folded>
       )}
       {item.nic?.type === "nic" && (

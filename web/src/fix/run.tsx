@@ -4,6 +4,7 @@ import { call } from "../api/client";
 import type { Change, FixAction, ObjectRef, Spec } from "../api/types";
 import { closeDialog, dialog, showDialog, showProblem } from "../change/dialog";
 import { openDelete, openPrepared, openReview, openUndo } from "../change/open";
+import { Drops } from "../details/Drops";
 import { MacTable } from "../details/MacTable";
 import { go } from "../frame/router";
 import { homeOf, listLink } from "../frame/selection";
@@ -96,7 +97,10 @@ const HANDLERS: Record<Method, (params: Params, action: FixAction) => unknown> =
   "node.retry": ({ node = self() }) => open(<Retry name={node} />),
   "node.undrain": ({ name = self() }) => open(<Undrain name={name} />),
   "object.list": ({ kind, node }) => showList(kind, node),
-  "object.show": showObject,
+  "object.show": (params) =>
+    params.drops
+      ? showDialog(`Recent drops of ${params.name}`, <Drops name={params.name!} node={params.node} />)
+      : showObject(params),
   "overlay.unfreeze": (_, action) =>
     open(<Confirm action={action} note="An address that two guests still use is frozen again." />),
   ping: showPing,

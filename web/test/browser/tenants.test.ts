@@ -102,6 +102,10 @@ story(
       await user.see("no inbound rule of port vm2 allows ping from 10.1.0.11");
       await assert.rejects(ping(scene));
       await user.inspect("tenants-trace");
+      await user.click("Show the recent drops of vm2");
+      await user.see("ping from 10.1.0.11", page.getByRole("dialog"));
+      await user.inspect("tenants-drops");
+      await page.keyboard.press("Escape");
       const question = page.url();
       await user.click(/^Add a rule to firewall https/);
       await user.see("10.1.0.11", page.getByRole("dialog"));
