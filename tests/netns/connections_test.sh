@@ -43,8 +43,9 @@ tenant_apply <<END
 {kind: switch, name: lan, nodes: [n1]}
 {kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n1], address: 203.0.113.100/24, gateway: 203.0.113.254, \
     forwards: [{udp: 2000, to: 10.1.0.11}, {tcp: 2001, to: 10.1.0.11}, {tcp: 2002, to: 10.1.0.11}, {tcp: 2003, to: 10.1.0.11}, \
-    {address: 203.0.113.101, to: 10.1.0.12}]}}
-{kind: router, name: blue, nodes: all, spec: {exit: host, forwards: [{udp: 3000, to: 10.1.0.11}, {udp: 3001, to: 10.1.0.11}]}}
+    {address: 203.0.113.101, to: 10.1.0.12}, {tcp: 10000-20000, to: 10.1.0.11}]}}
+{kind: router, name: blue, nodes: all, spec: {exit: host, forwards: [{udp: 3000, to: 10.1.0.11}, {udp: 3001, to: 10.1.0.11}, \
+    {udp: 10000-20000, to: 10.1.0.11}]}}
 {kind: overlay, name: red1, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: overlay, name: red2, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.2.0.0/24}}
 {kind: overlay, name: blue1, nodes: all, spec: {underlay: eth1, router: blue, subnet: 10.1.0.0/24}}
@@ -103,12 +104,18 @@ opens outbound tcp a far 198.18.0.9 2004
 opens host-moved udp far f 203.0.113.1 3000
 opens host-removed udp far f 203.0.113.1 3001
 opens host-taken udp far n1 203.0.113.1 3002
-for end in "moved b 2000" "floating c 2003" "host-moved g 3000" "host-removed n1 3001" "host-taken g 3002"; do
+opens range-kept tcp far a 203.0.113.100 15000
+opens range-cut tcp far a 203.0.113.100 15001
+opens host-range-kept udp far f 203.0.113.1 10000
+opens host-range-moved udp far f 203.0.113.1 20000
+for end in "host-range-moved g 20000" "moved b 2000" "floating c 2003" "host-moved g 3000" "host-removed n1 3001" "host-taken g 3002"; do
     flows listen "$end" >/dev/null
 done
-must 1 router set red --forward udp=2000,to=10.1.0.12 --forward tcp=2002,to=10.1.0.11 --forward address=203.0.113.101,to=10.1.0.13
-must 1 router set blue --forward udp=3000,to=10.1.0.12 --forward udp=3002,to=10.1.0.12
-for move in moved:a:b floating:b:c host-moved:f:g host-removed:f:n1; do
+must 1 router set red --forward udp=2000,to=10.1.0.12 --forward tcp=2002,to=10.1.0.11 --forward address=203.0.113.101,to=10.1.0.13 \
+    --forward tcp=10000-15000,to=10.1.0.11
+must 1 router set blue --forward udp=3000,to=10.1.0.12 --forward udp=3002,to=10.1.0.12 \
+    --forward udp=10000-15000,to=10.1.0.11 --forward udp=15001-20000,to=10.1.0.12
+for move in moved:a:b floating:b:c host-moved:f:g host-removed:f:n1 host-range-moved:f:g; do
     IFS=: read -r flow from to <<<"$move"
     has_ended "the flow $flow leaves $from" "$flow" far "$from"
     goes_on "and reaches $to" "$flow" "$to" far
@@ -117,6 +124,9 @@ goes_on "a new forward gets a flow that is running" host-taken g far
 has_ended "a connection ends with its forward" removed far a
 goes_on "that of another forward goes on" kept far a
 goes_on "and so does an outbound one" outbound a far
+has_ended "a connection ends when its port leaves a range" range-cut far a
+goes_on "one in the rest of the range goes on" range-kept far a
+goes_on "also on the host" host-range-kept far f
 
 # --- firewalls ---
 

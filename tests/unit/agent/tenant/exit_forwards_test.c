@@ -289,6 +289,41 @@ static void test_a_range_takes_no_port_of_another_tenant(void **state)
     apply(BOB("{'udp':'20001-29999','tcp':'10000-20000','to':'db'}"));
 }
 
+/* The kernel would refuse the whole transaction for two ranges that overlap. */
+static void test_of_two_concurrent_ranges_one_is_rendered(void **state)
+{
+    (void)state;
+    apply(BOB("") "," PORT("www", "n1", ""));
+    apply("{'kind':'overlay','name':'other','spec':{'underlay':'eth1','router':'bob'}},"
+          "{'kind':'port','name':'db','nodes':'n1','spec':{'switch':'other'}}");
+    c.node[2].cut = true;
+    pass(60000);
+    apply(FORWARDS("{'udp':'10000-20000','to':'www'}"));
+    does(2, "change.apply", "{'yes':true,'docs':[" BOB("{'udp':'20000-30000','to':'db'}") "]}");
+    c.node[2].cut = false;
+    pass(60000);
+    assert_int_equal(value_get(does(0, "conflicts.list", NULL), "collisions")->n, 1);
+    const struct netstate *s = converge_last_actual(c.node[0].t.agent);
+    size_t ranges = 0;
+    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
+        ranges += e->part == PART_EXIT && e->set == EXIT_PUBLISHED_RANGES;
+    assert_int_equal(ranges, 1);
+}
+
+static void test_a_plan_names_only_the_ports_that_change(void **state)
+{
+    struct buf json = BUF_INIT;
+    (void)state;
+    apply(PORT("www", "n1", "") "," FORWARDS("{'udp':'10000-20000','to':'www'}"));
+    value_to_json(
+        does(0, "change.plan", "{'docs':[" FORWARDS("{'udp':'9000-15000','to':'www'}") "]}"), 0,
+        &json);
+    assert_non_null(strstr(buf_cstr(&json), "Stop forwarding UDP 15001-20000 of the host"));
+    assert_non_null(strstr(buf_cstr(&json), "Forward UDP 9000-9999 of the host"));
+    assert_null(strstr(buf_cstr(&json), "UDP 10000"));
+    buf_done(&json);
+}
+
 static void test_a_later_overlay_warns_of_a_target_that_it_reserves(void **state)
 {
     (void)state;
@@ -330,6 +365,8 @@ int main(void)
         TENANT(test_a_range_warns_only_of_the_services_that_it_adds),
         TENANT(test_a_range_costs_as_much_as_one_port),
         TENANT(test_a_range_takes_no_port_of_another_tenant),
+        TENANT(test_of_two_concurrent_ranges_one_is_rendered),
+        TENANT(test_a_plan_names_only_the_ports_that_change),
         TENANT(test_a_later_overlay_warns_of_a_target_that_it_reserves),
         TENANT(test_a_new_exit_warns_of_the_host_networks),
     };
