@@ -30,6 +30,7 @@ GATEWAY_HOSTS = (253, 254)
 
 SERVICES = (2001, 2002)  # every machine listens on these TCP and UDP ports
 FORWARDED = (8001, 8002, 2002)
+FORWARDED_RANGES = ("1500-2001", "2001-2002", "2002-2003", "2002-4500")
 
 
 def public(family, host):

@@ -11,7 +11,13 @@ ANY_SOURCE = "an unspecified address"
 
 
 class Forward(namedtuple("Forward", "router family address protocol port guest guest_port")):
-    """Without an address it is a port of the host, and without a protocol a floating address."""
+    """Without an address it is a port of the host, and without a protocol a floating address.
+
+    `port` may be a range, "FIRST-LAST".
+    """
+
+    def takes(self, path):
+        return self.protocol == path.protocol and has_port(self.port, path.port)
 
     @property
     def entrance(self):
@@ -144,7 +150,7 @@ class Model:
             return Fate("far", path.port, source, via)
         forward = self._forward_for(path)
         if path.address in NODE_OF and path.port in SERVICES and not (forward and forward.guest):
-            vacant = any(not f.guest and (f.protocol, f.port) == (path.protocol, path.port) for f in self.forwards)
+            vacant = any(not f.guest and f.takes(path) for f in self.forwards)
             return Fate(NODE_OF[path.address], path.port, source, via, optional=vacant)
         if forward:
             return self._enter(path, forward, source, via)
@@ -155,7 +161,7 @@ class Model:
 
     def _forward_for(self, path):
         for forward in sorted(self.forwards, key=lambda f: not f.protocol):
-            if forward.protocol and (forward.protocol, forward.port) != (path.protocol, path.port):
+            if forward.protocol and not forward.takes(path):
                 continue
             if self.config.exit(forward.router) != "host":
                 if forward.address == path.address:

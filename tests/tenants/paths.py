@@ -44,8 +44,10 @@ def to_forward(seed, model, forward):
             if not forward.protocol:
                 chosen = services(seed, sender, address)
                 yield from (Path(sender, address, *service) for service in chosen[:2 if sender == "far" else 1])
-            elif sender == "far" or services(seed, sender, address, forward.port)[0][0] == "tcp":
-                yield Path(sender, address, forward.protocol, forward.port)
+                continue
+            for port in [forward.port] if isinstance(forward.port, int) else SERVICES:  # also those beside a range
+                if sender == "far" or services(seed, sender, address, port)[0][0] == "tcp":
+                    yield Path(sender, address, forward.protocol, port)
 
 
 def of_model(seed, model):

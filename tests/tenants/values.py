@@ -6,8 +6,8 @@ its type. A field of an unknown type ends the run.
 import ipaddress
 
 from config import by_family, listed
-from layout import (EXIT_SWITCH, FAR, FORWARDED, GATEWAY_HOSTS, GUESTS, NODES, PREFIX_LENGTH, ROUTERS, SERVICES, TAP,
-                    public)
+from layout import (EXIT_SWITCH, FAR, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS, GUESTS, NODES, PREFIX_LENGTH, ROUTERS,
+                    SERVICES, TAP, public)
 from system import Stuck
 
 EXCLUDED = {
@@ -33,6 +33,10 @@ def mutable_fields(kinds):
     fields = {f"{kind['name']}.{field['name']}": field for kind in kinds for field in kind["fields"]}
     return {name: field for name, field in fields.items()
             if not (field.get("immutable") or field.get("read_only") or name in excluded)}
+
+
+def has_range(forward):
+    return any(isinstance(forward.get(protocol), str) for protocol in ("tcp", "udp"))
 
 
 class Values:
@@ -171,7 +175,18 @@ class Values:
         return self.get("nat") is False
 
     def router_forwards(self):
+        """Beside the edit, the router gets a port range, or its range may get other bounds."""
         self.require_exit("host", EXIT_SWITCH)
+        entries = self.edited_forwards()
+        if not any(m["name"] == "tcp" and m["type"] == "range" for m in self.fields["router.forwards"]["fields"]):
+            return entries
+        bounds = self.rng.choice(FORWARDED_RANGES)
+        if not any(map(has_range, entries)):
+            return [*entries, self.with_target({self.rng.choice(("tcp", "udp")): bounds}, self.rng.choice((4, 4, 6)))]
+        return [{**entry, **dict.fromkeys(entry.keys() & {"tcp", "udp"}, bounds)}
+                if has_range(entry) and self.chance(0.5) else entry for entry in entries]
+
+    def edited_forwards(self):
         entries = list(listed(self.get("forwards")))
         if not entries or self.chance(0.5):
             return self.edited_list("forwards", self.forward)
@@ -195,7 +210,7 @@ class Values:
             target = self.config.name(guest)
             if family == 6 and "address" not in entry:
                 entry["family"] = "ipv6"
-        if entry.keys() & {"tcp", "udp"}:
+        if entry.keys() & {"tcp", "udp"} and not has_range(entry):
             target = (f"[{target}]" if ":" in target else target) + f":{self.rng.choice(SERVICES)}"
         further = self.type_struct(self.fields["router.forwards"], skipped=("address", "tcp", "udp", "to", "family"))
         return {**entry, **further, "to": target}
