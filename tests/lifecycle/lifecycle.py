@@ -4,10 +4,11 @@
     lifecycle.py DIRECTORY SEED STEPS [IMAGE DEB MANAGER]
 
 STEPS is a number, or names separated by commas. The seed selects the layout and draws the steps.
-Run it in a network namespace of its own. It checks three things:
+Run it in a network namespace of its own. It checks four things:
 
 - after every step, the outside reaches the host and its guests;
 - an address that another program moved away does not answer;
+- addresses keep their order, which decides the source of packets, also when they move;
 - the kernel's dumps are the same before and after every reboot.
 
 The operator answers every question with yes, and forces nothing but leaving a cluster of one.
@@ -83,6 +84,16 @@ class Life:
         eventually(lambda: unreached(own + others + [address for _, address, _ in self.guests * with_guests]))
         if not self.floating and FLOATING in self.host.sh("ip address").stdout and answers(FLOATING, "192.0.2.1"):
             raise Violation(f"{FLOATING} has moved to another host, and answers on this one")
+
+    def address_order(self):
+        links = json.loads(self.host.sh("ip -j address").stdout)
+        return [a["local"] for link in links for a in link["addr_info"]
+                if a["local"].startswith("192.0.2.") and a["prefixlen"] == 24]
+
+    def check_order(self, before):
+        now = self.address_order()
+        if [a for a in before if a in now] != [a for a in now if a in before]:
+            raise Violation(f"the order of addresses was {before}, and is {now}")
 
     def settle(self):
         """An operator does not take the next step while the last one is being applied."""
@@ -231,6 +242,19 @@ class Life:
         self.wrapped = self.edit("switch create lan --uplink eth0")
         self.last_edit = None
 
+    # The next three are not drawn; they only appear in lists of steps.
+
+    def foreign_secondary(self):
+        """Adds it, or deletes it again."""
+        self.host.sh("ip address add 192.0.2.33/24 dev eth0 || ip address delete 192.0.2.33/24 dev eth0")
+
+    def address_own_switch(self):
+        self.must(f"switch set lan --address 192.0.2.{4 + self.number()}/24 --yes")
+
+    def move_out_of_switch(self):
+        self.must("switch delete lan --yes")
+        self.wrapped = False
+
     @step(3, lambda life: member(life) and life.last_edit)
     def undo(self):
         (change, addresses), self.last_edit = self.last_edit, None
@@ -374,9 +398,11 @@ def main(directory, seed, steps, *vm):
         for given in ["begin"] + ([None] * int(steps) if steps.isdigit() else steps.split(",")) + ["reboot"]:
             name = given or life.draw()
             print(name, flush=True)
+            order = [] if life.may_differ else life.address_order()
             getattr(life, name)()
             life.settle()
             life.check()
+            life.check_order(order)
         if any(word in host.log() for word in ("Sanitizer", "runtime error", "Assertion")):
             raise Violation("kard has crashed")
     except (Violation, json.JSONDecodeError) as violation:

@@ -10,6 +10,8 @@
 #include "agent/host/root_helper.h"
 #include "agent/rollback/baseline.h"
 #include "base/mem.h"
+#include "netcfg/host/address_order.h"
+#include "netcfg/host/hostrows.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/vrf.h"
 
@@ -79,15 +81,11 @@ void address_record_claim(const struct agent *a, struct netstate *actual)
 
 /* --- keeping it current ----------------------------------------------------------------------- */
 
-static bool are_siblings(const struct netaddr *x, const struct netaddr *y)
-{
-    return x->prefix.ip.family == y->prefix.ip.family && strcmp(x->link, y->link) == 0;
-}
-
 static int by_kernel_order(const void *x, const void *y)
 {
     const struct netaddr *a = x, *b = y;
-    return are_siblings(a, b) && a->order != b->order ? CMP(a->order, b->order) : netaddr_cmp(a, b);
+    return netaddrs_are_siblings(a, b) && a->order != b->order ? CMP(a->order, b->order)
+                                                               : netaddr_cmp(a, b);
 }
 
 /* Also the switch or bond to which the addresses of a taken interface have moved. */
@@ -107,6 +105,14 @@ static bool is_taken(const struct agent *a, const char *link)
     return false;
 }
 
+static void push(const struct netaddr *is, bool claimed, struct netstate *ret)
+{
+    struct netaddr row = {
+        .prefix = is->prefix, .peer = is->peer, .order = is->order, .claimed = claimed};
+    memcpy(row.link, is->link, sizeof(row.link));
+    VEC_PUSH(&ret->addrs, row);
+}
+
 static void note(
     const struct agent *a, const struct netaddr *key, bool has_sibling, struct netstate *ret)
 {
@@ -114,15 +120,44 @@ static void note(
     bool taken = helper_knows_taken(a) ? is_taken(a, key->link) : was && was->claimed;
     const struct netaddr *is = taken || has_sibling ? netstate_addr(converge_last_actual(a), key)
                                                     : NULL;
-    if (!is)
+    bool claimed = is && taken && is->proto != NET_PROTO;
+    if (is && (claimed || has_sibling))
+        push(is, claimed, ret);
+}
+
+static bool is_of_object(const struct netaddr *desired)
+{
+    return !desired->home[0] && !ID_IS_ZERO(&desired->owner);
+}
+
+/* Adds the host's siblings of an address. Privacy addresses never return. */
+static void note_hosts(const struct agent *a, const struct netaddr *sibling, struct netstate *ret)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    ROWS_OF_LINK(actual->addrs, i, sibling->link)
+    {
+        const struct netaddr *is = &actual->addrs.v[i];
+        const struct netaddr *wanted = netstate_addr(converge_desired(a), is);
+        if (netaddrs_are_siblings(is, sibling) && !is->temporary &&
+            (wanted ? !is_of_object(wanted) : netaddr_is_hosts(is)))
+            push(is, false, ret);
+    }
+}
+
+/* `v`: the desired addresses of one link and IP family. */
+static void note_siblings(
+    const struct agent *a, const struct netaddr *v, size_t n, struct netstate *ret)
+{
+    size_t first = 0, before = ret->addrs.n;
+    while (first < n && !is_of_object(&v[first]))
+        first++;
+    if (first == n)
         return;
-    struct netaddr row = {.prefix = is->prefix,
-        .peer = is->peer,
-        .order = is->order,
-        .claimed = taken && is->proto != NET_PROTO};
-    memcpy(row.link, is->link, sizeof(row.link));
-    if (row.claimed || has_sibling)
-        VEC_PUSH(&ret->addrs, row);
+    note_hosts(a, v, ret);
+    bool has_siblings = n > 1 || ret->addrs.n > before;
+    for (size_t i = first; i < n; i++)
+        if (is_of_object(&v[i]))
+            note(a, &v[i], has_siblings, ret);
 }
 
 /* A claimed address that is no longer desired stays claimed until it is removed. The order of a
@@ -131,12 +166,11 @@ static void record_now(const struct agent *a, struct netstate *ret)
 {
     const struct netstate *desired = converge_desired(a), *was = a->address_record;
     const struct netaddr *v = desired->addrs.v;
-    for (size_t i = 0, n = desired->addrs.n; i < n; i++)
-        if (!v[i].home[0] && !ID_IS_ZERO(&v[i].owner) && !netstate_in_vrf(desired, v[i].link))
-            note(a, &v[i],
-                (i > 0 && are_siblings(&v[i - 1], &v[i])) ||
-                    (i + 1 < n && are_siblings(&v[i], &v[i + 1])),
-                ret);
+    for (size_t i = 0, end; i < desired->addrs.n; i = end) {
+        end = netaddr_siblings_end(desired, i);
+        if (!netstate_in_vrf(desired, v[i].link))
+            note_siblings(a, &v[i], end - i, ret);
+    }
     for (size_t i = 0; i < was->addrs.n; i++)
         if (was->addrs.v[i].claimed && !netstate_addr(desired, &was->addrs.v[i]))
             note(a, &was->addrs.v[i], false, ret);
@@ -144,7 +178,9 @@ static void record_now(const struct agent *a, struct netstate *ret)
     if (ret->addrs.n > 1)
         qsort(rows, ret->addrs.n, sizeof(*rows), by_kernel_order);
     for (size_t i = 0; i < ret->addrs.n; i++)
-        rows[i].order = i > 0 && are_siblings(&rows[i - 1], &rows[i]) ? rows[i - 1].order + 1 : 1;
+        rows[i].order = i > 0 && netaddrs_are_siblings(&rows[i - 1], &rows[i])
+                            ? rows[i - 1].order + 1
+                            : 1;
     netstate_sort(ret);
 }
 

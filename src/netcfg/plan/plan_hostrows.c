@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "netcfg/host/address_order.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/plan/plan_parts.h"
@@ -51,7 +52,7 @@ static bool loses_master(const struct planner *p, uint32_t h)
     return (p->lost[h] & LOST_MASTER) != 0;
 }
 
-bool plan_hostrow_is_home(const struct planner *p, enum row_kind k, const void *row)
+static bool goes_home(const struct planner *p, enum row_kind k, const void *row)
 {
     const char *link;
     for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++) {
@@ -62,6 +63,27 @@ bool plan_hostrow_is_home(const struct planner *p, enum row_kind k, const void *
             return false;
     }
     return true;
+}
+
+/* Whether an object's missing address ranks before one of the host's that returns to its link. */
+static bool leads_host_home(const struct planner *p, const struct netaddr *a)
+{
+    if (a->order == 0 || netstate_addr(p->have, a) != NULL)
+        return false;
+    ROWS_OF_LINK(p->want->addrs, i, a->link)
+    {
+        const struct netaddr *host = &p->want->addrs.v[i];
+        if (host->order > a->order && netaddrs_are_siblings(host, a) &&
+            goes_home(p, ROW_ADDR, host) && netstate_addr(p->have, host) == NULL)
+            return true;
+    }
+    return false;
+}
+
+bool plan_hostrow_is_home(const struct planner *p, enum row_kind k, const void *row)
+{
+    return k == ROW_ADDR && !hostrow_home(k, row, 0)[0] ? leads_host_home(p, row)
+                                                        : goes_home(p, k, row);
 }
 
 void plan_hostrows_home(struct planner *p)
@@ -129,14 +151,17 @@ static void kind_leave(struct planner *p, enum row_kind k)
 /* The kernel takes the other addresses of a subnet along with its first one. */
 static void secondaries_again(struct planner *p)
 {
+    size_t first = p->out->n;
     for (size_t i = 0; i < p->have->addrs.n; i++) {
         const struct netaddr *a = &p->have->addrs.v[i];
         const struct netaddr *w = a->secondary ? netstate_addr(p->want, a) : NULL;
         bool stays = w != NULL || (!p->addr_deleted[i] && netaddr_is_hosts(a));
         if (a->secondary && stays && plan_goes_with_primary(p, a))
             emit(p, ROW_ADDR, true, w != NULL ? w : a,
-                "is removed with its primary address, and restored");
+                "is removed with its primary address, and restored")
+                ->addr.order = a->order;
     }
+    plan_hostrows_order(p->out, first);
 }
 
 void plan_hostrows_leave(struct planner *p)

@@ -131,7 +131,7 @@ void plan_hostrows_home(struct planner *p);
 void plan_hostrows_again(struct planner *p);
 void plan_hostrows_leave(struct planner *p);
 /* Whether plan_hostrows_home adds it: to its own interface, or to a bond whose switch is deleted.
- */
+ * It also adds the addresses of objects that rank before such an address. */
 bool plan_hostrow_is_home(const struct planner *p, enum row_kind k, const void *row);
 /* Adds the host's rows again that were on a renamed link, or on a VLAN above it. */
 void plan_hostrows_renamed(struct planner *p, const struct netstate *before);

@@ -4,6 +4,7 @@
  * follows from several objects (the uplink of a switch is another object's link, a bridge's mtu its
  * ports') is collected before and after. Each kind has its file: kind_<kind>.c. */
 #include "netcfg/render/render.h"
+#include "netcfg/host/address_order.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -129,19 +130,6 @@ static void render_kinds(struct renderer *r)
     }
 }
 
-/* The order in which a link gets its addresses decides which one is the source of its packets. They
- * are added in the order that they last had, and new ones after them. */
-static void rank_addresses(struct renderer *r)
-{
-    const struct netstate *ranked = r->host->ranked;
-    for (size_t i = 0; ranked != NULL && ranked->addrs.n > 0 && i < r->out->addrs.n; i++) {
-        struct netaddr *a = &r->out->addrs.v[i];
-        const struct netaddr *was = netstate_addr(ranked, a);
-        if (!a->home[0] && rows_each_on(ranked, ROW_ADDR, a->link, &(size_t){0}) != NULL)
-            a->order = was != NULL ? was->order : UINT32_MAX;
-    }
-}
-
 void render_on(const struct intent *in, const struct ledger *l, const struct verdicts *v,
     const struct render_host *host, struct netstate *ret_desired, struct render_notes *ret_notes)
 {
@@ -164,7 +152,6 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_bridges(&r);
     render_adopted(&r);
     render_macs(&r);
-    rank_addresses(&r);
     netstate_sort(&out);
     render_taken(&r);
     /* Two objects may ask for the same: a VLAN, and the switch with the addresses of its uplink. */
@@ -174,6 +161,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     rows_drop_duplicates(&out, ROW_RULE);
     rows_drop_duplicates(&out, ROW_FORWARDING);
     rows_drop_duplicates(&out, ROW_WIREGUARD);
+    address_order_apply(&out, host->ranked);
     render_router_filter(&r);
     render_filter(&r);
     netstate_sort(&out);

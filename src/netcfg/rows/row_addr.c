@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/host/address_order.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/model/netmodel.h"
 #include "netcfg/plan/plan_parts.h"
@@ -62,15 +63,35 @@ struct ip netstate_address(const struct netstate *s, const char *link)
 
 /* --- plan ------------------------------------------------------------------------------------- */
 
+/* At boot a switch gets its own addresses while its uplink waits. One that was a secondary of the
+ * host's address is added again behind it: Linux cannot reorder addresses in place. */
+static bool yields_to_host(const struct planner *p, const struct netaddr *a)
+{
+    if (a->home[0] || a->prefix.ip.family != 4 || a->order == 0)
+        return false;
+    ROWS_OF_LINK(p->want->addrs, i, a->link)
+    {
+        const struct netaddr *host = &p->want->addrs.v[i];
+        if (host->home[0] && netaddr_was_before(host, a) && host->prefix.len == a->prefix.len &&
+            prefix_same_subnet(&host->prefix, &a->prefix) && netstate_addr(p->have, host) == NULL &&
+            !plan_hostrow_is_home(p, ROW_ADDR, host))
+            return true;
+    }
+    return false;
+}
+
 static void addr_plan_delete(struct planner *p, const void *want, const void *have)
 {
     const struct netaddr *a = have;
     uint32_t h;
-    if (want != NULL || !netaddr_is_ours(a) || plan_kept_link(p, a->link, &h) == NULL)
+    if (a == NULL || !netaddr_is_ours(a) ||
+        (want != NULL && (a->secondary || !yields_to_host(p, want))) ||
+        plan_kept_link(p, a->link, &h) == NULL)
         return;
     char title[NETMARK_TITLE], text[PREFIX_TEXT];
-    plan_add(p->out, KOP_ADDR_DELETE, &plan_row_owner(p, h)->owner, "%s: address %s not configured",
-        plan_owner_title(p, h, title), prefix_format(&a->prefix, text))
+    plan_add(p->out, KOP_ADDR_DELETE, &plan_row_owner(p, h)->owner, "%s: address %s %s",
+        plan_owner_title(p, h, title), prefix_format(&a->prefix, text),
+        want != NULL ? "becomes a secondary address again" : "not configured")
         ->addr = *a;
     p->addr_deleted[a - p->have->addrs.v] = 1;
     p->lost[h] |= a->prefix.ip.family == 4 ? LOST_ADDR4 : LOST_ADDR6;
@@ -107,12 +128,15 @@ static void addr_plan_add(struct planner *p, const void *want, const void *have)
     if (have != NULL && !fresh && !lost && !cycled)
         return;
     char title[NETMARK_TITLE], text[PREFIX_TEXT];
-    plan_add(p->out, KOP_ADDR_ADD, &a->owner, "%s: address %s %s", netmark_title(l, title),
-        prefix_format(&a->prefix, text),
+    struct kop *op = plan_add(p->out, KOP_ADDR_ADD, &a->owner, "%s: address %s %s",
+        netmark_title(l, title), prefix_format(&a->prefix, text),
         lost         ? "restored after its primary address is removed"
         : a->home[0] ? "moves with the uplink"
-                     : "configured")
-        ->addr = *a;
+                     : "configured");
+    op->addr = *a;
+    /* The host's addresses that are restored with it have the kernel's order too. */
+    if (have != NULL && !yields_to_host(p, a))
+        op->addr.order = ((const struct netaddr *)have)->order;
 }
 
 /* An address of the host's that moves is on its old link again before it leaves the new one. */
