@@ -112,9 +112,6 @@ const struct item *names_find_only_local(
 /* Any local object of this one's kind and name on another node, or NULL. It does not visit the
  * others: every node may have an `eth0`. */
 const struct item *names_on_other_node(const struct intent *in, const struct object *o);
-/* One of the same kind and name as this local object that is not of its node; NULL: the name alone
- * says which one is meant. */
-const struct item *names_namesake(const struct intent *in, const struct object *o);
 
 /* intent_mentions.c: the names of interfaces that an object has (its own, its device's, its far
  * end's), and those that its fields mention: another object's, a role's, or a bare interface's. */

@@ -221,9 +221,3 @@ const struct item *names_on_other_node(const struct intent *in, const struct obj
             return it;
     return NULL;
 }
-
-const struct item *names_namesake(const struct intent *in, const struct object *o)
-{
-    const struct item *it = names_find(in, SCOPE_SPAN, o->kind, o->name, NULL, NULL, NULL);
-    return it ? it : names_on_other_node(in, o);
-}
