@@ -610,6 +610,21 @@ static void lines_of_guests(struct table *t, const struct value *object)
                 (long long)value_get_int(usage, "free", 0)));
 }
 
+static void lines_of_routes(struct table *t, const struct value *routes)
+{
+    for (size_t i = 0; value_is(routes, VALUE_LIST) && i < routes->n; i++) {
+        const char *prefix = value_get_text(routes->v[i], "prefix");
+        const char *port = value_get_text(routes->v[i], "port");
+        const char *via = value_get_text(routes->v[i], "via");
+        const char *reason = value_get_text(routes->v[i], "reason");
+        if (prefix && port && reason)
+            line_add(
+                t, "route", STYLE_WARN, what("%s of %s is inactive: %s", prefix, port, reason));
+        else if (prefix && port && via)
+            line_add(t, "route", STYLE_PLAIN, what("%s via %s (%s)", prefix, via, port));
+    }
+}
+
 static void print_other_edits(struct screen *s, const struct value *edits)
 {
     if (!edits)
@@ -638,6 +653,7 @@ static void print_details(struct screen *s, const struct value *object, const st
     if (kind)
         lines_of_spec(&t, kind, object);
     lines_of_guests(&t, object);
+    lines_of_routes(&t, value_get(object, "routes"));
     age_of(s, value_get_text(object, "created"), created);
     age_of(s, value_get_text(object, "changed"), changed);
     if (*created)

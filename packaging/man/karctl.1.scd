@@ -1434,7 +1434,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-routes*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1451,7 +1451,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-routes*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 

@@ -9,6 +9,7 @@
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router_host_ports.h"
 #include "intent/ledger/port_address.h"
@@ -150,6 +151,47 @@ bool overlay_has_subnet_rival(
                    ? change_lacks_nat(c) || lacks_nat(overlay_router(s->in, overlay))
                    : any_lacks_nat(s->in)) &&
            overlaps_public(s->in, overlay);
+}
+
+/* --- routes via guests ------------------------------------------------------------------------ */
+
+struct route_search {
+    const struct intent *in;
+    const struct object *router;
+    bool found;
+};
+
+/* The walk goes from a router to its overlays, and from these to their ports. */
+static void note_route_rival(void *ctx, const struct object *o)
+{
+    struct route_search *s = ctx;
+    struct prefix p;
+    for (size_t i = 0; !s->found && o->kind == KIND_PORT && port_each_route(o, &i, &p);)
+        s->found = public_network_overlapping(s->in, s->router, &p);
+    if (o->kind != KIND_OVERLAY)
+        return;
+    for (uint8_t family = 4; !s->found && family <= 6; family += 2)
+        s->found = overlay_subnet(o, family, &p) && public_route_overlapping(s->in, s->router, &p);
+    const struct object *now = intent_get(s->in, &o->id);
+    if (!s->found && now && overlay_is_routed(o))
+        overlay_visit_ports(s->in, now, note_route_rival, s);
+}
+
+bool routes_have_public_rival(
+    const struct intent *in, const struct change *c, const struct object *o)
+{
+    if (o->kind != KIND_ROUTER && o->kind != KIND_OVERLAY && !port_has_routes(o))
+        return false;
+    struct route_search s = {in, o->kind == KIND_ROUTER ? o
+                                 : o->kind == KIND_PORT ? port_router(in, o)
+                                                        : overlay_router(in, o)};
+    if (!change_lacks_nat(c) && s.router && !lacks_nat(s.router))
+        return false;
+    if (o->kind == KIND_ROUTER)
+        mentions_each_user(in, o->name, note_route_rival, &s);
+    else
+        note_route_rival(&s, o);
+    return s.found;
 }
 
 /* --- routers ---------------------------------------------------------------------------------- */

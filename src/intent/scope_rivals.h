@@ -24,5 +24,9 @@ bool overlay_has_port_rival(const struct scope_search *s, const struct object *o
  * and its peers as they are; NULL: none. */
 const struct object *overlay_wireguard_twin(
     const struct intent *in, const struct change *c, const struct object *overlay);
+/* Whether the rules may find that a route via a guest overlaps a network outside the object's own.
+ * That takes a router without NAT. `c` may be NULL. */
+bool routes_have_public_rival(
+    const struct intent *in, const struct change *c, const struct object *o);
 
 #endif

@@ -16,6 +16,7 @@
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/reference.h"
@@ -52,8 +53,8 @@ static bool port_is_elsewhere(const struct intent *in, const struct object *o, c
     const struct object *overlay = port_overlay(in, o);
     if (overlay && !network_is_on(in, overlay, node))
         return true;
-    return !value_get(o->spec, "shared") && !port_firewalls_of(in, o).filters_in &&
-           !port_is_forward_target(in, o);
+    return !value_get(o->spec, "shared") && !port_has_routes(o) &&
+           !port_firewalls_of(in, o).filters_in && !port_is_forward_target(in, o);
 }
 
 /* Exits block the underlays of all overlays and the outside addresses of all routers. An overlay
@@ -110,7 +111,7 @@ bool tenant_scope_is_needed(
     if (o->kind != KIND_PORT)
         return (K(ROUTER) | K(FIREWALL)) & 1u << o->kind;
     /* The rows of an address stay while any port of the network has it. */
-    if (port_is_forward_target(s->in, o) || value_get(o->spec, "shared") ||
+    if (port_is_forward_target(s->in, o) || value_get(o->spec, "shared") || port_has_routes(o) ||
         port_has_local_twin(s->in, o))
         return true;
     if (!s->here || !intent_on_node(s->in, o, s->here))
@@ -140,6 +141,8 @@ enum scope_limit tenant_limit(
     const struct scope_search *s, const struct change *c, const struct object *o)
 {
     bool is_bounded;
+    if (s->use == SCOPE_FOR_RULES && routes_have_public_rival(s->in, c, o))
+        return NO_SCOPE_TENANTS;
     if (o->kind == KIND_PORT)
         is_bounded = !port_has_twin(s->in, o);
     else if (o->kind == KIND_ROUTER)

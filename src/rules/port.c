@@ -7,6 +7,7 @@
 #include "intent/kinds/mtu.h"
 #include "intent/kinds/vale.h"
 #include "rules/port_address.h"
+#include "rules/port_route.h"
 
 static void rule_port_switch(struct rules *r)
 {
@@ -228,6 +229,17 @@ static const struct rule rows[] = {
     {"port-address-taken", RULE_OBJECT, K(PORT), rule_port_address_taken, .merge = MERGE_AUDIT,
         .refuses = "MAC address … is taken in …\naddress … is taken in …",
         .why = "the guests of an overlay have different addresses, except those that all of them list under `shared`"},
+    {"port-routes", RULE_OBJECT, K(PORT) | K(OVERLAY) | K(ROUTER), rule_port_routes, .merge = MERGE_AUDIT,
+        .refuses = "… cannot have route …\n… cannot keep route …\n… cannot have routes without a router",
+        .why = "a route via a guest is a unicast prefix outside the router's subnets and exit, and one port of the "
+               "router has it"},
+    {"port-route-count", RULE_OBJECT, K(PORT) | K(OVERLAY), rule_port_route_count, .merge = MERGE_TOLERATED,
+        .refuses = "… has too many routes",
+        .why = "a port has at most 64 routes, and a router 1024"},
+    {"public-routes", RULE_OBJECT, K(PORT) | K(OVERLAY) | K(ROUTER), rule_public_routes, .merge = MERGE_AUDIT,
+        .refuses = "… cannot have route …\n… cannot keep route …\nsubnet … of … overlaps a route of …",
+        .why = "with `nat: false`, a route via a guest is visible outside, so it overlaps no network of a node and no "
+               "other network without NAT"},
 };
 /* clang-format on */
 

@@ -159,6 +159,10 @@ const struct field port_fields[] = {
     {"shared", F_IP, LIST | SCOPED, .acts = "nftables table bridge kar",
      SINCE(0_3), .label = "shared IP addresses", .group = GROUP_GUEST,
      .help = "further addresses that the guest may use, and that several ports may list, as for VRRP"},
+    {"routes", F_NET, LIST | SCOPED, .acts = "RTM_NEWROUTE in the router's VRF",
+     SINCE(0_4), .label = "routes via the guest", .group = GROUP_GUEST,
+     .help = "up to 64 networks behind the guest, such as those of a VPN gateway; its router routes them to it, and "
+             "the guard accepts them as sources"},
     {"guard", F_BOOL, SCOPED, .acts = "nftables table bridge kar",
      SINCE(0_3), .label = "anti-spoofing guard", .group = GROUP_SECURITY,
      .help = "drop frames with foreign source addresses or VLAN tags, DHCP replies, router advertisements and "

@@ -499,6 +499,8 @@ for f in nic.{tso,gso,gro,lro,{rx,tx}_checksum,scatter_gather,{tunnel,vlan}_offl
 for f in firewall.{in,out} {port,overlay}.firewall; do tested[$f]=1; done
 # These are in router_test and port_entries_test.
 for f in overlay.router port.shared; do tested[$f]=1; done
+# This is in guest_routes_test.
+tested[port.routes]=1
 # These are in guard_test.
 for f in port.{guard,shared,flood_pps,rate_mbit,mirror}; do tested[$f]=1; done
 # These are in limits_test.

@@ -119,6 +119,9 @@ static void gateway_add(
     const struct netstate *actual = converge_last_actual(a);
     struct gateway g = {
         .agent = a, .object = r->owner, .ask = {.to = h->via}, .shares = r->more_n > 0};
+    /* A guest answers the gateway of its own node, and its stop is no fault of the overlay. */
+    if (overlay_is_routed(intent_get(intent_in_effect(a), &r->owner)))
+        return;
     memcpy(g.ask.link, h->link, sizeof(g.ask.link));
     g.subnet = address_beside(actual, h);
     g.ask.from = g.subnet.ip;

@@ -23,6 +23,7 @@
 #include "agent/status/peer_objects.h"
 #include "agent/status/peer_status.h"
 #include "agent/tenant/exits.h"
+#include "agent/tenant/guest_routes.h"
 #include "api/method.h"
 #include "base/name.h"
 #include "base/yield.h"
@@ -238,6 +239,7 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
     *ret = object_value_of(a, o, with_live ? &live : NULL);
     if (with_live)
         firewall_counters_show(a, o, *ret);
+    value_set(*ret, "routes", guest_routes_value(a, o));
     value_set(*ret, "fixed", fixed_fields(o));
     value_set(*ret, "history", object_history(a, o));
     live_done(&live);

@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/kinds/vale.h"
 #include "schema/action.h"
@@ -327,6 +328,32 @@ static int port_search(const struct search *x, const struct object **ret, struct
     return 0;
 }
 
+/* false: the router, which may be NULL, has no route via a guest to the address. */
+static bool end_behind(
+    const struct intent *in, const struct object *router, struct ip ip, struct trace_end *ret)
+{
+    struct guest_route route;
+    if (!guest_route_to(in, router, &ip, &route))
+        return false;
+    *ret = end_of_port(in, route.port);
+    ret->ip = ip;
+    ret->is_borrowed = true;
+    ret->route = route.prefix;
+    return true;
+}
+
+/* An address that no port has may be behind a guest of the other endpoint's router. A destination
+ * may also be behind one of a router without NAT. */
+static void settle_routes(const struct intent *in, struct trace_question *q)
+{
+    const struct object *router;
+    if (!q->from.port && !q->from.router && q->to.router)
+        end_behind(in, q->to.router, q->from.ip, &q->from);
+    for (size_t i = 0; !q->to.port && !q->to.router && (router = intent_each(in, KIND_ROUTER, &i));)
+        if (router == q->from.router || !router_exit_of(router).nat)
+            end_behind(in, router, q->to.ip, &q->to);
+}
+
 static int end_read(const struct search *x, struct trace_end *ret, struct err *e)
 {
     const struct spelling *s = x->s;
@@ -345,6 +372,14 @@ static int end_read(const struct search *x, struct trace_end *ret, struct err *e
     bool is_inside = !s->name.s[0] && router && router_overlay_of(x->in, router, &s->ip);
     if (is_inside && (!port || port_router(x->in, port) != router)) {
         *ret = trace_end_in(x->in, router, &s->ip);
+        return 0;
+    }
+    struct trace_end behind;
+    if (s->ip.family &&
+        end_behind(
+            x->in, s->name.s[0] && port ? port_router(x->in, port) : router, s->ip, &behind) &&
+        (!s->name.s[0] || behind.port == port)) {
+        *ret = behind;
         return 0;
     }
     if (!port && (s->name.s[0] || s->scope.s[0]))
@@ -384,6 +419,7 @@ static int ends_read(const struct intent *in, const struct value *params,
     if (q->from.router && q->to.router != q->from.router && !s[1].name.s[0] && !s[1].scope.s[0] &&
         q->to.port && !q->to.router)
         q->to = (struct trace_end){.ip = q->to.ip};
+    settle_routes(in, q);
     return 0;
 }
 

@@ -13,6 +13,7 @@ struct trace_end {
     const char *node;             /* of the port's guest; set by the caller */
     struct ip ip;                 /* family 0: not known */
     bool is_borrowed;             /* PORT@ADDRESS with an address that is not the port's own */
+    struct prefix route; /* of the port, by which its router reaches the address; len 0: none */
 };
 
 struct trace_question {

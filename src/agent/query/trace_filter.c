@@ -44,6 +44,8 @@ static bool guard_admits(const struct walk *w, const struct trace_end *end)
 {
     struct prefix subnet;
     struct ip own;
+    if (end->route.len > 0)
+        return true;
     if (end->ip.family && (!end->is_borrowed || trace_port_shares(end->port, &end->ip)))
         return true;
     if (end->router)
@@ -68,7 +70,8 @@ static void guard_drop(const struct walk *w, struct value *step, const struct tr
     step_drop(step, what("the guard of port %s drops packets from %s", port->name, IP_OF(&end->ip)),
         owner             ? why("that address belongs to port %s", owner->name)
         : is_gateway(end) ? why("that address belongs to the gateway")
-                          : why("the guest may use only the port's own and shared addresses"),
+                          : why("the guest may use only the port's own and shared addresses%s",
+                                end->router ? ", and those behind its routes" : ""),
         can_share
             ? offer(fix("use the port's own address, or add this one to its shared addresses"),
                   remedy_share(port, &end->ip), show_drops(port))

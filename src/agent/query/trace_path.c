@@ -3,6 +3,7 @@
 
 #include "agent/query/trace_walk.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
@@ -104,6 +105,8 @@ static bool walk_port(struct walk *w, const struct trace_end *end, const char *v
     if (end->ip.family &&
         (!end->is_borrowed || is_shared)) /* a guest may route for other addresses */
         value_set_text(value_get(step, "check"), "guest_address", IP_OF(&end->ip));
+    if (end == &w->q->to && end->route.len > 0)
+        value_set_text(step, "unchecked", "the guest's forwarding, and the network behind it");
     if (end->ip.family || !end->router)
         return true;
     step_drop(step, what("port %s has no IPv%u address", end->port->name, w->q->family),
@@ -266,7 +269,11 @@ void walk_inside(struct walk *w, const char *node, const struct object *source)
         walk_gateway(w, node, source);
         return;
     }
-    if (source != overlay)
+    if (to->route.len > 0)
+        walk_router(w, to->router, node,
+            what("routes %s via port %s", prefix_format(&to->route, (char[PREFIX_TEXT]){0}),
+                to->port->name));
+    else if (source != overlay)
         walk_router(w, to->router, node,
             what("routes from %s to %s", source ? source->name : "its exit", overlay->name));
     if (!to->port) {
@@ -289,7 +296,8 @@ void walk_inside(struct walk *w, const char *node, const struct object *source)
 static bool is_public(const struct walk *w)
 {
     const struct trace_end *to = &w->q->to;
-    if (!w->dst.family || router_overlay_of(w->in, w->q->from.router, &w->dst))
+    if (!w->dst.family || router_overlay_of(w->in, w->q->from.router, &w->dst) ||
+        guest_route_to(w->in, w->q->from.router, &w->dst, &(struct guest_route){0}))
         return false;
     if (!to->router)
         return !to->network || to->network->kind == KIND_SWITCH;

@@ -282,6 +282,10 @@ static void port_features(struct features *l, const struct object *o)
         feature_add(l, "shared", WORDS_OF(o, "shared"),
             what("Let the guest of %s also use %s", o->name, WORDS_OF(o, "shared")),
             what("Stop letting the guest of %s use %s", o->name, WORDS_OF(o, "shared")));
+    if (value_get(o->spec, "routes"))
+        feature_add(l, "routes", WORDS_OF(o, "routes"),
+            what("Route %s via the guest of %s", WORDS_OF(o, "routes"), o->name),
+            what("Stop routing %s via the guest of %s", WORDS_OF(o, "routes"), o->name));
     if (port_is_guarded(l->in, o))
         feature_add(l, "guard", "", what("Guard %s against forged source addresses", o->name),
             what("Stop guarding %s against forged source addresses", o->name));

@@ -94,6 +94,12 @@ void connections_note_departure(struct agent *a, const object_id *port)
         note_departure(a->connections, known);
 }
 
+void connections_note_rerouting(struct agent *a, uint16_t zone, const struct rerouted_prefixes *l)
+{
+    if (a->kernel->ops->edit_connections && !converge_is_alone(a))
+        sweep_note_rerouting(a->connections->sweep, zone, l);
+}
+
 static void port_compare(struct agent *a, const object_id *id, const struct netstate *desired)
 {
     struct connections *all = a->connections;

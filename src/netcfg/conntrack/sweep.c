@@ -17,6 +17,9 @@ void sweep_free(struct sweep *s)
         return;
     map_done_with(&s->flags, free);
     map_done(&s->deleted);
+    for (size_t i = 0; i < s->reroutings.n; i++)
+        free(s->reroutings.v[i].prefixes.v);
+    free(s->reroutings.v);
     sweep_nat_done(s);
     free(s);
 }
@@ -109,6 +112,13 @@ void sweep_note_release(struct sweep *s, uint16_t zone, const struct ip *ip)
     sweep_flag(s, zone, ip, SWEEP_RELEASED);
 }
 
+void sweep_note_rerouting(struct sweep *s, uint16_t zone, const struct rerouted_prefixes *l)
+{
+    const struct rerouting copy = {zone, {mem_dup(l->v, l->n * sizeof(*l->v)), l->n, l->n}};
+    VEC_PUSH(&s->reroutings, copy);
+    s->due = true;
+}
+
 void sweep_note_departure(struct sweep *s, uint16_t zone, const struct ip *ip)
 {
     sweep_flag(s, zone, ip, SWEEP_DEPARTED);
@@ -138,9 +148,28 @@ static bool is_released(const struct sweep *s, const struct connection *c)
     return flags & SWEEP_RELEASED && (c->zone != 0 || c->mark & FW_MARK_BITS);
 }
 
+static bool has_moved(const struct rerouted_prefixes *l, const struct ip *ip)
+{
+    const struct rerouted_prefix *longest = NULL;
+    for (const struct rerouted_prefix *p = l->v; p < VEC_END(l); p++)
+        if ((longest == NULL || p->prefix.len > longest->prefix.len) &&
+            prefix_contains(&p->prefix, ip))
+            longest = p;
+    return longest != NULL && longest->has_moved;
+}
+
+static bool is_rerouted(const struct sweep *s, const struct connection *c)
+{
+    for (const struct rerouting *r = s->reroutings.v; r < VEC_END(&s->reroutings); r++)
+        if (r->zone == c->zone &&
+            (has_moved(&r->prefixes, &c->client.ip) || has_moved(&r->prefixes, &c->server.ip)))
+            return true;
+    return false;
+}
+
 static void visit(const void *sweep, const struct connection *c, struct connection_edit *edit)
 {
-    if (is_released(sweep, c))
+    if (is_released(sweep, c) || is_rerouted(sweep, c))
         edit->action = CONNECTION_DELETE;
     else
         sweep_nat_visit(sweep, c, edit);

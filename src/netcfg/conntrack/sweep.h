@@ -24,6 +24,14 @@ struct sweep_port {
     bool is_pending; /* its addresses are not granted yet */
 };
 
+struct rerouted_prefixes { /* a router's routes via guests, before and after a change */
+    struct rerouted_prefix {
+        struct prefix prefix;
+        bool has_moved; /* to or from a port, or between two */
+    } * v;
+    size_t n, cap;
+};
+
 /* An earlier agent may have ended before its sweep. */
 void sweep_note_start(struct sweep *s, const struct netstate *actual);
 /* These operations are about to change `actual` into `desired`. */
@@ -31,6 +39,8 @@ void sweep_note_plan(struct sweep *s, const struct plan *plan, const struct nets
     const struct netstate *desired);
 /* The port that had this address no longer has it. Its connections are deleted. */
 void sweep_note_release(struct sweep *s, uint16_t zone, const struct ip *ip);
+/* Deletes the connections of the addresses whose longest prefix in `l` has moved. */
+void sweep_note_rerouting(struct sweep *s, uint16_t zone, const struct rerouted_prefixes *l);
 /* The port that has this address has moved to another node. */
 void sweep_note_departure(struct sweep *s, uint16_t zone, const struct ip *ip);
 /* Before the plan that removes a port whose addresses are all released. Its elements then outdate

@@ -130,6 +130,25 @@ static void read_element(struct sweep *s, uint16_t zone, const struct netelement
             element_field(e, 1), &to.ip);
 }
 
+static void add_inside(struct sweep *s, uint16_t zone, const struct prefix *p)
+{
+    struct subnet_list *list = map_get(&s->subnets, &zone, sizeof(zone));
+    if (list == NULL) {
+        list = MEM_NEW(struct subnet_list);
+        map_set(&s->subnets, &zone, sizeof(zone), list);
+    }
+    VEC_PUSH(list, *p);
+}
+
+/* The routes of kar over a router's switch lead to the networks behind its guests. */
+static void read_route(struct sweep *s, const struct netstate *actual, const struct netroute *r)
+{
+    const struct netif *l = r->proto == NET_PROTO ? netstate_link(actual, r->link) : NULL;
+    uint16_t zone = l != NULL && l->kind == LINK_BRIDGE ? zone_of(actual, r->link) : 0;
+    if (zone != 0 && r->dst.len > 0)
+        add_inside(s, zone, &r->dst);
+}
+
 /* A gateway's address gives a subnet of its router. An address outside all routers is the host's.
  */
 static void read_address(struct sweep *s, const struct netstate *actual, const struct netaddr *a)
@@ -140,12 +159,7 @@ static void read_address(struct sweep *s, const struct netstate *actual, const s
         put(s, (struct lookup){0, EXIT_ADDRESSES, .ip = a->prefix.ip}, (struct connection_end){0});
     if (zone == 0 || l == NULL || l->kind != LINK_BRIDGE)
         return;
-    struct subnet_list *list = map_get(&s->subnets, &zone, sizeof(zone));
-    if (list == NULL) {
-        list = MEM_NEW(struct subnet_list);
-        map_set(&s->subnets, &zone, sizeof(zone), list);
-    }
-    VEC_PUSH(list, a->prefix);
+    add_inside(s, zone, &a->prefix);
     if (s->everything)
         sweep_flag(s, zone, NULL, SWEEP_NAT);
 }
@@ -169,6 +183,8 @@ void sweep_nat_prepare(struct sweep *s, const struct netstate *actual)
         qsort(s->ranges.v, s->ranges.n, sizeof(*s->ranges.v), range_cmp);
     for (size_t i = 0; i < actual->addrs.n; i++)
         read_address(s, actual, &actual->addrs.v[i]);
+    for (size_t i = 0; i < actual->routes.n; i++)
+        read_route(s, actual, &actual->routes.v[i]);
     if (s->everything)
         sweep_flag(s, 0, NULL, SWEEP_NAT);
 }

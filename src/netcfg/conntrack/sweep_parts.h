@@ -27,6 +27,13 @@ struct sweep {
     bool lost_rules;    /* `services` is not empty */
     struct map flags;   /* zone and address → unsigned */
     struct map deleted; /* IDs and addresses of deleted ports */
+    struct {
+        struct rerouting {
+            uint16_t zone;
+            struct rerouted_prefixes prefixes;
+        } * v;
+        size_t n, cap;
+    } reroutings;
     /* The destination ports of removed rules, a bit each; 0 stands for protocols without ports. */
     uint8_t services[(UINT16_MAX + 1) / 8];
     struct map translations, subnets; /* see sweep_nat.c */

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/nftables/part_firewall.h"
@@ -205,7 +206,8 @@ static void render_addresses_of(struct renderer *r, const struct object *port,
         e.key[1] = datum_ip(&ips[i]);
         firewall_add_shared(r->out, e);
     }
-    if (!port_guest_mac(port, &mac))
+    /* The MAC address of a port with routes would also admit the addresses behind it. */
+    if (!port_guest_mac(port, &mac) || port_has_routes(port))
         return;
     e.set = overlay_is_routed(overlay) ? FW_ROUTED_MACS : FW_MEMBER_MACS;
     e.key[1] = datum_mac(&mac);

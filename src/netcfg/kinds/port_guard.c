@@ -6,6 +6,7 @@
 #include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/nftables/part_guard.h"
@@ -150,8 +151,26 @@ static void add_addresses(struct renderer *r, const struct object *port)
     }
 }
 
+static void add_routes(struct renderer *r, const struct object *port, struct map *routes)
+{
+    struct element next_hop = element_of(port, GUARD_NEXT_HOPS);
+    const struct guest_range *range;
+    bool has_ipv4 = false;
+    struct ip own;
+    for (size_t i = 0; (range = port_each_range(routes, r->in, port, &i)) != NULL;) {
+        has_ipv4 |= range->first.family == 4;
+        add(r, port, range->first.family == 4 ? GUARD_ROUTES4 : GUARD_ROUTES6,
+            datum_ip_range(&range->first, &range->last));
+    }
+    if (!has_ipv4 || !port_ipv4(port, &own))
+        return;
+    next_hop.data[0] = datum_ip(&own);
+    element_add(r->out, &next_hop);
+}
+
 /* A port that is not admitted has not been granted its addresses. */
-static void add_elements(struct renderer *r, const struct object *port, bool admitted)
+static void add_elements(
+    struct renderer *r, const struct object *port, bool admitted, struct map *routes)
 {
     struct element flood = element_of(port, GUARD_DROP_FLOOD);
     struct mac mac;
@@ -170,6 +189,7 @@ static void add_elements(struct renderer *r, const struct object *port, bool adm
     add(r, port, GUARD_RAW_MACS, datum_mac(&mac));
     add_address(r, port, &link_local);
     add_addresses(r, port);
+    add_routes(r, port, routes);
 }
 
 static bool can_guard(const struct renderer *r)
@@ -209,7 +229,8 @@ static bool has_interface(struct renderer *r, const struct object *port, enum ve
     return find_elements(r, port, false);
 }
 
-static void render_guard(struct renderer *r, const struct object *port, struct map *names)
+static void render_guard(
+    struct renderer *r, const struct object *port, struct map *names, struct map *routes)
 {
     const struct verdict *v = r->v != NULL ? admission_verdict(r->v, &port->id) : NULL;
     enum verdict_type verdict = v != NULL ? v->type : VERDICT_ADMITTED;
@@ -220,7 +241,7 @@ static void render_guard(struct renderer *r, const struct object *port, struct m
     if ((verdict != VERDICT_ADMITTED || !can_guard(r)) && find_elements(r, port, true))
         return;
     if (has_elements(r->in, port) && can_guard(r))
-        add_elements(r, port, verdict == VERDICT_ADMITTED);
+        add_elements(r, port, verdict == VERDICT_ADMITTED, routes);
 }
 
 /* --- addresses that guests must not choose ---------------------------------------------------- */
@@ -259,12 +280,13 @@ static void reserve_shared(struct renderer *r, const struct object *port)
 void render_port_guards(struct renderer *r)
 {
     const char *node = r->host->node;
-    struct map names = MAP_INIT;
+    struct map names = MAP_INIT, routes = MAP_INIT;
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(r->in, node, KIND_PORT, &i)) != NULL;)
         render_mirror(r, o);
     for (size_t i = 0; (o = intent_each_on(r->in, node, KIND_PORT, &i)) != NULL;)
-        render_guard(r, o, &names);
+        render_guard(r, o, &names, &routes);
+    guest_routes_cache_done(&routes);
     map_done(&names);
     for (size_t i = 0; (o = intent_each_on(r->in, node, KIND_OVERLAY, &i)) != NULL;)
         if (has_private_addresses(r, o))

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/kinds/guest_route.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
 #include "netcfg/state/vrf.h"
@@ -22,6 +23,10 @@ struct filter {
         struct network *v;
         size_t n, cap;
     } networks;
+    struct {
+        struct prefix *v;
+        size_t n, cap;
+    } sources; /* their subnets, and the prefixes behind guests */
     struct {
         const char **v;
         size_t n, cap;
@@ -40,6 +45,17 @@ static void network_add(struct filter *f, const char *bridge, const struct prefi
             prefix_contains(subnet, &f->networks.v[i].subnet.ip))
             return;
     VEC_PUSH(&f->networks, ((struct network){bridge, *subnet}));
+    VEC_PUSH(&f->sources, *subnet);
+}
+
+static void routes_find(struct filter *f)
+{
+    struct guest_routes l;
+    guest_routes_of(f->s->r->in, f->s->router, &l);
+    for (size_t i = 0; i < l.n; i++)
+        if (l.v[i].is_outermost)
+            VEC_PUSH(&f->sources, l.v[i].prefix);
+    guest_routes_done(&l);
 }
 
 static void links_find(struct filter *f)
@@ -109,8 +125,8 @@ static void add_sources(struct filter *f)
 {
     const struct exit_site *s = f->s;
     const struct datum inner = datum_name(s->inner);
-    for (size_t i = 0; i < f->networks.n; i++) {
-        const struct prefix *p = &f->networks.v[i].subnet;
+    for (size_t i = 0; i < f->sources.n; i++) {
+        const struct prefix *p = &f->sources.v[i];
         add(f, (struct element){
                    .set = exit_set_of(EXIT_SUBNETS, &p->ip), .key = {inner, datum_prefix(p)}});
     }
@@ -152,10 +168,10 @@ static void add_target(
 
 static void add_hairpin(struct filter *f, const struct network *target, const struct ip *source)
 {
-    for (size_t i = 0; i < f->networks.n; i++)
-        if (f->networks.v[i].subnet.ip.family == source->family)
+    for (size_t i = 0; i < f->sources.n; i++)
+        if (f->sources.v[i].ip.family == source->family)
             add(f, (struct element){.set = exit_set_of(EXIT_HAIRPIN, source),
-                       .key = {datum_name(target->bridge), datum_prefix(&f->networks.v[i].subnet)},
+                       .key = {datum_name(target->bridge), datum_prefix(&f->sources.v[i])},
                        .data = {datum_ip(source)}});
 }
 
@@ -275,6 +291,7 @@ void exit_render_filter(const struct exit_site *s)
     struct filter f = {.s = s};
     struct router_forward w;
     links_find(&f);
+    routes_find(&f);
     if (s->has_veth) {
         add_ends(&f);
         add_sources(&f);
@@ -282,6 +299,7 @@ void exit_render_filter(const struct exit_site *s)
     for (size_t i = 0; s->is_active && router_each_open_forward(s->r->in, s->router, &i, &w);)
         add_forward(&f, &w);
     free(f.networks.v);
+    free(f.sources.v);
     free(f.entrances.v);
     free(f.ranges.v);
     map_done(&f.keys);

@@ -33,6 +33,9 @@ static const struct nft_set sets[GUARD_SETS] = {
     [GUARD_PREFIXES]    = {TABLE_BRIDGE, "guard_prefixes", "prefix for private addresses", {NFT_IFNAME, NFT_RAW64}, {NFT_MARK}},
     [GUARD_RESERVED]    = {TABLE_BRIDGE, "guard_reserved", "reserved address", {NFT_MARK, NFT_RAW128}},
     [GUARD_GATEWAYS]    = {TABLE_BRIDGE, "guard_gateways", "gateway of the guest", {NFT_IFNAME, NFT_IPV4}},
+    [GUARD_ROUTES4]     = {TABLE_BRIDGE, "guard_routes4", "addresses behind the guest", {NFT_IFNAME, NFT_IPV4}, .flags = NFT_INTERVALS},
+    [GUARD_ROUTES6]     = {TABLE_BRIDGE, "guard_routes6", "addresses behind the guest", {NFT_IFNAME, NFT_IPV6}, .flags = NFT_INTERVALS},
+    [GUARD_NEXT_HOPS]   = {TABLE_BRIDGE, "guard_next_hops", "guest address", {NFT_IFNAME}, {NFT_IPV4}},
 };
 
 #define DROP(reason) " goto guard_drop_" reason
@@ -48,10 +51,10 @@ static const struct nft_set sets[GUARD_SETS] = {
  * without an address, which claim nothing, so that the server can refuse the old lease. */
 #define RENUMBERED "a renewal from another address"
 
+#define OWN_IPV6(field) {"iifname . " field " @guard_ipv6 return", "the port's address"}
 /* Another port's address in the same prefix has the form of EUI-64, or is listed as shared. The
  * mark only carries the overlay's number from one lookup to the next. */
-#define IPV6_ADDRESS(field, prefix, middle, drop) \
-    {"iifname . " field " @guard_ipv6 return", "the port's address"}, \
+#define CHOSEN_IPV6(field, prefix, middle, drop) \
     ANY_ADDRESS, \
     {middle " 0xfffe" DROP(drop), "derived from another MAC address"}, \
     {"meta mark set iifname . " prefix " map @guard_prefixes " \
@@ -71,6 +74,9 @@ static const struct nft_chain chains[] = {
         {"arp saddr ip 0.0.0.0 return", "an address probe"},
         ANY_ADDRESS,
         {"arp operation request iifname . arp daddr ip @guard_gateways arp saddr ip set 0.0.0.0 return", RENUMBERED},
+        /* Linux asks from the source of the waiting packet, if that is one of its own addresses. */
+        {"arp operation request iifname . arp saddr ip @guard_routes4 arp saddr ip set iifname map @guard_next_hops return",
+            "a request from behind the guest becomes its own"},
         OTHER_ADDRESS("address"))},
     {TABLE_BRIDGE, "guard_dhcp", NULL, NFT_RULES(
         {OWN_MAC("@th,288,48") " return", "the client's MAC address"},
@@ -84,8 +90,9 @@ static const struct nft_chain chains[] = {
         {"ip saddr 0.0.0.0 udp dport 67 return", "a DHCP client without a lease"},
         ANY_ADDRESS,
         {"udp sport 68 udp dport 67 ip saddr set 0.0.0.0 ip daddr set 255.255.255.255 return", RENUMBERED},
+        {"iifname . ip saddr @guard_routes4 return", "from behind the guest"},
         OTHER_ADDRESS("address"))},
-    {TABLE_BRIDGE, "guard_target", NULL, NFT_RULES(IPV6_ADDRESS("@th,64,128", "@th,64,64", "@th,152,16", "target"))},
+    {TABLE_BRIDGE, "guard_target", NULL, NFT_RULES(OWN_IPV6("@th,64,128"), CHOSEN_IPV6("@th,64,128", "@th,64,64", "@th,152,16", "target"))},
     /* Only one option is allowed, because rules cannot walk a list of them. */
     {TABLE_BRIDGE, "guard_nd", NULL, NFT_RULES(
         {"ip6 nexthdr != 58" DROP("protocol"), "fragmented, or behind an extension header"},
@@ -97,13 +104,17 @@ static const struct nft_chain chains[] = {
         {"@th,0,8 != 133 ip6 length 32 @th,200,8 1 " OWN_MAC("@th,208,48") " return", "with a link-layer address"},
         {"@th,0,8 != 133 ip6 length 32 @th,192,16 0x0e01 return", "with a nonce"},
         {DROP("mac"), "another link-layer address"})},
+    {TABLE_BRIDGE, "guard_routed", NULL, NFT_RULES(
+        {"icmpv6 type 130-143" DROP("address"), "neighbour discovery and MLD are not routed"})},
     {TABLE_BRIDGE, "guard_ipv6_payload", NULL, NFT_RULES(
         {"udp sport 547" DROP("server"), "from a DHCPv6 server"},
         {"udp dport 546" DROP("server"), "to a DHCPv6 client"},
         {"icmpv6 type { nd-router-advert, nd-redirect }" DROP("server"), "a guest is not a router"},
         {"icmpv6 type { 133, 135, 136 } jump guard_nd", "neighbour discovery"},
         {"ip6 saddr :: icmpv6 type { 131, 133, 135, 143 } return", "before the first address"},
-        IPV6_ADDRESS("@nh,64,128", "@nh,64,64", "@nh,152,16", "address"))},
+        OWN_IPV6("@nh,64,128"),
+        {"iifname . ip6 saddr @guard_routes6 goto guard_routed", "from behind the guest"},
+        CHOSEN_IPV6("@nh,64,128", "@nh,64,64", "@nh,152,16", "address"))},
     /* RFC 7113: an extension header after the fragment header can move the ICMPv6 header into a
      * later fragment. */
     {TABLE_BRIDGE, "guard_ipv6", NULL, NFT_RULES(

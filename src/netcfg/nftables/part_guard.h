@@ -22,6 +22,9 @@ enum guard_set {
     GUARD_PREFIXES, /* port, a /64 in which its guest may choose addresses → overlay's number */
     GUARD_RESERVED, /* overlay's number, an address that no guest may choose */
     GUARD_GATEWAYS, /* port, the IPv4 address of its gateway */
+    GUARD_ROUTES4,  /* port, sources behind its routes */
+    GUARD_ROUTES6,
+    GUARD_NEXT_HOPS, /* port with IPv4 routes → its own address */
     GUARD_SETS
 };
 

@@ -13,6 +13,17 @@
 #define T_BASE T_VLAN("fabric", "110") T_ROUTER("acme") "exit=host\nswitch public nodes=n1,n2\n"
 #define T_WEB T_BASE T_OVERLAY("web", "acme") "subnet=10.1.0.0/24\n"
 #define T_EXIT "exit=public exit_nodes=n1,n2 address=198.51.100.100/24 "
+#define T_VPN_PORT "port vpn nodes=n1 switch=web address=10.1.0.5 routes=172.16.0.0/24\n"
+#define T_VPN T_WEB T_VPN_PORT
+#define T_PUBLIC_VPN                                      \
+    T_VLAN("fabric", "110")                               \
+    "switch public nodes=n1,n2\n" T_ROUTER("acme") T_EXIT \
+        "nat=false\n" T_OVERLAY("web", "acme") "subnet=10.1.0.0/24\n" T_VPN_PORT
+#define T_ROUTES_4(p) p ".0/26," p ".64/26," p ".128/26," p ".192/26,"
+#define T_ROUTES_16(p) T_ROUTES_4(p ".0") T_ROUTES_4(p ".1") T_ROUTES_4(p ".2") T_ROUTES_4(p ".3")
+#define T_ROUTES_65       \
+    T_ROUTES_16("172.16") \
+    T_ROUTES_16("172.17") T_ROUTES_16("172.18") T_ROUTES_16("172.19") "172.20.0.0/24"
 #define T_LAN "switch lan nodes=n1 vlan_filtering=true\nport tap1 nodes=n1 switch=lan\n"
 
 /* clang-format off */
@@ -54,6 +65,26 @@ static const struct rules_case rules_tenant_cases[] = {
         {"field-conflict", "/docs/0/spec/subnet"}, {"W in-use", "/docs/0", "--yes", "affects-vms"}}},
     {"overlay-port-addresses", T_WEB "port a nodes=n1 switch=web address=10.1.0.200", "set overlay web subnet=10.1.0.0/23", .says = {
         {"W in-use", "/docs/0", "--yes", "affects-vms"}}},
+
+    /* --- routes via guests --- */
+    {"port-routes", T_WEB, "port a nodes=n1 switch=web routes=0.0.0.0/0\nport b nodes=n1 switch=web routes=169.254.1.0/24\n"
+                           "port c nodes=n1 switch=web routes=10.0.0.0/8\nport d nodes=n1 switch=web routes=fd00:9::/64", .says = {
+        {"field-range", "/docs/0/spec/routes"}, {"field-range", "/docs/1/spec/routes"},
+        {"address-taken", "/docs/2/spec/routes"}, {"field-conflict", "/docs/3/spec/routes"}}},
+    {"port-routes", T_VPN, "port b nodes=n2 switch=web routes=172.16.0.0/24", .says = {{"address-taken", "/docs/0/spec/routes"}}},
+    {"port-routes", T_VPN, "port b nodes=n2 switch=web routes=172.16.0.0/25,172.16.0.0/16"},
+    {"port-routes", T_WEB, "port a nodes=n1 switch=web routes=172.16.0.0/24\nport b nodes=n2 switch=web routes=172.16.0.0/24", .says = {
+        {"address-taken", "/docs/1/spec/routes"}}},
+    {"port-routes", T_VPN, T_OVERLAY("db", "acme") "subnet=172.16.0.0/23", .says = {{"address-taken", "/docs/0/spec/subnet"}}},
+    {"port-routes", T_VPN, "set router acme exit=public exit_nodes=n1 address=172.16.0.9/28", .says = {{"address-taken", "/docs/0/spec"}}},
+    {"port-routes", T_LAN, "set port tap1 routes=172.16.0.0/24", .says = {{"field-conflict", "/docs/0/spec/routes"}}},
+    {"port-route-count", T_WEB, "port a nodes=n1 switch=web routes=" T_ROUTES_65, .says = {{"limit", "/docs/0/spec/routes"}}},
+    {"public-routes", T_VPN "overlay bare nodes=n1,n2 vlan=fabric subnet=172.16.0.0/25", "set router acme " T_EXIT "nat=false", .says = {
+        {"address-taken", "/docs/0/spec"}}},
+    {"public-routes", T_PUBLIC_VPN "overlay bare nodes=n1,n2 vlan=fabric subnet=172.17.0.0/24",
+        "set port vpn routes=172.17.0.0/16", .says = {{"address-taken", "/docs/0/spec/routes"}}},
+    {"public-routes", T_PUBLIC_VPN, "overlay bare nodes=n1,n2 vlan=fabric subnet=172.16.0.0/25", .says = {
+        {"address-taken", "/docs/0/spec/subnet"}}},
 
     /* --- firewalls and ports --- */
     {"firewall-nodes", NULL, "firewall db nodes=n1,n2", .says = {{"field-conflict", "/docs/0/nodes"}}},
