@@ -3,7 +3,7 @@ import time
 
 from cluster import Refused
 from config import family_of
-from layout import FAR, GUESTS, NODES
+from layout import BEHIND, FAR, GUESTS, NODES
 from model import LOST_OUTSIDE
 
 SAMPLE = 4  # paths of each class in a step; a trace costs as much as ten probes
@@ -12,6 +12,8 @@ SAMPLE = 4  # paths of each class in a step; a trace costs as much as ten probes
 def ask(cluster, node, config, path):
     family = family_of(path.address)
     source = FAR[family] if path.sender == "far" else config.name(path.sender)
+    if path.behind:
+        source += f"@{BEHIND[path.sender][family]}"
     service = path.protocol + ("6" if family == 6 else "") + (f"/{path.port}" if path.port else "")
     try:
         trace = cluster.call(node, "trace", **{"from": source, "to": path.address, "port": service})
@@ -26,7 +28,8 @@ def ask(cluster, node, config, path):
 def true_verdicts(model, path, arrives):
     """`unknown` is true only for a packet that leaves its tenant."""
     config = model.config
-    internal = path.sender in GUESTS and config.owner(config.router(path.sender), path.address)
+    router = config.router(path.sender)
+    internal = path.sender in GUESTS and (config.owner(router, path.address) or config.next_hop(router, path.address))
     return ["passes" if arrives else "dropped"] + ([] if internal else ["unknown"])
 
 

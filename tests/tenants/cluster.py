@@ -49,6 +49,11 @@ class Cluster:
             raise Stuck(f"{method} timed out: {result['nodes']}")
         return result
 
+    def full_renders(self):
+        """The lines of both nodes' metrics that count them."""
+        return {f"{node}: {line}" for node in NODES for line in "".join(self.call(node, "metrics")["parts"]).split("\n")
+                if line.startswith("kar_renders_total") and 'path="full"' in line}
+
     def start_agent(self, node):
         shell("agent_start", node)
         wait_for(f"kard of {node}", lambda: self._answers(node))

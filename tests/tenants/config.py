@@ -69,6 +69,15 @@ class Config:
     def owner(self, router, address):
         return next((port for port in self.ports(router) if self.address(port, family_of(address)) == address), None)
 
+    def routes(self, router):
+        return {prefix: port for port in self.ports(router) for prefix in listed(self.get(port, "routes"))}
+
+    def next_hop(self, router, address):
+        """The port with the longest route to the address."""
+        routes = self.routes(router)
+        matches = [prefix for prefix in routes if inside(address, prefix)]
+        return routes[max(matches, key=lambda prefix: int(prefix.split("/")[1]))] if matches else None
+
     def subnets(self, overlay):
         chosen = [subnet for subnet in listed(self.get(overlay, "subnet")) if subnet != "auto"]
         return by_family(listed(self.get(overlay, "assigned_subnet")) + chosen)
@@ -77,7 +86,8 @@ class Config:
         return [overlay for overlay in self.roles["overlay"] if role(self.get(overlay, "router")) == router]
 
     def routed_subnets(self, router):
-        return [subnet for overlay in self.overlays(router) for subnet in self.subnets(overlay).values()]
+        subnets = [subnet for overlay in self.overlays(router) for subnet in self.subnets(overlay).values()]
+        return subnets + list(self.routes(router))
 
     def firewalls(self, port):
         return [role(name) for item in (port, self.overlay(port)) for name in listed(self.get(item, "firewall"))]

@@ -9,7 +9,7 @@ import threading
 import time
 
 from config import family_of
-from layout import FAR, SERVICES
+from layout import BEHIND, FAR, SERVICES
 from system import open_socket
 
 MESSAGE = struct.Struct("!II")  # the number of the flow, and that of its probe
@@ -35,7 +35,8 @@ class Flow:
         self.socket = open_socket(path.sender, FAMILIES[family], kind, protocol)
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_ON_CLOSE)
         network.flows[self.number] = self
-        network.bind(self.socket, path.sender, FAR[family] if path.sender == "far" else "")
+        sources = FAR if path.sender == "far" else BEHIND[path.sender] if path.behind else {}
+        network.bind(self.socket, path.sender, sources.get(family, ""))
 
     def probe(self):
         self.probes += 1

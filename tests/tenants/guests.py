@@ -11,6 +11,7 @@ import subprocess
 import time
 from collections import namedtuple
 
+from layout import BEHIND
 from system import entered, ip, link_index, open_socket, peer_of, sysctl, wait_for
 
 Lease = namedtuple("Lease", "address length gateway mtu rebind", defaults=(None,))
@@ -27,8 +28,10 @@ class Guest:
         self.client = self.lease = self.mac = self.capture = None
         self.cables = 0
         sysctl(name, {"ipv6/conf/default/accept_dad": 0, "ipv6/conf/default/router_solicitation_delay": 0,
+                      "ipv4/conf/all/arp_announce": 1,
                       "ipv4/conf/all/promote_secondaries": 1, "ipv4/ping_group_range": "0 0"})
-        ip(name, "link set lo up", "link add eth0 type bridge mcast_snooping 0")
+        ip(name, "link set lo up", "link add eth0 type bridge mcast_snooping 0",
+           *(f"address add {address} dev lo" for address in BEHIND[name].values()))
         sysctl(name, {"ipv6/conf/default/disable_ipv6": 1})
 
     @property

@@ -19,6 +19,9 @@ TAP = "spare"
 EXIT_SWITCH = "public"
 
 FAR = {4: "198.18.0.9", 6: "2001:db8:9::9"}
+# Each guest also has these addresses on its loopback, as if they were behind it. Only `routes` lead there.
+BEHIND = {guest: {4: f"172.20.{number}.1", 6: f"fd20:0:{number}::1"} for number, guest in enumerate(GUESTS, 1)}
+ALL_BEHIND = {4: "172.20.0.0/16", 6: "fd20::/32"}
 BMC = "192.0.2.77"
 OLD = "172.30.0.2"
 UPLINK = {node: {4: f"203.0.113.{node[1]}", 6: f"2001:db8::{node[1]}"} for node in NODES}
@@ -31,6 +34,10 @@ GATEWAY_HOSTS = (253, 254)
 SERVICES = (2001, 2002)  # every machine listens on these TCP and UDP ports
 FORWARDED = (8001, 8002, 2002)
 FORWARDED_RANGES = ("1500-2001", "2001-2002", "2002-2003", "2002-4500")
+
+
+def prefix_behind(guest, family):
+    return BEHIND[guest][family][:-1] + ("0/24" if family == 4 else "/64")
 
 
 def public(family, host):

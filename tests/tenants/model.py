@@ -5,7 +5,7 @@ A field that is not read here must not change who reaches whom.
 from collections import namedtuple
 
 from config import family_of, inside, is_address, listed, role
-from layout import BMC, EXIT_SWITCH, FAR, GUESTS, MANAGEMENT, NODE_OF, OLD, SERVICES, UPLINK
+from layout import BEHIND, BMC, EXIT_SWITCH, FAR, GUESTS, MANAGEMENT, NODE_OF, OLD, SERVICES, UPLINK
 
 ANY_SOURCE = "an unspecified address"
 
@@ -24,9 +24,12 @@ class Forward(namedtuple("Forward", "router family address protocol port guest g
         return self.router, self.family, self.address, self.protocol, self.port
 
 
-class Path(namedtuple("Path", "sender address protocol port")):
+class Path(namedtuple("Path", "sender address protocol port behind", defaults=(False,))):
+    """behind: the guest sends from the address behind it."""
+
     def __str__(self):
-        return f"{self.sender} -> {self.address} {self.protocol}" + (f"/{self.port}" if self.port else "")
+        sender = f"behind {self.sender}" if self.behind else self.sender
+        return f"{sender} -> {self.address} {self.protocol}" + (f"/{self.port}" if self.port else "")
 
 
 class Fate(namedtuple("Fate", "receiver port source via optional", defaults=(None, None, None, (), False))):
@@ -43,6 +46,7 @@ class Fate(namedtuple("Fate", "receiver port source via optional", defaults=(Non
 DROPPED = Fate()
 NOT_ALLOWED_OUT = Fate(via=("the sender's firewall",))
 NOT_ALLOWED_IN = Fate(via=("the receiver's firewall",))
+UNGUARDED = Fate("anyone", optional=True)  # from a source to which no reply is routed
 LOST_OUTSIDE = Fate(via=("a network that kar does not know",))
 
 
@@ -106,11 +110,15 @@ class Model:
             return self._outside(path, UPLINK["n1"][4] if path.sender == "old" else source, ())
         if not source:
             return DROPPED
+        if path.behind:
+            source = BEHIND[path.sender][family]
+            if config.next_hop(config.router(path.sender), source) != path.sender:
+                return DROPPED if config.get(path.sender, "guard", True) else UNGUARDED
         if not self._admits(path.sender, "out", path.address, path.protocol, path.port):
             return NOT_ALLOWED_OUT
         router = config.router(path.sender)
         if self._routes(router, path.address):
-            return self._deliver(path, config.owner(router, path.address), path.port, source, ())
+            return self._route(path, router, source, ())
         node = config.exit_node(router) or config.node(path.sender)
         if config.exit(router) == "host":
             return self._leave_by_host(path, router, node, (router, source, node))
@@ -120,6 +128,12 @@ class Model:
 
     def _routes(self, router, address):
         return any(inside(address, subnet) for subnet in self.config.routed_subnets(router))
+
+    def _route(self, path, router, source, via):
+        guest = self.config.next_hop(router, path.address)
+        if guest and BEHIND[guest][family_of(path.address)] != path.address:
+            return LOST_OUTSIDE
+        return self._deliver(path, guest or self.config.owner(router, path.address), path.port, source, via)
 
     def _leave_by_host(self, path, router, node, via):
         if path.address in NODE_OF:
@@ -138,7 +152,7 @@ class Model:
         if forward and forward.router == router:
             return self._hairpin(path, forward, via)
         floating = [f.address for f in self.forwards if (f.guest, f.family, f.protocol) == (path.sender, family, None)]
-        if floating:
+        if floating and not path.behind:
             source = floating[0] if len(floating) == 1 else ANY_SOURCE
         elif config.get(router, "nat", True):
             source = config.outside_address(router, family)
@@ -155,8 +169,9 @@ class Model:
         if forward:
             return self._enter(path, forward, source, via)
         for router in config.roles["router"]:
-            if not config.get(router, "nat", True) and (guest := config.owner(router, path.address)):
-                return self._deliver(path, guest, path.port, source, (*via, config.exit_node(router)))
+            if not config.get(router, "nat", True) and (
+                    config.owner(router, path.address) or config.next_hop(router, path.address)):
+                return self._route(path, router, source, (*via, config.exit_node(router)))
         return LOST_OUTSIDE
 
     def _forward_for(self, path):

@@ -3,8 +3,8 @@ import functools
 import random
 
 from config import family_of
-from layout import BMC, FAR, MANAGEMENT, NODES, SERVICES, UNDERLAY, UPLINK
-from model import Path
+from layout import BEHIND, BMC, FAR, MANAGEMENT, NODES, SERVICES, UNDERLAY, UPLINK
+from model import UNGUARDED, Path
 
 
 @functools.cache
@@ -38,6 +38,17 @@ def of_guest(seed, model, guest, family):
         yield Path(guest, address, *services(seed, guest, address)[0])
 
 
+def behind_guest(seed, model, guest, family):
+    """To and from the address behind the guest, if any route of its router covers that."""
+    config, address = model.config, BEHIND[guest][family]
+    if not config.next_hop(config.router(guest), address):
+        return
+    for other in (*(g for g in model.guests if g != guest and config.router(g) == config.router(guest)), "far"):
+        inward, outward = services(seed, other, address)
+        yield Path(other, address, *inward)
+        yield Path(guest, model.source(other, family), *outward, behind=True)
+
+
 def to_forward(seed, model, forward):
     for address in [forward.address] if forward.address else [UPLINK[node][forward.family] for node in NODES]:
         for sender in ("far", *model.guests):
@@ -55,6 +66,7 @@ def of_model(seed, model):
     for guest in model.guests:
         for family in (4, 6):
             paths += of_guest(seed, model, guest, family)
+            paths += behind_guest(seed, model, guest, family)
     for forward in model.forwards:
         paths += to_forward(seed, model, forward)
     return [path for path in paths if path.address]
@@ -63,6 +75,8 @@ def of_model(seed, model):
 def is_testable(model, path, deprecated):
     """Guests keep a deprecated IPv6 address for two hours (RFC 4862, 5.5.3), and do not route packets for it."""
     config, fate = model.config, model.fate(path)
+    if fate == UNGUARDED or config.next_hop(config.router(path.sender), path.address) == path.sender:
+        return False
     if deprecated & {(config.overlay(path.sender), path.address), (config.overlay(fate.receiver), fate.source)}:
         return False
     return model.source(path.sender, family_of(path.address)) not in (None, path.address)

@@ -3,6 +3,7 @@
     bystander   a flow that is still allowed continues; it loses no packet unless the plan names one of its ends
     memory      old and new flows reach what model.py allows, and nothing else
     truth       `why` agrees with the packet
+    render      an edit of a field in INCREMENTAL needs no full render
     lease, name, warning   see check_guests.py and check_exposure.py
 
 The seed determines the steps. The addresses that kar assigns, and so a few refusals, can differ between runs.
@@ -32,6 +33,16 @@ from values import EXCLUDED
 
 STEPS = 36
 PATIENCE_S = int(os.environ.get("KAR_PATIENCE_S", 60))  # below the timeouts of connection tracking
+
+INCREMENTAL = ("port.routes",)
+OWN_REASONS = ("field", "scope_mismatch", "shared_state")
+
+
+def check_renders(step, full):
+    """Other reasons depend on the load, or on ports of two tenants that have the same addresses."""
+    for line in full:
+        if any(f'reason="{reason}"' in line for reason in OWN_REASONS):
+            step.violation("render", "the change", "an incremental render", line)
 
 
 class Step:
@@ -81,6 +92,7 @@ class Run:
         operator, before, streams = self.operator, self.model, self.flows.streams()
         self.cluster.plans.clear()
         random.Random(self.number).shuffle(streams)
+        renders = None if operator.stopped else self.cluster.full_renders()
         with self.network.streaming(streams):
             try:
                 possible = operator.take_step(self.number, before.config, wanted)
@@ -93,6 +105,8 @@ class Run:
             step.announced.interrupted.add(operator.migrated)
         if wanted and not possible:
             step.violation("coverage", wanted, "an accepted change", operator.refusal)
+        if operator.field in INCREMENTAL and renders is not None:
+            check_renders(step, self.cluster.full_renders() - renders)
         self.check(step, streams)
         self.violations += step.violations
         if step.violations:

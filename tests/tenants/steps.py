@@ -5,7 +5,7 @@ import random
 import hosts
 from cluster import Refused, shell
 from config import KINDS, role
-from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, ROUTERS, TAP
+from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, ROUTERS, TAP, prefix_behind
 from option_values import OptionValues
 from system import Stuck
 from values import ANNOTATIONS, TAP_FIELDS, mutable_fields
@@ -28,12 +28,13 @@ class Operator:
         self.fields = mutable_fields(k for k in cluster.call(NODES[0], "schema")["kinds"] if k["name"] in KINDS)
         self.weights = {name: weight for name, weight in WEIGHTS.items() if "." not in name or name in self.fields}
         self.edited, self.history = set(), []
-        self.stopped = self.next_step = None
+        self.stopped = self.next_step = self.field = None
         self.rng = self.config = self.number = self.description = self.migrated = self.refusal = None
 
     def take_step(self, number, config, wanted=None):
         """`wanted` is a method of this class or a field. Returns whether that was possible."""
         self.number, self.config, self.migrated = number, config, None
+        self.field = None
         if not wanted:
             wanted, self.next_step = self.next_step, None
         if not wanted and number % SWEEP_PERIOD == 0:
@@ -88,6 +89,8 @@ class Operator:
             chosen = {"address": f"10.{numbers[overlay]}.1.11", "guest_mac": "52:54:00:00:00:11"}
             docs.append({"kind": "port", "name": guest, "nodes": [node],
                          "spec": {"switch": overlay, "type": "veth", **(chosen if node == NODES[0] else {})}})
+            if guest == "bob" and "port.routes" in self.fields:
+                docs[-1]["spec"]["routes"] = [prefix_behind(guest, family) for family in (4, 6)]
         self.apply([*docs, {"kind": "port", "name": TAP, "nodes": [NODES[0]], "spec": {"switch": "web"}}])
         self.description = f"create the tenants, shop with 10.{numbers['shop']}.1.0/24"
         return self.history.pop()
@@ -111,6 +114,7 @@ class Operator:
         if not self.apply([self.doc("set", target, spec=spec) for target, spec in patches.items()]):
             return False
         self.edited.add(name)
+        self.field = name
         if name == "overlay.router" and not patches[item][field]:
             self.next_step = "undo_last"
         return True

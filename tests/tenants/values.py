@@ -5,9 +5,9 @@ its type. A field of an unknown type ends the run.
 """
 import ipaddress
 
-from config import by_family, listed
-from layout import (EXIT_SWITCH, FAR, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS, GUESTS, NODES, PREFIX_LENGTH, ROUTERS,
-                    SERVICES, TAP, public)
+from config import by_family, family_of, listed
+from layout import (ALL_BEHIND, EXIT_SWITCH, FAR, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS, GUESTS, NODES,
+                    PREFIX_LENGTH, ROUTERS, SERVICES, TAP, prefix_behind, public)
 from system import Stuck
 
 EXCLUDED = {
@@ -56,6 +56,8 @@ class Values:
         else:
             value = self.rng.choice(CHOICES[name]) if name in CHOICES else self.of_field(field)
         self.patch[field["name"]] = None if value == [] else value
+        if name == "overlay.router" and not value:
+            self.keep_routes(self.item, ())
         return self.patches
 
     def get(self, field):
@@ -230,6 +232,7 @@ class Values:
             for port in self.config.roles["port"]:
                 if self.config.overlay(port) == self.item:
                     self.release_addresses(port)
+        self.keep_routes(self.item, subnets)
         return "auto" if how == "auto" else list(subnets.values())
 
     def overlay_encrypt(self):
@@ -257,6 +260,21 @@ class Values:
 
     def port_shared(self):
         return None if self.chance(0.2) else self.host_in(self.config.overlay(self.item), 50, 51)
+
+    def port_routes(self):
+        """Mostly the guest's own prefix. Another guest's takes that out of a shorter one."""
+        if self.get("routes") and self.chance(0.3):
+            return None
+        families = [f for f in self.config.subnets(self.config.overlay(self.item)) if self.chance(0.8)]
+        owner = self.rng.choice((self.item, self.item, self.item, None, self.rng.choice(list(GUESTS))))
+        return [prefix_behind(owner, family) if owner else ALL_BEHIND[family] for family in families]
+
+    def keep_routes(self, overlay, families):
+        for port in self.config.roles["port"]:
+            routes = listed(self.config.get(port, "routes"))
+            kept = [prefix for prefix in routes if family_of(prefix) in families]
+            if self.config.overlay(port) == overlay and kept != routes:
+                self.patches.setdefault(port, {})["routes"] = kept or None
 
     def port_mirror(self):
         return None if self.get("mirror") or TAP not in self.config else self.config.name(TAP)
