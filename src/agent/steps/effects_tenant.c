@@ -8,6 +8,7 @@
 #include "agent/steps/effects.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/kinds/dhcp_options.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/words.h"
@@ -70,12 +71,14 @@ static void compare(struct effects *x, struct object_edit e, features_fn list)
     map_done_with(&is.by_key, feature_free);
 }
 
-/* A number, or a list of texts. */
+/* A number, a text, or a list of texts. */
 static const char *value_words(const struct value *v, struct err_text *ret)
 {
     struct words items = {0};
     if (value_is(v, VALUE_INT))
         return err_text_format(ret, "%lld", (long long)v->i);
+    if (value_is(v, VALUE_TEXT))
+        return err_text_format(ret, "%s", v->s);
     for (size_t i = 0; value_is(v, VALUE_LIST) && i < v->n; i++)
         if (value_is(v->v[i], VALUE_TEXT))
             words_add(&items, v->v[i]->s);
@@ -94,6 +97,13 @@ static void add_field(struct features *l, const struct object *o, const char *na
         "%s%s%s", WORDS_OF(o, name), f->unit ? " " : "", f->unit ? f->unit : "");
     feature_add(l, name, value, what("Set the %s of %s %s to %s", f->label, kind, o->name, value),
         what("Reset the %s of %s %s", f->label, kind, o->name));
+}
+
+static void add_boot_fields(struct features *l, const struct object *o)
+{
+    add_field(l, o, "boot_server");
+    for (enum boot_file i = 0; i < BOOT_FILES; i++)
+        add_field(l, o, boot_file_fields[i]);
 }
 
 /* --- routers ---------------------------------------------------------------------------------- */
@@ -243,6 +253,8 @@ static void overlay_features(struct features *l, const struct object *o)
                                                       : "DHCP and DNS";
     feature_add(l, "services", services, what("Serve %s on %s", services, o->name),
         what("Stop serving %s on %s", services, o->name));
+    add_field(l, o, "ntp");
+    add_boot_fields(l, o);
 }
 
 static void subnet_feature(struct features *l, const struct object *o)
@@ -293,6 +305,7 @@ static void port_features(struct features *l, const struct object *o)
     add_field(l, o, "connections_max");
     add_field(l, o, "addresses_max");
     add_field(l, o, "macs_max");
+    add_boot_fields(l, o);
 }
 
 /* --- the change ------------------------------------------------------------------------------- */

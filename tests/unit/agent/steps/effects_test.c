@@ -133,6 +133,10 @@ static void edits_of_a_tenant(void **state)
             "Forward TCP 2223-3000 of the host to the same ports of web1 (10.1.0.11)\n"},
         {ROUTER(FORWARD ",'dns':'192.0.2.53'"),
             "Set the upstream DNS servers of router red to 192.0.2.53\n"},
+        {"{'op':'set','kind':'overlay','name':'net','spec':{'ntp':['10.1.0.5','10.1.0.6']}},"
+         "{'op':'set','kind':'port','name':'web1','spec':{'boot_file':'http://h/a'}}",
+            "Set the NTP servers of overlay net to 10.1.0.5, 10.1.0.6\n"
+            "Set the boot file of port web1 to http://h/a\n"},
         {ROUTER(""), "Disconnect router red from the outside\n"
                      "Stop forwarding TCP 2222 of the host\n"},
         {"{'op':'delete','kind':'port','name':'web1','nodes':'n1'},"
