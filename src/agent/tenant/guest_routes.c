@@ -30,11 +30,12 @@ struct route_records {
 
 struct value *guest_routes_value(const struct agent *a, const struct object *o)
 {
+    const struct intent *in = intent_in_effect(a);
     struct value *list = NULL;
     struct guest_routes l;
-    guest_routes_of(a->intent,
+    guest_routes_of(in,
         o->kind == KIND_ROUTER ? o
-        : port_has_routes(o)   ? port_router(a->intent, o)
+        : port_has_routes(o)   ? port_router(in, o)
                                : NULL,
         &l);
     for (size_t i = 0; i < l.n; i++) {
