@@ -84,6 +84,7 @@ check "the list is bounded and incomplete" \
 check_has "also as text" "$(node 2 port show a --drops)" "incomplete: "
 check_has "the port's other causes are still recorded" "$(entries a '.cause == "mac"')" 02:66:00:00:00:02
 check "and so are other ports" "$(entries b true) $(drops b .drops.complete)" "address out 10.1.0.60 true"
+check_has "a metric counts the rest" "$(node 1 metrics)" 'kar_port_unrecorded_drops_total{name="a",cause="address",direction="out"} '
 check_none "nft reads what it lists" eval 'on n1 nft list ruleset | unshare -n nft -c -f -'
 check_none "and lists it as JSON" quietly on n1 nft -j list ruleset
 

@@ -9,6 +9,7 @@
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
 #include "agent/monitor/drop_entry.h"
+#include "agent/monitor/metric_table.h"
 #include "agent/peers/survey.h"
 #include "base/mem.h"
 #include "base/name.h"
@@ -137,6 +138,27 @@ static struct value *read_here(struct agent *a, const struct value *params)
         value_set(value_set(said, "drops", value_map()), "error", err_to_value(&e));
     free(l.v);
     return said;
+}
+
+void drop_list_metrics_read(struct agent *a, struct exposition *x)
+{
+    struct element_counts counts;
+    struct map seen = MAP_INIT;
+    if (!a->kernel->ops->elements ||
+        !(netstate_parts(converge_last_actual(a)) & 1U << PART_DROP_LOG) ||
+        a->kernel->ops->elements(a->kernel, PART_DROP_LOG, DROP_LOG_MISSED, NULL, &counts, NULL) <
+            0)
+        return;
+    for (struct element_count *c = counts.v; c < VEC_END(&counts); c++) {
+        const struct datum link = element_field(&c->element, 0);
+        const struct object *port = intent_find(a->intent, KIND_PORT, link.text, a->node, NULL);
+        unsigned cause = port ? take_cause(port, c, &seen) : 0;
+        if (cause)
+            exposition_add(x, M_port_unrecorded_drops, c->packets,
+                LABELS(port->name, drop_cause_text(cause), drop_direction_text(cause)));
+    }
+    map_done(&seen);
+    free(counts.v);
 }
 
 /* --- all nodes -------------------------------------------------------------------------------- */

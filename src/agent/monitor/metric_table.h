@@ -71,6 +71,7 @@
     X(nic_receive_missed, counter, "name", "Packets that the NIC dropped because its receive ring or buffer was full.") \
     X(port_info, gauge, "name switch vm", "The owner of a port; always 1.") \
     X(port_drops, counter, "name reason", "Frames from the guest that the port's guard or storm control dropped.") \
+    X(port_unrecorded_drops, counter, "name cause direction", "Dropped packets that got no entry in the port's list of recent drops, as during a scan. A series ends 10 minutes after its last packet.") \
     X(bond_lacp_churns, counter, "name member end", "Times that one end of a bond member (actor or partner) failed to synchronise for 60 s.") \
     X(firewall_rule_packets, counter, "name direction index rule", "Packets that a firewall rule admitted on this node: the first of each connection.") \
     X(firewall_dropped_packets, counter, "device direction", "Packets that no rule admitted, by the port or overlay that lists the firewalls.") \

@@ -16,6 +16,7 @@
 #include "agent/exposition.h"
 #include "agent/health/switch_load.h"
 #include "agent/host/cabled_nics.h"
+#include "agent/monitor/drop_list.h"
 #include "agent/monitor/firewall_metrics.h"
 #include "agent/monitor/interfaces.h"
 #include "agent/monitor/metric_table.h"
@@ -403,8 +404,9 @@ struct value *agent_metrics(void *ctx, bool openmetrics)
 {
     static void (*const of_members[])(struct agent *, struct exposition *) = {read_members,
         read_gossip, read_ledger, read_confirmations, read_reconcile, read_health, read_interfaces,
-        read_links_down, read_port_drops, nic_metrics_read, read_switch_counts, read_switches,
-        read_cabling, read_vales, firewall_metrics_read, read_api_tokens};
+        read_links_down, read_port_drops, drop_list_metrics_read, nic_metrics_read,
+        read_switch_counts, read_switches, read_cabling, read_vales, firewall_metrics_read,
+        read_api_tokens};
     struct agent *a = ctx;
     struct exposition x = {0};
     struct value *v = value_map();
