@@ -65,6 +65,7 @@ mac out 02:66:00:00:00:01 ethertype 0x0800"
 check "with the packets that the guard counted" "$(drops a '[.drops.entries[].packets] | add')" \
     "$(node 1 port show a -o json | gojq '.live.n1.drops | .address + .mac')"
 check "the list is complete, and recent" "$(drops a '.drops | .complete and all(.entries[]; .age_ms < 300000)')" true
+check "a port's ID and node select it, too" "$(node 2 port show "$(drops a .id)" --node n1 --drops -o json | gojq '.drops.entries | length')" 5
 check_none "another port has none of them" entries b true
 check "another port's address is not offered" \
     "$(drops a '.drops.entries[] | select(.address == "10.1.0.12").reason | .why, .actions')" $'it belongs to another port\nnull'

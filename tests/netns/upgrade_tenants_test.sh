@@ -92,6 +92,8 @@ for i in 3 "${exit_before#n}" $((3 - ${exit_before#n})); do
     check "the cluster is in sync after n$i" "$nodes_lack" ""
     check_has "n$i has the new rules" "$(on "n$i" nft list table inet kar | head -n 3)" "flags owner"
     all_work "after n$i"
+    check_has "n3 lists its drops" "$(node 3 port show l --drops)" tcp/70
+    [ "$i" != 3 ] || check_has "an older node has no list" "$(node 3 port show b --drops)" "kard on n2 does not record drops"
     check "the exit node has stayed" "$(holders 203.0.113.100)" "$exit_before"
 done
 for path in "${paths[@]}"; do

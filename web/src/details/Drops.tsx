@@ -31,13 +31,13 @@ function trafficOf({ cause, direction, address, mac, service }: Entry) {
 }
 
 const rowOf = (entry: Entry) => [
-  <Age at={entry.last_seen} />,
-  entry.packets,
   <>
     <b>{trafficOf(entry)}</b>
     <div>{joined([entry.reason.what, entry.reason.why], ": ")}</div>
     <Remedy of={entry.reason.actions ? { actions: entry.reason.actions } : entry.reason} />
   </>,
+  entry.packets,
+  <Age at={entry.last_seen} />,
 ];
 
 export function Drops({ name, node }: { name: string; node?: string }) {
@@ -73,7 +73,7 @@ export function Drops({ name, node }: { name: string; node?: string }) {
             : "The port has neither a firewall nor a guard."}
         </p>
       )}
-      <SmallTable heads={["Last", "Packets", "Traffic"]} rows={entries.map(rowOf)} />
+      <SmallTable heads={["Traffic", "Packets", "Last"]} rows={entries.map(rowOf)} />
     </>
   );
 }

@@ -162,6 +162,28 @@ function BondMode({ item }: { item: Item }) {
   return <>{plain(item.spec.mode ?? schema?.fields.find(({ name }) => name === "mode")?.default)}</>;
 }
 
+function Lists({ item, chosen }: Pick<Subject, "item" | "chosen">) {
+  return (
+    <>
+      {isSwitch(item) && (
+        <Folded title="MAC table entries">
+          <MacTable item={item} node={chosen} />
+        </Folded>
+      )}
+      {item.kind === "port" && item.objectId && item.spec.switch && (
+        <Folded title="Recent drops">
+          <Drops name={item.objectId} node={chosen} />
+        </Folded>
+      )}
+      {item.nic?.type === "nic" && (
+        <Folded title="Offloads and queues">
+          <Device name={item.name} node={item.nic.node} />
+        </Folded>
+      )}
+    </>
+  );
+}
+
 export function ViewTab({ item, chosen, node, object, live }: Subject) {
   return (
     <>
@@ -215,21 +237,7 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
           }}
         />
       </section>
-      {isSwitch(item) && (
-        <Folded title="MAC table entries">
-          <MacTable item={item} node={chosen} />
-        </Folded>
-      )}
-      {item.kind === "port" && item.objectId && item.spec.switch && (
-        <Folded title="Recent drops">
-          <Drops name={item.objectId} node={chosen} />
-        </Folded>
-      )}
-      {item.nic?.type === "nic" && (
-        <Folded title="Offloads and queues">
-          <Device name={item.name} node={item.nic.node} />
-        </Folded>
-      )}
+      <Lists item={item} chosen={chosen} />
       {item.objectId && <Folded title="All properties">{object && <Properties object={object} />}</Folded>}
       {live && !item.nic && <Kernel live={live} node={node} hint={!chosen && item.on.length > 1} />}
     </>

@@ -148,6 +148,8 @@ story(
         await page.keyboard.press("Enter");
         await says(details(page), title!, fact!);
       }
+      await details(page).getByText("Recent drops").click();
+      await says(details(page), /No drops were recorded|Packets\s*Last/);
     },
 
     async "a firewall in use is not deleted, and an unused one is"(scene) {
