@@ -233,7 +233,10 @@ static void explain_address(
     if (is_own(in, port, ip) || !port_is_guarded(in, port))
         err_set(e, ERR_BLOCKED, what("%s, but it is allowed now", text), NULL, NULL);
     else if ((because = misfit(in, port, ip)) != NULL)
-        err_set(e, ERR_BLOCKED, text, because, fix("use the port's own address in the guest"));
+        err_set(e, ERR_BLOCKED, text, because,
+            fix("use the port's own address in the guest%s",
+                port_router(in, port) ? "; list the prefixes behind a guest in the port's routes"
+                                      : ""));
     else
         err_set(e, ERR_BLOCKED, text, NULL,
             offer(fix("if the guest should use this address, add it to the port's shared ones"),
