@@ -105,6 +105,9 @@ story(
       await user.fill({ "Outside port": "2222", "Guest port": "22" });
       await says(user.dialog.locator(".callout"), "a firewall drops forwards: TCP port 2222 of acme");
       await user.inspect("card-add-forward");
+      await user.fill({ "Outside port": "10000-20000" });
+      await says(user.dialog.locator(".callout"), "TCP ports 10000-20000 of acme (to vm2)");
+      assert.doesNotMatch(await user.dialog.innerText(), /Guest port/);
       await user.fill({ "Outside port": "8443", "Guest port": "443", Comment: "Web shop" });
       await says(user.dialog.locator(".diff"), "8443", "vm2:443");
       assert.doesNotMatch(await user.dialog.innerText(), /drops forwards/);
