@@ -6,6 +6,7 @@
 #     --fresh=COUNT[+SKIP]   so many seeds, from KAR_SEED + SKIP or a random one
 #     --keep-going           lists all violations, instead of ending with the first step that has one
 #     --all-fields           edits every field once, and fails if no value of one is accepted
+#     --field=KIND.FIELD     edits that field in every second step
 #
 # Run it as `KAR_NEEDS=br_netfilter tests/vm/in_vm.sh …`. tests/tenants/layout.py shows the machines.
 #
@@ -13,6 +14,7 @@
 # test.vm: vm 45s 100% 1:16
 # test.vm_hairpin: kernel 140s 100% 7:2 102:2 2764315:20
 # test.vm_reuse: kernel 140s 100% 3100031:31
+# test.vm_routes: kernel 120s 100% --field=port.routes 3:14
 # test.vm_fields: kernel 150s 100% --all-fields
 # test.vm_fresh1: kernel 1200s 100% --fresh=10
 # test.vm_fresh2: kernel 1200s 100% --fresh=10+10

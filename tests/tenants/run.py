@@ -75,7 +75,7 @@ class Run:
         for rules in (self.operator.fields["firewall.in"], self.operator.fields["firewall.out"]):  # not in the model
             rules["fields"] = [member for member in rules["fields"] if member["name"] not in ("protocol", "except")]
 
-    def schedule(self, steps, all_fields):
+    def schedule(self, steps, all_fields, favourite):
         """The steps that must be possible, and None for any other."""
         yield from ("create_tenants", "open_exits")
         if self.variant.firewalls or all_fields:
@@ -85,7 +85,7 @@ class Run:
             if self.operator.next_step:
                 yield None
         while self.number < steps:
-            yield None
+            yield favourite if self.number % 2 and not self.operator.next_step else None
 
     def take_step(self, wanted):
         self.number += 1
@@ -151,11 +151,12 @@ def main():
     parser.add_argument("seed", metavar="SEED[:STEPS]")
     parser.add_argument("--keep-going", action="store_true")
     parser.add_argument("--all-fields", action="store_true")
+    parser.add_argument("--field")
     options = parser.parse_args()
     seed, _, steps = options.seed.partition(":")
     run = Run(options.directory, int(seed))
     try:
-        for wanted in run.schedule(int(steps or STEPS), options.all_fields):
+        for wanted in run.schedule(int(steps or STEPS), options.all_fields, options.field):
             if run.violations and not options.keep_going:
                 break
             run.take_step(wanted)

@@ -1,6 +1,7 @@
 /* Routers on the fake kernel: numbers, host-wide settings, and the way back from any point of a
  * plan. tests/netns/router_test.sh sends the packets. */
 #include "netcfg/kinds/router.h"
+#include "netcfg/nftables/part_guard.h"
 #include "netcfg/rows/row.h"
 #include "render_world.h"
 
@@ -207,6 +208,29 @@ static void a_switch_that_loses_its_router_loses_its_gateway(void **state)
     world_close(&w);
 }
 
+static void routes_via_a_guest_are_in_the_vrf_and_in_its_guard(void **state)
+{
+    struct router_ids ids;
+    struct world w;
+    size_t routes = 0, ranges = 0;
+    (void)state;
+    world_open(&w, HOST);
+    world_add(&w, KIND_ROUTER, "red", "n1", "{\"exit\":\"host\"}");
+    world_add(&w, KIND_OVERLAY, "web", "n1", OVERLAY(RED));
+    world_add(&w, KIND_PORT, "vpn", "n1",
+        "{\"switch\":\"web\",\"address\":[\"10.1.0.5\"],\"guest_mac\":\"02:00:00:00:00:05\","
+        "\"routes\":[\"172.16.0.0/24\",\"fd00:9::/64\"]}");
+    converge(&w);
+    assert_true(netstate_router_ids(&w.actual, world_find(&w, KIND_ROUTER, "red"), &ids));
+    for (const struct netroute *r = w.actual.routes.v; r < VEC_END(&w.actual.routes); r++)
+        routes += r->table == ids.table && r->dst.len > 0 && strcmp(r->link, "web") == 0;
+    for (const struct netelement *e = w.actual.elements.v; e < VEC_END(&w.actual.elements); e++)
+        ranges += e->part == PART_GUARD && (e->set == GUARD_ROUTES4 || e->set == GUARD_ROUTES6);
+    assert_int_equal(routes, 2);
+    assert_int_equal(ranges, 2);
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -216,6 +240,7 @@ int main(void)
         cmocka_unit_test(a_router_keeps_its_number_and_shares_none),
         cmocka_unit_test(an_overlay_moves_to_another_router_in_one_plan),
         cmocka_unit_test(a_blocked_router_keeps_what_isolates_it),
+        cmocka_unit_test(routes_via_a_guest_are_in_the_vrf_and_in_its_guard),
         cmocka_unit_test(a_switch_that_loses_its_router_loses_its_gateway),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

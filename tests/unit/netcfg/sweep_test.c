@@ -262,6 +262,24 @@ static void a_released_address_spares_other_tenants_and_the_host(void **state)
     sweep_free(s);
 }
 
+static void only_the_longest_prefix_decides_whether_an_address_was_rerouted(void **state)
+{
+    struct rerouted_prefix v[] = {
+        {{ip_of("172.16.0.0"), 16}, .has_moved = true}, {{ip_of("172.16.5.0"), 24}}};
+    struct connection moved = inbound(ACTIVE, 22, ADMITTED), kept = moved;
+    struct sweep *s = sweep_new();
+    (void)state;
+    moved.server.ip = ip_of("172.16.4.1");
+    kept.server.ip = ip_of("172.16.5.1");
+    sweep_note_rerouting(s, ACTIVE, &(struct rerouted_prefixes){v, ARRAY_LEN(v)});
+    assert_true(sweep_is_due(s));
+    assert_int_equal(edit_of(s, moved).action, CONNECTION_DELETE);
+    assert_int_equal(edit_of(s, kept).action, CONNECTION_KEEP);
+    moved.zone = STANDBY;
+    assert_int_equal(edit_of(s, moved).action, CONNECTION_KEEP);
+    sweep_free(s);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -271,6 +289,7 @@ int main(void)
         cmocka_unit_test(a_removed_rule_concerns_only_its_ports),
         cmocka_unit_test(a_deleted_member_concerns_no_other_connection),
         cmocka_unit_test(a_new_address_inherits_no_admission),
+        cmocka_unit_test(only_the_longest_prefix_decides_whether_an_address_was_rerouted),
         cmocka_unit_test(a_released_address_spares_other_tenants_and_the_host),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
