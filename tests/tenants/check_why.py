@@ -14,7 +14,8 @@ def ask(cluster, node, config, path):
     source = FAR[family] if path.sender == "far" else config.name(path.sender)
     if path.behind:
         source += f"@{BEHIND[path.sender][family]}"
-    service = path.protocol + ("6" if family == 6 else "") + (f"/{path.port}" if path.port else "")
+    name, number = ("protocol", path.protocol) if isinstance(path.protocol, int) else (path.protocol, path.port)
+    service = name + ("6" if family == 6 else "") + (f"/{number}" if number else "")
     try:
         trace = cluster.call(node, "trace", **{"from": source, "to": path.address, "port": service})
     except Refused as refusal:

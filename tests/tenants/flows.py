@@ -9,7 +9,7 @@ import threading
 import time
 
 from config import family_of
-from layout import BEHIND, FAR, SERVICES
+from layout import BEHIND, FAR, GUESTS, PROTOCOLS, SERVICES
 from system import open_socket
 
 MESSAGE = struct.Struct("!II")  # the number of the flow, and that of its probe
@@ -17,6 +17,9 @@ ONE_WAY = 0  # in place of a probe's number: it is counted, and gets no reply
 RESET_ON_CLOSE = struct.pack("ii", 1, 0)
 FAMILIES = {4: socket.AF_INET, 6: socket.AF_INET6}
 ICMP = {4: (socket.IPPROTO_ICMP, b"\x08" + bytes(7)), 6: (socket.IPPROTO_ICMPV6, b"\x80" + bytes(7))}
+IP_PKTINFO = 8
+PACKET_INFO = {socket.AF_INET: (socket.IPPROTO_IP, IP_PKTINFO),
+               socket.AF_INET6: (socket.IPPROTO_IPV6, socket.IPV6_RECVPKTINFO)}
 SOURCE_PORTS = range(32768, 65000)  # ephemeral ones, by which a node recognizes the client after a migration
 STREAM_BURST, STREAM_PAUSE_S = 6, 0.1
 
@@ -32,6 +35,8 @@ class Flow:
         family = family_of(path.address)
         protocol, self.header = ICMP[family] if path.protocol == "ping" else (0, b"")
         kind = socket.SOCK_STREAM if path.protocol == "tcp" else socket.SOCK_DGRAM
+        if isinstance(path.protocol, int):
+            kind, protocol = socket.SOCK_RAW, path.protocol
         self.socket = open_socket(path.sender, FAMILIES[family], kind, protocol)
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_ON_CLOSE)
         network.flows[self.number] = self
@@ -99,6 +104,9 @@ class Network:
         for machine in machines:
             for port in SERVICES:
                 self._serve(machine, port)
+        for guest, sender in itertools.permutations(GUESTS, 2):
+            for family in FAMILIES.values():
+                self._serve_protocol(guest, family, PROTOCOLS[sender])
 
     def watch(self, end, handler, events=select.EPOLLIN):
         (self.epoll.modify if end.fileno() in self.handlers else self.epoll.register)(end, events)
@@ -158,6 +166,19 @@ class Network:
         tcp.listen()
         self.watch(tcp, lambda: self._on_connection(tcp, machine, port))
         self.watch(udp, lambda: self._on_datagram(udp, machine, port))
+
+    def _serve_protocol(self, machine, family, protocol):
+        end = open_socket(machine, family, socket.SOCK_RAW, protocol)
+        end.setsockopt(*PACKET_INFO[family], 1)
+        self.watch(end, lambda: self._on_packet(end, machine))
+
+    def _on_packet(self, end, machine):
+        """An IPv4 packet comes with its header. The reply has the address that was asked."""
+        data, [(level, kind, info)], _, peer = end.recvmsg(128, 64)
+        info = bytes(4) + 2 * info[8:] if end.family == socket.AF_INET else info[:16] + bytes(4)
+        if self._record(data[-MESSAGE.size:], machine, None, peer):
+            with contextlib.suppress(OSError):
+                end.sendmsg([data[-MESSAGE.size:]], [(level, kind, info)], 0, peer)
 
     def _on_connection(self, listener, machine, port):
         end, peer = listener.accept()

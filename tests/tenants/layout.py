@@ -31,6 +31,8 @@ NODE_OF = {address: node for node in NODES for address in (*UPLINK[node].values(
 PREFIX_LENGTH = {4: 24, 6: 64}
 GATEWAY_HOSTS = (253, 254)
 
+# Each guest sends its own IP protocol. These have no ports, so a flow in the other direction would pass as a reply.
+PROTOCOLS = dict(zip(GUESTS, (50, 89, 99, 112, 253)))
 SERVICES = (2001, 2002)  # every machine listens on these TCP and UDP ports
 FORWARDED = (8001, 8002, 2002)
 FORWARDED_RANGES = ("1500-2001", "2001-2002", "2002-2003", "2002-4500")

@@ -64,8 +64,10 @@ def has_port(ranges, port):
 
 
 def allows_service(rule, protocol, port):
-    if not any(rule.get(member) for member in ("tcp", "udp", "icmp")):
+    if not any(rule.get(member) for member in ("tcp", "udp", "icmp", "protocol")):
         return True
+    if isinstance(protocol, int):
+        return protocol in listed(rule.get("protocol"))
     return rule.get("icmp") if protocol == "ping" else has_port(rule.get(protocol), port)
 
 
@@ -210,13 +212,14 @@ class Model:
         rules = [rule for firewall in firewalls for rule in listed(self.config.get(firewall, direction))]
         if not (firewalls if direction == "in" else rules):
             return True
-        peers = {name for rule in rules if allows_service(rule, protocol, port)
-                 for name in listed(rule.get("from" if direction == "in" else "to", "any"))} - {"none"}
-        if "any" in peers or not peers:
+        peers = [(name, listed(rule.get("except"))) for rule in rules if allows_service(rule, protocol, port)
+                 for name in listed(rule.get("from" if direction == "in" else "to", "any")) if name != "none"]
+        if ("any", []) in peers or not peers:
             return bool(peers)
         if peer == ANY_SOURCE:
             return None
-        return any(self._matches(self.config.router(guest), name, peer) for name in peers)
+        return any(name == "any" or self._matches(self.config.router(guest), name, peer)
+                   for name, exceptions in peers if not any(inside(peer, prefix) for prefix in exceptions))
 
     def _matches(self, router, name, peer):
         config = self.config

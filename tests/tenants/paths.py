@@ -3,7 +3,7 @@ import functools
 import random
 
 from config import family_of
-from layout import BEHIND, BMC, FAR, MANAGEMENT, NODES, SERVICES, UNDERLAY, UPLINK
+from layout import BEHIND, BMC, FAR, MANAGEMENT, NODES, PROTOCOLS, SERVICES, UNDERLAY, UPLINK
 from model import UNGUARDED, Path
 
 
@@ -28,6 +28,7 @@ def of_guest(seed, model, guest, family):
         address, chosen = config.address(other, family), services(seed, guest, other, family)
         if config.router(other) == config.router(guest):
             yield from (Path(guest, address, *service) for service in chosen)
+            yield Path(guest, address, PROTOCOLS[guest], None)
             if chosen[0][0] == "tcp":
                 yield Path(guest, address, "ping", None)
         elif chosen[0][0] == "udp":

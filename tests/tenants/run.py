@@ -34,7 +34,7 @@ from values import EXCLUDED
 STEPS = 36
 PATIENCE_S = int(os.environ.get("KAR_PATIENCE_S", 60))  # below the timeouts of connection tracking
 
-INCREMENTAL = ("port.routes",)
+INCREMENTAL = ("firewall.in", "firewall.out", "port.routes")
 OWN_REASONS = ("field", "scope_mismatch", "shared_state")
 
 
@@ -72,8 +72,6 @@ class Run:
         self.cluster = Cluster(directory)
         self.cluster.create()
         self.operator = Operator(seed, self.cluster, self.guests)
-        for rules in (self.operator.fields["firewall.in"], self.operator.fields["firewall.out"]):  # not in the model
-            rules["fields"] = [member for member in rules["fields"] if member["name"] not in ("protocol", "except")]
 
     def schedule(self, steps, all_fields, favourite):
         """The steps that must be possible, and None for any other."""
@@ -84,6 +82,8 @@ class Run:
             yield field
             if self.operator.next_step:
                 yield None
+        if all_fields:
+            yield from ("allow_protocols", "except_guests")
         while self.number < steps:
             yield favourite if self.number % 2 and not self.operator.next_step else None
 

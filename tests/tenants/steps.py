@@ -5,7 +5,7 @@ import random
 import hosts
 from cluster import Refused, shell
 from config import KINDS, role
-from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, ROUTERS, TAP, prefix_behind
+from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, PROTOCOLS, ROUTERS, TAP, prefix_behind
 from option_values import OptionValues
 from system import Stuck
 from values import ANNOTATIONS, TAP_FIELDS, mutable_fields
@@ -131,6 +131,23 @@ class Operator:
             docs += [{"kind": "firewall", "name": firewall, "spec": {"in": rules}},
                      self.doc("set", user, spec={"firewall": firewall})]
         return self.apply(docs)
+
+    def allow_protocols(self):
+        """One firewall guards all guests, and allows each one's IP protocol."""
+        config = self.config
+        users = [item for item in config.roles["port"] + config.roles["overlay"] if item != TAP]
+        rules = {"in": [{"protocol": list(PROTOCOLS.values())}], "out": None}
+        return self.apply([self.doc("set", FIREWALLS[0], spec=rules), *(
+            self.doc("set", user, spec={"firewall": config.name(FIREWALLS[0]) if user in GUESTS else None})
+            for user in users)])
+
+    def except_guests(self):
+        """After allow_protocols: one guest loses its open flows, and another one's address gets no packets."""
+        sender, receiver = ([address for family in (4, 6) if (address := self.config.address(guest, family))]
+                            for guest in self.rng.sample(list(GUESTS), 2))
+        rules = {"in": [{"protocol": list(PROTOCOLS.values()), "except": sender}], "out": [{"except": receiver}]}
+        self.field = "firewall.in"
+        return self.apply([self.doc("set", FIREWALLS[0], spec=rules)])
 
     def delete(self):
         """A port, an overlay or a tenant. The next step restores it."""

@@ -4,10 +4,11 @@ A field needs no code here unless its values depend on the layout: a method KIND
 its type. A field of an unknown type ends the run.
 """
 import ipaddress
+import random
 
-from config import by_family, family_of, listed
-from layout import (ALL_BEHIND, EXIT_SWITCH, FAR, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS, GUESTS, NODES,
-                    PREFIX_LENGTH, ROUTERS, SERVICES, TAP, prefix_behind, public)
+from config import by_family, family_of, listed, role
+from layout import (ALL_BEHIND, EXIT_SWITCH, FAR, FIREWALLS, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS, GUESTS, NODES,
+                    PREFIX_LENGTH, PROTOCOLS, ROUTERS, SERVICES, TAP, prefix_behind, public)
 from system import Stuck
 
 EXCLUDED = {
@@ -18,6 +19,7 @@ EXCLUDED = {
 }
 TAP_FIELDS = ("port.user", "port.multi_queue")
 ANNOTATIONS = ("description", "labels")
+LATER_MEMBERS = ("protocol", "except")  # of a rule; drawn apart, so that the fixed seeds keep their steps
 CHOICES = {
     "router.dns": (FAR[4], FAR[6]),
     "overlay.group": ("239.1.1.1", "239.1.1.2"),
@@ -136,11 +138,24 @@ class Values:
     def type_struct(self, field, skipped=()):
         """A comment takes no random number, so that the fixed seeds keep their steps."""
         members = [m for m in field["fields"]
-                   if m["name"] not in (*skipped, "comment") and (m.get("required") or self.chance(0.6))]
+                   if m["name"] not in (*skipped, "comment", *LATER_MEMBERS)
+                   and (m.get("required") or self.chance(0.6))]
         entry = {member["name"]: value for member in members if (value := self.of_field(member))}
+        if any(m["name"] in LATER_MEMBERS for m in field["fields"]):
+            entry.update(self.protocols_and_exceptions(entry))
         if len(entry) % 2 and any(m["name"] == "comment" for m in field["fields"]):
             entry["comment"] = f"for {self.item}, by the test"
         return entry
+
+    def protocols_and_exceptions(self, rule):
+        rng, members = random.Random(hash(self.rng.getstate()[1])), {}
+        if rng.random() < 0.5:
+            members["protocol"] = rng.sample(list(PROTOCOLS.values()), rng.randint(1, 4))
+        peers = {role(peer) for side in ("from", "to") for peer in listed(rule.get(side))}
+        if rng.random() < 0.5 and peers.isdisjoint(FIREWALLS):
+            guests = {self.config.address(guest, family) for guest in GUESTS for family in (4, 6)} - {None}
+            members["except"] = rng.sample([*sorted(guests), *FAR.values(), "10.2.0.0/15", "fd00:2::/31"], 3)
+        return members
 
     # --- routers ---
 
