@@ -100,13 +100,26 @@ b 99 a dropped
 c 50 b dropped
 END
 
-rules --in protocol=ah,ospf --out to=none
-check "over IPv6, rules match the protocol inside AH" "$(raw_packets <<END
-a ${ipv4[b]} 51/99 b passes
-a ${ipv6[b]} 51/89 b passes
-a ${ipv6[b]} 51/99 b dropped
+# Both ends of a tunnel send, and which of them was first is chance.
+rules --in protocol=ospf --out protocol=esp
+fare "a flow that lost its inbound rule can go out" <<'END'
+c 50 b dropped
+b 50 c passes
+c 50 b passes
 END
-)" ""
+fare "AH does not pass for the protocol inside it" <<<'a 51/89 b dropped'
+rules --in protocol=ah,99 --out to=none
+fare "and one that lost its outbound rule can come in" <<'END'
+b 99 e dropped
+e 99 b passes
+b 99 e passes
+END
+fare "AH passes by its own rule" <<'END'
+a 51/98 b passes
+e 51/98 b passes
+b 51/98 e passes
+a 98 b dropped
+END
 
 check "no change needed a full render" "$(full_renders)" "$renders"
 check_none "no log shows a fault" nodes_log_faults

@@ -221,8 +221,6 @@ void walk_firewall(struct walk *w, bool out)
             w->port ? "DHCP, and DNS to the gateway, always pass" : "IGMP always passes");
     else if (v.kind == FIREWALL_OUT_UNSET)
         value_set_text(step, "note", "no outbound rules, so everything may go out");
-    else if (!firewall_sees_protocol(w->q->protocol, w->q->family))
-        step_doubt(step, "the protocol inside AH, which is the one that rules match over IPv6");
     else if (!(out ? w->dst : w->src).family && depends_on_peer(w, &l, d))
         step_doubt(step, other->port && !other->ip.family
                              ? "rules for certain addresses, because the other port lists none; "

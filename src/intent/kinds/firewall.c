@@ -7,8 +7,6 @@
 #include "intent/kinds/guest_port.h"
 #include "schema/respell.h"
 
-enum { AH = 51 };
-
 const char *firewall_direction_field(enum firewall_direction d)
 {
     return d == FIREWALL_IN ? "in" : "out";
@@ -76,11 +74,6 @@ bool firewall_each_protocol(const struct firewall_rule *rule, size_t *cursor, ui
         }
     }
     return false;
-}
-
-bool firewall_sees_protocol(uint8_t protocol, uint8_t family)
-{
-    return protocol != AH || family != 6;
 }
 
 static bool peer_parse(const struct intent *in, const char *text, struct firewall_peer *ret)

@@ -36,8 +36,6 @@ bool firewall_each_range(const struct value *ports, size_t *cursor, struct uint_
 
 /* for (size_t i = 0; firewall_each_protocol(&rule, &i, &number);) */
 bool firewall_each_protocol(const struct firewall_rule *rule, size_t *cursor, uint8_t *ret);
-/* Whether `protocol` can match it. In IPv6, AH is an extension header, which conntrack skips. */
-bool firewall_sees_protocol(uint8_t protocol, uint8_t family);
 
 struct firewall_peer {
     enum { PEER_ANY, PEER_PREFIX, PEER_OVERLAY, PEER_FIREWALL } type;

@@ -94,8 +94,6 @@ static bool matches(const struct question *q, const struct firewall_match *m)
     const struct firewall_packet *p = q->packet;
     if ((m->protocol != 0 && m->protocol != p->protocol) || p->port < m->first || p->port > m->last)
         return false;
-    if (m->protocol != 0 && !firewall_sees_protocol(p->protocol, p->dst.family))
-        return false;
     if (m->type == MATCH_MEMBERS)
         return is_member(q, m->members);
     /* An unknown peer is given as 0.0.0.0 or ::, and may be one of a rule's exceptions. */

@@ -151,27 +151,37 @@ static const struct nft_set sets[] = {
 /* For `meta l4proto` among ranges, nft 1.0.6 writes an instruction that newer kernels refuse. So no
  * rule admits a packet that conntrack finds invalid. */
 #define SERVICE(port) "meta mark . ct protocol . th " port
+/* In IPv6, conntrack skips AH and reports the protocol inside it, while `th` points at AH. */
+#define SERVICE_OF_AH(port) "meta mark . ip6 nexthdr . th " port
+#define IF_AH(d) {"meta l4proto 51 meta protocol ip6 goto fw_" d "_layer_ah", "AH in IPv6"}
 #define ALLOW(d) " meta mark set 0 goto fw_" d "_admit"
-#define LAYER(d, bridge, peer, port) \
-    {SERVICE(port) " @fw_rules_any" ALLOW(d), "a rule for any peer"}, \
-    {SERVICE(port) " . ip " peer " @fw_rules4" ALLOW(d), "a rule for a prefix or an overlay"}, \
-    {SERVICE(port) " . ip6 " peer " @fw_rules6" ALLOW(d), "a rule for a prefix or an overlay"}, \
-    {"meta mark . ip " peer " @fw_members4 " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
-    {"meta mark . ip6 " peer " @fw_members6 " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
-    {"meta mark . ether " peer " @fw_member_macs " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
-    {"meta mark . ether " peer " . " bridge " @fw_routed_macs " SERVICE(port) " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
+#define LAYER_IPV4(d, peer, service) \
+    {service " . ip " peer " @fw_rules4" ALLOW(d), "a rule for a prefix or an overlay"}, \
+    {"meta mark . ip " peer " @fw_members4 " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}
+#define LAYER(d, bridge, peer, service) \
+    {service " @fw_rules_any" ALLOW(d), "a rule for any peer"}, \
+    {service " . ip6 " peer " @fw_rules6" ALLOW(d), "a rule for a prefix or an overlay"}, \
+    {"meta mark . ip6 " peer " @fw_members6 " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
+    {"meta mark . ether " peer " @fw_member_macs " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
+    {"meta mark . ether " peer " . " bridge " @fw_routed_macs " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
     {"meta mark set meta mark map @fw_next", "the next layer"}
 
 /* The chain fw_…_search returns if no rule allows the packet. */
 #define SEARCH(d, link, bridge, peer, own, port, rules, original, reply) \
     {TABLE_BRIDGE, "fw_" d "_admit", NULL, NFT_RULES(ADMIT(link, own, rules, original, reply))}, \
-    {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES(LAYER(d, bridge, peer, port))}, \
+    {TABLE_BRIDGE, "fw_" d "_layer_ah", NULL, NFT_RULES(LAYER(d, bridge, peer, SERVICE_OF_AH(port)))}, \
+    {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES( \
+        IF_AH(d), LAYER_IPV4(d, peer, SERVICE(port)), LAYER(d, bridge, peer, SERVICE(port)))}, \
     {TABLE_BRIDGE, "fw_" d "_layers", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layer"))}, \
     {TABLE_BRIDGE, "fw_" d "_firewall", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layers"))}, \
     {TABLE_BRIDGE, "fw_" d "_search", NULL, NFT_RULES(SLOTS_##rules(d, link), SLOTS_##rules(d, bridge))}
 #define FIND_RULE(d, ...) {"jump fw_" d "_search", "the rules of the port and its overlay"}
 
 #define NO_OUTBOUND_RULES(d, link, bridge, ...) link " != @fw_out_links " bridge " != @fw_out_links "
+/* Without ports, both directions share one conntrack entry, which their packets keep alive. A packet
+ * that is refused as a reply must still be able to open its own connection. */
+#define WITHOUT_PORTS(d) \
+    {"meta l4proto != { 1, 6, 17, 33, 58, 132, 136 } meta mark set 0 goto fw_" d "_rules", "either end may open it"}
 #define DNS_REPLY(v) \
     {"meta l4proto { 6, 17 } th sport 53 " PEER_IS_GATEWAY(IN, v) "goto fw_in_reply_admit", "DNS of the gateway"}
 
@@ -183,18 +193,20 @@ static const struct nft_chain chains[] = {
     ARRIVED("in", "in", "in_reply", "dport", "sport"),
     ARRIVED("out", "out_reply", "out", "sport", "dport"),
     {TABLE_BRIDGE, "fw_in_rules", NULL, NFT_RULES(IN(FIND_RULE), LOG(IN, IN_INVALID), IN(DROP))},
-    {TABLE_BRIDGE, "fw_out_reply_rules", NULL, NFT_RULES(OUT_REPLY(FIND_RULE), LOG(OUT_REPLY, OUT_INVALID), OUT(DROP))},
     {TABLE_BRIDGE, "fw_out_rules", NULL, NFT_RULES(
         {OUT(NO_OUTBOUND_RULES) "goto fw_out_admit", "everything may go out"},
         FIREWALL_BUILTIN_OUT(BUILTIN),
         OUT(FIND_RULE),
         LOG(OUT, OUT_INVALID),
         OUT(DROP))},
+    {TABLE_BRIDGE, "fw_out_reply_rules", NULL, NFT_RULES(
+        OUT_REPLY(FIND_RULE), WITHOUT_PORTS("out"), LOG(OUT_REPLY, OUT_INVALID), OUT(DROP))},
     {TABLE_BRIDGE, "fw_in_reply_rules", NULL, NFT_RULES(
         {IN(NO_OUTBOUND_RULES) "goto fw_in_reply_admit", "everything may go out"},
         DNS_REPLY(4),
         DNS_REPLY(6),
         IN_REPLY(FIND_RULE),
+        WITHOUT_PORTS("in"),
         LOG(IN_REPLY, IN_INVALID),
         IN(DROP))},
     {TABLE_BRIDGE, "fw_in", NULL, NFT_RULES(

@@ -55,7 +55,7 @@ static void test_other_protocols(void **state)
         {"b", "esp", "esp", "passes"}, {"b", "protocol=50", "esp", "passes"},
         {"b", "protocol6/ESP", "esp", "passes"}, {"b", "udplite", "udplite", "dropped"},
         {"b", "protocol/99", "99", "dropped"}, {"b", "ping", "icmp", "dropped"},
-        {"b", "ah6", "ah", "unknown"}, {"10.1.0.1", "esp", "esp", "dropped"},
+        {"b", "ah6", "ah", "passes"}, {"10.1.0.1", "esp", "esp", "dropped"},
         {"203.0.113.100", "esp", "esp", "dropped"}, /* a router answers only pings */
     };
     struct test_agent *t = *state;

@@ -83,7 +83,7 @@ static void only_what_a_rule_allows_comes_in(void **state)
         {IN,  "0.0.0.0",     GRE,    0,  "dropped"}, /* an unknown source */
         {IN,  "::",          GRE,    0,  "f#0"},
         {IN,  "192.0.3.0",   51,     0,  "f#0"},
-        {IN,  "2001:db8::1", 51,     0,  "dropped"});
+        {IN,  "2001:db8::1", 51,     0,  "f#0"});
     world_close(&w);
 }
 
