@@ -71,16 +71,15 @@ static bool has_firewall(
     return false;
 }
 
-/* Within one switch a member is also recognised by its MAC address, except for the
- * addresses behind its routes. */
+/* Within one switch a member is also recognised by its MAC address, unless it has
+ * routes. */
 static bool is_member(const struct question *q, const struct object *firewall)
 {
     const struct object *port = q->packet->peer;
     struct ip ips[FIREWALL_MEMBER_IPS_MAX];
     struct mac mac;
     if (port && has_firewall(q, port, firewall) && port_guest_mac(port, &mac) &&
-        firewall_overlay_of(q->in, port) == q->network.overlay &&
-        !guest_route_to(q->in, port_router(q->in, port), q->peer, &(struct guest_route){0}))
+        firewall_overlay_of(q->in, port) == q->network.overlay && !port_has_routes(port))
         return true;
     for (size_t i = 0; (port = intent_each(q->in, KIND_PORT, &i));)
         for (size_t n = firewall_member_ips(q->in, port, ips); n > 0; n--)
