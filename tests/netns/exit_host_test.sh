@@ -102,7 +102,7 @@ ranges_work() { # name, spec, outside IPv4 and IPv6 address
     check_has "$1: and none for another port" "$(node 1 why 198.18.0.9 a 20001 2>&1)" "has no forward"
 }
 step_ranges() {
-    local port out add=(router add-forward red --dry-run --forward)
+    local port out fifo add=(router add-forward red --dry-run --forward)
     for port in 9999 10000 20000 20001; do serve a $port; done
     nsenter --net=/run/netns/a socat UDP4-RECVFROM:15000,fork PIPE &
     ranges_work switch 'exit: public, exit_nodes: [n1], address: [203.0.113.100/24, "2001:db8::100/64"], gateway: 203.0.113.254' \
@@ -115,12 +115,13 @@ step_ranges() {
     on n1 nft 'table ip blind { chain i { type filter hook prerouting priority -300; tcp dport 12345 notrack; }
         chain o { type filter hook output priority -300; tcp sport 12345 notrack; }; }' || exit 1
     mkfifo "$LAB_DIR/late"
-    nsenter --net=/run/netns/far socat -u - TCP4-LISTEN:81 <>"$LAB_DIR/late" &
+    exec {fifo}<>"$LAB_DIR/late"
+    nsenter --net=/run/netns/far socat -u - TCP4-LISTEN:81 <&"$fifo" &
     nsenter --net=/run/netns/n1 socat -u TCP4:198.18.0.9:81,sp=12345,retry=30 - >"$LAB_DIR/late.out" &
-    echo early 1<>"$LAB_DIR/late"
+    echo early >&"$fifo"
     until_none "the host has an untracked connection from a port in the range" lacks early cat "$LAB_DIR/late.out"
     on n1 nft delete table ip blind
-    echo late 1<>"$LAB_DIR/late"
+    echo late >&"$fifo"
     until_none "and keeps it" lacks late cat "$LAB_DIR/late.out"
 
     check_has "ephemeral ports are a warning" "$(node 1 "${add[@]}" tcp=30000-40000,to=a 2>&1)" "ephemeral ports of n1"
