@@ -135,7 +135,7 @@ const char *field_value(const struct field *f, char ret_text[FLAG_TEXT])
 
     if (f->type == F_BOOL)
         return NULL;
-    if (f->type == F_REF)
+    if (f->type == F_REF || f->type == F_PROJECT)
         name = ref_value(f, ret_text);
     else if (f->type == F_ENUM)
         name = enum_value(f, ret_text);

@@ -155,6 +155,7 @@ static void add_value_of_field(struct completion *p, const struct field *f)
         add_words(p, f->of);
         break;
     case F_REF:
+    case F_PROJECT:
         if (f->of)
             add_words(p, f->of);
         for (unsigned k = 0; k < KIND_COUNT; k++)

@@ -24,6 +24,7 @@ struct agent_sink {
 
 /* Something under way; NULL when it is over already. */
 struct agent_task;
+struct intent;
 
 struct agent_change_ask {
     struct value *docs;          /* a list of documents; taken over. NULL: an undo */
@@ -38,6 +39,7 @@ struct agent_change_ask {
     bool awaits_checks;          /* the time of the connectivity checks is added to it */
     int64_t confirm_s;           /* put back unless confirmed within; 0: final at once */
     const char *idempotency_key; /* NULL: none */
+    object_id project;           /* that the request is in; zero: none */
 };
 
 struct agent_confirm_ask { /* copied */
@@ -82,6 +84,7 @@ struct agent_list_ask { /* any member may be NULL or 0 */
     const object_id *after;
     unsigned limit;
     bool without_live;
+    const char *project; /* only its members or itself, as it sees them */
 };
 
 struct agent_check_ask { /* what a node asks about a change that it is going to make */
@@ -186,6 +189,9 @@ enum agent_take_over_step { STEP_CHECK, STEP_TAKE_OVER, STEP_RELEASE, STEP_HAND_
 struct agent_api {
     void *ctx;
     struct http_site *site; /* the web server beside the agent; NULL: none */
+
+    /* Borrowed until the agent works again. */
+    const struct intent *(*intent)(void *ctx);
 
     int (*info)(void *ctx, struct value **ret, struct err *e);
     int (*object_list)(

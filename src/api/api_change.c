@@ -1,5 +1,6 @@
 /* api_change.c: plan, apply and undo: the methods that change what is wanted. */
 #include "api/methods.h"
+#include "api/project_methods.h"
 #include "intent/history/change.h"
 
 enum {
@@ -38,6 +39,7 @@ enum {
 static const struct method_param docs_params[] = {
     {"docs", VALUE_LIST, true, 1, CHANGE_OPS_MAX, "the documents of the change"},
     PARAMS_OF_A_CHANGE,
+    PARAM_PROJECT,
     {NULL},
 };
 
@@ -68,6 +70,7 @@ static void run_change(struct api_call *call, struct value *params, bool dry)
         .progress = value_get_bool(params, "progress", false),
         .timeout_ms = value_get_int(params, "timeout_ms", WAIT_MS_DEFAULT),
         .awaits_checks = !value_get(params, "timeout_ms"),
+        .project = api_project(call) ? api_project(call)->id : (object_id){{0}},
     };
     struct agent_sink sink = api_sink(call);
     api_wait(call, a->change(a->ctx, &ask, &sink));
@@ -161,6 +164,7 @@ static const struct method_param state_params[] = {
     {"change", VALUE_TEXT, true, 2 * HASH_BYTES, 2 * HASH_BYTES, "full ID of the change"},
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "node to query; default: this node"},
     {"timeout_ms", VALUE_INT, false, 0, WAIT_MS_MAX, "maximum time to wait; default: 0"},
+    PARAM_PROJECT,
     {NULL},
 };
 

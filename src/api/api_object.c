@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "api/methods.h"
+#include "api/project_methods.h"
 #include "api/selector_param.h"
 #include "schema/action.h"
 #include "schema/label_selector.h"
@@ -19,6 +20,7 @@ static const struct method_param list_params[] = {
     {"after", VALUE_TEXT, false, 0, 0, "the member next of the previous page"},
     {"live", VALUE_BOOL, false, 0, 0, "false: omit the live state and counters, which is faster"},
     PARAMS_OF_FRESHNESS,
+    PARAM_PROJECT,
     {NULL},
 };
 
@@ -31,6 +33,7 @@ static const struct method_param show_params[] = {
     {"drops", VALUE_BOOL, false, 0, 0,
         "of a port: list its recent drops instead of its live state"},
     PARAMS_OF_FRESHNESS,
+    PARAM_PROJECT,
     {NULL},
 };
 
@@ -50,10 +53,24 @@ bool api_selector(struct api_call *call, struct value *params)
     return true;
 }
 
+static bool kind_is_allowed(struct api_call *call, const struct kind_info *kind)
+{
+    struct err e;
+    if (!kind || !api_project(call) || (K_IN_PROJECT | K(PROJECT)) & 1u << kind->kind)
+        return true;
+    err_set(&e, ERR_DENIED, what("a project cannot see objects of the kind %s", kind->name),
+        why("a project has routers, overlays, firewalls and ports"), fix("ask the operator"));
+    err_at(&e, "/kind");
+    err_detail(&e, "project");
+    api_fail(call, &e);
+    return false;
+}
+
 static void run_list(struct api_call *call, struct value *params)
 {
     const struct kind_info *kind;
-    if (!api_kind(call, params, "kind", &kind) || !api_selector(call, params))
+    if (!api_kind(call, params, "kind", &kind) || !kind_is_allowed(call, kind) ||
+        !api_selector(call, params))
         return;
     struct agent_api *a = api_agent(call);
     struct value *v = NULL;
@@ -66,7 +83,9 @@ static void run_list(struct api_call *call, struct value *params)
         .where = value_is(where, VALUE_MAP) ? where : NULL,
         .selector = value_get_text(params, "selector"),
         .limit = (unsigned)value_get_int(params, "limit", 0),
-        .without_live = !value_get_bool(params, "live", true)};
+        /* The live state costs a read of the whole kernel. */
+        .without_live = !value_get_bool(params, "live", true) || api_project(call),
+        .project = api_project(call) ? api_project(call)->name : NULL};
     object_id after;
     if (!api_object_id(call, params, "after", &after, &ask.after))
         return;
@@ -106,10 +125,38 @@ static void hint_kind(struct agent_api *a, const struct kind_info *asked, const 
     }
 }
 
+/* An object outside the project gets the answer of one that does not exist. */
+static int show_in_project(struct api_call *call, const struct kind_info *kind, const char *name,
+    const char *node, bool live, struct value **ret, struct err *e)
+{
+    struct agent_api *a = api_agent(call);
+    const struct intent *in = a->intent(a->ctx);
+    const struct object *project = project_with_id(in, &api_project(call)->id);
+    char full[QUALIFIED_BYTES];
+    int r = 0;
+    if (project && kind->kind != KIND_PROJECT) {
+        struct project p = project_open(in, project);
+        const char *stored = project_lookup_name(&p, kind->kind, name, node, full);
+        project_close(&p);
+        r = a->object_show(a->ctx, kind, stored, node, live, ret, e);
+        const char *owner = value_get_text(value_get(*ret, "spec"), "project");
+        if (r < 0 || (owner && strcmp(owner, api_project(call)->name) == 0))
+            return r;
+        value_free(*ret);
+    } else if (project && strcmp(name, project->name) == 0) {
+        return a->object_show(a->ctx, kind, name, NULL, false, ret, e);
+    }
+    r = err_set(e, ERR_NOT_FOUND, what("there is no %s %s", kind->name, name), NULL,
+        offer(fix("check the name"), action_list(kind->kind, NULL)));
+    err_at(e, "/name");
+    err_detail(e, DETAIL_ABSENT);
+    return r;
+}
+
 static void run_show(struct api_call *call, struct value *params)
 {
     const struct kind_info *kind;
-    if (!api_kind(call, params, "kind", &kind))
+    if (!api_kind(call, params, "kind", &kind) || !kind_is_allowed(call, kind))
         return;
     struct agent_api *a = api_agent(call);
     struct value *v = NULL;
@@ -124,15 +171,17 @@ static void run_show(struct api_call *call, struct value *params)
         api_fail(call, &e);
         return;
     }
-    int r = a->object_show(a->ctx, kind, name, node, live, &v, &e);
-    if (r == -ERR_NOT_FOUND)
+    int r = api_project(call) ? show_in_project(call, kind, name, node, live, &v, &e)
+                              : a->object_show(a->ctx, kind, name, node, live, &v, &e);
+    if (r == -ERR_NOT_FOUND && !api_project(call))
         hint_kind(a, kind, name, node, &e);
     if (r == 0 && drops) {
         struct agent_sink sink = api_sink(call);
         api_wait(call, a->port_drops(a->ctx, v, node, api_peer(call)->is_node, &sink));
         return;
     }
-    if (r == 0 && live && !node && kind->is_interface && !api_peer(call)->is_node) {
+    if (r == 0 && live && (!node || api_project(call)) && kind->is_interface &&
+        !api_peer(call)->is_node) {
         struct agent_sink sink = api_sink(call);
         api_wait(call, a->object_elsewhere(a->ctx, v, &sink));
         return;

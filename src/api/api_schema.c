@@ -2,11 +2,14 @@
 #include <string.h>
 
 #include "api/methods.h"
+#include "api/project_methods.h"
+#include "intent/project/spec.h"
 #include "schema/object.h"
 
 static const struct method_param schema_params[] = {
     {"kind", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only this kind"},
     {"field", VALUE_TEXT, false, 1, OBJECT_NAME_MAX, "only the fields with this name"},
+    PARAM_PROJECT,
     {NULL},
 };
 
@@ -28,6 +31,8 @@ static void run_schema(struct api_call *call, struct value *params)
     const char *field = value_get_text(params, "field");
     for (size_t i = 0; field && i < kinds->n; i++)
         keep_field(kinds->v[i], field);
+    if (api_project(call))
+        project_schema_reduce(answer);
     api_reply(call, answer);
 }
 

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "api/methods.h"
+#include "api/project_methods.h"
 #include "schema/document.h"
 #include "schema/value_yaml.h"
 
@@ -17,6 +18,7 @@ enum {
 static const struct method_param parse_params[] = {
     {"text", VALUE_LIST, true, 0, YAML_PARTS_MAX,
         "the YAML, in parts of at most 64 KiB each and 1 MiB in total"},
+    PARAM_PROJECT,
     {NULL},
 };
 

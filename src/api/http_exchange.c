@@ -198,7 +198,8 @@ void http_exchange_call(struct http_exchange *x, const char *line, api_format_fn
         buffer_add(x, &x->in, line, strlen(line));
     x->format = format;
     x->turn = (struct turn){.run = take_turn, .ctx = x};
-    turns_add(&x->site->turns, &x->turn, api_line_is_quick(buf_cstr(&x->in), x->in.n));
+    turns_add(&x->site->turns, &x->turn,
+        ID_IS_ZERO(&x->peer.project) && api_line_is_quick(buf_cstr(&x->in), x->in.n));
 }
 
 void http_exchange_tick(struct http_exchange *x, time_ms now)

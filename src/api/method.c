@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "api/methods.h"
+#include "api/project_methods.h"
 #include "base/mem.h"
 #include "base/version.h"
 #include "schema/action.h"
@@ -15,6 +16,7 @@
 struct api_call {
     struct agent_api *agent;
     struct api_peer peer;
+    struct project_scope *project;
     struct value *id; /* NULL: answered with null */
     api_format_fn format;
     api_send_fn send;
@@ -129,6 +131,7 @@ static void call_free(struct api_call *call)
     value_free(call->id);
     value_free(call->params);
     value_free(call->unasked);
+    project_scope_free(call->project);
     free(call);
 }
 
@@ -148,6 +151,8 @@ static void line_bound(const struct value *id, struct buf *line)
 static bool call_send(struct api_call *call, const char *member, struct value *body, bool last)
 {
     struct buf line = BUF_INIT;
+    if (call->project && !(body = project_scope_filter(call->agent, call->project, &member, body)))
+        return true;
     if (call->format) {
         call->format(call->ctx, member, body, &line);
         value_free(body);
@@ -261,6 +266,11 @@ struct agent_api *api_agent(struct api_call *call)
 const struct api_peer *api_peer(const struct api_call *call)
 {
     return &call->peer;
+}
+
+const struct project_scope *api_project(const struct api_call *call)
+{
+    return call->project;
 }
 
 /* --- parameters ------------------------------------------------------------------------------- */
@@ -427,8 +437,9 @@ static int request_method(
 
 static int peer_check(const struct api_peer *peer, const struct method *m, struct err *e)
 {
-    if (m->writes ? peer->may_write : peer->may_read)
-        return 0;
+    int r = project_method_check(peer, m, e);
+    if (r < 0 || (m->writes ? peer->may_write : peer->may_read))
+        return r;
     if (peer->is_browser)
         return err_set(e, ERR_DENIED, what("%s has no write access", peer->user),
             ID_IS_ZERO(&peer->token) ? "this session is read-only" : "this API token is read-only",
@@ -454,6 +465,8 @@ static bool ask_elsewhere(struct api_call *call, const struct method *m, const s
 {
     struct agent_api *a = call->agent;
     const char *node = m->at && !call->peer.is_node ? value_get_text(params, "node") : NULL;
+    if (call->project && m->at == AT_NODE_REACHED)
+        return false; /* names and filters are the project's */
     if (value_get_bool(params, "drops", false))
         return false; /* this node collects them, and reports the nodes that cannot answer */
     if (!node || !a->is_elsewhere(a->ctx, node, m->at == AT_NODE_REACHED, level_of_params(params)))
@@ -540,7 +553,11 @@ static int request_run(struct api_call *call, struct value *request, struct err 
         r = err_set(e, ERR_FIELD_TYPE, what("params must be a JSON object"), NULL, NULL);
     else
         r = params_check(m, params, e);
+    if (r == 0)
+        r = project_scope_open(call->agent, &call->peer, m, params, &call->project, e);
     if (r == 0) {
+        if (call->project) /* calls between nodes carry no scope */
+            value_set(params, "project", NULL);
         call->endless = m->endless;
         if (call->peer.is_browser)
             params_from_session(&call->peer, m, params);
@@ -560,7 +577,7 @@ bool api_line_is_quick(const char *line, size_t n)
         return false;
     const char *name = value_is(request, VALUE_MAP) ? value_get_text(request, "method") : NULL;
     const struct method *m = name ? method_find(name) : NULL;
-    bool quick = m && m->quick;
+    bool quick = m && m->quick && !value_get(value_get(request, "params"), "project");
     value_free(request);
     return quick;
 }

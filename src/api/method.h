@@ -26,6 +26,7 @@ struct api_peer { /* who asks, by SO_PEERCRED or by a session */
     char user[API_USER_MAX + 1];
     bool may_read, may_write;
     api_token_hash token; /* the API token that grants this; zero: none */
+    object_id project;    /* to which that token is limited; zero: none */
     bool is_node;    /* another node asks, for somebody there: nothing is passed on to a third */
     node_id node;    /* which */
     bool is_browser; /* cannot choose the parameters `author` and `login` */
@@ -33,6 +34,7 @@ struct api_peer { /* who asks, by SO_PEERCRED or by a session */
 };
 
 struct api_call;
+struct project_scope;
 /* Carries one line (with its newline) out to the caller and takes its bytes over; `last` says that
  * the call is over. false: the caller's queue is full and the line was not taken; a last line is
  * always taken (or the connection is closed). */
@@ -76,7 +78,7 @@ typedef void (*api_format_fn)(
 struct api_call *api_line_formatted(struct agent_api *agent, const struct api_peer *peer,
     const char *line, size_t n, api_format_fn format, api_send_fn send, void *ctx);
 /* Whether the line asks for a quick method: then api_line may be called in the middle of the
- * agent's work, else only when nothing is under way there. */
+ * agent's work, else only when nothing is under way there. No request in a project is quick. */
 bool api_line_is_quick(const char *line, size_t n);
 /* The caller went: nothing is sent any more, the call is freed. What it started goes on if it was
  * accepted (a change), or ends (a watch). */
@@ -90,6 +92,8 @@ void api_error_line(const struct err *e, struct buf *ret);
 /* For methods. api_reply takes `result` over; api_reply and api_fail* end the call. */
 struct agent_api *api_agent(struct api_call *call);
 const struct api_peer *api_peer(const struct api_call *call);
+/* The project that the request is in (api/project_methods.h); NULL: none. */
+const struct project_scope *api_project(const struct api_call *call);
 void api_reply(struct api_call *call, struct value *result);
 /* Takes `event` over. false: the caller reads too slowly, the event is lost. */
 bool api_event(struct api_call *call, struct value *event);

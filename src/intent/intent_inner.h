@@ -151,6 +151,9 @@ void mentions_each_ip(const struct intent *in, const char *ip, mentioned_fn fn, 
 /* The objects of all nodes that are attached to this name or refer to it: ports, switches by their
  * uplink, overlays by their router or firewalls, and firewalls by their rules. */
 void mentions_each_user(const struct intent *in, const char *name, mentioned_fn fn, void *ctx);
+/* The objects whose field `project` has this name. */
+void mentions_each_of_project(
+    const struct intent *in, const char *name, mentioned_fn fn, void *ctx);
 /* The objects that name this claim (ledger_named). */
 void mentions_each_claim(
     const struct intent *in, enum claim_type type, const char *key, mentioned_fn fn, void *ctx);

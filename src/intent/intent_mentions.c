@@ -18,6 +18,7 @@
 #include "intent/kinds/router_host_ports.h"
 #include "intent/kinds/vale.h"
 #include "intent/ledger/port_address.h"
+#include "intent/project/project.h"
 #include "intent/reference.h"
 #include "schema/hop.h"
 
@@ -262,7 +263,7 @@ static void with_name(void *ctx, const char *name)
 
 /* What tunnels and ports mention is filed apart, so that a search for the other objects of a name
  * need not go through thousands of them. */
-enum { BY_TUNNEL = '^', BY_PORT = '+', BY_USER = '>' };
+enum { BY_TUNNEL = '^', BY_PORT = '+', BY_USER = '>', BY_PROJECT = '@' };
 
 static char *apart(char by, const char *name, char ret_key[IFNAME_KEY + 1])
 {
@@ -292,6 +293,12 @@ static void with_used(void *ctx, const char *name)
     with_ip(ctx, apart(BY_USER, name, (char[IFNAME_KEY + 1]){0}));
 }
 
+static char *project_key(const char *name, char ret[IFNAME_KEY])
+{
+    snprintf(ret, IFNAME_KEY, "%c%s", BY_PROJECT, name);
+    return ret;
+}
+
 static void with_reference(void *ctx, const struct reference *ref)
 {
     with_used(ctx, ref->name->s);
@@ -318,8 +325,11 @@ static void each_key(const struct intent *in, size_t place, filing_fn fn)
 {
     const struct object *o = item_object(item_at(in, place));
     struct filing f = {in->mentions, o, (uint32_t)place, fn};
-    if (schema_kinds[o->kind].is_managed)
+    /* A project uses no interface. Its underlay would lead every scope to all projects. */
+    if (schema_kinds[o->kind].is_managed || o->kind == KIND_PROJECT)
         return;
+    if (object_project(o))
+        with_ip(&f, project_key(object_project(o), (char[IFNAME_KEY]){0}));
     object_names(o, with_name, &f);
     object_mentions(o,
         K_TUNNELS & 1u << o->kind ? with_carrier
@@ -447,6 +457,11 @@ void mentions_each_ip(const struct intent *in, const char *ip, mentioned_fn fn, 
 void mentions_each_user(const struct intent *in, const char *name, mentioned_fn fn, void *ctx)
 {
     each_anywhere(in, apart(BY_USER, name, (char[IFNAME_KEY + 1]){0}), fn, ctx);
+}
+
+void mentions_each_of_project(const struct intent *in, const char *name, mentioned_fn fn, void *ctx)
+{
+    each_anywhere(in, project_key(name, (char[IFNAME_KEY]){0}), fn, ctx);
 }
 
 void mentions_each_claim(

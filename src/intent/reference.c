@@ -48,6 +48,9 @@ static const char *home_of(const struct object *by)
 {
     if (by->kind == KIND_ROUTER)
         return router_exit_of(by).nodes[0];
+    const struct value *exits = by->kind == KIND_PROJECT ? value_get(by->spec, "exit_nodes") : NULL;
+    if (value_is(exits, VALUE_LIST) && exits->n > 0 && value_is(exits->v[0], VALUE_TEXT))
+        return exits->v[0]->s;
     bool has_home = by->kind == KIND_PORT ? by->nodes.type == NODES_LIST && by->nodes.n > 0
                                           : nodes_is_local(&by->nodes);
     return has_home ? by->nodes.names[0] : NULL;

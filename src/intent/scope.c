@@ -13,6 +13,7 @@
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/ends.h"
+#include "intent/project/project.h"
 #include "intent/scope_rivals.h"
 #include "intent/scope_tenant.h"
 
@@ -271,6 +272,9 @@ static enum scope_limit add_revision(
     if (limit)
         return limit;
     scope_add(s, o);
+    if (o->kind == KIND_PROJECT) /* its members that follow are in the change */
+        return SCOPE_FOUND;
+    scope_add(s, project_find(s->in, object_project(o)));
     if (overlay_is_encrypted(o))
         limit = add_wireguard_twin(s, c, o);
     /* What a port is attached to on its own node decides which firewalls' rules admit it. */

@@ -67,7 +67,7 @@ bool tenant_is_elsewhere(const struct intent *in, const struct object *o, const 
     if (o->kind == KIND_ROUTER)
         return !has_routers || !router_each_outside_address(o, &(size_t){0}, &(struct ip){0});
     if (o->kind != KIND_OVERLAY)
-        return !tenants_exist(in);
+        return o->kind == KIND_PROJECT || !tenants_exist(in);
     return !has_routers && (!intent_each(in, KIND_FIREWALL, &(size_t){0}) ||
                                !(kinds_of_users(in, o) & (K(PORT) | K(SWITCH) | K(FIREWALL))));
 }
@@ -153,7 +153,8 @@ enum scope_limit tenant_limit(
         is_bounded = !(nodes_is_local(&o->nodes) && kinds_of_users(s->in, o) & K(FIREWALL)) &&
                      !overlay_has_subnet_rival(s, c, o) && !overlay_has_port_rival(s, o);
     else
-        is_bounded = o->kind == KIND_FIREWALL || (!s->ret->has_tenants && !tenants_exist(s->in));
+        is_bounded = (K(FIREWALL) | K(PROJECT)) & 1u << o->kind ||
+                     (!s->ret->has_tenants && !tenants_exist(s->in));
     return is_bounded ? SCOPE_FOUND : NO_SCOPE_TENANTS;
 }
 
@@ -281,7 +282,7 @@ enum scope_limit tenant_scope_add(struct scope_search *s, const struct object *c
             add_firewall(&all, v[i]);
         else if ((K(PORT) | K(OVERLAY) | K(ROUTER)) & 1u << v[i]->kind)
             add_network_of(&all, v[i]);
-        else
+        else if (v[i]->kind != KIND_PROJECT)
             all.has_rival = true;
     }
     size_t local = 0;

@@ -96,6 +96,11 @@ static void forget(void *ctx, struct agent_task *task)
         job_forget(a, (struct job *)task);
 }
 
+static const struct intent *current_intent(void *ctx)
+{
+    return ((const struct agent *)ctx)->intent;
+}
+
 static void audit(void *ctx, const char *text)
 {
     agent_log(ctx, LOG_INFO, "audit: %s", text);
@@ -118,6 +123,7 @@ static struct agent_api api_table(struct agent *a)
 {
     return (struct agent_api){
         .ctx = a,
+        .intent = current_intent,
         .info = agent_info,
         .object_list = agent_object_list,
         .object_show = agent_object_show,

@@ -15,6 +15,7 @@
 #include "rules/overlay_encapsulation.h"
 #include "rules/overlay_static.h"
 #include "rules/port_address.h"
+#include "rules/tenant.h"
 
 enum { AT = 64, ADDRESSES_ASKED_MAX = 4 };
 
@@ -577,7 +578,8 @@ static bool overlay_isolated(const struct judge *j, const struct object *o, stru
             what("%s cannot use %s on %s", TITLE_OF(o), router, j->site->node),
             why("%s is not a router", TITLE_OF(named)),
             offer(fix("choose another router, or delete %s", TITLE_OF(o)), judge_delete(j, o)));
-    return lost || (router && judge_foundation(j, o, router, v));
+    return lost || (router && judge_foundation(j, o, router, v)) ||
+           project_member_strays(j, o, router, v);
 }
 
 /* clang-format off */

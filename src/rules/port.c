@@ -8,6 +8,7 @@
 #include "intent/kinds/vale.h"
 #include "rules/port_address.h"
 #include "rules/port_route.h"
+#include "rules/tenant.h"
 
 static void rule_port_switch(struct rules *r)
 {
@@ -192,6 +193,8 @@ static bool port_misplaced(
 static bool port_isolated(const struct judge *j, const struct object *o, struct verdict *v)
 {
     const char *on = object_text(o, "switch", j->site->node);
+    if (project_member_strays(j, o, on, v))
+        return true;
     if (vale_named_by(o))
         return judge_foundation(j, o, vale_named_by(o), v) ||
                port_misplaced(j, o, vale_named_by(o), v);

@@ -4,6 +4,10 @@
 
 #include "rules/kind.h"
 
+/* project.c: whether a member is kept out, because its overlay or router is not its project's */
+bool project_member_strays(
+    const struct judge *j, const struct object *o, const char *parent, struct verdict *v);
+
 /* reference.c */
 void rule_reference(struct rules *r);
 void rule_referenced(struct rules *r);

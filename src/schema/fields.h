@@ -10,7 +10,7 @@
 
 extern const struct field cluster_fields[], node_fields[], nic_fields[], bond_fields[],
     vlan_fields[], loopback_fields[], route_fields[], rule_fields[], switch_fields[], vale_fields[],
-    port_fields[], overlay_fields[], router_fields[], firewall_fields[];
+    port_fields[], overlay_fields[], router_fields[], firewall_fields[], project_fields[];
 extern const char *const schema_ip_families[];
 
 /* The default of an overlay's field: that of `port` depends on the encapsulation, and those of
@@ -48,6 +48,8 @@ enum {
     RECREATES = FIELD_RECREATES,
     SCOPED = FIELD_SCOPED,
     BARE_SINGLE = FIELD_BARE_SINGLE,
+    PROJECT_SETS = FIELD_PROJECT_SETS,
+    PROJECT_SEES = FIELD_PROJECT_SEES,
 
     VNI_MAX = (1 << 24) - 1, /* 24 bits; 0 is refused: RFC 7348 leaves it to no segment of ours */
     VLAN_MAX = 4094,         /* 0 is priority only, 4095 reserved (IEEE 802.1Q) */
@@ -86,16 +88,20 @@ extern const char GROUP_ANNOTATIONS[], LABEL_COMMENT[];
 /* All nodes need the release: an older one refuses to edit an object with a field that it does not
  * know, and takes a firewall rule with such a member to allow nothing. */
 #define DESCRIPTION_FIELD \
-    {"description", F_TEXT, SCOPED, {0, ANNOTATION_TEXT_MAX}, \
+    {"description", F_TEXT, SCOPED | PROJECT_SETS, {0, ANNOTATION_TEXT_MAX}, \
      SINCE(0_4), .label = "description", .group = GROUP_ANNOTATIONS, \
      .help = "one line of free text, shown in lists"}
 #define ANNOTATION_FIELDS \
     DESCRIPTION_FIELD, \
-    {"labels", F_TEXT, MAP | SCOPED, {0, 63}, \
+    {"labels", F_TEXT, MAP | SCOPED | PROJECT_SETS, {0, 63}, \
      SINCE(0_4), .label = "labels", .group = GROUP_ANNOTATIONS, \
      .help = "labels by which lists select objects, such as env=prod"}
+#define PROJECT_FIELD \
+    {"project", F_PROJECT, SCOPED | PROJECT_SEES, .refs = K(PROJECT), \
+     SINCE(0_4), .label = "project", .group = GROUP_ADVANCED, \
+     .help = "project whose tokens may see and change the object; unset: that of its router or overlay, or none"}
 #define COMMENT_FIELD \
-    {"comment", F_TEXT, 0, {0, ANNOTATION_TEXT_MAX}, \
+    {"comment", F_TEXT, PROJECT_SETS, {0, ANNOTATION_TEXT_MAX}, \
      SINCE(0_4), .label = LABEL_COMMENT, \
      .help = "one line of free text; entries that differ only in it count as the same"}
 
@@ -142,19 +148,19 @@ extern const char GROUP_ANNOTATIONS[], LABEL_COMMENT[];
      .help = "search domains, of which the first 8 are used; ~DOMAIN is a routing domain of systemd-resolved"}
 
 #define BOOT_FIELDS(heading, server_note) \
-    {"boot_server", F_IP, SCOPED, \
+    {"boot_server", F_IP, SCOPED | PROJECT_SETS, \
      SINCE_ON_NODE(0_4), .label = "boot server", .group = (heading), \
      .help = "IPv4 address of the TFTP server for network boot (DHCP next server and option 66)" server_note}, \
-    {"boot_file", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
+    {"boot_file", F_TEXT, SCOPED | PROJECT_SETS, {0, BOOT_FILE_MAX}, \
      SINCE_ON_NODE(0_4), .label = "boot file", .group = (heading), \
      .help = "file on the boot server, or URL, for BIOS and for PXE clients without a file of their own (DHCP option 67)"}, \
-    {"boot_file_uefi", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
+    {"boot_file_uefi", F_TEXT, SCOPED | PROJECT_SETS, {0, BOOT_FILE_MAX}, \
      SINCE_ON_NODE(0_4), .label = "UEFI boot file", .group = (heading), \
      .help = "file on the boot server for UEFI firmware that boots by PXE; unset: boot_file"}, \
-    {"boot_file_http", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
+    {"boot_file_http", F_TEXT, SCOPED | PROJECT_SETS, {0, BOOT_FILE_MAX}, \
      SINCE_ON_NODE(0_4), .label = "UEFI HTTP boot URL", .group = (heading), \
      .help = "URL of the program or ISO image for UEFI firmware that boots by HTTP"}, \
-    {"boot_file_ipxe", F_TEXT, SCOPED, {0, BOOT_FILE_MAX}, \
+    {"boot_file_ipxe", F_TEXT, SCOPED | PROJECT_SETS, {0, BOOT_FILE_MAX}, \
      SINCE_ON_NODE(0_4), .label = "script for iPXE", .group = (heading), \
      .help = "URL or file on the boot server for iPXE, which QEMU's network cards run; unset: the file for its firmware"}
 /* clang-format on */

@@ -1,4 +1,4 @@
-/* fields_tenant.c: the fields of routers and firewalls. */
+/* fields_tenant.c: the fields of routers, firewalls and projects. */
 #include "schema/fields.h"
 
 static const char *const exits[] = {"none", "host", NULL};
@@ -7,21 +7,21 @@ static const char *const peers[] = {"any", "none", NULL};
 
 /* clang-format off */
 static const struct field forward_fields[] = {
-    {"address", F_IP, 0,
+    {"address", F_IP, PROJECT_SETS,
      .label = "outside address",
      .help = "outside address on the exit switch; without tcp and udp it is a floating address, which is translated "
              "in both directions; unset: the router's address, or the host's"},
-    {"tcp", F_RANGE, 0, {1, 65535},
+    {"tcp", F_RANGE, PROJECT_SETS, {1, 65535},
      .label = "TCP port",
      .help = "outside TCP port, or a range whose ports lead to the same ports of the guest"},
-    {"udp", F_RANGE, 0, {1, 65535},
+    {"udp", F_RANGE, PROJECT_SETS, {1, 65535},
      .label = "UDP port",
      .help = "outside UDP port, or a range whose ports lead to the same ports of the guest"},
-    {"to", F_TARGET, REQUIRED,
+    {"to", F_TARGET, REQUIRED | PROJECT_SETS,
      .label = "target",
      .help = "the guest, by the name of its port or by its address; then its TCP or UDP port, if that differs from "
              "a single outside port"},
-    {"family", F_ENUM, 0, .of = schema_ip_families,
+    {"family", F_ENUM, PROJECT_SETS, .of = schema_ip_families,
      SINCE(0_4), .label = "IP family",
      .help = "which address of a named port is the target; unset: the family of the outside address, or else ipv4"},
     COMMENT_FIELD,
@@ -29,70 +29,71 @@ static const struct field forward_fields[] = {
 };
 
 const struct field router_fields[] = {
-    {"exit", F_REF, SCOPED, .of = exits, .refs = K(SWITCH), DEFAULT_TEXT("none"), .acts = "a veth pair",
+    {"exit", F_REF, SCOPED | PROJECT_SETS, .of = exits, .refs = K(SWITCH), DEFAULT_TEXT("none"), .acts = "a veth pair",
      .label = "exit",
      .help = "how guests reach the outside: none, host (by the host's routes and addresses), or the name of a switch"},
-    {"host_networks", F_ENUM, SCOPED, .of = accesses, .acts = "nftables table inet kar",
+    {"host_networks", F_ENUM, SCOPED | PROJECT_SEES, .of = accesses, .acts = "nftables table inet kar",
      SINCE(0_4), .label = "access to host networks",
      .help = "whether guests may connect to the subnets in which any node has an address, such as the management "
              "network; unset: allow"},
-    {"exit_nodes", F_NODE, LIST | SCOPED, .acts = "the default route of the VRF",
+    {"exit_nodes", F_NODE, LIST | SCOPED | PROJECT_SEES, .acts = "the default route of the VRF",
      .label = "exit nodes", .group = GROUP_EXIT,
      .help = "nodes that can be the exit, in order of preference; one is active at a time; unset with `exit: host`: "
              "each node is the exit of its own guests"},
-    {"address", F_PREFIX, LIST | SCOPED, .acts = "RTM_NEWADDR on the active exit node",
+    {"address", F_PREFIX, LIST | SCOPED | PROJECT_SETS, .acts = "RTM_NEWADDR on the active exit node",
      .label = "outside addresses", .group = GROUP_EXIT,
      .help = "the router's IPv4 address, IPv6 address, or both, on the exit switch"},
-    {"gateway", F_IP, LIST | SCOPED, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
+    {"gateway", F_IP, LIST | SCOPED | PROJECT_SEES, .acts = "RTM_NEWROUTE, RTA_GATEWAY",
      .label = "outside gateways", .group = GROUP_EXIT,
      .help = "next hop on the exit switch, one for each IP family"},
-    {"nat", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
+    {"nat", F_BOOL, SCOPED | PROJECT_SEES, DEFAULT_BOOL(true), .acts = "nftables table inet kar",
      .label = "source NAT", .group = GROUP_EXIT,
      .help = "translate the guests' addresses at the exit; false needs an exit switch, and routes to the subnets on "
              "the outside"},
-    {"forwards", F_STRUCT, LIST | SCOPED, .fields = forward_fields, .acts = "nftables table inet kar",
+    {"forwards", F_STRUCT, LIST | SCOPED | PROJECT_SETS, .fields = forward_fields, .acts = "nftables table inet kar",
      .label = "port forwards and floating addresses", .group = GROUP_EXIT,
      .help = "outside ports or whole addresses that lead to guests; with `exit: host` only ports, which are opened on "
              "the guest's node"},
     {"dns", F_IP, LIST | SCOPED,
      .label = "upstream DNS servers", .group = GROUP_ADVANCED,
      .help = "name servers for names outside the tenant; unset: those of the host, or none with `exit: none`"},
-    {"connections_max", F_UINT, SCOPED, {0, 4194304}, .acts = "nftables tables bridge kar and inet kar",
+    {"connections_max", F_UINT, SCOPED | PROJECT_SEES, {0, 4194304}, .acts = "nftables tables bridge kar and inet kar",
      SINCE_ON_NODE(0_4), .label = "connection limit", .group = GROUP_ADVANCED,
      .help = "tracked connections of all guests on each node, rounded up to a power of two of at least 128; 0: no "
              "limit; unset: a quarter of the node's conntrack table"},
-    {"resolve_pps", F_UINT, SCOPED, {16, 1000000}, .unit = "pps", .acts = "nftables tables bridge kar and inet kar",
+    {"resolve_pps", F_UINT, SCOPED | PROJECT_SEES, {16, 1000000}, .unit = "pps", .acts = "nftables tables bridge kar and inet kar",
      SINCE_ON_NODE(0_4), .label = "address resolution limit", .group = GROUP_ADVANCED,
      .help = "unknown addresses per second that each node resolves for the guests by ARP or neighbour discovery; "
              "unset: 64"},
-    {"vni", F_VNI, IMMUTABLE | RECREATES | SCOPED, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
+    {"vni", F_VNI, IMMUTABLE | RECREATES | SCOPED | PROJECT_SEES, {1, VNI_MAX}, DEFAULT_TEXT("auto"), .acts = "IFLA_VXLAN_ID",
      .label = "VNI", .group = GROUP_ADVANCED,
      .help = "VNI of the traffic to and from exit nodes, unique in the cluster: auto, the name of a VNI pool, or a number"},
+    PROJECT_FIELD,
     ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
 
 #define PROTOCOL_FIELDS \
-    {"tcp", F_PORTS, 0, {1, 65535}, \
+    {"tcp", F_PORTS, PROJECT_SETS, {1, 65535}, \
      .label = "TCP ports", \
      .help = "TCP destination ports; a rule without tcp, udp, icmp and protocol allows all protocols"}, \
-    {"udp", F_PORTS, 0, {1, 65535}, \
+    {"udp", F_PORTS, PROJECT_SETS, {1, 65535}, \
      .label = "UDP ports", \
      .help = "UDP destination ports"}, \
-    {"icmp", F_BOOL, 0, \
+    {"icmp", F_BOOL, PROJECT_SETS, \
      .label = "ICMP", \
      .help = "allow ICMP and ICMPv6, such as ping"}, \
-    {"protocol", F_UINT, LIST, {1, 255}, \
+    {"protocol", F_UINT, LIST | PROJECT_SETS, {1, 255}, \
      SINCE(0_4), .label = "other protocols", \
      .help = "other IP protocols, by number or by a name such as esp, ah, gre, ipip, ospf, sctp or vrrp"}
 #define EXCEPT_FIELD \
-    {"except", F_PEER, LIST, \
+    {"except", F_PEER, LIST | PROJECT_SETS, \
      SINCE(0_4), .label = "exceptions", \
      .help = "addresses and subnets that this rule leaves out; another rule can still allow them"}
 
 static const struct field in_fields[] = {
     PROTOCOL_FIELDS,
-    {"from", F_PEER, LIST, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
+    {"from", F_PEER, LIST | PROJECT_SETS, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
      .label = "sources",
      .help = "addresses, subnets, overlays (their subnets) or firewalls (the addresses of their ports); unset: any"},
     EXCEPT_FIELD,
@@ -102,7 +103,7 @@ static const struct field in_fields[] = {
 
 static const struct field out_fields[] = {
     PROTOCOL_FIELDS,
-    {"to", F_PEER, LIST, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
+    {"to", F_PEER, LIST | PROJECT_SETS, .of = peers, .refs = K(OVERLAY) | K(FIREWALL),
      .label = "destinations",
      .help = "addresses, subnets, overlays (their subnets) or firewalls (the addresses of their ports); unset: any"},
     EXCEPT_FIELD,
@@ -111,13 +112,58 @@ static const struct field out_fields[] = {
 };
 
 const struct field firewall_fields[] = {
-    {"in", F_STRUCT, LIST | SCOPED, .fields = in_fields, .acts = "nftables table bridge kar",
+    {"in", F_STRUCT, LIST | SCOPED | PROJECT_SETS, .fields = in_fields, .acts = "nftables table bridge kar",
      .label = "inbound rules",
      .help = "connections that may be opened to the guest; unset: none"},
-    {"out", F_STRUCT, LIST | SCOPED, .fields = out_fields, .acts = "nftables table bridge kar",
+    {"out", F_STRUCT, LIST | SCOPED | PROJECT_SETS, .fields = out_fields, .acts = "nftables table bridge kar",
      .label = "outbound rules",
      .help = "connections that the guest may open; all, if none of its firewalls has such rules; the rule `to: none` "
              "allows nothing"},
+    PROJECT_FIELD,
+    ANNOTATION_FIELDS,
+    END_OF_FIELDS,
+};
+
+const struct field project_fields[] = {
+    {"vlan", F_REF, SCOPED, .refs = K(VLAN),
+     .label = "underlay VLAN",
+     .help = "VLAN that carries the tunnels of new overlays"},
+    {"underlay", F_REF, SCOPED, .refs = K_UNDERLAYS,
+     .label = "underlay interface",
+     .help = "underlay interface of new overlays, instead of a VLAN"},
+    {"encrypt", F_BOOL, SCOPED | PROJECT_SEES, DEFAULT_BOOL(false),
+     .label = "encrypt with WireGuard",
+     .help = "encrypt the tunnels of the project's overlays"},
+    {"exit", F_REF, SCOPED | PROJECT_SEES, .of = exits, .refs = K(SWITCH), DEFAULT_TEXT("none"),
+     .label = "exit",
+     .help = "the exit that the project's routers may use, and that new ones get: none, host, or the name of a switch"},
+    {"exit_nodes", F_NODE, LIST | SCOPED | PROJECT_SEES,
+     .label = "exit nodes", .group = GROUP_EXIT,
+     .help = "exit nodes of the project's routers, in order of preference"},
+    {"addresses", F_NET, LIST | SCOPED | PROJECT_SEES,
+     .label = "outside addresses", .group = GROUP_EXIT,
+     .help = "prefixes from which the project takes the addresses of its routers, its floating addresses, and its "
+             "subnets without NAT; several projects can share one"},
+    {"gateway", F_PREFIX, LIST | SCOPED | PROJECT_SEES,
+     .label = "outside gateways", .group = GROUP_EXIT,
+     .help = "next hop on the exit switch with the prefix length of its subnet, one for each IP family; unset: the "
+             "routers have no gateway, and the subnet is the first of the outside addresses"},
+    {"host_ports", F_PORTS, SCOPED | PROJECT_SEES, {1, 65535},
+     .label = "ports of the hosts", .group = GROUP_EXIT,
+     .help = "TCP and UDP ports of the hosts that routers with `exit: host` may forward; unset: none"},
+    {"quota", F_UINT, MAP | SCOPED | PROJECT_SEES, {0, 1000000},
+     .label = "quotas",
+     .help = "the most that the project's tokens may create; unset: routers=4, overlays=16, ports=256, firewalls=32, "
+             "rules=1024, forwards=256, routes=256, addresses=16"},
+    {"changes_per_minute", F_UINT, SCOPED | PROJECT_SEES, {1, 1000000}, DEFAULT_INT(120),
+     .label = "changes per minute", .group = GROUP_SECURITY,
+     .help = "changes per minute that each node accepts from the project"},
+    {"rate_mbit", F_UINT, SCOPED | PROJECT_SEES, {1, 400000}, .unit = "Mbit/s",
+     .label = "rate limit of each port", .group = GROUP_SECURITY,
+     .help = "bandwidth limit of the project's ports; unset: no limit"},
+    {"connections_max", F_UINT, SCOPED | PROJECT_SEES, {0, 4194304},
+     .label = "connection limit of each router", .group = GROUP_SECURITY,
+     .help = "tracked connections of each of the project's routers on each node; unset: the routers' default"},
     ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };

@@ -15,6 +15,7 @@ enum kind_traits {
     IS_INCREMENTAL = 1 << 6,     /* what is done to one is felt around it only (intent/scope.h) */
     HAS_VNI = 1 << 7,            /* the ledger grants it one: the field `vni` */
     IS_CLUSTER_WIDE = 1 << 8,    /* without `nodes` it is on all nodes, not on this one */
+    HAS_PROJECT = 1 << 9,        /* a project can own it: the field `project` */
 };
 
 /* clang-format off */
@@ -30,12 +31,13 @@ enum kind_traits {
     X(BOND, bond, IS_INTERFACE | HAS_ADDRESSES | HAS_GATEWAY | CAN_BE_UNDERLAY) \
     X(VLAN, vlan, IS_INTERFACE | HAS_ADDRESSES | HAS_GATEWAY | CAN_BE_UNDERLAY | IS_INCREMENTAL) \
     X(LOOPBACK, loopback, IS_INTERFACE | HAS_ADDRESSES | CAN_BE_UNDERLAY) \
-    X(FIREWALL, firewall, IS_INTERFACE | IS_INCREMENTAL | IS_CLUSTER_WIDE) \
-    X(ROUTER, router, IS_INTERFACE | IS_INCREMENTAL | HAS_VNI | IS_CLUSTER_WIDE) \
-    X(OVERLAY, overlay, IS_INTERFACE | CARRIES_PORTS | DEPENDS_ON_ROUTING | IS_INCREMENTAL | HAS_VNI) \
+    X(PROJECT, project, IS_INCREMENTAL | IS_CLUSTER_WIDE) \
+    X(FIREWALL, firewall, IS_INTERFACE | IS_INCREMENTAL | IS_CLUSTER_WIDE | HAS_PROJECT) \
+    X(ROUTER, router, IS_INTERFACE | IS_INCREMENTAL | HAS_VNI | IS_CLUSTER_WIDE | HAS_PROJECT) \
+    X(OVERLAY, overlay, IS_INTERFACE | CARRIES_PORTS | DEPENDS_ON_ROUTING | IS_INCREMENTAL | HAS_VNI | HAS_PROJECT) \
     X(SWITCH, switch, IS_INTERFACE | HAS_ADDRESSES | HAS_GATEWAY | CAN_BE_UNDERLAY | CARRIES_PORTS | IS_INCREMENTAL) \
     X(VALE, vale, IS_INTERFACE) \
-    X(PORT, port, IS_INTERFACE | IS_INCREMENTAL) \
+    X(PORT, port, IS_INTERFACE | IS_INCREMENTAL | HAS_PROJECT) \
     X(ROUTE, route, DEPENDS_ON_ROUTING) \
     X(RULE, rule, 0)
 
@@ -58,6 +60,7 @@ enum kind {
 #define K_INCREMENTALS(NAME, name, traits) | ((traits) & IS_INCREMENTAL ? K(NAME) : 0)
 #define K_VNIS(NAME, name, traits) | ((traits) & HAS_VNI ? K(NAME) : 0)
 #define K_WIDE(NAME, name, traits) | ((traits) & IS_CLUSTER_WIDE ? K(NAME) : 0)
+#define K_PROJECTS(NAME, name, traits) | ((traits) & HAS_PROJECT ? K(NAME) : 0)
 enum kind_sets {
     K_MANAGED = 0 KINDS_MANAGED(K_EACH),
     K_PLACED = 0 KINDS_PLACED(K_EACH),
@@ -71,6 +74,7 @@ enum kind_sets {
     K_INCREMENTAL = 0 KINDS(K_INCREMENTALS),
     K_WITH_VNI = 0 KINDS(K_VNIS),
     K_CLUSTER_WIDE = K_MANAGED KINDS(K_WIDE),
+    K_IN_PROJECT = 0 KINDS(K_PROJECTS),
     K_TUNNELS = K_SWITCHES & K_ROUTED, /* many stand on one interface and do not feel each other */
     K_UNDERLAYS = K_CARRIERS & ~K(VLAN), /* a VLAN is named by `vlan`, all others by `underlay` */
 };

@@ -26,6 +26,11 @@ static const struct form_choice overlay_choices[] = {
     {.label = NULL},
 };
 
+static const struct form_choice project_choices[] = {
+    {"underlay", {{"A VLAN", {"vlan"}}, {"Another interface", {"underlay"}}}},
+    {.label = NULL},
+};
+
 static const struct form_choice vale_choices[] = {
     {"uplink", {{.label = "None"}, {"A VLAN", {"vlan"}}, {"An overlay", {"overlay"}}}},
     {.label = NULL},
@@ -69,6 +74,10 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .help = "loopback interface, for addresses that are reachable over any path, such as VTEP addresses",
         .example = "kind: loopback\nname: vtep\nnodes: [n1, n2]\nspec:\n  address:\n    n1: 10.255.0.1/32\n"
                    "    n2: 10.255.0.2/32\n"},
+    [KIND_PROJECT] = {KIND(PROJECT, project), .fields = project_fields, SINCE(0_4),
+        .label = "project", .choices = project_choices,
+        .help = "a tenant's own routers, overlays, firewalls and ports, with quotas, and tokens that see nothing else",
+        .example = "kind: project\nname: acme\nspec:\n  vlan: fabric\n  exit: host\n  quota: {routers: 1, ports: 200}\n"},
     [KIND_FIREWALL] = {KIND(FIREWALL, firewall), .fields = firewall_fields, SINCE(0_3),
         .label = "firewall",
         .help = "stateful allow list for the ports and overlays that name it",

@@ -24,30 +24,31 @@ enum {                                /* characters of what the agents write int
 
 enum field_type {
     F_BOOL,
-    F_UINT,   /* range: min..max */
-    F_TEXT,   /* at most range.max bytes of printable UTF-8 */
-    F_ENUM,   /* one of `of` */
-    F_MAC,    /* unicast, aa:bb:cc:dd:ee:ff */
-    F_IP,     /* v4 or v6 address */
-    F_PREFIX, /* address with length: 10.0.0.1/24 */
-    F_IFNAME, /* interface name or role of the node (uplink); a long name is stored as derived */
-    F_REF,    /* name of an object of one of `refs`, or of a nic that the node has */
-    F_NODE,   /* name of a node */
-    F_VNI,    /* auto, the name of a pool, or 1..16777215 */
-    F_MTU,    /* auto, or range */
-    F_VLANS,  /* list of VLAN ids and ranges: [10, 20-30] */
-    F_RANGE,  /* "first-last" of unsigned integers within range */
-    F_STRUCT, /* a map of `fields` */
-    F_NET,    /* destination of packets: 10.20.0.0/16, 0.0.0.0/0 */
-    F_HOP,    /* next router: ADDRESS[%INTERFACE][ weight N] (schema/hop.h) */
-    F_TABLE,  /* routing table: main, default, or range */
-    F_DOMAIN, /* search domain: example.org (base/domain.h) */
-    F_POOL,   /* address pool: 10.0.110.0/24, 10.0.110.10-10.0.110.99/24 (schema/pool.h) */
-    F_SUBNET, /* of an overlay: auto, an IPv4 subnet, or an IPv6 /64 */
-    F_PORTS,  /* list of TCP or UDP ports and ranges, or any: [22, 8000-8100] */
-    F_PEER,   /* in a firewall rule: a prefix, one of `of`, or the name of one of `refs` */
-    F_TARGET, /* of a forward: 10.1.0.12, 10.1.0.12:22, [fd00:1::12]:22 */
-    F_KEY,    /* hexadecimal public key; set by the agents only */
+    F_UINT,    /* range: min..max */
+    F_TEXT,    /* at most range.max bytes of printable UTF-8 */
+    F_ENUM,    /* one of `of` */
+    F_MAC,     /* unicast, aa:bb:cc:dd:ee:ff */
+    F_IP,      /* v4 or v6 address */
+    F_PREFIX,  /* address with length: 10.0.0.1/24 */
+    F_IFNAME,  /* interface name or role of the node (uplink); a long name is stored as derived */
+    F_REF,     /* name of an object of one of `refs`, or of a nic that the node has */
+    F_NODE,    /* name of a node */
+    F_VNI,     /* auto, the name of a pool, or 1..16777215 */
+    F_MTU,     /* auto, or range */
+    F_VLANS,   /* list of VLAN ids and ranges: [10, 20-30] */
+    F_RANGE,   /* "first-last" of unsigned integers within range */
+    F_STRUCT,  /* a map of `fields` */
+    F_NET,     /* destination of packets: 10.20.0.0/16, 0.0.0.0/0 */
+    F_HOP,     /* next router: ADDRESS[%INTERFACE][ weight N] (schema/hop.h) */
+    F_TABLE,   /* routing table: main, default, or range */
+    F_DOMAIN,  /* search domain: example.org (base/domain.h) */
+    F_POOL,    /* address pool: 10.0.110.0/24, 10.0.110.10-10.0.110.99/24 (schema/pool.h) */
+    F_SUBNET,  /* of an overlay: auto, an IPv4 subnet, or an IPv6 /64 */
+    F_PORTS,   /* list of TCP or UDP ports and ranges, or any: [22, 8000-8100] */
+    F_PEER,    /* in a firewall rule: a prefix, one of `of`, or the name of one of `refs` */
+    F_TARGET,  /* of a forward: 10.1.0.12, 10.1.0.12:22, [fd00:1::12]:22 */
+    F_KEY,     /* hexadecimal public key; set by the agents only */
+    F_PROJECT, /* name of a project; unlike F_REF, never that of an interface */
 };
 
 enum field_flags {
@@ -65,6 +66,11 @@ enum field_flags {
     /* With FIELD_LIST, of a field that once took only one value: a list of one is stored as that
      * value, which older versions and clients expect. */
     FIELD_BARE_SINGLE = 1 << 8,
+    /* What a request in a project may do with the field or member; without either it is hidden. Set
+     * only if no value lets a tenant reach the host or another project
+     * (intent/project/permission.h). */
+    FIELD_PROJECT_SETS = 1 << 9,
+    FIELD_PROJECT_SEES = 1 << 10,
 };
 
 /* A keyword that is newer than its field. */

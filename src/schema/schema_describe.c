@@ -28,6 +28,7 @@ static const char *const type_names[] = {
     [F_PEER] = "peer",
     [F_TARGET] = "target",
     [F_KEY] = "key",
+    [F_PROJECT] = "ref",
 };
 
 static const struct {

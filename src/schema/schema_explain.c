@@ -71,6 +71,7 @@ void schema_element_text(const struct field *f, struct buf *ret)
         enum_text(f, ret);
         break;
     case F_REF:
+    case F_PROJECT:
         ref_text(f, ret);
         break;
     case F_VNI:

@@ -158,6 +158,7 @@ static struct value *element_of(const struct field *f)
         return pattern_of(prefix_pattern);
     case F_IFNAME:
     case F_REF:
+    case F_PROJECT:
         if (f->flags & FIELD_MAP) /* a role */
             return any_of(pattern_of(ifname_pattern), pattern_of(device_pattern));
         return pattern_of(ifname_pattern);

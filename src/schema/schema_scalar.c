@@ -652,6 +652,7 @@ struct value *check_scalar(struct check *c, const struct field *f, const struct 
         [F_PREFIX] = check_prefix,
         [F_IFNAME] = check_ifname,
         [F_REF] = check_ref,
+        [F_PROJECT] = check_ref,
         [F_NODE] = check_node,
         [F_VNI] = check_vni,
         [F_MTU] = check_mtu,

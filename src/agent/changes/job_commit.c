@@ -200,6 +200,7 @@ static int job_draft(struct agent *a, struct job *j)
         .provisional = j->ask.provisional,
         .dry = j->ask.dry,
         .confirm_s = j->ask.confirm_s,
+        .project = j->ask.project,
     };
     j->generation = a->generation;
     int r = j->make ? job_draft_own(a, j) : draft_make(a, &ask, &j->draft);
@@ -290,12 +291,22 @@ static bool job_repeat(struct agent *a, struct job *j)
     return job_wait(a, j);
 }
 
+/* A project cannot accept a risk to a host. */
+static void deny_host_warnings(struct draft *d)
+{
+    for (size_t i = 0; i < d->warnings.n; i++)
+        if (d->warnings.v[i].code == ERR_MANAGEMENT)
+            *errs_add(&d->errs) = d->warnings.v[i];
+}
+
 /* Rejects the draft, answers a dry run, or commits. false: the job has ended. */
 static bool job_conclude(struct agent *a, struct job *j)
 {
     struct draft *d = &j->draft;
     if (j->validated)
         asked_judge(a, j);
+    if (!ID_IS_ZERO(&j->ask.project))
+        deny_host_warnings(d);
     lease_note_outcome(j);
     if (d->errs.n) {
         job_warn_of_unasked(a, j, &d->warnings);

@@ -581,6 +581,7 @@ static int draft_marked(
     d->by_operator = true;
     d->provisional = ask->provisional;
     d->dry = ask->dry;
+    d->project = ask->project;
     draft_author(d, ask->author, ask->message);
     if (ask->undo)
         draft_undo(a, ask, d);

@@ -28,14 +28,15 @@ struct draft {
     struct value *node;           /* {node, operations, disruptive} of the answer */
     size_t operations_n;
     bool disruptive, provisional;
-    bool by_operator; /* from documents or an undo, not agent-generated */
-    bool gated;       /* agent-generated, but subject to draft/confirm_gate.h */
-    bool forced;      /* --force, once a node checks it against its kernel */
-    bool undoes;      /* its documents are those of an undo */
-    bool new_line;    /* it removes lost acceptors, and this node decides that alone */
-    bool dry;         /* a dry run: a real run would give new objects other IDs */
-    bool draws;       /* kar chose an address or a subnet that the ledger has yet to grant */
-    bool repeated;    /* `change` is the stored one of an earlier request with the same key */
+    object_id project; /* that the request is in; zero: none */
+    bool by_operator;  /* from documents or an undo, not agent-generated */
+    bool gated;        /* agent-generated, but subject to draft/confirm_gate.h */
+    bool forced;       /* --force, once a node checks it against its kernel */
+    bool undoes;       /* its documents are those of an undo */
+    bool new_line;     /* it removes lost acceptors, and this node decides that alone */
+    bool dry;          /* a dry run: a real run would give new objects other IDs */
+    bool draws;        /* kar chose an address or a subnet that the ledger has yet to grant */
+    bool repeated;     /* `change` is the stored one of an earlier request with the same key */
     struct intent *replaced; /* repeated: its objects as they were before it */
     struct lease_keys keys;  /* draft/draft_keys.h */
     char plan[PLAN_ID_TEXT]; /* equal for the same documents on the same state */
@@ -52,6 +53,7 @@ struct draft_ask {
     bool force, provisional;
     bool dry;          /* only to be shown */
     int64_t confirm_s; /* 0: no rollback timer */
+    object_id project; /* zero: none */
 };
 
 /* Documents → operations → rules, ledger, admission. All errors are in ret->errs. ret is the

@@ -9,7 +9,7 @@
 #include <strings.h>
 
 #include "agent/cluster/change_log.h"
-#include "agent/cluster/members.h"
+#include "agent/draft/document_spec.h"
 #include "agent/draft/draft.h"
 #include "agent/draft/draft_addresses.h"
 #include "agent/draft/draft_bases.h"
@@ -18,7 +18,6 @@
 #include "agent/draft/draft_peers.h"
 #include "agent/draft/draft_pools.h"
 #include "agent/draft/draft_routers.h"
-#include "agent/draft/shared_values.h"
 #include "agent/requests/named.h"
 #include "agent/requests/named_nic.h"
 #include "agent/rollback/rollback.h"
@@ -30,6 +29,7 @@
 #include "intent/history/conflict.h"
 #include "intent/history/lineage.h"
 #include "intent/kinds/nic.h"
+#include "intent/project/request.h"
 #include "intent/words.h"
 #include "rules/rename.h"
 #include "schema/action.h"
@@ -52,6 +52,7 @@ static const struct {
 struct doc {
     struct agent *a;
     struct draft *d;
+    struct project_request *projects;
     size_t index;
     const struct value *v;
     enum doc_op op;
@@ -264,6 +265,8 @@ static bool doc_find(struct doc *doc)
                 ? named_find(
                       doc->a, doc->kind, doc->name, doc->node, doc_ops[doc->op], &doc->live, &e)
                 : named_find_put(doc->a, doc->kind, doc->v, &doc->live, &e);
+    if (!project_request_may_edit(doc->projects, doc->live, doc->index))
+        return false;
     if (doc->live)
         draft_keys_object(doc->d, doc->live);
     else if (r < 0)
@@ -392,59 +395,9 @@ static bool doc_to_ok(struct doc *doc)
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-/* The schema rejects read-only fields from users. Unchanged ones are removed before that check, and
- * restored by spec_keep_read_only. */
-static void spec_hide_read_only(const struct doc *doc, struct value *spec)
+static struct document_edit edit_of(const struct doc *doc)
 {
-    for (const struct field *f = doc->kind->fields; f->name; f++) {
-        const struct value *is = doc->live ? value_get(doc->live->spec, f->name) : NULL;
-        if ((f->flags & FIELD_READ_ONLY) && is && value_equal(value_get(spec, f->name), is))
-            value_set(spec, f->name, NULL);
-    }
-}
-
-/* The overlay's current VNI satisfies a request for any VNI, or for one of its pool. A provisional
- * overlay has that number in its object, but not in the file that created it. */
-static void spec_keep_vni(const struct doc *doc, struct value *spec)
-{
-    const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
-    const struct value *asked = value_get(spec, "vni");
-    bool any = !asked || value_is(asked, VALUE_NULL) || value_is(asked, VALUE_TEXT);
-    if (K_WITH_VNI & 1u << doc->kind->kind && doc->op == DOC_PUT && value_is(is, VALUE_INT) &&
-        any && entry_status(intent_entry(doc->a->intent, &doc->live->id)) == CHANGE_COMMITTED &&
-        ledger_serves(
-            doc->a->intent, value_is(asked, VALUE_TEXT) ? asked->s : "auto", (uint64_t)is->i))
-        value_set(spec, "vni", value_clone(is));
-}
-
-/* An export contains the allocated VNI. That is no edit of the overlay that owns it. */
-static void spec_keep_pool(const struct doc *doc, struct value *spec)
-{
-    const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
-    uint32_t held = doc->live ? ledger_vni(doc->a->ledger, &doc->live->id) : 0;
-    if (held && doc->op == DOC_PUT && !doc->d->undoes && !value_is(is, VALUE_INT) &&
-        value_get_int(spec, "vni", 0) == held)
-        value_set(spec, "vni", is ? value_clone(is) : NULL);
-}
-
-/* A bond's default MTU is stored. Bonds of earlier versions have no such field and keep their
- * default, 1500, until it is set. So do new ones while such a version is in the cluster. */
-static void spec_store_bond_mtu(const struct doc *doc, struct value *spec)
-{
-    const struct value *asked = value_get(spec, "mtu");
-    if (doc->kind->kind == KIND_BOND && (!asked || value_is(asked, VALUE_NULL)) &&
-        !doc->d->undoes && (!doc->live || value_get(doc->live->spec, "mtu")) &&
-        members_have_level(doc->a->members, LEVEL_0_3))
-        value_set_text(spec, "mtu", "auto");
-}
-
-static void spec_keep_read_only(const struct doc *doc, struct value *spec)
-{
-    for (const struct field *f = doc->kind->fields; f->name; f++) {
-        const struct value *is = doc->live ? value_get(doc->live->spec, f->name) : NULL;
-        if ((f->flags & FIELD_READ_ONLY) && is && !value_get(spec, f->name))
-            value_set(spec, f->name, value_clone(is));
-    }
+    return (struct document_edit){doc->a, doc->kind, doc->live, doc->op == DOC_PUT, doc->d->undoes};
 }
 
 /* The router that the spec refers to, as the earlier documents leave it; NULL: none. */
@@ -468,7 +421,7 @@ static struct value *doc_whole(const struct doc *doc)
     value_set_text(whole, "kind", doc->kind->name);
     value_set_text(whole, "name", doc->to ? doc->to : doc->live ? doc->live->name : doc->name);
     if (doc->op == DOC_SET && doc->live) {
-        s = value_clone(doc->taken ? doc->taken->spec : doc->live->spec);
+        s = project_request_base(doc->projects, doc->taken ? doc->taken : doc->live);
         struct err e = {0};
         const struct nodes *nodes = &(doc->taken ? doc->taken : doc->live)->nodes;
         enum patch_mode mode = doc->adds         ? PATCH_ADD
@@ -492,10 +445,8 @@ static struct value *doc_whole(const struct doc *doc)
     } else {
         s = spec && spec->type == VALUE_MAP ? value_clone(spec) : value_map();
     }
-    spec_hide_read_only(doc, s);
-    spec_keep_vni(doc, s);
-    spec_keep_pool(doc, s);
-    spec_store_bond_mtu(doc, s);
+    const struct document_edit edit = edit_of(doc);
+    document_spec_prepare(&edit, s);
     struct value *ends = object_end_nodes(doc->kind, s);
     if (doc_has_nodes(doc))
         value_set(whole, "nodes", value_clone(value_get(doc->v, "nodes")));
@@ -551,7 +502,14 @@ static void doc_put(struct doc *doc)
     value_free(whole);
     if (r < 0)
         return;
-    spec_keep_read_only(doc, o->spec);
+    const struct project_document member = {
+        doc->index, doc->live, doc->op == DOC_SET, doc_has_nodes(doc) || doc->node};
+    if (!project_request_put(doc->projects, &member, o)) {
+        object_free(o);
+        return;
+    }
+    const struct document_edit edit = edit_of(doc);
+    document_spec_keep_read_only(&edit, o->spec);
     draft_pools_carry(doc->live, o);
     draft_addresses_carry(doc->live, o);
     draft_peers_carry(doc->live, o);
@@ -571,6 +529,7 @@ static void doc_put(struct doc *doc)
     }
     change_add_put(doc->d->change, o, bases, n);
     draft_op_from(doc->d, doc->index);
+    project_request_note(doc->projects, o);
 }
 
 static bool draft_names(const struct draft *d, const object_id *id)
@@ -613,11 +572,15 @@ static void doc_followers(struct doc *doc)
 /* Deletes the source's objects that no document of this request lists. */
 static void doc_prune(const struct doc *doc, const struct map *named)
 {
+    struct project *scope = &doc->projects->scope;
+    const struct members_of_project *members = scope->object ? project_members(scope) : NULL;
     const struct object *o;
     if (!doc->source)
         doc_refuse(doc, "/source", ERR_FIELD_MISSING, what("prune needs a source"),
             why("prune deletes the objects that a source no longer lists"), NULL);
-    for (size_t i = 0; doc->source && (o = intent_each(doc->a->intent, -1, &i));) {
+    for (size_t i = 0; doc->source && (o = !members         ? intent_each(doc->a->intent, -1, &i)
+                                           : i < members->n ? members->v[i++]
+                                                            : NULL);) {
         struct doc gone = *doc;
         if (!o->source || strcmp(o->source, doc->source) != 0 || schema_kinds[o->kind].is_managed ||
             map_get(named, o->id.b, sizeof(o->id.b)))
@@ -638,7 +601,8 @@ static bool docs_prune(const struct value *docs)
     return false;
 }
 
-void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
+static void read_documents(
+    struct agent *a, const struct value *docs, struct draft *d, struct project_request *projects)
 {
     struct {
         struct doc *v;
@@ -649,7 +613,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
     d->keys.barrier |= prunes; /* it depends on objects that it does not name */
     for (size_t i = 0; i < docs->n; i++) {
         yield();
-        struct doc doc = {.a = a, .d = d, .index = i, .v = docs->v[i], .prunes = prunes};
+        struct doc doc = {
+            .a = a, .d = d, .projects = projects, .index = i, .v = docs->v[i], .prunes = prunes};
         if (!doc_read(&doc))
             continue;
         if (doc.op == DOC_PRUNE)
@@ -672,6 +637,38 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
         if (later.v[i].op != DOC_PRUNE)
             doc_followers(&later.v[i]);
+    map_done(&named);
+    free(later.v);
+}
+
+struct drafting {
+    const struct agent *a;
+    struct draft *d;
+};
+
+static void add_follower(void *ctx, const struct object *live, struct object *edited, size_t doc)
+{
+    const struct drafting *x = ctx;
+    draft_add_edit(x->a, x->d, live, edited, doc);
+}
+
+static void note_edited(void *ctx, const struct object *live, const struct object *o)
+{
+    draft_answer_again(((struct drafting *)ctx)->d, live, o, &(size_t){0});
+}
+
+void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
+{
+    struct drafting x = {a, d};
+    struct project_request projects = {a->intent, a->ledger, d->change, &d->doc_of_op, &d->errs,
+        &d->warnings, d->undoes, .add_edit = add_follower, .edited = note_edited, .ctx = &x};
+    struct value *stored = NULL;
+    if (project_request_enter(&projects, &d->project, docs, &stored))
+        read_documents(a, docs = stored ? stored : docs, d, &projects);
+    if (d->errs.n == 0)
+        project_request_follow(&projects);
+    if (projects.draws)
+        draft_keys_draw(d, "");
     if (d->errs.n == 0)
         draft_routers_follow(a, d);
     if (d->errs.n == 0)
@@ -682,6 +679,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
         draft_addresses_check_lengths(a, docs, d);
     if (d->errs.n == 0)
         draft_peers_assign(a, d);
-    map_done(&named);
-    free(later.v);
+    if (d->errs.n == 0)
+        project_request_check(&projects);
+    project_request_done(&projects);
+    value_free(stored);
 }

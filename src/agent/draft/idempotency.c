@@ -12,6 +12,7 @@
 #include "agent/requests/named.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/project/request.h"
 #include "schema/action.h"
 
 struct digest {
@@ -24,6 +25,20 @@ static struct digest digest_of(const void *p, size_t n)
     uint8_t hash[ID_BYTES];
     crypto_digest(hash, sizeof(hash), p, n);
     hex_encode(hash, sizeof(hash), d.text);
+    return d;
+}
+
+/* Each project has its own keys. Nobody can send the zero byte that separates it. */
+static struct digest key_digest(const struct draft_ask *ask)
+{
+    struct buf bytes = BUF_INIT;
+    buf_add_str(&bytes, ask->idempotency_key);
+    if (!ID_IS_ZERO(&ask->project)) {
+        buf_add_byte(&bytes, 0);
+        buf_add(&bytes, ask->project.b, ID_BYTES);
+    }
+    struct digest d = digest_of(bytes.p, bytes.n);
+    buf_done(&bytes);
     return d;
 }
 
@@ -50,7 +65,7 @@ void idempotency_record(const struct draft_ask *ask, struct draft *d)
 {
     if (!ask->idempotency_key || d->change->ops_n == 0)
         return;
-    const struct digest key = digest_of(ask->idempotency_key, strlen(ask->idempotency_key));
+    const struct digest key = key_digest(ask);
     const struct digest digest = request_digest(ask);
     struct value *v = d->change->ops[0].request = value_map(), *unchanged = NULL;
     value_set_text(v, "key", key.text);
@@ -98,18 +113,26 @@ static int rebuild_docs(
     const struct change *c = d->change;
     const struct value *unchanged = value_get(c->ops[0].request, "unchanged");
     size_t n = value_is(unchanged, VALUE_LIST) ? unchanged->n : 0, next = 0, op = 0;
+    struct errs ignored = {0};
+    struct project_request projects = {.in = a->intent, .errs = &ignored};
+    struct value *stored = NULL;
+    bool has_names = project_request_enter(&projects, &ask->project, ask->docs, &stored);
     history_order(a->history);
     int r = history_before(a, history_find(a->history, &c->id), &d->replaced, e);
     for (size_t i = 0; r == 0 && (op < c->ops_n || (ask->docs && i < ask->docs->n)); i++) {
         yield();
         if (ask->docs && i < ask->docs->n && next < n && value_is(unchanged->v[next], VALUE_INT) &&
             unchanged->v[next]->i == (int64_t)i) {
-            add_unchanged(a, ask->docs->v[i], d->docs);
+            if (has_names)
+                add_unchanged(a, (stored ? stored : ask->docs)->v[i], d->docs);
             next++;
         } else if (op < c->ops_n) {
             add_operation(d->replaced, &c->ops[op++], d->docs);
         }
     }
+    project_request_done(&projects);
+    errs_done(&ignored);
+    value_free(stored);
     return r;
 }
 
@@ -128,7 +151,7 @@ int idempotency_recall(struct agent *a, const struct draft_ask *ask, struct draf
 {
     if (!ask->idempotency_key)
         return 0;
-    const struct digest key = digest_of(ask->idempotency_key, strlen(ask->idempotency_key));
+    const struct digest key = key_digest(ask);
     const struct history_row *row = history_of_request(a->history, key.text);
     struct change *c = NULL;
     lease_keys_add(&d->keys, ":request", key.text);

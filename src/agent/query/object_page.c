@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/mem.h"
+#include "intent/project/spec.h"
 #include "schema/label_selector.h"
 
 /* NULL: it is no string, integer or boolean. */
@@ -103,6 +104,32 @@ static int by_id(const void *a, const void *b)
     return ID_CMP(&(*(const struct object *const *)a)->id, &(*(const struct object *const *)b)->id);
 }
 
+/* Filters apply to what the project sees, so they reveal no hidden field. */
+static void select_of_project(const struct agent *a, const struct agent_list_ask *ask,
+    const struct value *wanted, struct object_page *ret)
+{
+    const struct object *project = project_find(a->intent, ask->project);
+    if (!project)
+        return;
+    struct project p = project_open(a->intent, project);
+    const struct members_of_project *members = project_members(&p);
+    struct agent_list_ask stored = *ask;
+    char *source = ask->source ? project_source(p.name, ask->source) : NULL;
+    stored.source = source;
+    for (size_t i = 0; i <= members->n; i++) {
+        const struct object *o = i ? members->v[i - 1] : project;
+        if (ask->kind && ask->kind->kind != o->kind)
+            continue;
+        struct object shown = *o;
+        shown.spec = project_spec_shown(p.name, o->kind, o->spec);
+        if (matches(a, &stored, wanted, &shown))
+            VEC_PUSH(ret, o);
+        value_free(shown.spec);
+    }
+    free(source);
+    project_close(&p);
+}
+
 int object_page_select(
     const struct agent *a, const struct agent_list_ask *ask, struct object_page *ret, struct err *e)
 {
@@ -113,8 +140,10 @@ int object_page_select(
     for (size_t i = 0; r == 0 && ask->where && i < ask->where->n; i++)
         if ((r = filter_add(ask->kind, ask->where->keys[i], ask->where->v[i], wanted, e)) < 0)
             err_at(e, "/where/%.64s", ask->where->keys[i]);
-    for (size_t i = 0;
-         r == 0 && (o = intent_each(a->intent, ask->kind ? (int)ask->kind->kind : -1, &i));)
+    if (r == 0 && ask->project)
+        select_of_project(a, ask, wanted, ret);
+    for (size_t i = 0; r == 0 && !ask->project &&
+                       (o = intent_each(a->intent, ask->kind ? (int)ask->kind->kind : -1, &i));)
         if (matches(a, ask, wanted, o))
             VEC_PUSH(ret, o);
     value_free(wanted);

@@ -29,6 +29,7 @@
 #include "base/yield.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/ends.h"
+#include "intent/project/quota.h"
 #include "netcfg/host/management.h"
 
 enum { HISTORY_SHOWN = 20 }; /* of one object in object.show */
@@ -116,7 +117,8 @@ static struct value *node_member(const struct agent *a, const struct object *o)
 
 void object_interface_add(const struct object *o, struct value *to)
 {
-    if (K_INTERFACE & ~K(FIREWALL) & 1u << o->kind && name_is_long(o->name))
+    if (K_INTERFACE & ~K(FIREWALL) & 1u << o->kind &&
+        (name_is_long(o->name) || project_short_name(object_project(o), o->name) != o->name))
         value_set_text(to, "interface", IFNAME_OF(o->name));
 }
 
@@ -145,6 +147,11 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     value_set_text(v, "exit_node", exit_active_node(a, o));
     if (o->kind == KIND_NODE)
         value_set(v, "member", node_member(a, o));
+    if (o->kind == KIND_PROJECT) {
+        struct project p = project_open(a->intent, o);
+        value_set(v, "usage", project_usage_value(&p));
+        project_close(&p);
+    }
     return v;
 }
 
@@ -212,7 +219,7 @@ int agent_object_list(
     live_done(&live);
     *ret = value_map();
     value_set(*ret, "objects", list);
-    if (!ask->after)
+    if (!ask->after && !ask->project)
         value_set(*ret, "rolled_back", rollback_removed_find(a, ask->kind, NULL, ask->node));
     if (page.has_more)
         value_set_text(*ret, "next", ID_TEXT(&page.v[page.n - 1]->id));

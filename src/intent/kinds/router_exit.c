@@ -8,6 +8,7 @@
 #include "intent/kinds/ends.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/static_entries.h"
+#include "intent/project/project.h"
 
 static struct prefix host_prefix(const struct ip *ip)
 {
@@ -204,7 +205,7 @@ bool exit_blocks(const struct intent *in, const struct ip *ip, struct blocked_pr
 bool exit_closes_host_networks(const struct object *router)
 {
     const char *access = value_get_text(router->spec, "host_networks");
-    return access && strcmp(access, "allow") != 0;
+    return object_project(router) || (access && strcmp(access, "allow") != 0);
 }
 
 void exit_host_networks(const struct intent *in, struct blocked_prefixes *ret)

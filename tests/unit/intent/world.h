@@ -4,8 +4,8 @@
  * A line is an operation: [delete|set] KIND NAME [nodes=…] [FIELD=VALUE …], values as karctl's
  * flags take them: vlan storage nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24 set vlan storage
  * mtu=9000 delete vlan storage@n1 Without a word in front it is a put: it creates or replaces.
- * NAME@NODE means the local object of that node. Times begin at 2026-01-31 12:00 UTC and go on by a
- * minute a change. */
+ * NAME@NODE means the local object of that node, and @to=NAME after it renames. Times begin at
+ * 2026-01-31 12:00 UTC and go on by a minute a change. */
 #ifndef KAR_TESTS_WORLD_H
 #define KAR_TESTS_WORLD_H
 
@@ -146,6 +146,10 @@ static void world_line(const struct intent *in, struct change *c, const char *li
             const struct value *key = was ? value_get(was->spec, "key") : NULL;
             if (key)
                 value_set(o->spec, "key", value_clone(key));
+        }
+        if (strncmp(rest + strspn(rest, " "), "@to=", 4) == 0) {
+            free(o->name);
+            o->name = mem_strdup(world_word(&rest) + 4);
         }
         while ((word = world_word(&rest)))
             world_field(o, word, line);

@@ -24,6 +24,9 @@
 #define T_ROUTES_65       \
     T_ROUTES_16("172.16") \
     T_ROUTES_16("172.17") T_ROUTES_16("172.18") T_ROUTES_16("172.19") "172.20.0.0/24"
+#define T_PROJECT T_BASE "project shop nodes=all vlan=fabric\n"
+#define T_MEMBERS \
+    T_PROJECT T_ROUTER("main") "project=shop\n" T_OVERLAY("web", "main") "project=shop\n"
 #define T_LAN "switch lan nodes=n1 vlan_filtering=true\nport tap1 nodes=n1 switch=lan\n"
 
 /* clang-format off */
@@ -210,6 +213,26 @@ static const struct rules_case rules_tenant_cases[] = {
         {"field-conflict", "/docs/0/spec/uplink"}, {"field-conflict", "/docs/1/spec/overlay"}}},
     {"tenant-uplink", T_BASE "firewall db\noverlay bare nodes=n1,n2 vlan=fabric\nswitch lan nodes=n1 uplink=bare",
         "set overlay bare firewall=db", .says = {{"field-conflict", "/docs/0/spec/firewall"}}},
+    {"project-name", T_BASE, "project Shop.EU nodes=all vlan=fabric", .says = {{"name-invalid", "/docs/0/name"}}},
+    {"project-name", T_PROJECT, "set project shop @to=store", .says = {{"field-immutable", "/docs/0/to"}}},
+    {"project-fields", T_BASE, "project shop nodes=all quota=cows=1", .says = {
+        {"field-missing", "/docs/0/spec/vlan"}, {"field-unknown", "/docs/0/spec/quota"}}},
+    {"project-fields", T_PROJECT, "set project shop exit=public host_ports=80", .says = {
+        {"field-missing", "/docs/0/spec/addresses"}, {"field-missing", "/docs/0/spec/exit_nodes"},
+        {"field-conflict", "/docs/0/spec/host_ports"}}},
+    {"project-fields", T_PROJECT, "set project shop exit=public exit_nodes=n9 addresses=10.9.0.0/28 "
+                                  "gateway=10.9.0.1/24,10.8.0.1/24", .says = {
+        {"limit", "/docs/0/spec/gateway"}, {"node-unknown", "/docs/0/spec/exit_nodes/0"}}},
+    {"project-member", T_MEMBERS, "port vm1 nodes=n1 switch=web project=shop"},
+    {"project-member", T_BASE, "firewall db project=shop", .says = {{"ref-unknown", "/docs/0/spec/project"}}},
+    {"project-member", T_MEMBERS, "port vm1 nodes=n1 switch=web", .says = {{"ref-kind", "/docs/0/spec/switch"}}},
+    {"project-member", T_MEMBERS, "firewall db in=from=web", .says = {{"ref-kind", "/docs/0/spec"}}},
+    {"project-member", T_MEMBERS, "port vm1 nodes=n1 switch=public project=shop", .says = {
+        {"ref-unknown", "/docs/0/spec/switch"}}},
+    {"project-member", T_PROJECT, "overlay bare nodes=n1,n2 vlan=fabric project=shop", .says = {
+        {"field-missing", "/docs/0/spec/router"}}},
+    {"project-member", T_MEMBERS, "set router main host_networks=allow", .says = {
+        {"field-conflict", "/docs/0/spec/host_networks"}}},
 };
 /* clang-format on */
 

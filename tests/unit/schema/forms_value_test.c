@@ -190,7 +190,7 @@ static unsigned check_fields_of(
     for (const struct field *f = fields; f->name; f++) {
         unsigned n = 0;
         for (size_t i = 0; i < ARRAY_LEN(spellings); i++)
-            if ((spellings[i].type == f->type ||
+            if ((spellings[i].type == (f->type == F_PROJECT ? F_REF : f->type) ||
                     (spellings[i].type == F_UINT && f->type == F_RANGE && field_is_protocol(f))) &&
                 (f->type != F_PEER || f->of || strcmp(spellings[i].usual, "none") != 0)) {
                 check_spellings(k, inside, f, &spellings[i]);

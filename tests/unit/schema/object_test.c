@@ -218,7 +218,8 @@ static void documents_refused(void **state)
         {"{'kind':7}", ERR_KIND_UNKNOWN, "/docs/0/kind", "kind must be a string", NULL, NULL},
         {"{'kind':'brigde','name':'x'}", ERR_KIND_UNKNOWN, "/docs/0/kind",
             "there is no kind brigde",
-            "the kinds are: cluster, node, nic, bond, vlan, loopback, firewall, router, overlay, "
+            "the kinds are: cluster, node, nic, bond, vlan, loopback, project, firewall, router, "
+            "overlay, "
             "switch, vale, port, "
             "route, rule",
             NULL},

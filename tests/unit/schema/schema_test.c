@@ -34,7 +34,8 @@ static void row_is_sound(const struct kind_info *k, const struct field *f)
     assert_true(utf8_printable(f->help, strlen(f->help)));
     assert_int_not_equal(f->help[strlen(f->help) - 1], '.');
     assert_true(f->refs || (f->type == F_ENUM) == (f->of != NULL));
-    assert_int_equal(f->type == F_REF || (f->type == F_PEER && f->of), f->refs != 0);
+    assert_int_equal(
+        f->type == F_REF || f->type == F_PROJECT || (f->type == F_PEER && f->of), f->refs != 0);
     assert_int_equal(f->type == F_STRUCT, f->fields != NULL);
     assert_true(f->range.min <= f->range.max);
     if (f->type == F_UINT || f->type == F_VNI || f->type == F_RANGE || f->type == F_VLANS)
@@ -46,10 +47,10 @@ static void row_is_sound(const struct kind_info *k, const struct field *f)
                 (!(f->flags & FIELD_MAP) && f->type != F_STRUCT && f->type != F_VLANS));
     assert_true(!(f->flags & FIELD_REQUIRED) || !f->otherwise);
     /* A kind refers to earlier ones, an overlay to VLANs: the order of admission. But for the
-     * host's place in a VLAN of a switch, and for stacked VLANs and bonds. Exits, mirrors and the
-     * peers of firewall rules take no part in admission. */
+     * host's place in a VLAN of a switch, and for stacked VLANs and bonds. Exits, mirrors, the
+     * peers of firewall rules and the underlay of a project take no part in admission. */
     for (unsigned r = 0; r < KIND_COUNT && !f->of && strcmp(f->name, "mirror") != 0; r++)
-        if (f->refs & 1u << r)
+        if (f->refs & 1u << r && k->kind != KIND_PROJECT)
             assert_true(r < (unsigned)k->kind ||
                         ((k->kind == KIND_VLAN || k->kind == KIND_OVERLAY) && r == KIND_SWITCH) ||
                         (r == k->kind && (r == KIND_VLAN || r == KIND_BOND)));

@@ -1,0 +1,87 @@
+/* document_spec.c: see draft/document_spec.h. */
+#include "agent/draft/document_spec.h"
+
+#include "agent/cluster/members.h"
+
+static bool has_every_node(
+    const struct intent *in, const struct object *o, const struct value *by_node)
+{
+    const char *node;
+    for (size_t i = 0; (node = intent_each_node_of(in, o, &i));)
+        if (!value_get(by_node, node))
+            return false;
+    return true;
+}
+
+void shared_values_drop(
+    const struct intent *in, const struct object *o, struct value *spec, const struct value *edit)
+{
+    for (const struct field *f = schema_kinds[o->kind].fields; f->name; f++)
+        if ((f->flags & FIELD_PER_NODE) && value_is(value_get(edit, f->name), VALUE_MAP) &&
+            !value_is(value_get(spec, f->name), VALUE_MAP) &&
+            has_every_node(in, o, value_get(edit, f->name)))
+            value_set(spec, f->name, NULL);
+}
+
+/* The schema rejects read-only fields from users. Unchanged ones are removed before that check, and
+ * restored by document_spec_keep_read_only. */
+static void spec_hide_read_only(const struct document_edit *doc, struct value *spec)
+{
+    for (const struct field *f = doc->kind->fields; f->name; f++) {
+        const struct value *is = doc->live ? value_get(doc->live->spec, f->name) : NULL;
+        if ((f->flags & FIELD_READ_ONLY) && is && value_equal(value_get(spec, f->name), is))
+            value_set(spec, f->name, NULL);
+    }
+}
+
+/* The overlay's current VNI satisfies a request for any VNI, or for one of its pool. A provisional
+ * overlay has that number in its object, but not in the file that created it. */
+static void spec_keep_vni(const struct document_edit *doc, struct value *spec)
+{
+    const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
+    const struct value *asked = value_get(spec, "vni");
+    bool any = !asked || value_is(asked, VALUE_NULL) || value_is(asked, VALUE_TEXT);
+    if (K_WITH_VNI & 1u << doc->kind->kind && doc->is_put && value_is(is, VALUE_INT) && any &&
+        entry_status(intent_entry(doc->a->intent, &doc->live->id)) == CHANGE_COMMITTED &&
+        ledger_serves(
+            doc->a->intent, value_is(asked, VALUE_TEXT) ? asked->s : "auto", (uint64_t)is->i))
+        value_set(spec, "vni", value_clone(is));
+}
+
+/* An export contains the allocated VNI. That is no edit of the overlay that owns it. */
+static void spec_keep_pool(const struct document_edit *doc, struct value *spec)
+{
+    const struct value *is = doc->live ? value_get(doc->live->spec, "vni") : NULL;
+    uint32_t held = doc->live ? ledger_vni(doc->a->ledger, &doc->live->id) : 0;
+    if (held && doc->is_put && !doc->undoes && !value_is(is, VALUE_INT) &&
+        value_get_int(spec, "vni", 0) == held)
+        value_set(spec, "vni", is ? value_clone(is) : NULL);
+}
+
+/* A bond's default MTU is stored. Bonds of earlier versions have no such field and keep their
+ * default, 1500, until it is set. So do new ones while such a version is in the cluster. */
+static void spec_store_bond_mtu(const struct document_edit *doc, struct value *spec)
+{
+    const struct value *asked = value_get(spec, "mtu");
+    if (doc->kind->kind == KIND_BOND && (!asked || value_is(asked, VALUE_NULL)) && !doc->undoes &&
+        (!doc->live || value_get(doc->live->spec, "mtu")) &&
+        members_have_level(doc->a->members, LEVEL_0_3))
+        value_set_text(spec, "mtu", "auto");
+}
+
+void document_spec_prepare(const struct document_edit *doc, struct value *spec)
+{
+    spec_hide_read_only(doc, spec);
+    spec_keep_vni(doc, spec);
+    spec_keep_pool(doc, spec);
+    spec_store_bond_mtu(doc, spec);
+}
+
+void document_spec_keep_read_only(const struct document_edit *doc, struct value *spec)
+{
+    for (const struct field *f = doc->kind->fields; f->name; f++) {
+        const struct value *is = doc->live ? value_get(doc->live->spec, f->name) : NULL;
+        if ((f->flags & FIELD_READ_ONLY) && is && !value_get(spec, f->name))
+            value_set(spec, f->name, value_clone(is));
+    }
+}

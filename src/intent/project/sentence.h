@@ -1,0 +1,26 @@
+/* sentence.h: decides whether a project may read a sentence of an error, a warning or a plan. Pure.
+ *
+ * Messages are written for the operator, and may name any object or address. A sentence is shown
+ * only if each of its words is known to be harmless: ordinary text, a number, a node, or something
+ * that the project has or has sent. A message that is added later is therefore withheld at worst.
+ */
+#ifndef KAR_INTENT_PROJECT_SENTENCE_H
+#define KAR_INTENT_PROJECT_SENTENCE_H
+
+#include "intent/project/project.h"
+
+enum { PROJECT_WORDS_MAX = 1 << 16 };
+
+/* Adds the words of all texts and keys in `v` to a set, up to PROJECT_WORDS_MAX. */
+void project_words_add(struct map *words, const struct value *v);
+
+struct project_reader {
+    struct project project;
+    struct map *known; /* words that the request or the reply so far contains; not owned */
+    bool knows_members;
+};
+
+/* The sentence with short names, the caller's; NULL: it is withheld. */
+struct value *project_sentence(struct project_reader *r, const char *text);
+
+#endif
