@@ -509,6 +509,8 @@ for f in port.{connections,addresses,macs}_max router.{connections_max,resolve_p
 for f in overlay.ntp {overlay,port}.boot_{server,file,file_{uefi,http,ipxe}}; do tested[$f]=1; done
 # These are in link_fields_test.
 for f in bond.{updelay,downdelay,arp_interval,arp_ip_target,arp_validate,primary,mac} switch.{mac,uplink_vlans}; do tested[$f]=1; done
+# A project has nothing in the kernel; tests/unit/agent/project has these.
+for f in "${fields[@]}"; do [[ $f != project.* && $f != *.project ]] || tested[$f]=1; done
 # These are in annotations_test.
 for f in "${fields[@]}"; do [[ $f != *.description && $f != *.labels ]] || tested[$f]=1; done
 for f in "${fields[@]}"; do
