@@ -104,7 +104,7 @@ static int check_recording(struct agent *a, const struct object *port, struct er
     const struct netstate *s = converge_last_actual(a);
     const char *link = IFNAME_OF(port->name);
     ROWS_OF_LINK(s->elements, i, link)
-    if (s->elements.v[i].part == PART_DROP_LOG)
+    if (s->elements.v[i].part == PART_DROP_LOG && s->elements.v[i].set == DROP_LOG_PORTS)
         return 0;
     if (!port_logs_drops(a->intent, port) || !netstate_link(s, link))
         return 0; /* nothing is dropped */

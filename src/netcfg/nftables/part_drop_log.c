@@ -19,6 +19,7 @@
 
 static const struct nft_set sets[] = {
     [DROP_LOG_PORTS] = {TABLE_BRIDGE, "drop_ports", PURPOSE, {NFT_IFNAME}, {NFT_MARK}},
+    [DROP_LOG_STANDBY] = {TABLE_BRIDGE, "drop_standby", PURPOSE, {NFT_IFNAME}},
     [DROP_LOG_BUDGETS] = RECORDS("budgets", NFT_NONE)},
     [DROP_LOG_MISSED] = RECORDS("missed", NFT_NONE)},
     [DROP_LOG_FLOWS4] = ENTRIES(""),

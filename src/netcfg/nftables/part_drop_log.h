@@ -12,6 +12,7 @@
  * cause. The number keeps a deleted port's entries from a new port of the same name. */
 enum drop_log_set {
     DROP_LOG_PORTS,   /* interface → the port's number */
+    DROP_LOG_STANDBY, /* no rule reads it: it keeps the part installed while no port has a list */
     DROP_LOG_BUDGETS, /* limits the rate of new entries */
     DROP_LOG_MISSED,  /* counts the packets that got no entry */
     /* The entries. */

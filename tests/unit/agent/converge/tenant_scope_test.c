@@ -135,6 +135,44 @@ static void test_everyday_changes_need_no_full_render(void **state)
     assert_int_equal(full, 0);
 }
 
+/* The guard's or the firewall's rules are installed already, and so must be their drop lists. */
+static void expect_scoped_first_and_last_port(const char *network, const char *port)
+{
+    struct render_counts before[NODES];
+    apply(DOC("nic", "eth1", "all", "'address_pool':'192.0.2.0/24'"));
+    apply(network);
+    pass(20000);
+    for (unsigned node = 0; node < NODES; node++)
+        before[node] = *counts_of(node);
+    apply(port);
+    apply(DELETE("port", "vm"));
+    assert_int_equal(report_full_renders(before, port), 0);
+}
+
+static void test_the_first_port_of_a_routed_overlay_needs_no_full_render(void **state)
+{
+    (void)state;
+    expect_scoped_first_and_last_port(
+        ROUTER("acme", "'exit':'none'") "," OVERLAY("web", "'router':'acme'," DUAL_STACK),
+        PORT("vm", "n1", "web", ""));
+}
+
+static void test_the_first_port_of_a_firewalled_overlay_needs_no_full_render(void **state)
+{
+    (void)state;
+    expect_scoped_first_and_last_port(
+        FIREWALL("base", "'in':[{'tcp':22}]") "," OVERLAY("web", "'firewall':'base'"),
+        PORT("vm", "n1", "web", ""));
+}
+
+static void test_the_first_guard_beside_a_flood_limit_needs_no_full_render(void **state)
+{
+    (void)state;
+    expect_scoped_first_and_last_port(
+        DOC("switch", "lan", "n1", "") "," PORT("limited", "n1", "lan", ",'flood_pps':100"),
+        PORT("vm", "n1", "lan", ",'guard':true"));
+}
+
 /* Each node makes changes while it applies those of the others. */
 static void test_simultaneous_changes_need_no_full_render(void **state)
 {
@@ -281,11 +319,15 @@ static void test_random_changes_render_as_they_do_in_full(void **state)
 }
 
 #define TENANTS(f) cmocka_unit_test_setup_teardown(f, open_first_tenant, close_all)
+#define EMPTY(f) cmocka_unit_test_setup_teardown(f, open_cluster, close_all)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         TENANTS(test_everyday_changes_need_no_full_render),
+        EMPTY(test_the_first_port_of_a_routed_overlay_needs_no_full_render),
+        EMPTY(test_the_first_port_of_a_firewalled_overlay_needs_no_full_render),
+        EMPTY(test_the_first_guard_beside_a_flood_limit_needs_no_full_render),
         TENANTS(test_simultaneous_changes_need_no_full_render),
         TENANTS(test_random_changes_render_as_they_do_in_full),
     };

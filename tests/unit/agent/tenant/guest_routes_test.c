@@ -27,8 +27,6 @@ static int open_tenant(void **state)
         "firewall", "peers", "all", "'in':[{'from':'peers'}]")));
     apply(CHANGE(OVERLAY("web", "'subnet':['10.1.0.0/24','fd00:1::/64']") "," OVERLAY(
         "db", "'subnet':'10.2.0.0/24','firewall':'peers'")));
-    /* The first and the last guarded port of a node need a full render. */
-    apply(CHANGE(DOC("port", "resident", "all", "'switch':'web'")));
     apply(CHANGE(GUEST("old", "n2", "12")));
     apply(CHANGE(GUEST("young", "n3", "13")));
     pass(20000);
