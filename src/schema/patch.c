@@ -42,30 +42,43 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
     return 0;
 }
 
-/* The member of a rule whose peer is `any`, which is the same as no member; NULL: it has none. */
-static const char *any_peer(const struct field *f, const struct value *entry)
+/* The peer `any` is the same as no member. */
+static bool is_any_peer(const struct value *peers)
 {
-    for (const struct field *m = f->fields; m->name; m++) {
-        const struct value *peers = m->type == F_PEER ? value_get(entry, m->name) : NULL;
-        if (value_is(peers, VALUE_LIST) && peers->n == 1 && value_is(peers->v[0], VALUE_TEXT) &&
-            strcmp(peers->v[0]->s, "any") == 0)
-            return m->name;
+    return !peers || (value_is(peers, VALUE_LIST) && peers->n == 1 &&
+                         value_is(peers->v[0], VALUE_TEXT) && strcmp(peers->v[0]->s, "any") == 0);
+}
+
+static bool has_all(const struct value *list, const struct value *items)
+{
+    for (size_t i = 0; i < items->n; i++) {
+        size_t k = 0;
+        while (k < list->n && !value_equal(list->v[k], items->v[i]))
+            k++;
+        if (k == list->n)
+            return false;
     }
-    return NULL;
+    return true;
+}
+
+/* Peers are stored in the order given, which has no effect. */
+static bool peers_equal(const struct value *a, const struct value *b)
+{
+    if (value_equal(a, b) || (is_any_peer(a) && is_any_peer(b)))
+        return true;
+    return value_is(a, VALUE_LIST) && value_is(b, VALUE_LIST) && has_all(a, b) && has_all(b, a);
 }
 
 static bool entries_equal(const struct field *f, const struct value *a, const struct value *b)
 {
     if (!f->fields)
         return value_equal(a, b);
-    const char *of_a = any_peer(f, a), *of_b = any_peer(f, b);
-    if (!of_a == !of_b)
-        return settings_equal(f->fields, a, b);
-    struct value *bare = value_clone(of_a ? a : b);
-    value_set(bare, of_a ? of_a : of_b, NULL);
-    bool equal = settings_equal(f->fields, bare, of_a ? b : a);
-    value_free(bare);
-    return equal;
+    for (const struct field *m = f->fields; m->name; m++) {
+        const struct value *x = value_get(a, m->name), *y = value_get(b, m->name);
+        if (!(m->type == F_PEER ? peers_equal(x, y) : value_equal(x, y)) && !field_is_annotation(m))
+            return false;
+    }
+    return true;
 }
 
 /* The entry of the list that differs from `entry` in its comment at most; NULL: none. */

@@ -86,5 +86,15 @@ karctl firewall rename web front >/dev/null
 check "undo and rename keep them" "$(spec firewall front ' | [.description[:4], .labels.tier, .in[0].comment[:4]]')" \
     '["Fran","web","HTTP"]'
 
+# --- rules that are spelled in another way ---
+
+karctl firewall create vpn --in tcp=22 --in protocol=esp,ah,from=10.0.0.0/8,fd00::/8,except=10.2.0.0/16,10.0.0.1 >/dev/null
+rule=protocol=51,50,from=fd00::/8,10.0.0.0/8,except=10.0.0.1/32,10.2.0.0/16
+karctl firewall add-rule vpn --in $rule --in protocol=esp,ah >/dev/null
+check "a rule is the same in any order, but not without its exceptions" \
+    "$(spec firewall vpn '.in | map(.except | length)')" "[0,2,0]"
+karctl firewall remove-rule vpn --in $rule >/dev/null
+check "and is removed in any order" "$(spec firewall vpn .in)" '[{"tcp":[22]},{"protocol":[50,51]}]'
+
 kard_stop
 lab_end

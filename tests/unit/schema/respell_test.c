@@ -284,6 +284,33 @@ static void entries_match_in_any_spelling_and_with_any_comment(void **state)
     value_free(spec);
 }
 
+static void rules_match_with_their_peers_in_any_order(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *entry;
+        size_t rules; /* after it is added */
+    } steps[] = {
+        {"'protocol=esp,ah,except=10.2.0.0/16,10.0.0.1'", 1},
+        {"'protocol=51,50,from=any,except=10.0.0.1/32,10.2.0.0/16'", 1},
+        {"'protocol=esp,ah,except=10.0.0.1'", 2},
+        {"'protocol=esp,ah'", 3},
+        {"'icmp,from=web,db'", 4},
+        {"'icmp,from=db,web'", 4},
+        {"'icmp,from=db,web,shop'", 5},
+    };
+    struct value *spec = value_map();
+    for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+        struct value *entries = value_map();
+        struct err e;
+        value_set(entries, "in", value_of(steps[i].entry));
+        assert_int_equal(patch_entries(schema_kind("firewall"), spec, entries, PATCH_ADD, &e), 0);
+        assert_int_equal(value_get(spec, "in")->n, steps[i].rules);
+        value_free(entries);
+    }
+    value_free(spec);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -294,6 +321,7 @@ int main(void)
         cmocka_unit_test(prefixes_cover_a_range_exactly),
         cmocka_unit_test(a_comment_survives_a_printed_command),
         cmocka_unit_test(entries_match_in_any_spelling_and_with_any_comment),
+        cmocka_unit_test(rules_match_with_their_peers_in_any_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
