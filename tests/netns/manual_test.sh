@@ -226,6 +226,16 @@ run() { # sets $code
     fi
 }
 
+set_up() { # where
+    local where=$1 status
+    # The lab's helpers exit if a program does not start, while their message is redirected.
+    trap 'check "$where: $setup" "$(tail -n 20 "$LAB_DIR/out")" success >&$report_fd; lab_remove' EXIT
+    eval "$setup" >"$LAB_DIR/out" 2>&1
+    status=$?
+    trap lab_remove EXIT
+    return $status
+}
+
 example() { # where, node, command; fails if the rest of the page cannot work
     local node=$2 command=${3#sudo } tested_by="" missing="" needs="" setup="" expect=0 running="" code
     describe
@@ -238,7 +248,7 @@ example() { # where, node, command; fails if the rest of the page cannot work
         [ -z "$missing" ] || skip "$1" "$missing"
     elif [[ -n $needs || -z ${KAR_HOST_LACKS_ONLY:-} ]]; then
         [[ $nodes_n != 0 || $setup == lab_start* ]] || setup="lab_start && lab_join && { ${setup:-:}; }"
-        eval "$setup" >"$LAB_DIR/out" 2>&1 || {
+        set_up "$1" || {
             check "$1: $setup" "$(tail -n 20 "$LAB_DIR/out")" "success"
             return 1
         }
@@ -278,6 +288,7 @@ broken_links() {
 
 here=$lab_source/tests/netns token="" change=""
 declare -A anchors=()
+exec {report_fd}>&1
 cd "$lab_source" || exit 1
 pages=("$@")
 [ $# != 0 ] || mapfile -t pages < <(printf '%s\n' README.md docs/README.md && sed -n '/^## Internals/q; s|^. \[[^]]*\](\([a-z-]*\.md\)).*|docs/\1|p' docs/README.md)
