@@ -147,6 +147,27 @@ static void check_transfer(struct checking *x)
         words_add(&x->adopted, TITLE_OF(x->was));
 }
 
+/* The member that has this stored name after the change; NULL: none. */
+static const struct object *member_named(
+    const struct checking *x, const struct object *project, const char *name)
+{
+    const struct object *found = NULL;
+    bool exists = false, several = false;
+    for (enum kind k = 0; !exists && k < KIND_COUNT; k++)
+        exists = K_IN_PROJECT & 1u << k &&
+                 (intent_find(x->q->in, k, name, NULL, &several) || several);
+    if (!exists)
+        return NULL; /* the usual case, without listing the members */
+    struct project p = project_open(x->q->in, project);
+    const struct members_of_project *members = project_members(&p);
+    for (size_t i = 0; !found && i < members->n; i++) {
+        const struct object *o = after(x, members->v[i]);
+        found = object_is_in(o, p.name) && strcasecmp(o->name, name) == 0 ? o : NULL;
+    }
+    project_close(&p);
+    return found;
+}
+
 /* An adopted `web` and a created PROJECT.web would have one short name. */
 static void check_short_name(struct checking *x)
 {
@@ -156,13 +177,7 @@ static void check_short_name(struct checking *x)
     if (!holder || (object_is_in(x->was, project) && strcmp(x->was->name, x->is->name) == 0))
         return;
     const char *twin = rest == x->is->name ? project_qualify(project, rest, qualified) : rest;
-    const struct object *found = NULL;
-    for (enum kind k = 0; !found && k < KIND_COUNT; k++) {
-        const struct object *o = K_IN_PROJECT & 1u << k
-                                     ? after(x, intent_find(x->q->in, k, twin, NULL, NULL))
-                                     : NULL;
-        found = object_is_in(o, project) && strcasecmp(o->name, twin) == 0 ? o : NULL;
-    }
+    const struct object *found = member_named(x, holder, twin);
     if (found)
         add(x, x->q->errs, "/name", ERR_NAME_TAKEN,
             what("the name %s is taken in project %s", rest, project),
@@ -184,6 +199,35 @@ static const struct object *former_router(const struct intent *in, const struct 
     return !was ? NULL : was->kind == KIND_PORT ? port_router(in, was) : overlay_router(in, was);
 }
 
+static void check_values(struct checking *x, const struct object *was, const struct object *is)
+{
+    struct project_request *q = x->q;
+    const struct object *router = project_request_parent(q, is);
+    if (is->kind == KIND_PORT)
+        router = project_request_parent(q, router);
+    project_values_check(q->scope.object, was, is,
+        object_is_in(router, q->scope.name) ? router : NULL, former_router(q->in, was),
+        what("/docs/%zu", x->doc), q->errs);
+}
+
+/* A member that the change does not edit can still get another router: along with its overlay, or
+ * when another object takes its parent's name. */
+static void check_unedited(struct checking *x)
+{
+    const struct members_of_project *members = project_members(&x->q->scope);
+    bool has_public = false;
+    for (size_t i = 0; i < members->n; i++) {
+        const struct object *o = members->v[i];
+        if (o->kind == KIND_ROUTER)
+            has_public |= !router_exit_of(o).nat;
+    }
+    for (size_t i = 0; has_public && i < members->n; i++) {
+        const struct object *o = members->v[i];
+        if (after(x, o) == o && (K(OVERLAY) | K(PORT)) & 1u << o->kind)
+            check_values(x, o, o);
+    }
+}
+
 static void check_in_scope(struct checking *x)
 {
     struct project_request *q = x->q;
@@ -202,21 +246,19 @@ static void check_in_scope(struct checking *x)
         project_refuse_name(q, x->is->name, x->doc);
         return;
     }
-    const struct object *router = project_request_parent(q, x->is);
-    if (x->is->kind == KIND_PORT)
-        router = project_request_parent(q, router);
-    project_values_check(q->scope.object, x->was, x->is,
-        object_is_in(router, project) ? router : NULL, former_router(q->in, x->was),
-        what("/docs/%zu", x->doc), q->errs);
+    check_values(x, x->was, x->is);
 }
 
 void project_request_check(struct project_request *q)
 {
     const struct change *c = q->change;
     struct checking x = {q};
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
         if (!ID_IS_ZERO(&op->object->id))
             map_set(&x.ops, op->object->id.b, ID_BYTES, (void *)op);
+        if (op->type == OP_PUT) /* also the edits that follow a rename */
+            project_request_note(q, op->object);
+    }
     for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
         yield();
         x.doc = (*q->doc_of_op)[op - c->ops];
@@ -234,6 +276,8 @@ void project_request_check(struct project_request *q)
     x.doc = 0;
     if (x.adopted.n)
         warn_of_adoption(&x);
+    if (q->scope.object && q->errs->n == 0)
+        check_unedited(&x);
     if (q->scope.object && q->errs->n == 0)
         project_quota_check(&q->scope, c, q->errs);
     map_done(&x.ops);

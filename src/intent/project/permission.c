@@ -181,6 +181,21 @@ static bool list_has(const struct value *list, const struct value *entry)
     return false;
 }
 
+/* An overlay would keep it, and automatic subnets are reserved in the whole cluster. */
+static void check_assigned_subnets(const struct request *q)
+{
+    const struct value *list = value_get(q->o->spec, "assigned_subnet");
+    struct prefix p, had;
+    for (size_t i = 0; q->live && value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (!list_has(stored(q->live, "assigned_subnet"), list->v[i]) &&
+            prefix_parse(list->v[i]->s, &p) == 0 && overlay_subnet(q->live, p.ip.family, &had) &&
+            p.len == had.len && prefix_contains(&p, &had.ip))
+            deny(q, "subnet",
+                what("the subnet %s of %s cannot become automatic", list->v[i]->s, TITLE_OF(q->o)),
+                why("it would then be reserved in the whole cluster"),
+                fix("keep it in the field subnet, or create a new overlay"));
+}
+
 /* Without NAT, guests send these source addresses to the outside. */
 static void check_public(const struct request *q, const char *field, bool keeps_router)
 {
@@ -190,7 +205,8 @@ static void check_public(const struct request *q, const char *field, bool keeps_
         if (prefix_parse(list->v[i]->s, &p) < 0 || project_has_addresses(q->project, &p) ||
             (keeps_router && list_has(stored(q->live, field), list->v[i])))
             continue;
-        deny(q, field, what("%s cannot use %s", TITLE_OF(q->o), list->v[i]->s),
+        deny(q, q->o->kind == KIND_PORT ? "routes" : "subnet",
+            what("%s cannot use %s", TITLE_OF(q->o), list->v[i]->s),
             why("its router has no NAT, and the prefix is not among the addresses of project %s",
                 q->project->name),
             offer(fix("choose a part of the project's addresses"), action_show(q->project)));
@@ -217,6 +233,10 @@ static void check_port(const struct request *q)
             what("a project cannot %s %s", moves ? "move" : "rename", TITLE_OF(q->live)),
             why("the port attaches an interface that the host's hypervisor has created"),
             fix("ask the operator to do it"));
+    else if (q->o->nodes.type == NODES_SELECTOR && (moves || !q->live) &&
+             !nodes_equal(&q->o->nodes, &q->project->nodes))
+        deny(q, "nodes", what("a project cannot select the nodes of %s by labels", TITLE_OF(q->o)),
+            why("the labels of nodes are the operator's"), fix("list the nodes by name"));
     else if (moves && project_short_name(q->project->name, q->o->name) == q->o->name)
         deny(q, "nodes", what("a project cannot move %s", TITLE_OF(q->live)),
             why("the operator chose the port's name, which may be in use on other nodes"),
@@ -246,8 +266,13 @@ void project_values_check(const struct object *project, const struct object *liv
         check_exit(&q);
         check_addresses(&q);
         check_host_ports(&q);
-    } else if (router && !router_exit_of(router).nat) {
-        check_public(&q, o->kind == KIND_PORT ? "routes" : "subnet",
-            former_router && ID_EQ(&former_router->id, &router->id));
+        return;
     }
+    check_assigned_subnets(&q);
+    if (!router || router_exit_of(router).nat)
+        return;
+    bool keeps_router = former_router && ID_EQ(&former_router->id, &router->id);
+    check_public(&q, o->kind == KIND_PORT ? "routes" : "subnet", keeps_router);
+    if (o->kind == KIND_OVERLAY)
+        check_public(&q, "assigned_subnet", keeps_router);
 }

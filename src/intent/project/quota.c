@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "intent/kinds/firewall.h"
 #include "intent/kinds/router.h"
 #include "schema/action.h"
 
@@ -19,6 +20,7 @@ static const struct {
     [QUOTA_PORTS] = {"ports", "ports", 256, KIND_PORT},
     [QUOTA_FIREWALLS] = {"firewalls", "firewalls", 32, KIND_FIREWALL},
     [QUOTA_RULES] = {"rules", "firewall rules", 1024, KIND_FIREWALL, {"in", "out"}},
+    [QUOTA_MATCHES] = {"matches", "firewall matches", 65536, KIND_FIREWALL},
     [QUOTA_FORWARDS] = {"forwards", "forwards", 256, KIND_ROUTER, {"forwards"}},
     [QUOTA_ROUTES] = {"routes", "routes via guests", 256, KIND_PORT, {"routes"}},
     [QUOTA_ADDRESSES] = {"addresses", "outside addresses", 16, KIND_ROUTER},
@@ -54,6 +56,39 @@ static uint64_t outside_addresses(const struct object *router)
     return n;
 }
 
+static uint64_t entries(const struct value *list)
+{
+    return value_is(list, VALUE_LIST) ? list->n : list != NULL;
+}
+
+static uint64_t at_least_one(uint64_t n)
+{
+    return n ? n : 1;
+}
+
+/* One rule can need thousands of set elements on every node. This estimate needs no other object:
+ * an exception splits a peer into at most as many prefixes as it has bits. */
+static uint64_t matches(const struct object *firewall)
+{
+    struct firewall_rule rule;
+    struct prefix p;
+    uint64_t n = 0;
+    for (enum firewall_direction d = FIREWALL_IN; d <= FIREWALL_OUT; d++) {
+        for (size_t i = 0; firewall_each_rule(firewall, d, &i, &rule);) {
+            uint64_t services = entries(rule.tcp) + entries(rule.udp) + entries(rule.protocols);
+            uint64_t parts = 1;
+            for (size_t k = 0; value_is(rule.except, VALUE_LIST) && k < rule.except->n; k++) {
+                const struct value *v = rule.except->v[k];
+                bool is_prefix = value_is(v, VALUE_TEXT) && prefix_parse(v->s, &p) == 0;
+                parts += is_prefix ? at_least_one(p.len) : 128;
+            }
+            uint64_t peers = at_least_one(entries(rule.peers)) * parts;
+            n += at_least_one(services + rule.icmp) * (peers < UINT32_MAX ? peers : UINT32_MAX);
+        }
+    }
+    return n;
+}
+
 static uint64_t used_by(const struct object *o, enum quota q)
 {
     uint64_t n = 0;
@@ -61,6 +96,8 @@ static uint64_t used_by(const struct object *o, enum quota q)
         return 0;
     if (q == QUOTA_ADDRESSES)
         return outside_addresses(o);
+    if (q == QUOTA_MATCHES)
+        return matches(o);
     for (size_t i = 0; i < ARRAY_LEN(quotas[q].fields) && quotas[q].fields[i]; i++) {
         const struct value *list = value_get(o->spec, quotas[q].fields[i]);
         n += value_is(list, VALUE_LIST) ? list->n : 0;
