@@ -22,7 +22,7 @@ shopt -s extglob
 # shellcheck disable=SC2016
 describe() {
     [[ $page != docs/remote.md ]] || { tested_by=tests/netns/remote_test.sh && return; }
-    [[ $page != docs/@(tenants|routers|firewalls).md && $command != *@(acme|allow-https)* ]] || needs=vrf
+    [[ $page != docs/@(tenants|routers|firewalls|projects).md && $command != *@(acme|allow-https)* ]] || needs=vrf
     case $command in
     packaging/build-deb* | scripts/*) tested_by=scripts/clean-build-check ;;
     'systemctl daemon-reload' | 'systemctl restart docker') tested_by=tests/vm/containers_test.sh ;;
@@ -39,6 +39,11 @@ describe() {
     *--lost*) setup=lose_quorum node=n2 ;;
 
     'karctl router create'*) setup=guest_services ;;
+    'karctl project create'*)
+        setup='guest_services &&
+            must vlan create fabric --node all --parent eth1 --tag 100 --address-pool 10.0.100.0/24 --timeout 5m'
+        ;;
+    'karctl router set legacy --project'*) setup='must router create legacy' ;;
     'karctl overlay create web --vlan fabric'*)
         setup='must vlan create fabric --node all --parent eth1 --tag 100 --address-pool 10.0.100.0/24 --timeout 5m'
         ;;
