@@ -8,6 +8,7 @@
 #include "cli/client_servers.h"
 #include "cli/output.h"
 #include "cli/request.h"
+#include "intent/project/project.h"
 
 enum { SOCKET_PATH = 512 };
 
@@ -29,6 +30,10 @@ struct cli {
     const struct output *output;
     struct server_options remote; /* from the environment; cli_run adds the options */
     struct servers *servers;      /* of `remote`, once a client was opened */
+    const struct invocation *invocation;
+    const char *env_project;          /* KAR_PROJECT; may be NULL */
+    const char *project_param;        /* of every request; NULL: none */
+    char project[PROJECT_NAME_BYTES]; /* that one, or the token's once a server has answered */
 };
 
 /* Parses, runs, prints. Returns karctl's exit code. */

@@ -135,7 +135,8 @@ static int went_away(const struct client *c, const char *cause, struct err *e)
             "was accepted"));
 }
 
-int client_send(struct client *c, const char *method, const struct value *params, struct err *e)
+static int send_request(
+    struct client *c, const char *method, const struct value *params, struct err *e)
 {
     struct buf b = BUF_INIT;
     int r = 0;
@@ -153,6 +154,19 @@ int client_send(struct client *c, const char *method, const struct value *params
             r = went_away(c, strerror(errno), e);
     }
     buf_done(&b);
+    return r;
+}
+
+/* A method that cannot run in a project refuses the parameter, so it never runs as the operator's.
+ */
+int client_send(struct client *c, const char *method, const struct value *params, struct err *e)
+{
+    if (!c->project)
+        return send_request(c, method, params, e);
+    struct value *scoped = params ? value_clone(params) : value_map();
+    value_set_text(scoped, "project", c->project);
+    int r = send_request(c, method, scoped, e);
+    value_free(scoped);
     return r;
 }
 

@@ -22,6 +22,7 @@ struct client_transport {
 struct client {
     const struct client_transport *transport; /* NULL: the socket */
     void *ctx;
+    const char *project; /* added to the parameters of every request; may be NULL */
     int fd;
     const char *path;
     struct buf in;

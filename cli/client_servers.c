@@ -220,8 +220,8 @@ static int ask_info(const struct servers *s, const struct server *to, struct htt
     return server_receive(to, h, wait_ms, ret, e);
 }
 
-int server_probe(const struct servers *s, struct server *to, struct http_client *h, time_ms wait_ms,
-    struct err *e)
+int server_probe(
+    struct servers *s, struct server *to, struct http_client *h, time_ms wait_ms, struct err *e)
 {
     struct answer a;
     int r = ask_info(s, to, h, wait_ms, &a, e);
@@ -239,18 +239,24 @@ int server_probe(const struct servers *s, struct server *to, struct http_client 
         return r;
     value_make_printable(a.line);
     const struct value *node = value_get(a.result, "node");
+    const char *project = value_get_text(a.result, "project");
+    const char *id = value_get_text(
+        node, project ? "name" : "id"); /* a project gets no IDs of nodes */
     if (a.error) {
         r = client_error(a.error, e);
         err_detail(e, value_get_text(a.error, "detail"));
         err_prefix(e, "%s", to->url);
-    } else if (!value_get_text(node, "name") || !value_get_text(node, "id")) {
+    } else if (!value_get_text(node, "name") || !id) {
         r = err_set(e, ERR_UNREACHABLE, what("%s is not a node of a cluster", to->url), NULL,
             fix("check the URL"));
     } else {
         free(to->node);
         free(to->node_id);
         to->node = mem_strdup(value_get_text(node, "name"));
-        to->node_id = mem_strdup(value_get_text(node, "id"));
+        to->node_id = mem_strdup(id);
+        s->has_answered = true;
+        s->in_project = project != NULL;
+        r = project && s->enter ? s->enter(s->ctx, project, e) : 0;
     }
     answer_done(&a);
     return r;
@@ -260,7 +266,7 @@ int server_probe(const struct servers *s, struct server *to, struct http_client 
 static bool is_final(const struct err *e)
 {
     return e->code == ERR_USAGE || strcmp(e->detail, "token-revoked") == 0 ||
-           strcmp(e->detail, "token-expired") == 0;
+           strcmp(e->detail, "token-expired") == 0 || strcmp(e->detail, "project") == 0;
 }
 
 int servers_choose(struct servers *s, struct http_client *h, time_ms wait_ms, struct err *e)

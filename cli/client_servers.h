@@ -30,7 +30,11 @@ struct servers {
     char *token;
     const char *ca_file;
     void (*warn)(void *ctx, const char *text); /* of a failover; may be NULL */
+    /* Called when a server says that the token is a project's; its error ends the request. May be
+     * NULL. */
+    int (*enter)(void *ctx, const char *project, struct err *e);
     void *ctx;
+    bool has_answered, in_project; /* of any probe so far */
 };
 
 /* Checks the URLs and reads the token. Errors: ERR_USAGE, those of file_read. */
@@ -45,8 +49,8 @@ int server_receive(const struct server *from, struct http_client *h, time_ms wai
     struct answer *ret, struct err *e);
 
 /* Connects, and asks which node it is. Errors: those of server_receive, and the node's refusal. */
-int server_probe(const struct servers *s, struct server *to, struct http_client *h, time_ms wait_ms,
-    struct err *e);
+int server_probe(
+    struct servers *s, struct server *to, struct http_client *h, time_ms wait_ms, struct err *e);
 /* Probes each server, from the current one on, and makes the first that answers the current one.
  * Errors: those of server_probe. */
 int servers_choose(struct servers *s, struct http_client *h, time_ms wait_ms, struct err *e);

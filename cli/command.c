@@ -8,7 +8,8 @@
 
 /* What every command takes. */
 static const option_set options_common = O_BIT(O_HELP) | O_BIT(O_SOCKET) | O_BIT(O_SERVER) |
-                                         O_BIT(O_TOKEN_FILE) | O_BIT(O_CA_FILE) | O_BIT(O_COLOR);
+                                         O_BIT(O_TOKEN_FILE) | O_BIT(O_CA_FILE) | O_BIT(O_COLOR) |
+                                         O_BIT(O_PROJECT);
 
 static bool is_named(const char *name, const char *word)
 {
@@ -201,7 +202,7 @@ const struct field *command_field_each(const struct command *c, size_t *cursor)
         const struct field *f = &c->kind->fields[(*cursor)++];
         if (!is_option(c, f))
             continue;
-        if (c->fields == FIELDS_SET && (f->flags & FIELD_IMMUTABLE))
+        if (c->fields == FIELDS_SET ? f->flags & FIELD_IMMUTABLE : f->type == F_PROJECT)
             continue;
         return f;
     }

@@ -33,6 +33,7 @@ enum value_of {
     OF_OBJECT,   /* the name of an existing object of the command's kind */
     OF_NEW_NAME, /* a name to be */
     OF_NODE,
+    OF_PROJECT,
     OF_PORT,    /* any text; the names of ports are suggested */
     OF_SERVICE, /* a protocol and port: tcp/443 */
     OF_KIND,
@@ -115,6 +116,7 @@ enum option_id { /* in the order in which help shows them */
     O_WATCH,
     O_VERSION,
     O_COLOR,
+    O_PROJECT,
     O_SOCKET,
     O_SERVER,
     O_TOKEN_FILE,
@@ -163,6 +165,8 @@ struct command {
     enum field_use { FIELDS_NONE, FIELDS_CREATE, FIELDS_SET, FIELDS_ENTRIES } fields;
     bool hidden;
     bool plan_first; /* run_change shows the whole plan before */
+    bool in_project; /* it can run with --project, which each request then has as a parameter */
+    const char *project_advice; /* what a project can do instead; may be NULL */
 
     command_fn run; /* NULL: only a group of children */
     /* For the functions that many commands share (run_read, run_change): */
@@ -197,7 +201,7 @@ const char *field_value(const struct field *f, char ret_text[FLAG_TEXT]);
 /* The field whose flag this is; ret_no tells that it was "no-…" of a yes-or-no field. */
 const struct field *command_field(const struct command *c, const char *flag, bool *ret_no);
 /* The fields that help and completion offer: for (size_t i = 0; (f = command_field_each(c, &i));).
- * `set` does not offer what cannot be changed. */
+ * `set` does not offer what cannot be changed, and only `set` offers the field `project`. */
 const struct field *command_field_each(const struct command *c, size_t *cursor);
 
 /* Calls fn for every command below root that is not hidden, parents first; path is "vlan create".

@@ -136,6 +136,9 @@ static void add_value_of(struct completion *p, enum value_of of)
     case OF_PORT:
         live(p, OF_OBJECT, &schema_kinds[KIND_PORT]);
         break;
+    case OF_PROJECT:
+        live(p, OF_OBJECT, &schema_kinds[KIND_PROJECT]);
+        break;
     case OF_SERVICE:
         add_words(p, services);
         break;

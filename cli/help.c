@@ -152,7 +152,7 @@ static void print_options(struct screen *s, const struct command *c)
     struct table t = two_columns();
 
     for (unsigned id = 0; id < O_COUNT; id++)
-        if (command_takes(c, id))
+        if (command_takes(c, id) && (id != O_PROJECT || c->in_project || !c->run))
             add_option(&t, &options[id]);
     heading(s, "Options:");
     table_print(&t, s, false, 2);

@@ -75,6 +75,7 @@ int main(int argc, char **argv)
         .token_file = variable("KAR_TOKEN_FILE"),
         .token = variable("KAR_TOKEN"),
         .ca_file = variable("KAR_CA_FILE")};
+    c.env_project = variable("KAR_PROJECT");
     c.login = login_find;
     c.browse = browser_open;
     c.editor = editor_of_operator();

@@ -113,7 +113,7 @@ static int take_field(
 
 static int take_option(struct parser *p, const struct option *o, const char *attached)
 {
-    struct given g = {.option = o};
+    struct given g = {.option = o, .follows_command = !p->in->command->children};
     struct err_text t;
 
     if (o->takes == OF_NOTHING) {
@@ -207,6 +207,24 @@ static int settle_options(struct parser *p)
         in->v[i].option = o;
     }
     return 0;
+}
+
+/* `router set legacy --project acme` sets the field. Beside anything else to set, and before the
+ * command, --project is the option that every command has. */
+static void settle_project(struct invocation *in)
+{
+    const struct field *f = in->command->fields == FIELDS_SET
+                                ? command_field(in->command, "project", &(bool){false})
+                                : NULL;
+
+    if (!f || given(in, O_UNSET) || given(in, O_NODES))
+        return;
+    for (size_t i = 0; i < in->n; i++)
+        if (in->v[i].field)
+            return;
+    for (size_t i = 0; i < in->n; i++)
+        if (in->v[i].option == &options[O_PROJECT] && in->v[i].follows_command)
+            in->v[i] = (struct given){.field = f, .text = in->v[i].text};
 }
 
 static int one_of(
@@ -331,15 +349,16 @@ static int check_command(const struct parser *p)
         why("the commands are %s", list.s), fix("karctl %s --help", in->path));
 }
 
-/* Where one node is asked for, a second one would be dropped without a word. */
-static int check_one_node(const struct parser *p, const struct option *o, const char *text)
+/* Where one node or project is asked for, a second one would be dropped without a word. */
+static int check_single(const struct parser *p, const struct option *o, const char *text)
 {
     const char *last = given_text(p->in, (enum option_id)(o - options));
-    if (o->takes != OF_NODE || o->many || strcmp(text, last) == 0)
+    const char *noun = o->takes == OF_NODE ? "node" : o->takes == OF_PROJECT ? "project" : NULL;
+    if (!noun || o->many || strcmp(text, last) == 0)
         return 0;
     return err_set(p->e, ERR_USAGE, what("--%s is given twice: %s and %s", o->name, text, last),
-        why("karctl %s works on one node at a time", p->in->path),
-        fix("run it once for each node"));
+        why("karctl %s works on one %s at a time", p->in->path, noun),
+        fix("run it once for each %s", noun));
 }
 
 int invocation_parse(int argc, char *const *argv, struct invocation *ret, struct err *e)
@@ -361,10 +380,11 @@ int invocation_parse(int argc, char *const *argv, struct invocation *ret, struct
     }
     if (r == 0)
         r = settle_options(&p);
+    settle_project(ret);
     for (size_t i = 0; i < ret->n && r == 0; i++)
         if (ret->v[i].option && ret->v[i].text) {
             r = check_value(&p, ret->v[i].option, ret->v[i].text);
-            r = r == 0 ? check_one_node(&p, ret->v[i].option, ret->v[i].text) : r;
+            r = r == 0 ? check_single(&p, ret->v[i].option, ret->v[i].text) : r;
         }
     if (r == 0 && !given(ret, O_HELP) && !given(ret, O_VERSION))
         r = check_command(&p);

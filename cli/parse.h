@@ -10,6 +10,7 @@ struct given {
     const struct option *option; /* or */
     const struct field *field;
     const char *text; /* NULL for an option without a value */
+    bool follows_command;
 };
 
 struct invocation {

@@ -9,6 +9,7 @@
 #include "cli/consent.h"
 #include "cli/errors.h"
 #include "cli/help.h"
+#include "cli/project.h"
 #include "cli/views/snippets.h"
 #include "schema/action.h"
 
@@ -160,7 +161,7 @@ static void warn_of_failover(void *ctx, const char *text)
     screen_printf(&c->err, " %s\n", text);
 }
 
-int cli_client(struct cli *c, struct client *ret, struct err *e)
+static int open_client(struct cli *c, struct client *ret, struct err *e)
 {
     if (!c->remote.urls)
         return client_open(ret, c->socket, e);
@@ -168,8 +169,18 @@ int cli_client(struct cli *c, struct client *ret, struct err *e)
     if (r < 0)
         return r;
     c->servers->warn = warn_of_failover;
+    c->servers->enter = project_enter_by_token;
     c->servers->ctx = c;
     return client_open_remote(ret, c->servers, e);
+}
+
+int cli_client(struct cli *c, struct client *ret, struct err *e)
+{
+    int r = open_client(c, ret, e);
+
+    if (r == 0)
+        ret->project = c->project_param;
+    return r;
 }
 
 int cli_connect(struct cli *c, struct request *r, struct client *ret)
@@ -370,6 +381,8 @@ int cli_run(struct cli *c, int argc, char *const *argv)
             given_text(&in, O_SOCKET), c->env_socket, c->env_root, c->socket, SOCKET_PATH, &e);
     if (r == 0)
         r = set_remote(c, &in, &e);
+    if (r == 0 && !given(&in, O_HELP) && !given(&in, O_VERSION))
+        r = project_enter(c, &in, &e);
     if (r < 0 && argc <= 1) { /* nothing asked: say what could be */
         help_print(&c->err, command_root(), "");
         code = EXIT_USAGE;
@@ -381,6 +394,7 @@ int cli_run(struct cli *c, int argc, char *const *argv)
         code = help_print(&c->out, in.command, in.path);
     else
         code = in.command->run(c, &in);
+    c->invocation = NULL;
     invocation_done(&in);
     servers_free(c->servers);
     c->servers = NULL;

@@ -18,6 +18,8 @@ struct screen {
     time_ms now;             /* wall clock, for ages */
     bool wide;               /* -o wide */
     bool verbose;            /* -v */
+    const char *project;     /* in which karctl runs; NULL: it is the operator's */
+    bool names_project;      /* by --project, which suggested commands then need too */
 };
 
 enum style { STYLE_PLAIN, STYLE_STRONG, STYLE_DIM, STYLE_GOOD, STYLE_WARN, STYLE_BAD };

@@ -106,6 +106,9 @@ static struct command command_of(
             c.options |= O_BIT(O_NODE_OF) | O_BIT(O_NODES);
     }
     c.kind = info;
+    if (!row->run || row->fields == FIELDS_ENTRIES)
+        c.in_project = K_IN_PROJECT & 1u << info->kind ||
+                       (info->kind == KIND_PROJECT && c.run == run_read);
     return c;
 }
 

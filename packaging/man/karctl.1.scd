@@ -859,7 +859,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-in*, *\-\-out*, *\-\-project*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-in*, *\-\-out*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -987,7 +987,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*, *\-\-project*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1113,7 +1113,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-ntp*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*, *\-\-project*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-ntp*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-port*, *\-\-source\-ports*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1512,7 +1512,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-routes*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-project*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-switch*, *\-\-vale*, *\-\-type*, *\-\-mac*, *\-\-mtu*, *\-\-vlan*, *\-\-trunk*, *\-\-owner*, *\-\-user*, *\-\-multi\-queue*, *\-\-peer*, *\-\-direct*, *\-\-guest\-server*, *\-\-guest\-mac*, *\-\-address*, *\-\-shared*, *\-\-routes*, *\-\-guard*, *\-\-firewall*, *\-\-rate\-mbit*, *\-\-flood\-pps*, *\-\-connections\-max*, *\-\-addresses\-max*, *\-\-macs\-max*, *\-\-mirror*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -2487,6 +2487,9 @@ A change that touches the management interface, an SSH session, the default rout
 *\-\-color* _WHEN_
 	Auto, always or never; setting NO\_COLOR means never.
 
+*\-\-project* _NAME_
+	Work in this project, with its names and permissions (default: KAR\_PROJECT).
+
 *\-\-socket* _PATH_
 	The agent's socket (default: KARD\_SOCKET, or KARD\_ROOT/run/kard/kard\.sock).
 
@@ -2554,6 +2557,9 @@ Colour is used only on a terminal, and carries no information of its own.
 
 *KAR_CA_FILE*
 	The only certificates that are trusted for those nodes (default: the system's). *--ca-file* takes precedence.
+
+*KAR_PROJECT*
+	The project in which every command runs. *--project* takes precedence.
 
 *VISUAL*, *EDITOR*
 	The editor for *edit*: the first one that is set, otherwise vi.

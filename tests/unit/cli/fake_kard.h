@@ -221,7 +221,7 @@ struct run_around {
     bool terminal, dumb, ascii;
     const char *socket;
     bool (*login)(char ret_address[IP_TEXT]);
-    const char *typed_by, *editor;
+    const char *typed_by, *editor, *project;
 };
 
 static inline struct run run_argv(const struct run_around *around, int argc, char *const *argv)
@@ -242,6 +242,7 @@ static inline struct run run_argv(const struct run_around *around, int argc, cha
     c.login = around->login;
     c.typed_by = around->typed_by;
     c.editor = around->editor;
+    c.env_project = around->project;
     c.env_socket = around->socket ? around->socket : "/nonexistent/kard.sock";
     c.in = fmemopen((void *)(uintptr_t)(*typed ? typed : "\n"), *typed ? strlen(typed) : 1, "r");
     c.out.f = open_memstream(&r.out, &out_n);

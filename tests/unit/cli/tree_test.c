@@ -85,7 +85,8 @@ static void every_command_has_help_with_an_example(void **state)
     run_done(&r);
 }
 
-/* A flag of the schema and an option of the command never share a name; letters neither. */
+/* A flag of the schema and an option of the command never share a name, except for --project;
+ * letters neither. */
 static void check_names(void *ctx, const struct command *c, const char *path)
 {
     char flag[FLAG_TEXT];
@@ -93,7 +94,7 @@ static void check_names(void *ctx, const struct command *c, const char *path)
 
     (void)ctx;
     for (size_t i = 0; (f = command_field_each(c, &i));)
-        if (command_option(c, field_flag(f, flag) + 2, 0))
+        if (f->type != F_PROJECT && command_option(c, field_flag(f, flag) + 2, 0))
             fail_msg("karctl %s: %s is a field and an option", path, flag);
     for (unsigned a = 0; a < O_COUNT; a++)
         for (unsigned b = a + 1; b < O_COUNT; b++) {
@@ -139,7 +140,7 @@ static void every_field_has_its_flag(void **state)
             }
             assert_ptr_equal(command_field(set, f->name, &no), f);
             assert_ptr_equal(command_field(set, field_flag(f, flag) + 2, &no), f);
-            if (!strstr(r.out, flag) || !strstr(r.out, f->help))
+            if (!strstr(r.out, flag) || (f->type != F_PROJECT && !strstr(r.out, f->help)))
                 fail_msg("%s does not show %s", line, flag);
             for (size_t i = 0; f->type == F_ENUM && f->of[i]; i++)
                 if (!strstr(r.out, f->of[i]))
