@@ -1,6 +1,10 @@
 /* cmd_api_token.c: `karctl api-token`: its commands, requests and views. */
+#include <stdio.h>
+
 #include "cli/cli.h"
 #include "cli/kinds/kind.h"
+
+enum { TOKEN_NAME_TEXT = 80 };
 
 static const char *text_of(const struct value *v, const char *member)
 {
@@ -27,13 +31,30 @@ static void print_created(struct screen *s, const struct value *result)
 static void remark_created(struct screen *s, const struct value *result)
 {
     const char *expires = value_get_text(result, "expires");
-    screen_printf(s, "API token %s has %s access on every node until %s.\n",
-        text_of(result, "name"), text_of(result, "role"), expires ? expires : "it is revoked");
+    const char *project = value_get_text(result, "project");
+    screen_printf(s, "API token %s has %s access%s%s on every node until %s.\n",
+        text_of(result, "name"), text_of(result, "role"), project ? " to project " : "",
+        project ? project : "", expires ? expires : "it is revoked");
     screen_printf(s, "Store it now: it cannot be shown again.\n");
     print_warnings(s, result);
 }
 
 static const struct view view_created = {.print = print_created, .remark = remark_created};
+
+/* As `revoke` takes it. */
+static const char *full_name(const struct value *token, char ret[TOKEN_NAME_TEXT])
+{
+    const char *project = value_get_text(token, "project");
+    snprintf(ret, TOKEN_NAME_TEXT, "%s%s%s", project ? project : "", project ? "/" : "",
+        text_of(token, "name"));
+    return ret;
+}
+
+static void cell_full_name(struct table *t, const struct row *r, const char *member)
+{
+    (void)member;
+    table_add(t, STYLE_PLAIN, full_name(r->thing, (char[TOKEN_NAME_TEXT]){0}));
+}
 
 static void cell_expires(struct table *t, const struct row *r, const char *member)
 {
@@ -42,7 +63,7 @@ static void cell_expires(struct table *t, const struct row *r, const char *membe
 }
 
 static const struct column columns[] = {
-    {"NAME", 0, cell_text, "name"},
+    {"NAME", 0, cell_full_name, "name"},
     {"ID", 0, cell_text, "id"},
     {"ROLE", 0, cell_text, "role"},
     {"STATE", 0, cell_text, "state"},
@@ -65,8 +86,8 @@ static void print_revoked(struct screen *s, const struct value *result)
     const struct value *tokens = value_get(result, "tokens");
     size_t n = value_is(tokens, VALUE_LIST) ? tokens->n : 0;
     for (size_t i = 0; i < n; i++)
-        screen_printf(s, "API token %s (%s) revoked\n", text_of(tokens->v[i], "name"),
-            text_of(tokens->v[i], "id"));
+        screen_printf(s, "API token %s (%s) revoked\n",
+            full_name(tokens->v[i], (char[TOKEN_NAME_TEXT]){0}), text_of(tokens->v[i], "id"));
     if (n == 0)
         screen_printf(s, "the API token is already revoked\n");
 }

@@ -168,6 +168,7 @@ struct agent_token_ask {        /* copied */
 
 struct agent_api_token_ask {      /* copied */
     const char *name;             /* revoke: also an id or a secret */
+    const char *project;          /* NULL: none */
     const char *author, *message; /* message may be NULL */
     int64_t expires_s;            /* 0: never */
     bool may_write, force;
@@ -226,7 +227,7 @@ struct agent_api {
     int (*overlay_unfreeze)(
         void *ctx, const char *name, const char *node, struct value **ret, struct err *e);
     int (*token_list)(void *ctx, struct value **ret, struct err *e);
-    int (*api_token_list)(void *ctx, struct value **ret, struct err *e);
+    int (*api_token_list)(void *ctx, const char *project, struct value **ret, struct err *e);
     /* Whether the token is accepted now. May be called in the middle of the agent's work; *ret is
      * borrowed. Errors: ERR_DENIED with a detail, ERR_BUSY. */
     int (*api_token_check)(

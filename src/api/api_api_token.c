@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "api/methods.h"
+#include "intent/project/project.h"
 
 enum { MESSAGE_MAX = 512 }; /* the history's message also names the token */
 
@@ -17,7 +18,8 @@ enum { MESSAGE_MAX = 512 }; /* the history's message also names the token */
 
 static const struct method_param create_params[] = {
     {"name", VALUE_TEXT, true, 1, API_TOKEN_NAME_MAX,
-        "name of the token; its changes have the author token:NAME"},
+        "name of the token; its changes have the author token:NAME, or token:PROJECT/NAME"},
+    {"project", VALUE_TEXT, false, 1, PROJECT_NAME_MAX, "limit the token to this project"},
     {"role", VALUE_TEXT, false, 0, 0, "read or write; default: read"},
     {"expires_s", VALUE_INT, false, 1, API_TOKEN_LIFETIME_S_MAX,
         "lifetime of the token; default: unlimited"},
@@ -27,8 +29,15 @@ static const struct method_param create_params[] = {
     {NULL},
 };
 
+static const struct method_param list_params[] = {
+    {"project", VALUE_TEXT, false, 1, PROJECT_NAME_MAX, "only the tokens of this project"},
+    {NULL},
+};
+
 static const struct method_param revoke_params[] = {
-    {"name", VALUE_TEXT, true, 1, API_TOKEN_TEXT - 1, "name, ID or secret of the token"},
+    {"name", VALUE_TEXT, true, 1, API_TOKEN_TEXT - 1,
+        "name, PROJECT/NAME, ID or secret of the token"},
+    {"project", VALUE_TEXT, false, 1, PROJECT_NAME_MAX, "project of the token"},
     PARAM_MESSAGE,
     PARAM_AUTHOR,
     {NULL},
@@ -38,6 +47,7 @@ static struct agent_api_token_ask ask_of(const struct api_call *call, const stru
 {
     const char *author = value_get_text(params, "author");
     return (struct agent_api_token_ask){.name = value_get_text(params, "name"),
+        .project = value_get_text(params, "project"),
         .author = author ? author : api_peer(call)->user,
         .message = value_get_text(params, "message"),
         .expires_s = value_get_int(params, "expires_s", 0),
@@ -64,11 +74,10 @@ static void run_create(struct api_call *call, struct value *params)
 
 static void run_list(struct api_call *call, struct value *params)
 {
-    (void)params;
     struct agent_api *a = api_agent(call);
     struct value *v = NULL;
     struct err e = {0};
-    int r = a->api_token_list(a->ctx, &v, &e);
+    int r = a->api_token_list(a->ctx, value_get_text(params, "project"), &v, &e);
     api_answer(call, r, v, &e);
 }
 
@@ -91,7 +100,7 @@ const struct method method_api_token_create = {
 const struct method method_api_token_list = {
     .name = "api_token.list",
     .help = "list the API tokens, without their secrets",
-    .params = (const struct method_param[]){{NULL}},
+    .params = list_params,
     .run = run_list,
 };
 

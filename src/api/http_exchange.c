@@ -148,12 +148,13 @@ void http_exchange_add(struct http_exchange *x, const void *body, size_t n)
 /* false: the response is complete, perhaps because its session or token has just ended. */
 static bool goes_on(struct http_exchange *x)
 {
+    const struct api_token *token;
     struct api_peer user;
     struct err e;
     if (x->is_complete)
         return false;
     int r = x->secret[0] ? http_site_user(x->site, x->secret, &user, &e)
-                         : http_site_check_token(x->site, &x->peer, &e);
+                         : http_site_check_token(x->site, &x->peer, &token, &e);
     if (r < 0)
         http_exchange_refuse_access(x, &e);
     return r == 0;

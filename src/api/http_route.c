@@ -77,7 +77,11 @@ static void set_cookie(struct http_exchange *x, const struct http_request *r)
 
 static void reply_session(struct http_exchange *x, const char *csrf)
 {
+    const struct api_token *token = NULL;
     struct value *v = value_map();
+    struct err e;
+    if (!ID_IS_ZERO(&x->peer.project) && http_site_check_token(x->site, &x->peer, &token, &e) == 0)
+        value_set_text(v, "project", token->project_name);
     value_set_text(v, "user", x->peer.user);
     value_set_text(v, "role", x->peer.may_write ? "write" : "read");
     value_set_text(v, "csrf", csrf);
@@ -146,9 +150,10 @@ static void run_api(struct http_exchange *x, const struct http_request *r)
 
 static void refuse_as_method(struct http_exchange *x, const struct value *error)
 {
+    const char *code = value_get_text(error, "code");
     struct value *v = value_map();
     value_set(v, "error", value_clone(error));
-    http_exchange_reply(x, 503, v);
+    http_exchange_reply(x, code && strcmp(code, err_code_text(ERR_DENIED)) == 0 ? 403 : 503, v);
 }
 
 static void format_event(void *ctx, const char *member, const struct value *body, struct buf *ret)

@@ -73,11 +73,17 @@ void http_sessions_save(const struct http_sessions *t, const char *policy, struc
     struct value *all = value_map(), *list = value_set(all, "sessions", value_list());
     /* An older kard must not load these: it would not notice a revocation. */
     struct value *of_tokens = value_set(all, "token_sessions", value_list());
+    /* Nor these: it knows no projects. */
+    struct value *of_projects = value_set(all, "project_sessions", value_list());
     value_set_text(all, "policy", policy);
     for (size_t i = 0; i < t->n; i++) {
         const struct http_session *s = &t->v[i];
         bool has_token = !ID_IS_ZERO(&s->peer.token);
-        struct value *v = value_add(has_token ? of_tokens : list, value_map());
+        bool has_project = !ID_IS_ZERO(&s->peer.project);
+        struct value *v = value_add(has_project ? of_projects
+                                    : has_token ? of_tokens
+                                                : list,
+            value_map());
         char hash[2 * HASH_BYTES + 1], login[IP_TEXT];
         value_set_text(v, "hash", hex_encode(s->hash, sizeof(s->hash), hash));
         value_set_text(v, "user", s->peer.user);
@@ -86,6 +92,8 @@ void http_sessions_save(const struct http_sessions *t, const char *policy, struc
         value_set_int(v, "began_ms", s->began_wall);
         if (has_token)
             value_set_text(v, "token", ID_TEXT(&s->peer.token));
+        if (has_project)
+            value_set_text(v, "project", ID_TEXT(&s->peer.project));
         if (s->peer.login.family)
             value_set_text(v, "login", ip_format(&s->peer.login, login));
     }
@@ -97,6 +105,7 @@ static void load_one(struct http_sessions *t, const struct value *v)
 {
     const char *hash = value_get_text(v, "hash"), *user = value_get_text(v, "user");
     const char *login = value_get_text(v, "login"), *token = value_get_text(v, "token");
+    const char *project = value_get_text(v, "project");
     struct http_session s = {
         .peer = {.uid = (uint32_t)value_get_int(v, "uid", -1),
             .may_read = true,
@@ -105,7 +114,8 @@ static void load_one(struct http_sessions *t, const struct value *v)
     };
     if (!hash || hex_decode(hash, s.hash, sizeof(s.hash)) < 0 || !user ||
         strlen(user) >= sizeof(s.peer.user) || (login && ip_parse(login, &s.peer.login) < 0) ||
-        (token && hex_decode(token, s.peer.token.b, sizeof(s.peer.token.b)) < 0))
+        (token && hex_decode(token, s.peer.token.b, sizeof(s.peer.token.b)) < 0) ||
+        (project && hex_decode(project, s.peer.project.b, sizeof(s.peer.project.b)) < 0))
         return;
     snprintf(s.peer.user, sizeof(s.peer.user), "%s", user);
     VEC_PUSH(t, s);
@@ -127,6 +137,7 @@ void http_sessions_load(struct http_sessions *t, const char *policy, const char 
     if (saved_policy && strcmp(saved_policy, policy) == 0) {
         load_list(t, value_get(all, "sessions"));
         load_list(t, value_get(all, "token_sessions"));
+        load_list(t, value_get(all, "project_sessions"));
     }
     value_free(all);
 }

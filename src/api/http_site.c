@@ -99,12 +99,15 @@ bool http_site_redeem(struct http_site *s, const char *ticket, struct api_peer *
     return true;
 }
 
-/* Sessions and connections are shared out by uid, so each token gets one of its own. */
+/* Sessions and connections are shared out by uid: each of the operator's tokens gets one of its
+ * own, and a project one for all of its tokens. */
 static struct api_peer token_user(const struct api_token *t)
 {
-    struct api_peer user = {.may_read = true, .may_write = t->may_write, .token = t->hash};
-    memcpy(&user.uid, t->hash.b, sizeof(user.uid));
-    snprintf(user.user, sizeof(user.user), "token:%s", t->name);
+    struct api_peer user = {
+        .may_read = true, .may_write = t->may_write, .token = t->hash, .project = t->project};
+    memcpy(&user.uid, ID_IS_ZERO(&t->project) ? t->hash.b : t->project.b, sizeof(user.uid));
+    snprintf(user.user, sizeof(user.user), "token:%.*s", API_USER_MAX - (int)strlen("token:"),
+        API_TOKEN_FULL_NAME(t));
     return user;
 }
 
@@ -133,12 +136,13 @@ int http_site_authenticate(struct http_site *s, const char *token, uint64_t clie
         fix("check the token, and try again in %u s", *ret_retry_s));
 }
 
-int http_site_check_token(const struct http_site *s, const struct api_peer *user, struct err *e)
+int http_site_check_token(const struct http_site *s, const struct api_peer *user,
+    const struct api_token **ret, struct err *e)
 {
-    const struct api_token *t;
+    *ret = NULL;
     if (ID_IS_ZERO(&user->token))
         return 0;
-    return s->opt.agent->api_token_check(s->opt.agent->ctx, &user->token, &t, e);
+    return s->opt.agent->api_token_check(s->opt.agent->ctx, &user->token, ret, e);
 }
 
 void http_site_sign_in(
@@ -150,17 +154,19 @@ void http_site_sign_in(
     s->opt.sessions_changed(s->opt.ctx);
 }
 
-/* The session of a revoked token stays in the table, so that its browser can be told the reason. */
+/* The session of a revoked token stays in the table, so that its browser can be told the reason.
+ * The role and the project come from the token, never from a session that was saved. */
 int http_site_user(
     const struct http_site *s, const char *secret, struct api_peer *ret, struct err *e)
 {
     const struct http_session *found = http_sessions_find(&s->sessions, secret, s->opt.wall());
-    int r = found ? http_site_check_token(s, &found->peer, e)
+    const struct api_token *t = NULL;
+    int r = found ? http_site_check_token(s, &found->peer, &t, e)
                   : err_set(e, ERR_DENIED, "you are not signed in",
                         "the request has no API token and no valid session",
                         fix("use an API token or a sign-in link"));
     if (r == 0)
-        *ret = found->peer;
+        *ret = t ? token_user(t) : found->peer;
     return r;
 }
 

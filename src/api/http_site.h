@@ -66,9 +66,10 @@ bool http_site_redeem(struct http_site *s, const char *ticket, struct api_peer *
  * Errors: ERR_DENIED, ERR_BUSY, and ERR_LIMIT with the seconds to wait in *ret_retry_s. */
 int http_site_authenticate(struct http_site *s, const char *token, uint64_t client,
     struct api_peer *ret, unsigned *ret_retry_s, struct err *e);
-/* Whether the user's API token, if there is one, is still accepted. Errors: ERR_DENIED, ERR_BUSY.
- */
-int http_site_check_token(const struct http_site *s, const struct api_peer *user, struct err *e);
+/* Whether the user's API token, if there is one, is still accepted. *ret is that token, borrowed,
+ * or NULL. Errors: ERR_DENIED, ERR_BUSY. */
+int http_site_check_token(const struct http_site *s, const struct api_peer *user,
+    const struct api_token **ret, struct err *e);
 void http_site_sign_in(
     struct http_site *s, const struct api_peer *user, char ret_csrf[HTTP_SECRET_TEXT]);
 /* The user of a session. Errors: ERR_DENIED, which says why there is none; ERR_BUSY. */

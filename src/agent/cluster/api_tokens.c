@@ -9,6 +9,9 @@
 #include "agent/cluster/self.h"
 #include "agent/cluster/stream.h"
 #include "base/mem.h"
+#include "intent/project/project.h"
+#include "intent/words.h"
+#include "schema/action.h"
 
 static void agent_api_tokens_done(struct agent *a)
 {
@@ -32,6 +35,57 @@ const struct api_token *agent_api_tokens_each(const struct agent *a, size_t *cur
     return NULL;
 }
 
+enum api_token_state agent_api_token_state(const struct agent *a, const struct api_token *t)
+{
+    return api_token_state(t, a->intent, agent_wall(a));
+}
+
+/* --- projects --------------------------------------------------------------------------------- */
+
+int agent_api_tokens_project(
+    const struct agent *a, const char *name, const struct object **ret, struct err *e)
+{
+    *ret = project_find(a->intent, name);
+    if (*ret || !name)
+        return 0;
+    int r = err_set(e, ERR_NOT_FOUND, what("there is no project %s", name), NULL,
+        offer(fix("check the name"), action_list(KIND_PROJECT, NULL)));
+    err_at(e, "/project");
+    return r;
+}
+
+static size_t list_active(const struct agent *a, const object_id *project, struct words *ret)
+{
+    const struct api_token *t;
+    size_t n = 0;
+    for (size_t i = 0; (t = agent_api_tokens_each(a, &i));) {
+        if (ID_EQ(&t->project, project) && agent_api_token_state(a, t) == API_TOKEN_ACTIVE) {
+            words_add(ret, t->name);
+            n++;
+        }
+    }
+    return n;
+}
+
+void agent_api_tokens_warn_of_deletion(
+    const struct agent *a, const struct change *c, const size_t *doc_of_op, struct errs *warnings)
+{
+    for (size_t i = 0; i < c->ops_n; i++) {
+        const struct object *o = c->ops[i].object;
+        struct words names = {0};
+        bool deletes = c->ops[i].type == OP_DELETE && o->kind == KIND_PROJECT;
+        size_t n = deletes ? list_active(a, &o->id, &names) : 0;
+        if (n == 0)
+            continue;
+        struct err *e = errs_add(warnings);
+        err_set(e, ERR_CONFIRM_NEEDED,
+            what("deleting project %s ends %zu API token%s", o->name, n, n == 1 ? "" : "s"),
+            why("%s will not work for a new project of this name either", words_text(&names)),
+            fix("check that no client needs the project's tokens"));
+        err_at(e, "/docs/%zu", doc_of_op[i]);
+    }
+}
+
 /* --- listing ---------------------------------------------------------------------------------- */
 
 struct value *agent_api_token_value(const struct agent *a, const struct api_token *t)
@@ -39,8 +93,9 @@ struct value *agent_api_token_value(const struct agent *a, const struct api_toke
     struct value *v = value_map();
     value_set_text(v, "name", t->name);
     value_set_text(v, "id", API_TOKEN_ID(t));
+    value_set_text(v, "project", t->project_name[0] ? t->project_name : NULL);
     value_set_text(v, "role", t->may_write ? "write" : "read");
-    value_set_text(v, "state", api_token_state_text(api_token_state(t, agent_wall(a))));
+    value_set_text(v, "state", api_token_state_text(agent_api_token_state(a, t)));
     value_set(v, "created", time_value(hlc_wall(t->created.hlc)));
     value_set_text(v, "created_by", t->created.author);
     value_set_text(v, "node", members_name(a->members, &t->created.origin));
@@ -53,36 +108,43 @@ struct value *agent_api_token_value(const struct agent *a, const struct api_toke
     return v;
 }
 
-static bool is_listed(const struct api_token *t, time_ms wall)
+static bool is_listed(const struct agent *a, const struct api_token *t)
 {
     time_ms ended = t->revoked.author ? hlc_wall(t->revoked.hlc) : t->expires_wall;
-    return api_token_state(t, wall) == API_TOKEN_ACTIVE ||
-           ended > wall - (time_ms)API_TOKEN_LISTED_DAYS * DAY_MS;
+    enum api_token_state state = agent_api_token_state(a, t);
+    return state == API_TOKEN_ACTIVE ||
+           (state != API_TOKEN_ORPHANED &&
+               ended > agent_wall(a) - (time_ms)API_TOKEN_LISTED_DAYS * DAY_MS);
 }
 
 static int by_name_and_age(const void *a, const void *b)
 {
     const struct api_token *x = *(const struct api_token *const *)a;
     const struct api_token *y = *(const struct api_token *const *)b;
-    int r = strcmp(x->name, y->name);
+    int r = strcmp(x->project_name, y->project_name);
+    if (r == 0)
+        r = strcmp(x->name, y->name);
     if (r == 0 && x->created.hlc != y->created.hlc)
         return x->created.hlc < y->created.hlc ? -1 : 1;
     return r ? r : ID_CMP(&x->hash, &y->hash);
 }
 
-int agent_api_token_list(void *ctx, struct value **ret, struct err *e)
+int agent_api_token_list(void *ctx, const char *project, struct value **ret, struct err *e)
 {
     const struct agent *a = ctx;
+    const struct object *only = NULL;
     const struct api_token *t;
     struct {
         const struct api_token **v;
         size_t n, cap;
     } listed = {0};
     int r = agent_founded(a, e);
+    if (r == 0)
+        r = agent_api_tokens_project(a, project, &only, e);
     if (r < 0)
         return r;
     for (size_t i = 0; (t = agent_api_tokens_each(a, &i));)
-        if (is_listed(t, agent_wall(a)))
+        if ((!only || ID_EQ(&t->project, &only->id)) && is_listed(a, t))
             VEC_PUSH(&listed, t);
     if (listed.n)
         qsort(listed.v, listed.n, sizeof(*listed.v), by_name_and_age);
@@ -123,7 +185,7 @@ int agent_api_token_check(
         return deny(e, "token-unknown", "the API token is not valid",
             "the token is incomplete, belongs to another cluster, or has not reached this node "
             "yet");
-    enum api_token_state state = api_token_state(t, agent_wall(a));
+    enum api_token_state state = agent_api_token_state(a, t);
     if (state == API_TOKEN_REVOKED) {
         time_wall_format(hlc_wall(t->revoked.hlc), at);
         return deny(e, "token-revoked", what("API token %s was revoked", t->name),
@@ -143,6 +205,10 @@ int agent_api_token_check(
                 "another node",
                 a->node),
             fix("try again in a moment, or use another node"));
+    if (state == API_TOKEN_ORPHANED)
+        return deny(e, "project-deleted",
+            what("the project of API token %s does not exist", API_TOKEN_FULL_NAME(t)),
+            "the project was deleted, or has not reached this node yet");
     *ret = t;
     return 0;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/cluster/api_tokens.h"
 #include "agent/cluster/change_log.h"
 #include "agent/draft/document_spec.h"
 #include "agent/draft/draft.h"
@@ -681,6 +682,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
         draft_peers_assign(a, d);
     if (d->errs.n == 0)
         project_request_check(&projects);
+    if (d->errs.n == 0)
+        agent_api_tokens_warn_of_deletion(a, d->change, d->doc_of_op, &d->warnings);
     project_request_done(&projects);
     value_free(stored);
 }

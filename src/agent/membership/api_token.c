@@ -32,6 +32,7 @@ static void request_free(void *ctx)
     struct request *q = ctx;
     crypto_wipe(q->secret, sizeof(q->secret));
     free((char *)q->ask.name);
+    free((char *)q->ask.project);
     free((char *)q->ask.author);
     free((char *)q->ask.message);
     free(q->tokens.v);
@@ -60,27 +61,35 @@ static int seal(const struct request *q, struct draft *d, const char *summary, s
 
 /* --- creating --------------------------------------------------------------------------------- */
 
-static int check_new_name(const struct agent *a, const char *name, struct err *e)
+/* Each project has its own names and its own limit, and so has the operator. */
+static int check_new_name(
+    const struct agent *a, const char *name, const struct object *project, struct err *e)
 {
+    const object_id scope = project ? project->id : (object_id){0};
+    const int max = project ? API_TOKENS_SCOPED_MAX : API_TOKENS_ACTIVE_MAX;
     const struct api_token *t;
-    size_t active = 0;
-    if (!api_token_name_is_valid(name))
+    int active = 0;
+    if (!api_token_name_is_valid(name, project != NULL))
         return err_set(e, ERR_NAME_INVALID, "the name of the API token is not valid",
             why("a name begins with a letter or digit and has at most %d of A-Z a-z 0-9 . -",
-                API_TOKEN_NAME_MAX),
-            fix("choose another name, such as prometheus"));
+                project ? API_TOKEN_SCOPED_NAME_MAX : API_TOKEN_NAME_MAX),
+            fix("choose another name, such as %s", project ? "ci" : "prometheus"));
     for (size_t i = 0; (t = agent_api_tokens_each(a, &i));) {
-        if (api_token_state(t, agent_wall(a)) != API_TOKEN_ACTIVE)
+        if (!ID_EQ(&t->project, &scope) || agent_api_token_state(a, t) != API_TOKEN_ACTIVE)
             continue;
         active++;
         if (strcmp(t->name, name) == 0)
-            return err_set(e, ERR_EXISTS, what("API token %s already exists", name),
+            return err_set(e, ERR_EXISTS,
+                what("API token %s already exists", API_TOKEN_FULL_NAME(t)),
                 "the history identifies a token by its name",
                 offer(fix("choose another name, or revoke that token first"), action_tokens()));
     }
-    if (active >= API_TOKENS_ACTIVE_MAX)
-        return err_set(e, ERR_LIMIT, what("the cluster already has %zu active API tokens", active),
-            why("the limit is %d active tokens", API_TOKENS_ACTIVE_MAX),
+    if (active >= max)
+        return err_set(e, ERR_LIMIT,
+            what("%s already has %d active API tokens",
+                project ? what("project %s", project->name) : "the cluster", active),
+            why("the limit is %d active tokens %s", max,
+                project ? "for each project" : "outside projects"),
             offer(fix("revoke a token that is no longer used"), action_tokens()));
     return 0;
 }
@@ -90,8 +99,11 @@ static int draft_creation(
 {
     struct request *q = ctx;
     uint8_t random[API_TOKEN_RANDOM_BYTES];
+    const struct object *project = NULL;
     (void)b;
-    int r = check_new_name(a, q->ask.name, e);
+    int r = agent_api_tokens_project(a, q->ask.project, &project, e);
+    if (r == 0)
+        r = check_new_name(a, q->ask.name, project, e);
     if (r == 0)
         r = agent_clock_gate(a, q->ask.force, e);
     if (r < 0)
@@ -104,15 +116,28 @@ static int draft_creation(
         .expires_wall = q->ask.expires_s ? agent_wall(a) + q->ask.expires_s * 1000 : 0};
     object_id placeholder = random_id(a);
     snprintf(t.name, sizeof(t.name), "%s", q->ask.name);
+    if (project) {
+        t.project = project->id;
+        snprintf(t.project_name, sizeof(t.project_name), "%s", q->ask.project);
+    }
     api_token_add_creation(d->change, &placeholder, &t);
     VEC_PUSH(&q->tokens, t.hash);
     return seal(q, d,
-        what("create API token %s (%s, id %s)", t.name, t.may_write ? "write" : "read",
-            API_TOKEN_ID(&t)),
+        what("create API token %s (%s, id %s)", API_TOKEN_FULL_NAME(&t),
+            t.may_write ? "write" : "read", API_TOKEN_ID(&t)),
         e);
 }
 
 /* --- revoking --------------------------------------------------------------------------------- */
+
+static bool is_meant(const struct api_token *t, const struct agent_api_token_ask *ask)
+{
+    if (ask->project && strcmp(t->project_name, ask->project) != 0)
+        return false;
+    return (ask->project && strcmp(t->name, ask->name) == 0) ||
+           strcmp(API_TOKEN_FULL_NAME(t), ask->name) == 0 ||
+           strcmp(API_TOKEN_ID(t), ask->name) == 0;
+}
 
 /* Both sides of a partition may have created a token of one name: the name means all of them. A
  * wrong clock does not prevent a revocation. */
@@ -124,7 +149,7 @@ static int draft_revocation(
     struct words ids = {0};
     (void)b;
     for (size_t i = 0; (t = agent_api_tokens_each(a, &i));) {
-        if (strcmp(t->name, q->ask.name) != 0 && strcmp(API_TOKEN_ID(t), q->ask.name) != 0)
+        if (!is_meant(t, &q->ask))
             continue;
         found = t;
         if (t->revoked.author)
@@ -135,11 +160,15 @@ static int draft_revocation(
         words_add(&ids, API_TOKEN_ID(t));
     }
     if (!found)
-        return err_set(e, ERR_NOT_FOUND, what("there is no API token %.64s", q->ask.name), NULL,
-            offer(fix("give the name or the id of a token"), action_tokens()));
+        return err_set(e, ERR_NOT_FOUND,
+            what("there is no API token %.64s%s", q->ask.name,
+                q->ask.project ? what(" in project %s", q->ask.project) : ""),
+            NULL,
+            offer(fix("give the name or the id of a token, or PROJECT/NAME"), action_tokens()));
     if (q->tokens.n == 0)
         return 0;
-    return seal(q, d, what("revoke API token %s (id %s)", found->name, words_text(&ids)), e);
+    return seal(
+        q, d, what("revoke API token %s (id %s)", API_TOKEN_FULL_NAME(found), words_text(&ids)), e);
 }
 
 /* --- the answer ------------------------------------------------------------------------------- */
@@ -147,12 +176,14 @@ static int draft_revocation(
 static void warn_of_nodes(const struct request *q, struct errs *ret)
 {
     const struct agent *a = q->agent;
+    const bool is_scoped = q->secret[0] && q->ask.project;
+    const enum feature_level level = is_scoped ? LEVEL_0_4 : LEVEL_0_3;
     struct words old = {0}, unreachable = {0};
     for (size_t i = 0; i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
         if (m->is.removed || ID_EQ(&m->is.id, &a->identity.self))
             continue;
-        if (member_lacks_level(m, LEVEL_0_3))
+        if (member_lacks_level(m, level))
             words_add(&old, m->name);
         else if (!member_is_reached(m))
             words_add(&unreachable, m->name);
@@ -160,7 +191,8 @@ static void warn_of_nodes(const struct request *q, struct errs *ret)
     if (old.n && q->secret[0])
         err_set(errs_add(ret), ERR_METHOD_UNKNOWN,
             what("the API token does not work on %s", words_text(&old)),
-            "API tokens require kar 0.3 or later",
+            is_scoped ? "the tokens of a project require kar 0.4 or later"
+                      : "API tokens require kar 0.3 or later",
             fix("upgrade kar there; the token then works without further steps"));
     if (unreachable.n && !q->secret[0])
         err_set(errs_add(ret), ERR_NODE_OFFLINE,
@@ -209,6 +241,7 @@ static struct agent_task *request_begin(struct agent *a, job_make_fn draft,
     struct request *q = MEM_NEW(struct request);
     *q = (struct request){.agent = a, .ask = *ask, .caller = *sink};
     q->ask.name = mem_strdup(ask->name);
+    q->ask.project = ask->project ? mem_strdup(ask->project) : NULL;
     q->ask.author = mem_strdup(ask->author);
     q->ask.message = mem_strdup(ask->message ? ask->message : "");
     return job_make(a, draft, q, request_free,

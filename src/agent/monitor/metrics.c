@@ -358,11 +358,11 @@ static void read_api_tokens(struct agent *a, struct exposition *x)
     const struct api_token *t;
     uint64_t states[API_TOKEN_STATES] = {0};
     for (size_t i = 0; (t = agent_api_tokens_each(a, &i));) {
-        enum api_token_state state = api_token_state(t, agent_wall(a));
+        enum api_token_state state = agent_api_token_state(a, t);
         states[state]++;
         if (state == API_TOKEN_ACTIVE && t->expires_wall)
             exposition_add(x, M_api_token_expiry_timestamp_seconds, (uint64_t)t->expires_wall,
-                LABELS(t->name, API_TOKEN_ID(t)));
+                LABELS(API_TOKEN_FULL_NAME(t), API_TOKEN_ID(t)));
     }
     for (enum api_token_state s = 0; s < API_TOKEN_STATES; s++)
         exposition_add(x, M_api_tokens, states[s], LABELS(api_token_state_text(s)));

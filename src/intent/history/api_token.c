@@ -6,6 +6,9 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/project/project.h"
+
+_Static_assert((int)API_TOKEN_PROJECT_BYTES == PROJECT_NAME_BYTES, "a token names its project");
 
 enum { PREFIX_BYTES = sizeof(API_TOKEN_PREFIX) - 1 };
 
@@ -33,21 +36,33 @@ char *api_token_id(const api_token_hash *hash, char ret[API_TOKEN_ID_TEXT])
     return hex_encode(hash->b, API_TOKEN_ID_BYTES, ret);
 }
 
-bool api_token_name_is_valid(const char *name)
+bool api_token_name_is_valid(const char *name, bool is_scoped)
 {
-    return name && strlen(name) <= API_TOKEN_NAME_MAX && schema_node_name_valid(name);
+    size_t max = is_scoped ? API_TOKEN_SCOPED_NAME_MAX : API_TOKEN_NAME_MAX;
+    return name && strlen(name) <= max && schema_node_name_valid(name);
 }
 
-enum api_token_state api_token_state(const struct api_token *t, time_ms wall)
+char *api_token_full_name(const struct api_token *t, char ret[API_TOKEN_FULL_NAME_BYTES])
+{
+    snprintf(ret, API_TOKEN_FULL_NAME_BYTES, "%s%s%s", t->project_name,
+        t->project_name[0] ? "/" : "", t->name);
+    return ret;
+}
+
+enum api_token_state api_token_state(
+    const struct api_token *t, const struct intent *in, time_ms wall)
 {
     if (t->revoked.author)
         return API_TOKEN_REVOKED;
-    return t->expires_wall && t->expires_wall <= wall ? API_TOKEN_EXPIRED : API_TOKEN_ACTIVE;
+    if (t->expires_wall && t->expires_wall <= wall)
+        return API_TOKEN_EXPIRED;
+    return ID_IS_ZERO(&t->project) || project_with_id(in, &t->project) ? API_TOKEN_ACTIVE
+                                                                       : API_TOKEN_ORPHANED;
 }
 
 const char *api_token_state_text(enum api_token_state state)
 {
-    static const char *const texts[API_TOKEN_STATES] = {"active", "expired", "revoked"};
+    static const char *const texts[API_TOKEN_STATES] = {"active", "expired", "revoked", "orphaned"};
     return texts[state];
 }
 
@@ -65,11 +80,19 @@ static struct value *record_add(
     return op->api_token;
 }
 
+/* A project's token has an action of its own. An older node ignores an unknown action, but would
+ * take a "create" with an unknown member for the token of an administrator. */
 void api_token_add_creation(
     struct change *c, const object_id *placeholder, const struct api_token *t)
 {
-    struct value *record = record_add(c, placeholder, "create", &t->hash);
+    bool is_scoped = !ID_IS_ZERO(&t->project);
+    struct value *record = record_add(
+        c, placeholder, is_scoped ? "create-scoped" : "create", &t->hash);
     value_set_text(record, "name", t->name);
+    if (is_scoped) {
+        value_set_text(record, "project", ID_TEXT(&t->project));
+        value_set_text(record, "project_name", t->project_name);
+    }
     value_set_bool(record, "write", t->may_write);
     if (t->expires_wall)
         value_set_int(record, "expires", t->expires_wall);
@@ -105,17 +128,31 @@ static bool event_update(struct api_token_event *event, const struct change *c)
     return true;
 }
 
-static void note_creation(struct api_tokens *l, const api_token_hash *hash, const struct change *c,
-    const struct value *record)
+/* false: the record is malformed. */
+static bool read_project(const struct value *record, object_id *ret, const char **ret_name)
 {
-    const char *name = value_get_text(record, "name");
+    const char *id = value_get_text(record, "project");
+    *ret_name = value_get_text(record, "project_name");
+    return id && hex_decode(id, ret->b, sizeof(ret->b)) == 0 && !ID_IS_ZERO(ret) && *ret_name &&
+           project_name_is_valid(*ret_name);
+}
+
+static void note_creation(struct api_tokens *l, const api_token_hash *hash, const struct change *c,
+    const struct value *record, bool is_scoped)
+{
+    const char *name = value_get_text(record, "name"), *project_name = "";
+    object_id project = {0};
     time_ms expires = value_get_int(record, "expires", 0);
-    if (!api_token_name_is_valid(name) || (value_get(record, "expires") && expires <= 0))
+    if (!api_token_name_is_valid(name, is_scoped) ||
+        (value_get(record, "expires") && expires <= 0) ||
+        (is_scoped && !read_project(record, &project, &project_name)))
         return;
     struct api_token *t = entry_of(l, hash);
     if (!event_update(&t->created, c))
         return;
     snprintf(t->name, sizeof(t->name), "%s", name);
+    snprintf(t->project_name, sizeof(t->project_name), "%s", project_name);
+    t->project = project;
     t->may_write = value_get_bool(record, "write", false);
     t->expires_wall = expires;
 }
@@ -131,8 +168,9 @@ void api_tokens_note(struct api_tokens *l, const struct change *c)
         api_token_hash hash;
         if (!action || !hex || hex_decode(hex, hash.b, sizeof(hash.b)) < 0)
             continue;
-        if (strcmp(action, "create") == 0)
-            note_creation(l, &hash, c, record);
+        bool is_scoped = strcmp(action, "create-scoped") == 0;
+        if (is_scoped || strcmp(action, "create") == 0)
+            note_creation(l, &hash, c, record, is_scoped);
         else if (strcmp(action, "revoke") == 0)
             event_update(&entry_of(l, &hash)->revoked, c);
     }

@@ -17,7 +17,11 @@ enum {
     API_TOKEN_ID_BYTES = 6, /* the start of its hash */
     API_TOKEN_ID_TEXT = 2 * API_TOKEN_ID_BYTES + 1,
     API_TOKEN_NAME_MAX = 48,
-    API_TOKENS_ACTIVE_MAX = 256,
+    API_TOKEN_SCOPED_NAME_MAX = 32, /* with its project's name it fits into an author */
+    API_TOKEN_PROJECT_BYTES = 25,
+    API_TOKEN_FULL_NAME_BYTES = API_TOKEN_PROJECT_BYTES + API_TOKEN_NAME_MAX + 1,
+    API_TOKENS_ACTIVE_MAX = 256, /* of the operator */
+    API_TOKENS_SCOPED_MAX = 32,  /* of each project */
     API_TOKEN_LIFETIME_S_MAX = 3650 * 86400,
 };
 
@@ -35,12 +39,22 @@ struct api_token_event { /* the change that created or revoked a token */
 struct api_token {
     api_token_hash hash;
     char name[API_TOKEN_NAME_MAX + 1];
+    object_id project; /* to which it is limited; zero: none */
+    char project_name[API_TOKEN_PROJECT_BYTES];
     bool may_write;
     time_ms expires_wall; /* 0: never */
     struct api_token_event created, revoked;
 };
 
-enum api_token_state { API_TOKEN_ACTIVE, API_TOKEN_EXPIRED, API_TOKEN_REVOKED, API_TOKEN_STATES };
+enum api_token_state {
+    API_TOKEN_ACTIVE,
+    API_TOKEN_EXPIRED,
+    API_TOKEN_REVOKED,
+    API_TOKEN_ORPHANED, /* its project does not exist */
+    API_TOKEN_STATES
+};
+
+struct intent;
 
 struct api_tokens {     /* zeroed: empty */
     struct map by_hash; /* of struct api_token */
@@ -52,9 +66,13 @@ bool api_token_has_prefix(const char *text);
 api_token_hash api_token_hash_of(const char *secret);
 char *api_token_id(const api_token_hash *hash, char ret[API_TOKEN_ID_TEXT]);
 #define API_TOKEN_ID(t) api_token_id(&(t)->hash, (char[API_TOKEN_ID_TEXT]){0})
-bool api_token_name_is_valid(const char *name);
+bool api_token_name_is_valid(const char *name, bool is_scoped);
+/* NAME, or PROJECT/NAME. */
+char *api_token_full_name(const struct api_token *t, char ret[API_TOKEN_FULL_NAME_BYTES]);
+#define API_TOKEN_FULL_NAME(t) api_token_full_name(t, (char[API_TOKEN_FULL_NAME_BYTES]){0})
 
-enum api_token_state api_token_state(const struct api_token *t, time_ms wall);
+enum api_token_state api_token_state(
+    const struct api_token *t, const struct intent *in, time_ms wall);
 const char *api_token_state_text(enum api_token_state state);
 
 /* Add a record to an unsealed change. `placeholder` is a new random id. */

@@ -254,6 +254,117 @@ static void test_streams_and_sessions_end_with_their_token(void **state)
     buf_done(&session);
 }
 
+/* --- projects --------------------------------------------------------------------------------- */
+
+/* Returns the response. `params` has ' for ". */
+static const char *call(struct buf *session, const char *method, const char *params)
+{
+    char *line = mem_printf("{'id':1,'method':'%s','params':%s}", method, params);
+    for (char *p = line; *p; p++)
+        *p = *p == '\'' ? '"' : *p;
+    expect_last(request(session, "POST /api", line), "HTTP/1.1");
+    free(line);
+    return buf_cstr(&heard);
+}
+
+static void expect_call(
+    struct buf *session, const char *method, const char *params, const char *part)
+{
+    if (!strstr(call(session, method, params), part))
+        fail_msg("no %s in: %s", part, buf_cstr(&heard));
+}
+
+static void project_create(const char *name, const char *spec)
+{
+    expect_call(&writer, "change.apply",
+        what("{'docs':[{'kind':'project','name':'%s','spec':{%s}}]}", name, spec), "\"result\"");
+}
+
+/* Returns the hash of a new write token `ci`, and appends the header that uses it. */
+static api_token_hash project_bearer(const char *project, struct buf *ret)
+{
+    expect_call(&writer, "api_token.create",
+        what("{'name':'ci','role':'write','project':'%s'}", project), API_TOKEN_PREFIX);
+    const char *token = what(
+        "%.*s", API_TOKEN_TEXT - 1, strstr(buf_cstr(&heard), API_TOKEN_PREFIX));
+    buf_printf(ret, "Authorization: Bearer %s\r\n", token);
+    return api_token_hash_of(token);
+}
+
+static void test_a_token_of_a_project_stays_in_it(void **state)
+{
+    (void)state;
+    struct buf admin = BUF_INIT, acme = BUF_INIT, globex = BUF_INIT;
+    bearer_create(&admin);
+    expect_call(&admin, "api_token.create", "{'name':'ci','project':'acme'}", "not-found");
+    project_create("acme", "");
+    project_create("globex", "");
+    project_bearer("acme", &acme);
+    project_bearer("globex", &globex);
+    expect_call(&admin, "api_token.create", "{'name':'ci','project':'acme'}", "acme/ci already");
+    expect_call(&admin, "api_token.list", "{'project':'globex'}", "\"project\":\"globex\"");
+    assert_null(strstr(buf_cstr(&heard), "acme"));
+    expect_last(
+        request(&acme, "GET /session", ""), "\"project\":\"acme\",\"user\":\"token:acme/ci\"");
+    expect_call(&acme, "change.apply", "{'docs':[{'kind':'firewall','name':'web'}]}", "\"result\"");
+    expect_call(&admin, "object.show", "{'kind':'firewall','name':'acme.web'}", "token:acme/ci");
+    expect_call(&globex, "object.show", "{'kind':'firewall','name':'web'}", "not-found");
+    expect_call(&acme, "api_token.create", "{'name':'x','project':'acme'}", "\"denied\"");
+    expect_call(&acme, "web.link", "{}", "\"denied\"");
+    expect_last(request(&acme, "GET /metrics", ""), " 403 ");
+    world.site.opt.metrics = true;
+    expect_last(request(&acme, "GET /metrics", ""), " 403 ");
+
+    expect_call(&admin, "api_token.revoke", "{'name':'acme/ci','project':'globex'}", "not-found");
+    expect_call(&admin, "api_token.revoke", "{'name':'acme/ci'}", "\"result\"");
+    expect_call(&acme, "agent.info", "{}", "token-revoked");
+    expect_call(&writer, "api_token.revoke", "{'name':'ci'}", "\"result\""); /* the operator's */
+    expect_call(&globex, "agent.info", "{}", "\"project\":\"globex\"");
+    expect_call(&writer, "api_token.revoke", "{'name':'ci','project':'globex'}", "\"result\"");
+    expect_call(&globex, "agent.info", "{}", "token-revoked");
+    buf_done(&admin);
+    buf_done(&acme);
+    buf_done(&globex);
+}
+
+static void test_a_session_has_the_scope_of_its_token_and_ends_with_the_project(void **state)
+{
+    (void)state;
+    struct buf bearer = BUF_INIT, session = BUF_INIT;
+    expect_call(&writer, "cluster.init", "{}", "\"result\"");
+    project_create("acme", "");
+    const struct api_peer unscoped = {
+        .may_read = true, .may_write = true, .token = project_bearer("acme", &bearer)};
+    expect_last(request(NULL, "POST /session",
+                    what("{\"token\":\"%.*s\"}", API_TOKEN_TEXT - 1,
+                        strstr(buf_cstr(&bearer), API_TOKEN_PREFIX))),
+        "\"project\":\"acme\"");
+    assert_non_null(strstr(buf_cstr(&world.saved), "\"token_sessions\":[]")); /* read by 0.3 */
+    http_sessions_clear(&world.site.sessions);
+    http_sessions_load(&world.site.sessions, "policy", buf_cstr(&world.saved), world.saved.n);
+    assert_int_equal(world.site.sessions.n, 3);
+    world_session('3', &unscoped, &session);
+    expect_call(&session, "status", "{}", "\"denied\"");
+
+    expect_call(&writer, "change.apply",
+        "{'docs':[{'op':'delete','kind':'project','name':'acme'}]}",
+        "deleting project acme ends 1 API token\"");
+    expect_call(&writer, "change.apply",
+        "{'yes':true,'docs':[{'op':'delete','kind':'project','name':'acme'}]}", "\"result\"");
+    expect_call(&writer, "change.undo",
+        what("{'yes':true,'change':'%.12s'}", strstr(buf_cstr(&heard), "\"change\":\"") + 10),
+        "\"result\"");
+    expect_call(&writer, "agent.info", "{'project':'acme'}", "\"result\"");
+    expect_call(&bearer, "agent.info", "{}", " 401 ");
+    expect_last(request(&session, "GET /session", ""), "project-deleted");
+    expect_call(&writer, "api_token.list", "{}", "\"tokens\":[]");
+    buf_clear(&bearer);
+    project_bearer("acme", &bearer);
+    expect_call(&bearer, "agent.info", "{}", "\"project\":\"acme\"");
+    buf_done(&bearer);
+    buf_done(&session);
+}
+
 int main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
@@ -269,6 +380,8 @@ int main(void)
         TEST(test_heads_near_the_limit),
         TEST(test_guesses_are_throttled_and_valid_tokens_are_not),
         TEST(test_streams_and_sessions_end_with_their_token),
+        TEST(test_a_token_of_a_project_stays_in_it),
+        TEST(test_a_session_has_the_scope_of_its_token_and_ends_with_the_project),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
