@@ -210,6 +210,13 @@ groups:
         annotations:
           summary: "Over 90 % of the guest addresses of overlay {{ $labels.name }} are in use"
           description: New ports are rejected once none is left. Enlarge the subnet, or delete unused ports.
+      - alert: KarProjectQuotaFilling
+        expr: max by (job, project, resource) (kar_project_usage / (kar_project_quota >= 10)) > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Project {{ $labels.project }} uses over 90 % of its quota of {{ $labels.resource }}"
+          description: Its changes are rejected at the quota. See karctl project show, or raise the quota.
       - alert: KarMacTableFilling
         expr: kar_switch_macs / kar_switch_macs_limit > 0.9 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

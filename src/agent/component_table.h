@@ -96,6 +96,7 @@
     X(fresh_reads, struct fresh_read) \
     X(watches, struct watches) \
     X(jobs, struct jobs) \
+    X(project_limits, struct project_limits) \
     X(port_moves, struct port_move) \
     /* background work */ \
     X(https, struct https) \

@@ -174,6 +174,11 @@ struct agent_api_token_ask {      /* copied */
     bool may_write, force;
 };
 
+enum allowance { ALLOWANCE_CHANGES, ALLOWANCE_DRY_RUNS, ALLOWANCE_HTTP, ALLOWANCES };
+enum project_result { PROJECT_ACCEPTED, PROJECT_DENIED, PROJECT_LIMITED, PROJECT_RESULTS };
+/* Of ERR_LIMIT and ERR_BUSY: a project has made too many requests. */
+#define DETAIL_RATE "rate"
+
 enum https_method { HTTPS_SHOW, HTTPS_ROTATE, HTTPS_FETCH, HTTPS_SIGN };
 
 struct https_identity { /* borrowed until the agent works again */
@@ -243,6 +248,13 @@ struct agent_api {
     bool (*is_elsewhere)(void *ctx, const char *node, bool reached, enum feature_level level);
     struct agent_task *(*ask)(void *ctx, const char *node, const char *method,
         const struct value *params, const struct agent_sink *sink);
+
+    /* Takes a request from one of the project's allowances. Errors: ERR_LIMIT, ERR_BUSY, both
+     * with the seconds to wait in *ret_retry_s. */
+    int (*project_admit)(void *ctx, const object_id *project, enum allowance of,
+        unsigned *ret_retry_s, struct err *e);
+    /* Counts a request; may be NULL. Both may be called in the middle of the agent's work. */
+    void (*project_count)(void *ctx, const object_id *project, enum project_result result);
 
     /* A line for the audit trail. May be NULL. */
     void (*audit)(void *ctx, const char *text);

@@ -55,6 +55,14 @@ static void run_change(struct api_call *call, struct value *params, bool dry)
 {
     struct agent_api *a = api_agent(call);
     const char *author = value_get_text(params, "author");
+    const struct project_scope *project = api_project(call);
+    unsigned retry_s = 0;
+    struct err e;
+    if (project && a->project_admit(a->ctx, &project->id,
+                       dry ? ALLOWANCE_DRY_RUNS : ALLOWANCE_CHANGES, &retry_s, &e) < 0) {
+        api_fail_for_now(call, &e, retry_s);
+        return;
+    }
     struct agent_change_ask ask = {
         .docs = api_take(params, "docs"),
         .undo = value_get_text(params, "change"),
@@ -70,7 +78,7 @@ static void run_change(struct api_call *call, struct value *params, bool dry)
         .progress = value_get_bool(params, "progress", false),
         .timeout_ms = value_get_int(params, "timeout_ms", WAIT_MS_DEFAULT),
         .awaits_checks = !value_get(params, "timeout_ms"),
-        .project = api_project(call) ? api_project(call)->id : (object_id){{0}},
+        .project = project ? project->id : (object_id){{0}},
     };
     struct agent_sink sink = api_sink(call);
     api_wait(call, a->change(a->ctx, &ask, &sink));

@@ -22,21 +22,35 @@ static const char *const security_headers[][2] = {
 
 static bool has_room(const struct http_exchange *x, const struct buf *b, size_t n)
 {
-    size_t max = x->peer.may_write     ? HTTP_BYTES_MAX
+    if (b->n + n <= HTTP_SMALL_BYTES)
+        return true;
+    if (x->share && x->share->bytes + n > HTTP_PROJECT_BYTES_MAX)
+        return false;
+    size_t max = x->share              ? HTTP_PROJECTS_BYTES_MAX
+                 : x->peer.may_write   ? HTTP_BYTES_MAX
                  : x->is_authenticated ? HTTP_READERS_BYTES_MAX
                                        : HTTP_ANONYMOUS_BYTES_MAX;
-    return b->n + n <= HTTP_SMALL_BYTES || x->site->bytes + n <= max;
+    return x->site->bytes + n <= max;
+}
+
+static void count_bytes(struct http_exchange *x, size_t n)
+{
+    x->site->bytes += n;
+    if (x->share)
+        x->share->bytes += n;
 }
 
 static void buffer_add(struct http_exchange *x, struct buf *b, const void *p, size_t n)
 {
     buf_add(b, p, n);
-    x->site->bytes += n;
+    count_bytes(x, n);
 }
 
 static void buffer_free(struct http_exchange *x, struct buf *b)
 {
     x->site->bytes -= b->n;
+    if (x->share)
+        x->share->bytes -= b->n;
     buf_done(b);
 }
 
@@ -58,7 +72,7 @@ void http_exchange_reply(struct http_exchange *x, unsigned status, struct value 
         value_to_json(json, 0, &x->out);
         yield_allow();
         buf_add_byte(&x->out, '\n');
-        x->site->bytes += x->out.n;
+        count_bytes(x, x->out.n);
     }
     value_free(json);
     x->is_complete = true;
@@ -67,6 +81,10 @@ void http_exchange_reply(struct http_exchange *x, unsigned status, struct value 
 
 static void reply_error(struct http_exchange *x, unsigned status, const struct err *e)
 {
+    const struct agent_api *agent = x->site->opt.agent;
+    bool is_limit = e->code == ERR_LIMIT || e->code == ERR_BUSY;
+    if (is_limit && !ID_IS_ZERO(&x->peer.project) && !x->turn.run) /* a call counts itself */
+        agent->project_count(agent->ctx, &x->peer.project, PROJECT_LIMITED);
     struct value *v = value_map();
     value_set(v, "error", err_to_value(e));
     http_exchange_reply(x, status, v);
@@ -128,6 +146,49 @@ size_t http_exchange_read(struct http_exchange *x, void *ret, size_t max)
         x->out_read = 0;
     }
     return n;
+}
+
+/* --- a project's share ------------------------------------------------------------------------ */
+
+static int admit(struct http_exchange *x, const struct http_share *share, struct err *e)
+{
+    const struct agent_api *agent = x->site->opt.agent;
+    if (!share || share->exchanges < HTTP_PROJECT_EXCHANGES_MAX)
+        return agent->project_admit(
+            agent->ctx, &x->peer.project, ALLOWANCE_HTTP, &x->retry_after_s, e);
+    x->retry_after_s = 1;
+    int r = err_set(e, ERR_LIMIT, "the project has too many requests in progress",
+        why("a node serves %d requests and event streams of a project at a time",
+            HTTP_PROJECT_EXCHANGES_MAX),
+        fix("send fewer requests at once"));
+    err_detail(e, DETAIL_RATE);
+    return r;
+}
+
+void http_exchange_enter_share(struct http_exchange *x)
+{
+    const object_id *project = &x->peer.project;
+    struct err e;
+    if (ID_IS_ZERO(project))
+        return;
+    struct http_share *share = map_get(&x->site->shares, project->b, ID_BYTES);
+    if (admit(x, share, &e) < 0) {
+        reply_error(x, 429, &e);
+        return;
+    }
+    if (!share) {
+        share = MEM_NEW(struct http_share);
+        share->project = *project;
+        map_set(&x->site->shares, project->b, ID_BYTES, share);
+    }
+    share->exchanges++;
+    x->share = share;
+}
+
+static void leave_share(struct http_exchange *x)
+{
+    if (x->share && --x->share->exchanges == 0)
+        free(map_remove(&x->site->shares, x->share->project.b, ID_BYTES));
 }
 
 /* --- the call --------------------------------------------------------------------------------- */
@@ -222,6 +283,7 @@ static void exchange_free(struct http_exchange *x)
 {
     buffer_free(x, &x->in);
     buffer_free(x, &x->out);
+    leave_share(x);
     crypto_wipe(x->secret, sizeof(x->secret));
     free(x->set_cookie);
     free(x);

@@ -11,11 +11,19 @@
 #include "api/http_site.h"
 
 enum {
-    HTTP_BYTES_MAX = 192 << 20,        /* buffered by all exchanges: three of the largest answer */
-    HTTP_READERS_BYTES_MAX = 96 << 20, /* beyond this only writers get more, */
+    HTTP_BYTES_MAX = 192 << 20,         /* buffered by all exchanges: three of the largest answer */
+    HTTP_READERS_BYTES_MAX = 96 << 20,  /* beyond this only writers get more, */
+    HTTP_PROJECTS_BYTES_MAX = 64 << 20, /* beyond this only the operator's users, */
     HTTP_ANONYMOUS_BYTES_MAX = 32 << 20, /* and beyond this only authenticated users */
     HTTP_SMALL_BYTES = 1024,             /* what every exchange may buffer in any case */
+    HTTP_PROJECT_BYTES_MAX = 16 << 20,   /* buffered by the exchanges of one project */
+    HTTP_PROJECT_EXCHANGES_MAX = 64,
     HTTP_ALIVE_MS = 5000,
+};
+
+struct http_share { /* what one project uses */
+    object_id project;
+    size_t exchanges, bytes;
 };
 
 struct http_exchange {
@@ -27,7 +35,8 @@ struct http_exchange {
     /* The request. */
     char secret[HTTP_SECRET_TEXT]; /* of its session; "": it has none */
     struct api_peer peer;
-    bool is_authenticated; /* by a session or a bearer token */
+    bool is_authenticated;    /* by a session or a bearer token */
+    struct http_share *share; /* NULL: it is not in a project, or was refused */
     struct buf in;
     size_t in_max;
 
@@ -76,6 +85,9 @@ void http_exchange_refuse(struct http_exchange *x, unsigned status, enum err_cod
     const char *what_, const char *why_, const struct fix *fix_);
 /* With the status that an error of authentication calls for: 401, 429 or 503. */
 void http_exchange_refuse_access(struct http_exchange *x, const struct err *e);
+/* Adds an exchange to the share of its token's project, if it has one. Refuses it if that is full,
+ * or the project has made too many requests. */
+void http_exchange_enter_share(struct http_exchange *x);
 /* Queues the API request `line`, or with NULL the request's body. `format` gets x as its ctx. */
 void http_exchange_call(struct http_exchange *x, const char *line, api_format_fn format);
 

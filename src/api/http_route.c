@@ -4,7 +4,7 @@
 #include "base/crypto.h"
 #include "base/mem.h"
 
-enum { READER_BODY_MAX = 1 << 20 }; /* only changes are large */
+enum { READER_BODY_MAX = 1 << 20 }; /* only the operator's changes are large */
 
 struct http_route {
     const char *method, *path, *allow;
@@ -308,11 +308,18 @@ static void check_access(struct http_exchange *x, const struct http_request *r)
     }
 }
 
+static void check_share(struct http_exchange *x, const struct http_request *r)
+{
+    (void)r;
+    if (x->route->access >= SCRAPER)
+        http_exchange_enter_share(x);
+}
+
 static void check_body(struct http_exchange *x, const struct http_request *r)
 {
     uint64_t bytes = 0;
     size_t max = x->route->body_max;
-    if (!x->peer.may_write && max > READER_BODY_MAX)
+    if ((!x->peer.may_write || x->share) && max > READER_BODY_MAX)
         max = READER_BODY_MAX;
     if (r->transfer_encoding || !http_body_bytes(r, &bytes))
         http_exchange_refuse(x, 411, ERR_SYNTAX, "the request has no valid Content-Length", NULL,
@@ -331,7 +338,7 @@ static void check_body(struct http_exchange *x, const struct http_request *r)
 struct http_exchange *http_route_begin(struct http_site *s, const struct http_request *r)
 {
     static void (*const checks[])(struct http_exchange *, const struct http_request *) = {
-        check_head, check_route, check_access, check_body};
+        check_head, check_route, check_access, check_share, check_body};
     struct http_exchange *x = MEM_NEW(struct http_exchange);
     x->site = s;
     for (size_t i = 0; i < ARRAY_LEN(checks) && !x->status; i++)

@@ -41,9 +41,9 @@ void http_sessions_add(
     crypto_digest(s.hash, sizeof(s.hash), secret, strlen(secret));
     http_sessions_expire(t, wall);
     if (t->n == HTTP_SESSIONS_MAX) {
-        uint64_t owners[HTTP_SESSIONS_MAX];
+        struct owner owners[HTTP_SESSIONS_MAX];
         for (size_t i = 0; i < t->n; i++)
-            owners[i] = t->v[i].peer.uid;
+            owners[i] = owner_of(&t->v[i].peer);
         http_sessions_remove(t, &t->v[fair_victim(owners, t->n)]);
     }
     VEC_PUSH(t, s);

@@ -10,7 +10,7 @@
 enum {
     HTTP_SECRET_BYTES = 32,
     HTTP_SECRET_TEXT = 2 * HTTP_SECRET_BYTES + 1,
-    HTTP_SESSIONS_MAX = 64,
+    HTTP_SESSIONS_MAX = 256,
     HTTP_TICKET_MS = 5 * 60 * 1000,     /* time enough to set up ssh -L */
     HTTP_SESSION_MS = 12 * 3600 * 1000, /* a working day */
 };

@@ -14,6 +14,7 @@ void http_site_init(struct http_site *s, const struct http_site_options *opt)
 
 void http_site_done(struct http_site *s)
 {
+    map_done(&s->shares);
     http_sessions_clear(&s->tickets);
     http_sessions_clear(&s->sessions);
 }
@@ -99,13 +100,12 @@ bool http_site_redeem(struct http_site *s, const char *ticket, struct api_peer *
     return true;
 }
 
-/* Sessions and connections are shared out by uid: each of the operator's tokens gets one of its
- * own, and a project one for all of its tokens. */
+/* The operator's sessions and connections are shared out by uid, so each token gets its own. */
 static struct api_peer token_user(const struct api_token *t)
 {
     struct api_peer user = {
         .may_read = true, .may_write = t->may_write, .token = t->hash, .project = t->project};
-    memcpy(&user.uid, ID_IS_ZERO(&t->project) ? t->hash.b : t->project.b, sizeof(user.uid));
+    memcpy(&user.uid, t->hash.b, sizeof(user.uid));
     snprintf(user.user, sizeof(user.user), "token:%.*s", API_USER_MAX - (int)strlen("token:"),
         API_TOKEN_FULL_NAME(t));
     return user;

@@ -49,6 +49,7 @@ struct http_site {
     struct turns turns;
     struct http_exchange *released; /* their calls are yet to be cancelled */
     size_t bytes;                   /* in the buffers of all exchanges */
+    struct map shares; /* of struct http_share, by the IDs of the projects that have exchanges */
 };
 
 void http_site_init(struct http_site *s, const struct http_site_options *opt);

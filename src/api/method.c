@@ -24,7 +24,8 @@ struct api_call {
     struct agent_task *task;
     const struct method *delayed; /* with `params`: it runs once the node has caught up */
     struct value *params;
-    struct value *unasked; /* the nodes that could not be asked then; for the result */
+    struct value *unasked;  /* the nodes that could not be asked then; for the result */
+    unsigned retry_after_s; /* of its error; 0: none */
     bool endless;
     bool inside; /* run has not returned: the call stays allocated until then */
     bool over;
@@ -148,11 +149,35 @@ static void line_bound(const struct value *id, struct buf *line)
     line_write(id, "error", err_to_value(&e), line);
 }
 
+static bool has_text(const struct value *v, const char *member, const char *text)
+{
+    const char *its = value_get_text(v, member);
+    return its && strcmp(its, text) == 0;
+}
+
+/* `error` NULL: it has succeeded. An invalid request counts as accepted. */
+static void count_in_project(const struct api_call *call, const struct value *error)
+{
+    const object_id *project = call->project ? &call->project->id : &call->peer.project;
+    if (ID_IS_ZERO(project) || !call->agent->project_count)
+        return;
+    bool is_limited = has_text(error, "code", err_code_text(ERR_LIMIT)) ||
+                      has_text(error, "detail", DETAIL_RATE);
+    call->agent->project_count(call->agent->ctx, project,
+        has_text(error, "code", err_code_text(ERR_DENIED)) ? PROJECT_DENIED
+        : is_limited                                       ? PROJECT_LIMITED
+                                                           : PROJECT_ACCEPTED);
+}
+
 static bool call_send(struct api_call *call, const char *member, struct value *body, bool last)
 {
     struct buf line = BUF_INIT;
+    if (last)
+        count_in_project(call, strcmp(member, "error") == 0 ? body : NULL);
     if (call->project && !(body = project_scope_filter(call->agent, call->project, &member, body)))
         return true;
+    if (call->retry_after_s)
+        value_set_int(body, "retry_after_s", call->retry_after_s);
     if (call->format) {
         call->format(call->ctx, member, body, &line);
         value_free(body);
@@ -187,6 +212,12 @@ void api_fail(struct api_call *call, const struct err *e)
     struct value *v = err_to_value(e);
     value_set(v, "unasked", call->unasked ? value_clone(call->unasked) : NULL);
     call_send(call, "error", v, true);
+}
+
+void api_fail_for_now(struct api_call *call, const struct err *e, unsigned retry_after_s)
+{
+    call->retry_after_s = retry_after_s;
+    api_fail(call, e);
 }
 
 void api_fail_all(struct api_call *call, const struct errs *errs, const struct errs *warnings)
@@ -248,6 +279,7 @@ void api_wait(struct api_call *call, struct agent_task *task)
 
 void api_cancel(struct api_call *call)
 {
+    count_in_project(call, NULL);
     if (call->task)
         call->agent->forget(call->agent->ctx, call->task);
     call_free(call);
@@ -529,9 +561,12 @@ static void audit(
                       : peer->is_browser ? "HTTP"
                                          : what("uid %u, pid %u", peer->uid, peer->pid);
     bool names = name && m != &method_api_token_revoke; /* which also takes the secret */
+    /* The user of a project's token has the project's name. */
+    const char *project = ID_IS_ZERO(&peer->project) ? value_get_text(params, "project") : NULL;
     call->agent->audit(call->agent->ctx,
-        what("%s (%s) %s %s%s%.63s%s%.63s", peer->user, via, allowed ? "calls" : "is denied",
-            m->name, names ? " " : "", names ? name : "", node ? " on " : "", node ? node : ""));
+        what("%s (%s) %s %s%s%.63s%s%.63s%s%.24s", peer->user, via, allowed ? "calls" : "is denied",
+            m->name, names ? " " : "", names ? name : "", node ? " on " : "", node ? node : "",
+            project ? " in project " : "", project ? project : ""));
 }
 
 static int request_run(struct api_call *call, struct value *request, struct err *e)

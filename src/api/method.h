@@ -98,6 +98,8 @@ void api_reply(struct api_call *call, struct value *result);
 /* Takes `event` over. false: the caller reads too slowly, the event is lost. */
 bool api_event(struct api_call *call, struct value *event);
 void api_fail(struct api_call *call, const struct err *e);
+/* The same with the member retry_after_s. */
+void api_fail_for_now(struct api_call *call, const struct err *e, unsigned retry_after_s);
 /* All errors at once; warnings (NULL: none) stand beside them. */
 void api_fail_all(struct api_call *call, const struct errs *errs, const struct errs *warnings);
 /* Answers with *ret of a read, or fails with its error: most methods are this one line. */

@@ -48,8 +48,8 @@ struct conn {
     struct credentials *credentials; /* NULL: the library's */
     int fd;
     struct ip local;
-    uint64_t client; /* its IPv4 address, or its /64 */
-    uint64_t owner;  /* the uid if signed in, else `client` */
+    uint64_t client;    /* its IPv4 address, or its /64 */
+    struct owner owner; /* of its latest authenticated request, else `client` */
     time_ms deadline;
     struct http_exchange *exchange;
     bool is_routed; /* http_route_run has had the exchange */
@@ -152,7 +152,7 @@ static void conn_drop(struct conn *c)
 static void make_room(struct server_http *s, bool signed_in)
 {
     struct conn *conns[CONNECTIONS_MAX];
-    uint64_t owners[CONNECTIONS_MAX];
+    struct owner owners[CONNECTIONS_MAX];
     size_t n = 0;
     for (struct conn *c = s->conns; c && n < CONNECTIONS_MAX; c = c->next) {
         if (!c->is_dropped && c->is_signed_in == signed_in) {
@@ -196,7 +196,7 @@ static struct conn *conn_new(struct server_http *s, struct MHD_Connection *mhd)
     c->local = address_of(c->fd, true);
     struct ip client = address_of(c->fd, false);
     memcpy(&c->client, client.b, sizeof(c->client));
-    c->owner = c->client;
+    c->owner = (struct owner){.id = c->client};
     if (s->credentials &&
         gnutls_credentials_set(tls_session(c), GNUTLS_CRD_CERTIFICATE, s->credentials->tls) == 0) {
         c->credentials = s->credentials;
@@ -347,10 +347,11 @@ static enum MHD_Result begin(struct conn *c, const struct http_request *r)
     if (x->is_authenticated && !c->is_signed_in) {
         make_room(c->server, true);
         c->is_signed_in = true;
-        c->owner = x->peer.uid;
     }
-    if (x->is_authenticated)
+    if (x->is_authenticated) {
+        c->owner = owner_of(&x->peer);
         conn_prolong(c);
+    }
     /* Closing with an unread body resets the connection, and a browser then loses the refusal. */
     uint64_t bytes = 0;
     bool is_drained = !r->is_ambiguous && !r->transfer_encoding && http_body_bytes(r, &bytes) &&

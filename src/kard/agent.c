@@ -10,6 +10,7 @@
 #include "agent/changes/node_rebuild.h"
 #include "agent/changes/port_move.h"
 #include "agent/changes/preflight.h"
+#include "agent/changes/project_limits.h"
 #include "agent/changes/retry.h"
 #include "agent/cluster/api_tokens.h"
 #include "agent/cluster/readiness.h"
@@ -114,6 +115,8 @@ struct agent_api *agent_api(struct agent *a)
 static void api_add_web_access(struct agent_api *api)
 {
     api->api_token_check = agent_api_token_check;
+    api->project_admit = agent_project_admit;
+    api->project_count = agent_project_count;
     api->unready = agent_unready;
     api->https_identity = agent_https_identity;
     api->https = agent_https;

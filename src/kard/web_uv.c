@@ -20,7 +20,7 @@
 #include "base/yield.h"
 #include "kard/certificate_gnutls.h"
 
-enum { RETRY_MS = 3000, LISTEN_BACKLOG = 1024, SESSIONS_BYTES_MAX = 64 * 1024 };
+enum { RETRY_MS = 3000, LISTEN_BACKLOG = 1024, SESSIONS_BYTES_MAX = HTTP_SESSIONS_MAX * 1024 };
 
 static const struct http_file page_files[] = {
 #ifdef KAR_WEB

@@ -36,6 +36,8 @@ tests:
       - {series: 'kar_conntrack_entries', values: 80+0x30}
       - {series: 'kar_conntrack_entries_limit', values: 100+0x30}
       - {series: 'kar_learning_duplicates', values: 1+0x30}
+      - {series: 'kar_project_usage', values: 91+0x30}
+      - {series: 'kar_project_quota', values: 100+0x30}
       - {series: 'kar_guest_addresses{state="used"}', values: 91+0x30}
       - {series: 'kar_guest_addresses{state="free"}', values: 9+0x30}
       - {series: 'kar_https_certificate_expiry_timestamp_seconds{certificate="cluster"}', values: 864000+0x30}
@@ -70,6 +72,7 @@ tests:
           - {labels: '{alertname="KarInterfaceErrors"}', value: 1}
           - {labels: '{alertname="KarDuplicateGuestAddress"}', value: 1}
           - {labels: '{alertname="KarSubnetFilling"}', value: 1}
+          - {labels: '{alertname="KarProjectQuotaFilling"}', value: 1}
           - {labels: '{alertname="KarMacTableFilling"}', value: 1}
           - {labels: '{alertname="KarCpuSaturated"}', value: 1}
           - {labels: '{alertname="KarForwardHidesService"}', value: 1}
@@ -119,6 +122,10 @@ tests:
       - {series: 'kar_conntrack_entries', values: 79+0x30}
       - {series: 'kar_conntrack_entries_limit', values: 100+0x30}
       - {series: 'kar_learning_duplicates', values: 0+0x30}
+      - {series: 'kar_project_usage{resource="ports"}', values: 90+0x30}
+      - {series: 'kar_project_quota{resource="ports"}', values: 100+0x30}
+      - {series: 'kar_project_usage{resource="routers"}', values: 1+0x30}
+      - {series: 'kar_project_quota{resource="routers"}', values: 1+0x30}
       - {series: 'kar_guest_addresses{state="used"}', values: 90+0x30}
       - {series: 'kar_guest_addresses{state="reserved"}', values: 2+0x30}
       - {series: 'kar_guest_addresses{state="free"}', values: 8+0x30}

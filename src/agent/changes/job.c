@@ -82,15 +82,20 @@ static struct job *jobs_planned(const struct agent *a)
     return NULL;
 }
 
-static bool jobs_full(const struct agent *a, const struct agent_sink *sink)
+static bool jobs_reach(const struct agent *a, size_t max, const struct agent_sink *sink)
 {
-    if (a->jobs->n < AGENT_JOBS_MAX)
+    if (a->jobs->n < max)
         return false;
     struct err e;
-    err_set(&e, ERR_BUSY, what("%d changes are already in progress", AGENT_JOBS_MAX), NULL,
+    err_set(&e, ERR_BUSY, what("%zu changes are already in progress", max), NULL,
         fix("try again in a moment"));
     sink_fail(sink, &e);
     return true;
+}
+
+static bool jobs_full(const struct agent *a, const struct agent_sink *sink)
+{
+    return jobs_reach(a, AGENT_JOBS_MAX, sink);
 }
 
 struct agent_task *agent_change(
@@ -366,7 +371,9 @@ void jobs_arrived(struct agent *a)
 struct agent_task *job_await(
     struct agent *a, const change_id *id, time_ms timeout_ms, const struct agent_sink *sink)
 {
-    if (jobs_full(a, sink))
+    /* The projects' changes on other nodes must leave room for the operator's on this one. */
+    bool has_projects = intent_each(a->intent, KIND_PROJECT, &(size_t){0}) != NULL;
+    if (jobs_reach(a, has_projects ? AGENT_JOBS_MAX / 4 * 3 : AGENT_JOBS_MAX, sink))
         return NULL;
     struct job *j = job_new(a, sink);
     j->state = JOB_AWAITING;

@@ -7,7 +7,10 @@
 
 #include <cmocka.h>
 
-#include "agent/state.h"
+#include "test_agent.h"
+
+#include "agent/changes/job.h"
+#include "agent/changes/project_limits.h"
 #include "http_world.h"
 
 #define CALL(method) "{\"id\":1,\"method\":\"" method "\"}"
@@ -277,7 +280,8 @@ static void expect_call(
 static void project_create(const char *name, const char *spec)
 {
     expect_call(&writer, "change.apply",
-        what("{'docs':[{'kind':'project','name':'%s','spec':{%s}}]}", name, spec), "\"result\"");
+        what("{'docs':[{'kind':'project','name':'%s','spec':{'underlay':'eth1'%s}}]}", name, spec),
+        "\"result\"");
 }
 
 /* Returns the hash of a new write token `ci`, and appends the header that uses it. */
@@ -365,6 +369,125 @@ static void test_a_session_has_the_scope_of_its_token_and_ends_with_the_project(
     buf_done(&session);
 }
 
+static void open_acme(const char *spec, struct buf *ret_bearer)
+{
+    expect_call(&writer, "cluster.init", "{}", "\"result\"");
+    project_create("acme", spec);
+    project_bearer("acme", ret_bearer);
+}
+
+static void test_a_project_has_an_allowance_of_changes_and_requests(void **state)
+{
+    static const char DOCS[] = "{'docs':[{'kind':'firewall','name':'web'}]}";
+    (void)state;
+    struct buf acme = BUF_INIT, globex = BUF_INIT;
+    open_acme(",'changes_per_minute':2", &acme);
+    project_create("globex", "");
+    project_bearer("globex", &globex);
+    for (int i = 0; i < 2; i++)
+        expect_call(&acme, "change.apply", DOCS, "\"result\"");
+    expect_call(&acme, "change.apply", DOCS, "\"retry_after_s\":30");
+    assert_non_null(strstr(buf_cstr(&heard), "project acme has made too many changes"));
+    assert_non_null(strstr(buf_cstr(&heard), "try again in 30 s"));
+    for (int i = 0; i < 10; i++)
+        expect_call(&acme, "change.plan", DOCS, "\"result\"");
+    expect_call(&acme, "change.plan", DOCS, "\"retry_after_s\":6");
+    expect_call(&acme, "status", "{}", "\"denied\"");
+    expect_call(&globex, "change.apply", DOCS, "\"result\"");
+    world_pass(30000);
+    expect_call(&acme, "change.apply", DOCS, "\"result\"");
+    expect_call(&acme, "change.apply", DOCS, "\"detail\":\"rate\"");
+
+    static const char *const samples[] = {"usage{project=\"acme\",resource=\"firewalls\"} 1\n",
+        "quota{project=\"acme\",resource=\"ports\"} 256\n",
+        "requests_total{project=\"acme\",result=\"accepted\"} 13\n",
+        "requests_total{project=\"acme\",result=\"denied\"} 1\n",
+        "requests_total{project=\"acme\",result=\"limited\"} 3\n"};
+    for (size_t i = 0; i < ARRAY_LEN(samples); i++)
+        expect_last(request(&reader, "GET /metrics", ""), samples[i]);
+
+    for (int i = 2; i < 2400; i++)
+        expect_last(request(&acme, "GET /session", ""), " 200 ");
+    expect_last(request(&acme, "GET /session", ""), "Retry-After: 1\r\n");
+    expect_last(request(&globex, "GET /session", ""), " 200 ");
+    buf_done(&acme);
+    buf_done(&globex);
+}
+
+static void test_a_project_gets_only_its_share_of_the_server(void **state)
+{
+    (void)state;
+    struct buf acme = BUF_INIT;
+    int waiting[HTTP_PROJECT_EXCHANGES_MAX];
+    open_acme("", &acme);
+    world.site.bytes += HTTP_PROJECTS_BYTES_MAX;
+    expect_call(&acme, "schema", "{}", " 503 ");
+    expect_call(&reader, "schema", "{}", " 200 ");
+    world.site.bytes -= HTTP_PROJECTS_BYTES_MAX;
+
+    const char *large = what(
+        "POST /api HTTP/1.1\r\nHost: localhost\r\n%sContent-Length: %d\r\n\r\n", buf_cstr(&acme),
+        API_LINE_MAX + 1);
+    int fd = world_connect();
+    world_send(fd, large, strlen(large));
+    expect_last(fd, "limited to 1048576 bytes");
+
+    world.is_busy = true;
+    for (size_t i = 0; i < ARRAY_LEN(waiting); i++)
+        waiting[i] = request(&acme, "POST /api", CALL("agent.info"));
+    expect_call(&acme, "agent.info", "{}", " 429 ");
+    expect_call(&reader, "agent.info", "{}", " 200 ");
+    world.is_busy = false;
+    world_work();
+    for (size_t i = 0; i < ARRAY_LEN(waiting); i++)
+        expect_last(waiting[i], " 200 ");
+    assert_int_equal(world.site.shares.n, 0);
+    buf_done(&acme);
+}
+
+static void test_many_projects_do_not_push_out_the_operator(void **state)
+{
+    (void)state;
+    world_session('3', &READER, &heard); /* the user with the most sessions */
+    for (int i = 1; i <= 2 * HTTP_SESSIONS_MAX; i++) {
+        const struct api_peer tenant = {.project = {{(uint8_t)i, (uint8_t)(i >> 8)}}};
+        http_sessions_add(&world.site.sessions, what("%d", i), &tenant, world.t.wall);
+    }
+    expect_last(request(&writer, "GET /session", ""), " 200 ");
+    expect_last(request(&reader, "GET /session", ""), " 200 ");
+}
+
+/* Returns how many of its n changes are queued. The agent does not work meanwhile. */
+static size_t queue_changes(const char *project, struct test_call *calls, size_t n)
+{
+    size_t before = world.t.agent->jobs->n;
+    for (size_t i = 0; i < n; i++)
+        test_begin(&world.t, &calls[i], "change.apply",
+            what("{'project':%s,'docs':[{'kind':'firewall','name':'web'}]}", project));
+    return world.t.agent->jobs->n - before;
+}
+
+static void test_projects_fill_at_most_half_of_the_job_queue(void **state)
+{
+    enum { LARGE = PROJECTS_JOBS_MAX / 4 * 3 / PROJECT_JOBS_MAX, SMALL = PROJECTS_JOBS_MAX / 4 };
+    static struct test_call calls[LARGE + SMALL + 2][PROJECT_JOBS_MAX + 1];
+    (void)state;
+    expect_call(&writer, "cluster.init", "{}", "\"result\"");
+    for (int i = 0; i <= LARGE + SMALL; i++)
+        project_create(what("p%d", i), "");
+    for (int i = 0; i <= LARGE + SMALL; i++)
+        assert_int_equal(queue_changes(what("'p%d'", i), calls[i], ARRAY_LEN(calls[i])),
+            i < LARGE           ? PROJECT_JOBS_MAX
+            : i < LARGE + SMALL ? 1
+                                : 0);
+    expect_text(calls[0][PROJECT_JOBS_MAX].answer, "error/what",
+        "project p0 already has 32 changes in progress");
+    assert_int_equal(queue_changes("null", calls[LARGE + SMALL + 1], 2), 2);
+    for (size_t i = 0; i < ARRAY_LEN(calls); i++)
+        for (size_t k = 0; k < ARRAY_LEN(calls[i]); k++)
+            test_end(&calls[i][k]);
+}
+
 int main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
@@ -382,6 +505,10 @@ int main(void)
         TEST(test_streams_and_sessions_end_with_their_token),
         TEST(test_a_token_of_a_project_stays_in_it),
         TEST(test_a_session_has_the_scope_of_its_token_and_ends_with_the_project),
+        TEST(test_a_project_has_an_allowance_of_changes_and_requests),
+        TEST(test_a_project_gets_only_its_share_of_the_server),
+        TEST(test_many_projects_do_not_push_out_the_operator),
+        TEST(test_projects_fill_at_most_half_of_the_job_queue),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
