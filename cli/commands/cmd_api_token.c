@@ -113,11 +113,14 @@ static void build_create(const struct invocation *in, struct request *r)
 
 const struct command api_token_commands[] = {
     {.name = "create",
+        .in_project = true,
         .help = "create an API token and print its secret",
         .about = "The token is valid on every node. It signs a browser in to the web UI, and works "
-                 "as a bearer token for the HTTP API and /metrics. The secret is shown only once.",
+                 "as a bearer token for the HTTP API and /metrics. The secret is shown only once. "
+                 "With --project it is limited to that project.",
         .example = "karctl api-token create prometheus\n"
-                   "karctl api-token create ann --role write --expires 90d",
+                   "karctl api-token create ann --role write --expires 90d\n"
+                   "karctl api-token create ci --project acme --role write",
         .arguments = {{"NAME", OF_NEW_NAME}},
         .options = O_BIT(O_ROLE) | O_BIT(O_API_EXPIRES) | O_BIT(O_MESSAGE) | O_BIT(O_YES) |
                    O_BIT(O_FORCE) | READING,
@@ -126,6 +129,7 @@ const struct command api_token_commands[] = {
         .build = build_create,
         .view = &view_created},
     {.name = "list",
+        .in_project = true,
         .help = "list the API tokens, without their secrets",
         .about = "Revoked and expired tokens are listed for 30 days.",
         .example = "karctl api-token list",
@@ -135,8 +139,9 @@ const struct command api_token_commands[] = {
         .build = build_nothing,
         .view = &view_list},
     {.name = "revoke",
+        .in_project = true,
         .help = "revoke an API token and end its sessions on every node",
-        .about = "TOKEN is a name or an id. A revocation cannot be undone.",
+        .about = "TOKEN is a name, PROJECT/NAME or an id. A revocation cannot be undone.",
         .example = "karctl api-token revoke prometheus",
         .arguments = {{"TOKEN", OF_TEXT}},
         .options = O_BIT(O_MESSAGE) | O_BIT(O_YES) | READING,

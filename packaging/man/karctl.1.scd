@@ -2225,7 +2225,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl api\-token create NAME \[options\]*
 	Create an API token and print its secret.
 
-	The token is valid on every node\. It signs a browser in to the web UI, and works as a bearer token for the HTTP API and /metrics\. The secret is shown only once\.
+	The token is valid on every node\. It signs a browser in to the web UI, and works as a bearer token for the HTTP API and /metrics\. The secret is shown only once\. With \-\-project it is limited to that project\.
 
 	*\-\-role* _ROLE_
 		Read (default) or write.
@@ -2238,6 +2238,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 	karctl api-token create prometheus
 	karctl api-token create ann --role write --expires 90d
+	karctl api-token create ci --project acme --role write
 	```
 
 *karctl api\-token list \[options\]*
@@ -2254,7 +2255,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl api\-token revoke TOKEN \[options\]*
 	Revoke an API token and end its sessions on every node.
 
-	TOKEN is a name or an id\. A revocation cannot be undone\.
+	TOKEN is a name, PROJECT/NAME or an id\. A revocation cannot be undone\.
 
 	Common options: *\-\-message*, *\-\-yes*, *\-\-output*.
 

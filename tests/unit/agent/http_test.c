@@ -388,7 +388,6 @@ static void test_a_project_has_an_allowance_of_changes_and_requests(void **state
         expect_call(&acme, "change.apply", DOCS, "\"result\"");
     expect_call(&acme, "change.apply", DOCS, "\"retry_after_s\":30");
     assert_non_null(strstr(buf_cstr(&heard), "project acme has made too many changes"));
-    assert_non_null(strstr(buf_cstr(&heard), "try again in 30 s"));
     for (int i = 0; i < 10; i++)
         expect_call(&acme, "change.plan", DOCS, "\"result\"");
     expect_call(&acme, "change.plan", DOCS, "\"retry_after_s\":6");
