@@ -25,7 +25,7 @@ static const struct shape difference[] = {
 
 static const struct shape node_plan[] = {
     PLAIN("node"),
-    {"steps", SHAPE_OBJECTS, SHAPE({"text", SHAPE_SENTENCE}, IDENTITY, PLAIN("disruptive"), PLAIN("internal"))},
+    {"steps", SHAPE_OBJECTS, SHAPE({"text", SHAPE_SENTENCE}, IDENTITY, PLAIN("disruptive"))},
     {"operations", SHAPE_EMPTY}, PLAIN("disruptive"), STATE, {NULL}};
 
 static const struct shape node_result[] = {

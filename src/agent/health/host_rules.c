@@ -10,6 +10,7 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/project/reply.h"
 #include "netcfg/foreign/remedy.h"
 #include "netcfg/foreign/router_services.h"
 #include "netcfg/kinds/conntrack_zones.h"
@@ -100,6 +101,7 @@ void host_rules_explain(
         what("the firewall of %s %s %s", a->node, o->is_certain ? "blocks" : "may block", subject),
         objection_cause(o, &cause),
         fix("%s%s", o->is_certain ? "" : "unless that is intended: ", remedy.s));
+    err_detail(ret, DETAIL_HOST_FIREWALL);
 }
 
 const char *host_rules_tunnel_subject(const struct objections *l, struct err_text *ret)

@@ -48,6 +48,12 @@ char *project_source(const char *project, const char *source)
     return mem_printf("project/%s/%s", project, source);
 }
 
+bool project_is_author(const char *project, const char *author)
+{
+    const char *prefix = what("token:%s/", project);
+    return strncmp(author, prefix, strlen(prefix)) == 0;
+}
+
 /* --- lookups ---------------------------------------------------------------------------------- */
 
 const struct object *project_find(const struct intent *in, const char *name)

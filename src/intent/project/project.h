@@ -31,6 +31,8 @@ const char *project_short_name(const char *project, const char *name);
 char *project_qualify(const char *project, const char *name, char ret[QUALIFIED_BYTES]);
 /* The label under which a project's documents store their `source`. The caller's. */
 char *project_source(const char *project, const char *source);
+/* Whether the author of a change is a token of the project. */
+bool project_is_author(const char *project, const char *author);
 
 /* NULL: there is none, or concurrent changes have created several on different nodes. */
 const struct object *project_find(const struct intent *in, const char *name);

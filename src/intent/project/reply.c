@@ -46,6 +46,12 @@ static struct value *short_name(const struct project_reader *r, const struct val
 
 /* --- errors ----------------------------------------------------------------------------------- */
 
+static enum err_code code_of(const struct value *error)
+{
+    const char *text = value_get_text(error, "code");
+    return text ? err_code_from_text(text) : ERR_INTERNAL;
+}
+
 /* Of a document or of the parameters of object.show, which both have a kind and a name. */
 static bool localise_target(struct project_reader *r, struct value *v)
 {
@@ -88,6 +94,13 @@ static struct value *sentence_of(struct project_reader *r, const struct value *v
     return shown;
 }
 
+/* The advice for an unreachable node or a lost quorum comes with commands for the operator. */
+static bool needs_operator(const struct value *error)
+{
+    return value_get(error, "actions") &&
+           (code_of(error) == ERR_UNREACHABLE || code_of(error) == ERR_BUSY);
+}
+
 /* false: its advice is withheld. */
 static bool add_fix(struct project_reader *r, const struct value *error, struct value *to)
 {
@@ -110,6 +123,9 @@ static bool add_fix(struct project_reader *r, const struct value *error, struct 
         value_free(command);
         withheld = false;
     }
+    value_set_text(draft, "fix", /* used if no action is left */
+        needs_operator(error) ? "wait, and ask the operator if this lasts"
+                              : value_get_text(draft, "advice"));
     fix_from_value(draft, &f);
     fix_to_value(&f, true, to);
     value_free(draft);
@@ -149,12 +165,14 @@ struct value *project_error(struct project_reader *r, const struct value *error,
     value_set_text(v, "code", code);
     struct value *what_ = sentence_of(r, value_get(error, "what"), &lacks_what);
     value_set(v, "what", what_ ? what_ : value_text(general_cause(code)));
-    value_set(v, "why", sentence_of(r, value_get(error, "why"), &withheld));
-    withheld |= lacks_what;
+    const char *detail = value_get_text(error, "detail");
+    const bool quotes_host = detail && strcmp(detail, DETAIL_HOST_FIREWALL) == 0;
+    value_set(v, "why", quotes_host ? NULL : sentence_of(r, value_get(error, "why"), &withheld));
+    withheld |= lacks_what || quotes_host;
     if (withheld && !value_get(v, "why"))
         value_set_text(
             v, "why", "the details concern the hosts or other projects, and are not shown");
-    if ((lacks_what || !add_fix(r, error, v)) && withheld)
+    if ((lacks_what || quotes_host || !add_fix(r, error, v)) && withheld)
         value_set_text(v, "fix", "ask the operator, who can see the details");
     for (size_t i = 0; i < ARRAY_LEN(plains); i++)
         value_set(v, plains[i], plain(r, value_get(error, plains[i])));
@@ -204,10 +222,8 @@ static struct value *after_prefix(const struct value *v, char *prefix)
 
 static struct value *author(const struct project_reader *r, const struct value *v)
 {
-    struct value *token = after_prefix(v, mem_printf("token:%s/", r->project.name));
-    struct value *shown = token ? value_clone(v) : value_text("operator");
-    value_free(token);
-    return shown;
+    bool is_token = value_is(v, VALUE_TEXT) && project_is_author(r->project.name, v->s);
+    return value_text(is_token ? v->s : "operator");
 }
 
 /* One side of a difference, such as the former value of spec.labels.env. */
@@ -249,10 +265,25 @@ static struct value *changes(
     return list;
 }
 
-/* NULL: the entry is dropped. So is one whose sentence is withheld, which would be of no use. */
+/* A warning that a project can neither read nor act on is noise, unless it requires `yes`. */
+static bool is_for_operator(struct project_reader *r, const struct value *warning)
+{
+    const enum err_code code = code_of(warning);
+    bool withheld = code == ERR_OVERLAY_UNDERLAY;
+    if (code == ERR_IN_USE || code == ERR_CONFIRM_NEEDED || code == ERR_MANAGEMENT)
+        return false;
+    value_free(sentence_of(r, value_get(warning, "what"), &withheld));
+    return withheld;
+}
+
+/* NULL: the entry is dropped. So is one whose sentence is withheld, which would be of no use, and
+ * a step on an internal link of the host. */
 static struct value *entry(struct project_reader *r, const struct shape *s, const struct value *v)
 {
     if (!value_is(v, VALUE_MAP) || (s->type == SHAPE_OBJECTS && !is_own(r, v)))
+        return NULL;
+    if (value_get_bool(v, "internal", false) ||
+        (strcmp(s->member, "warnings") == 0 && is_for_operator(r, v)))
         return NULL;
     struct value *shown = s->type == SHAPE_ERROR ? project_error(r, v, NULL)
                                                  : project_reply(r, s->of, v);

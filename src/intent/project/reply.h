@@ -7,6 +7,10 @@
 
 #include "intent/project/sentence.h"
 
+/* Of an error whose cause and fix quote the rules of a host's firewall, which a project never sees.
+ */
+#define DETAIL_HOST_FIREWALL "host-firewall"
+
 enum shape_type {
     SHAPE_PLAIN,    /* a scalar, or a list of scalars */
     SHAPE_TRUSTED,  /* any value; it comes from the request or from the program alone */

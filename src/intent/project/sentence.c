@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_exit.h"
 #include "intent/project/settings.h"
 #include "intent/project/spec.h"
 
@@ -42,14 +43,27 @@ static size_t word_at(const char *text, char ret[WORD_BYTES])
     return n;
 }
 
+static void add_gateway(struct map *words, const struct prefix *gateway)
+{
+    map_set_str(words, prefix_format(gateway, (char[PREFIX_TEXT]){0}), words);
+    map_set_str(words, ip_format(&gateway->ip, (char[IP_TEXT]){0}), words);
+}
+
+/* A subnet implies the gateway that it would get. */
 static void add_word(struct map *words, const char *word)
 {
     struct prefix p;
     if (words->n >= PROJECT_WORDS_MAX)
         return;
     map_set_str(words, word, words);
-    if (prefix_parse(word, &p) == 0 || ip_parse(word, &p.ip) == 0)
+    bool is_prefix = prefix_parse(word, &p) == 0;
+    if (is_prefix || ip_parse(word, &p.ip) == 0)
         map_set_str(words, ip_format(&p.ip, (char[IP_TEXT]){0}), words);
+    if (is_prefix && p.len < ip_bits(&p.ip)) {
+        p = prefix_network(&p);
+        p.ip.b[ip_bits(&p.ip) / 8 - 1] |= 1;
+        add_gateway(words, &p);
+    }
 }
 
 static void add_text(struct map *words, const char *text)
@@ -78,6 +92,9 @@ static void learn_object(struct project_reader *r, const struct object *o)
 {
     struct value *shown = project_spec_shown(r->project.name, o->kind, o->spec);
     project_words_add(r->known, shown);
+    struct prefix gateway;
+    if (o->kind == KIND_OVERLAY && overlay_gateway(o, 4, &gateway))
+        add_gateway(r->known, &gateway);
     add_word(r->known, o->name);
     add_word(r->known, IFNAME_OF(o->name));
     value_free(shown);
@@ -111,7 +128,7 @@ static bool is_own_address(struct project_reader *r, const char *word)
     for (size_t i = 0; i < members->n; i++)
         if (members->v[i]->kind == KIND_OVERLAY &&
             overlay_subnet(members->v[i], p.ip.family, &subnet) && prefix_contains(&subnet, &p.ip))
-            return true;
+            return !exit_blocks(r->project.in, &p.ip, NULL); /* it may overlap an underlay */
     return false;
 }
 
@@ -183,6 +200,8 @@ struct value *project_sentence(struct project_reader *r, const char *text)
     const size_t prefix = strlen(r->project.name) + 1;
     char word[WORD_BYTES], before[WORD_BYTES] = "";
     struct buf out = BUF_INIT;
+    const char *examples = strstr(text, " such as ");
+    const bool is_about_hosts = strstr(text, "tunnel") || strstr(text, "underlay");
     bool is_shown = true;
     while (*text && is_shown) {
         size_t n = word_at(text, word);
@@ -192,7 +211,10 @@ struct value *project_sentence(struct project_reader *r, const char *text)
             buf_add_byte(&out, (uint8_t)*text++);
             continue;
         }
-        is_shown = is_qualified || (!is_other_token(r, text) && is_harmless(r, before, word));
+        if (is_address(word) && (is_about_hosts || (examples && text > examples)))
+            is_shown = !is_about_hosts;
+        else
+            is_shown = is_qualified || (!is_other_token(r, text) && is_harmless(r, before, word));
         buf_add_str(&out, is_qualified ? word + prefix : word);
         if (text[n] != '/') /* a title can have a node: port n1/www */
             snprintf(before, sizeof(before), "%s", word);

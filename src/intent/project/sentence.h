@@ -3,6 +3,9 @@
  * Messages are written for the operator, and may name any object or address. A sentence is shown
  * only if each of its words is known to be harmless: ordinary text, a number, a node, or something
  * that the project has or has sent. A message that is added later is therefore withheld at worst.
+ *
+ * Addresses after "such as" are examples. Those in a sentence about a tunnel or an underlay are the
+ * hosts', even if the project has the same ones or has guessed them.
  */
 #ifndef KAR_INTENT_PROJECT_SENTENCE_H
 #define KAR_INTENT_PROJECT_SENTENCE_H
