@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "intent/project/project.h"
+
 static void add_address(const struct object *overlay, const char *text, struct guest *g)
 {
     struct guest_address a = {0};
@@ -38,7 +40,8 @@ int guest_read(
     const struct object o = {.kind = KIND_OVERLAY, .spec = value_get(overlay, "spec")};
     const char *mac = value_get_text(guest, "mac"), *router = value_get_text(o.spec, "router");
     *ret = (struct guest){0};
-    snprintf(ret->router, sizeof(ret->router), "%s", router ? router : "");
+    snprintf(ret->router, sizeof(ret->router), "%s",
+        router ? project_short_name(object_project(&o), router) : "");
     add_address(&o, value_get_text(guest, "ipv4"), ret);
     add_address(&o, value_get_text(guest, "ipv6"), ret);
     read_name_servers(&o, value_get(guest, "dns"), ret);

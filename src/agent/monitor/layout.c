@@ -9,6 +9,7 @@
 #include "agent/query/vale_live.h"
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_settings.h"
 
 enum {
     SPEC_ENTRIES_MAX = 12, /* a longer list or map is left out of a spec, except the labels */
@@ -176,7 +177,7 @@ static void add_guest(const struct intent *in, const struct object *port, struct
     else
         value_free(addresses);
     if (router)
-        value_set(to, "dns_name", value_printf("%s.%s.internal", port->name, router->name));
+        value_set_text(to, "dns_name", guest_dns_name(port, router, (char[GUEST_SETTING_TEXT]){0}));
 }
 
 void layout_describe(struct layout *l, const struct ledger *ledger, struct value *to)

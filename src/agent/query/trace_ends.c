@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
+#include "intent/kinds/guest_settings.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/kinds/vale.h"
 #include "schema/action.h"
@@ -263,7 +264,8 @@ static bool has_name(const struct search *x, const struct object *port)
         if (strcmp(x->ids->v[i]->s, ID_TEXT(&port->id)) == 0)
             return true;
     return (owner && strcmp(owner, name) == 0) ||
-           (router && strcasecmp(name, what("%s.%s.internal", port->name, router->name)) == 0);
+           (router &&
+               strcasecmp(name, guest_dns_name(port, router, (char[GUEST_SETTING_TEXT]){0})) == 0);
 }
 
 static bool is_beside(const struct trace_end *a, const struct trace_end *b)

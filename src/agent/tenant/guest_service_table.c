@@ -14,6 +14,7 @@
 #include "base/name.h"
 #include "intent/kinds/dhcp_options.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_settings.h"
 #include "intent/kinds/router_exit.h"
 #include "rules/admission.h"
 
@@ -163,7 +164,7 @@ static bool segment_read(struct agent *a, const struct object *overlay, const st
         .upstream = r->upstream,
         .upstream_is_hosts = r->upstream_is_hosts,
         .retry = r->upstream_is_hosts ? g->host_resolver.retry : GUEST_RETRY_DEFAULT};
-    snprintf(is.router_name, sizeof(is.router_name), "%s", router->name);
+    snprintf(is.router_name, sizeof(is.router_name), "%s", guest_name_of(router));
     read_options(overlay, &is);
     (void)overlay_gateway(overlay, 4, &is.gateway4);
     if (a->kernel->ops->features(a->kernel)->has[KF_IPV6])
@@ -247,7 +248,7 @@ static bool port_derive(const struct agent *a, const struct object *o, struct gu
         (v && (v->type == VERDICT_PENDING || v->type == VERDICT_CONFLICTED)))
         return false;
     *ret = (struct guest_port){.id = o->id, .segment = overlay->id};
-    snprintf(ret->name, sizeof(ret->name), "%s", o->name);
+    snprintf(ret->name, sizeof(ret->name), "%s", guest_name_of(o));
     (void)port_ipv4(o, &ret->address4);
     (void)port_ipv6(in, o, &ret->address6);
     return port_guest_mac(o, &ret->mac);

@@ -1,12 +1,29 @@
 /* guest_settings.c: see intent/kinds/guest_settings.h. */
 #include "intent/kinds/guest_settings.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "intent/kinds/guest_port.h"
+#include "intent/project/project.h"
 
 #define SET(s, setting, ...) snprintf((s)->text[setting], GUEST_SETTING_TEXT, __VA_ARGS__)
+
+const char *guest_name_of(const struct object *o)
+{
+    return project_short_name(object_project(o), o->name);
+}
+
+char *guest_dns_name(
+    const struct object *port, const struct object *router, char ret[GUEST_SETTING_TEXT])
+{
+    static_assert(GUEST_SETTING_TEXT >= LONG_NAME_BYTES + LONG_NAME_BYTES + sizeof("internal"),
+        "two names fit");
+    snprintf(ret, GUEST_SETTING_TEXT, "%s%s%s.internal", port ? guest_name_of(port) : "",
+        port ? "." : "", guest_name_of(router));
+    return ret;
+}
 
 static void read_overlay(const struct object *overlay, struct guest_settings *s)
 {
@@ -73,8 +90,7 @@ void guest_settings_of(const struct intent *in, const struct object *port,
     ret->has_dhcp = port != NULL;
     SET(ret, GUEST_NETWORK, "%s of router %s", overlay->name, router->name);
     read_name_servers(in, router, ret);
-    SET(ret, GUEST_DNS_NAME, "%s%s%s.internal", port ? port->name : "", port ? "." : "",
-        router->name);
+    guest_dns_name(port, router, ret->text[GUEST_DNS_NAME]);
 }
 
 static bool differs(

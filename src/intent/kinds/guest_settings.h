@@ -26,6 +26,12 @@ struct guest_settings {
     bool has_dhcp;
 };
 
+/* The name by which guests know a port or router: in a project, its short name. */
+const char *guest_name_of(const struct object *o);
+/* PORT.ROUTER.internal, or the router's domain if `port` is NULL. */
+char *guest_dns_name(
+    const struct object *port, const struct object *router, char ret[GUEST_SETTING_TEXT]);
+
 /* `port` is NULL for a guest that a hypervisor has attached, and `overlay` outside overlays. */
 void guest_settings_of(const struct intent *in, const struct object *port,
     const struct object *overlay, struct guest_settings *ret);

@@ -203,6 +203,23 @@ static void a_change_sends_only_its_port(void **state)
     assert_int_equal(service.table.ports.n, 1);
 }
 
+static void guests_of_a_project_have_short_names(void **state)
+{
+    (void)state;
+    apply(0, "{'op':'set','kind':'router','name':'red','to':'acme.main'},"
+             "{'kind':'project','name':'acme','spec':{'underlay':'eth1'}}");
+    apply(0, "{'kind':'port','name':'acme.www','spec':{'switch':'web','address':'10.1.0.12'}}");
+    expect_port("acme.www", "10.1.0.12");
+    apply(1, "{'op':'set','kind':'router','name':'acme.main','spec':{'project':'acme'}}");
+    assert_string_equal(segment()->is.router_name, "main");
+    expect_port("www", "10.1.0.12");
+    expect_port("acme.www", "none");
+    expect_port("a", "10.1.0.11");
+    apply(1, "{'op':'set','kind':'router','name':'acme.main','spec':{'project':null}}");
+    assert_string_equal(segment()->is.router_name, "acme.main");
+    expect_port("www", "none");
+}
+
 static void either_side_may_restart(void **state)
 {
     (void)state;
@@ -437,6 +454,7 @@ int main(void)
         TENANT(dhcp_options_follow_their_fields),
         TENANT(many_long_boot_files_fit_into_messages),
         TENANT(obstacles_to_tftp_are_announced_once),
+        TENANT(guests_of_a_project_have_short_names),
         TENANT(either_side_may_restart),
         TENANT(a_service_that_hangs_is_reported_and_catches_up),
         TENANT(the_last_overlay_ends_the_service),
