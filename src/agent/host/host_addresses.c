@@ -19,7 +19,7 @@ enum {
 };
 
 struct host_addresses {
-    size_t left_out[2]; /* by index in `lists`, when they were read last */
+    size_t excess[2]; /* prefixes beyond the limit, by index in `lists`, when it was read last */
 };
 
 static const struct value *published(const struct agent *a, const char *field)
@@ -98,8 +98,35 @@ static void drop_repeated(struct exit_addresses *l, bool also_contained)
     l->n = n;
 }
 
+/* Replaces neighbours within one prefix of this length by that prefix, while there are too many. */
+static void merge_neighbours(struct exit_addresses *l, uint8_t family, uint8_t len)
+{
+    size_t n = 1;
+    for (size_t i = 1; i < l->n; i++) {
+        const struct prefix both = prefix_network(&(struct prefix){l->v[n - 1].ip, len});
+        if (n + l->n - i > HOST_ADDRESSES_MAX && both.ip.family == family &&
+            prefix_contains(&both, &l->v[i].ip))
+            l->v[n - 1] = both;
+        else
+            l->v[n++] = l->v[i];
+    }
+    l->n = n;
+}
+
+/* Shortens a sorted list of disjoint prefixes to one that covers them all, and little else. */
+static void summarize(struct exit_addresses *l)
+{
+    uint8_t len4 = 32, len6 = 128;
+    while (l->n > HOST_ADDRESSES_MAX) {
+        if (l->v[l->n / 2].ip.family == 4) /* the family with the most prefixes */
+            merge_neighbours(l, 4, --len4);
+        else
+            merge_neighbours(l, 6, --len6);
+    }
+}
+
 /* Frees `all`. NULL: there is nothing to list. */
-static struct value *list_of(struct exit_addresses all, size_t *ret_left_out)
+static struct value *list_of(struct exit_addresses all, bool summarizes, size_t *ret_excess)
 {
     struct value *list = all.n > 0 ? value_list() : NULL;
     char text[PREFIX_TEXT];
@@ -108,9 +135,11 @@ static struct value *list_of(struct exit_addresses all, size_t *ret_left_out)
     drop_repeated(&all, false);
     if (all.n > HOST_ADDRESSES_MAX)
         drop_repeated(&all, true);
+    *ret_excess = all.n > HOST_ADDRESSES_MAX ? all.n - HOST_ADDRESSES_MAX : 0;
+    if (summarizes)
+        summarize(&all);
     for (size_t i = 0; i < all.n && i < HOST_ADDRESSES_MAX; i++)
         value_add(list, value_text(prefix_format(&all.v[i], text)));
-    *ret_left_out = all.n > HOST_ADDRESSES_MAX ? all.n - HOST_ADDRESSES_MAX : 0;
     free(all.v);
     return list;
 }
@@ -155,11 +184,15 @@ static struct exit_addresses subnets_of(const struct agent *a, const struct nets
     return all;
 }
 
+enum { LIST_ADDRESSES, LIST_SUBNETS };
+
 static const struct host_list {
-    const char *field, *noun;
+    const char *field;
     struct exit_addresses (*read)(const struct agent *a, const struct netstate *s);
 } lists[] = {
-    {HOST_ADDRESSES_FIELD, "addresses", addresses_of}, {HOST_SUBNETS_FIELD, "subnets", subnets_of}};
+    [LIST_ADDRESSES] = {HOST_ADDRESSES_FIELD, addresses_of},
+    [LIST_SUBNETS] = {HOST_SUBNETS_FIELD, subnets_of},
+};
 
 static bool is_router_restored_elsewhere(const struct agent *a)
 {
@@ -174,14 +207,14 @@ static struct value *list_now(struct agent *a, const struct host_list *l)
 {
     const struct netstate *s;
     struct value *list = NULL;
-    size_t *left_out = &a->host_addresses->left_out[l - lists], before = *left_out;
+    size_t *excess = &a->host_addresses->excess[l - lists], before = *excess;
     if (!is_needed(a) && !is_router_restored_elsewhere(a))
-        *left_out = 0;
+        *excess = 0;
     else if (converge_actual(a, &s, NULL) == 0)
-        list = list_of(l->read(a, s), left_out);
+        list = list_of(l->read(a, s), l == &lists[LIST_SUBNETS], excess);
     else if (published(a, l->field))
         list = value_clone(published(a, l->field));
-    health_changed_if(a, *left_out != before);
+    health_changed_if(a, *excess != before);
     return list;
 }
 
@@ -204,32 +237,27 @@ void host_addresses_publish(struct agent *a, struct value *spec)
 
 /* --- lists that are too long ------------------------------------------------------------------ */
 
-/* Subnets matter only to a router that blocks them; `router` NULL stands for any. */
-static bool is_cut(const struct agent *a, const struct object *router, struct err *ret)
+static bool is_cut(const struct agent *a, struct err *ret)
 {
-    for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
-        size_t n = a->host_addresses->left_out[i];
-        if (n == 0 || (lists[i].read == subnets_of && router && !exit_closes_host_networks(router)))
-            continue;
-        err_set(ret, ERR_LIMIT,
-            what("exits do not block %zu of the %s of %s", n, lists[i].noun, a->node),
+    size_t n = a->host_addresses->excess[LIST_ADDRESSES];
+    if (n > 0)
+        err_set(ret, ERR_LIMIT, what("exits do not block %zu of the addresses of %s", n, a->node),
             why("a node publishes at most %d in its field %s, the lowest first", HOST_ADDRESSES_MAX,
-                lists[i].field),
-            fix("remove addresses from the host, or block them in the guests' firewalls; to list "
-                "them: ip address"));
-        return true;
-    }
-    return false;
+                HOST_ADDRESSES_FIELD),
+            fix("remove addresses from the host, or set the routers' host_networks to block; to "
+                "list them: ip address"));
+    return n > 0;
 }
 
+/* The subnets cover every address, so a router that blocks them is not affected. */
 static void note_faults(struct agent *a)
 {
     const struct object *o;
     struct err e;
-    if (!is_cut(a, NULL, &e))
+    if (!is_cut(a, &e))
         return;
     for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));)
-        if (router_exit_of(o).type != EXIT_NONE && is_cut(a, o, &e))
+        if (router_exit_of(o).type != EXIT_NONE && !exit_closes_host_networks(o))
             health_note(a, &o->id, OBJ_DEGRADED, &e);
 }
 
@@ -237,8 +265,18 @@ static void note_faults(struct agent *a)
 static void checks(const struct agent *a, struct checks *l)
 {
     struct err e;
-    if (is_cut(a, NULL, &e))
+    if (is_cut(a, &e))
         checks_add_err(l, "host addresses", CHECK_WARN, &e);
+    if (a->host_addresses->excess[LIST_SUBNETS] == 0)
+        return;
+    err_set(&e, ERR_LIMIT,
+        what("routers with host_networks: block also block addresses between the subnets of %s",
+            a->node),
+        why("a node publishes at most %d in its field %s, so it has merged adjacent subnets",
+            HOST_ADDRESSES_MAX, HOST_SUBNETS_FIELD),
+        fix("remove subnets from the host if guests need those addresses; to list them: ip "
+            "address"));
+    checks_add_err(l, "host subnets", CHECK_WARN, &e);
 }
 
 const struct component host_addresses_component = {
