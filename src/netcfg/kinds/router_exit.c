@@ -323,25 +323,16 @@ static void render_exit(
     free(s.addresses.v);
 }
 
-struct shared_sets { /* rendered already */
-    bool blocked, host_networks;
-};
-
 /* Also for an exit that is only preserved. */
-static void render_host_wide(
-    struct renderer *r, const struct object *router, struct shared_sets *has)
+static void render_host_wide(struct renderer *r, const struct object *router, bool *has_shared_sets)
 {
     struct router_exit x = router_exit_of(router);
     char inner[IFNAME_BYTES];
     if (render_find(r, exit_link_name(&router->id, EXIT_INNER, inner)) == NULL)
         return;
-    if (!has->blocked)
+    if (!*has_shared_sets)
         exit_render_blocked(r, &router->id);
-    has->blocked = true;
-    if (!has->host_networks && exit_closes_host_networks(router)) {
-        exit_render_host_networks(r, &router->id);
-        has->host_networks = true;
-    }
+    *has_shared_sets = true;
     if (x.type == EXIT_HOST)
         render_router_forwarding(r, router, 4);
 }
@@ -350,12 +341,12 @@ void render_exits(struct renderer *r)
 {
     const struct object *o;
     struct router_ids ids;
-    struct shared_sets has = {0};
+    bool has_shared_sets = false;
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &i)) != NULL;) {
         if (!render_router_ids(r, o, &ids))
             continue;
         render_exit(r, o, &ids);
-        render_host_wide(r, o, &has);
+        render_host_wide(r, o, &has_shared_sets);
         exit_render_reject(r, o);
     }
     exit_end_reflections(r);

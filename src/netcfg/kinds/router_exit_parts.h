@@ -33,8 +33,6 @@ bool exit_render_transit(const struct exit_site *s);
 void exit_render_filter(const struct exit_site *s);
 /* router_exit_shared.c: the destinations that all exits of the node block. */
 void exit_render_blocked(struct renderer *r, const object_id *owner);
-/* The same for those with `host_networks: block`. */
-void exit_render_host_networks(struct renderer *r, const object_id *owner);
 
 /* After all exits: turns hairpin mode off on the ports that no longer need it. */
 void exit_end_reflections(struct renderer *r);

@@ -1,5 +1,6 @@
 /* router_exit_shared.c: the elements that all exits of a node share: the destinations that they
- * block. These belong to the oldest router that needs them.
+ * block. These belong to the oldest router with an exit. The hosts' networks are listed even while
+ * no router blocks them, so that one can begin to without a full render.
  *
  * A scope lacks most overlays and routers, so it renders only placeholders that tell the owners.
  * exits_complete_scope then replaces them by the elements that differ. */
@@ -47,34 +48,20 @@ void exit_render_blocked(struct renderer *r, const object_id *owner)
     for (size_t i = 0; i < ARRAY_LEN(families); i++)
         element_add(r->out, &(struct element){PART_EXIT, EXIT_READY, ELEMENTS_OF_EXITS, owner,
                                 .key = {datum_number(families[i])}});
-    if (r->host->scope == NULL)
-        add_destinations(r, owner, EXIT_BLOCKED, exit_blocked_prefixes);
-}
-
-void exit_render_host_networks(struct renderer *r, const object_id *owner)
-{
-    const struct element placeholder = destination_of(
-        EXIT_HOST_NETWORKS, owner, &(struct prefix){.ip.family = 4});
-    if (r->host->scope != NULL) {
-        element_add(r->out, &placeholder);
+    if (r->host->scope != NULL)
         return;
-    }
+    add_destinations(r, owner, EXIT_BLOCKED, exit_blocked_prefixes);
     add_destinations(r, owner, EXIT_HOST_NETWORKS, exit_host_networks);
     add_public(r->in, owner, r->out);
 }
 
 /* --- scopes ----------------------------------------------------------------------------------- */
 
-static bool is_in(const struct netelement *e, enum exit_set set)
-{
-    return e->part == PART_EXIT && (e->set == set || (set != EXIT_READY && e->set == set + 1));
-}
-
-/* NULL: the state has no such element. */
-static const object_id *owner_of(const struct netstate *s, enum exit_set set)
+/* NULL: the state has no exit. */
+static const object_id *owner_of(const struct netstate *s)
 {
     ROWS_OF_LINK(s->elements, i, ELEMENTS_OF_EXITS)
-    if (is_in(&s->elements.v[i], set))
+    if (s->elements.v[i].part == PART_EXIT && s->elements.v[i].set == EXIT_READY)
         return &s->elements.v[i].owner;
     return NULL;
 }
@@ -138,39 +125,17 @@ static void drop_placeholders(struct netstate *s)
     s->elements.n = kept;
 }
 
-static bool has_closed_end(const struct netstate *s)
-{
-    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
-        if (e->part == PART_EXIT && e->set == EXIT_CLOSED_ENDS)
-            return true;
-    return false;
-}
-
-static bool has_outside_address(const struct intent *in)
-{
-    const struct object *router;
-    for (size_t i = 0; (router = intent_each(in, KIND_ROUTER, &i));)
-        if (router_each_outside_address(router, &(size_t){0}, &(struct ip){0}))
-            return true;
-    return false;
-}
-
 bool exits_complete_scope(const struct scope_states *s)
 {
-    const object_id *ready = owner_of(s->whole, EXIT_READY);
-    const object_id *closing = owner_of(s->whole, EXIT_HOST_NETWORKS);
-    closing = closing != NULL ? closing : owner_of(s->whole, EXIT_PUBLIC);
-    if (!scope_keeps_owner(
-            s, ready, owner_of(s->before, EXIT_READY), owner_of(s->after, EXIT_READY)) ||
-        !scope_keeps_owner(s, closing, owner_of(s->before, EXIT_HOST_NETWORKS),
-            owner_of(s->after, EXIT_HOST_NETWORKS)) ||
-        (ready != NULL && !blocks_the_same(s)))
+    const object_id *owner = owner_of(s->whole);
+    if (!scope_keeps_owner(s, owner, owner_of(s->before), owner_of(s->after)) ||
+        (owner != NULL && !blocks_the_same(s)))
         return false;
     drop_placeholders(s->before);
     drop_placeholders(s->after);
-    if (closing == NULL) /* the sets may be needed, and empty so far */
-        return ready == NULL || !has_outside_address(s->intent_after) || !has_closed_end(s->whole);
-    add_public(s->intent_before, closing, s->before);
-    add_public(s->intent_after, closing, s->after);
+    if (owner != NULL) {
+        add_public(s->intent_before, owner, s->before);
+        add_public(s->intent_after, owner, s->after);
+    }
     return true;
 }
