@@ -43,6 +43,10 @@ bool spec_asks_for(const struct value *wanted, const struct value *spec)
         value_set(both[i], "assigned_mac", NULL);
         value_set(both[i], "assigned_address", NULL);
     }
+    static const char *const inherited[] = {"project", "rate_mbit"};
+    for (size_t i = 0; value_get(spec, "project") && i < ARRAY_LEN(inherited); i++)
+        if (!value_get(wanted, inherited[i]))
+            value_set(both[1], inherited[i], NULL);
     bool same = settings_equal(schema_kinds[KIND_PORT].fields, both[0], both[1]);
     value_free(both[0]);
     value_free(both[1]);

@@ -10,13 +10,14 @@
 #include "base/name.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/vale.h"
+#include "intent/project/project.h"
 #include "netcfg/host/adopt.h"
 #include "schema/annotation.h"
 
 enum { ETHERNET_MTU = 1500, QUEUES = 2 };
 
 struct attachment {
-    const struct object *o;
+    const struct object *o, *project; /* the project may be NULL */
     enum { BY_BRIDGE, BY_OUR_TAP, BY_GUESTS_TAP, BY_SOCKET } by;
     const char *socket;
     bool guest_listens, queues;
@@ -140,15 +141,23 @@ static void add_field_value(struct buf *b, const struct value *v)
     }
 }
 
+/* The hook's port gets these from its overlay's project, as they are when the domain starts. */
+static bool is_inherited(const struct attachment *x, const char *field)
+{
+    const struct value *v = x->project ? value_get(x->project->spec, field) : NULL;
+    return strcmp(field, "project") == 0 || (v && value_equal(v, value_get(x->o->spec, field)));
+}
+
 /* What the hook needs to create the port on any node. The domain is the owner, and the host side's
  * MAC address must differ between two nodes. */
-static void add_metadata(struct buf *b, const struct object *port, const char *node)
+static void add_metadata(struct buf *b, const struct attachment *x, const char *node)
 {
+    const struct object *port = x->o;
     buf_add_str(b, "<metadata>\n  <kar:ports xmlns:kar='" LIBVIRT_NAMESPACE "'>\n"
                    "    <kar:port name='");
     add_escaped(b, port->name);
     for (const struct field *f = schema_kinds[KIND_PORT].fields; f->name; f++) {
-        if (!value_get(port->spec, f->name) || field_is_annotation(f) ||
+        if (!value_get(port->spec, f->name) || field_is_annotation(f) || is_inherited(x, f->name) ||
             strcmp(f->name, "owner") == 0 || strcmp(f->name, "mac") == 0)
             continue;
         buf_printf(b, "' %s='", f->name);
@@ -177,7 +186,7 @@ static void set_libvirt(const struct attachment *x, const char *node, struct val
 {
     struct buf b = BUF_INIT;
     if (x->by != BY_BRIDGE)
-        add_metadata(&b, x->o, node);
+        add_metadata(&b, x, node);
     if (x->by == BY_SOCKET)
         buf_add_str(&b, "<memoryBacking>\n"
                         "  <source type='memfd'/>\n"
@@ -259,7 +268,7 @@ void guest_config_add(
     const struct agent *a, const struct live *l, const struct object *o, struct value *live)
 {
     struct value *here = value_get(live, a->node);
-    struct attachment x = {.o = o};
+    struct attachment x = {.o = o, .project = project_find(a->intent, object_project(o))};
     if ((!l->in_full && !vale_named_by(o)) || !intent_on_node(a->intent, o, a->node) ||
         !(o->kind == KIND_PORT ? describe_port(a, l, here, &x) : describe_switch(l, here, &x)))
         return;
