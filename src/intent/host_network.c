@@ -61,7 +61,7 @@ void host_network_of(const struct intent *in, const char *node, struct object_li
     for (size_t i = 0; (o = intent_each_on(in, node, -1, &i));) {
         if ((K_ADDRESSED | K(PORT) | K(ROUTE) | K(RULE)) & 1u << o->kind)
             VEC_PUSH(ret_own, copy_for(o, node));
-        else if (!schema_kinds[o->kind].is_managed)
+        else if (schema_kinds[o->kind].is_interface)
             VEC_PUSH(ret_others, object_share(o));
     }
     for (size_t i = 0; i < ret_others->n; i++) /* the list grows */

@@ -70,6 +70,13 @@ static bool in_nodes(const struct intent *in, const struct object *o, struct err
         if (is_member(in, node))
             continue;
         struct value *rest = remaining(in, &o->nodes);
+        if (rest->n == 0 && o->kind == KIND_PROJECT) {
+            value_free(rest);
+            err_set(ret, ERR_NODE_UNKNOWN, what("%s refers to node %.63s", TITLE_OF(o), node),
+                why("all nodes of the project were removed"),
+                offer(fix("set the nodes of %s", TITLE_OF(o)), action_list(KIND_NODE, NULL)));
+            return true;
+        }
         if (rest->n == 0 || (o->kind == KIND_OVERLAY && value_get(o->spec, "endpoints"))) {
             value_free(rest);
             return say_delete(in, o, node, ret);

@@ -264,6 +264,16 @@ static enum scope_limit add_wireguard_twin(
                                                            : SCOPE_FOUND;
 }
 
+/* After concurrent creations, each decides whether the other is admitted. */
+static bool has_twin(const struct intent *in, const struct object *project)
+{
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(in, KIND_PROJECT, &i));)
+        if (!ID_EQ(&o->id, &project->id) && strcmp(o->name, project->name) == 0)
+            return true;
+    return false;
+}
+
 static enum scope_limit add_revision(
     struct scope_search *s, const struct change *c, const struct object *o)
 {
@@ -273,7 +283,7 @@ static enum scope_limit add_revision(
         return limit;
     scope_add(s, o);
     if (o->kind == KIND_PROJECT) /* its members that follow are in the change */
-        return SCOPE_FOUND;
+        return has_twin(s->in, o) ? NO_SCOPE_PLACEMENT : SCOPE_FOUND;
     scope_add(s, project_find(s->in, object_project(o)));
     if (overlay_is_encrypted(o))
         limit = add_wireguard_twin(s, c, o);

@@ -7,6 +7,7 @@
 #include "agent/draft/put_back.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/project/project.h"
 #include "intent/scope.h"
 #include "rules/admission.h"
 #include "rules/rules.h"
@@ -72,6 +73,20 @@ static const struct object *removed_under(
         for (size_t k = 0; is && schema_kinds[is->kind].is_interface && k < users->ops_n; k++)
             if (users->ops[k].type == OP_PUT && takes_from(in, op, is, users->ops[k].object))
                 return is;
+    }
+    return NULL;
+}
+
+/* A project that `remover` deletes and an object of `users` belongs to; NULL: none. */
+static const struct object *removed_project(
+    const struct intent *in, const struct change *remover, const struct change *users)
+{
+    for (const struct op *user = users->ops; user < users->ops + users->ops_n; user++) {
+        const struct object *project = project_find(in, object_project(user->object));
+        yield();
+        for (size_t i = 0; project && user->type == OP_PUT && i < remover->ops_n; i++)
+            if (remover->ops[i].type != OP_PUT && ID_EQ(&remover->ops[i].object->id, &project->id))
+                return project;
     }
     return NULL;
 }
@@ -166,7 +181,7 @@ static int check_rollback(const struct agent *a, const struct confirmation *x,
     struct errs together = {0}, alone = {0};
     const struct object *o = removed_under(a->intent, rollback, c);
     int r = 0;
-    if (o)
+    if (o || (o = removed_project(a->intent, rollback, c)))
         return refuse(a, x, why("rolling back that change would remove %s", TITLE_OF(o)), e);
     if ((o = removed_under(a->intent, c, rollback)))
         return refuse(a, x, why("rolling back that change needs %s", TITLE_OF(o)), e);

@@ -220,9 +220,12 @@ static int removal_allowed(
             action_list(KIND_OVERLAY, l->v[0]->name), action_repeat("force")));
 }
 
+/* A project stays, because its firewalls and tokens need no node. It is reported as a leftover. */
 static bool stands_nowhere(const struct object *o, const struct leavers *l)
 {
     size_t gone = 0;
+    if (o->kind == KIND_PROJECT)
+        return false;
     for (size_t i = 0; o->nodes.type == NODES_LIST && i < o->nodes.n; i++)
         for (size_t k = 0; k < l->n; k++)
             gone += strcmp(o->nodes.names[i], l->v[k]->name) == 0;

@@ -202,7 +202,7 @@ bool project_settings_follow(const struct object *was, const struct object *is, 
         if (s->kind == o->kind && !s->is_fixed && has_project_value(was, before, s->field) &&
             (has_exit || !(s->is_of_exit || strcmp(s->field, "exit") == 0)))
             value_set(o->spec, s->field, member_value(is, s->field));
-    if (has_exit)
+    if (has_exit && router_exit_of(o).type == EXIT_SWITCH)
         lengths_follow(was, is, o);
     if ((K(ROUTER) | K(OVERLAY)) & 1u << o->kind && nodes_equal(&was->nodes, &o->nodes)) {
         nodes_done(&o->nodes);
