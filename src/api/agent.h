@@ -65,6 +65,7 @@ struct agent_watch_ask {
     unsigned types;    /* set of enum agent_watch_types */
     unsigned kinds;    /* set of 1 << enum kind: what object and drift events are about */
     const char *after; /* the cursor of an event; NULL: from now on */
+    object_id project; /* only its events; zero: all */
 };
 
 struct agent_history_ask {

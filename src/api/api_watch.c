@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "api/methods.h"
+#include "api/project_methods.h"
 #include "base/mem.h"
 #include "schema/action.h"
 
@@ -10,6 +11,7 @@ static const struct method_param watch_params[] = {
         "any of object, change, drift, nic, member and confirm; default: all"},
     {"kinds", VALUE_LIST, false, 1, 2 * KIND_COUNT, "limit object and drift events to these kinds"},
     {"after", VALUE_TEXT, false, 1, 64, "resume after the event with this cursor"},
+    PARAM_PROJECT,
     {NULL},
 };
 
@@ -68,6 +70,8 @@ static void run_watch(struct api_call *call, struct value *params)
     struct agent_api *a = api_agent(call);
     struct agent_watch_ask ask = {.after = value_get_text(params, "after")};
     struct err e = {0};
+    if (api_project(call))
+        ask.project = api_project(call)->id;
     if (words_to_set(
             value_get(params, "types"), "types", type_bit, ERR_FIELD_RANGE, &ask.types, &e) ||
         words_to_set(

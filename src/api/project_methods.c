@@ -67,6 +67,12 @@ static const struct shape object[] = {
     {"counters", SHAPE_STRUCT, SHAPE(PLAIN("direction"), PLAIN("index"), {"rule", SHAPE_SENTENCE}, PLAIN("packets"))},
     {"drops", SHAPE_STRUCT, drops}, {"silent", SHAPE_STRUCT, silent}, PLAIN("unasked"), {NULL}};
 
+/* The agent selects a project's events and their documents, and withholds the messages of others. */
+static const struct shape watch_event[] = {
+    PLAIN("type"), PLAIN("at"), PLAIN("cursor"), IDENTITY, PLAIN("id"), PLAIN("node"), STATE,
+    PLAIN("change"), {"author", SHAPE_AUTHOR}, PLAIN("message"), PLAIN("standing"),
+    {"docs", SHAPE_STRUCT, SHAPE(PLAIN("op"), IDENTITY, PLAIN("id"), PLAIN("rev"))}, {NULL}};
+
 #define PARAMS(...) ((const char *const[]){__VA_ARGS__, NULL})
 #define FRESHNESS "current", "includes"
 /* The server replaces `author` and `login` for a token. */
@@ -83,6 +89,7 @@ const struct project_method project_methods[] = {
         SHAPE({"objects", SHAPE_OBJECTS, object}, PLAIN("next"), PLAIN("unasked"))},
     {&method_object_show, PARAMS("kind", "name", "node", "live", "drops", FRESHNESS), object},
     {&method_schema, PARAMS("kind", "field"), SHAPE({"kinds", SHAPE_TRUSTED})},
+    {&method_watch, PARAMS("types", "kinds", "after"), NULL, watch_event},
     {&method_yaml_parse, PARAMS("text"), SHAPE({"docs", SHAPE_TRUSTED}, {"lines", SHAPE_TRUSTED})},
     {NULL},
 };
@@ -217,6 +224,8 @@ struct value *project_scope_filter(const struct agent_api *agent, struct project
                 : shape                       ? project_reply(&r, shape, body)
                                               : NULL;
         project_close(&r.project);
+        if (scope->method->method->endless) /* its words would accumulate */
+            map_done(&scope->words);
     } else if (!is_event) {
         refuse_deleted(&e);
         shown = err_to_value(&e);

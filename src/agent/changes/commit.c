@@ -69,6 +69,7 @@ static void log_objects(const struct agent *a, const struct change *c)
 
 void agent_accept(struct agent *a, const struct change *c)
 {
+    watch_change_begins(a, c);
     incremental_change(a, c);
     agent_ledger_change(a, c);
     vni_reuse_change(a, c);

@@ -432,19 +432,23 @@ const char *change_op_text(const struct op *op)
     return op->type == OP_DELETE ? "delete" : op->bases_n ? "set" : "create";
 }
 
+struct value *change_doc_short(const struct op *op)
+{
+    struct value *doc = value_map();
+    value_set_text(doc, "op", change_op_text(op));
+    value_set_text(doc, "kind", schema_kinds[op->object->kind].name);
+    value_set_text(doc, "name", op->object->name);
+    value_set_text(doc, "id", ID_TEXT(&op->object->id));
+    value_set_text(doc, "rev", ID_TEXT(&op->rev));
+    return doc;
+}
+
 struct value *change_docs_short(const struct change *c)
 {
     struct value *docs = value_list();
-    for (size_t i = 0; i < c->ops_n; i++) {
-        if (op_is_placeholder(&c->ops[i]))
-            continue;
-        struct value *doc = value_add(docs, value_map());
-        value_set_text(doc, "op", change_op_text(&c->ops[i]));
-        value_set_text(doc, "kind", schema_kinds[c->ops[i].object->kind].name);
-        value_set_text(doc, "name", c->ops[i].object->name);
-        value_set_text(doc, "id", ID_TEXT(&c->ops[i].object->id));
-        value_set_text(doc, "rev", ID_TEXT(&c->ops[i].rev));
-    }
+    for (size_t i = 0; i < c->ops_n; i++)
+        if (!op_is_placeholder(&c->ops[i]))
+            value_add(docs, change_doc_short(&c->ops[i]));
     return docs;
 }
 

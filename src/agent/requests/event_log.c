@@ -15,7 +15,8 @@ static void drop_first(struct event_log *l)
     free(x);
 }
 
-void event_log_add(struct event_log *l, unsigned type, int kind, struct value *event)
+void event_log_add(
+    struct event_log *l, unsigned type, int kind, struct value *event, size_t bytes_max)
 {
     struct buf json = BUF_INIT;
     value_set(event, "cursor", event_log_cursor(l, ++l->number));
@@ -27,7 +28,7 @@ void event_log_add(struct event_log *l, unsigned type, int kind, struct value *e
     l->last = x;
     l->bytes += json.n;
     buf_done(&json);
-    while (l->first && l->bytes > EVENT_LOG_BYTES)
+    while (l->first && l->bytes > bytes_max)
         drop_first(l);
 }
 

@@ -23,8 +23,9 @@ struct event_log {
     uint64_t dropped;  /* of the latest that is no longer kept */
 };
 
-/* Numbers the event, gives it its `cursor`, and keeps a copy. */
-void event_log_add(struct event_log *l, unsigned type, int kind, struct value *event);
+/* Numbers the event, gives it its `cursor`, and keeps a copy while the log has room. */
+void event_log_add(
+    struct event_log *l, unsigned type, int kind, struct value *event, size_t bytes_max);
 struct value *event_log_cursor(const struct event_log *l, uint64_t number);
 /* false: the cursor is not of this log, or events after it were dropped. */
 bool event_log_find(const struct event_log *l, const char *cursor, uint64_t *ret_number);

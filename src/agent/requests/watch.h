@@ -17,6 +17,8 @@ void watch_object_at(struct agent *a, const struct object *o, const char *node, 
 bool watch_wants_objects(const struct agent *a);
 bool watch_wants_nics(const struct agent *a);
 void watch_member(struct agent *a, const char *name, const char *state);
+/* Call the first before the change is applied, and the second after it. */
+void watch_change_begins(struct agent *a, const struct change *c);
 void watch_change(struct agent *a, const struct change *c);
 void watch_confirm(struct agent *a, struct value *confirm); /* takes ownership */
 void watch_drift(struct agent *a, const struct drift *d, bool standing);
