@@ -74,12 +74,14 @@ static bool has(const struct value *map, const char *key)
 enum { K_HOSTS_OWN = K_ADDRESSED & ~K_INTERFACE };
 
 /* docs/api.md, "Which object is meant". */
-static bool document_means_this_node(const struct value *doc)
+static bool document_means_this_node(const struct value *doc, bool in_project)
 {
     const char *kind_name = value_get_text(doc, "kind"), *op = value_get_text(doc, "op");
     const struct kind_info *kind = kind_name ? schema_kind(kind_name) : NULL;
     if (!kind || K_CLUSTER_WIDE & 1u << kind->kind || has(doc, "node"))
         return false;
+    if (in_project && kind->kind != KIND_PORT)
+        return false; /* it gets the project's nodes */
     if (op && (strcmp(op, "set") == 0 || strcmp(op, "delete") == 0))
         return K_HOSTS_OWN & 1u << kind->kind;
     struct value *ends = object_end_nodes(kind, value_get(doc, "spec"));
@@ -88,12 +90,12 @@ static bool document_means_this_node(const struct value *doc)
     return !is_placed;
 }
 
-bool request_means_this_node(const char *method, const struct value *params)
+bool request_means_this_node(const char *method, const struct value *params, bool in_project)
 {
     const struct value *docs = value_get(params, "docs");
     const char *node = policy_of(method)->node;
     for (size_t i = 0; value_is(docs, VALUE_LIST) && i < docs->n; i++)
-        if (document_means_this_node(docs->v[i]))
+        if (document_means_this_node(docs->v[i], in_project || has(params, "project")))
             return true;
     return node && !has(params, node);
 }

@@ -14,8 +14,8 @@ enum request_class {
 enum request_class request_class_of(const char *method, const struct value *params);
 
 /* Whether a write, or its plan, means "this node" somewhere, so that it would have another effect
- * on another node. */
-bool request_means_this_node(const char *method, const struct value *params);
+ * on another node. `in_project`: its token is a project's. */
+bool request_means_this_node(const char *method, const struct value *params, bool in_project);
 
 /* The error of a command that needs a shell on the node: ERR_USAGE. */
 int local_only(const char *reason, struct err *e);

@@ -89,8 +89,22 @@ static int choose_first(struct remote *x, time_ms wait_ms, struct err *e)
     return 0;
 }
 
+/* With a project's token fewer requests mean "this node", and any server can say whose it is. */
+static void check_token(struct remote *x, time_ms wait_ms)
+{
+    struct servers *s = x->servers;
+    struct err e;
+    if (!x->means_this_node || request_means_this_node(x->method, x->params, true))
+        return;
+    for (size_t i = 0; s->n > 1 && i < s->n && !s->has_answered; i++)
+        server_probe(
+            s, &s->v[i], x->http, wait_ms < SERVER_PROBE_MS ? wait_ms : SERVER_PROBE_MS, &e);
+    x->means_this_node = !s->in_project;
+}
+
 static int choose(struct remote *x, time_ms wait_ms, struct err *e)
 {
+    check_token(x, wait_ms);
     /* A slow node is given up early only if another one can take its place. */
     time_ms most = x->means_this_node || x->servers->n == 1 ? CLIENT_WAIT_MS : SERVER_PROBE_MS;
     time_ms probe_ms = wait_ms < most ? wait_ms : most;
@@ -256,7 +270,7 @@ static int remote_send(void *ctx, const char *method, const struct value *params
     x->method = mem_strdup(method);
     x->params = params ? value_clone(params) : value_map();
     x->class = request_class_of(method, params);
-    x->means_this_node = request_means_this_node(method, params);
+    x->means_this_node = request_means_this_node(method, params, x->servers->in_project);
     x->is_watch = strcmp(method, "watch") == 0;
     x->has_own_key = x->class == REQUEST_KEYED && !value_get(params, "idempotency_key");
     if (x->has_own_key) {
@@ -286,7 +300,8 @@ static int timed_out(struct remote *x, struct err *e)
     return err_set(e, ERR_TIMEOUT, "kard did not answer in time",
         why("there was no response from %s", x->server->url),
         key ? fix("repeat the command with --idempotency-key %s: it takes effect only once", key)
-            : fix("karctl history shows whether a change was accepted"));
+        : x->class == REQUEST_READ ? fix("try again")
+                                   : fix("karctl history shows whether a change was accepted"));
 }
 
 static int remote_receive(void *ctx, time_ms wait_ms, struct answer *ret, struct err *e)

@@ -14,6 +14,7 @@
 #include "schema/schema.h"
 
 struct cli;
+struct client;
 struct invocation;
 struct request;
 struct view;
@@ -152,6 +153,13 @@ struct argument {
 
 typedef int (*command_fn)(struct cli *cli, const struct invocation *in); /* an exit code */
 
+/* A result that karctl composes itself, in place of the answer to one request. */
+struct reading {
+    /* Returns an exit code. *ret is the caller's, also after a failure. */
+    int (*read)(struct cli *c, struct client *client, const struct request *r, struct value **ret);
+    const struct view *view;
+};
+
 struct command {
     const char *name, *alias;
     const char *former;  /* an earlier name, which is accepted but not shown */
@@ -174,6 +182,7 @@ struct command {
     void (*build)(const struct invocation *in, struct request *ret);
     const struct view *view;
     const char *op;
+    const struct reading *reading, *project_reading; /* the second in a project; may be NULL */
 
     const struct command *children; /* ends with a row whose name is NULL; NULL: a leaf */
 };

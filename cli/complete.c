@@ -55,10 +55,30 @@ static void add_words(struct completion *p, const char *const *words)
         candidates_add(p->ret, *words, NULL);
 }
 
+static bool offers_kind(const struct completion *p, enum kind kind)
+{
+    return !p->ret->project || K_IN_PROJECT & 1u << kind;
+}
+
+static bool offers_field(const struct completion *p, const struct field *f)
+{
+    return !p->ret->project || f->flags & FIELD_PROJECT_SETS;
+}
+
+static bool offers_command(const struct completion *p, const struct command *c)
+{
+    bool offers = !p->ret->project || c->in_project;
+
+    for (const struct command *k = c->children; !offers && k && k->name; k++)
+        offers = k->in_project && k->kind; /* a tenant cannot create API tokens */
+    return offers && !c->hidden;
+}
+
 static void add_kinds(struct completion *p)
 {
     for (size_t k = 0; k < KIND_COUNT; k++)
-        candidates_add(p->ret, schema_kinds[k].name, schema_kinds[k].help);
+        if (offers_kind(p, k))
+            candidates_add(p->ret, schema_kinds[k].name, schema_kinds[k].help);
 }
 
 static void add_kinds_with_traffic(struct completion *p)
@@ -80,6 +100,8 @@ static void add_paths(struct completion *p)
     }
     for (size_t k = 0; k < KIND_COUNT; k++)
         for (const struct field *f = schema_kinds[k].fields; f->name; f++) {
+            if (!offers_kind(p, k) || !offers_field(p, f))
+                continue;
             char *path = mem_printf("%s.%s", schema_kinds[k].name, f->name);
             candidates_add(p->ret, path, f->help);
             free(path);
@@ -90,7 +112,7 @@ static void add_fields(struct completion *p)
 {
     for (const struct field *f = p->command->kind ? p->command->kind->fields : NULL; f && f->name;
          f++)
-        if (!(f->flags & FIELD_READ_ONLY))
+        if (!(f->flags & FIELD_READ_ONLY) && offers_field(p, f))
             candidates_add(p->ret, f->name, f->help);
 }
 
@@ -137,7 +159,7 @@ static void add_value_of(struct completion *p, enum value_of of)
         live(p, OF_OBJECT, &schema_kinds[KIND_PORT]);
         break;
     case OF_PROJECT:
-        live(p, OF_OBJECT, &schema_kinds[KIND_PROJECT]);
+        live(p, OF_PROJECT, &schema_kinds[KIND_PROJECT]);
         break;
     case OF_SERVICE:
         add_words(p, services);
@@ -196,7 +218,8 @@ static void add_flags(struct completion *p)
     char *text, flag[FLAG_TEXT];
 
     for (size_t i = 0; (f = command_field_each(p->command, &i));)
-        candidates_add(p->ret, field_flag(f, flag), f->help);
+        if (f->type != F_PROJECT && offers_field(p, f)) /* --project is among the options */
+            candidates_add(p->ret, field_flag(f, flag), f->help);
     for (unsigned id = 0; id < O_COUNT; id++) {
         if (!command_takes(p->command, id))
             continue;
@@ -209,7 +232,7 @@ static void add_flags(struct completion *p)
 static void add_children(struct completion *p, const struct command *c)
 {
     for (const struct command *k = c->children; k && k->name; k++) {
-        if (k->hidden)
+        if (!offers_command(p, k))
             continue;
         candidates_add(p->ret, k->name, k->help);
         if (k->alias && *p->ret->prefix && strncmp(k->name, p->ret->prefix, 1) != 0)
@@ -279,6 +302,8 @@ static void walk_words(struct completion *p, const char *const *words, size_t n)
             size_t skip = equals ? 0 : split ? 2 : takes ? 1 : 0;
             if (p->option == &options[O_SOCKET] && skip > 0 && i + skip < n)
                 p->socket = words[i + skip];
+            if (p->option == &options[O_PROJECT] && i + skip < n)
+                p->ret->project = equals ? equals + 1 : words[i + skip];
             if (skip > 0 && i + skip >= n)
                 return; /* the word to complete is the value */
             i += skip;
@@ -300,7 +325,8 @@ void complete(
     char *before = NULL;
     bool takes = false;
 
-    *ret = (struct candidates){.prefix = word, .before = ""};
+    *ret = (struct candidates){
+        .prefix = word, .before = "", .project = live_ ? live_->project : NULL};
     walk_words(&p, words, n > 0 ? n - 1 : 0);
     if (strcmp(word, "=") == 0 && n > 1 && flag_of(&p, words[n - 2], strlen(words[n - 2]), &takes))
         ret->prefix = ""; /* bash: the cursor stands right after --tag= */

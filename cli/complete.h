@@ -12,9 +12,10 @@ struct candidates {
         char *text, *help; /* owned; help may be NULL */
     } * v;
     size_t n, cap;
-    const char *prefix; /* what is there of the word; others are not taken */
-    const char *before; /* goes before each text ("--tag="), or "" */
-    bool files;         /* the word is a file's name */
+    const char *prefix;  /* what is there of the word; others are not taken */
+    const char *before;  /* goes before each text ("--tag="), or "" */
+    const char *project; /* in which the command would run; NULL: none */
+    bool files;          /* the word is a file's name */
 };
 
 /* Takes the candidate if it begins as the word does. */
@@ -27,6 +28,7 @@ struct live_names {
     void (*fill)(void *ctx, const char *socket, enum value_of of, const struct kind_info *kind,
         struct candidates *ret);
     void *ctx;
+    const char *project; /* unless the words name one; may be NULL */
 };
 
 /* words[0..n-1] are what stands after "karctl"; the last one (maybe "") is to be completed. */

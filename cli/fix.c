@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/hint.h"
 #include "schema/action_text.h"
 
 /* Commands for procedures that are not one API call, and so cannot be an action. They follow the
@@ -32,7 +33,9 @@ void fix_line_print(struct screen *s, unsigned indent, const char *label, const 
 {
     screen_printf(s, "%*s", (int)indent, "");
     screen_style(s, STYLE_DIM, "%3s%s", label, *label ? ":" : " ");
-    screen_printf(s, " %s\n", text);
+    screen_printf(s, " ");
+    hint_print(s, text);
+    screen_printf(s, "\n");
 }
 
 static void print_actions(struct screen *s, const struct value *actions, unsigned indent)
@@ -62,7 +65,7 @@ void fix_print(struct screen *s, const struct value *reason, unsigned indent)
         fix_line_print(s, indent, "fix", text);
     if (advice)
         print_actions(s, value_get(reason, "actions"), indent);
-    for (size_t i = 0; text && detail && i < ARRAY_LEN(hints); i++)
+    for (size_t i = 0; text && detail && !s->project && i < ARRAY_LEN(hints); i++)
         if (strcmp(hints[i].detail, detail) == 0)
             fix_line_print(s, indent, hints[i].label, hints[i].command);
 }

@@ -4,15 +4,21 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/client_request.h"
+
+enum { DETECT_WAIT_MS = 1000 };
 
 static int refuse(
     const struct cli *c, const char *subject, const char *cause, const char *other, struct err *e)
 {
-    const char *exit = !c->project_param      ? "ask the operator"
-                       : c->out.names_project ? "run it as the operator, without --project"
-                                              : "run it as the operator, without KAR_PROJECT";
+    static const char *const ways_out[] = {
+        [PROJECT_FROM_TOKEN] = "ask the operator",
+        [PROJECT_FROM_VARIABLE] = "run it as the operator, without KAR_PROJECT",
+        [PROJECT_FROM_OPTION] = "run it as the operator, without --project",
+    };
     int r = err_set(e, ERR_DENIED, what("%s is not available in project %s", subject, c->project),
-        cause, fix("%s%s%s", other ? other : "", other ? "; or " : "", exit));
+        cause,
+        fix("%s%s%s", other ? other : "", other ? "; or " : "", ways_out[c->err.project_from]));
     err_detail(e, "project");
     return r;
 }
@@ -32,6 +38,9 @@ static int check_command(const struct cli *c, struct err *e)
             "follow a packet instead: karctl why FROM TO", e);
     if (given(in, O_AT))
         return refuse(c, "--at", "a project cannot read the history", "omit the option", e);
+    if (given(in, O_SNIPPET))
+        return refuse(
+            c, "--for", "it prints the configuration of a host's hypervisor", "omit the option", e);
     for (size_t i = 0; i < ARRAY_LEN(overrides); i++)
         if (given(in, overrides[i]))
             return refuse(c, what("--%s", options[overrides[i]].name),
@@ -44,6 +53,7 @@ static int enter(struct cli *c, const char *project, struct err *e)
 {
     snprintf(c->project, sizeof(c->project), "%s", project);
     c->out.project = c->err.project = c->project;
+    c->out.verbose = false; /* its plans have no operations */
     return check_command(c, e);
 }
 
@@ -63,7 +73,8 @@ int project_enter(struct cli *c, struct invocation *in, struct err *e)
     if (!is_option)
         VEC_PUSH(in, ((struct given){.option = &options[O_PROJECT], .text = name}));
     c->project_param = name;
-    c->out.names_project = c->err.names_project = is_option;
+    c->out.project_from = c->err.project_from = is_option ? PROJECT_FROM_OPTION
+                                                          : PROJECT_FROM_VARIABLE;
     return enter(c, name, e);
 }
 
@@ -72,4 +83,23 @@ int project_enter_by_token(void *ctx, const char *project, struct err *e)
     struct cli *c = ctx;
 
     return c->project_param ? 0 : enter(c, project, e); /* the server refuses another project */
+}
+
+int project_detect(struct cli *c, struct client *client, time_ms wait_ms, struct err *e)
+{
+    if (c->project[0] || !c->servers || c->servers->has_answered)
+        return 0;
+    return client_request(client, "agent.info", NULL, wait_ms, NULL, e);
+}
+
+void project_detect_quietly(struct cli *c)
+{
+    struct client client;
+    struct err e;
+
+    if (!c->remote.urls || cli_client(c, &client, &e) < 0)
+        return;
+    c->servers->warn = NULL;
+    project_detect(c, &client, DETECT_WAIT_MS, &e);
+    client_close(&client);
 }

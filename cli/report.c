@@ -87,7 +87,8 @@ static void start(struct report *r, const struct value *plan)
         struct value *n = value_add(r->nodes, value_map());
         value_set_text(n, "node", value_get_text(nodes->v[i], "node"));
         value_set_text(n, "state", "applying");
-        value_set(n, "objects", objects_of(value_get(nodes->v[i], "operations")));
+        value_set(n, "objects",
+            objects_of(value_get(nodes->v[i], r->s->project ? "steps" : "operations")));
     }
     r->live = r->s->moves && r->nodes->n + 2 <= r->s->lines;
     if (r->live)

@@ -13,6 +13,8 @@ enum { APPLY_WAIT_MS = 30000, TOKEN_LINE_MAX = 4096 };
 int request_build(const struct invocation *in, FILE *stdin_, struct request *ret)
 {
     *ret = (struct request){.method = in->command->method, .params = value_map(), .stdin_ = stdin_};
+    ret->reading = in->command->reading;
+    ret->project_reading = in->command->project_reading;
     in->command->build(in, ret);
     if (given(in, O_CURRENT))
         value_set_bool(ret->params, "current", true);

@@ -17,6 +17,7 @@ struct request {
     bool notified;        /* its risks were printed */
     bool previewed;       /* its whole plan was printed */
     bool awaits_leases;   /* a later step of the command waits for DHCP leases */
+    const struct reading *reading, *project_reading; /* of the command; cli_connect chooses */
     FILE *stdin_;
     struct input input;
     struct errs errs; /* what is wrong with the command line or the files; nothing is sent then */

@@ -193,6 +193,10 @@ int cli_connect(struct cli *c, struct request *r, struct client *ret)
         return cli_fail(c, &e);
     if (r->wants_cluster)
         code = name_cluster(c, ret, r);
+    else if (r->project_reading && project_detect(c, ret, CLIENT_WAIT_MS, &e) < 0)
+        code = cli_fail(c, &e);
+    if (r->project_reading && c->project[0])
+        r->reading = r->project_reading;
     if (code != EXIT_DONE)
         client_close(ret);
     return code;
@@ -311,6 +315,17 @@ static int call_and_print(
     return code;
 }
 
+static int read_and_print(struct cli *c, const struct request *r, struct client *client)
+{
+    struct value *result = NULL;
+    int code = r->reading->read(c, client, r, &result);
+
+    if (code == EXIT_DONE)
+        code = cli_print(c, r->reading->view, result);
+    value_free(result);
+    return code;
+}
+
 int run_read(struct cli *c, const struct invocation *in)
 {
     struct request r;
@@ -327,7 +342,7 @@ int run_read(struct cli *c, const struct invocation *in)
         request_done(&r);
         return code;
     }
-    code = call_and_print(c, in, &r, &client);
+    code = r.reading ? read_and_print(c, &r, &client) : call_and_print(c, in, &r, &client);
     client_close(&client);
     request_done(&r);
     return code;

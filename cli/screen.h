@@ -19,7 +19,7 @@ struct screen {
     bool wide;               /* -o wide */
     bool verbose;            /* -v */
     const char *project;     /* in which karctl runs; NULL: it is the operator's */
-    bool names_project;      /* by --project, which suggested commands then need too */
+    enum { PROJECT_FROM_TOKEN, PROJECT_FROM_VARIABLE, PROJECT_FROM_OPTION } project_from;
 };
 
 enum style { STYLE_PLAIN, STYLE_STRONG, STYLE_DIM, STYLE_GOOD, STYLE_WARN, STYLE_BAD };

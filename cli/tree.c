@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/commands/cmd_project.h"
 #include "cli/commands/ping.h"
 #include "cli/commands/take_over.h"
 #include "cli/commands/traffic.h"
@@ -269,9 +270,12 @@ static const struct command before_kinds[] = {
         .build = build_nothing,
         .view = &view_restore_accepted},
     {.name = "status",
+        .in_project = true,
+        .project_reading = &project_status,
         .help = "show the health of the cluster and the cause of each problem",
         .about = "Exits with 1 if an object is unhealthy, for example degraded, blocked or failed, "
-                 "or if a node that is not drained is unreachable or stopped.",
+                 "or if a node that is not drained is unreachable or stopped. In a project, shows "
+                 "the project's objects that are not active, and its quotas.",
         .example = "karctl status\nkarctl status -w",
         .options = WATCHED,
         .run = run_read,
@@ -406,10 +410,13 @@ static const struct command after_kinds[] = {
         .build = build_undo,
         .view = &view_apply},
     {.name = "export",
+        .in_project = true,
+        .project_reading = &project_export,
         .help = "print objects as documents for karctl apply",
         .about = "Prints all objects, or those of the given kinds. They are sorted by kind and "
                  "name, so that exports can be compared. To reuse an export in another cluster, "
-                 "omit the kinds cluster and node.",
+                 "omit the kinds cluster and node. In a project, prints its members with the "
+                 "fields that it can set.",
         .example = "karctl export > net.yaml\nkarctl export vlan switch\n"
                    "karctl export --at 7f3a12c0",
         .arguments = {{"KIND", OF_KIND, .optional = true, .many = true}},
@@ -627,10 +634,12 @@ const struct command history_commands[] = {
 static const struct command root = {
     .name = "karctl",
     .help = "manage the network configuration of a cluster of Linux hosts",
-    .about =
-        "Connects to kard on this host. Run `karctl COMMAND --help` for details of a "
-        "command.\n\nExit codes: 0 success, 1 differs or unhealthy, 2 usage error, 3 rejected, 4 "
-        "agent unreachable, 5 not found or conflict, 6 timed out, 7 permission denied.",
+    .about = "Connects to kard on this host. Run `karctl COMMAND --help` for details of a "
+             "command.\n\nWith --project, KAR_PROJECT or a project's API token, karctl works in "
+             "that project: on its routers, overlays, firewalls and ports, by their short names. "
+             "Other commands exit with 7.\n\nExit codes: 0 success, 1 differs or unhealthy, 2 "
+             "usage error, 3 rejected, 4 "
+             "agent unreachable, 5 not found or conflict, 6 timed out, 7 permission denied.",
     .example = "karctl init\n"
                "karctl vlan create storage --parent eth1 --tag 110 --address 10.0.110.1/24\n"
                "karctl apply -f net.yaml\n"

@@ -6,12 +6,14 @@
  *               └──── confirm-needed, a terminal, "y"
  *
  * consent.c shows and asks what has to be decided before the request is sent. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "cli/change.h"
 #include "cli/confirm.h"
 #include "cli/consent.h"
 #include "cli/errors.h"
+#include "cli/hint.h"
 #include "cli/interrupt.h"
 #include "cli/names.h"
 #include "cli/report.h"
@@ -112,10 +114,12 @@ int change_plan(
 
 /* --- the answer ------------------------------------------------------------------------------ */
 
-/* An undo does not restore a removed node, and an unconfirmed change is rolled back instead. */
-static bool is_undone(const struct request *r)
+/* An undo does not restore a removed node, and an unconfirmed change is rolled back instead. A
+ * project cannot undo. */
+static bool is_undone(const struct cli *c, const struct request *r)
 {
-    return strcmp(r->method, "node.replace") != 0 && !value_get(r->params, "confirm_s");
+    return !c->project[0] && strcmp(r->method, "node.replace") != 0 &&
+           !value_get(r->params, "confirm_s");
 }
 
 static void after_words(struct cli *c, const struct request *r, const struct value *result)
@@ -125,11 +129,12 @@ static void after_words(struct cli *c, const struct request *r, const struct val
 
     fflush(c->out.f);
     if (value_get_bool(result, "timed_out", false))
-        screen_printf(&c->err, "not finished %s; kard continues in the background: karctl status\n",
-            value_get(r->params, "timeout_ms")
-                ? what("after %lld s", (long long)request_wait(r) / 1000)
-                : "in time");
-    if (change && c->out.is_terminal && is_undone(r)) {
+        hint_print(
+            &c->err, what("not finished %s; kard continues in the background: karctl status\n",
+                         value_get(r->params, "timeout_ms")
+                             ? what("after %lld s", (long long)request_wait(r) / 1000)
+                             : "in time"));
+    if (change && c->out.is_terminal && is_undone(c, r)) {
         screen_style(&c->err, STYLE_DIM, "to undo: karctl undo %s", id_short(change, id));
         screen_printf(&c->err, "\n");
     }
@@ -218,17 +223,20 @@ static int finished(struct cli *c, struct request *r, struct report *report, str
 }
 
 /* The change is durable, and proceeds without the client. */
-static void interrupt_of(const struct request *r, const struct value *plan)
+static void interrupt_of(const struct cli *c, const struct request *r, const struct value *plan)
 {
     const char *change = value_get_text(plan, "change");
     char id[16];
     struct err_text undo = {{0}}, text;
 
-    if (is_undone(r))
+    if (is_undone(c, r))
         err_text_format(&undo, "to undo: karctl undo %s\n",
             change ? id_short(change, id) : "CHANGE (karctl history shows it)");
-    interrupt_says(err_text_format(&text,
-        "\nthe change continues in the background; to follow it: karctl status\n%s", undo.s));
+    char *hint = hint_text(&c->err,
+        err_text_format(&text,
+            "\nthe change continues in the background; to follow it: karctl status\n%s", undo.s));
+    interrupt_says(hint);
+    free(hint);
 }
 
 /* One request and all of its answers. ret_again: the warnings were accepted. */
@@ -242,8 +250,9 @@ static int attempt(struct cli *c, struct client *client, struct request *r, bool
     *ret_again = false;
     report_init(&report, &c->out);
     report.headless = r->previewed;
-    interrupt_says("\ninterrupted during validation; to see whether the change was accepted: "
-                   "karctl history\n");
+    interrupt_says(
+        what("\ninterrupted during validation; to see whether the change was accepted: %s\n",
+            c->project[0] || c->servers ? "repeat the command with --dry-run" : "karctl history"));
     got = client_send(client, r->method, r->params, &e);
     while (got == 0 && code < 0) {
         answer_done(&a);
@@ -257,7 +266,7 @@ static int attempt(struct cli *c, struct client *client, struct request *r, bool
             if (!report.started) { /* now: the change may cut this session off */
                 new_warnings_print(c, r, &report, a.event);
                 consent_notify(c, r, a.event);
-                interrupt_of(r, a.event);
+                interrupt_of(c, r, a.event);
             }
             report_event(&report, a.event);
         } else if (a.result) {

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "cli/cli.h"
 #include "cli/complete.h"
+#include "cli/project.h"
 
 enum { COMPLETE_WAIT_MS = 1000, CHANGES_OFFERED = 30 };
 
@@ -20,6 +21,16 @@ static void add_names(const struct value *list, struct candidates *ret)
         else if (name)
             candidates_add(ret, name, NULL);
     }
+}
+
+/* A project cannot list the nodes, but its own object has a status on each of its nodes. */
+static void add_nodes_of_project(const struct value *list, struct candidates *ret)
+{
+    const char *node;
+
+    for (size_t i = 0;
+         value_is(list, VALUE_LIST) && list->n > 0 && (node = object_node_each(list->v[0], &i));)
+        candidates_add(ret, node, NULL);
 }
 
 static void fill(void *ctx, const char *socket, enum value_of of, const struct kind_info *kind,
@@ -39,15 +50,21 @@ static void fill(void *ctx, const char *socket, enum value_of of, const struct k
     } else if (of == OF_OBJECT && kind->kind == KIND_NIC) {
         method = "nic.list";
         list = "nics";
+    } else if (of == OF_NODE && ret->project) {
+        value_set_text(params, "kind", "project");
     } else {
         value_set_text(params, "kind", of == OF_NODE ? "node" : kind->name);
     }
     if ((socket ? client_open(&client, socket, &e) : cli_client(c, &client, &e)) == 0) {
+        client.project = of == OF_PROJECT ? NULL : ret->project;
         if (c->servers)
             c->servers->warn = NULL;
         if (client_call(&client, method, params, COMPLETE_WAIT_MS, &a, &e) == 0 && a.result) {
             value_make_printable(a.result);
-            add_names(value_get(a.result, list), ret);
+            if (of == OF_NODE && ret->project)
+                add_nodes_of_project(value_get(a.result, list), ret);
+            else
+                add_names(value_get(a.result, list), ret);
         }
         client_close(&client);
     }
@@ -57,9 +74,10 @@ static void fill(void *ctx, const char *socket, enum value_of of, const struct k
 
 int run_complete(struct cli *c, const struct invocation *in)
 {
-    struct live_names live = {fill, c};
     struct candidates found;
 
+    project_detect_quietly(c);
+    struct live_names live = {fill, c, c->out.project};
     complete(in->arguments.v, in->arguments.n, &live, &found);
     if (found.files)
         screen_printf(&c->out, ":files\n");

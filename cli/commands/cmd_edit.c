@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/mem.h"
 #include "cli/change.h"
+#include "cli/commands/cmd_project.h"
 #include "cli/editor.h"
 #include "cli/errors.h"
 #include "schema/value_yaml.h"
@@ -31,9 +32,9 @@ static struct value *editable(const struct value *object)
     return doc;
 }
 
-static char *text_of(const struct value *object)
+static char *text_of(const struct cli *c, const struct value *object)
 {
-    struct value *doc = editable(object);
+    struct value *doc = c->project[0] ? project_document(object) : editable(object);
     struct buf b = BUF_INIT;
     const char *kind = value_get_text(object, "kind");
 
@@ -146,7 +147,7 @@ int run_edit(struct cli *c, const struct invocation *in)
         code = cli_fail(c, &e);
     else if (a.error)
         code = cli_fail_answer(c, &r, a.error);
-    for (char *text = a.result ? text_of(a.result) : NULL; text;)
+    for (char *text = a.result ? text_of(c, a.result) : NULL; text;)
         code = edit_once(c, &client, &r, a.result, &text);
     value_free(show);
     answer_done(&a);

@@ -5,17 +5,57 @@
 #include "cli/cli.h"
 #include "cli/complete.h"
 #include "cli/help.h"
+#include "cli/project.h"
+#include "intent/project/spec.h"
 
-static int explain_as_data(struct cli *c, const char *path)
+static bool is_explained(const struct cli *c, enum kind kind)
+{
+    return !c->project[0] || (K_IN_PROJECT | K(PROJECT)) & 1u << kind;
+}
+
+/* Errors: ERR_DENIED, those of schema_path. */
+static int explained_path(const struct cli *c, const char *path, const struct kind_info **ret_kind,
+    const struct field **ret_field, struct err *e)
+{
+    int r = path ? schema_path(path, ret_kind, ret_field, e) : 0;
+
+    if (r < 0 || !path || !c->project[0] ||
+        (is_explained(c, (*ret_kind)->kind) && (!*ret_field || project_sees(*ret_field, NULL))))
+        return r;
+    r = err_set(e, ERR_DENIED, what("%s is not available in project %s", path, c->project),
+        "only the operator uses it",
+        fix("karctl explain%s%s", *ret_field ? " " : "", *ret_field ? (*ret_kind)->name : ""));
+    err_detail(e, "project");
+    return r;
+}
+
+static int explain_in_project(struct cli *c, const struct kind_info *kind)
+{
+    struct table t = {.wraps = true};
+
+    screen_printf(&c->out, "%s: %s\n\nfields\n", kind->name, kind->help);
+    table_add_column(&t, "", false, false);
+    table_add_column(&t, "", false, false);
+    for (const struct field *f = kind->fields; f->name; f++) {
+        if (!project_sees(f, NULL))
+            continue;
+        table_add(&t, STYLE_PLAIN, f->name);
+        table_printf(&t, STYLE_PLAIN, "%s%s%s", f->help,
+            f->otherwise ? what(" (default %s)", f->otherwise) : "",
+            f->flags & FIELD_PROJECT_SETS && kind->kind != KIND_PROJECT ? "" : " [read-only]");
+    }
+    table_print(&t, &c->out, false, 2);
+    table_done(&t);
+    return EXIT_DONE;
+}
+
+static int explain_as_data(struct cli *c, const struct kind_info *kind, const struct field *field)
 {
     static const struct view view = {0};
-    const struct kind_info *kind = NULL;
-    const struct field *field = NULL;
-    struct err e;
-
-    if (path && schema_path(path, &kind, &field, &e) < 0)
-        return cli_fail(c, &e);
     struct value *v = field ? schema_describe_field(field) : schema_describe(kind);
+
+    if (c->project[0] && !field)
+        project_schema_reduce(v);
     c->output->print(&c->out, &view, v);
     value_free(v);
     return EXIT_DONE;
@@ -24,12 +64,19 @@ static int explain_as_data(struct cli *c, const char *path)
 int run_explain(struct cli *c, const struct invocation *in)
 {
     const char *path = argument(in, 0);
+    const struct kind_info *kind = NULL;
+    const struct field *field = NULL;
     struct table t = TABLE_INIT;
     struct buf b = BUF_INIT;
     struct err e;
 
+    project_detect_quietly(c);
+    if (explained_path(c, path, &kind, &field, &e) < 0)
+        return cli_fail(c, &e);
     if (!c->output->is_for_people)
-        return explain_as_data(c, path);
+        return explain_as_data(c, kind, field);
+    if (kind && !field && c->project[0])
+        return explain_in_project(c, kind);
     if (path) {
         if (schema_explain(path, &b, &e) < 0)
             return cli_fail(c, &e);
@@ -40,6 +87,8 @@ int run_explain(struct cli *c, const struct invocation *in)
     table_add_column(&t, "KIND", false, false);
     table_add_column(&t, "DESCRIPTION", false, false);
     for (size_t k = 0; k < KIND_COUNT; k++) {
+        if (!is_explained(c, k))
+            continue;
         table_printf(&t, STYLE_PLAIN, "%s%s%s", schema_kinds[k].name,
             schema_kinds[k].alias ? ", " : "", schema_kinds[k].alias ? schema_kinds[k].alias : "");
         table_add(&t, STYLE_PLAIN, schema_kinds[k].help);

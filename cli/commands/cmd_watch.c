@@ -171,8 +171,9 @@ static void show_changed_rows(struct watching *w, struct table *now)
 
     forget_ages(now);
     for (size_t c = 0; c < now->columns_n; c++) {
-        const char *title = now->columns[c].title; /* these two appear once they are used */
-        bool is_rare = strcmp(title, "DESCRIPTION") == 0 || strcmp(title, "LABELS") == 0;
+        const char *title = now->columns[c].title; /* these appear once they are used */
+        bool is_rare = strcmp(title, "DESCRIPTION") == 0 || strcmp(title, "LABELS") == 0 ||
+                       strcmp(title, "PROJECT") == 0;
         table_add_column(&changed, title, now->columns[c].right,
             is_rare && now->columns[c].optional && w->widths[c] == 0);
         changed.columns[c].width = w->widths[c];
@@ -274,11 +275,34 @@ static int await_event(struct cli *c, struct client *events)
     return code;
 }
 
+/* Returns an exit code or -1. */
+static int read_and_show(struct watching *w, struct client *reader, const struct request *r)
+{
+    struct cli *c = w->c;
+    struct value *result = NULL;
+    struct answer a = {0};
+    struct err e;
+    int code = EXIT_DONE;
+
+    if (r->reading)
+        code = r->reading->read(c, reader, r, &result);
+    else if (client_call(reader, r->method, r->params, CLIENT_WAIT_MS, &a, &e) < 0)
+        code = cli_fail(c, &e);
+    else if (a.error)
+        code = cli_fail_answer(c, r, a.error);
+    else if (c->output->is_for_people)
+        view_keep_node(w->view, a.result, value_get_text(r->params, "node"));
+    if (code == EXIT_DONE)
+        show(w, result ? result : a.result);
+    value_free(result);
+    answer_done(&a);
+    return code == EXIT_DONE ? -1 : code;
+}
+
 static int watch_reading(struct cli *c, struct request *r, const struct view *view)
 {
     struct watching w = {.c = c, .view = view};
     struct client events, reader;
-    struct answer a;
     struct err e;
 
     if (cli_client(c, &events, &e) < 0)
@@ -288,21 +312,13 @@ static int watch_reading(struct cli *c, struct request *r, const struct view *vi
         client_close(&events);
         return code;
     }
+    w.view = r->reading ? r->reading->view : view;
     code = subscribe(c, &events);
     while (code < 0) {
-        if (client_call(&reader, r->method, r->params, CLIENT_WAIT_MS, &a, &e) < 0)
-            code = cli_fail(c, &e);
-        else if (a.error)
-            code = cli_fail_answer(c, r, a.error);
-        else {
-            if (c->output->is_for_people)
-                view_keep_node(view, a.result, value_get_text(r->params, "node"));
-            show(&w, a.result);
-        }
-        answer_done(&a);
+        code = read_and_show(&w, &reader, r);
         if (code < 0 && fflush(c->out.f) != 0)
             code = EXIT_DONE;
-        if (code < 0 && (!view->is_polled || client_ready(&events, POLL_MS)))
+        if (code < 0 && (!w.view->is_polled || client_ready(&events, POLL_MS)))
             code = await_event(c, &events);
     }
     table_done(&w.before);

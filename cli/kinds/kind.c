@@ -100,6 +100,7 @@ static struct command command_of(
         c.help = row->help ? row->help : help_of(c.help, kind);
         c.about = row->about ? row->about : c.about;
         c.example = row->example;
+        c.reading = row->reading;
         c.options |= row->options;
         c.view = c.view ? c.view : c.build == build_list ? kind->list : NULL;
         if (c.fields == FIELDS_SET && !info->is_managed)

@@ -29,34 +29,9 @@ static void cell_rules(struct table *t, const struct row *r, const char *field)
     buf_done(&b);
 }
 
-/* A firewall is on all nodes and gets one row, with the first status that is not active. */
-static struct row summary_of(const struct row *r)
-{
-    const struct value *all = value_get(r->thing, "status");
-    struct row summary = *r;
-
-    for (size_t i = 0; value_is(all, VALUE_MAP) && i < all->n; i++) {
-        const char *state = value_get_text(summary.status, "state");
-        if (!state || strcmp(state, "active") == 0)
-            summary.status = all->v[i];
-    }
-    return summary;
-}
-
-static void cell_summary_state(struct table *t, const struct row *r, const char *arg)
-{
-    const struct row summary = summary_of(r);
-    cell_state(t, &summary, arg);
-}
-
-static void cell_summary_reason(struct table *t, const struct row *r, const char *arg)
-{
-    const struct row summary = summary_of(r);
-    cell_reason(t, &summary, arg);
-}
-
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
+    {"PROJECT", COL_OPERATOR | COL_MAYBE, cell_field, "project"},
     {"IN", 0, cell_rules, "in"},
     {"OUT", 0, cell_rules, "out"},
     {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},

@@ -65,39 +65,23 @@ static void cell_device(struct table *t, const struct row *r, const char *member
     buf_done(&b);
 }
 
-/* What was chosen stands in the place of "auto". */
-static void cell_subnet(struct table *t, const struct row *r, const char *arg)
-{
-    static const char *const fields[] = {"subnet", "assigned_subnet"};
-    struct buf b = BUF_INIT;
-
-    (void)arg;
-    for (size_t k = 0; k < 2; k++) {
-        const struct value *list = value_get(value_get(r->thing, "spec"), fields[k]);
-        for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
-            if (value_is(list->v[i], VALUE_TEXT) && strcmp(list->v[i]->s, "auto") != 0)
-                buf_printf(&b, "%s%s", b.n ? "," : "", list->v[i]->s);
-    }
-    table_add(t, STYLE_PLAIN, buf_cstr(&b));
-    buf_done(&b);
-}
-
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"NODE", 0, cell_node, NULL},
+    {"PROJECT", COL_OPERATOR | COL_MAYBE, cell_field, "project"},
     {"VNI", COL_RIGHT, cell_vni, NULL},
-    {"UNDERLAY", COL_SPARE, cell_underlay, NULL},
-    {"ENDPOINTS", 0, cell_ends, NULL},
+    {"UNDERLAY", COL_OPERATOR | COL_SPARE, cell_underlay, NULL},
+    {"ENDPOINTS", COL_OPERATOR, cell_ends, NULL},
     {"ROUTER", COL_MAYBE, cell_field, "router"},
     {"SUBNET", COL_MAYBE | COL_SPARE, cell_subnet, NULL},
     {"ADDRESS", COL_MAYBE, cell_field, "assigned"},
     {"FIREWALL", COL_MAYBE | COL_SPARE, cell_field, "firewall"},
-    {"PORT", COL_WIDE | COL_RIGHT, cell_field, "port"},
-    {"MTU", COL_RIGHT | COL_SPARE, cell_device, "mtu"},
-    {"DEVICE", COL_WIDE, cell_device, "ifname"},
-    {"LEARNING", COL_WIDE, cell_field, "learning"},
-    {"RX", COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},
-    {"TX", COL_WIDE | COL_RIGHT, cell_bytes, "tx_bytes"},
+    {"PORT", COL_OPERATOR | COL_WIDE | COL_RIGHT, cell_field, "port"},
+    {"MTU", COL_OPERATOR | COL_RIGHT | COL_SPARE, cell_device, "mtu"},
+    {"DEVICE", COL_OPERATOR | COL_WIDE, cell_device, "ifname"},
+    {"LEARNING", COL_OPERATOR | COL_WIDE, cell_field, "learning"},
+    {"RX", COL_OPERATOR | COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},
+    {"TX", COL_OPERATOR | COL_WIDE | COL_RIGHT, cell_bytes, "tx_bytes"},
     {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},
     {"STATUS", 0, cell_state, NULL},
     {"REASON", COL_MAYBE | COL_BELOW, cell_reason, NULL},

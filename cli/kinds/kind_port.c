@@ -8,12 +8,6 @@ static void cell_switch(struct table *t, const struct row *r, const char *arg)
     cell_field(t, r, value_get(value_get(r->thing, "spec"), "vale") ? "vale" : "switch");
 }
 
-static void cell_guest(struct table *t, const struct row *r, const char *arg)
-{
-    (void)arg;
-    table_add(t, STYLE_PLAIN, guest_text(r->thing, r->node));
-}
-
 static void cell_address(struct table *t, const struct row *r, const char *member)
 {
     table_add(t, STYLE_PLAIN, value_get_text(value_get(r->thing, "guest"), member));
@@ -31,6 +25,7 @@ static void cell_guest_mac(struct table *t, const struct row *r, const char *arg
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"NODE", 0, cell_node, NULL},
+    {"PROJECT", COL_OPERATOR | COL_MAYBE, cell_field, "project"},
     {"SWITCH", 0, cell_switch, NULL},
     {"ADDRESS", COL_MAYBE, cell_address, "ipv4"},
     {"GUEST-MAC", COL_MAYBE | COL_SPARE, cell_guest_mac, NULL},
@@ -40,11 +35,11 @@ static const struct column columns[] = {
     {"TRUNK", COL_MAYBE | COL_SPARE, cell_field, "trunk"},
     {"FIREWALL", COL_MAYBE | COL_SPARE, cell_field, "firewall"},
     {"MTU", COL_WIDE | COL_RIGHT, cell_live_or_field, "mtu"},
-    {"HOST-MAC", COL_WIDE, cell_live_or_field, "mac"},
+    {"HOST-MAC", COL_OPERATOR | COL_WIDE, cell_live_or_field, "mac"},
     {"IPV6", COL_WIDE | COL_MAYBE, cell_address, "ipv6"},
     {"PEER", COL_WIDE, cell_field, "peer"},
-    {"RX", COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},
-    {"TX", COL_WIDE | COL_RIGHT, cell_bytes, "tx_bytes"},
+    {"RX", COL_OPERATOR | COL_WIDE | COL_RIGHT, cell_bytes, "rx_bytes"},
+    {"TX", COL_OPERATOR | COL_WIDE | COL_RIGHT, cell_bytes, "tx_bytes"},
     {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},
     {"STP", COL_MAYBE, cell_live, "stp"},
     {"GUEST", COL_MAYBE, cell_guest, NULL},
@@ -84,6 +79,8 @@ static const struct command commands[] = {
         .example = "karctl port move web1 --to n2\nkarctl port move web1 --to n2 --timeout 1h",
         .arguments = {{"NAME", OF_OBJECT}},
         .options = (CHANGING_ONCE & ~O_BIT(O_CONFIRM)) | O_BIT(O_NODE_OF) | O_BIT(O_TO),
+        .project_advice = "add the new node with karctl port set NAME --nodes OLD,NEW, and after "
+                          "the migration keep only that one with --nodes NEW",
         .run = run_move,
         .method = "port.move",
         .build = build_move,

@@ -1,28 +1,65 @@
 /* kind_project.c: columns and examples of projects. */
+#include "cli/commands/cmd_project.h"
 #include "cli/kinds/kind.h"
+#include "cli/views/view_project.h"
 
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
-    {"EXIT", 0, cell_field, "exit"},
-    {"ADDRESSES", COL_MAYBE, cell_field, "addresses"},
+    {"NODES", COL_SPARE, cell_node, NULL},
+    {"ROUTERS", COL_RIGHT, cell_usage, "routers"},
+    {"OVERLAYS", COL_RIGHT, cell_usage, "overlays"},
+    {"PORTS", COL_RIGHT, cell_usage, "ports"},
+    {"FIREWALLS", COL_RIGHT | COL_SPARE, cell_usage, "firewalls"},
+    {"RULES", COL_RIGHT | COL_SPARE, cell_usage, "rules"},
+    {"MATCHES", COL_RIGHT | COL_WIDE, cell_usage, "matches"},
+    {"FORWARDS", COL_RIGHT | COL_WIDE, cell_usage, "forwards"},
+    {"ROUTES", COL_RIGHT | COL_WIDE, cell_usage, "routes"},
+    {"ADDRESSES", COL_RIGHT | COL_WIDE, cell_usage, "addresses"},
+    {"EXIT", COL_SPARE, cell_field, "exit"},
+    {"PREFIXES", COL_WIDE, cell_field, "addresses"},
     {"CHANGED", COL_WIDE | COL_RIGHT, cell_age, "changed"},
-    {"STATUS", 0, cell_state, NULL},
-    {"REASON", COL_MAYBE | COL_BELOW, cell_reason, NULL},
+    {"STATUS", 0, cell_summary_state, NULL},
+    {"REASON", COL_MAYBE | COL_BELOW, cell_summary_reason, NULL},
     {NULL},
 };
 
-static const struct view view_projects = {
+const struct view view_projects = {
     .noun = "project", .nouns = "projects", .list = "objects", .columns = columns, .by_name = true};
 
 static const struct command commands[] = {
-    {"list", .example = "karctl project list"},
-    {"show", .example = "karctl project show acme"},
+    {"list", .help = "list projects, and how much of each quota they use",
+        .example = "karctl project list\nkarctl project list -o wide"},
+    {"show", .help = "show the settings, quotas and members of a project",
+        .reading = &project_with_members, .example = "karctl project show acme"},
+    {.name = "members",
+        .help = "list the routers, overlays, firewalls and ports of a project",
+        .about = "The operator sees their full names and their live state on each node. For the "
+                 "columns of one kind: karctl port list --where project=acme",
+        .example = "karctl project members acme",
+        .arguments = {{"NAME", OF_OBJECT}},
+        .options = READING | O_BIT(O_WATCH) | O_BIT(O_CURRENT),
+        .in_project = true,
+        .run = run_read,
+        .method = "object.show",
+        .build = build_show,
+        .reading = &project_members_listed},
     {"create",
-        .example =
-            "karctl project create acme --vlan fabric --exit host --quota routers=1,ports=200"},
-    {"set", .example = "karctl project set acme --quota ports=500"},
+        .about =
+            "The project's routers and overlays get its nodes, underlay and exit. Without --node, "
+            "it is on all nodes.\n\nTo work in it: karctl --project acme router create main\n\n"
+            "To give a tenant access: karctl api-token create ci --project acme --role write\n\n"
+            "To move an existing router into it, with its overlays and their ports: karctl router "
+            "set legacy --project acme",
+        .example = "karctl project create acme --vlan fabric --exit host\n"
+                   "karctl project create acme --node all --vlan fabric --exit public --addresses "
+                   "198.51.100.96/28 --gateway 198.51.100.254/24 --quota routers=1,ports=200"},
+    {"set",
+        .about = "The members follow a change of the nodes, the exit or a limit. Lowering a quota "
+                 "deletes nothing.",
+        .example = "karctl project set acme --quota ports=500"},
     {"edit", .example = "karctl project edit acme"},
-    {"delete", .example = "karctl project delete acme"},
+    {"delete", .about = "Delete its members first, or release them with --unset project.",
+        .example = "karctl project delete acme"},
     {NULL},
 };
 

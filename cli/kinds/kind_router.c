@@ -4,6 +4,7 @@
 static const struct column columns[] = {
     {"NAME", 0, cell_text, "name"},
     {"NODE", 0, cell_node, NULL},
+    {"PROJECT", COL_OPERATOR | COL_MAYBE, cell_field, "project"},
     {"EXIT", 0, cell_field, "exit"},
     {"EXIT-NODES", COL_MAYBE, cell_field, "exit_nodes"},
     {"ACTIVE", COL_MAYBE, cell_text, "exit_node"},
@@ -31,9 +32,14 @@ static const struct command commands[] = {
         .example = "karctl router create acme --node all --exit host --host-networks block\n"
                    "karctl router create acme --exit public --exit-nodes n1,n2 --address "
                    "198.51.100.100/24 --gateway 198.51.100.254"},
-    {"set", .about = "--forward replaces all forwards. To keep the others, use add-forward.",
+    {"set",
+        .about = "--forward replaces all forwards. To keep the others, use add-forward.\n\nAs the "
+                 "only field, --project gives the router to that project, with its overlays, their "
+                 "ports and their firewalls; --unset project releases them. Beside another field, "
+                 "or before the command, --project selects the project to work in.",
         .example = "karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward "
-                   "address=198.51.100.101,to=10.1.0.12"},
+                   "address=198.51.100.101,to=10.1.0.12\n"
+                   "karctl router set legacy --project acme"},
     {"add-forward", .help = "add port forwards or floating addresses",
         ENTRIES_COMMAND("add", O_BIT(O_COMMENT)),
         .example = "karctl router add-forward acme --forward tcp=8080,to=vm1:80\n"

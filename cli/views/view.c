@@ -209,6 +209,11 @@ struct columns {
     size_t n, cap;
 };
 
+static bool is_shown(const struct column *c, const struct screen *s)
+{
+    return (!(c->flags & COL_WIDE) || s->wide) && !(c->flags & COL_OPERATOR && s->project);
+}
+
 /* The view's own, and in lists of objects their labels and description. */
 static struct columns columns_of(const struct view *v, const struct screen *s)
 {
@@ -221,7 +226,7 @@ static struct columns columns_of(const struct view *v, const struct screen *s)
 
     for (; c->title && !(c->flags & COL_BELOW); c++) {
         lacks_labels &= strcmp(c->title, labels.title) != 0;
-        if (!(c->flags & COL_WIDE) || s->wide)
+        if (is_shown(c, s))
             VEC_PUSH(&l, c);
     }
     if (v->list && (strcmp(v->list, "objects") == 0 || strcmp(v->list, "nics") == 0)) {
@@ -230,7 +235,7 @@ static struct columns columns_of(const struct view *v, const struct screen *s)
         VEC_PUSH(&l, &description);
     }
     for (; c->title; c++)
-        if (!(c->flags & COL_WIDE) || s->wide)
+        if (is_shown(c, s))
             VEC_PUSH(&l, c);
     return l;
 }

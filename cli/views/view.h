@@ -21,10 +21,11 @@ struct column {
     const char *title;
     enum {
         COL_RIGHT = 1,
-        COL_WIDE = 2,  /* only with -o wide */
-        COL_MAYBE = 4, /* only if there is any */
-        COL_SPARE = 8, /* not where the terminal is too narrow for all */
-        COL_BELOW = 16 /* the last one: below the row where it does not fit beside */
+        COL_WIDE = 2,     /* only with -o wide */
+        COL_MAYBE = 4,    /* only if there is any */
+        COL_SPARE = 8,    /* not where the terminal is too narrow for all */
+        COL_BELOW = 16,   /* the last one: below the row where it does not fit beside */
+        COL_OPERATOR = 32 /* not in a project, which does not get its data */
     } flags;
     void (*cell)(struct table *t, const struct row *r, const char *arg); /* adds exactly one */
     const char *arg;
@@ -65,6 +66,10 @@ extern const struct view view_token, view_tokens, view_revoked, view_joined, vie
 
 /* Objects with their state and reason, as `status` lists them. `list` may be NULL. */
 void not_active_print(struct screen *s, const struct value *list);
+/* The line "converged", "waiting" or "not converged" for a result of `status`. */
+void status_headline_print(struct screen *s, const struct value *result);
+/* "3 active, 1 pending" for a map from states to numbers, or else `none`. */
+void state_counts_print(struct screen *s, const struct value *counts, const char *none);
 /* A value as it is typed: 110, yes, "10,20-30" for lists, k=v,k=v for maps. */
 void value_to_words(const struct value *v, const char *separator, struct buf *ret);
 /* "default via 10.0.0.1 metric 1134" for {dst, via, metric, table}: what needs no saying is not
@@ -97,6 +102,11 @@ void cell_live_or_field(struct table *t, const struct row *r, const char *member
 void cell_node(struct table *t, const struct row *r, const char *arg);
 void cell_state(struct table *t, const struct row *r, const char *arg);
 void cell_reason(struct table *t, const struct row *r, const char *arg);
+/* For one row of an object on many nodes: the first status that is not active. */
+void cell_summary_state(struct table *t, const struct row *r, const char *arg);
+void cell_summary_reason(struct table *t, const struct row *r, const char *arg);
+void cell_guest(struct table *t, const struct row *r, const char *arg);  /* of a port */
+void cell_subnet(struct table *t, const struct row *r, const char *arg); /* of an overlay */
 
 /* Lines of a label and a text, for `show`. */
 enum { LABEL_TEXT = 32 };

@@ -8,6 +8,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "cli/confirm.h"
+#include "cli/hint.h"
 #include "cli/human.h"
 
 /* --- documents ------------------------------------------------------------------------------- */
@@ -180,8 +181,10 @@ void plan_head_print(struct screen *s, const struct value *plan)
     screen_style(s, STYLE_STRONG, "plan %s", id ? id : "");
     screen_printf(s, " ");
     print_sums(s, value_get(plan, "docs"));
-    screen_printf(s, "   %zu %s, %zu %s\n", nodes, nodes == 1 ? "node" : "nodes", operations,
-        operations == 1 ? "operation" : "operations");
+    screen_printf(s, "   %zu %s", nodes, nodes == 1 ? "node" : "nodes");
+    if (!s->project)
+        screen_printf(s, ", %zu %s", operations, operations == 1 ? "operation" : "operations");
+    screen_printf(s, "\n");
 }
 
 /* --- plan ------------------------------------------------------------------------------------ */
@@ -389,7 +392,7 @@ static void causes_of(const struct value *objects, struct shared_causes *ret)
     map_done(&places);
 }
 
-static void print_unfinished(struct screen *s, const struct value *objects, struct value *explained)
+void unfinished_print(struct screen *s, const struct value *objects, struct value *explained)
 {
     struct shared_causes causes = {0};
 
@@ -446,7 +449,7 @@ void node_result_print(
 {
     node_line_print(s, node, name_width);
     explain_once(s, value_get(node, "reason"), 4, explained);
-    print_unfinished(s, value_get(node, "objects"), explained);
+    unfinished_print(s, value_get(node, "objects"), explained);
 }
 
 void guests_print(struct screen *s, const struct value *guests)
@@ -465,7 +468,7 @@ void guests_print(struct screen *s, const struct value *guests)
         screen_printf(s, "\n");
     }
     if (n > GUESTS_SHOWN)
-        screen_printf(s, "and %zu more: karctl port list\n", n - GUESTS_SHOWN);
+        hint_print(s, what("and %zu more: karctl port list\n", n - GUESTS_SHOWN));
 }
 
 static void print_apply(struct screen *s, const struct value *result)

@@ -22,5 +22,7 @@ unsigned node_name_width(const struct value *nodes);
 /* The addresses that the ports of a change give their guests. */
 void guests_print(struct screen *s, const struct value *guests);
 bool state_is_failure(const char *state);
+/* The objects that are not active, grouped by their cause. `explained` may be NULL. */
+void unfinished_print(struct screen *s, const struct value *objects, struct value *explained);
 
 #endif

@@ -1,4 +1,8 @@
 /* view_drops.c: the list of a port's recent drops, for `port show --drops`. */
+#include <stdlib.h>
+
+#include "base/err.h"
+#include "cli/hint.h"
 #include "cli/views/view.h"
 
 static void cell_source(struct table *t, const struct row *r, const char *arg)
@@ -32,10 +36,13 @@ static void cell_note(struct table *t, const struct row *r, const char *arg)
 {
     const char *command = command_of(r->thing);
 
-    if (command)
-        table_printf(t, STYLE_PLAIN, "to allow: %s", command);
-    else
+    if (!command) {
         cell_why(t, r, arg);
+        return;
+    }
+    char *hint = hint_text(r->screen, command);
+    table_printf(t, STYLE_PLAIN, "to allow: %s", hint);
+    free(hint);
 }
 
 static void print_remarks(struct screen *s, const struct value *port, const struct value *drops)
@@ -58,9 +65,11 @@ static void print_remarks(struct screen *s, const struct value *port, const stru
     if (omitted > 0)
         screen_style(s, STYLE_WARN, "incomplete: %lld older entries are not shown\n", omitted);
     for (size_t i = 0; value_is(silent, VALUE_LIST) && i < silent->n; i++) {
-        screen_style(
-            s, STYLE_WARN, "incomplete: %s\n", reason_what(value_get(silent->v[i], "reason")));
-        reason_print(s, value_get(silent->v[i], "reason"), 2);
+        const struct value *reason = value_get(silent->v[i], "reason");
+        const char *node = value_get_text(silent->v[i], "node");
+        screen_style(s, STYLE_WARN, "incomplete: %s\n",
+            reason ? reason_what(reason) : what("node %s did not answer", node ? node : "?"));
+        reason_print(s, reason, 2);
     }
 }
 

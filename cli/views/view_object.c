@@ -1,4 +1,4 @@
-/* view_object.c: objects in full (show), and the cells that lists of every kind have. */
+/* view_object.c: objects in full (show). */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,66 +8,8 @@
 #include "cli/human.h"
 #include "cli/views/snippets.h"
 #include "cli/views/view.h"
-
-/* --- cells ----------------------------------------------------------------------------------- */
-
-void cell_node(struct table *t, const struct row *r, const char *arg)
-{
-    struct buf b = BUF_INIT;
-
-    (void)arg;
-    if (r->node)
-        buf_add_str(&b, r->node);
-    else /* all or a selector that no node answers yet */
-        value_to_words(value_get(r->thing, "nodes"), ",", &b);
-    table_add(t, STYLE_PLAIN, buf_cstr(&b));
-    buf_done(&b);
-}
-
-/* The field on this node: its own value, the common one, or the default. */
-void cell_field(struct table *t, const struct row *r, const char *field)
-{
-    struct buf b = BUF_INIT;
-
-    if (r->kind && schema_field(r->kind->fields, field)) /* the answer's kind, not the command's */
-        value_to_words(schema_value(r->kind, value_get(r->thing, "spec"), field, r->node), ",", &b);
-    table_add(t, STYLE_PLAIN, buf_cstr(&b));
-    buf_done(&b);
-}
-
-void cell_live(struct table *t, const struct row *r, const char *member)
-{
-    struct buf b = BUF_INIT;
-
-    value_to_words(value_get(r->live, member), ",", &b);
-    table_add(t, STYLE_PLAIN, buf_cstr(&b));
-    buf_done(&b);
-}
-
-/* What the kernel has, and where there is nothing yet, what was asked for. */
-void cell_live_or_field(struct table *t, const struct row *r, const char *member)
-{
-    if (value_get(r->live, member))
-        cell_live(t, r, member);
-    else
-        cell_field(t, r, member);
-}
-
-void cell_state(struct table *t, const struct row *r, const char *arg)
-{
-    const char *state = value_get_text(r->status, "state");
-
-    (void)arg;
-    table_add(t, state_style(state), state);
-}
-
-void cell_reason(struct table *t, const struct row *r, const char *arg)
-{
-    (void)arg;
-    table_add(t, STYLE_PLAIN, reason_what(value_get(r->status, "reason")));
-}
-
-/* --- show ------------------------------------------------------------------------------------ */
+#include "cli/views/view_project.h"
+#include "intent/project/spec.h"
 
 void line_add(struct table *t, const char *label, enum style style, const char *text)
 {
@@ -142,7 +84,13 @@ static void line_default(
     buf_done(&b);
 }
 
-static void lines_of_spec(struct table *t, const struct kind_info *kind, const struct value *object)
+static bool is_visible(const struct screen *s, const struct field *f)
+{
+    return !s->project || project_sees(f, NULL);
+}
+
+static void lines_of_spec(const struct screen *s, struct table *t, const struct kind_info *kind,
+    const struct value *object)
 {
     const struct value *spec = value_get(object, "spec");
 
@@ -156,7 +104,7 @@ static void lines_of_spec(struct table *t, const struct kind_info *kind, const s
             lines_phrases(t, label, v);
         else if (v)
             line_value(t, label, v, f->unit);
-        else if (f->otherwise)
+        else if (f->otherwise && is_visible(s, f))
             line_default(t, label, f, default_of(kind, spec, f));
     }
 }
@@ -193,9 +141,9 @@ static void line_interface(struct table *t, const char *label, const struct valu
     const char *ifname = value_get_text(live, "ifname");
     struct err_text text;
 
-    if (ifname)
+    if (ifname || value_get(live, "carrier")) /* a project does not get the name */
         line_add(t, label, STYLE_PLAIN,
-            err_text_format(&text, "%s, %s, %s", ifname,
+            err_text_format(&text, "%s%s%s, %s", ifname ? ifname : "", ifname ? ", " : "",
                 value_get_bool(live, "up", false) ? "up" : "down",
                 value_get_bool(live, "carrier", false) ? "carrier" : "no carrier"));
 }
@@ -487,7 +435,8 @@ static void print_silent(struct screen *s, const struct value *object, const cha
         const char *name = value_get_text(silent->v[i], "node");
         if (!name || strcmp(name, node) != 0)
             continue;
-        screen_printf(s, "  its live state is unknown: %s\n", reason_what(reason));
+        screen_printf(s, "  its live state is unknown: %s\n",
+            reason ? reason_what(reason) : "the node did not answer");
         reason_print(s, reason, 2);
     }
 }
@@ -525,8 +474,8 @@ static void print_history(struct screen *s, const struct value *history)
 {
     static const struct column columns[] = {{"CHANGE", 0, cell_id, "change"},
         {"AGE", COL_RIGHT, cell_age, "at"}, {"AUTHOR", 0, cell_text, "author"},
-        {"NODE", 0, cell_text, "origin"}, {"ACTION", 0, cell_text, "op"},
-        {"MESSAGE", 0, cell_text, "message"}, {NULL}};
+        {"NODE", COL_OPERATOR, cell_text, "origin"}, {"ACTION", 0, cell_text, "op"},
+        {"MESSAGE", COL_OPERATOR, cell_text, "message"}, {NULL}};
     static const struct view view = {.columns = columns};
     struct table t;
 
@@ -571,6 +520,9 @@ static void print_fields(struct screen *s, const struct kind_info *kind, const s
     for (size_t i = 0; titles[i]; i++)
         table_add_column(&t, titles[i], false, false);
     for (const struct field *f = kind->fields; f->name; f++) {
+        if (!is_visible(s, f))
+            continue;
+        bool may_set = is_writable(object, f) && (!s->project || f->flags & FIELD_PROJECT_SETS);
         const struct value *v = f->type == F_VNI ? value_get(object, "vni") : NULL;
         v = v ? v : value_get(value_get(object, "spec"), f->name);
         const struct value *usual = default_of(kind, value_get(object, "spec"), f);
@@ -581,7 +533,7 @@ static void print_fields(struct screen *s, const struct kind_info *kind, const s
         bool is_long = v && (f->type == F_STRUCT || value.n > VALUE_WIDTH_MAX);
         schema_type_text(f, &possible);
         table_add(&t, STYLE_PLAIN, f->name);
-        table_add(&t, STYLE_PLAIN, is_writable(object, f) ? "yes" : "no");
+        table_add(&t, STYLE_PLAIN, may_set ? "yes" : "no");
         table_add(&t, STYLE_PLAIN, is_long ? "see above" : buf_cstr(&value));
         table_add(
             &t, STYLE_PLAIN, usual == f->otherwise_value ? f->otherwise : buf_cstr(&otherwise));
@@ -633,6 +585,13 @@ static void print_other_edits(struct screen *s, const struct value *edits)
     conflict_print(s, edits);
 }
 
+/* A project has nothing in a node's kernel, so an active one has nothing to show there. */
+static bool is_idle_project(const struct value *object, const char *node)
+{
+    const char *state = value_get_text(value_get(value_get(object, "status"), node), "state");
+    return value_get(object, "usage") && (!state || strcmp(state, "active") == 0);
+}
+
 /* `raw` has the texts with their line ends. */
 static void print_details(struct screen *s, const struct value *object, const struct value *raw)
 {
@@ -651,7 +610,7 @@ static void print_details(struct screen *s, const struct value *object, const st
     line_value(&t, "guest runs on", value_get(object, "guest_node"), NULL);
     line_value(&t, "active exit node", value_get(object, "exit_node"), NULL);
     if (kind)
-        lines_of_spec(&t, kind, object);
+        lines_of_spec(s, &t, kind, object);
     lines_of_guests(&t, object);
     lines_of_routes(&t, value_get(object, "routes"));
     age_of(s, value_get_text(object, "created"), created);
@@ -673,9 +632,11 @@ static void print_details(struct screen *s, const struct value *object, const st
     if (kind && s->wide)
         print_fields(s, kind, object);
     print_counters(s, value_get(object, "counters"));
+    project_print(s, object);
     object_nodes(object, &nodes);
     for (size_t i = 0; i < nodes.n; i++)
-        print_node(s, object, nodes.v[i]);
+        if (!is_idle_project(object, nodes.v[i]))
+            print_node(s, object, nodes.v[i]);
     free(nodes.v);
     snippets_print(s, raw);
     print_history(s, value_get(object, "history"));

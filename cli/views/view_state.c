@@ -11,7 +11,7 @@
 
 /* {active: 3, blocked: 1} as "3 active, 1 blocked", each in its colour; `none` when there are none.
  */
-static void print_counts(struct screen *s, const struct value *counts, const char *none)
+void state_counts_print(struct screen *s, const struct value *counts, const char *none)
 {
     size_t said = 0;
 
@@ -136,7 +136,7 @@ static void print_reached(struct screen *s, const struct value *n, const char *m
 {
     const struct value *rtt = value_get(n, "rtt_ms");
 
-    print_counts(s, value_get(n, "objects"), "no objects");
+    state_counts_print(s, value_get(n, "objects"), "no objects");
     if (!member || value_get_bool(n, "self", false))
         return;
     if (value_is(rtt, VALUE_INT))
@@ -341,7 +341,7 @@ static bool has_drained_objects(const struct value *status)
     return false;
 }
 
-static void print_status(struct screen *s, const struct value *result)
+void status_headline_print(struct screen *s, const struct value *result)
 {
     static const struct {
         enum style style;
@@ -351,6 +351,13 @@ static void print_status(struct screen *s, const struct value *result)
         [LEVEL_WAITS] = {STYLE_WARN, "waiting"},
         [LEVEL_ILL] = {STYLE_BAD, "not converged"},
     };
+    enum level level = status_level(result);
+
+    screen_style(s, headlines[level].style, "%s\n", headlines[level].text);
+}
+
+static void print_status(struct screen *s, const struct value *result)
+{
     const struct value *change = value_get(result, "last_change");
     bool removed = value_get_bool(result, "removed", false);
     enum level level = status_level(result);
@@ -373,11 +380,11 @@ static void print_status(struct screen *s, const struct value *result)
     screen_printf(s, "cluster ");
     screen_style(s, STYLE_STRONG, "%s", name_of(value_get(result, "cluster")));
     screen_printf(s, ", seen from %s: ", name_of(value_get(result, "node")));
-    screen_style(s, headlines[level].style, "%s\n", headlines[level].text);
+    status_headline_print(s, result);
     catching_up_print(s, result);
     print_status_nodes(s, value_get(result, "nodes"), removed, level == LEVEL_ILL);
     screen_printf(s, "objects: ");
-    print_counts(s, value_get(result, "objects"),
+    state_counts_print(s, value_get(result, "objects"),
         has_drained_objects(result) ? "not counted on nodes in maintenance" : "none");
     screen_printf(s, "\n");
     if (value_is(change, VALUE_MAP)) {

@@ -155,7 +155,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl status \[options\]*
 	Show the health of the cluster and the cause of each problem.
 
-	Exits with 1 if an object is unhealthy, for example degraded, blocked or failed, or if a node that is not drained is unreachable or stopped\.
+	Exits with 1 if an object is unhealthy, for example degraded, blocked or failed, or if a node that is not drained is unreachable or stopped\. In a project, shows the project's objects that are not active, and its quotas\.
 
 	Common options: *\-\-output*, *\-\-watch*.
 
@@ -749,7 +749,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl project list \[options\]*
-	List projects.
+	List projects, and how much of each quota they use.
 
 	*\-\-node* _NODE_
 		List only objects on NODE.
@@ -758,10 +758,11 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl project list
+	karctl project list -o wide
 	```
 
 *karctl project show NAME \[options\]*
-	Show the details of a project.
+	Show the settings, quotas and members of a project.
 
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
@@ -772,8 +773,27 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl project show acme
 	```
 
+*karctl project members NAME \[options\]*
+	List the routers, overlays, firewalls and ports of a project.
+
+	The operator sees their full names and their live state on each node\. For the columns of one kind: karctl port list \-\-where project=acme
+
+	Common options: *\-\-current*, *\-\-output*, *\-\-watch*.
+
+	```
+	karctl project members acme
+	```
+
 *karctl project create NAME \[options\]*
 	Create a project.
+
+	The project's routers and overlays get its nodes, underlay and exit\. Without \-\-node, it is on all nodes\.
+	
+	To work in it: karctl \-\-project acme router create main
+	
+	To give a tenant access: karctl api\-token create ci \-\-project acme \-\-role write
+	
+	To move an existing router into it, with its overlays and their ports: karctl router set legacy \-\-project acme
 
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
@@ -783,11 +803,14 @@ A change that touches the management interface, an SSH session, the default rout
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
-	karctl project create acme --vlan fabric --exit host --quota routers=1,ports=200
+	karctl project create acme --vlan fabric --exit host
+	karctl project create acme --node all --vlan fabric --exit public --addresses 198.51.100.96/28 --gateway 198.51.100.254/24 --quota routers=1,ports=200
 	```
 
 *karctl project set NAME \[options\]*
 	Change a project.
+
+	The members follow a change of the nodes, the exit or a limit\. Lowering a quota deletes nothing\.
 
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
@@ -816,6 +839,8 @@ A change that touches the management interface, an SSH session, the default rout
 
 *karctl project delete NAME… \[options\]*
 	Delete projects.
+
+	Delete its members first, or release them with \-\-unset project\.
 
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
@@ -1000,6 +1025,8 @@ A change that touches the management interface, an SSH session, the default rout
 	Change a router.
 
 	\-\-forward replaces all forwards\. To keep the others, use add\-forward\.
+	
+	As the only field, \-\-project gives the router to that project, with its overlays, their ports and their firewalls; \-\-unset project releases them\. Beside another field, or before the command, \-\-project selects the project to work in\.
 
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
@@ -1010,6 +1037,7 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward address=198.51.100.101,to=10.1.0.12
+	karctl router set legacy --project acme
 	```
 
 *karctl router add\-forward NAME \[options\]*
@@ -2082,7 +2110,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl export \[KIND\]… \[options\]*
 	Print objects as documents for karctl apply.
 
-	Prints all objects, or those of the given kinds\. They are sorted by kind and name, so that exports can be compared\. To reuse an export in another cluster, omit the kinds cluster and node\.
+	Prints all objects, or those of the given kinds\. They are sorted by kind and name, so that exports can be compared\. To reuse an export in another cluster, omit the kinds cluster and node\. In a project, prints its members with the fields that it can set\.
 
 	*\-\-at* _CHANGE_
 		Use the configuration as it was right after CHANGE.

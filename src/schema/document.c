@@ -6,6 +6,20 @@
 #include "base/mem.h"
 #include "schema/action.h"
 
+/* What an object that was shown has beside its document. In a document that a person wrote, which
+ * has no ID, these are mistakes. */
+static bool is_derived(const char *member)
+{
+    static const char *const members[] = {"interface", "usage", "guest", "guest_node",
+        "guest_addresses", "exit_node", "routes", "counters", "silent", "member", "unasked",
+        "conflict", "pending"};
+
+    for (size_t i = 0; i < ARRAY_LEN(members); i++)
+        if (strcmp(members[i], member) == 0)
+            return true;
+    return false;
+}
+
 static bool is_shown_only(const char *member)
 {
     static const char *const members[] = {
@@ -46,7 +60,8 @@ int document_from_file(const struct value *v, struct value **ret_doc, struct err
     struct value *doc = value_map();
     value_append(doc, "op", op ? value_clone(op) : value_text("put"));
     for (size_t i = 0; i < v->n; i++)
-        if (v->v[i] != op && !is_shown_only(v->keys[i]))
+        if (v->v[i] != op && !is_shown_only(v->keys[i]) &&
+            !(value_get(v, "id") && is_derived(v->keys[i])))
             value_append(doc, v->keys[i], value_clone(v->v[i]));
     *ret_doc = doc;
     return 0;

@@ -32,7 +32,8 @@ static void every_write_has_a_policy(void **state)
         }
         if ((class != REQUEST_READ) != (*m)->writes ||
             (class == REQUEST_KEYED) != ((*m)->writes && has_key) ||
-            ((*m)->writes && defaults_to_this_node && !request_means_this_node((*m)->name, NULL)))
+            ((*m)->writes && defaults_to_this_node &&
+                !request_means_this_node((*m)->name, NULL, false)))
             fail_msg("cli/client_policy.c is wrong about %s", (*m)->name);
     }
 }
@@ -58,7 +59,7 @@ static void documents_that_mean_this_node(void **state)
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct value *params = parse(what("{\"docs\":[%s]}", cases[i].doc));
-        if (request_means_this_node("change.apply", params) != cases[i].means_this_node)
+        if (request_means_this_node("change.apply", params, false) != cases[i].means_this_node)
             fail_msg("%s", cases[i].doc);
         value_free(params);
     }

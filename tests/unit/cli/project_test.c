@@ -1,4 +1,5 @@
 /* project_test.c: the requests that karctl sends in a project, and those that it refuses. */
+#include "cli/hint.h"
 #include "fake_kard.h"
 
 #define RESULT(json) "{\"id\":@,\"result\":" json "}"
@@ -73,6 +74,11 @@ static void refusals_send_nothing(void **state)
         {"acme", "karctl backup /nonexistent/file", EXIT_DENIED, "karctl backup is not"},
         {"acme", "karctl project set acme --quota ports=9", EXIT_DENIED, "project set is not"},
         {"acme", "karctl port delete vm --force", EXIT_DENIED, "--force is not"},
+        {"acme", "karctl export --at 7f3a12c0", EXIT_DENIED, "--at is not"},
+        {"acme", "karctl export vlan", EXIT_DENIED, "cannot export the kind vlan"},
+        {"acme", "karctl explain overlay.underlay", EXIT_DENIED, "fix: karctl explain overlay"},
+        {NULL, "karctl port move vm --to n2 --project acme", EXIT_DENIED,
+            "karctl --project acme port set NAME --nodes"},
         {"acme", "karctl why vm", EXIT_DENIED, "why FROM TO"},
         {NULL, "karctl --project acme router set legacy", EXIT_USAGE, "needs a field to set"},
         {NULL, "karctl port list --project=", EXIT_USAGE, "not the name of a project"},
@@ -90,11 +96,97 @@ static void refusals_send_nothing(void **state)
     }
 }
 
+static void hints_work_as_pasted(void **state)
+{
+    static const char text[] = "karctl port set a --nodes n1 && karctl history; karctl is";
+    static const char *const expected[] = {
+        [PROJECT_FROM_TOKEN] = text,
+        [PROJECT_FROM_VARIABLE] =
+            "karctl port set a --nodes n1 && KAR_PROJECT= karctl history; karctl is",
+        [PROJECT_FROM_OPTION] =
+            "karctl --project acme port set a --nodes n1 && karctl history; karctl is",
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(expected); i++) {
+        char *hint = hint_text(&(struct screen){.project = "acme", .project_from = i}, text);
+        assert_string_equal(hint, expected[i]);
+        free(hint);
+    }
+}
+
+#define USAGE "\"usage\":{\"ports\":{\"used\":2,\"limit\":2},\"rules\":{\"used\":0,\"limit\":9}}"
+#define FAILED "{\"state\":\"failed\",\"reason\":{\"what\":\"no\",\"fix\":\"karctl port list\"}}"
+#define PORT(name)                                                                                \
+    "{\"kind\":\"port\",\"name\":\"" name "\",\"nodes\":[\"n1\"],\"status\":{\"n1\":" FAILED "}," \
+    "\"spec\":{\"switch\":\"web\",\"guard\":true,\"project\":\"acme\"}}"
+
+static const struct fake_answer listed[] = {
+    {"object.list",
+        {RESULT("{\"objects\":[{\"kind\":\"project\",\"name\":\"acme\"," USAGE
+                "}," PORT("b") "," PORT("a") ",{\"kind\":\"overlay\",\"name\":\"web\",\"nodes\":"
+                                             "\"all\",\"spec\":{\"router\":\"main\"},"
+                                             "\"status\":{\"n1\":{\"state\":\"active\"}}}]}")}},
+    {NULL}};
+
+static void expect_output(const char *line, int code, const char *expected)
+{
+    char *asked;
+    struct run r = run_with(listed, NULL, line, &asked);
+
+    assert_string_equal(r.out, expected);
+    assert_int_equal(r.code, code);
+    assert_non_null(strstr(asked, "\"project\":\"acme\""));
+    free(asked);
+    run_done(&r);
+}
+
+static void status_groups_objects_by_their_cause(void **state)
+{
+    (void)state;
+    expect_output("karctl status --project acme", EXIT_DIFFERS,
+        "project acme: not converged\n"
+        "objects: 1 active, 2 failed\n"
+        "\n"
+        "  QUOTA  USED  LIMIT  STATE\n"
+        "  ports     2      2  full\n"
+        "  rules     0      9  -\n"
+        "\n"
+        "not active:\n"
+        "    port a on n1 failed: no\n"
+        "      fix: karctl --project acme port list\n"
+        "      also affects: port b on n1\n");
+}
+
+static void an_export_has_only_what_the_project_sets(void **state)
+{
+    (void)state;
+    expect_output("karctl export --project acme", EXIT_DONE,
+        "kind: overlay\nname: web\nspec:\n  router: main\n---\n"
+        "kind: port\nname: a\nnodes: [n1]\nspec:\n  switch: web\n---\n"
+        "kind: port\nname: b\nnodes: [n1]\nspec:\n  switch: web\n");
+    expect_output("karctl export overlay --project acme -o name", EXIT_DONE, "web\n");
+}
+
+static void completion_stays_in_the_project(void **state)
+{
+    (void)state;
+    expect_output("karctl __complete -- --project acme port show w", EXIT_DONE, "web\n");
+    struct run r = run_line(
+        &(struct run_around){.project = "acme"}, "karctl __complete -- overlay create web --");
+    assert_non_null(strstr(r.out, "--router"));
+    assert_null(strstr(r.out, "--underlay"));
+    run_done(&r);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_option_is_a_parameter_or_the_field),
         cmocka_unit_test(refusals_send_nothing),
+        cmocka_unit_test(hints_work_as_pasted),
+        cmocka_unit_test(status_groups_objects_by_their_cause),
+        cmocka_unit_test(an_export_has_only_what_the_project_sets),
+        cmocka_unit_test(completion_stays_in_the_project),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -16,6 +16,7 @@
 #include "base/mem.h"
 #include "cli/commands/traffic.h"
 #include "cli/output.h"
+#include "cli/views/view_project.h"
 #include "schema/value_yaml.h"
 
 enum { GOLDEN_MAX = 1 << 20 };
@@ -37,6 +38,9 @@ static const struct golden {
     {"vlans-none", &view_vlans, "yaml", EXIT_DONE},
     {"vlan", &view_object, "table", EXIT_DONE},
     {"vlan", &view_object, "name", EXIT_DONE},
+    {"projects", &view_projects, "table", EXIT_DONE},
+    {"project", &view_object, "table", EXIT_DONE},
+    {"project-members", &view_project_members, "table", EXIT_DONE},
     {"bonds", &view_bonds, "table", EXIT_DONE},
     {"bonds", &view_bonds, "wide", EXIT_DONE},
     {"bond", &view_object, "table", EXIT_DONE},
