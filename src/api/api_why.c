@@ -1,5 +1,6 @@
 /* api_why.c: the path to an address or object, and that of a packet between two endpoints. */
 #include "api/methods.h"
+#include "api/project_methods.h"
 #include "base/addr.h"
 
 static const struct method_param why_params[] = {
@@ -41,6 +42,7 @@ static const struct method_param trace_params[] = {
         "default); tcp6, udp6, esp6 "
         "and ping6 select IPv6"},
     {"checks", VALUE_LIST, false, 0, 64, "only between nodes: the steps to verify"},
+    PARAM_PROJECT,
     {NULL},
 };
 
@@ -48,6 +50,7 @@ static void run_trace(struct api_call *call, struct value *params)
 {
     struct agent_api *a = api_agent(call);
     struct agent_sink sink = api_sink(call);
+    value_set_text(params, "project", api_project(call) ? api_project(call)->name : NULL);
     api_wait(call, a->trace(a->ctx, params, api_peer(call)->is_node, &sink));
 }
 

@@ -67,6 +67,17 @@ static const struct shape object[] = {
     {"counters", SHAPE_STRUCT, SHAPE(PLAIN("direction"), PLAIN("index"), {"rule", SHAPE_SENTENCE}, PLAIN("packets"))},
     {"drops", SHAPE_STRUCT, drops}, {"silent", SHAPE_STRUCT, silent}, PLAIN("unasked"), {NULL}};
 
+static const struct shape trace_end[] = {
+    {"name", SHAPE_NAME}, PLAIN("node"), PLAIN("address"), {"router", SHAPE_NAME}, {NULL}};
+
+/* The name of a step can be an address, or list several firewalls. */
+static const struct shape trace[] = {
+    {"from", SHAPE_STRUCT, trace_end}, {"to", SHAPE_STRUCT, trace_end}, PLAIN("protocol"), PLAIN("port"), PLAIN("family"),
+    PLAIN("verdict"), PLAIN("broken"),
+    {"steps", SHAPE_STRUCT, SHAPE(PLAIN("node"), PLAIN("kind"), {"name", SHAPE_SENTENCE}, STATE, {"note", SHAPE_SENTENCE},
+        {"rule", SHAPE_STRUCT, SHAPE(PLAIN("direction"), PLAIN("index"))}, PLAIN("forward"), {"unchecked", SHAPE_SENTENCE})},
+    {"silent", SHAPE_STRUCT, silent}, {NULL}};
+
 /* The agent selects a project's events and their documents, and withholds the messages of others. */
 static const struct shape watch_event[] = {
     PLAIN("type"), PLAIN("at"), PLAIN("cursor"), IDENTITY, PLAIN("id"), PLAIN("node"), STATE,
@@ -89,6 +100,7 @@ const struct project_method project_methods[] = {
         SHAPE({"objects", SHAPE_OBJECTS, object}, PLAIN("next"), PLAIN("unasked"))},
     {&method_object_show, PARAMS("kind", "name", "node", "live", "drops", FRESHNESS), object},
     {&method_schema, PARAMS("kind", "field"), SHAPE({"kinds", SHAPE_TRUSTED})},
+    {&method_trace, PARAMS("from", "to", "port"), trace},
     {&method_watch, PARAMS("types", "kinds", "after"), NULL, watch_event},
     {&method_yaml_parse, PARAMS("text"), SHAPE({"docs", SHAPE_TRUSTED}, {"lines", SHAPE_TRUSTED})},
     {NULL},

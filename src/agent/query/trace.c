@@ -23,13 +23,15 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/kinds/router_exit.h"
+#include "schema/action.h"
 #include "schema/respell.h"
 
 enum { GUEST_PORTS_MAX = 64, PLANS_MAX = 2 };
 
 struct trace {
     struct agent *agent;
-    struct value *params;
+    struct value *params;     /* without `project` */
+    char *project;            /* NULL: the operator asks */
     struct value *guests;     /* name → IDs of its ports; NULL: the nodes were not asked */
     struct value *exit_nodes; /* router's name → the exit node that the kernels use, or "" */
     struct value *result;     /* with the steps that are being checked; NULL: not planned yet */
@@ -63,13 +65,49 @@ static const char *exit_node(void *ctx, const struct object *router)
     return at >= 0 ? x.nodes[at] : NULL;
 }
 
-/* --- answers of nodes, which may be faulty ---------------------------------------------------- */
+/* --- what a project sees of the hosts --------------------------------------------------------- */
 
 static bool has_text(const struct value *v, const char *member, const char *text)
 {
     const char *its = value_get_text(v, member);
     return its && strcmp(its, text) == 0;
 }
+
+/* Replaces a node's reason, unless it is about a guest, a limit or a change that is under way. */
+static void anonymise_reason(const struct value *step, struct err *e)
+{
+    const char *node = value_get_text(step, "node");
+    bool is_own = !has_text(step, "kind", "outside");
+    if (is_own && (e->code == ERR_NOT_FOUND || e->code == ERR_STALE || e->code == ERR_LIMIT ||
+                      (e->code == ERR_NIC_INACTIVE && has_text(step, "kind", "port"))))
+        return;
+    if (e->code == ERR_BUSY)
+        err_set(e, ERR_BUSY, what("%s has not applied the configuration yet", node), NULL,
+            fix("try again in a moment, and ask the operator if this lasts"));
+    else
+        err_set(e, ERR_UNREACHABLE, what("there is a fault in the host or network of %s", node),
+            why("the cause is outside the project"), fix("ask the operator"));
+}
+
+/* Returns whether any step is the project's. */
+static bool anonymise_steps(struct value *steps)
+{
+    bool has_own = false;
+    for (size_t i = 0; i < steps->n; i++) {
+        struct value *step = steps->v[i];
+        if (has_text(step, "kind", "switch")) {
+            value_set_text(step, "kind", "outside");
+            value_set_text(step, "name", "network");
+            value_set(step, "note", NULL);
+            if (value_get(step, "unchecked"))
+                value_set_text(step, "unchecked", "the network outside the project");
+        }
+        has_own |= !has_text(step, "kind", "outside");
+    }
+    return has_own;
+}
+
+/* --- answers of nodes, which may be faulty ---------------------------------------------------- */
 
 static void take_guests(struct trace *t, const char *node, const struct value *guests)
 {
@@ -80,7 +118,8 @@ static void take_guests(struct trace *t, const char *node, const struct value *g
             const struct object *port = value_is(ids->v[k], VALUE_TEXT)
                                             ? trace_object(t->agent->intent, ids->v[k]->s)
                                             : NULL;
-            if (port && known->n < GUEST_PORTS_MAX && intent_on_node(t->agent->intent, port, node))
+            if (trace_sees(t->project, port) && known->n < GUEST_PORTS_MAX &&
+                intent_on_node(t->agent->intent, port, node))
                 value_add(known, value_clone(ids->v[k]));
         }
     }
@@ -117,6 +156,8 @@ static void take_finding(struct trace *t, struct value *step, const struct value
     if (reason) {
         struct err e;
         err_from_value(reason, &e);
+        if (t->project)
+            anonymise_reason(step, &e);
         value_set(step, "reason", err_to_value(&e));
     }
 }
@@ -140,6 +181,18 @@ static void take(void *ctx, const char *node, const struct value *said)
 
 /* --- the rounds ------------------------------------------------------------------------------- */
 
+static void add_nodes_with_ports(const struct trace *t, struct node_names *ret)
+{
+    const struct intent *in = t->agent->intent;
+    const struct object *port;
+    const char *node;
+    for (size_t i = 0; (port = intent_each(in, KIND_PORT, &i));)
+        for (size_t k = 0;
+             object_is_in(port, t->project) && (node = intent_each_node_of(in, port, &k));)
+            if (!node_names_have(ret, node))
+                node_names_add(ret, node);
+}
+
 static void ask_for_guests(struct trace *t, struct survey *s)
 {
     struct node_names all = {0};
@@ -147,7 +200,10 @@ static void ask_for_guests(struct trace *t, struct survey *s)
     t->guests = value_map();
     value_set(t->guests, trace_name_in(value_get_text(t->params, "from"), &name), value_list());
     value_set(t->guests, trace_name_in(value_get_text(t->params, "to"), &name), value_list());
-    survey_everyone(t->agent, &all);
+    if (t->project)
+        add_nodes_with_ports(t, &all);
+    else
+        survey_everyone(t->agent, &all);
     survey_again(s, t->params, &all);
     node_names_done(&all);
 }
@@ -264,11 +320,17 @@ static struct value *end(void *ctx, struct survey *s, struct err *e)
     }
     if (t->result && (!t->is_outdated || t->plans == PLANS_MAX))
         return conclude(t, s);
-    int r = trace_question_read(t->agent->intent, t->params, t->guests, &q, e);
+    int r = trace_question_read(t->agent->intent, t->project, t->params, t->guests, &q, e);
     if (r == -ERR_NOT_FOUND && !t->guests && !t->result) {
         ask_for_guests(t, s);
     } else if (r == 0) {
         plan(t, &q);
+        if (t->project && !anonymise_steps(value_get(t->result, "steps"))) {
+            err_set(e, ERR_NOT_FOUND, what("neither endpoint is in the project"),
+                why("no port has either address, and no router takes packets for the destination"),
+                offer(fix("name a port as one of the endpoints"), action_list(KIND_PORT, NULL)));
+            return NULL;
+        }
         t->request = request_of(t);
         if (!trace_probes_begin(&t->probes, s, value_get(t->request, "checks")))
             ask_for_checks(t, s);
@@ -292,6 +354,7 @@ static void trace_free(void *ctx)
     trace_probes_cancel(t->agent, &t->probes);
     value_free(t->request);
     value_free(t->params);
+    free(t->project);
     value_free(t->guests);
     value_free(t->exit_nodes);
     value_free(t->result);
@@ -314,6 +377,9 @@ struct agent_task *agent_trace(
     if (here)
         return survey_start(a, &form_here, t, params, &(struct node_names){0}, sink);
     t->exit_nodes = value_map();
+    if (value_get_text(params, "project"))
+        t->project = mem_strdup(value_get_text(params, "project"));
+    value_set(t->params, "project", NULL);
     value_set(t->params, "checks", NULL);
     return survey_start(a, &form, t, params, &(struct node_names){0}, sink); /* goes on in end() */
 }

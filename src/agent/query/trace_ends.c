@@ -242,18 +242,32 @@ const char *trace_name_in(const char *text, struct err_text *ret)
 
 struct search {
     const struct intent *in;
+    const char *project;
     const struct spelling *s;
     const struct value *ids;       /* of the ports of running guests that have the name */
     const struct trace_end *other; /* the other endpoint, as far as it is known */
 };
+
+static bool is_named(const struct search *x, const struct object *o, const char *name)
+{
+    return o && ifname_same(project_short_name(x->project, o->name), name);
+}
+
+static const struct object *router_named(const struct search *x, const char *name)
+{
+    const struct object *router;
+    for (size_t i = 0; x->project && (router = intent_each(x->in, KIND_ROUTER, &i));)
+        if (object_is_in(router, x->project) && is_named(x, router, name))
+            return router;
+    return x->project ? NULL : intent_find(x->in, KIND_ROUTER, name, NULL, NULL);
+}
 
 static bool is_in_scope(const struct search *x, const struct object *port)
 {
     const char *scope = x->s->scope.s;
     struct trace_end end = end_of_port(x->in, port);
     return !scope[0] || (intent_node(x->in, scope) && intent_on_node(x->in, port, scope)) ||
-           (end.router && ifname_same(end.router->name, scope)) ||
-           (end.network && ifname_same(end.network->name, scope));
+           is_named(x, end.router, scope) || is_named(x, end.network, scope);
 }
 
 static bool has_name(const struct search *x, const struct object *port)
@@ -278,7 +292,9 @@ static bool is_beside(const struct trace_end *a, const struct trace_end *b)
 static unsigned rank_of(const struct search *x, const struct object *port)
 {
     const struct spelling *s = x->s;
-    bool first = s->name.s[0] ? ifname_same(port->name, s->name.s) : port_owns(x->in, port, &s->ip);
+    if (!trace_sees(x->project, port))
+        return 0;
+    bool first = s->name.s[0] ? is_named(x, port, s->name.s) : port_owns(x->in, port, &s->ip);
     bool second = s->name.s[0] ? has_name(x, port) : trace_port_shares(port, &s->ip);
     if ((!first && !second) || !is_in_scope(x, port))
         return 0;
@@ -352,7 +368,8 @@ static void settle_routes(const struct intent *in, struct trace_question *q)
     if (!q->from.port && !q->from.router && q->to.router)
         end_behind(in, q->to.router, q->from.ip, &q->from);
     for (size_t i = 0; !q->to.port && !q->to.router && (router = intent_each(in, KIND_ROUTER, &i));)
-        if (router == q->from.router || !router_exit_of(router).nat)
+        if (router == q->from.router ||
+            (!router_exit_of(router).nat && trace_sees(q->project, router)))
             end_behind(in, router, q->to.ip, &q->to);
 }
 
@@ -360,9 +377,7 @@ static int end_read(const struct search *x, struct trace_end *ret, struct err *e
 {
     const struct spelling *s = x->s;
     const struct object *port = NULL;
-    const struct object *router = s->scope.s[0]
-                                      ? intent_find(x->in, KIND_ROUTER, s->scope.s, NULL, NULL)
-                                      : x->other->router;
+    const struct object *router = s->scope.s[0] ? router_named(x, s->scope.s) : x->other->router;
     if (s->ip.family &&
         (ip_is_multicast(&s->ip) || (s->ip.family == 6 && ip_is_link_local(&s->ip))))
         return err_set(e, ERR_USAGE, what("%s cannot be traced", s->text),
@@ -405,7 +420,7 @@ static int ends_read(const struct intent *in, const struct value *params,
     struct search x[2];
     for (size_t i = 0; i < 2; i++) {
         s[i] = spelling_of(value_get_text(params, members[i]));
-        x[i] = (struct search){in, &s[i], value_get(guests, s[i].name.s), &nothing};
+        x[i] = (struct search){in, q->project, &s[i], value_get(guests, s[i].name.s), &nothing};
     }
     size_t first = (!s[0].name.s[0] && !s[0].scope.s[0] && (s[1].name.s[0] || s[1].scope.s[0])) ||
                    end_read(&x[0], ends[0], NULL) == -ERR_USAGE;
@@ -453,10 +468,10 @@ static int family_settle(const struct intent *in, struct trace_question *q, stru
     return 0;
 }
 
-int trace_question_read(const struct intent *in, const struct value *params,
+int trace_question_read(const struct intent *in, const char *project, const struct value *params,
     const struct value *guests, struct trace_question *ret, struct err *e)
 {
-    struct trace_question q = {0};
+    struct trace_question q = {.project = project};
     const char *service = value_get_text(params, "port");
     int r = service_read(service ? service : "ping", &q, e);
     if (r < 0 || (r = ends_read(in, params, guests, &q, e)) < 0 ||
@@ -468,8 +483,9 @@ int trace_question_read(const struct intent *in, const struct value *params,
             why("the address is in a subnet of router %s", q.from.router->name),
             offer(fix("name the port that sends the packet, as PORT@ADDRESS"),
                 action_list(KIND_PORT, NULL)));
-    if (!q.from.port && !q.to.port && !q.to.router && !trace_router_with(in, &q.to.ip) &&
-        !trace_node_with(in, &q.to.ip, NULL))
+    /* For a project the path decides, so that this answer does not tell whose an address is. */
+    if (!project && !q.from.port && !q.to.port && !q.to.router &&
+        !trace_router_with(in, &q.to.ip) && !trace_node_with(in, &q.to.ip, NULL))
         return err_set(e, ERR_NOT_FOUND, what("neither endpoint is in the cluster"),
             why("no port has either address, and no router or node has the destination address"),
             offer(fix("name a port as one of the endpoints"), action_list(KIND_PORT, NULL)));

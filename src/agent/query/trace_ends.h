@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_QUERY_TRACE_ENDS_H
 #define KAR_AGENT_QUERY_TRACE_ENDS_H
 
-#include "intent/intent.h"
+#include "intent/project/project.h"
 
 enum { TRACE_ICMP = 1, TRACE_TCP = 6, TRACE_UDP = 17, TRACE_ICMP6 = 58 };
 
@@ -20,11 +20,17 @@ struct trace_question {
     struct trace_end from, to;
     uint8_t family, protocol;
     uint16_t port;
+    const char *project; /* whose members alone exist for the trace; NULL: the operator asks */
 };
 
+static inline bool trace_sees(const char *project, const struct object *o)
+{
+    return o && (!project || object_is_in(o, project));
+}
+
 /* `params` are those of the method. `guests` maps names of running guests to lists of port IDs, and
- * may be NULL. Errors: ERR_USAGE, ERR_NOT_FOUND. */
-int trace_question_read(const struct intent *in, const struct value *params,
+ * may be NULL. `project` is borrowed, and may be NULL. Errors: ERR_USAGE, ERR_NOT_FOUND. */
+int trace_question_read(const struct intent *in, const char *project, const struct value *params,
     const struct value *guests, struct trace_question *ret, struct err *e);
 /* The name in an endpoint, without its node and address. */
 const char *trace_name_in(const char *text, struct err_text *ret);

@@ -32,11 +32,15 @@ static bool exit_exists(struct walk *w, const struct object *router, const char 
     if (exit_has_family(w->in, router, w->q->family))
         return true;
     struct value *step = walk_router(w, router, node, NULL);
+    const struct object *project = project_find(w->in, object_project(router));
+    const char *exit = project ? value_get_text(project->spec, "exit") : "host";
     if (router_exit_of(router).type == EXIT_NONE)
         step_drop(step, what("router %s has no exit", router->name),
             why("its guests reach only each other, and cannot be reached from outside"),
-            offer(fix("give the router an exit"),
-                action_set("add-exit", router, "exit", value_text("host"))));
+            exit && strcmp(exit, "none") != 0
+                ? offer(fix("give the router an exit"),
+                      action_set("add-exit", router, "exit", value_text(exit)))
+                : fix("the operator must give the project an exit first"));
     else
         step_drop(step,
             what("the exit of router %s has no IPv%u address", router->name, w->q->family),
@@ -90,7 +94,8 @@ static const struct object *destination_host(const struct walk *w)
     return trace_node_with(w->in, &w->dst, w->exit_node);
 }
 
-/* The router that publishes the packet's port on this host, or else on another; NULL: none. */
+/* The router that publishes the packet's port on this host, or else on another; NULL: none. In a
+ * project only this host counts, so that a trace does not reveal the addresses of the others. */
 static const struct object *router_publishing(const struct walk *w, const struct object *host)
 {
     const struct object *router, *found = NULL;
@@ -98,7 +103,9 @@ static const struct object *router_publishing(const struct walk *w, const struct
     for (size_t i = 0; (router = intent_each(w->in, KIND_ROUTER, &i));)
         if (router_exit_of(router).type == EXIT_HOST &&
             (!found || exit_uses_host(w->in, router, host->name)) &&
-            exit_forward_of(w->in, router, &w->dst, forward_type_of(w), w->port, &f))
+            exit_forward_of(w->in, router, &w->dst, forward_type_of(w), w->port, &f) &&
+            (!w->q->project || (exit_uses_host(w->in, router, host->name) &&
+                                   exit_forward_is_on(w->in, router, &f, host->name))))
             found = router;
     return found;
 }
@@ -111,8 +118,20 @@ static bool is_published_on(const struct walk *w, const struct router_exit *x, c
            router_publishing(w, host);
 }
 
+/* A project learns that the address is blocked, as a packet would show, but not whose it is. */
+static void drop_for_project(const struct walk *w, struct value *step)
+{
+    step_drop(step, what("the exit blocks %s", IP_OF(&w->dst)),
+        why("guests cannot reach the hosts, their networks or reserved addresses"),
+        fix("use another address of the service, or ask the operator"));
+}
+
 static void drop_blocked(const struct walk *w, struct value *step, const struct blocked_prefix *b)
 {
+    if (w->q->project) {
+        drop_for_project(w, step);
+        return;
+    }
     char prefix[PREFIX_TEXT];
     const struct object *node = destination_host(w);
     prefix_format(&b->prefix, prefix);
@@ -132,6 +151,10 @@ static void drop_host_network(
     const struct walk *w, struct value *step, const struct blocked_prefix *b)
 {
     const struct object *router = w->q->from.router;
+    if (w->q->project) {
+        drop_for_project(w, step);
+        return;
+    }
     step_drop(step, what("router %s blocks the hosts' networks", router->name),
         why("%s is in %s, a subnet of node %s", IP_OF(&w->dst),
             prefix_format(&b->prefix, (char[PREFIX_TEXT]){0}), b->object->name),
@@ -163,7 +186,7 @@ static void leave(struct walk *w, struct value *step, const struct object *route
     }
     const struct object *network = intent_find(w->in, KIND_SWITCH, x.switch_name, node, NULL);
     if (network && !walk_uplink(w, network, node, true) && !w->q->to.port &&
-        !trace_router_with(w->in, &w->dst))
+        !trace_sees(w->q->project, trace_router_with(w->in, &w->dst)))
         step_doubt(w->steps->v[w->steps->n - 1],
             "whether a guest or the host forwards the packet; the switch has no uplink");
     walk_outside(w);
@@ -320,6 +343,8 @@ bool walk_exit_in(struct walk *w)
     const struct object *host = router ? NULL : destination_host(w);
     if (host)
         router = router_publishing(w, host);
+    if (w->q->project && !trace_sees(w->q->project, router))
+        router = host = NULL;
     if (w->q->to.router)
         enter_to_guest(w, w->q->to.router);
     else if (router)

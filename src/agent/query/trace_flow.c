@@ -74,7 +74,7 @@ static void attach_router_ping(const struct walk *w)
 {
     const struct object *router = trace_is_ping(w->q) ? trace_router_with(w->in, &w->dst) : NULL;
     const struct trace_end gateway = {.network = w->q->from.network};
-    if (router)
+    if (trace_sees(w->q->project, router))
         attach(w, w->outside_at, w->steps->n,
             flow_value(w, router, end_value(w->is_outside ? NULL : &w->q->from, &w->src, 0),
                 end_value(w->is_outside ? NULL : &gateway, &w->dst, 0)));
