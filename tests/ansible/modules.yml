@@ -124,6 +124,22 @@
       kar.net.info: {kind: cluster}
       register: result
       failed_when: result.objects[0].name != 'kar'
+    - name: Create a project
+      kar.net.apply: {documents: [{kind: project, name: acme, spec: {underlay: eth1}}]}
+    - name: Create an object in it, once
+      kar.net.apply: {documents: [{kind: firewall, name: ssh}], project: acme}
+      loop: [true, false]
+      register: result
+      failed_when: result is failed or (result is changed) != item
+    - name: The project has its short name
+      kar.net.info: {kind: firewall, project: acme}
+      register: result
+      failed_when: result.objects | map(attribute='name') | list != ['ssh']
+    - name: Delete it, once
+      kar.net.apply: {documents: [{kind: firewall, name: ssh}], project: acme, state: absent}
+      loop: [true, false]
+      register: result
+      failed_when: result is failed or (result is changed) != item
     - name: Wait until the cluster is healthy
       kar.net.status:
       register: result

@@ -60,7 +60,7 @@ class Karctl:
         self.check_mode: bool = self.module.check_mode
         self.path: str | None = self.module.get_bin_path("karctl")
         self.line_name = "line"  # what a line of karctl's input is to the user
-        self._connection = options({"socket": self.params["socket"]})
+        self._connection = options({"socket": self.params["socket"], "project": self.params.get("project")})
         self._environment: dict[str, str] = {}
         if remote:
             self._connection += options({

@@ -30,6 +30,9 @@ options:
   selector:
     description: Only objects whose labels match, such as C(env=prod,tier!=db).
     type: str
+  project:
+    description: Act within this project, with its names and rights. A project's API token needs no such option.
+    type: str
   current:
     description: First get all acknowledged changes, and fail if the node is cut off from the cluster.
     type: bool
@@ -68,6 +71,7 @@ def main() -> None:
             "node": {"type": "str"},
             "where": {"type": "dict"},
             "selector": {"type": "str"},
+            "project": {"type": "str"},
             "current": {"type": "bool", "default": True},
         },
         remote=True,
