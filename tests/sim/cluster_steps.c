@@ -553,6 +553,7 @@ static const struct step tenant_steps[] = {
     {"a firewall", 1, tenants_step_firewall},
     {"a router", 1, tenants_step_router},
     {"a tenant's overlay", 1, tenants_step_overlay},
+    {"a project", 2, tenants_step_project},
 };
 
 /* With cluster.timers, the same. */

@@ -31,6 +31,7 @@ void tenants_step_ports(struct cluster *c);
 void tenants_step_firewall(struct cluster *c);
 void tenants_step_router(struct cluster *c);
 void tenants_step_overlay(struct cluster *c);
+void tenants_step_project(struct cluster *c);
 
 /* --- cluster_timers.c --- */
 

@@ -157,3 +157,43 @@ void tenants_step_overlay(struct cluster *c)
     else
         put_overlay(n, name, ONE_OF(c, "", ",'firewall':'fw0'", ",'firewall':'fw1'"));
 }
+
+static void change_project(struct cluster *c)
+{
+    struct cnode *n = any_member(c), *at = any_member(c);
+    unsigned name = below(c, 3), how = below(c, 8);
+    if (!n || !at)
+        return;
+    if (how == 0)
+        life_apply(n, "{'op':'delete','kind':'port','name':'acme.g%u'}", name);
+    else if (how <= 2) /* it inherits the overlay's project */
+        life_apply(n, "{'kind':'port','name':'acme.g%u','nodes':'%s','spec':{'switch':'acme.web'}}",
+            name, at->name);
+    else if (how <= 4)
+        life_apply(n, "{'op':'set','kind':'router','name':'acme.main','spec':{'project':%s}}",
+            ONE_OF(c, "'acme'", "null"));
+    else if (how == 5)
+        life_apply(n, "{'op':'delete','kind':'project','name':'acme'}");
+    else
+        life_apply(n, "{'kind':'project','name':'acme','spec':{'underlay':'eth2'%s%s}}",
+            ONE_OF(c, "", ",'exit':'host'", what(",'exit':'host','exit_nodes':['%s']", at->name)),
+            ONE_OF(c, "", ",'rate_mbit':10", ",'connections_max':9000"));
+}
+
+void tenants_step_project(struct cluster *c)
+{
+    struct cnode *n = any_member(c);
+    if (n && !intent_find(n->t.agent->intent, KIND_ROUTER, "acme.main", NULL, NULL)) {
+        life_apply(n,
+            "{'kind':'project','name':'acme','spec':{'underlay':'eth2','exit':'host'}},"
+            "{'kind':'router','name':'acme.main','spec':{'project':'acme'}},"
+            "{'kind':'firewall','name':'acme.ssh','spec':{'project':'acme','in':[{'tcp':22}]}},"
+            "{'kind':'overlay','name':'acme.web','spec':{'router':'acme.main',"
+            "'subnet':'10.1.0.0/28','firewall':'acme.ssh'}}");
+        cluster_run_ms(c, 500);
+    }
+    for (unsigned i = 1 + below(c, 4); i > 0; i--) {
+        change_project(c);
+        cluster_run_ms(c, below(c, 4) ? 300 : 1);
+    }
+}
