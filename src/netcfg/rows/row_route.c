@@ -10,6 +10,7 @@
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/netvalue.h"
+#include "netcfg/state/vrf.h"
 #include "schema/hop.h"
 
 /* Other programs may have several routes in one place and over one link. */
@@ -97,13 +98,16 @@ static char *way_text(const struct netroute *r, char ret_text[WAY_TEXT])
 }
 
 /* A route of ours that leads elsewhere from now on is replaced, so that its packets always have a
- * way. Gateways go and come: several interfaces may have one. */
+ * way. Gateways go and come: several interfaces may have one, except in a router's VRF. */
 static bool is_replaced(const struct planner *p, const struct netroute *have)
 {
     const struct netroute *w = netstate_route_at(p->want, have);
     uint32_t link;
     bool fresh;
-    if (w == NULL || (have->dst.len == 0 && have->more_n == 0 && w->more_n == 0))
+    if (w == NULL)
+        return false;
+    bool is_routers = strcmp(w->link, have->link) == 0 && netstate_in_vrf(p->want, w->link);
+    if (have->dst.len == 0 && have->more_n == 0 && w->more_n == 0 && !is_routers)
         return false;
     return !same_via(w, have) && !same_via(netstate_route(p->want, have), have) &&
            plan_wanted_link(p, w->link, &link, &fresh) != NULL && !fresh;

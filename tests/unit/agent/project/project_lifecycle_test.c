@@ -303,6 +303,16 @@ static void test_libvirts_xml_lacks_what_a_port_inherits(void **state)
     expect_in(at(does(0, "object.show", show), "live/n1/libvirt"), "rate_mbit='20'", true);
 }
 
+static void test_a_new_gateway_leaves_no_gap(void **state)
+{
+    (void)state;
+    seconds(20);
+    const struct value *plan = does(
+        0, "change.plan", BY_OPERATOR(SET("project", "acme", "'gateway':'198.51.100.253/24'")));
+    expect_in(plan, "default route via 198.51.100.253", true);
+    expect_in(plan, "Remove the default route", false);
+}
+
 /* --- the hosts' networks --- */
 
 static bool is_host_network(const char *text)
@@ -409,6 +419,7 @@ int main(void)
         PROJECTS(test_both_sides_exceed_a_quota),
         PROJECTS(test_a_port_moves_within_its_project),
         PROJECTS(test_libvirts_xml_lacks_what_a_port_inherits),
+        PROJECTS(test_a_new_gateway_leaves_no_gap),
         PROJECTS(test_all_subnets_of_a_host_are_blocked),
         PROJECTS(test_changes_of_projects_need_no_full_render),
     };
