@@ -5,6 +5,7 @@
 
 #include "base/nearest.h"
 #include "intent/kinds/pools.h"
+#include "intent/project/project.h"
 #include "intent/reference.h"
 #include "rules/tenant.h"
 
@@ -21,7 +22,8 @@ static void refuse_unknown(struct rules *r, const struct reference *ref, const c
         snprintf(kinds + n, sizeof(kinds) - n, "%s%s", n ? " or " : "", schema_kinds[k].name);
         first = n ? first : k;
         for (size_t i = 0; (o = intent_each(r->in, (int)k, &i));)
-            if (!ifname_same(o->name, ref->name->s)) /* on other nodes */
+            if (!ifname_same(o->name, ref->name->s) && /* on other nodes */
+                (!(K_IN_PROJECT & 1u << k) || object_is_in(o, object_project(r->o))))
                 nearest_try(&near, o->name);
     }
     bool is_local = nodes_is_local(&r->o->nodes) && !(ref->kinds & K(FIREWALL));

@@ -11,6 +11,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_settings.h"
 #include "intent/kinds/router.h"
+#include "intent/project/project.h"
 #include "intent/words.h"
 #include "netcfg/host/guest.h"
 
@@ -70,6 +71,7 @@ struct search {
     const char *node;
     const struct mtu_plan *here; /* NULL: it is another node */
     struct value *all;
+    const char *project; /* only its guests count; NULL: all */
 };
 
 struct guest {
@@ -101,6 +103,26 @@ static void add_guest(const struct search *x, const struct guest *g)
                 dhcp && !g->mtu.is_of_port, 1));
 }
 
+/* The project that has all objects of the change; NULL: none. A node's plan also has what it has
+ * not applied of earlier changes, and that is no concern of a project. */
+static const char *project_of(const struct agent *a, const struct draft *d)
+{
+    const char *project = NULL;
+    for (const struct op *op = d->change->ops; op < d->change->ops + d->change->ops_n; op++) {
+        const struct object *o = op->type == OP_PUT ? op->object
+                                                    : intent_get(a->intent, &op->object->id);
+        project = project ? project : object_project(o);
+        if (!project || !object_is_in(o, project))
+            return NULL;
+    }
+    return project;
+}
+
+static bool is_concerned(const struct search *x, const struct object *o)
+{
+    return !x->project || object_is_in(o, x->project);
+}
+
 static void visit_port(const struct search *x, const struct object *was)
 {
     const struct intent *before = x->a->intent, *after = x->d->after;
@@ -108,7 +130,7 @@ static void visit_port(const struct search *x, const struct object *was)
     yield();
     if (!is) /* a new port of that name takes over the interface, and so the guest */
         is = intent_find(after, KIND_PORT, was->name, x->node, NULL);
-    if (!is || !intent_on_node(after, is, x->node) ||
+    if (!is || !intent_on_node(after, is, x->node) || !is_concerned(x, is) ||
         (x->here && !port_has_running_guest(x->a, was, x->here->host)))
         return;
     const struct object *from = port_overlay(before, was), *to = port_overlay(after, is);
@@ -160,7 +182,7 @@ static void visit_attached(const struct search *x, const struct netif *l)
     const struct netif *bridge = guest_bridge(l, x->here->host, converge_desired(x->a));
     const struct object *was = bridge ? intent_get(x->a->intent, &bridge->owner) : NULL;
     const struct object *is = was ? intent_get(x->d->after, &was->id) : NULL;
-    if (!is || !l->carrier || (l->kind != LINK_TAP && l->kind != LINK_VETH))
+    if (!is || !is_concerned(x, is) || !l->carrier || (l->kind != LINK_TAP && l->kind != LINK_VETH))
         return;
     struct guest g = {.ifname = l->name, .mtu = mtu_drop_of(x->a, x->here, l->name, NULL)};
     if (was->kind == KIND_OVERLAY) {
@@ -184,7 +206,7 @@ struct value *stale_guests_here(const struct agent *a, const struct draft *d,
     const struct plan *plan, const struct netstate *host, const struct vale_source *vales)
 {
     struct mtu_plan here = mtu_plan_of(plan, host, vales);
-    const struct search x = {a, d, a->node, &here, value_map()};
+    const struct search x = {a, d, a->node, &here, value_map(), project_of(a, d)};
     bool all = edits_networks(a, d) || here.limits.n > 0; /* a port can lower its switch's MTU */
     visit_ports(&x, all);
     for (size_t i = 0; i < d->change->ops_n; i++)

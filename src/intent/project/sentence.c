@@ -140,6 +140,11 @@ static bool has_field(const struct field *fields, const char *word)
     return false;
 }
 
+static bool is_change(const char *word)
+{
+    return strlen(word) == 8 && strspn(word, DIGITS "abcdef") == 8;
+}
+
 /* Numbers, dates, IDs of changes, field names, and terms such as IPv6. */
 static bool is_term(const char *word)
 {
@@ -147,7 +152,7 @@ static bool is_term(const char *word)
     const char *dot = strchr(word, '.');
     if (word[0] >= '0' && word[0] <= '9' && strspn(word, DIGITS LETTERS ".-") == n)
         return !dot || strspn(dot + 1, ".") > 0 || !strchr(dot + 1, '.');
-    if (n == 8 && strspn(word, DIGITS "abcdef") == n)
+    if (is_change(word))
         return true;
     if (letters > 1 && letters + 1 == n && word[letters - 1] == 'v' && strchr("46", word[letters]))
         return true;
@@ -162,7 +167,7 @@ static bool is_term(const char *word)
  */
 static bool names_other_object(const struct project_reader *r, const char *before, const char *word)
 {
-    const struct kind_info *kind = schema_kind(before);
+    const struct kind_info *kind = schema_kind(strcmp(before, "VLAN") == 0 ? "vlan" : before);
     for (enum kind k = 0; k < KIND_COUNT; k++) {
         bool several = false, is_title = kind && kind->kind == k && !kind->is_managed;
         const struct object *o = is_title || K_IN_PROJECT & 1u << k
@@ -174,6 +179,30 @@ static bool names_other_object(const struct project_reader *r, const char *befor
     return false;
 }
 
+static bool is_other_id(const struct project_reader *r, const char *word)
+{
+    object_id id;
+    const struct object *o = strlen(word) == ID_HEX && hex_decode(word, id.b, sizeof(id.b)) == 0
+                                 ? intent_get(r->project.in, &id)
+                                 : NULL;
+    return o && o != r->project.object && !object_is_in(o, r->project.name);
+}
+
+/* "router main" or "n1/www". The name is withheld even if the request has it, which would otherwise
+ * confirm a guess. The names that a request uses for objects are qualified by then. */
+static bool is_other_title(
+    struct project_reader *r, const char *before, const char *node, const char *word)
+{
+    const struct kind_info *kind = schema_kind(before);
+    const enum kind k = kind ? kind->kind : KIND_PORT;
+    bool several = false;
+    if (!(K_IN_PROJECT & 1u << k) || (!kind && !node))
+        return false;
+    const struct object *o = intent_find(r->project.in, k, word, node, &several);
+    return o ? !object_is_in(o, r->project.name)
+             : several && !project_member_named(&r->project, word);
+}
+
 static bool is_harmless(struct project_reader *r, const char *before, const char *word)
 {
     if (map_get_str(r->known, word) || intent_node(r->project.in, word))
@@ -181,7 +210,7 @@ static bool is_harmless(struct project_reader *r, const char *before, const char
     if (is_address(word))
         return is_known(r, word) || is_own_address(r, word);
     if (strspn(word, LETTERS "-") == strlen(word) || is_term(word))
-        return !names_other_object(r, before, word) || is_known(r, word);
+        return !is_other_id(r, word) && (!names_other_object(r, before, word) || is_known(r, word));
     return is_known(r, word);
 }
 
@@ -195,10 +224,21 @@ static bool is_other_token(const struct project_reader *r, const char *text)
            (strncmp(rest, r->project.name, n) != 0 || rest[n] != '/');
 }
 
+/* The length of the author in " by AUTHOR" after a change, unless it is a token of the project. */
+static size_t other_author(const struct project_reader *r, const char *text)
+{
+    static const char by[] = " by ";
+    if (strncmp(text, by, strlen(by)) != 0 || project_is_author(r->project.name, text + strlen(by)))
+        return 0;
+    const char *ends[] = {strstr(text, " at "), strstr(text, " waits "), text + strlen(text)};
+    return (size_t)((ends[0] ? ends[0] : ends[1] ? ends[1] : ends[2]) - text);
+}
+
 struct value *project_sentence(struct project_reader *r, const char *text)
 {
     const size_t prefix = strlen(r->project.name) + 1;
     char word[WORD_BYTES], before[WORD_BYTES] = "";
+    const struct object *node = NULL; /* in front of the word */
     struct buf out = BUF_INIT;
     const char *examples = strstr(text, " such as ");
     const bool is_about_hosts = strstr(text, "tunnel") || strstr(text, "underlay");
@@ -214,11 +254,20 @@ struct value *project_sentence(struct project_reader *r, const char *text)
         if (is_address(word) && (is_about_hosts || (examples && text > examples)))
             is_shown = !is_about_hosts;
         else
-            is_shown = is_qualified || (!is_other_token(r, text) && is_harmless(r, before, word));
+            is_shown = is_qualified ||
+                       (!is_other_token(r, text) &&
+                           (text[n] == '/' ||
+                               !is_other_title(r, before, node ? node->name : NULL, word)) &&
+                           is_harmless(r, before, word));
         buf_add_str(&out, is_qualified ? word + prefix : word);
         if (text[n] != '/') /* a title can have a node: port n1/www */
             snprintf(before, sizeof(before), "%s", word);
+        node = text[n] == '/' ? intent_node(r->project.in, word) : NULL;
         text += n;
+        if (is_change(word) && (n = other_author(r, text)) > 0) {
+            buf_add_str(&out, " by the operator");
+            text += n;
+        }
     }
     struct value *v = is_shown ? value_text(buf_cstr(&out)) : NULL;
     buf_done(&out);
