@@ -1,6 +1,7 @@
 # The longest unit tests start first. scripts/test --quick leaves them out.
-set(slow agent_cost_test agent_exit_failover_test agent_incremental_test gossip_member_test intent_change_test
-    intent_reload_test netcfg_plan_random_test rules_ledger_random_test store_crash_test store_damage_test)
+set(slow agent_cost_test agent_exit_failover_test agent_incremental_test agent_isolation_test gossip_member_test
+    intent_change_test intent_reload_test netcfg_plan_random_test rules_ledger_random_test store_crash_test
+    store_damage_test)
 # These run under sanitizers only with --long.
 set(slowest agent_nonsense_test agent_published_test agent_tunnel_scale_test rules_random_test)
 
@@ -84,6 +85,7 @@ foreach(t agent_faulty agent_incremental cli_words_random intent_intent intent_i
 endforeach()
 kar_test(agent_tunnel_scale_test.long SUITES unitlong SECONDS 300
     COMMAND agent_tunnel_scale_test --long)
+kar_test(agent_isolation_test.long SUITES unitlong SECONDS 600 COMMAND agent_isolation_test --long)
 
 # The modules without I/O, and their tests except those that repeat a few paths thousands of times.
 set(pure_modules "schema store intent rules gossip")

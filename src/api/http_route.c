@@ -226,6 +226,16 @@ static const struct http_route routes[] = {
     {"HEAD", NULL, "GET, HEAD", ANYBODY, 0, run_file},
 };
 
+bool http_route_each(size_t *cursor, const char **ret_method, const char **ret_path)
+{
+    if (*cursor >= ARRAY_LEN(routes))
+        return false;
+    const struct http_route *t = &routes[(*cursor)++];
+    *ret_method = t->method;
+    *ret_path = t->path ? t->path : "/";
+    return true;
+}
+
 static void check_head(struct http_exchange *x, const struct http_request *r)
 {
     if (!r->host && !r->is_ambiguous && strcmp(r->path, "/health") == 0)

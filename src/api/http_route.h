@@ -10,5 +10,7 @@
 struct http_exchange *http_route_begin(struct http_site *s, const struct http_request *r);
 /* Once, when the body is complete: answers, or queues the API call. */
 void http_route_run(struct http_exchange *x, const struct http_request *r);
+/* for (size_t i = 0; http_route_each(&i, &method, &path);). The routes of files have the path /. */
+bool http_route_each(size_t *cursor, const char **ret_method, const char **ret_path);
 
 #endif
