@@ -25,12 +25,27 @@ static int link_row_cmp(const void *a, const void *b)
 {
     return netif_cmp(a, b);
 }
+/* All rows but the last are sorted, and that one belongs before its predecessor. */
+static void rows_insert_last(char *p, size_t n, size_t bytes, row_cmp cmp)
+{
+    void *last = mem_dup(p + (n - 1) * bytes, bytes);
+    size_t at = n - 2;
+    while (at > 0 && cmp(p + (at - 1) * bytes, last) > 0)
+        at--;
+    memmove(p + (at + 1) * bytes, p + at * bytes, (n - 1 - at) * bytes);
+    memcpy(p + at * bytes, last, bytes);
+    free(last);
+}
+
 static void rows_sort(void *v, size_t n, size_t bytes, row_cmp cmp)
 {
     const char *p = v;
     for (size_t i = 1; i < n; i++) {
         if (cmp(p + (i - 1) * bytes, p + i * bytes) > 0) {
-            qsort(v, n, bytes, cmp);
+            if (i == n - 1)
+                rows_insert_last(v, n, bytes, cmp);
+            else
+                qsort(v, n, bytes, cmp);
             return;
         }
     }
