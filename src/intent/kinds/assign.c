@@ -28,6 +28,7 @@ struct assigner {
     const struct intent *in;
     const struct ledger *ledger;
     struct change *change;
+    bool has_read_intent;
     struct map ops;  /* object id → the operation on it */
     struct map used; /* struct ip: the configuration names it */
     struct {
@@ -163,6 +164,15 @@ static void note_kind(struct assigner *x, int kind)
     }
 }
 
+/* It visits nearly all objects, so it is put off until something has to be chosen. */
+static void note_intent(struct assigner *x)
+{
+    for (int kind = 0; !x->has_read_intent && kind < KIND_COUNT; kind++)
+        if (kind != KIND_PORT && kind != KIND_FIREWALL) /* they name only addresses of guests */
+            note_kind(x, kind);
+    x->has_read_intent = true;
+}
+
 struct assigner *assigner_new(const struct intent *in, const struct ledger *l, struct change *c)
 {
     struct assigner *x = MEM_NEW(struct assigner);
@@ -176,9 +186,6 @@ struct assigner *assigner_new(const struct intent *in, const struct ledger *l, s
             value_get(c->ops[i].object->spec, "address"))
             VEC_PUSH(&x->ports, c->ops[i].object);
     }
-    for (int kind = 0; kind < KIND_COUNT; kind++)
-        if (kind != KIND_PORT && kind != KIND_FIREWALL) /* they name only addresses of guests */
-            note_kind(x, kind);
     return x;
 }
 
@@ -326,6 +333,7 @@ static void fill_subnets(struct assigner *x, struct object *o, const struct obje
     value_set(o->spec, "assigned_subnet", NULL);
     if (!subnet_is_auto(o))
         return;
+    note_intent(x);
     note_guest_routes(x, o);
     const struct address_pools given = subnets_of_overlay(o);
     bool settled = previous && value_get(previous->spec, "assigned_subnet") &&
@@ -469,6 +477,7 @@ static void fill_pool(struct assigner *x, const struct object *o, const struct o
 {
     struct assigner own = {.used = MAP_INIT}; /* what the object itself names, such as a gateway */
     struct ip ip, from = p->first;
+    note_intent(x);
     note_object(&own, o, false);
     if (previous && !has_pool(previous, p)) /* an undo brings a pool back with its addresses */
         take_wishes(x, &own, o, p, l, k);
@@ -530,9 +539,10 @@ bool assigner_fill(struct assigner *x, size_t op, const struct object *previous,
 
 /* --- exhaustion --- */
 
-bool assigner_is_exhausted(const struct assigner *x, const struct address_pool *p)
+bool assigner_is_exhausted(struct assigner *x, const struct address_pool *p)
 {
     struct ip ip = p->first;
+    note_intent(x);
     while (is_used(x, &ip) && address_pool_next(p, &ip))
         ;
     return is_used(x, &ip);

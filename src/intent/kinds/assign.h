@@ -20,7 +20,7 @@ void assigner_free(struct assigner *x);
 bool assigner_fill(struct assigner *x, size_t op, const struct object *previous, bool draws);
 
 /* Whether every address of the pool is used somewhere in the configuration. */
-bool assigner_is_exhausted(const struct assigner *x, const struct address_pool *p);
+bool assigner_is_exhausted(struct assigner *x, const struct address_pool *p);
 /* The same for a single question: it indexes the whole configuration. */
 bool pool_is_exhausted(const struct intent *in, const struct address_pool *p);
 /* Fills *e with the reason why `o` has no address from this exhausted pool on the node. */
