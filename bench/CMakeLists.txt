@@ -59,6 +59,10 @@ add_dependencies(bench_vale_upgrade kard-vale)
 add_executable(bench_crowd crowd.c large_past.c)
 target_link_libraries(bench_crowd PRIVATE agent store_lmdb)
 
+add_executable(bench_projects projects.c bench.c)
+target_link_libraries(bench_projects PRIVATE agent)
+target_include_directories(bench_projects PRIVATE ${CMAKE_SOURCE_DIR}/tests/unit/agent)
+
 add_executable(bench_evpn evpn.c ../src/kard/learning_message.c)
 target_link_libraries(bench_evpn PRIVATE netlink)
 
