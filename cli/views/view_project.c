@@ -76,7 +76,8 @@ const struct view view_project_members = {.noun = "member",
     .nouns = "members",
     .list = "objects",
     .columns = member_columns,
-    .per_node = true};
+    .per_node = true,
+    .by_name = true};
 
 void project_print(struct screen *s, const struct value *project)
 {
