@@ -4,6 +4,8 @@ import type { Problem, Session } from "./types";
 
 /** Undefined until the agent has said whether there is a session, null when there is none. */
 export const session = signal<Session | null>();
+/** The project of the page's sessions. It never changes: a session of anybody else reloads the page. */
+export const sessionProject = signal<string>();
 /** Why the last sign-in failed, or the last session ended. */
 export const signInProblem = signal<Problem>();
 
@@ -30,9 +32,15 @@ const SESSION_ENDED: Problem = {
   why: "Sessions end after 12 hours, when the node or its agent is shut down, and when an operator ends them.",
 };
 
+const storedCsrf = () => localStorage.getItem("csrf") ?? "";
+/** That of the last session; undefined before the first. */
+let sessionCsrf: string | undefined;
+
 async function request(method: string, path: string, body?: object, abort?: AbortSignal): Promise<Response> {
   // Unlike the cookie, localStorage is hidden from other ports of this host. All tabs share both.
-  const csrf = localStorage.getItem("csrf") ?? "";
+  const csrf = storedCsrf();
+  // A call that is meant for one project must not run in the session that another tab has just opened.
+  if (path === "/api" && csrf !== sessionCsrf) return signIn().then(() => request(method, path, body, abort));
   const response = await fetch(path, {
     method,
     headers: { "Content-Type": "application/json", "X-CSRF-Token": csrf },
@@ -43,11 +51,19 @@ async function request(method: string, path: string, body?: object, abort?: Abor
   const { error } = (await response.json()) as { error: Problem };
   if (response.status === 401 || response.status === 403) {
     // Another tab may have signed in meanwhile.
-    if (csrf !== (localStorage.getItem("csrf") ?? "")) return request(method, path, body, abort);
+    if (csrf !== storedCsrf()) return request(method, path, body, abort);
     if (csrf) signInProblem.value ??= error.detail ? error : SESSION_ENDED;
     session.value = null;
   }
   throw new ApiError(error);
+}
+
+/** Discards all that the page has loaded or shows. It never resolves. */
+function restart() {
+  session.value = undefined;
+  history.replaceState(null, "", "#/");
+  location.reload();
+  return new Promise<never>(() => undefined);
 }
 
 /** Trades a ticket or an API token for a session; without one, asks for the session of the cookie. */
@@ -55,6 +71,9 @@ export async function signIn(credential?: { ticket: string } | { token: string }
   const response = await (credential ? request("POST", "/session", credential) : request("GET", "/session"));
   const answer = (await response.json()) as Session;
   if (credential) localStorage.setItem("csrf", answer.csrf);
+  if (sessionCsrf !== undefined && answer.project !== sessionProject.peek()) await restart();
+  sessionCsrf = storedCsrf();
+  sessionProject.value = answer.project;
   signInProblem.value = undefined;
   session.value = answer;
 }

@@ -52,6 +52,8 @@ export interface Summary {
   layout: string;
   sets?: string[][];
   objects?: SummaryObject[];
+  /** Set by the web UI in a project, which has no inventory. */
+  guests?: Guest[];
 }
 
 export type Counters = Partial<
@@ -159,6 +161,7 @@ export interface Live {
   ifname?: string;
   mac?: string;
   mtu?: number;
+  connected?: boolean;
   addresses?: string[];
   stats?: Counters;
   label?: string;

@@ -38,6 +38,8 @@ export interface Session {
   user: string;
   role: "read" | "write";
   csrf: string;
+  /** Of a project's API token. */
+  project?: string;
 }
 
 /** Names an object. `node` is given for an object that one node has alone. */
@@ -51,6 +53,8 @@ export interface ObjectStatus {
   state: string;
   reason?: Problem;
   since?: string;
+  /** Of a port: whether its guest runs on that node. */
+  presence?: "running" | "standby" | "none" | "unknown";
 }
 
 export interface KarObject {
@@ -63,7 +67,12 @@ export interface KarObject {
   changed: string;
   author: string;
   vni?: number;
+  interface?: string;
   status: Record<string, ObjectStatus>;
+  /** Of a port. */
+  guest?: { ipv4?: string; ipv6?: string };
+  /** Of a project: by quota. */
+  usage?: Record<string, { used: number; limit: number }>;
 }
 
 export interface NodeStatus {

@@ -1,5 +1,6 @@
 // Applying: what became of a change, node by node, and whether it is to stay.
 import { useState } from "preact/hooks";
+import { sessionProject } from "../api/client";
 import { href, params } from "../frame/router";
 import { headline } from "../history/words";
 import { useQuery } from "../live/query";
@@ -12,16 +13,24 @@ import { Reached } from "./Reached";
 import { Result } from "./Result";
 import { rollout } from "./rollout";
 import { Since } from "./Since";
-import type { ChangeRecord } from "./types";
+import type { ChangeRecord, Plan } from "./types";
+
+/** A project cannot read the history, so it knows a change only by its plan. */
+const recordOf = (change: string, plan?: Plan): ChangeRecord => ({
+  ...{ change, at: "", origin: "", author: "" },
+  docs:
+    plan?.docs.map(({ kind, name, action }) => ({ kind, name, op: action.replace("change", "set") })) ?? [],
+});
 
 function Progress({ change }: { change: string }) {
   const [seen, setSeen] = useState<Record<string, string>>({});
-  const { data, problem } = useQuery<ChangeRecord>(
+  const inProject = !!sessionProject.value;
+  const ours = rollout.value?.change === change ? rollout.value : undefined;
+  const { data = inProject ? recordOf(change, ours?.plan) : undefined, problem } = useQuery<ChangeRecord>(
     "history.show",
-    { change },
+    inProject ? undefined : { change },
     { on: ["change", "confirm", "object"], everyMs: 10_000 },
   );
-  const ours = rollout.value?.change === change ? rollout.value : undefined;
   const states = {
     ...Object.fromEntries(
       ours?.results.map(({ node, state }) => [node, state.replace("deleted", "active")]) ?? [],
@@ -35,12 +44,16 @@ function Progress({ change }: { change: string }) {
   return (
     <>
       <Head
-        title={<bdi>{data ? headline(data) : "Applying"}</bdi>}
+        title={<bdi>{data ? headline(data) || "Change" : "Applying"}</bdi>}
         note={
-          <>
-            <a href={href("history", { change })}>Change {change.slice(0, 8)}</a>
-            {data && `, started ${dateTime(data.at)} by ${data.author}`}
-          </>
+          inProject ? (
+            `Change ${change.slice(0, 8)}`
+          ) : (
+            <>
+              <a href={href("history", { change })}>Change {change.slice(0, 8)}</a>
+              {data && `, started ${dateTime(data.at)} by ${data.author}`}
+            </>
+          )
         }
       />
       <div class="review">
@@ -51,14 +64,14 @@ function Progress({ change }: { change: string }) {
         ) : (
           waiting.value?.change === change && <Countdown />
         )}
-        <div class="cols even">
+        <div class={inProject ? "" : "cols even"}>
           {data?.confirm?.state !== "put-back" && (
             <Reached
               change={change}
               onState={(node, state) => setSeen((old) => ({ ...old, [node]: state }))}
             />
           )}
-          <Since plan={ours?.plan} />
+          {!inProject && <Since plan={ours?.plan} />}
         </div>
       </div>
     </>

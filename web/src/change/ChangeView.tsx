@@ -1,6 +1,6 @@
 // The editor: the form, the plan, and on request the YAML.
 import { useEffect, useRef } from "preact/hooks";
-import { session } from "../api/client";
+import { session, sessionProject } from "../api/client";
 import type { Problem } from "../api/types";
 import { watching } from "../live/connection";
 import { Head, Panel } from "../ui/Panel";
@@ -137,7 +137,7 @@ export function ChangeView() {
       <div class="foot" ref={foot}>
         <Text
           label="Reason"
-          hint="optional, for the history"
+          hint={sessionProject.value ? "optional" : "optional, for the history"}
           value={message}
           onChange={(message) => updateDraft({ message })}
         />

@@ -1,10 +1,12 @@
 // What the user decides beside the plan: the countdown, and overriding a refusal.
+import { sessionProject } from "../api/client";
 import { canOverride, OVERRIDES, type Override } from "../fix/advice";
 import { Check } from "./inputs";
 import type { Review } from "./review";
 
 export function Consent({ review }: { review: Review }) {
   const { overrides, countdown, seconds } = review;
+  if (sessionProject.value) return null;
   return (
     <>
       {review.canCount && (

@@ -1,6 +1,7 @@
 // The form of one document. Its labels, groups and choices all come from the agent's schema.
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { sessionProject } from "../api/client";
 import type { Json, Problem } from "../api/types";
 import { nodes } from "../live/cluster";
 import { capital } from "../model/format";
@@ -25,7 +26,15 @@ const INTERFACE_NAME = "up to 63 characters; with at most 15 it is also the inte
 const NAME_HELP: Record<string, string> = {
   firewall: "up to 63 characters",
   router: "up to 63 characters; guests are called PORT.NAME.internal",
+  project: "up to 24 characters from a-z, 0-9 and -; it cannot be changed later",
 };
+
+/** A project's names are stored with its own name and a dot before them. */
+const nameHelp = (kind: Kind) =>
+  sessionProject.value
+    ? `up to ${62 - sessionProject.value.length} characters, unique in the project`
+    : (NAME_HELP[kind.name] ?? (kind.interface ? INTERFACE_NAME : undefined));
+
 const RENAME: Field = {
   name: "to",
   type: "text",
@@ -117,7 +126,7 @@ function Name({ scope, kind }: Props) {
         name: "name",
         type: "text",
         required: true,
-        help: kind.interface ? (NAME_HELP[kind.name] ?? INTERFACE_NAME) : undefined,
+        help: nameHelp(kind),
       };
   const follow = isNic ? undefined : () => followName(scope.index, kind.name);
   return <FormField {...{ scope, field, follow }} path={["name"]} />;
@@ -155,15 +164,13 @@ export function Fields({
   const exists = !!baseFor(doc, reading.value.docs, draft.value.bases);
   const scope: Scope = { index, doc, exists, errors, nodes: nodesOf(doc, nodes.value) };
   const form = useRequestedFocus(index);
-  const renames = exists && !["nic", "node"].includes(kind.name);
+  const renames = exists && !["nic", "node", "project"].includes(kind.name);
   const groups = groupBy(
     kind.fields.filter((field) => !field.read_only),
     (field) => field.group,
   );
-  const basic = [
-    ...(kind.managed || kind.name === "firewall" ? [] : ["nodes"]),
-    ...(groups.get(undefined) ?? []).map(({ name }) => name),
-  ];
+  const hasNodes = sessionProject.value ? kind.name === "port" : !kind.managed && kind.name !== "firewall";
+  const basic = [...(hasNodes ? ["nodes"] : []), ...(groups.get(undefined) ?? []).map(({ name }) => name)];
   // A choice takes the place of its first field.
   const rows = new Set(
     basic.map((name) => kind.choices?.find((each) => namesIn(each).includes(name)) ?? name),

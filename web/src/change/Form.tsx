@@ -19,7 +19,7 @@ import {
   titleOfDoc,
 } from "./draft";
 import { Fields } from "./Fields";
-import { GUIDES, openGuide } from "./guide";
+import { guides, openGuide } from "./guide";
 import type { Doc } from "./types";
 import { textOf } from "./values";
 
@@ -30,7 +30,7 @@ function Kinds() {
         <>
           <h3>Guided: a network for guests</h3>
           <div class="buttons">
-            {GUIDES.map(({ button, note, steps }) => (
+            {guides().map(({ button, note, steps }) => (
               <button class="btn" title={note} onClick={() => openGuide(steps)}>
                 {button}
               </button>

@@ -1,4 +1,5 @@
 // A plan: who is interrupted, what the agents warn of, and each node's steps.
+import { sessionProject } from "../api/client";
 import type { Problem } from "../api/types";
 import { count, someOf } from "../model/format";
 import { Callout } from "../ui/Callout";
@@ -100,7 +101,7 @@ function Steps(group: ReturnType<typeof groupsOf>[number]) {
           ? "waiting"
           : sentences[0]
             ? count(sentences.length, "step") + (names[1] ? " each" : "")
-            : "no kernel changes"}
+            : !sessionProject.value && "no kernel changes"}
       </span>
       <StepList of={sentences} most={20} />
       {sentences !== operations && same.some((node) => node.operations[0]) && <Details of={same} />}

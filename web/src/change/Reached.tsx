@@ -25,11 +25,10 @@ function Row({ change, node, onState }: Props & { node: string }) {
   const ours = rolloutOf(change);
   const told = ours?.results.find((result) => result.node === node);
   const asks = !ours?.running && told?.state !== "active";
-  const { data = told, problem } = useQuery<NodeResult>(
-    "change.state",
-    asks ? { change, node, timeout_ms: 0 } : undefined,
-    { on: ["object", "member"], everyMs: 10_000 },
-  );
+  const { data = told, problem } = useQuery<NodeResult>("change.state", asks ? { change, node } : undefined, {
+    on: ["object", "member"],
+    everyMs: 10_000,
+  });
   const state =
     data?.state.replace("deleted", "active") ??
     (problem ? "unknown" : ours?.running ? "applying" : "pending");

@@ -1,4 +1,5 @@
 // The result of a change, and where to go next.
+import { sessionProject } from "../api/client";
 import { href } from "../frame/router";
 import { listLink } from "../frame/selection";
 import { outcomeOf } from "../history/words";
@@ -67,7 +68,7 @@ export function Result({ record, states }: { record: ChangeRecord; states: Recor
         <p class="mute">{note}</p>
       </div>
       <div class="buttons">
-        {!reverted && <Action onClick={() => openUndo(record)}>Undo…</Action>}
+        {!reverted && !sessionProject.value && <Action onClick={() => openUndo(record)}>Undo…</Action>}
         {item && (
           <a class="btn" href={listLink(item)}>
             Show {item.name}

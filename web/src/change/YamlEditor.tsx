@@ -1,5 +1,6 @@
 // The draft's text: a textarea over a coloured copy of its lines, with errors at their line.
 import { useEffect, useRef } from "preact/hooks";
+import { sessionProject } from "../api/client";
 import type { Problem } from "../api/types";
 import { Panel } from "../ui/Panel";
 import { draft, focused, reading, updateDraft } from "./draft";
@@ -73,11 +74,13 @@ export function YamlEditor({ errors }: { errors: Problem[] }) {
             value={prune}
             onChange={(prune) => updateDraft({ prune })}
           />
-          <Check
-            label="Apply without waiting for the quorum to grant names and VNIs"
-            value={provisional}
-            onChange={(provisional) => updateDraft({ provisional })}
-          />
+          {!sessionProject.value && (
+            <Check
+              label="Apply without waiting for the quorum to grant names and VNIs"
+              value={provisional}
+              onChange={(provisional) => updateDraft({ provisional })}
+            />
+          )}
         </div>
       </details>
     </Panel>

@@ -1,7 +1,8 @@
 // Adds documents to the draft, and shows them.
 import { call, problemOf } from "../api/client";
 import type { KarObject, ObjectRef, Spec } from "../api/types";
-import { info, nodes } from "../live/cluster";
+import { info, nodes, ownProject } from "../live/cluster";
+import type { Item } from "../model/network";
 import { baseFor, baseOf } from "./bases";
 import { nodesOf, patched, pathOf } from "./documents";
 import {
@@ -22,8 +23,17 @@ import { toYaml } from "./yaml";
 /** Whether a new object of the kind is for one node, unless the user chooses more. */
 const isLocal = (kind?: Doc[string]) => kind === "nic" || kind === "port";
 
+/** A project's routers and overlays are on the nodes that the operator gave it. */
+function newMember(kind: string, project: Item, preset: Spec): Doc {
+  const node = project.on.find((one) => one === info.value!.node!.name) ?? project.on[0] ?? "";
+  const exit: Spec = kind === "router" ? { exit: project.spec.exit ?? "none" } : {};
+  const place: Doc = kind === "port" ? { nodes: node } : {};
+  return { op: "create", kind, name: "", ...place, ...preset, spec: { ...exit, ...(preset.spec as Spec) } };
+}
+
 /** With `op: create`, the agent refuses a name that exists. */
 export function newDoc(kind: string, preset: Spec = {}): Doc {
+  if (ownProject.value) return newMember(kind, ownProject.value, preset);
   const nodes = isLocal(kind) ? info.value!.node!.name : "all";
   return { op: "create", kind, name: "", nodes, spec: {}, ...preset };
 }

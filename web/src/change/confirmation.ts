@@ -1,7 +1,7 @@
 // The change that waits for confirmation, and its countdown. It keeps counting while the page is offline.
 import { computed, effect, signal } from "@preact/signals";
 import { call } from "../api/client";
-import { info } from "../live/cluster";
+import { seesHosts } from "../live/cluster";
 import { keepFresh } from "../live/query";
 import { announcement } from "../ui/announce";
 import { closeDialog, showProblem } from "./dialog";
@@ -22,8 +22,7 @@ async function refresh() {
 }
 
 export function followConfirmation() {
-  const inCluster = computed(() => !!info.value?.cluster);
-  effect(() => (inCluster.value ? keepFresh(refresh, { on: ["confirm"] }) : undefined));
+  effect(() => (seesHosts.value ? keepFresh(refresh, { on: ["confirm"] }) : undefined));
   effect(() => {
     if (!waiting.value) return;
     const end = Date.now() + (waiting.value.left_ms ?? 0);

@@ -1,11 +1,14 @@
 // The change being written. Its YAML text is authoritative; the form shows what the agent parsed from it.
-// Each tab stores its own, so it survives a reload, a restart of the agent and a sign-out.
-import { batch, computed, signal } from "@preact/signals";
-import { call, problemOf } from "../api/client";
+// Each tab stores its own, so it survives a reload, a restart of the agent and a sign-out. It stores
+// those of the operator and of each project apart.
+import { batch, computed, effect, signal } from "@preact/signals";
+import { call, problemOf, sessionProject } from "../api/client";
 import type { Json, Problem } from "../api/types";
+import { ownProject } from "../live/cluster";
 import type { Base } from "./bases";
 import { appendText, editText } from "./edit";
 import { withBlankMarked } from "./gaps";
+import { projectKinds } from "./projectKinds";
 import type { Doc, Kind, Lines } from "./types";
 import { textOf, withValue, type Path } from "./values";
 
@@ -37,15 +40,22 @@ const EMPTY: Draft = { text: "", message: "", bases: [] };
 /** A text of the API has at most 64 KiB, a character at most 4 bytes. */
 const PART = /.{1,16000}/gsu;
 
-const stored = () => ({
-  ...EMPTY,
-  ...(JSON.parse(sessionStorage.getItem("draft") ?? "{}") as Partial<Draft>),
-});
+/** By ID, because a new project may get the name of a deleted one. */
+const storageKey = computed(() => (sessionProject.value ? `draft:${ownProject.value?.id}` : "draft"));
 
-export const draft = signal<Draft>(stored());
+export const draft = signal(EMPTY);
+effect(() => {
+  draft.value = {
+    ...EMPTY,
+    ...(JSON.parse(sessionStorage.getItem(storageKey.value) ?? "{}") as Partial<Draft>),
+  };
+});
 export const reading = signal<Reading>({ text: "", docs: [], lines: [] });
 export const isRead = computed(() => reading.value.text === draft.value.text && !!reading.value.lines);
-export const kinds = signal<Kind[]>([]);
+const schema = signal<Kind[]>([]);
+export const kinds = computed(() =>
+  ownProject.value ? projectKinds(schema.value, ownProject.value.spec) : schema.value,
+);
 /** The document that the form shows, and the pointer of its focused field. */
 export const shown = signal(0);
 export const focused = signal("");
@@ -58,7 +68,7 @@ export const yamlShown = signal(false);
 export function updateDraft(changed: Partial<Draft>) {
   draft.value = { ...draft.value, ...changed };
   try {
-    sessionStorage.setItem("draft", JSON.stringify(draft.value));
+    sessionStorage.setItem(storageKey.peek(), JSON.stringify(draft.value));
   } catch {
     // The storage limit is above the agent's, which reports that the text is too long.
   }
@@ -84,7 +94,7 @@ export function titleOfDoc({ kind, name }: Doc) {
 }
 
 export async function loadKinds() {
-  if (!kinds.value.length) kinds.value = (await call<{ kinds: Kind[] }>("schema")).kinds;
+  if (!schema.value.length) schema.value = (await call<{ kinds: Kind[] }>("schema")).kinds;
 }
 
 /** Has the agent parse the text. After a syntax error the form keeps showing the last documents. */

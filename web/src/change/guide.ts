@@ -1,12 +1,14 @@
 // Opens a guide in the editor.
+import { sessionProject } from "../api/client";
 import { guests, network, nodes, refreshCluster } from "../live/cluster";
 import { newDoc } from "./add";
 import { begin } from "./Begin";
 import { addToDraft, currentDocs, reveal, updateDraft } from "./draft";
-import { proposalsOf, type Step } from "./guides";
+import { GUIDES, PROJECT_GUIDE, proposalsOf, TENANT_GUIDE, type Step } from "./guides";
 import { toYaml } from "./yaml";
 
-export { GUIDES, TENANT_GUIDE } from "./guides";
+export const guides = () => (sessionProject.value ? [PROJECT_GUIDE] : GUIDES);
+export const routerGuide = () => (sessionProject.value ? PROJECT_GUIDE : TENANT_GUIDE);
 
 const INVENTORY_WAIT_MS = 5000;
 

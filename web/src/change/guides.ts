@@ -53,6 +53,27 @@ export const TENANT_GUIDE: Guide = {
   ],
 };
 
+export const PROJECT_GUIDE: Guide = {
+  ...TENANT_GUIDE,
+  button: "Create a network",
+  steps: [
+    {
+      kind: "router",
+      name: "main",
+      spec: () => ({}),
+      explanation: "The router connects its overlays to each other, and through its exit to the outside.",
+    },
+    {
+      kind: "overlay",
+      name: "net1",
+      spec: (_, router) => ({ router }),
+      explanation:
+        "An overlay is a network for guests on any node. Unused subnets are chosen automatically unless you enter them.",
+    },
+    port("Only a guest with a port gets an address."),
+  ],
+};
+
 export const GUIDES: Guide[] = [
   {
     title: "Guests on a VLAN",

@@ -1,7 +1,7 @@
 // Small controls that the views which write have in common.
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
-import { canWrite } from "../live/connection";
+import { canWrite, showsEdits } from "../live/connection";
 import { Icon } from "../ui/Icon";
 
 interface Control<Value> {
@@ -69,6 +69,7 @@ interface ActionProps {
 
 /** A button that leads to a write: disabled offline and for the read-only role. */
 export function Action({ look = "", disabled, onClick, children }: ActionProps) {
+  if (!showsEdits.value) return null;
   const off = disabled || !canWrite.value;
   return (
     <button class={`btn ${look}`} disabled={off} onClick={onClick}>

@@ -1,6 +1,6 @@
 // Opens the editor or a review dialog from other views. Nothing here changes the cluster.
 import { h } from "preact";
-import { call } from "../api/client";
+import { call, sessionProject } from "../api/client";
 import type { Change, ObjectRef, Spec } from "../api/types";
 import { view } from "../frame/router";
 import { headline } from "../history/words";
@@ -39,6 +39,9 @@ export function openAdopt(node: string, name: string) {
   );
 }
 
+export const undoNote = () =>
+  sessionProject.value ? "There is no undo." : "You can undo this from History.";
+
 export function openReview(question: Question) {
   dialog.value = h(ReviewDialog, question);
 }
@@ -65,7 +68,7 @@ export function openDelete(what: ObjectRef | ObjectRef[]) {
     verb,
     keep: verb === "Restore" ? "Cancel" : `Keep ${several ? "them" : first.name}`,
     destroys: true,
-    note: `${below && !several ? textOf(below) + " is not deleted. " : ""}You can undo this from History.`,
+    note: `${below && !several ? textOf(below) + " is not deleted. " : ""}${undoNote()}`,
     method: "change.apply",
     params: { docs },
   });

@@ -1,6 +1,6 @@
 // From a request to its plan, and on to applying exactly the request whose plan is in sight.
 import { useSignal } from "@preact/signals";
-import { problemOf } from "../api/client";
+import { problemOf, sessionProject } from "../api/client";
 import type { Problem } from "../api/types";
 import type { Override } from "../fix/advice";
 import { canWrite } from "../live/connection";
@@ -35,7 +35,7 @@ export function useReview(method: Request["method"], params?: object, gaps: Prob
   const { data, problem } = useQuery<Plan>(isApply ? "change.plan" : method, dry, replan);
   const plan = gaps[0] ? undefined : data;
 
-  const canCount = method.startsWith("change.");
+  const canCount = !sessionProject.value && method.startsWith("change.");
   const mustCount = !!plan && mayLockOut(plan);
   const counts = canCount && (mustCount || (countdown.value ?? vmsOf(plan).length > 0));
   const ready = canWrite.value && !busy.value && !!asked && (!planned || (!!plan && changesAnything(plan)));
@@ -51,7 +51,7 @@ export function useReview(method: Request["method"], params?: object, gaps: Prob
     await apply({ method, params: all }, plan, onAccepted).catch((error) => {
       const problem = problemOf(error);
       if (problem.code === "offline")
-        problem.fix = "when the node responds again, check in History whether the change was applied";
+        problem.fix = `when the node responds again, check ${sessionProject.value ? "" : "in History "}whether the change was applied`;
       refusal.value = { key, problem };
     });
     busy.value = false;

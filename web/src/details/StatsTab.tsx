@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import type { Counters, Nic, Rates } from "../api/readings";
 import { view } from "../frame/router";
+import { seesHosts } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { rateKey, ratePeriodMs } from "../live/rates";
 import { quantity, UNKNOWN } from "../model/format";
@@ -25,7 +26,7 @@ function CounterTable({ title, stats }: { title: string; stats?: Counters }) {
   return <SmallTable heads={[title, "Received", "Sent"]} rows={rows} />;
 }
 
-export function StatsTab({ item, chosen, node, live }: Subject) {
+function Traffic({ item, chosen }: Subject) {
   const key = rateKey(
     item,
     chosen,
@@ -38,15 +39,9 @@ export function StatsTab({ item, chosen, node, live }: Subject) {
     { of: [key], history_s: seconds, detail: packets },
     { everyMs: ratePeriodMs.value },
   );
-  const nic = useQuery<Nic>(
-    "nic.show",
-    item.kind === "nic" ? { name: item.name, node, stats: true } : undefined,
-    { everyMs: ratePeriodMs.value },
-  );
-  const stats = item.kind === "nic" ? nic.data?.stats : live?.stats;
   return (
     <>
-      <Callout problem={nic.problem ?? traffic.problem} warning />
+      <Callout problem={traffic.problem} warning />
       <section>
         <Legend of={key} />
         <Chart key={packets} rates={traffic.data} packets={packets} />
@@ -70,6 +65,22 @@ export function StatsTab({ item, chosen, node, live }: Subject) {
           </select>
         </div>
       </section>
+    </>
+  );
+}
+
+export function StatsTab(subject: Subject) {
+  const { item, node, live } = subject;
+  const nic = useQuery<Nic>(
+    "nic.show",
+    item.kind === "nic" ? { name: item.name, node, stats: true } : undefined,
+    { everyMs: ratePeriodMs.value },
+  );
+  const stats = item.kind === "nic" ? nic.data?.stats : live?.stats;
+  return (
+    <>
+      <Callout problem={nic.problem} warning />
+      {seesHosts.value && <Traffic {...subject} />}
       {stats && (
         <section class="counters">
           <h3>Counters on {node}</h3>

@@ -3,7 +3,7 @@ import type { Live, Nic, Probe } from "../api/readings";
 import type { Kind } from "../change/types";
 import { Remedy } from "../fix/Remedy";
 import { traceLink } from "../frame/selection";
-import { health, network, nodeItems, nodes } from "../live/cluster";
+import { health, network, nodeItems, nodes, projects, seesHosts } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { rateKey } from "../live/rates";
 import { guestOf, labelsOf, linkOf, neighborsOf, subnetsOf } from "../model/describe";
@@ -11,6 +11,7 @@ import { joined, kindName, percent, plain, roundTrip, someOf, UNKNOWN } from "..
 import { carriersOn, type Item } from "../model/network";
 import { toneOf } from "../model/states";
 import { exitText, firewallsOf, overlaysOf, protectedBy, routerOf } from "../model/tenants";
+import { projectFacts } from "../tenants/ProjectCard";
 import { About } from "../ui/About";
 import { Age } from "../ui/Age";
 import { Callout } from "../ui/Callout";
@@ -63,6 +64,7 @@ const routingFacts = ({ spec }: Item) => ({
 });
 
 function tenantFacts(item: Item) {
+  if (item.kind === "project") return projectFacts(item);
   if (item.kind === "firewall") return { "Applies to": chips(protectedBy(network.value, item)) };
   if (item.kind === "router")
     return { Exit: exitText(item.spec), Overlays: chips(overlaysOf(network.value, item)) };
@@ -165,7 +167,7 @@ function BondMode({ item }: { item: Item }) {
 function Lists({ item, chosen }: Pick<Subject, "item" | "chosen">) {
   return (
     <>
-      {isSwitch(item) && (
+      {isSwitch(item) && seesHosts.value && (
         <Folded title="MAC table entries">
           <MacTable item={item} node={chosen} />
         </Folded>
@@ -197,7 +199,7 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
             quiet={item.kind !== "node" && !health.value.isCause(item)}
           />
         ))}
-      {isLink(item) && (
+      {isLink(item) && seesHosts.value && (
         <section>
           <Legend of={rateKey(item, chosen)} />
           <Sparkline of={rateKey(item, chosen)} height={48} />
@@ -210,9 +212,11 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
           of={{
             State: <ItemState item={item} node={chosen} />,
             Kind: joined([kindName(item.nic?.type ?? item.kind), ...labelsOf(item)]),
+            Project:
+              seesHosts.value && chips(projects.value.filter(({ name }) => name === item.spec.project)),
             Interface: item.interface,
             VM: item.process ?? item.vm,
-            Guest: guestOf(item),
+            Guest: guestOf({ ...item, connected: item.connected ?? live?.connected }),
             Mode: item.kind === "bond" && <BondMode item={item} />,
             Tag: plain(item.spec.tag),
             VNI: item.vni,

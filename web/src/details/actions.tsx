@@ -3,11 +3,13 @@ import type { ObjectRef, Spec } from "../api/types";
 import { openMove } from "../change/MovePort";
 import { openAdopt, openCreate, openDelete, openEdit, openNicSettings } from "../change/open";
 import type { Tab } from "../frame/selection";
-import { network, nodeCount } from "../live/cluster";
-import { canWrite } from "../live/connection";
+import { network, nodeCount, ownProject, projects, seesHosts } from "../live/cluster";
+import { canWrite, showsEdits } from "../live/connection";
 import type { Item } from "../model/network";
 import { overlaysOf } from "../model/tenants";
 import { nodeActions } from "../nodes/actions";
+import { openNewToken } from "../nodes/ApiTokens";
+import { openAdoptRouter } from "../tenants/AdoptRouter";
 import { openAssign, openDeleteTenant } from "../tenants/dialogs";
 
 export interface Action {
@@ -28,19 +30,20 @@ export const refOf = ({ kind, name, node, shared }: Item): ObjectRef => ({
 export const isSwitch = (item: Item) => ["switch", "overlay", "vale"].includes(item.kind);
 
 /** The other kinds have no traffic counters. */
-export const isLink = (item: Item) => !["route", "rule", "router", "firewall"].includes(item.kind);
+export const isLink = (item: Item) => !["route", "rule", "router", "firewall", "project"].includes(item.kind);
 
 export function tabsOf(item: Item) {
   const { kind, objectId } = item;
   const tabs: Tab[] = ["View"];
   if (isLink(item)) tabs.push("Stats");
-  if (isLink(item) && !["port", "vale"].includes(kind)) tabs.push("Ping");
+  if (isLink(item) && seesHosts.value && !["port", "vale"].includes(kind)) tabs.push("Ping");
   if (objectId) tabs.push("YAML");
   return tabs;
 }
 
 /** All overlays of a router have the same underlay and encryption. */
 function overlayFor(router: Item): Spec {
+  if (!seesHosts.value) return { spec: { router: router.name } };
   const spec = overlaysOf(network.value, router)[0]?.spec ?? {};
   const shared = Object.entries(spec).filter(([name]) => ["vlan", "underlay", "encrypt"].includes(name));
   return {
@@ -52,6 +55,7 @@ function overlayFor(router: Item): Spec {
 export function changesOf(item: Item): Action[] {
   const { kind, name, nic, objectId } = item;
   if (kind === "node") return nodeActions(name);
+  if (!showsEdits.value || item === ownProject.value) return [];
   const isNic = kind === "nic";
   const actions: Action[] = [];
   if (nic?.editable) actions.push({ text: "Edit", run: () => openNicSettings(nic.node, name) });
@@ -66,8 +70,16 @@ export function changesOf(item: Item): Action[] {
     });
   if (kind === "router")
     actions.push({ text: "New overlay", run: () => openCreate("overlay", overlayFor(item)) });
+  if (kind === "router" && seesHosts.value && projects.value[0])
+    actions.push({ text: "Set project…", run: () => openAdoptRouter(item) });
+  if (kind === "project")
+    actions.push(
+      { text: "Adopt a router…", run: () => openAdoptRouter(item) },
+      { text: "New API token", run: () => openNewToken(name) },
+    );
   if (kind === "firewall") actions.push({ text: "Assign…", run: () => openAssign(item) });
-  if (kind === "port" && objectId) actions.push({ text: "Move…", run: () => openMove(item) });
+  if (kind === "port" && objectId && seesHosts.value)
+    actions.push({ text: "Move…", run: () => openMove(item) });
   if (objectId)
     actions.push({
       text: isNic ? "Restore original settings…" : "Delete…",

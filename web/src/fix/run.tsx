@@ -3,7 +3,7 @@ import type { ComponentChild } from "preact";
 import { call } from "../api/client";
 import type { Change, FixAction, ObjectRef, Spec } from "../api/types";
 import { closeDialog, dialog, showDialog, showProblem } from "../change/dialog";
-import { openDelete, openPrepared, openReview, openUndo } from "../change/open";
+import { openDelete, openPrepared, openReview, openUndo, undoNote } from "../change/open";
 import { Drops } from "../details/Drops";
 import { MacTable } from "../details/MacTable";
 import { go } from "../frame/router";
@@ -57,7 +57,7 @@ function openChange(_: Params, { label, params, inputs = [] }: FixAction) {
       title: `${label}?`,
       verb: "Apply",
       keep: "Cancel",
-      note: "You can undo this from History.",
+      note: undoNote(),
       method: "change.apply",
       params: { docs },
     });

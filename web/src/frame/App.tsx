@@ -4,7 +4,7 @@ import { session } from "../api/client";
 import { ChangeStrip } from "../change/Countdown";
 import { dialog } from "../change/dialog";
 import { RolledBackStrip } from "../change/RolledBack";
-import { info, nodes, objects } from "../live/cluster";
+import { info, nodes, objects, seesHosts } from "../live/cluster";
 import { lostSince } from "../live/connection";
 import { Empty } from "../session/Empty";
 import { Found } from "../session/Found";
@@ -36,7 +36,7 @@ export function App() {
     <>
       <TopBar />
       {offline ? <OfflineStrip since={offline} /> : session.value && <ChangeStrip />}
-      {session.value && info.value?.cluster && <RolledBackStrip />}
+      {session.value && seesHosts.value && <RolledBackStrip />}
       <main class={offline ? "stale" : ""} tabIndex={-1}>
         <Content />
       </main>

@@ -1,19 +1,21 @@
 // The list of keys, and the switch for those of a single letter.
+import { sessionProject } from "../api/client";
+import { showsEdits } from "../live/connection";
 import { Dialog } from "../ui/Dialog";
 import { Facts } from "../ui/Facts";
-import { closeDialog, VIEW_KEYS } from "./keys";
+import { closeDialog, viewKeys } from "./keys";
 import { lettersOff } from "./settings";
 
-const KEYS = {
+const keys = () => ({
   "/": "Find anything",
-  ...Object.fromEntries(Object.entries(VIEW_KEYS).map(([key, view]) => [`g then ${key}`, view])),
-  c: "Change",
-  "Arrows, Home, End": "Move in a table or in the topology",
+  ...Object.fromEntries(Object.entries(viewKeys()).map(([key, view]) => [`g then ${key}`, view])),
+  c: showsEdits.value && "Change",
+  "Arrows, Home, End": !sessionProject.value && "Move in a table or in the topology",
   "Enter, Esc": "Open and close details",
-  "v, s, p": "View, Stats, Ping",
-  "Ctrl+Enter": "Apply a plan without warnings",
+  ...(sessionProject.value ? { "v, s": "View, Stats" } : { "v, s, p": "View, Stats, Ping" }),
+  "Ctrl+Enter": showsEdits.value && "Apply a plan without warnings",
   "?": "This list",
-};
+});
 
 export function KeysDialog() {
   return (
@@ -26,7 +28,7 @@ export function KeysDialog() {
         </button>
       }
     >
-      <Facts of={KEYS} />
+      <Facts of={keys()} />
       <label class="ck">
         <input
           type="checkbox"

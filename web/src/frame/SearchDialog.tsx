@@ -1,7 +1,7 @@
 // Finds anything: objects, VMs, addresses, nodes, commands.
 import { useState } from "preact/hooks";
 import { openCreate } from "../change/open";
-import { network, nodeItems } from "../live/cluster";
+import { network, nodeItems, seesHosts } from "../live/cluster";
 import { canWrite } from "../live/connection";
 import { useMatcher } from "../live/search";
 import { aboutOf, commentsOf } from "../model/describe";
@@ -10,7 +10,7 @@ import type { Item } from "../model/network";
 import { moveFocus } from "../ui/arrows";
 import { Dialog } from "../ui/Dialog";
 import { Icon } from "../ui/Icon";
-import { closeDialog, openDialog, VIEW_KEYS } from "./keys";
+import { closeDialog, openDialog, viewKeys } from "./keys";
 import { go } from "./router";
 import { listLink } from "./selection";
 
@@ -22,25 +22,14 @@ interface Result {
 }
 
 const RESULTS_MAX = 10;
-const KINDS = [
-  "vlan",
-  "bond",
-  "switch",
-  "vale",
-  "overlay",
-  "port",
-  "route",
-  "rule",
-  "loopback",
-  "router",
-  "firewall",
-];
+const OPERATOR_KINDS = ["vlan", "bond", "switch", "vale", "route", "rule", "loopback", "project"];
+const PROJECT_KINDS = ["overlay", "port", "router", "firewall"];
 
 const commands = (): Result[] => [
-  ...Object.values(VIEW_KEYS).map((name) => ({ icon: "right", name, run: () => go(name.toLowerCase()) })),
+  ...Object.values(viewKeys()).map((name) => ({ icon: "right", name, run: () => go(name.toLowerCase()) })),
   { icon: "right", name: "Trace a packet", run: () => go("tenants", { list: "Trace" }) },
   { icon: "right", name: "Keyboard shortcuts", run: () => (openDialog.value = "keys") },
-  ...(canWrite.value ? KINDS : []).map((kind) => ({
+  ...(canWrite.value ? [...(seesHosts.value ? OPERATOR_KINDS : []), ...PROJECT_KINDS] : []).map((kind) => ({
     icon: "plus",
     name: `New ${kindName(kind)}`,
     run: () => openCreate(kind),
@@ -71,7 +60,9 @@ export function SearchDialog() {
   const matches = useMatcher(text);
   const typed = text.trim().toLowerCase();
   const fit = ({ name }: Result) => +name.toLowerCase().includes(typed) + +(name.toLowerCase() === typed);
-  const items = typed ? [...nodeItems.value, ...network.value.items].filter(matches) : [];
+  const items = typed
+    ? [...(seesHosts.value ? nodeItems.value : []), ...network.value.items].filter(matches)
+    : [];
   const results = [...items.map((item) => resultOf(item, typed)), ...commands().filter(fit)].sort(
     (a, b) => fit(b) - fit(a),
   );

@@ -1,15 +1,15 @@
 // The bar at the top: cluster, views, the connection, search, Change.
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
-import { session, signOut } from "../api/client";
+import { session, sessionProject, signOut } from "../api/client";
 import { draft, readDraft, reading } from "../change/draft";
 import logo from "../icon.svg";
 import { findings, health, info, network } from "../live/cluster";
-import { canWrite, heardAt, watching } from "../live/connection";
+import { canWrite, heardAt, showsEdits, watching } from "../live/connection";
 import { capital, clockTime, joined, someOf } from "../model/format";
 import { announcement } from "../ui/announce";
 import { sickCount } from "../ui/Filters";
 import { Icon } from "../ui/Icon";
-import { onKey, openDialog, VIEW_KEYS } from "./keys";
+import { onKey, openDialog, viewKeys } from "./keys";
 import { KeysDialog } from "./KeysDialog";
 import { go, href, view } from "./router";
 import { SearchDialog } from "./SearchDialog";
@@ -33,12 +33,12 @@ function Navigation() {
   useLayoutEffect(() => () => scrollTo(0, 0), [view.value]);
   return (
     <nav aria-label="Views">
-      {Object.values(VIEW_KEYS).map((title) => {
+      {Object.values(viewKeys()).map((title) => {
         const name = title.toLowerCase();
         const n =
           name === "nodes"
             ? health.value.absent.length
-            : sick.filter((item) => homeOf(item.kind)[0] === name).length;
+            : sick.filter((item) => name === "networks" || homeOf(item.kind)[0] === name).length;
         return (
           <a href={href(name)} aria-current={view.value === name ? "page" : undefined}>
             {title}
@@ -83,21 +83,25 @@ function Tools() {
         <Icon name="find" />
         Find anything<kbd>/</kbd>
       </button>
-      <ChangeButton />
+      {showsEdits.value && <ChangeButton />}
     </>
   );
 }
 
 export function TopBar() {
   const cluster = session.value && info.value?.cluster;
-  const title = joined([cluster && capital(view.value), cluster?.name ?? "kar"], " · ");
+  const name = cluster ? (sessionProject.value ?? cluster.name) : "kar";
+  const title = joined([cluster && capital(view.value), name], " · ");
   useEffect(() => void (document.title = title), [title]);
   return (
     <>
       <header class="top">
         <a class="brand" href="#/">
           <img src={logo} alt="" width={20} height={20} />
-          <bdi>{cluster?.name ?? "kar"}</bdi>
+          <bdi>
+            {cluster && sessionProject.value && <span class="hide-s">Project </span>}
+            {name}
+          </bdi>
         </a>
         {cluster && <Navigation />}
         <span class="grow" />

@@ -1,13 +1,13 @@
 // The keys that work on every view. None of them changes the network.
 import { signal } from "@preact/signals";
+import { sessionProject } from "../api/client";
 import { network } from "../live/cluster";
 import { canWrite } from "../live/connection";
 import { go, params } from "./router";
 import { deselect, select, selected, type Tab } from "./selection";
 import { lettersOff } from "./settings";
 
-/** The views of the top bar, by the key that follows g. */
-export const VIEW_KEYS: Record<string, string> = {
+const VIEW_KEYS: Record<string, string> = {
   o: "Overview",
   t: "Topology",
   i: "Interfaces",
@@ -17,6 +17,8 @@ export const VIEW_KEYS: Record<string, string> = {
   h: "History",
   n: "Nodes",
 };
+/** The views of the top bar, by the key that follows g. */
+export const viewKeys = (): Record<string, string> => (sessionProject.value ? { n: "Networks" } : VIEW_KEYS);
 const TAB_KEYS: Record<string, Tab> = { v: "View", s: "Stats", p: "Ping" };
 
 export const openDialog = signal<"search" | "keys">();
@@ -38,7 +40,7 @@ export function onKey(event: KeyboardEvent) {
     return;
   if (key === "Escape" && params.value.sel) deselect();
   if (lettersOff.value || target.matches("input,textarea,select")) return;
-  const view = previousKey === "g" && VIEW_KEYS[key];
+  const view = previousKey === "g" && viewKeys()[key];
   previousKey = key;
   if (view) go(view.toLowerCase());
   else if (key === "/") openDialog.value = "search";

@@ -1,12 +1,20 @@
 // The address is the page's state: #/VIEW?NAME=VALUE. Filters and the selection can be sent as a link.
 import { computed, signal } from "@preact/signals";
+import { sessionProject } from "../api/client";
+import { showsEdits } from "../live/connection";
 
 export type Params = Record<string, string | undefined>;
 
 const hash = signal(location.hash);
 addEventListener("hashchange", () => (hash.value = location.hash));
 
-export const view = computed(() => /^#\/(\w+)/.exec(hash.value)?.[1] ?? "overview");
+/** A project has one view beside the editor, and every other address leads there. */
+export const view = computed(() => {
+  const name = /^#\/(\w+)/.exec(hash.value)?.[1] ?? "overview";
+  return !sessionProject.value || (showsEdits.value && ["change", "applying"].includes(name))
+    ? name
+    : "networks";
+});
 export const params = computed<Params>(() =>
   Object.fromEntries(new URLSearchParams(hash.value.split("?")[1])),
 );

@@ -1,5 +1,6 @@
 // The selected item lives in the address, by its id.
 import { computed } from "@preact/signals";
+import { sessionProject } from "../api/client";
 import { network, nodes } from "../live/cluster";
 import { nodeItem, type Item } from "../model/network";
 import { href, params, setParams } from "./router";
@@ -43,10 +44,14 @@ const HOMES: Record<string, [view: string, list?: string]> = {
   overlay: ["tunnels"],
   router: ["tenants"],
   firewall: ["tenants", "Firewalls"],
+  project: ["tenants", "Projects"],
 };
 
 /** The view that lists items of a kind. */
-export const homeOf = (kind: string) => HOMES[kind] ?? ["interfaces", "Virtual"];
+export function homeOf(kind: string): [view: string, list?: string] {
+  const [view, list] = HOMES[kind] ?? ["interfaces", "Virtual"];
+  return sessionProject.value ? ["networks", view === "tenants" ? list : undefined] : [view, list];
+}
 
 export function listLink(item: Item, node?: string, tab?: Tab) {
   const [view, list] = homeOf(item.kind);

@@ -18,6 +18,7 @@ export const views = new Map<string, ComponentType>([
   ["switches", Switches],
   ["tunnels", Tunnels],
   ["tenants", Tenants],
+  ["networks", Tenants],
   ["change", ChangeView],
   ["applying", Applying],
   ["history", History],

@@ -7,6 +7,7 @@ import {
   carriersOf,
   nodesColumn,
   numberColumn,
+  projectColumns,
   rateColumn,
   stateColumn,
   textColumn,
@@ -131,8 +132,10 @@ export function Interfaces() {
   const name = names.find((one) => one === params.value.list) ?? "Physical";
   const sickIn = (list: string) =>
     network.value.ofKind(...LISTS[list]!.kinds).filter((item) => health.value.isCause(item)).length;
+  const [state, ...others] = LISTS[name]!.columns;
+  const columns = [state!, ...(name === "Ports" ? projectColumns() : []), ...others];
   return (
-    <List title="Interfaces" {...LISTS[name]!}>
+    <List title="Interfaces" {...LISTS[name]!} columns={columns}>
       <Tabs names={names} current={name} linkTo={(list) => href("interfaces", { list })} sickIn={sickIn} />
     </List>
   );

@@ -8,6 +8,7 @@ import {
   carriersOf,
   nodesColumn,
   numberColumn,
+  projectColumns,
   stateColumn,
   textColumn,
   trafficColumns,
@@ -34,6 +35,7 @@ export function Tunnels() {
   ];
   const columns = [
     stateColumn,
+    ...projectColumns(),
     numberColumn("VNI", 80, 1, (item) => item.vni),
     textColumn("Underlay", 88, 2, carriersOf),
     { ...nodesColumn, width: 104 },

@@ -1,11 +1,12 @@
 // The cluster as the page knows it: its nodes, its objects and their states.
 import { batch, computed, effect, signal, type Signal } from "@preact/signals";
-import { call, session } from "../api/client";
+import { call, session, sessionProject } from "../api/client";
 import type { Cause, Drift, Guest, Inventory, Nic, Summary, Trouble } from "../api/readings";
-import type { AgentInfo, NodeStatus, Problem } from "../api/types";
+import type { AgentInfo, KarObject, NodeStatus, Problem } from "../api/types";
 import { findingsOf, rootCauses, type Unsettled } from "../model/findings";
 import { awayNodes, Health } from "../model/health";
-import { Network, nodeItem, placed, type Item } from "../model/network";
+import { byName, Network, nodeItem, placed, type Item } from "../model/network";
+import { summaryOf } from "../model/project";
 import { isHealthy } from "../model/states";
 import { keepFresh } from "./query";
 
@@ -40,12 +41,17 @@ const away = signal<[string, string][]>([]);
 export const standing = signal<Drift[]>([]);
 
 export const network = signal(new Network([]));
+/** Whether the session is the operator's, in a cluster. */
+export const seesHosts = computed(() => !!info.value?.cluster && !sessionProject.value);
+export const projects = computed(() => network.value.ofKind("project").sort(byName));
+/** That of a project's session, once it is loaded. */
+export const ownProject = computed(() => (sessionProject.value ? projects.value[0] : undefined));
 export const health = computed(() => {
   const healthOf = (of: Cause[]) => new Health(troubles.value, away.value, of, affected.value, paused.value);
   return healthOf(causes.value[0] ? rootCauses(network.value, healthOf(causes.value)) : []);
 });
 export const findings = computed(() =>
-  findingsOf(network.value, health.value, standing.value, unsettled.value),
+  sessionProject.value ? [] : findingsOf(network.value, health.value, standing.value, unsettled.value),
 );
 /** The nodes as items that a list shows and a search finds. */
 export const nodeItems = computed(() =>
@@ -81,15 +87,33 @@ async function relink(changed: Partial<typeof parts>) {
 
 export const refreshCluster = () => refreshSummary();
 
+const PAGE_OBJECTS = 1000;
+
+async function projectSummary(agent: Promise<AgentInfo>, signal?: AbortSignal) {
+  const listed: KarObject[] = [];
+  let after: string | undefined;
+  do {
+    const params = { limit: PAGE_OBJECTS, after };
+    const page = await call<{ objects: KarObject[]; next?: string }>("object.list", params, { signal });
+    listed.push(...page.objects);
+    after = page.next;
+  } while (after);
+  const summary = summaryOf(listed, (await agent).node?.name);
+  return summary.layout === layout ? { ...summary, objects: undefined } : summary;
+}
+
 async function refreshSummary(signal?: AbortSignal) {
+  const asked = call<AgentInfo>("agent.info", {}, { signal });
   const [agent, summary] = await Promise.all([
-    call<AgentInfo>("agent.info", {}, { signal }),
-    call<Summary>("summary", { layout }, { signal }),
+    asked,
+    sessionProject.peek() ? projectSummary(asked, signal) : call<Summary>("summary", { layout }, { signal }),
   ]);
   await nextTask();
   layout = summary.layout;
+  if (summary.guests) parts.guests = summary.guests;
   const linked = summary.objects && (await relink({ objects: placed(summary.objects, summary.sets!) }));
   batch(() => {
+    if (summary.guests) update(guests, summary.guests);
     update(info, { version: agent.version, node: agent.node, cluster: agent.cluster });
     update(
       troubles,
@@ -143,7 +167,6 @@ async function refreshUrls(signal: AbortSignal) {
 
 export function followCluster() {
   const on = ["object", "change", "member", "nic", "drift"];
-  const inCluster = computed(() => !!info.value?.cluster);
   // The first view does not wait for the stream of events, and all other requests wait until it is painted.
   let first: Promise<unknown> | undefined;
   effect(() => {
@@ -153,7 +176,7 @@ export function followCluster() {
     Promise.resolve(first).then(() => load(abort));
   keepFresh(later(refreshSummary), { on, everyMs: 5000 });
   effect(() =>
-    inCluster.value
+    seesHosts.value
       ? keepFresh(
           later(refreshInventory),
           isLarge.value ? { on, everyMs: 30_000, pauseMs: 10_000 } : { on, everyMs: 10_000 },
@@ -161,7 +184,7 @@ export function followCluster() {
       : undefined,
   );
   effect(() =>
-    inCluster.value
+    seesHosts.value
       ? keepFresh(later(refreshUrls), { on: ["member"], everyMs: 60_000, pauseMs: 10_000 })
       : undefined,
   );

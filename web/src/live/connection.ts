@@ -1,6 +1,6 @@
 // The stream of events: open while the tab is visible, reopened when it breaks or falls silent.
 import { batch, computed, effect, signal } from "@preact/signals";
-import { session, signIn } from "../api/client";
+import { session, sessionProject, signIn } from "../api/client";
 import type { WatchEvent } from "../api/types";
 
 /** The agent sends a sign of life every 5 s. */
@@ -17,6 +17,8 @@ export const watching = signal(false);
 /** When the agent was last heard, if the connection is lost. */
 export const lostSince = signal<number>();
 export const canWrite = computed(() => session.value?.role === "write" && !lostSince.value);
+/** A project's read-only session gets no edit controls. The operator's shows them disabled. */
+export const showsEdits = computed(() => !sessionProject.value || session.value?.role === "write");
 
 /** Calls `listener` with every event, until the returned function is called. */
 export function onEvent(listener: (event: WatchEvent) => void) {

@@ -2,7 +2,7 @@
 import { useMemo } from "preact/hooks";
 import { searchText } from "../model/describe";
 import type { Item } from "../model/network";
-import { network } from "./cluster";
+import { network, seesHosts } from "./cluster";
 import { useQuery } from "./query";
 
 const ADDRESS = /^(\d+(\.\d+){3}|[\da-f]{2}(:[\da-f]{2}){5}|[\da-f:]*::[\da-f:]+)$/;
@@ -11,7 +11,7 @@ export function useMatcher(text = "") {
   const what = text.trim().toLowerCase();
   const { data } = useQuery<{ steps: { node: string; name: string }[] }>(
     "why",
-    ADDRESS.test(what) ? { what } : undefined,
+    seesHosts.value && ADDRESS.test(what) ? { what } : undefined,
     { everyMs: 30_000 },
   );
   const holder = data?.steps.map((step) => network.value.find(step.name, step.node)).find(Boolean)?.id;

@@ -71,6 +71,7 @@ const OTHER_NAMES: Record<string, string> = {
   bond: "lag",
   router: "tenant vrf nat",
   firewall: "security group acl",
+  project: "quota",
 };
 
 /** All that a search looks at, in lower case. */

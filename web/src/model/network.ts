@@ -55,12 +55,13 @@ export const placed = (objects: SummaryObject[], sets: string[][]): Item[] =>
       vni,
       label,
       label_by_node,
-      on_by_node,
+      on_by_node: kind === "project" ? undefined : on_by_node,
       addresses,
       dns_name,
       interface: object.interface,
       comments: object.comments,
-      carriers: object.on,
+      // A project only names the underlay and the exit of its members.
+      carriers: kind === "project" ? undefined : object.on,
       on,
       node,
       vm,
@@ -160,7 +161,7 @@ export class Network {
     this.byId.set(item.id, item);
     if (item.kind === "nic" && item.objectId) this.byId.set(item.objectId, item);
     // The kernel's reports, and references, may use the interface's name.
-    for (const name of isRouting(item.kind) ? [] : [item.name, item.interface])
+    for (const name of isRouting(item.kind) || item.kind === "project" ? [] : [item.name, item.interface])
       if (name) this.#byName.set(item.node ? `${name}@${item.node}` : name, item);
     if (item.kind === "router" || item.kind === "firewall") this.#tenantObjects.set(item.name, item);
     const { router, firewall } = item.spec;

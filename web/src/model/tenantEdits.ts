@@ -48,12 +48,18 @@ export function guestDoc(
 }
 
 /** Without ports it has no rule: a rule without a protocol would allow everything. */
-export const firewallDoc = ({ name, tcp, sources }: Picks<"name" | "tcp" | "sources">): Spec => ({
+export const firewallDoc = (
+  { name, tcp, sources }: Picks<"name" | "tcp" | "sources">,
+  project = "",
+): Spec => ({
   op: "create",
   kind: "firewall",
   name: name.trim(),
   nodes: "all",
-  spec: wordsOf(tcp)[0] ? { in: [filled({ tcp: wordsOf(tcp).map(numberOf), from: wordsOf(sources) })] } : {},
+  spec: filled({
+    in: wordsOf(tcp)[0] && [filled({ tcp: wordsOf(tcp).map(numberOf), from: wordsOf(sources) })],
+    project,
+  }),
 });
 
 /** Each port of a range leads to the same port of the guest. A service name may have a hyphen too. */

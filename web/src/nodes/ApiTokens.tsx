@@ -4,8 +4,10 @@ import { call, problemOf } from "../api/client";
 import type { Problem } from "../api/types";
 import { closeDialog, showDialog, showProblem } from "../change/dialog";
 import { Action, Check, Command, Text } from "../change/inputs";
+import { projects } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { dateTime } from "../model/format";
+import { Pick, type Option } from "../tenants/Picks";
 import { Callout } from "../ui/Callout";
 import { Panel } from "../ui/Panel";
 
@@ -17,6 +19,7 @@ interface ApiToken {
   created_by: string;
   node: string;
   expires?: string;
+  project?: string;
 }
 
 interface Answer {
@@ -35,7 +38,8 @@ const Warnings = ({ of }: { of: Answer }) => (
   </>
 );
 
-function Create() {
+function Create({ preset }: { preset: string }) {
+  const [project, setProject] = useState(preset);
   const [name, setName] = useState("");
   const [days, setDays] = useState("");
   const [mayWrite, setMayWrite] = useState(false);
@@ -48,6 +52,7 @@ function Create() {
     setSending(true);
     void call<Answer>("api_token.create", {
       name: name.trim(),
+      project: project || undefined,
       role: mayWrite ? "write" : "read",
       expires_s: days ? +days * DAY_S : undefined,
     })
@@ -66,7 +71,22 @@ function Create() {
         <Text label="Name" hint="prometheus" value={name} onChange={setName} />
         <Text label="Expires in (days)" hint="never" value={days} onChange={setDays} />
         {!hasValidExpiry && <p role="alert">Enter 1 to {DAYS_MAX} days, or leave the field empty.</p>}
-        <Check label="Write access: may change the whole cluster" value={mayWrite} onChange={setMayWrite} />
+        {projects.value[0] && (
+          <Pick
+            label="Project"
+            options={[
+              ["", "None: the whole cluster"],
+              ...projects.value.map(({ name }): Option => [name, name]),
+            ]}
+            value={project}
+            onChange={setProject}
+          />
+        )}
+        <Check
+          label={`Write access: may change ${project ? `the objects of project ${project}` : "the whole cluster"}`}
+          value={mayWrite}
+          onChange={setMayWrite}
+        />
         <Action look="go" disabled={!name.trim() || !hasValidExpiry || isSending}>
           Create token
         </Action>
@@ -75,6 +95,8 @@ function Create() {
     </>
   );
 }
+
+export const openNewToken = (project = "") => showDialog("New API token", <Create preset={project} />);
 
 function askToRevoke({ name, id }: ApiToken) {
   const showAnswer = (answer: Answer) =>
@@ -96,9 +118,9 @@ function askToRevoke({ name, id }: ApiToken) {
   );
 }
 
-function describe({ role, state, expires, created_by, node }: ApiToken) {
+function describe({ role, state, expires, created_by, node, project }: ApiToken) {
   const validity = expires ? `expires ${dateTime(expires)}` : "no expiry";
-  return `${role}, ${state === "active" ? validity : state}, created by ${created_by} on ${node}`;
+  return `${project ? `project ${project}, ` : ""}${role}, ${state === "active" ? validity : state}, created by ${created_by} on ${node}`;
 }
 
 export function ApiTokens() {
@@ -111,7 +133,7 @@ export function ApiTokens() {
     <Panel title="API tokens">
       <div class="pad review">
         <p class="mute">A token signs a browser in on any node, or gives a script or Prometheus access.</p>
-        <Action onClick={() => showDialog("New API token", <Create />)}>New API token</Action>
+        <Action onClick={() => openNewToken()}>New API token</Action>
         <Callout problem={problem} />
         {data?.tokens.map((token) => (
           <div class="line" key={token.id}>

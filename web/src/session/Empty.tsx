@@ -1,6 +1,6 @@
 // The first-run guide of a cluster that has no objects.
 import { chooseFiles, dropZone } from "../change/files";
-import { GUIDES, openGuide } from "../change/guide";
+import { guides, openGuide } from "../change/guide";
 import { Action } from "../change/inputs";
 import { info, nodes } from "../live/cluster";
 import { count, someOf } from "../model/format";
@@ -24,7 +24,7 @@ export function Empty() {
       </ul>
       <h2>2. Create a guest network</h2>
       <ul class="panel steps">
-        {GUIDES.map(({ title, note, button, steps }) => (
+        {guides().map(({ title, note, button, steps }) => (
           <Step title={title} note={note}>
             <Action onClick={() => openGuide(steps)}>{button}</Action>
           </Step>

@@ -1,9 +1,9 @@
 // What a column is, those that all lists share, and which of them fit.
 import type { ComponentChildren } from "preact";
-import { health, network, nodeCount } from "../live/cluster";
+import { health, network, nodeCount, projects } from "../live/cluster";
 import { rateKey } from "../live/rates";
 import type { Value } from "../model/csv";
-import { count, someOf } from "../model/format";
+import { count, plain, someOf } from "../model/format";
 import type { Item } from "../model/network";
 import { ItemState } from "../ui/ItemState";
 import { Rate, Sparkline, type RateField } from "../ui/Rate";
@@ -41,6 +41,10 @@ export const nodesColumn = textColumn("Nodes", 128, 3, ({ on }) =>
       ? `all ${on.length}`
       : count(on.length, "node"),
 );
+
+/** None while the cluster has no project. */
+export const projectColumns = () =>
+  projects.value[0] ? [textColumn("Project", 96, 2, ({ spec }) => plain(spec.project))] : [];
 
 export const carriersOf = (item: Item) =>
   someOf([...new Set([item.carriers ?? [], ...Object.values(item.on_by_node ?? {})].flat())]);

@@ -5,8 +5,8 @@ import type { LiveObject } from "../api/readings";
 import type { Spec } from "../api/types";
 import { ActionButton, changesOf } from "../details/actions";
 import { select } from "../frame/selection";
-import { health, isLarge } from "../live/cluster";
-import { canWrite } from "../live/connection";
+import { health, isLarge, seesHosts } from "../live/cluster";
+import { canWrite, showsEdits } from "../live/connection";
 import { useQuery } from "../live/query";
 import { plain } from "../model/format";
 import type { Item } from "../model/network";
@@ -28,6 +28,9 @@ export const useObject = ({ kind, name }: Item, node?: string) =>
 
 export const Comment = ({ of }: { of: Spec }) =>
   of.comment ? <small class="comment">{plain(of.comment)}</small> : null;
+
+/** The head of the column of RemoveButtons. A cell without a head is left out. */
+export const actionHead = () => (showsEdits.value ? ["Action"] : []);
 
 export function RemoveButton({ what, onClick }: { what: string; onClick: () => void }) {
   return (
@@ -52,6 +55,7 @@ export function Card({ item, children }: { item: Item; children: ComponentChildr
         <h2>
           <ItemButton item={item} />
         </h2>
+        {seesHosts.value && item.spec.project && <bdi class="tag">project {plain(item.spec.project)}</bdi>}
         <span class="grow">
           <ItemState item={item} />
         </span>
@@ -106,11 +110,13 @@ export function Part<Row>({ title, heads, rows, cellsOf, empty, children }: Part
           <tbody>
             {rows.slice(0, limit).map((row, index) => (
               <tr>
-                {cellsOf(row, index).map((cell, i) => (
-                  <td data-label={heads[i]}>
-                    <div>{cell}</div>
-                  </td>
-                ))}
+                {cellsOf(row, index)
+                  .slice(0, heads.length)
+                  .map((cell, i) => (
+                    <td data-label={heads[i]}>
+                      <div>{cell}</div>
+                    </td>
+                  ))}
               </tr>
             ))}
           </tbody>

@@ -5,7 +5,7 @@ import { network } from "../live/cluster";
 import { capital, someOf, UNKNOWN } from "../model/format";
 import { byName, type Item } from "../model/network";
 import { protectedBy, routerOf, ruleText } from "../model/tenants";
-import { Card, Comment, ItemButton, Part, RemoveButton, useObject } from "./Card";
+import { actionHead, Card, Comment, ItemButton, Part, RemoveButton, useObject } from "./Card";
 import { openUnassign } from "./dialogs";
 
 const DIRECTIONS = [
@@ -27,7 +27,7 @@ export function FirewallCard({ item }: { item: Item }) {
     <Card item={item}>
       <Part
         title="Applies to"
-        heads={["Port or overlay", "Tenant", "Nodes", "Action"]}
+        heads={["Port or overlay", "Router", "Nodes", ...actionHead()]}
         rows={protectedBy(network.value, item).sort(byName)}
         cellsOf={(target) => [
           <ItemButton item={target} />,

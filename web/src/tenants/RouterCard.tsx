@@ -25,7 +25,7 @@ import { Chips } from "../ui/Chips";
 import { Facts } from "../ui/Facts";
 import { ItemState } from "../ui/ItemState";
 import { State } from "../ui/State";
-import { Card, Comment, ItemButton, Part, RemoveButton, useObject } from "./Card";
+import { actionHead, Card, Comment, ItemButton, Part, RemoveButton, useObject } from "./Card";
 import { openAddForward, openAddGuest, openAssign, openRemoveForward } from "./dialogs";
 
 const lines = (texts: string[] = []) => texts.map((text) => <div>{text}</div>);
@@ -86,7 +86,7 @@ function Forwards({ router, object, guests }: { router: Item; object?: LiveObjec
   return (
     <Part
       title="Forwards"
-      heads={["Outside", "Forwarded to", "Port", "Action"]}
+      heads={["Outside", "Forwarded to", "Port", ...actionHead()]}
       rows={listOf(spec.forwards) as Spec[]}
       cellsOf={forwardCells}
       empty={spec.nat === false ? "None." : "None: no connection can be opened from outside."}

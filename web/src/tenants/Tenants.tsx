@@ -1,11 +1,12 @@
 // Tenants: routers with their guests, firewalls with their rules, and the trace of a packet.
 import type { ComponentChildren, ComponentType } from "preact";
 import { useState } from "preact/hooks";
-import { openGuide, TENANT_GUIDE } from "../change/guide";
+import { sessionProject } from "../api/client";
+import { openGuide, routerGuide } from "../change/guide";
 import { Action } from "../change/inputs";
 import { openCreate } from "../change/open";
 import { WithDetails } from "../details/Details";
-import { href, params } from "../frame/router";
+import { href, params, view } from "../frame/router";
 import { health, network } from "../live/cluster";
 import { useMatcher } from "../live/search";
 import { byName, type Item } from "../model/network";
@@ -14,13 +15,18 @@ import { Step } from "../session/Step";
 import { FilterBar, Tabs } from "../ui/Filters";
 import { Head } from "../ui/Panel";
 import { FirewallCard } from "./FirewallCard";
+import { membersOf, ProjectCard } from "./ProjectCard";
 import { RouterCard } from "./RouterCard";
 import { Trace } from "./Trace";
 
 /** Each card queries the agent. */
 const CARDS_AT_A_TIME = 6;
-const KINDS: Record<string, string> = { Routers: "router", Firewalls: "firewall" };
-const NAMES = [...Object.keys(KINDS), "Trace"];
+const KINDS: Record<string, string> = {
+  Routers: "router",
+  Firewalls: "firewall",
+  Projects: "project",
+  Quotas: "project",
+};
 
 interface CardsProps {
   kind: string;
@@ -59,11 +65,14 @@ function Cards({ kind, Card, partsOf, children }: CardsProps) {
 const partsOfRouter = (router: Item) =>
   overlaysOf(network.value, router).flatMap((overlay) => [overlay, ...guestsOf(network.value, overlay)]);
 
+/** Of a router with its overlays and ports. */
+const noun = () => (sessionProject.value ? "network" : "tenant");
+
 const Routers = () => (
   <Cards kind="router" Card={RouterCard} partsOf={partsOfRouter}>
-    <Step title="There is no tenant yet" note={TENANT_GUIDE.note}>
-      <Action look="go" onClick={() => openGuide(TENANT_GUIDE.steps)}>
-        Create the first tenant
+    <Step title={`There is no ${noun()} yet`} note={routerGuide().note}>
+      <Action look="go" onClick={() => openGuide(routerGuide().steps)}>
+        Create the first {noun()}
       </Action>
     </Step>
   </Cards>
@@ -82,26 +91,48 @@ const Firewalls = () => (
   </Cards>
 );
 
+const Projects = () => (
+  <Cards kind="project" Card={ProjectCard} partsOf={membersOf}>
+    <Step
+      title="There is no project yet"
+      note="A project lets a tenant manage its own routers, overlays, firewalls and ports, within quotas. Its API tokens see nothing else."
+    >
+      <Action look="go" onClick={() => openCreate("project")}>
+        Create the first project
+      </Action>
+    </Step>
+  </Cards>
+);
+
+const LISTS: Record<string, ComponentType> = { Routers, Firewalls, Projects, Quotas: Projects, Trace };
+
 export function Tenants() {
-  const name = NAMES.find((one) => one === params.value.list) ?? "Routers";
+  const [title, projects] = sessionProject.value
+    ? [`Networks of ${sessionProject.value}`, "Quotas"]
+    : ["Tenants", "Projects"];
+  const names = ["Routers", "Firewalls", projects, "Trace"];
+  const { list } = params.value;
+  const name = list === "Projects" ? projects : (names.find((one) => one === list) ?? "Routers");
+  const List = LISTS[name]!;
   const sickIn = (list: string) =>
     network.value.ofKind(KINDS[list] ?? "").filter((item) => health.value.isCause(item)).length;
   return (
     <>
       {name === "Trace" ? (
-        <Head title="Tenants" />
+        <Head title={title} />
       ) : (
-        <FilterBar title="Tenants" hint="Name, VM, address, label">
+        <FilterBar title={title} hint="Name, VM, address, label">
           <span class="grow" />
           <div class="buttons">
-            <Action onClick={() => openGuide(TENANT_GUIDE.steps)}>New tenant</Action>
+            <Action onClick={() => openGuide(routerGuide().steps)}>New {noun()}</Action>
             <Action onClick={() => openCreate("router")}>New router</Action>
             <Action onClick={() => openCreate("firewall")}>New firewall</Action>
+            {!sessionProject.value && <Action onClick={() => openCreate("project")}>New project</Action>}
           </div>
         </FilterBar>
       )}
-      <Tabs names={NAMES} current={name} linkTo={(list) => href("tenants", { list })} sickIn={sickIn} />
-      {name === "Trace" ? <Trace /> : name === "Firewalls" ? <Firewalls /> : <Routers />}
+      <Tabs names={names} current={name} linkTo={(list) => href(view.value, { list })} sickIn={sickIn} />
+      <List />
     </>
   );
 }

@@ -1,12 +1,13 @@
 // The everyday changes of a tenant: guests, forwards and firewalls, and its deletion.
+import { sessionProject } from "../api/client";
 import type { KarObject, Spec } from "../api/types";
 import { dialog } from "../change/dialog";
-import { openReview } from "../change/open";
+import { openReview, undoNote } from "../change/open";
 import { titleOf } from "../change/plan";
 import { unusedName } from "../change/proposals";
 import { ReviewDialog } from "../change/ReviewDialog";
 import { useSome } from "../change/Some";
-import { health, info, network } from "../live/cluster";
+import { health, info, network, ownProject } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { subnetsOf } from "../model/describe";
 import { capital, compareNames, count, joined, plain, someOf } from "../model/format";
@@ -25,7 +26,6 @@ import { Callout } from "../ui/Callout";
 import { Facts } from "../ui/Facts";
 import { Pick, PicksDialog, usePicks, type Option } from "./Picks";
 
-const UNDO = "You can undo this from History.";
 const NEW = "*";
 const PORT_TYPES: Option[] = [
   ["tap", "VM (TAP)"],
@@ -45,18 +45,23 @@ const FAMILIES: Option[] = [
 const optionsOf = (items: Item[], noteOf: (item: Item) => unknown) =>
   items.map((item): Option => [item.id, joined([item.name, noteOf(item)], " — ")]);
 const guestNote = (port: Item) => joined([port.addresses?.[0], someOf(port.on)]);
-const firewallOptions = () =>
+const inProjectOf = (item: Item) => (other: Item) => other.spec.project === item.spec.project;
+const firewallOptions = (router: Item) =>
   network.value
     .ofKind("firewall")
+    .filter(inProjectOf(router))
     .sort((a, b) => compareNames(a.name, b.name))
     .map(({ name, spec }): Option => [name, joined([name, plain(spec.description)], " — ")]);
-const propose = (first: string) => unusedName(first, { network: network.value, nodes: [], docs: [] });
+/** The project that the operator's new objects must name. A project's own requests imply it. */
+const projectOf = ({ spec }: Item) => (sessionProject.value ? "" : plain(spec.project));
+const propose = (first: string, router: Item) =>
+  unusedName(joined([projectOf(router), first], "."), { network: network.value, nodes: [], docs: [] });
 const onlyId = (items: Item[]) => (items.length === 1 ? items[0]!.id : "");
 
 function AddGuest({ router }: { router: Item }) {
   const overlays = overlaysOf(network.value, router);
   const [picks, bind] = usePicks(() => ({
-    name: propose("vm1"),
+    name: propose("vm1", router),
     overlay: overlays[0]?.id ?? "",
     node: router.on.find((node) => node === info.value?.node?.name) ?? router.on[0] ?? "",
     type: "tap",
@@ -70,7 +75,7 @@ function AddGuest({ router }: { router: Item }) {
   return (
     <PicksDialog
       title={`Add a guest to ${router.name}`}
-      note="The port's details show the settings for its hypervisor."
+      note={`The port's details show ${sessionProject.value ? "its interface and addresses" : "the settings for its hypervisor"}.`}
       docs={doc && [doc]}
     >
       <Pick label={isExisting ? "Interface name" : "Port name"} first {...bind("name")} />
@@ -80,11 +85,15 @@ function AddGuest({ router }: { router: Item }) {
         options={router.on.map((node) => [node, joined([node, health.value.away.get(node)], " — ")])}
         {...bind("node")}
       />
-      <Pick label="Type" options={PORT_TYPES} {...bind("type")} />
+      <Pick
+        label="Type"
+        options={sessionProject.value ? PORT_TYPES.slice(0, 2) : PORT_TYPES}
+        {...bind("type")}
+      />
       <Pick label="IP address" hint="automatic" {...bind("address")} />
       <Pick
         label="Firewall"
-        options={[["", "None of its own"], ...firewallOptions()]}
+        options={[["", "None of its own"], ...firewallOptions(router)]}
         {...bind("firewall")}
       />
       {isExisting && <Pick label="Guest MAC address" hint="required" {...bind("mac")} />}
@@ -105,6 +114,7 @@ function AddForward({ router }: { router: Item }) {
   }));
   const guest = guests.find(({ id }) => id === picks.guest);
   const onHost = router.spec.exit === "host";
+  const hostPorts = onHost && plain(ownProject.value?.spec.host_ports);
   const forward = guest && forwardOf(guest, guests, picks);
   return (
     <PicksDialog
@@ -124,7 +134,11 @@ function AddForward({ router }: { router: Item }) {
       />
       {picks.protocols && (
         <>
-          <Pick label="Outside port" hint="e.g. 2222 or 10000-20000" {...bind("port")} />
+          <Pick
+            label="Outside port"
+            hint={hostPorts ? `within ${hostPorts}` : "e.g. 2222 or 10000-20000"}
+            {...bind("port")}
+          />
           {!isPortRange(picks.port) && <Pick label="Guest port" hint="the same" {...bind("guestPort")} />}
         </>
       )}
@@ -146,12 +160,15 @@ function Assign({ from }: { from: Item }) {
   const isTenant = from.kind === "router";
   const networks = isTenant
     ? overlaysOf(network.value, from)
-    : network.value.ofKind("overlay", "switch").sort((a, b) => compareNames(a.name, b.name));
+    : network.value
+        .ofKind("overlay", "switch")
+        .filter(inProjectOf(from))
+        .sort((a, b) => compareNames(a.name, b.name));
   const [picks, bind] = usePicks(() => ({
-    firewall: isTenant ? (firewallOptions()[0] ? "" : NEW) : from.name,
+    firewall: isTenant ? (firewallOptions(from)[0] ? "" : NEW) : from.name,
     network: onlyId(networks),
     target: "",
-    name: propose("firewall1"),
+    name: propose("firewall1", from),
     tcp: "",
     sources: "",
   }));
@@ -168,7 +185,10 @@ function Assign({ from }: { from: Item }) {
       note="A guest with firewalls accepts only the connections that one of their rules allows."
       docs={
         target && name
-          ? [...(isNew ? [firewallDoc(picks)] : []), entryDoc("add", target, "firewall", name)]
+          ? [
+              ...(isNew ? [firewallDoc(picks, projectOf(from))] : []),
+              entryDoc("add", target, "firewall", name),
+            ]
           : undefined
       }
     >
@@ -176,7 +196,7 @@ function Assign({ from }: { from: Item }) {
         <Pick
           label="Firewall"
           first
-          options={[...firewallOptions(), [NEW, "A new firewall"]]}
+          options={[...firewallOptions(from), [NEW, "A new firewall"]]}
           {...bind("firewall")}
         />
       )}
@@ -191,7 +211,7 @@ function Assign({ from }: { from: Item }) {
         label="Network"
         first={!isTenant}
         options={optionsOf(networks, ({ kind, spec, node }) =>
-          spec.router ? `tenant ${plain(spec.router)}` : joined([kind, node], " on "),
+          spec.router ? `router ${plain(spec.router)}` : joined([kind, node], " on "),
         )}
         {...bind("network")}
       />
@@ -223,17 +243,20 @@ function Names({ of }: { of: string[] }) {
 
 function Contents({ removal, forwards }: { removal: Removal; forwards: number }) {
   const names = (of: string[]) => of[0] && <Names of={of} />;
-  const ports = (running: boolean) =>
+  // A project is not told of the guests on other nodes. The plan warns of those that are running.
+  const knowsGuests = !sessionProject.value;
+  const ports = (running?: boolean) =>
     names(
       removal.ports
-        .filter(({ connected }) => !!connected === running)
+        .filter(({ connected }) => running === undefined || !!connected === running)
         .map(({ name, vm, on }) => `${name}${vm && vm !== name ? ` (${vm})` : ""} on ${someOf(on)}`),
     );
   return (
     <Facts
       of={{
-        "Running guests": ports(true) || "none",
-        "Other ports": ports(false),
+        ...(knowsGuests
+          ? { "Running guests": ports(true) || "none", "Other ports": ports(false) }
+          : { Ports: ports() }),
         Networks: names(removal.networks.map(({ name }) => name)),
         Forwards: forwards || undefined,
         Firewalls: names(removal.firewalls),
@@ -256,15 +279,16 @@ function DeleteTenant({ router }: { router: Item }) {
     { kind: "router", name: router.name, live: false },
     refresh,
   );
+  const noun = sessionProject.value ? "router" : "tenant";
   const removal = data && removalOf(network.value, router, data.objects);
   return (
     <ReviewDialog
-      title={`Delete tenant ${router.name} with its contents?`}
+      title={`Delete ${noun} ${router.name} with its contents?`}
       verb="Delete"
-      keep="Keep the tenant"
+      keep={`Keep the ${noun}`}
       destroys
-      note={`It is one change${removal ? ` of ${count(removal.docs.length, "object")}` : ""}. ${UNDO}`}
-      defaultMessage={`Deleted tenant ${router.name}`}
+      note={`It is one change${removal ? ` of ${count(removal.docs.length, "object")}` : ""}. ${undoNote()}`}
+      defaultMessage={`Deleted ${noun} ${router.name}`}
       method="change.apply"
       params={removal && { docs: removal.docs }}
     >
@@ -286,7 +310,7 @@ function openRemoval(title: string, note: string, doc: Spec) {
     title,
     verb: "Remove",
     keep: "Keep it",
-    note: `${note} ${UNDO}`,
+    note: `${note} ${undoNote()}`,
     destroys: true,
     method: "change.apply",
     params: { docs: [doc] },

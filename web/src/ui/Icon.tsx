@@ -16,6 +16,7 @@ const PATHS: Record<string, string> = {
   overlay: "M4 5.5h8c2 0 2 5 0 5H4c-2 0-2-5 0-5s2 5 0 5",
   plus: "M8 3v10M3 8h10",
   port: "M2.5 3h11v7.5h-11zM6 13h4",
+  project: "M2 3.5h4.5L8 5.5h6v7H2z",
   right: "m6.5 4.5 3.5 3.5-3.5 3.5",
   rule: "M2 8h5l3-4h4M7 8l3 4h4",
   route: "M3 13V6h10l-3-3m3 3-3 3",
