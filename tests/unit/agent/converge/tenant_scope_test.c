@@ -6,6 +6,7 @@
 
 #define DOC(kind, name, nodes, spec) \
     "{'kind':'" kind "','name':'" name "','nodes':'" nodes "','spec':{" spec "}}"
+#define SET(kind, name, spec) "{'op':'set','kind':'" kind "','name':'" name "','spec':{" spec "}}"
 #define DELETE(kind, name) "{'op':'delete','kind':'" kind "','name':'" name "'}"
 #define ROUTER(name, spec) DOC("router", name, "n1,n2", "'host_networks':'block'," spec)
 #define OVERLAY(name, spec) DOC("overlay", name, "n1,n2", "'underlay':'eth1'," spec)
@@ -90,6 +91,12 @@ static void test_everyday_changes_need_no_full_render(void **state)
         FIREWALL("base", "'in':[{'protocol':['esp','vrrp'],'except':['10.0.0.0/8','fd00::/8']}]"),
         FIREWALL("base", "'in':[{'tcp':22,'from':'web'},{'from':'web','except':'10.1.0.7'}]"),
         FIREWALL("base", "'in':[{'tcp':22,'from':'10.0.0.0/8'}]"),
+        /* DHCP options, routes and limits */
+        SET("overlay", "web", "'ntp':'10.1.0.5','boot_server':'10.1.0.5','boot_file':'pxe'"),
+        SET("port", "w1", "'boot_file_http':'http://10.1.0.5/efi','routes':'172.16.0.0/24'"),
+        SET("port", "d1", "'connections_max':4096,'addresses_max':100"),
+        SET("router", "acme", "'connections_max':8192,'resolve_pps':100,'host_networks':'allow'"),
+        SET("overlay", "web", "'ntp':null,'boot_server':null,'boot_file':null"),
         /* forwards, and a guest that moves with one */
         ROUTER("acme", "'exit':'host','forwards':[{'tcp':8080,'to':'w1:80'}]"),
         ROUTER("first", "'exit':'host','forwards':[{'udp':'20001-30000','to':'first1'}]"),
