@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Random changes of tenant networks under running guests (tests/tenants/run.py).
 #
-#     tenant_random_test.sh [OPTION…] [SEED[:STEPS]…]
+#     tenant_random_test.sh [OPTION…] [SEED[:STEPS]|CASE…]
 #
+#     CASE                   a fixed list of steps from tests/tenants/cases.py
 #     --fresh=COUNT[+SKIP]   so many seeds, from KAR_SEED + SKIP or a random one
 #     --keep-going           lists all violations, instead of ending with the first step that has one
 #     --all-fields           edits every field once, and fails if no value of one is accepted
@@ -11,9 +12,9 @@
 # Run it as `KAR_NEEDS=br_netfilter tests/vm/in_vm.sh …`. tests/tenants/layout.py shows the machines.
 #
 # test: netnslong 1s 15%
-# test.vm: vm 45s 100% 1:16
-# test.vm_hairpin: kernel 140s 100% 7:2 102:2 2764315:20
-# test.vm_reuse: kernel 140s 100% 3100031:31
+# test.vm: vm 45s 100% tour
+# test.vm_hairpin: kernel 60s 100% redirect hairpin
+# test.vm_reuse: kernel 30s 100% reuse
 # test.vm_routes: kernel 120s 100% --field=port.routes 3:14
 # test.vm_fields: kernel 150s 100% --all-fields
 # test.vm_fresh1: kernel 1200s 100% --fresh=10
@@ -68,6 +69,6 @@ for word; do
 done
 for seed in "${seeds[@]:-1}"; do
     LAB_INSIDE="" SCENARIO=$seed bash "$0" "${options[@]}"
-    check "seed $seed" $? 0
+    check "run $seed" $? 0
 done
 lab_end

@@ -1,12 +1,12 @@
-"""One seed of tests/netns/tenant_random_test.sh: random steps under running guests, and the oracles after each.
+"""One seed or case of tests/netns/tenant_random_test.sh: steps under running guests, and the oracles after each.
 
     bystander   a flow that is still allowed continues; it loses no packet unless the plan names one of its ends
     memory      old and new flows reach what model.py allows, and nothing else
     truth       `why` agrees with the packet
-    render      an edit of a field in INCREMENTAL needs no full render
-    lease, name, warning   see check_guests.py and check_exposure.py
+    lease, name, warning, render   see check_guests.py, check_exposure.py and check_renders.py
 
-The seed determines the steps. The addresses that kar assigns, and so a few refusals, can differ between runs.
+The seed and the schema determine the steps. The addresses that kar assigns, and so a few refusals, can differ
+between runs.
 """
 import argparse
 import json
@@ -16,6 +16,7 @@ import sys
 import time
 
 import hosts
+from cases import CASES
 from check_exposure import check_exposure
 from check_flows import Flows, check_streams
 from check_guests import boot_or_power_off, check_leases, check_names
@@ -34,22 +35,12 @@ from values import EXCLUDED
 STEPS = 36
 PATIENCE_S = int(os.environ.get("KAR_PATIENCE_S", 60))  # below the timeouts of connection tracking
 
-INCREMENTAL = ("firewall.in", "firewall.out", "port.routes")
-OWN_REASONS = ("field", "scope_mismatch", "shared_state")
-
-
-def check_renders(step, full):
-    """Other reasons depend on the load, or on ports of two tenants that have the same addresses."""
-    for line in full:
-        if any(f'reason="{reason}"' in line for reason in OWN_REASONS):
-            step.violation("render", "the change", "an incremental render", line)
-
 
 class Step:
     """What the oracles know of a step. `before` and `after` are models."""
 
-    def __init__(self, seed, number, before, after, plans):
-        self.title, self.rng = f"seed {seed} step {number}", random.Random(f"{seed} {number}")
+    def __init__(self, run, before, after, plans):
+        self.title, self.rng = f"{run.title} step {run.number}", random.Random(f"{run.seed} {run.number}")
         self.before, self.after, self.announced = before, after, Announced(plans)
         self.patience, self.violations = PATIENCE_S, 0
 
@@ -59,16 +50,16 @@ class Step:
 
 
 class Run:
-    def __init__(self, directory, seed):
-        self.seed, self.started, self.variant = seed, time.monotonic(), hosts.variant_of(seed)
-        print(f"seed {seed}: {self.variant}")
+    def __init__(self, directory, title, seed, variant):
+        self.title, self.seed, self.variant, self.number, self.started = title, seed, variant, 0, time.monotonic()
+        print(f"{title}: {variant}")
         hosts.build(self.variant)
         self.guests = {name: Guest(name, directory) for name in GUESTS}
         self.network = Network(("far", "bmc", "old", *NODES, *GUESTS))
         self.flows, self.model, self.untrue = Flows(seed, self.network), Model(Config([])), set()
-        baseline = Step(seed, 0, self.model, self.model, [])  # the host's own flows begin before kard
+        baseline = Step(self, self.model, self.model, [])  # the host's own flows begin before kard
         self.flows.check(baseline, set())
-        self.number, self.violations = 0, baseline.violations
+        self.violations = baseline.violations
         self.cluster = Cluster(directory)
         self.cluster.create()
         self.operator = Operator(seed, self.cluster, self.guests)
@@ -92,21 +83,19 @@ class Run:
         operator, before, streams = self.operator, self.model, self.flows.streams()
         self.cluster.plans.clear()
         random.Random(self.number).shuffle(streams)
-        renders = None if operator.stopped else self.cluster.full_renders()
         with self.network.streaming(streams):
             try:
                 possible = operator.take_step(self.number, before.config, wanted)
             finally:
-                print(f"seed {self.seed} step {self.number} at {self.elapsed()}: {operator.description}")
+                print(f"{self.title} step {self.number} at {self.elapsed()}: {operator.description}")
             if not operator.stopped:
                 self.model = Model(self.cluster.settle())
-        step = Step(self.seed, self.number, before, self.model, self.cluster.plans)
+        step = Step(self, before, self.model, self.cluster.plans)
         if operator.migrated:
             step.announced.interrupted.add(operator.migrated)
         if wanted and not possible:
             step.violation("coverage", wanted, "an accepted change", operator.refusal)
-        if operator.field in INCREMENTAL and renders is not None:
-            check_renders(step, self.cluster.full_renders() - renders)
+        operator.renders.check(step)
         self.check(step, streams)
         self.violations += step.violations
         if step.violations:
@@ -139,7 +128,10 @@ class Run:
 
     def print_summary(self):
         edited, fields = self.operator.edited, self.operator.fields
-        print(f"seed {self.seed}: {self.number} steps in {self.elapsed()}, {self.violations} violations")
+        print(f"{self.title}: {self.number} steps in {self.elapsed()}, {self.violations} violations")
+        print(f"    checked the renders of {self.operator.renders.checked} edits")
+        if not edited:
+            return
         print(f"    edited {len(edited)} of {len(fields)} fields:", *sorted(edited))
         for reason, names in EXCLUDED.items():
             print(f"    excluded: {' '.join(names)} ({reason})")
@@ -148,20 +140,26 @@ class Run:
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("directory")
-    parser.add_argument("seed", metavar="SEED[:STEPS]")
+    parser.add_argument("seed", metavar="SEED[:STEPS]|CASE")
     parser.add_argument("--keep-going", action="store_true")
     parser.add_argument("--all-fields", action="store_true")
     parser.add_argument("--field")
     options = parser.parse_args()
     seed, _, steps = options.seed.partition(":")
-    run = Run(options.directory, int(seed))
+    if case := CASES.get(seed):
+        run, schedule = Run(options.directory, f"case {seed}", case.seed, case.variant), case.steps
+    elif seed.isdigit():
+        run = Run(options.directory, f"seed {seed}", int(seed), hosts.variant_of(int(seed)))
+        schedule = run.schedule(int(steps or STEPS), options.all_fields, options.field)
+    else:
+        parser.error(f"{seed} is neither a number nor one of {', '.join(CASES)}")
     try:
-        for wanted in run.schedule(int(steps or STEPS), options.all_fields, options.field):
+        for wanted in schedule:
             if run.violations and not options.keep_going:
                 break
             run.take_step(wanted)
     except (Stuck, Refused, ConnectionError) as error:
-        print(f"FAILED  seed {seed} step {run.number}: {error}")
+        print(f"FAILED  {run.title} step {run.number}: {error}")
         run.violations += 1
         run.print_context()
     run.print_summary()

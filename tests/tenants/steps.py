@@ -3,6 +3,7 @@ import json
 import random
 
 import hosts
+from check_renders import Renders
 from cluster import Refused, shell
 from config import KINDS, role
 from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, PROTOCOLS, ROUTERS, TAP, prefix_behind
@@ -28,13 +29,17 @@ class Operator:
         self.fields = mutable_fields(k for k in cluster.call(NODES[0], "schema")["kinds"] if k["name"] in KINDS)
         self.weights = {name: weight for name, weight in WEIGHTS.items() if "." not in name or name in self.fields}
         self.edited, self.history = set(), []
-        self.stopped = self.next_step = self.field = None
+        self.renders = Renders(cluster, self.fields)
+        self.stopped = self.next_step = None
         self.rng = self.config = self.number = self.description = self.migrated = self.refusal = None
 
     def take_step(self, number, config, wanted=None):
-        """`wanted` is a method of this class or a field. Returns whether that was possible."""
+        """`wanted` is a method of this class, a field, or a step of cases.py. Returns whether that was possible."""
         self.number, self.config, self.migrated = number, config, None
-        self.field = None
+        if isinstance(wanted, tuple):
+            self.rng = random.Random(f"{self.seed} {number}")
+            self.renders.forget()
+            return getattr(self, wanted[0])(*wanted[1:])
         if not wanted:
             wanted, self.next_step = self.next_step, None
         if not wanted and number % SWEEP_PERIOD == 0:
@@ -43,6 +48,7 @@ class Operator:
             wanted = sweep[(self.seed * SWEEP_STRIDE + number // SWEEP_PERIOD) % len(sweep)]
         for attempt in range(2 * ATTEMPTS):
             self.rng = random.Random(f"{self.seed} {number} {attempt}")
+            self.renders.forget()
             [name] = [wanted] if wanted and attempt < ATTEMPTS else self.rng.choices(*zip(*self.weights.items()))
             try:
                 if self.edit(name) if name in self.fields else getattr(self, name)():
@@ -62,7 +68,13 @@ class Operator:
 
     def apply(self, docs, **params):
         self.description = json.dumps(docs).replace('"', "")
-        return docs and self.change("change.apply", docs=docs, **params)
+        if not docs:
+            return False
+        self.renders.before_apply(self.config, docs)
+        return self.change("change.apply", docs=docs, **params)
+
+    def force(self, docs):
+        return self.apply(docs, force=True)
 
     def doc(self, op, item, **members):
         return {"op": op, "kind": self.config.objects[item]["kind"], "name": self.config.name(item), **members}
@@ -114,7 +126,6 @@ class Operator:
         if not self.apply([self.doc("set", target, spec=spec) for target, spec in patches.items()]):
             return False
         self.edited.add(name)
-        self.field = name
         if name == "overlay.router" and not patches[item][field]:
             self.next_step = "undo_last"
         return True
@@ -146,7 +157,6 @@ class Operator:
         sender, receiver = ([address for family in (4, 6) if (address := self.config.address(guest, family))]
                             for guest in self.rng.sample(list(GUESTS), 2))
         rules = {"in": [{"protocol": list(PROTOCOLS.values()), "except": sender}], "out": [{"except": receiver}]}
-        self.field = "firewall.in"
         return self.apply([self.doc("set", FIREWALLS[0], spec=rules)])
 
     def delete(self):
@@ -155,7 +165,7 @@ class Operator:
         item = self.rng.choice(config.roles[self.rng.choice(("port", "port", "overlay", "router"))])
         overlays = config.overlays(item)
         ports = [port for port in config.roles["port"] if config.overlay(port) in (item, *overlays)]
-        self.apply([self.doc("delete", doomed) for doomed in (*ports, *overlays, item)], force=True)
+        self.force([self.doc("delete", doomed) for doomed in (*ports, *overlays, item)])
         self.next_step = "undo_last"
         return True
 
@@ -172,7 +182,7 @@ class Operator:
             spec.update(address)
         else:
             docs.append(self.doc("set", heir, spec=address))
-        return self.apply(docs, force=True)
+        return self.force(docs)
 
     def rename(self):
         item = self.rng.choice(self.config.roles[self.rng.choice(KINDS)] or [None])
@@ -188,8 +198,8 @@ class Operator:
         guest = self.running_guest()
         return guest and self.apply([self.doc("set", guest, nodes=[self.config.name(self.other_node(guest))])])
 
-    def migrate(self):
-        guest = self.running_guest()
+    def migrate(self, guest=None):
+        guest = guest or self.running_guest()
         if not guest:
             return False
         node = self.other_node(guest)
@@ -221,14 +231,14 @@ class Operator:
 
     # --- events on a host ---
 
-    def on_a_node(self, description):
-        node = self.rng.choice(NODES)
+    def on_a_node(self, description, node=None):
+        node = node or self.rng.choice(NODES)
         self.description = f"{description} on {node}"
         return node
 
-    def restart_agent(self):
-        how = self.rng.choice(("stop", "kill"))
-        node = self.on_a_node(f"{how} and start kard")
+    def restart_agent(self, node=None, how=None):
+        how = how or self.rng.choice(("stop", "kill"))
+        node = self.on_a_node(f"{how} and start kard", node)
         shell(f"agent_{how}", node)
         self.cluster.start_agent(node)
         return True
@@ -237,8 +247,8 @@ class Operator:
         shell("service_restart", self.on_a_node("restart kard-guest"))
         return True
 
-    def stop_agent(self):
-        self.stopped, self.next_step = self.on_a_node("stop kard and restart kard-guest"), "start_agent"
+    def stop_agent(self, node=None):
+        self.stopped, self.next_step = self.on_a_node("stop kard and restart kard-guest", node), "start_agent"
         shell("agent_stop", self.stopped)
         shell("service_restart", self.stopped)
         return True
@@ -249,6 +259,6 @@ class Operator:
         self.stopped = None
         return True
 
-    def reload_host_firewall(self):
-        hosts.load_firewall(self.on_a_node("flush the ruleset and load the host's own"))
+    def reload_host_firewall(self, node=None):
+        hosts.load_firewall(self.on_a_node("flush the ruleset and load the host's own", node))
         return True

@@ -4,7 +4,6 @@ A field needs no code here unless its values depend on the layout: a method KIND
 its type. A field of an unknown type ends the run.
 """
 import ipaddress
-import random
 
 from config import by_family, family_of, listed, role
 from layout import (ALL_BEHIND, EXIT_SWITCH, FAR, FIREWALLS, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS, GUESTS, NODES,
@@ -16,10 +15,11 @@ EXCLUDED = {
     "a routed overlay has its router's nodes and no other endpoints": ("overlay.endpoints", "overlay.static"),
     "only for fast switches, which have no routers or firewalls": ("port.vale", "port.direct", "port.guest_server"),
     "the switch of an overlay has no VLANs": ("port.vlan", "port.trunk"),
+    "the tenants are the operator's": ("router.project", "overlay.project", "firewall.project", "port.project"),
 }
 TAP_FIELDS = ("port.user", "port.multi_queue")
 ANNOTATIONS = ("description", "labels")
-LATER_MEMBERS = ("protocol", "except")  # of a rule; drawn apart, so that the fixed seeds keep their steps
+DEPENDENT_MEMBERS = ("protocol", "except")  # of a rule; their values depend on the layout and on its peers
 CHOICES = {
     "router.dns": (FAR[4], FAR[6]),
     "overlay.group": ("239.1.1.1", "239.1.1.2"),
@@ -136,19 +136,18 @@ class Values:
                                 self.rng.choice(("10.0.0.0/8", "fd00::/8", "100.64.0.0/24", "2001:db8::/32"))])
 
     def type_struct(self, field, skipped=()):
-        """A comment takes no random number, so that the fixed seeds keep their steps."""
         members = [m for m in field["fields"]
-                   if m["name"] not in (*skipped, "comment", *LATER_MEMBERS)
+                   if m["name"] not in (*skipped, "comment", *DEPENDENT_MEMBERS)
                    and (m.get("required") or self.chance(0.6))]
         entry = {member["name"]: value for member in members if (value := self.of_field(member))}
-        if any(m["name"] in LATER_MEMBERS for m in field["fields"]):
+        if any(m["name"] in DEPENDENT_MEMBERS for m in field["fields"]):
             entry.update(self.protocols_and_exceptions(entry))
         if len(entry) % 2 and any(m["name"] == "comment" for m in field["fields"]):
             entry["comment"] = f"for {self.item}, by the test"
         return entry
 
     def protocols_and_exceptions(self, rule):
-        rng, members = random.Random(hash(self.rng.getstate()[1])), {}
+        rng, members = self.rng, {}
         if rng.random() < 0.5:
             members["protocol"] = rng.sample(list(PROTOCOLS.values()), rng.randint(1, 4))
         peers = {role(peer) for side in ("from", "to") for peer in listed(rule.get(side))}

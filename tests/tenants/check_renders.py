@@ -1,0 +1,66 @@
+"""The oracle "render": an edit of only new fields needs no full render, for whatever reason.
+
+The configuration itself can prevent a scope, as with two tenants that have the same addresses. A dry run that only
+changes the objects' descriptions shows these reasons.
+"""
+import re
+from typing import Any
+
+from cluster import Cluster
+from config import Config, role
+from layout import NODES
+
+Json = dict[str, Any]
+
+FIRST_RELEASE = (0, 4)
+EXEMPT = ("port.macs_max",)  # a node's first such limit installs rules
+LOAD = "busy"
+RIVAL = "tenants"  # the edit can give an object the address or port of another tenant's
+
+
+def is_new(field: Json) -> bool:
+    release = tuple(map(int, (field.get("since") or "0.1").split(".")))
+    return release >= FIRST_RELEASE or any(map(is_new, field.get("fields", ())))
+
+
+def reason_of(line: str) -> str:
+    return str(re.findall(r'reason="(\w+)"', line)[0])
+
+
+class Renders:
+    def __init__(self, cluster: Cluster, fields: dict[str, Json]) -> None:
+        self.cluster = cluster
+        self.new_fields = {name for name, field in fields.items() if is_new(field) and name not in EXEMPT}
+        self.docs: list[Json] = []
+        self.excused: set[str] = set()
+        self.baseline: set[str] = set()
+        self.checked = 0
+
+    def forget(self) -> None:
+        self.docs = []
+
+    def before_apply(self, config: Config, docs: list[Json]) -> None:
+        if all(self._edits_only_new_fields(config, doc) for doc in docs):
+            self.docs = docs
+            self.excused = {LOAD} | self._reasons_of_any_edit()
+            self.baseline = self.cluster.full_renders()
+
+    def check(self, step: Any) -> None:
+        if not self.docs:
+            return
+        self.checked += 1
+        for line in sorted(self.cluster.full_renders() - self.baseline):
+            reason = reason_of(line)
+            if reason not in self.excused and not (reason == RIVAL and RIVAL in self._reasons_of_any_edit()):
+                step.violation("render", "the change", "an incremental render", line)
+
+    def _edits_only_new_fields(self, config: Config, doc: Json) -> bool:
+        return doc.get("op") == "set" and doc.keys() == {"op", "kind", "name", "spec"} and all(
+            f"{doc['kind']}.{field}" in self.new_fields or value == config.get(role(doc["name"]), field)
+            for field, value in doc["spec"].items())
+
+    def _reasons_of_any_edit(self) -> set[str]:
+        before = self.cluster.full_renders()
+        self.cluster.call(NODES[0], "change.plan", yes=True,
+                          docs=[{**doc, "spec": {"description": "a dry run"}} for doc in self.docs])
+        return {reason_of(line) for line in self.cluster.full_renders() - before if 'stage="preview"' in line}
