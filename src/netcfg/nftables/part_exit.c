@@ -155,8 +155,6 @@ static const struct nft_chain chains[] = {
         {"oifname @exit_host_ends ct status dnat accept", "a port of the host"},
         {"oifname @exit_host_ends counter drop", "no forward"})},
     {TABLE_INET, "exit_gate", "type filter hook postrouting priority 110", NFT_RULES(
-        {"icmpv6 type nd-redirect ip6 saddr fe80::1 oifname @router_switches counter drop",
-            "with br_netfilter, it would claim that the target of a forward is on the link"},
         {"oifname != @exit_inner_ends accept", "not to an exit"},
         BOTH(TRANSLATED_OUT),
         BOTH(ROUTED_OUT),
@@ -182,4 +180,4 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_exit = {"exit", NFT_LIST(sets), NFT_LIST(chains),
-    .needs = 1 << PART_ZONES | 1 << PART_ROUTER, .purpose = "the NAT rules and forwards"};
+    .needs = 1 << PART_ZONES, .purpose = "the NAT rules and forwards"};

@@ -43,8 +43,9 @@ static const struct nft_chain chains[] = {
         {"oifname @router_switches counter drop", "to a switch outside its VRF"},
         {"meta nfproto . iifname @router_uplinks meta nfproto . oifname @router_uplinks counter drop",
             "forwarding is on only for routers"})},
-    /* A guest that followed a redirect would keep a next hop after its route has changed. IPv6 has
-     * no sysctl for this, and that of IPv4 has no effect while it is on for the host. */
+    /* A guest that followed a redirect would keep a next hop after its route has changed. With
+     * br_netfilter, one would also claim that the target of a forward is on the link. IPv6 has no
+     * sysctl for this, and that of IPv4 has no effect while it is on for the host. */
     {TABLE_INET, "router_output", "type filter hook output priority -10", NFT_RULES(
         {"icmp type redirect oifname @router_switches counter drop", "guests always use the gateway"},
         {"icmpv6 type nd-redirect oifname @router_switches counter drop", "guests always use the gateway"})},
