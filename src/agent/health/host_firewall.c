@@ -32,6 +32,7 @@ struct flow { /* the packets of one IP family on one switch */
     object_id owner;
     uint64_t entered, passed;         /* the counters at the last measurement */
     uint64_t entered_now, passed_now; /* and at this one */
+    uint64_t lead;                    /* packets that only `passed` has counted so far */
     uint64_t dropped;                 /* since a packet last passed */
     time_ms first_drop, last_drop;
     time_ms partial_at; /* when some packets were dropped and others passed; 0: not lately */
@@ -80,11 +81,19 @@ static uint64_t growth(uint64_t before, uint64_t now)
     return now >= before ? now - before : now;
 }
 
+/* The second counter is read later, so packets in between are in the first only at the next
+ * measurement. Returns the entered packets without those. */
+static uint64_t subtract_lead(struct flow *f, uint64_t entered, uint64_t passed)
+{
+    entered -= f->lead < entered ? f->lead : entered;
+    f->lead = passed > entered ? passed - entered : 0;
+    return entered;
+}
+
 static void flow_update(const struct host_firewall *w, struct flow *f, time_ms now)
 {
-    uint64_t entered = growth(f->entered, f->entered_now);
     uint64_t passed = growth(f->passed, f->passed_now);
-    /* Under load the second counter, which is read later, runs ahead by a varying amount. */
+    uint64_t entered = subtract_lead(f, growth(f->entered, f->entered_now), passed);
     bool mostly_dropped = passed < entered / 2 && entered - passed >= BLOCKED_PACKETS;
     bool new_rules = w->rules_changed == now;
     f->has_passed &= !new_rules;
@@ -131,7 +140,7 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
             f->passed_now = m->passed.v[i].packets;
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, &p);) {
         f = p;
-        bool was = f->blocked, gone = f->entered_now == 0;
+        bool was = f->blocked, gone = f->entered_now == 0 && f->passed_now == 0;
         flow_update(w, f, now);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
         if (gone)
