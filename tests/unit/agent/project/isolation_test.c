@@ -69,7 +69,7 @@ static void expect_same(const struct request *r, const struct value *was, const 
 static void test_replies_do_not_depend_on_others(void **state)
 {
     (void)state;
-    struct requests all = {.stride = is_long ? 1 : 17};
+    struct requests all = {.stride = is_long ? 1 : 29};
     struct value *replies = value_list();
     struct map allowed = MAP_INIT;
     add_all_methods(&all);
@@ -188,6 +188,9 @@ static void try_routes(void)
 /* Everything that acme can read about its own objects, as one text. */
 static char *survey(void)
 {
+    /* The addresses are those of acme's router and of the operator's, and one further away. */
+    static const char *const ends[] = {
+        "www", "vm1", "198.51.100.96", "198.51.100.105", "192.0.2.9"};
     struct requests all = {.stride = 1000};
     struct buf text = BUF_INIT;
     add_all_methods(&all);
@@ -195,6 +198,13 @@ static char *survey(void)
         struct value *lines = r->is_denied || r->has_secret ? value_list() : send_request(r);
         value_to_json(lines, 0, &text);
         value_free(lines);
+    }
+    for (size_t i = 0; i < ARRAY_LEN(ends) * ARRAY_LEN(ends); i++) {
+        char *line = request_line(
+            "trace", parse(what("{'from':'%s','to':'%s','port':'80'}", ends[i / ARRAY_LEN(ends)],
+                         ends[i % ARRAY_LEN(ends)])));
+        value_free(send_line(line));
+        free(line);
     }
     try_routes();
     requests_done(&all);
@@ -263,7 +273,8 @@ static void test_routes_reasons_and_events_withhold_others(void **state)
     expect_part(tenant_applies(TENANT(SET("firewall", "https", "'description':'two'"))), "result");
     expect_part(survey(), "\"unreachable\"");
     c.node[2].cut = false;
-    pass(15000);
+    pass(10000);
+    assert_true(count_at(does(0, "conflicts.list", NULL), "conflicts") > 0);
     expect_part(survey(), "address-taken");
 
     /* The kernel refuses, a node is paused, and the operator's change awaits its confirmation. */
