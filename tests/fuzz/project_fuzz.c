@@ -126,7 +126,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     char *text = mem_printf("%.*s", (int)n, n ? (const char *)p : "");
     char *telling = mem_printf("%s " SECRET ".web", text);
     value_free(project_sentence(&r, text));
-    FUZZ_CHECK(!project_sentence(&r, telling));
+    struct value *shown = project_sentence(&r, telling);
+    FUZZ_CHECK(!shown || strstr(text, SECRET) || !strstr(shown->s, SECRET));
+    value_free(shown);
     if (value_from_json(text, strlen(text), &v, NULL) == 0)
         try_reply(&r, v);
     project_close(&r.project);

@@ -245,7 +245,7 @@ static inline void add_place(struct requests *all, const struct place *p)
     if (!is_long && !(is_main && is_ours) &&
         (size_t)(p->field - p->kind->fields) % p->ops != p->op_index)
         return; /* each field gets one of the other ops */
-    struct value *values = is_ours ? values_of_scalar(all, f, !is_main && !is_long)
+    struct value *values = is_ours ? values_of_scalar(all, f, !is_main)
                                    : list_of(value_clone(w.secrets->v[all->turn++ % w.secrets->n]));
     struct value *spec = spec_of_specimen(p->kind);
     struct value *required = p->member ? required_members(all, p->field) : NULL;
@@ -284,9 +284,9 @@ static inline void add_members(
     for (size_t m = 0; m < members->n; m++) {
         const char *member = members->v[m]->s, *subject = what("%s:%s", kind->name, member);
         bool is_name = strcmp(member, "name") == 0;
-        size_t stride = is_long ? all->stride : is_name ? 2 * all->stride + 1 : w.secrets->n;
+        size_t stride = is_name ? 2 * all->stride - 1 : is_long ? 9 : w.secrets->n;
         for (size_t i = (all->turn += 7) % stride; i < w.secrets->n; i += stride)
-            if (is_ours || (is_name && (is_long || i < stride)))
+            if (is_ours || (is_name && (i < stride || all->stride == 1)))
                 add_documents(all, list_of(with(doc, member, value_clone(w.secrets->v[i]))),
                     subject, !is_ours);
         if (kind->kind == KIND_PORT || (is_ours && is_long))

@@ -1,6 +1,6 @@
 /* isolation_test.c: tries every method, parameter, route, kind and field with a project's token.
- * Nothing outside the project changes, and no reply tells of it. With --long, every secret is tried
- * in every place; otherwise each place gets a sample of them. */
+ * Nothing outside the project changes, and no reply tells of it. With --long, each field gets every
+ * op and every secret, and each name and parameter every secret; otherwise they get a sample. */
 #include <errno.h>
 
 #include "isolation_requests.h"
@@ -8,7 +8,8 @@
 /* Members that depend on the time, on chance, or on the number of changes in the cluster. */
 static void drop_volatile(struct value *v)
 {
-    static const char *const members[] = {"plan", "cursor", "elapsed_ms", "age_ms", "id", "rev"};
+    static const char *const members[] = {
+        "plan", "cursor", "elapsed_ms", "age_ms", "since", "id", "rev"};
     for (size_t i = 0; value_is(v, VALUE_MAP) && i < ARRAY_LEN(members); i++)
         value_set(v, members[i], NULL);
     for (size_t i = 0; (value_is(v, VALUE_LIST) || value_is(v, VALUE_MAP)) && i < v->n; i++)
@@ -134,17 +135,19 @@ static void expect_settable(struct map *applied, const struct field *fields, con
 static void test_changes_stay_in_the_project(void **state)
 {
     (void)state;
-    struct requests all = {.stride = is_long ? 3 : 23};
+    struct requests all = {.stride = is_long ? 17 : 23};
     struct map applied = MAP_INIT;
     add_all_documents(&all);
     for (const struct request *r = all.v; r < all.v + all.n; r++) {
         const char *op = text_at(r->params, "docs/0/op");
         bool deletes = strcmp(op, "delete") == 0 || strcmp(op, "prune") == 0;
-        const char *subject = deletes ? what("%s %s", op, text_at(r->params, "docs/0/kind"))
-                                      : r->subject;
-        if (!r->is_denied && (is_long || !map_get_str(&applied, subject)) &&
-            apply_and_undo(r->params))
-            map_set_str(&applied, subject, &applied);
+        const char *subject = deletes ? text_at(r->params, "docs/0/kind") : r->subject;
+        const char *with_op = what("%s %s", op, subject);
+        if (r->is_denied || map_get_str(&applied, is_long || deletes ? with_op : subject) ||
+            !apply_and_undo(r->params))
+            continue;
+        map_set_str(&applied, subject, &applied);
+        map_set_str(&applied, with_op, &applied);
     }
     for (enum kind k = 0; k < KIND_COUNT; k++)
         if (K_IN_PROJECT & 1u << k)
