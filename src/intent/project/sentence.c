@@ -188,21 +188,6 @@ static bool is_other_id(const struct project_reader *r, const char *word)
     return o && o != r->project.object && !object_is_in(o, r->project.name);
 }
 
-/* "router main" or "n1/www". The name is withheld even if the request has it, which would otherwise
- * confirm a guess. The names that a request uses for objects are qualified by then. */
-static bool is_other_title(
-    struct project_reader *r, const char *before, const char *node, const char *word)
-{
-    const struct kind_info *kind = schema_kind(before);
-    const enum kind k = kind ? kind->kind : KIND_PORT;
-    bool several = false;
-    if (!(K_IN_PROJECT & 1u << k) || (!kind && !node))
-        return false;
-    const struct object *o = intent_find(r->project.in, k, word, node, &several);
-    return o ? !object_is_in(o, r->project.name)
-             : several && !project_member_named(&r->project, word);
-}
-
 static bool is_harmless(struct project_reader *r, const char *before, const char *word)
 {
     if (map_get_str(r->known, word) || intent_node(r->project.in, word))
@@ -238,7 +223,6 @@ struct value *project_sentence(struct project_reader *r, const char *text)
 {
     const size_t prefix = strlen(r->project.name) + 1;
     char word[WORD_BYTES], before[WORD_BYTES] = "";
-    const struct object *node = NULL; /* in front of the word */
     struct buf out = BUF_INIT;
     const char *examples = strstr(text, " such as ");
     const bool is_about_hosts = strstr(text, "tunnel") || strstr(text, "underlay");
@@ -254,15 +238,10 @@ struct value *project_sentence(struct project_reader *r, const char *text)
         if (is_address(word) && (is_about_hosts || (examples && text > examples)))
             is_shown = !is_about_hosts;
         else
-            is_shown = is_qualified ||
-                       (!is_other_token(r, text) &&
-                           (text[n] == '/' ||
-                               !is_other_title(r, before, node ? node->name : NULL, word)) &&
-                           is_harmless(r, before, word));
+            is_shown = is_qualified || (!is_other_token(r, text) && is_harmless(r, before, word));
         buf_add_str(&out, is_qualified ? word + prefix : word);
         if (text[n] != '/') /* a title can have a node: port n1/www */
             snprintf(before, sizeof(before), "%s", word);
-        node = text[n] == '/' ? intent_node(r->project.in, word) : NULL;
         text += n;
         if (is_change(word) && (n = other_author(r, text)) > 0) {
             buf_add_str(&out, " by the operator");

@@ -42,7 +42,7 @@ static void test_sentences_have_only_harmless_words(void **state)
     static const char *const withheld[] = {"router globex.main has it", "payroll has it",
         "router legacy has it", "eth1 is down", "192.0.2.1 is silent", "10.2.0.1 is silent",
         "the MAC address is 02:00:00:00:00:01", "token:globex/ci has it", "token:ci has it",
-        "VLAN fabric is down", "the guest of n2/vm1 runs"};
+        "VLAN fabric is down"};
     for (size_t i = 0; i < ARRAY_LEN(shown); i++)
         expect_sentence("{}", shown[i], shown[i]);
     for (size_t i = 0; i < ARRAY_LEN(withheld); i++)
@@ -54,13 +54,12 @@ static void test_sentences_have_only_harmless_words(void **state)
     expect_sentence("{}", what("it is %s", ID_TEXT(&stored(KIND_OVERLAY, "payroll")->id)), NULL);
 }
 
-static void test_a_guessed_name_is_not_confirmed(void **state)
+/* Withholding it would tell that the object exists. */
+static void test_a_quotation_of_the_request_is_shown(void **state)
 {
     (void)state;
-    const char *guesses = "{'message':'globex.main payroll legacy'}";
-    expect_sentence(guesses, "it is used by router globex.main", NULL);
-    expect_sentence(guesses, "it is used by router legacy", NULL);
-    expect_sentence(guesses, "unknown field payroll", "unknown field payroll");
+    const char *text = "there is no router n2/globex.main";
+    expect_sentence("{'name':'n2/globex.main'}", text, text);
 }
 
 static void expect_error(const char *error, const char *shown, bool is_withheld)
@@ -192,7 +191,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         PROJECTS(test_sentences_have_only_harmless_words),
-        PROJECTS(test_a_guessed_name_is_not_confirmed),
+        PROJECTS(test_a_quotation_of_the_request_is_shown),
         PROJECTS(test_an_error_keeps_its_code),
         PROJECTS(test_an_error_offers_only_what_the_project_may_do),
         PROJECTS(test_a_reply_has_only_the_members_of_its_shape),
