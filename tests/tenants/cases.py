@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from hosts import Variant
 from layout import ALL_BEHIND, EXIT_SWITCH, FAR, PROTOCOLS, TAP, prefix_behind, public
+from project_values import outside_addresses, with_length
 
 Doc = dict[str, Any]
 Step = tuple[Any, ...]
@@ -28,6 +29,10 @@ def force(*docs: Doc) -> Step:
 
 def edit(kind: str, name: str, **spec: Any) -> Doc:
     return {"op": "set", "kind": kind, "name": name, "spec": spec}
+
+
+def apply_in(project: str, *docs: Doc) -> Step:
+    return "apply_in", project, list(docs)
 
 
 def delete(kind: str, name: str) -> Doc:
@@ -85,6 +90,28 @@ CASES = {
         ("stop_agent", "n2"),
         ("start_agent",),
         ("reload_host_firewall", "n1"),
+    ]),
+    # Adoption, the tenant's own changes, settings that members follow, and release.
+    "projects": Case(Variant(rp_filter=1, br_netfilter=0, firewalls=1), [
+        TENANTS,
+        apply(exit_by_switch("red", 10, "n1", {"udp": 8001, "to": "ann:2001"}),
+              edit("router", "blue", exit="host", host_networks="allow", forwards=[{"tcp": 8001, "to": "yan:2001"}])),
+        apply(firewall("fwa", {"tcp": [2001], "udp": "any"}), edit("port", "ann", firewall="fwa")),
+        apply(edit("project", "acme", exit=EXIT_SWITCH, exit_nodes=["n1"], addresses=outside_addresses(0),
+                   gateway=with_length([public(4, 254), public(6, 254)])),
+              edit("project", "globex", exit="host", host_ports="8000-8009")),
+        apply(edit("router", "blue", project="globex")),
+        apply(edit("router", "red", project="acme")),
+        apply_in("globex", edit("router", "blue", forwards=[{"udp": 8002, "to": "xia:2002"}])),
+        apply_in("acme", {"op": "set", "kind": "router", "name": "red", "to": "red-7"}),
+        apply_in("acme", edit("firewall", "fwa", **{"in": [{"udp": "any", "from": ["db", FAR[4]]}]})),
+        apply(edit("project", "acme", gateway=with_length([public(4, 253), public(6, 253)]), connections_max=9000)),
+        apply(edit("project", "acme", exit_nodes=["n2"])),
+        ("migrate", "ann"),
+        apply(edit("project", "acme", exit="host", gateway=None)),
+        apply(edit("router", "acme.red-7", project=None)),
+        ("undo_last",),
+        apply(edit("router", "blue", project=None, host_networks="allow")),
     ]),
     # With br_netfilter, the gateway answered a packet to a forward with an IPv6 redirect.
     "redirect": Case(BRIDGED, [

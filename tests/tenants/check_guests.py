@@ -79,7 +79,7 @@ def check_names(step, guests):
         port = step.rng.choice([g for g in step.after.guests if g in step.announced.edited] or step.after.guests)
         if not guests[name].lease:
             continue
-        question = f"{config.name(port)}.{config.name(config.router(name))}.internal"
+        question = f"{config.short_name(port)}.{config.short_name(config.router(name))}.internal"
         expected = config.address(port, 4) if config.router(port) == config.router(name) else "no address"
         while (actual := resolve(name, guests[name].lease.gateway, question)) != expected:
             if time.monotonic() > deadline:

@@ -7,13 +7,15 @@ import re
 from typing import Any
 
 from cluster import Cluster
-from config import Config, role
+from config import KINDS, Config, role
 from layout import NODES
 
 Json = dict[str, Any]
 
 FIRST_RELEASE = (0, 4)
-EXEMPT = ("port.macs_max",)  # a node's first such limit installs rules
+EXEMPT = ("port.macs_max", "project.encrypt")  # a node's first such limit or encrypted overlay installs rules
+# The members that follow can be the first or the last of a node with an exit or with a rate limit.
+EXCUSES = {f"project.{field}": {"shared_state"} for field in ("exit", "exit_nodes", "rate_mbit")}
 LOAD = "busy"
 RIVAL = "tenants"  # the edit can give an object the address or port of another tenant's
 
@@ -30,7 +32,8 @@ def reason_of(line: str) -> str:
 class Renders:
     def __init__(self, cluster: Cluster, fields: dict[str, Json]) -> None:
         self.cluster = cluster
-        self.new_fields = {name for name, field in fields.items() if is_new(field) and name not in EXEMPT}
+        self.new_fields = {name for name, field in fields.items()
+                           if (is_new(field) or name.startswith("project.")) and name not in EXEMPT}
         self.docs: list[Json] = []
         self.excused: set[str] = set()
         self.baseline: set[str] = set()
@@ -42,7 +45,11 @@ class Renders:
     def before_apply(self, config: Config, docs: list[Json]) -> None:
         if all(self._edits_only_new_fields(config, doc) for doc in docs):
             self.docs = docs
-            self.excused = {LOAD} | self._reasons_of_any_edit()
+            if any(doc["kind"] == "project" or "project" in doc["spec"] for doc in docs):  # others follow
+                self.docs = [{"op": "set", "kind": kind, "name": config.name(item)}
+                             for kind in KINDS for item in config.roles[kind]]
+            self.excused = {LOAD}.union(self._reasons_of_any_edit(), *(
+                EXCUSES.get(f"{doc['kind']}.{field}", ()) for doc in docs for field in doc["spec"]))
             self.baseline = self.cluster.full_renders()
 
     def check(self, step: Any) -> None:

@@ -4,7 +4,7 @@ import os
 import socket
 
 from config import Config, listed, role
-from layout import EXIT_SWITCH, NODES, UNDERLAY
+from layout import EXIT_SWITCH, NODES, PROJECTS, UNDERLAY
 from system import TIMEOUT_S, Stuck, wait_for
 
 COMMANDS_FD, RESULTS_FD = 3, 4
@@ -68,6 +68,7 @@ class Cluster:
         self.settle()
         self.change(first, "change.apply", docs=[
             *({"kind": "nic", "name": "eth1", "nodes": [n], "spec": {"address": f"{UNDERLAY[n]}/24"}} for n in NODES),
+            *({"kind": "project", "name": project, "spec": {"underlay": "eth1"}} for project in PROJECTS),
             {"kind": "switch", "name": EXIT_SWITCH, "nodes": "all", "spec": {"uplink": "eth3"}}])
 
     def settle(self):

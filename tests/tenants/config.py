@@ -6,8 +6,8 @@ KINDS = ("router", "overlay", "firewall", "port")
 
 
 def role(name):
-    """`web-7` is the overlay `web` after a rename in step 7."""
-    return name and name.split("-")[0]
+    """`web-7` is the overlay `web` after a rename in step 7, and `acme.web-7` after one in a project."""
+    return name and name.split(".")[-1].split("-")[0]
 
 
 def listed(value):
@@ -33,8 +33,9 @@ def inside(address, prefix):
 
 class Config:
     def __init__(self, objects):
-        self.objects = {role(o["name"]): o for o in objects if o["kind"] in (*KINDS, "node")}
-        self.roles = {kind: sorted(r for r, o in self.objects.items() if o["kind"] == kind) for kind in KINDS}
+        self.objects = {role(o["name"]): o for o in objects if o["kind"] in (*KINDS, "project", "node")}
+        self.roles = {kind: sorted(r for r, o in self.objects.items() if o["kind"] == kind)
+                      for kind in (*KINDS, "project")}
 
     def __contains__(self, item):
         return item in self.objects
@@ -44,6 +45,12 @@ class Config:
 
     def name(self, item):
         return self.objects[item]["name"]
+
+    def short_name(self, item):
+        return self.name(item).removeprefix(f"{self.get(item, 'project')}.")
+
+    def members(self, project):
+        return [item for item in self.objects if self.get(item, "project") == project]
 
     def get(self, item, field, default=None):
         return self.objects[item]["spec"].get(field, default) if item in self.objects else default

@@ -12,6 +12,7 @@ A dictionary with the keys 4 and 6 has one address for each IP family.
 """
 NODES = ("n1", "n2")
 ROUTERS = ("red", "blue")
+PROJECTS = ("acme", "globex")  # without members, until they adopt a router
 OVERLAYS = {"web": "red", "db": "red", "shop": "blue"}
 GUESTS = {"ann": ("web", "n1"), "bob": ("web", "n2"), "cat": ("db", "n2"), "xia": ("shop", "n1"), "yan": ("shop", "n2")}
 FIREWALLS = ("fwa", "fwb", "fwc")

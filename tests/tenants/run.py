@@ -69,12 +69,14 @@ class Run:
         yield from ("create_tenants", "open_exits")
         if self.variant.firewalls or all_fields:
             yield "toggle_firewalls"
-        for field in self.operator.fields if all_fields else ():
+        fields = list(self.operator.fields) if all_fields else []
+        of_projects = [field for field in fields if "project" in field.split(".")]
+        for field in (field for field in fields if field not in of_projects):
             yield field
             if self.operator.next_step:
                 yield None
         if all_fields:
-            yield from ("allow_protocols", "except_guests")
+            yield from ("allow_protocols", "except_guests", "adopt_all", "rename_in_project", *of_projects)
         while self.number < steps:
             yield favourite if self.number % 2 and not self.operator.next_step else None
 

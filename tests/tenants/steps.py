@@ -6,8 +6,8 @@ import hosts
 from check_renders import Renders
 from cluster import Refused, shell
 from config import KINDS, role
-from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, PROTOCOLS, ROUTERS, TAP, prefix_behind
-from option_values import OptionValues
+from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, PROJECTS, PROTOCOLS, ROUTERS, TAP, prefix_behind
+from project_values import ProjectValues
 from system import Stuck
 from values import ANNOTATIONS, TAP_FIELDS, mutable_fields
 
@@ -16,17 +16,20 @@ SWEEP_PERIOD, SWEEP_STRIDE = 3, 11  # every third step takes the schema's next f
 WEIGHTS = {
     "router.forwards": 5, "router.exit": 2, "router.exit_nodes": 1, "router.nat": 1, "overlay.subnet": 3,
     "router.host_networks": 1, "overlay.router": 0.5, "port.switch": 0.5,
+    "router.project": 3, "project.exit": 1, "project.exit_nodes": 0.5,
     "port.address": 2, "firewall.in": 5, "firewall.out": 2, "port.firewall": 3, "overlay.firewall": 1,
     "delete": 2, "reuse": 2, "rename": 3, "rename_node": 0.5, "migrate": 2, "move": 1, "undo": 2,
     "toggle_firewalls": 1, "restart_agent": 2, "restart_service": 1, "stop_agent": 1, "reload_host_firewall": 1,
 }
+ONLY_FOR_THE_OPERATOR = ("denied", "limit")
 NO_REFUSALS = ("internal", "kernel", "timeout", "io")
 
 
 class Operator:
     def __init__(self, seed, cluster, guests):
         self.seed, self.cluster, self.guests = seed, cluster, guests
-        self.fields = mutable_fields(k for k in cluster.call(NODES[0], "schema")["kinds"] if k["name"] in KINDS)
+        kinds = cluster.call(NODES[0], "schema")["kinds"]
+        self.fields = mutable_fields(kind for kind in kinds if kind["name"] in (*KINDS, "project"))
         self.weights = {name: weight for name, weight in WEIGHTS.items() if "." not in name or name in self.fields}
         self.edited, self.history = set(), []
         self.renders = Renders(cluster, self.fields)
@@ -71,7 +74,24 @@ class Operator:
         if not docs:
             return False
         self.renders.before_apply(self.config, docs)
+        projects = {self.config.get(role(doc["name"]), "project") for doc in docs}
+        if len(projects) == 1 and None not in projects and not params and self.rng.random() < 0.7:
+            try:
+                return self.apply_in(projects.pop(), docs)
+            except Refused as refusal:
+                if refusal.code not in ONLY_FOR_THE_OPERATOR:
+                    raise
         return self.change("change.apply", docs=docs, **params)
+
+    def apply_in(self, project, docs):
+        """The oracles need the kernel operations, which only the operator's plan has."""
+        docs = [{**doc, "to": f"{project}.{doc['to']}"} if "to" in doc else doc for doc in docs]
+        plan = self.cluster.call(NODES[0], "change.plan", docs=docs, yes=True)
+        change = self.change("change.apply", project=project,
+                             docs=json.loads(json.dumps(docs).replace(f'"{project}.', '"')))
+        self.cluster.plans[:] = [plan]
+        self.description = f"in {project}: {json.dumps(docs)}".replace('"', "")
+        return change
 
     def force(self, docs):
         return self.apply(docs, force=True)
@@ -80,7 +100,7 @@ class Operator:
         return {"op": op, "kind": self.config.objects[item]["kind"], "name": self.config.name(item), **members}
 
     def values(self, item):
-        return OptionValues(self.rng, self.config, self.fields, item)
+        return ProjectValues(self.rng, self.config, self.fields, item)
 
     def running_guest(self):
         return self.rng.choice([name for name, guest in self.guests.items() if guest.client] or [None])
@@ -117,6 +137,8 @@ class Operator:
     def edit(self, name):
         kind, field = name.split(".")
         items = [item for item in self.config.roles[kind] if (item == TAP) == (name in TAP_FIELDS)]
+        if kind == "project":
+            items = [project for project in items if self.config.members(project)] or items
         if not items:
             return False
         item = self.rng.choice(items)
@@ -158,6 +180,15 @@ class Operator:
                             for guest in self.rng.sample(list(GUESTS), 2))
         rules = {"in": [{"protocol": list(PROTOCOLS.values()), "except": sender}], "out": [{"except": receiver}]}
         return self.apply([self.doc("set", FIREWALLS[0], spec=rules)])
+
+    def adopt_all(self):
+        project, owners = PROJECTS[0], (*ROUTERS, *self.config.roles["firewall"])
+        return self.apply([self.doc("set", project, spec=self.values(project).settings_like(ROUTERS[0])),
+                           *(self.doc("set", item, spec={"project": project}) for item in owners)])
+
+    def rename_in_project(self):
+        item = self.rng.choice([item for project in PROJECTS for item in self.config.members(project)])
+        return self.apply_in(self.config.get(item, "project"), [self.doc("set", item, to=f"{item}-{self.number}")])
 
     def delete(self):
         """A port, an overlay or a tenant. The next step restores it."""

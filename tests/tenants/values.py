@@ -14,6 +14,8 @@ EXCLUDED = {
     "the underlay is fixed at creation": ("overlay.vlan", "overlay.underlay"),
     "a routed overlay has its router's nodes and no other endpoints": ("overlay.endpoints", "overlay.static"),
     "only for fast switches, which have no routers or firewalls": ("port.vale", "port.direct", "port.guest_server"),
+    "they follow the router's": ("overlay.project", "port.project", "firewall.project"),
+    "the rig has no VLAN; like project.underlay, it applies only to new overlays": ("project.vlan",),
     "the switch of an overlay has no VLANs": ("port.vlan", "port.trunk"),
     "the tenants are the operator's": ("router.project", "overlay.project", "firewall.project", "port.project"),
 }
