@@ -246,7 +246,9 @@ static void check_port(const struct request *q)
 static void check_nodes(const struct request *q, const struct object *router)
 {
     const struct object *model = q->live ? q->live : router ? router : q->project;
-    bool is_usual = q->o->kind == KIND_FIREWALL || nodes_equal(&model->nodes, &q->o->nodes);
+    /* The rules refuse a firewall's nodes, but would also tell whether a selector matches. */
+    bool is_usual = q->o->kind == KIND_FIREWALL ? q->o->nodes.type != NODES_SELECTOR
+                                                : nodes_equal(&model->nodes, &q->o->nodes);
     if (!is_usual)
         deny(q, "nodes", what("a project cannot choose the nodes of %s", TITLE_OF(q->o)),
             why("routers and overlays are on the nodes that the operator gave the project"),

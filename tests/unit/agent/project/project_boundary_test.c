@@ -65,6 +65,7 @@ static void test_the_labels_of_nodes_cannot_be_probed(void **state)
     (void)state;
     refused(IN("acme", "{'kind':'port','name':'spy','nodes':'rack=a','spec':{'switch':'web'}}"),
         "denied");
+    refused(IN("acme", "{'kind':'firewall','name':'spy','nodes':'rack=a'}"), "denied");
     apply(IN("acme", "{'kind':'port','name':'spy','nodes':'n2,n3','spec':{'switch':'web'}}"));
 }
 
