@@ -166,7 +166,7 @@ static int api_token_state_on(const struct cnode *n, const api_token_hash *hash)
     const struct api_token *t;
     for (size_t i = 0; (t = agent_api_tokens_each(n->t.agent, &i));)
         if (ID_EQ(&t->hash, hash))
-            return (int)api_token_state(t, 0);
+            return (int)api_token_state(t, n->t.agent->intent, 0);
     return -1;
 }
 
