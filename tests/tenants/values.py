@@ -17,7 +17,6 @@ EXCLUDED = {
     "they follow the router's": ("overlay.project", "port.project", "firewall.project"),
     "the rig has no VLAN; like project.underlay, it applies only to new overlays": ("project.vlan",),
     "the switch of an overlay has no VLANs": ("port.vlan", "port.trunk"),
-    "the tenants are the operator's": ("router.project", "overlay.project", "firewall.project", "port.project"),
 }
 TAP_FIELDS = ("port.user", "port.multi_queue")
 ANNOTATIONS = ("description", "labels")
