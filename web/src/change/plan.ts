@@ -45,9 +45,15 @@ export function sidesOf({ from, to }: FieldChange): Json[][] {
 
 const byName = (plan: Plan) => [...plan.nodes].sort((a, b) => compareNames(a.node, b.node));
 
+/** A project's plan lists only the guests that lose their port. */
+const unpluggedOn = ({ unplugged = [] }: Plan, node: string): NonNullable<NodePlan["vms"]> =>
+  unplugged.flatMap(({ node: on, port, name = port }) =>
+    on === node ? { port, name, effect: "disconnected" } : [],
+  );
+
 /** A VM with several ports counts once. It is `disconnected` if any of them is. */
 export const vmsOf = (plan?: Plan) =>
-  (plan ? byName(plan) : []).flatMap(({ node, vms = [] }) =>
+  (plan ? byName(plan) : []).flatMap(({ node, vms = unpluggedOn(plan!, node) }) =>
     [...groupBy(vms, ({ name }) => name)].map(([name, ports]) => ({
       name: isProcess(name) ? `${ports[0]!.port} (${name})` : name,
       node,

@@ -81,6 +81,7 @@ export interface Plan {
   docs: DocChange[];
   nodes: NodePlan[];
   warnings: Problem[];
+  unplugged?: { node: string; port: string; name?: string }[];
   risks?: { node: string; text: string }[];
 }
 

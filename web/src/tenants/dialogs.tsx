@@ -11,7 +11,7 @@ import { health, info, network, ownProject } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { subnetsOf } from "../model/describe";
 import { capital, compareNames, count, joined, plain, someOf } from "../model/format";
-import type { Item } from "../model/network";
+import { byName, type Item } from "../model/network";
 import {
   entryDoc,
   firewallDoc,
@@ -249,6 +249,7 @@ function Contents({ removal, forwards }: { removal: Removal; forwards: number })
     names(
       removal.ports
         .filter(({ connected }) => running === undefined || !!connected === running)
+        .sort(byName)
         .map(({ name, vm, on }) => `${name}${vm && vm !== name ? ` (${vm})` : ""} on ${someOf(on)}`),
     );
   return (
