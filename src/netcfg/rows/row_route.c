@@ -97,6 +97,22 @@ static char *way_text(const struct netroute *r, char ret_text[WAY_TEXT])
     return ret_text;
 }
 
+static bool peer_is_bridged(const struct netstate *s, const struct netif *l)
+{
+    const struct netif *peer = netstate_link(s, netif_name(l, NA_VETH_PEER));
+    return peer != NULL && netif_name(peer, NA_MASTER)[0] != '\0';
+}
+
+/* A router's exit changes between a switch and the host. The two are filtered at different places,
+ * and the filter changes before the veth pair does, so no packet may have a route meanwhile. */
+static bool exit_changes_type(const struct planner *p, const struct netroute *r)
+{
+    const struct netif *is = r->dst.len == 0 ? netstate_link(p->have, r->link) : NULL;
+    const struct netif *wanted = is != NULL ? netstate_link(p->want, r->link) : NULL;
+    return wanted != NULL && netif_has(wanted, NA_VETH_PEER) && netstate_in_vrf(p->want, r->link) &&
+           peer_is_bridged(p->have, wanted) != peer_is_bridged(p->want, wanted);
+}
+
 /* A route of ours that leads elsewhere from now on is replaced, so that its packets always have a
  * way. Gateways go and come: several interfaces may have one, except in a router's VRF. */
 static bool is_replaced(const struct planner *p, const struct netroute *have)
@@ -104,7 +120,7 @@ static bool is_replaced(const struct planner *p, const struct netroute *have)
     const struct netroute *w = netstate_route_at(p->want, have);
     uint32_t link;
     bool fresh;
-    if (w == NULL)
+    if (w == NULL || exit_changes_type(p, have))
         return false;
     bool is_routers = strcmp(w->link, have->link) == 0 && netstate_in_vrf(p->want, w->link);
     if (have->dst.len == 0 && have->more_n == 0 && w->more_n == 0 && !is_routers)
@@ -127,7 +143,8 @@ static void route_plan_delete(struct planner *p, const void *want, const void *h
     const struct netroute *r = have;
     uint32_t h;
     if (r == NULL || (r->proto != NET_PROTO && !plan_route_has_new_router(p, r)) ||
-        same_via(want, r) || !may_delete(p, r, &h) || is_replaced(p, r))
+        (same_via(want, r) && !exit_changes_type(p, r)) || !may_delete(p, r, &h) ||
+        is_replaced(p, r))
         return;
     char title[NETMARK_TITLE], text[WAY_TEXT];
     plan_add(p->out, KOP_ROUTE_DELETE, &plan_row_owner(p, h)->owner, "%s: route %s not configured",
@@ -140,6 +157,8 @@ static void route_plan_add(struct planner *p, const void *want, const void *have
     const struct netroute *r = want;
     uint32_t w;
     bool fresh;
+    if (r != NULL && exit_changes_type(p, r))
+        have = NULL; /* it is deleted */
     if (r == NULL || (same_via(r, have) && !p->disturbed) || plan_hostrow_is_home(p, ROW_ROUTE, r))
         return;
     const struct netif *l = plan_wanted_link(p, r->link, &w, &fresh);

@@ -70,7 +70,7 @@ static void test_a_project_survives_the_removal_of_its_exit_node(void **state)
 
 #define SMALL_ON(node)                                                                             \
     "{'kind':'project','name':'small','nodes':'" node "','spec':{'underlay':'eth1','exit':'host'}" \
-                                                      "}"
+    "}"
 #define SMALL_DOCS DOC("router", "main", "") "," DOC("firewall", "ssh", "'in':[{'tcp':22}]")
 
 /* Its firewalls and tokens do not depend on a node. */
@@ -313,6 +313,42 @@ static void test_a_new_gateway_leaves_no_gap(void **state)
     expect_in(plan, "Remove the default route", false);
 }
 
+static size_t first_operation(const struct value *operations, const char *op, size_t from)
+{
+    while (from < operations->n && strncmp(text_at(operations->v[from], "op"), op, strlen(op)) != 0)
+        from++;
+    return from;
+}
+
+/* With its new filter, the exit would let packets for the nodes out by its former route. The
+ * gateway fe80::2 is also the next hop towards the host. */
+static void test_an_exit_has_no_route_while_its_type_changes(void **state)
+{
+    static const char *const edits[] = {
+        BY_OPERATOR(SET("router", "acme.main",
+            "'exit':'host','exit_nodes':'n1','address':null,'gateway':null")),
+        BY_OPERATOR(SET("router", "acme.main",
+            "'exit':'public','exit_nodes':'n1','address':['198.51.100.96/24','2001:db8::9/"
+            "64'],'gateway':['198.51.100.254','fe80::2']")),
+    };
+    (void)state;
+    apply(BY_OPERATOR(SET("overlay", "acme.web", "'subnet':['10.1.0.0/24','fd00:1::/64']")));
+    apply(edits[1]);
+    for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+        seconds(20);
+        const struct value *plan = does(0, "change.plan", edits[i]);
+        const struct value *operations = at(plan, "nodes/0/operations");
+        size_t filter = first_operation(operations, "element-", 0), defaults = 0;
+        for (size_t k = 0; (k = first_operation(operations, "route-delete", k)) < filter; k++)
+            defaults += strstr(text_at(operations->v[k], "text"), "default") != NULL;
+        assert_int_equal(defaults, 2);
+        apply(edits[i]);
+        seconds(20);
+        expect_text(does(0, "object.show", "{'kind':'router','name':'acme.main'}"),
+            "status/n1/state", "active");
+    }
+}
+
 /* --- the hosts' networks --- */
 
 static bool is_host_network(const char *text)
@@ -420,6 +456,7 @@ int main(void)
         PROJECTS(test_a_port_moves_within_its_project),
         PROJECTS(test_libvirts_xml_lacks_what_a_port_inherits),
         PROJECTS(test_a_new_gateway_leaves_no_gap),
+        PROJECTS(test_an_exit_has_no_route_while_its_type_changes),
         PROJECTS(test_all_subnets_of_a_host_are_blocked),
         PROJECTS(test_changes_of_projects_need_no_full_render),
     };
