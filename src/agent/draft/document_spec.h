@@ -12,8 +12,8 @@ struct document_edit {
     bool is_put, undoes;
 };
 
-/* An edit that gives every node its own value replaces the one that they share. Removes those fields
- * from `spec`, a copy of the object's, before `edit` is merged into it. */
+/* An edit that gives every node its own value replaces the one that they share. Removes those
+ * fields from `spec`, a copy of the object's, before `edit` is merged into it. */
 void shared_values_drop(
     const struct intent *in, const struct object *o, struct value *spec, const struct value *edit);
 /* Before the check, and after it. */
