@@ -144,7 +144,7 @@ static void once_they_exist(void **state)
 
 static void every_kind_that_kar_creates_is_covered(void **state)
 {
-    unsigned kinds = K(NIC) | K(PROJECT); /* they have no long names */
+    unsigned kinds = K(NIC) | K(PROJECT); /* kar creates no interface for these */
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(objects); i++)
         kinds |= 1u << objects[i].kind;
