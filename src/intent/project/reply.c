@@ -94,11 +94,15 @@ static struct value *sentence_of(struct project_reader *r, const struct value *v
     return shown;
 }
 
-/* The advice for an unreachable node or a lost quorum comes with commands for the operator. */
-static bool needs_operator(const struct value *error)
+/* Replaces advice that only the operator can follow: for a host's kernel, an unreachable node or a
+ * lost quorum. NULL: the advice stays. */
+static const char *advice_for_project(const struct value *error)
 {
-    return value_get(error, "actions") &&
-           (code_of(error) == ERR_UNREACHABLE || code_of(error) == ERR_BUSY);
+    const enum err_code code = code_of(error);
+    if (code == ERR_KERNEL_LACKS || code == ERR_KERNEL)
+        return "ask the operator";
+    bool waits = value_get(error, "actions") && (code == ERR_UNREACHABLE || code == ERR_BUSY);
+    return waits ? "wait, and ask the operator if this lasts" : NULL;
 }
 
 /* false: its advice is withheld. */
@@ -124,8 +128,7 @@ static bool add_fix(struct project_reader *r, const struct value *error, struct 
         withheld = false;
     }
     value_set_text(draft, "fix", /* used if no action is left */
-        needs_operator(error) ? "wait, and ask the operator if this lasts"
-                              : value_get_text(draft, "advice"));
+        advice_for_project(error) ? advice_for_project(error) : value_get_text(draft, "advice"));
     fix_from_value(draft, &f);
     fix_to_value(&f, true, to);
     value_free(draft);

@@ -67,6 +67,15 @@ static void test_an_unreachable_node_is_the_operators_task(void **state)
     expect_text(v, "nodes/0/reason/fix", "wait, and ask the operator if this lasts");
 }
 
+static void test_a_missing_kernel_feature_is_the_operators_task(void **state)
+{
+    (void)state;
+    kernel_fake_feature(c.node[0].t.kernel, KF_VETH, false);
+    expect_text(
+        refused(IN("acme", DOC("port", "db", "'switch':'web','type':'veth'")), "kernel-lacks"),
+        "fix", "ask the operator");
+}
+
 static void test_the_rules_of_a_host_are_withheld(void **state)
 {
     struct map words = MAP_INIT;
@@ -93,6 +102,7 @@ int main(void)
         PROJECTS(test_a_plan_names_the_new_gateway),
         PROJECTS(test_an_overlapping_subnet_reveals_no_host),
         PROJECTS(test_an_unreachable_node_is_the_operators_task),
+        PROJECTS(test_a_missing_kernel_feature_is_the_operators_task),
         PROJECTS(test_the_rules_of_a_host_are_withheld),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
