@@ -39,10 +39,10 @@ tenant_apply <<END
 {kind: switch, name: lan, nodes: [n1]}
 {kind: port, name: w, nodes: [n1], spec: {switch: lan, type: veth, flood_pps: 1000}}
 END
-check_none "storm control alone installs no list" eval 'on n1 nft list ruleset | found drop_flows'
 check_has "a port without a filter says so" "$(node 2 port show w --drops)" "neither a firewall nor a guard"
 port a 11
 port b 12
+check "storm control alone gives a port no list" "$(on n1 nft list map bridge kar drop_ports | grep -o '"[abw]"' | sort -u | xargs)" "a b"
 guest a 11
 guest b 12
 guest w 13
@@ -152,8 +152,8 @@ invalid in 10.1.0.13 tcp/29728" entries a '.cause == "firewall" or .cause == "in
     check_none "nft reads what it lists" eval 'on n1 nft list ruleset | unshare -n nft -c -f -'
 fi
 
-must 1 port delete a b --force
-until_none "the last such port takes the list along" eval 'on n1 nft list ruleset | found drop_flows'
+must 1 port delete a b w --force
+until_none "the last filtered port takes the list along" eval 'on n1 nft list ruleset | found drop_flows'
 check_none "no fault in the log" nodes_log_faults
 nodes_stop
 lab_end
