@@ -76,7 +76,7 @@ static bool offers_command(const struct completion *p, const struct command *c)
 
 static void add_kinds(struct completion *p)
 {
-    for (size_t k = 0; k < KIND_COUNT; k++)
+    for (enum kind k = 0; k < KIND_COUNT; k++)
         if (offers_kind(p, k))
             candidates_add(p->ret, schema_kinds[k].name, schema_kinds[k].help);
 }
@@ -98,7 +98,7 @@ static void add_paths(struct completion *p)
         add_kinds(p);
         return;
     }
-    for (size_t k = 0; k < KIND_COUNT; k++)
+    for (enum kind k = 0; k < KIND_COUNT; k++)
         for (const struct field *f = schema_kinds[k].fields; f->name; f++) {
             if (!offers_kind(p, k) || !offers_field(p, f))
                 continue;

@@ -86,7 +86,7 @@ int run_explain(struct cli *c, const struct invocation *in)
     }
     table_add_column(&t, "KIND", false, false);
     table_add_column(&t, "DESCRIPTION", false, false);
-    for (size_t k = 0; k < KIND_COUNT; k++) {
+    for (enum kind k = 0; k < KIND_COUNT; k++) {
         if (!is_explained(c, k))
             continue;
         table_printf(&t, STYLE_PLAIN, "%s%s%s", schema_kinds[k].name,
