@@ -77,6 +77,12 @@ class ProjectValues(OptionValues):
     def project_underlay(self) -> str:
         return "eth2" if self.get("underlay") == "eth1" else "eth1"
 
+    def project_encrypt(self) -> bool:
+        for overlay in self.config.roles["overlay"]:  # WireGuard carries no multicast
+            if self.config.get(overlay, "project") == self.config.name(self.item) and self.config.get(overlay, "group"):
+                self.patches.setdefault(overlay, {})["group"] = None
+        return not self.get("encrypt")
+
     def project_quota(self) -> dict[str, int]:
         return {self.rng.choice(("ports", "rules", "forwards", "routes")): self.rng.randrange(10)}
 
