@@ -4,6 +4,9 @@
 static const char *const exits[] = {"none", "host", NULL};
 static const char *const accesses[] = {"allow", "block", NULL};
 static const char *const peers[] = {"any", "none", NULL};
+static const char *const scopes[] = {"inside", "outside", NULL};
+static const char *const checks[] = {"tcp", "udp", "http", "ping", "none", NULL};
+static const char *const affinities[] = {"none", "client", NULL};
 
 /* clang-format off */
 static const struct field forward_fields[] = {
@@ -17,13 +20,33 @@ static const struct field forward_fields[] = {
     {"udp", F_RANGE, PROJECT_SETS, {1, 65535},
      .label = "UDP port",
      .help = "outside UDP port, or a range whose ports lead to the same ports of the guest"},
-    {"to", F_TARGET, REQUIRED | PROJECT_SETS,
+    {"to", F_TARGET, PROJECT_SETS,
      .label = "target",
      .help = "the guest, by the name of its port or by its address; then its TCP or UDP port, if that differs from "
              "a single outside port"},
     {"family", F_ENUM, PROJECT_SETS, .of = schema_ip_families,
      SINCE(0_4), .label = "IP family",
      .help = "which address of a named port is the target; unset: the family of the outside address, or else ipv4"},
+    {"targets", F_TARGET, LIST | PROJECT_SETS,
+     SINCE(0_4), .label = "balanced targets",
+     .help = "instead of `to`: the guests among which a load balancer spreads new connections"},
+    {"scope", F_ENUM, PROJECT_SETS, .of = scopes,
+     SINCE(0_4), .label = "scope",
+     .help = "inside: only guests reach the load balancer; outside: the exit has its address, too; unset: outside if "
+             "the address is unset or in the subnet of the router's outside address"},
+    {"check", F_ENUM, PROJECT_SETS, .of = checks,
+     SINCE(0_4), .label = "health check",
+     .help = "how a load balancer checks its targets; unset: http with check_path, udp if it has only a UDP port, "
+             "or else tcp"},
+    {"check_port", F_UINT, PROJECT_SETS, {1, 65535},
+     SINCE(0_4), .label = "health check port",
+     .help = "port of the health check; unset: that of each target"},
+    {"check_path", F_TEXT, PROJECT_SETS, {1, 255},
+     SINCE(0_4), .label = "health check path",
+     .help = "path that an HTTP check requests; a status of 200 to 399 passes; unset: /"},
+    {"affinity", F_ENUM, PROJECT_SETS, .of = affinities,
+     SINCE(0_4), .label = "affinity",
+     .help = "client: a load balancer sends all connections of a client address to one target; unset: none"},
     COMMENT_FIELD,
     END_OF_FIELDS,
 };

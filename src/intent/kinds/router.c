@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "intent/kinds/pools.h"
+#include "intent/kinds/router_balancer.h"
 #include "schema/target.h"
 
 bool overlay_is_routed(const struct object *o)
@@ -164,6 +165,8 @@ static bool forward_parse(
     const char *address = value_get_text(row, "address");
     bool is_whole = !value_get(row, "tcp") && !value_get(row, "udp");
     f->type = is_whole ? FORWARD_ADDRESS : udp ? FORWARD_UDP : FORWARD_TCP;
+    if (forward_entry_is_balancer(row))
+        return false;
     if (is_whole ? udp || !address : !router_forward_ports(row, f->type, f))
         return false;
     if (!router_forward_target(row, f) || (f->port_last != f->port && f->to_port != f->port))
@@ -195,7 +198,10 @@ bool router_each_outside_address(const struct object *router, size_t *cursor, st
     size_t n = value_is(list, VALUE_LIST) && list->n <= ROUTER_FORWARDS_MAX ? list->n : 0;
     while (*cursor < OWN + n) {
         size_t i = (*cursor)++;
-        const char *text = i < OWN ? NULL : value_get_text(list->v[i - OWN], "address");
+        const struct value *entry = i < OWN ? NULL : list->v[i - OWN];
+        if (entry && forward_entry_is_balancer(entry) && !balancer_entry_is_outside(router, entry))
+            continue;
+        const char *text = entry ? value_get_text(entry, "address") : NULL;
         *ret = i < OWN ? outside_address(router, i ? 6 : 4).ip : (struct ip){0};
         if (ret->family || (text && ip_parse(text, ret) == 0))
             return true;

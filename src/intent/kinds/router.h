@@ -67,6 +67,7 @@ struct router_forward {
     char to_name[LONG_NAME_BYTES]; /* of the target port; "": the target is an address */
     uint16_t to_port;              /* that of `port`; by default, and with a range, the same */
     size_t index;                  /* in the field `forwards` */
+    bool is_balanced; /* it stands for a load balancer, or one of its targets (router_balancer.h) */
 };
 
 /* Reads the outside ports of one entry into `port` and `port_last`. false: it has none of this
@@ -76,10 +77,11 @@ bool router_forward_ports(
 /* Reads the target of one entry into `to`, `to_name` and `to_port`. false: it is malformed. */
 bool router_forward_target(const struct value *entry, struct router_forward *f);
 /* for (size_t i = 0; router_each_forward(router, &i, &f);). An entry with both `tcp` and `udp`
- * yields two. Malformed entries are skipped. */
+ * yields two. Malformed entries and load balancers are skipped. */
 bool router_each_forward(const struct object *router, size_t *cursor, struct router_forward *ret);
 /* for (size_t i = 0; router_each_outside_address(router, &i, &ip);): its own addresses on the exit
- * switch, and those of its forwards. An address may come several times. */
+ * switch, and those of its forwards and outside load balancers. An address may come several times.
+ */
 bool router_each_outside_address(const struct object *router, size_t *cursor, struct ip *ret);
 /* The servers of the field `dns`. Returns their number. */
 size_t router_dns(const struct object *router, struct ip ret[ROUTER_DNS_MAX]);

@@ -3,6 +3,7 @@
 
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/ledger/port_address.h"
 
 static bool own_address(
@@ -85,7 +86,7 @@ bool port_is_forward_target(const struct intent *in, const struct object *port)
 {
     const struct object *router = port_router(in, port);
     struct router_forward f;
-    for (size_t i = 0; router && router_each_forward(router, &i, &f);) {
+    for (size_t i = 0; router && router_each_target(router, &i, &f);) {
         if (forward_matches(in, &f, port))
             return true;
         if (!f.to_name[0])
@@ -100,7 +101,7 @@ bool port_is_forward_target(const struct intent *in, const struct object *port)
 bool router_forwards_to(const struct object *router, const struct ip *ip)
 {
     struct router_forward f;
-    for (size_t i = 0; router && router_each_forward(router, &i, &f);)
+    for (size_t i = 0; router && router_each_target(router, &i, &f);)
         if (!f.to_name[0] && ip_cmp(&f.to, ip) == 0)
             return true;
     return false;

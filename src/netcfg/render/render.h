@@ -69,6 +69,15 @@ enum render_election {
     ELECTION_DECIDED,
 };
 
+enum render_health {
+    HEALTH_UNKNOWN, /* not reported since this agent started: the kernel keeps what it has */
+    HEALTH_UP,
+    HEALTH_DOWN, /* also until its first check has passed */
+};
+
+struct router_balancer;
+struct router_forward;
+
 /* The host to render for. `actual` gives what depends on the live host: underlay MTU for overlays,
  * whether a parent or a hot-plugged port exists. */
 struct host_tracking { /* what the host's firewall expects of connection tracking */
@@ -120,6 +129,10 @@ struct render_host {
     /* The active exit node of a router; NULL: the first of its exit nodes is. */
     enum render_election (*exit_of)(void *ctx, const struct object *router, const char **ret_node);
     void *exit_ctx;
+    /* The health of a load balancer's resolved target; NULL: all are up. */
+    enum render_health (*health_of)(void *ctx, const struct object *router,
+        const struct router_balancer *b, const struct router_forward *target);
+    void *health_ctx;
     struct host_tracking tracking;
 };
 

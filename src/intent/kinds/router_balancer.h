@@ -1,0 +1,50 @@
+/* router_balancer.h: reads a router's load balancers: the forwards that have `targets`. Pure.
+ *
+ * router_each_forward skips them. */
+#ifndef KAR_INTENT_KINDS_ROUTER_BALANCER_H
+#define KAR_INTENT_KINDS_ROUTER_BALANCER_H
+
+#include "intent/kinds/router.h"
+
+enum {
+    BALANCER_TARGETS_MAX = 64,
+    ROUTER_BALANCERS_MAX = 128, /* entries; one with `tcp` and `udp` counts once */
+};
+
+enum check_type { CHECK_NONE, CHECK_TCP, CHECK_UDP, CHECK_HTTP, CHECK_PING };
+
+/* One protocol of one entry. Its pointers lead into the router. */
+struct router_balancer {
+    enum forward_type type; /* TCP or UDP */
+    struct ip address;      /* by default the router's own. Family 0: the host's addresses */
+    uint16_t port;
+    uint8_t family;  /* of its address and its targets */
+    bool is_outside; /* the exit has its address; otherwise only guests reach it */
+    bool is_sticky;  /* all connections of a client go to one target */
+    enum check_type check;
+    uint16_t check_port;    /* 0: that of each target */
+    const char *check_path; /* never NULL */
+    const struct value *targets;
+    size_t index; /* in the field `forwards` */
+};
+
+bool forward_entry_is_balancer(const struct value *entry);
+/* Without `scope`, that is so unless the entry's address lies outside the router's exit subnet. */
+bool balancer_entry_is_outside(const struct object *router, const struct value *entry);
+bool router_has_balancers(const struct object *router);
+
+/* for (size_t i = 0; router_each_balancer(router, &i, &b);). An entry with both `tcp` and `udp`
+ * yields two. Malformed entries are skipped. */
+bool router_each_balancer(const struct object *router, size_t *cursor, struct router_balancer *ret);
+/* for (size_t i = 0; balancer_each_target(&b, &i, &f);). Each target is yielded as a forward that
+ * leads to it alone, for forward_resolve and forward_port (router_forward.h). Malformed targets and
+ * those of another IP family are skipped. */
+bool balancer_each_target(
+    const struct router_balancer *b, size_t *cursor, struct router_forward *ret);
+
+/* Like router_each_forward, followed by each target of each balancer. */
+bool router_each_target(const struct object *router, size_t *cursor, struct router_forward *ret);
+/* Like router_each_forward, followed by each outside balancer, whose `to` has only its family. */
+bool router_each_listener(const struct object *router, size_t *cursor, struct router_forward *ret);
+
+#endif
