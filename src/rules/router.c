@@ -32,6 +32,8 @@ static void check_unused_fields(struct rules *r, const struct router_exit *x)
         const struct value *v = value_get(r->o->spec, rows[i].field);
         if (!v || x->type >= rows[i].least || (v->type == VALUE_BOOL && v->b))
             continue;
+        if (strcmp(rows[i].field, "forwards") == 0 && !router_has_plain_forwards(r->o))
+            continue;
         rule_refuse(r, what("/spec/%s", rows[i].field), ERR_FIELD_CONFLICT,
             what("%s with the exit %s does not support %s", TITLE_OF(r->o),
                 object_text(r->o, "exit", NULL),

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "intent/kinds/encryption.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_host_ports.h"
 #include "rules/tenant.h"
 
@@ -19,6 +20,24 @@ static bool has_range(const struct value *entry, enum forward_type type)
     return router_forward_ports(entry, type, &f) && forward_is_range(&f);
 }
 
+const char *outside_address_fault(
+    const struct router_exit *x, const struct ip *address, uint8_t family)
+{
+    const struct prefix *own = family == 4 ? &x->address4 : &x->address6;
+    if (x->type == EXIT_HOST)
+        return address->family
+                   ? "the exit host has no outside addresses, so only ports can be forwarded"
+                   : NULL;
+    if (address->family && address->family != family)
+        return "the outside address and the guest's are of different IP families";
+    if (!own->ip.family)
+        return "the router has no outside address of that IP family";
+    if (address->family && (ip_cmp(address, family == 4 ? &x->gateway4 : &x->gateway6) == 0 ||
+                               prefix_is_edge(own, address)))
+        return "the outside address is that of the gateway, or not a host address";
+    return NULL;
+}
+
 /* Why the entry cannot work; NULL: it can. */
 static const char *entry_fault(const struct router_exit *x, const struct value *entry)
 {
@@ -29,6 +48,9 @@ static const char *entry_fault(const struct router_exit *x, const struct value *
     struct router_forward f = {0};
     if (!router_forward_target(entry, &f) || (address && ip_parse(address, &outside) < 0))
         return "the entry is malformed";
+    if (has_balancer_member(entry))
+        return "scope, affinity and health checks belong to a load balancer; write targets "
+               "instead of to";
     const struct ip to = f.to;
     if (family && strcmp(family, to.family == 4 ? "ipv4" : "ipv6") != 0)
         return "the guest's address is not of the given IP family";
@@ -40,16 +62,9 @@ static const char *entry_fault(const struct router_exit *x, const struct value *
     if (f.to_port && (has_range(entry, FORWARD_TCP) || has_range(entry, FORWARD_UDP)))
         return "each port of a range leads to the same port of the guest, so its target has no "
                "port";
-    if (x->type == EXIT_HOST)
-        return address ? "the exit host has no outside addresses, so only ports can be forwarded"
-                       : NULL;
-    if (address && outside.family != to.family)
-        return "the outside address and the guest's are of different IP families";
-    if (!own->ip.family)
-        return "the router has no outside address of that IP family";
-    if (address && (ip_cmp(&outside, to.family == 4 ? &x->gateway4 : &x->gateway6) == 0 ||
-                       prefix_is_edge(own, &outside)))
-        return "the outside address is that of the gateway, or not a host address";
+    const char *fault = outside_address_fault(x, &outside, to.family);
+    if (fault)
+        return fault;
     if (!has_port && ip_cmp(&outside, &own->ip) == 0)
         return "the router's own address cannot be a floating address";
     return NULL;
@@ -116,12 +131,21 @@ static void check_targets(struct rules *r)
             check_target(r, &f);
 }
 
+bool router_has_plain_forwards(const struct object *router)
+{
+    const struct value *list = value_get(router->spec, "forwards");
+    for (size_t i = 0; list && i < list->n; i++)
+        if (!forward_entry_is_balancer(list->v[i]))
+            return true;
+    return false;
+}
+
 void rule_router_forwards(struct rules *r)
 {
     const struct value *list = object_value(r->o, "forwards", NULL);
     const struct router_exit x = router_exit_of(r->o);
     bool is_valid = true;
-    if (!list || x.type == EXIT_NONE)
+    if (!list)
         return;
     if (list->n > ROUTER_FORWARDS_MAX) {
         rule_refuse(r, "/spec/forwards", ERR_LIMIT,
@@ -131,14 +155,17 @@ void rule_router_forwards(struct rules *r)
         return;
     }
     for (size_t i = 0; i < list->n; i++) {
-        const char *fault = entry_fault(&x, list->v[i]);
+        const struct value *entry = list->v[i];
+        const char *fault = forward_entry_is_balancer(entry) ? balancer_entry_fault(r->o, entry)
+                            : x.type == EXIT_NONE            ? NULL
+                                                             : entry_fault(&x, entry);
         is_valid &= !fault;
         if (fault)
             rule_refuse(r, FORWARD_AT(i), ERR_FIELD_CONFLICT,
                 what("forward %zu of %s is invalid", i + 1, TITLE_OF(r->o)), fault,
                 offer(fix("correct the entry"), action_explain(KIND_ROUTER, "forwards")));
     }
-    if (!is_valid)
+    if (!is_valid || (x.type == EXIT_NONE && router_has_plain_forwards(r->o)))
         return;
     check_collisions(r);
     check_targets(r);

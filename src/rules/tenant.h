@@ -2,6 +2,7 @@
 #ifndef KAR_RULES_TENANT_H
 #define KAR_RULES_TENANT_H
 
+#include "intent/kinds/router.h"
 #include "rules/kind.h"
 
 /* project.c: whether a member is kept out, because its overlay or router is not its project's */
@@ -12,7 +13,19 @@ bool project_member_strays(
 void rule_reference(struct rules *r);
 void rule_referenced(struct rules *r);
 
+/* router_balancer.c */
+/* Whether the entry has a member that only a load balancer can have. */
+bool has_balancer_member(const struct value *entry);
+/* Why an entry with `targets` cannot work; NULL: it can. */
+const char *balancer_entry_fault(const struct object *router, const struct value *entry);
+
 /* router_forward.c */
+/* Whether it has an entry that is not a load balancer. */
+bool router_has_plain_forwards(const struct object *router);
+/* Why the exit cannot have the address (family 0: the exit's own) for targets of this IP family;
+ * NULL: it can. */
+const char *outside_address_fault(
+    const struct router_exit *x, const struct ip *address, uint8_t family);
 void rule_router_forwards(struct rules *r);
 void rule_router_host_ports(struct rules *r);
 void rule_tunnel_port_forwarded(struct rules *r);

@@ -73,6 +73,20 @@ struct value *check_wrong_type(struct check *c, const struct field *f, const str
 
 /* --- shapes ----------------------------------------------------------------------------------- */
 
+/* A forward needs one of `to` and `targets`, so neither row is FIELD_REQUIRED. */
+static void check_has_target(struct check *c, const struct field *f, const struct value *entry)
+{
+    size_t here = c->at.n;
+    if (!schema_field(f->fields, "targets") || value_get(entry, "to") ||
+        value_get(entry, "targets"))
+        return;
+    const struct field *to = schema_field(f->fields, "to");
+    value_pointer_add(&c->at, to->name);
+    check_refuse(c, to, ERR_FIELD_MISSING, "to is missing", to->help,
+        "set to, or targets for a load balancer");
+    c->at.n = here;
+}
+
 static struct value *check_members(struct check *c, const struct field *f, const struct value *v)
 {
     int before = c->first;
@@ -80,6 +94,8 @@ static struct value *check_members(struct check *c, const struct field *f, const
     c->first = 0;
     c->inside = f;
     struct value *out = check_fields(c, f->fields, v);
+    if (c->first == 0)
+        check_has_target(c, f, out);
     if (c->first == 0 && out->n > 0 && settings_are_empty(f->fields, out))
         check_refuse(c, f, ERR_FIELD_MISSING, what("an entry of %s has only a comment", f->name),
             "a rule without a protocol and a peer would allow everything",
@@ -95,12 +111,15 @@ static struct value *check_members(struct check *c, const struct field *f, const
     return out;
 }
 
-/* A copy with its members' names in lower case. A name that is there twice stays, as unknown. */
-static struct value *entry_in_lower_case(const struct field *f, const struct value *v)
+/* A copy with its members' names in lower case. A name that is there twice stays, as unknown. A
+ * list as `to` of a forward is a spelling of `targets`. */
+static struct value *entry_respelled(const struct field *f, const struct value *v)
 {
     struct value *map = value_map();
     for (size_t i = 0; i < v->n; i++) {
         const struct field *m = entry_member(f, v->keys[i]);
+        if (m && m->type == F_TARGET && !(m->flags & FIELD_LIST) && v->v[i]->type == VALUE_LIST)
+            m = schema_field(f->fields, "targets");
         bool is_free = m && !value_get(v, m->name) && !value_get(map, m->name);
         value_append(map, is_free ? m->name : v->keys[i], value_clone(v->v[i]));
     }
@@ -111,9 +130,10 @@ static struct value *entry_in_lower_case(const struct field *f, const struct val
  * would allow much more than the whole. */
 static struct value *check_struct(struct check *c, const struct field *f, const struct value *v)
 {
-    struct value *map = v->type == VALUE_MAP    ? entry_in_lower_case(f, v)
-                        : v->type == VALUE_TEXT ? entry_from_text(f, v->s)
-                                                : NULL;
+    struct value *typed = v->type == VALUE_TEXT ? entry_from_text(f, v->s) : NULL;
+    struct value *map = typed || v->type == VALUE_MAP ? entry_respelled(f, typed ? typed : v)
+                                                      : NULL;
+    value_free(typed);
     bool has_protocol = value_get(map, "tcp") || value_get(map, "udp") || value_get(map, "icmp") ||
                         value_get(map, "protocol");
     struct value *out = v->type == VALUE_MAP || has_protocol ? check_members(c, f, map)

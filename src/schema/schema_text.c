@@ -119,8 +119,9 @@ const struct field *entry_member(const struct field *f, const char *name)
 struct typed_entry {
     const struct field *field;
     struct value *map;
-    const struct field *last; /* the list that a piece without a key continues; NULL: none */
-    struct value *ports;      /* that wait for their protocol: the 80 of 80,443/tcp */
+    const struct field *last;   /* the list that a piece without a key continues; NULL: none */
+    const struct field *target; /* `to` of a forward, if it was the last key; else NULL */
+    struct value *ports;        /* that wait for their protocol: the 80 of 80,443/tcp */
 };
 
 /* KEY=VALUE */
@@ -130,6 +131,7 @@ static bool entry_add_pair(struct typed_entry *x, const char *key, char *text)
     if (field_is_annotation(m) && !unquote(text))
         return false;
     x->last = m && takes_list(m) ? m : NULL;
+    x->target = m && m->type == F_TARGET && !x->last && *text ? m : NULL;
     if (x->last && !*text) /* not "unset": that would widen a firewall rule */
         value_set(x->map, m->name, value_list());
     else
@@ -137,15 +139,15 @@ static bool entry_add_pair(struct typed_entry *x, const char *key, char *text)
     return true;
 }
 
-/* A second port of a forward makes a list, which is refused rather than replacing the first. */
-static void entry_add_port(struct typed_entry *x, const struct field *m, const char *port)
+/* A second port or target of a forward makes a list, rather than replacing the first. */
+static void entry_add_more(struct typed_entry *x, const struct field *m, const char *text)
 {
     struct value *former = value_get(x->map, m->name);
     if (value_is(former, VALUE_TEXT)) {
         former = value_clone(former);
         value_add(value_set(x->map, m->name, value_list()), former);
     }
-    entry_add(x->map, m->name, port, takes_list(m) || former);
+    entry_add(x->map, m->name, text, takes_list(m) || former);
 }
 
 /* 443/tcp or tcp/443. false: the piece is neither, and is unchanged. */
@@ -162,11 +164,12 @@ static bool entry_add_slashed(struct typed_entry *x, char *piece)
         return false;
     }
     for (size_t i = 0; i < x->ports->n; i++)
-        entry_add_port(x, m, x->ports->v[i]->s);
-    entry_add_port(x, m, after ? piece : slash + 1);
+        entry_add_more(x, m, x->ports->v[i]->s);
+    entry_add_more(x, m, after ? piece : slash + 1);
     value_free(x->ports);
     x->ports = value_list();
     x->last = !after && takes_list(m) ? m : NULL;
+    x->target = NULL;
     return true;
 }
 
@@ -188,6 +191,8 @@ static bool entry_add_piece(struct typed_entry *x, char *piece)
         return true;
     if (x->last)
         entry_add(x->map, x->last->name, piece, true);
+    else if (x->target && (*piece < '0' || *piece > '9' || strpbrk(piece, ".:")))
+        entry_add_more(x, x->target, piece);
     else
         value_add(x->ports, value_text(piece));
     return true;

@@ -27,6 +27,11 @@
 #define T_PROJECT T_BASE "project shop nodes=all vlan=fabric\n"
 #define T_MEMBERS \
     T_PROJECT T_ROUTER("main") "project=shop\n" T_OVERLAY("web", "main") "project=shop\n"
+#define T_INVALID(i)                                  \
+    {                                                 \
+        "field-conflict", "/docs/0/spec/forwards/" #i \
+    }
+#define T_INVALID_4 T_INVALID(0), T_INVALID(1), T_INVALID(2), T_INVALID(3)
 #define T_LAN "switch lan nodes=n1 vlan_filtering=true\nport tap1 nodes=n1 switch=lan\n"
 
 /* clang-format off */
@@ -188,6 +193,21 @@ static const struct rules_case rules_tenant_cases[] = {
         {"address-taken", "/docs/0/spec/forwards/2"}, {"W in-use", "/docs/0/spec/forwards/3", "--yes"}}},
     {"router-host-ports", T_WEB T_ROUTER("globex") "exit=host exit_nodes=n2 forwards=tcp=80,to=10.1.0.2",
         "set router acme exit_nodes=n1 forwards=tcp=80,to=10.1.0.2"},
+
+    /* --- load balancers --- */
+    {"router-forwards", T_WEB, "set router acme exit=none forwards=address=10.1.0.100,tcp=80,udp=80,targets=a,10.1.0.3:81"},
+    {"router-forwards", T_WEB, "set router acme forwards=tcp=80,to=a,b;tcp=81,targets=a,check_path=/up?a=%20"},
+    {"router-forwards", T_WEB, "set router acme " T_EXIT "forwards=tcp=80,to=a,b;address=198.51.100.7,tcp=80,to=a,b"},
+    {"router-forwards", T_WEB, "set router acme forwards=tcp=80,to=a,targets=b;address=10.1.0.100,targets=a;"
+                               "tcp=81-82,targets=a;tcp=83,targets=a,a:83", .says = {T_INVALID_4}},
+    {"router-forwards", T_WEB, "set router acme forwards=tcp=80,targets=a,check_path=up;tcp=81,targets=a,check_path=/é;"
+                               "tcp=82,targets=a,check=tcp,check_path=/;tcp=83,targets=a,check=ping,check_port=1",
+        .says = {T_INVALID_4}},
+    {"router-forwards", T_WEB, "set router acme forwards=tcp=80,targets=10.1.0.2,fd00::2;tcp=81,to=a,affinity=client;"
+                               "address=10.1.0.100,tcp=80,targets=a,family=ipv6;tcp=82,targets=a,scope=inside",
+        .says = {T_INVALID_4}},
+    {"router-forwards", T_WEB, "set router acme exit=none forwards=tcp=80,targets=a", .says = {
+        {"field-conflict", "/docs/0/spec/forwards/0"}}},
 
     /* --- routed overlays --- */
     {"routed-fields", T_WEB, "set overlay web learning=flood", .says = {{"field-conflict", "/docs/0/spec/learning"}}},
