@@ -4,8 +4,8 @@
 #include <netinet/in.h>
 #include <string.h>
 
-#include "agent/query/trace_ends.h"
 #include "agent/requests/remedies.h"
+#include "agent/trace/trace_ends.h"
 #include "intent/kinds/firewall_verdict.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"

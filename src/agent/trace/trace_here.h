@@ -5,7 +5,7 @@
 #include "agent/state.h"
 
 /* Without `checks` in the parameters: {guests: {NAME: [port ID]}}, for the running guests that
- * `from` and `to` name. With them (query/trace_path.h, each with its `node`): {findings: [{index,
+ * `from` and `to` name. With them (trace/trace_path.h, each with its `node`): {findings: [{index,
  * state?, reason?, unchecked?, exit_node?, flow_checked?}]} for those of this node. `state` is
  * "dropped", "unknown" or "degraded", and absent if the kernel does what the configuration says.
  * `exit_node` is the one that the kernel uses, or empty. The parameters may come from a faulty

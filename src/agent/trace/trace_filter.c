@@ -1,8 +1,8 @@
 /* trace_filter.c: the steps of a trace at a port's guard and firewalls. */
 #include <string.h>
 
-#include "agent/query/trace_walk.h"
 #include "agent/requests/remedies.h"
+#include "agent/trace/trace_walk.h"
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/firewall_verdict.h"
 #include "intent/kinds/guest_port.h"

@@ -1,9 +1,9 @@
-/* trace_flow.c: see query/trace_flow.h. */
-#include "agent/query/trace_flow.h"
+/* trace_flow.c: see trace/trace_flow.h. */
+#include "agent/trace/trace_flow.h"
 
 #include <string.h>
 
-#include "agent/query/trace_walk.h"
+#include "agent/trace/trace_walk.h"
 #include "intent/kinds/router_forward.h"
 
 /* --- writing ---------------------------------------------------------------------------------- */

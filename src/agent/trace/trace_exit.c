@@ -1,7 +1,7 @@
 /* trace_exit.c: the steps of a trace through a router's exit, in both directions. */
 #include <string.h>
 
-#include "agent/query/trace_walk.h"
+#include "agent/trace/trace_walk.h"
 #include "intent/kinds/router_exit.h"
 #include "schema/action.h"
 

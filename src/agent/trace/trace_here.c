@@ -1,8 +1,8 @@
-/* trace_here.c: see query/trace_here.h.
+/* trace_here.c: see trace/trace_here.h.
  *
  * Only the kernel's state makes a step "dropped". An object's state covers more than this packet,
  * for example the tunnel to a third node, so it supplies the reason or makes the step "unknown". */
-#include "agent/query/trace_here.h"
+#include "agent/trace/trace_here.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -12,10 +12,10 @@
 #include "agent/health/tunnel.h"
 #include "agent/probe/probe.h"
 #include "agent/query/guest_search.h"
-#include "agent/query/trace_flow.h"
-#include "agent/query/trace_path.h"
 #include "agent/query/way_step.h"
 #include "agent/status/object_state.h"
+#include "agent/trace/trace_flow.h"
+#include "agent/trace/trace_path.h"
 #include "base/mem.h"
 #include "base/name.h"
 #include "intent/kinds/ends.h"

@@ -1,11 +1,11 @@
-/* trace.c: see query/trace.h. Owns the rounds of queries:
+/* trace.c: see trace/trace.h. Owns the rounds of queries:
  *
  *   guests   only if a name is no port's: all nodes look for a running guest of that name
  *   checks   the nodes on the path probe their guests and verify their steps
  *   checks   again, if the guest's node uses another exit node than this node expected
  *
  * The intent may change between rounds, so only values are kept. */
-#include "agent/query/trace.h"
+#include "agent/trace/trace.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -13,13 +13,13 @@
 #include "agent/cluster/self.h"
 #include "agent/guests/presence.h"
 #include "agent/peers/survey.h"
-#include "agent/query/trace_here.h"
-#include "agent/query/trace_path.h"
-#include "agent/query/trace_probes.h"
 #include "agent/query/way.h"
 #include "agent/query/why_causes.h"
 #include "agent/requests/reply.h"
 #include "agent/tenant/exits.h"
+#include "agent/trace/trace_here.h"
+#include "agent/trace/trace_path.h"
+#include "agent/trace/trace_probes.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "intent/kinds/router_exit.h"

@@ -2,7 +2,7 @@
 #ifndef KAR_AGENT_QUERY_TRACE_WALK_H
 #define KAR_AGENT_QUERY_TRACE_WALK_H
 
-#include "agent/query/trace_path.h"
+#include "agent/trace/trace_path.h"
 
 struct walk {
     const struct intent *in;

@@ -1,7 +1,7 @@
-/* trace_path.c: see query/trace_path.h. The steps through ports, switches, routers and tunnels. */
+/* trace_path.c: see trace/trace_path.h. The steps through ports, switches, routers and tunnels. */
 #include <string.h>
 
-#include "agent/query/trace_walk.h"
+#include "agent/trace/trace_walk.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"

@@ -1,5 +1,5 @@
-/* trace_ends.c: see query/trace_ends.h. */
-#include "agent/query/trace_ends.h"
+/* trace_ends.c: see trace/trace_ends.h. */
+#include "agent/trace/trace_ends.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,11 +1,11 @@
-/* trace_probes.c: see query/trace_probes.h. */
-#include "agent/query/trace_probes.h"
+/* trace_probes.c: see trace/trace_probes.h. */
+#include "agent/trace/trace_probes.h"
 
 #include <string.h>
 
 #include "agent/converge/converge.h"
 #include "agent/peers/survey.h"
-#include "agent/query/trace_ends.h"
+#include "agent/trace/trace_ends.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 

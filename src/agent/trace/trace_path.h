@@ -2,13 +2,13 @@
  *
  * A step is a map as in the result of `trace`, with the state "passes", "dropped" or "unknown". If
  * its node has something to verify, it also has `check`: {type, objects: [{id, rev}], peer?, mac?,
- * address?, guest_address?, shared?, flow?}, whose first object is the step's (query/trace_here.h).
+ * address?, guest_address?, shared?, flow?}, whose first object is the step's (trace/trace_here.h).
  * The steps continue behind a filter that drops the packet, so that all missing rules show at once.
  */
 #ifndef KAR_AGENT_QUERY_TRACE_PATH_H
 #define KAR_AGENT_QUERY_TRACE_PATH_H
 
-#include "agent/query/trace_ends.h"
+#include "agent/trace/trace_ends.h"
 
 enum { TRACE_STEPS_MAX = 32 };
 
