@@ -1,8 +1,9 @@
 /* driver_nl.c: the driver of the nftables row types: ruleset, filter and element.
  *
  * Happy path: the rows are listed once and cached. Entries and elements alone go over netlink, in
- * one transaction. New tables and parts go through nft(8) together with theirs. The kernel cannot
- * change whether a table is owned, so that replaces the tables.
+ * one transaction, or two (element_order.h). New tables and parts go through nft(8) together with
+ * theirs. The kernel cannot change whether a table is owned, so that replaces the tables.
+ *
  * Failure modes: when another program touches kar's tables they are listed again. A refused
  * transaction fails all of its operations. A host without nftables has no rows and lacks
  * KF_NFTABLES. */
@@ -15,6 +16,7 @@
 #include "base/mem.h"
 #include "base/time.h"
 #include "netcfg/kernel/driver.h"
+#include "netcfg/nftables/element_order.h"
 #include "netcfg/nftables/nft.h"
 #include "netcfg/rows/row.h"
 
@@ -258,6 +260,20 @@ static void find_omitted(const struct netstate *rows, struct netstate *ret)
             VEC_PUSH(&ret->elements, rows->elements.v[i]);
 }
 
+static int change_elements(
+    struct nft_driver *d, const struct netstate *deleted, const struct netstate *added)
+{
+    struct netstate early = {0}, rest;
+    netstate_copy(&rest, added);
+    elements_take_early(&d->cache, &rest, &early);
+    int r = early.elements.n > 0 ? nft_socket_change(d->socket, &(struct netstate){0}, &early) : 0;
+    if (r == 0)
+        r = nft_socket_change(d->socket, deleted, &rest);
+    netstate_done(&early);
+    netstate_done(&rest);
+    return r;
+}
+
 /* Frees the script. */
 static void run_script(
     struct nft_driver *d, struct buf *script, bool own, bool check_only, struct kop_result *ret)
@@ -293,6 +309,8 @@ static void install(struct nft_driver *d, const struct change *c, bool own, stru
     netstate_copy(&all, &d->cache);
     cache_update(&all, c);
     keep_parts(&all, parts);
+    if (nft_socket_tables(d->socket).existing == 0) /* a replacement must leave no gap */
+        elements_take_late(&all, &omitted);
     load(d, parts, &all, own, false, ret);
     find_omitted(&all, &omitted);
     if (ret->code == 0)
@@ -326,7 +344,7 @@ static bool edit_parts(struct nft_driver *d, uint32_t parts, const struct change
     netstate_copy(&added, &c->added);
     keep_parts(&deleted, parts);
     keep_parts(&added, parts);
-    int r = nft_socket_change(d->socket, &deleted, &added);
+    int r = change_elements(d, &deleted, &added);
     netstate_done(&deleted);
     netstate_done(&added);
     return r == 0;
@@ -340,6 +358,7 @@ static bool add_parts(struct nft_driver *d, uint32_t parts, const struct change 
     netstate_copy(&rows, &c->added);
     keep_parts(&rows, parts);
     rows.filters.n = 0;
+    elements_take_late(&rows, &omitted);
     find_omitted(&rows, &omitted);
     ruleset_add_parts(parts, &rows, own, &script);
     run_script(d, &script, own, false, &result);
@@ -381,7 +400,7 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     if (d->socket == NULL)
         result_set(d, &result, EOPNOTSUPP, &c);
     else if (c.ruleset == NULL)
-        result_set(d, &result, nft_socket_change(d->socket, &c.deleted, &c.added), &c);
+        result_set(d, &result, change_elements(d, &c.deleted, &c.added), &c);
     else if (kop_adds(c.ruleset))
         change_parts(d, &c, &result);
     else

@@ -39,6 +39,9 @@ enum nft_set_flag {
     NFT_LATE = 1 << 5,
     NFT_LARGE = 1 << 6,      /* a dynamic set of NFT_LARGE_SIZE elements instead of 65,535 */
     NFT_PER_MINUTE = 1 << 7, /* the unit of NFT_LIMITS, instead of a second */
+    /* An interval set whose first field is a number that the part's maps lead to. Linux activates
+     * its new elements after the rest of their transaction, so those of a new number go first. */
+    NFT_EARLY = 1 << 8,
 };
 
 enum { NFT_NAME = 64, NFT_COMMENT = 128, NFT_LARGE_SIZE = 1 << 20 };
