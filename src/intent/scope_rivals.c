@@ -23,11 +23,19 @@ struct twin_search {
     bool found;
 };
 
+static const struct object *router_of_network(const struct intent *in, const struct object *port)
+{
+    return overlay_router(in, firewall_overlay_of(in, port));
+}
+
+/* Each router has its own firewall layers and conntrack zone. */
 static void note_twin(void *ctx, const struct object *o)
 {
     struct twin_search *s = ctx;
-    s->found |= o->kind == KIND_PORT && !ID_EQ(&o->id, &s->port->id) &&
-                (!s->routed_overlay || port_overlay(s->in, o) != s->routed_overlay);
+    s->found = s->found ||
+               (o->kind == KIND_PORT && !ID_EQ(&o->id, &s->port->id) &&
+                   (!s->routed_overlay || port_overlay(s->in, o) != s->routed_overlay) &&
+                   router_of_network(s->in, o) == router_of_network(s->in, s->port));
 }
 
 static void find_twins(void *ctx, const char *key)

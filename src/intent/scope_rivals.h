@@ -6,7 +6,8 @@
 #include "intent/scope_walk.h"
 
 /* A firewall has an address once for a whole network, which may be several overlays or switches.
- * Whether a port outside the scope may have one of this port's addresses. */
+ * Whether another port may have one of this port's addresses: in another overlay of its router, or
+ * in any network without a router if it has none. */
 bool port_has_twin(const struct intent *in, const struct object *port);
 /* The same within its own overlay, as after a partition or a restore. */
 bool port_has_local_twin(const struct intent *in, const struct object *port);

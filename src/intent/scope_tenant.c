@@ -112,7 +112,7 @@ bool tenant_scope_is_needed(
         return (K(ROUTER) | K(FIREWALL)) & 1u << o->kind;
     /* The rows of an address stay while any port of the network has it. */
     if (port_is_forward_target(s->in, o) || value_get(o->spec, "shared") || port_has_routes(o) ||
-        port_has_local_twin(s->in, o))
+        port_has_local_twin(s->in, o) || port_has_twin(s->in, o))
         return true;
     if (!s->here || !intent_on_node(s->in, o, s->here))
         return false;
@@ -143,8 +143,8 @@ enum scope_limit tenant_limit(
     bool is_bounded;
     if (s->use == SCOPE_FOR_RULES && routes_have_public_rival(s->in, c, o))
         return NO_SCOPE_TENANTS;
-    if (o->kind == KIND_PORT)
-        is_bounded = !port_has_twin(s->in, o);
+    if (o->kind == KIND_PORT) /* a tenant scope has all ports of the router */
+        is_bounded = port_router(s->in, o) || !port_has_twin(s->in, o);
     else if (o->kind == KIND_ROUTER)
         is_bounded = exit_has_fixed_mtu(s->in, o) && !router_has_rival(s, o);
     else if (o->kind == KIND_OVERLAY && gives_router_host_an_address(s, o))

@@ -69,6 +69,19 @@ static unsigned report_full_renders(const struct render_counts before[NODES], co
     return n;
 }
 
+static void expect_no_full_render(const char *const *changes, size_t n)
+{
+    unsigned full = 0;
+    for (size_t i = 0; i < n; i++) {
+        struct render_counts before[NODES];
+        for (unsigned node = 0; node < NODES; node++)
+            before[node] = *counts_of(node);
+        apply(changes[i]);
+        full += report_full_renders(before, changes[i]);
+    }
+    assert_int_equal(full, 0);
+}
+
 static void test_everyday_changes_need_no_full_render(void **state)
 {
     static const char *const changes[] = {
@@ -130,16 +143,45 @@ static void test_everyday_changes_need_no_full_render(void **state)
         DELETE("firewall", "www") "," DELETE("firewall", "sql") "," DELETE(
             "overlay", "web") "," DELETE("overlay", "db") "," DELETE("router", "acme"),
     };
-    unsigned full = 0;
     (void)state;
-    for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
-        struct render_counts before[NODES];
-        for (unsigned node = 0; node < NODES; node++)
-            before[node] = *counts_of(node);
-        apply(changes[i]);
-        full += report_full_renders(before, changes[i]);
-    }
-    assert_int_equal(full, 0);
+    expect_no_full_render(changes, ARRAY_LEN(changes));
+}
+
+#define CLONE ",'firewall':'own','guest_mac':'52:54:00:00:00:11'"
+
+/* Tenants choose their addresses, and clones of one image have the same MAC address. */
+static void test_equal_addresses_need_no_full_render(void **state)
+{
+    static const char *const changes[] = {
+        FIREWALL("own", "'in':[{'from':'own'}]"),
+        PORT("a1", "n1", "firstnet", CLONE ",'address':'10.1.0.11'"),
+        ROUTER("acme", "'exit':'host'") "," OVERLAY("web", "'router':'acme'," DUAL_STACK) "," PORT(
+            "w1", "n1", "web", CLONE ",'address':'10.1.0.11'"),
+        SET("port", "w1", "'rate_mbit':10"),
+        OVERLAY("db", "'router':'acme','subnet':'10.2.0.0/24'") "," PORT("d1", "n1", "db", CLONE),
+        SET("port", "d1", "'rate_mbit':10"),
+        PORT("d2", "n1", "db", ",'firewall':'own'"),
+        DELETE("port", "d1"),
+        OVERLAY("plain", "'mtu':1400") "," PORT("p1", "n1", "plain", CLONE),
+        DELETE("port", "a1"),
+        DELETE("port", "w1"),
+    };
+    (void)state;
+    expect_no_full_render(changes, ARRAY_LEN(changes));
+}
+
+static void test_a_network_with_its_ports_needs_no_full_render(void **state)
+{
+    static const char *const changes[] = {
+        ROUTER("acme", "'exit':'host'") "," OVERLAY(
+            "web", "'router':'acme'," DUAL_STACK) "," FIREWALL("www",
+            "'in':[{'tcp':80}]") "," PORT("w1", "n1", "web", ",'firewall':'www'"),
+        OVERLAY("db", "'router':'acme'") "," PORT("d1", "n2", "db", ",'firewall':'base'"),
+        OVERLAY("plain", "'mtu':1400") "," PORT("p1", "n1", "plain", ",'firewall':'base'"),
+        OVERLAY("closed", "'firewall':'www'") "," PORT("c1", "n1", "closed", ""),
+    };
+    (void)state;
+    expect_no_full_render(changes, ARRAY_LEN(changes));
 }
 
 /* The guard's or the firewall's rules are installed already, and so must be their drop lists. */
@@ -332,6 +374,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TENANTS(test_everyday_changes_need_no_full_render),
+        TENANTS(test_equal_addresses_need_no_full_render),
+        TENANTS(test_a_network_with_its_ports_needs_no_full_render),
         EMPTY(test_the_first_port_of_a_routed_overlay_needs_no_full_render),
         EMPTY(test_the_first_port_of_a_firewalled_overlay_needs_no_full_render),
         EMPTY(test_the_first_guard_beside_a_flood_limit_needs_no_full_render),

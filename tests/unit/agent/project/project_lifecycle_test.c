@@ -400,8 +400,9 @@ static void test_changes_of_projects_need_no_full_render(void **state)
 {
     static const char *const changes[] = {
         BY_OPERATOR(DOC("project", "small", "'underlay':'eth1','exit':'host'")),
-        IN("small", SMALL_DOCS "," DOC("overlay", "web", "'router':'main','subnet':'10.1.0.0/24'")),
-        IN("small", DOC("port", "www", "'switch':'web','firewall':'ssh'")),
+        IN("small",
+            SMALL_DOCS "," DOC("overlay", "web", "'router':'main','subnet':'10.1.0.0/24'") "," DOC(
+                "port", "www", "'switch':'web','firewall':'ssh'")),
         BY_OPERATOR(SET("project", "small", "'host_ports':'20000-20099','quota':{'ports':9}")),
         IN("small", SET("router", "main", "'forwards':[{'tcp':20022,'to':'www:22'}]")),
         BY_OPERATOR(SET("project", "small", "'rate_mbit':10,'connections_max':9000")),
