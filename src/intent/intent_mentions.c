@@ -15,6 +15,7 @@
 #include "intent/ifname.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_host_ports.h"
 #include "intent/kinds/vale.h"
 #include "intent/ledger/port_address.h"
@@ -162,7 +163,7 @@ void router_host_port_keys(const struct object *o, mention_fn fn, void *ctx)
     bool has_range = false;
     if (!router_forwards_host_ports(o))
         return;
-    for (size_t i = 0; router_each_forward(o, &i, &f);) {
+    for (size_t i = 0; router_each_listener(o, &i, &f);) {
         has_range |= forward_is_range(&f);
         snprintf(key, sizeof(key), "#%d/%u/%u", (int)f.type, f.to.family, f.port);
         fn(ctx, key);

@@ -252,9 +252,18 @@ static const struct rule rows[] = {
         .refuses = "address … is taken",
         .why = "the outside and floating addresses of a router are unique in the cluster"},
     {"router-forwards", RULE_OBJECT, K(ROUTER), rule_router_forwards, .merge = MERGE_IMPOSSIBLE,
-        .refuses = "… has too many forwards\nforward … of … is invalid\nforwards … and … of … conflict",
-        .warns = "… is in no subnet of …\na forward of … leads to …, which no guest can have",
-        .why = "an outside port or floating address leads to one guest of the router"},
+        .refuses = "… has too many forwards\n… has too many load balancers\n"
+                   "forward … of … is invalid\nforwards … and … of … conflict",
+        .warns = "… is in no subnet of …\na forward of … leads to …, which no guest can have\n"
+                 "the outside address … is in a subnet of …",
+        .why = "a port or floating address leads to one guest of the router, or to the targets of one load balancer"},
+    {"balancer-scope", RULE_CHANGE, K(ROUTER), rule_balancer_scope,
+        .refuses = "the load balancer at … would become an … one",
+        .why = "a change of the router's exit or address must not open a load balancer to the outside, or close it"},
+    {"balancer-address", RULE_OBJECT, K(ROUTER) | K(OVERLAY) | K(PORT), rule_balancer_address, .merge = MERGE_AUDIT,
+        .refuses = "address … is taken",
+        .why = "the address of an inside load balancer is not that of a gateway or a guest, nor in a route via a "
+               "guest"},
     {"router-host-ports", RULE_OBJECT, K(ROUTER), rule_router_host_ports, .merge = MERGE_AUDIT,
         .refuses = "… port … of the hosts is taken",
         .warns = "… takes over the SSH port of a host",

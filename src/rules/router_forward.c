@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "intent/kinds/encryption.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_host_ports.h"
 #include "rules/tenant.h"
@@ -26,7 +27,8 @@ const char *outside_address_fault(
     const struct prefix *own = family == 4 ? &x->address4 : &x->address6;
     if (x->type == EXIT_HOST)
         return address->family
-                   ? "the exit host has no outside addresses, so only ports can be forwarded"
+                   ? "the exit host has no outside addresses, so only ports can be forwarded; an "
+                     "inside address needs a load balancer, with targets and the scope inside"
                    : NULL;
     if (address->family && address->family != family)
         return "the outside address and the guest's are of different IP families";
@@ -79,26 +81,40 @@ static bool collide(const struct router_forward *a, const struct router_forward 
            (a_floats || b_floats || forward_ports_overlap(a, b));
 }
 
+static void refuse_collision(
+    struct rules *r, const struct router_forward *first, const struct router_forward *second)
+{
+    rule_refuse(r, FORWARD_AT(second->index), ERR_FIELD_CONFLICT,
+        what("forwards %zu and %zu of %s conflict", first->index + 1, second->index + 1,
+            TITLE_OF(r->o)),
+        why("a port or floating address belongs to one entry, and a guest has one floating "
+            "address; the entries are %s and %s",
+            FORWARD_TEXT(first), FORWARD_TEXT(second)),
+        first->is_balanced && second->is_balanced
+            ? fix("choose another port or address; add-target adds a target to a load balancer")
+            : fix("remove one of the two entries, or choose another port or address"));
+}
+
 static void check_collisions(struct rules *r)
 {
     struct {
         struct router_forward *v;
         size_t n, cap;
     } seen = {0};
+    struct router_balancer b;
     struct router_forward f;
-    for (size_t i = 0; router_each_forward(r->o, &i, &f);) {
-        size_t k = 0;
-        while (k < seen.n && !collide(&seen.v[k], &f))
-            k++;
-        if (k < seen.n)
-            rule_refuse(r, FORWARD_AT(f.index), ERR_FIELD_CONFLICT,
-                what("forwards %zu and %zu of %s conflict", seen.v[k].index + 1, f.index + 1,
-                    TITLE_OF(r->o)),
-                why("an outside port or floating address leads to one guest, and a guest has one "
-                    "floating address; the entries are %s and %s",
-                    FORWARD_TEXT(&seen.v[k]), FORWARD_TEXT(&f)),
-                fix("remove one of the two entries, or choose another port or address"));
+    for (size_t i = 0; router_each_forward(r->o, &i, &f);)
         VEC_PUSH(&seen, f);
+    for (size_t i = 0; router_each_balancer(r->o, &i, &b);)
+        VEC_PUSH(&seen, balancer_listener(&b));
+    for (size_t i = 0; i < seen.n; i++) {
+        size_t k = 0;
+        while (k < i && !collide(&seen.v[k], &seen.v[i]))
+            k++;
+        if (k < i && seen.v[k].index < seen.v[i].index)
+            refuse_collision(r, &seen.v[k], &seen.v[i]);
+        else if (k < i)
+            refuse_collision(r, &seen.v[i], &seen.v[k]);
     }
     free(seen.v);
 }
@@ -108,7 +124,15 @@ static void check_target(struct rules *r, const struct router_forward *f)
     const struct object *overlay = router_overlay_of(r->in, r->o, &f->to);
     char text[IP_TEXT];
     ip_format(&f->to, text);
-    if (!overlay)
+    if (router_has_inside_address(r->o, &f->to))
+        rule_warn(r, FORWARD_AT(f->index), ERR_REF_UNKNOWN,
+            what("a forward of %s leads to %s, which no guest can have", TITLE_OF(r->o), text),
+            why("it is the address of a load balancer, and a connection is translated only once"),
+            fix("use the targets of that load balancer"));
+    else if (!overlay && f->is_balanced &&
+             guest_route_to(r->in, r->o, &f->to, &(struct guest_route){0}))
+        return;
+    else if (!overlay)
         rule_warn(r, FORWARD_AT(f->index), ERR_REF_UNKNOWN,
             what("%s is in no subnet of %s", text, TITLE_OF(r->o)),
             why("the forward has no effect until an overlay of the router has that address"),
@@ -120,24 +144,47 @@ static void check_target(struct rules *r, const struct router_forward *f)
             offer(fix("use the address of a guest"), action_list(KIND_PORT, NULL)));
 }
 
-/* A router is often created before its overlays. */
+static void check_outside_address(struct rules *r, const struct router_forward *f)
+{
+    const struct value *entry = value_get(r->o->spec, "forwards")->v[f->index];
+    const char *address = value_get_text(entry, "address");
+    const struct object *overlay = address ? router_overlay_of(r->in, r->o, &f->address) : NULL;
+    if (overlay)
+        rule_warn(r, FORWARD_AT(f->index), ERR_FIELD_CONFLICT,
+            what("the outside address %s is in a subnet of %s", address, TITLE_OF(r->o)),
+            why("the exit would have it, but guests look for it in %s", TITLE_OF(overlay)),
+            fix("for a load balancer with an inside address, write targets instead of to"));
+}
+
+/* An entry with both protocols is checked once. A router is often created before its overlays. */
 static void check_targets(struct rules *r)
 {
-    struct router_forward f;
+    struct router_forward f, first = {.index = SIZE_MAX};
     if (!router_each_overlay(r->in, r->o, &(size_t){0}))
         return;
-    for (size_t i = 0, last = SIZE_MAX; router_each_forward(r->o, &i, &f); last = f.index)
-        if (f.index != last && !f.to_name[0])
+    for (size_t i = 0; router_each_target(r->o, &i, &f);) {
+        first = f.index == first.index ? first : f;
+        if (f.type != first.type)
+            continue;
+        if (!f.is_balanced)
+            check_outside_address(r, &f);
+        if (!f.to_name[0])
             check_target(r, &f);
+    }
+}
+
+static size_t balancer_entries(const struct value *list)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < list->n; i++)
+        n += forward_entry_is_balancer(list->v[i]);
+    return n;
 }
 
 bool router_has_plain_forwards(const struct object *router)
 {
     const struct value *list = value_get(router->spec, "forwards");
-    for (size_t i = 0; list && i < list->n; i++)
-        if (!forward_entry_is_balancer(list->v[i]))
-            return true;
-    return false;
+    return list && balancer_entries(list) < list->n;
 }
 
 void rule_router_forwards(struct rules *r)
@@ -152,6 +199,13 @@ void rule_router_forwards(struct rules *r)
             what("%s has too many forwards", TITLE_OF(r->o)),
             why("it has %zu, and the limit is %d", list->n, ROUTER_FORWARDS_MAX),
             fix("use port ranges or floating addresses for guests with many ports"));
+        return;
+    }
+    if (balancer_entries(list) > ROUTER_BALANCERS_MAX) {
+        rule_refuse(r, "/spec/forwards", ERR_LIMIT,
+            what("%s has too many load balancers", TITLE_OF(r->o)),
+            why("it has %zu, and the limit is %d", balancer_entries(list), ROUTER_BALANCERS_MAX),
+            fix("remove some of them, or use a second router"));
         return;
     }
     for (size_t i = 0; i < list->n; i++) {
@@ -216,7 +270,7 @@ static void index_rivals(const struct rules *r, struct host_port_index *ret)
         if ((s && s >= r->s) || !router_forwards_host_ports(o) ||
             !routers_share_host(r->in, r->o, o))
             continue;
-        for (size_t k = 0; router_each_forward(o, &k, &f);)
+        for (size_t k = 0; router_each_listener(o, &k, &f);)
             host_port_index_add(ret, &f, o);
     }
     host_port_index_sort(ret);
@@ -225,7 +279,7 @@ static void index_rivals(const struct rules *r, struct host_port_index *ret)
 static uint16_t first_common_port(const struct router_forward *f, const struct object *rival)
 {
     struct router_forward other;
-    for (size_t i = 0; router_each_forward(rival, &i, &other);)
+    for (size_t i = 0; router_each_listener(rival, &i, &other);)
         if (other.to.family == f->to.family && forward_ports_overlap(f, &other))
             return other.port > f->port ? other.port : f->port;
     return f->port;
@@ -261,7 +315,7 @@ void rule_router_host_ports(struct rules *r)
     if (!router_forwards_host_ports(r->o))
         return;
     index_rivals(r, &rivals);
-    for (size_t i = 0; router_each_forward(r->o, &i, &f);)
+    for (size_t i = 0; router_each_listener(r->o, &i, &f);)
         if (f.type != FORWARD_ADDRESS)
             check_host_port(r, &f, host_port_index_find(&rivals, &f));
     free(rivals.v);

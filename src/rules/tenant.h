@@ -18,6 +18,8 @@ void rule_referenced(struct rules *r);
 bool has_balancer_member(const struct value *entry);
 /* Why an entry with `targets` cannot work; NULL: it can. */
 const char *balancer_entry_fault(const struct object *router, const struct value *entry);
+void rule_balancer_scope(struct rules *r);
+void rule_balancer_address(struct rules *r);
 
 /* router_forward.c */
 /* Whether it has an entry that is not a load balancer. */

@@ -16,6 +16,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_forward.h"
 #include "intent/words.h"
 
@@ -101,6 +102,7 @@ struct port {
 struct guest_network {
     struct drawing *x;
     struct guest_pool pool;
+    const struct object *router; /* as the change leaves it; NULL: none */
     uint32_t cursor;
 };
 
@@ -135,6 +137,17 @@ static void index_ops(struct drawing *x, size_t from)
     }
 }
 
+static const struct object *router_of(const struct drawing *x, const struct object *overlay)
+{
+    const char *name = value_get_text(overlay->spec, "router");
+    const struct change *c = x->d->change;
+    for (const struct op *op = c->ops; name && op < c->ops + c->ops_n; op++)
+        if (op->type == OP_PUT && op->object->kind == KIND_ROUTER &&
+            ifname_same(op->object->name, name))
+            return op->object;
+    return overlay_router(x->a->intent, overlay);
+}
+
 static struct guest_network *network_of(struct drawing *x, const struct object *overlay)
 {
     struct guest_network *n = map_get(&x->networks, &overlay, sizeof(void *));
@@ -142,6 +155,7 @@ static struct guest_network *network_of(struct drawing *x, const struct object *
         return n;
     n = MEM_NEW(struct guest_network);
     n->x = x;
+    n->router = router_of(x, overlay);
     guest_pool_init(&n->pool, overlay);
     /* Nodes start apart, and ahead of the reserves, so that concurrent changes seldom collide. */
     const struct object *node, *self = intent_node(x->a->intent, x->a->node);
@@ -236,12 +250,11 @@ static enum availability availability(void *ctx, const struct ip *ip)
     return is;
 }
 
-/* A port gets the target address of a forward only by asking for it. */
+/* A port gets the target address of a forward only by asking for it, and that of a load balancer
+ * never. */
 static bool is_forwarded(const struct guest_network *n, const struct ip *ip)
 {
-    const struct object *router = overlay_router(n->x->a->intent, n->pool.overlay);
-    const struct op *op = router ? op_on(n->x, &router->id) : NULL;
-    return router_forwards_to(op ? op->object : router, ip);
+    return router_forwards_to(n->router, ip) || router_has_inside_address(n->router, ip);
 }
 
 static enum availability availability_to_draw(void *ctx, const struct ip *ip)
@@ -401,7 +414,9 @@ static void grant_wishes(struct drawing *x, struct port *p)
         !(p->network && is_named(x, on, text)))
         set_mac(x, p, &mac);
     text = value_get_text(p->before, ASSIGNED_IP);
-    if (!lacks_ip(p) || !text || ip_parse(text, &ip) < 0 || !guest_pool_has(&p->network->pool, &ip))
+    if (!lacks_ip(p) || !text || ip_parse(text, &ip) < 0 ||
+        !guest_pool_has(&p->network->pool, &ip) ||
+        router_has_inside_address(p->network->router, &ip))
         return;
     c = port_claim_of(on, &ip);
     if (is_reserved(x->a, &c, &reserved) ? is_obtainable(x->a, &reserved) && !is_named(x, on, text)
@@ -465,6 +480,30 @@ static void spend(struct drawing *x, struct port *p)
     }
 }
 
+/* An unreachable node may have given the address of a new load balancer to a port. A reachable one
+ * releases it. */
+static void check_balancers(struct drawing *x, size_t op)
+{
+    const struct object *o = x->d->change->ops[op].object, *overlay;
+    const struct object *live = intent_get(x->a->intent, &o->id);
+    struct port_claim reserved;
+    char text[IP_TEXT];
+    struct ip ip;
+    for (size_t i = 0; live && !x->d->provisional && router_each_inside_address(o, &i, &ip);) {
+        if (ip.family != 4 || !(overlay = router_overlay_of(x->a->intent, live, &ip)))
+            continue;
+        const struct port_claim c = port_claim_of(overlay->name, &ip);
+        if (!is_reserved(x->a, &c, &reserved) || is_obtainable(x->a, &reserved) ||
+            router_has_inside_address(live, &ip) ||
+            port_naming(x->a->intent, c.network, ip_format(&ip, text), NULL, NULL))
+            continue;
+        struct err *e = errs_add(&x->d->errs);
+        explain_reserved(x->a, &reserved, ERR_ADDRESS_TAKEN, what("address %s is reserved", text),
+            "choose another address", e);
+        err_at(e, "/docs/%zu/spec/forwards/%zu", x->d->doc_of_op[op], i - 1);
+    }
+}
+
 static void add_port(struct drawing *x, size_t op)
 {
     struct object *o = x->d->change->ops[op].object;
@@ -524,6 +563,8 @@ void draft_addresses_assign(struct agent *a, struct draft *d)
     for (size_t i = 0; i < d->change->ops_n; i++)
         if (d->change->ops[i].type == OP_PUT && d->change->ops[i].object->kind == KIND_PORT)
             add_port(&x, i);
+        else if (d->change->ops[i].type == OP_PUT && d->change->ops[i].object->kind == KIND_ROUTER)
+            check_balancers(&x, i);
     for (size_t k = 0; k < ARRAY_LEN(steps); k++)
         for (size_t i = 0; i < x.ports.n; i++) {
             yield();

@@ -2,7 +2,7 @@
 #include "agent/draft/draft_keys.h"
 
 #include "base/yield.h"
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_host_ports.h"
 
 void draft_keys_object(struct draft *d, const struct object *o)
 {
@@ -33,7 +33,7 @@ void draft_keys_finish(const struct agent *a, struct draft *d)
             continue;
         draft_keys_object(d, o);
         /* Tenants that know nothing of each other compete for these. */
-        if (value_get(o->spec, "forwards") && router_exit_of(o).type == EXIT_HOST)
+        if (router_forwards_host_ports(o))
             lease_keys_add(&d->keys, ":host", "ports");
     }
     lease_keys_sort(&d->keys);

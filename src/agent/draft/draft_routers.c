@@ -8,10 +8,12 @@
 #include "base/yield.h"
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/words.h"
 #include "schema/action.h"
 #include "schema/annotation.h"
+#include "schema/target.h"
 
 static bool has_entry(const struct object *router, const struct value *entry)
 {
@@ -28,6 +30,67 @@ static struct value *entry_of(const struct object *router, const struct router_f
     return value_get(router->spec, "forwards")->v[f->index];
 }
 
+static bool is_inside(const struct object *router, const struct router_forward *f)
+{
+    return f->is_balanced && !balancer_entry_is_outside(router, entry_of(router, f));
+}
+
+static const char *target_text(
+    const struct object *router, const struct router_forward *f, struct err_text *ret)
+{
+    if (!f->is_balanced)
+        return value_get_text(entry_of(router, f), "to");
+    if (!f->to_name[0])
+        return err_text_format(
+            ret, "%s", ip_port_format(&f->to, f->to_port, f->port, (char[IP_PORT_TEXT]){0}));
+    return f->to_port == f->port ? f->to_name
+                                 : err_text_format(ret, "%s:%u", f->to_name, f->to_port);
+}
+
+/* "TCP port 80 of acme (to web1:8080)" */
+static const char *describe(
+    const struct object *router, const struct router_forward *f, struct err_text *ret)
+{
+    return err_text_format(ret, "%s of %s (to %s)", FORWARD_TEXT(f), router->name,
+        target_text(router, f, &(struct err_text){0}));
+}
+#define DESCRIBE(router, f) describe(router, f, &(struct err_text){0})
+
+/* A router as it was before the change. */
+struct former {
+    const struct object *router; /* NULL: it is new */
+    struct map targets;          /* target_key of each target of its load balancers */
+};
+
+static const char *target_key(
+    const struct object *router, const struct router_forward *f, struct err_text *ret)
+{
+    return err_text_format(ret, "%d %u %s %s", is_inside(router, f), f->to.family, FORWARD_TEXT(f),
+        target_text(router, f, &(struct err_text){0}));
+}
+
+/* `targets` is the caller's to release. */
+static struct former former_of(const struct intent *before, const struct object *router)
+{
+    struct former x = {intent_get(before, &router->id), MAP_INIT};
+    struct router_forward f;
+    for (size_t i = 0; x.router && x.router != router && router_each_target(x.router, &i, &f);)
+        if (f.is_balanced)
+            map_set_str(
+                &x.targets, target_key(x.router, &f, &(struct err_text){0}), (void *)before);
+    return x;
+}
+
+/* The other targets of a load balancer are not new when one is added. */
+static bool is_new(
+    const struct former *x, const struct object *router, const struct router_forward *f)
+{
+    if (x->router == router)
+        return false;
+    return f->is_balanced ? !map_get_str(&x->targets, target_key(router, f, &(struct err_text){0}))
+                          : !has_entry(x->router, entry_of(router, f));
+}
+
 /* --- renames --- */
 
 static const struct op *op_on(const struct draft *d, const object_id *id)
@@ -38,25 +101,49 @@ static const struct op *op_on(const struct draft *d, const object_id *id)
     return NULL;
 }
 
-/* An entry that the change itself writes has the new names already. true: `edited` has changed. */
+/* The text in the spec that names the port which `f` leads to; NULL: none. */
+static struct value **target_slot(const struct object *router, const struct router_forward *f)
+{
+    struct value *entry = entry_of(router, f);
+    struct value *in = f->is_balanced ? value_get(entry, "targets") : entry;
+    char name[LONG_NAME_BYTES];
+    uint16_t number;
+    for (size_t i = 0; i < in->n; i++)
+        if (f->is_balanced ? value_is(in->v[i], VALUE_TEXT) &&
+                                 target_name_parse(in->v[i]->s, f->port, name, &number) &&
+                                 strcmp(name, f->to_name) == 0 && number == f->to_port
+                           : strcmp(in->keys[i], "to") == 0)
+            return &in->v[i];
+    return NULL;
+}
+
+/* A target that the change itself writes has the new name already. The edits are collected first,
+ * because two ports may swap their names. true: `edited` has changed. */
 static bool rename_targets(
     const struct agent *a, const struct draft *d, const struct object *live, struct object *edited)
 {
+    struct former old = former_of(a->intent, edited);
+    struct map renamed = MAP_INIT; /* a slot, as a pointer → its new text */
     struct router_forward f;
-    bool any = false;
-    for (size_t i = 0, last = SIZE_MAX; router_each_forward(edited, &i, &f); last = f.index) {
-        struct value *entry = entry_of(edited, &f);
-        const struct object *port = f.to_name[0] && f.index != last
-                                        ? forward_port(a->intent, live, &f)
-                                        : NULL;
+    struct value **slot, *text;
+    const void *key;
+    for (size_t i = 0; router_each_target(edited, &i, &f);) {
+        const struct object *port = f.to_name[0] ? forward_port(a->intent, live, &f) : NULL;
         const struct op *op = port ? op_on(d, &port->id) : NULL;
         if (!op || op->type != OP_PUT || strcmp(op->object->name, port->name) == 0 ||
-            !has_entry(live, entry))
+            is_new(&old, edited, &f) || !(slot = target_slot(edited, &f)))
             continue;
-        const char *number = value_get_text(entry, "to") + strlen(f.to_name);
-        value_set(entry, "to", value_printf("%s%s", op->object->name, number));
-        any = true;
+        text = value_printf("%s%s", op->object->name, (*slot)->s + strlen(f.to_name));
+        value_free(map_set(&renamed, &slot, sizeof(slot), text));
     }
+    for (size_t i = 0; map_each(&renamed, &i, &key, NULL, (void **)&text);) {
+        memcpy(&slot, key, sizeof(slot));
+        value_free(*slot);
+        *slot = text;
+    }
+    bool any = renamed.n > 0;
+    map_done(&renamed);
+    map_done(&old.targets);
     return any;
 }
 
@@ -126,10 +213,19 @@ static bool rule_has_outside_peer(const struct intent *in, const struct object *
     return false;
 }
 
-/* A firewall of the forward's port, if they admit no client from outside; else NULL. With `edits`,
+static bool rule_has_peer(const struct intent *in, const struct firewall_rule *rule, uint8_t family)
+{
+    struct firewall_peer peer;
+    for (size_t i = 0; firewall_each_peer(in, rule, &i, &peer);)
+        if (peer.type != PEER_PREFIX || peer.prefix.ip.family == family)
+            return true;
+    return false;
+}
+
+/* A firewall of the forward's port, if they admit none of its clients; else NULL. With `edits`,
  * only ports outside its scope count, and its firewalls replace those of `in`. */
 static const struct object *dropping_firewall(const struct intent *in, const struct draft *edits,
-    const struct object *router, const struct router_forward *f)
+    const struct object *router, const struct router_forward *f, bool inside)
 {
     const struct object *port = forward_port(in, router, f);
     if (!port || (edits && intent_get(edits->before, &port->id)))
@@ -140,7 +236,8 @@ static const struct object *dropping_firewall(const struct intent *in, const str
         const struct op *op = edits ? op_on(edits, &l.v[i]->id) : NULL;
         for (size_t k = 0; firewall_each_rule(op ? op->object : l.v[i], FIREWALL_IN, &k, &rule);)
             if (rule_has_service(&rule, f) &&
-                rule_has_outside_peer(in, router, &rule, f->to.family))
+                (inside ? rule_has_peer(in, &rule, f->to.family)
+                        : rule_has_outside_peer(in, router, &rule, f->to.family)))
                 return NULL;
     }
     return l.n ? l.v[0] : NULL;
@@ -150,18 +247,20 @@ static const struct object *dropping_firewall(const struct intent *in, const str
 static void compare_filters(const struct intent *before, const struct intent *after,
     const struct draft *edits, const struct object *router, struct findings *ret)
 {
-    const struct object *old = intent_get(before, &router->id);
+    struct former former = former_of(before, router);
+    const struct object *old = former.router;
     struct router_forward f;
-    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+    for (size_t i = 0; router_each_target(router, &i, &f);) {
         yield();
-        const struct object *firewall = dropping_firewall(after, edits, router, &f);
-        if (!firewall || ((old == router || has_entry(old, entry_of(router, &f))) &&
-                             dropping_firewall(before, NULL, old, &f)))
+        const bool inside = is_inside(router, &f);
+        const struct object *firewall = dropping_firewall(after, edits, router, &f, inside);
+        if (!firewall ||
+            (!is_new(&former, router, &f) && dropping_firewall(before, NULL, old, &f, inside)))
             continue;
-        words_add(&ret->dropped, what("%s of %s (to %s)", FORWARD_TEXT(&f), router->name,
-                                     value_get_text(entry_of(router, &f), "to")));
+        words_add(&ret->dropped, DESCRIBE(router, &f));
         ret->firewall = ret->firewall ? ret->firewall : firewall;
     }
+    map_done(&former.targets);
 }
 
 /* The scope of a firewall has only the networks that use it on this node. */
@@ -183,24 +282,23 @@ static void compare_filters_elsewhere(
 static void compare_targets(const struct intent *before, const struct intent *after,
     const struct object *router, struct findings *ret)
 {
-    const struct object *old = intent_get(before, &router->id);
+    struct former former = former_of(before, router);
+    const struct object *old = former.router;
     struct router_forward f;
-    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+    for (size_t i = 0; router_each_target(router, &i, &f);) {
         yield();
-        bool is_new = old != router && !has_entry(old, entry_of(router, &f));
-        const struct object *was = is_new ? NULL : forward_port(before, old, &f);
+        bool is_added = is_new(&former, router, &f);
+        const struct object *was = is_added ? NULL : forward_port(before, old, &f);
         const struct object *is = forward_port(after, router, &f);
         const struct object *its_past = is && !f.to_name[0] ? intent_get(before, &is->id) : NULL;
         /* The rules warn of an address outside the router's subnets. */
-        if (!is && (was || (is_new && (f.to_name[0] || router_overlay_of(after, router, &f.to)))))
-            words_add(&ret->orphaned, what("%s of %s (to %s)", FORWARD_TEXT(&f), router->name,
-                                          value_get_text(entry_of(router, &f), "to")));
+        if (!is && (was || (is_added && (f.to_name[0] || router_overlay_of(after, router, &f.to)))))
+            words_add(&ret->orphaned, DESCRIBE(router, &f));
         /* They see only a router that the change edits. */
         if (!is && old == router && forward_target_reserved_by(after, router, &f) &&
             !forward_target_reserved_by(before, old, &f))
-            words_add(&ret->reserved, what("%s of %s (to %s)", FORWARD_TEXT(&f), router->name,
-                                          value_get_text(entry_of(router, &f), "to")));
-        if (!is || is_new || (was && ID_EQ(&was->id, &is->id)))
+            words_add(&ret->reserved, DESCRIBE(router, &f));
+        if (!is || is_added || (was && ID_EQ(&was->id, &is->id)))
             continue;
         bool shared_it = was && its_past && port_router(before, its_past) == old &&
                          forward_matches(before, &f, its_past);
@@ -208,6 +306,7 @@ static void compare_targets(const struct intent *before, const struct intent *af
             words_add(&ret->inherited,
                 what("%s of %s to port %s", FORWARD_TEXT(&f), router->name, is->name));
     }
+    map_done(&former.targets);
 }
 
 static bool opens_host_networks(const struct intent *before, const struct object *router)
@@ -232,7 +331,7 @@ static void warn_of_inherited(struct draft *d, struct words *forwards)
 {
     struct err *w = errs_add(&d->warnings);
     err_set(w, ERR_IN_USE, what("existing forwards get a new guest: %s", words_text(forwards)),
-        why("the port has the forward's target name or address, so it is reachable from outside"),
+        why("the port has the forward's target name or address, so it gets its connections"),
         offer(fix("if the forward was meant for another guest, remove it from the router"),
             action_list(KIND_ROUTER, NULL)));
     err_detail(w, DETAIL_ADVISORY);
@@ -263,7 +362,7 @@ static void warn_of_dropped(struct draft *d, struct findings *found)
     err_set(w, ERR_FIELD_CONFLICT,
         what("a firewall drops forwards: %s", words_text(&found->dropped)),
         why("no inbound rule of the guest's firewalls allows the target port from outside the "
-            "tenant"),
+            "tenant or, for an inside load balancer, from any guest"),
         offer(fix("add an inbound rule for the target port, for example to firewall %s",
                   found->firewall->name),
             action_show(found->firewall)));
@@ -302,7 +401,7 @@ void draft_routers_explain_full(
     const struct object *router = overlay_router(a->intent, overlay);
     struct router_forward f;
     struct prefix subnet;
-    for (size_t i = 0; router && router_each_forward(router, &i, &f);) {
+    for (size_t i = 0; router && router_each_target(router, &i, &f);) {
         if (f.to_name[0] || !overlay_subnet(overlay, 4, &subnet) ||
             !prefix_contains(&subnet, &f.to) || forward_port(a->intent, router, &f))
             continue;

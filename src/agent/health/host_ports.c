@@ -13,6 +13,7 @@
 #include "agent/health/host_rules.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_host_ports.h"
 #include "intent/words.h"
 #include "netcfg/state/vrf.h"
@@ -60,9 +61,11 @@ static void taken_add(
     struct router_forward f;
     if (!router || !exit_uses_host(in, router, node))
         return;
-    for (size_t k = 0; router_each_open_forward(in, router, &k, &f);) {
+    for (size_t k = 0; router_each_target(router, &k, &f);) {
         uint64_t key = ports_key(&f);
-        if (!exit_forward_is_on(in, router, &f, node))
+        /* With this exit, only inside load balancers have an address. */
+        if (f.address.family || !forward_resolve(in, router, &f) ||
+            !exit_forward_is_on(in, router, &f, node))
             continue;
         struct taken_port *p = MEM_NEW(struct taken_port);
         *p = (struct taken_port){.router = router->id, .forward = f};

@@ -10,6 +10,7 @@
 #include "agent/cluster/stream.h"
 #include "agent/cluster/voter_incarnation.h"
 #include "base/mem.h"
+#include "intent/kinds/router_balancer.h"
 
 enum {
     POLL_MS = 1000,
@@ -66,6 +67,15 @@ static void note_network(struct agent *a, const char *name)
         note_overlay(a, &o->id);
 }
 
+static void note_balancers(struct agent *a, const struct object *router)
+{
+    const struct object *overlay;
+    struct ip ip;
+    for (size_t i = 0; router_each_inside_address(router, &i, &ip);)
+        if (ip.family == 4 && (overlay = router_overlay_of(a->intent, router, &ip)))
+            note_overlay(a, &overlay->id);
+}
+
 static void note_change(struct agent *a, const struct change *c)
 {
     const struct value *listed = change_has_reserve(c) ? c->ops[0].reserve : NULL;
@@ -75,6 +85,8 @@ static void note_change(struct agent *a, const struct change *c)
     for (const struct op *op = c->ops; !a->reserve->reviews.all && op < c->ops + c->ops_n; op++) {
         if (op->object->kind == KIND_OVERLAY)
             note_overlay(a, &op->object->id);
+        else if (op->type == OP_PUT && op->object->kind == KIND_ROUTER)
+            note_balancers(a, op->object);
         else if (op->type == OP_PUT && port_each_claim(op->object, &(size_t){0}, &claim))
             note_network(a, claim.network);
     }

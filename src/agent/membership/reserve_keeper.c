@@ -1,8 +1,8 @@
 /* reserve_keeper.c: keeps this node's address reserves at their size (intent/ledger/reserve.h).
  *
- * It releases addresses that a port names or that a nearly full subnet needs, and asks for a
- * reserve where the node has none, as after a join. Both are changes of this node without an
- * object. */
+ * It releases addresses that a port or a load balancer names or that a nearly full subnet needs,
+ * and asks for a reserve where the node has none, as after a join. Both are changes of this node
+ * without an object. */
 #include <stdlib.h>
 
 #include "agent/changes/job.h"
@@ -13,6 +13,7 @@
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/kinds/router_balancer.h"
 
 enum {
     SOON_MS = 100,     /* delay that coalesces changes */
@@ -80,6 +81,7 @@ static bool review(struct agent *a, const struct object *o, struct change *c)
             continue;
         bool keeps = !own_reserve_has(a, &claim) ||
                      (now.own < now.size && guest_pool_has(&pool, &claim.ip) &&
+                         !router_has_inside_address(overlay_router(a->intent, o), &claim.ip) &&
                          !port_naming(a->intent, claim.network,
                              ip_format(&claim.ip, (char[IP_TEXT]){0}), NULL, NULL));
         now.own += keeps;

@@ -6,6 +6,7 @@
 
 #include "agent/state.h"
 #include "base/mem.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_forward.h"
 
 METRIC(forwards_without_port, gauge, "name", "Forwards of a router whose target is no port.");
@@ -25,7 +26,7 @@ static void compare(
     struct agent *a, const struct object *router, const struct map *before, struct map *ret)
 {
     struct router_forward f;
-    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+    for (size_t i = 0; router_each_target(router, &i, &f);) {
         char *key = mem_printf(
             "%s %s %s", FORWARD_TEXT(&f), f.to_name, ip_format(&f.to, (char[IP_TEXT]){0}));
         const struct object *port = receiver_of(intent_in_effect(a), router, &f);
@@ -33,7 +34,11 @@ static void compare(
         object_id *is = MEM_NEW(object_id);
         if (port)
             *is = port->id;
-        if (was && !ID_EQ(was, is))
+        /* The health checks report a target without a port. */
+        if (was && !ID_EQ(was, is) && f.is_balanced && port)
+            agent_log(a, LOG_INFO, "port %s is now a target of %s of router %s", port->name,
+                FORWARD_TEXT(&f), router->name);
+        else if (was && !ID_EQ(was, is) && !f.is_balanced)
             agent_log(a, LOG_INFO, "%s of router %s now leads to %s%s", FORWARD_TEXT(&f),
                 router->name, port ? "port " : "no port", port ? port->name : "");
         free(map_set_str(ret, key, is));

@@ -112,7 +112,29 @@ bool router_each_balancer(const struct object *router, size_t *cursor, struct ro
     return false;
 }
 
-static struct router_forward listener_of(const struct router_balancer *b)
+bool router_each_inside_address(const struct object *router, size_t *cursor, struct ip *ret)
+{
+    const struct value *list = router ? value_get(router->spec, "forwards") : NULL;
+    while (value_is(list, VALUE_LIST) && *cursor < list->n && *cursor < ROUTER_FORWARDS_MAX) {
+        const struct value *entry = list->v[(*cursor)++];
+        if (forward_entry_is_balancer(entry) && value_get_text(entry, "address") &&
+            !balancer_entry_is_outside(router, entry) &&
+            ip_parse(value_get_text(entry, "address"), ret) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool router_has_inside_address(const struct object *router, const struct ip *ip)
+{
+    struct ip own;
+    for (size_t i = 0; router_each_inside_address(router, &i, &own);)
+        if (ip_cmp(&own, ip) == 0)
+            return true;
+    return false;
+}
+
+struct router_forward balancer_listener(const struct router_balancer *b)
 {
     return (struct router_forward){.type = b->type,
         .address = b->address,
@@ -129,7 +151,7 @@ bool balancer_each_target(
 {
     while (*cursor < b->targets->n && *cursor < BALANCER_TARGETS_MAX) {
         const struct value *to = b->targets->v[(*cursor)++];
-        struct router_forward f = listener_of(b);
+        struct router_forward f = balancer_listener(b);
         if (value_is(to, VALUE_TEXT) &&
             (target_name_parse(to->s, b->port, f.to_name, &f.to_port) ||
                 (ip_port_parse(to->s, b->port, &f.to, &f.to_port) == 0 &&
@@ -165,7 +187,7 @@ bool router_each_listener(const struct object *router, size_t *cursor, struct ro
     size_t next = *cursor < FORWARD_CURSORS ? 0 : *cursor - FORWARD_CURSORS;
     while (router_each_balancer(router, &next, &b))
         if (b.is_outside) {
-            *ret = listener_of(&b);
+            *ret = balancer_listener(&b);
             *cursor = FORWARD_CURSORS + next;
             return true;
         }

@@ -36,11 +36,19 @@ bool router_has_balancers(const struct object *router);
 /* for (size_t i = 0; router_each_balancer(router, &i, &b);). An entry with both `tcp` and `udp`
  * yields two. Malformed entries are skipped. */
 bool router_each_balancer(const struct object *router, size_t *cursor, struct router_balancer *ret);
+/* Its address and port as a forward, whose `to` has only its family. */
+struct router_forward balancer_listener(const struct router_balancer *b);
 /* for (size_t i = 0; balancer_each_target(&b, &i, &f);). Each target is yielded as a forward that
  * leads to it alone, for forward_resolve and forward_port (router_forward.h). Malformed targets and
  * those of another IP family are skipped. */
 bool balancer_each_target(
     const struct router_balancer *b, size_t *cursor, struct router_forward *ret);
+
+/* for (size_t i = 0; router_each_inside_address(router, &i, &ip);): the addresses of its inside
+ * balancers. An address may come several times; i - 1 is the index of its entry. `router` may be
+ * NULL. */
+bool router_each_inside_address(const struct object *router, size_t *cursor, struct ip *ret);
+bool router_has_inside_address(const struct object *router, const struct ip *ip);
 
 /* Like router_each_forward, followed by each target of each balancer. */
 bool router_each_target(const struct object *router, size_t *cursor, struct router_forward *ret);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "intent/kinds/router_balancer.h"
 
 /* Entries may overlap, so each knows which one up to it ends last. */
 struct host_port_entry {
@@ -58,7 +59,8 @@ const void *host_port_index_find(const struct host_port_index *x, const struct r
 bool router_forwards_host_ports(const struct object *router)
 {
     return router->kind == KIND_ROUTER && value_get(router->spec, "forwards") &&
-           router_exit_of(router).type == EXIT_HOST;
+           router_exit_of(router).type == EXIT_HOST &&
+           router_each_listener(router, &(size_t){0}, &(struct router_forward){0});
 }
 
 bool routers_share_host(const struct intent *in, const struct object *a, const struct object *b)
@@ -82,7 +84,7 @@ const struct object *router_forwarding_udp(const struct intent *in, uint16_t por
     for (size_t i = 0; (router = intent_each(in, KIND_ROUTER, &i));) {
         if (!router_forwards_host_ports(router))
             continue;
-        for (size_t k = 0; router_each_forward(router, &k, &f);)
+        for (size_t k = 0; router_each_listener(router, &k, &f);)
             if (forward_has_port(&f, FORWARD_UDP, port))
                 return router;
     }

@@ -6,6 +6,7 @@
 #include "base/name.h"
 #include "base/yield.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_forward.h"
 #include "intent/ledger/ledger_proposal.h"
 #include "intent/ledger/reserve.h"
@@ -260,9 +261,10 @@ static enum availability availability_in_slot(void *ctx, const struct ip *ip)
     const struct filling *f = ctx;
     const struct port_claim c = port_claim_of(f->claim.network, ip);
     const struct claim_key k = claim_key(CLAIM_ADDRESS, PORT_CLAIM_KEY(&c));
+    const struct object *router = overlay_router(f->p->before, f->pool.overlay);
     enum availability is = ledger_address_availability(f->p->l, &c);
     if (is == ADDRESS_TAKEN || map_get(&f->p->claimed, k.b, k.n) ||
-        router_forwards_to(overlay_router(f->p->before, f->pool.overlay), ip) ||
+        router_forwards_to(router, ip) || router_has_inside_address(router, ip) ||
         port_naming(f->p->before, c.network, ip_format(ip, (char[IP_TEXT]){0}), NULL, NULL))
         return ADDRESS_TAKEN;
     return is;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/project/settings.h"
 #include "intent/project/spec.h"
 #include "intent/words.h"
@@ -147,7 +148,7 @@ static bool may_use_host_ports(const struct request *q, const struct router_forw
     for (size_t i = 0; schema_ports_each(value_get(q->project->spec, "host_ports"), &i, &range);)
         if (range.first <= f->port && f->port_last <= range.last)
             return true;
-    for (size_t i = 0; q->live && !changes(q, "exit") && router_each_forward(q->live, &i, &had);)
+    for (size_t i = 0; q->live && !changes(q, "exit") && router_each_listener(q->live, &i, &had);)
         if (had.type == f->type && had.to.family == f->to.family && had.port <= f->port &&
             f->port_last <= had.port_last)
             return true;
@@ -159,7 +160,7 @@ static void check_host_ports(const struct request *q)
     struct router_forward f;
     if (router_exit_of(q->o).type != EXIT_HOST)
         return;
-    for (size_t i = 0; router_each_forward(q->o, &i, &f);) {
+    for (size_t i = 0; router_each_listener(q->o, &i, &f);) {
         if (f.type == FORWARD_ADDRESS || may_use_host_ports(q, &f))
             continue; /* the rules refuse a floating address */
         deny(q, what("forwards/%zu", f.index),

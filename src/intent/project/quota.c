@@ -21,7 +21,7 @@ static const struct {
     [QUOTA_FIREWALLS] = {"firewalls", "firewalls", 32, KIND_FIREWALL},
     [QUOTA_RULES] = {"rules", "firewall rules", 1024, KIND_FIREWALL, {"in", "out"}},
     [QUOTA_MATCHES] = {"matches", "firewall matches", 65536, KIND_FIREWALL},
-    [QUOTA_FORWARDS] = {"forwards", "forwards", 256, KIND_ROUTER, {"forwards"}},
+    [QUOTA_FORWARDS] = {"forwards", "forwards", 256, KIND_ROUTER},
     [QUOTA_ROUTES] = {"routes", "routes via guests", 256, KIND_PORT, {"routes"}},
     [QUOTA_ADDRESSES] = {"addresses", "outside addresses", 16, KIND_ROUTER},
 };
@@ -66,6 +66,16 @@ static uint64_t at_least_one(uint64_t n)
     return n ? n : 1;
 }
 
+/* Each target of a load balancer counts, because it needs a health check. */
+static uint64_t forwards(const struct object *router)
+{
+    const struct value *list = value_get(router->spec, "forwards");
+    uint64_t n = 0;
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        n += at_least_one(entries(value_get(list->v[i], "targets")));
+    return n;
+}
+
 /* One rule can need thousands of set elements on every node. This estimate needs no other object:
  * an exception splits a peer into at most as many prefixes as it has bits. */
 static uint64_t matches(const struct object *firewall)
@@ -96,6 +106,8 @@ static uint64_t used_by(const struct object *o, enum quota q)
         return 0;
     if (q == QUOTA_ADDRESSES)
         return outside_addresses(o);
+    if (q == QUOTA_FORWARDS)
+        return forwards(o);
     if (q == QUOTA_MATCHES)
         return matches(o);
     for (size_t i = 0; i < ARRAY_LEN(quotas[q].fields) && quotas[q].fields[i]; i++) {

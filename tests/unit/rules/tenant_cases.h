@@ -32,6 +32,13 @@
         "field-conflict", "/docs/0/spec/forwards/" #i \
     }
 #define T_INVALID_4 T_INVALID(0), T_INVALID(1), T_INVALID(2), T_INVALID(3)
+#define T_BALANCED(address)                                                      \
+    T_VLAN("fabric", "110")                                                      \
+    T_ROUTER("acme") "exit=host forwards=tcp=80,targets=a,address=" address "\n" \
+                     "switch public nodes=n1,n2\n" T_OVERLAY("web", "acme") "subnet=10.1.0.0/24\n"
+#define T_TARGETS_4(p) p "a," p "b," p "c," p "d,"
+#define T_TARGETS_16(p) T_TARGETS_4(p "a") T_TARGETS_4(p "b") T_TARGETS_4(p "c") T_TARGETS_4(p "d")
+#define T_TARGETS_64 T_TARGETS_16("a") T_TARGETS_16("b") T_TARGETS_16("c") T_TARGETS_16("d")
 #define T_LAN "switch lan nodes=n1 vlan_filtering=true\nport tap1 nodes=n1 switch=lan\n"
 
 /* clang-format off */
@@ -208,6 +215,46 @@ static const struct rules_case rules_tenant_cases[] = {
         .says = {T_INVALID_4}},
     {"router-forwards", T_WEB, "set router acme exit=none forwards=tcp=80,targets=a", .says = {
         {"field-conflict", "/docs/0/spec/forwards/0"}}},
+    {"router-forwards", T_WEB, "set router acme forwards=129*address=10.1.0.9,tcp=#,targets=a", .says = {
+        {"limit", "/docs/0/spec/forwards"}}},
+    {"router-forwards", T_WEB, "set router acme forwards=tcp=80,targets=" T_TARGETS_64 "a", .says = {T_INVALID(0)}},
+    {"router-forwards", T_WEB, "set router acme forwards=tcp=80,targets=" T_TARGETS_64 "udp=80"},
+    {"router-forwards", T_WEB, "set router acme forwards=address=127.0.0.1,tcp=80,targets=a;address=fe80::1,tcp=80,targets=a;"
+                               "address=169.254.0.5,udp=80,targets=a;tcp=80,targets=169.254.169.254", .says = {T_INVALID_4}},
+    {"router-forwards", T_WEB, "set router acme " T_EXIT "gateway=198.51.100.1 forwards=address=198.51.100.1,tcp=80,targets=a;"
+                               "address=198.51.100.1,tcp=81,targets=a,scope=inside;tcp=80,targets=a,family=ipv6;"
+                               "address=198.51.100.100,tcp=80,targets=a,scope=inside", .says = {T_INVALID_4}},
+    {"router-forwards", T_WEB, "set router acme " T_EXIT "forwards=tcp=80,targets=a;tcp=70-90,to=a;address=198.51.100.7,to=a;"
+                               "address=198.51.100.7,udp=1,targets=a;address=10.1.0.9,tcp=80,targets=a;"
+                               "address=10.1.0.9,udp=80,targets=a;address=10.1.0.9,tcp=80,targets=b", .says = {
+        T_INVALID(1), T_INVALID(3), T_INVALID(6)}},
+    {"router-forwards", T_VPN, "set router acme forwards=address=10.1.0.9,tcp=80,udp=80,targets=172.16.0.3,10.9.0.2;"
+                               "tcp=80,targets=10.1.0.9", .says = {
+        {"W ref-unknown", "/docs/0/spec/forwards/0"}, {"W ref-unknown", "/docs/0/spec/forwards/1"}}},
+    {"router-forwards", T_WEB, "set router acme " T_EXIT "forwards=address=10.1.0.9,tcp=80,to=a", .says = {
+        {"W field-conflict", "/docs/0/spec/forwards/0"}}},
+    {"router-host-ports", T_WEB T_ROUTER("globex") "exit=host forwards=tcp=80,targets=a;address=10.1.0.9,tcp=81,targets=a",
+        "set router acme forwards=tcp=80,to=a;tcp=81,targets=a;udp=4789,targets=a;address=10.1.0.9,tcp=8747,targets=a", .says = {
+        {"address-taken", "/docs/0/spec/forwards/0"}, {"address-taken", "/docs/0/spec/forwards/2"}}},
+    {"router-address", T_BASE T_ROUTER("globex") T_EXIT "forwards=address=198.51.100.7,tcp=80,targets=a",
+        "set router acme " T_EXIT "address=198.51.100.101/24 forwards=address=198.51.100.7,tcp=81,targets=a", .says = {
+        {"address-taken", "/docs/0/spec/forwards"}}},
+    {"balancer-scope", T_BALANCED("198.51.100.7"), "set router acme " T_EXIT, .says = {T_INVALID(0)}},
+    {"balancer-scope", T_BALANCED("198.51.100.7,scope=inside"), "set router acme " T_EXIT},
+    {"balancer-scope", T_BALANCED("198.51.100.7"), "set router acme " T_EXIT "forwards=address=198.51.100.7,tcp=81,targets=a"},
+    {"balancer-scope", T_BASE T_ROUTER("globex") T_EXIT "forwards=address=198.51.100.7,tcp=80,targets=a",
+        "set router globex address=203.0.113.2/24", .says = {T_INVALID(0)}},
+    {"balancer-address", T_VPN "port b nodes=n1 switch=web address=10.1.0.6 shared=10.1.0.7",
+        "set router acme forwards=address=10.1.0.1,tcp=80,targets=a;address=10.1.0.5,tcp=80,targets=a;"
+        "address=10.1.0.7,tcp=80,targets=a;address=172.16.0.9,tcp=80,targets=a", .says = {
+        {"address-taken", "/docs/0/spec/forwards/0"}, {"address-taken", "/docs/0/spec/forwards/1"},
+        {"address-taken", "/docs/0/spec/forwards/2"}, {"address-taken", "/docs/0/spec/forwards/3"}}},
+    {"balancer-address", T_BALANCED("10.1.0.5"), T_VPN_PORT, .says = {{"address-taken", "/docs/0/spec/address"}}},
+    {"balancer-address", T_BALANCED("172.16.0.9"), T_VPN_PORT, .says = {{"address-taken", "/docs/0/spec/routes"}}},
+    {"balancer-address", T_BALANCED("10.1.0.6"), T_VPN_PORT},
+    {"balancer-address", T_BALANCED("10.2.0.1"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24", .says = {
+        {"address-taken", "/docs/0/spec/subnet"}}},
+    {"balancer-address", T_BALANCED("10.2.0.9"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24"},
 
     /* --- routed overlays --- */
     {"routed-fields", T_WEB, "set overlay web learning=flood", .says = {{"field-conflict", "/docs/0/spec/learning"}}},

@@ -4,6 +4,7 @@
 #include "agent_cluster.h"
 #include "intent/kinds/guest_port.h"
 #include "netcfg/nftables/part_exit.h"
+#include "intent/ledger/reserve.h"
 
 #define PORT(name, node, spec) \
     "{'kind':'port','name':'" name "','nodes':'" node "','spec':{'switch':'web'" spec "}}"
@@ -349,6 +350,124 @@ static void test_a_new_exit_warns_of_the_host_networks(void **state)
     expect_warning("guests of c can");
 }
 
+/* --- load balancers --- */
+
+#define INSIDE(address, targets) "{'address':'" address "','tcp':80,'targets':[" targets "]}"
+
+static const char *targets_of(unsigned node, size_t index)
+{
+    static char text[256];
+    struct buf json = BUF_INIT;
+    const struct object *o = intent_find(
+        c.node[node].t.agent->intent, KIND_ROUTER, "acme", NULL, NULL);
+    value_to_json(value_get(value_get(o->spec, "forwards")->v[index], "targets"), 0, &json);
+    snprintf(text, sizeof(text), "%s", buf_cstr(&json));
+    buf_done(&json);
+    return text;
+}
+
+/* The node whose reserve has the address; -1: none. With family 0, any of `node` is returned. */
+static int reserve_with(struct ip *ip, int node)
+{
+    const struct ledger *l = c.node[0].t.agent->ledger;
+    struct port_claim x;
+    for (const void *i = NULL; ledger_each_reserved(l, &object(KIND_OVERLAY, "web")->id, &i, &x);)
+        for (int n = 0; n < 3; n++)
+            if (ID_EQ(&x.node, &c.node[n].t.agent->identity.self) &&
+                (ip->family ? ip_cmp(ip, &x.ip) == 0 : n == node)) {
+                *ip = x.ip;
+                return n;
+            }
+    return -1;
+}
+
+static void test_no_port_gets_the_address_of_a_balancer(void **state)
+{
+    enum { OTHER_ADDRESSES = 28 };
+    struct ip ip = {0};
+    char text[IP_TEXT];
+    (void)state;
+    pass(2000);
+    assert_int_equal(reserve_with(&ip, 1), 1);
+    ip_format(&ip, text);
+    apply(what(FORWARDS(INSIDE("%s", "'a'") "," INSIDE("fd00:1::ff:fe00:1", "'a'")), text));
+    pass(2000);
+    assert_int_equal(reserve_with(&ip, 0), -1);
+    expect_refusal(what(PORT("a", "n1", ",'address':'%s'"), text), "load balancer of router acme");
+    expect_refusal(what(PORT("a", "n2", ",'address':'%s'"), text), "load balancer of router acme");
+    expect_refusal(what(PORT("a", "n2", ",'shared':'%s'"), text), "load balancer of router acme");
+    expect_refusal(PORT("a", "n2", ",'guest_mac':'02:00:00:00:00:01'"), "fd00:1::ff:fe00:1");
+    for (int i = 0; i < OTHER_ADDRESSES; i++) {
+        apply(what(PORT("p%d", "n1", ",'assigned_address':'%s'"), i, text));
+        assert_string_not_equal(address_of(what("p%d", i)), text);
+    }
+    expect_refusal(PORT("a", "n1", ""), "no address is left");
+    expect_refusal(what(FORWARDS(INSIDE("%s", "'a'")), address_of("p0")), "an address of port p0");
+}
+
+static void test_one_change_creates_a_balancer_and_its_network(void **state)
+{
+    (void)state;
+    apply("{'kind':'router','name':'bob','spec':{'forwards':[" INSIDE("10.2.0.2", "'a'") ","
+          INSIDE("10.2.0.3", "'a'") "," INSIDE("10.2.0.4", "'a'") "," INSIDE("10.2.0.6", "'a'") "]}},"
+          "{'kind':'overlay','name':'db','spec':{'underlay':'eth1','router':'bob',"
+          "'subnet':'10.2.0.0/29'}},{'kind':'port','name':'a','nodes':'n1','spec':{'switch':'db'}}");
+    assert_string_equal(address_of("a"), "10.2.0.5");
+}
+
+static void test_a_balancer_takes_no_address_of_an_unreachable_node(void **state)
+{
+    struct ip ip = {0};
+    (void)state;
+    pass(2000);
+    assert_int_equal(reserve_with(&ip, 2), 2);
+    c.node[2].cut = true;
+    pass(60000);
+    expect_refusal(
+        what(FORWARDS(INSIDE("%s", "'a'")), ip_format(&ip, (char[IP_TEXT]){0})), "n3 has reserved");
+}
+
+static void test_targets_follow_their_ports(void **state)
+{
+    (void)state;
+    apply(PORT("a", "n1", "") "," PORT("b", "n2", "") "," FORWARDS(
+        "{'tcp':80,'udp':81,'to':['a:8080','b','a','10.1.0.9','gone']}"));
+    expect_warning("TCP port 80 of acme (to 10.1.0.9)");
+    change("'yes':true,", SET("port", "a", "'to':'b'") "," SET("port", "b", "'to':'a'"));
+    assert_string_equal(targets_of(0, 0), "[\"b:8080\",\"a\",\"b\",\"10.1.0.9\",\"gone\"]");
+    assert_null(strstr(warnings, "forwards"));
+}
+
+static void test_a_target_that_admits_no_client_warns(void **state)
+{
+    (void)state;
+    apply("{'kind':'firewall','name':'fw','spec':{'in':[{'tcp':80,'from':'web'}]}}");
+    apply(PORT("a", "n2", ",'firewall':'fw'") "," FORWARDS(INSIDE("10.9.0.1", "'a'")));
+    assert_null(strstr(warnings, "drops"));
+    apply(FORWARDS(INSIDE("10.9.0.1", "'a','a:81'")));
+    expect_warning("drops forwards: TCP port 80 at 10.9.0.1 of acme (to a:81)\"");
+    change("'yes':true,", RULES("{'tcp':80,'from':'none'}"));
+    expect_warning("drops forwards: TCP port 80 at 10.9.0.1 of acme (to a)\"");
+    change("'yes':true,", RULES("{'tcp':80,'from':'web'}"));
+    apply(FORWARDS("{'tcp':80,'targets':['a']}"));
+    expect_warning("drops forwards: TCP port 80 of acme (to a)\"");
+}
+
+static void test_a_balancer_takes_a_port_of_the_hosts(void **state)
+{
+    (void)state;
+    c.node[1].t.host.listeners = c.node[2].t.host.listeners = listens_on_443;
+    apply(PORT("a", "n2", "") "," FORWARDS("{'address':'10.9.0.1','tcp':443,'targets':['a']}"));
+    assert_false(is_reported(1));
+    change("'yes':true,", FORWARDS("{'tcp':443,'udp':5000,'targets':['a']}"));
+    expect_warning("n2 listens: TCP 0.0.0.0:443");
+    assert_true(is_reported(1) && !is_reported(2));
+    apply(BOB(""));
+    expect_refusal(BOB("{'tcp':443,'to':'db'}"), "TCP port 443 of the hosts is taken");
+    expect_refusal(BOB("{'tcp':443,'targets':'db'}"), "TCP port 443 of the hosts is taken");
+    expect_refusal(BOB("{'udp':4789,'targets':'db'}"), "UDP port 4789 of the hosts is taken");
+}
+
 #define TENANT(f) cmocka_unit_test_setup_teardown(f, open_tenant, close_all)
 
 int main(void)
@@ -369,6 +488,12 @@ int main(void)
         TENANT(test_a_plan_names_only_the_ports_that_change),
         TENANT(test_a_later_overlay_warns_of_a_target_that_it_reserves),
         TENANT(test_a_new_exit_warns_of_the_host_networks),
+        TENANT(test_no_port_gets_the_address_of_a_balancer),
+        TENANT(test_one_change_creates_a_balancer_and_its_network),
+        TENANT(test_a_balancer_takes_no_address_of_an_unreachable_node),
+        TENANT(test_targets_follow_their_ports),
+        TENANT(test_a_target_that_admits_no_client_warns),
+        TENANT(test_a_balancer_takes_a_port_of_the_hosts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
