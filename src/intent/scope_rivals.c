@@ -11,6 +11,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/pools.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_host_ports.h"
 #include "intent/ledger/port_address.h"
 #include "schema/hop.h"
@@ -235,7 +236,7 @@ static bool index_forwards(const struct object *router, struct host_port_index *
 {
     struct router_forward f;
     bool has_range = false;
-    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+    for (size_t i = 0; router_each_listener(router, &i, &f);) {
         host_port_index_add(ret, &f, router);
         has_range |= forward_is_range(&f);
     }
@@ -251,7 +252,7 @@ static void compare_host_ports(void *ctx, const struct object *o)
     if (s->found || ID_EQ(&o->id, &s->router->id) || !router_forwards_host_ports(o) ||
         map_set(&s->compared, o->id.b, ID_BYTES, s))
         return;
-    for (size_t i = 0; !overlaps && router_each_forward(o, &i, &f);)
+    for (size_t i = 0; !overlaps && router_each_listener(o, &i, &f);)
         overlaps = host_port_index_find(&s->own, &f) != NULL;
     s->found = overlaps && routers_share_host(s->in, s->router, o);
 }
@@ -287,7 +288,7 @@ static bool forwards_tunnel_port(const struct intent *in, const struct object *r
     struct router_forward f;
     struct host_port_index udp = {0};
     bool found = false;
-    for (size_t i = 0; router_each_forward(router, &i, &f);) {
+    for (size_t i = 0; router_each_listener(router, &i, &f);) {
         f.to.family = 0;
         if (f.type == FORWARD_UDP)
             host_port_index_add(&udp, &f, router);

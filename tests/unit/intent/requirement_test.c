@@ -23,7 +23,7 @@ static void only_a_list_of_cpus_is_new(void **state)
 static void only_named_targets_and_port_ranges_are_new(void **state)
 {
     static const char *const forwards[] = {"tcp=80,to=10.0.0.2", "tcp=80-80,to=10.0.0.2",
-        "tcp=80,to=vm1", "tcp=80,udp=80-81,to=10.0.0.2"};
+        "tcp=80,to=vm1", "tcp=80,udp=80-81,to=10.0.0.2", "tcp=80,targets=10.0.0.2"};
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(forwards); i++) {
         struct world w;

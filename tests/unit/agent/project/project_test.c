@@ -126,6 +126,16 @@ static void test_host_ports_are_granted(void **state)
     apply(IN("small", "{'op':'remove','kind':'router','name':'main','spec':{'forwards':[{'tcp':"
                       "20022,'to':'shop:22'}]}}"));
     expect_stored(KIND_ROUTER, "small.main", "forwards", "");
+
+    refused(
+        IN("small", SET("router", "main", "'forwards':[{'tcp':22,'targets':'shop'}]")), "denied");
+    refused(IN("acme", SET("router", "main",
+                           "'forwards':[{'address':'198.51.100.5','tcp':80,'targets':'www'}]")),
+        "denied");
+    apply(IN("small", SET("router", "main",
+                          "'forwards':[{'address':'10.9.0.1','tcp':22,'to':['shop:2','db']}]")));
+    expect_stored(KIND_ROUTER, "small.main", "forwards",
+        "[{'address':'10.9.0.1','targets':['small.shop:2','small.db'],'tcp':22}]");
 }
 
 static void test_quotas_refuse_growth_only(void **state)
@@ -140,6 +150,9 @@ static void test_quotas_refuse_growth_only(void **state)
     expect_json(at(does(1, "object.show", "{'project':'acme','kind':'project','name':'acme'}"),
                     "usage/ports"),
         "{'used':2,'limit':1}");
+    apply(BY_OPERATOR(SET("project", "acme", "'quota':{'forwards':2}")));
+    apply(IN("acme", SET("router", "main", "'forwards':['tcp=80,udp=80,targets=a,b']")));
+    refused(IN("acme", SET("router", "main", "'forwards':['tcp=80,targets=a,b,c']")), "limit");
 }
 
 static void test_a_router_is_adopted_with_its_network(void **state)

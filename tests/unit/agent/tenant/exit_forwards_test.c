@@ -1,10 +1,11 @@
 /* exit_forwards_test.c: forwards stay with their guests, and changes tell what they expose. */
+#include "intent/ledger/reserve.h"
+
 #include "agent/converge/converge.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
 #include "intent/kinds/guest_port.h"
 #include "netcfg/nftables/part_exit.h"
-#include "intent/ledger/reserve.h"
 
 #define PORT(name, node, spec) \
     "{'kind':'port','name':'" name "','nodes':'" node "','spec':{'switch':'web'" spec "}}"
@@ -402,16 +403,18 @@ static void test_no_port_gets_the_address_of_a_balancer(void **state)
         assert_string_not_equal(address_of(what("p%d", i)), text);
     }
     expect_refusal(PORT("a", "n1", ""), "no address is left");
-    expect_refusal(what(FORWARDS(INSIDE("%s", "'a'")), address_of("p0")), "an address of port p0");
+    expect_refusal(what(FORWARDS(INSIDE("%s", "'a'")), address_of("p0")), "an address of port n1/p0");
 }
 
 static void test_one_change_creates_a_balancer_and_its_network(void **state)
 {
     (void)state;
-    apply("{'kind':'router','name':'bob','spec':{'forwards':[" INSIDE("10.2.0.2", "'a'") ","
-          INSIDE("10.2.0.3", "'a'") "," INSIDE("10.2.0.4", "'a'") "," INSIDE("10.2.0.6", "'a'") "]}},"
-          "{'kind':'overlay','name':'db','spec':{'underlay':'eth1','router':'bob',"
-          "'subnet':'10.2.0.0/29'}},{'kind':'port','name':'a','nodes':'n1','spec':{'switch':'db'}}");
+    apply("{'kind':'router','name':'bob','spec':{'forwards':[" INSIDE("10.2.0.2", "'a'") "," INSIDE(
+        "10.2.0.3", "'a'") "," INSIDE("10.2.0.4", "'a'") "," INSIDE("10.2.0.6",
+        "'a'") "]}},"
+               "{'kind':'overlay','name':'db','spec':{'underlay':'eth1','router':'bob',"
+               "'subnet':'10.2.0.0/"
+               "29'}},{'kind':'port','name':'a','nodes':'n1','spec':{'switch':'db'}}");
     assert_string_equal(address_of("a"), "10.2.0.5");
 }
 
@@ -435,6 +438,8 @@ static void test_targets_follow_their_ports(void **state)
     expect_warning("TCP port 80 of acme (to 10.1.0.9)");
     change("'yes':true,", SET("port", "a", "'to':'b'") "," SET("port", "b", "'to':'a'"));
     assert_string_equal(targets_of(0, 0), "[\"b:8080\",\"a\",\"b\",\"10.1.0.9\",\"gone\"]");
+    change("'yes':true,", SET("port", "a", "'to':'c'"));
+    assert_non_null(strstr(targets_of(0, 0), "\"c\""));
     assert_null(strstr(warnings, "forwards"));
 }
 
