@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "cli/names.h"
 #include "intent/history/confirm_mark.h"
+#include "schema/patch.h"
 
 enum { APPLY_WAIT_MS = 30000, TOKEN_LINE_MAX = 4096 };
 
@@ -371,12 +372,14 @@ void build_files(const struct invocation *in, struct request *r)
 }
 
 static void set_field(
-    struct value *spec, const struct kind_info *kind, const struct given *g, struct request *r)
+    struct value *spec, const struct command *c, const struct given *g, struct request *r)
 {
+    const bool selects = c->fields == FIELDS_ENTRIES && strcmp(c->op, "add") != 0;
     char flag[FLAG_TEXT];
     struct err e;
 
-    if (schema_set_from_text(kind, spec, g->field->name, g->text, &e) == 0)
+    if ((selects ? patch_select_from_text : schema_set_from_text)(
+            c->kind, spec, g->field->name, g->text, &e) == 0)
         return;
     err_at(&e, "%s", field_flag(g->field, flag));
     *errs_add(&r->errs) = e;
@@ -433,7 +436,7 @@ static struct value *typed_spec(const struct invocation *in, struct request *r)
 
     for (size_t i = 0; i < in->n; i++)
         if (in->v[i].field)
-            set_field(spec, in->command->kind, &in->v[i], r);
+            set_field(spec, in->command, &in->v[i], r);
     for (size_t i = 0; (name = given_each(in, O_UNSET, &i));)
         unset_field(spec, in->command->kind, name, r);
     if (given(in, O_COMMENT))
@@ -472,6 +475,30 @@ void build_object(const struct invocation *in, struct request *r)
             fix("karctl %s --help shows its fields", in->path));
     }
     value_free(spec);
+    request_set_consent(in, r);
+}
+
+/* Without --forward, the one entry selects the router's only load balancer. */
+void build_targets(const struct invocation *in, struct request *r)
+{
+    struct value *docs = value_set(r->params, "docs", value_list()), *doc = value_map();
+    struct value *spec = typed_spec(in, r), *list = value_get(spec, "forwards");
+
+    if (!value_is(list, VALUE_LIST))
+        value_add(list = value_set(spec, "forwards", value_list()), value_map());
+    for (size_t i = 0; i < list->n; i++) {
+        struct value *targets = value_get(list->v[i], "targets");
+        targets = targets ? targets : value_set(list->v[i], "targets", value_list());
+        for (size_t k = 1; argument(in, k); k++)
+            value_add(targets, value_text(argument(in, k)));
+    }
+    value_set_text(doc, "op", in->command->op);
+    value_set_text(doc, "kind", in->command->kind->name);
+    set_name(in, r, doc, argument(in, 0));
+    if (given(in, O_IF_PRESENT))
+        value_set_bool(doc, "if_present", true);
+    value_set(doc, "spec", spec);
+    input_add_typed(&r->input, docs, doc);
     request_set_consent(in, r);
 }
 

@@ -23,6 +23,14 @@ static const struct view view_routers = {.noun = "router",
     .per_node = true,
     .by_name = true};
 
+#define TARGETS_COMMAND(op_, options_)                                             \
+    .arguments = {{"NAME", OF_OBJECT}, {"TARGET", OF_PORT, .many = true}},         \
+    .options = CHANGING | (options_), .fields = FIELDS_ENTRIES, .run = run_change, \
+    .method = "change.apply", .build = build_targets, .op = (op_)
+#define ABOUT_TARGETS                                                                          \
+    "A target is the name of a port or an address, with an optional :PORT. If the router has " \
+    "several load balancers, --forward selects one by its address and port."
+
 static const struct command commands[] = {
     {"list", .example = "karctl router list\nkarctl router list -o json"},
     {"show", .example = "karctl router show acme"},
@@ -40,13 +48,26 @@ static const struct command commands[] = {
         .example = "karctl router set acme --forward tcp=2222,to=10.1.0.12:22 --forward "
                    "address=198.51.100.101,to=10.1.0.12\n"
                    "karctl router set legacy --project acme"},
-    {"add-forward", .help = "add port forwards or floating addresses",
+    {"add-forward", .help = "add port forwards, floating addresses or load balancers",
         ENTRIES_COMMAND("add", O_BIT(O_COMMENT)),
-        .example = "karctl router add-forward acme --forward tcp=8080,to=vm1:80\n"
-                   "karctl router add-forward acme --forward udp=10000-20000,to=pbx"},
-    {"remove-forward", .help = "remove port forwards or floating addresses",
+        .example =
+            "karctl router add-forward acme --forward tcp=8080,to=vm1:80\n"
+            "karctl router add-forward acme --forward udp=10000-20000,to=pbx\n"
+            "karctl router add-forward acme --forward address=10.1.0.50,tcp=80,targets=web1,web2"},
+    {"remove-forward", .help = "remove port forwards, floating addresses or load balancers",
         ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
-        .example = "karctl router remove-forward acme --forward tcp=8080,to=vm1:80"},
+        .about = "For a load balancer, its address and ports are enough.",
+        .example = "karctl router remove-forward acme --forward tcp=8080,to=vm1:80\n"
+                   "karctl router remove-forward acme --forward address=10.1.0.50,tcp=80"},
+    {"add-target", .help = "add targets to a load balancer", TARGETS_COMMAND("add-target", 0),
+        .about = ABOUT_TARGETS,
+        .example =
+            "karctl router add-target acme web3\n"
+            "karctl router add-target acme web3:8080 web4:8080 --forward address=10.1.0.50,tcp=80"},
+    {"remove-target", .help = "remove targets from a load balancer",
+        TARGETS_COMMAND("remove-target", O_BIT(O_IF_PRESENT)),
+        .about = ABOUT_TARGETS " Connections to a removed target end.",
+        .example = "karctl router remove-target acme web1"},
     {"edit", .example = "karctl router edit acme"},
     {"rename", .about = "The DNS names of its guests change with it.",
         .example = "karctl router rename acme globex"},

@@ -1041,7 +1041,7 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl router add\-forward NAME \[options\]*
-	Add port forwards or floating addresses.
+	Add port forwards, floating addresses or load balancers.
 
 	*\-\-comment* _TEXT_
 		The comment of the given entries, also of those that exist; an empty text removes it.
@@ -1053,10 +1053,13 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 	karctl router add-forward acme --forward tcp=8080,to=vm1:80
 	karctl router add-forward acme --forward udp=10000-20000,to=pbx
+	karctl router add-forward acme --forward address=10.1.0.50,tcp=80,targets=web1,web2
 	```
 
 *karctl router remove\-forward NAME \[options\]*
-	Remove port forwards or floating addresses.
+	Remove port forwards, floating addresses or load balancers.
+
+	For a load balancer, its address and ports are enough\.
 
 	Fields (see *\-\-help*): *\-\-forward*.
 
@@ -1064,6 +1067,34 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl router remove-forward acme --forward tcp=8080,to=vm1:80
+	karctl router remove-forward acme --forward address=10.1.0.50,tcp=80
+	```
+
+*karctl router add\-target NAME TARGET… \[options\]*
+	Add targets to a load balancer.
+
+	A target is the name of a port or an address, with an optional :PORT\. If the router has several load balancers, \-\-forward selects one by its address and port\.
+
+	Fields (see *\-\-help*): *\-\-forward*.
+
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router add-target acme web3
+	karctl router add-target acme web3:8080 web4:8080 --forward address=10.1.0.50,tcp=80
+	```
+
+*karctl router remove\-target NAME TARGET… \[options\]*
+	Remove targets from a load balancer.
+
+	A target is the name of a port or an address, with an optional :PORT\. If the router has several load balancers, \-\-forward selects one by its address and port\. Connections to a removed target end\.
+
+	Fields (see *\-\-help*): *\-\-forward*.
+
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router remove-target acme web1
 	```
 
 *karctl router edit NAME \[options\]*

@@ -13,7 +13,7 @@ static void add_scalar(const struct value *v, struct buf *ret)
         buf_add_str(ret, v->b ? "true" : "false");
 }
 
-static void add_comment(const char *text, struct buf *ret)
+static void add_text(const char *text, struct buf *ret)
 {
     bool quoted = strpbrk(text, " ,;\"'") != NULL;
     buf_add_str(ret, quoted ? "\"" : "");
@@ -22,7 +22,8 @@ static void add_comment(const char *text, struct buf *ret)
     buf_add_str(ret, quoted ? "\"" : "");
 }
 
-static void add_members(const struct value *v, bool is_entry, struct buf *ret)
+/* `entry`: the field of which `v` is an entry, or NULL. */
+static void add_members(const struct value *v, const struct field *entry, struct buf *ret)
 {
     bool list = value_is(v, VALUE_LIST), map = value_is(v, VALUE_MAP);
     if (!list && !map) {
@@ -37,17 +38,18 @@ static void add_members(const struct value *v, bool is_entry, struct buf *ret)
                 buf_add_byte(ret, ',');
             if (map)
                 buf_printf(ret, "%s=", v->keys[i]);
-            if (is_entry && map && child->type == VALUE_TEXT && strcmp(v->keys[i], "comment") == 0)
-                add_comment(child->s, ret);
+            const struct field *m = entry && map ? schema_field(entry->fields, v->keys[i]) : NULL;
+            if (m && m->type == F_TEXT && child->type == VALUE_TEXT)
+                add_text(child->s, ret);
             else
-                add_members(several ? child->v[k] : child, false, ret);
+                add_members(several ? child->v[k] : child, NULL, ret);
         }
     }
 }
 
 void command_value(const struct value *v, struct buf *ret)
 {
-    add_members(v, false, ret);
+    add_members(v, NULL, ret);
 }
 
 void command_word(const char *word, struct buf *ret)
@@ -97,7 +99,7 @@ static void add_value(
 {
     struct buf text = BUF_INIT;
     bool is_entry = f && f->type == F_STRUCT;
-    add_members(v, is_entry, &text);
+    add_members(v, is_entry ? f : NULL, &text);
     add_flag(ret, "", field, is_entry || (f && f->flags & FIELD_MAP));
     add_word(ret, buf_cstr(&text));
     buf_done(&text);

@@ -3,9 +3,13 @@
 
 #include <string.h>
 
+#include "base/mem.h"
 #include "schema/annotation.h"
 #include "schema/command_line.h"
 #include "schema/schema_walk.h"
+#include "schema/target.h"
+
+enum { SHOWN_BYTES = 200 }; /* of a list in an error */
 
 /* Whether the edit is about single nodes, and the field has one value for all of them. */
 static bool field_is_split(
@@ -61,12 +65,16 @@ static bool has_all(const struct value *list, const struct value *items)
     return true;
 }
 
-/* Peers are stored in the order given, which has no effect. */
+/* Peers and targets are stored in the order given, which has no effect. */
+static bool sets_equal(const struct value *a, const struct value *b)
+{
+    return value_equal(a, b) ||
+           (value_is(a, VALUE_LIST) && value_is(b, VALUE_LIST) && has_all(a, b) && has_all(b, a));
+}
+
 static bool peers_equal(const struct value *a, const struct value *b)
 {
-    if (value_equal(a, b) || (is_any_peer(a) && is_any_peer(b)))
-        return true;
-    return value_is(a, VALUE_LIST) && value_is(b, VALUE_LIST) && has_all(a, b) && has_all(b, a);
+    return sets_equal(a, b) || (is_any_peer(a) && is_any_peer(b));
 }
 
 static bool entries_equal(const struct field *f, const struct value *a, const struct value *b)
@@ -75,7 +83,8 @@ static bool entries_equal(const struct field *f, const struct value *a, const st
         return value_equal(a, b);
     for (const struct field *m = f->fields; m->name; m++) {
         const struct value *x = value_get(a, m->name), *y = value_get(b, m->name);
-        if (!(m->type == F_PEER ? peers_equal(x, y) : value_equal(x, y)) && !field_is_annotation(m))
+        bool is_equal = m->type == F_PEER ? peers_equal(x, y) : sets_equal(x, y);
+        if (!is_equal && !field_is_annotation(m))
             return false;
     }
     return true;
@@ -106,7 +115,6 @@ static void list_add(
 static int refuse_absent(
     const struct field *f, const struct value *list, const struct value *entry, struct err *e)
 {
-    enum { SHOWN_BYTES = 200 };
     struct buf text = BUF_INIT, known = BUF_INIT;
     size_t shown = 0, n = value_is(list, VALUE_LIST) ? list->n : 0;
     command_value(entry, &text);
@@ -123,6 +131,239 @@ static int refuse_absent(
     buf_done(&known);
     return r;
 }
+
+/* --- load balancers --- */
+
+static bool has_target(const struct value *entry)
+{
+    return value_get(entry, "to") || value_get(entry, "targets");
+}
+
+static bool has_port(const struct value *entry)
+{
+    return value_get(entry, "tcp") || value_get(entry, "udp");
+}
+
+static bool member_equal(const struct value *a, const struct value *b, const char *name)
+{
+    return value_equal(value_get(a, name), value_get(b, name));
+}
+
+/* "ipv4" or "ipv6"; NULL: no member tells. */
+static const char *family_of(const struct value *entry)
+{
+    const struct value *targets = value_get(entry, "targets");
+    const char *address = value_get_text(entry, "address");
+    struct ip ip;
+    if (value_get(entry, "family"))
+        return value_get_text(entry, "family");
+    if (address)
+        return strchr(address, ':') ? "ipv6" : "ipv4";
+    for (size_t i = 0; targets && i < targets->n; i++)
+        if (ip_port_parse(targets->v[i]->s, 1, &ip, &(uint16_t){0}) == 0)
+            return ip.family == 6 ? "ipv6" : "ipv4";
+    return NULL;
+}
+
+static bool selects(const struct value *selector, const struct value *entry)
+{
+    const char *family = family_of(selector), *its = family_of(entry);
+    if ((family && strcmp(family, its ? its : "ipv4") != 0) ||
+        (has_port(selector) && !member_equal(selector, entry, "address")))
+        return false;
+    for (size_t i = 0; i < selector->n; i++) {
+        const char *key = selector->keys[i];
+        if (strcmp(key, "targets") != 0 && strcmp(key, "family") != 0 &&
+            strcmp(key, "comment") != 0 && !member_equal(selector, entry, key))
+            return false;
+    }
+    return true;
+}
+
+/* Appends "address=10.1.0.50,tcp=80". */
+static void add_selector(const struct value *entry, struct buf *ret)
+{
+    static const char *const members[] = {"address", "tcp", "udp"};
+    const char *family = value_get(entry, "address") ? NULL : family_of(entry);
+    struct value *v = value_map();
+    for (size_t i = 0; i < ARRAY_LEN(members); i++)
+        if (value_get(entry, members[i]))
+            value_set(v, members[i], value_clone(value_get(entry, members[i])));
+    if (family && strcmp(family, "ipv6") == 0)
+        value_set_text(v, "family", family);
+    command_value(v, ret);
+    value_free(v);
+}
+
+static int refuse_selection(const struct value *list, size_t matches, struct err *e)
+{
+    struct buf known = BUF_INIT;
+    size_t i = 0, n = value_is(list, VALUE_LIST) ? list->n : 0;
+    for (; i < n && known.n < SHOWN_BYTES; i++) {
+        if (!value_get(list->v[i], "targets"))
+            continue;
+        buf_add_str(&known, known.n ? "; " : "");
+        add_selector(list->v[i], &known);
+    }
+    int r = err_set(e, matches ? ERR_FIELD_CONFLICT : ERR_NOT_FOUND,
+        matches ? what("%zu load balancers match", matches) : what("no load balancer matches"),
+        why("a load balancer is a forward with targets, and is selected by its address, port and "
+            "IP family"),
+        known.n
+            ? fix("select one forward of these: %s%s", buf_cstr(&known), i < n ? "; and more" : "")
+            : fix("add a forward with targets first"));
+    buf_done(&known);
+    return r;
+}
+
+static int find_balancer(
+    const struct value *list, const struct value *selector, struct value **ret, struct err *e)
+{
+    size_t matches = 0;
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+        if (value_get(list->v[i], "targets") && selects(selector, list->v[i]) && matches++ == 0)
+            *ret = list->v[i];
+    return matches == 1 ? 0 : refuse_selection(list, matches, e);
+}
+
+/* A target without a port number has that of its balancer. */
+static bool targets_equal(const struct value *balancer, const char *a, const char *b)
+{
+    const int64_t tcp = value_get_int(balancer, "tcp", 0), udp = value_get_int(balancer, "udp", 0);
+    const uint16_t port = (uint16_t)(!tcp ? udp : !udp || udp == tcp ? tcp : 0);
+    char names[2][LONG_NAME_BYTES];
+    uint16_t ports[2];
+    struct ip ips[2];
+    if (target_name_parse(a, port, names[0], &ports[0]))
+        return target_name_parse(b, port, names[1], &ports[1]) && ports[0] == ports[1] &&
+               ifname_same(names[0], names[1]);
+    return ip_port_parse(a, port, &ips[0], &ports[0]) == 0 &&
+           ip_port_parse(b, port, &ips[1], &ports[1]) == 0 && ports[0] == ports[1] &&
+           ip_cmp(&ips[0], &ips[1]) == 0;
+}
+
+static bool lists_target(const struct value *balancer, const struct value *list, const char *target)
+{
+    for (size_t i = 0; i < list->n; i++)
+        if (targets_equal(balancer, list->v[i]->s, target))
+            return true;
+    return false;
+}
+
+static int refuse_absent_target(const struct value *list, const char *target, struct err *e)
+{
+    struct buf known = BUF_INIT;
+    command_value(list, &known);
+    int r = err_set(e, ERR_NOT_FOUND, what("the load balancer has no target %s", target),
+        why("a target is removed only if its port number matches, too"),
+        fix("give one of its targets: %.*s%s", SHOWN_BYTES, buf_cstr(&known),
+            known.n > SHOWN_BYTES ? "…" : ""));
+    err_detail(e, "entry-absent");
+    buf_done(&known);
+    return r;
+}
+
+static int edit_targets(
+    struct value *balancer, const struct value *given, enum patch_mode mode, struct err *e)
+{
+    struct value *was = value_get(balancer, "targets");
+    for (size_t i = 0; i < given->n; i++) {
+        if (lists_target(balancer, was, given->v[i]->s))
+            continue;
+        if (mode == PATCH_REMOVE)
+            return refuse_absent_target(was, given->v[i]->s, e);
+        if (mode == PATCH_ADD)
+            value_add(was, value_clone(given->v[i]));
+    }
+    if (mode == PATCH_ADD)
+        return 0;
+    struct value *left = value_list();
+    for (size_t i = 0; i < was->n; i++)
+        if (!lists_target(balancer, given, was->v[i]->s))
+            value_add(left, value_clone(was->v[i]));
+    if (value_set(balancer, "targets", left)->n > 0)
+        return 0;
+    return err_set(e, ERR_FIELD_CONFLICT, what("the load balancer would have no target"),
+        why("a load balancer has at least one target"),
+        fix("add another target first, or remove the whole forward"));
+}
+
+/* The entries in their normal form, which are the caller's; NULL: there are none. */
+static int check_given(const struct kind_info *kind, const struct field *f, const struct value *raw,
+    bool may_lack_target, struct value **ret, struct err *e)
+{
+    struct errs errs = {0};
+    struct check c = {.kind = kind, .errs = &errs, .selects = may_lack_target};
+    *ret = check_field(&c, f, raw);
+    if (c.first < 0)
+        *e = errs.v[0];
+    buf_done(&c.at);
+    errs_done(&errs);
+    return c.first;
+}
+
+int patch_targets(const struct kind_info *kind, struct value *spec, const struct value *entries,
+    enum patch_mode mode, struct err *e)
+{
+    enum { GIVEN_MAX = 256 }; /* bounds the comparisons */
+    const struct field *f = schema_field(kind->fields, "forwards");
+    const struct value *raw = value_get(entries, "forwards");
+    struct value *given = NULL, *balancer = NULL;
+    size_t n = 0;
+    if (!f || !raw || entries->n != 1)
+        return err_set(e, ERR_FIELD_MISSING, what("the document lists no targets"),
+            why("this op edits only the targets of a router's load balancers"),
+            fix("give the spec of a router with forwards as its only field"));
+    int r = check_given(kind, f, raw, true, &given, e);
+    for (size_t i = 0; r == 0 && given && i < given->n; i++) {
+        const struct value *targets = value_get(given->v[i], "targets");
+        if (!targets)
+            r = err_set(e, ERR_FIELD_MISSING, what("targets is missing"), NULL,
+                fix("list the targets to add or remove under targets"));
+        else if ((n += targets->n) > GIVEN_MAX)
+            r = err_set(e, ERR_LIMIT, what("the document lists too many targets"),
+                why("the limit is %d", GIVEN_MAX), fix("split the edit"));
+        else if ((r = find_balancer(value_get(spec, f->name), given->v[i], &balancer, e)) == 0)
+            r = edit_targets(balancer, targets, mode, e);
+    }
+    value_free(given);
+    return r;
+}
+
+static bool has_same_ports(const struct value *selector, const struct value *entry)
+{
+    return has_port(selector) && member_equal(selector, entry, "tcp") &&
+           member_equal(selector, entry, "udp");
+}
+
+/* Replaces each entry without a target by the load balancer that has its address and ports. One
+ * that matches no forward at all stays as it is, and is absent. */
+static int complete_balancers(const struct value *list, struct value *entries, struct err *e)
+{
+    for (size_t i = 0; i < entries->n; i++) {
+        struct value *selector = entries->v[i], *balancer = NULL;
+        bool is_present = !has_port(selector);
+        if (has_target(selector))
+            continue;
+        for (size_t k = 0; value_is(list, VALUE_LIST) && k < list->n; k++)
+            is_present |= selects(selector, list->v[k]);
+        int r = is_present ? find_balancer(list, selector, &balancer, e) : 0;
+        if (r == -ERR_FIELD_CONFLICT && has_port(selector))
+            return r;
+        if (is_present && (r < 0 || !has_same_ports(selector, balancer)))
+            return err_set(e, ERR_FIELD_MISSING, what("to is missing"),
+                why("only a load balancer is removed without its targets, by its address and all "
+                    "of its ports"),
+                fix("give the whole entry"));
+        if (is_present) {
+            entries->v[i] = value_clone(balancer);
+            value_free(selector);
+        }
+    }
+    return 0;
+}
+
+/* --- lists --- */
 
 static int edit_list(const struct field *f, struct value *spec, const struct value *entries,
     const struct value *raw, enum patch_mode mode, struct err *e)
@@ -146,17 +387,15 @@ static int edit_list(const struct field *f, struct value *spec, const struct val
 static int edit_field(const struct kind_info *kind, const struct field *f, struct value *spec,
     const struct value *raw, enum patch_mode mode, struct err *e)
 {
-    struct errs errs = {0};
-    struct check c = {.kind = kind, .errs = &errs};
-    struct value *entries = check_field(&c, f, raw);
-    int r = c.first;
-    if (r < 0)
-        *e = errs.v[0];
-    else if (entries)
+    const bool selects_balancers = mode != PATCH_ADD && f->fields &&
+                                   schema_field(f->fields, "targets");
+    struct value *entries;
+    int r = check_given(kind, f, raw, selects_balancers, &entries, e);
+    if (r == 0 && entries && selects_balancers)
+        r = complete_balancers(value_get(spec, f->name), entries, e);
+    if (r == 0 && entries)
         r = edit_list(f, spec, entries, raw, mode, e);
     value_free(entries);
-    buf_done(&c.at);
-    errs_done(&errs);
     return r;
 }
 

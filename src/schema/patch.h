@@ -15,9 +15,19 @@ int patch_spec(const struct kind_info *kind, const struct nodes *nodes, struct v
 enum patch_mode { PATCH_ADD, PATCH_REMOVE, PATCH_REMOVE_IF_PRESENT };
 /* Adds the entries of each list in `entries` to the same list of the spec, unless they are there,
  * or removes them. Comments are not compared: adding an entry that is there sets its comment, if
- * it has that member. On failure the spec may be half edited. Errors: those of schema_check;
- * ERR_FIELD_TYPE: a field is no list; ERR_NOT_FOUND: an entry for PATCH_REMOVE. */
+ * it has that member. A load balancer can be removed by its address and ports alone. On failure the
+ * spec may be half edited. Errors: those of schema_check; ERR_FIELD_TYPE: a field is no list;
+ * ERR_NOT_FOUND: an entry for PATCH_REMOVE. */
 int patch_entries(const struct kind_info *kind, struct value *spec, const struct value *entries,
     enum patch_mode mode, struct err *e);
+/* The same for the targets of load balancers. Each entry of `forwards` in `entries` has the
+ * targets, and selects one balancer by its other members: with a port and no address, one that has
+ * no address. Errors: those of schema_check; ERR_NOT_FOUND: no balancer, or a target for
+ * PATCH_REMOVE; ERR_FIELD_CONFLICT: several balancers, or no target would be left. */
+int patch_targets(const struct kind_info *kind, struct value *spec, const struct value *entries,
+    enum patch_mode mode, struct err *e);
+/* schema_set_from_text for entries that select stored ones, and so need no target. */
+int patch_select_from_text(const struct kind_info *kind, struct value *spec, const char *field,
+    const char *text, struct err *e);
 
 #endif

@@ -94,7 +94,7 @@ static struct value *check_members(struct check *c, const struct field *f, const
     c->first = 0;
     c->inside = f;
     struct value *out = check_fields(c, f->fields, v);
-    if (c->first == 0)
+    if (c->first == 0 && !c->selects)
         check_has_target(c, f, out);
     if (c->first == 0 && out->n > 0 && settings_are_empty(f->fields, out))
         check_refuse(c, f, ERR_FIELD_MISSING, what("an entry of %s has only a comment", f->name),

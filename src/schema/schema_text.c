@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "schema/annotation.h"
+#include "schema/patch.h"
 #include "schema/respell.h"
 #include "schema/schema_walk.h"
 
@@ -128,7 +129,7 @@ struct typed_entry {
 static bool entry_add_pair(struct typed_entry *x, const char *key, char *text)
 {
     const struct field *m = entry_member(x->field, key);
-    if (field_is_annotation(m) && !unquote(text))
+    if ((field_is_annotation(m) || (m && m->type == F_TEXT)) && !unquote(text))
         return false;
     x->last = m && takes_list(m) ? m : NULL;
     x->target = m && m->type == F_TARGET && !x->last && *text ? m : NULL;
@@ -316,10 +317,10 @@ static void entries_restore_null(struct value *map, const struct value *raw)
 }
 
 static int field_set(const struct kind_info *kind, struct value *spec, const struct field *f,
-    struct value *raw, struct err *e)
+    struct value *raw, bool selects, struct err *e)
 {
     struct errs errs = {0};
-    struct check c = {.kind = kind, .errs = &errs, .keeps_lengths = true};
+    struct check c = {.kind = kind, .errs = &errs, .keeps_lengths = true, .selects = selects};
     buf_printf(&c.at, "/spec");
     value_pointer_add(&c.at, f->name);
     struct value *v = check_field(&c, f, raw);
@@ -372,8 +373,8 @@ static int text_refuse(const struct field *f, const char *text, struct err *e)
     return r;
 }
 
-int schema_set_from_text(const struct kind_info *kind, struct value *spec, const char *field,
-    const char *text, struct err *e)
+static int set_from_text(const struct kind_info *kind, struct value *spec, const char *field,
+    const char *text, bool selects, struct err *e)
 {
     const struct field *f = schema_field(kind->fields, field);
     if (!f)
@@ -388,7 +389,19 @@ int schema_set_from_text(const struct kind_info *kind, struct value *spec, const
     const struct value *before = value_get(spec, f->name);
     bool mixed = field_is_mixed(f, before, raw);
     raw = mixed ? raw : field_join(before, raw);
-    int r = mixed ? mixed_refuse(f, before, raw, e) : field_set(kind, spec, f, raw, e);
+    int r = mixed ? mixed_refuse(f, before, raw, e) : field_set(kind, spec, f, raw, selects, e);
     value_free(raw);
     return r;
+}
+
+int schema_set_from_text(const struct kind_info *kind, struct value *spec, const char *field,
+    const char *text, struct err *e)
+{
+    return set_from_text(kind, spec, field, text, false, e);
+}
+
+int patch_select_from_text(const struct kind_info *kind, struct value *spec, const char *field,
+    const char *text, struct err *e)
+{
+    return set_from_text(kind, spec, field, text, true, e);
 }

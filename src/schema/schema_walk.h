@@ -14,6 +14,7 @@ struct check {
     int first;             /* the first error's code, 0 */
     size_t range_prefixes; /* that address ranges have become so far */
     bool keeps_lengths;    /* of guests' addresses, for the agent to compare with the subnet */
+    bool selects;          /* entries that are stored, so a forward may lack its target */
 };
 
 /* Adds an error at the place where the walk stands. */

@@ -58,6 +58,7 @@ struct doc {
     const struct value *v;
     enum doc_op op;
     bool adds, removes; /* DOC_SET: the spec has entries of lists, not whole values */
+    bool edits_targets; /* and they have targets of load balancers */
     bool if_present;    /* an object or entry that is absent already is no error */
     const struct kind_info *kind;
     const char *name, *node, *rev, *take;
@@ -140,8 +141,9 @@ static bool doc_op_read(struct doc *doc)
     const char *op = value_get_text(doc->v, "op");
     if (!op)
         return true;
-    doc->adds = strcmp(op, "add") == 0;
-    doc->removes = strcmp(op, "remove") == 0;
+    doc->adds = strcmp(op, "add") == 0 || strcmp(op, "add-target") == 0;
+    doc->removes = strcmp(op, "remove") == 0 || strcmp(op, "remove-target") == 0;
+    doc->edits_targets = (doc->adds || doc->removes) && strchr(op, '-');
     op = doc->adds || doc->removes ? "set" : op;
     for (size_t i = 0; i < ARRAY_LEN(doc_ops); i++) {
         if (strcmp(op, doc_ops[i]) == 0) {
@@ -150,7 +152,9 @@ static bool doc_op_read(struct doc *doc)
         }
     }
     doc_refuse(doc, "/op", ERR_FIELD_RANGE, what("unknown op %.64s", op),
-        why("op is one of put, create, set, add, remove, delete and prune"), NULL);
+        why("op is one of put, create, set, add, remove, add-target, remove-target, delete and "
+            "prune"),
+        NULL);
     return false;
 }
 
@@ -180,7 +184,8 @@ static bool doc_read(struct doc *doc)
     doc->if_present = value_get_bool(doc->v, "if_present", false);
     if (ok && doc->if_present && doc->op != DOC_DELETE && !doc->removes) {
         doc_refuse(doc, "/if_present", ERR_FIELD_CONFLICT,
-            what("if_present requires the op delete or remove"), NULL, fix("omit if_present"));
+            what("if_present requires the op delete, remove or remove-target"), NULL,
+            fix("omit if_present"));
         return false;
     }
     if (doc->op == DOC_PRUNE)
@@ -429,8 +434,9 @@ static struct value *doc_whole(const struct doc *doc)
                                : doc->if_present ? PATCH_REMOVE_IF_PRESENT
                                                  : PATCH_REMOVE;
         shared_values_drop(doc->a->intent, doc->taken ? doc->taken : doc->live, s, spec);
-        int r = doc->adds || doc->removes ? patch_entries(doc->kind, s, spec, mode, &e)
-                                          : patch_spec(doc->kind, nodes, s, spec, &e);
+        int r = doc->edits_targets          ? patch_targets(doc->kind, s, spec, mode, &e)
+                : doc->adds || doc->removes ? patch_entries(doc->kind, s, spec, mode, &e)
+                                            : patch_spec(doc->kind, nodes, s, spec, &e);
         if (r < 0) {
             err_at(&e, "/docs/%zu/spec", doc->index);
             *errs_add(&doc->d->errs) = e;

@@ -75,6 +75,26 @@ static void expect_all(const struct request_case *cases, size_t n)
     assert_int_equal(failed, 0);
 }
 
+static void targets_are_arguments(void **state)
+{
+    static const struct request_case cases[] = {
+        {"karctl router add-target acme a b:81",
+            "change.apply "
+            "{\"docs\":[{\"op\":\"add-target\",\"kind\":\"router\",\"name\":\"acme\",\"spec\":{"
+            "\"forwards\":[{\"targets\":[\"a\",\"b:81\"]}]}}]}"},
+        {"karctl router remove-target acme a --forward 80/tcp --if-present",
+            "change.apply "
+            "{\"docs\":[{\"op\":\"remove-target\",\"kind\":\"router\",\"name\":\"acme\",\"if_"
+            "present\":true,\"spec\":{\"forwards\":[{\"tcp\":80,\"targets\":[\"a\"]}]}}]}"},
+        {"karctl router add-forward acme --forward tcp=80",
+            "error field-missing: to is missing | set to, or targets for a load balancer; see: "
+            "karctl explain router.forwards @--forward"},
+    };
+
+    (void)state;
+    expect_all(cases, ARRAY_LEN(cases));
+}
+
 static void reading_asks_for_what_was_named(void **state)
 {
     static const struct request_case cases[] = {
@@ -484,6 +504,7 @@ static void typed_documents_point_to_their_flags(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(targets_are_arguments),
         cmocka_unit_test(reading_asks_for_what_was_named),
         cmocka_unit_test(changing_sends_documents_made_of_flags),
         cmocka_unit_test(mistakes_are_told_with_what_to_type),

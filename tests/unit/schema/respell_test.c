@@ -73,6 +73,8 @@ static void accepted(void **state)
         {"router.forwards", "tcp=80,targets=a,b:http", "[{'tcp':80,'targets':['a','b:80']}]"},
         {"router.forwards", "to=a,10.1.0.5:81,b,80/tcp",
             "[{'tcp':80,'targets':['a','10.1.0.5:81','b']}]"},
+        {"router.forwards", "tcp=80,targets=a,check_path=\"/up?a=1,2\"",
+            "[{'tcp':80,'targets':['a'],'check_path':'/up?a=1,2'}]"},
         {"router.forwards", "to=a,80/tcp", "[{'tcp':80,'to':'a'}]"},
         {"router.forwards", "100-200/udp,tcp=80-80,to=vm1",
             "[{'tcp':80,'udp':'100-200','to':'vm1'}]"},

@@ -155,6 +155,25 @@ static void one_tenant_gets_a_host_port(void **state)
     assert_int_equal(finish("address-taken"), 1);
 }
 
+#define TARGET(op, name)                                                                        \
+    "{'op':'" op "-target','kind':'router','name':'acme','spec':{'forwards':[{'targets':'" name \
+    "'}]}}"
+
+static void no_edit_of_a_target_is_lost(void **state)
+{
+    (void)state;
+    apply(0,
+        "{'kind':'router','name':'acme','spec':{'forwards':['address=10.1.0.9,tcp=80,to=a,b']}}");
+    begin(0, "", TARGET("add", "c"));
+    begin(1, "", TARGET("add", "d"));
+    begin(2, "", TARGET("add", "e"));
+    begin(2, "", TARGET("remove", "a"));
+    assert_int_equal(finish(""), 0);
+    const struct value *v = does(0, "object.show", "{'kind':'router','name':'acme'}");
+    assert_int_equal(count_at(v, "spec/forwards/0/targets"), 4);
+    expect_text(v, "spec/forwards/0/targets/0", "b");
+}
+
 /* --- in a partition --- */
 
 static void a_host_port_of_two_tenants_is_reported(void **state)
@@ -332,6 +351,7 @@ int main(void)
         THREE(an_edit_builds_on_one_that_waits_for_the_ledger),
         THREE(chosen_values_do_not_collide),
         THREE(one_tenant_gets_a_host_port),
+        THREE(no_edit_of_a_target_is_lost),
         THREE(a_host_port_of_two_tenants_is_reported),
         THREE(a_conflict_stays_until_it_is_resolved),
         THREE(a_rename_that_lost_can_be_taken),

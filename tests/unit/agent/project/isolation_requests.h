@@ -28,7 +28,8 @@ static const char own_values[] =
     "[true,false,'www','db','web','old','spare','https','vm1','public','n2','10.1.0.9','10.1.0.10',"
     "'10.9.0.0/"
     "24',"
-    "'10.1.0.128/25','198.51.100.100/24','198.51.100.101','02:00:00:00:00:09','http://10.1.0.9/a']";
+    "'10.1.0.128/25','198.51.100.100/24','198.51.100.101','02:00:00:00:00:09','/up','http://"
+    "10.1.0.9/a']";
 
 /* An object of acme, and a valid spec for a new one. */
 static const struct {
@@ -169,7 +170,7 @@ static inline struct value *harmless_values(const struct field *f)
     struct value *values = value_list(), *own = parse(own_values);
     for (size_t i = 0; f->of && f->of[i]; i++)
         add_if_fitting(values, f, value_text(f->of[i]));
-    for (size_t i = f->type == F_TEXT ? own->n - 1 : 0; i < own->n; i++)
+    for (size_t i = f->type == F_TEXT ? own->n - 2 : 0; i < own->n; i++)
         add_if_fitting(values, f, value_clone(own->v[i]));
     add_if_fitting(values, f, value_text("word"));
     add_if_fitting(values, f, value_int((int64_t)(f->range.min + f->range.max) / 2));
@@ -212,8 +213,9 @@ static inline struct value *required_members(struct requests *all, const struct 
 {
     struct value *entry = value_map();
     for (const struct field *m = f->fields; m->name; m++) {
-        const struct value *v = m->flags & FIELD_REQUIRED ? at(candidates_of(all, m), "harmless/0")
-                                                          : NULL;
+        bool is_needed = m->flags & FIELD_REQUIRED ||
+                         (m->type == F_TARGET && !(m->flags & FIELD_LIST));
+        const struct value *v = is_needed ? at(candidates_of(all, m), "harmless/0") : NULL;
         value_set(entry, m->name, v ? value_clone(v) : NULL);
     }
     return entry;
@@ -236,12 +238,14 @@ static inline void add_value(struct requests *all, const struct place *p, struct
         !(K_IN_PROJECT & 1u << p->kind->kind));
 }
 
-/* A member is tried beside the required ones, and in an entry that the specimen has. */
+/* A member is tried beside the required ones, and in each entry that the specimen has. */
 static inline void add_place(struct requests *all, const struct place *p)
 {
     const struct field *f = p->member ? p->member : p->field;
     bool is_ours = K_IN_PROJECT & 1u << p->kind->kind;
-    bool is_main = strcmp(p->op, "set") == 0 || (f->of && strcmp(p->op, "create") == 0);
+    bool edits_entry = strcmp(p->op, "set") == 0 ||
+                       (f->type == F_TARGET && strstr(p->op, "-target"));
+    bool is_main = edits_entry || (f->of && strcmp(p->op, "create") == 0);
     if (!is_long && !(is_main && is_ours) &&
         (size_t)(p->field - p->kind->fields) % p->ops != p->op_index)
         return; /* each field gets one of the other ops */
@@ -249,13 +253,13 @@ static inline void add_place(struct requests *all, const struct place *p)
                                    : list_of(value_clone(w.secrets->v[all->turn++ % w.secrets->n]));
     struct value *spec = spec_of_specimen(p->kind);
     struct value *required = p->member ? required_members(all, p->field) : NULL;
-    const struct value *entry = at(value_get(spec, p->field->name), "0");
+    const struct value *entries = p->member && edits_entry ? value_get(spec, p->field->name) : NULL;
     for (size_t i = 0; i < values->n; i++) {
         const struct value *v = values->v[i];
         add_value(
             all, p, p->member ? list_of(with(required, f->name, value_clone(v))) : value_clone(v));
-        if (p->member && entry && strcmp(p->op, "set") == 0)
-            add_value(all, p, list_of(with(entry, f->name, value_clone(v))));
+        for (size_t k = 0; entries && k < entries->n; k++)
+            add_value(all, p, list_of(with(entries->v[k], f->name, value_clone(v))));
     }
     if (is_ours && !p->member && strcmp(p->op, "set") == 0)
         add_value(all, p, value_null());

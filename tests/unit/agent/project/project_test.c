@@ -136,6 +136,12 @@ static void test_host_ports_are_granted(void **state)
                           "'forwards':[{'address':'10.9.0.1','tcp':22,'to':['shop:2','db']}]")));
     expect_stored(KIND_ROUTER, "small.main", "forwards",
         "[{'address':'10.9.0.1','targets':['small.shop:2','small.db'],'tcp':22}]");
+    apply(IN("small", "{'op':'add-target','kind':'router','name':'main','spec':{'forwards':[{'"
+                      "targets':['db','web3']}]}}"));
+    apply(IN("small", "{'op':'remove-target','kind':'router','name':'main','spec':{'forwards':[{'"
+                      "targets':'shop:2'}]}}"));
+    expect_stored(KIND_ROUTER, "small.main", "forwards",
+        "[{'address':'10.9.0.1','targets':['small.db','small.web3'],'tcp':22}]");
 }
 
 static void test_quotas_refuse_growth_only(void **state)
