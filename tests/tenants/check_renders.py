@@ -13,9 +13,9 @@ from layout import NODES
 Json = dict[str, Any]
 
 FIRST_RELEASE = (0, 4)
-EXEMPT = ("port.macs_max", "project.encrypt")  # a node's first such limit or encrypted overlay installs rules
-# The members that follow can be the first or the last of a node with an exit or with a rate limit.
-EXCUSES = {f"project.{field}": {"shared_state"} for field in ("exit", "exit_nodes", "rate_mbit")}
+EXEMPT = ("project.encrypt",)  # as with overlay.encrypt, the nodes' WireGuard interface and its peers change
+# The routers that follow can have the first or the last exit of a node, which installs or removes rules.
+EXCUSES = {f"project.{field}": {"shared_state"} for field in ("exit", "exit_nodes")}
 LOAD = "busy"
 RIVAL = "tenants"  # the edit can give an object the address or port of another tenant's
 

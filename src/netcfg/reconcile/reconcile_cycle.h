@@ -74,8 +74,6 @@ time_ms reconcile_backoff(unsigned round);
 /* reconcile_incremental.c */
 void reconcile_incremental_begin(struct reconcile *r, struct reconcile_incremental *n, time_ms now,
     struct reconcile_actions *out);
-/* The objects whose links are looked at; NULL: all. */
-const struct map *reconcile_incremental_objects(const struct reconcile *r);
 void aside_free(struct aside *a);
 
 /* reconcile_pause.c */

@@ -3,6 +3,7 @@
 #include "agent/converge/converge.h"
 #include "agent/state.h"
 #include "agent_cluster.h"
+#include "netcfg/foreign/rules.h"
 
 #define DOC(kind, name, nodes, spec) \
     "{'kind':'" kind "','name':'" name "','nodes':'" nodes "','spec':{" spec "}}"
@@ -182,6 +183,51 @@ static void test_a_network_with_its_ports_needs_no_full_render(void **state)
     };
     (void)state;
     expect_no_full_render(changes, ARRAY_LEN(changes));
+}
+
+static int read_br_netfilter(
+    struct kernel *k, uint64_t known, struct foreign_rules **ret, struct err *e)
+{
+    (void)k, (void)e;
+    *ret = known ? NULL : MEM_NEW(struct foreign_rules);
+    if (*ret)
+        **ret = (struct foreign_rules){.sees_bridged = {true, true}, .digest = 1};
+    return 0;
+}
+
+static void load_br_netfilter(void)
+{
+    static struct kernel_ops ops;
+    ops = *c.node[0].t.kernel->ops;
+    ops.foreign_rules = read_br_netfilter;
+    for (unsigned node = 0; node < NODES; node++)
+        c.node[node].t.kernel->ops = &ops;
+    pass(60000);
+}
+
+static uint64_t hairpin_mode(const char *port)
+{
+    return netif_uint(netstate_link(kernel_fake_state(c.node[0].t.kernel), port), NA_PORT_HAIRPIN);
+}
+
+static void test_the_end_of_hairpin_mode_needs_no_full_render(void **state)
+{
+    static const char *const changes[] = {
+        SET("router", "acme", "'forwards':[{'tcp':80,'to':'w2'}]"),
+        SET("router", "acme", "'exit_nodes':['n2']"),
+        SET("router", "acme", "'exit_nodes':['n1']"),
+        ROUTER("acme", "'exit':'host'"),
+    };
+    (void)state;
+    load_br_netfilter();
+    apply(ROUTER("acme", BY_SWITCH("198.51.100.1")) "," OVERLAY(
+        "web", "'router':'acme'," DUAL_STACK));
+    apply(PORT("w1", "n1", "web", "") "," PORT("w2", "n1", "web", ""));
+    apply(SET("router", "acme", "'forwards':[{'tcp':80,'to':'w1'}]"));
+    pass(20000);
+    assert_int_equal(hairpin_mode("w1"), 1);
+    expect_no_full_render(changes, ARRAY_LEN(changes));
+    assert_int_equal(hairpin_mode("w1") + hairpin_mode("w2"), 0);
 }
 
 /* The guard's or the firewall's rules are installed already, and so must be their drop lists. */
@@ -376,6 +422,7 @@ int main(void)
         TENANTS(test_everyday_changes_need_no_full_render),
         TENANTS(test_equal_addresses_need_no_full_render),
         TENANTS(test_a_network_with_its_ports_needs_no_full_render),
+        TENANTS(test_the_end_of_hairpin_mode_needs_no_full_render),
         EMPTY(test_the_first_port_of_a_routed_overlay_needs_no_full_render),
         EMPTY(test_the_first_port_of_a_firewalled_overlay_needs_no_full_render),
         EMPTY(test_the_first_guard_beside_a_flood_limit_needs_no_full_render),
