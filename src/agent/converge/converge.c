@@ -30,6 +30,7 @@
 #include "base/point.h"
 #include "base/yield.h"
 #include "intent/kinds/vale.h"
+#include "netcfg/host/forwarding.h"
 #include "netcfg/state/link_title.h"
 #include "rules/admission.h"
 #include "schema/pack.h"
@@ -96,6 +97,20 @@ void converge_inputs(struct agent *a, const struct netstate *actual, struct buf 
     render_inputs(&host, reconcile_desired(a->converge->reconcile), ret);
 }
 
+/* A render that turns IP forwarding on is the same before and after its plan has saved the host's
+ * setting, so that counts as saved already. */
+static void whole_inputs(struct agent *a, const struct netstate *actual, struct buf *ret)
+{
+    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
+    struct render_host host = converge_host(a, actual);
+    struct borrowed loans = {0};
+    borrowed_copy(&loans, converge_loans(a));
+    forwarding_loans_missing(&(struct forwarding_view){desired, actual, converge_loans(a)}, &loans);
+    host.loans = &loans;
+    render_inputs(&host, desired, ret);
+    borrowed_done(&loans);
+}
+
 /* FULL_NONE: the last render is still valid. Then only kar's own links have changed, and a repair
  * need not render 2,000 objects twice. */
 static enum render_reason reason_to_render(struct agent *a, const struct netstate *actual)
@@ -104,7 +119,7 @@ static enum render_reason reason_to_render(struct agent *a, const struct netstat
     struct buf now = BUF_INIT;
     if (g->stale || g->rendered_live || incremental_is_live(a))
         return g->stale ? g->stale : FULL_LIVE_STATE;
-    converge_inputs(a, actual, &now);
+    whole_inputs(a, actual, &now);
     bool same = now.n > 0 && g->inputs.n == now.n && memcmp(g->inputs.p, now.p, now.n) == 0;
     buf_done(&now);
     return same ? FULL_NONE : FULL_HOST;
@@ -136,7 +151,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
     converge_feed(
         a, &(struct reconcile_event){.type = RE_DESIRED, .state = &desired, .notes = &notes});
     buf_clear(&a->converge->inputs);
-    converge_inputs(a, actual, &a->converge->inputs);
+    whole_inputs(a, actual, &a->converge->inputs);
     netstate_done(&desired);
     render_notes_done(&notes);
 }

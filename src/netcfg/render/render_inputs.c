@@ -93,6 +93,13 @@ static void add_hostrow(struct buf *b, enum row_kind k, const void *row)
     buf_add(b, facts, sizeof(facts));
 }
 
+/* A link in a router's VRF, or the outer end of its exit. */
+static bool is_of_router(const struct netstate *s, const struct netif *l)
+{
+    const struct netif *peer = netstate_link(s, netif_name(l, NA_VETH_PEER));
+    return netstate_in_vrf(s, l->name) || (peer != NULL && strcmp(peer->role, "exit") == 0);
+}
+
 void render_inputs(const struct render_host *host, const struct netstate *desired, struct buf *ret)
 {
     const struct netstate *s = host->actual;
@@ -112,7 +119,7 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
         buf_add(ret, &s->forwardings.n, sizeof(s->forwardings.n));
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netif *l = netstate_link(s, s->addrs.v[i].link);
-        if ((l != NULL && (!l->ours || (fenced && !netstate_in_vrf(s, l->name)))) ||
+        if ((l != NULL && (!l->ours || (fenced && !is_of_router(s, l)))) ||
             render_address_is_given(host->features, &s->addrs.v[i]))
             add_address(ret, &s->addrs.v[i]);
     }

@@ -268,6 +268,22 @@ static void test_the_first_guard_beside_a_flood_limit_needs_no_full_render(void 
         PORT("vm", "n1", "lan", ",'guard':true"));
 }
 
+/* It turns IPv4 forwarding on, and gives the host an address. */
+static void test_the_first_exit_of_a_node_renders_fully_once(void **state)
+{
+    (void)state;
+    apply(DOC("nic", "eth1", "all", "'address_pool':'192.0.2.0/24'"));
+    apply(ROUTER("acme", "'exit':'host','exit_nodes':['n1']") "," OVERLAY(
+        "web", "'router':'acme'," DUAL_STACK));
+    pass(20000);
+    struct render_counts expected = *counts_of(1);
+    expected.applied[FULL_SHARED_STATE]++;
+    apply(SET("router", "acme", "'exit_nodes':['n2']"));
+    for (size_t i = FULL_NONE + 1; i < FULL_REASONS; i++)
+        if (counts_of(1)->applied[i] != expected.applied[i])
+            fail_msg("a render for the reason %s", reason_names[i]);
+}
+
 /* Each node makes changes while it applies those of the others. */
 static void test_simultaneous_changes_need_no_full_render(void **state)
 {
@@ -426,6 +442,7 @@ int main(void)
         EMPTY(test_the_first_port_of_a_routed_overlay_needs_no_full_render),
         EMPTY(test_the_first_port_of_a_firewalled_overlay_needs_no_full_render),
         EMPTY(test_the_first_guard_beside_a_flood_limit_needs_no_full_render),
+        EMPTY(test_the_first_exit_of_a_node_renders_fully_once),
         TENANTS(test_simultaneous_changes_need_no_full_render),
         TENANTS(test_random_changes_render_as_they_do_in_full),
     };
