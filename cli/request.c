@@ -478,6 +478,15 @@ void build_object(const struct invocation *in, struct request *r)
     request_set_consent(in, r);
 }
 
+static void add_pieces(struct value *list, const char *text)
+{
+    char *copy = mem_strdup(text), *rest = copy;
+
+    for (const char *piece; (piece = strsep(&rest, ","));)
+        value_add(list, value_text(piece));
+    free(copy);
+}
+
 /* Without --forward, the one entry selects the router's only load balancer. */
 void build_targets(const struct invocation *in, struct request *r)
 {
@@ -490,7 +499,7 @@ void build_targets(const struct invocation *in, struct request *r)
         struct value *targets = value_get(list->v[i], "targets");
         targets = targets ? targets : value_set(list->v[i], "targets", value_list());
         for (size_t k = 1; argument(in, k); k++)
-            value_add(targets, value_text(argument(in, k)));
+            add_pieces(targets, argument(in, k));
     }
     value_set_text(doc, "op", in->command->op);
     value_set_text(doc, "kind", in->command->kind->name);

@@ -61,12 +61,8 @@ static bool is_usual(const char *key, const struct value *v)
                                          (strcmp(key, "metric") == 0 && v->i == 0));
 }
 
-void value_to_phrase(const struct value *v, struct buf *ret)
+static void map_to_phrase(const struct value *v, struct buf *ret)
 {
-    if (!value_is(v, VALUE_MAP)) {
-        value_to_words(v, ", ", ret);
-        return;
-    }
     for (size_t i = 0; i < v->n; i++) {
         if (is_usual(v->keys[i], v->v[i]) || v->v[i] == value_get(v, "comment"))
             continue;
@@ -82,6 +78,24 @@ void value_to_phrase(const struct value *v, struct buf *ret)
     }
     if (value_get_text(v, "comment"))
         buf_printf(ret, "  # %s", value_get_text(v, "comment"));
+}
+
+/* Members are stored by name, which would put a load balancer's port behind its targets. */
+void value_to_phrase(const struct value *v, struct buf *ret)
+{
+    static const char *const first[] = {"address", "tcp", "udp", "targets"};
+    struct value *ordered = value_map();
+
+    for (size_t i = 0; value_get(v, "targets") && i < ARRAY_LEN(first); i++)
+        if (value_get(v, first[i]))
+            value_set(ordered, first[i], value_clone(value_get(v, first[i])));
+    for (size_t i = 0; ordered->n && i < v->n; i++)
+        value_set(ordered, v->keys[i], value_clone(v->v[i]));
+    if (value_is(v, VALUE_MAP))
+        map_to_phrase(ordered->n ? ordered : v, ret);
+    else
+        value_to_words(v, ", ", ret);
+    value_free(ordered);
 }
 
 void thing_to_title(const struct value *thing, struct buf *ret)

@@ -32,7 +32,8 @@ static void check_unused_fields(struct rules *r, const struct router_exit *x)
         const struct value *v = value_get(r->o->spec, rows[i].field);
         if (!v || x->type >= rows[i].least || (v->type == VALUE_BOOL && v->b))
             continue;
-        if (strcmp(rows[i].field, "forwards") == 0 && !router_has_plain_forwards(r->o))
+        const bool is_forwards = strcmp(rows[i].field, "forwards") == 0;
+        if (is_forwards && !router_has_plain_forwards(r->o))
             continue;
         rule_refuse(r, what("/spec/%s", rows[i].field), ERR_FIELD_CONFLICT,
             what("%s with the exit %s does not support %s", TITLE_OF(r->o),
@@ -40,8 +41,9 @@ static void check_unused_fields(struct rules *r, const struct router_exit *x)
                 v->type == VALUE_BOOL ? "turning nat off" : rows[i].field),
             x->type == EXIT_NONE ? why("the router has no connection to the outside")
                                  : why("guests leave with the addresses and routes of the host"),
-            fix("unset %s, or set the exit to %s", rows[i].field,
-                rows[i].least == EXIT_HOST ? "host or a switch" : "a switch"));
+            fix("unset %s, or set the exit to %s%s", rows[i].field,
+                rows[i].least == EXIT_HOST ? "host or a switch" : "a switch",
+                is_forwards ? "; for an inside load balancer, write targets instead of to" : ""));
     }
 }
 

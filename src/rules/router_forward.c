@@ -119,6 +119,14 @@ static void check_collisions(struct rules *r)
     free(seen.v);
 }
 
+static bool is_routed(const struct guest_routes *routes, const struct ip *ip)
+{
+    for (const struct guest_route *x = routes->v; x < VEC_END(routes); x++)
+        if (prefix_contains(&x->prefix, ip))
+            return true;
+    return false;
+}
+
 static void check_target(struct rules *r, const struct router_forward *f)
 {
     const struct object *overlay = router_overlay_of(r->in, r->o, &f->to);
@@ -129,9 +137,6 @@ static void check_target(struct rules *r, const struct router_forward *f)
             what("a forward of %s leads to %s, which no guest can have", TITLE_OF(r->o), text),
             why("it is the address of a load balancer, and a connection is translated only once"),
             fix("use the targets of that load balancer"));
-    else if (!overlay && f->is_balanced &&
-             guest_route_to(r->in, r->o, &f->to, &(struct guest_route){0}))
-        return;
     else if (!overlay)
         rule_warn(r, FORWARD_AT(f->index), ERR_REF_UNKNOWN,
             what("%s is in no subnet of %s", text, TITLE_OF(r->o)),
@@ -162,15 +167,18 @@ static void check_targets(struct rules *r)
     struct router_forward f, first = {.index = SIZE_MAX};
     if (!router_each_overlay(r->in, r->o, &(size_t){0}))
         return;
+    struct guest_routes routes;
+    guest_routes_of(r->in, router_has_balancers(r->o) ? r->o : NULL, &routes);
     for (size_t i = 0; router_each_target(r->o, &i, &f);) {
         first = f.index == first.index ? first : f;
         if (f.type != first.type)
             continue;
         if (!f.is_balanced)
             check_outside_address(r, &f);
-        if (!f.to_name[0])
+        if (!f.to_name[0] && !(f.is_balanced && is_routed(&routes, &f.to)))
             check_target(r, &f);
     }
+    guest_routes_done(&routes);
 }
 
 static size_t balancer_entries(const struct value *list)

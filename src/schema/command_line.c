@@ -32,13 +32,13 @@ static void add_members(const struct value *v, const struct field *entry, struct
     }
     for (size_t i = 0; i < v->n; i++) {
         const struct value *child = v->v[i];
+        const struct field *m = entry && map ? schema_field(entry->fields, v->keys[i]) : NULL;
         bool several = map && value_is(child, VALUE_LIST);
         for (size_t k = 0; k < (several ? child->n : 1); k++) {
             if (i + k > 0)
                 buf_add_byte(ret, ',');
-            if (map)
+            if (map && (k == 0 || !m || m->type != F_TARGET))
                 buf_printf(ret, "%s=", v->keys[i]);
-            const struct field *m = entry && map ? schema_field(entry->fields, v->keys[i]) : NULL;
             if (m && m->type == F_TEXT && child->type == VALUE_TEXT)
                 add_text(child->s, ret);
             else
@@ -50,6 +50,11 @@ static void add_members(const struct value *v, const struct field *entry, struct
 void command_value(const struct value *v, struct buf *ret)
 {
     add_members(v, NULL, ret);
+}
+
+void command_entry(const struct field *f, const struct value *v, struct buf *ret)
+{
+    add_members(v, f->fields ? f : NULL, ret);
 }
 
 void command_word(const char *word, struct buf *ret)

@@ -13,6 +13,8 @@ const char *command_word_text(const char *word, struct err_text *ret);
 #define SHELL_WORD(word) command_word_text(word, &(struct err_text){{0}})
 /* A value as it is typed after an option: 10,20-30; n1=10.0.0.1/24,n2=10.0.0.2/24. Not quoted. */
 void command_value(const struct value *v, struct buf *ret);
+/* The same for one entry of this list. Its texts are in double quotes where needed. */
+void command_entry(const struct field *f, const struct value *v, struct buf *ret);
 /* " --name VALUE" */
 void command_add_option(const char *name, const struct value *v, struct buf *ret);
 /* The options that set a field: " --tag 110", " --no-dhcp", " --endpoint A --endpoint B". */

@@ -13,7 +13,7 @@ static const struct field forward_fields[] = {
     {"address", F_IP, PROJECT_SETS,
      .label = "outside address",
      .help = "outside address on the exit switch; without tcp and udp it is a floating address, which is translated "
-             "in both directions; unset: the router's address, or the host's"},
+             "in both directions; a load balancer may have an inside address; unset: the router's address, or the host's"},
     {"tcp", F_RANGE, PROJECT_SETS, {1, 65535},
      .label = "TCP port",
      .help = "outside TCP port, or a range whose ports lead to the same ports of the guest"},
@@ -76,7 +76,7 @@ const struct field router_fields[] = {
     {"forwards", F_STRUCT, LIST | SCOPED | PROJECT_SETS, .fields = forward_fields, .acts = "nftables table inet kar",
      .label = "port forwards and floating addresses", .group = GROUP_EXIT,
      .help = "outside ports or whole addresses that lead to guests; with `exit: host` only ports, which are opened on "
-             "the guest's node"},
+             "the guest's node; an entry with `targets` is a load balancer"},
     {"dns", F_IP, LIST | SCOPED,
      .label = "upstream DNS servers", .group = GROUP_ADVANCED,
      .help = "name servers for names outside the tenant; unset: those of the host, or none with `exit: none`"},

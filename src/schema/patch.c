@@ -117,10 +117,10 @@ static int refuse_absent(
 {
     struct buf text = BUF_INIT, known = BUF_INIT;
     size_t shown = 0, n = value_is(list, VALUE_LIST) ? list->n : 0;
-    command_value(entry, &text);
+    command_entry(f, entry, &text);
     for (; shown < n && known.n < SHOWN_BYTES; shown++) {
         buf_add_str(&known, shown ? "; " : "");
-        command_value(list->v[shown], &known);
+        command_entry(f, list->v[shown], &known);
     }
     int r = err_set(e, ERR_NOT_FOUND, what("%s has no entry %.120s", f->name, buf_cstr(&text)),
         why("an entry is removed only if all of its members match, except for a comment"),
@@ -336,29 +336,29 @@ static bool has_same_ports(const struct value *selector, const struct value *ent
            member_equal(selector, entry, "udp");
 }
 
-/* Replaces each entry without a target by the load balancer that has its address and ports. One
- * that matches no forward at all stays as it is, and is absent. */
-static int complete_balancers(const struct value *list, struct value *entries, struct err *e)
+/* Replaces each entry without a target by the load balancer that has its address and ports. With
+ * PATCH_REMOVE_IF_PRESENT, one that matches no forward at all stays as it is, and is absent. */
+static int complete_balancers(
+    const struct value *list, struct value *entries, enum patch_mode mode, struct err *e)
 {
     for (size_t i = 0; i < entries->n; i++) {
         struct value *selector = entries->v[i], *balancer = NULL;
-        bool is_present = !has_port(selector);
-        if (has_target(selector))
+        bool may_be_absent = mode == PATCH_REMOVE_IF_PRESENT && has_port(selector);
+        for (size_t k = 0; may_be_absent && value_is(list, VALUE_LIST) && k < list->n; k++)
+            may_be_absent = !selects(selector, list->v[k]);
+        if (has_target(selector) || may_be_absent)
             continue;
-        for (size_t k = 0; value_is(list, VALUE_LIST) && k < list->n; k++)
-            is_present |= selects(selector, list->v[k]);
-        int r = is_present ? find_balancer(list, selector, &balancer, e) : 0;
+        int r = find_balancer(list, selector, &balancer, e);
         if (r == -ERR_FIELD_CONFLICT && has_port(selector))
             return r;
-        if (is_present && (r < 0 || !has_same_ports(selector, balancer)))
+        if (r < 0 || !has_same_ports(selector, balancer))
             return err_set(e, ERR_FIELD_MISSING, what("to is missing"),
-                why("only a load balancer is removed without its targets, by its address and all "
-                    "of its ports"),
-                fix("give the whole entry"));
-        if (is_present) {
-            entries->v[i] = value_clone(balancer);
-            value_free(selector);
-        }
+                why("only a load balancer is removed without its targets, and none has this "
+                    "address and exactly these ports"),
+                fix("give the whole entry of a forward, or the address and all ports of a load "
+                    "balancer"));
+        entries->v[i] = value_clone(balancer);
+        value_free(selector);
     }
     return 0;
 }
@@ -392,7 +392,7 @@ static int edit_field(const struct kind_info *kind, const struct field *f, struc
     struct value *entries;
     int r = check_given(kind, f, raw, selects_balancers, &entries, e);
     if (r == 0 && entries && selects_balancers)
-        r = complete_balancers(value_get(spec, f->name), entries, e);
+        r = complete_balancers(value_get(spec, f->name), entries, mode, e);
     if (r == 0 && entries)
         r = edit_list(f, spec, entries, raw, mode, e);
     value_free(entries);

@@ -78,10 +78,10 @@ static void expect_all(const struct request_case *cases, size_t n)
 static void targets_are_arguments(void **state)
 {
     static const struct request_case cases[] = {
-        {"karctl router add-target acme a b:81",
+        {"karctl router add-target acme a,b:81 c",
             "change.apply "
             "{\"docs\":[{\"op\":\"add-target\",\"kind\":\"router\",\"name\":\"acme\",\"spec\":{"
-            "\"forwards\":[{\"targets\":[\"a\",\"b:81\"]}]}}]}"},
+            "\"forwards\":[{\"targets\":[\"a\",\"b:81\",\"c\"]}]}}]}"},
         {"karctl router remove-target acme a --forward 80/tcp --if-present",
             "change.apply "
             "{\"docs\":[{\"op\":\"remove-target\",\"kind\":\"router\",\"name\":\"acme\",\"if_"

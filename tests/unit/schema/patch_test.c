@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
+#include "schema/command_line.h"
 #include "schema/patch.h"
 #include "value_text.h"
 
@@ -115,7 +116,7 @@ static void a_balancer_is_removed_by_its_address_and_ports(void **state)
         {PATCH_REMOVE, OWN("'a'") "," INSIDE("'a'"), "'tcp=80'", INSIDE("'a'")},
         {PATCH_REMOVE, INSIDE("'a'"), "'address=10.1.0.9,tcp=80,udp=80'", ""},
         {PATCH_REMOVE, INSIDE("'a'"), "'address=10.1.0.9,tcp=80'", .code = ERR_FIELD_MISSING},
-        {PATCH_REMOVE, INSIDE("'a'"), "'tcp=80'", .code = ERR_NOT_FOUND},
+        {PATCH_REMOVE, INSIDE("'a'"), "'tcp=80'", .code = ERR_FIELD_MISSING},
         {PATCH_REMOVE_IF_PRESENT, INSIDE("'a'"), "'tcp=80'", INSIDE("'a'")},
         {PATCH_REMOVE_IF_PRESENT, PLAIN, "'tcp=22'", .code = ERR_FIELD_MISSING},
         {PATCH_REMOVE, OWN("'a'"), "{}", .code = ERR_FIELD_MISSING},
@@ -126,12 +127,27 @@ static void a_balancer_is_removed_by_its_address_and_ports(void **state)
     expect_edits(rows, ARRAY_LEN(rows), false);
 }
 
+static void an_entry_is_printed_as_it_is_typed(void **state)
+{
+    static const char typed[] = "tcp=80,targets=a,[fd00::2]:81,check_path=\"/up?a=1,2\"";
+    const struct kind_info *kind = schema_kind("router");
+    struct value *spec = value_map();
+    struct buf b = BUF_INIT;
+    (void)state;
+    assert_int_equal(schema_set_from_text(kind, spec, "forwards", typed, NULL), 0);
+    command_entry(schema_field(kind->fields, "forwards"), value_get(spec, "forwards")->v[0], &b);
+    assert_string_equal(buf_cstr(&b), typed);
+    buf_done(&b);
+    value_free(spec);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(others_keep_what_they_have),
         cmocka_unit_test(targets_are_edited_one_by_one),
         cmocka_unit_test(a_balancer_is_removed_by_its_address_and_ports),
+        cmocka_unit_test(an_entry_is_printed_as_it_is_typed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

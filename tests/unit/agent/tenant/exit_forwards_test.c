@@ -403,7 +403,8 @@ static void test_no_port_gets_the_address_of_a_balancer(void **state)
         assert_string_not_equal(address_of(what("p%d", i)), text);
     }
     expect_refusal(PORT("a", "n1", ""), "no address is left");
-    expect_refusal(what(FORWARDS(INSIDE("%s", "'a'")), address_of("p0")), "an address of port n1/p0");
+    expect_refusal(
+        what(FORWARDS(INSIDE("%s", "'a'")), address_of("p0")), "an address of port n1/p0");
 }
 
 static void test_one_change_creates_a_balancer_and_its_network(void **state)
@@ -428,6 +429,31 @@ static void test_a_balancer_takes_no_address_of_an_unreachable_node(void **state
     pass(60000);
     expect_refusal(
         what(FORWARDS(INSIDE("%s", "'a'")), ip_format(&ip, (char[IP_TEXT]){0})), "n3 has reserved");
+}
+
+static void test_a_concurrent_port_with_the_address_is_reported(void **state)
+{
+    (void)state;
+    c.node[2].cut = true;
+    pass(60000);
+    apply(PORT("a", "n1", ",'address':'10.1.0.2'"));
+    does(2, "change.apply", "{'yes':true,'docs':[" FORWARDS(INSIDE("10.1.0.2", "'b'")) "]}");
+    c.node[2].cut = false;
+    pass(60000);
+    assert_int_equal(value_get(does(0, "conflicts.list", NULL), "collisions")->n, 1);
+}
+
+/* Configuration management applies the same file again and again. */
+static void test_each_spelling_is_the_same_balancer(void **state)
+{
+    static const char *const spellings[] = {
+        "{'tcp':80,'to':['a','b:81']}", "'80/tcp,to=a,b:81'", "'tcp=http,targets=a,targets=b:81'"};
+    (void)state;
+    apply(FORWARDS("{'tcp':80,'targets':['a','b:81']}"));
+    for (size_t i = 0; i < ARRAY_LEN(spellings); i++) {
+        const char *params = what("{'docs':[" FORWARDS("%s") "]}", spellings[i]);
+        assert_true(value_is(value_get(does(0, "change.apply", params), "change"), VALUE_NULL));
+    }
 }
 
 static void test_targets_follow_their_ports(void **state)
@@ -496,6 +522,8 @@ int main(void)
         TENANT(test_no_port_gets_the_address_of_a_balancer),
         TENANT(test_one_change_creates_a_balancer_and_its_network),
         TENANT(test_a_balancer_takes_no_address_of_an_unreachable_node),
+        TENANT(test_a_concurrent_port_with_the_address_is_reported),
+        TENANT(test_each_spelling_is_the_same_balancer),
         TENANT(test_targets_follow_their_ports),
         TENANT(test_a_target_that_admits_no_client_warns),
         TENANT(test_a_balancer_takes_a_port_of_the_hosts),

@@ -266,6 +266,21 @@ static void strange_answers_are_survived(void **state)
             }
 }
 
+static void a_balancer_begins_with_its_address_and_port(void **state)
+{
+    static const char json[] = "{\"address\":\"10.1.0.50\",\"check\":\"ping\",\"comment\":\"dns\","
+                               "\"targets\":[\"a\",\"b:54\"],\"udp\":53}";
+    struct value *v = NULL;
+    struct buf b = BUF_INIT;
+
+    (void)state;
+    assert_int_equal(value_from_json(json, strlen(json), &v, NULL), 0);
+    value_to_phrase(v, &b);
+    assert_string_equal(buf_cstr(&b), "10.1.0.50 udp 53 targets a,b:54 check ping  # dns");
+    buf_done(&b);
+    value_free(v);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -274,6 +289,7 @@ int main(void)
         cmocka_unit_test(yaml_says_what_kard_said),
         cmocka_unit_test(ascii_is_enough),
         cmocka_unit_test(strange_answers_are_survived),
+        cmocka_unit_test(a_balancer_begins_with_its_address_and_port),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 /* forward_target_test.c: the port to which a router's forward leads. */
 #include "intent/kinds/router_forward.h"
 
+#include "intent/kinds/router_balancer.h"
 #include "tenant_world.h"
 
 static void open_with_forward(struct world *w, const char *target)
@@ -61,11 +62,32 @@ static void a_named_target_is_closed_while_another_port_has_its_address(void **s
     world_close(&w);
 }
 
+static void only_inside_balancers_have_inside_addresses(void **state)
+{
+    static const char *const addresses[] = {"10.1.0.50", "192.0.2.7", "192.0.2.8", "10.1.0.51"};
+    struct world w;
+    struct ip ip;
+    (void)state;
+    tenant_open(&w);
+    world_do(&w,
+        "set router acme exit=public address=192.0.2.2/24 forwards=tcp=80,targets=a;"
+        "address=10.1.0.50,tcp=80,targets=a;address=192.0.2.7,tcp=80,targets=a,scope=inside;"
+        "address=192.0.2.8,tcp=80,targets=a;address=10.1.0.51,tcp=80,to=a");
+    for (size_t i = 0; i < ARRAY_LEN(addresses); i++) {
+        assert_int_equal(ip_parse(addresses[i], &ip), 0);
+        assert_int_equal(
+            router_has_inside_address(tenant_find(&w, KIND_ROUTER, "acme"), &ip), i < 2);
+        assert_false(router_has_inside_address(NULL, &ip));
+    }
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_target_is_a_port_of_the_same_router),
         cmocka_unit_test(a_named_target_is_closed_while_another_port_has_its_address),
+        cmocka_unit_test(only_inside_balancers_have_inside_addresses),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
