@@ -6,7 +6,16 @@
     send FLOW FROM TO SECONDS                       "yes" if new data arrives in that time
     keep FLOW CLIENT SERVER                         from now on, data goes back and forth without a pause
     kept FLOW                                       "yes" if that has never failed, and more arrives
+
+For load balancers, whose clients cannot tell which server they will get:
+
+    serve SERVER ADDRESS PORT                       answers TCP and UDP as "SERVER/CLIENT-ADDRESS"
+    spread tcp|udp CLIENT ADDRESS PORT COUNT        the different answers to so many flows; "none" ends them
+    pin FLOW tcp|udp CLIENT SERVER ADDRESS PORT     opens flows until one reaches this server
+    who FLOW SECONDS [BYTES]                        the server that echoes this flow's data, or "none"
+    push FLOW SERVER                                the server of a UDP flow sends to its client unasked
 """
+import contextlib
 import ctypes
 import itertools
 import select
@@ -14,13 +23,18 @@ import socket
 import sys
 import threading
 import time
+from collections.abc import Callable
 
 PATIENCE_S = 60
+ANSWER_S = 4
+KINDS = {"tcp": socket.SOCK_STREAM, "udp": socket.SOCK_DGRAM}
 libc = ctypes.CDLL(None)
 serial = itertools.count()
 ends = {}
 peers = {}
 keepers = {}
+servers: dict[str, socket.socket] = {}
+pinned: dict[str, socket.socket] = {}
 
 
 def socket_in(namespace, kind, port=0, address="::"):
@@ -58,7 +72,7 @@ def listen(flow, server, port, address="::"):
 
 
 def open_flow(flow, protocol, client, server, address, port):
-    target = (address if ":" in address else "::ffff:" + address, int(port), 0, 0)
+    target = (mapped(address), int(port), 0, 0)
     if protocol == "udp":
         listen(flow, server, port, address if ":" in address else "::")  # it has several IPv6 addresses
         listen(flow, client, 0)
@@ -92,7 +106,85 @@ def kept(flow):
     return "yes" if thread.is_alive() and round_done.wait(PATIENCE_S) else "no"
 
 
-VERBS = {"open": open_flow, "listen": listen, "send": send, "keep": keep, "kept": kept}
+def mapped(address: str) -> str:
+    return address if ":" in address else "::ffff:" + address
+
+
+def serve(server: str, address: str, port: str) -> str:
+    def greeting(peer: tuple) -> bytes:
+        return f"{server}/{peer[0].removeprefix('::ffff:')} ".encode()
+
+    def echo(s: socket.socket, peer: tuple) -> None:
+        with s, contextlib.suppress(OSError):
+            for line in s.makefile("rb"):
+                s.sendall(greeting(peer) + line)
+
+    def run() -> None:
+        while True:
+            if tcp in select.select([tcp, udp], [], [])[0]:
+                threading.Thread(target=echo, args=tcp.accept(), daemon=True).start()
+            else:
+                data, peer = udp.recvfrom(65536)
+                udp.sendto(greeting(peer) + data, peer)
+
+    tcp, udp = (socket_in(server, kind, port, mapped(address)) for kind in KINDS.values())
+    tcp.listen(128)
+    servers[server] = udp
+    threading.Thread(target=run, daemon=True).start()
+    return "yes"
+
+
+def ask(s: socket.socket, seconds: float, size: int = 0) -> str:
+    word = b"<%d>" % next(serial) + b"x" * size + b"\n"
+    received = b""
+    s.settimeout(seconds)
+    with contextlib.suppress(OSError):
+        s.sendall(word)
+        while not received.endswith(word) and (data := s.recv(65536)):
+            received += data
+    return received.splitlines()[-1].split()[0].decode() if received.endswith(word) else "none"
+
+
+def call(protocol: str, client: str, address: str, port: str) -> tuple[socket.socket, str]:
+    s = socket_in(client, KINDS[protocol])
+    s.settimeout(ANSWER_S)
+    return s, "none" if s.connect_ex((mapped(address), int(port))) else ask(s, ANSWER_S)
+
+
+def spread(protocol: str, client: str, address: str, port: str, count: str) -> str:
+    answers: set[str] = set()
+    for _ in range(int(count)):
+        s, answer = call(protocol, client, address, port)
+        s.close()
+        answers.add(answer)
+        if answer == "none":
+            break
+    return " ".join(sorted(answers))
+
+
+def pin(flow: str, protocol: str, client: str, server: str, address: str, port: str) -> str:
+    deadline = time.monotonic() + PATIENCE_S
+    while time.monotonic() < deadline:
+        pinned[flow], answer = call(protocol, client, address, port)
+        if answer.startswith(server + "/"):
+            peers[pinned[flow]] = (mapped(answer.split("/")[1]), pinned[flow].getsockname()[1])
+            return "yes"
+    return "no"
+
+
+def who(flow: str, seconds: str, size: str = "0") -> str:
+    return ask(pinned[flow], float(seconds), int(size)).split("/")[0]
+
+
+def push(flow: str, server: str) -> str:
+    servers[server].sendto(b"unasked\n", peers[pinned[flow]])
+    return "yes"
+
+
+VERBS: dict[str, Callable[..., str]] = {
+    "open": open_flow, "listen": listen, "send": send, "keep": keep, "kept": kept,
+    "serve": serve, "spread": spread, "pin": pin, "who": who, "push": push,
+}
 for line in sys.stdin:
     verb, *arguments = line.split()
     try:

@@ -318,8 +318,10 @@ static void look(struct agent *a)
         enum presence p = port ? presence_here(a, port) : PRESENCE_NONE;
         news |= p != w->published;
         w->published = p;
-        if (p >= PRESENCE_STANDBY && p > w->last_known)
+        if (p >= PRESENCE_STANDBY && p > w->last_known) {
             arrivals_note(a, port);
+            connections_note_arrival(a, port);
+        }
         if (port && p != PRESENCE_UNKNOWN && p < w->last_known)
             connections_note_departure(a, &port->id);
         w->last_known = p != PRESENCE_UNKNOWN ? p : w->last_known;

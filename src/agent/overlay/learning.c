@@ -13,7 +13,7 @@
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/ends.h"
 #include "intent/kinds/learning.h"
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/static_entries.h"
 
 enum {
@@ -169,12 +169,25 @@ static void reserve_gateways(struct segment *s, const struct object *o)
         reserve_ip(s, &link_local);
 }
 
+static void reserve_balancers(struct segment *s, const struct object *router)
+{
+    struct router_balancer b;
+    for (size_t i = 0; router && router_each_balancer(router, &i, &b);)
+        if (!b.is_outside)
+            reserve_ip(s, &b.address);
+}
+
 static void segment_read_static(struct segment *s, const struct intent *in, const struct object *o)
 {
     const rev_id *revision = &intent_entry(in, &o->id)->revs[0]->rev;
+    const struct object *router = overlay_router(in, o);
+    const rev_id of_router = router && router_has_balancers(router)
+                                 ? intent_entry(in, &router->id)->revs[0]->rev
+                                 : (rev_id){0};
     struct static_entry x;
-    if (ID_EQ(revision, &s->revision))
+    if (ID_EQ(revision, &s->revision) && ID_EQ(&of_router, &s->router_revision))
         return;
+    s->router_revision = of_router;
     s->revision = *revision;
     map_done(&s->configured);
     s->configured = MAP_INIT;
@@ -186,6 +199,7 @@ static void segment_read_static(struct segment *s, const struct intent *in, cons
     }
     reserve_node_addresses(s, o);
     reserve_gateways(s, o);
+    reserve_balancers(s, router);
     segment_schedule(s, &s->sync_at, 0);
 }
 
@@ -288,6 +302,16 @@ static bool overlay_read_one(struct agent *a, const struct intent *in, const obj
 
 /* An overlay's endpoints depend on the interfaces below it, and a port's entries on its overlay and
  * its nodes. */
+static void router_read(struct agent *a, const struct intent *in, const struct object *router)
+{
+    const struct object *o;
+    for (size_t i = 0; router && (o = router_each_overlay(in, router, &i));) {
+        struct segment *s = map_get(&a->learning->segments, o->id.b, sizeof(o->id.b));
+        if (s)
+            segment_read_static(s, in, o);
+    }
+}
+
 static void intent_read(struct agent *a)
 {
     struct learning *l = a->learning;
@@ -299,6 +323,8 @@ static void intent_read(struct agent *a)
     for (const struct changed_object *x = changed->v; !all && x < VEC_END(changed); x++)
         if (x->kind == KIND_OVERLAY && overlay_read_one(a, in, &x->id))
             declared_read_overlay(a, in, intent_get(in, &x->id));
+        else if (K(ROUTER) & 1u << x->kind)
+            router_read(a, in, intent_get(in, &x->id));
     for (size_t i = 0; !all && i < changed->n; i++)
         declared_read(a, in, &changed->v[i].id);
     if (all)

@@ -36,9 +36,10 @@ struct segment { /* one overlay on this node */
     time_ms ageing_ms;                                 /* 0: addresses are never probed */
     time_ms sync_at, probe_at, candidates_at, drop_at; /* or TIME_NEVER */
     rev_id revision;
-    bool routed;           /* its bridge has the same addresses on every node */
-    struct prefix subnet6; /* len 0: none */
-    struct map configured; /* set: addresses of `static`, `assigned` and gateways */
+    rev_id router_revision; /* zero unless its router has load balancers */
+    bool routed;            /* its bridge has the same addresses on every node */
+    struct prefix subnet6;  /* len 0: none */
+    struct map configured;  /* set: addresses of `static`, `assigned`, gateways and balancers */
     struct map declared_macs, declared_ips; /* → struct declared */
     struct map declared_names;              /* name of a port of this node → struct declared */
     struct map shared;                      /* IP address → number of ports that share it */

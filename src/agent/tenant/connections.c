@@ -10,6 +10,7 @@
 #include "agent/host.h"
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_balancer.h"
 #include "netcfg/conntrack/sweep.h"
 #include "netcfg/kinds/conntrack_zones.h"
 
@@ -94,6 +95,17 @@ void connections_note_departure(struct agent *a, const object_id *port)
         note_departure(a->connections, known);
 }
 
+void connections_note_arrival(struct agent *a, const struct object *port)
+{
+    const struct sweep_port *known = map_get(&a->connections->ports, port->id.b, ID_BYTES);
+    const struct object *router = known ? port_router(intent_in_effect(a), port) : NULL;
+    if (!router || !router_has_balancers(router))
+        return;
+    for (size_t i = 0; i < ARRAY_LEN(known->ips); i++)
+        if (known->ips[i].family != 0)
+            sweep_note_arrival(a->connections->sweep, known->zone, &known->ips[i]);
+}
+
 void connections_note_rerouting(struct agent *a, uint16_t zone, const struct rerouted_prefixes *l)
 {
     if (a->kernel->ops->edit_connections && !converge_is_alone(a))
@@ -120,6 +132,8 @@ static void port_compare(struct agent *a, const object_id *id, const struct nets
     }
     if (was->is_here && !is.is_here)
         note_departure(all, &is);
+    if (!was->is_here && is.is_here)
+        connections_note_arrival(a, o);
     if (!o && was->ips[0].family != 0 && !keeps_connections)
         sweep_note_deletion(all->sweep, was);
 }

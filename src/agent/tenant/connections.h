@@ -9,6 +9,8 @@
 bool connections_are_outdated(const struct agent *a);
 /* The guest of a port that spans nodes has stopped running on this node. */
 void connections_note_departure(struct agent *a, const object_id *port);
+/* It is about to run here, or has begun to. */
+void connections_note_arrival(struct agent *a, const struct object *port);
 /* See sweep_note_rerouting. */
 void connections_note_rerouting(struct agent *a, uint16_t zone, const struct rerouted_prefixes *l);
 

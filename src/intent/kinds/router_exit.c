@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "intent/kinds/ends.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/static_entries.h"
 #include "intent/project/project.h"
 
@@ -63,7 +64,7 @@ void exit_addresses_of(const struct object *router, struct exit_addresses *ret)
         return;
     address_add(ret, x.address4);
     address_add(ret, x.address6);
-    for (size_t i = 0; router_each_forward(router, &i, &f);)
+    for (size_t i = 0; router_each_listener(router, &i, &f);)
         address_add(ret, host_prefix(&f.address));
 }
 

@@ -100,6 +100,8 @@ void sweep_note_plan(struct sweep *s, const struct plan *plan, const struct nets
             s->due = s->everything = s->after_gap = true;
         else if (e->part == PART_EXIT)
             sweep_nat_note(s, e, kop_adds(op) ? desired : actual);
+        else if (e->part == PART_BALANCER)
+            sweep_balancer_note(s, e);
         else if (e->part == PART_FIREWALL && kop_adds(op))
             sweep_firewall_added(s, e, actual, desired);
         else if (e->part == PART_FIREWALL)
@@ -122,6 +124,11 @@ void sweep_note_rerouting(struct sweep *s, uint16_t zone, const struct rerouted_
 void sweep_note_departure(struct sweep *s, uint16_t zone, const struct ip *ip)
 {
     sweep_flag(s, zone, ip, SWEEP_DEPARTED);
+}
+
+void sweep_note_arrival(struct sweep *s, uint16_t zone, const struct ip *ip)
+{
+    sweep_flag(s, zone, ip, SWEEP_MOVED_IN);
 }
 
 void sweep_note_deletion(struct sweep *s, const struct sweep_port *port)

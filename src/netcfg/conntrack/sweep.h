@@ -43,6 +43,8 @@ void sweep_note_release(struct sweep *s, uint16_t zone, const struct ip *ip);
 void sweep_note_rerouting(struct sweep *s, uint16_t zone, const struct rerouted_prefixes *l);
 /* The port that has this address has moved to another node. */
 void sweep_note_departure(struct sweep *s, uint16_t zone, const struct ip *ip);
+/* It has moved to this node, and its router has load balancers. */
+void sweep_note_arrival(struct sweep *s, uint16_t zone, const struct ip *ip);
 /* Before the plan that removes a port whose addresses are all released. Its elements then outdate
  * no other port's connections. */
 void sweep_note_deletion(struct sweep *s, const struct sweep_port *port);

@@ -169,9 +169,10 @@ void sweep_nat_prepare(struct sweep *s, const struct netstate *actual)
     const char *link = "";
     uint16_t zone = 0;
     sweep_nat_done(s);
-    if (!s->everything && !(s->any_flags & (SWEEP_NAT | SWEEP_DEPARTED)))
+    if (!s->everything && !(s->any_flags & (SWEEP_NAT | SWEEP_DEPARTED | SWEEP_MOVED_IN)))
         return;
     for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++) {
+        sweep_balancer_read(s, e);
         if (e->part != PART_EXIT)
             continue;
         if (strcmp(link, e->link) != 0)
@@ -199,13 +200,14 @@ void sweep_nat_done(struct sweep *s)
 {
     map_done_with(&s->translations, free);
     map_done_with(&s->subnets, subnets_free);
+    sweep_balancer_done(s);
     free(s->ranges.v);
     memset(&s->ranges, 0, sizeof(s->ranges));
 }
 
 /* --- connections ------------------------------------------------------------------------------ */
 
-static bool is_inside(const struct sweep *s, uint16_t zone, const struct ip *ip)
+bool sweep_nat_is_inside(const struct sweep *s, uint16_t zone, const struct ip *ip)
 {
     const struct subnet_list *list = map_get(&s->subnets, &zone, sizeof(zone));
     for (size_t i = 0; list != NULL && i < list->n; i++)
@@ -214,7 +216,7 @@ static bool is_inside(const struct sweep *s, uint16_t zone, const struct ip *ip)
     return false;
 }
 
-static bool is_own(const struct sweep *s, uint16_t zone, const struct ip *ip)
+bool sweep_nat_is_own(const struct sweep *s, uint16_t zone, const struct ip *ip)
 {
     return get(s, (struct lookup){zone, EXIT_ADDRESSES, .ip = *ip}) != NULL;
 }
@@ -237,9 +239,10 @@ static struct connection_end server_for(const struct sweep *s, const struct conn
 static bool has_right_source(const struct sweep *s, const struct connection *c)
 {
     const struct ip *client = &c->client.ip, *server = &c->server.ip;
-    bool is_hairpin = is_own(s, c->zone, &c->destination.ip) && is_own(s, c->zone, &c->source.ip);
-    if (!is_inside(s, c->zone, client) || is_inside(s, c->zone, server) ||
-        is_own(s, c->zone, server))
+    bool is_hairpin = sweep_nat_is_own(s, c->zone, &c->destination.ip) &&
+                      sweep_nat_is_own(s, c->zone, &c->source.ip);
+    if (!sweep_nat_is_inside(s, c->zone, client) || sweep_nat_is_inside(s, c->zone, server) ||
+        sweep_nat_is_own(s, c->zone, server))
         return ip_cmp(&c->source.ip, client) == 0 || is_hairpin;
     const struct connection_end *to = get(
         s, (struct lookup){c->zone, EXIT_FLOAT_OUT, .ip = *client});
@@ -256,7 +259,8 @@ static void visit_in_router(
     const struct connection_end server = server_for(s, c);
     bool moved = !connection_end_equal(&server, &c->server);
     if (moved && (c->protocol == IPPROTO_TCP || c->protocol == IPPROTO_UDP) &&
-        is_own(s, c->zone, &c->destination.ip) && connection_end_equal(&c->source, &c->client) &&
+        sweep_nat_is_own(s, c->zone, &c->destination.ip) &&
+        connection_end_equal(&c->source, &c->client) &&
         !connection_end_equal(&c->destination, &c->server))
         *edit = (struct connection_edit){CONNECTION_REPLACE, .server = server};
     else if (moved || !has_right_source(s, c))
@@ -275,7 +279,8 @@ static bool is_stale_on_host(const struct sweep *s, const struct connection *c)
                               : get_in_range(s, (struct lookup){0, EXIT_PUBLISHED_RANGES, d->port,
                                                     c->protocol, {d->ip.family}});
     if (connection_end_equal(d, &c->server))
-        return to != NULL && is_own(s, 0, &d->ip) && (c->protocol != IPPROTO_TCP || !c->answered);
+        return to != NULL && sweep_nat_is_own(s, 0, &d->ip) &&
+               (c->protocol != IPPROTO_TCP || !c->answered);
     return exit_is_address_on_host(&c->server.ip) && (to == NULL || ip_cmp(to, &c->server.ip) != 0);
 }
 
@@ -284,13 +289,16 @@ static bool is_stale_on_host(const struct sweep *s, const struct connection *c)
 static bool lacks_hairpin(const struct sweep *s, const struct connection *c)
 {
     return c->zone != 0 && !connection_end_equal(&c->destination, &c->server) &&
-           ip_cmp(&c->source.ip, &c->client.ip) == 0 && is_own(s, c->zone, &c->destination.ip) &&
+           ip_cmp(&c->source.ip, &c->client.ip) == 0 &&
+           sweep_nat_is_own(s, c->zone, &c->destination.ip) &&
            sweep_flags(s, c->zone, &c->client.ip) & SWEEP_DEPARTED;
 }
 
 void sweep_nat_visit(
     const struct sweep *s, const struct connection *c, struct connection_edit *edit)
 {
+    if (sweep_balancer_visit(s, c, edit))
+        return;
     if (lacks_hairpin(s, c)) {
         edit->action = CONNECTION_DELETE;
         return;

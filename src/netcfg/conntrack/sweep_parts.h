@@ -15,7 +15,8 @@ enum sweep_flag {
     SWEEP_RESTRICTED = 1 << 4, /* zone: one of its interfaces may do less than before */
     SWEEP_NAT = 1 << 5,        /* zone: its translations have changed */
     SWEEP_DEPARTED = 1 << 6,
-    SWEEP_NEW = 1 << 7, /* it has just become SWEEP_LISTED */
+    SWEEP_NEW = 1 << 7,      /* it has just become SWEEP_LISTED */
+    SWEEP_MOVED_IN = 1 << 8, /* a possible client of load balancers has migrated here */
 };
 
 struct sweep {
@@ -37,6 +38,7 @@ struct sweep {
     /* The destination ports of removed rules, a bit each; 0 stands for protocols without ports. */
     uint8_t services[(UINT16_MAX + 1) / 8];
     struct map translations, subnets; /* see sweep_nat.c */
+    struct map balancers, targets;    /* see sweep_balancer.c */
     struct {
         struct range_translation *v; /* sorted */
         size_t n, cap;
@@ -54,6 +56,17 @@ void sweep_nat_prepare(struct sweep *s, const struct netstate *actual);
 void sweep_nat_visit(
     const struct sweep *s, const struct connection *c, struct connection_edit *edit);
 void sweep_nat_done(struct sweep *s);
+/* Whether the address is in a subnet of the router or behind one of its guests. */
+bool sweep_nat_is_inside(const struct sweep *s, uint16_t zone, const struct ip *ip);
+/* Whether the exit, or in zone 0 the host, has the address. */
+bool sweep_nat_is_own(const struct sweep *s, uint16_t zone, const struct ip *ip);
+
+void sweep_balancer_note(struct sweep *s, const struct netelement *e);
+void sweep_balancer_read(struct sweep *s, const struct netelement *e);
+/* false: the connection is no concern of a load balancer. */
+bool sweep_balancer_visit(
+    const struct sweep *s, const struct connection *c, struct connection_edit *edit);
+void sweep_balancer_done(struct sweep *s);
 
 void sweep_firewall_added(struct sweep *s, const struct netelement *e,
     const struct netstate *actual, const struct netstate *desired);

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_balancer.h"
 #include "netcfg/kinds/guest_limits.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/vrf.h"
@@ -250,6 +250,10 @@ static void router_needs(struct here *h)
         here_need(h, KF_VETH, "/spec/exit");
         here_need(h, KF_NFT_NAT, "/spec/exit");
         here_need(h, KF_NFT_CONNTRACK, "/spec/exit");
+    }
+    if (router_has_balancers(h->o)) {
+        here_need(h, KF_NFT_CONNTRACK, "/spec/forwards");
+        here_need(h, KF_NFT_BALANCER, "/spec/forwards");
     }
     here_need(h, KF_NFT_BRIDGE, "");
     guest_limits_needs(h);

@@ -7,7 +7,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
-#include "intent/kinds/router.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/nftables/part_guard.h"
 #include "netcfg/rows/row.h"
@@ -261,8 +261,13 @@ static void reserve(struct renderer *r, const struct object *overlay, const stru
 static void reserve_gateways(struct renderer *r, const struct object *overlay)
 {
     struct ip link_local = router_link_local();
+    const struct object *router = overlay_router(r->in, overlay);
+    struct router_balancer b;
     struct prefix p;
     reserve(r, overlay, &link_local);
+    for (size_t i = 0; router != NULL && router_each_balancer(router, &i, &b);)
+        if (b.address.family == 6 && router_overlay_of(r->in, router, &b.address) == overlay)
+            reserve(r, overlay, &b.address);
     if (overlay_gateway(overlay, 6, &p))
         reserve(r, overlay, &p.ip);
     if (overlay_subnet(overlay, 6, &p)) /* the subnet-router anycast address */

@@ -312,14 +312,15 @@ static void render_exit(
     struct renderer *r, const struct object *router, const struct router_ids *ids)
 {
     struct exit_site s = {.r = r, .router = router, .ids = ids, .x = router_exit_of(router)};
-    if (s.x.type == EXIT_NONE || render_find(r, ids->vrf)->set == 0 ||
-        !render_needs(r, router, KF_NFT_NAT) || !render_needs(r, router, KF_NFT_CONNTRACK))
-        return;
-    exit_link_name(&router->id, EXIT_INNER, s.inner);
-    exit_link_name(&router->id, EXIT_OUTER, s.outer);
-    exit_link_name(&router->id, EXIT_TRANSIT, s.transit);
-    render_links(&s);
-    exit_render_filter(&s);
+    if (s.x.type != EXIT_NONE && render_find(r, ids->vrf)->set != 0 &&
+        render_needs(r, router, KF_NFT_NAT) && render_needs(r, router, KF_NFT_CONNTRACK)) {
+        exit_link_name(&router->id, EXIT_INNER, s.inner);
+        exit_link_name(&router->id, EXIT_OUTER, s.outer);
+        exit_link_name(&router->id, EXIT_TRANSIT, s.transit);
+        render_links(&s);
+        exit_render_filter(&s);
+    }
+    exit_render_balancers(&s);
     free(s.addresses.v);
 }
 

@@ -10,6 +10,7 @@
 #include "intent/kinds/guest_route.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
+#include "netcfg/nftables/part_hairpin.h"
 #include "netcfg/state/vrf.h"
 
 struct network { /* an overlay of the router that has its switch here */
@@ -97,8 +98,7 @@ static void add(struct filter *f, struct element e)
         VEC_PUSH(&f->s->r->out->elements, row);
 }
 
-/* NULL: the exit has no address of this family here. */
-static const struct ip *own_address(const struct exit_site *s, uint8_t family)
+const struct ip *exit_own_address(const struct exit_site *s, uint8_t family)
 {
     for (size_t i = 0; i < s->addresses.n; i++)
         if (s->addresses.v[i].ip.family == family)
@@ -177,17 +177,17 @@ static void add_hairpin(struct filter *f, const struct network *target, const st
 
 /* br_netfilter bridges a packet whose new destination is in the same switch, and so has to send
  * that of the target itself back through its port. */
-static void add_reflection(struct filter *f, const struct router_forward *w)
+void exit_add_reflection(const struct exit_site *s, const struct router_forward *w)
 {
-    struct renderer *r = f->s->r;
-    const struct object *port = r->host->tracking.bridged ? forward_port(r->in, f->s->router, w)
+    struct renderer *r = s->r;
+    const struct object *port = r->host->tracking.bridged ? forward_port(r->in, s->router, w)
                                                           : NULL;
     struct netif *l = port != NULL ? render_find(r, port->name) : NULL;
     if (l == NULL || !ID_EQ(&l->owner, &port->id) || netif_name(l, NA_MASTER)[0] == '\0')
         return;
     netif_set_uint(l, NA_PORT_HAIRPIN, 1);
-    add(f, (struct element){
-               .set = EXIT_REFLECTING, .key = {datum_name(l->name), datum_name(l->name)}});
+    element_add(r->out, &(struct element){PART_HAIRPIN, HAIRPIN_PORTS, s->ids->vrf, &s->router->id,
+                            .key = {datum_name(l->name), datum_name(l->name)}});
 }
 
 static void end_reflection(struct renderer *r, const struct netif *is)
@@ -208,7 +208,7 @@ void exit_end_reflections(struct renderer *r)
     if (!render_has_networks(r))
         return;
     for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
-        if (e->part == PART_EXIT && e->set == EXIT_REFLECTING)
+        if (e->part == PART_HAIRPIN)
             end_reflection(r, netstate_link(s, element_field(e, 0).text));
     if (r->host->scope != NULL || !r->host->tracking.bridged || netstate_has_ruleset(s))
         return;
@@ -223,7 +223,7 @@ static void forward_on_switch(struct filter *f, const struct router_forward *w,
     for (size_t i = 0; i < f->entrances.n; i++)
         add_target(f, w, f->entrances.v[i], &w->address);
     add_hairpin(f, target, own);
-    add_reflection(f, w);
+    exit_add_reflection(f->s, w);
     if (w->type == FORWARD_ADDRESS)
         add(f, (struct element){.set = exit_set_of(EXIT_FLOAT_OUT, own),
                    .key = {datum_name(f->s->inner), datum_ip(&w->to)},
@@ -239,24 +239,30 @@ static bool share_host_port(const struct netelement *a, const struct netelement 
 }
 
 /* The host's ports are shared by all routers. */
-static void forward_on_host(struct filter *f, const struct router_forward *w, const struct ip *own)
+bool exit_publish_port(
+    const struct exit_site *s, const struct router_forward *w, const struct ip *own)
 {
-    const struct exit_site *s = f->s;
     struct netstate *out = s->r->out;
     unsigned ports = exit_set_of(EXIT_PUBLISHED, own);
     unsigned ranges = exit_set_of(EXIT_PUBLISHED_RANGES, own);
-    struct netelement row = row_of(
-        f, (struct element){.set = forward_is_range(w) ? ranges : ports,
-               .key = {protocol_of(w), datum_range(w->port, w->port_last)},
-               .data = {datum_ip(own)}});
-    if (w->type == FORWARD_ADDRESS || !exit_forward_is_on(s->r->in, s->router, w, s->r->host->node))
-        return;
+    const struct netelement row = element_row(
+        &(struct element){PART_EXIT, forward_is_range(w) ? ranges : ports, s->inner, &s->router->id,
+            .key = {protocol_of(w), datum_range(w->port, w->port_last)}, .data = {datum_ip(own)}});
     for (const struct netelement *e = out->elements.v; e < VEC_END(&out->elements); e++)
         if (e->part == PART_EXIT && (e->set == ports || e->set == ranges) &&
             share_host_port(e, &row))
-            return;
+            return false;
     VEC_PUSH(&out->elements, row);
-    add_target(f, w, s->inner, own);
+    return true;
+}
+
+static void forward_on_host(struct filter *f, const struct router_forward *w, const struct ip *own)
+{
+    const struct exit_site *s = f->s;
+    if (w->type != FORWARD_ADDRESS &&
+        exit_forward_is_on(s->r->in, s->router, w, s->r->host->node) &&
+        exit_publish_port(s, w, own))
+        add_target(f, w, s->inner, own);
 }
 
 /* false: it overlaps an earlier range of the router. */
@@ -272,7 +278,7 @@ static bool range_add(struct filter *f, const struct router_forward *w)
 
 static void add_forward(struct filter *f, const struct router_forward *w)
 {
-    const struct ip *own = own_address(f->s, w->to.family);
+    const struct ip *own = exit_own_address(f->s, w->to.family);
     size_t i = 0;
     while (i < f->networks.n && !prefix_contains(&f->networks.v[i].subnet, &w->to))
         i++;

@@ -31,6 +31,15 @@ bool exit_render_transit(const struct exit_site *s);
 
 /* router_exit_filter.c: address translation and filter. */
 void exit_render_filter(const struct exit_site *s);
+/* NULL: the exit has no address of this family here. */
+const struct ip *exit_own_address(const struct exit_site *s, uint8_t family);
+/* Leads a port of the host to this address of the exit. false: another forward has the port. */
+bool exit_publish_port(
+    const struct exit_site *s, const struct router_forward *w, const struct ip *own);
+/* Puts the target's port into hairpin mode, if br_netfilter requires that. */
+void exit_add_reflection(const struct exit_site *s, const struct router_forward *w);
+/* router_balancer.c: for every router, also one without an exit. */
+void exit_render_balancers(const struct exit_site *s);
 /* router_exit_shared.c: the destinations that all exits of the node block. */
 void exit_render_blocked(struct renderer *r, const object_id *owner);
 

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "intent/kinds/guest_route.h"
+#include "intent/kinds/router_balancer.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_reject.h"
 
@@ -22,6 +23,18 @@ static bool each_subnet(
     return false;
 }
 
+/* The prefixes of a set must not overlap. */
+static void admit_balancers(struct renderer *r, const struct object *router, const struct mac *mac)
+{
+    struct router_balancer b;
+    struct guest_route route;
+    for (size_t i = 0; router_each_balancer(router, &i, &b);)
+        if (!b.is_outside && b.address.family == 6 &&
+            router_overlay_of(r->in, router, &b.address) == NULL &&
+            !guest_route_to(r->in, router, &b.address, &route))
+            add(r, router, REJECT_SUBNETS, datum_mac(mac), datum_ip(&b.address));
+}
+
 static void reject_at_gateway(
     struct renderer *r, const struct object *router, const struct prefix *outside)
 {
@@ -37,6 +50,7 @@ static void reject_at_gateway(
         if (routes.v[i].is_outermost && routes.v[i].prefix.ip.family == 6)
             add(r, router, REJECT_SUBNETS, datum_mac(&mac), datum_prefix(&routes.v[i].prefix));
     guest_routes_done(&routes);
+    admit_balancers(r, router, &mac);
     exit_addresses_of(router, &own);
     for (size_t i = 0; i < own.n; i++) {
         p = prefix_network(prefix_contains(outside, &own.v[i].ip) ? outside : &own.v[i]);

@@ -8,6 +8,7 @@ extern const struct nft_part part_router, part_reject;
 extern const struct nft_part part_guard, part_exit, part_zones, part_firewall;
 extern const struct nft_part part_limits, part_exit_limits, part_mac_limits;
 extern const struct nft_part part_drop_hook, part_drop_log;
+extern const struct nft_part part_hairpin, part_balancer;
 
 static const struct nft_part *const nft_parts[PARTS] = {
     [PART_FILTER] = &part_filter,
@@ -22,6 +23,8 @@ static const struct nft_part *const nft_parts[PARTS] = {
     [PART_MAC_LIMITS] = &part_mac_limits,
     [PART_DROP_HOOK] = &part_drop_hook,
     [PART_DROP_LOG] = &part_drop_log,
+    [PART_HAIRPIN] = &part_hairpin,
+    [PART_BALANCER] = &part_balancer,
 };
 
 const struct nft_part *nft_part(enum nft_part_id id)

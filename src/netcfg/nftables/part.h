@@ -23,6 +23,8 @@ enum nft_part_id {
     PART_MAC_LIMITS,
     PART_DROP_HOOK,
     PART_DROP_LOG,
+    PART_HAIRPIN,
+    PART_BALANCER,
     PARTS
 };
 

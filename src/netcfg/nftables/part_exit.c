@@ -7,6 +7,7 @@
 #include <assert.h>
 
 #include "netcfg/kinds/router.h"
+#include "netcfg/nftables/part_balancer.h"
 
 #define TEXT_OF(x) #x
 #define TEXT(x) TEXT_OF(x)
@@ -44,7 +45,6 @@ static const struct nft_set sets[EXIT_SETS] = {
     [EXIT_ROUTED_ENDS] = {TABLE_INET, "exit_routed_ends", "exit without NAT", .key = {NFT_IFNAME}},
     [EXIT_HOST_ENDS] = {TABLE_INET, "exit_host_ends", "exit by the host", .key = {NFT_IFNAME}},
     [EXIT_CLOSED_ENDS] = {TABLE_INET, "exit_closed_ends", "exit that blocks host networks", .key = {NFT_IFNAME}},
-    [EXIT_REFLECTING] = {TABLE_BRIDGE, "exit_reflecting", "hairpin mode", .key = {NFT_IFNAME, NFT_IFNAME}},
     [EXIT_READY] = {TABLE_INET, "exit_ready", "exit", .key = {NFT_NFPROTO}, .flags = NFT_LATE},
     SETS_OF(0, NFT_IPV4, "4"),
     SETS_OF(1, NFT_IPV6, "6"),
@@ -90,20 +90,12 @@ static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX 
 #define SNAT(ip, v) {"meta nfproto ipv" v " snat " ip " to oifname map @exit_snat" v, "the router's address"}
 /* Else the target would answer the client directly, with its own address. */
 #define HAIRPIN(ip, v) \
-    {"ct status dnat snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, "from a guest to a forward"}
+    {"ct status dnat ct mark & " TEXT(BALANCED_MARK) " == 0 snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, \
+        "from a guest to a forward"}
 /* The host's ends have no address, so masquerading would take any, even one in a guest's subnet. */
 #define HOST_HAIRPIN(ip, v) \
     {"meta nfproto ipv" v " iifname @exit_host_ends oifname @exit_host_ends snat " ip " to ct original " ip " daddr", \
         "from a guest to a port of the host"}
-
-/* With br_netfilter, a guest's packet to its own forward is bridged, and the bridge confirms the
- * connection before source NAT. So its source is replaced without state, by an address that nobody
- * has: the dummy address of RFC 7600, or the first of EXIT_LINK_PREFIX6. */
-#define STAND_IN(RULE) RULE("ip", "192.0.0.8"), RULE("ip6", "fd6b:6172:6578::")
-#define REFLECT(ip, address) \
-    {"ct status dnat " ip " saddr set " address " ether saddr set 02:00:00:00:00:00 accept", "from a guest to its own forward"}
-#define REFLECTED_REPLY(ip, address) \
-    {ip " daddr " address " iifname . iifname @exit_reflecting " ip " daddr set " ip " saddr", "a guest's reply to itself"}
 
 static const struct nft_chain chains[] = {
     {TABLE_INET, "exit_to_host_network", NULL, NFT_RULES(BOTH(TO_HOST_NETWORK))},
@@ -136,12 +128,7 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
         {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
     {TABLE_BRIDGE, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
-        STAND_IN(REFLECTED_REPLY),
         {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
-    {TABLE_BRIDGE, "exit_reflected", "type filter hook forward priority -10", NFT_RULES(
-        {"iifname . oifname != @exit_reflecting accept", "to another port"},
-        STAND_IN(REFLECT),
-        {"drop", "a guest must not get its own frames back"})},
     {TABLE_INET, "exit_input", "type filter hook input priority -5", NFT_RULES(
         {"iifname != @exit_host_ends accept", "not from an exit"},
         REPLY("accept"),
@@ -180,4 +167,4 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_exit = {"exit", NFT_LIST(sets), NFT_LIST(chains),
-    .needs = 1 << PART_ZONES, .purpose = "the NAT rules and forwards"};
+    .needs = 1 << PART_ZONES | 1 << PART_HAIRPIN, .purpose = "the NAT rules and forwards"};

@@ -15,7 +15,6 @@ enum exit_set {
     EXIT_ROUTED_ENDS,                   /* inner ends without NAT */
     EXIT_HOST_ENDS,                     /* outer ends of the host */
     EXIT_CLOSED_ENDS,                   /* switch ends and host ends with `host_networks: block` */
-    EXIT_REFLECTING,                    /* a port in hairpin mode, twice */
     EXIT_READY,                         /* IP families */
     EXIT_BLOCKED,                       /* any source . destination */
     EXIT_SUBNETS = EXIT_BLOCKED + 2,    /* inner end . subnet of its guests */

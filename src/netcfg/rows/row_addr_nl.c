@@ -259,6 +259,17 @@ static bool is_routers(const struct kernel_cache *c, uint32_t index)
     return false;
 }
 
+/* A load balancer's address is deprecated, or it would win the source address selection against the
+ * gateway's shorter prefix. */
+static void fill_deprecated(struct nl_msg *m, const struct kernel_cache *c, uint32_t index)
+{
+    const struct link_row *l = kernel_cache_link(c, index);
+    const struct ifa_cacheinfo life = {.ifa_valid = UINT32_MAX, .ifa_prefered = 0};
+    if (l != NULL && l->link.ours &&
+        (l->link.kind == LINK_VRF || (l->link.kind == LINK_BRIDGE && is_routers(c, index))))
+        nla_put(m, IFA_CACHEINFO, sizeof(life), &life);
+}
+
 static int addr_change(
     struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
 {
@@ -292,6 +303,8 @@ static int addr_change(
         nla_put_u8(m, IFA_PROTO, a->proto);
     if (add)
         fill_carried(m, a);
+    if (six && a->prefix.len == 128 && !a->dynamic)
+        fill_deprecated(m, &k->cache, index);
     /* ENXIO: IPv6 is off on the link, as below an mtu of 1280. */
     static const int not_there[REQUEST_TOLERATED] = {EADDRNOTAVAIL, ENODEV, ENXIO};
     return request_add(k, m, i, add ? NULL : not_there, results, e);

@@ -54,14 +54,17 @@ static size_t count_rows(const struct netstate *s)
     return s->filters.n + s->elements.n;
 }
 
-/* Only the first and the last row of the host and of each part matter to it. */
+/* Only the first and the last row of the host and of each part matter to it, unless another part
+ * needs that one. */
 static bool ruleset_is_unaffected(
     const struct netstate *whole, const struct netstate *before, const struct netstate *after)
 {
     uint32_t installed = netstate_parts(whole);
     for (enum nft_part_id p = 0; p < PARTS; p++) {
         size_t was = count_elements(before, p, SIZE_MAX), is = count_elements(after, p, 1);
-        if (is > 0 ? !(installed & 1U << p) : was > 0 && count_elements(whole, p, was + 1) <= was)
+        bool is_needed = nft_parts_complete(installed & ~(1U << p)) & 1U << p;
+        if (is > 0 ? !(installed & 1U << p)
+                   : was > 0 && !is_needed && count_elements(whole, p, was + 1) <= was)
             return false;
     }
     return (count_rows(whole) > 0) == (count_rows(whole) + count_rows(after) > count_rows(before));

@@ -4,12 +4,14 @@
 
 #include "netcfg/state/netstate.h"
 
+/* Also true for the VRF of a router itself. */
 static inline bool netstate_in_vrf(const struct netstate *s, const char *link)
 {
     const struct netif *l = netstate_link(s, link);
     const char *name = l != NULL ? netif_name(l, NA_MASTER) : "";
     const struct netif *master = name[0] ? netstate_link(s, name) : NULL;
-    return master != NULL && master->kind == LINK_VRF;
+    return (master != NULL && master->kind == LINK_VRF) ||
+           (l != NULL && l->ours && l->kind == LINK_VRF);
 }
 /* The route that ends the lookups in a VRF's table (rows/row_unreachable.c). */
 struct netunreachable netunreachable_of(const object_id *owner, uint8_t family, uint32_t table);

@@ -1,0 +1,81 @@
+/* part_balancer.c: translates new connections to a load balancer's targets (docs/adr/0080).
+ *
+ * The part is installed with a node's first routed overlay, so a balancer only adds elements. */
+#include "netcfg/nftables/part_balancer.h"
+
+#define TEXT_OF(x) #x
+#define TEXT(x) TEXT_OF(x)
+
+/* clang-format off */
+/* nft 1.0.6 cannot list a `typeof` of more than four fields, so a bucket's number also stands for the
+ * protocol, and the set that no rule reads has its zone as a mark. */
+#define SETS_OF(i, IP, ip, v) \
+    [BALANCER_INSIDE + (i)] = {TABLE_INET, "balancer_inside" v, "load balancer for guests", \
+        .key = {NFT_ZONE, IP, NFT_PROTO, NFT_PORT}}, \
+    [BALANCER_OUTSIDE + (i)] = {TABLE_INET, "balancer_outside" v, "load balancer for the outside", \
+        .key = {NFT_IFNAME, IP, NFT_PROTO, NFT_PORT}}, \
+    [BALANCER_BUCKETS + (i)] = {TABLE_INET, "balancer_buckets" v, "bucket of a load balancer", \
+        .key = {NFT_ZONE, IP, NFT_PORT, NFT_MARK}, .data = {IP, NFT_PORT}, \
+        .type = "typeof ct zone . " ip " daddr . th dport . numgen random mod 2 : " ip " daddr . th dport"}, \
+    [BALANCER_SELF + (i)] = {TABLE_INET, "balancer_self" v, "hairpin NAT of a load balancer", \
+        .key = {NFT_ZONE, IP, IP}}, \
+    [BALANCER_TARGETS + (i)] = {TABLE_INET, "balancer_targets" v, "target of a load balancer", \
+        .key = {NFT_MARK, IP, NFT_MARK, IP, NFT_PORT}, .data = {NFT_MARK}}
+
+static const struct nft_set sets[BALANCER_SETS] = {
+    [BALANCER_GATEWAYS] = {TABLE_BRIDGE, "balancer_gateways", "gateway for load balancers",
+        .key = {NFT_IFNAME}, .data = {NFT_MAC}},
+    SETS_OF(0, NFT_IPV4, "ip", "4"),
+    SETS_OF(1, NFT_IPV6, "ip6", "6"),
+};
+
+#define BOTH(RULE) RULE("ip", "4"), RULE("ip6", "6")
+#define IS_BALANCED "ct mark & " TEXT(BALANCED_MARK) " != 0 "
+
+/* The modulus is a constant, so each size has its rule, and a balancer has the buckets of one. The
+ * digits of the offset are those of balancer_first_bucket. Every node has the same seed. */
+#define BUCKET(ip, v, protocol, sticky, client, size, digits) \
+    {"meta l4proto " protocol " dnat " ip " to ct zone . " ip " daddr . th dport . jhash " client \
+        " mod " size " seed 0x6b6172 offset " protocol sticky digits " map @balancer_buckets" v, size " buckets"}
+#define SIZES(...) BUCKET(__VA_ARGS__, "64", "0064"), BUCKET(__VA_ARGS__, "256", "0256"), BUCKET(__VA_ARGS__, "1024", "1024")
+#define AFFINITIES(ip, v, protocol) \
+    SIZES(ip, v, protocol, "0", ip " saddr . th sport"), SIZES(ip, v, protocol, "1", ip " saddr")
+#define SELECT(ip, v) \
+    {TABLE_INET, "balancer_select" v, NULL, NFT_RULES( \
+        {"ct mark set ct mark | " TEXT(BALANCED_MARK), "a balanced connection"}, \
+        AFFINITIES(ip, v, "6"), \
+        AFFINITIES(ip, v, "17"), \
+        {"counter drop", "no target"})}
+
+#define LISTENER(ip) " . " ip " daddr . meta l4proto . th dport "
+#define FROM_GUEST(ip, v) \
+    {"iifname @zones_routed ct zone" LISTENER(ip) "@balancer_inside" v " goto balancer_select" v, "from a guest"}
+#define FROM_OUTSIDE(ip, v) {"iifname" LISTENER(ip) "@balancer_outside" v " goto balancer_select" v, "from outside"}
+#define TO_ITSELF(ip, v) \
+    {"ct zone . " ip " saddr . " ip " daddr @balancer_self" v " snat " ip " to ct original " ip " daddr", \
+        "the client is the target"}
+/* A client that migrates to its target's node meets that node's entry of the same connection. With
+ * another source port it would get a reset; this way its packets are dropped until the sweep. */
+#define MID_STREAM(ip, v) {"tcp flags & syn == 0 snat " ip " to " ip " saddr : tcp sport", "an open connection keeps its port"}
+
+static const struct nft_chain chains[] = {
+    BOTH(SELECT),
+    /* Before the chains of exits, whose floating addresses take all ports. */
+    {TABLE_INET, "balancer_dnat", "type nat hook prerouting priority -102", NFT_RULES(
+        BOTH(FROM_GUEST),
+        BOTH(FROM_OUTSIDE))},
+    {TABLE_INET, "balancer_source", NULL, NFT_RULES(
+        BOTH(TO_ITSELF),
+        BOTH(MID_STREAM))},
+    {TABLE_INET, "balancer_snat", "type nat hook postrouting priority 98", NFT_RULES(
+        {IS_BALANCED "ct status dnat oifname @zones_routed goto balancer_source", "a balanced connection"})},
+    /* A reply is addressed to the client, and only the IP layer can restore its source. After the
+     * firewall and the limits. */
+    {TABLE_BRIDGE, "balancer_reply", "type filter hook prerouting priority -130", NFT_RULES(
+        {IS_BALANCED "ct direction reply ether daddr set meta ibrname map @balancer_gateways meta pkttype set host",
+            "a reply passes the gateway"})},
+};
+/* clang-format on */
+
+const struct nft_part part_balancer = {"balancer", NFT_LIST(sets), NFT_LIST(chains),
+    .needs = 1 << PART_ZONES | 1 << PART_HAIRPIN, .purpose = "the load balancers"};

@@ -1,0 +1,40 @@
+/* part_balancer.h: the sets of load balancers (docs/adr/0080). */
+#ifndef KAR_NETCFG_NFTABLES_PART_BALANCER_H
+#define KAR_NETCFG_NFTABLES_PART_BALANCER_H
+
+#include "netcfg/nftables/part.h"
+
+/* The bit of the conntrack mark that a balanced connection has on the node that translates it. */
+#define BALANCED_MARK 0x40000000
+
+/* Each set from BALANCER_INSIDE on is for IPv4, and the next one is the same for IPv6. */
+enum balancer_set {
+    BALANCER_GATEWAYS,                       /* routed switch → the gateway's MAC address */
+    BALANCER_INSIDE,                         /* zone . address . protocol . port */
+    BALANCER_OUTSIDE = BALANCER_INSIDE + 2,  /* inner end of an exit . address . protocol . port */
+    BALANCER_BUCKETS = BALANCER_OUTSIDE + 2, /* zone . address . port . bucket → target . port */
+    BALANCER_SELF = BALANCER_BUCKETS + 2,    /* zone . target . the same target */
+    /* zone . address . balancer_service . target . port → whether it is up. No rule reads it. It
+     * keeps the health across a restart, and tells the sweep which connections may go on. */
+    BALANCER_TARGETS = BALANCER_SELF + 2,
+    BALANCER_SETS = BALANCER_TARGETS + 2
+};
+
+/* The set for the address's IP family. */
+static inline unsigned balancer_set_of(enum balancer_set set, const struct ip *ip)
+{
+    return (unsigned)set + (ip->family == 6);
+}
+
+static inline uint32_t balancer_service(uint8_t protocol, uint16_t port)
+{
+    return (uint32_t)protocol << 16 | port;
+}
+
+/* A balancer's buckets are numbered from here. `buckets` is 64, 256 or 1,024. */
+static inline uint32_t balancer_first_bucket(uint8_t protocol, bool is_sticky, size_t buckets)
+{
+    return protocol * 100000U + (is_sticky ? 10000U : 0) + (uint32_t)buckets;
+}
+
+#endif
