@@ -300,8 +300,6 @@ static bool overlay_read_one(struct agent *a, const struct intent *in, const obj
     return true;
 }
 
-/* An overlay's endpoints depend on the interfaces below it, and a port's entries on its overlay and
- * its nodes. */
 static void router_read(struct agent *a, const struct intent *in, const struct object *router)
 {
     const struct object *o;
@@ -312,6 +310,8 @@ static void router_read(struct agent *a, const struct intent *in, const struct o
     }
 }
 
+/* An overlay's endpoints depend on the interfaces below it, and a port's entries on its overlay and
+ * its nodes. */
 static void intent_read(struct agent *a)
 {
     struct learning *l = a->learning;
@@ -323,7 +323,7 @@ static void intent_read(struct agent *a)
     for (const struct changed_object *x = changed->v; !all && x < VEC_END(changed); x++)
         if (x->kind == KIND_OVERLAY && overlay_read_one(a, in, &x->id))
             declared_read_overlay(a, in, intent_get(in, &x->id));
-        else if (K(ROUTER) & 1u << x->kind)
+        else if (x->kind == KIND_ROUTER)
             router_read(a, in, intent_get(in, &x->id));
     for (size_t i = 0; !all && i < changed->n; i++)
         declared_read(a, in, &changed->v[i].id);

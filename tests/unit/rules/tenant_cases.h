@@ -32,10 +32,11 @@
         "field-conflict", "/docs/0/spec/forwards/" #i \
     }
 #define T_INVALID_4 T_INVALID(0), T_INVALID(1), T_INVALID(2), T_INVALID(3)
-#define T_BALANCED(address)                                                      \
-    T_VLAN("fabric", "110")                                                      \
-    T_ROUTER("acme") "exit=host forwards=tcp=80,targets=a,address=" address "\n" \
-                     "switch public nodes=n1,n2\n" T_OVERLAY("web", "acme") "subnet=10.1.0.0/24\n"
+#define T_BALANCED(address)                                     \
+    T_VLAN("fabric", "110")                                     \
+    T_ROUTER("acme")                                            \
+    "exit=host forwards=tcp=80,targets=a,address=" address "\n" \
+    "switch public nodes=n1,n2\n" T_OVERLAY("web", "acme") "subnet=10.1.0.0/24\n"
 #define T_TARGETS_4(p) p "a," p "b," p "c," p "d,"
 #define T_TARGETS_16(p) T_TARGETS_4(p "a") T_TARGETS_4(p "b") T_TARGETS_4(p "c") T_TARGETS_4(p "d")
 #define T_TARGETS_64 T_TARGETS_16("a") T_TARGETS_16("b") T_TARGETS_16("c") T_TARGETS_16("d")
