@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "intent/kinds/router_balancer.h"
+#include "netcfg/host/forwarding.h"
 #include "netcfg/kinds/guest_limits.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/vrf.h"
@@ -108,6 +109,14 @@ void render_router_forwarding(struct renderer *r, const struct object *router, u
     if (family == 4 || r->host->features->has[KF_IPV6])
         VEC_PUSH(&r->out->forwardings,
             ((struct netforwarding){.owner = router->id, .family = family, .temporary = true}));
+    /* Once the host's setting is saved, the oldest router owns the row (render_routers). No render
+     * follows that, so it owns the row from the start. */
+    const struct render_host *h = r->host;
+    const struct forwarding_view view = {
+        r->out, h->scope != NULL ? h->scope->actual : h->actual, h->loans};
+    if (family == 4 && forwarding_is_borrowed(&view, 4))
+        r->out->forwardings.v[r->out->forwardings.n - 1]
+            .owner = intent_each_on(r->in, h->node, KIND_ROUTER, &(size_t){0})->id;
 }
 
 /* --- the gateway ------------------------------------------------------------------------------ */
