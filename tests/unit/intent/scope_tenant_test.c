@@ -11,6 +11,10 @@
 #define BETA "b1 b2 beta far"
 #define PUBLIC "switch public nodes=n1,n2 mtu=1500\n"
 #define BY_PUBLIC " exit=public exit_nodes=n1 gateway=198.51.100.1 address="
+#define UNROUTED                                         \
+    "overlay one nodes=n1,n2\noverlay two nodes=n1,n2\n" \
+    "port p1 nodes=n1 switch=one firewall=idle\n"        \
+    "port p2 nodes=n2 switch=two guest_mac="
 #define SEALED " nodes=n1,n2 router=beta underlay=eth0 encrypt=true"
 
 static void open_tenants(struct world *w, const char *more)
@@ -141,10 +145,12 @@ static void a_port_needs_its_network_only_if_it_changes_what_ports_share(void **
 static void a_rival_in_another_network_needs_the_full_path(void **state)
 {
     static const struct row rows[] = {
-        /* A MAC address that a firewall has for a guest of another network. */
+        /* A MAC address that a firewall has for a guest of another network without a router. */
+        {UNROUTED "52:54:00:00:00:01", "set port p1 guest_mac=52:54:00:00:00:01", "none: tenants"},
+        {UNROUTED "52:54:00:00:00:02", "set port p1 guest_mac=52:54:00:00:00:01",
+            "networks: idle one p1"},
+        /* Each router has its own firewall layers. */
         {"set port b2@n2 guest_mac=52:54:00:00:00:01", "set port a1 guest_mac=52:54:00:00:00:01",
-            "none: tenants"},
-        {"set port b2@n2 guest_mac=52:54:00:00:00:02", "set port a1 guest_mac=52:54:00:00:00:01",
             "networks: " ACME},
         /* A port of the hosts. */
         {"set router acme exit=host forwards=tcp=22,to=10.1.0.11",

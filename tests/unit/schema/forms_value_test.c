@@ -126,6 +126,14 @@ static const char *any_of(const struct field *f)
                                                                         : "eth5";
 }
 
+/* A forward needs either `to` or `targets`. */
+static bool is_needed_beside(const struct field *member, const struct field *f)
+{
+    if (member->type == F_TARGET)
+        return f->type != F_TARGET && !(member->flags & FIELD_LIST);
+    return (member->flags & FIELD_REQUIRED) && member != f;
+}
+
 /* A document of the kind with one member more, and what it needs beside it. */
 static struct reading read_field(
     const struct kind_info *k, const struct field *inside, const struct field *f, const char *text)
@@ -144,7 +152,7 @@ static struct reading read_field(
     if (strcmp(f->name, "comment") == 0) /* it is refused alone */
         buf_add_str(&b, "    tcp: 22\n");
     for (const struct field *r = inside ? inside->fields : NULL; r && r->name; r++)
-        if ((r->flags & FIELD_REQUIRED) && r != f)
+        if (is_needed_beside(r, f))
             buf_printf(&b, "    %s: %s\n", r->name, any_of(r));
     struct reading r = reading_of(buf_cstr(&b), b.n);
     buf_done(&b);
