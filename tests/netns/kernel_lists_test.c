@@ -127,6 +127,34 @@ static void the_deleted_is_gone(void **state)
     expect_cache_true(l);
 }
 
+/* As dhcpcd does, another program adds the address again before the adapter lists it. */
+static void a_deletion_succeeds_although_the_address_returns(void **state)
+{
+    enum { DELETIONS = 200 };
+    struct lab *l = *state;
+    sh("ip link add eth1 type veth peer name far");
+    pid_t child = fork();
+    assert_true(child >= 0);
+    if (child == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        FILE *ip = popen("ip -force -batch - 2>/dev/null", "w");
+        while (ip != NULL && fputs("address add 192.0.2.100/24 dev eth1\n", ip) >= 0)
+            continue;
+        _exit(1);
+    }
+    struct kop op = addr_op(KOP_ADDR_DELETE, "eth1", "192.0.2.100/24");
+    op.addr.proto = 0;
+    for (int i = 0; i < DELETIONS; i++) {
+        while (netstate_addr(look(l), &op.addr) == NULL) {
+            assert_int_equal(waitpid(child, NULL, WNOHANG), 0);
+            usleep(100);
+        }
+        done(l, op);
+    }
+    kill(child, SIGKILL);
+    waitpid(child, NULL, 0);
+}
+
 int main(int argc, char **argv)
 {
     (void)argc;
@@ -135,6 +163,8 @@ int main(int argc, char **argv)
         cmocka_unit_test_setup_teardown(disturbed_lists_are_whole, lab_setup, lab_teardown),
         cmocka_unit_test(two_disturbed_lists_may_pass_over_the_same_entry),
         cmocka_unit_test_setup_teardown(the_deleted_is_gone, lab_setup, lab_teardown),
+        cmocka_unit_test_setup_teardown(
+            a_deletion_succeeds_although_the_address_returns, lab_setup, lab_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -50,9 +50,10 @@ bool kernel_feature_require(const struct kernel_features *features, enum kernel_
 const char *kernel_feature_text(enum kernel_feature f); /* "802.1Q (8021q)" */
 
 struct kop_result {
-    int code;       /* 0 or -ERR_KERNEL, -ERR_KERNEL_LACKS */
-    int errno_;     /* the kernel's, positive */
-    char text[160]; /* its extended acknowledgement, or strerror */
+    int code;          /* 0 or -ERR_KERNEL, -ERR_KERNEL_LACKS */
+    int errno_;        /* the kernel's, positive */
+    char text[160];    /* its extended acknowledgement, or strerror */
+    bool acknowledged; /* rtnetlink accepted a request, and no error had to be tolerated */
 };
 
 /* What changed outside or by us; coalesced: the receiver dumps or asks again. */

@@ -65,6 +65,10 @@ int rows_confirm_deleted(
     k->cache.dirty[kind] |= any;
     int r = any ? state_read(k, false, &now, e) : 0;
     for (size_t i = 0; any && r == 0 && i < n; i++) {
+        /* An address is deleted by its whole key, so one that is listed again is new: dhcpcd
+         * restores its own at once. A request for a route or rule may have matched another one. */
+        if (kind == ROW_ADDR && results[i].acknowledged)
+            continue;
         const void *left = rows_find(&now, kind, &ops[i].row);
         if (results[i].code == 0 && left != NULL && hostrow_is_carried(kind, left) &&
             hostrow_is_carried(kind, &ops[i].row))

@@ -171,6 +171,8 @@ static void request_answered(void *ctx, size_t i, struct nlmsghdr *h)
         port_refused(k, r, h);
     if (r->ret_done != NULL)
         *r->ret_done = failed == 0;
+    if (r->result != NULL)
+        r->result->acknowledged = failed == 0;
     for (size_t t = 0; t < ARRAY_LEN(r->tolerated); t++)
         if (failed == r->tolerated[t])
             failed = 0;
