@@ -79,10 +79,12 @@ check "none of this is drift" "$(karctl drift -o json)" "$drift"
 # A previous kard had other rules, and was killed while it listed them.
 kard_kill
 python3 - "$KARD_ROOT/run/kard-filter.sock" "$KARD-filter" <<'END'
-import os, socket, struct, subprocess, sys
+import os, select, socket, struct, subprocess, sys
 holder = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
 holder.connect(sys.argv[1])
 os.dup2(socket.recv_fds(holder, 1, 1)[1][0], 3)
+while select.select([3], [], [], 0)[0]:  # replies that the killed kard has not read
+    os.read(3, 65536)
 subprocess.run([sys.argv[2], "--load"], input=b"add chain inet kar older\n", pass_fds=[3])
 NFT_MSG_GETRULE, NLM_F_REQUEST_DUMP = 0xa07, 0x301
 os.write(3, struct.pack("IHHIII", 20, NFT_MSG_GETRULE, NLM_F_REQUEST_DUMP, 1, 0, 0))

@@ -137,7 +137,7 @@ static void a_deletion_succeeds_although_the_address_returns(void **state)
     assert_true(child >= 0);
     if (child == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
-        FILE *ip = popen("ip -force -batch - 2>/dev/null", "w");
+        FILE *ip = popen("ip -force -batch - >/dev/null 2>&1", "w");
         while (ip != NULL && fputs("address add 192.0.2.100/24 dev eth1\n", ip) >= 0)
             continue;
         _exit(1);
