@@ -188,11 +188,19 @@ export interface Live {
   device?: Live & { local?: string; tunnels?: { ifname: string; remote: string }[] };
 }
 
+export interface TargetHealth {
+  forward: number;
+  index: number;
+  state: "up" | "down" | "pending" | "missing";
+  reason?: string;
+}
+
 export type LiveObject = KarObject & {
   live?: Record<string, Live>;
   silent?: { node: string }[];
   /** Of a router. */
   exit_node?: string;
+  targets?: TargetHealth[];
   /** Of a firewall. */
   counters?: { direction: string; index: number; packets: number }[];
 };

@@ -1,7 +1,7 @@
 // A list of structs, such as firewall rules or forwards: one row of controls for each.
 import { useRef, useState } from "preact/hooks";
 import type { Json, Spec } from "../api/types";
-import { capital } from "../model/format";
+import { capital, plain } from "../model/format";
 import { forwardText, ruleText } from "../model/tenants";
 import { Icon } from "../ui/Icon";
 import { Control, labelOf, pointerOf, type ControlProps } from "./controls";
@@ -18,7 +18,7 @@ const SUMMARIES: Record<string, (row: Spec, spec: Spec) => string> = {
   "firewall.in": (rule) => `Allows ${ruleText(rule, "in")}.`,
   "firewall.out": (rule) => `Allows ${ruleText(rule, "out")}.`,
   "router.forwards": (forward, router) =>
-    `${capital(forwardText(forward, router))} goes to ${textOf(forward.to) || "…"}.`,
+    `${capital(forwardText(forward, router))} goes to ${plain(forward.to ?? forward.targets) || "…"}.`,
 };
 
 /** "inbound rule" of "inbound rules" */

@@ -7,12 +7,12 @@ import { namesIn, overlaysOf } from "./tenants";
 const refOf = ({ kind, name, node }: Item): Spec => ({ kind, name, ...(node && { node }) });
 
 /** Without the members that were left empty. */
-const filled = (members: Record<string, Json | undefined>) =>
+export const filled = (members: Record<string, Json | undefined>) =>
   Object.fromEntries(Object.entries(members).filter(([, value]) => plain(value))) as Spec;
 
-const wordsOf = (text: string) => text.split(/[\s,]+/).filter(Boolean);
+export const wordsOf = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 /** Other text is passed on, for the agent to read or explain. */
-const numberOf = (word: string) => (/^[1-9]\d{0,8}$/.test(word) ? +word : word);
+export const numberOf = (word: string) => (/^[1-9]\d{0,8}$/.test(word) ? +word : word);
 
 /** Edits one entry of a list, so that the entries of a concurrent edit are kept. */
 export const entryDoc = (op: "add" | "remove", item: Item, field: string, entry: Json): Spec => ({

@@ -100,9 +100,11 @@ export interface Host {
  */
 export function forwardText(forward: Spec, router: Spec, hosts: Host[] = []) {
   const ports = joined([portsText("TCP", forward.tcp), portsText("UDP", forward.udp)], " and ");
-  const isIpv6 = forward.family === "ipv6" || targetAddress(plain(forward.to)).includes(":");
+  const isIpv6 =
+    forward.family === "ipv6" ||
+    namesIn(forward.to ?? forward.targets).some((to) => targetAddress(to).includes(":"));
   const ofFamily = (all: string[]) => all.find((address) => address.includes(":") === isIpv6);
-  const onHost = router.exit === "host";
+  const onHost = router.exit === "host" && !(forward.targets && forward.address);
   const address = onHost
     ? !hosts[0] && "the host"
     : plain(forward.address) || (ofFamily(namesIn(router.address))?.split("/")[0] ?? "the router's address");

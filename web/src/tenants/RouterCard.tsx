@@ -25,6 +25,7 @@ import { Chips } from "../ui/Chips";
 import { Facts } from "../ui/Facts";
 import { ItemState } from "../ui/ItemState";
 import { State } from "../ui/State";
+import { Balancers } from "./Balancers";
 import { actionHead, Card, Comment, ItemButton, Part, RemoveButton, useObject } from "./Card";
 import { openAddForward, openAddGuest, openAssign, openRemoveForward } from "./dialogs";
 
@@ -87,9 +88,11 @@ function Forwards({ router, object, guests }: { router: Item; object?: LiveObjec
     <Part
       title="Forwards"
       heads={["Outside", "Forwarded to", "Port", ...actionHead()]}
-      rows={listOf(spec.forwards) as Spec[]}
+      rows={(listOf(spec.forwards) as Spec[]).filter(({ targets }) => !targets)}
       cellsOf={forwardCells}
-      empty={spec.nat === false ? "None." : "None: no connection can be opened from outside."}
+      empty={
+        spec.nat === false || spec.forwards ? "None." : "None: no connection can be opened from outside."
+      }
     >
       <Action look="sm" disabled={!guests[0]} onClick={() => openAddForward(router)}>
         Add forward…
@@ -159,6 +162,7 @@ export function RouterCard({ item }: { item: Item }) {
         </Action>
       </Part>
       {hasExit && <Forwards router={item} object={object} guests={guests} />}
+      <Balancers router={item} object={object} />
     </Card>
   );
 }

@@ -32,7 +32,7 @@ const PORT_TYPES: Option[] = [
   ["veth", "Container (veth)"],
   ["existing", "Interface of a hypervisor"],
 ];
-const PROTOCOLS: Option[] = [
+export const PROTOCOLS: Option[] = [
   ["tcp", "TCP"],
   ["udp", "UDP"],
   ["tcp udp", "TCP and UDP"],
@@ -306,7 +306,7 @@ export const openAssign = (from: Item) => (dialog.value = <Assign key={from.id} 
 export const openDeleteTenant = (router: Item) =>
   (dialog.value = <DeleteTenant key={router.id} router={router} />);
 
-function openRemoval(title: string, note: string, doc: Spec) {
+export function openRemoval(title: string, note: string, doc: Spec) {
   openReview({
     title,
     verb: "Remove",

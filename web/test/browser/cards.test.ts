@@ -98,6 +98,27 @@ story(
       await show(page, "tenants");
     },
 
+    async "a load balancer is added, shows its targets' health, and changes them"(scene) {
+      const { user } = scene;
+      await user.click("Add load balancer…", card(scene, "router acme"));
+      await user.fill({ Address: "10.1.0.50", Port: "443", Targets: "vm1, vm2:8443" });
+      await says(user.dialog.locator(".diff"), "10.1.0.50", "vm2:8443");
+      await user.inspect("card-add-balancer");
+      await submit(scene, APPLY);
+      await says(card(scene, "router acme").locator("tr"), "TCP 443 to 10.1.0.50", /vm2:8443\s*down/);
+      await user.inspect("card-balancers");
+      await user.click("Add targets…");
+      await user.fill({ Targets: "vm2" });
+      await submit(scene, APPLY);
+      await user.click("Remove target vm1");
+      await submit(scene, /^Remove(,|$)/);
+      assert.deepEqual((await specOf(scene, "router", "acme")).forwards, [
+        { address: "10.1.0.50", tcp: 443, targets: ["vm2:8443", "vm2"] },
+      ]);
+      await user.click(/^Remove TCP 443/);
+      await submit(scene, /^Remove(,|$)/);
+    },
+
     async "a forward that a firewall drops warns, and another operator's forward is kept"(scene) {
       const { user, page } = scene;
       await user.click("Add forward…", card(scene, "router acme"));
