@@ -25,7 +25,7 @@ def check_forward_targets(step):
     old, new = step.before.config, step.after.config
     targets = {forward.entrance: forward.guest for forward in step.before.forwards}
     for forward in step.after.forwards:
-        if old.get(forward.router, "forwards") != new.get(forward.router, "forwards"):
+        if forward.scope or old.get(forward.router, "forwards") != new.get(forward.router, "forwards"):
             continue
         previous = targets.get(forward.entrance)
         if previous and forward.guest not in (None, previous):

@@ -18,6 +18,8 @@ def observed(flow):
 
 
 def conforms(flow, fate):
+    if fate.choices:
+        return any(conforms(flow, choice) for choice in fate.choices)
     if not flow.arrival and not flow.answered:
         return not fate.receiver or fate.optional
     if not flow.arrival:  # a ping
@@ -74,6 +76,10 @@ class Flows:
             return None
         if path.protocol != "tcp":
             return after
+        if before.choices or after.choices:
+            ends = (path.sender, *(choice.receiver for choice in before.choices))
+            replaced = any(end in restarted or step.before.config.id(end) != step.after.config.id(end) for end in ends)
+            return after if before == after and not replaced else None
         if before.receiver in restarted or before.receiver in NODES and before != after:
             return None
         if before[:2] != after[:2]:
@@ -124,7 +130,7 @@ def check_streams(step, flows, restarted):
     """While the step ran, no bystander has lost a datagram, and no forbidden one has arrived."""
     for flow in flows:
         before, after = step.before.fate(flow.path), step.after.fate(flow.path)
-        ends = (flow.path.sender, before.receiver)
+        ends = (flow.path.sender, before.receiver, *(choice.receiver for choice in before.choices))
         if {before, after} == {NOT_ALLOWED_IN, NOT_ALLOWED_OUT}:
             continue  # two nodes do not apply a change at the same moment
         config = step.before.config

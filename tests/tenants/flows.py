@@ -201,6 +201,8 @@ class Network:
 
     def _record(self, data, machine, port, peer):
         """Returns the flow if it awaits a reply."""
+        if len(data) < MESSAGE.size:  # a health check
+            return None
         number, probe = MESSAGE.unpack(data)
         flow = self.flows.get(number)
         if flow and probe == ONE_WAY:

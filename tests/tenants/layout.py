@@ -23,6 +23,7 @@ FAR = {4: "198.18.0.9", 6: "2001:db8:9::9"}
 # Each guest also has these addresses on its loopback, as if they were behind it. Only `routes` lead there.
 BEHIND = {guest: {4: f"172.20.{number}.1", 6: f"fd20:0:{number}::1"} for number, guest in enumerate(GUESTS, 1)}
 ALL_BEHIND = {4: "172.20.0.0/16", 6: "fd20::/32"}
+BALANCED = {4: "172.21.0.50", 6: "fd21::50"}  # of inside load balancers
 BMC = "192.0.2.77"
 OLD = "172.30.0.2"
 UPLINK = {node: {4: f"203.0.113.{node[1]}", 6: f"2001:db8::{node[1]}"} for node in NODES}

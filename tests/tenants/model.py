@@ -5,15 +5,16 @@ A field that is not read here must not change who reaches whom.
 from collections import namedtuple
 
 from config import family_of, inside, is_address, listed, role
-from layout import BEHIND, BMC, EXIT_SWITCH, FAR, GUESTS, MANAGEMENT, NODE_OF, OLD, SERVICES, UPLINK
+from layout import BALANCED, BEHIND, BMC, EXIT_SWITCH, FAR, GUESTS, MANAGEMENT, NODE_OF, OLD, SERVICES, UPLINK
 
 ANY_SOURCE = "an unspecified address"
 
 
-class Forward(namedtuple("Forward", "router family address protocol port guest guest_port")):
+class Forward(namedtuple("Forward", "router family address protocol port guest guest_port scope", defaults=(None,))):
     """Without an address it is a port of the host, and without a protocol a floating address.
 
     `port` may be a range, "FIRST-LAST".
+    A load balancer has one of these for each target, with the scope "inside" or "outside".
     """
 
     def takes(self, path):
@@ -32,11 +33,12 @@ class Path(namedtuple("Path", "sender address protocol port behind", defaults=(F
         return f"{sender} -> {self.address} {self.protocol}" + (f"/{self.port}" if self.port else "")
 
 
-class Fate(namedtuple("Fate", "receiver port source via optional", defaults=(None, None, None, (), False))):
+class Fate(namedtuple("Fate", "receiver port source via optional choices", defaults=(None, None, None, (), False, ()))):
     """Where a packet arrives, and from which address.
 
     via: the state that a connection depends on. It may end when that changes.
     optional: the manual does not determine whether the packet arrives.
+    choices: the fates among which a load balancer chooses, if they differ.
     """
 
     def __str__(self):
@@ -48,6 +50,14 @@ NOT_ALLOWED_OUT = Fate(via=("the sender's firewall",))
 NOT_ALLOWED_IN = Fate(via=("the receiver's firewall",))
 UNGUARDED = Fate("anyone", optional=True)  # from a source to which no reply is routed
 LOST_OUTSIDE = Fate(via=("a network that kar does not know",))
+
+
+def any_of(fates):
+    choices = tuple(dict.fromkeys(fates))
+    arriving = [fate for fate in choices if fate.receiver]
+    if len(choices) < 2 or not arriving:
+        return choices[0] if choices else DROPPED
+    return arriving[0]._replace(choices=choices, optional=any(f.optional or not f.receiver for f in choices))
 
 
 def split_target(target):
@@ -94,7 +104,14 @@ class Model:
         return self.config.exit_node(forward.router) or forward.guest and self.config.node(forward.guest)
 
     def _read(self, router, entry):
-        host, guest_port = split_target(entry["to"])
+        if "to" in entry:
+            yield from self._read_target(router, entry, entry["to"])
+        scope = entry.get("scope", "inside" if entry.get("address") in BALANCED.values() else "outside")
+        for target in entry.get("targets", ()):
+            yield from (forward._replace(scope=scope) for forward in self._read_target(router, entry, target))
+
+    def _read_target(self, router, entry, target):
+        host, guest_port = split_target(target)
         if is_address(host):
             family, guest = family_of(host), self.config.owner(router, host)
         else:
@@ -119,6 +136,9 @@ class Model:
         if not self._admits(path.sender, "out", path.address, path.protocol, path.port):
             return NOT_ALLOWED_OUT
         router = config.router(path.sender)
+        if targets := [f for f in self.forwards
+                       if f.scope and (f.router, f.address) == (router, path.address) and f.takes(path)]:
+            return any_of(self._balance(path, target, source) for target in targets if target.guest)
         if self._routes(router, path.address):
             return self._route(path, router, source, ())
         node = config.exit_node(router) or config.node(path.sender)
@@ -127,6 +147,11 @@ class Model:
         if config.exit(router) == EXIT_SWITCH:
             return self._leave_by_switch(path, router, source, (router, source, node))
         return DROPPED
+
+    def _balance(self, path, target, source):
+        fate = self._deliver(path, target.guest, target.guest_port or path.port,
+                             ANY_SOURCE if target.guest == path.sender else source, ())
+        return fate._replace(via=(*fate.via, self.config.node(path.sender))) if fate.receiver else fate
 
     def _routes(self, router, address):
         return any(inside(address, subnet) for subnet in self.config.routed_subnets(router))
@@ -177,8 +202,8 @@ class Model:
         return LOST_OUTSIDE
 
     def _forward_for(self, path):
-        for forward in sorted(self.forwards, key=lambda f: not f.protocol):
-            if forward.protocol and not forward.takes(path):
+        for forward in sorted(self.forwards, key=lambda f: (not f.protocol, not f.guest)):
+            if forward.scope == "inside" or forward.protocol and not forward.takes(path):
                 continue
             if self.config.exit(forward.router) != "host":
                 if forward.address == path.address:
@@ -195,7 +220,9 @@ class Model:
 
     def _enter(self, path, forward, source, via):
         via = (*via, self.forward_node(forward))
-        return self._deliver(path, forward.guest, forward.guest_port or path.port, source, via)
+        targets = [f for f in self.forwards if f.guest and f.entrance == forward.entrance
+                   and self.forward_node(f) == self.forward_node(forward)] if forward.scope else [forward]
+        return any_of(self._deliver(path, f.guest, f.guest_port or path.port, source, via) for f in targets)
 
     def _deliver(self, path, guest, port, source, via):
         if guest not in self.guests or port not in (*SERVICES, None):

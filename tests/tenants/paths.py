@@ -58,7 +58,7 @@ def to_forward(seed, model, forward):
                 yield from (Path(sender, address, *service) for service in chosen[:2 if sender == "far" else 1])
                 continue
             for port in [forward.port] if isinstance(forward.port, int) else SERVICES:  # also those beside a range
-                if sender == "far" or services(seed, sender, address, port)[0][0] == "tcp":
+                if sender == "far" or forward.scope or services(seed, sender, address, port)[0][0] == "tcp":
                     yield Path(sender, address, forward.protocol, port)
 
 

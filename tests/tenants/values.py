@@ -6,8 +6,8 @@ its type. A field of an unknown type ends the run.
 import ipaddress
 
 from config import by_family, family_of, listed, role
-from layout import (ALL_BEHIND, EXIT_SWITCH, FAR, FIREWALLS, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS, GUESTS, NODES,
-                    PREFIX_LENGTH, PROTOCOLS, ROUTERS, SERVICES, TAP, prefix_behind, public)
+from layout import (ALL_BEHIND, BALANCED, EXIT_SWITCH, FAR, FIREWALLS, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS,
+                    GUESTS, NODES, PREFIX_LENGTH, PROTOCOLS, ROUTERS, SERVICES, TAP, prefix_behind, public)
 from system import Stuck
 
 EXCLUDED = {
@@ -21,6 +21,7 @@ EXCLUDED = {
 TAP_FIELDS = ("port.user", "port.multi_queue")
 ANNOTATIONS = ("description", "labels")
 DEPENDENT_MEMBERS = ("protocol", "except")  # of a rule; their values depend on the layout and on its peers
+FORWARD_MEMBERS = ("address", "tcp", "udp", "to", "family", "targets", "scope", "check", "check_port", "check_path")
 CHOICES = {
     "router.dns": (FAR[4], FAR[6]),
     "overlay.group": ("239.1.1.1", "239.1.1.2"),
@@ -216,11 +217,28 @@ class Values:
         family, entry = self.rng.choice((4, 4, 6)), {}
         if self.get("exit") == EXIT_SWITCH and self.chance(0.7):
             entry["address"] = public(family, self.rng.randint(101, 104))
-        if not entry or self.chance(0.3):
+        if is_inside := self.has_member("router.forwards", "targets") and self.chance(0.25):
+            entry["address"] = BALANCED[family]
+        if not entry or is_inside or self.chance(0.3):
             entry[self.rng.choice(("tcp", "udp"))] = self.rng.choice(FORWARDED)
         return self.with_target(entry, family)
 
+    def with_targets(self, entry, family):
+        """The guests speak no HTTP, so with that check no target is up."""
+        guests = [port for port in self.config.ports(self.item) if port != TAP] or list(GUESTS)
+        targets = [f"{self.config.name(guest)}:{self.rng.choice(SERVICES)}"
+                   for guest in self.rng.sample(guests, self.rng.randint(1, len(guests))) if guest in self.config]
+        check = self.rng.choice(({}, {"check_port": SERVICES[0]}, {"check_path": "/health"},
+                                 *({"check": name} for name in ("tcp", "udp", "ping", "none"))))
+        if self.chance(0.5):
+            entry["scope"] = "inside" if entry.get("address") in BALANCED.values() else "outside"
+        further = self.type_struct(self.fields["router.forwards"], skipped=FORWARD_MEMBERS)
+        return {**entry, **check, **further, "family": f"ipv{family}", "targets": targets}
+
     def with_target(self, entry, family):
+        if self.has_member("router.forwards", "targets") and entry.keys() & {"tcp", "udp"} and not has_range(entry):
+            if entry.get("address") in BALANCED.values() or self.chance(0.4):
+                return self.with_targets(entry, family)
         guest = self.rng.choice([port for port in self.config.ports(self.item) if port != TAP] or [None])
         target = self.config.address(guest, family) or FAR[family]
         if guest and self.has_member("router.forwards", "family") and self.chance(0.5):
@@ -229,7 +247,7 @@ class Values:
                 entry["family"] = "ipv6"
         if entry.keys() & {"tcp", "udp"} and not has_range(entry):
             target = (f"[{target}]" if ":" in target else target) + f":{self.rng.choice(SERVICES)}"
-        further = self.type_struct(self.fields["router.forwards"], skipped=("address", "tcp", "udp", "to", "family"))
+        further = self.type_struct(self.fields["router.forwards"], skipped=(*FORWARD_MEMBERS, "affinity"))
         return {**entry, **further, "to": target}
 
     # --- overlays and ports ---
