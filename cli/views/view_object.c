@@ -9,6 +9,7 @@
 #include "cli/views/snippets.h"
 #include "cli/views/view.h"
 #include "cli/views/view_project.h"
+#include "cli/views/view_router.h"
 #include "intent/project/spec.h"
 
 void line_add(struct table *t, const char *label, enum style style, const char *text)
@@ -632,6 +633,7 @@ static void print_details(struct screen *s, const struct value *object, const st
     if (kind && s->wide)
         print_fields(s, kind, object);
     print_counters(s, value_get(object, "counters"));
+    router_print(s, object);
     project_print(s, object);
     object_nodes(object, &nodes);
     for (size_t i = 0; i < nodes.n; i++)

@@ -79,6 +79,7 @@
     X(host_addresses, struct host_addresses) \
     X(lacp, struct lacp_watch) \
     X(tunnels, struct tunnels) \
+    X(balancers, struct balancers) \
     X(portless, struct portless) \
     X(limit_watch, struct limit_watch) \
     X(publisher, struct publisher) \

@@ -61,6 +61,8 @@ enum delta_input {
 
     /* The IPv6 address that the guest of a port uses may have changed (object). */
     INPUT_GUEST_ADDRESS = 1 << 19,
+    /* The tunnels to another node may have been lost, or have recovered. */
+    INPUT_TUNNEL_PATH = 1 << 20,
 };
 
 /* Valid during the call. */

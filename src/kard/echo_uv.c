@@ -6,7 +6,9 @@
  *
  * Failure modes: no answer after ECHO_REQUESTS; the right to raw sockets or the interface is
  * lacking (the error is the answer). Whatever else arrives, of whatever length, is not an answer:
- * it has not got the body. */
+ * it has not got the body.
+ *
+ * A health check has the same life cycle, with the socket of service_check_linux.h. */
 #include "kard/echo_uv.h"
 
 #include <errno.h>
@@ -20,6 +22,7 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "kard/service_check_linux.h"
 #include "kard/transport_stream_uv.h"
 
 enum { BODY_BYTES = 32, HEAD_BYTES = 8, DATAGRAM_BYTES = 256, READS_MAX = 64 };
@@ -31,7 +34,8 @@ struct question {
     struct echo_ask ask;
     struct echo_answer answer;
     int fd;
-    unsigned sent;
+    unsigned sent, requests;
+    struct service_exchange service;
     time_ms began;
     int64_t sent_ns[ECHO_REQUESTS];
     uint8_t body[BODY_BYTES];
@@ -58,6 +62,7 @@ static void question_free(struct question *q)
             *at = q->next;
             break;
         }
+    buf_done(&q->service.request);
     free(q);
 }
 
@@ -166,7 +171,7 @@ static void on_timer(uv_timer_t *t)
     struct question *q = t->data;
     if (q->fd >= 0) /* after a pause of the process timers run before sockets are read */
         on_readable(&q->poll, 0, UV_READABLE);
-    if (q->fd < 0 || q->over || q->ask.once || q->sent >= ECHO_REQUESTS)
+    if (q->fd < 0 || q->over || q->ask.once || q->sent >= q->requests)
         question_answer(q);
     else
         send_request(q);
@@ -211,35 +216,99 @@ static int open_socket(const struct echo_ask *ask)
     return -1;
 }
 
-static void start(void *ctx, uint64_t number, const struct echo_ask *ask)
+static struct question *question_new(struct echo_uv *e, uint64_t number, const struct echo_ask *ask)
 {
-    struct echo_uv *e = ctx;
-    if (!e->loop)
-        return;
     struct question *q = MEM_NEW(struct question);
     *q = (struct question){
         .owner = e, .next = e->questions, .number = number, .ask = *ask, .handles = 1};
     e->questions = q;
     q->began = clock_monotonic();
-    crypto_random(q->body, sizeof(q->body));
-    q->fd = open_socket(ask);
+    uv_update_time(e->loop);
     uv_timer_init(e->loop, &q->timer);
     q->timer.data = q;
-    if (q->fd >= 0 && uv_poll_init(e->loop, &q->poll, q->fd) == 0) {
+    return q;
+}
+
+/* false: the socket is unusable, and errno becomes the answer. */
+static bool question_poll(struct question *q, bool is_usable, int events, uv_poll_cb callback)
+{
+    if (is_usable && uv_poll_init(q->owner->loop, &q->poll, q->fd) == 0) {
         q->handles++;
         q->poll.data = q;
-        uv_poll_start(&q->poll, UV_READABLE, on_readable);
-        send_request(q);
-        uv_update_time(e->loop);
-        uv_timer_start(&q->timer, on_timer, ask->once ? ECHO_REQUESTS * ECHO_EACH_MS : ECHO_EACH_MS,
-            ECHO_EACH_MS);
-        return;
+        uv_poll_start(&q->poll, events, callback);
+        return true;
     }
     q->answer.error = errno;
     if (q->fd >= 0)
         close(q->fd);
     q->fd = -1;
     uv_timer_start(&q->timer, on_timer, 0, 0); /* not from within the question */
+    return false;
+}
+
+static void ping(struct question *q, bool is_check)
+{
+    crypto_random(q->body, sizeof(q->body));
+    q->requests = is_check ? SERVICE_ANSWER_MS / ECHO_EACH_MS : ECHO_REQUESTS;
+    q->fd = open_socket(&q->ask);
+    if (!question_poll(q, q->fd >= 0 && (!is_check || service_socket_mark(q->fd) == 0), UV_READABLE,
+            on_readable))
+        return;
+    send_request(q);
+    uv_update_time(q->owner->loop);
+    uv_timer_start(&q->timer, on_timer, q->ask.once ? ECHO_REQUESTS * ECHO_EACH_MS : ECHO_EACH_MS,
+        ECHO_EACH_MS);
+}
+
+static void start(void *ctx, uint64_t number, const struct echo_ask *ask)
+{
+    struct echo_uv *e = ctx;
+    if (e->loop)
+        ping(question_new(e, number, ask), false);
+}
+
+/* --- health checks ---------------------------------------------------------------------------- */
+
+static void service_advance(struct question *q, bool is_last);
+
+static void on_service_event(uv_poll_t *h, int status, int events)
+{
+    (void)events;
+    service_advance(h->data, status < 0);
+}
+
+static void on_service_timer(uv_timer_t *t)
+{
+    service_advance(t->data, true);
+}
+
+static void service_advance(struct question *q, bool is_last)
+{
+    bool was_connected = q->service.is_connected;
+    bool is_final = service_socket_step(q->fd, &q->service, &q->answer);
+    if (!is_final && q->service.is_connected != was_connected) {
+        uv_update_time(q->timer.loop);
+        uv_poll_start(&q->poll, UV_READABLE, on_service_event);
+        uv_timer_start(&q->timer, on_service_timer, SERVICE_HTTP_MS, 0);
+    } else if (is_final || is_last) {
+        question_answer(q);
+    }
+}
+
+static void check(void *ctx, uint64_t number, const struct service_check *c)
+{
+    struct echo_uv *e = ctx;
+    if (!e->loop)
+        return;
+    struct question *q = question_new(e, number, &c->route);
+    if (c->type == CHECK_PING) {
+        ping(q, true);
+        return;
+    }
+    q->fd = service_socket_open(c, &q->service);
+    if (question_poll(
+            q, q->fd >= 0, c->type == CHECK_UDP ? UV_READABLE : UV_WRITABLE, on_service_event))
+        uv_timer_start(&q->timer, on_service_timer, SERVICE_ANSWER_MS, 0);
 }
 
 /* --- life ------------------------------------------------------------------------------------- */
@@ -247,7 +316,7 @@ static void start(void *ctx, uint64_t number, const struct echo_ask *ask)
 struct echo_uv *echo_uv_new(void)
 {
     struct echo_uv *e = MEM_NEW(struct echo_uv);
-    e->echo = (struct echo){.ctx = e, .start = start};
+    e->echo = (struct echo){.ctx = e, .start = start, .check = check};
     return e;
 }
 

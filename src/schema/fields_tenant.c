@@ -37,7 +37,7 @@ static const struct field forward_fields[] = {
     {"check", F_ENUM, PROJECT_SETS, .of = checks,
      SINCE(0_4), .label = "health check",
      .help = "how a load balancer checks its targets; unset: http with check_path, udp if it has only a UDP port, "
-             "or else tcp; this version runs no checks, and uses all targets"},
+             "or else tcp"},
     {"check_port", F_UINT, PROJECT_SETS, {1, 65535},
      SINCE(0_4), .label = "health check port",
      .help = "port of the health check; unset: that of each target"},

@@ -1,9 +1,10 @@
 /* probe_fuzz.c: ARP and ICMPv6 packets, also in frames. An accepted reply yields an address out of
- * the packet. */
+ * the packet. Also the responses to HTTP health checks. */
 #include <string.h>
 
 #include "agent/probe/guest_probe.h"
 #include "agent/probe/probe.h"
+#include "agent/probe/service_check.h"
 #include "fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
@@ -20,5 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
         memcpy(f.bytes, p, f.n);
     if (guest_reply(&f, &ip, &mac))
         FUZZ_CHECK(memmem(p, f.n, ip.b, ip_bits(&ip) / 8) && mac_is_unicast(&mac));
+    unsigned status = http_check_status(p, n);
+    FUZZ_CHECK(status == 0 || (status >= 100 && status <= 599));
     return 0;
 }

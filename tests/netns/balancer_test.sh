@@ -184,7 +184,7 @@ step_bridged() {
     br_netfilter 0
 }
 
-http='{kind: firewall, name: http, spec: {in: [{tcp: 80, udp: 80}]}}'
+http='{kind: firewall, name: http, spec: {in: [{tcp: 80, udp: 80, icmp: true}]}}'
 exit_cluster 3
 br_netfilter 0
 tenant_apply <<END

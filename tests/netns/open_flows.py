@@ -10,6 +10,7 @@
 For load balancers, whose clients cannot tell which server they will get:
 
     serve SERVER ADDRESS PORT                       answers TCP and UDP as "SERVER/CLIENT-ADDRESS"
+    stop SERVER                                     closes the sockets of its last `serve`; connections stay
     spread tcp|udp CLIENT ADDRESS PORT COUNT        the different answers to so many flows; "none" ends them
     pin FLOW tcp|udp CLIENT SERVER ADDRESS PORT     opens flows until one reaches this server
     who FLOW SECONDS [BYTES]                        the server that echoes this flow's data, or "none"
@@ -34,6 +35,7 @@ ends = {}
 peers = {}
 keepers = {}
 servers: dict[str, socket.socket] = {}
+controls: dict[str, list[socket.socket]] = {}
 pinned: dict[str, socket.socket] = {}
 
 
@@ -120,17 +122,28 @@ def serve(server: str, address: str, port: str) -> str:
                 s.sendall(greeting(peer) + line)
 
     def run() -> None:
-        while True:
-            if tcp in select.select([tcp, udp], [], [])[0]:
+        while stopper not in (ready := select.select([tcp, udp, stopper], [], [])[0]):
+            if tcp in ready:
                 threading.Thread(target=echo, args=tcp.accept(), daemon=True).start()
             else:
                 data, peer = udp.recvfrom(65536)
                 udp.sendto(greeting(peer) + data, peer)
+        for s in (tcp, udp, stopper):
+            s.close()
 
     tcp, udp = (socket_in(server, kind, port, mapped(address)) for kind in KINDS.values())
     tcp.listen(128)
     servers[server] = udp
+    stopper, control = socket.socketpair()
+    controls.setdefault(server, []).append(control)
     threading.Thread(target=run, daemon=True).start()
+    return "yes"
+
+
+def stop(server: str) -> str:
+    with controls[server].pop() as control:
+        control.shutdown(socket.SHUT_WR)
+        control.recv(1)
     return "yes"
 
 
@@ -183,7 +196,7 @@ def push(flow: str, server: str) -> str:
 
 VERBS: dict[str, Callable[..., str]] = {
     "open": open_flow, "listen": listen, "send": send, "keep": keep, "kept": kept,
-    "serve": serve, "spread": spread, "pin": pin, "who": who, "push": push,
+    "serve": serve, "stop": stop, "spread": spread, "pin": pin, "who": who, "push": push,
 }
 for line in sys.stdin:
     verb, *arguments = line.split()

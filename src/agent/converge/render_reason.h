@@ -30,6 +30,7 @@
     X(WIREGUARD_KEY, "wireguard_key")   \
     X(EXIT, "exit")                     \
     X(GUEST_ARRIVAL, "guest_arrival")   \
+    X(TARGET_HEALTH, "target_health")   \
     X(RECOVERY, "recovery")             \
     X(MEMBERSHIP, "membership")
 

@@ -227,7 +227,7 @@ static enum end_class class_of_heard(struct agent *a, struct tunnel_path *p, tim
     return END_DEAF;
 }
 
-bool path_look(struct agent *a, struct tunnel_path *p, time_ms now)
+static bool classify(struct agent *a, struct tunnel_path *p, time_ms now)
 {
     enum end_class was = p->class;
     time_ms due = due_at(a, p), interval = interval_of(a, p);
@@ -249,4 +249,19 @@ bool path_look(struct agent *a, struct tunnel_path *p, time_ms now)
                  (is_certain || (!mesh_is_large(p->lead) &&
                                     !overload_since(a, now - (silent_at(a, p) - p->heard))));
     return p->class != was || (was != END_WELL && p->reached != was_reached);
+}
+
+bool path_look(struct agent *a, struct tunnel_path *p, time_ms now)
+{
+    bool changed = classify(a, p, now);
+    if (changed)
+        components_notify(a, (struct delta){INPUT_TUNNEL_PATH});
+    return changed;
+}
+
+bool tunnel_is_lost(const struct agent *a, const object_id *overlay, const node_id *node)
+{
+    const struct tunnel *t = map_get(&a->tunnels->by_overlay, overlay->b, ID_BYTES);
+    const struct tunnel_end *e = t && t->mesh ? mesh_end(t->mesh, node) : NULL;
+    return e && e->path->class != END_WELL;
 }

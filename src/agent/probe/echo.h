@@ -25,15 +25,19 @@ struct echo_ask {
 };
 
 struct echo_answer {
-    int error;        /* errno when no request could be sent, as the last one said; else 0 */
-    bool heard;       /* an answer came */
-    time_ms after_ms; /* how long it took */
-    int64_t rtt_us;   /* of the request that was answered */
+    int error;            /* errno when no request could be sent, as the last one said; else 0 */
+    bool heard;           /* an answer came */
+    time_ms after_ms;     /* how long it took */
+    int64_t rtt_us;       /* of the request that was answered */
+    unsigned http_status; /* of an HTTP check; 0: none */
 };
+
+struct service_check;
 
 struct echo {
     void *ctx;
     void (*start)(void *ctx, uint64_t number, const struct echo_ask *ask);
+    void (*check)(void *ctx, uint64_t number, const struct service_check *c); /* may be NULL */
 };
 
 struct agent;

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/cluster/self.h"
+#include "agent/probe/service_check.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/name.h"
@@ -20,18 +21,41 @@ struct asker {
 
 struct agent_echoes {
     uint64_t last;
-    struct map asked; /* number → struct asker */
+    struct map asked;  /* number → struct asker */
+    struct map checks; /* the same */
 };
+
+static uint64_t asker_add(struct agent *a, struct map *askers, echo_heard_fn heard, void *ctx)
+{
+    uint64_t number = ++a->echoes->last;
+    struct asker *x = MEM_NEW(struct asker);
+    *x = (struct asker){heard, ctx};
+    map_set(askers, &number, sizeof(number), x);
+    return number;
+}
+
+static struct asker *asker_remove(struct agent *a, uint64_t number)
+{
+    struct asker *x = map_remove(&a->echoes->asked, &number, sizeof(number));
+    return x ? x : map_remove(&a->echoes->checks, &number, sizeof(number));
+}
 
 uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn heard, void *ctx)
 {
     if (!a->opt.echo || a->echoes->asked.n >= ECHO_ASKED_MAX)
         return 0;
-    uint64_t number = ++a->echoes->last;
-    struct asker *x = MEM_NEW(struct asker);
-    *x = (struct asker){heard, ctx};
-    map_set(&a->echoes->asked, &number, sizeof(number), x);
+    uint64_t number = asker_add(a, &a->echoes->asked, heard, ctx);
     a->opt.echo->start(a->opt.echo->ctx, number, ask);
+    return number;
+}
+
+uint64_t service_check_begin(
+    struct agent *a, const struct service_check *c, echo_heard_fn heard, void *ctx)
+{
+    if (!a->opt.echo || !a->opt.echo->check || a->echoes->checks.n >= SERVICE_CHECKS_MAX)
+        return 0;
+    uint64_t number = asker_add(a, &a->echoes->checks, heard, ctx);
+    a->opt.echo->check(a->opt.echo->ctx, number, c);
     return number;
 }
 
@@ -45,12 +69,12 @@ void echo_through(const struct netstate *s, const char *link, struct echo_ask *r
 
 void echo_forget(struct agent *a, uint64_t number)
 {
-    free(map_remove(&a->echoes->asked, &number, sizeof(number)));
+    free(asker_remove(a, number));
 }
 
 void agent_echoed(struct agent *a, uint64_t number, const struct echo_answer *answer)
 {
-    struct asker *x = map_remove(&a->echoes->asked, &number, sizeof(number));
+    struct asker *x = asker_remove(a, number);
     if (!x)
         return;
     struct asker was = *x;
@@ -61,6 +85,7 @@ void agent_echoed(struct agent *a, uint64_t number, const struct echo_answer *an
 static void agent_echoes_done(struct agent *a)
 {
     map_done_with(&a->echoes->asked, free);
+    map_done_with(&a->echoes->checks, free);
 }
 
 /* --- remote endpoints ------------------------------------------------------------------------- */

@@ -16,6 +16,9 @@ typedef void (*echo_heard_fn)(void *ctx, const struct echo_answer *answer);
 /* `heard` is called once, later. Returns the ping's number; 0: pings are unavailable, or too many
  * are in flight. */
 uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn heard, void *ctx);
+/* The same for a health check. These have a limit of their own. */
+uint64_t service_check_begin(
+    struct agent *a, const struct service_check *c, echo_heard_fn heard, void *ctx);
 /* Binds the ping to an interface, except to a loopback or dummy, which any interface reaches. */
 void echo_through(const struct netstate *s, const char *link, struct echo_ask *ret);
 /* Cancels a ping; `heard` is not called. 0 is ignored. */

@@ -9,6 +9,7 @@
 #include "agent/cluster/self.h"
 #include "agent/converge/management.h"
 #include "agent/guests/presence.h"
+#include "agent/health/balancer.h"
 #include "agent/query/firewall_counters.h"
 #include "agent/query/guest_config.h"
 #include "agent/query/kernel_view.h"
@@ -247,6 +248,7 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
     if (with_live)
         firewall_counters_show(a, o, *ret);
     value_set(*ret, "routes", guest_routes_value(a, o));
+    value_set(*ret, "targets", balancer_targets_value(a, o));
     value_set(*ret, "fixed", fixed_fields(o));
     value_set(*ret, "history", object_history(a, o));
     live_done(&live);

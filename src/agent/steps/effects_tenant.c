@@ -10,6 +10,7 @@
 #include "base/yield.h"
 #include "intent/kinds/dhcp_options.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/words.h"
 
@@ -183,6 +184,27 @@ static void add_forward(struct features *l, const struct object *router, struct 
         what("Stop forwarding %s", outside.s));
 }
 
+static void add_balancer(struct features *l, const struct router_balancer *b)
+{
+    static const char *const checks[] = {[CHECK_NONE] = "no",
+        [CHECK_TCP] = "TCP",
+        [CHECK_UDP] = "UDP",
+        [CHECK_HTTP] = "HTTP",
+        [CHECK_PING] = "ping"};
+    struct router_forward f = balancer_listener(b);
+    struct err_text service;
+    outside_text(&f, &service);
+    const char *step = what("Balance %s for %s, with %s health checks%s", service.s,
+        b->is_outside ? "guests and the outside" : "guests", checks[b->check],
+        b->is_sticky ? " and client affinity" : "");
+    feature_add(l, service.s, what("%s %u %s", step, b->check_port, b->check_path), step,
+        what("Stop balancing %s", service.s));
+    for (size_t i = 0; balancer_each_target(b, &i, &f);)
+        feature_add(l, what("%s %s", service.s, TARGET_TEXT(&f)), "",
+            what("Add target %s for %s", TARGET_TEXT(&f), service.s),
+            what("Remove target %s for %s", TARGET_TEXT(&f), service.s));
+}
+
 struct forward_list {
     struct router_forward *v;
     size_t n, cap;
@@ -208,6 +230,7 @@ static struct router_forward first_piece(struct router_forward f, const struct f
 static void forward_features(struct features *l, const struct object *router)
 {
     struct forward_list others = {0};
+    struct router_balancer b;
     struct router_forward f;
     for (size_t i = 0; l->counterpart && router_each_forward(l->counterpart, &i, &f);)
         VEC_PUSH(&others, f);
@@ -220,6 +243,8 @@ static void forward_features(struct features *l, const struct object *router)
             f.port = f.to_port = (uint16_t)(piece.port_last + 1);
         }
     }
+    for (size_t i = 0; router_each_balancer(router, &i, &b);)
+        add_balancer(l, &b);
     free(others.v);
 }
 

@@ -12,6 +12,7 @@
 
 #include "agent/cluster/self.h"
 #include "agent/guests/presence.h"
+#include "agent/health/balancer.h"
 #include "agent/peers/survey.h"
 #include "agent/query/way.h"
 #include "agent/query/why_causes.h"
@@ -247,9 +248,15 @@ static struct value *end_value(const struct trace_end *end)
     return v;
 }
 
+static const char *target_fault(void *ctx, const struct object *router,
+    const struct router_balancer *b, const struct router_forward *target, struct err_text *ret)
+{
+    return balancer_target_fault(((const struct trace *)ctx)->agent, router, b, target, ret);
+}
+
 static void plan(struct trace *t, struct trace_question *q)
 {
-    const struct trace_cluster cluster = {t, guest_node, exit_node};
+    const struct trace_cluster cluster = {t, guest_node, exit_node, target_fault};
     const struct trace_end asked = q->to;
     struct value *steps = trace_path(t->agent->intent, &cluster, q);
     if (!asked.port) /* a forward has replaced it */

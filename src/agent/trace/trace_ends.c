@@ -346,8 +346,7 @@ static int port_search(const struct search *x, const struct object **ret, struct
     return 0;
 }
 
-/* false: the router, which may be NULL, has no route via a guest to the address. */
-static bool end_behind(
+bool trace_end_behind(
     const struct intent *in, const struct object *router, struct ip ip, struct trace_end *ret)
 {
     struct guest_route route;
@@ -366,11 +365,11 @@ static void settle_routes(const struct intent *in, struct trace_question *q)
 {
     const struct object *router;
     if (!q->from.port && !q->from.router && q->to.router)
-        end_behind(in, q->to.router, q->from.ip, &q->from);
+        trace_end_behind(in, q->to.router, q->from.ip, &q->from);
     for (size_t i = 0; !q->to.port && !q->to.router && (router = intent_each(in, KIND_ROUTER, &i));)
         if (router == q->from.router ||
             (!router_exit_of(router).nat && trace_sees(q->project, router)))
-            end_behind(in, router, q->to.ip, &q->to);
+            trace_end_behind(in, router, q->to.ip, &q->to);
 }
 
 static int end_read(const struct search *x, struct trace_end *ret, struct err *e)
@@ -393,7 +392,7 @@ static int end_read(const struct search *x, struct trace_end *ret, struct err *e
     }
     struct trace_end behind;
     if (s->ip.family &&
-        end_behind(
+        trace_end_behind(
             x->in, s->name.s[0] && port ? port_router(x->in, port) : router, s->ip, &behind) &&
         (!s->name.s[0] || behind.port == port)) {
         *ret = behind;

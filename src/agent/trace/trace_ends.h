@@ -47,6 +47,9 @@ bool trace_port_shares(const struct object *port, const struct ip *ip);
 /* The guest with this address in a router: its port, or else the first port that shares it. */
 struct trace_end trace_end_in(
     const struct intent *in, const struct object *router, const struct ip *ip);
+/* false: the router, which may be NULL, has no route via a guest to the address. */
+bool trace_end_behind(
+    const struct intent *in, const struct object *router, struct ip ip, struct trace_end *ret);
 /* The node whose host has the address; NULL: none. Several may have it, such as that of docker0.
  * `preferred` may be NULL. */
 const struct object *trace_node_with(

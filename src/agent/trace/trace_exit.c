@@ -99,7 +99,12 @@ static const struct object *destination_host(const struct walk *w)
 static const struct object *router_publishing(const struct walk *w, const struct object *host)
 {
     const struct object *router, *found = NULL;
+    struct router_balancer b;
     struct router_forward f;
+    for (size_t i = 0; (router = intent_each(w->in, KIND_ROUTER, &i));)
+        if (exit_uses_host(w->in, router, host->name) && walk_finds_balancer(w, router, true, &b) &&
+            walk_balancer_is_on(w, router, &b, host->name))
+            return router;
     for (size_t i = 0; (router = intent_each(w->in, KIND_ROUTER, &i));)
         if (router_exit_of(router).type == EXIT_HOST &&
             (!found || exit_uses_host(w->in, router, host->name)) &&
@@ -267,8 +272,9 @@ static struct value *enter(
 {
     const struct router_exit x = router_exit_of(router);
     size_t first = 0;
-    const char *home = guest->port ? w->cluster->guest_node(w->cluster->ctx, guest->port)
-                                   : intent_each_node_of(w->in, router, &first);
+    const char *home = guest->port   ? w->cluster->guest_node(w->cluster->ctx, guest->port)
+                       : guest->node ? guest->node
+                                     : intent_each_node_of(w->in, router, &first);
     const char *node = exit_exists(w, router, home) ? exit_node_for(w, router, home) : NULL;
     if (!node)
         return NULL;
@@ -282,6 +288,7 @@ static struct value *enter(
 
 static void enter_to_guest(struct walk *w, const struct object *router)
 {
+    struct router_balancer b;
     struct router_forward f;
     struct value *step = enter(w, router, &w->q->to);
     if (!step)
@@ -293,6 +300,8 @@ static void enter_to_guest(struct walk *w, const struct object *router)
         w->dst = f.address;
         w->port = forward_outside_port(&f, w->port);
         walk_forward(w, step, router, &f);
+    } else if (walk_finds_balancer_to(w, router, &b)) {
+        walk_balancer(w, router, &b, value_get_text(step, "node"));
     } else {
         drop_unforwarded(w, step, router, true);
     }
@@ -318,8 +327,12 @@ static bool drop_closed(const struct walk *w, struct value *step, const struct o
 static void enter_by_address(struct walk *w, const struct object *router, const struct object *host)
 {
     struct router_forward f;
-    bool found = exit_forward_of(w->in, router, &w->dst, forward_type_of(w), w->port, &f);
-    struct trace_end guest = found ? trace_end_in(w->in, router, &f.to) : (struct trace_end){0};
+    struct router_balancer b;
+    bool is_balanced = walk_finds_balancer(w, router, true, &b);
+    bool found = !is_balanced &&
+                 exit_forward_of(w->in, router, &w->dst, forward_type_of(w), w->port, &f);
+    struct trace_end guest = found ? trace_end_in(w->in, router, &f.to)
+                                   : (struct trace_end){.node = host ? host->name : NULL};
     struct value *step = enter(w, router, &guest);
     const char *node = value_get_text(step, "node");
     if (!step)
@@ -328,6 +341,8 @@ static void enter_by_address(struct walk *w, const struct object *router, const 
         step_drop(step, what("the forward is open on %s, not on %s", node, host->name),
             why("with the exit host, a forward is open only where the guest's packets leave"),
             fix("connect to an address of %s", node));
+    else if (is_balanced && node)
+        walk_balancer(w, router, &b, node);
     else if (!found && trace_is_ping(w->q))
         value_set_text(step, "note", "the router itself answers the ping");
     else if (found)

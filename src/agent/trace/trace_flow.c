@@ -60,12 +60,12 @@ static void add_forward(const struct walk *w, const struct trace_end *asked, str
     struct router_forward f;
     for (size_t i = 0; i < w->steps->n; i++)
         index = value_get_int(w->steps->v[i], "forward", index);
-    for (size_t i = 0; index >= 0 && router_each_forward(w->q->to.router, &i, &f);)
-        if (f.index == (size_t)index &&
+    for (size_t i = 0; index >= 0 && router_each_listener(w->q->to.router, &i, &f);)
+        if (f.index == (size_t)index && (!f.is_balanced || w->is_outside) &&
             (f.type == FORWARD_ADDRESS || (f.type == FORWARD_TCP) == (w->q->protocol == TRACE_TCP)))
             value_set(flow, "published",
                 end_value(NULL, asked->router ? &f.address : &asked->ip,
-                    forward_outside_port(&f, w->port)));
+                    f.is_balanced ? f.port : forward_outside_port(&f, w->port)));
 }
 
 /* A router answers a ping to its outside address. For its own guests it does so as their gateway.

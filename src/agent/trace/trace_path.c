@@ -307,6 +307,8 @@ static bool is_public(const struct walk *w)
 static void walk_routed(struct walk *w)
 {
     const struct trace_end *from = &w->q->from, *to = &w->q->to;
+    if (walk_inside_balancer(w))
+        return;
     if (to->router == from->router) {
         walk_inside(w, from->node, from->network);
         return;

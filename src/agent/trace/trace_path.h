@@ -9,6 +9,7 @@
 #define KAR_AGENT_QUERY_TRACE_PATH_H
 
 #include "agent/trace/trace_ends.h"
+#include "intent/kinds/router_balancer.h"
 
 enum { TRACE_STEPS_MAX = 32 };
 
@@ -17,6 +18,9 @@ struct trace_cluster {
     const char *(*guest_node)(void *ctx, const struct object *port);
     /* Of a router with exit nodes; NULL: none is active. */
     const char *(*exit_node)(void *ctx, const struct object *router);
+    /* Why a load balancer's target is not up; NULL: it is. */
+    const char *(*target_fault)(void *ctx, const struct object *router,
+        const struct router_balancer *b, const struct router_forward *target, struct err_text *ret);
 };
 
 /* A list of steps, the caller's. Sets the nodes of the endpoints, and the destination's port if a

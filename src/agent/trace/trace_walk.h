@@ -56,6 +56,24 @@ void walk_firewall(struct walk *w, bool out);
  */
 void walk_flows(struct walk *w, const struct trace_end *asked);
 
+/* --- trace_balancer.c --- */
+
+/* The load balancer that takes the packet. For a port of the host, the caller checks the address.
+ */
+bool walk_finds_balancer(const struct walk *w, const struct object *router, bool from_outside,
+    struct router_balancer *ret);
+/* An outside load balancer that has the packet's destination as a target. */
+bool walk_finds_balancer_to(
+    const struct walk *w, const struct object *router, struct router_balancer *ret);
+/* Whether it has a target that this node can use. */
+bool walk_balancer_is_on(const struct walk *w, const struct object *router,
+    const struct router_balancer *b, const char *node);
+/* Translates the destination on this node, and continues to a target. */
+void walk_balancer(
+    struct walk *w, const struct object *router, const struct router_balancer *b, const char *node);
+/* From a guest. false: the destination is no load balancer of its router. */
+bool walk_inside_balancer(struct walk *w);
+
 /* --- trace_exit.c --- */
 
 /* From the sender's router to a destination outside its subnets. */

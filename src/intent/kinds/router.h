@@ -68,6 +68,7 @@ struct router_forward {
     uint16_t to_port;              /* that of `port`; by default, and with a range, the same */
     size_t index;                  /* in the field `forwards` */
     bool is_balanced; /* it stands for a load balancer, or one of its targets (router_balancer.h) */
+    bool has_own_port; /* such a target is written with `to_port` */
 };
 
 /* Reads the outside ports of one entry into `port` and `port_last`. false: it has none of this

@@ -156,6 +156,8 @@ bool balancer_each_target(
             (target_name_parse(to->s, b->port, f.to_name, &f.to_port) ||
                 (ip_port_parse(to->s, b->port, &f.to, &f.to_port) == 0 &&
                     f.to.family == b->family))) {
+            f.has_own_port = f.to_name[0] || f.to.family == 4 ? strchr(to->s, ':') != NULL
+                                                              : strstr(to->s, "]:") != NULL;
             *ret = f;
             return true;
         }

@@ -169,3 +169,11 @@ const char *forward_text(const struct router_forward *f, struct err_text *ret)
         forward_is_range(f) ? "s" : "", PORT_RANGE_TEXT(f->port, f->port_last),
         address[0] ? " at " : "", address);
 }
+
+const char *forward_target_text(const struct router_forward *f, struct err_text *ret)
+{
+    if (f->to_name[0])
+        return err_text_format(ret, "%s:%u", f->to_name, f->to_port);
+    return err_text_format(
+        ret, "%s", ip_port_format(&f->to, f->to_port, 0, (char[IP_PORT_TEXT]){0}));
+}

@@ -43,6 +43,9 @@ const char *port_range_text(uint16_t first, uint16_t last, struct err_text *ret)
 /* "TCP port 443", "UDP ports 10000-20000", "floating address 198.51.100.101". */
 const char *forward_text(const struct router_forward *f, struct err_text *ret);
 #define FORWARD_TEXT(f) forward_text(f, &(struct err_text){0})
+/* "web1:80", "10.1.0.12:80". */
+const char *forward_target_text(const struct router_forward *f, struct err_text *ret);
+#define TARGET_TEXT(f) forward_target_text(f, &(struct err_text){0})
 /* Whether a forward of the port's router leads to it, or to another port with its address. */
 bool port_is_forward_target(const struct intent *in, const struct object *port);
 

@@ -62,14 +62,7 @@ static bool is_up(const struct balancer *x, const struct router_forward *to)
     const struct render_host *h = r->host;
     if (render_is_replay(r))
         return is_up_in(h->scope->desired, x, to);
-    enum render_health health = h->health_of != NULL
-                                    ? h->health_of(h->health_ctx, x->s->router, x->b, to)
-                                    : HEALTH_UP;
-    if (health != HEALTH_UNKNOWN)
-        return health == HEALTH_UP;
-    bool was_up = is_up_in(h->actual, x, to);
-    r->notes->live |= was_up;
-    return was_up;
+    return h->target_is_up == NULL || h->target_is_up(h->target_ctx, x->s->router, x->b, to);
 }
 
 /* Packets for any other address would leave by the exit. A port of the host leads only to targets

@@ -69,6 +69,17 @@ static const struct nft_chain chains[] = {
         BOTH(MID_STREAM))},
     {TABLE_INET, "balancer_snat", "type nat hook postrouting priority 98", NFT_RULES(
         {IS_BALANCED "ct status dnat oifname @zones_routed goto balancer_source", "a balanced connection"})},
+    {TABLE_INET, "balancer_check_out", "type filter hook output priority -190", NFT_RULES(
+        {"meta mark " TEXT(CHECK_REQUEST_MARK) " ct mark set ct mark | " CHECK_CONNECTION, "a health check"})},
+    /* Nothing that could reach a service of the host which later has the check's source port. */
+    {TABLE_INET, "balancer_check_reply", NULL, NFT_RULES(
+        {"tcp flags & (ack | rst) != 0 meta mark set " CHECK_REPLY_MARK, "an answer"},
+        {"icmp type destination-unreachable icmp code != 4 meta mark set " CHECK_REPLY_MARK, "a refusal"},
+        {"icmpv6 type destination-unreachable meta mark set " CHECK_REPLY_MARK, "a refusal"})},
+    {TABLE_INET, "balancer_check_in", "type filter hook input priority -11", NFT_RULES(
+        {IS_HEALTH_CHECK "ct direction reply goto balancer_check_reply", "a health check"})},
+    {TABLE_BRIDGE, "balancer_check_local", "type filter hook output priority -10", NFT_RULES(
+        {"meta mark " TEXT(CHECK_REQUEST_MARK) " oifname @router_tunnels drop", "the guest would answer its own node"})},
     /* A reply is addressed to the client, and only the IP layer can restore its source. After the
      * firewall and the limits. */
     {TABLE_BRIDGE, "balancer_reply", "type filter hook prerouting priority -130", NFT_RULES(
@@ -78,4 +89,5 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_balancer = {"balancer", NFT_LIST(sets), NFT_LIST(chains),
-    .needs = 1 << PART_ZONES | 1 << PART_HAIRPIN, .purpose = "the load balancers"};
+    .needs = 1 << PART_ROUTER | 1 << PART_ZONES | 1 << PART_HAIRPIN,
+    .purpose = "the load balancers"};

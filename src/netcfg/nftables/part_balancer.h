@@ -6,6 +6,12 @@
 
 /* The bit of the conntrack mark that a balanced connection has on the node that translates it. */
 #define BALANCED_MARK 0x40000000
+/* A health check: the packet mark of its socket, the bit of its conntrack mark, and the packet mark
+ * by which its replies pass the gateway's filter. */
+#define CHECK_REQUEST_MARK 0x6b617263
+#define CHECK_CONNECTION "0x80000000"
+#define CHECK_REPLY_MARK "0x6b617264"
+#define IS_HEALTH_CHECK "ct mark & " CHECK_CONNECTION " != 0 "
 
 /* Each set from BALANCER_INSIDE on is for IPv4, and the next one is the same for IPv6. */
 enum balancer_set {

@@ -7,6 +7,7 @@
 
 #include "intent/kinds/firewall_builtin.h"
 #include "intent/kinds/firewall_table.h"
+#include "netcfg/nftables/part_balancer.h"
 #include "netcfg/nftables/part_drop_log.h"
 #include "netcfg/nftables/part_reject.h"
 
@@ -182,6 +183,8 @@ static const struct nft_set sets[] = {
  * that is refused as a reply must still be able to open its own connection. */
 #define WITHOUT_PORTS(d) \
     {"meta l4proto != { 1, 6, 17, 33, 58, 132, 136 } meta mark set 0 goto fw_" d "_rules", "either end may open it"}
+#define HEALTH_CHECK(d, direction, v) \
+    {IS_HEALTH_CHECK "ct direction " direction " " PEER_IS_GATEWAY(d, v) "accept", "a health check"}
 #define DNS_REPLY(v) \
     {"meta l4proto { 6, 17 } th sport 53 " PEER_IS_GATEWAY(IN, v) "goto fw_in_reply_admit", "DNS of the gateway"}
 
@@ -211,6 +214,8 @@ static const struct nft_chain chains[] = {
         IN(DROP))},
     {TABLE_BRIDGE, "fw_in", NULL, NFT_RULES(
         {"meta mark " REJECT_MARK " accept", "the gateway refuses a connection"},
+        HEALTH_CHECK(IN, "original", 4),
+        HEALTH_CHECK(IN, "original", 6),
         FIREWALL_BUILTIN_IN(BUILTIN),
         LATER_FRAGMENT("ip frag-off & 0x1fff != 0"),
         LATER_FRAGMENT("meta protocol ip6 frag frag-off != 0"),
@@ -219,6 +224,8 @@ static const struct nft_chain chains[] = {
         IN(MIGRATED),
         {"goto fw_in_rules", "a new connection"})},
     {TABLE_BRIDGE, "fw_out", NULL, NFT_RULES(
+        HEALTH_CHECK(OUT, "reply", 4),
+        HEALTH_CHECK(OUT, "reply", 6),
         OUT(CHECK_AGAIN),
         OUT_REPLY(CHECK_AGAIN),
         OUT(MIGRATED),

@@ -5,6 +5,8 @@
  * No rule needs connection tracking. */
 #include "netcfg/nftables/part_router.h"
 
+#include "netcfg/nftables/part_balancer.h"
+
 /* clang-format off */
 static const struct nft_set sets[] = {
     [ROUTER_VRFS] = {TABLE_INET, "router_vrfs", "router", .key = {NFT_IFNAME}},
@@ -28,6 +30,7 @@ static const struct nft_chain chains[] = {
         {"meta nfproto ipv4 udp dport 67 meta sdifname @router_switches accept", "DHCP"},
         {DNS "meta sdifname . ip daddr @router_gateways4 accept", "DNS"},
         {DNS "meta sdifname . ip6 daddr @router_gateways6 accept", "DNS"},
+        {"meta mark " CHECK_REPLY_MARK " accept", "the reply to a health check"},
         {"counter drop", "not a service of the gateway"})},
     {TABLE_INET, "router_switch", NULL, NFT_RULES(
         DISCOVERY,

@@ -69,12 +69,6 @@ enum render_election {
     ELECTION_DECIDED,
 };
 
-enum render_health {
-    HEALTH_UNKNOWN, /* not reported since this agent started: the kernel keeps what it has */
-    HEALTH_UP,
-    HEALTH_DOWN, /* also until its first check has passed */
-};
-
 struct router_balancer;
 struct router_forward;
 
@@ -130,9 +124,9 @@ struct render_host {
     enum render_election (*exit_of)(void *ctx, const struct object *router, const char **ret_node);
     void *exit_ctx;
     /* The health of a load balancer's resolved target; NULL: all are up. */
-    enum render_health (*health_of)(void *ctx, const struct object *router,
-        const struct router_balancer *b, const struct router_forward *target);
-    void *health_ctx;
+    bool (*target_is_up)(void *ctx, const struct object *router, const struct router_balancer *b,
+        const struct router_forward *target);
+    void *target_ctx;
     struct host_tracking tracking;
 };
 

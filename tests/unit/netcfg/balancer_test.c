@@ -63,10 +63,10 @@ static void a_new_target_moves_few_clients(void **state)
     "{\"address\":\"10.1.0.50\",\"tcp\":80,\"udp\":80,\"targets\":[" targets "]}"
 #define A_B "\"a\",\"10.1.0.12\""
 
-static enum render_health health[2]; /* of 10.1.0.11 and 10.1.0.12 */
+static bool health[2]; /* of 10.1.0.11 and 10.1.0.12 */
 
-static enum render_health health_of(void *ctx, const struct object *router,
-    const struct router_balancer *b, const struct router_forward *target)
+static bool target_is_up(void *ctx, const struct object *router, const struct router_balancer *b,
+    const struct router_forward *target)
 {
     (void)ctx, (void)router, (void)b;
     return health[target->to.b[3] == 12];
@@ -91,8 +91,8 @@ static void open_with(struct world *w, const char *exit, const char *entries)
     world_add(w, KIND_PORT, "a", "n1", "{\"switch\":\"web\",\"address\":[\"10.1.0.11\"]}");
     world_add(w, KIND_PORT, "b", "n2", "{\"switch\":\"web\",\"address\":[\"10.1.0.12\"]}");
     buf_done(&spec);
-    health[0] = health[1] = HEALTH_UP;
-    w->health_of = health_of;
+    health[0] = health[1] = true;
+    w->target_is_up = target_is_up;
     world_converge(w);
 }
 
@@ -121,11 +121,9 @@ static void buckets_follow_the_health(void **state)
     (void)state;
     open_with(&w, "none", INSIDE(A_B));
     expect_buckets(&w, 64, 64);
-    health[0] = HEALTH_DOWN;
+    health[0] = false;
     expect_buckets(&w, 0, 128);
-    health[0] = health[1] = HEALTH_UNKNOWN;
-    expect_buckets(&w, 0, 128);
-    health[1] = HEALTH_DOWN;
+    health[1] = false;
     expect_buckets(&w, 64, 64);
     world_close(&w);
 }
@@ -229,7 +227,7 @@ static void only_the_connections_of_a_failed_or_removed_target_end(void **state)
     struct world w;
     (void)state;
     open_with(&w, "host", INSIDE(A_B));
-    health[0] = HEALTH_DOWN;
+    health[0] = false;
     struct sweep *s = sweep_after_change(&w);
     for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
         struct connection c = connection_to(&w, rows[i].protocol, rows[i].server);
@@ -238,7 +236,7 @@ static void only_the_connections_of_a_failed_or_removed_target_end(void **state)
             edit_of(&w, s, c).action, rows[i].ends ? CONNECTION_DELETE : CONNECTION_KEEP);
     }
     sweep_free(s);
-    health[1] = HEALTH_DOWN;
+    health[1] = false;
     s = sweep_after_change(&w);
     assert_int_equal(
         edit_of(&w, s, connection_to(&w, IPPROTO_UDP, "10.1.0.11")).action, CONNECTION_KEEP);

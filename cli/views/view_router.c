@@ -1,0 +1,25 @@
+/* view_router.c: see cli/views/view_router.h. */
+#include "cli/views/view_router.h"
+
+static const struct column targets[] = {
+    {"LOAD BALANCER", 0, cell_text, "listener"},
+    {"TARGET", COL_MAYBE, cell_text, "name"},
+    {"ADDRESS", 0, cell_text, "address"},
+    {"NODE", COL_MAYBE, cell_text, "node"},
+    {"STATE", 0, cell_text, "state"},
+    {"REASON", COL_MAYBE, cell_text, "reason"},
+    {NULL},
+};
+
+static void print_table(struct screen *s, const struct column *columns, const struct value *rows)
+{
+    if (!value_is(rows, VALUE_LIST) || rows->n == 0)
+        return;
+    screen_printf(s, "\n");
+    rows_print(s, columns, rows, 2);
+}
+
+void router_print(struct screen *s, const struct value *object)
+{
+    print_table(s, targets, value_get(object, "targets"));
+}

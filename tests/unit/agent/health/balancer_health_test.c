@@ -1,0 +1,179 @@
+/* balancer_health_test.c: the timing of health checks, and their way to the kernels of all nodes.
+ */
+#include <errno.h>
+
+#include "agent/converge/converge.h"
+#include "agent/probe/service_check.h"
+#include "agent_cluster.h"
+#include "netcfg/nftables/part_balancer.h"
+
+enum { STEP_MS = 50, FLIGHTS_MAX = 256 };
+
+/* The guests 10.1.0.11 and .12 have no ports, and both run on n2. */
+static struct guests {
+    struct echo_answer answers[2];
+    struct {
+        uint64_t number;
+        time_ms left;
+        struct echo_answer answer;
+    } flights[FLIGHTS_MAX];
+    size_t n, requests;
+} guests;
+
+static void ignore_ping(void *ctx, uint64_t number, const struct echo_ask *ask)
+{
+    (void)ctx, (void)number, (void)ask;
+}
+
+static void check_start(void *ctx, uint64_t number, const struct service_check *check)
+{
+    const struct echo_answer answer = guests.answers[check->route.to.b[3] == 12];
+    (void)ctx;
+    assert_true(guests.n < FLIGHTS_MAX);
+    guests.requests++;
+    guests.flights[guests.n].number = number;
+    guests.flights[guests.n].answer = answer;
+    guests.flights[guests.n++].left = answer.heard || answer.error ? 0 : SERVICE_ANSWER_MS;
+}
+
+static void run_for(time_ms ms)
+{
+    for (; ms > 0; ms -= STEP_MS) {
+        for (size_t i = guests.n; i-- > 0;)
+            if ((guests.flights[i].left -= STEP_MS) < 0) {
+                agent_echoed(
+                    c.node[1].t.agent, guests.flights[i].number, &guests.flights[i].answer);
+                guests.flights[i] = guests.flights[--guests.n];
+            }
+        pass(STEP_MS);
+    }
+}
+
+static void set_forward(const char *members)
+{
+    char *params = mem_printf("{'yes':true,'docs':[{'op':'set','kind':'router','name':'red','spec':"
+                              "{'forwards':[{'address':'10.1.0.50','tcp':80,%s}]}}]}",
+        members);
+    does(0, "change.apply", params);
+    free(params);
+}
+
+static void expect_buckets_of_second(size_t expected)
+{
+    for (unsigned node = 0; node < 2; node++) {
+        const struct netstate *s = converge_last_actual(c.node[node].t.agent);
+        size_t n = 0;
+        for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
+            n += e->part == PART_BALANCER && e->set == BALANCER_BUCKETS &&
+                 element_data(e, 0).ip.b[3] == 12;
+        assert_int_equal(n, expected);
+    }
+}
+
+#define BOTH "'targets':['10.1.0.11','10.1.0.12']"
+
+static int open_tenant(void **state)
+{
+    static const struct echo echo = {NULL, ignore_ping, check_start};
+    guests = (struct guests){
+        {{.heard = true, .http_status = 200}, {.heard = true, .http_status = 302}}};
+    open_cluster(state);
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'kind':'nic','name':'eth1','nodes':'all','spec':{'address':"
+        "{'n1':'192.0.2.1/24','n2':'192.0.2.2/24','n3':'192.0.2.3/24'}}},"
+        "{'kind':'router','name':'red'},{'kind':'overlay','name':'web','spec':"
+        "{'underlay':'eth1','router':'red','subnet':'10.1.0.0/24'}}]}");
+    test_agent_stop(&c.node[1].t);
+    c.node[1].t.echo = &echo;
+    node_start(&c.node[1]);
+    pass(3000);
+    set_forward(BOTH);
+    run_for(2000);
+    expect_buckets_of_second(32);
+    return 0;
+}
+
+static void test_a_dead_target_is_unused_after_three_seconds(void **state)
+{
+    (void)state;
+    for (time_ms phase = 0; phase < 1200; phase += 150) {
+        guests.answers[1] = (struct echo_answer){.error = phase % 300 ? ECONNREFUSED : 0};
+        run_for(3000);
+        expect_buckets_of_second(0);
+        guests.answers[1] = guests.answers[0];
+        run_for(4000 + phase);
+        expect_buckets_of_second(32);
+    }
+}
+
+static void test_a_new_check_or_agent_keeps_the_states(void **state)
+{
+    (void)state;
+    guests.answers[1] = (struct echo_answer){.error = ECONNREFUSED};
+    run_for(3000);
+    set_forward(BOTH ",'check':'http'");
+    pass(500);
+    expect_buckets_of_second(0);
+    for (unsigned node = 0; node < 2; node++) {
+        test_agent_stop(&c.node[node].t);
+        guests.n = 0;
+        node_start(&c.node[node]);
+        pass(3000);
+        expect_buckets_of_second(0);
+    }
+}
+
+static void test_a_new_target_waits_for_its_check(void **state)
+{
+    (void)state;
+    set_forward("'check':'http','targets':['10.1.0.11']");
+    run_for(2000);
+    set_forward("'check':'http'," BOTH);
+    pass(500);
+    expect_buckets_of_second(0);
+    run_for(1000);
+    expect_buckets_of_second(32);
+}
+
+static void test_the_gateway_is_never_checked(void **state)
+{
+    (void)state;
+    set_forward("'targets':['10.1.0.1','192.0.2.1']");
+    run_for(1000);
+    guests.requests = 0;
+    run_for(3000);
+    assert_int_equal(guests.requests, 0);
+}
+
+static void test_http(void **state)
+{
+    static const struct {
+        const char *text;
+        unsigned status;
+    } rows[] = {{"HTTP/1.1 200 OK", 200}, {"HTTP/1.0 503\r\n", 503}, {"HTTP/1.1 2000 OK", 0},
+        {"HTTP/1.1 999 x", 0}, {"HTTP/1.1 20", 0}, {"HTTP/1.1 2x0 OK", 0},
+        {"SSH-2.0-OpenSSH_9.2", 0}};
+    struct buf b = BUF_INIT;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++)
+        assert_int_equal(
+            http_check_status((const uint8_t *)rows[i].text, strlen(rows[i].text)), rows[i].status);
+    http_check_request(
+        &(struct service_check){{.to = {6, {0xfd, [15] = 1}}}, CHECK_HTTP, 80, "/a b\r\n"}, &b);
+    assert_non_null(strstr(buf_cstr(&b), "GET /a%20b%0D%0A HTTP/1.1\r\nHost: [fd00::1]:80\r\n"));
+    buf_done(&b);
+}
+
+#define TENANT(f) cmocka_unit_test_setup_teardown(f, open_tenant, close_all)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TENANT(test_a_dead_target_is_unused_after_three_seconds),
+        TENANT(test_a_new_check_or_agent_keeps_the_states),
+        TENANT(test_a_new_target_waits_for_its_check),
+        TENANT(test_the_gateway_is_never_checked),
+        cmocka_unit_test(test_http),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
