@@ -487,10 +487,23 @@ static void add_pieces(struct value *list, const char *text)
     free(copy);
 }
 
+static void add_list_edit(const struct invocation *in, struct request *r, struct value *spec)
+{
+    struct value *docs = value_set(r->params, "docs", value_list()), *doc = value_map();
+
+    value_set_text(doc, "op", in->command->op);
+    value_set_text(doc, "kind", in->command->kind->name);
+    set_name(in, r, doc, argument(in, 0));
+    if (given(in, O_IF_PRESENT))
+        value_set_bool(doc, "if_present", true);
+    value_set(doc, "spec", spec);
+    input_add_typed(&r->input, docs, doc);
+    request_set_consent(in, r);
+}
+
 /* Without --forward, the one entry selects the router's only load balancer. */
 void build_targets(const struct invocation *in, struct request *r)
 {
-    struct value *docs = value_set(r->params, "docs", value_list()), *doc = value_map();
     struct value *spec = typed_spec(in, r), *list = value_get(spec, "forwards");
 
     if (!value_is(list, VALUE_LIST))
@@ -501,14 +514,16 @@ void build_targets(const struct invocation *in, struct request *r)
         for (size_t k = 1; argument(in, k); k++)
             add_pieces(targets, argument(in, k));
     }
-    value_set_text(doc, "op", in->command->op);
-    value_set_text(doc, "kind", in->command->kind->name);
-    set_name(in, r, doc, argument(in, 0));
-    if (given(in, O_IF_PRESENT))
-        value_set_bool(doc, "if_present", true);
-    value_set(doc, "spec", spec);
-    input_add_typed(&r->input, docs, doc);
-    request_set_consent(in, r);
+    add_list_edit(in, r, spec);
+}
+
+void build_peers(const struct invocation *in, struct request *r)
+{
+    struct value *spec = value_map(), *peers = value_set(spec, "peers", value_list());
+
+    for (size_t i = 1; argument(in, i); i++)
+        add_pieces(peers, argument(in, i));
+    add_list_edit(in, r, spec);
 }
 
 void build_settle(const struct invocation *in, struct request *r)

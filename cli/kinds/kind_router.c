@@ -27,6 +27,10 @@ static const struct view view_routers = {.noun = "router",
     .arguments = {{"NAME", OF_OBJECT}, {"TARGET", OF_PORT, .many = true}},         \
     .options = CHANGING | (options_), .fields = FIELDS_ENTRIES, .run = run_change, \
     .method = "change.apply", .build = build_targets, .op = (op_)
+#define PEERS_COMMAND(op_, options_)                                               \
+    .arguments = {{"NAME", OF_OBJECT}, {"PEER", OF_OBJECT, .many = true}},         \
+    .options = CHANGING | (options_), .run = run_change, .method = "change.apply", \
+    .build = build_peers, .op = (op_)
 #define ABOUT_TARGETS                                                                          \
     "A target is the name of a port or an address, with an optional :PORT. If the router has " \
     "several load balancers, --forward selects one by its address and port."
@@ -68,6 +72,12 @@ static const struct command commands[] = {
         TARGETS_COMMAND("remove-target", O_BIT(O_IF_PRESENT)),
         .about = ABOUT_TARGETS " Connections to a removed target end.",
         .example = "karctl router remove-target acme web1"},
+    {"add-peer", .help = "agree to exchange packets with other routers", PEERS_COMMAND("add", 0),
+        .about = "The peering begins when the other router lists this one too.",
+        .example = "karctl router add-peer acme globex\nkarctl router add-peer globex acme"},
+    {"remove-peer", .help = "end the peering with other routers",
+        PEERS_COMMAND("remove", O_BIT(O_IF_PRESENT)),
+        .example = "karctl router remove-peer acme globex"},
     {"edit", .example = "karctl router edit acme"},
     {"rename", .about = "The DNS names of its guests change with it.",
         .example = "karctl router rename acme globex"},

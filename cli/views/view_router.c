@@ -11,6 +11,14 @@ static const struct column targets[] = {
     {NULL},
 };
 
+static const struct column peers[] = {
+    {"PEER", 0, cell_text, "name"},
+    {"STATE", 0, cell_text, "state"},
+    {"SUBNETS", COL_MAYBE, cell_words, "subnets"},
+    {"REASON", COL_MAYBE, cell_text, "reason"},
+    {NULL},
+};
+
 static void print_table(struct screen *s, const struct column *columns, const struct value *rows)
 {
     if (!value_is(rows, VALUE_LIST) || rows->n == 0)
@@ -21,5 +29,6 @@ static void print_table(struct screen *s, const struct column *columns, const st
 
 void router_print(struct screen *s, const struct value *object)
 {
+    print_table(s, peers, value_get(object, "peers"));
     print_table(s, targets, value_get(object, "targets"));
 }

@@ -63,6 +63,7 @@
     X(connections, struct connections) \
     X(exit_forwards, struct exit_forwards) \
     X(guest_routes, struct route_records) \
+    X(peerings, void) \
     X(presences, struct presences) \
     X(arrivals, struct arrivals) \
     /* health, its checks, and then the status that has their results */ \

@@ -4,7 +4,7 @@
  *
  * A network is added whole, because a firewall's rules admit the ports of all nodes and a forward
  * may lead to any of them. Firewalls are shared between networks, so an unchanged one adds only the
- * objects that its rules name. */
+ * objects that its rules name. A router adds the networks of its peers. */
 #include "intent/scope_tenant.h"
 
 #include <stdlib.h>
@@ -19,6 +19,7 @@
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router_exit.h"
+#include "intent/kinds/router_peering.h"
 #include "intent/reference.h"
 #include "intent/scope_rivals.h"
 
@@ -41,11 +42,12 @@ static unsigned kinds_of_users(const struct intent *in, const struct object *o)
     return kinds;
 }
 
-/* Whether the node has the overlay, or another one of its router. */
+/* Whether the node has the overlay, another one of its router, or perhaps a peer of that. */
 static bool network_is_on(const struct intent *in, const struct object *overlay, const char *node)
 {
     const struct object *router = overlay_router(in, overlay);
-    return intent_on_node(in, overlay, node) || (router && intent_on_node(in, router, node));
+    return intent_on_node(in, overlay, node) ||
+           (router && (intent_on_node(in, router, node) || value_get(router->spec, "peers")));
 }
 
 static bool port_is_elsewhere(const struct intent *in, const struct object *o, const char *node)
@@ -65,7 +67,8 @@ bool tenant_is_elsewhere(const struct intent *in, const struct object *o, const 
     if (o->kind == KIND_PORT)
         return port_is_elsewhere(in, o, node);
     if (o->kind == KIND_ROUTER)
-        return !has_routers || !router_each_outside_address(o, &(size_t){0}, &(struct ip){0});
+        return !has_routers || (!value_get(o->spec, "peers") &&
+                                   !router_each_outside_address(o, &(size_t){0}, &(struct ip){0}));
     if (o->kind != KIND_OVERLAY)
         return o->kind == KIND_PROJECT || !tenants_exist(in);
     return !has_routers && (!intent_each(in, KIND_FIREWALL, &(size_t){0}) ||
@@ -182,6 +185,7 @@ struct networks {
     struct scope_search *search;
     struct map names;   /* of the routers, overlays and switches whose users are added */
     struct map members; /* the revisions in `objects`, by address */
+    struct map peered;  /* the same of the routers whose peers are added */
     struct {
         const struct object **v;
         size_t n, cap;
@@ -242,6 +246,16 @@ static void add_users(struct networks *all, const char *name)
         mentions_each_user(all->search->in, name, add_user, all);
 }
 
+static void add_peers(struct networks *all, const struct object *router)
+{
+    const struct object *peer;
+    if (all->objects.n > SCOPE_OBJECTS_MAX ||
+        map_set(&all->peered, &(uintptr_t){(uintptr_t)router}, sizeof(uintptr_t), all))
+        return;
+    for (size_t i = 0; (peer = router_each_peer(all->search->in, router, &i));)
+        add_network_of(all, peer);
+}
+
 static void add_network_of(void *ctx, const struct object *o)
 {
     struct networks *all = ctx;
@@ -252,8 +266,10 @@ static void add_network_of(void *ctx, const struct object *o)
     add_users(all, o->kind == KIND_PORT ? value_get_text(o->spec, "switch") : o->name);
     if (o->kind == KIND_OVERLAY)
         add_users(all, value_get_text(o->spec, "router"));
-    if (o->kind == KIND_ROUTER)
+    if (o->kind == KIND_ROUTER) {
         all->has_rival |= router_shares_host_port(in, o);
+        add_peers(all, o);
+    }
     if (below)
         add_network_of(all, below);
 }
@@ -295,6 +311,7 @@ enum scope_limit tenant_scope_add(struct scope_search *s, const struct object *c
                                      : SCOPE_FOUND;
     map_done(&all.names);
     map_done(&all.members);
+    map_done(&all.peered);
     free(all.objects.v);
     return limit;
 }

@@ -17,6 +17,7 @@
 #include "intent/kinds/ends.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_peering.h"
 
 enum way {
     UP = 1 << 0,     /* objects that have or refer to the name, and their dependants */
@@ -336,6 +337,9 @@ void intent_ifnames(
             continue;
         object_names(o, tell, &t);
         object_device_names(o, fn, ctx);
+        const struct object *peer;
+        for (size_t k = 0; (peer = router_each_peer(in, o, &k));)
+            fn(ctx, peering_link_name(&o->id, &peer->id, (char[IFNAME_BYTES]){0}));
         object_mentions(o, tell, &t);
     }
 }

@@ -104,6 +104,8 @@ static const char *check_name(void *ctx, const struct field *f, unsigned kinds, 
     struct rules *r = ctx;
     const struct object *target = NULL;
     struct err_text texts[2];
+    if (f->flags & FIELD_CONSENT)
+        return NULL;
     if (r->o->kind == KIND_PORT && kinds & K(OVERLAY))
         target = port_overlay(r->in, r->o);
     for (enum kind k = 0; !target && f->type != F_TARGET && !(kinds & K(SWITCH)) && k < KIND_COUNT;

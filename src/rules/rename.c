@@ -12,6 +12,8 @@
 #include "base/name.h"
 #include "intent/history/lineage.h"
 #include "intent/ifname.h"
+#include "intent/kinds/router_peering.h"
+#include "intent/project/project.h"
 #include "intent/reference.h"
 #include "intent/words.h"
 #include "rules/site.h"
@@ -202,6 +204,17 @@ static void references_follow(
                 references_rename(in, follower(ret, by), o, to);
 }
 
+/* Another project must not learn the new name, or prevent it, by listing the old one. */
+static void peers_follow(
+    const struct intent *in, const struct object *o, const char *to, struct followers *ret)
+{
+    const struct object *by;
+    for (size_t i = 0; o->kind == KIND_ROUTER && (by = intent_each(in, KIND_ROUTER, &i));)
+        if (router_peer_named(in, o, by->name) == by &&
+            (router_lists_peer(o, by->name) || object_is_in(by, object_project(o))))
+            list_follows(value_get(follower(ret, by)->spec, "peers"), o->name, to);
+}
+
 /* Who uses a role says the same as before. */
 static void followers_trim(const struct intent *in, struct followers *f)
 {
@@ -239,6 +252,7 @@ int followers_of(const struct intent *in, const struct ledger *l, const struct o
     }
     free(names.v);
     references_follow(in, o, to, ret);
+    peers_follow(in, o, to, ret);
     followers_trim(in, ret);
     return r;
 }

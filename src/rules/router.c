@@ -266,6 +266,14 @@ static const struct rule rows[] = {
         .refuses = "address … is taken",
         .why = "the address of an inside load balancer is not that of a gateway or a guest, nor in a route via a "
                "guest"},
+    {"router-peers", RULE_OBJECT, K(ROUTER), rule_router_peers, .merge = MERGE_IMPOSSIBLE,
+        .refuses = "… has too many peers\n… cannot be its own peer",
+        .warns = "… has nodes that its peer … lacks",
+        .why = "a router has at most 64 peers, and peering works on the nodes that have both routers"},
+    {"peer-networks", RULE_OBJECT, K(ROUTER) | K(OVERLAY) | K(PORT), rule_peer_networks, .merge = MERGE_AUDIT,
+        .refuses = "… conflicts with the … of peer …",
+        .why = "the subnets of a router's peers overlap neither its own networks nor each other, and have its value "
+               "of `encrypt`"},
     {"router-host-ports", RULE_OBJECT, K(ROUTER), rule_router_host_ports, .merge = MERGE_AUDIT,
         .refuses = "… port … of the hosts is taken",
         .warns = "… takes over the SSH port of a host",

@@ -32,6 +32,10 @@ void rule_router_forwards(struct rules *r);
 void rule_router_host_ports(struct rules *r);
 void rule_tunnel_port_forwarded(struct rules *r);
 
+/* router_peering.c */
+void rule_router_peers(struct rules *r);
+void rule_peer_networks(struct rules *r);
+
 /* routed_overlay.c */
 void rule_routed_fields(struct rules *r);
 void rule_routed_nodes(struct rules *r);

@@ -77,6 +77,10 @@ const struct field router_fields[] = {
      .label = "port forwards and floating addresses", .group = GROUP_EXIT,
      .help = "outside ports or whole addresses that lead to guests; with `exit: host` only ports, which are opened on "
              "the guest's node; an entry with `targets` is a load balancer"},
+    {"peers", F_REF, LIST | SCOPED | PROJECT_SETS | FIELD_CONSENT, .refs = K(ROUTER), .acts = "a veth pair",
+     SINCE(0_4), .label = "peers", .group = GROUP_ADVANCED,
+     .help = "routers whose subnets the guests reach, and are reached from, if these list this router too; that of "
+             "another project is written as PROJECT.NAME"},
     {"dns", F_IP, LIST | SCOPED,
      .label = "upstream DNS servers", .group = GROUP_ADVANCED,
      .help = "name servers for names outside the tenant; unset: those of the host, or none with `exit: none`"},

@@ -138,7 +138,8 @@ bool schema_is_reference(const struct field *f, const char *text)
     for (const char *const *word = f->of; word && *word; word++)
         if (strcmp(*word, text) == 0)
             return false;
-    return f->type == F_REF || (f->type == F_PEER && !strchr(text, '/'));
+    return (f->type == F_REF && !(f->flags & FIELD_CONSENT)) ||
+           (f->type == F_PEER && !strchr(text, '/'));
 }
 
 int schema_kind_unknown(const char *name, struct err *e)

@@ -71,6 +71,9 @@ enum field_flags {
      * (intent/project/permission.h). */
     FIELD_PROJECT_SETS = 1 << 9,
     FIELD_PROJECT_SEES = 1 << 10,
+    /* With F_REF: the name grants something to an object that need not exist, and may be in another
+     * project. The object does not depend on it. */
+    FIELD_CONSENT = 1 << 11,
 };
 
 /* A keyword that is newer than its field. */

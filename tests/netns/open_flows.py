@@ -28,6 +28,7 @@ from collections.abc import Callable
 
 PATIENCE_S = 60
 ANSWER_S = 4
+IP_FREEBIND = 15
 KINDS = {"tcp": socket.SOCK_STREAM, "udp": socket.SOCK_DGRAM}
 libc = ctypes.CDLL(None)
 serial = itertools.count()
@@ -45,6 +46,7 @@ def socket_in(namespace, kind, port=0, address="::"):
             raise OSError("cannot enter " + namespace)
     s = socket.socket(socket.AF_INET6, kind)
     s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    s.setsockopt(socket.IPPROTO_IP, IP_FREEBIND, 1)  # a new IPv6 address is tentative until its link is up
     s.settimeout(PATIENCE_S)
     s.bind((address, int(port)))
     return s

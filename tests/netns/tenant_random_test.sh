@@ -17,6 +17,7 @@
 # test.vm_reuse: kernel 30s 100% reuse
 # test.vm_projects: kernel 60s 100% projects
 # test.vm_routes: kernel 120s 100% --field=port.routes 3:14
+# test.vm_peers: kernel 150s 100% --field=router.peers 7:20
 # test.vm_forwards: kernel 150s 100% --field=router.forwards 5:20
 # test.vm_fields: kernel 200s 100% --all-fields
 # test.vm_fresh1: kernel 1200s 100% --fresh=10

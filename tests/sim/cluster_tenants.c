@@ -122,14 +122,31 @@ void tenants_step_firewall(struct cluster *c)
         life_apply(n, "{'kind':'firewall','name':'fw%u','spec':{'in':[%s]%s}}", name, in, out);
 }
 
+/* The subnets of rt0 and rt1 overlap, so only concurrent changes make both peers of the hub. */
+static void change_peers(struct cluster *c, struct cnode *n, unsigned name)
+{
+    life_apply(n,
+        "{'kind':'router','name':'hub','spec':{'peers':[%s]}},{'kind':'overlay','name':'shared',"
+        "'spec':{'underlay':'eth2','router':'hub','subnet':['10.7.0.0/28','fd00:7::/64']}}",
+        ONE_OF(c, "'rt0','rt1'", "'rt1','rt0'", "'rt0'"));
+    cluster_run_ms(c, 300);
+    if ((n = any_member(c)))
+        life_apply(n,
+            "{'op':'set','kind':'router','name':'rt%u','spec':{'peers':'hub','forwards':"
+            "[{'address':'10.1.0.3','tcp':80,'targets':['g1','g2','10.1.0.5']}]}}",
+            name);
+}
+
 void tenants_step_router(struct cluster *c)
 {
     struct cnode *n = any_member(c);
-    unsigned name = below(c, 2), how = below(c, 6);
+    unsigned name = below(c, 2), how = below(c, 9);
     if (!n)
         return;
     if (how == 0)
         life_apply(n, "{'op':'delete','kind':'router','name':'rt%u'}", name);
+    else if (how >= 6)
+        change_peers(c, n, name);
     else if (how == 1)
         life_apply(n,
             "{'kind':'router','name':'rt%u','spec':{'exit':'pub','exit_nodes':['%s','%s'],"

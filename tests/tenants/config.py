@@ -96,6 +96,15 @@ class Config:
         subnets = [subnet for overlay in self.overlays(router) for subnet in self.subnets(overlay).values()]
         return subnets + list(self.routes(router))
 
+    def peer_with(self, router, address):
+        """The peer that agrees, and has the address in a subnet."""
+        def lists(one, other):
+            return self.name(other) in listed(self.get(one, "peers"))
+
+        return next((peer for peer in self.roles["router"] if lists(router, peer) and lists(peer, router)
+                     for overlay in self.overlays(peer)
+                     if any(inside(address, subnet) for subnet in self.subnets(overlay).values())), None)
+
     def firewalls(self, port):
         return [role(name) for item in (port, self.overlay(port)) for name in listed(self.get(item, "firewall"))]
 

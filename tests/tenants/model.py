@@ -141,6 +141,8 @@ class Model:
             return any_of(self._balance(path, target, source) for target in targets if target.guest)
         if self._routes(router, path.address):
             return self._route(path, router, source, ())
+        if peer := config.peer_with(router, path.address):
+            return DROPPED if path.behind else self._route(path, peer, source, ())
         node = config.exit_node(router) or config.node(path.sender)
         if config.exit(router) == "host":
             return self._leave_by_host(path, router, node, (router, source, node))
@@ -227,7 +229,8 @@ class Model:
     def _deliver(self, path, guest, port, source, via):
         if guest not in self.guests or port not in (*SERVICES, None):
             return LOST_OUTSIDE if guest else DROPPED
-        ambiguous = via and source != ANY_SOURCE and self._routes(self.config.router(guest), source)
+        ambiguous = via and source != ANY_SOURCE and (self._routes(self.config.router(guest), source)
+                                                      or self.config.peer_with(self.config.router(guest), source))
         via = (*via, self.config.router(guest), self.config.address(guest, family_of(path.address)))
         # A tenant without NAT can send from an address that the receiving tenant has too.
         admitted = None if ambiguous else self._admits(guest, "in", source, path.protocol, port)

@@ -26,7 +26,7 @@ def of_guest(seed, model, guest, family):
     config = model.config
     for other in model.guests:
         address, chosen = config.address(other, family), services(seed, guest, other, family)
-        if config.router(other) == config.router(guest):
+        if config.router(other) == config.router(guest) or address and config.peer_with(config.router(guest), address):
             yield from (Path(guest, address, *service) for service in chosen)
             yield Path(guest, address, PROTOCOLS[guest], None)
             if chosen[0][0] == "tcp":

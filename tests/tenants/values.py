@@ -192,6 +192,21 @@ class Values:
         self.require_exit(EXIT_SWITCH)
         return self.get("nat") is False
 
+    def router_peers(self):
+        """The other router mostly agrees. Equal subnets prevent that, so this router's are renumbered."""
+        config = self.config
+        other = next((router for router in config.roles["router"] if router != self.item), None)
+        if not other or self.get("peers"):
+            return None
+        if self.chance(0.8):
+            self.patches[other] = {"peers": [config.name(self.item)]}
+        for overlay in config.overlays(self.item):
+            if set(config.subnets(overlay).values()) & set(config.routed_subnets(other)):
+                self.patches[overlay] = {"subnet": ["10.9.1.0/24", "fd00:9::/64"]}
+                for port in config.ports(self.item):
+                    self.release_addresses(port)
+        return [config.name(other)]
+
     def router_forwards(self):
         """Beside the edit, the router gets a port range, or its range may get other bounds."""
         self.require_exit("host", EXIT_SWITCH)

@@ -25,6 +25,7 @@
 #include "agent/status/peer_status.h"
 #include "agent/tenant/exits.h"
 #include "agent/tenant/guest_routes.h"
+#include "agent/tenant/peerings.h"
 #include "api/method.h"
 #include "base/name.h"
 #include "base/yield.h"
@@ -248,6 +249,7 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
     if (with_live)
         firewall_counters_show(a, o, *ret);
     value_set(*ret, "routes", guest_routes_value(a, o));
+    value_set(*ret, "peers", peerings_value(a, o));
     value_set(*ret, "targets", balancer_targets_value(a, o));
     value_set(*ret, "fixed", fixed_fields(o));
     value_set(*ret, "history", object_history(a, o));

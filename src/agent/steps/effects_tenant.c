@@ -12,6 +12,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_exit.h"
+#include "intent/kinds/router_peering.h"
 #include "intent/words.h"
 
 struct feature {
@@ -128,6 +129,21 @@ static const char *exit_text(const struct object *router, struct err_text *ret)
     return ret->s;
 }
 
+static void add_peers(struct features *l, const struct object *o)
+{
+    const char *name;
+    for (size_t i = 0; (name = router_each_peer_name(o, &i));) {
+        const struct object *peer = router_peer_named(l->in, o, name);
+        if (peer)
+            feature_add(l, ID_TEXT(&peer->id), "",
+                what("Connect the subnets of router %s and its peer %s", o->name, name),
+                what("Disconnect router %s from its peer %s", o->name, name));
+        else
+            feature_add(l, what("peer %s", name), "",
+                what("Wait for router %s to list %s as its peer, too", name, o->name), NULL);
+    }
+}
+
 static void router_features(struct features *l, const struct object *o)
 {
     struct err_text exit;
@@ -142,6 +158,7 @@ static void router_features(struct features *l, const struct object *o)
             what("Block connections from the guests of router %s to the hosts' networks", o->name),
             what("Stop blocking connections from the guests of router %s to the hosts' networks",
                 o->name));
+    add_peers(l, o);
     add_field(l, o, "dns");
     add_field(l, o, "connections_max");
     add_field(l, o, "resolve_pps");

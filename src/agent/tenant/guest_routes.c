@@ -1,7 +1,7 @@
 /* guest_routes.c: see tenant/guest_routes.h.
  *
  * A tracked connection keeps its translation, and its admission by the guest's firewall. So it is
- * deleted when its address gets, loses or changes the port that it is routed to. */
+ * deleted when its address gets, loses or changes the port or peer that it is routed to. */
 #include "agent/tenant/guest_routes.h"
 
 #include <stdlib.h>
@@ -11,17 +11,18 @@
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
+#include "intent/kinds/router_peering.h"
 #include "netcfg/kinds/router.h"
 
 struct routed_prefix {
     struct prefix prefix;
-    object_id port;
+    object_id port; /* or the peer */
 };
 
 struct route_record {        /* of a router, as last rendered */
-    struct routed_prefix *v; /* its active routes, in the order of struct guest_routes */
+    struct routed_prefix *v; /* its active routes, as in struct guest_routes; then its peers' */
     size_t n, cap;
-    size_t inactive;
+    size_t active, inactive; /* via guests */
 };
 
 struct route_records {
@@ -64,8 +65,15 @@ static struct route_record *record_of(const struct intent *in, const struct obje
     for (size_t i = 0; i < l.n; i++)
         if (l.v[i].state == GUEST_ROUTE_ACTIVE)
             VEC_PUSH(record, ((struct routed_prefix){l.v[i].prefix, l.v[i].port->id}));
+    record->active = record->n;
     record->inactive = l.n - record->n;
     guest_routes_done(&l);
+    struct peer_routes peers;
+    peer_routes_of(in, router, &peers);
+    for (size_t i = 0; i < peers.n; i++)
+        if (peers.v[i].state == PEER_ROUTE_ACTIVE)
+            VEC_PUSH(record, ((struct routed_prefix){peers.v[i].prefix, peers.v[i].peer->id}));
+    free(peers.v);
     return record;
 }
 
@@ -165,9 +173,9 @@ static void sample(struct agent *a, struct exposition *x)
     const void *id;
     for (size_t i = 0; map_each(&a->guest_routes->routers, &i, &id, NULL, (void **)&record);) {
         const struct object *router = intent_get(intent_in_effect(a), id);
-        if (!router || record->n + record->inactive == 0)
+        if (!router || record->active + record->inactive == 0)
             continue;
-        exposition_add(x, M_guest_routes, record->n, LABELS(router->name, "active"));
+        exposition_add(x, M_guest_routes, record->active, LABELS(router->name, "active"));
         exposition_add(x, M_guest_routes, record->inactive, LABELS(router->name, "inactive"));
     }
 }

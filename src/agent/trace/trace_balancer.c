@@ -110,19 +110,19 @@ void walk_balancer(
     walk_inside(w, node, w->is_outside ? NULL : w->q->from.network);
 }
 
-bool walk_inside_balancer(struct walk *w)
+bool walk_inside_balancer(struct walk *w, const struct object *router)
 {
     const struct trace_end *from = &w->q->from, *to = &w->q->to;
     struct router_balancer b;
-    if (to->router && to->router != from->router)
+    if (to->router && to->router != router)
         return false;
-    if (walk_finds_balancer(w, from->router, false, &b)) {
-        walk_balancer(w, from->router, &b, from->node);
+    if (walk_finds_balancer(w, router, false, &b)) {
+        walk_balancer(w, router, &b, from->node);
         return true;
     }
-    if (!router_has_inside_address(from->router, &w->dst))
+    if (!router_has_inside_address(router, &w->dst))
         return false;
-    struct value *step = walk_router(w, from->router, from->node,
+    struct value *step = walk_router(w, router, from->node,
         what("%s is the address of a load balancer, at which the router answers ping",
             IP_OF(&w->dst)));
     if (!trace_is_ping(w->q))
@@ -130,7 +130,6 @@ bool walk_inside_balancer(struct walk *w)
             what("no load balancer at %s has %s", IP_OF(&w->dst),
                 walk_service(w, &(struct err_text){0})),
             why("the address accepts only the ports of its load balancers"),
-            offer(
-                fix("use one of those ports, or add a load balancer"), action_show(from->router)));
+            offer(fix("use one of those ports, or add a load balancer"), action_show(router)));
     return true;
 }

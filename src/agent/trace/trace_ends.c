@@ -11,6 +11,7 @@
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/guest_settings.h"
 #include "intent/kinds/router_exit.h"
+#include "intent/kinds/router_peering.h"
 #include "intent/kinds/vale.h"
 #include "schema/action.h"
 #include "schema/respell.h"
@@ -382,6 +383,12 @@ static int end_read(const struct search *x, struct trace_end *ret, struct err *e
         return err_set(e, ERR_USAGE, what("%s cannot be traced", s->text),
             why("multicast and IPv6 link-local addresses do not identify a guest"),
             fix("use the name of a port, or its address in the subnet"));
+    struct peer_route peer;
+    if (!s->name.s[0] && !s->scope.s[0] && peer_route_to(x->in, router, &s->ip, &peer)) {
+        *ret = trace_sees(x->project, peer.peer) ? trace_end_in(x->in, peer.peer, &s->ip)
+                                                 : (struct trace_end){.ip = s->ip};
+        return 0;
+    }
     int r = port_search(x, &port, e);
     if (r < 0)
         return r;

@@ -251,7 +251,7 @@ static void walk_gateway(struct walk *w, const char *node, const struct object *
     bool is_served = w->port == DNS_PORT ||
                      (w->port == DHCP_SERVER_PORT && w->q->protocol == TRACE_UDP);
     w->has_arrived = true;
-    if (!trace_is_ping(w->q) && (!source || !is_served))
+    if (!trace_is_ping(w->q) && (!source || !is_served || w->q->from.router != to->router))
         step_drop(step, what("the gateway does not accept %s", walk_service(w, &service)),
             source ? why("it answers only ping, DHCP and DNS; guests cannot reach services of the "
                          "host")
@@ -307,7 +307,7 @@ static bool is_public(const struct walk *w)
 static void walk_routed(struct walk *w)
 {
     const struct trace_end *from = &w->q->from, *to = &w->q->to;
-    if (walk_inside_balancer(w))
+    if (walk_inside_balancer(w, from->router) || walk_peering(w))
         return;
     if (to->router == from->router) {
         walk_inside(w, from->node, from->network);
@@ -320,9 +320,8 @@ static void walk_routed(struct walk *w)
     struct value *step = walk_router(w, from->router, from->node, NULL);
     if (to->router)
         step_drop(step, what("the destination belongs to router %s", to->router->name),
-            why("routers do not exchange packets, and their subnets may overlap"),
-            offer(fix("use the outside address of a forward of router %s, or give both overlays "
-                      "the same router",
+            why("routers exchange packets only if each lists the other as its peer"),
+            offer(fix("use the outside address of a forward of router %s, or make the two peers",
                       to->router->name),
                 action_show(to->router)));
     else if (to->network && to->network->kind == KIND_OVERLAY)

@@ -71,8 +71,13 @@ bool walk_balancer_is_on(const struct walk *w, const struct object *router,
 /* Translates the destination on this node, and continues to a target. */
 void walk_balancer(
     struct walk *w, const struct object *router, const struct router_balancer *b, const char *node);
-/* From a guest. false: the destination is no load balancer of its router. */
-bool walk_inside_balancer(struct walk *w);
+/* From a guest. false: the destination is no load balancer of this router. */
+bool walk_inside_balancer(struct walk *w, const struct object *router);
+
+/* --- trace_peering.c --- */
+
+/* From a guest. false: the destination is not in a peer of its router. */
+bool walk_peering(struct walk *w);
 
 /* --- trace_exit.c --- */
 

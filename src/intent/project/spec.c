@@ -36,7 +36,8 @@ static void visit_text(const struct visitor *x, const struct field *f, struct va
     if (f->type == F_TARGET && target_name_parse(text, 0, name, &number)) {
         to = x->fn(x->ctx, f, K(PORT), name);
         n = strlen(name);
-    } else if (f->refs & K_IN_PROJECT && schema_is_reference(f, text)) {
+    } else if (f->flags & FIELD_CONSENT ||
+               (f->refs & K_IN_PROJECT && schema_is_reference(f, text))) {
         to = x->fn(x->ctx, f, f->refs, text);
     }
     if (!to)
@@ -78,7 +79,10 @@ static const char *shorten(void *project, const struct field *f, unsigned kinds,
 {
     const char *rest = project_short_name(project, name);
     (void)kinds;
-    return rest != name && (f->type == F_TARGET || schema_is_reference(f, rest)) ? rest : NULL;
+    return rest != name &&
+                   (f->type == F_TARGET || f->flags & FIELD_CONSENT || schema_is_reference(f, rest))
+               ? rest
+               : NULL;
 }
 
 struct value *project_spec_shown(const char *project, enum kind kind, const struct value *spec)
@@ -109,8 +113,10 @@ static const char *expand(void *ctx, const struct field *f, unsigned kinds, cons
 {
     struct expansion *x = ctx;
     const char *stored = project_member_named(x->p, name) ? NULL : map_get_str(&x->stored, name);
-    (void)f;
     (void)kinds;
+    if (!stored && f->flags & FIELD_CONSENT && strchr(name, '.') &&
+        !project_member_named(x->p, name))
+        return NULL; /* the full name of another project's object */
     return stored ? stored : project_full_name(x->p, name, x->text);
 }
 

@@ -260,6 +260,8 @@ static void router_needs(struct here *h)
         here_need(h, KF_NFT_NAT, "/spec/exit");
         here_need(h, KF_NFT_CONNTRACK, "/spec/exit");
     }
+    if (value_get(h->o->spec, "peers") != NULL)
+        here_need(h, KF_VETH, "/spec/peers");
     if (router_has_balancers(h->o)) {
         here_need(h, KF_NFT_CONNTRACK, "/spec/forwards");
         here_need(h, KF_NFT_BALANCER, "/spec/forwards");

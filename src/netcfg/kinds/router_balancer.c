@@ -18,6 +18,8 @@ struct balancer { /* one protocol of one entry, on this node */
     const struct router_balancer *b;
     struct ip address; /* with `exit: host`, that of the exit's inner end */
     uint8_t protocol;
+    const struct object *router;      /* that has the entry */
+    const struct peer_routes *routes; /* to that router, if it is a peer; else NULL */
     struct target {
         struct router_forward to;
         bool is_present, is_up;
@@ -62,7 +64,16 @@ static bool is_up(const struct balancer *x, const struct router_forward *to)
     const struct render_host *h = r->host;
     if (render_is_replay(r))
         return is_up_in(h->scope->desired, x, to);
-    return h->target_is_up == NULL || h->target_is_up(h->target_ctx, x->s->router, x->b, to);
+    return h->target_is_up == NULL || h->target_is_up(h->target_ctx, x->router, x->b, to);
+}
+
+static bool is_in_peer(const struct balancer *x, const struct ip *ip)
+{
+    for (const struct peer_route *p = x->routes->v; p < VEC_END(x->routes); p++)
+        if (p->peer == x->router && p->state == PEER_ROUTE_ACTIVE &&
+            prefix_contains(&p->prefix, ip))
+            return true;
+    return false;
 }
 
 /* Packets for any other address would leave by the exit. A port of the host leads only to targets
@@ -74,6 +85,8 @@ static bool is_reachable(const struct balancer *x, const struct router_forward *
     const char *node = s->r->host->node;
     bool is_local_only = x->b->address.family == 0 && s->x.nodes_n == 0;
     struct guest_route route;
+    if (x->routes != NULL)
+        return is_in_peer(x, &to->to);
     if (router_overlay_of(in, s->router, &to->to) != NULL)
         return !is_local_only || exit_forward_is_on(in, s->router, to, node);
     return guest_route_to(in, s->router, &to->to, &route) &&
@@ -93,7 +106,7 @@ static void find_targets(struct balancer *x)
 {
     struct router_forward to;
     for (size_t i = 0; balancer_each_target(x->b, &i, &to);) {
-        bool is_present = forward_resolve(x->s->r->in, x->s->router, &to) && is_reachable(x, &to) &&
+        bool is_present = forward_resolve(x->s->r->in, x->router, &to) && is_reachable(x, &to) &&
                           !is_listed(x, &to);
         x->targets[x->n++] = (struct target){to, is_present, is_present && is_up(x, &to)};
     }
@@ -136,10 +149,20 @@ static void add_target(const struct balancer *x, const struct target *t)
 {
     const struct datum ip = datum_ip(&t->to.to);
     add(x, BALANCER_TARGETS, record_of(x, &t->to, t->is_up));
-    if (x->b->address.family == 0)
+    if (x->b->address.family == 0 || x->routes != NULL)
         return;
     add(x, BALANCER_SELF, (struct element){.key = {datum_number(x->s->ids->zone), ip, ip}});
     exit_add_reflection(x->s, &t->to);
+}
+
+/* false: it has none. */
+static bool add_targets(struct balancer *x)
+{
+    find_targets(x);
+    for (const struct target *t = x->targets; t < x->targets + x->n; t++)
+        if (t->is_present)
+            add_target(x, t);
+    return add_buckets(x);
 }
 
 static void add_listener(const struct balancer *x, enum balancer_set set, struct datum entrance)
@@ -191,14 +214,11 @@ static void render_balancer(
     const struct ip *address = address_of(s, b);
     if (address == NULL)
         return;
-    struct balancer x = {s, b, *address, b->type == FORWARD_TCP ? IPPROTO_TCP : IPPROTO_UDP};
+    struct balancer x = {
+        s, b, *address, b->type == FORWARD_TCP ? IPPROTO_TCP : IPPROTO_UDP, s->router};
     if (!is_first(&x, listeners))
         return;
-    find_targets(&x);
-    bool has_targets = add_buckets(&x);
-    for (const struct target *t = x.targets; t < x.targets + x.n; t++)
-        if (t->is_present)
-            add_target(&x, t);
+    bool has_targets = add_targets(&x);
     if (b->address.family != 0)
         add_listener(&x, BALANCER_INSIDE, datum_number(s->ids->zone));
     else if (has_targets)
@@ -247,5 +267,26 @@ void exit_render_balancers(const struct exit_site *s)
         return;
     for (size_t i = 0; router_each_balancer(s->router, &i, &b);)
         render_balancer(s, &b, &listeners);
+    map_done(&listeners);
+}
+
+/* The client's own router translates, because only its zone sees the replies on the client's node.
+ */
+void exit_render_peer_balancers(
+    const struct exit_site *s, const struct object *peer, const struct peer_routes *routes)
+{
+    struct map listeners = MAP_INIT;
+    struct router_balancer b;
+    if (render_find(s->r, s->ids->vrf)->set == 0 || !router_has_balancers(peer) ||
+        !render_has_networks(s->r) || !add_gateways(s))
+        return;
+    for (size_t i = 0; router_each_balancer(peer, &i, &b);) {
+        struct balancer x = {
+            s, &b, b.address, b.type == FORWARD_TCP ? IPPROTO_TCP : IPPROTO_UDP, peer, routes};
+        if (b.is_outside || !is_in_peer(&x, &b.address) || !is_first(&x, &listeners))
+            continue;
+        (void)add_targets(&x);
+        add_listener(&x, BALANCER_INSIDE, datum_number(s->ids->zone));
+    }
     map_done(&listeners);
 }

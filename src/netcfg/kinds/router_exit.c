@@ -154,22 +154,29 @@ static void add_neighbour(
     VEC_PUSH(&s->r->out->neighs, n);
 }
 
-static void add_default_route(
-    const struct exit_site *s, const char *link, const struct ip *via, bool onlink)
+static void add_route_via(const struct exit_site *s, const char *link, const struct prefix *dst,
+    const struct ip *via, bool onlink)
 {
     add_route(s, link,
-        (struct netroute){.dst.ip.family = via->family,
+        (struct netroute){.dst = *dst,
             .via = *via,
             .onlink = onlink && (via->family == 4 || !ip_is_link_local(via)),
             .table = s->ids->table});
 }
 
+void exit_add_route_over(
+    const struct exit_site *s, const char *link, const struct prefix *dst, const struct mac *mac)
+{
+    struct ip via = next_hop(dst->ip.family);
+    if (mac != NULL)
+        add_neighbour(s, link, &via, mac);
+    add_route_via(s, link, dst, &via, true);
+}
+
 void exit_add_next_hop(
     const struct exit_site *s, const char *link, uint8_t family, const struct mac *mac)
 {
-    struct ip via = next_hop(family);
-    add_neighbour(s, link, &via, mac);
-    add_default_route(s, link, &via, true);
+    exit_add_route_over(s, link, &(struct prefix){.ip.family = family}, mac);
 }
 
 void exit_join_vrf(const struct exit_site *s, struct netif *l)
@@ -247,7 +254,8 @@ static void render_gateway_route(
     const struct exit_site *s, const struct prefix *address, const struct ip *gateway)
 {
     if (address->ip.family != 0 && gateway->family != 0)
-        add_default_route(s, s->inner, gateway, !prefix_contains(address, gateway));
+        add_route_via(s, s->inner, &(struct prefix){.ip.family = gateway->family}, gateway,
+            !prefix_contains(address, gateway));
 }
 
 static void join_native_vlan(const struct exit_site *s)
@@ -321,6 +329,7 @@ static void render_exit(
         exit_render_filter(&s);
     }
     exit_render_balancers(&s);
+    exit_render_peers(&s);
     free(s.addresses.v);
 }
 
@@ -343,6 +352,7 @@ void render_exits(struct renderer *r)
     const struct object *o;
     struct router_ids ids;
     bool has_shared_sets = false;
+    render_peering_links(r);
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &i)) != NULL;) {
         if (!render_router_ids(r, o, &ids))
             continue;

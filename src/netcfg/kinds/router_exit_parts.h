@@ -2,6 +2,7 @@
 #ifndef KAR_NETCFG_ROUTER_EXIT_PARTS_H
 #define KAR_NETCFG_ROUTER_EXIT_PARTS_H
 
+#include "intent/kinds/router_peering.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
@@ -20,7 +21,11 @@ struct exit_site { /* one router's exit on this node */
 
 /* router_exit.c */
 void exit_add_address(const struct exit_site *s, const char *link, struct prefix p);
-/* A default route of the VRF over a link, to a permanent neighbour with this MAC address. */
+/* A route of the VRF over a link, to a permanent neighbour with this MAC address. `mac` NULL: an
+ * earlier route has added the neighbour. */
+void exit_add_route_over(
+    const struct exit_site *s, const char *link, const struct prefix *dst, const struct mac *mac);
+/* Such a default route. */
 void exit_add_next_hop(
     const struct exit_site *s, const char *link, uint8_t family, const struct mac *mac);
 /* Puts a link into the VRF, and lets it forward. */
@@ -40,6 +45,12 @@ bool exit_publish_port(
 void exit_add_reflection(const struct exit_site *s, const struct router_forward *w);
 /* router_balancer.c: for every router, also one without an exit. */
 void exit_render_balancers(const struct exit_site *s);
+/* The same for the inside load balancers of a peer, as far as these routes lead to them. */
+void exit_render_peer_balancers(
+    const struct exit_site *s, const struct object *peer, const struct peer_routes *routes);
+/* router_peering.c: the links of all routers, and then each router's routes and filter. */
+void render_peering_links(struct renderer *r);
+void exit_render_peers(const struct exit_site *s);
 /* router_exit_shared.c: the destinations that all exits of the node block. */
 void exit_render_blocked(struct renderer *r, const object_id *owner);
 

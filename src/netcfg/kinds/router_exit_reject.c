@@ -35,6 +35,16 @@ static void admit_balancers(struct renderer *r, const struct object *router, con
             add(r, router, REJECT_SUBNETS, datum_mac(mac), datum_ip(&b.address));
 }
 
+static void admit_peers(struct renderer *r, const struct object *router, const struct mac *mac)
+{
+    struct peer_routes l;
+    peer_routes_of(r->in, router, &l);
+    for (size_t i = 0; i < l.n; i++)
+        if (l.v[i].state == PEER_ROUTE_ACTIVE && l.v[i].prefix.ip.family == 6)
+            add(r, router, REJECT_SUBNETS, datum_mac(mac), datum_prefix(&l.v[i].prefix));
+    free(l.v);
+}
+
 static void reject_at_gateway(
     struct renderer *r, const struct object *router, const struct prefix *outside)
 {
@@ -51,6 +61,7 @@ static void reject_at_gateway(
             add(r, router, REJECT_SUBNETS, datum_mac(&mac), datum_prefix(&routes.v[i].prefix));
     guest_routes_done(&routes);
     admit_balancers(r, router, &mac);
+    admit_peers(r, router, &mac);
     exit_addresses_of(router, &own);
     for (size_t i = 0; i < own.n; i++) {
         p = prefix_network(prefix_contains(outside, &own.v[i].ip) ? outside : &own.v[i]);

@@ -7,7 +7,9 @@
 #include "netcfg/host/forwarding.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/router.h"
+#include "netcfg/nftables/part_peering.h"
 #include "netcfg/nftables/part_router.h"
+#include "netcfg/state/veth.h"
 #include "netcfg/state/vrf.h"
 
 static const object_id nobody;
@@ -71,6 +73,9 @@ void render_router_filter(struct renderer *r)
         const struct netif *l = &r->out->links.v[i];
         if (l->kind == LINK_VRF)
             add(r, ROUTER_VRFS, l->name, &l->owner, datum_name(l->name), (struct datum){0});
+        else if (netif_is_peering(l))
+            element_add(r->out, &(struct element){PART_PEERING, PEERING_ENDS, l->name, &l->owner,
+                                    .key = {datum_name(l->name)}});
         else if (l->kind == LINK_BRIDGE && netstate_in_vrf(r->out, l->name))
             filter_overlay(r, intent_get(r->in, &l->owner));
     }

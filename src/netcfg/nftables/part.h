@@ -25,6 +25,7 @@ enum nft_part_id {
     PART_DROP_LOG,
     PART_HAIRPIN,
     PART_BALANCER,
+    PART_PEERING,
     PARTS
 };
 

@@ -60,5 +60,5 @@ static const struct nft_chain chains[] = {
 };
 /* clang-format on */
 
-const struct nft_part part_router = {
-    "router", NFT_LIST(sets), NFT_LIST(chains), .purpose = "the isolation rules"};
+const struct nft_part part_router = {"router", NFT_LIST(sets), NFT_LIST(chains),
+    .needs = 1 << PART_PEERING, .purpose = "the isolation rules"};

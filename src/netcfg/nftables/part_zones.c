@@ -60,7 +60,8 @@ static const struct nft_chain chains[] = {
     /* A guest that migrates back finds entries whose TCP windows are out of date, and hosts often
      * drop invalid packets. */
     {TABLE_INET, "zone_forward", "type filter hook forward priority -300", NFT_RULES(
-        {"ct state invalid iifname @zones_routed tcp flags & (syn | ack) == ack notrack", "left to the firewalls of ports"})},
+        {"ct state invalid iifname @zones_routed tcp flags & (syn | ack) == ack notrack", "left to the firewalls of ports"},
+        {"ct state invalid iifname @zones_routed meta sdifname \"xp-*\" notrack", "the zone of a peer may see only one direction"})},
     {TABLE_INET, "zone_out", "type filter hook output priority -300", NFT_RULES(
         {"ct zone set oifname map @zones_of_host accept", "a tenant has its own addresses"},
         TUNNEL_OUT("4"),

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "netcfg/state/tunnels.h"
+#include "netcfg/state/veth.h"
 
 /* "router/red" of the alias "kar:<cluster>:router/red"; NULL: the link has no such tag. */
 static const char *tag_of(const struct netif *l)
@@ -26,6 +27,8 @@ static const char *part_of(const struct netif *l)
         return NULL;
     if (netif_is_tunnel(l))
         return netif_belongs_to(l, "router") ? "the transit tunnel" : "the tunnel";
+    if (netif_is_peering(l))
+        return "a peering link";
     if (l->kind == LINK_VETH && netif_belongs_to(l, "router"))
         return is_peer ? "the outer end of the exit" : "the exit";
     if (l->kind == LINK_VETH && netif_belongs_to(l, "vale"))

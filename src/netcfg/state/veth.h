@@ -7,6 +7,14 @@
 
 #include "netcfg/state/netstate.h"
 
+/* A router can own many pairs to its peers, so the rest of each role is a hash. */
+#define PEERING_ROLE_PREFIX 'P'
+
+static inline bool netif_is_peering(const struct netif *l)
+{
+    return l->kind == LINK_VETH && l->role[0] == PEERING_ROLE_PREFIX;
+}
+
 /* Whether `l` is such a second end for `owner`. `peer` is its peer; both may be NULL. */
 static inline bool veth_awaits_tag(
     const struct netif *l, const struct netif *peer, const object_id *owner)

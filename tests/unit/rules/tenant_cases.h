@@ -40,6 +40,9 @@
 #define T_TARGETS_4(p) p "a," p "b," p "c," p "d,"
 #define T_TARGETS_16(p) T_TARGETS_4(p "a") T_TARGETS_4(p "b") T_TARGETS_4(p "c") T_TARGETS_4(p "d")
 #define T_TARGETS_64 T_TARGETS_16("a") T_TARGETS_16("b") T_TARGETS_16("c") T_TARGETS_16("d")
+#define T_TENANT(name, peers, subnet) \
+    T_ROUTER(name) "peers=" peers "\n" T_OVERLAY(name "-net", name) "subnet=" subnet "\n"
+#define T_HUB T_BASE T_TENANT("hub", "a,b", "10.1.0.0/24") T_TENANT("a", "hub", "10.2.0.0/24")
 #define T_LAN "switch lan nodes=n1 vlan_filtering=true\nport tap1 nodes=n1 switch=lan\n"
 
 /* clang-format off */
@@ -256,6 +259,21 @@ static const struct rules_case rules_tenant_cases[] = {
     {"balancer-address", T_BALANCED("10.2.0.1"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24", .says = {
         {"address-taken", "/docs/0/spec/subnet"}}},
     {"balancer-address", T_BALANCED("10.2.0.9"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24"},
+
+    /* --- peering --- */
+    {"router-peers", T_WEB, "set router acme peers=nobody"},
+    {"router-peers", T_WEB, "set router acme peers=acme", .says = {{"field-conflict", "/docs/0/spec/peers"}}},
+    {"router-peers", T_WEB, "set router acme peers=" T_TARGETS_64 "z", .says = {{"limit", "/docs/0/spec/peers"}}},
+    {"router-peers", T_HUB, "router b nodes=n1,n2,n3 peers=hub", .says = {{"W field-conflict", "/docs/0/spec/peers"}}},
+    {"peer-networks", T_HUB T_TENANT("c", "x", "10.1.0.0/24"), "set router c peers=hub"},
+    {"peer-networks", T_HUB T_TENANT("b", "x", "10.3.0.0/24"), "set router b peers=hub"},
+    {"peer-networks", T_HUB T_TENANT("b", "x", "10.1.0.0/16"), "set router b peers=hub", .says = {
+        {"address-taken", "/docs/0/spec/peers"}}},
+    {"peer-networks", T_HUB T_TENANT("b", "hub", "10.3.0.0/24"), T_OVERLAY("db", "a") "subnet=10.3.0.0/25", .says = {
+        {"address-taken", "/docs/0/spec/subnet"}}},
+    {"peer-networks", T_HUB, "port vpn nodes=n1 switch=a-net address=10.2.0.5 routes=10.1.0.0/25", .says = {
+        {"address-taken", "/docs/0/spec/routes"}}},
+    {"peer-networks", T_HUB, "set overlay a-net encrypt=true", .says = {{"field-conflict", "/docs/0/spec/encrypt"}}},
 
     /* --- routed overlays --- */
     {"routed-fields", T_WEB, "set overlay web learning=flood", .says = {{"field-conflict", "/docs/0/spec/learning"}}},

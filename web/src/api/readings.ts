@@ -200,6 +200,7 @@ export type LiveObject = KarObject & {
   silent?: { node: string }[];
   /** Of a router. */
   exit_node?: string;
+  peers?: { name: string; state: string; subnets: string[]; reason?: string }[];
   targets?: TargetHealth[];
   /** Of a firewall. */
   counters?: { direction: string; index: number; packets: number }[];

@@ -28,6 +28,7 @@ import { State } from "../ui/State";
 import { Balancers } from "./Balancers";
 import { actionHead, Card, Comment, ItemButton, Part, RemoveButton, useObject } from "./Card";
 import { openAddForward, openAddGuest, openAssign, openRemoveForward } from "./dialogs";
+import { Peers } from "./Peers";
 
 const lines = (texts: string[] = []) => texts.map((text) => <div>{text}</div>);
 const firewalls = (item: Item) => <Chips items={firewallsOf(network.value, item)} otherwise="none" />;
@@ -163,6 +164,7 @@ export function RouterCard({ item }: { item: Item }) {
       </Part>
       {hasExit && <Forwards router={item} object={object} guests={guests} />}
       <Balancers router={item} object={object} />
+      <Peers router={item} object={object} />
     </Card>
   );
 }

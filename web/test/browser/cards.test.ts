@@ -119,6 +119,18 @@ story(
       await submit(scene, /^Remove(,|$)/);
     },
 
+    async "a peer waits for the other router, and is removed"(scene) {
+      const { user } = scene;
+      await user.click("Add peer…", card(scene, "router acme"));
+      await user.fill({ Router: "globex.main" });
+      await submit(scene, APPLY);
+      await says(card(scene, "router acme").locator("tr"), "globex.main", "waiting");
+      await user.inspect("card-peers");
+      await user.click("Remove peer globex.main");
+      await submit(scene, /^Remove(,|$)/);
+      assert.equal((await specOf(scene, "router", "acme")).peers, undefined);
+    },
+
     async "a forward that a firewall drops warns, and another operator's forward is kept"(scene) {
       const { user, page } = scene;
       await user.click("Add forward…", card(scene, "router acme"));

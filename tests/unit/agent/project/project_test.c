@@ -111,6 +111,42 @@ static void test_the_operators_fields_stay(void **state)
     apply(IN("acme", SET("overlay", "web", "'description':'its subnet may stay'")));
 }
 
+static const struct value *peer_of_acme(void)
+{
+    return at(does(0, "object.show", "{'project':'acme','kind':'router','name':'main'}"), "peers")
+        ->v[0];
+}
+
+static void test_projects_peer_by_consent(void **state)
+{
+    (void)state;
+    apply(IN("acme", SET("router", "main", "'peers':['globex.main','later']")));
+    expect_stored(KIND_ROUTER, "acme.main", "peers", "['globex.main','acme.later']");
+    expect_text(peer_of_acme(), "state", "waiting");
+    expect_json(at(peer_of_acme(), "subnets"), "[]");
+    apply(IN("globex", "{'op':'set','kind':'router','name':'main','to':'core'}"));
+    expect_text(peer_of_acme(), "name", "globex.main");
+
+    apply(IN("acme", SET("router", "main", "'peers':'globex.core'")));
+    expect_text(
+        refused(IN("globex", SET("router", "core", "'peers':'acme.main'")), "address-taken"), "why",
+        "subnet 10.1.0.0/24 of core overlaps a network that acme.main already reaches");
+    apply(IN("globex", SET("overlay", "web", "'subnet':'10.2.0.0/24'")));
+    apply(IN("globex", SET("router", "core", "'peers':'acme.main'")));
+    expect_json(at(peer_of_acme(), "subnets"), "['10.2.0.0/24']");
+    expect_text(refused(IN("acme", DOC("overlay", "db", "'router':'main','subnet':'10.2.0.0/25'")),
+                    "address-taken"),
+        "what", "overlay db conflicts with the networks of peer globex.core");
+    const struct value *steps = at(
+        does(0, "trace", "{'project':'acme','from':'www','to':'10.2.0.128'}"), "steps");
+    expect_text(steps->v[steps->n - 1], "note", "routes to its peer globex.core");
+
+    refused(IN("globex", "{'op':'set','kind':'router','name':'core','to':'main'}"), "denied");
+    apply(IN("globex", DELETE("port", "www") "," DELETE("firewall", "https") "," DELETE(
+                           "overlay", "web") "," DELETE("router", "core")));
+    expect_text(peer_of_acme(), "state", "waiting");
+}
+
 static void test_host_ports_are_granted(void **state)
 {
     (void)state;
@@ -255,6 +291,7 @@ int main(void)
         PROJECTS(test_members_get_the_projects_settings),
         PROJECTS(test_the_operators_fields_stay),
         PROJECTS(test_host_ports_are_granted),
+        PROJECTS(test_projects_peer_by_consent),
         PROJECTS(test_quotas_refuse_growth_only),
         PROJECTS(test_a_router_is_adopted_with_its_network),
         PROJECTS(test_a_project_outlives_its_members),

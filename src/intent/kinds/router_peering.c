@@ -1,0 +1,166 @@
+/* router_peering.c: see intent/kinds/router_peering.h. */
+#include "intent/kinds/router_peering.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/crypto.h"
+#include "base/mem.h"
+#include "intent/kinds/encryption.h"
+#include "intent/kinds/guest_route.h"
+#include "intent/kinds/pools.h"
+#include "intent/kinds/router_balancer.h"
+#include "intent/kinds/router_exit.h"
+
+/* --- consent ---------------------------------------------------------------------------------- */
+
+/* The index of its first entry with this name, or else the end of the list. */
+static size_t place_of(const struct value *list, const char *name)
+{
+    size_t i = 0;
+    while (i < list->n && !(value_is(list->v[i], VALUE_TEXT) && ifname_same(list->v[i]->s, name)))
+        i++;
+    return i;
+}
+
+const char *router_each_peer_name(const struct object *router, size_t *cursor)
+{
+    const struct value *list = router ? value_get(router->spec, "peers") : NULL;
+    while (value_is(list, VALUE_LIST) && *cursor < list->n && *cursor < ROUTER_PEERS_MAX) {
+        const struct value *name = list->v[(*cursor)++];
+        if (value_is(name, VALUE_TEXT) && place_of(list, name->s) == *cursor - 1)
+            return name->s;
+    }
+    return NULL;
+}
+
+bool router_lists_peer(const struct object *router, const char *name)
+{
+    const struct value *list = value_get(router->spec, "peers");
+    size_t at = value_is(list, VALUE_LIST) ? place_of(list, name) : ROUTER_PEERS_MAX;
+    return at < ROUTER_PEERS_MAX && at < list->n;
+}
+
+/* The name of a router on one node is unique only there, so it peers only with such routers. */
+const struct object *router_peer_named(
+    const struct intent *in, const struct object *router, const char *name)
+{
+    bool is_local = nodes_is_local(&router->nodes);
+    const struct object *peer = intent_find(
+        in, KIND_ROUTER, name, is_local ? router->nodes.names[0] : NULL, NULL);
+    return peer && !ID_EQ(&peer->id, &router->id) && nodes_is_local(&peer->nodes) == is_local &&
+                   router_lists_peer(peer, router->name)
+               ? peer
+               : NULL;
+}
+
+const struct object *router_each_peer(
+    const struct intent *in, const struct object *router, size_t *cursor)
+{
+    const struct object *peer = NULL;
+    const char *name;
+    while (!peer && (name = router_each_peer_name(router, cursor)))
+        peer = router_peer_named(in, router, name);
+    return peer;
+}
+
+char *peering_link_name(const object_id *router, const object_id *peer, char ret[IFNAME_BYTES])
+{
+    const object_id both[] = {*router, *peer};
+    uint8_t hash[16];
+    crypto_digest(hash, sizeof(hash), both, sizeof(both));
+    snprintf(ret, IFNAME_BYTES, "xp-%.12s",
+        hex_encode(hash, sizeof(hash), (char[2 * sizeof(hash) + 1]){0}));
+    return ret;
+}
+
+/* --- routes ----------------------------------------------------------------------------------- */
+
+struct networks {
+    struct network {
+        struct prefix prefix;
+        const struct object *owner;
+    } * v;
+    size_t n, cap;
+    const struct object *by_encryption[2]; /* an overlay without it, and one with it */
+};
+
+static void own_networks(const struct intent *in, const struct object *router, struct networks *ret)
+{
+    struct exit_addresses outside;
+    struct guest_routes routes;
+    const struct object *o;
+    struct prefix p;
+    for (size_t i = 0; (o = router_each_overlay(in, router, &i));) {
+        ret->by_encryption[overlay_is_encrypted(o)] = o;
+        for (uint8_t family = 4; family <= 6; family += 2)
+            if (overlay_subnet(o, family, &p))
+                VEC_PUSH(ret, ((struct network){p, o}));
+    }
+    guest_routes_of(in, router, &routes);
+    for (size_t i = 0; i < routes.n; i++)
+        VEC_PUSH(ret, ((struct network){routes.v[i].prefix, routes.v[i].port}));
+    guest_routes_done(&routes);
+    exit_addresses_of(router, &outside);
+    for (size_t i = 0; i < outside.n; i++)
+        VEC_PUSH(ret, ((struct network){outside.v[i], router}));
+    free(outside.v);
+    for (size_t i = 0; router_each_inside_address(router, &i, &p.ip);)
+        VEC_PUSH(ret, ((struct network){{p.ip, (uint8_t)ip_bits(&p.ip)}, router}));
+}
+
+static void add_route(struct networks *taken, struct peer_route route, struct peer_routes *ret)
+{
+    route.rival = taken->by_encryption[!overlay_is_encrypted(route.overlay)];
+    route.state = route.rival ? PEER_ROUTE_ENCRYPTION : PEER_ROUTE_ACTIVE;
+    for (size_t i = 0; !route.rival && i < taken->n; i++)
+        if (prefixes_overlap(&taken->v[i].prefix, &route.prefix)) {
+            route.rival = taken->v[i].owner;
+            route.state = PEER_ROUTE_OVERLAP;
+        }
+    if (!route.rival)
+        VEC_PUSH(taken, ((struct network){route.prefix, route.overlay}));
+    VEC_PUSH(ret, route);
+}
+
+void peer_routes_of(const struct intent *in, const struct object *router, struct peer_routes *ret)
+{
+    struct networks taken = {0};
+    struct peer_route route = {0};
+    *ret = (struct peer_routes){0};
+    if (!router_each_peer(in, router, &(size_t){0}))
+        return;
+    own_networks(in, router, &taken);
+    for (size_t i = 0; (route.peer = router_each_peer(in, router, &i));)
+        for (size_t k = 0; (route.overlay = router_each_overlay(in, route.peer, &k));)
+            for (uint8_t family = 4; family <= 6; family += 2)
+                if (overlay_subnet(route.overlay, family, &route.prefix))
+                    add_route(&taken, route, ret);
+    free(taken.v);
+}
+
+bool peer_route_to(const struct intent *in, const struct object *router, const struct ip *ip,
+    struct peer_route *ret)
+{
+    struct peer_routes l;
+    bool found = false;
+    peer_routes_of(in, router, &l);
+    for (size_t i = 0; !found && i < l.n; i++) {
+        *ret = l.v[i];
+        found = ret->state == PEER_ROUTE_ACTIVE && prefix_contains(&ret->prefix, ip);
+    }
+    free(l.v);
+    return found;
+}
+
+const char *peer_route_reason(
+    const struct object *router, const struct peer_route *route, struct err_text *ret)
+{
+    if (route->state == PEER_ROUTE_ACTIVE)
+        return NULL;
+    if (route->state == PEER_ROUTE_ENCRYPTION)
+        return "only one of the two routers has encrypted overlays";
+    return err_text_format(ret, "subnet %s of %s overlaps a network that %s already reaches",
+        prefix_format(&route->prefix, (char[PREFIX_TEXT]){0}), route->peer->name, router->name);
+}
