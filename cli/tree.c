@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/commands/cmd_export.h"
 #include "cli/commands/cmd_project.h"
 #include "cli/commands/ping.h"
 #include "cli/commands/take_over.h"
@@ -105,6 +106,12 @@ const struct option options[O_COUNT] = {
         "include packet, byte, error and drop counters"},
     [O_SNIPPET] = {"for", 0, OF_SNIPPET, false, "PROGRAM",
         "print only the configuration for libvirt, libvirt-interface, proxmox, qemu or qemu-9.2"},
+    [O_EXPORT_FOR] = {"for", 0, OF_TEXT, false, "frr",
+        "print a configuration by which FRR announces the routers"},
+    [O_ASN] = {"asn", 0, OF_TEXT, false, "NUMBER", "the AS number of the exit nodes"},
+    [O_BGP_PEER] = {"peer", 0, OF_TEXT, true, "ADDRESS", "a BGP peer"},
+    [O_PEER_ASN] = {"peer-asn", 0, OF_TEXT, false, "NUMBER",
+        "the AS number of the peers (default: any other)"},
     [O_DROPS] = {"drops", 0, OF_NOTHING, false, NULL,
         "list what its firewalls and its guard have dropped in the last 10 minutes"},
     [O_AT] = {"at", 0, OF_CHANGE, false, "CHANGE",
@@ -418,10 +425,12 @@ static const struct command after_kinds[] = {
                  "omit the kinds cluster and node. In a project, prints its members with the "
                  "fields that it can set.",
         .example = "karctl export > net.yaml\nkarctl export vlan switch\n"
-                   "karctl export --at 7f3a12c0",
+                   "karctl export --at 7f3a12c0\n"
+                   "karctl export --for frr --asn 65001 --peer 192.0.2.254",
         .arguments = {{"KIND", OF_KIND, .optional = true, .many = true}},
-        .options = O_BIT(O_AT) | O_BIT(O_CURRENT) | READING,
-        .run = run_read,
+        .options = O_BIT(O_AT) | O_BIT(O_EXPORT_FOR) | O_BIT(O_ASN) | O_BIT(O_BGP_PEER) |
+                   O_BIT(O_PEER_ASN) | O_BIT(O_CURRENT) | READING,
+        .run = run_export,
         .method = "history.export",
         .build = build_export,
         .view = &view_documents},

@@ -19,6 +19,13 @@ static const struct column peers[] = {
     {NULL},
 };
 
+static const struct column announced[] = {
+    {"ANNOUNCED", 0, cell_text, "prefix"},
+    {"VIA", 0, cell_text, "next_hop"},
+    {"FRR READS IT FROM", 0, cell_text, "by"},
+    {NULL},
+};
+
 static void print_table(struct screen *s, const struct column *columns, const struct value *rows)
 {
     if (!value_is(rows, VALUE_LIST) || rows->n == 0)
@@ -29,6 +36,7 @@ static void print_table(struct screen *s, const struct column *columns, const st
 
 void router_print(struct screen *s, const struct value *object)
 {
+    print_table(s, announced, value_get(object, "announced"));
     print_table(s, peers, value_get(object, "peers"));
     print_table(s, targets, value_get(object, "targets"));
 }

@@ -1012,7 +1012,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-announce*, *\-\-forward*, *\-\-peers*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1031,7 +1031,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-forward*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-project*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-announce*, *\-\-forward*, *\-\-peers*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-project*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1095,6 +1095,27 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl router remove-target acme web1
+	```
+
+*karctl router add\-peer NAME PEER… \[options\]*
+	Agree to exchange packets with other routers.
+
+	The peering begins when the other router lists this one too\.
+
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router add-peer acme globex
+	karctl router add-peer globex acme
+	```
+
+*karctl router remove\-peer NAME PEER… \[options\]*
+	End the peering with other routers.
+
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router remove-peer acme globex
 	```
 
 *karctl router edit NAME \[options\]*
@@ -2146,12 +2167,25 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-at* _CHANGE_
 		Use the configuration as it was right after CHANGE.
 
+	*\-\-for* _frr_
+		Print a configuration by which FRR announces the routers.
+
+	*\-\-asn* _NUMBER_
+		The AS number of the exit nodes.
+
+	*\-\-peer* _ADDRESS_
+		A BGP peer.
+
+	*\-\-peer\-asn* _NUMBER_
+		The AS number of the peers (default: any other).
+
 	Common options: *\-\-current*, *\-\-output*.
 
 	```
 	karctl export > net.yaml
 	karctl export vlan switch
 	karctl export --at 7f3a12c0
+	karctl export --for frr --asn 65001 --peer 192.0.2.254
 	```
 
 *karctl watch \[options\]*

@@ -64,6 +64,7 @@
     X(exit_forwards, struct exit_forwards) \
     X(guest_routes, struct route_records) \
     X(peerings, void) \
+    X(announced, void) \
     X(presences, struct presences) \
     X(arrivals, struct arrivals) \
     /* health, its checks, and then the status that has their results */ \

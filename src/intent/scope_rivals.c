@@ -11,6 +11,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/pools.h"
+#include "intent/kinds/router_announce.h"
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_host_ports.h"
 #include "intent/ledger/port_address.h"
@@ -321,6 +322,10 @@ bool router_has_rival(const struct scope_search *s, const struct object *router)
     object_ips(router, find_other, &search);
     if (s->use != SCOPE_FOR_RULES)
         return search.found;
+    struct ip ip;
+    for (size_t i = 0; router_announces(router) && router_each_outside_address(router, &i, &ip);)
+        if (public_network_overlapping(s->in, router, &(struct prefix){ip, (uint8_t)ip_bits(&ip)}))
+            return true;
     if (lacks_nat(router))
         mentions_each_user(s->in, router->name, note_public_overlap, &search);
     return search.found ||

@@ -26,19 +26,19 @@ static void check_unused_fields(struct rules *r, const struct router_exit *x)
     static const struct {
         const char *field;
         enum exit_type least;
+        bool is_on; /* by default */
     } rows[] = {{"exit_nodes", EXIT_HOST}, {"forwards", EXIT_HOST}, {"address", EXIT_SWITCH},
-        {"gateway", EXIT_SWITCH}, {"nat", EXIT_SWITCH}};
+        {"gateway", EXIT_SWITCH}, {"nat", EXIT_SWITCH, true}, {"announce", EXIT_SWITCH}};
     for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
         const struct value *v = value_get(r->o->spec, rows[i].field);
-        if (!v || x->type >= rows[i].least || (v->type == VALUE_BOOL && v->b))
+        if (!v || x->type >= rows[i].least || (v->type == VALUE_BOOL && v->b == rows[i].is_on))
             continue;
         const bool is_forwards = strcmp(rows[i].field, "forwards") == 0;
         if (is_forwards && !router_has_plain_forwards(r->o))
             continue;
         rule_refuse(r, what("/spec/%s", rows[i].field), ERR_FIELD_CONFLICT,
             what("%s with the exit %s does not support %s", TITLE_OF(r->o),
-                object_text(r->o, "exit", NULL),
-                v->type == VALUE_BOOL ? "turning nat off" : rows[i].field),
+                object_text(r->o, "exit", NULL), rows[i].is_on ? "turning nat off" : rows[i].field),
             x->type == EXIT_NONE ? why("the router has no connection to the outside")
                                  : why("guests leave with the addresses and routes of the host"),
             fix("unset %s, or set the exit to %s%s", rows[i].field,
@@ -245,8 +245,8 @@ static const struct rule rows[] = {
                    "… has an exit switch but no …\n"
                    "… cannot be the address of …\n"
                    "… cannot be the gateway of …",
-        .why = "an exit switch needs exit nodes and an address; `address`, `gateway` and `nat: false` need an exit "
-               "switch"},
+        .why = "an exit switch needs exit nodes and an address; `address`, `gateway`, `announce` and `nat: false` "
+               "need an exit switch"},
     {"router-switch", RULE_SITE, K(ROUTER), rule_router_switch, .merge = MERGE_STATE,
         .refuses = "there is no switch … on …",
         .why = "every exit node needs the exit switch"},
@@ -266,6 +266,13 @@ static const struct rule rows[] = {
         .refuses = "address … is taken",
         .why = "the address of an inside load balancer is not that of a gateway or a guest, nor in a route via a "
                "guest"},
+    {"announce-exit", RULE_OBJECT, K(ROUTER), rule_announce_exit, .merge = MERGE_STATE,
+        .refuses = "… cannot route for …",
+        .why = "if a host is the gateway of a router that announces, all its exit nodes are, and forward packets"},
+    {"announce-prefixes", RULE_OBJECT, K(ROUTER) | K(OVERLAY) | K(PORT), rule_announce_prefixes, .merge = MERGE_AUDIT,
+        .refuses = "… cannot announce …",
+        .why = "an announced prefix attracts no traffic of the hosts or of another router, and is among the addresses "
+               "of its project"},
     {"router-peers", RULE_OBJECT, K(ROUTER), rule_router_peers, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many peers\n… cannot be its own peer",
         .warns = "… has nodes that its peer … lacks",

@@ -41,7 +41,7 @@ void rule_router_peers(struct rules *r)
     }
 }
 
-static const struct object *router_of(const struct intent *in, const struct object *o)
+const struct object *router_of_network(const struct intent *in, const struct object *o)
 {
     return o->kind == KIND_ROUTER ? o
            : port_has_routes(o)   ? port_router(in, o)
@@ -56,7 +56,7 @@ static bool check_routes(struct rules *r, const struct object *own, const struct
     peer_routes_of(r->in, importer, &l);
     for (const struct peer_route *x = l.v; !refused && x < VEC_END(&l); x++) {
         refused = x->rival && (r->o == x->overlay || r->o == x->rival || r->o == importer ||
-                                  r->o == x->peer || r->o == router_of(r->in, x->rival));
+                                  r->o == x->peer || r->o == router_of_network(r->in, x->rival));
         if (!refused)
             continue;
         bool overlaps = x->state == PEER_ROUTE_OVERLAP;
@@ -80,7 +80,7 @@ static bool check_routes(struct rules *r, const struct object *own, const struct
 
 void rule_peer_networks(struct rules *r)
 {
-    const struct object *own = router_of(r->in, r->o), *peer;
+    const struct object *own = router_of_network(r->in, r->o), *peer;
     for (size_t i = 0; (peer = router_each_peer(r->in, own, &i));)
         if (check_routes(r, own, peer))
             return;

@@ -13,6 +13,10 @@ bool project_member_strays(
 void rule_reference(struct rules *r);
 void rule_referenced(struct rules *r);
 
+/* router_announce.c */
+void rule_announce_exit(struct rules *r);
+void rule_announce_prefixes(struct rules *r);
+
 /* router_balancer.c */
 /* Whether the entry has a member that only a load balancer can have. */
 bool has_balancer_member(const struct value *entry);
@@ -33,6 +37,8 @@ void rule_router_host_ports(struct rules *r);
 void rule_tunnel_port_forwarded(struct rules *r);
 
 /* router_peering.c */
+/* The router itself, or that of an overlay or of a port with routes; else NULL. */
+const struct object *router_of_network(const struct intent *in, const struct object *o);
 void rule_router_peers(struct rules *r);
 void rule_peer_networks(struct rules *r);
 

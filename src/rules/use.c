@@ -114,8 +114,8 @@ static bool is_unnoticed(const struct field *f)
 {
     static const char *const names[] = {"ageing_s", "mac_table_max", "limit", "ttl", "tos",
         "address", "address_pool", "subnet", "assigned", "assigned_subnet", "assigned_gateway",
-        "peer", "gateway", "gateway6", "onlink", "forwarding", "dhcp", "cpu", "batch", "ring",
-        "spin_us", "flood_pps"};
+        "assigned_public", "peer", "gateway", "gateway6", "onlink", "forwarding", "dhcp", "cpu",
+        "batch", "ring", "spin_us", "flood_pps"};
     for (size_t i = 0; i < ARRAY_LEN(names); i++)
         if (strcmp(f->name, names[i]) == 0)
             return true;

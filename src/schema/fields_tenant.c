@@ -73,6 +73,9 @@ const struct field router_fields[] = {
      .label = "source NAT", .group = GROUP_EXIT,
      .help = "translate the guests' addresses at the exit; false needs an exit switch, and routes to the subnets on "
              "the outside"},
+    {"announce", F_BOOL, SCOPED | PROJECT_SEES, DEFAULT_BOOL(false), .acts = "RTM_NEWROUTE with metric 8600",
+     SINCE(0_4), .label = "announce by BGP", .group = GROUP_EXIT,
+     .help = "offer the outside addresses, and without NAT the subnets, to FRR on the exit nodes; needs an exit switch"},
     {"forwards", F_STRUCT, LIST | SCOPED | PROJECT_SETS, .fields = forward_fields, .acts = "nftables table inet kar",
      .label = "port forwards and floating addresses", .group = GROUP_EXIT,
      .help = "outside ports or whole addresses that lead to guests; with `exit: host` only ports, which are opened on "

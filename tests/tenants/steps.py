@@ -16,7 +16,7 @@ SWEEP_PERIOD, SWEEP_STRIDE = 3, 11  # every third step takes the schema's next f
 WEIGHTS = {
     "router.forwards": 5, "router.exit": 2, "router.exit_nodes": 1, "router.nat": 1, "overlay.subnet": 3,
     "router.host_networks": 1, "overlay.router": 0.5, "port.switch": 0.5,
-    "router.peers": 3, "router.project": 3, "project.exit": 1, "project.exit_nodes": 0.5,
+    "router.peers": 3, "router.announce": 1, "router.project": 3, "project.exit": 1, "project.exit_nodes": 0.5,
     "port.address": 2, "firewall.in": 5, "firewall.out": 2, "port.firewall": 3, "overlay.firewall": 1,
     "delete": 2, "reuse": 2, "rename": 3, "rename_node": 0.5, "migrate": 2, "move": 1, "undo": 2,
     "toggle_firewalls": 1, "restart_agent": 2, "restart_service": 1, "stop_agent": 1, "reload_host_firewall": 1,

@@ -162,6 +162,8 @@ class Values:
 
     def set_exit(self, kind):
         self.patch.update(dict.fromkeys(("exit_nodes", "address", "gateway", "nat", "forwards")), exit=kind)
+        if self.get("announce"):
+            self.patch["announce"] = None
         if kind == EXIT_SWITCH or kind == "host" and self.chance(0.4):
             self.patch["exit_nodes"] = self.of_field(self.fields["router.exit_nodes"])
         if kind == EXIT_SWITCH:
@@ -191,6 +193,10 @@ class Values:
     def router_nat(self):
         self.require_exit(EXIT_SWITCH)
         return self.get("nat") is False
+
+    def router_announce(self):
+        self.require_exit(EXIT_SWITCH)
+        return None if self.config.get(self.item, "announce") else True
 
     def router_peers(self):
         """The other router mostly agrees. Equal subnets prevent that, so this router's are renumbered."""

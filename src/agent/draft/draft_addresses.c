@@ -555,6 +555,7 @@ void draft_addresses_assign(struct agent *a, struct draft *d)
         keep, grant_wishes, draw, spend};
     struct drawing x = {.a = a, .d = d};
     size_t cursor = 0;
+    draft_pools_mark_public(a, d);
     draft_gateways_assign(a, d);
     index_ops(&x, 0);
     for (size_t i = 0; i < d->change->ops_n; i++)

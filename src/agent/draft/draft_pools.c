@@ -7,7 +7,9 @@
 #include "agent/draft/draft_docs.h"
 #include "agent/draft/draft_keys.h"
 #include "base/mem.h"
+#include "intent/ifname.h"
 #include "intent/kinds/assign.h"
+#include "intent/kinds/router_announce.h"
 
 static bool has_same_pools(const struct object *a, const struct object *b)
 {
@@ -69,4 +71,67 @@ void draft_pools_assign(const struct agent *a, struct draft *d)
         draft_keys_draw(d, "");
     }
     assigner_free(x);
+}
+
+/* --- subnets that are announced --------------------------------------------------------------- */
+
+/* Returns whether the overlay has changed. */
+static bool mark_public(struct object *overlay, bool is_public)
+{
+    bool had = value_get(overlay->spec, ANNOUNCED_FIELD) != NULL;
+    value_set(overlay->spec, ANNOUNCED_FIELD, is_public ? value_bool(true) : NULL);
+    return had != is_public;
+}
+
+static void mark_unedited(
+    const struct agent *a, struct draft *d, size_t op, const struct map *edited)
+{
+    const struct object *router = d->change->ops[op].object, *o;
+    const struct object *live = intent_get(a->intent, &router->id);
+    const bool is_public = router_announces_subnets(router);
+    if (!live || (!is_public && !router_announces_subnets(live)))
+        return;
+    for (size_t i = 0; (o = router_each_overlay(a->intent, live, &i));) {
+        if (map_get(edited, o->id.b, ID_BYTES) ||
+            (value_get(o->spec, ANNOUNCED_FIELD) != NULL) == is_public)
+            continue;
+        struct object *copy = object_clone(o);
+        mark_public(copy, is_public);
+        draft_add_edit(a, d, o, copy, d->doc_of_op[op]);
+    }
+}
+
+/* Routers of single nodes can have the same name. */
+static const char *router_key(const struct object *o, const char *name, struct err_text *ret)
+{
+    return err_text_format(ret, "%s/%s", nodes_is_local(&o->nodes) ? o->nodes.names[0] : "",
+        ifname_key(name, (char[IFNAME_KEY]){0}));
+}
+
+void draft_pools_mark_public(const struct agent *a, struct draft *d)
+{
+    struct map edited = MAP_INIT, routers = MAP_INIT;
+    const size_t n = d->change->ops_n;
+    struct err_text key;
+    size_t cursor = 0;
+    for (const struct op *op = d->change->ops; op < d->change->ops + n; op++) {
+        map_set(&edited, op->object->id.b, ID_BYTES, d);
+        if (op->type == OP_PUT && op->object->kind == KIND_ROUTER)
+            map_set_str(&routers, router_key(op->object, op->object->name, &key), op->object);
+    }
+    for (size_t i = 0; i < n; i++) {
+        struct object *o = d->change->ops[i].object;
+        if (d->change->ops[i].type == OP_PUT && o->kind == KIND_ROUTER)
+            mark_unedited(a, d, i, &edited);
+        if (d->change->ops[i].type != OP_PUT || o->kind != KIND_OVERLAY)
+            continue;
+        const char *name = value_get_text(o->spec, "router");
+        const struct object *router = name ? map_get_str(&routers, router_key(o, name, &key))
+                                           : NULL;
+        if (mark_public(
+                o, router_announces_subnets(router ? router : overlay_router(a->intent, o))))
+            draft_answer_again(d, intent_get(a->intent, &o->id), o, &cursor);
+    }
+    map_done(&edited);
+    map_done(&routers);
 }

@@ -9,6 +9,8 @@
 void draft_pools_carry(const struct object *live, struct object *o);
 /* Once all documents are operations: fills in the assigned values, also in d->docs. */
 void draft_pools_assign(const struct agent *a, struct draft *d);
+/* Lets the overlays whose router announces their subnets claim these in the whole cluster. */
+void draft_pools_mark_public(const struct agent *a, struct draft *d);
 /* Replaces the entry in d->docs of an object that an operation puts. Entries are in the order of
  * the operations, and *cursor starts at 0. */
 void draft_answer_again(

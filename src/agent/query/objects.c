@@ -23,6 +23,7 @@
 #include "agent/status/object_state.h"
 #include "agent/status/peer_objects.h"
 #include "agent/status/peer_status.h"
+#include "agent/tenant/announced.h"
 #include "agent/tenant/exits.h"
 #include "agent/tenant/guest_routes.h"
 #include "agent/tenant/peerings.h"
@@ -147,6 +148,7 @@ struct value *object_with_status(struct agent *a, const struct object *o)
     value_set(v, "guest", guest_addresses_value(a, o));
     value_set(v, "guest_addresses", guest_address_usage_value(a, o));
     value_set_text(v, "exit_node", exit_active_node(a, o));
+    value_set(v, "announced", announced_value(a, o));
     if (o->kind == KIND_NODE)
         value_set(v, "member", node_member(a, o));
     if (o->kind == KIND_PROJECT) {

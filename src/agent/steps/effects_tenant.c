@@ -10,6 +10,7 @@
 #include "base/yield.h"
 #include "intent/kinds/dhcp_options.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/router_announce.h"
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/kinds/router_peering.h"
@@ -243,6 +244,20 @@ static struct router_forward first_piece(struct router_forward f, const struct f
     return f;
 }
 
+static void announcement_features(struct features *l, const struct object *router)
+{
+    struct announcements all;
+    char text[PREFIX_TEXT];
+    announcements_of(l->in, router, NULL, &all);
+    for (const struct announcement *x = all.v; x < VEC_END(&all); x++) {
+        const char *when = x->is_routed ? "" : ", once the configuration of FRR is exported again";
+        prefix_format(&x->prefix, text);
+        feature_add(l, text, ip_format(&x->next_hop, (char[IP_TEXT]){0}),
+            what("Announce %s by BGP%s", text, when), what("Withdraw %s from BGP%s", text, when));
+    }
+    free(all.v);
+}
+
 /* Ranges are compared in pieces, so that the steps name only the ports that change. */
 static void forward_features(struct features *l, const struct object *router)
 {
@@ -414,12 +429,21 @@ static void network_deleted(struct effects *x, struct object_edit e)
         say_whole(x, e.was, what("Delete overlay %s with its gateway", e.was->name));
 }
 
-/* A port opens or closes the forwards that lead to it. */
+/* A port opens or closes the forwards that lead to it, and its routes may be announced. */
 static void note_forwarding_router(
     const struct intent *in, const struct object *port, struct map *routers)
 {
     const struct object *router = port ? port_router(in, port) : NULL;
-    if (router && !map_get(routers, router->id.b, ID_BYTES) && port_is_forward_target(in, port))
+    if (router && !map_get(routers, router->id.b, ID_BYTES) &&
+        (port_is_forward_target(in, port) || value_get(port->spec, "routes")))
+        effects_note(routers, router);
+}
+
+static void note_announcing_router(
+    const struct intent *in, const object_id *overlay, struct map *routers)
+{
+    const struct object *router = overlay_router(in, intent_get(in, overlay));
+    if (router_announces(router))
         effects_note(routers, router);
 }
 
@@ -431,6 +455,8 @@ static void compare_forwards(struct effects *x)
         const struct object *o = x->change->ops[i].object;
         if (o->kind == KIND_ROUTER)
             effects_note(&routers, o);
+        note_announcing_router(x->before, &o->id, &routers);
+        note_announcing_router(x->after, &o->id, &routers);
         if (o->kind != KIND_PORT)
             continue;
         const struct object_edit e = effects_edit_of(x, &o->id);
@@ -440,6 +466,7 @@ static void compare_forwards(struct effects *x)
     for (size_t i = 0; map_each(&routers, &i, &id, NULL, NULL);) {
         yield();
         compare(x, effects_edit_of(x, id), forward_features);
+        compare(x, effects_edit_of(x, id), announcement_features);
     }
     map_done(&routers);
 }

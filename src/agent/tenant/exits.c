@@ -18,6 +18,7 @@
 #include "agent/tenant/exit_election.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "intent/kinds/router_announce.h"
 #include "intent/words.h"
 #include "netcfg/kinds/router_exit.h"
 #include "schema/action.h"
@@ -304,14 +305,16 @@ static struct arp_probe *probe_add(struct exit *x, const struct netif *l, struct
 }
 
 /* Asks for the router's IPv4 address on the exit switch where that is possible, and else the other
- * exit nodes over the transit device. */
+ * exit nodes over the transit device. A switch on which the host is the gateway is local to it. */
 static void probe_start(struct exit *x, const struct router_exit *spec)
 {
     struct agent *a = x->agent;
     const struct netstate *s = converge_last_actual(a);
     const struct netif *inner = netstate_exit_link(s, &x->router, EXIT_INNER);
     const struct netif *transit = netstate_exit_link(s, &x->router, EXIT_TRANSIT);
-    bool on_switch = inner && spec->address4.ip.family != 0;
+    bool on_switch = inner && spec->address4.ip.family != 0 &&
+                     !exit_routing_switch(intent_in_effect(a),
+                         intent_get(intent_in_effect(a), &x->router), a->node, 4);
     x->query = (struct arp_query){.done = probe_ended, .wait_ms = PROBE_MS};
     x->asks_gateway = on_switch && x->situation.isolated && spec->gateway4.family != 0;
     if (on_switch)

@@ -1,7 +1,10 @@
 /* trace_exit.c: the steps of a trace through a router's exit, in both directions. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/trace/trace_walk.h"
+#include "base/mem.h"
+#include "intent/kinds/router_announce.h"
 #include "intent/kinds/router_exit.h"
 #include "schema/action.h"
 
@@ -266,6 +269,19 @@ static void drop_unforwarded(
             action_show(router)));
 }
 
+static void note_announcement(
+    const struct walk *w, struct value *step, const struct object *router, const char *node)
+{
+    struct announcements l;
+    announcements_of(w->in, router, node, &l);
+    for (const struct announcement *x = l.v; x < VEC_END(&l); x++)
+        if (prefix_contains(&x->prefix, &w->dst))
+            value_set_text(step, "unchecked",
+                what(
+                    "whether FRR announces %s", prefix_format(&x->prefix, (char[PREFIX_TEXT]){0})));
+    free(l.v);
+}
+
 /* The exit step of a packet from outside, after the exit switch. NULL: the packet ends before. */
 static struct value *enter(
     struct walk *w, const struct object *router, const struct trace_end *guest)
@@ -281,8 +297,10 @@ static struct value *enter(
     const struct object *network = x.type == EXIT_SWITCH
                                        ? intent_find(w->in, KIND_SWITCH, x.switch_name, node, NULL)
                                        : NULL;
-    if (network && w->q->from.router != router)
+    if (network && w->q->from.router != router) {
         walk_uplink(w, network, node, false);
+        note_announcement(w, w->steps->v[w->steps->n - 1], router, node);
+    }
     return exit_step(w, router, node);
 }
 

@@ -9,6 +9,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_announce.h"
 
 /* --- keys --- */
 
@@ -70,7 +71,7 @@ bool object_subnets_each(const struct object *o, claim_range_fn fn, void *ctx)
     char key[CLAIM_KEY_MAX + 1], name[IFNAME_KEY], text[PREFIX_TEXT];
     for (size_t i = 0; i < l.n; i++) {
         prefix_format(&l.v[i].subnet, text);
-        if ((!router || is_drawn(o, text)) &&
+        if ((!router || is_drawn(o, text) || value_get(o->spec, ANNOUNCED_FIELD)) &&
             !fn(ctx, CLAIM_SUBNET, claim_subnet_key(&l.v[i].subnet, key)))
             return false;
         if (!router || !name_valid(router))

@@ -36,7 +36,7 @@ char *claim_address_key(const struct ip *ip, const char *user, char ret[CLAIM_KE
 typedef bool (*claim_range_fn)(void *ctx, enum claim_type type, const char *key);
 bool object_ranges_each(const struct object *o, claim_range_fn fn, void *ctx);
 /* The same for an overlay's subnets alone. With a router they are claimed in its scope, and only
- * those from the cluster's pool in the cluster's, too. */
+ * those that are announced or from the cluster's pool in the cluster's, too. */
 bool object_subnets_each(const struct object *o, claim_range_fn fn, void *ctx);
 /* Whether this claim is one of them. */
 bool object_has_range(const struct object *o, const struct claim *c);

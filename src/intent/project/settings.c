@@ -216,7 +216,7 @@ bool project_settings_follow(const struct object *was, const struct object *is, 
 void project_router_complete(
     const struct object *project, const struct object *live, struct object *router)
 {
-    static const char *const of_exit[] = {"exit_nodes", "gateway", "address", "nat"};
+    static const char *const of_exit[] = {"exit_nodes", "gateway", "address", "nat", "announce"};
     if (router->kind != KIND_ROUTER)
         return;
     if (!value_get(router->spec, "host_networks"))

@@ -330,6 +330,7 @@ static void render_exit(
     }
     exit_render_balancers(&s);
     exit_render_peers(&s);
+    exit_render_announcements(&s);
     free(s.addresses.v);
 }
 

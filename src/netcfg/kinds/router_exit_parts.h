@@ -48,6 +48,8 @@ void exit_render_balancers(const struct exit_site *s);
 /* The same for the inside load balancers of a peer, as far as these routes lead to them. */
 void exit_render_peer_balancers(
     const struct exit_site *s, const struct object *peer, const struct peer_routes *routes);
+/* router_announce.c: after the links of the exit. */
+void exit_render_announcements(const struct exit_site *s);
 /* router_peering.c: the links of all routers, and then each router's routes and filter. */
 void render_peering_links(struct renderer *r);
 void exit_render_peers(const struct exit_site *s);

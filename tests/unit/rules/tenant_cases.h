@@ -43,6 +43,10 @@
 #define T_TENANT(name, peers, subnet) \
     T_ROUTER(name) "peers=" peers "\n" T_OVERLAY(name "-net", name) "subnet=" subnet "\n"
 #define T_HUB T_BASE T_TENANT("hub", "a,b", "10.1.0.0/24") T_TENANT("a", "hub", "10.2.0.0/24")
+#define T_EDGE T_WEB "switch edge nodes=n1,n2 "
+#define T_ANNOUNCE                                                                         \
+    "set router acme exit=edge exit_nodes=n1,n2 address=100.64.0.2/24 gateway=100.64.0.1 " \
+    "announce=true "
 #define T_LAN "switch lan nodes=n1 vlan_filtering=true\nport tap1 nodes=n1 switch=lan\n"
 
 /* clang-format off */
@@ -259,6 +263,18 @@ static const struct rules_case rules_tenant_cases[] = {
     {"balancer-address", T_BALANCED("10.2.0.1"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24", .says = {
         {"address-taken", "/docs/0/spec/subnet"}}},
     {"balancer-address", T_BALANCED("10.2.0.9"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24"},
+
+    /* --- announcements --- */
+    {"router-exit", T_WEB, "set router acme announce=true", .says = {{"field-conflict", "/docs/0/spec/announce"}}},
+    {"announce-exit", T_EDGE "address=100.64.0.1/24 forwarding=ipv4", T_ANNOUNCE},
+    {"announce-exit", T_EDGE "address=100.64.0.1/24", T_ANNOUNCE, .says = {{"field-conflict", "/docs/0/spec/announce"}}},
+    {"announce-exit", T_EDGE "address=n1=100.64.0.1/24,n2=100.64.0.3/24 forwarding=ipv4", T_ANNOUNCE, .says = {
+        {"field-conflict", "/docs/0/spec/announce"}}},
+    {"announce-prefixes", T_EDGE, T_ANNOUNCE "nat=false forwards=address=203.0.113.7,to=10.1.0.5"},
+    {"announce-prefixes", T_EDGE, T_ANNOUNCE "forwards=address=10.0.110.77,to=10.1.0.5", .says = {
+        {"address-taken", "/docs/0/spec/announce"}}},
+    {"announce-prefixes", T_PUBLIC_VPN, T_ROUTER("globex") "exit=public exit_nodes=n1 address=198.51.100.101/24 "
+        "announce=true forwards=address=10.1.0.9,to=vm", .says = {{"address-taken", "/docs/0/spec/announce"}}},
 
     /* --- peering --- */
     {"router-peers", T_WEB, "set router acme peers=nobody"},

@@ -200,6 +200,7 @@ export type LiveObject = KarObject & {
   silent?: { node: string }[];
   /** Of a router. */
   exit_node?: string;
+  announced?: { prefix: string }[];
   peers?: { name: string; state: string; subnets: string[]; reason?: string }[];
   targets?: TargetHealth[];
   /** Of a firewall. */

@@ -127,6 +127,13 @@ export function RouterCard({ item }: { item: Item }) {
               (object.exit_node ?? <State state="failed">none</State>),
             "Host networks": hasExit && (spec.host_networks === "block" ? "blocked" : "reachable"),
             Gateway: plain(spec.gateway),
+            "Offered for BGP":
+              object?.announced &&
+              (someOf(
+                object.announced.map(({ prefix }) => prefix),
+                6,
+              ) ||
+                "nothing"),
             "DNS servers": plain(spec.dns),
             Nodes: someOf(item.on, 6),
           }}

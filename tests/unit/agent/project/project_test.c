@@ -147,6 +147,25 @@ static void test_projects_peer_by_consent(void **state)
     expect_text(peer_of_acme(), "state", "waiting");
 }
 
+static void test_announced_subnets_are_the_projects_and_are_claimed(void **state)
+{
+    (void)state;
+    refused(IN("acme", SET("router", "main", "'announce':true")), "denied");
+    refused(
+        BY_OPERATOR(SET("router", "acme.main", "'nat':false,'announce':true")), "address-taken");
+    apply(BY_OPERATOR(SET("project", "acme", "'addresses':['198.51.100.96/28','10.1.0.0/16']")));
+    apply(BY_OPERATOR(SET("router", "acme.main", "'nat':false,'announce':true")));
+    apply(IN("acme", DOC("overlay", "db", "'router':'main','subnet':'10.1.1.0/24'")));
+    assert_non_null(ledger_claim_rival(
+        c.node[0].t.agent->ledger, CLAIM_SUBNET, "cluster 10.1.0.0/25", &(object_id){0}));
+    assert_non_null(ledger_claim_rival(
+        c.node[0].t.agent->ledger, CLAIM_SUBNET, "cluster 10.1.1.0/24", &(object_id){0}));
+    assert_true(value_is(at(apply(IN("acme", TENANT_DOCS)), "change"), VALUE_NULL));
+    apply(IN("acme", SET("router", "main", "'exit':'none'")));
+    assert_null(ledger_claim_rival(
+        c.node[0].t.agent->ledger, CLAIM_SUBNET, "cluster 10.1.0.0/16", &(object_id){0}));
+}
+
 static void test_host_ports_are_granted(void **state)
 {
     (void)state;
@@ -292,6 +311,7 @@ int main(void)
         PROJECTS(test_the_operators_fields_stay),
         PROJECTS(test_host_ports_are_granted),
         PROJECTS(test_projects_peer_by_consent),
+        PROJECTS(test_announced_subnets_are_the_projects_and_are_claimed),
         PROJECTS(test_quotas_refuse_growth_only),
         PROJECTS(test_a_router_is_adopted_with_its_network),
         PROJECTS(test_a_project_outlives_its_members),
