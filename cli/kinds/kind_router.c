@@ -30,7 +30,7 @@ static const struct view view_routers = {.noun = "router",
 #define PEERS_COMMAND(op_, options_)                                               \
     .arguments = {{"NAME", OF_OBJECT}, {"PEER", OF_OBJECT, .many = true}},         \
     .options = CHANGING | (options_), .run = run_change, .method = "change.apply", \
-    .build = build_peers, .op = (op_)
+    .build = build_peers, .in_project = true, .op = (op_)
 #define ABOUT_TARGETS                                                                          \
     "A target is the name of a port or an address, with an optional :PORT. If the router has " \
     "several load balancers, --forward selects one by its address and port."

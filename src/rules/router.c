@@ -269,6 +269,9 @@ static const struct rule rows[] = {
     {"announce-exit", RULE_OBJECT, K(ROUTER), rule_announce_exit, .merge = MERGE_STATE,
         .refuses = "… cannot route for …",
         .why = "if a host is the gateway of a router that announces, all its exit nodes are, and forward packets"},
+    {"announce-balancers", RULE_OBJECT, K(ROUTER), rule_announce_balancers,
+        .warns = "the load balancer at … is not announced",
+        .why = "an address outside the exit's subnet needs `scope: outside`"},
     {"announce-prefixes", RULE_OBJECT, K(ROUTER) | K(OVERLAY) | K(PORT), rule_announce_prefixes, .merge = MERGE_AUDIT,
         .refuses = "… cannot announce …",
         .why = "an announced prefix attracts no traffic of the hosts or of another router, and is among the addresses "

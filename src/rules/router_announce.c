@@ -6,6 +6,7 @@
 
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/pools.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/project/settings.h"
 #include "rules/tenant.h"
@@ -40,6 +41,19 @@ void rule_announce_exit(struct rules *r)
             fix("give the switch that address and the field forwarding on every exit node"));
         return;
     }
+}
+
+void rule_announce_balancers(struct rules *r)
+{
+    const struct value *list = value_get(r->o->spec, "forwards");
+    struct ip ip;
+    for (size_t i = 0; router_announces(r->o) && router_each_inside_address(r->o, &i, &ip);)
+        if (!value_get(list->v[i - 1], "scope") && !router_overlay_of(r->in, r->o, &ip))
+            rule_warn(r, what("/spec/forwards/%zu", i - 1), ERR_FIELD_MISSING,
+                what(
+                    "the load balancer at %s is not announced", ip_format(&ip, (char[IP_TEXT]){0})),
+                why("an address outside the exit's subnet is only for guests by default"),
+                fix("give the entry the scope outside or inside"));
 }
 
 struct reserved_prefixes {

@@ -249,9 +249,10 @@ static void refuse_address(struct rules *r, const struct object *router, size_t 
     const struct object *user = u->port ? u->port : u->overlay;
     struct err_text entry;
     const char *field = r->o == router ? err_text_format(&entry, "/spec/forwards/%zu", index)
-                        : r->o->kind == KIND_OVERLAY ? "/spec/subnet"
-                        : u->is_route                ? "/spec/routes"
-                                                     : "/spec/address";
+                        : r->o->kind == KIND_OVERLAY      ? "/spec/subnet"
+                        : u->is_route                     ? "/spec/routes"
+                        : value_get(r->o->spec, "shared") ? "/spec"
+                                                          : "/spec/address";
     const char *use = !u->port      ? "the gateway, network or broadcast address"
                       : u->is_route ? "in a route"
                                     : "an address";

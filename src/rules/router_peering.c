@@ -61,10 +61,11 @@ static bool check_routes(struct rules *r, const struct object *own, const struct
             continue;
         bool overlaps = x->state == PEER_ROUTE_OVERLAP;
         rule_refuse(r,
-            r->o == own               ? "/spec/peers"
-            : r->o->kind == KIND_PORT ? "/spec/routes"
-            : overlaps                ? "/spec/subnet"
-                                      : "/spec/encrypt",
+            r->o == own && x->rival == own ? "/spec"
+            : r->o == own                  ? "/spec/peers"
+            : r->o->kind == KIND_PORT      ? "/spec/routes"
+            : overlaps                     ? "/spec/subnet"
+                                           : "/spec/encrypt",
             overlaps ? ERR_ADDRESS_TAKEN : ERR_FIELD_CONFLICT,
             what("%s conflicts with the %s of peer %s", TITLE_OF(r->o),
                 overlaps ? "networks" : "encryption", (importer == own ? x->peer : importer)->name),

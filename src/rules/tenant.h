@@ -15,6 +15,7 @@ void rule_referenced(struct rules *r);
 
 /* router_announce.c */
 void rule_announce_exit(struct rules *r);
+void rule_announce_balancers(struct rules *r);
 void rule_announce_prefixes(struct rules *r);
 
 /* router_balancer.c */

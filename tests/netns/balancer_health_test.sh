@@ -64,7 +64,7 @@ for server in b1 b2 b3; do check "a connection to $server" "$(flows pin $server 
 flows stop b2 >/dev/null
 uses "a service has stopped" "b1 b3"
 survive "a service has stopped" b1 b2 b3
-check_has "the metric" "$(node 3 metrics)" 'kar_balancer_targets{name="red",listener="10.1.0.50:80/tcp",state="down"} 1'
+check_has "the metric" "$(node 3 metrics | found ^kar_balancer)" 'kar_balancer_targets{name="red",listener="10.1.0.50:80/tcp",state="down"} 1'
 check_has "router show" "$(node 3 router show red | tr -s ' ')" "10.1.0.50:80/tcp b2 10.1.0.12:80 n2 down the checked port is closed"
 check_has "why" "$(node 1 why a 10.1.0.50 80 2>&1)" "2 of 3 targets are up"
 check_has "why, from outside to that target" "$(node 1 why 203.0.113.254 b2 80 2>&1)" "target b2:80 is down"

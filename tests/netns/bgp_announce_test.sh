@@ -21,7 +21,7 @@ all_reached() { # when
 }
 
 exit_cluster 3
-both='exit_nodes: [n1, n2], nat: false, host_networks: block'
+both='exit_nodes: [n1], nat: false, host_networks: block'
 tenant_apply <<END
 {kind: switch, name: edge, nodes: [n1, n2], spec: {address: [100.64.0.1/24, "fd64::1/64"], forwarding: [ipv4, ipv6], mtu: 1500}}
 {kind: switch, name: public, nodes: [n1, n2], spec: {uplink: eth3}}
@@ -35,6 +35,10 @@ END
 tenant_guest 3 a 10.1.0.11/24 fd00:1::11/64
 tenant_guest 3 b 10.2.0.11/24 fd00:2::11/64
 serve a 80
+for router in red blue; do # whichever node is ready first would win the first election
+    until_is "n1 is the exit of $router" n1 exit_node 2 $router
+    must 1 router set $router --exit-nodes n1,n2 --yes
+done
 must 1 router set blue --announce --forward address=198.19.0.2,to=b --yes
 ip -n n1 route add blackhole 10.77.0.0/24
 
@@ -71,7 +75,7 @@ must 1 router add-forward red --forward address=198.19.0.1,to=a --yes
 until_is "a routed exit needs no new configuration" "$(via 203.0.113.1)" learned
 check "nor a full render" "$(full_renders)" "$renders"
 all_reached "at first"
-check_has "the metric" "$(node 1 metrics)" 'kar_announced_routes{name="red"} 3'
+check_has "the metric" "$(node 1 metrics | found ^kar_announced)" 'kar_announced_routes{name="red"} 3'
 check_has "router show" "$(node 3 router show red | tr -s ' ')" "10.1.0.0/24 100.64.0.2 kernel"
 check_has "why" "$(node 3 why 198.18.0.9 a 80 2>&1)" "FRR announces 10.1.0.0/24"
 check_none "a guest reaches no host" answering a 100.64.0.1 192.0.2.1 198.51.100.2
@@ -88,6 +92,11 @@ until_is "the announcement leaves a dead exit node" "$(via 203.0.113.2)" learned
 all_reached "after the failover"
 cables 1 up
 until_none "the node withdraws when it returns" ip -n n1 route show 10.1.0.0/24
+for i in 2 1; do
+    ip link set eth2-$i down
+    until_is "n$i hands over when its default route loses its link" "n$((3 - i))" holders 100.64.0.2
+    ip link set eth2-$i up
+done
 must 2 router set red --nat=true --yes --no-wait
 until_is "with NAT, the router's address replaces its subnets" \
     "10.2.0.0/24>203.0.113.100 100.64.0.2>203.0.113.2 198.19.0.1>203.0.113.2 198.19.0.2>203.0.113.100" learned

@@ -58,7 +58,7 @@ reaches "the peer's load balancer" "b/10.1.0.11 c/10.1.0.11" tcp a 10.2.0.50 30
 check_none "firewalls apply" answering a 10.2.0.11 10.2.0.12
 check_has "the smaller MTU is reported" "$(on a ping -n -c 1 -w 10 -M "do" -s 1400 10.2.0.12 2>&1)" "mtu = 1400"
 check_has "why" "$(node 1 why a 10.2.0.12 80 2>&1)" "routes to its peer blue"
-check_has "the metric" "$(node 1 metrics)" 'kar_router_peers{name="blue",state="active"} 2'
+check_has "the metric" "$(node 1 metrics | found ^kar_router)" 'kar_router_peers{name="blue",state="active"} 2'
 check "a connection" "$(flows pin old tcp a c 10.2.0.12 80)" yes
 check "a large transfer" "$(flows who old 60 300000)" c
 reaches "a second peer" g/10.2.0.11 tcp b 10.3.0.11

@@ -81,6 +81,9 @@ class ProjectValues(OptionValues):
         for overlay in self.config.roles["overlay"]:  # WireGuard carries no multicast
             if self.config.get(overlay, "project") == self.config.name(self.item) and self.config.get(overlay, "group"):
                 self.patches.setdefault(overlay, {})["group"] = None
+        for router in self.config.members(self.item):  # a peer outside the project would not follow
+            if self.config.get(router, "peers"):
+                self.patches.setdefault(router, {})["peers"] = None
         return not self.get("encrypt")
 
     def project_quota(self) -> dict[str, int]:

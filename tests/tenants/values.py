@@ -291,9 +291,12 @@ class Values:
 
     def overlay_encrypt(self):
         value = not self.get("encrypt")
+        has_peers = self.config.get(role(self.get("router")), "peers")
         for overlay in self.config.roles["overlay"]:
-            if self.config.get(overlay, "router") == self.get("router"):
+            if self.config.get(overlay, "router") == self.get("router") or has_peers:
                 self.patches.setdefault(overlay, {})["encrypt"] = value
+                if self.config.get(overlay, "group"):  # WireGuard carries no multicast
+                    self.patches[overlay]["group"] = None
         return value
 
     def release_addresses(self, port):

@@ -343,7 +343,7 @@ static void warn_of_orphaned(struct draft *d, struct words *forwards)
         what("forwards lead to no port: %s", words_text(forwards)),
         why("such a forward waits for a port that is given its target name or address; kar does "
             "not assign that address"),
-        offer(fix("remove the forward, or set its target to the name of a port of the router"),
+        offer(fix("remove the forward or that target, or name a port of the router instead"),
             action_list(KIND_PORT, NULL)));
 }
 

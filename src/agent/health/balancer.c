@@ -194,7 +194,8 @@ static void on_change(struct agent *a, const struct delta *d)
     for (size_t i = 0; i < d->objects_n; i++)
         if (d->objects[i].kind == KIND_ROUTER)
             router_touch(a, &d->objects[i].id);
-    for (size_t i = 0; d->all && (o = intent_each_on(d->intent, a->node, KIND_ROUTER, &i));)
+    for (size_t i = 0;
+         d->all && (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));)
         router_touch(a, &o->id);
     if ((d->input == INPUT_RENDERED && !d->all) ||
         (d->input == INPUT_PEER_STATUS && !peer_status_changed(d, "checks")))

@@ -18,6 +18,7 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_announce.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/link_title.h"
 #include "schema/action.h"
@@ -151,6 +152,9 @@ static void on_change(struct agent *a, const struct delta *d)
     *l = (struct gateways){.at = TIME_NEVER};
     for (size_t i = 0; a->opt.echo && i < desired->routes.n; i++) {
         const struct netroute *r = &desired->routes.v[i];
+        if (r->metric == ANNOUNCE_METRIC &&
+            router_announces(intent_get(intent_in_effect(a), &r->owner)))
+            continue; /* its next hop is the router itself */
         for (size_t k = 0; k <= r->more_n; k++) {
             struct nethop h = netroute_hop(r, k);
             gateway_add(a, r, &h, &was);

@@ -32,7 +32,8 @@ enum {
 
 /* `ends` of an overlay's `live` (docs/api.md), the caller's; NULL: its tunnel is not here. */
 struct value *tunnel_ends_value(const struct agent *a, const object_id *overlay);
-/* Whether the path of the overlay's tunnel to a member is known to carry no packets. */
+/* Whether a member's host does not answer over the overlay's underlay. Missing keepalives alone do
+ * not count: its agent may be busy. */
 bool tunnel_is_lost(const struct agent *a, const object_id *overlay, const node_id *node);
 
 #endif

@@ -263,5 +263,5 @@ bool tunnel_is_lost(const struct agent *a, const object_id *overlay, const node_
 {
     const struct tunnel *t = map_get(&a->tunnels->by_overlay, overlay->b, ID_BYTES);
     const struct tunnel_end *e = t && t->mesh ? mesh_end(t->mesh, node) : NULL;
-    return e && e->path->class != END_WELL;
+    return e && e->path->class == END_SILENT;
 }

@@ -138,7 +138,8 @@ static void add_peers(struct features *l, const struct object *o)
         if (peer)
             feature_add(l, ID_TEXT(&peer->id), "",
                 what("Connect the subnets of router %s and its peer %s", o->name, name),
-                what("Disconnect router %s from its peer %s", o->name, name));
+                what("Disconnect router %s from its peer %s, and end their connections", o->name,
+                    name));
         else
             feature_add(l, what("peer %s", name), "",
                 what("Wait for router %s to list %s as its peer, too", name, o->name), NULL);
@@ -220,7 +221,7 @@ static void add_balancer(struct features *l, const struct router_balancer *b)
     for (size_t i = 0; balancer_each_target(b, &i, &f);)
         feature_add(l, what("%s %s", service.s, TARGET_TEXT(&f)), "",
             what("Add target %s for %s", TARGET_TEXT(&f), service.s),
-            what("Remove target %s for %s", TARGET_TEXT(&f), service.s));
+            what("Remove target %s for %s, and end its connections", TARGET_TEXT(&f), service.s));
 }
 
 struct forward_list {
@@ -250,7 +251,8 @@ static void announcement_features(struct features *l, const struct object *route
     char text[PREFIX_TEXT];
     announcements_of(l->in, router, NULL, &all);
     for (const struct announcement *x = all.v; x < VEC_END(&all); x++) {
-        const char *when = x->is_routed ? "" : ", once the configuration of FRR is exported again";
+        const char *when = x->is_routed ? " on the active exit node, including the host's own route"
+                                        : ", once the configuration of FRR is exported again";
         prefix_format(&x->prefix, text);
         feature_add(l, text, ip_format(&x->next_hop, (char[IP_TEXT]){0}),
             what("Announce %s by BGP%s", text, when), what("Withdraw %s from BGP%s", text, when));

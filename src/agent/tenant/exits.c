@@ -22,6 +22,7 @@
 #include "intent/words.h"
 #include "netcfg/kinds/router_exit.h"
 #include "schema/action.h"
+#include "schema/hop.h"
 
 enum {
     PROBE_MS = 250,       /* for an answer */
@@ -199,6 +200,29 @@ static bool uplink_has_carrier(const struct netstate *s, const char *bridge)
     return !has_uplink;
 }
 
+/* A host without a default route may have other routes to the outside. */
+static bool default_route_has_carrier(const struct netstate *s, uint8_t family)
+{
+    bool has_route = false;
+    for (const struct netroute *r = s->routes.v; r < VEC_END(&s->routes); r++) {
+        if (r->dst.len != 0 || r->dst.ip.family != family || r->table != TABLE_MAIN)
+            continue;
+        for (size_t i = 0; i <= r->more_n; i++) {
+            const struct netif *l = netstate_link(s, i ? r->more[i - 1].link : r->link);
+            if (!l || l->carrier)
+                return true;
+        }
+        has_route = true;
+    }
+    return !has_route;
+}
+
+static bool host_is_gateway(const struct exit *x, uint8_t family)
+{
+    const struct intent *in = intent_in_effect(x->agent);
+    return exit_routing_switch(in, intent_get(in, &x->router), x->agent->node, family) != NULL;
+}
+
 static bool links_are_fit(const struct agent *a, const struct exit *x)
 {
     const struct netstate *s = converge_last_actual(a);
@@ -207,6 +231,9 @@ static bool links_are_fit(const struct agent *a, const struct exit *x)
     const struct netif *underlay = transit ? netstate_link(s, netif_name(transit, NA_PARENT))
                                            : NULL;
     const char *bridge = outer ? netif_name(outer, NA_MASTER) : "";
+    for (uint8_t family = 4; family <= 6; family += 2)
+        if (host_is_gateway(x, family) && !default_route_has_carrier(s, family))
+            return false;
     return outer && (!underlay || underlay->carrier) &&
            (!bridge[0] || uplink_has_carrier(s, bridge));
 }
@@ -312,9 +339,7 @@ static void probe_start(struct exit *x, const struct router_exit *spec)
     const struct netstate *s = converge_last_actual(a);
     const struct netif *inner = netstate_exit_link(s, &x->router, EXIT_INNER);
     const struct netif *transit = netstate_exit_link(s, &x->router, EXIT_TRANSIT);
-    bool on_switch = inner && spec->address4.ip.family != 0 &&
-                     !exit_routing_switch(intent_in_effect(a),
-                         intent_get(intent_in_effect(a), &x->router), a->node, 4);
+    bool on_switch = inner && spec->address4.ip.family != 0 && !host_is_gateway(x, 4);
     x->query = (struct arp_query){.done = probe_ended, .wait_ms = PROBE_MS};
     x->asks_gateway = on_switch && x->situation.isolated && spec->gateway4.family != 0;
     if (on_switch)

@@ -41,6 +41,7 @@ struct choice {
     struct trace_end end;
     struct err_text fault; /* "": it is up */
     size_t up, all;
+    bool has_sender;
 };
 
 /* A trace to a guest follows that guest, whatever its state. */
@@ -48,6 +49,7 @@ static struct choice choose(const struct walk *w, const struct object *router,
     const struct router_balancer *b, const char *node)
 {
     const bool is_local_only = b->address.family == 0 && router_exit_of(router).nodes_n == 0;
+    const bool is_from_peer = !w->is_outside && w->q->from.router != router;
     struct choice c = {0};
     struct router_forward to;
     unsigned best = 0;
@@ -56,13 +58,14 @@ static struct choice choose(const struct walk *w, const struct object *router,
             (is_local_only && !exit_forward_is_on(w->in, router, &to, node)))
             continue;
         struct trace_end end = trace_end_in(w->in, router, &to.to);
-        if (!end.network && !trace_end_behind(w->in, router, to.to, &end))
+        if (!end.network && (is_from_peer || !trace_end_behind(w->in, router, to.to, &end)))
             continue;
         const char *fault = w->cluster->target_fault(
             w->cluster->ctx, router, b, &to, &(struct err_text){0});
         bool is_asked = ip_cmp(&to.to, &w->dst) == 0 && to.to_port == w->port;
         unsigned rank = 1U + (end.port != w->q->from.port) + 2U * !fault + 4U * is_asked;
         c.all++;
+        c.has_sender |= ip_cmp(&to.to, &w->src) == 0;
         c.up += !fault;
         if (rank <= best)
             continue;
@@ -89,13 +92,17 @@ void walk_balancer(
     value_set_int(step, "forward", (int64_t)b->index);
     if (c.all == 0) {
         step_drop(step, what("the load balancer has no target on %s", node),
-            why("no guest that this node can use has the name or address of a target"),
+            why("its targets are missing, on other nodes, or behind guests of a peer"),
             offer(fix("create the ports, or correct the targets"), action_show(router)));
         return;
     }
     value_set_text(step, "note",
         what("%zu of %zu targets are up%s; the trace follows %s", c.up, c.all,
             c.up ? "" : ", so all are used", TARGET_TEXT(&c.to)));
+    if (c.has_sender && ip_cmp(&c.to.to, &w->src) != 0)
+        value_set_text(step, "unchecked",
+            what("the sender as its own target, whose firewall then sees the client %s",
+                IP_OF(&w->dst)));
     if (c.fault.s[0] && c.up > 0)
         step_drop(step, what("target %s is down", TARGET_TEXT(&c.to)), why("%s", c.fault.s),
             offer(fix("repair the guest's service, or correct the health check"),

@@ -344,6 +344,8 @@ struct value *trace_path(
     if (q->to.port && q->to.router && !q->to.ip.family) {
         walk_port(&w, &q->to, NULL);
     } else if (!q->from.port) {
+        if (walk_from_peer(&w))
+            return w.steps;
         value_set_text(walk_step(&w, NULL, "outside", IP_OF(&w.src), NULL), "unchecked",
             "the route from the source to the cluster");
         walk_outside(&w);

@@ -11,7 +11,7 @@ static bool lacks_router(
         return false;
     step_drop(step, what("router %s is not on %s", router->name, node),
         why("the nodes of both guests need both routers"),
-        offer(fix("put both routers on the same nodes"), action_show(w->q->from.router)));
+        offer(fix("put both routers on the same nodes"), action_show(router)));
     return true;
 }
 
@@ -41,5 +41,20 @@ bool walk_peering(struct walk *w)
             !lacks_router(w, step, from->router, w->cluster->guest_node(w->cluster->ctx, to->port)))
             walk_inside(w, from->node, from->network);
     }
+    return true;
+}
+
+bool walk_from_peer(struct walk *w)
+{
+    const struct trace_end *to = &w->q->to;
+    struct peer_route route;
+    if (!to->port || !peer_route_to(w->in, to->router, &w->src, &route))
+        return false;
+    struct value *step = walk_router(
+        w, to->router, to->node, what("routes from its peer %s", route.peer->name));
+    if (lacks_router(w, step, route.peer, to->node))
+        return true;
+    step_doubt(step, "the source and its firewall, which are in another project");
+    walk_inside(w, to->node, to->network);
     return true;
 }

@@ -78,6 +78,8 @@ bool walk_inside_balancer(struct walk *w, const struct object *router);
 
 /* From a guest. false: the destination is not in a peer of its router. */
 bool walk_peering(struct walk *w);
+/* From an address of a peer that the project cannot see. false: it is no such address. */
+bool walk_from_peer(struct walk *w);
 
 /* --- trace_exit.c --- */
 

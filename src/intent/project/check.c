@@ -235,7 +235,7 @@ static void check_in_scope(struct checking *x)
     if ((x->was && !object_is_in(x->was, project)) || (x->is && !object_is_in(x->is, project))) {
         err_detail(
             add(x, q->errs, "", ERR_DENIED, "the change would edit an object outside the project",
-                "an object of the operator depends on one that the change edits",
+                "a peer, or an object of the operator, depends on one that the change edits",
                 fix("ask the operator to make this change")),
             "project");
         return;

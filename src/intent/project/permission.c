@@ -5,6 +5,7 @@
 
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_balancer.h"
+#include "intent/kinds/router_forward.h"
 #include "intent/project/settings.h"
 #include "intent/project/spec.h"
 #include "intent/words.h"
@@ -164,7 +165,8 @@ static void check_host_ports(const struct request *q)
         if (f.type == FORWARD_ADDRESS || may_use_host_ports(q, &f))
             continue; /* the rules refuse a floating address */
         deny(q, what("forwards/%zu", f.index),
-            what("%s cannot forward port %u of the hosts", TITLE_OF(q->o), f.port),
+            what("%s cannot forward port%s %s of the hosts", TITLE_OF(q->o),
+                forward_is_range(&f) ? "s" : "", PORT_RANGE_TEXT(f.port, f.port_last)),
             why("a project can forward only the ports in its field host_ports"),
             offer(fix("choose one of the project's ports, or ask the operator for more"),
                 action_show(q->project)));

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/name.h"
+#include "base/yield.h"
 #include "intent/kinds/guest_route.h"
 #include "netcfg/kinds/balancer_buckets.h"
 #include "netcfg/kinds/router_exit_parts.h"
@@ -158,6 +159,7 @@ static void add_target(const struct balancer *x, const struct target *t)
 /* false: it has none. */
 static bool add_targets(struct balancer *x)
 {
+    yield();
     find_targets(x);
     for (const struct target *t = x->targets; t < x->targets + x->n; t++)
         if (t->is_present)

@@ -172,6 +172,20 @@ static void check_yes(void *api, const struct command *c, const char *path)
         fail_msg("karctl %s writes, and has no option --yes", path);
 }
 
+static void check_in_project(void *ctx, const struct command *c, const char *path)
+{
+    (void)ctx;
+    if (c->op && c->kind && K_IN_PROJECT & 1u << c->kind->kind && !c->in_project &&
+        c->arguments[0].of == OF_OBJECT)
+        fail_msg("karctl %s is not available in a project", path);
+}
+
+static void a_project_has_every_edit_of_its_kinds(void **state)
+{
+    (void)state;
+    command_walk(command_root(), check_in_project, NULL);
+}
+
 static void every_command_that_writes_takes_yes(void **state)
 {
     const char *here = __FILE__, *slash = strstr(here, "/tests/unit/cli/");
@@ -271,6 +285,7 @@ int main(void)
         cmocka_unit_test(no_name_means_two_things),
         cmocka_unit_test(every_field_has_its_flag),
         cmocka_unit_test(every_command_that_writes_takes_yes),
+        cmocka_unit_test(a_project_has_every_edit_of_its_kinds),
         cmocka_unit_test(help_fits_a_terminal),
         cmocka_unit_test(version_needs_no_agent),
         cmocka_unit_test(explain_walks_the_schema),

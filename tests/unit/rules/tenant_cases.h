@@ -270,6 +270,9 @@ static const struct rules_case rules_tenant_cases[] = {
     {"announce-exit", T_EDGE "address=100.64.0.1/24", T_ANNOUNCE, .says = {{"field-conflict", "/docs/0/spec/announce"}}},
     {"announce-exit", T_EDGE "address=n1=100.64.0.1/24,n2=100.64.0.3/24 forwarding=ipv4", T_ANNOUNCE, .says = {
         {"field-conflict", "/docs/0/spec/announce"}}},
+    {"announce-balancers", T_EDGE, T_ANNOUNCE "forwards=address=203.0.113.7,tcp=80,targets=a,scope=outside"},
+    {"announce-balancers", T_EDGE, T_ANNOUNCE "forwards=address=203.0.113.7,tcp=80,targets=a", .says = {
+        {"W field-missing", "/docs/0/spec/forwards/0"}}},
     {"announce-prefixes", T_EDGE, T_ANNOUNCE "nat=false forwards=address=203.0.113.7,to=10.1.0.5"},
     {"announce-prefixes", T_EDGE, T_ANNOUNCE "forwards=address=10.0.110.77,to=10.1.0.5", .says = {
         {"address-taken", "/docs/0/spec/announce"}}},

@@ -51,7 +51,7 @@ static void row_is_sound(const struct kind_info *k, const struct field *f)
      * peers of firewall rules and the underlay of a project take no part in admission. */
     for (unsigned r = 0; r < KIND_COUNT && !f->of && strcmp(f->name, "mirror") != 0; r++)
         if (f->refs & 1u << r && k->kind != KIND_PROJECT)
-            assert_true(r < (unsigned)k->kind ||
+            assert_true(r < (unsigned)k->kind || f->flags & FIELD_CONSENT ||
                         ((k->kind == KIND_VLAN || k->kind == KIND_OVERLAY) && r == KIND_SWITCH) ||
                         (r == k->kind && (r == KIND_VLAN || r == KIND_BOND)));
 }

@@ -113,6 +113,7 @@ export function RouterCard({ item }: { item: Item }) {
   const guests = tenantGuestsOf(network.value, item);
   const matching = guests.filter(matches);
   const hasExit = (spec.exit ?? "none") !== "none";
+  const announced = object?.announced?.map(({ prefix }) => prefix);
   return (
     <Card item={item}>
       <div class="part">
@@ -127,13 +128,7 @@ export function RouterCard({ item }: { item: Item }) {
               (object.exit_node ?? <State state="failed">none</State>),
             "Host networks": hasExit && (spec.host_networks === "block" ? "blocked" : "reachable"),
             Gateway: plain(spec.gateway),
-            "Offered for BGP":
-              object?.announced &&
-              (someOf(
-                object.announced.map(({ prefix }) => prefix),
-                6,
-              ) ||
-                "nothing"),
+            "Offered for BGP": announced && (someOf(announced, 6) || "nothing"),
             "DNS servers": plain(spec.dns),
             Nodes: someOf(item.on, 6),
           }}

@@ -140,6 +140,8 @@ static void test_projects_peer_by_consent(void **state)
     const struct value *steps = at(
         does(0, "trace", "{'project':'acme','from':'www','to':'10.2.0.128'}"), "steps");
     expect_text(steps->v[steps->n - 1], "note", "routes to its peer globex.core");
+    steps = at(does(0, "trace", "{'project':'acme','from':'10.2.0.128','to':'www'}"), "steps");
+    expect_text(steps->v[0], "note", "routes from its peer globex.core");
 
     refused(IN("globex", "{'op':'set','kind':'router','name':'core','to':'main'}"), "denied");
     apply(IN("globex", DELETE("port", "www") "," DELETE("firewall", "https") "," DELETE(
