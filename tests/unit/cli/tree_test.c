@@ -176,7 +176,7 @@ static void check_in_project(void *ctx, const struct command *c, const char *pat
 {
     (void)ctx;
     if (c->op && c->kind && K_IN_PROJECT & 1u << c->kind->kind && !c->in_project &&
-        c->arguments[0].of == OF_OBJECT)
+        strcmp(c->name, "import") != 0) /* it sets a hidden field */
         fail_msg("karctl %s is not available in a project", path);
 }
 
