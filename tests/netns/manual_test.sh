@@ -53,6 +53,13 @@ describe() {
         ;;
     'ping -I acme'*) setup=routed_guest command+=' -c 1 -w 120' ;;
     'karctl why vm1'*) needs=vrf expect=1 ;; # no guest runs
+    'karctl router add-peer acme'*) setup='must router create globex' ;;
+    'karctl router add-forward acme'*targets=*) setup='guest_services && must router create acme' ;;
+    'karctl router set acme --nat=false --announce')
+        setup='guest_services && must switch create public --node n1 &&
+            must router create acme --exit public --exit-nodes n1 --address 203.0.113.9/24 --host-networks block --timeout 5m'
+        ;;
+    'karctl nic set n2/swp1'*) command=${command/swp1/eth2} ;;
 
     'karctl init') setup='lab_start' ;;
     'karctl join KARD1-… --dry-run') setup='new_token' command=${command/KARD1-…/'$token'} ;;

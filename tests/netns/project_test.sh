@@ -31,7 +31,7 @@ plug() { # node, port, namespace, IPv4 address
             address add $4/24 dev eth0
             address add fd00:1::${4##*.}/64 dev eth0 nodad
             route add default via ${4%.*}.1
-            route add ::/0 via fe80::1 dev eth0" || exit 1
+            route replace ::/0 via fe80::1 dev eth0" || exit 1
 }
 
 create_tenant() { # project
