@@ -22,6 +22,7 @@ shopt -s extglob
 # shellcheck disable=SC2016
 describe() {
     [[ $page != docs/remote.md ]] || { tested_by=tests/netns/remote_test.sh && return; }
+    [[ $page != docs/bgp.md || $command != ip\ * ]] || { tested_by=tests/netns/bgp_recipes_test.sh && return; }
     [[ $page != docs/@(tenants|routers|firewalls|projects).md && $command != *@(acme|allow-https)* ]] || needs=vrf
     case $command in
     packaging/build-deb* | scripts/*) tested_by=scripts/clean-build-check ;;
