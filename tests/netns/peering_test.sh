@@ -66,7 +66,7 @@ check_has "its subnets may not overlap the first one's" \
     "$(node 1 overlay set net3 --subnet 10.0.0.0/15 --yes 2>&1)" "conflicts with the networks of peer blue"
 must 1 router remove-peer green blue
 is_closed "either router can end it" b 10.3.0.11
-check "the other peering goes on" "$(flows who old 20)" c
+check "the other peering continues" "$(flows who old 20)" c
 must 1 router add-peer green blue
 check "no change of peers renders fully" "$(full_renders)" "$renders"
 check_none "nft can load its own listing" eval "on n1 nft list ruleset | unshare -n nft -c -f -"
