@@ -231,7 +231,8 @@ static bool links_are_fit(const struct agent *a, const struct exit *x)
     const struct netif *underlay = transit ? netstate_link(s, netif_name(transit, NA_PARENT))
                                            : NULL;
     const char *bridge = outer ? netif_name(outer, NA_MASTER) : "";
-    for (uint8_t family = 4; family <= 6; family += 2)
+    bool announces = router_announces(intent_get(intent_in_effect(a), &x->router));
+    for (uint8_t family = 4; announces && family <= 6; family += 2)
         if (host_is_gateway(x, family) && !default_route_has_carrier(s, family))
             return false;
     return outer && (!underlay || underlay->carrier) &&
