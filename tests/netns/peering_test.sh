@@ -72,6 +72,8 @@ check "no change of peers renders fully" "$(full_renders)" "$renders"
 check_none "nft can load its own listing" eval "on n1 nft list ruleset | unshare -n nft -c -f -"
 
 # Only the filter stops a packet that is forced over the link.
+read -r _ _ _ _ end _ < <(ip -n n1 route show vrf green 10.2.0.0/24)
+ip -n n1 route add 10.1.0.11 via 169.254.0.1 dev "$end" onlink vrf green || exit 1 # for the reverse path filter
 read -r _ _ _ _ end _ < <(ip -n n1 route show vrf red 10.2.0.0/24)
 for beyond in g:10.3.0.11 far:198.18.0.9; do
     ip -n n1 route add "${beyond#*:}" via 169.254.0.1 dev "$end" onlink vrf red || exit 1
