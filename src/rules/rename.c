@@ -257,6 +257,46 @@ int followers_of(const struct intent *in, const struct ledger *l, const struct o
     return r;
 }
 
+/* The entry of `v` that corresponds to entry `i` of `like`. A field with one value for all nodes
+ * has that value for each. */
+static const struct value *entry_like(const struct value *v, const struct value *like, size_t i)
+{
+    if (like->type == VALUE_MAP)
+        return value_is(v, VALUE_MAP) ? value_get(v, like->keys[i]) : v;
+    return value_is(v, VALUE_LIST) && v->n == like->n ? v->v[i] : NULL;
+}
+
+/* Applies the difference between `was` and `followed` to the parts of `edited` that are as they
+ * were. */
+static struct value *merged(
+    const struct value *was, const struct value *followed, const struct value *edited)
+{
+    if (!was || !followed || value_equal(was, followed))
+        return value_clone(edited);
+    if (value_equal(was, edited))
+        return value_clone(followed);
+    bool spreads = followed->type == VALUE_MAP && edited->type != VALUE_MAP;
+    struct value *v = value_clone(spreads ? followed : edited);
+    for (size_t i = 0; (v->type == VALUE_MAP || v->type == VALUE_LIST) && i < v->n; i++) {
+        value_free(v->v[i]);
+        v->v[i] = merged(
+            entry_like(was, v, i), entry_like(followed, v, i), entry_like(edited, v, i));
+    }
+    return v;
+}
+
+void follower_merge(const struct object *was, const struct object *followed,
+    const struct value *stated, struct object *edited)
+{
+    struct value *spec = edited->spec;
+    for (size_t i = 0; i < spec->n; i++) {
+        const char *field = spec->keys[i];
+        if (!value_get(stated, field))
+            value_set(spec, field,
+                merged(value_get(was->spec, field), value_get(followed->spec, field), spec->v[i]));
+    }
+}
+
 void followers_done(struct followers *f)
 {
     for (size_t i = 0; i < f->n; i++)

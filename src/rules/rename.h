@@ -17,6 +17,10 @@ struct followers {
 int followers_of(const struct intent *in, const struct ledger *l, const struct object *o,
     const char *to, struct followers *ret, struct err *e);
 void followers_done(struct followers *f);
+/* Gives the new names of `followed` to `edited`, another edit of `was` in the same change. The
+ * fields that the map `stated` has are left alone; it may be NULL. */
+void follower_merge(const struct object *was, const struct object *followed,
+    const struct value *stated, struct object *edited);
 
 /* What the renamed object itself keeps from its old name: the far end of a veth may be a guest's
  * already, and is not renamed under it. */

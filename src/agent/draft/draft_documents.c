@@ -539,14 +539,6 @@ static void doc_put(struct doc *doc)
     project_request_note(doc->projects, o);
 }
 
-static bool draft_names(const struct draft *d, const object_id *id)
-{
-    for (size_t i = 0; i < d->change->ops_n; i++)
-        if (ID_EQ(&d->change->ops[i].object->id, id))
-            return true;
-    return false;
-}
-
 void draft_add_edit(const struct agent *a, struct draft *d, const struct object *live,
     struct object *taken, size_t index)
 {
@@ -557,9 +549,11 @@ void draft_add_edit(const struct agent *a, struct draft *d, const struct object 
     draft_op_from(d, index);
 }
 
-/* Updates the references to a renamed object, except in objects that the change already edits. */
-static void doc_followers(struct doc *doc)
+/* Updates the references to a renamed object, except in fields that a document states. The first
+ * `stated_n` operations come from documents of their own. */
+static void doc_followers(struct doc *doc, const struct value *docs, size_t stated_n)
 {
+    struct draft *d = doc->d;
     struct followers followers;
     struct err e = {0};
     int r = followers_of(doc->a->intent, doc->a->ledger, doc->live, doc->to, &followers, &e);
@@ -568,10 +562,16 @@ static void doc_followers(struct doc *doc)
         *errs_add(&doc->d->errs) = e;
     }
     for (size_t i = 0; r == 0 && i < followers.n; i++) {
-        const struct object *o = followers.v[i];
-        if (!draft_names(doc->d, &o->id))
-            draft_add_edit(
-                doc->a, doc->d, intent_get(doc->a->intent, &o->id), object_clone(o), doc->index);
+        const struct object *o = followers.v[i], *live = intent_get(doc->a->intent, &o->id);
+        struct op *op = change_op_on(d->change, &o->id);
+        if (!op) {
+            draft_add_edit(doc->a, d, live, object_clone(o), doc->index);
+        } else if (op->type == OP_PUT) {
+            size_t at = (size_t)(op - d->change->ops);
+            const struct value *own = at < stated_n ? docs->v[d->doc_of_op[at]] : NULL;
+            follower_merge(live, o, value_get(own, "spec"), op->object);
+            draft_answer_again(d, live, op->object, &(size_t){0});
+        }
     }
     followers_done(&followers);
 }
@@ -641,9 +641,10 @@ static void read_documents(
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
         if (later.v[i].op == DOC_PRUNE)
             doc_prune(&later.v[i], &named);
+    const size_t stated_n = d->change->ops_n;
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
         if (later.v[i].op != DOC_PRUNE)
-            doc_followers(&later.v[i]);
+            doc_followers(&later.v[i], docs, stated_n);
     map_done(&named);
     free(later.v);
 }

@@ -249,10 +249,15 @@ void change_key(const struct change *c, uint8_t ret_key[CHANGE_KEY_BYTES])
     put_be64(put_be64(ret_key + ID_BYTES, c->stream), c->seq);
 }
 
-bool change_edits(const struct change *c, const object_id *id)
+struct op *change_op_on(const struct change *c, const object_id *id)
 {
     for (size_t i = 0; c && i < c->ops_n; i++)
         if (ID_EQ(&c->ops[i].object->id, id))
-            return true;
-    return false;
+            return &c->ops[i];
+    return NULL;
+}
+
+bool change_edits(const struct change *c, const object_id *id)
+{
+    return change_op_on(c, id) != NULL;
 }

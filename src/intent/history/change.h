@@ -114,7 +114,8 @@ int change_seal(struct change *c, const struct key_secret *key, struct err *e)
 int change_verify(const struct change *c, const struct key_public *key, struct err *e);
 /* The signature alone: enough for a change that change_decode has just checked. */
 bool change_is_signed_by(const struct change *c, const struct key_public *key);
-/* Whether it has an operation on the object. `c` may be NULL. */
+/* Its operation on the object, or NULL; and whether it has one. `c` may be NULL. */
+struct op *change_op_on(const struct change *c, const object_id *id);
 bool change_edits(const struct change *c, const object_id *id);
 
 /* The bytes that are stored and sent; appended to ret. Sealed or decoded changes only. */

@@ -114,6 +114,28 @@ static void test_the_far_end_of_a_veth_keeps_its_name(void **state)
     world_close(&w);
 }
 
+static void test_renames_on_two_nodes_merge_in_one_field(void **state)
+{
+    struct world w;
+    struct followers f[2];
+    (void)state;
+    world_open(&w);
+    world_do(&w, "vlan up nodes=n1 parent=eth1 tag=5\nvlan up nodes=n2 parent=eth1 tag=6\n"
+                 "switch lan nodes=n1,n2 uplink=up");
+    for (size_t i = 0; i < 2; i++)
+        assert_int_equal(
+            followers_of(w.in, w.ledger, intent_find(w.in, KIND_VLAN, "up", i ? "n2" : "n1", NULL),
+                i ? "six" : "five", &f[i], NULL),
+            0);
+    struct object *edited = f[0].v[0];
+    follower_merge(intent_get(w.in, &edited->id), f[1].v[0], NULL, edited);
+    assert_string_equal(object_text(edited, "uplink", "n1"), "five");
+    assert_string_equal(object_text(edited, "uplink", "n2"), "six");
+    followers_done(&f[0]);
+    followers_done(&f[1]);
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -121,6 +143,7 @@ int main(void)
         cmocka_unit_test(test_only_what_means_it),
         cmocka_unit_test(test_ends_uplinks_and_nodes_follow_a_vlan),
         cmocka_unit_test(test_one_name_for_two_objects),
+        cmocka_unit_test(test_renames_on_two_nodes_merge_in_one_field),
         cmocka_unit_test(test_a_role_follows_for_those_that_use_it),
         cmocka_unit_test(test_the_far_end_of_a_veth_keeps_its_name),
     };

@@ -149,6 +149,30 @@ static void test_projects_peer_by_consent(void **state)
     expect_text(peer_of_acme(), "state", "waiting");
 }
 
+#define RENAME(kind, name, to) "{'op':'set','kind':'" kind "','name':'" name "','to':'" to "'}"
+
+static void test_references_follow_several_renames_in_one_change(void **state)
+{
+    (void)state;
+    apply(IN("acme", DOC("router", "left", "'peers':['main','right']") "," DOC("router", "right",
+                         "'peers':'left'") "," SET("router", "main", "'peers':['left','right']")));
+    apply(IN("acme", RENAME("router", "left", "west") "," RENAME("router", "right", "east")));
+    expect_stored(KIND_ROUTER, "acme.west", "peers", "['acme.main','acme.east']");
+    expect_stored(KIND_ROUTER, "acme.east", "peers", "['acme.west']");
+    expect_stored(KIND_ROUTER, "acme.main", "peers", "['acme.west','acme.east']");
+
+    apply(IN("acme", RENAME("overlay", "web", "shop") "," RENAME("firewall", "https",
+                         "tls") "," SET("port", "www", "'description':'edited too'")));
+    expect_stored(KIND_FIREWALL, "acme.tls", "in", "[{'from':['acme.shop'],'tcp':[443]}]");
+    expect_stored(KIND_PORT, "acme.www", "switch", "'acme.shop'");
+    expect_stored(KIND_PORT, "acme.www", "firewall", "['acme.tls']");
+    expect_stored(KIND_PORT, "acme.www", "description", "'edited too'");
+
+    apply(IN("acme", RENAME("router", "west", "north") "," SET("router", "east",
+                         "'peers':'west','description':'keeps the name that it states'")));
+    expect_stored(KIND_ROUTER, "acme.east", "peers", "['acme.west']");
+}
+
 static void test_announced_subnets_are_the_projects_and_are_claimed(void **state)
 {
     (void)state;
@@ -313,6 +337,7 @@ int main(void)
         PROJECTS(test_the_operators_fields_stay),
         PROJECTS(test_host_ports_are_granted),
         PROJECTS(test_projects_peer_by_consent),
+        PROJECTS(test_references_follow_several_renames_in_one_change),
         PROJECTS(test_announced_subnets_are_the_projects_and_are_claimed),
         PROJECTS(test_quotas_refuse_growth_only),
         PROJECTS(test_a_router_is_adopted_with_its_network),
