@@ -135,8 +135,10 @@ static bool add_fix(struct project_reader *r, const struct value *error, struct 
     return !withheld;
 }
 
-static const char *general_cause(const char *code)
+static const char *general_cause(const char *code, const char *detail)
 {
+    if (detail && strcmp(detail, "affects-vms") == 0)
+        return "the change affects attached guests";
     switch (err_code_from_text(code)) {
     case ERR_NAME_TAKEN:
         return "a name is in use outside the project";
@@ -167,8 +169,8 @@ struct value *project_error(struct project_reader *r, const struct value *error,
     code = code ? code : err_code_text(ERR_INTERNAL);
     value_set_text(v, "code", code);
     struct value *what_ = sentence_of(r, value_get(error, "what"), &lacks_what);
-    value_set(v, "what", what_ ? what_ : value_text(general_cause(code)));
     const char *detail = value_get_text(error, "detail");
+    value_set(v, "what", what_ ? what_ : value_text(general_cause(code, detail)));
     const bool quotes_host = detail && strcmp(detail, DETAIL_HOST_FIREWALL) == 0;
     value_set(v, "why", quotes_host ? NULL : sentence_of(r, value_get(error, "why"), &withheld));
     withheld |= lacks_what || quotes_host;

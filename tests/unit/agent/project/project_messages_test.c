@@ -95,6 +95,24 @@ static void test_the_rules_of_a_host_are_withheld(void **state)
     map_done(&words);
 }
 
+/* kar names a guest after a process or namespace of the host. */
+static void test_a_warning_keeps_its_meaning_without_the_guests_name(void **state)
+{
+    struct map words = MAP_INIT;
+    struct project_reader r = {
+        project_open(c.node[2].t.agent->intent, stored(KIND_PROJECT, "acme")), &words};
+    struct err e;
+    (void)state;
+    err_set(&e, ERR_IN_USE, "changing overlay acme.web affects VM vm_104", NULL, NULL);
+    err_detail(&e, "affects-vms");
+    struct value *full = err_to_value(&e), *shown = project_error(&r, full, NULL);
+    expect_text(shown, "what", "the change affects attached guests");
+    value_free(shown);
+    value_free(full);
+    project_close(&r.project);
+    map_done(&words);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -104,6 +122,7 @@ int main(void)
         PROJECTS(test_an_unreachable_node_is_the_operators_task),
         PROJECTS(test_a_missing_kernel_feature_is_the_operators_task),
         PROJECTS(test_the_rules_of_a_host_are_withheld),
+        PROJECTS(test_a_warning_keeps_its_meaning_without_the_guests_name),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
