@@ -221,8 +221,11 @@ static void render_vlans(struct renderer *r)
 /* An adopted bridge without the field `mtu` may keep a smaller MTU than its ports have. */
 static uint64_t effective_mtu(struct renderer *r, const char *link)
 {
-    uint64_t mtu = render_mtu_of(r, link);
     const struct netif *l = render_find(r, link);
+    /* Neither has a limit, and a look at the kernel would make every later dump cost a render. */
+    if (link[0] == '\0' || (l != NULL && l->kind == LINK_VRF && !l->borrowed))
+        return 0;
+    uint64_t mtu = render_mtu_of(r, link);
     if (l == NULL || l->kind != LINK_BRIDGE || !netif_is_adopted(l))
         return mtu;
     const struct netif *live = netstate_link(r->host->actual, link);
