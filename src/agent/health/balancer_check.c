@@ -20,8 +20,7 @@ enum {
     STREAK = 2,            /* results in a row that change the state */
     TICK_MS = 100,
     STARTS_PER_TICK = 100,
-    ROUTER_IN_FLIGHT_MAX =
-        64, /* so that one tenant's dead targets do not delay the others' checks */
+    ROUTER_IN_FLIGHT_MAX = 64,
     RECORD_CHARS = CHECK_KEY_CHARS + 3,
 };
 
@@ -176,6 +175,13 @@ static void *next_in_rotation(const struct map *m, size_t *cursor)
     return value;
 }
 
+/* A router takes no more than it leaves free, so silent targets do not delay other routers' checks.
+ */
+static bool has_room(const struct agent *a, const struct balanced_router *r)
+{
+    return r->in_flight < ROUTER_IN_FLIGHT_MAX && r->in_flight < service_checks_available(a);
+}
+
 /* Returns how many it has started. The next call begins after the last of them. */
 static size_t run_router(struct agent *a, struct balanced_router *r, size_t most)
 {
@@ -185,7 +191,7 @@ static size_t run_router(struct agent *a, struct balanced_router *r, size_t most
         struct target_check *c = next_in_rotation(&r->checks, &cursor);
         if (c->number != 0)
             continue;
-        if (c->at > now || started == most || r->in_flight == ROUTER_IN_FLIGHT_MAX) {
+        if (c->at > now || started == most || !has_room(a, r)) {
             schedule(c, c->at > now ? c->at : now);
             continue;
         }

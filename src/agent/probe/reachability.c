@@ -49,6 +49,11 @@ uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn h
     return number;
 }
 
+size_t service_checks_available(const struct agent *a)
+{
+    return SERVICE_CHECKS_MAX - a->echoes->checks.n;
+}
+
 uint64_t service_check_begin(
     struct agent *a, const struct service_check *c, echo_heard_fn heard, void *ctx)
 {

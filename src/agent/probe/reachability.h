@@ -19,6 +19,8 @@ uint64_t echo_begin(struct agent *a, const struct echo_ask *ask, echo_heard_fn h
 /* The same for a health check. These have a limit of their own. */
 uint64_t service_check_begin(
     struct agent *a, const struct service_check *c, echo_heard_fn heard, void *ctx);
+/* How many more can begin now. */
+size_t service_checks_available(const struct agent *a);
 /* Binds the ping to an interface, except to a loopback or dummy, which any interface reaches. */
 void echo_through(const struct netstate *s, const char *link, struct echo_ask *ret);
 /* Cancels a ping; `heard` is not called. 0 is ignored. */

@@ -7,9 +7,9 @@
 #include "agent_cluster.h"
 #include "netcfg/nftables/part_balancer.h"
 
-enum { STEP_MS = 50, FLIGHTS_MAX = 256 };
+enum { STEP_MS = 50, FLIGHTS_MAX = 2 * SERVICE_CHECKS_MAX, HUNG_MS = SERVICE_HTTP_MS + STEP_MS };
 
-/* The guests 10.1.0.11 and .12 have no ports, and both run on n2. */
+/* The guests 10.1.0.11 and .12 have no ports, and both run on n2. Those in 10.2.0.0/16 hang. */
 static struct guests {
     struct echo_answer answers[2];
     struct {
@@ -27,13 +27,17 @@ static void ignore_ping(void *ctx, uint64_t number, const struct echo_ask *ask)
 
 static void check_start(void *ctx, uint64_t number, const struct service_check *check)
 {
-    const struct echo_answer answer = guests.answers[check->route.to.b[3] == 12];
+    bool hangs = check->route.to.b[1] == 2;
+    const struct echo_answer answer = hangs ? (struct echo_answer){0}
+                                            : guests.answers[check->route.to.b[3] == 12];
     (void)ctx;
     assert_true(guests.n < FLIGHTS_MAX);
-    guests.requests++;
+    guests.requests += !hangs;
     guests.flights[guests.n].number = number;
     guests.flights[guests.n].answer = answer;
-    guests.flights[guests.n++].left = answer.heard || answer.error ? 0 : SERVICE_ANSWER_MS;
+    guests.flights[guests.n++].left = hangs                          ? HUNG_MS
+                                      : answer.heard || answer.error ? 0
+                                                                     : SERVICE_ANSWER_MS;
 }
 
 static void run_for(time_ms ms)
@@ -145,6 +149,55 @@ static void test_the_gateway_is_never_checked(void **state)
     assert_int_equal(guests.requests, 0);
 }
 
+static void test_an_ipv6_address_costs_no_render_when_the_kernel_is_read(void **state)
+{
+    (void)state;
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'op':'set','kind':'overlay','name':'web','spec':"
+        "{'subnet':['10.1.0.0/24','fd00:1::/64']}},{'op':'set','kind':'router','name':'red','spec':"
+        "{'forwards':[{'address':'fd21::50','scope':'inside','tcp':80,'targets':['fd00:1::11']}]}}]"
+        "}");
+    run_for(2000);
+    const struct converge_stats *now = converge_stats(c.node[0].t.agent), before = *now;
+    converge_kernel_changed(c.node[0].t.agent);
+    run_for(2000);
+    assert_true(now->dumps > before.dumps);
+    assert_int_equal(
+        now->renders.applied[FULL_LIVE_STATE], before.renders.applied[FULL_LIVE_STATE]);
+}
+
+static void add_hung_tenant(unsigned number, unsigned balancers)
+{
+    struct buf b = BUF_INIT;
+    buf_printf(&b,
+        "{'yes':true,'docs':[{'kind':'overlay','name':'net%u','nodes':'n2','spec':"
+        "{'underlay':'eth1','router':'hung%u','subnet':'10.2.%u.0/24'}},"
+        "{'kind':'router','name':'hung%u','nodes':'n2','spec':{'forwards':[",
+        number, number, number, number);
+    for (unsigned port = 1; port <= balancers; port++) {
+        buf_printf(&b, "%s{'address':'10.2.%u.9','tcp':%u,'check':'http','targets':[",
+            port > 1 ? "," : "", number, port);
+        for (unsigned host = 0; host < 64; host++)
+            buf_printf(&b, "%s'10.2.%u.%u'", host ? "," : "", number, 100 + host);
+        buf_add_str(&b, "]}");
+    }
+    buf_add_str(&b, "]}}]}");
+    does(1, "change.apply", buf_cstr(&b));
+    buf_done(&b);
+}
+
+static void test_hung_targets_do_not_delay_another_routers_checks(void **state)
+{
+    (void)state;
+    does(1, "node.pause", "{'name':'n2'}"); /* the fake kernel is slow with 20,000 elements */
+    for (unsigned i = 0; i < 10; i++)
+        add_hung_tenant(i, 2);
+    run_for(6000);
+    guests.requests = 0;
+    run_for(12000);
+    assert_in_range(guests.requests, 18, 24);
+}
+
 static void test_http(void **state)
 {
     static const struct {
@@ -173,6 +226,8 @@ int main(void)
         TENANT(test_a_new_check_or_agent_keeps_the_states),
         TENANT(test_a_new_target_waits_for_its_check),
         TENANT(test_the_gateway_is_never_checked),
+        TENANT(test_an_ipv6_address_costs_no_render_when_the_kernel_is_read),
+        TENANT(test_hung_targets_do_not_delay_another_routers_checks),
         cmocka_unit_test(test_http),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
