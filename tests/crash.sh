@@ -91,9 +91,12 @@ crash_look() {
 
 # Whether nothing is left to do.
 crash_settled() {
+    local overlays
     crash_standing=$(karctl drift -o json 2>&1)
     crash_standing=${crash_standing//[[:space:]]/}
-    [[ $crash_standing == '{"standing":[],'* ]] # without "comparing": it has come to rest
+    [[ $crash_standing == '{"standing":[],'* ]] || return # without "comparing": it has come to rest
+    # An overlay that waits for its VNI has no operations yet.
+    overlays=$(karctl overlay list -o json) && [[ ! $overlays =~ \"state\":\ *\"(pending|applying|waiting)\" ]]
 }
 
 # crash_check N LABEL: the agent is up again after change N was acknowledged and N+1 perhaps begun.
