@@ -18,6 +18,7 @@ EXEMPT = ("project.encrypt",)  # as with overlay.encrypt, the nodes' WireGuard i
 EXCUSES = {f"project.{field}": {"shared_state"} for field in ("exit", "exit_nodes")}
 LOAD = "busy"
 RIVAL = "tenants"  # the edit can give an object the address or port of another tenant's
+REPEAT = "live_state"  # a full render that turns hairpin mode off is repeated once the kernel has followed
 
 
 def is_new(field: Json) -> bool:
@@ -27,6 +28,11 @@ def is_new(field: Json) -> bool:
 
 def reason_of(line: str) -> str:
     return str(re.findall(r'reason="(\w+)"', line)[0])
+
+
+def series_of(line: str) -> str:
+    """Its node and stage."""
+    return line.partition("reason=")[0]
 
 
 class Renders:
@@ -56,9 +62,12 @@ class Renders:
         if not self.docs:
             return
         self.checked += 1
-        for line in sorted(self.cluster.full_renders() - self.baseline):
-            reason = reason_of(line)
-            if reason not in self.excused and not (reason == RIVAL and RIVAL in self._reasons_of_any_edit()):
+        lines = self.cluster.full_renders() - self.baseline
+        if any(reason_of(line) == RIVAL for line in lines):
+            self.excused |= {RIVAL} & self._reasons_of_any_edit()
+        repeats = {series_of(line) for line in lines if reason_of(line) in self.excused}
+        for line in sorted(lines):
+            if reason_of(line) not in self.excused and not (reason_of(line) == REPEAT and series_of(line) in repeats):
                 step.violation("render", "the change", "an incremental render", line)
 
     def _edits_only_new_fields(self, config: Config, doc: Json) -> bool:
