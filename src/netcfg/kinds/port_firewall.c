@@ -30,6 +30,7 @@ struct firewalls {
     struct zone_vlans vlans;
     struct map links;   /* the names that have their elements */
     struct map tracked; /* the same for bridges */
+    struct map objects; /* the IDs of the ports and overlays whose firewalls are on a link */
 };
 
 static bool lists_firewalls(const struct object *o)
@@ -87,6 +88,7 @@ static bool apply(struct firewalls *f, const struct object *o, const char *link)
             what("a firewall of %s does not exist", TITLE_OF(o)),
             why("only what its other firewalls allow can pass, in both directions"),
             offer(fix("create the firewall, or remove it from the list"), action_show(o)));
+    map_set(&f->objects, o->id.b, ID_BYTES, f);
     track(f, o->kind == KIND_PORT ? object_text(o, "switch", NULL) : link);
     add_name(r, FW_IN_LINKS, o, link);
     add_name(r, FW_IN_DROPS, o, link);
@@ -183,14 +185,24 @@ static void add_owned(const struct renderer *r, const struct object *port, struc
         add_owner(port, zone, ip_eui64(&link_local, &mac), to);
 }
 
-/* After the zones. */
-static void render_owners(struct renderer *r)
+/* Not so while the overlay that lists them has no switch yet. */
+static bool has_applied_firewalls(const struct firewalls *f, const struct object *port)
 {
+    const struct object *overlay = firewall_overlay_of(f->r->in, port);
+    return map_get(&f->objects, port->id.b, ID_BYTES) != NULL ||
+           (overlay != NULL && map_get(&f->objects, overlay->id.b, ID_BYTES) != NULL);
+}
+
+/* After the zones. */
+static void render_owners(const struct firewalls *f)
+{
+    struct renderer *r = f->r;
     struct netstate owned = {0};
     const struct object *port;
     netstate_sort(r->out);
     for (size_t i = 0; (port = intent_each_on(r->in, r->host->node, KIND_PORT, &i)) != NULL;)
-        if (object_text(port, "switch", NULL) != NULL && is_filtered(r, port))
+        if (object_text(port, "switch", NULL) != NULL && is_filtered(r, port) &&
+            has_applied_firewalls(f, port))
             add_owned(r, port, &owned);
     for (size_t i = 0; i < owned.elements.n; i++)
         VEC_PUSH(&r->out->elements, owned.elements.v[i]);
@@ -274,9 +286,10 @@ void render_firewalls(struct renderer *r)
     for (size_t i = 0; is_used && render_has_networks(r) && i < r->out->links.n; i++)
         render_gateway_access(r, &r->out->links.v[i]);
     if (f.links.n > 0)
-        render_owners(r);
+        render_owners(&f);
     render_untracked(r);
     firewall_lists_done(&f.lists);
+    map_done(&f.objects);
     map_done(&f.tracked);
     map_done(&f.links);
     free(f.vlans.v);

@@ -173,6 +173,20 @@ static void test_references_follow_several_renames_in_one_change(void **state)
     expect_stored(KIND_ROUTER, "acme.east", "peers", "['acme.west']");
 }
 
+/* The agent aborts if its incremental render differs from a full one. */
+static void test_a_waiting_overlay_renders_alike_beside_other_firewalls(void **state)
+{
+    (void)state;
+    apply(BY_OPERATOR(DOC("firewall", "closed", "")));
+    pass(20000);
+    apply(BY_OPERATOR("{'kind':'router','name':'blue','nodes':'all'},"
+                      "{'kind':'overlay','name':'shop','spec':{'underlay':'eth1','router':'blue',"
+                      "'subnet':'10.8.0.0/24','firewall':'closed'}},"
+                      "{'kind':'port','name':'till','spec':{'switch':'shop'}}"));
+    expect_text(
+        does(0, "object.show", "{'kind':'port','name':'till'}"), "status/n1/state", "active");
+}
+
 static void test_announced_subnets_are_the_projects_and_are_claimed(void **state)
 {
     (void)state;
@@ -337,6 +351,7 @@ int main(void)
         PROJECTS(test_the_operators_fields_stay),
         PROJECTS(test_host_ports_are_granted),
         PROJECTS(test_projects_peer_by_consent),
+        PROJECTS(test_a_waiting_overlay_renders_alike_beside_other_firewalls),
         PROJECTS(test_references_follow_several_renames_in_one_change),
         PROJECTS(test_announced_subnets_are_the_projects_and_are_claimed),
         PROJECTS(test_quotas_refuse_growth_only),
