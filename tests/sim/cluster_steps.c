@@ -554,6 +554,7 @@ static const struct step tenant_steps[] = {
     {"a router", 1, tenants_step_router},
     {"a tenant's overlay", 1, tenants_step_overlay},
     {"a project", 2, tenants_step_project},
+    {"a whole tenant", 2, tenants_step_whole},
 };
 
 /* With cluster.timers, the same. */

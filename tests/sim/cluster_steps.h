@@ -32,6 +32,7 @@ void tenants_step_firewall(struct cluster *c);
 void tenants_step_router(struct cluster *c);
 void tenants_step_overlay(struct cluster *c);
 void tenants_step_project(struct cluster *c);
+void tenants_step_whole(struct cluster *c);
 
 /* --- cluster_timers.c --- */
 

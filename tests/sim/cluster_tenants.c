@@ -128,7 +128,7 @@ static void change_peers(struct cluster *c, struct cnode *n, unsigned name)
     life_apply(n,
         "{'kind':'router','name':'hub','spec':{'peers':[%s]}},{'kind':'overlay','name':'shared',"
         "'spec':{'underlay':'eth2','router':'hub','subnet':['10.7.0.0/28','fd00:7::/64']}}",
-        ONE_OF(c, "'rt0','rt1'", "'rt1','rt0'", "'rt0'"));
+        ONE_OF(c, "'rt0','rt1'", "'rt1','rt0'", "'rt0','shop'"));
     cluster_run_ms(c, 300);
     if ((n = any_member(c)))
         life_apply(n,
@@ -173,6 +173,33 @@ void tenants_step_overlay(struct cluster *c)
             ONE_OF(c, "'router':'rt0'", "'firewall':'fw1'"));
     else
         put_overlay(n, name, ONE_OF(c, "", ",'firewall':'fw0'", ",'firewall':'fw1'"));
+}
+
+/* Its ports then exist while their overlay and router wait for the ledger. */
+void tenants_step_whole(struct cluster *c)
+{
+    struct cnode *n = any_member(c), *at = any_member(c);
+    if (!n || !at)
+        return;
+    if (intent_find(n->t.agent->intent, KIND_ROUTER, "shop", NULL, NULL)) {
+        life_apply(n,
+            "{'op':'delete','kind':'port','name':'till'},{'op':'delete','kind':'overlay','name':"
+            "'floor'},{'op':'delete','kind':'router','name':'shop'}");
+        cluster_run_ms(c, 2000);
+    }
+    const char *router = ONE_OF(c, "", "'peers':'hub'",
+        "'exit':'host','host_networks':'block','forwards':[{'tcp':82,'to':'till'}]",
+        "'forwards':[{'address':'fd21::50','scope':'inside','tcp':80,'targets':['till']}]");
+    const char *overlay = ONE_OF(c, "", ",'firewall':'closed'", ",'firewall':'fw0'");
+    const char *port = ONE_OF(
+        c, "", ",'firewall':'closed'", ",'type':'existing'", ",'routes':'172.16.0.0/24'");
+    if ((n = any_member(c)))
+        life_apply(n,
+            "{'kind':'firewall','name':'closed'},{'kind':'router','name':'shop','spec':{%s}},"
+            "{'kind':'overlay','name':'floor','spec':{'underlay':'eth2','router':'shop',"
+            "'subnet':['10.8.0.0/28','fd00:8::/64']%s}},"
+            "{'kind':'port','name':'till','nodes':'%s','spec':{'switch':'floor'%s}}",
+            router, overlay, at->name, port);
 }
 
 static void change_project(struct cluster *c)
