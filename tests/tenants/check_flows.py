@@ -148,4 +148,4 @@ def check_streams(step, flows, restarted):
             oracle, expected = "bystander", flow.streamed
         if flow.stream_arrivals < expected or flow.stream_arrivals and not expected:
             step.violation(oracle, f"{flow.streamed} datagrams during the step, {flow.path}",
-                           f"{expected} arrive", flow.stream_arrivals)
+                           f"{expected} arrive", f"{flow.stream_arrivals}, the last at {flow.stream_arrival}")

@@ -30,7 +30,7 @@ class Flow:
     def __init__(self, network, path):
         self.network, self.path, self.number = network, path, next(network.numbers)
         self.probes = self.streamed = self.stream_arrivals = 0
-        self.arrival = self.server_end = self.error = None
+        self.arrival = self.stream_arrival = self.server_end = self.error = None
         self.answered = self.connected = False
         family = family_of(path.address)
         protocol, self.header = ICMP[family] if path.protocol == "ping" else (0, b"")
@@ -207,6 +207,7 @@ class Network:
         flow = self.flows.get(number)
         if flow and probe == ONE_WAY:
             flow.stream_arrivals += 1
+            flow.stream_arrival = f"{machine}:{port} from {peer[0]}"
         elif flow and probe == flow.probes:
             flow.arrival = (machine, port, peer[0].removeprefix("::ffff:"))
             return flow
