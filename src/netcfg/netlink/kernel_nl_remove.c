@@ -22,6 +22,15 @@ enum {
     GROUP_TRIES = 3,
 };
 
+/* The kernel deletes a group in the order of creation. A master would release its members first,
+ * and they would be up in the host's own stack until the end. So each tier is a group. */
+enum tier { TIER_MEMBERS, TIER_BRIDGES, TIER_VRFS, TIERS };
+
+static enum tier tier_of(const struct netif *l)
+{
+    return l->kind == LINK_VRF ? TIER_VRFS : l->kind == LINK_BRIDGE ? TIER_BRIDGES : TIER_MEMBERS;
+}
+
 bool removal_group_is_ours(uint32_t group)
 {
     return (group & ~0xffffU) == GROUP_KIND;
@@ -80,12 +89,12 @@ static int group_set(struct kernel_nl *k, uint32_t index, uint32_t group, bool *
 }
 
 /* Puts them there. */
-static int group_fill(struct kernel_nl *k, struct links_going *r, struct err *e)
+static int group_fill(struct kernel_nl *k, struct links_going *r, enum tier tier, struct err *e)
 {
     struct kop_result ignored = {0};
     int failed = 0;
     for (size_t i = 0; i < r->n && failed == 0; i++)
-        if (r->v[i].index != 0 && r->v[i].ours)
+        if (r->v[i].index != 0 && r->v[i].ours && tier_of(r->ops[i].link) == tier)
             failed = group_set(k, r->v[i].index, r->group, &r->v[i].grouped, &ignored, e);
     return failed != 0 ? failed : request_flush(k, e);
 }
@@ -104,11 +113,12 @@ static int group_delete(struct kernel_nl *k, struct links_going *r, struct err *
     return failed != 0 ? failed : request_flush(k, e);
 }
 
-static int delete_together(struct kernel_nl *k, struct links_going *r, struct err *e)
+static int delete_together(
+    struct kernel_nl *k, struct links_going *r, enum tier tier, struct err *e)
 {
     if (!group_choose(k, r))
         return 0;
-    int failed = group_fill(k, r, e);
+    int failed = group_fill(k, r, tier, e);
     POINT("links-grouped");
     return failed != 0 ? failed : group_delete(k, r, e);
 }
@@ -119,15 +129,19 @@ int links_delete(
     static const int gone[REQUEST_TOLERATED] = {ENODEV, ENOENT, ESRCH};
     struct links_going r = {.ops = ops, .v = mem_alloc(n * sizeof(*r.v)), .n = n};
     struct netstate had = {0}; /* with the members of bonds */
-    size_t there = 0, bonds = 0;
+    size_t there = 0, bonds = 0, in_tier[TIERS] = {0};
     for (size_t i = 0; i < n; i++) {
         r.v[i].index = link_index(ops[i].link->name);
         there += r.v[i].index != 0;
+        in_tier[tier_of(ops[i].link)] += r.v[i].index != 0;
         bonds += ops[i].link->kind == LINK_BOND;
     }
     int failed = bonds > 0 ? fallen_state_read(k, &had, e) : 0;
-    if (failed == 0 && there >= GROUP_LINKS_MIN)
-        failed = delete_together(k, &r, e);
+    for (enum tier t = 0; t < TIERS && failed == 0 && there >= GROUP_LINKS_MIN; t++) {
+        if (in_tier[t] > 0)
+            failed = delete_together(k, &r, t, e);
+        there -= in_tier[t];
+    }
     for (size_t i = 0; i < n && failed == 0 && bonds == 1;
          i++) /* its members are down for a moment */
         if (ops[i].link->kind == LINK_BOND)
