@@ -78,6 +78,8 @@ void render_router_filter(struct renderer *r)
                                     .key = {datum_name(l->name)}});
         else if (l->kind == LINK_BRIDGE && netstate_in_vrf(r->out, l->name))
             filter_overlay(r, intent_get(r->in, &l->owner));
+        if (l->kind != LINK_VRF && l->kind != LINK_BRIDGE && netstate_in_vrf(r->out, l->name))
+            add(r, ROUTER_LINKS, l->name, &l->owner, datum_name(l->name), (struct datum){0});
     }
     if (r->host->scope != NULL) /* the host's addresses are among the inputs (render_inputs) */
         return;

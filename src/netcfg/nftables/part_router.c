@@ -2,7 +2,7 @@
  *
  * A packet that arrives in a VRF has the VRF as its input interface, and its switch as `sdif`. Only
  * neighbour discovery keeps the switch, and so does everything on a switch that has lost its VRF.
- * No rule needs connection tracking. */
+ * The same holds for the other links of a router. No rule needs connection tracking. */
 #include "netcfg/nftables/part_router.h"
 
 #include "netcfg/nftables/part_balancer.h"
@@ -16,6 +16,7 @@ static const struct nft_set sets[] = {
     [ROUTER_TUNNELS] = {TABLE_BRIDGE, "router_tunnels", "routed tunnel", .key = {NFT_IFNAME}},
     [ROUTER_UPLINKS] = {TABLE_INET, "router_uplinks", "interface without forwarding", .key = {NFT_NFPROTO, NFT_IFNAME}},
     [ROUTER_BRIDGED] = {TABLE_INET, "router_bridged", "bridge", .key = {NFT_IFNAME, NFT_IFNAME}},
+    [ROUTER_LINKS] = {TABLE_INET, "router_links", "link of a router", .key = {NFT_IFNAME}},
 };
 
 /* Protocols are numbers, because nft needs /etc/protocols for their names. */
@@ -37,13 +38,16 @@ static const struct nft_chain chains[] = {
         {"counter drop", "not neighbour discovery, or outside its VRF"})},
     {TABLE_INET, "router_input", "type filter hook input priority -10", NFT_RULES(
         {"iifname @router_vrfs goto router_gateway", "from a tenant"},
-        {"iifname @router_switches goto router_switch", "from a tenant"})},
+        {"iifname @router_switches goto router_switch", "from a tenant"},
+        {"iifname @router_links goto router_switch", "from another node, a peer or the outside"})},
     /* With br_netfilter, bridged frames pass this hook, too. */
     {TABLE_INET, "router_forward", "type filter hook forward priority -10", NFT_RULES(
         {"iifname @router_vrfs accept", "routed within a tenant"},
         {"iifname . oifname @router_bridged accept", "bridged, not routed"},
         {"iifname @router_switches counter drop", "from a switch outside its VRF"},
         {"oifname @router_switches counter drop", "to a switch outside its VRF"},
+        {"iifname @router_links counter drop", "from a link outside its VRF"},
+        {"oifname @router_links counter drop", "to a link outside its VRF"},
         {"meta nfproto . iifname @router_uplinks meta nfproto . oifname @router_uplinks counter drop",
             "forwarding is on only for routers"})},
     /* A guest that followed a redirect would keep a next hop after its route has changed. With

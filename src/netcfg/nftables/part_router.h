@@ -12,6 +12,7 @@ enum router_set {
     ROUTER_TUNNELS, /* VXLAN device of a routed overlay */
     ROUTER_UPLINKS, /* IP family . interface of the host */
     ROUTER_BRIDGED, /* bridge . the same bridge */
+    ROUTER_LINKS, /* any other member of a VRF: a transit tunnel, or an end of an exit or peering */
 };
 
 #endif
