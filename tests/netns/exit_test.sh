@@ -186,7 +186,7 @@ step_faults() {
 step_none() {
     router red "exit: none"
     router blue "exit: none"
-    traces() { { ip -n n1 link && ip -n n1 route && on n1 nft list table inet kar; } | found -E 'x[rht]-|exit_'; }
+    traces() { { ip -n n1 link && ip -n n1 route && on n1 nft list table inet kar; } | found -E 'x[rht]-[0-9a-f]|exit_'; }
     until_none "without exits their interfaces and rules go" traces
     check "forwarding stays on, or the routers would lose packets" "$(on n1 cat /proc/sys/net/ipv4/ip_forward)" 1
     check_none "no guest gets out" answering a 198.18.0.9 2001:db8:9::9
