@@ -149,6 +149,7 @@ class Network:
 
         for flow in flows:
             flow.streamed = flow.stream_arrivals = 0
+            flow.stream_arrival = None
         stop, thread = threading.Event(), threading.Thread(target=send)
         thread.start()
         try:
