@@ -10,6 +10,7 @@
 
 #include "base/mem.h"
 #include "base/name.h"
+#include "base/yield.h"
 #include "intent/history/lineage.h"
 #include "intent/ifname.h"
 #include "intent/kinds/router_peering.h"
@@ -257,6 +258,17 @@ int followers_of(const struct intent *in, const struct ledger *l, const struct o
     return r;
 }
 
+/* --- several edits of one object in a change -------------------------------------------------- */
+
+/* `list->n`: it has no such entry. */
+static size_t index_of(const struct value *list, const struct value *entry)
+{
+    size_t i = 0;
+    while (i < list->n && !value_equal(list->v[i], entry))
+        i++;
+    return i;
+}
+
 /* The entry of `v` that corresponds to entry `i` of `like`. A field with one value for all nodes
  * has that value for each. */
 static const struct value *entry_like(const struct value *v, const struct value *like, size_t i)
@@ -264,6 +276,22 @@ static const struct value *entry_like(const struct value *v, const struct value 
     if (like->type == VALUE_MAP)
         return value_is(v, VALUE_MAP) ? value_get(v, like->keys[i]) : v;
     return value_is(v, VALUE_LIST) && v->n == like->n ? v->v[i] : NULL;
+}
+
+/* For a list that has gained or lost entries, so that positions do not correspond. */
+static struct value *merged_by_value(
+    const struct value *was, const struct value *followed, const struct value *edited)
+{
+    struct value *list = value_list();
+    for (size_t i = 0; i < edited->n; i++) {
+        yield();
+        const size_t at = index_of(was, edited->v[i]);
+        if (at < was->n)
+            value_add(list, value_clone(followed->v[at]));
+        else if (index_of(list, edited->v[i]) == list->n)
+            value_add(list, value_clone(edited->v[i]));
+    }
+    return list;
 }
 
 /* Applies the difference between `was` and `followed` to the parts of `edited` that are as they
@@ -275,6 +303,9 @@ static struct value *merged(
         return value_clone(edited);
     if (value_equal(was, edited))
         return value_clone(followed);
+    if (was->type == VALUE_LIST && followed->type == VALUE_LIST && edited->type == VALUE_LIST &&
+        was->n == followed->n && was->n != edited->n)
+        return merged_by_value(was, followed, edited);
     bool spreads = followed->type == VALUE_MAP && edited->type != VALUE_MAP;
     struct value *v = value_clone(spreads ? followed : edited);
     for (size_t i = 0; (v->type == VALUE_MAP || v->type == VALUE_LIST) && i < v->n; i++) {
@@ -297,11 +328,27 @@ void follower_merge(const struct object *was, const struct object *followed,
     }
 }
 
+int followers_add(const struct intent *in, const struct ledger *l, const struct object *o,
+    const char *to, size_t cause, struct followers *all, struct err *e)
+{
+    struct followers more;
+    int r = followers_of(in, l, o, to, &more, e);
+    for (size_t i = 0; r == 0 && i < more.n; i++) {
+        const struct object *was = intent_get(in, &more.v[i]->id);
+        follower_merge(was, more.v[i], NULL, follower(all, was));
+        if (all->causes.n < all->n)
+            VEC_PUSH(&all->causes, cause);
+    }
+    followers_done(&more);
+    return r;
+}
+
 void followers_done(struct followers *f)
 {
     for (size_t i = 0; i < f->n; i++)
         object_free(f->v[i]);
     free(f->v);
+    free(f->causes.v);
     *f = (struct followers){0};
 }
 

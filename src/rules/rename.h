@@ -7,6 +7,10 @@
 struct followers {
     struct object **v; /* owned; each under its own id, as it is to be */
     size_t n, cap;
+    struct {
+        size_t *v;
+        size_t n, cap;
+    } causes; /* only by followers_add: for each, that of the first rename that it follows */
 };
 
 /* The objects that name `o` by the name that it has in `in`, with `to` in its place. One name may
@@ -16,6 +20,10 @@ struct followers {
  */
 int followers_of(const struct intent *in, const struct ledger *l, const struct object *o,
     const char *to, struct followers *ret, struct err *e);
+/* The same for one of several renames in a change. `all` starts zeroed, and has each object once.
+ */
+int followers_add(const struct intent *in, const struct ledger *l, const struct object *o,
+    const char *to, size_t cause, struct followers *all, struct err *e);
 void followers_done(struct followers *f);
 /* Gives the new names of `followed` to `edited`, another edit of `was` in the same change. The
  * fields that the map `stated` has are left alone; it may be NULL. */

@@ -549,31 +549,31 @@ void draft_add_edit(const struct agent *a, struct draft *d, const struct object 
     draft_op_from(d, index);
 }
 
-/* Updates the references to a renamed object, except in fields that a document states. The first
- * `stated_n` operations come from documents of their own. */
-static void doc_followers(struct doc *doc, const struct value *docs, size_t stated_n)
+/* Updates the references to renamed objects, except in fields that a document replaces. */
+static void follow_renames(const struct doc *v, size_t n, const struct value *docs, struct draft *d)
 {
-    struct draft *d = doc->d;
-    struct followers followers;
-    struct err e = {0};
-    int r = followers_of(doc->a->intent, doc->a->ledger, doc->live, doc->to, &followers, &e);
-    if (r < 0) {
+    struct followers all = {0};
+    for (const struct doc *doc = v; doc < v + n && d->errs.n == 0; doc++) {
+        struct err e = {0};
+        if (doc->op == DOC_PRUNE || followers_add(v->a->intent, v->a->ledger, doc->live, doc->to,
+                                        doc->index, &all, &e) == 0)
+            continue;
         err_at(&e, "/docs/%zu/to", doc->index);
-        *errs_add(&doc->d->errs) = e;
+        *errs_add(&d->errs) = e;
     }
-    for (size_t i = 0; r == 0 && i < followers.n; i++) {
-        const struct object *o = followers.v[i], *live = intent_get(doc->a->intent, &o->id);
+    for (size_t i = 0; d->errs.n == 0 && i < all.n; i++) {
+        const struct object *o = all.v[i], *live = intent_get(v->a->intent, &o->id);
         struct op *op = change_op_on(d->change, &o->id);
         if (!op) {
-            draft_add_edit(doc->a, d, live, object_clone(o), doc->index);
+            draft_add_edit(v->a, d, live, object_clone(o), all.causes.v[i]);
         } else if (op->type == OP_PUT) {
-            size_t at = (size_t)(op - d->change->ops);
-            const struct value *own = at < stated_n ? docs->v[d->doc_of_op[at]] : NULL;
-            follower_merge(live, o, value_get(own, "spec"), op->object);
+            struct doc own = {.d = d, .v = docs->v[d->doc_of_op[op - d->change->ops]]};
+            bool replaces = doc_op_read(&own) && !own.adds && !own.removes;
+            follower_merge(live, o, replaces ? value_get(own.v, "spec") : NULL, op->object);
             draft_answer_again(d, live, op->object, &(size_t){0});
         }
     }
-    followers_done(&followers);
+    followers_done(&all);
 }
 
 /* Deletes the source's objects that no document of this request lists. */
@@ -641,10 +641,8 @@ static void read_documents(
     for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
         if (later.v[i].op == DOC_PRUNE)
             doc_prune(&later.v[i], &named);
-    const size_t stated_n = d->change->ops_n;
-    for (size_t i = 0; i < later.n && d->errs.n == 0; i++)
-        if (later.v[i].op != DOC_PRUNE)
-            doc_followers(&later.v[i], docs, stated_n);
+    if (later.n > 0)
+        follow_renames(later.v, later.n, docs, d);
     map_done(&named);
     free(later.v);
 }
