@@ -10,6 +10,8 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_exit.h"
+#include "intent/kinds/router_peering.h"
+#include "intent/project/project.h"
 #include "intent/words.h"
 #include "schema/action.h"
 #include "schema/annotation.h"
@@ -179,7 +181,7 @@ void draft_routers_follow(const struct agent *a, struct draft *d)
 /* --- warnings --- */
 
 struct findings {
-    struct words inherited, orphaned, reserved, dropped, open_routers;
+    struct words inherited, orphaned, reserved, dropped, open_routers, absent_peers;
     const struct object *firewall; /* one that drops the first of `dropped` */
 };
 
@@ -369,6 +371,42 @@ static void warn_of_dropped(struct draft *d, struct findings *found)
     err_detail(w, "forward-dropped");
 }
 
+/* A scope has every router that the change puts, but not all others. */
+static bool router_will_exist(const struct agent *a, const struct draft *d, const char *name)
+{
+    bool several = false;
+    if (intent_find(d->after, KIND_ROUTER, name, NULL, &several) || several)
+        return true;
+    const struct object *o = intent_find(a->intent, KIND_ROUTER, name, NULL, &several);
+    return several || (o && !op_on(d, &o->id));
+}
+
+/* A project must not learn whether a router of someone else exists. */
+static void find_absent_peers(
+    const struct agent *a, const struct draft *d, const struct object *router, struct words *ret)
+{
+    const struct object *old = intent_get(a->intent, &router->id);
+    const char *name;
+    for (size_t i = 0; (name = router_each_peer_name(router, &i));) {
+        bool is_visible = ID_IS_ZERO(&d->project) ||
+                          project_short_name(object_project(router), name) != name;
+        bool is_news = old && router_lists_peer(old, name)
+                           ? router_peer_named(a->intent, old, name) != NULL
+                           : is_visible;
+        if (is_news && !router_will_exist(a, d, name))
+            words_add(ret, what("%s (listed by %s)", name, router->name));
+    }
+}
+
+static void warn_of_absent_peers(struct draft *d, struct words *peers)
+{
+    err_set(errs_add(&d->warnings), ERR_REF_UNKNOWN,
+        what("peers do not exist: %s", words_text(peers)),
+        why("the entry has no effect now, but lets any later router of that name become a peer"),
+        offer(fix("create the router, or correct or remove the entry"),
+            action_list(KIND_ROUTER, NULL)));
+}
+
 void draft_routers_warn(const struct agent *a, struct draft *d)
 {
     struct findings found = {0};
@@ -379,6 +417,7 @@ void draft_routers_warn(const struct agent *a, struct draft *d)
     for (size_t i = 0; (router = intent_each(d->after, KIND_ROUTER, &i));) {
         compare_targets(before, d->after, router, &found);
         compare_filters(before, d->after, NULL, router, &found);
+        find_absent_peers(a, d, router, &found.absent_peers);
         if (opens_host_networks(before, router))
             words_add(&found.open_routers, router->name);
     }
@@ -393,6 +432,8 @@ void draft_routers_warn(const struct agent *a, struct draft *d)
         warn_of_reserved(d, &found.reserved);
     if (found.open_routers.n)
         warn_of_host_networks(d, &found.open_routers);
+    if (found.absent_peers.n)
+        warn_of_absent_peers(d, &found.absent_peers);
 }
 
 void draft_routers_explain_full(
