@@ -11,6 +11,7 @@
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/nic.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_peering.h"
 #include "intent/ledger/claim_range.h"
 #include "intent/ledger/port_address.h"
 #include "intent/words.h"
@@ -29,8 +30,9 @@ struct assigner {
     const struct ledger *ledger;
     struct change *change;
     bool has_read_intent;
-    struct map ops;  /* object id → the operation on it */
-    struct map used; /* struct ip: the configuration names it */
+    struct map ops;     /* object id → the operation on it */
+    struct map used;    /* struct ip: the configuration names it */
+    struct map routers; /* IDs of those whose routes and peers are in `tenant_nets` */
     struct {
         struct prefix *v;
         size_t n, cap;
@@ -194,6 +196,7 @@ void assigner_free(struct assigner *x)
     if (!x)
         return;
     map_done(&x->ops);
+    map_done(&x->routers);
     map_done(&x->used);
     free(x->nets.v);
     free(x->tenant_nets.v);
@@ -315,14 +318,29 @@ static bool is_listed(const struct value *list, const struct prefix *subnet)
     return false;
 }
 
-static void note_guest_routes(struct assigner *x, const struct object *overlay)
+struct tenant {
+    struct assigner *x;
+    const char *router;
+};
+
+static void note_tenant_net(void *ctx, const struct prefix *p)
 {
+    const struct tenant *t = ctx;
+    VEC_PUSH(&t->x->tenant_nets, ((struct tenant_net){t->router, *p}));
+}
+
+static void note_routes_and_peers(struct assigner *x, const struct object *overlay)
+{
+    const struct object *router = overlay_router(x->in, overlay);
+    struct tenant t = {x, value_get_text(overlay->spec, "router")};
     struct guest_routes l;
-    guest_routes_of(x->in, overlay_router(x->in, overlay), &l);
+    if (!router || map_set(&x->routers, router->id.b, ID_BYTES, x))
+        return;
+    guest_routes_of(x->in, router, &l);
     for (size_t i = 0; i < l.n; i++)
-        VEC_PUSH(&x->tenant_nets,
-            ((struct tenant_net){value_get_text(overlay->spec, "router"), l.v[i].prefix}));
+        note_tenant_net(&t, &l.v[i].prefix);
     guest_routes_done(&l);
+    peers_each_network(x->in, after(x, router), note_tenant_net, &t);
 }
 
 /* One subnet of each IP family for which none is given; all of them or none. */
@@ -334,7 +352,7 @@ static void fill_subnets(struct assigner *x, struct object *o, const struct obje
     if (!subnet_is_auto(o))
         return;
     note_intent(x);
-    note_guest_routes(x, o);
+    note_routes_and_peers(x, o);
     const struct address_pools given = subnets_of_overlay(o);
     bool settled = previous && value_get(previous->spec, "assigned_subnet") &&
                    value_equal(value_get(previous->spec, "subnet"), value_get(o->spec, "subnet"));

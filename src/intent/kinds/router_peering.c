@@ -154,6 +154,25 @@ bool peer_route_to(const struct intent *in, const struct object *router, const s
     return found;
 }
 
+void peers_each_network(const struct intent *in, const struct object *router,
+    void (*fn)(void *ctx, const struct prefix *p), void *ctx)
+{
+    const struct object *peer;
+    for (size_t i = 0; (peer = router_each_peer(in, router, &i));) {
+        struct networks own = {0};
+        struct peer_routes routes;
+        own_networks(in, peer, &own);
+        peer_routes_of(in, peer, &routes);
+        for (size_t k = 0; k < own.n; k++)
+            fn(ctx, &own.v[k].prefix);
+        for (size_t k = 0; k < routes.n; k++)
+            if (!ID_EQ(&routes.v[k].peer->id, &router->id))
+                fn(ctx, &routes.v[k].prefix);
+        free(routes.v);
+        free(own.v);
+    }
+}
+
 const char *peer_route_reason(
     const struct object *router, const struct peer_route *route, struct err_text *ret)
 {

@@ -42,6 +42,10 @@ void peer_routes_of(const struct intent *in, const struct object *router, struct
 /* The active route that contains the address. false: none. `router` may be NULL. */
 bool peer_route_to(const struct intent *in, const struct object *router, const struct ip *ip,
     struct peer_route *ret);
+/* The networks of its peers and the subnets of their other peers, which its own subnets must not
+ * overlap. `router` may be NULL. */
+void peers_each_network(const struct intent *in, const struct object *router,
+    void (*fn)(void *ctx, const struct prefix *p), void *ctx);
 /* Why the route is not in effect, without the name of a third router; NULL: it is. */
 const char *peer_route_reason(
     const struct object *router, const struct peer_route *route, struct err_text *ret);
