@@ -8,7 +8,9 @@
 #include "intent/kinds/dhcp_options.h"
 #include "intent/kinds/firewall_verdict.h"
 #include "intent/kinds/guest_port.h"
+#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_peering.h"
 #include "intent/words.h"
 
 enum { UDP = 17, TFTP_PORT = 69 };
@@ -71,14 +73,20 @@ static unsigned find_obstacles(const struct intent *in, const struct object *rou
 {
     const struct object *overlay = router_overlay_of(in, router, &server.ip);
     const struct router_exit x = router_exit_of(router);
-    if (!overlay && x.type == EXIT_NONE)
+    struct guest_route route;
+    if (!overlay && guest_route_to(in, router, &server.ip, &route))
+        server.port = route.port;
+    /* The firewalls of a peer may be another project's, and are not examined. */
+    const bool is_outside = !overlay && !server.port &&
+                            !peer_route_to(in, router, &server.ip, &(struct peer_route){0});
+    if (is_outside && x.type == EXIT_NONE)
         return 1u << NO_EXIT;
     if (overlay)
         overlay_visit_ports(in, overlay, note_owner, &server);
     return (unsigned)is_dropped(in, client, &server, TFTP_PORT, true) << CLIENT_OUT |
            (unsigned)is_dropped(in, client, &server, TFTP_PORT, false) << SERVER_IN |
            (unsigned)drops_replies(in, &server, client, true) << SERVER_OUT |
-           (unsigned)(!overlay && x.nat) << NAT |
+           (unsigned)(is_outside && x.nat) << NAT |
            (unsigned)drops_replies(in, &server, client, false) << CLIENT_IN;
 }
 
