@@ -203,7 +203,8 @@ static void add_forward(struct features *l, const struct object *router, struct 
         what("Stop forwarding %s", outside.s));
 }
 
-static void add_balancer(struct features *l, const struct router_balancer *b)
+static void add_balancer(
+    struct features *l, const struct object *router, const struct router_balancer *b)
 {
     static const char *const checks[] = {[CHECK_NONE] = "no",
         [CHECK_TCP] = "TCP",
@@ -218,10 +219,18 @@ static void add_balancer(struct features *l, const struct router_balancer *b)
         b->is_sticky ? " and client affinity" : "");
     feature_add(l, service.s, what("%s %u %s", step, b->check_port, b->check_path), step,
         what("Stop balancing %s", service.s));
-    for (size_t i = 0; balancer_each_target(b, &i, &f);)
-        feature_add(l, what("%s %s", service.s, TARGET_TEXT(&f)), "",
-            what("Add target %s for %s", TARGET_TEXT(&f), service.s),
-            what("Remove target %s for %s, and end its connections", TARGET_TEXT(&f), service.s));
+    for (size_t i = 0; balancer_each_target(b, &i, &f);) {
+        struct router_forward key = f;
+        const bool has_address = forward_resolve(l->in, router, &key);
+        if (has_address) /* connections depend on the address, not on the name */
+            key.to_name[0] = '\0';
+        feature_add(l, what("%s %s", service.s, TARGET_TEXT(&key)), "",
+            what("%s target %s for %s", has_address ? "Add" : "Wait for the port of",
+                TARGET_TEXT(&f), service.s),
+            has_address ? what("Remove target %s for %s, and end its connections", TARGET_TEXT(&f),
+                              service.s)
+                        : NULL);
+    }
 }
 
 struct forward_list {
@@ -278,7 +287,7 @@ static void forward_features(struct features *l, const struct object *router)
         }
     }
     for (size_t i = 0; router_each_balancer(router, &i, &b);)
-        add_balancer(l, &b);
+        add_balancer(l, router, &b);
     free(others.v);
 }
 
