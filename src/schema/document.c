@@ -12,7 +12,7 @@ static bool is_derived(const char *member)
 {
     static const char *const members[] = {"interface", "usage", "guest", "guest_node",
         "guest_addresses", "exit_node", "routes", "counters", "silent", "member", "unasked",
-        "conflict", "pending"};
+        "conflict", "pending", "peers", "targets", "announced", "drops"};
 
     for (size_t i = 0; i < ARRAY_LEN(members); i++)
         if (strcmp(members[i], member) == 0)
