@@ -83,8 +83,8 @@ void history_done(struct history *h);
 /* {change, at, origin, seq, author, message}, and [{op, kind, name}]. */
 struct value *change_head(const struct agent *a, const struct change *c);
 struct value *change_docs_short(const struct change *c);
-/* "create", "set" or "delete": what an operation was to its object. */
 struct value *change_doc_short(const struct op *op);
+/* "create", "set" or "delete": what an operation was to its object. */
 const char *change_op_text(const struct op *op);
 
 #endif

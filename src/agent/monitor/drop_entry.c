@@ -10,6 +10,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_balancer.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
 
@@ -218,6 +219,8 @@ static const char *misfit(const struct intent *in, const struct object *port, co
         (ip_cmp(ip, &link_local) == 0 ||
             (overlay_gateway(overlay, ip->family, &p) && ip_cmp(ip, &p.ip) == 0)))
         return "it belongs to the gateway";
+    if (router_has_inside_address(overlay_router(in, overlay), ip))
+        return "it belongs to a load balancer";
     if (overlay && !(ip->family == 6 && ip_is_link_local(ip)) &&
         (overlay_subnet(overlay, ip->family, &p)
                 ? !prefix_contains(&p, ip) || prefix_is_edge(&p, ip)

@@ -19,6 +19,7 @@
 #include "base/name.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/state/tunnels.h"
+#include "netcfg/state/vrf.h"
 
 /* --- the index -------------------------------------------------------------------------------- */
 
@@ -291,6 +292,24 @@ static struct value *live_mac_table(const struct netif *link)
     return v;
 }
 
+bool live_is_balancer_address(const struct netstate *s, const struct netaddr *a)
+{
+    const struct netif *l = netstate_link(s, a->link);
+    return a->prefix.len == ip_bits(&a->prefix.ip) && l && l->ours &&
+           (l->kind == LINK_BRIDGE || l->kind == LINK_VRF) && netstate_in_vrf(s, a->link);
+}
+
+static struct value *live_gateway_addresses(const struct live *l, const char *bridge)
+{
+    struct value *list = value_list();
+    for (size_t i = 0; rows_each(&l->addrs, bridge, &i);) {
+        const struct netaddr *a = &l->state.addrs.v[i - 1];
+        if (!live_is_balancer_address(&l->state, a))
+            value_add(list, value_text(prefix_format(&a->prefix, (char[PREFIX_TEXT]){0})));
+    }
+    return list;
+}
+
 /* Of a router: its table, and the gateway addresses on each of its switches. */
 static struct value *live_vrf(const struct live *l, const struct netif *vrf)
 {
@@ -303,7 +322,7 @@ static struct value *live_vrf(const struct live *l, const struct netif *vrf)
             continue;
         struct value *overlay = value_add(list, value_map());
         value_set_text(overlay, "name", link->name);
-        value_set(overlay, "gateways", live_addresses(l, link->name));
+        value_set(overlay, "gateways", live_gateway_addresses(l, link->name));
     }
     return v;
 }

@@ -24,6 +24,8 @@ void live_done(struct live *l);
 
 struct value *live_stats(const struct netif *link);
 struct value *live_addresses(const struct live *l, const char *ifname);
+/* Whether it is the address of an inside load balancer. */
+bool live_is_balancer_address(const struct netstate *s, const struct netaddr *a);
 /* {NODE: {…}} if the object is configured on this node and exists in the kernel; else empty. */
 struct value *live_object(const struct agent *a, const struct live *l, const struct object *o);
 /* [{kind, name}]: the objects that have the interface as parent, uplink, underlay or member. */

@@ -12,6 +12,7 @@
 #include "agent/overlay/encryption.h"
 #include "agent/probe/probe.h"
 #include "agent/query/guest_search.h"
+#include "agent/query/kernel_view.h"
 #include "agent/query/way_step.h"
 #include "base/mem.h"
 #include "base/name.h"
@@ -100,7 +101,9 @@ static bool home_by_ip(struct way *w, struct home *h)
         const struct netaddr *x = &w->s->addrs.v[i];
         const struct netif *l = netstate_link(w->s, x->link);
         if (l && !l->loopback && ip_cmp(&x->prefix.ip, &w->t->ip) == 0)
-            return home_is(w, h, l, "an address of ");
+            return home_is(w, h, l,
+                live_is_balancer_address(w->s, x) ? "the address of a load balancer on "
+                                                  : "an address of ");
     }
     for (size_t i = 0; (o = intent_each(w->a->intent, -1, &i));) {
         if (schema_kinds[o->kind].is_managed || !intent_on_node(w->a->intent, o, w->a->node) ||

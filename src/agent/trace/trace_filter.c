@@ -7,6 +7,7 @@
 #include "intent/kinds/firewall_verdict.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_balancer.h"
 #include "intent/words.h"
 #include "schema/action.h"
 
@@ -38,6 +39,11 @@ static bool is_gateway(const struct trace_end *end)
            ip_cmp(&gateway.ip, &end->ip) == 0;
 }
 
+static bool is_balancer(const struct trace_end *end)
+{
+    return router_has_inside_address(end->router, &end->ip);
+}
+
 /* As netcfg/kinds/port_guard.c. Guests choose private IPv6 addresses, so with a router any that is
  * free in the subnet is admitted. */
 static bool guard_admits(const struct walk *w, const struct trace_end *end)
@@ -49,7 +55,7 @@ static bool guard_admits(const struct walk *w, const struct trace_end *end)
     if (end->ip.family && (!end->is_borrowed || trace_port_shares(end->port, &end->ip)))
         return true;
     if (end->router)
-        return end->ip.family == 6 && is_in_subnet(end) && !is_gateway(end) &&
+        return end->ip.family == 6 && is_in_subnet(end) && !is_gateway(end) && !is_balancer(end) &&
                !trace_end_in(w->in, end->router, &end->ip).port;
     return !port_ipv4(end->port, &own) && !port_ipv6(w->in, end->port, &own) &&
            !(is_in_overlay(end) && overlay_subnet(end->network, 4, &subnet));
@@ -66,12 +72,13 @@ static void guard_drop(const struct walk *w, struct value *step, const struct tr
         return;
     }
     const struct object *owner = trace_port_with(w->in, end->network, &end->ip);
-    bool can_share = !owner && !is_gateway(end) && is_in_subnet(end);
+    bool can_share = !owner && !is_gateway(end) && !is_balancer(end) && is_in_subnet(end);
     step_drop(step, what("the guard of port %s drops packets from %s", port->name, IP_OF(&end->ip)),
-        owner             ? why("that address belongs to port %s", owner->name)
-        : is_gateway(end) ? why("that address belongs to the gateway")
-                          : why("the guest may use only the port's own and shared addresses%s",
-                                end->router ? ", and those behind its routes" : ""),
+        owner              ? why("that address belongs to port %s", owner->name)
+        : is_gateway(end)  ? why("that address belongs to the gateway")
+        : is_balancer(end) ? why("that address belongs to a load balancer")
+                           : why("the guest may use only the port's own and shared addresses%s",
+                                 end->router ? ", and those behind its routes" : ""),
         can_share
             ? offer(fix("use the port's own address, or add this one to its shared addresses"),
                   remedy_share(port, &end->ip), show_drops(port))
