@@ -149,12 +149,16 @@ static void add_states(struct value *status, const struct value *object)
 static int read_status(
     struct cli *c, struct client *client, const struct request *r, struct value **ret)
 {
-    struct value *listed = NULL, *members = value_list();
+    struct value *listed = NULL, *info = NULL, *members = value_list();
     int code = call(c, client, r, "object.list", value_map(), &listed);
+    if (code == EXIT_DONE)
+        code = call(c, client, r, "agent.info", value_map(), &info);
     const struct value *objects = value_get(listed, "objects");
 
     *ret = value_map();
     value_set_text(*ret, "project", c->project);
+    copy_member(*ret, "node", info);
+    value_free(info);
     value_set(*ret, "objects", value_map());
     value_set(*ret, "not_active", value_list());
     for (size_t i = 0; value_is(objects, VALUE_LIST) && i < objects->n; i++)

@@ -126,7 +126,7 @@ def node_names(nodes: Any) -> list[str]:
     return []
 
 
-def deletions_of(document: Json, namesakes: list[Json], this_node: str | None) -> list[Json]:
+def deletions_of(document: Json, namesakes: list[Json], this_node: str) -> list[Json]:
     """Deletes what applying the document would replace.
 
     A bare deletion is not enough: it would take another node's local object, if that is the only one of its name.
@@ -138,7 +138,7 @@ def deletions_of(document: Json, namesakes: list[Json], this_node: str | None) -
         return [{**deletion, "node": named[0]}]
     shared = [each for each in namesakes if len(node_names(each.get("nodes"))) != 1]
     # A NIC can have settings of its own beside shared ones.
-    if this_node is None or (shared and (nodes or document["kind"] != "nic")):
+    if shared and (nodes or document["kind"] != "nic"):
         return [deletion]
     return [{**deletion, "node": name} for name in (named if nodes else [this_node])]
 
@@ -146,13 +146,8 @@ def deletions_of(document: Json, namesakes: list[Json], this_node: str | None) -
 def deletions(karctl: Karctl, documents: list[Json]) -> list[Json]:
     if not all(isinstance(each.get(key), str) for each in documents for key in ("kind", "name")):
         karctl.fail("each document needs a kind and a name")
-    exported, error = karctl.attempt(["export", *options({"current": karctl.params["current"]})])
-    if error and error.get("detail") == "project":  # a project cannot export, and has no node of its own
-        return [deletion for each in documents for deletion in deletions_of(each, [], None)]
-    if error:
-        karctl.refuse(error)
     existing: dict[tuple[str, str], list[Json]] = {}
-    for each in exported:
+    for each in karctl.run(["export", *options({"current": karctl.params["current"]})]):
         existing.setdefault((each["kind"], each["name"].lower()), []).append(each)
     this_node = (karctl.run(["status"])["node"] or {}).get("name", "")
     return [

@@ -121,6 +121,7 @@ static void hints_work_as_pasted(void **state)
     "\"spec\":{\"switch\":\"web\",\"guard\":true,\"project\":\"acme\"}}"
 
 static const struct fake_answer listed[] = {
+    {"agent.info", {RESULT("{\"node\":{\"name\":\"n1\"}}")}},
     {"object.list",
         {RESULT("{\"objects\":[{\"kind\":\"project\",\"name\":\"acme\"," USAGE
                 "}," PORT("b") "," PORT("a") ",{\"kind\":\"overlay\",\"name\":\"web\",\"nodes\":"
@@ -157,6 +158,21 @@ static void status_groups_objects_by_their_cause(void **state)
         "      also affects: port b on n1\n");
 }
 
+/* The Ansible module needs it to find the port that a document without nodes means. */
+static void status_names_the_answering_node(void **state)
+{
+    char *asked;
+    struct value *v = NULL;
+    struct run r = run_with(listed, NULL, "karctl status --project acme -o json", &asked);
+
+    (void)state;
+    assert_int_equal(value_from_json(r.out, strlen(r.out), &v, NULL), 0);
+    assert_string_equal(value_get_text(value_get(v, "node"), "name"), "n1");
+    value_free(v);
+    free(asked);
+    run_done(&r);
+}
+
 static void an_export_has_only_what_the_project_sets(void **state)
 {
     (void)state;
@@ -185,6 +201,7 @@ int main(void)
         cmocka_unit_test(refusals_send_nothing),
         cmocka_unit_test(hints_work_as_pasted),
         cmocka_unit_test(status_groups_objects_by_their_cause),
+        cmocka_unit_test(status_names_the_answering_node),
         cmocka_unit_test(an_export_has_only_what_the_project_sets),
         cmocka_unit_test(completion_stays_in_the_project),
     };
