@@ -198,6 +198,18 @@ static void test_hung_targets_do_not_delay_another_routers_checks(void **state)
     assert_in_range(guests.requests, 18, 24);
 }
 
+static void test_a_router_with_too_many_checks_is_degraded(void **state)
+{
+    static const char router[] = "{'kind':'router','name':'hung0','live':false}";
+    (void)state;
+    add_hung_tenant(0, 17);
+    run_for(1000);
+    expect_text(does(1, "object.show", router), "status/n2/reason/code", "limit");
+    add_hung_tenant(0, 16);
+    run_for(1000);
+    expect_text(does(1, "object.show", router), "status/n2/state", "active");
+}
+
 static void test_http(void **state)
 {
     static const struct {
@@ -228,6 +240,7 @@ int main(void)
         TENANT(test_the_gateway_is_never_checked),
         TENANT(test_an_ipv6_address_costs_no_render_when_the_kernel_is_read),
         TENANT(test_hung_targets_do_not_delay_another_routers_checks),
+        TENANT(test_a_router_with_too_many_checks_is_degraded),
         cmocka_unit_test(test_http),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

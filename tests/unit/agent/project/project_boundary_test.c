@@ -1,8 +1,6 @@
 /* project_boundary_test.c: changes of a project's own objects that would affect others. */
 #include "project_world.h"
 
-#define RENAME(kind, name, to) "{'op':'set','kind':'" kind "','name':'" name "','to':'" to "'}"
-
 /* The router `open` has no NAT, and the project's addresses include 203.0.113.0/25. */
 static void add_router_without_nat(void)
 {

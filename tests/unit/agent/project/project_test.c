@@ -149,8 +149,6 @@ static void test_projects_peer_by_consent(void **state)
     expect_text(peer_of_acme(), "state", "waiting");
 }
 
-#define RENAME(kind, name, to) "{'op':'set','kind':'" kind "','name':'" name "','to':'" to "'}"
-
 static void test_references_follow_several_renames_in_one_change(void **state)
 {
     (void)state;

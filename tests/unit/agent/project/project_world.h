@@ -10,6 +10,7 @@
 #define DOC(kind, name, spec) "{'kind':'" kind "','name':'" name "','spec':{" spec "}}"
 #define SET(kind, name, spec) "{'op':'set','kind':'" kind "','name':'" name "','spec':{" spec "}}"
 #define DELETE(kind, name) "{'op':'delete','kind':'" kind "','name':'" name "'}"
+#define RENAME(kind, name, to) "{'op':'set','kind':'" kind "','name':'" name "','to':'" to "'}"
 
 static inline const struct value *apply(const char *params)
 {
