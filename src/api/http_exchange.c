@@ -229,7 +229,7 @@ static bool on_line(void *ctx, struct buf *line, bool last)
     if (!goes_on(x))
         return last;
     bool fits = has_room(x, &x->out, line->n);
-    if (!last && (!fits || x->out.n + line->n > API_EVENTS_BYTES_MAX))
+    if (!last && (!fits || x->out.n > API_EVENTS_BYTES_MAX))
         return false;
     if (!fits) {
         refuse_full(x);

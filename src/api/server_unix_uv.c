@@ -164,7 +164,7 @@ static bool call_line(void *ctx, struct buf *line, bool last)
 {
     struct conn_call *k = ctx;
     struct conn *c = k->conn;
-    if (!last && (c->closing || c->out_bytes + line->n > API_EVENTS_BYTES_MAX))
+    if (!last && (c->closing || c->out_bytes > API_EVENTS_BYTES_MAX))
         return false;
     conn_write(c, line);
     if (last && !k->call) {

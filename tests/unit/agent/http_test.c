@@ -487,11 +487,31 @@ static void test_projects_fill_at_most_half_of_the_job_queue(void **state)
             test_end(&calls[i][k]);
 }
 
+static void test_a_large_plan_is_not_dropped(void **state)
+{
+    struct buf body = BUF_INIT;
+    (void)state;
+    buf_add_str(
+        &body, "{\"id\":1,\"method\":\"change.apply\",\"params\":{\"progress\":true,\"docs\":[");
+    for (int i = 0; body.n <= API_EVENTS_BYTES_MAX; i++) {
+        buf_printf(
+            &body, "%s{\"kind\":\"firewall\",\"name\":\"f%d\",\"spec\":{\"in\":[", i ? "," : "", i);
+        for (int k = 0; k < 100; k++)
+            buf_printf(&body, "%s{\"tcp\":%d,\"comment\":\"%0200d\"}", k ? "," : "", k + 1, k);
+        buf_add_str(&body, "]}}");
+    }
+    buf_add_str(&body, "]}}");
+    expect_last(request(&writer, "POST /api", CALL("cluster.init")), "\"result\"");
+    expect_last(request(&writer, "POST /api", buf_cstr(&body)), "\"event\":{\"plan\"");
+    buf_done(&body);
+}
+
 int main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
     const struct CMUnitTest tests[] = {
         TEST(test_tickets_and_sessions_expire),
+        TEST(test_a_large_plan_is_not_dropped),
         TEST(test_a_busy_agent_answers_only_quick_methods),
         TEST(test_who_leaves_before_its_turn_has_asked_nothing),
         TEST(test_a_reader_is_denied_every_method_that_writes),

@@ -124,8 +124,12 @@ static inline int world_connect(void)
 
 static inline void world_send(int fd, const void *p, size_t n)
 {
-    (void)send(fd, p, n, MSG_NOSIGNAL); /* the server may have closed */
-    world_work();
+    ssize_t sent;
+    do { /* until the server stops reading, or closes */
+        sent = send(fd, p, n, MSG_NOSIGNAL);
+        world_work();
+        p = sent > 0 ? (const char *)p + sent : p;
+    } while (sent > 0 && (n -= (size_t)sent) > 0);
 }
 
 /* Appends what has come. false: the server has closed the connection. */

@@ -480,6 +480,20 @@ static void test_slow_watch_is_refused_events(void **state)
     close(fd);
 }
 
+static void test_an_event_may_be_larger_than_the_queue(void **state)
+{
+    struct served *s = *state;
+    struct value *event = value_map(), *lines = value_set(event, "lines", value_list());
+    must_serve(s);
+    int fd = client(s);
+    say(s, fd, "{\"id\":2,\"method\":\"watch\"}\n");
+    while (lines->n <= API_EVENTS_BYTES_MAX / 1024)
+        value_add(lines, value_printf("%1024s", ""));
+    assert_true(s->fake.sinks[0].event(s->fake.sinks[0].ctx, event));
+    assert_true(strlen(hear(s, fd)) > API_EVENTS_BYTES_MAX);
+    close(fd);
+}
+
 /* Who asks without reading is not read from; when he reads, everything is there. */
 static void test_backpressure(void **state)
 {
@@ -647,6 +661,7 @@ int main(void)
         TEST(test_peer_goes),
         TEST(test_half_closed_peer_is_answered),
         TEST(test_slow_watch_is_refused_events),
+        TEST(test_an_event_may_be_larger_than_the_queue),
         TEST(test_backpressure),
         TEST(test_many_connections),
         TEST(test_rights),
