@@ -6,13 +6,7 @@
 
 #include "base/err.h"
 #include "base/id.h"
-
-static void ip_step(struct ip *ip, bool up)
-{
-    for (size_t i = ip_bits(ip) / 8; i-- > 0;)
-        if (up ? ++ip->b[i] != 0 : ip->b[i]-- != 0)
-            return;
-}
+#include "base/ip_step.h"
 
 struct address_pool address_pool_of(const struct prefix *subnet)
 {

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "base/ip_step.h"
 #include "base/mem.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
@@ -200,11 +201,7 @@ static struct ip last_of(const struct prefix *p)
 /* `step` is 1 or -1. No valid route has the first or the last address of its family. */
 static struct ip neighbour_of(struct ip ip, int step)
 {
-    for (size_t i = ip_bits(&ip) / 8; i-- > 0;) {
-        ip.b[i] = (uint8_t)(ip.b[i] + step);
-        if (ip.b[i] != (step > 0 ? 0 : UINT8_MAX))
-            break;
-    }
+    ip_step(&ip, step > 0);
     return ip;
 }
 

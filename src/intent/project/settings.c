@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/ip_step.h"
 #include "intent/kinds/router.h"
 #include "schema/action.h"
 
@@ -72,12 +73,6 @@ bool project_exit_subnet(
     return false;
 }
 
-static void ip_increment(struct ip *ip)
-{
-    for (size_t i = ip_bits(ip) / 8; i > 0 && ++ip->b[i - 1] == 0; i--)
-        ;
-}
-
 static bool free_address(const struct object *project, const struct prefix *subnet,
     const struct ip *gateway, address_is_taken_fn is_taken, void *ctx, struct ip *ret)
 {
@@ -86,7 +81,7 @@ static bool free_address(const struct object *project, const struct prefix *subn
         *ret = own.len < subnet->len ? subnet->ip : own.ip;
         for (size_t n = 0;
              n < CANDIDATES_MAX && prefix_contains(&own, ret) && prefix_contains(subnet, ret);
-             n++, ip_increment(ret)) {
+             n++, ip_step(ret, true)) {
             bool is_anycast = ret->family == 6 && ip_cmp(ret, &subnet->ip) == 0;
             if (!is_anycast && !prefix_is_edge(subnet, ret) && ip_cmp(ret, gateway) != 0 &&
                 !is_taken(ctx, ret))
