@@ -13,6 +13,9 @@ reaches() { until_is "$1" "$2" flows spread "${@:3:3}" 80 "${6:-1}"; } # what, a
 is_closed() { check "$1" "$(flows spread tcp "$2" "$3" 80 1)" none; }  # what, client, address
 peers() { node 2 router show "$1" -o json | gojq -r '[.peers[] | .name, .state, .subnets[]] | join(" ")'; }
 full_renders() { for i in 1 2; do node $i metrics | found '^kar_renders_total.*"apply".*"full"'; done; }
+drops() { # chain of n1, comment of its rule
+    on n1 nft list chain inet kar "$1" | awk "/drop.*$2/"' { print /packets 0 / ? "none" : "some" }'
+}
 tenant() { # router, number, MTU
     echo "{kind: router, name: $1, nodes: all}"
     echo "{kind: overlay, name: net$2, nodes: all, spec: {underlay: eth1, router: $1, mtu: $3, firewall: http, subnet: [10.$2.0.0/24, \"fd00:$2::/64\"]}}"
@@ -82,7 +85,21 @@ for beyond in g:10.3.0.11 far:198.18.0.9; do
     check "the peer does not pass packets on to ${beyond%:*}" "$(counted "${beyond%:*}")" none
 done
 
+check "ordinary traffic is no scan" "$(drops peering_limit 'a scan')" none
+# Behind the limit, because an emulated host resolves fewer addresses per second than it allows.
+on n1 nft 'add rule inet own f meta sdifname "xp-*" udp dport 9 drop' || exit 1
+on a perl -MSocket=:all - <<'END' || exit 1
+socket(my $s, AF_INET6, SOCK_DGRAM, 0) or die "socket: $!";
+send($s, "x", 0, pack_sockaddr_in6(9, inet_pton(AF_INET6, "fd00:2::1:$_"))) or die "send: $!" for 1 .. 5000;
+END
+check "a scan of the peer is limited" "$(drops peering_limit 'a scan')" some
+
 node_kill 1
+ip -n n1 link delete green || exit 1
+on n1 bash -c 'echo 0 | tee /proc/sys/net/ipv4/conf/*/rp_filter' >/dev/null
+on n1 nft 'add chain inet own i { type filter hook input priority 100; }; add rule inet own i udp dport 80 counter' || exit 1
+until_is "a peer that has lost its VRF is closed" some eval "on b bash -c 'echo >/dev/udp/10.3.0.1/80'; drops router_switch ''"
+check_has "so the host gets nothing" "$(on n1 nft list chain inet own i)" "packets 0 "
 node_start 1
 nodes_settle 120
 check "a connection survives a restart" "$(flows who old 20)" c
