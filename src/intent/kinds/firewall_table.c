@@ -68,6 +68,7 @@ static void add_services(
     struct uint_range ports;
     uint8_t protocol;
     peer.rule = rule->index;
+    peer.is_split = rule->except != NULL;
     if (rule->any_protocol)
         add(t, peer, 0, NULL);
     for (size_t i = 0; t->n < FIREWALL_MATCHES_MAX && firewall_each_range(rule->tcp, &i, &ports);)

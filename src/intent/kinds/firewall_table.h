@@ -31,6 +31,7 @@ struct firewall_match {
     const struct object *members; /* MATCH_MEMBERS: the firewall whose ports are the peers */
     struct prefix prefix;         /* MATCH_OVERLAY and MATCH_PREFIX */
     uint8_t depth;                /* how many other prefixes of its type contain this one */
+    bool is_split;                /* its rule has exceptions */
     uint8_t protocol;             /* 0: any */
     uint16_t first, last;         /* destination ports */
     size_t rule;                  /* index in the field `in` or `out` */

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/ip_step.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
@@ -71,8 +72,8 @@ static uint32_t new_layer(struct firewall_lists *all, uint64_t hash)
 
 /* --- layers ----------------------------------------------------------------------------------- */
 
-static void render_match(
-    const struct list *l, uint32_t layer, const struct firewall_match *m, struct firewall_tag *tags)
+static void render_match(const struct list *l, uint32_t layer, const struct firewall_match *m,
+    struct datum peers, struct firewall_tag *tags)
 {
     struct firewall_rule rule;
     unsigned set = m->type == MATCH_ANY       ? FW_RULES_ANY
@@ -85,10 +86,48 @@ static void render_match(
     struct element e = {PART_FIREWALL, set, tags[m->rule].s, &l->firewall->id,
         .key = {datum_number(layer),
             datum_range(m->protocol, m->protocol ? m->protocol : UINT8_MAX),
-            datum_range(m->first, m->last)}};
-    if (m->prefix.ip.family != 0)
-        e.key[3] = datum_prefix(&m->prefix);
+            datum_range(m->first, m->last), peers}};
     element_add(l->all->r->out, &e);
+}
+
+struct address_run {
+    const struct firewall_match *first;
+    struct datum peers;
+};
+
+static bool run_continues(const struct address_run *run, const struct firewall_match *m)
+{
+    struct ip next = run->peers.last_ip;
+    ip_step(&next, true);
+    return ip_cmp(&next, &m->prefix.ip) == 0;
+}
+
+/* The matches of one layer, by ascending address. An exception leaves up to 128 adjacent prefixes.
+ * They become one element, because the kernel rewrites the whole set for each that it deletes. */
+static void render_matches(const struct list *l, uint32_t layer, const struct firewall_match *v,
+    size_t n, struct firewall_tag *tags)
+{
+    struct map runs = MAP_INIT; /* the latest of each rule and service */
+    struct address_run *run;
+    for (const struct firewall_match *m = v; m < v + n; m++) {
+        const struct datum peers = m->prefix.ip.family ? datum_prefix(&m->prefix)
+                                                       : (struct datum){0};
+        const size_t key[] = {m->rule, m->protocol, m->first, m->last};
+        if (!m->is_split) {
+            render_match(l, layer, m, peers, tags);
+        } else if ((run = map_get(&runs, key, sizeof(key))) == NULL) {
+            map_set(
+                &runs, key, sizeof(key), mem_dup(&(struct address_run){m, peers}, sizeof(*run)));
+        } else if (run_continues(run, m)) {
+            run->peers.last_ip = peers.last_ip;
+        } else {
+            render_match(l, layer, run->first, run->peers, tags);
+            *run = (struct address_run){m, peers};
+        }
+    }
+    for (size_t i = 0; map_each(&runs, &i, NULL, NULL, (void **)&run);)
+        render_match(l, layer, run->first, run->peers, tags);
+    map_done_with(&runs, free);
 }
 
 static void render_next(const struct list *l, uint32_t layer, uint32_t next,
@@ -118,8 +157,9 @@ static uint32_t render_layers(const struct list *l, const struct firewall_table 
         render_next(l, layer, next, tag, l->all->r->out);
         if (last->members != NULL)
             render_next(l, layer, next, tag, &l->all->groups);
-        for (; end > first && firewall_same_layer(&t->v[end - 1], last); end--)
-            render_match(l, layer, &t->v[end - 1], tags);
+        while (end > first && firewall_same_layer(&t->v[end - 1], last))
+            end--;
+        render_matches(l, layer, &t->v[end], (size_t)(last - &t->v[end]) + 1, tags);
         next = layer;
     }
     return next;
@@ -139,7 +179,9 @@ static uint32_t render_list(const struct list *l, uint32_t next)
     uint32_t head = l->network != NULL ? new_layer(l->all, l->hash) : 0;
     while (overlays < t.n && t.v[overlays].type == MATCH_OVERLAY &&
            firewall_same_layer(&t.v[0], &t.v[overlays]))
-        render_match(l, head, &t.v[overlays++], tags);
+        overlays++;
+    if (overlays > 0)
+        render_matches(l, head, t.v, overlays, tags);
     next = render_layers(l, &t, overlays, next, tags);
     if (head != 0)
         render_next(l, head, next, tag_of(l->hash), l->all->r->out);

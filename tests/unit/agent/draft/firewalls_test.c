@@ -1,5 +1,6 @@
 /* firewalls_test.c: a change that opens a firewall entirely is warned of, and needs no consent. */
 #include "agent_cluster.h"
+#include "netcfg/nftables/part_firewall.h"
 
 #define FIREWALL(name, spec) "{'kind':'firewall','name':'" name "','spec':{" spec "}}"
 #define WWW(spec) FIREWALL("www", spec)
@@ -99,10 +100,52 @@ static void test_opening_is_warned_of(void **state)
     expect_warnings("change.apply", WWW("'in':[{'tcp':80}]"), "");
 }
 
+static void expect_elements(const char *rules, const char *expected)
+{
+    struct buf found = BUF_INIT;
+    does(0, "change.apply", what("{'yes':true,'docs':[" WWW("'in':[%s]") "]}", rules));
+    pass(300);
+    const struct netstate *s = kernel_fake_state(c.node[1].t.kernel);
+    size_t n = 0;
+    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++) {
+        if (e->part != PART_FIREWALL || (e->set != FW_RULES4 && e->set != FW_RULES6))
+            continue;
+        const struct datum peers = element_field(e, 3);
+        buf_clear(&found);
+        buf_printf(&found, "%u %s-%s;", element_field(e, 2).number,
+            ip_format(&peers.ip, (char[IP_TEXT]){0}),
+            ip_format(&peers.last_ip, (char[IP_TEXT]){0}));
+        if (!strstr(expected, buf_cstr(&found)))
+            fail_msg("%s is not in %s", buf_cstr(&found), expected);
+        n += found.n;
+    }
+    assert_int_equal(n, strlen(expected));
+    buf_done(&found);
+}
+
+static void test_an_exception_leaves_two_elements(void **state)
+{
+    (void)state;
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'kind':'switch','name':'lan','nodes':'all'}," WWW(IN) "," PORT(
+            "own", "'switch':'lan','firewall':'www'") "]}");
+    expect_elements("{'tcp':80,'except':['10.0.0.5','fd00::5']}",
+        "80 0.0.0.0-10.0.0.4;80 10.0.0.6-255.255.255.255;80 ::-fd00::4;"
+        "80 fd00::6-ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff;");
+    expect_elements("{'tcp':[22,80],'from':'10.0.0.0/24','except':'10.0.0.0'},"
+                    "{'tcp':80,'from':'10.0.1.0/24','except':'10.0.1.255'}",
+        "22 10.0.0.1-10.0.0.255;80 10.0.0.1-10.0.0.255;80 10.0.1.0-10.0.1.254;");
+    expect_elements(
+        "{'tcp':80,'from':'10.0.0.16/28'},{'tcp':80,'from':'10.0.0.0/24','except':'10.0.0.0'}",
+        "80 10.0.0.1-10.0.0.15;80 10.0.0.16-10.0.0.31;80 10.0.0.32-10.0.0.255;");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_opening_is_warned_of, open_cluster, close_all),
+        cmocka_unit_test_setup_teardown(
+            test_an_exception_leaves_two_elements, open_cluster, close_all),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
