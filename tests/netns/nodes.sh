@@ -177,7 +177,7 @@ nodes_empty() { # number
 
 # What no run may leave in a log.
 nodes_log_faults() {
-    found -hE 'Sanitizer|runtime error|Assertion|assertion|cannot change the nftables tables in place' "$LAB_DIR"/n*.log
+    found -hE 'Sanitizer|runtime error|Assertion|assertion|cannot change the nftables tables in place|cannot replace an nftables set' "$LAB_DIR"/n*.log
 }
 
 nodes_stop() {

@@ -1,8 +1,9 @@
 /* driver_nl.c: the driver of the nftables row types: ruleset, filter and element.
  *
  * Happy path: the rows are listed once and cached. Entries and elements alone go over netlink, in
- * one transaction, or two (element_order.h). New tables and parts go through nft(8) together with
- * theirs. The kernel cannot change whether a table is owned, so that replaces the tables.
+ * one transaction, or two (element_order.h), unless a set is replaced (set_swap.h). New tables and
+ * parts go through nft(8) together with theirs. The kernel cannot change whether a table is owned,
+ * so that replaces the tables.
  *
  * Failure modes: when another program touches kar's tables they are listed again. A refused
  * transaction fails all of its operations. A host without nftables has no rows and lacks
@@ -14,10 +15,12 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/point.h"
 #include "base/time.h"
 #include "netcfg/kernel/driver.h"
 #include "netcfg/nftables/element_order.h"
 #include "netcfg/nftables/nft.h"
+#include "netcfg/nftables/set_swap.h"
 #include "netcfg/rows/row.h"
 
 enum { LIST_TRIES = 20, REPLACE_AGAIN_MS = 5000 };
@@ -260,15 +263,15 @@ static void find_omitted(const struct netstate *rows, struct netstate *ret)
             VEC_PUSH(&ret->elements, rows->elements.v[i]);
 }
 
-static int change_elements(
-    struct nft_driver *d, const struct netstate *deleted, const struct netstate *added)
+static int send_elements(struct nft_driver *d, const struct netstate *deleted,
+    const struct netstate *added, const struct nft_set *flushed)
 {
     struct netstate early = {0}, rest;
     netstate_copy(&rest, added);
     elements_take_early(&d->cache, &rest, &early);
     int r = early.elements.n > 0 ? nft_socket_change(d->socket, &(struct netstate){0}, &early) : 0;
     if (r == 0)
-        r = nft_socket_change(d->socket, deleted, &rest);
+        r = nft_socket_change_and_flush(d->socket, deleted, &rest, flushed);
     netstate_done(&early);
     netstate_done(&rest);
     return r;
@@ -283,6 +286,63 @@ static void run_script(
     else
         nft_run(script, check_only, ret);
     buf_done(script);
+}
+
+static bool swap_step(struct nft_driver *d, const struct set_swap *s, enum swap_step step)
+{
+    struct kop_result result;
+    struct buf script = BUF_INIT;
+    const bool own = nft_socket_tables(d->socket).owned != 0;
+    set_swap_script(s, step, own, &script);
+    run_script(d, &script, own, false, &result);
+    (void)nft_socket_changed(d->socket); /* as in install */
+    d->stale = true;
+    POINT("set-swap");
+    d->unreported |= result.code != 0 && step != SWAP_PREPARE; /* the tables need a repair */
+    if (result.code != 0)
+        log_line(LOG_WARN, "cannot replace an nftables set: %s", result.text);
+    return result.code == 0;
+}
+
+static bool swap_prepare(struct nft_driver *d, struct set_swap *s)
+{
+    for (size_t i = 0; i < s->part->sets_n; i++) {
+        struct element_counts counts = {0};
+        int r = s->sets >> i & 1 ? EAGAIN : 0;
+        for (int k = 0; r == EAGAIN && k < LIST_TRIES; k++)
+            r = list_counts(d, &s->part->sets[i], NULL, &counts);
+        set_swap_keep_counts(s, &counts);
+        free(counts.v);
+    }
+    return swap_step(d, s, SWAP_PREPARE);
+}
+
+static int swap_commit(struct nft_driver *d, const struct set_swap *s,
+    const struct netstate *deleted, const struct netstate *added)
+{
+    struct netstate other_deleted, other_added;
+    netstate_copy(&other_deleted, deleted);
+    netstate_copy(&other_added, added);
+    set_swap_omit(s, &other_deleted);
+    set_swap_omit(s, &other_added);
+    int r = send_elements(d, &other_deleted, &other_added, &(struct nft_set){s->table, SWAP_GATE});
+    POINT("set-swap");
+    if (r != 0 || swap_step(d, s, SWAP_REFILL))
+        (void)swap_step(d, s, SWAP_FINISH);
+    netstate_done(&other_deleted);
+    netstate_done(&other_added);
+    return r;
+}
+
+static int change_elements(
+    struct nft_driver *d, const struct netstate *deleted, const struct netstate *added)
+{
+    struct set_swap s = {0};
+    int r = set_swap_plan(&d->cache, deleted, added, &s) && swap_prepare(d, &s)
+                ? swap_commit(d, &s, deleted, added)
+                : send_elements(d, deleted, added, NULL);
+    free(s.elements.v);
+    return r;
 }
 
 static void load(struct nft_driver *d, uint32_t parts, const struct netstate *rows, bool own,

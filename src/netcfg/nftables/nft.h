@@ -60,6 +60,9 @@ struct kernel_tables nft_socket_tables(const struct nft_socket *s);
 /* Deletes and then adds entries and elements, in one transaction. Returns 0 or an errno. */
 int nft_socket_change(
     struct nft_socket *s, const struct netstate *deleted, const struct netstate *added);
+/* The same, and the transaction also empties a set, unless that is NULL. */
+int nft_socket_change_and_flush(struct nft_socket *s, const struct netstate *deleted,
+    const struct netstate *added, const struct nft_set *flushed);
 /* Deletes the tables that exist. Returns 0 or an errno. */
 int nft_socket_delete_tables(struct nft_socket *s);
 /* Grows with each notification that nft_socket_changed has drained. */

@@ -45,6 +45,9 @@ enum nft_set_flag {
     /* An interval set whose first field is a number that the part's maps lead to. Linux activates
      * its new elements after the rest of their transaction, so those of a new number go first. */
     NFT_EARLY = 1 << 8,
+    /* An interval set that is replaced when it loses many elements (set_swap.h). Those of a part
+     * are in one table, only its own regular chains use them, and no rule uses two. */
+    NFT_SWAPPABLE = 1 << 9,
 };
 
 enum { NFT_NAME = 64, NFT_COMMENT = 128, NFT_LARGE_SIZE = 1 << 20 };

@@ -15,7 +15,7 @@ _Static_assert(FIREWALLS_LISTED_MAX == 8 && FW_SLOT_IN == 1 && FW_SLOT_OUT == 17
 _Static_assert(FIREWALL_LAYERS_MAX == 8 * 8, "see EIGHT_TIMES");
 
 /* clang-format off */
-#define RULE_FLAGS (NFT_INTERVALS | NFT_COUNTERS | NFT_EARLY)
+#define RULE_FLAGS (NFT_INTERVALS | NFT_COUNTERS | NFT_EARLY | NFT_SWAPPABLE)
 
 static const struct nft_set sets[] = {
     [FW_IN_LINKS] = {TABLE_BRIDGE, "fw_in_links", "firewall", {NFT_IFNAME}},

@@ -1,6 +1,7 @@
 /* ruleset.c: the text of kar's nftables tables, and the layout of filter entries. */
 #include "netcfg/nftables/ruleset.h"
 
+#include <inttypes.h>
 #include <linux/netfilter.h>
 #include <stdio.h>
 #include <string.h>
@@ -44,7 +45,7 @@ unsigned ruleset_tables(uint32_t parts)
     return tables;
 }
 
-static void add_declaration(struct buf *b, const struct nft_set *s)
+void ruleset_add_declaration(struct buf *b, const struct nft_set *s)
 {
     static const char *const words[] = {"interval", "timeout", "dynamic"};
     static const unsigned flags[] = {NFT_INTERVALS, NFT_TIMEOUTS, NFT_DYNAMIC};
@@ -67,7 +68,7 @@ static uint32_t checksum(const struct nft_part *part)
 {
     struct buf sets = BUF_INIT;
     for (size_t s = 0; s < part->sets_n; s++)
-        add_declaration(&sets, &part->sets[s]);
+        ruleset_add_declaration(&sets, &part->sets[s]);
     uint32_t hash = nft_checksum(NFT_CHECKSUM_START, buf_cstr(&sets));
     buf_done(&sets);
     hash = nft_checksum(hash, part->object.body);
@@ -198,9 +199,12 @@ static void add_entry(struct buf *b, const struct ruleset_set *s, const struct n
     buf_printf(b, " comment \"%s\"", f->link);
 }
 
-static void add_element(struct buf *b, const struct netelement *e)
+void ruleset_add_element(
+    struct buf *b, const struct netelement *e, uint64_t packets, uint64_t bytes)
 {
     element_format_key(e, true, b);
+    if (packets != 0)
+        buf_printf(b, " counter packets %" PRIu64 " bytes %" PRIu64, packets, bytes);
     if (e->limit != 0)
         buf_printf(b, " limit rate over %u/%s burst %u packets%s", e->limit,
             nft_set_of(e)->flags & NFT_PER_MINUTE ? "minute" : "second", e->limit,
@@ -261,7 +265,7 @@ static void add_elements(struct buf *b, const struct netstate *s)
                 if (e->part != p || e->set != k || !ruleset_script_has_element(e))
                     continue;
                 command_item(b, &c);
-                add_element(b, e);
+                ruleset_add_element(b, e, 0, 0);
             }
             command_end(b, &c);
         }
@@ -279,7 +283,7 @@ static void add_filter_set(struct buf *b, const struct ruleset_set *s)
     buf_add_str(b, "\n}\n");
 }
 
-static void add_chain(struct buf *b, const struct nft_part *part, const struct nft_chain *c)
+void ruleset_add_chain(struct buf *b, const struct nft_part *part, const struct nft_chain *c)
 {
     char comment[NFT_COMMENT];
     buf_printf(b, "chain %s {\n%s\n", c->name, c->hook != NULL ? c->hook : "");
@@ -288,11 +292,16 @@ static void add_chain(struct buf *b, const struct nft_part *part, const struct n
     buf_add_str(b, "}\n");
 }
 
-/* `kept`: parts that the table has already. The sets of filter entries are always declared. */
-static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, uint32_t kept, bool own)
+void ruleset_begin_table(struct buf *b, enum ruleset_table t, bool own)
 {
     buf_printf(b, "table %s " RULESET_TABLE " {\n%s", ruleset_families[t].name,
         own ? "flags owner\n" : "");
+}
+
+/* `kept`: parts that the table has already. The sets of filter entries are always declared. */
+static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, uint32_t kept, bool own)
+{
+    ruleset_begin_table(b, t, own);
     for (size_t s = 0; s < RULESET_SETS; s++)
         if (ruleset_sets[s].table == t)
             add_filter_set(b, &ruleset_sets[s]);
@@ -306,12 +315,12 @@ static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, uint3
         for (size_t s = 0; s < nft_part(p)->sets_n; s++) {
             if (nft_part(p)->sets[s].table != t)
                 continue;
-            add_declaration(b, &nft_part(p)->sets[s]);
+            ruleset_add_declaration(b, &nft_part(p)->sets[s]);
             buf_add_str(b, "}\n");
         }
         for (size_t c = 0; c < nft_part(p)->chains_n; c++)
             if (nft_part(p)->chains[c].table == t)
-                add_chain(b, nft_part(p), &nft_part(p)->chains[c]);
+                ruleset_add_chain(b, nft_part(p), &nft_part(p)->chains[c]);
     }
     buf_add_str(b, "}\n");
 }
@@ -343,7 +352,7 @@ void ruleset_add_parts(uint32_t parts, const struct netstate *rows, bool own, st
     add_elements(ret, rows);
 }
 
-static void add_command(struct buf *b, const char *verb, enum ruleset_table t, const char *name)
+void ruleset_add_command(struct buf *b, const char *verb, enum ruleset_table t, const char *name)
 {
     buf_printf(b, "%s %s " RULESET_TABLE " %s\n", verb, ruleset_families[t].name, name);
 }
@@ -353,7 +362,7 @@ void ruleset_remove_parts(uint32_t parts, uint32_t kept, struct buf *ret)
 {
     for (enum nft_part_id p = 0; p < PARTS; p++)
         for (size_t i = 0; parts & 1U << p && i < nft_part(p)->chains_n; i++)
-            add_command(
+            ruleset_add_command(
                 ret, "flush chain", nft_part(p)->chains[i].table, nft_part(p)->chains[i].name);
     for (enum nft_part_id p = 0; p < PARTS; p++) {
         const struct nft_part *part = nft_part(p);
@@ -361,15 +370,16 @@ void ruleset_remove_parts(uint32_t parts, uint32_t kept, struct buf *ret)
             continue;
         for (size_t i = 0; i < part->chains_n; i++)
             if (!part->chains[i].is_filling)
-                add_command(ret, "delete chain", part->chains[i].table, part->chains[i].name);
+                ruleset_add_command(
+                    ret, "delete chain", part->chains[i].table, part->chains[i].name);
         for (size_t i = 0; i < part->sets_n; i++)
-            add_command(ret, "delete set", part->sets[i].table, part->sets[i].name);
+            ruleset_add_command(ret, "delete set", part->sets[i].table, part->sets[i].name);
         if (part->object.type != NULL) {
             buf_add_str(ret, "delete ");
-            add_command(ret, part->object.type, part->object.table, part->object.name);
+            ruleset_add_command(ret, part->object.type, part->object.table, part->object.name);
         }
     }
     for (enum ruleset_table t = 0; t < RULESET_TABLES; t++)
         if (ruleset_tables(parts) & ~ruleset_tables(kept) & 1U << t)
-            add_command(ret, "delete table", t, "");
+            ruleset_add_command(ret, "delete table", t, "");
 }

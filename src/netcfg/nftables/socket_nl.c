@@ -383,9 +383,20 @@ static void add_rows(struct transaction *t, const struct netstate *rows, enum ve
 int nft_socket_change(
     struct nft_socket *s, const struct netstate *deleted, const struct netstate *added)
 {
+    return nft_socket_change_and_flush(s, deleted, added, NULL);
+}
+
+int nft_socket_change_and_flush(struct nft_socket *s, const struct netstate *deleted,
+    const struct netstate *added, const struct nft_set *flushed)
+{
     struct transaction t = {.s = s};
     add_rows(&t, deleted, DELETE);
     add_rows(&t, added, ADD);
+    if (flushed != NULL) {
+        struct nl_msg *m = table_message(NFT_MSG_DELSETELEM, 0, flushed->table);
+        nla_put_string(m, NFTA_SET_ELEM_LIST_SET, flushed->name);
+        add(&t, m);
+    }
     commit(&t);
     return t.errno_;
 }

@@ -1,0 +1,212 @@
+/* set_swap.c: see set_swap.h. */
+#include "netcfg/nftables/set_swap.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "netcfg/nftables/ruleset.h"
+#include "netcfg/rows/row.h"
+
+#define COPY_SUFFIX "_copy"
+
+/* Fewer deletions than this, or than this fraction of a set, are faster than filling it twice. */
+enum { DELETIONS_MIN = 64, FRACTION = 64 };
+
+#define EACH_SWAPPED(set, s)                                                                       \
+    for (const struct nft_set *set = (s)->part->sets; (set) < (s)->part->sets + (s)->part->sets_n; \
+         (set)++)                                                                                  \
+        if ((s)->sets >> ((set) - (s)->part->sets) & 1)
+
+/* --- elements --------------------------------------------------------------------------------- */
+
+static size_t count_in(const struct netstate *rows, const struct nft_set *set)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < rows->elements.n; i++)
+        n += nft_set_of(&rows->elements.v[i]) == set;
+    return n;
+}
+
+static bool is_worth_swapping(
+    const struct nft_set *set, const struct netstate *installed, const struct netstate *deleted)
+{
+    const size_t n = set->flags & NFT_SWAPPABLE ? count_in(deleted, set) : 0;
+    return n >= DELETIONS_MIN && n >= count_in(installed, set) / FRACTION;
+}
+
+static bool is_swapped(const struct set_swap *s, const struct netelement *e)
+{
+    return nft_part(e->part) == s->part && s->sets >> e->set & 1;
+}
+
+static int count_cmp(const void *a, const void *b)
+{
+    return row_type(ROW_ELEMENT)
+        ->cmp(&((const struct element_count *)a)->element,
+            &((const struct element_count *)b)->element);
+}
+
+/* false: a script cannot hold one of them. */
+static bool collect(struct set_swap *s, const struct netstate *rows, const struct netstate *except)
+{
+    for (size_t i = 0; i < rows->elements.n; i++) {
+        const struct netelement *e = &rows->elements.v[i];
+        if (!is_swapped(s, e) || rows_find(except, ROW_ELEMENT, e) != NULL)
+            continue;
+        if (!ruleset_script_has_element(e))
+            return false;
+        VEC_PUSH(&s->elements, (struct element_count){*e});
+    }
+    return true;
+}
+
+bool set_swap_plan(const struct netstate *installed, const struct netstate *deleted,
+    const struct netstate *added, struct set_swap *ret)
+{
+    struct set_swap s = {0};
+    for (enum nft_part_id p = 0; p < PARTS && s.sets == 0; p++) {
+        s.part = nft_part(p);
+        for (size_t i = 0; i < s.part->sets_n; i++) {
+            if (!is_worth_swapping(&s.part->sets[i], installed, deleted))
+                continue;
+            s.sets |= 1ULL << i;
+            s.table = s.part->sets[i].table;
+        }
+    }
+    if (s.sets == 0 || !collect(&s, installed, deleted) ||
+        !collect(&s, added, &(struct netstate){0})) {
+        free(s.elements.v);
+        return false;
+    }
+    if (s.elements.n > 0)
+        qsort(s.elements.v, s.elements.n, sizeof(*s.elements.v), count_cmp);
+    *ret = s;
+    return true;
+}
+
+void set_swap_keep_counts(struct set_swap *s, const struct element_counts *counts)
+{
+    for (size_t i = 0; s->elements.n > 0 && i < counts->n; i++) {
+        struct element_count *kept = bsearch(
+            &counts->v[i], s->elements.v, s->elements.n, sizeof(*kept), count_cmp);
+        if (kept != NULL) {
+            kept->packets = counts->v[i].packets;
+            kept->bytes = counts->v[i].bytes;
+        }
+    }
+}
+
+void set_swap_omit(const struct set_swap *s, struct netstate *rows)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < rows->elements.n; i++)
+        if (!is_swapped(s, &rows->elements.v[i]))
+            rows->elements.v[kept++] = rows->elements.v[i];
+    rows->elements.n = kept;
+}
+
+/* --- scripts ---------------------------------------------------------------------------------- */
+
+/* The end of the swapped set's name in a rule, or NULL if it uses none. */
+static const char *reference_end(const struct set_swap *s, const char *rule)
+{
+    for (const char *at = rule; (at = strchr(at, '@')) != NULL;) {
+        const size_t n = strcspn(++at, " ");
+        EACH_SWAPPED(set, s)
+        {
+            if (strlen(set->name) == n && memcmp(at, set->name, n) == 0)
+                return at + n;
+        }
+    }
+    return NULL;
+}
+
+static bool uses_sets(const struct set_swap *s, const struct nft_chain *c)
+{
+    const struct nft_rule *r = c->rules;
+    while (r->text != NULL && reference_end(s, r->text) == NULL)
+        r++;
+    return r->text != NULL;
+}
+
+/* The temporary rules have no comments, so the ruleset's digest differs. */
+static void add_temporary_chain(
+    const struct set_swap *s, const struct nft_chain *c, bool gated, struct buf *b)
+{
+    buf_printf(b, "chain %s {\n", c->name);
+    for (const struct nft_rule *r = c->rules; r->text != NULL; r++) {
+        const char *end = reference_end(s, r->text);
+        if (end == NULL) {
+            buf_printf(b, "%s\n", r->text);
+            continue;
+        }
+        if (gated)
+            buf_printf(
+                b, "meta mark & 0 @" SWAP_GATE " %s\nmeta mark & 0 != @" SWAP_GATE " ", r->text);
+        buf_printf(b, "%.*s" COPY_SUFFIX "%s\n", (int)(end - r->text), r->text, end);
+    }
+    buf_add_str(b, "}\n");
+}
+
+static const char *name_of(const struct nft_set *set, bool copy, char ret[NFT_NAME])
+{
+    snprintf(ret, NFT_NAME, "%s%s", set->name, copy ? COPY_SUFFIX : "");
+    return ret;
+}
+
+static void add_set(const struct set_swap *s, const struct nft_set *set, bool copy, struct buf *b)
+{
+    char name[NFT_NAME];
+    struct nft_set declared = *set;
+    size_t n = 0;
+    declared.name = name_of(set, copy, name);
+    ruleset_add_declaration(b, &declared);
+    for (size_t i = 0; i < s->elements.n; i++) {
+        const struct element_count *c = &s->elements.v[i];
+        if (nft_set_of(&c->element) != set)
+            continue;
+        buf_add_str(b, n++ == 0 ? "elements = {\n" : ",\n");
+        ruleset_add_element(b, &c->element, c->packets, c->bytes);
+    }
+    buf_add_str(b, n > 0 ? "\n}\n}\n" : "}\n");
+}
+
+static void add_deletions(const struct set_swap *s, enum swap_step step, struct buf *b)
+{
+    char name[NFT_NAME];
+    for (size_t i = 0; i < s->part->chains_n; i++)
+        if (uses_sets(s, &s->part->chains[i]))
+            ruleset_add_command(b, "flush chain", s->table, s->part->chains[i].name);
+    if (step == SWAP_PREPARE)
+        return;
+    EACH_SWAPPED(set, s)
+    {
+        ruleset_add_command(b, "delete set", s->table, name_of(set, step == SWAP_FINISH, name));
+    }
+    if (step == SWAP_FINISH)
+        ruleset_add_command(b, "delete set", s->table, SWAP_GATE);
+}
+
+void set_swap_script(const struct set_swap *s, enum swap_step step, bool own, struct buf *ret)
+{
+    add_deletions(s, step, ret);
+    ruleset_begin_table(ret, s->table, own);
+    if (step == SWAP_PREPARE)
+        buf_add_str(ret, "set " SWAP_GATE " {\ntype mark\nelements = { 0 }\n}\n");
+    EACH_SWAPPED(set, s)
+    {
+        if (step != SWAP_FINISH)
+            add_set(s, set, step == SWAP_PREPARE, ret);
+    }
+    for (size_t i = 0; i < s->part->chains_n; i++) {
+        const struct nft_chain *c = &s->part->chains[i];
+        if (!uses_sets(s, c))
+            continue;
+        if (step == SWAP_FINISH)
+            ruleset_add_chain(ret, s->part, c);
+        else
+            add_temporary_chain(s, c, step == SWAP_PREPARE, ret);
+    }
+    buf_add_str(ret, "}\n");
+}
