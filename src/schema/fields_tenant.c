@@ -184,7 +184,7 @@ const struct field project_fields[] = {
     {"quota", F_UINT, MAP | SCOPED | PROJECT_SEES, {0, 1000000},
      .label = "quotas",
      .help = "the most that the project's tokens may create; unset: routers=4, overlays=16, ports=256, firewalls=32, "
-             "rules=1024, matches=65536, forwards=256, routes=256, addresses=16"},
+             "rules=1024, matches=8192, forwards=256, routes=256, addresses=16"},
     {"changes_per_minute", F_UINT, SCOPED | PROJECT_SEES, {1, 1000000}, DEFAULT_INT(120),
      .label = "changes per minute", .group = GROUP_SECURITY,
      .help = "changes per minute that each node accepts from the project"},

@@ -20,7 +20,7 @@ static const struct {
     [QUOTA_PORTS] = {"ports", "ports", 256, KIND_PORT},
     [QUOTA_FIREWALLS] = {"firewalls", "firewalls", 32, KIND_FIREWALL},
     [QUOTA_RULES] = {"rules", "firewall rules", 1024, KIND_FIREWALL, {"in", "out"}},
-    [QUOTA_MATCHES] = {"matches", "firewall matches", 65536, KIND_FIREWALL},
+    [QUOTA_MATCHES] = {"matches", "firewall matches", 8192, KIND_FIREWALL},
     [QUOTA_FORWARDS] = {"forwards", "forwards", 256, KIND_ROUTER},
     [QUOTA_ROUTES] = {"routes", "routes via guests", 256, KIND_PORT, {"routes"}},
     [QUOTA_ADDRESSES] = {"addresses", "outside addresses", 16, KIND_ROUTER},
