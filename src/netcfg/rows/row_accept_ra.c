@@ -72,6 +72,14 @@ static bool accept_ra_is_present(const struct netstate *s, const struct kop *op)
     return have != NULL && have->always;
 }
 
+/* The setting follows the forwarding row, whose drift is reported instead. */
+static bool accept_ra_is_side_effect(
+    const struct kop *op, const struct netstate *verified, const struct netstate *actual)
+{
+    (void)op, (void)verified, (void)actual;
+    return true;
+}
+
 static int accept_ra_model(struct netstate *s, const struct kop *op)
 {
     struct netaccept_ra *have = netmodel_row(s, ROW_ACCEPT_RA, &op->accept_ra);
@@ -92,5 +100,6 @@ const struct row_type row_accept_ra = {
     .from_value = accept_ra_from_value,
     .format = accept_ra_format,
     .is_present = accept_ra_is_present,
+    .is_side_effect = accept_ra_is_side_effect,
     .model = accept_ra_model,
 };

@@ -2,6 +2,7 @@
  * plan. tests/netns/router_test.sh sends the packets. */
 #include "netcfg/kinds/router.h"
 #include "netcfg/nftables/part_guard.h"
+#include "netcfg/reconcile/reconcile_parts.h"
 #include "netcfg/rows/row.h"
 #include "render_world.h"
 
@@ -109,6 +110,28 @@ static void forwarding_goes_with_the_last_router(void **state)
     tenant_delete(&w);
     assert_int_equal(w.actual.forwardings.n, 0);
     assert_false(w.actual.accept_ras.v[0].always);
+    world_close(&w);
+}
+
+static void deleting_the_last_router_is_no_drift(void **state)
+{
+    (void)state;
+    struct world w;
+    struct netstate verified;
+    struct plan p;
+    char text[DRIFT_TEXT];
+    tenant_open(&w, false);
+    netstate_copy(&verified, &w.desired);
+    world_delete(&w, KIND_OVERLAY, "web");
+    world_delete(&w, KIND_ROUTER, "red");
+    world_render(&w);
+    plan_make(&w.desired, &w.actual, &w.loans, &p);
+    assert_true(p.n > 0);
+    for (size_t i = 0; i < p.n; i++)
+        if (drift_of(&p.v[i], &verified, &w.actual, &(uint64_t){0}, text))
+            fail_msg("%s", text);
+    plan_done(&p);
+    netstate_done(&verified);
     world_close(&w);
 }
 
@@ -235,6 +258,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(forwarding_goes_with_the_last_router),
+        cmocka_unit_test(deleting_the_last_router_is_no_drift),
         cmocka_unit_test(forwarding_that_was_on_is_left_alone),
         cmocka_unit_test(forwarding_stays_for_a_nat_bridge_that_came_later),
         cmocka_unit_test(a_router_keeps_its_number_and_shares_none),
