@@ -60,6 +60,7 @@ describe() {
         setup='guest_services && must switch create public --node n1 &&
             must router create acme --exit public --exit-nodes n1 --address 203.0.113.9/24 --host-networks block --timeout 5m'
         ;;
+    'karctl switch create edge'*) needs=vrf ;; # it must run where the router's example does
     'karctl nic set n2/swp1'*) command=${command/swp1/eth2} ;;
 
     'karctl init') setup='lab_start' ;;
