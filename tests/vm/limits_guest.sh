@@ -138,8 +138,8 @@ step_tenant() {
     check_holds "and on the peer's node" d 10.1.0.12 0 66
     end_loads
     check_holds "the host's entries of a forward count" far 203.0.113.1 190 256
-    end_loads
     check_has "at the exit" "$(on n1 nft list set inet kar limit_exit_link_lists)" ". 257 ct count"
+    end_loads
     listen x 81 keep
     must 1 router add-forward blue --forward tcp=81,to=x
     check_holds "connections from an exit switch have their own count" far 203.0.113.100 190 256
