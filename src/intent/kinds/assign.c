@@ -8,10 +8,9 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "base/yield.h"
-#include "intent/kinds/guest_route.h"
 #include "intent/kinds/nic.h"
 #include "intent/kinds/router.h"
-#include "intent/kinds/router_peering.h"
+#include "intent/kinds/router_networks.h"
 #include "intent/ledger/claim_range.h"
 #include "intent/ledger/port_address.h"
 #include "intent/words.h"
@@ -30,20 +29,13 @@ struct assigner {
     const struct ledger *ledger;
     struct change *change;
     bool has_read_intent;
-    struct map ops;     /* object id → the operation on it */
-    struct map used;    /* struct ip: the configuration names it */
-    struct map routers; /* IDs of those whose routes and peers are in `tenant_nets` */
+    struct map ops;  /* object id → the operation on it */
+    struct map used; /* struct ip: the configuration names it */
     struct {
         struct prefix *v;
         size_t n, cap;
-    } nets; /* that an automatic subnet must not overlap */
-    struct {
-        struct tenant_net {
-            const char *router;
-            struct prefix prefix;
-        } * v;
-        size_t n, cap;
-    } tenant_nets; /* the same, but only within one router */
+    } nets;                              /* that an automatic subnet must not overlap */
+    struct router_networks *tenant_nets; /* the same within routers; NULL without a change */
     struct {
         const struct object **v;
         size_t n, cap;
@@ -93,15 +85,13 @@ static void note_value(struct assigner *x, const struct value *v, const char *fi
 
 static void note_routed_overlay(struct assigner *x, const struct object *o, bool decided)
 {
-    const struct value *given = object_value(o, "subnet", NULL);
     const struct value *drawn = decided ? object_value(o, "assigned_subnet", NULL) : NULL;
-    struct tenant_net net = {.router = value_get_text(o->spec, "router")};
-    for (size_t i = 0; given && i < given->n; i++)
-        if (prefix_parse(given->v[i]->s, &net.prefix) == 0)
-            VEC_PUSH(&x->tenant_nets, net);
+    struct prefix p;
+    if (x->tenant_nets)
+        router_networks_add_overlay(x->tenant_nets, o);
     for (size_t i = 0; drawn && i < drawn->n; i++)
-        if (prefix_parse(drawn->v[i]->s, &net.prefix) == 0)
-            VEC_PUSH(&x->nets, net.prefix);
+        if (prefix_parse(drawn->v[i]->s, &p) == 0)
+            VEC_PUSH(&x->nets, p);
 }
 
 static void note_router(struct assigner *x, const struct object *o)
@@ -179,6 +169,7 @@ struct assigner *assigner_new(const struct intent *in, const struct ledger *l, s
 {
     struct assigner *x = MEM_NEW(struct assigner);
     *x = (struct assigner){.in = in, .ledger = l, .change = c, .ops = MAP_INIT, .used = MAP_INIT};
+    x->tenant_nets = c ? router_networks_new(in, c) : NULL;
     for (size_t i = 0; c && i < c->ops_n; i++) {
         if (!ID_IS_ZERO(&c->ops[i].object->id))
             map_set(&x->ops, c->ops[i].object->id.b, ID_BYTES, &c->ops[i]);
@@ -196,10 +187,9 @@ void assigner_free(struct assigner *x)
     if (!x)
         return;
     map_done(&x->ops);
-    map_done(&x->routers);
     map_done(&x->used);
     free(x->nets.v);
-    free(x->tenant_nets.v);
+    router_networks_free(x->tenant_nets);
     free(x->ports.v);
     free(x);
 }
@@ -236,11 +226,7 @@ static bool subnet_is_free(const struct assigner *x, const struct object *o, con
     for (size_t i = 0; i < x->nets.n; i++)
         if (prefixes_overlap(&x->nets.v[i], p))
             return false;
-    for (size_t i = 0; overlay_is_routed(o) && i < x->tenant_nets.n; i++)
-        if (ifname_same(x->tenant_nets.v[i].router, value_get_text(o->spec, "router")) &&
-            prefixes_overlap(&x->tenant_nets.v[i].prefix, p))
-            return false;
-    return true;
+    return !router_networks_overlap(x->tenant_nets, p);
 }
 
 /* The search begins at a place that follows from the name, so that overlays which are created
@@ -318,31 +304,6 @@ static bool is_listed(const struct value *list, const struct prefix *subnet)
     return false;
 }
 
-struct tenant {
-    struct assigner *x;
-    const char *router;
-};
-
-static void note_tenant_net(void *ctx, const struct prefix *p)
-{
-    const struct tenant *t = ctx;
-    VEC_PUSH(&t->x->tenant_nets, ((struct tenant_net){t->router, *p}));
-}
-
-static void note_routes_and_peers(struct assigner *x, const struct object *overlay)
-{
-    const struct object *router = overlay_router(x->in, overlay);
-    struct tenant t = {x, value_get_text(overlay->spec, "router")};
-    struct guest_routes l;
-    if (!router || map_set(&x->routers, router->id.b, ID_BYTES, x))
-        return;
-    guest_routes_of(x->in, router, &l);
-    for (size_t i = 0; i < l.n; i++)
-        note_tenant_net(&t, &l.v[i].prefix);
-    guest_routes_done(&l);
-    peers_each_network(x->in, after(x, router), note_tenant_net, &t);
-}
-
 /* One subnet of each IP family for which none is given; all of them or none. */
 static void fill_subnets(struct assigner *x, struct object *o, const struct object *previous)
 {
@@ -352,7 +313,7 @@ static void fill_subnets(struct assigner *x, struct object *o, const struct obje
     if (!subnet_is_auto(o))
         return;
     note_intent(x);
-    note_routes_and_peers(x, o);
+    router_networks_select(x->tenant_nets, o);
     const struct address_pools given = subnets_of_overlay(o);
     bool settled = previous && value_get(previous->spec, "assigned_subnet") &&
                    value_equal(value_get(previous->spec, "subnet"), value_get(o->spec, "subnet"));

@@ -43,16 +43,20 @@ bool router_lists_peer(const struct object *router, const char *name)
 }
 
 /* The name of a router on one node is unique only there, so it peers only with such routers. */
+bool router_accepts_peer(const struct object *router, const struct object *peer)
+{
+    return nodes_is_local(&router->nodes) == nodes_is_local(&peer->nodes) &&
+           router_lists_peer(router, peer->name);
+}
+
 const struct object *router_peer_named(
     const struct intent *in, const struct object *router, const char *name)
 {
     bool is_local = nodes_is_local(&router->nodes);
     const struct object *peer = intent_find(
         in, KIND_ROUTER, name, is_local ? router->nodes.names[0] : NULL, NULL);
-    return peer && !ID_EQ(&peer->id, &router->id) && nodes_is_local(&peer->nodes) == is_local &&
-                   router_lists_peer(peer, router->name)
-               ? peer
-               : NULL;
+    return peer && !ID_EQ(&peer->id, &router->id) && router_accepts_peer(peer, router) ? peer
+                                                                                       : NULL;
 }
 
 const struct object *router_each_peer(
@@ -152,25 +156,6 @@ bool peer_route_to(const struct intent *in, const struct object *router, const s
     }
     free(l.v);
     return found;
-}
-
-void peers_each_network(const struct intent *in, const struct object *router,
-    void (*fn)(void *ctx, const struct prefix *p), void *ctx)
-{
-    const struct object *peer;
-    for (size_t i = 0; (peer = router_each_peer(in, router, &i));) {
-        struct networks own = {0};
-        struct peer_routes routes;
-        own_networks(in, peer, &own);
-        peer_routes_of(in, peer, &routes);
-        for (size_t k = 0; k < own.n; k++)
-            fn(ctx, &own.v[k].prefix);
-        for (size_t k = 0; k < routes.n; k++)
-            if (!ID_EQ(&routes.v[k].peer->id, &router->id))
-                fn(ctx, &routes.v[k].prefix);
-        free(routes.v);
-        free(own.v);
-    }
 }
 
 const char *peer_route_reason(

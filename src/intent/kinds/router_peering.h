@@ -13,6 +13,8 @@ enum { ROUTER_PEERS_MAX = 64 };
 /* for (size_t i = 0; (name = router_each_peer_name(router, &i));). `router` may be NULL. */
 const char *router_each_peer_name(const struct object *router, size_t *cursor);
 bool router_lists_peer(const struct object *router, const char *name);
+/* Whether it lists `peer`, and both or neither are on a single node. */
+bool router_accepts_peer(const struct object *router, const struct object *peer);
 /* The router of this name, if it lists `router` too; else NULL. `router` need not be in `in`. */
 const struct object *router_peer_named(
     const struct intent *in, const struct object *router, const char *name);
@@ -42,10 +44,6 @@ void peer_routes_of(const struct intent *in, const struct object *router, struct
 /* The active route that contains the address. false: none. `router` may be NULL. */
 bool peer_route_to(const struct intent *in, const struct object *router, const struct ip *ip,
     struct peer_route *ret);
-/* The networks of its peers and the subnets of their other peers, which its own subnets must not
- * overlap. `router` may be NULL. */
-void peers_each_network(const struct intent *in, const struct object *router,
-    void (*fn)(void *ctx, const struct prefix *p), void *ctx);
 /* Why the route is not in effect, without the name of a third router; NULL: it is. */
 const char *peer_route_reason(
     const struct object *router, const struct peer_route *route, struct err_text *ret);

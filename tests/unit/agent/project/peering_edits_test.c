@@ -9,6 +9,7 @@
 #define BALANCER(targets) \
     SET("router", "main", "'forwards':[{'address':'10.1.0.50','tcp':443,'targets':" targets "}]")
 #define NO_ROUTER "peers do not exist: "
+#define NO_SUBNET "no subnet is left"
 
 static int open_peers(void **state)
 {
@@ -98,6 +99,41 @@ static void test_an_automatic_subnet_avoids_all_that_a_peer_reaches(void **state
     expect_text(stored(KIND_OVERLAY, "acme.shop")->spec, "assigned_subnet/0", "10.9.6.0/24");
 }
 
+static void test_an_automatic_subnet_avoids_what_its_own_change_adds(void **state)
+{
+#define NEW_PEER DOC("router", "new", "'peers':'main'") "," DOC("overlay", "shop", "'router':'new'")
+#define CONSENT SET("router", "main", "'peers':['new','right']")
+#define ROUTE DOC("port", "vpn", "'switch':'hub','routes':'10.9.7.0/24'")
+#define HUB DOC("overlay", "hub", "'router':'main','subnet':'10.9.0.0/22'")
+#define SPOKE DOC("overlay", "spoke", "'router':'right','subnet':'10.9.4.0/23'")
+#define FREED SET("port", "www", "'routes':'172.16.0.0/24'")
+    (void)state;
+    apply(BY_OPERATOR(SET("cluster", "lab", "'subnet_pool':'10.9.0.0/21'")));
+    apply(IN("acme", SET("port", "www", "'routes':'10.9.6.0/24'")));
+    apply(IN("acme", NEW_PEER "," CONSENT "," HUB "," ROUTE "," SPOKE "," FREED));
+    expect_text(stored(KIND_OVERLAY, "acme.shop")->spec, "assigned_subnet/0", "10.9.6.0/24");
+}
+
+/* The pool has one subnet, so a change that has to avoid it is refused. */
+static void test_an_automatic_subnet_follows_routes_and_consent(void **state)
+{
+#define SHOP(router) DOC("overlay", "shop", "'router':'" router "'")
+#define TOOLS DOC("overlay", "tools", "'router':'main','subnet':'10.2.0.0/24'")
+#define VPN DOC("port", "vpn", "'switch':'tools','routes':'10.9.0.0/24'")
+#define MOVE SET("overlay", "tools", "'router':'right'")
+    (void)state;
+    apply(BY_OPERATOR(SET("cluster", "lab", "'subnet_pool':'10.9.0.0/24'")));
+    expect_mention(
+        refuses(0, "change.apply", IN("acme", TOOLS "," VPN "," SHOP("main"))), NO_SUBNET, true);
+    apply(IN("acme", TOOLS "," VPN));
+    expect_mention(refuses(0, "change.apply", IN("acme", SHOP("left"))), NO_SUBNET, true);
+    expect_mention(refuses(0, "change.apply", IN("acme", MOVE "," SHOP("right"))), NO_SUBNET, true);
+    expect_mention(plan(IN("acme", MOVE "," SHOP("main"))), "10.9.0.0/24", true);
+    expect_mention(plan(IN("acme", SHOP("right"))), "10.9.0.0/24", true); /* main does not agree */
+    apply(IN("acme", SET("router", "main", "'peers':'right'") "," SHOP("left")));
+    expect_text(stored(KIND_OVERLAY, "acme.shop")->spec, "assigned_subnet/0", "10.9.0.0/24");
+}
+
 static void test_a_boot_server_in_a_peer_or_behind_a_guest_needs_no_exit(void **state)
 {
 #define BOOT(server) IN("acme", SET("port", "pxe", "'boot_file':'a','boot_server':'" server "'"))
@@ -179,6 +215,8 @@ int main(void)
         PEERS(test_a_peer_that_does_not_exist_is_reported_once),
         PEERS(test_a_project_does_not_learn_which_other_routers_exist),
         PEERS(test_an_automatic_subnet_avoids_all_that_a_peer_reaches),
+        PEERS(test_an_automatic_subnet_avoids_what_its_own_change_adds),
+        PEERS(test_an_automatic_subnet_follows_routes_and_consent),
         PEERS(test_a_boot_server_in_a_peer_or_behind_a_guest_needs_no_exit),
         PEERS(test_a_plan_removes_only_targets_that_lose_their_connections),
         PEERS(test_an_inside_address_is_no_gateway),
