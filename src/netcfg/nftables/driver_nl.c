@@ -311,6 +311,9 @@ static bool swap_prepare(struct nft_driver *d, struct set_swap *s)
         int r = s->sets >> i & 1 ? EAGAIN : 0;
         for (int k = 0; r == EAGAIN && k < LIST_TRIES; k++)
             r = list_counts(d, &s->part->sets[i], NULL, &counts);
+        if (r != 0)
+            log_line(LOG_WARN, "cannot read the counters of nftables set %s, so they restart: %s",
+                s->part->sets[i].name, nft_socket_strerror(d->socket, r));
         set_swap_keep_counts(s, &counts);
         free(counts.v);
     }
