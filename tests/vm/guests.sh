@@ -45,7 +45,9 @@ INIT
 exec {guests_stderr}>&2
 guest_is_lost() { # name, message
     say "FAILED  $2" 2>&"$guests_stderr"
-    tail -n 20 "$LAB_DIR/$1".{console,qemu} "$LAB_DIR"/*.log >&"$guests_stderr"
+    # After a triple fault QEMU exits without a message, but its monitor has a SHUTDOWN event.
+    timeout 2 cat "$LAB_DIR/$1.monitor.out" >"$LAB_DIR/$1.events"
+    tail -n 20 "$LAB_DIR/$1".{console,qemu,events} "$LAB_DIR"/*.log >&"$guests_stderr"
     kill -TERM $$
     return 1
 }
