@@ -72,6 +72,16 @@ run "a section that ran in the VM" "0 6 passed, 0 failed, 0 skipped" --long
 sed -i 's/section x/section y/' new.sh
 run "one that no variant reached" "1 6 passed, 1 failed, 0 skipped" --long
 
+# The test and its child hold a lock for as long as either runs.
+script new.sh '# test: first 100s 10%' "exec 9>'$work/lock' && flock 9" "sh -c ': >started; exec sleep 150'" true
+bash scripts/test first >/dev/null 2>&1 &
+runner=$!
+until_none "a slow test starts" test -e build/dev/started
+kill $runner
+patience=30 until_none "SIGTERM to the runner alone ends the test" flock -n lock true
+wait $runner
+check "and the runner" $? 143
+
 rm new.sh build/dev/ran
 said=$(scripts/test --list)
 check "parts are derived" "$(awk 'NR > 1 { printf "%s ", $1 }' <<<"$said")" "first second slow-1 slow-2 "

@@ -1,7 +1,7 @@
 # report.sh: what scripts/test prints: progress, a line for each part, and the summary. Sourced.
 # shellcheck shell=bash
 
-progress_pid=""
+progress_pid="" command_pid=""
 error_pattern='FAILED|ERROR|error: |Sanitizer|✖'
 
 progress_of() { # the log of ninja or ctest
@@ -24,12 +24,29 @@ with_progress() { # title, log, command…
         done
     ) &
     progress_pid=$!
-    "${@:3}" >"$2" 2>&1 </dev/null || code=$?
+    # Bash defers its traps until a foreground command has ended, but a signal interrupts wait.
+    (
+        trap - INT QUIT # which background commands ignore by default
+        "${@:3}"
+    ) >"$2" 2>&1 </dev/null &
+    command_pid=$!
+    wait "$command_pid" || code=$?
+    command_pid=""
     progress_stop
     return $code
 }
 
+# Parents first, so that they start no replacements.
+terminate_tree() { # pid
+    local child children
+    children=$(pgrep -P "$1")
+    kill "$1" 2>/dev/null
+    for child in $children; do terminate_tree "$child"; done
+}
+
+# Also ends the command of with_progress, if that still runs.
 progress_stop() {
+    [ -z "$command_pid" ] || terminate_tree "$command_pid"
     [ -z "$progress_pid" ] || { kill "$progress_pid" && wait "$progress_pid"; } 2>/dev/null
     progress_pid=""
 }
