@@ -40,6 +40,26 @@ change_under_traffic() { # what, TCP port
     only_open "$1" "$2"
 }
 
+# nft is killed in one of the next scripts of a swap, as by the OOM killer.
+change_with_killed_script() { # which script, TCP port
+    local what="script $1 is killed" nft=/usr/sbin/nft dir=$LAB_DIR/killed-$1
+    mkdir "$dir" && cp $nft "$dir/nft" || exit 1
+    cat >"$dir/wrapper" <<END
+#!/bin/bash
+if [ -f /dev/stdin ] && grep -q _copy /dev/stdin; then
+    echo >>"$dir/scripts"
+    [ \$(wc -l <"$dir/scripts") != $1 ] || kill -KILL \$\$
+fi
+exec "$dir/nft" "\$@"
+END
+    chmod +x "$dir/wrapper" && mount --bind "$dir/wrapper" $nft || exit 1
+    tenant_apply < <(firewall "$2")
+    until_is "$what: kard logs it" "$1" grep -c "cannot replace an nftables set" "$LAB_DIR/n1.log"
+    until_is "$what: nothing is left over" "$intact" layout
+    only_open "$what" "$2"
+    umount --lazy $nft || exit 1
+}
+
 section "large deletions" bridge_conntrack || lab_end_skipped
 nodes_make 1
 nodes_join
@@ -61,12 +81,15 @@ serve c 80
 intact=$(layout)
 
 change_under_traffic "unowned tables" 81
+change_with_killed_script 1 80
+change_with_killed_script 2 81
+change_with_killed_script 3 80
 node_filter_holder 1
 until_none "the tables become owned" lacks "flags owner" on n1 nft -t list table bridge kar
-change_under_traffic "owned tables" 80
+change_under_traffic "owned tables" 81
 
 # The points: after the first script, after the transaction, and after the second script.
-port=80
+port=81
 for point in 1 2 3; do
     old=$port port=$((161 - port))
     echo "set-swap $point" >"$KAR_POINT"
@@ -83,6 +106,6 @@ done
 
 must 1 port set b --firewall small --yes
 only_open "without the large firewall" 80
-check_none "no step has failed" nodes_log_faults
+check_none "only the three killed scripts have failed" eval "nodes_log_faults | tail -n +4"
 nodes_stop
 lab_end
