@@ -210,6 +210,24 @@ static void test_a_router_with_too_many_checks_is_degraded(void **state)
     expect_text(does(1, "object.show", router), "status/n2/state", "active");
 }
 
+static void test_a_full_node_checks_the_next_router_when_there_is_room(void **state)
+{
+    (void)state;
+    does(1, "node.pause", "{'name':'n2'}");
+    set_forward(BOTH ",'check':'none'");
+    run_for(1000);
+    for (unsigned i = 0; i < 4; i++)
+        add_hung_tenant(i, 16);
+    run_for(500);
+    guests.requests = 0;
+    set_forward(BOTH);
+    run_for(3000);
+    assert_int_equal(guests.requests, 0);
+    add_hung_tenant(0, 15);
+    run_for(3000);
+    assert_in_range(guests.requests, 4, 8);
+}
+
 static void test_http(void **state)
 {
     static const struct {
@@ -241,6 +259,7 @@ int main(void)
         TENANT(test_an_ipv6_address_costs_no_render_when_the_kernel_is_read),
         TENANT(test_hung_targets_do_not_delay_another_routers_checks),
         TENANT(test_a_router_with_too_many_checks_is_degraded),
+        TENANT(test_a_full_node_checks_the_next_router_when_there_is_room),
         cmocka_unit_test(test_http),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
