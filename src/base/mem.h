@@ -31,9 +31,9 @@ _Noreturn void mem_exhausted(void);
         (l)->v[(l)->n++] = (e);                                      \
     } while (0)
 
-/* Behind its last element. An empty vector may be NULL, to which C does not allow adding 0. */
-#define VEC_END(l) ((l)->n > 0 ? (l)->v + (l)->n : (l)->v)
-
+/* Past the last element. An empty array may be NULL, to which C does not allow adding 0. */
+#define ARRAY_END(a, n) ((n) > 0 ? (a) + (n) : (a))
+#define VEC_END(l) ARRAY_END((l)->v, (l)->n)
 #define ARRAY_LEN(a) (sizeof(a) / sizeof((a)[0]))
 
 #endif

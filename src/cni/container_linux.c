@@ -156,7 +156,8 @@ static const char *fault_of(const char *ifname, const struct guest *g, struct er
         return is.exists ? "it is down" : "it does not exist";
     if (memcmp(&is.mac, &g->mac, sizeof(is.mac)) != 0)
         return err_text_format(ret, "its MAC address is not %s", mac_format(&g->mac, text));
-    for (const struct guest_address *a = g->addresses; a < g->addresses + g->addresses_n; a++) {
+    for (const struct guest_address *a = g->addresses; a < ARRAY_END(g->addresses, g->addresses_n);
+         a++) {
         if (!interface_read(ifname, &a->prefix.ip).has_ip)
             return err_text_format(ret, "it lacks address %s", ip_format(&a->prefix.ip, text));
         if (a->has_default_route && !has_default_route(a, ifname))

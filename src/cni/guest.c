@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "intent/project/project.h"
 
 static void add_address(const struct object *overlay, const char *text, struct guest *g)
@@ -129,7 +130,7 @@ int guest_as_added(const struct cni_request *r, struct guest *g, struct err *e)
     const struct value *result = value_get(r->config, "prevResult");
     char text[PREFIX_TEXT];
     size_t kept = 0;
-    for (struct guest_address *a = g->addresses; a < g->addresses + g->addresses_n; a++) {
+    for (struct guest_address *a = g->addresses; a < ARRAY_END(g->addresses, g->addresses_n); a++) {
         a->has_default_route = a->gateway.family && lists(value_get(result, "routes"), "gw",
                                                         ip_format(&a->gateway, text));
         if (lists(value_get(result, "ips"), "address", prefix_format(&a->prefix, text)))

@@ -227,7 +227,8 @@ struct value *netavark_status(const struct netavark_request *r, const struct gue
     char text[PREFIX_TEXT];
     value_set_text(interface, "mac_address", mac_format(&g->mac, text));
     struct value *subnets = value_set(interface, "subnets", value_list());
-    for (const struct guest_address *a = g->addresses; a < g->addresses + g->addresses_n; a++) {
+    for (const struct guest_address *a = g->addresses; a < ARRAY_END(g->addresses, g->addresses_n);
+         a++) {
         struct value *subnet = value_add(subnets, value_map());
         value_set_text(subnet, "ipnet", prefix_format(&a->prefix, text));
         value_set_text(subnet, "gateway", a->gateway.family ? ip_format(&a->gateway, text) : NULL);

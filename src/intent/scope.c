@@ -235,7 +235,7 @@ static bool keeps_its_place(const struct intent *in, const struct change *c, con
 {
     const struct entry *e = intent_entry(in, id);
     const struct object *was = intent_get(in, id);
-    for (const struct op *op = c ? c->ops : NULL; c && op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c ? c->ops : NULL; c && op < ARRAY_END(c->ops, c->ops_n); op++)
         if (ID_EQ(&op->object->id, id) &&
             (!was || op->type != OP_PUT || entry_status(e) != CHANGE_COMMITTED || e->revs_n > 1 ||
                 strcmp(was->name, op->object->name) != 0 ||
@@ -352,10 +352,10 @@ static enum scope_limit scope_change(
         return NO_SCOPE_SIZE;
     if (q->use == SCOPE_FOR_RULES && change_may_exceed_count(q->in, c)) /* a scope cannot count */
         return NO_SCOPE_SWITCH_LIMIT;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
         if ((limit = op_limit(q->in, op)))
             return limit;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         revisions_add_entry(&l, q->in, &op->object->id);
         if (op->type != OP_DELETE)
             revisions_add(&l, op->object);

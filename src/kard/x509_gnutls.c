@@ -258,7 +258,7 @@ static bool set_names(gnutls_x509_crt_t crt, const struct x509_leaf *content)
     bool ok = gnutls_x509_crt_set_subject_alt_name(crt, GNUTLS_SAN_DNSNAME, HTTPS_CLUSTER_NAME,
                   strlen(HTTPS_CLUSTER_NAME), GNUTLS_FSAN_APPEND) == 0;
     for (const struct ip *ip = content->addresses;
-         ok && ip < content->addresses + content->addresses_n; ip++)
+         ok && ip < ARRAY_END(content->addresses, content->addresses_n); ip++)
         ok = gnutls_x509_crt_set_subject_alt_name(
                  crt, GNUTLS_SAN_IPADDRESS, ip->b, ip_bits(ip) / 8, GNUTLS_FSAN_APPEND) == 0;
     return ok;

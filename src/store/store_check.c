@@ -250,7 +250,7 @@ static bool page_node(const struct check *c, const uint8_t *page, const struct p
         if (flags & ~F_BIGDATA)
             return false; /* duplicates and named databases: not ours */
         ret->big = flags & F_BIGDATA;
-        ret->value = ret->key + ret->key_n;
+        ret->value = ARRAY_END(ret->key, ret->key_n);
         ret->value_n = low;
         bytes += ret->big ? sizeof(uint64_t) : ret->value_n;
     }

@@ -75,6 +75,7 @@ bad_line src/netcfg/side.c '#include "api/method.h"' 'src/netcfg/side.c:2: "api/
 bad_line src/api/side.c '#include "netcfg/plan/plan.h"' 'src/api/side.c:2: "netcfg/plan/plan.h"'
 bad_line src/intent/up.c '#  include "kard/agent.h"' 'src/intent/up.c:2: "kard/agent.h"'
 bad_line cli/far.c '#include "netcfg/plan/plan.h"' 'cli/far.c:2: "netcfg/plan/plan.h"'
+bad_line src/base/end.c 'bool more = op < c->ops + c->ops_n;' 'src/base/end.c:2: an empty array may be NULL'
 for use in intent/loop:uv netcfg/render:netlink/netlink store/store:lmdb intent/hash:sodium netcfg/text:jansson \
     intent/slot:msgpack kard/config:yaml; do
     bad_line "src/${use%:*}.c" "#include <${use#*:}.h>" "src/${use%:*}.c:2: <${use#*:}.h> is included only by"

@@ -88,6 +88,15 @@ function check_calls(code,   i, is_constant) {
     }
 }
 
+# Only clang's UBSan reports NULL + 0, and only the fuzzers are built with it.
+function check_array_end(code,   word) {
+    if (name !~ /^(src|cli)\// || !match(code, /[<=] [a-z_>.-]+ \+ [a-z_>.-]+_n;/))
+        return
+    split(substr(code, RSTART, RLENGTH), word, " ")
+    if (word[4] == word[2] "_n;")
+        tell("calls", FNR, "an empty array may be NULL: use ARRAY_END")
+}
+
 # The kinds that this file may name: those of its rows, and the one that it is named after.
 function kinds_allowed(   i, own) {
     own = base
@@ -190,6 +199,8 @@ FNR == 1 {
     code = code_of($0)
     if (code ~ /\(|[A-Z]_|->/)
         check_calls(code)
+    if (index(code, "_n;"))
+        check_array_end(code)
     if (code ~ /K(IND_|\()[A-Z]/)
         check_kinds(code)
 }

@@ -56,7 +56,7 @@ static void intake_free(struct intake *t)
 static void log_objects(const struct agent *a, const struct change *c)
 {
     struct words objects = {0};
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
         if (!op_is_placeholder(op))
             words_add(&objects, what("%s %s %s",
                                     op->type == OP_DELETE ? "delete"

@@ -182,7 +182,7 @@ int agent_stream_outdated(const struct agent *a, const struct change *c, struct 
     const time_ms kept_ms = a->opt.restored || retention_is_shortened(a)
                                 ? RETENTION_AGE_MIN_MS
                                 : retention_of(a).days * DAY_MS - CUT_MARGIN_MS;
-    const struct op *op = c->ops, *end = c->ops + c->ops_n;
+    const struct op *op = c->ops, *end = ARRAY_END(c->ops, c->ops_n);
     while (op < end && (op->type != OP_PUT || !op->bases_n || op->object->kind <= KIND_NODE))
         op++;
     if (op == end || members_count(a->members) < 2 || !a->hlc_at_start ||

@@ -217,7 +217,7 @@ static void note(struct agent *a, const struct change *c)
 
 static void note_objects(struct agent *a, const struct change *c)
 {
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
         changed_objects_add(&a->converge->incremental->changed,
             (struct changed_object){op->object->id, op->object->kind});
 }

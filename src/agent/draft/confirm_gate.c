@@ -81,7 +81,7 @@ static const struct object *removed_under(
 static const struct object *removed_project(
     const struct intent *in, const struct change *remover, const struct change *users)
 {
-    for (const struct op *user = users->ops; user < users->ops + users->ops_n; user++) {
+    for (const struct op *user = users->ops; user < ARRAY_END(users->ops, users->ops_n); user++) {
         const struct object *project = project_find(in, object_project(user->object));
         yield();
         for (size_t i = 0; project && user->type == OP_PUT && i < remover->ops_n; i++)

@@ -141,7 +141,7 @@ static const struct object *router_of(const struct drawing *x, const struct obje
 {
     const char *name = value_get_text(overlay->spec, "router");
     const struct change *c = x->d->change;
-    for (const struct op *op = c->ops; name && op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; name && op < ARRAY_END(c->ops, c->ops_n); op++)
         if (op->type == OP_PUT && op->object->kind == KIND_ROUTER &&
             ifname_same(op->object->name, name))
             return op->object;

@@ -140,7 +140,8 @@ void draft_boot_warn(const struct agent *a, struct draft *d)
     struct state before = {a->intent}, after = {only_ports ? a->intent : d->after};
     struct words ports[OBSTACLES] = {0};
     const struct object *o;
-    for (const struct op *op = d->change->ops; op < d->change->ops + d->change->ops_n; op++)
+    for (const struct op *op = d->change->ops; op < ARRAY_END(d->change->ops, d->change->ops_n);
+         op++)
         if (only_ports && op->type == OP_PUT && op->object->kind == KIND_PORT)
             compare(&before, &after, op->object, ports);
     for (size_t i = 0; !only_ports && (o = intent_each(d->after, KIND_PORT, &i));)

@@ -553,7 +553,7 @@ void draft_add_edit(const struct agent *a, struct draft *d, const struct object 
 static void follow_renames(const struct doc *v, size_t n, const struct value *docs, struct draft *d)
 {
     struct followers all = {0};
-    for (const struct doc *doc = v; doc < v + n && d->errs.n == 0; doc++) {
+    for (const struct doc *doc = v; doc < ARRAY_END(v, n) && d->errs.n == 0; doc++) {
         struct err e = {0};
         if (doc->op == DOC_PRUNE || followers_add(v->a->intent, v->a->ledger, doc->live, doc->to,
                                         doc->index, &all, &e) == 0)

@@ -187,7 +187,8 @@ void draft_firewalls_warn(const struct agent *a, struct draft *d)
 {
     static const char *const only[] = {"", " over IPv4", " over IPv6", ""};
     struct comparison x = {.before = a->intent, .after = d->after};
-    for (const struct op *op = d->change->ops; op < d->change->ops + d->change->ops_n; op++) {
+    for (const struct op *op = d->change->ops; op < ARRAY_END(d->change->ops, d->change->ops_n);
+         op++) {
         const struct object *is = op->object;
         yield();
         if (op->type != OP_PUT || !((K(FIREWALL) | K(OVERLAY) | K(PORT)) & 1u << is->kind))

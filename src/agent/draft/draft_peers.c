@@ -5,6 +5,7 @@
 
 #include "agent/draft/draft_pools.h"
 #include "base/map.h"
+#include "base/mem.h"
 #include "base/name.h"
 #include "base/yield.h"
 #include "intent/ifname.h"
@@ -66,7 +67,7 @@ void draft_peers_carry(const struct object *live, struct object *o)
 void draft_peers_assign(const struct agent *a, struct draft *d)
 {
     struct peers x = {.in = a->intent};
-    const struct op *end = d->change->ops + d->change->ops_n;
+    const struct op *end = ARRAY_END(d->change->ops, d->change->ops_n);
     size_t cursor = 0;
     for (const struct op *op = d->change->ops; op < end; op++) {
         if (op->object->kind == KIND_PORT && !ID_IS_ZERO(&op->object->id))

@@ -114,7 +114,7 @@ void draft_pools_mark_public(const struct agent *a, struct draft *d)
     const size_t n = d->change->ops_n;
     struct err_text key;
     size_t cursor = 0;
-    for (const struct op *op = d->change->ops; op < d->change->ops + n; op++) {
+    for (const struct op *op = d->change->ops; op < ARRAY_END(d->change->ops, n); op++) {
         map_set(&edited, op->object->id.b, ID_BYTES, d);
         if (op->type == OP_PUT && op->object->kind == KIND_ROUTER)
             map_set_str(&routers, router_key(op->object, op->object->name, &key), op->object);

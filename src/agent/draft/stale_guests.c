@@ -7,6 +7,7 @@
 #include "agent/draft/mtu.h"
 #include "agent/draft/unplugged.h"
 #include "agent/guests/presence.h"
+#include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_settings.h"
@@ -108,7 +109,8 @@ static void add_guest(const struct search *x, const struct guest *g)
 static const char *project_of(const struct agent *a, const struct draft *d)
 {
     const char *project = NULL;
-    for (const struct op *op = d->change->ops; op < d->change->ops + d->change->ops_n; op++) {
+    for (const struct op *op = d->change->ops; op < ARRAY_END(d->change->ops, d->change->ops_n);
+         op++) {
         const struct object *o = op->type == OP_PUT ? op->object
                                                     : intent_get(a->intent, &op->object->id);
         project = project ? project : object_project(o);
@@ -195,7 +197,8 @@ static void visit_attached(const struct search *x, const struct netif *l)
 /* Whether guests may be affected whose ports are not in the change. */
 static bool edits_networks(const struct agent *a, const struct draft *d)
 {
-    for (const struct op *op = d->change->ops; op < d->change->ops + d->change->ops_n; op++)
+    for (const struct op *op = d->change->ops; op < ARRAY_END(d->change->ops, d->change->ops_n);
+         op++)
         if (!((K(PORT) | K(FIREWALL)) & 1u << op->object->kind) &&
             (!d->before || intent_get(a->intent, &op->object->id)))
             return true;

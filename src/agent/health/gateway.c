@@ -393,7 +393,7 @@ struct value *gateways_value(const struct agent *a, const object_id *object)
         value_set_int(v, "lost", g->lost);
         value_set_text(v, "class", object_state_text(g->silent ? OBJ_NO_CONNECTIVITY : OBJ_ACTIVE));
         struct value *targets = g->targets_n ? value_set(v, "targets", value_list()) : NULL;
-        for (const struct target *t = g->targets; t < g->targets + g->targets_n; t++)
+        for (const struct target *t = g->targets; t < ARRAY_END(g->targets, g->targets_n); t++)
             value_add(targets, result_value(&t->ip, t->known, &t->last));
     }
     return list;

@@ -372,7 +372,8 @@ static void on_render(struct agent *a, const struct delta *d)
         taken_find(intent_in_effect(a), a->node, &taken);
         taken_replace(a, NULL, &taken);
     }
-    for (const struct changed_object *x = d->objects; x < d->objects + d->objects_n; x++) {
+    for (const struct changed_object *x = d->objects; x < ARRAY_END(d->objects, d->objects_n);
+         x++) {
         struct map taken = MAP_INIT;
         if (x->kind != KIND_ROUTER)
             continue;

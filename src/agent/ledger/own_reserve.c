@@ -82,7 +82,8 @@ static void note_change(struct agent *a, const struct change *c)
     struct port_claim claim;
     for (size_t i = 0; listed && i < listed->n; i++)
         note_network(a, listed->keys[i]);
-    for (const struct op *op = c->ops; !a->reserve->reviews.all && op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; !a->reserve->reviews.all && op < ARRAY_END(c->ops, c->ops_n);
+         op++) {
         if (op->object->kind == KIND_OVERLAY)
             note_overlay(a, &op->object->id);
         else if (op->type == OP_PUT && op->object->kind == KIND_ROUTER)

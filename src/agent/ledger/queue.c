@@ -184,7 +184,7 @@ static bool has_waiting(struct agent *a)
 /* The claims of such a change do not depend on whether the intent has it yet. */
 static bool only_creates(const struct agent *a, const struct change *c)
 {
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
         if (op->type != OP_PUT || op->bases_n || schema_kinds[op->object->kind].is_managed ||
             intent_entry(a->intent, &op->object->id))
             return false;

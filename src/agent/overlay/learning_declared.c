@@ -120,7 +120,7 @@ static bool release(struct map *m, const void *key, size_t n, const struct decla
 static void count_shared(const struct declared *d, intptr_t change)
 {
     struct map *m = &d->segment->shared;
-    for (const struct ip *ip = d->shared; ip < d->shared + d->shared_n; ip++) {
+    for (const struct ip *ip = d->shared; ip < ARRAY_END(d->shared, d->shared_n); ip++) {
         intptr_t users = (intptr_t)map_get(m, ip, sizeof(*ip)) + change;
         if (users > 0)
             map_set(m, ip, sizeof(*ip), (void *)users);
@@ -158,7 +158,7 @@ static void claim_all(struct declared *d)
     struct segment *s = d->segment;
     if (claim(&s->declared_macs, &d->mac, sizeof(d->mac), d))
         rewrite(s, &d->mac, NULL, 0);
-    for (const struct ip *ip = d->ips; ip < d->ips + d->ips_n; ip++)
+    for (const struct ip *ip = d->ips; ip < ARRAY_END(d->ips, d->ips_n); ip++)
         if (claim(&s->declared_ips, ip, sizeof(*ip), d))
             rewrite(s, &d->mac, ip,
                 ip->family == 4 && entries_may_announce(s->agent) ? SYNC_ANNOUNCE : 0);
@@ -193,7 +193,7 @@ static void undeclare(struct declared *d, const struct declared *next)
     used_forget(d, next);
     if (release(&s->declared_macs, &d->mac, sizeof(d->mac), d))
         rewrite(s, &d->mac, NULL, 0);
-    for (const struct ip *ip = d->ips; ip < d->ips + d->ips_n; ip++)
+    for (const struct ip *ip = d->ips; ip < ARRAY_END(d->ips, d->ips_n); ip++)
         if (release(&s->declared_ips, ip, sizeof(*ip), d))
             rewrite(s, &d->mac, ip, 0);
     (void)release(&s->declared_names, d->name, strlen(d->name), d);

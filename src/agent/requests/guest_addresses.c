@@ -1,6 +1,7 @@
 /* guest_addresses.c: see agent/requests/guest_addresses.h. */
 #include "agent/requests/guest_addresses.h"
 
+#include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
@@ -50,7 +51,7 @@ struct value *guest_addresses_value(const struct agent *a, const struct object *
 struct value *guest_addresses_of_change(const struct agent *a, const struct change *c)
 {
     struct value *list = NULL;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         const struct object *o = op->object;
         if (op->type != OP_PUT || o->kind != KIND_PORT)
             continue;

@@ -430,7 +430,7 @@ static void tell_projects(struct agent *a, const struct change *c)
     const void *key;
     size_t n;
     void *list;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         struct former_member *was = map_remove(&a->watches->former, &op->rev, sizeof(op->rev));
         const char *is = project_seeing(op->object);
         bool stays = was && is && strcmp(was->project, is) == 0;

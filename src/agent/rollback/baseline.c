@@ -315,7 +315,8 @@ void baseline_settle(struct agent *a)
 static void note_changes(struct agent *a, const struct delta *d)
 {
     a->baseline->changed.all |= d->all;
-    for (const struct changed_object *x = d->objects; x < d->objects + d->objects_n; x++) {
+    for (const struct changed_object *x = d->objects; x < ARRAY_END(d->objects, d->objects_n);
+         x++) {
         const struct object *o = intent_get(a->intent, &x->id);
         if (baseline_find(a, &x->id) ||
             (o && is_tracked(a, o) && intent_on_node(a->intent, o, a->node)))

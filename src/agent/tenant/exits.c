@@ -485,7 +485,8 @@ static void on_config(struct agent *a, const struct delta *d)
     if (d->all && all->is_read)
         routers_read(a);
     all->intent_changed |= d->all;
-    for (const struct changed_object *x = d->objects; x < d->objects + d->objects_n; x++) {
+    for (const struct changed_object *x = d->objects; x < ARRAY_END(d->objects, d->objects_n);
+         x++) {
         all->intent_changed |= x->kind != KIND_PORT && x->kind != KIND_FIREWALL;
         if (x->kind == KIND_ROUTER && all->is_read)
             router_read(a, x->id);

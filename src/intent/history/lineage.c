@@ -247,7 +247,7 @@ void lineage_stamp(
     const struct intent *before, struct change *c, bool by_operator, time_ms compactable_until)
 {
     struct stamping s = {before, by_operator, MAP_INIT};
-    for (struct op *op = c->ops; op && op < c->ops + c->ops_n; op++) {
+    for (struct op *op = c->ops; op && op < ARRAY_END(c->ops, c->ops_n); op++) {
         if (op->type != OP_PUT)
             continue;
         yield();
@@ -260,7 +260,7 @@ void lineage_stamp(
         target_add(&s, op);
     }
     inherit_ports(&s, c);
-    for (struct op *op = c->ops; op && op < c->ops + c->ops_n; op++) {
+    for (struct op *op = c->ops; op && op < ARRAY_END(c->ops, c->ops_n); op++) {
         yield();
         if (op->type == OP_PUT && target_name(op->object) && !op->lineage.network)
             op->lineage.network = port_stamp(&s, op->object);

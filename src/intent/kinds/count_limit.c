@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/mem.h"
 #include "intent/kinds/router.h"
 
 const struct switch_limit switch_limits[SWITCH_CLASSES] = {
@@ -45,7 +46,7 @@ size_t switches_after(
     for (int kind = 0; kind < KIND_COUNT; kind++)
         for (size_t i = 0; K_SWITCHES & 1U << kind && (o = intent_each(before, kind, &i));)
             n += counts(before, o, node, which);
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         n += op->type == OP_PUT && counts(before, op->object, node, which);
         gone += counts(before, intent_get(before, &op->object->id), node, which);
     }
@@ -58,11 +59,11 @@ static bool exceeds_switches(
     const uint64_t most = switch_limit_of(in, which);
     const char *node;
     bool puts = false;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
         puts |= op->type == OP_PUT && counts(in, op->object, NULL, which);
     if (!puts || switches_after(in, c, NULL, which) <= most)
         return false;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         if (op->type != OP_PUT || !counts(in, op->object, NULL, which))
             continue;
         for (size_t i = 0; (node = intent_each_node_of(in, op->object, &i));)
@@ -106,7 +107,7 @@ static bool may_exceed_routers(const struct intent *in, const struct change *c, 
 
 bool change_may_exceed_count(const struct intent *before, const struct change *c)
 {
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
         if (op->type == OP_PUT && op->object->kind == KIND_ROUTER && intent_fits(before, op) &&
             may_exceed_routers(before, c, op))
             return true;

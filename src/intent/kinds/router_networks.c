@@ -149,7 +149,7 @@ static void add_unchanged_routes(struct router_networks *x, const struct object 
 
 static void index_change(struct router_networks *x)
 {
-    const struct op *end = x->change->ops + x->change->ops_n;
+    const struct op *end = ARRAY_END(x->change->ops, x->change->ops_n);
     struct err_text key;
     struct prefix p;
     x->is_indexed = true;

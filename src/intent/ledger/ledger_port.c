@@ -101,7 +101,7 @@ bool object_keeps_port_claim(const struct object *o, const struct claim *claim)
 
 static const struct object *switch_in_change(const struct change *c, const char *name)
 {
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
         if (op->type == OP_PUT && K_SWITCHES & 1u << op->object->kind &&
             ifname_same(op->object->name, name))
             return op->object;

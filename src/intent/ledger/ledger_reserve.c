@@ -99,7 +99,7 @@ static bool is_bystander(const struct object *port, const void *ctx)
 static bool change_names(const struct proposal *p, const struct port_claim *reserved)
 {
     const struct port_claim c = port_claim_of(reserved->network, &reserved->ip);
-    for (const struct op *op = p->c->ops; op < p->c->ops + p->c->ops_n; op++)
+    for (const struct op *op = p->c->ops; op < ARRAY_END(p->c->ops, p->c->ops_n); op++)
         if (op->type == OP_PUT && port_has_claim(op->object, &c) &&
             !intent_superseded(p->before, op))
             return true;
@@ -157,7 +157,7 @@ bool ledger_awaits_release(const struct ledger *l, const struct intent *in, cons
 {
     const struct proposal p = {.l = l, .before = in, .c = c, .removes = change_removes(c)};
     struct port_claim named, held;
-    for (const struct op *op = c->ops; l->networks.n && op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; l->networks.n && op < ARRAY_END(c->ops, c->ops_n); op++) {
         yield();
         for (size_t i = 0; op->type == OP_PUT && port_each_claim(op->object, &i, &named);)
             if (is_reserve(ledger_address_holding(l, &named), &held) && !change_lists(c, &held) &&
@@ -204,7 +204,7 @@ static void note_claims(struct proposal *p, struct map *all, const struct claims
 /* Adds the ids of the overlays that the change edits or deletes to `changed`. */
 static void note_overlays(struct proposal *p, struct map *all, struct map *changed)
 {
-    for (const struct op *op = p->c->ops; op < p->c->ops + p->c->ops_n; op++) {
+    for (const struct op *op = p->c->ops; op < ARRAY_END(p->c->ops, p->c->ops_n); op++) {
         const struct object *o = op->object;
         if (o->kind != KIND_OVERLAY || !intent_fits(p->before, op) ||
             intent_superseded(p->before, op))

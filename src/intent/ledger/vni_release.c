@@ -261,7 +261,8 @@ enum vni_wait vni_releases_wait(const struct vni_releases *r, uint32_t vni,
 {
     const struct vni_report *report = report_of(r, &m->id);
     enum vni_wait wait = VNI_CONFIRMED;
-    for (const struct vni_stale *s = report->stale; s && s < report->stale + report->stale_n; s++)
+    for (const struct vni_stale *s = report->stale;
+         s && s < ARRAY_END(report->stale, report->stale_n); s++)
         if (s->vni == vni && (!overlay || s->overlay != vni_report_tag(&overlay->id)))
             return VNI_OVERDUE;
     for (const struct vni_release *x = first_of(r, vni); x && wait != VNI_OVERDUE; x = x->next)

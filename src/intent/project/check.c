@@ -3,6 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/mem.h"
 #include "base/yield.h"
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
@@ -44,7 +45,7 @@ static bool exists_after(const struct checking *x, enum kind kind, const char *n
 {
     const struct change *c = x->q->change;
     bool several = false;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
         if (op->type == OP_PUT && op->object->kind == kind && ifname_same(op->object->name, name))
             return true;
     return after(x, intent_find(x->q->in, kind, name, NULL, &several)) || several;
@@ -253,13 +254,13 @@ void project_request_check(struct project_request *q)
 {
     const struct change *c = q->change;
     struct checking x = {q};
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         if (!ID_IS_ZERO(&op->object->id))
             map_set(&x.ops, op->object->id.b, ID_BYTES, (void *)op);
         if (op->type == OP_PUT) /* also the edits that follow a rename */
             project_request_note(q, op->object);
     }
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         yield();
         x.doc = (*q->doc_of_op)[op - c->ops];
         x.was = intent_get(q->in, &op->object->id);

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/router.h"
 #include "schema/action.h"
@@ -137,7 +138,7 @@ int project_quota_check(struct project *p, const struct change *c, struct errs *
     const struct project_usage used = project_usage_of(p);
     struct project_usage added = {0}, freed = {0};
     int r = 0;
-    for (const struct op *op = c->ops; op < c->ops + c->ops_n; op++) {
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         usage_add(&freed, p, intent_get(p->in, &op->object->id));
         usage_add(&added, p, op->type == OP_PUT ? op->object : NULL);
     }

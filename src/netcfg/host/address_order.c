@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/map.h"
+#include "base/mem.h"
 
 /* Ranges of `order`. The kernel's IPv4 ranks are below all of them, and its IPv6 ranks above. */
 enum { RECORDED_HERE = 1 << 28, RECORDED_ELSEWHERE = 2 << 28, NEW_SECONDARY = 3 << 28 };
@@ -46,7 +47,7 @@ static void order_siblings(const struct record *r, struct netaddr *v, size_t n)
     }
     if (hosts == n || hosts + recorded == 0)
         return;
-    for (struct netaddr *a = v; a < v + n; a++) {
+    for (struct netaddr *a = v; a < ARRAY_END(v, n); a++) {
         uint32_t order = recorded_order(r, a);
         if (order != 0)
             a->order = order;

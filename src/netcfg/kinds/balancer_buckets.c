@@ -36,7 +36,7 @@ static int pairing_cmp(const void *x, const void *y)
 static void fill_up_to(struct assignment *a, size_t limit, bool used_only)
 {
     size_t width = a->buckets / GROUPS;
-    for (const struct pairing *p = a->pairs; p < a->pairs + a->pairs_n; p++) {
+    for (const struct pairing *p = a->pairs; p < ARRAY_END(a->pairs, a->pairs_n); p++) {
         if (used_only && !a->targets[p->target].is_used)
             continue;
         uint8_t *group = a->target_of + p->group * width;

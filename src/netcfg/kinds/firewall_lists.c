@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "base/ip_step.h"
+#include "base/mem.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
@@ -109,7 +110,7 @@ static void render_matches(const struct list *l, uint32_t layer, const struct fi
 {
     struct map runs = MAP_INIT; /* the latest of each rule and service */
     struct address_run *run;
-    for (const struct firewall_match *m = v; m < v + n; m++) {
+    for (const struct firewall_match *m = v; m < ARRAY_END(v, n); m++) {
         const struct datum peers = m->prefix.ip.family ? datum_prefix(&m->prefix)
                                                        : (struct datum){0};
         const size_t key[] = {m->rule, m->protocol, m->first, m->last};

@@ -53,12 +53,12 @@ static bool waits(const struct guest_port *p, const struct netstate *actual, tim
 }
 
 static void keep_vlans(
-    struct guest_ports *now, struct guest_port *p, const struct netvlan *v, size_t n)
+    struct guest_ports *now, struct guest_port *p, const struct netvlan *v, size_t from, size_t n)
 {
     p->vlans_from = now->vlans.n;
     p->vlans_n = n;
     for (size_t i = 0; i < n; i++)
-        VEC_PUSH(&now->vlans, v[i]);
+        VEC_PUSH(&now->vlans, v[from + i]);
 }
 
 static void keep_in(struct guest_ports *now, const struct netif *port, const char *bridge,
@@ -78,9 +78,9 @@ static void keep_in(struct guest_ports *now, const struct netif *port, const cha
     if (to == from && p.had_vlans)
         p.bare_at = was->bare_at != 0 ? was->bare_at : at;
     if (p.bare_at != 0 && at < p.bare_at + LEFT_MS)
-        keep_vlans(now, &p, g->vlans.v + was->vlans_from, was->vlans_n);
+        keep_vlans(now, &p, g->vlans.v, was->vlans_from, was->vlans_n);
     else
-        keep_vlans(now, &p, actual->vlans.v + from, to - from);
+        keep_vlans(now, &p, actual->vlans.v, from, to - from);
     VEC_PUSH(now, p);
 }
 
@@ -92,7 +92,7 @@ static void keep_out(struct guest_ports *now, const struct netif *port,
     p.unwanted_at = was->unwanted_at != 0 || wanted ? was->unwanted_at : at;
     memcpy(p.name, port->name, sizeof(p.name));
     bool bare = p.bare_at != 0 && p.left_at >= p.bare_at + LEFT_MS;
-    keep_vlans(now, &p, g->vlans.v + was->vlans_from, bare ? 0 : was->vlans_n);
+    keep_vlans(now, &p, g->vlans.v, was->vlans_from, bare ? 0 : was->vlans_n);
     VEC_PUSH(now, p);
 }
 
