@@ -91,11 +91,15 @@ vm_settings_write() {
         "vm_cpus=$vm_cpus" "vm_taps=$vm_taps" >"$1/args"
 }
 
+vm_require_free_id() {
+    ! vm_alive "$vm_id" || die "a VM named $vm_id is up" "lab/vm down --id $vm_id, or choose another --id"
+}
+
 # vm_start: boots $vm_id and waits until it answers. Dies with this shell when vm_bound is set.
 vm_start() {
     local dir began wrap=(setsid)
     need qemu-system-x86_64
-    vm_alive "$vm_id" && die "a VM named $vm_id is up" "lab/vm down --id $vm_id, or choose another --id"
+    vm_require_free_id
     dir=$(vm_dir "$vm_id")
     for _ in 1 2 3; do # the last VM that ends beside it may take the folder of all away
         mkdir -p -m 700 "$vm_run" && rm -rf "$dir" && mkdir -m 700 "$dir" 2>/dev/null && break

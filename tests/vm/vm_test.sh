@@ -7,6 +7,9 @@
 
 vm_up --nics 1 --disk "$vm_work"
 
+check_has "run refuses an ID that is in use" "$(vm_tool run -- true 2>&1)" "is up"
+check_has "and leaves that VM running" "$("$lab_source/lab/vm" list)" "$vm_id"
+
 check "exit code of success" "$(vm true; echo $?)" 0
 check "exit code of failure" "$(vm sh -c 'exit 7'; echo $?)" 7
 check "killed by a signal" "$(vm sh -c 'kill -9 $$'; echo $?)" 137
