@@ -6,7 +6,7 @@
 #      n2 ── eth0 ─┼─ gossip     eth1 ─┼─ fabric, 198.51.100.N/24, carries the tunnels
 #      n3 ── eth0 ─┘             eth1 ─┘     gateway 198.51.100.254
 #
-# test: netns 50s 15%
+# test: netns 65s 15%
 here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
@@ -75,6 +75,22 @@ stays 8 "its tunnel still works" "active" seen overlay blue n2
 node_start 3
 node_ready 3
 stays 5 "and does when it is back" "active" seen overlay blue n2
+
+# --- a dead host, whose cable is repaired before its agent starts ----------------------------------
+ip link set eth1-3 nomaster
+until_is "a silent host is noticed" "degraded: n3 (198.51.100.3): no answer through eth1" seen overlay mesh n1
+node_kill 3 2>/dev/null
+for i in 1 2; do until_none "n$i finds it unreachable" lacks unreachable node $i node list; done
+node 1 overlay create late --node all --underlay eth1 --yes >"$LAB_DIR/out" 2>&1
+code=$?
+check "an overlay is created without it ($(cat "$LAB_DIR/out"))" "$code" 0
+until_is "and then reports it" "degraded: n3 (198.51.100.3): no answer through eth1" seen overlay late n1
+ip link set eth1-3 master eth1
+until_is "its tunnels recover without its agent" active seen overlay mesh n1
+node_start 3
+node_ready 3
+node 1 overlay delete late --yes >/dev/null 2>&1
+check "the overlay is deleted" $? 0
 
 # --- gateways --------------------------------------------------------------------------------------
 check "a gateway that answers" "$(seen nic eth1 n1)" "active"

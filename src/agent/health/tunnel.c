@@ -269,6 +269,10 @@ static bool tunnels_look(struct agent *a)
         status_publish(a);
     l->at = now + HELLO_LOOK_MS;
     l->generation += changed;
+    if (l->report_at != 0 && l->report_at <= now) {
+        l->report_at = 0;
+        changed = true;
+    }
     return health_changed_if(a, changed);
 }
 

@@ -90,19 +90,20 @@ struct tunnel_path {
     struct mesh *lead; /* the largest of them */
     enum end_class class;
     bool is_member, drained;
-    bool reached;       /* by gossip */
-    bool ever_heard;    /* `rotates` and `via` are valid */
-    bool rotates;       /* by its last keepalive */
-    bool legacy;        /* its node expects a keepalive on every tunnel every HELLO_EACH_MS */
-    bool unheard;       /* our keepalives name it */
-    object_id via;      /* the overlay of its last keepalive */
-    time_ms interval;   /* that its node has announced; 0: none */
-    time_ms heard;      /* the last keepalive; before the first: when the path was added */
-    time_ms resumed;    /* the first keepalive after a silence */
-    time_ms busy_at;    /* the last keepalive with `busy` */
-    time_ms witnessed;  /* since when its agent is known to run during this silence; 0: it is not */
-    time_ms deaf_since; /* 0: it hears us */
-    time_ms recovered;  /* the last keepalive on a tunnel that was in doubt */
+    bool reached;      /* by gossip */
+    bool ever_heard;   /* `rotates` and `via` are valid */
+    bool rotates;      /* by its last keepalive */
+    bool legacy;       /* its node expects a keepalive on every tunnel every HELLO_EACH_MS */
+    bool unheard;      /* our keepalives name it */
+    object_id via;     /* the overlay of its last keepalive */
+    time_ms interval;  /* that its node has announced; 0: none */
+    time_ms heard;     /* the last keepalive; before the first: when the path was added */
+    time_ms resumed;   /* the first keepalive after a silence */
+    time_ms busy_at;   /* the last keepalive with `busy` */
+    time_ms witnessed; /* since when its agent is known to run during this silence; 0: it is not */
+    time_ms host_down_at;         /* when failed pings last explained its silence */
+    time_ms deaf_since;           /* 0: it hears us */
+    time_ms recovered;            /* the last keepalive on a tunnel that was in doubt */
     unsigned recoveries;          /* such keepalives in close succession */
     const struct mesh *deaf_mesh; /* in which it said so; only compared */
     struct requests requests;
@@ -250,6 +251,7 @@ struct tunnels {
     struct extra_queue extras[EXTRAS];
     time_ms credited, busy_until;
     time_ms at, read_at; /* of the next poll, and of the next read */
+    time_ms report_at;   /* of a fault that a new tunnel has deferred; 0: there is none */
 
     struct overload overload;
     uint64_t sent, received, dropped; /* packets */

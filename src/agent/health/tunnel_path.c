@@ -172,7 +172,9 @@ static bool is_blocked(struct agent *a, struct tunnel_path *p, time_ms now)
         return false;
     if (path_is_starting(a, p, now) && m->moved_at > p->heard && p->class != END_UNCARRIED)
         return false;
-    if (!expected_tunnel(a, p) || !witness_saw(a, &p->key.node, due_at(a, p) + HELLO_ASKS_MS))
+    /* That the agent ran while its host was cut off does not show that it still does. */
+    time_ms since = longer(due_at(a, p) + HELLO_ASKS_MS, p->host_down_at);
+    if (!expected_tunnel(a, p) || !witness_saw(a, &p->key.node, since))
         return false;
     p->witnessed = p->witnessed ? p->witnessed : now;
     /* An agent that has just started needs an interval for its first keepalive in a large mesh. */
@@ -190,6 +192,7 @@ static enum end_class class_of_silent(struct agent *a, struct tunnel_path *p, ti
         return END_UNCARRIED;
     if (!p->host->answers && (p->host->ever_answered || (m && m->state == MEMBER_DEAD))) {
         p->witnessed = 0;
+        p->host_down_at = now;
         return END_SILENT;
     }
     /* The silence proves nothing while this node loses keepalives itself. */

@@ -358,6 +358,18 @@ static bool is_most_ends(const struct mesh *m, size_t n)
            2 * n > m->ends.n - s->drained_n - s->lost_n;
 }
 
+/* The change that creates an overlay has warned of unreachable nodes, and must not fail because of
+ * them. So a new tunnel reports them no sooner than it would have found them by itself. */
+static bool defer_report(struct agent *a, const struct tunnel *t)
+{
+    time_ms at = t->added + HELLO_SILENT_MS;
+    if (at <= agent_now(a))
+        return false;
+    if (a->tunnels->report_at == 0 || at < a->tunnels->report_at)
+        a->tunnels->report_at = at;
+    return true;
+}
+
 /* A symptom on most paths is a fault at this node. It goes before the faults of other nodes, which
  * those report themselves, and has this node as its peer. false: there is none. */
 static bool tell_local(
@@ -392,7 +404,7 @@ static void tunnel_judge(struct agent *a, const struct tunnel *t)
                                   : s.narrow.path ? &s.narrow
                                                   : &dead;
     struct err e;
-    if (!reported->path)
+    if (!reported->path || (reported == &dead && defer_report(a, t)))
         return;
     if (tell_local(a, t, &s, &e)) {
         health_note(a, &t->overlay, OBJ_DEGRADED, &e);

@@ -268,6 +268,21 @@ static void test_a_path(void **state)
     expect_no_fault();
 }
 
+/* Gossip has another wire, so the agent was seen to run while its keepalives were missing. */
+static void test_an_agent_that_stops_during_an_outage_is_not_blocked(void **state)
+{
+    (void)state;
+    w.cut[1] = true;
+    expect_within(path_bound_ms(), 0, "n2 (10.50.0.2): no answer", w.size.overlays);
+    wait_ms(5000);
+    test_agent_stop(&c.node[1].t);
+    w.cut[1] = false;
+    wait_ms(3 * path_bound_ms());
+    unsigned faults = reporting(0, "");
+    start(1);
+    assert_int_equal(faults, 0);
+}
+
 static void test_requests_are_shared(void **state)
 {
     (void)state;
@@ -465,9 +480,10 @@ int main(int argc, char **argv)
 #define FAULTS                                                                                    \
     TEST(test_one_overlay_between_two_nodes), TEST(test_all_overlays_but_one), TEST(test_a_path), \
         TEST(test_mtus), TEST(test_a_full_queue_blames_nobody), TEST(test_loss_in_one_overlay)
-    const struct CMUnitTest in_small[] = {FAULTS, TEST(test_an_exhausted_budget_blames_nobody),
-        TEST(test_a_stall_blames_nobody), TEST(test_rare_loss_and_restarts),
-        TEST(test_loss_is_no_blocked_vni)};
+    const struct CMUnitTest in_small[] = {
+        TEST(test_an_agent_that_stops_during_an_outage_is_not_blocked), FAULTS,
+        TEST(test_an_exhausted_budget_blames_nobody), TEST(test_a_stall_blames_nobody),
+        TEST(test_rare_loss_and_restarts), TEST(test_loss_is_no_blocked_vni)};
     const struct CMUnitTest in_medium[] = {TEST(test_cost_is_flat),
         TEST(test_address_probes_are_flat), TEST(test_changes_visit_no_endpoints), FAULTS,
         TEST(test_loss), TEST(test_rare_loss_and_restarts)};
