@@ -25,6 +25,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 COUNTER_START = 100
 PATIENCE_S = 120
+ANONYMOUS_S = 10  # kard closes a connection that has sent no request for this long
 
 
 def call(path, method, params):
@@ -171,17 +172,34 @@ def crowd(count, address, token):
     """All connect before any sends its token. Returns how often each outcome occurred."""
     tls = ssl._create_unverified_context()
     all_connected = threading.Barrier(count, timeout=PATIENCE_S)
+    give_up_at = time.monotonic() + PATIENCE_S
 
-    def client(i):
-        connection = http.client.HTTPSConnection(address, context=tls, timeout=PATIENCE_S)
+    def create(connection, name):
+        params = {"docs": [{"kind": "firewall", "name": name}], "timeout_ms": 1000 * PATIENCE_S}
+        connection.request("POST", "/api", json.dumps({"id": 1, "method": "change.apply", "params": params}),
+                           {"Authorization": "Bearer " + token, "Content-Type": "application/json"})
+        return json.load(connection.getresponse())
+
+    def connect_together(connection):
         try:
             connection.connect()
         finally:
             all_connected.wait()
-        params = {"docs": [{"kind": "firewall", "name": f"crowd{i}"}], "timeout_ms": 1000 * PATIENCE_S}
-        connection.request("POST", "/api", json.dumps({"id": i, "method": "change.apply", "params": params}),
-                           {"Authorization": "Bearer " + token, "Content-Type": "application/json"})
-        reply = json.load(connection.getresponse())
+
+    def client(i):
+        connection = http.client.HTTPSConnection(address, context=tls, timeout=PATIENCE_S)
+        for attempt in itertools.count():
+            began = time.monotonic()
+            try:
+                if attempt == 0:
+                    connect_together(connection)
+                reply = create(connection, f"crowd{i}")
+                break
+            except (ConnectionError, ssl.SSLEOFError):
+                # Under emulation the handshakes outlast that limit. No connection may end sooner.
+                if time.monotonic() - began < ANONYMOUS_S - 1 or time.monotonic() > give_up_at:
+                    raise
+                connection.close()
         if "error" in reply:
             return reply["error"]["code"]
         return " ".join(node["state"] for node in reply["result"]["nodes"])
