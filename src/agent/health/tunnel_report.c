@@ -359,7 +359,7 @@ static bool is_most_ends(const struct mesh *m, size_t n)
 }
 
 /* The change that creates an overlay has warned of unreachable nodes, and must not fail because of
- * them. So a new tunnel reports them no sooner than it would have found them by itself. */
+ * them. So a new tunnel reports them only after the keepalive timeout. */
 static bool defer_report(struct agent *a, const struct tunnel *t)
 {
     time_ms at = t->added + HELLO_SILENT_MS;
