@@ -73,7 +73,7 @@ sed -i 's/section x/section y/' new.sh
 run "one that no variant reached" "1 6 passed, 1 failed, 0 skipped" --long
 
 # The test and its child hold a lock for as long as either runs.
-script new.sh '# test: first 100s 10%' "exec 9>'$work/lock' && flock 9" "sh -c ': >started; exec sleep 150'" true
+script new.sh '# test: first 100s 10%' "exec 9>'$work/lock' && flock 9" "sh -c ': >started; exec sleep 150' &" wait
 bash scripts/test first >/dev/null 2>&1 &
 runner=$!
 until_none "a slow test starts" test -e build/dev/started
