@@ -88,8 +88,9 @@ declare -A dead=()
 sleep_ms() { sleep "$(($1 / 1000)).$(printf %03d $(($1 % 1000)))"; }
 
 # Perhaps starts dead ones, then kills one of those that live; now and then at once, so that some die
-# while they start.
-kill_one() {
+# while they start. On a busy machine a start outlasts several rounds, so the kill waits for its victim
+# whenever that is needed for most kills to hit a serving agent.
+kill_one() { # round
     local i
     for i in "${!dead[@]}"; do
         if [ ${#dead[@]} -ge $dead_max ] || [ $((RANDOM % 2)) = 0 ]; then
@@ -97,8 +98,9 @@ kill_one() {
             unset "dead[$i]"
         fi
     done
-    sleep_ms $((RANDOM % 4 > 0 ? RANDOM % pace_ms : 0))
     while i=$((RANDOM % nodes + 1)) && [ -n "${dead[$i]:-}" ]; do :; done
+    ((served * 2 > $1)) || node_ready "$i"
+    sleep_ms $((RANDOM % 4 > 0 ? RANDOM % pace_ms : 0))
     node_answers "$i" && served=$((served + 1))
     node_kill "$i" || died+="n$i "
     dead[$i]=1
@@ -137,7 +139,7 @@ for ((w = 1; w <= writers; w++)); do
 done
 stalls=0
 for ((round = 1; round <= rounds; round++)); do
-    kill_one
+    kill_one $round
     ((round % 10 && round < rounds)) || await_writers $round || stalls=$((stalls + 1))
 done
 check "changes go on while nodes are dead" $stalls 0

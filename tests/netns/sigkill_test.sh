@@ -30,7 +30,8 @@ crash_change 0 >/dev/null || exit 1
 # them are cut.
 span_us=$((2 * (${EPOCHREALTIME/./} - began)))
 crash_at=0 cut=0 kept=0
-for ((round = 1; round <= rounds; round++)); do
+# If the first change was unusually slow or fast, the span needs extra rounds to produce both outcomes.
+for ((round = 1; round <= rounds || (cut * kept == 0 && round <= rounds + 40); round++)); do
     next=$((crash_at + 1))
     crash_change $next >"$LAB_DIR/change.log" 2>&1 &
     change=$!
