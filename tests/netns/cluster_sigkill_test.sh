@@ -161,17 +161,23 @@ check "and again after the nodes' own changes" "$nodes_lack" ""
 # --- what there is -------------------------------------------------------------------------------
 
 made() { sed -n "s/^$1 \(.*\)/\1/p" "$LAB_DIR"/made.* | sort; } # of the outcome and what it was
-lost_of() { gojq -r '.[].change' "$LAB_DIR/history.$1" | sort | comm -13 - "$LAB_DIR/ids"; } # number
+lost_of() { # number
+    node "$1" history --limit 10000 -o json | gojq -r '.[].change' | sort | comm -13 - "$LAB_DIR/ids"
+}
+differences() { # command of karctl; node N's output stays in $LAB_DIR/COMMAND.N
+    local i
+    for ((i = 1; i <= nodes; i++)); do
+        node $i "$@" -o json >"$LAB_DIR/$1.$i" && diff -u "$LAB_DIR/$1.1" "$LAB_DIR/$1.$i" || return
+    done
+}
 made "acked" | cut -d' ' -f1 >"$LAB_DIR/ids"
 for ((i = 1; i <= nodes; i++)); do
-    node $i history --limit 10000 -o json >"$LAB_DIR/history.$i"
-    node $i export -o json >"$LAB_DIR/export.$i"
-    node $i conflicts -o json >"$LAB_DIR/conflicts.$i"
     check_none "n$i: every acknowledged change is in its history" lost_of $i
-    for what in history export conflicts; do
-        check_none "n$i: $what as n1's" diff "$LAB_DIR/$what.$i" "$LAB_DIR/$what.1"
-    done
 done
+# A restarted agent may still update its own node object between the reads of two nodes.
+until_none "all nodes have the same history" differences history --limit 10000
+until_none "all nodes have the same objects" differences export
+until_none "all nodes have the same conflicts" differences conflicts
 gojq -r '.[] | .kind + " " + .name' "$LAB_DIR/export.1" | sort >"$LAB_DIR/objects"
 made "[a-z]* [^ ]* delete" >"$LAB_DIR/deleted" # perhaps
 made "acked [^ ]* put" | grep -v ^node >"$LAB_DIR/created"
