@@ -172,8 +172,8 @@ static bool is_blocked(struct agent *a, struct tunnel_path *p, time_ms now)
         return false;
     if (path_is_starting(a, p, now) && m->moved_at > p->heard && p->class != END_UNCARRIED)
         return false;
-    /* That the agent ran while its host was cut off does not show that it still does. */
-    time_ms since = longer(due_at(a, p) + HELLO_ASKS_MS, p->host_down_at);
+    /* The agent must have run when a keepalive was due; after an outage, the first one since. */
+    time_ms since = longer(due_at(a, p), p->host_down_at + interval_of(a, p)) + HELLO_ASKS_MS;
     if (!expected_tunnel(a, p) || !witness_saw(a, &p->key.node, since))
         return false;
     p->witnessed = p->witnessed ? p->witnessed : now;

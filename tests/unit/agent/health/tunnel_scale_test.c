@@ -255,6 +255,7 @@ static void test_all_overlays_but_one(void **state)
 static void test_a_path(void **state)
 {
     (void)state;
+    wait_ms(LOSS_CLEAR_RUN * interval_ms()); /* or the last test's gaps add up to packet loss */
     w.fault = (struct fault){1, 0, ANY, 100};
     expect_within(path_bound_ms(), 0, "n2 (10.50.0.2): no tunnel packets", w.size.overlays);
     expect_within(path_bound_ms(), 1, "n1 (10.50.0.1): does not receive", w.size.overlays);
@@ -281,6 +282,40 @@ static void test_an_agent_that_stops_during_an_outage_is_not_blocked(void **stat
     unsigned faults = reporting(0, "");
     start(1);
     assert_int_equal(faults, 0);
+}
+
+static void interrupt_path(void)
+{
+    w.cut[1] = true;
+    expect_within(path_bound_ms(), 0, "n2 (10.50.0.2): no answer", w.size.overlays);
+    wait_ms(5000);
+    w.cut[1] = false;
+}
+
+/* A ping can succeed before the next keepalive is due, which the fault imitates for every phase of
+ * the timers. Until then, a running agent is no evidence of a blocked port. */
+static void test_an_agent_that_stops_just_after_an_outage_is_not_blocked(void **state)
+{
+    (void)state;
+    interrupt_path();
+    w.fault = (struct fault){.from = 1, .to = 0, .overlay = ANY, .percent = 100};
+    expect_within(path_bound_ms(), 0, "no answer", 0);
+    wait_ms(interval_ms() * 3 / 4);
+    test_agent_stop(&c.node[1].t);
+    w.fault = (struct fault){0};
+    wait_ms(3 * path_bound_ms());
+    unsigned faults = reporting(0, "");
+    start(1);
+    assert_int_equal(faults, 0);
+}
+
+static void test_a_blocked_port_is_found_after_an_outage(void **state)
+{
+    (void)state;
+    interrupt_path();
+    w.fault = (struct fault){.from = 1, .to = 0, .overlay = ANY, .percent = 100};
+    expect_within(path_bound_ms(), 0, "no answer", 0);
+    expect_within(path_bound_ms(), 0, "n2 (10.50.0.2): no tunnel packets", w.size.overlays);
 }
 
 static void test_requests_are_shared(void **state)
@@ -481,7 +516,9 @@ int main(int argc, char **argv)
     TEST(test_one_overlay_between_two_nodes), TEST(test_all_overlays_but_one), TEST(test_a_path), \
         TEST(test_mtus), TEST(test_a_full_queue_blames_nobody), TEST(test_loss_in_one_overlay)
     const struct CMUnitTest in_small[] = {
-        TEST(test_an_agent_that_stops_during_an_outage_is_not_blocked), FAULTS,
+        TEST(test_an_agent_that_stops_during_an_outage_is_not_blocked),
+        TEST(test_an_agent_that_stops_just_after_an_outage_is_not_blocked),
+        TEST(test_a_blocked_port_is_found_after_an_outage), FAULTS,
         TEST(test_an_exhausted_budget_blames_nobody), TEST(test_a_stall_blames_nobody),
         TEST(test_rare_loss_and_restarts), TEST(test_loss_is_no_blocked_vni)};
     const struct CMUnitTest in_medium[] = {TEST(test_cost_is_flat),
