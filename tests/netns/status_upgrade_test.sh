@@ -11,14 +11,11 @@ here=$(dirname "$0")
 release_build 3d4af2d
 . "$here/lib.sh"
 . "$here/nodes.sh"
+. "$here/restarts.sh"
 new_kard=$KARD new_karctl=$KARCTL
 KARD=$release_kard KARCTL=$release_karctl
 many=150
 
-restart() { # number, kard
-    ! node_lives "$1" || { kill "${node_pid[$1]}" && wait "${node_pid[$1]}"; }
-    KARD=$2 node_start "$1" && node_ready "$1"
-}
 # What a node knows of all ports, such as "2 active, 1 blocked".
 states() {
     node "$1" port list -o json | gojq -r '[.[] | .status[.nodes[0]].state // "none"] | group_by(.)
@@ -44,7 +41,6 @@ applied() {
         gojq -r '[.docs[].state // empty, .nodes[]?.state] | unique | join(" ")'
 }
 overlay() { echo "{kind: overlay, name: $1, nodes: all, spec: {underlay: eth1}}"; }
-false_faults() { grep -hE ' is (degraded|no-connectivity)' "$LAB_DIR"/n[123].log || :; }
 
 nodes_make 3
 nodes_wire eth1 198.51.100
@@ -53,7 +49,7 @@ nodes_address eth1 198.51.100
 applies 3 < <(ports 1 c $many)
 applies 1 < <(overlay before)
 
-restart 1 "$new_kard"
+node_restart 1 "$new_kard"
 everywhere "n1 is back" true converged # an apply does not wait for a stopped node
 ports 1 a 1 >"$LAB_DIR/a" && ports 2 b 1 >"$LAB_DIR/b"
 applies 2 < <(overlay by-old && cat "$LAB_DIR/a")
@@ -65,11 +61,11 @@ ip -n n2 link delete dev b
 everywhere "the faults of both versions" "port a1, port b1" causes
 
 # While the last old node is stopped, the others publish as this version does.
-restart 2 "$new_kard"
+node_restart 2 "$new_kard"
 kill "${node_pid[3]}" && wait "${node_pid[3]}"
 ip -n n1 link delete dev c
 until_is "n2 has every state" "$((many + 2)) blocked" states 2
-restart 3 "$release_kard"
+node_restart 3 "$release_kard"
 unlisted() { node "$1" status -o json | gojq '.nodes[] | select(.name == "n1") | .unlisted > 0'; }
 until_is "a list that is cut for the old node is counted" true unlisted 2
 check "and no port passes for active" "$(states 2 | tr -d '0-9')" " blocked,  unknown"
@@ -77,9 +73,9 @@ blocked() { node "$1" status -o json | gojq .objects.blocked; }
 until_is "the old node counts them all" $((many + 2)) blocked 3
 sleep 7 # longer than a tunnel may be silent
 
-restart 3 "$new_kard"
+node_restart 3 "$new_kard"
 everywhere "every state after the upgrade" "$((many + 2)) blocked" states
-check_none "no node reported a false fault" false_faults
+check_none "no node reported a false fault" logged_faults
 
 nodes_stop
 check_none "no log has a fault" nodes_log_faults

@@ -13,9 +13,10 @@ here=$(dirname "$0")
 release_build 3d4af2d
 . "$here/lib.sh"
 . "$here/nodes.sh"
+. "$here/restarts.sh"
 overlays=${OVERLAYS:-10}
 
-faults() { grep -E 'overlay o[0-9]+ is (degraded|no-connectivity)' "$LAB_DIR"/n[123].log || :; }
+faults() { logged_faults | sed -n "/ overlay o[0-9]* is /p"; }
 active() { node "$1" status -o json | gojq '.nodes[] | select(.self) | .objects.active'; }
 reason() { node "$1" overlay show o1 -o json | gojq -r ".status.n$1.reason.what // \"\""; }
 all_active() { for i in 1 2 3; do until_is "all objects of n$i are active" $((overlays + 1)) active $i; done; }
@@ -25,10 +26,6 @@ watch() { # the stage
     check_none "no false fault $1" faults
 }
 logs_clear() { for i in 1 2 3; do : >"$LAB_DIR/n$i.log"; done; }
-upgrade() {
-    kill "${node_pid[$1]}" && wait "${node_pid[$1]}"
-    node_start "$1" && node_ready "$1"
-}
 # One VNI is dropped on its way from one node to another.
 one_fault() { # from, to
     nsenter --net="/run/netns/n$2" nft -f - <<<"table inet t { chain c { type filter hook input priority 0;
@@ -54,12 +51,12 @@ sleep 4 # on a busy machine, 0.3 reports tunnels that another node is still crea
 all_active
 logs_clear
 
-upgrade 1
+node_restart 1 "$KARD"
 watch "with one new node"
 one_fault 1 2
 one_fault 2 1
-upgrade 2
-upgrade 3
+node_restart 2 "$KARD"
+node_restart 3 "$KARD"
 watch "after the upgrade"
 one_fault 2 1
 check "the round" "$(node 1 status -o json | gojq .monitoring.round_ms)" $((overlays > 250 ? 8 * overlays : 2000))
