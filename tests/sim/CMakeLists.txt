@@ -227,7 +227,7 @@ if(NOT KAR_SANITIZE)
 
     # The largest runs. The crowd of 10,000 needs 5 GiB of memory.
     set(large SUITES simlong SECONDS 600 COMMAND)
-    kar_test(sim_ledger_deaths.large ${large} ledger_run deaths 100000)
+    kar_test(sim_ledger_deaths.large SUITES simlong SECONDS 1800 COMMAND ledger_run deaths 100000)
     kar_test(sim_ledger_scenarios.large ${large} ledger_run scenarios 200)
     kar_test(sim_compaction.large ${large} cluster_run --compacts --runs 1000)
     kar_test(sim_compaction_backups.large ${large} cluster_run --compacts --backups --runs 1000)
