@@ -16,7 +16,7 @@ release_build 3d4af2d
 . "$here/restarts.sh"
 overlays=${OVERLAYS:-10}
 
-faults() { logged_faults | sed -n "/ overlay o[0-9]* is /p"; }
+faults() (set -o pipefail && logged_faults | sed -n "/ overlay o[0-9]* is /p")
 active() { node "$1" status -o json | gojq '.nodes[] | select(.self) | .objects.active'; }
 reason() { node "$1" overlay show o1 -o json | gojq -r ".status.n$1.reason.what // \"\""; }
 all_active() { for i in 1 2 3; do until_is "all objects of n$i are active" $((overlays + 1)) active $i; done; }
