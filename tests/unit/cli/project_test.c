@@ -107,7 +107,7 @@ static void hints_work_as_pasted(void **state)
             "karctl --project acme port set a --nodes n1 && karctl history; karctl is",
     };
     (void)state;
-    for (size_t i = 0; i < ARRAY_LEN(expected); i++) {
+    for (unsigned i = 0; i < ARRAY_LEN(expected); i++) {
         char *hint = hint_text(&(struct screen){.project = "acme", .project_from = i}, text);
         assert_string_equal(hint, expected[i]);
         free(hint);

@@ -150,7 +150,7 @@ static const struct object *random_object(
 {
     const struct object *o, *picked = NULL;
     uint64_t seen = 0;
-    for (size_t i = 0; (o = intent_each(in, kind, &i));)
+    for (size_t i = 0; (o = intent_each(in, (int)kind, &i));)
         if (rng_below(&w->rng, ++seen) == 0)
             picked = o;
     return picked;
@@ -381,7 +381,8 @@ static void every_node_judges_alike(void **state)
     static struct cluster w;
     for (uint64_t i = 0; i < (text ? 1 : RUNS); i++) {
         cluster_open(&w, seed + i);
-        printf(text ? "    seed %llu (KAR_SEED)\n" : "", (unsigned long long)(seed + i));
+        if (text)
+            printf("    seed %llu (KAR_SEED)\n", (unsigned long long)(seed + i));
         one_life(&w);
         granted += w.granted;
         refused += w.refused;
