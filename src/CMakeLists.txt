@@ -95,6 +95,8 @@ install(TARGETS kard-helper DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 # The libvirt hook. Of karctl it takes the connection to the agent.
 kar_room(libvirt_domain SOURCES libvirt/domain_expat.c ROOMS schema PKG expat)
+# Newer expat deprecates XML_GetCurrentLineNumber for a function that older releases lack.
+set_source_files_properties(libvirt/domain_expat.c PROPERTIES COMPILE_OPTIONS -Wno-deprecated-declarations)
 file(GLOB libvirt_files CONFIGURE_DEPENDS libvirt/*.c)
 list(FILTER libvirt_files EXCLUDE REGEX "_expat\\.c$")
 add_executable(kard-libvirt ${libvirt_files})
