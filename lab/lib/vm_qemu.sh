@@ -42,7 +42,7 @@ disk_image() {
 
 # Options of every `up` and `run`: id, disk, root, mem, nics. Sets qemu_args.
 qemu_compose() {
-    local dir=$1 i append khz netdev accel=(-accel "tcg,thread=multi")
+    local dir=$1 i append khz accel=(-accel "tcg,thread=multi")
     append="console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0 no_timer_check tsc=reliable audit=0 net.ifnames=0"
     # Else the guest measures, and on a busy host errs: vmlink/tsc.c.
     khz=$("$vm_vmlink" tsc 2>/dev/null) || khz=""
@@ -71,11 +71,10 @@ qemu_compose() {
         qemu_args+=(-drive "file=$vm_disk,if=none,id=disk,format=raw,cache=none,aio=threads"
             -device "virtio-blk-pci,drive=disk")
     fi
-    for ((i = 0; i < vm_nics; i++)); do # each on an empty segment of its own, or on a TAP
-        netdev=hubport,hubid=$i
-        [ -z "$vm_taps" ] || netdev=tap,ifname=$vm_taps$i,script=no,downscript=no
-        qemu_args+=(-netdev "$netdev,id=nic$i"
-            -device "virtio-net-pci,netdev=nic$i,mac=52:54:00:6b:00:0$i,romfile=")
+    # Without a back end, QEMU discards a NIC's frames. An empty hub would hold them and stall the guest's queue.
+    for ((i = 0; i < vm_nics; i++)); do
+        [ -z "$vm_taps" ] || qemu_args+=(-netdev "tap,ifname=$vm_taps$i,script=no,downscript=no,id=nic$i")
+        qemu_args+=(-device "virtio-net-pci,${vm_taps:+netdev=nic$i,}mac=52:54:00:6b:00:0$i,romfile=")
     done
     [ "$vm_nics" -gt 0 ] && append+=" kar.nics=$vm_nics"
     if [ "$vm_root" = disk ]; then
