@@ -65,7 +65,10 @@ void rule_subnet(struct rules *r)
             fix("keep one subnet of each IP family"));
     else if (subnet_is_auto(r->o) && !value_get(r->o->spec, "assigned_subnet"))
         rule_refuse(r, "/spec/subnet", ERR_LIMIT, what("no subnet is left for %s", TITLE_OF(r->o)),
-            why("the cluster's subnet_pool has no free subnet"),
+            why("the cluster's subnet_pool has no free subnet%s",
+                value_get(r->o->spec, "router")
+                    ? " outside the networks of the router and its peers"
+                    : ""),
             offer(fix("extend the cluster's subnet_pool, specify a subnet, or delete an overlay"),
                 action_list(r->o->kind, NULL)));
     else if (sixes && mtu && mtu < IPV6_MTU_MIN)

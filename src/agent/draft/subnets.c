@@ -6,7 +6,9 @@
 
 #include "api/method.h"
 #include "base/mem.h"
+#include "intent/kinds/pools.h"
 #include "intent/kinds/router.h"
+#include "schema/hop.h"
 
 enum { OVERLAPS_MAX = 5 }; /* reported at once */
 
@@ -137,6 +139,38 @@ static bool is_tenants(const struct draft *d, const struct netaddr *a)
     return o && (o->kind == KIND_ROUTER || overlay_is_routed(o));
 }
 
+/* The most specific route that loses destinations to this subnet, except for default routes. */
+static const struct netroute *shadowed_route(const struct netstate *host, const struct subnet *s)
+{
+    enum { LENGTH_MIN = 7 }; /* VPNs split the default route into shorter ones */
+    const struct netroute *best = NULL;
+    for (const struct netroute *r = host->routes.v; r < VEC_END(&host->routes); r++)
+        if (r->table == TABLE_MAIN && r->dst.len >= (best ? best->dst.len + 1 : LENGTH_MIN) &&
+            r->dst.len <= s->net.len && prefix_contains(&r->dst, &s->net.ip) &&
+            strcmp(r->link, s->address->link) != 0)
+            best = r;
+    return best;
+}
+
+/* An operator who chooses a part of a routed network knows whether it is in use; kar does not. */
+static void shadowed_routes_find(const char *node, const struct draft *d,
+    const struct netstate *host, const struct subnets *l, struct errs *ret)
+{
+    char net[PREFIX_TEXT], dst[PREFIX_TEXT];
+    for (const struct subnet *s = l->v; s < VEC_END(l) && ret->n < OVERLAPS_MAX; s++) {
+        const struct object *o = s->relevant ? intent_get(d->after, &s->address->owner) : NULL;
+        const struct netroute *r = o && subnet_is_auto(o) ? shadowed_route(host, s) : NULL;
+        if (r)
+            err_set(errs_add(ret), ERR_ADDRESS_TAKEN,
+                what("subnet %s of overlay %s hides a route of %s", prefix_format(&s->net, net),
+                    o->name, node),
+                why("%s routes %s through %s, and will no longer reach hosts of this subnet there",
+                    node, prefix_format(&r->dst, dst), r->link),
+                fix("if such hosts exist, give the overlay another subnet, and set the cluster's "
+                    "subnet_pool to an unused network"));
+    }
+}
+
 void subnets_warn(
     const struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *host)
 {
@@ -147,6 +181,7 @@ void subnets_warn(
     for (size_t i = 0; i < plan->n; i++)
         if (plan->v[i].type == KOP_ADDR_ADD && !is_tenants(d, &plan->v[i].addr))
             subnet_add(&l, host, &plan->v[i].addr, is_new(&plan->v[i].addr, host, &x));
+    shadowed_routes_find(a->node, d, host, &l, &found);
     for (size_t i = 0; l.n > 0 && i < host->addrs.n; i++) {
         const struct netaddr *kept = &host->addrs.v[i];
         if (!map_get(&x.removed, &i, sizeof(i)) && !map_get_str(&x.left, kept->link) &&

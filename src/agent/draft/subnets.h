@@ -7,8 +7,9 @@
 #include "agent/host.h"
 #include "netcfg/plan/plan.h"
 
-/* Adds a warning to the notes of d->node for each overlap that the plan creates. It needs no
- * consent. `host` is the state of all links, also where the plan covers only some. */
+/* Adds a warning to the notes of d->node for each overlap that the plan creates, also of an
+ * automatic subnet with a route. It needs no consent. `host` is the state of all links, also where
+ * the plan covers only some. */
 void subnets_warn(
     const struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *host);
 /* Reports the overlaps that involve an address or an interface of kar's. */

@@ -10,6 +10,7 @@
 #include "base/yield.h"
 #include "intent/kinds/nic.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_exit.h"
 #include "intent/kinds/router_networks.h"
 #include "intent/ledger/claim_range.h"
 #include "intent/ledger/port_address.h"
@@ -24,17 +25,20 @@ enum {
 };
 static const char DEFAULT_POOL4[] = "10.208.0.0/12";
 
+struct prefixes {
+    struct prefix *v;
+    size_t n, cap;
+};
+
 struct assigner {
     const struct intent *in;
     const struct ledger *ledger;
     struct change *change;
     bool has_read_intent;
-    struct map ops;  /* object id → the operation on it */
-    struct map used; /* struct ip: the configuration names it */
-    struct {
-        struct prefix *v;
-        size_t n, cap;
-    } nets;                              /* that an automatic subnet must not overlap */
+    struct map ops;                      /* object id → the operation on it */
+    struct map used;                     /* struct ip: the configuration names it */
+    struct map host_nets;                /* struct prefix: a host reaches it, so it is used last */
+    struct prefixes nets;                /* that an automatic subnet must not overlap */
     struct router_networks *tenant_nets; /* the same within routers; NULL without a change */
     struct {
         const struct object **v;
@@ -77,10 +81,18 @@ static void note_value(struct assigner *x, const struct value *v, const char *fi
     use(x, &p.ip);
     if (strcmp(field, "assigned") == 0)
         return; /* its pool is noted */
-    /* Of a route to a large network, such as 10.0.0.0/8, a subnet may take a part. */
     if (strcmp(field, "address") != 0 || prefix_parse(v->s, &p) < 0)
         p.len = (uint8_t)ip_bits(&p.ip);
     VEC_PUSH(&x->nets, p);
+}
+
+static void note_host_networks(struct assigner *x, const struct value *v)
+{
+    struct prefix p;
+    for (size_t i = 0; (value_is(v, VALUE_LIST) || value_is(v, VALUE_MAP)) && i < v->n; i++)
+        note_host_networks(x, v->v[i]);
+    if (value_is(v, VALUE_TEXT) && prefix_parse(v->s, &p) == 0)
+        map_set(&x->host_nets, &p, sizeof(p), x);
 }
 
 static void note_routed_overlay(struct assigner *x, const struct object *o, bool decided)
@@ -110,6 +122,8 @@ static void note_router(struct assigner *x, const struct object *o)
 static void note_object(struct assigner *x, const struct object *o, bool decided)
 {
     const struct value *spec = o->spec;
+    if (o->kind == KIND_ROUTE || o->kind == KIND_NODE)
+        note_host_networks(x, value_get(spec, o->kind == KIND_ROUTE ? "to" : HOST_SUBNETS_FIELD));
     if (o->kind == KIND_ROUTER)
         note_router(x, o);
     if (overlay_is_routed(o))
@@ -188,6 +202,7 @@ void assigner_free(struct assigner *x)
         return;
     map_done(&x->ops);
     map_done(&x->used);
+    map_done(&x->host_nets);
     free(x->nets.v);
     router_networks_free(x->tenant_nets);
     free(x->ports.v);
@@ -218,21 +233,26 @@ static bool is_claimed(
 
 /* --- subnets --- */
 
+static bool overlaps_any(const struct prefixes *l, const struct prefix *p)
+{
+    for (size_t i = 0; i < l->n; i++)
+        if (prefixes_overlap(&l->v[i], p))
+            return true;
+    return false;
+}
+
 static bool subnet_is_free(const struct assigner *x, const struct object *o, const struct prefix *p)
 {
     char key[CLAIM_KEY_MAX + 1];
     if (subnet_fault(p) || is_claimed(x, o, CLAIM_SUBNET, claim_subnet_key(p, key)))
         return false;
-    for (size_t i = 0; i < x->nets.n; i++)
-        if (prefixes_overlap(&x->nets.v[i], p))
-            return false;
-    return !router_networks_overlap(x->tenant_nets, p);
+    return !overlaps_any(&x->nets, p) && !router_networks_overlap(x->tenant_nets, p);
 }
 
 /* The search begins at a place that follows from the name, so that overlays which are created
  * concurrently seldom choose the same subnet, and a plan shows what will be applied. */
-static bool subnet_from(
-    const struct assigner *x, const struct object *o, const struct prefix *pool, struct prefix *ret)
+static bool subnet_search(const struct assigner *x, const struct object *o,
+    const struct prefix *pool, const struct prefixes *avoided, struct prefix *ret)
 {
     unsigned len = pool->ip.family == 4 ? AUTO4_LEN : SUBNET6_LEN;
     uint8_t hash[16];
@@ -247,10 +267,27 @@ static bool subnet_from(
         ret->len = (uint8_t)len;
         ret->ip.b[len / 8 - 1] |= (uint8_t)number;
         ret->ip.b[len / 8 - 2] |= (uint8_t)(number >> 8);
-        if (subnet_is_free(x, o, ret))
+        if (!overlaps_any(avoided, ret) && subnet_is_free(x, o, ret))
             return true;
     }
     return false;
+}
+
+/* A network that covers the whole pool, such as a route to 10.0.0.0/8, cannot be avoided. */
+static bool subnet_from(
+    const struct assigner *x, const struct object *o, const struct prefix *pool, struct prefix *ret)
+{
+    struct prefixes avoided = {0};
+    const void *key;
+    for (size_t i = 0; map_each(&x->host_nets, &i, &key, NULL, &(void *){NULL});) {
+        const struct prefix *net = key;
+        if (net->len > pool->len && prefix_contains(pool, &net->ip))
+            VEC_PUSH(&avoided, *net);
+    }
+    bool found = subnet_search(x, o, pool, &avoided, ret) ||
+                 (avoided.n > 0 && subnet_search(x, o, pool, &(struct prefixes){0}, ret));
+    free(avoided.v);
+    return found;
 }
 
 /* The cluster's `subnet_pool`, or its default: a private IPv4 network and a unique local /48 (RFC

@@ -227,6 +227,19 @@ static void automatic_subnets_avoid_what_is_used(void **state)
     world_close(&w);
 }
 
+static void automatic_subnets_take_host_networks_last(void **state)
+{
+    struct world w;
+    (void)state;
+    world_open(&w);
+    world_do(&w, "set cluster kar subnet_pool=10.8.0.0/20\n"
+                 "set node n1 host_subnets=10.8.8.0/22,10.8.12.0/23,10.8.14.0/24\n"
+                 "route site to=10.0.0.0/8 via=192.0.2.1");
+    assigns(&w, "route storage to=10.8.0.0/21 via=192.0.2.1\noverlay a subnet=auto",
+        "assigned_subnet", "['10.8.15.0/24']");
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -235,6 +248,7 @@ int main(void)
         cmocka_unit_test(a_refusal_names_the_holder),
         cmocka_unit_test(addresses_are_free_and_stable),
         cmocka_unit_test(automatic_subnets_avoid_what_is_used),
+        cmocka_unit_test(automatic_subnets_take_host_networks_last),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
