@@ -122,8 +122,8 @@ static void note_router(struct assigner *x, const struct object *o)
 static void note_object(struct assigner *x, const struct object *o, bool decided)
 {
     const struct value *spec = o->spec;
-    if (o->kind == KIND_ROUTE || o->kind == KIND_NODE)
-        note_host_networks(x, value_get(spec, o->kind == KIND_ROUTE ? "to" : HOST_SUBNETS_FIELD));
+    note_host_networks(x, value_get(spec, "to")); /* of a route or policy rule */
+    note_host_networks(x, value_get(spec, HOST_SUBNETS_FIELD));
     if (o->kind == KIND_ROUTER)
         note_router(x, o);
     if (overlay_is_routed(o))
