@@ -103,5 +103,8 @@ until_is "with NAT, the router's address replaces its subnets" \
 check "and carries the replies, also by IPv6" "$(pings a 2001:db8:9::9)" yes
 must 2 router set red --announce=false --yes --no-wait
 until_is "all is withdrawn" "10.2.0.0/24>203.0.113.100 198.19.0.2>203.0.113.100" learned
+ip link set eth2-2 down
+sleep 5
+check "an exit without announce stays when the default route loses its link" "$(holders 100.64.0.2)" n2
 check_none "the logs" nodes_log_faults
 lab_end

@@ -45,6 +45,8 @@ nodes_settle 120
 passes "the exit forwards" "prerouting forward" a 198.18.0.9
 
 node_kill 2
+links=$(ip -n n2 -j link show master red | gojq -r '.[].ifname')
+check "the VRF has the switch, the transit tunnel and the exit's link" "$(wc -w <<<"$links")" 3
 ip -n n2 link delete red || exit 1
 on n2 bash -c 'echo 0 | tee /proc/sys/net/ipv4/conf/*/rp_filter' >/dev/null
 on n2 bash -c 'echo 1 >/proc/sys/net/ipv4/conf/eth2/arp_ignore' # the node's own NIC is on the same wire
@@ -52,6 +54,16 @@ passes "without the VRF, a guest does not reach the exit node" prerouting a 192.
 passes "nor by IPv6" prerouting a 2001:db8::2
 passes "nor the node's networks" prerouting a 192.0.2.1
 passes "and the outside does not reach the node at the router's address" prerouting far 203.0.113.100
+
+on n2 bash -c 'echo 1 >/proc/sys/net/ipv4/conf/eth0/forwarding'
+ip -n n1 route add 198.19.9.9 via 192.0.2.2 && ip -n n2 route add 198.19.9.9 dev eth1 || exit 1
+passes "a node that routes forwards between its own networks" "prerouting forward" n1 198.19.9.9
+for link in $links; do
+    ip -n n2 route replace 198.19.9.9 dev "$link" || exit 1
+    passes "but not to the router's link $link" prerouting n1 198.19.9.9
+done
+ip -n n2 route delete 198.19.9.9 || exit 1
+
 node_start 2
 nodes_settle 120
 passes "kard repairs the exit" "prerouting forward" a 198.18.0.9
