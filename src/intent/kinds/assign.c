@@ -512,6 +512,7 @@ static void fill_pool(struct assigner *x, const struct object *o, const struct o
             use(x, &r->ips[k]);
     }
     map_done(&own.used);
+    map_done(&own.host_nets);
     free(own.nets.v);
 }
 
