@@ -183,8 +183,9 @@ check_has "the rest of the pool is used with a warning" "$(automatic three)" "ov
 must 1 cluster set --subnet-pool 10.81.0.0/16
 ip -n n2 route add 10.0.0.0/8 via 192.0.2.3
 until_none "another program's route has a warning too" lacks "n2 routes 10.0.0.0/8 through eth0" automatic four --dry-run
-check_none "a subnet that the operator chose has none" found 'hides a route' \
-    <<<"$(node 1 overlay create four --node n1,n2 --underlay fabric --subnet 10.81.0.0/24 --dry-run 2>&1)"
+plan=$(node 1 overlay create four --node n1,n2 --underlay fabric --subnet 10.81.0.0/24 --dry-run 2>&1)
+check_has "a subnet that the operator chose is planned on n2" "$plan" 10.81.0.2/24
+check_none "without that warning" found 'hides a route' <<<"$plan"
 
 check_none "no conflict is left" nodes_undecided
 nodes_stop
