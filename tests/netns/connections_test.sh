@@ -13,7 +13,12 @@
 . "$(dirname "$0")/exit_lib.sh"
 . "$(dirname "$0")/open_flows.sh"
 
-tracked() { on n1 cat /proc/net/nf_conntrack | found "$@"; }
+# /proc/net/nf_conntrack would omit live entries: it removes expired ones, then resumes by position.
+tracked() {
+    local table
+    table=$(on n1 conntrack -L 2>&1) || { echo "$table"; return 1; }
+    found "$@" <<<"$table"
+}
 
 port() { # name, node, switch, further fields
     printf '{kind: port, name: %s, nodes: [n%d], spec: {type: veth, switch: %s, %s}}\n' "$@"
