@@ -4,5 +4,6 @@
 set -eu
 fuzzer=$1 corpus=$2 work=$3
 mkdir -p "$work/corpus" "$work/found"
+# libFuzzer's own exit code for a finding is 77, which ctest takes for a skip.
 exec "$fuzzer" -max_total_time="${KAR_FUZZ_SECONDS:-600}" -seed="${KAR_SEED:-0}" -timeout=10 -rss_limit_mb=1024 \
-    -max_len=65536 -print_final_stats=1 -artifact_prefix="$work/found/" "$work/corpus" "$corpus"
+    -error_exitcode=1 -max_len=65536 -print_final_stats=1 -artifact_prefix="$work/found/" "$work/corpus" "$corpus"
