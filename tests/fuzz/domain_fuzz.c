@@ -2,7 +2,7 @@
  * paths, commands and documents. */
 #include <string.h>
 
-#include "base/addr.h"
+#include "base/name.h"
 #include "base/utf8.h"
 #include "fuzz.h"
 #include "libvirt/domain.h"
@@ -17,7 +17,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     FUZZ_CHECK(utf8_printable(d.name, strlen(d.name)) && d.uid >= -1 && d.uid < UINT32_MAX);
     for (size_t i = 0; d.ports && i < d.ports->n; i++) {
         const struct value *spec = d.ports->v[i];
-        FUZZ_CHECK(i < DOMAIN_PORTS_MAX && ifname_valid(d.ports->keys[i]));
+        FUZZ_CHECK(i < DOMAIN_PORTS_MAX && name_valid(d.ports->keys[i]));
+        FUZZ_CHECK(ifname_valid(IFNAME_OF(d.ports->keys[i])));
         FUZZ_CHECK(!value_get_text(spec, "switch") != !value_get_text(spec, "vale"));
     }
     domain_done(&d);
