@@ -315,12 +315,19 @@ static void on_eof(struct conn *c)
     conn_end(c);
 }
 
+/* A callback can run in the middle of the agent's work, where no call may be cancelled. Without
+ * calls, a connection is released at once, so that finished clients do not fill the limit. */
+static bool must_defer_release(const struct conn *c)
+{
+    return c->server->in_turns && c->calls_n > 0;
+}
+
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *b)
 {
     struct conn *c = stream->data;
     if (n == 0)
         return;
-    if (n == UV_EOF && c->server->in_turns) {
+    if (n == UV_EOF && must_defer_release(c)) {
         uv_read_stop(stream);
         c->ended = true;
         c->server->late++;
@@ -395,7 +402,7 @@ static void conn_free(struct conn *c)
 static void on_conn_closed(uv_handle_t *h)
 {
     struct conn *c = h->data;
-    if (!c->server->in_turns || c->server->closing) {
+    if (!must_defer_release(c) || c->server->closing) {
         conn_free(c);
         return;
     }
@@ -482,15 +489,18 @@ static void see_to_late(struct server_unix *s)
 {
     struct conn *next;
     for (struct conn *c = s->conns; c && s->late; c = next) {
-        next = c->next;
-        if (c->closed) {
+        bool was_closed = c->closed;
+        if (was_closed) {
             s->late--;
-            conn_free(c);
+            calls_cancel(c, false);
         } else if (c->ended) {
             c->ended = false;
             s->late--;
             on_eof(c);
         }
+        next = c->next; /* only now: if the agent yielded, other connections may have been freed */
+        if (was_closed)
+            conn_free(c);
     }
 }
 

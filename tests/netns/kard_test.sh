@@ -197,9 +197,15 @@ check "40 creates at once ($(tail -1 "$LAB_DIR/err"))" "$(karctl switch list -o 
 check "all are in the kernel" "$(ip -j link show type bridge | gojq 'map(select(.ifname | test("^s[0-9]"))) | length')" 40
 seq 1 200 | xargs -P 20 -I{} "$KARCTL" status >/dev/null 2>"$LAB_DIR/err"
 check_none "200 reads at once" cat "$LAB_DIR/err"
-fds=$(ls "/proc/$kard_pid/fd" | wc -l)
+api_sockets() { grep -cF " $sock" /proc/net/unix; }
+descriptors() { ls "/proc/$kard_pid/fd" | wc -l; }
+# The baseline can include a file that kard had open for a moment.
+extra_descriptors() { (($(descriptors) <= fds)) || ls -l "/proc/$kard_pid/fd"; }
+until_is "clients that finish leave only the listening socket" 1 api_sockets
+fds=$(descriptors)
 seq 1 100 | xargs -P 20 -I{} timeout 0.05 "$KARCTL" watch >/dev/null 2>&1
-until_is "clients that vanish leave no descriptor" "$fds" sh -c "ls /proc/$kard_pid/fd | wc -l"
+until_is "clients that vanish leave only the listening socket" 1 api_sockets
+until_none "clients that vanish leave no descriptor" extra_descriptors
 seq 1 40 | xargs -P 20 -I{} "$KARCTL" switch delete "s{}" --yes >/dev/null 2>&1
 
 # --- nothing remains -----------------------------------------------------------------------------

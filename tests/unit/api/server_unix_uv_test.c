@@ -645,6 +645,26 @@ static void test_turns(void **state)
     close(reader);
 }
 
+/* server_unix_work is not called during long work. */
+static void test_busy_agent_releases_finished_clients(void **state)
+{
+    struct served *s = *state;
+    s->in_turns = true;
+    must_serve(s);
+    size_t before = open_fds();
+    for (int i = 0; i < 2 * API_CONNECTIONS_MAX; i++) {
+        int fd = client(s);
+        (void)send(fd, INFO, strlen(INFO), MSG_NOSIGNAL); /* hear() shows a refusal */
+        turn(s);
+        server_unix_work_quick(s->server);
+        assert_string_equal(hear(s, fd), INFO_ANSWER);
+        close(fd);
+        turn(s);
+    }
+    assert_int_equal(open_fds(), before);
+    assert_false(server_unix_waits(s->server));
+}
+
 int main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -666,6 +686,7 @@ int main(void)
         TEST(test_many_connections),
         TEST(test_rights),
         TEST(test_turns),
+        TEST(test_busy_agent_releases_finished_clients),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
