@@ -203,7 +203,16 @@ descriptors() { ls "/proc/$kard_pid/fd" | wc -l; }
 extra_descriptors() { (($(descriptors) <= fds)) || ls -l "/proc/$kard_pid/fd"; }
 until_is "clients that finish leave only the listening socket" 1 api_sockets
 fds=$(descriptors)
-seq 1 100 | xargs -P 20 -I{} timeout 0.05 "$KARCTL" watch >/dev/null 2>&1
+watchers=()
+for _ in {1..20}; do
+    "$KARCTL" watch -o json >>"$LAB_DIR/events" &
+    watchers+=($!)
+done
+until_is "20 clients watch at once" 20 grep -c watching "$LAB_DIR/events"
+{
+    kill -KILL "${watchers[@]}"
+    wait "${watchers[@]}"
+} 2>/dev/null
 until_is "clients that vanish leave only the listening socket" 1 api_sockets
 until_none "clients that vanish leave no descriptor" extra_descriptors
 seq 1 40 | xargs -P 20 -I{} "$KARCTL" switch delete "s{}" --yes >/dev/null 2>&1
