@@ -29,9 +29,9 @@ static void check_entries(const struct netstate *s)
             in_a_set |= ruleset_set_has(&ruleset_sets[k], f);
         FUZZ_CHECK(in_a_set && f->link[0] && !f->link[IFNAME_MAX] && !f->underlay[IFNAME_MAX]);
     }
-    ruleset_script(nft_parts_of(s), s, (struct kernel_tables){0}, false, &script);
-    ruleset_script(
-        nft_parts_of(s), &(struct netstate){0}, (struct kernel_tables){0}, false, &empty);
+    const struct ruleset_shape shape = {nft_parts_of(s), nft_uses_of(nft_parts_of(s), s)};
+    ruleset_script(shape, s, (struct kernel_tables){0}, false, &script);
+    ruleset_script(shape, &(struct netstate){0}, (struct kernel_tables){0}, false, &empty);
     FUZZ_CHECK(count(&script, '{') == count(&script, '}') && count(&script, '"') % 2 == 0);
     FUZZ_CHECK(
         count(&script, ';') == count(&empty, ';') && count(&script, '*') == count(&empty, '*'));

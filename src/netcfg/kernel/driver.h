@@ -9,6 +9,8 @@
 
 /* Succeeds also on a host without nftables. `owner` NULL: the tables are never owned. */
 struct kernel *nftables_driver_open(const struct filter_owner_options *owner);
+/* After a read of all links (nftables/host_links.h). */
+void nftables_driver_update_host_links(struct kernel *k, const struct netstate *whole);
 /* Whether nft(8) and the kernel have one of the KF_NFT_… features; false for any other. */
 bool nftables_probe(enum kernel_feature f);
 /* Succeeds also on a host without WireGuard. */

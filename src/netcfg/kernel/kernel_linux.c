@@ -72,6 +72,8 @@ static int dump(struct kernel *k, bool with_stats, struct netstate *ret, struct 
         if (r == 0)
             merge(&all, &one, d);
     }
+    if (r == 0)
+        nftables_driver_update_host_links(driver(k, ROW_DRIVER_NFT), &all);
     return finish(r, &all, ret);
 }
 

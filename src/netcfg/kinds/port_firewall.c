@@ -92,6 +92,8 @@ static bool apply(struct firewalls *f, const struct object *o, const char *link)
     map_set(&f->objects, o->id.b, ID_BYTES, f);
     track(f, o->kind == KIND_PORT ? object_text(o, "switch", NULL) : link);
     add_name(r, FW_IN_LINKS, o, link);
+    if (o->kind != KIND_PORT)
+        add_name(r, FW_BRIDGES, o, link);
     add_name(r, FW_IN_DROPS, o, link);
     if (l.filters_out) {
         add_name(r, FW_OUT_LINKS, o, link);

@@ -195,7 +195,7 @@ int kernel_nl_open(struct kernel **ret_kernel, struct err *e)
     }
     kernel_nl_probe(k);
     k->removal_group = removal_group_new();
-    removal_forget(k);
+    link_groups_correct(k);
     *ret_kernel = &k->base;
     return 0;
 }

@@ -376,8 +376,15 @@ struct links_going {
 void removal_look(void *ctx, struct nlmsghdr *h);
 uint32_t removal_group_new(void);
 bool removal_group_is_ours(uint32_t group);
-/* Links that a crash left in such a group go back to the default one. */
-void removal_forget(struct kernel_nl *k);
+
+/* --- kernel_nl_group.c --- */
+
+/* TUNNEL_GROUP, or 0. */
+uint32_t link_group_wanted(const struct netif *l);
+uint32_t link_group_decode(struct nlmsghdr *h);
+struct nl_msg *link_group_message(uint32_t index, uint32_t group);
+/* For links that an older version created, or that a crash left in a removal group. */
+void link_groups_correct(struct kernel_nl *k);
 
 /* --- operations ------------------------------------------------------------------------------- */
 

@@ -277,6 +277,8 @@ int link_mark(
     if (r == 0 && row != NULL && row->link.long_named &&
         (!op->link->long_named || strcmp(row->link.alias, op->link->alias) != 0))
         r = long_name_remove(k, &row->link, i, results, e);
+    if (r == 0 && row != NULL && !op->link->ours && link_group_wanted(&row->link) != 0)
+        r = request_add(k, link_group_message(index, 0), i, NULL, results, e);
     if (r == 0)
         r = long_name_add(k, op->link, index, i, results, e);
     struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
@@ -300,6 +302,8 @@ static struct nl_msg *create_message(const struct netif *l)
     (void)fill_attributes(m, l, AT_LINK);
     if (kind->fill_top != NULL)
         (void)kind->fill_top(m, l);
+    if (link_group_wanted(l) != 0)
+        nla_put_u32(m, IFLA_GROUP, link_group_wanted(l));
     fill_info(m, l, true);
     return m;
 }

@@ -43,19 +43,13 @@ uint32_t removal_group_new(void)
     return GROUP_KIND | any;
 }
 
-static uint32_t group_of(struct nlmsghdr *h)
-{
-    struct nlattr *a = nlmsg_find_attr(h, sizeof(struct ifinfomsg), IFLA_GROUP);
-    return a != NULL && nla_len(a) == sizeof(uint32_t) ? nla_get_u32(a) : 0;
-}
-
 void removal_look(void *ctx, struct nlmsghdr *h)
 {
     struct links_going *r = ctx;
     struct link_row row;
     if (h->nlmsg_type != RTM_NEWLINK || !link_decode(h, &row))
         return;
-    uint32_t group = group_of(h);
+    uint32_t group = link_group_decode(h);
     r->taken |= group == r->group;
     for (size_t i = 0; i < r->n; i++)
         if (r->v[i].index == row.link.index) {
@@ -80,9 +74,7 @@ static bool group_choose(struct kernel_nl *k, struct links_going *r)
 static int group_set(struct kernel_nl *k, uint32_t index, uint32_t group, bool *ret_done,
     struct kop_result *ignored, struct err *e)
 {
-    struct nl_msg *m = message_link(RTM_NEWLINK, 0, index);
-    nla_put_u32(m, IFLA_GROUP, group);
-    int r = request_add(k, m, 0, NULL, ignored, e);
+    int r = request_add(k, link_group_message(index, group), 0, NULL, ignored, e);
     if (r == 0 && ret_done != NULL)
         request_note(k, ret_done);
     return r;
@@ -156,31 +148,4 @@ int links_delete(
     netstate_done(&had);
     free(r.v);
     return failed;
-}
-
-/* --- after a crash ---------------------------------------------------------------------------- */
-
-struct left {
-    uint32_t *v;
-    size_t n, cap;
-};
-
-static void left_look(void *ctx, struct nlmsghdr *h)
-{
-    struct left *l = ctx;
-    struct link_row row;
-    if (h->nlmsg_type == RTM_NEWLINK && removal_group_is_ours(group_of(h)) &&
-        link_decode(h, &row) && row.link.ours)
-        VEC_PUSH(l, row.link.index);
-}
-
-void removal_forget(struct kernel_nl *k)
-{
-    struct left l = {0};
-    struct kop_result ignored = {0};
-    int failed = dump_ask(k, link_dump_message(false), left_look, &l, NULL);
-    for (size_t i = 0; i < l.n && (failed == 0 || failed == -ERR_BUSY); i++)
-        failed = group_set(k, l.v[i], 0, NULL, &ignored, NULL);
-    (void)request_flush(k, NULL);
-    free(l.v);
 }

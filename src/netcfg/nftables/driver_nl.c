@@ -2,8 +2,8 @@
  *
  * Happy path: the rows are listed once and cached. Entries and elements alone go over netlink, in
  * one transaction, or two (element_order.h), unless a set is replaced (set_swap.h). New tables and
- * parts go through nft(8) together with theirs. The kernel cannot change whether a table is owned,
- * so that replaces the tables.
+ * parts go through nft(8) together with theirs, and so do the rules for a new use (uses.h). The
+ * kernel cannot change whether a table is owned, so that replaces the tables.
  *
  * Failure modes: when another program touches kar's tables they are listed again. A refused
  * transaction fails all of its operations. A host without nftables has no rows and lacks
@@ -34,9 +34,10 @@ struct nft_driver {
     struct kop_result replaced; /* the last change of ownership */
     time_ms replace_at;         /* the next attempt, if that failed */
     struct netstate cache;
-    bool stale;      /* the cache must be listed again */
-    bool unreported; /* a change that events() has not returned yet */
-    bool untold;     /* a change since the last full or partial read */
+    struct host_links host_links; /* of the last read of all links */
+    bool stale;                   /* the cache must be listed again */
+    bool unreported;              /* a change that events() has not returned yet */
+    bool untold;                  /* a change since the last full or partial read */
     struct kernel_features features;
     struct firewall_counters firewall;
 };
@@ -94,6 +95,26 @@ static void tidy(struct netstate *s)
     netstate_sort(s);
     for (size_t t = 0; t < ARRAY_LEN(in_sets); t++)
         rows_drop_duplicates(s, in_sets[t]);
+}
+
+static void send_host_links(struct nft_driver *d)
+{
+    const bool has_zones = netstate_parts(&d->cache) & 1U << PART_ZONES;
+    if (!netstate_has_ruleset(&d->cache) || d->stale)
+        return;
+    int r = nft_socket_set_host_links(
+        d->socket, has_zones ? &d->host_links : &(struct host_links){0});
+    if (r != 0)
+        log_line(LOG_WARN,
+            "cannot fill the nftables set " HOST_LINKS ", so the host's packets take longer: %s",
+            nft_socket_strerror(d->socket, r));
+}
+
+void nftables_driver_update_host_links(struct kernel *base, const struct netstate *whole)
+{
+    struct nft_driver *d = (struct nft_driver *)base;
+    host_links_find(whole, &d->host_links);
+    send_host_links(d);
 }
 
 static int driver_look(struct kernel *base, const char *const *names, size_t n,
@@ -263,15 +284,15 @@ static void find_omitted(const struct netstate *rows, struct netstate *ret)
             VEC_PUSH(&ret->elements, rows->elements.v[i]);
 }
 
-static int send_elements(struct nft_driver *d, const struct netstate *deleted,
-    const struct netstate *added, const struct nft_set *flushed)
+static int send_elements(struct nft_driver *d, struct nft_change c)
 {
     struct netstate early = {0}, rest;
-    netstate_copy(&rest, added);
+    netstate_copy(&rest, c.added);
     elements_take_early(&d->cache, &rest, &early);
-    int r = early.elements.n > 0 ? nft_socket_change(d->socket, &(struct netstate){0}, &early) : 0;
+    c.added = &rest;
+    int r = early.elements.n > 0 ? nft_socket_change(d->socket, &(struct nft_change){&early}) : 0;
     if (r == 0)
-        r = nft_socket_change_and_flush(d->socket, deleted, &rest, flushed);
+        r = nft_socket_change(d->socket, &c);
     netstate_done(&early);
     netstate_done(&rest);
     return r;
@@ -320,15 +341,15 @@ static bool swap_prepare(struct nft_driver *d, struct set_swap *s)
     return swap_step(d, s, SWAP_PREPARE);
 }
 
-static int swap_commit(struct nft_driver *d, const struct set_swap *s,
-    const struct netstate *deleted, const struct netstate *added)
+static int swap_commit(struct nft_driver *d, const struct set_swap *s, const struct nft_change *c)
 {
     struct netstate other_deleted, other_added;
-    netstate_copy(&other_deleted, deleted);
-    netstate_copy(&other_added, added);
+    netstate_copy(&other_deleted, c->deleted);
+    netstate_copy(&other_added, c->added);
     set_swap_omit(s, &other_deleted);
     set_swap_omit(s, &other_added);
-    int r = send_elements(d, &other_deleted, &other_added, &(struct nft_set){s->table, SWAP_GATE});
+    int r = send_elements(d, (struct nft_change){&other_added, &other_deleted, c->unused_links,
+                                 &(struct nft_set){s->table, SWAP_GATE}});
     POINT("set-swap");
     if (r != 0 || swap_step(d, s, SWAP_REFILL))
         (void)swap_step(d, s, SWAP_FINISH);
@@ -337,22 +358,21 @@ static int swap_commit(struct nft_driver *d, const struct set_swap *s,
     return r;
 }
 
-static int change_elements(
-    struct nft_driver *d, const struct netstate *deleted, const struct netstate *added)
+static int change_elements(struct nft_driver *d, const struct nft_change *c)
 {
     struct set_swap s = {0};
-    int r = set_swap_plan(&d->cache, deleted, added, &s) && swap_prepare(d, &s)
-                ? swap_commit(d, &s, deleted, added)
-                : send_elements(d, deleted, added, NULL);
+    int r = set_swap_plan(&d->cache, c->deleted, c->added, &s) && swap_prepare(d, &s)
+                ? swap_commit(d, &s, c)
+                : send_elements(d, *c);
     free(s.elements.v);
     return r;
 }
 
-static void load(struct nft_driver *d, uint32_t parts, const struct netstate *rows, bool own,
-    bool check_only, struct kop_result *ret)
+static void load(struct nft_driver *d, struct ruleset_shape shape, const struct netstate *rows,
+    bool own, bool check_only, struct kop_result *ret)
 {
     struct buf script = BUF_INIT;
-    ruleset_script(parts, rows, nft_socket_tables(d->socket), own, &script);
+    ruleset_script(shape, rows, nft_socket_tables(d->socket), own, &script);
     run_script(d, &script, own, check_only, ret);
 }
 
@@ -372,12 +392,13 @@ static void install(struct nft_driver *d, const struct change *c, bool own, stru
     netstate_copy(&all, &d->cache);
     cache_update(&all, c);
     keep_parts(&all, parts);
+    const struct ruleset_shape shape = {parts, nft_uses_of(parts, &all)};
     if (nft_socket_tables(d->socket).existing == 0) /* a replacement must leave no gap */
         elements_take_late(&all, &omitted);
-    load(d, parts, &all, own, false, ret);
+    load(d, shape, &all, own, false, ret);
     find_omitted(&all, &omitted);
     if (ret->code == 0)
-        result_set(d, ret, nft_socket_change(d->socket, &(struct netstate){0}, &omitted), c);
+        result_set(d, ret, nft_socket_change(d->socket, &(struct nft_change){&omitted}), c);
     else if (is_foreign(d))
         result_set(d, ret, ENOENT, c);
     (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
@@ -391,63 +412,97 @@ static bool ownership_is(const struct nft_driver *d, bool own)
     return t.owned == (own ? t.existing : 0);
 }
 
-static bool remove_parts(struct nft_driver *d, uint32_t parts, uint32_t kept, bool own)
+/* `rows` has the elements of new parts. Their late ones are the caller's to send. */
+static void reshape(struct nft_driver *d, struct ruleset_shape *shape, struct ruleset_shape to,
+    const struct netstate *rows, struct kop_result *ret)
 {
-    struct kop_result result;
     struct buf script = BUF_INIT;
-    ruleset_remove_parts(parts, kept, &script);
-    run_script(d, &script, own, false, &result);
-    return result.code == 0;
+    const bool own = nft_socket_tables(d->socket).owned != 0;
+    if (ret->code != 0 || (shape->parts == to.parts && shape->uses == to.uses))
+        return;
+    ruleset_reshape(*shape, to, rows, own, &script);
+    run_script(d, &script, own, false, ret);
+    (void)nft_socket_changed(d->socket); /* as in install */
+    d->stale = true;
+    *shape = to;
+    POINT("ruleset-reshaped");
 }
 
-static bool edit_parts(struct nft_driver *d, uint32_t parts, const struct change *c)
+static void edit_parts(struct nft_driver *d, uint32_t parts, const struct change *c,
+    const struct map *unused_links, struct kop_result *ret)
 {
     struct netstate deleted, added;
+    if (ret->code != 0)
+        return;
     netstate_copy(&deleted, &c->deleted);
     netstate_copy(&added, &c->added);
     keep_parts(&deleted, parts);
     keep_parts(&added, parts);
-    int r = change_elements(d, &deleted, &added);
+    result_set(d, ret, change_elements(d, &(struct nft_change){&added, &deleted, unused_links}), c);
     netstate_done(&deleted);
     netstate_done(&added);
-    return r == 0;
 }
 
-static bool add_parts(struct nft_driver *d, uint32_t parts, const struct change *c, bool own)
+static void add_parts(struct nft_driver *d, struct ruleset_shape *shape, struct ruleset_shape to,
+    const struct change *c, struct kop_result *ret)
 {
-    struct netstate rows, omitted = {0};
-    struct kop_result result;
-    struct buf script = BUF_INIT;
-    netstate_copy(&rows, &c->added);
-    keep_parts(&rows, parts);
-    rows.filters.n = 0;
+    struct netstate rows = {0}, omitted = {0};
+    for (size_t i = 0; i < c->added.elements.n; i++)
+        if (to.parts & ~shape->parts & 1U << c->added.elements.v[i].part)
+            VEC_PUSH(&rows.elements, c->added.elements.v[i]);
     elements_take_late(&rows, &omitted);
     find_omitted(&rows, &omitted);
-    ruleset_add_parts(parts, &rows, own, &script);
-    run_script(d, &script, own, false, &result);
-    bool done = result.code == 0 &&
-                nft_socket_change(d->socket, &(struct netstate){0}, &omitted) == 0;
+    reshape(d, shape, to, &rows, ret);
+    if (ret->code == 0)
+        result_set(d, ret, nft_socket_change(d->socket, &(struct nft_change){&omitted}), c);
     netstate_done(&omitted);
     netstate_done(&rows);
-    return done;
+}
+
+/* Changes intact tables. The rules for a use come before its first row and leave after its last,
+ * so each step leaves tables that filter correctly and are listed as intact. */
+static void change_in_place(
+    struct nft_driver *d, uint32_t parts, const struct change *c, struct kop_result *ret)
+{
+    struct ruleset_shape shape = {netstate_parts(&d->cache), nft_socket_tables(d->socket).uses};
+    struct uses_change after = nft_uses_after(parts, &d->cache, &c->deleted, &c->added);
+    const uint32_t kept = shape.parts & parts;
+    const uint32_t both = shape.uses | (after.uses & ~(uint32_t)USES_WITHOUT_LOOKUP);
+    reshape(d, &shape, (struct ruleset_shape){kept, both & nft_uses_possible(kept)},
+        &(struct netstate){0}, ret);
+    edit_parts(d, kept, c, &after.unused_links, ret);
+    add_parts(d, &shape, (struct ruleset_shape){parts, after.uses}, c, ret);
+    map_done(&after.unused_links);
 }
 
 /* A replacement of the tables resets their counters and dynamic sets, and a packet can slip through
  * it. So the parts that stay are not touched, unless a step fails. */
 static void change_parts(struct nft_driver *d, const struct change *c, struct kop_result *ret)
 {
+    struct kop_result result = {0};
     bool own = nft_owner_decide(d->owner, d->socket).cause == UNOWNED_NONE;
     bool intact = netstate_has_ruleset(&d->cache) && !d->stale && ownership_is(d, own);
-    uint32_t was = intact ? d->cache.rulesets.v[0].parts : 0, is = c->ruleset->ruleset.parts;
-    if (intact && (!(was & ~is) || remove_parts(d, was & ~is, was & is, own)) &&
-        edit_parts(d, was & is, c) && (!(is & ~was) || add_parts(d, is & ~was, c, own))) {
-        (void)nft_socket_changed(d->socket); /* as in install */
-        return;
+    if (intact) {
+        change_in_place(d, c->ruleset->ruleset.parts, c, &result);
+        if (result.code == 0)
+            return;
     }
     intact = intact && nft_socket_tables(d->socket).existing != 0; /* not flushed meanwhile */
     install(d, c, own, ret);
     if (intact && ret->code == 0)
-        log_line(LOG_WARN, "cannot change the nftables tables in place; they were replaced");
+        log_line(LOG_WARN, "cannot change the nftables tables in place, so they were replaced: %s",
+            result.text);
+}
+
+/* Tables that were flushed or damaged since the plan was made are left to the next one. */
+static void change_rows(struct nft_driver *d, const struct change *c, struct kop_result *ret)
+{
+    const uint32_t parts = netstate_parts(&d->cache);
+    const bool is_empty = c->added.filters.n + c->added.elements.n == 0;
+    if (netstate_has_ruleset(&d->cache) && (nft_parts_of(&c->added) & ~parts) == 0)
+        change_in_place(d, parts, c, ret);
+    else if (!is_empty || c->deleted.filters.n + c->deleted.elements.n > 0)
+        result_set(d, ret, ENOENT, c);
 }
 
 static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
@@ -463,7 +518,7 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     if (d->socket == NULL)
         result_set(d, &result, EOPNOTSUPP, &c);
     else if (c.ruleset == NULL)
-        result_set(d, &result, change_elements(d, &c.deleted, &c.added), &c);
+        change_rows(d, &c, &result);
     else if (kop_adds(c.ruleset))
         change_parts(d, &c, &result);
     else
@@ -526,6 +581,8 @@ static int driver_own_filter(struct kernel *base, struct filter_ownership *ret, 
     bool untold = d->untold;
     *ret = (struct filter_ownership){0};
     int r = d->socket != NULL ? update_ownership(d, false, ret, e) : 0;
+    if (r == 0)
+        send_host_links(d); /* a replacement of the tables has emptied the set */
     d->unreported |= d->untold && !untold;
     return r;
 }
@@ -569,6 +626,7 @@ static void driver_close(struct kernel *base)
     nft_socket_close(d->socket);
     nft_owner_free(d->owner);
     netstate_done(&d->cache);
+    free(d->host_links.v);
     free(d);
 }
 
@@ -580,7 +638,7 @@ static void probe(struct nft_driver *d)
     if (!nft_is_installed())
         nft_run(&(struct buf){0}, true, &result); /* for its error */
     else if (!netstate_has_ruleset(&d->cache) && !is_foreign(d))
-        load(d, 0, &(struct netstate){0}, false, true, &result);
+        load(d, (struct ruleset_shape){0}, &(struct netstate){0}, false, true, &result);
     d->features.has[KF_NFTABLES] = result.code == 0;
     snprintf(d->features.nftables_error, sizeof(d->features.nftables_error), "%s", result.text);
 }

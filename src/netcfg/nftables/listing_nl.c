@@ -64,6 +64,7 @@ static void take_rule(struct listing *l, enum ruleset_table t, struct nlattr *co
     comment_decode(tb[NFTA_RULE_USERDATA], comment);
     l->position = chain == l->chain ? l->position + 1 : 1;
     l->chain = chain;
+    l->uses |= ruleset_uses_in(comment);
     l->digest += ruleset_digest_one(t, name, l->position, comment);
 }
 
@@ -110,37 +111,63 @@ static bool take_part_elements(enum ruleset_table t, struct nlattr *const *tb, s
     return sound;
 }
 
-static bool take_entry(const struct ruleset_set *set, struct nlattr *a, struct netstate *ret)
+/* NULL: the element has none. */
+static const struct nlattr *key_of(const struct nlattr *element)
 {
-    struct nlattr *tb[ATTR_MAX + 1];
+    const struct nlattr *key = nla_find(nla_data(element), nla_len(element), NFTA_SET_ELEM_KEY);
+    return key != NULL ? nla_find(nla_data(key), nla_len(key), NFTA_DATA_VALUE) : NULL;
+}
+
+static bool take_entry(const struct ruleset_set *set, const struct nlattr *a, struct netstate *ret)
+{
+    const struct nlattr *key = key_of(a);
     char comment[NFT_COMMENT];
     struct netfilter f;
-    if (nla_parse_nested(tb, ATTR_MAX, a, NULL) < 0 || tb[NFTA_SET_ELEM_KEY] == NULL)
-        return false;
-    const struct nlattr *key = nla_find(
-        nla_data(tb[NFTA_SET_ELEM_KEY]), nla_len(tb[NFTA_SET_ELEM_KEY]), NFTA_DATA_VALUE);
-    comment_decode(tb[NFTA_SET_ELEM_USERDATA], comment);
+    comment_decode(nla_find(nla_data(a), nla_len(a), NFTA_SET_ELEM_USERDATA), comment);
     if (key == NULL || !ruleset_key_read(set, nla_data(key), (size_t)nla_len(key), comment, &f))
         return false;
     VEC_PUSH(&ret->filters, f);
     return true;
 }
 
+static bool take_guest_link(const struct nlattr *a, struct map *ret)
+{
+    const char *name = name_decode(key_of(a));
+    if (name[0] == '\0')
+        return false;
+    map_set(ret, name, strlen(name) + 1, ret);
+    return true;
+}
+
+static bool take_host_link(const struct nlattr *a, struct host_links *ret)
+{
+    const struct nlattr *key = key_of(a);
+    if (key == NULL || nla_len(key) != sizeof(uint32_t))
+        return false;
+    VEC_PUSH(ret, nla_get_u32(key));
+    return true;
+}
+
 static bool take_elements(struct listing *l, enum ruleset_table t, struct nlattr *const *tb)
 {
+    const struct nlattr *name = tb[NFTA_SET_ELEM_LIST_SET];
+    const bool of_guests = t == TABLE_INET && is_text(name, GUEST_LINKS);
+    const bool of_host = t == TABLE_INET && is_text(name, HOST_LINKS);
     const struct ruleset_set *set = NULL;
     struct nlattr *a;
     int left;
     for (size_t i = 0; i < RULESET_SETS; i++)
-        if (ruleset_sets[i].table == t && is_text(tb[NFTA_SET_ELEM_LIST_SET], ruleset_sets[i].name))
+        if (ruleset_sets[i].table == t && is_text(name, ruleset_sets[i].name))
             set = &ruleset_sets[i];
-    if (set == NULL)
+    if (set == NULL && !of_guests && !of_host)
         return take_part_elements(t, tb, &l->entries[TABLE_INET]);
     if (tb[NFTA_SET_ELEM_LIST_ELEMENTS] == NULL)
         return true;
     nla_for_each_nested(a, tb[NFTA_SET_ELEM_LIST_ELEMENTS], left)
     {
-        if (!take_entry(set, a, &l->entries[t]))
+        if (!(set != NULL   ? take_entry(set, a, &l->entries[t])
+                : of_guests ? take_guest_link(a, &l->guest_links)
+                            : take_host_link(a, &l->host_links)))
             return false;
     }
     return true;
@@ -189,6 +216,19 @@ static bool isolate_the_same(const struct netstate *inet, const struct netstate 
     return n == arp->filters.n;
 }
 
+static bool has_guest_links(const struct listing *l, const struct netstate *rows)
+{
+    struct map needed = MAP_INIT;
+    const void *name;
+    size_t n;
+    bool all = true;
+    guest_links_collect(rows, &needed);
+    for (size_t i = 0; all && map_each(&needed, &i, &name, &n, NULL);)
+        all = map_get(&l->guest_links, name, n) != NULL;
+    map_done(&needed);
+    return all;
+}
+
 void listing_finish(struct listing *l, struct netstate *ret)
 {
     struct netstate *inet = &l->entries[TABLE_INET];
@@ -198,13 +238,16 @@ void listing_finish(struct listing *l, struct netstate *ret)
     }
     rows_drop_duplicates(inet, ROW_ELEMENT);
     bool intact = !l->damaged && l->tables == ruleset_tables(l->parts) &&
-                  l->digest == ruleset_digest(l->parts) &&
-                  isolate_the_same(inet, &l->entries[TABLE_ARP]);
+                  l->digest == ruleset_digest((struct ruleset_shape){l->parts, l->uses}) &&
+                  nft_uses_cover(l->uses, nft_uses_of(l->parts, inet)) &&
+                  has_guest_links(l, inet) && isolate_the_same(inet, &l->entries[TABLE_ARP]);
     if (!intact)
         inet->filters.n = inet->elements.n = l->parts = 0;
     if (l->tables != 0)
         VEC_PUSH(&inet->rulesets, ((struct netruleset){.intact = intact, .parts = l->parts}));
     *ret = *inet;
     netstate_done(&l->entries[TABLE_ARP]);
+    map_done(&l->guest_links);
+    free(l->host_links.v);
     *l = (struct listing){0};
 }

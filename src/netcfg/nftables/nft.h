@@ -6,6 +6,7 @@
 #include "netcfg/kernel/filter_owner.h"
 #include "netcfg/kernel/kernel.h"
 #include "netcfg/nftables/bridged.h"
+#include "netcfg/nftables/host_links.h"
 #include "netcfg/nftables/ruleset.h"
 
 /* --- nft_linux.c --- */
@@ -61,12 +62,16 @@ bool nft_socket_changed(struct nft_socket *s);
 int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e);
 /* The tables that the last listing found. */
 struct kernel_tables nft_socket_tables(const struct nft_socket *s);
+struct nft_change { /* all but `added` may be NULL */
+    const struct netstate *added, *deleted;
+    const struct map *unused_links; /* names that leave GUEST_LINKS */
+    const struct nft_set *flushed;
+};
+
 /* Deletes and then adds entries and elements, in one transaction. Returns 0 or an errno. */
-int nft_socket_change(
-    struct nft_socket *s, const struct netstate *deleted, const struct netstate *added);
-/* The same, and the transaction also empties a set, unless that is NULL. */
-int nft_socket_change_and_flush(struct nft_socket *s, const struct netstate *deleted,
-    const struct netstate *added, const struct nft_set *flushed);
+int nft_socket_change(struct nft_socket *s, const struct nft_change *c);
+/* Does nothing if they are those of the last listing or call. Returns 0 or an errno. */
+int nft_socket_set_host_links(struct nft_socket *s, const struct host_links *l);
 /* Deletes the tables that exist. Returns 0 or an errno. */
 int nft_socket_delete_tables(struct nft_socket *s);
 /* Grows with each notification that nft_socket_changed has drained. */

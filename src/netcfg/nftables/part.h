@@ -1,11 +1,12 @@
 /* part.h: the parts of kar's nftables tables. A part is a file part_NAME.c with sets and chains. It
  * is installed while one of its sets has an element (element.h), or an installed part needs it.
- * Pure. */
+ * Packets enter its chains from the hooks (hooks.h). Pure. */
 #ifndef KAR_NETCFG_NFTABLES_PART_H
 #define KAR_NETCFG_NFTABLES_PART_H
 
 #include "base/mem.h"
 #include "netcfg/nftables/element.h"
+#include "netcfg/nftables/uses.h"
 
 enum ruleset_table { TABLE_INET, TABLE_ARP, TABLE_BRIDGE, RULESET_TABLES };
 
@@ -47,8 +48,10 @@ enum nft_set_flag {
      * its new elements after the rest of their transaction, so those of a new number go first. */
     NFT_EARLY = 1 << 8,
     /* An interval set that is replaced when it loses many elements (set_swap.h). Those of a part
-     * are in one table, only its own regular chains use them, and no rule uses two. */
+     * are in one table, only its own regular chains use them, those depend on no use, and no rule
+     * has two. */
     NFT_SWAPPABLE = 1 << 9,
+    NFT_GUEST_LINKS = 1 << 10, /* its key is a name that also belongs into GUEST_LINKS */
 };
 
 enum { NFT_NAME = 64, NFT_COMMENT = 128, NFT_LARGE_SIZE = 1 << 20 };
@@ -60,10 +63,12 @@ struct nft_set {
     enum nft_field key[ELEMENT_KEY_FIELDS], data[ELEMENT_DATA_FIELDS];
     unsigned flags;
     const char *type; /* the declaration, "typeof …"; NULL: it follows from the fields */
+    uint32_t uses;    /* that a node has while the set has an element */
 };
 
 struct nft_rule {
     const char *text, *comment;
+    uint32_t uses, unless; /* it is installed for all of these uses, and none of those */
 };
 
 struct nft_chain {
@@ -72,6 +77,7 @@ struct nft_chain {
     const char *hook; /* "type filter hook input priority 0"; NULL: a regular chain */
     const struct nft_rule *rules;
     bool is_filling; /* a part that this one needs has the chain, without rules */
+    uint32_t uses;   /* a base chain exists for any of these; 0: always */
 };
 
 struct nft_object { /* a stateful object */
@@ -90,8 +96,11 @@ struct nft_part {
     bool is_always_rendered; /* also for objects that are left out, so nothing is preserved */
     struct nft_object object;
     const char *purpose; /* for users, as in "Update the filter rules of web1" */
+    uint32_t uses;       /* that a node has while the part is installed */
 };
 
+#define NFT_TEXT_OF(x) #x
+#define NFT_TEXT(x) NFT_TEXT_OF(x) /* the value of a macro, for a rule */
 #define NFT_LIST(array) (array), ARRAY_LEN(array)
 #define NFT_RULES(...) ((const struct nft_rule[]){__VA_ARGS__, {NULL, NULL}})
 

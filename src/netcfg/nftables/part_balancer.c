@@ -3,24 +3,21 @@
  * The part is installed with a node's first routed overlay, so a balancer only adds elements. */
 #include "netcfg/nftables/part_balancer.h"
 
-#define TEXT_OF(x) #x
-#define TEXT(x) TEXT_OF(x)
-
 /* clang-format off */
 /* nft 1.0.6 cannot list a `typeof` of more than four fields, so a bucket's number also stands for the
  * protocol, and the set that no rule reads has its zone as a mark. */
 #define SETS_OF(i, IP, ip, v) \
     [BALANCER_INSIDE + (i)] = {TABLE_INET, "balancer_inside" v, "load balancer for guests", \
-        .key = {NFT_ZONE, IP, NFT_PROTO, NFT_PORT}}, \
+        .key = {NFT_ZONE, IP, NFT_PROTO, NFT_PORT}, .uses = USE_BALANCER}, \
     [BALANCER_OUTSIDE + (i)] = {TABLE_INET, "balancer_outside" v, "load balancer for the outside", \
-        .key = {NFT_IFNAME, IP, NFT_PROTO, NFT_PORT}}, \
+        .key = {NFT_IFNAME, IP, NFT_PROTO, NFT_PORT}, .uses = USE_BALANCER}, \
     [BALANCER_BUCKETS + (i)] = {TABLE_INET, "balancer_buckets" v, "bucket of a load balancer", \
         .key = {NFT_ZONE, IP, NFT_PORT, NFT_MARK}, .data = {IP, NFT_PORT}, \
         .type = "typeof ct zone . " ip " daddr . th dport . numgen random mod 2 : " ip " daddr . th dport"}, \
     [BALANCER_SELF + (i)] = {TABLE_INET, "balancer_self" v, "hairpin NAT of a load balancer", \
         .key = {NFT_ZONE, IP, IP}}, \
     [BALANCER_TARGETS + (i)] = {TABLE_INET, "balancer_targets" v, "target of a load balancer", \
-        .key = {NFT_MARK, IP, NFT_MARK, IP, NFT_PORT}, .data = {NFT_MARK}}
+        .key = {NFT_MARK, IP, NFT_MARK, IP, NFT_PORT}, .data = {NFT_MARK}, .uses = USE_BALANCER}
 
 static const struct nft_set sets[BALANCER_SETS] = {
     [BALANCER_GATEWAYS] = {TABLE_BRIDGE, "balancer_gateways", "gateway for load balancers",
@@ -30,7 +27,6 @@ static const struct nft_set sets[BALANCER_SETS] = {
 };
 
 #define BOTH(RULE) RULE("ip", "4"), RULE("ip6", "6")
-#define IS_BALANCED "ct mark & " TEXT(BALANCED_MARK) " != 0 "
 
 /* The modulus is a constant, so each size has its rule, and a balancer has the buckets of one. The
  * digits of the offset are those of balancer_first_bucket. Every node has the same seed. */
@@ -42,7 +38,7 @@ static const struct nft_set sets[BALANCER_SETS] = {
     SIZES(ip, v, protocol, "0", ip " saddr . th sport"), SIZES(ip, v, protocol, "1", ip " saddr")
 #define SELECT(ip, v) \
     {TABLE_INET, "balancer_select" v, NULL, NFT_RULES( \
-        {"ct mark set ct mark | " TEXT(BALANCED_MARK), "a balanced connection"}, \
+        {"ct mark set ct mark | " NFT_TEXT(BALANCED_MARK), "a balanced connection"}, \
         AFFINITIES(ip, v, "6"), \
         AFFINITIES(ip, v, "17"), \
         {"counter drop", "no target"})}
@@ -60,31 +56,17 @@ static const struct nft_set sets[BALANCER_SETS] = {
 
 static const struct nft_chain chains[] = {
     BOTH(SELECT),
-    /* Before the chains of exits, whose floating addresses take all ports. */
-    {TABLE_INET, "balancer_dnat", "type nat hook prerouting priority -102", NFT_RULES(
+    {TABLE_INET, "balancer_dnat", NULL, NFT_RULES(
         BOTH(FROM_GUEST),
         BOTH(FROM_OUTSIDE))},
     {TABLE_INET, "balancer_source", NULL, NFT_RULES(
         BOTH(TO_ITSELF),
         BOTH(MID_STREAM))},
-    {TABLE_INET, "balancer_snat", "type nat hook postrouting priority 98", NFT_RULES(
-        {IS_BALANCED "ct status dnat oifname @zones_routed goto balancer_source", "a balanced connection"})},
-    {TABLE_INET, "balancer_check_out", "type filter hook output priority -190", NFT_RULES(
-        {"meta mark " TEXT(CHECK_REQUEST_MARK) " ct mark set ct mark | " CHECK_CONNECTION, "a health check"})},
     /* Nothing that could reach a service of the host which later has the check's source port. */
     {TABLE_INET, "balancer_check_reply", NULL, NFT_RULES(
         {"tcp flags & (ack | rst) != 0 meta mark set " CHECK_REPLY_MARK, "an answer"},
         {"icmp type destination-unreachable icmp code != 4 meta mark set " CHECK_REPLY_MARK, "a refusal"},
         {"icmpv6 type destination-unreachable meta mark set " CHECK_REPLY_MARK, "a refusal"})},
-    {TABLE_INET, "balancer_check_in", "type filter hook input priority -11", NFT_RULES(
-        {IS_HEALTH_CHECK "ct direction reply goto balancer_check_reply", "a health check"})},
-    {TABLE_BRIDGE, "balancer_check_local", "type filter hook output priority -10", NFT_RULES(
-        {"meta mark " TEXT(CHECK_REQUEST_MARK) " oifname @router_tunnels drop", "the guest would answer its own node"})},
-    /* A reply is addressed to the client, and only the IP layer can restore its source. After the
-     * firewall and the limits. */
-    {TABLE_BRIDGE, "balancer_reply", "type filter hook prerouting priority -130", NFT_RULES(
-        {IS_BALANCED "ct direction reply ether daddr set meta ibrname map @balancer_gateways meta pkttype set host",
-            "a reply passes the gateway"})},
 };
 /* clang-format on */
 

@@ -6,6 +6,7 @@
 
 /* The bit of the conntrack mark that a balanced connection has on the node that translates it. */
 #define BALANCED_MARK 0x40000000
+#define IS_BALANCED "ct mark & " NFT_TEXT(BALANCED_MARK) " != 0 "
 /* A health check: the packet mark of its socket, the bit of its conntrack mark, and the packet mark
  * by which its replies pass the gateway's filter. */
 #define CHECK_REQUEST_MARK 0x6b617263

@@ -26,15 +26,13 @@ static const struct nft_set sets[] = {
     [DROP_LOG_LEASES] = ENTRIES("_leases"),
 };
 
-#define TEXT_OF(x) #x
-#define TEXT(x) TEXT_OF(x)
-#define TIMEOUT " timeout " TEXT(DROP_LOG_TIMEOUT_S) "s"
+#define TIMEOUT " timeout " NFT_TEXT(DROP_LOG_TIMEOUT_S) "s"
 _Static_assert(DROP_LOG_BURST * 60 <= DROP_LOG_PER_MINUTE * DROP_LOG_TIMEOUT_S, "a budget is full when it expires");
 
 #define TAG(link) link " . meta mark"
 #define COUNT(set, key) " update @drop_" set " { " key TIMEOUT " counter }"
 #define SPEND(link) " update @drop_budgets { " TAG(link) TIMEOUT \
-    " limit rate " TEXT(DROP_LOG_PER_MINUTE) "/minute burst " TEXT(DROP_LOG_BURST) " packets }"
+    " limit rate " NFT_TEXT(DROP_LOG_PER_MINUTE) "/minute burst " NFT_TEXT(DROP_LOG_BURST) " packets }"
 #define RECORD_KEY(chain, link, set, key) \
     {TABLE_BRIDGE, "drop_" chain, NULL, NFT_RULES( \
         {key " != @drop_" set "_leases" SPEND(link) " add @drop_" set "_leases { " key TIMEOUT " }", "a new lease"}, \
@@ -72,7 +70,7 @@ _Static_assert(DROP_LOG_BURST * 60 <= DROP_LOG_PER_MINUTE * DROP_LOG_TIMEOUT_S, 
 
 #define CASE(dropped, link, cause, chain) \
     {"meta mark " DROPPED_##dropped " meta mark set " link " map @drop_ports " \
-        "meta mark set meta mark | " TEXT(DROP_CAUSE_##cause) " goto drop_" chain, "the port has a list"}
+        "meta mark set meta mark | " NFT_TEXT(DROP_CAUSE_##cause) " goto drop_" chain, "the port has a list"}
 
 static const struct nft_chain chains[] = {
     FIREWALL("in", "oifname", "saddr"),

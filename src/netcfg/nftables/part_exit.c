@@ -9,9 +9,7 @@
 #include "netcfg/kinds/router.h"
 #include "netcfg/nftables/part_balancer.h"
 
-#define TEXT_OF(x) #x
-#define TEXT(x) TEXT_OF(x)
-#define MARK TEXT(EXIT_MARK)
+#define MARK NFT_TEXT(EXIT_MARK)
 
 /* clang-format off */
 #define SETS_OF(i, IP, v) \
@@ -43,7 +41,7 @@ static const struct nft_set sets[EXIT_SETS] = {
     [EXIT_INNER_ENDS] = {TABLE_INET, "exit_inner_ends", "exit", .key = {NFT_IFNAME}},
     [EXIT_SWITCH_ENDS] = {TABLE_INET, "exit_switch_ends", "exit by a switch", .key = {NFT_IFNAME}},
     [EXIT_ROUTED_ENDS] = {TABLE_INET, "exit_routed_ends", "exit without NAT", .key = {NFT_IFNAME}},
-    [EXIT_HOST_ENDS] = {TABLE_INET, "exit_host_ends", "exit by the host", .key = {NFT_IFNAME}},
+    [EXIT_HOST_ENDS] = {TABLE_INET, "exit_host_ends", "exit by the host", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS},
     [EXIT_CLOSED_ENDS] = {TABLE_INET, "exit_closed_ends", "exit that blocks host networks", .key = {NFT_IFNAME}},
     [EXIT_READY] = {TABLE_INET, "exit_ready", "exit", .key = {NFT_NFPROTO}, .flags = NFT_LATE},
     SETS_OF(0, NFT_IPV4, "4"),
@@ -51,7 +49,7 @@ static const struct nft_set sets[EXIT_SETS] = {
 };
 
 #define BOTH(RULE) RULE("ip", "4"), RULE("ip6", "6")
-#define REPLY(verdict) {"ct direction reply " verdict, "a reply"}
+#define REPLY {"ct direction reply return", "a reply"}
 #define NOT_READY {"ct state new meta nfproto != @exit_ready counter drop", "the prefixes may not be in effect yet"}
 #define PORTS "meta l4proto { tcp, udp } "
 
@@ -90,7 +88,7 @@ static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX 
 #define SNAT(ip, v) {"meta nfproto ipv" v " snat " ip " to oifname map @exit_snat" v, "the router's address"}
 /* Else the target would answer the client directly, with its own address. */
 #define HAIRPIN(ip, v) \
-    {"ct status dnat ct mark & " TEXT(BALANCED_MARK) " == 0 snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, \
+    {"ct status dnat ct mark & " NFT_TEXT(BALANCED_MARK) " == 0 snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, \
         "from a guest to a forward"}
 /* The host's ends have no address, so masquerading would take any, even one in a guest's subnet. */
 #define HOST_HAIRPIN(ip, v) \
@@ -101,14 +99,14 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "exit_to_host_network", NULL, NFT_RULES(BOTH(TO_HOST_NETWORK))},
     {TABLE_INET, "exit_from_host_network", NULL, NFT_RULES(BOTH(FROM_HOST_NETWORK))},
     {TABLE_INET, "exit_blocked", NULL, NFT_RULES(
-        REPLY("accept"),
+        REPLY,
         NOT_READY,
         BOTH(BLOCKED),
         {"iifname @exit_closed_ends goto exit_to_host_network", "by the host"},
         {"oifname @exit_closed_ends goto exit_to_host_network", "by a switch"})},
     {TABLE_INET, "exit_inbound", NULL, NFT_RULES(
         OLD_REPLY("meta sdifname"),
-        REPLY("return"),
+        REPLY,
         NOT_READY,
         BOTH(SPOOFED),
         {"oifname @exit_inner_ends counter drop", "the target's subnet has no route yet, and the connection would keep the source NAT"},
@@ -118,46 +116,40 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "exit_from_router", NULL, NFT_RULES(
         {"ct state { invalid, untracked } counter drop", "would not be translated"},
         {"ct status & dnat == 0 goto exit_blocked", "to the outside"},
-        REPLY("accept"),
+        REPLY,
         {"oifname != @exit_host_ends counter drop", "a port that another program forwards"})},
     {TABLE_INET, "exit_published", NULL, NFT_RULES(
         BOTH(PUBLISHED),
         {"tcp flags & (syn | ack) != syn return", "may belong to an untracked connection from an ephemeral port of the host"},
         BOTH(PUBLISHED_RANGE))},
 
-    {TABLE_INET, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
-        {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
-    {TABLE_BRIDGE, "exit_prerouting", "type filter hook prerouting priority -290", NFT_RULES(
-        {"meta mark " MARK " meta mark set 0", "has passed the gate"})},
-    {TABLE_INET, "exit_input", "type filter hook input priority -5", NFT_RULES(
-        {"iifname != @exit_host_ends accept", "not from an exit"},
-        REPLY("accept"),
+    {TABLE_INET, "exit_input", NULL, NFT_RULES(
+        REPLY,
         {"counter drop", "a guest to the host"})},
-    {TABLE_INET, "exit_forward", "type filter hook forward priority -5", NFT_RULES(
+    {TABLE_INET, "exit_forward", NULL, NFT_RULES(
         {"meta sdifname @exit_inner_ends jump exit_inbound", "from outside"},
         {"oifname @exit_switch_ends goto exit_blocked", "to an exit switch"},
         {"iifname @exit_host_ends goto exit_from_router", "from a router to the host's networks"},
         OLD_REPLY("oifname"),
-        {"oifname @exit_host_ends ct direction reply accept", "a reply"},
-        {"oifname @exit_host_ends ct status dnat accept", "a port of the host"},
+        {"oifname @exit_host_ends ct direction reply return", "a reply"},
+        {"oifname @exit_host_ends ct status dnat return", "a port of the host"},
         {"oifname @exit_host_ends counter drop", "no forward"})},
-    {TABLE_INET, "exit_gate", "type filter hook postrouting priority 110", NFT_RULES(
-        {"oifname != @exit_inner_ends accept", "not to an exit"},
+    {TABLE_INET, "exit_gate", NULL, NFT_RULES(
         BOTH(TRANSLATED_OUT),
         BOTH(ROUTED_OUT),
         {"ip6 saddr { ::, fe80::/10 }" OPEN, "neighbour discovery"},
         {"counter drop", "not translated"})},
 
-    {TABLE_INET, "exit_dnat", "type nat hook prerouting priority -101", NFT_RULES(
+    {TABLE_INET, "exit_dnat", NULL, NFT_RULES(
         BOTH(PORT_IN),
         BOTH(RANGE_IN),
         BOTH(FLOAT_IN),
         {ON_HOST "iifname != @isolated " PORTS "fib daddr type local goto exit_published", "to the host"})},
-    {TABLE_INET, "exit_dnat_local", "type nat hook output priority -101", NFT_RULES(
+    {TABLE_INET, "exit_dnat_local", NULL, NFT_RULES(
         {"ip daddr 127.0.0.0/8 accept", "cannot be routed"},
         {"ip6 daddr ::1 accept", "cannot be routed"},
         {ON_HOST PORTS "fib daddr type local goto exit_published", "from the host to itself"})},
-    {TABLE_INET, "exit_snat", "type nat hook postrouting priority 99", NFT_RULES(
+    {TABLE_INET, "exit_snat", NULL, NFT_RULES(
         BOTH(FLOAT_OUT),
         BOTH(SNAT),
         BOTH(HAIRPIN),
@@ -167,4 +159,5 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_exit = {"exit", NFT_LIST(sets), NFT_LIST(chains),
-    .needs = 1 << PART_ZONES | 1 << PART_HAIRPIN, .purpose = "the NAT rules and forwards"};
+    .needs = 1 << PART_ZONES | 1 << PART_HAIRPIN, .purpose = "the NAT rules and forwards",
+    .uses = USE_EXIT};

@@ -4,37 +4,37 @@
 
 #define VNI RULESET_VNI
 #define TUNNEL RULESET_TUNNEL
-/* Before the host's firewall, whose verdict still applies afterwards. */
-#define HOOK(name) "type filter hook " name " priority -10"
 
 /* clang-format off */
-#define BOTH_FAMILIES(RULES) RULES("ip", "ipv4", "4"), RULES("ip6", "ipv6", "6")
+#define BOTH_FAMILIES(RULES) RULES("ip", "ipv4", "4", USE_TUNNELS4), RULES("ip6", "ipv6", "6", USE_TUNNELS6)
+#define ROUTED(use) ((use) | USE_ROUTED_TUNNELS)
 
 /* An overlay on a loopback is carried by any routed interface, and its routes may be asymmetric. The
  * reverse path is checked only on the kinds of interface that guests are attached to. */
-#define SPOOFED(ip, v) \
+#define SPOOFED(ip, v, use) \
     {TUNNEL " . " ip " saddr @routed" v " meta iifkind { \"bridge\", \"tun\" } " \
-        "fib saddr . iif oif missing counter drop", "a guest with the address of an endpoint"}
+        "fib saddr . iif oif missing counter drop", "a guest with the address of an endpoint", ROUTED(use)}
 
-#define INPUT(ip, proto, v) \
-    {TUNNEL " . " ip " saddr . iifname @endpoints" v " accept", "from an endpoint, on the underlay"}, \
-    SPOOFED(ip, v), \
-    {TUNNEL " . " ip " saddr @routed" v " accept", "from an endpoint of a routed overlay"}, \
-    {"meta nfproto " proto " " TUNNEL " @vnis" v " counter drop", "not from an endpoint"}
+/* The hooks have accepted the endpoints on an underlay. */
+#define INPUT(ip, proto, v, use) \
+    SPOOFED(ip, v, use), \
+    {TUNNEL " . " ip " saddr @routed" v " accept", "from an endpoint of a routed overlay", ROUTED(use)}, \
+    {"meta nfproto " proto " " TUNNEL " @vnis" v " counter drop", "not from an endpoint", use}
 
-#define OUTPUT(ip, proto, v) \
-    {TUNNEL " . " ip " daddr . oifname @endpoints" v " accept", "to an endpoint, on the underlay"}, \
-    {TUNNEL " . " ip " daddr @routed" v " accept", "to an endpoint of a routed overlay"}, \
-    {"meta nfproto " proto " " TUNNEL " @vnis" v " counter drop", "not to an endpoint on the underlay"}
+#define TO_ROUTED(ip, v, verdict) TUNNEL " . " ip " daddr @routed" v verdict, "to an endpoint of a routed overlay"
+#define OUTPUT(ip, proto, v, use) \
+    {TO_ROUTED(ip, v, " notrack accept"), ROUTED(use) | USE_UNTRACKED_TUNNELS}, \
+    {TO_ROUTED(ip, v, " accept"), ROUTED(use), USE_UNTRACKED_TUNNELS}, \
+    {"meta nfproto " proto " " TUNNEL " @vnis" v " counter drop", "not to an endpoint on the underlay", use}
 
 /* Source NAT would give a guest's packet the address of this host, which other endpoints accept. */
-#define FORWARD(ip, proto, v) \
+#define FORWARD(ip, proto, v, use) \
     {TUNNEL " . " ip " daddr . oifname @endpoints" v " " \
         TUNNEL " . " ip " saddr . iifname != @endpoints" v " counter drop", \
-        "to an endpoint, not from one"}, \
-    SPOOFED(ip, v), \
+        "to an endpoint, not from one", use}, \
+    SPOOFED(ip, v, use), \
     {TUNNEL " . " ip " daddr @routed" v " " TUNNEL " . " ip " saddr != @routed" v " counter drop", \
-        "to an endpoint of a routed overlay, not from one"}
+        "to an endpoint of a routed overlay, not from one", ROUTED(use)}
 
 /* The same for GRE, in the same sets: its protocol type is where UDP has the destination port, and
  * the VNI is its key. A checksum would move the key, but the devices drop packets that have one.
@@ -42,26 +42,18 @@
 #define GRE "th dport . @th,40,24"
 /* The protocol comes last: nft 1.0.6 aborts when it lists a raw match that follows it. */
 #define TO_GRE(chain) \
-    {"meta nfproto ipv4 @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 meta l4proto 47 goto " chain, "GRE with a key"}
+    {"meta nfproto ipv4 @th,0,16 & 0xa000 == 0x2000 @th,32,8 0 meta l4proto 47 goto " chain, "GRE with a key", USE_GRE}
 #define GRE_SPOOFED \
     {GRE " . ip saddr @routed4 meta iifkind { \"bridge\", \"tun\" } fib saddr . iif oif missing counter drop", \
         "a guest with the address of an endpoint"}
 
-#define ISOLATED {"iifname @isolated counter drop", "the host has no address on this switch"}
-/* The switch of an overlay with a subnet. An element is its name twice, because nft cannot compare
- * the input interface with the output interface. */
-#define FROM_CONFINED "iifname . iifname @confined "
 /* The host would send its answer into another network. Its own multicast loops back here. */
 #define FOREIGN_SOURCE(match) \
     {match " fib saddr type != local fib saddr . iif oif missing counter drop", \
         "not from the overlay's subnet"}
 /* Linux lowers the MTU of whichever path the message names, also that of the underlay. */
 #define TOO_BIG(match) {match " counter drop", "a guest is not on the path"}
-/* A bridge passes frames for the addresses that IEEE 802.1Q reserves up on the port, not on itself.
- * No IP or ARP traffic uses them, but a guest could. */
-#define RESERVED {"meta pkttype multicast ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 counter drop", \
-    "bypasses its bridge"}
-#define NOT_UDP {"meta l4proto != udp accept", "not a tunnel"}
+#define NOT_UDP {"meta l4proto != udp return", "not a tunnel"}
 #define END {NULL, NULL}
 
 static const struct nft_chain chains[] = {
@@ -97,34 +89,22 @@ static const struct nft_chain chains[] = {
         TOO_BIG("icmp type destination-unreachable icmp code frag-needed"),
         TOO_BIG("icmpv6 type packet-too-big"),
         END}},
-    /* With br_netfilter, bridged frames are forwarded, too: in and out through the same switch. */
     {TABLE_INET, "isolated_forward", NULL, (const struct nft_rule[]){
         {"oifname @isolated accept", "bridged, not routed"},
-        ISOLATED,
+        {"counter drop", "the host has no address on this switch"},
         END}},
     {TABLE_INET, "confined_forward", NULL, (const struct nft_rule[]){
         {"iifname . oifname @confined accept", "bridged within an overlay"},
         {"counter drop", "routed out of an overlay"},
         END}},
-    {TABLE_INET, "input", HOOK("input"), (const struct nft_rule[]){
-        ISOLATED,
-        {FROM_CONFINED "jump confined_input", "from an overlay with a subnet"},
-        RESERVED,
+    {TABLE_INET, "tunnel_input", NULL, (const struct nft_rule[]){
         TO_GRE("gre_input"),
         NOT_UDP,
         BOTH_FAMILIES(INPUT),
         {"frag frag-off 0 frag more-fragments 1 meta l4proto udp jump first_fragment", "IPv6 fragments"},
         END}},
-    {TABLE_INET, "forward", HOOK("forward"), (const struct nft_rule[]){
-        {"iifname @isolated goto isolated_forward", "from a switch without an address"},
-        {FROM_CONFINED "goto confined_forward", "from an overlay with a subnet"},
-        {"oifname . oifname @confined counter drop", "routed into an overlay"},
-        TO_GRE("gre_forward"),
-        NOT_UDP,
-        BOTH_FAMILIES(FORWARD),
-        END}},
-    {TABLE_INET, "output", HOOK("output"), (const struct nft_rule[]){TO_GRE("gre_output"), NOT_UDP, BOTH_FAMILIES(OUTPUT), END}},
-    {TABLE_ARP, "input", HOOK("input"), (const struct nft_rule[]){ISOLATED, RESERVED, END}},
+    {TABLE_INET, "tunnel_forward", NULL, (const struct nft_rule[]){TO_GRE("gre_forward"), NOT_UDP, BOTH_FAMILIES(FORWARD), END}},
+    {TABLE_INET, "tunnel_output", NULL, (const struct nft_rule[]){TO_GRE("gre_output"), NOT_UDP, BOTH_FAMILIES(OUTPUT), END}},
 };
 /* clang-format on */
 

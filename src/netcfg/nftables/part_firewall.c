@@ -18,8 +18,8 @@ _Static_assert(FIREWALL_LAYERS_MAX == 8 * 8, "see EIGHT_TIMES");
 #define RULE_FLAGS (NFT_INTERVALS | NFT_COUNTERS | NFT_EARLY | NFT_SWAPPABLE)
 
 static const struct nft_set sets[] = {
-    [FW_IN_LINKS] = {TABLE_BRIDGE, "fw_in_links", "firewall", {NFT_IFNAME}},
-    [FW_OUT_LINKS] = {TABLE_BRIDGE, "fw_out_links", "outbound firewall", {NFT_IFNAME}},
+    [FW_IN_LINKS] = {TABLE_BRIDGE, "fw_in_links", "firewall", {NFT_IFNAME}, .uses = USE_FIREWALL},
+    [FW_OUT_LINKS] = {TABLE_BRIDGE, "fw_out_links", "outbound firewall", {NFT_IFNAME}, .uses = USE_OUTBOUND_RULES},
     [FW_TUNNELS] = {TABLE_BRIDGE, "fw_tunnels", "firewall", {NFT_IFNAME}},
     [FW_IN_DROPS] = {TABLE_BRIDGE, "fw_in_drops", "firewall", {NFT_IFNAME}, .flags = NFT_COUNTERS},
     [FW_OUT_DROPS] = {TABLE_BRIDGE, "fw_out_drops", "outbound firewall", {NFT_IFNAME}, .flags = NFT_COUNTERS},
@@ -41,11 +41,10 @@ static const struct nft_set sets[] = {
     [FW_ROUTED] = {TABLE_BRIDGE, "fw_routed", "access to the gateway", {NFT_IFNAME}},
     [FW_GATEWAYS4] = {TABLE_BRIDGE, "fw_gateways4", "access to the gateway", {NFT_IFNAME, NFT_IPV4}},
     [FW_GATEWAYS6] = {TABLE_BRIDGE, "fw_gateways6", "access to the gateway", {NFT_IFNAME, NFT_IPV6}},
+    [FW_BRIDGES] = {TABLE_BRIDGE, "fw_bridges", "firewall", {NFT_IFNAME}, .uses = USE_OVERLAY_FIREWALL},
 };
 
-#define TEXT_OF(x) #x
-#define TEXT(x) TEXT_OF(x)
-#define BIT(end, name) TEXT(FW_##end##_##name)
+#define BIT(end, name) NFT_TEXT(FW_##end##_##name)
 #define HAS(end, name) "ct mark & " BIT(end, name) " != 0"
 
 /* A packet goes to or from the guest, and its connection is inbound or outbound. These are the words
@@ -59,9 +58,10 @@ static const struct nft_set sets[] = {
 
 #define ESTABLISHED(d, link, bridge, peer, own, port, rules, original, reply) \
     {HAS(original, ADMITTED) " ct direction original ct state established,related accept", "admitted before"}, \
-    {HAS(reply, ADMITTED) " ct direction reply accept", "a reply"}, \
+    {HAS(reply, ADMITTED) " ct direction reply accept", "a reply"}
+#define FILTERED(d, link, bridge, ...) \
     {link " @fw_in_links goto fw_" d, "the port has a firewall"}, \
-    {bridge " @fw_in_links " link " != @fw_tunnels goto fw_" d, "the overlay has a firewall"}
+    {bridge " @fw_bridges " link " != @fw_tunnels goto fw_" d, "the overlay has a firewall", USE_OVERLAY_FIREWALL}
 
 #define CHECK_AGAIN(d, link, bridge, peer, own, port, rules, original, reply) \
     {"ct direction original " HAS(original, rules) " goto fw_" d "_rules", "a known connection"}, \
@@ -115,7 +115,7 @@ static const struct nft_set sets[] = {
 /* Every connection is admitted. It counts as inbound if a rule allows that, so that it ends with the
  * rule. */
 #define CLIENT_AND_SERVER(client, server) \
-    "tcp " client " >= " TEXT(FW_EPHEMERAL_PORT) " tcp " server " < " TEXT(FW_EPHEMERAL_PORT)
+    "tcp " client " >= " NFT_TEXT(FW_EPHEMERAL_PORT) " tcp " server " < " NFT_TEXT(FW_EPHEMERAL_PORT)
 #define ARRIVED(d, inbound, outbound, own_port, peer_port) \
     {TABLE_BRIDGE, "fw_" d "_arrived", NULL, NFT_RULES( \
         {CLIENT_AND_SERVER(own_port, peer_port) " goto fw_" outbound "_admit", "the guest has a client's port"}, \
@@ -232,8 +232,11 @@ static const struct nft_chain chains[] = {
         {"ct state new,established " MID_STREAM CLIENT_AND_SERVER("dport", "sport") " " OUT(NO_OUTBOUND_RULES)
             "goto fw_out_reply_rules", "an inbound connection that is older than the firewall"},
         {"goto fw_out_rules", "a new connection"})},
-    {TABLE_BRIDGE, "fw_from_guest", "type filter hook prerouting priority -150", NFT_RULES(OUT(ESTABLISHED))},
-    {TABLE_BRIDGE, "fw_to_guest", "type filter hook postrouting priority 0", NFT_RULES(IN(ESTABLISHED))},
+    {TABLE_BRIDGE, "fw_from_guest", NULL, NFT_RULES(
+        OUT(ESTABLISHED),
+        {"ct state untracked accept", "everything may go out, and no connection needs a mark", 0, USE_OUTBOUND_RULES},
+        OUT(FILTERED))},
+    {TABLE_BRIDGE, "fw_to_guest", NULL, NFT_RULES(IN(ESTABLISHED), IN(FILTERED))},
 };
 /* clang-format on */
 

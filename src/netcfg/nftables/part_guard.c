@@ -23,8 +23,8 @@ static const struct nft_set sets[GUARD_SETS] = {
     [GUARD_DROP_ADDRESS]  = COUNTER("address"),
     [GUARD_DROP_PROTOCOL] = COUNTER("protocol"),
     [GUARD_DROP_SERVER]   = COUNTER("server"),
-    [GUARD_DROP_FLOOD]  = {TABLE_BRIDGE, "guard_flood", "storm control", {NFT_IFNAME}, .flags = NFT_LIMITS | NFT_COUNTERS},
-    [GUARD_PORTS]       = {TABLE_BRIDGE, "guard_ports", "guard", {NFT_IFNAME}},
+    [GUARD_DROP_FLOOD]  = {TABLE_BRIDGE, "guard_flood", "storm control", {NFT_IFNAME}, .flags = NFT_LIMITS | NFT_COUNTERS, .uses = USE_STORM_CONTROL},
+    [GUARD_PORTS]       = {TABLE_BRIDGE, "guard_ports", "guard", {NFT_IFNAME}, .uses = USE_GUARD},
     [GUARD_MACS]        = {TABLE_BRIDGE, "guard_macs", "guest MAC address", {NFT_IFNAME, NFT_MAC}},
     [GUARD_RAW_MACS]    = {TABLE_BRIDGE, "guard_raw_macs", "guest MAC address", {NFT_IFNAME, NFT_RAW48}},
     [GUARD_IPV4]        = {TABLE_BRIDGE, "guard_ipv4", "guest address", {NFT_IFNAME, NFT_IPV4}},
@@ -118,27 +118,19 @@ static const struct nft_chain chains[] = {
     /* RFC 7113: an extension header after the fragment header can move the ICMPv6 header into a
      * later fragment. */
     {TABLE_BRIDGE, "guard_ipv6", NULL, NFT_RULES(
+        {"@nh,48,8 6 iifname . @nh,64,128 @guard_ipv6 return", "TCP needs no other check"},
         {"frag nexthdr { 0, 43, 44, 60 }" DROP("protocol"), "a fragmented header chain"},
         {"meta l4proto != 0 goto guard_ipv6_payload", "the header chain is complete"},
         {DROP("protocol"), "an incomplete header chain"})},
     /* `ether type` is that of a VLAN tag if the frame has one. QEMU announces a migration by RARP. */
     {TABLE_BRIDGE, "guard_frame", NULL, NFT_RULES(
+        {"ether type < 0x8100 ip protocol 6 iifname . ip saddr @guard_ipv4 iifname . ether saddr @guard_macs return",
+            "untagged TCP needs no other check"},
         {"ether type != { ip, ip6, arp, 0x8035 }" DROP("protocol"), "a VLAN tag, or another protocol"},
         {OTHER_MAC("ether saddr") DROP("mac"), "not the guest's MAC address"},
         {"meta protocol ip goto guard_ipv4", "IPv4"},
         {"meta protocol ip6 goto guard_ipv6", "IPv6"},
         {"meta protocol arp goto guard_arp", "ARP"})},
-    /* Before connection tracking, which reassembles fragments. */
-    {TABLE_BRIDGE, "guard", "type filter hook prerouting priority -310", NFT_RULES(
-        {"@ll,0,8 & 1 == 0 ether type < 0x8100 ip protocol 6 iifname . ip saddr @guard_ipv4 iifname . ether saddr @guard_macs accept",
-            "untagged unicast TCP needs no other check"},
-        {"iifname @guard_ports jump guard_frame", "from a guarded port"},
-        {"@ll,0,8 & 1 == 1 iifname @guard_flood drop", "broadcast and multicast above the limit"})},
-    /* Frames for the addresses that IEEE 802.1Q reserves skip prerouting, and on some kernels this hook,
-     * too (netlink/link_bridge.c). The bridge takes part in STP with them. */
-    {TABLE_BRIDGE, "guard_link_local", "type filter hook input priority -310", NFT_RULES(
-        {"ether daddr & ff:ff:ff:ff:ff:f0 == 01:80:c2:00:00:00 iifname @guard_ports" DROP("protocol"),
-            "for the bridge itself"})},
 };
 /* clang-format on */
 

@@ -7,7 +7,7 @@
 
 /* clang-format off */
 static const struct nft_set sets[] = {
-    [HAIRPIN_PORTS] = {TABLE_BRIDGE, "hairpin_ports", "hairpin mode", .key = {NFT_IFNAME, NFT_IFNAME}},
+    [HAIRPIN_PORTS] = {TABLE_BRIDGE, "hairpin_ports", "hairpin mode", .key = {NFT_IFNAME, NFT_IFNAME}, .uses = USE_HAIRPIN},
 };
 
 #define STAND_IN(RULE) RULE("ip", "192.0.0.8"), RULE("ip6", "fd6b:6172:6578::")
@@ -17,9 +17,8 @@ static const struct nft_set sets[] = {
     {ip " daddr " address " iifname . iifname @hairpin_ports " ip " daddr set " ip " saddr", "a guest's reply to itself"}
 
 static const struct nft_chain chains[] = {
-    {TABLE_BRIDGE, "hairpin_reply", "type filter hook prerouting priority -291", NFT_RULES(STAND_IN(REFLECTED_REPLY))},
-    {TABLE_BRIDGE, "hairpin_forward", "type filter hook forward priority -10", NFT_RULES(
-        {"iifname . oifname != @hairpin_ports accept", "to another port"},
+    {TABLE_BRIDGE, "hairpin_reply", NULL, NFT_RULES(STAND_IN(REFLECTED_REPLY))},
+    {TABLE_BRIDGE, "hairpin_forward", NULL, NFT_RULES(
         STAND_IN(REFLECT),
         {"drop", "a guest must not get its own frames back"})},
 };

@@ -114,7 +114,6 @@ static const struct nft_set sets[] = {
     {"ether saddr . " ip " daddr @limit_subnets" v " update @limit_answered" v " { ether saddr . " ip " daddr timeout 1h }", \
         "its MAC address was found"}
 
-#define ESTABLISHED {"ct state established accept", "counted before"}
 #define MULTICAST "@ll,0,8 & 1 == 1 "
 #define DHCP "udp sport 68 udp dport 67 "
 
@@ -150,17 +149,12 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "limit_from_gateway", NULL, NFT_RULES(
         ASKED(MULTICAST "arp operation request", "arp daddr ip", "4"),
         {MULTICAST "icmpv6 type nd-neighbor-solicit goto limit_solicitation", "a request"},
-        {MULTICAST "accept", "needs no MAC address"},
+        {MULTICAST "return", "needs no MAC address"},
         ANSWERED("ip", "4"),
         ANSWERED("ip6", "6"))},
-    /* After the guard and the outbound firewall. */
-    {TABLE_BRIDGE, "limit_prerouting", "type filter hook prerouting priority -140", NFT_RULES(
-        ESTABLISHED,
+    {TABLE_BRIDGE, "limit_prerouting", NULL, NFT_RULES(
         {"meta ibrname @limit_routed iifname != @limit_tunnels jump limit_from_guest", "from a router's guest"},
         {FIRST_PACKET "goto limit_connection", "a new connection"})},
-    {TABLE_BRIDGE, "limit_output", "type filter hook output priority 0", NFT_RULES(
-        ESTABLISHED,
-        {"meta obrname @limit_routed goto limit_from_gateway", "from a router"})},
 };
 
 /* --- exits ------------------------------------------------------------------------------------ */
@@ -213,11 +207,10 @@ static const struct nft_chain exit_chains[] = {
         REPLIED("meta sdifname", "ip6", "6"),
         REPLIED("oifname", "ip", "4"),
         REPLIED("oifname", "ip6", "6"))},
-    /* After the exit's filter. */
-    {TABLE_INET, "limit_forward", "type filter hook forward priority -4", NFT_RULES(
+    {TABLE_INET, "limit_forward", NULL, NFT_RULES(
         {"ct status assured accept", "counted before"},
         {"ct direction reply goto limit_reply", "a reply"},
-        ESTABLISHED,
+        {"ct state established accept", "counted before"},
         {"oifname @exit_switch_ends jump limit_switch_hop", "to an exit switch"},
         {"iifname @exit_host_ends jump limit_host_hop", "to the host's networks"},
         {FIRST_PACKET "goto limit_connection", "a new connection"})},
@@ -233,9 +226,8 @@ static const struct nft_set mac_sets[] = {
 };
 
 static const struct nft_chain mac_chains[] = {
-    {TABLE_BRIDGE, "limit_mac", "type filter hook prerouting priority -305", NFT_RULES(
-        {"iifname != @limit_mac_ports accept", "no limit"},
-        {"iifname . ether saddr @limit_mac_sources accept", "counted before"},
+    {TABLE_BRIDGE, "limit_mac", NULL, NFT_RULES(
+        {"iifname . ether saddr @limit_mac_sources return", "counted before"},
         {"iifname @limit_macs" DROP("limit_mac", "iifname"), "the port's limit"},
         {"add @limit_mac_sources { iifname . ether saddr timeout 1m }", "within the limit"})},
 };
@@ -243,9 +235,9 @@ static const struct nft_chain mac_chains[] = {
 
 const struct nft_part part_limits = {"limit", NFT_LIST(sets), NFT_LIST(chains),
     .is_always_rendered = true, .object = SHORT_TIMEOUTS(TABLE_BRIDGE),
-    .purpose = "the connection and address limits"};
+    .purpose = "the connection and address limits", .uses = USE_LIMITS};
 const struct nft_part part_exit_limits = {"exit limit", NFT_LIST(exit_sets), NFT_LIST(exit_chains),
     1U << PART_EXIT, .is_always_rendered = true, .object = SHORT_TIMEOUTS(TABLE_INET),
-    .purpose = "the connection limits"};
+    .purpose = "the connection limits", .uses = USE_EXIT_LIMITS};
 const struct nft_part part_mac_limits = {"MAC limit", NFT_LIST(mac_sets), NFT_LIST(mac_chains),
-    .is_always_rendered = true, .purpose = "the MAC address limit"};
+    .is_always_rendered = true, .purpose = "the MAC address limit", .uses = USE_MAC_LIMITS};

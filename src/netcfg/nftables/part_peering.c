@@ -5,13 +5,13 @@
 
 /* clang-format off */
 #define SETS_OF(i, IP, v) \
-    [PEERING_SOURCES + (i)] = {TABLE_INET, "peering_sources" v, "subnet of a peer", {NFT_IFNAME, IP}, .flags = NFT_INTERVALS}, \
+    [PEERING_SOURCES + (i)] = {TABLE_INET, "peering_sources" v, "subnet of a peer", {NFT_IFNAME, IP}, .flags = NFT_INTERVALS, .uses = USE_PEERING}, \
     [PEERING_DESTINATIONS + (i)] = {TABLE_INET, "peering_destinations" v, "subnet for a peer", {NFT_IFNAME, IP}, .flags = NFT_INTERVALS}, \
     [PEERING_RECENT + (i)] = {TABLE_INET, "peering_recent" v, "address resolution limit", {NFT_IFNAME, IP}, \
         .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE}
 
 static const struct nft_set sets[PEERING_SETS] = {
-    [PEERING_ENDS] = {TABLE_INET, "peering_ends", "peering", {NFT_IFNAME}},
+    [PEERING_ENDS] = {TABLE_INET, "peering_ends", "peering", {NFT_IFNAME}, .uses = USE_PEERING},
     [PEERING_SCANS] = {TABLE_INET, "peering_scans", "address resolution limit", {NFT_IFNAME}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
     SETS_OF(0, NFT_IPV4, "4"),
     SETS_OF(1, NFT_IPV6, "6"),
@@ -33,7 +33,7 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "peering_in", NULL, NFT_RULES(
         BOTH(ADMIT),
         {"counter drop", "peering is not transitive"})},
-    {TABLE_INET, "peering_prerouting", "type filter hook prerouting priority -280", NFT_RULES(
+    {TABLE_INET, "peering_prerouting", NULL, NFT_RULES(
         {"iifname @peering_ends goto peering_in", "from a peer"},
         BOTH(SPOOFED))},
 };

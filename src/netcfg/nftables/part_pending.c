@@ -17,7 +17,7 @@ static const struct nft_set sets[] = {
 #define BY_NAME(link, unless) {link " @pending_links " unless "drop", "not filtered yet"}
 #define BY_MAC(link, mac) \
     {link " \"vnet*\" ether " mac " @pending_macs " link " . ether " mac " != @pending_known drop", "not filtered yet"}
-#define CHAIN(hook, ...) {TABLE_BRIDGE, "pending_" hook, "type filter hook " hook " priority -320", NFT_RULES(__VA_ARGS__)}
+#define CHAIN(hook, ...) {TABLE_BRIDGE, "pending_" hook, NULL, NFT_RULES(__VA_ARGS__)}
 
 static const struct nft_chain chains[] = {
     CHAIN("prerouting", BY_MAC("iifname", "saddr")),
@@ -31,4 +31,4 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_pending = {"pending", NFT_LIST(sets), NFT_LIST(chains),
-    .is_always_rendered = true, .purpose = "the filter rules"};
+    .is_always_rendered = true, .purpose = "the filter rules", .uses = USE_PENDING};

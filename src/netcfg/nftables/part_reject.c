@@ -6,12 +6,12 @@
 
 /* clang-format off */
 static const struct nft_set sets[] = {
-    [REJECT_GATEWAYS] = {TABLE_BRIDGE, "reject_gateways", "router without an IPv6 exit", .key = {NFT_MAC}, .flags = NFT_LATE},
+    [REJECT_GATEWAYS] = {TABLE_BRIDGE, "reject_gateways", "router without an IPv6 exit", .key = {NFT_MAC}, .flags = NFT_LATE, .uses = USE_REJECT_AT_GATEWAY},
     [REJECT_SUBNETS] = {TABLE_BRIDGE, "reject_subnets", "routed IPv6 subnet",
         .key = {NFT_MAC, NFT_IPV6}, .flags = NFT_INTERVALS},
     [REJECT_ON_LINK] = {TABLE_BRIDGE, "reject_on_link", "IPv6 prefix of an exit switch",
         .key = {NFT_MAC, NFT_IPV6}, .flags = NFT_INTERVALS},
-    [REJECT_HOST_ENDS] = {TABLE_INET, "reject_host_ends", "IPv6 exit by the host", .key = {NFT_IFNAME}},
+    [REJECT_HOST_ENDS] = {TABLE_INET, "reject_host_ends", "IPv6 exit by the host", .key = {NFT_IFNAME}, .uses = USE_REJECT_ON_HOST},
 };
 
 #define ROUTABLE(a) \
@@ -30,22 +30,16 @@ static const struct nft_chain chains[] = {
         ROUTABLE("saddr"),
         {"tcp flags & rst == rst meta mark set " REJECT_MARK, "a refusal"},
         {"icmpv6 type destination-unreachable meta mark set " REJECT_MARK, "a refusal"})},
-    {TABLE_BRIDGE, "reject_input", "type filter hook input priority 0", NFT_RULES(
-        {"ether type ip6 ether daddr @reject_gateways goto reject_request", "to a gateway"})},
-    {TABLE_BRIDGE, "reject_output", "type filter hook output priority 0", NFT_RULES(
-        {"ether type ip6 ether saddr @reject_gateways goto reject_answer", "from a gateway"})},
 
     {TABLE_INET, "reject_on_host", NULL, NFT_RULES(
         {"tcp flags & (syn | ack) != syn accept", "an open connection outlasts a short loss of the route"},
         {"meta l4proto 6 counter reject with tcp reset", "no IPv6 exit"},
         {"counter reject with icmpv6 type admin-prohibited", "no IPv6 exit"})},
-    /* After destination NAT, and after the marks of the host's policy routing. */
-    {TABLE_INET, "reject_prerouting", "type filter hook prerouting priority 10", NFT_RULES(
-        {"meta nfproto ipv6 iifname @reject_host_ends "
-            "fib daddr . mark type { unreachable, prohibit } goto reject_on_host", "the host has no route"})},
+    {TABLE_INET, "reject_prerouting", NULL, NFT_RULES(
+        {"fib daddr . mark type { unreachable, prohibit } goto reject_on_host", "the host has no route"})},
     /* The new source is the address in EXIT_LINK_PREFIX6 that no router has. */
-    {TABLE_INET, "reject_output", "type filter hook output priority -300", NFT_RULES(
-        {"icmpv6 type destination-unreachable oifname @reject_host_ends ip6 saddr { ::1, fe80::/10 } "
+    {TABLE_INET, "reject_output", NULL, NFT_RULES(
+        {"oifname @reject_host_ends ip6 saddr { ::1, fe80::/10 } "
             "ip6 saddr set fd6b:6172:6578::", "the host has no address that can be routed"})},
 };
 /* clang-format on */

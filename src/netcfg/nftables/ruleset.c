@@ -4,9 +4,12 @@
 #include <inttypes.h>
 #include <linux/netfilter.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/nftables/hooks.h"
+#include "netcfg/nftables/host_links.h"
 
 const struct ruleset_family ruleset_families[RULESET_TABLES] = {
     [TABLE_INET] = {"inet", NFPROTO_INET},
@@ -32,9 +35,23 @@ const struct ruleset_set ruleset_sets[RULESET_SETS] = {
     for (enum nft_part_id p = 0; (p) < PARTS; (p)++) \
         if ((p) == PART_FILTER || (parts)&1U << (p))
 
+#define USES_LABEL ", uses "
+
+static bool has_rule(const struct nft_rule *r, uint32_t uses)
+{
+    return (r->uses & ~uses) == 0 && (r->unless & uses) == 0;
+}
+
+static bool has_chain(const struct nft_chain *c, uint32_t uses)
+{
+    return c->uses == 0 || (c->uses & uses) != 0;
+}
+
 unsigned ruleset_tables(uint32_t parts)
 {
     unsigned tables = 0;
+    for (size_t s = 0; s < RULESET_SETS; s++)
+        tables |= 1U << ruleset_sets[s].table;
     EACH_PART(p, parts)
     {
         for (size_t s = 0; s < nft_part(p)->sets_n; s++)
@@ -75,19 +92,28 @@ static uint32_t checksum(const struct nft_part *part)
     for (size_t c = 0; c < part->chains_n; c++) {
         hash = nft_checksum(hash, part->chains[c].hook);
         for (const struct nft_rule *r = part->chains[c].rules; r->text != NULL; r++)
-            hash = nft_checksum(hash, r->text);
+            hash = nft_checksum(hash, r->text) + r->uses - r->unless;
     }
     return hash;
 }
 
 static char *comment_of(
-    const struct nft_part *part, const struct nft_rule *r, char ret[NFT_COMMENT])
+    const struct nft_part *part, const struct nft_rule *r, uint32_t uses, char ret[NFT_COMMENT])
 {
-    if (r == part->chains[0].rules)
+    if (r == nft_hooks.chains[0].rules)
+        snprintf(ret, NFT_COMMENT, "%s (ruleset %08x" USES_LABEL "%x)", r->comment, checksum(part),
+            uses);
+    else if (r == part->chains[0].rules)
         snprintf(ret, NFT_COMMENT, "%s (ruleset %08x)", r->comment, checksum(part));
     else
         snprintf(ret, NFT_COMMENT, "%s", r->comment);
     return ret;
+}
+
+uint32_t ruleset_uses_in(const char *comment)
+{
+    const char *label = strstr(comment, USES_LABEL);
+    return label != NULL ? (uint32_t)strtoul(label + strlen(USES_LABEL), NULL, 16) & USE_ALL : 0;
 }
 
 uint64_t ruleset_digest_one(
@@ -98,20 +124,30 @@ uint64_t ruleset_digest_one(
     return 1ULL << 44 | nft_checksum(NFT_CHECKSUM_START, text); /* the high bits count them */
 }
 
-uint64_t ruleset_digest(uint32_t parts)
+static uint64_t digest_of(const struct nft_part *part, uint32_t uses)
 {
     char comment[NFT_COMMENT];
     uint64_t sum = 0;
-    EACH_PART(p, parts)
-    {
-        for (size_t i = 0; i < nft_part(p)->chains_n; i++) {
-            const struct nft_chain *c = &nft_part(p)->chains[i];
-            if (!c->is_filling)
-                sum += ruleset_digest_one(c->table, c->name, 0, "");
-            for (size_t r = 0; c->rules[r].text != NULL; r++)
+    for (const struct nft_chain *c = part->chains; c < part->chains + part->chains_n; c++) {
+        size_t position = 0;
+        if (!has_chain(c, uses))
+            continue;
+        if (!c->is_filling)
+            sum += ruleset_digest_one(c->table, c->name, 0, "");
+        for (const struct nft_rule *r = c->rules; r->text != NULL; r++)
+            if (has_rule(r, uses))
                 sum += ruleset_digest_one(
-                    c->table, c->name, r + 1, comment_of(nft_part(p), &c->rules[r], comment));
-        }
+                    c->table, c->name, ++position, comment_of(part, r, uses, comment));
+    }
+    return sum;
+}
+
+uint64_t ruleset_digest(struct ruleset_shape shape)
+{
+    uint64_t sum = digest_of(&nft_hooks, shape.uses);
+    EACH_PART(p, shape.parts)
+    {
+        sum += digest_of(nft_part(p), shape.uses);
     }
     return sum;
 }
@@ -283,12 +319,30 @@ static void add_filter_set(struct buf *b, const struct ruleset_set *s)
     buf_add_str(b, "\n}\n");
 }
 
-void ruleset_add_chain(struct buf *b, const struct nft_part *part, const struct nft_chain *c)
+static void add_guest_links(struct buf *b, const struct netstate *s)
+{
+    struct command c = {TABLE_INET, GUEST_LINKS, false};
+    struct map names = MAP_INIT;
+    const void *name;
+    guest_links_collect(s, &names);
+    for (size_t i = 0; map_each(&names, &i, &name, NULL, NULL);) {
+        if (!nft_name_is_plain(name))
+            continue; /* it is added together with its row */
+        command_item(b, &c);
+        buf_printf(b, "\"%s\"", (const char *)name);
+    }
+    command_end(b, &c);
+    map_done(&names);
+}
+
+void ruleset_add_chain(
+    struct buf *b, const struct nft_part *part, const struct nft_chain *c, uint32_t uses)
 {
     char comment[NFT_COMMENT];
     buf_printf(b, "chain %s {\n%s\n", c->name, c->hook != NULL ? c->hook : "");
     for (const struct nft_rule *r = c->rules; r->text != NULL; r++)
-        buf_printf(b, "%s comment \"%s\"\n", r->text, comment_of(part, r, comment));
+        if (has_rule(r, uses))
+            buf_printf(b, "%s comment \"%s\"\n", r->text, comment_of(part, r, uses, comment));
     buf_add_str(b, "}\n");
 }
 
@@ -298,37 +352,135 @@ void ruleset_begin_table(struct buf *b, enum ruleset_table t, bool own)
         own ? "flags owner\n" : "");
 }
 
-/* `kept`: parts that the table has already. The sets of filter entries are always declared. */
-static void add_table(struct buf *b, enum ruleset_table t, uint32_t parts, uint32_t kept, bool own)
+void ruleset_add_command(struct buf *b, const char *verb, enum ruleset_table t, const char *name)
 {
-    ruleset_begin_table(b, t, own);
+    buf_printf(b, "%s %s " RULESET_TABLE " %s\n", verb, ruleset_families[t].name, name);
+}
+
+/* --- from one shape to another ---------------------------------------------------------------- */
+
+struct reshaping {
+    const struct ruleset_shape *from; /* NULL: there are no tables */
+    struct ruleset_shape to;
+    bool own;
+};
+
+/* The parts, and then the hooks. */
+enum { HOOKS = PARTS, PIECES };
+
+static const struct nft_part *piece(unsigned i)
+{
+    return i == HOOKS ? &nft_hooks : nft_part(i);
+}
+
+static bool has_piece(const struct ruleset_shape *s, unsigned i)
+{
+    return s != NULL && (i == HOOKS || i == PART_FILTER || s->parts & 1U << i);
+}
+
+static bool chain_is_in(const struct ruleset_shape *s, unsigned i, const struct nft_chain *c)
+{
+    return has_piece(s, i) && has_chain(c, s->uses);
+}
+
+static bool chain_stays(const struct reshaping *x, unsigned i, const struct nft_chain *c)
+{
+    if (!chain_is_in(x->from, i, c) || !chain_is_in(&x->to, i, c) ||
+        (c == nft_hooks.chains && x->from->uses != x->to.uses))
+        return false;
+    const struct nft_rule *r = c->rules;
+    while (r->text != NULL && has_rule(r, x->from->uses) == has_rule(r, x->to.uses))
+        r++;
+    return r->text == NULL;
+}
+
+#define EACH_CHAIN(i, c)                                   \
+    for (unsigned i = 0; (i) < PIECES; (i)++)              \
+        for (const struct nft_chain *c = piece(i)->chains; \
+             (c) < piece(i)->chains + piece(i)->chains_n; (c)++)
+
+static void add_declarations(struct buf *b, const struct nft_part *part, enum ruleset_table t)
+{
+    const struct nft_object *o = &part->object;
+    if (o->type != NULL && o->table == t)
+        buf_printf(b, "%s %s {\n%s\n}\n", o->type, o->name, o->body);
+    for (size_t s = 0; s < part->sets_n; s++) {
+        if (part->sets[s].table != t)
+            continue;
+        ruleset_add_declaration(b, &part->sets[s]);
+        buf_add_str(b, "}\n");
+    }
+}
+
+/* The sets that belong to no part are always declared. */
+static void add_table(struct buf *b, enum ruleset_table t, const struct reshaping *x)
+{
+    ruleset_begin_table(b, t, x->own);
     for (size_t s = 0; s < RULESET_SETS; s++)
         if (ruleset_sets[s].table == t)
             add_filter_set(b, &ruleset_sets[s]);
-    EACH_PART(p, parts)
+    if (t == TABLE_INET)
+        buf_add_str(b,
+            "set " GUEST_LINKS " {\ntype ifname\n}\n"
+            "set " HOST_LINKS " {\ntype iface_index\nsize " NFT_TEXT(HOST_LINKS_MAX) "\n}\n");
+    for (unsigned i = 0; i < PIECES; i++)
+        if (has_piece(&x->to, i) && !has_piece(x->from, i))
+            add_declarations(b, piece(i), t);
+    EACH_CHAIN(i, c)
     {
-        if (kept & 1U << p)
-            continue;
-        const struct nft_object *o = &nft_part(p)->object;
-        if (o->type != NULL && o->table == t)
-            buf_printf(b, "%s %s {\n%s\n}\n", o->type, o->name, o->body);
-        for (size_t s = 0; s < nft_part(p)->sets_n; s++) {
-            if (nft_part(p)->sets[s].table != t)
-                continue;
-            ruleset_add_declaration(b, &nft_part(p)->sets[s]);
-            buf_add_str(b, "}\n");
-        }
-        for (size_t c = 0; c < nft_part(p)->chains_n; c++)
-            if (nft_part(p)->chains[c].table == t)
-                ruleset_add_chain(b, nft_part(p), &nft_part(p)->chains[c]);
+        if (c->table == t && chain_is_in(&x->to, i, c) && !chain_stays(x, i, c))
+            ruleset_add_chain(b, piece(i), c, x->to.uses);
     }
     buf_add_str(b, "}\n");
 }
 
-void ruleset_script(uint32_t parts, const struct netstate *rows, struct kernel_tables old, bool own,
-    struct buf *ret)
+static void delete_declarations(struct buf *b, const struct nft_part *part)
 {
-    unsigned tables = ruleset_tables(parts);
+    for (size_t i = 0; i < part->sets_n; i++)
+        ruleset_add_command(b, "delete set", part->sets[i].table, part->sets[i].name);
+    if (part->object.type != NULL) {
+        buf_add_str(b, "delete ");
+        ruleset_add_command(b, part->object.type, part->object.table, part->object.name);
+    }
+}
+
+/* All rules go first, because they refer to chains and sets, also of other parts. */
+static void add_deletions(struct buf *b, const struct reshaping *x)
+{
+    EACH_CHAIN(i, c)
+    {
+        if (chain_is_in(x->from, i, c) && !chain_stays(x, i, c))
+            ruleset_add_command(b, "flush chain", c->table, c->name);
+    }
+    EACH_CHAIN(i, c)
+    {
+        if (chain_is_in(x->from, i, c) && !chain_is_in(&x->to, i, c) && !c->is_filling)
+            ruleset_add_command(b, "delete chain", c->table, c->name);
+    }
+    for (unsigned i = 0; i < PIECES; i++)
+        if (has_piece(x->from, i) && !has_piece(&x->to, i))
+            delete_declarations(b, piece(i));
+}
+
+void ruleset_reshape(struct ruleset_shape from, struct ruleset_shape to,
+    const struct netstate *rows, bool own, struct buf *ret)
+{
+    const struct reshaping x = {&from, to, own};
+    add_deletions(ret, &x);
+    for (enum ruleset_table t = 0; t < RULESET_TABLES; t++)
+        if (ruleset_tables(to.parts) & 1U << t)
+            add_table(ret, t, &x);
+        else if (ruleset_tables(from.parts) & 1U << t)
+            ruleset_add_command(ret, "delete table", t, "");
+    add_guest_links(ret, rows);
+    add_elements(ret, rows);
+}
+
+void ruleset_script(struct ruleset_shape shape, const struct netstate *rows,
+    struct kernel_tables old, bool own, struct buf *ret)
+{
+    const struct reshaping x = {NULL, shape, own};
+    unsigned tables = ruleset_tables(shape.parts);
     for (enum ruleset_table t = 0; t < RULESET_TABLES; t++) {
         if (!((tables | old.existing) & 1U << t))
             continue;
@@ -338,48 +490,9 @@ void ruleset_script(uint32_t parts, const struct netstate *rows, struct kernel_t
             buf_printf(ret, "add table %s " RULESET_TABLE "\n", ruleset_families[t].name);
         buf_printf(ret, "delete table %s " RULESET_TABLE "\n", ruleset_families[t].name);
         if (tables & 1U << t)
-            add_table(ret, t, parts, 0, own);
+            add_table(ret, t, &x);
     }
+    add_guest_links(ret, rows);
     add_entries(ret, rows);
     add_elements(ret, rows);
-}
-
-void ruleset_add_parts(uint32_t parts, const struct netstate *rows, bool own, struct buf *ret)
-{
-    for (enum ruleset_table t = 0; t < RULESET_TABLES; t++)
-        if (ruleset_tables(parts) & 1U << t)
-            add_table(ret, t, parts, 1U << PART_FILTER, own);
-    add_elements(ret, rows);
-}
-
-void ruleset_add_command(struct buf *b, const char *verb, enum ruleset_table t, const char *name)
-{
-    buf_printf(b, "%s %s " RULESET_TABLE " %s\n", verb, ruleset_families[t].name, name);
-}
-
-/* All rules go first, because they refer to chains and sets, also of other parts. */
-void ruleset_remove_parts(uint32_t parts, uint32_t kept, struct buf *ret)
-{
-    for (enum nft_part_id p = 0; p < PARTS; p++)
-        for (size_t i = 0; parts & 1U << p && i < nft_part(p)->chains_n; i++)
-            ruleset_add_command(
-                ret, "flush chain", nft_part(p)->chains[i].table, nft_part(p)->chains[i].name);
-    for (enum nft_part_id p = 0; p < PARTS; p++) {
-        const struct nft_part *part = nft_part(p);
-        if (!(parts & 1U << p))
-            continue;
-        for (size_t i = 0; i < part->chains_n; i++)
-            if (!part->chains[i].is_filling)
-                ruleset_add_command(
-                    ret, "delete chain", part->chains[i].table, part->chains[i].name);
-        for (size_t i = 0; i < part->sets_n; i++)
-            ruleset_add_command(ret, "delete set", part->sets[i].table, part->sets[i].name);
-        if (part->object.type != NULL) {
-            buf_add_str(ret, "delete ");
-            ruleset_add_command(ret, part->object.type, part->object.table, part->object.name);
-        }
-    }
-    for (enum ruleset_table t = 0; t < RULESET_TABLES; t++)
-        if (ruleset_tables(parts) & ~ruleset_tables(kept) & 1U << t)
-            ruleset_add_command(ret, "delete table", t, "");
 }

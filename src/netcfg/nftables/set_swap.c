@@ -204,7 +204,7 @@ void set_swap_script(const struct set_swap *s, enum swap_step step, bool own, st
         if (!uses_sets(s, c))
             continue;
         if (step == SWAP_FINISH)
-            ruleset_add_chain(ret, s->part, c);
+            ruleset_add_chain(ret, s->part, c, 0);
         else
             add_temporary_chain(s, c, step == SWAP_PREPARE, ret);
     }

@@ -30,8 +30,9 @@ enum {
 struct nft_socket {
     struct nl_client *ask, *listen;
     uint64_t generation;
-    bool changed;                /* a notification of the current drain concerns kar's tables */
-    struct kernel_tables tables; /* that the last listing found */
+    bool changed;                 /* a notification of the current drain concerns kar's tables */
+    struct kernel_tables tables;  /* that the last listing found */
+    struct host_links host_links; /* that the kernel has */
     size_t transaction_bytes_max;
 };
 
@@ -82,6 +83,7 @@ void nft_socket_close(struct nft_socket *s)
         return;
     nl_client_close(s->ask);
     nl_client_close(s->listen);
+    free(s->host_links.v);
     free(s);
 }
 
@@ -223,7 +225,9 @@ static int dump_table(struct nft_socket *s, enum ruleset_table t, struct listing
 
 static int dump_elements(struct nft_socket *s, struct listing *l)
 {
-    int r = 0;
+    int r = dump(s, elements_request(TABLE_INET, GUEST_LINKS), l);
+    if (r == 0)
+        r = dump(s, elements_request(TABLE_INET, HOST_LINKS), l);
     for (size_t i = 0; i < RULESET_SETS && r == 0; i++)
         r = dump(s, elements_request(ruleset_sets[i].table, ruleset_sets[i].name), l);
     for (enum nft_part_id p = 0; p < PARTS; p++) {
@@ -275,7 +279,11 @@ int nft_socket_list(struct nft_socket *s, struct netstate *ret, struct err *e)
     if (r == 0 && l.tables != 0)
         r = dump_elements(s, &l);
     l.damaged |= r == ENOENT; /* a set is missing */
-    struct kernel_tables tables = {l.tables, l.owned, l.foreign};
+    struct kernel_tables tables = {l.tables, l.owned, l.foreign, l.uses};
+    free(s->host_links.v);
+    s->host_links = l.host_links;
+    l.host_links = (struct host_links){0};
+    host_links_sort(&s->host_links);
     listing_finish(&l, &rows);
     if (r == 0 || r == ENOENT) {
         s->tables = tables;
@@ -367,6 +375,33 @@ static void add_element(struct transaction *t, const struct netelement *row, enu
     element_end(t, &e);
 }
 
+static void add_key(
+    struct transaction *t, const char *set, const void *key, size_t n, enum verb verb)
+{
+    struct element_message e = element_begin(TABLE_INET, set, verb);
+    struct nlattr *data = nla_nest_start(e.m, NLA_F_NESTED | NFTA_SET_ELEM_KEY);
+    nla_put(e.m, NFTA_DATA_VALUE, (int)n, key);
+    nla_nest_end(e.m, data);
+    element_end(t, &e);
+}
+
+static void add_flush(struct transaction *t, enum ruleset_table table, const char *set)
+{
+    struct nl_msg *m = table_message(NFT_MSG_DELSETELEM, 0, table);
+    nla_put_string(m, NFTA_SET_ELEM_LIST_SET, set);
+    add(t, m);
+}
+
+static void add_guest_links(struct transaction *t, const struct map *names, enum verb verb)
+{
+    const void *name;
+    for (size_t i = 0; map_each(names, &i, &name, NULL, NULL);) {
+        char key[IFNAME_BYTES] = "";
+        memcpy(key, name, strnlen(name, IFNAME_MAX));
+        add_key(t, GUEST_LINKS, key, sizeof(key), verb);
+    }
+}
+
 static void add_rows(struct transaction *t, const struct netstate *rows, enum verb verb)
 {
     for (size_t i = 0; i < rows->filters.n; i++)
@@ -380,22 +415,35 @@ static void add_rows(struct transaction *t, const struct netstate *rows, enum ve
     }
 }
 
-int nft_socket_change(
-    struct nft_socket *s, const struct netstate *deleted, const struct netstate *added)
-{
-    return nft_socket_change_and_flush(s, deleted, added, NULL);
-}
-
-int nft_socket_change_and_flush(struct nft_socket *s, const struct netstate *deleted,
-    const struct netstate *added, const struct nft_set *flushed)
+/* Guest links come first and leave last, because a large transaction may be split. */
+int nft_socket_change(struct nft_socket *s, const struct nft_change *c)
 {
     struct transaction t = {.s = s};
-    add_rows(&t, deleted, DELETE);
-    add_rows(&t, added, ADD);
-    if (flushed != NULL) {
-        struct nl_msg *m = table_message(NFT_MSG_DELSETELEM, 0, flushed->table);
-        nla_put_string(m, NFTA_SET_ELEM_LIST_SET, flushed->name);
-        add(&t, m);
+    struct map guest_links = MAP_INIT;
+    guest_links_collect(c->added, &guest_links);
+    add_guest_links(&t, &guest_links, ADD_IF_MISSING);
+    map_done(&guest_links);
+    if (c->deleted != NULL)
+        add_rows(&t, c->deleted, DELETE);
+    add_rows(&t, c->added, ADD);
+    if (c->unused_links != NULL)
+        add_guest_links(&t, c->unused_links, DELETE);
+    if (c->flushed != NULL)
+        add_flush(&t, c->flushed->table, c->flushed->name);
+    commit(&t);
+    return t.errno_;
+}
+
+int nft_socket_set_host_links(struct nft_socket *s, const struct host_links *l)
+{
+    struct transaction t = {.s = s};
+    if (host_links_equal(l, &s->host_links))
+        return 0;
+    add_flush(&t, TABLE_INET, HOST_LINKS);
+    s->host_links.n = 0;
+    for (size_t i = 0; i < l->n; i++) {
+        add_key(&t, HOST_LINKS, &l->v[i], sizeof(l->v[i]), ADD);
+        VEC_PUSH(&s->host_links, l->v[i]);
     }
     commit(&t);
     return t.errno_;

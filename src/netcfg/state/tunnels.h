@@ -9,6 +9,11 @@
  * at the same offset as UDP's destination port. */
 enum { FILTER_PORT_GRETAP = 0x6558 };
 
+/* The device group of kar's VXLAN and gretap devices. They are never a guest's port, so their
+ * frames skip the lookups by name for guards and firewalls. Unlike an index, a group cannot pass to
+ * another interface. */
+#define TUNNEL_GROUP 0x6b620001
+
 static inline bool linkkind_is_tunnel(enum linkkind kind)
 {
     return kind == LINK_VXLAN || kind == LINK_GENEVE || kind == LINK_GRETAP;
