@@ -66,6 +66,9 @@ target_include_directories(bench_projects PRIVATE ${CMAKE_SOURCE_DIR}/tests/unit
 add_executable(bench_evpn evpn.c ../src/kard/learning_message.c)
 target_link_libraries(bench_evpn PRIVATE netlink)
 
+add_executable(bench_packets packets.c bench.c)
+target_link_libraries(bench_packets PRIVATE base)
+
 add_executable(bench_kernel kernel.c)
 target_link_libraries(bench_kernel PRIVATE netcfg_nl)
 
