@@ -27,7 +27,8 @@ enum {
     BULK_BYTES = 60000, /* one GSO packet */
     BUFFER_BYTES = 1 << 20,
     TIMEOUT_S = 3,
-    WARM_UP_PAUSE_US = 50000,
+    WARM_UP_PAUSE_US = 20000,
+    FLOWS = 5, /* a single one may collide in a hash table */
     OPERATIONS_PER_TURN = 20,
     COUNT_MAX = 1000000,
     PATHS_MAX = 8,
@@ -207,11 +208,11 @@ static void reconnect(struct path *p)
 }
 
 static const struct workload workloads[] = {
-    {"udp", udp_open_answered, send_small, 30},
-    {"oneway", udp_open, send_small, 30},
-    {"request", tcp_open, request, 30},
-    {"bulk", tcp_open, send_bulk, 30},
-    {"connect", tcp_open, reconnect, 3},
+    {"udp", udp_open_answered, send_small, 8},
+    {"oneway", udp_open, send_small, 8},
+    {"request", tcp_open, request, 8},
+    {"bulk", tcp_open, send_bulk, 8},
+    {"connect", tcp_open, reconnect, 1},
 };
 
 static void warm_up(struct path *paths, size_t paths_n, const struct workload *w)
@@ -223,27 +224,37 @@ static void warm_up(struct path *paths, size_t paths_n, const struct workload *w
     }
 }
 
-static void measure(struct path *paths, size_t paths_n, const struct workload *w, size_t count)
+/* Takes the samples from `first` to before `end` on one new flow of each path. */
+static void flow_measure(
+    struct path *paths, size_t paths_n, const struct workload *w, size_t first, size_t end)
 {
     for (struct path *p = paths; p < paths + paths_n; p++)
         w->open(p);
     warm_up(paths, paths_n, w);
     usleep(WARM_UP_PAUSE_US); /* lets a daemon install the flows that it has seen */
     warm_up(paths, paths_n, w);
-    for (size_t done = 0; done < count; done += OPERATIONS_PER_TURN) {
+    for (size_t done = first; done < end; done += OPERATIONS_PER_TURN) {
         for (struct path *p = paths; p < paths + paths_n; p++) {
             enter(p->client_namespace);
-            for (size_t i = done; i < done + OPERATIONS_PER_TURN && i < count; i++) {
+            for (size_t i = done; i < done + OPERATIONS_PER_TURN && i < end; i++) {
                 int64_t began = now_ns();
                 w->operate(p);
                 p->samples[i] = now_ns() - began;
             }
         }
     }
-    for (struct path *p = paths; p < paths + paths_n; p++) {
-        printf("%s %s %.0f\n", p->label, w->name, percentile_ms(p->samples, count, 50) * 1e6);
+    for (struct path *p = paths; p < paths + paths_n; p++)
         path_close(p);
-    }
+}
+
+static void measure(struct path *paths, size_t paths_n, const struct workload *w, size_t count)
+{
+    size_t flows = count < FLOWS ? count : FLOWS;
+
+    for (size_t i = 0; i < flows; i++)
+        flow_measure(paths, paths_n, w, count * i / flows, count * (i + 1) / flows);
+    for (struct path *p = paths; p < paths + paths_n; p++)
+        printf("%s %s %.0f\n", p->label, w->name, percentile_ms(p->samples, count, 50) * 1e6);
 }
 
 static const struct workload *workload_find(const char *name)

@@ -17,26 +17,27 @@ END
 }
 
 hand_router() { # 1 or 2, its host, the other host
-    local i net mac address4 address6
+    local i net mac address4 address6 tunnel="local 198.51.100.$2 remote 198.51.100.$3 dstport 4789 udpcsum nolearning"
     echo "link add name acme up type vrf table 1"
     for i in 1 2; do
         guest_addresses routed $i
         echo "link add name br$net up address $hand_gateway_mac master acme type bridge
-            link add name vx$net up mtu 1450 master br$net type vxlan id $net local 198.51.100.$2 remote 198.51.100.$3 dstport 4789 udpcsum nolearning
+            link add name vx$net up mtu 1450 master br$net type vxlan id $net $tunnel
             link set vx$net type bridge_slave learning off
             address add 10.$net.0.1/24 dev br$net
             address add fd00:$net::1/64 dev br$net nodad
             address add fe80::1/64 dev br$net nodad
             neighbour add $address4 lladdr $mac dev br$net
             neighbour add $address6 lladdr $mac dev br$net"
-        [ $i != "$1" ] || echo "link add name routed$i up mtu 1450 master br$net type veth peer name routed$i-gst mtu 1450 address $mac"
+        [ $i != "$1" ] ||
+            echo "link add name routed$i up mtu 1450 master br$net type veth peer name routed$i-gst mtu 1450 address $mac"
     done
 }
 
 hand_tenant_host() {
     local net mac address4 address6
     guest_addresses routed "$1"
-    on "n$2" sysctl -q net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1 &&
+    on "n$2" sysctl -q net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1 net.ipv4.conf.{all,default}.send_redirects=0 &&
         hand_router "$@" | ip -n "n$2" -batch - && on "n$2" nft -f - <<END && guest_start hand routed "$1"
 table bridge hand {
     set ports { type ifname; elements = { routed$1 }; }
@@ -105,5 +106,6 @@ END
 }
 
 hand_plain() { hand_on_both hand_plain_host "$@"; }
+hand_overlays() { :; } # unchanged, as the reference for kar's time
 hand_tenant() { hand_on_both hand_tenant_host "$@"; }
 hand_services() { hand_on_both hand_services_host "$@"; }

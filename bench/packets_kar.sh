@@ -57,6 +57,13 @@ kar_services() {
         {kind: router, name: acme, nodes: all, spec: {exit: host, host_networks: allow, forwards: $forwards}}"
 }
 
+# A running agent would notice the setting only later, and change its rules during the measurement.
 kar_br_netfilter() {
-    bridge_netfilter_set 1 on n1 && bridge_netfilter_set 1 on n2 && nodes_settle 120
+    local i
+    for i; do
+        kill "${node_pid[$i]}" && wait "${node_pid[$i]}" && bridge_netfilter_set 1 on "n$i" || return
+        node_start "$i"
+        node_ready "$i"
+    done
+    nodes_settle 120
 }

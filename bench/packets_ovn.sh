@@ -31,7 +31,7 @@ ovn_start() { # hosts
             ovn_database "$host" "$ovn_run/$host/db" openvswitch/vswitch &&
             ovn_on "$host" ovs-vsctl --no-wait init -- add-br br-int -- set bridge br-int fail-mode=secure -- set open . \
                 external_ids:{system-id="n$host",ovn-remote="$OVN_SB_DB",ovn-encap-type=geneve,ovn-encap-ip="198.51.100.$host"} &&
-            ovn_daemon "$host" vswitchd ovs-vswitchd && ovn_daemon "$host" controller ovn-controller || return
+            ovn_daemon "$host" ovs-vswitchd ovs-vswitchd && ovn_daemon "$host" controller ovn-controller || return
     done
     record note "$(ovn_on "$1" dpkg-query -W -f '${Package} ${Version}, ' ovn-central openvswitch-switch)of Debian 13"
 }
@@ -56,6 +56,11 @@ ovn_guests() { # plain or routed, hosts
 ovn_routed_switch() { # name, the router's MAC address, its addresses…
     commands+=(-- ls-add "$1" -- lrp-add acme "to-$1" "${@:2}" -- lsp-add "$1" "$1-router" -- lsp-set-type "$1-router" router
         -- lsp-set-addresses "$1-router" router -- lsp-set-options "$1-router" "router-port=to-$1")
+}
+
+# The flows of earlier paths would leave their masks in the datapath, and each mask slows a new connection.
+ovn_forget_flows() {
+    ovn_on "${first_host[ovn]}" ovs-appctl revalidator/purge && ovn_on $((first_host[ovn] + 1)) ovs-appctl revalidator/purge
 }
 
 ovn_plain() {

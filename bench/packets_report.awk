@@ -5,9 +5,10 @@
 #
 # A row is "STAGE PATH". Exits with 1 if a target is missed.
 
-function row(key, title) {
+function row(key, title, group) {
     row_key[++rows] = key
     row_title[rows] = title
+    row_group[rows] = group
 }
 
 BEGIN {
@@ -18,26 +19,27 @@ BEGIN {
     workloads = split("udp oneway request bulk connect", workload)
     split("small UDP,unanswered UDP,request and answer,bulk,new connection", workload_title, ",")
     split("kar hand ovn", systems)
-    row("plain host", "host to host")
-    row("overlays host", "host, 1,000 overlays")
-    row("tenant host", "host, beside a tenant")
-    row("services host", "host, tenant with services")
-    row("br_netfilter host", "host, with br_netfilter too")
-    row("plain plain", "plain overlay")
-    row("overlays plain", "plain, 1,000 overlays")
-    row("tenant plain", "plain, beside a tenant")
-    row("services plain", "plain, tenant with services")
-    row("br_netfilter plain", "plain, with br_netfilter too")
-    row("tenant routed", "routed guests")
-    row("rules routed", "routed, 1,000 rules")
-    row("services routed", "routed, with services")
-    row("br_netfilter routed", "routed, with br_netfilter too")
-    row("services exit", "exit")
-    row("services balancer", "load balancer")
+    row("plain host", "host to host", "main")
+    row("overlays host", "host, 1,000 overlays", "further")
+    row("tenant host", "host, beside a tenant", "main")
+    row("services host", "host, tenant with services", "further")
+    row("br_netfilter host", "host, services and br_netfilter", "further")
+    row("plain plain", "plain overlay", "main")
+    row("overlays plain", "plain, 1,000 overlays", "main")
+    row("tenant plain", "plain, beside a tenant", "main")
+    row("services plain", "plain, tenant with services", "further")
+    row("br_netfilter plain", "plain, services and br_netfilter", "further")
+    row("tenant routed", "routed guests", "main")
+    row("rules routed", "routed, 1,000 rules", "main")
+    row("services routed", "routed, with services", "further")
+    row("br_netfilter routed", "routed, services and br_netfilter", "further")
+    row("services exit", "exit", "main")
+    row("services balancer", "load balancer", "main")
 }
 
 $1 == "note" && !noted[$0]++ { print substr($0, 6) }
 $1 == "figure" { ns[$2, $3, $4 " " $5, $6, $7] = $8 }
+$1 == "figure" && $3 == "ovn" && $4 == "tenant" { has_peer = 1 }
 
 # What the system has added to the control path since the boot. Guests with their own kernels would not pay that.
 function guest_overhead(who, key, family, w,    words, now, start) {
@@ -94,9 +96,9 @@ function table_line(title, family, verdict,    w, line) {
     printf "| %-44s | %2d |%s%s\n", title, family, line, verdict_column ? sprintf(" %-12s |", verdict) : ""
 }
 
-function costs(clock, suffix, format,    r, family, w, s) {
+function costs(group, clock, suffix, format,    r, family, w, s) {
     for (r = 1; r <= rows; r++)
-        for (family = 4; family <= 6; family += 2) {
+        for (family = 4; family <= 6 && row_group[r] ~ group; family += 2) {
             for (w = 1; w <= workloads; w++)
                 for (s = 1; s <= 3; s++)
                     cell[w] = (s > 1 ? cell[w] " / " : "") shown(cost(clock, systems[s], row_key[r], family, w), format)
@@ -104,14 +106,14 @@ function costs(clock, suffix, format,    r, family, w, s) {
         }
 }
 
-function beside_peers(clock, suffix,    r, family, w, s, kar) {
+function beside_peers(group, clock, suffix,    r, family, w, s, share) {
     for (r = 1; r <= rows; r++)
-        for (family = 4; family <= 6; family += 2) {
-            for (w = 1; w <= workloads; w++) {
-                kar = cost(clock, "kar", row_key[r], family, w)
-                for (s = 2; s <= 3; s++)
-                    cell[w] = (s > 2 ? cell[w] " / " : "") shown(ratio(kar, cost(clock, systems[s], row_key[r], family, w)), "%.2f")
-            }
+        for (family = 4; family <= 6 && row_group[r] ~ group; family += 2) {
+            for (w = 1; w <= workloads; w++)
+                for (s = 2; s <= 3; s++) {
+                    share = ratio(cost(clock, "kar", row_key[r], family, w), cost(clock, systems[s], row_key[r], family, w))
+                    cell[w] = (s > 2 ? cell[w] " / " : "") shown(share, "%.2f")
+                }
             table_line(row_title[r] suffix, family)
         }
 }
@@ -121,7 +123,9 @@ function compare(title, key, who, base, limit, only,    family, w, x, worst) {
     for (family = 4; family <= 6; family += 2) {
         worst = 0
         for (w = 1; w <= workloads; w++) {
-            x = workload[w] ~ only ? ratio(cost("instructions", "kar", key, family, w), cost("instructions", who, base, family, w)) : ""
+            x = ratio(cost("instructions", "kar", key, family, w), cost("instructions", who, base, family, w))
+            if (workload[w] !~ only)
+                x = ""
             cell[w] = shown(x, "%.2f")
             if (x != "" && x > worst)
                 worst = x
@@ -142,16 +146,23 @@ function overheads(    s, family, w) {
 }
 
 END {
-    table("Thousands of instructions per operation: kar / by hand / OVN")
-    costs("instructions", "", "%.0f")
-    costs("native", "; native microseconds", "%.1f")
+    # docs/performance.md has this table.
+    table("Thousands of instructions per operation: kar / by hand / OVN. Native rows: kar's time as a multiple of that by hand")
+    costs("main", "instructions", "", "%.0f")
+    beside_peers("main", "native", "; native")
+
+    table("The same in further configurations; services are an exit and a load balancer")
+    costs("further", "instructions", "", "%.0f")
+    beside_peers("further", "native", "; native")
+
+    table("Native microseconds: kar / by hand. Compare them only within a cell")
+    costs(".", "native", "", "%.1f")
 
     table("Subtracted from the guests' paths, because the guests share the hosts' kernel")
     overheads()
 
-    table("kar's cost as a share of that by hand / that of OVN")
-    beside_peers("instructions", "")
-    beside_peers("native", "; native")
+    table("kar's instructions as a multiple of those by hand / those of OVN")
+    beside_peers(".", "instructions", "")
 
     table("kar beside itself, in instructions")
     compare("host: a tenant with services / none", "services host", "kar", "plain host", 0, ".")
@@ -165,5 +176,7 @@ END {
     compare("new routed connections: kar / OVN", "tenant routed", "ovn", "tenant routed", NEW_CONNECTION_MAX, "connect")
     compare("host: a tenant / none", "tenant host", "kar", "plain host", TENANT_MAX, ".")
     compare("plain overlay: a tenant / none", "tenant plain", "kar", "plain plain", TENANT_MAX, ".")
+    if (!has_peer)
+        print "\nThe targets beside OVN are not checked: they need its figures of the stage tenant."
     exit missed > 0
 }

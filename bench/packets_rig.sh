@@ -10,7 +10,7 @@
 #         SYSTEM-routed1 --- net1, router, net2 --- SYSTEM-routed2, also the load balancer's target
 #
 # packets_SYSTEM.sh has a function SYSTEM_STAGE for each stage that the system supports. It is called with the
-# numbers of the system's two hosts.
+# numbers of the system's two hosts. If it has SYSTEM_forget_flows, that runs before each path is measured.
 here=$(dirname "$(readlink -f "$0")")
 . "$here/../tests/netns/tenant_lib.sh"
 exec 3>&1 >&2 # only records go to the standard output
@@ -71,6 +71,7 @@ path_measure() { # stage, path, IP version, systems
     for system in $4; do
         path_argument "$system" "$2" "$3"
         arguments+=("$argument")
+        [ "$2" = control ] || ! declare -F "${system}_forget_flows" >/dev/null || "${system}_forget_flows" || exit 2
     done
     wait_until quietly "$PACKETS_PROGRAM" "${arguments[@]}"
     "$PACKETS_PROGRAM" -n "$PACKETS_COUNT" -w "$PACKETS_WORKLOADS" "${arguments[@]}" >"$LAB_DIR/figures" ||
