@@ -10,6 +10,7 @@ here=$(dirname "$0")
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"
+export KAR_POINT=$LAB_DIR/point
 
 advertise() { # a router advertisement of 2001:db8:7::/64 from guest a
     on a perl -MSocket=:all - "$(ip -n a -j link show eth0 | gojq '.[0].ifindex')" <<'END'
@@ -99,6 +100,27 @@ must 1 switch set lan --unset address
 check_none "absent when it is unset" exposure
 check_none "none of this is drift" repairs
 
+# --- the rules for tunnels come and go, and the tables stay --------------------------------------
+
+handles() { on n1 nft -a -t list ruleset | found '^table .* kar'; }
+tunnel_rules() { rules | found @endpoints4; }
+before=$(handles)
+check_none "a node without a tunnel has no rule for one" tunnel_rules
+echo ruleset-reshaped >"$KAR_POINT"
+node 1 apply --yes -f - >/dev/null 2>&1 <<<'{kind: overlay, name: first, spec: {underlay: eth0, vni: 5000,
+    endpoints: [{node: n1, address: 192.0.2.1}, {address: 192.0.2.9}]}}'
+until_none "kard dies between the rules and their elements" eval '! node_lives 1 || echo alive'
+node_kill 1 2>/dev/null
+: >"$KAR_POINT"
+check_has "the rules are there" "$(tunnel_rules)" "from an endpoint"
+node_start 1
+node_ready 1
+until_none "the next kard adds the elements" lacks 192.0.2.9 on n1 nft list set inet kar endpoints4
+must 1 overlay delete first
+check_none "the rules go with the last tunnel" tunnel_rules
+check_none "and so does the switch's name" found first <(rules)
+check "no table was replaced" "$(handles)" "$before"
+
 # --- drift ---------------------------------------------------------------------------------------
 
 must 1 apply -f - <<'END'
@@ -114,7 +136,8 @@ check "and reported once" "$(repairs)" "external change: remove the nftables rul
 for damage in "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" "flush ruleset" \
     "delete table arp kar" "flush chain inet kar input" "insert rule inet kar input accept" \
     "add table inet kar { flags dormant; }" "add chain inet kar extra" \
-    "add chain inet kar output { type filter hook output priority -10; policy drop; }" \
+    "add chain inet kar output { type filter hook output priority -300; policy drop; }" \
+    "flush set inet kar guest_links" "flush chain inet kar input_from_guests" \
     "flush set inet kar vnis4" "flush set arp kar isolated" "add element inet kar isolated { eth0 }" \
     "add element inet kar endpoints4 { 4789 . 5001 . 192.0.2.66 . eth0 }" \
     "add element inet kar endpoints4 { 4789 . 5001 . 192.0.2.66 . eth0 comment \"$device\" }"; do

@@ -17,6 +17,7 @@ kernel_probe() { # a need of tests/needs
     vrf) link_can_be_added type vrf table 1 ;;
     geneve) link_can_be_added type geneve id 1 remote 192.0.2.1 ;;
     gretap) [ -n "${KAR_MAY_LOAD_GRE:-}" ] || [ -e /sys/module/ip_gre ] ;; # it adds links to every namespace
+    kprobes) [ -n "${KAR_MAY_TRACE:-}" ] ;;
     subtrees) ip link set lo up && ip -6 route add unreachable fd09::/64 from fd08::/64 ;;
     br_netfilter) [ -d /proc/sys/net/bridge ] ;;
     bridge_conntrack)

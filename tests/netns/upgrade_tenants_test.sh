@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# A cluster of version 0.3 is upgraded node by node under its tenants' traffic. No connection is lost,
-# whether it is busy or idle, and no firewall opens.
+# A cluster of a released version is upgraded node by node under its tenants' traffic. No connection is
+# lost, whether it is busy or idle, and no forbidden packet arrives.
 #
 #     router red    exit switch on n1 and n2    red1: a (n1), b (n2), c (n3)    red2: d (n3)
 #     router blue   exit host, encrypted        blue1: f (n1), g (n2)
 #     switch lan    with a firewall             k l (n3)
 #
 # test: netnslong 1s 15%
-# test.vm: kernel 150s 100%
+# test.vm: kernel 200s 100% RELEASE=d363fe49
+# test.vm_0_3: kernel 200s 100% RELEASE=3d4af2d
 # needs: vrf bridge_conntrack wireguard
 here=$(dirname "$0")
 . "$here/release.sh"
-release_build 3d4af2d
+release_build "${RELEASE:=d363fe49}"
 . "$here/exit_lib.sh"
 . "$here/open_flows.sh"
 new_kard=$KARD new_karctl=$KARCTL
@@ -78,6 +79,25 @@ all_work() { # when
 }
 all_work "before"
 
+# Datagrams to closed ports, and from a forged address to an open one, without a pause.
+pester() { # sender, destination, port, source
+    nsenter --net="/run/netns/$1" /usr/bin/python3 -S - "${@:2}" <<'END' &
+import socket, sys, time
+s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+s.bind((sys.argv[3], 7070))
+while True:
+    s.sendto(b"x", (sys.argv[1], int(sys.argv[2])))
+    time.sleep(0.02)
+END
+}
+ip -n a address add 10.1.0.99/32 dev lo
+for name in b c d l; do counter_start $name 'udp sport 7070'; done
+pester a 10.1.0.12 70 10.1.0.11
+pester a 10.2.0.11 70 10.1.0.11
+pester a 10.1.0.13 83 10.1.0.99
+pester k 10.3.0.12 70 10.3.0.11
+pester far 203.0.113.101 70 203.0.113.254
+
 exit_before=$(holders 203.0.113.100)
 KARD=$new_kard KARCTL=$new_karctl
 # As the package does it. The active exit node is neither the first nor the last.
@@ -93,7 +113,9 @@ for i in 3 "${exit_before#n}" $((3 - ${exit_before#n})); do
     check_has "n$i has the new rules" "$(on "n$i" nft list table inet kar | head -n 3)" "flags owner"
     all_work "after n$i"
     check_has "n3 lists its drops" "$(node 3 port show l --drops)" tcp/70
-    [ "$i" != 3 ] || check_has "an older node has no list" "$(node 3 port show b --drops)" "kard on n2 does not record drops"
+    check_has "also of the datagrams" "$(node 3 port show l --drops)" udp/70
+    check "none of them has arrived" "$(counted b) $(counted c) $(counted d) $(counted l)" "none none none none"
+    [ "$i $RELEASE" != "3 3d4af2d" ] || check_has "an older node has no list" "$(node 3 port show b --drops)" "kard on n2 does not record drops"
     check "the exit node has stayed" "$(holders 203.0.113.100)" "$exit_before"
 done
 for path in "${paths[@]}"; do

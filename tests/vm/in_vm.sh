@@ -29,7 +29,7 @@ fi
 ! needs_netfilter || vm modprobe br_netfilter || exit 1
 
 # lab/vm passes on the variables whose names begin with KAR.
-export KAR_MAY_LOAD_GRE=1 KAR_LABS=2 KAR_CACHE=${KAR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kar}
+export KAR_MAY_LOAD_GRE=1 KAR_MAY_TRACE=1 KAR_LABS=2 KAR_CACHE=${KAR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kar}
 : >"$busy"
 vm env "LAB_VERBOSE=${LAB_VERBOSE:-}" "$@" || exit
 rm "$busy"

@@ -62,7 +62,7 @@ static const struct nft_set sets[EXIT_SETS] = {
 #define FROM_HOST_NETWORK(ip, v) HOST_NETWORK(ip, v, "daddr", "saddr")
 /* Not related packets: the gateway that reports a smaller MTU is in such a network. */
 #define OLD_REPLY(link) \
-    {link " @exit_closed_ends ct direction reply ct state established ct status & dnat == 0 jump exit_from_host_network", \
+    {"ct direction reply ct state established ct status & dnat == 0 " link " @exit_closed_ends jump exit_from_host_network", \
         "the connection may be older than the block"}
 #define SPOOFED(ip, v) {"meta sdifname . " ip " saddr @exit_subnets" v " counter drop", "a guest's address from outside"}
 #define ROUTED_IN(ip, v) \
@@ -130,10 +130,11 @@ static const struct nft_chain chains[] = {
         {"meta sdifname @exit_inner_ends jump exit_inbound", "from outside"},
         {"oifname @exit_switch_ends goto exit_blocked", "to an exit switch"},
         {"iifname @exit_host_ends goto exit_from_router", "from a router to the host's networks"},
+        {"oifname != @exit_host_ends return", "not to a router"},
         OLD_REPLY("oifname"),
-        {"oifname @exit_host_ends ct direction reply return", "a reply"},
-        {"oifname @exit_host_ends ct status dnat return", "a port of the host"},
-        {"oifname @exit_host_ends counter drop", "no forward"})},
+        REPLY,
+        {"ct status dnat return", "a port of the host"},
+        {"counter drop", "no forward"})},
     {TABLE_INET, "exit_gate", NULL, NFT_RULES(
         BOTH(TRANSLATED_OUT),
         BOTH(ROUTED_OUT),

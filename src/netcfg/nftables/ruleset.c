@@ -128,7 +128,8 @@ static uint64_t digest_of(const struct nft_part *part, uint32_t uses)
 {
     char comment[NFT_COMMENT];
     uint64_t sum = 0;
-    for (const struct nft_chain *c = part->chains; c < part->chains + part->chains_n; c++) {
+    for (const struct nft_chain *c = part->chains; c < ARRAY_END(part->chains, part->chains_n);
+         c++) {
         size_t position = 0;
         if (!has_chain(c, uses))
             continue;
@@ -397,7 +398,7 @@ static bool chain_stays(const struct reshaping *x, unsigned i, const struct nft_
 #define EACH_CHAIN(i, c)                                   \
     for (unsigned i = 0; (i) < PIECES; (i)++)              \
         for (const struct nft_chain *c = piece(i)->chains; \
-             (c) < piece(i)->chains + piece(i)->chains_n; (c)++)
+             (c) < ARRAY_END(piece(i)->chains, piece(i)->chains_n); (c)++)
 
 static void add_declarations(struct buf *b, const struct nft_part *part, enum ruleset_table t)
 {

@@ -1,0 +1,120 @@
+#!/usr/bin/env bash
+# Counts the base chains and set lookups on each packet path, so that a feature cannot slow down the packets that do
+# not use it. Then other programs move and recreate interfaces, and no shortcut opens a filter.
+#
+#     overlay plain   p1 (n1), p2 (n2)
+#     router acme     net1: t1 (n1)    net2: t2 (n2)    both with a firewall; later an exit and a load balancer
+#
+# If a count has to rise, measure its cost with bench/packets first.
+#
+# test: netnslong 1s 15%
+# test.vm: vm 60s 100%
+# needs: vrf bridge_conntrack kprobes
+. "$(dirname "$0")/tenant_lib.sh"
+section "the packet path" vrf bridge_conntrack kprobes || lab_end_skipped
+
+declare -A paths=([host]="n1,n2,198.51.100.2" [plain]="p1,p2,10.9.0.12" [routed]="t1,t2,10.2.0.12"
+    [routed6]="t1,t2,fd00:2::12" [exit]="t1,far,203.0.113.254" [balanced]="t1,t2,10.2.0.50")
+
+# Each line of the input is a path, and chains/lookups for a TCP and a UDP request with its answer.
+costs() { # stage
+    local name rest expected=() arguments=()
+    while read -r name rest; do
+        expected+=("$name $rest")
+        arguments+=("$name,${paths[$name]}")
+    done
+    check "$1" "$(/usr/bin/python3 -BS "$lab_source/tests/netns/packet_counts.py" "${arguments[@]}" 2>&1)" \
+        "$(printf '%s\n' "${expected[@]}")"
+}
+shortcuts_lack() { for i in 1 2; do lacks elements on n$i nft list set inet kar host_links; done; }
+index_of() { ip -n n2 -j link show "$1" | gojq '.[0].ifindex'; }
+tunnel_of() { ip -n n2 -j link show master "$1" type vxlan | gojq -r '.[].ifname // empty'; }
+
+[ -e /sys/kernel/tracing/kprobe_events ] || mount -t tracefs none /sys/kernel/tracing || exit 1
+tenant_cluster 2
+tenant_apply <<<'{kind: overlay, name: plain, nodes: all, spec: {underlay: eth1}}
+    {kind: port, name: p1, nodes: n1, spec: {switch: plain, type: veth}}
+    {kind: port, name: p2, nodes: n2, spec: {switch: plain, type: veth}}'
+tenant_guest 1 p1 10.9.0.11/24
+tenant_guest 2 p2 10.9.0.12/24
+check "the plain overlay works" "$(pings p1 10.9.0.12)" yes
+costs "without a tenant" <<END
+host 4/2 4/10
+plain 4/6 4/6
+END
+
+tenant_apply <<END
+{kind: router, name: acme, nodes: all}
+{kind: overlay, name: net1, nodes: all, spec: {underlay: eth1, router: acme, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
+{kind: overlay, name: net2, nodes: all, spec: {underlay: eth1, router: acme, subnet: [10.2.0.0/24, "fd00:2::/64"]}}
+{kind: firewall, name: allow, spec: {in: [{tcp: 5201, udp: 5201}, {icmp: true}]}}
+{kind: port, name: t1, nodes: n1, spec: {switch: net1, type: veth, address: 10.1.0.11, firewall: allow}}
+{kind: port, name: t2, nodes: n2, spec: {switch: net2, type: veth, address: 10.2.0.12, firewall: allow}}
+{kind: port, name: late, nodes: n2, spec: {switch: plain, type: existing, guard: true, guest_mac: "52:54:00:00:00:99"}}
+END
+tenant_guest 1 t1 10.1.0.11/24 fd00:1::11/64
+tenant_guest 2 t2 10.2.0.12/24 fd00:2::12/64
+check "the router works" "$(pings t1 10.2.0.12) $(pings t1 fd00:2::12)" "yes yes"
+until_none "the host's interfaces are listed" shortcuts_lack
+tenant_costs="host 6/6 6/16
+plain 22/16 22/16
+routed 34/24 34/28
+routed6 34/42 34/42"
+costs "with a tenant" <<<"$tenant_costs"
+check_none "a saved ruleset loads where none of its interfaces exists" eval "on n1 nft list ruleset | unshare -n nft -c -f -"
+
+tenant_apply <<<'{op: set, kind: router, name: acme, spec: {exit: host, host_networks: allow, forwards: [{address: 10.2.0.50, tcp: 5201, udp: 5201, targets: [t2], check: none}]}}'
+check "the exit works" "$(pings t1 203.0.113.254)" yes
+costs "with an exit and a load balancer" <<END
+host 10/6 10/16
+plain 26/16 26/16
+routed 44/24 44/28
+exit 30/52 30/64
+balanced 53/26 53/31
+END
+tenant_apply <<<'{op: set, kind: router, name: acme, spec: {exit: null, host_networks: null, forwards: null}}'
+costs "without them again" <<<"$tenant_costs"
+
+# --- other programs, while no agent repairs anything ---
+node_kill 2 2>/dev/null
+arrives() { # sender, address, port, receiver
+    counter_start "$4" "udp dport $3"
+    on "$1" bash -c "echo >/dev/udp/$2/$3; sleep 0.3"
+    counted "$4"
+}
+both_ports() { echo "$(arrives "$1" "$2" 5201 t2) $(arrives "$1" "$2" 5200 t2)"; }
+mac_of() { ip -n "$1" -j link show eth0 | gojq -r '.[0].address'; }
+
+ip -n n2 link set "$(tunnel_of net2)" group default
+on n2 nft flush set inet kar host_links
+check "without the shortcuts, the firewall admits the same" "$(both_ports t1 10.2.0.12)" "some none"
+
+ip -n t2 address add 10.9.0.22/24 dev eth0
+ip -n p1 neighbour replace 10.9.0.22 lladdr "$(mac_of t2)" dev eth0
+ip -n p1 neighbour replace 10.9.0.23 lladdr 02:00:00:00:00:23 dev eth0
+ip -n n2 link set t2 master plain
+check "a frame for an unknown address is flooded" "$(arrives p1 10.9.0.23 5200 p2)" some
+check "but not to a port with a firewall that is moved into that switch" "$(arrives p1 10.9.0.22 5200 t2)" none
+
+# A hypervisor's interface gets the index of a tunnel, whose frames pass no guard.
+tunnel=$(tunnel_of plain)
+index=$(index_of "$tunnel")
+ip netns add late
+ip -n n2 -batch - <<<"link delete $tunnel
+    link add late index $index up master plain type veth peer name eth0 netns late" || exit 1
+ip -n late -batch - <<<"link set eth0 up
+    address add 10.9.0.99/24 dev eth0
+    neighbour add 10.9.0.12 lladdr $(mac_of p2) dev eth0" || exit 1
+check "a guarded interface with a used index cannot forge" "$(arrives late 10.9.0.12 5200 p2)" none
+ip -n late link set eth0 address 52:54:00:00:00:99
+ip -n late neighbour replace 10.9.0.12 lladdr "$(mac_of p2)" dev eth0
+check "and sends from its own address" "$(arrives late 10.9.0.12 5200 p2)" some
+
+node_start 2
+node_ready 2
+until_is "the agent restores the group of its tunnel" 1801584641 \
+    eval "ip -n n2 -j link show $(tunnel_of net2) | gojq -r '.[0].group'"
+until_none "and the list of the host's interfaces" shortcuts_lack
+
+check_none "no fault in a log" nodes_log_faults
+lab_end
