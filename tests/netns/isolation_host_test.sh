@@ -103,7 +103,7 @@ check_none "none of this is drift" repairs
 # --- the rules for tunnels come and go, and the tables stay --------------------------------------
 
 handles() { on n1 nft -a -t list ruleset | found '^table .* kar'; }
-tunnel_rules() { rules | found @endpoints4; }
+tunnel_rules() { rules | found "udp dport.*@endpoints4"; }
 before=$(handles)
 check_none "a node without a tunnel has no rule for one" tunnel_rules
 echo ruleset-reshaped >"$KAR_POINT"
@@ -118,7 +118,7 @@ node_ready 1
 until_none "the next kard adds the elements" lacks 192.0.2.9 on n1 nft list set inet kar endpoints4
 must 1 overlay delete first
 check_none "the rules go with the last tunnel" tunnel_rules
-check_none "and so does the switch's name" found first <(rules)
+check_none "and so does the switch's name" found '"first"' <(rules)
 check "no table was replaced" "$(handles)" "$before"
 
 # --- drift ---------------------------------------------------------------------------------------

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/mem.h"
 #include "netcfg/nftables/hooks.h"
 #include "netcfg/nftables/host_links.h"
 #include "netcfg/nftables/part_guard.h"
@@ -68,7 +69,8 @@ static const struct nft_chain *chain_named(enum ruleset_table t, const char *nam
 {
     for (unsigned p = 0; p <= PARTS; p++) {
         const struct nft_part *part = p == PARTS ? &nft_hooks : nft_part(p);
-        for (const struct nft_chain *c = part->chains; c < part->chains + part->chains_n; c++)
+        for (const struct nft_chain *c = part->chains; c < ARRAY_END(part->chains, part->chains_n);
+             c++)
             if (c->table == t && strcmp(c->name, name) == 0 && c->rules[0].text != NULL)
                 return c;
     }
