@@ -255,8 +255,9 @@ static int print_answer(struct cli *c, const struct invocation *in, const struct
     struct err e;
 
     if (given(in, O_SNIPPET))
-        return snippet_print(&c->out, result, given_text(in, O_SNIPPET), &e) < 0 ? cli_fail(c, &e)
-                                                                                 : EXIT_DONE;
+        return snippet_print(&c->out, &c->err, result, given_text(in, O_SNIPPET), &e) < 0
+                   ? cli_fail(c, &e)
+                   : EXIT_DONE;
     if (c->output->is_for_people)
         view_keep_node(v, result, value_get_text(r->params, "node"));
     int code = cli_print(c, v, result);

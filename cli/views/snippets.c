@@ -83,7 +83,20 @@ void snippets_print(struct screen *s, const struct value *object)
             print_section(s, &snippets[i], live);
 }
 
-int snippet_print(struct screen *s, const struct value *object, const char *name, struct err *e)
+const char *snippet_vhost_net_advice(const struct value *live)
+{
+    const char *state = value_get_text(live, "vhost_net");
+
+    if (state && strcmp(state, "missing") == 0)
+        return "the host has no /dev/vhost-net; load the module vhost_net for faster guests";
+    if (state && strcmp(state, "denied") == 0)
+        return "the port's user may not open /dev/vhost-net; add the user to its group, usually "
+               "kvm, for faster guests";
+    return NULL;
+}
+
+int snippet_print(struct screen *s, struct screen *notes, const struct value *object,
+    const char *name, struct err *e)
 {
     const struct value *live = value_get(object, "live");
     const char *kind = value_get_text(object, "kind"), *called = value_get_text(object, "name");
@@ -99,5 +112,8 @@ int snippet_print(struct screen *s, const struct value *object, const char *name
             why("only %s have one, once they exist on a node", x->of),
             fix("run the command without --for, and check the type and the state"));
     print_lines(s, "", value_get_text(live->v[i], x->member));
+    const char *advice = snippet_vhost_net_advice(live->v[i]);
+    if (advice && strncmp(x->name, "qemu", strlen("qemu")) == 0)
+        screen_printf(notes, "note: vhost=on is left out: %s\n", advice);
     return 0;
 }

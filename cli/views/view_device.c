@@ -75,6 +75,8 @@ void lines_of_device(struct table *t, const struct value *device)
     line_value(t, "offloads fixed", value_get(device, "fixed_offloads"), NULL);
     lines_of_settings(t, device);
     line_of_switches(t, "adaptive", value_get(device, "adaptive"), true);
+    line_of_switches(t, "udp ports hashed", value_get(device, "udp_port_hash"), true);
+    line_of_switches(t, "udp ports not hashed", value_get(device, "udp_port_hash"), false);
     for (size_t i = 0; i < ARRAY_LEN(steering); i++)
         line_of_cpus(t, device, steering[i]);
     lines_of_vfs(t, value_get(device, "vfs"));

@@ -267,6 +267,9 @@ static void lines_qemu(struct table *t, const struct value *live)
 
     line_add(t, differ ? "qemu < 9.2" : "qemu", STYLE_PLAIN, before);
     line_add(t, "qemu >= 9.2", STYLE_PLAIN, differ ? since : NULL);
+    const char *advice = snippet_vhost_net_advice(live);
+    line_add(t, "vhost-net", STYLE_PLAIN,
+        advice ? what("off: %s", advice) : value_get_text(live, "vhost_net"));
 }
 
 const char *guest_text(const struct value *port, const char *node)
@@ -388,6 +391,8 @@ static void lines_of_live(struct table *t, const struct value *live, const char 
     line_value(t, "mac", value_get(live, "mac"), NULL);
     line_value(t, "mtu", value_get(live, "mtu"), "bytes");
     line_guest(t, value_get(live, "guest"));
+    line_value(t, "queue length", value_get(live, "queue_length"), "packets");
+    line_value(t, "qdisc", value_get(live, "qdisc"), NULL);
     line_value(t, "addresses", value_get(live, "addresses"), NULL);
     line_value(t, "parent", value_get(live, "parent"), NULL);
     line_value(

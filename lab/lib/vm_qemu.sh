@@ -74,7 +74,7 @@ qemu_compose() {
     # Without a back end, QEMU discards a NIC's frames. An empty hub would hold them and stall the guest's queue.
     for ((i = 0; i < vm_nics; i++)); do
         [ -z "$vm_taps" ] || qemu_args+=(-netdev "tap,ifname=$vm_taps$i,script=no,downscript=no,id=nic$i")
-        qemu_args+=(-device "virtio-net-pci,${vm_taps:+netdev=nic$i,}mac=52:54:00:6b:00:0$i,romfile=")
+        qemu_args+=(-device "virtio-net-pci,${vm_taps:+netdev=nic$i,}mac=52:54:00:6b:00:0$i,romfile=${vm_nic_options:+,$vm_nic_options}")
     done
     [ "$vm_nics" -gt 0 ] && append+=" kar.nics=$vm_nics"
     if [ "$vm_root" = disk ]; then
@@ -87,7 +87,7 @@ qemu_compose() {
 
 vm_settings_write() {
     printf '%s\n' "vm_mem=$vm_mem" "vm_nics=$vm_nics" "vm_root=$vm_root" "vm_disk=$(printf %q "$vm_disk")" \
-        "vm_cpus=$vm_cpus" "vm_taps=$vm_taps" >"$1/args"
+        "vm_cpus=$vm_cpus" "vm_taps=$vm_taps" "vm_nic_options=$(printf %q "${vm_nic_options:-}")" >"$1/args"
 }
 
 vm_require_free_id() {

@@ -59,6 +59,8 @@ struct host_listener { /* a listening TCP socket, or an unconnected UDP socket *
 };
 typedef void (*host_listener_fn)(void *ctx, const struct host_listener *l);
 
+enum vhost_net { VHOST_NET_MISSING, VHOST_NET_DENIED, VHOST_NET_USABLE };
+
 struct host_files;
 
 struct host {
@@ -82,6 +84,8 @@ struct host {
     bool (*netns_exists)(void *ctx, uint32_t id);
     /* The uid of a user of this host. Errors: ERR_NOT_FOUND. */
     int (*uid_of)(void *ctx, const char *user, uint32_t *ret_uid);
+    /* Whether a process of this user can open /dev/vhost-net. May be NULL. */
+    enum vhost_net (*vhost_net)(void *ctx, uint32_t uid);
     /* The files by which other programs tell what interfaces are theirs (maker.h); ret is the
      * caller's. NULL: there are no other programs. */
     void (*files)(void *ctx, struct host_files *ret);

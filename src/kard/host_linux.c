@@ -27,6 +27,7 @@
 #include "kard/identity/lost_store.h"
 #include "kard/link_peer_linux.h"
 #include "kard/listeners_linux.h"
+#include "kard/vhost_net_linux.h"
 
 enum {
     USER_FRESH_MS = 60000, /* a user's uid is asked for again; rendering asks often */
@@ -386,6 +387,7 @@ struct host *host_linux_new(const char *store_dir, const char *root)
         .mtu_of = mtu_of,
         .netns_exists = netns_exists,
         .uid_of = uid_of,
+        .vhost_net = vhost_net_access,
         .files = files,
         .dhcp_files = dhcp_files,
         .manager_is_running = manager_is_running,

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "intent/kinds/encapsulation.h"
+#include "intent/kinds/encryption.h"
 #include "intent/kinds/ends.h"
 
 /* What the rules need to know of the endpoints. */
@@ -62,6 +63,18 @@ static bool differs_from_default(const struct object *o, const char *name)
     return v && !(usual && value_equal(v, usual));
 }
 
+static void check_udp_checksum(struct rules *r)
+{
+    const char *asked = object_text(r->o, "udp_checksum", NULL);
+    bool encrypted = overlay_is_encrypted(r->o);
+    if (asked && strcmp(asked, "off") == 0 && (encrypted || survey_ends(r).family == 6))
+        rule_refuse(r, "/spec/udp_checksum", ERR_FIELD_CONFLICT,
+            what("%s cannot turn UDP checksums off", TITLE_OF(r->o)),
+            encrypted ? why("inside WireGuard its tunnels use IPv6, which requires them")
+                      : why("its tunnels use IPv6, which requires them"),
+            fix("remove udp_checksum"));
+}
+
 void rule_overlay_encapsulation(struct rules *r)
 {
     static const struct {
@@ -72,7 +85,9 @@ void rule_overlay_encapsulation(struct rules *r)
         {"source_ports", "a source port range"},
         {"limit", "a MAC table limit"},
         {"ageing_s", "a MAC ageing time"},
+        {"udp_checksum", "UDP checksums"},
     };
+    check_udp_checksum(r);
     if (overlay_is_vxlan(r->o))
         return;
     for (size_t i = 0; i < ARRAY_LEN(settings); i++)

@@ -13,10 +13,11 @@ void rule_overlay_source_ports(struct rules *r);
 /* clang-format off */
 #define OVERLAY_ENCAPSULATION_RULES \
     {"overlay-encapsulation", RULE_OBJECT, K(OVERLAY), rule_overlay_encapsulation, .merge = MERGE_IMPOSSIBLE, \
-        .refuses = "… does not support …", \
+        .refuses = "… does not support …\n" \
+                   "… cannot turn UDP checksums off", \
         .warns = "… may send from another address than its endpoint's on …", \
-        .why = "Geneve and gretap devices have no forwarding table, gretap runs over IPv4 only, and a Geneve " \
-               "device takes its source address from the route"}, \
+        .why = "Geneve and gretap devices have no forwarding table, gretap runs over IPv4 only, IPv6 requires " \
+               "UDP checksums, and a Geneve device takes its source address from the route"}, \
     {"overlay-uplink", RULE_SITE, K(SWITCH), rule_overlay_uplink, .merge = MERGE_AUDIT, \
         .refuses = "… cannot be the uplink of …", \
         .why = "a switch has one uplink, and a Geneve or gretap mesh has one interface per remote endpoint"}, \

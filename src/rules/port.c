@@ -45,6 +45,21 @@ static void check_peer(struct rules *r)
             fix("choose another name for the peer, or use the default"));
 }
 
+static void check_queues(struct rules *r, const char *type)
+{
+    uint64_t queues = object_uint(r->o, "queues", NULL);
+    if (queues != 0 && strcmp(type, "tap") == 0 && !object_bool(r->o, "multi_queue", NULL))
+        rule_refuse(r, "/spec/queues", ERR_FIELD_CONFLICT,
+            what("%s cannot have %u queue pairs", TITLE_OF(r->o), (unsigned)queues),
+            why("a TAP has one, unless it is created as multi-queue"),
+            fix("turn multi_queue on as well, which recreates an existing TAP"));
+    else if (queues > VALE_QUEUES_MAX && strcmp(type, "vhost-user") == 0)
+        rule_refuse(r, "/spec/queues", ERR_FIELD_RANGE,
+            what("%s cannot have %u queue pairs", TITLE_OF(r->o), (unsigned)queues),
+            why("a fast switch serves at most %d on a vhost-user port", VALE_QUEUES_MAX),
+            fix("choose a lower number"));
+}
+
 /* Which fields mean something for which type of port, and can be had. */
 static void rule_port_fields(struct rules *r)
 {
@@ -57,12 +72,17 @@ static void rule_port_fields(struct rules *r)
         {"user", "tap vhost-user memif", "only a TAP or a socket can be opened by a user"},
         {"mtu", "tap veth existing", "the guest sets the MTU of such a port"},
         {"multi_queue", "tap", "kar creates multiple queues only for a TAP"},
+        {"queues", "tap existing vhost-user", "only a VM's NIC is configured with queue pairs"},
+        {"queue_length", "tap", "kar tunes only the TAPs that it creates"},
+        {"qdisc", "tap", "kar tunes only the TAPs that it creates"},
         {"guest_server", "vhost-user", "only a vhost-user guest can be the server"},
     };
     const char *type = object_text(r->o, "type", NULL);
     if (type && strcmp(type, "tap") == 0)
         check_tap_mtu(r);
     check_peer(r);
+    if (type)
+        check_queues(r, type);
     if (object_bool(r->o, "direct", NULL) && !object_value(r->o, "vale", NULL))
         rule_refuse(r, "/spec/direct", ERR_FIELD_CONFLICT,
             what("%s cannot be direct", TITLE_OF(r->o)),
@@ -213,8 +233,9 @@ static const struct rule rows[] = {
         .refuses = "… of type … does not support …\n"
                    "MTU … of … is too large for a TAP\n"
                    "… cannot be direct\n"
+                   "… cannot have … queue pairs\n"
                    "the veth peer of … has the same name as the port",
-        .why = "some fields apply only to certain port types, and the kernel limits the MTU of a TAP"},
+        .why = "some fields apply only to certain port types, and the kernel limits the MTU and the queues of a TAP"},
     {"port-vlans", RULE_SITE, K(PORT), rule_port_vlans, .merge = MERGE_AUDIT,
         .refuses = "VLAN … of … is both untagged and tagged\n"
                    "… has VLANs, but its switch has VLAN filtering off",

@@ -11,11 +11,14 @@
 extern const struct field cluster_fields[], node_fields[], nic_fields[], bond_fields[],
     vlan_fields[], loopback_fields[], route_fields[], rule_fields[], switch_fields[], vale_fields[],
     port_fields[], overlay_fields[], router_fields[], firewall_fields[], project_fields[];
-extern const char *const schema_ip_families[];
+extern const char *const schema_ip_families[], *const schema_on_off[];
 
 /* The default of an overlay's field: that of `port` depends on the encapsulation, and those of
  * `learning` and `subnet` on the router. */
 const struct value *overlay_field_default(const struct field *f, const struct value *spec);
+/* The same for a bond. `hash_policy` has no default in its row, because clients omit a value that
+ * equals it, and a new bond would then get another one (agent/draft/document_spec.c). */
+const struct value *bond_field_default(const struct field *f);
 
 /* The default of a row, as it is typed and as it is stored, from one token. */
 #define DEFAULT_INT(x)                                        \

@@ -25,9 +25,10 @@ const struct field bond_fields[] = {
      .label = "bonding mode",
      .help = "bonding mode; 802.3ad requires LACP on the physical switch; active-backup, balance-tlb and balance-alb require "
              "no switch configuration"},
-    {"hash_policy", F_ENUM, 0, .of = hash_policies, DEFAULT_TEXT("layer2"), .acts = "IFLA_BOND_XMIT_HASH_POLICY",
+    {"hash_policy", F_ENUM, 0, .of = hash_policies, .acts = "IFLA_BOND_XMIT_HASH_POLICY",
      .label = "hash policy", .group = GROUP_BALANCING,
-     .help = "transmit hash policy, which selects the member for a frame (802.3ad, balance-xor, balance-tlb)"},
+     .help = "transmit hash policy, which selects the member for a frame (802.3ad, balance-xor, balance-tlb); "
+             "a new bond gets layer3+4; unset: layer2"},
     {"lacp", F_ENUM, RECREATES, .of = lacp_sides, DEFAULT_TEXT("active"), .acts = "IFLA_BOND_AD_LACP_ACTIVE",
      .label = "LACP mode", .group = GROUP_BALANCING,
      .help = "LACP mode: active sends LACPDUs, passive only replies to them (802.3ad)"},
@@ -199,3 +200,9 @@ const struct field rule_fields[] = {
     END_OF_FIELDS,
 };
 /* clang-format on */
+
+const struct value *bond_field_default(const struct field *f)
+{
+    static const struct value layer2 = {.type = VALUE_TEXT, .s = (char *)"layer2", .s_n = 6};
+    return f->of == hash_policies ? &layer2 : f->otherwise_value;
+}

@@ -6,7 +6,7 @@
 enum { CHANNELS_MAX = 4096, RING_MAX = 1 << 20, COALESCE_MAX = 1000000, VFS_MAX = 4096 };
 
 static const char OFFLOADS[] = "Offloads", QUEUES[] = "Queues and interrupts", SRIOV[] = "SR-IOV";
-static const char *const on_off[] = {"on", "off", NULL};
+const char *const schema_on_off[] = {"on", "off", NULL};
 
 bool nic_field_is_tuning(const struct field *f)
 {
@@ -15,7 +15,7 @@ bool nic_field_is_tuning(const struct field *f)
 
 /* clang-format off */
 #define OFFLOAD(name, label_, help_) \
-    {name, F_ENUM, PER_NODE, .of = on_off, .acts = "ETHTOOL_MSG_FEATURES_SET", \
+    {name, F_ENUM, PER_NODE, .of = schema_on_off, .acts = "ETHTOOL_MSG_FEATURES_SET", \
      SINCE(0_3), .label = (label_), .group = OFFLOADS, .help = (help_)}
 #define CPUS(name, acts_, label_, help_) \
     {name, F_TEXT, PER_NODE | LIST, {0, 15}, .acts = (acts_), SINCE(0_3), .label = (label_), .group = QUEUES, .help = (help_)}
@@ -27,9 +27,9 @@ static const struct field vf_fields[] = {
      .label = "MAC address", .help = "MAC address of the virtual function"},
     {"vlan", F_UINT, 0, {0, VLAN_MAX}, .acts = "IFLA_VF_VLAN",
      .label = "VLAN tag", .help = "VLAN that the device adds to its frames and strips from them; 0: none"},
-    {"spoof_check", F_ENUM, 0, .of = on_off, .acts = "IFLA_VF_SPOOFCHK",
+    {"spoof_check", F_ENUM, 0, .of = schema_on_off, .acts = "IFLA_VF_SPOOFCHK",
      .label = "spoof check", .help = "drop its frames if they have another source MAC address"},
-    {"trust", F_ENUM, 0, .of = on_off, .acts = "IFLA_VF_TRUST",
+    {"trust", F_ENUM, 0, .of = schema_on_off, .acts = "IFLA_VF_TRUST",
      .label = "trust", .help = "let its guest change the MAC address and receive promiscuously"},
     END_OF_FIELDS,
 };
@@ -72,10 +72,10 @@ const struct field nic_fields[] = {
     {"tx_ring", F_UINT, PER_NODE, {1, RING_MAX}, .unit = "entries", .acts = "ETHTOOL_A_RINGS_TX",
      SINCE(0_3), .label = "transmit ring size", .group = QUEUES,
      .help = "size of each transmit ring; the driver may round it"},
-    {"adaptive_rx", F_ENUM, PER_NODE, .of = on_off, .acts = "ETHTOOL_A_COALESCE_USE_ADAPTIVE_RX",
+    {"adaptive_rx", F_ENUM, PER_NODE, .of = schema_on_off, .acts = "ETHTOOL_A_COALESCE_USE_ADAPTIVE_RX",
      SINCE(0_3), .label = "adaptive receive coalescing", .group = QUEUES,
      .help = "the driver adapts the coalescing of receive interrupts to the load"},
-    {"adaptive_tx", F_ENUM, PER_NODE, .of = on_off, .acts = "ETHTOOL_A_COALESCE_USE_ADAPTIVE_TX",
+    {"adaptive_tx", F_ENUM, PER_NODE, .of = schema_on_off, .acts = "ETHTOOL_A_COALESCE_USE_ADAPTIVE_TX",
      SINCE(0_3), .label = "adaptive transmit coalescing", .group = QUEUES,
      .help = "the driver adapts the coalescing of transmit interrupts to the load"},
     {"rx_usecs", F_UINT, PER_NODE, {0, COALESCE_MAX}, .unit = "us", .acts = "ETHTOOL_A_COALESCE_RX_USECS",
@@ -90,6 +90,10 @@ const struct field nic_fields[] = {
     {"tx_frames", F_UINT, PER_NODE, {0, COALESCE_MAX}, .acts = "ETHTOOL_A_COALESCE_TX_MAX_FRAMES",
      SINCE(0_3), .label = "frames per transmit interrupt", .group = QUEUES,
      .help = "most sent packets for one interrupt"},
+    {"udp_port_hash", F_ENUM, PER_NODE, .of = schema_on_off, .acts = "ETHTOOL_SRXFH",
+     SINCE(0_5), .label = "hash UDP ports", .group = QUEUES,
+     .help = "the device selects the receive queue of a UDP packet by its ports too, which spreads the flows of a tunnel "
+             "over the CPUs"},
     CPUS("rps", "queues/rx-N/rps_cpus in /sys", "RPS CPUs",
         "CPUs that process the packets of every receive queue: numbers and ranges, all, local (the device's "
         "NUMA node) or off"),

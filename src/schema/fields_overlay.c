@@ -93,6 +93,10 @@ const struct field overlay_fields[] = {
     {"source_ports", F_RANGE, RECREATES | SCOPED, {1, 65535}, .acts = "IFLA_VXLAN_PORT_RANGE",
      SINCE(0_3), .label = "UDP source ports", .group = GROUP_ADVANCED,
      .help = "range of UDP source ports, over which flows are spread; unset: the host's local port range"},
+    {"udp_checksum", F_ENUM, RECREATES | SCOPED, .of = schema_on_off, .acts = "IFLA_VXLAN_UDP_CSUM; IFLA_GENEVE_UDP_CSUM",
+     SINCE_ON_NODE(0_5), .label = "UDP checksums", .group = GROUP_ADVANCED,
+     .help = "checksums in the outer UDP header over IPv4, with which a receiver without tunnel offloads can merge "
+             "packets (GRO); unset: on for vxlan, off for geneve. Over IPv6 they are always on"},
     {"group", F_TEXT, RECREATES | SCOPED, {0, 45}, .acts = "IFLA_VXLAN_GROUP",
      SINCE(0_3), .label = "multicast group", .group = GROUP_ADVANCED,
      .help = "IPv4 or IPv6 multicast address on the underlay, for broadcasts and unknown destinations; unset: "

@@ -1,6 +1,9 @@
 /* fields_switch.c: the fields of switches, fast switches and ports. */
 #include "schema/fields.h"
 
+enum { TAP_QUEUES_MAX = 256 }; /* the kernel's MAX_TAP_QUEUES */
+
+static const char *const qdiscs[] = {"noqueue", "pfifo_fast", "fq_codel", "fq", NULL};
 static const char *const port_types[] = {
     "tap", "veth", "existing", "vhost-user", "memif", "netmap", NULL};
 static const char *const vale_backends[] = {"embedded", "netmap", NULL};
@@ -130,8 +133,18 @@ const struct field port_fields[] = {
      .label = "permitted user", .group = GROUP_ADVANCED,
      .help = "user, by name or number, that may open the TAP or connect to the socket; unset: root only"},
     {"multi_queue", F_BOOL, RECREATES | SCOPED | PROJECT_SETS, DEFAULT_BOOL(false), .acts = "IFF_MULTI_QUEUE",
-     .label = "multi-queue", .group = GROUP_ADVANCED,
+     .label = "multi-queue", .group = GROUP_TUNING,
      .help = "create a multi-queue TAP"},
+    {"queues", F_UINT, SCOPED | PROJECT_SETS, {2, TAP_QUEUES_MAX},
+     SINCE_ON_NODE(0_5), .label = "queue pairs", .group = GROUP_TUNING,
+     .help = "queue pairs in the printed configuration for QEMU and libvirt, usually one for each CPU of the guest; a TAP "
+             "needs multi_queue; unset: 2 with multi_queue, else 1"},
+    {"queue_length", F_UINT, SCOPED | PROJECT_SEES, {64, 65536}, .unit = "packets", .acts = "IFLA_TXQLEN",
+     SINCE_ON_NODE(0_5), .label = "queue length", .group = GROUP_TUNING,
+     .help = "packets that each queue of a TAP holds for its guest; unset: left as it is, 1000 in a new TAP"},
+    {"qdisc", F_ENUM, SCOPED | PROJECT_SEES, .of = qdiscs, .acts = "RTM_NEWQDISC",
+     SINCE_ON_NODE(0_5), .label = "queueing discipline", .group = GROUP_TUNING,
+     .help = "root qdisc of a TAP, unless rate_mbit replaces it; noqueue costs least; unset: the host's default"},
     {"peer", F_IFNAME, RECREATES | SCOPED | PROJECT_SEES, .acts = "VETH_INFO_PEER",
      .label = "veth peer name", .group = GROUP_ADVANCED,
      .help = "name of the veth peer; unset: the first 11 characters of the port's name, followed by -gst, or a "

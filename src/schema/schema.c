@@ -226,6 +226,8 @@ const struct value *schema_value(
         v = value_get(value_get(spec, "assigned"), node);
     if (v && value_fits(f, v))
         return v;
+    if (kind->kind == KIND_BOND)
+        return bond_field_default(f);
     return kind->kind == KIND_OVERLAY ? overlay_field_default(f, spec) : f->otherwise_value;
 }
 

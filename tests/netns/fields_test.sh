@@ -270,6 +270,7 @@ field overlay ov vni '{"underlay":"eth2"}' 5000 5001 "info $dev .id" 5000 5001 -
 field overlay ov underlay '{"vni":5000}' '"eth2"' '"eth2"' "info $dev .local" 192.0.2.1 192.0.2.1 -
 field overlay ov port "$o" 4790 4791 "info $dev .port" 4790 4791 4789
 field overlay ov source_ports "$o" '"5000-6000"' '"49152-65535"' "info $dev '.port_range | \"\(.low)-\(.high)\"'" 5000-6000 49152-65535 0-0
+field overlay ov udp_checksum "$o" '"on"' '"off"' "info $dev .udp_csum" true false true
 field overlay ov group "$o" '"239.1.1.1"' '"239.1.1.2"' "info $dev '.group // 0'" 239.1.1.1 239.1.1.2 0
 field overlay ov learning "$o" '"off"' '"flood"' "info $dev .learning" false true true
 field overlay ov learning "$o" '"gossip"' '"off"' "link $dev '.linkinfo.info_slave_data | [.flood, .neigh_suppress] | join(\",\")'" \
@@ -319,6 +320,9 @@ field port p0 trunk "$p" '[30,"40-42"]' '[31]' \
     "30 40 41 42" 31 - "$sf"
 field port p0 user "$p" '"65534"' '"0"' 'info p0 .user // "root"' nobody root - "$sw"
 field port p0 multi_queue "$p" true false 'info p0 .multi_queue' true false - "$sw"
+field port p0 queue_length "$p" 4000 500 'link p0 .txqlen' 4000 500 500 "$sw"
+field port p0 qdisc "$p" '"pfifo_fast"' '"noqueue"' 'link p0 .qdisc' pfifo_fast noqueue - "$sw"
+tested[port.queues]=1 # tap_queue_test
 field port p0 peer '{"switch":"lan","type":"veth"}' '"g0"' '"g1"' 'link p0 .link' g0 g1 - "$sw"
 behaviour port owner # shown in warnings: rules_test and cli_test
 
@@ -496,7 +500,7 @@ for f in port.{guest_mac,address,assigned_mac,assigned_address}; do tested[$f]=1
 tested[overlay.assigned_gateway]=1
 # These are in nic_tuning_test, and in tests/vm/nic_test.sh where a veth lacks them.
 for f in nic.{tso,gso,gro,lro,{rx,tx}_checksum,scatter_gather,{tunnel,vlan}_offload,channels,rps,xps} node.devices \
-    nic.{{rx,tx}_{ring,usecs,frames},adaptive_{rx,tx},irq_affinity,sriov_vfs,vfs}; do tested[$f]=1; done
+    nic.{{rx,tx}_{ring,usecs,frames},adaptive_{rx,tx},udp_port_hash,irq_affinity,sriov_vfs,vfs}; do tested[$f]=1; done
 # These are in firewall_test.
 for f in firewall.{in,out} {port,overlay}.firewall; do tested[$f]=1; done
 # These are in router_test and port_entries_test.

@@ -19,6 +19,8 @@ kernel_probe() { # a need of tests/needs
     gretap) [ -n "${KAR_MAY_LOAD_GRE:-}" ] || [ -e /sys/module/ip_gre ] ;; # it adds links to every namespace
     kprobes) [ -n "${KAR_MAY_TRACE:-}" ] ;;
     subtrees) ip link set lo up && ip -6 route add unreachable fd09::/64 from fd08::/64 ;;
+    fq) tc qdisc replace dev lo root fq && tc qdisc replace dev lo root fq_codel ;;
+    vhost_net) { [ -c /dev/vhost-net ] || modprobe vhost_net; } && [ -O /dev/vhost-net ] ;;
     br_netfilter) [ -d /proc/sys/net/bridge ] ;;
     bridge_conntrack)
         nft -c 'table bridge t { chain c { type filter hook prerouting priority 0; meta ibrname "x" ct state new; }; }'

@@ -102,6 +102,7 @@ static const struct attr_case cases[] = {
         "false"},
     {NA_TUN_VNET_HDR, LINK_TAP, KF_COUNT, "1", "0", "0.linkinfo.info_data.vnet_hdr", "true",
         "false"},
+    {NA_TUN_QUEUE_LENGTH, LINK_TAP, KF_COUNT, "2000", "500", "0.txqlen", "2000", "500"},
     {NA_VETH_PEER, LINK_VETH, KF_COUNT, "far0", "far1", "0.link", "far0", "far1"},
     {NA_VETH_PEER_MAC, LINK_VETH, KF_COUNT, "02:00:00:00:00:07", "02:00:00:00:00:08", NULL, NULL,
         NULL},

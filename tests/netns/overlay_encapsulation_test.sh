@@ -100,6 +100,20 @@ for o in gn gr; do
     check "$o: a node's broadcast arrives once, and none is relayed" "$(reaches g1 10.$net.0.2) $(packets g2)" "yes 1"
 done
 
+checksummed() { # overlay's subnet: whether the outer UDP headers of a ping have a checksum
+    capture_start eth1-1 'udp port 6081'
+    reaches_patiently g1 "10.$1.0.2" >/dev/null
+    capture_stop n1 198.51.100.2
+    dissected geneve "icmp && ip.addr == 10.$1.0.2" udp.checksum | sed 's/^0x0000$/no/; s/^0x.*/yes/' | sort -u | xargs
+    rm "$capture_file"
+}
+rm "$capture_file"
+check "Geneve has no UDP checksums by default" "$(checksummed 3)" no
+must 1 overlay set pair --udp-checksum on --timeout 5m
+check "and has them on request" "$(checksummed 3) $(reaches g1 10.3.0.2)" "yes yes"
+must 1 overlay set pair --unset udp_checksum --timeout 5m
+check "until the field is unset" "$(checksummed 3)" no
+
 # --- the filter ----------------------------------------------------------------------------------
 
 # The kernel itself drops other senders, so the stranger uses the address of vtep on another interface.

@@ -193,6 +193,10 @@ static const struct action_row rows[] = {
     {"use-active-backup", .setup = {LACP_BOND " --lacp-rate fast --min-links 1"},
         .prepare = no_lacp_partner, .ask = "status", .code = "nic-inactive",
         .check = bond_is_healthy},
+    {"spread-bond",
+        .setup = {"nic delete eth2", "bond create up0 --members eth1,eth2 --mode 802.3ad "
+                                     "--hash-policy layer2 --address 10.7.0.1/24"},
+        .ask = "overlay create red --underlay up0 --dry-run", .code = "overlay-underlay"},
     {"unset-vale-vlan", .setup = {"vlan create lane --parent eth1 --tag 30"},
         .prepare = vale_loses_its_vlan, .ask = "status", .code = "ref-unknown"},
 

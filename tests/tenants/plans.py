@@ -3,7 +3,8 @@ import re
 
 from config import role
 
-QDISC_FIELDS = ("spec.mirror", "spec.rate_mbit")  # Linux stops an interface while it adds or removes a qdisc
+# Linux stops an interface while it adds, removes or resizes a qdisc.
+QDISC_FIELDS = ("spec.mirror", "spec.rate_mbit", "spec.qdisc", "spec.queue_length")
 
 
 class Announced:

@@ -18,7 +18,7 @@ EXCLUDED = {
     "the rig has no VLAN; like project.underlay, it applies only to new overlays": ("project.vlan",),
     "the switch of an overlay has no VLANs": ("port.vlan", "port.trunk"),
 }
-TAP_FIELDS = ("port.user", "port.multi_queue")
+TAP_FIELDS = ("port.user", "port.multi_queue", "port.queues", "port.queue_length", "port.qdisc")
 ANNOTATIONS = ("description", "labels")
 DEPENDENT_MEMBERS = ("protocol", "except")  # of a rule; their values depend on the layout and on its peers
 FORWARD_MEMBERS = ("address", "tcp", "udp", "to", "family", "targets", "scope", "check", "check_port", "check_path")
@@ -29,6 +29,8 @@ CHOICES = {
     "port.mtu": (1300, 1340),
     "port.user": ("1", "2"),
     "port.rate_mbit": (100, 1000),
+    "port.queue_length": (1000, 4000),
+    "port.qdisc": ("noqueue", "pfifo_fast"),  # every kernel has these
 }
 
 
@@ -332,6 +334,12 @@ class Values:
             kept = [prefix for prefix in routes if family_of(prefix) in families]
             if self.config.overlay(port) == overlay and kept != routes:
                 self.patches.setdefault(port, {})["routes"] = kept or None
+
+    def port_queues(self):
+        if self.get("queues") and self.chance(0.3):
+            return None
+        self.patch["multi_queue"] = True
+        return self.rng.randint(2, 4)
 
     def port_mirror(self):
         return None if self.get("mirror") or TAP not in self.config else self.config.name(TAP)

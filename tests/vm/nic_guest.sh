@@ -40,6 +40,24 @@ does bond delete up0
 does nic delete uplink
 check "everything is restored" "$(settings eth0 && affinity)" "$original"
 
+# Many drivers start with a receive hash of the addresses only.
+hashes_ports() { ethtool -n eth0 rx-flow-hash "$1" | grep -c '^L4 bytes'; }
+hash_advice() { karctl doctor -o json | gojq -r '.checks[] | select(.what | test("one queue")) | "\(.result): \(.fix)"'; }
+ethtool -N eth0 rx-flow-hash udp4 sd
+does nic set eth0 --address 10.7.0.1/24
+check_none "doctor is silent about the hash without a tunnel" hash_advice
+does overlay create red --underlay eth0 --endpoint node=n1 --endpoint address=10.7.0.9
+until_none "doctor reports an underlay that hashes no UDP ports" lacks "warn: set udp_port_hash of nic eth0 to on" hash_advice
+check "nic show has the hash" "$(karctl nic show eth0 -o json | gojq -c .device.udp_port_hash)" '{"ipv4":false,"ipv6":true}'
+does nic set eth0 --udp-port-hash on
+check "the NIC hashes both ports" "$(hashes_ports udp4) $(hashes_ports udp6)" "2 2"
+check_none "and doctor is silent" hash_advice
+does nic set eth0 --udp-port-hash off
+check "or none" "$(hashes_ports udp4) $(hashes_ports udp6)" "0 0"
+does overlay delete red
+does nic delete eth0 --force
+check "the hash is restored" "$(hashes_ports udp4) $(hashes_ports udp6)" "0 2"
+
 [ -n "$NETDEVSIM" ] || lab_end
 modprobe psample
 insmod "$NETDEVSIM" && echo "1 1 4" >/sys/bus/netdevsim/new_device || exit 1

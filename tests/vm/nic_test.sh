@@ -8,7 +8,7 @@
 
 module=""
 [ "${1:-}" != --long ] || module=$("$lab_source/tests/vm/netdevsim.sh") || exit 1
-vm_up --nics 1
+vm_up --nics 1 --nic-options rss=on
 vm env LAB_INSIDE=1 "KARD=$KARD" "KARCTL=$KARCTL" "NETDEVSIM=$module" \
     unshare --mount --pid --fork --mount-proc "$lab_source/tests/vm/nic_guest.sh"
 check "karctl tunes the devices" $? 0

@@ -1,7 +1,10 @@
 /* document_spec.c: see draft/document_spec.h. */
 #include "agent/draft/document_spec.h"
 
+#include <string.h>
+
 #include "agent/cluster/members.h"
+#include "rules/bond.h"
 
 static bool has_every_node(
     const struct intent *in, const struct object *o, const struct value *by_node)
@@ -69,12 +72,45 @@ static void spec_store_bond_mtu(const struct document_edit *doc, struct value *s
         value_set_text(spec, "mtu", "auto");
 }
 
+static bool bond_hashes(const struct value *spec)
+{
+    return bond_mode_has(value_get_text(spec, "mode"), "hash_policy");
+}
+
+static bool has_new_hash_policy(const struct value *spec)
+{
+    const char *policy = value_get_text(spec, "hash_policy");
+    return policy && strcmp(policy, BOND_NEW_HASH_POLICY) == 0;
+}
+
+/* A bond's hash policy is stored when it gets a mode that has one, so that bonds without the field
+ * keep layer2. As its author may never have named it, it survives a document without it, and goes
+ * with the mode. Versions before 0.5 would do neither, so none is stored while one is a member. */
+static void spec_store_hash_policy(const struct document_edit *doc, struct value *spec)
+{
+    const struct value *live = doc->live ? doc->live->spec : NULL;
+    const struct value *asked = value_get(spec, "hash_policy");
+    if (doc->kind->kind != KIND_BOND || doc->undoes)
+        return;
+    if (!bond_hashes(spec)) {
+        if (has_new_hash_policy(live) && has_new_hash_policy(spec))
+            value_set(spec, "hash_policy", NULL);
+        return;
+    }
+    if ((asked && !value_is(asked, VALUE_NULL)) || value_get_bool(spec, "adopt", false))
+        return;
+    if (bond_hashes(live) ? doc->is_put && has_new_hash_policy(live)
+                          : members_have_level(doc->a->members, LEVEL_0_5))
+        value_set_text(spec, "hash_policy", BOND_NEW_HASH_POLICY);
+}
+
 void document_spec_prepare(const struct document_edit *doc, struct value *spec)
 {
     spec_hide_read_only(doc, spec);
     spec_keep_vni(doc, spec);
     spec_keep_pool(doc, spec);
     spec_store_bond_mtu(doc, spec);
+    spec_store_hash_policy(doc, spec);
 }
 
 void document_spec_keep_read_only(const struct document_edit *doc, struct value *spec)

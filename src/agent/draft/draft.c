@@ -22,6 +22,7 @@
 #include "agent/converge/down_links.h"
 #include "agent/converge/rules_compare.h"
 #include "agent/converge/scope_render.h"
+#include "agent/draft/bond_hash.h"
 #include "agent/draft/clock.h"
 #include "agent/draft/confirm_gate.h"
 #include "agent/draft/confirm_request.h"
@@ -606,6 +607,7 @@ static int draft_marked(
         draft_routers_warn(a, d);
         draft_firewalls_warn(a, d);
         draft_boot_warn(a, d);
+        bond_hash_warn(a, d);
     }
     /* With a request it is the second draft of the same documents. */
     if (r == 0 && !d->dry && !request && confirm_gate(a, d->change, &e) < 0)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/guests/vale.h"
+#include "agent/host.h"
 #include "base/ifupdown.h"
 #include "base/libvirt.h"
 #include "base/name.h"
@@ -14,13 +15,14 @@
 #include "netcfg/host/adopt.h"
 #include "schema/annotation.h"
 
-enum { ETHERNET_MTU = 1500, QUEUES = 2 };
+enum { ETHERNET_MTU = 1500, MULTI_QUEUE_DEFAULT = 2 };
 
 struct attachment {
     const struct object *o, *project; /* the project may be NULL */
     enum { BY_BRIDGE, BY_OUR_TAP, BY_GUESTS_TAP, BY_SOCKET } by;
     const char *socket;
-    bool guest_listens, queues;
+    bool guest_listens, vhost_net;
+    unsigned queues; /* pairs; 0: the hypervisor's default, one */
     unsigned mtu;
 };
 
@@ -47,15 +49,30 @@ static struct value *qemu_arguments(const struct attachment *x, const char *reco
             "-chardev socket,id=%s,path=%s,%s -netdev vhost-user,id=%s,chardev=%s",
             n, n, n, x->socket, x->guest_listens ? "server=on,wait=off" : reconnect, n, n);
     else
-        buf_printf(&b, "-netdev tap,id=%s,ifname=%s,script=no,downscript=no", n, n);
+        buf_printf(&b, "-netdev tap,id=%s,ifname=%s,script=no,downscript=no%s", n, n,
+            x->vhost_net ? ",vhost=on" : "");
     if (x->queues)
-        buf_printf(&b, ",queues=%d", QUEUES);
+        buf_printf(&b, ",queues=%u", x->queues);
     buf_printf(&b, " -device virtio-net-pci,netdev=%s,mac=%s,host_mtu=%u%s%s", n,
         mac_format(&mac, (char[MAC_TEXT]){0}), x->mtu, x->queues ? ",mq=on" : "",
         x->by == BY_SOCKET ? ",ctrl_guest_offloads=off" : "");
     struct value *v = value_text(buf_cstr(&b));
     buf_done(&b);
     return v;
+}
+
+/* With vhost=on QEMU does not start unless it can open the device. It runs as the TAP's owner. */
+static void choose_vhost_net(
+    const struct agent *a, const struct netif *tap, struct attachment *x, struct value *to)
+{
+    static const char *const words[] = {
+        [VHOST_NET_MISSING] = "missing", [VHOST_NET_DENIED] = "denied", [VHOST_NET_USABLE] = "on"};
+    const struct host *h = a->opt.host;
+    if (!h->vhost_net || !tap)
+        return;
+    enum vhost_net access = h->vhost_net(h->ctx, (uint32_t)netif_uint(tap, NA_TUN_OWNER));
+    x->vhost_net = access == VHOST_NET_USABLE;
+    value_set_text(to, "vhost_net", words[access]);
 }
 
 /* --- libvirt --- */
@@ -122,7 +139,7 @@ static void add_interface(struct buf *b, const char *in, const struct attachment
     add_source(b, in, x);
     buf_printf(b, "%s  <model type='virtio'/>\n", in);
     if (x->queues)
-        buf_printf(b, "%s  <driver queues='%d'/>\n", in, QUEUES);
+        buf_printf(b, "%s  <driver queues='%u'/>\n", in, x->queues);
     if (x->by != BY_SOCKET)
         buf_printf(b, "%s  <mtu size='%u'/>\n", in, x->mtu);
     buf_printf(b, "%s</interface>\n", in);
@@ -239,7 +256,9 @@ static bool describe_port(
     const char *bridge = link ? netif_name(link, NA_MASTER) : object_text(o, "switch", a->node);
     x->socket = value_get_text(here, "socket");
     x->guest_listens = object_is(o, "guest_server", a->node);
-    x->queues = object_bool(o, "multi_queue", a->node);
+    x->queues = (unsigned)object_uint(o, "queues", a->node);
+    if (!x->queues && object_bool(o, "multi_queue", a->node))
+        x->queues = MULTI_QUEUE_DEFAULT;
     x->mtu = vale ? (unsigned)vale_mtu(a, vale) : 0;
     if (vale_port_is(o, "vhost-user")) {
         x->by = BY_SOCKET;
@@ -273,6 +292,8 @@ void guest_config_add(
         !(o->kind == KIND_PORT ? describe_port(a, l, here, &x) : describe_switch(l, here, &x)))
         return;
     x.mtu = x.mtu ? x.mtu : ETHERNET_MTU;
+    if (x.by == BY_OUR_TAP)
+        choose_vhost_net(a, netstate_link(&l->state, o->name), &x, here);
     if (x.by == BY_SOCKET || x.by == BY_OUR_TAP) {
         /* No spelling suits every QEMU: reconnect-ms came in 9.2, and 10.2 dropped reconnect. */
         value_set(here, "qemu", qemu_arguments(&x, "reconnect=1"));

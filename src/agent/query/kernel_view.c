@@ -450,6 +450,17 @@ static int64_t ports_above(const struct agent *a, const struct live *l, const st
     return n;
 }
 
+static void add_tap_queue(const struct netstate *s, const struct netif *link, struct value *to)
+{
+    if (netif_has(link, NA_TUN_QUEUE_LENGTH))
+        value_set_int(to, "queue_length", (int64_t)netif_uint(link, NA_TUN_QUEUE_LENGTH));
+    ROWS_OF_LINK(s->traffics, i, link->name)
+    {
+        if (s->traffics.v[i].role == TRAFFIC_QDISC)
+            value_set_text(to, "qdisc", qdisc_name(s->traffics.v[i].qdisc));
+    }
+}
+
 struct value *live_object(const struct agent *a, const struct live *l, const struct object *o)
 {
     struct value *v = value_map();
@@ -468,6 +479,8 @@ struct value *live_object(const struct agent *a, const struct live *l, const str
         value_set_bool(here, "connected", link->carrier);
         if (l->in_full)
             value_set(here, "drops", port_drops_value(a, &l->state, link->name));
+        if (l->in_full)
+            add_tap_queue(&l->state, link, here);
     }
     if (o->kind == KIND_VLAN)
         value_set_int(here, "guest_ports", ports_above(a, l, o, link));

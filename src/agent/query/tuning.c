@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "agent/draft/bond_hash.h"
 #include "agent/health/tunnel_inner.h"
 #include "agent/host.h"
 #include "agent/query/objects.h"
@@ -48,13 +49,27 @@ static const struct object *overlay_above(
     return NULL;
 }
 
+/* WireGuard has one pair of ports, and GRE none. */
+static const char *udp_overlay_above(const struct agent *a, const struct netstate *s,
+    const struct netif *l, uint8_t family, char ret_title[OBJECT_TITLE])
+{
+    for (size_t i = 0; i < a->tunnels->meshes.n; i++) {
+        const struct mesh *m = a->tunnels->meshes.v[i];
+        const struct object *overlay = intent_get(a->intent, &m->tunnels.v[0]->overlay);
+        if (overlay && !m->transport.encrypted && m->transport.kind != LINK_GRETAP &&
+            m->transport.local.family == family && carries(s, m, l))
+            return object_title(overlay, ret_title);
+    }
+    return NULL;
+}
+
 static void check_nic(
     struct agent *a, const struct netstate *s, const struct netif *l, struct checks *ret)
 {
     const struct object *overlay = overlay_above(a, s, l);
     const char *name = what("tuning: %s", l->name);
     const char *encapsulation = overlay ? value_get_text(overlay->spec, "encapsulation") : NULL;
-    char title[OBJECT_TITLE];
+    char title[OBJECT_TITLE], udp4[OBJECT_TITLE], udp6[OBJECT_TITLE];
     struct device_report d;
     struct errs advice = {0};
     struct nic nic;
@@ -66,7 +81,9 @@ static void check_nic(
         .physical = nic.physical,
         .speed_mbps = nic.speed_mbps,
         .overlay = overlay ? object_title(overlay, title) : NULL,
-        .gre = encapsulation && strcmp(encapsulation, "gretap") == 0};
+        .gre = encapsulation && strcmp(encapsulation, "gretap") == 0,
+        .udp4_overlay = udp_overlay_above(a, s, l, 4, udp4),
+        .udp6_overlay = udp_overlay_above(a, s, l, 6, udp6)};
     device_advise(&d, l, &use, &advice);
     for (size_t i = 0; i < advice.n; i++)
         checks_add_err(ret, name, CHECK_WARN, &advice.v[i]);
@@ -81,9 +98,25 @@ static void check_nic(
     netstate_done(&d.state);
 }
 
+static void check_bond(
+    struct agent *a, const struct netstate *s, const struct netif *l, struct checks *ret)
+{
+    for (size_t i = 0; i < a->tunnels->meshes.n; i++) {
+        const struct mesh *m = a->tunnels->meshes.v[i];
+        const struct object *overlay = intent_get(a->intent, &m->tunnels.v[0]->overlay);
+        struct err advice = {0};
+        if (overlay && carries(s, m, l) && bond_hash_advise(a, s, l, overlay, &advice)) {
+            checks_add_err(ret, what("tuning: %s", l->name), CHECK_WARN, &advice);
+            return;
+        }
+    }
+}
+
 void tuning_checks(struct agent *a, const struct netstate *s, struct checks *ret)
 {
     for (size_t i = 0; a->founded && i < s->links.n; i++)
-        if (nic_is(&s->links.v[i]) && s->links.v[i].carrier)
+        if (s->links.v[i].kind == LINK_BOND)
+            check_bond(a, s, &s->links.v[i], ret);
+        else if (nic_is(&s->links.v[i]) && s->links.v[i].carrier)
             check_nic(a, s, &s->links.v[i], ret);
 }

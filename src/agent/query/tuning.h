@@ -11,7 +11,7 @@ struct checks;
 bool tuning_read(struct agent *a, const struct netif *l, struct device_report *ret);
 /* The member `device` of nic.show; NULL as above. */
 struct value *tuning_describe(struct agent *a, const struct netif *l);
-/* For doctor: advice for the NICs in use, and the offloads beneath overlays. */
+/* For doctor: advice for the NICs in use, and the offloads and bonds beneath overlays. */
 void tuning_checks(struct agent *a, const struct netstate *s, struct checks *ret);
 
 #endif

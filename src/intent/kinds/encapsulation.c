@@ -29,7 +29,8 @@ bool overlay_supports_field(const struct object *overlay, const char *field)
     for (size_t i = 0; i < ARRAY_LEN(vxlan_only); i++)
         if (strcmp(field, vxlan_only[i]) == 0)
             return overlay_is_vxlan(overlay);
-    return strcmp(field, "port") != 0 || !overlay_is_gretap(overlay);
+    return (strcmp(field, "port") != 0 && strcmp(field, "udp_checksum") != 0) ||
+           !overlay_is_gretap(overlay);
 }
 
 bool overlay_has_device_per_end(const struct object *overlay)

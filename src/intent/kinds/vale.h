@@ -6,6 +6,7 @@
 
 enum { VALE_SWITCH_NAME_MAX = 10 }; /* "vale", the name and ":" fit IFNAMSIZ, as VALE(4) asks */
 enum { VALE_SWITCH_CPUS_MAX = 16 };
+enum { VALE_QUEUES_MAX = 16 }; /* pairs of a port: PORT_QUEUES_MAX of the data plane */
 
 /* Whether an object's name has only letters, digits and _, as netmap requires. */
 bool vale_name_is_identifier(const char *name);

@@ -107,6 +107,24 @@ static void advise_queues(struct adviser *a)
     }
 }
 
+/* The packets of a tunnel from one node differ only in their UDP source ports. */
+static void advise_flow_hash(struct adviser *a)
+{
+    for (enum setting_id id = SET_UDP4_HASH; id <= SET_UDP6_HASH; id++) {
+        const char *overlay = id == SET_UDP4_HASH ? a->use->udp4_overlay : a->use->udp6_overlay;
+        const struct netsetting *hash = find(a, id);
+        if (overlay == NULL || hash == NULL || hash->value.w[0] != 0 ||
+            asked(a, "udp_port_hash") != NULL)
+            continue;
+        advise(a, "udp_port_hash", "on",
+            what("%s receives all tunnel traffic from a node in one queue", a->link),
+            why("%s runs over this interface, whose receive hash (rx-flow-hash udp%d) omits the "
+                "ports",
+                overlay, id == SET_UDP4_HASH ? 4 : 6));
+        return;
+    }
+}
+
 static void advise_interrupts(struct adviser *a)
 {
     const struct netsetting *local = find(a, SET_LOCAL_CPUS);
@@ -136,5 +154,6 @@ void device_advise(const struct device_report *d, const struct netif *l,
         return;
     advise_ring(&a);
     advise_queues(&a);
+    advise_flow_hash(&a);
     advise_interrupts(&a);
 }

@@ -45,6 +45,7 @@ static void device_read(struct device_driver *d, const struct netif *l, struct d
 {
     *ret = (struct device_report){.numa_node = -1};
     ethtool_read(&d->ethtool, l, &ret->state);
+    flow_hash_read(nl_client_fd(d->rtnl), l, &ret->state);
     device_link_read(d->rtnl, l, ret);
     device_files_read(l, ret);
     netstate_sort(&ret->state);
@@ -162,6 +163,8 @@ static void apply_to(struct device_driver *d, const struct netif *l, const struc
             device_files_write(l, d->root, ops + i, files, results + i);
         else if (setting_infos[ops[i].setting.id].class == SC_VF)
             device_vf_write(d->rtnl, &ops[i].setting, &results[i]);
+        else if (setting_infos[ops[i].setting.id].class == SC_FLOW_HASH)
+            flow_hash_write(nl_client_fd(d->rtnl), &ops[i].setting, &results[i]);
         else
             ethtool_write(&d->ethtool, &ops[i].setting, &results[i]);
     }

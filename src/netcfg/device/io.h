@@ -1,4 +1,4 @@
-/* io.h: the three kernel interfaces behind the settings of a device. Private to the driver.
+/* io.h: the kernel interfaces behind the settings of a device. Private to the driver.
  *
  * A function that reads appends the rows that the device has, and ignores failures. One that writes
  * fills a struct kop_result. */
@@ -32,6 +32,11 @@ struct ethtool {
 void ethtool_open(struct ethtool *ret);
 void ethtool_read(const struct ethtool *t, const struct netif *l, struct netstate *ret);
 void ethtool_write(const struct ethtool *t, const struct netsetting *x, struct kop_result *ret);
+
+/* --- flow_hash_linux.c: the fields of the receive hash; `fd` is any socket --- */
+
+void flow_hash_read(int fd, const struct netif *l, struct netstate *ret);
+void flow_hash_write(int fd, const struct netsetting *x, struct kop_result *ret);
 
 /* --- link_nl.c: virtual functions, counters and the qdisc --- */
 

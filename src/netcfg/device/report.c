@@ -54,6 +54,9 @@ struct value *device_to_value(const struct device_report *d, const struct netif 
             add_vf(v, x);
         else if (info->class == SC_STEERING)
             value_add(member(v, info->name, value_list), plain(x));
+        else if (info->class == SC_FLOW_HASH)
+            value_set_bool(member(v, info->field, value_map),
+                x->id == SET_UDP4_HASH ? "ipv4" : "ipv6", x->value.w[0] != 0);
         else if (x->id == SET_LOCAL_CPUS)
             value_set(v, info->name, plain(x));
         else if (info->form == FORM_NUMBER)

@@ -33,6 +33,8 @@ struct device_use {
     uint32_t speed_mbps;
     const char *overlay; /* the title of one whose underlay the device is; NULL: none */
     bool gre;            /* that overlay's tunnel is not UDP */
+    /* The title of an overlay whose UDP packets the device receives unencrypted, by IP family. */
+    const char *udp4_overlay, *udp6_overlay;
 };
 /* Appends a finding for each setting that is likely to cost throughput or packets. */
 void device_advise(const struct device_report *d, const struct netif *l,

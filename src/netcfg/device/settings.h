@@ -14,10 +14,11 @@ enum setting_class {
     SC_CHANNELS,
     SC_RINGS,
     SC_COALESCE,
-    SC_STEERING, /* files in /sys and /proc/irq; one for each queue or interrupt */
-    SC_VF_COUNT, /* a file in /sys */
-    SC_VF,       /* rtnetlink; one for each virtual function */
-    SC_FACT,     /* read only */
+    SC_FLOW_HASH, /* the ethtool ioctl; netlink has it only since Linux 6.17 */
+    SC_STEERING,  /* files in /sys and /proc/irq; one for each queue or interrupt */
+    SC_VF_COUNT,  /* a file in /sys */
+    SC_VF,        /* rtnetlink; one for each virtual function */
+    SC_FACT,      /* read only */
 };
 
 enum setting_form { FORM_SWITCH, FORM_NUMBER, FORM_CPUS, FORM_MAC };
@@ -59,6 +60,8 @@ enum setting_form { FORM_SWITCH, FORM_NUMBER, FORM_CPUS, FORM_MAC };
     X(TX_USECS, "tx_usecs", "tx_usecs", COALESCE, NUMBER) \
     X(RX_FRAMES, "rx_frames", "rx_frames", COALESCE, NUMBER) \
     X(TX_FRAMES, "tx_frames", "tx_frames", COALESCE, NUMBER) \
+    X(UDP4_HASH, "udp4_port_hash", "udp_port_hash", FLOW_HASH, SWITCH) \
+    X(UDP6_HASH, "udp6_port_hash", "udp_port_hash", FLOW_HASH, SWITCH) \
     X(VF_COUNT, "sriov_vfs", "sriov_vfs", VF_COUNT, NUMBER) \
     X(RPS, "rps", "rps", STEERING, CPUS) \
     X(XPS, "xps", "xps", STEERING, CPUS) \

@@ -144,6 +144,16 @@ static void tune_channels(struct tuner *t, const struct value *v)
     }
 }
 
+static void tune_flow_hash(struct tuner *t, bool on)
+{
+    const struct netsetting *rows[] = {find(t, SET_UDP4_HASH, 0), find(t, SET_UDP6_HASH, 0)};
+    if (rows[0] == NULL && rows[1] == NULL)
+        unsupported(t, "the driver reports no receive hash for UDP");
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++)
+        if (rows[i] != NULL)
+            want(t, rows[i], number(on));
+}
+
 /* --- CPUs ------------------------------------------------------------------------------------- */
 
 static bool cpus_of(struct tuner *t, const struct value *list, struct setting_value *ret)
@@ -258,6 +268,9 @@ static void tune(struct tuner *t, enum setting_id id, const struct value *v)
         break;
     case SC_CHANNELS:
         tune_channels(t, v);
+        break;
+    case SC_FLOW_HASH:
+        tune_flow_hash(t, is_on(v));
         break;
     case SC_STEERING:
         tune_steering(t, id, v);

@@ -20,6 +20,8 @@ enum kernel_feature {
     KF_BR_VLAN_FILTERING,
     KF_BR_FDB_MAX,
     KF_IPV6,
+    KF_FQ_CODEL,
+    KF_FQ,
     KF_NFTABLES, /* nft(8) is installed, and it and the kernel accept the ruleset */
     KF_NFT_BRIDGE,
     KF_NFT_CONNTRACK, /* in the bridge family */
@@ -41,9 +43,9 @@ struct kernel_features {
  * others load modules, too, that most hosts never need. */
 static inline bool kernel_feature_is_probed_late(enum kernel_feature f)
 {
-    return f == KF_GRETAP || f == KF_IFB || f == KF_NFT_BRIDGE || f == KF_NFT_CONNTRACK ||
-           f == KF_NFT_NAT || f == KF_NFT_REJECT || f == KF_NFT_CONNLIMIT || f == KF_NFT_DROP_LOG ||
-           f == KF_NFT_BALANCER;
+    return f == KF_GRETAP || f == KF_IFB || f == KF_FQ_CODEL || f == KF_FQ || f == KF_NFT_BRIDGE ||
+           f == KF_NFT_CONNTRACK || f == KF_NFT_NAT || f == KF_NFT_REJECT ||
+           f == KF_NFT_CONNLIMIT || f == KF_NFT_DROP_LOG || f == KF_NFT_BALANCER;
 }
 /* For a feature that an object requires. */
 bool kernel_feature_require(const struct kernel_features *features, enum kernel_feature f);

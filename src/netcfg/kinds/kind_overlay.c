@@ -50,6 +50,7 @@ static void fill_vxlan(
     netif_set_uint(l, NA_VX_AGEING, ageing ? ageing : AGEING_NEVER);
     netif_set_uint(l, NA_VX_LIMIT, object_uint(o, "limit", node));
     fill_group_and_source_ports(o, l);
+    fill_udp_checksum(o, local, l);
 }
 
 /* A row for each value of the field `encapsulation`. linkkinds[] has the required kernel feature;

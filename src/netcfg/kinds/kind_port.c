@@ -17,6 +17,7 @@
 #include "netcfg/kinds/port_existing.h"
 #include "netcfg/kinds/port_firewall.h"
 #include "netcfg/kinds/port_guard.h"
+#include "netcfg/kinds/port_queue.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
 
@@ -290,7 +291,7 @@ static bool render_port(struct renderer *r, const struct object *o)
         return false;
     if (vale_named_by(o) && !vale_port_has_link(o))
         return find_user(r, o, &(uint32_t){0});
-    if (!port_guard_is_possible(r, o))
+    if (!port_guard_is_possible(r, o) || !port_queue_is_possible(r, o))
         return false;
     bool exists = (type != NULL && strcmp(type, "existing") == 0) ||
                   accepts(o, netstate_link(r->host->actual, o->name));
@@ -298,6 +299,7 @@ static bool render_port(struct renderer *r, const struct object *o)
                : !render_made(r, o, bridge, type != NULL && strcmp(type, "veth") == 0))
         return false;
     render_port_rate(r, o);
+    render_port_queue(r, o);
     return true;
 }
 
@@ -421,6 +423,7 @@ static void port_needs(struct here *h)
         here_need(h, KF_VETH, "/spec/type");
     firewall_needs(h);
     port_guard_needs(h);
+    port_queue_needs(h);
     guest_limits_needs(h);
 }
 

@@ -1,6 +1,8 @@
 /* overlay_encapsulation.c: see netcfg/kinds/overlay_encapsulation.h. */
 #include "netcfg/kinds/overlay_encapsulation.h"
 
+#include <string.h>
+
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/encryption.h"
 #include "schema/action.h"
@@ -25,10 +27,18 @@ void fill_group_and_source_ports(const struct object *o, struct netif *l)
         netif_set_uint(l, NA_VX_SOURCE_PORTS, ports.first << 16 | ports.last);
 }
 
+/* Without the field a tunnel has the kernel's default, as those of earlier versions do. */
+void fill_udp_checksum(const struct object *o, const struct ip *local, struct netif *l)
+{
+    const char *asked = object_text(o, "udp_checksum", NULL);
+    if (local->family == 4 && !overlay_is_encrypted(o))
+        netif_set_uint(l, NA_VX_UDP_CSUM, asked ? strcmp(asked, "on") == 0 : overlay_is_vxlan(o));
+}
+
 void fill_geneve(
     const struct renderer *r, const struct object *o, const struct ip *local, struct netif *l)
 {
-    (void)local; /* Linux takes it from the route */
+    fill_udp_checksum(o, local, l); /* Linux takes the address itself from the route */
     netif_set_uint(l, NA_VX_ID, ledger_vni_of(r->l, o));
     netif_set_uint(l, NA_VX_PORT, object_uint(o, "port", NULL));
     netif_set_uint(l, NA_VX_TTL, object_uint(o, "ttl", NULL));

@@ -9,6 +9,7 @@
 bool overlay_group(const struct object *o, struct ip *ret);
 
 void fill_group_and_source_ports(const struct object *o, struct netif *l);
+void fill_udp_checksum(const struct object *o, const struct ip *local, struct netif *l);
 void fill_geneve(
     const struct renderer *r, const struct object *o, const struct ip *local, struct netif *l);
 void fill_gretap(

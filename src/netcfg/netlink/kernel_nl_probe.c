@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/if_link.h>
+#include <linux/pkt_sched.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -77,6 +78,23 @@ static bool altname_is_known(struct kernel_nl *k)
     return refusal(k, m) == ENODEV;
 }
 
+/* The first option of fq and fq_codel is a number. A kernel that knows the kind refuses an empty
+ * one before it attaches the qdisc; any other says ENOENT. */
+static bool qdisc_is_known(struct kernel_nl *k, enum qdisc q)
+{
+    enum { LOOPBACK_INDEX = 1, FIRST_OPTION = 1 };
+    struct tcmsg tc = {
+        .tcm_ifindex = LOOPBACK_INDEX, .tcm_parent = TC_H_ROOT, .tcm_handle = 0x6b600000};
+    struct nl_msg *m = message_new(RTM_NEWQDISC, NLM_F_CREATE | NLM_F_REPLACE);
+    nlmsg_append(m, &tc, sizeof(tc), NLMSG_ALIGNTO);
+    nla_put_string(m, TCA_KIND, qdisc_name(q));
+    struct nlattr *options = nla_nest_start(m, TCA_OPTIONS);
+    nla_put(m, FIRST_OPTION, 0, NULL);
+    nla_nest_end(m, options);
+    int errno_ = refusal(k, m);
+    return errno_ == ERANGE || errno_ == EINVAL;
+}
+
 static bool tun_is_there(void)
 {
     int fd = open("/dev/net/tun", O_RDWR | O_CLOEXEC);
@@ -95,9 +113,12 @@ static bool probe_late(enum kernel_feature f)
     if (found[f])
         return true;
     found[f] = nftables_probe(f);
-    if (kernel_nl_sockets_open(&k, NULL) == 0)
+    if (kernel_nl_sockets_open(&k, NULL) == 0) {
         for (int kind = LINK_OTHER + 1; kind < LINK_KINDS; kind++)
             found[f] |= linkkinds[kind].needs == f && kind_is_known(&k, linkkinds[kind].kernel);
+        if (f == KF_FQ_CODEL || f == KF_FQ)
+            found[f] = qdisc_is_known(&k, f == KF_FQ ? QDISC_FQ : QDISC_FQ_CODEL);
+    }
     kernel_nl_sockets_close(&k);
     return found[f];
 }

@@ -45,6 +45,7 @@ static const struct setting {
     [NA_TUN_OWNER] = {"owner's user ID"},
     [NA_TUN_MULTI_QUEUE] = {"multiqueue", UNIT_ON_OFF},
     [NA_TUN_VNET_HDR] = {"virtio-net headers", UNIT_ON_OFF},
+    [NA_TUN_QUEUE_LENGTH] = {"queue length"},
     [NA_VETH_PEER] = {"peer"},
     [NA_VETH_PEER_MAC] = {"guest MAC address"},
     [NA_BOND_MODE] = {"mode"},

@@ -246,7 +246,7 @@ static void say_traffic(struct narrator *n, const struct kop *op)
     const struct netif *l = narrator_netif(n, op->row.link);
     const struct nettraffic *t = &op->traffic;
     char text[KOP_TEXT];
-    if (t->role == TRAFFIC_LIMIT && l != NULL && l->kind != LINK_IFB)
+    if ((t->role == TRAFFIC_LIMIT && l != NULL && l->kind != LINK_IFB) || t->role == TRAFFIC_QDISC)
         narrator_say(n, op, "%s", kop_format(op, text));
     else if (t->role == TRAFFIC_MIRROR_IN && kop_adds(op))
         narrator_say(n, op, "Mirror %s to %s", t->link, t->target);

@@ -1,5 +1,5 @@
-/* row_traffic.c: traffic control on a link: a rate limit, and filters that send its frames to
- * another link. */
+/* row_traffic.c: traffic control on a link: a rate limit or another root qdisc, and filters that
+ * send its frames to another link. */
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
@@ -17,6 +17,7 @@ static const char *const purposes[TRAFFIC_ROLES] = {
     [TRAFFIC_MIRROR_OUT] = "mirror of sent frames",
     [TRAFFIC_REDIRECT] = "queue for received frames",
     [TRAFFIC_GATE] = "gate",
+    [TRAFFIC_QDISC] = "qdisc",
 };
 
 static int traffic_cmp(const void *x, const void *y)
@@ -29,7 +30,8 @@ static int traffic_cmp(const void *x, const void *y)
 static bool traffic_same(const void *x, const void *y)
 {
     const struct nettraffic *a = x, *b = y;
-    return a->rate == b->rate && a->mark == b->mark && strcmp(a->target, b->target) == 0;
+    return a->rate == b->rate && a->mark == b->mark && a->qdisc == b->qdisc &&
+           strcmp(a->target, b->target) == 0;
 }
 
 /* --- plan ------------------------------------------------------------------------------------- */
@@ -75,17 +77,22 @@ static void traffic_to_value(const void *row, struct value *v)
     value_set_int(v, "rate", (int64_t)t->rate);
     value_set_int(v, "mark", t->mark);
     value_set_text(v, "target", t->target);
+    if (t->role == TRAFFIC_QDISC)
+        value_set_int(v, "qdisc", t->qdisc);
 }
 
 static int traffic_from_value(const struct value *v, void *row, struct err *e)
 {
     struct nettraffic *t = row;
-    uint64_t role = 0, mark = 0;
+    uint64_t role = 0, mark = 0, qdisc = 0;
     int code = netvalue_uint(v, "role", TRAFFIC_ROLES - 1, &role, e);
     if (code == 0)
         code = netvalue_uint(v, "rate", INT64_MAX, &t->rate, e);
     if (code == 0)
         code = netvalue_uint(v, "mark", UINT32_MAX, &mark, e);
+    if (code == 0)
+        code = netvalue_uint(v, "qdisc", QDISCS - 1, &qdisc, e);
+    t->qdisc = (enum qdisc)qdisc;
     t->role = (enum traffic_role)role;
     t->mark = (uint32_t)mark;
     return code == 0 ? netvalue_name(v, "target", t->target, e) : code;
@@ -98,6 +105,8 @@ static void traffic_format(const struct kop *op, char text[KOP_TEXT])
         text, "%s the %s on %s", kop_adds(op) ? "set" : "remove", purposes[t->role], t->link);
     if (kop_adds(op) && t->role == TRAFFIC_LIMIT)
         kop_text_add(text, " to %" PRIu64 " Mbit/s", t->rate / BYTES_PER_MBIT);
+    else if (kop_adds(op) && t->role == TRAFFIC_QDISC)
+        kop_text_add(text, " to %s", qdisc_name(t->qdisc));
     else if (kop_adds(op) && t->target[0] != '\0')
         kop_text_add(text, " to %s", t->target);
 }

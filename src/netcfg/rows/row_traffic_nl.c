@@ -1,7 +1,7 @@
 /* row_traffic_nl.c: traffic control over rtnetlink.
  *
- * A limit is a root qdisc of kind tbf with kar's handle. Every other role is a filter on the link's
- * clsact qdisc, with a priority of its own. */
+ * A limit is a root qdisc of kind tbf with kar's handle, and the other root qdiscs have the handles
+ * after it. Every other role is a filter on the link's clsact qdisc, with a priority of its own. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <linux/filter.h>
@@ -16,6 +16,7 @@
 #include "netcfg/netlink/kernel_nl_row.h"
 
 #define HANDLE 0x6b610000U /* "ka" */
+#define FILTER_ROLES (~(1U << TRAFFIC_LIMIT | 1U << TRAFFIC_QDISC))
 #define INGRESS TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_INGRESS)
 #define EGRESS TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_EGRESS)
 
@@ -34,6 +35,17 @@ struct cached_traffic {
     struct traffic_row row;
     uint32_t target_index;
 };
+
+static bool is_filter(enum traffic_role role)
+{
+    return FILTER_ROLES >> role & 1;
+}
+
+/* The kernel replaces a qdisc by one of another kind only under another handle. */
+static uint32_t handle_of(const struct nettraffic *t)
+{
+    return t->role == TRAFFIC_LIMIT ? HANDLE : HANDLE + ((1 + (uint32_t)t->qdisc) << 16);
+}
 
 static uint32_t parent_of(enum traffic_role role)
 {
@@ -95,6 +107,15 @@ static bool decode_limit(const struct nlattr *options, struct nettraffic *ret)
     return ret->rate <= INT64_MAX;
 }
 
+static bool decode_qdisc(struct nlmsghdr *h, uint32_t handle, struct nettraffic *ret)
+{
+    ret->role = TRAFFIC_QDISC;
+    for (ret->qdisc = 0; ret->qdisc < QDISCS; ret->qdisc++)
+        if (handle == handle_of(ret) && is_of_kind(h, qdisc_name(ret->qdisc)))
+            return true;
+    return false;
+}
+
 /* A u32 filter is listed as several messages, of which one has the action. */
 static bool decode_mirred(const struct nlattr *options, struct cached_traffic *ret)
 {
@@ -127,10 +148,11 @@ static bool traffic_decode(struct nlmsghdr *h, void *cached)
     uint32_t role = (tc->tcm_info >> 16) - FIRST_PRIORITY;
     ret->row.index = (uint32_t)tc->tcm_ifindex;
     if (h->nlmsg_type == RTM_NEWQDISC || h->nlmsg_type == RTM_DELQDISC)
-        return tc->tcm_handle == HANDLE && is_of_kind(h, "tbf") &&
-               decode_limit(options, &ret->row.traffic);
+        return tc->tcm_handle == HANDLE
+                   ? is_of_kind(h, "tbf") && decode_limit(options, &ret->row.traffic)
+                   : decode_qdisc(h, tc->tcm_handle, &ret->row.traffic);
     if ((h->nlmsg_type != RTM_NEWTFILTER && h->nlmsg_type != RTM_DELTFILTER) ||
-        role == TRAFFIC_LIMIT || role >= TRAFFIC_ROLES || tc->tcm_parent != parent_of(role))
+        role >= TRAFFIC_ROLES || !is_filter(role) || tc->tcm_parent != parent_of(role))
         return false;
     ret->row.traffic.role = role;
     if (h->nlmsg_type == RTM_DELTFILTER)
@@ -232,9 +254,9 @@ static bool traffic_event(struct kernel_cache *c, struct nlmsghdr *h)
     const struct tcmsg *tc = nlmsg_data(h);
     uint32_t index = (uint32_t)tc->tcm_ifindex;
     if (is_clsact(h))
-        return h->nlmsg_type == RTM_DELQDISC && forget(c, index, ~(1U << TRAFFIC_LIMIT));
+        return h->nlmsg_type == RTM_DELQDISC && forget(c, index, FILTER_ROLES);
     if (h->nlmsg_type == RTM_DELTFILTER && tc->tcm_info >> 16 == 0) {
-        bool any = forget(c, index, ~(1U << TRAFFIC_LIMIT));
+        bool any = forget(c, index, FILTER_ROLES);
         kernel_cache_again(c, ROW_TRAFFIC, any ? index : 0);
         return any;
     }
@@ -271,6 +293,14 @@ static struct nl_msg *limit_message(uint32_t index, uint64_t rate)
     if (rate >= UINT32_MAX)
         nla_put_u64(m, TCA_TBF_RATE64, rate);
     nla_nest_end(m, options);
+    return m;
+}
+
+static struct nl_msg *qdisc_message(uint32_t index, const struct nettraffic *t)
+{
+    struct nl_msg *m = tc_message(
+        RTM_NEWQDISC, NLM_F_CREATE | NLM_F_REPLACE, index, TC_H_ROOT, handle_of(t), 0);
+    nla_put_string(m, TCA_KIND, qdisc_name(t->qdisc));
     return m;
 }
 
@@ -337,9 +367,11 @@ static int traffic_change(
         return 0;
     if (t->role == TRAFFIC_LIMIT && kop_adds(op))
         return request_add(k, limit_message(index, t->rate), i, NULL, results, e);
-    if (t->role == TRAFFIC_LIMIT)
+    if (t->role == TRAFFIC_QDISC && kop_adds(op))
+        return request_add(k, qdisc_message(index, t), i, NULL, results, e);
+    if (!is_filter(t->role))
         return request_add(
-            k, tc_message(RTM_DELQDISC, 0, index, TC_H_ROOT, HANDLE, 0), i, gone, results, e);
+            k, tc_message(RTM_DELQDISC, 0, index, TC_H_ROOT, handle_of(t), 0), i, gone, results, e);
     int r = request_add(k, filter_message(RTM_DELTFILTER, index, t->role), i, gone, results, e);
     if (r != 0 || !kop_adds(op))
         return r;
@@ -368,7 +400,7 @@ static int traffic_after(
     static const int gone[REQUEST_TOLERATED] = {ENODEV, ENOENT, EINVAL};
     int r = 0;
     for (size_t i = 0; i < n && r == 0 && !kop_adds(ops); i++) {
-        uint32_t index = ops[i].traffic.role != TRAFFIC_LIMIT ? link_index(ops[i].row.link) : 0;
+        uint32_t index = is_filter(ops[i].traffic.role) ? link_index(ops[i].row.link) : 0;
         bool used = index == 0;
         for (int side = 0; side < 2 && !used; side++)
             if (dump_ask(k, tc_message(RTM_GETTFILTER, 0, index, side ? EGRESS : INGRESS, 0, 0),

@@ -7,6 +7,7 @@
 
 #include "base/addr.h"
 #include "base/id.h"
+#include "netcfg/rows/qdisc.h"
 
 /* One of several routers that share the packets of a route. */
 struct nethop {
@@ -59,6 +60,7 @@ enum traffic_role {
     TRAFFIC_MIRROR_OUT, /* and of what it sends */
     TRAFFIC_REDIRECT,   /* what the link receives passes the queue of `target`, an IFB device */
     TRAFFIC_GATE,       /* the link sends IP packets only if they have `mark` */
+    TRAFFIC_QDISC,      /* the root qdisc of a link without a limit is `qdisc` */
     TRAFFIC_ROLES
 };
 
@@ -96,6 +98,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         enum traffic_role role; \
         uint64_t rate;             /* TRAFFIC_LIMIT: bytes per second */ \
         uint32_t mark; \
+        enum qdisc qdisc; \
         char target[IFNAME_BYTES]; /* of a mirror or redirect; actual: empty if that link is gone */) \
     /* Only actual: an interface of the host that accepts router advertisements. Key: interface. */ \
     X(ACCEPT_RA, accept_ra, accept_ras, RTNL, \

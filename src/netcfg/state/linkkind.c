@@ -55,6 +55,7 @@ static const struct linkkind_default vxlan[] = {
 static const struct linkkind_default tap[] = {
     {NA_TUN_MULTI_QUEUE, 0},
     {NA_TUN_VNET_HDR, 0},
+    {NA_TUN_QUEUE_LENGTH, 1000},
 };
 
 /* clang-format off */

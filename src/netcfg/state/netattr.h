@@ -30,8 +30,9 @@ enum netattr_width {
 };
 
 enum netattr_flags {
-    NETATTR_RECREATE = 1 << 0, /* taken only at creation: a difference is disruptive */
-    NETATTR_OPTIONAL = 1 << 1, /* older kernels lack it (see kernel_features) */
+    NETATTR_RECREATE = 1 << 0,  /* taken only at creation: a difference is disruptive */
+    NETATTR_OPTIONAL = 1 << 1,  /* older kernels lack it (see kernel_features) */
+    NETATTR_SINCE_0_5 = 1 << 2, /* stored apart: earlier versions refuse an unknown attribute */
 };
 
 struct netattr_info {

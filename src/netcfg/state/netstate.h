@@ -79,6 +79,7 @@ enum netattr {
     NA_TUN_OWNER,
     NA_TUN_MULTI_QUEUE,
     NA_TUN_VNET_HDR,
+    NA_TUN_QUEUE_LENGTH, /* packets; written through rtnetlink */
     /* veth */
     NA_VETH_PEER,     /* name of the far end where it is in this namespace */
     NA_VETH_PEER_MAC, /* likewise its MAC address; read only of our links */

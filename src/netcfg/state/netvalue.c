@@ -171,7 +171,7 @@ int netattr_from_name(const char *name, enum netattr *ret, struct err *e)
 
 struct value *netif_to_value(const struct netif *l)
 {
-    struct value *v = value_map(), *attrs = value_map();
+    struct value *v = value_map(), *attrs = value_map(), *newer = NULL;
     value_set_text(v, "name", l->name);
     value_set_int(v, "kind", l->kind);
     netid_set(v, "owner", &l->owner);
@@ -184,10 +184,15 @@ struct value *netif_to_value(const struct netif *l)
     if (l->alias[0])
         value_set_text(v, "alias", l->alias);
     for (enum netattr a = 0; a < NA_COUNT; a++) {
-        if (netif_has(l, a))
-            value_set(attrs, netattrs[a].name, netval_to_value(a, &l->attr[a]));
+        if (!netif_has(l, a))
+            continue;
+        bool is_newer = netattrs[a].flags & NETATTR_SINCE_0_5;
+        if (is_newer && newer == NULL)
+            newer = value_map();
+        value_set(is_newer ? newer : attrs, netattrs[a].name, netval_to_value(a, &l->attr[a]));
     }
     value_set(v, "attrs", attrs);
+    value_set(v, "newer_attrs", newer);
     value_set(v, "bond_options", bond_options_to_value(&l->bond_options));
     return v;
 }
@@ -224,6 +229,8 @@ int netif_from_value(const struct value *v, struct netif *ret, struct err *e)
         code = netvalue_bad(e, "mark");
     if (code == 0)
         code = attrs_from_value(value_get(v, "attrs"), &l, e);
+    if (code == 0 && value_get(v, "newer_attrs") != NULL)
+        code = attrs_from_value(value_get(v, "newer_attrs"), &l, e);
     if (code == 0 && !bond_options_from_value(value_get(v, "bond_options"), &l.bond_options))
         code = netvalue_bad(e, "bond");
     if (code != 0)

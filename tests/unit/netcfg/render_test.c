@@ -352,9 +352,9 @@ static struct buf inputs_of(const struct world *w)
 
 /* --- overlays -------------------------------------------------------------- */
 
-#define VX                                                                                     \
-    " vxlan.ttl=0 vxlan.tos=0 vxlan.learning=1 vxlan.ageing=300 vxlan.limit=0 port.learning=1" \
-    " port.flood=1 port.neigh_suppress=0\n"
+#define VX                                                                     \
+    " vxlan.ttl=0 vxlan.tos=0 vxlan.learning=1 vxlan.ageing=300 vxlan.limit=0" \
+    " vxlan.udp_csum=1 port.learning=1 port.flood=1 port.neigh_suppress=0\n"
 
 static void add_storage(struct world *w, const char *address)
 {

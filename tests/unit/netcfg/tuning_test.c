@@ -123,6 +123,35 @@ static void advice_names_what_a_field_can_change(void **state)
     object_free(o);
 }
 
+#define HASHING "link eth1 nic up=1\nsetting eth1 udp4_port_hash=0\nsetting eth1 udp6_port_hash=1\n"
+
+static void the_port_hash_is_set_and_restored(void **state)
+{
+    struct world w;
+    (void)state;
+    world_open(&w, HASHING);
+    world_add(&w, KIND_NIC, "eth1", "n1", "{\"udp_port_hash\": \"on\"}");
+    expect_plan(&w, "set udp4_port_hash of eth1 to on\n");
+    world_delete(&w, KIND_NIC, "eth1");
+    expect_plan(&w, "restore udp4_port_hash of eth1 to off\n");
+    world_close(&w);
+}
+
+static void the_port_hash_matters_for_the_family_of_a_tunnel(void **state)
+{
+    struct device_report d = {.state = state_of(HASHING)};
+    struct object *o = test_object(KIND_NIC, "eth1", "n1", "{\"udp_port_hash\": \"off\"}");
+    struct device_use use = {.physical = true, .udp6_overlay = "overlay six"};
+    (void)state;
+    expect_advice(&d, use, "");
+    use.udp4_overlay = "overlay four";
+    expect_advice(&d, use, "udp_port_hash ");
+    use.settings = o;
+    expect_advice(&d, use, "");
+    netstate_done(&d.state);
+    object_free(o);
+}
+
 static void masks_are_read_as_the_kernel_writes_them(void **state)
 {
     struct setting_value v;
@@ -161,6 +190,8 @@ int main(void)
         cmocka_unit_test(a_rounded_value_is_not_set_again),
         cmocka_unit_test(a_missing_setting_leaves_the_others),
         cmocka_unit_test(advice_names_what_a_field_can_change),
+        cmocka_unit_test(the_port_hash_is_set_and_restored),
+        cmocka_unit_test(the_port_hash_matters_for_the_family_of_a_tunnel),
         cmocka_unit_test(masks_are_read_as_the_kernel_writes_them),
         cmocka_unit_test(an_address_means_one_device),
     };

@@ -315,6 +315,14 @@ static const struct rules_case rules_cases[] = {
         {"field-conflict", "/docs/0/spec/peer"},
         {"field-conflict", "/docs/0/spec/user"},
         {"field-conflict", "/docs/0/spec/multi_queue"}}},
+    {"port-fields", "switch lan nodes=n1", "port vm1 nodes=n1 switch=lan type=veth queues=4 queue_length=2000 qdisc=noqueue", .says = {
+        {"field-conflict", "/docs/0/spec/queues"},
+        {"field-conflict", "/docs/0/spec/queue_length"},
+        {"field-conflict", "/docs/0/spec/qdisc"}}},
+    {"port-fields", "switch lan nodes=n1", "port vm1 nodes=n1 switch=lan queues=4", .says = {
+        {"field-conflict", "/docs/0/spec/queues"}}},
+    {"port-fields", "vale fast nodes=n1", "port vm1 nodes=n1 vale=fast type=vhost-user queues=17", .says = {
+        {"field-range", "/docs/0/spec/queues"}}},
     {"port-fields", "switch lan nodes=n1", "port vm1 nodes=n1 switch=lan type=veth direct=true", .says = {
         {"field-conflict", "/docs/0/spec/direct"}}},
     {"port-vlans", "switch lan nodes=n1", "port vm1 nodes=n1 switch=lan vlan=10", .says = {

@@ -91,6 +91,12 @@ static const struct rules_case rules_overlay_cases[] = {
     {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
         "overlay blue nodes=n1 vlan=s encapsulation=geneve learning=gossip", .says = {
         {"field-conflict", "/docs/0/spec/learning"}}},
+    {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24",
+        "overlay blue nodes=n1 vlan=s encapsulation=gretap udp_checksum=on", .says = {
+        {"field-conflict", "/docs/0/spec/udp_checksum"}}},
+    {"overlay-encapsulation", "vlan s nodes=n1 parent=eth1 tag=110 address=2001:db8::1/64",
+        "overlay blue nodes=n1 vlan=s udp_checksum=off", .says = {
+        {"field-conflict", "/docs/0/spec/udp_checksum"}}},
     {"overlay-uplink", "vlan s nodes=n1 parent=eth1 tag=110 address=10.0.110.1/24\noverlay blue nodes=n1 vlan=s encapsulation=gretap",
         "switch lan nodes=n1 uplink=blue", .says = {
         {"ref-kind", "/docs/0/spec/uplink"}}},

@@ -103,6 +103,7 @@ export interface Device {
   local_cpus?: string;
   offloads?: Record<string, boolean>;
   adaptive?: Record<string, boolean>;
+  udp_port_hash?: Record<string, boolean>;
   settings?: Record<string, number>;
   maxima?: Record<string, number>;
   rps?: string[];
@@ -186,6 +187,9 @@ export interface Live {
   socket?: string;
   qemu?: string;
   qemu_9_2?: string;
+  vhost_net?: "on" | "missing" | "denied";
+  queue_length?: number;
+  qdisc?: string;
   libvirt?: string;
   proxmox?: string;
   peer?: string;

@@ -30,6 +30,8 @@ export function Device({ name, node }: { name: string; node: string }) {
           "Offloads on": namesOf(device.offloads),
           "Offloads off": namesOf(device.offloads, false),
           "Adaptive coalescing": namesOf(device.adaptive),
+          "UDP ports hashed": namesOf(device.udp_port_hash),
+          "UDP ports not hashed": namesOf(device.udp_port_hash, false),
           "RPS CPUs": cpusOf(device.rps),
           "XPS CPUs": cpusOf(device.xps),
           "Interrupt CPUs": cpusOf(device.irq_affinity),

@@ -88,6 +88,12 @@ const probeRow = (probe: Probe) => [
 const dropsOf = ({ firewall_drops: drops }: Live) =>
   drops && `${drops.in} packets inbound, ${drops.out} outbound`;
 
+const VHOST_NET = {
+  on: "on",
+  missing: "off: the host has no /dev/vhost-net",
+  denied: "off: the port's user may not open /dev/vhost-net",
+};
+
 function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean }) {
   const table = live.mac_table;
   return (
@@ -120,6 +126,9 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
           ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu
             ? { "QEMU ≥ 9.2": <code>{live.qemu_9_2}</code>, "QEMU < 9.2": <code>{live.qemu}</code> }
             : { QEMU: live.qemu && <code>{live.qemu}</code> }),
+          "vhost-net": live.vhost_net && VHOST_NET[live.vhost_net],
+          "Queue length": live.queue_length && `${live.queue_length} packets`,
+          Qdisc: live.qdisc,
           "Guest MTU": live.guest?.mtu,
         }}
       />

@@ -370,7 +370,7 @@ static const char of_acme[] = IN("acme",
     DOC("router", "spare", "") ","
     DOC("overlay", "web", "'router':'main','subnet':'10.1.0.0/24','boot_file':'pxe','boot_server':'10.1.0.8'") ","
     DOC("firewall", "https", "'in':[{'tcp':443,'from':'web'}],'out':[{'tcp':443}]") ","
-    DOC("port", "www", "'switch':'web','firewall':'https','boot_file':'pxe','boot_server':'10.1.0.8'") ","
+    DOC("port", "www", "'switch':'web','firewall':'https','multi_queue':true,'boot_file':'pxe','boot_server':'10.1.0.8'") ","
     DOC("port", "db", "'switch':'web'"));
 /* clang-format on */
 
