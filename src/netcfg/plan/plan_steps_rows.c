@@ -248,8 +248,8 @@ static void say_traffic(struct narrator *n, const struct kop *op)
     char text[KOP_TEXT];
     if ((t->role == TRAFFIC_LIMIT && l != NULL && l->kind != LINK_IFB) || t->role == TRAFFIC_QDISC)
         narrator_say(n, op, "%s", kop_format(op, text));
-    else if (t->role == TRAFFIC_MIRROR_IN && kop_adds(op))
-        narrator_say(n, op, "Mirror %s to %s", t->link, t->target);
+    else if (t->role == TRAFFIC_MIRROR_IN && kop_adds(op)) /* "port" hides it from a project */
+        narrator_say(n, op, "Mirror %s to port %s", t->link, t->target);
     else if (t->role == TRAFFIC_MIRROR_IN)
         narrator_say(n, op, "Stop mirroring %s", t->link);
 }
