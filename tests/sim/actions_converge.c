@@ -196,7 +196,9 @@ static const struct action_row rows[] = {
     {"spread-bond",
         .setup = {"nic delete eth2", "bond create up0 --members eth1,eth2 --mode 802.3ad "
                                      "--hash-policy layer2 --address 10.7.0.1/24"},
-        .ask = "overlay create red --underlay up0 --dry-run", .code = "overlay-underlay"},
+        .ask =
+            "call change.plan {'docs':[{'kind':'overlay','name':'red','spec':{'underlay':'up0'}}]}",
+        .code = "overlay-underlay"},
     {"unset-vale-vlan", .setup = {"vlan create lane --parent eth1 --tag 30"},
         .prepare = vale_loses_its_vlan, .ask = "status", .code = "ref-unknown"},
 

@@ -22,7 +22,6 @@
 #include "agent/converge/down_links.h"
 #include "agent/converge/rules_compare.h"
 #include "agent/converge/scope_render.h"
-#include "agent/draft/bond_hash.h"
 #include "agent/draft/clock.h"
 #include "agent/draft/confirm_gate.h"
 #include "agent/draft/confirm_request.h"
@@ -35,6 +34,7 @@
 #include "agent/draft/lacp_sides.h"
 #include "agent/draft/version_gate.h"
 #include "agent/ledger/removal.h"
+#include "agent/overlay/bond_hash.h"
 #include "agent/overlay/vni_reuse.h"
 #include "base/mem.h"
 #include "base/yield.h"
@@ -607,7 +607,7 @@ static int draft_marked(
         draft_routers_warn(a, d);
         draft_firewalls_warn(a, d);
         draft_boot_warn(a, d);
-        bond_hash_warn(a, d);
+        bond_hash_warn(a, d->after, d->change, d->doc_of_op, &d->warnings);
     }
     /* With a request it is the second draft of the same documents. */
     if (r == 0 && !d->dry && !request && confirm_gate(a, d->change, &e) < 0)

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "agent/draft/bond_hash.h"
 #include "agent/health/tunnel_inner.h"
 #include "agent/host.h"
+#include "agent/overlay/bond_hash.h"
 #include "agent/query/objects.h"
 #include "intent/ifname.h"
 #include "intent/words.h"

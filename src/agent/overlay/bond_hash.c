@@ -1,5 +1,5 @@
-/* bond_hash.c: see draft/bond_hash.h. */
-#include "agent/draft/bond_hash.h"
+/* bond_hash.c: see overlay/bond_hash.h. */
+#include "agent/overlay/bond_hash.h"
 
 #include <string.h>
 
@@ -132,21 +132,22 @@ static bool advise_new_ends(struct walk *w, const struct object *was, struct map
     return found;
 }
 
-void bond_hash_warn(const struct agent *a, struct draft *d)
+void bond_hash_warn(const struct agent *a, const struct intent *after, const struct change *c,
+    const size_t *doc_of_op, struct errs *warnings)
 {
     struct map seen = MAP_INIT;
     struct err advice = {0};
-    for (size_t op = 0; op < d->change->ops_n; op++) {
+    for (size_t op = 0; op < c->ops_n; op++) {
         yield();
-        const object_id *id = &d->change->ops[op].object->id;
-        const struct object *o = intent_get(d->after, id), *was = intent_get(a->intent, id);
-        struct walk w = {.a = a, .in = d->after, .overlay = o, .out = &advice};
+        const object_id *id = &c->ops[op].object->id;
+        const struct object *o = intent_get(after, id), *was = intent_get(a->intent, id);
+        struct walk w = {.a = a, .in = after, .overlay = o, .out = &advice};
         if (!o || o->kind != KIND_OVERLAY || overlay_is_encrypted(o) ||
             object_project(o) /* a tenant cannot change the bond */ ||
             !advise_new_ends(&w, was, &seen))
             continue;
-        err_at(&advice, "/docs/%zu", d->doc_of_op[op]);
-        *errs_add(&d->warnings) = advice;
+        err_at(&advice, "/docs/%zu", doc_of_op[op]);
+        *errs_add(warnings) = advice;
         break;
     }
     map_done(&seen);
