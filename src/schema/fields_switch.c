@@ -1,7 +1,10 @@
 /* fields_switch.c: the fields of switches, fast switches and ports. */
 #include "schema/fields.h"
 
-enum { TAP_QUEUES_MAX = 256 }; /* the kernel's MAX_TAP_QUEUES */
+enum {
+    TAP_QUEUES_MAX = 256,         /* the kernel's MAX_TAP_QUEUES */
+    TAP_QUEUE_LENGTH_MAX = 32767, /* newer kernels refuse more (seen on 7.3) */
+};
 
 static const char *const qdiscs[] = {"noqueue", "pfifo_fast", "fq_codel", "fq", NULL};
 static const char *const port_types[] = {
@@ -139,7 +142,7 @@ const struct field port_fields[] = {
      SINCE_ON_NODE(0_5), .label = "queue pairs", .group = GROUP_TUNING,
      .help = "queue pairs in the printed configuration for QEMU and libvirt, usually one for each CPU of the guest; a TAP "
              "needs multi_queue; unset: 2 with multi_queue, else 1"},
-    {"queue_length", F_UINT, SCOPED | PROJECT_SEES, {64, 65536}, .unit = "packets", .acts = "IFLA_TXQLEN",
+    {"queue_length", F_UINT, SCOPED | PROJECT_SEES, {64, TAP_QUEUE_LENGTH_MAX}, .unit = "packets", .acts = "IFLA_TXQLEN",
      SINCE_ON_NODE(0_5), .label = "queue length", .group = GROUP_TUNING,
      .help = "packets that each queue of a TAP holds for its guest; unset: left as it is, 1000 in a new TAP"},
     {"qdisc", F_ENUM, SCOPED | PROJECT_SEES, .of = qdiscs, .acts = "RTM_NEWQDISC",
