@@ -94,6 +94,15 @@ const VHOST_NET = {
   denied: "off: the port's user may not open /dev/vhost-net",
 };
 
+const hypervisorFacts = (live: Live) => ({
+  ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu
+    ? { "QEMU ≥ 9.2": <code>{live.qemu_9_2}</code>, "QEMU < 9.2": <code>{live.qemu}</code> }
+    : { QEMU: live.qemu && <code>{live.qemu}</code> }),
+  "vhost-net": live.vhost_net && VHOST_NET[live.vhost_net],
+  "Queue length": live.queue_length && `${live.queue_length} packets`,
+  Qdisc: live.qdisc,
+});
+
 function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean }) {
   const table = live.mac_table;
   return (
@@ -123,12 +132,7 @@ function Kernel({ live, node, hint }: { live: Live; node: string; hint: boolean 
           "Firewall drops": dropsOf(live),
           Socket: live.socket,
           Peer: live.peer,
-          ...(live.qemu_9_2 && live.qemu_9_2 !== live.qemu
-            ? { "QEMU ≥ 9.2": <code>{live.qemu_9_2}</code>, "QEMU < 9.2": <code>{live.qemu}</code> }
-            : { QEMU: live.qemu && <code>{live.qemu}</code> }),
-          "vhost-net": live.vhost_net && VHOST_NET[live.vhost_net],
-          "Queue length": live.queue_length && `${live.queue_length} packets`,
-          Qdisc: live.qdisc,
+          ...hypervisorFacts(live),
           "Guest MTU": live.guest?.mtu,
         }}
       />
