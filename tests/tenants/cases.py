@@ -138,4 +138,11 @@ CASES = {
             *(edit("port", guest, firewall="fwb") for guest in ("ann", "cat", "yan"))),
         force(delete("port", "bob"), port("bob", "n2", "web", "10.1.1.12")),
     ]),
+    # The tuning of TAPs and tunnels, without a full render.
+    "tuning": Case(Variant(rp_filter=1, br_netfilter=0, firewalls=0), [
+        TENANTS,
+        apply(edit("port", TAP, multi_queue=True)),
+        apply(edit("port", TAP, queues=4, queue_length=4000, qdisc="noqueue")),
+        apply(edit("overlay", "web", udp_checksum="off")),
+    ]),
 }

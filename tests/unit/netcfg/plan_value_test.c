@@ -1,5 +1,6 @@
 /* A journal that version 0.2 wrote is replayed, and written again in the same form. */
 #include "netcfg/plan/plan.h"
+#include "netcfg/state/netvalue.h"
 #include "state_text.h"
 
 #define OWNER "\"owner\":\"41000000000000000000000000000000\""
@@ -55,8 +56,23 @@ static void an_old_journal_is_replayed(void **state)
     netstate_done(&s);
 }
 
+/* Version 0.4 refuses a link with an unknown member of `attrs`, and every TAP has a queue length.
+ */
+static void a_newer_attribute_is_stored_apart(void **state)
+{
+    struct netif tap = {.name = "t1", .kind = LINK_TAP}, read;
+    (void)state;
+    netif_set_uint(&tap, NA_TUN_QUEUE_LENGTH, 4000);
+    struct value *stored = netif_to_value(&tap);
+    assert_int_equal(value_get(stored, "attrs")->n, 0);
+    assert_int_equal(netif_from_value(stored, &read, NULL), 0);
+    assert_int_equal(netif_uint(&read, NA_TUN_QUEUE_LENGTH), 4000);
+    value_free(stored);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(an_old_journal_is_replayed)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(an_old_journal_is_replayed),
+        cmocka_unit_test(a_newer_attribute_is_stored_apart)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
