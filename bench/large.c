@@ -3,8 +3,10 @@
  *   bench_large [OBJECTS-PER-CHANGE]
  *
  * n1 holds the history (large_past.c), n2 has joined it, and n1 is asked. `held` is the longest
- * that either took to answer agent.info or status: so long may another node's probe wait, too. The
- * time of each command stands beside that of kard's start, which reads every object once.
+ * that either took to answer agent.info or status: so long may another node's probe wait, too.
+ * `CPU` is the same in kard's processor time, which other load on the machine hardly changes.
+ * `queued` is the longest wait of a request that is not quick. The time of each command stands
+ * beside that of kard's start, which reads every object once.
  *
  * Real processes on loopback, in a network namespace. Exits with 1 when the limit is missed. */
 #include <stdio.h>
@@ -35,6 +37,7 @@ static const char *const commands[] = {
     "port show " PAST_LAST_PORT,
     "why vm-99999",
     "export",
+    "export port",
     "history",
     "history --name tap3i0",
     "history show LAST",
@@ -57,8 +60,8 @@ static double start_s;
 static bool row(const char *name, double from, double held_ms)
 {
     double took = now_s() - from;
-    printf("%-44.44s %7.3f %8.2f %8.0f%s\n", name, took, took / start_s, held_ms,
-        held_ms <= HELD_MAX_MS ? "" : "  MISSED");
+    printf("%-44.44s %7.3f %8.2f %8.0f %8.0f %9.0f%s\n", name, took, took / start_s, held_ms,
+        rig_waits().cpu_ms, rig_waits().queued_ms, held_ms <= HELD_MAX_MS ? "" : "  MISSED");
     return held_ms <= HELD_MAX_MS;
 }
 
@@ -105,7 +108,8 @@ int main(int argc, char **argv)
     start(per_change);
     printf("%d objects, %zu a change; kard starts in %.2f s; limit: held %d ms\n", PAST_OBJECTS,
         per_change, start_s, HELD_MAX_MS);
-    printf("%-44s %7s %8s %8s\n", "", "s", "x start", "held ms");
+    printf("%-44s %7s %8s %8s %8s %9s\n", "", "s", "x start", "held ms", "CPU ms", "queued ms");
+    rig_queue("api_token.list");
     for (size_t i = 0; i < ARRAY_LEN(page_methods); i++) {
         double from = now_s();
         kept &= row(page_methods[i], from, rig_call(1, page_methods[i]));

@@ -2,6 +2,7 @@
 #include "large_rig.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,6 +10,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -22,6 +24,8 @@ enum { ASK_EVERY_US = 2000, STATUS_EVERY = 20, COMPACT_WAIT_S = 60, WORDS_MAX = 
 
 static char *lab;
 static pid_t pids[RIG_NODES + 1]; /* by the node's number; 0: it does not run */
+static const char *queued_method;
+static struct rig_waits waits;
 
 double now_s(void)
 {
@@ -98,12 +102,16 @@ static int reach(int node)
     return fd;
 }
 
+static void request(int fd, const char *method)
+{
+    dprintf(fd, "{\"id\": 1, \"method\": \"%s\"}\n", method);
+}
+
 /* Reads the whole answer. false: it is no result. */
-static bool ask(int fd, const char *method)
+static bool receive(int fd)
 {
     static const char result[] = "{\"id\":1,\"result\":";
     char answer[64 * 1024];
-    dprintf(fd, "{\"id\": 1, \"method\": \"%s\"}\n", method);
     ssize_t n = read(fd, answer, sizeof(answer));
     bool is_result = n >= (ssize_t)strlen(result) && memcmp(answer, result, strlen(result)) == 0;
     while (n > 0 && answer[n - 1] != '\n')
@@ -111,22 +119,69 @@ static bool ask(int fd, const char *method)
     return is_result && n > 0;
 }
 
+static bool ask(int fd, const char *method)
+{
+    request(fd, method);
+    return receive(fd);
+}
+
+static double cpu_ms(int node)
+{
+    clockid_t clock;
+    struct timespec t;
+    if (clock_getcpuclockid(pids[node], &clock) != 0 || clock_gettime(clock, &t) < 0)
+        die("the processor time of a kard");
+    return (double)t.tv_sec * 1e3 + (double)t.tv_nsec / 1e6;
+}
+
+/* Keeps one request outstanding. *sent_s is 0 while there is none. */
+static void follow_queued(int fd, double *sent_s, bool sends)
+{
+    if (*sent_s > 0)
+        keep_worst(&waits.queued_ms, (now_s() - *sent_s) * 1000);
+    if (*sent_s > 0 && poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 0) == 1) {
+        if (!receive(fd))
+            die(queued_method);
+        *sent_s = 0;
+    } else if (*sent_s == 0 && sends) {
+        *sent_s = now_s();
+        request(fd, queued_method);
+    }
+}
+
+void rig_queue(const char *method)
+{
+    queued_method = method;
+}
+
+struct rig_waits rig_waits(void)
+{
+    return waits;
+}
+
 /* Until the process ends. */
 static double longest_wait_ms(int node, pid_t pid, const char *what, int also)
 {
     int status = -1, fds[RIG_NODES], n = 0;
-    double held_ms = 0;
+    int queued = queued_method ? reach(node) : -1;
+    double held_ms = 0, sent_s = 0;
+    waits = (struct rig_waits){0};
     for (int i = node; i <= RIG_NODES && pids[i]; i++)
         fds[n++] = reach(i);
     for (int turn = 1; waitpid(pid, &status, WNOHANG) == 0; turn++, usleep(ASK_EVERY_US)) {
         for (int i = 0; i < n; i++) {
-            double from = now_s();
+            double from = now_s(), from_cpu_ms = cpu_ms(node + i);
             if (!ask(fds[i], turn % STATUS_EVERY ? "agent.info" : "status"))
                 die("a kard does not answer");
             keep_worst(&held_ms, (now_s() - from) * 1000);
+            keep_worst(&waits.cpu_ms, cpu_ms(node + i) - from_cpu_ms);
         }
+        if (queued >= 0)
+            follow_queued(queued, &sent_s, turn % STATUS_EVERY == 1);
     }
     spawn_forget(pid);
+    if (queued >= 0)
+        close(queued);
     while (n > 0)
         close(fds[--n]);
     if (status != 0 && !(WIFEXITED(status) && WEXITSTATUS(status) == also)) {

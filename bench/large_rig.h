@@ -29,6 +29,15 @@ double rig_karctl(int node, const char *const *words, int also);
 double rig_call(int node, const char *method);
 double rig_idle(int node, unsigned seconds);
 
+/* More about the last of those calls. */
+struct rig_waits {
+    double cpu_ms;    /* the most processor time that a kard used during one such wait */
+    double queued_ms; /* the longest wait for the method below */
+};
+struct rig_waits rig_waits(void);
+/* From now on `node` is also asked for this method, which is not quick, on its own connection. */
+void rig_queue(const char *method);
+
 /* How many lines of karctl's last output begin so; ret_rest gets the rest of the last one. */
 size_t rig_lines(const char *prefix, char ret_rest[RIG_LINE]);
 

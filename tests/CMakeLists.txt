@@ -50,6 +50,8 @@ endforeach()
 target_link_options(agent_published_test PRIVATE "-Wl,--wrap=object_status") # states as it likes
 target_link_options(agent_keeper_cost_test PRIVATE
     "-Wl,--wrap=ledger_each_reserved,--wrap=pools_are_used") # counted
+target_link_options(agent_long_reads_test PRIVATE
+    "-Wl,--wrap=mem_alloc,--wrap=free,--wrap=intent_on_node") # counted
 target_link_options(agent_peer_objects_test PRIVATE
     "-Wl,--wrap=object_status,--wrap=agent_fact_heard") # counted
 target_sources(agent_liar_test PRIVATE unit/gossip/mouth.c)

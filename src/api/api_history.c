@@ -1,5 +1,6 @@
 /* api_history.c: the changes that led here. */
 #include "api/methods.h"
+#include "base/yield.h"
 #include "intent/history/change.h"
 
 enum {
@@ -113,13 +114,17 @@ static int kinds_read(const struct value *list, unsigned *ret_set, struct err *e
     return 0;
 }
 
-static struct value *docs_of_kinds(const struct value *docs, unsigned kinds)
+static void keep_kinds(struct value *docs, unsigned kinds)
 {
-    struct value *list = value_list();
-    for (size_t i = 0; i < docs->n; i++)
+    size_t kept = 0;
+    for (size_t i = 0; i < docs->n; i++) {
+        yield();
         if (kinds & 1u << schema_kind(value_get_text(docs->v[i], "kind"))->kind)
-            value_add(list, value_clone(docs->v[i]));
-    return list;
+            docs->v[kept++] = docs->v[i];
+        else
+            value_free(docs->v[i]);
+    }
+    docs->n = kept;
 }
 
 static void run_export(struct api_call *call, struct value *params)
@@ -132,7 +137,7 @@ static void run_export(struct api_call *call, struct value *params)
     if (r == 0)
         r = a->history_export(a->ctx, value_get_text(params, "at"), &v, &e);
     if (r == 0 && kinds != ~0u)
-        value_set(v, "docs", docs_of_kinds(value_get(v, "docs"), kinds));
+        keep_kinds(value_get(v, "docs"), kinds);
     api_answer(call, r, v, &e);
 }
 

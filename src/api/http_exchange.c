@@ -235,7 +235,14 @@ static bool on_line(void *ctx, struct buf *line, bool last)
         refuse_full(x);
         return true;
     }
-    buffer_add(x, &x->out, line->p, line->n);
+    if (x->out.n == 0) { /* a copy of a long list would hold up the event loop */
+        count_bytes(x, line->n);
+        buf_done(&x->out);
+        x->out = *line;
+        *line = BUF_INIT;
+    } else {
+        buffer_add(x, &x->out, line->p, line->n);
+    }
     x->status = 200;
     x->is_complete = last;
     wake(x);

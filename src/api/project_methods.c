@@ -7,7 +7,6 @@
 
 #include "api/methods.h"
 #include "base/mem.h"
-#include "base/yield.h"
 #include "schema/action.h"
 
 /* clang-format off */
@@ -234,7 +233,6 @@ struct value *project_scope_filter(const struct agent_api *agent, struct project
     const struct shape *shape = is_event ? scope->method->event : scope->method->result;
     struct value *shown = NULL;
     struct err e;
-    yield_forbid(); /* the carrier could release the call */
     if (project) {
         struct project_reader r = {project_open(in, project), &scope->words};
         shown = strcmp(*member, "error") == 0 ? filter_error(agent, &r, body)
@@ -248,7 +246,6 @@ struct value *project_scope_filter(const struct agent_api *agent, struct project
         shown = err_to_value(&e);
         *member = "error";
     }
-    yield_allow();
-    value_free(body);
+    value_free_big(body);
     return shown;
 }

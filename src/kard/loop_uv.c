@@ -123,8 +123,9 @@ static void loop_stop(struct loop *l)
 
 static void on_trim(uv_timer_t *t)
 {
-    (void)t;
-    if (mallinfo2().fordblks > HEAP_SPARE_BYTES)
+    if (yield_is_serving()) /* the work in progress is about to use that memory */
+        uv_timer_start(t, on_trim, HEAP_SPARE_MS, 0);
+    else if (mallinfo2().fordblks > HEAP_SPARE_BYTES)
         malloc_trim(0);
 }
 

@@ -231,10 +231,25 @@ int value_from_json_within(
 
 /* --- writing --- */
 
+/* Growing a buffer of megabytes copies it without a yield, unless the allocator has mapped it, as
+ * it does from 32 MiB on. Untouched pages cost nothing. */
+enum { LONG_BYTES = 2 << 20, MAPPED_BYTES = 32 << 20 };
+
+static bool is_plain(char c)
+{
+    return c >= ' ' && c <= '~' && c != '"' && c != '\\';
+}
+
 static void json_write_text(const char *s, size_t n, struct buf *ret)
 {
     buf_add_byte(ret, '"');
     for (size_t i = 0; i < n;) {
+        size_t plain = i;
+        while (plain < n && is_plain(s[plain]))
+            plain++;
+        buf_add(ret, s + i, plain - i);
+        if ((i = plain) == n)
+            break;
         size_t bytes = utf8_char_bytes(s + i, n - i);
         unsigned char c = (unsigned char)s[i];
         if (bytes == 0)
@@ -293,6 +308,8 @@ static void json_write(const struct value *v, unsigned indent, unsigned depth, s
             buf_add_str(ret, indent ? ": " : ":");
         }
         json_write(v->v[i], indent, depth + 1, ret);
+        if (ret->n > LONG_BYTES && ret->cap < MAPPED_BYTES)
+            buf_reserve(ret, MAPPED_BYTES);
         yield();
     }
     if (v->n > 0)

@@ -305,7 +305,7 @@ void agent_call_answered(struct agent *a, uint64_t number, int code, const struc
     int r = value_from_json((const char *)answer->p, answer->n, &v, &e);
     const struct value *result = value_get(v, "result"), *error = value_get(v, "error");
     if (r == 0 && value_is(result, VALUE_MAP)) { /* every method returns a map */
-        deferred_reply_done(x, value_clone(result));
+        deferred_reply_done(x, api_take(v, "result"));
     } else {
         if (error)
             err_from_value(error, &e);

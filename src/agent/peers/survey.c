@@ -113,7 +113,7 @@ static void on_said(void *ctx, struct value *result)
     x->task = NULL;
     x->survey->under_way--;
     x->survey->form.take(x->survey->ctx, x->name, result);
-    value_free(result);
+    value_free_big(result);
     survey_step(x->survey);
 }
 

@@ -138,9 +138,11 @@ int agent_history_show(void *ctx, const char *change, struct value **ret, struct
         value_set(v, "reason", err_to_value(&refused));
     }
     struct value *docs = value_set(v, "docs", value_list());
-    for (size_t i = 0; i < c->ops_n; i++)
+    for (size_t i = 0; i < c->ops_n; i++) {
+        yield();
         if (!op_is_placeholder(&c->ops[i]))
             value_add(docs, op_to_value(&c->ops[i]));
+    }
     change_free(c);
     *ret = v;
     return 0;

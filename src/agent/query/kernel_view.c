@@ -18,6 +18,7 @@
 #include "agent/query/port_drops.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "base/yield.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/state/tunnels.h"
 #include "netcfg/state/vrf.h"
@@ -27,6 +28,7 @@
 /* From the last to the first, so that each name's rows come in their order. */
 static void rows_add(struct live_rows *r, size_t i, const char *name)
 {
+    yield();
     r->next[i] = (size_t)(uintptr_t)map_set_str(&r->first, name, (void *)(uintptr_t)(i + 1));
 }
 

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/mem.h"
+#include "base/yield.h"
 #include "intent/project/spec.h"
 #include "schema/label_selector.h"
 
@@ -101,6 +102,7 @@ static bool matches(const struct agent *a, const struct agent_list_ask *ask,
 
 static int by_id(const void *a, const void *b)
 {
+    yield();
     return ID_CMP(&(*(const struct object *const *)a)->id, &(*(const struct object *const *)b)->id);
 }
 
@@ -117,6 +119,7 @@ static void select_of_project(const struct agent *a, const struct agent_list_ask
     char *source = ask->source ? project_source(p.name, ask->source) : NULL;
     stored.source = source;
     for (size_t i = 0; i <= members->n; i++) {
+        yield();
         const struct object *o = i ? members->v[i - 1] : project;
         if (ask->kind && ask->kind->kind != o->kind)
             continue;

@@ -8,6 +8,7 @@
 #include "agent/query/objects.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "base/yield.h"
 #include "schema/action.h"
 
 enum { SHOWN_FAR_MAX = 16 }; /* nodes: more do not fit a screen; --node shows each */
@@ -134,6 +135,7 @@ static void listing_take(void *ctx, const char *node, const struct value *said)
     const struct listing *x = ctx;
     const struct value *objects = value_get(said, "objects");
     for (size_t i = 0; value_is(objects, VALUE_LIST) && i < objects->n; i++) {
+        yield();
         const char *id = value_get_text(objects->v[i], "id");
         const struct value *there = value_get(value_get(objects->v[i], "live"), node);
         struct value *live = id ? map_get_str(&x->live, id) : NULL;
@@ -155,9 +157,27 @@ static struct value *listing_end(void *ctx, struct survey *s, struct err *e)
 static void listing_free(void *ctx)
 {
     struct listing *x = ctx;
-    value_free(x->answer);
+    value_free_big(x->answer);
     map_done(&x->live);
     free(x);
+}
+
+/* The set of those `nodes` that have an object of the kind. It walks the objects once, where
+ * intent_count_on would walk them for each node. */
+static struct map nodes_with_kind(
+    const struct intent *in, const struct node_names *nodes, enum kind kind)
+{
+    struct map found = MAP_INIT;
+    const struct object *o;
+    for (size_t i = 0; (o = intent_each(in, (int)kind, &i));) {
+        bool is_list = o->nodes.type == NODES_LIST;
+        for (size_t k = 0; k < (is_list ? o->nodes.n : nodes->n); k++) {
+            const char *node = is_list ? o->nodes.names[k] : nodes->v[k];
+            if (!map_get_str(&found, node) && intent_on_node(in, o, node))
+                map_set_str(&found, node, (void *)o);
+        }
+    }
+    return found;
 }
 
 struct agent_task *agent_list_elsewhere(
@@ -175,20 +195,23 @@ struct agent_task *agent_list_elsewhere(
     struct node_names nodes = {0}, asked = {0};
     int64_t left_out = 0;
     x->answer = list;
-    for (size_t i = 0; i < objects->n; i++)
+    for (size_t i = 0; i < objects->n; i++) {
+        yield();
         map_set_str(
             &x->live, value_get_text(objects->v[i], "id"), value_get(objects->v[i], "live"));
+    }
     survey_everyone(a, &nodes);
+    struct map with_kind = nodes_with_kind(a->intent, &nodes, kind->kind);
     qsort(nodes.v, nodes.n, sizeof(*nodes.v), name_cmp);
     for (size_t i = 0; !kind->is_managed && i < nodes.n; i++) {
-        if (strcmp(nodes.v[i], a->node) == 0 ||
-            intent_count_on(a->intent, nodes.v[i], (int)kind->kind) == 0)
+        if (strcmp(nodes.v[i], a->node) == 0 || !map_get_str(&with_kind, nodes.v[i]))
             continue;
         if (asked.n < LISTED_FAR_MAX)
             node_names_add(&asked, nodes.v[i]);
         else
             left_out++;
     }
+    map_done(&with_kind);
     if (left_out)
         value_set_int(list, "nodes_not_asked", left_out);
     value_set_text(params, "kind", kind->name);

@@ -113,7 +113,7 @@ void deferred_reply_done(struct deferred_reply *e, struct value *result)
     if (e->task.heard)
         e->task.sink.done(e->task.sink.ctx, result);
     else
-        value_free(result);
+        value_free_big(result);
     deferred_reply_free(e);
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/yield.h"
 #include "intent/history/diff.h"
 
 const char *diff_action_text(enum diff_action a)
@@ -144,8 +145,10 @@ void diff_intents(const struct intent *from, const struct intent *to, struct dif
 
 void diffs_done(struct diffs *d)
 {
-    for (size_t i = 0; i < d->n; i++)
+    for (size_t i = 0; i < d->n; i++) {
+        yield();
         diff_done(&d->v[i]);
+    }
     free(d->v);
     *d = (struct diffs){0};
 }
@@ -153,7 +156,9 @@ void diffs_done(struct diffs *d)
 struct value *diffs_to_value(const struct diffs *d)
 {
     struct value *list = value_list();
-    for (size_t i = 0; i < d->n; i++)
+    for (size_t i = 0; i < d->n; i++) {
+        yield();
         value_add(list, diff_to_value(&d->v[i]));
+    }
     return list;
 }

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "base/mem.h"
+#include "base/yield.h"
 #include "intent/intent_inner.h"
 
 /* --- names ------------------------------------------------------------------------------------ */
@@ -96,6 +97,7 @@ static int by_kind_and_rank(const void *a, const void *b, void *in)
 {
     const struct object *x = *(const struct object *const *)a;
     const struct object *y = *(const struct object *const *)b;
+    yield();
     if (x->kind != y->kind)
         return x->kind < y->kind ? -1 : 1;
     return item_rank(intent_item(in, &x->id), intent_item(in, &y->id));
@@ -122,6 +124,7 @@ const struct members_of_project *project_members(struct project *p)
     for (size_t i = 0; i < p->members.n; i++) {
         const struct object *o = p->members.v[i];
         const char *name = project_short_name(p->name, o->name);
+        yield();
         /* After a race between an adoption and a creation, the qualified name wins. */
         if (!map_get_str(&p->by_short_name, lower_case(name, key)) || name != o->name)
             map_set_str(&p->by_short_name, key, (void *)o);

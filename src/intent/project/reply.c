@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/yield.h"
 #include "intent/project/spec.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
@@ -306,6 +307,7 @@ static struct value *entries(struct project_reader *r, const struct shape *s, co
         return by_key ? NULL : entry(r, s, v);
     struct value *all = by_key ? value_map() : value_list();
     for (size_t i = 0; i < v->n; i++) {
+        yield();
         struct value *shown = entry(r, s, v->v[i]);
         if (shown && by_key)
             value_append(all, v->keys[i], shown);

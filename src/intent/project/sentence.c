@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/yield.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/project/settings.h"
@@ -90,6 +91,7 @@ void project_words_add(struct map *words, const struct value *v)
 
 static void learn_object(struct project_reader *r, const struct object *o)
 {
+    yield();
     struct value *shown = project_spec_shown(r->project.name, o->kind, o->spec);
     project_words_add(r->known, shown);
     struct prefix gateway;
