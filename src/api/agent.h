@@ -26,6 +26,8 @@ struct agent_sink {
 struct agent_task;
 struct intent;
 
+#define DETAILS_ALL "all"
+
 struct agent_change_ask {
     struct value *docs;          /* a list of documents; taken over. NULL: an undo */
     const char *undo;            /* hexadecimal prefix of the id of the change to undo */
@@ -40,6 +42,8 @@ struct agent_change_ask {
     int64_t confirm_s;           /* put back unless confirmed within; 0: final at once */
     const char *idempotency_key; /* NULL: none */
     object_id project;           /* that the request is in; zero: none */
+    bool summarizes;             /* the plans of other nodes, if they are many */
+    const struct value *details; /* but not of these: a list of nodes or DETAILS_ALL; or NULL */
 };
 
 struct agent_confirm_ask { /* copied */
@@ -47,6 +51,7 @@ struct agent_confirm_ask { /* copied */
     enum confirm_action action;
     int64_t for_s; /* prolong: by how much */
     bool force, dry;
+    const struct value *details; /* as of a change */
     const char *author, *message;
     time_ms timeout_ms;
 };
@@ -95,6 +100,7 @@ struct agent_check_ask { /* what a node asks about a change that it is going to 
     const struct value *ports;  /* list of names: whose machines are asked for; or NULL */
     uint64_t slot;              /* the last of the ledger there */
     bool force;
+    bool summary; /* of the plan, instead of all of it */
 };
 
 enum lease_method { LEASE_ACQUIRE, LEASE_RELEASE, LEASE_FENCE };

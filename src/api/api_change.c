@@ -1,6 +1,10 @@
 /* api_change.c: plan, apply and undo: the methods that change what is wanted. */
 #include "api/api_change.h"
+
+#include <string.h>
+
 #include "api/project_methods.h"
+#include "schema/action.h"
 
 enum {
     WAIT_MS_DEFAULT = 30000,
@@ -16,7 +20,7 @@ enum {
     PARAMS_OF_FRESHNESS,                                                         \
         {"idempotency_key", VALUE_TEXT, false, 1, IDEMPOTENCY_KEY_MAX,           \
             "unique text; a repeated request with it returns the first result"}, \
-        PARAMS_OF_A_ROLLOUT
+        PARAM_DETAILS, PARAMS_OF_A_ROLLOUT
 
 static const struct method_param docs_params[] = {
     {"docs", VALUE_LIST, true, 1, CHANGE_OPS_MAX, "the documents of the change"},
@@ -33,13 +37,39 @@ static const struct method_param undo_params[] = {
     {NULL},
 };
 
+bool api_details(struct api_call *call, const struct value *params, const struct value **ret)
+{
+    const struct agent_api *a = api_agent(call);
+    const struct value *details = value_get(params, "details");
+    struct err e;
+    *ret = value_is(details, VALUE_LIST) ? details : NULL;
+    for (size_t i = 0; *ret && i < details->n; i++) {
+        const char *name = value_is(details->v[i], VALUE_TEXT) ? details->v[i]->s : NULL;
+        if (name && (strcmp(name, DETAILS_ALL) == 0 || intent_node(a->intent(a->ctx), name)))
+            continue;
+        if (name)
+            err_set(&e, ERR_NODE_UNKNOWN, what("there is no node %.64s", name), NULL,
+                offer(fix("check the name of the node"), action_list(KIND_NODE, NULL)));
+        else
+            err_set(&e, ERR_FIELD_TYPE, what("an entry of details is not a string"), NULL,
+                fix("list the names of nodes"));
+        err_at(&e, "/details/%zu", i);
+        api_fail(call, &e);
+        return false;
+    }
+    return true;
+}
+
 void api_run_change(struct api_call *call, struct value *params, bool dry)
 {
     struct agent_api *a = api_agent(call);
     const char *author = value_get_text(params, "author");
     const struct project_scope *project = api_project(call);
+    const struct value *details;
     unsigned retry_s = 0;
     struct err e;
+    if (!api_details(call, params, &details))
+        return;
     if (project && a->project_admit(a->ctx, &project->id,
                        dry ? ALLOWANCE_DRY_RUNS : ALLOWANCE_CHANGES, &retry_s, &e) < 0) {
         api_fail_for_now(call, &e, retry_s);
@@ -61,6 +91,8 @@ void api_run_change(struct api_call *call, struct value *params, bool dry)
         .timeout_ms = value_get_int(params, "timeout_ms", WAIT_MS_DEFAULT),
         .awaits_checks = !value_get(params, "timeout_ms"),
         .project = project ? project->id : (object_id){{0}},
+        .summarizes = true,
+        .details = details,
     };
     struct agent_sink sink = api_sink(call);
     api_wait(call, a->change(a->ctx, &ask, &sink));
@@ -115,6 +147,7 @@ static const struct method_param check_params[] = {
         "IDs of changes that this node must have first"},
     {"ports", VALUE_LIST, false, 0, CHECK_PORTS_MAX, "local ports whose VMs are to be identified"},
     {"slot", VALUE_INT, false, 0, INT64_MAX, "ledger entry that this node must have first"},
+    {"summary", VALUE_BOOL, false, 0, 0, "summarize the plan"},
     {NULL},
 };
 
@@ -136,6 +169,7 @@ static void run_check(struct api_call *call, struct value *params)
         .ports = value_get(params, "ports"),
         .slot = (uint64_t)value_get_int(params, "slot", 0),
         .force = value_get_bool(params, "force", false),
+        .summary = value_get_bool(params, "summary", false),
     };
     struct agent_sink sink = api_sink(call);
     api_wait(call, a->change_check(a->ctx, &ask, &sink));

@@ -5,7 +5,7 @@
 #include "api/methods.h"
 #include "intent/history/change.h"
 
-enum { WAIT_MS_MAX = 3600000 };
+enum { WAIT_MS_MAX = 3600000, DETAILS_MAX = 64 };
 
 #define PARAMS_OF_A_ROLLOUT                                                       \
     {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX,                         \
@@ -25,6 +25,16 @@ enum { WAIT_MS_MAX = 3600000 };
     {                                                                             \
         "progress", VALUE_BOOL, false, 0, 0, "send plan and progress events"      \
     }
+
+#define PARAM_DETAILS                                      \
+    {                                                      \
+        "details", VALUE_LIST, false, 0, DETAILS_MAX,      \
+            "nodes whose plans are not summarized, or all" \
+    }
+
+/* Reads that parameter; *ret is NULL if it is absent. A bad one fails the call and returns false.
+ */
+bool api_details(struct api_call *call, const struct value *params, const struct value **ret);
 
 /* Makes or plans the change of the parameter `docs` or `change`, and answers the call. */
 void api_run_change(struct api_call *call, struct value *params, bool dry);

@@ -1,5 +1,5 @@
 /* api_confirm.c: confirms or rolls back an unconfirmed change, or extends its timer. */
-#include "api/methods.h"
+#include "api/api_change.h"
 
 enum { PREFIX_MIN = 4, ACTION_MAX = 16, WAIT_MS = 20000 };
 
@@ -11,6 +11,7 @@ static const struct method_param confirm_params[] = {
         "time by which the timer is extended; default: 60"},
     {"force", VALUE_BOOL, false, 0, 0, "also if an affected node does not respond"},
     {"dry_run", VALUE_BOOL, false, 0, 0, "return the plan and change nothing"},
+    PARAM_DETAILS,
     {"message", VALUE_TEXT, false, 0, CHANGE_MESSAGE_MAX,
         "reason for the change, kept in the history"},
     {"author", VALUE_TEXT, false, 1, CHANGE_AUTHOR_MAX,
@@ -41,6 +42,8 @@ static void run_confirm(struct api_call *call, struct value *params)
         api_fail(call, &e);
         return;
     }
+    if (!api_details(call, params, &ask.details))
+        return;
     struct agent_sink sink = api_sink(call);
     api_wait(call, a->confirm(a->ctx, &ask, &sink));
 }

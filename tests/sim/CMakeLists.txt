@@ -176,6 +176,11 @@ cluster_program(starts_run SOURCES cluster_crypto.c ledger_world.c starts_run.c
     WRAP ${cluster_cheap} net_stream)
 sim_soak(sim_starts 1 20 starts_run SEEDS)
 
+# The plans of a change for many nodes: their bytes, and what their summaries keep.
+cluster_program(plans_run SOURCES cluster_crypto.c plans_run.c
+    WRAP ${cluster_cheap} agent_call_answered agent_call_serve)
+sim_test(sim_plans plans_run)
+
 # VNIs that change hands while nodes are stopped, paused, cut off or restored.
 cluster_program(vni_run SOURCES cluster_crypto.c ledger_world.c vni_run.c
     WRAP ${cluster_cheap} vni_reuse_fact member_lacks_level)

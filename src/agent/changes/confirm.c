@@ -199,7 +199,7 @@ struct agent_task *agent_confirm(
     struct step *queued = mem_dup(&s, sizeof(s));
     queued->dry = ask->dry;
     if (ask->dry)
-        return job_plan(a, step_make, queued, step_free, sink);
+        return job_with_summaries(job_plan(a, step_make, queued, step_free, sink), ask->details);
     if (s.action == CONFIRM_BACK || s.force)
         return job_make_awaited(a, step_make, queued, step_free, ask->timeout_ms, sink);
     /* Every node that runs the timer has to answer first (changes/preflight.c). */

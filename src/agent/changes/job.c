@@ -194,6 +194,16 @@ struct agent_task *job_with_lease(struct agent_task *queued)
     return queued;
 }
 
+struct agent_task *job_with_summaries(struct agent_task *begun, const struct value *details)
+{
+    struct job *j = (struct job *)begun;
+    if (j) {
+        j->ask.summarizes = true;
+        j->ask.details = value_clone(details);
+    }
+    return begun;
+}
+
 bool jobs_found(const struct agent *a)
 {
     for (size_t i = 0; i < a->jobs->n; i++)

@@ -105,6 +105,9 @@ struct agent_task *job_plan(struct agent *a, job_make_fn make, void *ctx,
 /* Makes a job that one of these has just queued take an edit lease; NULL is passed through. Its
  * `make` may then run several times, and its batch is discarded. */
 struct agent_task *job_with_lease(struct agent_task *queued);
+/* Makes the other nodes summarize their plans for a job that has just begun, as for documents. NULL
+ * is passed through. */
+struct agent_task *job_with_summaries(struct agent_task *begun, const struct value *details);
 /* Replies with the state of a change on this node once it has settled, or after timeout_ms. */
 struct agent_task *job_await(
     struct agent *a, const change_id *id, time_ms timeout_ms, const struct agent_sink *sink);

@@ -77,6 +77,7 @@ static void job_free(struct job *j)
     if (j->make_free)
         j->make_free(j->make_ctx);
     value_free_big(j->ask.docs);
+    value_free((struct value *)j->ask.details);
     free((char *)j->ask.undo);
     free((char *)j->ask.idempotency_key);
     free((char *)j->ask.message);
@@ -87,6 +88,7 @@ static void job_free(struct job *j)
 void job_take_ask(struct job *j, const struct agent_change_ask *ask)
 {
     j->ask = *ask;
+    j->ask.details = value_clone(ask->details);
     j->ask.undo = copy(ask->undo);
     j->ask.idempotency_key = copy(ask->idempotency_key);
     j->ask.message = copy(ask->message);

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/changes/job.h"
+#include "agent/changes/plan_summary.h"
 #include "agent/cluster/change_log.h"
 #include "agent/cluster/clock.h"
 #include "agent/cluster/compaction.h"
@@ -45,6 +46,7 @@ struct asked_node {
     char name[NODE_NAME_MAX + 1];
     enum asked_state state;
     struct agent_task *task; /* the request in progress */
+    bool wants_summary;
     struct err reason;
     struct value *node; /* {node, operations, disruptive} */
     struct value *vms;  /* {port: machine} */
@@ -109,6 +111,7 @@ static struct value *node_entry(const struct asked_node *c, const struct value *
     value_set(v, "operations", value_is(ops, VALUE_LIST) ? value_clone(ops) : value_list());
     const struct value *steps = value_get(said, "steps"); /* an older node has none */
     value_set(v, "steps", value_is(steps, VALUE_LIST) ? value_clone(steps) : NULL);
+    value_set(v, "omitted", plan_omitted(said));
     value_set_bool(v, "disruptive", value_get_bool(said, "disruptive", false));
     const struct value *notes = value_get(said, "notes"), *reason = value_get(said, "reason");
     if (value_is(reason, VALUE_MAP)) { /* it is paused */
@@ -136,6 +139,8 @@ static void on_said(void *ctx, struct value *result)
     POINT("check-said");
     take_errs(c, value_get(result, "errors"), &c->errs);
     take_errs(c, value_get(result, "warnings"), &c->warnings);
+    if (c->wants_summary) /* an older node has sent its full plan */
+        plan_summarize(value_get(result, "node"));
     c->node = node_entry(c, value_get(result, "node"));
     c->vms = value_get(result, "vms") ? value_clone(value_get(result, "vms")) : NULL;
     value_free(result);
@@ -192,8 +197,23 @@ static struct value *recent_value(const struct agent *a)
     return list;
 }
 
+static bool wants_summary(const struct agent *a, const struct asked_node *c)
+{
+    const struct job *j = c->job;
+    const struct value *details = j->ask.details;
+    if (!j->ask.summarizes || j->asked.n <= PLAN_FULL_NODES_MAX)
+        return false;
+    for (size_t i = 0; details && i < details->n; i++) {
+        const struct object *node = intent_node(a->intent, details->v[i]->s);
+        if (strcmp(details->v[i]->s, DETAILS_ALL) == 0 || (node && !strcmp(node->name, c->name)))
+            return false;
+    }
+    return true;
+}
+
 static void asked_ask(struct agent *a, struct asked_node *c)
 {
+    const struct cluster_member *m = members_named(a->members, c->name);
     struct value *params = value_map();
     struct asked_nodes *l = &c->job->asked;
     if (!l->texts)
@@ -203,6 +223,9 @@ static void asked_ask(struct agent *a, struct asked_node *c)
     value_set(params, "recent", recent_value(a));
     value_set(params, "ports", guests_unknown(&c->job->draft.guests, a, c->name));
     value_set_int(params, "slot", (int64_t)ledger_last(a->ledger));
+    c->wants_summary = wants_summary(a, c);
+    if (c->wants_summary && m && m->level >= LEVEL_0_5) /* older nodes refuse the parameter */
+        value_set_bool(params, "summary", true);
     asked_enter(c, ASKED_UNDER_WAY);
     VEC_PUSH(&a->checking->asking, c);
     struct agent_task *task = agent_ask(a, c->name, "change.check", params,
@@ -453,7 +476,7 @@ bool asked_operations(const struct job *j, const char *node, size_t *ret)
         const struct asked_node *c = j->asked.v[i];
         if (strcmp(c->name, node) != 0 || !c->node)
             continue;
-        *ret = value_get(c->node, "operations")->n;
+        *ret = plan_operations(c->node);
         return true;
     }
     return false;

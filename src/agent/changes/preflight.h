@@ -6,6 +6,8 @@
  *     └─► check_node_start (here)                                                 │
  *   errors, warnings, operations of all ◄──────── {node, errors, warnings} ◄──────┘
  *
+ * Many nodes send summaries of their plans (changes/plan_summary.h).
+ *
  * Nothing is stored meanwhile, and changes of other objects proceed. If the intent has changed, the
  * draft is rebuilt before it is committed (changes/job_commit.c). A node that is unreachable or
  * does not respond is `waiting`; gossip/call.h has the timeout. */

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/changes/plan_summary.h"
 #include "agent/changes/preflight.h"
 #include "agent/cluster/change_log.h"
 #include "agent/cluster/self.h"
@@ -94,7 +95,7 @@ struct served_check {
     change_id recent[CHECK_RECENT_MAX];
     size_t recent_n;
     uint64_t slot;
-    bool force, judging;
+    bool force, summary, judging;
     time_ms until;
     uint64_t generation; /* of the agent, when `known` was last computed */
     bool known;          /* the requester's recent changes and ledger entries have arrived */
@@ -182,6 +183,7 @@ struct agent_task *agent_change_check(
     x->slot = ask->slot;
     x->vms = guests_here(a, ask->ports);
     x->force = ask->force;
+    x->summary = ask->summary;
     x->until = agent_now(a) + CHECK_KNOWN_MS;
     x->generation = a->generation - 1;
     x->deferred_reply = deferred_reply_new(a, sink);
@@ -216,6 +218,8 @@ static void on_judged(void *ctx)
     for (size_t i = 0; i < x->check.warnings.n; i++)
         *errs_add(&d->warnings) = x->check.warnings.v[i];
     value_set(v, "vms", x->vms->n ? value_clone(x->vms) : NULL);
+    if (x->summary)
+        plan_summarize(d->node);
     value_set(v, "node", d->node ? value_clone(d->node) : value_map());
     value_set(v, "errors", errs_to_value(&d->errs));
     value_set(v, "warnings", errs_to_value(&d->warnings));
