@@ -105,6 +105,7 @@ enum option_id { /* in the order in which help shows them */
     O_FROM_PEERS,
     O_DRY_RUN,
     O_VERBOSE,
+    O_DETAILS,
     O_MESSAGE,
     O_YES,
     O_FORCE,

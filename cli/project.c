@@ -25,7 +25,7 @@ static int refuse(
 
 static int check_command(const struct cli *c, struct err *e)
 {
-    static const enum option_id overrides[] = {O_FORCE, O_PROVISIONAL, O_CONFIRM};
+    static const enum option_id overrides[] = {O_FORCE, O_PROVISIONAL, O_CONFIRM, O_DETAILS};
     const struct invocation *in = c->invocation;
     const char *subject = what("karctl %s", in->path);
 

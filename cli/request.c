@@ -337,12 +337,26 @@ void build_watch(const struct invocation *in, struct request *r)
 
 /* --- changes --------------------------------------------------------------------------------- */
 
+static void set_details(const struct invocation *in, struct request *r)
+{
+    struct value *nodes = given(in, O_DETAILS) ? value_set(r->params, "details", value_list())
+                                               : NULL;
+    const char *text;
+
+    for (size_t i = 0; (text = given_each(in, O_DETAILS, &i));)
+        for (size_t n; *text; text += n + (text[n] == ',')) {
+            n = strcspn(text, ",");
+            value_add(nodes, value_text_n(text, n));
+        }
+}
+
 /* How long to wait, and what the operator accepts; only what was said, so that kard's defaults
  * hold. */
 void request_set_consent(const struct invocation *in, struct request *r)
 {
     value_set_text(r->params, "message", given_text(in, O_MESSAGE));
     value_set_text(r->params, "idempotency_key", given_text(in, O_IDEMPOTENCY_KEY));
+    set_details(in, r);
     if (given(in, O_YES))
         value_set_bool(r->params, "yes", true);
     if (given(in, O_FORCE))

@@ -82,6 +82,8 @@ const struct option options[O_COUNT] = {
     [O_DRY_RUN] = {"dry-run", 0, OF_NOTHING, false, NULL, "show the plan and change nothing"},
     [O_VERBOSE] = {"verbose", 'v', OF_NOTHING, false, NULL,
         "show a plan as kernel operations instead of steps"},
+    [O_DETAILS] = {"details", 0, OF_NODE, true, "NODES",
+        "do not summarize the plans of these nodes: a list (n1,n2), or all"},
     [O_NODE_FILTER] = {"node", 0, OF_NODE, false, "NODE", "list only objects on NODE"},
     [O_NODE_OF] = {"node", 0, OF_NODE, false, "NODE",
         "the object's node (or write NODE/NAME); required if the name exists on several nodes; for "
@@ -361,7 +363,7 @@ static const struct command before_kinds[] = {
         .example = "karctl plan -f net.yaml",
         .arguments = {{"FILE", OF_FILE, .optional = true, .many = true}},
         .options = O_BIT(O_FILE) | O_BIT(O_PRUNE) | O_BIT(O_LABEL) | O_BIT(O_FORCE) |
-                   O_BIT(O_VERBOSE) | READING,
+                   O_BIT(O_VERBOSE) | O_BIT(O_DETAILS) | READING,
         .run = run_read,
         .method = "change.plan",
         .build = build_apply,

@@ -27,7 +27,7 @@ void kinds_to_commands(struct command *ret);
 #define PREVIEWING (O_BIT(O_DRY_RUN) | O_BIT(O_VERBOSE))
 #define CHANGING_ONCE                                                                             \
     (O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) | O_BIT(O_PROVISIONAL) | O_BIT(O_NO_WAIT) | \
-        O_BIT(O_CONFIRM) | O_BIT(O_TIMEOUT) | PREVIEWING | O_BIT(O_OUTPUT))
+        O_BIT(O_CONFIRM) | O_BIT(O_TIMEOUT) | PREVIEWING | O_BIT(O_DETAILS) | O_BIT(O_OUTPUT))
 /* For commands whose documents follow from their arguments alone. */
 #define CHANGING (CHANGING_ONCE | O_BIT(O_IDEMPOTENCY_KEY) | O_BIT(O_CURRENT))
 #define EDITING (CHANGING_ONCE & ~(PREVIEWING | O_BIT(O_OUTPUT)))

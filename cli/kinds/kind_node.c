@@ -143,7 +143,7 @@ static const struct command commands[] = {
             "revoked. Keep that host powered off, or it continues to use the same addresses.",
         .example = "karctl node replace n3 --dry-run\nkarctl node replace n3 -m 'new mainboard'",
         .arguments = {{"OLD", OF_OBJECT}, {"NEW", OF_OBJECT, .optional = true}},
-        .options = CHANGING_ONCE & ~(O_BIT(O_PROVISIONAL) | O_BIT(O_CONFIRM)),
+        .options = CHANGING_ONCE & ~(O_BIT(O_PROVISIONAL) | O_BIT(O_CONFIRM) | O_BIT(O_DETAILS)),
         .plan_first = true,
         .run = run_change,
         .method = "node.replace",

@@ -78,7 +78,8 @@ static const struct command commands[] = {
             "continues the move.",
         .example = "karctl port move web1 --to n2\nkarctl port move web1 --to n2 --timeout 1h",
         .arguments = {{"NAME", OF_OBJECT}},
-        .options = (CHANGING_ONCE & ~O_BIT(O_CONFIRM)) | O_BIT(O_NODE_OF) | O_BIT(O_TO),
+        .options = (CHANGING_ONCE & ~(O_BIT(O_CONFIRM) | O_BIT(O_DETAILS))) | O_BIT(O_NODE_OF) |
+                   O_BIT(O_TO),
         .project_advice = "add the new node with karctl port set NAME --nodes OLD,NEW, and after "
                           "the migration keep only that one with --nodes NEW",
         .run = run_move,

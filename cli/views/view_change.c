@@ -159,6 +159,14 @@ static void print_sums(struct screen *s, const struct value *docs)
         screen_printf(s, " nothing to change");
 }
 
+/* The operations or steps that a node's summarized plan leaves out. */
+static size_t count_omitted(const struct value *node, const char *member)
+{
+    int64_t n = value_get_int(value_get(node, "omitted"), member, 0);
+
+    return n > 0 ? (size_t)n : 0;
+}
+
 static void count_operations(const struct value *nodes, size_t *ret_nodes, size_t *ret_operations)
 {
     *ret_nodes = *ret_operations = 0;
@@ -166,7 +174,7 @@ static void count_operations(const struct value *nodes, size_t *ret_nodes, size_
         const struct value *operations = value_get(nodes->v[i], "operations");
         *ret_nodes += 1;
         if (value_is(operations, VALUE_LIST))
-            *ret_operations += operations->n;
+            *ret_operations += operations->n + count_omitted(nodes->v[i], "operations");
         else if (value_is(operations, VALUE_INT) && operations->i > 0)
             *ret_operations += (size_t)operations->i;
     }
@@ -237,6 +245,7 @@ static void print_node_plan(struct screen *s, const struct value *node)
     const struct value *vms = value_get(node, "vms");
     const char *name = value_get_text(node, "node");
     size_t all = value_is(lines, VALUE_LIST) ? lines->n : 0, n = 0;
+    size_t omitted = count_omitted(node, steps ? "steps" : "operations");
 
     for (size_t i = 0; i < all; i++)
         n += !is_internal(lines->v[i]);
@@ -246,7 +255,9 @@ static void print_node_plan(struct screen *s, const struct value *node)
     } else {
         screen_printf(s, " ");
         screen_style(s, STYLE_STRONG, "%s", name ? name : "?");
-        screen_printf(s, "  %zu %s%s", n, steps ? "step" : "operation", n == 1 ? "" : "s");
+        n += steps ? 0 : omitted; /* omitted steps may be internal */
+        screen_printf(s, "  %zu %s%s%s", n, steps ? "step" : "operation", n == 1 ? "" : "s",
+            omitted ? ", summarized" : "");
         if (value_get_bool(node, "disruptive", false))
             screen_style(s, STYLE_BAD, "  ! disruptive: traffic is interrupted briefly");
         screen_printf(s, "\n");
@@ -256,6 +267,18 @@ static void print_node_plan(struct screen *s, const struct value *node)
             print_operation(s, ++number, lines->v[i]);
     print_guests(s, vms, "disconnected", "guests that stay disconnected");
     print_guests(s, vms, "interrupted", "guests that may be interrupted briefly");
+}
+
+static void print_summary_hint(struct screen *s, const struct value *nodes)
+{
+    for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++) {
+        const char *name = value_get_text(nodes->v[i], "node");
+        if (!name || !count_omitted(nodes->v[i], s->verbose ? "operations" : "steps"))
+            continue;
+        screen_printf(
+            s, "\nsimilar lines are summarized; to see all of a node, add --details %s\n", name);
+        return;
+    }
 }
 
 static void said_print(
@@ -288,6 +311,7 @@ static void print_plan(struct screen *s, const struct value *plan)
     documents_print(s, value_get(plan, "docs"));
     for (size_t i = 0; value_is(nodes, VALUE_LIST) && i < nodes->n; i++)
         print_node_plan(s, nodes->v[i]);
+    print_summary_hint(s, nodes);
     if (value_is(warnings, VALUE_LIST) && warnings->n > 0)
         screen_printf(s, "\n");
     warnings_print(s, warnings);

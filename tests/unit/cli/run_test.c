@@ -432,6 +432,36 @@ static void errors_end_with_their_code(void **state)
 
 /* --- dry run --------------------------------------------------------------------------------- */
 
+static void a_summarized_plan_says_so(void **state)
+{
+    static const struct fake_answer script[] = {
+        {"change.plan",
+            {"{\"id\":@,\"result\":{\"plan\":\"7f3a\",\"docs\":[],\"nodes\":[{\"node\":\"n2\","
+             "\"steps\":[{\"text\":\"Connect\"}],\"operations\":[{\"text\":\"add a, and 98 "
+             "similar\"}],\"omitted\":{\"operations\":98,\"steps\":0}}],\"warnings\":[]}}"}},
+        {NULL},
+    };
+    struct fake_kard k;
+    struct run_around around = {.socket = k.path};
+
+    (void)state;
+    fake_start(&k, script);
+    struct run r = run_line(&around, "karctl switch create br0 --dry-run -v");
+    assert_string_equal(r.out,
+        "plan 7f3a  nothing to change   1 node, 99 operations\n"
+        "\n"
+        " n2  99 operations, summarized\n"
+        "   1 add a, and 98 similar\n"
+        "\n"
+        "similar lines are summarized; to see all of a node, add --details n2\n");
+    run_done(&r);
+    r = run_line(&around, "karctl switch create br0 --dry-run --details n3,n4 --details n5");
+    assert_null(strstr(r.out, "summarized")); /* the steps are complete */
+    run_done(&r);
+    assert_non_null(strstr(fake_asked(&k), "\"details\":[\"n3\",\"n4\",\"n5\"]"));
+    fake_stop(&k);
+}
+
 static void a_dry_run_asks_for_the_plan_only(void **state)
 {
     static const struct fake_answer script[] = {
@@ -623,6 +653,7 @@ int main(void)
         cmocka_unit_test(on_a_terminal_a_warning_is_asked_back),
         cmocka_unit_test(all_errors_of_a_file_come_at_once_with_their_lines),
         cmocka_unit_test(errors_end_with_their_code),
+        cmocka_unit_test(a_summarized_plan_says_so),
         cmocka_unit_test(a_dry_run_asks_for_the_plan_only),
         cmocka_unit_test(watch_prints_events_until_kard_goes),
         cmocka_unit_test(join_and_status_show_progress),
