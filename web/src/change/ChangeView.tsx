@@ -50,7 +50,7 @@ function PlanPanel({ review, mistakes }: { review: Review; mistakes: Problem[] }
       <Problems of={mistakes.filter((error) => !isTaken(error))} />
       <Missing of={review.errors.filter(isBlank)} />
       {plan ? (
-        <PlanView plan={plan} timed />
+        <PlanView plan={plan} dryRun={review.dryRun} timed />
       ) : (
         <p class="pad mute" hidden={!!state}>
           The plan appears when {mistakes[0] ? "the errors are corrected" : "the form is complete"}.

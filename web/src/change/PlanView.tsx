@@ -1,6 +1,8 @@
 // A plan: who is interrupted, what the agents warn of, and each node's steps.
+import { useState } from "preact/hooks";
 import { sessionProject } from "../api/client";
 import type { Problem } from "../api/types";
+import { useQuery } from "../live/query";
 import { count, someOf } from "../model/format";
 import { Callout } from "../ui/Callout";
 import { State } from "../ui/State";
@@ -10,12 +12,13 @@ import {
   effectsOf,
   groupsOf,
   internalsOf,
+  operationsOf,
   variantsOf,
   vmsOf,
   warningsOf,
 } from "./plan";
 import { useSome } from "./Some";
-import type { NodePlan, Plan, Step } from "./types";
+import type { NodePlan, Plan, Request, Step } from "./types";
 
 export function Problems({ of, warning }: { of: Problem[]; warning?: boolean }) {
   const [some, more] = useSome(of, 3);
@@ -65,24 +68,48 @@ function StepList({ of, most }: { of: Step[]; most?: number }) {
   );
 }
 
-function Details({ of }: { of: NodePlan[] }) {
+/** The internal steps and the operations of one node. Its full plan replaces a summary on request. */
+function Operations({ of, dryRun }: { of: NodePlan; dryRun?: Request }) {
+  const [wanted, setWanted] = useState(false);
+  const params = wanted && dryRun ? { ...dryRun.params, details: [of.node] } : undefined;
+  const { data, problem } = useQuery<Plan>(dryRun?.method ?? "", params);
+  const full = data?.nodes.find(({ node }) => node === of.node);
+  const shown = full ?? of;
+  const hasSteps = !!full && !!of.omitted?.steps;
+  return (
+    <>
+      {hasSteps && <StepList of={effectsOf(shown)} />}
+      {internalsOf(shown).map(([title, steps]) => (
+        <>
+          <div>{title}</div>
+          <StepList of={steps} />
+        </>
+      ))}
+      {(hasSteps || internalsOf(shown)[0]) && <div>All operations, in order</div>}
+      <StepList of={shown.operations} />
+      <Callout problem={problem ?? full?.reason} warning />
+      {shown.omitted && dryRun && !problem && (
+        <button class="btn quiet more" disabled={wanted} onClick={() => setWanted(true)}>
+          Show the full plan of {of.node}
+        </button>
+      )}
+    </>
+  );
+}
+
+function Details({ of, dryRun }: { of: NodePlan[]; dryRun?: Request }) {
   const variants = variantsOf(of);
   const [some, more] = useSome(variants, 3);
-  const { operations } = variants[0]!;
   return (
     <details>
-      <summary>{variants[1] ? "Kernel operations" : count(operations.length, "kernel operation")}</summary>
+      <summary>
+        {variants[1] ? "Kernel operations" : count(operationsOf(variants[0]!), "kernel operation")}
+        {of.some(({ omitted }) => omitted) && ", summarized"}
+      </summary>
       {some.map((variant) => (
-        <div>
+        <div key={variant.node}>
           {variants[1] && <b>{someOf(variant.names, 12)}</b>}
-          {internalsOf(variant).map(([title, steps]) => (
-            <>
-              <div>{title}</div>
-              <StepList of={steps} />
-            </>
-          ))}
-          {internalsOf(variant)[0] && <div>All operations, in order</div>}
-          <StepList of={variant.operations} />
+          <Operations of={variant} dryRun={dryRun} />
         </div>
       ))}
       {more}
@@ -90,7 +117,7 @@ function Details({ of }: { of: NodePlan[] }) {
   );
 }
 
-function Steps(group: ReturnType<typeof groupsOf>[number]) {
+function Steps({ dryRun, ...group }: ReturnType<typeof groupsOf>[number] & { dryRun?: Request }) {
   const { names, same, operations, reason, notes = [] } = group;
   const sentences = effectsOf(group);
   return (
@@ -104,7 +131,9 @@ function Steps(group: ReturnType<typeof groupsOf>[number]) {
             : !sessionProject.value && "no kernel changes"}
       </span>
       <StepList of={sentences} most={20} />
-      {sentences !== operations && same.some((node) => node.operations[0]) && <Details of={same} />}
+      {sentences !== operations && same.some((node) => node.operations[0]) && (
+        <Details of={same} dryRun={dryRun} />
+      )}
       <Callout problem={reason} warning />
       {notes.map((note) => (
         <Callout problem={note} warning quiet={!note.warning} />
@@ -122,8 +151,8 @@ export function Risks({ of, timed }: { of: Plan["risks"]; timed?: boolean }) {
   return <Callout problem={{ code: "management", what, why }} warning />;
 }
 
-/** `timed`: the change gets a confirmation timer if it is risky. */
-export function PlanView({ plan, timed }: { plan: Plan; timed?: boolean }) {
+/** `timed`: the change gets a confirmation timer if it is risky. `dryRun` has returned the plan. */
+export function PlanView({ plan, timed, dryRun }: { plan: Plan; timed?: boolean; dryRun?: Request }) {
   const [groups, more] = useSome(groupsOf(plan));
   if (!changesAnything(plan) && !plan.risks?.length)
     return <p class="pad mute">No changes: this configuration is already in effect.</p>;
@@ -135,7 +164,7 @@ export function PlanView({ plan, timed }: { plan: Plan; timed?: boolean }) {
       <Problems of={warningsOf(plan)} warning />
       <ul class="plan">
         {groups.map((group) => (
-          <Steps {...group} />
+          <Steps {...group} dryRun={dryRun} />
         ))}
       </ul>
       {more}

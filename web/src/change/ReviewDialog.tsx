@@ -68,7 +68,7 @@ function Body({
         {children}
         {review.checking && <State state="applying">validating on the nodes</State>}
         <Problems of={review.errors} />
-        {plan && <PlanView plan={plan} timed={review.canCount} />}
+        {plan && <PlanView plan={plan} dryRun={review.dryRun} timed={review.canCount} />}
         {docs && <Diff docs={docs} />}
         <p class="mute">{note}</p>
         {mustType && <Text label={`Type ${mustType} to confirm`} value={typed} onChange={setTyped} />}

@@ -90,6 +90,10 @@ export const groupsOf = (plan: Plan) =>
 export const variantsOf = (nodes: NodePlan[]) =>
   merge(nodes, ({ steps = [], operations }) => lines([...steps, ...operations]));
 
+/** Including those that a summary leaves out. */
+export const operationsOf = ({ operations, omitted }: NodePlan) =>
+  operations.length + (omitted?.operations ?? 0);
+
 /** Resolving a conflict is a change even if every field stays. */
 export const changesAnything = (plan: Plan) =>
   plan.docs.some((doc) => doc.action !== "none") ||

@@ -32,7 +32,8 @@ export function useReview(method: Request["method"], params?: object, gaps: Prob
   const refused = refusal.value?.key === key ? refusal.value?.problem : undefined;
   // A refusal means that the plan in sight is out of date.
   const replan = { on: ["change", "member"], everyMs: refused ? 5000 : 15_000 };
-  const { data, problem } = useQuery<Plan>(isApply ? "change.plan" : method, dry, replan);
+  const planMethod = isApply ? "change.plan" : method;
+  const { data, problem } = useQuery<Plan>(planMethod, dry, replan);
   const plan = gaps[0] ? undefined : data;
 
   const canCount = !sessionProject.value && method.startsWith("change.");
@@ -63,6 +64,7 @@ export function useReview(method: Request["method"], params?: object, gaps: Prob
   const checking = !!dry && !data && !problem;
   return {
     plan,
+    dryRun: dry && { method: planMethod, params: dry },
     errors,
     checking,
     ready,

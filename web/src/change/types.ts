@@ -72,6 +72,8 @@ export interface NodePlan {
   operations: { op: string; text: string; disruptive: boolean }[];
   /** The operations as sentences. A node of version 0.2 sends none. */
   steps?: Step[];
+  /** The plan is summarized, and lacks so many entries. */
+  omitted?: { operations: number; steps: number };
   vms?: { port: string; name: string; effect?: "interrupted" | "disconnected" }[];
   notes?: (Problem & { warning?: boolean })[];
   reason?: Problem;

@@ -25,11 +25,8 @@ export function Details({ change, before }: { change: string; before?: string })
     "history.diff",
     before ? { from: before, to: change } : undefined,
   );
-  const undo = useQuery<Plan>(
-    "change.undo",
-    canWrite.value ? { change, dry_run: true } : undefined,
-    ON_CHANGE,
-  );
+  const dryRun = { method: "change.undo", params: { change, dry_run: true } };
+  const undo = useQuery<Plan>(dryRun.method, canWrite.value ? dryRun.params : undefined, ON_CHANGE);
   if (!data) return <Callout problem={problem} />;
   // The first change, and one that does not count, have no diff: show what they asked for.
   const asked = data.docs.map((doc) => ({
@@ -61,7 +58,11 @@ export function Details({ change, before }: { change: string; before?: string })
       </Panel>
       {(undo.data ?? undo.problem) && (
         <Panel title="Effect of an undo">
-          {undo.data ? <PlanView plan={undo.data} /> : <Problems of={errorsOf(undo.problem)} warning />}
+          {undo.data ? (
+            <PlanView plan={undo.data} dryRun={dryRun} />
+          ) : (
+            <Problems of={errorsOf(undo.problem)} warning />
+          )}
         </Panel>
       )}
       <Reached change={data.change} />
