@@ -4,7 +4,7 @@
  *
  * n1 holds the history (large_past.c), n2 has joined it, and n1 is asked. `held` is the longest
  * that either took to answer agent.info or status: so long may another node's probe wait, too.
- * `CPU` is the same in kard's processor time, which other load on the machine hardly changes.
+ * `CPU` is the same in kard's processor time, which other load on the machine changes less.
  * `queued` is the longest wait of a request that is not quick. The time of each command stands
  * beside that of kard's start, which reads every object once.
  *

@@ -3,7 +3,7 @@
  * A node has operations for each remote endpoint of an overlay, so the full plans of N nodes have
  * N² entries. A series is the operations, or the steps, of one object that differ only in their
  * addresses and numbers. A summary has the first entry of each long series, whose text counts the
- * others. No other member of the plan is touched (docs/adr/0087). */
+ * others. No other member of the plan is touched (docs/adr/0018). */
 #ifndef KAR_AGENT_CHANGES_PLAN_SUMMARY_H
 #define KAR_AGENT_CHANGES_PLAN_SUMMARY_H
 
