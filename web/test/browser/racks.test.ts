@@ -61,5 +61,22 @@ await test("a link leads to its row, and rates are asked only for rows in sight"
   assert.ok(params.of.length < 100, `${params.of.length} of ${nodes * 18} ports`);
 });
 
+await test("a plan for many nodes is summarized, and has the details of one on request", async () => {
+  const all = (await lab.exec("r01-h01", "karctl", "node", "list", "-o", "name")).trim().split("\n");
+  const cabled = all.filter((name) => name !== "r01-h05");
+  const overlay = { kind: "overlay", name: "wide", nodes: cabled, spec: { underlay: "eth1" } };
+  await lab.apply("r01-h01", JSON.stringify(overlay), "--force", "--no-wait");
+  await show(page, "history");
+  await page.locator(".hist .entry", { hasText: "wide" }).first().click();
+  const summary = page.locator("details", { hasText: "summarized" }).first();
+  await summary.locator("summary").click();
+  await says(summary, "similar");
+  const load = summary.getByRole("button", { name: /^Show the full plan of/ }).first();
+  const label = (await load.textContent())!;
+  await load.click();
+  await button(page, label).waitFor({ state: "detached" });
+  await says(summary, "stop accepting VNI");
+});
+
 await test("no accessibility violation, console error or foreign request", () =>
   tab.close().finally(lab.down));
