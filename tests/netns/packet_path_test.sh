@@ -68,9 +68,9 @@ check "the exit works" "$(pings t1 203.0.113.254)" yes
 costs "with an exit and a load balancer" <<END
 host 10/6 10/16
 plain 26/16 26/16
-routed 44/24 44/28
-exit 30/52 30/64
-balanced 53/26 53/31
+routed 46/24 46/28
+exit 34/52 34/64
+balanced 56/26 56/31
 END
 tenant_apply <<<'{op: set, kind: router, name: acme, spec: {exit: null, host_networks: null, forwards: null}}'
 costs "without them again" <<<"$tenant_costs"

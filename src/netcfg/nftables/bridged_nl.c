@@ -31,7 +31,7 @@ const char bridged_script[] =
     "add table inet " BRIDGED_TABLE "\n"
     "delete table inet " BRIDGED_TABLE "\n"
     "table inet " BRIDGED_TABLE " {\n"
-    COUNTER(BRIDGED_ENTERED, "-9")
+    COUNTER(BRIDGED_ENTERED, "-8")
     COUNTER(BRIDGED_PASSED, "1000000")
     "}\n";
 /* clang-format on */

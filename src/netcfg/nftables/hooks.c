@@ -1,8 +1,8 @@
 /* hooks.c: see hooks.h.
  *
- * A hook has one base chain, and a second one only where connection tracking, NAT or a firewall's
- * verdict lies between two steps. A chain that is entered by `jump` must not accept a packet that
- * a later rule here concerns.
+ * A hook has one base chain, and a further one only where connection tracking, NAT, another table
+ * or a firewall's verdict lies between two steps. A chain that is entered by `jump` must not accept
+ * a packet that a later rule here concerns.
  *
  * Every rule here is paid for by all packets of the host. Put the cheapest match first: a
  * comparison costs a sixth of a lookup by name. tests/netns/packet_path_test.sh counts both.
@@ -105,8 +105,9 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "forward_early", FILTER("forward", -300), NFT_RULES(
         {"ct state invalid goto zone_forward", "may be valid for its port", USE_ZONES}),
         .uses = USE_ROUTER},
-    /* With br_netfilter, bridged frames pass this hook, too: in and out through the same switch. */
-    {TABLE_INET, "forward", FILTER("forward", -3), NFT_RULES(
+    /* With br_netfilter, bridged frames pass this hook, too: in and out through the same switch.
+     * The counters of bridged_nl.c follow this chain, so that its drops are not the host's. */
+    {TABLE_INET, "forward", FILTER("forward", -9), NFT_RULES(
         {"iifname @router_vrfs goto forward_routed", "routed within a tenant", USE_ROUTER},
         {"iifname @isolated goto isolated_forward", "from a switch without an address"},
         {FROM_CONFINED "goto confined_forward", "from an overlay with a subnet", USE_CONFINED},
@@ -114,11 +115,12 @@ static const struct nft_chain chains[] = {
         {"goto forward_routed", "routed by the host"})},
     {TABLE_INET, "forward_routed", NULL, NFT_RULES(
         {"oifname . oifname @confined counter drop", "routed into an overlay", USE_CONFINED},
-        {"meta l4proto != 6 jump tunnel_forward", "may be a tunnel"},
-        {"iifname != " ROUTER_LINK " oifname != " ROUTER_LINK " meta sdifname != " ROUTER_LINK " accept",
-            "not through an exit", USE_EXIT},
-        {"jump exit_forward", "the filter of exits", USE_EXIT},
-        {"goto limit_forward", "the limits of exits", USE_EXIT_LIMITS})},
+        {"meta l4proto != 6 goto tunnel_forward", "may be a tunnel"})},
+    {TABLE_INET, "forward_exit", FILTER("forward", -3), NFT_RULES(
+        {"iifname != " ROUTER_LINK " oifname != " ROUTER_LINK " meta sdifname != " ROUTER_LINK " accept", "not through an exit"},
+        {"jump exit_forward", "the filter of exits"},
+        {"goto limit_forward", "the limits of exits", USE_EXIT_LIMITS}),
+        .uses = USE_EXIT},
 
     /* Connection tracking has priority -200. */
     {TABLE_INET, "output", FILTER("output", -300), NFT_RULES(
