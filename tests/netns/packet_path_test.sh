@@ -69,7 +69,7 @@ costs "with an exit and a load balancer" <<END
 host 10/6 10/16
 plain 26/16 26/16
 routed 46/24 46/28
-exit 34/52 34/64
+exit 34/53 34/65
 balanced 56/26 56/31
 END
 tenant_apply <<<'{op: set, kind: router, name: acme, spec: {exit: null, host_networks: null, forwards: null}}'
