@@ -78,6 +78,7 @@ check "a device per remote endpoint" "$(devices n1)" "$wanted"
 properties() { node 1 overlay show "$1" -o wide | awk '$1 ~ /^(port|group|ttl|encrypt)$/ && NF > 4 {print $1, $2, $3, $4}' | paste -sd,; }
 check "the property table of Geneve" "$(properties gn)" "port yes 6081 6081,group no - -,ttl yes 0 0,encrypt no no false"
 check "and of gretap" "$(properties gr)" "port no - -,group no - -,ttl yes 0 0,encrypt no no false"
+check_has "nft lists the rules for GRE" "$(on n1 nft list ruleset)" "GRE with a key"
 
 # --- packets -------------------------------------------------------------------------------------
 

@@ -109,7 +109,7 @@ path_mtu() {
         reaches red1 10.99.0.1 >/dev/null && ip -n n1 -j route get 198.51.100.11 | gojq '.[0].metrics[0].mtu // 1500'
 }
 check "nor lower the MTU of the underlay" "$(path_mtu)" 1500
-check_has "nft lists the rules" "$(on n1 nft list ruleset)" "GRE with a key"
+check_has "nft lists the rules" "$(on n1 nft list ruleset)" "from an overlay with a subnet"
 node_kill 1
 on n1 nft flush set inet kar confined
 check "which the filter prevents" "$(reaches red1 192.0.2.1) $(reaches red1 10.99.1.200)" "yes yes"

@@ -84,10 +84,11 @@ pester() { # sender, destination, port, source
     nsenter --net="/run/netns/$1" /usr/bin/python3 -S - "${@:2}" <<'END' &
 import socket, sys, time
 s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
 s.bind((sys.argv[3], 7070))
 while True:
     s.sendto(b"x", (sys.argv[1], int(sys.argv[2])))
-    time.sleep(0.02)
+    time.sleep(0.05)
 END
 }
 ip -n a address add 10.1.0.99/32 dev lo
