@@ -460,7 +460,8 @@ static void add_parts(struct nft_driver *d, struct ruleset_shape *shape, struct 
 }
 
 /* Changes intact tables. The rules for a use come before its first row and leave after its last,
- * so each step leaves tables that filter correctly and are listed as intact. */
+ * so each step leaves tables that filter correctly. They are also listed as intact, unless the
+ * change is of one of USES_WITHOUT_LOOKUP. */
 static void change_in_place(
     struct nft_driver *d, uint32_t parts, const struct change *c, struct kop_result *ret)
 {
