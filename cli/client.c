@@ -13,7 +13,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "schema/value_json.h"
+#include "schema/codec/value_json.h"
 
 enum { ANSWER_VALUES_MAX = 1 << 22 }; /* a listed object has about 25 */
 enum { READ_BYTES = 64 * 1024 };

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 
 /* All files of one command; the API takes a line of 16 MiB. */
 enum { INPUT_BYTES_MAX = 15 << 20, INPUT_FILES_MAX = 1000, INPUT_PLACE = 512 };

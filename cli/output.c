@@ -6,7 +6,7 @@
 
 #include "base/map.h"
 #include "base/mem.h"
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 
 /* What data the view is about: the list of rows, or the whole answer. */
 static const struct value *data_of(const struct view *v, const struct value *result)

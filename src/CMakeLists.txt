@@ -4,7 +4,7 @@ file(GLOB base_files CONFIGURE_DEPENDS base/*.c)
 kar_room(base SOURCES ${base_files} PKG libsodium)
 
 # What is known of each kind and field, and their codecs.
-file(GLOB schema_files CONFIGURE_DEPENDS schema/*.c)
+file(GLOB_RECURSE schema_files CONFIGURE_DEPENDS schema/*.c)
 set(schema_yaml ${schema_files})
 list(FILTER schema_files EXCLUDE REGEX "_yaml\\.c$")
 list(FILTER schema_yaml INCLUDE REGEX "_yaml\\.c$")
@@ -23,7 +23,7 @@ kar_room(store_lmdb SOURCES ${store_lmdb} ROOMS store PKG lmdb)
 file(GLOB_RECURSE intent_files CONFIGURE_DEPENDS intent/*.c)
 kar_room(intent SOURCES ${intent_files} ROOMS schema)
 
-file(GLOB rules_files CONFIGURE_DEPENDS rules/*.c)
+file(GLOB_RECURSE rules_files CONFIGURE_DEPENDS rules/*.c)
 kar_room(rules SOURCES ${rules_files} ROOMS intent)
 
 # The netlink client. Its users build and parse their messages with libnl.
@@ -112,13 +112,13 @@ target_link_libraries(kard-cni PRIVATE cni_linux version)
 target_link_libraries(kard-netavark PRIVATE cni_linux version)
 install(TARGETS kard-cni kard-netavark DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
-file(GLOB api_files CONFIGURE_DEPENDS api/*.c)
+file(GLOB_RECURSE api_files CONFIGURE_DEPENDS api/*.c)
 set(api_uv ${api_files})
 list(FILTER api_files EXCLUDE REGEX "_(uv|mhd)\\.c$")
 list(FILTER api_uv INCLUDE REGEX "_uv\\.c$")
 kar_room(api SOURCES ${api_files} ROOMS intent schema_yaml PKG jansson)
 kar_room(api_uv SOURCES ${api_uv} ROOMS api PKG libuv)
-kar_room(api_mhd SOURCES api/server_http_mhd.c ROOMS api PKG libmicrohttpd gnutls)
+kar_room(api_mhd SOURCES api/http/server_http_mhd.c ROOMS api PKG libmicrohttpd gnutls)
 
 # The agent: everything that kard is, without libuv, so that one process can run hundreds of them.
 file(GLOB_RECURSE kard_files CONFIGURE_DEPENDS kard/*.c agent/*.c)

@@ -12,7 +12,7 @@
 #include "cli/commands/cmd_project.h"
 #include "cli/editor.h"
 #include "cli/errors.h"
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 
 /* What the operator may say of it: no state, and nothing that the agents write. */
 static struct value *editable(const struct value *object)

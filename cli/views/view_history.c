@@ -5,7 +5,7 @@
 #include "cli/confirm.h"
 #include "cli/human.h"
 #include "cli/views/view.h"
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 
 static const char *verb_of(const char *op)
 {

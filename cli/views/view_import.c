@@ -1,6 +1,6 @@
 /* view_import.c: imported documents on standard output, and what they omit on standard error. */
 #include "cli/views/view.h"
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 
 static void print_documents(struct screen *s, const struct value *result)
 {

@@ -1,5 +1,5 @@
 /* api_doctor.c: what is wrong around the agent, and what to do about it. */
-#include "api/http_site.h"
+#include "api/http/http_site.h"
 #include "api/methods.h"
 #include "schema/object.h"
 

@@ -1,7 +1,7 @@
 /* api_web.c: sign-in links and sessions of the web UI, managed on the node's own socket. */
 #include <stdio.h>
 
-#include "api/http_site.h"
+#include "api/http/http_site.h"
 #include "api/methods.h"
 
 static const struct method_param link_params[] = {

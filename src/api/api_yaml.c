@@ -6,8 +6,8 @@
 
 #include "api/methods.h"
 #include "api/project_methods.h"
+#include "schema/codec/value_yaml.h"
 #include "schema/document.h"
-#include "schema/value_yaml.h"
 
 enum {
     YAML_PARTS_MAX = 1024,

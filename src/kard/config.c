@@ -5,13 +5,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "api/http_site.h"
+#include "api/http/http_site.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "gossip/step.h"
 #include "intent/words.h"
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 
 /* Every address of the host, IPv4 and IPv6. */
 const struct config CONFIG_DEFAULT = {

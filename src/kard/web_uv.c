@@ -12,8 +12,8 @@
 #include <unistd.h>
 #include <uv.h>
 
-#include "api/http_exchange.h"
-#include "api/server_http_mhd.h"
+#include "api/http/http_exchange.h"
+#include "api/http/server_http_mhd.h"
 #include "base/crypto.h"
 #include "base/file.h"
 #include "base/mem.h"

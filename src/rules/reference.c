@@ -7,7 +7,7 @@
 #include "intent/kinds/pools.h"
 #include "intent/project/project.h"
 #include "intent/reference.h"
-#include "rules/tenant.h"
+#include "rules/kinds/tenant.h"
 
 static void refuse_unknown(struct rules *r, const struct reference *ref, const char *at)
 {

@@ -13,7 +13,7 @@
 
 #include "base/map.h"
 #include "base/mem.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 enum { BOOT_ID_MAX = 256 };
 

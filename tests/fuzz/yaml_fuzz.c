@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "fuzz.h"
+#include "schema/codec/value_yaml.h"
 #include "schema/object.h"
-#include "schema/value_yaml.h"
 
 /* One document written and read again. */
 static void check_document(const struct value *doc)

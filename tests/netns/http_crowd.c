@@ -17,7 +17,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "api/http_site.h"
+#include "api/http/http_site.h"
 #include "base/mem.h"
 #include "bench.h"
 

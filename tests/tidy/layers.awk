@@ -4,9 +4,13 @@
 #     FILE TYPE SYMBOL       as nm reports it; TYPE is U if FILE uses it
 # Symbols find what includes cannot: a function that is declared in the header of a lower layer.
 
-function folder(file) {
+function folder(file,   parent) {
     sub(/\/[^\/]*$/, "", file)
-    return file
+    if (file in rank)
+        return file
+    parent = file
+    sub(/\/[^\/]*$/, "", parent)
+    return (parent in rank) && !(parent in roots) ? parent : file
 }
 
 function check(from, to, what) {

@@ -36,7 +36,7 @@ int thing(void)
     return snprintf_of_ours(text, paren) + s->time(0) + s.open(1);
 }
 C
-    put src/rules/vlan.c <<'C'
+    put src/rules/kinds/vlan.c <<'C'
 /* vlan.c: names its own kind, and the one that every file may name. */
 unsigned kinds = 1u << KIND_VLAN | K(VLAN) | K(NODE), all = KIND_COUNT; /* not KIND_PORTHOLE */
 C

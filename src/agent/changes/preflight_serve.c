@@ -13,7 +13,7 @@
 #include "agent/cluster/change_log.h"
 #include "agent/cluster/self.h"
 #include "agent/converge/converge.h"
-#include "agent/draft/arp_check.h"
+#include "agent/draft/checks/arp_check.h"
 #include "agent/probe/reachability.h"
 #include "agent/requests/reply.h"
 #include "api/method.h"

@@ -9,9 +9,9 @@
 #include "base/mem.h"
 #include "gossip/bytes.h"
 #include "netcfg/reconcile/reconcile.h"
+#include "schema/codec/pack.h"
+#include "schema/codec/pack_head.h"
 #include "schema/err_value.h"
-#include "schema/pack.h"
-#include "schema/pack_head.h"
 
 enum { REASON_BYTES_MAX = 2 * sizeof(struct err) }; /* a reader copies it for each object */
 

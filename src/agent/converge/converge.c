@@ -33,7 +33,7 @@
 #include "netcfg/host/forwarding.h"
 #include "netcfg/state/link_title.h"
 #include "rules/admission.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 #include "schema/value.h"
 
 /* --- the reconciler's actions ----------------------------------------------------------------- */

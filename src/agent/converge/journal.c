@@ -5,7 +5,7 @@
 #include "base/be64.h"
 #include "base/point.h"
 #include "base/yield.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 /* --- reading --- */
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "agent/cluster/members.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 
 static bool has_every_node(
     const struct intent *in, const struct object *o, const struct value *by_node)

@@ -22,19 +22,15 @@
 #include "agent/converge/down_links.h"
 #include "agent/converge/rules_compare.h"
 #include "agent/converge/scope_render.h"
+#include "agent/draft/checks/checks.h"
+#include "agent/draft/checks/lacp_sides.h"
 #include "agent/draft/clock.h"
 #include "agent/draft/confirm_gate.h"
 #include "agent/draft/confirm_request.h"
-#include "agent/draft/draft_boot.h"
 #include "agent/draft/draft_docs.h"
-#include "agent/draft/draft_firewalls.h"
-#include "agent/draft/draft_routers.h"
-#include "agent/draft/encrypt_check.h"
 #include "agent/draft/idempotency.h"
-#include "agent/draft/lacp_sides.h"
 #include "agent/draft/version_gate.h"
 #include "agent/ledger/removal.h"
-#include "agent/overlay/bond_hash.h"
 #include "agent/overlay/vni_reuse.h"
 #include "base/mem.h"
 #include "base/yield.h"
@@ -592,7 +588,7 @@ static int draft_marked(
     else
         draft_documents(a, ask->docs, d);
     if (d->errs.n == 0)
-        encrypt_check(a, d);
+        draft_checks_run(CHECK_DOCUMENTS, a, d, NULL);
     if (d->errs.n)
         return -(int)d->errs.v[0].code;
     if (agent_stream_outdated(a, d->change, &e) < 0)
@@ -603,12 +599,8 @@ static int draft_marked(
         d->change->ops[0].confirm = value_clone(request);
     idempotency_record(ask, d);
     int r = draft_judge(a, d);
-    if (r == 0) {
-        draft_routers_warn(a, d);
-        draft_firewalls_warn(a, d);
-        draft_boot_warn(a, d);
-        bond_hash_warn(a, d->after, d->change, d->doc_of_op, &d->warnings);
-    }
+    if (r == 0)
+        draft_checks_run(CHECK_VALID, a, d, NULL);
     /* With a request it is the second draft of the same documents. */
     if (r == 0 && !d->dry && !request && confirm_gate(a, d->change, &e) < 0)
         return draft_err(d, &e);

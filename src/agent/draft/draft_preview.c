@@ -1,7 +1,7 @@
 /* draft_preview.c: the operations that a draft would apply to this node's kernel.
  *
  * It renders and plans like converge, against the live state, so `karctl plan` prints exactly what
- * an apply does. Operations that take a link down cause warnings.
+ * an apply does. The checks of draft/checks run on that plan.
  *
  * The IDs of new objects, and hence the names of overlays' devices, are unknown until the change is
  * sealed. A plan shows "vx-<blue>" in their place (docs/adr/0017). */
@@ -14,24 +14,14 @@
 #include "agent/converge/pause.h"
 #include "agent/converge/scope_render.h"
 #include "agent/draft/adoption.h"
+#include "agent/draft/checks/checks.h"
 #include "agent/draft/dns_preview.h"
 #include "agent/draft/draft.h"
-#include "agent/draft/fit.h"
-#include "agent/draft/kernel_limits.h"
-#include "agent/draft/member_speeds.h"
 #include "agent/draft/mtu.h"
-#include "agent/draft/next_hops.h"
 #include "agent/draft/stale_guests.h"
-#include "agent/draft/stp.h"
-#include "agent/draft/stranded.h"
-#include "agent/draft/subnets.h"
-#include "agent/draft/taken_links.h"
-#include "agent/draft/underlay_vlans.h"
 #include "agent/draft/unplugged.h"
 #include "agent/draft/vale_preview.h"
-#include "agent/health/host_ports.h"
 #include "agent/health/switch_load.h"
-#include "agent/health/switch_mtu.h"
 #include "agent/rollback/lockout_plan.h"
 #include "agent/rollback/reapplied.h"
 #include "agent/rollback/repairs.h"
@@ -43,9 +33,6 @@
 #include "base/yield.h"
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
-#include "intent/words.h"
-#include "netcfg/plan/kop_describe.h"
-#include "schema/action.h"
 
 struct value *operation_to_value(const struct kop *op, const struct intent *in)
 {
@@ -153,109 +140,11 @@ void draft_devices_show(const struct draft *d, struct value *plan)
 
 /* --- the plan ------------------------------------------------------------ */
 
-static bool stands_on(const struct netif *l, enum netattr attr, const char *name)
-{
-    return netif_has(l, attr) && strcmp(l->attr[attr].s, name) == 0;
-}
-
-/* Whether traffic is lost while the object's link is down. None is on a port that no guest has
- * opened, or on a switch that has only its uplink. */
-static bool is_used(const struct agent *a, const struct object *o, const struct netstate *actual)
-{
-    const struct netif *own = netstate_link_of(actual, &o->id, o->name);
-    if (o->kind == KIND_PORT && own)
-        return own->carrier;
-    if (o->kind != KIND_SWITCH || !own)
-        return true;
-    const char *uplink = object_text(o, "uplink", a->node);
-    uplink = uplink ? intent_ifname(a->intent, a->node, uplink) : "";
-    for (size_t i = 0; i < actual->links.n; i++) {
-        const struct netif *l = &actual->links.v[i];
-        if (stands_on(l, NA_PARENT, own->name) ||
-            (stands_on(l, NA_MASTER, own->name) && !ifname_same(l->name, uplink)))
-            return true;
-    }
-    for (size_t i = 0; i < actual->addrs.n; i++)
-        if (strcmp(actual->addrs.v[i].link, own->name) == 0 &&
-            !ip_is_link_local(&actual->addrs.v[i].prefix.ip))
-            return true;
-    return false;
-}
-
-/* One warning per interrupted object of the change, however many operations that takes. Drift
- * repairs of other objects in the same plan need no consent. */
-static void warn_disruptive(
-    struct agent *a, struct draft *d, const struct plan *plan, const struct netstate *actual)
-{
-    struct map docs = MAP_INIT; /* object → 1 + its document; 0 once it is warned of */
-    for (size_t i = 0; i < d->change->ops_n; i++) {
-        const object_id *id = &d->change->ops[i].object->id;
-        map_set(&docs, id->b, sizeof(id->b), (void *)(uintptr_t)(d->doc_of_op[i] + 1));
-    }
-    for (size_t i = 0; i < plan->n; i++) {
-        const struct kop *op = &plan->v[i];
-        const struct object *o = intent_get(a->intent, &op->object);
-        uintptr_t doc = (uintptr_t)map_get(&docs, op->object.b, sizeof(op->object.b));
-        if (!op->disruptive || !o || !doc)
-            continue;
-        map_remove(&docs, op->object.b, sizeof(op->object.b));
-        if (!is_used(a, o, actual))
-            continue;
-        char title[OBJECT_TITLE];
-        struct err *w = errs_add(&d->warnings);
-        err_set(w, ERR_CONFIRM_NEEDED, what("%s is interrupted", object_title(o, title)),
-            op->type == KOP_LINK_SET ? op->reason
-                                     : why("%s: %s", KOP_DESCRIBE(op, actual), op->reason),
-            offer(fix("continue if a short interruption of its traffic is acceptable"),
-                action_repeat("yes")));
-        err_at(w, "/docs/%zu", (size_t)doc - 1);
-    }
-    map_done(&docs);
-}
-
 /* A node object that a faulty member has damaged is not found before the change either. */
 static bool removes_self(const struct agent *a, const struct draft *d)
 {
     const char *self = ID_TEXT(&a->identity.self);
     return a->founded && intent_node(a->intent, self) && !intent_node(d->after, self);
-}
-
-/* Other programs know a switch only by its name, so a new one inherits a deleted one's guests. */
-static void warn_of_inherited_guests(
-    const struct agent *a, struct draft *d, const struct netstate *desired)
-{
-    struct words guests = {0};
-    struct reconcile_guest g;
-    for (size_t i = 0; !d->undoes && converge_each_guest(a, &i, &g);) {
-        const struct netif *bridge = netstate_link(desired, g.bridge);
-        if (bridge && bridge->ours && !bridge->evicts && !intent_entry(a->intent, &bridge->owner) &&
-            intent_entry(a->intent, &g.owner))
-            words_add(&guests, what("%s (%s)", g.name, g.bridge));
-    }
-    if (guests.n)
-        err_set(errs_add(&d->warnings), ERR_NAME_TAKEN,
-            what("guests of a deleted network on %s join the new one: %s", a->node,
-                words_text(&guests)),
-            why("another program attached them to a switch of the same name"),
-            fix("if they do not belong there, stop these guests or use another name"));
-}
-
-/* This host replaces a node, and lacks something that the objects of that node require. */
-static void warn_of_inherited_objects(
-    const struct agent *a, struct draft *d, const struct render_notes *notes)
-{
-    const char *name = draft_self(a, d);
-    if (strcmp(name, a->node) == 0 || !intent_node(a->intent, name))
-        return;
-    for (size_t i = 0; i < notes->n; i++) {
-        const struct render_note *n = &notes->v[i];
-        const struct object *o = intent_get(a->intent, &n->object);
-        if (o && !intent_on_node(a->intent, o, a->node) &&
-            (n->outcome == RENDER_BLOCKED || n->reason.code == ERR_NOT_FOUND))
-            err_set(errs_add(&d->warnings), ERR_BLOCKED,
-                what("%s will not work on the new host %s", TITLE_OF(o), a->node),
-                why("once that host is %s: %s", name, n->reason.what), &n->reason.fix);
-    }
 }
 
 static struct value *draft_steps(const struct agent *a, const struct draft *d,
@@ -298,24 +187,8 @@ void draft_preview(
         converge_render(a, d->after, d->ledger, &d->verdicts, actual, &desired, &notes);
         plan_in_full(a, d, &desired, actual, &plan);
     } /* otherwise the change removes this node, whose network stays unchanged */
-    adoption_drop_warnings(a, d, &plan, host);
-    warn_of_inherited_objects(a, d, &notes);
-    if (plan.disruptive)
-        warn_disruptive(a, d, &plan, actual);
-    struct value *vms = guests_warn(a, d, &plan, actual);
-    warn_of_inherited_guests(a, d, &desired);
-    stp_warn(a, d, &plan, &desired, actual);
-    taken_links_warn(a, d);
-    if (!incremental || d->has_tenants)
-        host_ports_warn(a, incremental ? d->before : intent_in_effect(a), d->after,
-            draft_self(a, d), &d->warnings);
-    member_speeds_warn(a, d, &desired, actual);
-    switch_mtu_warn(d->after, draft_self(a, d), &plan, host, &d->warnings);
-    stranded_check(a, d, &plan, &desired, actual);
-    fit_check(a, d, &plan, &notes, actual);
-    kernel_limits_check(a, d, &plan, &desired, host);
-    next_hops_check(a, d, &notes);
-    underlay_vlans_check(a, d);
+    struct draft_plan checked = {&plan, &desired, actual, host, &notes, incremental != NULL, NULL};
+    draft_checks_run(CHECK_PLAN, a, d, &checked);
     struct value *ops = value_list(), *steps = draft_steps(a, d, &plan, actual);
     for (size_t i = 0; i < plan.n; i++) {
         yield();
@@ -333,10 +206,10 @@ void draft_preview(
     if (d->dry)
         devices_replace(d, true, d->node);
     value_set_bool(d->node, "disruptive", plan.disruptive);
-    value_set(d->node, "vms", vms);
+    value_set(d->node, "vms", checked.vms);
     value_set(d->node, "notes",
         switch_load_note(a, &plan, mtu_notes(a, &plan, &desired, vales ? &after : NULL)));
-    subnets_warn(a, d, &plan, host);
+    draft_checks_run(CHECK_PREVIEW, a, d, &checked);
     value_set(d->node, "risks", risks_find(a, d->after, &d->warnings, &plan, host));
     if (a->opt.probe && value_get(d->node, "risks"))
         value_set_int(d->node, "check_ms", lockout_plan_duration(&plan, host, &desired));

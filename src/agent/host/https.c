@@ -18,7 +18,7 @@
 #include "agent/requests/reply.h"
 #include "agent/status/peer_status.h"
 #include "agent/status/published_state.h"
-#include "api/http_site.h"
+#include "api/http/http_site.h"
 #include "base/mem.h"
 
 enum {

@@ -5,7 +5,7 @@
 #include "agent/cluster/clock.h"
 #include "agent/host/https.h"
 #include "agent/status/peer_status.h"
-#include "api/http_site.h"
+#include "api/http/http_site.h"
 #include "base/mem.h"
 #include "intent/words.h"
 

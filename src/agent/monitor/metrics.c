@@ -32,7 +32,7 @@
 #include "agent/rollback/rollback.h"
 #include "agent/status/object_state.h"
 #include "agent/status/peer_status.h"
-#include "api/http_site.h"
+#include "api/http/http_site.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/encapsulation.h"

@@ -16,7 +16,7 @@
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
 #include "netcfg/state/netattr.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 #include "schema/action.h"
 
 enum { LOWER_LINKS_MAX = 6 }; /* a switch on stacked VLANs on a bond of bonds; also ends a loop */

@@ -7,7 +7,7 @@
 #include "agent/status/peer_objects.h"
 #include "base/mem.h"
 #include "gossip/bindings/bindings.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 /* Versions before 0.4 publish no level. Each is recognised by a member that it introduced. */
 static enum feature_level level_of(const struct value *fact)

@@ -6,8 +6,8 @@
 
 #include "agent/cluster/heard_objects.h"
 #include "base/mem.h"
+#include "schema/codec/pack.h"
 #include "schema/err_value.h"
-#include "schema/pack.h"
 
 enum { CLOCK_SET_MS = 1000 }; /* times are told in seconds */
 enum {

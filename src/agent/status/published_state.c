@@ -25,7 +25,7 @@
 #include "base/mem.h"
 #include "gossip/bindings/bindings.h"
 #include "intent/ledger/vni_report.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 struct publisher {
     time_ms at; /* when it is composed again; TIME_NEVER: it is current */

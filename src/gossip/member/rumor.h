@@ -9,7 +9,7 @@
 #include "base/buf.h"
 #include "base/id.h"
 #include "gossip/step.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 enum {
     RUMOR_BYTES_MAX = 72,   /* of one: two ids of 18, state, two numbers of 5, address 18, port 3 */

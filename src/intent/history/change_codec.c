@@ -21,7 +21,7 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "base/yield.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 /* --- writing --- */
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 static const uint64_t NUMBER_MAX = UINT64_C(1) << 46; /* the sum over all heads fits 63 bits */
 

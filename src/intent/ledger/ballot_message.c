@@ -1,7 +1,7 @@
 /* ballot_message.c: the bytes of ballot messages, and the parts in which they travel. */
 #include "intent/ledger/ballot_message.h"
 
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 void ballot_message_encode(const struct ballot_message *m, struct buf *ret)
 {

@@ -22,7 +22,7 @@
 #include "base/be64.h"
 #include "base/mem.h"
 #include "intent/ledger/ledger_inner.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 /* A signature over a slot is never one over anything else that this key signs. */
 static const char slot_context[] = "kar slot 1"; /* signed with its zero byte */

@@ -10,7 +10,7 @@
 #include "netcfg/host/floating.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 
 enum { CENTISECONDS = 100, TPID_8021AD = 0x88a8, PORTS_MTU_NONE = 0 };
 

@@ -11,7 +11,7 @@
 #include "netcfg/host/import_parts.h"
 #include "netcfg/shared/shared.h"
 #include "netcfg/state/bond_options.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 
 enum { MTU_ETHERNET = 1500, VLAN_NATIVE = 1 };
 

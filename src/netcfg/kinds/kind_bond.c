@@ -14,7 +14,7 @@
 #include "netcfg/shared/shared.h"
 #include "netcfg/state/bond_options.h"
 #include "netcfg/state/netattr.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 #include "schema/action.h"
 
 enum { MTU_ETHERNET = 1500 };

@@ -13,7 +13,7 @@
 #include "netcfg/rows/policy.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/shared/shared.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
 #include "schema/hop.h"

@@ -5,7 +5,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/kinds/kind.h"
-#include "rules/vlan.h"
+#include "rules/kinds/vlan.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
 

@@ -13,7 +13,7 @@
 #include "base/packet_socket.h"
 #include "netcfg/kernel/driver.h"
 #include "netcfg/netlink/kernel_nl.h"
-#include "rules/vlan.h"
+#include "rules/kinds/vlan.h"
 
 static void announce_ipv4(const struct netif *l, const struct ip *ip)
 {

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "netcfg/render/render_parts.h"
-#include "rules/vlan.h"
+#include "rules/kinds/vlan.h"
 #include "schema/action.h"
 
 bool render_is_unplugged(const struct netif *l)

@@ -15,7 +15,7 @@
 #include "netcfg/host/hostrows.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/rows/row.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 
 /* What an interface leads to in the end: of a member of a bond that leads out of a switch, the
  * switch. *ret_by: the interface that is in it. */

@@ -14,8 +14,8 @@
 #include "base/name.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/state/bond_options.h"
-#include "rules/bond.h"
-#include "rules/vlan.h"
+#include "rules/kinds/bond.h"
+#include "rules/kinds/vlan.h"
 
 static bool same(const struct mac *a, const struct mac *b)
 {

@@ -4,7 +4,7 @@
 #include "netcfg/shared/shared_parts.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 
 enum { CENTISECONDS = 100, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8, VLANS = 4096 };
 

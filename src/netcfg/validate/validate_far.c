@@ -11,7 +11,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/ends.h"
 #include "netcfg/state/tunnels.h"
-#include "rules/bond.h"
+#include "rules/kinds/bond.h"
 #include "schema/action.h"
 
 struct far_search {

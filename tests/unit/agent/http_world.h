@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 #include "agent_world.h"
-#include "api/http_route.h"
-#include "api/server_http_mhd.h"
+#include "api/http/http_route.h"
+#include "api/http/server_http_mhd.h"
 
 static struct {
     struct test_agent t;

@@ -1,7 +1,7 @@
 /* A faulty member, or a newer version, may replicate objects whose fields have any form. Nobody
  * stumbles over them: what cannot be read is kept and counts as unset. */
 #include "agent_pair.h"
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 
 static const char *const forms[] = {
     "null",

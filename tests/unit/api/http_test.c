@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "api/http_request.h"
+#include "api/http/http_request.h"
 #include "base/mem.h"
 
 #define SECRET "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"

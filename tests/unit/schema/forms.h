@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "schema/codec/value_yaml.h"
 #include "schema/object.h"
-#include "schema/value_yaml.h"
 
 struct reading {
     struct value *objects; /* a list; NULL: the file is refused */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 
 struct bytes {
     uint8_t b[16];

@@ -10,9 +10,9 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "base/utf8.h"
+#include "schema/codec/value_yaml.h"
 #include "schema/object.h"
 #include "schema/schema.h"
-#include "schema/value_yaml.h"
 #include "value_text.h"
 
 /* --- the table -------------------------------------------------------------------------------- */

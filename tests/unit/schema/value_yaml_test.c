@@ -10,7 +10,7 @@
 
 #include "base/mem.h"
 #include "base/rng.h"
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 #include "value_text.h"
 
 static void accepted(void **state)

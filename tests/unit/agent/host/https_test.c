@@ -2,7 +2,7 @@
 #include "agent/host/https.h"
 
 #include "agent_cluster.h"
-#include "api/http_site.h"
+#include "api/http/http_site.h"
 #include "kard/x509_gnutls.h"
 
 static struct http_site sites[NODES];

@@ -6,7 +6,7 @@
 
 #include <ctype.h>
 
-#include "api/http_route.h"
+#include "api/http/http_route.h"
 #include "intent/ifname.h"
 #include "intent/project/project.h"
 #include "netcfg/rows/row.h"

@@ -1,7 +1,7 @@
 /* long_reads_test.c: a read of many objects serves others throughout. Nothing is timed: the work
  * between two yields is counted, as allocations, releases and tests of an object's nodes. */
 #include "agent_cluster.h"
-#include "api/http_exchange.h"
+#include "api/http/http_exchange.h"
 #include "base/yield.h"
 
 enum {

@@ -3,7 +3,7 @@
  * little room there is. The states are the test's, the objects are real. */
 #include "agent/cluster/heard_objects.h"
 #include "agent/status/published_objects.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 #include "test_agent.h"
 
 enum { PORTS = 200, MOMENTS = 4000, ROOM_MAX = 6000, AMPLE = 100000 };

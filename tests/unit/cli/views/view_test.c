@@ -17,7 +17,7 @@
 #include "cli/commands/traffic.h"
 #include "cli/output.h"
 #include "cli/views/view_project.h"
-#include "schema/value_yaml.h"
+#include "schema/codec/value_yaml.h"
 
 enum { GOLDEN_MAX = 1 << 20 };
 

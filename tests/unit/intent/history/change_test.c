@@ -10,7 +10,7 @@
 
 #include "base/rng.h"
 #include "intent/history/merkle.h"
-#include "schema/pack.h"
+#include "schema/codec/pack.h"
 #include "test_change.h"
 
 /* The change that docs/store.md draws. */
