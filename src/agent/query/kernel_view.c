@@ -20,6 +20,7 @@
 #include "base/name.h"
 #include "base/yield.h"
 #include "intent/kinds/vale.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/state/tunnels.h"
 #include "netcfg/state/vrf.h"
 
@@ -324,7 +325,7 @@ static struct value *live_vrf(const struct live *l, const struct netif *vrf)
         if (link->kind != LINK_BRIDGE)
             continue;
         struct value *overlay = value_add(list, value_map());
-        value_set_text(overlay, "name", link->name);
+        value_set_text(overlay, "name", NETIF_TITLE(link));
         value_set(overlay, "gateways", live_gateway_addresses(l, link->name));
     }
     return v;
