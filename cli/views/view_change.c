@@ -246,6 +246,7 @@ static void print_node_plan(struct screen *s, const struct value *node)
     const char *name = value_get_text(node, "node");
     size_t all = value_is(lines, VALUE_LIST) ? lines->n : 0, n = 0;
     size_t omitted = count_omitted(node, steps ? "steps" : "operations");
+    const long long withheld = value_get_int(node, "withheld", 0);
 
     for (size_t i = 0; i < all; i++)
         n += !is_internal(lines->v[i]);
@@ -265,6 +266,9 @@ static void print_node_plan(struct screen *s, const struct value *node)
     for (size_t i = 0, number = 0; i < all; i++)
         if (!is_internal(lines->v[i]))
             print_operation(s, ++number, lines->v[i]);
+    if (withheld > 0)
+        screen_style(s, STYLE_DIM, "     %lld further %s shown only to the operator\n", withheld,
+            withheld == 1 ? "step is" : "steps are");
     print_guests(s, vms, "disconnected", "guests that stay disconnected");
     print_guests(s, vms, "interrupted", "guests that may be interrupted briefly");
 }

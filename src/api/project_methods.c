@@ -24,7 +24,7 @@ static const struct shape difference[] = {
 
 static const struct shape node_plan[] = {
     PLAIN("node"),
-    {"steps", SHAPE_OBJECTS, SHAPE({"text", SHAPE_SENTENCE}, IDENTITY, PLAIN("disruptive"))},
+    {"steps", SHAPE_STEPS, SHAPE(IDENTITY, PLAIN("disruptive"))},
     {"operations", SHAPE_EMPTY}, PLAIN("disruptive"), STATE, {NULL}};
 
 static const struct shape node_result[] = {

@@ -110,6 +110,7 @@ void err_fill(
         e->fix = fix_ ? *fix_ : (struct fix){.advice_n = 0};
         e->at[0] = e->detail[0] = e->node[0] = e->peer[0] = 0;
         e->line = 0;
+        e->origin = ORIGIN_UNKNOWN;
     }
 }
 
@@ -156,6 +157,23 @@ void err_prefix(struct err *e, const char *fmt, ...)
     assert(n >= 0);
     err_clean(whole.s, sizeof(whole.s));
     memcpy(e->what, whole.s, sizeof(e->what));
+    if (e->origin == ORIGIN_PROJECT) /* the context may name anything */
+        e->origin = ORIGIN_UNKNOWN;
+}
+
+static const char *const origins[] = {[ORIGIN_PROJECT] = "project", [ORIGIN_OUTSIDE] = "outside"};
+
+const char *origin_text(enum message_origin origin)
+{
+    return origins[origin];
+}
+
+enum message_origin origin_from_text(const char *text)
+{
+    for (enum message_origin i = ORIGIN_PROJECT; text && i <= ORIGIN_OUTSIDE; i++)
+        if (strcmp(origins[i], text) == 0)
+            return i;
+    return ORIGIN_UNKNOWN;
 }
 
 const char *err_code_text(enum err_code code)
@@ -195,6 +213,12 @@ struct err *errs_add(struct errs *l)
     }
     memset(&l->v[l->n], 0, sizeof(l->v[l->n]));
     return &l->v[l->n++];
+}
+
+void errs_set_origin(struct errs *l, size_t from, enum message_origin origin)
+{
+    for (size_t i = from; i < l->n; i++)
+        l->v[i].origin = origin;
 }
 
 void errs_done(struct errs *l)

@@ -109,6 +109,14 @@ struct fix {
     char actions[ERR_ACTIONS_MAX]; /* a JSON list; empty: none */
 };
 
+/* Where the sentences of a message about a project's object come from. It decides what the project
+ * may read (intent/project/reply.h). */
+enum message_origin {
+    ORIGIN_UNKNOWN,
+    ORIGIN_PROJECT, /* only from the request, and from what the project can read */
+    ORIGIN_OUTSIDE, /* also from a host, a hidden field or an object of someone else */
+};
+
 /* Programs read the members, never the sentences. All but `code` and `what` may be empty. */
 struct err {
     enum err_code code;
@@ -120,6 +128,7 @@ struct err {
     char node[ERR_NODE_MAX];     /* the node on which it happened */
     char peer[ERR_NODE_MAX];     /* the remote node, for a fault between two nodes */
     unsigned line;               /* of a syntax error, from 1 */
+    enum message_origin origin;
 };
 
 /* The detail of a warning that karctl asks about on a terminal, and that never needs `yes`. */
@@ -159,6 +168,9 @@ void err_peer(struct err *e, const char *peer);
 /* Puts "context: " before the first sentence on the way up. */
 void err_prefix(struct err *e, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
+const char *origin_text(enum message_origin origin);    /* NULL for ORIGIN_UNKNOWN */
+enum message_origin origin_from_text(const char *text); /* NULL is fine */
+
 const char *err_code_text(enum err_code code);      /* "vlan-tag-taken" */
 enum err_code err_code_from_text(const char *text); /* ERR_INTERNAL when unknown */
 enum exit_code err_exit_code(enum err_code code);
@@ -172,6 +184,8 @@ struct errs {
 };
 struct err *errs_add(
     struct errs *l); /* a new zeroed row to fill; never NULL (a spare one beyond the limit) */
+/* Sets the origin of the errors from this index on. */
+void errs_set_origin(struct errs *l, size_t from, enum message_origin origin);
 void errs_done(struct errs *l);
 
 #endif

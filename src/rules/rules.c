@@ -7,6 +7,9 @@
 
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/kinds/router_peering.h"
+#include "intent/project/view.h"
+#include "rules/kinds/tenant.h"
 #include "rules/table.h"
 #include "schema/annotation.h"
 
@@ -223,6 +226,65 @@ void rules_done(struct rules *r)
         site_done(&r->clusters[s]);
 }
 
+static void find_all(struct rules *r, const struct rule *only)
+{
+    rules_gather_subjects(r);
+    run_pass(r, only, RULE_CHANGE, RULE_OBJECT);
+    run_nodes(r, only);
+    tell_gathered(r);
+    rules_done(r);
+}
+
+/* --- origins --- */
+
+/* A project may learn why its networks conflict with those of a peer that has agreed. */
+static bool has_peer_outside(const struct rules *r, size_t op)
+{
+    const struct intent *in = r->intents[AFTER];
+    const struct object *o = intent_get(in, &r->ops[op].object->id), *peer;
+    const struct object *router = o ? router_of_network(in, o) : NULL;
+    for (size_t i = 0; (peer = router_each_peer(in, router, &i));)
+        if (!object_is_in(peer, r->opt->project->name))
+            return true;
+    return false;
+}
+
+static enum message_origin origin_of(
+    const struct rules *whole, const struct finding *f, const struct findings *within)
+{
+    enum message_origin origin = f->e.why[0] && !has_peer_outside(whole, f->op) ? ORIGIN_OUTSIDE
+                                                                                : ORIGIN_UNKNOWN;
+    for (const struct finding *x = within->v; x < VEC_END(within); x++) {
+        if (finding_same(f, x) && strcmp(f->e.fix.text, x->e.fix.text) == 0)
+            return ORIGIN_PROJECT;
+        if (strcmp(f->e.why, x->e.why) == 0)
+            origin = ORIGIN_UNKNOWN;
+    }
+    return origin;
+}
+
+/* Runs the rules again, on only what the project can read. A message that also arises there cannot
+ * tell it anything else, so no rule has to declare what it names. */
+static void find_origins(const struct rules *whole, const struct rule *only)
+{
+    struct intent *before = project_view(whole->intents[BEFORE], whole->opt->project);
+    struct intent *after = project_view(whole->intents[AFTER], whole->opt->project);
+    struct ledger *ledger = ledger_new();
+    struct findings within = {0};
+    struct rules r = {.intents = {before, after},
+        .ledger = ledger,
+        .ops = whole->ops,
+        .ops_n = whole->ops_n,
+        .found = &within};
+    find_all(&r, only);
+    for (struct finding *f = whole->found->v; f < VEC_END(whole->found); f++)
+        f->e.origin = origin_of(whole, f, &within);
+    free(within.v);
+    ledger_free(ledger);
+    intent_free(after);
+    intent_free(before);
+}
+
 int rules_run(const struct rule *only, const struct intent *before, const struct intent *after,
     const struct ledger *ledger, const struct op *ops, size_t ops_n,
     const struct rules_options *opt, struct errs *errs, struct errs *warnings)
@@ -234,11 +296,9 @@ int rules_run(const struct rule *only, const struct intent *before, const struct
         .ops_n = ops_n,
         .opt = opt,
         .found = &found};
-    rules_gather_subjects(&r);
-    run_pass(&r, only, RULE_CHANGE, RULE_OBJECT);
-    run_nodes(&r, only);
-    tell_gathered(&r);
-    rules_done(&r);
+    find_all(&r, only);
+    if (found.n > 0 && opt && opt->project)
+        find_origins(&r, only);
     return findings_deliver(&found, errs, warnings);
 }
 

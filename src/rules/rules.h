@@ -15,6 +15,8 @@ struct rules_options {
     /* Called for each port whose guest a warning is about. May be NULL. */
     void (*vm_affected)(void *ctx, const struct object *port);
     void *vm_ctx;
+    /* The project that the request is in, or NULL. Errors and warnings then get their origin. */
+    const struct object *project;
 };
 
 /* `before` is the intent, `after` the same with the change applied (intent_fork + intent_apply),

@@ -21,6 +21,7 @@ static struct value *to_value(const struct err *e, bool described)
     set_unless_empty(v, "peer", e->peer);
     if (e->line)
         value_set_int(v, "line", e->line);
+    value_set_text(v, "origin", origin_text(e->origin));
     return v;
 }
 
@@ -58,6 +59,7 @@ void err_from_value(const struct value *v, struct err *ret)
     err_node(ret, value_get_text(v, "node"));
     err_peer(ret, value_get_text(v, "peer"));
     ret->line = (unsigned)value_get_int(v, "line", 0);
+    ret->origin = origin_from_text(value_get_text(v, "origin"));
 }
 
 struct value *err_value_expand(const struct value *v)

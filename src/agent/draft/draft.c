@@ -318,7 +318,7 @@ static void vm_affected(void *ctx, const struct object *port)
 static int draft_rules(struct agent *a, struct draft *d, bool compares)
 {
     struct vm_asked asked = {a, d};
-    struct rules_options opt = {.vm_of = vm_of, .vm_affected = vm_affected, .vm_ctx = &asked};
+    struct rules_options opt = {vm_of, vm_affected, &asked, intent_get(a->intent, &d->project)};
     size_t errs = d->errs.n;
     d->rules_from = d->warnings.n;
     int r = rules_check(d->before ? d->before : a->intent, d->after, a->ledger, d->change->ops,

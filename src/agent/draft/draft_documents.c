@@ -479,25 +479,31 @@ static bool doc_changes_nothing(const struct doc *doc, const struct object *o)
            !draft_addresses_are_outdated(doc->a, doc->live);
 }
 
-static void doc_put(struct doc *doc)
+/* The object that the document asks for, the caller's. NULL: it is refused. */
+static struct object *doc_object(const struct doc *doc)
 {
     char at[ERR_AT_MAX];
     snprintf(at, sizeof(at), "/docs/%zu", doc->index);
     struct value *whole = doc_whole(doc);
     struct object *o = NULL;
-    if (!whole)
-        return;
     const char *node = doc->node ? doc->node : doc->a->node;
-    int r = object_from_document(whole, at, node, &o, &doc->d->errs);
+    int r = whole ? object_from_document(whole, at, node, &o, &doc->d->errs) : -1;
     value_free(whole);
-    if (r < 0)
-        return;
     const struct project_document member = {
         doc->index, doc->live, doc->op == DOC_SET, doc_has_nodes(doc) || doc->node};
-    if (!project_request_put(doc->projects, &member, o)) {
-        object_free(o);
+    if (r >= 0 && project_request_put(doc->projects, &member, o))
+        return o;
+    object_free(o);
+    return NULL;
+}
+
+static void doc_put(struct doc *doc)
+{
+    const size_t errors = doc->d->errs.n;
+    struct object *o = doc_object(doc);
+    project_request_shows(doc->projects, errors);
+    if (!o)
         return;
-    }
     const struct document_edit edit = edit_of(doc);
     document_spec_keep_read_only(&edit, o->spec);
     draft_pools_carry(doc->live, o);

@@ -22,6 +22,6 @@ void effects_note(struct map *set, const struct object *o)
 
 void effects_say(struct effects *x, const struct object *o, const char *text)
 {
-    steps_add(x->steps, o, text, false);
+    steps_set_origin(steps_add(x->steps, o, text, false), o, !x->names_outside);
     effects_note(&x->described, o);
 }

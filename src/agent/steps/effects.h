@@ -16,6 +16,7 @@ struct effects {
     const char *node_before, *node; /* this node's name */
     /* The caller leaves the rest zero. */
     struct value *steps;
+    bool names_outside; /* the next steps have something that their object's project cannot read */
     /* Sets of object IDs. */
     struct map planned;   /* has a kernel operation */
     struct map described; /* has an effect among the steps */
@@ -27,6 +28,8 @@ struct object_edit {
     const struct object *was, *is;
 };
 struct object_edit effects_edit_of(const struct effects *x, const object_id *id);
+/* The text may have the visible fields of `o` and of objects in its project, and nothing else,
+ * unless x->names_outside is set. */
 void effects_say(struct effects *x, const struct object *o, const char *text);
 void effects_note(struct map *set, const struct object *o);
 

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/firewall.h"
+#include "intent/project/project.h"
 #include "intent/words.h"
 #include "schema/respell.h"
 
@@ -27,6 +28,7 @@ struct policy_change {
 
 struct survey {
     struct effects *x;
+    const struct object *first;        /* of all subjects and firewalls */
     struct map edited;                 /* IDs of the firewalls that exist before and after */
     struct map seen;                   /* IDs of subjects */
     struct map uses;                   /* ID → struct firewall_use, owned */
@@ -35,10 +37,18 @@ struct survey {
 
 /* --- subjects --------------------------------------------------------------------------------- */
 
+/* A step can list any of them. */
+static void note_project(struct survey *s, const struct object *o)
+{
+    s->first = s->first ? s->first : o;
+    s->x->names_outside |= !object_is_in(o, object_project(s->first));
+}
+
 static struct firewall_use *use_of(struct survey *s, const struct object *firewall)
 {
     struct firewall_use *u = map_get(&s->uses, firewall->id.b, ID_BYTES);
     if (!u) {
+        note_project(s, firewall);
         u = MEM_NEW(struct firewall_use);
         u->firewall = (struct object_edit){
             intent_get(s->x->before, &firewall->id), intent_get(s->x->after, &firewall->id)};
@@ -88,6 +98,7 @@ static void survey_subject(struct survey *s, const object_id *id)
     const struct object_edit e = effects_edit_of(s->x, id);
     if (!e.is || map_set(&s->seen, id->b, ID_BYTES, s))
         return;
+    note_project(s, e.is);
     const struct port_firewalls was = firewalls_of(s->x->before, e.was);
     const struct port_firewalls is = firewalls_of(s->x->after, e.is);
     for (size_t i = 0; i < was.n; i++)
@@ -342,6 +353,7 @@ void effects_of_firewalls(struct effects *x)
     for (size_t i = 0; map_each(&s.uses, &i, NULL, NULL, &use);)
         say_use(x, use);
     say_policies(&s);
+    x->names_outside = false;
     map_done_with(&s.uses, free);
     map_done(&s.edited);
     map_done(&s.seen);

@@ -14,11 +14,13 @@
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/kinds/router_peering.h"
+#include "intent/project/spec.h"
 #include "intent/words.h"
 
 struct feature {
     char *value;
     char *begins, *ends; /* the steps; NULL: there is none */
+    bool is_hidden;      /* from the object's project */
 };
 
 struct features {
@@ -49,6 +51,13 @@ static void feature_add(
     feature_free(map_set_str(&l->by_key, key, f));
 }
 
+static void say(struct effects *x, const struct object *o, const struct feature *f, bool begins)
+{
+    x->names_outside = f->is_hidden;
+    effects_say(x, o, begins ? f->begins : f->ends);
+    x->names_outside = false;
+}
+
 static void compare(struct effects *x, struct object_edit e, features_fn list)
 {
     struct features was = {x->before, x->node_before, e.is}, is = {x->after, x->node, e.was};
@@ -63,12 +72,12 @@ static void compare(struct effects *x, struct object_edit e, features_fn list)
     for (size_t i = 0; map_each(&was.by_key, &i, &key, &n, &p);) {
         const struct feature *f = p;
         if (f->ends && !map_get(&is.by_key, key, n))
-            effects_say(x, e.is, f->ends);
+            say(x, e.is, f, false);
     }
     for (size_t i = 0; map_each(&is.by_key, &i, &key, &n, &p);) {
         const struct feature *f = p, *old = map_get(&was.by_key, key, n);
         if (!old || strcmp(old->value, f->value) != 0)
-            effects_say(x, e.is, f->begins);
+            say(x, e.is, f, true);
     }
     map_done_with(&was.by_key, feature_free);
     map_done_with(&is.by_key, feature_free);
@@ -100,6 +109,7 @@ static void add_field(struct features *l, const struct object *o, const char *na
         "%s%s%s", WORDS_OF(o, name), f->unit ? " " : "", f->unit ? f->unit : "");
     feature_add(l, name, value, what("Set the %s of %s %s to %s", f->label, kind, o->name, value),
         what("Reset the %s of %s %s", f->label, kind, o->name));
+    ((struct feature *)map_get_str(&l->by_key, name))->is_hidden = !project_sees(f, NULL);
 }
 
 static void add_boot_fields(struct features *l, const struct object *o)

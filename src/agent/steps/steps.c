@@ -4,6 +4,7 @@
 #include <ctype.h>
 
 #include "base/mem.h"
+#include "intent/project/project.h"
 #include "netcfg/plan/plan_steps.h"
 
 struct value *steps_add(
@@ -18,6 +19,14 @@ struct value *steps_add(
     if (disruptive)
         value_set_bool(v, "disruptive", true);
     return v;
+}
+
+void steps_set_origin(struct value *step, const struct object *o, bool is_readable)
+{
+    if (!object_project(o))
+        return;
+    value_set_text(step, "project", object_project(o));
+    value_set_text(step, "origin", origin_text(is_readable ? ORIGIN_PROJECT : ORIGIN_OUTSIDE));
 }
 
 static bool has(const struct map *set, const object_id *id)
@@ -55,16 +64,32 @@ static void choose_internal(struct effects *x, struct plan_steps *kernel, size_t
     map_done(&edited);
 }
 
+static const struct object *object_of(const struct effects *x, const object_id *id)
+{
+    const struct object *o = intent_get(x->after, id);
+    return o ? o : intent_get(x->whole, id);
+}
+
+/* The interface of a port of type `existing` has no owner, but the port's name. */
+static bool is_readable(const struct effects *x, const struct plan_step *s, const struct object *o)
+{
+    for (const struct step_link *l = s->links; l < ARRAY_END(s->links, s->links_n); l++)
+        if (!object_is_in(object_of(x, &l->owner), object_project(o)) &&
+            !(ID_IS_ZERO(&l->owner) && ifname_is_of(l->name, o->name)))
+            return false;
+    return s->is_readable;
+}
+
 static void add_kernel_step(const struct effects *x, const struct plan_step *s, struct value *to)
 {
-    const struct object *o = intent_get(x->after, &s->object);
-    o = o ? o : intent_get(x->whole, &s->object);
+    const struct object *o = object_of(x, &s->object);
     const char *text = s->lacks_object && o
                            ? what("%s of %s %s", s->text, schema_kinds[o->kind].label, o->name)
                            : s->text;
     struct value *v = steps_add(to, o, text, s->disruptive);
     if (s->internal)
         value_set_bool(v, "internal", true);
+    steps_set_origin(v, o, o && is_readable(x, s, o));
 }
 
 /* Networks come before the kernel's steps, which create the ports, and the guests' settings after

@@ -1,4 +1,5 @@
-/* steps.h: the member `steps` of a node's plan: [{text, kind?, name?, disruptive?, internal?}].
+/* steps.h: the member `steps` of a node's plan: [{text, kind?, name?, disruptive?, internal?,
+ * project?, origin?}].
  *
  * Clients fold the internal steps away. The others are enough to understand the change. */
 #ifndef KAR_AGENT_DRAFT_STEPS_H
@@ -16,5 +17,7 @@ struct value *steps_with_effects(
 /* Appends one step, with a capital first letter, and returns it. `o` may be NULL. */
 struct value *steps_add(
     struct value *steps, const struct object *o, const char *text, bool disruptive);
+/* If the step's object is in a project, records that, and whether the project may read the text. */
+void steps_set_origin(struct value *step, const struct object *o, bool is_readable);
 
 #endif

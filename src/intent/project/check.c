@@ -281,5 +281,6 @@ void project_request_check(struct project_request *q)
         check_unedited(&x);
     if (q->scope.object && q->errs->n == 0)
         project_quota_check(&q->scope, c, q->errs);
+    project_request_shows(q, 0);
     map_done(&x.ops);
 }

@@ -88,9 +88,18 @@ static bool localise_action(struct project_reader *r, const char *method, struct
     return true;
 }
 
-static struct value *sentence_of(struct project_reader *r, const struct value *v, bool *withheld)
+static enum message_origin origin_of(const struct value *message)
 {
-    struct value *shown = value_is(v, VALUE_TEXT) ? project_sentence(r, v->s) : NULL;
+    return origin_from_text(value_get_text(message, "origin"));
+}
+
+/* `message` has the sentence, and may be NULL. */
+static struct value *sentence_of(
+    struct project_reader *r, const struct value *message, const struct value *v, bool *withheld)
+{
+    struct value *shown = !value_is(v, VALUE_TEXT)               ? NULL
+                          : origin_of(message) == ORIGIN_PROJECT ? project_shorten(r, v->s)
+                                                                 : project_sentence(r, v->s);
     *withheld |= v && !shown;
     return shown;
 }
@@ -113,14 +122,15 @@ static bool add_fix(struct project_reader *r, const struct value *error, struct 
     struct value *draft = value_map(), *kept = value_set(draft, "actions", value_list());
     bool withheld = false;
     struct fix f;
-    value_set(
-        draft, "advice", sentence_of(r, advice ? advice : value_get(error, "fix"), &withheld));
+    value_set(draft, "advice",
+        sentence_of(r, error, advice ? advice : value_get(error, "fix"), &withheld));
     for (size_t i = 0; !withheld && value_is(all, VALUE_LIST) && i < all->n; i++) {
         struct value *action = value_clone(all->v[i]), *params = value_get(action, "params");
         const char *method = value_get_text(action, "method");
         bool is_kept = method && value_is(params, VALUE_MAP) && localise_action(r, method, params);
-        struct value *command = is_kept ? sentence_of(r, value_get(action, "command"), &withheld)
-                                        : NULL;
+        struct value *command = is_kept
+                                    ? sentence_of(r, error, value_get(action, "command"), &withheld)
+                                    : NULL;
         if (is_kept && !withheld)
             value_add(kept, action);
         else
@@ -169,12 +179,14 @@ struct value *project_error(struct project_reader *r, const struct value *error,
     bool withheld = false, lacks_what = false;
     code = code ? code : err_code_text(ERR_INTERNAL);
     value_set_text(v, "code", code);
-    struct value *what_ = sentence_of(r, value_get(error, "what"), &lacks_what);
+    struct value *what_ = sentence_of(r, error, value_get(error, "what"), &lacks_what);
     const char *detail = value_get_text(error, "detail");
     value_set(v, "what", what_ ? what_ : value_text(general_cause(code, detail)));
     const bool quotes_host = detail && strcmp(detail, DETAIL_HOST_FIREWALL) == 0;
-    value_set(v, "why", quotes_host ? NULL : sentence_of(r, value_get(error, "why"), &withheld));
-    withheld |= lacks_what || quotes_host;
+    const struct value *cause = value_get(error, "why");
+    const bool hides_cause = quotes_host || (cause && origin_of(error) == ORIGIN_OUTSIDE);
+    value_set(v, "why", hides_cause ? NULL : sentence_of(r, error, cause, &withheld));
+    withheld |= lacks_what || hides_cause;
     if (withheld && !value_get(v, "why"))
         value_set_text(
             v, "why", "the details concern the hosts or other projects, and are not shown");
@@ -278,26 +290,47 @@ static bool is_for_operator(struct project_reader *r, const struct value *warnin
     bool withheld = code == ERR_OVERLAY_UNDERLAY;
     if (code == ERR_IN_USE || code == ERR_CONFIRM_NEEDED || code == ERR_MANAGEMENT)
         return false;
-    value_free(sentence_of(r, value_get(warning, "what"), &withheld));
+    value_free(sentence_of(r, warning, value_get(warning, "what"), &withheld));
     return withheld;
 }
 
-/* NULL: the entry is dropped. So is one whose sentence is withheld, which would be of no use, and
- * a step on an internal link of the host. */
+/* NULL: the entry is dropped. */
 static struct value *entry(struct project_reader *r, const struct shape *s, const struct value *v)
 {
     if (!value_is(v, VALUE_MAP) || (s->type == SHAPE_OBJECTS && !is_own(r, v)))
         return NULL;
-    if (value_get_bool(v, "internal", false) ||
-        (strcmp(s->member, "warnings") == 0 && is_for_operator(r, v)))
+    if (strcmp(s->member, "warnings") == 0 && is_for_operator(r, v))
         return NULL;
-    struct value *shown = s->type == SHAPE_ERROR ? project_error(r, v, NULL)
-                                                 : project_reply(r, s->of, v);
-    if (value_get(v, "text") && !value_get(shown, "text")) {
-        value_free(shown);
-        return NULL;
+    return s->type == SHAPE_ERROR ? project_error(r, v, NULL) : project_reply(r, s->of, v);
+}
+
+/* An older node does not tell the project. */
+static bool is_own_step(struct project_reader *r, const struct value *step)
+{
+    const char *project = value_get_text(step, "project");
+    return project ? strcmp(project, r->project.name) == 0 : is_own(r, step);
+}
+
+/* Steps of other objects are not counted, because their number depends on other projects. */
+static void add_steps(
+    struct project_reader *r, const struct shape *s, const struct value *all, struct value *to)
+{
+    struct value *list = value_set(to, s->member, value_list());
+    int64_t withheld = 0;
+    for (size_t i = 0; value_is(all, VALUE_LIST) && i < all->n; i++) {
+        const struct value *step = all->v[i];
+        yield();
+        if (value_get_bool(step, "internal", false) || !is_own_step(r, step))
+            continue;
+        struct value *text = origin_of(step) == ORIGIN_OUTSIDE
+                                 ? NULL
+                                 : sentence_of(r, step, value_get(step, "text"), &(bool){false});
+        if (text)
+            value_set(value_add(list, project_reply(r, s->of, step)), "text", text);
+        withheld += !text;
     }
-    return shown;
+    if (withheld > 0)
+        value_set_int(to, "withheld", withheld);
 }
 
 static struct value *entries(struct project_reader *r, const struct shape *s, const struct value *v)
@@ -332,7 +365,7 @@ static struct value *member(struct project_reader *r, const struct shape *s,
     case SHAPE_NAME:
         return short_name(r, v);
     case SHAPE_SENTENCE:
-        return sentence_of(r, v, &(bool){false});
+        return sentence_of(r, NULL, v, &(bool){false});
     case SHAPE_SPEC:
         return kind ? known(r, project_spec_shown(r->project.name, kind->kind, v)) : NULL;
     case SHAPE_CHANGES:
@@ -341,6 +374,8 @@ static struct value *member(struct project_reader *r, const struct shape *s,
         return after_prefix(v, project_source(r->project.name, ""));
     case SHAPE_AUTHOR:
         return author(r, v);
+    case SHAPE_STEPS:
+        return NULL; /* add_steps */
     case SHAPE_ERROR:
     case SHAPE_STRUCT:
     case SHAPE_OBJECTS:
@@ -356,7 +391,9 @@ struct value *project_reply(
     struct value *shown = value_map();
     for (const struct shape *s = shape; s->member; s++) {
         const struct value *v = value_get(reply, s->member);
-        if (v)
+        if (v && s->type == SHAPE_STEPS)
+            add_steps(r, s, v, shown);
+        else if (v)
             value_set(shown, s->member, member(r, s, kind_of(reply), v));
     }
     return shown;

@@ -1,7 +1,15 @@
 /* reply.h: reduces a reply, an event or an error to what a project may see. Pure.
  *
  * A shape lists the members that are kept. All others are dropped, so a member that is added to a
- * reply later stays hidden until its shape has it. */
+ * reply later stays hidden until its shape has it.
+ *
+ * The origin of a message (base/err.h) decides on its sentences:
+ *
+ *                       step        error
+ *     ORIGIN_PROJECT    shown       shown
+ *     ORIGIN_OUTSIDE    withheld    `why` is withheld, and the rest is filtered
+ *     ORIGIN_UNKNOWN    filtered    filtered, by its words (sentence.h)
+ */
 #ifndef KAR_INTENT_PROJECT_REPLY_H
 #define KAR_INTENT_PROJECT_REPLY_H
 
@@ -25,6 +33,7 @@ enum shape_type {
     SHAPE_AUTHOR,
     SHAPE_STRUCT,  /* a map with the members `of`, or a list of such maps */
     SHAPE_OBJECTS, /* the same without those whose `kind` and `name` are not the project's */
+    SHAPE_STEPS,   /* of a plan; adds the member `withheld` beside them */
     SHAPE_BY_KEY,  /* a map from nodes or fixed keys to such maps */
 };
 

@@ -22,6 +22,12 @@ void project_request_done(struct project_request *q)
     map_done(&q->addresses);
 }
 
+void project_request_shows(struct project_request *q, size_t from)
+{
+    if (q->scope.object)
+        errs_set_origin(q->errs, from, ORIGIN_PROJECT);
+}
+
 /* --- documents -------------------------------------------------------------------------------- */
 
 static bool refuse(struct project_request *q, size_t doc, const char *member, const struct err *e)
@@ -116,6 +122,7 @@ bool project_request_enter(struct project_request *q, const object_id *project,
     *ret_docs = value_clone(docs);
     for (size_t i = 0; i < docs->n; i++)
         is_accepted &= !value_is(docs->v[i], VALUE_MAP) || expand_document(q, i, (*ret_docs)->v[i]);
+    project_request_shows(q, 0);
     return is_accepted;
 }
 

@@ -35,6 +35,10 @@ struct project_request {
 
 void project_request_done(struct project_request *q);
 
+/* For errors that name only the request and the project's objects as it sees them: marks those from
+ * this index on as readable by the request's project. */
+void project_request_shows(struct project_request *q, size_t from);
+
 /* Puts the request into the project with this ID, unless that is zero. *ret_docs is then a copy of
  * the documents with stored names, the caller's. false: the request is refused. */
 bool project_request_enter(struct project_request *q, const object_id *project,
@@ -57,6 +61,7 @@ bool project_request_put(
 void project_request_note(struct project_request *q, const struct object *o);
 
 void project_request_follow(struct project_request *q);
+/* Only if the request has no errors so far. */
 void project_request_check(struct project_request *q);
 
 /* --- for the files of this folder --- */

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_exit.h"
@@ -221,27 +222,66 @@ static size_t other_author(const struct project_reader *r, const char *text)
     return (size_t)((ends[0] ? ends[0] : ends[1] ? ends[1] : ends[2]) - text);
 }
 
+/* --- sentences -------------------------------------------------------------------------------- */
+
+/* The word without the project's prefix, or the word itself. */
+static const char *short_word(const struct project_reader *r, const char *word)
+{
+    const size_t n = strlen(r->project.name);
+    bool is_qualified = strncasecmp(word, r->project.name, n) == 0 && word[n] == '.' && word[n + 1];
+    return is_qualified ? word + n + 1 : word;
+}
+
+struct value *project_shorten(const struct project_reader *r, const char *text)
+{
+    char word[WORD_BYTES];
+    struct buf out = BUF_INIT;
+    while (*text) {
+        size_t n = word_at(text, word);
+        if (n == 0)
+            buf_add_byte(&out, (uint8_t)*text++);
+        buf_add_str(&out, short_word(r, word));
+        text += n;
+    }
+    struct value *v = value_text(buf_cstr(&out));
+    buf_done(&out);
+    return v;
+}
+
+/* Whole words, so that a name such as acme.tunnel or vpn-tunnel does not count. */
+static bool is_about_hosts(const char *text)
+{
+    static const char *const topics[] = {"tunnel", "tunnels", "underlay", "underlays"};
+    char word[WORD_BYTES];
+    while (*text) {
+        size_t n = word_at(text, word);
+        for (size_t i = 0; i < ARRAY_LEN(topics); i++)
+            if (strcmp(word, topics[i]) == 0)
+                return true;
+        text += n ? n : 1;
+    }
+    return false;
+}
+
 struct value *project_sentence(struct project_reader *r, const char *text)
 {
-    const size_t prefix = strlen(r->project.name) + 1;
     char word[WORD_BYTES], before[WORD_BYTES] = "";
     struct buf out = BUF_INIT;
     const char *examples = strstr(text, " such as ");
-    const bool is_about_hosts = strstr(text, "tunnel") || strstr(text, "underlay");
+    const bool has_hosts = is_about_hosts(text);
     bool is_shown = true;
     while (*text && is_shown) {
         size_t n = word_at(text, word);
-        bool is_qualified = n > prefix && word[prefix - 1] == '.' &&
-                            strncasecmp(word, r->project.name, prefix - 1) == 0;
         if (n == 0) {
             buf_add_byte(&out, (uint8_t)*text++);
             continue;
         }
-        if (is_address(word) && (is_about_hosts || (examples && text > examples)))
-            is_shown = !is_about_hosts;
+        if (is_address(word) && (has_hosts || (examples && text > examples)))
+            is_shown = !has_hosts;
         else
-            is_shown = is_qualified || (!is_other_token(r, text) && is_harmless(r, before, word));
-        buf_add_str(&out, is_qualified ? word + prefix : word);
+            is_shown = short_word(r, word) != word ||
+                       (!is_other_token(r, text) && is_harmless(r, before, word));
+        buf_add_str(&out, short_word(r, word));
         if (text[n] != '/') /* a title can have a node: port n1/www */
             snprintf(before, sizeof(before), "%s", word);
         text += n;

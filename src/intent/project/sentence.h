@@ -1,8 +1,9 @@
-/* sentence.h: decides whether a project may read a sentence of an error, a warning or a plan. Pure.
+/* sentence.h: decides whether a project may read a sentence whose origin is unknown. Pure.
  *
  * Messages are written for the operator, and may name any object or address. A sentence is shown
  * only if each of its words is known to be harmless: ordinary text, a number, a node, or something
- * that the project has or has sent. A message that is added later is therefore withheld at worst.
+ * that the project has or has sent. The name of a host's interface can pass for ordinary
+ * text, so a message that may have one needs the origin ORIGIN_OUTSIDE (base/err.h).
  *
  * Addresses after "such as" are examples. Those in a sentence about a tunnel or an underlay are the
  * hosts', even if the project has the same ones or has guessed them.
@@ -23,7 +24,9 @@ struct project_reader {
     bool knows_members;
 };
 
-/* The sentence with short names, the caller's; NULL: it is withheld. */
+/* The text with short names, the caller's. */
+struct value *project_shorten(const struct project_reader *r, const char *text);
+/* The same if all its words are harmless; else NULL. */
 struct value *project_sentence(struct project_reader *r, const char *text);
 
 #endif

@@ -87,6 +87,27 @@ struct plan_step *narrator_say(struct narrator *n, const struct kop *op, const c
     return narrator_add(n, op, NARRATOR_TITLES(n, text.s));
 }
 
+struct plan_step *narrator_readable(const struct narrator *n, struct plan_step *s, const char *link,
+    const char *from, const char *to)
+{
+    const char *const names[STEP_LINKS_MAX] = {link, from, to};
+    s->is_readable = true;
+    for (size_t i = 0; i < STEP_LINKS_MAX; i++) {
+        if (names[i] == NULL || names[i][0] == '\0')
+            continue;
+        const struct netif *l = narrator_netif(n, names[i]);
+        struct step_link *named = &s->links[s->links_n++];
+        named->owner = l != NULL && l->ours ? l->owner : (object_id){0};
+        snprintf(named->name, sizeof(named->name), "%s", names[i]);
+    }
+    return s;
+}
+
+struct plan_step *narrator_of_link(struct narrator *n, const struct kop *op, const char *text)
+{
+    return narrator_readable(n, narrator_say(n, op, "%s", text), kop_link(op), NULL, NULL);
+}
+
 static void note_link(struct narrator *n, const struct kop *op)
 {
     struct link_fate *f = narrator_link(n, op->link->name);
@@ -129,7 +150,8 @@ static void complete(struct narrator *n)
         if (kop_is_row(op))
             steps_of_row_in_general(n, op);
         else
-            narrator_say(n, op, "Update the settings of %s", op->link->name)->internal = true;
+            narrator_of_link(n, op, what("Update the settings of %s", op->link->name))
+                ->internal = true;
         map_set(&steps, op->object.b, sizeof(op->object.b), (void *)(uintptr_t)n->out->n);
     }
     map_done(&steps);

@@ -9,12 +9,24 @@
 
 #include "netcfg/plan/plan.h"
 
+enum { STEP_LINKS_MAX = 3 }; /* "Move A from B to C" */
+
+/* A link that the text of a step names. */
+struct step_link {
+    object_id owner; /* zero: kar did not create it */
+    char name[IFNAME_BYTES];
+};
+
 struct plan_step {
     object_id object; /* zero for none */
     bool disruptive;
     bool internal;     /* how kar implements the object, rather than an effect for its user */
     bool host_wide;    /* it concerns the host, although one object causes it */
     bool lacks_object; /* no link names the object, so the reader of the intent appends " of …" */
+    /* Apart from `links`, the text has only what the object's project can read. */
+    bool is_readable;
+    struct step_link links[STEP_LINKS_MAX];
+    size_t links_n;
     char *text;
 };
 struct plan_steps {

@@ -14,8 +14,9 @@ enum unit { UNIT_PLAIN, UNIT_ON_OFF, UNIT_CENTISECONDS, UNIT_SECONDS, UNIT_MILLI
 static const struct setting {
     const char *noun;
     enum unit unit;
+    bool is_readable; /* by the project of the link's object */
 } settings[NA_COUNT] = {
-    [NA_MTU] = {"MTU"},
+    [NA_MTU] = {"MTU", .is_readable = true},
     [NA_MAC] = {"MAC address"},
     [NA_PARENT] = {"parent"},
     [NA_VLAN_ID] = {"VLAN ID"},
@@ -29,7 +30,7 @@ static const struct setting {
     [NA_BR_VLAN_FILTERING] = {"VLAN filtering", UNIT_ON_OFF},
     [NA_BR_MCAST_SNOOPING] = {"multicast snooping", UNIT_ON_OFF},
     [NA_BR_FDB_MAX_LEARNED] = {"MAC table limit"},
-    [NA_VX_ID] = {"VNI"},
+    [NA_VX_ID] = {"VNI", .is_readable = true},
     [NA_VX_LOCAL] = {"local address"},
     [NA_VX_PORT] = {"UDP port"},
     [NA_VX_TTL] = {"TTL"},
@@ -43,11 +44,11 @@ static const struct setting {
     [NA_GRE_TTL] = {"TTL"},
     [NA_GRE_TOS] = {"TOS"},
     [NA_TUN_OWNER] = {"owner's user ID"},
-    [NA_TUN_MULTI_QUEUE] = {"multiqueue", UNIT_ON_OFF},
+    [NA_TUN_MULTI_QUEUE] = {"multiqueue", UNIT_ON_OFF, true},
     [NA_TUN_VNET_HDR] = {"virtio-net headers", UNIT_ON_OFF},
-    [NA_TUN_QUEUE_LENGTH] = {"queue length"},
-    [NA_VETH_PEER] = {"peer"},
-    [NA_VETH_PEER_MAC] = {"guest MAC address"},
+    [NA_TUN_QUEUE_LENGTH] = {"queue length", .is_readable = true},
+    [NA_VETH_PEER] = {"peer", .is_readable = true},
+    [NA_VETH_PEER_MAC] = {"guest MAC address", .is_readable = true},
     [NA_BOND_MODE] = {"mode"},
     [NA_BOND_HASH_POLICY] = {"hash policy"},
     [NA_BOND_LACP_ACTIVE] = {"LACP mode"},
@@ -129,18 +130,17 @@ static void say_master(struct narrator *n, const struct kop *op, const struct ne
     const char *name = op->link->name;
     if (strcmp(from, to) == 0 || (from[0] && to[0] && narrator_link(n, to)->before != NULL &&
                                      strcmp(narrator_link(n, to)->before->name, from) == 0))
-        return;                      /* its master is recreated or renamed */
-    if (narrator_is_routed(n, name)) /* the user's view is the gateway */
-        narrator_say(
-            n, op, to[0] ? "Attach %s to %s" : "Detach %s from %s", name, to[0] ? to : from)
-            ->internal = true;
-    else if (from[0] && to[0])
-        narrator_say(n, op, "Move %s from %s to %s", name, from, to);
+        return;                                         /* its master is recreated or renamed */
+    const bool is_routed = narrator_is_routed(n, name); /* the user's view is the gateway */
+    struct plan_step *s;
+    if (from[0] && to[0] && !is_routed)
+        s = narrator_say(n, op, "Move %s from %s to %s", name, from, to);
     else if (to[0])
-        narrator_say(n, op, is_bond(n, to) ? "Add %s to bond %s" : "Attach %s to %s", name, to);
+        s = narrator_say(n, op, is_bond(n, to) ? "Add %s to bond %s" : "Attach %s to %s", name, to);
     else
-        narrator_say(
+        s = narrator_say(
             n, op, is_bond(n, from) ? "Remove %s from bond %s" : "Detach %s from %s", name, from);
+    narrator_readable(n, s, name, from, to)->internal |= is_routed;
 }
 
 static void say_setting(
@@ -150,14 +150,14 @@ static void say_setting(
     const char *name = op->link->name;
     if (s->noun == NULL || !differs(before, op->link, a))
         return;
-    if (s->unit == UNIT_ON_OFF)
-        narrator_say(
-            n, op, "%s %s on %s", op->link->attr[a].u ? "Enable" : "Disable", s->noun, name);
-    else if (before != NULL && netif_has(before, a))
-        narrator_say(n, op, "Change the %s of %s from %s to %s", s->noun, name, VALUE_OF(before, a),
-            VALUE_OF(op->link, a));
-    else
-        narrator_say(n, op, "Set the %s of %s to %s", s->noun, name, VALUE_OF(op->link, a));
+    const char *text = s->unit == UNIT_ON_OFF
+                           ? what("%s %s on %s", op->link->attr[a].u ? "Enable" : "Disable",
+                                 s->noun, name)
+                       : before != NULL && netif_has(before, a)
+                           ? what("Change the %s of %s from %s to %s", s->noun, name,
+                                 VALUE_OF(before, a), VALUE_OF(op->link, a))
+                           : what("Set the %s of %s to %s", s->noun, name, VALUE_OF(op->link, a));
+    narrator_of_link(n, op, text)->is_readable = s->is_readable;
 }
 
 /* A link that joins a switch gets all settings of a port; only isolation is worth a step. */
@@ -179,7 +179,7 @@ static void say_set(struct narrator *n, const struct kop *op)
         else if (a != NA_UP)
             say_setting(n, op, f->before, a);
         else if (f->created == NULL && differs(f->before, l, a))
-            narrator_say(n, op, "Bring %s %s", l->name, l->attr[a].u ? "up" : "down");
+            narrator_of_link(n, op, what("Bring %s %s", l->name, l->attr[a].u ? "up" : "down"));
     }
 }
 
@@ -237,6 +237,7 @@ static void say_recreated(struct narrator *n, const struct kop *op, const struct
     struct err_text texts[NA_COUNT];
     const char *items[NA_COUNT];
     char text[KOP_TEXT] = "";
+    bool is_readable = true;
     for (enum netattr a = 0; a < NA_COUNT; a++) {
         bool changes = settings[a].noun != NULL && netif_has(op->link, a) &&
                        (netif_has(before, a) || a == NA_VX_REMOTE || a == NA_VX_SOURCE_PORTS) &&
@@ -244,9 +245,11 @@ static void say_recreated(struct narrator *n, const struct kop *op, const struct
         items[a] = changes ? err_text_format(
                                  &texts[a], "%s %s", settings[a].noun, VALUE_OF(op->link, a))
                            : NULL;
+        is_readable &= !changes || settings[a].is_readable;
     }
     add_with(text, items, NA_COUNT);
-    narrator_say(n, op, "Recreate %s%s", NOUN_OF(op->link), text);
+    narrator_of_link(n, op, what("Recreate %s%s", NOUN_OF(op->link), text))
+        ->is_readable = is_readable;
 }
 
 /* The link is replaced by one of the same kind for the same object. */
@@ -273,7 +276,9 @@ static void say_created(struct narrator *n, const struct kop *op)
     if (!master[0] && narrator_link(n, netif_name(l, NA_VETH_PEER))->created != NULL)
         return; /* the sentence about its peer covers it */
     describe_new(l, text);
-    narrator_say(n, op, "Create %s", text);
+    struct plan_step *s = narrator_say(n, op, "Create %s", text);
+    if (!netif_is_tunnel(l) && !netif_has(l, NA_PARENT))
+        narrator_readable(n, s, l->name, NULL, master);
     bool own_switch = m->created != NULL && ID_EQ(&m->created->object, &op->object);
     bool names_master = (l->kind == LINK_TAP || l->kind == LINK_VETH) && !netif_is_internal(l);
     if (master[0] && !own_switch && !names_master)
@@ -286,13 +291,14 @@ static void say_mark(struct narrator *n, const struct kop *op)
     const struct netif *before = f->before;
     char title[NETMARK_TITLE];
     if (!op->link->ours)
-        narrator_say(n, op, "Release %s and leave it running", op->link->name);
+        narrator_of_link(n, op, what("Release %s and leave it running", op->link->name));
     else if (before != NULL && !before->ours)
         narrator_add(n, op, what("Adopt %s as %s", op->link->name, netmark_title(op->link, title)));
     else if (before != NULL && !f->is_renamed && !netif_is_internal(before) &&
              ID_EQ(&before->owner, &op->link->owner) &&
              strcmp(NETIF_TITLE(before), NETIF_TITLE(op->link)) != 0)
-        narrator_add(n, op, what("Rename %s to %s", NETIF_TITLE(before), NETIF_TITLE(op->link)));
+        narrator_add(n, op, what("Rename %s to %s", NETIF_TITLE(before), NETIF_TITLE(op->link)))
+            ->is_readable = true;
 }
 
 /* If the title stays the same, another program has renamed the interface. */
@@ -303,9 +309,9 @@ static void say_renamed(struct narrator *n, const struct kop *op)
     const char *from = netif_title(op->link, &old);
     const char *to = mark != NULL ? netif_title(mark->link, &new) : op->new_name;
     if (netif_is_internal(op->link) || (mark == NULL && strcmp(from, op->link->name) != 0))
-        narrator_add(n, op, what("Restore the interface name of %s", from));
+        narrator_add(n, op, what("Restore the interface name of %s", from))->is_readable = true;
     else
-        narrator_add(n, op, what("Rename %s to %s", from, to));
+        narrator_add(n, op, what("Rename %s to %s", from, to))->is_readable = mark != NULL;
 }
 
 void steps_of_link(struct narrator *n, const struct kop *op)
@@ -319,5 +325,5 @@ void steps_of_link(struct narrator *n, const struct kop *op)
     else if (op->type == KOP_LINK_RENAME)
         say_renamed(n, op);
     else if (!is_recreated(narrator_link(n, op->link->name)))
-        narrator_say(n, op, "Delete %s", NOUN_OF(op->link));
+        narrator_of_link(n, op, what("Delete %s", NOUN_OF(op->link)));
 }

@@ -37,6 +37,12 @@ struct plan_step *narrator_say(struct narrator *n, const struct kop *op, const c
     __attribute__((format(printf, 3, 4)));
 /* The same for a finished sentence. */
 struct plan_step *narrator_add(struct narrator *n, const struct kop *op, const char *text);
+/* Declares that the step names no other link than these, which may be NULL or empty, and no address
+ * or setting that a project cannot read. A project is shown only such steps. Returns the step. */
+struct plan_step *narrator_readable(const struct narrator *n, struct plan_step *s, const char *link,
+    const char *from, const char *to);
+/* narrator_say for a readable step that names only the operation's link. */
+struct plan_step *narrator_of_link(struct narrator *n, const struct kop *op, const char *text);
 /* Whether the link is a VRF, or is or was in one. */
 bool narrator_is_routed(const struct narrator *n, const char *name);
 

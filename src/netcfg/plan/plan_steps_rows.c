@@ -221,6 +221,7 @@ void steps_of_row_in_general(struct narrator *n, const struct kop *op)
     struct plan_step *s = is_link     ? narrator_say(n, op, "Update %s of %s", purpose, link)
                           : is_shared ? narrator_say(n, op, "Update %s of the host", purpose)
                                       : narrator_say(n, op, "Update %s", purpose);
+    narrator_readable(n, s, is_link ? link : NULL, NULL, NULL);
     s->internal = true;
     s->lacks_object = !is_link && !is_shared;
 }
@@ -247,8 +248,8 @@ static void say_traffic(struct narrator *n, const struct kop *op)
     const struct nettraffic *t = &op->traffic;
     char text[KOP_TEXT];
     if ((t->role == TRAFFIC_LIMIT && l != NULL && l->kind != LINK_IFB) || t->role == TRAFFIC_QDISC)
-        narrator_say(n, op, "%s", kop_format(op, text));
-    else if (t->role == TRAFFIC_MIRROR_IN && kop_adds(op)) /* "port" hides it from a project */
+        narrator_of_link(n, op, kop_format(op, text));
+    else if (t->role == TRAFFIC_MIRROR_IN && kop_adds(op))
         narrator_say(n, op, "Mirror %s to port %s", t->link, t->target);
     else if (t->role == TRAFFIC_MIRROR_IN)
         narrator_say(n, op, "Stop mirroring %s", t->link);

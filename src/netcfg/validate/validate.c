@@ -12,6 +12,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/role.h"
+#include "intent/project/project.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
 #include "netcfg/kernel/kernel_feature.h"
@@ -21,13 +22,20 @@
 
 /* --- report --- */
 
+static void locate(const struct here *h, const char *field, struct err *e)
+{
+    err_at(e, "/docs/%zu%s", h->index, field);
+    err_node(e, h->node);
+    if (object_project(h->o))
+        e->origin = ORIGIN_OUTSIDE;
+}
+
 void here_refuse(struct here *h, const char *field, enum err_code code, const char *what_,
     const char *why_, const struct fix *fix_)
 {
     struct err *e = errs_add(h->errs);
     int r = err_set(e, code, what_, why_, fix_);
-    err_at(e, "/docs/%zu%s", h->index, field);
-    err_node(e, h->node);
+    locate(h, field, e);
     if (!h->first)
         h->first = r;
 }
@@ -37,8 +45,7 @@ static struct err *add_warning(struct here *h, const char *field, enum err_code 
 {
     struct err *e = errs_add(h->warnings);
     err_set(e, code, what_, why_, fix_);
-    err_at(e, "/docs/%zu%s", h->index, field);
-    err_node(e, h->node);
+    locate(h, field, e);
     return e;
 }
 

@@ -118,7 +118,7 @@ function Details({ of, dryRun }: { of: NodePlan[]; dryRun?: Request }) {
 }
 
 function Steps({ dryRun, ...group }: ReturnType<typeof groupsOf>[number] & { dryRun?: Request }) {
-  const { names, same, operations, reason, notes = [] } = group;
+  const { names, same, operations, reason, withheld, notes = [] } = group;
   const sentences = effectsOf(group);
   return (
     <li>
@@ -131,6 +131,7 @@ function Steps({ dryRun, ...group }: ReturnType<typeof groupsOf>[number] & { dry
             : !sessionProject.value && "no kernel changes"}
       </span>
       <StepList of={sentences} most={20} />
+      {!!withheld && <div class="mute">{count(withheld, "further step")}, shown only to the operator</div>}
       {sentences !== operations && same.some((node) => node.operations[0]) && (
         <Details of={same} dryRun={dryRun} />
       )}

@@ -84,7 +84,7 @@ const merge = (nodes: NodePlan[], keyOf: (node: NodePlan) => unknown) =>
 
 /** Nodes with the same effects share one entry, so that 100 nodes stay readable. */
 export const groupsOf = (plan: Plan) =>
-  merge(byName(plan), (node) => [lines(effectsOf(node)), node.reason, node.notes]);
+  merge(byName(plan), (node) => [lines(effectsOf(node)), node.withheld, node.reason, node.notes]);
 
 /** The nodes of such an entry may still differ in their internal steps and operations. */
 export const variantsOf = (nodes: NodePlan[]) =>

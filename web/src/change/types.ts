@@ -74,6 +74,8 @@ export interface NodePlan {
   steps?: Step[];
   /** The plan is summarized, and lacks so many entries. */
   omitted?: { operations: number; steps: number };
+  /** In a project: so many further steps concern the hosts. */
+  withheld?: number;
   vms?: { port: string; name: string; effect?: "interrupted" | "disconnected" }[];
   notes?: (Problem & { warning?: boolean })[];
   reason?: Problem;

@@ -46,6 +46,14 @@ test("nodes with the same steps share an entry, unless one waits", () => {
   );
 });
 
+test("nodes that withhold different numbers of steps have their own entries", () => {
+  const nodes = [node("n1", "a"), { ...node("n2", "a"), withheld: 2 }];
+  assert.deepEqual(
+    groupsOf({ docs: [], warnings: [], nodes }).map(({ withheld }) => withheld),
+    [undefined, 2],
+  );
+});
+
 test("internal steps are folded under their object, and do not separate nodes", () => {
   const withTunnelTo = (name: string, peer: string): NodePlan => ({
     ...node(name, `add forwarding to ${peer}`),

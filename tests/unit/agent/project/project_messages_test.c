@@ -113,6 +113,42 @@ static void test_a_warning_keeps_its_meaning_without_the_guests_name(void **stat
     map_done(&words);
 }
 
+/* An adopted object keeps its name, which can be any word. */
+static void test_the_names_of_another_project_withhold_nothing(void **state)
+{
+    (void)state;
+    apply(BY_OPERATOR(DOC("firewall", "subnet", "'project':'globex'")));
+    expect_in(does(0, "change.plan", IN("acme", SET("overlay", "web", "'subnet':'10.5.0.0/24'"))),
+        "Give web the subnet 10.5.0.0/24", true);
+    expect_text(refused(IN("acme", DOC("overlay", "db", "'router':'main','subnet':'10.1.0.0/25'")),
+                    "address-taken"),
+        "what", "subnet 10.1.0.0/25 of overlay db overlaps overlay web");
+}
+
+static void test_a_host_interface_with_an_ordinary_name_is_not_named(void **state)
+{
+    (void)state;
+    apply(BY_OPERATOR(DOC("switch", "backup", "") "," DOC(
+        "port", "sniffer", "'switch':'backup'") "," SET("port", "acme.www", "'mirror':'sniffer'")));
+    const struct value *v = does(0, "change.plan",
+        IN("acme", SET("port", "www", "'multi_queue':true,'description':'sniffer'")));
+    expect_in(at(v, "nodes"), "Recreate port www", true);
+    expect_in(at(v, "nodes"), "sniffer", false);
+    assert_true(value_get_int(at(v, "nodes/0"), "withheld", 0) > 0);
+}
+
+static void test_a_cause_that_only_others_explain_is_withheld(void **state)
+{
+    (void)state;
+    apply(BY_OPERATOR(
+        DOC("router", "edge", "'exit':'public','exit_nodes':'n1','address':'198.51.100.100/24'")));
+    const struct value *e = refused(
+        IN("acme", SET("router", "main", "'address':'198.51.100.100/24','description':'edge'")),
+        "address-taken");
+    expect_text(e, "what", "address 198.51.100.100 is taken");
+    expect_in(e, "edge", false);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -123,6 +159,9 @@ int main(void)
         PROJECTS(test_a_missing_kernel_feature_is_the_operators_task),
         PROJECTS(test_the_rules_of_a_host_are_withheld),
         PROJECTS(test_a_warning_keeps_its_meaning_without_the_guests_name),
+        PROJECTS(test_the_names_of_another_project_withhold_nothing),
+        PROJECTS(test_a_host_interface_with_an_ordinary_name_is_not_named),
+        PROJECTS(test_a_cause_that_only_others_explain_is_withheld),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

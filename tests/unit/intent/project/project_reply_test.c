@@ -136,11 +136,11 @@ static void expect_reply(const struct shape *shape, const char *reply, const cha
 static void test_a_reply_has_only_the_members_of_its_shape(void **state)
 {
     (void)state;
-    static const struct shape step[] = {{"name", SHAPE_NAME}, {"text", SHAPE_SENTENCE}, {NULL}};
+    static const struct shape step[] = {{"name", SHAPE_NAME}, {NULL}};
     static const struct shape shape[] = {{"plain", SHAPE_PLAIN}, {"trusted", SHAPE_TRUSTED},
         {"numbers", SHAPE_NUMBERS}, {"empty", SHAPE_EMPTY}, {"spec", SHAPE_SPEC},
         {"changes", SHAPE_CHANGES}, {"source", SHAPE_SOURCE}, {"author", SHAPE_AUTHOR},
-        {"steps", SHAPE_OBJECTS, step}, {"by", SHAPE_BY_KEY, step}, {NULL}};
+        {"steps", SHAPE_STEPS, step}, {"by", SHAPE_BY_KEY, step}, {NULL}};
     expect_reply(shape, "{'plain':[1,'a'],'trusted':{'a':1},'numbers':{'a':1,'b':'x'},'empty':[1]}",
         "{'plain':[1,'a'],'trusted':{'a':1},'numbers':{'a':1},'empty':[]}");
     expect_reply(shape, "{'plain':[{}],'new':1,'by':[],'spec':{'switch':'x'}}", "{}");
@@ -158,12 +158,35 @@ static void test_a_reply_has_only_the_members_of_its_shape(void **state)
     expect_reply(shape,
         "{'steps':[{'kind':'port','name':'acme.www','text':'add acme.www'},{'kind':'port','name':"
         "'acme.www','text':'use eth1'},{'kind':'port','name':'vm2'},{'kind':'port','name':"
-        "'acme.gone'},{'kind':'project','name':'globex'},1],'by':{'n1':{'name':'acme.a'},'n2':1}}",
-        "{'steps':[{'name':'www','text':'add www'},{'name':'gone'}],'by':{'n1':{'name':'a'}}}");
+        "'acme.gone','text':'x'},{'kind':'project','name':'globex'},1],'by':{'n1':{'name':'acme.a'}"
+        ",'n2':1}}",
+        "{'steps':[{'name':'www','text':'add "
+        "www'},{'name':'gone','text':'x'}],'withheld':1,'by':{'n1':{'name':'a'}}}");
     const struct object *twin = intent_find(w.in, KIND_PORT, "vm1", "n2", NULL);
     expect_reply(shape,
         what("{'steps':[{'kind':'port','name':'vm1','id':'%s'}]}", ID_TEXT(&twin->id)),
         "{'steps':[]}");
+}
+
+static void test_the_origin_of_a_message_overrides_its_words(void **state)
+{
+    (void)state;
+    static const struct shape step[] = {{NULL}};
+    static const struct shape shape[] = {{"steps", SHAPE_STEPS, step}, {NULL}};
+#define STEP(project, origin, text) \
+    "{'kind':'port','name':'vm1','project':'" project "','origin':'" origin "','text':'" text "'}"
+    expect_reply(shape, "{'steps':[" STEP("acme", "project", "acme.www uses payroll") "]}",
+        "{'steps':[{'text':'www uses payroll'}]}");
+    expect_reply(shape, "{'steps':[" STEP("acme", "outside", "attach it to guests") "]}",
+        "{'steps':[],'withheld':1}");
+    expect_reply(shape, "{'steps':[" STEP("globex", "project", "delete vm1") "]}", "{'steps':[]}");
+    expect_error(
+        "{'code':'limit','origin':'project','what':'payroll','why':'a tunnel to 10.9.9.9'}",
+        "{'code':'limit','what':'payroll','why':'a tunnel to 10.9.9.9'}", false);
+    expect_error("{'code':'limit','origin':'outside','what':'it is taken','why':'guests has it'}",
+        "{'code':'limit','what':'it is taken','why':'the details concern the hosts or other "
+        "projects, and are not shown'}",
+        true);
 }
 
 static const struct value *named(const struct value *list, const char *name)
@@ -195,6 +218,7 @@ int main(void)
         PROJECTS(test_an_error_keeps_its_code),
         PROJECTS(test_an_error_offers_only_what_the_project_may_do),
         PROJECTS(test_a_reply_has_only_the_members_of_its_shape),
+        PROJECTS(test_the_origin_of_a_message_overrides_its_words),
         cmocka_unit_test(test_the_schema_has_only_visible_fields),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
