@@ -3,8 +3,8 @@
 
 #include "agent/trace/trace_walk.h"
 #include "intent/kinds/guest_port.h"
-#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_addresses.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
 #include "schema/respell.h"
@@ -296,8 +296,8 @@ void walk_inside(struct walk *w, const char *node, const struct object *source)
 static bool is_public(const struct walk *w)
 {
     const struct trace_end *to = &w->q->to;
-    if (!w->dst.family || router_overlay_of(w->in, w->q->from.router, &w->dst) ||
-        guest_route_to(w->in, w->q->from.router, &w->dst, &(struct guest_route){0}))
+    if (!w->dst.family ||
+        router_address_at(w->in, w->q->from.router, &w->dst, ADDRESSES_INSIDE, NULL))
         return false;
     if (!to->router)
         return !to->network || to->network->kind == KIND_SWITCH;

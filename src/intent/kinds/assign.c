@@ -241,12 +241,13 @@ static bool overlaps_any(const struct prefixes *l, const struct prefix *p)
     return false;
 }
 
-static bool subnet_is_free(const struct assigner *x, const struct object *o, const struct prefix *p)
+static bool subnet_is_free(
+    const struct assigner *x, const struct object *o, const struct prefix *p, bool is_new)
 {
     char key[CLAIM_KEY_MAX + 1];
     if (subnet_fault(p) || is_claimed(x, o, CLAIM_SUBNET, claim_subnet_key(p, key)))
         return false;
-    return !overlaps_any(&x->nets, p) && !router_networks_overlap(x->tenant_nets, p);
+    return !overlaps_any(&x->nets, p) && !router_networks_refuse(x->tenant_nets, p, is_new);
 }
 
 /* The search begins at a place that follows from the name, so that overlays which are created
@@ -267,7 +268,7 @@ static bool subnet_search(const struct assigner *x, const struct object *o,
         ret->len = (uint8_t)len;
         ret->ip.b[len / 8 - 1] |= (uint8_t)number;
         ret->ip.b[len / 8 - 2] |= (uint8_t)(number >> 8);
-        if (!overlaps_any(avoided, ret) && subnet_is_free(x, o, ret))
+        if (!overlaps_any(avoided, ret) && subnet_is_free(x, o, ret, true))
             return true;
     }
     return false;
@@ -365,9 +366,9 @@ static void fill_subnets(struct assigner *x, struct object *o, const struct obje
             continue;
         /* One that was given yields to the automatic one that an undo brings back. */
         bool yields = !kept || is_listed(value_get(previous->spec, "subnet"), kept);
-        if (yields && kept && overlay_is_routed(previous) && !subnet_is_free(x, o, kept))
+        if (yields && kept && overlay_is_routed(previous) && !subnet_is_free(x, o, kept, false))
             kept = NULL; /* it was unique only within the router */
-        if (yields && wish && subnet_is_free(x, o, wish))
+        if (yields && wish && subnet_is_free(x, o, wish, false))
             kept = wish;
         found = kept ? 1 : subnet_draw(x, o, family, &drawn);
         if (found < 1)

@@ -6,6 +6,7 @@
 #include "base/ip_step.h"
 #include "base/mem.h"
 #include "intent/intent_inner.h"
+#include "intent/kinds/address_table.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_exit.h"
 #include "schema/pool.h"
@@ -122,40 +123,36 @@ static int rank(const struct intent *in, const struct object *a, const struct ob
     return item_rank(intent_item(in, &a->id), intent_item(in, &b->id));
 }
 
-static const struct object *overlay_overlapping(const struct search *s, const struct prefix *p)
+/* The uses that rank above routes. Of two subnets, the older one comes first. */
+static void find_rivals(struct search *s, struct address_table *ret)
 {
-    const struct object *oldest = NULL;
-    struct prefix subnet;
+    const struct object **v = s->overlays.v;
+    *ret = (struct address_table){0};
+    for (size_t i = 1; i < s->overlays.n; i++)
+        for (size_t k = i; k > 0 && rank(s->in, v[k], v[k - 1]) < 0; k--) {
+            const struct object *older = v[k];
+            v[k] = v[k - 1];
+            v[k - 1] = older;
+        }
     for (size_t i = 0; i < s->overlays.n; i++)
-        if (overlay_subnet(s->overlays.v[i], p->ip.family, &subnet) &&
-            prefixes_overlap(&subnet, p) && (!oldest || rank(s->in, s->overlays.v[i], oldest) < 0))
-            oldest = s->overlays.v[i];
-    return oldest;
-}
-
-static void exit_prefixes(const struct object *router, struct exit_addresses *ret)
-{
-    const struct router_exit x = router_exit_of(router);
-    exit_addresses_of(router, ret);
-    if (x.gateway4.family)
-        VEC_PUSH(ret, ((struct prefix){x.gateway4, 32}));
-    if (x.gateway6.family)
-        VEC_PUSH(ret, ((struct prefix){x.gateway6, 128}));
+        address_table_add_subnets(ret, v[i]);
+    address_table_add_router(ret, s->router);
 }
 
 static enum guest_route_state state_alone(
-    const struct search *s, const struct exit_addresses *outside, struct guest_route *route)
+    const struct search *s, const struct address_table *rivals, struct guest_route *route)
 {
     const uint8_t family = route->prefix.ip.family;
     struct prefix subnet;
     struct ip via;
     if (guest_route_fault(&route->prefix))
         return GUEST_ROUTE_INVALID;
-    if ((route->rival = overlay_overlapping(s, &route->prefix)))
-        return GUEST_ROUTE_IN_SUBNET;
-    for (size_t i = 0; i < outside->n; i++)
-        if (prefixes_overlap(&outside->v[i], &route->prefix))
-            return GUEST_ROUTE_IN_EXIT;
+    const struct address_entry *rival = address_table_rival(
+        rivals, &route->prefix, ADDRESS_GUEST_ROUTE);
+    if (rival) {
+        route->rival = rival->overlay;
+        return rival->use == ADDRESS_SUBNET ? GUEST_ROUTE_IN_SUBNET : GUEST_ROUTE_IN_EXIT;
+    }
     if (!overlay_subnet(route->overlay, family, &subnet))
         return GUEST_ROUTE_NO_SUBNET;
     /* The address of a port that the ledger has not accepted may be another port's. */
@@ -236,21 +233,21 @@ static void find_ranges(struct guest_routes *l)
     }
 }
 
-static void settle(const struct search *s)
+static void settle(struct search *s)
 {
     struct guest_routes *l = s->routes;
-    struct exit_addresses outside;
-    exit_prefixes(s->router, &outside);
+    struct address_table rivals;
+    find_rivals(s, &rivals);
     qsort(l->v, l->n, sizeof(*l->v), route_cmp);
     for (size_t i = 0; i < l->n; i++)
-        l->v[i].state = state_alone(s, &outside, &l->v[i]);
+        l->v[i].state = state_alone(s, &rivals, &l->v[i]);
     for (size_t first = 0, end = 0; first < l->n; first = end) {
         while (end < l->n && prefix_cmp(&l->v[end].prefix, &l->v[first].prefix) == 0)
             end++;
         keep_oldest(s->in, &l->v[first], end - first);
     }
     find_ranges(l);
-    free(outside.v);
+    free(rivals.v);
 }
 
 void guest_routes_of(const struct intent *in, const struct object *router, struct guest_routes *ret)

@@ -1,9 +1,12 @@
 /* router_announce.c: see intent/kinds/router_announce.h. */
 #include "intent/kinds/router_announce.h"
 
+#include <stdlib.h>
+
+#include "base/map.h"
 #include "base/mem.h"
 #include "intent/kinds/addresses.h"
-#include "intent/kinds/guest_route.h"
+#include "intent/kinds/router_addresses.h"
 #include "intent/kinds/router_balancer.h"
 
 bool router_announces(const struct object *router)
@@ -56,18 +59,12 @@ static void add_address(struct collection *c, const struct ip *ip, const struct 
 
 static void add_networks(struct collection *c, const struct intent *in, const struct object *router)
 {
-    struct guest_routes routes;
-    const struct object *o;
-    struct prefix p;
-    for (size_t i = 0; (o = router_each_overlay(in, router, &i));)
-        for (uint8_t family = 4; family <= 6; family += 2)
-            if (overlay_subnet(o, family, &p))
-                add(c, p, o);
-    guest_routes_of(in, router, &routes);
-    for (size_t i = 0; i < routes.n; i++)
-        if (routes.v[i].is_outermost)
-            add(c, routes.v[i].prefix, routes.v[i].port);
-    guest_routes_done(&routes);
+    struct address_table t;
+    router_own_addresses(in, router, &t);
+    address_table_keep_outermost(&t, ADDRESSES_OF_GUESTS);
+    for (size_t i = 0; i < t.n; i++)
+        add(c, t.v[i].prefix, t.v[i].owner);
+    free(t.v);
 }
 
 void announcements_of(const struct intent *in, const struct object *router, const char *node,

@@ -6,19 +6,13 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/ifname.h"
+#include "intent/kinds/address_table.h"
 #include "intent/kinds/guest_route.h"
-#include "intent/kinds/router_balancer.h"
-#include "intent/kinds/router_exit.h"
 #include "intent/kinds/router_peering.h"
 #include "schema/pool.h"
 
-struct prefixes {
-    struct prefix *v;
-    size_t n, cap;
-};
-
 struct networks { /* of all routers with one name */
-    struct prefixes subnets, routes;
+    struct address_table subnets, routes;
 };
 
 struct router_networks {
@@ -30,7 +24,8 @@ struct router_networks {
     struct map read;      /* IDs of the routers whose present routes have been added */
     struct map by_router; /* ifname_key → struct networks */
     const struct object *selected_router;
-    struct prefixes selected;
+    struct address_table selected;
+    size_t own_n; /* the first entries are those of that router, and the others of its peers */
 };
 
 struct router_networks *router_networks_new(const struct intent *in, const struct change *c)
@@ -122,7 +117,7 @@ void router_networks_add_overlay(struct router_networks *x, const struct object 
     struct prefix p;
     for (size_t i = 0; given && i < given->n; i++)
         if (prefix_parse(given->v[i]->s, &p) == 0)
-            VEC_PUSH(&nets->subnets, p);
+            VEC_PUSH(&nets->subnets, ((struct address_entry){p, ADDRESS_SUBNET, overlay}));
 }
 
 static void add_route(struct router_networks *x, const struct object *port, const struct prefix *p)
@@ -132,7 +127,7 @@ static void add_route(struct router_networks *x, const struct object *port, cons
     if (!overlay_is_routed(overlay))
         return;
     struct networks *nets = networks_of(x, value_get_text(overlay->spec, "router"));
-    VEC_PUSH(&nets->routes, *p);
+    VEC_PUSH(&nets->routes, ((struct address_entry){*p, ADDRESS_GUEST_ROUTE, port}));
 }
 
 static void add_unchanged_routes(struct router_networks *x, const struct object *router)
@@ -172,29 +167,19 @@ static void index_change(struct router_networks *x)
 
 /* --- the selection --- */
 
-static void select_all(struct router_networks *x, const struct prefix *v, size_t n)
+static void select_all(struct router_networks *x, const struct address_table *t)
 {
-    for (size_t i = 0; i < n; i++)
-        VEC_PUSH(&x->selected, v[i]);
+    for (size_t i = 0; i < t->n; i++)
+        VEC_PUSH(&x->selected, t->v[i]);
 }
 
-static void select_subnets_and_routes(struct router_networks *x, const struct object *router)
+static void select_router(struct router_networks *x, const struct object *router)
 {
     const struct networks *nets = networks_of(x, router->name);
     add_unchanged_routes(x, router);
-    select_all(x, nets->subnets.v, nets->subnets.n);
-    select_all(x, nets->routes.v, nets->routes.n);
-}
-
-static void select_addresses(struct router_networks *x, const struct object *router)
-{
-    struct exit_addresses outside;
-    struct ip ip;
-    exit_addresses_of(router, &outside);
-    select_all(x, outside.v, outside.n);
-    free(outside.v);
-    for (size_t i = 0; router_each_inside_address(router, &i, &ip);)
-        VEC_PUSH(&x->selected, ((struct prefix){ip, (uint8_t)ip_bits(&ip)}));
+    select_all(x, &nets->subnets);
+    select_all(x, &nets->routes);
+    address_table_add_router(&x->selected, router);
 }
 
 void router_networks_select(struct router_networks *x, const struct object *overlay)
@@ -211,24 +196,28 @@ void router_networks_select(struct router_networks *x, const struct object *over
     x->selected.n = 0;
     if (!router)
         return;
-    select_subnets_and_routes(x, router);
+    select_router(x, router);
+    x->own_n = x->selected.n;
     for (size_t i = 0; (peer = each_peer(x, router, &i));) {
         yield();
-        select_subnets_and_routes(x, peer);
-        select_addresses(x, peer);
+        select_router(x, peer);
         for (size_t k = 0; (indirect = each_peer(x, peer, &k));) {
             const struct networks *nets = networks_of(x, indirect->name);
             if (!map_set_str(&seen, indirect->name, x))
-                select_all(x, nets->subnets.v, nets->subnets.n);
+                select_all(x, &nets->subnets);
         }
     }
     map_done(&seen);
 }
 
-bool router_networks_overlap(const struct router_networks *x, const struct prefix *p)
+bool router_networks_refuse(const struct router_networks *x, const struct prefix *p, bool is_new)
 {
-    for (size_t i = 0; i < x->selected.n; i++)
-        if (prefixes_overlap(&x->selected.v[i], p))
+    for (size_t i = 0; i < x->selected.n; i++) {
+        const struct address_entry *e = &x->selected.v[i];
+        const enum address_use use = i < x->own_n ? ADDRESS_SUBNET : ADDRESS_PEER_SUBNET;
+        if (prefixes_overlap(&e->prefix, p) &&
+            (is_new || address_uses_overlap(e->use, use) == OVERLAP_REFUSED))
             return true;
+    }
     return false;
 }

@@ -8,10 +8,7 @@
 #include "base/crypto.h"
 #include "base/mem.h"
 #include "intent/kinds/encryption.h"
-#include "intent/kinds/guest_route.h"
-#include "intent/kinds/pools.h"
-#include "intent/kinds/router_balancer.h"
-#include "intent/kinds/router_exit.h"
+#include "intent/kinds/router_addresses.h"
 
 /* --- consent ---------------------------------------------------------------------------------- */
 
@@ -82,66 +79,43 @@ char *peering_link_name(const object_id *router, const object_id *peer, char ret
 /* --- routes ----------------------------------------------------------------------------------- */
 
 struct networks {
-    struct network {
-        struct prefix prefix;
-        const struct object *owner;
-    } * v;
-    size_t n, cap;
+    struct address_table taken;
     const struct object *by_encryption[2]; /* an overlay without it, and one with it */
 };
 
-static void own_networks(const struct intent *in, const struct object *router, struct networks *ret)
+static void add_route(struct networks *own, struct peer_route route, struct peer_routes *ret)
 {
-    struct exit_addresses outside;
-    struct guest_routes routes;
-    const struct object *o;
-    struct prefix p;
-    for (size_t i = 0; (o = router_each_overlay(in, router, &i));) {
-        ret->by_encryption[overlay_is_encrypted(o)] = o;
-        for (uint8_t family = 4; family <= 6; family += 2)
-            if (overlay_subnet(o, family, &p))
-                VEC_PUSH(ret, ((struct network){p, o}));
-    }
-    guest_routes_of(in, router, &routes);
-    for (size_t i = 0; i < routes.n; i++)
-        VEC_PUSH(ret, ((struct network){routes.v[i].prefix, routes.v[i].port}));
-    guest_routes_done(&routes);
-    exit_addresses_of(router, &outside);
-    for (size_t i = 0; i < outside.n; i++)
-        VEC_PUSH(ret, ((struct network){outside.v[i], router}));
-    free(outside.v);
-    for (size_t i = 0; router_each_inside_address(router, &i, &p.ip);)
-        VEC_PUSH(ret, ((struct network){{p.ip, (uint8_t)ip_bits(&p.ip)}, router}));
-}
-
-static void add_route(struct networks *taken, struct peer_route route, struct peer_routes *ret)
-{
-    route.rival = taken->by_encryption[!overlay_is_encrypted(route.overlay)];
+    const struct address_entry *overlapped = address_table_rival(
+        &own->taken, &route.prefix, ADDRESS_PEER_SUBNET);
+    route.rival = own->by_encryption[!overlay_is_encrypted(route.overlay)];
     route.state = route.rival ? PEER_ROUTE_ENCRYPTION : PEER_ROUTE_ACTIVE;
-    for (size_t i = 0; !route.rival && i < taken->n; i++)
-        if (prefixes_overlap(&taken->v[i].prefix, &route.prefix)) {
-            route.rival = taken->v[i].owner;
-            route.state = PEER_ROUTE_OVERLAP;
-        }
+    if (!route.rival && overlapped) {
+        route.rival = overlapped->owner;
+        route.state = PEER_ROUTE_OVERLAP;
+    }
     if (!route.rival)
-        VEC_PUSH(taken, ((struct network){route.prefix, route.overlay}));
+        VEC_PUSH(&own->taken,
+            ((struct address_entry){route.prefix, ADDRESS_PEER_SUBNET, route.overlay}));
     VEC_PUSH(ret, route);
 }
 
 void peer_routes_of(const struct intent *in, const struct object *router, struct peer_routes *ret)
 {
-    struct networks taken = {0};
+    struct networks own = {0};
+    const struct object *o;
     struct peer_route route = {0};
     *ret = (struct peer_routes){0};
     if (!router_each_peer(in, router, &(size_t){0}))
         return;
-    own_networks(in, router, &taken);
+    router_own_addresses(in, router, &own.taken);
+    for (size_t i = 0; (o = router_each_overlay(in, router, &i));)
+        own.by_encryption[overlay_is_encrypted(o)] = o;
     for (size_t i = 0; (route.peer = router_each_peer(in, router, &i));)
         for (size_t k = 0; (route.overlay = router_each_overlay(in, route.peer, &k));)
             for (uint8_t family = 4; family <= 6; family += 2)
                 if (overlay_subnet(route.overlay, family, &route.prefix))
-                    add_route(&taken, route, ret);
-    free(taken.v);
+                    add_route(&own, route, ret);
+    free(own.taken.v);
 }
 
 bool peer_route_to(const struct intent *in, const struct object *router, const struct ip *ip,

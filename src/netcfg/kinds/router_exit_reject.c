@@ -1,8 +1,7 @@
 /* router_exit_reject.c: the elements of nftables/part_reject.h. */
 #include <stdlib.h>
 
-#include "intent/kinds/guest_route.h"
-#include "intent/kinds/router_balancer.h"
+#include "intent/kinds/router_addresses.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_reject.h"
 
@@ -13,36 +12,13 @@ static void add(struct renderer *r, const struct object *router, enum reject_set
         &(struct element){PART_REJECT, set, router->name, &router->id, .key = {first, second}});
 }
 
-static bool each_subnet(
-    const struct renderer *r, const struct object *router, size_t *cursor, struct prefix *ret)
+static bool has_ipv6_subnet(const struct renderer *r, const struct object *router)
 {
     const struct object *overlay;
-    while ((overlay = router_each_overlay(r->in, router, cursor)) != NULL)
-        if (overlay_subnet(overlay, 6, ret))
+    for (size_t i = 0; (overlay = router_each_overlay(r->in, router, &i)) != NULL;)
+        if (overlay_subnet(overlay, 6, &(struct prefix){0}))
             return true;
     return false;
-}
-
-/* The prefixes of a set must not overlap. */
-static void admit_balancers(struct renderer *r, const struct object *router, const struct mac *mac)
-{
-    struct router_balancer b;
-    struct guest_route route;
-    for (size_t i = 0; router_each_balancer(router, &i, &b);)
-        if (!b.is_outside && b.address.family == 6 &&
-            router_overlay_of(r->in, router, &b.address) == NULL &&
-            !guest_route_to(r->in, router, &b.address, &route))
-            add(r, router, REJECT_SUBNETS, datum_mac(mac), datum_ip(&b.address));
-}
-
-static void admit_peers(struct renderer *r, const struct object *router, const struct mac *mac)
-{
-    struct peer_routes l;
-    peer_routes_of(r->in, router, &l);
-    for (size_t i = 0; i < l.n; i++)
-        if (l.v[i].state == PEER_ROUTE_ACTIVE && l.v[i].prefix.ip.family == 6)
-            add(r, router, REJECT_SUBNETS, datum_mac(mac), datum_prefix(&l.v[i].prefix));
-    free(l.v);
 }
 
 static void reject_at_gateway(
@@ -50,18 +26,15 @@ static void reject_at_gateway(
 {
     const struct mac mac = router_gateway_mac(router);
     struct exit_addresses own;
-    struct guest_routes routes;
+    struct address_table inside;
     struct prefix p;
     add(r, router, REJECT_GATEWAYS, datum_mac(&mac), (struct datum){0});
-    for (size_t i = 0; each_subnet(r, router, &i, &p);)
-        add(r, router, REJECT_SUBNETS, datum_mac(&mac), datum_prefix(&p));
-    guest_routes_of(r->in, router, &routes);
-    for (size_t i = 0; i < routes.n; i++)
-        if (routes.v[i].is_outermost && routes.v[i].prefix.ip.family == 6)
-            add(r, router, REJECT_SUBNETS, datum_mac(&mac), datum_prefix(&routes.v[i].prefix));
-    guest_routes_done(&routes);
-    admit_balancers(r, router, &mac);
-    admit_peers(r, router, &mac);
+    router_addresses(r->in, router, &inside);
+    address_table_keep_outermost(&inside, ADDRESSES_INSIDE); /* those of a set must not overlap */
+    for (size_t i = 0; i < inside.n; i++)
+        if (inside.v[i].prefix.ip.family == 6)
+            add(r, router, REJECT_SUBNETS, datum_mac(&mac), datum_prefix(&inside.v[i].prefix));
+    free(inside.v);
     exit_addresses_of(router, &own);
     for (size_t i = 0; i < own.n; i++) {
         p = prefix_network(prefix_contains(outside, &own.v[i].ip) ? outside : &own.v[i]);
@@ -76,7 +49,7 @@ void exit_render_reject(struct renderer *r, const struct object *router)
 {
     const struct router_exit x = router_exit_of(router);
     char outer[IFNAME_BYTES];
-    if (x.gateway6.family != 0 || !each_subnet(r, router, &(size_t){0}, &(struct prefix){0}) ||
+    if (x.gateway6.family != 0 || !has_ipv6_subnet(r, router) ||
         !kernel_feature_require(r->host->features, KF_NFT_REJECT))
         return;
     if (x.type != EXIT_HOST)

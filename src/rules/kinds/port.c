@@ -255,8 +255,7 @@ static const struct rule rows[] = {
         .why = "the guests of an overlay have different addresses, except those that all of them list under `shared`"},
     {"port-routes", RULE_OBJECT, K(PORT) | K(OVERLAY) | K(ROUTER), rule_port_routes, .merge = MERGE_AUDIT,
         .refuses = "… cannot have route …\n… cannot keep route …\n… cannot have routes without a router",
-        .why = "a route via a guest is a unicast prefix outside the router's subnets and exit, and one port of the "
-               "router has it"},
+        .why = "a route via a guest is a unicast prefix, and one port of the router has it"},
     {"port-route-count", RULE_OBJECT, K(PORT) | K(OVERLAY), rule_port_route_count, .merge = MERGE_TOLERATED,
         .refuses = "… has too many routes",
         .why = "a port has at most 64 routes, and a router 1024"},

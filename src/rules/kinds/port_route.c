@@ -25,7 +25,7 @@ static bool answers_for(const struct rules *r, const struct guest_route *route)
         return route->port == r->o;
     if (rules_subject(r, &route->port->id))
         return false;
-    return r->o->kind == KIND_OVERLAY ? route->overlay == r->o || route->rival == r->o
+    return r->o->kind == KIND_OVERLAY ? route->overlay == r->o
                                       : !rules_subject(r, &route->overlay->id);
 }
 
@@ -83,6 +83,8 @@ static void check_route(struct rules *r, const struct guest_routes *l, size_t at
     struct guest_route route = l->v[at];
     struct err_text reason;
     size_t i = at;
+    if (route.state == GUEST_ROUTE_IN_SUBNET || route.state == GUEST_ROUTE_IN_EXIT)
+        return; /* router_addresses.c */
     if (route.state == GUEST_ROUTE_ACTIVE || route.state >= GUEST_ROUTE_TAKEN) {
         while (i > 0 && prefix_cmp(&l->v[i - 1].prefix, &route.prefix) == 0)
             i--;

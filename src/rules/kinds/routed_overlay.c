@@ -164,58 +164,37 @@ static bool find_overlap(const struct object *a, const struct object *b, struct 
 static void check_overlaps(struct rules *r, const struct object *overlay)
 {
     const struct object *router = overlay_router(r->in, overlay), *other;
-    bool public = overlay_is_public(r->in, overlay);
     char text[PREFIX_TEXT];
     struct prefix p;
+    if (!overlay_is_public(r->in, overlay))
+        return;
     for (size_t i = 0; (other = intent_each(r->in, KIND_OVERLAY, &i));) {
         const char *its = value_get_text(other->spec, "router");
         if (other == overlay || !(router || its))
             continue;
         bool is_sibling = router && its && ifname_same(its, router->name) &&
                           overlay_router(r->in, other) == router;
-        if (is_sibling ? r->o != overlay : !public || !overlay_is_public(r->in, other))
+        if (is_sibling || !overlay_is_public(r->in, other))
             continue;
         if (!is_compared_with(r, other) || !find_overlap(overlay, other, &p))
             continue;
         rule_refuse(r, r->o == overlay ? "/spec/subnet" : "/spec/nat", ERR_ADDRESS_TAKEN,
             what("subnet %s of %s overlaps %s", prefix_format(&p, text), TITLE_OF(overlay),
                 TITLE_OF(other)),
-            is_sibling ? why("both overlays belong to %s", TITLE_OF(router))
-                       : why("subnets without a router or without NAT are unique in the cluster"),
+            why("subnets without a router or without NAT are unique in the cluster"),
             offer(fix("choose another subnet, or auto"), action_show(OTHER(r, other))));
         return;
     }
 }
 
-static void check_outside(
-    struct rules *r, const struct object *router, const struct object *overlay)
-{
-    const struct router_exit x = router_exit_of(router);
-    const struct prefix *outside[] = {&x.address4, &x.address6};
-    char text[PREFIX_TEXT], other[PREFIX_TEXT];
-    struct prefix p;
-    for (size_t i = 0; i < ARRAY_LEN(outside); i++)
-        if (overlay_subnet(overlay, outside[i]->ip.family, &p) && prefixes_overlap(&p, outside[i]))
-            rule_refuse(r, r->o == overlay ? "/spec/subnet" : "/spec/address", ERR_ADDRESS_TAKEN,
-                what("subnet %s of %s overlaps the exit of %s", prefix_format(&p, text),
-                    TITLE_OF(overlay), TITLE_OF(router)),
-                why("the router's outside address is %s", prefix_format(outside[i], other)),
-                fix("choose another subnet for the overlay"));
-}
-
 void rule_routed_subnets(struct rules *r)
 {
-    const struct object *o = overlay_router(r->in, r->o);
+    const struct object *o;
     if (r->o->kind == KIND_OVERLAY && pools_are_used(r->o))
         check_overlaps(r, r->o);
-    if (o)
-        check_outside(r, o, r->o);
-    for (size_t i = 0; r->o->kind == KIND_ROUTER && (o = router_each_overlay(r->in, r->o, &i));) {
-        if (rules_subject(r, &o->id))
-            continue;
-        check_overlaps(r, o);
-        check_outside(r, r->o, o);
-    }
+    for (size_t i = 0; r->o->kind == KIND_ROUTER && (o = router_each_overlay(r->in, r->o, &i));)
+        if (!rules_subject(r, &o->id))
+            check_overlaps(r, o);
 }
 
 /* --- uplinks --- */

@@ -60,7 +60,6 @@ static void check_gateway(struct rules *r, const struct prefix *address, const s
 {
     char text[IP_TEXT];
     const char *fault = !address->ip.family ? "the router has no address of that IP family"
-                        : ip_cmp(&address->ip, gateway) == 0 ? "it is the router's own address"
                         : gateway->family == 6 && ip_is_link_local(gateway) ? NULL
                         : !prefix_contains(address, gateway) || prefix_is_edge(address, gateway)
                             ? "it is not a host address in the subnet of the router's address"
@@ -280,16 +279,19 @@ static const struct rule rows[] = {
     {"router-forwards", RULE_OBJECT, K(ROUTER), rule_router_forwards, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many forwards\n… has too many load balancers\n"
                    "forward … of … is invalid\nforwards … and … of … conflict",
-        .warns = "… is in no subnet of …\na forward of … leads to …, which no guest can have\n"
-                 "the outside address … is in a subnet of …",
+        .warns = "… is in no subnet of …\na forward of … leads to …, which no guest can have",
         .why = "a port or floating address leads to one guest of the router, or to the targets of one load balancer"},
+    {"router-overlaps", RULE_OBJECT, K(ROUTER) | K(OVERLAY) | K(PORT), rule_router_addresses, .merge = MERGE_AUDIT,
+        .refuses = "… of … overlaps … of …",
+        .warns = "… of … overlaps … of …",
+        .why = "a router's subnets, its exit, the routes via its guests and its load balancers have different "
+               "addresses; routers.md lists the exceptions"},
     {"balancer-scope", RULE_CHANGE, K(ROUTER), rule_balancer_scope,
         .refuses = "the load balancer at … would become an … one",
         .why = "a change of the router's exit or address must not open a load balancer to the outside, or close it"},
     {"balancer-address", RULE_OBJECT, K(ROUTER) | K(OVERLAY) | K(PORT), rule_balancer_address, .merge = MERGE_AUDIT,
         .refuses = "address … is taken",
-        .why = "the address of an inside load balancer is not that of a gateway or a guest, nor in a route via a "
-               "guest"},
+        .why = "the address of an inside load balancer is not that of a gateway or a guest"},
     {"announce-exit", RULE_OBJECT, K(ROUTER), rule_announce_exit, .merge = MERGE_STATE,
         .refuses = "… cannot route for …",
         .why = "if a host is the gateway of a router that announces, all its exit nodes are, and forward packets"},
@@ -328,7 +330,7 @@ static const struct rule rows[] = {
         .why = "the overlays of a router have the same underlay and the same value of `encrypt`"},
     {"routed-subnets", RULE_OBJECT, K(ROUTER) | K(OVERLAY), rule_routed_subnets, .merge = MERGE_AUDIT,
         .refuses = "subnet … of … overlaps …",
-        .why = "subnets are unique within a router; without a router or with `nat: false`, in the cluster"},
+        .why = "subnets without a router or with `nat: false` are unique in the cluster"},
     {"tenant-uplink", RULE_SITE, K(OVERLAY) | K(SWITCH) | K(VALE), rule_tenant_uplink, .merge = MERGE_AUDIT,
         .refuses = "… cannot be the uplink of … on …",
         .why = "the router and firewalls of an overlay serve only the overlay's own ports"},

@@ -113,18 +113,6 @@ static bool has_only_unicast_targets(const struct value *targets)
     return true;
 }
 
-static const char *inside_address_fault(const struct object *router, const struct ip *address)
-{
-    const struct router_exit x = router_exit_of(router);
-    struct ip outside;
-    if (ip_cmp(address, &x.gateway4) == 0 || ip_cmp(address, &x.gateway6) == 0)
-        return "the inside address is that of the exit's gateway";
-    for (size_t i = 0; router_each_outside_address(router, &i, &outside);)
-        if (ip_cmp(&outside, address) == 0)
-            return "the inside address is an outside address of the router";
-    return NULL;
-}
-
 const char *balancer_entry_fault(const struct object *router, const struct value *entry)
 {
     const struct router_exit x = router_exit_of(router);
@@ -144,8 +132,7 @@ const char *balancer_entry_fault(const struct object *router, const struct value
     if ((text && !is_unicast(&address)) || !has_only_unicast_targets(value_get(entry, "targets")))
         return "the address or a target is a loopback, link-local, multicast or reserved address";
     if (!balancer_entry_is_outside(router, entry))
-        return text ? inside_address_fault(router, &address)
-                    : "an inside load balancer needs an address";
+        return text ? NULL : "an inside load balancer needs an address";
     if (x.type == EXIT_NONE)
         return "the router has no exit, so a load balancer needs an inside address";
     return outside_address_fault(&x, &address, family);
@@ -199,33 +186,23 @@ void rule_balancer_scope(struct rules *r)
 
 struct address_user {
     const struct object *overlay, *port; /* `port` NULL: the overlay itself uses the address */
-    bool is_route;
 };
 
 static struct address_user port_use(
     const struct intent *in, const struct object *port, const struct ip *ip)
 {
-    struct prefix route;
     if (forward_matches(in, &(struct router_forward){.to = *ip}, port))
         return (struct address_user){port_overlay(in, port), port};
-    for (size_t i = 0; port_each_route(port, &i, &route);)
-        if (prefix_contains(&route, ip))
-            return (struct address_user){port_overlay(in, port), port, true};
     return (struct address_user){0};
 }
 
-static struct address_user network_use(const struct intent *in, const struct object *router,
-    const struct guest_routes *routes, const struct ip *ip)
+static struct address_user network_use(
+    const struct intent *in, const struct object *router, const struct ip *ip)
 {
     const struct router_forward f = {.to = *ip};
     const struct object *overlay = forward_target_reserved_by(in, router, &f);
     const struct object *port = overlay ? NULL : forward_port(in, router, &f);
-    if (overlay || port)
-        return (struct address_user){port ? port_overlay(in, port) : overlay, port};
-    for (const struct guest_route *x = routes->v; x < VEC_END(routes); x++)
-        if (prefix_contains(&x->prefix, ip))
-            return (struct address_user){x->overlay, x->port, true};
-    return (struct address_user){0};
+    return (struct address_user){port ? port_overlay(in, port) : overlay, port};
 }
 
 /* Of the objects that are involved, the last one of the change is refused. */
@@ -250,12 +227,9 @@ static void refuse_address(struct rules *r, const struct object *router, size_t 
     struct err_text entry;
     const char *field = r->o == router ? err_text_format(&entry, "/spec/forwards/%zu", index)
                         : r->o->kind == KIND_OVERLAY      ? "/spec/subnet"
-                        : u->is_route                     ? "/spec/routes"
                         : value_get(r->o->spec, "shared") ? "/spec"
                                                           : "/spec/address";
-    const char *use = !u->port      ? "the gateway, network or broadcast address"
-                      : u->is_route ? "in a route"
-                                    : "an address";
+    const char *use = !u->port ? "the gateway, network or broadcast address" : "an address";
     rule_refuse(r, field, ERR_ADDRESS_TAKEN,
         what("address %s is taken", ip_format(ip, (char[IP_TEXT]){0})),
         why("it cannot be both the address of a load balancer of %s and %s of %s", TITLE_OF(router),
@@ -270,18 +244,15 @@ void rule_balancer_address(struct rules *r)
     const struct object *router = is_port                     ? port_router(r->in, r->o)
                                   : r->o->kind == KIND_ROUTER ? r->o
                                                               : overlay_router(r->in, r->o);
-    struct guest_routes routes;
     struct map seen = MAP_INIT;
     struct ip ip;
     if (!router_each_inside_address(router, &(size_t){0}, &ip))
         return;
-    guest_routes_of(r->in, is_port ? NULL : router, &routes);
     for (size_t i = 0; router_each_inside_address(router, &i, &ip);) {
         const struct address_user u = is_port ? port_use(r->in, r->o, &ip)
-                                              : network_use(r->in, router, &routes, &ip);
+                                              : network_use(r->in, router, &ip);
         if (u.overlay && answers_for(r, router, &u) && !map_set(&seen, &ip, sizeof(ip), r))
             refuse_address(r, router, i - 1, &ip, &u);
     }
     map_done(&seen);
-    guest_routes_done(&routes);
 }

@@ -34,9 +34,8 @@ const char *outside_address_fault(
         return "the outside address and the guest's are of different IP families";
     if (!own->ip.family)
         return "the router has no outside address of that IP family";
-    if (address->family && (ip_cmp(address, family == 4 ? &x->gateway4 : &x->gateway6) == 0 ||
-                               prefix_is_edge(own, address)))
-        return "the outside address is that of the gateway, or not a host address";
+    if (address->family && prefix_is_edge(own, address))
+        return "the outside address is not a host address";
     return NULL;
 }
 
@@ -149,18 +148,6 @@ static void check_target(struct rules *r, const struct router_forward *f)
             offer(fix("use the address of a guest"), action_list(KIND_PORT, NULL)));
 }
 
-static void check_outside_address(struct rules *r, const struct router_forward *f)
-{
-    const struct value *entry = value_get(r->o->spec, "forwards")->v[f->index];
-    const char *address = value_get_text(entry, "address");
-    const struct object *overlay = address ? router_overlay_of(r->in, r->o, &f->address) : NULL;
-    if (overlay)
-        rule_warn(r, FORWARD_AT(f->index), ERR_FIELD_CONFLICT,
-            what("the outside address %s is in a subnet of %s", address, TITLE_OF(r->o)),
-            why("the exit would have it, but guests look for it in %s", TITLE_OF(overlay)),
-            fix("for a load balancer with an inside address, write targets instead of to"));
-}
-
 /* An entry with both protocols is checked once. A router is often created before its overlays. */
 static void check_targets(struct rules *r)
 {
@@ -173,8 +160,6 @@ static void check_targets(struct rules *r)
         first = f.index == first.index ? first : f;
         if (f.type != first.type)
             continue;
-        if (!f.is_balanced)
-            check_outside_address(r, &f);
         if (!f.to_name[0] && !(f.is_balanced && is_routed(&routes, &f.to)))
             check_target(r, &f);
     }

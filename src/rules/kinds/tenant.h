@@ -13,6 +13,9 @@ bool project_member_strays(
 void rule_reference(struct rules *r);
 void rule_referenced(struct rules *r);
 
+/* router_addresses.c */
+void rule_router_addresses(struct rules *r);
+
 /* router_announce.c */
 void rule_announce_exit(struct rules *r);
 void rule_announce_balancers(struct rules *r);

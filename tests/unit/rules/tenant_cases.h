@@ -98,8 +98,12 @@ static const struct rules_case rules_tenant_cases[] = {
     {"port-routes", T_VPN, "port b nodes=n2 switch=web routes=172.16.0.0/25,172.16.0.0/16"},
     {"port-routes", T_WEB, "port a nodes=n1 switch=web routes=172.16.0.0/24\nport b nodes=n2 switch=web routes=172.16.0.0/24", .says = {
         {"address-taken", "/docs/1/spec/routes"}}},
-    {"port-routes", T_VPN, T_OVERLAY("db", "acme") "subnet=172.16.0.0/23", .says = {{"address-taken", "/docs/0/spec/subnet"}}},
-    {"port-routes", T_VPN, "set router acme exit=public exit_nodes=n1 address=172.16.0.9/28", .says = {{"address-taken", "/docs/0/spec"}}},
+    {"router-overlaps", T_VPN, T_OVERLAY("db", "acme") "subnet=172.16.0.0/23", .says = {{"address-taken", "/docs/0/spec/subnet"}}},
+    {"router-overlaps", T_VPN, "set router acme exit=public exit_nodes=n1 address=172.16.0.9/28", .says = {{"address-taken", "/docs/0/spec/address"}}},
+    {"router-overlaps", T_BASE "--\nset router acme " T_EXIT "forwards=address=10.2.0.9,to=10.1.0.5", T_OVERLAY("db", "acme") "subnet=10.2.0.0/24", .says = {
+        {"W field-conflict", "/docs/0/spec/subnet"}}},
+    {"port-routes", T_WEB "port vpn nodes=n1 switch=web routes=172.16.0.0/24", "set overlay web subnet=fd00:1::/64", .says = {
+        {"field-conflict", "/docs/0/spec/subnet"}, {"W in-use", "/docs/0", "--yes", "affects-vms"}}},
     {"port-routes", T_LAN, "set port tap1 routes=172.16.0.0/24", .says = {{"field-conflict", "/docs/0/spec/routes"}}},
     {"port-route-count", T_WEB, "port a nodes=n1 switch=web routes=" T_ROUTES_65, .says = {{"limit", "/docs/0/spec/routes"}}},
     {"public-routes", T_VPN "overlay bare nodes=n1,n2 vlan=fabric subnet=172.16.0.0/25", "set router acme " T_EXIT "nat=false", .says = {
@@ -230,8 +234,8 @@ static const struct rules_case rules_tenant_cases[] = {
     {"router-forwards", T_WEB, "set router acme forwards=address=127.0.0.1,tcp=80,targets=a;address=fe80::1,tcp=80,targets=a;"
                                "address=169.254.0.5,udp=80,targets=a;tcp=80,targets=169.254.169.254", .says = {T_INVALID_4}},
     {"router-forwards", T_WEB, "set router acme " T_EXIT "gateway=198.51.100.1 forwards=address=198.51.100.1,tcp=80,targets=a;"
-                               "address=198.51.100.1,tcp=81,targets=a,scope=inside;tcp=80,targets=a,family=ipv6;"
-                               "address=198.51.100.100,tcp=80,targets=a,scope=inside", .says = {T_INVALID_4}},
+                               "address=198.51.100.100,tcp=81,targets=a,scope=inside;tcp=80,targets=a,family=ipv6;"
+                               "address=198.51.100.255,tcp=80,targets=a", .says = {T_INVALID_4}},
     {"router-forwards", T_WEB, "set router acme " T_EXIT "forwards=tcp=80,targets=a;tcp=70-90,to=a;address=198.51.100.7,to=a;"
                                "address=198.51.100.7,udp=1,targets=a;address=10.1.0.9,tcp=80,targets=a;"
                                "address=10.1.0.9,udp=80,targets=a;address=10.1.0.9,tcp=80,targets=b", .says = {
@@ -239,7 +243,7 @@ static const struct rules_case rules_tenant_cases[] = {
     {"router-forwards", T_VPN, "set router acme forwards=address=10.1.0.9,tcp=80,udp=80,targets=172.16.0.3,10.9.0.2;"
                                "tcp=80,targets=10.1.0.9", .says = {
         {"W ref-unknown", "/docs/0/spec/forwards/0"}, {"W ref-unknown", "/docs/0/spec/forwards/1"}}},
-    {"router-forwards", T_WEB, "set router acme " T_EXIT "forwards=address=10.1.0.9,tcp=80,to=a", .says = {
+    {"router-overlaps", T_WEB, "set router acme " T_EXIT "forwards=address=10.1.0.9,tcp=80,to=a", .says = {
         {"W field-conflict", "/docs/0/spec/forwards/0"}}},
     {"router-host-ports", T_WEB T_ROUTER("globex") "exit=host forwards=tcp=80,targets=a;address=10.1.0.9,tcp=81,targets=a",
         "set router acme forwards=tcp=80,to=a;tcp=81,targets=a;udp=4789,targets=a;address=10.1.0.9,tcp=8747,targets=a", .says = {
@@ -262,7 +266,7 @@ static const struct rules_case rules_tenant_cases[] = {
         {"address-taken", "/docs/0/spec/forwards/0"}, {"address-taken", "/docs/0/spec/forwards/1"},
         {"address-taken", "/docs/0/spec/forwards/2"}, {"address-taken", "/docs/0/spec/forwards/3"}}},
     {"balancer-address", T_BALANCED("10.1.0.5"), T_VPN_PORT, .says = {{"address-taken", "/docs/0/spec/address"}}},
-    {"balancer-address", T_BALANCED("172.16.0.9"), T_VPN_PORT, .says = {{"address-taken", "/docs/0/spec/routes"}}},
+    {"router-overlaps", T_BALANCED("172.16.0.9"), T_VPN_PORT, .says = {{"address-taken", "/docs/0/spec/routes"}}},
     {"balancer-address", T_BALANCED("10.1.0.6"), T_VPN_PORT},
     {"balancer-address", T_BALANCED("10.2.0.1"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24", .says = {
         {"address-taken", "/docs/0/spec/subnet"}}},
@@ -310,13 +314,13 @@ static const struct rules_case rules_tenant_cases[] = {
         {"field-conflict", "/docs/0/nodes"}}},
     {"routed-underlay", T_WEB T_VLAN("other", "111"), T_OVERLAY("db", "acme") "subnet=10.2.0.0/24 vlan=other encrypt=true", .says = {
         {"field-conflict", "/docs/0/spec/encrypt"}, {"overlay-underlay", "/docs/0/spec/vlan"}}},
-    {"routed-subnets", T_WEB, T_OVERLAY("db", "acme") "subnet=10.1.0.0/16", .says = {
+    {"router-overlaps", T_WEB, T_OVERLAY("db", "acme") "subnet=10.1.0.0/16", .says = {
         {"address-taken", "/docs/0/spec/subnet"}}},
     /* Another tenant may have the same subnet, or that of the underlay. */
     {"routed-subnets", T_WEB T_ROUTER("globex"), T_OVERLAY("db", "globex") "subnet=10.0.0.0/8"},
     {"routed-subnets", T_WEB "overlay bare nodes=n1,n2 vlan=fabric subnet=10.1.0.0/24", "set router acme " T_EXIT "nat=false", .says = {
         {"address-taken", "/docs/0/spec/nat"}}},
-    {"routed-subnets", T_WEB, "set router acme " T_EXIT "address=10.1.0.100/24", .says = {
+    {"router-overlaps", T_WEB, "set router acme " T_EXIT "address=10.1.0.100/24", .says = {
         {"address-taken", "/docs/0/spec/address"}}},
     {"tenant-uplink", T_WEB, "switch lan nodes=n1 uplink=web\nvale fast nodes=n2 overlay=web", .says = {
         {"field-conflict", "/docs/0/spec/uplink"}, {"field-conflict", "/docs/1/spec/overlay"}}},

@@ -10,9 +10,8 @@
 #include "intent/kinds/dhcp_options.h"
 #include "intent/kinds/firewall_verdict.h"
 #include "intent/kinds/guest_port.h"
-#include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
-#include "intent/kinds/router_peering.h"
+#include "intent/kinds/router_addresses.h"
 #include "intent/words.h"
 
 enum { UDP = 17, TFTP_PORT = 69 };
@@ -73,18 +72,16 @@ static void note_owner(void *ctx, const struct object *port)
 static unsigned find_obstacles(const struct intent *in, const struct object *router,
     const struct end_point *client, struct end_point server)
 {
-    const struct object *overlay = router_overlay_of(in, router, &server.ip);
     const struct router_exit x = router_exit_of(router);
-    struct guest_route route;
-    if (!overlay && guest_route_to(in, router, &server.ip, &route))
-        server.port = route.port;
-    /* The firewalls of a peer may be another project's, and are not examined. */
-    const bool is_outside = !overlay && !server.port &&
-                            !peer_route_to(in, router, &server.ip, &(struct peer_route){0});
+    struct address_entry at;
+    const bool is_outside = !router_address_at(in, router, &server.ip, ADDRESSES_INSIDE, &at);
     if (is_outside && x.type == EXIT_NONE)
         return 1u << NO_EXIT;
-    if (overlay)
-        overlay_visit_ports(in, overlay, note_owner, &server);
+    /* The firewalls of a peer may be another project's, and are not examined. */
+    if (!is_outside && at.use == ADDRESS_GUEST_ROUTE)
+        server.port = at.owner;
+    else if (!is_outside && at.use == ADDRESS_SUBNET)
+        overlay_visit_ports(in, at.overlay, note_owner, &server);
     return (unsigned)is_dropped(in, client, &server, TFTP_PORT, true) << CLIENT_OUT |
            (unsigned)is_dropped(in, client, &server, TFTP_PORT, false) << SERVER_IN |
            (unsigned)drops_replies(in, &server, client, true) << SERVER_OUT |

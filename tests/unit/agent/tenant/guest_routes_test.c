@@ -146,6 +146,19 @@ static void test_an_automatic_subnet_avoids_the_routes(void **state)
         "spec/assigned_subnet/0", "10.9.6.0/24");
 }
 
+static void test_an_automatic_subnet_avoids_a_load_balancer(void **state)
+{
+    (void)state;
+    apply(CHANGE(SET("cluster", "lab", "'spec':{'subnet_pool':'10.9.0.0/22'}")));
+    apply(CHANGE(SET("router", "acme",
+        "'spec':{'forwards':[{'address':'10.9.0.1','tcp':80,'targets':['old']},"
+        "{'address':'10.9.1.1','tcp':80,'targets':['old']},"
+        "{'address':'10.9.3.1','tcp':80,'targets':['old']}]}")));
+    apply(CHANGE(OVERLAY("shop", "'subnet':'auto'")));
+    expect_text(does(0, "object.show", "{'kind':'overlay','name':'shop'}"),
+        "spec/assigned_subnet/0", "10.9.2.0/24");
+}
+
 /* The other network is outside the scope of each change. */
 static void test_routes_without_nat_are_unique_in_the_cluster(void **state)
 {
@@ -176,6 +189,7 @@ int main(void)
         TENANT(test_the_older_port_keeps_a_prefix_that_two_nodes_set_at_once),
         TENANT(test_a_subnet_displaces_a_concurrent_route),
         TENANT(test_an_automatic_subnet_avoids_the_routes),
+        TENANT(test_an_automatic_subnet_avoids_a_load_balancer),
         TENANT(test_routes_without_nat_are_unique_in_the_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
