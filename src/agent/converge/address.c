@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
+#include "netcfg/state/vrf.h"
 
 enum { UNFIT = 1000 };
 
@@ -88,12 +89,7 @@ void agent_addresses(struct agent *a, struct address_list *ret)
 
 static bool can_receive_at(const struct netstate *s, const struct ip *ip)
 {
-    if (hex_is_zero(ip->b, sizeof(ip->b)) || ip_is_loopback(ip))
-        return true;
-    for (size_t i = 0; i < s->addrs.n; i++)
-        if (ip_cmp(&s->addrs.v[i].prefix.ip, ip) == 0)
-            return true;
-    return false;
+    return hex_is_zero(ip->b, sizeof(ip->b)) || ip_is_loopback(ip) || netstate_host_addr(s, ip);
 }
 
 int agent_listen_check(const struct agent *a, struct err *e)
@@ -114,13 +110,15 @@ int agent_listen_check(const struct agent *a, struct err *e)
             a->node));
 }
 
-static bool plan_removes(const struct plan *plan, const struct ip *ip)
+static bool plan_removes(const struct agent *a, const struct plan *plan, const struct ip *ip)
 {
+    const struct netaddr *own = netstate_host_addr(converge_last_actual(a), ip);
     bool removes = false;
-    for (const struct kop *op = plan->v; op < VEC_END(plan); op++) {
+    for (const struct kop *op = plan->v; own && op < VEC_END(plan); op++) {
         if (op->type == KOP_ADDR_ADD && ip_cmp(&op->addr.prefix.ip, ip) == 0)
             return false;
-        removes |= op->type == KOP_ADDR_DELETE && ip_cmp(&op->addr.prefix.ip, ip) == 0;
+        removes |= op->type == KOP_ADDR_DELETE && ip_cmp(&op->addr.prefix.ip, ip) == 0 &&
+                   strcmp(op->addr.link, own->link) == 0;
     }
     return removes;
 }
@@ -130,7 +128,7 @@ void agent_listen_warn(const struct agent *a, const struct plan *plan, struct er
     const struct network *net = a->opt.network;
     char text[IP_TEXT];
     for (size_t i = 0; net && i < net->listen_n; i++)
-        if (plan_removes(plan, &net->listen[i].ip))
+        if (plan_removes(a, plan, &net->listen[i].ip))
             err_set(errs_add(warnings), ERR_UNREACHABLE,
                 what("%s listens on %s, which this change removes", a->node,
                     ip_format(&net->listen[i].ip, text)),

@@ -24,10 +24,8 @@ void agent_logged_in(void *ctx, const char *address)
 
 static const char *link_of(const struct netstate *s, const struct ip *ip)
 {
-    for (size_t i = 0; ip->family && i < s->addrs.n; i++)
-        if (ip_cmp(&s->addrs.v[i].prefix.ip, ip) == 0 && !netstate_in_vrf(s, s->addrs.v[i].link))
-            return s->addrs.v[i].link;
-    return NULL;
+    const struct netaddr *own = netstate_host_addr(s, ip);
+    return own ? own->link : NULL;
 }
 
 /* A login over the loopback says nothing of the way to this host. */
@@ -93,7 +91,8 @@ struct value *management_mtu_fact(const struct agent *a)
     const struct cluster_member *self = members_find(a->members, &a->identity.self);
     const struct netstate *s = converge_last_actual(a);
     for (size_t i = 0; self && self->is.at_n && i < s->addrs.n; i++) {
-        if (ip_cmp(&s->addrs.v[i].prefix.ip, &self->is.at[0].ip) != 0)
+        if (ip_cmp(&s->addrs.v[i].prefix.ip, &self->is.at[0].ip) != 0 ||
+            netstate_in_vrf(s, s->addrs.v[i].link))
             continue;
         const struct netif *l = netstate_link(s, s->addrs.v[i].link);
         if (l && !netif_is_routed(l) && netif_uint(l, NA_MTU) != MANAGEMENT_MTU_DEFAULT)

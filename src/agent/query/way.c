@@ -20,6 +20,7 @@
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/state/tunnels.h"
+#include "netcfg/state/vrf.h"
 #include "schema/object.h"
 
 static void way_target_read(const struct value *params, struct way_target *ret)
@@ -97,8 +98,9 @@ static bool has_address(const struct way *w, const struct object *o)
 
 static bool home_by_ip(struct way *w, struct home *h)
 {
+    const struct netaddr *own = netstate_host_addr(w->s, &w->t->ip);
     const struct object *o;
-    for (size_t i = 0; i < w->s->addrs.n; i++) {
+    for (size_t i = own ? (size_t)(own - w->s->addrs.v) : 0; i < w->s->addrs.n; i++) {
         const struct netaddr *x = &w->s->addrs.v[i];
         const struct netif *l = netstate_link(w->s, x->link);
         if (l && !l->loopback && ip_cmp(&x->prefix.ip, &w->t->ip) == 0)

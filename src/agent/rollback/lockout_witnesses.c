@@ -18,6 +18,7 @@
 #include "base/mem.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
+#include "netcfg/state/vrf.h"
 
 enum witness_class { CLASS_GATEWAY, CLASS_MEMBER, CLASS_NEIGHBOUR, CLASS_REMOTE, CLASS_SESSION };
 
@@ -61,11 +62,7 @@ static bool route_to(const struct agent *a, const struct ip *to, struct probe_ro
 /* The source of the replies to an SSH client. NULL: it is none, or the host was renumbered. */
 static const struct ip *session_source(const struct agent *a, const struct lockout_witness *w)
 {
-    const struct netstate *actual = converge_last_actual(a);
-    for (size_t i = 0; w->local.family && i < actual->addrs.n; i++)
-        if (ip_cmp(&actual->addrs.v[i].prefix.ip, &w->local) == 0)
-            return &w->local;
-    return NULL;
+    return netstate_host_addr(converge_last_actual(a), &w->local) ? &w->local : NULL;
 }
 
 static bool witness_route(const struct agent *a, const struct lockout_witness *w,

@@ -16,29 +16,16 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_settings.h"
 #include "intent/kinds/router_exit.h"
+#include "netcfg/state/vrf.h"
 #include "rules/admission.h"
 
 /* --- name servers ----------------------------------------------------------------------------- */
-
-/* The addresses of gateways are their tenants', not the host's. */
-static bool is_host_address(const struct netstate *actual, const struct ip *ip)
-{
-    for (const struct netaddr *x = actual->addrs.v; x < VEC_END(&actual->addrs); x++) {
-        if (ip_cmp(&x->prefix.ip, ip) != 0)
-            continue;
-        const struct netif *l = netstate_link(actual, x->link);
-        const struct netif *master = l ? netstate_link(actual, netif_name(l, NA_MASTER)) : NULL;
-        if (!master || master->kind != LINK_VRF)
-            return true;
-    }
-    return false;
-}
 
 /* A resolver on the host would reveal its /etc/hosts, its leases and its local zones. */
 static bool is_on_host(const struct agent *a, const struct ip *ip)
 {
     return ip_is_loopback(ip) || ip_is_link_local(ip) || ip_is_multicast(ip) || ip_is_mapped(ip) ||
-           hex_is_zero(ip->b, sizeof(ip->b)) || is_host_address(converge_last_actual(a), ip);
+           hex_is_zero(ip->b, sizeof(ip->b)) || netstate_host_addr(converge_last_actual(a), ip);
 }
 
 static bool is_blocked(const struct intent *in, struct blocked_prefixes *l, const struct ip *ip)

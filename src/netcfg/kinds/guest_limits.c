@@ -215,10 +215,18 @@ static bool is_foreign(const struct netstate *s, const struct netaddr *a)
     return l != NULL && !l->ours && a->proto != NET_PROTO;
 }
 
-static void find_subnets(const struct netstate *s, bool foreign_only, struct subnets *ret)
+/* A preserved link has no attributes, and so no master. */
+static bool is_of_router(const struct renderer *r, const struct netstate *s, const char *link)
+{
+    const struct netif *l = netstate_link(s, link);
+    return netstate_in_vrf(l != NULL && l->set == 0 ? r->host->actual : s, link);
+}
+
+static void find_subnets(
+    const struct renderer *r, const struct netstate *s, bool foreign_only, struct subnets *ret)
 {
     for (const struct netaddr *a = s->addrs.v; a < VEC_END(&s->addrs); a++)
-        if (a->prefix.ip.family == 4 && a->prefix.len < 31 && !netstate_in_vrf(s, a->link) &&
+        if (a->prefix.ip.family == 4 && a->prefix.len < 31 && !is_of_router(r, s, a->link) &&
             (!foreign_only || is_foreign(s, a)))
             VEC_PUSH(ret, prefix_network(&a->prefix));
 }
@@ -236,8 +244,8 @@ static void add_host_subnets(struct renderer *r)
     const struct place p = {r->out, PART_EXIT_LIMITS, ELEMENTS_OF_HOST, NULL};
     const struct prefix any = {.ip.family = 4}, *last = NULL;
     struct subnets all = {0};
-    find_subnets(r->out, false, &all);
-    find_subnets(r->host->actual, true, &all);
+    find_subnets(r, r->out, false, &all);
+    find_subnets(r, r->host->actual, true, &all);
     if (all.n > 1)
         qsort(all.v, all.n, sizeof(*all.v), subnet_cmp);
     for (size_t i = 0; i < all.n; i++) {

@@ -9,6 +9,7 @@
 #include "intent/kinds/vale.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/veth.h"
+#include "netcfg/state/vrf.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
 
@@ -66,7 +67,8 @@ static bool has_last_address(const struct here *h, const struct netif *l)
     for (size_t i = 0; i < h->actual->addrs.n; i++) {
         const struct netaddr *a = &h->actual->addrs.v[i];
         const struct netif *on = netstate_link(h->actual, a->link);
-        if (!on || on->loopback || ip_is_link_local(&a->prefix.ip))
+        if (!on || on->loopback || ip_is_link_local(&a->prefix.ip) ||
+            netstate_in_vrf(h->actual, a->link))
             continue;
         if (on != l)
             return false;

@@ -13,6 +13,18 @@ static inline bool netstate_in_vrf(const struct netstate *s, const char *link)
     return (master != NULL && master->kind == LINK_VRF) ||
            (l != NULL && l->ours && l->kind == LINK_VRF);
 }
+
+/* The host's own address with this IP; NULL: none. A tenant may choose any address for its router,
+ * so a search by address alone must not be used for the host. */
+static inline const struct netaddr *netstate_host_addr(
+    const struct netstate *s, const struct ip *ip)
+{
+    for (size_t i = 0; i < s->addrs.n; i++)
+        if (ip_cmp(&s->addrs.v[i].prefix.ip, ip) == 0 && !netstate_in_vrf(s, s->addrs.v[i].link))
+            return &s->addrs.v[i];
+    return NULL;
+}
+
 /* The route that ends the lookups in a VRF's table (rows/row_unreachable.c). */
 struct netunreachable netunreachable_of(const object_id *owner, uint8_t family, uint32_t table);
 

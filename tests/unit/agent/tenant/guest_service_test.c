@@ -305,6 +305,19 @@ static void upstream_servers_are_outside_the_cluster(void **state)
     expect_router("active", "");
 }
 
+static void an_address_of_another_router_is_not_the_hosts(void **state)
+{
+    (void)state;
+    service.host_servers = (struct guest_servers){{world_ip("192.0.2.53")}, 1};
+    apply(0, "{'kind':'router','name':'blue','spec':{'forwards':[{'address':'192.0.2.53','udp':53,'"
+             "targets':['10.2.0.11']}]}},"
+             "{'kind':'overlay','name':'other','spec':{'underlay':'eth1','router':'blue','subnet':'"
+             "10.2.0.0/24'}}");
+    pass(6000);
+    apply(0, "{'kind':'router','name':'green','spec':{}}");
+    expect_servers(&segment()->is.upstream, "192.0.2.53");
+}
+
 static bool doctor_says(const char *text)
 {
     struct buf b = BUF_INIT;
@@ -459,6 +472,7 @@ int main(void)
         TENANT(a_service_that_hangs_is_reported_and_catches_up),
         TENANT(the_last_overlay_ends_the_service),
         TENANT(upstream_servers_are_outside_the_cluster),
+        TENANT(an_address_of_another_router_is_not_the_hosts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
