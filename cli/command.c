@@ -172,7 +172,9 @@ static bool field_answers(const struct field *f, const char *flag)
 
 static bool is_option(const struct command *c, const struct field *f)
 {
-    return !(f->flags & FIELD_READ_ONLY) && (c->fields != FIELDS_ENTRIES || f->type == F_STRUCT);
+    const bool has_entries = f->type == F_STRUCT &&
+                             !(f->fields[0].flags & FIELD_CONSENT); /* add-peer edits those */
+    return !(f->flags & FIELD_READ_ONLY) && (c->fields != FIELDS_ENTRIES || has_entries);
 }
 
 const struct field *command_field(const struct command *c, const char *flag, bool *ret_no)

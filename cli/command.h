@@ -60,6 +60,7 @@ enum option_id { /* in the order in which help shows them */
     O_WHERE,
     O_SELECTOR,
     O_COMMENT,
+    O_PREFIXES,
     O_STATS,
     O_SNIPPET,
     O_DROPS,

@@ -546,6 +546,13 @@ void build_peers(const struct invocation *in, struct request *r)
 
     for (size_t i = 1; argument(in, i); i++)
         add_pieces(peers, argument(in, i));
+    struct value *limits = given(in, O_PREFIXES) ? value_set(spec, "peer_prefixes", value_list())
+                                                 : NULL;
+    for (size_t i = 0; limits && i < peers->n; i++) {
+        struct value *limit = value_add(limits, value_map());
+        value_set(limit, "peer", value_clone(peers->v[i]));
+        add_pieces(value_set(limit, "prefixes", value_list()), given_text(in, O_PREFIXES));
+    }
     add_list_edit(in, r, spec);
 }
 

@@ -103,6 +103,8 @@ const struct option options[O_COUNT] = {
         "list only objects whose labels match, such as env=prod,tier!=db"},
     [O_COMMENT] = {"comment", 0, OF_TEXT, false, "TEXT",
         "the comment of the given entries, also of those that exist; an empty text removes it"},
+    [O_PREFIXES] = {"prefixes", 0, OF_TEXT, false, "PREFIX,…",
+        "accept only these networks from the peer, beside those that are listed for it"},
     [O_BY] = {"by", 0, OF_TEXT, false, "AUTHOR", "only changes by this author"},
     [O_BEFORE] = {"before", 0, OF_CHANGE, false, "CHANGE", "only changes older than CHANGE"},
     [O_AFTER] = {"after", 0, OF_TEXT, false, "CURSOR",

@@ -72,9 +72,12 @@ static const struct command commands[] = {
         TARGETS_COMMAND("remove-target", O_BIT(O_IF_PRESENT)),
         .about = ABOUT_TARGETS " Connections to a removed target end.",
         .example = "karctl router remove-target acme web1"},
-    {"add-peer", .help = "agree to exchange packets with other routers", PEERS_COMMAND("add", 0),
-        .about = "The peering begins when the other router lists this one too.",
-        .example = "karctl router add-peer acme globex\nkarctl router add-peer globex acme"},
+    {"add-peer", .help = "agree to exchange packets with other routers",
+        PEERS_COMMAND("add", O_BIT(O_PREFIXES)),
+        .about = "The peering begins when the other router lists this one too. Without --prefixes, "
+                 "the router accepts all present and later subnets of the peer.",
+        .example = "karctl router add-peer acme globex\nkarctl router add-peer globex acme "
+                   "--prefixes 10.1.0.0/16"},
     {"remove-peer", .help = "end the peering with other routers",
         PEERS_COMMAND("remove", O_BIT(O_IF_PRESENT)),
         .example = "karctl router remove-peer acme globex"},

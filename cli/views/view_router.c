@@ -15,6 +15,7 @@ static const struct column peers[] = {
     {"PEER", 0, cell_text, "name"},
     {"STATE", 0, cell_text, "state"},
     {"SUBNETS", COL_MAYBE, cell_words, "subnets"},
+    {"ACCEPTED", COL_MAYBE, cell_words, "prefixes"},
     {"REASON", COL_MAYBE, cell_text, "reason"},
     {NULL},
 };

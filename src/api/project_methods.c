@@ -60,7 +60,7 @@ static const struct shape object[] = {
     PLAIN("guest_node"), PLAIN("exit_node"), NUMBERS("guest_addresses"),
     {"guest", SHAPE_STRUCT, SHAPE(PLAIN("mac"), PLAIN("ipv4"), PLAIN("ipv6"), PLAIN("dns"))},
     {"routes", SHAPE_STRUCT, SHAPE(PLAIN("prefix"), {"port", SHAPE_NAME}, PLAIN("via"), PLAIN("active"), {"reason", SHAPE_SENTENCE})},
-    {"peers", SHAPE_STRUCT, SHAPE({"name", SHAPE_SENTENCE}, PLAIN("state"), PLAIN("subnets"), {"reason", SHAPE_SENTENCE})},
+    {"peers", SHAPE_STRUCT, SHAPE({"name", SHAPE_SENTENCE}, PLAIN("state"), PLAIN("subnets"), PLAIN("prefixes"), {"reason", SHAPE_SENTENCE})},
     {"announced", SHAPE_STRUCT, SHAPE(PLAIN("prefix"), PLAIN("next_hop"), PLAIN("by"))},
     {"targets", SHAPE_STRUCT, SHAPE(PLAIN("forward"), PLAIN("index"), PLAIN("listener"), {"name", SHAPE_NAME}, PLAIN("address"),
         PLAIN("node"), PLAIN("state"), {"reason", SHAPE_SENTENCE})},

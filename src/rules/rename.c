@@ -205,15 +205,29 @@ static void references_follow(
                 references_rename(in, follower(ret, by), o, to);
 }
 
+static void peer_follows(struct object *router, const char *from, const char *to)
+{
+    static const char *const fields[] = {PEER_PREFIXES_FIELD, PEER_IDS_FIELD};
+    list_follows(value_get(router->spec, "peers"), from, to);
+    for (size_t k = 0; k < ARRAY_LEN(fields); k++) {
+        const struct value *list = value_get(router->spec, fields[k]);
+        for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++)
+            if (names_directly(value_get(list->v[i], "peer"), from))
+                value_set_text(list->v[i], "peer", to);
+    }
+}
+
 /* Another project must not learn the new name, or prevent it, by listing the old one. */
 static void peers_follow(
     const struct intent *in, const struct object *o, const char *to, struct followers *ret)
 {
     const struct object *by;
     for (size_t i = 0; o->kind == KIND_ROUTER && (by = intent_each(in, KIND_ROUTER, &i));)
-        if (router_peer_named(in, o, by->name) == by &&
-            (router_lists_peer(o, by->name) || object_is_in(by, object_project(o))))
-            list_follows(value_get(follower(ret, by)->spec, "peers"), o->name, to);
+        if (by != o && router_accepts_peer(by, o) &&
+            intent_find(in, KIND_ROUTER, by->name,
+                nodes_is_local(&o->nodes) ? o->nodes.names[0] : NULL, NULL) == by &&
+            (router_accepts_peer(o, by) || object_is_in(by, object_project(o))))
+            peer_follows(follower(ret, by), o->name, to);
 }
 
 /* Who uses a role says the same as before. */

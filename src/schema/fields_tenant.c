@@ -51,6 +51,26 @@ static const struct field forward_fields[] = {
     END_OF_FIELDS,
 };
 
+static const struct field peer_prefix_fields[] = {
+    {"peer", F_REF, REQUIRED | PROJECT_SETS | FIELD_CONSENT, .refs = K(ROUTER),
+     .label = "peer",
+     .help = "a router that is listed in `peers`"},
+    {"prefixes", F_NET, REQUIRED | LIST | PROJECT_SETS,
+     .label = "accepted prefixes",
+     .help = "only those parts of the peer's subnets are routed that lie within these prefixes"},
+    END_OF_FIELDS,
+};
+
+static const struct field assigned_peer_fields[] = {
+    {"peer", F_REF, REQUIRED | FIELD_CONSENT, .refs = K(ROUTER),
+     .label = "peer",
+     .help = "a router that is listed in `peers`"},
+    {"id", F_TEXT, REQUIRED, {1, 64},
+     .label = "ID",
+     .help = "the ID of the router to which the consent was given"},
+    END_OF_FIELDS,
+};
+
 const struct field router_fields[] = {
     {"exit", F_REF, SCOPED | PROJECT_SETS, .of = exits, .refs = K(SWITCH), DEFAULT_TEXT("none"), .acts = "a veth pair",
      .label = "exit",
@@ -84,6 +104,12 @@ const struct field router_fields[] = {
      SINCE(0_4), .label = "peers", .group = GROUP_ADVANCED,
      .help = "routers whose subnets the guests reach, and are reached from, if these list this router too; that of "
              "another project is written as PROJECT.NAME"},
+    {"peer_prefixes", F_STRUCT, LIST | SCOPED | PROJECT_SETS, .fields = peer_prefix_fields, .acts = "the routes of the VRF",
+     SINCE(0_5), .label = "prefixes accepted from peers", .group = GROUP_ADVANCED,
+     .help = "limits what is routed to a peer; from a peer without an entry, all present and later subnets are accepted"},
+    {"assigned_peers", F_STRUCT, LIST | READ_ONLY | SCOPED, .fields = assigned_peer_fields, .acts = "a veth pair",
+     SINCE(0_5), .label = "identities of peers", .group = GROUP_ADVANCED,
+     .help = "which routers of other projects the names in `peers` mean; a later router of such a name is no peer"},
     {"dns", F_IP, LIST | SCOPED,
      .label = "upstream DNS servers", .group = GROUP_ADVANCED,
      .help = "name servers for names outside the tenant; unset: those of the host, or none with `exit: none`"},

@@ -488,7 +488,7 @@ for f in router.host_networks node.host_subnets; do tested[$f]=1; done # exit_ho
 tested[router.vni]=1 # exit_failover_test.sh sends over it; tests/unit/agent/tenant/tenant_objects_test.c names one
 tested[router.dns]=1 # guest_service_test.sh
 for f in router.announce overlay.assigned_public; do tested[$f]=1; done # bgp_announce_test.sh
-tested[router.peers]=1 # peering_test.sh
+tested[router.peers]=1 tested[router.peer_prefixes]=1 # peering_test.sh
 tested[port.guest_server]=1 # tests/vm/vale_takeover_test.sh
 # Name servers act in the resolver: dns_test has their cases.
 for f in {nic,bond,vlan,switch}.{dns,dns_search}; do tested[$f]=1; done

@@ -14,6 +14,7 @@
 #include "agent/draft/draft.h"
 #include "agent/draft/draft_addresses.h"
 #include "agent/draft/draft_bases.h"
+#include "agent/draft/draft_consent.h"
 #include "agent/draft/draft_docs.h"
 #include "agent/draft/draft_keys.h"
 #include "agent/draft/draft_peers.h"
@@ -509,6 +510,7 @@ static void doc_put(struct doc *doc)
     draft_pools_carry(doc->live, o);
     draft_addresses_carry(doc->live, o);
     draft_peers_carry(doc->live, o);
+    draft_consent_carry(doc->live, o);
     if (doc->live)
         o->id = doc->live->id;
     if (doc->to)
@@ -670,6 +672,8 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
         draft_keys_draw(d, "");
     if (d->errs.n == 0)
         draft_routers_follow(a, d);
+    if (d->errs.n == 0)
+        draft_consent_assign(a, d);
     if (d->errs.n == 0)
         draft_pools_assign(a, d);
     if (d->errs.n == 0)

@@ -140,6 +140,19 @@ static const char *exit_text(const struct object *router, struct err_text *ret)
     return ret->s;
 }
 
+static void add_peer_limit(struct features *l, const struct object *o, const char *name)
+{
+    const struct peer_limit limit = router_peer_limit(o, name);
+    struct buf b = BUF_INIT;
+    for (size_t i = 0; i < limit.n; i++)
+        buf_printf(&b, "%s%s", i ? ", " : "", prefix_format(&limit.v[i], (char[PREFIX_TEXT]){0}));
+    if (limit.n > 0)
+        feature_add(l, what("prefixes of %s", name), buf_cstr(&b),
+            what("Let router %s accept only %s from its peer %s", o->name, buf_cstr(&b), name),
+            what("Remove the limit on the prefixes that router %s accepts from %s", o->name, name));
+    buf_done(&b);
+}
+
 static void add_peers(struct features *l, const struct object *o)
 {
     const char *name;
@@ -153,6 +166,7 @@ static void add_peers(struct features *l, const struct object *o)
         else
             feature_add(l, what("peer %s", name), "",
                 what("Wait for router %s to list %s as its peer, too", name, o->name), NULL);
+        add_peer_limit(l, o, name);
     }
 }
 

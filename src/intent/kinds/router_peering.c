@@ -39,11 +39,68 @@ bool router_lists_peer(const struct object *router, const char *name)
     return at < ROUTER_PEERS_MAX && at < list->n;
 }
 
+/* for (size_t i = 0; (entry = each_entry_for(router, field, name, &i));) */
+static const struct value *each_entry_for(
+    const struct object *router, const char *field, const char *name, size_t *cursor)
+{
+    const struct value *list = value_get(router->spec, field);
+    while (value_is(list, VALUE_LIST) && *cursor < list->n &&
+           *cursor < (size_t)ROUTER_PEERS_MAX * PEER_PREFIXES_MAX) {
+        const struct value *entry = list->v[(*cursor)++];
+        const char *peer = value_get_text(entry, "peer");
+        if (peer && ifname_same(peer, name))
+            return entry;
+    }
+    return NULL;
+}
+
+const char *router_peer_id(const struct object *router, const char *name)
+{
+    return value_get_text(each_entry_for(router, PEER_IDS_FIELD, name, &(size_t){0}), "id");
+}
+
+static bool covers(const struct prefix *outer, const struct prefix *inner)
+{
+    return outer->len <= inner->len && prefix_contains(outer, &inner->ip);
+}
+
+static void limit_add(struct peer_limit *l, struct prefix p)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < l->n; i++)
+        if (covers(&l->v[i], &p))
+            return;
+    for (size_t i = 0; i < l->n; i++)
+        if (!covers(&p, &l->v[i]))
+            l->v[kept++] = l->v[i];
+    l->v[kept] = p;
+    l->n = kept + 1;
+}
+
+struct peer_limit router_peer_limit(const struct object *router, const char *name)
+{
+    struct peer_limit l = {.n = 0};
+    const struct value *entry;
+    struct prefix p;
+    for (size_t i = 0; (entry = each_entry_for(router, PEER_PREFIXES_FIELD, name, &i));) {
+        const struct value *list = value_get(entry, "prefixes");
+        const size_t n = value_is(list, VALUE_LIST) ? list->n : 0;
+        for (size_t k = 0; k < n && l.listed + k < PEER_PREFIXES_MAX; k++)
+            if (value_is(list->v[k], VALUE_TEXT) && prefix_parse(list->v[k]->s, &p) == 0)
+                limit_add(&l, prefix_network(&p));
+        l.listed += n ? n : 1; /* an entry without prefixes accepts nothing */
+    }
+    return l;
+}
+
 /* The name of a router on one node is unique only there, so it peers only with such routers. */
 bool router_accepts_peer(const struct object *router, const struct object *peer)
 {
-    return nodes_is_local(&router->nodes) == nodes_is_local(&peer->nodes) &&
-           router_lists_peer(router, peer->name);
+    if (nodes_is_local(&router->nodes) != nodes_is_local(&peer->nodes) ||
+        !router_lists_peer(router, peer->name))
+        return false;
+    const char *id = router_peer_id(router, peer->name);
+    return !id || strcmp(id, ID_TEXT(&peer->id)) == 0;
 }
 
 const struct object *router_peer_named(
@@ -52,8 +109,10 @@ const struct object *router_peer_named(
     bool is_local = nodes_is_local(&router->nodes);
     const struct object *peer = intent_find(
         in, KIND_ROUTER, name, is_local ? router->nodes.names[0] : NULL, NULL);
-    return peer && !ID_EQ(&peer->id, &router->id) && router_accepts_peer(peer, router) ? peer
-                                                                                       : NULL;
+    return peer && !ID_EQ(&peer->id, &router->id) && router_accepts_peer(peer, router) &&
+                   router_accepts_peer(router, peer)
+               ? peer
+               : NULL;
 }
 
 const struct object *router_each_peer(
@@ -99,6 +158,19 @@ static void add_route(struct networks *own, struct peer_route route, struct peer
     VEC_PUSH(ret, route);
 }
 
+static void add_accepted(struct networks *own, struct peer_route route,
+    const struct peer_limit *limit, struct peer_routes *ret)
+{
+    const struct prefix subnet = route.prefix;
+    if (limit->listed == 0)
+        add_route(own, route, ret);
+    for (const struct prefix *p = limit->v; p < limit->v + limit->n; p++) {
+        route.prefix = p->len > subnet.len ? *p : subnet;
+        if (covers(p, &subnet) || covers(&subnet, p))
+            add_route(own, route, ret);
+    }
+}
+
 void peer_routes_of(const struct intent *in, const struct object *router, struct peer_routes *ret)
 {
     struct networks own = {0};
@@ -110,11 +182,13 @@ void peer_routes_of(const struct intent *in, const struct object *router, struct
     router_own_addresses(in, router, &own.taken);
     for (size_t i = 0; (o = router_each_overlay(in, router, &i));)
         own.by_encryption[overlay_is_encrypted(o)] = o;
-    for (size_t i = 0; (route.peer = router_each_peer(in, router, &i));)
+    for (size_t i = 0; (route.peer = router_each_peer(in, router, &i));) {
+        const struct peer_limit limit = router_peer_limit(router, route.peer->name);
         for (size_t k = 0; (route.overlay = router_each_overlay(in, route.peer, &k));)
             for (uint8_t family = 4; family <= 6; family += 2)
                 if (overlay_subnet(route.overlay, family, &route.prefix))
-                    add_route(&own, route, ret);
+                    add_accepted(&own, route, &limit, ret);
+    }
     free(own.taken.v);
 }
 

@@ -8,19 +8,33 @@
 
 #include "intent/kinds/router.h"
 
-enum { ROUTER_PEERS_MAX = 64 };
+#define PEER_PREFIXES_FIELD "peer_prefixes"
+#define PEER_IDS_FIELD "assigned_peers"
+
+enum { ROUTER_PEERS_MAX = 64, PEER_PREFIXES_MAX = 16 /* of one peer */ };
 
 /* for (size_t i = 0; (name = router_each_peer_name(router, &i));). `router` may be NULL. */
 const char *router_each_peer_name(const struct object *router, size_t *cursor);
 bool router_lists_peer(const struct object *router, const char *name);
-/* Whether it lists `peer`, and both or neither are on a single node. */
+/* The ID of the router that the name meant when the consent was given; NULL: it means any. */
+const char *router_peer_id(const struct object *router, const char *name);
+/* Whether it lists `peer` and means that one, and both or neither are on a single node. */
 bool router_accepts_peer(const struct object *router, const struct object *peer);
-/* The router of this name, if it lists `router` too; else NULL. `router` need not be in `in`. */
+/* The router of this name, if both accept each other; else NULL. `router` need not be in `in`. */
 const struct object *router_peer_named(
     const struct intent *in, const struct object *router, const char *name);
 /* for (size_t i = 0; (peer = router_each_peer(in, router, &i));): those that agree. */
 const struct object *router_each_peer(
     const struct intent *in, const struct object *router, size_t *cursor);
+
+struct peer_limit {
+    struct prefix v[PEER_PREFIXES_MAX]; /* none is inside another */
+    size_t n;
+    size_t listed; /* 0: the router accepts all subnets */
+};
+
+/* The prefixes that the router accepts from the peer of this name. */
+struct peer_limit router_peer_limit(const struct object *router, const char *name);
 
 /* The end of their veth pair that is in the VRF of `router`. */
 char *peering_link_name(const object_id *router, const object_id *peer, char ret[IFNAME_BYTES]);
@@ -39,7 +53,8 @@ struct peer_routes {
     size_t n, cap;
 };
 
-/* The subnets of its peers. Its own networks take precedence, and then those of earlier peers. */
+/* The subnets of its peers, as far as it accepts them. Its own networks take precedence, and then
+ * those of earlier peers. */
 void peer_routes_of(const struct intent *in, const struct object *router, struct peer_routes *ret);
 /* The active route that contains the address. false: none. `router` may be NULL. */
 bool peer_route_to(const struct intent *in, const struct object *router, const struct ip *ip,

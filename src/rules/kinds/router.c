@@ -303,11 +303,14 @@ static const struct rule rows[] = {
         .why = "an announced prefix attracts no traffic of the hosts or of another router, and is among the addresses "
                "of its project"},
     {"router-peers", RULE_OBJECT, K(ROUTER), rule_router_peers, .merge = MERGE_IMPOSSIBLE,
-        .refuses = "… has too many peers\n… cannot be its own peer",
-        .warns = "… has nodes that its peer … lacks",
-        .why = "a router has at most 64 peers, and peering works on the nodes that have both routers"},
+        .refuses = "… has too many peers\n… cannot be its own peer\n… is no peer of …\n"
+                   "… has too many prefixes for …",
+        .warns = "… has nodes that its peer … lacks\n… accepts any subnet of …",
+        .why = "a router has at most 64 peers, each with up to 16 accepted prefixes, and peering works on the nodes "
+               "that have both routers"},
     {"peer-networks", RULE_OBJECT, K(ROUTER) | K(OVERLAY) | K(PORT), rule_peer_networks, .merge = MERGE_AUDIT,
         .refuses = "… conflicts with the … of peer …",
+        .warns = "the guests of peer … would reach … in …",
         .why = "the subnets of a router's peers overlap neither its own networks nor each other, and have its value "
                "of `encrypt`"},
     {"router-host-ports", RULE_OBJECT, K(ROUTER), rule_router_host_ports, .merge = MERGE_AUDIT,

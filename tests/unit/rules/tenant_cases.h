@@ -288,6 +288,14 @@ static const struct rules_case rules_tenant_cases[] = {
         "announce=true forwards=address=10.1.0.9,to=vm", .says = {{"address-taken", "/docs/0/spec/announce"}}},
 
     /* --- peering --- */
+    {"router-peers", T_BASE, "set router acme peers=shop.main", .says = {{"W field-missing", "/docs/0/spec/peers"}}},
+    {"router-peers", T_BASE, "set router acme peers=shop.main peer_prefixes=peer=shop.main,prefixes=10.2.0.0/16"},
+    {"router-peers", T_BASE, "set router acme peer_prefixes=peer=globex,prefixes=10.2.0.0/16", .says = {
+        {"field-conflict", "/docs/0/spec/peer_prefixes/0"}}},
+    {"router-peers", T_BASE, "set router acme peers=globex peer_prefixes=17*peer=globex,prefixes=10.#.0.0/16", .says = {
+        {"limit", "/docs/0/spec/peer_prefixes/0"}}},
+    {"peer-networks", T_PROJECT T_ROUTER("main") "project=shop peers=acme\n--\nset router acme peers=main",
+        T_OVERLAY("test", "main") "project=shop subnet=203.0.113.0/24", .says = {{"W field-conflict", "/docs/0/spec/subnet"}}},
     {"router-peers", T_WEB, "set router acme peers=nobody"},
     {"router-peers", T_WEB, "set router acme peers=acme", .says = {{"field-conflict", "/docs/0/spec/peers"}}},
     {"router-peers", T_WEB, "set router acme peers=" T_TARGETS_64 "z", .says = {{"limit", "/docs/0/spec/peers"}}},

@@ -219,7 +219,7 @@ export type LiveObject = KarObject & {
   /** Of a router. */
   exit_node?: string;
   announced?: { prefix: string }[];
-  peers?: { name: string; state: string; subnets: string[]; reason?: string }[];
+  peers?: { name: string; state: string; subnets: string[]; prefixes?: string[]; reason?: string }[];
   targets?: TargetHealth[];
   /** Of a firewall. */
   counters?: { direction: string; index: number; packets: number }[];

@@ -12,15 +12,18 @@ import { openRemoval } from "./dialogs";
 import { Pick, PicksDialog, usePicks } from "./Picks";
 
 function AddPeer({ router }: { router: Item }) {
-  const [picks, bind] = usePicks(() => ({ name: "" }));
+  const [picks, bind] = usePicks(() => ({ name: "", prefixes: "" }));
   const name = picks.name.trim();
+  const prefixes = picks.prefixes.split(/[\s,]+/).filter(Boolean);
+  const spec = { peers: [name], ...(prefixes.length > 0 && { peer_prefixes: [{ peer: name, prefixes }] }) };
   return (
     <PicksDialog
       title={`Add a peer to ${router.name}`}
       note="The guests of both routers reach each other once the other router lists this one too."
-      docs={name ? [entryDoc("add", router, "peers", name)] : undefined}
+      docs={name ? [{ ...entryDoc("add", router, "peers", name), spec }] : undefined}
     >
       <Pick label="Router" first hint="NAME or PROJECT.NAME" {...bind("name")} />
+      <Pick label="Accepted prefixes" hint="all subnets, also later ones" {...bind("prefixes")} />
     </PicksDialog>
   );
 }
@@ -37,6 +40,7 @@ export function Peers({ router, object }: { router: Item; object?: LiveObject })
     return [
       <bdi>{name}</bdi>,
       plain(peer?.subnets),
+      peer && plain(peer.prefixes ?? "all"),
       peer && (
         <>
           <State state={peer.state}>{peer.state}</State>
@@ -49,7 +53,7 @@ export function Peers({ router, object }: { router: Item; object?: LiveObject })
   return (
     <Part
       title="Peers"
-      heads={["Router", "Subnets", "State", ...actionHead()]}
+      heads={["Router", "Subnets", "Accepted", "State", ...actionHead()]}
       rows={namesIn((object ?? router).spec.peers)}
       cellsOf={cellsOf}
       empty="None."
