@@ -160,6 +160,7 @@ static void line_drops(struct table *t, const struct value *drops)
         {"flood", "by storm control"},
         {"rate", "by the rate limit"},
         {"connections", "by the connection limit"},
+        {"projects", "of these by the limit of all projects"},
         {"resolve", "by the address resolution limit"},
         {"addresses", "by the IP address limit"},
         {"macs", "by the MAC address limit"},

@@ -116,7 +116,7 @@ const struct field router_fields[] = {
     {"connections_max", F_UINT, SCOPED | PROJECT_SEES, {0, 4194304}, .acts = "nftables tables bridge kar and inet kar",
      SINCE_ON_NODE(0_4), .label = "connection limit", .group = GROUP_ADVANCED,
      .help = "tracked connections of all guests on each node, rounded up to a power of two of at least 128; 0: no "
-             "limit; unset: a quarter of the node's conntrack table"},
+             "limit; unset: a quarter of the node's conntrack table, or an eighth for all routers of a project"},
     {"resolve_pps", F_UINT, SCOPED | PROJECT_SEES, {16, 1000000}, .unit = "pps", .acts = "nftables tables bridge kar and inet kar",
      SINCE_ON_NODE(0_4), .label = "address resolution limit", .group = GROUP_ADVANCED,
      .help = "unknown addresses per second that each node resolves for the guests by ARP or neighbour discovery; "
@@ -219,7 +219,8 @@ const struct field project_fields[] = {
      .help = "bandwidth limit of the project's ports; unset: no limit"},
     {"connections_max", F_UINT, SCOPED | PROJECT_SEES, {0, 4194304},
      .label = "connection limit of each router", .group = GROUP_SECURITY,
-     .help = "tracked connections of each of the project's routers on each node; unset: the routers' default"},
+     .help = "tracked connections of each of the project's routers on each node; unset: they share an eighth of the "
+             "node's conntrack table"},
     ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };

@@ -129,6 +129,38 @@ step_closed() {
     check_none "and do not fill the table" overflows
 }
 
+# Each project has two routers, with one guest each.
+step_projects() {
+    local p r held=0
+    for p in p1 p2 p3 p4; do
+        must 1 project create $p --node n1 --underlay eth1 --exit host
+        for r in a b; do
+            echo "{kind: router, name: $p.$r, nodes: [n1], spec: {project: $p, exit: host}}"
+            echo "{kind: overlay, name: $p.net$r, nodes: [n1], spec: {project: $p, underlay: eth1, router: $p.$r, subnet: 10.5.0.0/24}}"
+            echo "{kind: port, name: $p$r, nodes: [n1], spec: {project: $p, switch: $p.net$r, type: veth, address: 10.5.0.11}}"
+        done >>"$LAB_DIR/projects"
+    done
+    tenant_apply <"$LAB_DIR/projects"
+    for p in p1a p1b p2a p3a p4a; do tenant_guest 1 $p 10.5.0.11/24; done
+    until_none "a project reaches the outside" visit p1a 1 198.18.0.9
+    check "router show has the project's limit" "$(live 1 router p1.a .connections_max)" 1024
+    load held p1a hold 198.18.0.9 81 600 && loaded held
+    check_within "a router of a project opens its connections" "$result" 590 600
+    check_holds "its other router gets the rest of the share" p1b 198.18.0.9 100 434
+    check_none "another project is not affected" visit p2a 50 198.18.0.9
+    for p in p2a p3a p4a; do
+        load held $p hold 198.18.0.9 81 1100 && loaded held
+        held=$((held + result))
+    done
+    check_within "all projects get three shares" $held 1400 2372
+    until_is "the last one is told why" "connections projects" reached 1 router p4.a
+    check_none "the host accepts every connection" visit far 20 203.0.113.1
+    check_none "and so does the operator's tenant" visit x 20 198.18.0.9
+    check_none "no table has overflowed" overflows
+    check_none "the rules can be loaded as they are listed" unshare --net nft -f <(on n1 nft list ruleset)
+    end_loads
+}
+
 step_tenant() {
     listen s 81 keep
     must 1 router set red --connections-max 200
@@ -196,6 +228,6 @@ END
     check_within "macs_max" "$(bridge -n n2 fdb show br lan | grep -c '^02:66:00')" 15 40
 }
 
-[ $# -gt 0 ] || set -- flood scans closed tenant switch fields
+[ $# -gt 0 ] || set -- flood scans closed tenant switch fields projects
 for step; do "step_$step"; done
 lab_end

@@ -16,7 +16,7 @@
 /* A single burst ends before the default `alert_delay_s`. */
 enum { POLL_MS = 5000, FAULT_MS = 20000 };
 
-enum limit { CONNECTIONS, RESOLVE, ADDRESSES, MACS, LIMITS };
+enum limit { CONNECTIONS, RESOLVE, ADDRESSES, MACS, PROJECTS, LIMITS };
 
 static const struct {
     const char *name, *field, *what, *why;
@@ -31,6 +31,9 @@ static const struct {
         "neighbour table"},
     [MACS] = {"macs", "macs_max", "uses too many MAC addresses",
         "frames from further addresses are dropped, because each address takes memory of the host"},
+    [PROJECTS] = {"projects", NULL,
+        "loses connections, because all projects together have too many",
+        "new connections are dropped, to keep a part of the conntrack table for the host"},
 };
 
 static const struct source {
@@ -43,6 +46,8 @@ static const struct source {
     {PART_LIMITS, LIMIT_ADDRESS_DROPS, ADDRESSES},
     {PART_EXIT_LIMITS, LIMIT_CONNECTION_DROPS, CONNECTIONS},
     {PART_EXIT_LIMITS, LIMIT_RESOLVE_DROPS, RESOLVE},
+    {PART_LIMITS, LIMIT_POOL_DROPS, PROJECTS},
+    {PART_EXIT_LIMITS, LIMIT_POOL_DROPS, PROJECTS},
     {PART_MAC_LIMITS, LIMIT_MAC_DROPS, MACS},
 };
 
@@ -196,7 +201,12 @@ static void note_fault(struct agent *a, const struct object *o, enum limit k)
 {
     bool has_fields = o->kind == KIND_PORT || o->kind == KIND_ROUTER;
     struct err e;
-    const char *cure = k == RESOLVE       ? what("raise the router's %s", limits[k].field)
+    const char *cure = k == PROJECTS
+                           ? "ask the operator to raise the sysctl net.netfilter.nf_conntrack_max"
+                       : k == CONNECTIONS &&
+                               router_shared_connection_limit(o, a->limit_watch->table)
+                           ? "ask the operator to raise the project's connections_max"
+                       : k == RESOLVE     ? what("raise the router's %s", limits[k].field)
                        : has_fields       ? what("raise %s of %s", limits[k].field, TITLE_OF(o))
                        : k == CONNECTIONS ? "raise the sysctl net.netfilter.nf_conntrack_max"
                                           : "create a port for its interface, with higher limits";
@@ -212,7 +222,8 @@ static void note_faults(struct agent *a)
         const struct drops *d = p;
         const struct object *o = intent_get(intent_in_effect(a), &d->object);
         for (enum limit k = 0; o && k < LIMITS; k++)
-            if (d->fault_until[k] != 0)
+            /* A drop for all projects counts as one of connections, too. */
+            if (d->fault_until[k] != 0 && (k != CONNECTIONS || d->fault_until[PROJECTS] == 0))
                 note_fault(a, o, k);
     }
 }
@@ -236,6 +247,8 @@ void limit_watch_show(
     const struct drops *d = map_get(&a->limit_watch->objects, o->id.b, ID_BYTES);
     struct value *drops = d ? value_set(live, "limit_drops", value_map()) : NULL;
     uint32_t max = netstate_connection_limit(converge_last_actual(a), link);
+    if (max == 0 && a->limit_watch->table != 0 && has_part(a, PART_LIMITS))
+        max = router_shared_connection_limit(o, a->limit_watch->table);
     if (max != 0)
         value_set_int(live, "connections_max", max);
     for (enum limit k = 0; d && k < LIMITS; k++)

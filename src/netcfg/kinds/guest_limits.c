@@ -12,6 +12,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
+#include "intent/project/project.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/nftables/part_limits.h"
@@ -55,21 +56,61 @@ static uint32_t field_or(const struct object *o, const char *field, uint32_t fal
 
 /* --- connections ------------------------------------------------------------------------------ */
 
-/* A field is rounded up, and a share of the table down. */
+static uint32_t round_up(uint32_t least)
+{
+    uint32_t limit = CONNECTION_LIMIT_MIN;
+    while (limit < least && limit < CONNECTION_LIMIT_MAX)
+        limit *= 2;
+    return limit;
+}
+
+static uint32_t round_down(uint32_t share)
+{
+    return round_up(share / 2 + 1);
+}
+
+static bool shares_limit(const struct object *o)
+{
+    return o->kind == KIND_ROUTER && object_project(o) != NULL &&
+           value_get(o->spec, "connections_max") == NULL;
+}
+
+uint32_t router_shared_connection_limit(const struct object *router, uint32_t table)
+{
+    return shares_limit(router) ? round_down(table / CONNTRACK_PROJECT_SHARE) : 0;
+}
+
 static void add_connections(
     const struct place *p, unsigned set, struct datum key, const struct object *o, uint32_t share)
 {
-    uint32_t least = field_or(o, "connections_max", share / 2 + 1), limit = CONNECTION_LIMIT_MIN;
-    while (limit < least && limit < CONNECTION_LIMIT_MAX)
-        limit *= 2;
-    if (least != 0)
-        add_pair(p, set, key, datum_number(limit));
+    const uint32_t least = field_or(o, "connections_max", round_down(share));
+    if (least != 0 && !shares_limit(o))
+        add_pair(p, set, key, datum_number(round_up(least)));
 }
 
-static void add_churn(const struct limits *x, enum nft_part_id part)
+/* Connections from the outside have a share of their own, so that a scan does not stop the guests.
+ * An operator who gives a router more than any default takes it out of the projects' pool. */
+static void add_share(const struct limits *x, const struct place *p, const char *link,
+    const struct object *router, bool is_outer)
 {
-    add_rate(&(struct place){x->r->out, part, ELEMENTS_OF_HOST, NULL}, LIMIT_CHURN,
-        datum_number(IPPROTO_TCP), x->table / CONNTRACK_CHURN_SHARE + 1);
+    const char *project = object_project(router);
+    const uint32_t own = field_or(router, "connections_max", 1);
+    if (project == NULL || own == 0 || own > x->table / CONNTRACK_ROUTER_SHARE)
+        return;
+    const uint32_t share = shares_limit(router)
+                               ? (uint32_t)map_hash(is_outer, project, strlen(project)) |
+                                     SHARE_OF_PROJECT
+                               : SHARE_POOL_ONLY;
+    element_add(p->out, &(struct element){p->part, LIMIT_SHARES, p->link, p->owner,
+                            .key = {datum_name(link)}, .data = {datum_number(share)}});
+}
+
+static void add_table_shares(const struct limits *x, enum nft_part_id part)
+{
+    const struct place p = {x->r->out, part, ELEMENTS_OF_HOST, NULL};
+    add_rate(&p, LIMIT_CHURN, datum_number(IPPROTO_TCP), x->table / CONNTRACK_CHURN_SHARE + 1);
+    add_rate(
+        &p, LIMIT_OF_PROJECTS, datum_number(round_down(x->table / CONNTRACK_PROJECT_SHARE)), 0);
 }
 
 static void limit_switch_zones(const struct limits *x)
@@ -146,8 +187,10 @@ static bool overlaps_earlier(
     return false;
 }
 
-static void limit_overlay(struct renderer *r, const struct netif *l, const struct object *overlay)
+static void limit_overlay(
+    const struct limits *x, const struct netif *l, const struct object *overlay)
 {
+    struct renderer *r = x->r;
     const struct place p = {r->out, PART_LIMITS, l->name, &overlay->id};
     const struct object *router = overlay_router(r->in, overlay);
     char tunnel[IFNAME_BYTES];
@@ -156,6 +199,7 @@ static void limit_overlay(struct renderer *r, const struct netif *l, const struc
         return;
     const struct mac mac = router_gateway_mac(router);
     add_name(&p, LIMIT_ROUTED, l->name);
+    add_share(x, &p, l->name, router, false);
     add_name(&p, LIMIT_TUNNELS, ifname_of_overlay(&overlay->id, tunnel));
     add_pair(&p, LIMIT_ROUTERS, datum_name(l->name), datum_mac(&mac));
     for (uint8_t family = 4; family <= 6; family += 2) {
@@ -174,6 +218,7 @@ static void limit_exit(const struct limits *x, const struct object *router, uint
     const struct netif *inner = netstate_exit_link(x->r->out, &router->id, EXIT_INNER);
     uint32_t share = x->table / CONNTRACK_ROUTER_SHARE;
     uint32_t pps = field_or(router, "resolve_pps", RESOLVE_PPS_DEFAULT);
+    const bool by_host = router_exit_of(router).type == EXIT_HOST;
     char outer[IFNAME_BYTES], transit[IFNAME_BYTES];
     if (inner == NULL)
         return;
@@ -182,8 +227,11 @@ static void limit_exit(const struct limits *x, const struct object *router, uint
     add_name(&p, LIMIT_ENTRANCES, inner->name);
     add_name(&p, LIMIT_ENTRANCES, exit_link_name(&router->id, EXIT_TRANSIT, transit));
     add_connections(&p, LIMIT_OF_ZONES, datum_number(zone), router, share);
-    add_connections(&p, LIMIT_OF_LINKS,
-        datum_name(router_exit_of(router).type == EXIT_HOST ? outer : inner->name), router, share);
+    add_connections(&p, LIMIT_OF_LINKS, datum_name(by_host ? outer : inner->name), router, share);
+    add_share(x, &p, transit, router, false);
+    add_share(x, &p, inner->name, router, !by_host);
+    if (by_host)
+        add_share(x, &p, outer, router, true);
     add_rate(&p, LIMIT_RESOLVE, datum_name(inner->name), pps);
     add_rate(&p, LIMIT_RESOLVE, datum_name(outer), pps);
 }
@@ -259,10 +307,10 @@ static void add_host_subnets(struct renderer *r)
 
 static void limit_host(const struct limits *x)
 {
-    add_churn(x, PART_LIMITS);
+    add_table_shares(x, PART_LIMITS);
     if (!(nft_parts_of(x->r->out) & 1U << PART_EXIT_LIMITS))
         return;
-    add_churn(x, PART_EXIT_LIMITS);
+    add_table_shares(x, PART_EXIT_LIMITS);
     add_host_subnets(x->r);
 }
 
@@ -293,7 +341,7 @@ void render_guest_limits(struct renderer *r)
             value_get(o->spec, "switch") != NULL)
             limit_port(&x, l, o);
         else if (x.table != 0 && l->kind == LINK_BRIDGE && overlay_is_routed(o))
-            limit_overlay(r, l, o);
+            limit_overlay(&x, l, o);
         else if (x.table != 0 && l->kind == LINK_VRF)
             limit_router(&x, l, o);
     }

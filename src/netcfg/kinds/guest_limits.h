@@ -7,9 +7,10 @@
 
 enum {
     CONNTRACK_DEFAULT_MAX = 262144, /* the kernel's, on a host with more than 4 GiB */
-    /* The table's size is divided by these. A router has its share up to three times. */
+    /* The table's size is divided by these. A router or project has its share up to three times. */
     CONNTRACK_PORT_SHARE = 8,
     CONNTRACK_ROUTER_SHARE = 4,
+    CONNTRACK_PROJECT_SHARE = 8,
     CONNTRACK_SWITCH_SHARE = 2,
     CONNTRACK_CHURN_SHARE = 64, /* TCP connections per minute that get the host's timeouts */
 
@@ -25,5 +26,7 @@ void guest_limits_needs(struct here *h);
 void render_guest_limits(struct renderer *r);
 /* The connection limit that a sorted state has for a port, a router or a switch; 0: none. */
 uint32_t netstate_connection_limit(const struct netstate *s, const char *link);
+/* The limit that a router shares with the others of its project; 0: it has its own. */
+uint32_t router_shared_connection_limit(const struct object *router, uint32_t table);
 
 #endif

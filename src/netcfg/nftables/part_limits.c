@@ -21,6 +21,13 @@
     [LIMIT_REFUSALS] = {table, p "refusals", CONNECTIONS, {NFT_IFNAME}, .flags = RECENT}, \
     [LIMIT_PAUSED] = {table, p "paused", CONNECTIONS, {NFT_IFNAME}, .flags = RECENT}, \
     [LIMIT_CONNECTION_DROPS] = {table, p "connection_drops", CONNECTIONS, {NFT_IFNAME}, .flags = RECENT}, \
+    [LIMIT_SHARES] = {table, p "shares", CONNECTIONS, {NFT_IFNAME}, {NFT_MARK}, .type = "typeof iifname : meta priority"}, \
+    [LIMIT_OF_PROJECTS] = {table, p "of_projects", CONNECTIONS, {NFT_MARK}, .type = "typeof numgen random mod 2"}, \
+    [LIMIT_SHARE_LISTS] = {table, p "share_lists", CONNECTIONS, {NFT_MARK, NFT_MARK}, \
+        .flags = NFT_DYNAMIC | NFT_LARGE, .type = NUMBERED("meta priority")}, \
+    [LIMIT_POOL_LISTS] = {table, p "pool_lists", CONNECTIONS, {NFT_MARK}, \
+        .flags = NFT_DYNAMIC | NFT_LARGE, .type = "typeof numgen random mod 2"}, \
+    [LIMIT_POOL_DROPS] = {table, p "pool_drops", CONNECTIONS, {NFT_IFNAME}, .flags = RECENT}, \
     [LIMIT_CHURN] = {table, p "churn", "limit of closed connections", {NFT_PROTO}, .flags = PER_MINUTE}, \
     [LIMIT_RESOLVE] = {table, p "resolve", RESOLUTION, {ROUTER}, .flags = NFT_LIMITS}, \
     [LIMIT_ASKED4] = {table, p "asked4", RESOLUTION, {ROUTER, NFT_IPV4}, .flags = RECENT}, \
@@ -36,28 +43,57 @@
 /* `ct count` walks its whole list for a new connection, so a limit is split into lists of 128, of
  * which a connection gets a random one. Their number must be a constant: each limit has its rule,
  * and its own range of lists. A random number modulo 1 puts a constant into a key. */
-#define STEP(limit, lists, p, kind, key, chain) \
+#define STEP(limit, lists, pool, p, kind, key, chain) \
     {key " . numgen random mod 1 offset " #limit " @" p "of_" kind "s add @" p kind "_lists { " \
         key " . numgen random mod " #lists " offset " #limit " ct count over 128 } goto " chain "_full", \
         #limit " connections"}
-#define STEPS(...) \
-    STEP(128, 1, __VA_ARGS__), STEP(256, 2, __VA_ARGS__), STEP(512, 4, __VA_ARGS__), \
-    STEP(1024, 8, __VA_ARGS__), STEP(2048, 16, __VA_ARGS__), STEP(4096, 32, __VA_ARGS__), \
-    STEP(8192, 64, __VA_ARGS__), STEP(16384, 128, __VA_ARGS__), STEP(32768, 256, __VA_ARGS__), \
-    STEP(65536, 512, __VA_ARGS__), STEP(131072, 1024, __VA_ARGS__), STEP(262144, 2048, __VA_ARGS__), \
-    STEP(524288, 4096, __VA_ARGS__), STEP(1048576, 8192, __VA_ARGS__), \
-    STEP(2097152, 16384, __VA_ARGS__), STEP(4194304, 32768, __VA_ARGS__)
-_Static_assert(CONNECTION_LIMIT_MIN == 128 && CONNECTION_LIMIT_MAX == 4194304, "see STEPS");
+/* A limit, the number of its lists, and that for all projects together: three times as many. */
+#define EACH_LIMIT(X, ...) \
+    X(128, 1, 3, __VA_ARGS__), X(256, 2, 6, __VA_ARGS__), X(512, 4, 12, __VA_ARGS__), \
+    X(1024, 8, 24, __VA_ARGS__), X(2048, 16, 48, __VA_ARGS__), X(4096, 32, 96, __VA_ARGS__), \
+    X(8192, 64, 192, __VA_ARGS__), X(16384, 128, 384, __VA_ARGS__), X(32768, 256, 768, __VA_ARGS__), \
+    X(65536, 512, 1536, __VA_ARGS__), X(131072, 1024, 3072, __VA_ARGS__), X(262144, 2048, 6144, __VA_ARGS__), \
+    X(524288, 4096, 12288, __VA_ARGS__), X(1048576, 8192, 24576, __VA_ARGS__), \
+    X(2097152, 16384, 49152, __VA_ARGS__), X(4194304, 32768, 98304, __VA_ARGS__)
+_Static_assert(CONNECTION_LIMIT_MIN == 128 && CONNECTION_LIMIT_MAX == 4194304, "see EACH_LIMIT");
 
 /* Each refusal has walked a full list, so most of a flood is dropped without that. */
-#define COUNT(table, chain, p, kind, key, link) \
+#define COUNT(table, chain, p, kind, key, link, ...) \
     {table, chain "_full", NULL, NFT_RULES( \
         {"update @" p "refusals { " link " timeout 1m limit rate over 200/second burst 50 packets } " \
             "update @" p "paused { " link " timeout 100ms }", "a flood"}, \
         {DROP(p "connection", link), "at the limit"})}, \
     {table, chain, NULL, NFT_RULES( \
         {link " @" p "paused" DROP(p "connection", link), "a flood"}, \
-        STEPS(p, kind, key, chain))}
+        EACH_LIMIT(STEP, p, kind, key, chain), ##__VA_ARGS__)}
+
+/* The routers of a project share their lists. A key cannot contain the result of a lookup, so the
+ * priority of the connection's first packet holds the share, and then the verdict. */
+#define PROJECT_FULL "0:1"
+#define POOL_FULL "0:2"
+#define POOL_ONLY "0:3"
+_Static_assert(SHARE_POOL_ONLY == 3, "see POOL_ONLY");
+
+#define COUNT_WITH_SHARE(table, chain, p, kind, key, link) \
+    {table, chain "_shared", NULL, NFT_RULES( \
+        {"jump limit_share", "the limits of projects"}, \
+        {"meta priority " POOL_FULL " update @" p "pool_drops { " link " timeout 1d counter }", "all projects are at their limit"}, \
+        {"meta priority != 0 goto " chain "_full", "at a limit"})}, \
+    COUNT(table, chain, p, kind, key, link, \
+        {"meta priority set " link " map @" p "shares goto " chain "_shared", "a project's router"})
+
+#define SHARE_STEP(limit, lists, pool, p) \
+    {"numgen random mod 1 offset " #limit " @" p "of_projects goto limit_share_" #limit, #limit " connections"}
+#define SHARE_CHAIN(limit, lists, pool, table, p) \
+    {table, "limit_share_" #limit, NULL, NFT_RULES( \
+        {"meta priority != " POOL_ONLY " add @" p "share_lists { meta priority . numgen random mod " #lists " offset " #limit \
+            " ct count over 128 } meta priority set " PROJECT_FULL " return", "the project's limit"}, \
+        {"add @" p "pool_lists { numgen random mod " #pool " offset " #limit " ct count over 128 } meta priority set " POOL_FULL " return", \
+            "the host's reserve"}, \
+        {"meta priority set 0", "within both"})}
+#define SHARES(table, p) \
+    EACH_LIMIT(SHARE_CHAIN, table, p), \
+    {table, "limit_share", NULL, NFT_RULES(EACH_LIMIT(SHARE_STEP, p), {"meta priority set 0", "no limit"})}
 
 #define FIRST_PACKET "ct state new ct status & confirmed == 0 "
 
@@ -119,7 +155,8 @@ static const struct nft_set sets[] = {
 
 static const struct nft_chain chains[] = {
     COUNT(TABLE_BRIDGE, "limit_port", "limit_", "link", "iifname", "iifname"),
-    COUNT(TABLE_BRIDGE, "limit_zone", "limit_", "zone", "ct zone", "meta ibrname"),
+    SHARES(TABLE_BRIDGE, "limit_"),
+    COUNT_WITH_SHARE(TABLE_BRIDGE, "limit_zone", "limit_", "zone", "ct zone", "meta ibrname"),
     {TABLE_BRIDGE, "limit_connection", NULL, NFT_RULES(
         {DHCP "ip daddr 255.255.255.255 accept", "a guest at its limit keeps its lease"},
         {DHCP "ether daddr . ip daddr @limit_gateways4 accept", "a guest at its limit keeps its lease"},
@@ -185,10 +222,11 @@ static const struct nft_set exit_sets[] = {
     {link " . " ip " saddr @limit_exit_asked" v KEEP(link " . " ip " saddr", v), "the next hop exists"}
 
 static const struct nft_chain exit_chains[] = {
-    COUNT(TABLE_INET, "limit_zone", "limit_exit_", "zone", "ct zone", "meta sdifname"),
-    COUNT(TABLE_INET, "limit_switch_in", "limit_exit_", "link", "meta sdifname", "meta sdifname"),
-    COUNT(TABLE_INET, "limit_host_out", "limit_exit_", "link", "iifname", "iifname"),
-    COUNT(TABLE_INET, "limit_host_in", "limit_exit_", "link", "oifname", "oifname"),
+    SHARES(TABLE_INET, "limit_exit_"),
+    COUNT_WITH_SHARE(TABLE_INET, "limit_zone", "limit_exit_", "zone", "ct zone", "meta sdifname"),
+    COUNT_WITH_SHARE(TABLE_INET, "limit_switch_in", "limit_exit_", "link", "meta sdifname", "meta sdifname"),
+    COUNT_WITH_SHARE(TABLE_INET, "limit_host_out", "limit_exit_", "link", "iifname", "iifname"),
+    COUNT_WITH_SHARE(TABLE_INET, "limit_host_in", "limit_exit_", "link", "oifname", "oifname"),
     {TABLE_INET, "limit_connection", NULL, NFT_RULES(
         {"meta sdifname @exit_switch_ends jump limit_switch_in", "a scan from outside must not stop the guests"},
         {"meta sdifname @limit_exit_entrances meta sdifname != @exit_switch_ends jump limit_zone", "from the host, or from another node"},

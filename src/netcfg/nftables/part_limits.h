@@ -8,6 +8,10 @@
 /* A connection limit is a power of two in this range. */
 enum { CONNECTION_LIMIT_MIN = 128, CONNECTION_LIMIT_MAX = 4194304 };
 
+/* A share is that of one project, with this bit set, or SHARE_POOL_ONLY. */
+#define SHARE_OF_PROJECT 0x80000000U
+enum { SHARE_POOL_ONLY = 3 };
+
 /* PART_LIMITS and PART_EXIT_LIMITS both begin with these. The sets of drops are dynamic: they have
  * a counter for each interface that has reached the limit within a day. */
 enum limit_common_set {
@@ -18,6 +22,11 @@ enum limit_common_set {
     LIMIT_REFUSALS,
     LIMIT_PAUSED,
     LIMIT_CONNECTION_DROPS,
+    LIMIT_SHARES, /* interface of a project's router → the share that its connections count for */
+    LIMIT_OF_PROJECTS, /* the connection limit of a share */
+    LIMIT_SHARE_LISTS,
+    LIMIT_POOL_LISTS,
+    LIMIT_POOL_DROPS,
     LIMIT_CHURN, /* TCP, with the rate of connections that get the host's timeouts */
     /* Keyed by the gateway's MAC address, or by the link of an exit. */
     LIMIT_RESOLVE, /* with the router's `resolve_pps` */
