@@ -1027,7 +1027,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-announce*, *\-\-forward*, *\-\-peers*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-announce*, *\-\-forward*, *\-\-peers*, *\-\-peer\-prefixe*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-vni*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1046,7 +1046,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-announce*, *\-\-forward*, *\-\-peers*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-project*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-exit*, *\-\-host\-networks*, *\-\-exit\-nodes*, *\-\-address*, *\-\-gateway*, *\-\-nat*, *\-\-announce*, *\-\-forward*, *\-\-peers*, *\-\-peer\-prefixe*, *\-\-dns*, *\-\-connections\-max*, *\-\-resolve\-pps*, *\-\-project*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1115,13 +1115,16 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl router add\-peer NAME PEER… \[options\]*
 	Agree to exchange packets with other routers.
 
-	The peering begins when the other router lists this one too\.
+	The peering begins when the other router lists this one too\. Without \-\-prefixes, the router accepts all present and later subnets of the peer\.
+
+	*\-\-prefixes* _PREFIX,…_
+		Accept only these networks from the peer, beside those that are listed for it.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl router add-peer acme globex
-	karctl router add-peer globex acme
+	karctl router add-peer globex acme --prefixes 10.1.0.0/16
 	```
 
 *karctl router remove\-peer NAME PEER… \[options\]*
