@@ -366,7 +366,8 @@ static const char to_adopt[] = BY_OPERATOR(
     ON("n1", "port", "vm1", "'switch':'old','mirror':'zorgprobe'"));
 
 static const char of_acme[] = IN("acme",
-    DOC("router", "main", "'forwards':[{'tcp':80,'to':'www'},{'address':'10.1.0.50','tcp':81,'targets':['www','db']}]") ","
+    DOC("router", "main", "'forwards':[{'tcp':80,'to':'www'},{'address':'10.1.0.50','tcp':81,'targets':['www','db']}],"
+        "'peers':['word'],'peer_prefixes':[{'peer':'word','prefixes':['10.9.0.0/16']}]") ","
     DOC("router", "spare", "") ","
     DOC("overlay", "web", "'router':'main','subnet':'10.1.0.0/24','boot_file':'pxe','boot_server':'10.1.0.8'") ","
     DOC("firewall", "https", "'in':[{'tcp':443,'from':'web'}],'out':[{'tcp':443}]") ","
