@@ -11,7 +11,8 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 
-#include "netcfg/kernel/connection.h"
+#include "base/mem.h"
+#include "netcfg/conntrack/transfer.h"
 #include "netcfg/kernel/driver.h"
 #include "netlink/client.h"
 
@@ -73,7 +74,9 @@ static bool connection_read(struct nlattr **tb, struct connection *ret)
         .mark = read32(tb[CTA_MARK]),
         .answered = (status & IPS_SEEN_REPLY) != 0,
         .mid_stream = (flags.flags & IP_CT_TCP_FLAG_BE_LIBERAL) != 0,
-        .expected = (status & IPS_EXPECTED) != 0};
+        .expected = (status & IPS_EXPECTED) != 0,
+        .timeout_s = read32(tb[CTA_TIMEOUT])};
+    (void)nl_attr_read(member(tcp, CTA_PROTOINFO_TCP_STATE), &ret->tcp_state, 1);
     return member(tb[CTA_TUPLE_ORIG], CTA_TUPLE_ZONE) == NULL &&
            member(tb[CTA_TUPLE_REPLY], CTA_TUPLE_ZONE) == NULL &&
            tuple_read(tb[CTA_TUPLE_ORIG], &ret->protocol, &ret->client, &ret->destination) &&
@@ -105,36 +108,45 @@ static void put_address(struct nl_msg *m, int v4, int v6, const struct ip *ip)
     nla_put(m, ip->family == 4 ? v4 : v6, ip->family == 4 ? 4 : 16, ip->b);
 }
 
-static void put_untranslated_reply(struct nl_msg *m, const struct connection *c)
+static void put_tuple(struct nl_msg *m, int type, uint8_t protocol,
+    const struct connection_end *from, const struct connection_end *to)
 {
-    struct nlattr *tuple = nla_nest_start(m, CTA_TUPLE_REPLY),
-                  *ip = nla_nest_start(m, CTA_TUPLE_IP);
-    put_address(m, CTA_IP_V4_SRC, CTA_IP_V6_SRC, &c->destination.ip);
-    put_address(m, CTA_IP_V4_DST, CTA_IP_V6_DST, &c->client.ip);
+    struct nlattr *tuple = nla_nest_start(m, type), *ip = nla_nest_start(m, CTA_TUPLE_IP);
+    put_address(m, CTA_IP_V4_SRC, CTA_IP_V6_SRC, &from->ip);
+    put_address(m, CTA_IP_V4_DST, CTA_IP_V6_DST, &to->ip);
     nla_nest_end(m, ip);
     struct nlattr *proto = nla_nest_start(m, CTA_TUPLE_PROTO);
-    nla_put_u8(m, CTA_PROTO_NUM, c->protocol);
-    nla_put_u16(m, CTA_PROTO_SRC_PORT, htons(c->destination.port));
-    nla_put_u16(m, CTA_PROTO_DST_PORT, htons(c->client.port));
+    nla_put_u8(m, CTA_PROTO_NUM, protocol);
+    nla_put_u16(m, CTA_PROTO_SRC_PORT, htons(from->port));
+    nla_put_u16(m, CTA_PROTO_DST_PORT, htons(to->port));
     nla_nest_end(m, proto);
     nla_nest_end(m, tuple);
 }
 
-static void put_translation(struct nl_msg *m, const struct connection_end *server)
+static void put_untranslated_reply(struct nl_msg *m, const struct connection *c)
 {
-    struct nlattr *nat = nla_nest_start(m, CTA_NAT_DST);
-    put_address(m, CTA_NAT_V4_MINIP, CTA_NAT_V6_MINIP, &server->ip);
+    put_tuple(m, CTA_TUPLE_REPLY, c->protocol, &c->destination, &c->client);
+}
+
+/* `type`: CTA_NAT_SRC or CTA_NAT_DST. */
+static void put_translation(struct nl_msg *m, int type, const struct connection_end *to)
+{
+    struct nlattr *nat = nla_nest_start(m, type);
+    put_address(m, CTA_NAT_V4_MINIP, CTA_NAT_V6_MINIP, &to->ip);
     struct nlattr *ports = nla_nest_start(m, CTA_NAT_PROTO);
-    nla_put_u16(m, CTA_PROTONAT_PORT_MIN, htons(server->port));
+    nla_put_u16(m, CTA_PROTONAT_PORT_MIN, htons(to->port));
     nla_nest_end(m, ports);
     nla_nest_end(m, nat);
 }
 
-static void put_no_window_check(struct nl_msg *m)
+/* `state` 0 leaves the state as it is. */
+static void put_no_window_check(struct nl_msg *m, uint8_t state)
 {
     const struct nf_ct_tcp_flags flags = {IP_CT_TCP_FLAG_BE_LIBERAL, IP_CT_TCP_FLAG_BE_LIBERAL};
     struct nlattr *info = nla_nest_start(m, CTA_PROTOINFO),
                   *tcp = nla_nest_start(m, CTA_PROTOINFO_TCP);
+    if (state != 0)
+        nla_put_u8(m, CTA_PROTOINFO_TCP_STATE, state);
     nla_put(m, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, sizeof(flags), &flags);
     nla_put(m, CTA_PROTOINFO_TCP_FLAGS_REPLY, sizeof(flags), &flags);
     nla_nest_end(m, tcp);
@@ -152,7 +164,7 @@ static struct nl_msg *update(
     nla_put_u32(m, CTA_MARK, htonl(edit->mark & changed));
     nla_put_u32(m, CTA_MARK_MASK, htonl(changed));
     if (edit->skip_window_check)
-        put_no_window_check(m);
+        put_no_window_check(m, 0);
     return m;
 }
 
@@ -165,9 +177,9 @@ static struct nl_msg *replacement(
     put_untranslated_reply(m, c);
     nla_put_u32(m, CTA_TIMEOUT, htonl(REPLACEMENT_TIMEOUT_S));
     if (!connection_end_equal(server, &c->destination))
-        put_translation(m, server);
+        put_translation(m, CTA_NAT_DST, server);
     if (c->protocol == IPPROTO_TCP)
-        put_no_window_check(m);
+        put_no_window_check(m, 0);
     return m;
 }
 
@@ -246,6 +258,95 @@ int conntrack_edit(struct kernel *k, const struct connection_visitor *f, struct 
             w.list, request(IPCTNL_MSG_CT_GET, 0, AF_UNSPEC), entry_listed, NULL, &w);
     note_error(&w, w.list, r);
     nl_client_close(w.list);
+    nl_client_close(w.edit);
+    return w.result;
+}
+
+/* --- imports ---------------------------------------------------------------------------------- */
+
+/* The kernel finds an entry by either of its directions. */
+static struct nl_msg *request_by(int type, int flags, const struct connection *c, bool by_reply)
+{
+    struct nl_msg *m = request(type, flags, c->client.ip.family == 4 ? AF_INET : AF_INET6);
+    put_tuple(m, CTA_TUPLE_ORIG, c->protocol, by_reply ? &c->server : &c->client,
+        by_reply ? &c->source : &c->destination);
+    nla_put_u16(m, CTA_ZONE, htons(c->zone));
+    return m;
+}
+
+static void put_progress(struct nl_msg *m, const struct connection *c)
+{
+    nla_put_u32(m, CTA_TIMEOUT, htonl(c->timeout_s));
+    if (c->protocol == IPPROTO_TCP)
+        put_no_window_check(m, c->tcp_state);
+}
+
+/* Without a source port, the kernel would choose another one to avoid a clash. */
+static struct nl_msg *creation(const struct connection *c)
+{
+    struct nl_msg *m = request_by(IPCTNL_MSG_CT_NEW, NLM_F_CREATE | NLM_F_EXCL, c, false);
+    put_untranslated_reply(m, c);
+    if (connection_is_translated(c)) {
+        put_translation(m, CTA_NAT_DST, &c->server);
+        put_translation(m, CTA_NAT_SRC, &c->source);
+    }
+    nla_put_u32(
+        m, CTA_STATUS, htonl(IPS_CONFIRMED | (c->answered ? IPS_SEEN_REPLY | IPS_ASSURED : 0)));
+    nla_put_u32(m, CTA_MARK, htonl(c->mark));
+    put_progress(m, c);
+    return m;
+}
+
+static void entry_found(void *ret, struct nlmsghdr *h)
+{
+    struct nlattr *tb[CTA_MAX + 1];
+    if (nlmsg_parse(h, sizeof(struct nfgenmsg), tb, CTA_MAX, NULL) < 0 || !connection_read(tb, ret))
+        *(struct connection *)ret = (struct connection){0};
+}
+
+/* Its protocol is 0 if there is none. */
+static struct connection entry_at(struct nl_client *nl, const struct connection *c, bool by_reply)
+{
+    struct connection found = {0};
+    (void)nl_client_request(nl, request_by(IPCTNL_MSG_CT_GET, 0, c, by_reply), entry_found, &found);
+    return found;
+}
+
+/* Returns an errno. A packet may take a tuple between a deletion and the next attempt. */
+static int import_one(struct nl_client *nl, struct connection c, struct connections_list *clashes)
+{
+    enum { TRIES = 8 };
+    int r = nl_client_request(nl, creation(&c), NULL, NULL);
+    for (int i = 0; r == EEXIST && i < TRIES; i++) {
+        const struct connection local[] = {entry_at(nl, &c, false), entry_at(nl, &c, true)};
+        if (connection_is_same(&c, &local[0])) {
+            struct nl_msg *m = request_by(IPCTNL_MSG_CT_NEW, 0, &c, false);
+            put_progress(m, c.tcp_state >= local[0].tcp_state ? &c : &local[0]);
+            return nl_client_request(nl, m, NULL, NULL);
+        }
+        if (clashes != NULL) {
+            VEC_PUSH(clashes, c);
+            return 0;
+        }
+        c.mark |= connection_inherited_mark(&c, &local[0], &local[1]);
+        for (size_t k = 0; k < ARRAY_LEN(local); k++)
+            (void)nl_client_request(nl, request_by(IPCTNL_MSG_CT_DELETE, 0, &c, k), NULL, NULL);
+        r = nl_client_request(nl, creation(&c), NULL, NULL);
+    }
+    return r;
+}
+
+int conntrack_import(struct kernel *k, struct connection_import *x, struct err *e)
+{
+    struct table_walk w = {.edit = nl_client_open(NETLINK_NETFILTER, 0), .e = e};
+    (void)k;
+    note_error(&w, NULL, w.edit != NULL ? 0 : errno);
+    x->failed = w.edit != NULL ? 0 : x->entries->n;
+    for (size_t i = 0; w.edit != NULL && i < x->entries->n; i++) {
+        int r = import_one(w.edit, x->entries->v[i], x->clashes);
+        note_error(&w, w.edit, r);
+        x->failed += r != 0;
+    }
     nl_client_close(w.edit);
     return w.result;
 }

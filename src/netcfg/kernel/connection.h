@@ -18,8 +18,23 @@ struct connection {
     struct connection_end source;      /* the client as the server sees it */
     uint32_t mark;
     bool answered;
-    bool mid_stream; /* TCP: the handshake was not seen, or windows are not checked */
-    bool expected;   /* by a conntrack helper */
+    bool mid_stream;    /* TCP: the handshake was not seen, or windows are not checked */
+    bool expected;      /* by a conntrack helper */
+    uint8_t tcp_state;  /* TCP_CONNTRACK_*; 0 for other protocols */
+    uint32_t timeout_s; /* what is left of it */
+};
+
+struct connections_list {
+    struct connection *v;
+    size_t n, cap;
+};
+
+/* Entries for the table. One that the table has with the same translation is only updated. */
+struct connection_import {
+    const struct connections_list *entries;
+    /* Receives those whose addresses and ports another entry uses. NULL: they replace it. */
+    struct connections_list *clashes;
+    size_t failed; /* a result */
 };
 
 struct connection_edit {
@@ -42,6 +57,12 @@ static inline bool connection_end_equal(
     const struct connection_end *a, const struct connection_end *b)
 {
     return a->port == b->port && ip_cmp(&a->ip, &b->ip) == 0;
+}
+
+static inline bool connection_is_translated(const struct connection *c)
+{
+    return !connection_end_equal(&c->client, &c->source) ||
+           !connection_end_equal(&c->server, &c->destination);
 }
 
 #endif

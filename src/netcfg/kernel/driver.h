@@ -22,8 +22,9 @@ int device_driver_open(struct kernel **ret, struct err *e);
 void device_driver_complete(struct kernel *k, struct netstate *s, bool whole);
 void device_driver_set_root(struct kernel *k, const char *root);
 
-/* Operations of kernel.h that need no driver's state: `announce` and `edit_connections`. */
+/* Operations of kernel.h that need no driver's state. */
 void address_announce(struct kernel *k, const struct netif *l, const struct ip *address);
 int conntrack_edit(struct kernel *k, const struct connection_visitor *f, struct err *e);
+int conntrack_import(struct kernel *k, struct connection_import *x, struct err *e);
 
 #endif

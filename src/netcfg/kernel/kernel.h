@@ -73,6 +73,7 @@ struct nic_hardware;       /* nic.h */
 struct dh_secret;          /* base/crypto.h */
 struct device_report;      /* device/report.h */
 struct connection_visitor; /* connection.h */
+struct connection_import;
 
 struct filter_owner_options; /* filter_owner.h */
 struct filter_ownership;
@@ -194,6 +195,8 @@ struct kernel_ops {
     /* Edits each tracked connection as the visitor decides. NULL in kernel_fake.c. Errors:
      * ERR_KERNEL. */
     int (*edit_connections)(struct kernel *k, const struct connection_visitor *f, struct err *e);
+    /* Adds tracked connections. The same. */
+    int (*import_connections)(struct kernel *k, struct connection_import *x, struct err *e);
     /* Sends a gratuitous ARP request or an unsolicited neighbour advertisement for an address of
      * the link. Best effort; does not block. NULL in kernel_fake.c. */
     void (*announce)(struct kernel *k, const struct netif *l, const struct ip *address);

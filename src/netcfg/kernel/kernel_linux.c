@@ -313,6 +313,7 @@ int kernel_linux_open_owning(
         .firewall = firewall,
         .elements = elements,
         .edit_connections = conntrack_edit,
+        .import_connections = conntrack_import,
         .announce = address_announce,
         .own_filter = own_filter,
         .wireguard = wireguard,

@@ -50,6 +50,7 @@ struct call { /* what one of the operations was called with */
     unsigned part, set;
     const char *name;
     const struct connection_visitor *visitor;
+    struct connection_import *import;
     bool count;
     struct err *e;
     int result;
@@ -273,6 +274,16 @@ static int edit_connections(struct kernel *k, const struct connection_visitor *f
     return call(k, &(struct call){.run = run_edit_connections, .visitor = f, .e = e});
 }
 
+static void run_import_connections(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->import_connections(real, c->import, c->e);
+}
+
+static int import_connections(struct kernel *k, struct connection_import *x, struct err *e)
+{
+    return call(k, &(struct call){.run = run_import_connections, .import = x, .e = e});
+}
+
 static void run_own_filter(struct kernel *real, struct call *c)
 {
     c->result = real->ops->own_filter(real, c->ownership, c->e);
@@ -393,6 +404,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
         .elements = real->ops->elements != NULL ? elements : NULL,
         .edit_connections = real->ops->edit_connections != NULL ? edit_connections : NULL,
+        .import_connections = real->ops->import_connections != NULL ? import_connections : NULL,
         .announce = real->ops->announce != NULL ? announce : NULL,
         .own_filter = real->ops->own_filter != NULL ? own_filter : NULL,
         .wireguard = real->ops->wireguard != NULL ? wireguard : NULL,
