@@ -46,6 +46,10 @@ Operators use *karctl*(1). If kard is not running, root can give a request on th
 *hand-back*
 	Make the running managers configure the released links again.
 
+*bgp*
+	Report how many sessions FRR's *bgpd*(8) has established, and the prefixes that it advertises. It
+	sends only show commands to _/run/frr/bgpd.vty_.
+
 *dhcpcd-duid*
 	Report the DUID of *dhcpcd*(8), with which kar continues its lease on a switch or bond.
 

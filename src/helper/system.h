@@ -52,6 +52,9 @@ struct numbers {
 /* Adds at most `max` entries of a directory whose names are numbers. */
 void system_numbers(const char *path, size_t max, struct numbers *ret);
 
+/* A non-blocking stream socket that is connected to this one. -1: see errno. */
+int system_connect(const char *path);
+
 /* Waits for other instances of the helper. The lock ends with the process. Errors: ERR_IO. */
 int system_lock(struct err *e);
 

@@ -1,6 +1,7 @@
 /* verbs.c: everything that kard can have done as root. kard-helper(8) describes each verb. */
 #include "helper/dhcpcd.h"
 #include "helper/dns.h"
+#include "helper/frr.h"
 #include "helper/guests.h"
 #include "helper/request.h"
 #include "helper/takeover.h"
@@ -17,5 +18,6 @@ const struct verb helper_verbs[] = {
     {"dhcpcd-duid", 0, verb_dhcpcd_duid, false},
     {"tune", KEY(LINK) | KEY(RPS) | KEY(XPS) | KEY(IRQ) | KEY(VFS), verb_tune, false},
     {"guests", KEY(PID), verb_guests, true},
+    {"bgp", 0, verb_bgp, true},
     {NULL, 0, NULL, false},
 };

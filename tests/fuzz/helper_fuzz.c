@@ -5,6 +5,7 @@
 #include "base/addr.h"
 #include "base/mem.h"
 #include "fuzz.h"
+#include "helper/frr_parse.h"
 #include "helper/guest_parse.h"
 #include "helper/interfaces.h"
 #include "helper/network_file.h"
@@ -94,10 +95,23 @@ static void check_guest(const uint8_t *p, size_t n)
     free(text);
 }
 
+static void check_frr(const uint8_t *p, size_t n)
+{
+    struct strings commands = {0};
+    struct map prefixes = MAP_INIT;
+    (void)frr_parse_summary((const char *)p, n, &commands, NULL);
+    for (size_t i = 0; i < commands.n; i++)
+        FUZZ_CHECK(strncmp(commands.v[i], "show bgp ", 9) == 0 && !strpbrk(commands.v[i], "\n|;"));
+    (void)frr_parse_advertised((const char *)p, n, &prefixes, NULL);
+    strings_done(&commands);
+    map_done(&prefixes);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
 {
     char *text = mem_strndup((const char *)p, n);
     check_request(p, n);
+    check_frr(p, n);
     check_guest(p, n);
     check_interfaces(text);
     check_network_file(text);
