@@ -120,7 +120,7 @@ const struct option options[O_COUNT] = {
     [O_EXPORT_FOR] = {"for", 0, OF_TEXT, false, "frr",
         "print a configuration by which FRR announces the routers"},
     [O_ASN] = {"asn", 0, OF_TEXT, false, "NUMBER", "the AS number of the exit nodes"},
-    [O_BGP_PEER] = {"peer", 0, OF_TEXT, true, "ADDRESS", "a BGP peer"},
+    [O_BGP_PEER] = {"peer", 0, OF_TEXT, true, "ADDRESS", "a BGP peer, or its interface"},
     [O_PEER_ASN] = {"peer-asn", 0, OF_TEXT, false, "NUMBER",
         "the AS number of the peers (default: any other)"},
     [O_DROPS] = {"drops", 0, OF_NOTHING, false, NULL,

@@ -1,6 +1,8 @@
 /* cmd_export.c: see cli/commands/cmd_export.h. */
 #include "cli/commands/cmd_export.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,17 +22,29 @@ static int asn_read(const struct invocation *in, enum option_id id, uint32_t *re
     return 0;
 }
 
+/* FRR reads any word that is no address as an interface. */
+static bool is_interface(const char *text)
+{
+    return ifname_valid(text) && isalpha((unsigned char)text[0]) && !strpbrk(text, ":!#");
+}
+
 static int peer_add(const char *text, struct frr_session *s, struct err *e)
 {
-    struct ip ip;
-    if (ip_parse(text, &ip) < 0 || ip_is_multicast(&ip) ||
-        (ip.family == 6 && ip_is_link_local(&ip)))
+    struct ip ip = {0};
+    if (!is_interface(text) && (ip_parse(text, &ip) < 0 || ip_is_multicast(&ip) ||
+                                   (ip.family == 6 && ip_is_link_local(&ip))))
         return err_set(e, ERR_USAGE, what("--peer cannot be %s", text),
-            why("a peer is an IPv4 address or a global IPv6 address"), USAGE);
+            why("a peer is an IPv4 address, a global IPv6 address, or an unnumbered interface"),
+            USAGE);
     if (s->peers_n == FRR_PEERS_MAX)
         return err_set(e, ERR_USAGE, "there are too many peers",
             why("the limit is %d", FRR_PEERS_MAX), fix("add the others to the printed text"));
-    s->peers[s->peers_n++] = ip;
+    struct frr_peer *peer = &s->peers[s->peers_n++];
+    peer->family = ip.family;
+    if (ip.family)
+        ip_format(&ip, peer->name);
+    else
+        snprintf(peer->name, sizeof(peer->name), "%s", text);
     return 0;
 }
 

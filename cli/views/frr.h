@@ -8,9 +8,14 @@
 
 enum { FRR_PEERS_MAX = 16 };
 
+struct frr_peer {
+    uint8_t family;     /* 0: an unnumbered interface, which carries both */
+    char name[IP_TEXT]; /* its address, or that interface */
+};
+
 struct frr_session {
     uint32_t asn, peer_asn; /* peer_asn 0: any other */
-    struct ip peers[FRR_PEERS_MAX];
+    struct frr_peer peers[FRR_PEERS_MAX];
     size_t peers_n;
 };
 
