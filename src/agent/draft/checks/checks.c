@@ -51,6 +51,7 @@ static const struct {
     {CHECK_VALID, routers},
     {CHECK_VALID, draft_firewalls_warn},
     {CHECK_VALID, draft_boot_warn},
+    {CHECK_VALID, draft_bgp_warn},
     {CHECK_VALID, bond_hash},
     {CHECK_PLAN, .with_plan = adoption},
     {CHECK_PLAN, .with_plan = inherited_objects_warn},
