@@ -1,16 +1,31 @@
-/* cmd_drain.c: `karctl node drain`: starts the maintenance, waits for the node's vote to move, and
- * lists its guests. */
+/* cmd_drain.c: `karctl node drain`: starts the maintenance, waits for the node's vote and exits to
+ * move, and lists its guests. */
 #include <poll.h>
 #include <string.h>
 
 #include "cli/cli.h"
 
-enum { VOTE_WAIT_MS = 30000, VOTE_POLL_MS = 250 };
+enum { MOVE_WAIT_MS = 30000, MOVE_POLL_MS = 250 };
 
 static bool text_is(const struct value *v, const char *member, const char *wanted)
 {
     const char *text = value_get_text(v, member);
     return text && wanted && strcmp(text, wanted) == 0;
+}
+
+static size_t exits_in_state(const struct value *result, const char *state)
+{
+    const struct value *exits = value_get(result, "exits");
+    size_t n = 0;
+
+    for (size_t i = 0; value_is(exits, VALUE_LIST) && i < exits->n; i++)
+        n += text_is(exits->v[i], "state", state);
+    return n;
+}
+
+static size_t moves_in_progress(const struct value *result)
+{
+    return text_is(result, "vote", "handing-over") + exits_in_state(result, "moving");
 }
 
 /* --- the view --------------------------------------------------------------------------------- */
@@ -38,13 +53,41 @@ static void print_vote(struct screen *s, const struct value *result)
         screen_style(s, STYLE_WARN, "it is still handing over its vote: karctl node list\n");
 }
 
+static void print_exit(struct screen *s, const struct value *exit, bool has_guests)
+{
+    const char *router = value_get_text(exit, "router"), *node = value_get_text(exit, "node");
+    const struct value *reason = value_get(exit, "reason");
+    long long lost = value_get_int(exit, "lost_connections", 0);
+
+    if (text_is(exit, "state", "moved") && lost == 0)
+        screen_printf(
+            s, "the exit of router %s has moved to %s, with its connections\n", router, node);
+    else if (text_is(exit, "state", "moved"))
+        screen_style(s, STYLE_WARN,
+            "the exit of router %s has moved to %s, without all of its connections; see the log of "
+            "%s\n",
+            router, node, node);
+    else if (text_is(exit, "state", "moving"))
+        screen_style(s, STYLE_WARN, "the exit of router %s is still moving\n", router);
+    else if (reason)
+        screen_style(s, STYLE_WARN, "%s\n  why: %s\n  fix: %s\n", value_get_text(reason, "what"),
+            value_get_text(reason, "why"), value_get_text(reason, "fix"));
+    else if (has_guests)
+        screen_style(s, STYLE_WARN,
+            "router %s has exit: host, so a guest's connections to the outside end when it "
+            "migrates\n",
+            router);
+}
+
 static void print_drained(struct screen *s, const struct value *result)
 {
     const char *name = value_get_text(result, "node");
-    const struct value *guests = value_get(result, "guests");
+    const struct value *guests = value_get(result, "guests"), *exits = value_get(result, "exits");
 
     screen_printf(s, "%s is in maintenance and raises no alerts\n", name);
     print_vote(s, result);
+    for (size_t i = 0; value_is(exits, VALUE_LIST) && i < exits->n; i++)
+        print_exit(s, exits->v[i], !guests || guests->n);
     if (!guests) {
         screen_style(s, STYLE_WARN, "its guests are unknown, because it does not respond\n");
     } else if (guests->n == 0) {
@@ -60,9 +103,12 @@ static int exit_of_drained(const struct value *result)
 {
     const struct value *guests = value_get(result, "guests");
 
-    if (text_is(result, "vote", "handing-over"))
+    if (moves_in_progress(result))
         return EXIT_TIMEOUT;
-    return !guests || guests->n || text_is(result, "vote", "needed") ? EXIT_DIFFERS : EXIT_DONE;
+    return !guests || guests->n || text_is(result, "vote", "needed") ||
+                   exits_in_state(result, "stays")
+               ? EXIT_DIFFERS
+               : EXIT_DONE;
 }
 
 const struct view view_drained = {.print = print_drained, .exit = exit_of_drained};
@@ -107,15 +153,19 @@ static const struct value *node_in(const struct value *status, const char *name)
     return NULL;
 }
 
-static int await_vote(
+/* Exits move one at a time, so each one starts the wait again. */
+static int await_moves(
     struct cli *c, struct client *client, const char *name, time_ms wait_ms, struct value *result)
 {
-    for (time_ms until = clock_monotonic() + wait_ms;; poll(NULL, 0, VOTE_POLL_MS)) {
+    size_t fewest = SIZE_MAX;
+
+    for (time_ms until = 0;; poll(NULL, 0, MOVE_POLL_MS)) {
         struct answer a;
         struct err e;
         int code = call(c, client, "status", NULL, &a);
         const struct value *node = node_in(a.result, name);
         const char *vote = value_get_text(value_get(node, "maintenance"), "vote");
+        const struct value *exits = value_get(value_get(node, "maintenance"), "exits");
 
         if (code == EXIT_DONE && !(vote && value_get_text(node, "name"))) {
             err_set(&e, ERR_STALE, "the node is not in maintenance",
@@ -125,9 +175,13 @@ static int await_vote(
         }
         value_set_text(result, "node", value_get_text(node, "name"));
         value_set_text(result, "vote", vote);
+        value_set(result, "exits", exits ? value_clone(exits) : NULL);
         answer_done(&a);
-        if (code != EXIT_DONE || !text_is(result, "vote", "handing-over") ||
-            clock_monotonic() >= until)
+        if (moves_in_progress(result) < fewest) {
+            fewest = moves_in_progress(result);
+            until = clock_monotonic() + wait_ms;
+        }
+        if (code != EXIT_DONE || !moves_in_progress(result) || clock_monotonic() >= until)
             return code;
     }
 }
@@ -175,8 +229,8 @@ int run_drain(struct cli *c, const struct invocation *in)
     value_set_text(result, "change", value_get_text(a.result, "change"));
     answer_done(&a);
     if (code == EXIT_DONE)
-        code = await_vote(
-            c, &client, argument(in, 0), given_number(in, O_TIMEOUT, VOTE_WAIT_MS), result);
+        code = await_moves(
+            c, &client, argument(in, 0), given_number(in, O_TIMEOUT, MOVE_WAIT_MS), result);
     if (code == EXIT_DONE)
         code = add_guests(c, &client, result);
     if (code == EXIT_DONE)

@@ -174,11 +174,11 @@ static const struct command commands[] = {
         .view = &view_resumed},
     {.name = "drain",
         .help = "put a node into maintenance",
-        .about = "The node hands over its vote, and raises no alerts until karctl node undrain is "
-                 "run, also across reboots. Lists the guests that are still connected; kar does "
-                 "not move them. Exits with 0 if the host can be stopped, and with 1 if guests "
-                 "remain or are unknown, or the quorum needs its vote. Run it again to check "
-                 "again. NAME defaults to this node.",
+        .about = "The node hands over its vote and its exits, and raises no alerts until karctl "
+                 "node undrain is run, also across reboots. Lists the guests that are still "
+                 "connected; kar does not move them. Exits with 0 if the host can be stopped, and "
+                 "with 1 if guests remain or are unknown, an exit cannot move, or the quorum needs "
+                 "its vote. Run it again to check again. NAME defaults to this node.",
         .example = "karctl node drain n2 -m 'kernel upgrade'\nkarctl node drain",
         .arguments = {{"NAME", OF_OBJECT, .optional = true}},
         .options = PREVIEWING | O_BIT(O_MESSAGE) | O_BIT(O_YES) | O_BIT(O_FORCE) |

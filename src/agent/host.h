@@ -59,6 +59,11 @@ struct host_listener { /* a listening TCP socket, or an unconnected UDP socket *
 };
 typedef void (*host_listener_fn)(void *ctx, const struct host_listener *l);
 
+struct bgp_connections { /* established TCP connections from or to port 179 */
+    size_t n;
+    uint64_t digest; /* changes with each of them; 0: there is none */
+};
+
 enum vhost_net { VHOST_NET_MISSING, VHOST_NET_DENIED, VHOST_NET_USABLE };
 
 struct host_files;
@@ -73,6 +78,8 @@ struct host {
     size_t (*ssh_sessions)(void *ctx, struct ssh_session ret[SSH_SESSIONS_MAX]);
     /* Calls `fn` for each listener, and twice for one of both IP families. May be NULL. */
     void (*listeners)(void *ctx, host_listener_fn fn, void *fn_ctx);
+    /* false: they cannot be listed. May be NULL. */
+    bool (*bgp_connections)(void *ctx, struct bgp_connections *ret);
     /* Whether the kernel may choose one of these ports for a socket. May be NULL. */
     bool (*has_ephemeral_port)(void *ctx, uint16_t first, uint16_t last);
     /* The VM or container behind a port: valid until the next call. NULL: unknown. This, mtu_of and

@@ -320,6 +320,11 @@ struct agent_api {
     /* Edit leases, with the method's checked parameters. */
     struct agent_task *(*lease)(void *ctx, enum lease_method method, const node_id *from,
         const struct value *params, const struct agent_sink *sink);
+    /* connections.fetch for a router, and for a port. ret is the caller's. */
+    int (*exit_connections)(void *ctx, const node_id *from, const struct value *params,
+        struct value **ret, struct err *e);
+    int (*port_connections)(void *ctx, const node_id *from, const struct value *params,
+        struct value **ret, struct err *e);
     /* Waits until this node is current, or has the change (may be NULL). Unless it fails at once,
      * the sink is called later. */
     struct agent_task *(*catch_up)(

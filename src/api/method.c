@@ -48,6 +48,7 @@ const struct method *const api_methods[] = {
     &method_cluster_join,
     &method_cluster_leave,
     &method_conflicts_list,
+    &method_connections_fetch,
     &method_doctor,
     &method_drift_list,
     &method_drift_take_host,

@@ -39,6 +39,7 @@ extern const struct method method_watch;
 extern const struct method method_web_link, method_web_revoke;
 extern const struct method method_why;
 extern const struct method method_yaml_parse;
+extern const struct method method_connections_fetch;
 extern const struct method method_lease_acquire, method_lease_fence, method_lease_release;
 
 /* method.c runs a method with these only after the node has caught up. */

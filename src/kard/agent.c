@@ -19,6 +19,7 @@
 #include "agent/converge/management.h"
 #include "agent/edit_lease/fresh_read.h"
 #include "agent/edit_lease/holder.h"
+#include "agent/guests/presence.h"
 #include "agent/host/https.h"
 #include "agent/ledger/vote.h"
 #include "agent/membership/api_token.h"
@@ -48,6 +49,7 @@
 #include "agent/query/why.h"
 #include "agent/requests/reply.h"
 #include "agent/requests/watch.h"
+#include "agent/tenant/exits.h"
 #include "agent/trace/trace.h"
 #include "base/mem.h"
 #include "base/version.h"
@@ -190,6 +192,8 @@ static struct agent_api api_table(struct agent *a)
         .is_elsewhere = agent_is_elsewhere,
         .ask = agent_ask_for_user,
         .lease = agent_lease,
+        .exit_connections = agent_exit_connections,
+        .port_connections = agent_port_connections,
         .catch_up = agent_catch_up,
         .change_check = agent_change_check,
         .change_state = agent_change_state,

@@ -382,6 +382,7 @@ struct host *host_linux_new(const char *store_dir, const char *root)
         .default_route = default_route,
         .ssh_sessions = ssh_sessions,
         .listeners = listeners_each,
+        .bgp_connections = listeners_bgp_connections,
         .has_ephemeral_port = listeners_has_ephemeral_port,
         .vm_of = vm_of,
         .mtu_of = mtu_of,

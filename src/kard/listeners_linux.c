@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/map.h"
 #include "netlink/client.h"
 
 struct listing {
@@ -59,6 +60,37 @@ void listeners_each(void *ctx, host_listener_fn fn, void *fn_ctx)
         list(c, AF_INET6, &x);
     }
     nl_client_close(c);
+}
+
+static void count_connection(void *ctx, struct nlmsghdr *h)
+{
+    struct bgp_connections *all = ctx;
+    const struct inet_diag_msg *m = nlmsg_data(h);
+    if (!nlmsg_valid_hdr(h, sizeof(*m)))
+        return;
+    all->n++;
+    all->digest += map_hash(0, &m->id, sizeof(m->id));
+}
+
+/* The kernel filters a dump by one local and one remote port. */
+bool listeners_bgp_connections(void *ctx, struct bgp_connections *ret)
+{
+    enum { BGP_PORT = 179 };
+    struct nl_client *c = nl_client_open(NETLINK_SOCK_DIAG, 0);
+    bool is_listed = c != NULL;
+    (void)ctx;
+    *ret = (struct bgp_connections){0};
+    for (int i = 0; is_listed && i < 4; i++) {
+        const struct inet_diag_req_v2 request = {.sdiag_family = i < 2 ? AF_INET : AF_INET6,
+            .sdiag_protocol = IPPROTO_TCP,
+            .idiag_states = 1U << TCP_ESTABLISHED,
+            .id = {htons(i % 2 ? BGP_PORT : 0), htons(i % 2 ? 0 : BGP_PORT)}};
+        int r = nl_client_dump(c, nl_request_new(SOCK_DIAG_BY_FAMILY, 0, &request, sizeof(request)),
+            count_connection, NULL, ret);
+        is_listed = r == 0 || request.sdiag_family == AF_INET6;
+    }
+    nl_client_close(c);
+    return is_listed;
 }
 
 /* The first port from `port` on that is not in the ascending list "8080,10000-20000". */

@@ -3,7 +3,7 @@
 # red has a routed exit, and blue one on a shared segment. Their guests a and b are on n3.
 #
 # test: netnslong 1s 15%
-# test.vm: kernel 240s 100%
+# test.vm: kernel 360s 100%
 # needs: vrf bridge_conntrack
 # packages: frr
 # shellcheck disable=SC2317 # until_is calls the functions
@@ -40,6 +40,7 @@ for router in red blue; do # whichever node is ready first would win the first e
     must 1 router set $router --exit-nodes n1,n2 --yes
 done
 must 1 router set blue --announce --forward address=198.19.0.2,to=b --yes
+check_has "a change of listed prefixes warns" "$(<"$LAB_DIR/out")" "FRR needs another configuration for router blue"
 ip -n n1 route add blackhole 10.77.0.0/24
 
 frr_start far
@@ -59,26 +60,66 @@ router bgp 65000
   neighbor kar activate
   neighbor kar route-map global in
 END
+node 3 export --for frr --asn 4200000001 --peer 203.0.113.254,2001:db8::254 --current >"$LAB_DIR/frr.conf" 2>/dev/null
 for i in 1 2; do
-    frr_start n$i
-    frr_load n$i < <(node 3 export --for frr --asn 4200000001 --peer 203.0.113.254,2001:db8::254 --current 2>/dev/null)
+    frr_start_on_node $i
+    frr_load n$i <"$LAB_DIR/frr.conf"
 done
 until_is "only the router with announce is announced" "10.2.0.0/24>203.0.113.100 198.19.0.2>203.0.113.100" learned
 check_none "the other one is not reached" answering far 10.1.0.11
 check_none "the host accepts no routes" ip -n n1 route show proto bgp
 
 via() { echo "10.1.0.0/24>$1 10.2.0.0/24>203.0.113.100 198.19.0.1>$1 198.19.0.2>203.0.113.100"; }
+for i in 1 2; do # so that neither is preferred
+    until_none "n$i has a session" lacks 'kar_exit_bgp_up{name="blue"} 1' node $i metrics
+done
 nodes_settle 120
 renders=$(full_renders)
 must 1 router set red --announce --yes
 must 1 router add-forward red --forward address=198.19.0.1,to=a --yes
+check_none "a routed exit does not warn" found FRR "$LAB_DIR/out"
 until_is "a routed exit needs no new configuration" "$(via 203.0.113.1)" learned
 check "nor a full render" "$(full_renders)" "$renders"
 all_reached "at first"
 check_has "the metric" "$(node 1 metrics | found ^kar_announced)" 'kar_announced_routes{name="red"} 3'
 check_has "router show" "$(node 3 router show red | tr -s ' ')" "10.1.0.0/24 100.64.0.2 kernel"
-check_has "why" "$(node 3 why 198.18.0.9 a 80 2>&1)" "FRR announces 10.1.0.0/24"
+until_none "why has seen the announcement" lacks "  FRR announces 10.1.0.0/24" node 3 why 198.18.0.9 a 80
 check_none "a guest reaches no host" answering a 100.64.0.1 192.0.2.1 198.51.100.2
+
+# Another peer of n1, as of an underlay.
+ip netns add spine && ip -n n1 link add swp1 up type veth peer name swp1 netns spine && ip -n spine link set swp1 up
+frr_start spine
+frr_load spine <<'END'
+router bgp 65100
+ bgp router-id 10.255.0.100
+ no bgp ebgp-requires-policy
+ neighbor swp1 interface remote-as external
+END
+frr_load n1 < <(node 3 export --for frr --asn 4200000001 --peer swp1 2>/dev/null)
+spine_has() { ip -n spine -j route show proto bgp | gojq -r 'map(.dst) | join(" ")'; }
+until_is "an unnumbered peer gets the prefixes" "10.1.0.0/24 10.2.0.0/24 198.19.0.1 198.19.0.2" spine_has
+frr_load n1 <<'END'
+router bgp 4200000001
+ address-family ipv4 unicast
+  network 10.255.0.1/32
+  neighbor swp1 route-map kar-others out
+ address-family ipv6 unicast
+  no neighbor swp1 activate
+END
+until_is "kar-others withholds only these" 10.255.0.1 spine_has
+
+# The session to the spine remains, so only FRR's state shows these failures.
+frr_load n1 <<<$'router bgp 4200000001\n neighbor 203.0.113.254 shutdown\n neighbor 2001:db8::254 shutdown'
+until_is "the exit leaves a node that advertises nothing" "$(via 203.0.113.2)" learned
+until_none "and the status has the cause" lacks "n1 does not announce router red by BGP" node 3 status
+frr_load n2 <<<$'router bgp 4200000001\n neighbor 203.0.113.254 shutdown\n neighbor 2001:db8::254 shutdown'
+until_none "why claims no announcement without BGP" lacks "dropped at switch edge: n2 does not announce" node 3 why 198.18.0.9 a 80
+check "the exit stays if no node is better" "$(holders 100.64.0.2)" n2
+for i in 1 2; do
+    frr_load n$i <<<$'router bgp 4200000001\n no neighbor 203.0.113.254 shutdown\n no neighbor 2001:db8::254 shutdown'
+    until_is "the first node that recovers has the exit" "$(via 203.0.113.1)" learned
+done
+until_none "the faults end" lacks converged node 3 status
 
 node_kill 1
 until_is "the agent is missed" unreachable eval "node 2 status -o json | gojq -r '.nodes[] | select(.name == \"n1\").member'"

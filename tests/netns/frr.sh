@@ -4,6 +4,8 @@ frr_root=$("$(dirname "${BASH_SOURCE[0]}")/../../scripts/fetch-package" frr) || 
 frr_libraries=$(printf '%s:' "$frr_root"/usr/lib/*-linux-*{/frr,})
 frr_libraries=${frr_libraries%:}
 frr_pids=()
+# shellcheck disable=SC2034
+frr_bgpd=() # by node
 
 frr_start() { # namespace, further options of zebra
     local daemon dir=/run/frr/$1 options
@@ -22,6 +24,14 @@ frr_start() { # namespace, further options of zebra
         frr_pids+=($!)
         wait_until test -S "$dir/$daemon.vty" || { cat "$LAB_DIR/frr.log" && exit 1; }
     done
+}
+
+# On a node of nodes.sh, with the root helper by which its kard reads FRR.
+frr_start_on_node() { # number
+    frr_start "n$1"
+    frr_bgpd[$1]=$!
+    ln -sfn "/run/frr/n$1" "$LAB_DIR/n$1/run/frr"
+    KARD_ROOT=$LAB_DIR/n$1 helper_start
 }
 
 vtysh() { # namespace, arguments

@@ -13,6 +13,7 @@
 #include "agent/cluster/members.h"
 #include "agent/converge/attachments.h"
 #include "agent/converge/converge.h"
+#include "agent/guests/migration.h"
 #include "agent/guests/vale.h"
 #include "agent/guests/vale_driver.h"
 #include "agent/probe/frames.h"
@@ -37,18 +38,19 @@ enum {
 struct watched { /* a port of this node that spans nodes */
     object_id port;
     enum presence published;
-    enum presence last_known;
-    uint32_t probed; /* index of the TAP that is being probed; 0: none */
-    unsigned misses; /* rounds since its hypervisor last read the probes */
-    bool counted;    /* `read` is known */
-    uint64_t read;   /* frames that its hypervisor had read before the last round */
+    struct migration migration; /* has the last presence that was known */
+    uint32_t probed;            /* index of the TAP that is being probed; 0: none */
+    unsigned misses;            /* rounds since its hypervisor last read the probes */
+    bool counted;               /* `read` is known */
+    uint64_t read;              /* frames that its hypervisor had read before the last round */
 };
 
 struct presences {
     struct map ports; /* object ID → struct watched */
     size_t attached;  /* how many of them are published */
-    bool all_stale, stale;
-    time_ms probe_at;
+    bool all_stale, stale, has_arrival;
+    time_ms probe_at, migrate_at;
+    size_t transfers;
 };
 
 static const char *const texts[PRESENCES] = {"none", "unknown", "standby", "running"};
@@ -73,12 +75,18 @@ bool port_spans_nodes(const struct object *o)
 
 static void presence_init(struct agent *a)
 {
-    a->presences->probe_at = TIME_NEVER;
+    a->presences->probe_at = a->presences->migrate_at = TIME_NEVER;
+}
+
+static void watched_free(void *watched)
+{
+    migration_done(&((struct watched *)watched)->migration);
+    free(watched);
 }
 
 static void presence_done(struct agent *a)
 {
-    map_done_with(&a->presences->ports, free);
+    map_done_with(&a->presences->ports, watched_free);
 }
 
 /* --- this node -------------------------------------------------------------------------------- */
@@ -299,7 +307,7 @@ static void presence_touch_object(struct agent *a, const object_id *id)
         struct watched *w = MEM_NEW(struct watched);
         *w = (struct watched){.port = *id, .published = PRESENCE_UNKNOWN};
         /* A guest that is found when kard starts has not just arrived. */
-        w->last_known = agent_is_restored(a) ? PRESENCE_NONE : PRESENCE_RUNNING;
+        w->migration.presence = agent_is_restored(a) ? PRESENCE_NONE : PRESENCE_RUNNING;
         map_set(ports, id->b, ID_BYTES, w);
     }
     presence_refresh(a);
@@ -319,19 +327,59 @@ static void look(struct agent *a)
         enum presence p = port ? presence_here(a, port) : PRESENCE_NONE;
         news |= p != w->published;
         w->published = p;
-        if (p >= PRESENCE_STANDBY && p > w->last_known) {
+        if (p >= PRESENCE_STANDBY && p > w->migration.presence)
             arrivals_note(a, port);
-            connections_note_arrival(a, port);
-        }
-        if (port && p != PRESENCE_UNKNOWN && p < w->last_known)
-            connections_note_departure(a, &port->id);
-        w->last_known = p != PRESENCE_UNKNOWN ? p : w->last_known;
+        all->has_arrival |= p >= PRESENCE_STANDBY && w->migration.presence == PRESENCE_NONE;
+        if (port && p != PRESENCE_UNKNOWN && p != w->migration.presence)
+            migration_note(a, &w->migration, port, p);
+        if (!port && w->migration.releases_at)
+            connections_note_departure(a, &w->port);
         all->attached += p >= PRESENCE_STANDBY;
         if (!port)
-            free(map_remove(&all->ports, w->port.b, ID_BYTES));
+            watched_free(map_remove(&all->ports, w->port.b, ID_BYTES));
     }
     if (news)
         status_publish(a);
+    all->migrate_at = 0;
+}
+
+static bool migration_is_due(const struct agent *a)
+{
+    const struct presences *all = a->presences;
+    struct watched *w;
+    for (size_t i = 0; all->transfers && map_each(&all->ports, &i, NULL, NULL, (void **)&w);)
+        if (transfer_is_due(w->migration.transfer))
+            return true;
+    return all->migrate_at <= agent_now(a);
+}
+
+static void migrate(struct agent *a)
+{
+    struct presences *all = a->presences;
+    struct watched *w;
+    all->migrate_at = TIME_NEVER;
+    all->transfers = 0;
+    for (size_t i = 0; map_each(&all->ports, &i, NULL, NULL, (void **)&w);) {
+        const struct object *port = watched_port(a, &w->port);
+        if (port && all->has_arrival)
+            migration_note_other_arrival(a, &w->migration, port);
+        time_ms at = port ? migration_work(a, &w->migration, port) : TIME_NEVER;
+        all->migrate_at = at < all->migrate_at ? at : all->migrate_at;
+        all->transfers += port && w->migration.transfer;
+    }
+    all->has_arrival = false;
+}
+
+int agent_port_connections(
+    void *ctx, const node_id *from, const struct value *params, struct value **ret, struct err *e)
+{
+    struct agent *a = ctx;
+    object_id id = {0};
+    (void)hex_decode(value_get_text(params, "port"), id.b, ID_BYTES);
+    struct watched *w = map_get(&a->presences->ports, id.b, ID_BYTES);
+    a->presences->migrate_at = 0;
+    return migration_answer(
+        a, w ? &w->migration : NULL, watched_port(a, &id), from, params, ret, e);
 }
 
 static bool presence_work(struct agent *a)
@@ -346,6 +394,8 @@ static bool presence_work(struct agent *a)
     all->all_stale = false;
     if (all->stale)
         look(a);
+    else if (migration_is_due(a))
+        migrate(a);
     else if (all->probe_at <= agent_now(a))
         probe(a);
     else
@@ -355,7 +405,8 @@ static bool presence_work(struct agent *a)
 
 static time_ms presence_deadline(const struct agent *a)
 {
-    return a->presences->probe_at;
+    const struct presences *all = a->presences;
+    return all->probe_at < all->migrate_at ? all->probe_at : all->migrate_at;
 }
 
 static void on_change(struct agent *a, const struct delta *d)

@@ -21,6 +21,10 @@ enum presence presence_on(const struct agent *a, const struct object *port, cons
 /* The node that runs the guest of a port that spans nodes. NULL: none, or several. */
 const char *presence_guest_node(const struct agent *a, const struct object *port);
 
+/* The API's function. */
+int agent_port_connections(
+    void *ctx, const node_id *from, const struct value *params, struct value **ret, struct err *e);
+
 const char *presence_text(enum presence p);
 /* PRESENCE_UNKNOWN for any other text, and for NULL. */
 enum presence presence_from_text(const char *text);

@@ -1,10 +1,11 @@
 /* leave.c: a node leaves its cluster.
  *
- * Unless it is forced, it first waits until another member has its operators' changes. It then
+ * Unless it is forced, it first waits until another member has its operators' changes, and other
+ * nodes have its exits. It then
  * commits its own removal like that of any node, waits until a member has it (at most
  * time_to_tell), announces its departure, and erases its store, intent and identity. A node that
- * another has removed keeps these for inspection until it is told to leave. Either way the kernel
- * state is unchanged, and the host keeps its own network (rollback/kept.h).
+ * another has removed keeps these for inspection until it is told to leave. Either way it gives up
+ * its exits, and the host keeps its own network (rollback/kept.h).
  *
  * An acceptor stays until its removal is decided and a majority of its successors know that. So
  * does a node that may have been appointed an acceptor by a ledger entry that it has not
@@ -29,6 +30,7 @@
 #include "agent/requests/reply.h"
 #include "agent/rollback/kept.h"
 #include "agent/rollback/lockout.h"
+#include "agent/tenant/exits.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "rules/admission.h"
@@ -280,7 +282,7 @@ static void await_safety(struct agent *a)
     struct err e;
     bool harms = would_do_harm(a, &e);
     j->until = agent_now(a) + LEAVE_LOOK_MS;
-    if (harms && agent_now(a) < j->began + LEAVE_REPLICATE_MS)
+    if ((exits_retire(a) || harms) && agent_now(a) < j->began + LEAVE_REPLICATE_MS)
         return;
     struct value *asked = j->asked;
     j->asked = NULL;
@@ -326,6 +328,7 @@ bool agent_leave_work(struct agent *a)
         return true;
     }
     keep_network(a);
+    (void)exits_withdraw(a);
     if (components_report(a, COND_COMMITTING)) {
         j->until = agent_now(a) + LEAVE_LOOK_MS;
         return true;
@@ -368,7 +371,7 @@ struct agent_task *agent_leave(
     bool cannot_commit = agent_is_refilling(a) || (agent_is_acceptor(a) && !quorum_is_reached(a));
     if (alone || a->removed || (ask->force && cannot_commit)) {
         go_unannounced(a);
-    } else if (!ask->force && would_do_harm(a, &e)) {
+    } else if (!ask->force && (exits_retire(a) || would_do_harm(a, &e))) {
         a->join.asked = value_map();
         value_set_text(a->join.asked, "author", ask->author);
         value_set_text(a->join.asked, "message", ask->message);

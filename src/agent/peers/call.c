@@ -27,6 +27,7 @@ static const struct {
     {"alert.test", true},
     {"change.check", false},
     {"change.state", false},
+    {"connections.fetch", false},
     {"doctor", false},
     {"drift.list", false},
     {"drift.take_kar", true},

@@ -26,6 +26,7 @@
 #include "agent/status/object_state.h"
 #include "agent/status/peer_objects.h"
 #include "agent/status/peer_status.h"
+#include "agent/tenant/exits.h"
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/yield.h"
@@ -211,7 +212,9 @@ struct value *member_value(const struct agent *a, const struct cluster_member *m
     value_set_text(v, "version", self ? a->opt.version : value_get_text(m->fact, "version"));
     value_set_text(v, "feature_level", level_text(self ? LEVEL_CURRENT : m->level));
     value_set(v, "paused", pause_value(a, ID_TEXT(&m->is.id)));
-    value_set(v, "maintenance", maintenance_value(a, &m->is.id));
+    struct value *maintenance = value_set(v, "maintenance", maintenance_value(a, &m->is.id));
+    if (maintenance)
+        value_set(maintenance, "exits", exits_of_drained(a, m->name));
     if (!a->removed && node_error(a, &m->is.id) != FAULT_ERRORS)
         value_set_text(v, "fault", node_fault_text(node_error(a, &m->is.id)));
     if (m->cloned)

@@ -23,6 +23,7 @@ struct connections {
     struct map ports;               /* object ID → struct sweep_port, in tracked bridges */
     struct map owners;              /* struct owner_key → how many committed ports have it */
     time_ms not_before;
+    unsigned holds;
     struct err failure; /* of the last sweep */
     uint64_t sweeps;
 };
@@ -210,7 +211,13 @@ bool connections_are_outdated(const struct agent *a)
 static time_ms connections_deadline(const struct agent *a)
 {
     const struct connections *all = a->connections;
-    return sweep_is_due(all->sweep) && converge_at_rest(a) ? all->not_before : TIME_NEVER;
+    return sweep_is_due(all->sweep) && !all->holds && converge_at_rest(a) ? all->not_before
+                                                                          : TIME_NEVER;
+}
+
+void connections_hold(struct agent *a, bool held)
+{
+    a->connections->holds = held ? a->connections->holds + 1 : a->connections->holds - 1;
 }
 
 static bool connections_work(struct agent *a)

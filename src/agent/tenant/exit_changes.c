@@ -52,6 +52,13 @@ void exit_changes_announce(struct agent *a, struct exit_changes *all, const obje
     all->announce_at = agent_now(a);
 }
 
+void exit_changes_silence(struct exit_changes *all, const object_id *router)
+{
+    struct seen_exit *x = map_get(&all->routers, router->b, ID_BYTES);
+    if (x)
+        x->announcements = 0;
+}
+
 /* Addresses that this node is about to give up are not announced. */
 static void announce(struct agent *a, struct seen_exit *x)
 {

@@ -14,6 +14,8 @@ void exit_changes_free(struct exit_changes *all);
 void exit_changes_look(struct agent *a, struct exit_changes *all);
 /* Announces the router's addresses again, if this node has them. */
 void exit_changes_announce(struct agent *a, struct exit_changes *all, const object_id *router);
+/* Cancels them: the addresses are about to move to another node. */
+void exit_changes_silence(struct exit_changes *all, const object_id *router);
 void exit_changes_work(struct agent *a, struct exit_changes *all);
 time_ms exit_changes_deadline(const struct exit_changes *all);
 

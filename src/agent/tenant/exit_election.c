@@ -10,7 +10,7 @@ static bool view_wins(const struct exit_view *a, const struct exit_view *b)
 }
 
 /* Terms are not stored. The clock orders a takeover after those that this node never heard of. */
-static void take_role(struct exit_election *e, const struct exit_situation *s)
+void exit_election_take(struct exit_election *e, const struct exit_situation *s)
 {
     uint64_t next = e->view.term + 1, wall = s->wall > 0 ? (uint64_t)s->wall : 0;
     *e = (struct exit_election){{s->self, next > wall ? next : wall}, .holds = true};
@@ -26,7 +26,7 @@ void exit_election_step(struct exit_election *e, const struct exit_situation *s)
     if (s->self == EXIT_NOBODY || (s->n > 1 && !s->nodes[s->self].fit))
         e->holds = false;
     if (e->holds && e->view.holder == EXIT_NOBODY)
-        take_role(e, s);
+        exit_election_take(e, s);
     e->holds = e->holds && e->view.holder == s->self;
     if (!e->holds && s->self != EXIT_NOBODY && e->view.holder == s->self)
         e->view = (struct exit_view){EXIT_NOBODY, e->view.term + 1};
@@ -42,14 +42,35 @@ static bool any_other_is(const struct exit_situation *s, enum candidate_state st
     return false;
 }
 
+/* All exit nodes must use the same order, or each would wait for another. */
+static unsigned handicap_of(const struct exit_situation *s, int node)
+{
+    for (size_t i = 0; i < s->n; i++)
+        if (s->nodes[i].state == CANDIDATE_HEARD && s->nodes[i].is_old)
+            return 0;
+    return s->nodes[node].handicap;
+}
+
 /* An awaited node may have the role, or be about to take it. A probe alone does not show that: a
  * link that has just come up may not forward yet. */
-static bool is_next(const struct exit_situation *s)
+bool exit_election_is_next(const struct exit_situation *s)
 {
-    for (int i = 0; i < s->self; i++)
-        if (s->nodes[i].state == CANDIDATE_HEARD && s->nodes[i].fit)
+    if (s->self == EXIT_NOBODY || !s->nodes[s->self].fit || any_other_is(s, CANDIDATE_AWAITED))
+        return false;
+    unsigned own = handicap_of(s, s->self);
+    for (int i = 0; i < (int)s->n; i++)
+        if (s->nodes[i].state == CANDIDATE_HEARD && s->nodes[i].fit &&
+            (handicap_of(s, i) < own || (handicap_of(s, i) == own && i < s->self)))
             return false;
-    return s->self != EXIT_NOBODY && s->nodes[s->self].fit && !any_other_is(s, CANDIDATE_AWAITED);
+    return true;
+}
+
+bool exit_election_relieves(const struct exit_election *e, const struct exit_situation *s)
+{
+    const int holder = e->view.holder;
+    return holder != EXIT_NOBODY && s->nodes[holder].state == CANDIDATE_HEARD &&
+           !s->nodes[holder].is_paused && exit_election_is_next(s) &&
+           handicap_of(s, s->self) < handicap_of(s, holder);
 }
 
 bool exit_election_probes(const struct exit_election *e, const struct exit_situation *s)
@@ -57,7 +78,7 @@ bool exit_election_probes(const struct exit_election *e, const struct exit_situa
     if (e->holds) /* after a restart: another node may have taken over meanwhile */
         return e->view.term == 0 && !s->isolated && !any_other_is(s, CANDIDATE_AWAITED);
     if (e->view.holder == EXIT_NOBODY)
-        return is_next(s);
+        return exit_election_is_next(s) && !s->awaits_connections;
     return s->nodes[e->view.holder].state == CANDIDATE_SILENT;
 }
 
@@ -86,8 +107,8 @@ void exit_election_probed(
     e->was_cut_off = is_cut_off;
     e->unanswered += e->unanswered < EXIT_PROBES_FAILED;
     unsigned needed = any_other_is(s, CANDIDATE_SILENT) ? EXIT_PROBES_FAILED : EXIT_PROBES_VACANT;
-    if (e->unanswered >= needed && !is_cut_off && (e->holds || is_next(s)))
-        take_role(e, s);
+    if (e->unanswered >= needed && !is_cut_off && (e->holds || exit_election_is_next(s)))
+        exit_election_take(e, s);
 }
 
 bool exit_election_is_vacant(const struct exit_election *e)

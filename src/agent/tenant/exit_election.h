@@ -7,7 +7,10 @@
  *                 holder not heard, and first in order       ARP unanswered
  *     STANDBY -----------------------------------> PROBING ----------------> ACTIVE
  *        ^  ^------------- holder heard again ---------'                       |
- *        '------------------- a higher term, or a link is lost ----------------'  */
+ *        '------------------- a higher term, or a link is lost ----------------'
+ *
+ * The order is by handicap, and then by exit_nodes. A standby also replaces a holder that has a
+ * greater handicap, without probes (tenant/exit_handover.c). */
 #ifndef KAR_AGENT_TENANT_EXIT_ELECTION_H
 #define KAR_AGENT_TENANT_EXIT_ELECTION_H
 
@@ -31,10 +34,22 @@ enum candidate_state {
     CANDIDATE_SILENT, /* suspect, unreachable or stopped */
 };
 
+/* Reasons to prefer another node. Their sum is compared. */
+enum {
+    HANDICAP_DRAINED = 1 << 0,
+    HANDICAP_PARTIAL_BGP = 1 << 1,
+    HANDICAP_NO_BGP = 1 << 2,
+    HANDICAPS = (1 << 3) - 1,
+};
+
 struct exit_candidate {
     enum candidate_state state;
     bool fit; /* its links to the exit switch and to the underlay are up */
     struct exit_view view;
+    unsigned handicap;
+    bool has_bgp;   /* a session */
+    bool is_paused; /* it cannot give the role up */
+    bool is_old;    /* it runs a version that knows no handicaps */
 };
 
 struct exit_situation {
@@ -43,6 +58,7 @@ struct exit_situation {
     int self;      /* EXIT_NOBODY: this node is no exit node */
     bool isolated; /* the cluster has other members, and this node hears none */
     time_ms wall;
+    bool awaits_connections; /* of the former holder, whose answer replaces the probes */
 };
 
 struct exit_election {
@@ -65,6 +81,12 @@ bool exit_election_probes(const struct exit_election *e, const struct exit_situa
 /* Takes the result of a probe. This node may become active. */
 void exit_election_probed(
     struct exit_election *e, const struct exit_situation *s, const struct exit_probe_result *r);
+/* Whether this node is the first in order of those that could take the role. */
+bool exit_election_is_next(const struct exit_situation *s);
+/* Whether this node should take the role from a holder that works. */
+bool exit_election_relieves(const struct exit_election *e, const struct exit_situation *s);
+/* Makes this node active without probes. */
+void exit_election_take(struct exit_election *e, const struct exit_situation *s);
 /* Whether no exit node is known to work. */
 bool exit_election_is_vacant(const struct exit_election *e);
 

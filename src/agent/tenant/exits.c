@@ -1,27 +1,27 @@
 /* exits.c: see tenant/exits.h.
  *
- * The published status has `exits`: {router: [holder, term, fit]}, of the routers for which the
- * node is an exit node. Routers and nodes are named by the first digits of their object IDs. */
+ * The published status has `exits`: {router: row}, of the routers for which the node is an exit
+ * node (tenant/exit_inner.h). Routers and nodes are named by the first digits of their object IDs.
+ */
 #include "agent/tenant/exits.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/maintenance.h"
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
 #include "agent/probe/arp_watch.h"
 #include "agent/status/health.h"
 #include "agent/status/peer_status.h"
 #include "agent/status/published_state.h"
-#include "agent/tenant/exit_changes.h"
-#include "agent/tenant/exit_election.h"
+#include "agent/tenant/exit_inner.h"
 #include "base/mem.h"
 #include "base/name.h"
 #include "intent/kinds/router_announce.h"
 #include "intent/words.h"
 #include "netcfg/kinds/router_exit.h"
-#include "schema/action.h"
 #include "schema/hop.h"
 
 enum {
@@ -30,33 +30,6 @@ enum {
     AWAIT_MS = 10000,     /* for the first view of another exit node */
     FIRST_ELECTION_MS = AWAIT_MS + 2000,
     VACANCY_MS = 3000, /* a shorter one is a handover, not a fault */
-    KEY_BYTES = 13,
-};
-
-struct exit {
-    struct arp_query query; /* first: its callback gets no other context */
-    struct agent *agent;
-    object_id router;
-    struct exit_election election;
-    struct exit_situation situation;
-    object_id holder;   /* the node in the election's view, whose index an edit may change */
-    bool examined, fit; /* this node's links */
-    bool probing, asks_gateway;
-    bool decided;     /* there has been a holder, or there is no point in waiting for one */
-    bool faulty;      /* reported to the health checks */
-    struct mac rival; /* another host that has the router's address; zero: none */
-    time_ms began, probe_at, vacant_since;
-    uint64_t takeovers;
-    enum render_election rendered;
-};
-
-struct exits {
-    struct map routers; /* object ID → struct exit */
-    bool is_read;       /* `routers` follows the intent */
-    struct exit_changes *changes;
-    size_t published;
-    bool intent_changed, at_rest, stale;
-    time_ms at;
 };
 
 static void exits_init(struct agent *a)
@@ -70,6 +43,7 @@ static void exit_free(void *p)
     struct exit *x = p;
     if (x->probing)
         arp_query_forget(x->agent, &x->query);
+    exit_handover_done(x);
     free(x);
 }
 
@@ -77,31 +51,30 @@ static void exits_done(struct agent *a)
 {
     map_done_with(&a->exits->routers, exit_free);
     exit_changes_free(a->exits->changes);
+    bgp_watch_done(a, &a->exits->bgp);
 }
 
-static struct exit *exit_of(const struct agent *a, const object_id *router)
+struct exit *exit_find(const struct agent *a, const object_id *router)
 {
     return map_get(&a->exits->routers, router->b, ID_BYTES);
 }
 
-/* NULL: no node has the role. */
-static const struct object *holder_node(const struct exit *x)
+const struct object *exit_holder(const struct exit *x)
 {
     return ID_IS_ZERO(&x->holder) ? NULL : intent_get(intent_in_effect(x->agent), &x->holder);
 }
 
-static const char *holder_name(const struct exit *x)
+const char *exit_holder_name(const struct exit *x)
 {
-    const struct object *node = holder_node(x);
+    const struct object *node = exit_holder(x);
     return node ? node->name : NULL;
 }
 
 /* --- the published status --------------------------------------------------------------------- */
 
-/* "" for NULL. */
-static char *key_of(const struct object *o, char ret[KEY_BYTES])
+char *exit_key_of(const struct object *o, char ret[EXIT_KEY_BYTES])
 {
-    snprintf(ret, KEY_BYTES, "%.12s", o ? ID_TEXT(&o->id) : "");
+    snprintf(ret, EXIT_KEY_BYTES, "%.12s", o ? ID_TEXT(&o->id) : "");
     return ret;
 }
 
@@ -110,39 +83,82 @@ static bool is_published(const struct exit *x)
     return x->examined && x->situation.self != EXIT_NOBODY;
 }
 
+static unsigned own_flags(const struct exit *x)
+{
+    const struct agent *a = x->agent;
+    bool retires = agent_is_drained(a) || agent_now(a) < a->exits->retires_until;
+    return x->bgp.flags | (retires ? HANDICAP_DRAINED : 0) |
+           (a->pause->until ? EXIT_IS_PAUSED : 0) | (x->handover.transfer ? EXIT_IS_RECEIVING : 0);
+}
+
+/* The other nodes would send their packets here before the kernel is ready for them. */
+static struct value *row_of(const struct exit *x)
+{
+    const struct exit_handover *h = &x->handover;
+    const struct object *from = intent_get(intent_in_effect(x->agent), &h->from);
+    struct value *row = value_list();
+    char key[EXIT_KEY_BYTES];
+    value_add(row, value_text(exit_key_of(h->is_activating ? from : exit_holder(x), key)));
+    value_add(row, value_int((int64_t)(h->is_activating ? h->term_before : x->election.view.term)));
+    value_add(row, value_bool(x->fit));
+    if (status_is_legacy(x->agent))
+        return row;
+    value_add(row, value_int(x->flags));
+    value_add(row, value_text(exit_key_of(from, key)));
+    value_add(row, value_int((int64_t)h->lost));
+    return row;
+}
+
 /* Concurrent changes can give a node more routers than the rules allow. */
 static struct value *exits_fact(const struct agent *a)
 {
     struct value *v = a->exits->published ? value_map() : NULL;
     size_t most = status_is_legacy(a) ? EXIT_NODE_ROUTERS_MAX : ROUTERS_MAX;
-    char key[KEY_BYTES];
+    char key[EXIT_KEY_BYTES];
     struct exit *x;
     for (size_t i = 0; v && map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);) {
         const struct object *router = intent_get(intent_in_effect(a), &x->router);
-        if (!router || !is_published(x) || v->n == most)
-            continue;
-        struct value *row = value_set(v, key_of(router, key), value_list());
-        value_add(row, value_text(key_of(holder_node(x), key)));
-        value_add(row, value_int((int64_t)x->election.view.term));
-        value_add(row, value_bool(x->fit));
+        if (router && is_published(x) && v->n < most)
+            value_set(v, exit_key_of(router, key), row_of(x));
     }
     return v;
+}
+
+struct value *exit_row(const struct exit *x, const struct object *router, const char *node)
+{
+    const struct cluster_member *m = exit_member(x->agent, node);
+    char key[EXIT_KEY_BYTES];
+    if (strcmp(node, x->agent->node) == 0)
+        return row_of(x);
+    const struct value *row = m ? value_get(member_published(m, "exits"), exit_key_of(router, key))
+                                : NULL;
+    return row ? value_clone(row) : NULL;
+}
+
+static void flags_read(unsigned flags, struct exit_candidate *ret)
+{
+    ret->handicap = flags & HANDICAPS;
+    ret->has_bgp = (flags & EXIT_HAS_BGP) != 0;
+    ret->is_paused = (flags & EXIT_IS_PAUSED) != 0;
 }
 
 /* The row is untrusted. false: it is malformed or missing. */
 static bool candidate_read(const struct agent *a, const struct router_exit *spec,
     const struct value *row, struct exit_candidate *ret)
 {
-    char key[KEY_BYTES];
+    char key[EXIT_KEY_BYTES];
     if (!value_is(row, VALUE_LIST) || row->n < 3 || !value_is(row->v[0], VALUE_TEXT) ||
         !value_is(row->v[1], VALUE_INT) || !value_is(row->v[2], VALUE_BOOL) || row->v[1]->i < 0 ||
         row->v[1]->i > INT64_MAX / 2)
         return false;
     *ret = (struct exit_candidate){
         CANDIDATE_HEARD, row->v[2]->b, {EXIT_NOBODY, (uint64_t)row->v[1]->i}};
+    ret->is_old = row->n < EXIT_ROW_FIELDS || !value_is(row->v[EXIT_ROW_FLAGS], VALUE_INT);
+    if (!ret->is_old)
+        flags_read((unsigned)row->v[EXIT_ROW_FLAGS]->i, ret);
     for (size_t i = 0; row->v[0]->s[0] && i < spec->nodes_n; i++)
-        if (strcmp(row->v[0]->s, key_of(intent_node(intent_in_effect(a), spec->nodes[i]), key)) ==
-            0)
+        if (strcmp(row->v[0]->s,
+                exit_key_of(intent_node(intent_in_effect(a), spec->nodes[i]), key)) == 0)
             ret->view.holder = (int)i;
     return true;
 }
@@ -150,7 +166,7 @@ static bool candidate_read(const struct agent *a, const struct router_exit *spec
 /* --- the situation ---------------------------------------------------------------------------- */
 
 /* Every step looks up the exit nodes of all routers, so it must not search the members for each. */
-static const struct cluster_member *member_of(const struct agent *a, const char *name)
+const struct cluster_member *exit_member(const struct agent *a, const char *name)
 {
     const struct object *node = intent_node(intent_in_effect(a), name);
     const struct cluster_member *m = node ? members_of_object(a->members, &node->id) : NULL;
@@ -161,15 +177,17 @@ static struct exit_candidate candidate_of(
     const struct exit *x, const struct object *router, const struct router_exit *spec, size_t i)
 {
     const struct agent *a = x->agent;
-    const struct cluster_member *m = member_of(a, spec->nodes[i]);
+    const struct cluster_member *m = exit_member(a, spec->nodes[i]);
     struct exit_candidate c = {CANDIDATE_SILENT, false, {EXIT_NOBODY}};
-    char key[KEY_BYTES];
+    char key[EXIT_KEY_BYTES];
     if (!m || (m->state != MEMBER_ALIVE && m->state != MEMBER_UNKNOWN))
         return c;
-    const struct value *row = value_get(member_published(m, "exits"), key_of(router, key));
+    const struct value *row = value_get(member_published(m, "exits"), exit_key_of(router, key));
     if (!(m->state == MEMBER_ALIVE && candidate_read(a, spec, row, &c)) &&
         agent_now(a) < x->began + AWAIT_MS)
         c.state = CANDIDATE_AWAITED;
+    if (x->handover.claim_term > c.view.term && ID_EQ(&x->handover.claimant, &m->is.id))
+        c.view = (struct exit_view){(int)i, x->handover.claim_term};
     return c;
 }
 
@@ -269,10 +287,12 @@ static void situation_read(
                 s->nodes[i].view.holder != before.nodes[i].view.holder))
             exit_changes_announce(a, a->exits->changes, &x->router);
     }
-    if (s->self != EXIT_NOBODY)
-        s->nodes[s->self] = (struct exit_candidate){
-            CANDIDATE_HEARD, x->examined ? x->fit : x->election.holds};
-    x->election.view.holder = exit_node_index(spec, holder_name(x));
+    if (s->self != EXIT_NOBODY) {
+        s->nodes[s->self] = (struct exit_candidate){CANDIDATE_HEARD,
+            x->examined ? x->fit : x->election.holds, .is_old = status_is_legacy(a)};
+        flags_read(own_flags(x), &s->nodes[s->self]);
+    }
+    x->election.view.holder = exit_node_index(spec, exit_holder_name(x));
 }
 
 /* --- probes ----------------------------------------------------------------------------------- */
@@ -311,7 +331,6 @@ static void result_take(struct exit *x, const struct router_exit *spec)
     size_t n = q->n - x->asks_gateway;
     struct exit_probe_result r = {
         .by = EXIT_NOBODY, .gateway_answered = !x->asks_gateway || mac_is_unicast(&q->holders[n])};
-    bool replaces = !x->election.holds && x->decided;
     x->rival = (struct mac){{0}};
     for (size_t i = 0; i < n && !r.answered; i++) {
         r.answered = mac_is_unicast(&q->holders[i]);
@@ -320,7 +339,6 @@ static void result_take(struct exit *x, const struct router_exit *spec)
             x->rival = q->holders[i];
     }
     exit_election_probed(&x->election, &x->situation, &r);
-    x->takeovers += replaces && x->election.holds;
     bool is_urgent = !r.answered && x->election.unanswered < EXIT_PROBES_FAILED;
     x->probe_at = agent_now(x->agent) + (is_urgent ? 0 : PROBE_PAUSE_MS);
 }
@@ -362,10 +380,10 @@ static void probe_start(struct exit *x, const struct router_exit *spec)
 
 static enum render_election election_state(const struct exit *x)
 {
-    return holder_node(x) ? ELECTION_DECIDED : x->decided ? ELECTION_VACANT : ELECTION_RUNNING;
+    return exit_holder(x) ? ELECTION_DECIDED : x->decided ? ELECTION_VACANT : ELECTION_RUNNING;
 }
 
-static void not_later(struct agent *a, time_ms at)
+void exits_wake_at(struct agent *a, time_ms at)
 {
     if (at > agent_now(a) && at < a->exits->at)
         a->exits->at = at;
@@ -375,7 +393,7 @@ static void vacancy_watch(struct exit *x)
 {
     struct agent *a = x->agent;
     time_ms now = agent_now(a);
-    x->decided |= holder_node(x) || mac_is_unicast(&x->rival) ||
+    x->decided |= exit_holder(x) || mac_is_unicast(&x->rival) ||
                   now >= x->began + FIRST_ELECTION_MS;
     if (!exit_election_is_vacant(&x->election))
         x->vacant_since = TIME_NEVER;
@@ -386,24 +404,29 @@ static void vacancy_watch(struct exit *x)
     health_changed_if(a, faulty != x->faulty);
     x->faulty = faulty;
     if (is_vacant)
-        not_later(a, x->vacant_since + VACANCY_MS);
-    not_later(a, x->began + AWAIT_MS);
-    not_later(a, x->began + FIRST_ELECTION_MS);
+        exits_wake_at(a, x->vacant_since + VACANCY_MS);
+    exits_wake_at(a, x->began + AWAIT_MS);
+    exits_wake_at(a, x->began + FIRST_ELECTION_MS);
 }
 
 static void outcome_tell(struct exit *x, const struct object *router, const struct exit *before)
 {
     struct agent *a = x->agent;
     bool moved = !ID_EQ(&x->holder, &before->holder);
-    if (moved && holder_node(x))
+    if (moved && exit_holder(x))
         agent_log(
-            a, LOG_NOTE, "%s is the active exit node of %s", holder_name(x), TITLE_OF(router));
+            a, LOG_NOTE, "%s is the active exit node of %s", exit_holder_name(x), TITLE_OF(router));
     if ((moved || x->rendered != election_state(x)) &&
         intent_on_node(intent_in_effect(a), router, a->node))
         converge_refresh(a, &router->id, FULL_EXIT);
     x->rendered = election_state(x);
+    x->flags = own_flags(x);
+    x->takeovers += before->decided && !before->election.holds && x->election.holds;
+    if (before->election.holds && !x->election.holds)
+        exit_changes_silence(a->exits->changes, &x->router);
     if (moved || x->election.view.term != before->election.view.term || x->fit != before->fit ||
-        is_published(x) != is_published(before))
+        is_published(x) != is_published(before) || x->flags != before->flags ||
+        x->handover.is_activating != before->handover.is_activating)
         status_publish(a);
     health_changed_if(a, memcmp(&x->rival, &before->rival, sizeof(x->rival)) != 0);
 }
@@ -413,8 +436,10 @@ static void exit_step(struct exit *x, const struct object *router, bool isolated
     struct agent *a = x->agent;
     const struct router_exit spec = router_exit_of(router);
     const struct exit before = *x;
+    exit_bgp_step(x, router, &spec);
     situation_read(x, router, &spec, isolated);
     exit_election_step(&x->election, &x->situation);
+    exit_handover_step(x, router, &spec);
     if (x->probe_at == TIME_NEVER)
         result_take(x, &spec);
     holder_keep(x, &spec);
@@ -424,7 +449,7 @@ static void exit_step(struct exit *x, const struct object *router, bool isolated
         x->rival = (struct mac){{0}};
     if (probes && !x->probing && x->probe_at <= agent_now(a))
         probe_start(x, &spec);
-    not_later(a, x->probe_at);
+    exits_wake_at(a, x->probe_at);
     vacancy_watch(x);
     outcome_tell(x, router, &before);
 }
@@ -440,6 +465,7 @@ static void exit_add(struct agent *a, const struct object *router, const struct 
         .situation.self = EXIT_NOBODY,
         .began = agent_now(a),
         .vacant_since = TIME_NEVER};
+    x->handover.serves = netstate_exit_is_active(converge_last_actual(a), &router->id);
     holder_keep(x, spec);
     map_set(&a->exits->routers, router->id.b, ID_BYTES, x);
 }
@@ -456,12 +482,12 @@ static void router_read(struct agent *a, object_id id)
 {
     const struct object *o = intent_get(intent_in_effect(a), &id);
     const struct router_exit spec = o ? router_exit_of(o) : (struct router_exit){0};
-    const struct exit *x = exit_of(a, &id);
+    const struct exit *x = exit_find(a, &id);
     if (spec.nodes_n > 0 && !x)
         exit_add(a, o, &spec);
     if (spec.nodes_n > 0 || !x)
         return;
-    health_changed_if(a, x->faulty);
+    health_changed_if(a, x->faulty || x->bgp.is_faulty);
     exit_free(map_remove(&a->exits->routers, id.b, ID_BYTES));
     status_publish(a);
 }
@@ -505,13 +531,20 @@ static void on_change(struct agent *a, const struct delta *d)
 static time_ms exits_deadline(const struct agent *a)
 {
     time_ms changes = a->exits->changes ? exit_changes_deadline(a->exits->changes) : TIME_NEVER;
-    return !is_running(a) ? TIME_NEVER : changes < a->exits->at ? changes : a->exits->at;
+    return !is_running(a) || a->removed ? TIME_NEVER
+           : changes < a->exits->at     ? changes
+                                        : a->exits->at;
 }
 
 static bool exits_work(struct agent *a)
 {
     struct exits *all = a->exits;
     struct exit *x;
+    if (a->removed)
+        return exits_withdraw(a);
+    for (size_t i = 0; all->transfers && map_each(&all->routers, &i, NULL, NULL, (void **)&x);)
+        all->stale |= transfer_is_due(x->handover.transfer);
+    all->stale |= all->bgp.is_news;
     if (!is_running(a) ||
         !(all->intent_changed || all->at_rest || all->stale || exits_deadline(a) <= agent_now(a)))
         return false;
@@ -521,12 +554,15 @@ static bool exits_work(struct agent *a)
         routers_read(a);
     all->intent_changed = all->stale = false;
     all->at = TIME_NEVER;
-    all->published = 0;
+    all->published = all->announcing = 0;
+    exits_wake_at(a, all->retires_until);
     bool isolated = all->routers.n > 0 && is_isolated(a), was_at_rest = converge_at_rest(a);
     for (size_t i = 0; map_each(&all->routers, &i, NULL, NULL, (void **)&x);) {
         exit_step(x, intent_get(intent_in_effect(a), &x->router), isolated);
         all->published += is_published(x);
     }
+    if (all->announcing == 0)
+        bgp_watch_done(a, &all->bgp);
     bool looks = all->at_rest && was_at_rest;
     all->at_rest = false;
     if (looks)
@@ -542,94 +578,19 @@ static enum render_election exits_election_of(
     void *agent, const struct object *router, const char **ret_node)
 {
     const struct agent *a = agent;
-    const struct exit *x = exit_of(a, &router->id);
+    const struct exit *x = exit_find(a, &router->id);
     const struct object *committed = intent_get(intent_in_effect(a), &router->id);
     if (!committed || router_exit_of(committed).nodes_n == 0)
         return ELECTION_DECIDED; /* a draft shows the first exit node as active */
     if (x)
-        *ret_node = holder_name(x);
+        *ret_node = exit_holder_name(x);
     return x ? election_state(x) : ELECTION_UNKNOWN;
 }
 
 const char *exit_active_node(const struct agent *a, const struct object *router)
 {
-    const struct exit *x = exit_of(a, &router->id);
-    return x && !exit_election_is_vacant(&x->election) ? holder_name(x) : NULL;
-}
-
-void exits_warn_of_removal(const struct agent *a, const char *node, struct errs *warnings)
-{
-    struct words routers = {0};
-    const struct object *o;
-    for (size_t i = 0; (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));) {
-        const char *active = exit_active_node(a, o);
-        if (active && strcmp(active, node) == 0 && router_exit_of(o).type == EXIT_SWITCH)
-            words_add(&routers, TITLE_OF(o));
-    }
-    if (routers.n == 0)
-        return;
-    struct err *w = errs_add(warnings);
-    err_set(w, ERR_ADDRESS_TAKEN,
-        what("%s is the active exit node of %s", node, words_text(&routers)),
-        why("it keeps their outside addresses until it reboots, so no other node can take over"),
-        fix("remove %s from their exit_nodes first, or reboot it afterwards", node));
-    err_detail(w, "active-exit");
-}
-
-static struct value *exits_value(const struct agent *a)
-{
-    struct value *list = NULL;
-    const struct object *o;
-    for (size_t i = 0;
-         a->exits->routers.n && (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));) {
-        if (!exit_of(a, &o->id))
-            continue;
-        list = list ? list : value_list();
-        struct value *v = value_add(list, value_map());
-        value_set_text(v, "router", o->name);
-        value_set_text(v, "node", exit_active_node(a, o));
-    }
-    return list;
-}
-
-/* How often this node has taken the role from another since kard started. */
-static uint64_t exit_takeovers(const struct agent *a, const struct object *router)
-{
-    const struct exit *x = exit_of(a, &router->id);
-    return x ? x->takeovers : 0;
-}
-
-static void vacancy_explain(const struct exit *x, const struct object *router, struct err *ret)
-{
-    const struct router_exit spec = router_exit_of(router);
-    const char *problem = what("%s has no working exit node", TITLE_OF(router));
-    char ip[IP_TEXT], mac[MAC_TEXT];
-    if (mac_is_unicast(&x->rival))
-        err_set(ret, ERR_ADDRESS_TAKEN, problem,
-            why("another host (%s) has the address %s", mac_format(&x->rival, mac),
-                ip_format(&spec.address4.ip, ip)),
-            offer(fix("give the router or that host another address"), action_show(router)));
-    else
-        err_set(ret, ERR_UNREACHABLE, problem,
-            holder_node(x)
-                ? why("%s does not respond, and no other exit node can take over", holder_name(x))
-                : why("each exit node is unreachable, paused, or has lost a link"),
-            offer(fix("repair an exit node, or add one to exit_nodes"),
-                action_list(KIND_NODE, NULL)));
-}
-
-static void exits_judge(struct agent *a)
-{
-    struct exit *x;
-    struct err e;
-    for (size_t i = 0; map_each(&a->exits->routers, &i, NULL, NULL, (void **)&x);) {
-        const struct object *router = x->faulty ? intent_get(intent_in_effect(a), &x->router)
-                                                : NULL;
-        if (!router || !intent_on_node(intent_in_effect(a), router, a->node))
-            continue;
-        vacancy_explain(x, router, &e);
-        health_note(a, &x->router, OBJ_NO_CONNECTIVITY, &e);
-    }
+    const struct exit *x = exit_find(a, &router->id);
+    return x && !exit_election_is_vacant(&x->election) ? exit_holder_name(x) : NULL;
 }
 
 static void add_render_inputs(struct agent *a, struct render_host *host)
@@ -642,19 +603,32 @@ METRIC(exit_available, gauge, "name", "Whether a router with exit nodes has an a
 METRIC(exit_active, gauge, "name", "Whether this node is the router's active exit node.");
 METRIC(exit_takeovers, counter, "name",
     "Times that this node became the active exit node after another.");
+METRIC(exit_connections_received, counter, "name",
+    "Tracked connections that this node got from the former exit node.");
+METRIC(exit_connections_lost, counter, "name",
+    "Tracked connections that a handover to this node left behind.");
+METRIC(exit_bgp_up, gauge, "name",
+    "Whether this exit node has a BGP session, and is not known to omit a prefix of the router.");
 
 static void sample(struct agent *a, struct exposition *x)
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));) {
         const struct router_exit spec = router_exit_of(o);
+        const struct exit *e = exit_find(a, &o->id);
         const char *active = exit_active_node(a, o);
         if (spec.nodes_n > 0)
             exposition_add(x, M_exit_available, active != NULL, LABELS(o->name));
         if (exit_node_index(&spec, a->node) < 0)
             continue;
         exposition_add(x, M_exit_active, active && strcmp(active, a->node) == 0, LABELS(o->name));
-        exposition_add(x, M_exit_takeovers, exit_takeovers(a, o), LABELS(o->name));
+        exposition_add(x, M_exit_takeovers, e ? e->takeovers : 0, LABELS(o->name));
+        exposition_add(
+            x, M_exit_connections_received, e ? e->handover.all_received : 0, LABELS(o->name));
+        exposition_add(x, M_exit_connections_lost, e ? e->handover.all_lost : 0, LABELS(o->name));
+        if (e && e->bgp.is_watched && a->exits->bgp.is_known)
+            exposition_add(
+                x, M_exit_bgp_up, a->exits->bgp.has_sessions && !e->bgp.missing, LABELS(o->name));
     }
 }
 
@@ -662,7 +636,7 @@ const struct component exits_component = {
     .state_bytes = sizeof(struct exits),
     .init = exits_init,
     .done = exits_done,
-    .runs = RUNS_AS_MEMBER,
+    .runs = RUNS_AS_MEMBER | RUNS_REMOVED,
     .work = exits_work,
     .deadline = exits_deadline,
     .inputs = INPUT_CONFIG | INPUT_MEMBER | INPUT_PEER_STATUS | INPUT_IDLE,
@@ -673,6 +647,8 @@ const struct component exits_component = {
     .publish = {"exits", exits_fact},
     .publishes_list = true,
     .status = {"exits", exits_value},
-    .metrics = METRIC_LIST(M_exit_available, M_exit_active, M_exit_takeovers),
+    .doctor = exit_bgp_doctor,
+    .metrics = METRIC_LIST(M_exit_available, M_exit_active, M_exit_takeovers,
+        M_exit_connections_received, M_exit_connections_lost, M_exit_bgp_up),
     .sample = sample,
 };

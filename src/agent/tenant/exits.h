@@ -8,7 +8,27 @@
 
 /* NULL: the router has no exit nodes, or none is known to work. */
 const char *exit_active_node(const struct agent *a, const struct object *router);
-/* Adds a warning if removing the node would block the failover of an exit. */
+enum announced {
+    ANNOUNCED_UNKNOWN,
+    ANNOUNCED,          /* this node's FRR advertises the prefix */
+    ANNOUNCED_NOT_HERE, /* but another exit node may */
+    ANNOUNCED_NOWHERE,
+};
+/* On the active exit node. The last two results have a reason. */
+enum announced exit_announces(const struct agent *a, const struct object *router,
+    const struct prefix *p, struct err *ret_reason);
+/* The member `maintenance.exits` of a drained node's status; the caller's. */
+struct value *exits_of_drained(const struct agent *a, const char *node);
+/* For a node that is about to leave: for some seconds it counts as drained. Returns whether an exit
+ * is still moving to another node. */
+bool exits_retire(struct agent *a);
+/* For a node that is no member any more: removes the addresses and routes of its exits from the
+ * kernel, once. Returns whether it has done so now. */
+bool exits_withdraw(struct agent *a);
+/* The API's function. */
+int agent_exit_connections(
+    void *ctx, const node_id *from, const struct value *params, struct value **ret, struct err *e);
+/* Adds a warning if the node is an active exit node. */
 void exits_warn_of_removal(const struct agent *a, const char *node, struct errs *warnings);
 
 #endif

@@ -273,12 +273,19 @@ static void note_announcement(
     const struct walk *w, struct value *step, const struct object *router, const char *node)
 {
     struct announcements l;
+    struct value *check = value_get(step, "check");
+    char text[PREFIX_TEXT];
     announcements_of(w->in, router, node, &l);
-    for (const struct announcement *x = l.v; x < VEC_END(&l); x++)
-        if (prefix_contains(&x->prefix, &w->dst))
-            value_set_text(step, "unchecked",
-                what(
-                    "whether FRR announces %s", prefix_format(&x->prefix, (char[PREFIX_TEXT]){0})));
+    for (const struct announcement *x = l.v; x < VEC_END(&l); x++) {
+        if (!prefix_contains(&x->prefix, &w->dst))
+            continue;
+        value_set_text(
+            step, "unchecked", what("whether FRR announces %s", prefix_format(&x->prefix, text)));
+        if (check) {
+            value_set_text(check, "announced_prefix", text);
+            value_set_text(check, "announced_router", ID_TEXT(&router->id));
+        }
+    }
     free(l.v);
 }
 

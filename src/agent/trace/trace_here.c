@@ -15,6 +15,7 @@
 #include "agent/query/guest_search.h"
 #include "agent/query/way_step.h"
 #include "agent/status/object_state.h"
+#include "agent/tenant/exits.h"
 #include "agent/trace/trace_flow.h"
 #include "agent/trace/trace_path.h"
 #include "base/mem.h"
@@ -449,6 +450,22 @@ static bool check_neighbour(struct step_check *c, const struct object *overlay)
     return report(c, "dropped", &e);
 }
 
+static void check_announcement(struct step_check *c)
+{
+    const char *text = value_get_text(c->params, "announced_prefix");
+    const char *id = value_get_text(c->params, "announced_router");
+    const struct object *router = id ? trace_object(c->a->intent, id) : NULL;
+    struct prefix p;
+    struct err e;
+    if (!router || !text || prefix_parse(text, &p) < 0 || value_get(c->finding, "state"))
+        return;
+    enum announced state = exit_announces(c->a, router, &p, &e);
+    if (state == ANNOUNCED)
+        value_set_bool(c->finding, "announced", true);
+    else if (state != ANNOUNCED_UNKNOWN)
+        report(c, state == ANNOUNCED_NOWHERE ? "dropped" : "degraded", &e);
+}
+
 static void check_one(struct step_check *c)
 {
     static const struct {
@@ -473,6 +490,7 @@ static void check_one(struct step_check *c)
         if (strcmp(type, types[i].name) == 0 && types[i].kinds & 1u << c->objects.v[0]->kind) {
             types[i].run(c, c->objects.v[0]);
             check_flow(c);
+            check_announcement(c);
             return;
         }
     }

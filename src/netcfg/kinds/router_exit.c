@@ -64,9 +64,12 @@ bool exit_is_address_on_host(const struct ip *ip)
 
 /* --- the active node -------------------------------------------------------------------------- */
 
-static bool has_own_address(const struct netstate *s, const struct netif *l)
+bool netstate_exit_is_active(const struct netstate *s, const object_id *router)
 {
-    ROWS_OF_LINK(s->addrs, i, l->name)
+    const struct netif *inner = netstate_exit_link(s, router, EXIT_INNER);
+    if (inner == NULL)
+        return false;
+    ROWS_OF_LINK(s->addrs, i, inner->name)
     {
         const struct ip *ip = &s->addrs.v[i].prefix.ip;
         if (ip->family == 4 || !ip_is_link_local(ip))
@@ -79,9 +82,8 @@ int netstate_exit_node(const struct netstate *s, const struct intent *in,
     const struct object *router, const char *node)
 {
     struct router_exit x = router_exit_of(router);
-    const struct netif *inner = netstate_exit_link(s, &router->id, EXIT_INNER);
     char transit[IFNAME_BYTES];
-    if (inner != NULL && has_own_address(s, inner) && exit_node_index(&x, node) >= 0)
+    if (netstate_exit_is_active(s, &router->id) && exit_node_index(&x, node) >= 0)
         return exit_node_index(&x, node);
     exit_link_name(&router->id, EXIT_TRANSIT, transit);
     for (size_t k = 0; k < x.nodes_n; k++) {

@@ -81,7 +81,8 @@ static const struct nft_set sets[EXIT_SETS] = {
     {PORTS "dnat " ip " to iifname . " ip " daddr . meta l4proto . th dport map @exit_ranges" v, "a port range"}
 #define FLOAT_IN(ip, v) {"dnat " ip " to iifname . " ip " daddr map @exit_floating_in" v, "a floating address"}
 /* Not inside a router, where an address of the host may be a guest's. */
-#define ON_HOST "ct zone != 24576-32767 "
+#define ROUTER_ZONES "24576-32767"
+#define ON_HOST "ct zone != " ROUTER_ZONES " "
 static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX == 32767, "ON_HOST");
 #define PUBLISHED(ip, v) \
     {"meta nfproto ipv" v " dnat " ip " to meta l4proto . th dport map @exit_published" v, "a port of the host"}
@@ -97,6 +98,10 @@ static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX 
 #define HOST_HAIRPIN(ip, v) \
     {"meta nfproto ipv" v " iifname @exit_host_ends oifname @exit_host_ends snat " ip " to ct original " ip " daddr", \
         "from a guest to a port of the host"}
+/* While an exit moves, an open connection can clash with its translated entry. With another source
+ * port it would get a reset; this way its packet is only dropped. */
+#define MID_STREAM(ip, v) \
+    {"ct zone " ROUTER_ZONES " tcp flags & syn == 0 snat " ip " to " ip " saddr : tcp sport", "an open connection keeps its port"}
 
 static const struct nft_chain chains[] = {
     {TABLE_INET, "exit_to_host_network", NULL, NFT_RULES(BOTH(TO_HOST_NETWORK))},
@@ -158,7 +163,8 @@ static const struct nft_chain chains[] = {
         BOTH(SNAT),
         BOTH(HAIRPIN),
         BOTH(HOST_HAIRPIN),
-        {"iifname @exit_host_ends masquerade", "the host's address"})},
+        {"iifname @exit_host_ends masquerade", "the host's address"},
+        BOTH(MID_STREAM))},
 };
 /* clang-format on */
 

@@ -10,6 +10,7 @@ import { guests, health } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { ratePeriodMs } from "../live/rates";
 import type { Item } from "../model/network";
+import { RemainingExits } from "../nodes/Maintenance";
 import { Callout } from "../ui/Callout";
 import { Tabs } from "../ui/Filters";
 import { Icon } from "../ui/Icon";
@@ -64,6 +65,7 @@ function Body({ item }: { item: Item }) {
         )}
       </div>
       <Callout problem={problem} />
+      {item.kind === "node" && <RemainingExits name={item.name} />}
       {data?.conflict && <Conflicts rows={[data.conflict]} />}
       <Tab
         key={params.value.to}

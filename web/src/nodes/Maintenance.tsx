@@ -2,7 +2,7 @@
 import { call } from "../api/client";
 import { showDialog, showProblem } from "../change/dialog";
 import { ReviewDialog } from "../change/ReviewDialog";
-import { guests, health } from "../live/cluster";
+import { activeExits, guests, health, nodes } from "../live/cluster";
 import { someOf } from "../model/format";
 import { Callout } from "../ui/Callout";
 
@@ -16,17 +16,44 @@ function Guests({ name }: { name: string }) {
   return <Callout problem={{ what, fix: "migrate or stop them before you stop the host" }} warning />;
 }
 
+function Exits({ name }: { name: string }) {
+  const routers = [...activeExits.value].filter(([, node]) => node === name).map(([router]) => router);
+  return routers[0] ? (
+    <p>
+      {name} is the active exit node of {someOf(routers, 20)}. Before you stop the host, check that its details
+      list no remaining exit.
+    </p>
+  ) : null;
+}
+
+/** The exits that a drained node still serves. */
+export function RemainingExits({ name }: { name: string }) {
+  const exits = nodes.value.find((node) => node.name === name)?.maintenance?.exits ?? [];
+  return (
+    <>
+      {exits.map(({ router, state, reason }) =>
+        reason ? (
+          <Callout key={router} problem={reason} warning />
+        ) : (
+          state === "moving" && <p key={router}>The exit of router {router} is moving to another node.</p>
+        ),
+      )}
+    </>
+  );
+}
+
 export function Drain({ name }: { name: string }) {
   return (
     <ReviewDialog
       title={`Drain node ${name}?`}
       verb="Drain"
       keep="Cancel"
-      note="The node hands over its vote if another node can take it, and raises no alerts until you end the maintenance. Its network keeps running."
+      note="The node hands over its vote and its exits if other nodes can take them, and raises no alerts until you end the maintenance. Its network keeps running."
       method="node.drain"
       params={{ name }}
     >
       <Guests name={name} />
+      <Exits name={name} />
     </ReviewDialog>
   );
 }

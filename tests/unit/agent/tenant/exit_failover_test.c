@@ -1,11 +1,14 @@
 /* exit_failover_test.c: how long whole agents take to replace an exit node, on the virtual clock.
  */
+#include "agent/converge/converge.h"
 #include "agent/probe/frames.h"
 #include "agent/tenant/exits.h"
 #include "agent_cluster.h"
+#include "netcfg/kinds/router_exit.h"
 
 enum {
     FAILOVER_MS = 6000, /* promised in docs/routers.md */
+    PAUSE_MS = 200,     /* of a planned handover */
     MOMENTS = 10,       /* of the failure, spread over the failure detector's period */
     MOMENT_MS = 230,
 };
@@ -82,8 +85,105 @@ static void a_dead_exit_node_is_replaced_in_time(void **state)
     }
 }
 
+/* As bits. */
+static unsigned nodes_with_address(void)
+{
+    unsigned set = 0;
+    for (unsigned i = 0; i < NODES; i++) {
+        const struct agent *a = c.node[i].t.agent;
+        const struct object *red = intent_find(a->intent, KIND_ROUTER, "red", NULL, NULL);
+        set |= (unsigned)netstate_exit_is_active(converge_last_actual(a), &red->id) << i;
+    }
+    return set;
+}
+
+static const char *state_in_maintenance(const char *node)
+{
+    static char text[16];
+    struct value *l = exits_of_drained(c.node[2].t.agent, node);
+    snprintf(text, sizeof(text), "%s", l->n ? value_get_text(l->v[0], "state") : "none");
+    value_free(l);
+    return text;
+}
+
+static void a_drained_node_hands_over_without_a_gap(void **state)
+{
+    open_exits(state);
+    asks(2, "node.drain", "{'name':'n1'}");
+    for (time_ms t = 0; t < 1000; t += 5) {
+        assert_int_not_equal(nodes_with_address(), 0);
+        pass(5);
+    }
+    assert_int_equal(nodes_with_address(), 1 << 1);
+    assert_string_equal(exit_seen_by(2), "n2");
+    assert_string_equal(state_in_maintenance("n1"), "moved");
+
+    does(2, "node.drain", "{'name':'n2'}");
+    pass(5000);
+    assert_int_equal(nodes_with_address(), 1 << 1);
+    assert_string_equal(state_in_maintenance("n2"), "stays");
+
+    c.node[1].cut = true;
+    test_agent_stop(&c.node[1].t);
+    pass(FAILOVER_MS);
+    assert_string_equal(exit_seen_by(2), "n1"); /* drained, but the only one left */
+    close_all(state);
+}
+
+static void a_node_that_is_no_exit_node_any_more_is_replaced_without_probes(void **state)
+{
+    open_exits(state);
+    asks(2, "change.apply",
+        "{'yes':true,'docs':[{'kind':'router','name':'red','spec':{'exit':'public','exit_nodes':"
+        "['n2'],'address':['203.0.113.100/24'],'gateway':['203.0.113.254']}}]}");
+    for (time_ms t = 0, gap = 0; t < 2000; t += 5) {
+        gap += nodes_with_address() ? 0 : 5;
+        assert_true(gap <= PAUSE_MS);
+        pass(5);
+    }
+    assert_int_equal(nodes_with_address(), 1 << 1);
+    close_all(state);
+}
+
+static void only_an_exit_node_gets_the_connections(void **state)
+{
+    struct value *params = value_map(), *result = NULL;
+    struct err e;
+    open_exits(state);
+    struct agent *a = c.node[0].t.agent;
+    value_set_text(
+        params, "router", ID_TEXT(&intent_find(a->intent, KIND_ROUTER, "red", NULL, NULL)->id));
+    value_set_int(params, "term", INT64_MAX / 2);
+    assert_int_equal(
+        agent_exit_connections(a, &c.node[2].t.agent->identity.self, params, &result, &e),
+        -ERR_STALE);
+    pass(1000);
+    assert_int_equal(nodes_with_address(), 1 << 0);
+    value_free(params);
+    close_all(state);
+}
+
+static void a_removed_node_gives_its_exit_up(void **state)
+{
+    open_exits(state);
+    does(2, "node.remove", "{'name':'n1','force':true}");
+    pass(FAILOVER_MS);
+    const struct netstate *s = kernel_fake_state(c.node[0].t.agent->kernel);
+    const struct object *red = intent_find(
+        c.node[2].t.agent->intent, KIND_ROUTER, "red", NULL, NULL);
+    assert_false(netstate_exit_is_active(s, &red->id));
+    assert_string_equal(exit_seen_by(2), "n2");
+    close_all(state);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(a_dead_exit_node_is_replaced_in_time)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_dead_exit_node_is_replaced_in_time),
+        cmocka_unit_test(a_drained_node_hands_over_without_a_gap),
+        cmocka_unit_test(a_node_that_is_no_exit_node_any_more_is_replaced_without_probes),
+        cmocka_unit_test(only_an_exit_node_gets_the_connections),
+        cmocka_unit_test(a_removed_node_gives_its_exit_up),
+    };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
