@@ -142,6 +142,11 @@ static void take_finding(struct trace *t, struct value *step, const struct value
         value_set_text(t->exit_nodes, name, used);
         t->is_outdated = true;
     }
+    const char *prefix = value_get_text(value_get(step, "check"), "announced_prefix");
+    if (prefix && value_get_bool(finding, "announced", false)) {
+        value_set_text(step, "note", what("FRR announces %s", prefix));
+        value_set(step, "unchecked", NULL);
+    }
     if (unchecked && strlen(unchecked) <= WAY_NOTE_MAX)
         value_set_text(step, "unchecked", unchecked);
     else if (value_get(value_get(step, "check"), "flow") && !value_get(finding, "state") &&
