@@ -41,7 +41,6 @@ struct choice {
     struct trace_end end;
     struct err_text fault; /* "": it is up */
     size_t up, all;
-    bool has_sender;
 };
 
 /* A trace to a guest follows that guest, whatever its state. */
@@ -65,7 +64,6 @@ static struct choice choose(const struct walk *w, const struct object *router,
         bool is_asked = ip_cmp(&to.to, &w->dst) == 0 && to.to_port == w->port;
         unsigned rank = 1U + (end.port != w->q->from.port) + 2U * !fault + 4U * is_asked;
         c.all++;
-        c.has_sender |= ip_cmp(&to.to, &w->src) == 0;
         c.up += !fault;
         if (rank <= best)
             continue;
@@ -99,18 +97,13 @@ void walk_balancer(
     value_set_text(step, "note",
         what("%zu of %zu targets are up%s; the trace follows %s", c.up, c.all,
             c.up ? "" : ", so all are used", TARGET_TEXT(&c.to)));
-    if (c.has_sender && ip_cmp(&c.to.to, &w->src) != 0)
-        value_set_text(step, "unchecked",
-            what("the sender as its own target, whose firewall then sees the client %s",
-                IP_OF(&w->dst)));
     if (c.fault.s[0] && c.up > 0)
         step_drop(step, what("target %s is down", TARGET_TEXT(&c.to)), why("%s", c.fault.s),
             offer(fix("repair the guest's service, or correct the health check"),
                 action_show(router)));
     else if (c.fault.s[0])
         step_doubt(step, what("whether the target works: %s", c.fault.s));
-    if (ip_cmp(&w->src, &c.to.to) == 0)
-        w->src = w->dst;
+    w->balancer = w->dst;
     w->dst = c.to.to;
     w->port = c.to.to_port;
     w->q->to = c.end;

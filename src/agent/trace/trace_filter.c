@@ -196,19 +196,32 @@ static struct ip or_unspecified(const struct walk *w, const struct ip *ip)
     return ip->family ? *ip : (struct ip){.family = w->q->family};
 }
 
+/* A load balancer hides the client's MAC address. A target that reaches itself is admitted by its
+ * own address or by the load balancer's. */
+static struct firewall_verdict verdict_of(
+    const struct walk *w, const struct object *port, const struct trace_end *other, bool out)
+{
+    const bool is_direct = ip_cmp(&w->src, &other->ip) == 0 && !w->balancer.family;
+    struct firewall_packet packet = {.out = out,
+        .src = or_unspecified(w, &w->src),
+        .dst = or_unspecified(w, &w->dst),
+        .protocol = w->q->protocol,
+        .port = w->port,
+        .peer = out || is_direct ? other->port : NULL};
+    const struct firewall_verdict v = firewall_verdict(w->in, port, &packet);
+    if (v.kind != FIREWALL_DROPPED || !w->balancer.family || ip_cmp(&w->src, &w->dst) != 0)
+        return v;
+    packet.src = w->balancer;
+    return firewall_verdict(w->in, port, &packet);
+}
+
 void walk_firewall(struct walk *w, bool out)
 {
     const struct trace_end *end = out ? &w->q->from : &w->q->to;
     const struct trace_end *other = out ? &w->q->to : &w->q->from;
     const enum firewall_direction d = out ? FIREWALL_OUT : FIREWALL_IN;
     const struct port_firewalls l = port_firewalls_of(w->in, end->port);
-    const struct firewall_packet packet = {.out = out,
-        .src = or_unspecified(w, &w->src),
-        .dst = or_unspecified(w, &w->dst),
-        .protocol = w->q->protocol,
-        .port = w->port,
-        .peer = out || ip_cmp(&w->src, &other->ip) == 0 ? other->port : NULL};
-    const struct firewall_verdict v = firewall_verdict(w->in, end->port, &packet);
+    const struct firewall_verdict v = verdict_of(w, end->port, other, out);
     struct words names = {{0}};
     if (v.kind == FIREWALL_NONE)
         return;

@@ -11,6 +11,7 @@ struct walk {
     struct value *steps;
     struct ip src, dst; /* as translated so far; family 0: not known */
     uint16_t port;
+    struct ip balancer;    /* the address by which it has reached a target; family 0: none */
     const char *exit_node; /* by which it leaves its router; NULL: none */
     bool is_outside;       /* it has left its network, or began outside */
     size_t outside_at;     /* the first step after that */

@@ -220,8 +220,8 @@ static void visit_end(
     /* The connection may have run untracked, or on another node. */
     if (adopted || (s->after_gap && (c->zone != 0 || c->mark & FW_MARK_BITS)))
         edit->skip_window_check = c->protocol == IPPROTO_TCP && !c->mid_stream;
-    /* Until an address is listed, any port's firewall can admit a flooded copy of its packets. */
-    bool inherited = admitted && rules != 0 && flags & SWEEP_NEW;
+    /* Until an address is listed, any port's firewall can mark a flooded copy of its packets. */
+    bool inherited = rules != 0 && flags & SWEEP_NEW;
     if (!adopted && !inherited && !(admitted && in_doubt))
         return;
     /* A reply that left before this sweep has been taken for a new outbound connection. */

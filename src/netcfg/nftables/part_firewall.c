@@ -71,18 +71,32 @@ static const struct nft_set sets[] = {
  * frame share theirs. A guest without a guard could admit a connection in another guest's name. */
 #define OF_ANOTHER_PORT(ip, v, link, own) \
     {"ct zone . " ip " " own " @fw_addresses" v " " link " . " ip " " own " != @fw_owners" v " accept", "the address is another port's"}
+#define UNLISTED(ip, v, link, own) link " . " ip " " own " != @fw_owners" v " "
 #define MARK_END(direction, end, rules) \
     {"ct direction " direction " ct mark set ct mark | (" BIT(end, ADMITTED) " | " BIT(end, rules) ")", "admit the connection"}
-/* br_netfilter restores a bridged reply's source after these rules, so they have seen the target of
- * a forward instead of the address that the guest used. */
-#define UNTRANSLATED(end) \
-    {"ct direction reply ct status dnat " HAS(end, OUTBOUND) " accept", "only a request admits it again"}
-#define ADMIT(link, own, rules, original, reply) \
+/* A frame for an address that no port lists may be another guest's, by flooding or by a wrong MAC
+ * address. So only a packet from that address lets the connection skip the rules. Until then a new
+ * connection is undecided: it has both INBOUND and OUTBOUND. */
+#define BOTH_RULES(end) "(" BIT(end, INBOUND) " | " BIT(end, OUTBOUND) ")"
+#define UNDECIDED(ip, v) \
+    {"ct direction original ct mark & " BOTH_RULES(SERVER) " == 0 " UNLISTED(ip, v, "oifname", "daddr") \
+        "ct mark set ct mark | " BOTH_RULES(SERVER), "the guest's answer decides"}
+#define IS_UNDECIDED "ct mark & " BOTH_RULES(SERVER) " == " BOTH_RULES(SERVER) " "
+#define DECIDE(ip, v) \
+    {"ct direction reply " IS_UNDECIDED UNLISTED(ip, v, "iifname", "saddr") "jump fw_out_undecided", "the guest's first answer"}
+#define UNTIL_ANSWERED(link, own) \
+    {UNLISTED("ip", "4", link, own) "accept", "the guest has yet to use the address"}, \
+    {UNLISTED("ip6", "6", link, own) "accept", "the guest has yet to use the address"}
+#define UNLISTED_in(link, own) UNDECIDED("ip", "4"), UNDECIDED("ip6", "6"), UNTIL_ANSWERED(link, own),
+#define UNLISTED_in_reply(link, own) UNTIL_ANSWERED(link, own),
+#define UNLISTED_out(link, own)
+#define UNLISTED_out_reply(link, own)
+#define ADMIT(name, link, own, rules, original, reply) \
     {"ct state related accept", "admitted without its connection"}, \
     {"ether daddr & 01:00:00:00:00:00 == 01:00:00:00:00:00 accept", "admitted for this port alone"}, \
     OF_ANOTHER_PORT("ip", "4", link, own), \
     OF_ANOTHER_PORT("ip6", "6", link, own), \
-    UNTRANSLATED(reply), \
+    UNLISTED_##name(link, own) \
     MARK_END("original", original, rules), \
     MARK_END("reply", reply, rules), \
     {"accept", "admitted"}
@@ -110,8 +124,9 @@ static const struct nft_set sets[] = {
 #define BUILTIN(terms, action, comment) {terms ACCEPT_##action, comment}
 
 #define MID_STREAM "tcp flags & (syn | ack) == ack "
-#define MIGRATED(d, link, ...) \
-    {MID_STREAM "meta mark set " link " map @fw_arrived meta mark set 0 goto fw_" d "_arrived", "the guest has just arrived"}
+#define MIGRATED_IF(match, d, link) \
+    {match MID_STREAM "meta mark set " link " map @fw_arrived meta mark set 0 goto fw_" d "_arrived", "the guest has just arrived"}
+#define MIGRATED(d, link, ...) MIGRATED_IF("", d, link)
 /* Every connection is admitted. It counts as inbound if a rule allows that, so that it ends with the
  * rule. */
 #define CLIENT_AND_SERVER(client, server) \
@@ -122,10 +137,18 @@ static const struct nft_set sets[] = {
         {"jump fw_" inbound "_search", "an inbound connection"}, \
         {"meta mark set 0 goto fw_" outbound "_admit", "an outbound connection"})}
 
-/* The host fragments a routed packet before its port sees it. */
-#define LATER_FRAGMENT(match) \
+/* The host fragments a routed packet before its port sees it. A later fragment is useless without
+ * the first one, so an unlisted address gets it as soon as any rules have judged the connection. */
+#define JUDGED(end) "ct mark & " BOTH_RULES(end) " != 0 "
+#define LATER_FRAGMENT(match, ip, v) \
     {match " ct direction original " HAS(SERVER, ADMITTED) " accept", "the first fragment was admitted"}, \
-    {match " ct direction reply " HAS(CLIENT, ADMITTED) " accept", "the first fragment was admitted"}
+    {match " ct direction reply " HAS(CLIENT, ADMITTED) " accept", "the first fragment was admitted"}, \
+    {match " ct direction original " JUDGED(SERVER) UNLISTED(ip, v, "oifname", "daddr") "accept", "the first fragment decides"}, \
+    {match " ct direction reply " JUDGED(CLIENT) UNLISTED(ip, v, "oifname", "daddr") "accept", "the first fragment decides"}
+/* An ICMP error has no ports by which the rules could judge it. */
+#define REFUSAL(ip, v) \
+    {"ct state related ct direction reply " HAS(SERVER, INBOUND) " " UNLISTED(ip, v, "iifname", "saddr") "accept", \
+        "an error is the guest's first answer"}
 
 #define SLOT(d, of, n) \
     {"meta mark set " #n " meta mark set meta mark . " of " map @fw_lists jump fw_" d "_firewall", "slot " #n}
@@ -156,26 +179,53 @@ static const struct nft_set sets[] = {
 #define SERVICE_OF_AH(port) "meta mark . ip6 nexthdr . th " port
 #define IF_AH(d) {"meta l4proto 51 meta protocol ip6 goto fw_" d "_layer_ah", "AH in IPv6"}
 #define ALLOW(d) " meta mark set 0 goto fw_" d "_admit"
-#define LAYER_IPV4(d, peer, service) \
-    {service " . ip " peer " @fw_rules4" ALLOW(d), "a rule for a prefix or an overlay"}, \
-    {"meta mark . ip " peer " @fw_members4 " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}
+#define PEER_RULES(d, service, peer, v) \
+    {service " . " peer " @fw_rules" v ALLOW(d), "a rule for a prefix or an overlay"}, \
+    {"meta mark . " peer " @fw_members" v " " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}
+#define ANY_PEER(d, service) {service " @fw_rules_any" ALLOW(d), "a rule for any peer"}
+#define NEXT_LAYER {"meta mark set meta mark map @fw_next", "the next layer"}
 #define LAYER(d, bridge, peer, service) \
-    {service " @fw_rules_any" ALLOW(d), "a rule for any peer"}, \
-    {service " . ip6 " peer " @fw_rules6" ALLOW(d), "a rule for a prefix or an overlay"}, \
-    {"meta mark . ip6 " peer " @fw_members6 " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
+    ANY_PEER(d, service), \
+    PEER_RULES(d, service, "ip6 " peer, "6"), \
     {"meta mark . ether " peer " @fw_member_macs " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
     {"meta mark . ether " peer " . " bridge " @fw_routed_macs " service " @fw_rules_members" ALLOW(d), "a rule for a firewall's ports"}, \
-    {"meta mark set meta mark map @fw_next", "the next layer"}
+    NEXT_LAYER
+
+/* The peer as the client's first packet had it, before any translation. */
+#define TRACKED_PEER(d, service, peer) \
+    PEER_RULES(d, service, "ct original ip " peer, "4"), PEER_RULES(d, service, "ct original ip6 " peer, "6")
+/* br_netfilter restores a bridged reply's source after these rules. They must judge the address and
+ * port that the guest has used, not those of the target. */
+#define TRANSLATED(chain, service) \
+    {TABLE_BRIDGE, chain, NULL, NFT_RULES(ANY_PEER("in_reply", service), TRACKED_PEER("in_reply", service, "daddr"), NEXT_LAYER)}
+#define HAS_PORTS "meta l4proto { 6, 17 } "
+#define IS_TRANSLATED_REPLY "ct status dnat ct direction reply "
+#define SPECIAL_in_reply \
+    {IS_TRANSLATED_REPLY HAS_PORTS "goto fw_in_reply_layer_ports", "a translated reply"}, \
+    {IS_TRANSLATED_REPLY "goto fw_in_reply_layer_address", "a translated reply"},
+/* A target that reaches itself gets the load balancer's address as its source. Rules may name
+ * either. Every other client keeps its address, so this admits nobody else. */
+#define OWN_BALANCER(d, direction) \
+    {"ct status snat " IS_BALANCED "ct direction " direction " jump fw_" d "_layer_client", "may be the guest itself"},
+#define SPECIAL_in OWN_BALANCER("in", "original")
+#define SPECIAL_out_reply OWN_BALANCER("out_reply", "reply")
+#define SPECIAL_out
+#define CLIENT_LAYER(d, link, bridge, peer, own, port, ...) \
+    {TABLE_BRIDGE, "fw_" d "_layer_client", NULL, NFT_RULES(TRACKED_PEER(d, SERVICE(port), "saddr"))}
 
 /* The chain fw_…_search returns if no rule allows the packet. */
-#define SEARCH(d, link, bridge, peer, own, port, rules, original, reply) \
-    {TABLE_BRIDGE, "fw_" d "_admit", NULL, NFT_RULES(ADMIT(link, own, rules, original, reply))}, \
+#define SEARCH(name, d, link, bridge, peer, own, port, rules, original, reply) \
+    {TABLE_BRIDGE, "fw_" d "_admit", NULL, NFT_RULES(ADMIT(name, link, own, rules, original, reply))}, \
     {TABLE_BRIDGE, "fw_" d "_layer_ah", NULL, NFT_RULES(LAYER(d, bridge, peer, SERVICE_OF_AH(port)))}, \
     {TABLE_BRIDGE, "fw_" d "_layer", NULL, NFT_RULES( \
-        IF_AH(d), LAYER_IPV4(d, peer, SERVICE(port)), LAYER(d, bridge, peer, SERVICE(port)))}, \
+        IF_AH(d), SPECIAL_##name PEER_RULES(d, SERVICE(port), "ip " peer, "4"), LAYER(d, bridge, peer, SERVICE(port)))}, \
     {TABLE_BRIDGE, "fw_" d "_layers", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layer"))}, \
     {TABLE_BRIDGE, "fw_" d "_firewall", NULL, NFT_RULES(EIGHT_TIMES("fw_" d "_layers"))}, \
     {TABLE_BRIDGE, "fw_" d "_search", NULL, NFT_RULES(SLOTS_##rules(d, link), SLOTS_##rules(d, bridge))}
+#define SEARCH_IN(...) SEARCH(in, __VA_ARGS__)
+#define SEARCH_OUT(...) SEARCH(out, __VA_ARGS__)
+#define SEARCH_IN_REPLY(...) SEARCH(in_reply, __VA_ARGS__)
+#define SEARCH_OUT_REPLY(...) SEARCH(out_reply, __VA_ARGS__)
 #define FIND_RULE(d, ...) {"jump fw_" d "_search", "the rules of the port and its overlay"}
 
 #define NO_OUTBOUND_RULES(d, link, bridge, ...) link " != @fw_out_links " bridge " != @fw_out_links "
@@ -189,10 +239,14 @@ static const struct nft_set sets[] = {
     {"meta l4proto { 6, 17 } th sport 53 " PEER_IS_GATEWAY(IN, v) "goto fw_in_reply_admit", "DNS of the gateway"}
 
 static const struct nft_chain chains[] = {
-    IN(SEARCH),
-    OUT(SEARCH),
-    IN_REPLY(SEARCH),
-    OUT_REPLY(SEARCH),
+    IN(SEARCH_IN),
+    OUT(SEARCH_OUT),
+    IN_REPLY(SEARCH_IN_REPLY),
+    OUT_REPLY(SEARCH_OUT_REPLY),
+    IN(CLIENT_LAYER),
+    OUT_REPLY(CLIENT_LAYER),
+    TRANSLATED("fw_in_reply_layer_ports", HAS_PORTS "meta mark . ct protocol . ct original proto-dst"),
+    TRANSLATED("fw_in_reply_layer_address", SERVICE("sport")),
     ARRIVED("in", "in", "in_reply", "dport", "sport"),
     ARRIVED("out", "out_reply", "out", "sport", "dport"),
     {TABLE_BRIDGE, "fw_in_rules", NULL, NFT_RULES(IN(FIND_RULE), LOG(IN, IN_INVALID), IN(DROP))},
@@ -217,15 +271,23 @@ static const struct nft_chain chains[] = {
         HEALTH_CHECK(IN, "original", 4),
         HEALTH_CHECK(IN, "original", 6),
         FIREWALL_BUILTIN_IN(BUILTIN),
-        LATER_FRAGMENT("ip frag-off & 0x1fff != 0"),
-        LATER_FRAGMENT("meta protocol ip6 frag frag-off != 0"),
+        LATER_FRAGMENT("ip frag-off & 0x1fff != 0", "ip", "4"),
+        LATER_FRAGMENT("meta protocol ip6 frag frag-off != 0", "ip6", "6"),
+        MIGRATED_IF(IS_UNDECIDED, "in", "oifname"),
         IN(CHECK_AGAIN),
         IN_REPLY(CHECK_AGAIN),
         IN(MIGRATED),
         {"goto fw_in_rules", "a new connection"})},
+    {TABLE_BRIDGE, "fw_out_undecided", NULL, NFT_RULES(
+        {"ct mark set ct mark & (0xffffffff ^ " BOTH_RULES(SERVER) ") jump fw_out_reply_search", "an inbound connection"},
+        {"meta mark set 0", "only a neighbour has admitted it, so it is a new connection"})},
     {TABLE_BRIDGE, "fw_out", NULL, NFT_RULES(
         HEALTH_CHECK(OUT, "reply", 4),
         HEALTH_CHECK(OUT, "reply", 6),
+        REFUSAL("ip", "4"),
+        REFUSAL("ip6", "6"),
+        DECIDE("ip", "4"),
+        DECIDE("ip6", "6"),
         OUT(CHECK_AGAIN),
         OUT_REPLY(CHECK_AGAIN),
         OUT(MIGRATED),
