@@ -76,10 +76,7 @@ ip -n n1 link set dev vepa type bridge_slave hairpin on || exit 1
 br_netfilter 1
 opens public-br_netfilter tcp f b 203.0.113.101 1003
 serve a 2003
-check "a guest reaches its own forward" "$(ask a 203.0.113.100 2003)" "a 192.0.0.8"
-counter_start a 'arp saddr ip 10.1.0.11'
-on a ping -c 1 -W 1 10.1.0.99 >/dev/null
-check "but does not get its own broadcasts" "$(counted a)" none
+check "a guest reaches its own forward" "$(ask a 203.0.113.100 2003)" "a 203.0.113.100"
 opens bridged tcp m b 203.0.113.101 1005
 check_has "a local guest's connection to a forward has no source NAT" "$(tracked 'dport=1005 ')" dst=10.1.0.14
 ip -n m link set eth0 down
@@ -92,8 +89,7 @@ check "a stateful bridge firewall of the host gets its state" "$(pings k 10.1.0.
 opens public-tracked tcp f b 203.0.113.101 1004
 on n1 nft delete table bridge own
 until_none "until it is gone" lacks ip6 on n1 nft list set bridge kar zones_untracked_frames
-until_none "hairpin mode ends with br_netfilter" lacks "hairpin off" ip -n n1 -d link show dev a
-check_has "unless another program has set it" "$(ip -n n1 -d link show dev vepa)" "hairpin on"
+check_has "another program's hairpin mode stays" "$(ip -n n1 -d link show dev vepa)" "hairpin on"
 opens lan-allowed tcp k l 10.1.0.22 80
 opens lan-forbidden tcp k l 10.1.0.22 70
 check_has "a tenant's connections are tracked" "$(tracked 'dport=1002 ')" 10.1.0.12
@@ -191,7 +187,7 @@ opens flooded udp a mover 10.1.0.40 95
 ip -n a neighbour replace 10.1.0.40 dev eth0 lladdr 02:00:00:00:00:99 || exit 1
 # shellcheck disable=SC2317 # called by until_none
 flood() { flows send flooded a mover 1 >/dev/null && tracked 'dport=95 '; }
-until_none "a neighbour's firewall admits a flooded flow" lacks "mark=$((0x22000000)) " flood
+until_none "a neighbour's firewall marks a flooded flow" lacks "mark=$((0x0a000000)) " flood
 ip -n a neighbour replace 10.1.0.40 dev eth0 lladdr 02:00:00:00:00:28 || exit 1
 must 1 port set mover --nodes n1 --firewall friends
 tenant_guest 1 mover:moved 10.1.0.40/24

@@ -8,11 +8,8 @@
 
 #include "base/mem.h"
 #include "intent/kinds/guest_route.h"
-#include "netcfg/kinds/port_existing.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
-#include "netcfg/nftables/part_hairpin.h"
-#include "netcfg/state/vrf.h"
 
 struct network { /* an overlay of the router that has its switch here */
     const char *bridge;
@@ -174,48 +171,6 @@ static void add_hairpin(struct filter *f, const struct network *target, const st
             add(f, (struct element){.set = exit_set_of(EXIT_HAIRPIN, source),
                        .key = {datum_name(target->bridge), datum_prefix(&f->sources.v[i])},
                        .data = {datum_ip(source)}});
-}
-
-/* br_netfilter bridges a packet whose new destination is in the same switch, and so has to send
- * that of the target itself back through its port. */
-void exit_add_reflection(const struct exit_site *s, const struct router_forward *w)
-{
-    struct renderer *r = s->r;
-    const struct object *port = r->host->tracking.bridged ? forward_port(r->in, s->router, w)
-                                                          : NULL;
-    struct netif *l = port != NULL ? render_find(r, render_port_ifname(r, port)) : NULL;
-    if (l == NULL || !ID_EQ(&l->owner, &port->id) || netif_name(l, NA_MASTER)[0] == '\0')
-        return;
-    netif_set_uint(l, NA_PORT_HAIRPIN, 1);
-    element_add(r->out, &(struct element){PART_HAIRPIN, HAIRPIN_PORTS, s->ids->vrf, &s->router->id,
-                            .key = {datum_name(l->name), datum_name(l->name)}});
-}
-
-static void end_reflection(struct renderer *r, const struct netif *is)
-{
-    if (is == NULL || netif_uint(is, NA_PORT_HAIRPIN) == 0)
-        return;
-    struct netif *l = render_find(r, is->name);
-    if (l == NULL || netif_has(l, NA_PORT_HAIRPIN) || netif_name(l, NA_MASTER)[0] == '\0')
-        return;
-    netif_set_uint(l, NA_PORT_HAIRPIN, 0);
-    r->notes->live = true;
-}
-
-/* Only its element tells kar's hairpin mode from another program's, and a flush removes that. */
-void exit_end_reflections(struct renderer *r)
-{
-    const struct netstate *s = r->host->actual;
-    if (!render_has_networks(r))
-        return;
-    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
-        if (e->part == PART_HAIRPIN)
-            end_reflection(r, netstate_link(s, element_field(e, 0).text));
-    if (r->host->scope != NULL || !r->host->tracking.bridged || netstate_has_ruleset(s))
-        return;
-    for (const struct netif *is = s->links.v; is < VEC_END(&s->links); is++)
-        if (netstate_in_vrf(s, netif_name(is, NA_MASTER)))
-            end_reflection(r, is);
 }
 
 static void forward_on_switch(struct filter *f, const struct router_forward *w,

@@ -98,8 +98,9 @@ static const struct nft_chain chains[] = {
         .uses = USE_BALANCER | USE_EXIT},
     /* After destination NAT, and after the marks of the host's policy routing. */
     {TABLE_INET, "prerouting_translated", FILTER("prerouting", 10), NFT_RULES(
-        {"meta nfproto ipv6 iifname @reject_host_ends goto reject_prerouting", "from an exit by the host"}),
-        .uses = USE_REJECT_ON_HOST},
+        {"ct status snat,dnat iifname . ether daddr @hairpin_switches goto hairpin_prerouting", "br_netfilter would bridge it", USE_HAIRPIN},
+        {"meta nfproto ipv6 iifname @reject_host_ends goto reject_prerouting", "from an exit by the host", USE_REJECT_ON_HOST}),
+        .uses = USE_HAIRPIN | USE_REJECT_ON_HOST},
 
     /* Before any rule of the host that drops invalid packets. */
     {TABLE_INET, "forward_early", FILTER("forward", -300), NFT_RULES(
@@ -156,12 +157,11 @@ static const struct nft_chain chains[] = {
         {NOT_TUNNEL("iifgroup") "iifname @guard_ports jump guard_frame", "from a guarded port", USE_GUARD},
         {"meta pkttype != other @ll,0,8 & 1 == 1 iifname @guard_flood drop", "broadcast and multicast above the limit", USE_STORM_CONTROL},
         {NOT_TUNNEL("iifgroup") "iifname @limit_mac_ports jump limit_mac", "from a port with a limit", USE_MAC_LIMITS},
-        {"jump hairpin_reply", "may be a guest's reply to itself", USE_HAIRPIN},
         PASSED_GATE,
         {"meta ibrname != @zones_tracked notrack accept", "no router and no firewall", USE_UNTRACKED_FRAMES},
         {"jump zone_of_vlan", "a VLAN has its own addresses", USE_VLAN_ZONES},
         {"ct zone set meta ibrname map @zones_of_bridges", "a tenant has its own addresses", USE_ZONES}),
-        .uses = USE_PENDING | USE_GUARD | USE_STORM_CONTROL | USE_MAC_LIMITS | USE_HAIRPIN | USE_ZONES},
+        .uses = USE_PENDING | USE_GUARD | USE_STORM_CONTROL | USE_MAC_LIMITS | USE_ZONES},
     {TABLE_BRIDGE, "prerouting_tracked", FILTER("prerouting", -149), NFT_RULES(
         FIREWALLS("iifgroup", "fw_from_guest")),
         .uses = USE_FIREWALL},
@@ -171,8 +171,8 @@ static const struct nft_chain chains[] = {
         {"ct state established accept", "counted before", 0, USE_BALANCER},
         {"ct state untracked meta l4proto <= 17 accept", "no router and no firewall"},
         {"ct state != established jump limit_prerouting", "not counted yet", USE_LIMITS},
-        {IS_BALANCED "ct direction reply ether daddr set meta ibrname map @balancer_gateways meta pkttype set host",
-            "a reply passes the gateway", USE_BALANCER}),
+        {IS_BALANCED "ct direction reply " TO_GATEWAY, "a reply passes the gateway", USE_BALANCER},
+        {"meta pkttype other ct status & (confirmed | snat) != confirmed goto balancer_direct", "may clash with a balanced connection", USE_BALANCER}),
         .uses = USE_LIMITS | USE_BALANCER},
 
     /* Frames for the reserved addresses skip prerouting, and on some kernels this hook, too
@@ -183,13 +183,13 @@ static const struct nft_chain chains[] = {
         {"ether type ip6 ether daddr @reject_gateways goto reject_request", "to a gateway", USE_REJECT_AT_GATEWAY}),
         .uses = USE_PENDING | USE_GUARD | USE_REJECT_AT_GATEWAY},
     {TABLE_BRIDGE, "forward", FILTER("forward", -9), NFT_RULES(
-        PENDING("forward"),
-        {"iifname . oifname @hairpin_ports goto hairpin_forward", "back through its port", USE_HAIRPIN}),
-        .uses = USE_PENDING | USE_HAIRPIN},
+        PENDING("forward")),
+        .uses = USE_PENDING},
     {TABLE_BRIDGE, "output", FILTER("output", 1), NFT_RULES(
         PENDING("output"),
         {"meta mark " NFT_TEXT(CHECK_REQUEST_MARK) " oifname @router_tunnels drop", "the guest would answer its own node", USE_BALANCER},
         {"ct state != established meta obrname @limit_routed jump limit_from_gateway", "from a router", USE_LIMITS},
+        {"meta mark " DETOUR_MARK " goto balancer_detour_end", "a direct connection to a target", USE_BALANCER},
         {"ether type ip6 ether saddr @reject_gateways goto reject_answer", "from a gateway", USE_REJECT_AT_GATEWAY}),
         .uses = USE_PENDING | USE_BALANCER | USE_LIMITS | USE_REJECT_AT_GATEWAY},
     {TABLE_BRIDGE, "postrouting", FILTER("postrouting", 1), NFT_RULES(

@@ -13,18 +13,27 @@
 #define CHECK_CONNECTION "0x80000000"
 #define CHECK_REPLY_MARK "0x6b617264"
 #define IS_HEALTH_CHECK "ct mark & " CHECK_CONNECTION " != 0 "
+/* The packet mark of a direct connection to a target while it passes the gateway. */
+#define DETOUR_MARK "0x6b617265"
+/* Readdresses a frame in a routed switch, so that the IP layer gets it. */
+#define TO_GATEWAY "ether daddr set meta ibrname map @balancer_gateways meta pkttype set host "
 
 /* Each set from BALANCER_INSIDE on is for IPv4, and the next one is the same for IPv6. */
 enum balancer_set {
-    BALANCER_GATEWAYS,                       /* routed switch → the gateway's MAC address */
-    BALANCER_INSIDE,                         /* zone . address . protocol . port */
+    BALANCER_GATEWAYS, /* routed switch → the gateway's MAC address */
+    BALANCER_SENDERS,  /* zone . connection → the source MAC address of a frame on its detour */
+    BALANCER_INSIDE,   /* zone . address . protocol . port */
     BALANCER_OUTSIDE = BALANCER_INSIDE + 2,  /* inner end of an exit . address . protocol . port */
     BALANCER_BUCKETS = BALANCER_OUTSIDE + 2, /* zone . address . port . bucket → target . port */
     BALANCER_SELF = BALANCER_BUCKETS + 2,    /* zone . target . the same target */
     /* zone . address . balancer_service . target . port → whether it is up. No rule reads it. It
      * keeps the health across a restart, and tells the sweep which connections may go on. */
     BALANCER_TARGETS = BALANCER_SELF + 2,
-    BALANCER_SETS = BALANCER_TARGETS + 2
+    /* Direct connections that may clash with translated ones. */
+    BALANCER_DIRECT = BALANCER_TARGETS + 2,     /* switch . target . protocol . port */
+    BALANCER_DIRECT_ANY = BALANCER_DIRECT + 2,  /* switch . target, with any port */
+    BALANCER_CLIENTS = BALANCER_DIRECT_ANY + 2, /* switch . sources that the gateway routes */
+    BALANCER_SETS = BALANCER_CLIENTS + 2
 };
 
 /* The set for the address's IP family. */

@@ -1,26 +1,32 @@
-/* part_hairpin.c: lets a guest reach itself through a forward or load balancer under br_netfilter.
+/* part_hairpin.c: keeps br_netfilter from bridging translated packets.
  *
- * Such a packet is bridged, and the bridge confirms the connection before source NAT. So its source
- * is replaced without state, by an address that nobody has: the dummy address of RFC 7600, or the
- * first of EXIT_LINK_PREFIX6. */
+ * br_netfilter runs the IP hooks inside the bridge, and bridges a packet whose destination they
+ * have changed to one in the same switch. Such a packet can miss source NAT, cannot return through
+ * its own port, and meets the firewalls before its translation is complete. So the destination is
+ * changed back there. The packet then reaches the gateway, and its VRF translates it again. */
 #include "netcfg/nftables/part_hairpin.h"
+
+#include "netcfg/nftables/part_balancer.h"
 
 /* clang-format off */
 static const struct nft_set sets[] = {
-    [HAIRPIN_PORTS] = {TABLE_BRIDGE, "hairpin_ports", "hairpin mode", .key = {NFT_IFNAME, NFT_IFNAME}, .uses = USE_HAIRPIN},
+    [HAIRPIN_SWITCHES] = {TABLE_INET, "hairpin_switches", "hairpin NAT", .key = {NFT_IFNAME, NFT_MAC}, .uses = USE_HAIRPIN},
+    [HAIRPIN_TARGETS4] = {TABLE_INET, "hairpin_targets4", "hairpin NAT", .key = {NFT_IFNAME, NFT_IPV4, NFT_IPV4}},
+    [HAIRPIN_TARGETS6] = {TABLE_INET, "hairpin_targets6", "hairpin NAT", .key = {NFT_IFNAME, NFT_IPV6, NFT_IPV6}},
 };
 
-#define STAND_IN(RULE) RULE("ip", "192.0.0.8"), RULE("ip6", "fd6b:6172:6578::")
-#define REFLECT(ip, address) \
-    {"ct status dnat " ip " saddr set " address " ether saddr set 02:00:00:00:00:00 accept", "from a guest to its own forward"}
-#define REFLECTED_REPLY(ip, address) \
-    {ip " daddr " address " iifname . iifname @hairpin_ports " ip " daddr set " ip " saddr", "a guest's reply to itself"}
+#define BOTH(RULE) RULE("ip", "4"), RULE("ip6", "6")
+/* The mark replaces source NAT: it brings the replies to the gateway. */
+#define NEIGHBOUR(ip, v) \
+    {"ct status & confirmed == 0 iifname . " ip " daddr . " ip " daddr @hairpin_targets" v \
+        " iifname . " ip " saddr . " ip " daddr != @hairpin_targets" v " ct mark set ct mark | " NFT_TEXT(BALANCED_MARK), \
+        "a client in the target's switch keeps its address"}
+#define RESTORE(ip, direction) \
+    {"ct direction " direction " " ip " daddr set ct " direction " " ip " daddr", "translate it in the VRF"}
+#define RESTORE_BOTH(ip, v) RESTORE(ip, "original"), RESTORE(ip, "reply")
 
 static const struct nft_chain chains[] = {
-    {TABLE_BRIDGE, "hairpin_reply", NULL, NFT_RULES(STAND_IN(REFLECTED_REPLY))},
-    {TABLE_BRIDGE, "hairpin_forward", NULL, NFT_RULES(
-        STAND_IN(REFLECT),
-        {"drop", "a guest must not get its own frames back"})},
+    {TABLE_INET, "hairpin_prerouting", NULL, NFT_RULES(BOTH(NEIGHBOUR), BOTH(RESTORE_BOTH))},
 };
 /* clang-format on */
 

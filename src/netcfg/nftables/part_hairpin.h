@@ -1,9 +1,13 @@
-/* part_hairpin.h: the set of the ports that kar has put into hairpin mode. */
+/* part_hairpin.h: the sets for translated connections within one switch, under br_netfilter. */
 #ifndef KAR_NETCFG_NFTABLES_PART_HAIRPIN_H
 #define KAR_NETCFG_NFTABLES_PART_HAIRPIN_H
 
 #include "netcfg/nftables/part.h"
 
-enum hairpin_set { HAIRPIN_PORTS /* port . the same port */ };
+enum hairpin_set {
+    HAIRPIN_SWITCHES, /* a switch that has a target . its gateway's MAC address */
+    HAIRPIN_TARGETS4, /* switch . the target of a forward . the same target */
+    HAIRPIN_TARGETS6,
+};
 
 #endif

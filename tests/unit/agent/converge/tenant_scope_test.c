@@ -4,6 +4,7 @@
 #include "agent/state.h"
 #include "agent_cluster.h"
 #include "netcfg/foreign/rules.h"
+#include "netcfg/nftables/part.h"
 
 #define DOC(kind, name, nodes, spec) \
     "{'kind':'" kind "','name':'" name "','nodes':'" nodes "','spec':{" spec "}}"
@@ -205,12 +206,16 @@ static void load_br_netfilter(void)
     pass(60000);
 }
 
-static uint64_t hairpin_mode(const char *port)
+static bool has_hairpin_rules(void)
 {
-    return netif_uint(netstate_link(kernel_fake_state(c.node[0].t.kernel), port), NA_PORT_HAIRPIN);
+    const struct netstate *s = kernel_fake_state(c.node[0].t.kernel);
+    for (size_t i = 0; i < s->elements.n; i++)
+        if (s->elements.v[i].part == PART_HAIRPIN)
+            return true;
+    return false;
 }
 
-static void test_the_end_of_hairpin_mode_needs_no_full_render(void **state)
+static void test_a_forward_under_br_netfilter_needs_no_full_render(void **state)
 {
     static const char *const changes[] = {
         SET("router", "acme", "'forwards':[{'tcp':80,'to':'w2'}]"),
@@ -225,9 +230,9 @@ static void test_the_end_of_hairpin_mode_needs_no_full_render(void **state)
     apply(PORT("w1", "n1", "web", "") "," PORT("w2", "n1", "web", ""));
     apply(SET("router", "acme", "'forwards':[{'tcp':80,'to':'w1'}]"));
     pass(20000);
-    assert_int_equal(hairpin_mode("w1"), 1);
+    assert_true(has_hairpin_rules());
     expect_no_full_render(changes, ARRAY_LEN(changes));
-    assert_int_equal(hairpin_mode("w1") + hairpin_mode("w2"), 0);
+    assert_false(has_hairpin_rules());
 }
 
 /* The guard's or the firewall's rules are installed already, and so must be their drop lists. */
@@ -464,7 +469,7 @@ int main(void)
         TENANTS(test_everyday_changes_need_no_full_render),
         TENANTS(test_equal_addresses_need_no_full_render),
         TENANTS(test_a_network_with_its_ports_needs_no_full_render),
-        TENANTS(test_the_end_of_hairpin_mode_needs_no_full_render),
+        TENANTS(test_a_forward_under_br_netfilter_needs_no_full_render),
         EMPTY(test_the_first_port_of_a_routed_overlay_needs_no_full_render),
         EMPTY(test_the_first_port_of_a_firewalled_overlay_needs_no_full_render),
         EMPTY(test_the_first_guard_beside_a_flood_limit_needs_no_full_render),
