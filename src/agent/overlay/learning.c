@@ -65,8 +65,9 @@ static struct segment *segment_new(struct agent *a, const object_id *overlay)
     if (l->seed == 0)
         a->opt.clock.random(a->opt.clock.ctx, &l->seed, sizeof(l->seed));
     *s = (struct segment){.agent = a, .overlay = *overlay};
-    s->sync_at = s->probe_at = s->candidates_at = s->drop_at = TIME_NEVER;
+    s->sync_at = s->probe_at = s->candidates_at = s->claims_at = s->drop_at = TIME_NEVER;
     s->quiet = s->abandoned = s->watches = s->candidates = s->used = MAP_INIT_SEEDED(l->seed);
+    s->claims = s->held = MAP_INIT_SEEDED(l->seed);
     map_set(&l->segments, overlay->b, sizeof(overlay->b), s);
     segment_schedule(s, &s->sync_at, 0);
     return s;
@@ -78,6 +79,7 @@ static void segment_free(struct segment *s)
     struct learning *l = s->agent->learning;
     local_done(s);
     used_done(s);
+    claims_done(s);
     declared_done(s);
     entries_forget(s);
     device_set(s, &s->bridge, 0);
@@ -415,8 +417,12 @@ static void on_change(struct agent *a, const struct delta *d)
         changed_objects_merge(&a->learning->changed, d);
     else if (d->input == INPUT_KERNEL)
         note_kernel(a->learning, d);
+    else if (d->input == INPUT_OPERATIONS)
+        claims_note_plan(a, d->plan);
     else
         a->learning->links_changed = true;
+    if (d->input == INPUT_IDLE)
+        claims_plan_ended(a);
 }
 
 /* At most one sync per call. */
@@ -437,6 +443,7 @@ static void timers_work(struct agent *a)
         }
         if (s->sync_at <= now && !synced) {
             entries_sync(s);
+            s->claims_at = now;
             synced = true;
         }
         if (s->probe_at <= now)
@@ -444,7 +451,10 @@ static void timers_work(struct agent *a)
         if (s->candidates_at <= now)
             used_probe_due(s);
         entries_flush(a);
-        const time_ms timers[] = {s->sync_at, s->probe_at, s->candidates_at, s->drop_at};
+        if (s->claims_at <= now)
+            claims_repeat(s);
+        const time_ms timers[] = {
+            s->sync_at, s->probe_at, s->candidates_at, s->claims_at, s->drop_at};
         for (size_t k = 0; k < ARRAY_LEN(timers); k++)
             l->at = timers[k] < l->at ? timers[k] : l->at;
     }
@@ -473,6 +483,7 @@ static void changes_work(struct agent *a)
         health_changed_if(a, x.duplicate || s->duplicates > 0);
         local_binding_changed(s, &x);
         entries_binding_changed(s, &x);
+        claims_binding_changed(s, &x);
     }
 }
 
@@ -538,7 +549,7 @@ const struct component learning_component = {
     .runs = RUNS_AS_MEMBER,
     .work = learning_work,
     .deadline = learning_deadline,
-    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_KERNEL | INPUT_IDLE,
+    .inputs = INPUT_CONFIG | INPUT_GOSSIP | INPUT_KERNEL | INPUT_OPERATIONS | INPUT_IDLE,
     .changed = on_change,
     .faults = learning_judge,
     .fault_rank = RANK_SERVICE,

@@ -8,6 +8,7 @@
  *
  * The addresses of port objects come from the intent instead (learning_declared).
  * Whether a guest uses its IPv6 address is learned all the same (learning_used).
+ * The guards are told which guest uses a private IPv6 address (learning_claims).
  * The entries are soft state: they bypass the plan and the journal, and continue during a pause. */
 #ifndef KAR_AGENT_OVERLAY_LEARNING_H
 #define KAR_AGENT_OVERLAY_LEARNING_H
@@ -28,6 +29,9 @@ struct value *learning_ips(const struct agent *a, uint32_t bridge, const struct 
 /* An address in its routed overlay's subnet at which a port's guest answers: the port's own, or
  * else the lowest. Family 0: none is known. INPUT_GUEST_ADDRESS reports changes. */
 struct ip learning_guest_ipv6(const struct agent *a, const object_id *port);
+/* The MAC address of the guest that uses a private IPv6 address; NULL: none. */
+const struct mac *learning_holder(
+    const struct agent *a, const object_id *overlay, const struct ip *ip);
 
 /* The method overlay.unfreeze. */
 int agent_overlay_unfreeze(

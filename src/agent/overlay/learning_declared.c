@@ -97,8 +97,14 @@ bool declared_permits_ip(struct port *p, const struct mac *mac, const struct ip 
     if (ip->family != 6 || HAS(&s->shared, ip) ||
         !(ip_is_link_local(ip) || (s->subnet6.len > 0 && prefix_contains(&s->subnet6, ip))))
         return false;
-    if (bindings_find(bindings_of(s), &s->overlay, mac, ip, &x)) /* the first guest keeps it */
-        return memcmp(&x.mac, mac, sizeof(*mac)) == 0;
+    bool is_bound = bindings_find(bindings_of(s), &s->overlay, mac, ip, &x);
+    const struct mac *holder = is_bound ? &x.mac : claims_holder(s, ip);
+    if (holder && memcmp(holder, mac, sizeof(*mac)) != 0) { /* the first guest keeps it */
+        claims_contest(p, holder, ip);
+        return false;
+    }
+    if (is_bound)
+        return true;
     bool has_own = d->own6.family && bindings_find(bindings_of(s), &s->overlay, mac, &d->own6, &x);
     return bindings_of_port(bindings_of(s), &s->overlay, p->link).ips <
            LEARNING_GUARDED_IPS_MAX + d->shared_n + has_own;

@@ -8,6 +8,7 @@
 #include "agent/probe/snoop.h"
 #include "base/budget.h"
 #include "intent/kinds/guest_port.h"
+#include "netcfg/plan/plan.h"
 
 enum segment_phase {
     SEGMENT_ACTIVE,
@@ -33,8 +34,8 @@ struct segment { /* one overlay on this node */
         struct segment_end *v; /* sorted by node */
         size_t n, cap;
     } ends;
-    time_ms ageing_ms;                                 /* 0: addresses are never probed */
-    time_ms sync_at, probe_at, candidates_at, drop_at; /* or TIME_NEVER */
+    time_ms ageing_ms; /* 0: addresses are never probed */
+    time_ms sync_at, probe_at, candidates_at, claims_at, drop_at; /* or TIME_NEVER */
     rev_id revision;
     rev_id router_revision; /* zero unless its router has load balancers */
     bool routed;            /* its bridge has the same addresses on every node */
@@ -51,6 +52,9 @@ struct segment { /* one overlay on this node */
     struct map watches;    /* local IP address → struct ip_watch of learning_local.c */
     struct map candidates; /* IPv6 address → struct ip_candidate of learning_used.c */
     struct map used;       /* IPv6 address → the struct declared whose `used6` it is */
+    struct map claims;     /* IPv6 address → struct address_claim of learning_claims.c */
+    struct map held;       /* those of them that have no binding */
+    bool guard_is_new;     /* a plan installs the sets that have the claims */
     int error;             /* errno of a write since the last sync */
     unsigned failed_syncs; /* in a row */
     uint64_t rejected;
@@ -68,7 +72,7 @@ struct port { /* of a segment's bridge, except its tunnel */
     bool current; /* it is up, and its link has not changed since */
     bool full;    /* a MAC address was refused */
     size_t quiet;
-    struct budget tentative;
+    struct budget tentative, contests;
 };
 
 struct declared { /* a port object with a guest's MAC address */
@@ -115,6 +119,7 @@ struct learning {
     struct map declared;  /* port id → struct declared */
     bool listening;
     bool began, links_changed, busy;
+    bool guard_is_new;              /* in a segment */
     bool devices_changed;           /* a bridge or tunnel is among those links */
     struct changed_objects changed; /* since the intent was last read */
     time_ms at;                     /* no timer of a segment is earlier */
@@ -227,11 +232,27 @@ bool used_is_own(const struct segment *s, const struct mac *mac, const struct ip
 /* The port of that MAC address, or a binding of it, has appeared or changed. */
 void used_review(struct segment *s, const struct mac *mac);
 void used_binding_changed(struct segment *s, const struct binding *x);
+/* Asks a local guest a few times whether it has the address. */
+void used_ask(struct segment *s, const struct mac *mac, const struct ip *ip);
 void used_tentative_seen(struct port *p, const struct snooped *said);
 /* Before `d` is freed. `next` replaces it, or is NULL. */
 void used_forget(struct declared *d, const struct declared *next);
 void used_probe_due(struct segment *s);
 void used_done(struct segment *s);
+
+/* --- learning_claims.c --- */
+
+/* The guest that no guarded one can take the address from; NULL: none. */
+const struct mac *claims_holder(const struct segment *s, const struct ip *ip);
+void claims_binding_changed(struct segment *s, const struct binding *x);
+/* The guest of this port wants the holder's address. */
+void claims_contest(struct port *p, const struct mac *holder, const struct ip *ip);
+/* Handles such a contest of another node. false: the frame is none. */
+bool claims_contest_seen(struct agent *a, const struct guest_frame *f, const struct snooped *said);
+void claims_note_plan(struct agent *a, const struct plan *plan);
+void claims_plan_ended(struct agent *a);
+void claims_repeat(struct segment *s);
+void claims_done(struct segment *s);
 
 /* --- learning_backoff.c --- */
 

@@ -408,7 +408,8 @@ bool local_read_frames(struct agent *a)
         memmove(l->early.v, l->early.v + due, (l->early.n -= due) * sizeof(e));
     for (; n < FRAMES_MAX && wire->receive(wire->ctx, &f); n++) {
         e.link = f.link;
-        if (snoop_read(&f, &e.said) && !frame_seen(a, f.link, &e.said) && l->early.n < EARLY_MAX)
+        if (snoop_read(&f, &e.said) && !claims_contest_seen(a, &f, &e.said) &&
+            !frame_seen(a, f.link, &e.said) && l->early.n < EARLY_MAX)
             VEC_PUSH(&l->early, e);
     }
     return n == FRAMES_MAX;

@@ -51,7 +51,7 @@ static uint32_t link_of(const struct segment *s, const struct mac *mac)
 
 /* --- probes ----------------------------------------------------------------------------------- */
 
-static void candidate_add(struct segment *s, const struct mac *mac, const struct ip *ip)
+void used_ask(struct segment *s, const struct mac *mac, const struct ip *ip)
 {
     const struct ip_candidate c = {.ip = *ip, .mac = *mac};
     free(map_set(&s->candidates, ip, sizeof(*ip), mem_dup(&c, sizeof(c))));
@@ -93,7 +93,7 @@ void used_tentative_seen(struct port *p, const struct snooped *said)
         !budget_take(&p->tentative, 1, TENTATIVE_PER_S, TENTATIVE_BURST, agent_now(s->agent)))
         return;
     local_recheck(s, &said->mac);
-    candidate_add(s, &said->mac, &said->ip);
+    used_ask(s, &said->mac, &said->ip);
 }
 
 /* --- the choice ------------------------------------------------------------------------------- */
@@ -149,7 +149,7 @@ void used_review(struct segment *s, const struct mac *mac)
     const struct ip_candidate *c = map_get(&s->candidates, &d->own6, sizeof(d->own6));
     bool is_probed = c && c->probes < TENTATIVE_PROBES && memcmp(&c->mac, mac, sizeof(*mac)) == 0;
     if (ip_cmp(&d->used6, &d->own6) != 0 && !is_probed && link_of(s, mac) != 0)
-        candidate_add(s, mac, &d->own6);
+        used_ask(s, mac, &d->own6);
     components_notify(s->agent, (struct delta){.input = INPUT_GUEST_ADDRESS, .object = o});
 }
 

@@ -13,6 +13,7 @@
 #include "agent/cluster/self.h"
 #include "agent/guests/presence.h"
 #include "agent/health/balancer.h"
+#include "agent/overlay/learning.h"
 #include "agent/peers/survey.h"
 #include "agent/query/way.h"
 #include "agent/query/why_causes.h"
@@ -259,9 +260,15 @@ static const char *target_fault(void *ctx, const struct object *router,
     return balancer_target_fault(((const struct trace *)ctx)->agent, router, b, target, ret);
 }
 
+static const struct mac *address_holder(
+    void *ctx, const struct object *overlay, const struct ip *ip)
+{
+    return learning_holder(((const struct trace *)ctx)->agent, &overlay->id, ip);
+}
+
 static void plan(struct trace *t, struct trace_question *q)
 {
-    const struct trace_cluster cluster = {t, guest_node, exit_node, target_fault};
+    const struct trace_cluster cluster = {t, guest_node, exit_node, target_fault, address_holder};
     const struct trace_end asked = q->to;
     struct value *steps = trace_path(t->agent->intent, &cluster, q);
     if (!asked.port) /* a forward has replaced it */

@@ -44,6 +44,16 @@ static bool is_balancer(const struct trace_end *end)
     return router_has_inside_address(end->router, &end->ip);
 }
 
+static bool is_used_by_another(const struct walk *w, const struct trace_end *end)
+{
+    const struct trace_cluster *c = w->cluster;
+    const struct mac *holder = end->router && c->address_holder
+                                   ? c->address_holder(c->ctx, end->network, &end->ip)
+                                   : NULL;
+    struct mac own;
+    return holder && port_guest_mac(end->port, &own) && memcmp(holder, &own, sizeof(own)) != 0;
+}
+
 /* As netcfg/kinds/port_guard.c. Guests choose private IPv6 addresses, so with a router any that is
  * free in the subnet is admitted. */
 static bool guard_admits(const struct walk *w, const struct trace_end *end)
@@ -56,7 +66,7 @@ static bool guard_admits(const struct walk *w, const struct trace_end *end)
         return true;
     if (end->router)
         return end->ip.family == 6 && is_in_subnet(end) && !is_gateway(end) && !is_balancer(end) &&
-               !trace_end_in(w->in, end->router, &end->ip).port;
+               !trace_end_in(w->in, end->router, &end->ip).port && !is_used_by_another(w, end);
     return !port_ipv4(end->port, &own) && !port_ipv6(w->in, end->port, &own) &&
            !(is_in_overlay(end) && overlay_subnet(end->network, 4, &subnet));
 }
@@ -72,13 +82,16 @@ static void guard_drop(const struct walk *w, struct value *step, const struct tr
         return;
     }
     const struct object *owner = trace_port_with(w->in, end->network, &end->ip);
-    bool can_share = !owner && !is_gateway(end) && !is_balancer(end) && is_in_subnet(end);
+    bool is_used = is_used_by_another(w, end);
+    bool can_share = !owner && !is_used && !is_gateway(end) && !is_balancer(end) &&
+                     is_in_subnet(end);
     step_drop(step, what("the guard of port %s drops packets from %s", port->name, IP_OF(&end->ip)),
         owner              ? why("that address belongs to port %s", owner->name)
         : is_gateway(end)  ? why("that address belongs to the gateway")
         : is_balancer(end) ? why("that address belongs to a load balancer")
+        : is_used          ? why("another guest uses that address")
                            : why("the guest may use only the port's own and shared addresses%s",
-                                 end->router ? ", and those behind its routes" : ""),
+                        end->router ? ", and those behind its routes" : ""),
         can_share
             ? offer(fix("use the port's own address, or add this one to its shared addresses"),
                   remedy_share(port, &end->ip), show_drops(port))

@@ -21,6 +21,9 @@ struct trace_cluster {
     /* Why a load balancer's target is not up; NULL: it is. */
     const char *(*target_fault)(void *ctx, const struct object *router,
         const struct router_balancer *b, const struct router_forward *target, struct err_text *ret);
+    /* The guest that uses a private IPv6 address; NULL: none. The function may be NULL. */
+    const struct mac *(*address_holder)(
+        void *ctx, const struct object *overlay, const struct ip *ip);
 };
 
 /* A list of steps, the caller's. Sets the nodes of the endpoints, and the destination's port if a

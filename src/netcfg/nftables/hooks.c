@@ -15,6 +15,7 @@
 #include "netcfg/nftables/host_links.h"
 #include "netcfg/nftables/part_balancer.h"
 #include "netcfg/nftables/part_exit.h"
+#include "netcfg/nftables/part_guard.h"
 #include "netcfg/nftables/ruleset.h"
 #include "netcfg/state/tunnels.h"
 
@@ -186,12 +187,13 @@ static const struct nft_chain chains[] = {
         PENDING("forward")),
         .uses = USE_PENDING},
     {TABLE_BRIDGE, "output", FILTER("output", 1), NFT_RULES(
+        {"ether type " NFT_TEXT(GUARD_CLAIM_TYPE) " jump guard_claim", "from the agent to the guard", USE_PRIVATE_ADDRESSES},
         PENDING("output"),
         {"meta mark " NFT_TEXT(CHECK_REQUEST_MARK) " oifname @router_tunnels drop", "the guest would answer its own node", USE_BALANCER},
         {"ct state != established meta obrname @limit_routed jump limit_from_gateway", "from a router", USE_LIMITS},
         {"meta mark " DETOUR_MARK " goto balancer_detour_end", "a direct connection to a target", USE_BALANCER},
         {"ether type ip6 ether saddr @reject_gateways goto reject_answer", "from a gateway", USE_REJECT_AT_GATEWAY}),
-        .uses = USE_PENDING | USE_BALANCER | USE_LIMITS | USE_REJECT_AT_GATEWAY},
+        .uses = USE_PRIVATE_ADDRESSES | USE_PENDING | USE_BALANCER | USE_LIMITS | USE_REJECT_AT_GATEWAY},
     {TABLE_BRIDGE, "postrouting", FILTER("postrouting", 1), NFT_RULES(
         {"meta l4proto != 6 jump router_postrouting", "may be for the gateway's services", USE_ROUTER},
         FIREWALLS("oifgroup", "fw_to_guest")),

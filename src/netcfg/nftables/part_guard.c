@@ -17,6 +17,7 @@ const char *const guard_drop_reasons[GUARD_DROPS] = {
 
 /* clang-format off */
 #define COUNTER(reason) {TABLE_BRIDGE, "guard_drop_" reason, "drop counter", {NFT_IFNAME}, .flags = NFT_COUNTERS}
+#define LEARNED (NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE)
 
 static const struct nft_set sets[GUARD_SETS] = {
     [GUARD_DROP_MAC]      = COUNTER("mac"),
@@ -31,11 +32,13 @@ static const struct nft_set sets[GUARD_SETS] = {
     [GUARD_IPV6]        = {TABLE_BRIDGE, "guard_ipv6", "guest address", {NFT_IFNAME, NFT_RAW128}},
     [GUARD_ANY_ADDRESS] = {TABLE_BRIDGE, "guard_any_address", "guest without known addresses", {NFT_IFNAME}},
     [GUARD_PREFIXES]    = {TABLE_BRIDGE, "guard_prefixes", "prefix for private addresses", {NFT_IFNAME, NFT_RAW64}, {NFT_MARK}},
-    [GUARD_RESERVED]    = {TABLE_BRIDGE, "guard_reserved", "reserved address", {NFT_MARK, NFT_RAW128}},
+    [GUARD_RESERVED]    = {TABLE_BRIDGE, "guard_reserved", "reserved address", {NFT_MARK, NFT_RAW128}, .uses = USE_PRIVATE_ADDRESSES},
     [GUARD_GATEWAYS]    = {TABLE_BRIDGE, "guard_gateways", "gateway of the guest", {NFT_IFNAME, NFT_IPV4}},
     [GUARD_ROUTES4]     = {TABLE_BRIDGE, "guard_routes4", "addresses behind the guest", {NFT_IFNAME, NFT_IPV4}, .flags = NFT_INTERVALS},
     [GUARD_ROUTES6]     = {TABLE_BRIDGE, "guard_routes6", "addresses behind the guest", {NFT_IFNAME, NFT_IPV6}, .flags = NFT_INTERVALS},
     [GUARD_NEXT_HOPS]   = {TABLE_BRIDGE, "guard_next_hops", "guest address", {NFT_IFNAME}, {NFT_IPV4}},
+    [GUARD_CLAIMED]     = {TABLE_BRIDGE, "guard_claimed", "private address", {NFT_IFNAME, NFT_RAW128}, .flags = LEARNED},
+    [GUARD_HOLDERS]     = {TABLE_BRIDGE, "guard_holders", "private address", {NFT_IFNAME, NFT_RAW128, NFT_MAC}, .flags = LEARNED},
 };
 
 #define DROP(reason) " goto guard_drop_" reason
@@ -58,8 +61,16 @@ static const struct nft_set sets[GUARD_SETS] = {
     ANY_ADDRESS, \
     {middle " 0xfffe" DROP(drop), "derived from another MAC address"}, \
     {"meta mark set iifname . " prefix " map @guard_prefixes " \
-        "meta mark . " field " != @guard_reserved meta mark set 0 return", "a private address"}, \
+        "meta mark . " field " != @guard_reserved meta mark set 0 goto guard_private_" drop, "a private address"}, \
     OTHER_ADDRESS(drop)
+#define PRIVATE_CHAIN(field, drop) \
+    {TABLE_BRIDGE, "guard_private_" drop, NULL, NFT_RULES( \
+        {"meta ibrname . " field " . ether saddr @guard_holders return", "the guest was the first to use it"}, \
+        {"meta ibrname . " field " @guard_claimed" DROP(drop), "another guest uses it"})}
+
+#define VERB(verb) "@ll,112,32 " NFT_TEXT(verb) " "
+#define CLAIMED "{ meta obrname . @ll,144,128"
+#define FOR_A_WHILE " timeout " NFT_TEXT(GUARD_CLAIM_S) "s } "
 
 static const struct nft_chain chains[] = {
     DROP_CHAIN("mac", COUNT("mac"), LOG(DROPPED_MAC)),
@@ -67,6 +78,14 @@ static const struct nft_chain chains[] = {
     DROP_CHAIN("target", COUNT("address"), LOG(DROPPED_TARGET)),
     DROP_CHAIN("protocol", COUNT("protocol")),
     DROP_CHAIN("server", COUNT("server")),
+    PRIVATE_CHAIN("@nh,64,128", "address"),
+    PRIVATE_CHAIN("@th,64,128", "target"),
+    {TABLE_BRIDGE, "guard_claim", NULL, NFT_RULES(
+        {VERB(GUARD_CLAIM) "update @guard_holders " CLAIMED " . ether saddr" FOR_A_WHILE
+            "update @guard_claimed " CLAIMED FOR_A_WHILE, "a guest uses the address"},
+        {VERB(GUARD_CLAIM) "drop", "also if the sets are full"},
+        {VERB(GUARD_RELEASE) "delete @guard_claimed " CLAIMED " } "
+            "delete @guard_holders " CLAIMED " . ether saddr } drop", "the address is free"})},
     {TABLE_BRIDGE, "guard_arp", NULL, NFT_RULES(
         {"@nh,0,48 != 0x000108000604" DROP("protocol"), "not for IPv4 over Ethernet"},
         {OTHER_MAC("arp saddr ether") DROP("mac"), "the sender's MAC address"},

@@ -25,8 +25,21 @@ enum guard_set {
     GUARD_ROUTES4,  /* port, sources behind its routes */
     GUARD_ROUTES6,
     GUARD_NEXT_HOPS, /* port with IPv4 routes → its own address */
+    GUARD_CLAIMED,   /* switch, a private IPv6 address that a guest uses */
+    GUARD_HOLDERS,   /* the same, and that guest's MAC address */
     GUARD_SETS
 };
+
+/* Those two follow the guests and not the configuration, so no plan writes them. The agent sends
+ * frames from the switch, which a rule consumes:
+ *
+ *   to 6 | the guest's MAC address 6 | GUARD_CLAIM_TYPE 2 | GUARD_CLAIM or GUARD_RELEASE 4 |
+ * address 16
+ */
+#define GUARD_CLAIM_TYPE 0x88b6  /* IEEE 802: local experiments */
+#define GUARD_CLAIM 0x6b617263   /* "karc" */
+#define GUARD_RELEASE 0x6b617272 /* "karr" */
+#define GUARD_CLAIM_S 600        /* unless it is repeated */
 
 /* For `port show` and metrics: "mac", "address", … */
 extern const char *const guard_drop_reasons[GUARD_DROPS];

@@ -37,8 +37,9 @@ enum nft_use {
     USE_REJECT_AT_GATEWAY = 1 << 22,
     USE_REJECT_ON_HOST = 1 << 23,
     USE_OUTBOUND_RULES = 1 << 24,
+    USE_PRIVATE_ADDRESSES = 1 << 25,
 
-    USE_ALL = (1 << 25) - 1,
+    USE_ALL = (1 << 26) - 1,
     /* Their rules do not look at their sets. The rules of any other use only cost time when its
      * sets are empty. */
     USES_WITHOUT_LOOKUP = USE_UNTRACKED_FRAMES | USE_UNTRACKED_TUNNELS,
