@@ -118,6 +118,35 @@ static void judge(struct rules *r, enum state state, struct findings *found)
     r->found = outer;
 }
 
+/* Whether `is` equals `was`, with the new names of the objects that the change renames. */
+static bool is_same_after_renames(const struct rules *r, const char *was, const char *is)
+{
+    static const char between[] = " ,;:()/'";
+    while (*was && *is) {
+        const size_t n = strcspn(was, between), m = strcspn(is, between);
+        const char *to = map_get(&r->renames, was, n);
+        if (!(n == m && memcmp(was, is, n) == 0) && !(to && strlen(to) == m && !memcmp(to, is, m)))
+            return false;
+        if (was[n] != is[m])
+            return false;
+        was += n + (was[n] != '\0');
+        is += m + (is[m] != '\0');
+    }
+    return *was == *is;
+}
+
+/* A rename makes no old fault a new one, unless the fault is in the name. */
+static bool finding_is_old(
+    const struct rules *r, const struct finding *is, const struct finding *was)
+{
+    if (finding_same(is, was))
+        return true;
+    return r->renames.n > 0 && is->warning == was->warning && is->e.code == was->e.code &&
+           is->e.code != ERR_NAME_TAKEN && is->e.code != ERR_NAME_INVALID &&
+           is_same_after_renames(r, was->e.what, is->e.what) &&
+           is_same_after_renames(r, was->e.why, is->e.why);
+}
+
 /* A rule on a state speaks only of what the change makes so. */
 static void judge_state(struct rules *r)
 {
@@ -129,7 +158,7 @@ static void judge_state(struct rules *r)
     for (size_t i = 0; i < after.n; i++) {
         bool old = false;
         for (size_t j = 0; j < before.n && !old; j++)
-            old = finding_same(&after.v[i], &before.v[j]);
+            old = finding_is_old(r, &after.v[i], &before.v[j]);
         if (old)
             continue;
         after.v[i].number = r->found->n;
@@ -219,6 +248,7 @@ void rules_done(struct rules *r)
     map_done(&r->gather_of);
     free(r->subjects.v);
     map_done(&r->subject_of);
+    map_done(&r->renames);
     map_done_with(&r->pools, free);
     for (enum state s = BEFORE; s < STATES; s++)
         rules_addresses_done(&r->addresses[s]);
@@ -229,6 +259,9 @@ void rules_done(struct rules *r)
 static void find_all(struct rules *r, const struct rule *only)
 {
     rules_gather_subjects(r);
+    for (const struct subject *s = r->subjects.v; s < VEC_END(&r->subjects); s++)
+        if (s->before && s->after && strcmp(s->before->name, s->after->name) != 0)
+            map_set(&r->renames, s->before->name, strlen(s->before->name), s->after->name);
     run_pass(r, only, RULE_CHANGE, RULE_OBJECT);
     run_nodes(r, only);
     tell_gathered(r);

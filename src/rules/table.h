@@ -118,6 +118,7 @@ struct rules {
         size_t n, cap;
     } subjects;
     struct map subject_of; /* object id → index + 1 */
+    struct map renames;    /* former name of a subject → its new one */
     struct {
         struct gather *v;
         size_t n, cap;

@@ -555,6 +555,8 @@ static void follow_renames(const struct doc *v, size_t n, const struct value *do
     for (size_t i = 0; d->errs.n == 0 && i < all.n; i++) {
         const struct object *o = all.v[i], *live = intent_get(v->a->intent, &o->id);
         struct op *op = change_op_on(d->change, &o->id);
+        if (project_request_leaves(v->projects, live))
+            continue;
         if (!op) {
             draft_add_edit(v->a, d, live, object_clone(o), all.causes.v[i]);
         } else if (op->type == OP_PUT) {

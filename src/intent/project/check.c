@@ -8,6 +8,7 @@
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_peering.h"
 #include "intent/project/permission.h"
 #include "intent/project/quota.h"
 #include "intent/project/request.h"
@@ -229,6 +230,23 @@ static void check_unedited(struct checking *x)
     }
 }
 
+static void warn_of_left_peers(struct checking *x)
+{
+    const struct object *peer;
+    struct words left = {0};
+    for (size_t i = 0; (peer = router_each_peer(x->q->in, x->was, &i));)
+        if (project_request_leaves(x->q, peer) && router_lists_peer(x->is, peer->name) &&
+            !router_lists_peer(peer, x->is->name))
+            words_add(&left, peer->name);
+    if (left.n > 0)
+        add(x, x->q->warnings, "/to", ERR_IN_USE,
+            what("renaming %s ends its peering with %s", TITLE_OF(x->was), words_text(&left)),
+            why("a project cannot edit a peer's list, which has the former name"),
+            fix("have the peer list the new name too, or ask the operator to rename the router, "
+                "which keeps the peering"))
+            ->origin = ORIGIN_PROJECT;
+}
+
 static void check_in_scope(struct checking *x)
 {
     struct project_request *q = x->q;
@@ -236,7 +254,7 @@ static void check_in_scope(struct checking *x)
     if ((x->was && !object_is_in(x->was, project)) || (x->is && !object_is_in(x->is, project))) {
         err_detail(
             add(x, q->errs, "", ERR_DENIED, "the change would edit an object outside the project",
-                "a peer, or an object of the operator, depends on one that the change edits",
+                "an object of the operator depends on one that the change edits",
                 fix("ask the operator to make this change")),
             "project");
         return;
@@ -247,6 +265,8 @@ static void check_in_scope(struct checking *x)
         project_refuse_name(q, x->is->name, x->doc);
         return;
     }
+    if (x->was && x->was->kind == KIND_ROUTER && strcmp(x->was->name, x->is->name) != 0)
+        warn_of_left_peers(x);
     check_values(x, x->was, x->is);
 }
 

@@ -142,6 +142,11 @@ bool project_request_may_edit(struct project_request *q, const struct object *li
     return false;
 }
 
+bool project_request_leaves(const struct project_request *q, const struct object *live)
+{
+    return q->scope.object && live->kind == KIND_ROUTER && !object_is_in(live, q->scope.name);
+}
+
 struct value *project_request_base(const struct project_request *q, const struct object *live)
 {
     return q->scope.object ? project_spec_shown(q->scope.name, live->kind, live->spec)

@@ -45,6 +45,9 @@ bool project_request_enter(struct project_request *q, const object_id *project,
     const struct value *docs, struct value **ret_docs);
 /* false: `live` (may be NULL) is outside the request's project, and the document is refused. */
 bool project_request_may_edit(struct project_request *q, const struct object *live, size_t doc);
+/* Whether `live` keeps the former name of a renamed object, because the request's project may not
+ * edit it. That is so for a peer: its consent would otherwise prevent the rename. */
+bool project_request_leaves(const struct project_request *q, const struct object *live);
 /* The spec to which a patch applies, the caller's. */
 struct value *project_request_base(const struct project_request *q, const struct object *live);
 

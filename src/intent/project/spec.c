@@ -1,10 +1,10 @@
 /* spec.c: see intent/project/spec.h. */
 #include "intent/project/spec.h"
 
-#include <stdlib.h>
+#include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
-#include "base/mem.h"
 #include "schema/target.h"
 
 bool project_field_has(const struct field *f, const struct value *v, unsigned flags)
@@ -25,6 +25,7 @@ bool project_field_has(const struct field *f, const struct value *v, unsigned fl
 struct visitor {
     project_name_fn fn;
     void *ctx;
+    bool merges; /* equal names in a list */
 };
 
 static void visit_text(const struct visitor *x, const struct field *f, struct value **slot)
@@ -47,6 +48,22 @@ static void visit_text(const struct visitor *x, const struct field *f, struct va
     *slot = replacement;
 }
 
+/* Two spellings can have one full name, and a rename can give a list a name that it has already.
+ * The schema would refuse every later edit of the object. */
+static void merge_equal(struct value *list)
+{
+    struct map seen = MAP_INIT_SEEDED((uintptr_t)list);
+    size_t kept = 0;
+    for (size_t i = 0; i < list->n; i++) {
+        if (value_is(list->v[i], VALUE_TEXT) && map_set_str(&seen, list->v[i]->s, list))
+            value_free(list->v[i]);
+        else
+            list->v[kept++] = list->v[i];
+    }
+    list->n = kept;
+    map_done(&seen);
+}
+
 static void visit_members(const struct visitor *x, const struct field *fields, struct value *map);
 
 static void visit(const struct visitor *x, const struct field *f, struct value **slot)
@@ -58,6 +75,8 @@ static void visit(const struct visitor *x, const struct field *f, struct value *
         visit_members(x, f->fields, v);
     for (size_t i = 0; value_is(*slot, VALUE_LIST) && i < v->n; i++)
         visit(x, f, &v->v[i]);
+    if (x->merges && value_is(*slot, VALUE_LIST) && (f->refs || f->type == F_TARGET))
+        merge_equal(v);
 }
 
 static void visit_members(const struct visitor *x, const struct field *fields, struct value *map)
@@ -74,15 +93,56 @@ void project_each_name(enum kind kind, struct value *spec, project_name_fn fn, v
     visit_members(&(struct visitor){fn, ctx}, schema_kinds[kind].fields, spec);
 }
 
-/* A firewall that is stored as acme.any must not turn into the keyword. */
-static const char *shorten(void *project, const struct field *f, unsigned kinds, const char *name)
+static void replace_names(enum kind kind, struct value *spec, project_name_fn fn, void *ctx)
 {
-    const char *rest = project_short_name(project, name);
-    (void)kinds;
-    return rest != name &&
-                   (f->type == F_TARGET || f->flags & FIELD_CONSENT || schema_is_reference(f, rest))
-               ? rest
-               : NULL;
+    visit_members(&(struct visitor){fn, ctx, true}, schema_kinds[kind].fields, spec);
+}
+
+/* The names in a stored spec, as a set of such keys. One name can mean objects of several kinds. */
+struct stored_names {
+    const char *project;
+    struct map all;
+};
+
+static const char *key_of(unsigned kinds, const char *name, struct err_text *ret)
+{
+    err_text_format(ret, "%x %s", kinds, name);
+    for (char *p = ret->s; *p; p++)
+        *p = (char)tolower((unsigned char)*p);
+    return ret->s;
+}
+#define KEY_OF(kinds, name) key_of(kinds, name, &(struct err_text){{0}})
+
+static const char *note_name(void *ctx, const struct field *f, unsigned kinds, const char *name)
+{
+    struct stored_names *x = ctx;
+    (void)f;
+    map_set_str(&x->all, KEY_OF(kinds, name), x);
+    return NULL;
+}
+
+/* `all` is the caller's to release. */
+static struct stored_names stored_names_of(const char *project, enum kind kind, struct value *spec)
+{
+    struct stored_names x = {project, MAP_INIT_SEEDED((uintptr_t)spec)};
+    project_each_name(kind, spec, note_name, &x);
+    return x;
+}
+
+static bool is_stored(const struct stored_names *x, unsigned kinds, const char *name)
+{
+    return map_get_str(&x->all, KEY_OF(kinds, name)) != NULL;
+}
+
+/* A name stays full if its short form would be read as something else: as a keyword, like that of a
+ * firewall acme.any, or as another name of the spec, like the operator's router `core` beside
+ * acme.core. */
+static const char *shorten(void *ctx, const struct field *f, unsigned kinds, const char *name)
+{
+    const struct stored_names *x = ctx;
+    const char *rest = project_short_name(x->project, name);
+    bool is_name = f->type == F_TARGET || f->flags & FIELD_CONSENT || schema_is_reference(f, rest);
+    return rest != name && is_name && !is_stored(x, kinds, rest) ? rest : NULL;
 }
 
 struct value *project_spec_shown(const char *project, enum kind kind, const struct value *spec)
@@ -91,43 +151,51 @@ struct value *project_spec_shown(const char *project, enum kind kind, const stru
     for (size_t i = 0; value_is(spec, VALUE_MAP) && i < spec->n; i++)
         if (project_sees(schema_field(schema_kinds[kind].fields, spec->keys[i]), spec->v[i]))
             value_append(shown, spec->keys[i], value_clone(spec->v[i]));
-    project_each_name(kind, shown, shorten, (void *)project);
+    struct stored_names names = stored_names_of(project, kind, shown);
+    replace_names(kind, shown, shorten, &names);
+    map_done(&names.all);
     return shown;
 }
 
 struct expansion {
     struct project *p;
-    struct map stored; /* the names of the live object, by the form in which they are shown */
+    struct stored_names live;
     char text[QUALIFIED_BYTES];
 };
 
-static const char *note_stored(void *ctx, const struct field *f, unsigned kinds, const char *name)
+static bool has_member(struct project *p, unsigned kinds, const char *stored)
 {
-    struct expansion *x = ctx;
-    const char *shown = shorten((void *)x->p->name, f, kinds, name);
-    free(map_set_str(&x->stored, shown ? shown : name, mem_strdup(name)));
-    return NULL;
+    const struct members_of_project *members = project_members(p);
+    for (size_t i = 0; i < members->n; i++)
+        if (kinds & 1u << members->v[i]->kind && strcasecmp(members->v[i]->name, stored) == 0)
+            return true;
+    return false;
 }
 
+/* The inverse of shorten. An edit must not redirect the names that it leaves alone, unless their
+ * object is absent and another member has that short name now. */
 static const char *expand(void *ctx, const struct field *f, unsigned kinds, const char *name)
 {
     struct expansion *x = ctx;
-    const char *stored = project_member_named(x->p, name) ? NULL : map_get_str(&x->stored, name);
-    (void)kinds;
-    if (!stored && f->flags & FIELD_CONSENT && strchr(name, '.') &&
-        !project_member_named(x->p, name))
+    const struct object *member = project_member_named(x->p, name);
+    const bool is_consent = f->flags & FIELD_CONSENT, has_plain = is_stored(&x->live, kinds, name);
+    const bool has_qualified = is_stored(
+        &x->live, kinds, project_qualify(x->p->name, name, x->text));
+    const char *stored = has_plain ? name : has_qualified ? x->text : NULL;
+    if (stored &&
+        (!member || strcasecmp(member->name, stored) == 0 ||
+            (has_plain && (is_consent || has_qualified)) || has_member(x->p, kinds, stored)))
+        return stored;
+    if (is_consent && strchr(name, '.') && !member)
         return NULL; /* the full name of another project's object */
-    return stored ? stored : project_full_name(x->p, name, x->text);
+    return project_full_name(x->p, name, x->text);
 }
 
 void project_spec_expand(struct project *p, const struct object *live, struct object *o)
 {
-    struct expansion x = {p, MAP_INIT_SEEDED(p->by_short_name.seed)};
-    struct value *stored = live ? value_clone(live->spec) : NULL;
-    project_each_name(o->kind, stored, note_stored, &x);
-    project_each_name(o->kind, o->spec, expand, &x);
-    map_done_with(&x.stored, free);
-    value_free(stored);
+    struct expansion x = {p, stored_names_of(p->name, o->kind, live ? live->spec : NULL)};
+    replace_names(o->kind, o->spec, expand, &x);
+    map_done(&x.live.all);
 }
 
 /* --- the schema ------------------------------------------------------------------------------- */

@@ -143,7 +143,6 @@ static void test_projects_peer_by_consent(void **state)
     steps = at(does(0, "trace", "{'project':'acme','from':'10.2.0.128','to':'www'}"), "steps");
     expect_text(steps->v[0], "note", "routes from its peer globex.core");
 
-    refused(IN("globex", "{'op':'set','kind':'router','name':'core','to':'main'}"), "denied");
     apply(IN("globex", DELETE("port", "www") "," DELETE("firewall", "https") "," DELETE(
                            "overlay", "web") "," DELETE("router", "core")));
     expect_text(peer_of_acme(), "state", "waiting");
