@@ -10,6 +10,7 @@
 
 #include "agent/cluster/api_tokens.h"
 #include "agent/cluster/change_log.h"
+#include "agent/draft/document_members.h"
 #include "agent/draft/document_spec.h"
 #include "agent/draft/draft.h"
 #include "agent/draft/draft_addresses.h"
@@ -26,7 +27,6 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/name.h"
-#include "base/nearest.h"
 #include "base/yield.h"
 #include "intent/history/conflict.h"
 #include "intent/history/lineage.h"
@@ -40,16 +40,6 @@
 enum doc_op { DOC_PUT, DOC_CREATE, DOC_SET, DOC_DELETE, DOC_PRUNE };
 
 static const char *const doc_ops[] = {"put", "create", "set", "delete", "prune"};
-
-static const struct {
-    const char *name;
-    enum value_type type;
-} doc_members[] = {
-    {"op", VALUE_TEXT}, {"kind", VALUE_TEXT}, {"name", VALUE_TEXT}, {"node", VALUE_TEXT},
-    {"rev", VALUE_TEXT}, {"take", VALUE_TEXT}, {"to", VALUE_TEXT}, {"source", VALUE_TEXT},
-    {"if_present", VALUE_BOOL}, {"merge", VALUE_BOOL}, {"spec", VALUE_MAP},
-    {"nodes", VALUE_NULL}, /* text or list: nodes_parse checks it */
-};
 
 struct doc {
     struct agent *a;
@@ -78,55 +68,6 @@ struct doc {
     } while (0)
 
 /* --- parsing ---------------------------------------------------------------------------------- */
-
-static bool doc_wrong_type(struct doc *doc, const char *at, const char *key, const struct value *v)
-{
-    bool map = strcmp(key, "spec") == 0, word = v->type == VALUE_INT || v->type == VALUE_BOOL;
-    if (strcmp(key, "if_present") == 0 || strcmp(key, "merge") == 0) {
-        doc_refuse(doc, at, ERR_FIELD_TYPE, what("%s must be true or false", key), NULL,
-            fix("write %s: true", key));
-        return false;
-    }
-    doc_refuse(doc, at, ERR_FIELD_TYPE, what("%s must be %s", key, map ? "a map" : "a string"),
-        map    ? "spec maps each field to its value"
-        : word ? "without quotes, the value is a number or a boolean"
-               : "the value is a single word",
-        map ? fix("write FIELD: VALUE under spec") : fix("write %s: \"…\"", key));
-    return false;
-}
-
-/* An unknown member is a misplaced field or a typo. */
-static bool doc_unknown_member(struct doc *doc, const char *at, const char *key)
-{
-    const char *name = value_get_text(doc->v, "kind");
-    const struct kind_info *kind = name ? schema_kind(name) : NULL;
-    struct nearest nearest = {.word = key};
-    for (size_t i = 0; i < ARRAY_LEN(doc_members); i++)
-        nearest_try(&nearest, doc_members[i].name);
-    if (kind && schema_field(kind->fields, key))
-        nearest.best = NULL;
-    doc_refuse(doc, at, ERR_FIELD_UNKNOWN, what("unknown document member %.64s", key),
-        why("a document has kind, name, nodes and spec, and optionally op, node, rev, take, merge, "
-            "to, source and if_present"),
-        nearest.best ? fix("did you mean %s?", nearest.best)
-                     : fix("put the object's fields under spec"));
-    return false;
-}
-
-static bool doc_member_ok(struct doc *doc, const char *key, const struct value *v)
-{
-    char at[ERR_AT_MAX];
-    snprintf(at, sizeof(at), "/%.64s", key);
-    for (size_t i = 0; i < ARRAY_LEN(doc_members); i++) {
-        if (strcmp(key, doc_members[i].name) != 0)
-            continue;
-        enum value_type want = doc_members[i].type;
-        if (v->type == want || v->type == VALUE_NULL || want == VALUE_NULL)
-            return true;
-        return doc_wrong_type(doc, at, key, v);
-    }
-    return doc_unknown_member(doc, at, key);
-}
 
 /* Whether a member is present, even with the wrong type or case, which is already reported. */
 static bool doc_has(const struct doc *doc, const char *member)
@@ -166,9 +107,7 @@ static bool doc_read(struct doc *doc)
             why("a document has kind, name, nodes and spec"), NULL);
         return false;
     }
-    bool ok = true;
-    for (size_t i = 0; i < doc->v->n; i++)
-        ok &= doc_member_ok(doc, doc->v->keys[i], doc->v->v[i]);
+    bool ok = document_members_check(doc->v, doc->index, &doc->d->errs);
     ok &= doc_op_read(doc);
     const char *kind = value_get_text(doc->v, "kind");
     doc->name = value_get_text(doc->v, "name");
