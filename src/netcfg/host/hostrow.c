@@ -64,15 +64,6 @@ char *hostrow_home(enum row_kind k, const void *row, size_t i)
     return i == 0 ? ((struct netentry *)any)->home : ((struct netentry *)any)->other_home;
 }
 
-bool hostrow_is_home(enum row_kind k, const void *row)
-{
-    const char *link;
-    for (size_t i = 0; (link = hostrow_link(k, row, i)) != NULL; i++)
-        if (strcmp(link, hostrow_home(k, row, i)) != 0)
-            return false;
-    return true;
-}
-
 bool hostrow_moves_in_place(enum row_kind k, const void *row)
 {
     if (k == ROW_ROUTE)

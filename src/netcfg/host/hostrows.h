@@ -42,8 +42,6 @@ bool hostrow_is_carried(enum row_kind k, const void *row);
 /* Interface number i of a row, and its home; NULL after the last. Both point into the row. */
 char *hostrow_link(enum row_kind k, const void *row, size_t i);
 char *hostrow_home(enum row_kind k, const void *row, size_t i);
-/* Whether all its interfaces are their homes. */
-bool hostrow_is_home(enum row_kind k, const void *row);
 /* Whether adding it on another link moves it there, so that no old row is left to delete. */
 bool hostrow_moves_in_place(enum row_kind k, const void *row);
 /* Whether it can be added only some time after its link and addresses: a nexthop needs a carrier,
