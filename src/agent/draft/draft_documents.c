@@ -100,6 +100,23 @@ static bool doc_op_read(struct doc *doc)
     return false;
 }
 
+/* The members that only some operations have. */
+static bool doc_options_ok(struct doc *doc)
+{
+    if (doc->if_present && doc->op != DOC_DELETE && !doc->removes) {
+        doc_refuse(doc, "/if_present", ERR_FIELD_CONFLICT,
+            what("if_present requires the op delete, remove or remove-target"), NULL,
+            fix("omit if_present"));
+        return false;
+    }
+    struct err e;
+    int r = project_document_takes_members(doc->v, &e);
+    if (r < 0)
+        doc_refuse(doc, "/with_members", e.code, e.what, e.why, &e.fix);
+    doc->d->keys.barrier |= r > 0; /* it depends on objects that it does not name */
+    return r >= 0;
+}
+
 static bool doc_read(struct doc *doc)
 {
     if (!value_is(doc->v, VALUE_MAP)) {
@@ -121,12 +138,8 @@ static bool doc_read(struct doc *doc)
         return false;
     }
     doc->if_present = value_get_bool(doc->v, "if_present", false);
-    if (ok && doc->if_present && doc->op != DOC_DELETE && !doc->removes) {
-        doc_refuse(doc, "/if_present", ERR_FIELD_CONFLICT,
-            what("if_present requires the op delete, remove or remove-target"), NULL,
-            fix("omit if_present"));
+    if (ok && !doc_options_ok(doc))
         return false;
-    }
     if (doc->op == DOC_PRUNE)
         return ok;
     doc->kind = kind ? schema_kind(kind) : NULL;
@@ -584,7 +597,7 @@ static void read_documents(
 }
 
 struct drafting {
-    const struct agent *a;
+    struct agent *a;
     struct draft *d;
 };
 
@@ -592,6 +605,13 @@ static void add_follower(void *ctx, const struct object *live, struct object *ed
 {
     const struct drafting *x = ctx;
     draft_add_edit(x->a, x->d, live, edited, doc);
+}
+
+static void add_deletion(void *ctx, const struct object *live, size_t doc)
+{
+    const struct drafting *x = ctx;
+    doc_delete(&(struct doc){
+        .a = x->a, .d = x->d, .index = doc, .kind = &schema_kinds[live->kind], .live = live});
 }
 
 static void note_edited(void *ctx, const struct object *live, const struct object *o)
@@ -603,12 +623,15 @@ void draft_documents(struct agent *a, const struct value *docs, struct draft *d)
 {
     struct drafting x = {a, d};
     struct project_request projects = {a->intent, a->ledger, d->change, &d->doc_of_op, &d->errs,
-        &d->warnings, d->undoes, .add_edit = add_follower, .edited = note_edited, .ctx = &x};
+        &d->warnings, d->undoes, .add_edit = add_follower, .add_deletion = add_deletion,
+        .edited = note_edited, .ctx = &x};
     struct value *stored = NULL;
     if (project_request_enter(&projects, &d->project, docs, &stored))
         read_documents(a, docs = stored ? stored : docs, d, &projects);
     if (d->errs.n == 0)
         project_request_follow(&projects);
+    if (d->errs.n == 0)
+        project_request_delete_members(&projects, docs);
     if (projects.draws)
         draft_keys_draw(d, "");
     if (d->errs.n == 0)

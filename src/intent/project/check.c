@@ -118,7 +118,9 @@ static void check_project(struct checking *x)
              list_members(x, x->was, &members))
         add(x, x->q->errs, "", ERR_IN_USE, what("project %s is in use", x->was->name),
             why("the project has %s", words_text(&members)),
-            offer(fix("delete its objects first, or unset their project"), action_show(x->was)));
+            offer(fix("delete its objects first, unset their project, or delete them too with "
+                      "--with-members"),
+                action_show(x->was)));
 }
 
 /* --- members ---------------------------------------------------------------------------------- */

@@ -1,5 +1,5 @@
-/* follow.c: the edits that follow from a change of a project, or of an object's project. See
- * intent/project/request.h. */
+/* follow.c: the edits that follow from a change or the deletion of a project, or from a change of
+ * an object's project. See intent/project/request.h. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,9 +8,11 @@
 #include "intent/intent_inner.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/router_peering.h"
 #include "intent/project/request.h"
 #include "intent/project/settings.h"
 #include "intent/project/spec.h"
+#include "intent/words.h"
 
 struct following {
     struct project_request *q;
@@ -161,4 +163,113 @@ void project_request_follow(struct project_request *q)
     map_done(&done);
     map_done(&x.ops);
     free(x.next.v);
+}
+
+/* --- deletion --------------------------------------------------------------------------------- */
+
+int project_document_takes_members(const struct value *doc, struct err *e)
+{
+    const char *op = value_get_text(doc, "op"), *kind = value_get_text(doc, "kind");
+    if (!value_get_bool(doc, "with_members", false))
+        return 0;
+    if (op && strcmp(op, "delete") == 0 && kind && schema_kind(kind) == &schema_kinds[KIND_PROJECT])
+        return 1;
+    return err_set(e, ERR_FIELD_CONFLICT,
+        "with_members requires the op delete and the kind project",
+        "only a project can be deleted with its members", fix("omit with_members"));
+}
+
+static bool drop_peer(struct following *x, const struct object *live, struct object *o)
+{
+    const struct value *all = value_get(o->spec, "peers");
+    struct value *kept = NULL;
+    (void)live;
+    if (!router_lists_peer(o, x->was->name))
+        return false;
+    for (size_t i = 0; i < all->n; i++)
+        if (!value_is(all->v[i], VALUE_TEXT) || !ifname_same(all->v[i]->s, x->was->name))
+            value_add(kept = kept ? kept : value_list(), value_clone(all->v[i]));
+    value_set(o->spec, "peers", kept);
+    return true;
+}
+
+/* The undo of this edit restores the peering, although the router then has another ID. A router
+ * that lists a member without its consent is left alone, and so learns nothing of it. */
+static void leave_peers(struct following *x, struct project *p)
+{
+    const struct members_of_project *members = project_members(p);
+    const struct object *peer;
+    struct words left = {0};
+    for (size_t i = 0; i < members->n; i++) {
+        x->was = members->v[i];
+        if (x->was->kind != KIND_ROUTER || op_of(x, &x->was->id)->type == OP_PUT)
+            continue;
+        for (size_t k = 0; (peer = router_each_peer(x->q->in, x->was, &k));) {
+            const struct op *op = op_of(x, &peer->id);
+            if (op && op->type != OP_PUT)
+                continue;
+            follow(x, peer, drop_peer);
+            words_add(&left, what("%s with %s", peer->name, x->was->name));
+        }
+    }
+    if (left.n == 0)
+        return;
+    struct err *w = errs_add(x->q->warnings);
+    err_set(w, ERR_IN_USE, what("peerings end: %s", words_text(&left)),
+        "the deleted routers are removed from the lists of their peers",
+        fix("check that the guests of these peers no longer need the project's networks"));
+    err_at(w, "/docs/%zu", x->doc);
+}
+
+static void delete_members(struct following *x, struct project *p)
+{
+    const struct members_of_project *members = project_members(p);
+    size_t deleted[KIND_COUNT] = {0};
+    struct words counts = {0};
+    for (size_t i = 0; i < members->n; i++) {
+        yield();
+        if (op_of(x, &members->v[i]->id))
+            continue;
+        x->q->add_deletion(x->q->ctx, members->v[i], x->doc);
+        deleted[members->v[i]->kind]++;
+    }
+    for (enum kind k = 0; k < KIND_COUNT; k++)
+        if (deleted[k] > 0)
+            words_add(&counts,
+                what("%zu %s%s", deleted[k], schema_kinds[k].name, deleted[k] == 1 ? "" : "s"));
+    if (counts.n > 0) {
+        struct err *w = errs_add(x->q->warnings);
+        err_set(w, ERR_CONFIRM_NEEDED,
+            what("deleting project %s also deletes %s", p->name, words_text(&counts)),
+            "the guests of these ports lose their network",
+            fix("check the plan; to keep a router with its overlays and ports, unset its project "
+                "first"));
+        err_at(w, "/docs/%zu", x->doc);
+    }
+}
+
+static void each_emptied(struct following *x, const struct value *docs,
+    void (*step)(struct following *x, struct project *p))
+{
+    const struct project_request *q = x->q;
+    for (size_t i = 0, n = q->change->ops_n; i < n; i++) {
+        const struct object *o = intent_get(q->in, &q->change->ops[i].object->id);
+        x->doc = (*q->doc_of_op)[i];
+        /* Of two projects with one name, the members belong to the one that the name means. */
+        if (!o || o->kind != KIND_PROJECT || project_find(q->in, o->name) != o ||
+            project_document_takes_members(docs->v[x->doc], NULL) <= 0)
+            continue;
+        struct project p = project_open(q->in, o);
+        step(x, &p);
+        project_close(&p);
+    }
+}
+
+/* A peer may be a member of another project that the change deletes, so deletions come first. */
+void project_request_delete_members(struct project_request *q, const struct value *docs)
+{
+    struct following x = {q};
+    each_emptied(&x, docs, delete_members);
+    each_emptied(&x, docs, leave_peers);
+    map_done(&x.ops);
 }

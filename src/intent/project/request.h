@@ -1,10 +1,10 @@
 /* request.h: the part that projects have in drafting a change. Pure.
  *
- *     project_request_enter        a request in a project: the stored forms of its names
- *     project_request_put          each object: its project, settings and permitted fields
- *     project_request_follow       the edits that follow from the others (follow.c)
- *     project_request_check        what needs the whole intent, and the limits of a project
- * (check.c)
+ *     project_request_enter            a request in a project: the stored forms of its names
+ *     project_request_put              each object: its project, settings and permitted fields
+ *     project_request_follow           the edits that follow from the others (follow.c)
+ *     project_request_delete_members   of projects that are deleted with them (follow.c)
+ *     project_request_check            what needs the whole intent, and the quotas (check.c)
  *
  * Errors and warnings are added to the lists, with the paths of their documents. */
 #ifndef KAR_INTENT_PROJECT_REQUEST_H
@@ -24,6 +24,7 @@ struct project_request {
 
     /* Adds an edit of `live`, which it takes over, to the change. */
     void (*add_edit)(void *ctx, const struct object *live, struct object *edited, size_t doc);
+    void (*add_deletion)(void *ctx, const struct object *live, size_t doc);
     /* Reports that an object of the change was edited in place. */
     void (*edited)(void *ctx, const struct object *live, const struct object *o);
     void *ctx;
@@ -64,6 +65,12 @@ bool project_request_put(
 void project_request_note(struct project_request *q, const struct object *o);
 
 void project_request_follow(struct project_request *q);
+/* 1: the document deletes a project with its members; 0: it does not. Errors: ERR_FIELD_CONFLICT.
+ */
+int project_document_takes_members(const struct value *doc, struct err *e);
+/* Deletes those members that the change neither edits nor releases, and removes their routers from
+ * the lists of their peers. */
+void project_request_delete_members(struct project_request *q, const struct value *docs);
 /* Only if the request has no errors so far. */
 void project_request_check(struct project_request *q);
 

@@ -74,6 +74,20 @@ export function openDelete(what: ObjectRef | ObjectRef[]) {
   });
 }
 
+export function openDeleteProject(name: string) {
+  const members = objects.value.filter(({ spec }) => spec.project === name).length;
+  openReview({
+    title: `Delete project ${name}${members ? ` with its ${count(members, "object")}` : ""}?`,
+    verb: "Delete",
+    keep: `Keep ${name}`,
+    destroys: true,
+    mustType: members ? name : undefined,
+    note: `${undoNote()} The project's API tokens end permanently.`,
+    method: "change.apply",
+    params: { docs: [{ op: "delete", kind: "project", name, ...(members ? { with_members: true } : {}) }] },
+  });
+}
+
 export function openUndo(record: Change) {
   openReview({
     title: `Undo “${isolate(headline(record))}”?`,

@@ -1,7 +1,14 @@
 // What can be done with an item.
 import type { ObjectRef, Spec } from "../api/types";
 import { openMove } from "../change/MovePort";
-import { openAdopt, openCreate, openDelete, openEdit, openNicSettings } from "../change/open";
+import {
+  openAdopt,
+  openCreate,
+  openDelete,
+  openDeleteProject,
+  openEdit,
+  openNicSettings,
+} from "../change/open";
 import type { Tab } from "../frame/selection";
 import { network, nodeCount, ownProject, projects, seesHosts } from "../live/cluster";
 import { canWrite, showsEdits } from "../live/connection";
@@ -85,7 +92,12 @@ export function changesOf(item: Item): Action[] {
       text: isNic ? "Restore original settings…" : "Delete…",
       common: !isNic,
       destroys: true,
-      run: () => (kind === "router" ? openDeleteTenant(item) : openDelete(refOf(item))),
+      run: () =>
+        kind === "router"
+          ? openDeleteTenant(item)
+          : kind === "project"
+            ? openDeleteProject(name)
+            : openDelete(refOf(item)),
     });
   return actions.map((action) => ({ ...action, writes: true }));
 }

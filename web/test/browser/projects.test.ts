@@ -239,5 +239,16 @@ story(
       await finish(scene, "tenants");
       assert.equal((await stored(scene, "firewall", "acme.firewall1")).spec.project, "acme");
     },
+
+    async "the operator deletes a project with its objects"(scene) {
+      const { user, page } = scene;
+      await show(page, "tenants?list=Projects");
+      await user.click("Delete…", card(scene, "project globex"));
+      await says(user.dialog, /Delete project globex with its \d+ objects/, "overlay globex.web");
+      await user.fill({ "Type globex to confirm": "globex" });
+      await user.answer(/^Delete/);
+      await finish(scene, "tenants");
+      await card(scene, "project globex").waitFor({ state: "detached" });
+    },
   },
 );
