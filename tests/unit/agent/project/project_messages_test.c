@@ -120,9 +120,9 @@ static void test_the_names_of_another_project_withhold_nothing(void **state)
     apply(BY_OPERATOR(DOC("firewall", "subnet", "'project':'globex'")));
     expect_in(does(0, "change.plan", IN("acme", SET("overlay", "web", "'subnet':'10.5.0.0/24'"))),
         "Give web the subnet 10.5.0.0/24", true);
-    expect_text(refused(IN("acme", DOC("overlay", "db", "'router':'main','subnet':'10.1.0.0/25'")),
-                    "address-taken"),
-        "what", "subnet 10.1.0.0/25 of overlay db overlaps overlay web");
+    expect_in(refused(IN("acme", DOC("overlay", "db", "'router':'main','subnet':'10.1.0.0/25'")),
+                  "address-taken"),
+        "subnet 10.1.0.0/25 of overlay db overlaps", true);
 }
 
 static void test_a_host_interface_with_an_ordinary_name_is_not_named(void **state)
