@@ -57,6 +57,7 @@ enum option_id { /* in the order in which help shows them */
     O_TO,          /* move: the new node */
     O_UNSET,
     O_IF_PRESENT,
+    O_WITH_MEMBERS,
     O_WHERE,
     O_SELECTOR,
     O_COMMENT,

@@ -485,6 +485,8 @@ void build_object(const struct invocation *in, struct request *r)
         set_joined(in, given(in, O_NODES) ? O_NODES : O_NODE_ON, doc, "nodes");
         if (given(in, O_IF_PRESENT))
             value_set_bool(doc, "if_present", true);
+        if (given(in, O_WITH_MEMBERS))
+            value_set_bool(doc, "with_members", true);
         if (strcmp(op, "create") == 0)
             place_new(r, doc, argument(in, i));
         if (spec)

@@ -97,6 +97,8 @@ const struct option options[O_COUNT] = {
     [O_UNSET] = {"unset", 0, OF_FIELD, true, "FIELD",
         "reset a field to its default; may be repeated"},
     [O_IF_PRESENT] = {"if-present", 0, OF_NOTHING, false, NULL, "succeed if it is already absent"},
+    [O_WITH_MEMBERS] = {"with-members", 0, OF_NOTHING, false, NULL,
+        "also delete the project's routers, overlays, firewalls and ports"},
     [O_WHERE] = {"where", 0, OF_TEXT, true, "FIELD=VALUE",
         "list only objects whose field has or contains VALUE; repeat for other fields"},
     [O_SELECTOR] = {"selector", 'l', OF_TEXT, true, "SELECTOR",

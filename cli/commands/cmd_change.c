@@ -343,6 +343,7 @@ int run_change(struct cli *c, const struct invocation *in)
     if (code != EXIT_DONE)
         return code;
     bool patterns = r.wants_unused || names_are_patterns(&r);
+    bool deletes_unnamed = patterns || given(in, O_PRUNE) || given(in, O_WITH_MEMBERS);
     if (r.wants_unused)
         code = names_of_unused(c, &client, &r);
     else if (patterns)
@@ -352,9 +353,9 @@ int run_change(struct cli *c, const struct invocation *in)
     else if (code == EXIT_DONE)
         code = given(in, O_DRY_RUN) ? plan_only(c, in, &client, &r)
                                     : change_make(c, &client, &r,
-                                          in->command->plan_first          ? SHOWN_PLAN
-                                          : patterns || given(in, O_PRUNE) ? SHOWN_DELETED
-                                                                           : SHOWN_NOTHING);
+                                          in->command->plan_first ? SHOWN_PLAN
+                                          : deletes_unnamed       ? SHOWN_DELETED
+                                                                  : SHOWN_NOTHING);
     client_close(&client);
     request_done(&r);
     return code;

@@ -58,8 +58,12 @@ static const struct command commands[] = {
                  "deletes nothing.",
         .example = "karctl project set acme --quota ports=500"},
     {"edit", .example = "karctl project edit acme"},
-    {"delete", .about = "Delete its members first, or release them with --unset project.",
-        .example = "karctl project delete acme"},
+    {"delete",
+        .about = "Without --with-members, the project must be empty: delete its members first, or "
+                 "release them with --unset project. The project's API tokens end, even if the "
+                 "change is undone.",
+        .example = "karctl project delete acme\nkarctl project delete acme --with-members",
+        .options = O_BIT(O_WITH_MEMBERS)},
     {NULL},
 };
 

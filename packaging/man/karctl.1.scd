@@ -855,15 +855,19 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl project delete NAME… \[options\]*
 	Delete projects.
 
-	Delete its members first, or release them with \-\-unset project\.
+	Without \-\-with\-members, the project must be empty: delete its members first, or release them with \-\-unset project\. The project's API tokens end, even if the change is undone\.
 
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
+
+	*\-\-with\-members*
+		Also delete the project's routers, overlays, firewalls and ports.
 
 	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl project delete acme
+	karctl project delete acme --with-members
 	```
 
 *karctl firewall list \[options\]*

@@ -122,9 +122,9 @@ nodes_settle 120
 
 # --- the operator's export restores a deleted project ---
 node 1 export >"$LAB_DIR/cluster.yaml"
-node 1 project members acme -o json | gojq -c '(reverse[] | {op: "delete", kind, name}), {op: "delete", kind: "project", name: "acme"}' |
-    sed 's/^/---\n/' >"$LAB_DIR/delete.yaml"
-must 1 apply -f "$LAB_DIR/delete.yaml" --yes
+node 1 project delete acme --with-members </dev/null >"$LAB_DIR/out" 2>&1
+check "its members go only with consent" "$? $(grep -c '^warning: deleting project acme also deletes' "$LAB_DIR/out")" "3 1"
+must 1 project delete acme --with-members --yes
 check "the project is gone" "$(node 1 project list -o name)" ""
 must 1 apply -f "$LAB_DIR/cluster.yaml" --yes
 check "and back" "$(node 1 export)" "$(<"$LAB_DIR/cluster.yaml")"
