@@ -88,6 +88,7 @@ endforeach()
 kar_test(agent_tunnel_scale_test.long SUITES unitlong SECONDS 300
     COMMAND agent_tunnel_scale_test --long)
 kar_test(agent_isolation_test.long SUITES unitlong SECONDS 600 COMMAND agent_isolation_test --long)
+kar_test(agent_project_names_test.long SUITES unitlong SECONDS 300 COMMAND agent_project_names_test --long)
 
 # The modules without I/O, and their tests except those that repeat a few paths thousands of times.
 set(pure_modules "schema store intent rules gossip")
