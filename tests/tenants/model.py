@@ -167,8 +167,13 @@ class Model:
         return DROPPED
 
     def _balance(self, path, target, source):
-        fate = self._deliver(path, target.guest, target.guest_port or path.port,
-                             ANY_SOURCE if target.guest == path.sender else source, ())
+        port = target.guest_port or path.port
+        fate = self._deliver(path, target.guest, port,
+                             ANY_SOURCE if target.guest == path.sender and path.behind else source, ())
+        if target.guest == path.sender and not path.behind:
+            # It sees the load balancer's address, and its rules may name that or the guest itself.
+            fate = (fate._replace(source=path.address) if fate.receiver
+                    else self._deliver(path, target.guest, port, path.address, ()))
         return fate._replace(via=(*fate.via, self.config.node(path.sender))) if fate.receiver else fate
 
     def _routes(self, router, address):
