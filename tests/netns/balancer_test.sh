@@ -180,7 +180,7 @@ step_bridged() {
     red "exit: host" "${inside[@]}"
     node_kill 1 # so that it sees the setting at once
     node_start 1
-    inside_works br_netfilter 192.0.0.8 fd6b:6172:6578::
+    inside_works br_netfilter 10.1.0.50 fd00:1::50
     br_netfilter 0
 }
 
