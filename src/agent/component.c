@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "agent/state.h"
+#include "agent/turns.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "store/store_spill.h"
@@ -91,12 +92,27 @@ bool component_runs(const struct agent *a, const struct component *c)
     return (mode & ~c->runs) == 0;
 }
 
+/* A turn includes the short calls before it that found no work. */
+static bool take_turn(struct agent *a, size_t row, time_ms began)
+{
+    const struct component *c = a->components[row];
+    if (!c->work || !component_runs(a, c) || !c->work(a))
+        return false;
+    turns_note(a, row, began);
+    return true;
+}
+
 bool agent_work(struct agent *a)
 {
     a->store->ops->dispatch(a->store);
-    FOR_COMPONENTS (a, c, work)
-        if (component_runs(a, c) && c->work(a))
+    const time_ms began = agent_now(a);
+    size_t overdue = turns_find_overdue(a);
+    if (overdue < COMPONENT_COUNT && take_turn(a, overdue, began))
+        return true;
+    for (size_t row = 0; a->components[row]; row++)
+        if (take_turn(a, row, began))
             return true;
+    turns_note_idle(a);
     return false;
 }
 

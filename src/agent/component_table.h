@@ -1,7 +1,8 @@
 /* component_table.h: every component of the agent, a row each (component.h).
  *
- * The rows are in the order of priority: agent_work serves the first component that has work. A row
- * declares the descriptor NAME_component, and a->NAME as a pointer to the given type. */
+ * The rows are in the order of priority: agent_work serves the first component that has work,
+ * unless one is overdue (turns.h). A row declares the descriptor NAME_component, and a->NAME as a
+ * pointer to the given type. */
 #ifndef KAR_AGENT_COMPONENT_TABLE_H
 #define KAR_AGENT_COMPONENT_TABLE_H
 
@@ -116,6 +117,7 @@
     /* background work */ \
     X(https, struct https) \
     X(sampler, struct sampler) \
+    X(turns, struct turns) \
     X(alert_hook, struct alert_hook) \
     X(compaction, struct compaction) \
     X(render_audit, struct render_audit) \

@@ -104,6 +104,18 @@ for point in 1 2 3; do
     only_open "after the repair" $port
 done
 
+# A new layer is filled in slices before it is used. Few deletions follow their change in slices.
+prefixes() { # the last one
+    echo "{kind: firewall, name: small, spec: {in: [{tcp: 80, from: 10.1.0.11}], out: [{tcp: [80, 81], to: [$(seq -s, -f 100.64.%g.0/24 0 2 "$1")]}]}}"
+}
+prefix_elements() { on n1 nft list set bridge kar fw_rules4 | grep -o ' 100\.64\.' | wc -l; }
+set=$(handle set fw_rules4)
+for last in 254 244; do
+    tenant_apply < <(prefixes $last)
+    check "$((last + 2)) elements are in the kernel when the change ends" "$(prefix_elements)" $((last + 2))
+done
+check "neither change has replaced the set" "$(handle set fw_rules4)" "$set"
+
 must 1 port set b --firewall small --yes
 only_open "without the large firewall" 80
 check_none "only the three killed scripts have failed" eval "nodes_log_faults | tail -n +4"

@@ -15,6 +15,8 @@ For load balancers, whose clients cannot tell which server they will get:
     pin FLOW tcp|udp CLIENT SERVER ADDRESS PORT     opens flows until one reaches this server
     who FLOW SECONDS [BYTES]                        the server that echoes this flow's data, or "none"
     push FLOW SERVER                                the server of a UDP flow sends to its client unasked
+    await FLOW                                      how a silent TCP flow ends: "reset", "closed" or "timeout"
+    failover CLIENT SERVER ADDRESS PORT             stops a server; the seconds until no connection is refused
 """
 import contextlib
 import ctypes
@@ -196,9 +198,33 @@ def push(flow: str, server: str) -> str:
     return "yes"
 
 
+def await_end(flow: str) -> str:
+    pinned[flow].settimeout(PATIENCE_S)
+    try:
+        return "data" if pinned[flow].recv(1) else "closed"
+    except ConnectionResetError:
+        return "reset"
+    except TimeoutError:
+        return "timeout"
+
+
+def failover(client: str, server: str, address: str, port: str) -> str:
+    stop(server)
+    began = refused = time.monotonic()
+    in_a_row = 0
+    while in_a_row < 30 and refused < began + 5 * PATIENCE_S:
+        with socket_in(client, socket.SOCK_STREAM) as s:
+            in_a_row += 1
+            if s.connect_ex((mapped(address), int(port))):
+                refused, in_a_row = time.monotonic(), 0
+        time.sleep(0.02)
+    return f"{refused - began:.2f}"
+
+
 VERBS: dict[str, Callable[..., str]] = {
     "open": open_flow, "listen": listen, "send": send, "keep": keep, "kept": kept,
     "serve": serve, "stop": stop, "spread": spread, "pin": pin, "who": who, "push": push,
+    "await": await_end, "failover": failover,
 }
 for line in sys.stdin:
     verb, *arguments = line.split()

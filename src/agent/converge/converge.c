@@ -31,10 +31,16 @@
 #include "base/yield.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/host/forwarding.h"
+#include "netcfg/nftables/part.h"
 #include "netcfg/state/link_title.h"
 #include "rules/admission.h"
 #include "schema/codec/pack.h"
 #include "schema/value.h"
+
+enum {
+    LONG_SLICED_PLAN_MS = 100,
+    SLICE_PAUSE_MS = 4, /* lets the components after this one work */
+};
 
 /* --- the reconciler's actions ----------------------------------------------------------------- */
 
@@ -241,27 +247,65 @@ static bool do_dump(struct agent *a)
     return true;
 }
 
-static void do_apply(struct agent *a, const struct reconcile_action *x)
+int converge_apply(struct agent *a, const struct plan *p, struct kop_result *ret_results)
 {
+    struct converge *g = a->converge;
     struct err e = {0};
-    struct kop_result *results = mem_alloc(x->n * sizeof(*results));
     time_ms began = agent_now(a);
-    components_notify(a, (struct delta){INPUT_OPERATIONS,
-                             .plan = &(struct plan){.v = x->plan->v + x->from, .n = x->n}});
-    int r = a->kernel->ops->apply(a->kernel, x->plan->v + x->from, x->n, results, &e);
+    components_notify(a, (struct delta){INPUT_OPERATIONS, .plan = p});
+    int r = a->kernel->ops->apply(a->kernel, p->v, p->n, ret_results, &e);
     if (r < 0)
         agent_log(a, LOG_ERROR, "the netlink socket failed: %s (%s)", e.what, e.why);
-    a->converge->fresh_actual = false;
+    g->fresh_actual = false;
+    g->applied_ms += agent_now(a) - began;
+    g->stats.operations += p->n;
+    g->stats.apply_ms += (uint64_t)(agent_now(a) - began);
+    for (size_t i = 0; i < p->n; i++)
+        g->stats.failures += r < 0 || ret_results[i].code < 0;
+    return r;
+}
+
+static void do_apply(struct agent *a, const struct reconcile_action *x)
+{
+    struct kop_result *results = mem_alloc(x->n * sizeof(*results));
+    time_ms began = agent_now(a);
+    int r = converge_apply(a, &(struct plan){.v = x->plan->v + x->from, .n = x->n}, results);
     rebuild_applied(a, x->plan->v + x->from, x->n);
-    a->converge->stats.operations += x->n;
-    a->converge->stats.apply_ms += (uint64_t)(agent_now(a) - began);
-    for (size_t i = 0; i < x->n; i++)
-        a->converge->stats.failures += r < 0 || results[i].code < 0;
     POINT("plan-applied");
     converge_feed(
         a, &(struct reconcile_event){
                .type = RE_RESULTS, .code = r, .results = results, .took = agent_now(a) - began});
     free(results);
+}
+
+static bool may_be_slow(const struct kop *ops, size_t n)
+{
+    for (const struct kop *op = ops; op < ARRAY_END(ops, n); op++)
+        if (kop_is_row(op) && kop_row_kind(op) == ROW_ELEMENT &&
+            nft_set_of(&op->element)->flags & NFT_SWAPPABLE)
+            return true;
+    return false;
+}
+
+/* One slice of the kernel's work before this action. false: none was left. */
+static bool do_slice(struct agent *a, const struct reconcile_action *x)
+{
+    struct converge *g = a->converge;
+    const struct kop *ops = x->type == RA_APPLY ? x->plan->v + x->from : NULL;
+    const size_t n = ops && may_be_slow(ops, x->n) ? x->n : 0;
+    const time_ms began = agent_now(a);
+    if (!a->kernel->ops->advance || (n == 0 && !g->is_advancing))
+        return false;
+    bool advanced = a->kernel->ops->advance(a->kernel, ops, n);
+    g->is_advancing = advanced || n > 0;
+    g->applied_ms += agent_now(a) - began;
+    g->stats.apply_ms += (uint64_t)(agent_now(a) - began);
+    return advanced;
+}
+
+static bool is_plan_long(const struct converge *g)
+{
+    return g->applied_ms >= (g->is_advancing ? LONG_SLICED_PLAN_MS : RECONCILE_SLICE_MS);
 }
 
 static bool do_due(struct agent *a)
@@ -271,6 +315,12 @@ static bool do_due(struct agent *a)
         return false;
     struct reconcile_action x = g->due.v[g->done];
     g->retry_at = 0;
+    if (is_plan_long(g) && (x.type == RA_APPLY || g->is_advancing) && failover_work(a))
+        return true;
+    if (do_slice(a, &x)) {
+        g->resume_at = is_plan_long(g) ? agent_now(a) + SLICE_PAUSE_MS : 0;
+        return true;
+    }
     if (++g->done == g->due.n)
         g->done = g->due.n = 0;
     if (x.type == RA_APPLY) {
@@ -357,6 +407,7 @@ static void converge_done(struct agent *a)
 {
     struct converge *g = a->converge;
     incremental_done(a);
+    failover_forget(a);
     link_events_done(&g->link_events);
     reconcile_free(g->reconcile);
     free(g->due.v);
@@ -398,6 +449,8 @@ static bool converge_work(struct agent *a)
         g->quiet = g->restored = true;
         return false;
     }
+    if (g->resume_at > agent_now(a))
+        return false;
     if (do_due(a))
         return true;
     if (g->due.n == 0) { /* otherwise a read follows anyway */
@@ -431,6 +484,8 @@ static bool converge_work(struct agent *a)
     }
     if (!g->quiet && converge_is_quiet(a)) {
         hostrows_rest(a);
+        failover_forget(a);
+        g->applied_ms = 0;
         netstate_done(&g->look); /* reconcile has a newer one */
         incremental_compare(a);
         g->quiet = true;
@@ -448,6 +503,8 @@ static time_ms converge_deadline(const struct agent *a)
     const struct converge *g = a->converge;
     if (a->removed && !converge_is_active(a))
         return TIME_NEVER;
+    if (g->resume_at > agent_now(a))
+        return g->resume_at;
     time_ms next = g->clear_at < g->timer ? g->clear_at : g->timer;
     return g->due.n && g->retry_at < next ? g->retry_at : next;
 }

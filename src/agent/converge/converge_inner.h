@@ -12,6 +12,13 @@ struct converge {
     size_t done;
     time_ms retry_at; /* none of them is carried out earlier */
     time_ms timer;
+    bool is_advancing;  /* the kernel may have slices of work left (`advance` in kernel.h) */
+    time_ms resume_at;  /* the end of the pause after such a slice */
+    time_ms applied_ms; /* spent on operations since converge was last idle */
+
+    /* failover.c */
+    struct map failovers; /* router ID → FULL_…: why it was refreshed since then */
+    struct map edited;    /* the IDs of the objects that were edited since then */
 
     /* journal.c */
     struct plan undo; /* found at the start */
@@ -51,6 +58,8 @@ void converge_feed(struct agent *a, struct reconcile_event *ev);
 /* The kernel's operation `look`. Logs its errors. */
 int converge_look(
     struct agent *a, const struct link_names *names, struct netstate *ret, bool *ret_more);
+/* Carries out operations, and counts them. ret_results has p->n rows. Errors: ERR_KERNEL. */
+int converge_apply(struct agent *a, const struct plan *p, struct kop_result *ret_results);
 /* Encodes what rendering reads of the host. */
 void converge_inputs(struct agent *a, const struct netstate *actual, struct buf *ret);
 
@@ -84,6 +93,15 @@ void converge_render_scope(struct agent *a, const struct intent *in, const struc
 
 /* Decides which parts of a dump belong to this node's objects. */
 void converge_disown(const struct agent *a, struct netstate *s);
+
+/* --- failover.c --- */
+
+void failover_note(struct agent *a, const object_id *object, enum render_reason reason);
+void failover_note_edit(struct agent *a, const struct object *o);
+/* Between the slices of a long plan: applies the failover of one router. false: none was due. */
+bool failover_work(struct agent *a);
+/* The kernel has everything that was noted. */
+void failover_forget(struct agent *a);
 
 /* --- journal.c --- */
 

@@ -217,9 +217,11 @@ static void note(struct agent *a, const struct change *c)
 
 static void note_objects(struct agent *a, const struct change *c)
 {
-    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++)
+    for (const struct op *op = c->ops; op < ARRAY_END(c->ops, c->ops_n); op++) {
         changed_objects_add(&a->converge->incremental->changed,
             (struct changed_object){op->object->id, op->object->kind});
+        failover_note_edit(a, op->object);
+    }
 }
 
 void incremental_change(struct agent *a, const struct change *c)
@@ -395,6 +397,7 @@ void converge_reconfigure(struct agent *a, enum render_reason reason)
 void converge_refresh(struct agent *a, const object_id *object, enum render_reason reason)
 {
     struct incremental *n = a->converge->incremental;
+    failover_note(a, object, reason);
     map_set(&n->refreshed, object->b, ID_BYTES, n);
     n->refresh_reason = n->refresh_reason ? n->refresh_reason : reason;
     if (!a->converge->scope_due)

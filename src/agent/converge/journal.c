@@ -101,16 +101,16 @@ static void store_value(
     value_free(v);
 }
 
-/* Yields, because a plan may have thousands of operations. */
+/* One operation at a time, because a plan may have thousands. */
 static void plan_bytes(const struct plan *p, struct buf *ret)
 {
-    struct value *rows = plan_to_value(p);
-    pack_array(ret, rows->n);
-    for (size_t i = 0; i < rows->n; i++) {
+    pack_array(ret, p->n);
+    for (size_t i = 0; i < p->n; i++) {
         yield();
-        value_to_msgpack(rows->v[i], ret);
+        struct value *one = plan_to_value(&(struct plan){.v = &p->v[i], .n = 1});
+        value_to_msgpack(one->v[0], ret);
+        value_free(one);
     }
-    value_free_big(rows);
 }
 
 /* Only one plan runs at a time, so there is one key. A failed commit leaves the stored journal in

@@ -337,6 +337,19 @@ static bool adopted_stay(const struct agent *a, const struct intent *in, const s
     return true;
 }
 
+static enum render_reason render_sides(
+    struct agent *a, const struct scope_sides *s, struct scope_render *v)
+{
+    struct render_scope rest = {
+        converge_desired(a), converge_last_actual(a), s->has_tenants, converge_notes(a)};
+    converge_render_scope(a, s->before, s->claims_before, s->verdicts_before, &v->actual, &rest,
+        &v->before, &v->notes_before);
+    rest.as_rendered = NULL;
+    converge_render_scope(a, s->after, s->claims_after, s->verdicts_after, &v->actual, &rest,
+        &v->after, &v->notes_after);
+    return patch(a, s, v);
+}
+
 enum render_reason scope_render_open(
     struct agent *a, const struct scope_sides *s, bool accepted, struct scope_render *ret)
 {
@@ -356,14 +369,17 @@ enum render_reason scope_render_open(
         incoming_preflight_scope(a, s->after, s->verdicts_after, &ret->actual);
     if (incoming_preflights_refused(a))
         return FULL_NOT_ADMITTED;
-    struct render_scope rest = {
-        converge_desired(a), converge_last_actual(a), s->has_tenants, converge_notes(a)};
-    converge_render_scope(a, s->before, s->claims_before, s->verdicts_before, &ret->actual, &rest,
-        &ret->before, &ret->notes_before);
-    rest.as_rendered = NULL;
-    converge_render_scope(a, s->after, s->claims_after, s->verdicts_after, &ret->actual, &rest,
-        &ret->after, &ret->notes_after);
-    return patch(a, s, ret);
+    return render_sides(a, s, ret);
+}
+
+bool scope_render_during_plan(
+    struct agent *a, const struct scope_sides *s, struct scope_render *ret)
+{
+    *ret = (struct scope_render){0};
+    if (a->amended || incoming_preflights_refused(a))
+        return false;
+    cut(a, s, ret);
+    return !has_leftovers(a, ret) && render_sides(a, s, ret) == FULL_NONE;
 }
 
 void scope_render_done(struct scope_render *v)

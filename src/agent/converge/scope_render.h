@@ -40,6 +40,10 @@ void scope_objects(const struct agent *a, const struct intent *part, struct map 
  * (scope_render_done) either way. */
 enum render_reason scope_render_open(
     struct agent *a, const struct scope_sides *s, bool accepted, struct scope_render *ret);
+/* The same while a plan is being applied, so the result cannot become the desired state. false: the
+ * scope does not match that state. */
+bool scope_render_during_plan(
+    struct agent *a, const struct scope_sides *s, struct scope_render *ret);
 void scope_render_done(struct scope_render *v);
 
 #endif

@@ -155,6 +155,11 @@ struct kernel_ops {
      * then nothing is known of the rest. */
     int (*apply)(struct kernel *k, const struct kop *ops, size_t n, struct kop_result *ret_results,
         struct err *e);
+    /* Does one short slice of slow work, so that the caller can do other things in between: the
+     * work that the last `apply` has left, or else the preparation of these operations, which no
+     * packet notices. false: none was left. An `apply` of prepared operations may leave work; any
+     * other does all of its own. NULL in kernel_fake.c. */
+    bool (*advance)(struct kernel *k, const struct kop *ops, size_t n);
     /* Descriptor readable when events wait; -1: none (fake). */
     int (*fd)(struct kernel *k);
     /* Drains the events. Returns a set of 1 << enum kernel_event_type; 0: nothing of interest. */

@@ -148,6 +148,18 @@ static int apply(struct kernel *k, const struct kop *ops, size_t n, struct kop_r
     return r;
 }
 
+/* Only the first transaction of nftables among the operations is prepared. */
+static bool advance(struct kernel *k, const struct kop *ops, size_t n)
+{
+    struct kernel *nft = driver(k, ROW_DRIVER_NFT);
+    size_t from = 0, to;
+    while (from < n && driver_of(&ops[from]) != ROW_DRIVER_NFT)
+        from++;
+    for (to = from; to < n && driver_of(&ops[to]) == ROW_DRIVER_NFT;)
+        to++;
+    return nft->ops->advance(nft, from < to ? ops + from : NULL, to - from);
+}
+
 /* --- requests for rtnetlink alone ------------------------------------------------------------- */
 
 static int hardware(
@@ -298,6 +310,7 @@ int kernel_linux_open_owning(
         .dump = dump,
         .look = look,
         .apply = apply,
+        .advance = advance,
         .fd = fd,
         .events = events,
         .changes = changes,

@@ -167,6 +167,16 @@ static int apply(struct kernel *k, const struct kop *ops, size_t n, struct kop_r
         k, &(struct call){.run = run_apply, .ops = ops, .n = n, .results = ret_results, .e = e});
 }
 
+static void run_advance(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->advance(real, c->ops, c->n);
+}
+
+static bool advance(struct kernel *k, const struct kop *ops, size_t n)
+{
+    return call(k, &(struct call){.run = run_advance, .ops = ops, .n = n});
+}
+
 static void run_hardware(struct kernel *real, struct call *c)
 {
     c->result = real->ops->hardware(real, c->link, c->hardware, c->e);
@@ -394,6 +404,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .changes = changes,
         .features = features,
         .close = close_,
+        .advance = real->ops->advance != NULL ? advance : NULL,
         .hardware = real->ops->hardware != NULL ? hardware : NULL,
         .macs = real->ops->macs != NULL ? macs : NULL,
         .neighbours = real->ops->neighbours != NULL ? neighbours : NULL,

@@ -1,7 +1,7 @@
 /* driver_nl.c: the driver of the nftables row types: ruleset, filter and element.
  *
  * Happy path: the rows are listed once and cached. Entries and elements alone go over netlink, in
- * one transaction, or two (element_order.h), unless a set is replaced (set_swap.h). New tables and
+ * one transaction, or two (element_order.h), unless they are slow (slices_nl.c). New tables and
  * parts go through nft(8) together with theirs, and so do the rules for a new use (uses.h). The
  * kernel cannot change whether a table is owned, so that replaces the tables.
  *
@@ -18,29 +18,13 @@
 #include "base/point.h"
 #include "base/time.h"
 #include "netcfg/kernel/driver.h"
+#include "netcfg/nftables/driver_inner.h"
 #include "netcfg/nftables/element_order.h"
-#include "netcfg/nftables/nft.h"
-#include "netcfg/nftables/set_swap.h"
 #include "netcfg/rows/row.h"
 
-enum { LIST_TRIES = 20, REPLACE_AGAIN_MS = 5000 };
+enum { LIST_TRIES = 20, PREPARATIONS_MAX = 4, REPLACE_AGAIN_MS = 5000 };
 
 static const enum row_kind in_sets[] = {ROW_FILTER, ROW_ELEMENT};
-
-struct nft_driver {
-    struct kernel base;
-    struct nft_socket *socket; /* NULL: this kernel has no nftables */
-    struct nft_owner *owner;
-    struct kop_result replaced; /* the last change of ownership */
-    time_ms replace_at;         /* the next attempt, if that failed */
-    struct netstate cache;
-    struct host_links host_links; /* of the last read of all links */
-    bool stale;                   /* the cache must be listed again */
-    bool unreported;              /* a change that events() has not returned yet */
-    bool untold;                  /* a change since the last full or partial read */
-    struct kernel_features features;
-    struct firewall_counters firewall;
-};
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
@@ -61,6 +45,8 @@ static int refresh(struct nft_driver *d, struct err *e)
 {
     drain(d);
     d->stale |= is_foreign(d); /* such tables vanish without a notification */
+    if (d->stale && d->slices.phase != SLICES_NONE)
+        slices_end(d);
     for (int i = 0; d->stale && i < LIST_TRIES; i++) {
         struct netstate listed;
         int r = nft_socket_list(d->socket, &listed, e);
@@ -169,14 +155,21 @@ static int list_counts(
     return r;
 }
 
+int nft_driver_list_counts(
+    struct nft_driver *d, const struct nft_set *set, const char *link, struct element_counts *ret)
+{
+    int r = d->socket != NULL ? EAGAIN : ENOENT;
+    for (int i = 0; r == EAGAIN && i < LIST_TRIES; i++)
+        r = list_counts(d, set, link, ret);
+    return r;
+}
+
 static int driver_elements(struct kernel *base, unsigned part, unsigned set, const char *link,
     struct element_counts *ret, struct err *e)
 {
     struct nft_driver *d = (struct nft_driver *)base;
     struct element_counts counts = {0};
-    int r = d->socket != NULL ? EAGAIN : ENOENT;
-    for (int i = 0; r == EAGAIN && i < LIST_TRIES; i++)
-        r = list_counts(d, &nft_part(part)->sets[set], link, &counts);
+    int r = nft_driver_list_counts(d, &nft_part(part)->sets[set], link, &counts);
     if (r == 0 || r == ENOENT) { /* the part is not installed */
         *ret = counts;
         return 0;
@@ -193,6 +186,7 @@ static int driver_elements(struct kernel *base, unsigned part, unsigned set, con
 struct change {
     const struct kop *ruleset;      /* NULL: the tables stay */
     struct netstate deleted, added; /* sorted, without rows that need no change */
+    bool is_prepared;               /* by driver_advance */
 };
 
 static void collect(const struct netstate *cache, const struct kop *ops, size_t n, struct change *c)
@@ -259,6 +253,11 @@ static void cache_update(struct netstate *cache, const struct change *c)
     }
 }
 
+void nft_driver_cache_add(struct nft_driver *d, const struct netstate *added)
+{
+    cache_add(&d->cache, ROW_ELEMENT, added);
+}
+
 static void result_set(
     const struct nft_driver *d, struct kop_result *ret, int errno_, const struct change *c)
 {
@@ -284,22 +283,7 @@ static void find_omitted(const struct netstate *rows, struct netstate *ret)
             VEC_PUSH(&ret->elements, rows->elements.v[i]);
 }
 
-static int send_elements(struct nft_driver *d, struct nft_change c)
-{
-    struct netstate early = {0}, rest;
-    netstate_copy(&rest, c.added);
-    elements_take_early(&d->cache, &rest, &early);
-    c.added = &rest;
-    int r = early.elements.n > 0 ? nft_socket_change(d->socket, &(struct nft_change){&early}) : 0;
-    if (r == 0)
-        r = nft_socket_change(d->socket, &c);
-    netstate_done(&early);
-    netstate_done(&rest);
-    return r;
-}
-
-/* Frees the script. */
-static void run_script(
+void nft_driver_run_script(
     struct nft_driver *d, struct buf *script, bool own, bool check_only, struct kop_result *ret)
 {
     if (own || nft_socket_tables(d->socket).owned != 0)
@@ -309,71 +293,12 @@ static void run_script(
     buf_done(script);
 }
 
-static bool swap_step(struct nft_driver *d, const struct set_swap *s, enum swap_step step)
-{
-    struct kop_result result;
-    struct buf script = BUF_INIT;
-    const bool own = nft_socket_tables(d->socket).owned != 0;
-    set_swap_script(s, step, own, &script);
-    run_script(d, &script, own, false, &result);
-    (void)nft_socket_changed(d->socket); /* as in install */
-    d->stale = true;
-    POINT("set-swap");
-    d->unreported |= result.code != 0 && step != SWAP_PREPARE; /* the tables need a repair */
-    if (result.code != 0)
-        log_line(LOG_WARN, "cannot replace an nftables set: %s", result.text);
-    return result.code == 0;
-}
-
-static bool swap_prepare(struct nft_driver *d, struct set_swap *s)
-{
-    for (size_t i = 0; i < s->part->sets_n; i++) {
-        struct element_counts counts = {0};
-        int r = s->sets >> i & 1 ? EAGAIN : 0;
-        for (int k = 0; r == EAGAIN && k < LIST_TRIES; k++)
-            r = list_counts(d, &s->part->sets[i], NULL, &counts);
-        if (r != 0)
-            log_line(LOG_WARN, "cannot read the counters of nftables set %s, so they restart: %s",
-                s->part->sets[i].name, nft_socket_strerror(d->socket, r));
-        set_swap_keep_counts(s, &counts);
-        free(counts.v);
-    }
-    return swap_step(d, s, SWAP_PREPARE);
-}
-
-static int swap_commit(struct nft_driver *d, const struct set_swap *s, const struct nft_change *c)
-{
-    struct netstate other_deleted, other_added;
-    netstate_copy(&other_deleted, c->deleted);
-    netstate_copy(&other_added, c->added);
-    set_swap_omit(s, &other_deleted);
-    set_swap_omit(s, &other_added);
-    int r = send_elements(d, (struct nft_change){&other_added, &other_deleted, c->unused_links,
-                                 &(struct nft_set){s->table, SWAP_GATE}});
-    POINT("set-swap");
-    if (r != 0 || swap_step(d, s, SWAP_REFILL))
-        (void)swap_step(d, s, SWAP_FINISH);
-    netstate_done(&other_deleted);
-    netstate_done(&other_added);
-    return r;
-}
-
-static int change_elements(struct nft_driver *d, const struct nft_change *c)
-{
-    struct set_swap s = {0};
-    int r = set_swap_plan(&d->cache, c->deleted, c->added, &s) && swap_prepare(d, &s)
-                ? swap_commit(d, &s, c)
-                : send_elements(d, *c);
-    free(s.elements.v);
-    return r;
-}
-
 static void load(struct nft_driver *d, struct ruleset_shape shape, const struct netstate *rows,
     bool own, bool check_only, struct kop_result *ret)
 {
     struct buf script = BUF_INIT;
     ruleset_script(shape, rows, nft_socket_tables(d->socket), own, &script);
-    run_script(d, &script, own, check_only, ret);
+    nft_driver_run_script(d, &script, own, check_only, ret);
 }
 
 static void keep_parts(struct netstate *s, uint32_t parts)
@@ -389,6 +314,7 @@ static void install(struct nft_driver *d, const struct change *c, bool own, stru
 {
     struct netstate all, omitted = {0};
     uint32_t parts = c->ruleset->ruleset.parts;
+    slices_end(d);
     netstate_copy(&all, &d->cache);
     cache_update(&all, c);
     keep_parts(&all, parts);
@@ -421,7 +347,7 @@ static void reshape(struct nft_driver *d, struct ruleset_shape *shape, struct ru
     if (ret->code != 0 || (shape->parts == to.parts && shape->uses == to.uses))
         return;
     ruleset_reshape(*shape, to, rows, own, &script);
-    run_script(d, &script, own, false, ret);
+    nft_driver_run_script(d, &script, own, false, ret);
     (void)nft_socket_changed(d->socket); /* as in install */
     d->stale = true;
     *shape = to;
@@ -438,7 +364,8 @@ static void edit_parts(struct nft_driver *d, uint32_t parts, const struct change
     netstate_copy(&added, &c->added);
     keep_parts(&deleted, parts);
     keep_parts(&added, parts);
-    result_set(d, ret, change_elements(d, &(struct nft_change){&added, &deleted, unused_links}), c);
+    const struct nft_change elements = {&added, &deleted, unused_links};
+    result_set(d, ret, slices_change(d, &elements, c->is_prepared), c);
     netstate_done(&deleted);
     netstate_done(&added);
 }
@@ -506,6 +433,68 @@ static void change_rows(struct nft_driver *d, const struct change *c, struct kop
         result_set(d, ret, ENOENT, c);
 }
 
+/* Never 0. */
+static uint64_t digest_of(const struct kop *ops, size_t n)
+{
+    uint64_t hash = n;
+    for (const struct kop *op = ops; op < ARRAY_END(ops, n); op++)
+        hash = map_hash(hash + op->type, &op->row, row_bytes(kop_row_kind(op)));
+    return hash | 1;
+}
+
+/* Otherwise one script would create the part with all of its rules. Without elements it passes all
+ * packets. */
+static void add_firewall_part(struct nft_driver *d, uint32_t wanted)
+{
+    struct kop_result result = {0};
+    const uint32_t parts = netstate_parts(&d->cache), firewall = 1U << PART_FIREWALL;
+    if (!(wanted & ~parts & firewall) || !(parts & 1U << PART_ZONES))
+        return;
+    struct change none = {0};
+    collect(&d->cache, NULL, 0, &none);
+    change_in_place(d, nft_parts_complete(parts | firewall), &none, &result);
+    netstate_done(&none.deleted);
+    netstate_done(&none.added);
+    (void)refresh(d, NULL);
+}
+
+static void prepare(struct nft_driver *d, const struct kop *ops, size_t n, uint64_t digest)
+{
+    enum { ADDITIONS_FEW = 1024 };
+    struct change c = {0};
+    collect(&d->cache, ops, n, &c);
+    const uint32_t wanted = c.ruleset == NULL     ? UINT32_MAX
+                            : kop_adds(c.ruleset) ? c.ruleset->ruleset.parts
+                                                  : 0;
+    if (c.ruleset != NULL && c.added.elements.n > ADDITIONS_FEW)
+        add_firewall_part(d, wanted);
+    const uint32_t kept = d->stale ? 0 : wanted & netstate_parts(&d->cache);
+    keep_parts(&c.deleted, kept);
+    keep_parts(&c.added, kept);
+    slices_begin(d, &(struct nft_change){&c.added, &c.deleted}, digest);
+    netstate_done(&c.deleted);
+    netstate_done(&c.added);
+}
+
+static bool driver_advance(struct kernel *base, const struct kop *ops, size_t n)
+{
+    struct nft_driver *d = (struct nft_driver *)base;
+    if (d->slices.phase > SLICES_READY)
+        return slices_step(d);
+    const uint64_t digest = digest_of(ops, n);
+    if (digest != d->slices.digest)
+        slices_end(d);
+    if (n == 0 || refresh(d, NULL) < 0 || d->stale || !netstate_has_ruleset(&d->cache))
+        return false;
+    if (d->slices.digest == 0) { /* also after a listing has ended the preparation */
+        d->preparations = d->last_prepared == digest ? d->preparations + 1 : 1;
+        d->last_prepared = digest;
+        if (d->preparations <= PREPARATIONS_MAX)
+            prepare(d, ops, n, digest);
+    }
+    return slices_step(d);
+}
+
 static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     struct kop_result *ret_results, struct err *e)
 {
@@ -516,6 +505,10 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
     if (r < 0)
         return r;
     collect(&d->cache, ops, n, &c);
+    if (d->last_prepared != 0 && d->last_prepared == digest_of(ops, n)) {
+        c.is_prepared = d->slices.digest == d->last_prepared;
+        d->last_prepared = 0;
+    }
     if (d->socket == NULL)
         result_set(d, &result, EOPNOTSUPP, &c);
     else if (c.ruleset == NULL)
@@ -524,6 +517,8 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
         change_parts(d, &c, &result);
     else
         result_set(d, &result, nft_socket_delete_tables(d->socket), &c);
+    if (c.is_prepared && d->slices.phase <= SLICES_READY)
+        slices_end(d);
     if (c.ruleset == NULL && result.code == 0)
         cache_update(&d->cache, &c);
     else
@@ -620,6 +615,7 @@ static int driver_firewall(
 static void driver_close(struct kernel *base)
 {
     struct nft_driver *d = (struct nft_driver *)base;
+    slices_end(d);
     firewall_counters_remove(&d->firewall, d->socket);
     d->replace_at = 0; /* the signal that stops kard may have ended the last attempt */
     if (d->socket != NULL && nft_socket_tables(d->socket).owned != 0) /* the holder may be gone */
@@ -650,6 +646,7 @@ struct kernel *nftables_driver_open(const struct filter_owner_options *owner)
         .dump = driver_dump,
         .look = driver_look,
         .apply = driver_apply,
+        .advance = driver_advance,
         .fd = driver_fd,
         .events = driver_events,
         .features = driver_features,

@@ -67,6 +67,20 @@ void element_encode(const struct netelement *e, bool adds, struct nl_msg *m)
         comment_encode(NFTA_SET_ELEM_USERDATA, e->link, m);
 }
 
+void element_encode_count(const struct element_count *c, struct nl_msg *m)
+{
+    element_encode(&c->element, true, m);
+    if (c->packets == 0 || c->element.limit != 0)
+        return;
+    struct nlattr *expression = nest(m, NFTA_SET_ELEM_EXPR);
+    nla_put_string(m, NFTA_EXPR_NAME, "counter");
+    struct nlattr *data = nest(m, NFTA_EXPR_DATA);
+    nla_put_u64(m, NFTA_COUNTER_PACKETS, htobe64(c->packets));
+    nla_put_u64(m, NFTA_COUNTER_BYTES, htobe64(c->bytes));
+    nla_nest_end(m, data);
+    nla_nest_end(m, expression);
+}
+
 /* --- reading ---------------------------------------------------------------------------------- */
 
 static struct nlattr *member(const struct nlattr *a, int type)

@@ -2,7 +2,6 @@
 #include "netcfg/nftables/element_order.h"
 
 #include "base/map.h"
-#include "netcfg/nftables/part.h"
 
 static bool is_early(const struct netelement *e)
 {
@@ -61,4 +60,33 @@ void elements_take_late(struct netstate *added, struct netstate *ret_late)
             added->elements.v[kept++] = *e;
     }
     added->elements.n = kept;
+}
+
+bool elements_may_linger(const struct nft_set *set, const struct netstate *added)
+{
+    struct netelement any = {0};
+    if (!(set->flags & NFT_EARLY) || !nft_set_find(set->name, &any))
+        return false;
+    for (const struct netelement *e = added->elements.v; e < VEC_END(&added->elements); e++)
+        if (e->part == any.part)
+            return false;
+    return true;
+}
+
+void elements_take_lingering(
+    struct netstate *deleted, const struct netstate *added, struct netstate *ret_lingering)
+{
+    const struct nft_set *set = NULL;
+    bool lingers = false;
+    size_t kept = 0;
+    for (size_t i = 0; i < deleted->elements.n; i++) {
+        const struct netelement *e = &deleted->elements.v[i];
+        if (nft_set_of(e) != set)
+            lingers = elements_may_linger(set = nft_set_of(e), added);
+        if (lingers)
+            VEC_PUSH(&ret_lingering->elements, *e);
+        else
+            deleted->elements.v[kept++] = *e;
+    }
+    deleted->elements.n = kept;
 }

@@ -70,6 +70,10 @@ struct nft_change { /* all but `added` may be NULL */
 
 /* Deletes and then adds entries and elements, in one transaction. Returns 0 or an errno. */
 int nft_socket_change(struct nft_socket *s, const struct nft_change *c);
+/* Adds elements with their counts, in one transaction, to the sets whose names are those of their
+ * own sets followed by `suffix`. Returns 0 or an errno. */
+int nft_socket_fill(
+    struct nft_socket *s, const struct element_count *v, size_t n, const char *suffix);
 /* Does nothing if they are those of the last listing or call. Returns 0 or an errno. */
 int nft_socket_set_host_links(struct nft_socket *s, const struct host_links *l);
 /* Deletes the tables that exist. Returns 0 or an errno. */

@@ -1,7 +1,6 @@
 /* ruleset.c: the text of kar's nftables tables, and the layout of filter entries. */
 #include "netcfg/nftables/ruleset.h"
 
-#include <inttypes.h>
 #include <linux/netfilter.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -236,12 +235,9 @@ static void add_entry(struct buf *b, const struct ruleset_set *s, const struct n
     buf_printf(b, " comment \"%s\"", f->link);
 }
 
-void ruleset_add_element(
-    struct buf *b, const struct netelement *e, uint64_t packets, uint64_t bytes)
+static void add_element(struct buf *b, const struct netelement *e)
 {
     element_format_key(e, true, b);
-    if (packets != 0)
-        buf_printf(b, " counter packets %" PRIu64 " bytes %" PRIu64, packets, bytes);
     if (e->limit != 0)
         buf_printf(b, " limit rate over %u/%s burst %u packets%s", e->limit,
             nft_set_of(e)->flags & NFT_PER_MINUTE ? "minute" : "second", e->limit,
@@ -302,7 +298,7 @@ static void add_elements(struct buf *b, const struct netstate *s)
                 if (e->part != p || e->set != k || !ruleset_script_has_element(e))
                     continue;
                 command_item(b, &c);
-                ruleset_add_element(b, e, 0, 0);
+                add_element(b, e);
             }
             command_end(b, &c);
         }

@@ -79,8 +79,6 @@ void ruleset_reshape(struct ruleset_shape from, struct ruleset_shape to,
 /* Pieces of scripts. The caller closes the braces of a table and of a declaration. */
 void ruleset_begin_table(struct buf *b, enum ruleset_table t, bool own);
 void ruleset_add_declaration(struct buf *b, const struct nft_set *s);
-void ruleset_add_element(
-    struct buf *b, const struct netelement *e, uint64_t packets, uint64_t bytes);
 void ruleset_add_chain(
     struct buf *b, const struct nft_part *part, const struct nft_chain *c, uint32_t uses);
 void ruleset_add_command(struct buf *b, const char *verb, enum ruleset_table t, const char *name);

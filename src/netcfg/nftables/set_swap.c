@@ -6,13 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "netcfg/nftables/element_order.h"
 #include "netcfg/nftables/ruleset.h"
 #include "netcfg/rows/row.h"
 
-#define COPY_SUFFIX "_copy"
-
 /* Fewer deletions than this, or than this fraction of a set, are faster than filling it twice. */
 enum { DELETIONS_MIN = 64, FRACTION = 64 };
+/* A transaction blocks all others. Its time grows with the changed elements times the size of the
+ * set: these products take about 0.2 s. A swap cannot shorten the time of very few deletions. */
+enum { DELETION_WORK_MAX = 1 << 14, ADDITION_WORK_MAX = 1 << 21, DELETIONS_FEW = 2 };
 
 #define EACH_SWAPPED(set, s)                                                                       \
     for (const struct nft_set *set = (s)->part->sets; (set) < (s)->part->sets + (s)->part->sets_n; \
@@ -29,13 +31,24 @@ static size_t count_in(const struct netstate *rows, const struct nft_set *set)
     return n;
 }
 
-static bool needs_swap(const struct nft_set *set, const struct netstate *installed,
-    const struct netstate *deleted, const struct netstate *added)
+static bool is_many(size_t deletions, size_t size)
 {
-    const size_t n = set->flags & NFT_SWAPPABLE ? count_in(deleted, set) : 0;
-    if (n > 0 && set->flags & NFT_GAPLESS && count_in(added, set) > 0)
+    return deletions >= DELETIONS_MIN && deletions >= size / FRACTION;
+}
+
+/* `reached`: the additions that are not early. */
+static bool needs_swap(const struct nft_set *set, const struct netstate *installed,
+    const struct netstate *deleted, const struct netstate *added, const struct netstate *reached)
+{
+    if (!(set->flags & NFT_SWAPPABLE))
+        return false;
+    const size_t deletions = count_in(deleted, set), additions = count_in(reached, set);
+    if (deletions > 0 && set->flags & NFT_GAPLESS && count_in(added, set) > 0)
         return true;
-    return n >= DELETIONS_MIN && n >= count_in(installed, set) / FRACTION;
+    const size_t size = deletions + additions > 0 ? count_in(installed, set) : 0;
+    return is_many(deletions, size) || additions * (size + additions) > ADDITION_WORK_MAX ||
+           (deletions > DELETIONS_FEW && deletions * size > DELETION_WORK_MAX &&
+               !elements_may_linger(set, added));
 }
 
 static bool is_swapped(const struct set_swap *s, const struct netelement *e)
@@ -50,18 +63,11 @@ static int count_cmp(const void *a, const void *b)
             &((const struct element_count *)b)->element);
 }
 
-/* false: a script cannot hold one of them. */
-static bool collect(struct set_swap *s, const struct netstate *rows, const struct netstate *except)
+static void collect(struct set_swap *s, const struct netstate *rows, const struct netstate *except)
 {
-    for (size_t i = 0; i < rows->elements.n; i++) {
-        const struct netelement *e = &rows->elements.v[i];
-        if (!is_swapped(s, e) || rows_find(except, ROW_ELEMENT, e) != NULL)
-            continue;
-        if (!ruleset_script_has_element(e))
-            return false;
-        VEC_PUSH(&s->elements, (struct element_count){*e});
-    }
-    return true;
+    for (const struct netelement *e = rows->elements.v; e < VEC_END(&rows->elements); e++)
+        if (is_swapped(s, e) && rows_find(except, ROW_ELEMENT, e) == NULL)
+            VEC_PUSH(&s->elements, (struct element_count){*e});
 }
 
 bool set_swap_plan(const struct netstate *installed, const struct netstate *deleted,
@@ -69,20 +75,24 @@ bool set_swap_plan(const struct netstate *installed, const struct netstate *dele
 {
     static_assert(PART_EXIT < PART_FIREWALL, "only one part is swapped, and gapless sets must be");
     struct set_swap s = {0};
+    struct netstate early = {0}, reached;
+    netstate_copy(&reached, added);
+    elements_take_early(installed, &reached, &early);
     for (enum nft_part_id p = 0; p < PARTS && s.sets == 0; p++) {
         s.part = nft_part(p);
         for (size_t i = 0; i < s.part->sets_n; i++) {
-            if (!needs_swap(&s.part->sets[i], installed, deleted, added))
+            if (!needs_swap(&s.part->sets[i], installed, deleted, added, &reached))
                 continue;
             s.sets |= 1ULL << i;
             s.table = s.part->sets[i].table;
         }
     }
-    if (s.sets == 0 || !collect(&s, installed, deleted) ||
-        !collect(&s, added, &(struct netstate){0})) {
-        free(s.elements.v);
+    netstate_done(&early);
+    netstate_done(&reached);
+    if (s.sets == 0)
         return false;
-    }
+    collect(&s, installed, deleted);
+    collect(&s, added, &(struct netstate){0});
     if (s.elements.n > 0)
         qsort(s.elements.v, s.elements.n, sizeof(*s.elements.v), count_cmp);
     *ret = s;
@@ -148,32 +158,24 @@ static void add_temporary_chain(
         if (gated)
             buf_printf(
                 b, "meta mark & 0 @" SWAP_GATE " %s\nmeta mark & 0 != @" SWAP_GATE " ", r->text);
-        buf_printf(b, "%.*s" COPY_SUFFIX "%s\n", (int)(end - r->text), r->text, end);
+        buf_printf(b, "%.*s" SWAP_COPY_SUFFIX "%s\n", (int)(end - r->text), r->text, end);
     }
     buf_add_str(b, "}\n");
 }
 
 static const char *name_of(const struct nft_set *set, bool copy, char ret[NFT_NAME])
 {
-    snprintf(ret, NFT_NAME, "%s%s", set->name, copy ? COPY_SUFFIX : "");
+    snprintf(ret, NFT_NAME, "%s%s", set->name, copy ? SWAP_COPY_SUFFIX : "");
     return ret;
 }
 
-static void add_set(const struct set_swap *s, const struct nft_set *set, bool copy, struct buf *b)
+static void add_set(const struct nft_set *set, bool copy, struct buf *b)
 {
     char name[NFT_NAME];
     struct nft_set declared = *set;
-    size_t n = 0;
     declared.name = name_of(set, copy, name);
     ruleset_add_declaration(b, &declared);
-    for (size_t i = 0; i < s->elements.n; i++) {
-        const struct element_count *c = &s->elements.v[i];
-        if (nft_set_of(&c->element) != set)
-            continue;
-        buf_add_str(b, n++ == 0 ? "elements = {\n" : ",\n");
-        ruleset_add_element(b, &c->element, c->packets, c->bytes);
-    }
-    buf_add_str(b, n > 0 ? "\n}\n}\n" : "}\n");
+    buf_add_str(b, "}\n");
 }
 
 static void add_deletions(const struct set_swap *s, enum swap_step step, struct buf *b)
@@ -201,7 +203,7 @@ void set_swap_script(const struct set_swap *s, enum swap_step step, bool own, st
     EACH_SWAPPED(set, s)
     {
         if (step != SWAP_FINISH)
-            add_set(s, set, step == SWAP_PREPARE, ret);
+            add_set(set, step == SWAP_PREPARE, ret);
     }
     for (size_t i = 0; i < s->part->chains_n; i++) {
         const struct nft_chain *c = &s->part->chains[i];

@@ -1,4 +1,4 @@
-/* set_swap.h: changes interval sets by replacing them: for many deletions, or NFT_GAPLESS. Pure.
+/* set_swap.h: changes interval sets by replacing them: for slow changes, or NFT_GAPLESS. Pure.
  *
  * Linux searches and rewrites an interval set for each element that it deletes, which can take a
  * hundred times as long as an addition. It cannot rename a set, and a new one misses packets during
@@ -12,6 +12,7 @@
 #include "netcfg/nftables/part.h"
 
 #define SWAP_GATE "swap_pending"
+#define SWAP_COPY_SUFFIX "_copy"
 
 struct set_swap {
     const struct nft_part *part;
@@ -29,8 +30,8 @@ void set_swap_keep_counts(struct set_swap *s, const struct element_counts *count
 void set_swap_omit(const struct set_swap *s, struct netstate *rows);
 
 enum swap_step {
-    SWAP_PREPARE, /* creates the copies and the gate */
-    SWAP_REFILL,  /* after the flush: recreates the sets */
+    SWAP_PREPARE, /* creates the gate, and the copies, which the caller fills */
+    SWAP_REFILL,  /* after the flush: recreates the sets, which the caller fills */
     SWAP_FINISH,  /* restores the rules; without the flush, this abandons the change */
 };
 

@@ -11,6 +11,7 @@
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -430,6 +431,22 @@ int nft_socket_change(struct nft_socket *s, const struct nft_change *c)
         add_guest_links(&t, c->unused_links, DELETE);
     if (c->flushed != NULL)
         add_flush(&t, c->flushed->table, c->flushed->name);
+    commit(&t);
+    return t.errno_;
+}
+
+int nft_socket_fill(
+    struct nft_socket *s, const struct element_count *v, size_t n, const char *suffix)
+{
+    struct transaction t = {.s = s};
+    char name[NFT_NAME];
+    for (const struct element_count *c = v; c < ARRAY_END(v, n); c++) {
+        const struct nft_set *set = nft_set_of(&c->element);
+        snprintf(name, sizeof(name), "%s%s", set->name, suffix);
+        struct element_message e = element_begin(set->table, name, ADD);
+        element_encode_count(c, e.m);
+        element_end(&t, &e);
+    }
     commit(&t);
     return t.errno_;
 }

@@ -21,26 +21,41 @@ static void add_rules(struct netstate *s, unsigned set, uint32_t first, uint32_t
     netstate_sort(s);
 }
 
-static bool swaps(uint32_t installed_n, uint32_t deleted_n)
+/* The sets are in use, so that no addition is early. */
+static bool swaps(uint32_t installed_n, uint32_t deleted_n, uint32_t added_n)
 {
-    struct netstate installed = {0}, deleted = {0};
+    struct netstate installed = {0}, deleted = {0}, added = {0};
     struct set_swap s = {0};
     add_rules(&installed, FW_RULES_ANY, 1, installed_n);
     add_rules(&deleted, FW_RULES_ANY, 1, deleted_n);
-    const bool planned = set_swap_plan(&installed, &deleted, &(struct netstate){0}, &s);
+    add_rules(&added, FW_RULES_ANY, installed_n + 1, added_n);
+    const bool planned = set_swap_plan(&installed, &deleted, &added, &s);
     free(s.elements.v);
     netstate_done(&installed);
     netstate_done(&deleted);
+    netstate_done(&added);
     return planned;
 }
 
 static void test_only_large_deletions_swap(void **state)
 {
     (void)state;
-    assert_false(swaps(63, 63));
-    assert_true(swaps(64, 64));
-    assert_false(swaps(12800, 199));
-    assert_true(swaps(12800, 200));
+    assert_false(swaps(63, 63, 0));
+    assert_true(swaps(64, 64, 0));
+    assert_false(swaps(12800, 199, 0));
+    assert_true(swaps(12800, 200, 0));
+}
+
+static void test_a_slow_transaction_swaps(void **state)
+{
+    (void)state;
+    assert_false(swaps(1000, 8, 8));
+    assert_false(swaps(8000, 2, 2));
+    assert_true(swaps(8000, 8, 1));
+    assert_false(swaps(1, 0, 1000));
+    assert_true(swaps(1, 0, 8000));
+    assert_true(swaps(8000, 0, 1000));
+    assert_false(swaps(0, 0, 8000));
 }
 
 static void add_blocked(struct netstate *s, uint8_t length)
@@ -97,9 +112,9 @@ static void test_swap_keeps_counts_and_leaves_other_sets(void **state)
     set_swap_omit(&s, &deleted);
     assert_int_equal(deleted.elements.n, 2);
     assert_int_equal(s.elements.n, 2);
+    assert_int_equal(s.elements.v[0].packets, 3);
+    assert_int_equal(s.elements.v[1].packets, 0);
     for (enum swap_step step = SWAP_PREPARE; step < SWAP_FINISH; step++) {
-        assert_true(script_has(&s, step, "101 counter packets 3 bytes 180 comment"));
-        assert_true(script_has(&s, step, "200 comment"));
         assert_true(script_has(&s, step, "@fw_rules_any_copy "));
         assert_false(script_has(&s, step, "fw_rules_members_copy"));
     }
@@ -142,6 +157,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_only_large_deletions_swap),
+        cmocka_unit_test(test_a_slow_transaction_swaps),
         cmocka_unit_test(test_replaced_prefix_swaps_before_a_large_deletion),
         cmocka_unit_test(test_swap_keeps_counts_and_leaves_other_sets),
         cmocka_unit_test(test_swappable_sets_meet_the_conditions),

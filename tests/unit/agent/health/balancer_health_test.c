@@ -6,6 +6,7 @@
 #include "agent/probe/service_check.h"
 #include "agent_cluster.h"
 #include "netcfg/nftables/part_balancer.h"
+#include "netcfg/nftables/part_firewall.h"
 
 enum { STEP_MS = 50, FLIGHTS_MAX = 2 * SERVICE_CHECKS_MAX, HUNG_MS = SERVICE_HTTP_MS + STEP_MS };
 
@@ -228,6 +229,89 @@ static void test_a_full_node_checks_the_next_router_when_there_is_room(void **st
     assert_in_range(guests.requests, 4, 8);
 }
 
+/* --- failover during a slow change --- */
+
+static struct slow_kernel { /* of n1 */
+    struct kernel_ops ops;
+    bool is_slow;
+    unsigned slices;
+} slow;
+
+/* The clocks of all nodes stay equal. */
+static bool advance_slowly(struct kernel *k, const struct kop *ops, size_t n)
+{
+    (void)k, (void)ops;
+    if (n == 0 || !slow.is_slow)
+        return false;
+    for (unsigned i = 0; i < NODES && slow.slices < 10; i++) {
+        c.node[i].t.now += 25;
+        c.node[i].t.wall += 25;
+    }
+    slow.slices++;
+    return true;
+}
+
+static size_t count_in_kernel(enum nft_part_id part, unsigned set, uint8_t target)
+{
+    const struct netstate *s = kernel_fake_state(c.node[0].t.kernel);
+    size_t n = 0;
+    for (const struct netelement *e = s->elements.v; e < VEC_END(&s->elements); e++)
+        n += e->part == part && e->set == set && (!target || element_data(e, 0).ip.b[3] == target);
+    return n;
+}
+
+static void begin_slow_change(const char *more)
+{
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'kind':'router','name':'blue'},{'kind':'firewall','name':'allow'},"
+        "{'kind':'overlay','name':'shop','spec':{'underlay':'eth1','router':'blue',"
+        "'subnet':'10.3.0.0/24','firewall':'allow'}}]}");
+    slow = (struct slow_kernel){*c.node[0].t.kernel->ops, true};
+    slow.ops.advance = advance_slowly;
+    c.node[0].t.kernel->ops = &slow.ops;
+    does(0, "change.apply",
+        what("{'yes':true,'wait':false,'docs':[{'op':'set','kind':'firewall','name':'allow','spec':"
+             "{'in':[{'tcp':22}]}}%s]}",
+            more));
+}
+
+static void end_slow_change(void)
+{
+    assert_int_equal(count_in_kernel(PART_FIREWALL, FW_RULES_ANY, 0), 0);
+    assert_false(converge_is_converged(c.node[0].t.agent));
+    slow.is_slow = false;
+    run_for(500);
+    assert_int_equal(count_in_kernel(PART_FIREWALL, FW_RULES_ANY, 0), 1);
+    assert_true(converge_is_converged(c.node[0].t.agent));
+}
+
+static void test_failover_overtakes_a_slow_change(void **state)
+{
+    (void)state;
+    begin_slow_change("");
+    for (size_t round = 0; round < 3; round++) {
+        guests.answers[1] = round % 2 ? guests.answers[0]
+                                      : (struct echo_answer){.error = ECONNREFUSED};
+        run_for(3000);
+        assert_int_equal(count_in_kernel(PART_BALANCER, BALANCER_BUCKETS, 12), round % 2 ? 32 : 0);
+    }
+    end_slow_change();
+    expect_buckets_of_second(0);
+}
+
+static void test_an_edit_does_not_overtake_its_own_change(void **state)
+{
+    (void)state;
+    begin_slow_change(",{'op':'add','kind':'router','name':'red','spec':{'forwards':"
+                      "[{'address':'10.1.0.50','tcp':22,'targets':['10.1.0.11']}]}}");
+    guests.answers[1] = (struct echo_answer){.error = ECONNREFUSED};
+    run_for(3000);
+    assert_int_equal(count_in_kernel(PART_BALANCER, BALANCER_INSIDE, 0), 1);
+    end_slow_change();
+    assert_int_equal(count_in_kernel(PART_BALANCER, BALANCER_INSIDE, 0), 2);
+    expect_buckets_of_second(0);
+}
+
 static void test_http(void **state)
 {
     static const struct {
@@ -260,6 +344,8 @@ int main(void)
         TENANT(test_hung_targets_do_not_delay_another_routers_checks),
         TENANT(test_a_router_with_too_many_checks_is_degraded),
         TENANT(test_a_full_node_checks_the_next_router_when_there_is_room),
+        TENANT(test_failover_overtakes_a_slow_change),
+        TENANT(test_an_edit_does_not_overtake_its_own_change),
         cmocka_unit_test(test_http),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
