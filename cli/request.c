@@ -527,19 +527,29 @@ static void add_list_edit(const struct invocation *in, struct request *r, struct
 }
 
 /* Without --forward, the one entry selects the router's only load balancer. */
-void build_targets(const struct invocation *in, struct request *r)
+static void build_target_list(const struct invocation *in, struct request *r, const char *member)
 {
     struct value *spec = typed_spec(in, r), *list = value_get(spec, "forwards");
 
     if (!value_is(list, VALUE_LIST))
         value_add(list = value_set(spec, "forwards", value_list()), value_map());
     for (size_t i = 0; i < list->n; i++) {
-        struct value *targets = value_get(list->v[i], "targets");
-        targets = targets ? targets : value_set(list->v[i], "targets", value_list());
+        struct value *targets = value_get(list->v[i], member);
+        targets = targets ? targets : value_set(list->v[i], member, value_list());
         for (size_t k = 1; argument(in, k); k++)
             add_pieces(targets, argument(in, k));
     }
     add_list_edit(in, r, spec);
+}
+
+void build_targets(const struct invocation *in, struct request *r)
+{
+    build_target_list(in, r, "targets");
+}
+
+void build_draining(const struct invocation *in, struct request *r)
+{
+    build_target_list(in, r, "draining");
 }
 
 void build_peers(const struct invocation *in, struct request *r)

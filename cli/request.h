@@ -65,6 +65,7 @@ void build_watch(const struct invocation *in, struct request *r);
 void build_files(const struct invocation *in, struct request *r);  /* plan, diff, apply */
 void build_object(const struct invocation *in, struct request *r); /* create, set, delete */
 void build_targets(const struct invocation *in, struct request *r);
+void build_draining(const struct invocation *in, struct request *r);
 void build_peers(const struct invocation *in, struct request *r);
 void build_settle(const struct invocation *in, struct request *r); /* conflicts resolve */
 void build_undo(const struct invocation *in, struct request *r);

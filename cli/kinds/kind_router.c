@@ -23,10 +23,10 @@ static const struct view view_routers = {.noun = "router",
     .per_node = true,
     .by_name = true};
 
-#define TARGETS_COMMAND(op_, options_)                                             \
+#define TARGETS_COMMAND(op_, build_, options_)                                     \
     .arguments = {{"NAME", OF_OBJECT}, {"TARGET", OF_PORT, .many = true}},         \
     .options = CHANGING | (options_), .fields = FIELDS_ENTRIES, .run = run_change, \
-    .method = "change.apply", .build = build_targets, .op = (op_)
+    .method = "change.apply", .build = (build_), .op = (op_)
 #define PEERS_COMMAND(op_, options_)                                               \
     .arguments = {{"NAME", OF_OBJECT}, {"PEER", OF_OBJECT, .many = true}},         \
     .options = CHANGING | (options_), .run = run_change, .method = "change.apply", \
@@ -63,15 +63,23 @@ static const struct command commands[] = {
         .about = "For a load balancer, its address and ports are enough.",
         .example = "karctl router remove-forward acme --forward tcp=8080,to=vm1:80\n"
                    "karctl router remove-forward acme --forward address=10.1.0.50,tcp=80"},
-    {"add-target", .help = "add targets to a load balancer", TARGETS_COMMAND("add-target", 0),
-        .about = ABOUT_TARGETS,
+    {"add-target", .help = "add targets to a load balancer",
+        TARGETS_COMMAND("add-target", build_targets, 0), .about = ABOUT_TARGETS,
         .example =
             "karctl router add-target acme web3\n"
             "karctl router add-target acme web3:8080 web4:8080 --forward address=10.1.0.50,tcp=80"},
     {"remove-target", .help = "remove targets from a load balancer",
-        TARGETS_COMMAND("remove-target", O_BIT(O_IF_PRESENT)),
-        .about = ABOUT_TARGETS " Connections to a removed target end.",
+        TARGETS_COMMAND("remove-target", build_targets, O_BIT(O_IF_PRESENT)),
+        .about = ABOUT_TARGETS
+        " Clients of a removed target get a reset; to let them finish, use drain-target first.",
         .example = "karctl router remove-target acme web1"},
+    {"drain-target", .help = "give targets of a load balancer no new connections",
+        TARGETS_COMMAND("add-target", build_draining, 0),
+        .about = ABOUT_TARGETS " The open connections of a draining target continue.",
+        .example = "karctl router drain-target acme web1"},
+    {"undrain-target", .help = "give draining targets new connections again",
+        TARGETS_COMMAND("remove-target", build_draining, 0), .about = ABOUT_TARGETS,
+        .example = "karctl router undrain-target acme web1"},
     {"add-peer", .help = "agree to exchange packets with other routers",
         PEERS_COMMAND("add", O_BIT(O_PREFIXES)),
         .about = "The peering begins when the other router lists this one too. Without --prefixes, "

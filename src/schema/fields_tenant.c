@@ -30,6 +30,9 @@ static const struct field forward_fields[] = {
     {"targets", F_TARGET, LIST | PROJECT_SETS,
      SINCE(0_4), .label = "balanced targets",
      .help = "instead of `to`: the guests among which a load balancer spreads new connections"},
+    {"draining", F_TARGET, LIST | PROJECT_SETS,
+     SINCE(0_5), .label = "draining targets",
+     .help = "those of the targets that get no new connections; their open ones continue"},
     {"scope", F_ENUM, PROJECT_SETS, .of = scopes,
      SINCE(0_4), .label = "scope",
      .help = "inside: only guests reach the load balancer; outside: the exit has its address, too; unset: outside if "

@@ -173,8 +173,9 @@ static bool selects(const struct value *selector, const struct value *entry)
         return false;
     for (size_t i = 0; i < selector->n; i++) {
         const char *key = selector->keys[i];
-        if (strcmp(key, "targets") != 0 && strcmp(key, "family") != 0 &&
-            strcmp(key, "comment") != 0 && !member_equal(selector, entry, key))
+        if (strcmp(key, "targets") != 0 && strcmp(key, "draining") != 0 &&
+            strcmp(key, "family") != 0 && strcmp(key, "comment") != 0 &&
+            !member_equal(selector, entry, key))
             return false;
     }
     return true;
@@ -255,12 +256,44 @@ static int refuse_absent_target(const struct value *list, const char *target, st
     struct buf known = BUF_INIT;
     command_value(list, &known);
     int r = err_set(e, ERR_NOT_FOUND, what("the load balancer has no target %s", target),
-        why("a target is removed only if its port number matches, too"),
+        why("a target is found only if its port number matches, too"),
         fix("give one of its targets: %.*s%s", SHOWN_BYTES, buf_cstr(&known),
             known.n > SHOWN_BYTES ? "…" : ""));
     err_detail(e, "entry-absent");
     buf_done(&known);
     return r;
+}
+
+static void undrain(struct value *balancer, const struct value *given)
+{
+    const struct value *was = value_get(balancer, "draining");
+    struct value *left = NULL;
+    for (size_t i = 0; was && i < was->n; i++)
+        if (!lists_target(balancer, given, was->v[i]->s))
+            value_add(left = left ? left : value_list(), value_clone(was->v[i]));
+    value_set(balancer, "draining", left);
+}
+
+/* A target may be drained or undrained twice. It is stored as `targets` spells it. */
+static int edit_draining(
+    struct value *balancer, const struct value *given, enum patch_mode mode, struct err *e)
+{
+    const struct value *targets = value_get(balancer, "targets");
+    const struct value *was = value_get(balancer, "draining");
+    struct value *list = NULL;
+    for (size_t i = 0; mode != PATCH_REMOVE_IF_PRESENT && i < given->n; i++)
+        if (!lists_target(balancer, targets, given->v[i]->s))
+            return refuse_absent_target(targets, given->v[i]->s, e);
+    if (mode != PATCH_ADD) {
+        undrain(balancer, given);
+        return 0;
+    }
+    for (size_t i = 0; i < targets->n; i++)
+        if (lists_target(balancer, given, targets->v[i]->s) ||
+            (was && lists_target(balancer, was, targets->v[i]->s)))
+            value_add(list = list ? list : value_list(), value_clone(targets->v[i]));
+    value_set(balancer, "draining", list);
+    return 0;
 }
 
 static int edit_targets(
@@ -277,6 +310,7 @@ static int edit_targets(
     }
     if (mode == PATCH_ADD)
         return 0;
+    undrain(balancer, given);
     struct value *left = value_list();
     for (size_t i = 0; i < was->n; i++)
         if (!lists_target(balancer, given, was->v[i]->s))
@@ -317,14 +351,20 @@ int patch_targets(const struct kind_info *kind, struct value *spec, const struct
     int r = check_given(kind, f, raw, true, &given, e);
     for (size_t i = 0; r == 0 && given && i < given->n; i++) {
         const struct value *targets = value_get(given->v[i], "targets");
-        if (!targets)
+        const struct value *draining = value_get(given->v[i], "draining");
+        n += (targets ? targets->n : 0) + (draining ? draining->n : 0);
+        if (!targets && !draining)
             r = err_set(e, ERR_FIELD_MISSING, what("targets is missing"), NULL,
                 fix("list the targets to add or remove under targets"));
-        else if ((n += targets->n) > GIVEN_MAX)
+        else if (n > GIVEN_MAX)
             r = err_set(e, ERR_LIMIT, what("the document lists too many targets"),
                 why("the limit is %d", GIVEN_MAX), fix("split the edit"));
-        else if ((r = find_balancer(value_get(spec, f->name), given->v[i], &balancer, e)) == 0)
+        else
+            r = find_balancer(value_get(spec, f->name), given->v[i], &balancer, e);
+        if (r == 0 && targets)
             r = edit_targets(balancer, targets, mode, e);
+        if (r == 0 && draining)
+            r = edit_draining(balancer, draining, mode, e);
     }
     value_free(given);
     return r;

@@ -20,10 +20,10 @@ enum patch_mode { PATCH_ADD, PATCH_REMOVE, PATCH_REMOVE_IF_PRESENT };
  * ERR_NOT_FOUND: an entry for PATCH_REMOVE. */
 int patch_entries(const struct kind_info *kind, struct value *spec, const struct value *entries,
     enum patch_mode mode, struct err *e);
-/* The same for the targets of load balancers. Each entry of `forwards` in `entries` has the
- * targets, and selects one balancer by its other members: with a port and no address, one that has
- * no address. Errors: those of schema_check; ERR_NOT_FOUND: no balancer, or a target for
- * PATCH_REMOVE; ERR_FIELD_CONFLICT: several balancers, or no target would be left. */
+/* The same for the targets of load balancers. Each entry of `forwards` in `entries` has
+ * `targets`, `draining` or both, and selects one balancer by its other members: with a port and no
+ * address, one that has no address. Errors: those of schema_check; ERR_NOT_FOUND: no balancer, or a
+ * target for PATCH_REMOVE; ERR_FIELD_CONFLICT: several balancers, or no target would be left. */
 int patch_targets(const struct kind_info *kind, struct value *spec, const struct value *entries,
     enum patch_mode mode, struct err *e);
 /* schema_set_from_text for entries that select stored ones, and so need no target. */

@@ -104,13 +104,14 @@ static const struct op *op_on(const struct draft *d, const object_id *id)
 }
 
 /* The text in the spec that names the port which `f` leads to; NULL: none. */
-static struct value **target_slot(const struct object *router, const struct router_forward *f)
+static struct value **target_slot(
+    const struct object *router, const struct router_forward *f, const char *list)
 {
     struct value *entry = entry_of(router, f);
-    struct value *in = f->is_balanced ? value_get(entry, "targets") : entry;
+    struct value *in = f->is_balanced ? value_get(entry, list) : entry;
     char name[LONG_NAME_BYTES];
     uint16_t number;
-    for (size_t i = 0; i < in->n; i++)
+    for (size_t i = 0; in && i < in->n; i++)
         if (f->is_balanced ? value_is(in->v[i], VALUE_TEXT) &&
                                  target_name_parse(in->v[i]->s, f->port, name, &number) &&
                                  strcmp(name, f->to_name) == 0 && number == f->to_port
@@ -133,10 +134,13 @@ static bool rename_targets(
         const struct object *port = f.to_name[0] ? forward_port(a->intent, live, &f) : NULL;
         const struct op *op = port ? op_on(d, &port->id) : NULL;
         if (!op || op->type != OP_PUT || strcmp(op->object->name, port->name) == 0 ||
-            is_new(&old, edited, &f) || !(slot = target_slot(edited, &f)))
+            is_new(&old, edited, &f) || !(slot = target_slot(edited, &f, "targets")))
             continue;
-        text = value_printf("%s%s", op->object->name, (*slot)->s + strlen(f.to_name));
-        value_free(map_set(&renamed, &slot, sizeof(slot), text));
+        struct value **both[] = {slot, f.is_balanced ? target_slot(edited, &f, "draining") : NULL};
+        for (size_t k = 0; k < ARRAY_LEN(both) && (slot = both[k]); k++) {
+            text = value_printf("%s%s", op->object->name, (*slot)->s + strlen(f.to_name));
+            value_free(map_set(&renamed, &slot, sizeof(slot), text));
+        }
     }
     for (size_t i = 0; map_each(&renamed, &i, &key, NULL, (void **)&text);) {
         memcpy(&slot, key, sizeof(slot));
@@ -181,6 +185,7 @@ void draft_routers_follow(const struct agent *a, struct draft *d)
 /* --- warnings --- */
 
 struct findings {
+    struct words closed, per_node; /* load balancers */
     struct words inherited, orphaned, reserved, dropped, open_routers, absent_peers;
     const struct object *firewall; /* one that drops the first of `dropped` */
 };
@@ -311,6 +316,63 @@ static void compare_targets(const struct intent *before, const struct intent *af
     map_done(&former.targets);
 }
 
+static bool drains_all(const struct object *router, const struct router_balancer *b)
+{
+    struct router_forward f;
+    (void)router;
+    for (size_t i = 0; balancer_each_target(b, &i, &f);)
+        if (!balancer_drains(b, &f))
+            return false;
+    return true;
+}
+
+typedef bool (*balancer_test)(const struct object *router, const struct router_balancer *b);
+
+/* Notes the load balancers that pass the test only after the change. */
+static void find_new_balancers(
+    const struct intent *before, const struct object *router, balancer_test test, struct words *ret)
+{
+    const struct object *old = intent_get(before, &router->id);
+    struct router_balancer b, was;
+    for (size_t i = 0; old != router && router_each_balancer(router, &i, &b);) {
+        bool is_news = test(router, &b);
+        for (size_t k = 0; is_news && old && router_each_balancer(old, &k, &was);)
+            is_news = was.type != b.type || was.port != b.port || was.family != b.family ||
+                      ip_cmp(&was.address, &b.address) != 0 || !test(old, &was);
+        const struct router_forward listener = balancer_listener(&b);
+        if (is_news)
+            words_add(ret, what("%s of %s", FORWARD_TEXT(&listener), router->name));
+    }
+}
+
+static void warn_of_closed(struct draft *d, struct words *balancers)
+{
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_FIELD_CONFLICT,
+        what("load balancers accept no new connections: %s", words_text(balancers)),
+        why("all their targets are draining"), fix("undrain a target, or add another one"));
+    err_detail(w, DETAIL_ADVISORY);
+}
+
+static void warn_of_per_node(struct draft *d, struct words *balancers)
+{
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_FIELD_CONFLICT,
+        what("each node uses only its own targets of %s", words_text(balancers)),
+        why("the router has no exit nodes, so the clients of a node fail while its own targets are "
+            "down or draining"),
+        fix("give the router exit_nodes, or let clients try the address of another node"));
+    err_detail(w, DETAIL_ADVISORY);
+}
+
+static bool is_on_several_nodes(const struct intent *in, const struct object *o)
+{
+    size_t cursor = 0, n = 0;
+    while (n < 2 && intent_each_node_of(in, o, &cursor))
+        n++;
+    return n == 2;
+}
+
 static bool opens_host_networks(const struct intent *before, const struct object *router)
 {
     const struct object *old = intent_get(before, &router->id);
@@ -418,12 +480,19 @@ void draft_routers_warn(const struct agent *a, struct draft *d)
         compare_targets(before, d->after, router, &found);
         compare_filters(before, d->after, NULL, router, &found);
         find_absent_peers(a, d, router, &found.absent_peers);
+        find_new_balancers(before, router, drains_all, &found.closed);
+        if (is_on_several_nodes(d->after, router))
+            find_new_balancers(before, router, balancer_is_per_node, &found.per_node);
         if (opens_host_networks(before, router))
             words_add(&found.open_routers, router->name);
     }
     compare_filters_elsewhere(a, d, &found);
     if (found.dropped.n)
         warn_of_dropped(d, &found);
+    if (found.closed.n)
+        warn_of_closed(d, &found.closed);
+    if (found.per_node.n)
+        warn_of_per_node(d, &found.per_node);
     if (found.inherited.n)
         warn_of_inherited(d, &found.inherited);
     if (found.orphaned.n)

@@ -30,6 +30,7 @@ struct target_key { /* has no padding */
 
 struct target_state {
     bool is_up, is_known;
+    bool is_node_drained;
 };
 
 static struct target_key key_of(const struct router_forward *to)
@@ -52,11 +53,17 @@ static struct target_state *state_of(
     return r ? map_get(&r->targets, &key, sizeof(key)) : NULL;
 }
 
-static bool is_up(void *agent, const struct object *router, const struct router_balancer *b,
-    const struct router_forward *to)
+static unsigned health_flags(const struct router_balancer *b, const struct target_state *t)
 {
-    const struct target_state *t = state_of(router_of(agent, &router->id), to);
-    return b->check == CHECK_NONE || (t && t->is_up);
+    if (b->check != CHECK_NONE && !(t && t->is_up))
+        return 0;
+    return t && t->is_node_drained ? TARGET_UP | TARGET_NODE_DRAINED : TARGET_UP;
+}
+
+static unsigned health_of_target(void *agent, const struct object *router,
+    const struct router_balancer *b, const struct router_forward *to)
+{
+    return health_flags(b, state_of(router_of(agent, &router->id), to));
 }
 
 /* "10.1.0.50:80/tcp", or "80/tcp" for a port of the host. */
@@ -92,17 +99,15 @@ static bool target_update(struct agent *a, const struct router_balancer *b,
 {
     const struct target_health h = target_health_of(a, s);
     const struct target_state was = *t;
-    if (h.result == RESULT_UNKNOWN || (h.is_stale && t->is_known))
-        return false;
-    *t = (struct target_state){h.result == RESULT_UP, true};
-    if (was.is_up == t->is_up || b->check == CHECK_NONE)
-        return false;
-    if (was.is_known)
+    t->is_node_drained = target_node_is_drained(a, s, &h);
+    if (h.result != RESULT_UNKNOWN && !(h.is_stale && t->is_known))
+        *t = (struct target_state){h.result == RESULT_UP, true, t->is_node_drained};
+    if (was.is_known && was.is_up != t->is_up && b->check != CHECK_NONE)
         agent_log(a, LOG_INFO, "target %s of load balancer %s of router %s is %s%s",
             TARGET_TEXT(&s->to), listener_text(b, &(struct err_text){0}), s->router->name,
             t->is_up ? "up" : "down: ",
             t->is_up ? "" : target_health_text(&h, &(struct err_text){0}));
-    return true;
+    return health_flags(b, &was) != health_flags(b, t);
 }
 
 static void evaluate(struct agent *a, struct balanced_router *r, const struct object *router)
@@ -187,10 +192,25 @@ static bool concerns(const struct delta *d, const struct balanced_router *r)
     return was != is && !value_equal(was, is);
 }
 
+/* A node may have been drained. */
+static void on_config(struct agent *a, const struct delta *d)
+{
+    struct balanced_router *r;
+    bool edits_node = false;
+    for (size_t i = 0; i < d->objects_n; i++)
+        edits_node |= d->objects[i].kind == KIND_NODE;
+    for (size_t i = 0; edits_node && map_each(&a->balancers->routers, &i, NULL, NULL, (void **)&r);)
+        balancer_results_changed(a, r);
+}
+
 static void on_change(struct agent *a, const struct delta *d)
 {
     const struct object *o;
     struct balanced_router *r;
+    if (d->input == INPUT_CONFIG) {
+        on_config(a, d);
+        return;
+    }
     for (size_t i = 0; i < d->objects_n; i++)
         if (d->objects[i].kind == KIND_ROUTER)
             router_touch(a, &d->objects[i].id);
@@ -210,7 +230,8 @@ static void restore_target(struct balanced_router *r, const struct netelement *e
     struct target_key key = {element_field(e, 2).number, (uint16_t)element_field(e, 4).number,
         element_field(e, 1).ip, element_field(e, 3).ip};
     struct target_state *t = MEM_NEW(struct target_state);
-    *t = (struct target_state){element_data(e, 0).number != 0, true};
+    const unsigned flags = element_data(e, 0).number;
+    *t = (struct target_state){(flags & TARGET_UP) != 0, true, (flags & TARGET_NODE_DRAINED) != 0};
     if (exit_is_address_on_host(&key.address))
         key.address = (struct ip){0};
     free(map_set(&r->targets, &key, sizeof(key), t));
@@ -245,6 +266,7 @@ struct target_report {
     struct target_health health;
     struct router_forward to;
     bool is_up;
+    bool is_node_drained;
 };
 
 /* A node without the router has no state of its own, and goes by the published results. */
@@ -261,7 +283,7 @@ static struct target_report report_of(const struct agent *a, const struct object
     return (struct target_report){up                                      ? "up"
                                   : is_kept || h.result != RESULT_UNKNOWN ? "down"
                                                                           : "pending",
-        h, s.to, up};
+        h, s.to, up, target_node_is_drained(a, &s, &h)};
 }
 
 const char *balancer_target_fault(const struct agent *a, const struct object *router,
@@ -288,8 +310,12 @@ struct value *balancer_targets_value(const struct agent *a, const struct object 
                 value_set_text(
                     v, "address", ip_port_format(&x.to.to, to.to_port, 0, (char[IP_PORT_TEXT]){0}));
             value_set_text(v, "node", x.health.node);
-            value_set_text(v, "state", x.state);
-            value_set_text(v, "reason", target_health_text(&x.health, &(struct err_text){0}));
+            const bool drains = x.health.result != RESULT_MISSING && balancer_drains(&b, &to);
+            const char *reason = target_health_text(&x.health, &(struct err_text){0});
+            if (x.is_up && x.is_node_drained && !drains)
+                reason = "its node is drained, so the other targets that are up are preferred";
+            value_set_text(v, "state", drains ? "draining" : x.state);
+            value_set_text(v, "reason", reason);
         }
     return list;
 }
@@ -313,7 +339,7 @@ static void note_faults(struct agent *a)
 }
 
 METRIC(balancer_targets, gauge, "name listener state",
-    "Targets of a load balancer that this node has as up or down.");
+    "Targets of a load balancer that this node has as up, down or draining.");
 
 /* Concurrent edits can give two entries one listener. */
 static void sample_router(struct agent *a, struct exposition *x, const struct object *router)
@@ -323,13 +349,22 @@ static void sample_router(struct agent *a, struct exposition *x, const struct ob
     struct router_forward to;
     struct err_text listener;
     for (size_t i = 0; router_each_balancer(router, &i, &b);) {
-        uint64_t up = 0, all = 0;
+        uint64_t up = 0, down = 0, draining = 0;
         if (map_set_str(&seen, listener_text(&b, &listener), a))
             continue;
-        for (size_t k = 0; balancer_each_target(&b, &k, &to); all++)
-            up += forward_resolve(intent_in_effect(a), router, &to) && is_up(a, router, &b, &to);
+        for (size_t k = 0; balancer_each_target(&b, &k, &to);) {
+            if (balancer_drains(&b, &to))
+                draining++;
+            else if (forward_resolve(intent_in_effect(a), router, &to) &&
+                     health_of_target(a, router, &b, &to))
+                up++;
+            else
+                down++;
+        }
         exposition_add(x, M_balancer_targets, up, LABELS(router->name, listener.s, "up"));
-        exposition_add(x, M_balancer_targets, all - up, LABELS(router->name, listener.s, "down"));
+        exposition_add(x, M_balancer_targets, down, LABELS(router->name, listener.s, "down"));
+        exposition_add(
+            x, M_balancer_targets, draining, LABELS(router->name, listener.s, "draining"));
     }
     map_done(&seen);
 }
@@ -375,7 +410,7 @@ static bool work(struct agent *a)
 
 static void add_render_inputs(struct agent *a, struct render_host *host)
 {
-    host->target_is_up = is_up;
+    host->target_health = health_of_target;
     host->target_ctx = a;
 }
 
@@ -387,7 +422,7 @@ const struct component balancers_component = {
     .runs = RUNS_AS_MEMBER,
     .work = work,
     .deadline = deadline,
-    .inputs = INPUT_RENDERED | INPUT_MEMBER | INPUT_PEER_STATUS | INPUT_TUNNEL_PATH,
+    .inputs = INPUT_CONFIG | INPUT_RENDERED | INPUT_MEMBER | INPUT_PEER_STATUS | INPUT_TUNNEL_PATH,
     .changed = on_change,
     .render_inputs = add_render_inputs,
     .faults = note_faults,

@@ -70,6 +70,8 @@ void balancer_results_changed(struct agent *a, struct balanced_router *r);
 bool target_locate(const struct intent *in, const struct object *router,
     const struct router_balancer *b, const struct router_forward *to, struct target_site *ret);
 struct target_health target_health_of(const struct agent *a, const struct target_site *s);
+bool target_node_is_drained(
+    const struct agent *a, const struct target_site *s, const struct target_health *h);
 /* NULL: it is up, by a current result. */
 const char *target_health_text(const struct target_health *h, struct err_text *ret);
 

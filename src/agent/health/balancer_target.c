@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "agent/cluster/maintenance.h"
 #include "agent/health/balancer_inner.h"
 #include "agent/health/tunnel.h"
 #include "base/mem.h"
@@ -109,6 +110,18 @@ struct target_health target_health_of(const struct agent *a, const struct target
             best = h;
     }
     return best;
+}
+
+/* Without a check, a port on several nodes may have its guest on any of them. */
+bool target_node_is_drained(
+    const struct agent *a, const struct target_site *s, const struct target_health *h)
+{
+    const struct intent *in = intent_in_effect(a);
+    const char *node = h->node, *name;
+    for (size_t i = 0; !h->node && s->port && (name = intent_each_node_of(in, s->port, &i));)
+        if (!node_is_drained(intent_node(in, node = name)))
+            return false;
+    return node && node_is_drained(intent_node(in, node));
 }
 
 const char *target_health_text(const struct target_health *h, struct err_text *ret)

@@ -254,6 +254,11 @@ static void add_balancer(
             has_address ? what("Remove target %s for %s, and end its connections", TARGET_TEXT(&f),
                               service.s)
                         : NULL);
+        if (balancer_drains(b, &f))
+            feature_add(l, what("%s %s draining", service.s, TARGET_TEXT(&key)), "",
+                what("Drain target %s for %s: it gets no new connections, and keeps its open ones",
+                    TARGET_TEXT(&f), service.s),
+                what("Stop draining target %s for %s", TARGET_TEXT(&f), service.s));
     }
 }
 

@@ -3,6 +3,7 @@
  * The client's source port selects the target, so the trace follows the first one in use. */
 #include <string.h>
 
+#include "agent/cluster/maintenance.h"
 #include "agent/trace/trace_walk.h"
 #include "intent/kinds/router_exit.h"
 #include "schema/action.h"
@@ -41,13 +42,22 @@ struct choice {
     struct trace_end end;
     struct err_text fault; /* "": it is up */
     size_t up, all;
+    unsigned rank, best_rank; /* target_rank of this target, and of those in use */
 };
+
+static unsigned flags_of(const struct walk *w, const struct router_balancer *b,
+    const struct router_forward *to, const struct trace_end *end, bool is_up)
+{
+    const bool is_drained = end->node && node_is_drained(intent_node(w->in, end->node));
+    return (is_up ? TARGET_UP : 0U) | (is_drained ? TARGET_NODE_DRAINED : 0U) |
+           (balancer_drains(b, to) ? TARGET_DRAINING : 0U);
+}
 
 /* A trace to a guest follows that guest, whatever its state. */
 static struct choice choose(const struct walk *w, const struct object *router,
     const struct router_balancer *b, const char *node)
 {
-    const bool is_local_only = b->address.family == 0 && router_exit_of(router).nodes_n == 0;
+    const bool is_local_only = balancer_is_per_node(router, b);
     const bool is_from_peer = !w->is_outside && w->q->from.router != router;
     struct choice c = {0};
     struct router_forward to;
@@ -62,12 +72,15 @@ static struct choice choose(const struct walk *w, const struct object *router,
         const char *fault = w->cluster->target_fault(
             w->cluster->ctx, router, b, &to, &(struct err_text){0});
         bool is_asked = ip_cmp(&to.to, &w->dst) == 0 && to.to_port == w->port;
-        unsigned rank = 1U + (end.port != w->q->from.port) + 2U * !fault + 4U * is_asked;
+        const unsigned use = target_rank(flags_of(w, b, &to, &end, !fault));
+        unsigned rank = 1U + (end.port != w->q->from.port) + 2U * use + 8U * is_asked;
+        c.best_rank = use > c.best_rank ? use : c.best_rank;
         c.all++;
-        c.up += !fault;
+        c.up += !fault && use > 0;
         if (rank <= best)
             continue;
         best = rank;
+        c.rank = use;
         c.to = to;
         c.end = end;
         err_text_format(&c.fault, "%s", fault ? fault : "");
@@ -96,8 +109,16 @@ void walk_balancer(
     }
     value_set_text(step, "note",
         what("%zu of %zu targets are up%s; the trace follows %s", c.up, c.all,
-            c.up ? "" : ", so all are used", TARGET_TEXT(&c.to)));
-    if (c.fault.s[0] && c.up > 0)
+            c.up || !c.best_rank ? "" : ", so all are used", TARGET_TEXT(&c.to)));
+    if (c.rank == 0)
+        step_drop(step, what("target %s is draining", TARGET_TEXT(&c.to)),
+            why("a draining target gets no new connections"),
+            offer(fix("undrain the target"), action_show(router)));
+    else if (!c.fault.s[0] && c.rank < c.best_rank)
+        step_drop(step, what("target %s gets no new connections", TARGET_TEXT(&c.to)),
+            why("its node %s is drained, and another target is up", c.end.node),
+            offer(fix("undrain the node, or move the guest"), action_show(router)));
+    else if (c.fault.s[0] && c.up > 0)
         step_drop(step, what("target %s is down", TARGET_TEXT(&c.to)), why("%s", c.fault.s),
             offer(fix("repair the guest's service, or correct the health check"),
                 action_show(router)));

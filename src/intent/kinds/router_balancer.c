@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/name.h"
 #include "schema/target.h"
 
 /* The cursors of router_each_forward are below this. */
@@ -85,6 +86,7 @@ static bool balancer_parse(
         ports.port != ports.port_last || (address && ip_parse(address, &b->address) < 0))
         return false;
     b->port = ports.port;
+    b->draining = value_get(entry, "draining");
     b->family = address ? b->address.family : family_of(entry, b->targets);
     b->is_outside = balancer_entry_is_outside(router, entry);
     if (!address)
@@ -163,6 +165,24 @@ bool balancer_each_target(
         }
     }
     return false;
+}
+
+bool balancer_drains(const struct router_balancer *b, const struct router_forward *target)
+{
+    struct router_balancer listed = *b;
+    struct router_forward f;
+    listed.targets = b->draining;
+    for (size_t i = 0; value_is(b->draining, VALUE_LIST) && balancer_each_target(&listed, &i, &f);)
+        if (f.to_port == target->to_port &&
+            (f.to_name[0] || target->to_name[0] ? ifname_same(f.to_name, target->to_name)
+                                                : ip_cmp(&f.to, &target->to) == 0))
+            return true;
+    return false;
+}
+
+bool balancer_is_per_node(const struct object *router, const struct router_balancer *b)
+{
+    return b->address.family == 0 && router_exit_of(router).nodes_n == 0;
 }
 
 /* After the forwards, the cursor combines that of the balancers with that of the targets. */

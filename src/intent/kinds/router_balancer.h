@@ -13,6 +13,21 @@ enum {
 
 enum check_type { CHECK_NONE, CHECK_TCP, CHECK_UDP, CHECK_HTTP, CHECK_PING };
 
+enum target_flag { /* stored in the kernel, where 0.4 takes any flag for TARGET_UP */
+    TARGET_UP = 1 << 0,
+    TARGET_DRAINING = 1 << 1,
+    TARGET_NODE_DRAINED = 1 << 2, /* only with TARGET_UP */
+};
+
+/* A balancer gives new connections to its targets of the highest rank, and to none of rank 0. */
+static inline unsigned target_rank(unsigned flags)
+{
+    return flags & TARGET_DRAINING       ? 0
+           : !(flags & TARGET_UP)        ? 1
+           : flags & TARGET_NODE_DRAINED ? 2
+                                         : 3;
+}
+
 /* One protocol of one entry. Its pointers lead into the router. */
 struct router_balancer {
     enum forward_type type; /* TCP or UDP */
@@ -25,7 +40,8 @@ struct router_balancer {
     uint16_t check_port;    /* 0: that of each target */
     const char *check_path; /* never NULL */
     const struct value *targets;
-    size_t index; /* in the field `forwards` */
+    const struct value *draining; /* may be NULL */
+    size_t index;                 /* in the field `forwards` */
 };
 
 bool forward_entry_is_balancer(const struct value *entry);
@@ -43,6 +59,11 @@ struct router_forward balancer_listener(const struct router_balancer *b);
  * those of another IP family are skipped. */
 bool balancer_each_target(
     const struct router_balancer *b, size_t *cursor, struct router_forward *ret);
+/* Whether the entry lists such a target, resolved or not, as draining. */
+bool balancer_drains(const struct router_balancer *b, const struct router_forward *target);
+/* Whether each node has its port, and uses only its own targets for it: `exit: host` without exit
+ * nodes. The replies of another node's target would leave by that node. */
+bool balancer_is_per_node(const struct object *router, const struct router_balancer *b);
 
 /* for (size_t i = 0; router_each_inside_address(router, &i, &ip);): the addresses of its inside
  * balancers. An address may come several times; i - 1 is the index of its entry. `router` may be

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "intent/kinds/router_balancer.h"
 #include "netcfg/conntrack/sweep_parts.h"
 #include "netcfg/nftables/part_balancer.h"
 
@@ -17,10 +18,10 @@ struct endpoint_key { /* has no padding */
 struct target_list {
     struct swept_target {
         struct connection_end end;
-        bool is_up;
+        unsigned flags; /* enum target_flag */
     } * v;
     size_t n, cap;
-    bool any_up;
+    unsigned best_rank;
 };
 
 static bool is_target(const struct netelement *e)
@@ -42,15 +43,16 @@ void sweep_balancer_read(struct sweep *s, const struct netelement *e)
     uint32_t service = element_field(e, 2).number;
     struct endpoint_key key = {(uint16_t)element_field(e, 0).number, (uint16_t)service,
         (uint8_t)(service >> 16), element_field(e, 1).ip};
-    const struct swept_target t = {{element_field(e, 3).ip, (uint16_t)element_field(e, 4).number},
-        element_data(e, 0).number != 0};
+    const struct swept_target t = {
+        {element_field(e, 3).ip, (uint16_t)element_field(e, 4).number}, element_data(e, 0).number};
     struct target_list *list = map_get(&s->balancers, &key, sizeof(key));
     if (list == NULL) {
         list = MEM_NEW(struct target_list);
         map_set(&s->balancers, &key, sizeof(key), list);
     }
     VEC_PUSH(list, t);
-    list->any_up |= t.is_up;
+    if (target_rank(t.flags) > list->best_rank)
+        list->best_rank = target_rank(t.flags);
     key.ip = t.end.ip;
     key.port = t.end.port;
     map_set(&s->targets, &key, sizeof(key), s);
@@ -79,16 +81,17 @@ static const void *find(
 
 static bool is_used(const struct target_list *l, const struct swept_target *t)
 {
-    return t->is_up || !l->any_up;
+    return target_rank(t->flags) == l->best_rank;
 }
 
-/* An untranslated connection is older than the balancer, and may use a forward on another node. */
+/* A flow stays with a draining target while that is up.
+ * An untranslated connection is older than the balancer, and may use a forward on another node. */
 static bool may_go_on(const struct target_list *l, const struct connection *c)
 {
     bool is_established = c->protocol == IPPROTO_TCP && c->answered;
     for (const struct swept_target *t = l->v; t < VEC_END(l); t++)
         if (connection_end_equal(&t->end, &c->server))
-            return is_established || is_used(l, t);
+            return is_established || t->flags & TARGET_UP || is_used(l, t);
     return is_established && connection_end_equal(&c->destination, &c->server);
 }
 

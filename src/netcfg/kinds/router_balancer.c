@@ -23,7 +23,8 @@ struct balancer { /* one protocol of one entry, on this node */
     const struct peer_routes *routes; /* to that router, if it is a peer; else NULL */
     struct target {
         struct router_forward to;
-        bool is_present, is_up;
+        bool is_present;
+        unsigned flags; /* enum target_flag */
     } targets[BALANCER_TARGETS_MAX];
     size_t n;
 };
@@ -42,30 +43,39 @@ static void add(const struct balancer *x, enum balancer_set set, struct element 
     VEC_PUSH(&x->s->r->out->elements, row_of(x, set, e));
 }
 
-static struct element record_of(const struct balancer *x, const struct router_forward *to, bool up)
+static struct element record_of(
+    const struct balancer *x, const struct router_forward *to, unsigned flags)
 {
     return (struct element){.key = {datum_number(x->s->ids->zone), datum_ip(&x->address),
                                 datum_number(balancer_service(x->protocol, x->b->port)),
                                 datum_ip(&to->to), datum_number(to->to_port)},
-        .data = {datum_number(up)}};
+        .data = {datum_number(flags)}};
 }
 
 /* --- targets ---------------------------------------------------------------------------------- */
 
-static bool is_up_in(
-    const struct netstate *s, const struct balancer *x, const struct router_forward *to)
+static unsigned health_in(const struct netstate *s, const struct balancer *x,
+    const struct router_forward *to, unsigned draining)
 {
-    const struct netelement row = row_of(x, BALANCER_TARGETS, record_of(x, to, true));
-    return rows_find(s, ROW_ELEMENT, &row) != NULL;
+    static const unsigned healths[] = {TARGET_UP, TARGET_UP | TARGET_NODE_DRAINED};
+    for (size_t i = 0; i < ARRAY_LEN(healths); i++) {
+        const struct netelement row = row_of(
+            x, BALANCER_TARGETS, record_of(x, to, healths[i] | draining));
+        if (rows_find(s, ROW_ELEMENT, &row) != NULL)
+            return healths[i];
+    }
+    return 0;
 }
 
-static bool is_up(const struct balancer *x, const struct router_forward *to)
+static unsigned flags_of(const struct balancer *x, const struct router_forward *to)
 {
     struct renderer *r = x->s->r;
     const struct render_host *h = r->host;
+    const unsigned draining = balancer_drains(x->b, to) ? TARGET_DRAINING : 0;
     if (render_is_replay(r))
-        return is_up_in(h->scope->desired, x, to);
-    return h->target_is_up == NULL || h->target_is_up(h->target_ctx, x->router, x->b, to);
+        return draining | health_in(h->scope->desired, x, to, draining);
+    return draining |
+           (h->target_health ? h->target_health(h->target_ctx, x->router, x->b, to) : TARGET_UP);
 }
 
 static bool is_in_peer(const struct balancer *x, const struct ip *ip)
@@ -84,7 +94,7 @@ static bool is_reachable(const struct balancer *x, const struct router_forward *
     const struct exit_site *s = x->s;
     const struct intent *in = s->r->in;
     const char *node = s->r->host->node;
-    bool is_local_only = x->b->address.family == 0 && s->x.nodes_n == 0;
+    bool is_local_only = balancer_is_per_node(s->router, x->b);
     struct guest_route route;
     if (x->routes != NULL)
         return is_in_peer(x, &to->to);
@@ -109,7 +119,7 @@ static void find_targets(struct balancer *x)
     for (size_t i = 0; balancer_each_target(x->b, &i, &to);) {
         bool is_present = forward_resolve(x->s->r->in, x->router, &to) && is_reachable(x, &to) &&
                           !is_listed(x, &to);
-        x->targets[x->n++] = (struct target){to, is_present, is_present && is_up(x, &to)};
+        x->targets[x->n++] = (struct target){to, is_present, is_present ? flags_of(x, &to) : 0};
     }
 }
 
@@ -122,17 +132,18 @@ static uint64_t key_of(const struct router_forward *to)
 
 /* --- one balancer ----------------------------------------------------------------------------- */
 
-/* false: it has no target. */
-static bool add_buckets(const struct balancer *x)
+static void add_buckets(const struct balancer *x)
 {
     struct bucket_target list[BALANCER_TARGETS_MAX];
     uint8_t target_of[BALANCER_BUCKETS_MAX];
-    bool any_up = false;
-    for (size_t i = 0; i < x->n; i++)
-        any_up |= x->targets[i].is_up;
+    unsigned best = 1;
+    for (const struct target *t = x->targets; t < x->targets + x->n; t++)
+        if (t->is_present && target_rank(t->flags) > best)
+            best = target_rank(t->flags);
     for (size_t i = 0; i < x->n; i++) {
         const struct target *t = &x->targets[i];
-        list[i] = (struct bucket_target){key_of(&t->to), any_up ? t->is_up : t->is_present};
+        list[i] = (struct bucket_target){
+            key_of(&t->to), t->is_present && target_rank(t->flags) == best};
     }
     size_t n = balancer_assign_buckets(list, x->n, target_of);
     uint32_t first = balancer_first_bucket(x->protocol, x->b->is_sticky, n);
@@ -143,13 +154,12 @@ static bool add_buckets(const struct balancer *x)
                                  datum_number(x->b->port), datum_number(first + i)},
                 .data = {datum_ip(&to->to), datum_number(to->to_port)}});
     }
-    return n > 0;
 }
 
 static void add_target(const struct balancer *x, const struct target *t)
 {
     const struct datum ip = datum_ip(&t->to.to);
-    add(x, BALANCER_TARGETS, record_of(x, &t->to, t->is_up));
+    add(x, BALANCER_TARGETS, record_of(x, &t->to, t->flags));
     if (x->b->address.family == 0 || x->routes != NULL)
         return;
     add(x, BALANCER_SELF, (struct element){.key = {datum_number(x->s->ids->zone), ip, ip}});
@@ -159,12 +169,16 @@ static void add_target(const struct balancer *x, const struct target *t)
 /* false: it has none. */
 static bool add_targets(struct balancer *x)
 {
+    bool has_any = false;
     yield();
     find_targets(x);
-    for (const struct target *t = x->targets; t < x->targets + x->n; t++)
+    for (const struct target *t = x->targets; t < x->targets + x->n; t++) {
+        has_any |= t->is_present;
         if (t->is_present)
             add_target(x, t);
-    return add_buckets(x);
+    }
+    add_buckets(x);
+    return has_any;
 }
 
 static void add_listener(const struct balancer *x, enum balancer_set set, struct datum entrance)

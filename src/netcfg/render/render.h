@@ -130,9 +130,9 @@ struct render_host {
     /* The active exit node of a router; NULL: the first of its exit nodes is. */
     enum render_election (*exit_of)(void *ctx, const struct object *router, const char **ret_node);
     void *exit_ctx;
-    /* The health of a load balancer's resolved target; NULL: all are up. */
-    bool (*target_is_up)(void *ctx, const struct object *router, const struct router_balancer *b,
-        const struct router_forward *target);
+    /* The health of a load balancer's resolved target, as enum target_flag; NULL: all are up. */
+    unsigned (*target_health)(void *ctx, const struct object *router,
+        const struct router_balancer *b, const struct router_forward *target);
     void *target_ctx;
     struct host_tracking tracking;
 };

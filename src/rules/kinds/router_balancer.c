@@ -13,7 +13,8 @@
 
 bool has_balancer_member(const struct value *entry)
 {
-    static const char *const members[] = {"scope", "check", "check_port", "check_path", "affinity"};
+    static const char *const members[] = {
+        "scope", "check", "check_port", "check_path", "affinity", "draining"};
     for (size_t i = 0; i < ARRAY_LEN(members); i++)
         if (value_get(entry, members[i]))
             return true;
@@ -51,17 +52,32 @@ static bool target_parse(const char *text, uint16_t port, struct router_forward 
 }
 
 /* `web1` and `web1:80` are the same target of port 80. */
-static bool has_target_twice(const struct value *targets, uint16_t port)
+static bool is_among(const char *target, const struct value *list, size_t n, uint16_t port)
 {
-    struct router_forward seen[BALANCER_TARGETS_MAX];
-    for (size_t i = 0; i < targets->n; i++) {
-        target_parse(targets->v[i]->s, port, &seen[i]);
-        for (size_t k = 0; k < i; k++)
-            if (seen[k].to_port == seen[i].to_port && ip_cmp(&seen[k].to, &seen[i].to) == 0 &&
-                ifname_same(seen[k].to_name, seen[i].to_name))
-                return true;
+    struct router_forward x, y;
+    target_parse(target, port, &x);
+    for (size_t i = 0; i < n; i++) {
+        target_parse(list->v[i]->s, port, &y);
+        if (x.to_port == y.to_port && ip_cmp(&x.to, &y.to) == 0 &&
+            ifname_same(x.to_name, y.to_name))
+            return true;
     }
     return false;
+}
+
+static const char *lists_fault(const struct value *entry, uint16_t port)
+{
+    const struct value *targets = value_get(entry, "targets");
+    const struct value *draining = value_get(entry, "draining");
+    for (size_t i = 0; i < targets->n; i++)
+        if (is_among(targets->v[i]->s, targets, i, port))
+            return "a target is listed twice; without a port it has that of the load balancer";
+    if (draining && draining->n > targets->n)
+        return "draining has more entries than targets";
+    for (size_t i = 0; draining && i < draining->n; i++)
+        if (!is_among(draining->v[i]->s, targets, targets->n, port))
+            return "draining has an entry that is not among the targets";
+    return NULL;
 }
 
 static const char *ports_fault(const struct value *entry)
@@ -74,8 +90,9 @@ static const char *ports_fault(const struct value *entry)
             continue;
         if (forward_is_range(&f))
             return "a load balancer has single ports, not ranges";
-        if (has_target_twice(value_get(entry, "targets"), f.port))
-            return "a target is listed twice; without a port it has that of the load balancer";
+        const char *fault = lists_fault(entry, f.port);
+        if (fault)
+            return fault;
     }
     return NULL;
 }

@@ -50,8 +50,8 @@ static const char *entry_fault(const struct router_exit *x, const struct value *
     if (!router_forward_target(entry, &f) || (address && ip_parse(address, &outside) < 0))
         return "the entry is malformed";
     if (has_balancer_member(entry))
-        return "scope, affinity and health checks belong to a load balancer; write targets "
-               "instead of to";
+        return "scope, affinity, draining and health checks belong to a load balancer; write "
+               "targets instead of to";
     const struct ip to = f.to;
     if (family && strcmp(family, to.family == 4 ? "ipv4" : "ipv6") != 0)
         return "the guest's address is not of the given IP family";

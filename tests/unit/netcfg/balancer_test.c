@@ -63,10 +63,10 @@ static void a_new_target_moves_few_clients(void **state)
     "{\"address\":\"10.1.0.50\",\"tcp\":80,\"udp\":80,\"targets\":[" targets "]}"
 #define A_B "\"a\",\"10.1.0.12\""
 
-static bool health[2]; /* of 10.1.0.11 and 10.1.0.12 */
+static unsigned health[2]; /* enum target_flag of 10.1.0.11 and 10.1.0.12 */
 
-static bool target_is_up(void *ctx, const struct object *router, const struct router_balancer *b,
-    const struct router_forward *target)
+static unsigned target_health(void *ctx, const struct object *router,
+    const struct router_balancer *b, const struct router_forward *target)
 {
     (void)ctx, (void)router, (void)b;
     return health[target->to.b[3] == 12];
@@ -92,7 +92,7 @@ static void open_with(struct world *w, const char *exit, const char *entries)
     world_add(w, KIND_PORT, "b", "n2", "{\"switch\":\"web\",\"address\":[\"10.1.0.12\"]}");
     buf_done(&spec);
     health[0] = health[1] = true;
-    w->target_is_up = target_is_up;
+    w->target_health = target_health;
     world_converge(w);
 }
 

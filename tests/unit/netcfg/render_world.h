@@ -18,8 +18,8 @@ struct world {
     struct hostrows hostrows;  /* that moved, as the agent stores them */
     const struct bootwaits *bootwaits;
     const struct render_gate *gate;
-    bool (*target_is_up)(void *ctx, const struct object *router, const struct router_balancer *b,
-        const struct router_forward *target);
+    unsigned (*target_health)(void *ctx, const struct object *router,
+        const struct router_balancer *b, const struct router_forward *target);
     time_ms wall;
     /* of the last render */
     struct netstate desired;
@@ -99,7 +99,7 @@ static inline void world_render(struct world *w)
         .hostrows = &w->hostrows,
         .bootwaits = w->bootwaits,
         .gate = w->gate,
-        .target_is_up = w->target_is_up,
+        .target_health = w->target_health,
         .uid_of = world_uid};
     netstate_done(&w->desired);
     render_notes_done(&w->notes);

@@ -217,6 +217,9 @@ static const struct rules_case rules_tenant_cases[] = {
     {"router-forwards", T_WEB, "set router acme exit=none forwards=address=10.1.0.100,tcp=80,udp=80,targets=a,10.1.0.3:81"},
     {"router-forwards", T_WEB, "set router acme forwards=tcp=80,to=a,b;tcp=81,targets=a,check_path=/up?a=%20"},
     {"router-forwards", T_WEB, "set router acme " T_EXIT "forwards=tcp=80,to=a,b;address=198.51.100.7,tcp=80,to=a,b"},
+    {"router-forwards", T_WEB, "set router acme forwards=tcp=80,targets=a,b,draining=a:80"},
+    {"router-forwards", T_WEB, "set router acme forwards=tcp=80,to=a,draining=a;tcp=81,targets=a,draining=b;"
+                               "tcp=82,targets=a,draining=a:83;tcp=83,targets=a,draining=a,b", .says = {T_INVALID_4}},
     {"router-forwards", T_WEB, "set router acme forwards=tcp=80,to=a,targets=b;address=10.1.0.100,targets=a;"
                                "tcp=81-82,targets=a;tcp=83,targets=a,a:83", .says = {T_INVALID_4}},
     {"router-forwards", T_WEB, "set router acme forwards=tcp=80,targets=a,check_path=up;tcp=81,targets=a,check_path=/é;"

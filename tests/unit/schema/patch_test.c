@@ -97,6 +97,9 @@ static void targets_are_edited_one_by_one(void **state)
         {PATCH_REMOVE, OWN("'a:81','b'"), "{'targets':'a'}", .code = ERR_NOT_FOUND},
         {PATCH_REMOVE_IF_PRESENT, OWN("'a:81','b'"), "{'targets':['a','b']}", OWN("'a:81'")},
         {PATCH_REMOVE, OWN("'a'"), "{'targets':'a'}", .code = ERR_FIELD_CONFLICT},
+        {PATCH_ADD, OWN("'a'"), "{'draining':'b'}", .code = ERR_NOT_FOUND},
+        {PATCH_REMOVE, OWN("'a'"), "{'draining':'b'}", .code = ERR_NOT_FOUND},
+        {PATCH_REMOVE, OWN("'a'"), "{'draining':'a'}", OWN("'a'")},
     };
     /* clang-format on */
     (void)state;

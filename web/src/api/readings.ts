@@ -209,7 +209,7 @@ export interface Live {
 export interface TargetHealth {
   forward: number;
   index: number;
-  state: "up" | "down" | "pending" | "missing";
+  state: "up" | "down" | "pending" | "missing" | "draining";
   reason?: string;
 }
 

@@ -29,7 +29,8 @@ export const targetsDoc = (
   router: Item,
   { address, tcp, udp, family }: Spec,
   targets: string[],
+  list: "targets" | "draining" = "targets",
 ): Spec => ({
-  ...entryDoc(op, router, "forwards", filled({ address, tcp, udp, family, targets })),
+  ...entryDoc(op, router, "forwards", filled({ address, tcp, udp, family, [list]: targets })),
   op: `${op}-target`,
 });

@@ -3,9 +3,10 @@ import type { LiveObject, TargetHealth } from "../api/readings";
 import type { Spec } from "../api/types";
 import { dialog } from "../change/dialog";
 import { Action } from "../change/inputs";
+import { openReview } from "../change/open";
 import { listOf } from "../change/values";
 import { network } from "../live/cluster";
-import { showsEdits } from "../live/connection";
+import { canWrite, showsEdits } from "../live/connection";
 import { balancerOf, targetsDoc } from "../model/balancers";
 import { capital, someOf } from "../model/format";
 import type { Item } from "../model/network";
@@ -26,7 +27,13 @@ const AFFINITIES: Option[] = [
   ["", "Each connection separately"],
   ["client", "A client keeps its target"],
 ];
-const STATES = { up: "active", down: "failed", pending: "pending", missing: "degraded" } as const;
+const STATES = {
+  up: "active",
+  down: "failed",
+  pending: "pending",
+  missing: "degraded",
+  draining: "waiting",
+} as const;
 
 const targetsNote = (router: Item) =>
   `A target is an address or a port (${someOf(tenantGuestsOf(network.value, router).map(({ name }) => name))}), with an optional :PORT.`;
@@ -81,18 +88,39 @@ function Targets({ router, entry, health }: { router: Item; entry: Spec; health:
   const remove = (target: string) =>
     openRemoval(
       `Remove target ${target}?`,
-      "Its open connections end.",
+      "Its open connections are reset. To let them finish, drain it first.",
       targetsDoc("remove", router, entry, [target]),
     );
+  const drain = (target: string, isDraining: boolean) =>
+    openReview({
+      title: `${isDraining ? "Undrain" : "Drain"} target ${target}?`,
+      verb: isDraining ? "Undrain" : "Drain",
+      note: isDraining
+        ? "It gets new connections again."
+        : "It gets no new connections. Its open ones continue.",
+      method: "change.apply",
+      params: { docs: [targetsDoc(isDraining ? "remove" : "add", router, entry, [target], "draining")] },
+    });
   return (
     <>
       {targets.map((target, i) => {
         const own = health.find(({ index }) => index === i);
+        const isDraining = own?.state === "draining" || namesIn(entry.draining).includes(target);
         return (
           <div class="buttons">
             <bdi>{target}</bdi>
             {own && <State state={STATES[own.state]}>{own.state}</State>}
             <small class="grow">{own?.reason}</small>
+            {showsEdits.value && (
+              <button
+                class="btn sm"
+                aria-label={`${isDraining ? "Undrain" : "Drain"} target ${target}`}
+                disabled={!canWrite.value}
+                onClick={() => drain(target, isDraining)}
+              >
+                {isDraining ? "Undrain…" : "Drain…"}
+              </button>
+            )}
             {showsEdits.value && targets[1] && (
               <RemoveButton what={`target ${target}`} onClick={() => remove(target)} />
             )}

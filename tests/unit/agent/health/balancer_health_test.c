@@ -229,6 +229,98 @@ static void test_a_full_node_checks_the_next_router_when_there_is_room(void **st
     assert_in_range(guests.requests, 4, 8);
 }
 
+/* --- draining --- */
+
+#define TARGETS_DOC(op, list)        \
+    "{'yes':true,'docs':[{'op':'" op \
+    "-target','kind':'router','name':'red','spec':{'forwards':[{" list "}]}}]}"
+
+static const struct value *show_router(void)
+{
+    return does(0, "object.show", "{'kind':'router','name':'red','live':false}");
+}
+
+static bool says(const struct value *reply, const char *text)
+{
+    struct buf b = BUF_INIT;
+    value_to_json(reply, 0, &b);
+    const bool found = strstr(buf_cstr(&b), text) != NULL;
+    buf_done(&b);
+    return found;
+}
+
+static void test_a_draining_target_gets_no_buckets(void **state)
+{
+    (void)state;
+    for (int twice = 0; twice < 2; twice++)
+        does(0, "change.apply", TARGETS_DOC("add", "'draining':['10.1.0.12:80']"));
+    run_for(500);
+    expect_buckets_of_second(0);
+    expect_text(show_router(), "targets/1/state", "draining");
+    guests.answers[0] = (struct echo_answer){.error = ECONNREFUSED};
+    run_for(3000);
+    expect_buckets_of_second(0);
+    assert_true(says(does(0, "change.apply", TARGETS_DOC("add", "'draining':['10.1.0.11']")),
+        "accept no new connections"));
+    does(0, "change.apply", TARGETS_DOC("remove", "'draining':['10.1.0.12']"));
+    run_for(500);
+    expect_buckets_of_second(64);
+    assert_false(says(does(0, "change.apply", TARGETS_DOC("remove", "'targets':['10.1.0.11']")),
+        "accept no new connections"));
+    assert_false(says(show_router(), "draining"));
+}
+
+static void set_ports(const char *members)
+{
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'kind':'port','name':'one','nodes':'n1','spec':{'switch':'web',"
+        "'type':'veth','address':'10.1.0.11'}},{'kind':'port','name':'two','nodes':'n2','spec':"
+        "{'switch':'web','type':'veth','address':'10.1.0.12'}}]}");
+    set_forward(members);
+    run_for(1000);
+}
+
+static void test_draining_follows_a_rename(void **state)
+{
+    (void)state;
+    set_ports("'check':'none','targets':['one','two'],'draining':['two']");
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'op':'set','kind':'port','name':'two','to':'second'}]}");
+    run_for(1000);
+    expect_text(show_router(), "spec/forwards/0/draining/0", "second");
+    expect_buckets_of_second(0);
+}
+
+static void test_targets_on_a_drained_node_are_the_last_choice(void **state)
+{
+    (void)state;
+    set_ports("'check':'none','targets':['one','two']");
+    expect_buckets_of_second(32);
+    does(0, "node.drain", "{'name':'n2'}");
+    run_for(1000);
+    expect_buckets_of_second(0);
+    does(0, "change.apply", TARGETS_DOC("add", "'draining':['one']"));
+    run_for(1000);
+    expect_buckets_of_second(64);
+    does(0, "change.apply", TARGETS_DOC("remove", "'draining':['one']"));
+    does(0, "node.undrain", "{'name':'n2'}");
+    run_for(1000);
+    expect_buckets_of_second(32);
+}
+
+static void test_a_port_of_every_host_warns_once(void **state)
+{
+    static const char warning[] = "each node uses only its own targets";
+    (void)state;
+    assert_true(
+        says(does(0, "change.apply",
+                 "{'yes':true,'docs':[{'op':'set','kind':'router','name':'red','spec':{'exit':"
+                 "'host','forwards':[{'tcp':8080,'targets':['10.1.0.11']}]}}]}"),
+            warning));
+    assert_false(
+        says(does(0, "change.apply", TARGETS_DOC("add", "'targets':['10.1.0.12']")), warning));
+}
+
 /* --- failover during a slow change --- */
 
 static struct slow_kernel { /* of n1 */
@@ -344,6 +436,10 @@ int main(void)
         TENANT(test_hung_targets_do_not_delay_another_routers_checks),
         TENANT(test_a_router_with_too_many_checks_is_degraded),
         TENANT(test_a_full_node_checks_the_next_router_when_there_is_room),
+        TENANT(test_a_draining_target_gets_no_buckets),
+        TENANT(test_draining_follows_a_rename),
+        TENANT(test_targets_on_a_drained_node_are_the_last_choice),
+        TENANT(test_a_port_of_every_host_warns_once),
         TENANT(test_failover_overtakes_a_slow_change),
         TENANT(test_an_edit_does_not_overtake_its_own_change),
         cmocka_unit_test(test_http),
