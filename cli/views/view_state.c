@@ -295,6 +295,17 @@ static void print_node_warnings(struct screen *s, const struct value *faults)
     }
 }
 
+static void print_balancers_down(struct screen *s, const struct value *routers)
+{
+    enum { SHOWN = 10 };
+    const size_t n = value_is(routers, VALUE_LIST) ? routers->n : 0;
+    for (size_t i = 0; i < n && i < SHOWN; i++)
+        print_warning(s, value_get(routers->v[i], "reason"));
+    if (n > SHOWN)
+        screen_printf(
+            s, "and load balancers of %zu more routers: karctl status -o json\n", n - SHOWN);
+}
+
 static void print_compaction(struct screen *s, const struct value *v)
 {
     const char *state = value_get_text(v, "state");
@@ -419,6 +430,7 @@ static void print_status(struct screen *s, const struct value *result)
     print_warning(s, value_get(result, "restored"));
     print_warning(s, value_get(result, "unprotected"));
     print_warning(s, value_get(result, "unowned"));
+    print_balancers_down(s, value_get(result, "balancers_down"));
     print_warning(s, value_get(value_get(result, "monitoring"), "overload"));
     print_warning(s, value_get(result, "first_boot"));
     kept_print(s, result);

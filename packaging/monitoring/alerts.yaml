@@ -140,6 +140,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has taken over the exit of router {{ $labels.name }}"
           description: Translated connections have ended. karctl status shows what happened to the previous exit node.
+      - alert: KarBalancerDown
+        expr: max by (job, name, listener) (kar_balancer_targets{state="up"}) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No target is up for load balancer {{ $labels.listener }} of router {{ $labels.name }}"
+          description: karctl router show lists each target with the reason.
       - alert: KarDriftStanding
         expr: kar_drift_standing > 0 and kar_reconcile_paused == 0 unless on (job, instance) kar_agent_maintenance == 1
         for: 10m

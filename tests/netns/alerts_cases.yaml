@@ -24,6 +24,7 @@ tests:
       - {series: 'kar_unprotected', values: 1+0x30}
       - {series: 'kar_cabling_differs', values: 1+0x30}
       - {series: 'kar_exit_takeovers_total', values: 0+0x15 1+0x15}
+      - {series: 'kar_balancer_targets{state="up"}', values: 0+0x30}
       - {series: 'kar_drift_standing', values: 1+0x30}
       - {series: 'kar_reconcile_paused', values: 0+0x30}
       - {series: 'kar_drift_repairs_total', values: 0+1x30}
@@ -69,6 +70,7 @@ tests:
           - {labels: '{alertname="KarUnprotected"}', value: 1}
           - {labels: '{alertname="KarCablingDiffers"}', value: 1}
           - {labels: '{alertname="KarExitFailedOver"}', value: 1}
+          - {labels: '{alertname="KarBalancerDown"}', value: 1}
           - {labels: '{alertname="KarDriftStanding"}', value: 1}
           - {labels: '{alertname="KarDriftRepeats"}', value: 1}
           - {labels: '{alertname="KarStoreFailing"}', value: 1}
@@ -109,6 +111,8 @@ tests:
       - {series: 'kar_conflicts', values: 0+0x30}
       - {series: 'kar_ledger_pending_objects', values: 0+0x30}
       - {series: 'kar_ledger_available', values: 1+0x30}
+      - {series: 'kar_balancer_targets{instance="a",state="up"}', values: 0+0x30}
+      - {series: 'kar_balancer_targets{instance="b",state="up"}', values: 1+0x30}
       - {series: 'kar_overdue_rollbacks', values: 0+0x30}
       - {series: 'kar_unprotected', values: 0+0x30}
       - {series: 'kar_cabling_differs', values: 0+0x30}

@@ -19,6 +19,7 @@
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/nftables/part_balancer.h"
 #include "schema/action.h"
+#include "schema/err_value.h"
 
 enum { EVALUATE_GAP_MS = 100 };
 
@@ -320,6 +321,73 @@ struct value *balancer_targets_value(const struct agent *a, const struct object 
     return list;
 }
 
+/* --- load balancers without a target --- */
+
+static bool is_pending(const struct target_report *x)
+{
+    return strcmp(x->state, "pending") == 0;
+}
+
+/* Why none of its targets takes connections; NULL: one does, or may. */
+static const char *outage_of(const struct agent *a, const struct object *router,
+    const struct router_balancer *b, struct err_text *ret)
+{
+    const char *reason = NULL;
+    struct router_forward to;
+    for (size_t i = 0; balancer_each_target(b, &i, &to);) {
+        if (balancer_drains(b, &to))
+            continue;
+        const struct target_report x = report_of(a, router, b, &to);
+        if (x.is_up || is_pending(&x))
+            return NULL;
+        const char *fault = target_health_text(&x.health, &(struct err_text){0});
+        if (!reason)
+            reason = err_text_format(
+                ret, "target %s is down: %s", TARGET_TEXT(&to), fault ? fault : "its check failed");
+    }
+    return reason ? reason : "all targets are draining";
+}
+
+/* NULL: each of its load balancers has a target. */
+static struct value *outage_value(const struct agent *a, const struct object *router)
+{
+    struct words listeners = {0};
+    struct router_balancer b;
+    struct err_text first = {0};
+    struct err e;
+    for (size_t i = 0; router_each_balancer(router, &i, &b);) {
+        const char *reason = outage_of(a, router, &b, &(struct err_text){0});
+        if (reason && listeners.n == 0)
+            err_text_format(&first, "%s", reason);
+        if (reason)
+            words_add(&listeners, listener_text(&b, &(struct err_text){0}));
+    }
+    if (listeners.n == 0)
+        return NULL;
+    err_set(&e, ERR_UNREACHABLE,
+        what("no target is up for load balancer%s %s of %s", listeners.n > 1 ? "s" : "",
+            words_text(&listeners), TITLE_OF(router)),
+        why("%s", first.s),
+        offer(fix("repair the service in a guest, correct the health check, or undrain a target"),
+            action_show(router)));
+    struct value *v = value_map();
+    value_set_text(v, "id", ID_TEXT(&router->id));
+    value_set_text(v, "router", router->name);
+    value_set(v, "reason", err_to_value(&e));
+    return v;
+}
+
+/* A fault of guests, which a project can cause at will, so it changes no object's state. */
+static struct value *outages_value(const struct agent *a)
+{
+    struct value *list = NULL, *v;
+    const struct object *o;
+    for (size_t i = 0; a->founded && (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));)
+        if ((v = outage_value(a, o)))
+            value_add(list = list ? list : value_list(), v);
+    return list;
+}
+
 static void note_faults(struct agent *a)
 {
     const struct balanced_router *r;
@@ -429,6 +497,7 @@ const struct component balancers_component = {
     .fault_rank = RANK_SERVICE,
     .publish = {"checks", checks_published},
     .publishes_list = true,
+    .status = {"balancers_down", outages_value},
     .metrics = METRIC_LIST(M_balancer_targets),
     .sample = sample,
 };

@@ -327,6 +327,18 @@ static void check_protection(struct look *l)
                 evidence_of(l, &key, !alert_find(&l->open, &key)), members->v[i]->name, "", NULL);
 }
 
+/* A node that is cut off takes the targets of the other nodes for lost. */
+static void check_balancers(struct look *l)
+{
+    const struct value *routers = value_get(l->status, "balancers_down");
+    for (size_t i = 0; routers && i < routers->n; i++) {
+        struct alert_key key = alert_key(
+            schema_kinds[KIND_ROUTER].name, text_of(routers->v[i], "router"), "no-target", "");
+        if (!l->minority || alert_find(&l->open, &key))
+            fire(l, &key, routers->v[i], NULL, value_list());
+    }
+}
+
 static void check_limit(struct look *l)
 {
     struct err e;
@@ -361,6 +373,7 @@ static void check_causes(struct look *l)
         else if (is_fault(causes->v[i]))
             check_object(l, causes->v[i], i);
     }
+    check_balancers(l);
     check_limit(l);
     for (size_t i = 0; i < l->open.n; i++)
         check_recovery(l, &l->open.v[i].key, l->faulty[i]);

@@ -57,6 +57,7 @@ export interface Summary {
   ledger?: { reason?: Problem; pending?: (Omit<Trouble, "nodes"> & { change: string })[] };
   unprotected?: Problem;
   unowned?: Problem;
+  balancers_down?: { id: string; router: string; reason: Problem }[];
   late_rollback?: Problem;
   alert_hook?: { sender: string; reason?: Problem };
   first_boot?: Problem;

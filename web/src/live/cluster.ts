@@ -152,6 +152,7 @@ async function refreshSummary(signal?: AbortSignal) {
       edits: summary.ledger?.pending,
       backlog: summary.catching_up,
       faults: summary.node_faults,
+      balancers: summary.balancers_down,
     });
     objects.value = parts.objects;
     if (linked) network.value = linked;

@@ -216,7 +216,20 @@ export interface Unsettled {
   edits?: NonNullable<Summary["ledger"]>["pending"];
   backlog?: Summary["catching_up"];
   faults?: NodeFault[];
+  balancers?: Summary["balancers_down"];
 }
+
+const ofBalancers = (network: Network, routers: Unsettled["balancers"] = []): Finding[] =>
+  routers.map(({ id, router, reason }) => ({
+    id: `balancers@${id}`,
+    state: "degraded",
+    item: network.byId.get(id),
+    nodes: [],
+    subject: subjectOf({ kind: "router", name: router, nodes: [] }),
+    what: reason.what,
+    why: reason.why,
+    ...fixOf(reason),
+  }));
 
 function ofEdits(network: Network, edits: Unsettled["edits"] = []): Finding[] {
   return [...groupBy(edits, (edit) => edit.change)].map(([change, [first, ...others]]) => {
@@ -273,6 +286,7 @@ export function findingsOf(
     ...ofNodeFaults(health, faults),
     ...ofCauses(network, health),
     ...ofDrift(network, unexplained, health.paused),
+    ...ofBalancers(network, isIsolated ? [] : unsettled.balancers),
     ...ofBacklog(unsettled.backlog),
     ...ofEdits(network, unsettled.edits),
   ].sort(

@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "agent/converge/converge.h"
+#include "agent/monitor/alert_hook.h"
 #include "agent/probe/service_check.h"
 #include "agent_cluster.h"
 #include "netcfg/nftables/part_balancer.h"
@@ -321,6 +322,37 @@ static void test_a_port_of_every_host_warns_once(void **state)
         says(does(0, "change.apply", TARGETS_DOC("add", "'targets':['10.1.0.12']")), warning));
 }
 
+/* --- no target is up --- */
+
+static void expect_alert(const char *event)
+{
+    run_for(6000);
+    const char *body = alert_hook_next(c.node[2].t.agent);
+    assert_non_null(body);
+    assert_non_null(strstr(body, event));
+    assert_non_null(strstr(body, "router/red/no-target"));
+    alert_hook_result(c.node[2].t.agent, NULL);
+}
+
+static void test_no_target_up_is_an_issue_and_an_alert(void **state)
+{
+    (void)state;
+    alert_hook_attach(c.node[2].t.agent, "command", 1000);
+    guests.answers[0] = (struct echo_answer){.error = ECONNREFUSED};
+    run_for(6000);
+    assert_null(value_get(does(2, "status", "{}"), "balancers_down"));
+    assert_null(alert_hook_next(c.node[2].t.agent));
+    guests.answers[1] = guests.answers[0];
+    expect_alert("firing");
+    const struct value *status = does(2, "status", "{}");
+    expect_text(status, "balancers_down/0/reason/what",
+        "no target is up for load balancer 10.1.0.50:80/tcp of router red");
+    assert_true(value_get_bool(status, "converged", false));
+    guests.answers[1] = (struct echo_answer){.heard = true};
+    expect_alert("resolved");
+    assert_null(value_get(does(2, "status", "{}"), "balancers_down"));
+}
+
 /* --- failover during a slow change --- */
 
 static struct slow_kernel { /* of n1 */
@@ -440,6 +472,7 @@ int main(void)
         TENANT(test_draining_follows_a_rename),
         TENANT(test_targets_on_a_drained_node_are_the_last_choice),
         TENANT(test_a_port_of_every_host_warns_once),
+        TENANT(test_no_target_up_is_an_issue_and_an_alert),
         TENANT(test_failover_overtakes_a_slow_change),
         TENANT(test_an_edit_does_not_overtake_its_own_change),
         cmocka_unit_test(test_http),
