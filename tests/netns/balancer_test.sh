@@ -82,7 +82,7 @@ step_inside() {
     check "a large transfer" "$(flows who stays 60 300000)" b
     check "a fragmented datagram" "$(flows who udp-stays 20 4000)" b
     red "exit: none" "address: 10.1.0.50, $both, targets: [b, e, late]"
-    check "a connection to a removed target ends" "$(flows who ends 4)" none
+    check "an idle client of a removed target gets a reset" "$(flows await ends)" reset
     check_has "a UDP flow moves" " b e " " $(flows who moves 10) "
     is_with "the others stay" stays b
     tenant_apply < <(port late 3 db 10.2.0.12)
@@ -146,10 +146,15 @@ step_switch() {
     check "path MTU discovery" "$(flows who large 60 20000)" d
     check_has "has told the client" "$(ip -n far route get 203.0.113.101)" "mtu 1450"
     pin outside-moves udp far d 203.0.113.100 80
+    pin outside-ends tcp far d 203.0.113.100 80
+    pin outside6-ends tcp far b 2001:db8::100 80
+    must 1 router remove-target red fd00:1::12 --yes
+    check "an idle IPv6 client outside gets a reset" "$(flows await outside6-ends)" reset
 
     red "$on_switch, nat: false" "$both, targets: [b]" "${outside[3]}" "address: 10.1.0.50, tcp: 80, targets: [b]"
     ip -n far route add 10.1.0.0/24 via 203.0.113.100
     reaches "without NAT" b/203.0.113.254 tcp far 203.0.113.100 80 2
+    check "and so does an IPv4 client" "$(flows await outside-ends)" reset
     is_with "a flow from outside leaves a removed target" outside-moves b
     reaches "guests are reachable" b/203.0.113.254 tcp far 10.1.0.12 80 1
     is_closed "an inside balancer is not" tcp far 10.1.0.50 80

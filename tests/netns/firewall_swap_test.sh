@@ -105,15 +105,15 @@ for point in 1 2 3; do
 done
 
 # A new layer is filled in slices before it is used. Few deletions follow their change in slices.
-prefixes() { # the last one
-    echo "{kind: firewall, name: small, spec: {in: [{tcp: 80, from: 10.1.0.11}], out: [{tcp: [80, 81], to: [$(seq -s, -f 100.64.%g.0/24 0 2 "$1")]}]}}"
+prefixes() { echo "{tcp: [$1], to: [$(seq -s, -f 100.64.%g.0/24 0 2 "$2")]}"; } # ports, the last prefix
+outbound() {                                                                     # elements, rules
+    tenant_apply <<<"{kind: firewall, name: small, spec: {in: [{tcp: 80, from: 10.1.0.11}], out: [$2]}}"
+    check "the kernel has $1 elements when the change ends" \
+        "$(on n1 nft list set bridge kar fw_rules4 | grep -o ' 100\.64\.' | wc -l)" "$1"
 }
-prefix_elements() { on n1 nft list set bridge kar fw_rules4 | grep -o ' 100\.64\.' | wc -l; }
 set=$(handle set fw_rules4)
-for last in 254 244; do
-    tenant_apply < <(prefixes $last)
-    check "$((last + 2)) elements are in the kernel when the change ends" "$(prefix_elements)" $((last + 2))
-done
+outbound 266 "$(prefixes 80,82 254), $(prefixes 90 18)"
+outbound 256 "$(prefixes 80,82 254)"
 check "neither change has replaced the set" "$(handle set fw_rules4)" "$set"
 
 must 1 port set b --firewall small --yes

@@ -199,7 +199,7 @@ def push(flow: str, server: str) -> str:
 
 
 def await_end(flow: str) -> str:
-    pinned[flow].settimeout(PATIENCE_S)
+    pinned[flow].settimeout(PATIENCE_S / 2)
     try:
         return "data" if pinned[flow].recv(1) else "closed"
     except ConnectionResetError:

@@ -174,8 +174,22 @@ static bool is_rerouted(const struct sweep *s, const struct connection *c)
     return false;
 }
 
+/* The clients of a target whose port is deleted get a reset, like those of a removed one. */
+static bool resets_client(
+    const struct sweep *s, const struct connection *c, struct connection_edit *edit)
+{
+    struct connection_edit reset = *edit;
+    if (sweep_flags(s, c->zone, &c->client.ip) & SWEEP_RELEASED ||
+        !sweep_balancer_visit(s, c, &reset) || reset.resets_in == NULL)
+        return false;
+    *edit = reset;
+    return true;
+}
+
 static void visit(const void *sweep, const struct connection *c, struct connection_edit *edit)
 {
+    if (is_released(sweep, c) && resets_client(sweep, c, edit))
+        return;
     if (is_released(sweep, c) || is_rerouted(sweep, c))
         edit->action = CONNECTION_DELETE;
     else

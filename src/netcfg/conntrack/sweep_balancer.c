@@ -1,13 +1,16 @@
 /* sweep_balancer.c: the connections to load balancers (nftables/part_balancer.h).
  *
  * A connection stays with its target when the buckets change. Only the target's state counts. */
+#include <linux/netfilter/nf_conntrack_tcp.h>
 #include <netinet/in.h>
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/router_balancer.h"
 #include "netcfg/conntrack/sweep_parts.h"
 #include "netcfg/nftables/part_balancer.h"
+#include "netcfg/nftables/part_firewall.h"
 
 struct endpoint_key { /* has no padding */
     uint16_t zone, port;
@@ -22,6 +25,7 @@ struct target_list {
     } * v;
     size_t n, cap;
     unsigned best_rank;
+    char vrf[IFNAME_BYTES];
 };
 
 static bool is_target(const struct netelement *e)
@@ -48,6 +52,7 @@ void sweep_balancer_read(struct sweep *s, const struct netelement *e)
     struct target_list *list = map_get(&s->balancers, &key, sizeof(key));
     if (list == NULL) {
         list = MEM_NEW(struct target_list);
+        ifname_copy(list->vrf, e->link);
         map_set(&s->balancers, &key, sizeof(key), list);
     }
     VEC_PUSH(list, t);
@@ -110,6 +115,24 @@ static struct connection_end successor(const struct target_list *l, const struct
     return best;
 }
 
+static bool may_wait_for_data(const struct connection *c)
+{
+    return c->answered && c->tcp_state >= TCP_CONNTRACK_ESTABLISHED &&
+           c->tcp_state <= TCP_CONNTRACK_CLOSE_WAIT;
+}
+
+/* The target that refuses the connection of a removed one; NULL: there is none. A client that
+ * reached itself would need source NAT. */
+static const struct swept_target *refuser(const struct target_list *l, const struct connection *c)
+{
+    const struct swept_target *best = NULL;
+    for (const struct swept_target *t = l->v; t < VEC_END(l); t++)
+        if (ip_cmp(&t->end.ip, &c->client.ip) != 0 &&
+            (best == NULL || (t->flags & TARGET_UP) > (best->flags & TARGET_UP)))
+            best = t;
+    return best;
+}
+
 /* The entry that a client's former node keeps, and the one that its new node had for a target
  * there, both have the reply tuple that the connection needs now. */
 static bool has_migrated(const struct sweep *s, const struct connection *c)
@@ -135,6 +158,13 @@ bool sweep_balancer_visit(
     const struct target_list *l = find(&s->balancers, c, &c->destination);
     if (l == NULL || may_go_on(l, c))
         return l != NULL;
+    const struct swept_target *other = may_wait_for_data(c) ? refuser(l, c) : NULL;
+    if (other != NULL) { /* its firewall has yet to admit the connection */
+        const uint32_t admitted = FW_SERVER_ADMITTED | FW_SERVER_INBOUND | FW_SERVER_OUTBOUND;
+        *edit = (struct connection_edit){CONNECTION_REPLACE, (c->mark & ~admitted) | BALANCED_MARK,
+            .server = other->end, .resets_in = l->vrf};
+        return true;
+    }
     /* As for a forward, the old target could otherwise reopen the flow through source NAT. */
     if (!sweep_nat_is_inside(s, c->zone, &c->client.ip) && c->server.port == c->destination.port &&
         sweep_nat_is_own(s, c->zone, &c->destination.ip))

@@ -12,6 +12,7 @@
 #include <linux/netfilter/nfnetlink_conntrack.h>
 
 #include "base/mem.h"
+#include "netcfg/conntrack/tickle.h"
 #include "netcfg/conntrack/transfer.h"
 #include "netcfg/kernel/driver.h"
 #include "netlink/client.h"
@@ -195,6 +196,18 @@ static struct nl_msg *direct_deletion(
     return m;
 }
 
+/* A new entry would take a segment of the server for invalid. */
+static struct nl_msg *establishment(
+    const struct nlattr *tuple, const struct connection *c, uint32_t mark)
+{
+    struct nl_msg *m = request_for(IPCTNL_MSG_CT_NEW, 0, tuple, c);
+    if (m == NULL)
+        return NULL;
+    nla_put_u32(m, CTA_MARK, htonl(mark));
+    put_no_window_check(m, TCP_CONNTRACK_ESTABLISHED);
+    return m;
+}
+
 /* --- the walk --------------------------------------------------------------------------------- */
 
 static void note_error(struct table_walk *w, const struct nl_client *c, int error)
@@ -244,6 +257,10 @@ static void entry_listed(void *walk, struct nlmsghdr *h)
         replace(w, tb[CTA_TUPLE_ORIG], &c, &edit.server);
     else if (edit.mark != c.mark || edit.skip_window_check)
         (void)send_edit(w, update(tb[CTA_TUPLE_ORIG], &c, &edit));
+    if (edit.action == CONNECTION_REPLACE && edit.resets_in != NULL) {
+        (void)send_edit(w, establishment(tb[CTA_TUPLE_ORIG], &c, edit.mark));
+        tickle_send(edit.resets_in, &edit.server, &c.client);
+    }
 }
 
 int conntrack_edit(struct kernel *k, const struct connection_visitor *f, struct err *e)

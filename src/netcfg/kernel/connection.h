@@ -45,6 +45,9 @@ struct connection_edit {
     /* CONNECTION_REPLACE: a new entry leads from the same client and destination to this server.
      * CONNECTION_DELETE, optional: the entry from the same client directly to it is deleted too. */
     struct connection_end server;
+    /* CONNECTION_REPLACE, optional: the VRF in which a TCP client is made to send a segment, which
+     * the new server answers with a reset. The new entry then gets `mark`. */
+    const char *resets_in;
 };
 
 /* `visit` gets an edit that changes nothing. It may run on another thread. */

@@ -1,5 +1,6 @@
 /* Load balancers on the fake kernel: buckets, health, and the connections that a change ends.
  * tests/netns/balancer_test.sh sends the packets. */
+#include <linux/netfilter/nf_conntrack_tcp.h>
 #include <netinet/in.h>
 
 #include "netcfg/conntrack/sweep.h"
@@ -186,7 +187,8 @@ static struct connection connection_to(const struct world *w, uint8_t protocol, 
     struct router_ids ids;
     assert_true(netstate_router_ids(&w->actual, world_find(w, KIND_ROUTER, "red"), &ids));
     return (struct connection){ids.zone, protocol, client, {ip_of(server), 80},
-        {ip_of("10.1.0.50"), 80}, client, BALANCED_MARK, .answered = true};
+        {ip_of("10.1.0.50"), 80}, client, BALANCED_MARK, .answered = true,
+        .tcp_state = protocol == IPPROTO_TCP ? TCP_CONNTRACK_ESTABLISHED : 0};
 }
 
 static struct connection_edit edit_of(const struct world *w, struct sweep *s, struct connection c)
@@ -221,7 +223,7 @@ static void only_the_connections_of_a_failed_or_removed_target_end(void **state)
         {"10.1.0.11", IPPROTO_TCP, false, true}, {"10.1.0.11", IPPROTO_UDP, true, true},
         {"10.1.0.12", IPPROTO_TCP, false, false}, /* it is up */
         {"10.1.0.12", IPPROTO_UDP, true, false},
-        {"10.1.0.13", IPPROTO_TCP, true, true}, /* it is not listed */
+        {"10.1.0.13", IPPROTO_UDP, true, true}, /* it is not listed */
         {"10.1.0.50", IPPROTO_UDP, true, true}, /* the flow is older than the balancer */
     };
     struct world w;
@@ -235,6 +237,11 @@ static void only_the_connections_of_a_failed_or_removed_target_end(void **state)
         assert_int_equal(
             edit_of(&w, s, c).action, rows[i].ends ? CONNECTION_DELETE : CONNECTION_KEEP);
     }
+    const struct connection_edit reset = edit_of(
+        &w, s, connection_to(&w, IPPROTO_TCP, "10.1.0.13"));
+    assert_int_equal(reset.action, CONNECTION_REPLACE);
+    assert_int_equal(reset.server.ip.b[3], 12);
+    assert_string_equal(reset.resets_in, "red");
     sweep_free(s);
     health[1] = false;
     s = sweep_after_change(&w);
