@@ -1,6 +1,7 @@
 """Running guests follow a change by DHCP and DNS, and the plan warns of what they cannot follow at once."""
 import time
 
+import resolver
 from check_options import check_options
 from config import inside
 from flows import resolve
@@ -84,5 +85,19 @@ def check_names(step, guests):
         while (actual := resolve(name, guests[name].lease.gateway, question)) != expected:
             if time.monotonic() > deadline:
                 step.violation("name", f"{name} asks for {question}", expected, actual)
+                break
+            time.sleep(0.2)
+
+
+def check_outside_names(step, guests):
+    """A router relays the other names if it has an exit or name servers."""
+    config, deadline = step.after.config, time.monotonic() + step.patience
+    for name in step.after.guests:
+        router = config.router(name)
+        if not guests[name].lease or config.exit(router) == "none" and not config.get(router, "dns"):
+            continue
+        while (actual := resolve(name, guests[name].lease.gateway, resolver.NAME)) != resolver.ADDRESS:
+            if time.monotonic() > deadline:
+                step.violation("name", f"{name} asks for {resolver.NAME}", resolver.ADDRESS, actual)
                 break
             time.sleep(0.2)

@@ -16,6 +16,7 @@ class Refused(Exception):
     def __init__(self, error):
         super().__init__(f"{error['code']}: {error['what']} ({error.get('why', '')})")
         self.code = error["code"]
+        self.places = [one.get("at", "") for one in error.get("errors", [error])]
 
 
 def shell(command, node):

@@ -2,6 +2,8 @@
 import functools
 import ipaddress
 
+from layout import NEIGHBOUR
+
 KINDS = ("router", "overlay", "firewall", "port")
 
 
@@ -33,7 +35,8 @@ def inside(address, prefix):
 
 class Config:
     def __init__(self, objects):
-        self.objects = {role(o["name"]): o for o in objects if o["kind"] in (*KINDS, "project", "node")}
+        self.objects = {role(o["name"]): o for o in objects
+                        if o["kind"] in (*KINDS, "project", "node") and o["name"].split(".")[0] != NEIGHBOUR}
         self.roles = {kind: sorted(r for r, o in self.objects.items() if o["kind"] == kind)
                       for kind in (*KINDS, "project")}
 
@@ -96,13 +99,18 @@ class Config:
         subnets = [subnet for overlay in self.overlays(router) for subnet in self.subnets(overlay).values()]
         return subnets + list(self.routes(router))
 
+    def accepts(self, router, peer, address):
+        prefixes = [prefix for entry in listed(self.get(router, "peer_prefixes")) if entry["peer"] == self.name(peer)
+                    for prefix in entry["prefixes"]]
+        return not prefixes or any(inside(address, prefix) for prefix in prefixes)
+
     def peer_with(self, router, address):
-        """The peer that agrees, and has the address in a subnet."""
+        """The peer that agrees, and has the address in a subnet, as far as the router accepts that."""
         def lists(one, other):
             return self.name(other) in listed(self.get(one, "peers"))
 
         return next((peer for peer in self.roles["router"] if lists(router, peer) and lists(peer, router)
-                     for overlay in self.overlays(peer)
+                     and self.accepts(router, peer, address) for overlay in self.overlays(peer)
                      if any(inside(address, subnet) for subnet in self.subnets(overlay).values())), None)
 
     def firewalls(self, port):

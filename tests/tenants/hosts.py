@@ -1,8 +1,9 @@
 """The parts of layout.py that kar does not manage."""
 from collections import namedtuple
 
+import resolver
 from config import family_of, inside
-from layout import BMC, FAR, GATEWAY_HOSTS, GUESTS, NODES, OLD, public
+from layout import BMC, FAR, GATEWAY_HOSTS, GUESTS, NAME_SERVER, NODES, OLD, public
 from system import ip, run, sysctl
 
 Variant = namedtuple("Variant", "rp_filter br_netfilter firewalls")
@@ -37,6 +38,8 @@ def build_far():
     ip("far", "link set eth3 up", *(f"address add {address} dev lo" for address in FAR.values()),
        *(f"address add {public(4, host)}/24 dev eth3" for host in GATEWAY_HOSTS),
        *(f"address add {public(6, host)}/64 dev eth3 nodad" for host in GATEWAY_HOSTS))
+    for address in (NAME_SERVER, *FAR.values()):
+        resolver.serve(address)
 
 
 def build_nat_bridge(variant):

@@ -13,6 +13,7 @@ A dictionary with the keys 4 and 6 has one address for each IP family.
 NODES = ("n1", "n2")
 ROUTERS = ("red", "blue")
 PROJECTS = ("acme", "globex")  # without members, until they adopt a router
+NEIGHBOUR = "careless"  # the project of neighbour.py
 OVERLAYS = {"web": "red", "db": "red", "shop": "blue"}
 GUESTS = {"ann": ("web", "n1"), "bob": ("web", "n2"), "cat": ("db", "n2"), "xia": ("shop", "n1"), "yan": ("shop", "n2")}
 FIREWALLS = ("fwa", "fwb", "fwc")
@@ -24,6 +25,7 @@ FAR = {4: "198.18.0.9", 6: "2001:db8:9::9"}
 BEHIND = {guest: {4: f"172.20.{number}.1", 6: f"fd20:0:{number}::1"} for number, guest in enumerate(GUESTS, 1)}
 ALL_BEHIND = {4: "172.20.0.0/16", 6: "fd20::/32"}
 BALANCED = {4: "172.21.0.50", 6: "fd21::50"}  # of inside load balancers
+NAME_SERVER = "203.0.113.254"  # the hosts', on far
 BMC = "192.0.2.77"
 OLD = "172.30.0.2"
 UPLINK = {node: {4: f"203.0.113.{node[1]}", 6: f"2001:db8::{node[1]}"} for node in NODES}

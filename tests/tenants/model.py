@@ -158,7 +158,8 @@ class Model:
         if self._routes(router, path.address):
             return self._route(path, router, source, ())
         if peer := config.peer_with(router, path.address):
-            return DROPPED if path.behind else self._route(path, peer, source, ())
+            is_accepted = not path.behind and config.accepts(peer, router, source)
+            return self._route(path, peer, source, ()) if is_accepted else DROPPED
         node = config.exit_node(router) or config.node(path.sender)
         if config.exit(router) == "host":
             return self._leave_by_host(path, router, node, (router, source, node))

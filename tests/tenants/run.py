@@ -3,6 +3,7 @@
     bystander   a flow that is still allowed continues; it loses no packet unless the plan names one of its ends
     memory      old and new flows reach what model.py allows, and nothing else
     truth       `why` agrees with the packet
+    neighbour   what another project does changes nothing for the others (neighbour.py)
     lease, name, warning, render   see check_guests.py, check_exposure.py and check_renders.py
 
 The seed and the schema determine the steps. The addresses that kar assigns, and so a few refusals, can differ
@@ -19,7 +20,7 @@ import hosts
 from cases import CASES
 from check_exposure import check_exposure
 from check_flows import Flows, check_streams
-from check_guests import boot_or_power_off, check_leases, check_names
+from check_guests import boot_or_power_off, check_leases, check_names, check_outside_names
 from check_why import check_why
 from cluster import Cluster, Refused
 from config import Config
@@ -27,12 +28,14 @@ from flows import Network
 from guests import Guest
 from layout import GUESTS, NODES
 from model import Model
+from neighbour import check_bystanders
 from plans import Announced
 from steps import Operator
 from system import Stuck
 from values import EXCLUDED
 
 STEPS = 36
+NEIGHBOUR_PERIOD = 5
 PATIENCE_S = int(os.environ.get("KAR_PATIENCE_S", 60))  # below the timeouts of connection tracking
 
 
@@ -78,6 +81,8 @@ class Run:
         if all_fields:
             yield from ("allow_protocols", "except_guests", "adopt_all", "rename_in_project", *of_projects)
         while self.number < steps:
+            if self.number % NEIGHBOUR_PERIOD == NEIGHBOUR_PERIOD - 1 and not self.operator.next_step and not favourite:
+                yield "let_neighbour_act"
             yield favourite if self.number % 2 and not self.operator.next_step else None
 
     def take_step(self, wanted):
@@ -99,6 +104,8 @@ class Run:
             step.violation("coverage", wanted, "an accepted change", operator.refusal)
         operator.renders.check(step)
         self.check(step, streams)
+        if wanted in ("let_neighbour_act", ("let_neighbour_act",)):
+            check_bystanders(step, self.cluster)
         self.violations += step.violations
         if step.violations:
             self.print_context()
@@ -110,6 +117,7 @@ class Run:
         check_streams(step, streams, restarted)
         check_exposure(step)
         check_names(step, self.guests)
+        check_outside_names(step, self.guests)
         if not self.operator.stopped:
             check_why(step, self.cluster, arrivals, self.untrue)
 
@@ -132,6 +140,8 @@ class Run:
         edited, fields = self.operator.edited, self.operator.fields
         print(f"{self.title}: {self.number} steps in {self.elapsed()}, {self.violations} violations")
         print(f"    checked the renders of {self.operator.renders.checked} edits")
+        if (neighbour := self.operator.neighbour).token:
+            print(f"    the neighbour made {neighbour.accepted} changes, and {neighbour.refused} were refused")
         if not edited:
             return
         print(f"    edited {len(edited)} of {len(fields)} fields:", *sorted(edited))

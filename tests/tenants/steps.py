@@ -6,7 +6,8 @@ import hosts
 from check_renders import Renders
 from cluster import Refused, shell
 from config import KINDS, role
-from layout import FIREWALLS, GUESTS, NODES, OVERLAYS, PROJECTS, PROTOCOLS, ROUTERS, TAP, prefix_behind
+from layout import FIREWALLS, GUESTS, NEIGHBOUR, NODES, OVERLAYS, PROJECTS, PROTOCOLS, ROUTERS, TAP, prefix_behind
+from neighbour import NO_REFUSALS, Neighbour
 from project_values import ProjectValues
 from system import Stuck
 from values import ANNOTATIONS, TAP_FIELDS, mutable_fields
@@ -16,13 +17,13 @@ SWEEP_PERIOD, SWEEP_STRIDE = 3, 11  # every third step takes the schema's next f
 WEIGHTS = {
     "router.forwards": 5, "router.exit": 2, "router.exit_nodes": 1, "router.nat": 1, "overlay.subnet": 3,
     "router.host_networks": 1, "overlay.router": 0.5, "port.switch": 0.5,
-    "router.peers": 3, "router.announce": 1, "router.project": 3, "project.exit": 1, "project.exit_nodes": 0.5,
+    "router.peers": 3, "router.peer_prefixes": 1, "router.announce": 1, "router.project": 3,
+    "project.exit": 1, "project.exit_nodes": 0.5,
     "port.address": 2, "firewall.in": 5, "firewall.out": 2, "port.firewall": 3, "overlay.firewall": 1,
     "delete": 2, "reuse": 2, "rename": 3, "rename_node": 0.5, "migrate": 2, "move": 1, "undo": 2,
     "toggle_firewalls": 1, "restart_agent": 2, "restart_service": 1, "stop_agent": 1, "reload_host_firewall": 1,
 }
 ONLY_FOR_THE_OPERATOR = ("denied", "limit")
-NO_REFUSALS = ("internal", "kernel", "timeout", "io")
 
 
 class Operator:
@@ -33,6 +34,7 @@ class Operator:
         self.weights = {name: weight for name, weight in WEIGHTS.items() if "." not in name or name in self.fields}
         self.edited, self.history = set(), []
         self.renders = Renders(cluster, self.fields)
+        self.neighbour = Neighbour(seed, cluster)
         self.stopped = self.next_step = None
         self.rng = self.config = self.number = self.description = self.migrated = self.refusal = None
 
@@ -57,7 +59,7 @@ class Operator:
                 if self.edit(name) if name in self.fields else getattr(self, name)():
                     return attempt < ATTEMPTS
             except Refused as refusal:
-                if refusal.code in NO_REFUSALS:
+                if refusal.code in NO_REFUSALS or NEIGHBOUR in str(refusal):
                     raise
                 if name == wanted:
                     self.refusal = refusal
@@ -259,6 +261,12 @@ class Operator:
 
     def undo_last(self):
         return self.undo(depth=1)
+
+    def let_neighbour_act(self):
+        self.description = "the neighbour"
+        self.description = self.neighbour.act(self.rng, self.config)
+        self.cluster.plans.clear()
+        return True
 
     # --- events on a host ---
 

@@ -215,6 +215,18 @@ class Values:
                     self.release_addresses(port)
         return [config.name(other)]
 
+    def router_peer_prefixes(self):
+        """Whole subnets of the peer, or the address of one of its guests."""
+        config = self.config
+        if not self.get("peers"):
+            self.patch["peers"] = self.router_peers()
+        if not self.get("peers") or self.get("peer_prefixes") and self.chance(0.3):
+            return None
+        [peer] = listed(self.get("peers"))
+        prefixes = [*config.routed_subnets(role(peer)), "10.0.0.0/8", "fd00::/8",
+                    *(f"{address}/32" for port in config.ports(role(peer)) if (address := config.address(port, 4)))]
+        return [{"peer": peer, "prefixes": self.rng.sample(prefixes, 2)}]
+
     def router_forwards(self):
         """Beside the edit, the router gets a port range, or its range may get other bounds."""
         self.require_exit("host", EXIT_SWITCH)
