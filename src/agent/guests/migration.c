@@ -144,8 +144,8 @@ void migration_note(
         m->until = agent_now(a) + (p == PRESENCE_RUNNING ? ARRIVAL_MS : STANDBY_MS);
         m->ask_at = 0;
         m->has_replaced = false;
-        if (p == PRESENCE_RUNNING)
-            m->releases_at = 0;
+        if (m->releases_at)
+            m->releases_at = p == PRESENCE_RUNNING ? 0 : agent_now(a);
         return;
     }
     stop(m);
@@ -167,9 +167,11 @@ time_ms migration_work(struct agent *a, struct migration *m, const struct object
     if (m->until <= now)
         stop(m);
     const struct cluster_member *from = m->until ? members_find(a->members, &m->from) : NULL;
+    /* The sweep after a departure would delete the copies. */
+    bool waits = m->presence != PRESENCE_RUNNING && connections_are_outdated(a);
     if (m->transfer)
         receive(a, m, port);
-    else if (is_partner(a, from, port) && may_use_balancers(a, port))
+    else if (!waits && is_partner(a, from, port) && may_use_balancers(a, port))
         begin(a, m, port, from->name);
     time_ms next = transfer_source_expire(a, &m->source);
     if (m->releases_at && m->releases_at < next)
