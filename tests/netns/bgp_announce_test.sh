@@ -113,7 +113,8 @@ frr_load n1 <<<$'router bgp 4200000001\n neighbor 203.0.113.254 shutdown\n neigh
 until_is "the exit leaves a node that advertises nothing" "$(via 203.0.113.2)" learned
 until_none "and the status has the cause" lacks "n1 does not announce router red by BGP" node 3 status
 frr_load n2 <<<$'router bgp 4200000001\n neighbor 203.0.113.254 shutdown\n neighbor 2001:db8::254 shutdown'
-until_none "why claims no announcement without BGP" lacks "dropped at switch edge: n2 does not announce" node 3 why 198.18.0.9 a 80
+until_none "n2 loses its sessions" lacks "n2 does not announce router red" node 3 status
+check_has "why claims no announcement then" "$(node 3 why 198.18.0.9 a 80 2>&1)" "dropped at switch edge on n2: n2 does not announce"
 check "the exit stays if no node is better" "$(holders 100.64.0.2)" n2
 for i in 1 2; do
     frr_load n$i <<<$'router bgp 4200000001\n no neighbor 203.0.113.254 shutdown\n no neighbor 2001:db8::254 shutdown'
@@ -138,6 +139,7 @@ for i in 2 1; do
     until_is "n$i hands over when its default route loses its link" "n$((3 - i))" holders 100.64.0.2
     ip link set eth2-$i up
 done
+until_none "the sessions return" lacks converged node 3 status
 must 2 router set red --nat=true --yes --no-wait
 until_is "with NAT, the router's address replaces its subnets" \
     "10.2.0.0/24>203.0.113.100 100.64.0.2>203.0.113.2 198.19.0.1>203.0.113.2 198.19.0.2>203.0.113.100" learned

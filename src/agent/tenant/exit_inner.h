@@ -13,7 +13,7 @@
 enum { EXIT_KEY_BYTES = 13 };
 
 /* A published row begins with the holder, the term and the fitness. Older versions end there. */
-enum { EXIT_ROW_FLAGS = 3, EXIT_ROW_FROM, EXIT_ROW_LOST, EXIT_ROW_FIELDS };
+enum { EXIT_ROW_TERM = 1, EXIT_ROW_FLAGS = 3, EXIT_ROW_FROM, EXIT_ROW_LOST, EXIT_ROW_FIELDS };
 /* Its flags, besides the handicaps. */
 enum { EXIT_IS_PAUSED = 1 << 4, EXIT_IS_RECEIVING = 1 << 5, EXIT_HAS_BGP = 1 << 6 };
 

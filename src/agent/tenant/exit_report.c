@@ -123,17 +123,26 @@ static bool stays(const struct exit *x, const struct object *router, struct err 
     return true;
 }
 
-/* By the row of the active exit node, which is untrusted. */
+static bool is_valid(const struct value *row)
+{
+    return value_is(row, VALUE_LIST) && row->n >= EXIT_ROW_FIELDS &&
+           value_is(row->v[EXIT_ROW_TERM], VALUE_INT) &&
+           value_is(row->v[EXIT_ROW_FLAGS], VALUE_INT) &&
+           value_is(row->v[EXIT_ROW_FROM], VALUE_TEXT) &&
+           value_is(row->v[EXIT_ROW_LOST], VALUE_INT);
+}
+
+/* By the row of the active exit node. The former one learns of the takeover before it has that. */
 static const char *state_after_move(
     const struct exit *x, const struct object *router, const struct object *node, struct value *to)
 {
     struct value *row = exit_row(x, router, exit_holder_name(x));
     const char *state = NULL;
     char key[EXIT_KEY_BYTES];
-    if (value_is(row, VALUE_LIST) && row->n >= EXIT_ROW_FIELDS &&
-        value_is(row->v[EXIT_ROW_FLAGS], VALUE_INT) && value_is(row->v[EXIT_ROW_LOST], VALUE_INT) &&
-        value_is(row->v[EXIT_ROW_FROM], VALUE_TEXT) &&
-        strcmp(row->v[EXIT_ROW_FROM]->s, exit_key_of(node, key)) == 0) {
+    if (is_valid(row) && x->handover.claim_term > (uint64_t)row->v[EXIT_ROW_TERM]->i &&
+        x->handover.claim_term == x->election.view.term) {
+        state = "moving";
+    } else if (is_valid(row) && strcmp(row->v[EXIT_ROW_FROM]->s, exit_key_of(node, key)) == 0) {
         state = row->v[EXIT_ROW_FLAGS]->i & EXIT_IS_RECEIVING ? "moving" : "moved";
         value_set_text(to, "node", exit_holder_name(x));
         if (row->v[EXIT_ROW_LOST]->i > 0)
