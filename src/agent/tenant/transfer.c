@@ -10,6 +10,8 @@
 #include "agent/requests/reply.h"
 #include "agent/tenant/transfer_source.h"
 #include "base/mem.h"
+#include "intent/kinds/guest_port.h"
+#include "netcfg/kinds/router.h"
 
 /* Imports pass no connection limit, so they leave this share of the table to the host. */
 enum { TABLE_RESERVE_PERCENT = 25 };
@@ -100,7 +102,15 @@ bool transfer_is_due(const struct transfer *t)
 static void import(struct transfer *t, const struct connections_list *l)
 {
     struct kernel *k = t->agent->kernel;
-    struct connection_import x = {l, t->replaces ? NULL : &t->clashes};
+    const struct intent *in = intent_in_effect(t->agent);
+    const struct object *subject = intent_get(in, &t->subject);
+    const struct object *router = t->is_limited && subject ? port_router(in, subject) : NULL;
+    struct connection_import x = {l, t->replaces || t->is_limited ? NULL : &t->clashes};
+    struct router_ids ids;
+    /* A guest resets a target whose segment it has got untranslated, and would then wait forever.
+     */
+    if (t->replaces && router && netstate_router_ids(converge_last_actual(t->agent), router, &ids))
+        x.tickles_in = ids.vrf;
     if (l->n > 0 && k->ops->import_connections)
         (void)k->ops->import_connections(k, &x, &t->progress.failure);
     t->progress.lost += x.failed;

@@ -36,7 +36,8 @@ void transfer_again(struct transfer *t, bool last, uint64_t term);
 bool transfer_is_due(const struct transfer *t);
 const struct transfer_progress *transfer_work(struct transfer *t);
 const struct transfer_progress *transfer_progress(const struct transfer *t);
-/* Until transfer_replace, only the connections to these servers are added. */
+/* For a port: until transfer_replace, only the connections to these servers are added. They are on
+ * other nodes, so an entry that clashes is left from a flooded frame, and is replaced. */
 void transfer_limit(struct transfer *t, const struct ip *servers, size_t n);
 /* Deletes the connections that transfers have added for a role that this node does not have. */
 void transfer_discard(struct agent *a, const struct object *subject);

@@ -330,7 +330,7 @@ static struct connection entry_at(struct nl_client *nl, const struct connection 
 }
 
 /* Returns an errno. A packet may take a tuple between a deletion and the next attempt. */
-static int import_one(struct nl_client *nl, struct connection c, struct connections_list *clashes)
+static int import_one(struct nl_client *nl, struct connection c, const struct connection_import *x)
 {
     enum { TRIES = 8 };
     int r = nl_client_request(nl, creation(&c), NULL, NULL);
@@ -341,14 +341,16 @@ static int import_one(struct nl_client *nl, struct connection c, struct connecti
             put_progress(m, c.tcp_state >= local[0].tcp_state ? &c : &local[0]);
             return nl_client_request(nl, m, NULL, NULL);
         }
-        if (clashes != NULL) {
-            VEC_PUSH(clashes, c);
+        if (x->clashes != NULL) {
+            VEC_PUSH(x->clashes, c);
             return 0;
         }
         c.mark |= connection_inherited_mark(&c, &local[0], &local[1]);
         for (size_t k = 0; k < ARRAY_LEN(local); k++)
             (void)nl_client_request(nl, request_by(IPCTNL_MSG_CT_DELETE, 0, &c, k), NULL, NULL);
         r = nl_client_request(nl, creation(&c), NULL, NULL);
+        if (r == 0 && x->tickles_in != NULL && c.protocol == IPPROTO_TCP)
+            tickle_send(x->tickles_in, &c.server, &c.source);
     }
     return r;
 }
@@ -360,7 +362,7 @@ int conntrack_import(struct kernel *k, struct connection_import *x, struct err *
     note_error(&w, NULL, w.edit != NULL ? 0 : errno);
     x->failed = w.edit != NULL ? 0 : x->entries->n;
     for (size_t i = 0; w.edit != NULL && i < x->entries->n; i++) {
-        int r = import_one(w.edit, x->entries->v[i], x->clashes);
+        int r = import_one(w.edit, x->entries->v[i], x);
         note_error(&w, w.edit, r);
         x->failed += r != 0;
     }

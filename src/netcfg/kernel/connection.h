@@ -34,6 +34,9 @@ struct connection_import {
     const struct connections_list *entries;
     /* Receives those whose addresses and ports another entry uses. NULL: they replace it. */
     struct connections_list *clashes;
+    /* Optional: the VRF in which the TCP client of a replaced entry is made to send a segment. If
+     * the server has been reset meanwhile, the client then is too. */
+    const char *tickles_in;
     size_t failed; /* a result */
 };
 
