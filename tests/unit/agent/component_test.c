@@ -28,7 +28,7 @@ static const struct {
     {"has that table saved", &seen.guest_file, "yyyy--"},
     {"configures fast switches", &seen.fast_switches, "y-yy--"},
     {"takes part in the exit election", &elects_exit, "yyyy--"},
-    {"has the router's address", &has_exit_address, "yyyyyy"},
+    {"has the router's address", &has_exit_address, "yyyy--"},
     {"lists its addresses for exits", &blocks_host_address, "yyyy--"},
 };
 
