@@ -539,19 +539,6 @@ static bool host_moved(struct agent *a, const struct netstate *part)
     return !same;
 }
 
-/* A render turns hairpin mode off only while it is on. Afterwards it leaves the attribute alone. */
-static void release_hairpin_modes(struct agent *a, const struct netstate *now)
-{
-    struct netstate *was = &a->converge->incremental->applying.desired;
-    for (struct netif *l = was->links.v; l < VEC_END(&was->links); l++) {
-        const struct netif *is = netstate_link(now, l->name);
-        if (!is || netif_has(is, NA_PORT_HAIRPIN) || !netif_has(l, NA_PORT_HAIRPIN))
-            continue;
-        l->set &= ~(1ULL << NA_PORT_HAIRPIN);
-        reconcile_release_attribute(a->converge->reconcile, l->name, NA_PORT_HAIRPIN);
-    }
-}
-
 /* Whether the scope still renders to the same result with the links' current state. */
 static bool wants_the_same(struct agent *a, const struct netstate *part)
 {
@@ -563,7 +550,6 @@ static bool wants_the_same(struct agent *a, const struct netstate *part)
     converge_render_scope(
         a, was->side.in, a->ledger, &was->side.verdicts, part, &rest, &desired, &notes);
     link_scope_drop_host_rows(&desired);
-    release_hairpin_modes(a, &desired);
     bool same = netstate_equal(&desired, &was->desired) && render_notes_equal(&notes, &was->notes);
     if (same)
         note_live(a->converge->incremental, reconcile_incremental_objects(a->converge->reconcile),

@@ -163,7 +163,7 @@ static void add_target(const struct balancer *x, const struct target *t)
     if (x->b->address.family == 0 || x->routes != NULL)
         return;
     add(x, BALANCER_SELF, (struct element){.key = {datum_number(x->s->ids->zone), ip, ip}});
-    exit_add_reflection(x->s, &t->to);
+    exit_add_hairpin(x->s, &t->to);
 }
 
 /* false: it has none. */

@@ -363,5 +363,5 @@ void render_exits(struct renderer *r)
         render_host_wide(r, o, &has_shared_sets);
         exit_render_reject(r, o);
     }
-    exit_end_reflections(r);
+    exit_render_hairpins(r);
 }

@@ -179,7 +179,7 @@ static void forward_on_switch(struct filter *f, const struct router_forward *w,
     for (size_t i = 0; i < f->entrances.n; i++)
         add_target(f, w, f->entrances.v[i], &w->address);
     add_hairpin(f, target, own);
-    exit_add_reflection(f->s, w);
+    exit_add_hairpin(f->s, w);
     if (w->type == FORWARD_ADDRESS)
         add(f, (struct element){.set = exit_set_of(EXIT_FLOAT_OUT, own),
                    .key = {datum_name(f->s->inner), datum_ip(&w->to)},

@@ -41,8 +41,8 @@ const struct ip *exit_own_address(const struct exit_site *s, uint8_t family);
 /* Leads a port of the host to this address of the exit. false: another forward has the port. */
 bool exit_publish_port(
     const struct exit_site *s, const struct router_forward *w, const struct ip *own);
-/* Puts the target's port into hairpin mode, if br_netfilter requires that. */
-void exit_add_reflection(const struct exit_site *s, const struct router_forward *w);
+/* router_hairpin.c: for the clients in the switch of this resolved target. */
+void exit_add_hairpin(const struct exit_site *s, const struct router_forward *w);
 /* router_balancer.c: for every router, also one without an exit. */
 void exit_render_balancers(const struct exit_site *s);
 /* The same for the inside load balancers of a peer, as far as these routes lead to them. */
@@ -56,8 +56,8 @@ void exit_render_peers(const struct exit_site *s);
 /* router_exit_shared.c: the destinations that all exits of the node block. */
 void exit_render_blocked(struct renderer *r, const object_id *owner);
 
-/* After all exits: turns hairpin mode off on the ports that no longer need it. */
-void exit_end_reflections(struct renderer *r);
+/* router_hairpin.c: after all targets. */
+void exit_render_hairpins(struct renderer *r);
 /* router_exit_reject.c: for every router, also one without an exit. */
 void exit_render_reject(struct renderer *r, const struct object *router);
 

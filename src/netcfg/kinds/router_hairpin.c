@@ -35,7 +35,7 @@ static void add_direct(const struct exit_site *s, const struct router_forward *w
 
 /* Without br_netfilter, a forward hides such a client by source NAT, so nothing can clash. A target
  * behind a guest gets no detour: a frame for it may be on its way between two routing guests. */
-void exit_add_reflection(const struct exit_site *s, const struct router_forward *w)
+void exit_add_hairpin(const struct exit_site *s, const struct router_forward *w)
 {
     struct renderer *r = s->r;
     const bool is_bridged = r->host->tracking.bridged;
@@ -109,7 +109,7 @@ static void end_hairpin_modes(struct renderer *r)
     }
 }
 
-void exit_end_reflections(struct renderer *r)
+void exit_render_hairpins(struct renderer *r)
 {
     struct map switches = MAP_INIT;
     for (size_t i = 0, n = r->out->elements.n; i < n; i++) {

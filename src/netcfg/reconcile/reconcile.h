@@ -169,8 +169,6 @@ bool reconcile_update_actual(
 const struct link_names *reconcile_names(const struct reconcile *r);
 /* The IDs of the objects in the current scope; NULL: all. */
 const struct map *reconcile_incremental_objects(const struct reconcile *r);
-/* Removes an attribute from the desired state of a link in the current scope. */
-void reconcile_release_attribute(struct reconcile *r, const char *link, enum netattr attr);
 /* Ends the current scope. */
 void reconcile_widen(struct reconcile *r);
 const struct render_notes *reconcile_notes(const struct reconcile *r);

@@ -107,16 +107,6 @@ void reconcile_incremental_begin(struct reconcile *r, struct reconcile_increment
     reconcile_compare(r, now, out);
 }
 
-void reconcile_release_attribute(struct reconcile *r, const char *link, enum netattr attr)
-{
-    struct netstate *both[] = {&r->desired, &r->aside->desired};
-    for (size_t i = 0; i < ARRAY_LEN(both); i++) {
-        struct netif *l = netstate_link(both[i], link);
-        if (l != NULL)
-            l->set &= ~(1ULL << attr);
-    }
-}
-
 /* --- putting back ----------------------------------------------------------------------------- */
 
 /* What was verified last, of all links: as they are wanted now, but for those of the change. */
