@@ -1106,7 +1106,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl router remove\-target NAME TARGET… \[options\]*
 	Remove targets from a load balancer.
 
-	A target is the name of a port or an address, with an optional :PORT\. If the router has several load balancers, \-\-forward selects one by its address and port\. Connections to a removed target end\.
+	A target is the name of a port or an address, with an optional :PORT\. If the router has several load balancers, \-\-forward selects one by its address and port\. Clients of a removed target get a reset; to let them finish, use drain\-target first\.
 
 	Fields (see *\-\-help*): *\-\-forward*.
 
@@ -1114,6 +1114,32 @@ A change that touches the management interface, an SSH session, the default rout
 
 	```
 	karctl router remove-target acme web1
+	```
+
+*karctl router drain\-target NAME TARGET… \[options\]*
+	Give targets of a load balancer no new connections.
+
+	A target is the name of a port or an address, with an optional :PORT\. If the router has several load balancers, \-\-forward selects one by its address and port\. The open connections of a draining target continue\.
+
+	Fields (see *\-\-help*): *\-\-forward*.
+
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router drain-target acme web1
+	```
+
+*karctl router undrain\-target NAME TARGET… \[options\]*
+	Give draining targets new connections again.
+
+	A target is the name of a port or an address, with an optional :PORT\. If the router has several load balancers, \-\-forward selects one by its address and port\.
+
+	Fields (see *\-\-help*): *\-\-forward*.
+
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl router undrain-target acme web1
 	```
 
 *karctl router add\-peer NAME PEER… \[options\]*
@@ -2057,7 +2083,7 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl node drain \[NAME\] \[options\]*
 	Put a node into maintenance.
 
-	The node hands over its vote, and raises no alerts until karctl node undrain is run, also across reboots\. Lists the guests that are still connected; kar does not move them\. Exits with 0 if the host can be stopped, and with 1 if guests remain or are unknown, or the quorum needs its vote\. Run it again to check again\. NAME defaults to this node\.
+	The node hands over its vote and its exits, and raises no alerts until karctl node undrain is run, also across reboots\. Lists the guests that are still connected; kar does not move them\. Exits with 0 if the host can be stopped, and with 1 if guests remain or are unknown, an exit cannot move, or the quorum needs its vote\. Run it again to check again\. NAME defaults to this node\.
 
 	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-timeout*, *\-\-output*.
 
@@ -2225,7 +2251,7 @@ A change that touches the management interface, an SSH session, the default rout
 		The AS number of the exit nodes.
 
 	*\-\-peer* _ADDRESS_
-		A BGP peer.
+		A BGP peer, or its interface.
 
 	*\-\-peer\-asn* _NUMBER_
 		The AS number of the peers (default: any other).
