@@ -95,6 +95,7 @@ function Targets({ router, entry, health }: { router: Item; entry: Spec; health:
     openReview({
       title: `${isDraining ? "Undrain" : "Drain"} target ${target}?`,
       verb: isDraining ? "Undrain" : "Drain",
+      keep: "Cancel",
       note: isDraining
         ? "It gets new connections again."
         : "It gets no new connections. Its open ones continue.",
