@@ -103,7 +103,9 @@ static void apply_scope(struct agent *a, const struct scope_render *v, enum rend
     netstate_done(&actual);
 }
 
-static void fail_over(struct agent *a, const struct change_scope *scope, enum render_reason reason)
+/* false: the scope does not match the desired state. */
+static bool fail_over_in_scope(
+    struct agent *a, const struct change_scope *scope, enum render_reason reason)
 {
     struct intent *part = intent_of_scope(a->intent, scope);
     struct verdicts verdicts;
@@ -111,28 +113,49 @@ static void fail_over(struct agent *a, const struct change_scope *scope, enum re
     admission_judge(part, a->ledger, a->node, &verdicts);
     const struct scope_sides sides = {
         part, part, a->ledger, a->ledger, &verdicts, &verdicts, scope->has_tenants};
-    if (scope_render_during_plan(a, &sides, &v))
+    const bool matches = scope_render_during_plan(a, &sides, &v);
+    if (matches)
         apply_scope(a, &v, reason);
     scope_render_done(&v);
     admission_done(&verdicts);
     intent_free(part);
+    return matches;
+}
+
+/* For a router without a scope: takes its links from a render of all objects. */
+static void fail_over_in_whole(struct agent *a, const object_id *router, enum render_reason reason)
+{
+    const struct netstate *actual = converge_last_actual(a);
+    struct netstate desired = {0};
+    struct render_notes notes = {0};
+    struct scope_render v = {0};
+    converge_render(a, a->intent, a->ledger, a->verdicts, actual, &desired, &notes);
+    for (const struct netif *l = desired.links.v; l < VEC_END(&desired.links); l++)
+        if (ID_EQ(&l->owner, router))
+            link_names_add(&v.names, l->name);
+    link_scope_close(&v.names, actual, &a->converge->foreign_links, false);
+    link_scope_cut(&desired, &v.names, &v.desired);
+    apply_scope(a, &v, reason);
+    scope_render_done(&v);
+    render_notes_done(&notes);
+    netstate_done(&desired);
 }
 
 bool failover_work(struct agent *a)
 {
     const struct scope_request q = {a->intent, a->ledger, a->node, SCOPE_FOR_RENDER};
-    struct change_scope scope;
+    struct change_scope scope = {0};
     const void *key;
     if (!map_each(&a->converge->failovers, &(size_t){0}, &key, NULL, NULL) ||
         confirmations_defer_rendering(a) || agent_paused(a))
         return false;
     const object_id id = *(const object_id *)key;
     enum render_reason *reason = map_remove(&a->converge->failovers, id.b, ID_BYTES);
-    if (object_scope_find(&q, NULL, &id, &scope) == SCOPE_FOUND) {
-        if (!has_edits(a, &scope))
-            fail_over(a, &scope, *reason);
-        change_scope_done(&scope);
-    }
+    bool is_done = object_scope_find(&q, NULL, &id, &scope) == SCOPE_FOUND &&
+                   (has_edits(a, &scope) || fail_over_in_scope(a, &scope, *reason));
+    if (!is_done && a->converge->edited.n == 0)
+        fail_over_in_whole(a, &id, *reason);
+    change_scope_done(&scope);
     free(reason);
     return true;
 }

@@ -7,7 +7,7 @@
 #include "agent/probe/service_check.h"
 #include "agent_cluster.h"
 #include "netcfg/nftables/part_balancer.h"
-#include "netcfg/nftables/part_firewall.h"
+#include "slow_change.h"
 
 enum { STEP_MS = 50, FLIGHTS_MAX = 2 * SERVICE_CHECKS_MAX, HUNG_MS = SERVICE_HTTP_MS + STEP_MS };
 
@@ -355,26 +355,6 @@ static void test_no_target_up_is_an_issue_and_an_alert(void **state)
 
 /* --- failover during a slow change --- */
 
-static struct slow_kernel { /* of n1 */
-    struct kernel_ops ops;
-    bool is_slow;
-    unsigned slices;
-} slow;
-
-/* The clocks of all nodes stay equal. */
-static bool advance_slowly(struct kernel *k, const struct kop *ops, size_t n)
-{
-    (void)k, (void)ops;
-    if (n == 0 || !slow.is_slow)
-        return false;
-    for (unsigned i = 0; i < NODES && slow.slices < 10; i++) {
-        c.node[i].t.now += 25;
-        c.node[i].t.wall += 25;
-    }
-    slow.slices++;
-    return true;
-}
-
 static size_t count_in_kernel(enum nft_part_id part, unsigned set, uint8_t target)
 {
     const struct netstate *s = kernel_fake_state(c.node[0].t.kernel);
@@ -384,35 +364,10 @@ static size_t count_in_kernel(enum nft_part_id part, unsigned set, uint8_t targe
     return n;
 }
 
-static void begin_slow_change(const char *more)
-{
-    does(0, "change.apply",
-        "{'yes':true,'docs':[{'kind':'router','name':'blue'},{'kind':'firewall','name':'allow'},"
-        "{'kind':'overlay','name':'shop','spec':{'underlay':'eth1','router':'blue',"
-        "'subnet':'10.3.0.0/24','firewall':'allow'}}]}");
-    slow = (struct slow_kernel){*c.node[0].t.kernel->ops, true};
-    slow.ops.advance = advance_slowly;
-    c.node[0].t.kernel->ops = &slow.ops;
-    does(0, "change.apply",
-        what("{'yes':true,'wait':false,'docs':[{'op':'set','kind':'firewall','name':'allow','spec':"
-             "{'in':[{'tcp':22}]}}%s]}",
-            more));
-}
-
-static void end_slow_change(void)
-{
-    assert_int_equal(count_in_kernel(PART_FIREWALL, FW_RULES_ANY, 0), 0);
-    assert_false(converge_is_converged(c.node[0].t.agent));
-    slow.is_slow = false;
-    run_for(500);
-    assert_int_equal(count_in_kernel(PART_FIREWALL, FW_RULES_ANY, 0), 1);
-    assert_true(converge_is_converged(c.node[0].t.agent));
-}
-
 static void test_failover_overtakes_a_slow_change(void **state)
 {
     (void)state;
-    begin_slow_change("");
+    begin_slow_change(0, "");
     for (size_t round = 0; round < 3; round++) {
         guests.answers[1] = round % 2 ? guests.answers[0]
                                       : (struct echo_answer){.error = ECONNREFUSED};
@@ -426,8 +381,8 @@ static void test_failover_overtakes_a_slow_change(void **state)
 static void test_an_edit_does_not_overtake_its_own_change(void **state)
 {
     (void)state;
-    begin_slow_change(",{'op':'add','kind':'router','name':'red','spec':{'forwards':"
-                      "[{'address':'10.1.0.50','tcp':22,'targets':['10.1.0.11']}]}}");
+    begin_slow_change(0, ",{'op':'add','kind':'router','name':'red','spec':{'forwards':"
+                         "[{'address':'10.1.0.50','tcp':22,'targets':['10.1.0.11']}]}}");
     guests.answers[1] = (struct echo_answer){.error = ECONNREFUSED};
     run_for(3000);
     assert_int_equal(count_in_kernel(PART_BALANCER, BALANCER_INSIDE, 0), 1);

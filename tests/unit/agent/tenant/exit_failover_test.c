@@ -5,6 +5,7 @@
 #include "agent/tenant/exits.h"
 #include "agent_cluster.h"
 #include "netcfg/kinds/router_exit.h"
+#include "slow_change.h"
 
 enum {
     FAILOVER_MS = 6000, /* promised in docs/routers.md */
@@ -81,6 +82,34 @@ static void a_dead_exit_node_is_replaced_in_time(void **state)
         assert_string_equal(exit_seen_by(1), "n2");
         assert_string_equal(exit_seen_by(2), "n2");
         assert_true(probes > 0);
+        close_all(state);
+    }
+}
+
+/* n2 takes the address, and n3 sends its guests' packets there. Without an MTU of its exit switch,
+ * the router has no scope. */
+static void a_slow_change_does_not_delay_the_replacement(void **state)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        const unsigned node = 1 + i % 2;
+        struct test_agent *t = &c.node[node].t;
+        open_exits(state);
+        if (i >= 2)
+            does(0, "change.apply",
+                "{'yes':true,'docs':[{'op':'set','kind':'switch','name':'public','spec':{'mtu':"
+                "1500}}]}");
+        begin_slow_change(node, "");
+        c.node[0].cut = true;
+        test_agent_stop(&c.node[0].t);
+        pass(FAILOVER_MS);
+        const struct intent *in = t->agent->intent;
+        struct netstate kernel;
+        assert_int_equal(t->kernel->ops->dump(t->kernel, false, &kernel, NULL), 0);
+        assert_int_equal(netstate_exit_node(&kernel, in,
+                             intent_find(in, KIND_ROUTER, "red", NULL, NULL), t->agent->node),
+            1);
+        netstate_done(&kernel);
+        end_slow_change();
         close_all(state);
     }
 }
@@ -180,6 +209,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_dead_exit_node_is_replaced_in_time),
+        cmocka_unit_test(a_slow_change_does_not_delay_the_replacement),
         cmocka_unit_test(a_drained_node_hands_over_without_a_gap),
         cmocka_unit_test(a_node_that_is_no_exit_node_any_more_is_replaced_without_probes),
         cmocka_unit_test(only_an_exit_node_gets_the_connections),
