@@ -22,38 +22,41 @@ must 1 --project shop firewall create allow --in tcp=22
 must 1 --project shop overlay create web --router main --firewall allow
 
 firewall() { # prefixes, the last of eight ports
-    local i list=""
-    for ((i = 0; i < $1; i++)); do list+="100.$((64 + i / 100)).$((i % 100 * 2)).0/24,"; done
-    echo "{kind: firewall, name: allow, spec: {in: [{tcp: [22, 25, 80, 443, 587, 993, 5432, $2]${list:+, from: [${list%,}]}}]}}"
+    local i from=""
+    for ((i = 0; i < $1; i++)); do from+="100.$((64 + i / 100)).$((i % 100 * 2)).0/24,"; done
+    echo "{kind: firewall, name: allow, spec: {in: [{tcp: [22, 25, 80, 443, 587, 993, 5432, $2]${from:+, from: [${from%,}]}}]}}"
 }
 change() { firewall "$@" | node 1 --project shop apply --timeout 10m -f - >"$LAB_DIR/change" 2>&1 || { cat "$LAB_DIR/change" && exit 1; }; }
 
-# The pause spreads the failures evenly over the interval of the health check.
-measure() { # row, round, arguments of `change`…
-    local began changer=""
+# The failures are spread evenly over the row's duration: that of its change, or of a health check's interval.
+declare -A duration_us=([idle]=1000000) changes=([add]="1024 8443" [edit]="1024 8444" [remove]="0 8443")
+run_change() { [ "$1" = idle ] || change "${changes[$1]% *}" "${changes[$1]#* }"; } # row
+measure() {                                                                         # row, round
+    local changer wait_us=$((duration_us[$1] * (2 * $2 + 1) / (2 * rounds)))
     flows serve b 10.1.0.12 80 >/dev/null
     flows pin probe tcp a b 10.1.0.50 80 >/dev/null
-    sleep "$(awk -v r="$2" -v n="$rounds" 'BEGIN { print r / n }')"
-    began=$EPOCHREALTIME
-    [ $# = 2 ] || { change "${@:3}" & changer=$!; }
-    echo -n "$1 $(flows failover a b 10.1.0.50 80) " >>"$LAB_DIR/times"
-    [ -z "$changer" ] || wait $changer || exit 1
-    echo "$began $EPOCHREALTIME" >>"$LAB_DIR/times"
+    run_change "$1" &
+    changer=$!
+    sleep "${wait_us}e-6"
+    echo "$1 $(flows failover a b 10.1.0.50 80) ${duration_us[$1]}" >>"$LAB_DIR/times"
+    wait $changer || exit 1
 }
 
+for row in add edit remove; do
+    began=${EPOCHREALTIME/[.,]/}
+    run_change $row
+    duration_us[$row]=$((${EPOCHREALTIME/[.,]/} - began))
+done
 for ((round = 0; round < rounds; round++)); do
-    measure idle $round
-    measure add $round 1024 8443
-    measure edit $round 1024 8444
-    measure remove $round 0 8443
+    for row in idle add edit remove; do measure $row $round; done
 done
 node 1 metrics | grep '^kar_component_'
-awk -v n="$rounds" '{ sum[$1] += $2; whole[$1] += $4 - $3 } END {
+awk -v n="$rounds" '{ sum[$1] += $2; whole[$1] = $3 / 1e6 } END {
     split("idle add edit remove", rows)
     for (i = 1; i <= 4; i++) {
         ratio = sum[rows[i]] / sum["idle"]
         worst = ratio > worst ? ratio : worst
-        printf "%-6s  failover %.2f s  ratio %.2f  with the change %.1f s\n", rows[i], sum[rows[i]] / n, ratio, whole[rows[i]] / n
+        printf "%-6s  failover %.2f s  ratio %.2f  spread over %.1f s\n", rows[i], sum[rows[i]] / n, ratio, whole[rows[i]]
     }
     printf "worst ratio %.2f (target 1.5)\n", worst
     exit worst > 1.5
