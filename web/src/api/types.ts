@@ -99,7 +99,12 @@ export interface NodeStatus {
   affected?: boolean;
   version?: string;
   paused?: { until: string; by: string };
-  maintenance?: { since: string; by?: string; vote: string; exits?: { router: string; state: string; reason?: Problem }[] };
+  maintenance?: {
+    since: string;
+    by?: string;
+    vote: string;
+    exits?: { router: string; state: string; reason?: Problem }[];
+  };
 }
 
 export interface AgentInfo {

@@ -20,8 +20,8 @@ function Exits({ name }: { name: string }) {
   const routers = [...activeExits.value].filter(([, node]) => node === name).map(([router]) => router);
   return routers[0] ? (
     <p>
-      {name} is the active exit node of {someOf(routers, 20)}. Before you stop the host, check that its details
-      list no remaining exit.
+      {name} is the active exit node of {someOf(routers, 20)}. Before you stop the host, check that its
+      details list no remaining exit.
     </p>
   ) : null;
 }
