@@ -11,6 +11,7 @@
 . "$(dirname "$0")/exit_lib.sh"
 
 learned() { ip -n far -j route show proto bgp | gojq -r 'map("\(.dst)>\(.gateway)") | join(" ")'; }
+is_healthy() { node 3 status >/dev/null 2>&1 && echo yes; }
 full_renders() { node 1 metrics | found '^kar_renders_total.*"apply".*"full"'; }
 all_reached() { # when
     local address
@@ -120,7 +121,7 @@ for i in 1 2; do
     frr_load n$i <<<$'router bgp 4200000001\n no neighbor 203.0.113.254 shutdown\n no neighbor 2001:db8::254 shutdown'
     until_is "the first node that recovers has the exit" "$(via 203.0.113.1)" learned
 done
-until_none "the faults end" lacks converged node 3 status
+until_is "the faults end" yes is_healthy
 
 node_kill 1
 until_is "the agent is missed" unreachable eval "node 2 status -o json | gojq -r '.nodes[] | select(.name == \"n1\").member'"
@@ -138,8 +139,9 @@ for i in 2 1; do
     ip link set eth2-$i down
     until_is "n$i hands over when its default route loses its link" "n$((3 - i))" holders 100.64.0.2
     ip link set eth2-$i up
+    wait_until quietly on n$i ping -c 1 -w 2 203.0.113.254
+    until_is "and has its sessions again" yes is_healthy
 done
-until_none "the sessions return" lacks converged node 3 status
 must 2 router set red --nat=true --yes --no-wait
 until_is "with NAT, the router's address replaces its subnets" \
     "10.2.0.0/24>203.0.113.100 100.64.0.2>203.0.113.2 198.19.0.1>203.0.113.2 198.19.0.2>203.0.113.100" learned

@@ -95,7 +95,8 @@ for i in 1 2 3; do
     check "now it can be stopped" $? 0
     reboot $i
     must $asked node undrain n$i
-    until_none "n$i is back" lacks converged node $asked status
+    nodes_settle 120
+    check "n$i is back" $? 0
     streams_survive "after the return of n$i"
 done
 check_none "the logs" nodes_log_faults
