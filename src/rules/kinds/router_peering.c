@@ -31,6 +31,8 @@ static void check_limits(struct rules *r)
     for (size_t i = 0; list && i < list->n; i++) {
         const char *name = value_get_text(list->v[i], "peer");
         const char *at = what("/spec/" PEER_PREFIXES_FIELD "/%zu", i);
+        if (!name)
+            continue; /* the schema refuses it, but another node may have sent it */
         if (!router_lists_peer(r->o, name))
             rule_refuse(r, at, ERR_FIELD_CONFLICT,
                 what("%s is no peer of %s", name, TITLE_OF(r->o)),
