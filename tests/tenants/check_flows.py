@@ -77,7 +77,7 @@ class Flows:
     @staticmethod
     def _fate_of_old(step, path, restarted):
         """None if the flow may either end or continue."""
-        before, after = step.before.fate(path), step.after.fate(path)
+        before, after = step.before.fate_of_old(path), step.after.fate_of_old(path)
         sources = {model.source(path.sender, family_of(path.address)) for model in (step.before, step.after)}
         if path.sender in restarted or len(sources) > 1:
             return None
@@ -136,7 +136,7 @@ class Flows:
 def check_streams(step, flows, restarted):
     """While the step ran, no bystander has lost a datagram, and no forbidden one has arrived."""
     for flow in flows:
-        before, after = step.before.fate(flow.path), step.after.fate(flow.path)
+        before, after = step.before.fate_of_old(flow.path), step.after.fate_of_old(flow.path)
         ends = (flow.path.sender, before.receiver, *(choice.receiver for choice in before.choices))
         if {before, after} == {NOT_ALLOWED_IN, NOT_ALLOWED_OUT}:
             continue  # two nodes do not apply a change at the same moment

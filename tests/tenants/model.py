@@ -2,6 +2,7 @@
 
 A field that is not read here must not change who reaches whom.
 """
+import functools
 from collections import namedtuple
 
 from config import family_of, inside, is_address, listed, role
@@ -82,8 +83,8 @@ def allows_service(rule, protocol, port):
 
 
 class Model:
-    def __init__(self, config):
-        self.config = config
+    def __init__(self, config, is_for_old_flows=False):
+        self.config, self.is_for_old_flows = config, is_for_old_flows
         self.guests = [guest for guest in GUESTS if config.router(guest)]
         self.forwards = [forward for router in config.roles["router"]
                          for entry in listed(config.get(router, "forwards")) for forward in self._read(router, entry)]
@@ -93,6 +94,15 @@ class Model:
         if path not in self._fates:
             self._fates[path] = self._follow(path)
         return self._fates[path]
+
+    def fate_of_old(self, path):
+        """An open flow may also stay with a draining target."""
+        new, old = self.fate(path), self._for_old_flows.fate(path)
+        return new if old == new else any_of([*(new.choices or [new]), *(old.choices or [old])])
+
+    @functools.cached_property
+    def _for_old_flows(self):
+        return Model(self.config, is_for_old_flows=True)
 
     def source(self, sender, family):
         """The address that a machine sends from, if it has one."""
@@ -124,6 +134,8 @@ class Model:
             yield from self._read_target(router, entry, entry["to"])
         scope = entry.get("scope", "inside" if entry.get("address") in BALANCED.values() else "outside")
         for target in entry.get("targets", ()):
+            if target in entry.get("draining", ()) and not self.is_for_old_flows:
+                continue
             yield from (forward._replace(scope=scope) for forward in self._read_target(router, entry, target))
 
     def _read_target(self, router, entry, target):

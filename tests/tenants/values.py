@@ -21,7 +21,8 @@ EXCLUDED = {
 TAP_FIELDS = ("port.user", "port.multi_queue", "port.queues", "port.queue_length", "port.qdisc")
 ANNOTATIONS = ("description", "labels")
 DEPENDENT_MEMBERS = ("protocol", "except")  # of a rule; their values depend on the layout and on its peers
-FORWARD_MEMBERS = ("address", "tcp", "udp", "to", "family", "targets", "scope", "check", "check_port", "check_path")
+FORWARD_MEMBERS = ("address", "tcp", "udp", "to", "family", "targets", "scope", "check", "check_port", "check_path",
+                   "draining")
 CHOICES = {
     "router.dns": (FAR[4], FAR[6]),
     "overlay.group": ("239.1.1.1", "239.1.1.2"),
@@ -244,6 +245,12 @@ class Values:
         if not entries or self.chance(0.5):
             return self.edited_list("forwards", self.forward)
         moved = self.rng.randrange(len(entries))
+        targets = entries[moved].get("targets", ())
+        if len(targets) > 1 and self.has_member("router.forwards", "draining") and self.chance(0.6):
+            entry = entries[moved] = dict(entries[moved])
+            if not entry.pop("draining", None):
+                entry["draining"] = self.rng.sample(targets, len(targets) - 1)
+            return entries
         outside = {key: value for key, value in entries[moved].items() if key in ("address", "tcp", "udp")}
         entries[moved] = self.with_target(outside, next(iter(by_family(outside.get("address"))), 4))
         return entries
