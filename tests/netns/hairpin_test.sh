@@ -129,5 +129,8 @@ must 1 router set red --unset forwards
 on n1 nft 'table inet other { chain c { type nat hook prerouting priority -110; udp dport 91 dnat ip to 10.1.0.14:80; }; }' || exit 1
 narrow "another program's translation, which is bridged" 91
 
+ip -n n1 link set dev e type bridge_slave hairpin on && on n1 nft flush ruleset || exit 1
+until_none "the hairpin mode of version 0.4 ends with its tables" lacks "hairpin off" ip -n n1 -d link show dev e
+
 check_none "the logs" nodes_log_faults
 lab_end
