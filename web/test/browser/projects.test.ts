@@ -246,7 +246,7 @@ story(
       await user.click("Delete…", card(scene, "project globex"));
       await says(user.dialog, /Delete project globex with its \d+ objects/, "overlay globex.web");
       await user.fill({ "Type globex to confirm": "globex" });
-      await user.answer(/^Delete/);
+      await user.answer(/^Delete, and disconnect/);
       await finish(scene, "tenants");
       await card(scene, "project globex").waitFor({ state: "detached" });
     },
