@@ -18,7 +18,7 @@ EXEMPT = ("project.encrypt",)  # as with overlay.encrypt, the nodes' WireGuard i
 EXCUSES = {f"project.{field}": {"shared_state"} for field in ("exit", "exit_nodes")}
 LOAD = "busy"
 RIVAL = "tenants"  # the edit can give an object the address or port of another tenant's
-REPEAT = "live_state"  # a full render that turns hairpin mode off is repeated once the kernel has followed
+REPEAT = "live_state"  # a full render that depends on live state is repeated once the kernel has followed
 
 
 def is_new(field: Json) -> bool:
