@@ -130,7 +130,8 @@ static const char *any_of(const struct field *f)
 static bool is_needed_beside(const struct field *member, const struct field *f)
 {
     if (member->type == F_TARGET)
-        return f->type != F_TARGET && !(member->flags & FIELD_LIST);
+        return (f->type != F_TARGET || strcmp(f->name, "draining") == 0) &&
+               !(member->flags & FIELD_LIST);
     return (member->flags & FIELD_REQUIRED) && member != f;
 }
 
