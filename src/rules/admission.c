@@ -245,6 +245,7 @@ bool judge_foundation(
 {
     const struct object *under = site_maker(j->site, name);
     const char *node = j->site->node;
+    v->is_local = !under;
     if (!under)
         return judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_UNKNOWN,
             what("%s does not exist on %s", name, node), why("%s depends on it", TITLE_OF(o)),
@@ -300,7 +301,7 @@ static void judge_object(const struct judge *j, const struct object *o)
     struct verdict v; /* not zeroed: the reason is large, and is set only with a rejection */
     v.object = o->id;
     v.type = VERDICT_ADMITTED;
-    v.lost_provisional = false;
+    v.lost_provisional = v.is_local = false;
     const struct kind_rules *kind = rules_of(o->kind);
     if (!node_lost(j, o, &v) && !claims_lost(j, o, &v) && j->site && !takes_lost(j, o, &v) &&
         kind->isolated)

@@ -16,6 +16,7 @@ struct verdict {
     object_id object;
     enum verdict_type type;
     bool lost_provisional; /* it may run, and must not any more: its claims went to somebody else */
+    bool is_local;         /* it follows from the objects of its node alone */
     struct err reason;     /* what, why (the winner), fix */
 };
 

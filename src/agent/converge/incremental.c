@@ -287,7 +287,10 @@ static bool has_rejections(const struct agent *a)
     const void *id;
     for (size_t i = 0; map_each(&a->verdicts->by_id, &i, &id, NULL, NULL);) {
         const struct entry *e = intent_entry(a->intent, id);
-        if (admission_verdict(a->verdicts, id)->type != VERDICT_PENDING ||
+        const struct verdict *v = admission_verdict(a->verdicts, id);
+        if (v->is_local)
+            continue;
+        if (v->type != VERDICT_PENDING ||
             (e && entry_status(e) != CHANGE_PENDING &&
                 !map_get(&a->converge->incremental->noted.changed, id, ID_BYTES)))
             return true;

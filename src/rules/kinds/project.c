@@ -164,6 +164,7 @@ bool project_member_strays(
     const char *project = object_project(o);
     if (!project || object_is_in(parent ? site_maker(j->site, parent) : NULL, project))
         return false;
+    v->is_local = true;
     return judge_keeps_out(v, VERDICT_BLOCKED, ERR_REF_UNKNOWN,
         what("%s has no %s on %s", TITLE_OF(o), o->kind == KIND_PORT ? "overlay" : "router",
             j->site->node),

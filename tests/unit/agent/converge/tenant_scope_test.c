@@ -463,6 +463,30 @@ static void test_objects_of_other_networks_refuse_a_small_change(void **state)
 #define TENANTS(f) cmocka_unit_test_setup_teardown(f, open_first_tenant, close_all)
 #define EMPTY(f) cmocka_unit_test_setup_teardown(f, open_cluster, close_all)
 
+/* A tenant can leave such a port behind, and must not slow the others down with it. */
+static void test_a_port_without_its_overlay_causes_no_full_render(void **state)
+{
+    static const char *const changes[] = {
+        PORT("far", "n3", "near", ""),
+        DELETE("port", "far"),
+        SET("router", "gone", "'exit':'none','exit_nodes':null,'gateway':null,'address':null"),
+    };
+    (void)state;
+    apply(DOC("project", "shop", "n1,n2", "'underlay':'eth1'"));
+    apply(ROUTER("gone", BY_SWITCH("198.51.100.9")) "," OVERLAY(
+        "gonenet", "'router':'gone'," DUAL_STACK));
+    apply(ROUTER("stays", BY_SWITCH("198.51.100.8")) "," DOC("switch", "near", "n3", ""));
+    apply(PORT("orphan", "n1", "gonenet", ""));
+    apply(SET("router", "gone", "'project':'shop'"));
+    apply(DELETE("overlay", "gonenet"));
+    expect_text(
+        does(0, "object.show", "{'kind':'port','name':'orphan'}"), "status/n1/state", "blocked");
+    expect_no_full_render(changes, ARRAY_LEN(changes));
+    apply(OVERLAY("gonenet", "'router':'gone'," DUAL_STACK));
+    expect_text(
+        does(0, "object.show", "{'kind':'port','name':'orphan'}"), "status/n1/state", "active");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -474,6 +498,7 @@ int main(void)
         EMPTY(test_the_first_port_of_a_firewalled_overlay_needs_no_full_render),
         EMPTY(test_the_first_guard_beside_a_flood_limit_needs_no_full_render),
         EMPTY(test_the_first_exit_of_a_node_renders_fully_once),
+        TENANTS(test_a_port_without_its_overlay_causes_no_full_render),
         TENANTS(test_simultaneous_changes_need_no_full_render),
         TENANTS(test_objects_of_other_networks_refuse_a_small_change),
         TENANTS(test_random_changes_render_as_they_do_in_full),
