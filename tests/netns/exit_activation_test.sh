@@ -75,9 +75,28 @@ done
 flood_stop
 check "none reaches that network" "$(counted far input)" 0
 
+check_none "no fault in a log" nodes_log_faults
+
+cp /usr/sbin/nft "$LAB_DIR/nft" || exit 1
+cat >"$LAB_DIR/failing-nft" <<END
+#!/bin/bash
+[ ! -f /dev/stdin ] || ! grep -q _copy /dev/stdin || exit 1
+exec "$LAB_DIR/nft" "\$@"
+END
+chmod +x "$LAB_DIR/failing-nft" && mount --bind "$LAB_DIR/failing-nft" /usr/sbin/nft || exit 1
+flood far 172.20.2.9 10.1.0.11
+check_has "without a copy of the set, the change fails" "$(node 1 port set b --routes 172.20.0.0/16 --yes 2>&1)" \
+    "nft could not replace a set"
+check "and the guests keep their exit" "$(pings a 198.18.0.9 -I 172.20.2.1)" yes
+umount --lazy /usr/sbin/nft || exit 1
+must 1 port set b --routes 172.20.0.0/16 --yes
+until_none "it succeeds once nft works" lacks 172.20.0.0/16 on n1 nft list table inet kar
+flood_stop
+check "no spoofed datagram has entered" "$(counted a input)" 0
+
 nodes_settle "$patience"
 check_none "no copy of a set remains" found '_copy\|swap_pending' <(on n1 nft list ruleset)
 check "nothing counted as damage" "$(node 1 drift -o json | gojq -c '[.repaired[]?.text]')" "[]"
-check_none "no fault in a log" nodes_log_faults
+check_none "no other fault in a log" found -v "cannot replace an nftables set" <(nodes_log_faults)
 nodes_stop
 lab_end

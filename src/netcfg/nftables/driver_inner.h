@@ -61,7 +61,7 @@ bool slices_step(struct nft_driver *d);
 /* Completes the work after a transaction, or abandons that before one. */
 void slices_end(struct nft_driver *d);
 /* Changes elements. is_prepared: the slices are ready for this change, and the work that it leaves
- * is the caller's to step through. Returns 0 or an errno. */
+ * is the caller's to step through. Returns 0 or an errno; ECANCELED: a required swap has failed. */
 int slices_change(struct nft_driver *d, const struct nft_change *c, bool is_prepared);
 
 #endif

@@ -267,6 +267,7 @@ static void result_set(
     *ret = (struct kop_result){.code = -ERR_KERNEL, .errno_ = errno_ == ENOENT ? ENODEV : errno_};
     snprintf(ret->text, sizeof(ret->text), "%s",
         errno_ == ENOENT           ? "another program changed the nftables rules of kar"
+        : errno_ == ECANCELED      ? "nft could not replace a set; the log has its error"
         : errno_ != EEXIST         ? nft_socket_strerror(d->socket, errno_)
         : c->added.elements.n == 0 ? "another tunnel has this VNI and UDP port"
                                    : "an nftables set has a conflicting element");

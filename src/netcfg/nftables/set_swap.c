@@ -36,15 +36,21 @@ static bool is_many(size_t deletions, size_t size)
     return deletions >= DELETIONS_MIN && deletions >= size / FRACTION;
 }
 
+static bool would_have_gap(
+    const struct nft_set *set, const struct netstate *deleted, const struct netstate *added)
+{
+    return set->flags & NFT_GAPLESS && count_in(deleted, set) > 0 && count_in(added, set) > 0;
+}
+
 /* `reached`: the additions that are not early. */
 static bool needs_swap(const struct nft_set *set, const struct netstate *installed,
     const struct netstate *deleted, const struct netstate *added, const struct netstate *reached)
 {
     if (!(set->flags & NFT_SWAPPABLE))
         return false;
-    const size_t deletions = count_in(deleted, set), additions = count_in(reached, set);
-    if (deletions > 0 && set->flags & NFT_GAPLESS && count_in(added, set) > 0)
+    if (would_have_gap(set, deleted, added))
         return true;
+    const size_t deletions = count_in(deleted, set), additions = count_in(reached, set);
     const size_t size = deletions + additions > 0 ? count_in(installed, set) : 0;
     return is_many(deletions, size) || additions * (size + additions) > ADDITION_WORK_MAX ||
            (deletions > DELETIONS_FEW && deletions * size > DELETION_WORK_MAX &&
@@ -85,6 +91,7 @@ bool set_swap_plan(const struct netstate *installed, const struct netstate *dele
                 continue;
             s.sets |= 1ULL << i;
             s.table = s.part->sets[i].table;
+            s.prevents_gap |= would_have_gap(&s.part->sets[i], deleted, added);
         }
     }
     netstate_done(&early);

@@ -19,6 +19,7 @@ struct set_swap {
     enum ruleset_table table;
     uint64_t sets;                  /* 1 << their index in the part */
     struct element_counts elements; /* of these sets after the change; the caller frees v */
+    bool prevents_gap;              /* otherwise it only saves time */
 };
 
 /* false: the change needs no swap. All states are sorted. */

@@ -6,8 +6,10 @@
  *
  * Happy path: other changes pass between the slices. During a swap the tables would be listed as
  * damaged, so the cache stands in for them, and a listing ends the swap first.
- * Failure modes: a failed preparation is abandoned. After the transaction, a failure leaves tables
- * that filter correctly, and that the next plan repairs. */
+ * Failure modes: a failed preparation is abandoned, and the change fails if it would then open a
+ * filter. After the transaction, a failure leaves tables that filter correctly, and that the next
+ * plan repairs. */
+#include <errno.h>
 #include <stdlib.h>
 
 #include "base/log.h"
@@ -243,7 +245,9 @@ int slices_change(struct nft_driver *d, const struct nft_change *c, bool is_prep
     slices_begin(d, c, 0);
     while (slices_step(d))
         continue;
-    int r = d->slices.phase == SLICES_READY ? commit(d, c) : send_elements(d, *c);
+    int r = d->slices.phase == SLICES_READY ? commit(d, c)
+            : needed.prevents_gap           ? ECANCELED
+                                            : send_elements(d, *c);
     slices_end(d);
     return r;
 }
