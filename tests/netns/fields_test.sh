@@ -489,6 +489,7 @@ tested[router.vni]=1 # exit_failover_test.sh sends over it; tests/unit/agent/ten
 tested[router.dns]=1 # guest_service_test.sh
 for f in router.announce overlay.assigned_public; do tested[$f]=1; done # bgp_announce_test.sh
 tested[router.peers]=1 tested[router.peer_prefixes]=1 # peering_test.sh
+tested[router.assigned_peers]=1 # tests/unit/agent/project/consent_test.c
 tested[port.guest_server]=1 # tests/vm/vale_takeover_test.sh
 # Name servers act in the resolver: dns_test has their cases.
 for f in {nic,bond,vlan,switch}.{dns,dns_search}; do tested[$f]=1; done
