@@ -63,10 +63,12 @@ static const struct nft_set sets[GUARD_SETS] = {
     {"meta mark set iifname . " prefix " map @guard_prefixes " \
         "meta mark . " field " != @guard_reserved meta mark set 0 goto guard_private_" drop, "a private address"}, \
     OTHER_ADDRESS(drop)
+/* A kernel without nft_meta_bridge can guard ports. It has no zones, which need that module too. */
+#define HAS_BRIDGE_NAMES USE_ZONES
 #define PRIVATE_CHAIN(field, drop) \
     {TABLE_BRIDGE, "guard_private_" drop, NULL, NFT_RULES( \
-        {"meta ibrname . " field " . ether saddr @guard_holders return", "the guest was the first to use it"}, \
-        {"meta ibrname . " field " @guard_claimed" DROP(drop), "another guest uses it"})}
+        {"meta ibrname . " field " . ether saddr @guard_holders return", "the guest was the first to use it", HAS_BRIDGE_NAMES}, \
+        {"meta ibrname . " field " @guard_claimed" DROP(drop), "another guest uses it", HAS_BRIDGE_NAMES})}
 
 #define VERB(verb) "@ll,112,32 " NFT_TEXT(verb) " "
 #define CLAIMED "{ meta obrname . @ll,144,128"
@@ -82,10 +84,11 @@ static const struct nft_chain chains[] = {
     PRIVATE_CHAIN("@th,64,128", "target"),
     {TABLE_BRIDGE, "guard_claim", NULL, NFT_RULES(
         {VERB(GUARD_CLAIM) "update @guard_holders " CLAIMED " . ether saddr" FOR_A_WHILE
-            "update @guard_claimed " CLAIMED FOR_A_WHILE, "a guest uses the address"},
-        {VERB(GUARD_CLAIM) "drop", "also if the sets are full"},
+            "update @guard_claimed " CLAIMED FOR_A_WHILE, "a guest uses the address", HAS_BRIDGE_NAMES},
         {VERB(GUARD_RELEASE) "delete @guard_claimed " CLAIMED " } "
-            "delete @guard_holders " CLAIMED " . ether saddr } drop", "the address is free"})},
+            "delete @guard_holders " CLAIMED " . ether saddr }", "the address is free", HAS_BRIDGE_NAMES},
+        {VERB(GUARD_CLAIM) "drop", "also if the sets are full"},
+        {VERB(GUARD_RELEASE) "drop", "not for guests"})},
     {TABLE_BRIDGE, "guard_arp", NULL, NFT_RULES(
         {"@nh,0,48 != 0x000108000604" DROP("protocol"), "not for IPv4 over Ethernet"},
         {OTHER_MAC("arp saddr ether") DROP("mac"), "the sender's MAC address"},
