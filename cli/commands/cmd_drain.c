@@ -64,9 +64,9 @@ static void print_exit(struct screen *s, const struct value *exit, bool has_gues
             s, "the exit of router %s has moved to %s, with its connections\n", router, node);
     else if (text_is(exit, "state", "moved"))
         screen_style(s, STYLE_WARN,
-            "the exit of router %s has moved to %s, without all of its connections; see the log of "
-            "%s\n",
-            router, node, node);
+            "the exit of router %s has moved to %s, but %lld or more of its connections have not; "
+            "see the log of %s\n",
+            router, node, lost, node);
     else if (text_is(exit, "state", "moving"))
         screen_style(s, STYLE_WARN, "the exit of router %s is still moving\n", router);
     else if (reason)

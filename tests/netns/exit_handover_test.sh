@@ -46,6 +46,35 @@ step_bridged() {
     br_netfilter 0
 }
 
+# The standby already tracks the flows of its own guest, and they need several pages.
+step_many() {
+    local old=$active i
+    for i in 1 2; do on n$i sysctl -qw net.netfilter.nf_conntrack_udp_timeout=120 || exit 1; done
+    on "$([ $old = 1 ] && echo b || echo a)" python3 -c 'import socket, time
+s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+for port in range(10000, 14500):
+    s.sendto(b"x", ("198.18.0.9", port))
+    time.sleep(0.001)'
+    streams pause >/dev/null
+    drain n$old
+    check_has "thousands of flows move" "$said" "has moved to n$(other), with its connections"
+    moved "drain with many flows"
+    check "the new exit node translates them" \
+        "$(($(on n$active conntrack -L -p udp --reply-dst 203.0.113.100 2>/dev/null | wc -l) > 4096))" 1
+    must 3 node undrain n$old
+}
+
+step_no_gateway() {
+    local old=$active
+    ip link set "eth3-$(other)" nomaster || exit 1
+    drain n$old
+    check_has "a standby without gateway is named" "$said" "does not answer the ARP probes of n$(other)"
+    streams_survive "the exit has stayed"
+    ip link set "eth3-$(other)" master eth2 || exit 1
+    moved "the repair of the standby"
+    must 3 node undrain n$old
+}
+
 step_stays() {
     local standby
     standby=$(other)
@@ -131,7 +160,7 @@ balancer-3 tcp up far 203.0.113.100 81
 END
 active=$(holders 203.0.113.100)
 active=${active#n}
-[ $# != 0 ] || set -- drain bridged stays removal leave
+[ $# != 0 ] || set -- drain bridged many no_gateway stays removal leave
 for step; do "step_$step"; done
 check_none "the logs" nodes_log_faults
 [ -z "${SHOW_LOGS:-}" ] || tail -n 60 "$LAB_DIR"/n?.log

@@ -39,7 +39,8 @@ enum {
     HANDICAP_DRAINED = 1 << 0,
     HANDICAP_PARTIAL_BGP = 1 << 1,
     HANDICAP_NO_BGP = 1 << 2,
-    HANDICAPS = (1 << 3) - 1,
+    HANDICAP_NO_GATEWAY = 1 << 3,
+    HANDICAPS = (1 << 4) - 1,
 };
 
 struct exit_candidate {

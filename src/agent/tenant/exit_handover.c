@@ -9,8 +9,10 @@
  *
  * A holder that is no exit node any more, or has lost a link, gives the role up first. Its
  * successor then takes it as soon as it has the connections. */
+#include "agent/cluster/maintenance.h"
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
+#include "agent/status/published_state.h"
 #include "agent/tenant/connections.h"
 #include "agent/tenant/exit_inner.h"
 #include "agent/tenant/exits.h"
@@ -112,7 +114,7 @@ static void after_copy(struct exit *x, const struct transfer_progress *p)
         await_release(x);
     } else if (p->pages > 1 && p->rounds < COPY_ROUNDS_MAX) {
         transfer_again(h->transfer, false, 0);
-    } else if (is_at_rest) {
+    } else if (is_at_rest && x->gateway.has_answered) {
         h->term_before = x->election.view.term;
         h->is_activating = true;
         take(x);
@@ -158,6 +160,20 @@ static void look_for_source(struct exit *x, const struct object *router)
     } else if (agent_now(a) >= h->retry_at && a->exits->transfers == 0) {
         begin(x, router, intent_node(in, router_exit_of(router).nodes[x->election.view.holder]));
     }
+}
+
+/* The next drain of that node must not report this handover. */
+static void forget_ended_drain(struct exit *x, const struct router_exit *spec)
+{
+    struct exit_handover *h = &x->handover;
+    const struct object *from = intent_get(intent_in_effect(x->agent), &h->from);
+    const int at = from ? exit_node_index(spec, from->name) : EXIT_NOBODY;
+    if (!from || node_is_drained(from) ||
+        (at >= 0 && x->situation.nodes[at].handicap & HANDICAP_DRAINED))
+        return;
+    h->from = (object_id){0};
+    h->lost = 0;
+    status_publish(x->agent);
 }
 
 /* --- the holder ------------------------------------------------------------------------------- */
@@ -215,6 +231,8 @@ void exit_handover_step(struct exit *x, const struct object *router, const struc
         receive(x, router);
     else
         look_for_source(x, router);
+    if (!h->transfer)
+        forget_ended_drain(x, spec);
     if (x->election.holds)
         hold_sweeps(x, false);
     const struct object *from = h->transfer ? intent_get(intent_in_effect(a), &h->from) : NULL;

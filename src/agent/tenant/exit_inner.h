@@ -29,6 +29,15 @@ struct exit_bgp {
     bool is_faulty, cuts_off;
 };
 
+struct exit_gateway {
+    struct arp_query query; /* first, as in struct exit */
+    struct agent *agent;
+    bool is_asking;
+    bool has_answered; /* during this handover, or it cannot be asked */
+    unsigned misses;   /* in a row */
+    time_ms ask_at;
+};
+
 struct exit_handover {
     /* to this node */
     struct transfer *transfer; /* NULL: none is in progress */
@@ -55,6 +64,7 @@ struct exit {
     struct exit_election election;
     struct exit_situation situation;
     struct exit_handover handover;
+    struct exit_gateway gateway;
     struct exit_bgp bgp;
     object_id holder;   /* the node in the election's view, whose index an edit may change */
     bool examined, fit; /* this node's links */
@@ -97,6 +107,11 @@ void exits_wake_at(struct agent *a, time_ms at);
 void exit_handover_step(
     struct exit *x, const struct object *router, const struct router_exit *spec);
 void exit_handover_done(struct exit *x);
+
+/* exit_gateway.c. The step follows that of the handover. */
+void exit_gateway_step(struct exit *x, const struct object *router, const struct router_exit *spec);
+bool exit_gateway_is_silent(const struct exit_gateway *g);
+void exit_gateway_done(struct exit_gateway *g);
 
 /* exit_bgp.c. The step precedes that of the election. */
 void exit_bgp_step(struct exit *x, const struct object *router, const struct router_exit *spec);

@@ -3,6 +3,7 @@
 
 #include "agent/cluster/maintenance.h"
 #include "agent/cluster/members.h"
+#include "agent/converge/pause.h"
 #include "agent/status/health.h"
 #include "agent/tenant/exit_inner.h"
 #include "agent/tenant/exits.h"
@@ -88,6 +89,33 @@ static bool has_old_node(const struct exit_situation *s)
     return false;
 }
 
+static int standby_without_gateway(const struct exit_situation *s, int holder)
+{
+    for (int i = 0; i < (int)s->n; i++)
+        if (i != holder && s->nodes[i].handicap & HANDICAP_NO_GATEWAY)
+            return i;
+    return EXIT_NOBODY;
+}
+
+static void explain_no_successor(
+    const struct exit *x, const struct object *router, const char *problem, struct err *ret)
+{
+    const struct router_exit spec = router_exit_of(router);
+    const int at = standby_without_gateway(&x->situation, x->election.view.holder);
+    if (at != EXIT_NOBODY)
+        err_set(ret, ERR_UNREACHABLE, problem,
+            why("gateway %s does not answer the ARP probes of %s",
+                ip_format(&spec.gateway4, (char[IP_TEXT]){0}), spec.nodes[at]),
+            offer(fix("check that the uplink of switch %s on %s is in the gateway's network",
+                      spec.switch_name, spec.nodes[at]),
+                action_show(router)));
+    else
+        err_set(ret, ERR_UNREACHABLE, problem,
+            why("each other exit node is unreachable, drained or paused, or has lost a link or "
+                "BGP"),
+            offer(fix("repair another exit node, or add one to exit_nodes"), action_show(router)));
+}
+
 /* Whether the active exit node keeps the role although it is drained. */
 static bool stays(const struct exit *x, const struct object *router, struct err *ret)
 {
@@ -114,10 +142,7 @@ static bool stays(const struct exit *x, const struct object *router, struct err 
     else if (x->situation.nodes[at].is_paused)
         err_set(ret, ERR_IN_USE, problem, why("%s is paused", node), fix("resume %s", node));
     else if (!has_successor(x, &spec, at))
-        err_set(ret, ERR_UNREACHABLE, problem,
-            why("each other exit node is unreachable, drained or paused, or has lost a link or "
-                "BGP"),
-            offer(fix("repair another exit node, or add one to exit_nodes"), action_show(router)));
+        explain_no_successor(x, router, problem, ret);
     else
         return false;
     return true;
@@ -130,6 +155,31 @@ static bool is_valid(const struct value *row)
            value_is(row->v[EXIT_ROW_FLAGS], VALUE_INT) &&
            value_is(row->v[EXIT_ROW_FROM], VALUE_TEXT) &&
            value_is(row->v[EXIT_ROW_LOST], VALUE_INT);
+}
+
+/* Whether a node that cannot follow the move may still send its guests' packets to the former exit
+ * node. That passes them on only while it runs. */
+static bool is_still_used(const struct agent *a, const struct object *router,
+    const struct object *former, struct err *ret)
+{
+    const struct intent *in = intent_in_effect(a);
+    const char *name;
+    for (size_t i = 0; (name = intent_each_node_of(in, router, &i));) {
+        const struct cluster_member *m = exit_member(a, name);
+        const bool is_paused = pause_is(a, in, name, NULL);
+        if (!m || node_is_drained(intent_node(in, name)) ||
+            (!is_paused && (m->state == MEMBER_ALIVE || strcmp(name, a->node) == 0)))
+            continue;
+        err_set(ret, ERR_IN_USE,
+            what("the guests of %s on %s may still use the exit on %s", TITLE_OF(router), name,
+                former->name),
+            is_paused ? why("%s is paused, so it does not follow the move", name)
+                      : why("the kard of %s does not respond", name),
+            is_paused ? fix("resume %s", name)
+                      : fix("start it, or drain %s too if it has no guests", name));
+        return true;
+    }
+    return false;
 }
 
 /* By the row of the active exit node. The former one learns of the takeover before it has that. */
@@ -163,10 +213,13 @@ static const char *state_of(
         return exit_uses_host(intent_in_effect(a), router, node->name) ? "local" : NULL;
     if (!x || !exit_holder(x)) /* an election may be running */
         return exit_node_index(&spec, node->name) >= 0 && !(x && x->faulty) ? "moving" : NULL;
-    if (exit_holder(x) != node)
-        return state_after_move(x, router, node, to);
-    if (!stays(x, router, &reason))
+    if (exit_holder(x) != node) {
+        const char *state = state_after_move(x, router, node, to);
+        if (!state || strcmp(state, "moved") != 0 || !is_still_used(a, router, node, &reason))
+            return state;
+    } else if (!stays(x, router, &reason)) {
         return "moving";
+    }
     value_set(to, "reason", err_to_value(&reason));
     return "stays";
 }

@@ -44,6 +44,7 @@ static void exit_free(void *p)
     if (x->probing)
         arp_query_forget(x->agent, &x->query);
     exit_handover_done(x);
+    exit_gateway_done(&x->gateway);
     free(x);
 }
 
@@ -88,6 +89,7 @@ static unsigned own_flags(const struct exit *x)
     const struct agent *a = x->agent;
     bool retires = agent_is_drained(a) || agent_now(a) < a->exits->retires_until;
     return x->bgp.flags | (retires ? HANDICAP_DRAINED : 0) |
+           (exit_gateway_is_silent(&x->gateway) ? HANDICAP_NO_GATEWAY : 0) |
            (a->pause->until ? EXIT_IS_PAUSED : 0) | (x->handover.transfer ? EXIT_IS_RECEIVING : 0);
 }
 
@@ -440,6 +442,7 @@ static void exit_step(struct exit *x, const struct object *router, bool isolated
     situation_read(x, router, &spec, isolated);
     exit_election_step(&x->election, &x->situation);
     exit_handover_step(x, router, &spec);
+    exit_gateway_step(x, router, &spec);
     if (x->probe_at == TIME_NEVER)
         result_take(x, &spec);
     holder_keep(x, &spec);

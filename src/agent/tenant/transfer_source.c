@@ -1,6 +1,7 @@
 /* transfer_source.c: see tenant/transfer_source.h. */
 #include "agent/tenant/transfer_source.h"
 
+#include <netinet/in.h>
 #include <stdlib.h>
 
 #include "agent/converge/converge.h"
@@ -51,6 +52,13 @@ static void visit(const void *listing, const struct connection *c, struct connec
         edit->action = CONNECTION_DELETE;
 }
 
+/* A receiver with little space keeps the first ones, and a UDP flow usually survives its loss. */
+static int tcp_first(const void *x, const void *y)
+{
+    const struct connection *a = x, *b = y;
+    return (b->protocol == IPPROTO_TCP) - (a->protocol == IPPROTO_TCP);
+}
+
 static int list(struct agent *a, const struct object *subject, struct listing l, struct err *e)
 {
     int r = 0;
@@ -58,6 +66,8 @@ static int list(struct agent *a, const struct object *subject, struct listing l,
     if (transfer_scope_of(intent_in_effect(a), subject, converge_last_actual(a), &l.scope) &&
         a->kernel->ops->edit_connections)
         r = a->kernel->ops->edit_connections(a->kernel, &(struct connection_visitor){visit, &l}, e);
+    if (l.found->n > 1)
+        qsort(l.found->v, l.found->n, sizeof(*l.found->v), tcp_first);
     transfer_scope_done(&l.scope);
     return r;
 }

@@ -14,12 +14,25 @@ enum {
     MOMENT_MS = 230,
 };
 
-static unsigned probes;
+enum { SENDER_MAC_AT = 22, SENDER_IP_AT = 28, TARGET_MAC_AT = 32, TARGET_IP_AT = 38 };
 
-static void lose_frame(void *ctx, const struct frame *f)
+static unsigned probes;
+static struct segment {
+    bool lacks_gateway;
+    struct frame reply; /* empty: none waits */
+} segments[NODES];
+
+static void send_frame(void *ctx, const struct frame *f)
 {
-    (void)ctx, (void)f;
+    static const uint8_t gateway[] = {203, 0, 113, 254}, mac[] = {2, 0, 0, 0, 0, 254};
+    struct segment *s = ctx;
     probes++;
+    if (s->lacks_gateway || memcmp(f->b + TARGET_IP_AT, gateway, sizeof(gateway)) != 0)
+        return;
+    s->reply = *f;
+    memcpy(s->reply.b + TARGET_MAC_AT, f->b + SENDER_MAC_AT, sizeof(mac));
+    memcpy(s->reply.b + SENDER_MAC_AT, mac, sizeof(mac));
+    memcpy(s->reply.b + SENDER_IP_AT, gateway, sizeof(gateway));
 }
 
 static void watch_arp(void *ctx, const struct ip *v, size_t n)
@@ -33,21 +46,27 @@ static bool watch_beacons(void *ctx, const uint32_t *links, size_t n)
     return true;
 }
 
-static bool receive_nothing(void *ctx, enum frame_class class, struct frame *ret)
+static bool receive_frame(void *ctx, enum frame_class class, struct frame *ret)
 {
-    (void)ctx, (void)class, (void)ret;
-    return false;
+    struct segment *s = ctx;
+    if (class != FRAME_ARP || s->reply.n == 0)
+        return false;
+    *ret = s->reply;
+    s->reply.n = 0;
+    return true;
 }
 
-/* No probe is answered, so each one takes its whole timeout. */
+/* Only the gateway answers, so any other probe takes its whole timeout. */
 static void open_exits(void **state)
 {
-    static const struct frame_wire wire = {
-        NULL, lose_frame, watch_arp, watch_beacons, receive_nothing};
+    static struct frame_wire wires[NODES];
     open_cluster(state);
     for (unsigned i = 0; i < NODES; i++) {
         test_agent_stop(&c.node[i].t);
-        c.node[i].t.frames = &wire;
+        segments[i] = (struct segment){0};
+        wires[i] = (struct frame_wire){
+            &segments[i], send_frame, watch_arp, watch_beacons, receive_frame};
+        c.node[i].t.frames = &wires[i];
         node_start(&c.node[i]);
         pass(1500);
     }
@@ -159,6 +178,45 @@ static void a_drained_node_hands_over_without_a_gap(void **state)
     close_all(state);
 }
 
+static void an_exit_does_not_move_to_a_standby_without_gateway(void **state)
+{
+    open_exits(state);
+    segments[1].lacks_gateway = true;
+    does(2, "node.drain", "{'name':'n1'}");
+    pass(20000);
+    assert_int_equal(nodes_with_address(), 1 << 0);
+    struct value *l = exits_of_drained(c.node[2].t.agent, "n1");
+    expect_text(l->v[0], "state", "stays");
+    expect_text(
+        l->v[0], "reason/why", "gateway 203.0.113.254 does not answer the ARP probes of n2");
+    value_free(l);
+
+    segments[1].lacks_gateway = false;
+    pass(10000);
+    assert_int_equal(nodes_with_address(), 1 << 1);
+    assert_string_equal(state_in_maintenance("n1"), "moved");
+    close_all(state);
+}
+
+static void a_node_that_cannot_follow_keeps_the_drained_one_in_use(void **state)
+{
+    open_exits(state);
+    does(2, "node.pause", "{'name':'n3'}");
+    does(2, "node.drain", "{'name':'n1'}");
+    pass(2000);
+    assert_int_equal(nodes_with_address(), 1 << 1);
+    assert_string_equal(state_in_maintenance("n1"), "stays");
+    does(2, "node.resume", "{'name':'n3'}");
+    pass(2000);
+    assert_string_equal(state_in_maintenance("n1"), "moved");
+
+    does(2, "node.undrain", "{'name':'n1'}");
+    pass(2000);
+    does(2, "node.drain", "{'name':'n1'}");
+    assert_string_equal(state_in_maintenance("n1"), "none");
+    close_all(state);
+}
+
 static void a_node_that_is_no_exit_node_any_more_is_replaced_without_probes(void **state)
 {
     open_exits(state);
@@ -211,6 +269,8 @@ int main(void)
         cmocka_unit_test(a_dead_exit_node_is_replaced_in_time),
         cmocka_unit_test(a_slow_change_does_not_delay_the_replacement),
         cmocka_unit_test(a_drained_node_hands_over_without_a_gap),
+        cmocka_unit_test(an_exit_does_not_move_to_a_standby_without_gateway),
+        cmocka_unit_test(a_node_that_cannot_follow_keeps_the_drained_one_in_use),
         cmocka_unit_test(a_node_that_is_no_exit_node_any_more_is_replaced_without_probes),
         cmocka_unit_test(only_an_exit_node_gets_the_connections),
         cmocka_unit_test(a_removed_node_gives_its_exit_up),
