@@ -464,7 +464,8 @@ static void warn_of_absent_peers(struct draft *d, struct words *peers)
 {
     err_set(errs_add(&d->warnings), ERR_REF_UNKNOWN,
         what("peers do not exist: %s", words_text(peers)),
-        why("the entry has no effect now, but lets any later router of that name become a peer"),
+        why("the entry has no effect now; unless it is bound to a former router of another "
+            "project, any later router of that name can become a peer"),
         offer(fix("create the router, or correct or remove the entry"),
             action_list(KIND_ROUTER, NULL)));
 }

@@ -145,19 +145,34 @@ static bool is_private(const struct prefix *p)
     return false;
 }
 
-static void check_public_subnets(
-    struct rules *r, const struct object *own, const struct object *importer)
+static void check_public_subnet(struct rules *r, const struct object *overlay,
+    const struct object *exporter, const struct object *importer)
 {
     struct prefix p;
-    for (uint8_t family = 4; r->o->kind == KIND_OVERLAY && family <= 6; family += 2)
-        if (overlay_subnet(r->o, family, &p) && !is_private(&p) &&
-            trusts(r->in, importer, own->name))
-            rule_warn(r, "/spec/subnet", ERR_FIELD_CONFLICT,
+    for (uint8_t family = 4; family <= 6; family += 2)
+        if (overlay_subnet(overlay, family, &p) && !is_private(&p) &&
+            trusts(r->in, importer, exporter->name))
+            rule_warn(r, overlay == r->o ? "/spec/subnet" : "/spec/peers", ERR_FIELD_CONFLICT,
                 what("the guests of peer %s would reach %s in %s", importer->name,
-                    prefix_format(&p, (char[PREFIX_TEXT]){0}), TITLE_OF(r->o)),
+                    prefix_format(&p, (char[PREFIX_TEXT]){0}), TITLE_OF(exporter)),
                 why("the subnet is not a private one, and replaces the outside network of these "
                     "addresses"),
-                fix("use a private subnet, or have the peer limit the prefixes that it accepts"));
+                fix("use a private subnet, or limit the prefixes that %s accepts", importer->name));
+}
+
+/* The subnet may be new, or the peering. */
+static void check_public_subnets(
+    struct rules *r, const struct object *own, const struct object *peer)
+{
+    const struct object *o;
+    if (r->o->kind == KIND_OVERLAY)
+        check_public_subnet(r, r->o, own, peer);
+    for (size_t i = 0; r->o == own && (o = router_each_overlay(r->in, own, &i));)
+        if (!rules_subject(r, &o->id))
+            check_public_subnet(r, o, own, peer);
+    for (size_t i = 0; r->o == own && (o = router_each_overlay(r->in, peer, &i));)
+        if (!rules_subject(r, &o->id) && !rules_subject(r, &peer->id))
+            check_public_subnet(r, o, peer, own);
 }
 
 void rule_peer_networks(struct rules *r)

@@ -81,6 +81,20 @@ static void test_only_accepted_prefixes_are_routed(void **state)
     assert_null(value_get(stored(KIND_ROUTER, "acme.main")->spec, "assigned_peers"));
 }
 
+static void test_a_peering_warns_of_a_public_subnet(void **state)
+{
+    (void)state;
+    const char *warning = "the guests of peer acme.main would reach 203.0.113.0/24 in router "
+                          "globex.main";
+    apply(IN("globex", DOC("overlay", "test", "'router':'main','subnet':'203.0.113.0/24'")));
+    globex_agrees();
+    expect_warning(
+        apply(BY_OPERATOR(SET("router", "acme.main", "'peers':'globex.main'"))), warning);
+    apply(IN("globex", SET("router", "main", "'peers':null")));
+    expect_warning(
+        apply(BY_OPERATOR(SET("router", "globex.main", "'peers':'acme.main'"))), warning);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -88,6 +102,7 @@ int main(void)
         PROJECTS(test_an_early_consent_ends_with_the_project),
         PROJECTS(test_consent_follows_a_rename),
         PROJECTS(test_only_accepted_prefixes_are_routed),
+        PROJECTS(test_a_peering_warns_of_a_public_subnet),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

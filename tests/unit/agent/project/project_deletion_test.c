@@ -13,15 +13,6 @@ static size_t members_of(const char *project)
     return n;
 }
 
-static void expect_warning(const struct value *reply, const char *text)
-{
-    for (int64_t i = 0; i < count_at(reply, "warnings"); i++)
-        if (strcmp(text_at(at(reply, "warnings")->v[i], "what"), text) == 0)
-            return;
-    show_json(reply);
-    fail_msg("no warning \"%s\"", text);
-}
-
 static bool has_link(const char *name)
 {
     return netstate_link(kernel_fake_state(c.node[0].t.kernel), name) != NULL;

@@ -61,6 +61,15 @@ static inline void expect_stored(
         "overlay", "web", "'router':'main','subnet':'10.1.0.0/24'") "," DOC("port", "www", \
         "'switch':'web','firewall':'https'")
 
+static inline void expect_warning(const struct value *reply, const char *text)
+{
+    for (int64_t i = 0; i < count_at(reply, "warnings"); i++)
+        if (strcmp(text_at(at(reply, "warnings")->v[i], "what"), text) == 0)
+            return;
+    show_json(reply);
+    fail_msg("no warning \"%s\"", text);
+}
+
 static inline int open_projects(void **state)
 {
     open_cluster(state);
