@@ -9,6 +9,7 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "intent/kinds/router.h"
+#include "intent/project/project.h"
 #include "netcfg/kinds/guest_limits.h"
 #include "netcfg/nftables/part_limits.h"
 #include "schema/action.h"
@@ -197,19 +198,25 @@ static bool watch_poll(struct agent *a)
 
 /* --- reports ---------------------------------------------------------------------------------- */
 
+static const char *cure_of(
+    const struct agent *a, const struct object *o, enum limit k, struct err_text *ret)
+{
+    const char *ask = object_project(o) ? "ask the operator to " : "";
+    if (k == CONNECTIONS && router_shared_connection_limit(o, a->limit_watch->table))
+        return err_text_format(ret, "%sraise the project's connections_max", ask);
+    if (k == RESOLVE)
+        return err_text_format(ret, "%sraise the router's %s", ask, limits[k].field);
+    if (k != PROJECTS && (o->kind == KIND_PORT || o->kind == KIND_ROUTER))
+        return err_text_format(ret, "%sraise %s of %s", ask, limits[k].field, TITLE_OF(o));
+    if (k == PROJECTS || k == CONNECTIONS)
+        return err_text_format(ret, "%sraise the sysctl net.netfilter.nf_conntrack_max", ask);
+    return "create a port for its interface, with higher limits";
+}
+
 static void note_fault(struct agent *a, const struct object *o, enum limit k)
 {
-    bool has_fields = o->kind == KIND_PORT || o->kind == KIND_ROUTER;
+    const char *cure = cure_of(a, o, k, &(struct err_text){0});
     struct err e;
-    const char *cure = k == PROJECTS
-                           ? "ask the operator to raise the sysctl net.netfilter.nf_conntrack_max"
-                       : k == CONNECTIONS &&
-                               router_shared_connection_limit(o, a->limit_watch->table)
-                           ? "ask the operator to raise the project's connections_max"
-                       : k == RESOLVE     ? what("raise the router's %s", limits[k].field)
-                       : has_fields       ? what("raise %s of %s", limits[k].field, TITLE_OF(o))
-                       : k == CONNECTIONS ? "raise the sysctl net.netfilter.nf_conntrack_max"
-                                          : "create a port for its interface, with higher limits";
     err_set(&e, ERR_LIMIT, what("%s %s", TITLE_OF(o), limits[k].what), why("%s", limits[k].why),
         offer(fix("reduce the guest's load, or %s", cure), action_show(o)));
     health_note(a, &o->id, OBJ_DEGRADED, &e);
