@@ -18,7 +18,9 @@ EXEMPT = ("project.encrypt",)  # as with overlay.encrypt, the nodes' WireGuard i
 EXCUSES = {f"project.{field}": {"shared_state"} for field in ("exit", "exit_nodes")}
 LOAD = "busy"
 RIVAL = "tenants"  # the edit can give an object the address or port of another tenant's
-REPEAT = "live_state"  # a full render that depends on live state is repeated once the kernel has followed
+# A full render is repeated if it depends on live state, or if the dump after it shows more of the host: the first exit
+# by the host saves the forwarding setting of each link, also of those that were added since the last dump.
+REPEATS = ("live_state", "host")
 
 
 def is_new(field: Json) -> bool:
@@ -67,7 +69,7 @@ class Renders:
             self.excused |= {RIVAL} & self._reasons_of_any_edit()
         repeats = {series_of(line) for line in lines if reason_of(line) in self.excused}
         for line in sorted(lines):
-            if reason_of(line) not in self.excused and not (reason_of(line) == REPEAT and series_of(line) in repeats):
+            if reason_of(line) not in self.excused and not (reason_of(line) in REPEATS and series_of(line) in repeats):
                 step.violation("render", "the change", "an incremental render", line)
 
     def _edits_only_new_fields(self, config: Config, doc: Json) -> bool:
