@@ -35,6 +35,7 @@ struct kop {
     bool disruptive;  /* the link is taken down or made anew */
     bool final;       /* it has no inverse */
     bool joined;      /* is sent together with the operation before it (plan_handover.c) */
+    bool is_default;  /* KOP_VLAN_ADD: has no effect on a port that has got VLANs meanwhile */
     char reason[160]; /* "vlan storage: mtu 1500 → 9000" */
     union {
         struct netif *link;   /* owned by the plan */

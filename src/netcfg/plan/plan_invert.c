@@ -88,7 +88,7 @@ void undo_add(struct inverter *v, enum undo_stage stage, enum kop_type type, con
 {
     row.type = type;
     row.object = of->object;
-    row.disruptive = row.joined = false;
+    row.disruptive = row.joined = row.is_default = false;
     snprintf(row.reason, sizeof(row.reason), "undo of: %.140s", of->reason);
     struct plan *to = stage == UNDO_IN_PLACE ? v->out
                       : stage == UNDO_LAST   ? &v->last

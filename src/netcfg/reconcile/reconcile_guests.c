@@ -174,8 +174,10 @@ void guest_ports_plan(
             continue;
         for (size_t v = 0; anew && v < p->vlans_n; v++)
             add_vlan(p, bridge, g->vlans.v[p->vlans_from + v], plan);
-        if (!p->had_vlans && !netif_is_adopted(bridge)) /* which has its own default VLAN */
-            add_vlan(p, bridge, native, plan);
+        if (p->had_vlans || netif_is_adopted(bridge)) /* which has its own default VLAN */
+            continue;
+        add_vlan(p, bridge, native, plan);
+        plan->v[plan->n - 1].is_default = true;
     }
     plan_join_vlans(plan, links);
 }

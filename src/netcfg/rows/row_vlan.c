@@ -235,6 +235,9 @@ static int vlan_delete(struct netstate *s, const struct netvlan *v)
 
 static int vlan_model(struct netstate *s, const struct kop *op)
 {
+    ROWS_OF_LINK(s->vlans, i, op->vlan.link)
+    if (op->is_default)
+        return 0;
     return vlans_change(s, op, kop_adds(op) ? vlan_add : vlan_delete);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/point.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
 enum { VLANS_MAX = 4094 };
@@ -98,12 +99,12 @@ static int vlans_dump(struct kernel_nl *k, struct err *e)
 }
 
 /* That list of ports cannot be had of one port. */
-static int vlans_dump_of(struct kernel_nl *k, uint32_t of, struct err *e)
+static struct nl_msg *vlans_of_message(uint32_t of)
 {
     struct nl_msg *m = message_new(RTM_GETVLAN, 0);
     struct br_vlan_msg bvm = {.family = AF_BRIDGE, .ifindex = of};
     nlmsg_append(m, &bvm, sizeof(bvm), NLMSG_ALIGNTO);
-    return rows_ask(k, ROW_VLAN, of, m, e);
+    return m;
 }
 
 static int vlan_list(struct kernel_nl *k, uint32_t of, struct err *e)
@@ -113,7 +114,9 @@ static int vlan_list(struct kernel_nl *k, uint32_t of, struct err *e)
     if (of == 0)
         return vlans_dump(k, e);
     const struct link_row *row = kernel_cache_link(&k->cache, of);
-    return row->link.kind == LINK_BRIDGE || row->master_index != 0 ? vlans_dump_of(k, of, e) : 0;
+    if (row->link.kind != LINK_BRIDGE && row->master_index == 0)
+        return 0;
+    return rows_ask(k, ROW_VLAN, of, vlans_of_message(of), e);
 }
 
 static bool vlan_event(struct kernel_cache *c, struct nlmsghdr *h)
@@ -155,14 +158,10 @@ bool vlans_announced(struct kernel_cache *c, const struct bridge_message *m, boo
 
 /* --- changes ---------------------------------------------------------------------------------- */
 
-static int vlan_change(
-    struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
+static struct nl_msg *vlan_message(const struct kop *op, uint32_t index)
 {
     const struct netvlan *v = &op->vlan;
     bool add = op->type == KOP_VLAN_ADD;
-    uint32_t index = row_link_index(op, &results[i]);
-    if (index == 0)
-        return 0;
     struct nl_msg *m = message_new(add ? RTM_SETLINK : RTM_DELLINK, 0);
     struct ifinfomsg ifi = {.ifi_family = AF_BRIDGE, .ifi_index = (int)index};
     struct bridge_vlan_info info = {.vid = v->vid}, last;
@@ -183,9 +182,74 @@ static int vlan_change(
     }
     nla_put(m, IFLA_BRIDGE_VLAN_INFO, sizeof(last), &last);
     nla_nest_end(m, spec);
+    return m;
+}
+
+struct port_vlans {
+    size_t n;
+    uint16_t ignored, pvid;
+    uint16_t untagged; /* any but `ignored`, or 0 */
+};
+
+static void port_vlans_take(void *ctx, struct nlmsghdr *h)
+{
+    struct port_vlans *p = ctx;
+    struct row_list rows = {0};
+    vlan_entries_decode(&rows, h, false);
+    for (size_t i = 0; i < rows.n; i++) {
+        const struct netvlan *v = &((const struct vlan_row *)rows.v)[i].vlan;
+        p->pvid = v->pvid ? v->vid : p->pvid;
+        p->untagged = v->untagged && v->vid != p->ignored ? v->vid : p->untagged;
+    }
+    p->n += rows.n;
+    free(rows.v);
+}
+
+/* Bypasses the cache. A port that has left its bridge has none. */
+static struct port_vlans port_vlans_read(struct kernel_nl *k, uint32_t index, uint16_t ignored)
+{
+    struct port_vlans p = {.ignored = ignored};
+    struct err gone;
+    (void)dump_ask(k, vlans_of_message(index), port_vlans_take, &p, &gone);
+    return p;
+}
+
+/* A hypervisor attaches a port and sets its PVID in two steps, and the kernel has no conditional
+ * addition. If the second step falls between the check and the addition, it is repeated. */
+static int vlan_add_default(struct kernel_nl *k, const struct kop *op, uint32_t index, size_t i,
+    struct kop_result *results, struct err *e)
+{
+    int r = request_flush(k, e);
+    if (r != 0 || port_vlans_read(k, index, 0).n > 0)
+        return r;
+    POINT("default-vlan");
+    r = request_add(k, vlan_message(op, index), i, NULL, results, e);
+    if (r == 0)
+        r = request_flush(k, e);
+    if (r != 0)
+        return r;
+    struct port_vlans now = port_vlans_read(k, index, op->vlan.vid);
+    if (now.pvid != op->vlan.vid || now.untagged == 0)
+        return 0;
+    struct kop remove = *op, repeat = *op;
+    remove.type = KOP_VLAN_DELETE;
+    repeat.vlan.vid = now.untagged;
+    r = request_add(k, vlan_message(&repeat, index), i, NULL, results, e);
+    return r != 0 ? r : request_add(k, vlan_message(&remove, index), i, row_is_gone, results, e);
+}
+
+static int vlan_change(
+    struct kernel_nl *k, const struct kop *op, size_t i, struct kop_result *results, struct err *e)
+{
     /* EOPNOTSUPP: it has left its bridge, and its VLANs with it. */
     static const int not_there[REQUEST_TOLERATED] = {ENODEV, ENOENT, ESRCH, EOPNOTSUPP};
-    return request_add(k, m, i, add ? NULL : not_there, results, e);
+    bool add = op->type == KOP_VLAN_ADD;
+    uint32_t index = row_link_index(op, &results[i]);
+    if (index == 0)
+        return 0;
+    if (add && op->is_default)
+        return vlan_add_default(k, op, index, i, results, e);
+    return request_add(k, vlan_message(op, index), i, add ? NULL : not_there, results, e);
 }
 
 static enum kernel_feature vlan_needs(const void *row)
