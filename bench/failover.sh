@@ -37,7 +37,7 @@ measure() {                                                                     
     flows pin probe tcp a b 10.1.0.50 80 >/dev/null
     run_change "$1" &
     changer=$!
-    sleep "${wait_us}e-6"
+    sleep "$(printf %d.%06d $((wait_us / 1000000)) $((wait_us % 1000000)))"
     echo "$1 $(flows failover a b 10.1.0.50 80) ${duration_us[$1]}" >>"$LAB_DIR/times"
     wait $changer || exit 1
 }
