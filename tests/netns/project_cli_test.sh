@@ -56,7 +56,7 @@ check "explain" "$(tenant explain overlay | grep -cE '^  (router|underlay) ')" 1
 printf -- '---\n{kind: firewall, name: %s}\n' a b >"$LAB_DIR/net.yaml"
 succeeds apply -f "$LAB_DIR/net.yaml"
 check_has "a quota" "$(tenant firewall create c 2>&1)" quota
-check_has "status" "$(tenant status | words)" "project acme: converged"
+until_none "status, once n2 has reported" lacks "project acme: converged" tenant status
 check_has "shows it as full" "$(tenant status | words)" "firewalls 3 3 full"
 echo '{kind: firewall, name: a}' >"$LAB_DIR/net.yaml"
 check "diff" "$(tenant diff -f "$LAB_DIR/net.yaml" --prune | words)" "- firewall b"
