@@ -134,7 +134,7 @@ class Draw:
 def drop_refused_forwards(doc: Json, refusal: Refused) -> bool:
     """Returns whether that has removed some, and left others."""
     refused = {int(found[1]) for at in refusal.places if (found := re.match(r"/docs/0/spec/forwards/(\d+)", at))}
-    if not refused:
+    if not refused or "forwards" not in doc.get("spec", {}):  # a port's rename edits forwards too
         return False
     doc["spec"]["forwards"] = [entry for i, entry in enumerate(doc["spec"]["forwards"]) if i not in refused]
     return bool(doc["spec"]["forwards"])
