@@ -78,9 +78,9 @@ class ProjectValues(OptionValues):
         return "eth2" if self.get("underlay") == "eth1" else "eth1"
 
     def project_encrypt(self) -> bool:
-        for overlay in self.config.roles["overlay"]:  # WireGuard carries no multicast
-            if self.config.get(overlay, "project") == self.config.name(self.item) and self.config.get(overlay, "group"):
-                self.patches.setdefault(overlay, {})["group"] = None
+        for overlay in self.config.roles["overlay"]:
+            if self.config.get(overlay, "project") == self.config.name(self.item):
+                self.prepare_encryption(overlay)
         for router in self.config.members(self.item):  # a peer outside the project would not follow
             if self.config.get(router, "peers"):
                 self.patches.setdefault(router, {})["peers"] = None

@@ -316,9 +316,14 @@ class Values:
         for overlay in self.config.roles["overlay"]:
             if self.config.get(overlay, "router") == self.get("router") or has_peers:
                 self.patches.setdefault(overlay, {})["encrypt"] = value
-                if self.config.get(overlay, "group"):  # WireGuard carries no multicast
-                    self.patches[overlay]["group"] = None
+                self.prepare_encryption(overlay)
         return value
+
+    def prepare_encryption(self, overlay):
+        if self.config.get(overlay, "group"):  # WireGuard carries no multicast
+            self.patches.setdefault(overlay, {})["group"] = None
+        if self.config.get(overlay, "udp_checksum") == "off":  # its tunnels use IPv6
+            self.patches.setdefault(overlay, {})["udp_checksum"] = None
 
     def release_addresses(self, port):
         for field in ("address", "shared"):
