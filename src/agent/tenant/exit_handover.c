@@ -8,7 +8,8 @@
  *     adds the last connections    ◄─ released ─ deletes its translations
  *
  * A holder that is no exit node any more, or has lost a link, gives the role up first. Its
- * successor then takes it as soon as it has the connections. */
+ * successor then takes it as soon as it has the connections. After a long vacancy it probes as
+ * well, because another host may have taken the address. */
 #include "agent/cluster/maintenance.h"
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
@@ -137,14 +138,15 @@ static void receive(struct exit *x, const struct object *router)
     bool goes_on = is_successor(x) && agent_now(x->agent) < h->ends;
     if (x->election.holds)
         transfer_replace(h->transfer);
-    else if (goes_on && p->state == TRANSFER_RELEASED)
+    else if (goes_on && p->state == TRANSFER_RELEASED && !x->faulty)
         take(x);
+    bool awaits_probes = p->state == TRANSFER_RELEASED && !x->election.holds;
     if (goes_on && p->state == TRANSFER_COPIED)
         after_copy(x, p);
     else if (goes_on &&
              p->state == TRANSFER_REFUSED) /* it may lack the change that added this node */
         await_release(x);
-    else if (!goes_on || p->state != TRANSFER_ASKING)
+    else if (!goes_on || (p->state != TRANSFER_ASKING && !awaits_probes))
         end(x, router, p);
 }
 
@@ -236,7 +238,8 @@ void exit_handover_step(struct exit *x, const struct object *router, const struc
     if (x->election.holds)
         hold_sweeps(x, false);
     const struct object *from = h->transfer ? intent_get(intent_in_effect(a), &h->from) : NULL;
-    x->situation.awaits_connections = from && exit_node_index(spec, from->name) < 0;
+    x->situation.awaits_connections = from && exit_node_index(spec, from->name) < 0 &&
+                                      transfer_progress(h->transfer)->state != TRANSFER_RELEASED;
     exits_wake_at(a, h->transfer ? h->ends : h->retry_at);
 }
 

@@ -19,20 +19,24 @@ enum { SENDER_MAC_AT = 22, SENDER_IP_AT = 28, TARGET_MAC_AT = 32, TARGET_IP_AT =
 static unsigned probes;
 static struct segment {
     bool lacks_gateway;
+    bool has_rival;     /* another host with the router's address */
     struct frame reply; /* empty: none waits */
 } segments[NODES];
 
 static void send_frame(void *ctx, const struct frame *f)
 {
-    static const uint8_t gateway[] = {203, 0, 113, 254}, mac[] = {2, 0, 0, 0, 0, 254};
+    static const uint8_t gateway[] = {203, 0, 113, 254}, router[] = {203, 0, 113, 100};
+    static const uint8_t mac[] = {2, 0, 0, 0, 0, 254};
+    const uint8_t *target = f->b + TARGET_IP_AT;
     struct segment *s = ctx;
     probes++;
-    if (s->lacks_gateway || memcmp(f->b + TARGET_IP_AT, gateway, sizeof(gateway)) != 0)
+    if ((s->lacks_gateway || memcmp(target, gateway, sizeof(gateway)) != 0) &&
+        (!s->has_rival || memcmp(target, router, sizeof(router)) != 0))
         return;
     s->reply = *f;
     memcpy(s->reply.b + TARGET_MAC_AT, f->b + SENDER_MAC_AT, sizeof(mac));
     memcpy(s->reply.b + SENDER_MAC_AT, mac, sizeof(mac));
-    memcpy(s->reply.b + SENDER_IP_AT, gateway, sizeof(gateway));
+    memcpy(s->reply.b + SENDER_IP_AT, target, sizeof(gateway));
 }
 
 static void watch_arp(void *ctx, const struct ip *v, size_t n)
@@ -232,6 +236,25 @@ static void a_node_that_is_no_exit_node_any_more_is_replaced_without_probes(void
     close_all(state);
 }
 
+static void an_address_that_was_taken_during_a_vacancy_is_left_alone(void **state)
+{
+    open_exits(state);
+    does(2, "node.pause", "{'name':'n2'}");
+    asks(2, "change.apply",
+        "{'yes':true,'docs':[{'op':'set','kind':'router','name':'red','spec':{'exit_nodes':['n2']}}"
+        "]}");
+    pass(5000);
+    assert_int_equal(nodes_with_address(), 0);
+    segments[1].has_rival = true;
+    does(0, "node.resume", "{'name':'n2'}");
+    pass(3000);
+    assert_int_equal(nodes_with_address(), 0);
+    segments[1].has_rival = false;
+    pass(2000);
+    assert_int_equal(nodes_with_address(), 1 << 1);
+    close_all(state);
+}
+
 static void only_an_exit_node_gets_the_connections(void **state)
 {
     struct value *params = value_map(), *result = NULL;
@@ -272,6 +295,7 @@ int main(void)
         cmocka_unit_test(an_exit_does_not_move_to_a_standby_without_gateway),
         cmocka_unit_test(a_node_that_cannot_follow_keeps_the_drained_one_in_use),
         cmocka_unit_test(a_node_that_is_no_exit_node_any_more_is_replaced_without_probes),
+        cmocka_unit_test(an_address_that_was_taken_during_a_vacancy_is_left_alone),
         cmocka_unit_test(only_an_exit_node_gets_the_connections),
         cmocka_unit_test(a_removed_node_gives_its_exit_up),
     };
