@@ -24,10 +24,6 @@ reaches() { until_is "$1" "$2" flows spread "${@:3:4}" "${7:-30}"; } # what, ans
 is_closed() { check "$1" "$(flows spread "${@:2}" 1)" none; }        # what, protocol, client, address, port
 pin() { check "$1 opens" "$(flows pin "$@")" yes; }                  # flow, protocol, client, server, address, port
 is_with() { until_is "$1" "$3" flows who "$2" 4; }                   # what, flow, server
-br_netfilter() {
-    local i
-    for i in 1 2 3; do on n$i sh -c "cd /proc/sys/net/bridge; echo $1 >bridge-nf-call-iptables; echo $1 >bridge-nf-call-ip6tables" || exit 1; done
-}
 full_renders() { for i in 1 2 3; do node $i metrics | found '^kar_renders_total.*"apply".*"full"'; done; }
 move() { # guest, node, address
     must 1 port set "$1" --nodes "n$2"

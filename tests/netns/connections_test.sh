@@ -37,8 +37,7 @@ ip -n n1 -batch - <<<"link add natbr up type bridge
     link set fwpr master natbr up
     link add old0 up master fwbr type veth peer name eth0 netns old" || exit 1
 ip -n old -batch - <<<$'address add 172.30.0.2/24 dev eth0\nlink set eth0 up\nroute add default via 172.30.0.1' || exit 1
-br_netfilter() { on n1 sh -c "cd /proc/sys/net/bridge; echo $1 >bridge-nf-call-iptables; echo $1 >bridge-nf-call-ip6tables" || exit 1; }
-br_netfilter 0
+br_netfilter 0 1
 on n1 sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward; exec nft -f -' \
     <<<'table ip own { chain out { type nat hook postrouting priority 100; ip saddr 172.30.0.0/24 oifname eth2 masquerade; }; }' || exit 1
 opens foreign tcp old far 198.18.0.9 1000
@@ -73,7 +72,7 @@ opens new-foreign tcp old far 198.18.0.9 1001
 check "so do fragments" "$(pings old 198.18.0.9 -s 4000)" yes
 opens public tcp f b 203.0.113.101 1002
 ip -n n1 link set dev vepa type bridge_slave hairpin on || exit 1
-br_netfilter 1
+br_netfilter 1 1
 opens public-br_netfilter tcp f b 203.0.113.101 1003
 serve a 2003
 check "a guest reaches its own forward" "$(ask a 203.0.113.100 2003)" "a 203.0.113.100"
@@ -83,7 +82,7 @@ ip -n m link set eth0 down
 until_none "so it ends when the guest leaves the node, even if the port stays" tracked 'dport=1005 '
 on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1
 check "the host's NAT works with a zone for its firewall bridge" "$(pings old 198.18.0.9)" yes
-br_netfilter 0
+br_netfilter 0 1
 on n1 nft 'table bridge own { chain c { type filter hook forward priority 0; oifname k meta protocol ip ct state != established drop; }; }' || exit 1
 check "a stateful bridge firewall of the host gets its state" "$(pings k 10.1.0.22)" yes
 opens public-tracked tcp f b 203.0.113.101 1004
@@ -195,14 +194,14 @@ counter_start moved 'udp dport 95'
 flows send flooded a mover 1 >/dev/null
 check "but not for the port that brings the address here" "$(pings moved 10.1.0.11) $(counted moved)" "yes none"
 
-br_netfilter 1
+br_netfilter 1 1
 opens translated tcp c a 203.0.113.100 2002
 must 1 firewall set inside --out to=10.1.0.0/24
 flows send translated a c 1 >/dev/null
 check "a reply does not admit a connection to a forward by its target" "$(flows send translated c a 1)" no
 must 1 firewall set inside --out to=203.0.113.100
 check "its outside address does" "$(flows send translated c a "$patience") $(flows send translated a c "$patience")" "yes yes"
-br_netfilter 0
+br_netfilter 0 1
 
 # --- a renumbered guest ---
 

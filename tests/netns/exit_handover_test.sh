@@ -21,10 +21,6 @@ moved() { # what
 }
 drain() { said=$(node 3 node drain "$@" 2>&1); }
 exit_states() { node 3 node drain "$1" -o json | gojq -r '[.exits[] | "\(.router) \(.state)"] | sort | join(", ")'; }
-br_netfilter() {
-    local i
-    for i in 1 2 3; do on n$i sh -c "cd /proc/sys/net/bridge; echo $1 >bridge-nf-call-iptables; echo $1 >bridge-nf-call-ip6tables" || exit 1; done
-}
 
 step_drain() {
     local old

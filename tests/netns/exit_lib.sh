@@ -18,6 +18,13 @@ exit_cluster() { # nodes
     tenant_join
 }
 
+br_netfilter() { # 0 or 1, [node numbers, default all]
+    local i
+    for i in ${2:-$(seq "$nodes_n")}; do
+        on "n$i" sh -c "cd /proc/sys/net/bridge; echo $1 >bridge-nf-call-iptables; echo $1 >bridge-nf-call-ip6tables" || exit 1
+    done
+}
+
 # Pulls or plugs all cables of a node.
 cables() { # node, down or up
     local wire

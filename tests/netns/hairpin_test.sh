@@ -16,10 +16,6 @@ port() { # name, node, switch, address, firewall
         "$@" "${4##*.}"
 }
 balancer() { printf '{address: "%s", tcp: %d, udp: %d, check: none, targets: ["%s:80"]}, ' "$1" "$2" "$2" "$3"; } # address, port, target
-br_netfilter() {
-    local i
-    for i in 1 2; do on n$i sh -c "cd /proc/sys/net/bridge; echo $1 >bridge-nf-call-iptables; echo $1 >bridge-nf-call-ip6tables" || exit 1; done
-}
 source_port=20000
 coexist() { # what, client, its address, pair of same_port.py, the two answers
     source_port=$((source_port + 4))
@@ -128,9 +124,6 @@ narrow "a forward" 90
 must 1 router set red --unset forwards
 on n1 nft 'table inet other { chain c { type nat hook prerouting priority -110; udp dport 91 dnat ip to 10.1.0.14:80; }; }' || exit 1
 narrow "another program's translation, which is bridged" 91
-
-ip -n n1 link set dev e type bridge_slave hairpin on && on n1 nft flush ruleset || exit 1
-until_none "the hairpin mode of version 0.4 ends with its tables" lacks "hairpin off" ip -n n1 -d link show dev e
 
 check_none "the logs" nodes_log_faults
 lab_end

@@ -6,10 +6,12 @@
 #     router blue   exit host, encrypted        blue1: f (n1), g (n2)
 #     switch lan    with a firewall             k l (n3)
 #
+# n1 and n2 have br_netfilter.
+#
 # test: netnslong 1s 15%
 # test.vm: kernel 200s 100% RELEASE=d363fe49
 # test.vm_0_3: kernel 200s 100% RELEASE=3d4af2d
-# needs: vrf bridge_conntrack wireguard
+# needs: vrf bridge_conntrack br_netfilter wireguard
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build "${RELEASE:=d363fe49}"
@@ -27,11 +29,13 @@ tenant_guest_service() {
 port() { printf '{kind: port, name: %s, nodes: [n%d], spec: {type: veth, switch: %s, address: %s, %s}}\n' "$@"; }
 
 exit_cluster 3
+br_netfilter 0 3
 tenant_apply <<END
 {kind: switch, name: public, nodes: [n1, n2], spec: {uplink: eth3}}
 {kind: switch, name: lan, nodes: [n3]}
 {kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n1, n2], address: [203.0.113.100/24, "2001:db8::100/64"], \
-    gateway: [203.0.113.254, "2001:db8::254"], forwards: [{tcp: 2222, to: "10.1.0.13:81"}, {address: 203.0.113.101, to: 10.1.0.12}]}}
+    gateway: [203.0.113.254, "2001:db8::254"], \
+    forwards: [{tcp: 2221, to: "10.1.0.11:81"}, {tcp: 2222, to: "10.1.0.13:81"}, {address: 203.0.113.101, to: 10.1.0.12}]}}
 {kind: router, name: blue, nodes: all, spec: {exit: host, forwards: [{tcp: 3000, to: 10.1.0.12}]}}
 {kind: overlay, name: red1, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: overlay, name: red2, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.2.0.0/24, firewall: web}}
@@ -78,6 +82,8 @@ all_work() { # when
     until_is "$1: names resolve" 10.2.0.11 resolve a 10.1.0.1 d.red.internal
 }
 all_work "before"
+hairpin_ports() { { ip -n n1 -d link && ip -n n2 -d link; } | grep -c 'hairpin on'; }
+[ "$RELEASE" != d363fe49 ] || check "version 0.4 sets hairpin mode for a target on the exit node" "$(hairpin_ports)" 1
 
 # Datagrams to closed ports, and from a forged address to an open one, without a pause.
 pester() { # sender, destination, port, source
@@ -125,6 +131,7 @@ for path in "${paths[@]}"; do
     read -r name protocol client server _ <<<"$path"
     [ "$protocol" = udp ] || goes_on "$name has survived while idle" "idle-$name" "$client" "$server"
 done
+check "no port keeps hairpin mode without the rules for it" "$(hairpin_ports)" 0
 until_is "every object is active" '["active"]' eval "node 3 status -o json | gojq -c '.objects | keys'"
 
 check_none "no fault in a log" nodes_log_faults
