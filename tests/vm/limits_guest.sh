@@ -228,6 +228,6 @@ END
     check_within "macs_max" "$(bridge -n n2 fdb show br lan | grep -c '^02:66:00')" 15 40
 }
 
-[ $# -gt 0 ] || set -- flood scans closed tenant switch fields projects
+[ $# -gt 0 ] || set -- flood scans closed tenant switch projects fields # the last enlarges the table
 for step; do "step_$step"; done
 lab_end
