@@ -247,6 +247,7 @@ story(
       await says(user.dialog, /Delete project globex with its \d+ objects/, "overlay globex.web");
       await user.fill({ "Type globex to confirm": "globex" });
       await user.answer(/^Delete, and disconnect/);
+      await user.press("Confirm the change");
       await finish(scene, "tenants");
       await card(scene, "project globex").waitFor({ state: "detached" });
     },
