@@ -261,18 +261,25 @@ void exits_warn_of_removal(const struct agent *a, const char *node, struct errs 
 {
     const struct cluster_member *m = exit_member(a, node);
     struct words routers = {0};
+    bool has_addresses = false;
     const struct object *o;
     for (size_t i = 0; (o = intent_each(intent_in_effect(a), KIND_ROUTER, &i));) {
         const char *active = exit_active_node(a, o);
-        if (active && strcmp(active, node) == 0 && router_exit_of(o).type == EXIT_SWITCH)
-            words_add(&routers, TITLE_OF(o));
+        if (!active || strcmp(active, node) != 0)
+            continue;
+        words_add(&routers, TITLE_OF(o));
+        has_addresses |= router_exit_of(o).type == EXIT_SWITCH;
     }
     if (routers.n == 0)
         return;
     const char *problem = what("%s is the active exit node of %s", node, words_text(&routers));
     struct err *w = errs_add(warnings);
-    if (strcmp(node, a->node) == 0 ||
-        (m && m->state == MEMBER_ALIVE && !member_lacks_level(m, LEVEL_0_5)))
+    if (!has_addresses)
+        err_set(w, ERR_IN_USE, problem,
+            why("with exit: host, their connections have the address of %s, and end", node),
+            fix("check that they have another exit node"));
+    else if (strcmp(node, a->node) == 0 ||
+             (m && m->state == MEMBER_ALIVE && !member_lacks_level(m, LEVEL_0_5)))
         err_set(w, ERR_IN_USE, problem,
             why("it gives their outside addresses up, and their connections may end"),
             fix("drain %s first", node));

@@ -255,6 +255,18 @@ static void an_address_that_was_taken_during_a_vacancy_is_left_alone(void **stat
     close_all(state);
 }
 
+static void removing_the_active_node_of_a_host_exit_warns(void **state)
+{
+    open_exits(state);
+    does(2, "change.apply",
+        "{'yes':true,'docs':[{'kind':'router','name':'red','spec':{'exit':'host','exit_nodes':"
+        "['n1','n2']}}]}");
+    pass(5000);
+    const struct value *plan = does(2, "node.remove", "{'name':'n1','force':true,'dry_run':true}");
+    expect_text(plan, "warnings/0/what", "n1 is the active exit node of router red");
+    close_all(state);
+}
+
 static void only_an_exit_node_gets_the_connections(void **state)
 {
     struct value *params = value_map(), *result = NULL;
@@ -296,6 +308,7 @@ int main(void)
         cmocka_unit_test(a_node_that_cannot_follow_keeps_the_drained_one_in_use),
         cmocka_unit_test(a_node_that_is_no_exit_node_any_more_is_replaced_without_probes),
         cmocka_unit_test(an_address_that_was_taken_during_a_vacancy_is_left_alone),
+        cmocka_unit_test(removing_the_active_node_of_a_host_exit_warns),
         cmocka_unit_test(only_an_exit_node_gets_the_connections),
         cmocka_unit_test(a_removed_node_gives_its_exit_up),
     };
