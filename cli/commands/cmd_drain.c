@@ -69,14 +69,14 @@ static void print_exit(struct screen *s, const struct value *exit, bool has_gues
             router, node, lost, node);
     else if (text_is(exit, "state", "moving"))
         screen_style(s, STYLE_WARN, "the exit of router %s is still moving\n", router);
-    else if (reason)
-        screen_style(s, STYLE_WARN, "%s\n  why: %s\n  fix: %s\n", value_get_text(reason, "what"),
-            value_get_text(reason, "why"), value_get_text(reason, "fix"));
-    else if (has_guests)
+    else if (!reason && has_guests)
         screen_style(s, STYLE_WARN,
             "router %s has exit: host, so a guest's connections to the outside end when it "
             "migrates\n",
             router);
+    if (reason)
+        screen_style(s, STYLE_WARN, "%s\n  why: %s\n  fix: %s\n", value_get_text(reason, "what"),
+            value_get_text(reason, "why"), value_get_text(reason, "fix"));
 }
 
 static void print_drained(struct screen *s, const struct value *result)

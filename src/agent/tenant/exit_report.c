@@ -182,6 +182,21 @@ static bool is_still_used(const struct agent *a, const struct object *router,
     return false;
 }
 
+static void warn_of_unchecked_gateway(const struct exit *x, const struct object *router,
+    const struct object *former, struct value *to)
+{
+    const struct router_exit spec = router_exit_of(router);
+    struct err e;
+    if (spec.gateway4.family != 0 || spec.gateway6.family == 0)
+        return;
+    err_set(&e, ERR_UNREACHABLE,
+        what("%s may not reach the gateway of %s", exit_holder_name(x), TITLE_OF(router)),
+        why("only an IPv4 gateway is checked before a handover"),
+        offer(fix("check that the guests reach the outside before you stop %s", former->name),
+            action_show(router)));
+    value_set(to, "reason", err_to_value(&e));
+}
+
 /* By the row of the active exit node. The former one learns of the takeover before it has that. */
 static const char *state_after_move(
     const struct exit *x, const struct object *router, const struct object *node, struct value *to)
@@ -195,6 +210,7 @@ static const char *state_after_move(
     } else if (is_valid(row) && strcmp(row->v[EXIT_ROW_FROM]->s, exit_key_of(node, key)) == 0) {
         state = row->v[EXIT_ROW_FLAGS]->i & EXIT_IS_RECEIVING ? "moving" : "moved";
         value_set_text(to, "node", exit_holder_name(x));
+        warn_of_unchecked_gateway(x, router, node, to);
         if (row->v[EXIT_ROW_LOST]->i > 0)
             value_set_int(to, "lost_connections", row->v[EXIT_ROW_LOST]->i);
     }

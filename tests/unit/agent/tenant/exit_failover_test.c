@@ -267,6 +267,22 @@ static void removing_the_active_node_of_a_host_exit_warns(void **state)
     close_all(state);
 }
 
+static void a_drain_warns_of_a_gateway_that_it_cannot_check(void **state)
+{
+    open_exits(state);
+    does(2, "change.apply",
+        "{'yes':true,'docs':[{'op':'set','kind':'router','name':'red','spec':{'address':"
+        "['2001:db8::100/64'],'gateway':['2001:db8::254']}}]}");
+    pass(5000);
+    does(2, "node.drain", "{'name':'n1'}");
+    pass(2000);
+    struct value *l = exits_of_drained(c.node[2].t.agent, "n1");
+    expect_text(l->v[0], "state", "moved");
+    expect_text(l->v[0], "reason/what", "n2 may not reach the gateway of router red");
+    value_free(l);
+    close_all(state);
+}
+
 static void only_an_exit_node_gets_the_connections(void **state)
 {
     struct value *params = value_map(), *result = NULL;
@@ -309,6 +325,7 @@ int main(void)
         cmocka_unit_test(a_node_that_is_no_exit_node_any_more_is_replaced_without_probes),
         cmocka_unit_test(an_address_that_was_taken_during_a_vacancy_is_left_alone),
         cmocka_unit_test(removing_the_active_node_of_a_host_exit_warns),
+        cmocka_unit_test(a_drain_warns_of_a_gateway_that_it_cannot_check),
         cmocka_unit_test(only_an_exit_node_gets_the_connections),
         cmocka_unit_test(a_removed_node_gives_its_exit_up),
     };
