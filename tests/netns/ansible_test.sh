@@ -53,6 +53,7 @@ manual() {
     guest_make 1 a web 10.1.0.11/24
     guest_make 3 b web 10.1.0.12/24
     check "its overlay connects guests" "$(pings a 10.1.0.12)" yes
+    nodes_managed # the agents' own changes follow the joins
     history=$(node 1 history -o name)
     check_play "a second run" unchanged play site.yml -e kar_deb=
     check "adds nothing to the history" "$(node 1 history -o name)" "$history"
