@@ -10,6 +10,9 @@ enum change_shown { SHOWN_NOTHING, SHOWN_DELETED /* if anything is */, SHOWN_ALL
 /* Sends a request of change.apply or change.undo, shows the nodes as they finish, and asks back
  * where kard warns. Returns an exit code; EXIT_REJECTED and those beyond have changed nothing. */
 int change_make(struct cli *c, struct client *client, struct request *r, enum change_shown shown);
+/* The same, or with --dry-run only its plan. */
+int change_make_or_plan(struct cli *c, const struct invocation *in, struct client *client,
+    struct request *r, enum change_shown shown);
 /* The dry run of such a request. Prints an error and returns its exit code; else EXIT_DONE, and
  * ret_plan is the caller's. */
 int change_plan(

@@ -201,7 +201,7 @@ struct command {
 const struct command *command_root(void);
 extern const struct command history_commands[], conflicts_commands[], token_commands[],
     adopt_commands[], drift_commands[], release_commands[], web_commands[], api_token_commands[];
-extern const struct command alert_commands[], https_commands[];
+extern const struct command alert_commands[], https_commands[], lease_commands[];
 
 /* The child of this name or alias; NULL when there is none. */
 const struct command *command_child(const struct command *c, const char *word);

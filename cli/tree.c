@@ -251,6 +251,7 @@ static const struct command before_kinds[] = {
 };
 
 static const struct command after_kinds[] = {
+    {.name = "lease", .help = "DHCP leases of guests without a port", .children = lease_commands},
     {.name = "drift",
         .help = "show drift: changes made to the kernel outside kar",
         .about = "Lists unresolved and recently repaired drift. Exits with 1 if any is unresolved.",

@@ -334,6 +334,12 @@ static void nothing_selected(struct cli *c, const char *text)
     value_free(result);
 }
 
+int change_make_or_plan(struct cli *c, const struct invocation *in, struct client *client,
+    struct request *r, enum change_shown shown)
+{
+    return given(in, O_DRY_RUN) ? plan_only(c, in, client, r) : change_make(c, client, r, shown);
+}
+
 int run_change(struct cli *c, const struct invocation *in)
 {
     struct request r;
@@ -351,11 +357,10 @@ int run_change(struct cli *c, const struct invocation *in)
     if (code == EXIT_DONE && patterns && value_get(r.params, "docs")->n == 0)
         nothing_selected(c, r.wants_unused ? "no vale is unused" : "nothing to change");
     else if (code == EXIT_DONE)
-        code = given(in, O_DRY_RUN) ? plan_only(c, in, &client, &r)
-                                    : change_make(c, &client, &r,
-                                          in->command->plan_first ? SHOWN_PLAN
-                                          : deletes_unnamed       ? SHOWN_DELETED
-                                                                  : SHOWN_NOTHING);
+        code = change_make_or_plan(c, in, &client, &r,
+            in->command->plan_first ? SHOWN_PLAN
+            : deletes_unnamed       ? SHOWN_DELETED
+                                    : SHOWN_NOTHING);
     client_close(&client);
     request_done(&r);
     return code;

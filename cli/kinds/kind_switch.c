@@ -34,6 +34,9 @@ static const struct column columns[] = {
     {"PORTS", COL_RIGHT | COL_SPARE, cell_ports, NULL},
     {"MACS", COL_RIGHT | COL_SPARE, cell_macs, NULL},
     {"ADDRESS", COL_MAYBE, cell_field, "address"},
+    {"SUBNET", COL_MAYBE, cell_subnet, NULL},
+    {"DHCP-RANGE", COL_MAYBE | COL_SPARE, cell_field, "dhcp_range"},
+    {"FIREWALL", COL_MAYBE | COL_SPARE, cell_field, "firewall"},
     {"MTU", COL_WIDE | COL_RIGHT, cell_live_or_field, "mtu"},
     {"STP", COL_WIDE, cell_field, "stp"},
     {"VLANS", COL_WIDE, cell_field, "vlan_filtering"},
@@ -72,11 +75,25 @@ static const struct command commands[] = {
         .method = "switch.macs",
         .build = build_macs,
         .view = &view_macs},
-    {"create", .about = "A switch without an uplink is an isolated segment.",
+    {"create",
+        .about = "A switch without an uplink is an isolated segment. With --nat, its guests get "
+                 "addresses, names and a way out. With --dhcp-range, they get addresses of the "
+                 "uplink's network.",
         .example = "karctl switch create br0 --uplink storage --dry-run\n"
-                   "karctl switch create br0 --uplink storage"},
+                   "karctl switch create br0 --uplink storage\n"
+                   "karctl switch create guests --subnet 10.20.0.0/24 --nat\n"
+                   "karctl switch create office --node all --uplink vlan20 --dhcp-range "
+                   "192.168.20.100-192.168.20.199/24 --dhcp-gateway 192.168.20.1"},
     {"set", .example = "karctl switch set br0 --stp --stp-priority 4096\n"
                        "karctl switch set br0 --unset uplink"},
+    {"add-forward", .help = "forward ports of the host to guests",
+        ENTRIES_COMMAND("add", O_BIT(O_COMMENT)),
+        .about = "The target is an address, or the name of a static lease.",
+        .example = "karctl switch add-forward guests --forward tcp=2222,to=10.20.0.12:22\n"
+                   "karctl switch add-forward guests --forward tcp=443,to=web1"},
+    {"remove-forward", .help = "remove port forwards",
+        ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
+        .example = "karctl switch remove-forward guests --forward tcp=443,to=web1"},
     {"edit", .example = "karctl switch edit lan"},
     {"rename", .example = "karctl switch rename lan office"},
     {"delete", .about = "Warns about the attached VMs.",

@@ -48,6 +48,7 @@
     X(deferral, void) \
     X(lockout, struct lockout) \
     X(vale, struct agent_vale) \
+    X(guest_leases, struct guest_leases) \
     X(guest_service, struct guest_service) \
     X(helper, struct root_helper) \
     X(dns, struct agent_dns) \

@@ -240,6 +240,8 @@ struct agent_api {
         void *ctx, const char *node, bool force, bool dry, struct value **ret, struct err *e);
     int (*overlay_unfreeze)(
         void *ctx, const char *name, const char *node, struct value **ret, struct err *e);
+    int (*dhcp_leases)(void *ctx, const struct value *params, struct value **ret, struct err *e);
+    int (*dhcp_release)(void *ctx, const struct value *params, struct value **ret, struct err *e);
     int (*token_list)(void *ctx, struct value **ret, struct err *e);
     int (*api_token_list)(void *ctx, const char *project, struct value **ret, struct err *e);
     /* Whether the token is accepted now. May be called in the middle of the agent's work; *ret is

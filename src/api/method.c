@@ -49,6 +49,8 @@ const struct method *const api_methods[] = {
     &method_cluster_leave,
     &method_conflicts_list,
     &method_connections_fetch,
+    &method_dhcp_leases,
+    &method_dhcp_release,
     &method_doctor,
     &method_drift_list,
     &method_drift_take_host,

@@ -2,6 +2,10 @@
 #include "guest/config.h"
 
 #include <stdio.h>
+#include <strings.h>
+
+#include "base/domain.h"
+#include "base/mem.h"
 
 _Static_assert(sizeof(struct guest_segment) ==
                    offsetof(struct guest_segment, boot) + sizeof(struct guest_boot),
@@ -127,6 +131,10 @@ struct value *guest_segment_to_value(const struct guest_segment *s)
         value_set_text(v, "gateway4", prefix_format(&s->gateway4, text));
     if (s->gateway6.ip.family)
         value_set_text(v, "gateway6", prefix_format(&s->gateway6, text));
+    if (s->router4.family)
+        value_set_text(v, "router4", ip_format(&s->router4, text));
+    value_set_bool(v, "is_not_router", s->is_not_router);
+    value_set_bool(v, "has_leases", s->has_leases);
     set_servers(v, "announced", &s->announced);
     set_servers(v, "upstream", &s->upstream);
     value_set_bool(v, "upstream_is_hosts", s->upstream_is_hosts);
@@ -143,6 +151,8 @@ bool guest_segment_from_value(const struct value *v, struct guest_segment *ret)
 {
     *ret = (struct guest_segment){.link = (uint32_t)value_get_int(v, "link", 0),
         .mtu = (uint32_t)value_get_int(v, "mtu", 0),
+        .is_not_router = value_get_bool(v, "is_not_router", false),
+        .has_leases = value_get_bool(v, "has_leases", false),
         .upstream_is_hosts = value_get_bool(v, "upstream_is_hosts", true)};
     ret->retry = guest_retry_of(value_get_int(v, "timeout_s", GUEST_RETRY_DEFAULT.timeout_s),
         value_get_int(v, "attempts", GUEST_RETRY_DEFAULT.attempts),
@@ -155,7 +165,7 @@ bool guest_segment_from_value(const struct value *v, struct guest_segment *ret)
            guest_id_from_text(value_get_text(v, "router"), &ret->router) &&
            get_name(v, "router_name", ret->router_name) &&
            get_prefix(v, "gateway4", 4, &ret->gateway4) &&
-           get_prefix(v, "gateway6", 6, &ret->gateway6);
+           get_prefix(v, "gateway6", 6, &ret->gateway6) && get_ip(v, "router4", 4, &ret->router4);
 }
 
 struct value *guest_port_to_value(const struct guest_port *p)
@@ -163,7 +173,12 @@ struct value *guest_port_to_value(const struct guest_port *p)
     char text[IP_TEXT];
     struct value *v = guest_id_to_value(&p->id);
     value_set_text(v, "segment", ID_TEXT(&p->segment));
-    value_set_text(v, "name", p->name);
+    if (p->name[0])
+        value_set_text(v, "name", p->name);
+    if (p->lease_s) {
+        value_set_int(v, "lease_s", p->lease_s);
+        value_set_int(v, "named_at", p->named_at);
+    }
     value_set_text(v, "mac", mac_format(&p->mac, text));
     if (p->address4.family)
         value_set_text(v, "address4", ip_format(&p->address4, text));
@@ -175,9 +190,47 @@ struct value *guest_port_to_value(const struct guest_port *p)
 bool guest_port_from_value(const struct value *v, struct guest_port *ret)
 {
     const char *mac = value_get_text(v, "mac");
-    *ret = (struct guest_port){0};
+    *ret = (struct guest_port){.lease_s = (uint32_t)value_get_int(v, "lease_s", 0),
+        .named_at = (uint32_t)value_get_int(v, "named_at", 0)};
     return guest_id_from_text(value_get_text(v, "id"), &ret->id) &&
            guest_id_from_text(value_get_text(v, "segment"), &ret->segment) &&
-           get_name(v, "name", ret->name) && mac && mac_parse(mac, &ret->mac) == 0 &&
-           get_ip(v, "address4", 4, &ret->address4) && get_ip(v, "address6", 6, &ret->address6);
+           (!value_get(v, "name") || get_name(v, "name", ret->name)) && mac &&
+           mac_parse(mac, &ret->mac) == 0 && get_ip(v, "address4", 4, &ret->address4) &&
+           get_ip(v, "address6", 6, &ret->address6);
+}
+
+bool guest_may_claim_name(const char *name)
+{
+    static const char *const reserved[] = {"localhost", "wpad", "isatap", "metadata"};
+    for (size_t i = 0; i < ARRAY_LEN(reserved); i++)
+        if (strcasecmp(name, reserved[i]) == 0)
+            return false;
+    return host_name_valid(name);
+}
+
+struct value *guest_lease_event_to_value(const struct guest_lease_event *x)
+{
+    char text[IP_TEXT];
+    struct value *v = guest_id_to_value(&x->segment);
+    value_set_text(v, "mac", mac_format(&x->mac, text));
+    value_set_int(v, "type", x->type);
+    if (x->address.family)
+        value_set_text(v, "address", ip_format(&x->address, text));
+    if (x->name[0])
+        value_set_text(v, "name", x->name);
+    return v;
+}
+
+bool guest_lease_event_from_value(const struct value *v, struct guest_lease_event *ret)
+{
+    const char *mac = value_get_text(v, "mac");
+    int64_t type = value_get_int(v, "type", -1);
+    if (type < 0 || type >= LEASE_EVENT_TYPES)
+        return false;
+    *ret = (struct guest_lease_event){.type = (enum lease_event_type)type};
+    return guest_id_from_text(value_get_text(v, "id"), &ret->segment) && mac &&
+           mac_parse(mac, &ret->mac) == 0 && mac_is_unicast(&ret->mac) &&
+           get_ip(v, "address", 4, &ret->address) &&
+           (!value_get(v, "name") ||
+               (get_name(v, "name", ret->name) && guest_may_claim_name(ret->name)));
 }

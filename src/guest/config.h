@@ -1,14 +1,18 @@
 /* config.h: what kard tells kard-guest, over the control socket of service/control_unix.h. Pure.
  *
  *   "op"      beside it
- *   begin     {protocol}                 kard is about to send everything; the old table still
- * serves commit                               whatever was not sent since `begin` is deleted
+ *   begin     {protocol, revision}       kard is about to send everything; the old table serves
+ *   commit                               whatever was not sent since `begin` is deleted
  *   segment   a guest_segment, or {id}   creates or replaces it, or deletes it
  *   ports     {ports: [...]}             the same for each guest_port, with its own `boot`, if any
  *   sockets   {id, link} and descriptors those of guest/sockets_linux.h for a segment
  *   poll                                 the only request that is answered:
  *             {protocol, revision, version, needs: [ids of segments without sockets],
  *              counters: {router id: [enum guest_counter]}, of routers whose counters changed}
+ *
+ * After `commit`, kard-guest also sends on its own, if `begin` had a revision of 2 or more:
+ *
+ *   leases    {events: [...]}            each a guest_lease_event
  *
  * Both sides ignore unknown members, so a new one needs only a new revision. */
 #ifndef KAR_GUEST_CONFIG_H
@@ -23,12 +27,14 @@
 
 enum {
     GUEST_PROTOCOL = 1,
-    GUEST_REVISION = 1, /* 1: `ntp` and `boot` */
+    GUEST_REVISION = 2, /* 1: `ntp` and `boot`; 2: leases and `router4` */
+    GUEST_REVISION_LEASES = 2,
     GUEST_NAME_BYTES = 64,
     GUEST_BOOT_FILE_BYTES = 255, /* a DHCP option */
     GUEST_SERVERS_MAX = 8,
     GUEST_NEEDS_MAX = 1024,   /* in one answer, */
     GUEST_COUNTERS_MAX = 256, /* so that it fits a message */
+    GUEST_EVENTS_MAX = 128,
 };
 
 struct guest_servers {
@@ -49,26 +55,52 @@ struct guest_boot {
     char files[GUEST_BOOT_FILES][GUEST_BOOT_FILE_BYTES]; /* padded with zeros; "": none */
 };
 
-/* A routed overlay. This and guest_port have no padding: memcmp compares them. */
+/* A routed overlay, or a switch, which is its own `router`. This and guest_port have no padding:
+ * memcmp compares them. */
 struct guest_segment {
     object_id id, router;
     uint32_t link; /* interface index of its bridge; 0: there is none */
     uint32_t mtu;
     char router_name[GUEST_NAME_BYTES];
     struct prefix gateway4, gateway6; /* family 0: it has no such subnet */
-    struct guest_servers announced;   /* name servers for guests; none: the gateway */
-    struct guest_servers upstream;    /* none: other names are refused */
-    bool upstream_is_hosts;           /* they know the names of the host's own network */
+    struct ip router4;                /* the site's router; family 0: the gateway, if it routes */
+    bool is_not_router;               /* the gateway only serves addresses and names */
+    bool has_leases;                  /* kard gives addresses to guests without a port */
+    uint8_t unused;
+    struct guest_servers announced; /* name servers for guests; none: the gateway */
+    struct guest_servers upstream;  /* none: other names are refused */
+    bool upstream_is_hosts;         /* they know the names of the host's own network */
     struct guest_retry retry;
     struct guest_servers ntp;
     struct guest_boot boot; /* for ports without their own */
 };
 
+/* A port, or a lease. */
 struct guest_port {
     object_id id, segment;
-    char name[GUEST_NAME_BYTES];
+    uint32_t lease_s;            /* 0: it is configured, and no dynamic lease */
+    uint32_t named_at;           /* of several leases with one name, the earliest has it */
+    char name[GUEST_NAME_BYTES]; /* "": none */
     struct mac mac;
     struct ip address4, address6; /* the port's; one that its guest uses. Family 0: none */
+};
+
+/* The latest that a guest without a port has asked of a segment with leases. */
+enum lease_event_type {
+    LEASE_WANTED,    /* it has none; `address` is a wish */
+    LEASE_REQUESTED, /* the same, but it is using that address already */
+    LEASE_USED,      /* it has accepted or renewed `address` */
+    LEASE_RELEASED,
+    LEASE_DECLINED, /* another machine has `address` */
+    LEASE_EVENT_TYPES
+};
+
+struct guest_lease_event {
+    object_id segment;
+    struct mac mac;
+    enum lease_event_type type;
+    struct ip address;           /* family 0: none */
+    char name[GUEST_NAME_BYTES]; /* a valid host name in lower case, or "" */
 };
 
 /* name, the metric's labels `protocol` and `result`. New ones come last. */
@@ -106,6 +138,10 @@ struct value *guest_segment_to_value(const struct guest_segment *s);
 bool guest_segment_from_value(const struct value *v, struct guest_segment *ret);
 struct value *guest_port_to_value(const struct guest_port *p);
 bool guest_port_from_value(const struct value *v, struct guest_port *ret);
+struct value *guest_lease_event_to_value(const struct guest_lease_event *x);
+bool guest_lease_event_from_value(const struct value *v, struct guest_lease_event *ret);
+/* Whether a guest may give itself this name. Some names make other guests trust their owner. */
+bool guest_may_claim_name(const char *name);
 /* The member `boot` of a segment or a port. The writer omits an empty one. The reader skips invalid
  * parts, and returns false if there is no such member. */
 void guest_boot_to_value(const struct guest_boot *boot, struct value *to);

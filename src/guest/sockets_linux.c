@@ -106,11 +106,11 @@ static bool set_up(int fd, const struct guest_segment *s, enum guest_socket whic
 
 static int failed(enum guest_socket which, const char *name, int error, struct err *e)
 {
-    const char *what_ = what("cannot serve %s on overlay %s", sockets[which].purpose, name);
+    const char *what_ = what("cannot serve %s on %s", sockets[which].purpose, name);
     if (error != EADDRINUSE)
         return err_set(e, ERR_IO, what_, why("opening its socket failed: %s", strerror(error)),
             fix("check that kard has CAP_NET_RAW and CAP_NET_BIND_SERVICE, and that IPv6 is "
-                "enabled if the overlay has an IPv6 subnet"));
+                "enabled if the network has an IPv6 subnet"));
     return err_set(e, ERR_IN_USE, what_,
         why("another program listens on port %u of all interfaces", sockets[which].port),
         fix("make that program listen on its own addresses only (dnsmasq: bind-interfaces); to "

@@ -24,7 +24,7 @@ enum { DNS_STALLED_MS = 15000 }; /* for a guest to send a query over TCP, or to 
 
 /* Whether the segment has the subnet that this socket serves. */
 bool guest_socket_is_needed(const struct guest_segment *s, enum guest_socket which);
-/* Those that are needed, in the order of the enum. `name` is the overlay's, for errors.
+/* Those that are needed, in the order of the enum. `name` is the network's, for errors.
  * Errors: ERR_IN_USE, ERR_IO. */
 int guest_sockets_open(
     const struct guest_segment *s, const char *name, struct fds *ret, struct err *e);

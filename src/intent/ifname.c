@@ -38,6 +38,18 @@ char *exit_link_name(const object_id *router, enum exit_link link, char ret_name
     return ret_name;
 }
 
+char *ifname_of_service_link(const object_id *of_switch, char ret_name[IFNAME_BYTES])
+{
+    snprintf(ret_name, IFNAME_BYTES, SERVICE_LINK_PREFIX "%.8s", ID_TEXT(of_switch));
+    return ret_name;
+}
+
+char *ifname_of_service_port(const object_id *of_switch, char ret_name[IFNAME_BYTES])
+{
+    snprintf(ret_name, IFNAME_BYTES, SERVICE_PORT_PREFIX "%.8s", ID_TEXT(of_switch));
+    return ret_name;
+}
+
 char *ifname_of_queue(const object_id *port, char ret_name[IFNAME_BYTES])
 {
     snprintf(ret_name, IFNAME_BYTES, "ifb-%.10s", ID_TEXT(port));

@@ -20,6 +20,12 @@ bool ifname_is_reserved(const char *name);
 /* The veth pair and the transit device of a router's exit. */
 enum exit_link { EXIT_INNER, EXIT_OUTER, EXIT_TRANSIT };
 char *exit_link_name(const object_id *router, enum exit_link link, char ret_name[IFNAME_BYTES]);
+/* The veth pair by which the DHCP server of a switch is attached to it. The packet filter relies
+ * on the prefixes. */
+#define SERVICE_LINK_PREFIX "gs-"
+#define SERVICE_PORT_PREFIX "gp-"
+char *ifname_of_service_link(const object_id *of_switch, char ret_name[IFNAME_BYTES]);
+char *ifname_of_service_port(const object_id *of_switch, char ret_name[IFNAME_BYTES]);
 /* The IFB device that queues the frames from a port with a rate limit. */
 char *ifname_of_queue(const object_id *port, char ret_name[IFNAME_BYTES]);
 

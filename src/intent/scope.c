@@ -13,6 +13,8 @@
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/ends.h"
+#include "intent/kinds/firewall.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/project/project.h"
 #include "intent/scope_rivals.h"
 #include "intent/scope_tenant.h"
@@ -179,6 +181,29 @@ static bool reaches_vale(const struct intent *in, const struct change_scope *a)
     return false;
 }
 
+/* The filter of such a switch follows from all of its ports, and from the host's routes. */
+static bool reaches_guest_settings(const struct intent *in, const struct change_scope *a)
+{
+    const struct object *o;
+    const void *id;
+    bool has_firewall = false;
+    for (size_t i = 0; map_each(&a->ids, &i, &id, NULL, NULL);) {
+        o = intent_get(in, id);
+        if (switch_has_guest_settings(o))
+            return true;
+        has_firewall |= o && o->kind == KIND_FIREWALL;
+    }
+    for (size_t i = 0; has_firewall && (o = intent_each(in, KIND_SWITCH, &i));) {
+        const struct port_firewalls l = firewalls_listed_by(in, o);
+        for (size_t k = 0; k < l.n; k++)
+            if (map_get(&a->ids, l.v[k]->id.b, ID_BYTES))
+                return true;
+        if (l.is_missing)
+            return true;
+    }
+    return false;
+}
+
 /* The names of such an overlay's devices follow from the addresses of other nodes. */
 static bool reaches_device_per_end(
     const struct intent *in, const struct change *c, const struct change_scope *a)
@@ -342,6 +367,8 @@ static enum scope_limit collect(const struct scope_request *q, const struct chan
     free(l->v);
     if (!limit && reaches_vale(q->in, ret))
         return NO_SCOPE_FAST_SWITCH;
+    if (!limit && reaches_guest_settings(q->in, ret))
+        return NO_SCOPE_FIELD;
     return !limit && reaches_device_per_end(q->in, c, ret) ? NO_SCOPE_DEVICE_PER_ENDPOINT : limit;
 }
 

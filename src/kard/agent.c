@@ -50,6 +50,7 @@
 #include "agent/requests/reply.h"
 #include "agent/requests/watch.h"
 #include "agent/tenant/exits.h"
+#include "agent/tenant/leases.h"
 #include "agent/trace/trace.h"
 #include "base/mem.h"
 #include "base/version.h"
@@ -183,6 +184,8 @@ static struct agent_api api_table(struct agent *a)
         .drift_take_kar = agent_drift_take_kar,
         .overlay_hold = agent_overlay_hold,
         .port_move = agent_port_move,
+        .dhcp_leases = agent_dhcp_leases,
+        .dhcp_release = agent_dhcp_release,
         .overlay_unfreeze = agent_overlay_unfreeze,
         .object_elsewhere = agent_object_elsewhere,
         .list_elsewhere = agent_list_elsewhere,

@@ -21,8 +21,8 @@
 #include "base/mem.h"
 #include "gossip/step.h"
 #include "kard/transport_stream_uv.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "netcfg/state/netstate.h"
-#include "netcfg/state/vrf.h"
 
 enum {
     DATAGRAM_ROOM = 2048, /* more than GOSSIP_DATAGRAM_MAX: a longer one is seen to be */
@@ -269,7 +269,7 @@ static size_t of_interfaces(const struct config *c, const struct netstate *actua
         bool first = l && (!l->ours || l->kind == LINK_VLAN);
         if (!l || first != (i < actual->addrs.n) || l->loopback || !l->carrier ||
             netif_uint(l, NA_UP) == 0 || ip_is_link_local(&x->prefix.ip) || port == 0 ||
-            netstate_in_vrf(actual, l->name))
+            netstate_faces_guests(actual, l->name))
             continue;
         ret[n] = (struct network_address){.at = {x->prefix.ip, port}};
         memcpy(ret[n++].ifname, l->name, IFNAME_BYTES);

@@ -4,6 +4,7 @@
 
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/assign.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/ledger/claim_range.h"
 #include "rules/kind.h"
 
@@ -61,7 +62,8 @@ void rule_subnet(struct rules *r)
     if (list && (list->n > 2 || sixes > 1 || l.n - sixes > 1))
         rule_refuse(r, "/spec/subnet", ERR_FIELD_CONFLICT,
             what("%s has too many subnets", TITLE_OF(r->o)),
-            why("an overlay has at most one IPv4 subnet and one IPv6 subnet"),
+            why("%s has at most one IPv4 subnet and one IPv6 subnet",
+                r->o->kind == KIND_OVERLAY ? "an overlay" : "a switch"),
             fix("keep one subnet of each IP family"));
     else if (subnet_is_auto(r->o) && !value_get(r->o->spec, "assigned_subnet"))
         rule_refuse(r, "/spec/subnet", ERR_LIMIT, what("no subnet is left for %s", TITLE_OF(r->o)),
@@ -111,9 +113,15 @@ static bool overlap_with(
     return false;
 }
 
+/* A router's subnets are in its VRF. */
+static struct address_pools subnets_on_host(const struct object *o)
+{
+    return overlay_is_routed(o) ? (struct address_pools){.n = 0} : subnets_of_overlay(o);
+}
+
 static void check_pair(struct rules *r, const struct object *overlay, const struct object *host)
 {
-    const struct address_pools l = pools_of(overlay); /* a router's subnets are in its VRF */
+    const struct address_pools l = subnets_on_host(overlay);
     char subnet[PREFIX_TEXT], other[PREFIX_TEXT];
     struct prefix p;
     for (size_t i = 0; i < l.n; i++) {
@@ -131,22 +139,25 @@ static void check_pair(struct rules *r, const struct object *overlay, const stru
 
 void rule_subnet_overlap(struct rules *r)
 {
-    bool is_host = K_ADDRESSED & 1U << r->o->kind;
+    bool is_host = K_ADDRESSED & 1U << r->o->kind && !switch_has_subnet(r->o);
     const struct object *o;
     if (!pools_are_used(r->o) && !value_get(r->o->spec, "address"))
         return;
-    for (size_t i = 0; is_host && (o = intent_each_on(r->in, r->node, KIND_OVERLAY, &i));)
-        if (value_get(o->spec, "subnet") && !rules_subject(r, &o->id))
-            check_pair(r, o, r->o);
+    for (int kind = 0; is_host && kind < KIND_COUNT; kind++)
+        for (size_t i = 0;
+             K_SWITCHES & 1U << kind && (o = intent_each_on(r->in, r->node, kind, &i));)
+            if (subnets_on_host(o).n > 0 && !rules_subject(r, &o->id))
+                check_pair(r, o, r->o);
     for (int kind = 0; !is_host && kind < KIND_COUNT; kind++)
         for (size_t i = 0;
              K_ADDRESSED & 1U << kind && (o = intent_each_on(r->in, r->node, kind, &i));)
-            check_pair(r, r->o, o);
+            if (o != r->o)
+                check_pair(r, r->o, o);
 }
 
 void rule_subnet_nodes(struct rules *r)
 {
-    const struct address_pools l = pools_of(r->o);
+    const struct address_pools l = subnets_on_host(r->o);
     const struct object *node;
     char subnet[PREFIX_TEXT];
     struct ip ip;

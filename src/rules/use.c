@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/router.h"
 #include "rules/kind.h"
 #include "schema/annotation.h"
@@ -115,7 +116,8 @@ static bool is_unnoticed(const struct field *f)
     static const char *const names[] = {"ageing_s", "mac_table_max", "limit", "ttl", "tos",
         "address", "address_pool", "subnet", "assigned", "assigned_subnet", "assigned_gateway",
         "assigned_public", "peer", "gateway", "gateway6", "onlink", "forwarding", "dhcp", "cpu",
-        "batch", "ring", "spin_us", "flood_pps"};
+        "batch", "ring", "spin_us", "flood_pps", "forwards", "static_leases", "lease_s",
+        "leases_per_port", "nat_interfaces"};
     for (size_t i = 0; i < ARRAY_LEN(names); i++)
         if (strcmp(f->name, names[i]) == 0)
             return true;
@@ -129,7 +131,8 @@ static bool fields_changed(const struct rules *r, const char *node, struct words
     const struct kind_info *kind = &schema_kinds[after->kind];
     bool any = false;
     for (const struct field *f = kind->fields; f->name; f++) {
-        bool is_guests = strstr(f->name, "subnet") && overlay_is_routed(after);
+        bool is_guests = strstr(f->name, "subnet") &&
+                         (overlay_is_routed(after) || switch_has_subnet(before));
         if (field_is_annotation(f) || (is_unnoticed(f) && !is_guests))
             continue;
         if (node ? value_equal(schema_value(kind, before->spec, f->name, node),

@@ -30,6 +30,7 @@ static const struct call {
     {"cluster.init", NULL, WRITES, "init", "Create a cluster"},
     {"cluster.leave", NULL, DESTROYS, "leave", "Leave the cluster"},
     {"conflicts.list", NULL, READS, "conflicts", "Show the conflicts"},
+    {"dhcp.leases", NULL, READS, "lease list[ {network}]", "List the leases[ of {network}]"},
     {"doctor", NULL, READS, "doctor[ --node {node}]", "Run the checks[ on {node}]"},
     {"drift.list", NULL, READS, "drift[ --node {node}]", "Show the drift[ on {node}]"},
     {"drift.take_host", NULL, WRITES, "drift resolve --take host[ --node {node}]",

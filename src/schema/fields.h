@@ -11,11 +11,15 @@
 extern const struct field cluster_fields[], node_fields[], nic_fields[], bond_fields[],
     vlan_fields[], loopback_fields[], route_fields[], rule_fields[], switch_fields[], vale_fields[],
     port_fields[], overlay_fields[], router_fields[], firewall_fields[], project_fields[];
+extern const struct field static_lease_fields[];
 extern const char *const schema_ip_families[], *const schema_on_off[];
+extern const struct value schema_automatic_subnet;
 
 /* The default of an overlay's field: that of `port` depends on the encapsulation, and those of
  * `learning` and `subnet` on the router. */
 const struct value *overlay_field_default(const struct field *f, const struct value *spec);
+/* The same for a switch, whose `subnet` depends on `nat`. */
+const struct value *switch_field_default(const struct field *f, const struct value *spec);
 /* The same for a bond. `hash_policy` has no default in its row, because clients omit a value that
  * equals it, and a new bond would then get another one (agent/draft/document_spec.c). */
 const struct value *bond_field_default(const struct field *f);
@@ -77,6 +81,8 @@ enum {
 #define GROUP_SECURITY "Security and limits"
 #define GROUP_EXIT "Exit settings"
 #define GROUP_DHCP "NTP and network boot"
+#define GROUP_NAT "Guest network with NAT"
+#define GROUP_LEASES "DHCP server"
 #define GROUP_BOOT "Network boot"
 #define GROUP_TUNING "Performance"
 /* field_is_annotation compares their addresses. */
@@ -149,6 +155,18 @@ extern const char GROUP_ANNOTATIONS[], LABEL_COMMENT[];
     {"dns_search", F_DOMAIN, LIST | (flags), .acts = "systemd-resolved, resolvconf or /etc/resolv.conf", \
      SINCE_ON_NODE(0_3), .label = "DNS search domains", .group = GROUP_ROUTING, \
      .help = "search domains, of which the first 8 are used; ~DOMAIN is a routing domain of systemd-resolved"}
+
+#define LEASE_FIELDS \
+    {"lease_s", F_UINT, 0, {20, 2592000}, DEFAULT_INT(3600), .unit = "s", \
+     SINCE(0_5), .label = "lease time", .group = GROUP_LEASES, \
+     .help = "how long a DHCP lease lasts unless its guest renews it"}, \
+    {"leases_per_port", F_UINT, 0, {1, 8192}, .unit = "leases", \
+     SINCE(0_5), .label = "leases per port", .group = GROUP_LEASES, \
+     .help = "DHCP leases that the MAC addresses behind one guest interface may have; unset: 16, and at most a " \
+             "quarter of the range"}, \
+    {"static_leases", F_STRUCT, LIST, .fields = static_lease_fields, \
+     SINCE(0_5), .label = "static leases", .group = GROUP_LEASES, \
+     .help = "guests that always get the same address, inside or outside the range"}
 
 #define BOOT_FIELDS(heading, server_note) \
     {"boot_server", F_IP, SCOPED | PROJECT_SETS, \

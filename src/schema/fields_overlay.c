@@ -6,6 +6,10 @@
 static const char *const encapsulations[] = {"vxlan", "geneve", "gretap", NULL};
 static const char *const learnings[] = {"flood", "off", "gossip", NULL};
 
+static struct value word_auto = {.type = VALUE_TEXT, .s = (char *)"auto", .s_n = 4};
+static struct value *words_auto[] = {&word_auto};
+const struct value schema_automatic_subnet = {.type = VALUE_LIST, .v = words_auto, .n = 1};
+
 /* clang-format off */
 static const struct field endpoint_fields[] = {
     {"node", F_NODE, 0,
@@ -87,6 +91,11 @@ const struct field overlay_fields[] = {
      SINCE_ON_NODE(0_4), .label = "NTP servers", .group = GROUP_DHCP,
      .help = "IPv4 addresses of up to 4 time servers, which the router announces to the guests (DHCP option 42)"},
     BOOT_FIELDS(GROUP_DHCP, ""),
+    {"dhcp_range", F_POOL, 0,
+     SINCE(0_5), .label = "DHCP range", .group = GROUP_LEASES,
+     .help = "addresses of the subnet, as FIRST-LAST/LENGTH, that the router leases to guests without a port; unset: "
+             "only ports get an address"},
+    LEASE_FIELDS,
     {"port", F_UINT, RECREATES | SCOPED, {1, 65535}, DEFAULT_INT(4789), .acts = "IFLA_VXLAN_PORT",
      .label = "UDP port", .group = GROUP_ADVANCED,
      .help = "UDP port of the tunnel (geneve: 6081 by default; gretap has none)"},
@@ -143,13 +152,10 @@ const struct value *overlay_field_default(const struct field *f, const struct va
 {
     static const struct value geneve_port = {.type = VALUE_INT, .i = 6081};
     static const struct value gossip = {.type = VALUE_TEXT, .s = (char *)"gossip", .s_n = 6};
-    static struct value word = {.type = VALUE_TEXT, .s = (char *)"auto", .s_n = 4};
-    static struct value *words[] = {&word};
-    static const struct value automatic = {.type = VALUE_LIST, .v = words, .n = 1};
     if (f->of == learnings && value_get_text(spec, "router"))
         return &gossip;
     if (f->type == F_SUBNET && value_get_text(spec, "router"))
-        return &automatic;
+        return &schema_automatic_subnet;
     const char *as = strcmp(f->name, "port") == 0 ? value_get_text(spec, "encapsulation") : NULL;
     if (as && strcmp(as, "geneve") == 0)
         return &geneve_port;

@@ -12,6 +12,34 @@ static const char *const port_types[] = {
 static const char *const vale_backends[] = {"embedded", "netmap", NULL};
 
 /* clang-format off */
+const struct field static_lease_fields[] = {
+    {"mac", F_MAC, REQUIRED,
+     .label = "MAC address",
+     .help = "MAC address of the guest's NIC"},
+    {"address", F_IP, REQUIRED,
+     .label = "IP address",
+     .help = "IPv4 address that the guest always gets"},
+    {"name", F_TEXT, 0, {1, 63},
+     .label = "host name",
+     .help = "the guest's name in DNS and in forwards: letters, digits and hyphens"},
+    END_OF_FIELDS,
+};
+
+static const struct field switch_forward_fields[] = {
+    {"tcp", F_RANGE, 0, {1, 65535},
+     .label = "TCP port",
+     .help = "TCP port of the host, or a range whose ports lead to the same ports of the guest"},
+    {"udp", F_RANGE, 0, {1, 65535},
+     .label = "UDP port",
+     .help = "UDP port of the host, or a range whose ports lead to the same ports of the guest"},
+    {"to", F_TARGET, REQUIRED,
+     .label = "target",
+     .help = "the guest, by its address or by the name of its static lease; then its TCP or UDP port, if that "
+             "differs from a single port of the host"},
+    COMMENT_FIELD,
+    END_OF_FIELDS,
+};
+
 const struct field switch_fields[] = {
     {"uplink", F_REF, PER_NODE | SCOPED, .refs = K(NIC) | K(BOND) | K(VLAN) | K(OVERLAY), .acts = "IFLA_MASTER of the uplink",
      .label = "uplink",
@@ -63,6 +91,45 @@ const struct field switch_fields[] = {
      SINCE_ON_NODE(0_2), .label = "adopt the existing interface", .group = GROUP_ADVANCED,
      .help = "manage the existing bridge of this name, and leave it in place when the object is deleted"},
     DNS_FIELDS(PER_NODE),
+    {"subnet", F_SUBNET, LIST, .acts = "RTM_NEWADDR, IFA_LOCAL",
+     SINCE(0_5), .label = "guest subnets", .group = GROUP_NAT,
+     .help = "an IPv4 subnet, an IPv6 /64, or both, in which the host is the gateway and gives guests addresses and "
+             "names; auto (the default with nat): from the cluster's subnet_pool"},
+    {"assigned_subnet", F_NET, READ_ONLY | LIST,
+     SINCE(0_5), .label = "assigned subnets", .group = GROUP_NAT,
+     .help = "subnets that kar has chosen for `subnet: auto`; those in a document are used for a new switch, if they "
+             "are free"},
+    {"nat", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "nftables table inet kar",
+     SINCE(0_5), .label = "NAT", .group = GROUP_NAT,
+     .help = "let the guests of the subnet reach the outside with the host's address"},
+    {"nat_interfaces", F_IFNAME, LIST | PER_NODE, .acts = "nftables table inet kar",
+     SINCE(0_5), .label = "outside interfaces", .group = GROUP_NAT,
+     .help = "interfaces of the host through which guests may open connections, in addition to those that have a "
+             "default route"},
+    {"forwards", F_STRUCT, LIST, .fields = switch_forward_fields, .acts = "nftables table inet kar",
+     SINCE(0_5), .label = "port forwards", .group = GROUP_NAT,
+     .help = "ports of the host that lead to guests; needs nat"},
+    {"dhcp_range", F_POOL, 0,
+     SINCE(0_5), .label = "DHCP range", .group = GROUP_LEASES,
+     .help = "addresses that guests get, as FIRST-LAST/LENGTH; without a subnet, FIRST is the address of the DHCP "
+             "server itself; unset: the whole subnet, or no DHCP server"},
+    {"dhcp_gateway", F_IP, 0,
+     SINCE(0_5), .label = "gateway for guests", .group = GROUP_LEASES,
+     .help = "the site's router, which guests get with an address of dhcp_range; unset: the host with nat, or else none"},
+    {"dhcp_dns", F_IP, LIST,
+     SINCE(0_5), .label = "DNS servers for guests", .group = GROUP_LEASES,
+     .help = "up to 4 name servers that guests use; unset: kar's, which knows the guests' names and asks the host's "
+             "servers for others"},
+    {"dhcp_vlan", F_UINT, 0, {1, VLAN_MAX}, .acts = "IFLA_BRIDGE_VLAN_INFO of a veth",
+     SINCE(0_5), .label = "VLAN of the DHCP server", .group = GROUP_LEASES,
+     .help = "with VLAN filtering, the VLAN whose guests get addresses of dhcp_range; unset: 1"},
+    LEASE_FIELDS,
+    {"firewall", F_REF, LIST, .refs = K(FIREWALL), .acts = "nftables table bridge kar",
+     SINCE(0_5), .label = "firewalls", .group = GROUP_SECURITY,
+     .help = "firewalls for every guest of the switch, in addition to those of its port; not for the host or the uplink"},
+    {"isolate", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "nftables table bridge kar",
+     SINCE(0_5), .label = "isolate guests", .group = GROUP_SECURITY,
+     .help = "drop all frames between the guests of a node; they still reach the host and the uplink"},
     ANNOTATION_FIELDS,
     END_OF_FIELDS,
 };
@@ -213,3 +280,9 @@ const struct field port_fields[] = {
     END_OF_FIELDS,
 };
 /* clang-format on */
+
+const struct value *switch_field_default(const struct field *f, const struct value *spec)
+{
+    return f->type == F_SUBNET && value_get_bool(spec, "nat", false) ? &schema_automatic_subnet
+                                                                     : f->otherwise_value;
+}

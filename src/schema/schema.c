@@ -228,6 +228,8 @@ const struct value *schema_value(
         return v;
     if (kind->kind == KIND_BOND)
         return bond_field_default(f);
+    if (kind->kind == KIND_SWITCH)
+        return switch_field_default(f, spec);
     return kind->kind == KIND_OVERLAY ? overlay_field_default(f, spec) : f->otherwise_value;
 }
 

@@ -13,7 +13,8 @@
 
 static bool has_same_pools(const struct object *a, const struct object *b)
 {
-    static const char *const fields[] = {"address_pool", "subnet", "router", "address", "dhcp"};
+    static const char *const fields[] = {
+        "address_pool", "subnet", "router", "nat", "address", "dhcp"};
     for (size_t i = 0; i < ARRAY_LEN(fields); i++)
         if (!value_equal(value_get(a->spec, fields[i]), value_get(b->spec, fields[i])))
             return false;

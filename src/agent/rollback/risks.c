@@ -7,6 +7,7 @@
 #include "intent/kinds/router.h"
 #include "netcfg/host/management.h"
 #include "netcfg/kinds/router.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "netcfg/state/vrf.h"
 #include "schema/hop.h"
 
@@ -151,7 +152,7 @@ static bool touches_address(const struct search *s)
     for (size_t i = 0; i < s->actual->addrs.n; i++) {
         const struct netaddr *x = &s->actual->addrs.v[i];
         if (!ip_is_link_local(&x->prefix.ip) && is_touched(s, x->link) &&
-            !netstate_in_vrf(s->actual, x->link))
+            !netstate_faces_guests(s->actual, x->link))
             return true;
     }
     return false;

@@ -15,6 +15,7 @@
 #include "agent/converge/converge.h"
 #include "agent/rollback/recovery.h"
 #include "agent/status/health.h"
+#include "agent/tenant/leases.h"
 #include "base/mem.h"
 
 enum {
@@ -162,6 +163,7 @@ static int send_step(struct agent *a, const char *op, enum guest_phase next)
 {
     struct value *message = value_map();
     value_set_int(message, "protocol", GUEST_PROTOCOL);
+    value_set_int(message, "revision", GUEST_REVISION);
     int r = send_message(a, op, message);
     if (r == 0)
         a->guest_service->phase = next;
@@ -287,9 +289,22 @@ static int read_answer(struct agent *a, const struct value *answer)
         return 0;
     }
     set_down(a, NULL, NULL);
-    g->is_outdated = value_get_int(answer, "revision", 0) < GUEST_REVISION;
+    health_changed_if(a, g->revision != value_get_int(answer, "revision", 0));
+    g->revision = value_get_int(answer, "revision", 0);
     read_counters(g, value_get(answer, "counters"));
     return meet_needs(a, value_get(answer, "needs"));
+}
+
+static int read_message(struct agent *a, const struct value *message)
+{
+    const struct value *events = value_get(message, "events");
+    struct guest_lease_event x;
+    if (!value_is(events, VALUE_LIST))
+        return read_answer(a, message);
+    for (size_t i = 0; i < events->n && i < GUEST_EVENTS_MAX; i++)
+        if (guest_lease_event_from_value(events->v[i], &x))
+            leases_note_event(a, &x);
+    return 0;
 }
 
 /* false: nothing has arrived. */
@@ -297,7 +312,7 @@ static bool receive(struct agent *a)
 {
     struct value *answer = NULL;
     int got = a->opt.guest_service->receive(a->opt.guest_service->ctx, &answer);
-    int r = got == 1 ? read_answer(a, answer) : got;
+    int r = got == 1 ? read_message(a, answer) : got;
     if (r < 0)
         failed(a, r);
     value_free(answer);

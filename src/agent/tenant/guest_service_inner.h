@@ -31,6 +31,7 @@ struct served_port {
     struct guest_port is;
     struct guest_boot *boot; /* owned; NULL: it has none of its own */
     struct ip configured6;
+    bool is_lease; /* no object stands for it */
     uint64_t scan;
 };
 
@@ -57,7 +58,7 @@ struct guest_service {
     bool was_used;    /* kard-guest may have a table */
     bool polling;     /* an answer is outstanding */
     bool answered;    /* on this connection */
-    bool is_outdated; /* it has an earlier GUEST_REVISION */
+    int64_t revision; /* its GUEST_REVISION */
     time_ms retry_at; /* no connection or message before */
     time_ms connected_at, poll_at, answer_by;
     struct err down; /* code 0: it answers */

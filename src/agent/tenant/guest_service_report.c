@@ -15,6 +15,33 @@ static void note_refused(struct agent *a, const struct object *o, const struct i
     health_note(a, &o->id, OBJ_DEGRADED, &e);
 }
 
+/* An older one would announce itself as the router, and knows no leases. */
+static void note_outdated(struct agent *a, const struct served_segment *s)
+{
+    struct err e;
+    if (!a->guest_service->answered || a->guest_service->revision >= GUEST_REVISION_LEASES ||
+        !s->is.has_leases)
+        return;
+    err_set(&e, ERR_UNREACHABLE, what("guests of %s on %s get no leases", s->name, a->node),
+        why("the running kard-guest is older than kard"), fix("systemctl restart kard-guest"));
+    health_note(a, &s->is.id, OBJ_DEGRADED, &e);
+}
+
+static void note_no_upstream(struct agent *a, const struct served_router *r)
+{
+    const struct object *o = intent_get(intent_in_effect(a), &r->id);
+    struct err e;
+    if (!o || o->kind != KIND_SWITCH || !r->upstream_is_hosts || r->upstream.n || r->announced.n)
+        return;
+    err_set(&e, ERR_UNREACHABLE,
+        what("guests of switch %s on %s cannot resolve outside names", o->name, a->node),
+        why("/etc/resolv.conf names no server, or only one on this host, which kard-guest may not "
+            "ask"),
+        offer(fix("set the switch's dhcp_dns to a name server that guests can reach"),
+            action_show(o)));
+    health_note(a, &o->id, OBJ_DEGRADED, &e);
+}
+
 void guest_service_judge(struct agent *a)
 {
     const struct guest_service *g = a->guest_service;
@@ -23,9 +50,13 @@ void guest_service_judge(struct agent *a)
     for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);)
         if (g->down.code || s->error)
             health_note(a, &s->is.router, OBJ_DEGRADED, g->down.code ? &g->down : s->error);
+        else
+            note_outdated(a, s);
     for (size_t i = 0; map_each(&g->routers, &i, NULL, NULL, (void **)&r);)
         if (r->refused.family && intent_get(intent_in_effect(a), &r->id))
             note_refused(a, intent_get(intent_in_effect(a), &r->id), &r->refused);
+        else
+            note_no_upstream(a, r);
 }
 
 static const char CHECK_NAME[] = "guest-service";
@@ -35,7 +66,7 @@ static void check_upstream(
     const struct served_router *r, const struct object *o, struct checks *ret)
 {
     enum { FAILURES_MIN = 3 };
-    if (r->upstream_is_hosts && !r->upstream.n && !r->announced.n)
+    if (o->kind == KIND_ROUTER && r->upstream_is_hosts && !r->upstream.n && !r->announced.n)
         checks_add(ret, CHECK_NAME, CHECK_WARN,
             what("guests of router %s cannot resolve outside names", o->name),
             why("/etc/resolv.conf names no server except on this host, whose local names "
@@ -43,7 +74,8 @@ static void check_upstream(
             offer(fix("set the router's dns to a server outside the cluster"), action_show(o)));
     else if (r->upstream.n && r->counters[GUEST_DNS_FAILED] >= r->failed_before + FAILURES_MIN)
         checks_add(ret, CHECK_NAME, CHECK_WARN,
-            what("the latest DNS queries of router %s have failed", o->name),
+            what(
+                "the latest DNS queries of %s %s have failed", schema_kinds[o->kind].name, o->name),
             why("no upstream server has answered them; the first is %s",
                 ip_format(&r->upstream.v[0], (char[IP_TEXT]){0})),
             offer(fix("check that server, and this node's route and firewall rules for it"),
@@ -76,7 +108,7 @@ void guest_service_checks(const struct agent *a, struct checks *ret)
         checks_add(ret, CHECK_NAME, CHECK_OK,
             g->answered ? what("kard-guest is running") : what("kard-guest is starting"), NULL,
             NULL);
-    if (g->answered && g->is_outdated && has_dhcp_options(g))
+    if (g->answered && g->revision == 0 && has_dhcp_options(g))
         checks_add(ret, CHECK_NAME, CHECK_WARN,
             what("guests on %s get no NTP servers or boot files", a->node),
             why("the running kard-guest is older than kard"), fix("systemctl restart kard-guest"));
@@ -94,17 +126,10 @@ static bool guest_service_state(const struct agent *a, bool *ret_answers)
     return a->guest_service->segments.n > 0;
 }
 
-/* By enum guest_counter, as last reported; NULL: the router has no overlay here. */
-static const uint64_t *guest_service_counters(const struct agent *a, const object_id *router)
-{
-    const struct served_router *r = map_get(&a->guest_service->routers, router, sizeof(*router));
-    return r ? r->counters : NULL;
-}
-
-METRIC(guest_service_up, gauge, "",
-    "Whether kard-guest answers, on a node that has a routed overlay.");
+METRIC(guest_service_up, gauge, "", "Whether kard-guest answers, on a node that needs it.");
 METRIC(guest_requests, counter, "router protocol result",
-    "DHCP requests, router solicitations and DNS queries of a router's guests on this node.");
+    "DHCP requests, router solicitations and DNS queries of the guests of a router or switch on "
+    "this node.");
 const struct metric *const guest_service_metrics[] = {M_guest_service_up, M_guest_requests, NULL};
 
 static const struct {
@@ -117,17 +142,17 @@ static const struct {
 
 void guest_service_sample(struct agent *a, struct exposition *x)
 {
-    const struct object *o;
+    const struct served_router *r;
     bool answers;
     if (!guest_service_state(a, &answers))
         return;
     exposition_add(x, M_guest_service_up, answers, NULL);
-    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));) {
-        if (intent_find(intent_in_effect(a), KIND_ROUTER, o->name, a->node, NULL) != o)
-            continue; /* another router has its name */
-        const uint64_t *counters = guest_service_counters(a, &o->id);
-        for (size_t k = 0; counters && k < GUEST_COUNTER_COUNT; k++)
-            exposition_add(x, M_guest_requests, counters[k],
+    for (size_t i = 0; map_each(&a->guest_service->routers, &i, NULL, NULL, (void **)&r);) {
+        const struct object *o = intent_get(intent_in_effect(a), &r->id);
+        if (!o || intent_find(intent_in_effect(a), o->kind, o->name, a->node, NULL) != o)
+            continue; /* another object has its name */
+        for (size_t k = 0; k < GUEST_COUNTER_COUNT; k++)
+            exposition_add(x, M_guest_requests, r->counters[k],
                 LABELS(o->name, labels[k].protocol, labels[k].result));
     }
 }

@@ -10,9 +10,12 @@
 #include "agent/converge/converge.h"
 #include "agent/overlay/learning.h"
 #include "agent/status/health.h"
+#include "agent/tenant/leases.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "intent/ifname.h"
 #include "intent/kinds/dhcp_options.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_settings.h"
 #include "intent/kinds/router_exit.h"
@@ -59,6 +62,21 @@ static void choose_servers(const struct agent *a, const struct object *o,
             r->refused = *ip;
     r->upstream_is_hosts = !r->upstream.n && !r->refused.family &&
                            router_exit_of(o).type != EXIT_NONE;
+    for (size_t i = 0; r->upstream_is_hosts && i < hosts->n; i++)
+        if (!is_on_host(a, &hosts->v[i]))
+            guest_servers_add(&r->upstream, &hosts->v[i]);
+}
+
+/* The guests of a switch belong to the site, so they may resolve whatever the host resolves. */
+static void choose_servers_of_switch(
+    const struct agent *a, const struct object *o, struct served_router *r)
+{
+    const struct guest_servers *hosts = &a->guest_service->host_resolver.servers;
+    struct ip dns[GUEST_DNS_SERVERS_MAX];
+    r->announced = r->upstream = (struct guest_servers){0};
+    for (size_t i = 0, n = guest_dns_servers(o, dns); i < n; i++)
+        guest_servers_add(&r->announced, &dns[i]);
+    r->upstream_is_hosts = switch_has_nat(o) || guest_router_address(o, &(struct ip){0});
     for (size_t i = 0; r->upstream_is_hosts && i < hosts->n; i++)
         if (!is_on_host(a, &hosts->v[i]))
             guest_servers_add(&r->upstream, &hosts->v[i]);
@@ -120,15 +138,24 @@ static const struct served_router *router_read(
     health_changed_if(a, r->scan == 0);
     r->id = o->id;
     r->scan = g->scan;
-    choose_servers(a, o, blocked, r);
-    health_changed_if(a, ip_cmp(&refused, &r->refused) != 0);
+    const size_t upstreams = r->upstream.n;
+    if (o->kind == KIND_SWITCH)
+        choose_servers_of_switch(a, o, r);
+    else
+        choose_servers(a, o, blocked, r);
+    health_changed_if(a, ip_cmp(&refused, &r->refused) != 0 || upstreams != r->upstream.n);
     return r;
 }
 
-/* Its bridge serves guests only inside the router's VRF. */
-static const struct netif *bridge_of(
+/* The interface with the server's address. An overlay's serves only inside the router's VRF. */
+static const struct netif *link_of(
     const struct agent *a, const struct object *overlay, const struct object *router)
 {
+    char name[IFNAME_BYTES];
+    if (overlay == router)
+        return netstate_link_of(converge_last_actual(a), &overlay->id,
+            switch_has_service_link(overlay) ? ifname_of_service_link(&overlay->id, name)
+                                             : overlay->name);
     const struct netif *l = netstate_link(converge_last_actual(a), overlay->name);
     return l && l->ours && l->kind == LINK_BRIDGE && ID_EQ(&l->owner, &overlay->id) &&
                    ifname_is_of(netif_name(l, NA_MASTER), router->name)
@@ -136,27 +163,45 @@ static const struct netif *bridge_of(
                : NULL;
 }
 
-/* Returns whether its ports have to be read again. */
+/* On the site's network, guests learn only of an MTU that is smaller than the usual one. */
+static void read_switch(const struct object *o, struct guest_segment *is)
+{
+    enum { MTU_USUAL = 1500 };
+    is->upstream_is_hosts = false;
+    is->is_not_router = !switch_has_nat(o);
+    if (!switch_has_service_link(o))
+        return;
+    if (!guest_router_address(o, &is->router4))
+        is->router4 = (struct ip){0};
+    is->mtu = is->mtu < MTU_USUAL ? is->mtu : 0;
+}
+
+/* A switch is its own `router`. Returns whether its ports have to be read again. */
 static bool segment_read(struct agent *a, const struct object *overlay, const struct object *router,
     const struct served_router *r)
 {
     struct guest_service *g = a->guest_service;
-    const struct netif *bridge = bridge_of(a, overlay, router);
+    const struct netif *bridge = link_of(a, overlay, router);
     struct served_segment *s = get_or_add(&g->segments, &overlay->id, sizeof(*s));
     struct guest_segment is = {.id = overlay->id,
         .router = router->id,
         .link = bridge ? bridge->index : 0,
         .mtu = bridge ? (uint32_t)netif_uint(bridge, NA_MTU) : 0,
+        .has_leases = lease_range_of(overlay, &(struct address_pool){0}),
         .announced = r->announced,
         .upstream = r->upstream,
         .upstream_is_hosts = r->upstream_is_hosts,
         .retry = r->upstream_is_hosts ? g->host_resolver.retry : GUEST_RETRY_DEFAULT};
     snprintf(is.router_name, sizeof(is.router_name), "%s", guest_name_of(router));
-    read_options(overlay, &is);
-    (void)overlay_gateway(overlay, 4, &is.gateway4);
+    if (overlay == router)
+        read_switch(overlay, &is);
+    else
+        read_options(overlay, &is);
+    (void)guest_server_address(overlay, 4, &is.gateway4);
     if (a->kernel->ops->features(a->kernel)->has[KF_IPV6])
-        (void)overlay_gateway(overlay, 6, &is.gateway6);
-    bool ports_differ = s->scan == 0 || prefix_cmp(&is.gateway6, &s->is.gateway6) != 0;
+        (void)guest_server_address(overlay, 6, &is.gateway6);
+    bool ports_differ = s->scan == 0 || prefix_cmp(&is.gateway6, &s->is.gateway6) != 0 ||
+                        (overlay == router && prefix_cmp(&is.gateway4, &s->is.gateway4) != 0);
     bool differs = memcmp(&is, &s->is, sizeof(is)) != 0;
     if (s->error && !guest_segment_same_sockets(&is, &s->is)) {
         free(s->error);
@@ -181,10 +226,12 @@ static void segment_free(void *p)
 static const struct object *serving_router(const struct agent *a, const struct object *overlay)
 {
     const struct intent *in = intent_in_effect(a);
-    return overlay && intent_on_node(in, overlay, a->node) &&
-                   entry_status(intent_entry(in, &overlay->id)) == CHANGE_COMMITTED
-               ? overlay_router(in, overlay)
-               : NULL;
+    if (!overlay || !intent_on_node(in, overlay, a->node) ||
+        entry_status(intent_entry(in, &overlay->id)) != CHANGE_COMMITTED)
+        return NULL;
+    return switch_has_subnet(overlay) || switch_has_service_link(overlay)
+               ? overlay
+               : overlay_router(in, overlay);
 }
 
 static void segment_drop(struct agent *a, struct served_segment *s)
@@ -205,9 +252,10 @@ static bool segments_scan(struct agent *a, const struct intent *in)
     struct served_router *r;
     bool ports_differ = false;
     g->scan++;
-    for (size_t i = 0; in && (o = intent_each_on(in, a->node, KIND_OVERLAY, &i));)
-        if ((router = serving_router(a, o)))
-            ports_differ |= segment_read(a, o, router, router_read(a, router, &blocked));
+    for (int kind = 0; in && kind < KIND_COUNT; kind++)
+        for (size_t i = 0; K_SWITCHES & 1U << kind && (o = intent_each_on(in, a->node, kind, &i));)
+            if ((router = serving_router(a, o)))
+                ports_differ |= segment_read(a, o, router, router_read(a, router, &blocked));
     free(blocked.v);
     for (size_t i = 0; map_each(&g->segments, &i, NULL, NULL, (void **)&s);)
         if (s->scan != g->scan) {
@@ -228,7 +276,7 @@ static bool segments_scan(struct agent *a, const struct intent *in)
 static bool port_derive(const struct agent *a, const struct object *o, struct guest_port *ret)
 {
     const struct intent *in = intent_in_effect(a);
-    const struct object *overlay = port_overlay(in, o);
+    const struct object *overlay = port_served_network(in, o);
     const struct verdict *v = admission_verdict(a->verdicts, &o->id);
     if (!overlay || !map_get(&a->guest_service->segments, &overlay->id, sizeof(overlay->id)) ||
         entry_status(intent_entry(in, &o->id)) != CHANGE_COMMITTED ||
@@ -262,13 +310,34 @@ static void port_free(void *p)
     free(p);
 }
 
-static void port_forget(struct guest_service *g, const object_id *id)
+static void entry_forget(struct guest_service *g, const object_id *id, bool is_lease)
 {
-    struct served_port *p = map_remove(&g->ports, id, sizeof(*id));
-    if (!p)
+    struct served_port *p = map_get(&g->ports, id, sizeof(*id));
+    if (!p || p->is_lease != is_lease)
         return;
+    map_remove(&g->ports, id, sizeof(*id));
     port_changed(g, id);
     port_free(p);
+}
+
+static void port_forget(struct guest_service *g, const object_id *id)
+{
+    entry_forget(g, id, false);
+}
+
+void guest_service_drop_lease(struct agent *a, const object_id *id)
+{
+    entry_forget(a->guest_service, id, true);
+}
+
+void guest_service_set_lease(struct agent *a, const struct guest_port *lease)
+{
+    struct served_port *p = get_or_add(&a->guest_service->ports, &lease->id, sizeof(*p));
+    if (memcmp(&p->is, lease, sizeof(*lease)) == 0)
+        return;
+    p->is = *lease;
+    p->is_lease = true;
+    port_changed(a->guest_service, &lease->id);
 }
 
 /* Returns whether they have changed. */
@@ -385,6 +454,15 @@ static void refresh_tenants(struct agent *a)
     }
 }
 
+static bool has_networks_to_serve(const struct agent *a, const struct intent *in, bool scans)
+{
+    const struct object *o;
+    for (size_t i = 0; scans && (o = intent_each_on(in, a->node, KIND_SWITCH, &i));)
+        if (serving_router(a, o))
+            return true;
+    return intent_each(in, KIND_ROUTER, &(size_t){0}) != NULL;
+}
+
 void guest_table_refresh(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
@@ -394,7 +472,8 @@ void guest_table_refresh(struct agent *a)
     g->has_older_nodes = older;
     g->segments_stale |= (g->changed.kinds & ~(K(PORT) | K(OVERLAY) | K(ROUTER) | K(FIREWALL))) !=
                          0;
-    if (in && !intent_each(in, KIND_ROUTER, &(size_t){0}))
+    leases_refresh(a);
+    if (in && !g->segments.n && !has_networks_to_serve(a, in, all || g->segments_stale))
         in = NULL;
     if (in && !g->segments.n)
         g->host_resolver = a->opt.guest_service->host_resolver(a->opt.guest_service->ctx);

@@ -1,7 +1,8 @@
 /* portless.c: reports guests that a hypervisor has attached to a routed overlay without a port.
  *
- * Such a guest gets no lease. It is a fault of the overlay if it sends frames but has no address in
- * the IPv4 subnet. One that is configured statically works, so only doctor mentions it. */
+ * Without a `dhcp_range`, such a guest gets no lease. It is a fault of the overlay if it sends
+ * frames but has no address in the IPv4 subnet. One that is configured statically works, so only
+ * doctor mentions it. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -69,6 +70,7 @@ static void list_guests(struct agent *a, struct portless *ret)
         const struct netif *bridge = guest_bridge(l, actual, converge_desired(a));
         if (!bridge || (l->kind != LINK_TAP && l->kind != LINK_VETH) ||
             !overlay_is_routed(intent_get(intent_in_effect(a), &bridge->owner)) ||
+            value_get(intent_get(intent_in_effect(a), &bridge->owner)->spec, "dhcp_range") ||
             attached_port(a, l->name))
             continue;
         const struct attached *was = map_get(&a->portless->guests, &l->index, sizeof(l->index));
@@ -196,7 +198,9 @@ static bool explain(const struct agent *a, const struct object *overlay, bool fa
         what("guests of %s on %s have no port: %s", overlay->name, a->node, words_text(&names)),
         why("another program attached them, and only ports get a DHCP lease, a DNS name and the "
             "anti-spoofing guard"),
-        offer(fix("create a port with the MAC address of the guest of %s%s", first->ifname,
+        offer(fix("create a port with the MAC address of the guest of %s%s; or set the overlay's "
+                  "dhcp_range",
+                  first->ifname,
                   can_name_port(first->ifname) ? "" : ", and restart the guest on that port"),
             create_port(a, overlay, first)));
     return true;

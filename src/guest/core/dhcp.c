@@ -6,8 +6,10 @@
 
 #include <ctype.h>
 
+#include "base/domain.h"
 #include "guest/core/boot.h"
 #include "guest/core/dhcp_options.h"
+#include "guest/core/lease_events.h"
 #include "guest/core/limit.h"
 #include "guest/core/wire.h"
 
@@ -26,11 +28,33 @@ struct request {
     struct ip current, requested, server; /* family 0: not given */
     size_t packet_max;                    /* that it accepts; 0: not given */
     struct boot_client boot;
+    char name[GUEST_NAME_BYTES]; /* that it may have in DNS; "": none */
 };
 
 static struct ip address_at(const uint8_t *p)
 {
     return (struct ip){hex_is_zero(p, 4) ? 0 : 4, {p[0], p[1], p[2], p[3]}};
+}
+
+/* The first label, in lower case. Some clients add their domain, or a zero. */
+static void read_name(const uint8_t *p, size_t n, char ret[GUEST_NAME_BYTES])
+{
+    size_t k = 0;
+    for (; k < n && p[k] != '.' && p[k] != '\0' && k < GUEST_NAME_BYTES - 1; k++)
+        ret[k] = (char)tolower(p[k]);
+    ret[k] = '\0';
+    if ((k < n && p[k] != '.' && p[k] != '\0') || !guest_may_claim_name(ret))
+        ret[0] = '\0';
+}
+
+/* RFC 4702, 2: flags, two result codes, and the name as text or as labels. */
+static void read_domain_name(const uint8_t *p, size_t n, char ret[GUEST_NAME_BYTES])
+{
+    enum { NAME_AT = 3, AS_LABELS = 4 };
+    if (n > NAME_AT && !(p[0] & AS_LABELS))
+        read_name(p + NAME_AT, n - NAME_AT, ret);
+    else if (n > NAME_AT && p[NAME_AT] < n - NAME_AT)
+        read_name(p + NAME_AT + 1, p[NAME_AT], ret);
 }
 
 /* Only Ethernet clients, and none behind a relay agent. */
@@ -55,6 +79,10 @@ static bool parse(const uint8_t *p, size_t n, struct request *ret)
             ret->server = address_at(option + 2);
         else if (option[0] == OPTION_CLIENT)
             ret->client = option;
+        else if (option[0] == OPTION_HOST_NAME)
+            read_name(option + 2, option[1], ret->name);
+        else if (option[0] == OPTION_CLIENT_DOMAIN_NAME && !ret->name[0])
+            read_domain_name(option + 2, option[1], ret->name);
         else if (option[0] == OPTION_MESSAGE_MAX && option[1] == 2)
             ret->packet_max = (size_t)option[2] << 8 | option[3];
         else
@@ -102,20 +130,13 @@ static void add_servers(const struct reply *r, uint8_t code, const struct guest_
     add_option(r, code, list, 4 * n);
 }
 
-/* Clients reject other names, some of them together with the lease. */
-static bool is_host_name(const char *name)
-{
-    for (const char *c = name; *c; c++)
-        if (!isalnum((unsigned char)*c) && (*c != '-' || c == name || !c[1]))
-            return false;
-    return true;
-}
-
 static void add_network(const struct reply *r, const struct segment *s)
 {
     const struct guest_servers servers = segment_name_servers(s, 4);
     add_number(r, OPTION_NETMASK, (uint32_t)(UINT64_MAX << (32 - s->is.gateway4.len)), 4);
-    add_option(r, OPTION_ROUTER, s->is.gateway4.ip.b, 4);
+    if (s->is.router4.family || !s->is.is_not_router)
+        add_option(
+            r, OPTION_ROUTER, (s->is.router4.family ? s->is.router4 : s->is.gateway4.ip).b, 4);
     if (s->is.mtu)
         add_number(r, OPTION_MTU, s->is.mtu, 2);
     add_servers(r, OPTION_NAME_SERVERS, &servers);
@@ -129,7 +150,8 @@ static void add_names(const struct reply *r, const struct segment *s, const stru
     add_option(r, OPTION_SEARCH, labels.p, labels.n);
     segment_domain(s, domain);
     add_option(r, OPTION_DOMAIN, domain, labels.n ? strlen(domain) : 0);
-    if (is_host_name(port->name))
+    /* Clients reject other names, some of them together with the lease. */
+    if (!port->lease_s && host_name_valid(port->name))
         add_option(r, OPTION_HOST_NAME, port->name, strlen(port->name));
     buf_done(&labels);
 }
@@ -190,9 +212,10 @@ static void write_reply(const struct request *q, uint8_t type, const struct segm
     add_number(&r, OPTION_TYPE, type, 1);
     add_option(&r, OPTION_SERVER, s->is.gateway4.ip.b, 4);
     if (leases) {
-        add_number(&r, OPTION_LEASE, DHCP_LEASE_S, 4);
-        add_number(&r, OPTION_RENEW, DHCP_RENEW_S, 4);
-        add_number(&r, OPTION_REBIND, DHCP_REBIND_S, 4);
+        uint32_t given = port->is.lease_s;
+        add_number(&r, OPTION_LEASE, given ? given : DHCP_LEASE_S, 4);
+        add_number(&r, OPTION_RENEW, given ? given / 2 : DHCP_RENEW_S, 4);
+        add_number(&r, OPTION_REBIND, given ? given - given / 4 : DHCP_REBIND_S, 4);
     }
     if (type != NAK)
         add_settings(&r, q, s, port);
@@ -202,6 +225,16 @@ static void write_reply(const struct request *q, uint8_t type, const struct segm
     wire_pad(b, BOOTP_MIN);
 }
 
+static bool is_for_another_server(const struct request *q, const struct segment *s)
+{
+    return q->server.family && ip_cmp(&q->server, &s->is.gateway4.ip) != 0;
+}
+
+static const struct ip *address_of(const struct request *q)
+{
+    return q->requested.family ? &q->requested : &q->current;
+}
+
 /* 0: no answer. */
 static uint8_t decide(const struct request *q, const struct segment *s, const struct ip *address)
 {
@@ -209,9 +242,9 @@ static uint8_t decide(const struct request *q, const struct segment *s, const st
         return OFFER;
     if (q->type == INFORM)
         return ip_cmp(&q->current, address) == 0 ? ACK : 0;
-    if (q->type != REQUEST || (q->server.family && ip_cmp(&q->server, &s->is.gateway4.ip) != 0))
+    if (q->type != REQUEST || is_for_another_server(q, s))
         return 0;
-    return ip_cmp(q->requested.family ? &q->requested : &q->current, address) == 0 ? ACK : NAK;
+    return ip_cmp(address_of(q), address) == 0 ? ACK : NAK;
 }
 
 /* Some clients renew with a socket that is bound to their address, and receives no broadcast. They
@@ -228,15 +261,54 @@ static struct dhcp_recipients recipients(
     return (struct dhcp_recipients){.broadcast = true};
 }
 
-bool dhcp_answer(const struct table *t, struct segment *s, const uint8_t *p, size_t n, time_ms now,
+static void report(
+    struct table *t, const struct segment *s, const struct request *q, enum lease_event_type type)
+{
+    struct guest_lease_event x = {s->is.id, q->mac, type, *address_of(q)};
+    memcpy(x.name, q->name, sizeof(x.name));
+    lease_events_add(t, &x);
+}
+
+/* Returns whether kard is asked for a lease. */
+static bool ask_for_lease(struct table *t, struct segment *s, const struct request *q, time_ms now)
+{
+    const struct client c = {
+        s, .slot = (uint8_t)(map_hash(t->seed, &q->mac, sizeof(q->mac)) % STRANGER_SLOTS)};
+    if ((q->type != DISCOVER && q->type != REQUEST) || is_for_another_server(q, s) ||
+        !mac_is_unicast(&q->mac) || !client_admit(&c, PROTOCOL_DHCP, now))
+        return false;
+    report(t, s, q, q->type == DISCOVER ? LEASE_WANTED : LEASE_REQUESTED);
+    return true;
+}
+
+static void report_use(struct table *t, const struct client *c, struct request q, uint8_t answer)
+{
+    bool is_its_own = ip_cmp(address_of(&q), &c->port->is.address4) == 0;
+    if (q.type == REQUEST && answer == ACK) {
+        report(t, c->segment, &q, LEASE_USED);
+    } else if (q.type == REQUEST && is_for_another_server(&q, c->segment)) {
+        q.requested = c->port->is.address4;
+        report(t, c->segment, &q, LEASE_RELEASED);
+    } else if ((q.type == RELEASE || q.type == DECLINE) && is_its_own) {
+        report(t, c->segment, &q, q.type == RELEASE ? LEASE_RELEASED : LEASE_DECLINED);
+    }
+}
+
+bool dhcp_answer(struct table *t, struct segment *s, const uint8_t *p, size_t n, time_ms now,
     struct buf *reply, struct dhcp_recipients *ret_to)
 {
     struct request q;
+    *ret_to = (struct dhcp_recipients){0};
     if (!parse(p, n, &q)) {
         segment_count(s, GUEST_DHCP_INVALID);
         return false;
     }
     const struct client c = {s, table_by_mac(t, s, &q.mac)};
+    if (!c.port && s->is.has_leases) {
+        if (ask_for_lease(t, s, &q, now))
+            ret_to->waits = q.mac;
+        return false;
+    }
     if (!c.port || !c.port->is.address4.family) {
         segment_count(s, GUEST_DHCP_UNKNOWN);
         return false;
@@ -246,6 +318,8 @@ bool dhcp_answer(const struct table *t, struct segment *s, const uint8_t *p, siz
     if (q.type == DECLINE)
         segment_count(s, GUEST_DHCP_DECLINED);
     uint8_t type = decide(&q, s, &c.port->is.address4);
+    if (c.port->is.lease_s)
+        report_use(t, &c, q, type);
     if (type == 0)
         return false;
     write_reply(&q, type, s, c.port, reply);

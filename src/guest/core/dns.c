@@ -189,8 +189,11 @@ static int answer_port(const struct table *t, const struct tenant *tenant, const
     size_t found = 0;
     for (size_t i = 0; i < tenant->segments.n; i++)
         for (const struct port *p = table_by_name(t, tenant->segments.v[i], name);
-             p && found < RECORDS_MAX; p = p->next[BY_NAME], found++)
-            add_addresses(m, q, &p->is);
+             p && found < RECORDS_MAX; p = p->next[BY_NAME])
+            if (table_has_name(t, tenant, p)) {
+                add_addresses(m, q, &p->is);
+                found++;
+            }
     return found ? LDNS_RCODE_NOERROR : LDNS_RCODE_NXDOMAIN;
 }
 
@@ -199,7 +202,7 @@ static int answer_address(const struct table *t, const struct segment *s, const 
 {
     char domain[SEGMENT_DOMAIN_BYTES], name[GUEST_NAME_BYTES + SEGMENT_DOMAIN_BYTES];
     const struct port *p = table_by_address(t, s, address);
-    if (!p)
+    if (!p || !table_has_name(t, s->tenant, p))
         return LDNS_RCODE_NXDOMAIN;
     snprintf(name, sizeof(name), "%s.%s", p->is.name, segment_domain(s, domain));
     ldns_rdf *target = asks_for(q, LDNS_RR_TYPE_PTR) ? ldns_dname_new_frm_str(name) : NULL;

@@ -72,7 +72,7 @@ void ra_write(const struct segment *s, bool withdraws, struct buf *ret)
     uint32_t lifetime = withdraws ? 0 : PREFIX_LIFETIME_S;
     struct buf rest = BUF_INIT;
     buf_add(ret, (uint8_t[]){ADVERTISEMENT, 0, 0, 0, 0, 0}, 6);
-    wire_add16(ret, withdraws ? 0 : ROUTER_LIFETIME_S);
+    wire_add16(ret, withdraws || s->is.is_not_router ? 0 : ROUTER_LIFETIME_S);
     wire_add32(ret, 0); /* reachable time and retransmission timer: the guest's own */
     wire_add32(ret, 0);
     add_withdrawals(ret, s, &prefix, &servers);

@@ -17,7 +17,7 @@ struct key {
 void table_init(struct table *t, uint64_t seed)
 {
     *t = (struct table){.seed = seed};
-    t->tenants = t->segments = t->ports = t->index = MAP_INIT_SEEDED(seed);
+    t->tenants = t->segments = t->ports = t->index = t->events = MAP_INIT_SEEDED(seed);
 }
 
 /* --- outdated advertisements ------------------------------------------------------------------ */
@@ -147,6 +147,22 @@ struct port *table_by_name(const struct table *t, const struct segment *s, const
     struct guest_port like = {.segment = s->is.id};
     bool fits = snprintf(like.name, sizeof(like.name), "%s", name) < GUEST_NAME_BYTES;
     return fits ? find(t, &like, BY_NAME) : NULL;
+}
+
+static bool precedes(const struct guest_port *a, const struct guest_port *b)
+{
+    return !a->lease_s || a->named_at < b->named_at ||
+           (a->named_at == b->named_at && memcmp(&a->mac, &b->mac, sizeof(a->mac)) < 0);
+}
+
+bool table_has_name(const struct table *t, const struct tenant *tenant, const struct port *p)
+{
+    for (size_t i = 0; p->is.lease_s && i < tenant->segments.n; i++)
+        for (const struct port *other = table_by_name(t, tenant->segments.v[i], p->is.name); other;
+             other = other->next[BY_NAME])
+            if (precedes(&other->is, &p->is))
+                return false;
+    return p->is.name[0] != '\0';
 }
 
 /* --- segments --------------------------------------------------------------------------------- */
@@ -299,4 +315,5 @@ void table_done(struct table *t)
     map_done(&t->segments);
     map_done(&t->ports);
     map_done(&t->index);
+    map_done_with(&t->events, free);
 }

@@ -57,6 +57,7 @@ struct port {
 struct table {
     struct map tenants, segments, ports; /* by id */
     struct map index;                    /* segment and key → first port */
+    struct map events;                   /* guest/core/lease_events.h */
     uint64_t generation, seed;
     /* Called before a segment with a listener is deleted (`next` is NULL) or needs other sockets.
      */
@@ -75,6 +76,9 @@ struct segment *table_segment(const struct table *t, const object_id *id);
 struct port *table_by_mac(const struct table *t, const struct segment *s, const struct mac *mac);
 struct port *table_by_address(const struct table *t, const struct segment *s, const struct ip *ip);
 struct port *table_by_name(const struct table *t, const struct segment *s, const char *name);
+/* Whether DNS gives its name to this port. A lease yields to the tenant's ports and earlier leases.
+ */
+bool table_has_name(const struct table *t, const struct tenant *tenant, const struct port *p);
 
 void segment_count(const struct segment *s, enum guest_counter which);
 /* ROUTER.internal, in lower case. */

@@ -1,8 +1,10 @@
 /* control.c: the connection from kard (guest/config.h). The table outlives it. */
+#include <errno.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
 #include "base/version.h"
+#include "guest/core/lease_events.h"
 #include "guest/server/server.h"
 #include "service/control_unix.h"
 
@@ -48,6 +50,22 @@ static void answer_poll(struct server *s)
     value_free(answer);
 }
 
+void control_report(struct server *s)
+{
+    enum { FULL_MS = 20 };
+    if (s->table.events.n == 0 || s->control.fd < 0 || !s->takes_events || !s->is_committed)
+        return;
+    struct value *message = lease_events_message(&s->table);
+    int r = control_send(s->control.fd, message, NULL);
+    if (r == 0)
+        lease_events_sent(&s->table, message);
+    else if (r != -EAGAIN)
+        watch_close(s, &s->control);
+    if (s->table.events.n > 0)
+        server_wake_at(s, s->now + (r == 0 ? 0 : FULL_MS));
+    value_free(message);
+}
+
 static void take_sockets(struct server *s, const struct value *message, struct fds *fds)
 {
     object_id id;
@@ -64,6 +82,7 @@ static void carry_out(
     struct tenant *x;
     if (strcmp(op, "begin") == 0) {
         s->compatible = value_get_int(message, "protocol", 0) == GUEST_PROTOCOL;
+        s->takes_events = value_get_int(message, "revision", 0) >= GUEST_REVISION_LEASES;
         for (size_t i = 0; map_each(&s->table.tenants, &i, NULL, NULL, (void **)&x);)
             x->counted = true;
     }
@@ -73,6 +92,9 @@ static void carry_out(
         take_sockets(s, message, fds);
     else if (s->compatible)
         table_apply(&s->table, message);
+    s->is_committed |= strcmp(op, "commit") == 0;
+    if (strcmp(op, "ports") == 0)
+        waiting_answer(s);
     if (strcmp(op, "poll") != 0)
         server_wake_at(s, s->now); /* an advertisement may be due */
 }
@@ -102,6 +124,6 @@ void control_on_connection(struct server *s, struct watch *w)
     }
     watch_close(s, &s->control);
     s->control = (struct watch){fd, on_message};
-    s->compatible = false;
+    s->compatible = s->is_committed = false;
     watch_start(s, &s->control, EPOLLIN);
 }

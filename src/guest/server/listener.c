@@ -65,12 +65,15 @@ static bool advertise(const struct listener *l, const struct ip *to, bool withdr
     return sent;
 }
 
-static void serve_dhcp(struct server *s, const struct listener *l, const struct packet *x)
+void listener_serve_dhcp(struct server *s, const struct listener *l, const uint8_t *p, size_t n)
 {
     struct buf reply = BUF_INIT;
     struct dhcp_recipients to;
-    if (!dhcp_answer(&s->table, l->segment, x->p, x->n, s->now, &reply, &to))
+    if (!dhcp_answer(&s->table, l->segment, p, n, s->now, &reply, &to)) {
+        if (mac_is_unicast(&to.waits))
+            waiting_add(s, l->segment, &to.waits, p, n);
         return;
+    }
     if (to.broadcast)
         send_to(l, GUEST_SOCKET_DHCP, &BROADCAST, DHCP_CLIENT_PORT, &reply);
     if (to.unicast.family)
@@ -84,7 +87,7 @@ static void serve(struct server *s, enum guest_socket which, const struct packet
     struct ip from = guest_sockaddr_ip(&x->from.address);
     struct client client;
     if (which == GUEST_SOCKET_DHCP) {
-        serve_dhcp(s, l, x);
+        listener_serve_dhcp(s, l, x->p, x->n);
     } else if (which == GUEST_SOCKET_RA) {
         if (ra_solicited(&s->table, l->segment, &from, x->hop_limit, x->p, x->n, s->now))
             advertise(l, &from, false);

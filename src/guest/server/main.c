@@ -26,8 +26,8 @@ enum {
 static const char usage[] =
     "usage: kard-guest [--socket PATH] [--controller USER]\n"
     "\n"
-    "Serves DHCP, router advertisements and DNS to the guests of this host's routers. kard\n"
-    "configures it.\n"
+    "Serves DHCP, router advertisements and DNS to the guests of this host's routers and\n"
+    "switches. kard configures it.\n"
     "\n"
     "  --socket PATH      listen for kard on PATH, unless systemd passes the socket\n"
     "                     (" GUEST_SOCKET_DEFAULT ")\n"
@@ -102,6 +102,7 @@ static int server_open(struct server *s, int fd, const char *path, struct err *e
         return err_set(e, ERR_IO, "cannot set up its event loop", strerror(errno), NULL);
     crypto_random(&seed, sizeof(seed));
     table_init(&s->table, seed);
+    s->waiting = MAP_INIT_SEEDED(seed);
     s->table.close_sockets = listener_close;
     s->table.ctx = s;
     server_restore(s, path);
@@ -126,6 +127,7 @@ static void handle_next_event(struct server *s, time_ms until)
         connections_expire(s, NULL);
         listeners_expire(s);
     }
+    control_report(s);
 }
 
 /* on_demand: systemd starts it again when kard connects, so it exits when it serves nothing. */
@@ -157,6 +159,7 @@ static void server_close(struct server *s)
         if (x->listener)
             listener_close(s, x, &x->is);
     table_done(&s->table);
+    map_done_with(&s->waiting, free);
     quota_done(&s->relay_quota);
     quota_done(&s->connection_quota);
 }

@@ -40,7 +40,9 @@ struct server {
     int epoll, spare;
     uid_t controller;
     struct watch control_listener, control;
-    bool compatible; /* kard's protocol is ours */
+    bool compatible;                 /* kard's protocol is ours */
+    bool takes_events, is_committed; /* kard does; it has sent its whole table */
+    struct map waiting;              /* waiting.c */
     LIST_HEAD(, relay) relays;
     LIST_HEAD(, connection) connections;
     struct quota relay_quota, connection_quota;
@@ -66,8 +68,17 @@ void server_restore(struct server *s, const char *socket_path);
 
 /* control.c */
 void control_on_connection(struct server *s, struct watch *w);
+/* Sends the events of leases, as far as kard reads them. */
+void control_report(struct server *s);
+
+/* waiting.c: the DHCP requests that wait for kard to grant a lease. */
+void waiting_add(
+    struct server *s, const struct segment *x, const struct mac *mac, const uint8_t *p, size_t n);
+/* After the table has changed. */
+void waiting_answer(struct server *s);
 
 /* listener.c */
+void listener_serve_dhcp(struct server *s, const struct listener *l, const uint8_t *p, size_t n);
 void listener_open(struct server *s, struct segment *segment, struct fds *fds);
 /* The table's close_sockets. */
 void listener_close(void *server, struct segment *segment, const struct guest_segment *next);

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "base/yield.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/nic.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_exit.h"
@@ -132,12 +133,16 @@ static void note_object(struct assigner *x, const struct object *o, bool decided
         return;
     for (size_t i = 0; value_is(spec, VALUE_MAP) && i < spec->n; i++) {
         const char *field = spec->keys[i];
-        bool is_pool = strstr(field, "subnet") || strcmp(field, "address_pool") == 0;
+        bool is_pool = strstr(field, "subnet") || strcmp(field, "address_pool") == 0 ||
+                       strcmp(field, "static_leases") == 0 || strcmp(field, "forwards") == 0;
         if (!is_pool && !field_is_annotation(schema_field(schema_kinds[o->kind].fields, field)) &&
             (decided || !pools_field_is_assigned(field)))
             note_value(x, spec->v[i], field);
     }
-    struct address_pools l = pools_of(o);
+    struct address_pools l = switch_has_subnet(o) ? subnets_of_overlay(o) : pools_of(o);
+    struct address_pool range;
+    if (switch_has_service_link(o) && lease_range_of(o, &range))
+        VEC_PUSH(&x->nets, range.subnet);
     const struct value *wished = decided ? NULL : value_get(spec, "assigned_subnet");
     if (value_is(wished, VALUE_LIST) && subnet_is_auto(o)) /* they come last */
         l.n -= wished->n < l.n ? wished->n : l.n;

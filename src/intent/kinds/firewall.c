@@ -176,15 +176,24 @@ static void add_listed(const struct intent *in, const struct object *o, struct p
     l->filters_out |= l->is_missing;
 }
 
+static const char *first_node(const struct object *port)
+{
+    return port->nodes.type == NODES_LIST && port->nodes.n ? port->nodes.names[0] : NULL;
+}
+
+const struct object *port_switch(const struct intent *in, const struct object *port)
+{
+    const char *name = value_get_text(port->spec, "switch");
+    return name ? intent_find(in, KIND_SWITCH, name, first_node(port), NULL) : NULL;
+}
+
 const struct object *firewall_overlay_of(const struct intent *in, const struct object *port)
 {
     const struct object *o = port_overlay(in, port);
-    const char *name = value_get_text(port->spec, "switch");
-    const char *node = port->nodes.type == NODES_LIST && port->nodes.n ? port->nodes.names[0]
-                                                                       : NULL;
-    if (o || !name)
+    const char *name, *node = first_node(port);
+    if (o)
         return o;
-    o = intent_find(in, KIND_SWITCH, name, node, NULL);
+    o = port_switch(in, port);
     name = o ? object_text(o, "uplink", node) : NULL;
     return name ? intent_find(in, KIND_OVERLAY, name, node, NULL) : NULL;
 }
@@ -201,6 +210,7 @@ struct port_firewalls port_firewalls_of(const struct intent *in, const struct ob
     struct port_firewalls l = {.n = 0};
     add_listed(in, port, &l);
     add_listed(in, firewall_overlay_of(in, port), &l);
+    add_listed(in, port_switch(in, port), &l);
     return l;
 }
 

@@ -9,7 +9,7 @@
 
 enum {
     FIREWALL_RULES_MAX = 4096, /* in each direction */
-    FIREWALLS_LISTED_MAX = 8,  /* by one port or overlay */
+    FIREWALLS_LISTED_MAX = 8,  /* by one port, overlay or switch */
 };
 
 enum firewall_direction { FIREWALL_IN, FIREWALL_OUT }; /* as seen by the guest */
@@ -53,8 +53,8 @@ void firewall_rule_text(
     const struct firewall_rule *rule, enum firewall_direction d, struct buf *ret);
 
 struct port_firewalls {
-    const struct object
-        *v[2 * FIREWALLS_LISTED_MAX]; /* the port's, then its overlay's; each once */
+    /* The port's, then its overlay's and its switch's; each once. */
+    const struct object *v[3 * FIREWALLS_LISTED_MAX];
     size_t n;
     bool filters_in;  /* a firewall is named, even if it does not exist */
     bool filters_out; /* one of them has `out`, or does not exist; else everything may go out */
@@ -62,9 +62,11 @@ struct port_firewalls {
 };
 
 bool firewalls_include(const struct port_firewalls *l, const struct object *firewall);
+/* The switch object that the port is attached to; NULL: none. */
+const struct object *port_switch(const struct intent *in, const struct object *port);
 /* The overlay that the port is attached to, or that is the uplink of its switch; NULL: none. */
 const struct object *firewall_overlay_of(const struct intent *in, const struct object *port);
-/* Those that a port or an overlay lists itself. */
+/* Those that a port, an overlay or a switch lists itself. */
 struct port_firewalls firewalls_listed_by(const struct intent *in, const struct object *o);
 struct port_firewalls port_firewalls_of(const struct intent *in, const struct object *port);
 /* for (size_t i = 0; (port = firewall_each_port(in, firewall, &i));): the ports of all nodes that

@@ -5,7 +5,7 @@
 
 bool firewall_can_have_member(const struct object *o)
 {
-    return o->kind == KIND_PORT || o->kind == KIND_OVERLAY;
+    return o->kind == KIND_PORT || K_SWITCHES & 1U << o->kind;
 }
 
 static struct port_firewalls firewalls_of(const struct intent *in, const struct object *o)

@@ -29,15 +29,26 @@ struct firewall_network firewall_network_of_overlay(
 }
 
 /* Switches of one name are taken for one network, also where each node has its own object. */
+static struct firewall_network network_of_vlan(const char *name, int64_t vlan)
+{
+    return (struct firewall_network){
+        .key = map_hash((uint64_t)vlan, name ? name : "", name ? strlen(name) : 0)};
+}
+
+struct firewall_network firewall_network_of(const struct intent *in, const struct object *o)
+{
+    if (o->kind == KIND_SWITCH)
+        return network_of_vlan(IFNAME_OF(o->name), VLAN_NATIVE);
+    return o->kind == KIND_PORT ? firewall_network_of_port(in, o)
+                                : firewall_network_of_overlay(in, o);
+}
+
 struct firewall_network firewall_network_of_port(const struct intent *in, const struct object *port)
 {
     const struct object *overlay = firewall_overlay_of(in, port);
     const char *name = IFNAME_OF(value_get_text(port->spec, "switch"));
     int64_t vlan = value_get_int(port->spec, "vlan", VLAN_NATIVE);
-    if (overlay)
-        return firewall_network_of_overlay(in, overlay);
-    return (struct firewall_network){
-        .key = map_hash((uint64_t)vlan, name ? name : "", name ? strlen(name) : 0)};
+    return overlay ? firewall_network_of_overlay(in, overlay) : network_of_vlan(name, vlan);
 }
 
 size_t firewall_member_ips(

@@ -23,6 +23,8 @@ struct firewall_network firewall_network_of_overlay(
     const struct intent *in, const struct object *overlay);
 struct firewall_network firewall_network_of_port(
     const struct intent *in, const struct object *port);
+/* For a port, an overlay or a switch. */
+struct firewall_network firewall_network_of(const struct intent *in, const struct object *o);
 
 enum match_type { MATCH_OVERLAY, MATCH_MEMBERS, MATCH_PREFIX, MATCH_ANY }; /* in search order */
 

@@ -14,7 +14,7 @@ static const struct value *list_of(const struct object *o, const char *field, co
 
 static const struct value *subnet_list(const struct object *o)
 {
-    return o->kind == KIND_OVERLAY ? object_value(o, "subnet", NULL) : NULL;
+    return K_SWITCHES & 1U << o->kind ? object_value(o, "subnet", NULL) : NULL;
 }
 
 bool pools_field_is_assigned(const char *field)
@@ -56,7 +56,7 @@ struct address_pools subnets_of_overlay(const struct object *o)
 struct address_pools pools_of(const struct object *o)
 {
     struct address_pools l = {.n = 0};
-    if (!overlay_is_routed(o))
+    if (o->kind == KIND_OVERLAY && !overlay_is_routed(o))
         l = subnets_of_overlay(o);
     add_pools(list_of(o, "address_pool", NULL), &l);
     return l;

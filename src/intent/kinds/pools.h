@@ -21,7 +21,7 @@ bool pools_are_used(const struct object *o);
 bool pools_field_is_assigned(const char *field);
 /* The pools from each of which a node gets one address. A routed overlay has none. */
 struct address_pools pools_of(const struct object *o);
-/* The same of an overlay, and none of other kinds. */
+/* The subnets of an overlay or a switch, and none of other kinds. */
 struct address_pools subnets_of_overlay(const struct object *o);
 /* Whether the field `subnet` has the word "auto". */
 bool subnet_is_auto(const struct object *o);

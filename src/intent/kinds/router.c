@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router_balancer.h"
 #include "schema/target.h"
@@ -34,7 +35,8 @@ bool overlay_subnet(const struct object *overlay, uint8_t family, struct prefix 
 
 bool overlay_gateway(const struct object *overlay, uint8_t family, struct prefix *ret)
 {
-    if (!overlay_is_routed(overlay) || !overlay_subnet(overlay, family, ret))
+    if (!(overlay_is_routed(overlay) || switch_has_subnet(overlay)) ||
+        !overlay_subnet(overlay, family, ret))
         return false;
     const char *text = family == 4 ? value_get_text(overlay->spec, "assigned_gateway") : NULL;
     struct ip kept;
@@ -71,11 +73,16 @@ const struct object *router_overlay_of(
     return NULL;
 }
 
-struct mac router_gateway_mac(const struct object *router)
+struct mac gateway_mac_of(const object_id *id)
 {
     struct mac mac = {{0x02}}; /* locally administered */
-    memcpy(mac.b + 1, router->id.b, sizeof(mac.b) - 1);
+    memcpy(mac.b + 1, id->b, sizeof(mac.b) - 1);
     return mac;
+}
+
+struct mac router_gateway_mac(const struct object *router)
+{
+    return gateway_mac_of(&router->id);
 }
 
 struct ip router_link_local(void)
@@ -105,6 +112,8 @@ static struct ip outside_gateway(const struct object *router, uint8_t family)
 
 struct router_exit router_exit_of(const struct object *router)
 {
+    if (switch_has_subnet(router))
+        return (struct router_exit){switch_has_nat(router) ? EXIT_HOST : EXIT_NONE, .nat = true};
     const char *name = object_text(router, "exit", NULL);
     struct router_exit x = {.type = EXIT_NONE, .nat = true};
     if (strcmp(name, "none") == 0)

@@ -25,7 +25,7 @@ const struct object *overlay_router(const struct intent *in, const struct object
 /* The subnet of an IP family (4 or 6), given or assigned. false: it has none. */
 bool overlay_subnet(const struct object *overlay, uint8_t family, struct prefix *ret);
 /* `assigned_gateway`, or else the first address of that subnet, with the subnet's length.
- * false: no such subnet, or no router. */
+ * false: no such subnet, or no router. Both functions also read a switch with a subnet. */
 bool overlay_gateway(const struct object *overlay, uint8_t family, struct prefix *ret);
 
 /* --- routers --- */
@@ -38,6 +38,8 @@ const struct object *router_overlay_of(
     const struct intent *in, const struct object *router, const struct ip *ip);
 /* The MAC address of the gateway in all its overlays, on every node. */
 struct mac router_gateway_mac(const struct object *router);
+/* The same by the ID of a router, or of a switch that serves its guests. */
+struct mac gateway_mac_of(const object_id *id);
 /* fe80::1, the gateway's link-local address. */
 struct ip router_link_local(void);
 
@@ -53,7 +55,8 @@ struct router_exit {
     bool nat;
 };
 
-/* A router on a single node that exits by a switch has that node as its exit node by default. */
+/* A router on a single node that exits by a switch has that node as its exit node by default.
+ * A switch with a subnet is read as its own router, here and by the functions for forwards. */
 struct router_exit router_exit_of(const struct object *router);
 bool router_exit_has_node(const struct router_exit *x, const char *node);
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/router_balancer.h"
 
 /* Entries may overlap, so each knows which one up to it ends last. */
@@ -58,9 +59,20 @@ const void *host_port_index_find(const struct host_port_index *x, const struct r
 
 bool router_forwards_host_ports(const struct object *router)
 {
-    return router->kind == KIND_ROUTER && value_get(router->spec, "forwards") &&
-           router_exit_of(router).type == EXIT_HOST &&
+    return (router->kind == KIND_ROUTER || switch_has_nat(router)) &&
+           value_get(router->spec, "forwards") && router_exit_of(router).type == EXIT_HOST &&
            router_each_listener(router, &(size_t){0}, &(struct router_forward){0});
+}
+
+const struct object *host_port_users_each(const struct intent *in, struct host_port_cursor *c)
+{
+    static const enum kind kinds[] = {KIND_ROUTER, KIND_SWITCH};
+    const struct object *o;
+    for (; c->kind < ARRAY_LEN(kinds); c->kind++, c->at = 0)
+        while ((o = intent_each(in, (int)kinds[c->kind], &c->at)))
+            if (router_forwards_host_ports(o))
+                return o;
+    return NULL;
 }
 
 bool routers_share_host(const struct intent *in, const struct object *a, const struct object *b)
@@ -81,12 +93,9 @@ const struct object *router_forwarding_udp(const struct intent *in, uint16_t por
 {
     const struct object *router;
     struct router_forward f;
-    for (size_t i = 0; (router = intent_each(in, KIND_ROUTER, &i));) {
-        if (!router_forwards_host_ports(router))
-            continue;
+    for (struct host_port_cursor i = {0}; (router = host_port_users_each(in, &i));)
         for (size_t k = 0; router_each_listener(router, &k, &f);)
             if (forward_has_port(&f, FORWARD_UDP, port))
                 return router;
-    }
     return NULL;
 }

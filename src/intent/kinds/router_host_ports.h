@@ -19,7 +19,13 @@ void host_port_index_sort(struct host_port_index *x);
 /* The item of a forward that has one of the outside ports of `f`; NULL: none. */
 const void *host_port_index_find(const struct host_port_index *x, const struct router_forward *f);
 
+/* Also true for a switch with forwards, which the functions below treat like such a router. */
 bool router_forwards_host_ports(const struct object *router);
+/* for (struct host_port_cursor i = {0}; (o = host_port_users_each(in, &i));): all of those. */
+struct host_port_cursor {
+    size_t kind, at;
+};
+const struct object *host_port_users_each(const struct intent *in, struct host_port_cursor *c);
 /* Whether a node may become the exit of both. */
 bool routers_share_host(const struct intent *in, const struct object *a, const struct object *b);
 /* A router that forwards this UDP port of its hosts; NULL: none. */

@@ -7,6 +7,7 @@
 #include "base/name.h"
 #include "base/yield.h"
 #include "intent/intent_inner.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router.h"
@@ -244,6 +245,19 @@ static void add_endpoints(struct guest_pool *p, const struct value *v)
         add_endpoints(p, v->v[i]);
 }
 
+static void add_leased(struct guest_pool *p)
+{
+    struct static_lease lease;
+    struct address_pool range;
+    for (size_t i = 0; static_leases_each(p->overlay, &i, &lease);)
+        add_own(p, &lease.address);
+    if (!lease_range_of(p->overlay, &range))
+        return;
+    do
+        add_own(p, &range.first);
+    while (address_pool_next(&range, &range.first));
+}
+
 bool guest_pool_init(struct guest_pool *p, const struct object *overlay)
 {
     struct static_entry entry;
@@ -261,6 +275,7 @@ bool guest_pool_init(struct guest_pool *p, const struct object *overlay)
     add_endpoints(p, value_get(overlay->spec, "address"));
     for (size_t i = 0; static_entries_each(overlay, &i, &entry);)
         add_own(p, &entry.address);
+    add_leased(p);
     return true;
 }
 

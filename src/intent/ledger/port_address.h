@@ -66,7 +66,7 @@ struct guest_pool {
     const struct object *overlay;
     struct prefix subnet;
     uint32_t first, size; /* the host addresses of the subnet, as numbers */
-    struct map own;       /* of these, the overlay's: gateway, endpoints, static entries */
+    struct map own;       /* of these, the overlay's: gateway, endpoints, static entries, leases */
 };
 
 /* false: the overlay (may be NULL) has no IPv4 subnet. guest_pool_done is allowed in any case. */

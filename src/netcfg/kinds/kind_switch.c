@@ -7,6 +7,7 @@
 #include "base/name.h"
 #include "intent/ifname.h"
 #include "netcfg/kinds/kind.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "schema/action.h"
 
 enum { CENTISECONDS = 100 };
@@ -145,7 +146,7 @@ static bool render_switch(struct renderer *r, const struct object *o)
     const struct kernel_features *f = r->host->features;
     bool filtering = object_bool(o, "vlan_filtering", node);
     uint64_t table = object_uint(o, "mac_table_max", node);
-    if (!render_needs(r, o, KF_BRIDGE) ||
+    if (!render_needs(r, o, KF_BRIDGE) || !render_can_serve_guests(r, o) ||
         (filtering && !render_needs(r, o, KF_BR_VLAN_FILTERING)) ||
         (table != 0 && !render_needs(r, o, KF_BR_FDB_MAX)) || !render_name_is_free(r, o, o->name))
         return false;
@@ -237,6 +238,7 @@ static void switch_needs(struct here *h)
         here_need(h, KF_BR_VLAN_FILTERING, "/spec/vlan_filtering");
     if (object_uint(h->o, "mac_table_max", h->node))
         here_need(h, KF_BR_FDB_MAX, "/spec/mac_table_max");
+    switch_guests_needs(h);
 }
 
 /* clang-format off */

@@ -1,7 +1,7 @@
 /* port_firewall.c: see port_firewall.h.
  *
- * The firewalls of an overlay belong to its bridge, so they also apply to an interface that a
- * hypervisor attaches without a port object. */
+ * The firewalls of an overlay or a switch belong to its bridge, so they also apply to an interface
+ * that a hypervisor attaches without a port object. */
 #include "netcfg/kinds/port_firewall.h"
 
 #include <stdlib.h>
@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "intent/ifname.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/vale.h"
@@ -17,6 +18,7 @@
 #include "netcfg/kinds/firewall_lists.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/port_existing.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "netcfg/nftables/part_firewall.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/tunnels.h"
@@ -80,9 +82,7 @@ static bool apply(struct firewalls *f, const struct object *o, const char *link)
         map_set_str(&f->links, link, f) != NULL)
         return false;
     const struct port_firewalls l = firewalls_listed_by(r->in, o);
-    const struct firewall_network network = o->kind == KIND_PORT
-                                                ? firewall_network_of_port(r->in, o)
-                                                : firewall_network_of_overlay(r->in, o);
+    const struct firewall_network network = firewall_network_of(r->in, o);
     uint16_t vlan = o->kind == KIND_PORT ? (uint16_t)object_uint(o, "vlan", NULL) : 0;
     if (l.is_missing)
         render_note(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN,
@@ -93,7 +93,7 @@ static bool apply(struct firewalls *f, const struct object *o, const char *link)
     track(f, o->kind == KIND_PORT ? object_text(o, "switch", NULL) : link);
     add_name(r, FW_IN_LINKS, o, link);
     if (o->kind != KIND_PORT)
-        add_name(r, FW_BRIDGES, o, link);
+        add_name(r, o->kind == KIND_SWITCH ? FW_SWITCHES : FW_BRIDGES, o, link);
     add_name(r, FW_IN_DROPS, o, link);
     if (l.filters_out) {
         add_name(r, FW_OUT_LINKS, o, link);
@@ -194,9 +194,12 @@ static void add_owned(const struct renderer *r, const struct object *port, struc
 /* Not so while the overlay that lists them has no switch yet. */
 static bool has_applied_firewalls(const struct firewalls *f, const struct object *port)
 {
-    const struct object *overlay = firewall_overlay_of(f->r->in, port);
-    return map_get(&f->objects, port->id.b, ID_BYTES) != NULL ||
-           (overlay != NULL && map_get(&f->objects, overlay->id.b, ID_BYTES) != NULL);
+    const struct object *listing[] = {
+        port, firewall_overlay_of(f->r->in, port), port_switch(f->r->in, port)};
+    for (size_t i = 0; i < ARRAY_LEN(listing); i++)
+        if (listing[i] != NULL && map_get(&f->objects, listing[i]->id.b, ID_BYTES) != NULL)
+            return true;
+    return false;
 }
 
 /* After the zones. */
@@ -226,6 +229,11 @@ static const struct netif *switch_above(
     return u != NULL ? netstate_link_of(s, &u->by->id, u->by->name) : NULL;
 }
 
+static void add_unfiltered(struct renderer *r, const struct object *o, const char *port)
+{
+    add_name(r, FW_TUNNELS, o, port);
+}
+
 /* Returns whether it has added something. */
 static bool render_link_of(struct firewalls *f, const struct netstate *s, const struct netif *l)
 {
@@ -234,6 +242,10 @@ static bool render_link_of(struct firewalls *f, const struct netstate *s, const 
         return false;
     if (o->kind == KIND_PORT)
         return l->role[0] == '\0' && value_get(o->spec, "switch") != NULL && apply(f, o, l->name);
+    if (l->kind == LINK_BRIDGE && o->kind == KIND_SWITCH && apply(f, o, l->name)) {
+        render_each_outside_port(f->r, o, l->name, add_unfiltered);
+        return true;
+    }
     if (l->kind == LINK_BRIDGE)
         return apply(f, o, l->name);
     if (!netif_is_tunnel(l) || !kernel_feature_require(f->r->host->features, KF_NFT_CONNTRACK))
@@ -256,10 +268,9 @@ static void render_gateway_access(struct renderer *r, const struct netif *l)
 {
     const struct object *o = l->kind == LINK_BRIDGE ? intent_get(r->in, &l->owner) : NULL;
     struct prefix gateway;
-    if (!overlay_is_routed(o))
-        return;
-    add_name(r, FW_ROUTED, o, l->name);
-    if (overlay_gateway(o, 4, &gateway))
+    if (overlay_is_routed(o) || switch_has_subnet(o))
+        add_name(r, FW_ROUTED, o, l->name);
+    if (guest_server_address(o, 4, &gateway))
         add_gateway(r, l, gateway.ip);
     if (overlay_gateway(o, 6, &gateway)) {
         add_gateway(r, l, gateway.ip);

@@ -47,7 +47,8 @@ static bool is_uplink(const struct renderer *r, const struct netif *l)
            strcmp(l->kind_text, "wireguard") != 0;
 }
 
-/* Forwarding that is on only for routers does not make the host a router between its networks. */
+/* Forwarding that is on only for routers and NAT does not make the host a router between its
+ * networks. */
 static void filter_uplinks(struct renderer *r, unsigned family)
 {
     const struct netstate *s = r->host->actual;
@@ -67,9 +68,7 @@ static void filter_uplinks(struct renderer *r, unsigned family)
 
 void render_router_filter(struct renderer *r)
 {
-    if (r->out->vrf_rules.n == 0)
-        return;
-    for (size_t i = 0; i < r->out->links.n; i++) {
+    for (size_t i = 0; r->out->vrf_rules.n > 0 && i < r->out->links.n; i++) {
         const struct netif *l = &r->out->links.v[i];
         if (l->kind == LINK_VRF)
             add(r, ROUTER_VRFS, l->name, &l->owner, datum_name(l->name), (struct datum){0});

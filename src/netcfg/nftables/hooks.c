@@ -12,6 +12,7 @@
  * version 0.4 had for the same filters. */
 #include "netcfg/nftables/hooks.h"
 
+#include "intent/ifname.h"
 #include "netcfg/nftables/host_links.h"
 #include "netcfg/nftables/part_balancer.h"
 #include "netcfg/nftables/part_exit.h"
@@ -49,6 +50,8 @@
 #define FROM_CONFINED "iifname . iifname @confined "
 /* The names of the links of exits and peerings. */
 #define ROUTER_LINK "\"x*\""
+#define SERVICE_LINK "\"" SERVICE_LINK_PREFIX "*\""
+#define SERVICE_PORT "\"" SERVICE_PORT_PREFIX "*\""
 #define HOST_LINK(index, op) index " | " NFT_TEXT(HOST_LINK_BIT) op " @" HOST_LINKS " "
 #define NOT_TUNNEL(group) group " != " NFT_TEXT(TUNNEL_GROUP) " "
 /* An overlay's firewall also applies to a tunnel that another program has moved into its switch. */
@@ -70,6 +73,8 @@ static const struct nft_chain chains[] = {
         {"goto tunnel_input", "may be a tunnel"})},
     {TABLE_INET, "input_from_guests", NULL, NFT_RULES(
         ISOLATED,
+        {"iifname " SERVICE_LINK " iifname @service_links goto service_input", "to the DHCP server of a switch", USE_SERVICE_LINKS},
+        {"ct direction reply iifname @nat_switches goto nat_reply_input", "a guest answers the host", USE_NAT},
         {FROM_CONFINED "jump confined_input", "from an overlay with a subnet", USE_CONFINED},
         {IS_HEALTH_CHECK "ct direction reply jump balancer_check_reply", "a health check", USE_BALANCER},
         {"jump router_input", "from a router's networks", USE_ROUTER},
@@ -95,8 +100,9 @@ static const struct nft_chain chains[] = {
     /* Balancers come before exits, whose floating addresses take all ports. */
     {TABLE_INET, "prerouting_nat", NAT("prerouting", -101), NFT_RULES(
         {"jump balancer_dnat", "load balancers", USE_BALANCER},
+        {"iifname != @isolated jump nat_destination", "forwards of switches", USE_NAT},
         {"goto exit_dnat", "forwards", USE_EXIT}),
-        .uses = USE_BALANCER | USE_EXIT},
+        .uses = USE_BALANCER | USE_EXIT | USE_NAT},
     /* After destination NAT, and after the marks of the host's policy routing. */
     {TABLE_INET, "prerouting_translated", FILTER("prerouting", 10), NFT_RULES(
         {"ct status snat,dnat iifname . ether daddr @hairpin_switches goto hairpin_prerouting", "br_netfilter would bridge it", USE_HAIRPIN},
@@ -111,9 +117,12 @@ static const struct nft_chain chains[] = {
      * The counters of bridged_nl.c follow this chain, so that its drops are not the host's. */
     {TABLE_INET, "forward", FILTER("forward", -9), NFT_RULES(
         {"iifname @router_vrfs goto forward_routed", "routed within a tenant", USE_ROUTER},
+        {"iifname @nat_switches goto nat_from_guest", "from a switch with NAT", USE_NAT},
+        {"oifname @nat_switches goto nat_to_guest", "to a switch with NAT", USE_NAT},
         {"iifname @isolated goto isolated_forward", "from a switch without an address"},
         {FROM_CONFINED "goto confined_forward", "from an overlay with a subnet", USE_CONFINED},
         {"jump router_forward", "outside a VRF", USE_ROUTER},
+        {"jump router_forward", "between the host's own networks", USE_NAT, USE_ROUTER},
         {"goto forward_routed", "routed by the host"})},
     {TABLE_INET, "forward_routed", NULL, NFT_RULES(
         {"oifname . oifname @confined counter drop", "routed into an overlay", USE_CONFINED},
@@ -134,20 +143,25 @@ static const struct nft_chain chains[] = {
         {"goto tunnel_output", "may be a tunnel"})},
     {TABLE_INET, "output_nat", NAT("output", -101), NFT_RULES(
         {"meta mark " NFT_TEXT(CHECK_REQUEST_MARK) " ct mark set ct mark | " CHECK_CONNECTION, "a health check", USE_BALANCER},
+        {"jump nat_destination", "forwards of switches", USE_NAT},
         {"goto exit_dnat_local", "forwards", USE_EXIT}),
-        .uses = USE_BALANCER | USE_EXIT},
+        .uses = USE_BALANCER | USE_EXIT | USE_NAT},
 
     {TABLE_INET, "postrouting_nat", NAT("postrouting", 99), NFT_RULES(
         {IS_BALANCED "ct status dnat oifname @zones_routed jump balancer_source", "a balanced connection", USE_BALANCER},
+        {"iifname @nat_switches goto nat_source", "from a switch with NAT", USE_NAT},
         {"goto exit_snat", "exits", USE_EXIT}),
-        .uses = USE_BALANCER | USE_EXIT},
+        .uses = USE_BALANCER | USE_EXIT | USE_NAT},
     {TABLE_INET, "postrouting", FILTER("postrouting", 111), NFT_RULES(
         {"oifname " ROUTER_LINK " oifname @exit_inner_ends goto exit_gate", "to an exit"}),
         .uses = USE_EXIT},
 
     /* --- arp ---------------------------------------------------------------------------------- */
 
-    {TABLE_ARP, "input", FILTER("input", -9), NFT_RULES(ISOLATED, RESERVED)},
+    {TABLE_ARP, "input", FILTER("input", -9), NFT_RULES(
+        ISOLATED,
+        RESERVED,
+        {"arp daddr ip @service_addresses iifname != " SERVICE_LINK " counter drop", "only the DHCP server's link answers", USE_SERVICE_LINKS})},
 
     /* --- bridge ------------------------------------------------------------------------------- */
 
@@ -181,11 +195,16 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "input", FILTER("input", 1), NFT_RULES(
         PENDING("input"),
         {TO_RESERVED "iifname @guard_ports goto guard_drop_protocol", "for the bridge itself", USE_GUARD},
-        {"ether type ip6 ether daddr @reject_gateways goto reject_request", "to a gateway", USE_REJECT_AT_GATEWAY}),
-        .uses = USE_PENDING | USE_GUARD | USE_REJECT_AT_GATEWAY},
+        {"ether type ip6 ether daddr @reject_gateways goto reject_request", "to a gateway", USE_REJECT_AT_GATEWAY},
+        {"udp dport 67 meta ibrname @dhcp_gateways goto dhcp_limit", "to the DHCP server of a gateway", USE_DHCP_LIMITS}),
+        .uses = USE_PENDING | USE_GUARD | USE_REJECT_AT_GATEWAY | USE_DHCP_LIMITS},
     {TABLE_BRIDGE, "forward", FILTER("forward", -9), NFT_RULES(
-        PENDING("forward")),
-        .uses = USE_PENDING},
+        PENDING("forward"),
+        {"iifname " SERVICE_PORT " iifname @service_ports goto service_reply", "from the DHCP server of a switch", USE_SERVICE_LINKS},
+        {"udp sport 67 udp dport 68 jump dhcp_server_seen", "from another DHCP server", USE_SERVICE_LINKS},
+        {"oifname " SERVICE_PORT " oifname @service_ports goto service_request", "to the DHCP server of a switch", USE_SERVICE_LINKS},
+        {"meta ibrname @isolating_switches goto isolate_guests", "the switch isolates its guests", USE_ISOLATED_GUESTS}),
+        .uses = USE_PENDING | USE_SERVICE_LINKS | USE_ISOLATED_GUESTS},
     {TABLE_BRIDGE, "output", FILTER("output", 1), NFT_RULES(
         {"ether type " NFT_TEXT(GUARD_CLAIM_TYPE) " jump guard_claim", "from the agent to the guard", USE_PRIVATE_ADDRESSES},
         PENDING("output"),

@@ -28,6 +28,8 @@ enum nft_part_id {
     PART_BALANCER,
     PART_PEERING,
     PART_PENDING,
+    PART_NAT,
+    PART_SWITCH,
     PARTS
 };
 

@@ -80,9 +80,6 @@ static const struct nft_set sets[EXIT_SETS] = {
 #define RANGE_IN(ip, v) \
     {PORTS "dnat " ip " to iifname . " ip " daddr . meta l4proto . th dport map @exit_ranges" v, "a port range"}
 #define FLOAT_IN(ip, v) {"dnat " ip " to iifname . " ip " daddr map @exit_floating_in" v, "a floating address"}
-/* Not inside a router, where an address of the host may be a guest's. */
-#define ROUTER_ZONES "24576-32767"
-#define ON_HOST "ct zone != " ROUTER_ZONES " "
 static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX == 32767, "ON_HOST");
 #define PUBLISHED(ip, v) \
     {"meta nfproto ipv" v " dnat " ip " to meta l4proto . th dport map @exit_published" v, "a port of the host"}

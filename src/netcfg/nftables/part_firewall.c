@@ -10,6 +10,7 @@
 #include "netcfg/nftables/part_balancer.h"
 #include "netcfg/nftables/part_drop_log.h"
 #include "netcfg/nftables/part_reject.h"
+#include "netcfg/nftables/part_switch.h"
 
 _Static_assert(FIREWALLS_LISTED_MAX == 8 && FW_SLOT_IN == 1 && FW_SLOT_OUT == 17, "see SLOTS");
 _Static_assert(FIREWALL_LAYERS_MAX == 8 * 8, "see EIGHT_TIMES");
@@ -42,6 +43,7 @@ static const struct nft_set sets[] = {
     [FW_GATEWAYS4] = {TABLE_BRIDGE, "fw_gateways4", "access to the gateway", {NFT_IFNAME, NFT_IPV4}},
     [FW_GATEWAYS6] = {TABLE_BRIDGE, "fw_gateways6", "access to the gateway", {NFT_IFNAME, NFT_IPV6}},
     [FW_BRIDGES] = {TABLE_BRIDGE, "fw_bridges", "firewall", {NFT_IFNAME}, .uses = USE_OVERLAY_FIREWALL},
+    [FW_SWITCHES] = {TABLE_BRIDGE, "fw_switches", "firewall", {NFT_IFNAME}, .uses = USE_SWITCH_FIREWALL},
 };
 
 #define BIT(end, name) NFT_TEXT(FW_##end##_##name)
@@ -62,6 +64,10 @@ static const struct nft_set sets[] = {
 #define FILTERED(d, link, bridge, ...) \
     {link " @fw_in_links goto fw_" d, "the port has a firewall"}, \
     {bridge " @fw_bridges " link " != @fw_tunnels goto fw_" d, "the overlay has a firewall", USE_OVERLAY_FIREWALL}
+/* A NIC that another program attaches is not filtered, even while kard is stopped. */
+#define SWITCH_FILTERED(d, io) \
+    {"meta " io "brname @fw_switches " MAY_BE_GUEST(io) io "ifname != @fw_tunnels goto fw_" d, \
+        "the switch has a firewall", USE_SWITCH_FIREWALL}
 
 #define CHECK_AGAIN(d, link, bridge, peer, own, port, rules, original, reply) \
     {"ct direction original " HAS(original, rules) " goto fw_" d "_rules", "a known connection"}, \
@@ -297,8 +303,9 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "fw_from_guest", NULL, NFT_RULES(
         OUT(ESTABLISHED),
         {"ct state untracked accept", "everything may go out, and no connection needs a mark", 0, USE_OUTBOUND_RULES},
-        OUT(FILTERED))},
-    {TABLE_BRIDGE, "fw_to_guest", NULL, NFT_RULES(IN(ESTABLISHED), IN(FILTERED))},
+        OUT(FILTERED),
+        SWITCH_FILTERED("out", "i"))},
+    {TABLE_BRIDGE, "fw_to_guest", NULL, NFT_RULES(IN(ESTABLISHED), IN(FILTERED), SWITCH_FILTERED("in", "o"))},
 };
 /* clang-format on */
 

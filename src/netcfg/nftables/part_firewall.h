@@ -34,7 +34,10 @@ enum firewall_set {
     FW_ROUTED,    /* bridges of routers */
     FW_GATEWAYS4, /* bridge, address */
     FW_GATEWAYS6,
-    FW_BRIDGES, /* those of FW_IN_LINKS, so that a node without any needs no lookup */
+    /* The overlays and the switches among FW_IN_LINKS, so that a node without any needs no lookup.
+     */
+    FW_BRIDGES,
+    FW_SWITCHES,
 };
 
 /* The slot of an interface's first firewall; the others follow. */

@@ -9,14 +9,14 @@
 
 /* clang-format off */
 static const struct nft_set sets[] = {
-    [ROUTER_VRFS] = {TABLE_INET, "router_vrfs", "router", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS},
-    [ROUTER_SWITCHES] = {TABLE_INET, "router_switches", "routed switch", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS},
-    [ROUTER_GATEWAYS4] = {TABLE_INET, "router_gateways4", "gateway", .key = {NFT_IFNAME, NFT_IPV4}},
-    [ROUTER_GATEWAYS6] = {TABLE_INET, "router_gateways6", "gateway", .key = {NFT_IFNAME, NFT_IPV6}},
-    [ROUTER_TUNNELS] = {TABLE_BRIDGE, "router_tunnels", "routed tunnel", .key = {NFT_IFNAME}},
+    [ROUTER_VRFS] = {TABLE_INET, "router_vrfs", "router", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS, .uses = USE_ROUTER},
+    [ROUTER_SWITCHES] = {TABLE_INET, "router_switches", "routed switch", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS, .uses = USE_ROUTER},
+    [ROUTER_GATEWAYS4] = {TABLE_INET, "router_gateways4", "gateway", .key = {NFT_IFNAME, NFT_IPV4}, .uses = USE_ROUTER},
+    [ROUTER_GATEWAYS6] = {TABLE_INET, "router_gateways6", "gateway", .key = {NFT_IFNAME, NFT_IPV6}, .uses = USE_ROUTER},
+    [ROUTER_TUNNELS] = {TABLE_BRIDGE, "router_tunnels", "routed tunnel", .key = {NFT_IFNAME}, .uses = USE_ROUTER},
     [ROUTER_UPLINKS] = {TABLE_INET, "router_uplinks", "interface without forwarding", .key = {NFT_NFPROTO, NFT_IFNAME}},
     [ROUTER_BRIDGED] = {TABLE_INET, "router_bridged", "bridge", .key = {NFT_IFNAME, NFT_IFNAME}},
-    [ROUTER_LINKS] = {TABLE_INET, "router_links", "link of a router", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS},
+    [ROUTER_LINKS] = {TABLE_INET, "router_links", "link of a router", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS, .uses = USE_ROUTER},
 };
 
 /* Protocols are numbers, because nft needs /etc/protocols for their names. */
@@ -47,7 +47,7 @@ static const struct nft_chain chains[] = {
         {"iifname @router_links counter drop", "from a link outside its VRF"},
         {"oifname @router_links counter drop", "to a link outside its VRF"},
         {"meta nfproto . iifname @router_uplinks meta nfproto . oifname @router_uplinks counter drop",
-            "forwarding is on only for routers"})},
+            "forwarding is on only for guests"})},
     /* A guest that followed a redirect would keep a next hop after its route has changed. With
      * br_netfilter, one would also claim that the target of a forward is on the link. IPv6 has no
      * sysctl for this, and that of IPv4 has no effect while it is on for the host. */
@@ -62,4 +62,4 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_router = {"router", NFT_LIST(sets), NFT_LIST(chains),
-    .needs = 1 << PART_PEERING, .purpose = "the isolation rules", .uses = USE_ROUTER};
+    .needs = 1 << PART_PEERING, .purpose = "the isolation rules"};

@@ -38,8 +38,13 @@ enum nft_use {
     USE_REJECT_ON_HOST = 1 << 23,
     USE_OUTBOUND_RULES = 1 << 24,
     USE_PRIVATE_ADDRESSES = 1 << 25,
+    USE_NAT = 1 << 26,
+    USE_SERVICE_LINKS = 1 << 27,
+    USE_SWITCH_FIREWALL = 1 << 28,
+    USE_ISOLATED_GUESTS = 1 << 29,
+    USE_DHCP_LIMITS = 1 << 30,
 
-    USE_ALL = (1 << 26) - 1,
+    USE_ALL = INT32_MAX,
     /* Their rules do not look at their sets. The rules of any other use only cost time when its
      * sets are empty. */
     USES_WITHOUT_LOOKUP = USE_UNTRACKED_FRAMES | USE_UNTRACKED_TUNNELS,

@@ -17,6 +17,7 @@
 #include "netcfg/kinds/port_guard.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/shared/shared.h"
 
@@ -149,6 +150,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_lease_mtus(&r);
     render_locate_guests(&r);
     render_kinds(&r);
+    render_switch_networks(&r);
     render_routers(&r);
     render_late_uplinks(&r);
     render_boot(&r);
@@ -176,6 +178,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     rows_drop_duplicates(&out, ROW_WIREGUARD);
     address_order_apply(&out, host->ranked);
     render_router_filter(&r);
+    render_switch_filters(&r);
     render_filter(&r);
     netstate_sort(&out);
     rows_drop_duplicates(&out, ROW_FILTER);

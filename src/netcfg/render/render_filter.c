@@ -2,12 +2,13 @@
  *
  * A tunnel exchanges packets only with the endpoints of its overlay, over its underlay.
  * The host is isolated from each switch on which it has no address and no route. An address
- * from the subnet of an overlay opens the switch for that address only. */
+ * from the subnet of an overlay or a switch opens the switch for that address only. */
 #include <linux/rtnetlink.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "base/name.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/static_entries.h"
 #include "netcfg/host/advertised.h"
@@ -118,7 +119,7 @@ static void add_route_links(struct map *links, const struct netroute *route)
 static bool is_of_subnet(const struct renderer *r, const struct netaddr *a)
 {
     const struct object *o = intent_get(r->in, &a->owner);
-    return o != NULL && K_TUNNELS & 1U << o->kind;
+    return o != NULL && (K_TUNNELS & 1U << o->kind || switch_has_subnet(o));
 }
 
 /* The links on which the host has, or is to have, an address or a route. The link by which the node

@@ -9,6 +9,8 @@
 
 #include "base/yield.h"
 #include "netcfg/host/guest.h"
+#include "netcfg/kinds/switch_guests.h"
+#include "netcfg/nftables/part.h"
 #include "netcfg/state/vrf.h"
 
 static void add_text(struct buf *b, const char *s)
@@ -109,6 +111,7 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
     /* The packet filter then follows the host's addresses (kinds/router_filter.c). */
     bool fenced = host->loans != NULL && (borrowed_find(host->loans, "all", LOAN_FORWARDING4) ||
                                              borrowed_find(host->loans, "all", LOAN_FORWARDING6));
+    bool has_nat = netstate_parts(desired) & 1U << PART_NAT;
     buf_add(ret, host->features->has, sizeof(host->features->has));
     render_cable_inputs(s, ret);
     for (size_t i = 0; i < s->links.n; i++) {
@@ -127,7 +130,8 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
             add_address(ret, &s->addrs.v[i]);
     }
     for (size_t i = 0; i < s->routes.n; i++)
-        if (netroute_is_hosts(&s->routes.v[i]))
+        if (netroute_is_hosts(&s->routes.v[i]) ||
+            (has_nat && route_leads_outside(s, &s->routes.v[i])))
             add_hostrow(ret, ROW_ROUTE, &s->routes.v[i]);
     for (size_t i = 0; i < s->entries.n; i++)
         add_hostrow(ret, ROW_ENTRY, &s->entries.v[i]);

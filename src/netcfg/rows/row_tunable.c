@@ -1,4 +1,5 @@
-/* row_tunable.c: sysctls of the interfaces that are in one of kar's VRFs or belong to a router.
+/* row_tunable.c: sysctls of the interfaces that are in one of kar's VRFs, or belong to a router or
+ * to a switch with a DHCP server.
  *
  * An interface always has its sysctls, so a deletion writes the value that a new one would have. */
 #include <string.h>

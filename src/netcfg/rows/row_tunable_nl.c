@@ -8,6 +8,7 @@
 #include "netcfg/netlink/conf_linux.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 #include "netcfg/rows/tunables.h"
+#include "netcfg/state/veth.h"
 
 static void read_link(const struct netif *l, const int initial[TUNABLES], struct row_list *ret)
 {
@@ -28,7 +29,7 @@ static int tunable_list(struct kernel_nl *k, uint32_t of, struct err *e)
     int initial[TUNABLES];
     (void)of, (void)e;
     for (size_t i = 0; i < c->links.n; i++)
-        if (c->links.v[i].link.kind == LINK_VRF)
+        if (c->links.v[i].link.kind == LINK_VRF || netif_is_service_link(&c->links.v[i].link))
             map_set(&routers, c->links.v[i].link.owner.b, ID_BYTES, c);
     for (size_t id = 0; id < TUNABLES && routers.n > 0; id++)
         initial[id] = conf_read(tunable_infos[id].family, "default", tunable_infos[id].name);

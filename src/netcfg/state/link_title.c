@@ -33,6 +33,8 @@ static const char *part_of(const struct netif *l)
         return is_peer ? "the outer end of the exit" : "the exit";
     if (l->kind == LINK_VETH && netif_belongs_to(l, "vale"))
         return is_peer ? "the overlay's end of the uplink" : "the uplink";
+    if (l->kind == LINK_VETH && netif_belongs_to(l, "switch"))
+        return is_peer ? "the port of the DHCP server" : "the DHCP server";
     if (l->kind == LINK_WIREGUARD)
         return "the WireGuard interface";
     return l->kind == LINK_IFB ? "the rate limiter" : NULL;

@@ -5,6 +5,8 @@
 #ifndef KAR_NETCFG_VETH_H
 #define KAR_NETCFG_VETH_H
 
+#include <string.h>
+
 #include "netcfg/state/netstate.h"
 
 /* A router can own many pairs to its peers, so the rest of each role is a hash. */
@@ -13,6 +15,14 @@
 static inline bool netif_is_peering(const struct netif *l)
 {
     return l->kind == LINK_VETH && l->role[0] == PEERING_ROLE_PREFIX;
+}
+
+/* The end at which the DHCP server of a switch has its address. */
+#define SERVICE_LINK_ROLE "dhcp"
+
+static inline bool netif_is_service_link(const struct netif *l)
+{
+    return l->kind == LINK_VETH && strcmp(l->role, SERVICE_LINK_ROLE) == 0;
 }
 
 /* Whether `l` is such a second end for `owner`. `peer` is its peer; both may be NULL. */

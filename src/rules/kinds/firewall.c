@@ -11,7 +11,8 @@ static void rule_firewall_nodes(struct rules *r)
     if (r->o->nodes.type != NODES_ALL)
         rule_refuse(r, "/nodes", ERR_FIELD_CONFLICT,
             what("%s cannot be limited to some nodes", TITLE_OF(r->o)),
-            why("a firewall applies wherever a port or an overlay names it"), fix("omit nodes"));
+            why("a firewall applies wherever a port, an overlay or a switch names it"),
+            fix("omit nodes"));
 }
 
 static void check_direction(struct rules *r, enum firewall_direction d)
@@ -110,7 +111,7 @@ static void takes_of_firewall(struct site *s, const struct object *o)
 
 /* clang-format off */
 static const struct rule rows[] = {
-    {"reference", RULE_OBJECT, K(FIREWALL) | K(OVERLAY) | K(PORT), rule_reference, .merge = MERGE_STATE,
+    {"reference", RULE_OBJECT, K(FIREWALL) | K_SWITCHES | K(PORT), rule_reference, .merge = MERGE_STATE,
         .refuses = "there is no …\n… has no subnet",
         .why = "a router, firewall or mirror port exists before another object names it; in a firewall rule, an "
                "overlay stands for its subnets"},
@@ -131,9 +132,9 @@ static const struct rule rows[] = {
         .refuses = "… is too large",
         .why = "the rules of one direction have at most 16384 combinations of a prefix and a port range or "
                "protocol, and need at most 64 lookups"},
-    {"firewall-count", RULE_OBJECT, K(OVERLAY) | K(PORT), rule_firewall_count, .merge = MERGE_IMPOSSIBLE,
+    {"firewall-count", RULE_OBJECT, K_SWITCHES | K(PORT), rule_firewall_count, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many firewalls",
-        .why = "a port and its overlay each name at most 8 firewalls"},
+        .why = "a port and its overlay or switch each name at most 8 firewalls"},
     {"port-guest", RULE_OBJECT, K(PORT), rule_port_guest, .merge = MERGE_STATE,
         .refuses = "… on a fast switch does not support …\n"
                    "… has too many addresses\n"

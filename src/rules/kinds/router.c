@@ -276,7 +276,7 @@ static const struct rule rows[] = {
     {"router-next-hop", RULE_CHANGE, K(ROUTER), rule_router_next_hop,
         .warns = "the guests of … lose their route from outside",
         .why = "with `nat: false`, the router's address is the next hop of the outside router"},
-    {"router-forwards", RULE_OBJECT, K(ROUTER), rule_router_forwards, .merge = MERGE_IMPOSSIBLE,
+    {"router-forwards", RULE_OBJECT, K(ROUTER) | K(SWITCH), rule_router_forwards, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has too many forwards\n… has too many load balancers\n"
                    "forward … of … is invalid\nforwards … and … of … conflict",
         .warns = "… is in no subnet of …\na forward of … leads to …, which no guest can have",
@@ -313,10 +313,10 @@ static const struct rule rows[] = {
         .warns = "the guests of peer … would reach … in …",
         .why = "the subnets of a router's peers overlap neither its own networks nor each other, and have its value "
                "of `encrypt`"},
-    {"router-host-ports", RULE_OBJECT, K(ROUTER), rule_router_host_ports, .merge = MERGE_AUDIT,
+    {"router-host-ports", RULE_OBJECT, K(ROUTER) | K(SWITCH), rule_router_host_ports, .merge = MERGE_AUDIT,
         .refuses = "… port … of the hosts is taken",
         .warns = "… takes over the SSH port of a host",
-        .why = "with `exit: host`, all routers and the host itself share the ports of the host's addresses"},
+        .why = "routers with `exit: host`, switches with `nat` and the host itself share the ports of the host's addresses"},
     {"tunnel-port-forwarded", RULE_CHANGE, K(OVERLAY), rule_tunnel_port_forwarded,
         .refuses = "UDP port … of the hosts is taken",
         .why = "a forward of a router with `exit: host` would divert the tunnel's packets"},

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "intent/kinds/encryption.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_host_ports.h"
@@ -183,10 +184,10 @@ bool router_has_plain_forwards(const struct object *router)
 void rule_router_forwards(struct rules *r)
 {
     const struct value *list = object_value(r->o, "forwards", NULL);
-    const struct router_exit x = router_exit_of(r->o);
     bool is_valid = true;
-    if (!list)
+    if (!list || (r->o->kind != KIND_ROUTER && !switch_has_nat(r->o)))
         return;
+    const struct router_exit x = router_exit_of(r->o);
     if (list->n > ROUTER_FORWARDS_MAX) {
         rule_refuse(r, "/spec/forwards", ERR_LIMIT,
             what("%s has too many forwards", TITLE_OF(r->o)),
@@ -210,12 +211,13 @@ void rule_router_forwards(struct rules *r)
         if (fault)
             rule_refuse(r, FORWARD_AT(i), ERR_FIELD_CONFLICT,
                 what("forward %zu of %s is invalid", i + 1, TITLE_OF(r->o)), fault,
-                offer(fix("correct the entry"), action_explain(KIND_ROUTER, "forwards")));
+                offer(fix("correct the entry"), action_explain(r->o->kind, "forwards")));
     }
     if (!is_valid || (x.type == EXIT_NONE && router_has_plain_forwards(r->o)))
         return;
     check_collisions(r);
-    check_targets(r);
+    if (r->o->kind == KIND_ROUTER)
+        check_targets(r);
 }
 
 /* --- ports of the host --- */
@@ -258,10 +260,9 @@ static void index_rivals(const struct rules *r, struct host_port_index *ret)
 {
     const struct object *o;
     struct router_forward f;
-    for (size_t i = 0; (o = intent_each(r->in, KIND_ROUTER, &i));) {
+    for (struct host_port_cursor i = {0}; (o = host_port_users_each(r->in, &i));) {
         const struct subject *s = rules_subject(r, &o->id);
-        if ((s && s >= r->s) || !router_forwards_host_ports(o) ||
-            !routers_share_host(r->in, r->o, o))
+        if ((s && s >= r->s) || !routers_share_host(r->in, r->o, o))
             continue;
         for (size_t k = 0; router_each_listener(o, &k, &f);)
             host_port_index_add(ret, &f, o);

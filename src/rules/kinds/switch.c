@@ -4,6 +4,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "rules/kind.h"
+#include "rules/kinds/guest_network.h"
 #include "rules/kinds/vlan.h"
 
 /* Whether the VLAN stands on a switch rather than on an interface. */
@@ -210,11 +211,31 @@ static const struct rule rows[] = {
     {"uplink-vlans", RULE_OBJECT, K(SWITCH), rule_uplink_vlans, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has uplink_vlans without VLAN filtering",
         .why = "restricting the VLANs of the uplink requires VLAN filtering"},
+    {"guest-network", RULE_OBJECT, K_SWITCHES, rule_guest_network, .merge = MERGE_IMPOSSIBLE,
+        .refuses = "… has both a subnet and …\n… has … without …",
+        .why = "with a subnet, the host is the gateway of a switch that has no uplink; a switch with an uplink gets "
+               "a DHCP range, and the site's router as its gateway"},
+    {"dhcp-range", RULE_OBJECT, K_SWITCHES, rule_dhcp_range, .merge = MERGE_IMPOSSIBLE,
+        .refuses = "the DHCP settings of … are invalid",
+        .why = "a range has at most 8192 IPv4 addresses of one subnet, and its gateway is in that subnet"},
+    {"dhcp-range-overlap", RULE_OBJECT, K(SWITCH), rule_dhcp_range_overlap, .merge = MERGE_AUDIT,
+        .refuses = "the DHCP ranges of … and … overlap",
+        .why = "two switches on one network would give the same address to two guests"},
+    {"static-leases", RULE_OBJECT, K_SWITCHES, rule_static_leases, .merge = MERGE_IMPOSSIBLE,
+        .refuses = "static lease … of … is invalid",
+        .why = "a static lease has a free address of the subnet, and its own MAC address and name"},
+    {"switch-forwards", RULE_OBJECT, K(SWITCH), rule_switch_forwards, .merge = MERGE_IMPOSSIBLE,
+        .refuses = "forward … of … leads to no guest",
+        .why = "the target is an address in a subnet of the switch, or the name of a static lease"},
+    {"isolate-nodes", RULE_OBJECT, K(SWITCH), rule_isolate_nodes,
+        .warns = "… isolates only the guests of each node from each other",
+        .why = "a guest of another node cannot be told from any other machine behind the uplink"},
 };
 /* clang-format on */
 
 const struct kind_rules rules_of_switch = {
     .takes = takes_of_switch,
+    .lost_claims = overlay_lost_subnet,
     .connected_by = "uplink",
     .rows = RULE_ROWS(rows),
 };

@@ -53,6 +53,7 @@ static const struct {
     {CHECK_VALID, draft_boot_warn},
     {CHECK_VALID, draft_bgp_warn},
     {CHECK_VALID, bond_hash},
+    {CHECK_PLAN, draft_leases_warn},
     {CHECK_PLAN, .with_plan = adoption},
     {CHECK_PLAN, .with_plan = inherited_objects_warn},
     {CHECK_PLAN, .with_plan = interruptions_warn},

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "intent/kinds/pools.h"
 #include "intent/kinds/router.h"
+#include "intent/words.h"
 #include "schema/hop.h"
 
 enum { OVERLAPS_MAX = 5 }; /* reported at once */
@@ -164,12 +165,13 @@ static void shadowed_routes_find(const char *node, const struct draft *d,
         const struct netroute *r = o && subnet_is_auto(o) ? shadowed_route(host, s) : NULL;
         if (r)
             err_set(errs_add(ret), ERR_ADDRESS_TAKEN,
-                what("subnet %s of overlay %s hides a route of %s", prefix_format(&s->net, net),
-                    o->name, node),
+                what("subnet %s of %s hides a route of %s", prefix_format(&s->net, net),
+                    TITLE_OF(o), node),
                 why("%s routes %s through %s, and will no longer reach hosts of this subnet there",
                     node, prefix_format(&r->dst, dst), r->link),
-                fix("if such hosts exist, give the overlay another subnet, and set the cluster's "
-                    "subnet_pool to an unused network"));
+                fix("if such hosts exist, give the %s another subnet, and set the cluster's "
+                    "subnet_pool to an unused network",
+                    schema_kinds[o->kind].name));
     }
 }
 

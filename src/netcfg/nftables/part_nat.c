@@ -1,0 +1,66 @@
+/* part_nat.c: address translation and filter of switches whose gateway is the host itself.
+ *
+ * Guests open connections only through the interfaces of NAT_EXITS, and are reached only by the
+ * host and through forwards. With br_netfilter, bridged packets pass here, too. */
+#include "netcfg/nftables/part_nat.h"
+
+#include "netcfg/nftables/part_exit.h"
+
+/* clang-format off */
+#define FORWARDS(i, IP, v) \
+    [NAT_PORTS + (i)] = {TABLE_INET, "nat_ports" v, "port forward", \
+        .key = {NFT_PROTO, NFT_PORT}, .data = {IP, NFT_PORT}}, \
+    [NAT_RANGES + (i)] = {TABLE_INET, "nat_ranges" v, "port range forward", \
+        .key = {NFT_PROTO, NFT_PORT}, .data = {IP}, .flags = NFT_INTERVALS}
+
+static const struct nft_set sets[NAT_SETS] = {
+    [NAT_SWITCHES] = {TABLE_INET, "nat_switches", "source NAT", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS},
+    [NAT_EXITS] = {TABLE_INET, "nat_exits", "outside interface", .key = {NFT_IFNAME, NFT_IFNAME}},
+    [NAT_NEIGHBOURS] = {TABLE_INET, "nat_neighbours", "traffic between guests", .key = {NFT_IFNAME, NFT_IFNAME}},
+    FORWARDS(0, NFT_IPV4, "4"),
+    FORWARDS(1, NFT_IPV6, "6"),
+};
+
+#define BOTH(RULE, set) RULE("ip", "4", set), RULE("ip6", "6", set)
+#define DNAT(ip, v, set) {"meta nfproto ipv" v " dnat " ip " to meta l4proto . th dport map @nat_" set v, "a forward"}
+#define KNOWN "ct state established,related "
+
+static const struct nft_chain chains[] = {
+    {TABLE_INET, "nat_leaving", NULL, NFT_RULES(
+        {"ct state established meta l4proto 6 accept", "an open connection"},
+        {"ct state { invalid, untracked } counter drop", "would not be translated"},
+        {"ct state new fib saddr . iif oif missing counter drop", "the replies would go to another network"},
+        {"ct state new ip daddr 169.254.0.0/16 counter drop", "a link-local service of the host, such as a cloud's metadata"},
+        {"meta l4proto != 6 goto tunnel_forward", "may be a tunnel"})},
+    {TABLE_INET, "nat_from_guest", NULL, NFT_RULES(
+        {"iifname . oifname @nat_exits goto nat_leaving", "to the outside"},
+        {"iifname . oifname @nat_neighbours accept", "to another guest"},
+        {KNOWN "ct direction reply accept", "a reply"},
+        {"ct status dnat goto nat_leaving", "to a forwarded port"},
+        {"counter drop", "to another network of the host"})},
+    {TABLE_INET, "nat_to_guest", NULL, NFT_RULES(
+        {KNOWN "accept", "an open connection"},
+        {"ct status dnat accept", "a forward"},
+        {"counter drop", "no forward"})},
+    /* The host may have connected from any of its addresses. */
+    {TABLE_INET, "nat_reply_input", NULL, NFT_RULES(
+        {"ct state related goto confined_input", "an error"},
+        {"accept", "a reply"})},
+
+    {TABLE_INET, "nat_forwards", NULL, NFT_RULES(
+        {"ip daddr 127.0.0.0/8 return", "cannot be routed"},
+        {"ip6 daddr ::1 return", "cannot be routed"},
+        BOTH(DNAT, "ports"),
+        {"tcp flags & (syn | ack) != syn return", "may belong to an untracked connection from an ephemeral port of the host"},
+        BOTH(DNAT, "ranges"))},
+    {TABLE_INET, "nat_destination", NULL, NFT_RULES(
+        {ON_HOST "meta l4proto { 6, 17 } fib daddr type local goto nat_forwards", "to the host"})},
+    {TABLE_INET, "nat_source", NULL, NFT_RULES(
+        {"oifname != @nat_switches masquerade", "the host's address"},
+        {"ct status dnat masquerade", "else the target would answer the client directly"})},
+};
+/* clang-format on */
+
+const struct nft_part part_nat = {"nat", NFT_LIST(sets), NFT_LIST(chains),
+    .needs = 1 << PART_ROUTER, .is_always_rendered = true, .purpose = "the NAT rules and forwards",
+    .uses = USE_NAT};

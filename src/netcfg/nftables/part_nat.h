@@ -1,0 +1,17 @@
+/* part_nat.h: the sets of switches with NAT. */
+#ifndef KAR_NETCFG_NFTABLES_PART_NAT_H
+#define KAR_NETCFG_NFTABLES_PART_NAT_H
+
+#include "netcfg/nftables/part.h"
+
+/* Each set from NAT_PORTS on is for IPv4, and the next one is the same for IPv6. */
+enum nat_set {
+    NAT_SWITCHES,
+    NAT_EXITS,                  /* switch . interface through which its guests may connect */
+    NAT_NEIGHBOURS,             /* switch . the same switch, unless it isolates its guests */
+    NAT_PORTS,                  /* protocol . port of the host → guest . port */
+    NAT_RANGES = NAT_PORTS + 2, /* protocol . ports of the host → guest */
+    NAT_SETS = NAT_RANGES + 2
+};
+
+#endif
