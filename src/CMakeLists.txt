@@ -104,7 +104,8 @@ target_link_libraries(kard-libvirt PRIVATE libvirt_domain cli vale version)
 install(TARGETS kard-libvirt DESTINATION ${CMAKE_INSTALL_SBINDIR})
 
 # The CNI and netavark plug-ins, further clients of the agent.
-kar_room(cni SOURCES cni/attachment.c cni/request.c cni/guest.c cni/netavark.c ROOMS intent)
+kar_room(cni SOURCES cni/attachment.c cni/request.c cni/guest.c cni/netavark.c cni/route.c cni/routing.c
+    ROOMS intent)
 kar_room(cni_linux SOURCES cni/plugin.c cni/port.c cni/container_linux.c ROOMS cni cli)
 add_executable(kard-cni cni/main.c)
 add_executable(kard-netavark cni/netavark_main.c)

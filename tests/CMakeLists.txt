@@ -36,6 +36,7 @@ target_compile_definitions(switch_cores_test PRIVATE KARD_VALE="$<TARGET_FILE:ka
 add_dependencies(switch_cores_test kard-vale)
 kar_unit_tests(guest guest_core)
 kar_unit_tests(helper helper)
+kar_unit_tests(cni cni)
 kar_unit_tests(api api api_uv)
 kar_unit_tests(agent agent transport)
 kar_unit_tests(kard agent transport)

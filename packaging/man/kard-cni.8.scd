@@ -21,6 +21,17 @@ to 1.1.0 of the Container Network Interface specification, and needs *ip*(8).
 *port*
 	Further fields of each port, such as *firewall* and *rate_mbit*; see *karctl explain port*.
 
+*routes*
+	Up to 64 further routes, each with *dst*, and optionally *gw* (default: the router) and
+	*priority*. They may also be in *ipam.routes*.
+
+*no_default_route*
+	With *true*, the container gets no default route via the router. Otherwise it gets one for each
+	IP family in which it has none.
+
+*no_router_routes*
+	With *true*, the container gets no routes to the other networks of the router and its peers.
+
 *dns*
 	Reported to the runtime instead of the router's name server.
 
@@ -29,7 +40,7 @@ to 1.1.0 of the Container Network Interface specification, and needs *ip*(8).
 
 The capabilities *ips* and *mac* choose the container's addresses. Without them, *ips* and *mac* in
 the configuration's *args.cni* do, or else *IP* and *MAC* in CNI_ARGS.
-*K8S_POD_NAME* becomes the port's owner. *ipam* is not supported.
+*K8S_POD_NAME* becomes the port's owner. IPAM plug-ins are not supported.
 
 # COMMANDS
 
@@ -41,7 +52,8 @@ the configuration's *args.cni* do, or else *IP* and *MAC* in CNI_ARGS.
 	Delete the port. It is no error if the port or the container is gone.
 
 *CHECK*
-	Verify the port's state, and the interface's MAC address, IP addresses and default routes.
+	Verify the port's state, and the interface's MAC address, IP addresses and routes. A later
+	plug-in may have moved the routes to another table, or replaced them by wider ones.
 
 *GC*
 	Delete this node's ports of the network that the runtime does not list as valid.

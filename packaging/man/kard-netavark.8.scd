@@ -23,10 +23,18 @@ implements version 1.0.0 of netavark's plug-in API, and needs *ip*(8).
 *dns*
 	With *false*, the router's name servers are not reported to Podman. *--disable-dns* sets it.
 
+*no_default_route*
+	With *true*, containers get no default route via the router. Otherwise they get one for each IP
+	family in which they have none.
+
+*no_router_routes*
+	With *true*, containers get no routes to the other networks of the router and its peers.
+
 *socket*
 	The socket of *kard*(8). The default is /run/kard/kard.sock.
 
 Any other option is a field of each port, such as *firewall* or *rate_mbit*; see *karctl explain port*.
+*podman network create --route* adds up to 64 further routes.
 
 # OPTIONS OF A CONTAINER
 
@@ -37,6 +45,9 @@ They follow the network's name, as in *podman run --network web:ip=10.1.0.20,fir
 
 *host_interface_name*
 	The port's name. The default is derived from the network, the container's ID and its interface.
+
+*no_default_route*, *no_router_routes*
+	Replace the network's values.
 
 Any other option is a field of the port, and replaces the network's value.
 

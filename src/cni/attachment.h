@@ -3,6 +3,7 @@
 #ifndef KAR_CNI_ATTACHMENT_H
 #define KAR_CNI_ATTACHMENT_H
 
+#include "cni/route.h"
 #include "schema/object.h"
 
 enum {
@@ -23,6 +24,7 @@ struct attachment {
     char port[OBJECT_NAME_MAX + 1];
     char source[ATTACHMENT_SOURCE]; /* labels the port as this attachment's */
     struct value *spec;             /* of the port; owned */
+    struct route_options routes;
 };
 
 /* Derives `port` and `source` from protocol, network, container and ifname. */

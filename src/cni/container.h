@@ -18,9 +18,10 @@ void container_close(struct container *c);
 bool container_mac(const struct container *c, struct mac *ret);
 /* Moves an interface of the host in. Errors, also of the following: ERR_KERNEL. */
 int container_take(const struct container *c, const char *peer, struct err *e);
-/* May be repeated. Notes in `g` which default routes it has, and drops an IPv6 address if the
- * interface has no IPv6. */
-int container_configure(const struct container *c, struct guest *g, struct err *e);
+/* May be repeated. Sets g->routes, and drops an IPv6 address if the interface has no IPv6. Further
+ * errors: those of routing_plan. */
+int container_configure(const struct container *c, const struct route_options *options,
+    const struct router_networks *networks, struct guest *g, struct err *e);
 int container_check(const struct container *c, const struct guest *g, struct err *e);
 
 #endif

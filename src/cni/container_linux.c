@@ -1,5 +1,5 @@
 /* container_linux.c: see cni/container.h. The process enters the namespace for each step, reads
- * interfaces with getifaddrs(3), and changes them with ip(8). */
+ * interfaces with getifaddrs(3), and uses ip(8) for routes and for all changes. */
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
@@ -11,14 +11,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/mem.h"
 #include "cni/container.h"
+#include "cni/routing.h"
 
-enum { OUTPUT_MAX = 4096 };
+enum {
+    OUTPUT_MAX = 32 << 20, /* more than the JSON of VALUE_NODES_MAX values of routes */
+    MESSAGE_MAX = 256,
+};
 
 /* --- the namespace --- */
 
@@ -62,48 +67,80 @@ void container_close(struct container *c)
 
 /* --- ip(8) --- */
 
-/* *ret has the start of what it printed. */
-static int run(const char *const *argv, char ret[OUTPUT_MAX], struct err *e)
+/* Returns 0 or an errno. `files` become its standard input, output and error. */
+static int spawn_and_wait(const char *const *argv, const int files[3], int *ret_status)
 {
     posix_spawn_file_actions_t actions;
-    int pipes[2], status = -1;
-    size_t n = 0;
     pid_t pid;
-    if (pipe2(pipes, O_CLOEXEC) < 0)
-        return err_set(e, ERR_KERNEL, "cannot run ip", why("%s", strerror(errno)), NULL);
     posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_adddup2(&actions, pipes[1], STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&actions, pipes[1], STDERR_FILENO);
+    for (int i = 0; i < 3; i++)
+        posix_spawn_file_actions_adddup2(&actions, files[i], i);
     int cause = posix_spawnp(&pid, "ip", &actions, NULL, (char *const *)argv, environ);
     posix_spawn_file_actions_destroy(&actions);
-    close(pipes[1]);
-    for (ssize_t got; (got = read(pipes[0], ret + n, OUTPUT_MAX - 1 - n)) > 0;)
-        n += (size_t)got;
-    ret[n] = '\0';
-    close(pipes[0]);
+    return cause ? cause : waitpid(pid, ret_status, 0) == pid ? 0 : errno;
+}
+
+static void read_output(int file, struct buf *ret)
+{
+    char chunk[1 << 16];
+    for (ssize_t n;
+         ret->n < OUTPUT_MAX && (n = pread(file, chunk, sizeof(chunk), (off_t)ret->n)) > 0;)
+        buf_add(ret, chunk, (size_t)n);
+}
+
+static int report_failure(const char *const *argv, int file, struct err *e)
+{
+    char message[MESSAGE_MAX] = "";
+    if (pread(file, message, sizeof(message) - 1, 0) < 0)
+        message[0] = '\0';
+    struct buf command = BUF_INIT;
+    for (const char *const *word = argv; *word; word++)
+        buf_printf(&command, "%s%s", word == argv ? "" : " ", *word);
+    const int r = err_set(e, ERR_KERNEL, "cannot configure the container's interface",
+        why("%s: %.*s", buf_cstr(&command), (int)strcspn(message, "\n"), message), NULL);
+    buf_done(&command);
+    return r;
+}
+
+/* `input` and `ret_output` may be NULL. Unlike pipes, files in memory cannot fill up and block. */
+static int run(
+    const char *const *argv, const struct buf *input, struct buf *ret_output, struct err *e)
+{
+    int files[3], cause = 0, status = -1, r = 0;
+    for (int i = 0; i < 3; i++)
+        if ((files[i] = memfd_create("ip", MFD_CLOEXEC)) < 0)
+            cause = errno;
+    if (!cause && input && pwrite(files[STDIN_FILENO], input->p, input->n, 0) != (ssize_t)input->n)
+        cause = ENOMEM;
+    if (!cause)
+        cause = spawn_and_wait(argv, files, &status);
     if (cause)
-        return err_set(e, ERR_KERNEL, "cannot run ip", strerror(cause), fix("install iproute2"));
-    if (waitpid(pid, &status, 0) == pid && status == 0)
-        return 0;
-    return err_set(e, ERR_KERNEL, "cannot configure the container's interface",
-        why("ip %s %s %s: %.*s", argv[1], argv[2], argv[3], (int)strcspn(ret, "\n"), ret), NULL);
+        r = err_set(e, ERR_KERNEL, "cannot run ip", strerror(cause),
+            cause == ENOENT ? fix("install iproute2") : NULL);
+    else if (status != 0)
+        r = report_failure(argv, files[STDERR_FILENO], e);
+    else if (ret_output)
+        read_output(files[STDOUT_FILENO], ret_output);
+    for (int i = 0; i < 3; i++)
+        if (files[i] >= 0)
+            close(files[i]);
+    return r;
 }
-#define IP_READ(out, e, ...) run((const char *const[]){"ip", __VA_ARGS__, NULL}, out, e)
-#define IP(e, ...) IP_READ((char[OUTPUT_MAX]){0}, e, __VA_ARGS__)
+#define ARGV(...) ((const char *const[]){"ip", __VA_ARGS__, NULL})
+#define IP(e, ...) run(ARGV(__VA_ARGS__), NULL, NULL, e)
 
-static const char *family_option(const struct guest_address *a)
+static int run_json(const char *const *argv, struct value **ret, struct err *e)
 {
-    return a->prefix.ip.family == 4 ? "-4" : "-6";
-}
-
-/* Through the interface; NULL: through any. */
-static bool has_default_route(const struct guest_address *a, const char *ifname)
-{
-    char out[OUTPUT_MAX];
-    struct err ignored;
-    return IP_READ(out, &ignored, family_option(a), "route", "show", "default",
-               ifname ? "dev" : NULL, ifname) == 0 &&
-           out[0];
+    struct buf output = BUF_INIT;
+    struct err syntax;
+    int r = run(argv, NULL, &output, e);
+    const char *text = buf_cstr(&output);
+    if (r == 0 && value_from_json(text, output.n, ret, &syntax) < 0)
+        r = err_set(e, ERR_KERNEL, "cannot read the container's routes",
+            why("the output of ip is too long or not JSON: %s", syntax.what),
+            fix("install the ip of iproute2, or reduce the container's routes"));
+    buf_done(&output);
+    return r;
 }
 
 /* --- reading --- */
@@ -148,10 +185,36 @@ bool container_mac(const struct container *c, struct mac *ret)
     return is.exists;
 }
 
-static const char *fault_of(const char *ifname, const struct guest *g, struct err_text *ret)
+static int read_family(
+    const char *ifname, const struct ip *source, struct routing *t, struct err *e)
+{
+    const char *family = source->family == 4 ? "-4" : "-6";
+    struct value *routes = NULL, *rules = NULL;
+    int r = run_json(ARGV(family, "-N", "-json", "route", "show", "table", "all"), &routes, e);
+    if (r == 0 && routing_needs_rules(routes, ifname))
+        r = run_json(ARGV(family, "-N", "-json", "rule", "show"), &rules, e);
+    routing_add(t, routes, rules, ifname, source);
+    value_free(rules);
+    value_free(routes);
+    return r;
+}
+
+/* Free ret->v in any case. */
+static int read_routing(
+    const char *ifname, const struct guest *g, struct routing *ret, struct err *e)
+{
+    int r = 0;
+    for (size_t i = 0; r == 0 && i < g->addresses_n; i++)
+        r = read_family(ifname, &g->addresses[i].prefix.ip, ret, e);
+    return r;
+}
+
+static const char *fault_of(
+    const char *ifname, const struct guest *g, const struct routing *t, struct err_text *ret)
 {
     const struct interface is = interface_read(ifname, NULL);
-    char text[IP_TEXT];
+    char text[PREFIX_TEXT];
+    struct prefix lost;
     if (!is.exists || !(is.flags & IFF_UP))
         return is.exists ? "it is down" : "it does not exist";
     if (memcmp(&is.mac, &g->mac, sizeof(is.mac)) != 0)
@@ -160,20 +223,23 @@ static const char *fault_of(const char *ifname, const struct guest *g, struct er
          a++) {
         if (!interface_read(ifname, &a->prefix.ip).has_ip)
             return err_text_format(ret, "it lacks address %s", ip_format(&a->prefix.ip, text));
-        if (a->has_default_route && !has_default_route(a, ifname))
-            return err_text_format(ret, "it lacks the route via %s", ip_format(&a->gateway, text));
     }
+    if (routing_find_lost(t, g, &lost))
+        return err_text_format(ret, "it lacks the route to %s", prefix_format(&lost, text));
     return NULL;
 }
 
 int container_check(const struct container *c, const struct guest *g, struct err *e)
 {
     struct err_text text;
+    struct routing t = {0};
     enter(c->netns);
-    const char *fault = fault_of(c->ifname, g, &text);
+    const int r = read_routing(c->ifname, g, &t, e);
+    const char *fault = r == 0 ? fault_of(c->ifname, g, &t, &text) : NULL;
     enter(c->host);
+    free(t.v);
     if (!fault)
-        return 0;
+        return r;
     return err_set(e, ERR_KERNEL, what("%s of the container has changed", c->ifname), fault,
         fix("restart the container"));
 }
@@ -202,33 +268,69 @@ static bool sysctl_is_set(const char *family, const char *ifname, const char *na
     return set;
 }
 
-static int configure(const char *ifname, struct guest *g, struct err *e)
+static bool has_ipv6(const char *ifname)
 {
-    struct guest_address *a, *last = &g->addresses[g->addresses_n - 1];
+    return access(what("/proc/sys/net/ipv6/conf/%s", ifname), F_OK) == 0;
+}
+
+static int add_routes(const char *ifname, const struct container_routes *routes, struct err *e)
+{
+    struct buf batch = BUF_INIT;
+    char device[IFNAME_BYTES], to[PREFIX_TEXT], via[IP_TEXT];
+    /* A batch gives # and quotes a meaning; ip(8) also knows an interface as "if" and its index. */
+    if (is_identifier(ifname, IFNAME_MAX))
+        snprintf(device, sizeof(device), "%s", ifname);
+    else
+        snprintf(device, sizeof(device), "if%u", if_nametoindex(ifname));
+    for (const struct container_route *r = routes->v; r < VEC_END(routes); r++)
+        buf_printf(&batch, "route replace %s via %s dev %s metric %u\n", prefix_format(&r->to, to),
+            ip_format(&r->via, via), device, r->metric);
+    const int r = routes->n ? run(ARGV("-batch", "-"), &batch, NULL, e) : 0;
+    buf_done(&batch);
+    return r;
+}
+
+static int apply(
+    const char *ifname, const struct guest *g, const struct routing_plan *plan, struct err *e)
+{
     char text[PREFIX_TEXT];
     int r = 0;
-    if (g->addresses_n == 2 && !sysctl_is_set("ipv6", ifname, "disable_ipv6", '0'))
-        g->addresses_n--, last--;
+    /* Before the interface is up, which solicits an advertisement. */
+    if (!plan->accepts_advertised_default && has_ipv6(ifname) &&
+        !sysctl_is_set("ipv6", ifname, "accept_ra_defrtr", '0'))
+        fprintf(stderr,
+            "kar: %s may get an IPv6 default route by advertisement, because accept_ra_defrtr "
+            "cannot be set; make /proc/sys writable for the plug-in\n",
+            ifname);
     /* Neighbours may remember another container's MAC address for this IP address. */
     sysctl_is_set("ipv4", ifname, "arp_notify", '1');
-    for (a = g->addresses; r == 0 && a <= last; a++)
+    for (const struct guest_address *a = g->addresses;
+         r == 0 && a < ARRAY_END(g->addresses, g->addresses_n); a++)
         r = IP(e, "address", "replace", prefix_format(&a->prefix, text), "dev", ifname,
             a->prefix.ip.family == 6 ? "nodad" : NULL);
     if (r == 0)
         r = IP(e, "link", "set", "dev", ifname, "up");
-    for (a = g->addresses; r == 0 && a <= last; a++) {
-        if (a->gateway.family && !has_default_route(a, NULL))
-            r = IP(e, family_option(a), "route", "replace", "default", "via",
-                ip_format(&a->gateway, text), "dev", ifname);
-        a->has_default_route = a->gateway.family && has_default_route(a, ifname);
-    }
-    return r;
+    return r < 0 ? r : add_routes(ifname, &plan->missing, e);
 }
 
-int container_configure(const struct container *c, struct guest *g, struct err *e)
+int container_configure(const struct container *c, const struct route_options *options,
+    const struct router_networks *networks, struct guest *g, struct err *e)
 {
+    struct routing t = {0};
+    struct routing_plan plan = {0};
     enter(c->netns);
-    int r = configure(c->ifname, g, e);
+    if (g->addresses_n == 2 && !sysctl_is_set("ipv6", c->ifname, "disable_ipv6", '0'))
+        g->addresses_n--;
+    int r = read_routing(c->ifname, g, &t, e);
+    /* Without an IPv6 address too, the plan depends on other networks' IPv6 default routes. */
+    if (r == 0 && !guest_address_of(g, 6) && has_ipv6(c->ifname))
+        r = read_family(c->ifname, &(struct ip){.family = 6}, &t, e);
+    if (r == 0)
+        r = routing_plan(&t, options, networks, g, &plan, e);
+    if (r == 0)
+        r = apply(c->ifname, g, &plan, e);
     enter(c->host);
+    free(plan.missing.v);
+    free(t.v);
     return r;
 }

@@ -2,6 +2,7 @@
 #include "cni/guest.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -54,6 +55,26 @@ int guest_read(
         fix("give the overlay a router or a subnet, and do not turn the guard off"));
 }
 
+void guest_done(struct guest *g)
+{
+    free(g->routes.v);
+    g->routes = (struct container_routes){0};
+}
+
+const struct guest_address *guest_address_of(const struct guest *g, uint8_t family)
+{
+    for (size_t i = 0; i < g->addresses_n; i++)
+        if (g->addresses[i].prefix.ip.family == family)
+            return &g->addresses[i];
+    return NULL;
+}
+
+bool guest_is_neighbor(const struct guest *g, const struct ip *ip)
+{
+    const struct guest_address *a = guest_address_of(g, ip->family);
+    return a && (prefix_contains(&a->prefix, ip) || (ip->family == 6 && ip_is_link_local(ip)));
+}
+
 /* --- results --- */
 
 static struct value *member_of(struct value *map, const char *key, enum value_type type)
@@ -61,11 +82,6 @@ static struct value *member_of(struct value *map, const char *key, enum value_ty
     struct value *v = value_get(map, key);
     return value_is(v, type) ? v
                              : value_set(map, key, type == VALUE_MAP ? value_map() : value_list());
-}
-
-static const char *default_route(const struct guest_address *a)
-{
-    return a->prefix.ip.family == 4 ? "0.0.0.0/0" : "::/0";
 }
 
 static void result_add_address(
@@ -78,11 +94,17 @@ static void result_add_address(
     value_set_text(ip, "address", prefix_format(&a->prefix, text));
     value_set_text(ip, "gateway", a->gateway.family ? ip_format(&a->gateway, text) : NULL);
     value_set_int(ip, "interface", (int64_t)value_get(result, "interfaces")->n - 1);
-    if (!a->has_default_route)
-        return;
-    struct value *route = value_add(member_of(result, "routes", VALUE_LIST), value_map());
-    value_set_text(route, "dst", default_route(a));
-    value_set_text(route, "gw", ip_format(&a->gateway, text));
+}
+
+static void result_add_route(
+    const struct cni_request *r, const struct container_route *route, struct value *result)
+{
+    char text[PREFIX_TEXT];
+    struct value *v = value_add(member_of(result, "routes", VALUE_LIST), value_map());
+    value_set_text(v, "dst", prefix_format(&route->to, text));
+    value_set_text(v, "gw", ip_format(&route->via, text));
+    if (route->metric && r->version >= CNI_1_1_0)
+        value_set_int(v, "priority", route->metric);
 }
 
 /* The configuration's, or else the router's. */
@@ -113,6 +135,8 @@ struct value *guest_result(const struct cni_request *r, const struct guest *g)
     value_set_text(inner, "sandbox", r->env.netns);
     for (size_t i = 0; i < g->addresses_n; i++)
         result_add_address(r, &g->addresses[i], result);
+    for (size_t i = 0; i < g->routes.n; i++)
+        result_add_route(r, &g->routes.v[i], result);
     result_add_dns(r, g, result);
     return result;
 }
@@ -125,14 +149,24 @@ static bool lists(const struct value *list, const char *key, const char *text)
     return false;
 }
 
+/* A result does not name the interface of a route, but its gateway tells. */
+static void read_routes(const struct value *list, struct guest *g)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        const char *to = value_get_text(list->v[i], "dst"), *via = value_get_text(list->v[i], "gw");
+        struct container_route route = {0};
+        if (to && via && prefix_parse(to, &route.to) == 0 && ip_parse(via, &route.via) == 0 &&
+            route.to.ip.family == route.via.family && guest_is_neighbor(g, &route.via))
+            VEC_PUSH(&g->routes, route);
+    }
+}
+
 int guest_as_added(const struct cni_request *r, struct guest *g, struct err *e)
 {
     const struct value *result = value_get(r->config, "prevResult");
     char text[PREFIX_TEXT];
     size_t kept = 0;
     for (struct guest_address *a = g->addresses; a < ARRAY_END(g->addresses, g->addresses_n); a++) {
-        a->has_default_route = a->gateway.family && lists(value_get(result, "routes"), "gw",
-                                                        ip_format(&a->gateway, text));
         if (lists(value_get(result, "ips"), "address", prefix_format(&a->prefix, text)))
             g->addresses[kept++] = *a;
         else if (a->prefix.ip.family == 4 || g->addresses_n == 1) /* IPv6 may be off */
@@ -140,5 +174,6 @@ int guest_as_added(const struct cni_request *r, struct guest *g, struct err *e)
                 why("port %s has %s now", r->attachment.port, text), fix("restart the container"));
     }
     g->addresses_n = kept;
+    read_routes(value_get(result, "routes"), g);
     return 0;
 }

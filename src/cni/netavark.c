@@ -9,7 +9,11 @@
 #include "intent/kinds/guest_port.h"
 #include "schema/schema.h"
 
-enum { NETWORK_NAME_MAX = 255, OPTIONS_MAX = 64 };
+enum {
+    NETWORK_NAME_MAX = 255,
+    OPTIONS_MAX = 64,
+    NETAVARK_METRIC = 100, /* of a route without one, as with netavark's own drivers */
+};
 
 /* Podman's own option for the name of a container's interface on the host. */
 #define PORT_NAME "host_interface_name"
@@ -47,7 +51,6 @@ static int check_network(const struct attachment *a, const struct value *network
         const char *member, *option, *instead;
     } unsupported[] = {
         {"subnets", "--subnet", "kar assigns the addresses from the overlay's subnet"},
-        {"routes", "--route", "the overlay's router is the container's only gateway"},
         {"network_dns_servers", "--dns", "the router's field dns has the name servers"},
         {"internal", "--internal", "the router's field exit connects a network to the outside"},
         {"network_interface", "--interface-name", "-o overlay=NAME selects the overlay"},
@@ -85,6 +88,38 @@ struct value *netavark_network(const struct netavark_request *r)
     value_set_bool(network, "dns_enabled", false);
     value_set_text(value_set(network, "ipam_options", value_map()), "driver", "none");
     return network;
+}
+
+/* --- the routes --- */
+
+/* Leaves *ret unchanged if the option is not set. */
+static int read_flag(const struct value *options, const char *name, bool *ret, struct err *e)
+{
+    const char *text = value_get_text(options, name);
+    if (!value_get(options, name))
+        return 0;
+    /* Podman's own drivers also accept the digits. */
+    const bool is_true = is_text(text, "true") || is_text(text, "1");
+    if (!is_true && !is_text(text, "false") && !is_text(text, "0"))
+        return err_set(e, ERR_USAGE, what("the option %s is invalid", name), "it is a boolean",
+            fix("write %s=true or %s=false", name, name));
+    *ret = is_true;
+    return 0;
+}
+
+/* `container` is as for read_spec. */
+static int read_routes(struct route_options *o, const struct value *network,
+    const struct value *container, struct err *e)
+{
+    static const struct route_syntax syntax = {
+        "destination", "gateway", "metric", "route_type", NETAVARK_METRIC};
+    const struct value *options[] = {
+        value_get(network, "options"), value_get(container, "options")};
+    for (size_t i = 0; i < ARRAY_LEN(options); i++)
+        if (read_flag(options[i], NO_DEFAULT_ROUTE, &o->no_default_route, e) < 0 ||
+            read_flag(options[i], NO_ROUTER_ROUTES, &o->no_router_routes, e) < 0)
+            return -ERR_USAGE;
+    return route_options_add(o, value_get(network, "routes"), &syntax, e);
 }
 
 /* --- the port --- */
@@ -127,10 +162,11 @@ static int read_spec(struct netavark_request *r, const struct value *network,
     const char *id = value_get_text(r->input, "container_id");
     struct value *fields = value_map();
     int result = read_fields(value_get(network, "options"),
-        (const char *const[]){"overlay", "socket", "dns", NULL}, fields, e);
+        (const char *const[]){"overlay", "socket", "dns", NO_DEFAULT_ROUTE, NO_ROUTER_ROUTES, NULL},
+        fields, e);
     if (result == 0)
-        result = read_fields(
-            value_get(container, "options"), (const char *const[]){PORT_NAME, NULL}, fields, e);
+        result = read_fields(value_get(container, "options"),
+            (const char *const[]){PORT_NAME, NO_DEFAULT_ROUTE, NO_ROUTER_ROUTES, NULL}, fields, e);
     if (has_entries(ips))
         value_set(fields, "address", value_clone(ips));
     value_set_text(fields, "guest_mac", value_get_text(container, "static_mac"));
@@ -169,6 +205,8 @@ static int read_container(struct netavark_request *r, enum netavark_command comm
             e, ERR_USAGE, "the path of the container's namespace is invalid", NULL, NULL);
     r->publishes_ports = has_entries(value_get(r->input, "port_mappings"));
     int result = check_network(a, network, e);
+    if (result == 0)
+        result = read_routes(&a->routes, network, container, e);
     return result < 0 ? result : read_spec(r, network, container, peer, e);
 }
 
@@ -187,6 +225,8 @@ int netavark_request_parse(enum netavark_command command, const char *netns, con
         return read_container(ret, command, network, e);
     if (r == 0)
         r = check_network(&ret->attachment, network, e);
+    if (r == 0)
+        r = read_routes(&ret->attachment.routes, network, NULL, e);
     return r < 0 ? r : read_spec(ret, network, NULL, NULL, e);
 }
 

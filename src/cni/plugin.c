@@ -29,6 +29,8 @@ bool operation_end(struct operation *x)
     value_free(x->result);
     value_free(x->port);
     value_free(x->overlay);
+    free(x->networks.v);
+    guest_done(&x->guest);
     container_close(&x->container);
     session_close(&x->agent);
     return written;
@@ -85,15 +87,37 @@ static int provide_port(struct operation *x)
     return r == 0 ? port_works(&x->agent, x->port, &x->error) : r;
 }
 
+static int read_networks(struct operation *x)
+{
+    const char *router = value_get_text(value_get(x->overlay, "spec"), "router");
+    if (!router || x->attachment->routes.no_router_routes)
+        return 0;
+    const int r = router_networks_get(&x->agent, router, &x->networks, &x->error);
+    if (x->networks.is_truncated)
+        fprintf(stderr,
+            "kar: the container gets routes to only %d networks of router %s; configure routes "
+            "with shorter prefixes\n",
+            ROUTER_NETWORKS_MAX, router);
+    return r;
+}
+
+static int configure(struct operation *x)
+{
+    const int r = container_configure(
+        &x->container, &x->attachment->routes, &x->networks, &x->guest, &x->error);
+    return r == 0 ? 0 : r == -ERR_KERNEL ? CNI_INTERFACE : CNI_INVALID_CONFIG;
+}
+
 static int attach_new(struct operation *x)
 {
     char peer[IFNAME_BYTES];
     int code = from_agent(x, provide_port(x));
     if (code == 0 && guest_read(x->port, x->overlay, &x->guest, &x->error) < 0)
         code = CNI_INVALID_CONFIG;
-    if (code == 0 && (container_take(&x->container, port_peer(x->port, peer), &x->error) < 0 ||
-                         container_configure(&x->container, &x->guest, &x->error) < 0))
+    if (code == 0 && container_take(&x->container, port_peer(x->port, peer), &x->error) < 0)
         code = CNI_INTERFACE;
+    if (code == 0)
+        code = configure(x);
     if (code != 0) /* not every runtime cleans up after a failure */
         port_delete(&x->agent, x->attachment, &(struct err){0});
     return code;
@@ -103,7 +127,7 @@ static int attach_again(struct operation *x, const struct mac *mac)
 {
     if (x->port && guest_read(x->port, x->overlay, &x->guest, &x->error) == 0 &&
         memcmp(mac, &x->guest.mac, sizeof(*mac)) == 0)
-        return container_configure(&x->container, &x->guest, &x->error) < 0 ? CNI_INTERFACE : 0;
+        return configure(x);
     err_set(&x->error, ERR_EXISTS, what("the container already has %s", x->attachment->ifname),
         "the interface belongs to another network", fix("use another interface name"));
     return CNI_INTERFACE;
@@ -113,7 +137,9 @@ int attach(struct operation *x)
 {
     struct mac mac;
     int r = read_port(x);
-    if (r < 0 && r != -ERR_NOT_FOUND)
+    if (r == 0 || r == -ERR_NOT_FOUND)
+        r = read_networks(x);
+    if (r < 0)
         return from_agent(x, r);
     return container_mac(&x->container, &mac) ? attach_again(x, &mac) : attach_new(x);
 }

@@ -11,6 +11,7 @@ struct operation {
     struct agent_session agent;
     struct container container;
     struct value *overlay, *port, *result;
+    struct router_networks networks;
     struct guest guest;
     struct err error;
 };

@@ -66,6 +66,26 @@ int overlay_get(struct agent_session *s, const char *name, struct value **ret, s
     return show(s, "overlay", name, ret, e);
 }
 
+int router_networks_get(
+    struct agent_session *s, const char *router, struct router_networks *ret, struct err *e)
+{
+    struct value *shown = NULL, *listed = NULL;
+    int r = show(s, "router", router, &shown, e);
+    if (r == 0) {
+        struct value *params = value_map();
+        value_set_text(params, "kind", "overlay");
+        value_set_text(params, "node", s->node);
+        value_set_text(value_set(params, "where", value_map()), "router", router);
+        r = client_request_without_live(
+            &s->client, "object.list", params, CALL_WAIT_MS, &listed, e);
+    }
+    if (r == 0)
+        *ret = router_networks_read(shown, value_get(listed, "objects"));
+    value_free(listed);
+    value_free(shown);
+    return r;
+}
+
 int port_get(struct agent_session *s, const struct attachment *a, struct value **ret, struct err *e)
 {
     struct value *port = NULL;

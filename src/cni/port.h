@@ -19,6 +19,8 @@ void session_close(struct agent_session *s);
 
 /* Objects are as the API shows them, and the caller's. */
 int overlay_get(struct agent_session *s, const char *name, struct value **ret, struct err *e);
+int router_networks_get(
+    struct agent_session *s, const char *router, struct router_networks *ret, struct err *e);
 /* Errors: ERR_NOT_FOUND; ERR_EXISTS: a port of that name is not the attachment's. */
 int port_get(
     struct agent_session *s, const struct attachment *a, struct value **ret, struct err *e);

@@ -111,6 +111,32 @@ static int read_spec(struct cni_request *r, struct err *e)
     return result < 0 ? CNI_INVALID_CONFIG : 0;
 }
 
+/* --- the routes --- */
+
+static int read_flag(const struct cni_request *r, const char *name, bool *ret, struct err *e)
+{
+    const struct value *v = value_get(r->config, name);
+    if (v && !value_is(v, VALUE_BOOL))
+        return err_set(e, ERR_USAGE, what("%s is invalid", name), "it is a boolean",
+            fix("write true or false, without quotes"));
+    *ret = v && v->b;
+    return 0;
+}
+
+/* Other plug-ins have their routes in `ipam`. */
+static int read_routes(struct cni_request *r, struct err *e)
+{
+    static const struct route_syntax syntax = {.to = "dst", .via = "gw", .metric = "priority"};
+    const struct value *ipam = value_get(r->config, "ipam");
+    struct route_options *o = &r->attachment.routes;
+    if (route_options_add(o, value_get(r->config, "routes"), &syntax, e) < 0 ||
+        route_options_add(o, value_get(ipam, "routes"), &syntax, e) < 0 ||
+        read_flag(r, NO_DEFAULT_ROUTE, &o->no_default_route, e) < 0 ||
+        read_flag(r, NO_ROUTER_ROUTES, &o->no_router_routes, e) < 0)
+        return CNI_INVALID_CONFIG;
+    return 0;
+}
+
 /* --- the configuration --- */
 
 static int read_version(struct cni_request *r, struct err *e)
@@ -146,7 +172,8 @@ static int read_network(struct cni_request *r, struct err *e)
             fix("add \"overlay\": \"NAME\"; see: karctl overlay list"));
     if (value_get_text(value_get(r->config, "ipam"), "type"))
         return REFUSE(e, CNI_INVALID_CONFIG, "ipam cannot be configured",
-            "kar assigns the addresses from the overlay's subnet", fix("remove it"));
+            "kar assigns the addresses from the overlay's subnet",
+            fix("remove ipam, or all of it but its routes"));
     if (r->command == CNI_CHECK && !value_is(value_get(r->config, "prevResult"), VALUE_MAP))
         return REFUSE(e, CNI_INVALID_CONFIG, "CHECK needs prevResult", NULL, NULL);
     return 0;
@@ -172,6 +199,8 @@ int cni_request_parse(const struct cni_environment *env, const char *config, siz
         code = read_network(ret, e);
     if (code == 0 && ret->command <= CNI_CHECK)
         code = read_attachment(ret, e);
+    if (code == 0 && ret->command == CNI_ADD)
+        code = read_routes(ret, e);
     return code == 0 && ret->command == CNI_ADD ? read_spec(ret, e) : code;
 }
 

@@ -4,13 +4,13 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
-#include "cni/guest.h"
+#include "cni/routing.h"
 #include "fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
 {
     char *text = mem_alloc(n + 1), *rest = text, *lines[5];
-    struct guest g = {.addresses = {{{{4, {10, 1, 0, 5}}, 24}, {4, {10, 1, 0, 1}}, true}},
+    struct guest g = {.addresses = {{{{4, {10, 1, 0, 5}}, 24}, {4, {10, 1, 0, 1}}}},
         .addresses_n = 1,
         .router = "acme"};
     struct cni_request r;
@@ -30,10 +30,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     }
     if (code == 0 && r.command == CNI_ADD) {
         FUZZ_CHECK(strcmp(value_get_text(r.attachment.spec, "switch"), r.attachment.overlay) == 0);
+        FUZZ_CHECK(r.attachment.routes.n <= CONFIGURED_ROUTES_MAX);
+        struct routing_plan plan = {0};
+        if (routing_plan(&(struct routing){0}, &r.attachment.routes, &(struct router_networks){0},
+                &g, &plan, &e) == 0)
+            for (size_t i = 0; i < g.routes.n; i++)
+                FUZZ_CHECK(guest_is_neighbor(&g, &g.routes.v[i].via));
+        free(plan.missing.v);
         value_free(guest_result(&r, &g));
     }
     if (code == 0 && r.command == CNI_CHECK)
         FUZZ_CHECK(guest_as_added(&r, &g, &e) < 0 || g.addresses_n == 1);
+    guest_done(&g);
     cni_request_done(&r);
     free(text);
     return 0;

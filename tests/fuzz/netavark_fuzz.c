@@ -11,7 +11,7 @@ static const char OVERLAY[] =
 
 static void check_setup(struct netavark_request *r)
 {
-    const struct guest g = {.addresses = {{{{4, {10, 1, 0, 5}}, 24}, {4, {10, 1, 0, 1}}, true}},
+    const struct guest g = {.addresses = {{{{4, {10, 1, 0, 5}}, 24}, {4, {10, 1, 0, 1}}}},
         .addresses_n = 1,
         .router = "acme"};
     const struct attachment *a = &r->attachment;
@@ -20,6 +20,7 @@ static void check_setup(struct netavark_request *r)
     netavark_drop_derived_address(r, overlay);
     FUZZ_CHECK(strcmp(value_get_text(a->spec, "switch"), a->overlay) == 0);
     FUZZ_CHECK(ifname_valid(value_get_text(a->spec, "peer")));
+    FUZZ_CHECK(a->routes.n <= CONFIGURED_ROUTES_MAX);
     value_free(netavark_status(r, &g));
     value_free(overlay);
 }

@@ -1,26 +1,14 @@
 #!/usr/bin/env bash
 # The CNI plug-in, called as a runtime calls it. With a router only where the kernel has VRFs.
-# cni_podman.sh has a real runtime.
+# cni_podman.sh has a real runtime, and cni_routes_test.sh containers with several networks.
 #
 #     a, c ── n1 ─┬─ overlay web, 10.1.0.0/24
 #        b ── n2 ─┘
 #
 # test: netns 15s 35%
 # needs: vrf
-. "$(dirname "$0")/tenant_lib.sh"
-plugin=$(dirname "$KARD")/kard-cni
+. "$(dirname "$0")/cni_lib.sh"
 
-# Prints the answer. The container is the namespace of its name. $config has further members.
-cni() { # node, command, container, interface
-    KARD_ROOT=$LAB_DIR/n$1 CNI_COMMAND=$2 CNI_CONTAINERID=${3:-} CNI_NETNS=${netns-/run/netns/${3:-}} \
-        CNI_IFNAME=${4:-eth0} CNI_ARGS=${args:-} on "n$1" env PATH= "$plugin" \
-        <<<"{\"cniVersion\": \"${version:-1.1.0}\", \"name\": \"${network:-net}\", \"type\": \"kar\",
-            \"overlay\": \"${overlay:-web}\"${config:+, $config}}"
-}
-code() { # as cni; prints the error's code, or 0
-    local out
-    out=$(cni "$@") && echo 0 || gojq .code <<<"$out"
-}
 ports() { node "$1" port list --node "n$1" -o json | gojq -r '[.[].spec.owner] | sort | join(" ")'; }
 links() { ip -n "$1" -j link | gojq -r '[.[].ifname] | join(" ")'; }
 
@@ -95,7 +83,7 @@ if section "containers behind a router" vrf; then
 {kind: overlay, name: db, nodes: all, spec: {underlay: eth1, router: acme, subnet: [10.3.0.0/24, "fd00:3::/64"]}}'
     result=$(overlay=app cni 1 ADD a)
     other=$(network=db overlay=db cni 2 ADD b)
-    check "a router: routes and DNS" "$(gojq -c '[.routes[].gw, .dns.nameservers[], .dns.search[]]' <<<"$result")" \
+    check "a router: routes and DNS" "$(gojq -c '[(.routes[] | select(.dst | endswith("/0")).gw), .dns.nameservers[], .dns.search[]]' <<<"$result")" \
         '["10.2.0.1","fe80::1","10.2.0.1","acme.internal"]'
     for i in 0 1; do
         check "a router: another overlay answers ($i)" "$(pings a "$(gojq -r ".ips[$i].address | split(\"/\")[0]" <<<"$other")")" yes

@@ -2,6 +2,7 @@
 # The packaged netavark plug-in under Debian 13's Podman, with the commands of docs/containers.md.
 #
 #     www1, www2, www3, client ── overlay web, 10.1.0.0/24 and fd00:1::/64 ── router acme
+#     both ── Podman's bridge podman, and overlay db, 10.2.0.0/24 and fd00:2::/64 ──┘
 #
 # test: guests 500s 100%
 . "$(dirname "$0")/lib.sh"
@@ -33,6 +34,7 @@ run "the tenant's network" "$underlay"'
 - {kind: router, name: acme, nodes: all}
 - {kind: firewall, name: https, nodes: all, spec: {in: [{tcp: 443}]}}
 - {kind: overlay, name: web, nodes: all, spec: {underlay: under, router: acme, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
+- {kind: overlay, name: db, nodes: all, spec: {underlay: under, router: acme, subnet: [10.2.0.0/24, "fd00:2::/64"]}}
 END'
 
 check_has "Podman shows why a network is refused" "$(vm podman network create typo --driver kar 2>&1)" "there is no overlay typo"
@@ -52,6 +54,16 @@ answers "by IPv6" "[$(port_of www1 .guest.ipv6)]:443"
 answers "and by its name" www3:443
 check_none "the network's firewall drops another port" found hello <<<"$(client timeout 5 busybox wget -qO- http://10.1.0.20:8080/)"
 check "on which the container listens" "$(vm podman exec www2 busybox wget -qO- http://127.0.0.1:8080/)" hello
+
+run "a container with Podman's bridge and a second network" '
+    podman network create db --driver kar -o no_default_route=true --route 172.16.0.0/24,10.2.0.1
+    podman run -d --name both --network podman --network db busybox'
+for address in 10.1.0.20 "[$(port_of www1 .guest.ipv6)]"; do
+    until_is "reaches $address in another overlay" hello vm podman exec both busybox timeout 20 busybox wget -qO- "http://$address:443/"
+done
+check "has the bridge's default route, and the configured one" \
+    "$(vm podman exec both busybox ip route | awk '$1 ~ /^(default|172)/ { printf "%s ", $3 }')" "10.88.0.1 10.2.0.1 "
+run "and is removed" 'podman rm -f -t 0 both'
 
 before=$(port_of www1 '.guest | tojson')
 run "reload" 'podman network reload www1'
