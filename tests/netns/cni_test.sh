@@ -57,6 +57,12 @@ check "a second container, and another network" "$(code 1 ADD c) $(network=other
 check "GC deletes only what its network has lost" \
     "$(config='"cni.dev/valid-attachments": [{"containerID": "a", "ifname": "eth0"}]' code 1 GC) $(ports 1) / $(links c)" \
     "0 c www / lo eth1"
+# A runtime uses the highest version that it knows and the file lists, and sends GC only with 1.1.0.
+manual=$(sed -n '/^```json/,/^```$/{/^```$/q;/^```/!p}' "$lab_source/docs/containers.md")
+check "the manual's file suits a runtime with CNI 1.0" "$(gojq -r .cniVersion <<<"$manual")" 1.0.0
+check "and lets one with 1.1 collect a forgotten container" \
+    "$(network=web code 1 ADD c eth2) $(network=web version=$(gojq -r '[.cniVersion, .cniVersions[]?] | max' <<<"$manual") \
+        config='"cni.dev/valid-attachments": []' code 1 GC) $(links c)" "0 0 lo eth1"
 ip netns delete c
 check "DEL without a namespace, twice" "$(network=other netns='' code 1 DEL c eth1) $(network=other code 1 DEL c eth1)" "0 0"
 
