@@ -14,6 +14,7 @@
 #include "agent/state.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "netcfg/state/veth.h"
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
@@ -70,7 +71,7 @@ static bool address_add(struct agent *a, const struct netaddr *row, struct map *
     const struct netif *l = netstate_link(actual, row->link);
     if (row->prefix.ip.family != 4 || ID_IS_ZERO(&row->owner) || row->home[0] || !l ||
         !l->carrier || netif_is_routed(l) || !netif_has(l, NA_MAC) || !netstate_addr(actual, row) ||
-        netstate_in_vrf(actual, row->link))
+        netstate_in_vrf(actual, row->link) || netif_is_service_link(l))
         return false;
     struct address_key key = key_of(l->index, &row->prefix.ip);
     if (map_get(&a->arp->addresses, &key, sizeof(key)))

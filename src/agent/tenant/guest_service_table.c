@@ -13,12 +13,12 @@
 #include "agent/tenant/leases.h"
 #include "base/mem.h"
 #include "base/name.h"
-#include "intent/ifname.h"
 #include "intent/kinds/dhcp_options.h"
 #include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_settings.h"
 #include "intent/kinds/router_exit.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "netcfg/state/vrf.h"
 #include "rules/admission.h"
 
@@ -151,11 +151,8 @@ static const struct served_router *router_read(
 static const struct netif *link_of(
     const struct agent *a, const struct object *overlay, const struct object *router)
 {
-    char name[IFNAME_BYTES];
     if (overlay == router)
-        return netstate_link_of(converge_last_actual(a), &overlay->id,
-            switch_has_service_link(overlay) ? ifname_of_service_link(&overlay->id, name)
-                                             : overlay->name);
+        return netstate_server_link(converge_last_actual(a), overlay);
     const struct netif *l = netstate_link(converge_last_actual(a), overlay->name);
     return l && l->ours && l->kind == LINK_BRIDGE && ID_EQ(&l->owner, &overlay->id) &&
                    ifname_is_of(netif_name(l, NA_MASTER), router->name)

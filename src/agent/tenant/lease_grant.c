@@ -14,29 +14,18 @@
 #include "agent/status/published_state.h"
 #include "base/mem.h"
 #include "gossip/bindings/bindings.h"
-#include "intent/ifname.h"
 #include "netcfg/kinds/switch_guests.h"
 #include "netcfg/state/vrf.h"
 
 enum {
     REQUEST_MS = 5000,
     BUSY_MS = 60000,
+    FULL_AFTER_MS = 2000, /* the other nodes publish their free addresses within it */
     LIMITED_MS = 600000, /* for which a refusal is reported */
     LOCAL_PROBE_MS = 20, /* without an uplink */
     SERVER_PROBE_MS = 30000,
     SERVER_CONFLICT_PROBE_MS = 3000,
 };
-
-const struct netif *lease_network_link(
-    const struct agent *a, const struct lease_network *n, bool of_guests)
-{
-    const struct object *o = lease_network_object(a, n);
-    char name[IFNAME_BYTES];
-    bool has_own = !of_guests && switch_has_service_link(o);
-    return o ? netstate_link_of(converge_last_actual(a), &n->id,
-                   has_own ? ifname_of_service_link(&n->id, name) : o->name)
-             : NULL;
-}
 
 static void request_remove(struct agent *a, struct lease_network *n, struct lease_request *q)
 {
@@ -104,7 +93,8 @@ static void census_count(const struct agent *a, const struct lease_network *n, s
 
 static void census_locate(struct agent *a, const struct lease_network *n, struct census *c)
 {
-    const struct netif *found = lease_network_link(a, n, true);
+    const struct netif *found = netstate_link_of(
+ converge_last_actual(a), &n->id, lease_network_object(a, n)->name);
     const uint16_t vlan = guest_vlan(lease_network_object(a, n));
     if (!found || !a->kernel->ops->macs)
         return;
@@ -220,8 +210,12 @@ void lease_count_free(struct agent *a, struct lease_network *n)
     if (count != n->free)
         status_publish(a);
     n->free = count;
-    bool is_full = n->is_here && count == 0 && !lease_lender(a, n) &&
-                   (n->nodes.n == 1 || agent_now(a) >= a->started + LEASE_SETTLE_MS);
+    bool is_empty = n->is_here && count == 0 && !lease_lender(a, n) &&
+                    (n->nodes.n == 1 || agent_now(a) >= a->started + LEASE_SETTLE_MS);
+    n->empty_since = !is_empty ? 0 : n->empty_since ? n->empty_since : agent_now(a);
+    bool is_full = is_empty && agent_now(a) >= n->empty_since + FULL_AFTER_MS;
+    if (is_empty && n->check_at > agent_now(a) + FULL_AFTER_MS)
+        n->check_at = agent_now(a) + FULL_AFTER_MS;
     health_changed_if(a, is_full || n->is_full);
     n->is_full = is_full;
 }
@@ -314,7 +308,7 @@ static void choose(struct agent *a, struct lease_network *n, const bool *handove
 
 static void probe_start(struct agent *a, struct lease_network *n)
 {
-    const struct netif *link = lease_network_link(a, n, false);
+    const struct netif *link = netstate_server_link(converge_last_actual(a), lease_network_object(a, n));
     bool *handovers = handovers_of(a, n);
     struct lease_request *q;
     struct prefix server;

@@ -89,7 +89,7 @@ static void explain_full(
     }
     const char *counts = why("of its %u addresses, %u are leased, %u are configured, and %u are "
                              "used by other machines",
-        n->size, u.leased, u.configured, u.busy + (absent.n ? 0 : u.free));
+        n->size, u.leased, u.configured, u.busy);
     err_set(e, ERR_LIMIT, what("the DHCP range of %s is full on %s", TITLE_OF(o), a->node),
         absent.n ? why("%s; the rest can be leased only by %s, which cannot be reached", counts,
                        words_text(&absent))

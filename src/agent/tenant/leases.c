@@ -15,6 +15,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_balancer.h"
 #include "intent/ledger/port_address.h"
+#include "netcfg/nftables/part.h"
 
 #define KEY_PREFIX "lease/" /* then the network's ID, a slash and the MAC address */
 
@@ -300,6 +301,7 @@ static void read_range(struct agent *a, struct lease_network *n, const struct ad
         n->size = address_pool_size(range);
         n->addresses = mem_alloc(n->size * sizeof(*n->addresses));
         n->cursor = 0;
+        n->server_probe_at = 0;
     }
     lease_view_refresh(a, n, differs);
 }
@@ -310,7 +312,7 @@ static void extend_own_leases(struct agent *a, struct lease_network *n, const st
     const time_ms full = agent_wall(a) + (time_ms)lease_seconds(o) * 1000;
     struct guest_lease *l;
     for (size_t i = 0; (l = lease_table_each(&n->table, &i));)
-        if (!l->has_ended && ID_EQ(&l->node, &a->identity.self) && l->expires < full) {
+        if (!l->has_ended && ID_EQ(&l->node, &a->identity.self) && l->updated > l->granted && l->expires < full) {
             l->expires = full;
             lease_update(a, n, l);
         }
@@ -323,6 +325,7 @@ static void network_read(struct agent *a, struct lease_network *n, const struct 
     struct guest_lease *l;
     n->is_here = intent_on_node(intent_in_effect(a), o, a->node);
     n->is_known = true;
+    n->is_stale = false;
     read_range(a, n, range);
     read_addresses(a, n, o);
     read_static_leases(a, n, o);
@@ -360,10 +363,25 @@ static void network_drop(struct agent *a, struct lease_network *n)
     health_changed(a);
 }
 
-static void note_network(struct agent *a, const struct object *o)
+/* Adds the network that the object is, or is a port of, to those that have to be read now. */
+static void note_object(struct agent *a, const struct object *o, struct map *due)
 {
+    if (o && o->kind == KIND_PORT)
+        o = port_network(intent_in_effect(a), o);
     if (lease_range_of(o, &(struct address_pool){0}))
-        network_add(a, &o->id);
+        map_set(due, &o->id, sizeof(o->id), network_add(a, &o->id));
+}
+
+static void network_refresh(struct agent *a, struct lease_network *n, bool reads)
+{
+    const struct object *o = lease_network_object(a, n);
+    struct address_pool range;
+    if (!lease_range_of(o, &range))
+        network_drop(a, n);
+    else if (reads)
+        network_read(a, n, o, &range);
+    else
+        n->is_stale = true;
 }
 
 void leases_refresh(struct agent *a)
@@ -371,23 +389,22 @@ void leases_refresh(struct agent *a)
     struct guest_leases *g = a->guest_leases;
     const struct intent *in = intent_in_effect(a);
     const bool all = g->changed.all || !g->is_loaded;
+    const bool has_router = g->changed.kinds & K(ROUTER);
+    struct map due = MAP_INIT;
     const struct object *o;
     struct lease_network *n;
-    struct address_pool range;
     if (!a->founded || (!all && g->changed.n == 0))
         return;
     g->is_loaded = true;
     for (int kind = 0; all && kind < KIND_COUNT; kind++)
         for (size_t i = 0; K_SWITCHES & 1U << kind && (o = intent_each(in, kind, &i));)
-            note_network(a, o);
+            note_object(a, o, &due);
     for (size_t i = 0; !all && i < g->changed.n; i++)
-        note_network(a, intent_get(in, &g->changed.v[i].id));
+        note_object(a, intent_get(in, &g->changed.v[i].id), &due);
     changed_objects_done(&g->changed);
     for (size_t i = 0; (n = lease_network_each(a, &i));)
-        if (lease_range_of(o = lease_network_object(a, n), &range))
-            network_read(a, n, o, &range);
-        else
-            network_drop(a, n);
+        network_refresh(a, n, has_router || map_get(&due, &n->id, sizeof(n->id)));
+    map_done(&due);
 }
 
 /* --- events and expiry ------------------------------------------------------------------------ */
@@ -486,7 +503,9 @@ static void on_change(struct agent *a, const struct delta *d)
     if (d->input == INPUT_MEMBER || d->input == INPUT_PEER_STATUS) {
         on_member(a, d);
     } else if (d->input == INPUT_RENDERED) {
-        health_changed_if(a, d->all && g->networks.n > 0);
+        bool has_nat = d->all && netstate_parts(d->desired) & 1U << PART_NAT;
+        health_changed_if(a, d->all && (g->has_nat || has_nat));
+        g->has_nat = d->all ? has_nat : g->has_nat;
     } else {
         for (size_t i = 0; !matters && i < d->objects_n; i++)
             matters = lease_range_of(
@@ -518,6 +537,8 @@ static bool leases_work(struct agent *a)
         return false;
     leases_refresh(a);
     for (size_t i = 0; (n = lease_network_each(a, &i));) {
+        if (n->check_at <= agent_now(a) && n->is_stale)
+            network_refresh(a, n, true);
         if (n->check_at <= agent_now(a))
             expire(a, n);
         lease_requests_work(a, n);

@@ -72,7 +72,9 @@ struct lease_network {
     char other_server_port[IFNAME_BYTES];
     char limited_port[IFNAME_BYTES]; /* the last that exceeded its limit */
     time_ms limited_until;
+    bool is_stale;      /* a change may have freed addresses; it is read again at `check_at` */
     bool is_full;
+    time_ms empty_since; /* no node has had a free address since then; 0: one has */
     uint64_t refused_limit, refused_full;
 };
 
@@ -80,6 +82,7 @@ struct guest_leases {
     struct map networks;            /* by id */
     struct changed_objects changed; /* since the last refresh */
     bool is_loaded;                 /* the first refresh is over */
+    bool has_nat;                   /* the desired state has */
     uint64_t seed, commits, commits_done;
     time_ms poll_at;        /* of other DHCP servers */
     time_ms overfull_until; /* a guest was refused because of LEASES_NODE_MAX */
@@ -105,9 +108,6 @@ void lease_requests_work(struct agent *a, struct lease_network *n);
 time_ms lease_requests_deadline(const struct lease_network *n);
 /* Brings `free` up to date. */
 void lease_count_free(struct agent *a, struct lease_network *n);
-/* The interface for ARP probes, or with `of_guests` the bridge; NULL: it does not exist yet. */
-const struct netif *lease_network_link(
-    const struct agent *a, const struct lease_network *n, bool of_guests);
 
 /* lease_exchange.c */
 /* What a member has published of the network; NULL: nothing. */

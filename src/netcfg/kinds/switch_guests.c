@@ -174,6 +174,15 @@ static void render_service_link(struct renderer *r, const struct object *o)
     render_tunable(r, o, link, TUNABLE_RP_FILTER, reverse_path_filter(r, &server.ip));
 }
 
+const struct netif *netstate_server_link(const struct netstate *s, const struct object *o)
+{
+    char name[IFNAME_BYTES];
+    if (!switch_has_service_link(o))
+        return netstate_link_of(s, &o->id, o->name);
+    const struct netif *l = netstate_link(s, ifname_of_service_link(&o->id, name));
+    return l != NULL && l->ours && ID_EQ(&l->owner, &o->id) ? l : NULL;
+}
+
 /* --- all -------------------------------------------------------------------------------------- */
 
 void render_switch_networks(struct renderer *r)
