@@ -4,6 +4,7 @@
 #
 #     a, b, c ── vmbr0 (198.51.100.1) ── eth1 ── pc, 198.51.100.50
 #
+# test: netns 1s 15%
 # test.vm: kernel 300s 100%
 # needs: vlan_filtering bridge_conntrack vrf
 . "$(dirname "$0")/lease_lib.sh"
@@ -25,7 +26,7 @@ ip -n n2 address add 198.51.100.2/24 dev eth1
 machine_make pc eth1 198.51.100.50/24
 for i in 1 2; do tenant_guest_service $i; done
 nodes_join
-must 1 adopt vmbr0
+must 1 adopt switch vmbr0
 guest a 198.51.100.11
 serve pc 22
 serve n1 22
@@ -50,7 +51,8 @@ opens "an edit of the firewall applies" "198.51.100.12,22 198.51.100.12,80" pc 1
 opens "in both directions" "" a 198.51.100.50,22
 opens "but not to the host" 198.51.100.50,22 n1 198.51.100.50,22
 check_has "the firewall is in use" "$(node 1 firewall delete web 2>&1)" "is in use"
-must 1 firewall remove-rule web --in tcp=22 --out tcp=80
+must 1 firewall remove-rule web --in tcp=22
+must 1 firewall set web --unset out
 must 1 firewall create ssh --in tcp=22
 must 1 port create v-a --switch vmbr0 --type existing --firewall ssh
 opens "a port's own firewall adds to it" "198.51.100.11,22 198.51.100.11,80" pc 198.51.100.1{1,2},22 198.51.100.11,80
@@ -76,6 +78,7 @@ on n1 bridge -batch - <<<$'vlan add dev v-c vid 20 pvid untagged\nvlan del dev v
 must 1 switch set vmbr0 --dhcp-range 10.20.0.10-10.20.0.99/24 --dhcp-vlan 20 --dhcp-dns 10.20.0.1 --isolate \
     --firewall web
 check "a guest of the VLAN gets a lease, behind firewall and isolation" "$(lease c)" "10.20.0.11 - 10.20.0.1"
+check "the server is in no other VLAN" "$(on n1 bridge -j vlan | gojq -c '.[] | select(.ifname | startswith("gp-")) | [.vlans[].vlan]')" "[20]"
 check "one of another VLAN does not" "[$(lease_tries=3 lease b)]" "[]"
 opens "the host keeps its network" 198.51.100.1,22 pc 198.51.100.1,22
 nsenter --net=/run/netns/pc -- dnsmasq -d -C /dev/null -p 0 --no-ping -l "$LAB_DIR/pc.leases" \

@@ -21,8 +21,8 @@ enum {
     REQUEST_MS = 5000,
     BUSY_MS = 60000,
     FULL_AFTER_MS = 2000, /* the other nodes publish their free addresses within it */
-    LIMITED_MS = 600000, /* for which a refusal is reported */
-    LOCAL_PROBE_MS = 20, /* without an uplink */
+    LIMITED_MS = 600000,  /* for which a refusal is reported */
+    LOCAL_PROBE_MS = 20,  /* without an uplink */
     SERVER_PROBE_MS = 30000,
     SERVER_CONFLICT_PROBE_MS = 3000,
 };
@@ -93,8 +93,8 @@ static void census_count(const struct agent *a, const struct lease_network *n, s
 
 static void census_locate(struct agent *a, const struct lease_network *n, struct census *c)
 {
-    const struct netif *found = netstate_link_of(
- converge_last_actual(a), &n->id, lease_network_object(a, n)->name);
+    const struct netif *found = netstate_guest_bridge(
+        converge_last_actual(a), lease_network_object(a, n));
     const uint16_t vlan = guest_vlan(lease_network_object(a, n));
     if (!found || !a->kernel->ops->macs)
         return;
@@ -308,7 +308,8 @@ static void choose(struct agent *a, struct lease_network *n, const bool *handove
 
 static void probe_start(struct agent *a, struct lease_network *n)
 {
-    const struct netif *link = netstate_server_link(converge_last_actual(a), lease_network_object(a, n));
+    const struct netif *link = netstate_server_link(
+        converge_last_actual(a), lease_network_object(a, n));
     bool *handovers = handovers_of(a, n);
     struct lease_request *q;
     struct prefix server;

@@ -312,7 +312,8 @@ static void extend_own_leases(struct agent *a, struct lease_network *n, const st
     const time_ms full = agent_wall(a) + (time_ms)lease_seconds(o) * 1000;
     struct guest_lease *l;
     for (size_t i = 0; (l = lease_table_each(&n->table, &i));)
-        if (!l->has_ended && ID_EQ(&l->node, &a->identity.self) && l->updated > l->granted && l->expires < full) {
+        if (!l->has_ended && ID_EQ(&l->node, &a->identity.self) && l->updated > l->granted &&
+            l->expires < full) {
             l->expires = full;
             lease_update(a, n, l);
         }

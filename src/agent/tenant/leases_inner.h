@@ -72,7 +72,7 @@ struct lease_network {
     char other_server_port[IFNAME_BYTES];
     char limited_port[IFNAME_BYTES]; /* the last that exceeded its limit */
     time_ms limited_until;
-    bool is_stale;      /* a change may have freed addresses; it is read again at `check_at` */
+    bool is_stale; /* a change may have freed addresses; it is read again at `check_at` */
     bool is_full;
     time_ms empty_since; /* no node has had a free address since then; 0: one has */
     uint64_t refused_limit, refused_full;

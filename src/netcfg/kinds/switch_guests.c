@@ -167,6 +167,7 @@ static void render_service_link(struct renderer *r, const struct object *o)
     netif_set_mac(l, &port_mac);
     netif_set_name(l, NA_MASTER, o->name);
     memcpy(vlan.link, port, sizeof(vlan.link));
+    l->exact_vlans = vlan.vid != 0;
     if (vlan.vid != 0)
         VEC_PUSH(&r->out->vlans, vlan);
     add_address(r, o, link, (struct prefix){server.ip, 32});
@@ -174,13 +175,24 @@ static void render_service_link(struct renderer *r, const struct object *o)
     render_tunable(r, o, link, TUNABLE_RP_FILTER, reverse_path_filter(r, &server.ip));
 }
 
+/* In any role, such as that of an adopted bridge. */
+static const struct netif *own_link(
+    const struct netstate *s, const struct object *o, const char *name)
+{
+    const struct netif *l = netstate_link(s, name);
+    return l != NULL && l->ours && ID_EQ(&l->owner, &o->id) ? l : NULL;
+}
+
+const struct netif *netstate_guest_bridge(const struct netstate *s, const struct object *o)
+{
+    return own_link(s, o, o->name);
+}
+
 const struct netif *netstate_server_link(const struct netstate *s, const struct object *o)
 {
     char name[IFNAME_BYTES];
-    if (!switch_has_service_link(o))
-        return netstate_link_of(s, &o->id, o->name);
-    const struct netif *l = netstate_link(s, ifname_of_service_link(&o->id, name));
-    return l != NULL && l->ours && ID_EQ(&l->owner, &o->id) ? l : NULL;
+    return own_link(
+        s, o, switch_has_service_link(o) ? ifname_of_service_link(&o->id, name) : o->name);
 }
 
 /* --- all -------------------------------------------------------------------------------------- */

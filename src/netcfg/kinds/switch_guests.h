@@ -26,6 +26,8 @@ void render_each_outside_port(
 
 /* The link on which the server of a switch or an overlay has its address; NULL: it is missing. */
 const struct netif *netstate_server_link(const struct netstate *s, const struct object *o);
+/* The bridge of a switch or an overlay; NULL: it is missing. */
+const struct netif *netstate_guest_bridge(const struct netstate *s, const struct object *o);
 /* Whether it is a default route of the host, or one of the halves with which VPNs replace it. */
 bool route_leads_outside(const struct netstate *s, const struct netroute *route);
 /* Whether the state lets the guests of a switch with NAT connect through any interface. */

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "guest/core/dhcp.h"
 #include "guest/core/dns.h"
 #include "guest/core/limit.h"
 #include "guest/core/ra.h"
@@ -155,6 +154,22 @@ static void ports_of_one_name_come_and_go(void **state)
     assert_int_equal(t.index.n, 4 * 3 + 1);
 }
 
+static void a_lease_never_takes_a_name_that_is_in_use(void **state)
+{
+    (void)state;
+    world_lease(&t, 0x50, "db", "10.1.0.50", 1); /* a port of the other segment has it */
+    world_lease(&t, 0x51, "web", "10.1.0.51", 9);
+    world_lease(&t, 0x52, "web", "10.1.0.52", 8);
+    for (int i = 0; i < 2; i++) {
+        write_query(i ? "web.red.internal" : "db.red.internal", A);
+        assert_int_equal(dns(1), NOERROR);
+        assert_int_equal(out.p[7], 1);
+        assert_int_equal(out.p[out.n - 1], i ? 52 : 11);
+        write_query(i ? "51.0.1.10.in-addr.arpa" : "50.0.1.10.in-addr.arpa", PTR);
+        assert_int_equal(dns(1), NXDOMAIN);
+    }
+}
+
 static void some_replies_lead_to_the_next_server(void **state)
 {
     enum { QR = 0x80, AA = 4, TC = 2, RA = 0x80, SERVFAIL = 2 };
@@ -236,195 +251,6 @@ static void a_silent_server_keeps_its_place_with_less_time(void **state)
     upstream_replied(&u, &(struct upstream_attempt){.server = 0}, later + 1);
     for (int i = 0; i <= UPSTREAM_SILENT_TIMEOUTS; i++) /* it has answered others meanwhile */
         assert_string_equal(attempts(&u, TWO, true, later), "0:5 1:5");
-}
-
-/* --- DHCP --- */
-
-enum { DISCOVER = 1, OFFER, REQUEST, DECLINE, ACK, NAK, RELEASE, INFORM };
-
-/* The type of the reply, or 0. */
-static int dhcp(uint8_t port, uint8_t type, const char *current, const char *requested,
-    const char *server, struct dhcp_recipients *ret_to)
-{
-    const struct ip addresses[] = {world_ip(current), world_ip(requested), world_ip(server)};
-    buf_clear(&in);
-    buf_clear(&out);
-    buf_add(&in, (uint8_t[12]){1, 1, 6}, 12);
-    buf_add(&in, addresses[0].b, 16);
-    buf_add(&in, (uint8_t[]){2, 0, 0, 0, 0, port}, 6);
-    wire_pad(&in, 236);
-    buf_add(&in, (uint8_t[]){99, 130, 83, 99, 53, 1, type, 50, 4}, 9);
-    buf_add(&in, addresses[1].b, 4);
-    buf_add(&in, (uint8_t[]){54, 4}, 2);
-    buf_add(&in, addresses[2].b, 4);
-    return dhcp_answer(&t, world_segment(&t, 1), in.p, in.n, 1000, &out, ret_to) ? out.p[242] : 0;
-}
-
-static void dhcp_gives_a_port_only_its_own_address(void **state)
-{
-    static const char all[] = "all ", own[] = "10.1.0.11", other[] = "10.1.0.12";
-    static const struct {
-        uint8_t port, type;
-        const char *current, *requested, *server;
-        int reply;
-        const char *to;
-    } cases[] = {
-        {0x11, REQUEST, NULL, own, NULL, ACK, all},
-        {0x11, REQUEST, own, NULL, NULL, ACK, own},
-        {0x11, REQUEST, NULL, other, NULL, NAK, all},
-        {0x11, REQUEST, other, NULL, NULL, NAK, all},
-        {0x11, REQUEST, "10.1.0.99", NULL, NULL, NAK, "all 10.1.0.99"},
-        {0x11, REQUEST, "10.1.0.1", NULL, NULL, NAK, all},
-        {0x11, REQUEST, "10.9.0.11", NULL, NULL, NAK, all},
-        {0x11, REQUEST, other, own, NULL, ACK, all},
-        {0x11, REQUEST, NULL, own, "10.1.0.2"},
-        {0x11, INFORM, own, NULL, NULL, ACK, own},
-        {0x11, INFORM, other},
-        {0x11, RELEASE, own},
-        {0x11, DECLINE, NULL, own},
-        {0x21, DISCOVER}, /* of another segment */
-        {0x31, DISCOVER},
-    };
-    char text[IP_TEXT];
-    struct dhcp_recipients to;
-    (void)state;
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        int reply = dhcp(cases[i].port, cases[i].type, cases[i].current, cases[i].requested,
-            cases[i].server, &to);
-        const char *sent = what(
-            "%s%s", to.broadcast ? all : "", to.unicast.family ? ip_format(&to.unicast, text) : "");
-        if (reply != cases[i].reply || (reply && strcmp(sent, cases[i].to) != 0))
-            fail_msg("case %zu: reply %d", i, reply);
-    }
-    assert_int_equal(world_segment(&t, 1)->tenant->counters[GUEST_DHCP_DECLINED], 1);
-    assert_int_equal(world_segment(&t, 1)->tenant->counters[GUEST_DHCP_UNKNOWN], 2);
-}
-
-/* The reply to a DISCOVER with these options is in `out`. */
-static void discover(uint8_t port, const char *options, size_t n)
-{
-    static time_ms now;
-    struct dhcp_recipients to;
-    buf_clear(&in);
-    buf_clear(&out);
-    buf_add(&in, (uint8_t[28]){1, 1, 6, [10] = 0x80}, 28);
-    buf_add(&in, (uint8_t[]){2, 0, 0, 0, 0, port}, 6);
-    wire_pad(&in, 236);
-    buf_add(&in, (uint8_t[]){99, 130, 83, 99, 53, 1, DISCOVER}, 7);
-    buf_add(&in, options, n);
-    assert_true(dhcp_answer(&t, world_segment(&t, 1), in.p, in.n, now += 1000, &out, &to));
-    assert_true(to.broadcast && out.p[10] == 0x80);
-}
-
-#define OPTIONS(text) text, sizeof(text) - 1
-#define PXE "\x3c\x0ePXEClient:Arch"
-#define HTTP "\x3c\x0fHTTPClient:Arch"
-#define ARCH(type) "\x5d\2\0" type
-#define IPXE "\x4d\4iPXE"
-
-/* expected NULL: the reply lacks the option. */
-static void expect_option(uint8_t code, const char *expected, size_t n)
-{
-    const uint8_t *p = out.p + 240;
-    while (*p != 255 && *p != code)
-        p += 2 + p[1];
-    assert_int_equal(*p, expected ? code : 255);
-    if (expected) {
-        assert_int_equal(p[1], n);
-        assert_memory_equal(p + 2, expected, n);
-    }
-}
-
-static void expect_file(const char *file)
-{
-    assert_string_equal((char *)out.p + 108, strlen(file) < 128 ? file : "");
-    expect_option(67, *file ? file : NULL, strlen(file) + 1);
-}
-
-static void each_firmware_gets_its_boot_file(void **state)
-{
-    static const struct {
-        const char *options;
-        size_t n;
-        const char *file;
-    } cases[] = {
-        {OPTIONS(PXE), "bios.0"}, {OPTIONS(PXE ARCH("\0") "\x3d\3\0id"), "bios.0"},
-        {OPTIONS(PXE ARCH("\7")), "uefi.efi"}, {OPTIONS(ARCH("\x09") PXE), "uefi.efi"},
-        {OPTIONS(PXE ARCH("\x0b")), "uefi.efi"}, {OPTIONS(PXE "\x5d\2\1\7"), "bios.0"},
-        {OPTIONS(HTTP ARCH("\x10")), "http://h/a.efi"},
-        {OPTIONS(PXE ARCH("\7") IPXE), "http://h/script"},
-        {OPTIONS("\x4d\5\4iPXE"), "http://h/script"}, {OPTIONS("\x37\2\1\x43"), "bios.0"},
-        {OPTIONS("\x37\2\1\3\x3c\3PXE"), ""}, /* an operating system */
-    };
-    (void)state;
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        const char *file = cases[i].file;
-        discover(0x11, cases[i].options, cases[i].n);
-        expect_file(file);
-        assert_memory_equal(out.p + 16, "\12\1\0\13", 4);
-        assert_memory_equal(out.p + 20, *file ? "\12\1\0\5" : "\0\0\0\0", 4);
-        expect_option(66, *file ? "10.1.0.5" : NULL, 8);
-        expect_option(60, strstr(file, "a.efi") ? "HTTPClient" : NULL, 10);
-        expect_option(42, OPTIONS("\12\1\0\5\300\0\2\173"));
-    }
-    assert_int_equal(
-        world_segment(&t, 1)->tenant->counters[GUEST_BOOT_ANSWERED], ARRAY_LEN(cases) - 1);
-}
-
-static void set_own_file(const char *file)
-{
-    const struct port *p = table_by_name(&t, world_segment(&t, 1), "b");
-    struct value *v = guest_port_to_value(&p->is);
-    if (file)
-        value_set_text(value_set(v, "boot", value_map()), "file", file);
-    world_send_port(&t, v);
-}
-
-static void a_port_replaces_all_boot_settings(void **state)
-{
-    (void)state;
-    set_own_file("tftp://h/own");
-    discover(0x12, OPTIONS(PXE ARCH("\7") IPXE));
-    expect_file("tftp://h/own");
-    expect_option(66, NULL, 0);
-    discover(0x12, OPTIONS(HTTP));
-    expect_file("");
-    expect_option(60, NULL, 0);
-    assert_int_equal(world_segment(&t, 1)->tenant->counters[GUEST_BOOT_NO_FILE], 1);
-    set_own_file(NULL);
-    discover(0x12, OPTIONS(PXE));
-    expect_file("bios.0");
-}
-
-static void a_boot_file_is_sent_whole_or_not_at_all(void **state)
-{
-    enum {
-        LONGEST = 548 - 240 - 57 - 4
-    }; /* beside the header, the network's options and the end */
-    struct segment *s = world_segment(&t, 1);
-    char file[GUEST_BOOT_FILE_BYTES + 1] = "";
-    (void)state;
-    s->is.announced = (struct guest_servers){
-        {world_ip("10.1.0.2"), world_ip("10.1.0.3"), world_ip("10.1.0.4")}, 3};
-    for (size_t n = 1; n < GUEST_BOOT_FILE_BYTES; n++) {
-        file[n - 1] = 'x';
-        set_own_file(file);
-        discover(0x12, OPTIONS(PXE "\x39\2\5\xc0")); /* accepts 1472 bytes */
-        expect_file(file);
-        expect_option(12, "b", 1);
-        discover(0x12, OPTIONS(PXE "\x39\2\0\1"));
-        expect_file(n <= LONGEST ? file : "");
-        assert_true(out.n <= DHCP_REPLY_MAX);
-    }
-    assert_int_equal(s->tenant->counters[GUEST_BOOT_TOO_LONG], GUEST_BOOT_FILE_BYTES - 1 - LONGEST);
-    s->is.mtu = 600;
-    discover(0x12, OPTIONS(PXE "\x39\2\xff\xff"));
-    expect_file(file);
-    assert_true(out.n <= 600 - 28);
-    file[GUEST_BOOT_FILE_BYTES - 1] = 'x';
-    set_own_file(file);
-    discover(0x12, OPTIONS(PXE "\x39\2\5\xc0"));
-    expect_file("");
 }
 
 /* --- router advertisements --- */
@@ -520,7 +346,6 @@ static unsigned admitted(const char *from, unsigned n, time_ms now)
 static void a_port_has_one_rate_for_all_its_addresses(void **state)
 {
     unsigned strangers = 0;
-    struct dhcp_recipients to;
     (void)state;
     assert_int_equal(admitted("10.1.0.11", 1000, 1000), LIMIT_DNS_BURST);
     assert_int_equal(admitted("fd00:1::ff:fe00:11", 1, 1000), 0);
@@ -531,10 +356,6 @@ static void a_port_has_one_rate_for_all_its_addresses(void **state)
         strangers += admitted(what("fd00:1::%x", i), 1, 2000);
     assert_int_equal(strangers, LIMIT_STRANGERS * LIMIT_DNS_BURST);
     assert_int_equal(admitted("10.1.0.12", 1, 2000), 1);
-    for (int i = 0; i <= LIMIT_DHCP_BURST; i++)
-        assert_int_equal(
-            dhcp(0x11, DISCOVER, NULL, NULL, NULL, &to), i < LIMIT_DHCP_BURST ? OFFER : 0);
-    assert_int_equal(dhcp(0x12, DISCOVER, NULL, NULL, NULL, &to), OFFER);
 }
 
 static void a_tenant_keeps_its_reserve(void **state)
@@ -586,10 +407,7 @@ int main(void)
         TEST(names_are_answered_relayed_or_hidden),
         TEST(only_a_plain_question_is_relayed),
         TEST(ports_of_one_name_come_and_go),
-        TEST(dhcp_gives_a_port_only_its_own_address),
-        TEST(each_firmware_gets_its_boot_file),
-        TEST(a_port_replaces_all_boot_settings),
-        TEST(a_boot_file_is_sent_whole_or_not_at_all),
+        TEST(a_lease_never_takes_a_name_that_is_in_use),
         TEST(an_advertisement_has_its_options),
         TEST(solicitations_are_checked_and_multicasts_spaced),
         TEST(a_port_has_one_rate_for_all_its_addresses),

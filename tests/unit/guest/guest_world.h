@@ -43,8 +43,18 @@ static inline void world_send_port(struct table *t, struct value *port)
 static inline void world_port(struct table *t, uint32_t number, uint32_t segment, const char *name,
     const char *address4, const char *address6)
 {
-    struct guest_port p = {world_id(number), world_id(segment), "",
-        {{2, 0, 0, 0, 0, (uint8_t)number}}, world_ip(address4), world_ip(address6)};
+    struct guest_port p = {world_id(number), world_id(segment),
+        .mac = {{2, 0, 0, 0, 0, (uint8_t)number}}, world_ip(address4), world_ip(address6)};
+    snprintf(p.name, sizeof(p.name), "%s", name);
+    world_send_port(t, guest_port_to_value(&p));
+}
+
+/* A lease in segment 1. */
+static inline void world_lease(
+    struct table *t, uint8_t number, const char *name, const char *address, uint32_t named_at)
+{
+    struct guest_port p = {world_id(number), world_id(1), 600, named_at,
+        .mac = {{2, 0, 0, 0, 0, number}}, world_ip(address)};
     snprintf(p.name, sizeof(p.name), "%s", name);
     world_send_port(t, guest_port_to_value(&p));
 }

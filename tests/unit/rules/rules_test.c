@@ -9,6 +9,7 @@
 #include "schema/err_value.h"
 
 #include "cases.h"
+#include "guest_cases.h"
 #include "lines.h"
 #include "overlay_cases.h"
 #include "pool_cases.h"
@@ -36,6 +37,9 @@ static const struct rules_case *case_at(size_t i)
     if (i < ARRAY_LEN(rules_tenant_cases))
         return &rules_tenant_cases[i];
     i -= ARRAY_LEN(rules_tenant_cases);
+    if (i < ARRAY_LEN(rules_guest_cases))
+        return &rules_guest_cases[i];
+    i -= ARRAY_LEN(rules_guest_cases);
     return i < ARRAY_LEN(rules_route_cases) ? &rules_route_cases[i] : NULL;
 }
 
