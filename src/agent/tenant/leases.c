@@ -17,7 +17,7 @@
 #include "intent/ledger/port_address.h"
 #include "netcfg/nftables/part.h"
 
-#define KEY_PREFIX "lease/" /* then the network's ID, a slash and the MAC address */
+#define KEY_PREFIX "guest-lease/" /* then the network's ID, a slash and the MAC address */
 
 enum {
     CHECK_MIN_MS = 1000,
