@@ -10,16 +10,17 @@ kard-guest - DHCP, router advertisements and DNS for the guests of one host
 
 # DESCRIPTION
 
-kard-guest serves the guests of overlays that have a router. It answers DHCPv4 with the address of
-the guest's port, sends IPv6 router advertisements, resolves _PORT_._ROUTER_.internal, and relays other
-DNS queries. It has no settings of its own. Operators use *karctl router*, and *kard*(8) passes it a
-table and the sockets of each overlay.
+kard-guest serves the guests of overlays that have a router, and of switches that have a subnet or a
+DHCP range. It answers DHCPv4 with the address of the guest's port or lease, sends IPv6 router
+advertisements, resolves _GUEST_._ROUTER_.internal and _GUEST_._SWITCH_.internal, and relays other DNS
+queries. It has no settings of its own. *kard*(8) grants the leases, and passes it a table and the
+sockets of each network.
 
-systemd starts it through *kard-guest.socket* when the node gets its first routed overlay. It exits after
+systemd starts it through *kard-guest.socket* when the node gets its first such network. It exits after
 the last one. It serves without capabilities and under a seccomp filter, and limits the request rate of
 each port.
 
-Guests are served while kard is stopped. At its start kard-guest reads the table that kard has saved,
+Guests with a port or a lease are served while kard is stopped. At its start kard-guest reads the table that kard has saved,
 opens its sockets with CAP_NET_RAW and CAP_NET_BIND_SERVICE, and drops these capabilities.
 
 # OPTIONS

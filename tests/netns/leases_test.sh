@@ -126,6 +126,9 @@ check_has "another guest is served meanwhile" "$(lease late)" 10.20.0.1
 wait "${pids[@]}"
 check "one interface gets 16 leases at most" "$(($(lease_count 1) <= 203 + 16 && $(wc -l <"$LAB_DIR/greedy") > 0))" 1
 check_has "which doctor mentions" "$(node 1 doctor)" "a MAC address behind v-greedy got no lease"
+must 1 switch set lan --leases-per-port 18
+check "unless the limit is raised" "$(($(PATIENCE_S=4 dhcp_guests greedy invent eth0 5 | wc -l) > 0))" 1
+must 1 switch set lan --unset leases_per_port
 
 # --- a full range, and expiry ---
 must 1 switch set lan --dhcp-range 10.20.0.250-10.20.0.253/24 --lease-s 20
