@@ -15,25 +15,39 @@ enum { POLL_MS = 3000, IDLE_POLL_MS = 60000 };
 
 /* --- other DHCP servers ----------------------------------------------------------------------- */
 
+/* The port at which the reply arrived; NULL: it was not in the network that the switch serves. */
+static const struct netif *port_of_reply(
+    const struct netstate *s, const struct object *o, const struct netelement *e, bool is_tagged)
+{
+    const struct netif *port = netstate_link(s, element_field(e, 0).text);
+    struct netvlan key = {.vid = guest_vlan(o)};
+    if (!port || !ifname_is_of(netif_name(port, NA_MASTER), o->name))
+        return NULL;
+    if (is_tagged)
+        return key.vid != 0 && element_field(e, 2).number == key.vid ? port : NULL;
+    memcpy(key.link, port->name, sizeof(key.link));
+    const struct netvlan *vlan = netstate_vlan(s, &key);
+    return key.vid == 0 || (vlan && vlan->pvid) ? port : NULL;
+}
+
+/* `seen`: the untagged and the tagged replies. */
 static void find_other_server(
     struct agent *a, struct lease_network *n, const struct element_counts seen[2])
 {
     const struct object *o = lease_network_object(a, n);
-    const uint16_t vlan = guest_vlan(o);
-    const struct element_counts *l = &seen[vlan != 0];
     const struct ip was = n->other_server;
     n->other_server = (struct ip){0};
-    for (size_t i = 0; n->is_here && switch_has_service_link(o) && i < l->n; i++) {
-        const struct netelement *e = &l->v[i].element;
-        const struct netif *port = netstate_link(converge_last_actual(a), element_field(e, 0).text);
-        if (!port || !ifname_is_of(netif_name(port, NA_MASTER), o->name) ||
-            (vlan != 0 && element_field(e, 2).number != vlan))
-            continue;
-        n->other_server = element_field(e, 1).ip;
-        memcpy(n->other_server_port, port->name, sizeof(n->other_server_port));
-        if (ip_cmp(&was, &n->other_server) == 0)
-            break;
-    }
+    for (int is_tagged = 0; n->is_here && switch_has_service_link(o) && is_tagged < 2; is_tagged++)
+        for (size_t i = 0; i < seen[is_tagged].n; i++) {
+            const struct netelement *e = &seen[is_tagged].v[i].element;
+            const struct netif *port = port_of_reply(converge_last_actual(a), o, e, is_tagged);
+            if (!port)
+                continue;
+            n->other_server = element_field(e, 1).ip;
+            memcpy(n->other_server_port, port->name, sizeof(n->other_server_port));
+            if (ip_cmp(&was, &n->other_server) == 0)
+                return;
+        }
     health_changed_if(a, ip_cmp(&was, &n->other_server) != 0);
 }
 

@@ -172,11 +172,12 @@ static const struct nft_chain chains[] = {
         {NOT_TUNNEL("iifgroup") "iifname @guard_ports jump guard_frame", "from a guarded port", USE_GUARD},
         {"meta pkttype != other @ll,0,8 & 1 == 1 iifname @guard_flood drop", "broadcast and multicast above the limit", USE_STORM_CONTROL},
         {NOT_TUNNEL("iifgroup") "iifname @limit_mac_ports jump limit_mac", "from a port with a limit", USE_MAC_LIMITS},
+        {"udp sport 67 udp dport 68 iifname != @service_ports jump dhcp_server_seen", "from another DHCP server", USE_SERVICE_LINKS},
         PASSED_GATE,
         {"meta ibrname != @zones_tracked notrack accept", "no router and no firewall", USE_UNTRACKED_FRAMES},
         {"jump zone_of_vlan", "a VLAN has its own addresses", USE_VLAN_ZONES},
         {"ct zone set meta ibrname map @zones_of_bridges", "a tenant has its own addresses", USE_ZONES}),
-        .uses = USE_PENDING | USE_GUARD | USE_STORM_CONTROL | USE_MAC_LIMITS | USE_ZONES},
+        .uses = USE_PENDING | USE_GUARD | USE_STORM_CONTROL | USE_MAC_LIMITS | USE_SERVICE_LINKS | USE_ZONES},
     {TABLE_BRIDGE, "prerouting_tracked", FILTER("prerouting", -149), NFT_RULES(
         FIREWALLS("iifgroup", "fw_from_guest")),
         .uses = USE_FIREWALL},
@@ -201,7 +202,6 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "forward", FILTER("forward", -9), NFT_RULES(
         PENDING("forward"),
         {"iifname " SERVICE_PORT " iifname @service_ports goto service_reply", "from the DHCP server of a switch", USE_SERVICE_LINKS},
-        {"udp sport 67 udp dport 68 jump dhcp_server_seen", "from another DHCP server", USE_SERVICE_LINKS},
         {"oifname " SERVICE_PORT " oifname @service_ports goto service_request", "to the DHCP server of a switch", USE_SERVICE_LINKS},
         {"meta ibrname @isolating_switches goto isolate_guests", "the switch isolates its guests", USE_ISOLATED_GUESTS}),
         .uses = USE_PENDING | USE_SERVICE_LINKS | USE_ISOLATED_GUESTS},

@@ -28,8 +28,8 @@ static const struct nft_set sets[] = {
 
 static const struct nft_chain chains[] = {
     {TABLE_INET, "service_input", NULL, NFT_RULES(
-        {"meta nfproto ipv4 udp dport 67 accept", "DHCP"},
-        {"meta nfproto ipv4 meta l4proto { 6, 17 } th dport 53 fib daddr . iif type local accept", "DNS"},
+        {"meta nfproto ipv4 udp dport 67 return", "DHCP"},
+        {"meta nfproto ipv4 meta l4proto { 6, 17 } th dport 53 fib daddr . iif type local return", "DNS"},
         {"counter drop", "not a service for guests"})},
 
     {TABLE_BRIDGE, "dhcp_limit", NULL, NFT_RULES(

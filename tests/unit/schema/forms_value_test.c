@@ -167,6 +167,8 @@ static void check_spellings(const struct kind_info *k, const struct field *insid
     if (!usual.objects)
         fail_msg("%s.%s: %s: %s", k->name, f->name, s->usual, usual.err.what);
     for (size_t i = 0; i < SPELLINGS_MAX && s->same[i]; i++) {
+        if (f->type == F_POOL && s->same[i][0] == '[' && !(f->flags & FIELD_LIST))
+            continue;
         struct reading r = read_field(k, inside, f, s->same[i]);
         if (!r.objects)
             fail_msg("%s.%s: %s: %s: %s", k->name, f->name, s->same[i], r.err.what, r.err.why);
