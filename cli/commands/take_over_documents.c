@@ -39,12 +39,15 @@ static bool has_addresses(const struct value *doc)
     return kind && (K_WITH_GATEWAY & 1u << kind->kind);
 }
 
-/* Its own interface, then its uplink or members. */
+/* Its own interface, then its uplinks or members. */
 static void add_links_of(const struct value *doc, struct value *ret)
 {
     const struct value *spec = value_get(doc, "spec"), *members = value_get(spec, "members");
+    const struct value *uplinks = value_get(spec, "uplink");
     add_once(ret, value_get_text(doc, "name"));
     add_once(ret, value_get_text(spec, "uplink"));
+    for (size_t i = 0; value_is(uplinks, VALUE_LIST) && i < uplinks->n; i++)
+        add_once(ret, text_at(uplinks, i));
     for (size_t i = 0; i < count(members); i++)
         add_once(ret, text_at(members, i));
 }

@@ -85,6 +85,7 @@ static const struct command commands[] = {
                    "karctl switch create office --node all --uplink vlan20 --dhcp-range "
                    "192.168.20.100-192.168.20.199/24 --dhcp-gateway 192.168.20.1"},
     {"set", .example = "karctl switch set br0 --stp --stp-priority 4096\n"
+                       "karctl switch set br0 --uplink eth1,eth2 --stp\n"
                        "karctl switch set br0 --unset uplink"},
     {"add-forward", .help = "forward ports of the host to guests",
         ENTRIES_COMMAND("add", O_BIT(O_COMMENT)),

@@ -10,6 +10,7 @@
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/role.h"
 #include "intent/kinds/router_forward.h"
+#include "intent/kinds/uplinks.h"
 #include "intent/kinds/vale.h"
 #include "schema/hop.h"
 
@@ -81,6 +82,11 @@ static bool has_several_cpus(const struct use *u)
         if (value_is(v->v[i], VALUE_LIST))
             return true;
     return value_is(v, VALUE_LIST);
+}
+
+static bool has_several_uplinks(const struct use *u)
+{
+    return uplinks_count(u->object, u->node) > 1;
 }
 
 static bool has_interface_hop(const struct use *u)
@@ -165,6 +171,7 @@ static const struct {
     {K(BOND), has_bond_member, {"members", "a bond of bonds", {LEVEL_0_3, SCOPE_ITS_NODES}}},
     {K(VLAN), has_vlan_parent, {"parent", "a VLAN on a VLAN", {LEVEL_0_3, SCOPE_ITS_NODES}}},
     {K(OVERLAY), has_switch_underlay, {"underlay", "an overlay on a switch", {LEVEL_0_3, SCOPE_ITS_NODES}}},
+    {K(SWITCH), has_several_uplinks, {"uplink", "several uplinks", {LEVEL_0_5, SCOPE_ITS_NODES}}},
     {K(ROUTER), has_named_target, {"forwards", "a forward that names a port", {LEVEL_0_4, SCOPE_ALL_NODES}}},
     {K(ROUTER), has_port_range, {"forwards", "a forward of a port range", {LEVEL_0_4, SCOPE_ALL_NODES}}},
 };

@@ -15,6 +15,7 @@
 #include "intent/kinds/ends.h"
 #include "intent/kinds/firewall.h"
 #include "intent/kinds/guest_network.h"
+#include "intent/kinds/uplinks.h"
 #include "intent/project/project.h"
 #include "intent/scope_rivals.h"
 #include "intent/scope_tenant.h"
@@ -111,17 +112,34 @@ bool intent_is_elsewhere(const struct intent *in, const struct object *o, const 
            tenant_is_elsewhere(in, o, node);
 }
 
-/* The object's uplink, if that is a host interface or a bond; else NULL. */
-static const char *host_uplink(const struct intent *in, const struct object *o, const char *node)
+static bool is_host_link_or_bond(const struct intent *in, const char *name, const char *node)
 {
-    bool leads = o && schema_field(schema_kinds[o->kind].fields, "uplink") &&
-                 intent_on_node(in, o, node);
-    const char *uplink = leads ? object_text(o, "uplink", node) : NULL;
-    for (int k = 0; uplink && k < KIND_COUNT; k++)
+    for (int k = 0; k < KIND_COUNT; k++)
         if (schema_kinds[k].is_interface && !schema_field(schema_kinds[k].fields, "members") &&
-            intent_find(in, (enum kind)k, uplink, node, NULL))
-            return NULL;
-    return uplink;
+            intent_find(in, (enum kind)k, name, node, NULL))
+            return false;
+    return true;
+}
+
+/* The object's next uplink that is a host interface or a bond; else NULL. */
+static const char *each_host_uplink(
+    const struct intent *in, const struct object *o, const char *node, size_t *cursor)
+{
+    const char *uplink;
+    while ((uplink = uplinks_each(o, node, cursor)) && intent_on_node(in, o, node))
+        if (is_host_link_or_bond(in, uplink, node))
+            return uplink;
+    return NULL;
+}
+
+static bool host_uplinks_differ(
+    const struct intent *in, const struct object *a, const struct object *b, const char *node)
+{
+    for (size_t i = 0, k = 0;;) {
+        const char *x = each_host_uplink(in, a, node, &i), *y = each_host_uplink(in, b, node, &k);
+        if (!x || !y || strcmp(x, y) != 0)
+            return x || y;
+    }
 }
 
 /* The host's addresses and routes move with its interface into a switch, and out of it. */
@@ -133,10 +151,8 @@ static bool moves_host_rows(const struct intent *in, const struct op *op)
     const char *node;
     bool moves = false;
     for (size_t k = 0; k < 2; k++)
-        for (size_t i = 0; !moves && both[k] && (node = intent_each_node_of(in, both[k], &i));) {
-            const char *was = host_uplink(in, before, node), *is = host_uplink(in, after, node);
-            moves = was && is ? strcmp(was, is) != 0 : was != is;
-        }
+        for (size_t i = 0; !moves && both[k] && (node = intent_each_node_of(in, both[k], &i));)
+            moves = host_uplinks_differ(in, before, after, node);
     return moves;
 }
 

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/pools.h"
+#include "intent/kinds/uplinks.h"
 #include "rules/kind.h"
 #include "schema/command_line.h"
 
@@ -374,8 +375,7 @@ static void check_gateway(struct rules *r, const struct static_gateway *g)
         rule_refuse(r, at, ERR_FIELD_CONFLICT,
             what("%s has a gateway but no address on %s", TITLE_OF(r->o), r->node),
             why("gateway %s is reachable only from an address in its subnet", text),
-            schema_field(schema_kinds[r->o->kind].fields, "uplink") &&
-                    object_text(r->o, "uplink", r->node)
+            uplinks_count(r->o, r->node) > 0
                 ? fix("add an address in the gateway's subnet; if another program configures the "
                       "host's address, set the gateway there")
                 : fix("add an address in the gateway's subnet, or remove the gateway"));

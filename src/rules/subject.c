@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "intent/kinds/uplinks.h"
 #include "rules/kind.h"
 
 /* What is asked for. The intent neither makes nor deletes a cluster's object, which is a reason to
@@ -190,7 +191,8 @@ struct value *rules_release(const struct rules *r, const struct object *user, co
 {
     const struct field *f = schema_field(schema_kinds[user->kind].fields, field);
     const char *connection = rules_connected_by(user, r->node);
-    if (f && (f->flags & FIELD_PER_NODE) && connection && strcmp(field, connection) == 0)
+    if (f && (f->flags & FIELD_PER_NODE) && connection && strcmp(field, connection) == 0 &&
+        uplinks_count(user, r->node) <= 1)
         return action_set("free-uplink", OTHER(r, user), field, unset_here(r, user, field));
     return NULL;
 }

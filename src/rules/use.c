@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "intent/kinds/guest_network.h"
 #include "intent/kinds/router.h"
+#include "intent/kinds/uplinks.h"
 #include "rules/kind.h"
 #include "schema/annotation.h"
 
@@ -81,7 +82,7 @@ static struct value *reconnect(const struct rules *r, const struct gather *g)
 {
     const struct object *o = g->objects.v[0];
     const char *field = rules_connected_by(o, g->nodes.v[0]);
-    if (!field || g->objects.n > 1)
+    if (!field || g->objects.n > 1 || uplinks_count(o, g->nodes.v[0]) > 1)
         return NULL;
     return action_set("reconnect", OTHER(r, o), field, action_input("NAME"));
 }

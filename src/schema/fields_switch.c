@@ -41,9 +41,11 @@ static const struct field switch_forward_fields[] = {
 };
 
 const struct field switch_fields[] = {
-    {"uplink", F_REF, PER_NODE | SCOPED, .refs = K(NIC) | K(BOND) | K(VLAN) | K(OVERLAY), .acts = "IFLA_MASTER of the uplink",
+    {"uplink", F_REF, PER_NODE | LIST | BARE_SINGLE | SCOPED, .refs = K(NIC) | K(BOND) | K(VLAN) | K(OVERLAY),
+     .acts = "IFLA_MASTER of the uplink",
      .label = "uplink",
-     .help = "uplink interface: a NIC, bond, VLAN or overlay; unset: the switch has no uplink"},
+     .help = "uplink interface: a NIC, bond, VLAN or overlay; or several NICs, bonds and VLANs, which need stp if they "
+             "can form a loop; unset: the switch has no uplink"},
     {"stp", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "IFLA_BR_STP_STATE",
      .label = "spanning tree", .group = GROUP_SPANNING_TREE,
      .help = "enable the spanning tree protocol"},

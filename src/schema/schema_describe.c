@@ -39,6 +39,7 @@ static const struct {
     {FIELD_IMMUTABLE, "immutable"},
     {FIELD_PER_NODE, "per_node"},
     {FIELD_LIST, "list"},
+    {FIELD_BARE_SINGLE, "bare_single"},
     {FIELD_MAP, "map"},
     {FIELD_READ_ONLY, "read_only"},
     {FIELD_RECREATES, "recreates"},

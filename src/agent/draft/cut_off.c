@@ -2,6 +2,7 @@
 #include "agent/draft/cut_off.h"
 
 #include "intent/kinds/ends.h"
+#include "intent/kinds/uplinks.h"
 #include "intent/kinds/vale.h"
 #include "rules/kind.h"
 
@@ -12,6 +13,8 @@ static const char *lower_name(const struct intent *in, const struct object *o, c
 {
     const struct field *fields = schema_kinds[o->kind].fields;
     const char *field = rules_connected_by(o, node);
+    if (o->kind == KIND_SWITCH)
+        return uplinks_each(o, node, &(size_t){0});
     if (!field && schema_field(fields, "parent"))
         field = "parent";
     if (field || !schema_field(fields, "endpoints"))
@@ -45,23 +48,41 @@ static bool goes_with_object(const struct object *o, const char *node)
     return !adopt || !object_bool(o, "adopt", node);
 }
 
+struct path {
+    const struct intent *before, *after;
+    const char *node;
+};
+
+static bool loses_path(const struct path *p, const struct object *o, unsigned depth);
+
+static bool loses_path_through(
+    const struct path *p, const struct object *o, const char *name, unsigned depth)
+{
+    const struct object *lower = lower_object(p->after, o, name, p->node);
+    if (lower)
+        return depth + 1 < PATH_DEPTH_MAX && loses_path(p, lower, depth + 1);
+    lower = lower_object(p->before, o, name, p->node);
+    return lower && goes_with_object(lower, p->node);
+}
+
+/* A switch needs only one of its uplinks. */
+static bool loses_path(const struct path *p, const struct object *o, unsigned depth)
+{
+    const struct object *was = intent_get(p->before, &o->id);
+    const char *name = lower_name(p->after, o, p->node);
+    if (!name)
+        return was && lower_name(p->before, was, p->node);
+    for (size_t i = 1; name; name = uplinks_each(o, p->node, &i))
+        if (!loses_path_through(p, o, name, depth))
+            return false;
+    return true;
+}
+
 bool cut_off(const struct intent *before, const struct intent *after, const char *node,
     const struct object *o)
 {
     const struct object *is = intent_get(after, &o->id);
     if (!is || !intent_on_node(after, is, node))
         return goes_with_object(o, node);
-    for (unsigned depth = 0; depth < PATH_DEPTH_MAX; depth++) {
-        const struct object *was = intent_get(before, &is->id);
-        const char *name = lower_name(after, is, node);
-        if (!name)
-            return was && lower_name(before, was, node);
-        const struct object *lower = lower_object(after, is, name, node);
-        if (!lower) {
-            lower = lower_object(before, is, name, node);
-            return lower && goes_with_object(lower, node);
-        }
-        is = lower;
-    }
-    return false;
+    return loses_path(&(struct path){before, after, node}, is, 0);
 }

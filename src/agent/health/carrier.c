@@ -5,6 +5,7 @@
  *
  * The carrier of an upper interface proves nothing: a bridge has one while any guest runs, and a
  * VXLAN device always has one. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,6 +19,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/state/link_title.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
@@ -25,6 +27,7 @@
 
 struct finding {
     object_id object;
+    enum object_state state;
     struct err reason;
 };
 
@@ -79,9 +82,7 @@ static bool is_uplink(const struct scan *s, const struct netif *port, const stru
     if (port->kind != LINK_VETH && port->kind != LINK_OTHER && !linkkind_is_tunnel(port->kind))
         return false;
     const struct object *o = bridge->ours ? intent_get(intent_in_effect(a), &bridge->owner) : NULL;
-    const char *ref = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", a->node) : NULL;
-    return is_hardware(port) ||
-           (ref && ifname_is_of(port->name, intent_ifname(intent_in_effect(a), a->node, ref)));
+    return is_hardware(port) || uplinks_include(intent_in_effect(a), o, a->node, port);
 }
 
 /* A bridge without an uplink is isolated on purpose. */
@@ -162,7 +163,7 @@ static void explain_bond(struct scan *s, const struct netif *bond, const char *w
 static struct err *finding_add(const struct scan *s, const struct object *o)
 {
     struct carriers *c = s->agent->carriers;
-    VEC_PUSH(c, ((struct finding){.object = o->id}));
+    VEC_PUSH(c, ((struct finding){.object = o->id, .state = OBJ_NO_CONNECTIVITY}));
     return &c->v[c->n - 1].reason;
 }
 
@@ -212,6 +213,24 @@ static const struct netif *exit_of(const struct scan *s, const struct object *o)
     return l && l->ours && ID_EQ(&l->owner, &o->id) ? l : NULL;
 }
 
+/* The switch still has another uplink, but has lost its redundancy or one of its networks. */
+static void scan_uplinks(struct scan *s, const struct object *o)
+{
+    struct agent *a = s->agent;
+    const struct netif *bridge = uplinks_count(o, a->node) > 1 ? exit_of(s, o) : NULL;
+    for (const struct vertex *p = bridge ? vertex_of(s, bridge)->first : NULL; p; p = p->next) {
+        const struct netif *l = link_of(s, p), *root = root_of(s, l);
+        if (!root || !uplinks_include(intent_in_effect(a), o, a->node, l))
+            continue;
+        cut_off(s, o, root);
+        struct finding *f = &a->carriers->v[a->carriers->n - 1];
+        f->state = OBJ_DEGRADED;
+        snprintf(f->reason.why, sizeof(f->reason.why),
+            "%s has lost its uplink %s, and uses only the others", TITLE_OF(o), l->name);
+        return;
+    }
+}
+
 static void scan_objects(struct scan *s)
 {
     const struct agent *a = s->agent;
@@ -221,6 +240,8 @@ static void scan_objects(struct scan *s)
                                                                     : root_of(s, exit_of(s, o));
         if (root)
             cut_off(s, o, root);
+        else
+            scan_uplinks(s, o);
     }
 }
 
@@ -263,7 +284,8 @@ static void scan_blocked(struct scan *s, const struct netif *l, const struct net
     if (is_uplink(s, l, bridge)) {
         o = bridge->ours ? intent_get(intent_in_effect(a), &bridge->owner) : NULL;
         for (const struct vertex *p = vertex_of(s, bridge)->first; p; p = p->next)
-            if (link_of(s, p)->port_state != PORT_BLOCKING && is_uplink(s, link_of(s, p), bridge))
+            if (link_of(s, p)->port_state != PORT_BLOCKING && is_uplink(s, link_of(s, p), bridge) &&
+                !root_of(s, link_of(s, p)))
                 return;
     }
     if (o)
@@ -318,7 +340,7 @@ static void carriers_judge(struct agent *a)
 {
     const struct carriers *c = a->carriers;
     for (size_t i = 0; i < c->n; i++)
-        health_note(a, &c->v[i].object, OBJ_NO_CONNECTIVITY, &c->v[i].reason);
+        health_note(a, &c->v[i].object, c->v[i].state, &c->v[i].reason);
 }
 
 static void carriers_done(struct agent *a)

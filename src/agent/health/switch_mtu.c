@@ -13,6 +13,7 @@
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/state/bridge_mtu.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
@@ -75,9 +76,8 @@ static void note_port(const struct mtu_survey *x, const struct netif *l, const s
 {
     struct adjacent *n = adjacent_to(x, master);
     const struct object *o = switch_of(x, master);
-    const char *uplink = o ? object_text(o, "uplink", x->node) : NULL;
     if (master->kind == LINK_BOND || !link_leads_to_guest(l) ||
-        (uplink && ifname_is_of(l->name, intent_ifname(x->in, x->node, uplink)))) {
+        uplinks_include(x->in, o, x->node, l)) {
         n->lower = smaller(n->lower, l);
         return;
     }

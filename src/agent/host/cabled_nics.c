@@ -16,6 +16,7 @@
 #include "base/mem.h"
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/state/altname.h"
 
 enum { PUBLISH_GAP_MS = 3000 }; /* limits the status updates that a flapping neighbor causes */
@@ -113,10 +114,7 @@ static bool is_outer_veth(const struct agent *a, const struct netstate *s, const
     if (!master || master->kind == LINK_BOND)
         return true;
     const struct object *o = master->ours ? intent_get(intent_in_effect(a), &master->owner) : NULL;
-    const char *uplink = o && schema_field(schema_kinds[o->kind].fields, "uplink")
-                             ? object_text(o, "uplink", a->node)
-                             : NULL;
-    return uplink && netif_is_named(l, intent_ifname(intent_in_effect(a), a->node, uplink));
+    return uplinks_include(intent_in_effect(a), o, a->node, l);
 }
 
 static void hurry(struct port *p, time_ms now)

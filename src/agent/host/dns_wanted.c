@@ -9,6 +9,7 @@
 #include "base/domain.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
+#include "intent/kinds/uplinks.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/state/altname.h"
 
@@ -35,10 +36,9 @@ const struct value *dns_field(const struct object *o, const char *field, const c
 const char *dns_port_of(const struct intent *in, const struct object *o, const char *node, size_t i)
 {
     const struct value *members = dns_field(o, "members", node);
-    const struct value *v = i == 0 ? dns_field(o, "uplink", node) : NULL;
-    if (value_is(members, VALUE_LIST) && i < members->n)
-        v = members->v[i];
-    return value_is(v, VALUE_TEXT) ? intent_ifname(in, node, v->s) : NULL;
+    const char *name = value_is(members, VALUE_LIST) && i < members->n ? members->v[i]->s
+                                                                       : uplinks_each(o, node, &i);
+    return name ? intent_ifname(in, node, name) : NULL;
 }
 
 bool dns_link_has_address(const struct netstate *s, const char *link)

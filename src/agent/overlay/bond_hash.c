@@ -11,6 +11,7 @@
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/ends.h"
+#include "intent/kinds/uplinks.h"
 #include "intent/project/project.h"
 #include "intent/words.h"
 #include "netcfg/host/adopt.h"
@@ -91,8 +92,12 @@ static bool advise_below(const struct walk *w, const char *ref, int depth)
     if (!ref || depth == LOWER_LINKS_MAX)
         return false;
     const struct object *o = find(w, KIND_SWITCH, ref);
-    if (o && object_text(o, "uplink", w->node))
-        return advise_below(w, object_text(o, "uplink", w->node), depth + 1);
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(o, w->node, &i));)
+        if (advise_below(w, uplink, depth + 1))
+            return true;
+    if (uplinks_count(o, w->node) > 0)
+        return false;
     if ((o = find(w, KIND_VLAN, ref)))
         return advise_below(w, object_text(o, "parent", w->node), depth + 1);
     bool found = false;

@@ -17,6 +17,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/ends.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/state/altname.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
@@ -35,10 +36,9 @@ enum mac_from mac_from_port(
 {
     const struct netif *bridge = netstate_link(s, netif_name(port, NA_MASTER));
     const struct object *o = bridge && bridge->ours ? intent_get(a->intent, &bridge->owner) : NULL;
-    const char *uplink = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", a->node) : NULL;
     if (netif_is_tunnel(port))
         return MAC_FROM_TUNNEL;
-    if (uplink && netif_is_named(port, intent_ifname(a->intent, a->node, uplink)))
+    if (uplinks_include(a->intent, o, a->node, port))
         return MAC_FROM_UPLINK;
     if (port->kind == LINK_TAP || port->kind == LINK_VETH || attached_port(a, port->name))
         return MAC_FROM_PORT;

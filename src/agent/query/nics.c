@@ -15,6 +15,7 @@
 #include "netcfg/host/floating.h"
 #include "netcfg/host/management.h"
 #include "netcfg/host/nic.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/state/altname.h"
 #include "schema/action.h"
 #include "schema/command_line.h"
@@ -38,10 +39,12 @@ static bool is_management(const struct agent *a, const struct netstate *s, const
 }
 
 /* Fields that name what an object stands on. */
-static const char *const stands_on[] = {"parent", "uplink", "underlay", "vlan"};
+static const char *const stands_on[] = {"parent", "underlay", "vlan"};
 
 static bool uses(const struct agent *a, const struct object *o, const struct netif *l)
 {
+    if (uplinks_include(a->intent, o, a->node, l))
+        return true;
     for (size_t i = 0; i < ARRAY_LEN(stands_on); i++) {
         const struct field *f = schema_field(schema_kinds[o->kind].fields, stands_on[i]);
         if (!f || f->type != F_REF)

@@ -208,13 +208,30 @@ static bool home_by_name(struct way *w, struct home *h)
 
 /* --- the steps -------------------------------------------------------------------------------- */
 
+/* Higher is better. */
+static int usability(const struct netif *port)
+{
+    return !port->carrier ? 0 : port->port_state == PORT_BLOCKING ? 1 : 2;
+}
+
+/* The uplink that is most likely to carry packets; NULL: the bridge has none. */
+static const struct netif *best_uplink(const struct way *w, const struct netif *bridge)
+{
+    const struct netif *best = NULL;
+    for (const struct netif *l = w->s->links.v; l < VEC_END(&w->s->links); l++)
+        if (strcmp(netif_name(l, NA_MASTER), bridge->name) == 0 &&
+            mac_from_port(w->a, w->s, l) == MAC_FROM_UPLINK &&
+            (!best || usability(l) > usability(best)))
+            best = l;
+    return best;
+}
+
 /* An interface's parent or underlay; for a switch, which may be a VLAN's parent, its uplink. */
 static const struct netif *link_below(const struct way *w, const struct netif *l)
 {
-    for (size_t i = 0; l->kind == LINK_BRIDGE && i < w->s->links.n; i++)
-        if (strcmp(netif_name(&w->s->links.v[i], NA_MASTER), l->name) == 0 &&
-            mac_from_port(w->a, w->s, &w->s->links.v[i]) == MAC_FROM_UPLINK)
-            return &w->s->links.v[i];
+    const struct netif *uplink = l->kind == LINK_BRIDGE ? best_uplink(w, l) : NULL;
+    if (uplink)
+        return uplink;
     const struct netif *underlay = encryption_underlay(w->a, w->s, l, NULL);
     return underlay ? underlay : netstate_link(w->s, netif_name(l, NA_PARENT));
 }
@@ -245,6 +262,7 @@ static void follow_down(struct way *w, const struct netif *l)
 /* Follows a switch and its uplinks and tunnels. Returns whether it has any. */
 static bool follow_switch(struct way *w, const struct netif *bridge, const char *only)
 {
+    const struct netif *best = only ? NULL : best_uplink(w, bridge);
     bool any = false, meshed = false;
     way_step(w, bridge);
     for (size_t i = 0; i < w->s->links.n; i++) {
@@ -252,6 +270,8 @@ static bool follow_switch(struct way *w, const struct netif *bridge, const char 
         if (strcmp(netif_name(l, NA_MASTER), bridge->name) != 0 ||
             mac_from_port(w->a, w->s, l) == MAC_FROM_PORT || (only && strcmp(l->name, only) != 0))
             continue;
+        if (best && usability(l) < usability(best) && !netif_is_tunnel(l))
+            continue;                            /* packets take another uplink */
         if (!meshed || !netif_is_mesh_device(l)) /* one mesh device represents all */
             follow_down(w, l);
         any = true;

@@ -5,6 +5,8 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_addresses.h"
+#include "intent/kinds/uplinks.h"
+#include "intent/words.h"
 #include "schema/action.h"
 #include "schema/err_value.h"
 #include "schema/respell.h"
@@ -144,9 +146,15 @@ bool walk_uplink(struct walk *w, const struct object *network, const char *node,
 {
     if (network->kind == KIND_OVERLAY)
         return switch_above(w, network, node) != NULL;
-    const char *uplink = object_text(network, "uplink", node);
+    struct words names = {0};
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(network, node, &i));)
+        words_add(&names, uplink);
+    uplink = names.n > 0 ? words_text(&names) : NULL;
     struct value *step = object_step(w, node, uplink ? "uplink" : "switch", network,
-        uplink ? what("%s its uplink %s", out ? "out through" : "in from", uplink) : NULL);
+        uplink ? what("%s %s %s", out ? "out through" : "in from",
+                     names.n > 1 ? "one of its uplinks" : "its uplink", uplink)
+               : NULL);
     if (uplink && out)
         value_set_text(step, "unchecked", "the network beyond the uplink");
     return uplink != NULL;

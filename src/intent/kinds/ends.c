@@ -76,7 +76,7 @@ bool end_uses_host_address(const struct intent *in, const struct end *e)
     if (!by || pools_are_used(by))
         return !by;
     return by->kind == KIND_NIC || (by->kind == KIND_SWITCH && !value_get(by->spec, "address") &&
-                                       object_text(by, "uplink", e->node));
+                                       object_value(by, "uplink", e->node));
 }
 
 static void end_find_host_address(const struct intent *in, struct end *e)

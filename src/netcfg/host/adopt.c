@@ -21,17 +21,15 @@ bool adopt_may_be_uplink(const struct netif *l)
     return hardware || of_container || l->kind == LINK_VLAN || l->kind == LINK_BOND;
 }
 
-/* The port that leads out of the bridge: hardware, or what stands on it; guests' do not. */
-static const struct netif *uplink_of(const struct netstate *s, const struct netif *bridge)
+struct value *adopt_uplinks(const struct netstate *s, const struct netif *bridge)
 {
-    const struct netif *best = NULL;
-    for (size_t i = 0; i < s->links.n; i++) {
-        const struct netif *l = &s->links.v[i];
-        if (adopt_may_be_uplink(l) && strcmp(netif_name(l, NA_MASTER), bridge->name) == 0 &&
-            (!best || (l->carrier && !best->carrier)))
-            best = l;
-    }
-    return best;
+    struct value *list = value_list();
+    for (int pass = 0; pass < 2; pass++)
+        for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
+            if (adopt_may_be_uplink(l) && strcmp(netif_name(l, NA_MASTER), bridge->name) == 0 &&
+                netattr_equal(NA_MAC, &l->attr[NA_MAC], &bridge->attr[NA_MAC]) == (pass == 0))
+                value_add(list, value_text(l->name));
+    return list;
 }
 
 /* What the kernel gives a bridge by itself: the smallest mtu of its ports. */
@@ -55,8 +53,10 @@ static void add_uint(struct value *spec, const char *field, const struct netif *
 
 static void switch_spec(const struct netstate *s, const struct netif *l, struct value *spec)
 {
-    const struct netif *uplink = uplink_of(s, l);
-    value_set_text(spec, "uplink", uplink ? uplink->name : NULL);
+    struct value *uplinks = adopt_uplinks(s, l);
+    if (uplinks->n > 0)
+        value_set(spec, "uplink", value_clone(uplinks->n == 1 ? uplinks->v[0] : uplinks));
+    value_free(uplinks);
     value_set_bool(spec, "stp", netif_uint(l, NA_BR_STP) != 0);
     add_uint(spec, "stp_priority", l, NA_BR_PRIORITY);
     value_set_bool(spec, "vlan_filtering", netif_uint(l, NA_BR_VLAN_FILTERING) != 0);

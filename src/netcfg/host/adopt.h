@@ -29,6 +29,10 @@ static inline bool netif_is_adopted(const struct netif *l)
  * container are veths named ethN. */
 bool adopt_may_be_uplink(const struct netif *l);
 
+/* The names of such ports of a bridge, as a list for the caller. The one whose MAC address the
+ * bridge has is the first. */
+struct value *adopt_uplinks(const struct netstate *s, const struct netif *bridge);
+
 /* {kind, spec} of the switch, bond or VLAN that says of the interface what is so: the plan that
  * makes it an object changes nothing but its mark. NULL: it is none that can be adopted. The
  * caller's. */

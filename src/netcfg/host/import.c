@@ -112,34 +112,6 @@ static void bond_details(struct importer *im, const struct netif *l, struct valu
 
 /* --- bridges --- */
 
-static bool is_tagged(const struct netvlan *v)
-{
-    return !v->untagged && !v->pvid;
-}
-
-static void uplink_vlans(struct importer *im, const struct netif *uplink, struct value *spec)
-{
-    const struct netstate *s = im->s;
-    struct value *list = NULL;
-    unsigned first = 0;
-    ROWS_OF_LINK(s->vlans, i, uplink->name)
-    {
-        const struct netvlan *v = &s->vlans.v[i];
-        if (!is_tagged(v) && v->vid != VLAN_NATIVE)
-            import_omit(im, uplink->name, what("untagged VLAN %u of %s", v->vid, uplink->name),
-                "the untagged VLAN of an uplink is 1");
-        if (!is_tagged(v))
-            continue;
-        first = first != 0 ? first : v->vid;
-        if (i + 1 < s->vlans.n && strcmp(v[1].link, v->link) == 0 && is_tagged(&v[1]) &&
-            v[1].vid == v->vid + 1)
-            continue;
-        list = list != NULL ? list : value_set(spec, "uplink_vlans", value_list());
-        value_add(list, first == v->vid ? value_int(first) : value_printf("%u-%u", first, v->vid));
-        first = 0;
-    }
-}
-
 static bool has_vlan_on_it(const struct netstate *s, const struct netif *l)
 {
     for (size_t i = 0; i < s->links.n; i++)
@@ -151,8 +123,7 @@ static bool has_vlan_on_it(const struct netstate *s, const struct netif *l)
 static void bridge_details(struct importer *im, const struct netif *l, struct value *spec)
 {
     enum { FORWARD_DELAY = 1500, HELLO = 200, MAX_AGE = 2000 };
-    const char *name = value_get_text(spec, "uplink");
-    const struct netif *uplink = name != NULL ? netstate_link(im->s, name) : NULL;
+    const struct netif *uplink = import_uplinks(im, l, spec);
     bool has_host = value_get(spec, "address") || value_get(spec, "dhcp") ||
                     has_vlan_on_it(im->s, l);
     ROWS_OF_LINK(im->s->addrs, i, l->name)
@@ -161,8 +132,6 @@ static void bridge_details(struct importer *im, const struct netif *l, struct va
     }
     if (has_host && (!uplink || !same_mac(&uplink->attr[NA_MAC].mac, &l->attr[NA_MAC].mac)))
         set_mac(spec, l);
-    if (uplink != NULL && netif_uint(l, NA_BR_VLAN_FILTERING) != 0)
-        uplink_vlans(im, uplink, spec);
     if (netif_uint(l, NA_BR_VLAN_FILTERING) != 0 &&
         netif_uint(l, NA_BR_VLAN_DEFAULT_PVID) > VLAN_NATIVE)
         import_omit(im, l->name,
@@ -174,12 +143,6 @@ static void bridge_details(struct importer *im, const struct netif *l, struct va
             netif_uint(l, NA_BR_HELLO) != HELLO || netif_uint(l, NA_BR_MAX_AGE) != MAX_AGE))
         import_omit(
             im, l->name, what("the STP timers of %s", l->name), "kar has no field for them");
-    for (size_t i = 0; i < im->s->links.n; i++) {
-        const struct netif *port = &im->s->links.v[i];
-        if (is_in(port, l) && port != uplink && adopt_may_be_uplink(port))
-            import_omit(
-                im, l->name, what("port %s of %s", port->name, l->name), "a switch has one uplink");
-    }
 }
 
 /* --- which interfaces --- */
@@ -368,6 +331,8 @@ static void import_object(struct importer *im, const struct netif *l)
         return;
     }
     struct value *spec = spec_of(im, o);
+    if (o->kind == KIND_SWITCH && netif_is_adopted(l))
+        import_extend_switch(im, l, o, spec);
     import_addresses(im, l, spec);
     add_interface(im, l, schema_kinds[o->kind].name, o->name, spec);
 }

@@ -35,4 +35,12 @@ void import_add_route(struct importer *im, const struct netroute *place, struct 
 /* import_policy.c: discarding routes and policy rules, after the interfaces. */
 void import_policy(struct importer *im);
 
+/* import_bridge.c: sets the uplinks of a bridge and their VLANs. Returns the first uplink, or NULL.
+ */
+const struct netif *import_uplinks(
+    struct importer *im, const struct netif *bridge, struct value *spec);
+/* Adds to the spec of an adopted switch the settings that its object has left to the manager. */
+void import_extend_switch(
+    struct importer *im, const struct netif *bridge, const struct object *o, struct value *spec);
+
 #endif

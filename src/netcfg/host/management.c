@@ -6,6 +6,7 @@
 
 #include "base/name.h"
 #include "intent/intent.h"
+#include "intent/kinds/uplinks.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/state/vrf.h"
 #include "schema/hop.h"
@@ -169,9 +170,13 @@ const char *management_now(const struct intent *in, const char *node, const stru
         return field;
     /* Only the switch's object tells an uplink that is a veth from a container's port. */
     const struct object *o = l->kind == LINK_BRIDGE ? intent_get(in, &l->owner) : NULL;
-    const char *uplink = o && o->kind == KIND_SWITCH ? object_text(o, "uplink", node) : NULL;
-    uplink = uplink ? intent_ifname(in, node, uplink) : NULL;
-    const struct netif *port = uplink && name_is_long(uplink) ? netstate_link(s, uplink) : NULL;
-    uplink = port ? port->name : uplink;
-    return uplink && management_link(s, uplink) == l ? uplink : l->name;
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(o, node, &i));) {
+        uplink = intent_ifname(in, node, uplink);
+        const struct netif *port = name_is_long(uplink) ? netstate_link(s, uplink) : NULL;
+        uplink = port ? port->name : uplink;
+        if (management_link(s, uplink) == l)
+            return uplink;
+    }
+    return l->name;
 }

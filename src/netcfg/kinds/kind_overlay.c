@@ -161,10 +161,10 @@ static uint64_t mtu_of_link(const struct renderer *r, const char *name)
 {
     enum { MTU_ISOLATED = 1500 };
     const struct netif *l = render_find(r, name);
-    const char *uplink = map_get_str(&r->leads, name);
+    bool has_uplink = map_get_str(&r->leads, name) != NULL;
     if (l == NULL || l->kind != LINK_BRIDGE || l->borrowed || netif_has(l, NA_MTU))
         return render_mtu_of(r, name);
-    uint64_t mtu = render_mtu_of(r, uplink != NULL ? uplink : name);
+    uint64_t mtu = has_uplink ? render_mtu_of_uplinks(r, name) : render_mtu_of(r, name);
     return mtu != 0 ? mtu : MTU_ISOLATED;
 }
 

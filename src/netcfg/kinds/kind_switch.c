@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "intent/ifname.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/switch_guests.h"
 #include "schema/action.h"
@@ -34,36 +35,47 @@ static bool stands(const struct renderer *r, const struct object *o)
 
 void render_leads(struct renderer *r, const char *bridge, const char *ifname)
 {
-    free(map_set_str(&r->leads, IFNAME_OF(bridge), mem_strdup(ifname)));
+    struct value *list = map_get_str(&r->leads, IFNAME_OF(bridge));
+    if (list == NULL)
+        map_set_str(&r->leads, IFNAME_OF(bridge), list = value_list());
+    value_add(list, value_text(ifname));
+}
+
+/* The rules refuse an overlay among several uplinks, but concurrent changes can put one there. */
+static bool is_misplaced_overlay(const struct renderer *r, const struct object *o, const char *ref)
+{
+    return uplinks_count(o, r->host->node) > 1 &&
+           intent_find(r->in, KIND_OVERLAY, ref, r->host->node, NULL) != NULL;
+}
+
+static void add_uplink(struct renderer *r, const struct object *o, const char *ref)
+{
+    char name[IFNAME_BYTES];
+    render_ref(r, ref, name);
+    const struct uplink *there = render_uplink(r, name);
+    bool held = !stands(r, o);
+    if (there != NULL && (!there->held || held))
+        return; /* rules and admission know better than to let two have it */
+    struct uplink *u = MEM_NEW(struct uplink);
+    *u = (struct uplink){.by = o, .held = held};
+    ifname_copy(u->link, o->name);
+    free(map_set_str(&r->uplinks, name, u));
+    render_leads(r, o->name, name);
 }
 
 void render_uplinks(struct renderer *r)
 {
     const struct object *o;
-    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_SWITCH, &i)) != NULL;) {
-        char name[IFNAME_BYTES];
-        const char *ref = object_text(o, "uplink", r->host->node);
-        if (ref == NULL)
-            continue;
-        render_ref(r, ref, name);
-        const struct uplink *there = render_uplink(r, name);
-        bool held = !stands(r, o);
-        if (there != NULL && (!there->held || held))
-            continue; /* rules and admission know better than to let two have it */
-        struct uplink *u = MEM_NEW(struct uplink);
-        *u = (struct uplink){.by = o, .held = held};
-        ifname_copy(u->link, o->name);
-        free(map_set_str(&r->uplinks, name, u));
-        render_leads(r, o->name, name);
-    }
+    const char *ref;
+    for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_SWITCH, &i)) != NULL;)
+        for (size_t k = 0; (ref = uplinks_each(o, r->host->node, &k)) != NULL;)
+            if (!is_misplaced_overlay(r, o, ref))
+                add_uplink(r, o, ref);
 }
 
-static void render_uplink_of(struct renderer *r, const struct object *o)
+static void attach_uplink(struct renderer *r, const struct object *o, const char *ref)
 {
     char name[IFNAME_BYTES];
-    const char *ref = object_text(o, "uplink", r->host->node);
-    if (ref == NULL)
-        return;
     render_ref(r, ref, name);
     const struct netif *rendered = render_find(r, name);
     const struct netif *actual = netstate_link(r->host->actual, name);
@@ -82,13 +94,28 @@ static void render_uplink_of(struct renderer *r, const struct object *o)
     const struct object *vlan = intent_find(r->in, KIND_VLAN, ref, r->host->node, NULL);
     const char *said = what(
         "the uplink %s of %s is missing on %s", ref, TITLE_OF(o), r->host->node);
+    const char *effect = uplinks_count(o, r->host->node) > 1 ? "the switch runs without that uplink"
+                                                             : "the switch runs without an uplink";
     if (!overlay && !vlan)
-        render_gone(
-            r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN, ref, said, "the switch runs without an uplink");
+        render_gone(r, o, RENDER_BLOCKED, ERR_REF_UNKNOWN, ref, said, effect);
     else
         render_note(r, o, overlay ? render_outcome_above(r, &overlay->id) : RENDER_BLOCKED,
-            ERR_REF_UNKNOWN, said, "the switch runs without an uplink",
+            ERR_REF_UNKNOWN, said, effect,
             offer(fix("repair the uplink first"), action_show(overlay ? overlay : vlan)));
+}
+
+static void render_uplink_of(struct renderer *r, const struct object *o)
+{
+    const char *ref;
+    for (size_t i = 0; (ref = uplinks_each(o, r->host->node, &i)) != NULL;) {
+        if (!is_misplaced_overlay(r, o, ref))
+            attach_uplink(r, o, ref);
+        else
+            render_note(r, o, RENDER_BLOCKED, ERR_REF_KIND,
+                what("%s cannot be the uplink of %s on %s", ref, TITLE_OF(o), r->host->node),
+                why("an overlay must be the only uplink of its switch"),
+                fix("remove %s or the other uplinks", ref));
+    }
 }
 
 static bool has_late_uplink(const struct renderer *r, const struct object *o)
@@ -155,7 +182,7 @@ static bool render_switch(struct renderer *r, const struct object *o)
     render_lease_note(r, o, o->name, o->name);
     struct netif *l = render_link(r, o, o->name, LINK_BRIDGE, "");
     render_bridge_common(r, o, l);
-    l->has_uplink = object_text(o, "uplink", node) != NULL;
+    l->has_uplink = uplinks_count(o, node) > 0;
     netif_set_uint(l, NA_BR_STP, object_bool(o, "stp", node));
     netif_set_uint(l, NA_BR_PRIORITY, object_uint(o, "stp_priority", node));
     netif_set_uint(l, NA_BR_AGEING, object_uint(o, "ageing_s", node) * CENTISECONDS);
@@ -190,7 +217,7 @@ static const struct object *leads_by_other_name(const struct here *h, const stru
 static void check_other_names(struct here *h, const struct netif *l)
 {
     const struct object *by = leads_by_other_name(h, l);
-    bool may_edit = by && nodes_is_local(&by->nodes) &&
+    bool may_edit = by && nodes_is_local(&by->nodes) && uplinks_count(by, h->node) == 1 &&
                     !map_get(&h->changed, by->id.b, sizeof(by->id.b));
     if (by)
         here_refuse(h, "/spec/uplink", ERR_UPLINK_TAKEN,
@@ -200,11 +227,8 @@ static void check_other_names(struct here *h, const struct netif *l)
                 may_edit ? action_set("free-uplink-altname", by, "uplink", NULL) : NULL));
 }
 
-static void validate_switch(struct here *h)
+static void check_uplink(struct here *h, const char *uplink)
 {
-    const char *uplink = object_text(h->o, "uplink", h->node);
-    if (!uplink)
-        return;
     const struct netif *l = here_link(h, uplink);
     if (is_port_of(h, l, h->own ? h->own : here_adopts(h)))
         return; /* it hangs there already */
@@ -231,6 +255,35 @@ static void validate_switch(struct here *h)
         check_other_names(h, l);
 }
 
+/* The rules warn of a loop, except for a new object that adopts a bridge. That needs a warning only
+ * if it adds an uplink or disables STP. */
+static void check_adopted_loop(struct here *h)
+{
+    if (!uplinks_may_loop(h->o, h->node) || !object_adopts(h->o) || h->own)
+        return;
+    const struct netif *bridge = here_adopts(h);
+    bool is_new = !bridge || (value_get(h->o->spec, "stp") && netif_uint(bridge, NA_BR_STP) != 0);
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(h->o, h->node, &i));)
+        is_new |= !is_port_of(h, here_link(h, uplink), bridge);
+    if (is_new)
+        here_warn(h, "/spec/uplink", ERR_CONFIRM_NEEDED,
+            what("%s can form a loop on %s", TITLE_OF(h->o), h->node),
+            why("STP is off; if the uplinks reach the same network, broadcasts circulate and "
+                "overload it"),
+            offer(fix("enable stp, use a bond for redundant links, or accept this if the networks "
+                      "are separate"),
+                action_repeat("yes")));
+}
+
+static void validate_switch(struct here *h)
+{
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(h->o, h->node, &i));)
+        check_uplink(h, uplink);
+    check_adopted_loop(h);
+}
+
 static void switch_needs(struct here *h)
 {
     here_need(h, KF_BRIDGE, "");
@@ -247,6 +300,8 @@ static const struct validate_text texts[] = {
         .why = "the interface is a bridge or the loopback, is not an Ethernet interface, or is a port of a bridge that kar does not manage"},
     {K(SWITCH), .refuses = "… is attached to another switch on …",
         .why = "another switch has the interface as its uplink, under an alternative name"},
+    {K(SWITCH), .warns = "… can form a loop on …",
+        .why = "a new object adopts a bridge, and leaves it with several uplinks and no STP, which it did not have before"},
     {0},
 };
 /* clang-format on */

@@ -24,8 +24,8 @@ static const struct netif *switch_of(const struct renderer *r, const struct obje
 /* A switch with one tunnel gets its MTU from its ports, after they are rendered. */
 static uint64_t mtu_of_overlay(const struct renderer *r, const struct netif *bridge)
 {
-    const char *tunnel = map_get_str(&r->leads, bridge->name);
-    return render_mtu_of(r, tunnel != NULL ? tunnel : bridge->name);
+    bool has_tunnel = map_get_str(&r->leads, bridge->name) != NULL;
+    return has_tunnel ? render_mtu_of_uplinks(r, bridge->name) : render_mtu_of(r, bridge->name);
 }
 
 static bool end_is_free(struct renderer *r, const struct object *o, const char *name)

@@ -133,6 +133,11 @@ static void render_kinds(struct renderer *r)
     }
 }
 
+static void leads_free(void *list)
+{
+    value_free(list);
+}
+
 void render_on(const struct intent *in, const struct ledger *l, const struct verdicts *v,
     const struct render_host *host, struct netstate *ret_desired, struct render_notes *ret_notes)
 {
@@ -190,7 +195,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     map_done(&r.links);
     map_done_with(&r.guests, free);
     map_done_with(&r.uplinks, free);
-    map_done_with(&r.leads, free);
+    map_done_with(&r.leads, leads_free);
     *ret_desired = out;
     *ret_notes = notes;
 }

@@ -3,6 +3,7 @@
  * Unless a command asks for it, an interface stays in another program's bridge or bond, and a
  * bridge gets no uplink beside the one that another program gave it. */
 #include "base/mem.h"
+#include "intent/kinds/uplinks.h"
 #include "netcfg/shared/shared_parts.h"
 #include "schema/action.h"
 
@@ -87,6 +88,30 @@ static void check_replacement(struct renderer *r, struct uplink *u, const char *
     }
 }
 
+/* Whether the object relies on STP, which the manager of its adopted bridge has turned off. */
+static bool lacks_stp(const struct renderer *r, const struct object *o)
+{
+    const struct shared_record *record = shared_find(r->shared, &o->id);
+    if (record == NULL || uplinks_count(o, r->host->node) < 2 || uplinks_may_loop(o, r->host->node))
+        return false;
+    SHARED_STATES (x, record)
+        if (x->setting->attr == NA_BR_STP)
+            return x->verdict == SHARED_DIFFERS || x->verdict == SHARED_SETTLING;
+    return false;
+}
+
+static void check_stp(struct renderer *r, struct uplink *u, const char *name)
+{
+    if (u->held || !lacks_stp(r, u->by) || is_in(netstate_link(r->host->actual, name), u->link))
+        return;
+    u->held = u->kept = r->notes->live = true;
+    render_note(r, u->by, RENDER_BLOCKED, ERR_MANAGED,
+        what("%s is not attached to %s on %s", name, u->by->name, r->host->node),
+        why("another program has turned off STP, so several uplinks could form a loop"),
+        offer(fix("enable STP on the host, or apply kar's version"),
+            action_call("apply-kar-version", "drift.take_kar", "node", r->host->node)));
+}
+
 void render_check_attachments(struct renderer *r)
 {
     const void *key;
@@ -106,6 +131,8 @@ void render_check_attachments(struct renderer *r)
         u->held |= u->kept && !is_in(l, u->link);
         r->notes->live |= u->kept;
     }
+    for (size_t i = 0; map_each(&r->uplinks, &i, &key, &n, (void **)&u);)
+        check_stp(r, u, what("%.*s", (int)n, (char *)key));
     for (size_t i = 0; map_each(&r->uplinks, &i, &key, &n, (void **)&u);)
         check_replacement(r, u, what("%.*s", (int)n, (char *)key));
 }

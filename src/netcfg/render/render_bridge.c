@@ -197,8 +197,9 @@ static const char *present_uplink(
 
 /* `uplink_vlans`, or else the VLANs in use on the switch. */
 static void add_uplink_vlans(struct renderer *r, const struct object *o, struct netif *l,
-    const struct netif *bridge, struct vlans_used *tagged)
+    const struct netif *bridge, struct vlans_used used)
 {
+    struct vlans_used *tagged = &used;
     const struct value *admitted = object_value(o, "uplink_vlans", r->host->node);
     const struct shared_state *shared = shared_state_of(shared_find(r->shared, &o->id), FORM_VLANS);
     const char *from = netif_is_adopted(bridge) ? present_uplink(r, l, bridge) : NULL;
@@ -247,7 +248,7 @@ void render_bridges(struct renderer *r)
         const struct netif *b = filtering_bridge(r, l);
         const struct uplink *u = render_uplink(r, l->name);
         if (b != NULL && u != NULL && strcmp(u->link, b->name) == 0)
-            add_uplink_vlans(r, u->by, l, b, used_of(&by_bridge, b));
+            add_uplink_vlans(r, u->by, l, b, *used_of(&by_bridge, b));
     }
     map_done_with(&by_bridge, free);
 }

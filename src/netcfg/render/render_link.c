@@ -167,6 +167,18 @@ uint64_t render_mtu_of(const struct renderer *r, const char *name)
     return l != NULL ? netif_uint(l, NA_MTU) : 0;
 }
 
+uint64_t render_mtu_of_uplinks(const struct renderer *r, const char *bridge)
+{
+    const struct value *uplinks = map_get_str(&r->leads, bridge);
+    uint64_t least = 0;
+    for (size_t i = 0; uplinks != NULL && i < uplinks->n; i++) {
+        uint64_t mtu = render_mtu_of(r, uplinks->v[i]->s);
+        if (mtu != 0 && (least == 0 || mtu < least))
+            least = mtu;
+    }
+    return least;
+}
+
 uint64_t render_mtu_of_bridge(const struct renderer *r, const char *bridge)
 {
     const struct netif *b = render_find(r, bridge);
@@ -174,8 +186,7 @@ uint64_t render_mtu_of_bridge(const struct renderer *r, const char *bridge)
         return render_mtu_of(r, bridge);
     if (netif_has(b, NA_MTU))
         return b->attr[NA_MTU].u;
-    const char *out = map_get_str(&r->leads, b->name);
-    return out != NULL ? render_mtu_of(r, out) : 0;
+    return render_mtu_of_uplinks(r, b->name);
 }
 
 struct mac render_mac(const struct renderer *r, const object_id *object, const char *role)

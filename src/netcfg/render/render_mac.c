@@ -5,7 +5,8 @@
  * programs started:
  *
  *   bond    `mac`, else that of the first member that had host addresses, else the first member's
- *   switch  `mac`, else the uplink's while the host is on the switch, else a generated one
+ *   switch  `mac`, else the uplink's while the host is on the switch, else a generated one; one of
+ *           several uplinks is chosen like a member
  *
  * A running bond keeps its address while that belongs to a member, and an adopted interface keeps
  * its own. Neither keeps the address of an interface that it releases. */
@@ -172,10 +173,29 @@ static bool runs_with_generated(
     return in_use;
 }
 
+/* The first uplink that had host addresses, else the first one; NULL: the bridge has none. */
+static const char *main_uplink(const struct renderer *r, const char *bridge)
+{
+    const struct value *uplinks = map_get_str(&r->leads, bridge);
+    struct candidates c = {0};
+    size_t best = 0;
+    for (size_t i = 0; uplinks != NULL && uplinks->n > 1 && i < uplinks->n; i++) {
+        const struct netif *is = netstate_link(r->host->actual, uplinks->v[i]->s);
+        const struct object *bond = render_bond_named(r, uplinks->v[i]->s);
+        enum host_claim before = c.claim;
+        if (is != NULL)
+            weigh(r, is, &c);
+        if (bond != NULL)
+            gather(r, bond, 0, &c);
+        best = c.claim > before ? i : best;
+    }
+    return uplinks != NULL ? uplinks->v[best]->s : NULL;
+}
+
 static void choose_for_switch(
     struct renderer *r, const struct object *o, struct netif *l, bool has_host)
 {
-    const char *uplink = map_get_str(&r->leads, l->name);
+    const char *uplink = main_uplink(r, l->name);
     bool adopted = netif_is_adopted(l);
     if (!adopted && (!has_host || uplink == NULL))
         return; /* render_bridge_common generated one */

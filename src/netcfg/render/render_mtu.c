@@ -48,9 +48,10 @@ static void render_bridge_mtus(struct renderer *r)
         if (l->kind != LINK_BRIDGE || l->borrowed || !netif_has(l, NA_UP) || netif_has(l, NA_MTU))
             continue;
         /* The uplink may be a veth, or not attached yet at boot. */
-        const char *uplink = map_get_str(&r->leads, l->name);
-        if (uplink != NULL && render_find(r, uplink) != NULL)
-            lower_to(&min[i], render_mtu_of(r, uplink));
+        const struct value *uplinks = map_get_str(&r->leads, l->name);
+        for (size_t k = 0; uplinks != NULL && k < uplinks->n; k++)
+            if (render_find(r, uplinks->v[k]->s) != NULL)
+                lower_to(&min[i], render_mtu_of(r, uplinks->v[k]->s));
         netif_set_uint(l, NA_MTU, min[i] != 0 ? min[i] : BRIDGE_MTU_DEFAULT);
     }
     free(min);

@@ -25,7 +25,7 @@ struct renderer {
     struct netstate replaced;    /* the manager's rows that edits in kar replace */
     struct map links;            /* name → index + 1 in out->links */
     struct map uplinks;          /* interface name → struct uplink */
-    struct map leads;            /* bridge → name of its uplink */
+    struct map leads;            /* bridge → list of the names of its uplinks */
     struct map guests;           /* port ID → its interface (kinds/port_existing.c) */
     char unused[IFNAME_BYTES];   /* cached by render_gone.c */
     bool unused_known;
@@ -69,7 +69,10 @@ void render_macs(struct renderer *r);
 /* kind_bond.c: the bond object of this name on the node, NULL when there is none. */
 const struct object *render_bond_named(const struct renderer *r, const char *name);
 const struct uplink *render_uplink(const struct renderer *r, const char *ifname);
+/* Adds an uplink to `leads`. */
 void render_leads(struct renderer *r, const char *bridge, const char *ifname);
+/* render_link.c: the smallest MTU among the uplinks of a bridge; 0: none is known. */
+uint64_t render_mtu_of_uplinks(const struct renderer *r, const char *bridge);
 /* The settings common to a switch and to an overlay's own switch. */
 void render_bridge_common(struct renderer *r, const struct object *o, struct netif *l);
 

@@ -141,10 +141,15 @@ static bool is_reverted(const struct shared_state *x)
 static bool is_lost(const struct shared_subject *s)
 {
     const struct shared_state *x = s->state;
-    const struct netif *uplink = x->setting->form == FORM_PORTS && x->object->n == 1
-                                     ? netstate_link(s->r->host->actual, x->object->v[0]->s)
-                                     : NULL;
-    return x->kernel->n == 0 && uplink != NULL && uplink->ours && !netif_is_adopted(uplink);
+    if (x->setting->form != FORM_PORTS || !set_includes(x->object, x->kernel) ||
+        (s->record->kind != KIND_SWITCH && x->object->n != 1))
+        return false;
+    for (size_t i = 0; i < x->object->n; i++) {
+        const struct netif *l = netstate_link(s->r->host->actual, x->object->v[i]->s);
+        if (!set_has(x->kernel, x->object->v[i]) && (l == NULL || !l->ours || netif_is_adopted(l)))
+            return false;
+    }
+    return true;
 }
 
 static enum shared_verdict verdict_of(const struct shared_subject *s)
@@ -216,7 +221,8 @@ static bool compare_setting(struct shared_subject s, struct shared_state *x)
 }
 
 /* A manager that is still at work would fail, or undo kar's change. A bridge's two uplinks may be
- * a loop and cannot wait; nor can the MTU of a NIC, which the links above it need. */
+ * a loop and cannot wait, nor can the STP that they need; nor can the MTU of a NIC, which the links
+ * above it need. */
 static bool may_wait(const struct shared_record *record, const struct shared_state *x)
 {
     if (x->verdict != SHARED_APPLY)
@@ -224,6 +230,11 @@ static bool may_wait(const struct shared_record *record, const struct shared_sta
     bool is_uplink = record->kind == KIND_SWITCH && x->setting->form == FORM_PORTS;
     if (x->pending || (is_uplink && set_includes(x->kernel, x->object)))
         return false;
+    if (x->setting->attr == NA_BR_STP && shared_attribute(x->setting, shared_target(x)).u != 0) {
+        const struct value *uplinks = shared_state_of(record, FORM_PORTS)->kernel;
+        if (uplinks != NULL && uplinks->n > 1)
+            return false;
+    }
     return is_adopted(record) || has_rows(x);
 }
 

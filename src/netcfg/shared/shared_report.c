@@ -160,7 +160,8 @@ static bool put_setting(struct value *patch, const struct object *o, const char 
         put(patch, o, f->name, only != NULL ? next_hops(only->s) : NULL);
         return only != NULL;
     default:
-        only = setting->form == FORM_PORTS && f->flags & FIELD_LIST ? set : only;
+        if (setting->form == FORM_PORTS && (only == NULL || !(f->flags & FIELD_BARE_SINGLE)))
+            only = set;
         put(patch, o, f->name, only != NULL ? value_clone(only) : NULL);
         return true;
     }

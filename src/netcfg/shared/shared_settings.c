@@ -156,21 +156,37 @@ static struct value *vlan_ranges(const bool has[VLANS])
 }
 
 /* An untagged VLAN stays untagged, also if the object's range includes it. */
-static struct value *vlans_of_link(const struct shared_subject *s, const struct netif *bridge)
+static struct value *vlans_of_port(const struct shared_subject *s, const char *port)
 {
     const struct netstate *actual = s->r->host->actual;
-    const struct value *ports = shared_state_of(s->record, FORM_PORTS)->kernel;
     bool has[VLANS] = {0}, listed[VLANS] = {0};
-    if (ports == NULL || ports->n == 0 || netif_uint(bridge, NA_BR_VLAN_FILTERING) == 0)
-        return NULL;
     if (s->wanted != NULL && s->wanted->n > 0)
         mark_vlans(s->wanted->v[0], listed);
-    ROWS_OF_LINK(actual->vlans, i, ports->v[0]->s)
+    ROWS_OF_LINK(actual->vlans, i, port)
     {
         const struct netvlan *v = &actual->vlans.v[i];
         has[v->vid % VLANS] = listed[v->vid % VLANS] || (!v->untagged && !v->pvid);
     }
     return vlan_ranges(has);
+}
+
+/* Has several elements if the uplinks differ. */
+static struct value *vlans_of_uplinks(const struct shared_subject *s, const struct netif *bridge)
+{
+    const struct value *ports = shared_state_of(s->record, FORM_PORTS)->kernel;
+    struct value *set = value_list();
+    bool lacks = false;
+    if (ports == NULL || netif_uint(bridge, NA_BR_VLAN_FILTERING) == 0)
+        return set;
+    for (size_t i = 0; i < ports->n; i++) {
+        struct value *v = vlans_of_port(s, ports->v[i]->s);
+        lacks |= v == NULL;
+        if (v != NULL)
+            set_insert(set, v);
+    }
+    if (lacks && set->n > 0)
+        set_insert(set, value_list());
+    return set;
 }
 
 /* --- any setting ------------------------------------------------------------------------------ */
@@ -228,7 +244,7 @@ struct value *shared_of_kernel(const struct shared_subject *s)
     if (setting->form == FORM_PORTS)
         return ports_of_link(s, l);
     if (setting->form == FORM_VLANS)
-        return set_of(vlans_of_link(s, l));
+        return vlans_of_uplinks(s, l);
     if (!netif_has(l, setting->attr) && netattrs[setting->attr].flags & NETATTR_OPTIONAL)
         return set_without(s->wanted, NULL); /* this kernel lacks it */
     return set_of(netif_has(l, setting->attr) ? attribute_of_link(s, l) : NULL);

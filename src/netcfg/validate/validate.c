@@ -12,6 +12,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/role.h"
+#include "intent/kinds/uplinks.h"
 #include "intent/project/project.h"
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/management.h"
@@ -263,11 +264,13 @@ static bool has_member(const struct here *h, const struct object *o, const struc
  */
 static bool moves_to_edited(const struct here *h, const struct netif *l)
 {
-    const char *name = value_get(h->o->spec, "uplink") ? object_text(h->o, "uplink", h->node)
-                                                       : NULL;
-    const struct netif *uplink = name ? here_link(h, name) : NULL;
-    return !ID_IS_ZERO(&h->ops[h->index].object->id) &&
-           (uplink == l || has_member(h, uplink ? intent_get(h->in, &uplink->owner) : h->o, l));
+    const char *name;
+    bool moves = has_member(h, h->o, l);
+    for (size_t i = 0; !moves && (name = uplinks_each(h->o, h->node, &i));) {
+        const struct netif *uplink = here_link(h, name);
+        moves = uplink == l || (uplink && has_member(h, intent_get(h->in, &uplink->owner), l));
+    }
+    return moves && !ID_IS_ZERO(&h->ops[h->index].object->id);
 }
 
 static void check_address(struct here *h, const struct take *t)

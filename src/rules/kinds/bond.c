@@ -6,6 +6,7 @@
 
 #include "intent/ifname.h"
 #include "intent/kinds/nic.h"
+#include "intent/kinds/uplinks.h"
 #include "rules/kind.h"
 #include "rules/kinds/bond.h"
 
@@ -263,7 +264,6 @@ static const char *used_by(const struct object *o, const char *node, const char 
         const char *field, *at;
     } rows[] = {
         {KIND_VLAN, "parent", "/spec/parent"},
-        {KIND_SWITCH, "uplink", "/spec/uplink"},
         {KIND_OVERLAY, "underlay", "/spec/underlay"},
     };
     for (size_t i = 0; i < ARRAY_LEN(rows); i++)
@@ -275,9 +275,8 @@ static const char *used_by(const struct object *o, const char *node, const char 
     return o->kind == KIND_NIC && !nic_sets_link(o) ? NULL : o->name;
 }
 
-static void rule_member_used(struct rules *r)
+static void check_not_member(struct rules *r, const char *name, const char *field)
 {
-    const char *field, *name = used_by(r->o, r->node, &field);
     const struct site *site = rules_site(r, r->state);
     const struct object *bond = name ? bond_above(site, name) : NULL;
     if (!bond)
@@ -288,6 +287,17 @@ static void rule_member_used(struct rules *r)
         offer(r->o->kind == KIND_NIC ? fix("configure bond %s instead of its member", bond->name)
                                      : fix("use bond %s, or another interface", bond->name),
             action_show(OTHER(r, bond))));
+}
+
+static void rule_member_used(struct rules *r)
+{
+    const char *field, *name;
+    for (size_t i = 0; (name = uplinks_each(r->o, r->node, &i));)
+        check_not_member(r, name, "/spec/uplink");
+    if (r->o->kind == KIND_SWITCH)
+        return;
+    name = used_by(r->o, r->node, &field);
+    check_not_member(r, name, field);
 }
 
 /* --- the kind --- */

@@ -20,7 +20,7 @@ void rule_overlay_source_ports(struct rules *r);
                "UDP checksums, and a Geneve device takes its source address from the route"}, \
     {"overlay-uplink", RULE_SITE, K(SWITCH), rule_overlay_uplink, .merge = MERGE_AUDIT, \
         .refuses = "… cannot be the uplink of …", \
-        .why = "a switch has one uplink, and a Geneve or gretap mesh has one interface per remote endpoint"}, \
+        .why = "an uplink is one interface, and a Geneve or gretap mesh has one interface per remote endpoint"}, \
     {"overlay-group", RULE_OBJECT, K(OVERLAY), rule_overlay_group, .merge = MERGE_STATE, \
         .refuses = "… is not a multicast address\n" \
                    "the group … is not an IPv… address\n" \

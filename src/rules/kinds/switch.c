@@ -1,7 +1,9 @@
 /* switch.c: uplinks and limits of switches. */
 #include <string.h>
 
+#include "base/name.h"
 #include "intent/ifname.h"
+#include "intent/kinds/uplinks.h"
 #include "intent/kinds/vale.h"
 #include "rules/kind.h"
 #include "rules/kinds/guest_network.h"
@@ -13,10 +15,14 @@ static bool on_switch(struct rules *r, const struct object *vlan)
     return vlan_stack_of(r->in, vlan, r->node).on_switch != NULL;
 }
 
-static void rule_uplink_kind(struct rules *r)
+static void check_uplink_kind(struct rules *r, const char *uplink)
 {
-    const char *uplink = object_text(r->o, "uplink", r->node);
-    const struct object *maker = uplink ? site_maker(rules_site(r, r->state), uplink) : NULL;
+    const struct object *maker = site_maker(rules_site(r, r->state), uplink);
+    if (maker && maker->kind == KIND_OVERLAY && uplinks_count(r->o, r->node) > 1)
+        rule_refuse(r, "/spec/uplink", ERR_REF_KIND,
+            what("%s cannot be the uplink of %s on %s", uplink, TITLE_OF(r->o), r->node),
+            why("an overlay must be the only uplink of its switch"),
+            fix("remove %s or the other uplinks", uplink));
     if (!maker || (rules_carries(maker->kind, KIND_SWITCH) &&
                       !(maker->kind == KIND_VLAN && on_switch(r, maker))))
         return;
@@ -32,6 +38,45 @@ static void rule_uplink_kind(struct rules *r)
                   (unsigned)object_uint(maker, "tag", r->node))
             : offer(
                   fix("choose a NIC, bond, VLAN or overlay as the uplink"), action_nics(r->node)));
+}
+
+static void rule_uplink_kind(struct rules *r)
+{
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(r->o, r->node, &i));)
+        check_uplink_kind(r, uplink);
+}
+
+/* The schema refuses equal names, but a role is another name for an interface. */
+static void rule_uplink_twice(struct rules *r)
+{
+    const char *a, *b;
+    for (size_t i = 0; (a = uplinks_each(r->o, r->node, &i));)
+        for (size_t k = i; (b = uplinks_each(r->o, r->node, &k));)
+            if (ifname_same(intent_ifname(r->in, r->node, a), intent_ifname(r->in, r->node, b)))
+                rule_refuse(r, "/spec/uplink", ERR_FIELD_CONFLICT,
+                    what("%s lists an uplink twice on %s", TITLE_OF(r->o), r->node),
+                    why("%s and %s are the same interface", a, b), fix("remove one of them"));
+}
+
+/* A bridge that is being adopted may have these uplinks already, which only its node can tell
+ * (netcfg/kinds/kind_switch.c). */
+static void rule_uplink_loop(struct rules *r)
+{
+    const struct subject *s = rules_subject(r, &r->o->id);
+    struct words names = {0};
+    const char *uplink;
+    if (!uplinks_may_loop(r->o, r->node) || (s && !s->before && object_is(r->o, "adopt", NULL)))
+        return;
+    for (size_t i = 0; (uplink = uplinks_each(r->o, r->node, &i));)
+        words_add(&names, uplink);
+    rule_warn(r, "/spec/uplink", ERR_CONFIRM_NEEDED,
+        what("%s can form a loop through %s on %s", TITLE_OF(r->o), words_text(&names), r->node),
+        why("STP is off; if the uplinks reach the same network, broadcasts circulate and overload "
+            "it"),
+        offer(fix("enable stp, use a bond for redundant links, or accept this if the networks are "
+                  "separate"),
+            action_repeat("yes")));
 }
 
 /* Also an interface that a hypervisor makes and a port of ours attaches. */
@@ -177,23 +222,29 @@ static void takes_of_switch(struct site *s, const struct object *o)
     site_add_name(s, o, TAKE_ITSELF, "/name", o->name);
     site_add_addresses(s, o);
     s->switches[SWITCH_PLAIN]++;
-    const char *uplink = object_text(o, "uplink", s->node);
-    if (!uplink)
-        return;
-    site_add_user(s, o, "uplink", uplink);
-    /* An overlay that leads out of a switch makes none of its own. */
-    const struct object *maker = site_maker(s, uplink);
-    if (maker && makes_switch(maker))
-        s->switches[switch_class_of(maker)]--;
-    site_add_take(s, o, TAKE_SLAVE, TAKE_ITSELF, "/spec/uplink",
-        ifname_key(intent_ifname(s->in, s->node, uplink), (char[IFNAME_KEY]){0}));
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(o, s->node, &i));) {
+        site_add_user(s, o, "uplink", uplink);
+        /* An overlay that leads out of a switch makes none of its own. */
+        const struct object *maker = site_maker(s, uplink);
+        if (maker && makes_switch(maker))
+            s->switches[switch_class_of(maker)]--;
+        site_add_take(s, o, TAKE_SLAVE, TAKE_ITSELF, "/spec/uplink",
+            ifname_key(intent_ifname(s->in, s->node, uplink), (char[IFNAME_KEY]){0}));
+    }
 }
 
 /* clang-format off */
 static const struct rule rows[] = {
     {"uplink-kind", RULE_SITE, K(SWITCH), rule_uplink_kind, .merge = MERGE_STATE,
         .refuses = "… cannot be the uplink of … on …",
-        .why = "an uplink is a NIC, a bond, a VLAN on one of these, or an overlay"},
+        .why = "an uplink is a NIC, a bond, a VLAN on one of these, or an overlay, which must be the only uplink"},
+    {"uplink-twice", RULE_SITE, K(SWITCH), rule_uplink_twice, .merge = MERGE_STATE,
+        .refuses = "… lists an uplink twice on …",
+        .why = "two names, such as a role and an interface name, refer to the same interface"},
+    {"uplink-loop", RULE_SITE, K(SWITCH), rule_uplink_loop,
+        .warns = "… can form a loop through … on …",
+        .why = "the switch has several uplinks and no STP"},
     {"uplink-taken", RULE_SITE, K(SWITCH) | K(PORT), rule_uplink_taken, .merge = MERGE_ADMISSION,
         .refuses = "… is attached to another switch on …",
         .why = "an interface can be attached to only one switch"},

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "intent/ifname.h"
+#include "intent/kinds/uplinks.h"
 #include "rules/kind.h"
 
 struct vlan_stack vlan_stack_of(const struct intent *in, const struct object *o, const char *node)
@@ -69,9 +70,10 @@ static const char *parent_refusal(struct rules *r, const struct object *maker, s
     if (stack.beneath >= VLANS_STACKED_MAX)
         return err_text_format(
             t, "the parents form a loop, or stack more than %d VLANs", VLANS_STACKED_MAX);
-    const char *uplink = stack.on_switch ? object_text(stack.on_switch, "uplink", r->node) : NULL;
-    if (uplink && site_maker(rules_site(r, r->state), uplink) == r->o)
-        return err_text_format(t, "%s is the uplink of that switch", TITLE_OF(r->o));
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(stack.on_switch, r->node, &i));)
+        if (site_maker(rules_site(r, r->state), uplink) == r->o)
+            return err_text_format(t, "%s is the uplink of that switch", TITLE_OF(r->o));
     return NULL;
 }
 
@@ -165,12 +167,9 @@ static void rule_vlan_on_uplink(struct rules *r)
                 r->s->before ? NULL : create_on_switch(r->o, on), action_repeat("yes")));
 }
 
-void rule_uplink_carries_vlans(struct rules *r)
+static void check_vlans_on_uplink(struct rules *r, const char *uplink)
 {
     const struct site *site = rules_site(r, r->state);
-    const char *uplink = object_text(r->o, "uplink", r->node);
-    if (!uplink || kept_here(r, "uplink"))
-        return;
     for (const struct user *u = NULL; (u = site_user(site, uplink, u));) {
         if (u->by->kind != KIND_VLAN)
             continue;
@@ -187,16 +186,16 @@ void rule_uplink_carries_vlans(struct rules *r)
     }
 }
 
-/* A port that gets a VLAN which the host has beside the switch. */
-void rule_port_gets_no_vlan(struct rules *r)
+void rule_uplink_carries_vlans(struct rules *r)
+{
+    const char *uplink;
+    for (size_t i = 0; (uplink = uplinks_each(r->o, r->node, &i)) && !kept_here(r, "uplink");)
+        check_vlans_on_uplink(r, uplink);
+}
+
+static void check_port_vlans(struct rules *r, const struct object *on, const char *uplink)
 {
     const struct site *site = rules_site(r, r->state);
-    const struct object *on = site_bridge_of(site, r->o);
-    const char *uplink = on && on->kind == KIND_SWITCH ? object_text(on, "uplink", r->node) : NULL;
-    const struct subject *s = uplink ? rules_subject(r, &on->id) : NULL;
-    if (!uplink || (s && !s->before) ||
-        (kept_here(r, "switch") && kept_here(r, "vlan") && kept_here(r, "trunk")))
-        return; /* a new switch is told itself */
     for (const struct user *u = NULL; (u = site_user(site, uplink, u));) {
         const struct subject *vlan = rules_subject(r, &u->by->id);
         if (u->by->kind != KIND_VLAN || (vlan && !vlan->before))
@@ -209,6 +208,19 @@ void rule_port_gets_no_vlan(struct rules *r)
                 why("%s receives these frames instead of %s", TITLE_OF(u->by), TITLE_OF(on)),
                 move_to_switch(r, u->by, on, &(struct fix){.advice_n = 0}));
     }
+}
+
+/* A port that gets a VLAN which the host has beside the switch. */
+void rule_port_gets_no_vlan(struct rules *r)
+{
+    const struct object *on = site_bridge_of(rules_site(r, r->state), r->o);
+    const struct subject *s = on ? rules_subject(r, &on->id) : NULL;
+    const char *uplink;
+    if (uplinks_count(on, r->node) == 0 || (s && !s->before) ||
+        (kept_here(r, "switch") && kept_here(r, "vlan") && kept_here(r, "trunk")))
+        return; /* a new switch is told itself */
+    for (size_t i = 0; (uplink = uplinks_each(on, r->node, &i));)
+        check_port_vlans(r, on, uplink);
 }
 
 /* What the objects say of MTUs; what the kernel has is compared by validate. */

@@ -6,6 +6,7 @@
 
 #include "agent/probe/arp_watch.h"
 #include "base/mem.h"
+#include "intent/kinds/uplinks.h"
 #include "intent/words.h"
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
@@ -81,8 +82,14 @@ static bool find_link(const struct search *s, const char *ref, int depth, struct
     const struct netif *l = netstate_link(s->actual, name);
     if (l)
         return use_link(s, l, ret);
-    if ((o = intent_find(in, KIND_SWITCH, name, s->node, NULL)))
-        return find_link(s, object_text(o, "uplink", s->node), depth + 1, ret);
+    o = intent_find(in, KIND_SWITCH, name, s->node, NULL);
+    for (size_t i = 0; (ref = uplinks_each(o, s->node, &i));) {
+        struct arp_probe probe = *ret;
+        if (!find_link(s, ref, depth + 1, &probe))
+            continue;
+        *ret = probe;
+        return true;
+    }
     if ((o = intent_find(in, KIND_VLAN, name, s->node, NULL)) && ret->tag == 0) {
         const char *protocol = object_text(o, "protocol", s->node);
         ret->tag = (uint16_t)object_uint(o, "tag", s->node);

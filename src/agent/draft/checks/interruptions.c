@@ -4,6 +4,7 @@
 #include "agent/draft/checks/checks.h"
 #include "base/map.h"
 #include "intent/ifname.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/plan/kop_describe.h"
 #include "schema/action.h"
 
@@ -13,7 +14,7 @@ static bool stands_on(const struct netif *l, enum netattr attr, const char *name
 }
 
 /* Whether traffic is lost while the object's link is down. None is on a port that no guest has
- * opened, or on a switch that has only its uplink. */
+ * opened, or on a switch that has only its uplinks. */
 static bool is_used(const struct agent *a, const struct object *o, const struct netstate *actual)
 {
     const struct netif *own = netstate_link_of(actual, &o->id, o->name);
@@ -21,12 +22,10 @@ static bool is_used(const struct agent *a, const struct object *o, const struct 
         return own->carrier;
     if (o->kind != KIND_SWITCH || !own)
         return true;
-    const char *uplink = object_text(o, "uplink", a->node);
-    uplink = uplink ? intent_ifname(a->intent, a->node, uplink) : "";
     for (size_t i = 0; i < actual->links.n; i++) {
         const struct netif *l = &actual->links.v[i];
         if (stands_on(l, NA_PARENT, own->name) ||
-            (stands_on(l, NA_MASTER, own->name) && !ifname_same(l->name, uplink)))
+            (stands_on(l, NA_MASTER, own->name) && !uplinks_include(a->intent, o, a->node, l)))
             return true;
     }
     for (size_t i = 0; i < actual->addrs.n; i++)

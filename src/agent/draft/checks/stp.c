@@ -8,6 +8,7 @@
 
 #include "agent/draft/checks/checks.h"
 #include "agent/state.h"
+#include "intent/kinds/uplinks.h"
 #include "intent/words.h"
 #include "netcfg/host/hostrows.h"
 #include "schema/action.h"
@@ -45,6 +46,10 @@ static const struct netaddr *moved(
 static struct value *without_stp(const struct agent *a, const struct object *o)
 {
     const struct value *uplink = value_get(o->spec, "uplink");
+    bool is_map = value_is(uplink, VALUE_MAP);
+    for (size_t i = 0; is_map && i < uplink->n; i++)
+        if (value_is(uplink->v[i], VALUE_LIST)) /* another node would get a loop */
+            return NULL;
     if (!uplink)
         return NULL;
     struct value *action = intent_get(a->intent, &o->id)
@@ -65,9 +70,14 @@ static void warn(
         why("%s has STP enabled, so %s goes through the listening and learning states before it "
             "forwards",
             TITLE_OF(o), uplink),
-        offer(fix("attach the uplink with STP off and enable STP in a second change, or accept the "
-                  "outage"),
-            without_stp(a, o), action_repeat("yes")));
+        uplinks_count(o, a->node) > 1 ? offer(fix("attach only %s with STP off, then enable STP "
+                                                  "and add the other uplinks; or accept the outage",
+                                                  uplink),
+                                            action_repeat("yes"))
+                                      : offer(fix("attach the uplink with STP off and enable STP "
+                                                  "in a second change, or accept the "
+                                                  "outage"),
+                                            without_stp(a, o), action_repeat("yes")));
     err_at(w, "/docs/%zu/spec/stp", d->doc_of_op[op]);
 }
 
