@@ -58,6 +58,10 @@ const struct field switch_fields[] = {
     {"uplink_vlans", F_VLANS, SCOPED, {1, VLAN_MAX}, .acts = "IFLA_BRIDGE_VLAN_INFO of the uplink",
      SINCE_ON_NODE(0_3), .label = "VLANs on the uplink", .group = GROUP_ADVANCED,
      .help = "tagged VLANs allowed on the uplink, with VLAN filtering; unset: those that the ports use"},
+    {"native_vlan", F_UINT, SCOPED, {0, VLAN_MAX}, .acts = "IFLA_BRIDGE_VLAN_INFO of the uplink (pvid, untagged)",
+     SINCE_ON_NODE(0_5), .label = "native VLAN of the uplink", .group = GROUP_ADVANCED,
+     .help = "VLAN that is untagged on the uplink, with VLAN filtering; 0: none, so untagged frames are dropped; unset: "
+             "1; an adopted bridge keeps its own"},
     {"mac", F_MAC, PER_NODE | SCOPED, .acts = "IFLA_ADDRESS",
      SINCE_ON_NODE(0_3), .label = "MAC address", .group = GROUP_ADVANCED,
      .help = "MAC address; unset: the uplink's while the host has an address on the switch, else a generated one"},

@@ -25,3 +25,9 @@ bool uplinks_may_loop(const struct object *o, const char *node)
 {
     return uplinks_count(o, node) > 1 && !object_bool(o, "stp", node);
 }
+
+uint16_t uplinks_native_vlan(const struct object *o)
+{
+    const struct value *v = object_value(o, "native_vlan", NULL);
+    return v ? (uint16_t)v->i : NATIVE_VLAN_DEFAULT;
+}

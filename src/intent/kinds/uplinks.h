@@ -7,6 +7,8 @@
 
 #include "intent/intent.h"
 
+enum { NATIVE_VLAN_NONE = 0, NATIVE_VLAN_DEFAULT = 1 };
+
 /* The names as the object has them: for (size_t i = 0; (name = uplinks_each(o, node, &i));)
  * `o` may be NULL or of any kind. */
 const char *uplinks_each(const struct object *o, const char *node, size_t *cursor);
@@ -14,5 +16,7 @@ size_t uplinks_count(const struct object *o, const char *node);
 
 /* Whether the switch has several uplinks and no STP. */
 bool uplinks_may_loop(const struct object *o, const char *node);
+/* The field `native_vlan` of a switch, or its default. */
+uint16_t uplinks_native_vlan(const struct object *o);
 
 #endif

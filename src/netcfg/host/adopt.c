@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "netcfg/host/floating.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
 #include "rules/kinds/bond.h"
@@ -51,11 +52,21 @@ static void add_uint(struct value *spec, const char *field, const struct netif *
         value_set_int(spec, field, (int64_t)l->attr[a].u);
 }
 
+void adopt_native_vlan(const struct netstate *s, const struct netif *bridge,
+    const struct value *uplinks, struct value *spec)
+{
+    int vid = uplinks_common_native_vlan(s, uplinks);
+    bool is_set = netif_uint(bridge, NA_BR_VLAN_FILTERING) != 0 && vid != NATIVE_VLAN_OTHER &&
+                  vid != NATIVE_VLAN_DEFAULT;
+    value_set(spec, "native_vlan", is_set ? value_int(vid) : NULL);
+}
+
 static void switch_spec(const struct netstate *s, const struct netif *l, struct value *spec)
 {
     struct value *uplinks = adopt_uplinks(s, l);
     if (uplinks->n > 0)
         value_set(spec, "uplink", value_clone(uplinks->n == 1 ? uplinks->v[0] : uplinks));
+    adopt_native_vlan(s, l, uplinks, spec);
     value_free(uplinks);
     value_set_bool(spec, "stp", netif_uint(l, NA_BR_STP) != 0);
     add_uint(spec, "stp_priority", l, NA_BR_PRIORITY);

@@ -33,6 +33,11 @@ bool adopt_may_be_uplink(const struct netif *l);
  * bridge has is the first. */
 struct value *adopt_uplinks(const struct netstate *s, const struct netif *bridge);
 
+/* Sets `native_vlan` if these uplinks share one other than the default. Older nodes cannot edit an
+ * object that has the field. */
+void adopt_native_vlan(const struct netstate *s, const struct netif *bridge,
+    const struct value *uplinks, struct value *spec);
+
 /* {kind, spec} of the switch, bond or VLAN that says of the interface what is so: the plan that
  * makes it an object changes nothing but its mark. NULL: it is none that can be adopted. The
  * caller's. */

@@ -67,15 +67,20 @@ static void import_tagged_vlans(struct importer *im, const struct netif *bridge,
         "they differ, and a switch has the same VLANs on all its uplinks");
 }
 
-static void omit_untagged_vlans(struct importer *im, const char *uplink)
+/* Reports what differs from a single native VLAN, which is that of the spec. */
+static void omit_untagged_vlans(struct importer *im, const char *uplink, const struct value *spec)
 {
+    const char *reason =
+        "a switch has one native VLAN, which is untagged in both directions on all uplinks";
+    int64_t native = value_get_int(spec, "native_vlan", NATIVE_VLAN_DEFAULT);
     ROWS_OF_LINK(im->s->vlans, i, uplink)
     {
         const struct netvlan *v = &im->s->vlans.v[i];
-        if (!is_tagged(v) && v->vid != NATIVE_VLAN_DEFAULT)
-            import_omit(im, uplink, what("untagged VLAN %u of %s", v->vid, uplink),
-                "the untagged VLAN of an uplink is 1");
+        if (!is_tagged(v) && (v->vid != native || !v->pvid || !v->untagged))
+            import_omit(im, uplink, what("untagged VLAN %u of %s", v->vid, uplink), reason);
     }
+    if (native != NATIVE_VLAN_NONE && uplink_native_vlan(im->s, uplink) == NATIVE_VLAN_NONE)
+        import_omit(im, uplink, what("the lack of a native VLAN on %s", uplink), reason);
 }
 
 const struct netif *import_uplinks(
@@ -84,10 +89,11 @@ const struct netif *import_uplinks(
     struct value *uplinks = uplinks_of(im, bridge);
     const struct netif *first = uplinks->n > 0 ? netstate_link(im->s, uplinks->v[0]->s) : NULL;
     set_uplinks(spec, uplinks);
+    adopt_native_vlan(im->s, bridge, uplinks, spec);
     if (first != NULL && netif_uint(bridge, NA_BR_VLAN_FILTERING) != 0) {
         import_tagged_vlans(im, bridge, uplinks, spec);
         for (size_t i = 0; i < uplinks->n; i++)
-            omit_untagged_vlans(im, uplinks->v[i]->s);
+            omit_untagged_vlans(im, uplinks->v[i]->s, spec);
     }
     value_free(uplinks);
     return first;
@@ -123,4 +129,9 @@ void import_extend_switch(
     struct importer *im, const struct netif *bridge, const struct object *o, struct value *spec)
 {
     add_unlisted_uplinks(im, bridge, o, spec);
+    struct value *uplinks = uplinks_of(im, bridge);
+    if (!value_get(spec, "native_vlan") && value_get(spec, "uplink") &&
+        value_get_bool(spec, "vlan_filtering", false))
+        adopt_native_vlan(im->s, bridge, uplinks, spec);
+    value_free(uplinks);
 }

@@ -25,3 +25,12 @@ int uplink_native_vlan(const struct netstate *s, const char *link)
     }
     return NATIVE_VLAN_NONE;
 }
+
+int uplinks_common_native_vlan(const struct netstate *s, const struct value *links)
+{
+    int vid = links->n > 0 ? uplink_native_vlan(s, links->v[0]->s) : NATIVE_VLAN_OTHER;
+    for (size_t i = 1; i < links->n; i++)
+        if (uplink_native_vlan(s, links->v[i]->s) != vid)
+            return NATIVE_VLAN_OTHER;
+    return vid;
+}

@@ -276,12 +276,57 @@ static void check_adopted_loop(struct here *h)
                 action_repeat("yes")));
 }
 
+static bool has_global_address(const struct here *h, const struct netif *l)
+{
+    ROWS_OF_LINK(h->actual->addrs, i, l->name)
+    {
+        if (!ip_is_link_local(&h->actual->addrs.v[i].prefix.ip))
+            return true;
+    }
+    return false;
+}
+
+/* The link whose addresses are now untagged on the uplink's wire, and then in VLAN 1 of the switch;
+ * NULL: there is none. */
+static const struct netif *untagged_host_link(const struct here *h, const char *uplink)
+{
+    const struct netif *l = here_link(h, uplink), *bridge = h->own ? h->own : here_adopts(h);
+    if (!is_port_of(h, l, bridge))
+        return l && has_global_address(h, l) ? l : NULL;
+    bool is_untagged = netif_uint(bridge, NA_BR_VLAN_FILTERING) == 0 ||
+                       uplink_native_vlan(h->actual, l->name) == NATIVE_VLAN_DEFAULT;
+    return is_untagged && has_global_address(h, bridge) ? bridge : NULL;
+}
+
+static void check_native_vlan(struct here *h)
+{
+    const struct netif *l = NULL;
+    const char *uplink;
+    unsigned native = uplinks_native_vlan(h->o);
+    for (size_t i = 0;
+         native != NATIVE_VLAN_DEFAULT && !l && (uplink = uplinks_each(h->o, h->node, &i));)
+        l = untagged_host_link(h, uplink);
+    if (l)
+        here_warn(h, "/spec/native_vlan", ERR_CONFIRM_NEEDED,
+            what("the addresses of %s leave the untagged network on %s", l->name, h->node),
+            why("the host's addresses on a switch are in VLAN 1, which is no longer the native "
+                "VLAN"),
+            offer(
+                native != NATIVE_VLAN_NONE
+                    ? fix("in the same change, move them to a VLAN with the parent %s and the tag "
+                          "%u",
+                          h->o->name, native)
+                    : fix("in the same change, move them to a VLAN with the parent %s", h->o->name),
+                action_repeat("yes")));
+}
+
 static void validate_switch(struct here *h)
 {
     const char *uplink;
     for (size_t i = 0; (uplink = uplinks_each(h->o, h->node, &i));)
         check_uplink(h, uplink);
     check_adopted_loop(h);
+    check_native_vlan(h);
 }
 
 static void switch_needs(struct here *h)
@@ -302,6 +347,8 @@ static const struct validate_text texts[] = {
         .why = "another switch has the interface as its uplink, under an alternative name"},
     {K(SWITCH), .warns = "… can form a loop on …",
         .why = "a new object adopts a bridge, and leaves it with several uplinks and no STP, which it did not have before"},
+    {K(SWITCH), .warns = "the addresses of … leave the untagged network on …",
+        .why = "the host has addresses on the switch or its uplink, and `native_vlan` changes from 1 to another value"},
     {0},
 };
 /* clang-format on */

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "intent/kinds/hypervisor.h"
 #include "netcfg/host/guest.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/kinds/port_existing.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/shared/shared.h"
@@ -163,20 +164,44 @@ static void add_host_vlans(struct renderer *r, struct map *by_bridge)
     }
 }
 
+/* The VLANs of one uplink. */
+struct uplink_vlans {
+    const struct netif *link, *bridge;
+    const struct object *by;
+    struct vlans_used tagged;
+    bool sets_tagged, sets_native; /* otherwise the kernel's are kept */
+    uint16_t native;
+};
+
+static bool keeps_former_native(
+    const struct renderer *r, const struct uplink_vlans *u, uint16_t vid)
+{
+    const struct value *listed = object_value(u->by, "uplink_vlans", r->host->node);
+    struct uint_range range;
+    for (size_t i = 0; schema_vlans_each(listed, &i, &range);)
+        if (vid >= range.first && vid <= range.last)
+            return true;
+    return listed == NULL;
+}
+
 /* The uplink of an adopted bridge keeps its VLANs, or inherits those of the one that it replaces.
- */
-static void keep_vlans(struct renderer *r, const char *from, const struct netif *l,
-    const object_id *owner, bool only_untagged, struct vlans_used *tagged)
+ * A former native VLAN stays as a tagged one, unless `uplink_vlans` excludes it. */
+static void keep_vlans(struct renderer *r, const char *from, struct uplink_vlans *u)
 {
     ROWS_OF_LINK(r->host->actual->vlans, i, from)
     {
         struct netvlan v = r->host->actual->vlans.v[i];
-        if (only_untagged && !v.untagged && !v.pvid)
+        bool is_tagged = !v.untagged && !v.pvid;
+        if (u->sets_native && (!is_tagged || v.vid == u->native)) {
+            u->tagged.used[v.vid % VLANS] |= !u->sets_tagged && keeps_former_native(r, u, v.vid);
             continue;
-        memcpy(v.link, l->name, sizeof(v.link));
-        v.owner = *owner;
+        }
+        if (is_tagged && u->sets_tagged)
+            continue;
+        memcpy(v.link, u->link->name, sizeof(v.link));
+        v.owner = u->by->id;
         VEC_PUSH(&r->out->vlans, v);
-        tagged->used[v.vid % VLANS] = false;
+        u->tagged.used[v.vid % VLANS] = false;
     }
     r->notes->live = true;
 }
@@ -195,34 +220,55 @@ static const char *present_uplink(
     return NULL;
 }
 
-/* `uplink_vlans`, or else the VLANs in use on the switch. */
-static void add_uplink_vlans(struct renderer *r, const struct object *o, struct netif *l,
-    const struct netif *bridge, struct vlans_used used)
+/* `uplink_vlans`, or else the VLANs in use on the switch. `keeps`: the kernel has an uplink whose
+ * VLANs can be kept. */
+static void choose_tagged(const struct renderer *r, struct uplink_vlans *u, bool keeps)
 {
-    struct vlans_used *tagged = &used;
-    const struct value *admitted = object_value(o, "uplink_vlans", r->host->node);
-    const struct shared_state *shared = shared_state_of(shared_find(r->shared, &o->id), FORM_VLANS);
-    const char *from = netif_is_adopted(bridge) ? present_uplink(r, l, bridge) : NULL;
-    bool replaces = shared != NULL && from != NULL ? shared->verdict == SHARED_APPLY
-                                                   : admitted != NULL;
+    const struct value *admitted = object_value(u->by, "uplink_vlans", r->host->node);
+    const struct shared_state *x = shared_state_of(shared_find(r->shared, &u->by->id), FORM_VLANS);
     struct uint_range range;
+    u->sets_tagged = x != NULL && keeps ? x->verdict == SHARED_APPLY : admitted != NULL;
     if (admitted != NULL)
-        *tagged = (struct vlans_used){{0}};
-    else if (replaces && shared->base->n > 0)
-        admitted = shared->base->v[0];
-    for (size_t i = 0; replaces && schema_vlans_each(admitted, &i, &range);)
+        u->tagged = (struct vlans_used){{0}};
+    else if (u->sets_tagged && x->base->n > 0)
+        admitted = x->base->v[0];
+    else if (!keeps) /* the host and the routers' exits are in it */
+        u->tagged.used[VLAN_NATIVE] = true;
+    for (size_t i = 0; u->sets_tagged && schema_vlans_each(admitted, &i, &range);)
         for (uint64_t vid = range.first; vid <= range.last && vid < VLANS; vid++)
-            tagged->used[vid] = true;
-    l->exact_vlans = replaces || from != NULL;
-    if (from != NULL) {
-        keep_vlans(r, from, l, &o->id, replaces, tagged);
-    } else {
-        tagged->used[VLAN_NATIVE] = false;
-        if (!netif_is_adopted(bridge) || replaces)
-            add_vid(r, l, &o->id, VLAN_NATIVE, true, false);
-    }
+            u->tagged.used[vid] = true;
+}
+
+static void choose_native(const struct renderer *r, struct uplink_vlans *u, bool keeps)
+{
+    const struct shared_state *x = shared_state_of(
+        shared_find(r->shared, &u->by->id), FORM_NATIVE_VLAN);
+    bool is_set = object_value(u->by, "native_vlan", r->host->node) != NULL;
+    u->native = uplinks_native_vlan(u->by);
+    if (keeps)
+        u->sets_native = x != NULL ? x->verdict == SHARED_APPLY : is_set;
+    else
+        u->sets_native = is_set || u->sets_tagged || !netif_is_adopted(u->bridge);
+    if (keeps && u->sets_native && !is_set && x->base->n > 0)
+        u->native = (uint16_t)(x->base->v[0]->i % VLANS);
+}
+
+static void add_uplink_vlans(struct renderer *r, const struct object *o, struct netif *l,
+    const struct netif *bridge, const struct vlans_used *used)
+{
+    const char *from = netif_is_adopted(bridge) ? present_uplink(r, l, bridge) : NULL;
+    struct uplink_vlans u = {l, bridge, o, *used};
+    choose_tagged(r, &u, from != NULL);
+    choose_native(r, &u, from != NULL);
+    l->exact_vlans = u.sets_tagged || from != NULL || (u.sets_native && netif_is_adopted(bridge));
+    if (from != NULL)
+        keep_vlans(r, from, &u);
+    if (from == NULL || u.sets_native)
+        u.tagged.used[u.native] = false;
+    if (u.sets_native && u.native != NATIVE_VLAN_NONE)
+        add_vid(r, l, &o->id, u.native, true, false);
     for (unsigned vid = VLAN_NATIVE; vid < VLANS; vid++)
-        if (tagged->used[vid])
+        if (u.tagged.used[vid])
             add_vid(r, l, &o->id, (uint16_t)vid, false, false);
 }
 
@@ -248,7 +294,7 @@ void render_bridges(struct renderer *r)
         const struct netif *b = filtering_bridge(r, l);
         const struct uplink *u = render_uplink(r, l->name);
         if (b != NULL && u != NULL && strcmp(u->link, b->name) == 0)
-            add_uplink_vlans(r, u->by, l, b, *used_of(&by_bridge, b));
+            add_uplink_vlans(r, u->by, l, b, used_of(&by_bridge, b));
     }
     map_done_with(&by_bridge, free);
 }

@@ -20,15 +20,16 @@ struct render_host;
 enum {
     SHARED_SETTLE_MS = 1000,      /* without a change, before a manager counts as finished */
     SHARED_SETTLE_MS_MAX = 30000, /* the same while it is running: it may hang, or wait for DHCP */
-    SHARED_SETTINGS = 32,
+    SHARED_SETTINGS = 33,
 };
 
 enum shared_form {
-    FORM_STATE,     /* of an interface: up, down or missing */
-    FORM_PORTS,     /* the uplink or the members */
-    FORM_VLANS,     /* the tagged VLANs of the uplink */
-    FORM_ATTRIBUTE, /* of the link */
-    FORM_ADDRESSES, /* this form and the following ones are rows */
+    FORM_STATE,       /* of an interface: up, down or missing */
+    FORM_PORTS,       /* the uplink or the members */
+    FORM_VLANS,       /* the tagged VLANs of the uplink */
+    FORM_NATIVE_VLAN, /* its untagged VLAN */
+    FORM_ATTRIBUTE,   /* of the link */
+    FORM_ADDRESSES,   /* this form and the following ones are rows */
     FORM_GATEWAY,
     FORM_NEXT_HOPS,
     FORM_POLICY, /* whether a rule or a discarding route exists */

@@ -74,7 +74,8 @@ static bool stanzas_have(const struct shared *s, const char *link, const struct 
 /* Other values are too common as words. The next boot shows whether the file has them. */
 static bool file_has_edit(const struct shared *s, const char *link, const struct shared_state *x)
 {
-    bool has = link[0] && (x->setting->form != FORM_ATTRIBUTE || x->setting->attr == NA_MTU);
+    bool has = link[0] && x->setting->form != FORM_NATIVE_VLAN &&
+               (x->setting->form != FORM_ATTRIBUTE || x->setting->attr == NA_MTU);
     for (size_t i = 0; has && i < x->object->n; i++)
         has = stanzas_have(s, link, x->object->v[i]);
     for (size_t i = 0; has && i < x->base->n; i++)

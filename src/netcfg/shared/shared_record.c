@@ -116,8 +116,12 @@ static struct value *read_set(const struct shared_state *x, const struct value *
 {
     if (!value_is(list, VALUE_LIST))
         return NULL;
-    for (size_t i = 0; x->setting->form != FORM_ATTRIBUTE && i < list->n; i++)
-        if (!value_is(list->v[i], x->setting->form == FORM_VLANS ? VALUE_LIST : VALUE_TEXT))
+    enum shared_form form = x->setting->form;
+    enum value_type type = form == FORM_VLANS         ? VALUE_LIST
+                           : form == FORM_NATIVE_VLAN ? VALUE_INT
+                                                      : VALUE_TEXT;
+    for (size_t i = 0; form != FORM_ATTRIBUTE && i < list->n; i++)
+        if (!value_is(list->v[i], type))
             return NULL;
     return value_clone(list);
 }

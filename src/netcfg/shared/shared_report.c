@@ -179,8 +179,10 @@ struct value *shared_host_patch(
         fits &= put_setting(patch, o, node, x->setting, host);
         value_free(host);
     }
-    if (value_is(value_get(patch, "uplink"), VALUE_NULL))
+    if (value_is(value_get(patch, "uplink"), VALUE_NULL)) {
         put(patch, o, "uplink_vlans", NULL);
+        put(patch, o, "native_vlan", NULL);
+    }
     if (!fits)
         set_assign(&patch, NULL);
     return patch;

@@ -1,6 +1,7 @@
 /* shared_settings.c: the settings that are compared, and their values in an object and in the
  * kernel. Both are written as the field is. shared_rows.c has the addresses, routes and rules. */
 #include "base/mem.h"
+#include "netcfg/host/uplinks.h"
 #include "netcfg/shared/shared_parts.h"
 #include "netcfg/state/netattr.h"
 #include "netcfg/state/netvalue.h"
@@ -21,6 +22,7 @@ const struct shared_setting shared_settings[] = {
     {"via", K(ROUTE), FORM_NEXT_HOPS},
     {"state", K(ROUTE) | K(RULE), FORM_POLICY},
     {"uplink_vlans", K(SWITCH), FORM_VLANS},
+    {"native_vlan", K(SWITCH), FORM_NATIVE_VLAN},
     {"mtu", K_ADOPTED | K(NIC), FORM_ATTRIBUTE, NA_MTU},
     {"mac", K(SWITCH) | K(BOND), FORM_ATTRIBUTE, NA_MAC},
     {"stp", K(SWITCH), FORM_ATTRIBUTE, NA_BR_STP},
@@ -170,26 +172,40 @@ static struct value *vlans_of_port(const struct shared_subject *s, const char *p
     return vlan_ranges(has);
 }
 
+/* NULL: it has a PVID that is sent with a tag, which the field cannot express. */
+static struct value *native_vlan_of_port(const struct shared_subject *s, const char *port)
+{
+    int vid = uplink_native_vlan(s->r->host->actual, port);
+    return vid != NATIVE_VLAN_OTHER ? value_int(vid) : NULL;
+}
+
 /* Has several elements if the uplinks differ. */
 static struct value *vlans_of_uplinks(const struct shared_subject *s, const struct netif *bridge)
 {
     const struct value *ports = shared_state_of(s->record, FORM_PORTS)->kernel;
     struct value *set = value_list();
-    bool lacks = false;
+    bool is_native = s->state->setting->form == FORM_NATIVE_VLAN, lacks = false;
     if (ports == NULL || netif_uint(bridge, NA_BR_VLAN_FILTERING) == 0)
         return set;
     for (size_t i = 0; i < ports->n; i++) {
-        struct value *v = vlans_of_port(s, ports->v[i]->s);
+        struct value *v = (is_native ? native_vlan_of_port : vlans_of_port)(s, ports->v[i]->s);
         lacks |= v == NULL;
         if (v != NULL)
             set_insert(set, v);
     }
-    if (lacks && set->n > 0)
+    if (lacks && is_native)
+        set_assign(&set, value_list());
+    else if (lacks && set->n > 0)
         set_insert(set, value_list());
     return set;
 }
 
 /* --- any setting ------------------------------------------------------------------------------ */
+
+static bool is_of_uplink(const struct shared_setting *setting)
+{
+    return setting->form == FORM_VLANS || setting->form == FORM_NATIVE_VLAN;
+}
 
 struct value *shared_of_object(const struct shared_subject *s)
 {
@@ -207,10 +223,10 @@ struct value *shared_of_object(const struct shared_subject *s)
         return NULL;
     if (field_of(s)->type == F_REF)
         return names_of(s->r, v);
+    if (is_of_uplink(setting) && shared_state_of(s->record, FORM_PORTS)->object == NULL)
+        return NULL;
     if (setting->form != FORM_VLANS)
         return set_of(value_clone(v));
-    if (shared_state_of(s->record, FORM_PORTS)->object == NULL)
-        return NULL;
     bool has[VLANS] = {0};
     mark_vlans(v, has);
     return set_of(vlan_ranges(has));
@@ -243,7 +259,7 @@ struct value *shared_of_kernel(const struct shared_subject *s)
         return set_of(value_text(netif_uint(l, NA_UP) ? "up" : "down"));
     if (setting->form == FORM_PORTS)
         return ports_of_link(s, l);
-    if (setting->form == FORM_VLANS)
+    if (is_of_uplink(setting))
         return vlans_of_uplinks(s, l);
     if (!netif_has(l, setting->attr) && netattrs[setting->attr].flags & NETATTR_OPTIONAL)
         return set_without(s->wanted, NULL); /* this kernel lacks it */

@@ -215,6 +215,15 @@ static void rule_uplink_vlans(struct rules *r)
             fix("enable VLAN filtering, or remove uplink_vlans"));
 }
 
+static void rule_native_vlan(struct rules *r)
+{
+    if (object_value(r->o, "native_vlan", NULL) && !object_bool(r->o, "vlan_filtering", NULL))
+        rule_refuse(r, "/spec/native_vlan", ERR_FIELD_CONFLICT,
+            what("%s has native_vlan without VLAN filtering", TITLE_OF(r->o)),
+            why("without VLAN filtering, a switch neither adds nor removes tags"),
+            fix("enable VLAN filtering, or remove native_vlan"));
+}
+
 /* --- the kind --- */
 
 static void takes_of_switch(struct site *s, const struct object *o)
@@ -281,6 +290,9 @@ static const struct rule rows[] = {
     {"isolate-nodes", RULE_OBJECT, K(SWITCH), rule_isolate_nodes,
         .warns = "… isolates only the guests of each node from each other",
         .why = "a guest of another node cannot be told from any other machine behind the uplink"},
+    {"native-vlan", RULE_OBJECT, K(SWITCH), rule_native_vlan, .merge = MERGE_IMPOSSIBLE,
+        .refuses = "… has native_vlan without VLAN filtering",
+        .why = "choosing the untagged VLAN of the uplink requires VLAN filtering"},
 };
 /* clang-format on */
 

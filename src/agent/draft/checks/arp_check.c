@@ -71,6 +71,16 @@ static bool use_link(const struct search *s, const struct netif *l, struct arp_p
     return l->carrier && !netif_is_routed(l) && netif_has(l, NA_MAC);
 }
 
+/* The host's untagged frames are in VLAN 1 of the switch. */
+static void tag_for_uplink(const struct object *o, struct arp_probe *probe)
+{
+    uint16_t vid = probe->tag ? probe->tag : NATIVE_VLAN_DEFAULT;
+    if (!object_value(o, "native_vlan", NULL) || (probe->tag && probe->tag_protocol != TPID_8021Q))
+        return;
+    probe->tag = vid == uplinks_native_vlan(o) ? 0 : vid;
+    probe->tag_protocol = TPID_8021Q;
+}
+
 /* An interface that the change creates is probed through the one below it. */
 static bool find_link(const struct search *s, const char *ref, int depth, struct arp_probe *ret)
 {
@@ -85,6 +95,7 @@ static bool find_link(const struct search *s, const char *ref, int depth, struct
     o = intent_find(in, KIND_SWITCH, name, s->node, NULL);
     for (size_t i = 0; (ref = uplinks_each(o, s->node, &i));) {
         struct arp_probe probe = *ret;
+        tag_for_uplink(o, &probe);
         if (!find_link(s, ref, depth + 1, &probe))
             continue;
         *ret = probe;
