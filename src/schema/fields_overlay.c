@@ -110,6 +110,13 @@ const struct field overlay_fields[] = {
      SINCE(0_3), .label = "multicast group", .group = GROUP_ADVANCED,
      .help = "IPv4 or IPv6 multicast address on the underlay, for broadcasts and unknown destinations; unset: "
              "each endpoint is sent a copy"},
+    {"multicast_snooping", F_BOOL, SCOPED, DEFAULT_BOOL(true), .acts = "IFLA_BR_MCAST_SNOOPING",
+     SINCE_ON_NODE(0_5), .label = "multicast snooping", .group = GROUP_ADVANCED,
+     .help = "in the overlay's own switch, forward multicast only to guests that joined the group (IGMP and MLD "
+             "snooping); false: flood it"},
+    {"multicast_querier", F_BOOL, SCOPED, DEFAULT_BOOL(false), .acts = "IFLA_BR_MCAST_QUERIER",
+     SINCE_ON_NODE(0_5), .label = "multicast querier", .group = GROUP_ADVANCED,
+     .help = "send IGMP and MLD queries, which snooping needs, from the overlay's own switch"},
     {"learning", F_ENUM, SCOPED, .of = learnings, DEFAULT_TEXT("flood"), .acts = "IFLA_VXLAN_LEARNING",
      .newer_values = newer_learnings, .label = "MAC learning", .group = GROUP_ADVANCED,
      .help = "learning of remote MAC addresses: flood (flood and learn), gossip (nodes advertise their "

@@ -57,7 +57,7 @@ field() {
     tested[$kind.$f]=1
     local needs=()
     [[ $kind != vlan && $* != *'"kind":"vlan"'* ]] || needs+=(vlan)
-    [[ $f != vlan_filtering && $* != *vlan_filtering* ]] || needs+=(vlan_filtering)
+    [[ $f != vlan_filtering && $base$* != *vlan_filtering* ]] || needs+=(vlan_filtering)
     [ "$kind" != bond ] || needs+=(bond)
     [ "$kind" != loopback ] || needs+=(dummy)
     if [ ${#needs[@]} = 0 ]; then here_too; else section "$kind.$f" "${needs[@]}"; fi || return 0
@@ -194,6 +194,8 @@ field vlan t110 mtu "$v" 1400 1450 'link t110 .mtu' 1400 1450 1500
 # --- switch --------------------------------------------------------------------------------------
 field switch lan uplink '{}' '"eth1"' '"eth2"' \
     'ip -j link show master lan | gojq -r "map(.ifname) | join(\" \")"' eth1 eth2 ""
+field switch lan uplink '{"stp":true}' '["eth1","eth3"]' '["eth3"]' \
+    'ip -j link show master lan | gojq -r "map(.ifname) | join(\" \")"' "eth1 eth3" eth3 ""
 field switch lan stp '{}' true false 'info lan .stp_state' 1 0 0
 field switch lan stp_priority '{}' 4096 8192 'info lan .priority' 4096 8192 32768
 field switch lan vlan_filtering '{}' true false 'info lan .vlan_filtering' 1 0 0
@@ -218,6 +220,10 @@ done
 for kind in nic bond vlan switch; do tested[$kind.forwarding]=1; done # examples_pve_test
 tested[nic.dhcp]=1 tested[bond.dhcp]=1 # dhcp_test
 field switch lan multicast_snooping '{}' false true 'info lan .mcast_snooping' 0 1 1
+field switch lan multicast_querier '{"uplink":"eth1"}' true false \
+    'echo "$(info lan .mcast_querier) $(link eth1 .linkinfo.info_slave_data.multicast_router)"' "1 2" "0 1" "0 1"
+field switch lan native_vlan '{"uplink":"eth1","vlan_filtering":true}' 20 0 \
+    'bridge -j vlan show dev eth1 | gojq "[.[0].vlans[] | select(.flags).vlan][0] // 0"' 20 0 1
 tested[switch.dhcp]=1
 if here_too; then
     dhcp_server eth1-far
@@ -272,6 +278,8 @@ field overlay ov port "$o" 4790 4791 "info $dev .port" 4790 4791 4789
 field overlay ov source_ports "$o" '"5000-6000"' '"49152-65535"' "info $dev '.port_range | \"\(.low)-\(.high)\"'" 5000-6000 49152-65535 0-0
 field overlay ov udp_checksum "$o" '"on"' '"off"' "info $dev .udp_csum" true false true
 field overlay ov group "$o" '"239.1.1.1"' '"239.1.1.2"' "info $dev '.group // 0'" 239.1.1.1 239.1.1.2 0
+field overlay ov multicast_snooping "$o" false true 'info ov .mcast_snooping' 0 1 1
+field overlay ov multicast_querier "$o" true false 'info ov .mcast_querier' 1 0 0
 field overlay ov learning "$o" '"off"' '"flood"' "info $dev .learning" false true true
 field overlay ov learning "$o" '"gossip"' '"off"' "link $dev '.linkinfo.info_slave_data | [.flood, .neigh_suppress] | join(\",\")'" \
     false,true true,false true,false

@@ -62,6 +62,10 @@ static const struct attr_case cases[] = {
         "0.linkinfo.info_data.vlan_default_pvid", "5", "0"},
     {NA_BR_MCAST_SNOOPING, LINK_BRIDGE, KF_COUNT, "0", "1", "0.linkinfo.info_data.mcast_snooping",
         "0", "1"},
+    {NA_BR_MCAST_QUERIER, LINK_BRIDGE, KF_COUNT, "1", "0", "0.linkinfo.info_data.mcast_querier",
+        "1", "0"},
+    {NA_BR_MCAST_QUERIER_TIMEOUT, LINK_BRIDGE, KF_COUNT, "15000", "25500",
+        "0.linkinfo.info_data.mcast_querier_intvl", "15000", "25500"},
     {NA_BR_FDB_MAX_LEARNED, LINK_BRIDGE, KF_BR_FDB_MAX, "128", "256", NULL, "", ""},
     {NA_VX_ID, LINK_VXLAN, KF_COUNT, "77", "16777215", "0.linkinfo.info_data.id", "77", "16777215"},
     {NA_VX_LOCAL, LINK_VXLAN, KF_COUNT, "192.0.2.1", "192.0.2.2", "0.linkinfo.info_data.local",
@@ -135,6 +139,8 @@ static const struct attr_case cases[] = {
         "false"},
     {NA_PORT_HAIRPIN, LINK_VETH, KF_COUNT, "1", "0", "0.linkinfo.info_slave_data.hairpin", "true",
         "false"},
+    {NA_PORT_MCAST_ROUTER, LINK_VETH, KF_COUNT, "2", "1",
+        "0.linkinfo.info_slave_data.multicast_router", "2", "1"},
 };
 
 static const enum kernel_feature kind_needs[LINK_KINDS] = {

@@ -76,6 +76,8 @@ static void switch_spec(const struct netstate *s, const struct netif *l, struct 
     add_uint(spec, "mac_table_max", l, NA_BR_FDB_MAX_LEARNED);
     if (netif_has(l, NA_BR_MCAST_SNOOPING))
         value_set_bool(spec, "multicast_snooping", l->attr[NA_BR_MCAST_SNOOPING].u != 0);
+    if (netif_uint(l, NA_BR_MCAST_QUERIER) != 0) /* older nodes cannot edit an object with it */
+        value_set_bool(spec, "multicast_querier", true);
     if (netif_uint(l, NA_MTU) != mtu_of_ports(s, l))
         add_uint(spec, "mtu", l, NA_MTU);
 }

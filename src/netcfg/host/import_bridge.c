@@ -129,6 +129,8 @@ void import_extend_switch(
     struct importer *im, const struct netif *bridge, const struct object *o, struct value *spec)
 {
     add_unlisted_uplinks(im, bridge, o, spec);
+    if (!value_get(spec, "multicast_querier") && netif_uint(bridge, NA_BR_MCAST_QUERIER) != 0)
+        value_set_bool(spec, "multicast_querier", true);
     struct value *uplinks = uplinks_of(im, bridge);
     if (!value_get(spec, "native_vlan") && value_get(spec, "uplink") &&
         value_get_bool(spec, "vlan_filtering", false))

@@ -160,7 +160,8 @@ void render_bridge_common(struct renderer *r, const struct object *o, struct net
         netif_set_uint(l, NA_BR_VLAN_FILTERING, 0);
         netif_set_uint(l, NA_BR_VLAN_DEFAULT_PVID, 0); /* every VLAN of a port is said */
     }
-    netif_set_uint(l, NA_BR_MCAST_SNOOPING, 1);
+    netif_set_uint(l, NA_BR_MCAST_SNOOPING, object_bool(o, "multicast_snooping", r->host->node));
+    netif_set_uint(l, NA_BR_MCAST_QUERIER, object_bool(o, "multicast_querier", r->host->node));
     if (f->has[KF_BR_FDB_MAX])
         netif_set_uint(l, NA_BR_FDB_MAX_LEARNED, 0);
     if (f->has[KF_IPV6])
@@ -190,7 +191,6 @@ static bool render_switch(struct renderer *r, const struct object *o)
         netif_set_uint(l, NA_BR_VLAN_FILTERING, filtering);
     if (f->has[KF_BR_FDB_MAX])
         netif_set_uint(l, NA_BR_FDB_MAX_LEARNED, table);
-    netif_set_uint(l, NA_BR_MCAST_SNOOPING, object_bool(o, "multicast_snooping", node));
     if (object_uint(o, "mtu", node) != 0)
         netif_set_uint(l, NA_MTU, object_uint(o, "mtu", node));
     if (!has_late_uplink(r, o))

@@ -107,6 +107,7 @@ static const struct {
     {NA_PORT_NEIGH_SUPPRESS, 0},
     {NA_PORT_ISOLATED, 0},
     {NA_PORT_HAIRPIN, 0},
+    {NA_PORT_MCAST_ROUTER, 1},
 };
 
 static void add_pvid(struct netstate *s, const char *link, uint16_t vid, bool self)

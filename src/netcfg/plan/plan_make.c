@@ -26,7 +26,8 @@ uint64_t netattr_recreate_bits(void)
 /* Whether an attribute that the kernel does not report counts as different. */
 static bool unknown_differs(const struct netif *wanted, const struct netif *actual, enum netattr a)
 {
-    if (netattrs[a].flags & NETATTR_OPTIONAL)
+    bool joins = netattrs[a].place == AT_PORT && !netif_has(actual, NA_PORT_LEARNING);
+    if (netattrs[a].flags & NETATTR_OPTIONAL && !joins)
         return false; /* this kernel lacks it: render said so where it matters */
     if (a == NA_VETH_PEER || a == NA_VETH_PEER_MAC)
         return false; /* the far end moved into a guest's namespace, as it should */

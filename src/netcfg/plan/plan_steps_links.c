@@ -29,6 +29,8 @@ static const struct setting {
     [NA_BR_AGEING] = {"MAC ageing time", UNIT_CENTISECONDS},
     [NA_BR_VLAN_FILTERING] = {"VLAN filtering", UNIT_ON_OFF},
     [NA_BR_MCAST_SNOOPING] = {"multicast snooping", UNIT_ON_OFF},
+    [NA_BR_MCAST_QUERIER] = {"multicast querier", UNIT_ON_OFF},
+    [NA_BR_MCAST_QUERIER_TIMEOUT] = {"timeout for another querier", UNIT_CENTISECONDS},
     [NA_BR_FDB_MAX_LEARNED] = {"MAC table limit"},
     [NA_VX_ID] = {"VNI", .is_readable = true},
     [NA_VX_LOCAL] = {"local address"},
@@ -66,6 +68,7 @@ static const struct setting {
     [NA_PORT_NEIGH_SUPPRESS] = {"ARP and ND suppression", UNIT_ON_OFF},
     [NA_PORT_ISOLATED] = {"port isolation", UNIT_ON_OFF},
     [NA_PORT_HAIRPIN] = {"hairpin mode", UNIT_ON_OFF},
+    [NA_PORT_MCAST_ROUTER] = {"multicast router mode"},
 };
 
 static const char *value_in_units(const struct netif *l, enum netattr a, struct err_text *ret)

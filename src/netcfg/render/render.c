@@ -172,6 +172,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_adopted(&r);
     render_macs(&r);
     render_shared_attributes(&r);
+    render_multicast(&r);
     netstate_sort(&out);
     render_taken(&r);
     /* Two objects may ask for the same: a VLAN, and the switch with the addresses of its uplink. */

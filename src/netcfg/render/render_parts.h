@@ -55,6 +55,8 @@ void render_late_uplinks(struct renderer *r);
 void render_memberships(struct renderer *r);
 /* render_bridge.c: the VLANs of bridges and their ports, after everything is rendered. */
 void render_bridges(struct renderer *r);
+/* render_multicast.c: the settings that go with a querier, once the bridges are final. */
+void render_multicast(struct renderer *r);
 /* render_mtu.c: the MTU of bridges, and whether IPv6 fits, after everything is rendered. */
 void render_mtus(struct renderer *r);
 /* render_filter.c: the packet filter, when all else is rendered and sorted. */

@@ -20,7 +20,7 @@ struct render_host;
 enum {
     SHARED_SETTLE_MS = 1000,      /* without a change, before a manager counts as finished */
     SHARED_SETTLE_MS_MAX = 30000, /* the same while it is running: it may hang, or wait for DHCP */
-    SHARED_SETTINGS = 33,
+    SHARED_SETTINGS = 34,
 };
 
 enum shared_form {

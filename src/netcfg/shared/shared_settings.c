@@ -31,6 +31,7 @@ const struct shared_setting shared_settings[] = {
     {"ageing_s", K(SWITCH), FORM_ATTRIBUTE, NA_BR_AGEING},
     {"mac_table_max", K(SWITCH), FORM_ATTRIBUTE, NA_BR_FDB_MAX_LEARNED},
     {"multicast_snooping", K(SWITCH), FORM_ATTRIBUTE, NA_BR_MCAST_SNOOPING},
+    {"multicast_querier", K(SWITCH), FORM_ATTRIBUTE, NA_BR_MCAST_QUERIER},
     {"parent", K(VLAN), FORM_ATTRIBUTE, NA_PARENT},
     {"tag", K(VLAN), FORM_ATTRIBUTE, NA_VLAN_ID},
     {"protocol", K(VLAN), FORM_ATTRIBUTE, NA_VLAN_PROTOCOL},

@@ -52,6 +52,10 @@ const struct netattr_info netattrs[NA_COUNT] = {
         NA_BR_VLAN_DEFAULT_PVID, "bridge.vlan_default_pvid", W_U16, IFLA_BR_VLAN_DEFAULT_PVID, 0),
     BRIDGE(NA_BR_MCAST_SNOOPING, "bridge.mcast_snooping", W_U8, IFLA_BR_MCAST_SNOOPING,
         NETATTR_OPTIONAL),
+    BRIDGE(
+        NA_BR_MCAST_QUERIER, "bridge.mcast_querier", W_U8, IFLA_BR_MCAST_QUERIER, NETATTR_OPTIONAL),
+    BRIDGE(NA_BR_MCAST_QUERIER_TIMEOUT, "bridge.mcast_querier_interval", W_U64,
+        IFLA_BR_MCAST_QUERIER_INTVL, NETATTR_OPTIONAL),
     BRIDGE(NA_BR_FDB_MAX_LEARNED, "bridge.fdb_max_learned", W_U32, KAR_IFLA_BR_FDB_MAX_LEARNED,
         NETATTR_OPTIONAL),
 
@@ -110,6 +114,8 @@ const struct netattr_info netattrs[NA_COUNT] = {
     PORT(NA_PORT_NEIGH_SUPPRESS, "port.neigh_suppress", IFLA_BRPORT_NEIGH_SUPPRESS),
     PORT(NA_PORT_ISOLATED, "port.isolated", IFLA_BRPORT_ISOLATED),
     PORT(NA_PORT_HAIRPIN, "port.hairpin", IFLA_BRPORT_MODE),
+    ROW(NA_PORT_MCAST_ROUTER, "port.mcast_router", LINK_OTHER, AT_PORT, W_U8,
+        IFLA_BRPORT_MULTICAST_ROUTER, 0, NETATTR_OPTIONAL),
 };
 
 #define SHARED(a, k, w, n, n6)                                                                   \

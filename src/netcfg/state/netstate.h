@@ -59,6 +59,8 @@ enum netattr {
     NA_BR_VLAN_FILTERING,
     NA_BR_VLAN_DEFAULT_PVID,
     NA_BR_MCAST_SNOOPING,
+    NA_BR_MCAST_QUERIER,
+    NA_BR_MCAST_QUERIER_TIMEOUT, /* centiseconds until another querier counts as gone */
     NA_BR_FDB_MAX_LEARNED,
     /* vxlan; Geneve and gretap share some (netattr_on) */
     NA_VX_ID,
@@ -104,6 +106,7 @@ enum netattr {
     NA_PORT_NEIGH_SUPPRESS,
     NA_PORT_ISOLATED,
     NA_PORT_HAIRPIN,
+    NA_PORT_MCAST_ROUTER,
     NA_COUNT
 };
 

@@ -224,6 +224,17 @@ static void rule_native_vlan(struct rules *r)
             fix("enable VLAN filtering, or remove native_vlan"));
 }
 
+/* Only a warning: an imported bridge may have both settings. */
+static void rule_querier(struct rules *r)
+{
+    if (object_bool(r->o, "multicast_querier", NULL) &&
+        !object_bool(r->o, "multicast_snooping", NULL))
+        rule_warn(r, "/spec/multicast_querier", ERR_FIELD_CONFLICT,
+            what("the multicast querier of %s sends no queries", TITLE_OF(r->o)),
+            why("Linux runs the querier only with multicast snooping"),
+            fix("enable multicast_snooping, or remove multicast_querier"));
+}
+
 /* --- the kind --- */
 
 static void takes_of_switch(struct site *s, const struct object *o)
@@ -293,6 +304,9 @@ static const struct rule rows[] = {
     {"native-vlan", RULE_OBJECT, K(SWITCH), rule_native_vlan, .merge = MERGE_IMPOSSIBLE,
         .refuses = "… has native_vlan without VLAN filtering",
         .why = "choosing the untagged VLAN of the uplink requires VLAN filtering"},
+    {"multicast-querier", RULE_OBJECT, K(SWITCH) | K(OVERLAY), rule_querier,
+        .warns = "the multicast querier of … sends no queries",
+        .why = "the querier requires multicast snooping"},
 };
 /* clang-format on */
 
