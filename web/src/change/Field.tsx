@@ -23,6 +23,10 @@ import { isMap, textOf, valueAt } from "./values";
 export function Help({ scope, field, path, id }: ControlProps) {
   const [error] = errorsAt(scope.errors, pointerOf(scope, path));
   const hasCommas = (field.list || field.map) && !field.fields && !hasCheckboxes(field);
+  const several =
+    field.bare_single && field.refers
+      ? ". For several, choose Other… and separate them with commas"
+      : ". Separate several with commas";
   return (
     <div id={id + "-help"}>
       {error ? (
@@ -34,7 +38,7 @@ export function Help({ scope, field, path, id }: ControlProps) {
       ) : (
         field.help && (
           <p class="hint">
-            <Prose text={field.help + (hasCommas ? ". Separate several with commas" : "")} />
+            <Prose text={field.help + (hasCommas ? several : "")} />
           </p>
         )
       )}

@@ -55,8 +55,9 @@ export const pointerOf = (scope: Scope, path: Path) => ["/docs", scope.index, ..
 export const errorsAt = (errors: Problem[], pointer: string) =>
   errors.filter(({ at }) => `${at}/`.startsWith(pointer + "/"));
 
-export const hasCheckboxes = ({ type, list, choices, refers }: Field) =>
-  !!list && type !== "peer" && (type === "node" || !!(choices ?? refers));
+/** A field that usually has one value keeps its picker, in which several can be typed. */
+export const hasCheckboxes = ({ type, list, bare_single, choices, refers }: Field) =>
+  !!list && !bare_single && type !== "peer" && (type === "node" || !!(choices ?? refers));
 
 function attributes({ scope, path, id, label }: ControlProps) {
   const pointer = pointerOf(scope, path);

@@ -18,6 +18,7 @@ export interface Field {
   immutable?: boolean;
   per_node?: boolean;
   list?: boolean;
+  bare_single?: boolean;
   map?: boolean;
   read_only?: boolean;
 }

@@ -11,7 +11,7 @@ import { ItemState } from "../ui/ItemState";
 import { Name } from "../ui/Name";
 import { Traffic } from "../ui/Rate";
 import { Box, NodeButton } from "./Box";
-import { hasRow, oddCarrier, wiresOf, type Row } from "./layout";
+import { hasRow, oddCarrier, otherUplinks, wiresOf, type Row } from "./layout";
 import { captionOf, drawWires, Fold, isTraced, separatorBefore, useRows } from "./picture";
 
 const VMS_MAX = 12;
@@ -78,9 +78,11 @@ function Cell({ row, node }: { row: Row; node: string }) {
   if (!item) return null;
   if (row.folded) return <Fold row={row} />;
   const odd = oddCarrier(row, node);
+  const others = otherUplinks(row, node).join(", ");
+  const note = joined([odd && `on ${odd}`, others && `also on ${others}`, captionOf(item, node)], " · ");
   return (
     <div class="w">
-      <Box item={item} node={node} note={joined([odd && `on ${odd}`, captionOf(item, node)], " · ")}>
+      <Box item={item} node={node} note={note}>
         <Icon name={item.kind} />
         <Name of={item.name} />
       </Box>

@@ -191,6 +191,12 @@ export function wiresOf(rows: Row[], has: (row: Row) => boolean): Wire[][] {
     .reverse();
 }
 
+/** The further uplinks of a switch, to which no wire is drawn. */
+export function otherUplinks(row: Row, node: string) {
+  const item = row.cells.get(node);
+  return item?.kind === "switch" && !row.folded ? carriersOn(item, node).slice(1) : [];
+}
+
 /** What carries a cell where that is not the parent of its row. */
 export function oddCarrier(row: Row, node: string) {
   const item = row.cells.get(node);

@@ -4,7 +4,16 @@ import { test } from "node:test";
 import { Network, type Item } from "../../src/model/network";
 import { exitRole, exitSummary } from "../../src/model/tenants";
 import { densityOf, flagsOf, positionsOf, racksOf } from "../../src/topology/columns";
-import { oddCarrier, rowsOf, treeOf, wayOf, wiresOf, type Choice, type Row } from "../../src/topology/layout";
+import {
+  oddCarrier,
+  otherUplinks,
+  rowsOf,
+  treeOf,
+  wayOf,
+  wiresOf,
+  type Choice,
+  type Row,
+} from "../../src/topology/layout";
 import { item, ITEMS, network } from "./network";
 
 const layOut = (items: Item[], choice: Partial<Choice> = {}) =>
@@ -50,6 +59,15 @@ test("the commonest parent counts, and the odd cell names its own", () => {
   assert.deepEqual(
     ["n1", "n2", "n3"].map((node) => oddCarrier(rows[1]!, node)),
     ["eth1", "nothing", undefined],
+  );
+});
+
+test("a switch is drawn below its first uplink, and names the others", () => {
+  const rows = layOut([item("switch s on eth1", "n1 n2", { on_by_node: { n1: ["eth1", "eth2"] } })]);
+  assert.deepEqual(draw(rows), ["eth1", "└s", "eth2"]);
+  assert.deepEqual(
+    ["n1", "n2"].map((node) => otherUplinks(rows[1]!, node)),
+    [["eth2"], []],
   );
 });
 
