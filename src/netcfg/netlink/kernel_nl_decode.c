@@ -191,6 +191,8 @@ static void take_linkinfo(struct link_row *row, struct nlattr *info_attr)
     uint64_t u;
     if (l->kind == LINK_BRIDGE && take_uint(data[KAR_IFLA_BR_FDB_N_LEARNED], 4, &u))
         l->macs_learned = (int64_t)u;
+    if (netif_uint(l, NA_BR_STP) > 1) /* asked for 1, the kernel reports 2 if mstpd takes over */
+        netif_set_uint(l, NA_BR_STP, 1);
     row->fast_ageing = l->kind == LINK_BRIDGE && has_fast_ageing(l, data);
     if (l->kind == LINK_VXLAN && take_uint(data[IFLA_VXLAN_LINK], 4, &u))
         l->parent_index = (uint32_t)u;
