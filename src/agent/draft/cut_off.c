@@ -13,7 +13,7 @@ static const char *lower_name(const struct intent *in, const struct object *o, c
 {
     const struct field *fields = schema_kinds[o->kind].fields;
     const char *field = rules_connected_by(o, node);
-    if (o->kind == KIND_SWITCH)
+    if (uplinks_count(o, node) > 0)
         return uplinks_each(o, node, &(size_t){0});
     if (!field && schema_field(fields, "parent"))
         field = "parent";

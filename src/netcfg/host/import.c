@@ -331,7 +331,7 @@ static void import_object(struct importer *im, const struct netif *l)
         return;
     }
     struct value *spec = spec_of(im, o);
-    if (o->kind == KIND_SWITCH && netif_is_adopted(l))
+    if (l->kind == LINK_BRIDGE && netif_is_adopted(l))
         import_extend_switch(im, l, o, spec);
     import_addresses(im, l, spec);
     add_interface(im, l, schema_kinds[o->kind].name, o->name, spec);
