@@ -21,6 +21,7 @@ uplink() { karctl switch show "$1" -o json | gojq -c .spec.uplink; }
 answers() { "${@:2}" ping -c 1 -W 1 "$1" >/dev/null 2>&1 && echo yes; } # address, a command that runs ping
 run() { out=$(karctl "$@" 2>&1 </dev/null); }
 works() { run "$@" || { echo "karctl $*: $out" && exit 1; }; }
+steps_in_order() { grep -E '^ +[0-9]+ ' <<<"$out" | grep -oE 'STP|Attach' | uniq | xargs; } # of a dry run
 begin() { kard_start && works init --node n1; }
 
 scenario_mesh() {
@@ -126,6 +127,8 @@ scenario_management() {
     run switch create lan --uplink eth1,eth2 --stp
     check_has "the advice against the outage makes no loop" "$out" "attach only eth1 with STP off"
     works switch create lan --uplink eth1 --yes
+    works switch set lan --stp --uplink eth1,eth2 --dry-run
+    check "STP runs before the second uplink joins" "$(steps_in_order)" "STP Attach"
     works switch set lan --stp --uplink eth1,eth2 --yes --timeout 2m
     until_is "the second cable is a standby" "eth1 forwarding, eth2 blocking" ports lan
     until_is "the change is kept" active state lan
@@ -143,7 +146,8 @@ scenario_adopted() {
     ip link add vmbr0 address "$(</sys/class/net/eth2/address)" up type bridge stp_state 1 "${fast[@]}"
     ip link set eth1 master vmbr0 && ip link set eth2 master vmbr0 && ip addr add 192.0.2.9/24 dev vmbr0
     lab_nics eth4 eth5 eth6
-    ip link add vmbr1 up type bridge && ip link set eth4 master vmbr1 && ip link set eth5 master vmbr1
+    ip link add vmbr1 address "$(</sys/class/net/eth4/address)" up type bridge
+    ip link set eth4 master vmbr1 && ip link set eth5 master vmbr1
     until_is "the host's own bridge works" "eth1 forwarding, eth2 blocking" ports vmbr0
     begin
     run apply --dry-run -f <(echo '{kind: switch, name: vmbr1, spec: {adopt: true, uplink: [eth4, eth5, eth6]}}')
@@ -158,6 +162,9 @@ scenario_adopted() {
     until_is "the manager removes an uplink" "degraded: vmbr1 differs on n1: uplink is eth4 on the host and eth4, eth5 in kar" state vmbr1
     works drift resolve --take host --yes
     check "the object follows" "$(uplink vmbr1)" '"eth4"'
+
+    works switch set vmbr1 --stp --uplink eth4,eth6 --dry-run
+    check "STP runs before a second uplink joins" "$(steps_in_order)" "STP Attach"
 
     ip link set eth5 master vmbr1
     works switch delete vmbr1 --yes
@@ -177,6 +184,7 @@ if [ -n "${SCENARIO:-}" ]; then
     "scenario_$SCENARIO"
 else
     # shellcheck disable=SC2046
-    run_together ${*:-$(all_scenarios)}
+    [ $# != 0 ] || set -- $(all_scenarios)
+    run_together "$@"
 fi
 lab_end

@@ -16,11 +16,17 @@ JUMBO = 9000
 T = TypeVar("T")
 Key = tuple[str, str]  # an interface and a field, named as in kar's objects
 Facts = dict[Key, str]
-OPTIONS = {"uplink": "bridge-ports", "members": "bond-slaves", "uplink_vlans": "bridge-vids"}
+OPTIONS = {"uplink": "bridge-ports", "members": "bond-slaves", "uplink_vlans": "bridge-vids",
+           "native_vlan": "bridge-pvid", "multicast_querier": "bridge-mcquerier"}
 
 
 def nics_of(lan: int) -> list[str]:
     return [f"eth{lan}{n}" for n in range(3)]
+
+
+def stub_of(lan: int) -> str:
+    """A NIC whose cable leads to no LAN, so that a second uplink makes no loop."""
+    return f"eth{lan}8"
 
 
 def lan_of(interface: str) -> int:
@@ -52,6 +58,8 @@ class Stack:
     mesh: bool = False
     vids: list[int] = field(default_factory=list)  # with any, the bridge is VLAN-aware
     native: bool = False
+    querier: bool = False
+    second: bool = False  # the bridge also has the NIC of stub_of
     vlans: set[int] = field(default_factory=set)  # the host's own VLAN interfaces
 
     def stanzas(self) -> dict[str, dict[str, str]]:
@@ -70,13 +78,17 @@ class Stack:
             # Proxmox VE's build of ifupdown2 leaves guests attached without that option.
             result[self.bridge] = {"uplink": top, "bridge-stp": "off", "bridge-fd": "0",
                                    "bridge-ports-condone-regex": "^(tap|veth|fwpr)", **mtu}
+            result[self.bridge]["multicast_querier"] = str(int(self.querier))
+            if self.second:
+                result[self.bridge]["uplink"] = words([top, stub_of(self.lan)])
+                result |= {stub_of(self.lan): dict(mtu), self.bridge: result.pop(self.bridge)}
             top = self.bridge
         for tag in sorted(self.vlans):
             result[f"{top}.{tag}"] = {"address": f"10.{self.lan}.{tag}.11/24"}
         if self.bridge and self.vids:
             result[top] |= {"bridge-vlan-aware": "yes", "uplink_vlans": words(self.vids)}
             if self.native:
-                result[top]["bridge-pvid"] = str(NATIVE)
+                result[top]["native_vlan"] = str(NATIVE)
                 top += f".{NATIVE}"
                 result[top] = {}
             # ifupdown2 does this itself, but not if its cache of the new bridge lags behind the kernel.
@@ -106,7 +118,8 @@ def interfaces_file(stacks: list[Stack]) -> str:
     lines = ["auto lo", "iface lo inet loopback"]
     for stack in stacks:
         stanzas = stack.stanzas()
-        lines += [f"iface {nic} inet manual" for nic in nics_of(stack.lan) if nic not in stanzas]
+        lines += [f"iface {nic} inet manual" for nic in (*nics_of(stack.lan), stub_of(stack.lan))
+                  if nic not in stanzas]
         for name, options in stanzas.items():
             lines += [f"auto {name}", f"iface {name} inet {'static' if 'address' in options else 'manual'}"]
             lines += [f"\t{OPTIONS.get(key, key)} {part}" for key, value in options.items()
@@ -160,6 +173,14 @@ def native(stack: Stack, rng: Random) -> None:
     stack.native = not stack.native
 
 
+def querier(stack: Stack, rng: Random) -> None:
+    stack.querier = not stack.querier
+
+
+def second(stack: Stack, rng: Random) -> None:
+    stack.second = not stack.second
+
+
 def vlan(stack: Stack, rng: Random) -> None:
     stack.vlans ^= {rng.choice(TAGS[:2])}
 
@@ -168,6 +189,6 @@ Edit = Callable[[Stack, Random], None]
 # Each edit has its weight as a step, and its probability in the first file.
 BASIC_EDITS: dict[Edit, tuple[float, float]] = {
     nic: (3, 0.5), address: (3, 0.4), gateway: (2, 0.2), route: (1, 0.3), mtu: (2, 0.3), bridge: (2, 0.1),
-    mesh: (0.5, 0.15)}
+    mesh: (0.5, 0.15), querier: (1, 0.3), second: (2, 0.3)}
 BOND_AND_VLAN_EDITS: dict[Edit, tuple[float, float]] = {
     bond: (3, 0.5), vids: (4, 0.9), native: (2, 0.4), vlan: (3, 0.4)}

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import system
-from config import JUMBO, LANS, nics_of
+from config import JUMBO, LANS, nics_of, stub_of
 from manager import ADDONS
 from wires import PROBER, ROUTER, End, Wires, veth_end
 
@@ -53,8 +53,9 @@ class Host:
         system.sysctl(self.namespace, {"ipv4/conf/all/arp_ignore": 1,  # a spare NIC must not answer for the bridge
                                        "ipv4/conf/default/promote_secondaries": 1})  # as systemd sets it
         cables = [(f"{self.namespace}{nic}", nic, lan) for lan in LANS for nic in nics_of(lan)]
+        stubs = [(f"{self.namespace}{stub_of(lan)}", stub_of(lan), lan) for lan in LANS]
         system.ip(None, *(f"link add {far} up mtu {JUMBO} type veth peer name {nic} mtu 1500 "
-                          f"address 02:00:00:00:00:{nic[3:]} netns {self.init.pid}" for far, nic, _ in cables))
+                          f"address 02:00:00:00:00:{nic[3:]} netns {self.init.pid}" for far, nic, _ in cables + stubs))
         for far, _, lan in cables:
             self.wires.add(veth_end(f"lan{lan}", ROUTER + bytes([PROBER]), far, lan))
 

@@ -12,7 +12,8 @@ from hypervisor import Guest
 from observe import View
 from wires import Path
 
-FIELDS = ("uplink", "members", "address", "gateway", "uplink_vlans", "mtu", "vlan_filtering")
+FIELDS = ("uplink", "members", "address", "gateway", "uplink_vlans", "mtu", "vlan_filtering", "native_vlan",
+          "multicast_querier")
 INTERFACE_KINDS = ("switch", "bond", "vlan", "nic")
 
 
@@ -83,6 +84,8 @@ class Comparison:
         """Whether an edit of another field may have changed this one."""
         if self.lan(name) in self.asked.rebuilt:
             return not name.startswith(("tap", "veth", "fw")) or key != "bridge"
+        if key in ("uplink_untagged", "uplink_vlans") and self.was_edited(name, "native_vlan"):
+            return (name, key) not in self.asked.edits
         if key == "mac" or name.startswith("eth") and key in ("state", "mtu"):
             if self.was_edited(name, "uplink", "members"):
                 return True
@@ -117,7 +120,7 @@ class Comparison:
         """Whether the fields that decide about this path are meant to be those of the twin."""
         lans = {self.lan(path.source), self.lan(path.target)}
         keys = {key for name, key in self.asked.edits.keys() | self.asked.ambiguous if lan_of(name) in lans}
-        if lans & self.asked.rebuilt or path.kind == "flood":
+        if lans & self.asked.rebuilt or path.kind == "flood" or "native_vlan" in keys:
             return False
         if path.kind == "large" and any(self.was_edited(end, "mtu") for end in path[1:3]):
             return False

@@ -42,6 +42,8 @@ def topology(host: Host) -> Facts:
             facts[name, "mac"].add(link["address"])
         for key in settings[name].keys() & {"stp_state", "vlan_filtering", "ageing_time", "mode", "miimon", "id"}:
             facts[name, key].add(settings[name][key])
+        if "mcast_querier" in settings[name]:
+            facts[name, "multicast_querier"].add(settings[name]["mcast_querier"])
         owner, prefix = name, ""
         if master.startswith("bond"):
             facts[master, "members"].add(name)
@@ -53,7 +55,8 @@ def topology(host: Host) -> Facts:
         if settings.get(master or name, {}).get("vlan_filtering"):
             for entry in vlans.get(name, []):
                 for flag in entry.get("flags", ["vlans"]):
-                    facts[owner, prefix + flag.split()[-1].lower()].add(entry["vlan"])
+                    key = prefix + flag.split()[-1].lower()
+                    facts[owner, "native_vlan" if key == "uplink_pvid" else key].add(entry["vlan"])
     for route in routes:
         if route["dst"] == "default":
             facts[route["dev"], "gateway"].add(route["gateway"])

@@ -9,7 +9,7 @@ from random import Random
 import config
 import hypervisor
 import system
-from config import HOST_NUMBERS, JUMBO, NATIVE, TAGS, T, lan_of, nics_of, other, words
+from config import HOST_NUMBERS, JUMBO, NATIVE, TAGS, T, lan_of, nics_of, other, stub_of, words
 from hypervisor import Guest
 from invariants import INTERFACE_KINDS, Port
 from observe import FLOOD_PPS, reachability
@@ -189,9 +189,19 @@ def draw_value(w: World, rng: Random, name: str, key: str) -> str:
     """A value with which the host stays connected."""
     lan, now = lan_of(name), w.last.host.facts.get((name, key), "").split()
     require(now and lan not in w.asked.rebuilt and not w.stacks[lan].mesh)
+    stub = [stub_of(lan)] * (stub_of(lan) in now)
+    if key == "uplink" and rng.random() < 0.4:
+        return words(set(now) ^ {stub_of(lan)})
     if key in ("uplink", "members"):
+        now = [name for name in now if name not in stub]
         require(now[0].startswith("eth"))
-        return words(rng.sample(now, len(now) - 1) + [pick(rng, (nic for nic in nics_of(lan) if nic not in now))])
+        new = pick(rng, (nic for nic in nics_of(lan) if nic not in now))
+        return words([*rng.sample(now, len(now) - 1), new, *stub])
+    if key == "multicast_querier":
+        return other(rng, "01", *now)
+    if key == "native_vlan":
+        require(lan != 0 and w.stacks[0].gateway)  # the connectivity check still has its witness
+        return other(rng, ("1", str(NATIVE), "6"), *now)
     if key == "uplink_vlans":
         return words(set(rng.sample(TAGS, 2)) | w.stacks[lan].vlans)
     if key == "mtu":
@@ -209,7 +219,8 @@ def edit_object(key: str, w: World, rng: Random) -> None:
     value = draw_value(w, rng, o.name, key)
     require(value != o.facts().get((o.name, key)) and (o.kind != "nic" or key in o.spec))
     require(key != "gateway" or "address" in o.spec)  # the schema requires both in one object
-    done = w.kar.karctl(f"{o.kind} set {o.name} --{key.replace('_', '-')} {value.replace(' ', ',')} {CONSENT}")
+    typed = ("false", "true")[int(value)] if key == "multicast_querier" else value.replace(" ", ",")
+    done = w.kar.karctl(f"{o.kind} set {o.name} --{key.replace('_', '-')}={typed} {CONSENT}")
     if done.returncode in (0, 1):
         w.record_edit((o.name, key), value)
     elif done.returncode != REJECTED or w.asked.agreed and key != "mtu":
@@ -243,6 +254,6 @@ def weighted_steps(edits: dict[config.Edit, tuple[float, float]], mixed: bool) -
     steps = {step.__name__: (step, weight) for step, weight in plain.items()}
     for edit, (weight, _) in edits.items():
         steps[f"file_{edit.__name__}"] = functools.partial(edit_file, edit), weight * (0.7 if mixed else 1)
-    for key in ("uplink", "members", "address", "gateway", "uplink_vlans", "mtu"):
+    for key in ("uplink", "members", "address", "gateway", "uplink_vlans", "mtu", "native_vlan", "multicast_querier"):
         steps[f"kar_{key}"] = functools.partial(edit_object, key), 3 * mixed
     return steps

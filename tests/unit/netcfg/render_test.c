@@ -141,7 +141,8 @@ static void a_lease_is_an_address_of_its_link(void **state)
 
 #define BRIDGE_PLAIN                                                                  \
     " bridge.stp=0 bridge.priority=32768 bridge.ageing=30000 bridge.vlan_filtering=0" \
-    " bridge.vlan_default_pvid=0 bridge.mcast_snooping=1 bridge.fdb_max_learned=0\n"
+    " bridge.vlan_default_pvid=0 bridge.mcast_snooping=1 bridge.mcast_querier=0 "     \
+    "bridge.fdb_max_learned=0\n"
 
 static void a_switch_takes_its_uplink(void **state)
 {
@@ -165,7 +166,8 @@ static void a_switch_says_every_setting(void **state)
         " \"mtu\": 4000, \"address\": [\"10.1.0.1/24\"]}");
     expect(&w, "lan bridge switch/lan up=yes mtu=4000 master=none addrgenmode=0 bridge.stp=1"
                " bridge.priority=4096 bridge.ageing=6000 bridge.vlan_filtering=0"
-               " bridge.vlan_default_pvid=0 bridge.mcast_snooping=1 bridge.fdb_max_learned=500\n"
+               " bridge.vlan_default_pvid=0 bridge.mcast_snooping=1 bridge.mcast_querier=0 "
+               "bridge.fdb_max_learned=500\n"
                "addr lan 10.1.0.1/24\n");
     world_converge(&w);
     world_close(&w);
@@ -208,12 +210,13 @@ static void what_an_old_kernel_lacks_is_not_asked_of_it(void **state)
     world_add(&w, KIND_SWITCH, "lan", "n1", "{}");
     world_add(&w, KIND_SWITCH, "tags", "n1", "{\"vlan_filtering\": true}");
     world_add(&w, KIND_SWITCH, "small", "n1", "{\"mac_table_max\": 5}");
-    expect(&w, "lan bridge switch/lan up=yes mtu=1500 master=none bridge.stp=0 "
-               "bridge.priority=32768 bridge.ageing=30000 bridge.mcast_snooping=1\n"
-               "blocked: this kernel lacks VLAN filtering on bridges (switch n1/tags requires this "
-               "feature)\n"
-               "blocked: this kernel lacks a limit for a bridge's MAC table (6.7) (switch n1/small "
-               "requires this feature)\n");
+    expect(&w,
+        "lan bridge switch/lan up=yes mtu=1500 master=none bridge.stp=0 "
+        "bridge.priority=32768 bridge.ageing=30000 bridge.mcast_snooping=1 bridge.mcast_querier=0\n"
+        "blocked: this kernel lacks VLAN filtering on bridges (switch n1/tags requires this "
+        "feature)\n"
+        "blocked: this kernel lacks a limit for a bridge's MAC table (6.7) (switch n1/small "
+        "requires this feature)\n");
     world_close(&w);
 }
 
@@ -354,7 +357,7 @@ static struct buf inputs_of(const struct world *w)
 
 #define VX                                                                     \
     " vxlan.ttl=0 vxlan.tos=0 vxlan.learning=1 vxlan.ageing=300 vxlan.limit=0" \
-    " vxlan.udp_csum=1 port.learning=1 port.flood=1 port.neigh_suppress=0\n"
+    " vxlan.udp_csum=1 port.learning=1 port.flood=1 port.neigh_suppress=0 port.mcast_router=1\n"
 
 static void add_storage(struct world *w, const char *address)
 {
@@ -405,7 +408,7 @@ static void a_tunnel_over_ipv6_costs_more(void **state)
         "VX vxlan overlay/blue up=yes mtu=8930 master=blue parent=storage addrgenmode=1"
         " vxlan.id=77 vxlan.local=2001:db8::1 vxlan.port=8472 vxlan.ttl=9 vxlan.tos=4"
         " vxlan.learning=0 vxlan.ageing=5 vxlan.limit=3 port.learning=0 port.flood=1 "
-        "port.neigh_suppress=0\n"
+        "port.neigh_suppress=0 port.mcast_router=1\n"
         "addr storage 2001:db8::1/64\n");
     world_close(&w);
 }

@@ -360,6 +360,21 @@ static const struct validate_case validate_cases[] = {
             "MTU 9001 does not fit vnet0",
             "the driver of vnet0 supports MTUs from 68 to 9000",
             "choose an MTU in this range; see: karctl nic show vnet0 --node n1"}}},
+    {.change = "switch lan nodes=n1 uplink=eth1,eth2 adopt=true",
+        .state = HOST "link eth2 nic up=1 master=lan\nlink lan bridge up=1", .says = {
+        {"W confirm-needed", "/docs/0/spec/uplink",
+            "switch n1/lan can form a loop on n1",
+            "STP is off; if the uplinks reach the same network, broadcasts circulate and overload it",
+            "enable stp, use a bond for redundant links, or accept this if the networks are separate; repeat with --yes"}}},
+    {.change = "switch lan nodes=n1 uplink=eth2,eth3 adopt=true",
+        .state = HOST "link eth2 nic up=1 master=lan\nlink eth3 nic up=1 master=lan\nlink lan bridge up=1"},
+    {.change = "switch lan nodes=n1 uplink=eth2 vlan_filtering=true native_vlan=20",
+        .state = HOST "link eth2 nic up=1\naddr eth2 10.1.0.1/24", .says = {
+        {"W confirm-needed", "/docs/0/spec/native_vlan",
+            "the addresses of eth2 leave the untagged network on n1",
+            "the host's addresses on a switch are in VLAN 1, which is no longer the native VLAN",
+            "in the same change, move them to a VLAN with the parent lan and the tag 20; repeat with --yes"}}},
+    {.change = "switch lan nodes=n1 uplink=eth1 vlan_filtering=true native_vlan=20"},
     {.given = "switch lan nodes=n1 uplink=eth1 adopt=true", .change = "port web nodes=n1 switch=lan mtu=1300",
         .state = "link eth1 nic up=1 master=lan\nlink lan bridge ours=A up=1 mtu=1500\naddr lan 192.0.2.1/24", .says = {
         {"W field-range", "/docs/0/spec/mtu",

@@ -212,6 +212,25 @@ static const struct rules_case rules_cases[] = {
         {"field-conflict", "/docs/0/spec/mac"}}},
     {"bond-members", "bond up0 nodes=n1 members=eth1 mtu=9000", "bond up1 nodes=n1 members=up0 mtu=1500", .says = {
         {"field-conflict", "/docs/0/spec/mtu", "karctl bond set n1/up0 --mtu auto"}}},
+    {"native-vlan", NULL, "switch lan nodes=n1 uplink=eth1 native_vlan=0", .says = {
+        {"field-conflict", "/docs/0/spec/native_vlan"}}},
+    {"multicast-querier", NULL, "switch lan nodes=n1 multicast_querier=true multicast_snooping=false", .says = {
+        {"W field-conflict", "/docs/0/spec/multicast_querier"}}},
+    {"uplink-loop", NULL, "switch lan nodes=n1 uplink=eth1,eth2", .says = {
+        {"W confirm-needed", "/docs/0/spec/uplink", "--yes", ""}}},
+    {"uplink-loop", "switch lan nodes=n1 uplink=eth1,eth2 stp=true", "set switch lan stp=false", .says = {
+        {"W confirm-needed", "/docs/0/spec/uplink", "--yes", ""}}},
+    {"uplink-loop", "switch lan nodes=n1 uplink=eth1,eth2", "set switch lan uplink=eth1,eth2,eth3", .says = {
+        {"W confirm-needed", "/docs/0/spec/uplink", "--yes", ""}}},
+    {"uplink-twice", "set node n1 roles=wan=eth1", "switch lan nodes=n1 uplink=eth1,wan stp=true", .says = {
+        {"field-conflict", "/docs/0/spec/uplink"}}},
+    {"uplink-kind", "overlay blue underlay=lo endpoints=node=n1,address=10.255.0.1;node=n2,address=10.255.0.2",
+        "switch lan nodes=n1 uplink=eth1,blue stp=true", .says = {
+        {"ref-kind", "/docs/0/spec/uplink"}}},
+    {"uplink-taken", "switch wan nodes=n1 uplink=eth1,eth2 stp=true", "switch lan nodes=n1 uplink=eth3,eth2 stp=true", .says = {
+        {"uplink-taken", "/docs/0/spec/uplink"}}},
+    {"member-used", "bond up0 nodes=n1 members=eth2", "switch lan nodes=n1 uplink=eth1,eth2 stp=true", .says = {
+        {"uplink-taken", "/docs/0/spec/uplink"}}},
     {"uplink-vlans", NULL, "switch lan nodes=n1 uplink=eth1 uplink_vlans=10", .says = {
         {"field-conflict", "/docs/0/spec/uplink_vlans"}}},
     {"vlan-parent", "vlan a nodes=n1 parent=eth1 tag=1\nvlan b nodes=n1 parent=a tag=2\nvlan c nodes=n1 parent=b tag=3", "vlan d nodes=n1 parent=c tag=4", .says = {

@@ -202,10 +202,11 @@ static const struct {
         "spec must be a map of fields to values",
         "write FIELD: VALUE under spec; see: karctl explain switch"},
     {"switch", "{'uplnk': 'eth1'}", ERR_FIELD_UNKNOWN, "/spec/uplnk", "switch has no field uplnk",
-        "the fields are: uplink, stp, stp_priority, vlan_filtering, uplink_vlans, mac, ageing_s, "
+        "the fields are: uplink, stp, stp_priority, vlan_filtering, uplink_vlans, native_vlan, "
+        "mac, ageing_s, "
         "mac_table_max, address, address_pool, assigned, peer, dhcp, gateway, gateway6, "
         "gateway_metric, onlink, forwarding, "
-        "multicast_snooping, mtu, adopt, dns, dns_search, description, labels",
+        "multicast_snooping, multicast_querier, mtu, adopt, dns, dns_search, description, labels",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
         "remove a/b; see: karctl explain switch"},
