@@ -74,6 +74,9 @@ describe() {
     'karctl route create lab'*) setup='delete_all && ip -n n1 address add 10.0.1.1/24 dev eth3' ;;
     *'--confirm 60s') command=${command/60s/1h} ;;
     'karctl undo CHANGE') setup='change=$(node 1 history --limit 1 -o name)' command=${command/CHANGE/'$change'} ;;
+    'karctl switch create trunk'*) needs=vlan setup=delete_all ;;
+    'karctl vlan create office'*) needs=vlan ;;
+    'karctl switch create ring'*) setup=delete_all ;;
     'karctl route create second'*) setup=delete_all ;;
     'karctl loopback create vtep'*) needs=dummy setup='delete_all && spines' ;;
     'karctl route create fabric'* | *'--underlay vtep'*) needs=dummy ;;
