@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Two equal hosts with guests run ifupdown2, and one also runs kar (tests/twins/twins.py).
 #
-#     twins_test.sh basic|full SEED[:STEPS]…     full adds bonds and VLANs; an even seed adds kar's own edits
+#     twins_test.sh basic|full SEED[:STEPS]…     full adds bonds, VLANs and firewalls; an even seed adds kar's own edits
 #     twins_test.sh basic|full --fresh COUNT     consecutive seeds, from KAR_SEED or a random one
 #
 # test: netns 40s 30%
 # test.fresh: netnslong 400s 60% basic --fresh 30
 # test.vm: vm 70s 100% full 2:6
 # test.vm_fresh: kernel 900s 100% full --fresh 10
-# needs: bond vlan vlan_filtering
+# needs: bond vlan vlan_filtering bridge_conntrack
 # packages: ifupdown2
 here=$(dirname "$0")
 ifupdown2=$("$here/../../scripts/fetch-package" ifupdown2) || exit 1
@@ -30,7 +30,7 @@ run_seed() { # SEED[:STEPS]
 export TWINS_FEATURES=$1
 seeds=("${@:2}")
 [ "$2" != --fresh ] || mapfile -t seeds < <(first=${KAR_SEED:-$((RANDOM * 100))} && seq "$first" $((first + $3 - 1)))
-[ "$1" = basic ] || section "twins with bonds and VLANs" bond vlan vlan_filtering || lab_end_skipped
+[ "$1" = basic ] || section "twins with bonds and VLANs" bond vlan vlan_filtering bridge_conntrack || lab_end_skipped
 echo "seeds: ${seeds[*]}"
 [ ${#seeds[@]} != 1 ] || run_seed "${seeds[0]}"
 run_together "${seeds[@]}"

@@ -100,7 +100,11 @@ class Kar:
     def start(self, boot_wait_s: int) -> None:
         self.boot_wait_s = boot_wait_s
         (self.host.root / "etc/kard/kard.yaml").write_text(f"node: n1\nweb_listen: none\nboot_wait_s: {boot_wait_s}\n")
+        program = Path(os.environ["KARD"]).with_name("kard-guest")
         with self.log.open("a") as log:
+            self.guest_service = subprocess.Popen(
+                ["nsenter", f"--target={self.host.init.pid}", "--net", program, "--socket",
+                 self.host.root / "run/kard-guest.sock"], stdout=log, stderr=log)
             self.kard = subprocess.Popen(["nsenter", f"--target={self.host.init.pid}", "--net", "--mount",
                                           os.environ["KARD"]], env=self.environment, stdout=log, stderr=log)
         client = socket.socket(socket.AF_UNIX)
@@ -111,6 +115,8 @@ class Kar:
 
     def stop(self) -> None:
         self.kard.terminate()
+        self.guest_service.terminate()
+        self.guest_service.wait()
         if self.kard.wait(system.TIMEOUT_S):
             raise system.Stuck(f"kard exited with status {self.kard.returncode}")
 

@@ -56,6 +56,7 @@ class Asked:
     ambiguous: set[Key] = field(default_factory=set)  # both have edited these, and either value may be in effect
     rebuilt: set[int] = field(default_factory=set)  # LANs for which kar restored interfaces that the file lacks
     ports: dict[str, Port] = field(default_factory=dict)
+    policies: set[Key] = field(default_factory=set)  # the switches' fields for all guests, which the file cannot have
     agreed: bool = False  # the file has not changed since the objects last matched the host
 
 
@@ -69,7 +70,8 @@ class Comparison:
     converged: bool
 
     def violations(self) -> list[str]:
-        return [*self.topology(), *self.reachability(), *self.filters(), *self.large_packets(), *self.status()]
+        return [*self.topology(), *self.reachability(), *self.filters(), *self.policies(), *self.large_packets(),
+                *self.status()]
 
     def lan(self, name: str) -> int | None:
         """The LAN of an interface, or of one end of a path."""
@@ -128,6 +130,13 @@ class Comparison:
             return False
         return "uplink_vlans" not in keys or not any(re.match(r"lan\d\.", end) for end in path[1:3])
 
+    def forbidding_switch(self, path: Path) -> str:
+        """The switch whose firewall or isolation forbids the path, if any."""
+        bridges = {guest.name: guest.bridge for guest in self.guests}
+        source, target = (bridges.get(end.split(".")[0], "") for end in path[1:3])
+        isolated = source == target and (target, "isolate") in self.asked.policies
+        return target if isolated or (target, "firewall") in self.asked.policies else ""
+
     def reachability(self) -> Iterator[str]:
         closed = {guest.name for guest in self.guests if self.may_fail_closed(guest)}
         stopped = {(port.stops, guest.name) for port in self.asked.ports.values() for guest in self.guests
@@ -137,7 +146,8 @@ class Comparison:
                 # Another NIC may have a larger MTU.
                 if path.kind != "large" or not any(self.was_edited(end, "uplink", "members") for end in path[1:3]):
                     yield f"reachability: only with kar: {' '.join(path)}"
-            elif path[:2] not in stopped and not closed & {path.source, path.target.split(".")[0]}:
+            elif not (path[:2] in stopped or closed & {path.source, path.target.split(".")[0]}
+                      or self.forbidding_switch(path)):
                 yield f"reachability: only on the twin: {' '.join(path)}"
         answering = {path.detail for path in self.host.paths if path.kind == "arp"}
         subnets = {path.detail.rpartition(".")[0] for path in self.twin.paths if path.kind == "arp"
@@ -153,6 +163,19 @@ class Comparison:
                 if guest.serial == port.guest.serial and (port.stops, guest.name) in passing:
                     if guest.bridge == port.guest.bridge or not self.is_reported(name):
                         yield f"filter: {port.stops} frames of {guest.name} pass despite the port {name}"
+
+    def policies(self) -> Iterator[str]:
+        specs = {o.name: o.spec for o in self.objects if o.kind == "switch"}
+        for name, key in sorted(self.asked.policies):
+            if not specs.get(name, {}).get(key):
+                yield f"policy: switch {name} has lost its {key}"
+        for path in sorted(self.host.paths):
+            if switch := self.forbidding_switch(path):
+                yield f"policy: switch {switch} passes {' '.join(path)}"
+        served = [guest for guest in self.guests if (guest.bridge, "dhcp_range") in self.asked.policies]
+        excused = {guest.name for guest in served if self.is_reported(guest.bridge) or self.may_fail_closed(guest)}
+        for name in sorted((self.host.offers ^ {guest.name for guest in served if guest.tag == 0}) - excused):
+            yield f"policy: {name} gets {'an' if name in self.host.offers else 'no'} address by DHCP"
 
     def large_packets(self) -> Iterator[str]:
         for o in self.objects:

@@ -2,6 +2,7 @@
 import contextlib
 import json
 import socket
+import time
 from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -10,11 +11,13 @@ import system
 from config import HOST_NUMBERS, LANS, TAGS, Facts, Key, route_key, words
 from host import Host
 from hypervisor import Guest
-from wires import BROADCAST, PROBER, Path, arp, datagram, payload
+from wires import BROADCAST, PROBER, Path, arp, datagram, discover, payload
 
 IP_MTU_DISCOVER, IP_PMTUDISC_DO = 10, 2
 UNKNOWN_MAC = b"\x02\x00\x00\x00\x02\x00"  # flooded like a broadcast, but not limited
 FLOOD_PPS, FLOOD_FRAMES = 5, 60
+DHCP_LINKS = ("gs-", "gp-")
+OFFER_S = 0.7
 SIZES = ("small", "large")
 
 
@@ -22,6 +25,7 @@ SIZES = ("small", "large")
 class View:
     facts: Facts
     paths: set[Path]
+    offers: set[str]
 
 
 def topology(host: Host) -> Facts:
@@ -33,7 +37,7 @@ def topology(host: Host) -> Facts:
     facts: dict[Key, set[object]] = defaultdict(set)
     for link in links:
         name, master = link["ifname"], link.get("master", "")
-        if link["link_type"] != "ether":
+        if link["link_type"] != "ether" or name.startswith(DHCP_LINKS):
             continue
         facts[name, "state"].add("up" if "UP" in link["flags"] else "down")
         facts[name, "mtu"].add(link["mtu"])
@@ -85,6 +89,16 @@ def send_from_host(host: Host, tags: list[int]) -> None:
                 with contextlib.suppress(OSError):  # no route, or too large
                     sender.sendto(payload(size, f"host>{target}"), (target, 9))
             host.wires.drain()
+
+
+def offers(host: Host) -> set[str]:
+    """The guests and LANs to which a DHCP server answers."""
+    with host.wires.lock:
+        host.wires.offers.clear()
+        for end in host.wires.ends.values():
+            end.send(BROADCAST, discover(end.mac))
+    time.sleep(OFFER_S)
+    return host.wires.offers.copy()
 
 
 def reachability(host: Host, guests: Iterable[Guest], flooders: list[Guest]) -> set[Path]:

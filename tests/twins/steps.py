@@ -164,6 +164,8 @@ def take_host(w: World, rng: Random) -> None:
         if (port.guest.bridge, "uplink") not in w.file:  # the port would prevent the deletion of its switch
             remove_port(w, name)
     w.kar.must(f"drift resolve --take host {CONSENT}")
+    w.asked.policies = {(name, key) for name, key in w.asked.policies if (name, "uplink") in w.file
+                        or any(o.name == name for o in w.objects())}
     w.asked.agreed = True
 
 
@@ -227,6 +229,21 @@ def edit_object(key: str, w: World, rng: Random) -> None:
         raise system.Stuck("kar did not accept a valid edit")
 
 
+def toggle_policy(key: str, w: World, rng: Random) -> None:
+    """The kernels that run the full test are those with connection tracking on bridges."""
+    require(key == "dhcp_range" or w.has_vlans)
+    name = pick(rng, (o.name for o in w.last.objects if o.kind == "switch" and o.state == "active"))
+    lan, is_on = lan_of(name), (name, key) in w.asked.policies
+    require(is_on or not any(lan_of(n) == lan and k == key == "dhcp_range" for n, k in w.asked.policies))
+    on, off = {"isolate": ("--isolate", "--no-isolate"), "firewall": ("--firewall ssh", "--unset firewall"),
+               "dhcp_range": (f"--dhcp-range 10.{lan}.0.100-10.{lan}.0.199/24 --dhcp-dns 10.{lan}.0.1",
+                              "--unset dhcp_range --unset dhcp_dns")}[key]
+    if key == "firewall":
+        w.kar.must(f"apply {CONSENT} -f -", "{kind: firewall, name: ssh, spec: {in: [{tcp: 22}]}}")
+    w.kar.must(f"switch set {name} {off if is_on else on} {CONSENT}")
+    w.asked.policies ^= {(name, key)}
+
+
 def create_port(w: World, rng: Random) -> None:
     guest = pick(rng, (g for g in w.guests if all(g.id != port.guest.id for port in w.asked.ports.values())))
     stops, options = (("spoofed", f"--guard --address {guest.address}") if rng.random() < 0.7
@@ -256,4 +273,6 @@ def weighted_steps(edits: dict[config.Edit, tuple[float, float]], mixed: bool) -
         steps[f"file_{edit.__name__}"] = functools.partial(edit_file, edit), weight * (0.7 if mixed else 1)
     for key in ("uplink", "members", "address", "gateway", "uplink_vlans", "mtu", "native_vlan", "multicast_querier"):
         steps[f"kar_{key}"] = functools.partial(edit_object, key), 3 * mixed
+    for key in ("dhcp_range", "firewall", "isolate"):
+        steps[f"kar_{key}"] = functools.partial(toggle_policy, key), 6 * mixed
     return steps

@@ -39,11 +39,17 @@ def payload(kind: str, source: str) -> bytes:
     return (MARK + f"{kind}|{source}|".encode()).ljust(8000 if kind == "large" else 0)
 
 
-def datagram(address: str, data: bytes) -> bytes:
-    """An Ethernet type and a UDP packet to an address that nobody has."""
+def datagram(address: str, data: bytes, to: str = "10.99.0.9", ports: tuple[int, int] = (9, 9)) -> bytes:
+    """An Ethernet type and a UDP packet, by default to an address that nobody has."""
     head = struct.pack("!BBHIBB", 0x45, 0, 28 + len(data), 0, 1, socket.IPPROTO_UDP)
-    ends = socket.inet_aton(address) + socket.inet_aton("10.99.0.9")
-    return IPV4 + head + checksum(head + ends) + ends + struct.pack("!4H", 9, 9, 8 + len(data), 0) + data
+    ends = socket.inet_aton(address) + socket.inet_aton(to)
+    return IPV4 + head + checksum(head + ends) + ends + struct.pack("!4H", *ports, 8 + len(data), 0) + data
+
+
+def discover(mac: bytes) -> bytes:
+    head = (b"\1\1\6\0" + mac[2:] + b"\0\0\x80\0" + bytes(16) + mac).ljust(236, b"\0")
+    message = head + b"\x63\x82\x53\x63\x35\1\1\xff"
+    return datagram("0.0.0.0", message, "255.255.255.255", (68, 67))
 
 
 def arp(operation: int, sender: bytes, target: bytes) -> bytes:
@@ -89,6 +95,7 @@ class Wires:
         self.ends: dict[int, End] = {}
         self.loops: set[Path] = set()  # at any time, also during a step
         self.arrived: Counter[Path] = Counter()
+        self.offers: set[str] = set()  # the ends that got a DHCP reply to their own request
         self.lock = threading.Lock()
         self.poller = select.epoll()
         threading.Thread(target=self.serve, daemon=True).start()
@@ -142,6 +149,9 @@ class Wires:
                 self.loops.add(Path(kind, source, end.label(tag)))
             elif kind != "beacon" and (end.lan is not None or not detail):
                 self.arrived[Path(kind, source, end.label(tag), detail)] += 1
+        elif frame[12:14] == IPV4 and frame[34:38] == b"\0\x43\0\x44":
+            if end.lan is not None or frame[70:76] == end.mac:
+                self.offers.add(end.name)
         elif end.lan is None:
             return
         elif frame[12:14] == ARP and frame[38:41] == bytes((10, end.lan, tag & 0xFF)):

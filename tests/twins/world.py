@@ -10,7 +10,7 @@ from config import Facts, Key, Stack, declared, interfaces_file, lan_of
 from host import Host, Kar, Manager
 from hypervisor import Guest
 from invariants import INTERFACE_KINDS, Asked, Comparison, Object
-from observe import View, reachability, topology
+from observe import View, offers, reachability, topology
 
 PATIENCE_S = int(os.environ.get("KAR_PATIENCE_S", 120))
 QUIET_S = 1.2  # kard acts one second after a manager's last change
@@ -83,12 +83,13 @@ class World:
         listed = sorted(self.kar.call("object.list", live=False)["objects"], key=lambda o: str(o["name"]))
         return [Object(o["kind"], o["name"], o.get("spec", {}), o["status"]["n1"]["state"],
                        o["status"]["n1"].get("reason", {}).get("detail", ""))
-                for o in listed if o["kind"] not in ("cluster", "node")]
+                for o in listed if o["kind"] not in ("cluster", "node", "firewall")]
 
     def view(self, host: Host) -> View:
         limited = [port.guest.serial for port in self.asked.ports.values() if port.stops == "flood"]
         flooders = [guest for guest in self.guests if guest.serial in limited and host is self.host]
-        return View(topology(host), reachability(host, self.guests, flooders))
+        offered = offers(host) if self.mixed and host is self.host else set()
+        return View(topology(host), reachability(host, self.guests, flooders), offered)
 
     def busy(self) -> list[str]:
         return [f"status: {o.kind} {o.name} is still {o.state}" for o in self.objects()
