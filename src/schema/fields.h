@@ -81,7 +81,7 @@ enum {
 #define GROUP_SECURITY "Security and limits"
 #define GROUP_EXIT "Exit settings"
 #define GROUP_DHCP "NTP and network boot"
-#define GROUP_NAT "Guest network with NAT"
+#define GROUP_NAT "NAT and port forwards"
 #define GROUP_LEASES "DHCP server"
 #define GROUP_BOOT "Network boot"
 #define GROUP_TUNING "Performance"

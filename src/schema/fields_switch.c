@@ -101,7 +101,7 @@ const struct field switch_fields[] = {
      .help = "manage the existing bridge of this name, and leave it in place when the object is deleted"},
     DNS_FIELDS(PER_NODE),
     {"subnet", F_SUBNET, LIST, .acts = "RTM_NEWADDR, IFA_LOCAL",
-     SINCE(0_5), .label = "guest subnets", .group = GROUP_NAT,
+     SINCE(0_5), .label = "guest subnets",
      .help = "an IPv4 subnet, an IPv6 /64, or both, in which the host is the gateway and gives guests addresses and "
              "names; auto (the default with nat): from the cluster's subnet_pool"},
     {"assigned_subnet", F_NET, READ_ONLY | LIST,
@@ -109,7 +109,7 @@ const struct field switch_fields[] = {
      .help = "subnets that kar has chosen for `subnet: auto`; those in a document are used for a new switch, if they "
              "are free"},
     {"nat", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "nftables table inet kar",
-     SINCE(0_5), .label = "NAT", .group = GROUP_NAT,
+     SINCE(0_5), .label = "NAT",
      .help = "let the guests of the subnet reach the outside with the host's address"},
     {"nat_interfaces", F_IFNAME, LIST | PER_NODE, .acts = "nftables table inet kar",
      SINCE(0_5), .label = "outside interfaces", .group = GROUP_NAT,
@@ -119,11 +119,11 @@ const struct field switch_fields[] = {
      SINCE(0_5), .label = "port forwards", .group = GROUP_NAT,
      .help = "ports of the host that lead to guests; needs nat"},
     {"dhcp_range", F_POOL, 0,
-     SINCE(0_5), .label = "DHCP range", .group = GROUP_LEASES,
+     SINCE(0_5), .label = "DHCP range",
      .help = "addresses that guests get, as FIRST-LAST/LENGTH; without a subnet, FIRST is the address of the DHCP "
              "server itself; unset: the whole subnet, or no DHCP server"},
     {"dhcp_gateway", F_IP, 0,
-     SINCE(0_5), .label = "gateway for guests", .group = GROUP_LEASES,
+     SINCE(0_5), .label = "gateway for guests",
      .help = "the site's router, which guests get with an address of dhcp_range; unset: the host with nat, or else none"},
     {"dhcp_dns", F_IP, LIST,
      SINCE(0_5), .label = "DNS servers for guests", .group = GROUP_LEASES,

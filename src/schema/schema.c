@@ -14,9 +14,20 @@
 #include "schema/fields.h"
 
 /* clang-format off */
+#define ADDRESS_CHOICE \
+    {"IP configuration", {{.label = "None"}, {"DHCP", {"dhcp"}}, {"Static", {"address", "gateway"}}, \
+        {"From a pool", {"address_pool", "gateway"}}}}
+
 static const struct form_choice address_choices[] = {
-    {"IP configuration", {{.label = "None"}, {"DHCP", {"dhcp"}}, {"Static", {"address", "gateway"}},
-        {"From a pool", {"address_pool", "gateway"}}}},
+    ADDRESS_CHOICE,
+    {.label = NULL},
+};
+
+static const struct form_choice switch_choices[] = {
+    ADDRESS_CHOICE,
+    {"addresses for guests", {{.label = "None"}, {"Guest network with NAT", {"nat", "subnet", "dhcp_range"}},
+        {"Host-only network", {"subnet", "dhcp_range"}},
+        {"DHCP server on the uplink's network", {"dhcp_range", "dhcp_gateway"}}}},
     {.label = NULL},
 };
 
@@ -92,7 +103,7 @@ const struct kind_info schema_kinds[KIND_COUNT] = {
         .example = "kind: overlay\nname: red\nspec:\n  endpoints:\n  - {node: n1, vlan: storage}\n"
                    "  - {node: n2, vlan: storage}\n  vni: 5001\n"},
     [KIND_SWITCH] = {KIND(SWITCH, switch), .fields = switch_fields,
-        .label = "switch", .choices = address_choices,
+        .label = "switch", .choices = switch_choices,
         .help = "virtual switch (bridge)",
         .example = "kind: switch\nname: lan\nnodes: n1\nspec:\n  uplink: storage\n  stp: false\n  address: [10.0.110.10/24]\n"},
     [KIND_VALE] = {KIND(VALE, vale), .fields = vale_fields, SINCE(0_2),
