@@ -125,6 +125,23 @@ export interface Guest {
   foreign?: boolean;
 }
 
+/** The DHCP lease of a guest without a port. The guest chooses its name. */
+export interface Lease {
+  network: string;
+  kind: string;
+  /** Of a network that is on only one node. */
+  network_node?: string;
+  address: string;
+  mac: string;
+  state: "offered" | "leased" | "static" | "held";
+  name?: string;
+  /** The name that it asked for, but that another guest has. */
+  refused_name?: string;
+  node?: string;
+  interface?: string;
+  expires?: string;
+}
+
 export interface Drift {
   node: string;
   /** Both are absent if the object has been deleted. */

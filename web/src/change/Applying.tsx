@@ -9,6 +9,7 @@ import { Callout } from "../ui/Callout";
 import { Head } from "../ui/Panel";
 import { waiting } from "./confirmation";
 import { Countdown } from "./Countdown";
+import { GuestSteps } from "./GuestSteps";
 import { Reached } from "./Reached";
 import { Result } from "./Result";
 import { rollout } from "./rollout";
@@ -60,7 +61,10 @@ function Progress({ change }: { change: string }) {
         <Callout problem={problem ?? data?.reason ?? ours?.problem} />
         <Callout problem={ours?.unasked} warning />
         {finished ? (
-          <Result record={data} states={states} />
+          <>
+            <Result record={data} states={states} />
+            <GuestSteps record={data} />
+          </>
         ) : (
           waiting.value?.change === change && <Countdown />
         )}

@@ -19,6 +19,8 @@ const SUMMARIES: Record<string, (row: Spec, spec: Spec) => string> = {
   "firewall.out": (rule) => `Allows ${ruleText(rule, "out")}.`,
   "router.forwards": (forward, router) =>
     `${capital(forwardText(forward, router))} goes to ${plain(forward.to ?? forward.targets) || "…"}.`,
+  "switch.forwards": (forward) =>
+    `${capital(forwardText(forward, { exit: "host" }))} goes to ${plain(forward.to) || "…"}.`,
 };
 
 /** "inbound rule" of "inbound rules" */

@@ -9,7 +9,7 @@ import { guestsOf, overlaysOf } from "../model/tenants";
 import { referencesTo } from "./documents";
 import { kinds, reading } from "./draft";
 import type { Doc, Field } from "./types";
-import { textOf, valueAt } from "./values";
+import { listOf, textOf, valueAt } from "./values";
 
 export interface Candidate {
   name: string;
@@ -104,7 +104,7 @@ export function candidatesOf({ refers = [] }: Field, doc: Doc, nodes: string[]):
 }
 
 /** The ports in the overlays of a router, also those that the draft adds. */
-export function guestsOfRouter({ name, op }: Doc): Candidate[] {
+function guestsOfRouter({ name, op }: Doc): Candidate[] {
   const router = op === "create" ? undefined : network.value.routerOrFirewall(textOf(name));
   const overlays = router ? overlaysOf(network.value, router) : [];
   const draftedWith = (field: string, names: Json[]) =>
@@ -117,3 +117,13 @@ export function guestsOfRouter({ name, op }: Doc): Candidate[] {
     .map(([name, note]) => ({ name, kind: "port", note }))
     .sort((a, b) => compareNames(a.name, b.name));
 }
+
+/** Only a static lease keeps its address, so a switch's forward can name no other guest. */
+const guestsOfSwitch = (doc: Doc): Candidate[] =>
+  listOf(valueAt(doc, ["spec", "static_leases"])).flatMap((lease) => {
+    const [name, address] = [textOf(valueAt(lease, ["name"])), textOf(valueAt(lease, ["address"]))];
+    return address ? { name: name || address, kind: "lease", note: address } : [];
+  });
+
+export const forwardTargets = (doc: Doc) =>
+  doc.kind === "switch" ? guestsOfSwitch(doc) : guestsOfRouter(doc);

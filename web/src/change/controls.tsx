@@ -4,7 +4,7 @@ import type { Json, Problem } from "../api/types";
 import { nodes as clusterNodes } from "../live/cluster";
 import { capital, joined } from "../model/format";
 import { groupBy } from "../model/network";
-import { candidatesOf, guestsOfRouter, type Candidate } from "./candidates";
+import { candidatesOf, forwardTargets, type Candidate } from "./candidates";
 import { targetParts } from "./documents";
 import { editDraft, focused, kindOf } from "./draft";
 import type { Doc, Field } from "./types";
@@ -151,7 +151,7 @@ function Peers(props: ControlProps) {
   );
 }
 
-/** The router's ports are suggested, each with the TCP or UDP port that is typed so far. */
+/** Guests are suggested, each with the TCP or UDP port that is typed so far. */
 function Target(props: ControlProps) {
   const id = useId();
   const { suffix } = targetParts(textOf(valueAt(props.scope.doc, props.path)));
@@ -159,7 +159,7 @@ function Target(props: ControlProps) {
     <>
       <TextInput {...props} list={id} />
       <datalist id={id}>
-        {guestsOfRouter(props.scope.doc).map(({ name, note }) => (
+        {forwardTargets(props.scope.doc).map(({ name, note }) => (
           <option value={name + suffix}>{note}</option>
         ))}
       </datalist>

@@ -1,6 +1,6 @@
 // Opens a guide in the editor.
 import { sessionProject } from "../api/client";
-import { guests, network, nodes, refreshCluster } from "../live/cluster";
+import { guests, info, network, nodes, refreshCluster } from "../live/cluster";
 import { newDoc } from "./add";
 import { begin } from "./Begin";
 import { addToDraft, currentDocs, reveal, updateDraft } from "./draft";
@@ -25,5 +25,8 @@ export const openGuide = (steps: Step[]) =>
     const responding = nodes.value.filter(({ objects }) => objects).map(({ name }) => name);
     const proposals = proposalsOf(steps, { network: network.value, nodes: responding, docs });
     updateDraft({ guide: Object.fromEntries(steps.map(({ kind, explanation }) => [kind, explanation])) });
-    reveal(`/docs/${await addToDraft(toYaml(...steps.map(({ kind }, i) => newDoc(kind, proposals[i]))))}`);
+    const added = steps.map(({ kind, isLocal }, i) =>
+      newDoc(kind, { ...proposals[i], ...(isLocal && { nodes: info.value!.node!.name }) }),
+    );
+    reveal(`/docs/${await addToDraft(toYaml(...added))}`);
   });

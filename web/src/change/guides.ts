@@ -6,6 +6,8 @@ export interface Step {
   kind: string;
   /** The name of the first such object. Later ones are numbered. */
   name: string;
+  /** The object is proposed for this node only. */
+  isLocal?: boolean;
   /** `previous` is the name of the previous step's object. */
   spec: (around: Surroundings, previous: string) => Spec;
   explanation: string;
@@ -74,7 +76,24 @@ export const PROJECT_GUIDE: Guide = {
   ],
 };
 
+export const NAT_GUIDE: Guide = {
+  title: "A guest network with NAT",
+  note: "VMs and containers get an address, each other's names and access to the outside. One host is enough.",
+  button: "Use NAT",
+  steps: [
+    {
+      kind: "switch",
+      name: "guests",
+      isLocal: true,
+      spec: () => ({ nat: true }),
+      explanation:
+        "The host is the gateway, DHCP server and name server of this switch, which needs no uplink. Unused subnets are chosen automatically unless you enter one.",
+    },
+  ],
+};
+
 export const GUIDES: Guide[] = [
+  NAT_GUIDE,
   {
     title: "Guests on a VLAN",
     note: "The physical switch delivers a tagged VLAN to the nodes.",

@@ -1,16 +1,19 @@
 // What an item is, what is wrong with it, and how the kernel of one node has it.
 import type { Live, Nic, Probe } from "../api/readings";
+import type { Spec } from "../api/types";
 import type { Kind } from "../change/types";
 import { Remedy } from "../fix/Remedy";
+import { params } from "../frame/router";
 import { traceLink } from "../frame/selection";
 import { health, network, nodeItems, nodes, projects, seesHosts } from "../live/cluster";
 import { useQuery } from "../live/query";
 import { rateKey } from "../live/rates";
 import { guestOf, labelsOf, linkOf, neighborsOf, subnetsOf } from "../model/describe";
 import { joined, kindName, percent, plain, roundTrip, someOf, UNKNOWN } from "../model/format";
+import { hasLeases } from "../model/leases";
 import { carriersOn, type Item } from "../model/network";
 import { toneOf } from "../model/states";
-import { exitText, firewallsOf, overlaysOf, protectedBy, routerOf } from "../model/tenants";
+import { exitText, firewallsOf, forwardText, overlaysOf, protectedBy, routerOf } from "../model/tenants";
 import { projectFacts } from "../tenants/ProjectCard";
 import { About } from "../ui/About";
 import { Age } from "../ui/Age";
@@ -22,8 +25,10 @@ import { ItemState } from "../ui/ItemState";
 import { Legend, Sparkline } from "../ui/Rate";
 import { State } from "../ui/State";
 import { isLink, isSwitch } from "./actions";
+import { AttachGuests } from "./AttachGuests";
 import { Device } from "./Device";
 import { Drops } from "./Drops";
+import { Leases } from "./Leases";
 import { MacTable } from "./MacTable";
 import { Properties } from "./Properties";
 import { Snippets } from "./Snippets";
@@ -78,6 +83,19 @@ function tenantFacts(item: Item) {
     Diagnose: item.kind === "port" && item.spec.switch && <a href={traceLink(item)}>Trace a packet</a>,
   };
 }
+
+/** The summary leaves long lists out, so `spec` is that of the whole object. */
+const guestNetworkFacts = (spec: Spec) => ({
+  NAT: spec.nat && "on",
+  "DHCP range": plain(spec.dhcp_range),
+  "Guest gateway": plain(spec.dhcp_gateway),
+  Forwards: (spec.forwards as Spec[] | undefined)?.map((forward) => (
+    <div>
+      {forwardText(forward, { exit: "host" })} goes to {plain(forward.to)}
+    </div>
+  )),
+  Isolation: spec.isolate && "guests cannot reach each other",
+});
 
 const probeRow = (probe: Probe) => [
   probe.node ?? probe.address,
@@ -180,6 +198,23 @@ function BondMode({ item }: { item: Item }) {
 function Lists({ item, chosen }: Pick<Subject, "item" | "chosen">) {
   return (
     <>
+      {hasLeases(item) && seesHosts.value && (
+        <>
+          <section aria-label="Leases">
+            <h3>Leases</h3>
+            <Leases
+              key={params.value.guest}
+              network={item.name}
+              of={item}
+              node={item.node ? undefined : chosen}
+              guest={params.value.guest}
+            />
+          </section>
+          <Folded title="Attach a guest">
+            <AttachGuests item={item} />
+          </Folded>
+        </>
+      )}
       {isSwitch(item) && seesHosts.value && (
         <Folded title="MAC table entries">
           <MacTable item={item} node={chosen} />
@@ -234,6 +269,7 @@ export function ViewTab({ item, chosen, node, object, live }: Subject) {
             Tag: plain(item.spec.tag),
             VNI: item.vni,
             Subnet: subnetsOf(item),
+            ...(isSwitch(item) && guestNetworkFacts(object?.spec ?? item.spec)),
             "Address pool": plain(item.spec.address_pool),
             ...routingFacts(item),
             ...tenantFacts(item),

@@ -10,6 +10,7 @@ export const METHODS = [
   "cluster.init",
   "cluster.leave",
   "conflicts.list",
+  "dhcp.leases",
   "doctor",
   "drift.list",
   "drift.take_host",

@@ -5,6 +5,7 @@ import type { Change, FixAction, ObjectRef, Spec } from "../api/types";
 import { closeDialog, dialog, showDialog, showProblem } from "../change/dialog";
 import { openDelete, openPrepared, openReview, openUndo, undoNote } from "../change/open";
 import { Drops } from "../details/Drops";
+import { Leases } from "../details/Leases";
 import { MacTable } from "../details/MacTable";
 import { go } from "../frame/router";
 import { homeOf, listLink } from "../frame/selection";
@@ -84,6 +85,8 @@ const HANDLERS: Record<Method, (params: Params, action: FixAction) => unknown> =
   "cluster.init": () => go("overview"),
   "cluster.leave": () => open(<Leave name={self()} />),
   "conflicts.list": () => go("history", { show: "conflicts" }),
+  "dhcp.leases": ({ network: name }) =>
+    showDialog(name ? `Leases of ${name}` : "Leases", <Leases network={name} />),
   doctor: ({ node = self() }) => showDialog(`Checks on ${node}`, <Doctor node={node} />),
   "drift.list": ({ node }) => go("history", { show: "repairs", q: node }),
   "drift.take_host": ({ node = self() }, { label }) =>

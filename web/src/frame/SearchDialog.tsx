@@ -1,18 +1,20 @@
 // Finds anything: objects, VMs, addresses, nodes, commands.
 import { useState } from "preact/hooks";
+import type { Lease } from "../api/readings";
 import { openCreate } from "../change/open";
 import { network, nodeItems, seesHosts } from "../live/cluster";
 import { canWrite } from "../live/connection";
-import { useMatcher } from "../live/search";
+import { useLeasesFound, useMatcher } from "../live/search";
 import { aboutOf, commentsOf } from "../model/describe";
 import { count, joined, kindName, someOf } from "../model/format";
+import { networkOfLease } from "../model/leases";
 import type { Item } from "../model/network";
 import { moveFocus } from "../ui/arrows";
 import { Dialog } from "../ui/Dialog";
 import { Icon } from "../ui/Icon";
 import { closeDialog, openDialog, viewKeys } from "./keys";
 import { go } from "./router";
-import { listLink } from "./selection";
+import { leaseLink, listLink } from "./selection";
 
 interface Result {
   icon: string;
@@ -49,6 +51,14 @@ const resultOf = (item: Item, typed: string): Result => ({
   run: () => (location.hash = listLink(item)),
 });
 
+function resultsOfLease(lease: Lease): Result[] {
+  const item = networkOfLease(network.value, lease);
+  if (!item) return [];
+  const note = joined([`lease of ${item.name}`, lease.name && lease.address, lease.mac], " · ");
+  const run = () => (location.hash = leaseLink(item, lease.mac));
+  return [{ icon: "port", name: lease.name ?? lease.address, note, run }];
+}
+
 function choose(result?: Result) {
   if (!result) return;
   closeDialog();
@@ -63,7 +73,8 @@ export function SearchDialog() {
   const items = typed
     ? [...(seesHosts.value ? nodeItems.value : []), ...network.value.items].filter(matches)
     : [];
-  const results = [...items.map((item) => resultOf(item, typed)), ...commands().filter(fit)].sort(
+  const leases = useLeasesFound(typed).flatMap(resultsOfLease);
+  const results = [...leases, ...items.map((item) => resultOf(item, typed)), ...commands().filter(fit)].sort(
     (a, b) => fit(b) - fit(a),
   );
   return (

@@ -23,13 +23,13 @@ let opener: HTMLElement | undefined;
 export function select(item: Item, node?: string, tab?: Tab) {
   const active = document.activeElement as HTMLElement;
   if (!active.closest(".side")) opener = active;
-  setParams({ sel: item.id, node: node ?? item.node, tab, to: undefined, size: undefined });
+  setParams({ sel: item.id, node: node ?? item.node, tab, to: undefined, size: undefined, guest: undefined });
   // The panel is rendered in a microtask that setParams has queued already.
   queueMicrotask(focusDetails);
 }
 
 export function deselect() {
-  setParams({ sel: undefined, node: undefined, tab: undefined });
+  setParams({ sel: undefined, node: undefined, tab: undefined, guest: undefined });
   opener?.focus();
 }
 
@@ -56,6 +56,12 @@ export function homeOf(kind: string): [view: string, list?: string] {
 export function listLink(item: Item, node?: string, tab?: Tab) {
   const [view, list] = homeOf(item.kind);
   return href(view, { list, sel: item.id, node: node ?? item.node, tab });
+}
+
+/** The details of a switch or overlay, with only this guest's lease. */
+export function leaseLink(item: Item, mac: string) {
+  const [view, list] = homeOf(item.kind);
+  return href(view, { list, sel: item.id, node: item.node, guest: mac });
 }
 
 export const topologyLink = (item: Item, node = item.node) => href("topology", { sel: item.id, node });

@@ -5,7 +5,7 @@ import { refOf } from "../details/actions";
 import { isLarge, network } from "../live/cluster";
 import { canWrite } from "../live/connection";
 import { useQuery } from "../live/query";
-import { labelsOf } from "../model/describe";
+import { labelsOf, subnetsOf } from "../model/describe";
 import { count, joined, plain } from "../model/format";
 import type { Item } from "../model/network";
 import {
@@ -60,7 +60,11 @@ const tunnelsOf = ({ spec }: Item) =>
   spec.encapsulation === "geneve" ? "Geneve" : spec.encapsulation === "gretap" ? "GRE" : "VXLAN";
 
 const uplinkOf = (item: Item) =>
-  item.kind === "overlay" ? `${tunnelsOf(item)} tunnels` : carriersOf(item) || "none";
+  item.kind === "overlay"
+    ? `${tunnelsOf(item)} tunnels`
+    : carriersOf(item) || (item.spec.nat ? "NAT" : "none");
+
+const guestAddressesOf = (item: Item) => subnetsOf(item) || plain(item.spec.dhcp_range);
 
 export function Switches() {
   const tables = useQuery<Inventory>("inventory", { parts: ["switches"] }, { everyMs: 30_000 }).data
@@ -74,6 +78,9 @@ export function Switches() {
     textColumn("Uplink", 120, 1, uplinkOf),
     ...(network.value.ofKind("vale")[0]
       ? [textColumn("Usage", 176, 3, (item) => joined(labelsOf(item)))]
+      : []),
+    ...(network.value.ofKind("switch").some(guestAddressesOf)
+      ? [textColumn("Guest addresses", 160, 3, guestAddressesOf)]
       : []),
     nodesColumn,
     numberColumn("Ports", 64, 2, (item) => network.value.portsOf(item).length),

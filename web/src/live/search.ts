@@ -1,11 +1,35 @@
 // Which items fit what was typed. Only the nodes know where an address lives, so they are asked.
+import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
+import { call } from "../api/client";
+import type { Lease } from "../api/readings";
 import { searchText } from "../model/describe";
+import { hasLeases, itemsOfLease, matchingLeases } from "../model/leases";
 import type { Item } from "../model/network";
 import { network, seesHosts } from "./cluster";
-import { useQuery } from "./query";
+import { keepFresh, useQuery } from "./query";
 
 const ADDRESS = /^(\d+(\.\d+){3}|[\da-f]{2}(:[\da-f]{2}){5}|[\da-f:]*::[\da-f:]+)$/;
+
+let stopLoading: () => void;
+
+/** Loaded only while a search reads it. */
+const allLeases = signal<Lease[]>([], {
+  watched() {
+    stopLoading = keepFresh(
+      async (signal) => {
+        allLeases.value = (await call<{ leases: Lease[] }>("dhcp.leases", {}, { signal })).leases;
+      },
+      { on: ["change"], everyMs: 10_000 },
+    );
+  },
+  unwatched: () => stopLoading(),
+});
+
+export function useLeasesFound(text: string) {
+  const leases = text && seesHosts.value && network.value.items.some(hasLeases) ? allLeases.value : undefined;
+  return useMemo(() => (leases ? matchingLeases(leases, text) : []), [leases, text]);
+}
 
 export function useMatcher(text = "") {
   const what = text.trim().toLowerCase();
@@ -15,9 +39,14 @@ export function useMatcher(text = "") {
     { everyMs: 30_000 },
   );
   const holder = data?.steps.map((step) => network.value.find(step.name, step.node)).find(Boolean)?.id;
+  const leases = useLeasesFound(what);
   return useMemo(() => {
     const words = what.split(/\s+/);
+    const leased = new Set(leases.flatMap((lease) => itemsOfLease(network.value, lease)).map(({ id }) => id));
     return (item: Item) =>
-      !what || item.id === holder || words.every((word) => searchText(item).includes(word));
-  }, [what, holder]);
+      !what ||
+      item.id === holder ||
+      leased.has(item.id) ||
+      words.every((word) => searchText(item).includes(word));
+  }, [what, holder, leases]);
 }

@@ -19,7 +19,7 @@ export const addressesOn = (item: Item, node: string) =>
       (valueOn(item.spec.dhcp, node) ? "DHCP" : ""),
   );
 
-/** The subnets of an overlay, with the chosen ones in place of "auto". */
+/** The subnets of an overlay or switch, with the chosen ones in place of "auto". */
 export const subnetListOf = ({ spec }: Item) =>
   [spec.subnet ?? [], spec.assigned_subnet ?? []].flat().filter((subnet) => subnet !== "auto") as string[];
 export const subnetsOf = (item: Item) => plain(subnetListOf(item));
@@ -59,6 +59,8 @@ export function caption(item: Item, node?: string) {
       return joined(["VALE", node && labelOn(item, node)]);
     case "bond":
       return joined([plain(item.spec.mode).replace("802.3ad", "LACP") || "bond", address], " · ");
+    case "switch":
+      return joined([item.spec.nat && "NAT", address || subnetListOf(item)[0]], " · ") || "switch";
     default:
       return address || kindName(item.nic?.type ?? item.kind);
   }

@@ -27,15 +27,16 @@ export const tenantGuestsOf = (network: Network, router: Item) =>
     .flatMap((overlay) => guestsOf(network, overlay))
     .sort(byName);
 
-/** Those of a port include its overlay's. */
+/** Those of a port include its overlay's, or its switch's. */
 export function firewallsOf(network: Network, item: Item) {
-  const inherited = item.kind === "port" ? overlayOf(network, item)?.spec.firewall : undefined;
+  const below = item.kind === "port" ? plain(item.spec.switch ?? item.carriers?.[0]) : "";
+  const inherited = network.find(below, item.on[0] ?? "")?.spec.firewall;
   return [...new Set([...namesIn(item.spec.firewall), ...namesIn(inherited)])].flatMap(
     (name) => named(network, "firewall", name) ?? [],
   );
 }
 
-/** The overlays and ports that name a firewall. */
+/** The switches, overlays and ports that name a firewall. */
 export const protectedBy = (network: Network, firewall: Item) => network.naming(firewall.name);
 
 /** Those of a switch or overlay and of its ports, on one node or on all. */

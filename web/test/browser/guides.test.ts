@@ -1,11 +1,12 @@
 // Every guide twice, with the values that it proposes. The guests of each result reach each other, and no
 // guest of any other. KAR_GUIDES=native leaves out the guides that may need the VM's kernel.
+// leases.test.ts has the guide for NAT, whose guests need no port.
 //
 // test: web 25s 100% KAR_GUIDES=native
 // test.all: weblong 240s 200%
 import assert from "node:assert/strict";
 import type { KarObject } from "../../src/api/types";
-import { GUIDES, type Guide } from "../../src/change/guides";
+import { GUIDES, NAT_GUIDE, type Guide } from "../../src/change/guides";
 import { ROOT, type Lab } from "./harness/lab";
 import { eventually } from "./harness/page";
 import { story, type Scene } from "./harness/story";
@@ -100,7 +101,10 @@ story(
   { tenants: !native, topology: ROOT + "web/test/browser/fixtures/guides.topology" },
   {
     ...Object.fromEntries(
-      GUIDES.filter((guide) => !native || !needsVm(guide)).map((guide) => [guide.title, twice(guide)]),
+      GUIDES.filter((guide) => guide !== NAT_GUIDE && (!native || !needsVm(guide))).map((guide) => [
+        guide.title,
+        twice(guide),
+      ]),
     ),
     "references follow a name that was taken or empty meanwhile": renameThroughTakenNames,
     ...(!native && { "a forward's target lists the ports of its tenant only": listTargets }),
