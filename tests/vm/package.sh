@@ -45,6 +45,7 @@ package_boot() {
 }
 
 # package_boot_13 DEB [PACKAGE…]: the same with Debian 13 on any machine, and room for containers.
+# $package_cpus is the number of its processors.
 package_boot_13() {
     local deb=$1 files=$vm_work/files image=$vm_work/debian.ext4 library
     shift
@@ -58,7 +59,7 @@ package_boot_13() {
     # shellcheck disable=SC2046
     KAR_DEBIAN=13 KAR_VM_DISK_SIZE=2G KAR_DEBIAN_FILES=$files "$lab_source/lab/debian" image "$image" \
         $(package_needs "$deb" | grep -vx libmsgpackc2) "$@" || exit 1
-    vm_up --root "$image" --cpus 1 --mem 2G
+    vm_up --root "$image" --cpus "${package_cpus:-1}" --mem 2G
     vm systemctl is-system-running --wait >/dev/null
     vm dpkg -i --ignore-depends=libmsgpackc2 "/run/kar-vm/host$deb" >"$vm_work/out" 2>&1 || {
         cat "$vm_work/out"
