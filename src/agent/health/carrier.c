@@ -11,7 +11,7 @@
 
 #include "agent/converge/attachments.h"
 #include "agent/converge/converge.h"
-#include "agent/overlay/encryption.h"
+#include "agent/overlay/lower_link.h"
 #include "agent/state.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
@@ -113,8 +113,7 @@ static bool bond_is_down(struct scan *s, const struct netif *bond)
 
 static const struct netif *root_find(struct scan *s, const struct netif *l)
 {
-    const struct netif *parent = encryption_underlay(s->agent, s->actual, l, NULL);
-    parent = parent ? parent : named(s, netif_name(l, NA_PARENT));
+    const struct netif *parent = lower_link(s->agent, s->actual, l);
     const struct netif *below = root_of(s, parent);
     if (below || netif_is_routed(l))
         return below;

@@ -1,5 +1,6 @@
 /* far_host.c: pings the remote hosts of tunnels over the underlay. All tunnels to one host share
  * its pings, since they fail together. */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,6 +8,7 @@
 #include "agent/health/tunnel_inner.h"
 #include "agent/probe/reachability.h"
 #include "base/mem.h"
+#include "netcfg/host/mesh_links.h"
 
 enum { PING_EACH_MS = 1000, PING_SILENT_MS = 3000 }; /* the latter after a lost ping */
 enum { PING_EACH_HOST_MS = 10 }; /* times the hosts, if longer: one host gets 100 pings a second */
@@ -21,7 +23,8 @@ struct far_host *far_host_of(struct agent *a, const struct transport *t, const s
     struct map *all = &a->tunnels->hosts;
     struct echo_ask ask;
     memset(&ask, 0, sizeof(ask)); /* padding too: it is a map key */
-    echo_through(converge_last_actual(a), t->under, &ask);
+    if (!t->in_mesh)
+        echo_through(converge_last_actual(a), t->under, &ask);
     ask.from = t->local;
     ask.to = *to;
     struct far_host *h = map_get(all, &ask, sizeof(ask));
@@ -55,7 +58,8 @@ static void on_answer(void *ctx, const struct echo_answer *answer)
     struct far_host *h = ctx;
     h->ping = 0;
     h->agent->tunnels->pings--;
-    if (!answer->heard && answer->error != 0)
+    h->no_route = !answer->heard && (answer->error == ENETUNREACH || answer->error == EHOSTUNREACH);
+    if (!answer->heard && answer->error != 0 && !h->no_route)
         return; /* nothing was sent */
     h->told = agent_now(h->agent);
     h->measured = h->told;
@@ -64,10 +68,30 @@ static void on_answer(void *ctx, const struct echo_answer *answer)
     h->ever_answered |= answer->heard;
 }
 
+const struct netif *far_host_route_link(const struct far_host *h)
+{
+    const struct netstate *s = converge_last_actual(h->agent);
+    for (size_t i = 0; h->route_link != 0 && i < s->links.n; i++)
+        if (s->links.v[i].index == h->route_link)
+            return &s->links.v[i];
+    return NULL;
+}
+
+static bool route_is_in_mesh(const struct far_host *h)
+{
+    const struct netstate *s = converge_last_actual(h->agent);
+    const struct netif *l;
+    for (size_t i = 0; !h->ask.link[0] && (l = mesh_each_link(s, "", &h->ask.from, &i));)
+        if (l->index == h->route_link)
+            return mesh_link_leads_to(s, l->name, &h->ask.to);
+    return false;
+}
+
 void far_host_route(struct far_host *h)
 {
     const struct agent_options *opt = &h->agent->opt;
     h->route_link = opt->link_to ? opt->link_to(opt->clock.ctx, &h->ask.from, &h->ask.to) : 0;
+    h->route_in_mesh = route_is_in_mesh(h);
 }
 
 void far_host_ping(struct far_host *h)

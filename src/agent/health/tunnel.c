@@ -19,6 +19,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/encapsulation.h"
 #include "intent/kinds/ends.h"
+#include "netcfg/host/mesh_links.h"
 #include "netcfg/state/tunnels.h"
 
 enum {
@@ -59,6 +60,16 @@ static void links_read(
     }
 }
 
+static bool is_in_mesh(struct agent *a, const struct transport *t)
+{
+    struct transport *last = &a->tunnels->mesh_checked;
+    if (strcmp(last->under, t->under) != 0 || ip_cmp(&last->local, &t->local) != 0) {
+        *last = *t;
+        last->in_mesh = mesh_has_other_link(converge_last_actual(a), t->under, &t->local);
+    }
+    return last->in_mesh;
+}
+
 static void transport_read(
     struct agent *a, const struct object *o, const struct netif *device, struct transport *t)
 {
@@ -83,6 +94,7 @@ static void transport_read(
     ifname_copy(t->under, name);
     if (!t->local.family && own.n) /* a Geneve device has none */
         t->local = own.v[0].address.family ? own.v[0].address : netstate_address(actual, t->under);
+    t->in_mesh = overlay_may_use_mesh(o) && is_in_mesh(a, t);
     ends_done(&own);
 }
 
@@ -165,6 +177,7 @@ static void on_change(struct agent *a, const struct delta *d)
     if (l->by_overlay.n == 0)
         l->at = l->read_at = agent_now(a);
     l->is_scanning = true;
+    l->mesh_checked = (struct transport){0};
     if (d->all || l->scanned != l->config)
         tunnels_scan(a, &names);
     l->scanned = l->config;

@@ -39,8 +39,10 @@ struct far_host {
     time_ms told;        /* when the last one was answered, or not */
     bool answers;        /* the last one */
     bool ever_answered;  /* any: silence means something */
+    bool no_route;       /* the last one could not be sent for that reason */
     unsigned paths;      /* that lead to it */
     uint32_t route_link; /* index of the interface that the route to it leaves by; 0: unknown */
+    bool route_in_mesh;  /* that interface leads to it in a routed mesh (host/mesh_links.h) */
     int64_t rtt_us;      /* of the last ping; 0: it was not answered */
     uint64_t measuring;  /* a ping under way that only renews rtt_us; 0: none */
     time_ms measured;
@@ -57,6 +59,7 @@ struct transport {
     struct ip local, group; /* family 0: none */
     uint16_t port;
     bool encrypted, filtered;
+    bool in_mesh;             /* other interfaces have the address too (host/mesh_links.h) */
     char under[IFNAME_BYTES]; /* the underlay interface; "": routes decide */
     uint32_t only_link;       /* its index, where the packet filter enforces it; otherwise 0 */
     uint32_t mtu;             /* of the device */
@@ -255,6 +258,8 @@ struct tunnels {
     time_ms at, read_at; /* of the next poll, and of the next read */
     time_ms report_at;   /* of a fault that a new tunnel has deferred; 0: there is none */
 
+    struct transport mesh_checked; /* the last one of this scan whose `in_mesh` was looked up */
+
     struct overload overload;
     uint64_t sent, received, dropped; /* packets */
     uint64_t visits; /* of ends, paths and exceptions outside of sending and receiving */
@@ -356,6 +361,8 @@ struct far_host *far_host_of(struct agent *a, const struct transport *t, const s
 void far_host_release(struct far_host *h);
 /* Looks route_link up. */
 void far_host_route(struct far_host *h);
+/* NULL: it is not known. */
+const struct netif *far_host_route_link(const struct far_host *h);
 /* Unless it was pinged a moment ago; looks the route up, too. */
 void far_host_ping(struct far_host *h);
 /* Renews its round-trip time when that is old. */

@@ -152,7 +152,7 @@ bool path_is_unchecked(const struct agent *a, const struct tunnel_path *p, time_
 bool path_is_misrouted(const struct tunnel_path *p)
 {
     uint32_t only = p->lead->transport.only_link, routed = p->host->route_link;
-    return only != 0 && routed != 0 && routed != only;
+    return only != 0 && routed != 0 && routed != only && !p->host->route_in_mesh;
 }
 
 static bool is_gone(const struct cluster_member *m)

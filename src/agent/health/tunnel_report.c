@@ -208,15 +208,6 @@ static const char *name_of(const struct agent *a, const struct view *e)
     return e->path->is_member ? members_name(a->members, &e->path->key.node) : "the endpoint";
 }
 
-static const char *name_of_link(const struct agent *a, uint32_t index)
-{
-    const struct netstate *s = converge_last_actual(a);
-    for (size_t i = 0; i < s->links.n; i++)
-        if (s->links.v[i].index == index)
-            return s->links.v[i].name;
-    return "another interface";
-}
-
 static void tell_no_handshake(
     const struct agent *a, const struct transport *t, const char *whom, struct err *ret)
 {
@@ -263,7 +254,9 @@ static void tell(const struct agent *a, const struct transport *t, const struct 
 {
     char at[IP_TEXT], more[48] = "";
     const char *name = name_of(a, e);
-    const char *under = LINK_TITLE(converge_desired(a), t->under);
+    const struct netif *routed = far_host_route_link(e->path->host);
+    const char *link = routed && e->path->host->route_in_mesh ? routed->name : t->under;
+    const char *under = LINK_TITLE(converge_desired(a), link);
     const char *symptom = e->class == END_DEAF ? "does not receive this node's tunnel packets"
                                                : "no tunnel packets arrive";
     ip_format(&e->path->host->ask.to, at);
@@ -274,11 +267,16 @@ static void tell(const struct agent *a, const struct transport *t, const struct 
             what("%s (%s)%s: not routed through %s", name, at, more, t->under),
             why("the route to %s uses %s, but tunnel packets may use only the underlay interface "
                 "%s",
-                at, name_of_link(a, e->path->host->route_link), t->under),
+                at, routed ? routed->name : "another interface", t->under),
             fix("route %s through %s; to see the route: ip route get %s", at, under, at));
+    else if (e->class == END_SILENT && e->path->host->no_route && !e->path->host->ask.link[0])
+        err_set(ret, ERR_UNREACHABLE, what("%s (%s)%s: no route", name, at, more),
+            why("this host has no route to the endpoint, or none through an interface with a link"),
+            fix("check the links and the routes between the hosts; to see the route: ip route "
+                "get %s",
+                at));
     else if (e->class == END_SILENT)
-        err_set(ret, ERR_UNREACHABLE,
-            what("%s (%s)%s: no answer through %s", name, at, more, t->under),
+        err_set(ret, ERR_UNREACHABLE, what("%s (%s)%s: no answer through %s", name, at, more, link),
             why("the endpoint responds neither through the tunnel nor to pings"),
             offer(fix("check that the remote host is up, and check the cable, trunk and VLAN tag "
                       "of %s at both ends",

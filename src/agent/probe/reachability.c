@@ -180,7 +180,8 @@ struct far_check *far_check_start(struct agent *a, const struct intent *after, c
         struct far_question *q = &c->v[i];
         question_init(c, q, &ends.v[i]);
         struct echo_ask ask = {.from = q->end.from, .to = q->end.to};
-        echo_through(actual, q->end.link, &ask);
+        if (!q->end.in_mesh)
+            echo_through(actual, q->end.link, &ask);
         q->number = echo_begin(a, &ask, far_heard, q);
     }
     return c;

@@ -10,7 +10,7 @@
 #include "agent/guests/presence.h"
 #include "agent/guests/vale_driver.h"
 #include "agent/health/gateway.h"
-#include "agent/overlay/encryption.h"
+#include "agent/overlay/lower_link.h"
 #include "agent/probe/probe.h"
 #include "agent/query/guest_search.h"
 #include "agent/query/kernel_view.h"
@@ -232,8 +232,7 @@ static const struct netif *link_below(const struct way *w, const struct netif *l
     const struct netif *uplink = l->kind == LINK_BRIDGE ? best_uplink(w, l) : NULL;
     if (uplink)
         return uplink;
-    const struct netif *underlay = encryption_underlay(w->a, w->s, l, NULL);
-    return underlay ? underlay : netstate_link(w->s, netif_name(l, NA_PARENT));
+    return lower_link(w->a, w->s, l);
 }
 
 static bool gateway_answers(const struct way *w, const char *link)

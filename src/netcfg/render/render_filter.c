@@ -1,6 +1,7 @@
 /* render_filter.c: the packet filter that follows from the rendered links (docs/isolation.md).
  *
- * A tunnel exchanges packets only with the endpoints of its overlay, over its underlay.
+ * A tunnel exchanges packets only with the endpoints of its overlay, over its underlay and the
+ * other interfaces of a routed mesh.
  * The host is isolated from each switch on which it has no address and no route. An address
  * from the subnet of an overlay or a switch opens the switch for that address only. */
 #include <linux/rtnetlink.h>
@@ -12,6 +13,7 @@
 #include "intent/kinds/router.h"
 #include "intent/kinds/static_entries.h"
 #include "netcfg/host/advertised.h"
+#include "netcfg/host/mesh_links.h"
 #include "netcfg/kinds/guest_limits.h"
 #include "netcfg/kinds/port_drop_log.h"
 #include "netcfg/kinds/port_firewall.h"
@@ -56,7 +58,43 @@ static const struct object *overlay_to_filter(const struct renderer *r, const st
     return o != NULL && object_bool(o, "filter", r->host->node) ? o : NULL;
 }
 
-static void filter_tunnel(struct renderer *r, const struct netif *wanted)
+/* The last endpoint that was looked up: thousands of overlays may share it. */
+struct mesh_check {
+    char under[IFNAME_BYTES];
+    struct ip local;
+    bool is_mesh;
+};
+
+static const struct netstate *all_links(const struct renderer *r)
+{
+    return r->host->scope != NULL ? r->host->scope->actual : r->host->actual;
+}
+
+/* The entries of a mesh follow the addresses and routes in the kernel, kar's own included. */
+static bool is_in_mesh(
+    struct renderer *r, const char *under, const struct ip *local, struct mesh_check *last)
+{
+    if (strcmp(last->under, under) == 0 && ip_cmp(&last->local, local) == 0)
+        return last->is_mesh;
+    *last = (struct mesh_check){
+        .local = *local, .is_mesh = mesh_has_other_link(all_links(r), under, local)};
+    ifname_copy(last->under, under);
+    r->notes->live |= last->is_mesh || mesh_has_other_link(r->out, under, local);
+    return last->is_mesh;
+}
+
+static void filter_mesh_links(struct renderer *r, const struct netfilter *f, const struct ip *local)
+{
+    const struct netif *l;
+    for (size_t i = 0; (l = mesh_each_link(all_links(r), f->underlay, local, &i)) != NULL;) {
+        struct netfilter other = *f;
+        memcpy(other.underlay, l->name, sizeof(other.underlay));
+        if (mesh_link_leads_to(all_links(r), l->name, &f->peer))
+            VEC_PUSH(&r->out->filters, other);
+    }
+}
+
+static void filter_tunnel(struct renderer *r, const struct netif *wanted, struct mesh_check *last)
 {
     const struct object *o = overlay_to_filter(r, wanted);
     /* The device of an object that is left out has no wanted attributes, and keeps its own. */
@@ -80,12 +118,20 @@ static void filter_tunnel(struct renderer *r, const struct netif *wanted)
     struct ends ends;
     ends_of(r->in, o, &ends);
     ends_add_static(o, &ends);
+    const struct end *own = ends_on_node(&ends, r->host->node);
+    struct ip local = l->attr[NA_VX_LOCAL].ip;
+    if (!netif_has(l, NA_VX_LOCAL) && own != NULL) /* Geneve */
+        local = own->address;
+    bool in_mesh = f.underlay[0] && overlay_may_use_mesh(o) &&
+                   is_in_mesh(r, f.underlay, &local, last);
     for (size_t i = 0; i < ends.n; i++) {
         struct ip address = ends_tunnel_address(r->in, o, &ends.v[i]);
         if (address.family != f.peer.family || !is_peer(r, &ends.v[i]))
             continue;
         f.peer = address;
         VEC_PUSH(&r->out->filters, f);
+        if (in_mesh)
+            filter_mesh_links(r, &f, &local);
         if (ends.v[i].port != 0)
             filter_remote_port(r, f, ends.v[i].port);
     }
@@ -212,6 +258,7 @@ static void keep_foreign_elements(struct renderer *r)
 void render_filter(struct renderer *r)
 {
     struct map host_links = MAP_INIT, confined = MAP_INIT, meshes = MAP_INIT;
+    struct mesh_check last = {0};
     render_drop_logs(r);
     if (!r->host->features->has[KF_NFTABLES])
         return;
@@ -221,7 +268,7 @@ void render_filter(struct renderer *r)
         const struct netif *l = &r->out->links.v[i];
         bool done = netif_is_mesh_device(l) && map_set(&meshes, l->owner.b, ID_BYTES, r) != NULL;
         if (netif_is_tunnel(l) && !l->borrowed && !done)
-            filter_tunnel(r, l);
+            filter_tunnel(r, l, &last);
         if (l->kind == LINK_BRIDGE && !l->borrowed)
             filter_switch(r, l, &host_links, &confined);
         if (is_end_of_vale(r, l))

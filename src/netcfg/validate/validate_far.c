@@ -10,6 +10,7 @@
 #include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/ends.h"
+#include "netcfg/host/mesh_links.h"
 #include "netcfg/state/tunnels.h"
 #include "rules/kinds/bond.h"
 #include "schema/action.h"
@@ -79,6 +80,8 @@ static void search_overlay(const struct far_search *s, size_t op, const struct o
             near_end.link, addressed_link(s->actual, intent_ifname(s->in, s->node, own->under)));
         near_end.from = own->address.family ? own->address
                                             : netstate_address(s->actual, near_end.link);
+        near_end.in_mesh = overlay_may_use_mesh(overlay) &&
+                           mesh_has_other_link(s->actual, near_end.link, &near_end.from);
         if (near_end.from.family && netstate_link(s->actual, near_end.link))
             add_others(s, op, overlay, &ends, &near_end);
     }

@@ -14,6 +14,7 @@ struct far_end {
     const char *overlay;      /* its name, of the change */
     const char *node, *under; /* the far end, of the intent */
     char link[IFNAME_BYTES];  /* what carries the tunnel here */
+    bool in_mesh;             /* routes may select another interface (host/mesh_links.h) */
     struct ip from, to;       /* of one family */
 };
 
