@@ -6,6 +6,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "gossip/bytes.h"
 #include "gossip/gossip_inner.h"
 
 static struct peer *peer_get(struct gossip *g, const node_id *id)
@@ -119,16 +120,35 @@ static void letter_take(struct gossip *g, struct letter *l, time_ms now)
     peer_list(g, p);
 }
 
+/* NAT may give a member's datagrams any source port, but forwards only the one that it advertises.
+ */
+static void use_advertised_port(const struct member_record *m, struct endpoint *at)
+{
+    uint16_t port = at->port;
+    for (size_t i = m->at_n; i-- > 0;) {
+        if (endpoint_eq(&m->at[i], at))
+            return;
+        if (ip_cmp(&m->at[i].ip, &at->ip) == 0)
+            port = m->at[i].port;
+    }
+    at->port = port;
+}
+
 /* Where a stream is opened: where it is reached now; when that led nowhere, its own addresses. */
 static bool stream_endpoint(struct gossip *g, const struct peer *p, struct endpoint *ret)
 {
     struct member_record m;
-    if (p->stream_fails % 2 == 1 && g->opt.view.member_get(g->opt.view.ctx, &p->id, &m) &&
-        m.at_n > 0) {
+    if (!g->opt.view.member_get(g->opt.view.ctx, &p->id, &m))
+        m.at_n = 0;
+    if (p->stream_fails % 2 == 1 && m.at_n > 0) {
         *ret = m.at[p->stream_fails / 2 % m.at_n];
         return true;
     }
-    return members_endpoint(g->members, &p->id, ret);
+    if (!members_endpoint(g->members, &p->id, ret))
+        return false;
+    if (p->stream_fails % 4 != 2) /* the advertised port may be the one that is out of date */
+        use_advertised_port(&m, ret);
+    return true;
 }
 
 static struct stream *stream_for(struct gossip *g, struct peer *p, time_ms now)
