@@ -1,6 +1,7 @@
 /* kind_node.c: columns and commands of the members of the cluster. */
 #include <string.h>
 
+#include "base/addr.h"
 #include "cli/human.h"
 #include "cli/kinds/kind.h"
 
@@ -56,6 +57,19 @@ static void cell_management(struct table *t, const struct row *r, const char *me
         cell_field(t, r, member);
 }
 
+static void cell_public(struct table *t, const struct row *r, const char *arg)
+{
+    const struct value *spec = value_get(r->thing, "spec");
+    const char *address = value_get_text(spec, "public_address");
+    uint16_t port = (uint16_t)value_get_int(spec, "public_port", 0);
+    char text[IP_PORT_TEXT];
+    struct ip ip;
+
+    (void)arg;
+    table_add(t, STYLE_PLAIN,
+        address && ip_parse(address, &ip) == 0 ? ip_port_format(&ip, port, 0, text) : "");
+}
+
 static void cell_paused(struct table *t, const struct row *r, const char *arg)
 {
     struct buf b = BUF_INIT;
@@ -83,6 +97,8 @@ static const struct column columns[] = {
     {"VOTER", COL_MAYBE | COL_SPARE, cell_decides, "decides"},
     {"MAINTENANCE", COL_MAYBE, cell_maintenance, "maintenance"},
     {"ADDRESSES", 0, cell_field, "addresses"},
+    {"PUBLIC", COL_MAYBE, cell_public, NULL},
+    {"SITE", COL_MAYBE | COL_SPARE, cell_field, "site"},
     {"LABELS", 0, cell_field, "labels"},
     {"ROLES", COL_MAYBE | COL_SPARE, cell_field, "roles"},
     {"MANAGEMENT", COL_MAYBE | COL_SPARE, cell_management, "management"},
@@ -99,10 +115,10 @@ const struct view view_nodes = {
 static const struct command commands[] = {
     {"list", .help = "list the nodes of the cluster", .example = "karctl node list"},
     {"show", .example = "karctl node show n1"},
-    {"set", .help = "set a node's labels, roles and management interface",
-        .example = "karctl node set n1 --label rack=a --role uplink=eno1"},
-    {"edit", .help = "edit a node's labels, roles and management interface in a text editor",
-        .example = "karctl node edit n1"},
+    {"set", .help = "set a node's labels, roles, management interface and public address",
+        .example = "karctl node set n1 --label rack=a --role uplink=eno1\nkarctl node set n2 "
+                   "--public-address 203.0.113.2 --public-port 51820"},
+    {"edit", .help = "edit a node's settings in a text editor", .example = "karctl node edit n1"},
     {.name = "rename",
         .help = "rename a node and update all references to it",
         .example = "karctl node rename n3 db1",

@@ -5,6 +5,7 @@
 #ifndef KAR_API_AGENT_H
 #define KAR_API_AGENT_H
 
+#include "base/addr.h"
 #include "base/id.h"
 #include "base/time.h"
 #include "intent/history/api_token.h"
@@ -331,6 +332,8 @@ struct agent_api {
      * the sink is called later. */
     struct agent_task *(*catch_up)(
         void *ctx, bool current, const char *change, const struct agent_sink *sink);
+    /* node.observe. The result is the caller's. */
+    struct value *(*node_observe)(void *ctx, const node_id *from, const struct ip *address);
     /* Another node's end of tunnels (a list of objects' ids, for the call): docs/api.md. */
     struct agent_task *(*overlay_hold)(
         void *ctx, const node_id *from, const struct value *objects, const struct agent_sink *sink);

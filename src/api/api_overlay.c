@@ -33,6 +33,40 @@ const struct method method_overlay_hold = {
     .run = run_hold,
 };
 
+static const struct method_param observe_params[] = {
+    {"source", VALUE_TEXT, true, 1, IP_TEXT - 1,
+        "address from which the calling node receives the packets of the called node"},
+    {NULL},
+};
+
+static void run_observe(struct api_call *call, struct value *params)
+{
+    struct agent_api *a = api_agent(call);
+    const struct api_peer *peer = api_peer(call);
+    struct value *result = NULL;
+    struct err e = {0};
+    struct ip source;
+    int r = 0;
+    if (!peer->is_node)
+        r = err_set(&e, ERR_DENIED, what("node.observe is only available between nodes"),
+            why("the request compares the source addresses of two nodes' packets"),
+            fix("call status to see whether NAT breaks a tunnel"));
+    else if (ip_parse(value_get_text(params, "source"), &source) < 0)
+        r = err_set(&e, ERR_SYNTAX, what("source is not an IP address"),
+            why("the called node looks for this address on its host"),
+            fix("send an IPv4 or IPv6 address without a port"));
+    else
+        result = a->node_observe(a->ctx, &peer->node, &source);
+    api_answer(call, r, result, &e);
+}
+
+const struct method method_node_observe = {
+    .name = "node.observe",
+    .help = "find NAT between two nodes",
+    .params = observe_params,
+    .run = run_observe,
+};
+
 static const struct method_param unfreeze_params[] = {
     {"name", VALUE_TEXT, true, 1, OBJECT_NAME_MAX, "name of the overlay"},
     {"node", VALUE_TEXT, false, 1, NODE_NAME_MAX, "any node of the overlay; default: this node"},

@@ -78,6 +78,7 @@ const struct method *const api_methods[] = {
     &method_nic_show,
     &method_node_drain,
     &method_node_find,
+    &method_node_observe,
     &method_node_pause,
     &method_node_rebuild,
     &method_node_remove,

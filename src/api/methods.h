@@ -25,7 +25,7 @@ extern const struct method method_inventory, method_metrics, method_rates, metho
 extern const struct method method_nic_list, method_nic_show, method_host_import;
 extern const struct method method_node_find, method_node_pause, method_node_remove,
     method_node_rename, method_node_replace, method_node_resume, method_node_retry,
-    method_node_rebuild;
+    method_node_rebuild, method_node_observe;
 extern const struct method method_token_create, method_token_list, method_token_revoke;
 extern const struct method method_object_list, method_object_show;
 extern const struct method method_overlay_hold, method_overlay_unfreeze;

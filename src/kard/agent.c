@@ -41,6 +41,7 @@
 #include "agent/peers/call.h"
 #include "agent/peers/protocol.h"
 #include "agent/peers/survey.h"
+#include "agent/probe/nat.h"
 #include "agent/query/macs.h"
 #include "agent/query/objects.h"
 #include "agent/query/ping.h"
@@ -182,6 +183,7 @@ static struct agent_api api_table(struct agent *a)
         .alert_test = agent_alert_test,
         .audit = audit,
         .drift_take_kar = agent_drift_take_kar,
+        .node_observe = agent_node_observe,
         .overlay_hold = agent_overlay_hold,
         .port_move = agent_port_move,
         .dhcp_leases = agent_dhcp_leases,

@@ -77,6 +77,16 @@ const struct field node_fields[] = {
      .label = "management interface",
      .help = "preferred management interface, detected when unset; while it has no address, the interface "
              "with the node's address is used instead"},
+    {"public_address", F_IP, 0, .acts = "WGPEER_A_ENDPOINT",
+     SINCE(0_5), .label = "public tunnel address",
+     .help = "address of the NAT router at which nodes at other sites reach this node's encrypted overlays"},
+    {"public_port", F_UINT, 0, {1, UINT16_MAX}, DEFAULT_INT(8749), .acts = "WGPEER_A_ENDPOINT",
+     SINCE(0_5), .label = "public tunnel port",
+     .help = "UDP port of the public address that the router forwards to port 8749 of this node"},
+    {"site", F_TEXT, 0, {0, 63},
+     SINCE(0_5), .label = "site",
+     .help = "name shared by the nodes that reach each other without their public addresses; unless both nodes "
+             "have one, they do so if their public addresses are equal"},
     {"paused_until", F_TEXT, READ_ONLY, {0, PAUSED_UNTIL_MAX},
      SINCE_OPTIONAL(0_2), .label = "paused until",
      .help = "end of the node's pause"},

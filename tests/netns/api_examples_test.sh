@@ -98,7 +98,7 @@ read -r -t 60 response < <(socat -t 120 - "UNIX-CONNECT:$LAB_DIR/n1/run/kard/kar
     2>/dev/null <<<"{\"id\":\"watch\",\"method\":\"watch\",\"params\":${params[watch]}}")
 check_has "watch" "$response" '"watching"'
 echo "$response" >>"$responses"
-for method in change.check connections.fetch https.fetch https.sign overlay.hold lease.acquire lease.fence lease.release; do
+for method in change.check connections.fetch https.fetch https.sign node.observe overlay.hold lease.acquire lease.fence lease.release; do
     sent[$method]=1
     refused denied 1 $method "${params[$method]}"
 done

@@ -410,6 +410,13 @@ if behaviour node roles; then
     check "node.roles: uplink means eth1" "$(ip -j link show master lan | gojq -r '.[0].ifname')" eth1
     sweep
 fi
+if behaviour node public_address; then # sites_test has the packets
+    karctl node set n1 --public-address 203.0.113.1 --public-port 51820 --site west --yes >/dev/null 2>&1
+    check_has "node.public_address is listed with its port and site" "$(karctl node list | xargs)" "203.0.113.1:51820 west"
+    karctl node set n1 --unset public_address --unset public_port --unset site --yes >/dev/null 2>&1
+fi
+behaviour node public_port # above
+behaviour node site        # the same
 behaviour node session   # said by the node itself: gossip's tests
 behaviour node wireguard  # encrypt_test
 behaviour overlay encrypt # the same

@@ -12,10 +12,12 @@
 #include "agent/draft/draft.h"
 #include "agent/status/object_state.h"
 #include "base/mem.h"
+#include "intent/kinds/encryption.h"
 #include "intent/kinds/ends.h"
 #include "intent/kinds/firewall_members.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
+#include "intent/kinds/public_address.h"
 
 /* --- who is touched --------------------------------------------------------------------------- */
 
@@ -69,9 +71,12 @@ static const struct value *address_on(
 static void touch_far_ends(struct touched *t, const struct intent *after, const char *node)
 {
     const struct intent *before = t->a->intent;
-    const struct object *overlay;
+    const struct object *overlay, *was = intent_node(before, node);
+    bool changes_site = was && node_site_differs(was, intent_node(after, node));
     for (size_t i = 0; t->left && (overlay = intent_each(after, KIND_OVERLAY, &i));) {
-        if (!ends_move(before, after, &overlay->id, node))
+        if (!ends_move(before, after, &overlay->id, node) &&
+            !(changes_site && overlay_is_encrypted(overlay) &&
+                intent_on_node(after, overlay, node)))
             continue;
         touch_nodes(t, before, intent_get(before, &overlay->id));
         touch_nodes(t, after, overlay);

@@ -8,6 +8,7 @@
 #include "agent/health/tunnel_inner.h"
 #include "agent/probe/reachability.h"
 #include "base/mem.h"
+#include "intent/kinds/encryption.h"
 #include "netcfg/host/mesh_links.h"
 
 enum { PING_EACH_MS = 1000, PING_SILENT_MS = 3000 }; /* the latter after a lost ping */
@@ -35,6 +36,17 @@ struct far_host *far_host_of(struct agent *a, const struct transport *t, const s
         map_set(all, &ask, sizeof(ask), h);
     }
     h->paths++;
+    return h;
+}
+
+struct far_host *far_host_across_nat(struct agent *a, const struct transport *t, const char *node)
+{
+    enum { IPV4_HEADER = 20, IPV6_HEADER = 40 };
+    const struct transport inside = {
+        .under = WIREGUARD_LINK, .local = wireguard_address(intent_in_effect(a), a->node)};
+    struct ip to = wireguard_address(intent_in_effect(a), node);
+    struct far_host *h = far_host_of(a, &inside, &to);
+    h->wrapping = ENCRYPTION_OVERHEAD - (t->local.family == 4 ? IPV6_HEADER - IPV4_HEADER : 0);
     return h;
 }
 
@@ -158,7 +170,7 @@ void far_host_check_path(struct far_host *h, uint16_t size, time_ms now)
     if (h->path.probe == 0 || h->probing)
         return;
     struct echo_ask ask = h->ask;
-    ask.size = h->path.probe;
+    ask.size = h->path.probe - h->wrapping;
     ask.may_fragment = true;
     h->probing = echo_begin(h->agent, &ask, on_probed, h);
 }

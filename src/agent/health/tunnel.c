@@ -314,6 +314,7 @@ static void tunnels_done(struct agent *a)
         tunnel_free(a, t);
     meshes_sweep(a);
     witnesses_done(a);
+    nat_peers_done(a);
     for (enum extra kind = 0; kind < EXTRAS; kind++)
         free(l->extras[kind].v);
     free(l->meshes.v);

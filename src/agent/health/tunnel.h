@@ -12,6 +12,8 @@
  *   ping succeeds, agent responds       UNCARRIED
  *   ping succeeds, agent is down        WELL
  *   a keepalive arrives, in any state   WELL
+ *
+ * A host across NAT is pinged through WireGuard, because its underlay address is not reachable.
  */
 #ifndef KAR_AGENT_HEALTH_TUNNEL_H
 #define KAR_AGENT_HEALTH_TUNNEL_H

@@ -15,6 +15,7 @@
 #include "agent/health/tunnel.h"
 #include "agent/probe/echo.h"
 #include "agent/probe/hello.h"
+#include "agent/probe/nat.h"
 #include "agent/state.h"
 
 enum {
@@ -46,6 +47,7 @@ struct far_host {
     int64_t rtt_us;      /* of the last ping; 0: it was not answered */
     uint64_t measuring;  /* a ping under way that only renews rtt_us; 0: none */
     time_ms measured;
+    uint16_t wrapping; /* bytes that WireGuard adds to the pings, if they go through it */
     struct path_mtu path;
     uint32_t searches; /* for the path MTU, begun so far */
     uint16_t needed;   /* the largest packet of its tunnels, since the last search began */
@@ -85,7 +87,9 @@ struct path_key {
 struct tunnel_path {
     struct path_key key;
     struct far_host *host;
-    size_t place; /* in the list of all */
+    struct ip address; /* of the endpoint; across NAT, the public one if it has one */
+    bool crosses_nat;  /* by the configuration (intent/kinds/public_address.h) */
+    size_t place;      /* in the list of all */
     struct {
         struct mesh **v;
         size_t n, cap;
@@ -239,9 +243,10 @@ struct tunnels {
         size_t n, cap, next;
         uint64_t refused; /* for lack of room */
     } exceptions;
-    struct map agents;                                 /* node → whether its agent answers */
-    struct map hosts;                                  /* what is pinged → whether it answers */
-    unsigned pings, measurements, searches, witnesses; /* under way */
+    struct map agents;    /* node → whether its agent answers */
+    struct map nat_peers; /* node → evidence of NAT */
+    struct map hosts;     /* what is pinged → whether it answers */
+    unsigned pings, measurements, searches, witnesses, nat_requests; /* under way */
 
     uint64_t config;     /* counts the changes that may move endpoints */
     uint64_t scanned;    /* `config` at the last full scan */
@@ -358,6 +363,8 @@ void tunnels_sample(struct agent *a, struct exposition *x);
 
 /* The host of an address, as a tunnel reaches it; to be released. */
 struct far_host *far_host_of(struct agent *a, const struct transport *t, const struct ip *to);
+/* The same for a node across NAT, whose host is reached only through WireGuard. */
+struct far_host *far_host_across_nat(struct agent *a, const struct transport *t, const char *node);
 void far_host_release(struct far_host *h);
 /* Looks route_link up. */
 void far_host_route(struct far_host *h);
@@ -369,6 +376,14 @@ void far_host_ping(struct far_host *h);
 void far_host_measure(struct far_host *h, time_ms now);
 /* Checks from time to time that packets of this size reach it. */
 void far_host_check_path(struct far_host *h, uint16_t size, time_ms now);
+
+/* --- tunnel_nat.c --- */
+
+/* For a silent path: renews its evidence from time to time. */
+void path_look_for_nat(struct agent *a, const struct tunnel_path *p, time_ms now);
+/* NULL: there is none, or it does not concern the path. */
+const struct nat_evidence *path_nat_evidence(const struct agent *a, const struct tunnel_path *p);
+void nat_peers_done(struct agent *a);
 
 /* --- witness.c --- */
 

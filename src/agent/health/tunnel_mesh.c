@@ -10,17 +10,22 @@
 #include "agent/health/tunnel_inner.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "intent/kinds/public_address.h"
 #include "intent/kinds/static_entries.h"
 
 /* --- paths ------------------------------------------------------------------------------------ */
 
 static struct tunnel_path *path_of(
-    struct agent *a, const struct transport *t, const struct ip *to, const struct cluster_member *m)
+    struct agent *a, const struct transport *t, const struct end *e, const struct cluster_member *m)
 {
     struct tunnels *l = a->tunnels;
+    const struct intent *in = intent_in_effect(a);
+    const struct object *node = t->encrypted && m ? intent_node(in, e->node) : NULL;
+    bool crosses_nat = node && nodes_cross_nat(intent_node(in, a->node), node, t->local.family);
+    struct ip public = node_public_address(crosses_nat ? node : NULL, t->local.family);
     struct path_key key;
     memset(&key, 0, sizeof(key)); /* padding too: it is a map key */
-    key.host = far_host_of(a, t, to);
+    key.host = crosses_nat ? far_host_across_nat(a, t, e->node) : far_host_of(a, t, &e->address);
     if (m)
         key.node = m->is.id;
     key.group = t->group;
@@ -39,6 +44,8 @@ static struct tunnel_path *path_of(
         VEC_PUSH(&l->paths, p);
         map_set(&l->paths.by_key, &key, sizeof(key), p);
     }
+    p->address = public.family ? public : e->address;
+    p->crosses_nat = crosses_nat;
     p->drained = m && member_is_drained(a, &m->is.id);
     path_read_member(a, p);
     return p;
@@ -112,7 +119,7 @@ static void mesh_resolve(struct agent *a, struct mesh *m, const struct object *o
             e->address.family != m->transport.local.family)
             continue;
         struct tunnel_path *p = path_of(
-            a, &m->transport, &e->address, e->node ? member_named(a, names, e->node) : NULL);
+            a, &m->transport, e, e->node ? member_named(a, names, e->node) : NULL);
         const struct tunnel_end *before = end_before(was, p);
         struct tunnel_end end = before ? *before : (struct tunnel_end){.path = p};
         if (before && was->transport.mtu != m->transport.mtu)

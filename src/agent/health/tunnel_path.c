@@ -254,6 +254,7 @@ static bool classify(struct agent *a, struct tunnel_path *p, time_ms now)
         return p->class != was || (was != END_WELL && p->reached != was_reached);
     }
     far_host_ping(p->host);
+    path_look_for_nat(a, p, now);
     if (p->host->told >= due - interval / 2)
         p->class = class_of_silent(a, p, now);
     bool is_certain = p->class == END_SILENT || p->class == END_UNCARRIED;

@@ -155,7 +155,7 @@ static struct value *end_value(
     struct value *v = value_map();
     char text[IP_TEXT];
     value_set_text(v, "node", p->is_member ? members_name(a->members, &p->key.node) : NULL);
-    value_set_text(v, "address", ip_format(&p->host->ask.to, text));
+    value_set_text(v, "address", ip_format(&p->address, text));
     value_set_text(v, "state",
         view.class != END_WELL ? faults[view.class]
         : is_reached(a, t, e)  ? "reached"
@@ -249,9 +249,27 @@ static void tell_vni_blocked(const char *what_, struct err *ret)
             "them; to list the hosts' rules: nft list ruleset"));
 }
 
-static void tell(const struct agent *a, const struct transport *t, const struct view *e,
+/* false: NAT is not the cause, as far as is known. */
+static bool tell_nat(const struct agent *a, const struct tunnel *t, const struct view *e,
+    const char *whom, struct err *ret)
+{
+    const struct tunnel_path *p = e->path;
+    const struct object *o = intent_get(intent_in_effect(a), &t->overlay);
+    const struct nat_evidence *seen = path_nat_evidence(a, p);
+    if (!o || p->class == END_WELL || (p->crosses_nat && p->class != END_SILENT))
+        return false; /* other overlays, or pings, cross it */
+    const struct nat_overlay overlay = nat_overlay_of(o);
+    if (seen && nat_explain(a, &overlay, name_of(a, e), seen, whom, ERR_UNREACHABLE, ret))
+        return true;
+    if (p->crosses_nat)
+        nat_explain_silence(a, name_of(a, e), p->address.family, whom, ret);
+    return p->crosses_nat;
+}
+
+static void tell(const struct agent *a, const struct tunnel *tunnel, const struct view *e,
     size_t others, struct err *ret)
 {
+    const struct transport *t = &tunnel->mesh->transport;
     char at[IP_TEXT], more[48] = "";
     const char *name = name_of(a, e);
     const struct netif *routed = far_host_route_link(e->path->host);
@@ -259,9 +277,11 @@ static void tell(const struct agent *a, const struct transport *t, const struct 
     const char *under = LINK_TITLE(converge_desired(a), link);
     const char *symptom = e->class == END_DEAF ? "does not receive this node's tunnel packets"
                                                : "no tunnel packets arrive";
-    ip_format(&e->path->host->ask.to, at);
+    ip_format(&e->path->address, at);
     if (others)
         snprintf(more, sizeof(more), " and %zu other endpoint%s", others, others == 1 ? "" : "s");
+    if (tell_nat(a, tunnel, e, what("%s (%s)%s", name, at, more), ret))
+        return;
     if (path_is_misrouted(e->path))
         err_set(ret, ERR_UNREACHABLE,
             what("%s (%s)%s: not routed through %s", name, at, more, t->under),
@@ -322,7 +342,7 @@ static void tell_loss(
     const struct agent *a, const struct tunnel *t, const struct view *e, struct err *ret)
 {
     char at[IP_TEXT];
-    ip_format(&e->path->host->ask.to, at);
+    ip_format(&e->path->address, at);
     err_set(ret, ERR_UNREACHABLE,
         what("packet loss of about %u %% from %s (%s)", e->loss->reported_loss, name_of(a, e), at),
         why("that percentage of the tunnel's keepalives does not arrive"),
@@ -411,17 +431,16 @@ static void tunnel_judge(struct agent *a, const struct tunnel *t)
     size_t only_here = s.lost_n - s.mesh->lost_n;
     size_t alike = reported->path->class == END_WELL ? only_here : s.mesh->lost_n - s.mesh->dead_n;
     if (reported == &s.lost)
-        tell(a, &t->mesh->transport, reported, alike - 1, &e);
+        tell(a, t, reported, alike - 1, &e);
     else if (reported == &s.unlike)
         tell_mtu(a, t, reported, &e);
     else if (reported == &s.lossy)
         tell_loss(a, t, reported, &e);
     else if (reported == &s.narrow)
         tell_path_mtu(a, t, reported,
-            what("%s (%s)", name_of(a, reported), ip_format(&reported->path->host->ask.to, at)),
-            &e);
+            what("%s (%s)", name_of(a, reported), ip_format(&reported->path->address, at)), &e);
     else
-        tell(a, &t->mesh->transport, reported, s.mesh->dead_n - 1, &e);
+        tell(a, t, reported, s.mesh->dead_n - 1, &e);
     if (reported->path->is_member)
         err_peer(&e, name_of(a, reported));
     bool all_lost = s.lost_n > 0 && s.lost_n + s.mesh->drained_n == t->mesh->ends.n;

@@ -18,6 +18,7 @@
 #include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "intent/kinds/ends.h"
+#include "intent/kinds/public_address.h"
 #include "intent/node_rename.h"
 #include "intent/words.h"
 #include "schema/action.h"
@@ -143,6 +144,12 @@ static void put_new(
     after->name = mem_strdup(old->name);
     inherit(after, old, "labels");
     inherit(after, old, "roles");
+    if (!node_site_differs(new, NULL)) { /* it has none of these fields */
+        static const char *const fields[] = {PUBLIC_ADDRESS_FIELD, PUBLIC_PORT_FIELD, SITE_FIELD};
+        for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+            if (value_get(old->spec, fields[i]))
+                value_set(after->spec, fields[i], value_clone(value_get(old->spec, fields[i])));
+    }
     if (!value_get(after->spec, "description"))
         value_set_text(after->spec, "description", value_get_text(old->spec, "description"));
     draft_put(a, d, after);

@@ -7,6 +7,8 @@
 
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
+#include "agent/converge/pause.h"
+#include "agent/host.h"
 #include "agent/state.h"
 #include "agent/status/health.h"
 #include "base/base64.h"
@@ -14,8 +16,10 @@
 #include "intent/ifname.h"
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/ends.h"
+#include "intent/kinds/public_address.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
+#include "schema/action.h"
 
 #define FIELD "wireguard"
 
@@ -25,6 +29,9 @@ struct peer {
     time_ms missed_since;                /* 0: its key was never missing */
     uint32_t handshake_s;
     bool has_session;
+    uint32_t received;   /* bytes, at the last poll */
+    time_ms received_at; /* when that last changed */
+    struct ip roamed;    /* where WireGuard has followed it; family 0: it is at its endpoint */
 };
 
 struct encryption {
@@ -191,6 +198,71 @@ bool encryption_has_session(const struct agent *a, const node_id *node)
     return age >= 0 && age <= SESSION_LIFETIME_S;
 }
 
+/* The node's object if this is its peer row with its public address; else NULL. */
+static const struct object *public_node(
+    const struct agent *a, const node_id *id, const struct netwireguard *row)
+{
+    const struct object *node = row && row->keepalive_s
+                                    ? intent_node(intent_in_effect(a), ID_TEXT(id))
+                                    : NULL;
+    struct ip public = node_public_address(node, 0);
+    return public.family && ip_cmp(&public, &row->endpoint) == 0 ? node : NULL;
+}
+
+/* WireGuard keeps sending to a NAT mapping after that has gone. The forwarded port still works, so
+ * a peer that has fallen silent gets its configured endpoint back. That changes no row, and needs
+ * no plan. */
+static void return_to_endpoint(struct agent *a, struct peer *p, const struct netwireguard *row)
+{
+    const struct netwireguard *wanted = rows_find(converge_desired(a), ROW_WIREGUARD, row);
+    struct kop_result result;
+    struct err e = {0};
+    if (!wanted || !row_type(ROW_WIREGUARD)->same(wanted, row) || !converge_at_rest(a) ||
+        agent_paused(a))
+        return;
+    const struct kop op = {KOP_WIREGUARD_ADD, .wireguard = *wanted};
+    if (a->kernel->ops->apply(a->kernel, &op, 1, &result, &e) < 0 || result.code < 0)
+        return; /* the next poll tries again, and the tunnel's health check reports the silence */
+    p->received_at = agent_now(a);
+    p->roamed = (struct ip){0};
+}
+
+static void note_roaming(
+    struct agent *a, const node_id *id, struct peer *p, const struct netwireguard *row)
+{
+    p->roamed = public_node(a, id, row) ? row->roamed : (struct ip){0};
+    if (!p->roamed.family || row->received != p->received)
+        p->received_at = agent_now(a);
+    else if (agent_now(a) - p->received_at >= ROAMING_SILENT_MS)
+        return_to_endpoint(a, p, row);
+    p->received = row ? row->received : 0;
+}
+
+/* Such a tunnel works only while the other node keeps its NAT mapping. */
+static void check_public_addresses(const struct agent *a, struct checks *l)
+{
+    const void *id;
+    const struct peer *p;
+    for (size_t i = 0;
+         a->encryption->needed && map_each(&a->encryption->peers, &i, &id, NULL, (void **)&p);) {
+        const struct object *node = intent_node(intent_in_effect(a), ID_TEXT((const node_id *)id));
+        struct ip public = node_public_address(node, 0);
+        char stated[IP_TEXT], seen[IP_TEXT];
+        struct err e;
+        if (!p->roamed.family || !public.family || ip_cmp(&p->roamed, &public) == 0)
+            continue;
+        ip_format(&p->roamed, seen);
+        err_set(&e, ERR_UNREACHABLE,
+            what("WireGuard packets of %s arrive from %s, not from its public address %s",
+                node->name, seen, ip_format(&public, stated)),
+            why("if the public address is out of date, only %s can start a session", node->name),
+            offer(fix("if the address has changed, correct it; if the two nodes reach each other "
+                      "directly, give them the same site"),
+                action_show(node)));
+        checks_add_err(l, "public addresses", CHECK_WARN, &e);
+    }
+}
+
 static void note_handshakes(struct agent *a, const struct netstate *now)
 {
     const void *id;
@@ -201,6 +273,7 @@ static void note_handshakes(struct agent *a, const struct netstate *now)
         memcpy(key.key, p->key.b, DH_BYTES);
         const struct netwireguard *row = rows_find(now, ROW_WIREGUARD, &key);
         p->handshake_s = row ? row->handshake_s : 0;
+        note_roaming(a, id, p, row);
         if (encryption_has_session(a, id) != p->has_session)
             health_changed(a);
         p->has_session = encryption_has_session(a, id);
@@ -292,4 +365,5 @@ const struct component encryption_component = {
     .inputs = INPUT_RENDERED | INPUT_OPERATIONS,
     .changed = on_change,
     .render_inputs = add_render_inputs,
+    .doctor = check_public_addresses,
 };

@@ -13,6 +13,7 @@ struct agent;
 enum {
     ENCRYPTION_POLL_MS = 5000, /* the kernel does not announce changes of WireGuard settings */
     KEY_EXPECTED_MS = 30000,   /* after that, a key that is not published is a fault */
+    ROAMING_SILENT_MS = 15000, /* WireGuard answers within KEEPALIVE_TIMEOUT + REKEY_TIMEOUT */
     SESSION_LIFETIME_S = 180,  /* WireGuard's REJECT_AFTER_TIME */
     WIREGUARD_FIELD_BYTES = 44 + 1 + 88 + 1, /* key and signature in Base64 */
 };

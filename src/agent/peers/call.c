@@ -40,6 +40,7 @@ static const struct {
     {"lease.release", false},
     {"nic.list", false},
     {"nic.show", false},
+    {"node.observe", false},
     {"node.rebuild", true},
     {"node.retry", true},
     {"object.list", false},

@@ -8,7 +8,9 @@
 #include <string.h>
 
 #include "agent/cluster/self.h"
+#include "agent/probe/nat.h"
 #include "agent/probe/service_check.h"
+#include "agent/requests/reply.h"
 #include "agent/state.h"
 #include "base/mem.h"
 #include "base/name.h"
@@ -99,6 +101,9 @@ struct far_question {
     struct far_check *check;
     struct far_end end; /* owns copies of its strings */
     uint64_t number;
+    struct nat_overlay overlay;
+    struct agent_task *nat; /* the request that follows an unanswered ping */
+    bool is_reported;
 };
 
 struct far_check {
@@ -130,11 +135,68 @@ static void far_check_free(struct far_check *c)
 /* Copies the strings: the intent owns them, and may change during the wait. */
 static void question_init(struct far_check *c, struct far_question *q, const struct far_end *end)
 {
-    q->check = c;
-    q->end = *end;
+    *q = (struct far_question){.check = c, .end = *end};
     q->end.overlay = mem_strdup(end->overlay);
     q->end.node = mem_strdup(end->node);
     q->end.under = mem_strdup(end->under);
+}
+
+static void question_done(struct far_check *c)
+{
+    if (--c->open > 0)
+        return;
+    void (*done)(void *) = c->done;
+    void *done_ctx = c->ctx;
+    far_check_free(c);
+    done(done_ctx);
+}
+
+static void report_silence(struct far_question *q, const struct nat_evidence *seen)
+{
+    struct far_check *c = q->check;
+    const struct far_end *f = &q->end;
+    struct err *e = errs_add(c->force ? c->warnings : c->errs);
+    char to[IP_TEXT];
+    q->nat = NULL;
+    q->is_reported = true;
+    if (nat_explain(c->agent, &q->overlay, f->node, seen,
+            what("%s (%s) does not answer %s", f->node, ip_format(&f->to, to), c->agent->node),
+            ERR_OVERLAY_ENDS, e)) {
+        err_at(e, "/docs/%zu", f->op);
+        err_node(e, c->agent->node);
+        err_peer(e, f->node);
+    } else {
+        far_end_silent(f, c->agent->node, e);
+    }
+    question_done(c);
+}
+
+static void on_nat_result(void *ctx, struct value *result)
+{
+    struct far_question *q = ctx;
+    struct nat_evidence seen = nat_read(q->check->agent, result);
+    value_free(result);
+    report_silence(q, &seen);
+}
+
+static void on_nat_failure(void *ctx, const struct errs *errs, const struct errs *warnings)
+{
+    (void)errs, (void)warnings;
+    report_silence(ctx, &(struct nat_evidence){0});
+}
+
+static void explain_silence(struct far_question *q)
+{
+    struct far_check *c = q->check;
+    c->open++; /* the request may fail at once */
+    struct agent_task *task = nat_ask(c->agent, q->end.node,
+        &(struct agent_sink){
+            .ctx = q, .event = sink_skips, .done = on_nat_result, .fail = on_nat_failure});
+    if (!q->is_reported && task)
+        q->nat = task;
+    else if (!q->is_reported)
+        report_silence(q, &(struct nat_evidence){0});
+    question_done(c);
 }
 
 static void far_heard(void *ctx, const struct echo_answer *answer)
@@ -142,17 +204,14 @@ static void far_heard(void *ctx, const struct echo_answer *answer)
     struct far_question *q = ctx;
     struct far_check *c = q->check;
     struct agent *a = c->agent;
-    if (!answer->heard && (answer->error == EPERM || answer->error == EACCES))
+    bool is_denied = !answer->heard && (answer->error == EPERM || answer->error == EACCES);
+    if (is_denied)
         agent_log(a, LOG_WARN, "cannot ping %s: %s", q->end.node,
             strerror(answer->error)); /* a local lack of permission does not reject the change */
-    else if (!answer->heard)
-        far_end_silent(&q->end, a->node, errs_add(c->force ? c->warnings : c->errs));
-    if (--c->open > 0)
-        return;
-    void (*done)(void *) = c->done;
-    void *done_ctx = c->ctx;
-    far_check_free(c);
-    done(done_ctx);
+    if (answer->heard || is_denied)
+        question_done(c);
+    else
+        explain_silence(q);
 }
 
 struct far_check *far_check_start(struct agent *a, const struct intent *after, const struct op *ops,
@@ -179,6 +238,7 @@ struct far_check *far_check_start(struct agent *a, const struct intent *after, c
     for (size_t i = 0; i < ends.n; i++) {
         struct far_question *q = &c->v[i];
         question_init(c, q, &ends.v[i]);
+        q->overlay = nat_overlay_of(intent_get(after, &q->end.overlay_id));
         struct echo_ask ask = {.from = q->end.from, .to = q->end.to};
         if (!q->end.in_mesh)
             echo_through(actual, q->end.link, &ask);
@@ -191,8 +251,11 @@ void far_check_forget(struct far_check *c)
 {
     if (!c)
         return;
-    for (size_t i = 0; i < c->n; i++)
+    for (size_t i = 0; i < c->n; i++) {
         echo_forget(c->agent, c->v[i].number);
+        if (c->v[i].nat)
+            deferred_reply_forget((struct deferred_reply *)c->v[i].nat);
+    }
     far_check_free(c);
 }
 

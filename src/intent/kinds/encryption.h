@@ -11,7 +11,8 @@
 
 enum {
     WIREGUARD_PORT = 8749,
-    WIREGUARD_PREFIX_LEN = 80, /* fe80::86:0:0:0/80 has the addresses of all nodes */
+    WIREGUARD_KEEPALIVE_S = 25, /* across NAT; Linux forgets an unanswered UDP flow after 30 s */
+    WIREGUARD_PREFIX_LEN = 80,  /* fe80::86:0:0:0/80 has the addresses of all nodes */
     /* What an encrypted tunnel adds to a clear one: the inner IPv6 header, the outer UDP header,
      * and WireGuard's header and tag. */
     ENCRYPTION_OVERHEAD = 40 + 8 + 32,

@@ -182,6 +182,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     rows_drop_duplicates(&out, ROW_RULE);
     rows_drop_duplicates(&out, ROW_FORWARDING);
     rows_drop_duplicates(&out, ROW_WIREGUARD);
+    rows_drop_duplicates(&out, ROW_FDB); /* nodes at two sites may have the same address */
     address_order_apply(&out, host->ranked);
     render_router_filter(&r);
     render_switch_filters(&r);

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "intent/kinds/encryption.h"
 #include "intent/kinds/ends.h"
+#include "intent/kinds/public_address.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/render/render_parts.h"
 #include "netcfg/state/netattr.h"
@@ -71,6 +72,22 @@ static void note_missing_key(
             action_list(KIND_NODE, NULL)));
 }
 
+/* A peer without a public address may have an underlay address that is reachable. If not, it starts
+ * the handshake itself, and WireGuard replies to its source. */
+static void set_endpoint(const struct renderer *r, const struct end *e, struct netwireguard *peer)
+{
+    const struct object *node = intent_node(r->in, e->node);
+    struct ip public = node_public_address(node, e->address.family);
+    peer->endpoint = e->address;
+    if (!nodes_cross_nat(intent_node(r->in, r->host->node), node, e->address.family))
+        return;
+    peer->keepalive_s = WIREGUARD_KEEPALIVE_S;
+    if (public.family == 0)
+        return;
+    peer->endpoint = public;
+    peer->port = node_public_port(node);
+}
+
 /* `added`: the nodes that are peers already. If overlays disagree about an address, the first one
  * decides. */
 static void add_peers(
@@ -93,7 +110,7 @@ static void add_peers(
         if (key != KEY_KNOWN || memcmp(peer.key, own->key, sizeof(peer.key)) == 0)
             continue;
         peer.is_peer = true;
-        peer.endpoint = e->address;
+        set_endpoint(r, e, &peer);
         peer.allowed = wireguard_address(r->in, e->node);
         VEC_PUSH(&r->out->wireguards, peer);
         map_set_str(added, e->node, added);

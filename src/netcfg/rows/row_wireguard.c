@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/base64.h"
+#include "intent/kinds/encryption.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/netvalue.h"
@@ -22,7 +23,7 @@ static bool wireguard_same(const void *x, const void *y)
     const struct netwireguard *a = x, *b = y;
     return memcmp(a->key, b->key, sizeof(a->key)) == 0 && a->port == b->port &&
            ip_cmp(&a->endpoint, &b->endpoint) == 0 && ip_cmp(&a->allowed, &b->allowed) == 0 &&
-           a->altered == b->altered;
+           a->keepalive_s == b->keepalive_s && a->altered == b->altered;
 }
 
 /* --- plan ------------------------------------------------------------------------------------- */
@@ -76,6 +77,8 @@ static void wireguard_to_value(const void *row, struct value *v)
     value_set_bool(v, "peer", w->is_peer);
     value_set_text(v, "public_key", hex_encode(w->key, sizeof(w->key), text));
     value_set_int(v, "port", w->port);
+    if (w->keepalive_s != 0)
+        value_set_int(v, "keepalive_s", w->keepalive_s);
     if (w->endpoint.family != 0)
         value_set_text(v, "endpoint", ip_format(&w->endpoint, text));
     if (w->allowed.family != 0)
@@ -86,7 +89,7 @@ static int wireguard_from_value(const struct value *v, void *row, struct err *e)
 {
     struct netwireguard *w = row;
     const char *key = value_get_text(v, "public_key");
-    uint64_t port = 0;
+    uint64_t port = 0, keepalive = 0;
     if (key == NULL || hex_decode(key, w->key, sizeof(w->key)) != 0)
         return netvalue_bad(e, "public_key");
     int code = netvalue_uint(v, "port", UINT16_MAX, &port, e);
@@ -94,6 +97,9 @@ static int wireguard_from_value(const struct value *v, void *row, struct err *e)
         code = netvalue_ip(v, "endpoint", &w->endpoint, e);
     if (code == 0 && value_get(v, "allowed") != NULL)
         code = netvalue_ip(v, "allowed", &w->allowed, e);
+    if (code == 0 && value_get(v, "keepalive_s") != NULL)
+        code = netvalue_uint(v, "keepalive_s", UINT16_MAX, &keepalive, e);
+    w->keepalive_s = (uint16_t)keepalive;
     w->is_peer = value_get_bool(v, "peer", false);
     w->port = (uint16_t)port;
     return code;
@@ -103,7 +109,7 @@ static void wireguard_format(const struct kop *op, char text[KOP_TEXT])
 {
     const struct netwireguard *w = &op->wireguard;
     struct buf key = BUF_INIT;
-    char ip[IP_TEXT];
+    char ip[IP_PORT_TEXT];
     base64_encode(w->key, sizeof(w->key), &key);
     if (w->is_peer)
         kop_text_add(text, "%s WireGuard peer %s", kop_adds(op) ? "add" : "remove", buf_cstr(&key));
@@ -111,7 +117,7 @@ static void wireguard_format(const struct kop *op, char text[KOP_TEXT])
         kop_text_add(
             text, "%s this node's key and UDP port %u", kop_adds(op) ? "set" : "change", w->port);
     if (w->endpoint.family != 0)
-        kop_text_add(text, " at %s", ip_format(&w->endpoint, ip));
+        kop_text_add(text, " at %s", ip_port_format(&w->endpoint, w->port, WIREGUARD_PORT, ip));
     kop_text_add(text, " on %s", w->link);
     buf_done(&key);
 }

@@ -153,10 +153,13 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         bool is_peer; \
         uint8_t key[32];      /* public */ \
         uint16_t port;        /* on which the interface or the peer listens */ \
-        struct ip endpoint;   /* the peer's address on the underlay */ \
+        uint16_t keepalive_s; /* to a peer across NAT; else 0 */ \
+        struct ip endpoint;   /* the peer's address on the underlay, or its public one */ \
         struct ip allowed;    /* and inside WireGuard */ \
         bool altered;         /* actual: has a setting that kar does not make */ \
-        uint32_t handshake_s; /* actual: wall clock of the last one; 0: none. Never compared */) \
+        uint32_t handshake_s; /* actual: wall clock of the last one; 0: none. Never compared */ \
+        uint32_t received;    /* actual: bytes, modulo 2^32. Never compared */ \
+        struct ip roamed;     /* actual: where it has moved, if only to another port. Never compared */) \
     /* A setting of a NIC's driver or queues (device/settings.h). Key: link, id, index. */ \
     X(SETTING, setting, settings, DEVICE, \
         uint16_t id, index;         /* enum setting_id; the queue, interrupt or virtual function */ \

@@ -1,7 +1,8 @@
 /* validate_far.c: selects the remote endpoints to ping before a tunnel is created.
  *
  * The caller sends the packets. An endpoint whose VLAN the same change creates cannot answer yet,
- * and one outside the cluster need not. */
+ * one across NAT is reached only through the tunnel, and one outside the cluster need not answer.
+ */
 #include "netcfg/validate/validate_far.h"
 
 #include <stdio.h>
@@ -10,6 +11,7 @@
 #include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/ends.h"
+#include "intent/kinds/public_address.h"
 #include "netcfg/host/mesh_links.h"
 #include "netcfg/state/tunnels.h"
 #include "rules/kinds/bond.h"
@@ -46,11 +48,13 @@ static void add_others(const struct far_search *s, size_t op, const struct objec
         const struct end *e = &ends->v[i];
         if (!e->node || strcmp(e->node, s->node) == 0 || !e->under ||
             e->address.family != near_end->from.family || is_made_now(s, e) ||
-            !s->is_reached(s->ctx, e->node))
+            !s->is_reached(s->ctx, e->node) ||
+            ends_cross_nat(s->in, overlay, ends_on_node(ends, s->node), e))
             continue;
         struct far_end f = *near_end;
         f.op = op;
         f.overlay = overlay->name;
+        f.overlay_id = overlay->id;
         f.node = e->node;
         f.under = e->under;
         f.to = e->address;

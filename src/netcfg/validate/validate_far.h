@@ -10,8 +10,9 @@
 enum { FAR_ENDS_MAX = 64 }; /* of one change on one node: the rest is not asked */
 
 struct far_end {
-    size_t op;                /* the operation that makes the overlay */
-    const char *overlay;      /* its name, of the change */
+    size_t op;           /* the operation that makes the overlay */
+    const char *overlay; /* its name, of the change */
+    object_id overlay_id;
     const char *node, *under; /* the far end, of the intent */
     char link[IFNAME_BYTES];  /* what carries the tunnel here */
     bool in_mesh;             /* routes may select another interface (host/mesh_links.h) */

@@ -57,6 +57,8 @@ static void complete(const struct wireguard_driver *d, struct netstate *s)
         if (!w->is_peer) {
             w->altered |= !wireguard_has_ipv6(w->link);
         } else if (set != NULL && w->endpoint.family != 0) {
+            if (w->port != set->port || ip_cmp(&w->endpoint, &set->endpoint) != 0)
+                w->roamed = w->endpoint;
             w->endpoint = set->endpoint;
             w->port = set->port;
         }

@@ -56,7 +56,7 @@ static void take_peer(struct nlattr *peer, struct netstate *ret)
     struct nlattr *tb[WGPEER_A_MAX + 1];
     const struct nlattr *psk;
     int64_t handshake[2];
-    uint64_t keepalive;
+    uint64_t keepalive, received;
     size_t n = ret->wireguards.n;
     if (nla_parse_nested(tb, WGPEER_A_MAX, peer, NULL) < 0 ||
         !nl_attr_read(tb[WGPEER_A_PUBLIC_KEY], row.key, sizeof(row.key)))
@@ -70,7 +70,9 @@ static void take_peer(struct nlattr *peer, struct netstate *ret)
         handshake[0] > 0 && handshake[0] <= UINT32_MAX)
         w->handshake_s = (uint32_t)handshake[0];
     if (take_uint(tb[WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL], 2, &keepalive))
-        w->altered |= keepalive != 0;
+        w->keepalive_s = (uint16_t)keepalive;
+    if (take_uint(tb[WGPEER_A_RX_BYTES], 8, &received))
+        w->received = (uint32_t)received;
     if ((psk = tb[WGPEER_A_PRESHARED_KEY]) != NULL && nla_len(psk) == WG_KEY_LEN)
         w->altered |= !crypto_equal(nla_data(psk), no_key, WG_KEY_LEN);
     if (tb[WGPEER_A_ALLOWEDIPS] != NULL)
@@ -122,7 +124,7 @@ static void put_peer_settings(const struct netwireguard *w, struct nl_msg *m)
 {
     put_endpoint(w, m);
     nla_put(m, WGPEER_A_PRESHARED_KEY, sizeof(no_key), no_key);
-    nla_put_u16(m, WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL, 0);
+    nla_put_u16(m, WGPEER_A_PERSISTENT_KEEPALIVE_INTERVAL, w->keepalive_s);
     if (w->allowed.family == 0)
         return;
     struct nlattr *list = nla_nest_start(m, WGPEER_A_ALLOWEDIPS | NLA_F_NESTED);

@@ -1,4 +1,5 @@
-/* node.c: the settings of the cluster (pools, limits) and of a node (roles, labels). */
+/* node.c: the settings of the cluster (pools, limits) and of a node (roles, labels, public
+ * address). */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -6,7 +7,9 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/advice.h"
+#include "intent/kinds/public_address.h"
 #include "rules/kind.h"
+#include "schema/action.h"
 
 /* --- pools of VNIs --- */
 
@@ -207,6 +210,30 @@ static void tell_labels(struct rules *r, const struct gather *g)
         offer(fix("review the plan before you accept the change"), action_repeat("yes")));
 }
 
+/* --- the public address --- */
+
+static void rule_public_address(struct rules *r)
+{
+    struct ip address = node_public_address(r->o, 0);
+    char text[IP_TEXT];
+    if (!address.family || (r->s && !node_site_differs(r->s->before, r->s->after)))
+        return;
+    uint16_t port = node_public_port(r->o);
+    const struct object *holder = public_port_holder(r->in, r->o, &address, port);
+    if (ip_is_link_local(&address))
+        rule_refuse(r, "/spec/" PUBLIC_ADDRESS_FIELD, ERR_FIELD_RANGE,
+            what("public address %s of %s is link-local", ip_format(&address, text), r->o->name),
+            why("nodes at other sites cannot reach a link-local address"),
+            fix("use the outside address of the site's NAT router"));
+    else if (holder)
+        rule_refuse(r, "/spec/" PUBLIC_PORT_FIELD, ERR_ADDRESS_TAKEN,
+            what("public port %u of %s is taken", port, ip_format(&address, text)),
+            why("node %s has this address and port, and a router forwards a port to one host",
+                holder->name),
+            fix("forward another port to %s, such as %u, and set that as its public port",
+                r->o->name, public_port_free(r->in, r->o, &address)));
+}
+
 /* --- the kinds --- */
 
 /* clang-format off */
@@ -232,6 +259,10 @@ static const struct rule node_rows[] = {
     {"role-name", RULE_SITE, K(NODE), rule_role_name, .merge = MERGE_AUDIT,
         .refuses = "the name … is taken on …",
         .why = "a reference to the name would be ambiguous"},
+    {"public-address", RULE_OBJECT, K(NODE), rule_public_address, .merge = MERGE_STATE,
+        .refuses = "public address … of … is link-local\n"
+                   "public port … of … is taken",
+        .why = "each node needs a port of its own at an address that other sites can reach"},
     {"roles", RULE_MOVE, K(NODE), rule_roles, tell_roles,
         .warns = "changing the roles of … affects …",
         .why = "objects that refer to the role will use a different interface"},

@@ -9,6 +9,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/advice.h"
 #include "intent/kinds/pools.h"
+#include "intent/kinds/public_address.h"
 #include "rules/kind.h"
 #include "rules/kinds/dhcp_options.h"
 #include "rules/kinds/learning_overlay.h"
@@ -121,7 +122,7 @@ static void check_end(struct rules *r, const struct ends *ends, size_t i)
         }
         if (!e->address.family || !other->address.family)
             continue;
-        if (ip_cmp(&e->address, &other->address) == 0) {
+        if (ip_cmp(&e->address, &other->address) == 0 && !ends_cross_nat(r->in, r->o, e, other)) {
             rule_refuse(r, END_AT(e, "address"), ERR_OVERLAY_ENDS,
                 what("two endpoints of %s have the address %s", TITLE_OF(r->o),
                     ip_format(&e->address, (char[IP_TEXT]){0})),
@@ -163,20 +164,27 @@ static void rule_overlay_ends(struct rules *r)
     ends_done(&ends);
 }
 
+/* The first endpoint on a VLAN that is at the site of `e`, which may be that one. */
+static const struct end *first_on_vlan(
+    const struct rules *r, const struct ends *ends, const struct end *e)
+{
+    const struct end *x = ends->v;
+    while (x < e &&
+           (!x->node || !x->on_vlan || !x->net.ip.family || ends_cross_nat(r->in, r->o, x, e)))
+        x++;
+    return x;
+}
+
 /* Ends on VLANs meet on the VLAN's network; routed ones say so by `underlay`. */
 static void rule_overlay_subnet(struct rules *r)
 {
     struct ends ends;
     ends_of(r->in, r->o, &ends);
-    const struct end *first = NULL;
     for (size_t i = 0; i < ends.n; i++) {
         const struct end *e = &ends.v[i];
         if (!e->node || !e->on_vlan || !e->net.ip.family)
             continue;
-        if (!first) {
-            first = e;
-            continue;
-        }
+        const struct end *first = first_on_vlan(r, &ends, e);
         if (e->net.ip.family != first->net.ip.family || strcmp(e->node, first->node) == 0 ||
             prefix_same_subnet(&e->net, &first->net))
             continue;

@@ -355,6 +355,10 @@ static const struct rules_case rules_cases[] = {
         {"address-taken", "/docs/0/spec/mac", "karctl port set n1/vm1 --unset mac"}}},
 
     /* --- nodes --- */
+    {"public-address", NULL, "set node n1 public_address=fe80::1", .says = {
+        {"field-range", "/docs/0/spec/public_address"}}},
+    {"public-address", "set node n1 public_address=203.0.113.1", "set node n2 public_address=203.0.113.1", .says = {
+        {"address-taken", "/docs/0/spec/public_port"}}},
     {"roles", "set node n1 roles=uplink=eno1\nvlan storage nodes=n1 parent=uplink tag=110\nnic uplink nodes=n1 mtu=9000", "set node n1 roles=uplink=eno2", .says = {
         {"W in-use", "/docs/0/spec/roles", "--yes"}}},
     {"labels", "switch lan nodes=rack=a\nport vm1 nodes=n1 switch=lan owner=web1", "set node n1 labels=rack=c", .says = {

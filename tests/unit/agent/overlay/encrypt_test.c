@@ -83,6 +83,85 @@ static void test_peers_follow_membership(void **state)
     expect_state(0, OBJ_ACTIVE, "");
 }
 
+#define NODE(n, spec) "{'op':'set','kind':'node','name':'n" #n "','spec':{" spec "}}"
+
+/* Where a node sends to its peer; with a "+" if it keeps a NAT mapping open. */
+static const char *endpoint(unsigned node, unsigned peer)
+{
+    static char ret[IP_PORT_TEXT + 1];
+    const struct netstate *s = kernel(node);
+    char text[IP_PORT_TEXT];
+    ret[0] = '\0';
+    for (size_t i = 0; i < s->wireguards.n; i++) {
+        const struct netwireguard *w = &s->wireguards.v[i];
+        if (w->is_peer && memcmp(w->key, kernel(peer)->wireguards.v[0].key, sizeof(w->key)) == 0)
+            snprintf(ret, sizeof(ret), "%s%s",
+                ip_port_format(&w->endpoint, w->port, WIREGUARD_PORT, text),
+                w->keepalive_s ? "+" : "");
+    }
+    return ret;
+}
+
+static void test_public_addresses_apply_between_sites(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *change, *n1_to_n2, *n2_to_n1, *n1_to_n3;
+    } steps[] = {
+        {YES(NODE(2, "'public_address':'2001:db8::2'")), "10.9.0.2", "10.9.0.1", "10.9.0.3"},
+        {YES(NODE(2, "'public_address':'203.0.113.2'")), "203.0.113.2+", "10.9.0.1+", "10.9.0.3"},
+        {YES(NODE(2, "'public_port':51820")), "203.0.113.2:51820+", "10.9.0.1+", "10.9.0.3"},
+        {YES(NODE(1, "'public_address':'203.0.113.1'") "," NODE(
+             3, "'public_address':'203.0.113.1','public_port':9")),
+            "203.0.113.2:51820+", "203.0.113.1+", "10.9.0.3"},
+        {YES(NODE(1, "'site':'a'") "," NODE(2, "'site':'a'")), "10.9.0.2", "10.9.0.1", "10.9.0.3"},
+        {YES(NODE(3, "'site':'b'")), "10.9.0.2", "10.9.0.1", "203.0.113.1:9+"},
+    };
+    does(0, "change.apply", NICS);
+    does(0, "change.apply", YES(BLUE(ENCRYPT)));
+    for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+        does(0, "change.apply", steps[i].change); /* returns when all peers have applied it */
+        assert_string_equal(endpoint(0, 1), steps[i].n1_to_n2);
+        assert_string_equal(endpoint(1, 0), steps[i].n2_to_n1);
+        assert_string_equal(endpoint(0, 2), steps[i].n1_to_n3);
+    }
+}
+
+#define PAIR(more)                                                                    \
+    "{'kind':'overlay','name':'red','spec':{'endpoints':[{'node':'n1','vlan':'lan'}," \
+    "{'node':'n2','vlan':'lan'}]" more "}}"
+#define VLAN(address2)                                                                 \
+    "{'kind':'vlan','name':'lan','nodes':['n1','n2'],'spec':{'parent':'eth2','tag':9," \
+    "'address':{'n1':'10.9.0.1/24','n2':'" address2 "'}}}"
+
+static void test_sites_need_no_common_addressing(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *vlan, *at, *refusal;
+    } cases[] = {
+        {YES(VLAN("10.9.0.1/24")), "/docs/0/spec/endpoints/1/address", "have the address 10.9.0.1"},
+        {YES(VLAN("10.8.0.1/24")), "/docs/0/spec/endpoints/1/vlan", "cannot reach each other"},
+    };
+    does(0, "change.apply", YES(NODE(2, "'public_address':'203.0.113.2'")));
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        does(0, "change.apply", cases[i].vlan);
+        expect_error(refuses(0, "change.apply", YES(PAIR(""))), "overlay-ends", cases[i].at,
+            cases[i].refusal);
+        does(0, "change.apply", YES(PAIR(ENCRYPT)));
+        assert_string_equal(endpoint(0, 1), "203.0.113.2+");
+        does(0, "change.apply", YES("{'op':'delete','kind':'overlay','name':'red'}"));
+    }
+}
+
+static void test_an_older_member_prevents_a_public_address(void **state)
+{
+    (void)state;
+    members_named(agent(0)->members, "n3")->level = LEVEL_0_4;
+    expect_error(refuses(0, "change.apply", YES(NODE(2, "'public_address':'203.0.113.2'"))),
+        "field-unknown", "/docs/0/spec/public_address", "n3 does not support");
+}
+
 static void test_a_key_needs_its_nodes_signature(void **state)
 {
     (void)state;
@@ -202,6 +281,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         THREE(test_peers_follow_membership),
+        THREE(test_public_addresses_apply_between_sites),
+        THREE(test_sites_need_no_common_addressing),
+        THREE(test_an_older_member_prevents_a_public_address),
         THREE(test_a_key_needs_its_nodes_signature),
         THREE(test_a_missing_key_is_reported),
         THREE(test_a_member_of_unknown_version),

@@ -1,6 +1,7 @@
 /* Far ends that do not answer: a tunnel to them is refused everywhere, unless it is forced. */
 #include <errno.h>
 
+#include "agent/converge/converge.h"
 #include "agent/probe/echo.h"
 #include "agent_cluster.h"
 
@@ -114,10 +115,37 @@ static void test_ends_that_answer(void **state)
     test_end(&k);
 }
 
+/* Gives a host the address from which its cluster packets come. Without it, it is behind NAT. */
+static void without_nat(unsigned node)
+{
+    struct netstate *s = kernel_fake_state(c.node[node].t.kernel);
+    VEC_PUSH(&s->addrs, ((struct netaddr){.link = "eth0", .prefix = {at_node(node).ip, 24}}));
+    netstate_sort(s);
+    converge_kernel_changed(c.node[node].t.agent);
+    pass(3000);
+}
+
+/* The fix names only the host that is behind NAT, although that one's endpoint answers. */
+static void test_nat_explains_a_silent_end(void **state)
+{
+    (void)state;
+    struct test_call k;
+    without_nat(2);
+    snprintf(e.silent, sizeof(e.silent), "10.50.0.3");
+    const struct value *v = at(apply(&k, 0, YES(PAIR)), "error");
+    expect_error(v, "overlay-ends", "/docs/0", "does not answer n2: NAT between the nodes");
+    expect_text(v, "advice",
+        "forward UDP port 8749 of 10.0.0.2 to port 8749 of n2; set the public addresses; encrypt "
+        "the overlay");
+    test_end(&k);
+}
+
 static void test_a_silent_end_is_refused(void **state)
 {
     (void)state;
     struct test_call k;
+    without_nat(1);
+    without_nat(2);
     snprintf(e.silent, sizeof(e.silent), "10.50.0.3");
     const struct value *v = apply(&k, 0, YES(PAIR));
     expect_error(at(v, "error"), "overlay-ends", "/docs/0",
@@ -191,6 +219,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         ECHO(test_ends_that_answer),
         ECHO(test_a_silent_end_is_refused),
+        ECHO(test_nat_explains_a_silent_end),
         ECHO(test_forced),
         ECHO(test_a_mesh),
         ECHO(test_who_may_not_ask_does_not_refuse),
