@@ -262,6 +262,10 @@ static void open_agents(struct size size)
     open_cluster(NULL);
     for (unsigned i = 0; i < NODES; i++) {
         test_agent_stop(&c.node[i].t);
+        /* Without the address of its cluster packets, a host would seem to be behind NAT. */
+        struct netstate *s = kernel_fake_state(c.node[i].t.kernel);
+        VEC_PUSH(&s->addrs, ((struct netaddr){.link = "eth0", .prefix = {at_node(i).ip, 24}}));
+        netstate_sort(s);
         start(i);
         wait_ms(1075); /* hosts do not poll in step */
     }
