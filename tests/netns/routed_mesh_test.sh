@@ -135,6 +135,25 @@ check_has "why follows the NIC that has a link" "$(node 1 why red1 2>&1)" eth2
 cable 1 up
 carries "the cable is back" red 10.1.0
 
+# --- the whole mesh in one change, with a subnet as in the Proxmox VE wiki -------------------------
+
+for i in 1 2 3; do must 1 port delete red$i blue$i --force; done
+must 1 overlay delete red blue
+must 1 route delete detour15 detour16
+for i in 1 2 3; do ip -n n$i -batch - <<<$'address flush dev eth1\naddress flush dev eth2'; done
+ip -n n1 link delete eth3
+must 1 apply -f - <<END
+$(for i in 1 2 3; do
+    for nic in eth1 eth2; do echo "{kind: nic, name: $nic, nodes: n$i, spec: {address: 10.15.17.$i/24}}"$'\n---'; done
+    echo "{kind: route, name: next, nodes: n$i, spec: {to: 10.15.17.$(next $i)/32, via: eth1}}"$'\n---'
+    echo "{kind: route, name: previous, nodes: n$i, spec: {to: 10.15.17.$(previous $i)/32, via: eth2}}"$'\n---'
+done)
+{kind: overlay, name: own, nodes: all, spec: {underlay: eth1}}
+END
+for i in 1 2 3; do guest_make $i own$i own 10.6.0.$i/24; done
+carries "kar's own addresses and routes" own 10.6.0
+check_none "the filter is no drift" found -i "tunnel filter" "$LAB_DIR"/n?.log
+
 check_none "no fault in a log" nodes_log_faults
 nodes_stop
 lab_end
