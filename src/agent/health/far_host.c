@@ -127,6 +127,7 @@ static void on_measured(void *ctx, const struct echo_answer *answer)
     h->measuring = 0;
     h->agent->tunnels->measurements--;
     h->rtt_us = answer->rtt_us;
+    h->ever_answered |= answer->heard; /* the first ping may precede WireGuard's handshake */
 }
 
 static time_ms measure_interval(const struct far_host *h)
