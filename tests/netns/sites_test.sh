@@ -3,7 +3,7 @@
 # overlay then survives lost NAT mappings, a new public address and a reboot.
 #
 # test: netns 20s 25%
-# test.vm: vm 90s 100%
+# test.vm: vm 130s 100%
 # needs: wireguard
 here=$(dirname "$0")
 . "$here/lib.sh"
@@ -52,6 +52,7 @@ for question in status doctor "why red1"; do
 done
 until_none "also if the two nodes have the same address" \
     lacks "n2 (192.168.1.10): NAT between the nodes" node 1 overlay show red
+check_none "no other cause is reported first" found "no answer through eth0\|not routed through" "$LAB_DIR"/n?.log
 until_none "and if they do not" lacks "$sources" node 3 overlay show red
 
 must 1 node set n3 --public-address 203.0.113.1
@@ -97,6 +98,7 @@ carries "back at the forwarded ports"
 
 step "a public address changes"
 ip -n east -batch - <<<$'address flush dev wan\naddress add 203.0.113.7/24 dev wan'
+ip -n west neighbour flush dev wan # or the old address would keep working
 forget_mappings
 carries "the other site follows"
 until_none "doctor reports the old address" lacks "n2 arrive from 203.0.113.7, not from its public address 203.0.113.2" node 1 doctor

@@ -379,8 +379,8 @@ void far_host_check_path(struct far_host *h, uint16_t size, time_ms now);
 
 /* --- tunnel_nat.c --- */
 
-/* For a silent path: renews its evidence from time to time. */
-void path_look_for_nat(struct agent *a, const struct tunnel_path *p, time_ms now);
+/* For a silent path: renews its evidence from time to time. true: a request is in flight. */
+bool path_look_for_nat(struct agent *a, const struct tunnel_path *p, time_ms now);
 /* NULL: there is none, or it does not concern the path. */
 const struct nat_evidence *path_nat_evidence(const struct agent *a, const struct tunnel_path *p);
 void nat_peers_done(struct agent *a);

@@ -52,11 +52,11 @@ static bool may_cross_nat(const struct tunnel_path *p)
     return p->is_member && (p->crosses_nat || !has_worked);
 }
 
-void path_look_for_nat(struct agent *a, const struct tunnel_path *p, time_ms now)
+bool path_look_for_nat(struct agent *a, const struct tunnel_path *p, time_ms now)
 {
     struct tunnels *l = a->tunnels;
     if (!p->reached || !may_cross_nat(p) || l->nat_requests >= NAT_REQUESTS_MAX)
-        return;
+        return false;
     struct nat_peer *n = map_get(&l->nat_peers, p->key.node.b, ID_BYTES);
     if (!n) {
         n = MEM_NEW(struct nat_peer);
@@ -64,7 +64,7 @@ void path_look_for_nat(struct agent *a, const struct tunnel_path *p, time_ms now
         map_set(&l->nat_peers, p->key.node.b, ID_BYTES, n);
     }
     if (n->is_asked || n->ask_at > now)
-        return;
+        return n->is_asked;
     n->ask_at = now + longer(NAT_ASK_EACH_MS, (time_ms)a->members->n * NAT_ASK_EACH_MEMBER_MS);
     n->is_asked = true;
     l->nat_requests++;
@@ -72,6 +72,7 @@ void path_look_for_nat(struct agent *a, const struct tunnel_path *p, time_ms now
         &(struct agent_sink){.ctx = n, .event = sink_skips, .done = on_done, .fail = on_fail});
     if (!n->task)
         request_end(n);
+    return n->is_asked;
 }
 
 const struct nat_evidence *path_nat_evidence(const struct agent *a, const struct tunnel_path *p)

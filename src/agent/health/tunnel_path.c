@@ -254,8 +254,9 @@ static bool classify(struct agent *a, struct tunnel_path *p, time_ms now)
         return p->class != was || (was != END_WELL && p->reached != was_reached);
     }
     far_host_ping(p->host);
-    path_look_for_nat(a, p, now);
-    if (p->host->told >= due - interval / 2)
+    /* The first report would name another cause, unless NAT is configured. */
+    bool awaits_cause = path_look_for_nat(a, p, now) && was == END_WELL && !p->crosses_nat;
+    if (p->host->told >= due - interval / 2 && !awaits_cause)
         p->class = class_of_silent(a, p, now);
     bool is_certain = p->class == END_SILENT || p->class == END_UNCARRIED;
     p->unheard = p->is_member &&
