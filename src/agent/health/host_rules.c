@@ -10,6 +10,7 @@
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/project/reply.h"
 #include "netcfg/foreign/remedy.h"
 #include "netcfg/foreign/router_services.h"
@@ -27,7 +28,7 @@ enum {
 };
 
 struct finding {
-    object_id router;
+    object_id router; /* or a switch that serves its guests */
     bool is_certain;
     struct err reason;
 };
@@ -227,7 +228,8 @@ static void evaluate_router(
     if (l.n == 0)
         return;
     struct finding f = {router->id, objections_worst(&l)->is_certain};
-    host_rules_explain(a, &l, what("router %s: %s", router->name, names.s), &f.reason);
+    host_rules_explain(a, &l,
+        what("%s %s: %s", schema_kinds[router->kind].name, router->name, names.s), &f.reason);
     VEC_PUSH(&a->host_rules->routers, f);
     free(l.v);
 }
@@ -251,11 +253,11 @@ static void evaluate(struct agent *a)
     h->routers.n = 0;
     evaluate_tunnels(a, &site);
     for (const struct netif *l = s->links.v; h->rules->hooks.n > 0 && l < VEC_END(&s->links); l++) {
-        const struct object *router = l->ours && l->kind == LINK_VRF
-                                          ? intent_get(site.in, &l->owner)
-                                          : NULL;
-        if (router)
-            evaluate_router(a, &site, router);
+        const struct object *o = l->ours && (l->kind == LINK_VRF || l->kind == LINK_BRIDGE)
+                                     ? intent_get(site.in, &l->owner)
+                                     : NULL;
+        if (o && (o->kind == KIND_ROUTER || switch_has_subnet(o) || switch_has_service_link(o)))
+            evaluate_router(a, &site, o);
     }
     health_changed_if(a, h->routers.n > 0);
     h->evaluate_at = rested(a, began);
@@ -308,12 +310,13 @@ static bool host_rules_work(struct agent *a)
     return true;
 }
 
-/* A change that creates a blocked router is answered with the fault. */
+/* A change that creates a blocked router or switch is answered with the fault. */
 static void on_links(struct agent *a, const struct delta *d)
 {
     bool matters = d->all;
     for (size_t i = 0; i < d->objects_n; i++)
-        matters |= ((K_TUNNELS | K(ROUTER)) & 1U << d->objects[i].kind) != 0;
+        matters |= ((K_TUNNELS | K(ROUTER)) & 1U << d->objects[i].kind) != 0 ||
+                   switch_has_guest_settings(intent_get(intent_in_effect(a), &d->objects[i].id));
     a->host_rules->is_stale |= d->all || d->objects_n > 0;
     if (matters)
         evaluate(a);
@@ -367,11 +370,11 @@ static void host_rules_checks(const struct agent *a, struct checks *ret)
     }
     if (more)
         checks_add(ret, CHECK_NAME, CHECK_WARN,
-            what("its rules have %zu more findings for routers", more), NULL,
+            what("its rules have %zu more findings for routers and switches", more), NULL,
             fix("repair the findings above, and the next ones are shown"));
     if (ret->n == before && h->routers.n == 0 && h->rules->hooks.n > 0)
-        checks_add(
-            ret, CHECK_NAME, CHECK_OK, what("its rules block no router or tunnel"), NULL, NULL);
+        checks_add(ret, CHECK_NAME, CHECK_OK, what("its rules block no router, switch or tunnel"),
+            NULL, NULL);
 }
 
 static void host_rules_init(struct agent *a)

@@ -1,5 +1,5 @@
-/* host_rules.h: follows the rules of the host's firewall, and reports the routers and tunnels that
- * they block (docs/adr/0071). */
+/* host_rules.h: follows the rules of the host's firewall, and reports the routers, switches and
+ * tunnels that they block (docs/adr/0071). */
 #ifndef KAR_AGENT_HEALTH_HOST_RULES_H
 #define KAR_AGENT_HEALTH_HOST_RULES_H
 

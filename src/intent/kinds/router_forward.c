@@ -2,6 +2,7 @@
 #include "intent/kinds/router_forward.h"
 
 #include "intent/intent_inner.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_balancer.h"
 #include "intent/ledger/port_address.h"
@@ -65,6 +66,8 @@ static bool is_other_port(const struct object *port, const void *ctx)
 
 bool forward_resolve(const struct intent *in, const struct object *router, struct router_forward *f)
 {
+    if (router->kind == KIND_SWITCH)
+        return switch_forward_resolve(router, f);
     if (!f->to_name[0])
         return true;
     const struct object *port = port_named(in, router, f->to_name);

@@ -15,7 +15,7 @@ const struct object *forward_port(
 bool forward_matches(
     const struct intent *in, const struct router_forward *f, const struct object *port);
 /* Sets `to` of a forward that names a port. false: there is no such port or address, or another
- * port claims that address too. */
+ * port claims that address too. For a switch, it is switch_forward_resolve. */
 bool forward_resolve(
     const struct intent *in, const struct object *router, struct router_forward *f);
 /* Like router_each_forward, for those that resolve. */

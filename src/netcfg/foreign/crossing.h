@@ -20,6 +20,7 @@ struct crossing_link {
     bool is_bridge;
     const char *port; /* of the bridge; NULL: not known */
     bool is_tenants;  /* kar filters it, so the host's firewall may accept all its packets */
+    bool is_gateway;  /* kar filters what the host forwards, but not what is for the host itself */
 };
 
 struct crossing {

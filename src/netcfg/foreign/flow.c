@@ -1,7 +1,8 @@
 /* flow.c: see foreign/flow.h.
  *
  * Each direction is routed on the sender's node, and only bridged on the receiver's. An exit by the
- * host routes twice: in the VRF, and then in the host (netcfg/kinds/router_exit.h). */
+ * host routes twice: in the VRF, and then in the host (netcfg/kinds/router_exit.h). The guests of a
+ * switch with a subnet are routed once, by the host. */
 #include "netcfg/foreign/flow.h"
 
 #include <netinet/icmp6.h>
@@ -9,6 +10,8 @@
 #include <string.h>
 
 #include "base/name.h"
+#include "intent/ifname.h"
+#include "intent/kinds/guest_network.h"
 #include "netcfg/foreign/xtables.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
@@ -57,7 +60,8 @@ static struct crossing_link switch_to(
     const char *port = own != NULL ? own->name : end->port;
     if (end->place != FLOW_HERE || end->network != network)
         port = link_of(d->site, netstate_link(d->site->actual, network->name)).port;
-    return (struct crossing_link){network->name, true, port, d->flow->router != NULL};
+    return (struct crossing_link){
+        network->name, true, port, d->flow->router != NULL, switch_has_subnet(network)};
 }
 
 static struct ip exit_address(
@@ -168,12 +172,73 @@ static void cross_exit(const struct direction *d)
         cross_edge(d, c.changes_src);
 }
 
+/* The DHCP server of a switch without a subnet is behind a veth pair, and has no route. */
+static void cross_service_link(const struct direction *d, const struct flow_end *guest)
+{
+    const struct flow_site *s = d->site;
+    char name[IFNAME_BYTES];
+    const struct netif *own = netstate_link(
+        s->actual, ifname_of_service_link(&guest->network->id, name));
+    if (own == NULL)
+        return;
+    const struct crossing_link server = {own->name, .is_tenants = true};
+    const struct crossing_link near = switch_to(d, guest->network, guest);
+    const struct crossing_link far = {near.name, true, netif_name(own, NA_VETH_PEER)};
+    bool asks = d->from == guest;
+    struct crossing c = d->packet;
+    if (c.src.ip.b[0] != 0) /* reverse path filters admit a DHCP client without an address */
+        c.has_reverse_path = host_routes_via(s, &c.src.ip, near.name);
+    cross(d, c, CROSS_BRIDGED, asks ? near : far, asks ? far : near);
+    if (c.src.ip.b[0] != 0)
+        c.has_reverse_path = asks ? TRUTH_NO : TRUTH_YES;
+    cross(d, c, asks ? CROSS_TO_HOST : CROSS_FROM_HOST, server, server);
+}
+
 static void cross_gateway(const struct direction *d)
 {
-    const struct flow_end *guest = &d->flow->client;
+    const struct flow_end *guest = d->from->place == FLOW_GATEWAY ? d->to : d->from;
+    if (guest->place != FLOW_HERE)
+        return;
     struct crossing_link link = switch_to(d, guest->network, guest);
-    if (guest->place == FLOW_HERE)
+    if (switch_has_service_link(guest->network))
+        cross_service_link(d, guest);
+    else
         cross(d, d->packet, d->from == guest ? CROSS_TO_HOST : CROSS_FROM_HOST, link, link);
+}
+
+static bool is_routed_by_host(const struct guest_flow *f)
+{
+    return f->router == NULL &&
+           (switch_has_subnet(f->client.network) || switch_has_subnet(f->server.network)) &&
+           (f->is_forwarded || f->client.network != f->server.network);
+}
+
+/* `ret_source` is the host's address towards an end that is outside. */
+static struct crossing_link host_link_to(
+    const struct direction *d, const struct flow_end *end, struct ip *ret_source)
+{
+    return end->place == FLOW_HERE
+               ? switch_to(d, end->network, end)
+               : link_of(d->site, d->site->route(d->site, &end->address.ip, ret_source));
+}
+
+/* A forward translates the server's address, and otherwise NAT translates the client's. */
+static void cross_host(const struct direction *d)
+{
+    const struct guest_flow *f = d->flow;
+    const struct flow_end *guest = f->is_forwarded ? &f->server : &f->client;
+    struct crossing c = d->packet;
+    if (guest->place != FLOW_HERE)
+        return;
+    c.outer.port = f->is_forwarded ? f->published.port : guest->address.port;
+    const struct crossing_link in = host_link_to(d, d->from, &c.outer.ip);
+    const struct crossing_link out = host_link_to(d, d->to, &c.outer.ip);
+    if (f->published.ip.family != 0)
+        c.outer.ip = f->published.ip;
+    c.is_forwarded = f->is_forwarded;
+    c.changes_src = d->from == guest;
+    c.changes_dst = d->to == guest;
+    cross(d, c, CROSS_ROUTED, in, out);
 }
 
 static void cross_own_address(const struct direction *d)
@@ -191,8 +256,10 @@ static void check_direction(const struct direction *d)
     const struct guest_flow *f = d->flow;
     const struct flow_end *from = d->from, *to = d->to;
     bool uses_exit = f->is_forwarded || from->place == FLOW_OUTSIDE || to->place == FLOW_OUTSIDE;
-    if (f->server.place == FLOW_GATEWAY) {
+    if (f->server.place == FLOW_GATEWAY || f->client.place == FLOW_GATEWAY) {
         cross_gateway(d);
+    } else if (is_routed_by_host(f)) {
+        cross_host(d);
     } else if (from->place == FLOW_OUTSIDE && to->place == FLOW_OUTSIDE) {
         cross_own_address(d);
     } else if (f->router == NULL || (!uses_exit && from->network == to->network)) {
@@ -242,7 +309,7 @@ static struct crossing reply_to(const struct crossing *first, const struct guest
     if (f->discovery != 0) {
         c.src.ip = router_link_local();
     } else if (f->server.place == FLOW_GATEWAY && c.family == 4 && c.src.ip.b[0] == UINT8_MAX &&
-               overlay_gateway(f->client.network, 4, &gateway)) {
+               guest_server_address(f->client.network, 4, &gateway)) {
         c.dst.ip = c.src.ip; /* the answer to a broadcast is a connection of its own */
         c.src.ip = gateway.ip;
     } else {

@@ -15,7 +15,7 @@ struct flow_end {
 };
 
 struct guest_flow {
-    const struct object *router;    /* NULL: it is only bridged */
+    const struct object *router;    /* NULL: it is bridged, or the host is the gateway */
     struct flow_end client, server; /* both outside: the server is the router's own address */
     uint8_t family, protocol;
     uint8_t discovery; /* the ICMPv6 type of a solicitation; 0: none */

@@ -1,7 +1,8 @@
 /* remedy.c: see foreign/remedy.h.
  *
  * An accept ends only its own base chain, so each one needs a rule. A command opens a whole
- * interface only if it is a tenant's, where kar's own rules protect the host. */
+ * interface only if it is a tenant's, where kar's own rules protect the host. Where the host is
+ * the gateway of a switch, it opens forwarding, and only single services of the host. */
 #include "netcfg/foreign/remedy.h"
 
 #include <netinet/in.h>
@@ -16,21 +17,27 @@
 #define ALSO_SAVE " # add the same to the saved rules"
 #define NOT_SAVED " # repeat at each boot: host.fw cannot express this"
 #define MORE " # then run doctor for more"
+#define GUEST_ZONE "kar"
 #define TEXT(...) what(__VA_ARGS__)
 
 enum { REMEDY_BYTES_MAX = ERR_TEXT_MAX - 56 }; /* leaves room for a few words around it */
+
+enum { DNS_PORT = 53, DHCP_SERVER_PORT = 67 };
 
 enum manager { BY_NFT, BY_IPTABLES, BY_FIREWALLD, BY_UFW, BY_PROXMOX };
 
 struct opening {                              /* the packets to accept */
     char in[IFNAME_BYTES], out[IFNAME_BYTES]; /* "": any; a final '+' is a wildcard */
-    uint8_t protocol;                         /* of a tunnel; 0: any */
-    uint16_t port;
+    uint8_t protocol;                         /* 0: any */
+    uint16_t port;                            /* 0: any */
+    bool is_source_port;
 };
 
 struct script {
     struct buf commands; /* each is followed by " && " */
     struct buf trusted;  /* the options that put interfaces into firewalld's zone */
+    struct buf guests;   /* the options for the zone of switches whose gateway is the host */
+    bool creates_zone;
     bool reloads_firewalld, reloads_ufw, is_volatile, has_proxmox, is_cut;
 };
 
@@ -90,6 +97,19 @@ static bool take_name(const char *name, char ret[IFNAME_BYTES])
     return true;
 }
 
+/* A rule for the source port of a guest's replies would open every port of the host to it. */
+static bool service_opening_of(const struct objection *o, struct opening *ret)
+{
+    const struct crossing *c = &o->crossing;
+    bool has_ports = c->protocol == IPPROTO_TCP || c->protocol == IPPROTO_UDP;
+    ret->protocol = c->protocol;
+    ret->is_source_port = has_ports && c->dst.port == 0;
+    ret->port = !has_ports ? 0 : ret->is_source_port ? c->src.port : c->dst.port;
+    if (c->type == CROSS_FROM_HOST)
+        return take_name(o->out, ret->out);
+    return !ret->is_source_port && take_name(o->in, ret->in);
+}
+
 static bool opening_of(const struct objection *o, struct opening *ret)
 {
     const struct crossing *c = &o->crossing;
@@ -100,10 +120,23 @@ static bool opening_of(const struct objection *o, struct opening *ret)
     }
     if (c->type == CROSS_BRIDGED && o->hook->number == NF_INET_FORWARD)
         return take_name(o->in, ret->in) && take_name(o->out, ret->out);
-    return (c->in.is_tenants && o->hook->number != NF_INET_POST_ROUTING &&
+    if (c->in.is_gateway && (c->type == CROSS_TO_HOST || c->type == CROSS_FROM_HOST))
+        return service_opening_of(o, ret);
+    return ((c->in.is_tenants || c->in.is_gateway) && o->hook->number != NF_INET_POST_ROUTING &&
                take_name(o->in, ret->in)) ||
-           (c->out.is_tenants && take_name(o->out, ret->out));
+           ((c->out.is_tenants || c->out.is_gateway) && take_name(o->out, ret->out));
 }
+
+/* Other names need /etc/protocols. */
+static const char *protocol_text(const struct opening *x, struct err_text *ret)
+{
+    return x->protocol == IPPROTO_TCP   ? "tcp"
+           : x->protocol == IPPROTO_UDP ? "udp"
+           : x->protocol == IPPROTO_GRE ? "gre"
+                                        : err_text_format(ret, "%u", x->protocol);
+}
+#define PROTOCOL_OF(x) protocol_text(x, &(struct err_text){{0}})
+#define PORT_WORD(x) ((x)->is_source_port ? "sport" : "dport")
 
 /* --- the programs ----------------------------------------------------------------------------- */
 
@@ -124,8 +157,8 @@ static void open_nft(struct script *s, const struct foreign_chain *base, const s
     err_text_format(&line, "nft insert rule %s %s %s '%s%s%saccept'", family_of(base->table),
         base->table->name, base->name, x->in[0] ? TEXT("iifname \"%s\" ", x->in) : "",
         x->out[0] ? TEXT("oifname \"%s\" ", x->out) : "",
-        x->port       ? TEXT("udp dport %u ", x->port)
-        : x->protocol ? "meta l4proto gre "
+        x->port       ? TEXT("%s %s %u ", PROTOCOL_OF(x), PORT_WORD(x), x->port)
+        : x->protocol ? TEXT("meta l4proto %s ", PROTOCOL_OF(x))
                       : "");
     for (char *p = line.s; (p = strchr(p, '+')) != NULL;)
         *p = '*';
@@ -139,8 +172,8 @@ static const char *iptables_rule(const struct opening *x, struct err_text *ret)
 {
     return err_text_format(ret, "%s%s%s-j ACCEPT", x->in[0] ? TEXT("-i %s ", x->in) : "",
         x->out[0] ? TEXT("-o %s ", x->out) : "",
-        x->port       ? TEXT("-p udp --dport %u ", x->port)
-        : x->protocol ? "-p gre "
+        x->port       ? TEXT("-p %s --%s %u ", PROTOCOL_OF(x), PORT_WORD(x), x->port)
+        : x->protocol ? TEXT("-p %s ", PROTOCOL_OF(x))
                       : "");
 }
 
@@ -162,17 +195,16 @@ static void open_proxmox(struct script *s, const struct objection *o, const stru
     bool is_input = o->hook->number == NF_INET_LOCAL_IN;
     const char *link = is_input ? x->in : x->out;
     if ((!is_input && o->hook->number != NF_INET_LOCAL_OUT) ||
-        (x->protocol == 0 && (strlen(link) < 2 || strpbrk(link, "-+.") != NULL))) {
+        (!o->crossing.is_tunnel && (strlen(link) < 2 || strpbrk(link, "-+.") != NULL))) {
         open_iptables(s, o->hook->chain, x);
         s->has_proxmox = true;
         return;
     }
     add_command(s, TEXT("pvesh create /nodes/$(hostname -s)/firewall/rules --enable 1 --action "
-                        "ACCEPT --type %s %s",
-                       is_input ? "in" : "out",
-                       x->port       ? TEXT("--proto udp --dport %u", x->port)
-                       : x->protocol ? "--proto gre"
-                                     : TEXT("--iface %s", link)));
+                        "ACCEPT --type %s%s%s%s",
+                       is_input ? "in" : "out", link[0] ? TEXT(" --iface %s", link) : "",
+                       x->protocol ? TEXT(" --proto %s", PROTOCOL_OF(x)) : "",
+                       x->port ? TEXT(" --%s %u", PORT_WORD(x), x->port) : ""));
 }
 
 static bool is_ufw_keyword(const char *name)
@@ -182,7 +214,7 @@ static bool is_ufw_keyword(const char *name)
 }
 
 /* ufw drops packets for a gateway as not local, before the rules of its command line apply. Its
- * parser also misreads some names of interfaces. */
+ * parser also misreads some names of interfaces, and lacks most protocols. */
 static void open_ufw(struct script *s, const struct objection *o, const struct opening *x)
 {
     const char *verb = strstr(o->chain->name, "-user-") != NULL ? "prepend allow" : "allow";
@@ -192,18 +224,21 @@ static void open_ufw(struct script *s, const struct objection *o, const struct o
                                                           : "output";
     struct err_text rule;
     if (strcmp(o->chain->name, "ufw-not-local") == 0 || is_ufw_keyword(x->in) ||
-        is_ufw_keyword(x->out)) {
+        is_ufw_keyword(x->out) || (x->protocol != 0 && x->port == 0 && !o->crossing.is_tunnel)) {
         add_command(s,
             TEXT("sed -i '/^# End required lines/a -A ufw%s-before-%s %s' /etc/ufw/before%s.rules",
                 six, hook, iptables_rule(x, &rule), six));
         s->reloads_ufw = true;
-    } else if (x->protocol != 0) {
+    } else if (o->crossing.is_tunnel) {
         add_command(s, TEXT("ufw %s %s%s", verb, o->hook->number == NF_INET_LOCAL_OUT ? "out " : "",
                            x->port ? TEXT("%u/udp", x->port) : "proto gre to any"));
     } else {
-        add_command(s, TEXT("ufw %s%s%s%s", o->hook->number == NF_INET_FORWARD ? "route " : "",
+        add_command(s, TEXT("ufw %s%s%s%s%s", o->hook->number == NF_INET_FORWARD ? "route " : "",
                            verb, x->in[0] ? TEXT(" in on %s", x->in) : "",
-                           x->out[0] ? TEXT(" out on %s", x->out) : ""));
+                           x->out[0] ? TEXT(" out on %s", x->out) : "",
+                           x->port ? TEXT(" %s any port %u proto %s",
+                                         x->is_source_port ? "from" : "to", x->port, PROTOCOL_OF(x))
+                                   : ""));
     }
 }
 
@@ -216,6 +251,25 @@ static void change_zone_of(struct script *s, const char *link, const char *optio
     add_command(s, TEXT("firewall-cmd --permanent %s%s", zone, option));
 }
 
+/* Like libvirt's zone: its target accepts what the host forwards, and its last rule refuses what is
+ * for the host. The services of a shared zone would be open to the outside, too. */
+static void open_guest_zone(struct script *s, const struct objection *o, const struct opening *x)
+{
+    bool is_included = x->protocol == 0 || x->protocol == IPPROTO_ICMP ||
+                       x->protocol == IPPROTO_ICMPV6 || x->port == DNS_PORT ||
+                       (x->port == DHCP_SERVER_PORT && x->protocol == IPPROTO_UDP);
+    if (is_included || strstr(o->chain->name, "IN_" GUEST_ZONE "_") == NULL) {
+        s->creates_zone = true;
+        add_once(&s->guests, " 'add-rich-rule=rule priority=32767 reject' set-target=ACCEPT"
+                             " add-service=dhcp add-service=dns add-protocol=icmp"
+                             " add-protocol=ipv6-icmp");
+        add_once(&s->guests, TEXT(" change-interface=%s", x->in));
+    }
+    if (!is_included)
+        add_once(&s->guests, x->port ? TEXT(" add-port=%u/%s", x->port, PROTOCOL_OF(x))
+                                     : TEXT(" add-protocol=%s", PROTOCOL_OF(x)));
+}
+
 /* `x` may be NULL. A zone forwards between its own interfaces, which suffices for a switch that the
  * host may be on. */
 static void open_firewalld(struct script *s, const struct objection *o, const struct opening *x)
@@ -226,9 +280,11 @@ static void open_firewalld(struct script *s, const struct objection *o, const st
         c->has_reverse_path != TRUTH_YES) {
         add_command(
             s, "sed -i 's/^IPv6_rpfilter=.*/IPv6_rpfilter=no/' /etc/firewalld/firewalld.conf");
-    } else if (x == NULL || !is_in_zone || (x->protocol == 0 && !x->in[0])) {
+    } else if (x == NULL || !is_in_zone || (!c->is_tunnel && !x->in[0])) {
         return;
-    } else if (x->protocol != 0) {
+    } else if (c->in.is_gateway) {
+        open_guest_zone(s, o, x);
+    } else if (c->is_tunnel) {
         change_zone_of(
             s, o->in, x->port ? TEXT("--add-port=%u/udp", x->port) : "--add-protocol=gre");
     } else if (c->in.is_tenants) {
@@ -264,6 +320,13 @@ static void write_script(struct script *s, struct err_text *ret)
     buf_add_str(&b, buf_cstr(&s->commands));
     if (s->trusted.n > 0)
         buf_printf(&b, "firewall-cmd --permanent --zone=trusted %s&& ", buf_cstr(&s->trusted));
+    if (s->creates_zone) /* another switch may have created it */
+        buf_add_str(&b, "firewall-cmd --permanent --new-zone=" GUEST_ZONE "; ");
+    if (s->guests.n > 0) /* firewall-cmd applies only one sort of option in each call */
+        buf_printf(&b,
+            "for o in%s; do firewall-cmd --permanent --zone=" GUEST_ZONE
+            " \"--$o\" || break; done && ",
+            buf_cstr(&s->guests));
     if (s->reloads_firewalld)
         buf_add_str(&b, "firewall-cmd --reload && ");
     if (s->reloads_ufw)
@@ -290,6 +353,7 @@ bool objections_remedy(const struct objections *l, struct err_text *ret)
     }
     buf_done(&s.commands);
     buf_done(&s.trusted);
+    buf_done(&s.guests);
     if (ret->s[0] != '\0' && s.is_cut)
         err_text_format(ret, "%s" MORE, TEXT("%s", ret->s));
     if (ret->s[0] != '\0')

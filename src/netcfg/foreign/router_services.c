@@ -8,6 +8,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/yield.h"
+#include "intent/kinds/guest_network.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
 
@@ -23,7 +24,7 @@ struct sample { /* a guest of this node */
 static bool guest_of(const struct object *overlay, uint8_t family, struct flow_end *ret)
 {
     struct prefix p;
-    if (!overlay_gateway(overlay, family, &p))
+    if (!guest_server_address(overlay, family, &p))
         return false;
     p.ip.b[ip_bits(&p.ip) / 8 - 1]++;
     *ret = (struct flow_end){FLOW_HERE, overlay, "(guest)", {p.ip}};
@@ -122,6 +123,10 @@ static void check_tunnel(const struct sample *s)
 /* A standby exit node is checked in both of its roles, before a failover depends on it. */
 static void check_by_exit(const struct sample *s, struct guest_flow f)
 {
+    if (f.router == NULL) { /* of a switch */
+        check(s, &f);
+        return;
+    }
     const struct router_exit x = router_exit_of(f.router);
     bool can_exit = x.nodes_n == 0 || router_exit_has_node(&x, s->site->node);
     if (!can_exit || x.nodes_n > 1)
@@ -175,25 +180,81 @@ static void check_forwards(const struct sample *s)
             check_forward(s, &x);
 }
 
+/* --- switches --------------------------------------------------------------------------------- */
+
+/* A fix opens single ports of the host, so TCP needs its own sample. */
+static void check_switch_dns(const struct sample *s)
+{
+    struct guest_flow f = s->flow;
+    f.server.address.port = DNS;
+    if (guest_dns_servers(f.client.network, (struct ip[GUEST_DNS_SERVERS_MAX]){0}) > 0)
+        return;
+    check_dns(s);
+    check(s, &f);
+}
+
+static void check_neighbours(const struct sample *s)
+{
+    const struct object *o = s->flow.client.network;
+    if (switch_has_subnet(o) && !object_bool(o, "isolate", NULL))
+        check_switching(s);
+}
+
+static bool has_way_out(const struct sample *s)
+{
+    const struct flow_end far = outside(s->flow.family);
+    return switch_has_nat(s->flow.client.network) &&
+           s->site->route(s->site, &far.address.ip, &(struct ip){0}) != NULL;
+}
+
+static void check_nat(const struct sample *s)
+{
+    struct guest_flow f = s->flow;
+    f.server = outside(f.family);
+    f.server.address.port = HTTPS;
+    if (has_way_out(s))
+        check(s, &f);
+}
+
+static void check_switch_forwards(const struct sample *s)
+{
+    const struct object *o = s->flow.client.network;
+    struct router_forward x;
+    if (!has_way_out(s))
+        return;
+    for (size_t i = 0; router_each_open_forward(s->site->in, o, &i, &x);)
+        if (x.to.family == s->flow.family)
+            check_forward(s, &x);
+}
+
+/* --- all services ----------------------------------------------------------------------------- */
+
+typedef void service_fn(const struct sample *s);
+
+static void check_network(struct sample s, const struct object *network, service_fn *run)
+{
+    struct prefix server;
+    s.flow.protocol = IPPROTO_TCP;
+    for (s.flow.family = 4; s.flow.family <= 6; s.flow.family += 2) {
+        if (!guest_server_address(network, s.flow.family, &server) ||
+            !guest_of(network, s.flow.family, &s.flow.client))
+            continue;
+        s.flow.server = (struct flow_end){FLOW_GATEWAY, .address.ip = server.ip};
+        run(&s);
+    }
+}
+
 static void check_overlays(const struct flow_site *site, const struct object *router,
-    void (*run)(const struct sample *s), struct objections *ret)
+    service_fn *run, struct objections *ret)
 {
     const struct object *o;
-    struct prefix gateway;
     size_t cursor = 0;
     (void)intent_each_node_of(site->in, router, &cursor);
     enum flow_place remote = intent_each_node_of(site->in, router, &cursor) ? FLOW_ELSEWHERE
                                                                             : FLOW_HERE;
     for (size_t i = 0; (o = router_each_overlay(site->in, router, &i)) != NULL;) {
         yield();
-        for (uint8_t family = 4; family <= 6; family += 2) {
-            struct sample s = {
-                site, {router, .family = family, .protocol = IPPROTO_TCP}, remote, ret};
-            if (!overlay_gateway(o, family, &gateway) || !guest_of(o, family, &s.flow.client))
-                continue;
-            s.flow.server = (struct flow_end){FLOW_GATEWAY, .address.ip = gateway.ip};
-            run(&s);
-        }
+        check_network((struct sample){site, {router}, remote, ret}, o, run);
     }
 }
 
@@ -202,15 +263,25 @@ void router_services_check(const struct flow_site *s, const struct object *route
 {
     static const struct {
         const char *name;
-        void (*run)(const struct sample *s);
-    } services[] = {{"DHCP", check_dhcp}, {"DNS", check_dns},
-        {"neighbour discovery", check_discovery}, {"switching", check_switching},
-        {"routing", check_routing}, {"exit", check_exit}, {"forwards", check_forwards},
-        {"tunnels", check_tunnel}};
+        service_fn *of_router, *of_switch; /* NULL: it has no such service */
+    } services[] = {
+        {"DHCP", check_dhcp, check_dhcp},
+        {"DNS", check_dns, check_switch_dns},
+        {"neighbour discovery", check_discovery, check_discovery},
+        {"switching", check_switching, check_neighbours},
+        {"routing", check_routing, NULL},
+        {"exit", check_exit, NULL},
+        {"NAT", NULL, check_nat},
+        {"forwards", check_forwards, check_switch_forwards},
+        {"tunnels", check_tunnel, NULL},
+    };
     struct buf certain = BUF_INIT, possible = BUF_INIT;
     for (size_t i = 0; i < ARRAY_LEN(services); i++) {
         struct objections l = {0};
-        check_overlays(s, router, services[i].run, &l);
+        if (router->kind == KIND_SWITCH && services[i].of_switch != NULL)
+            check_network((struct sample){s, {0}, FLOW_HERE, &l}, router, services[i].of_switch);
+        else if (router->kind == KIND_ROUTER && services[i].of_router != NULL)
+            check_overlays(s, router, services[i].of_router, &l);
         if (l.n == 0)
             continue;
         struct buf *names = objections_worst(&l)->is_certain ? &certain : &possible;
