@@ -1,6 +1,8 @@
 /* host_ports.c: see health/host_ports.h. The kernel announces no new listener, so a node with such
  * forwards polls. A standby exit node counts too: it would take the port at a failover.
  *
+ * A switch with forwards is treated like a router with `exit: host`.
+ *
  * The router stays active: the operator may have accepted the warning, and a fault would fail every
  * later edit of the router. */
 #include "agent/health/host_ports.h"
@@ -16,6 +18,8 @@
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/router_host_ports.h"
 #include "intent/words.h"
+#include "netcfg/kinds/switch_guests.h"
+#include "netcfg/state/veth.h"
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
 #include "schema/annotation.h"
@@ -59,7 +63,8 @@ static void taken_add(
     const struct intent *in, const struct object *router, const char *node, struct map *ret)
 {
     struct router_forward f;
-    if (!router || !exit_uses_host(in, router, node))
+    if (!router || (router->kind == KIND_SWITCH && !router_forwards_host_ports(router)) ||
+        !exit_uses_host(in, router, node))
         return;
     for (size_t k = 0; router_each_target(router, &k, &f);) {
         uint64_t key = ports_key(&f);
@@ -77,6 +82,8 @@ static void taken_find(const struct intent *in, const char *node, struct map *re
 {
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(in, node, KIND_ROUTER, &i));)
+        taken_add(in, o, node, ret);
+    for (size_t i = 0; (o = intent_each_on(in, node, KIND_SWITCH, &i));)
         taken_add(in, o, node, ret);
 }
 
@@ -121,12 +128,13 @@ static void hidden_add(
     free(map_set(hidden, &(uint64_t){ports_key(&f)}, sizeof(uint64_t), s));
 }
 
-/* No forward applies to the DHCP and DNS sockets of a gateway. */
+/* No forward applies to the DHCP and DNS sockets of a router, or of a switch's own server. */
 static bool is_in_router(const struct netstate *s, uint32_t index)
 {
     for (size_t i = 0; index != 0 && i < s->links.n; i++)
         if (s->links.v[i].index == index)
-            return s->links.v[i].kind == LINK_VRF || netstate_in_vrf(s, s->links.v[i].name);
+            return s->links.v[i].kind == LINK_VRF || netstate_in_vrf(s, s->links.v[i].name) ||
+                   netif_is_service_link(&s->links.v[i]);
     return false;
 }
 
@@ -179,7 +187,7 @@ static void published_find(struct service_search *s, const struct flow_site *sit
     for (const struct netaddr *x = s->actual->addrs.v; x < VEC_END(&s->actual->addrs); x++) {
         const struct ip *ip = &x->prefix.ip;
         if (left == 0 || ip_is_loopback(ip) || ip_is_link_local(ip) ||
-            netstate_in_vrf(s->actual, x->link))
+            netstate_faces_guests(s->actual, x->link))
             continue;
         for (size_t i = 0; left > 0 && map_each(&s->candidates, &i, &at, NULL, (void **)&p);
              left--) {
@@ -220,8 +228,8 @@ static void explain(const char *node, struct words *services, struct value *acti
 {
     err_set(e, ERR_IN_USE,
         what("a forward takes a port on which %s listens: %s", node, words_text(services)),
-        why("with the exit host, new connections to that port of any address of the node reach the "
-            "guest instead of the host's service"),
+        why("new connections to that port of any address of the node reach the guest instead of "
+            "the host's service"),
         offer(fix("choose another outside port, or move the host's service"), action));
 }
 
@@ -375,7 +383,7 @@ static void on_render(struct agent *a, const struct delta *d)
     for (const struct changed_object *x = d->objects; x < ARRAY_END(d->objects, d->objects_n);
          x++) {
         struct map taken = MAP_INIT;
-        if (x->kind != KIND_ROUTER)
+        if (x->kind != KIND_ROUTER && x->kind != KIND_SWITCH)
             continue;
         taken_add(intent_in_effect(a), intent_get(intent_in_effect(a), &x->id), a->node, &taken);
         taken_replace(a, &x->id, &taken);
