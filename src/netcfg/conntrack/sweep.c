@@ -20,6 +20,7 @@ void sweep_free(struct sweep *s)
     for (size_t i = 0; i < s->reroutings.n; i++)
         free(s->reroutings.v[i].prefixes.v);
     free(s->reroutings.v);
+    free(s->withdrawn.v);
     sweep_nat_done(s);
     free(s);
 }
@@ -95,6 +96,8 @@ void sweep_note_plan(struct sweep *s, const struct plan *plan, const struct nets
         if (op->type != KOP_ELEMENT_ADD && op->type != KOP_ELEMENT_DELETE)
             continue;
         const struct netelement *e = &op->element;
+        if (e->part == PART_NAT)
+            sweep_nat_note_switch(s, op);
         /* After a flush or an upgrade, the table may have entries of unknown rules. */
         if (!conntrack_is_used(actual) && conntrack_is_used(desired))
             s->due = s->everything = s->after_gap = true;

@@ -1,5 +1,5 @@
 /* sweep_nat.c: the connections whose translation differs from the one that the maps of
- * nftables/part_exit.h would give them now. */
+ * nftables/part_exit.h and nftables/part_nat.h would give them now. */
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,6 +7,7 @@
 #include "netcfg/conntrack/sweep_parts.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/nftables/part_exit.h"
+#include "netcfg/nftables/part_nat.h"
 #include "netcfg/nftables/part_zones.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/veth.h"
@@ -54,6 +55,31 @@ void sweep_nat_note(struct sweep *s, const struct netelement *e, const struct ne
              is_in(e, EXIT_FLOAT_OUT) || is_in(e, EXIT_FLOAT_IN) || is_in(e, EXIT_PORTS) ||
              is_in(e, EXIT_RANGES))
         sweep_flag(s, zone_of(in, e->link), NULL, SWEEP_NAT);
+}
+
+/* A forward of a switch takes ports of the host, as one of a router does. false: `e` is none. */
+static bool switch_forward_of(const struct netelement *e, struct range_translation *ret)
+{
+    if (e->part != PART_NAT || e->set < NAT_PORTS)
+        return false;
+    const struct datum ports = element_field(e, 1);
+    const struct ip to = element_data(e, 0).ip;
+    bool is_range = e->set >= NAT_RANGES;
+    *ret = (struct range_translation){
+        {0, is_range ? EXIT_PUBLISHED_RANGES : EXIT_PUBLISHED, (uint16_t)ports.number,
+            (uint8_t)element_field(e, 0).number, {to.family}},
+        (uint16_t)(is_range ? ports.last_number : ports.number), to};
+    return true;
+}
+
+void sweep_nat_note_switch(struct sweep *s, const struct kop *op)
+{
+    struct range_translation f;
+    if (!switch_forward_of(&op->element, &f))
+        return;
+    sweep_flag(s, 0, NULL, SWEEP_NAT);
+    if (!kop_adds(op))
+        VEC_PUSH(&s->withdrawn, f);
 }
 
 static void put(struct sweep *s, struct lookup key, struct connection_end to)
@@ -131,6 +157,17 @@ static void read_element(struct sweep *s, uint16_t zone, const struct netelement
             element_field(e, 1), &to.ip);
 }
 
+static void read_switch_forward(struct sweep *s, const struct netelement *e)
+{
+    struct range_translation f;
+    if (!switch_forward_of(e, &f))
+        return;
+    if (f.key.set == EXIT_PUBLISHED)
+        put(s, f.key, (struct connection_end){f.to, (uint16_t)element_data(e, 1).number});
+    else
+        VEC_PUSH(&s->ranges, f);
+}
+
 static void add_inside(struct sweep *s, uint16_t zone, const struct prefix *p)
 {
     struct subnet_list *list = map_get(&s->subnets, &zone, sizeof(zone));
@@ -177,6 +214,7 @@ void sweep_nat_prepare(struct sweep *s, const struct netstate *actual)
         return;
     for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++) {
         sweep_balancer_read(s, e);
+        read_switch_forward(s, e);
         if (e->part != PART_EXIT)
             continue;
         if (strcmp(link, e->link) != 0)
@@ -282,21 +320,51 @@ static void visit_in_router(
         edit->action = CONNECTION_DELETE;
 }
 
-/* The host keeps its TCP connections when a forward takes their port, and other programs keep their
- * translations. */
-static bool is_stale_on_host(const struct sweep *s, const struct connection *c)
+/* Where a forward of the host's port leads now; family 0: there is none. */
+static struct connection_end published_server(const struct sweep *s, const struct connection *c)
 {
     const struct connection_end *d = &c->destination;
     const struct connection_end *single = get(
         s, (struct lookup){0, EXIT_PUBLISHED, d->port, c->protocol, {d->ip.family}});
-    const struct ip *to = single != NULL
-                              ? &single->ip
-                              : get_in_range(s, (struct lookup){0, EXIT_PUBLISHED_RANGES, d->port,
-                                                    c->protocol, {d->ip.family}});
-    if (connection_end_equal(d, &c->server))
-        return to != NULL && sweep_nat_is_own(s, 0, &d->ip) &&
-               (c->protocol != IPPROTO_TCP || !c->answered);
-    return exit_is_address_on_host(&c->server.ip) && (to == NULL || ip_cmp(to, &c->server.ip) != 0);
+    if (single != NULL)
+        return *single;
+    const struct ip *to = get_in_range(
+        s, (struct lookup){0, EXIT_PUBLISHED_RANGES, d->port, c->protocol, {d->ip.family}});
+    return (struct connection_end){to != NULL ? *to : (struct ip){0}, d->port};
+}
+
+static bool used_withdrawn_forward(const struct sweep *s, const struct connection *c)
+{
+    for (const struct range_translation *f = s->withdrawn.v; f < VEC_END(&s->withdrawn); f++)
+        if (f->key.protocol == c->protocol && c->destination.port >= f->key.port &&
+            c->destination.port <= f->last && ip_cmp(&f->to, &c->server.ip) == 0)
+            return true;
+    return false;
+}
+
+/* The host keeps its TCP connections when a forward takes their port, and other programs keep their
+ * translations. The entry of a switch's forward is replaced for the reason given above. */
+static void visit_on_host(
+    const struct sweep *s, const struct connection *c, struct connection_edit *edit)
+{
+    const struct connection_end *d = &c->destination, to = published_server(s, c);
+    bool is_stale;
+    if (connection_end_equal(d, &c->server)) {
+        is_stale = to.ip.family != 0 && sweep_nat_is_own(s, 0, &d->ip) &&
+                   (c->protocol != IPPROTO_TCP || !c->answered);
+    } else if (exit_is_address_on_host(&c->server.ip)) {
+        is_stale = ip_cmp(&to.ip, &c->server.ip) != 0;
+    } else {
+        is_stale = used_withdrawn_forward(s, c) && !connection_end_equal(&to, &c->server);
+        if (is_stale && connection_end_equal(&c->source, &c->client) &&
+            (to.ip.family == 0 || !exit_is_address_on_host(&to.ip))) {
+            *edit = (struct connection_edit){
+                CONNECTION_REPLACE, .server = to.ip.family != 0 ? to : *d};
+            return;
+        }
+    }
+    if (is_stale)
+        edit->action = CONNECTION_DELETE;
 }
 
 /* br_netfilter bridges a local guest's connection to a forward without source NAT. From another
@@ -322,6 +390,6 @@ void sweep_nat_visit(
         return;
     if (c->zone != 0)
         visit_in_router(s, c, edit);
-    else if (is_stale_on_host(s, c))
-        edit->action = CONNECTION_DELETE;
+    else
+        visit_on_host(s, c, edit);
 }

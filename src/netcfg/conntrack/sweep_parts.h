@@ -43,6 +43,10 @@ struct sweep {
         struct range_translation *v; /* sorted */
         size_t n, cap;
     } ranges;
+    struct {
+        struct range_translation *v;
+        size_t n, cap;
+    } withdrawn; /* the forwards of switches that were removed or changed */
 };
 
 /* `ip` NULL: the zone. */
@@ -52,6 +56,7 @@ void sweep_list_new(struct sweep *s);
 unsigned sweep_flags(const struct sweep *s, uint16_t zone, const struct ip *ip);
 
 void sweep_nat_note(struct sweep *s, const struct netelement *e, const struct netstate *in);
+void sweep_nat_note_switch(struct sweep *s, const struct kop *op);
 void sweep_nat_prepare(struct sweep *s, const struct netstate *actual);
 void sweep_nat_visit(
     const struct sweep *s, const struct connection *c, struct connection_edit *edit);
