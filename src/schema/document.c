@@ -12,7 +12,7 @@ static bool is_derived(const char *member)
 {
     static const char *const members[] = {"interface", "usage", "guest", "guest_node",
         "guest_addresses", "exit_node", "routes", "counters", "silent", "member", "unasked",
-        "conflict", "pending", "peers", "targets", "announced", "drops"};
+        "conflict", "pending", "peers", "targets", "announced", "drops", "leases", "used_by"};
 
     for (size_t i = 0; i < ARRAY_LEN(members); i++)
         if (strcmp(members[i], member) == 0)
