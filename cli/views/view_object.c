@@ -90,6 +90,22 @@ static bool is_visible(const struct screen *s, const struct field *f)
     return !s->project || project_sees(f, NULL);
 }
 
+/* Most switches and overlays serve no guests, and these defaults would suggest that they do. */
+static bool default_applies(
+    const struct kind_info *kind, const struct value *spec, const struct field *f)
+{
+    bool has_subnet = value_get(spec, "subnet") || value_get_bool(spec, "nat", false);
+    bool is_switch = kind == &schema_kinds[KIND_SWITCH];
+    bool has_leases = value_get(spec, "dhcp_range") || (is_switch && has_subnet);
+    if (strcmp(f->name, "lease_s") == 0)
+        return has_leases || value_get(spec, "static_leases");
+    if (is_switch && strcmp(f->name, "nat") == 0)
+        return has_subnet;
+    if (is_switch && strcmp(f->name, "isolate") == 0)
+        return has_leases || value_get(spec, "firewall");
+    return true;
+}
+
 static void lines_of_spec(const struct screen *s, struct table *t, const struct kind_info *kind,
     const struct value *object)
 {
@@ -105,7 +121,7 @@ static void lines_of_spec(const struct screen *s, struct table *t, const struct 
             lines_phrases(t, label, v);
         else if (v)
             line_value(t, label, v, f->unit);
-        else if (f->otherwise && is_visible(s, f))
+        else if (f->otherwise && is_visible(s, f) && default_applies(kind, spec, f))
             line_default(t, label, f, default_of(kind, spec, f));
     }
 }
@@ -557,6 +573,7 @@ static void print_fields(struct screen *s, const struct kind_info *kind, const s
 static void lines_of_guests(struct table *t, const struct value *object)
 {
     const struct value *usage = value_get(object, "guest_addresses");
+    const struct value *leases = value_get(object, "leases");
     struct err_text text;
 
     line_value(t, "guest IPv6 address", value_get(value_get(object, "guest"), "ipv6"), NULL);
@@ -567,6 +584,12 @@ static void lines_of_guests(struct table *t, const struct value *object)
                 (long long)value_get_int(usage, "total", 0),
                 (long long)value_get_int(usage, "reserved", 0),
                 (long long)value_get_int(usage, "free", 0)));
+    if (leases)
+        line_add(t, "leases", STYLE_PLAIN,
+            err_text_format(&text, "%lld of %lld addresses leased, %lld static",
+                (long long)value_get_int(leases, "dynamic", 0),
+                (long long)value_get_int(leases, "range", 0),
+                (long long)value_get_int(leases, "static", 0)));
 }
 
 static void lines_of_routes(struct table *t, const struct value *routes)
@@ -619,6 +642,7 @@ static void print_details(struct screen *s, const struct value *object, const st
     if (kind)
         lines_of_spec(s, &t, kind, object);
     lines_of_guests(&t, object);
+    line_users(&t, object);
     lines_of_routes(&t, value_get(object, "routes"));
     age_of(s, value_get_text(object, "created"), created);
     age_of(s, value_get_text(object, "changed"), changed);

@@ -12,6 +12,7 @@
 #include "agent/converge/converge.h"
 #include "agent/state.h"
 #include "netcfg/host/management.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "netcfg/state/vrf.h"
 
 void agent_logged_in(void *ctx, const char *address)
@@ -92,7 +93,7 @@ struct value *management_mtu_fact(const struct agent *a)
     const struct netstate *s = converge_last_actual(a);
     for (size_t i = 0; self && self->is.at_n && i < s->addrs.n; i++) {
         if (ip_cmp(&s->addrs.v[i].prefix.ip, &self->is.at[0].ip) != 0 ||
-            netstate_in_vrf(s, s->addrs.v[i].link))
+            netstate_faces_guests(s, s->addrs.v[i].link))
             continue;
         const struct netif *l = netstate_link(s, s->addrs.v[i].link);
         if (l && !netif_is_routed(l) && netif_uint(l, NA_MTU) != MANAGEMENT_MTU_DEFAULT)

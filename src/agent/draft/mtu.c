@@ -13,6 +13,7 @@
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/state/tunnels.h"
 #include "netcfg/state/vrf.h"
 
@@ -38,7 +39,7 @@ static uint64_t carried(
     if (o && o->kind == KIND_PORT)
         return vale_mtu(a, vale_of_port(a->intent, o, a->node));
     const struct netif *b = netstate_link(actual, netif_name(port, NA_MASTER));
-    bool guest = port->kind == LINK_TAP || port->kind == LINK_VETH;
+    bool guest = (port->kind == LINK_TAP || port->kind == LINK_VETH) && !netif_serves_dhcp(port);
     if (!guest || !b || !b->ours || b->kind != LINK_BRIDGE)
         return 0;
     /* A bridge that another guest has lowered still forwards what its ports allow. */

@@ -17,6 +17,7 @@
 #include "intent/words.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/plan/kop_describe.h"
+#include "netcfg/state/link_title.h"
 #include "schema/action.h"
 
 static struct vm *guest_find(const struct guests *g, const object_id *port)
@@ -207,7 +208,7 @@ static void vm_list_add_interrupted(struct vm_list *l, const struct agent *a, co
         const struct netif *link = netstate_link(actual, op->link->name);
         if (link && link->kind != LINK_TAP && link->kind != LINK_VETH)
             guests_above(&ports, link, actual, &above);
-        else if (link && link->carrier)
+        else if (link && link->carrier && !netif_serves_dhcp(link))
             VEC_PUSH(&above, link);
         for (size_t k = 0; k < above.n; k++)
             vm_list_add_port(l, a, d, &above.v[k]->owner, a->node);

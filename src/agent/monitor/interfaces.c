@@ -16,6 +16,7 @@
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/host/nic.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/state/tunnels.h"
 #include "vale/config.h"
 #include "vale/layout.h"
@@ -69,6 +70,8 @@ static bool describe_link(
     if (o && (o->kind == KIND_VALE || vale_named_by(o)))
         return false;
     if (l->kind == LINK_WIREGUARD || l->kind == LINK_IFB) /* its tunnels or its port are counted */
+        return false;
+    if (netif_serves_dhcp(l)) /* it would repeat the series of its switch */
         return false;
     if (o ? o->kind == KIND_PORT : is_foreign_port(a, l)) {
         describe_port(a, o, ret);

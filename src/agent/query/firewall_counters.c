@@ -115,6 +115,25 @@ void firewall_counters_show(struct agent *a, const struct object *o, struct valu
     firewall_counters_done(&c);
 }
 
+struct value *firewall_users_value(const struct agent *a, const struct object *o)
+{
+    enum { USERS_MAX = 100 };
+    static const enum kind kinds[] = {KIND_SWITCH, KIND_OVERLAY, KIND_PORT};
+    struct value *list = NULL;
+    const struct object *user;
+    for (size_t k = 0; o->kind == KIND_FIREWALL && k < ARRAY_LEN(kinds); k++) {
+        for (size_t i = 0; (user = intent_each(a->intent, (int)kinds[k], &i));) {
+            const struct port_firewalls l = firewalls_listed_by(a->intent, user);
+            if (!firewalls_include(&l, o) || (list && list->n == USERS_MAX))
+                continue;
+            struct value *v = value_add(list = list ? list : value_list(), value_map());
+            value_set_text(v, "kind", schema_kinds[user->kind].name);
+            value_set_text(v, "name", user->name);
+        }
+    }
+    return list;
+}
+
 static bool same_member(const struct value *a, const struct value *b, const char *name)
 {
     return value_get(b, name) && value_equal(value_get(a, name), value_get(b, name));

@@ -24,5 +24,8 @@ bool firewall_counters_take(struct firewall_counts *c, const struct object *fire
 void firewall_counters_show(struct agent *a, const struct object *o, struct value *shown);
 /* Adds the `counters` that another node has shown, and that are not to be trusted. */
 void firewall_counters_merge(struct value *shown, const struct value *said);
+/* `used_by` of a firewall: the first switches, overlays and ports that list it. NULL: none does, or
+ * `o` is no firewall. */
+struct value *firewall_users_value(const struct agent *a, const struct object *o);
 
 #endif

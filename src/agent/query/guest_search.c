@@ -4,6 +4,7 @@
 #include "agent/converge/converge.h"
 #include "agent/probe/guest_probe.h"
 #include "agent/query/macs.h"
+#include "netcfg/state/link_title.h"
 
 enum {
     SEARCHES_MAX = 128,
@@ -58,7 +59,7 @@ static bool is_guest_port(const struct agent *a, const struct netstate *s, const
 {
     const struct netif *bridge = netstate_link(s, netif_name(l, NA_MASTER));
     return bridge && bridge->kind == LINK_BRIDGE && (l->ours || bridge->ours) &&
-           mac_from_port(a, s, l) == MAC_FROM_PORT;
+           !netif_serves_dhcp(l) && mac_from_port(a, s, l) == MAC_FROM_PORT;
 }
 
 /* The reply goes to the port's own MAC address, so the switch does not forward it. */

@@ -184,7 +184,8 @@ static struct value *live_ports(const struct live *l, const char *bridge)
 {
     struct value *list = value_list();
     for (size_t i = 0; rows_each(&l->ports, bridge, &i);)
-        value_add(list, value_text(l->state.links.v[i - 1].name));
+        if (!netif_serves_dhcp(&l->state.links.v[i - 1]))
+            value_add(list, value_text(l->state.links.v[i - 1].name));
     return list;
 }
 

@@ -13,12 +13,14 @@
 #include "agent/converge/converge.h"
 #include "agent/overlay/learning.h"
 #include "agent/peers/survey.h"
+#include "agent/query/leased_guests.h"
 #include "agent/requests/reply.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/ends.h"
 #include "netcfg/host/uplinks.h"
 #include "netcfg/state/altname.h"
+#include "netcfg/state/link_title.h"
 #include "netcfg/state/tunnels.h"
 #include "schema/action.h"
 
@@ -133,6 +135,8 @@ static size_t macs_read(const struct agent *a, const struct netstate *s, const s
 {
     struct learned_macs macs = {0};
     struct last_port port = {0};
+    const struct netif *master = NULL;
+    struct map leased = MAP_INIT; /* the names in the leases of `master` */
     const char *last = "";
     bool shown = false;
     size_t n = 0;
@@ -140,16 +144,24 @@ static size_t macs_read(const struct agent *a, const struct netstate *s, const s
         return 0; /* the rest of the response is still useful */
     for (size_t i = 0; i < macs.n; i++) {
         const struct learned_mac *m = &macs.v[i];
-        if (strcmp(last, m->bridge) != 0)
+        if (strcmp(last, m->bridge) != 0) {
+            master = netstate_link(s, m->bridge);
             shown = bridge || is_switch(s, m->bridge);
+            map_done(&leased);
+            leased = leased_guest_names(
+                a, master && master->ours ? intent_get(a->intent, &master->owner) : NULL);
+        }
         last = m->bridge;
-        if (!shown || n++ >= max)
+        const struct netif *l = shown ? netstate_link(s, m->port) : NULL;
+        if (!shown || (l && netif_serves_dhcp(l)) || n++ >= max)
             continue;
         look_at_port(a, s, m, &port);
         struct value *row = value_add(ret, mac_value(a, m, &port));
-        const struct netif *master = netstate_link(s, m->bridge);
         value_set(row, "ips", master ? learning_ips(a, master->index, &m->mac) : NULL);
+        if (!port.guest)
+            value_set_text(row, "guest", map_get(&leased, &m->mac, sizeof(m->mac)));
     }
+    map_done(&leased);
     free(port.guest);
     free(macs.v);
     return n;

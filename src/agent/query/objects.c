@@ -15,6 +15,7 @@
 #include "agent/query/firewall_counters.h"
 #include "agent/query/guest_config.h"
 #include "agent/query/kernel_view.h"
+#include "agent/query/leased_guests.h"
 #include "agent/query/object_page.h"
 #include "agent/query/objects.h"
 #include "agent/query/vale_live.h"
@@ -276,6 +277,8 @@ int agent_object_show(void *ctx, const struct kind_info *kind, const char *name,
     *ret = object_value_of(a, o, with_live ? &live : NULL);
     if (with_live)
         firewall_counters_show(a, o, *ret);
+    value_set(*ret, "leases", leased_guests_usage(a, o));
+    value_set(*ret, "used_by", firewall_users_value(a, o));
     value_set(*ret, "routes", guest_routes_value(a, o));
     value_set(*ret, "peers", peerings_value(a, o));
     value_set(*ret, "targets", balancer_targets_value(a, o));

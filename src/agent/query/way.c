@@ -14,6 +14,7 @@
 #include "agent/probe/probe.h"
 #include "agent/query/guest_search.h"
 #include "agent/query/kernel_view.h"
+#include "agent/query/leased_guests.h"
 #include "agent/query/way_step.h"
 #include "base/mem.h"
 #include "base/name.h"
@@ -204,6 +205,31 @@ static bool home_by_name(struct way *w, struct home *h)
     l = named ? netstate_named(w->s, named) : NULL;
     w->probed = l != NULL; /* the node is answering this request */
     return l ? home_is(w, h, l, "a node, managed through ") : false;
+}
+
+/* Where the switch has learned the guest's MAC address, or where the guest has answered a probe, or
+ * else where it got its lease. */
+static bool home_by_lease(struct way *w, struct home *h)
+{
+    struct leased_guest g;
+    struct mac answered;
+    if (!leased_guest_find(w->a, w->t->what, false, &g))
+        return false;
+    const struct netif *bridge = way_link_of(w, g.network);
+    const struct way_target asked = *w->t;
+    w->t->mac = g.mac;
+    w->t->is_mac = true;
+    const struct learned_mac *m = bridge ? way_learned(w, bridge, MAC_FROM_PORT) : NULL;
+    const struct netif *l = m ? netstate_link(w->s, m->port)
+                              : guest_search_result(w->a, w->s, &g.address, &answered);
+    if (!m && (!l || memcmp(&answered, &g.mac, sizeof(answered)) != 0))
+        l = g.link && g.node && strcmp(g.node, w->a->node) == 0 ? netstate_link(w->s, g.link)
+                                                                : NULL;
+    if (l && bridge && strcmp(netif_name(l, NA_MASTER), bridge->name) == 0)
+        return home_is(w, h, l,
+            what("the guest with the lease %s on ", ip_format(&g.address, (char[IP_TEXT]){0})));
+    *w->t = asked;
+    return false;
 }
 
 /* --- the steps -------------------------------------------------------------------------------- */
@@ -440,7 +466,7 @@ struct value *way_here(struct agent *a, const struct value *params)
     way_open(&w);
     bool home = !t.segment &&
                 ((t.is_ip && home_by_ip(&w, &h)) || (t.is_mac && home_by_mac(&w, &h)) ||
-                    (!t.is_ip && !t.is_mac && home_by_name(&w, &h)));
+                    (!t.is_ip && !t.is_mac && home_by_name(&w, &h)) || home_by_lease(&w, &h));
     if (home) {
         home_behind_vale(&w, &h);
         home_value(&w, &h, v);

@@ -17,6 +17,7 @@
 #include "agent/guests/presence.h"
 #include "agent/peers/survey.h"
 #include "agent/query/guest_search.h"
+#include "agent/query/leased_guests.h"
 #include "agent/query/objects.h"
 #include "agent/query/way.h"
 #include "agent/query/why_causes.h"
@@ -24,6 +25,7 @@
 #include "api/method.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "intent/words.h"
 #include "schema/action.h"
 
 enum {
@@ -439,6 +441,12 @@ static int64_t first_break(const struct value *steps, size_t home)
 static int refuse_unknown(const struct why *y, const struct survey *s, struct err *e)
 {
     struct value *silent = survey_silent(s);
+    struct leased_guest g;
+    if (!silent && !y->node[0] && leased_guest_find(y->agent, y->what, true, &g))
+        return err_set(e, ERR_NOT_FOUND, what("the guest %s was not found", y->what),
+            why("it has a lease in %s, but no interface there has its MAC address %s",
+                TITLE_OF(g.network), mac_format(&g.mac, (char[MAC_TEXT]){0})),
+            fix("start the guest, and attach it to %s", TITLE_OF(g.network)));
     struct ip ip;
     bool is_ip = ip_parse(y->what, &ip) == 0;
     const char *looked = is_ip       ? "objects, interfaces, guests and neighbor tables"
@@ -533,9 +541,10 @@ static void guests_asked(void *ctx)
 
 static void begin(struct why *y, struct survey *s)
 {
-    struct ip ip;
-    if (y->asks_guests && ip_parse(y->what, &ip) == 0)
-        y->search = guest_search_begin(y->agent, &ip, guests_asked, y);
+    struct leased_guest g;
+    if (y->asks_guests &&
+        (ip_parse(y->what, &g.address) == 0 || leased_guest_find(y->agent, y->what, false, &g)))
+        y->search = guest_search_begin(y->agent, &g.address, guests_asked, y);
     y->asks_guests = false;
     y->survey = s;
     if (y->search) {

@@ -8,7 +8,7 @@
 #include "intent/intent.h"
 #include "intent/kinds/uplinks.h"
 #include "netcfg/host/adopt.h"
-#include "netcfg/state/vrf.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "schema/hop.h"
 
 enum { MANAGEMENT_DEPTH_MAX = 8 }; /* VLAN on a switch on a VLAN on a bond: what people build */
@@ -105,7 +105,7 @@ static const struct netif *link_with(const struct netstate *s, const struct ip *
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netaddr *a = &s->addrs.v[i];
         const struct netif *l = ip_cmp(&a->prefix.ip, ip) ? NULL : netstate_link(s, a->link);
-        if (l && !netif_is_routed(l) && !netstate_in_vrf(s, l->name))
+        if (l && !netif_is_routed(l) && !netstate_faces_guests(s, l->name))
             return l;
     }
     return NULL;

@@ -45,6 +45,11 @@ bool netif_is_internal(const struct netif *l)
     return part_of(l) != NULL;
 }
 
+bool netif_serves_dhcp(const struct netif *l)
+{
+    return l->kind == LINK_VETH && netif_belongs_to(l, "switch");
+}
+
 const char *netif_title(const struct netif *l, struct err_text *ret)
 {
     const char *tag = tag_of(l), *part = part_of(l);

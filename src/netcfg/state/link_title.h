@@ -14,6 +14,8 @@ const char *netif_title(const struct netif *l, struct err_text *ret);
 #define NETIF_TITLE(l) netif_title(l, &(struct err_text){{0}})
 /* Whether kar created the link as a part of an object, and no user can refer to it by a name. */
 bool netif_is_internal(const struct netif *l);
+/* Whether it is an end of the veth pair of a switch's DHCP server. */
+bool netif_serves_dhcp(const struct netif *l);
 /* Whether the tag names an object of this kind: "router". */
 bool netif_belongs_to(const struct netif *l, const char *kind);
 

@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "intent/kinds/uplinks.h"
 #include "intent/words.h"
-#include "netcfg/state/vrf.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "schema/action.h"
 
 enum { DEPTH_MAX = 4, TPID_8021Q = 0x8100, TPID_8021AD = 0x88a8 };
@@ -49,7 +49,7 @@ static bool is_new(struct search *s, const struct ip *ip)
 {
     const struct change *c = s->draft->change;
     for (size_t i = 0; !s->old_known && i < s->actual->addrs.n; i++)
-        if (!netstate_in_vrf(s->actual, s->actual->addrs.v[i].link))
+        if (!netstate_faces_guests(s->actual, s->actual->addrs.v[i].link))
             map_set(&s->old, &s->actual->addrs.v[i].prefix.ip, sizeof(*ip), s);
     for (size_t i = 0; !s->old_known && i < c->ops_n; i++) {
         const struct object *was = intent_get(s->agent->intent, &c->ops[i].object->id);
