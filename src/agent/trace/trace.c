@@ -1,8 +1,10 @@
 /* trace.c: see trace/trace.h. Owns the rounds of queries:
  *
- *   guests   only if a name is no port's: all nodes look for a running guest of that name
+ *   guests   only if a name is no port's, or a switch may forward the packet: all nodes look for a
+ *            running guest of that name, and for the addresses
  *   checks   the nodes on the path probe their guests and verify their steps
- *   checks   again, if the guest's node uses another exit node than this node expected
+ *   checks   again, if the guest's node uses another exit node than this node expected, or
+ *            has the destination address itself
  *
  * The intent may change between rounds, so only values are kept. */
 #include "agent/trace/trace.h"
@@ -36,11 +38,12 @@ struct trace {
     char *project;            /* NULL: the operator asks */
     struct value *guests;     /* name → IDs of its ports; NULL: the nodes were not asked */
     struct value *exit_nodes; /* router's name → the exit node that the kernels use, or "" */
+    struct value *hosts;      /* address → the node that has it */
     struct value *result;     /* with the steps that are being checked; NULL: not planned yet */
     struct value *request;    /* with the checks, while this node probes its guests */
     struct trace_probes probes;
     unsigned plans;
-    bool is_outdated; /* the plan assumed another exit node */
+    bool is_outdated; /* the plan assumed another exit node, or another owner of an address */
 };
 
 /* --- where guests and exits are --------------------------------------------------------------- */
@@ -127,6 +130,27 @@ static void take_guests(struct trace *t, const char *node, const struct value *g
     }
 }
 
+/* A project must not learn whose an address is. Returns whether this is news. */
+static bool take_address(struct trace *t, const char *node, const char *text)
+{
+    char key[IP_TEXT];
+    struct ip ip;
+    if (t->project || !text || ip_parse(text, &ip) < 0 ||
+        has_text(t->hosts, ip_format(&ip, key), node))
+        return false;
+    value_set_text(t->hosts, key, node);
+    return true;
+}
+
+/* Frees the list. */
+static void take_addresses(struct trace *t, const char *node, struct value *list)
+{
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n && i < 2; i++)
+        if (value_is(list->v[i], VALUE_TEXT))
+            take_address(t, node, list->v[i]->s);
+    value_free(list);
+}
+
 /* A drop by the configuration stands, unless the node may not have that configuration. */
 static void take_finding(struct trace *t, struct value *step, const struct value *finding)
 {
@@ -143,6 +167,9 @@ static void take_finding(struct trace *t, struct value *step, const struct value
         value_set_text(t->exit_nodes, name, used);
         t->is_outdated = true;
     }
+    if (value_get_bool(finding, "own_address", false))
+        t->is_outdated |= take_address(
+            t, value_get_text(step, "node"), value_get_text(value_get(step, "check"), "address"));
     const char *prefix = value_get_text(value_get(step, "check"), "announced_prefix");
     if (prefix && value_get_bool(finding, "announced", false)) {
         value_set_text(step, "note", what("FRR announces %s", prefix));
@@ -176,6 +203,8 @@ static void take(void *ctx, const char *node, const struct value *said)
     const struct value *steps = value_get(t->result, "steps");
     if (!steps) {
         take_guests(t, node, value_get(said, "guests"));
+        if (value_get(said, "addresses"))
+            take_addresses(t, node, value_clone(value_get(said, "addresses")));
         return;
     }
     for (size_t i = 0; value_is(findings, VALUE_LIST) && i < findings->n; i++) {
@@ -247,7 +276,8 @@ static struct value *end_value(const struct trace_end *end)
 {
     struct value *v = value_map();
     char text[IP_TEXT];
-    value_set_text(v, "name", end->port ? end->port->name : NULL);
+    const char *leased = end->lease && end->lease->name[0] ? end->lease->name : NULL;
+    value_set_text(v, "name", end->port ? end->port->name : leased);
     value_set_text(v, "node", end->node);
     value_set_text(v, "address", end->ip.family ? ip_format(&end->ip, text) : NULL);
     value_set_text(v, "router", end->router ? end->router->name : NULL);
@@ -268,10 +298,11 @@ static const struct mac *address_holder(
 
 static void plan(struct trace *t, struct trace_question *q)
 {
-    const struct trace_cluster cluster = {t, guest_node, exit_node, target_fault, address_holder};
+    const struct trace_cluster cluster = {
+        t, guest_node, exit_node, target_fault, address_holder, t->agent->node};
     const struct trace_end asked = q->to;
     struct value *steps = trace_path(t->agent->intent, &cluster, q);
-    if (!asked.port) /* a forward has replaced it */
+    if (!trace_is_guest(&asked)) /* a forward has replaced it */
         q->to = asked;
     value_free(t->result);
     t->result = value_map();
@@ -329,21 +360,42 @@ static struct value *conclude(struct trace *t, const struct survey *s)
     return result;
 }
 
+/* Whether a switch forwards the packet's port, and the destination may be any node's address. */
+static bool may_be_forwarded(const struct trace *t, const struct trace_question *q)
+{
+    const struct intent *in = t->agent->intent;
+    enum forward_type type = q->protocol == TRACE_TCP ? FORWARD_TCP : FORWARD_UDP;
+    const struct object *o;
+    struct router_forward f;
+    if (t->project || !q->port || q->to.port || q->to.network || q->to.router ||
+        trace_host_with(in, q, &q->to.ip, NULL))
+        return false;
+    for (size_t i = 0; (o = intent_each(in, KIND_SWITCH, &i));)
+        if (exit_forward_of(in, o, &q->to.ip, type, q->port, &f))
+            return true;
+    return false;
+}
+
 static struct value *end(void *ctx, struct survey *s, struct err *e)
 {
     struct trace *t = ctx;
-    struct trace_question q;
     if (t->request) {
         ask_for_checks(t, s);
         return NULL;
     }
     if (t->result && (!t->is_outdated || t->plans == PLANS_MAX))
         return conclude(t, s);
-    int r = trace_question_read(t->agent->intent, t->project, t->params, t->guests, &q, e);
-    if (r == -ERR_NOT_FOUND && !t->guests && !t->result) {
+    struct leased_guests leases = leased_guests_of(t->agent, NULL);
+    struct trace_question q = {.project = t->project, .leases = &leases, .hosts = t->hosts};
+    int r = trace_question_read(t->agent->intent, t->params, t->guests, &q, e);
+    bool asks = !t->guests && !t->result &&
+                (r == -ERR_NOT_FOUND || (r == 0 && may_be_forwarded(t, &q)));
+    if (r == 0 && !asks)
+        plan(t, &q);
+    free(leases.v);
+    if (asks) {
         ask_for_guests(t, s);
     } else if (r == 0) {
-        plan(t, &q);
         if (t->project && !anonymise_steps(value_get(t->result, "steps"))) {
             err_set(e, ERR_NOT_FOUND, what("neither endpoint is in the project"),
                 why("no port has either address, and no router takes packets for the destination"),
@@ -376,6 +428,7 @@ static void trace_free(void *ctx)
     free(t->project);
     value_free(t->guests);
     value_free(t->exit_nodes);
+    value_free(t->hosts);
     value_free(t->result);
     free(t);
 }
@@ -398,6 +451,8 @@ struct agent_task *agent_trace(
     t->exit_nodes = value_map();
     if (value_get_text(params, "project"))
         t->project = mem_strdup(value_get_text(params, "project"));
+    t->hosts = value_map();
+    take_addresses(t, a->node, trace_own_addresses(a, params));
     value_set(t->params, "project", NULL);
     value_set(t->params, "checks", NULL);
     return survey_start(a, &form, t, params, &(struct node_names){0}, sink); /* goes on in end() */

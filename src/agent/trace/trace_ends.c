@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/trace/trace_portless.h"
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
@@ -194,6 +195,16 @@ const struct object *trace_node_with(
     return found;
 }
 
+const char *trace_host_with(const struct intent *in, const struct trace_question *q,
+    const struct ip *ip, const char *preferred)
+{
+    const struct object *node = trace_node_with(in, ip, preferred);
+    const char *reported = ip->family ? value_get_text(q->hosts, ip_format(ip, (char[IP_TEXT]){0}))
+                                      : NULL;
+    bool is_preferred = node && preferred && strcmp(node->name, preferred) == 0;
+    return reported && !is_preferred ? reported : node ? node->name : NULL;
+}
+
 const struct object *trace_router_with(const struct intent *in, const struct ip *ip)
 {
     const struct object *router;
@@ -247,6 +258,7 @@ struct search {
     const struct spelling *s;
     const struct value *ids;       /* of the ports of running guests that have the name */
     const struct trace_end *other; /* the other endpoint, as far as it is known */
+    const struct trace_question *q;
 };
 
 static bool is_named(const struct search *x, const struct object *o, const char *name)
@@ -365,9 +377,10 @@ bool trace_end_behind(
 static void settle_routes(const struct intent *in, struct trace_question *q)
 {
     const struct object *router;
-    if (!q->from.port && !q->from.router && q->to.router)
+    if (!trace_is_guest(&q->from) && !q->from.router && q->to.router)
         trace_end_behind(in, q->to.router, q->from.ip, &q->from);
-    for (size_t i = 0; !q->to.port && !q->to.router && (router = intent_each(in, KIND_ROUTER, &i));)
+    for (size_t i = 0;
+         !trace_is_guest(&q->to) && !q->to.router && (router = intent_each(in, KIND_ROUTER, &i));)
         if (router == q->from.router ||
             (!router_exit_of(router).nat && trace_sees(q->project, router)))
             trace_end_behind(in, router, q->to.ip, &q->to);
@@ -395,6 +408,7 @@ static int end_read(const struct search *x, struct trace_end *ret, struct err *e
     bool is_inside = !s->name.s[0] && router && router_overlay_of(x->in, router, &s->ip);
     if (is_inside && (!port || port_router(x->in, port) != router)) {
         *ret = trace_end_in(x->in, router, &s->ip);
+        trace_portless_settle(x->in, x->q, ret);
         return 0;
     }
     struct trace_end behind;
@@ -405,10 +419,17 @@ static int end_read(const struct search *x, struct trace_end *ret, struct err *e
         *ret = behind;
         return 0;
     }
+    const struct portless_search guest = {
+        s->name.s[0] ? s->name.s : ip_format(&s->ip, (char[IP_TEXT]){0}), s->scope.s, x->other};
+    if (!port && (r = trace_portless_find(x->in, x->q, &guest, ret, e)) != 0) {
+        ret->ip = s->ip;
+        ret->is_borrowed = ret->port && s->ip.family;
+        return r < 0 ? r : 0;
+    }
     if (!port && (s->name.s[0] || s->scope.s[0]))
         return err_set(e, ERR_NOT_FOUND, what("%s was not found", s->text),
-            why("an endpoint is an IP address, or the name of a port or of its guest"),
-            offer(fix("check the name; a guest needs a port object to be traced"),
+            why("an endpoint is an IP address, or the name of a port, of its guest or of a lease"),
+            offer(fix("check the name; a guest needs a port object or a DHCP lease to be traced"),
                 action_list(KIND_PORT, NULL)));
     *ret = port ? end_of_port(x->in, port) : (struct trace_end){0};
     ret->ip = s->ip;
@@ -426,7 +447,7 @@ static int ends_read(const struct intent *in, const struct value *params,
     struct search x[2];
     for (size_t i = 0; i < 2; i++) {
         s[i] = spelling_of(value_get_text(params, members[i]));
-        x[i] = (struct search){in, q->project, &s[i], value_get(guests, s[i].name.s), &nothing};
+        x[i] = (struct search){in, q->project, &s[i], value_get(guests, s[i].name.s), &nothing, q};
     }
     size_t first = (!s[0].name.s[0] && !s[0].scope.s[0] && (s[1].name.s[0] || s[1].scope.s[0])) ||
                    end_read(&x[0], ends[0], NULL) == -ERR_USAGE;
@@ -437,10 +458,11 @@ static int ends_read(const struct intent *in, const struct value *params,
             err_at(e, "/%s", members[i]);
             return r;
         }
+        ends[i]->is_named = s[i].name.s[0] != '\0';
     }
     /* A guest's packet to an address outside its tenant takes the exit, whoever else has it. */
     if (q->from.router && q->to.router != q->from.router && !s[1].name.s[0] && !s[1].scope.s[0] &&
-        q->to.port && !q->to.router)
+        (q->to.port || q->to.network) && !q->to.router)
         q->to = (struct trace_end){.ip = q->to.ip};
     settle_routes(in, q);
     return 0;
@@ -466,38 +488,41 @@ static int family_settle(const struct intent *in, struct trace_question *q, stru
         q->family = lacks_ipv4(in, &q->from) || lacks_ipv4(in, &q->to) ? 6 : 4;
     for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
         struct ip ip;
-        if (!ends[i]->ip.family && port_address(in, ends[i]->port, q->family, &ip))
+        if (!ends[i]->ip.family && ends[i]->port && port_address(in, ends[i]->port, q->family, &ip))
             ends[i]->ip = ip;
+        trace_portless_address(in, q, ends[i]);
     }
     if (q->protocol == TRACE_ICMP && q->family == 6)
         q->protocol = TRACE_ICMP6;
     return 0;
 }
 
-int trace_question_read(const struct intent *in, const char *project, const struct value *params,
-    const struct value *guests, struct trace_question *ret, struct err *e)
+int trace_question_read(const struct intent *in, const struct value *params,
+    const struct value *guests, struct trace_question *q, struct err *e)
 {
-    struct trace_question q = {.project = project};
     const char *service = value_get_text(params, "port");
-    int r = service_read(service ? service : "ping", &q, e);
-    if (r < 0 || (r = ends_read(in, params, guests, &q, e)) < 0 ||
-        (r = family_settle(in, &q, e)) < 0)
+    int r = service_read(service ? service : "ping", q, e);
+    if (r < 0 || (r = ends_read(in, params, guests, q, e)) < 0 || (r = family_settle(in, q, e)) < 0)
         return r;
-    if (!q.from.port && q.from.router)
+    if (!trace_is_guest(&q->from) && q->from.router)
         return err_set(e, ERR_NOT_FOUND,
             what("no port has the address %s", value_get_text(params, "from")),
-            why("the address is in a subnet of router %s", q.from.router->name),
+            why("the address is in a subnet of router %s", q->from.router->name),
             offer(fix("name the port that sends the packet, as PORT@ADDRESS"),
                 action_list(KIND_PORT, NULL)));
     /* For a project the path decides, so that this answer does not tell whose an address is. */
-    if (!project && !q.from.port && !q.to.port && !q.to.router &&
-        !trace_router_with(in, &q.to.ip) && !trace_node_with(in, &q.to.ip, NULL))
+    if (!q->project && !trace_is_guest(&q->from) && !q->to.port && !q->to.network &&
+        !q->to.router && !trace_router_with(in, &q->to.ip) &&
+        !trace_host_with(in, q, &q->to.ip, NULL))
         return err_set(e, ERR_NOT_FOUND, what("neither endpoint is in the cluster"),
             why("no port has either address, and no router or node has the destination address"),
             offer(fix("name a port as one of the endpoints"), action_list(KIND_PORT, NULL)));
-    if (q.from.port && q.from.port == q.to.port)
-        return err_set(e, ERR_USAGE, what("both endpoints are port %s", q.to.port->name),
+    if (q->from.port && q->from.port == q->to.port)
+        return err_set(e, ERR_USAGE, what("both endpoints are port %s", q->to.port->name),
             why("such a packet does not leave its guest"), fix("name two different endpoints"));
-    *ret = q;
+    if (q->from.is_portless && q->to.is_portless && q->from.network == q->to.network &&
+        q->from.ip.family && ip_cmp(&q->from.ip, &q->to.ip) == 0)
+        return err_set(e, ERR_USAGE, what("both endpoints are the same guest"),
+            why("such a packet does not leave its guest"), fix("name two different endpoints"));
     return 0;
 }

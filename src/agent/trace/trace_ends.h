@@ -2,6 +2,7 @@
 #ifndef KAR_AGENT_QUERY_TRACE_ENDS_H
 #define KAR_AGENT_QUERY_TRACE_ENDS_H
 
+#include "agent/query/leased_guests.h"
 #include "intent/project/project.h"
 
 enum { TRACE_ICMP = 1, TRACE_TCP = 6, TRACE_UDP = 17, TRACE_ICMP6 = 58 };
@@ -14,13 +15,23 @@ struct trace_end {
     struct ip ip;                 /* family 0: not known */
     bool is_borrowed;             /* PORT@ADDRESS with an address that is not the port's own */
     struct prefix route; /* of the port, by which its router reaches the address; len 0: none */
+    bool is_portless;    /* a guest of `network` without a port; its node may be known already */
+    bool is_named;       /* it was not given as an address */
+    const struct leased_guest *lease; /* by which it was found; may be NULL */
 };
+
+static inline bool trace_is_guest(const struct trace_end *end)
+{
+    return end->port || end->is_portless;
+}
 
 struct trace_question {
     struct trace_end from, to;
     uint8_t family, protocol;
     uint16_t port;
     const char *project; /* whose members alone exist for the trace; NULL: the operator asks */
+    const struct leased_guests *leases;
+    const struct value *hosts; /* address → the node that has reported it as its own */
 };
 
 static inline bool trace_sees(const char *project, const struct object *o)
@@ -29,9 +40,10 @@ static inline bool trace_sees(const char *project, const struct object *o)
 }
 
 /* `params` are those of the method. `guests` maps names of running guests to lists of port IDs, and
- * may be NULL. `project` is borrowed, and may be NULL. Errors: ERR_USAGE, ERR_NOT_FOUND. */
-int trace_question_read(const struct intent *in, const char *project, const struct value *params,
-    const struct value *guests, struct trace_question *ret, struct err *e);
+ * may be NULL. The caller sets `project`, `leases` and `hosts` of `q`, and zeroes the rest.
+ * Errors: ERR_USAGE, ERR_NOT_FOUND. */
+int trace_question_read(const struct intent *in, const struct value *params,
+    const struct value *guests, struct trace_question *q, struct err *e);
 /* The name in an endpoint, without its node and address. */
 const char *trace_name_in(const char *text, struct err_text *ret);
 
@@ -54,6 +66,9 @@ bool trace_end_behind(
  * `preferred` may be NULL. */
 const struct object *trace_node_with(
     const struct intent *in, const struct ip *ip, const char *preferred);
+/* The name of such a node, also if it does not publish its addresses. */
+const char *trace_host_with(const struct intent *in, const struct trace_question *q,
+    const struct ip *ip, const char *preferred);
 /* The router that has the address on its exit switch; NULL: none. */
 const struct object *trace_router_with(const struct intent *in, const struct ip *ip);
 

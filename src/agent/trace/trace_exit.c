@@ -94,7 +94,10 @@ static void walk_forward(
 
 static const struct object *destination_host(const struct walk *w)
 {
-    return trace_node_with(w->in, &w->dst, w->exit_node);
+    if (trace_is_guest(&w->q->from))
+        return trace_node_with(w->in, &w->dst, w->exit_node);
+    const char *name = trace_host_with(w->in, w->q, &w->dst, w->exit_node);
+    return name ? intent_node(w->in, name) : NULL;
 }
 
 /* The router that publishes the packet's port on this host, or else on another; NULL: none. In a
@@ -116,6 +119,13 @@ static const struct object *router_publishing(const struct walk *w, const struct
                                    exit_forward_is_on(w->in, router, &f, host->name))))
             found = router;
     return found;
+}
+
+bool walk_router_publishes(const struct walk *w, const char *node)
+{
+    const struct object *host = intent_node(w->in, node);
+    const struct object *router = host ? router_publishing(w, host) : NULL;
+    return router && exit_uses_host(w->in, router, node);
 }
 
 /* A host takes its own published ports before the filter for guests applies. */

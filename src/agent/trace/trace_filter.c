@@ -100,7 +100,7 @@ static void guard_drop(const struct walk *w, struct value *step, const struct tr
 
 void walk_guard(struct walk *w, const struct trace_end *end)
 {
-    if (!port_is_guarded(w->in, end->port))
+    if (!end->port || !port_is_guarded(w->in, end->port))
         return;
     struct value *step = walk_step(w, end->node, "guard", end->port->name, NULL);
     walk_check(w, step, "filter", end->port);
@@ -141,22 +141,30 @@ static struct value *rule_for(const struct walk *w, enum firewall_direction d)
     return rule;
 }
 
+/* `port` is the network of a guest that has none. */
 static void firewall_drop(const struct walk *w, struct value *step, const struct object *port,
     const struct port_firewalls *l, enum firewall_direction d)
 {
     const struct ip *peer = d == FIREWALL_OUT ? &w->dst : &w->src;
     struct value *allow = remedy_allow(l, d, rule_for(w, d));
+    const char *kind = schema_kinds[port->kind].name;
+    bool is_port = port->kind == KIND_PORT;
     struct err_text service;
-    const struct fix *f =
-        allow ? offer(fix("add a rule; it applies to every port that has the firewall"), allow,
-                    show_drops(port))
-              : offer(fix("create that firewall, or remove it from the port"), action_show(port));
+    const struct fix *f = allow
+                              ? offer(
+                                    fix("add a rule; it applies to every %s that has the firewall",
+                                        is_port ? "port" : "guest"),
+                                    allow, is_port ? show_drops(port) : action_show(port))
+                              : offer(fix("create that firewall, or remove it from the %s", kind),
+                                    action_show(port));
     step_drop(step,
-        what("no %s rule of port %s allows %s%s", d == FIREWALL_OUT ? "outbound" : "inbound",
+        what("no %s rule of %s %s allows %s%s", d == FIREWALL_OUT ? "outbound" : "inbound", kind,
             port->name, walk_service(w, &service),
             peer->family ? what(" %s %s", firewall_peers_field(d), IP_OF(peer)) : ""),
-        l->is_missing ? why("the port names a firewall that does not exist, and so allows nothing")
-                      : why("a port with a firewall drops every connection that no rule allows"),
+        l->is_missing
+            ? why("the %s names a firewall that does not exist, and so allows nothing", kind)
+            : why("%s %s with a firewall drops every connection that no rule allows",
+                  port->kind == KIND_OVERLAY ? "an" : "a", kind),
         f);
 }
 
@@ -233,17 +241,18 @@ void walk_firewall(struct walk *w, bool out)
     const struct trace_end *end = out ? &w->q->from : &w->q->to;
     const struct trace_end *other = out ? &w->q->to : &w->q->from;
     const enum firewall_direction d = out ? FIREWALL_OUT : FIREWALL_IN;
-    const struct port_firewalls l = port_firewalls_of(w->in, end->port);
-    const struct firewall_verdict v = verdict_of(w, end->port, other, out);
+    const struct object *holder = end->port ? end->port : end->network;
+    const struct port_firewalls l = guest_firewalls_of(w->in, holder);
+    const struct firewall_verdict v = verdict_of(w, holder, other, out);
     struct words names = {{0}};
     if (v.kind == FIREWALL_NONE)
         return;
     for (size_t i = 0; i < l.n; i++)
         words_add(&names, l.v[i]->name);
     struct value *step = walk_step(
-        w, end->node, "firewall", l.n ? words_text(&names) : end->port->name, NULL);
-    walk_check(w, step, "filter", end->port);
-    if (end->network)
+        w, end->node, "firewall", l.n ? words_text(&names) : holder->name, NULL);
+    walk_check(w, step, "filter", holder);
+    if (end->port && end->network)
         walk_check(w, step, "filter", end->network);
     for (size_t i = 0; i < l.n; i++)
         walk_check(w, step, "filter", l.v[i]);
@@ -260,5 +269,5 @@ void walk_firewall(struct walk *w, bool out)
                                "write it as PORT@ADDRESS"
                              : "rules for certain addresses, because the host chooses the source");
     else
-        firewall_drop(w, step, end->port, &l, d);
+        firewall_drop(w, step, holder, &l, d);
 }

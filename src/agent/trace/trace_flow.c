@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/trace/trace_walk.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/router_forward.h"
 
 /* --- writing ---------------------------------------------------------------------------------- */
@@ -23,6 +24,8 @@ static struct value *end_value(const struct trace_end *end, const struct ip *ip,
         set_object(v, "network", end->network);
         set_object(v, "port", end->port);
         value_set_text(v, "node", end->node);
+        if (end->is_portless)
+            value_set_bool(v, "portless", true);
     }
     return v;
 }
@@ -46,7 +49,7 @@ static void attach(const struct walk *w, size_t first, size_t end, struct value 
     for (size_t i = first; i < end; i++) {
         struct value *check = value_get(w->steps->v[i], "check");
         const char *node = value_get_text(w->steps->v[i], "node");
-        if (check && node && !NAME_IS(value_get_text(check, "type"), "port", "filter") &&
+        if (check && node && !NAME_IS(value_get_text(check, "type"), "port", "guest", "filter") &&
             !map_set_str(&nodes, node, check))
             value_set(check, "flow", value_clone(flow));
     }
@@ -58,6 +61,10 @@ static void add_forward(const struct walk *w, const struct trace_end *asked, str
 {
     int64_t index = -1;
     struct router_forward f;
+    if (w->published_port) {
+        value_set(flow, "published", end_value(NULL, &w->published, w->published_port));
+        return;
+    }
     for (size_t i = 0; i < w->steps->n; i++)
         index = value_get_int(w->steps->v[i], "forward", index);
     for (size_t i = 0; index >= 0 && router_each_listener(w->q->to.router, &i, &f);)
@@ -83,7 +90,9 @@ static void attach_router_ping(const struct walk *w)
 void walk_flows(struct walk *w, const struct trace_end *asked)
 {
     const struct trace_end *from = &w->q->from, *to = &w->q->to;
-    if (w->is_outside && from->network)
+    const struct trace_end host = {.network = to->network};
+    const struct trace_end *client = w->is_from_host ? &host : w->is_outside ? NULL : from;
+    if (w->is_outside && trace_is_guest(from) && from->network)
         attach(w, 0, w->outside_at,
             flow_value(w, from->router, end_value(from, &from->ip, 0),
                 end_value(NULL, &asked->ip, w->q->port)));
@@ -92,8 +101,7 @@ void walk_flows(struct walk *w, const struct trace_end *asked)
     if (!w->has_arrived || !to->network)
         return;
     struct value *flow = flow_value(w, to->router,
-        end_value(w->is_outside ? NULL : from, w->is_outside ? &w->src : &from->ip, 0),
-        end_value(to, &w->dst, w->port));
+        end_value(client, w->is_outside ? &w->src : &from->ip, 0), end_value(to, &w->dst, w->port));
     add_forward(w, asked, flow);
     attach(w, w->outside_at, w->steps->n, flow);
 }
@@ -124,7 +132,7 @@ static bool read_end(
         !read_object(site, v, "port", K(PORT), &port))
         return false;
     ret->port = port ? port->name : NULL;
-    if (ret->network && port)
+    if (ret->network && (port || value_get_bool(v, "portless", false)))
         ret->place = node && strcmp(node, site->node) == 0 ? FLOW_HERE : FLOW_ELSEWHERE;
     else
         ret->place = ret->network ? FLOW_GATEWAY : FLOW_OUTSIDE;
@@ -143,5 +151,7 @@ bool trace_flow_read(const struct flow_site *site, const struct value *v, struct
         !read_address(value_get(v, "published"), family, &ret->published))
         return false;
     ret->exits_here = ret->router && flow_exits_here(site, ret->router, family);
-    return ret->client.place != FLOW_GATEWAY;
+    return ret->client.place != FLOW_GATEWAY ||
+           (!ret->router && switch_has_subnet(ret->client.network) &&
+               ret->server.network == ret->client.network && ret->server.place != FLOW_GATEWAY);
 }

@@ -17,6 +17,7 @@
 #include "agent/status/object_state.h"
 #include "agent/tenant/exits.h"
 #include "agent/trace/trace_flow.h"
+#include "agent/trace/trace_guests.h"
 #include "agent/trace/trace_path.h"
 #include "base/mem.h"
 #include "base/name.h"
@@ -263,6 +264,29 @@ static bool check_port(struct step_check *c, const struct object *port)
     return report(c, "dropped", &e);
 }
 
+static bool report_switch_finding(struct step_check *c, const char *state, const struct err *e)
+{
+    return !state || report(c, state, e);
+}
+
+static bool check_guest(struct step_check *c, const struct object *network)
+{
+    const struct netif *bridge = own_link_up(c, network);
+    struct err e;
+    return bridge && report_switch_finding(
+                         c, trace_guest_fault(c->a, c->way->s, network, bridge, c->params, &e), &e);
+}
+
+static bool check_gateway(struct step_check *c, const struct object *network)
+{
+    const struct netif *bridge = own_link_up(c, network);
+    struct err e;
+    return bridge && is_applied(c, true) &&
+           report_switch_finding(
+               c, trace_gateway_fault(c->a, c->way->s, network, c->params, c->finding, &e), &e) &&
+           is_healthy(c, network, false);
+}
+
 static bool check_filter(struct step_check *c, const struct object *port)
 {
     (void)port;
@@ -280,7 +304,11 @@ static bool check_switch(struct step_check *c, const struct object *network)
 /* The first fault from the switch down to the wire. */
 static bool check_uplink(struct step_check *c, const struct object *network)
 {
-    if (!own_link_up(c, network))
+    const struct netif *bridge = own_link_up(c, network);
+    struct err local;
+    if (!bridge ||
+        !report_switch_finding(
+            c, trace_unlisted_guest(c->a, c->way->s, network, bridge, c->params, &local), &local))
         return false;
     struct value *params = value_map();
     value_set_text(params, "what", network->name);
@@ -474,7 +502,9 @@ static void check_one(struct step_check *c)
         bool (*run)(struct step_check *c, const struct object *o);
     } types[] = {
         {"port", K(PORT), check_port},
-        {"filter", K(PORT), check_filter},
+        {"guest", K(SWITCH) | K(OVERLAY), check_guest},
+        {"filter", K(PORT) | K(SWITCH) | K(OVERLAY), check_filter},
+        {"gateway", K(SWITCH), check_gateway},
         {"switch", K(SWITCH) | K(OVERLAY), check_switch},
         {"uplink", K(SWITCH), check_uplink},
         {"router", K(ROUTER), check_router},
@@ -535,6 +565,19 @@ static void add_guest(struct agent *a, const char *text, struct value *guests)
     }
 }
 
+struct value *trace_own_addresses(const struct agent *a, const struct value *params)
+{
+    static const char *const members[] = {"from", "to"};
+    struct value *list = value_list();
+    struct ip ip;
+    for (size_t i = 0; i < ARRAY_LEN(members); i++) {
+        const char *text = value_get_text(params, members[i]);
+        if (text && ip_parse(text, &ip) == 0 && trace_host_has(converge_last_actual(a), &ip))
+            value_add(list, value_text(text));
+    }
+    return list;
+}
+
 struct value *trace_here(struct agent *a, const struct value *params)
 {
     const struct value *checks = value_get(params, "checks");
@@ -546,5 +589,6 @@ struct value *trace_here(struct agent *a, const struct value *params)
     struct value *guests = value_set(v, "guests", value_map());
     add_guest(a, value_get_text(params, "from"), guests);
     add_guest(a, value_get_text(params, "to"), guests);
+    value_set(v, "addresses", trace_own_addresses(a, params));
     return v;
 }

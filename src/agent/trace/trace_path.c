@@ -1,7 +1,9 @@
 /* trace_path.c: see trace/trace_path.h. The steps through ports, switches, routers and tunnels. */
 #include <string.h>
 
+#include "agent/trace/trace_portless.h"
 #include "agent/trace/trace_walk.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_addresses.h"
@@ -96,10 +98,48 @@ void walk_tunnel(struct walk *w, const struct object *overlay, const char *from,
 
 /* --- ports ------------------------------------------------------------------------------------ */
 
+/* A static lease or a bare address does not tell the node. Its step verifies this choice. */
+static void place(const struct walk *w, struct trace_end *end, const char *near)
+{
+    const char *const likely[] = {near, w->cluster->own_node};
+    if (end->port)
+        end->node = w->cluster->guest_node(w->cluster->ctx, end->port);
+    if (end->node || !(end->is_portless || switch_has_subnet(end->network)))
+        return;
+    for (size_t i = 0; i < ARRAY_LEN(likely) && !end->node; i++)
+        if (likely[i] && intent_on_node(w->in, end->network, likely[i]))
+            end->node = likely[i];
+    if (!end->node)
+        end->node = intent_each_node_of(w->in, end->network, &(size_t){0});
+    if (!end->node)
+        end->node = w->cluster->own_node;
+}
+
+static bool walk_portless(struct walk *w, const struct trace_end *end, const char *note)
+{
+    struct value *step = walk_step(
+        w, end->node, "guest", walk_guest_name(end, &(struct err_text){0}), note);
+    struct value *check = walk_check(w, step, "guest", end->network);
+    if (end->ip.family)
+        value_set_text(check, "guest_address", IP_OF(&end->ip));
+    else
+        step_doubt(step, what("the guest's IPv%u address; write NAME@ADDRESS", w->q->family));
+    return end->ip.family != 0;
+}
+
+const char *walk_guest_name(const struct trace_end *end, struct err_text *ret)
+{
+    if (end->lease && end->lease->name[0])
+        return end->lease->name;
+    return err_text_format(ret, "%s", IP_OF(end->lease ? &end->lease->address : &end->ip));
+}
+
 /* false: the guest has no address of the packet's family. */
 static bool walk_port(struct walk *w, const struct trace_end *end, const char *verb)
 {
     const char *note = end->ip.family ? what("%s %s", verb, IP_OF(&end->ip)) : NULL;
+    if (end->is_portless)
+        return walk_portless(w, end, note);
     struct value *step = object_step(w, end->node, "port", end->port, note);
     bool is_shared = end == &w->q->to && trace_port_shares(end->port, &end->ip);
     if (is_shared)
@@ -118,7 +158,7 @@ static bool walk_port(struct walk *w, const struct trace_end *end, const char *v
     return false;
 }
 
-static void walk_arrive(struct walk *w)
+void walk_arrive(struct walk *w)
 {
     const struct trace_end *to = &w->q->to;
     w->has_arrived = true;
@@ -190,7 +230,9 @@ void walk_outside(struct walk *w)
     const struct trace_end *to = &w->q->to;
     w->is_outside = true;
     w->outside_at = w->steps->n;
-    if (to->port && !to->router) {
+    if (walk_into_switch(w))
+        return;
+    if (trace_is_guest(to) && !to->router) {
         if (walk_edge(w, to, false))
             walk_arrive(w);
     } else if (!walk_exit_in(w)) {
@@ -199,9 +241,10 @@ void walk_outside(struct walk *w)
     }
 }
 
-/* 0: the guest may tag its own frames. */
-static uint64_t access_vlan(const struct trace_end *end)
+uint64_t walk_access_vlan(const struct trace_end *end)
 {
+    if (end->is_portless) /* it has reached the DHCP server, or its switch has a subnet */
+        return guest_vlan(end->network) ? guest_vlan(end->network) : VLAN_NATIVE;
     uint64_t vlan = object_uint(end->port, "vlan", end->node);
     return value_get(end->port->spec, "trunk") ? 0 : vlan ? vlan : VLAN_NATIVE;
 }
@@ -210,9 +253,12 @@ static void walk_segment(struct walk *w)
 {
     const struct trace_end *from = &w->q->from, *to = &w->q->to;
     const struct object *network = from->network;
-    uint64_t ours = access_vlan(from), theirs = access_vlan(to);
-    if (strcmp(from->node, to->node) == 0)
-        object_step(w, from->node, "switch", network, "both ports are on this node");
+    uint64_t ours = walk_access_vlan(from), theirs = walk_access_vlan(to);
+    bool is_local = strcmp(from->node, to->node) == 0;
+    if (is_local)
+        object_step(w, from->node, "switch", network,
+            from->port && to->port ? "both ports are on this node"
+                                   : "both guests are on this node");
     else if (network->kind == KIND_OVERLAY)
         walk_tunnel(w, network, from->node, to->node, to->port);
     else if (!walk_edge(w, from, true) || !walk_edge(w, to, false))
@@ -223,9 +269,12 @@ static void walk_segment(struct walk *w)
             what("the ports are in different VLANs, %llu and %llu", (unsigned long long)ours,
                 (unsigned long long)theirs),
             why("a switch does not forward between VLANs, and kar sees no router outside"),
-            offer(fix("give both ports the same access VLAN"), action_show(to->port)));
+            offer(fix("give both ports the same access VLAN"),
+                action_show(to->port ? to->port : from->port)));
     else if (!ours || !theirs)
         step_doubt(step, "the VLAN tags that a guest uses on a trunk port");
+    if (is_local)
+        walk_isolation(w, step);
     walk_arrive(w);
 }
 
@@ -233,15 +282,21 @@ static void walk_unrouted(struct walk *w)
 {
     const struct trace_end *from = &w->q->from, *to = &w->q->to;
     struct prefix subnet;
-    if (to->port && from->network && from->network == to->network) {
+    if (walk_from_switch(w))
+        return;
+    if (trace_is_guest(to) && from->network && from->network == to->network) {
         walk_segment(w);
-    } else if (!to->port && !to->router && from->network && from->network->kind == KIND_OVERLAY &&
+    } else if (!trace_is_guest(to) && !to->router && from->network &&
+               from->network->kind == KIND_OVERLAY &&
                (!overlay_subnet(from->network, w->q->family, &subnet) ||
                    prefix_contains(&subnet, &w->dst))) {
         step_doubt(object_step(w, from->node, "switch", from->network, NULL),
             what("whether a guest or a host has %s; no port lists that address", IP_OF(&w->dst)));
     } else if (walk_edge(w, from, true)) {
-        if (to->port && !to->router)
+        if (!trace_is_guest(to) && w->dst.family && switch_has_guest_settings(from->network))
+            value_set_text(value_get(w->steps->v[w->steps->n - 1], "check"), "guest_address",
+                IP_OF(&w->dst)); /* a guest that kar does not know may have it */
+        if (trace_is_guest(to) && !to->router)
             step_doubt(walk_step(w, NULL, "outside", "network", NULL),
                 "whether the two switches are connected outside the cluster");
         walk_outside(w);
@@ -284,12 +339,13 @@ void walk_inside(struct walk *w, const char *node, const struct object *source)
     else if (source != overlay)
         walk_router(w, to->router, node,
             what("routes from %s to %s", source ? source->name : "its exit", overlay->name));
-    if (!to->port) {
+    trace_portless_settle(w->in, w->q, to);
+    if (!trace_is_guest(to)) {
         struct value *step = object_step(w, node, "neighbour", overlay, NULL);
         value_set_text(value_get(step, "check"), "address", IP_OF(&w->dst));
         return;
     }
-    to->node = w->cluster->guest_node(w->cluster->ctx, to->port);
+    place(w, to, node);
     if (strcmp(node, to->node) == 0) {
         object_step(w, node, "switch", overlay, "the port is on this node");
     } else {
@@ -347,18 +403,19 @@ struct value *trace_path(
 {
     struct walk w = {in, cluster, q, value_list(), q->from.ip, q->to.ip, q->port};
     const struct trace_end asked = q->to;
-    if (q->to.port)
-        q->to.node = cluster->guest_node(cluster->ctx, q->to.port);
-    if (q->to.port && q->to.router && !q->to.ip.family) {
+    if (q->from.port)
+        place(&w, &q->from, NULL);
+    place(&w, &q->to, q->from.node);
+    place(&w, &q->from, q->to.node);
+    if ((q->to.is_portless || (q->to.port && q->to.router)) && !q->to.ip.family) {
         walk_port(&w, &q->to, NULL);
-    } else if (!q->from.port) {
+    } else if (!trace_is_guest(&q->from)) {
         if (walk_from_peer(&w))
             return w.steps;
         value_set_text(walk_step(&w, NULL, "outside", IP_OF(&w.src), NULL), "unchecked",
             "the route from the source to the cluster");
         walk_outside(&w);
     } else {
-        q->from.node = cluster->guest_node(cluster->ctx, q->from.port);
         if (!walk_port(&w, &q->from, "sends from"))
             return w.steps;
         walk_guard(&w, &q->from);

@@ -2,7 +2,8 @@
  *
  * A step is a map as in the result of `trace`, with the state "passes", "dropped" or "unknown". If
  * its node has something to verify, it also has `check`: {type, objects: [{id, rev}], peer?, mac?,
- * address?, guest_address?, shared?, flow?}, whose first object is the step's (trace/trace_here.h).
+ * address?, guest_address?, shared?, flow?}, whose first object is the step's, or the network of a
+ * guest without a port (trace/trace_here.h).
  * The steps continue behind a filter that drops the packet, so that all missing rules show at once.
  */
 #ifndef KAR_AGENT_QUERY_TRACE_PATH_H
@@ -24,6 +25,7 @@ struct trace_cluster {
     /* The guest that uses a private IPv6 address; NULL: none. The function may be NULL. */
     const struct mac *(*address_holder)(
         void *ctx, const struct object *overlay, const struct ip *ip);
+    const char *own_node; /* the likeliest one for a guest whose node is not known; may be NULL */
 };
 
 /* A list of steps, the caller's. Sets the nodes of the endpoints, and the destination's port if a

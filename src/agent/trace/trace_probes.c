@@ -31,6 +31,8 @@ static bool read_question(struct agent *a, const struct value *check, struct gue
         !value_is(objects, VALUE_LIST) || objects->n == 0 || converge_actual(a, &s, NULL) < 0)
         return false;
     const struct object *port = trace_object(a->intent, value_get_text(objects->v[0], "id"));
+    if (port && K_SWITCHES & 1u << port->kind) /* any of its guests may have the address */
+        return true;
     const struct netif *l = port && port->kind == KIND_PORT
                                 ? netstate_link(s, attached_ifname(a, port))
                                 : NULL;
@@ -53,7 +55,8 @@ bool trace_probes_begin(struct trace_probes *p, struct survey *s, struct value *
         if (!read_question(a, checks->v[i], &q))
             continue;
         *x = (struct trace_probe){p, .check = checks->v[i]};
-        x->search = guest_search_ask(a, &q, on_answer, x);
+        x->search = q.port ? guest_search_ask(a, &q, on_answer, x)
+                           : guest_search_begin(a, &q.ip, on_answer, x);
         p->running += x->search != NULL;
     }
     if (p->running > 0)

@@ -11,11 +11,14 @@ struct walk {
     struct value *steps;
     struct ip src, dst; /* as translated so far; family 0: not known */
     uint16_t port;
-    struct ip balancer;    /* the address by which it has reached a target; family 0: none */
-    const char *exit_node; /* by which it leaves its router; NULL: none */
-    bool is_outside;       /* it has left its network, or began outside */
-    size_t outside_at;     /* the first step after that */
-    bool has_arrived;      /* at a port or a gateway */
+    struct ip balancer;      /* the address by which it has reached a target; family 0: none */
+    const char *exit_node;   /* by which it leaves its router; NULL: none */
+    bool is_outside;         /* it has left its network, or began outside */
+    size_t outside_at;       /* the first step after that */
+    bool has_arrived;        /* at a port or a gateway */
+    bool is_from_host;       /* the node of the destination's switch sends it */
+    struct ip published;     /* the destination before the forward of a switch; family 0: any */
+    uint16_t published_port; /* 0: it has used no such forward */
 };
 
 #define IP_OF(ip) ip_format(ip, (char[IP_TEXT]){0})
@@ -33,6 +36,13 @@ void step_drop(struct value *step, const char *what_, const char *why_, const st
 void step_doubt(struct value *step, const char *unchecked);
 /* "TCP port 443", "ping". */
 const char *walk_service(const struct walk *w, struct err_text *ret);
+
+/* Of a guest without a port: the name in its lease, or else its address. */
+const char *walk_guest_name(const struct trace_end *end, struct err_text *ret);
+/* The last steps: the filters of w->q->to, and its guest. */
+void walk_arrive(struct walk *w);
+/* 0: the guest may tag its own frames. */
+uint64_t walk_access_vlan(const struct trace_end *end);
 
 struct value *walk_router(
     struct walk *w, const struct object *router, const char *node, const char *note);
@@ -82,8 +92,20 @@ bool walk_peering(struct walk *w);
 /* From an address of a peer that the project cannot see. false: it is no such address. */
 bool walk_from_peer(struct walk *w);
 
+/* --- trace_switch.c --- */
+
+/* From a guest. false: the packet is only bridged. */
+bool walk_from_switch(struct walk *w);
+/* From outside. false: the destination is neither in a switch's subnet nor a forward's port. */
+bool walk_into_switch(struct walk *w);
+/* Drops the packet at the step of a switch that has both guests on one node, if it isolates them.
+ */
+void walk_isolation(struct walk *w, struct value *step);
+
 /* --- trace_exit.c --- */
 
+/* Whether a router takes the packet's port of this node. */
+bool walk_router_publishes(const struct walk *w, const char *node);
 /* From the sender's router to a destination outside its subnets. */
 void walk_exit_out(struct walk *w);
 /* From outside into a router. false: the destination is neither a router's nor a node's. */

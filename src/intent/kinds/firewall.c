@@ -214,6 +214,16 @@ struct port_firewalls port_firewalls_of(const struct intent *in, const struct ob
     return l;
 }
 
+struct port_firewalls guest_firewalls_of(const struct intent *in, const struct object *o)
+{
+    if (o->kind == KIND_PORT)
+        return port_firewalls_of(in, o);
+    struct port_firewalls l = firewalls_listed_by(in, o);
+    const char *uplink = o->kind == KIND_SWITCH ? object_text(o, "uplink", first_node(o)) : NULL;
+    add_listed(in, uplink ? intent_find(in, KIND_OVERLAY, uplink, first_node(o), NULL) : NULL, &l);
+    return l;
+}
+
 const struct object *firewall_each_port(
     const struct intent *in, const struct object *firewall, size_t *cursor)
 {

@@ -69,6 +69,8 @@ const struct object *firewall_overlay_of(const struct intent *in, const struct o
 /* Those that a port, an overlay or a switch lists itself. */
 struct port_firewalls firewalls_listed_by(const struct intent *in, const struct object *o);
 struct port_firewalls port_firewalls_of(const struct intent *in, const struct object *port);
+/* The same for a port, or for the guests without one of an overlay or a switch. */
+struct port_firewalls guest_firewalls_of(const struct intent *in, const struct object *o);
 /* for (size_t i = 0; (port = firewall_each_port(in, firewall, &i));): the ports of all nodes that
  * it applies to. A whole loop visits every port of `in`. */
 const struct object *firewall_each_port(

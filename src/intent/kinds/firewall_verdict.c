@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "intent/kinds/firewall_builtin.h"
 #include "intent/kinds/firewall_table.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_route.h"
 #include "intent/kinds/router.h"
@@ -20,13 +21,14 @@ struct question {
     const struct firewall_packet *packet;
     const struct ip *peer;
     struct firewall_network network;
+    const struct object *bridge; /* the guest's switch or overlay; may be NULL */
 };
 
-static bool is_gateway(const struct object *overlay, const struct ip *ip)
+static bool is_gateway(const struct object *bridge, const struct ip *ip)
 {
     const struct ip link_local = router_link_local();
     struct prefix gateway;
-    return overlay_gateway(overlay, ip->family, &gateway) &&
+    return guest_server_address(bridge, ip->family, &gateway) &&
            (ip_cmp(&gateway.ip, ip) == 0 || ip_cmp(&link_local, ip) == 0);
 }
 
@@ -44,8 +46,8 @@ static bool is_gateway(const struct object *overlay, const struct ip *ip)
 #define TCP_OR_UDP_TO(n) && (p->protocol == TCP || p->protocol == UDP) && p->port == (n)
 #define TO_MULTICAST4 IS_IP(4) && ip_is_multicast(&p->dst)
 #define TO_BROADCAST4 && ip_cmp(&p->dst, &broadcast) == 0
-#define PEER_IS_GATEWAY(d, v) IS_IP(v) && is_gateway(q->network.overlay, q->peer)
-#define NOT_ROUTED(d) && !overlay_is_routed(q->network.overlay)
+#define PEER_IS_GATEWAY(d, v) IS_IP(v) && is_gateway(q->bridge, q->peer)
+#define NOT_ROUTED(d) && !overlay_is_routed(q->bridge) && !switch_has_subnet(q->bridge)
 #define INBOUND(terms, action, comment) (!p->out terms)
 #define OUTBOUND(terms, action, comment) (p->out terms)
 /* clang-format on */
@@ -118,9 +120,9 @@ static bool search(const struct question *q, const struct object *firewall,
 struct firewall_verdict firewall_verdict(
     const struct intent *in, const struct object *port, const struct firewall_packet *packet)
 {
-    const struct port_firewalls l = port_firewalls_of(in, port);
+    const struct port_firewalls l = guest_firewalls_of(in, port);
     const struct question q = {in, port, packet, packet->out ? &packet->dst : &packet->src,
-        firewall_network_of_port(in, port)};
+        firewall_network_of(in, port), port->kind == KIND_PORT ? port_network(in, port) : port};
     size_t rule;
     if (!l.filters_in)
         return (struct firewall_verdict){FIREWALL_NONE};

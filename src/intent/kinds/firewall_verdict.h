@@ -24,6 +24,7 @@ struct firewall_verdict {
     size_t rule; /* index in the field `in` or `out`; of several, the one that the kernel counts */
 };
 
+/* `port` may be the overlay or the switch of a guest that has no port. */
 struct firewall_verdict firewall_verdict(
     const struct intent *in, const struct object *port, const struct firewall_packet *packet);
 
