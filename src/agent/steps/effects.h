@@ -33,7 +33,8 @@ struct object_edit effects_edit_of(const struct effects *x, const object_id *id)
 void effects_say(struct effects *x, const struct object *o, const char *text);
 void effects_note(struct map *set, const struct object *o);
 
-/* effects_tenant.c: routers and their overlays; then ports, forwards and deleted networks. */
+/* effects_tenant.c: routers and their overlays; then switches, ports, forwards and deleted
+ * networks. */
 void effects_on_networks(struct effects *x);
 void effects_on_guests(struct effects *x);
 /* effects_firewall.c */

@@ -1,7 +1,7 @@
 /* effects_firewall.c: the connections that a change allows or stops allowing on one node.
  *
- * A subject is a port or an overlay that has firewalls. Each firewall's rules are listed once, for
- * all subjects that gain it, and once as a difference, for all that keep it. */
+ * A subject is a port, an overlay or a switch that has firewalls. Each firewall's rules are listed
+ * once, for all subjects that gain it, and once as a difference, for all that keep it. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -62,16 +62,21 @@ static struct port_firewalls firewalls_of(const struct intent *in, const struct 
     return o && o->kind == KIND_PORT ? port_firewalls_of(in, o) : firewalls_listed_by(in, o);
 }
 
-/* Whether the port's overlay gains the firewall too, and so stands for the port. */
-static bool overlay_gains(const struct effects *x, const struct object *o, const struct object *fw)
+static bool gains(const struct effects *x, const struct object *network, const struct object *fw)
 {
-    const struct object *overlay = o->kind == KIND_PORT ? firewall_overlay_of(x->after, o) : NULL;
-    if (!overlay)
+    if (!network)
         return false;
-    const struct port_firewalls is = firewalls_listed_by(x->after, overlay);
+    const struct port_firewalls is = firewalls_listed_by(x->after, network);
     const struct port_firewalls was = firewalls_listed_by(
-        x->before, intent_get(x->before, &overlay->id));
+        x->before, intent_get(x->before, &network->id));
     return firewalls_include(&is, fw) && !firewalls_include(&was, fw);
+}
+
+/* Whether the port's overlay or switch gains the firewall too, and so stands for the port. */
+static bool network_gains(const struct effects *x, const struct object *o, const struct object *fw)
+{
+    return o->kind == KIND_PORT && (gains(x, firewall_overlay_of(x->after, o), fw) ||
+                                       gains(x, port_switch(x->after, o), fw));
 }
 
 static void add_subject(struct survey *s, struct words *list, const struct object *o)
@@ -108,7 +113,7 @@ static void survey_subject(struct survey *s, const object_id *id)
         bool is_kept = firewalls_include(&was, is.v[i]);
         if (is_kept && map_get(&s->edited, is.v[i]->id.b, ID_BYTES))
             add_subject(s, &use_of(s, is.v[i])->kept, e.is);
-        else if (!is_kept && !overlay_gains(s->x, e.is, is.v[i]))
+        else if (!is_kept && !network_gains(s->x, e.is, is.v[i]))
             add_subject(s, &use_of(s, is.v[i])->gained, e.is);
     }
     note_policy(s, e.is, FIREWALL_IN, was.filters_in, is.filters_in);
@@ -127,6 +132,14 @@ static void survey_users(struct survey *s, enum kind kind)
     }
 }
 
+/* A switch belongs to no project, so as a subject it would hide the steps from one. */
+static bool lists_firewalls(const struct effects *x, const struct object *o)
+{
+    const struct object_edit e = effects_edit_of(x, &o->id);
+    return o->kind == KIND_SWITCH && (firewalls_listed_by(x->before, e.was).filters_in ||
+                                         firewalls_listed_by(x->after, e.is).filters_in);
+}
+
 static void survey_change(struct survey *s)
 {
     const struct effects *x = s->x;
@@ -138,10 +151,12 @@ static void survey_change(struct survey *s)
             effects_note(&s->edited, o);
     }
     for (size_t i = 0; i < x->change->ops_n; i++)
-        if (ops[i].object->kind == KIND_PORT || ops[i].object->kind == KIND_OVERLAY)
+        if (ops[i].object->kind == KIND_PORT || ops[i].object->kind == KIND_OVERLAY ||
+            lists_firewalls(x, ops[i].object))
             survey_subject(s, &ops[i].object->id);
     if (s->edited.n > 0) {
         survey_users(s, KIND_OVERLAY);
+        survey_users(s, KIND_SWITCH);
         survey_users(s, KIND_PORT);
     }
 }

@@ -1,4 +1,4 @@
-/* effects_tenant.c: the effects of a change on routers, their overlays and their guests.
+/* effects_tenant.c: the effects of a change on routers, overlays, switches and their guests.
  *
  * Each setting of an object is a feature. A feature that is new or has another value is a step, and
  * so is one that ends. Values have no names of the object, so a rename changes none. */
@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/dhcp_options.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_announce.h"
 #include "intent/kinds/router_balancer.h"
@@ -209,6 +210,8 @@ static void add_forward(struct features *l, const struct object *router, struct 
     char ip[IP_TEXT];
     outside_text(f, &outside);
     if (!forward_resolve(l->in, router, f)) {
+        if (router->kind == KIND_SWITCH) /* validation refuses it */
+            return;
         feature_add(l, outside.s, f->to_name,
             what("Keep %s closed until port %s has an address in router %s", outside.s, f->to_name,
                 router->name),
@@ -334,22 +337,53 @@ static const char *prefixes_text(const struct object *overlay, bool gateways, st
     return err_text_format(ret, "%s %s", gateways ? "gateway" : "subnet", words_text(&all));
 }
 
+static void add_services(struct features *l, const struct object *o)
+{
+    struct prefix p;
+    const char *services = !overlay_subnet(o, 4, &p)  ? "router advertisements and DNS"
+                           : overlay_subnet(o, 6, &p) ? "DHCP, router advertisements and DNS"
+                                                      : "DHCP and DNS";
+    feature_add(l, "services", services, what("Serve %s on %s", services, o->name),
+        what("Stop serving %s on %s", services, o->name));
+}
+
+static void add_leases(struct features *l, const struct object *o)
+{
+    char first[IP_TEXT], last[IP_TEXT], mac[MAC_TEXT];
+    struct address_pool range;
+    struct static_lease fixed;
+    struct prefix server;
+    if (lease_range_of(o, &range) && guest_server_address(o, 4, &server)) {
+        const struct ip lowest = lease_range_at(&range, ip_cmp(&range.first, &server.ip) == 0);
+        const char *text = what("%s-%s", ip_format(&lowest, first), ip_format(&range.last, last));
+        feature_add(l, "range", text,
+            what("Lease the addresses %s to the guests of %s", text, o->name),
+            what("Stop leasing addresses to the guests of %s", o->name));
+    }
+    for (size_t i = 0; static_leases_each(o, &i, &fixed);) {
+        mac_format(&fixed.mac, mac);
+        const char *guest = fixed.name[0] ? what("%s (%s)", fixed.name, mac) : mac;
+        ip_format(&fixed.address, first);
+        feature_add(l, mac, what("%s %s", first, fixed.name),
+            what("Always give %s the address %s in %s", guest, first, o->name),
+            what("Remove the static lease of %s in %s", guest, o->name));
+    }
+    add_field(l, o, "lease_s");
+    add_field(l, o, "leases_per_port");
+}
+
 static void overlay_features(struct features *l, const struct object *o)
 {
     const struct object *router = overlay_router(l->in, o);
     struct err_text gateways;
-    struct prefix p;
     if (!router)
         return;
     prefixes_text(o, true, &gateways);
     feature_add(l, "gateway", what("%s %s", ID_TEXT(&router->id), gateways.s),
         what("Connect %s to router %s, with %s", o->name, router->name, gateways.s),
         what("Disconnect %s from router %s", o->name, router->name));
-    const char *services = !overlay_subnet(o, 4, &p)  ? "router advertisements and DNS"
-                           : overlay_subnet(o, 6, &p) ? "DHCP, router advertisements and DNS"
-                                                      : "DHCP and DNS";
-    feature_add(l, "services", services, what("Serve %s on %s", services, o->name),
-        what("Stop serving %s on %s", services, o->name));
+    add_services(l, o);
+    add_leases(l, o);
     add_field(l, o, "ntp");
     add_boot_fields(l, o);
 }
@@ -361,6 +395,54 @@ static void subnet_feature(struct features *l, const struct object *o)
         return;
     prefixes_text(o, false, &subnets);
     feature_add(l, "subnet", subnets.s, what("Give %s the %s", o->name, subnets.s), NULL);
+}
+
+/* --- switches --------------------------------------------------------------------------------- */
+
+static void add_nat(struct features *l, const struct object *o)
+{
+    const struct value *listed = object_value(o, "nat_interfaces", l->node);
+    feature_add(l, "nat", "",
+        what("Connect the guests of %s to the outside through the host's default route, with NAT",
+            o->name),
+        what("Disconnect the guests of %s from the outside", o->name));
+    for (size_t i = 0; value_is(listed, VALUE_LIST) && i < listed->n; i++)
+        feature_add(l, what("through %s", listed->v[i]->s), "",
+            what("Let the guests of %s also connect through %s", o->name, listed->v[i]->s),
+            what("Stop letting the guests of %s connect through %s", o->name, listed->v[i]->s));
+}
+
+static void add_dhcp_server(struct features *l, const struct object *o, const struct ip *ip)
+{
+    const char *place = what("%s%s", ip_format(ip, (char[IP_TEXT]){0}),
+        guest_vlan(o) ? what(" in VLAN %u", guest_vlan(o)) : "");
+    feature_add(l, "services", place,
+        what("Serve DHCP and DNS on %s at %s, only to the guests of this node", o->name, place),
+        what("Stop serving DHCP and DNS on %s", o->name));
+}
+
+static void switch_features(struct features *l, const struct object *o)
+{
+    struct err_text gateways;
+    struct prefix server;
+    if (switch_has_subnet(o)) {
+        prefixes_text(o, true, &gateways);
+        feature_add(l, "gateway", gateways.s,
+            what("Let the guests of %s reach the host as their %s", o->name, gateways.s),
+            what("Disconnect the guests of %s from the host", o->name));
+        add_services(l, o);
+    } else if (guest_server_address(o, 4, &server)) {
+        add_dhcp_server(l, o, &server.ip);
+    }
+    add_leases(l, o);
+    add_field(l, o, "dhcp_gateway");
+    add_field(l, o, "dhcp_dns");
+    if (switch_has_nat(o))
+        add_nat(l, o);
+    if (object_bool(o, "isolate", NULL))
+        feature_add(l, "isolate", "",
+            what("Drop all traffic between the guests of %s on this node", o->name),
+            what("Let the guests of %s reach each other", o->name));
 }
 
 /* --- ports ------------------------------------------------------------------------------------ */
@@ -450,6 +532,12 @@ static void overlay_edited(struct effects *x, struct object_edit e)
     compare(x, e, overlay_features);
 }
 
+static void switch_edited(struct effects *x, struct object_edit e)
+{
+    compare(x, e, switch_features);
+    compare(x, e, forward_features);
+}
+
 static void port_edited(struct effects *x, struct object_edit e)
 {
     compare(x, e, port_features);
@@ -519,6 +607,7 @@ void effects_on_networks(struct effects *x)
 
 void effects_on_guests(struct effects *x)
 {
+    each_edit(x, KIND_SWITCH, switch_edited);
     each_edit(x, KIND_PORT, port_edited);
     compare_forwards(x);
     each_edit(x, KIND_OVERLAY, network_deleted);

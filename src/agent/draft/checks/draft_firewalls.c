@@ -163,14 +163,26 @@ static void compare_port(void *ctx, const struct object *was)
         compare_guests(x, was, is);
 }
 
-/* A firewall of an overlay also opens the ports that have their own. They are named only if the
- * overlay is not. */
-static void compare_overlay(struct comparison *x, const struct object *was, const struct object *is)
+static void compare_switch_ports(struct comparison *x, const struct object *was)
+{
+    const struct object *port;
+    for (size_t i = 0; (port = intent_each(x->before, KIND_PORT, &i));)
+        if (port_switch(x->before, port) == was)
+            compare_port(x, port);
+}
+
+/* A firewall of an overlay or a switch also opens the ports that have their own. They are named
+ * only if their network is not. */
+static void compare_network(struct comparison *x, const struct object *was, const struct object *is)
 {
     size_t before = x->opened[GUEST_IN].n + x->opened[GUEST_OUT].n;
     compare_guests(x, was, is);
-    if (x->opened[GUEST_IN].n + x->opened[GUEST_OUT].n == before &&
-        !value_equal(value_get(was->spec, "firewall"), value_get(is->spec, "firewall")))
+    if (x->opened[GUEST_IN].n + x->opened[GUEST_OUT].n != before ||
+        value_equal(value_get(was->spec, "firewall"), value_get(is->spec, "firewall")))
+        return;
+    if (was->kind == KIND_SWITCH)
+        compare_switch_ports(x, was);
+    else
         overlay_visit_ports(x->before, was, compare_port, x);
 }
 
@@ -194,13 +206,13 @@ void draft_firewalls_warn(struct agent *a, struct draft *d)
          op++) {
         const struct object *is = op->object;
         yield();
-        if (op->type != OP_PUT || !((K(FIREWALL) | K(OVERLAY) | K(PORT)) & 1u << is->kind))
+        if (op->type != OP_PUT || !((K(FIREWALL) | K_SWITCHES | K(PORT)) & 1u << is->kind))
             continue;
         const struct object *was = predecessor(&x, is);
         if (is->kind == KIND_FIREWALL)
             compare_rules(&x, was, is);
-        else if (was && is->kind == KIND_OVERLAY)
-            compare_overlay(&x, was, is);
+        else if (was && is->kind != KIND_PORT)
+            compare_network(&x, was, is);
         else if (was && !map_set(&x.compared, &was->id, sizeof(was->id), &x))
             compare_guests(&x, was, is);
     }
