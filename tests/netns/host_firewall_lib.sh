@@ -24,7 +24,7 @@ firewalls_unpack() {
 # Under emulation, reloading hundreds of unused definitions outlasts the timeout of D-Bus.
 firewalld_trim() (
     mkdir /run/firewalls/definitions && cd /usr/lib/firewalld &&
-        cp -r --parents zones/{block,drop,public,trusted}.xml services/{ssh,dhcpv6-client}.xml policies icmptypes \
+        cp -r --parents zones/{block,drop,public,trusted}.xml services/{ssh,dhcpv6-client,dhcp,dns}.xml policies icmptypes \
             /run/firewalls/definitions &&
         mount --bind /run/firewalls/definitions /usr/lib/firewalld
 )
@@ -55,3 +55,49 @@ ufw_start() {
 }
 ufw_reload() { on n1 ufw reload >/dev/null; }
 ufw_stop() { on n1 nft 'delete table ip filter; delete table ip6 filter'; }
+
+docker_rules() { # variant of iptables
+    on n1 "iptables-$1-restore" <<'END'
+*filter
+:FORWARD DROP [0:0]
+-N DOCKER-USER
+-A FORWARD -j DOCKER-USER
+-A FORWARD -o docker0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+-A FORWARD -i docker0 -j ACCEPT
+COMMIT
+*nat
+-N DOCKER
+-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER
+-A POSTROUTING -s 172.17.0.0/16 ! -o docker0 -j MASQUERADE
+-A DOCKER ! -i docker0 -p tcp --dport 80 -j DNAT --to-destination 172.17.0.2
+-A DOCKER ! -i docker0 -p tcp --dport 81 -j DNAT --to-destination 172.17.0.2
+COMMIT
+END
+}
+
+# --- kar's fixes ---
+
+# The fixes of doctor for the findings that match a pattern.
+fixes() { # pattern
+    { node 1 doctor -o json || true; } |
+        gojq -r --arg p "$1" '.checks[] | select(.result != "ok" and (.what | test($p))).fix'
+}
+# While firewalld reloads, a temporary table drops everything.
+read_fix() { fix=$(fixes "$1") && fix=${fix%%$'\n'*} && [[ $fix != *firewalld_policy_drop* ]]; } # pattern
+offers() { wait_until read_fix "$1" && [ -n "$fix" ]; }                                          # pattern
+is_withdrawn() { ! offers "$1" || [ "$fix" != "$2" ]; }                                          # pattern, fix
+
+# A fix has a limited length, so a second one may follow it.
+run_fixes() { # pattern, the program that they must use
+    local fix round
+    wait_until offers "$1"
+    check_has "doctor has a fix for '$1'" "$fix" "$2"
+    for ((round = 0; round < ${fix_rounds:-2}; round++)); do
+        [ -n "$fix" ] || break
+        on n1 sh -c "$fix" >/dev/null
+        check "$fix" $? 0
+        sleep 2 # kard may have seen half of it
+        wait_until is_withdrawn "$1" "$fix"
+    done
+    until_none "'$1' is fixed" fixes "$1"
+}

@@ -71,29 +71,6 @@ all_agree() { # when, a pattern for the verdicts
 
 resolves() { on a timeout 5 busybox nslookup -type=a b.red.internal "$1" 2>&1 | found -c 10.2.0.12; }
 
-# The fixes of doctor for the findings that match a pattern.
-fixes() { # pattern
-    { node 1 doctor -o json || true; } |
-        gojq -r --arg p "$1" '.checks[] | select(.result != "ok" and (.what | test($p))).fix'
-}
-offers() { fix=$(fixes "$1") && fix=${fix%%$'\n'*} && [ -n "$fix" ]; } # pattern
-is_withdrawn() { ! offers "$1" || [ "$fix" != "$2" ]; }                # pattern, fix
-
-# A fix has a limited length, so a second one may follow it.
-run_fixes() { # pattern, the program that they must use
-    local fix
-    wait_until offers "$1"
-    check_has "doctor has a fix for '$1'" "$fix" "$2"
-    for _ in 1 2; do
-        [ -n "$fix" ] || break
-        on n1 sh -c "$fix" >/dev/null
-        check "$fix" $? 0
-        sleep 2 # kard may have seen half of it
-        wait_until is_withdrawn "$1" "$fix"
-    done
-    until_none "'$1' is fixed" fixes "$1"
-}
-
 bridge_netfilter() { on n1 sysctl -qw net.bridge.bridge-nf-call-ip{,6}tables="$1"; }
 
 is_reported() { # services
@@ -143,21 +120,7 @@ scenario_nftables() {
 
 docker_policy() { # variant of iptables
     bridge_netfilter 1
-    on n1 "iptables-$1-restore" <<'END'
-*filter
-:FORWARD DROP [0:0]
--N DOCKER-USER
--A FORWARD -j DOCKER-USER
--A FORWARD -o docker0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
--A FORWARD -i docker0 -j ACCEPT
-COMMIT
-*nat
--N DOCKER
--A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER
--A POSTROUTING -s 172.17.0.0/16 ! -o docker0 -j MASQUERADE
--A DOCKER ! -i docker0 -p tcp --dport 80 -j DNAT --to-destination 172.17.0.2
-COMMIT
-END
+    docker_rules "$1"
     is_reported "switching, routing, exit, forwards"
     run_fixes "blocks router red" "iptables-$1 -I FORWARD"
     run_fixes "blocks router blue" "iptables-$1 -I FORWARD"

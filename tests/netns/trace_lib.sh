@@ -1,7 +1,7 @@
 # trace_lib.sh: compares the verdicts of `karctl why FROM TO [PORT]` with real packets. Source it in
-# place of tenant_lib.sh.
+# place of tenant_lib.sh, or after a library that includes it.
 # shellcheck shell=bash
-. "$(dirname "${BASH_SOURCE[0]}")/tenant_lib.sh"
+declare -F tenant_wires >/dev/null || . "$(dirname "${BASH_SOURCE[0]}")/tenant_lib.sh"
 
 # For soon: prints the output unless it has the exit code and matches the pattern. Leaves it in a file.
 trace_differs() { # exit code, pattern, arguments of why…
