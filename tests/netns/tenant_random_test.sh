@@ -17,6 +17,7 @@
 # test.vm_reuse: kernel 30s 100% reuse
 # test.vm_tuning: kernel 40s 100% tuning
 # test.vm_projects: kernel 60s 100% projects
+# test.vm_portless: kernel 90s 100% portless
 # test.vm_routes: kernel 120s 100% --field=port.routes 3:14
 # test.vm_peers: kernel 150s 100% --field=router.peers 7:20
 # test.vm_forwards: kernel 150s 100% --field=router.forwards 5:20

@@ -6,7 +6,7 @@ printed, and see that they fail without the fix.
 from typing import Any, NamedTuple
 
 from hosts import Variant
-from layout import ALL_BEHIND, EXIT_SWITCH, FAR, PROTOCOLS, TAP, prefix_behind, public
+from layout import ALL_BEHIND, EXIT_SWITCH, FAR, GUEST_SWITCH, PROTOCOLS, TAP, mac_of, prefix_behind, public
 from project_values import outside_addresses, with_length
 
 Doc = dict[str, Any]
@@ -51,6 +51,10 @@ def port(name: str, node: str, switch: str, address: str) -> Doc:
 
 def firewall(name: str, *rules: Doc) -> Doc:
     return {"kind": "firewall", "name": name, "spec": {"in": list(rules)}}
+
+
+def static_lease(guest: str, address: str) -> Doc:
+    return {"mac": mac_of(guest), "address": address, "name": guest}
 
 
 def exit_by_switch(router: str, host: int, node: str, *forwards: Doc) -> Doc:
@@ -112,6 +116,31 @@ CASES = {
         apply(edit("router", "acme.red-7", project=None)),
         ("undo_last",),
         apply(edit("router", "blue", project=None, host_networks="allow")),
+    ]),
+    # Guests without a port. The switch is the first to need forwarding on n2, and later has the tenants' subnet.
+    "portless": Case(BRIDGED, [
+        apply({"op": "create", "kind": "switch", "name": GUEST_SWITCH, "nodes": "all", "spec": {
+            "subnet": ["172.28.1.0/24", "fd28:1::/64"], "nat": True, "nat_interfaces": ["eth0"]}}),
+        TENANTS,
+        apply(exit_by_switch("red", 10, "n1", FLOATING),
+              edit("router", "blue", exit="host", host_networks="allow", forwards=[{"udp": 8001, "to": "yan:2001"}]),
+              edit("overlay", "web", dhcp_range="10.1.1.15-10.1.1.49/24", lease_s=1800, leases_per_port=1),
+              edit("overlay", "shop", dhcp_range="10.1.1.15-10.1.1.16/24")),
+        ("refuse", edit("overlay", "web", static_leases=[static_lease("zoe", "10.1.1.12")])),
+        apply(edit("overlay", "web", static_leases=[static_lease("zoe", "10.1.1.200")]),
+              edit("overlay", "shop", dhcp_range="10.1.1.100-10.1.1.199/24"),
+              edit("switch", GUEST_SWITCH, nat_interfaces=None, static_leases=[static_lease("nia", "172.28.1.200")],
+                   forwards=[{"tcp": 8001, "to": "nia:2001"}, {"udp": "2002-2003", "to": "nia"}])),
+        apply(firewall("fwa", {"tcp": [2001], "udp": "any", "from": [FAR[4]]}),
+              edit("switch", GUEST_SWITCH, firewall="fwa", dhcp_range="172.28.1.2-172.28.1.254/24", lease_s=86400)),
+        apply(edit("switch", GUEST_SWITCH, firewall=None, isolate=True, leases_per_port=2,
+                   forwards=[{"udp": 8002, "to": "172.28.1.200:2001"}]),
+              edit("overlay", "shop", dhcp_range=None)),
+        ("restart_agent", "n2", "kill"),
+        apply(edit("switch", GUEST_SWITCH, subnet=["10.1.1.0/24"], dhcp_range="10.1.1.60-10.1.1.99/24", isolate=False,
+                   static_leases=None, forwards=None)),
+        apply(edit("switch", GUEST_SWITCH, nat=False)),
+        force(delete("switch", GUEST_SWITCH)),
     ]),
     # With br_netfilter, the gateway answered a packet to a forward with an IPv6 redirect.
     "redirect": Case(BRIDGED, [

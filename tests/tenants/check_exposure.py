@@ -8,7 +8,7 @@ def check_host_services(step):
         before, after = step.before.fate(path), step.after.fate(path)
         if before.receiver in NODES and after.receiver not in NODES and not step.announced.warns_of(path.port):
             known = any(not f.address and f.takes(path) for f in step.before.forwards)
-            if not known:
+            if not known and not step.before.switch_forward(path):
                 step.violation("warning", f"a forward takes {path} from the host", "a warning", "none")
 
 

@@ -8,12 +8,17 @@ from typing import Any
 
 from cluster import Cluster
 from config import KINDS, Config, role
-from layout import NODES
+from layout import LEASE_FIELDS, NODES
+from values import SWITCH_FIELDS
 
 Json = dict[str, Any]
 
 FIRST_RELEASE = (0, 4)
-EXEMPT = ("project.encrypt",)  # as with overlay.encrypt, the nodes' WireGuard interface and its peers change
+EXEMPT = (
+    "project.encrypt",  # as with overlay.encrypt, the nodes' WireGuard interface and its peers change
+    # The settings for guests without a port have no incremental path.
+    *(f"overlay.{field}" for field in LEASE_FIELDS), *(f"switch.{field}" for field in SWITCH_FIELDS),
+)
 # The routers that follow can have the first or the last exit of a node, which installs or removes rules.
 EXCUSES = {f"project.{field}": {"shared_state"} for field in ("exit", "exit_nodes")}
 LOAD = "busy"

@@ -2,7 +2,7 @@
 import functools
 import ipaddress
 
-from layout import NEIGHBOUR
+from layout import GUEST_SWITCH, NEIGHBOUR, PORTLESS, SWITCH_GUESTS
 
 KINDS = ("router", "overlay", "firewall", "port")
 
@@ -36,9 +36,11 @@ def inside(address, prefix):
 class Config:
     def __init__(self, objects):
         self.objects = {role(o["name"]): o for o in objects
-                        if o["kind"] in (*KINDS, "project", "node") and o["name"].split(".")[0] != NEIGHBOUR}
+                        if o["kind"] in (*KINDS, "project", "node") and o["name"].split(".")[0] != NEIGHBOUR
+                        or (o["kind"], role(o["name"])) == ("switch", GUEST_SWITCH)}
         self.roles = {kind: sorted(r for r, o in self.objects.items() if o["kind"] == kind)
-                      for kind in (*KINDS, "project")}
+                      for kind in (*KINDS, "project", "switch")}
+        self.leases = {}  # the address of each guest without a port; portless.py enters them
 
     def __contains__(self, item):
         return item in self.objects
@@ -113,7 +115,20 @@ class Config:
                      and self.accepts(router, peer, address) for overlay in self.overlays(peer)
                      if any(inside(address, subnet) for subnet in self.subnets(overlay).values())), None)
 
+    def is_on(self, item, node):
+        nodes = self.objects[item]["nodes"] if item in self.objects else []
+        return nodes == "all" or node in map(role, listed(nodes))
+
+    def leases_on(self, network, node):
+        has_range = network == GUEST_SWITCH or self.get(network, "dhcp_range")
+        return bool(has_range and self.is_on(network, node))
+
+    def switch_guest_at(self, node, address):
+        return next((g for g in SWITCH_GUESTS if PORTLESS[g][1] == node and self.leases.get(g) == address), None)
+
     def firewalls(self, port):
+        if port in SWITCH_GUESTS:
+            return [role(name) for name in listed(self.get(GUEST_SWITCH, "firewall"))]
         return [role(name) for item in (port, self.overlay(port)) for name in listed(self.get(item, "firewall"))]
 
     def exit(self, router):

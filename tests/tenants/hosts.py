@@ -3,7 +3,7 @@ from collections import namedtuple
 
 import resolver
 from config import family_of, inside
-from layout import BMC, FAR, GATEWAY_HOSTS, GUESTS, NAME_SERVER, NODES, OLD, public
+from layout import BMC, FAR, GATEWAY_HOSTS, GUEST_SUBNETS, GUESTS, NAME_SERVER, NODES, OLD, PORTLESS, UPLINK, public
 from system import ip, run, sysctl
 
 Variant = namedtuple("Variant", "rp_filter br_netfilter firewalls")
@@ -17,7 +17,7 @@ def variant_of(seed):
 
 
 def build(variant):
-    ip(None, *(f"netns add {machine}" for machine in ("bmc", "old", *GUESTS)),
+    ip(None, *(f"netns add {machine}" for machine in ("bmc", "old", *GUESTS, *PORTLESS)),
        "link add eth3 up type bridge mcast_snooping 0",
        "link add eth0-bmc up master eth0 type veth peer name eth0 netns bmc",
        *(f"link add eth3-{m} up master eth3 type veth peer name eth3 netns {m}" for m in ("far", *NODES)))
@@ -37,7 +37,8 @@ def build_far():
     sysctl("far", {"ipv4/ip_forward": 1, "ipv6/conf/all/forwarding": 1, "ipv4/conf/all/arp_announce": 2})
     ip("far", "link set eth3 up", *(f"address add {address} dev lo" for address in FAR.values()),
        *(f"address add {public(4, host)}/24 dev eth3" for host in GATEWAY_HOSTS),
-       *(f"address add {public(6, host)}/64 dev eth3 nodad" for host in GATEWAY_HOSTS))
+       *(f"address add {public(6, host)}/64 dev eth3 nodad" for host in GATEWAY_HOSTS),
+       f"route add {GUEST_SUBNETS} via {UPLINK['n2'][4]}")
     for address in (NAME_SERVER, *FAR.values()):
         resolver.serve(address)
 

@@ -7,7 +7,9 @@
 
     router red    overlay web: ann on n1, bob on n2, and a TAP without a guest    overlay db: cat on n2
     router blue   overlay shop: xia on n1, yan on n2
+    switch home   with a subnet of its own, and only at times
 
+PORTLESS has the guests without a port, in that switch and in each overlay.
 A dictionary with the keys 4 and 6 has one address for each IP family.
 """
 NODES = ("n1", "n2")
@@ -16,6 +18,12 @@ PROJECTS = ("acme", "globex")  # without members, until they adopt a router
 NEIGHBOUR = "careless"  # the project of neighbour.py
 OVERLAYS = {"web": "red", "db": "red", "shop": "blue"}
 GUESTS = {"ann": ("web", "n1"), "bob": ("web", "n2"), "cat": ("db", "n2"), "xia": ("shop", "n1"), "yan": ("shop", "n2")}
+GUEST_SWITCH = "home"
+PORTLESS = {"ned": (GUEST_SWITCH, "n2"), "nia": (GUEST_SWITCH, "n2"), "ole": (GUEST_SWITCH, "n1"),
+            "zoe": ("web", "n2"), "uma": ("db", "n1"), "ivy": ("shop", "n1")}
+SWITCH_GUESTS = tuple(guest for guest, (network, _) in PORTLESS.items() if network == GUEST_SWITCH)
+GUEST_SUBNETS = "172.28.0.0/16"  # of that switch; far routes them to n2, which must not let it in
+LEASE_FIELDS = ("dhcp_range", "lease_s", "leases_per_port", "static_leases")
 FIREWALLS = ("fwa", "fwb", "fwc")
 TAP = "spare"
 EXIT_SWITCH = "public"
@@ -44,6 +52,11 @@ FORWARDED_RANGES = ("1500-2001", "2001-2002", "2002-2003", "2002-4500")
 
 def prefix_behind(guest, family):
     return BEHIND[guest][family][:-1] + ("0/24" if family == 4 else "/64")
+
+
+def mac_of(guest):
+    """Of a guest without a port."""
+    return f"52:54:00:77:00:{list(PORTLESS).index(guest) + 1:02x}"
 
 
 def public(family, host):

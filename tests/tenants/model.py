@@ -1,12 +1,13 @@
-"""What a configuration allows, according to docs/routers.md and docs/firewalls.md. It shares nothing with kard.
+"""What a configuration allows, according to docs/routers.md, docs/firewalls.md and docs/guest-networks.md.
 
-A field that is not read here must not change who reaches whom.
+It shares nothing with kard. A field that is not read here must not change who reaches whom.
 """
 import functools
 from collections import namedtuple
 
 from config import family_of, inside, is_address, listed, role
-from layout import BALANCED, BEHIND, BMC, EXIT_SWITCH, FAR, GUESTS, MANAGEMENT, NODE_OF, OLD, SERVICES, UPLINK
+from layout import (BALANCED, BEHIND, BMC, EXIT_SWITCH, FAR, GUEST_SWITCH, GUESTS, MANAGEMENT, NODE_OF, OLD, PORTLESS,
+                    SERVICES, SWITCH_GUESTS, UPLINK)
 
 ANY_SOURCE = "an unspecified address"
 
@@ -108,6 +109,8 @@ class Model:
         """The address that a machine sends from, if it has one."""
         if sender in GUESTS:
             return self.config.address(sender, family) if sender in self.guests else None
+        if sender in SWITCH_GUESTS:
+            return self.config.leases.get(sender) if family == 4 else None
         return {"far": FAR, "old": {4: OLD}, **UPLINK}[sender].get(family)
 
     def forward_node(self, forward):
@@ -153,6 +156,8 @@ class Model:
     def _follow(self, path):
         config, family = self.config, family_of(path.address)
         source = self.source(path.sender, family)
+        if path.sender in SWITCH_GUESTS:
+            return self._from_switch(path, source) if source else DROPPED
         if path.sender not in GUESTS:
             return self._outside(path, UPLINK["n1"][4] if path.sender == "old" else source, ())
         if not source:
@@ -179,6 +184,50 @@ class Model:
             return self._leave_by_switch(path, router, source, (router, source, node))
         return DROPPED
 
+    def switch_forward(self, path):
+        """The entry of the switch's forwards that takes the path on its host."""
+        if path.address not in NODE_OF or family_of(path.address) == 6:
+            return None
+        return next((entry for entry in listed(self.config.get(GUEST_SWITCH, "forwards"))
+                     if self.config.is_on(GUEST_SWITCH, NODE_OF[path.address])
+                     and has_port(entry.get(path.protocol), path.port)), None)
+
+    def _enter_switch(self, path, entry, source, via):
+        config, (host, port) = self.config, split_target(entry["to"])
+        names = {lease.get("name"): lease["address"] for lease in listed(config.get(GUEST_SWITCH, "static_leases"))}
+        guest = config.switch_guest_at(NODE_OF[path.address], names.get(host, host))
+        return self._deliver_in_switch(path, guest, port or path.port, source, via)
+
+    def _deliver_in_switch(self, path, guest, port, source, via):
+        if not guest or port not in SERVICES:
+            return LOST_OUTSIDE
+        admitted = self._admits(guest, "in", source, path.protocol, port)
+        via = (*via, self.config.id(GUEST_SWITCH), self.config.leases[guest])
+        return NOT_ALLOWED_IN if admitted is False else Fate(guest, port, source, via, optional=admitted is None)
+
+    def _from_switch(self, path, source):
+        config, node = self.config, PORTLESS[path.sender][1]
+        via = (config.id(GUEST_SWITCH), source)
+        if path.address in (*FAR.values(), BMC) or inside(path.address, config.subnets(GUEST_SWITCH)[4]):
+            if not self._admits(path.sender, "out", path.address, path.protocol, path.port):
+                return NOT_ALLOWED_OUT
+            return self._leave_switch(path, node, source, via)
+        # The manual does not say whether a rule that names an overlay or a firewall matches a tenant's address here.
+        fate = self._leave_switch(path, node, source, via)
+        return fate._replace(optional=True) if fate.receiver and config.firewalls(path.sender) else fate
+
+    def _leave_switch(self, path, node, source, via):
+        config = self.config
+        if inside(path.address, config.subnets(GUEST_SWITCH)[4]):
+            guest = not config.get(GUEST_SWITCH, "isolate") and config.switch_guest_at(node, path.address)
+            return self._deliver_in_switch(path, guest, path.port, source, via)
+        if not config.get(GUEST_SWITCH, "nat"):
+            return DROPPED
+        if path.address == BMC:
+            is_open = "eth0" in listed(config.get(GUEST_SWITCH, "nat_interfaces"))
+            return Fate("bmc", path.port, MANAGEMENT[node], via) if is_open else DROPPED
+        return self._outside(path, UPLINK[node][4], via)
+
     def _balance(self, path, target, source):
         port = target.guest_port or path.port
         fate = self._deliver(path, target.guest, port,
@@ -199,6 +248,8 @@ class Model:
         return self._deliver(path, guest or self.config.owner(router, path.address), path.port, source, via)
 
     def _leave_by_host(self, path, router, node, via):
+        if NODE_OF.get(path.address) == node and (entry := self.switch_forward(path)):
+            return self._enter_switch(path, entry, ANY_SOURCE, via)._replace(optional=True)
         if path.address in NODE_OF:
             forward = NODE_OF[path.address] == node and self._forward_for(path)
             return self._hairpin(path, forward, via) if forward else DROPPED
@@ -225,6 +276,8 @@ class Model:
         config = self.config
         if path.address in FAR.values():
             return Fate("far", path.port, source, via)
+        if entry := self.switch_forward(path):
+            return self._enter_switch(path, entry, source, via)
         forward = self._forward_for(path)
         if path.address in NODE_OF and path.port in SERVICES and not (forward and forward.guest):
             vacant = any(not f.guest and f.takes(path) for f in self.forwards)

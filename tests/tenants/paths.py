@@ -2,8 +2,9 @@
 import functools
 import random
 
-from config import family_of
-from layout import BEHIND, BMC, FAR, MANAGEMENT, NODES, PROTOCOLS, SERVICES, UNDERLAY, UPLINK
+from config import family_of, listed
+from layout import (BEHIND, BMC, FAR, GUEST_SWITCH, MANAGEMENT, NODES, PROTOCOLS, SERVICES, SWITCH_GUESTS, UNDERLAY,
+                    UPLINK)
 from model import UNGUARDED, Path
 
 
@@ -62,8 +63,26 @@ def to_forward(seed, model, forward):
                     yield Path(sender, address, forward.protocol, port)
 
 
+def of_switch(seed, model):
+    """Its guests, among themselves, with the outside and with one guest of each tenant; and its forwards."""
+    config = model.config
+    guests = [guest for guest in SWITCH_GUESTS if guest in config.leases]
+    tenants = list({config.router(guest): guest for guest in model.guests}.values())
+    for guest in guests:
+        for address in (FAR[4], BMC, *(config.leases[other] for other in guests)):
+            yield from (Path(guest, address, *service) for service in services(seed, guest, address))
+        for other in ("far", *tenants):
+            yield Path(other, config.leases[guest], *services(seed, other, guest)[0])
+        for other in tenants:
+            yield Path(guest, config.address(other, 4), *services(seed, guest, other)[0])
+    for entry in listed(config.get(GUEST_SWITCH, "forwards")):
+        for protocol in (protocol for protocol in ("tcp", "udp") if protocol in entry):
+            for port in [entry[protocol]] if isinstance(entry[protocol], int) else SERVICES:
+                yield from (Path("far", UPLINK[node][4], protocol, port) for node in NODES)
+
+
 def of_model(seed, model):
-    paths = list(between_hosts())
+    paths = [*between_hosts(), *of_switch(seed, model)]
     for guest in model.guests:
         for family in (4, 6):
             paths += of_guest(seed, model, guest, family)
@@ -78,6 +97,9 @@ def is_testable(model, path, deprecated):
     config, fate = model.config, model.fate(path)
     if fate == UNGUARDED or config.next_hop(config.router(path.sender), path.address) == path.sender:
         return False
+    if not fate.receiver and any(address == path.address and guest not in SWITCH_GUESTS
+                                 for guest, address in config.leases.items()):
+        return False  # it may arrive at a guest that has no servers
     if deprecated & {(config.overlay(path.sender), path.address), (config.overlay(fate.receiver), fate.source)}:
         return False
     return model.source(path.sender, family_of(path.address)) not in (None, path.address)

@@ -4,7 +4,7 @@
     memory      old and new flows reach what model.py allows, and nothing else
     truth       `why` agrees with the packet
     neighbour   what another project does changes nothing for the others (neighbour.py)
-    lease, name, warning, render   see check_guests.py, check_exposure.py and check_renders.py
+    lease, name, warning, render   see check_guests.py, portless.py, check_exposure.py and check_renders.py
 
 The seed and the schema determine the steps. The addresses that kar assigns, and so a few refusals, can differ
 between runs.
@@ -26,10 +26,11 @@ from cluster import Cluster, Refused
 from config import Config
 from flows import Network
 from guests import Guest
-from layout import GUESTS, NODES
+from layout import GUESTS, NODES, SWITCH_GUESTS
 from model import Model
 from neighbour import check_bystanders
 from plans import Announced
+from portless import Portless
 from steps import Operator
 from system import Stuck
 from values import EXCLUDED
@@ -58,7 +59,8 @@ class Run:
         print(f"{title}: {variant}")
         hosts.build(self.variant)
         self.guests = {name: Guest(name, directory) for name in GUESTS}
-        self.network = Network(("far", "bmc", "old", *NODES, *GUESTS))
+        self.portless = Portless()
+        self.network = Network(("far", "bmc", "old", *NODES, *GUESTS, *SWITCH_GUESTS))
         self.flows, self.model, self.untrue = Flows(seed, self.network), Model(Config([])), set()
         baseline = Step(self, self.model, self.model, [])  # the host's own flows begin before kard
         self.flows.check(baseline, set())
@@ -72,6 +74,8 @@ class Run:
         yield from ("create_tenants", "open_exits")
         if self.variant.firewalls or all_fields:
             yield "toggle_firewalls"
+        if self.seed % 5 < 3:
+            yield "serve_portless"
         fields = list(self.operator.fields) if all_fields else []
         of_projects = [field for field in fields if "project" in field.split(".")]
         for field in (field for field in fields if field not in of_projects):
@@ -112,7 +116,7 @@ class Run:
 
     def check(self, step, streams):
         hosts.update_outside_routes(step.before.config, step.after.config)
-        restarted = boot_or_power_off(step, self.guests) | check_leases(step, self.guests)
+        restarted = boot_or_power_off(step, self.guests) | check_leases(step, self.guests) | self.portless.check(step)
         arrivals = self.flows.check(step, restarted)
         check_streams(step, streams, restarted)
         check_exposure(step)
@@ -142,6 +146,9 @@ class Run:
         print(f"    checked the renders of {self.operator.renders.checked} edits")
         if (neighbour := self.operator.neighbour).token:
             print(f"    the neighbour made {neighbour.accepted} changes, and {neighbour.refused} were refused")
+        print(f"    checked {self.portless.leases_checked} leases of guests without a port")
+        if self.operator.refused_invalid:
+            print("    refused invalid values of:", *sorted(self.operator.refused_invalid))
         if not edited:
             return
         print(f"    edited {len(edited)} of {len(fields)} fields:", *sorted(edited))

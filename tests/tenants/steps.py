@@ -6,13 +6,15 @@ import hosts
 from check_renders import Renders
 from cluster import Refused, shell
 from config import KINDS, role
-from layout import FIREWALLS, GUESTS, NEIGHBOUR, NODES, OVERLAYS, PROJECTS, PROTOCOLS, ROUTERS, TAP, prefix_behind
+from guest_values import GuestValues
+from layout import (FIREWALLS, GUEST_SWITCH, GUESTS, NEIGHBOUR, NODES, OVERLAYS, PROJECTS, PROTOCOLS, ROUTERS, TAP,
+                    prefix_behind)
 from neighbour import NO_REFUSALS, Neighbour
-from project_values import ProjectValues
 from system import Stuck
 from values import ANNOTATIONS, TAP_FIELDS, mutable_fields
 
 ATTEMPTS = 25
+INVALID_SHARE = 0.5  # of the edits that first try an invalid value, if their field has one
 SWEEP_PERIOD, SWEEP_STRIDE = 3, 11  # every third step takes the schema's next field; the next seed continues there
 WEIGHTS = {
     "router.forwards": 5, "router.exit": 2, "router.exit_nodes": 1, "router.nat": 1, "overlay.subnet": 3,
@@ -20,6 +22,9 @@ WEIGHTS = {
     "router.peers": 3, "router.peer_prefixes": 1, "router.announce": 1, "router.project": 3,
     "project.exit": 1, "project.exit_nodes": 0.5,
     "port.address": 2, "firewall.in": 5, "firewall.out": 2, "port.firewall": 3, "overlay.firewall": 1,
+    "overlay.dhcp_range": 2, "overlay.static_leases": 2, "overlay.lease_s": 1, "overlay.leases_per_port": 1,
+    "switch.forwards": 3, "switch.subnet": 1, "switch.nat": 1, "switch.nat_interfaces": 1, "switch.isolate": 1,
+    "switch.firewall": 2, "toggle_switch": 2,
     "delete": 2, "reuse": 2, "rename": 3, "rename_node": 0.5, "migrate": 2, "move": 1, "undo": 2,
     "toggle_firewalls": 1, "restart_agent": 2, "restart_service": 1, "stop_agent": 1, "reload_host_firewall": 1,
 }
@@ -30,9 +35,9 @@ class Operator:
     def __init__(self, seed, cluster, guests):
         self.seed, self.cluster, self.guests = seed, cluster, guests
         kinds = cluster.call(NODES[0], "schema")["kinds"]
-        self.fields = mutable_fields(kind for kind in kinds if kind["name"] in (*KINDS, "project"))
+        self.fields = mutable_fields(kind for kind in kinds if kind["name"] in (*KINDS, "project", "switch"))
         self.weights = {name: weight for name, weight in WEIGHTS.items() if "." not in name or name in self.fields}
-        self.edited, self.history = set(), []
+        self.edited, self.refused_invalid, self.history = set(), set(), []
         self.renders = Renders(cluster, self.fields)
         self.neighbour = Neighbour(seed, cluster)
         self.stopped = self.next_step = None
@@ -102,7 +107,7 @@ class Operator:
         return {"op": op, "kind": self.config.objects[item]["kind"], "name": self.config.name(item), **members}
 
     def values(self, item):
-        return ProjectValues(self.rng, self.config, self.fields, item)
+        return GuestValues(self.rng, self.config, self.fields, item)
 
     def running_guest(self):
         return self.rng.choice([name for name, guest in self.guests.items() if guest.client] or [None])
@@ -134,10 +139,40 @@ class Operator:
         docs = [self.doc("set", router, spec=spec) for router, spec in specs.items()]
         return all(spec["exit"] != "none" for spec in specs.values()) and self.apply(docs)
 
+    def serve_portless(self):
+        """One overlay gets a range, and the switch is created with a forward."""
+        overlay = self.rng.choice(self.config.roles["overlay"])
+        docs = [self.doc("set", overlay, spec=self.values(overlay).edit("overlay.dhcp_range")[overlay])]
+        return self.create_switch("switch.forwards", docs)
+
     # --- changes of the configuration ---
+
+    def create_switch(self, name=None, docs=()):
+        values = self.values(GUEST_SWITCH)
+        doc = values.new_switch()
+        if name:
+            values.edit(name)
+        doc["spec"] = {field: value for field, value in doc["spec"].items() if value is not None}
+        return (not name or name.split(".")[1] in doc["spec"]) and self.apply([doc, *docs])
+
+    def toggle_switch(self):
+        return self.force([self.doc("delete", GUEST_SWITCH)]) if GUEST_SWITCH in self.config else self.create_switch()
+
+    def refuse(self, doc):
+        """The next oracles show that the refusal has changed nothing."""
+        self.description = f"invalid: {json.dumps(doc)}".replace('"', "")
+        try:
+            self.change("change.apply", docs=[doc])
+        except Refused as refusal:
+            if refusal.code not in NO_REFUSALS:
+                return True
+            raise Stuck(f"an invalid value is not refused, but fails: {refusal}") from refusal
+        raise Stuck("an invalid value is accepted")
 
     def edit(self, name):
         kind, field = name.split(".")
+        if kind == "switch" and GUEST_SWITCH not in self.config:
+            return self.create_switch(name) and self.note_edit(name)
         items = [item for item in self.config.roles[kind] if (item == TAP) == (name in TAP_FIELDS)]
         if kind == "project":
             items = [project for project in items if self.config.members(project)] or items
@@ -145,20 +180,27 @@ class Operator:
             return False
         item = self.rng.choice(items)
         patches = self.values(item).edit(name)
+        if self.rng.random() < INVALID_SHARE and (spec := self.values(item).invalid(name)):
+            self.refuse(self.doc("set", item, spec=spec))
+            self.refused_invalid.add(name)
         if patches[item][field] == self.config.get(item, field, self.fields[name].get("default")):
             return False
         if not self.apply([self.doc("set", target, spec=spec) for target, spec in patches.items()]):
             return False
-        self.edited.add(name)
         if name == "overlay.router" and not patches[item][field]:
             self.next_step = "undo_last"
+        return self.note_edit(name)
+
+    def note_edit(self, name):
+        self.edited.add(name)
         return True
 
     def toggle_firewalls(self):
         config = self.config
         users = [item for item in config.roles["port"] + config.roles["overlay"] if item != TAP]
         if config.roles["firewall"]:
-            return self.apply([self.doc("set", u, spec={"firewall": None}) for u in users if config.get(u, "firewall")]
+            return self.apply([self.doc("set", user, spec={"firewall": None})
+                               for user in (*users, GUEST_SWITCH) if config.get(user, "firewall")]
                               + [self.doc("delete", firewall) for firewall in config.roles["firewall"]])
         docs = []
         for firewall, user in zip(FIREWALLS, self.rng.sample(users, len(FIREWALLS))):
@@ -186,7 +228,8 @@ class Operator:
     def adopt_all(self):
         project, owners = PROJECTS[0], (*ROUTERS, *self.config.roles["firewall"])
         return self.apply([self.doc("set", project, spec=self.values(project).settings_like(ROUTERS[0])),
-                           *(self.doc("set", item, spec={"project": project}) for item in owners)])
+                           *(self.doc("set", item, spec={"project": project}) for item in owners),
+                           *(self.doc("set", item, spec={"firewall": None}) for item in self.config.roles["switch"])])
 
     def rename_in_project(self):
         item = self.rng.choice([item for project in PROJECTS for item in self.config.members(project)])
@@ -218,7 +261,7 @@ class Operator:
         return self.force(docs)
 
     def rename(self):
-        item = self.rng.choice(self.config.roles[self.rng.choice(KINDS)] or [None])
+        item = self.rng.choice(self.config.roles[self.rng.choice((*KINDS, "switch"))] or [None])
         tail = "-with-a-long-name" if self.number % 2 else ""
         return item and self.apply([self.doc("set", item, to=f"{item}-{self.number}{tail}")])
 

@@ -7,7 +7,8 @@ import ipaddress
 
 from config import by_family, family_of, listed, role
 from layout import (ALL_BEHIND, BALANCED, EXIT_SWITCH, FAR, FIREWALLS, FORWARDED, FORWARDED_RANGES, GATEWAY_HOSTS,
-                    GUESTS, NODES, PREFIX_LENGTH, PROTOCOLS, ROUTERS, SERVICES, TAP, prefix_behind, public)
+                    GUESTS, LEASE_FIELDS, NODES, PREFIX_LENGTH, PROTOCOLS, ROUTERS, SERVICES, TAP, prefix_behind,
+                    public)
 from system import Stuck
 
 EXCLUDED = {
@@ -18,6 +19,8 @@ EXCLUDED = {
     "the rig has no VLAN; like project.underlay, it applies only to new overlays": ("project.vlan",),
     "the switch of an overlay has no VLANs": ("port.vlan", "port.trunk"),
 }
+# The other fields of switches concern neither routers nor guests without a port.
+SWITCH_FIELDS = ("subnet", "nat", "nat_interfaces", "forwards", "isolate", "firewall", *LEASE_FIELDS)
 TAP_FIELDS = ("port.user", "port.multi_queue", "port.queues", "port.queue_length", "port.qdisc")
 ANNOTATIONS = ("description", "labels")
 DEPENDENT_MEMBERS = ("protocol", "except")  # of a rule; their values depend on the layout and on its peers
@@ -37,7 +40,8 @@ CHOICES = {
 
 def mutable_fields(kinds):
     excluded = {name for names in EXCLUDED.values() for name in names}
-    fields = {f"{kind['name']}.{field['name']}": field for kind in kinds for field in kind["fields"]}
+    fields = {f"{kind['name']}.{field['name']}": field for kind in kinds for field in kind["fields"]
+              if kind["name"] != "switch" or field["name"] in SWITCH_FIELDS}
     return {name: field for name, field in fields.items()
             if not (field.get("immutable") or field.get("read_only") or name in excluded)}
 
