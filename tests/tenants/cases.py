@@ -124,6 +124,7 @@ CASES = {
         TENANTS,
         apply(exit_by_switch("red", 10, "n1", FLOATING),
               edit("router", "blue", exit="host", host_networks="allow", forwards=[{"udp": 8001, "to": "yan:2001"}]),
+              edit("port", TAP, address="10.1.1.13"),
               edit("overlay", "web", dhcp_range="10.1.1.15-10.1.1.49/24", lease_s=1800, leases_per_port=1),
               edit("overlay", "shop", dhcp_range="10.1.1.15-10.1.1.16/24")),
         ("refuse", edit("overlay", "web", static_leases=[static_lease("zoe", "10.1.1.12")])),

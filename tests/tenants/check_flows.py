@@ -3,7 +3,7 @@ import time
 
 from config import family_of
 from flows import Flow
-from layout import NODES
+from layout import NODES, SWITCH_GUESTS
 from model import ANY_SOURCE, DROPPED, NOT_ALLOWED_IN, NOT_ALLOWED_OUT, Fate
 from paths import Paths
 
@@ -145,6 +145,8 @@ def check_streams(step, flows, restarted):
                    if router == config.router(flow.path.sender) or not config.get(router, "nat", True)]
         if before != after and any(config.owner(router, flow.path.address) in restarted for router in routers):
             continue  # until then it has its old address, behind its new firewall
+        if flow.path.sender in restarted.intersection(SWITCH_GUESTS):
+            continue  # until then it and its neighbours have their old subnet
         if not before.receiver and not after.receiver:
             if step.before.forwards_briefly(flow.path, step.after):
                 continue

@@ -94,6 +94,10 @@ class Config:
         chosen = [subnet for subnet in listed(self.get(overlay, "subnet")) if subnet != "auto"]
         return by_family(listed(self.get(overlay, "assigned_subnet")) + chosen)
 
+    def gateway(self, network):
+        """The IPv4 one, which a subnet keeps when it grows."""
+        return self.get(network, "assigned_gateway") or str(ipaddress.ip_network(self.subnets(network)[4])[1])
+
     def overlays(self, router):
         return [overlay for overlay in self.roles["overlay"] if role(self.get(overlay, "router")) == router]
 

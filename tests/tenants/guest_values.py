@@ -125,6 +125,7 @@ class GuestValues(ProjectValues):
         kind, field = name.split(".")
         subnet, base = self.subnet(), {"dhcp_range": self.range_of(100, 199)}
         lease = {"mac": "52:54:00:99:00:01", "address": str(subnet[230])}
+        gateway = self.get("assigned_gateway") or str(subnet[1])
         ports = [address for port in GUESTS if self.config.overlay(port) == self.item
                  for address in listed(self.config.get(port, "address")) if "." in address]
         values: dict[str, list[Any]] = {
@@ -134,7 +135,7 @@ class GuestValues(ProjectValues):
             "leases_per_port": [0, 8193],
             "static_leases": [[lease, {**lease, "address": str(subnet[231])}], [{"mac": lease["mac"]}],
                               [lease, {**lease, "mac": "52:54:00:99:00:02"}], [{**lease, "name": "under_score"}],
-                              *([{**lease, "address": a}] for a in (str(subnet[1]), "192.168.77.10", *ports))],
+                              *([{**lease, "address": a}] for a in (gateway, "192.168.77.10", *ports))],
         }
         if kind == "switch" and field not in values:
             target = str(subnet[230])
@@ -142,7 +143,7 @@ class GuestValues(ProjectValues):
                 "subnet": [["192.0.2.0/24"], ["172.28.1.0/24", "172.28.2.0/24"]],
                 "firewall": [["missing"]],
                 "forwards": [[{"tcp": 8747, "to": target}], [{"tcp": 8003, "to": "nobody"}],
-                             [{"udp": 8003, "to": str(subnet[1])}], [{"tcp": 8003, "to": "192.168.77.10"}],
+                             [{"udp": 8003, "to": gateway}], [{"tcp": 8003, "to": "192.168.77.10"}],
                              [{"tcp": 8003, "to": target}, {"tcp": "8003-8004", "to": target}]],
             }
         return {**base, field: self.rng.choice(values[field])} if field in values else None

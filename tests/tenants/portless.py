@@ -61,7 +61,8 @@ class PortlessGuest:
             commands = ["address flush dev eth0"]
             if lease:
                 prefix = ipaddress.ip_interface(f"{lease.address}/{lease.length}")
-                commands += [f"address add {prefix} dev eth0", f"route add default via {prefix.network[1]}"]
+                gateway = prefix.network[1] if lease.gateway == "-" else lease.gateway
+                commands += [f"address add {prefix} dev eth0", f"route add default via {gateway}"]
             ip(self.name, *commands)
         self.lease = lease
 
@@ -82,7 +83,7 @@ def taken_addresses(config: Config, guest: PortlessGuest) -> set[str]:
 def unmet_expectation(step, guest: PortlessGuest, lease: Lease | None) -> str | None:
     config, network = step.after.config, guest.network
     subnet, static = ipaddress.ip_network(config.subnets(network)[4]), static_address(config, guest)
-    gateway = str(subnet[1]) if network != GUEST_SWITCH or config.get(network, "nat") else "-"
+    gateway = config.gateway(network) if network != GUEST_SWITCH or config.get(network, "nat") else "-"
     if not lease or (lease.length, lease.gateway) != (str(subnet.prefixlen), gateway):
         return f"a lease of {subnet} with the gateway {gateway}"
     if static:
