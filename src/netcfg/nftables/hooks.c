@@ -117,6 +117,8 @@ static const struct nft_chain chains[] = {
      * The counters of bridged_nl.c follow this chain, so that its drops are not the host's. */
     {TABLE_INET, "forward", FILTER("forward", -9), NFT_RULES(
         {"iifname @router_vrfs goto forward_routed", "routed within a tenant", USE_ROUTER},
+        /* The source is translated only after a first packet has passed nat_leaving. */
+        {"ct status snat ct direction original iifname . oifname @nat_exits goto tunnel_forward", "an open connection through NAT", USE_NAT},
         {"iifname @nat_switches goto nat_from_guest", "from a switch with NAT", USE_NAT},
         {"oifname @nat_switches goto nat_to_guest", "to a switch with NAT", USE_NAT},
         {"iifname @isolated goto isolated_forward", "from a switch without an address"},
