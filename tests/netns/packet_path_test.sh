@@ -3,6 +3,8 @@
 # not use it. Then other programs move and recreate interfaces, and no shortcut opens a filter.
 #
 #     overlay plain   p1 (n1), p2 (n2)
+#     switch site     s1 (n1), s2 (n2)                  later with a dhcp_range
+#     switch guests   g1 (n1)                           with NAT and a forward
 #     router acme     net1: t1 (n1)    net2: t2 (n2)    both with a firewall; later an exit and a load balancer
 #
 # If a count has to rise, measure its cost with bench/packets first.
@@ -10,13 +12,14 @@
 # test: netnslong 1s 15%
 # test.vm: vm 60s 100%
 # needs: vrf bridge_conntrack kprobes
-. "$(dirname "$0")/tenant_lib.sh"
+. "$(dirname "$0")/lease_lib.sh"
 section "the packet path" vrf bridge_conntrack kprobes || lab_end_skipped
 
 # The ports' own addresses. With others, the count would depend on whether a router advertisement has arrived.
 address1=fd00:1::ff:fe00:1 address2=fd00:2::ff:fe00:2
 declare -A paths=([host]="n1,n2,198.51.100.2" [plain]="p1,p2,10.9.0.12" [routed]="t1,t2,10.2.0.12"
-    [routed6]="t1,t2,$address2" [exit]="t1,far,203.0.113.254" [balanced]="t1,t2,10.2.0.50")
+    [routed6]="t1,t2,$address2" [exit]="t1,far,203.0.113.254" [balanced]="t1,t2,10.2.0.50"
+    [site]="s1,s2,10.8.0.12" [nat]="g1,far,203.0.113.254" [nat6]="g1,far,2001:db8::254" [forward]="far,g1,203.0.113.1")
 
 # Each line of the input is a path, and chains/lookups for a TCP and a UDP request with its answer.
 costs() { # stage
@@ -34,16 +37,43 @@ tunnel_of() { ip -n n2 -j link show master "$1" type vxlan | gojq -r '.[].ifname
 
 [ -e /sys/kernel/tracing/kprobe_events ] || mount -t tracefs none /sys/kernel/tracing || exit 1
 tenant_cluster 2
+nodes_wire eth3
 tenant_apply <<<'{kind: overlay, name: plain, nodes: all, spec: {underlay: eth1}}
+    {kind: switch, name: site, nodes: all, spec: {uplink: eth3}}
     {kind: port, name: p1, nodes: n1, spec: {switch: plain, type: veth}}
     {kind: port, name: p2, nodes: n2, spec: {switch: plain, type: veth}}'
 tenant_guest 1 p1 10.9.0.11/24
 tenant_guest 2 p2 10.9.0.12/24
 check "the plain overlay works" "$(pings p1 10.9.0.12)" yes
-costs "without a tenant" <<END
-host 4/2 4/10
+for i in 1 2; do plug $i s$i site && ip -n s$i address add 10.8.0.1$i/24 dev eth0; done
+check "the plain switch works" "$(pings s1 10.8.0.12)" yes
+plain_costs="host 4/2 4/10
 plain 4/6 4/6
+site 0/0 0/0"
+costs "without a tenant" <<<"$plain_costs"
+
+tenant_apply <<<'{kind: switch, name: guests, nodes: n1, spec: {subnet: [10.20.0.0/24, "fd00:20::/64"], nat: true, forwards: [{tcp: 5201, to: 10.20.0.11}, {udp: 5201, to: 10.20.0.11}]}}'
+plug 1 g1 guests
+ip -n g1 address add 10.20.0.11/24 dev eth0 && ip -n g1 route add default via 10.20.0.1 || exit 1
+check "NAT works" "$(pings g1 203.0.113.254) $(pings g1 2001:db8::254)" "yes yes"
+costs "with a NAT switch on n1" <<END
+$plain_costs
+nat 3/3 3/4
+nat6 3/3 3/3
+forward 3/4 3/6
 END
+
+ip -n n1 link delete v-g1
+tenant_apply <<<'{op: delete, kind: switch, name: guests}
+    {op: set, kind: switch, name: site, spec: {dhcp_range: 10.8.0.100-10.8.0.199/24}}'
+check_has "the DHCP server works" "$(plug 1 s3 site && lease s3)" 10.8.0.1
+costs "with a DHCP range" <<END
+host 4/2 4/10
+plain 8/6 8/6
+site 4/0 4/0
+END
+tenant_apply <<<'{op: set, kind: switch, name: site, spec: {dhcp_range: null}}'
+costs "without both again" <<<"$plain_costs"
 
 tenant_apply <<END
 {kind: router, name: acme, nodes: all}
