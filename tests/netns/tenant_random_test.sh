@@ -7,7 +7,7 @@
 #     --fresh=COUNT[+SKIP]   so many seeds, from KAR_SEED + SKIP or a random one
 #     --keep-going           lists all violations, instead of ending with the first step that has one
 #     --all-fields           edits every field once, and fails if no value of one is accepted
-#     --field=KIND.FIELD     edits that field in every second step
+#     --field=KIND.FIELD,…   edits these fields in turn, in every second step
 #
 # Run it as `KAR_NEEDS=br_netfilter tests/vm/in_vm.sh …`. tests/tenants/layout.py shows the machines.
 #
@@ -17,7 +17,7 @@
 # test.vm_reuse: kernel 30s 100% reuse
 # test.vm_tuning: kernel 40s 100% tuning
 # test.vm_projects: kernel 60s 100% projects
-# test.vm_portless: kernel 90s 100% portless
+# test.vm_portless: kernel 100s 100% portless
 # test.vm_routes: kernel 120s 100% --field=port.routes 3:14
 # test.vm_peers: kernel 150s 100% --field=router.peers 7:20
 # test.vm_forwards: kernel 150s 100% --field=router.forwards 5:20

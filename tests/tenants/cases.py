@@ -134,14 +134,16 @@ CASES = {
                    forwards=[{"tcp": 8001, "to": "nia:2001"}, {"udp": "2002-2003", "to": "nia"}])),
         apply(firewall("fwa", {"tcp": [2001], "udp": "any", "from": [FAR[4]]}),
               edit("switch", GUEST_SWITCH, firewall="fwa", dhcp_range="172.28.1.2-172.28.1.254/24", lease_s=86400)),
+        apply(edit("firewall", "fwa", **{"in": [{"udp": [2001]}], "out": [{"udp": "any"}]})),
         apply(edit("switch", GUEST_SWITCH, firewall=None, isolate=True, leases_per_port=2,
                    forwards=[{"udp": 8002, "to": "172.28.1.200:2001"}]),
               edit("overlay", "shop", dhcp_range=None)),
         ("restart_agent", "n2", "kill"),
         apply(edit("switch", GUEST_SWITCH, subnet=["10.1.1.0/24"], dhcp_range="10.1.1.60-10.1.1.99/24", isolate=False,
                    static_leases=None, forwards=None)),
-        apply(edit("switch", GUEST_SWITCH, nat=False)),
-        force(delete("switch", GUEST_SWITCH)),
+        apply({"op": "set", "kind": "switch", "name": GUEST_SWITCH, "to": "home-with-a-long-name"}),
+        apply(edit("switch", "home-with-a-long-name", nat=False)),
+        force(delete("switch", "home-with-a-long-name")),
     ]),
     # With br_netfilter, the gateway answered a packet to a forward with an IPv6 redirect.
     "redirect": Case(BRIDGED, [

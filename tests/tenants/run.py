@@ -10,6 +10,7 @@ The seed and the schema determine the steps. The addresses that kar assigns, and
 between runs.
 """
 import argparse
+import itertools
 import json
 import os
 import random
@@ -84,10 +85,11 @@ class Run:
                 yield None
         if all_fields:
             yield from ("allow_protocols", "except_guests", "adopt_all", "rename_in_project", *of_projects)
+        favourites = itertools.cycle(favourite.split(",") if favourite else [None])
         while self.number < steps:
             if self.number % NEIGHBOUR_PERIOD == NEIGHBOUR_PERIOD - 1 and not self.operator.next_step and not favourite:
                 yield "let_neighbour_act"
-            yield favourite if self.number % 2 and not self.operator.next_step else None
+            yield next(favourites) if self.number % 2 and not self.operator.next_step else None
 
     def take_step(self, wanted):
         self.number += 1

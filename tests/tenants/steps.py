@@ -143,7 +143,7 @@ class Operator:
         """One overlay gets a range, and the switch is created with a forward."""
         overlay = self.rng.choice(self.config.roles["overlay"])
         docs = [self.doc("set", overlay, spec=self.values(overlay).edit("overlay.dhcp_range")[overlay])]
-        return self.create_switch("switch.forwards", docs)
+        return self.create_switch("switch.forwards", docs) and self.note_edit("overlay.dhcp_range", "switch.forwards")
 
     # --- changes of the configuration ---
 
@@ -191,8 +191,8 @@ class Operator:
             self.next_step = "undo_last"
         return self.note_edit(name)
 
-    def note_edit(self, name):
-        self.edited.add(name)
+    def note_edit(self, *names):
+        self.edited.update(names)
         return True
 
     def toggle_firewalls(self):
