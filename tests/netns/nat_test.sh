@@ -82,6 +82,19 @@ check "from the host itself" "$(ask n1 203.0.113.1 8080)" "b 203.0.113.1"
 check "from another guest" "$(ask a 203.0.113.1 8080)" "b 10.20.0.1"
 check_has "kar's own ports are refused" "$(node 1 switch add-forward guests --forward tcp=8747,to=b 2>&1)" \
     "the nodes use the port for cluster traffic"
+check_has "a port of a host's service needs consent" \
+    "$(node 1 switch add-forward guests --forward tcp=80,to=b 2>&1 </dev/null)" "a forward takes a port on which n1 listens"
+one_flow_arrives() {
+    counter_start b 'udp dport 7000'
+    on far socat -u - UDP:203.0.113.1:7000,sourceport=7001 <<<x
+    counted b
+}
+check "a UDP flow begins before its forward" "$(one_flow_arrives)" none
+must 1 switch add-forward guests --forward udp=7000,to=b
+until_is "and then reaches the guest" some one_flow_arrives
+must 1 switch remove-forward guests --forward udp=7000,to=b
+on b socat -u - UDP:203.0.113.254:7001,sourceport=7000 <<<x
+until_is "until the forward is removed, although the guest answers" none one_flow_arrives
 
 # --- names ---
 plug 1 c guests
