@@ -176,11 +176,17 @@ int schema_field_unknown(
     static const struct field none = END_OF_FIELDS;
     struct nearest near = {.word = name};
     struct buf all = BUF_INIT;
+    unsigned omitted = 0;
     const struct field *f = inside ? inside->fields : kind->fields;
     for (f = f ? f : &none; f->name; f++) {
         nearest_try(&near, f->name);
-        buf_printf(&all, "%s%s", all.n ? ", " : "the fields are: ", f->name);
+        if (omitted > 0 || all.n + strlen(f->name) + sizeof(", , and 999 more") > ERR_TEXT_MAX)
+            omitted++;
+        else
+            buf_printf(&all, "%s%s", all.n ? ", " : "the fields are: ", f->name);
     }
+    if (omitted > 0)
+        buf_printf(&all, ", and %u more", omitted);
     int r = err_set(e, ERR_FIELD_UNKNOWN,
         what("%s has no field %.64s", inside ? inside->name : kind->name, name), buf_cstr(&all),
         near.best ? fix("did you mean %s?", near.best)

@@ -206,7 +206,9 @@ static const struct {
         "mac, ageing_s, "
         "mac_table_max, address, address_pool, assigned, peer, dhcp, gateway, gateway6, "
         "gateway_metric, onlink, forwarding, "
-        "multicast_snooping, multicast_querier, mtu, adopt, dns, dns_search, description, labels",
+        "multicast_snooping, multicast_querier, mtu, adopt, dns, dns_search, subnet, "
+        "assigned_subnet, "
+        "nat, nat_interfaces, forwards, dhcp_range, dhcp_gateway, and 9 more",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
         "remove a/b; see: karctl explain switch"},
