@@ -45,7 +45,7 @@ static const struct nft_chain chains[] = {
     /* The host may have connected from any of its addresses. */
     {TABLE_INET, "nat_reply_input", NULL, NFT_RULES(
         {"ct state related goto confined_input", "an error"},
-        {"accept", "a reply"})},
+        {"return", "a reply"})},
 
     {TABLE_INET, "nat_forwards", NULL, NFT_RULES(
         {"ip daddr 127.0.0.0/8 return", "cannot be routed"},
