@@ -247,6 +247,5 @@ void rule_isolate_nodes(struct rules *r)
         rule_warn(r, "/spec/isolate", ERR_FIELD_CONFLICT,
             what("%s isolates only the guests of each node from each other", TITLE_OF(o)),
             why("guests of different nodes still reach each other through the uplink"),
-            offer(fix("also give the switch a firewall that admits only other sources"),
-                action_repeat("yes")));
+            fix("also give the switch a firewall that admits only other sources"));
 }

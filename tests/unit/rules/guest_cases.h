@@ -76,7 +76,7 @@ static const struct rules_case rules_guest_cases[] = {
         {"address-taken", "/docs/0/spec/subnet"}}},
 
     {"isolate-nodes", NULL, "switch lan nodes=n1,n2 uplink=eth1 isolate=true", .says = {
-        {"W field-conflict", "/docs/0/spec/isolate", "--yes"}}},
+        {"W field-conflict", "/docs/0/spec/isolate"}}},
     {"isolate-nodes", NULL, G_LAN "isolate=true"},
 };
 /* clang-format on */
