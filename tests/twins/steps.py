@@ -152,6 +152,7 @@ def import_all(w: World, rng: Random) -> None:
 
 
 def adopt_all(w: World, rng: Random) -> None:
+    w.kar.must("cluster set --vlan-tags-unique parent")
     for name in (name for stack in w.stacks for name in stack.stanzas()):
         if kind := "vlan" if "." in name else {"bond": "bond", "vmbr": "switch"}.get(name[:4]):
             w.kar.must(f"adopt {kind} {name} {CONSENT}")
