@@ -1241,7 +1241,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-ntp*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-port*, *\-\-source\-ports*, *\-\-udp\-checksum*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-encapsulation*, *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-vni*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-ntp*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-dhcp\-range*, *\-\-lease\-s*, *\-\-leases\-per\-port*, *\-\-static\-lease*, *\-\-port*, *\-\-source\-ports*, *\-\-udp\-checksum*, *\-\-group*, *\-\-multicast\-snooping*, *\-\-multicast\-querier*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1255,7 +1255,7 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-ntp*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-port*, *\-\-source\-ports*, *\-\-udp\-checksum*, *\-\-group*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*, *\-\-project*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-endpoint*, *\-\-vlan*, *\-\-underlay*, *\-\-router*, *\-\-firewall*, *\-\-subnet*, *\-\-ntp*, *\-\-boot\-server*, *\-\-boot\-file*, *\-\-boot\-file\-uefi*, *\-\-boot\-file\-http*, *\-\-boot\-file\-ipxe*, *\-\-dhcp\-range*, *\-\-lease\-s*, *\-\-leases\-per\-port*, *\-\-static\-lease*, *\-\-port*, *\-\-source\-ports*, *\-\-udp\-checksum*, *\-\-group*, *\-\-multicast\-snooping*, *\-\-multicast\-querier*, *\-\-learning*, *\-\-static*, *\-\-ageing\-s*, *\-\-limit*, *\-\-ttl*, *\-\-tos*, *\-\-mtu*, *\-\-filter*, *\-\-encrypt*, *\-\-project*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
@@ -1382,18 +1382,20 @@ A change that touches the management interface, an SSH session, the default rout
 *karctl switch create NAME \[options\]*
 	Create a virtual switch.
 
-	A switch without an uplink is an isolated segment\.
+	A switch without an uplink is an isolated segment\. With \-\-nat, its guests get addresses, names and a way out\. With \-\-dhcp\-range, they get addresses of the uplink's network\.
 
 	*\-\-node* _NODE_
 		Where to create it: a node, a list (n1,n2), all, or a label selector (rack=a) (default: this node).
 
-	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-native\-vlan*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-multicast\-querier*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-subnet*, *\-\-nat*, *\-\-nat\-interfaces*, *\-\-forward*, *\-\-dhcp\-range*, *\-\-dhcp\-gateway*, *\-\-dhcp\-dns*, *\-\-dhcp\-vlan*, *\-\-lease\-s*, *\-\-leases\-per\-port*, *\-\-static\-lease*, *\-\-firewall*, *\-\-isolate*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch create br0 --uplink storage --dry-run
 	karctl switch create br0 --uplink storage
+	karctl switch create guests --subnet 10.20.0.0/24 --nat
+	karctl switch create office --node all --uplink vlan20 --dhcp-range 192.168.20.100-192.168.20.199/24 --dhcp-gateway 192.168.20.1
 	```
 
 *karctl switch set NAME \[options\]*
@@ -1402,13 +1404,42 @@ A change that touches the management interface, an SSH session, the default rout
 	*\-\-node* _NODE_
 		The object's node (or write NODE/NAME); required if the name exists on several nodes; for NICs the default is this node.
 
-	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-description*, *\-\-label*.
+	Fields (see *\-\-help*): *\-\-uplink*, *\-\-stp*, *\-\-stp\-priority*, *\-\-vlan\-filtering*, *\-\-uplink\-vlans*, *\-\-native\-vlan*, *\-\-mac*, *\-\-ageing\-s*, *\-\-mac\-table\-max*, *\-\-address*, *\-\-address\-pool*, *\-\-peer*, *\-\-dhcp*, *\-\-gateway*, *\-\-gateway6*, *\-\-gateway\-metric*, *\-\-onlink*, *\-\-forwarding*, *\-\-multicast\-snooping*, *\-\-multicast\-querier*, *\-\-mtu*, *\-\-adopt*, *\-\-dns*, *\-\-dns\-search*, *\-\-subnet*, *\-\-nat*, *\-\-nat\-interfaces*, *\-\-forward*, *\-\-dhcp\-range*, *\-\-dhcp\-gateway*, *\-\-dhcp\-dns*, *\-\-dhcp\-vlan*, *\-\-lease\-s*, *\-\-leases\-per\-port*, *\-\-static\-lease*, *\-\-firewall*, *\-\-isolate*, *\-\-description*, *\-\-label*.
 
 	Common options: *\-\-nodes*, *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl switch set br0 --stp --stp-priority 4096
+	karctl switch set br0 --uplink eth1,eth2 --stp
 	karctl switch set br0 --unset uplink
+	```
+
+*karctl switch add\-forward NAME \[options\]*
+	Forward ports of the host to guests.
+
+	The target is an address, or the name of a static lease\.
+
+	*\-\-comment* _TEXT_
+		The comment of the given entries, also of those that exist; an empty text removes it.
+
+	Fields (see *\-\-help*): *\-\-forward*, *\-\-static\-lease*.
+
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl switch add-forward guests --forward tcp=2222,to=10.20.0.12:22
+	karctl switch add-forward guests --forward tcp=443,to=web1
+	```
+
+*karctl switch remove\-forward NAME \[options\]*
+	Remove port forwards.
+
+	Fields (see *\-\-help*): *\-\-forward*, *\-\-static\-lease*.
+
+	Common options: *\-\-if\-present*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl switch remove-forward guests --forward tcp=443,to=web1
 	```
 
 *karctl switch edit NAME \[options\]*
@@ -1983,18 +2014,19 @@ A change that touches the management interface, an SSH session, the default rout
 	```
 
 *karctl node set NAME \[options\]*
-	Set a node's labels, roles and management interface.
+	Set a node's labels, roles, management interface and public address.
 
-	Fields (see *\-\-help*): *\-\-label*, *\-\-role*, *\-\-management*, *\-\-description*.
+	Fields (see *\-\-help*): *\-\-label*, *\-\-role*, *\-\-management*, *\-\-public\-address*, *\-\-public\-port*, *\-\-site*, *\-\-description*.
 
 	Common options: *\-\-unset*, *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
 	karctl node set n1 --label rack=a --role uplink=eno1
+	karctl node set n2 --public-address 203.0.113.2 --public-port 51820
 	```
 
 *karctl node edit NAME \[options\]*
-	Edit a node's labels, roles and management interface in a text editor.
+	Edit a node's settings in a text editor.
 
 	Uses the editor in VISUAL or EDITOR, and shows the changes before applying them\. If they are rejected, the edited file is kept\.
 
@@ -2145,6 +2177,44 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl node remove n3 --dry-run
 	karctl node remove n3 --with-admitted -m 'key compromised'
 	karctl node remove n1 n3 --lost --force
+	```
+
+*karctl lease list \[NETWORK\] \[options\]*
+	List the DHCP leases of guests without a port.
+
+	NETWORK is a switch or an overlay\. A lease is held past its time while the node of its guest is unreachable\. A name that is marked as taken belongs to another guest\.
+
+	*\-\-node* _NODE_
+		List only objects on NODE.
+
+	Common options: *\-\-output*, *\-\-watch*.
+
+	```
+	karctl lease list
+	karctl lease list guests --node n2 -o json
+	```
+
+*karctl lease keep GUEST \[NETWORK\] \[options\]*
+	Make a lease static.
+
+	GUEST is the name, MAC address or IP address of a lease\. All three are added to the static\_leases of its switch or overlay, and no longer expire\.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl lease keep web1
+	karctl lease keep 10.20.0.12 guests
+	```
+
+*karctl lease release GUEST \[NETWORK\] \[options\]*
+	End the lease of a former guest.
+
+	Frees the address and the name\. A static lease is removed from its switch or overlay\.
+
+	Common options: *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl lease release 52:54:00:12:34:56
 	```
 
 *karctl drift \[COMMAND\] \[options\]*
