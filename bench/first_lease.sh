@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# first_lease.sh [GUESTS]: the time from a new guest's first DHCPDISCOVER to its ACK, beside dnsmasq.
+# first_lease.sh: the time from a new guest's first DHCPDISCOVER to its ACK, beside dnsmasq.
 #
 #     kar        a switch with NAT on n1; it probes the address by ARP
 #     dnsmasq    configured as by libvirt, on n2; it probes the address by ping
 #     no-ping    the same with --no-ping, on n3
 #
-# The servers take turns, with one guest at a time (15 each). kar stores each lease, in TMPDIR, before it offers it.
-# It exits with 1 if kar's median is above that of dnsmasq, and with 2 if a guest gets no lease.
+# The servers take turns, with one guest at a time. kar stores each lease, in TMPDIR, before it offers it. dnsmasq
+# pings at most six addresses in 30 s, so the first guests of a burst and the later ones have their own rows.
+# It exits with 1 if a median of kar is above that of dnsmasq, and with 2 if a guest gets no lease.
 #
 #   KARD=build/release/src/kard KARCTL=build/release/cli/karctl bench/first_lease.sh
 . "$(dirname "$0")/../tests/netns/lease_lib.sh"
-guests=${1:-15}
+guests=15 first=5 # one more guest comes before them
 servers=(kar dnsmasq no-ping)
 
 fail() { echo "bench/first_lease.sh: $*" >&2 && exit 2; }
@@ -29,7 +30,6 @@ boot() { # server, number of the guest; prints milliseconds
     echo "$ms"
 }
 
-if ! [[ $guests =~ ^[1-9][0-9]*$ ]] || [ "$guests" -gt 200 ]; then fail "GUESTS is a number from 1 to 200"; fi
 tenant_wires 3
 nodes_n=1
 tenant_guest_service 1
@@ -45,13 +45,16 @@ for ((i = 1; i <= guests; i++)); do
     for server in "${servers[@]}"; do boot "$server" $i >>"$LAB_DIR/$server.ms"; done
 done
 
-for server in "${servers[@]}"; do
-    sort -n "$LAB_DIR/$server.ms" | awk -v server="$server" '{ ms[NR] = $1 } END { print server, ms[int((NR + 1) / 2)], ms[NR] }'
-done | awk '
-    BEGIN { printf "%-8s %10s %11s %14s\n", "", "median, ms", "longest, ms", "kar / this one" }
-    { median[$1] = $2; printf "%-8s %10.1f %11.1f %14.3f\n", $1, $2, $3, median["kar"] / $2 }
-    END {
-        missed = median["kar"] > median["dnsmasq"]
-        print "target, no longer than dnsmasq:", missed ? "MISSED" : "met"
-        exit missed
-    }'
+median() { sed -n "$2p" "$LAB_DIR/$1.ms" | sort -n | awk '{ ms[NR] = $1 } END { print ms[int((NR + 1) / 2)] }'; }
+row() { echo "$1 $(for server in "${servers[@]}"; do median "$server" "$2"; done | xargs)"; } # title, lines
+
+{ row "1-$first" "1,$first" && row "$((first + 1))-$guests" "$((first + 1)),$guests"; } | awk '
+    BEGIN {
+        print "medians in ms; the target is kar / dnsmasq <= 1"
+        printf "%-7s %7s %8s %8s %14s %14s\n", "guests", "kar", "dnsmasq", "no-ping", "kar / dnsmasq", "kar / no-ping"
+    }
+    {
+        missed += $2 > $3
+        printf "%-7s %7.1f %8.1f %8.1f %14.3f %14.1f  %s\n", $1, $2, $3, $4, $2 / $3, $2 / $4, ($2 > $3 ? "MISSED" : "met")
+    }
+    END { exit missed > 0 }'

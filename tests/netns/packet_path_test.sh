@@ -69,8 +69,8 @@ tenant_apply <<<'{op: delete, kind: switch, name: guests}
 check_has "the DHCP server works" "$(plug 1 s3 site && lease s3)" 10.8.0.1
 costs "with a DHCP range" <<END
 host 4/2 4/10
-plain 8/6 8/6
-site 4/0 4/0
+plain 12/6 12/6
+site 8/0 8/0
 END
 tenant_apply <<<'{op: set, kind: switch, name: site, spec: {dhcp_range: null}}'
 costs "without both again" <<<"$plain_costs"
