@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router.h"
 #include "intent/ledger/port_address.h"
@@ -42,6 +43,7 @@ static const char *misfit(const struct guest_pool *pool, const struct ip *ip, st
     const struct ip link_local = router_link_local();
     char text[PREFIX_TEXT];
     struct prefix subnet, gateway;
+    struct address_pool range;
     if (overlay_is_routed(overlay) &&
         (ip_cmp(ip, &link_local) == 0 ||
             (overlay_gateway(overlay, ip->family, &gateway) && ip_cmp(ip, &gateway.ip) == 0)))
@@ -55,9 +57,13 @@ static const char *misfit(const struct guest_pool *pool, const struct ip *ip, st
     if (!prefix_contains(&subnet, ip) || prefix_is_edge(&subnet, ip))
         return err_text_format(ret, "it is not a host address of %s, the subnet of %s",
             prefix_format(&subnet, text), TITLE_OF(overlay));
+    if (lease_range_of(overlay, &range) && address_pool_has(&range, ip))
+        return err_text_format(ret,
+            "it is in the dhcp_range of %s, which is for guests without a port", TITLE_OF(overlay));
     if (ip->family == 4 && !guest_pool_has(pool, ip))
-        return err_text_format(
-            ret, "an endpoint or a static entry of %s has the address", TITLE_OF(overlay));
+        return err_text_format(ret,
+            "an endpoint, a static entry or a static lease of %s has the address",
+            TITLE_OF(overlay));
     return NULL;
 }
 

@@ -50,6 +50,12 @@ static const struct rules_case rules_guest_cases[] = {
         {"address-taken", "/docs/0/spec/dhcp_range"}}},
     {"dhcp-range-overlap", G_RANGE, "switch lan2 nodes=n2 uplink=eth1 dhcp_range=10.30.0.200-10.30.0.250/24"},
 
+    {"overlay-port-addresses", G_UNDERLAY "router red nodes=n1\noverlay blue nodes=n1 vlan=fabric router=red subnet=10.30.0.0/24\n"
+        "port db nodes=n1 switch=blue assigned_address=10.30.0.150",
+        "set overlay blue dhcp_range=10.30.0.100-10.30.0.199/24", .says = {
+        {"field-conflict", "/docs/0/spec/subnet"},
+        {"W in-use", "/docs/0", "--yes", "affects-vms"}}},
+
     {"static-leases", NULL, G_NAT "static_leases=mac=02:00:00:00:00:01,address=10.20.0.1;"
         "mac=02:00:00:00:00:02,address=10.20.0.255;mac=02:00:00:00:00:03,address=10.21.0.5;"
         "mac=02:00:00:00:00:04,address=10.20.0.4,name=a_b", .says = {G_LEASE(0), G_LEASE(1), G_LEASE(2), G_LEASE(3)}},
