@@ -12,7 +12,7 @@ static const char *const KEYS[] = {
     "addresses", "attached/", "baseline", "baseline/", "boot", "bootwait", "detached",
     "dhcp-client/", "held/", "hostrows", "lease/", "lost_nics", "repair/", "repairs", "shared",
     "guest-lease/", /* guests can start on a full disk; other nodes keep their leases too */
-    "epoch", /* the protocol recovers from a lost one, as after a restore */
+    "epoch",        /* the protocol recovers from a lost one, as after a restore */
 };
 
 bool record_may_spill(enum store_table t, const void *key, size_t key_n)
