@@ -101,6 +101,8 @@ static void make_edit(const struct invocation *in, const struct value *lease, st
     r->method = "change.apply";
     input_add_typed(&r->input, value_set(r->params, "docs", value_list()), doc);
     request_set_consent(in, r);
+    if (strcmp(in->command->op, "remove") == 0) /* the end of this lease is what was asked for */
+        value_set_bool(r->params, "yes", true);
 }
 
 static void print_released(struct screen *s, const struct value *result)

@@ -95,6 +95,10 @@ static const struct command commands[] = {
     {"remove-forward", .help = "remove port forwards",
         ENTRIES_COMMAND("remove", O_BIT(O_IF_PRESENT)),
         .example = "karctl switch remove-forward guests --forward tcp=443,to=web1"},
+    {"add-lease", .help = "add static leases", ENTRIES_COMMAND("add", 0),
+        .about = "The others stay. To remove one: karctl lease release GUEST.",
+        .example = "karctl switch add-lease guests --static-lease "
+                   "mac=52:54:00:12:34:56,address=10.20.0.5,name=web1"},
     {"edit", .example = "karctl switch edit lan"},
     {"rename", .example = "karctl switch rename lan office"},
     {"delete", .about = "Warns about the attached VMs.",

@@ -1442,6 +1442,19 @@ A change that touches the management interface, an SSH session, the default rout
 	karctl switch remove-forward guests --forward tcp=443,to=web1
 	```
 
+*karctl switch add\-lease NAME \[options\]*
+	Add static leases.
+
+	The others stay\. To remove one: karctl lease release GUEST\.
+
+	Fields (see *\-\-help*): *\-\-forward*, *\-\-static\-lease*.
+
+	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
+
+	```
+	karctl switch add-lease guests --static-lease mac=52:54:00:12:34:56,address=10.20.0.5,name=web1
+	```
+
 *karctl switch edit NAME \[options\]*
 	Edit a virtual switch in a text editor.
 

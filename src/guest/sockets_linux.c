@@ -112,7 +112,9 @@ static int failed(enum guest_socket which, const char *name, int error, struct e
             fix("check that kard has CAP_NET_RAW and CAP_NET_BIND_SERVICE, and that IPv6 is "
                 "enabled if the network has an IPv6 subnet"));
     return err_set(e, ERR_IN_USE, what_,
-        why("another program listens on port %u of all interfaces", sockets[which].port),
+        why("another program listens on port %u of all interfaces, so guests get neither addresses "
+            "nor names",
+            sockets[which].port),
         fix("make that program listen on its own addresses only (dnsmasq: bind-interfaces); to "
             "find it: ss -tulpn sport = :%u",
             sockets[which].port));

@@ -34,12 +34,12 @@ on_wire() { # name, addresses…
     fi
     for address in "${@:2}"; do ip -n "$1" address add "$address" dev eth0; done
 }
-on_wire site 10.20.0.1/24
-on_wire pc 10.20.0.{11,12,13,14,15,16}/24
+on_wire site 10.20.0.1/23
+on_wire pc 10.20.0.{11,12,13,14,15,16}/23
 routes=$(ip -n n1 route)
 
 counter_start pc 'udp sport 67'
-must 1 switch create lan --node all --uplink $uplink --dhcp-range 10.20.0.10-10.20.0.249/24 --dhcp-gateway 10.20.0.1
+must 1 switch create lan --node all --uplink $uplink --dhcp-range 10.20.0.10-10.20.1.99/23 --dhcp-gateway 10.20.0.1
 nodes_settle 60
 changes=$(node 1 history -o json | gojq length)
 counter_start site "ether saddr $(ip -n n1 -brief link | awk '/^gs-/ { print $3 }')"
@@ -75,7 +75,7 @@ crowd_boot c 1 25 >"$LAB_DIR/c1"
 wait "${pids[@]}"
 check "100 guests get a lease" "$(cat "$LAB_DIR"/[abc]1 | wc -l)" 100
 until_is "which every node knows" 102 lease_count 3
-# The wire is cut, too, so that no ARP probe can find a duplicate.
+# The wire is cut, too, so that no ARP probe can find a duplicate. Each side has only its share of the range.
 ip -batch - <<<$'link set eth0-3 nomaster\nlink set eth1-3 nomaster'
 until_none "n3 is cut off" lacks unreachable node 1 node list
 until_none "and knows it" lacks unreachable node 3 node list
@@ -131,10 +131,10 @@ check "unless the limit is raised" "$(($(PATIENCE_S=4 dhcp_guests greedy invent 
 must 1 switch set lan --unset leases_per_port
 
 # --- a full range, and expiry ---
-must 1 switch set lan --dhcp-range 10.20.0.250-10.20.0.253/24 --lease-s 20
+must 1 switch set lan --dhcp-range 10.20.1.250-10.20.1.253/23 --lease-s 20 --yes
 crowd 2 lan d 4
 check "a node also gets the addresses of the others" "$(crowd_boot d 1 3 | cut -d ' ' -f 2 | sort | xargs)" \
-    "10.20.0.251 10.20.0.252 10.20.0.253"
+    "10.20.1.251 10.20.1.252 10.20.1.253"
 switch_says "a full range is a fault" "the DHCP range of switch lan is full" lan
 check "and gives no lease" "[$(PATIENCE_S=2 crowd_boot d 4 4)]" "[]"
 must 3 lease keep d1
@@ -143,6 +143,8 @@ check "their addresses go to other guests" "$(crowd_boot d 4 4 | wc -l)" 1
 until_is "and the fault ends" active switch_state 2 lan
 check_has "an address that is leased needs consent" "$(node 1 port create p --node n1 --switch lan --dry-run \
     --address "$(leases 2 'select(.name == "d4") | .address')" 2>&1)" "is leased"
+check_has "a node's address is no static lease" "$(node 1 switch set lan --address n1=10.20.0.2/24 --dry-run \
+    --static-lease mac=52:54:00:00:00:09,address=10.20.0.2 2>&1)" "static lease 10.20.0.2 is an address of n1"
 must 1 lease release d4
 must 1 lease release d1
 until_is "both kinds of lease can be released anywhere" 0 lease_count 2
@@ -150,7 +152,7 @@ until_is "both kinds of lease can be released anywhere" 0 lease_count 2
 # --- other machines ---
 node 1 switch set lan --dhcp-range 10.20.0.16-10.20.0.99/24 --yes >/dev/null 2>&1
 switch_says "a machine with the server's address is a fault" "has the address 10.20.0.16 of the DHCP server" lan
-node 1 switch set lan --dhcp-range 10.20.0.17-10.20.0.99/24 --yes >/dev/null 2>&1
+node 1 switch set lan --dhcp-range 10.20.0.9-10.20.0.99/24 --yes >/dev/null 2>&1
 until_is "until the range begins elsewhere" active switch_state 1 lan
 nsenter --net=/run/netns/site -- dnsmasq -d -C /dev/null -p 0 --no-ping -l "$LAB_DIR/site.leases" \
     --dhcp-range=10.20.0.100,10.20.0.110 2>/dev/null &

@@ -96,6 +96,27 @@ must 1 switch remove-forward guests --forward udp=7000,to=b
 on b socat -u - UDP:203.0.113.254:7001,sourceport=7000 <<<x
 until_is "until the forward is removed, although the guest answers" none one_flow_arrives
 
+# --- edits that would cut someone off ---
+refused() { # what, text, arguments of karctl
+    local out
+    out=$(node 1 "${@:3}" 2>&1 </dev/null) && out=accepted
+    check_has "$1" "$out" "$2"
+}
+refused "a subnet within a network of the host" "overlaps a network of n1" \
+    switch create bad --subnet 203.0.113.128/25 --nat --yes
+refused "a range that ends a lease" "1 lease of switch n1/guests would end" \
+    switch set guests --dhcp-range 10.20.0.100-10.20.0.199/24
+must 1 switch add-lease guests --static-lease mac=52:54:00:00:00:09,address=10.20.0.9,name=later
+refused "a list that omits a static lease" "the guests (later) lose" \
+    switch set guests --static-leases "mac=$(mac_of b),address=10.20.0.3,name=b"
+must 1 lease release later
+check_has "an unknown outside interface" "$(node 1 switch set guests --nat-interfaces eht0 --dry-run 2>&1)" \
+    "n1 has no outside interface eht0"
+ip -n n1 -batch - <<<$'link add other up type bridge\naddress add 10.20.0.129/25 dev other'
+switch_says "a network that overlaps later is a fault" "overlaps a network of n1" guests
+ip -n n1 link delete other
+until_is "until it goes" active switch_state 1 guests
+
 # --- names ---
 plug 1 c guests
 host_name=a lease c >/dev/null

@@ -136,6 +136,7 @@ scenario_management() {
     works switch set lan --uplink eth2,eth1 --yes
     check "the order does not change the MAC address" "$(</sys/class/net/lan/address)" "$(</sys/class/net/eth1/address)"
     ip -n far link set eth1 down
+    until_none "why knows that the standby does not forward yet" lacks "STP blocks nic eth2" karctl why lan
     until_is "the standby takes over" yes answers 192.0.2.1
     until_is "the switch reports the loss" "degraded: eth1 has no link on n1" state lan
     check "nothing is rolled back" "$(uplink lan)" '["eth2","eth1"]'

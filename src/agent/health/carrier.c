@@ -290,8 +290,12 @@ static void scan_blocked(struct scan *s, const struct netif *l, const struct net
     if (o)
         err_set(finding_add(s, o), ERR_BLOCKED,
             what("STP blocks %s in switch %s on %s", l->name, bridge->name, a->node),
-            why("%s forms a loop: another port of the switch is connected to the same network",
-                l->name),
+            uplinks_count(o, a->node) > 1
+                ? why("no other uplink works; STP takes up to 50 s to fail over, and longer only "
+                      "if another port is connected to the same network")
+                : why("%s forms a loop: another port of the switch is connected to the same "
+                      "network",
+                      l->name),
             offer(fix("remove the second path, such as a guest that bridges two of its NICs"),
                 action_list(KIND_PORT, a->node)));
 }

@@ -237,7 +237,9 @@ static bool home_by_lease(struct way *w, struct home *h)
 /* Higher is better. */
 static int usability(const struct netif *port)
 {
-    return !port->carrier ? 0 : port->port_state == PORT_BLOCKING ? 1 : 2;
+    if (!port->carrier)
+        return 0;
+    return port->port_state == PORT_BLOCKING ? 1 : port->port_state != PORT_FORWARDING ? 2 : 3;
 }
 
 /* The uplink that is most likely to carry packets; NULL: the bridge has none. */

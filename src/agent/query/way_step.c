@@ -255,6 +255,13 @@ static bool is_cut(const struct way *w, const struct netif *l, struct err *ret)
                 SHELL_WORD(l->name)));
         return true;
     }
+    if (l->carrier && netif_name(l, NA_MASTER)[0] && l->port_state != PORT_DISABLED &&
+        l->port_state != PORT_FORWARDING) {
+        err_set(ret, ERR_NIC_INACTIVE, what("STP blocks %s", title),
+            why("a port forwards about 30 s after it has got a link, and after a failover"),
+            fix("try again in a minute; if it is still blocked, remove the second path"));
+        return true;
+    }
     if (l->carrier || l->kind == LINK_BRIDGE || netif_is_tunnel(l))
         return false;
     bool port = netif_name(l, NA_MASTER)[0] && mac_from_port(w->a, w->s, l) == MAC_FROM_PORT;

@@ -173,7 +173,9 @@ void leases_faults(struct agent *a)
             health_note(a, &n->id, OBJ_DEGRADED, &e);
     for (size_t i = 0;
          a->founded && (o = intent_each_on(intent_in_effect(a), a->node, KIND_SWITCH, &i));)
-        if (switch_has_nat(o))
+        if (switch_subnet_overlaps(converge_last_actual(a), o, a->node, false, &e))
+            health_note(a, &o->id, OBJ_DEGRADED, &e);
+        else if (switch_has_nat(o))
             note_missing_exit(a, o);
 }
 

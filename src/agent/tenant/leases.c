@@ -302,6 +302,7 @@ static void read_range(struct agent *a, struct lease_network *n, const struct ad
         n->addresses = mem_alloc(n->size * sizeof(*n->addresses));
         n->cursor = 0;
         n->server_probe_at = 0;
+        n->server_rival = (struct mac){{0}};
     }
     lease_view_refresh(a, n, differs);
 }

@@ -86,6 +86,8 @@ static void walk_forward(
         w->src = (struct ip){0};
         if (object_bool(o, "isolate", NULL))
             step_doubt(step, "br_netfilter, with which the isolation of guests drops this packet");
+        else if (ip_cmp(&from->ip, &f->to) == 0)
+            step_doubt(step, "br_netfilter, with which a guest does not reach itself this way");
     } else if (!w->is_outside && switch_has_nat(from->network) &&
                overlay_gateway(o, w->q->family, &gateway)) {
         w->src = gateway.ip;

@@ -327,6 +327,7 @@ static void validate_switch(struct here *h)
         check_uplink(h, uplink);
     check_adopted_loop(h);
     check_native_vlan(h);
+    switch_guests_validate(h);
 }
 
 static void switch_needs(struct here *h)
@@ -345,6 +346,10 @@ static const struct validate_text texts[] = {
         .why = "the interface is a bridge or the loopback, is not an Ethernet interface, or is a port of a bridge that kar does not manage"},
     {K(SWITCH), .refuses = "… is attached to another switch on …",
         .why = "another switch has the interface as its uplink, under an alternative name"},
+    {K(SWITCH), .refuses = "subnet … of … overlaps a network of …\nstatic lease … is an address of …",
+        .why = "guests would take addresses that the host has, or reaches through another interface"},
+    {K(SWITCH), .warns = "… has no outside interface …",
+        .why = "an entry of `nat_interfaces` names no interface of the node"},
     {K(SWITCH), .warns = "… can form a loop on …",
         .why = "a new object adopts a bridge, and leaves it with several uplinks and no STP, which it did not have before"},
     {K(SWITCH), .warns = "the addresses of … leave the untagged network on …",

@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "intent/ifname.h"
+#include "intent/kinds/addresses.h"
 #include "intent/kinds/guest_network.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/kinds/kind.h"
@@ -71,11 +72,66 @@ static void add_address(
     VEC_PUSH(&r->out->addrs, a);
 }
 
+/* An address of the host whose network overlaps that of the gateway. The rules know kar's own. */
+static const struct netaddr *overlapping_address(
+    const struct netstate *s, const struct object *o, const struct prefix *gateway)
+{
+    for (const struct netaddr *a = s->addrs.v; a < VEC_END(&s->addrs); a++) {
+        const struct prefix other = netaddr_subnet(a);
+        if (netaddr_is_ours(a) ||
+            !(prefix_contains(gateway, &other.ip) || prefix_contains(&other, &gateway->ip)))
+            continue;
+        const struct netif *l = netstate_link(s, a->link);
+        if (l != NULL && l != netstate_guest_bridge(s, o) && netif_uint(l, NA_UP) &&
+            !netstate_in_vrf(s, a->link))
+            return a;
+    }
+    return NULL;
+}
+
+static bool has_gateway(const struct netstate *s, const struct object *o, const struct prefix *p)
+{
+    const struct netif *l = netstate_link_of(s, &o->id, o->name);
+    ROWS_OF_LINK(s->addrs, i, l != NULL ? l->name : "")
+    if (prefix_cmp(&s->addrs.v[i].prefix, p) == 0)
+        return true;
+    return false;
+}
+
+bool switch_subnet_overlaps(const struct netstate *s, const struct object *o, const char *node,
+    bool only_new, struct err *e)
+{
+    char own[PREFIX_TEXT], other[PREFIX_TEXT];
+    struct prefix gateway;
+    for (uint8_t family = 4; switch_has_subnet(o) && family <= 6; family += 2) {
+        const struct netaddr *a = overlay_gateway(o, family, &gateway)
+                                      ? overlapping_address(s, o, &gateway)
+                                      : NULL;
+        if (a == NULL || (only_new && has_gateway(s, o, &gateway)))
+            continue;
+        const struct prefix subnet = prefix_network(&gateway);
+        err_set(e, ERR_ADDRESS_TAKEN,
+            what("subnet %s of %s overlaps a network of %s", prefix_format(&subnet, own),
+                TITLE_OF(o), node),
+            why("%s has %s, and the host reaches an address through only one of the two", a->link,
+                prefix_format(&a->prefix, other)),
+            fix("give the switch another subnet, or remove that address"));
+        return true;
+    }
+    return false;
+}
+
 static void render_gateway_addresses(struct renderer *r, const struct object *o, struct netif *l)
 {
+    struct err e;
     const struct mac mac = gateway_mac_of(&o->id);
     struct prefix gateway;
     netif_set_mac(l, &mac);
+    if (switch_subnet_overlaps(r->host->actual, o, r->host->node, true, &e)) {
+        r->notes->live = true;
+        render_note(r, o, RENDER_BLOCKED, e.code, e.what, e.why, &e.fix);
+        return;
+    }
     if (overlay_gateway(o, 4, &gateway))
         add_address(r, o, l->name, gateway);
     if (r->host->features->has[KF_IPV6] && overlay_gateway(o, 6, &gateway)) {
@@ -193,6 +249,38 @@ const struct netif *netstate_server_link(const struct netstate *s, const struct 
     char name[IFNAME_BYTES];
     return own_link(
         s, o, switch_has_service_link(o) ? ifname_of_service_link(&o->id, name) : o->name);
+}
+
+/* --- validation ------------------------------------------------------------------------------- */
+
+static bool host_uses(const struct here *h, const struct ip *ip)
+{
+    struct static_address own;
+    for (size_t i = 0; addresses_each(h->o, h->node, &i, &own);)
+        if (ip_cmp(&own.prefix.ip, ip) == 0)
+            return true;
+    const struct netaddr *a = map_get_str(&h->addresses, ip_format(ip, (char[IP_TEXT]){0}));
+    return a != NULL && !netstate_faces_guests(h->actual, a->link);
+}
+
+void switch_guests_validate(struct here *h)
+{
+    const struct value *names = object_value(h->o, "nat_interfaces", h->node);
+    struct static_lease lease;
+    struct err e;
+    if (switch_subnet_overlaps(h->actual, h->o, h->node, true, &e))
+        here_refuse(h, "/spec/subnet", e.code, e.what, e.why, &e.fix);
+    for (size_t i = 0; static_leases_each(h->o, &i, &lease);)
+        if (host_uses(h, &lease.address))
+            here_refuse(h, what("/spec/static_leases/%zu", lease.index), ERR_ADDRESS_TAKEN,
+                what("static lease %s is an address of %s",
+                    ip_format(&lease.address, (char[IP_TEXT]){0}), h->node),
+                why("the guest would cut the host off"), fix("give the lease another address"));
+    for (size_t i = 0; names != NULL && i < names->n; i++)
+        if (here_link(h, names->v[i]->s) == NULL)
+            here_advise(h, "/spec/nat_interfaces", ERR_REF_UNKNOWN,
+                what("%s has no outside interface %s", h->node, names->v[i]->s),
+                why("guests can use it only once it exists"), fix("check its name"));
 }
 
 /* --- all -------------------------------------------------------------------------------------- */

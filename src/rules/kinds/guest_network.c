@@ -232,7 +232,9 @@ void rule_switch_forwards(struct rules *r)
                                f.to_name)
                          : why("%s is not a guest's address in a subnet of the switch",
                                ip_format(&f.to, (char[IP_TEXT]){0})),
-            offer(f.to_name[0] ? fix("keep the lease of %s first, which makes it static", f.to_name)
+            offer(f.to_name[0] ? fix("keep the lease of %s first, which makes it static; to end "
+                                     "that lease, remove the forward first",
+                                     f.to_name)
                                : fix("use the address of a guest"),
                 action_call(NULL, "dhcp.leases", "network", r->o->name)));
     }

@@ -375,6 +375,18 @@ static const struct validate_case validate_cases[] = {
             "the host's addresses on a switch are in VLAN 1, which is no longer the native VLAN",
             "in the same change, move them to a VLAN with the parent lan and the tag 20; repeat with --yes"}}},
     {.change = "switch lan nodes=n1 uplink=eth1 vlan_filtering=true native_vlan=20"},
+    {.change = "switch guests nodes=n1 subnet=192.0.2.128/25 nat=true nat_interfaces=eht1", .says = {
+        {"address-taken", "/docs/0/spec/subnet",
+            "subnet 192.0.2.128/25 of switch n1/guests overlaps a network of n1",
+            "eth0 has 192.0.2.1/24, and the host reaches an address through only one of the two",
+            "give the switch another subnet, or remove that address"},
+        {"W ref-unknown", "/docs/0/spec/nat_interfaces",
+            "n1 has no outside interface eht1", "guests can use it only once it exists", "check its name"}}},
+    {.change = "switch lan nodes=n1 uplink=eth1 dhcp_range=192.0.2.100-192.0.2.199/24 "
+               "static_leases=mac=02:00:00:00:00:01,address=192.0.2.1", .says = {
+        {"address-taken", "/docs/0/spec/static_leases/0",
+            "static lease 192.0.2.1 is an address of n1", "the guest would cut the host off",
+            "give the lease another address"}}},
     {.given = "switch lan nodes=n1 uplink=eth1 adopt=true", .change = "port web nodes=n1 switch=lan mtu=1300",
         .state = "link eth1 nic up=1 master=lan\nlink lan bridge ours=A up=1 mtu=1500\naddr lan 192.0.2.1/24", .says = {
         {"W field-range", "/docs/0/spec/mtu",

@@ -1,5 +1,5 @@
-/* draft_leases.c: warns when a port or a static lease gets an address that another guest has by a
- * dynamic lease. Both would use it until that guest renews. */
+/* draft_leases.c: warns when a change takes an address from the guest that has a lease of it. The
+ * guest notices that only when it renews. */
 #include <string.h>
 
 #include "agent/draft/checks/checks.h"
@@ -29,6 +29,55 @@ static void check_address(const struct agent *a, struct draft *d, size_t op,
     err_at(w, "/docs/%zu", d->doc_of_op[op]);
 }
 
+struct losses {
+    struct map kept; /* MAC and IP addresses of the static leases after the change */
+    struct words guests;
+    size_t n;
+};
+
+struct lease_key {
+    struct mac mac;
+    struct ip address;
+};
+
+static void count_loss(struct losses *x, const struct lease_key *key, const char *name)
+{
+    if (map_get(&x->kept, key, sizeof(*key)))
+        return;
+    words_add(&x->guests, name[0] ? name : ip_format(&key->address, (char[IP_TEXT]){0}));
+    x->n++;
+}
+
+static void check_losses(const struct agent *a, struct draft *d, size_t op, const struct object *o)
+{
+    const struct lease_table *t = leases_of(a, &o->id);
+    const struct guest_lease *l;
+    struct losses x = {MAP_INIT};
+    struct static_lease s;
+    struct address_pool range;
+    if (!t)
+        return;
+    const bool has_range = lease_range_of(o, &range);
+    for (size_t i = 0; static_leases_each(o, &i, &s);)
+        map_set(&x.kept, &(struct lease_key){s.mac, s.address}, sizeof(struct lease_key), &x);
+    for (size_t i = 0; static_leases_each(intent_get(a->intent, &o->id), &i, &s);)
+        count_loss(&x, &(struct lease_key){s.mac, s.address}, s.name);
+    for (size_t i = 0; (l = lease_table_each(t, &i));)
+        if (!l->has_ended && l->port[0] && !(has_range && address_pool_has(&range, &l->address)))
+            count_loss(&x, &(struct lease_key){l->mac, l->address}, l->name);
+    map_done(&x.kept);
+    if (x.n == 0 || d->warnings.n >= ERRS_MAX)
+        return;
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_CONFIRM_NEEDED,
+        what("%zu %s of %s would end", x.n, x.n == 1 ? "lease" : "leases", TITLE_OF(o)),
+        why("the guests (%.200s) lose their names, and use their old addresses until they renew",
+            words_text(&x.guests)),
+        offer(fix("keep those leases, or restart the guests' DHCP clients after the change"),
+            action_call(NULL, "dhcp.leases", "network", o->name), action_repeat("yes")));
+    err_at(w, "/docs/%zu", d->doc_of_op[op]);
+}
+
 void draft_leases_warn(struct agent *a, struct draft *d)
 {
     struct static_lease fixed;
@@ -38,6 +87,7 @@ void draft_leases_warn(struct agent *a, struct draft *d)
         const struct object *o = d->change->ops[i].object;
         if (d->change->ops[i].type != OP_PUT)
             continue;
+        check_losses(a, d, i, o);
         for (size_t k = 0; static_leases_each(o, &k, &fixed);)
             check_address(a, d, i, o, &fixed.address, &fixed.mac);
         if (o->kind == KIND_PORT && port_ipv4(o, &ip))
