@@ -125,6 +125,10 @@ void rule_name_meant(struct rules *r)
 {
     const char *type = r->o->kind == KIND_PORT ? object_text(r->o, "type", r->node) : NULL;
     const struct site *site = rules_site(r, r->state);
+    const struct object *was = r->s->before;
+    if (K_SWITCHES & 1u << r->o->kind && was && strcmp(was->name, r->o->name) == 0 &&
+        intent_on_node(r->intents[BEFORE], was, r->node))
+        return; /* its VLANs have meant it all along */
     for (const struct user *u = NULL; (u = site_user(site, r->o->name, u));) {
         const struct subject *s = rules_subject(r, &u->by->id);
         bool speaks = (s && !s->before) || names_it_now(r, u, s); /* it is refused itself */

@@ -24,6 +24,11 @@ static const struct rules_case rules_silent_cases[] = {
     {"member-used", "bond up0 nodes=n1 members=eth1 address=10.0.0.1/24",
         "vlan storage nodes=n1 parent=up0 tag=110\nswitch lan nodes=n1 uplink=up0"},
     {"name", "switch lan nodes=n1", "route lan nodes=n1 to=10.20.0.0/16 via=10.0.1.1"},
+    {"name-meant", "switch lan nodes=n1 uplink=eth1 vlan_filtering=true\nvlan a nodes=n1 parent=lan tag=10\n"
+                   "vlan b nodes=n1 parent=lan tag=5 address=10.0.0.11/24",
+        "delete vlan b\nset switch lan address=10.0.0.11/24"},
+    {"name-meant", "switch lan nodes=n1 uplink=eth1 vlan_filtering=true\nvlan a nodes=n1 parent=lan tag=10\n"
+                   "vlan b nodes=n1 parent=lan tag=5", "delete vlan a\nset switch lan address=10.0.0.11/24"},
     /* What was deleted from under others can be made anew. */
     {"name-meant", "vlan storage nodes=n1 parent=up0 tag=110", "bond up0 nodes=n1 members=eth1"},
     {"name-meant", "overlay blue underlay=ends endpoints=node=n1;address=10.255.0.9", "loopback ends nodes=n1 address=10.255.0.1/32"},
