@@ -28,6 +28,7 @@ static const struct method_policy {
     {"cluster.leave", REQUEST_ONCE,
         .local = "a node that leaves no longer accepts the API token; karctl node remove works "
                  "remotely"},
+    {"dhcp.release", .class = REQUEST_ONCE},
     {"drift.take_host", REQUEST_ONCE, .node = "node"},
     {"drift.take_kar", REQUEST_ONCE, .node = "node"},
     {"host.accept_restore", REQUEST_ONCE, .local = "a restored node accepts no API token yet"},

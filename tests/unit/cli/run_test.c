@@ -580,9 +580,9 @@ static void a_watched_list_adds_what_changed(void **state)
     struct run r = run_line(&(struct run_around){.socket = k.path}, "karctl switch list -w");
     assert_int_equal(r.code, EXIT_UNREACHABLE);
     assert_string_equal(r.out,
-        "NAME  NODE  UPLINK  PORTS  MACS  ADDRESS  RX  TX  STATUS    REASON\n"
-        "br0   n1    -           -     -  -         -   -  active    -\n"
-        "br1   n1    -           -     -  -         -   -  applying  -\n");
+        "NAME  NODE  UPLINK  PORTS  MACS  ADDRESS  SUBNET  RX  TX  STATUS    REASON\n"
+        "br0   n1    -           -     -  -        -        -   -  active    -\n"
+        "br1   n1    -           -     -  -        -        -   -  applying  -\n");
     const char *watch = strstr(fake_asked(&k), "watch {}\n");
     assert_ptr_equal(watch, fake_asked(&k));
     run_done(&r);
@@ -611,19 +611,19 @@ static void a_watched_row_stands_below_its_titles(void **state)
     } cases[] = {
         {{WATCHED_ONCE, {"object.list", {UPLINK_IS("eth0")}},
              {"object.list", {UPLINK_IS("eth10"), FAKE_ENDS}}, {NULL}},
-            "NAME  NODE  UPLINK  PORTS  MACS  ADDRESS  RX  TX  STATUS  REASON\n"
-            "br0   n1    eth0        -     -  -         -   -  active  -\n"
-            "br0   n1    eth10       -     -  -         -   -  active  -\n"},
+            "NAME  NODE  UPLINK  PORTS  MACS  ADDRESS  SUBNET  RX  TX  STATUS  REASON\n"
+            "br0   n1    eth0        -     -  -        -        -   -  active  -\n"
+            "br0   n1    eth10       -     -  -        -        -   -  active  -\n"},
         {{WATCHED_ONCE, {"object.list", {UPLINK_IS("eth0")}},
              {"object.list", {UPLINK_IS("enp10s0"), FAKE_ENDS}}, {NULL}},
-            "NAME  NODE  UPLINK  PORTS  MACS  ADDRESS  RX  TX  STATUS  REASON\n"
-            "br0   n1    eth0        -     -  -         -   -  active  -\n"
-            "NAME  NODE  UPLINK   PORTS  MACS  ADDRESS  RX  TX  STATUS  REASON\n"
-            "br0   n1    enp10s0      -     -  -         -   -  active  -\n"},
+            "NAME  NODE  UPLINK  PORTS  MACS  ADDRESS  SUBNET  RX  TX  STATUS  REASON\n"
+            "br0   n1    eth0        -     -  -        -        -   -  active  -\n"
+            "NAME  NODE  UPLINK   PORTS  MACS  ADDRESS  SUBNET  RX  TX  STATUS  REASON\n"
+            "br0   n1    enp10s0      -     -  -        -        -   -  active  -\n"},
         {{WATCHED_ONCE, {"object.list", {"{\"id\":@,\"result\":{\"objects\":[]}}"}},
              {"object.list", {UPLINK_IS("eth0"), FAKE_ENDS}}, {NULL}},
-            "NAME  NODE  UPLINK  PORTS  MACS  ADDRESS  RX  TX  STATUS  REASON\n"
-            "br0   n1    eth0        -     -  -         -   -  active  -\n"},
+            "NAME  NODE  UPLINK  PORTS  MACS  ADDRESS  SUBNET  RX  TX  STATUS  REASON\n"
+            "br0   n1    eth0        -     -  -        -        -   -  active  -\n"},
     };
 
     (void)state;

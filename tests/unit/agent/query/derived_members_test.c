@@ -8,7 +8,8 @@
 #include "schema/document.h"
 
 static const char *const of_document[] = {"kind", "name", "nodes", "spec", "rev", "source", NULL};
-static const char *const hidden_from_projects[] = {"conflict", "pending", "member", NULL};
+static const char *const hidden_from_projects[] = {
+    "conflict", "pending", "member", "leases", "used_by", NULL};
 
 static bool is_among(const char *const *list, const char *member)
 {
