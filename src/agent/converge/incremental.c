@@ -234,15 +234,15 @@ void incremental_change(struct agent *a, const struct change *c)
         incremental_invalidate(a, a->founded ? FULL_LEDGER : FULL_MEMBERSHIP);
 }
 
-/* Adds the scope of an object that no noted change edits. false: it has none. */
-static bool note_object(struct agent *a, const object_id *id)
+/* Adds the scope of an object that no noted change edits, or returns why it has none. */
+static enum scope_limit note_object(struct agent *a, const object_id *id)
 {
     const struct scope_request q = request_of(a);
     struct change_scope scope;
-    if (object_scope_find(&q, NULL, id, &scope) || note_scope(a, &scope))
-        return false;
-    map_set(&a->converge->incremental->noted.changed, id->b, ID_BYTES, a);
-    return true;
+    enum scope_limit limit = object_scope_find(&q, NULL, id, &scope);
+    if (!limit && !(limit = note_scope(a, &scope)))
+        map_set(&a->converge->incremental->noted.changed, id->b, ID_BYTES, a);
+    return limit;
 }
 
 /* The change that deletes or edits the holder may arrive after the ledger entry. */
@@ -256,8 +256,8 @@ static void note_freed(struct agent *a, const struct claim *freed)
         return;
     if (intent_is_elsewhere(a->intent, o, a->node))
         n->elsewhere = true;
-    else if (!note_object(a, &o->id))
-        n->beyond = FULL_LEDGER;
+    else
+        n->beyond = render_reason_of(note_object(a, &o->id));
 }
 
 void incremental_slot(struct agent *a, const struct slot *s, const struct change *c)
@@ -419,7 +419,7 @@ static bool note_refreshed(struct agent *a)
     if (n->refreshed.n > SCOPE_OPS_MAX || a->amended)
         return false;
     for (size_t i = 0; map_each(&n->refreshed, &i, &id, NULL, NULL);)
-        if (!note_object(a, id))
+        if (note_object(a, id))
             return false;
     return take_scope(a);
 }
