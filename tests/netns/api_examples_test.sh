@@ -46,6 +46,7 @@ nodes_wire eth1
 nodes_wire eth2 198.51.100
 KARD_ROOT=$LAB_DIR/n1 helper_start
 KARD_ROOT=$LAB_DIR/n1 vale_start nsenter --net=/run/netns/n1 --
+guest_service_start "$LAB_DIR/n1" nsenter --net=/run/netns/n1 --
 for i in 1 2 3; do node_start $i; done
 for i in 1 2 3; do node_ready $i; done
 
@@ -81,6 +82,14 @@ change=$(result change)
 must 1 change.confirm '{"action": "prolong", "for_s": 300}'
 must 1 status '{}'
 example 1 change.confirm "{change: $change}"
+
+must 1 change.apply '{"docs": [{"kind": "switch", "name": "guests", "spec": {"subnet": "10.20.0.0/24"}}]}'
+ip -n n1 link add vnet0 up master guests type veth peer name web1 netns $$
+ip link set web1 up
+"$here/dhcp_guests.py" boot web1 >/dev/null
+until_none "a guest has a lease" lacks web1 node 1 lease list
+example 1 dhcp.leases
+example 1 dhcp.release
 
 example 1 node.pause
 must 1 status '{}'

@@ -11,6 +11,15 @@ here=$(dirname "$0")
 . "$here/nodes.sh"
 shopt -s extglob
 
+guest_network_test() { # these examples need running guests
+    case $command in
+    virsh* | incus*) echo tests/vm/guest_network_test.sh ;;
+    *overlay* | *firewall*) echo tests/netns/switch_policy_test.sh ;;
+    *office*) echo tests/netns/leases_test.sh ;;
+    *) echo tests/netns/nat_test.sh ;;
+    esac
+}
+
 # Says how to treat an example, by setting:
 #   tested_by the script that runs it; here it only has to parse
 #   missing   the row of tests/needs that no script provides; it still has to parse
@@ -22,6 +31,7 @@ shopt -s extglob
 # shellcheck disable=SC2016
 describe() {
     [[ $page != docs/remote.md ]] || { tested_by=tests/netns/remote_test.sh && return; }
+    [[ $page != docs/guest-networks.md ]] || { tested_by=$(guest_network_test) && return; }
     [[ $page != docs/bgp.md || $command != ip\ * ]] || { tested_by=tests/netns/bgp_recipes_test.sh && return; }
     [[ $page != docs/@(tenants|routers|firewalls|projects).md && $command != *@(acme|allow-https)* ]] || needs=vrf
     case $command in
@@ -39,6 +49,7 @@ describe() {
     docker\ * | podman\ * | incus\ *) tested_by=tests/vm/containers_test.sh ;;
     *--lost*) setup=lose_quorum node=n2 ;;
 
+    'karctl switch create guests'*--nat) tested_by=tests/vm/guest_network_test.sh ;;
     'karctl router create'*) setup=guest_services ;;
     'karctl project create'*)
         setup='guest_services &&

@@ -172,7 +172,10 @@ class Comparison:
         for path in sorted(self.host.paths):
             if switch := self.forbidding_switch(path):
                 yield f"policy: switch {switch} passes {' '.join(path)}"
-        served = [guest for guest in self.guests if (guest.bridge, "dhcp_range") in self.asked.policies]
+        # The address of a guarded port is outside the range's subnet, and its guest may use no other.
+        fixed = {(p.guest.serial, p.guest.bridge) for p in self.asked.ports.values() if p.stops == "spoofed"}
+        served = [guest for guest in self.guests if (guest.bridge, "dhcp_range") in self.asked.policies
+                  and (guest.serial, guest.bridge) not in fixed]
         excused = {guest.name for guest in served if self.is_reported(guest.bridge) or self.may_fail_closed(guest)}
         for name in sorted((self.host.offers ^ {guest.name for guest in served if guest.tag == 0}) - excused):
             yield f"policy: {name} gets {'an' if name in self.host.offers else 'no'} address by DHCP"
