@@ -21,7 +21,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     }
     for (size_t i = 0; map_each(&t.ports, &i, NULL, NULL, (void **)&port);)
         if ((s = table_segment(&t, &port->is.segment)))
-            FUZZ_CHECK(table_by_mac(&t, s, &port->is.mac) && table_by_name(&t, s, port->is.name));
+            FUZZ_CHECK(table_by_mac(&t, s, &port->is.mac) &&
+                       (!port->is.name[0] || table_by_name(&t, s, port->is.name)));
     for (size_t i = 0; map_each(&t.segments, &i, NULL, NULL, (void **)&s);)
         ra_write(s, false, &b);
     FUZZ_CHECK(b.n % 8 == 0);

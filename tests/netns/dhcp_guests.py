@@ -8,6 +8,7 @@
 Prints "MAC ADDRESS MILLISECONDS" for each lease. A client asks again every second, for PATIENCE_S
 seconds (60). Its host name is its interface's.
 """
+import contextlib
 import os
 import select
 import socket
@@ -45,7 +46,8 @@ class Client:
         udp = struct.pack("!4H", 68, 67, 8 + len(message), 0) + message
         header = struct.pack("!BBHIBBH4s4s", 0x45, 0, 20 + len(udp), 0, 64, 17, 0, bytes(4), b"\xff" * 4)
         header = header[:10] + checksum(header) + header[12:]
-        self.link.send(b"\xff" * 6 + self.source + struct.pack("!H", ETH_P_IP) + header + udp)
+        with contextlib.suppress(OSError):  # a full backlog drops it, like a network
+            self.link.send(b"\xff" * 6 + self.source + struct.pack("!H", ETH_P_IP) + header + udp)
 
     def receive(self, message):
         """Returns whether the client has its lease."""
