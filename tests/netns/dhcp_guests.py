@@ -18,6 +18,7 @@ import time
 
 DISCOVER, OFFER, REQUEST, ACK, NAK = 1, 2, 3, 5, 6
 ETH_P_IP = 0x0800
+BOOT_GAP_S = 0.01  # each broadcast takes a place in the backlog for every veth of its bridge
 
 
 def checksum(header):
@@ -65,7 +66,7 @@ def open_link(name):
     return link
 
 
-def run(clients):
+def run(clients, gap_s=0):
     waiting = {c.mac: c for c in clients}
     links = {c.link.fileno(): c.link for c in clients}
     poll = select.epoll()
@@ -76,6 +77,7 @@ def run(clients):
         if time.monotonic() >= ask_at:
             for client in waiting.values():
                 client.send(DISCOVER)
+                time.sleep(gap_s * (len(waiting) > 1))
             ask_at = time.monotonic() + 1
         for descriptor, _ in poll.poll(0.05):
             frame = links[descriptor].recv(2048)
@@ -87,7 +89,7 @@ def run(clients):
 
 def main(mode, *arguments):
     if mode == "boot":
-        run([Client(link, link.getsockname()[4]) for link in map(open_link, arguments)])
+        run([Client(link, link.getsockname()[4]) for link in map(open_link, arguments)], BOOT_GAP_S)
         return
     link = open_link(arguments[0])
     source = link.getsockname()[4] if mode == "forge" else None

@@ -330,6 +330,7 @@ static void probe_start(struct agent *a, struct lease_network *n)
     n->probe.done = on_probed;
     n->probe.wait_ms = link && link->kind == LINK_BRIDGE ? LOCAL_PROBE_MS : ARP_QUERY_MS;
     n->is_probed = n->probe.n > 0 && !a->opt.frames;
+    n->repeats_probe = a->opt.frames && link && link->kind != LINK_BRIDGE;
     if (n->probe.n > 0 && a->opt.frames)
         arp_query_start(a, &n->probe);
 }
@@ -438,8 +439,12 @@ void lease_requests_work(struct agent *a, struct lease_network *n)
     }
     if (has_new)
         locate(a, n);
-    if (n->is_probed)
+    if (n->is_probed && n->repeats_probe) {
+        n->is_probed = n->repeats_probe = false;
+        arp_query_start(a, &n->probe);
+    } else if (n->is_probed) {
         probe_end(a, n);
+    }
     if (n->is_here && n->probe.n == 0 && lease_requests_deadline(n) <= agent_now(a))
         probe_start(a, n);
 }

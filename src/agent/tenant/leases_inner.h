@@ -64,6 +64,7 @@ struct lease_network {
     struct map renewals;    /* MAC addresses whose interface is to be looked up */
     struct arp_query probe; /* n > 0: in progress, or done */
     bool is_probed;
+    bool repeats_probe;      /* the site's network may lose one */
     uint64_t last_grant;     /* the latest `commit` of its leases */
     time_ms check_at;        /* of expiry and `free` */
     time_ms server_probe_at; /* of the DHCP server's own address */
