@@ -111,6 +111,8 @@ check "and so they are" "$(on n1 ping -c 1 -W 1 -I 192.0.2.1 "$h" >/dev/null || 
 traces 0 "its DHCP server*the packet passes" c 198.51.100.100 udp/53
 traces 1 "no guest of switch guests answers for 10.20.0.99" a 10.20.0.99
 fix_opens far 203.0.113.1,81 203.0.113.254 a 81
+offers() { check_has "why offers $1" "$(node 1 why "${@:2}" -o json)" "\"id\": \"${1#*=}\""; } # action=ID, arguments
+offers action=open-interface a 192.0.2.50 80
 fix_opens a 192.0.2.50,80 a 192.0.2.50 80
 
 # --- ports of the host ---

@@ -7,6 +7,8 @@
         "port create a --switch web --address 10.1.0.11",                       \
         "port create b --switch web --address 10.1.0.12"
 
+#define GUESTS(options) "switch create guests --subnet 10.30.0.0/24" options
+
 static void many_rules(struct cluster *c, struct cnode *n)
 {
     struct buf command = BUF_INIT;
@@ -33,6 +35,9 @@ static const struct action_row rows[] = {
     {"add-exit", .nodes = 2, .setup = {TENANT("")}, .ask = "why a 203.0.113.9 443",
         .code = "blocked"},
     {"add-forward", .nodes = 2, .setup = {TENANT(" --exit host")}, .ask = "why 203.0.113.9 b 443",
+        .code = "blocked"},
+    {"add-nat", .setup = {GUESTS("")}, .ask = "why 10.30.0.5 203.0.113.9 443", .code = "blocked"},
+    {"end-isolation", .setup = {GUESTS(" --isolate")}, .ask = "why 10.30.0.5 10.30.0.6",
         .code = "blocked"},
 };
 ACTION_ROWS(rows)
