@@ -122,6 +122,10 @@ void rule_dhcp_range(struct rules *r)
         refuse_range(r, "dhcp_dns",
             why("guests get at most %d name servers", GUEST_DNS_SERVERS_MAX),
             "remove some of them");
+    if (r->o->kind == KIND_SWITCH && lease_range_of(r->o, &range) &&
+        object_uint(r->o, "ageing_s", NULL) == 0)
+        refuse_range(r, "ageing_s", "a switch that learns no MAC addresses can grant no leases",
+            "set ageing_s above 0");
     if (!dhcp_range_field(r->o, &range))
         return;
     if (range.first.family != 4)

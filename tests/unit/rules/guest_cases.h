@@ -46,6 +46,8 @@ static const struct rules_case rules_guest_cases[] = {
         {"field-range", "/docs/0/spec/dhcp_range"}}},
     {"dhcp-range", NULL, G_NAT "dhcp_range=10.30.0.100-10.30.0.199/24", .says = {
         {"field-range", "/docs/0/spec/dhcp_range"}}},
+    {"dhcp-range", NULL, G_NAT "ageing_s=0", .says = {
+        {"field-range", "/docs/0/spec/ageing_s"}}},
     {"dhcp-range-overlap", G_RANGE, "switch lan2 nodes=n2 uplink=eth1 dhcp_range=10.30.0.199-10.30.0.250/24", .says = {
         {"address-taken", "/docs/0/spec/dhcp_range"}}},
     {"dhcp-range-overlap", G_RANGE, "switch lan2 nodes=n2 uplink=eth1 dhcp_range=10.30.0.200-10.30.0.250/24"},
