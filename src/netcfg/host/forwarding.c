@@ -60,12 +60,17 @@ bool forwarding_is_borrowed(const struct forwarding_view *v, unsigned family)
            (row_of(v->actual, family) == NULL || saved(v, "all", attr_of(family)) != NULL);
 }
 
+bool forwarding_is_unused(const struct forwarding_view *v, unsigned family)
+{
+    return saved(v, "all", attr_of(family)) != NULL && row_of(v->desired, family) == NULL &&
+           row_of(v->actual, family) != NULL && !has_preserved_router(v->desired);
+}
+
 /* A program that has added a NAT bridge meanwhile found forwarding on, and relies on it. */
 bool forwarding_is_due_off(const struct forwarding_view *v, unsigned family)
 {
-    const struct loan *l = saved(v, "all", attr_of(family));
-    return l != NULL && row_of(v->desired, family) == NULL && row_of(v->actual, family) != NULL &&
-           !has_preserved_router(v->desired) && nat_bridges(v->actual) <= l->prior.u;
+    return forwarding_is_unused(v, family) &&
+           nat_bridges(v->actual) <= saved(v, "all", attr_of(family))->prior.u;
 }
 
 bool accept_ra_is_due_back(const struct forwarding_view *v, const struct netaccept_ra *have)

@@ -13,6 +13,8 @@ struct forwarding_view {
 
 /* Whether only routers need it, and it would be off without them. `desired` may be unsorted. */
 bool forwarding_is_borrowed(const struct forwarding_view *v, unsigned family);
+/* Whether kar has turned it on, and no longer needs it. */
+bool forwarding_is_unused(const struct forwarding_view *v, unsigned family);
 bool forwarding_is_due_off(const struct forwarding_view *v, unsigned family);
 /* Whether the interface is to get accept_ra=1 back. */
 bool accept_ra_is_due_back(const struct forwarding_view *v, const struct netaccept_ra *have);
