@@ -145,6 +145,8 @@ check_has "an address that is leased needs consent" "$(node 1 port create p --no
     --address "$(leases 2 'select(.name == "d4") | .address')" 2>&1)" "is leased"
 check_has "a node's address is no static lease" "$(node 1 switch set lan --address n1=10.20.0.2/24 --dry-run \
     --static-lease mac=52:54:00:00:00:09,address=10.20.0.2 2>&1)" "static lease 10.20.0.2 is an address of n1"
+check_has "kar says that it has not probed one" "$(node 1 switch add-lease lan --dry-run \
+    --static-lease mac=52:54:00:00:00:09,address=10.20.0.11 2>&1)" "static lease 10.20.0.11 of switch lan is not checked"
 must 1 lease release d4
 must 1 lease release d1
 until_is "both kinds of lease can be released anywhere" 0 lease_count 2

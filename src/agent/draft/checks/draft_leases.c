@@ -78,6 +78,30 @@ static void check_losses(const struct agent *a, struct draft *d, size_t op, cons
     err_at(w, "/docs/%zu", d->doc_of_op[op]);
 }
 
+/* Only the addresses of dynamic leases are probed. Names the first new one of the others. */
+static void note_unprobed(const struct agent *a, struct draft *d, const struct object *o)
+{
+    const struct lease_table *t = leases_of(a, &o->id);
+    struct map known = MAP_INIT;
+    struct static_lease s;
+    bool is_new = false;
+    for (size_t i = 0; static_leases_each(intent_get(a->intent, &o->id), &i, &s);)
+        map_set(&known, &s.address, sizeof(s.address), &known);
+    for (size_t i = 0; !is_new && static_leases_each(o, &i, &s);)
+        is_new = !map_get(&known, &s.address, sizeof(s.address)) &&
+                 !(t && lease_by_address(t, &s.address));
+    map_done(&known);
+    if (!is_new || d->warnings.n >= ERRS_MAX)
+        return;
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_ADDRESS_TAKEN,
+        what("static lease %s of %s is not checked", ip_format(&s.address, (char[IP_TEXT]){0}),
+            TITLE_OF(o)),
+        why("if a machine behind the uplink has this address, the guest will cut it off"),
+        fix("make sure that the address is unused"));
+    err_detail(w, DETAIL_ADVISORY);
+}
+
 void draft_leases_warn(struct agent *a, struct draft *d)
 {
     struct static_lease fixed;
@@ -88,6 +112,8 @@ void draft_leases_warn(struct agent *a, struct draft *d)
         if (d->change->ops[i].type != OP_PUT)
             continue;
         check_losses(a, d, i, o);
+        if (switch_has_service_link(o))
+            note_unprobed(a, d, o);
         for (size_t k = 0; static_leases_each(o, &k, &fixed);)
             check_address(a, d, i, o, &fixed.address, &fixed.mac);
         if (o->kind == KIND_PORT && port_ipv4(o, &ip))
