@@ -44,6 +44,8 @@ enum condition {
     COND_UNCONVERGED,      /* the node is not converged, although the kernel may be */
     COND_BACK_END_DIFFERS, /* a back end outside the kernel may differ from the configuration */
     COND_BACK_END_UNSEEN,  /* one has yet to report what it has */
+    COND_BACK_END_USED,    /* one may have ports that kar has created since the host booted */
+    COND_BACK_END_NEWER,   /* when kard started, one had a port that the database has never had */
 };
 
 struct startup {

@@ -177,6 +177,84 @@ scenario_unreplicated_memif() {
     until_none "then the port is removed" ls "$sockets"
 }
 
+# kar configures nothing on n2 but a fast switch.
+fast_cluster() {
+    sockets=$KARD_ROOT/run/kard-vale/ports
+    nodes_make 2
+    vale_start
+    echo "vale_dir: ${sockets%/*}" >>"$LAB_DIR/n2/etc/kard/kard.yaml"
+    nodes_join
+    must 2 vale create fast
+    settled "the cluster is ready"
+}
+memif_guest() {
+    must 2 port create app --vale fast --type memif
+    "${KARD%/*}/karvale-ping" "$sockets/app.sock" --answer >/dev/null 2>&1 &
+    memif_pid=$!
+    until_none "the guest connects" lacks '"connected"' node 2 port show app -o json
+}
+memif_holds() { # the reason for the wait, the guest's name in the status
+    until_is "the node waits" "$1" waits_for 2
+    check_has "the status names the guest" "$(node 2 status)" "unchanged to keep: $2"
+    check "its port stays" "$(ls "$sockets")" app.sock
+    kill "$memif_pid"
+    until_is "the wait ends when it has stopped" nothing waits_for 2
+    until_none "then the port is removed" ls "$sockets"
+}
+
+scenario_fast_switch_only() {
+    fast_cluster
+    stop 1
+    memif_guest
+    damage 2
+    start 1 && start 2
+    memif_holds unknown-guests app
+}
+
+scenario_fast_switch_old_database() {
+    fast_cluster
+    stop 1 && stop 2 && cp "$(dir 2)/kard.mdb" "$LAB_DIR/old.mdb" && start 2
+    memif_guest
+    stop 2 && cp "$LAB_DIR/old.mdb" "$(dir 2)/kard.mdb"
+    start 1 && start 2
+    memif_holds unknown-guests app
+}
+
+scenario_fast_switch_rejoin() {
+    fast_cluster
+    memif_guest
+    must 2 leave --force
+    check_has "join warns" "$(node 2 join "$(token 1)" 2>&1 </dev/null)" "unchanged to keep: guest app"
+    memif_holds leftovers "guest app"
+}
+
+scenario_fast_switch_veth() {
+    fast_cluster
+    must 2 port create vm --vale fast --type veth
+    ip netns add vm && ip -n n2 link set vm-gst netns vm name eth0 && ip -n vm link set eth0 up
+    stop 2
+    rm "$(dir 2)/kard.mdb" "$(dir 2)/identity"
+    start 2
+    check_has "join warns" "$(node 2 join "$(token 1)" --name spare --yes 2>&1)" "unchanged to keep: guest vm"
+    check "the interface stays" "$(ifname_of vm -n n2)" vm
+    ip -n vm link set eth0 down
+    until_is "the wait ends when the guest has stopped" nothing waits_for 2
+}
+
+# An interface that kar has not created has no ownership tag.
+scenario_fast_switch_existing() {
+    fast_cluster
+    stop 1
+    ip netns add vm && ip -n n2 link add vm up type veth peer name eth0 netns vm && ip -n vm link set eth0 up
+    must 2 port create vm --vale fast --type existing
+    damage 2
+    start 1 && start 2
+    until_is "the node waits" unknown-guests waits_for 2
+    check_has "the status names the guest" "$(node 2 status)" "unchanged to keep: vm"
+    ip -n vm link set eth0 down
+    until_is "the wait ends when the guest has stopped" nothing waits_for 2
+}
+
 scenario_crashes() {
     cluster 3
     flow_start c3 "$peer"

@@ -17,12 +17,14 @@
 #include "intent/ifname.h"
 #include "intent/kinds/vale.h"
 #include "intent/words.h"
+#include "netcfg/state/link_title.h"
 #include "schema/action.h"
 
 struct agent_vale {
     struct vale_order order;
     struct vale_report report;
     struct map states; /* object id → struct judged */
+    bool was_used;     /* an order since kard started had a port; also in a former cluster */
 };
 
 struct judged {
@@ -204,6 +206,7 @@ static void agent_vale_rest(struct agent *a)
     } else {
         vale_layout_done(&before->layout);
         *before = after;
+        a->vale->was_used |= after.layout.ports.n > 0;
         if (a->opt.vale)
             a->opt.vale->order(a->opt.vale->ctx, before);
     }
@@ -321,24 +324,57 @@ static bool differs(const struct agent *a)
     return n > 0;
 }
 
+/* A member leaves the items of another cluster alone. Any other node may yet join that cluster. */
+static const struct vale_layout *inherited(const struct agent *a)
+{
+    static const struct vale_layout none;
+    const struct vale_order *o = a->opt.vale ? a->opt.vale->inherited : NULL;
+    return o && (!a->founded || ID_EQ(&o->cluster, &a->identity.cluster)) ? &o->layout : &none;
+}
+
+/* Records from before 0.5 have no object ids. */
+static bool has_unknown_port(const struct agent *a, const struct vale_layout *l)
+{
+    for (size_t i = 0; i < l->n; i++)
+        if (l->v[i].role != VALE_ROLE_SWITCH && !ID_IS_ZERO(&l->v[i].object) &&
+            leftover_owner_is_unknown(a, &l->v[i].object))
+            return true;
+    return false;
+}
+
 static bool reports(const struct agent *a, enum condition c)
 {
     const struct agent_vale *v = a->vale;
+    if (c == COND_BACK_END_USED)
+        return v->was_used || inherited(a)->ports.n > 0;
+    if (c == COND_BACK_END_NEWER)
+        return has_unknown_port(a, inherited(a));
     if (c == COND_BACK_END_UNSEEN)
         return a->opt.vale && (v->report.number != v->order.number ||
                                   !ID_EQ(&v->order.cluster, &a->identity.cluster));
     return c == COND_BACK_END_DIFFERS && (vale_is_busy(a) || differs(a));
 }
 
-/* Guests on other ports have an interface, by which the kernel shows them. */
+/* The back end reports a port with an interface as connected even without a guest, so its carrier
+ * decides. netmap does not report whether a persistent port is in use, so each one counts. */
 static void leftover_guests(const struct agent *a, bool only_unknown, struct words *ret)
 {
     const struct vale_layout *l = &a->vale->report.leftover;
-    for (const struct vale_item *x = l->v; x < VEC_END(l); x++)
-        if (x->role == VALE_ROLE_GUEST && x->port.type != VALE_NETDEV &&
-            x->outcome.state == VALE_CONNECTED &&
-            (!only_unknown || leftover_owner_is_unknown(a, &x->object)))
-            words_add(ret, what("%s%s", only_unknown ? "" : "guest ", x->port.name));
+    const char *prefix = only_unknown ? "" : "guest ";
+    for (const struct vale_item *x = l->v; x < VEC_END(l); x++) {
+        if (x->role == VALE_ROLE_SWITCH || x->role == VALE_ROLE_PARENT ||
+            (only_unknown && !leftover_owner_is_unknown(a, &x->object)))
+            continue;
+        if (x->role == VALE_ROLE_PERSISTENT || x->port.type != VALE_NETDEV) {
+            if (x->outcome.state == VALE_CONNECTED)
+                words_add(ret, what("%s%s", prefix, x->port.name));
+            continue;
+        }
+        const struct netif *link = netstate_link(converge_last_actual(a), x->port.name);
+        bool is_listed = only_unknown && leftover_is_unknown(a, link); /* by the caller */
+        if (link && link->index == x->port.ifindex && leftover_is_running_guest(link) && !is_listed)
+            words_add(ret, what("%s%s", prefix, NETIF_TITLE(link)));
+    }
 }
 
 METRIC(vale_port_dirty_logging, gauge, "name switch",

@@ -32,6 +32,9 @@ struct vale_driver {
     /* Appends at most `max` of an embedded switch's {mac, port, age_s} to the list `to`, and
      * returns how many the switch has. Errors: ERR_UNREACHABLE, ERR_TIMEOUT, ERR_NOT_FOUND. */
     int (*macs)(void *ctx, const char *vale, size_t max, struct value *to, struct err *e);
+    /* The items that an earlier kard created since the host booted, and their cluster; or NULL.
+     * Unlike a report, this is available before the first order. It never changes. */
+    const struct vale_order *inherited;
 };
 
 #endif

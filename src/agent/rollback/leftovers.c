@@ -16,9 +16,9 @@ static bool is_tagged(const struct netif *l)
     return l && !ID_IS_ZERO(&l->owner) && (l->ours || netmark_alias(l->alias));
 }
 
-bool leftovers_exist(const struct netstate *s, bool any_cluster)
+bool leftovers_exist(const struct agent *a, const struct netstate *s, bool any_cluster)
 {
-    bool is = false;
+    bool is = components_report(a, COND_BACK_END_USED);
     for (size_t i = 0; i < s->links.n; i++)
         is |= s->links.v[i].ours || (any_cluster && is_tagged(&s->links.v[i]));
     for (size_t i = 0; i < s->addrs.n; i++)
@@ -50,7 +50,7 @@ static const struct netif *master_of(const struct netstate *s, const struct neti
     return netstate_link(s, netif_name(l, NA_MASTER));
 }
 
-static bool is_running_guest(const struct netif *l)
+bool leftover_is_running_guest(const struct netif *l)
 {
     return l->carrier && !netif_is_internal(l) &&
            (l->kind == LINK_TAP || (l->kind == LINK_VETH && l->peer_netns));
@@ -60,7 +60,7 @@ void leftovers_unknown_guests(const struct agent *a, struct words *ret)
 {
     const struct netstate *s = converge_last_actual(a);
     for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
-        if (is_running_guest(l) &&
+        if (leftover_is_running_guest(l) &&
             (leftover_is_unknown(a, l) || leftover_is_unknown(a, master_of(s, l))))
             words_add(ret, NETIF_TITLE(l));
     FOR_COMPONENTS (a, c, leftover_guests)
@@ -101,7 +101,7 @@ static void add_guests(const struct agent *a, const struct plan *p, struct words
             map_set_str(&touched, kop_link(op), op);
     }
     for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
-        if (is_running_guest(l) && master_of(s, l) &&
+        if (leftover_is_running_guest(l) && master_of(s, l) &&
             (map_get_str(&touched, l->name) ||
                 (any && (is_orphan(a, l) || is_orphan(a, master_of(s, l))))))
             words_add(ret, what("guest %s", NETIF_TITLE(l)));

@@ -6,13 +6,15 @@
 #include "agent/state.h"
 #include "intent/words.h"
 
-/* Whether kar has configured anything in this kernel, for this cluster or, with `any_cluster`, for
- * another one. */
-bool leftovers_exist(const struct netstate *s, bool any_cluster);
+/* Whether kar has configured anything in this kernel or a port in a back end, for this cluster or,
+ * with `any_cluster`, for another one. */
+bool leftovers_exist(const struct agent *a, const struct netstate *s, bool any_cluster);
 /* Whether no change in the database has created the link's object. A change is stored before it is
  * applied, so such a link shows that the database is old. `l` may be NULL. */
 bool leftover_is_unknown(const struct agent *a, const struct netif *l);
 bool leftover_owner_is_unknown(const struct agent *a, const object_id *owner);
+/* Whether the link is a guest's TAP or veth, and has a carrier. */
+bool leftover_is_running_guest(const struct netif *l);
 
 /* The running guests whose port or network is unknown. */
 void leftovers_unknown_guests(const struct agent *a, struct words *ret);

@@ -92,7 +92,7 @@ static void recovery_start(struct agent *a, struct startup *s)
     struct store_batch b = {0};
     if (!a->founded)
         return;
-    if (!leftovers_exist(actual, x->entering)) {
+    if (!leftovers_exist(a, actual, x->entering)) {
         if (x->marked && agent_boot(a)[0])
             meta_put(&b, META_RESTORED, agent_boot(a), strlen(agent_boot(a)));
         if (x->entering)
@@ -104,7 +104,8 @@ static void recovery_start(struct agent *a, struct startup *s)
     } else if (x->entering) {
         x->waits = WAITS_CHECK;
     } else if ((a->opt.restored && !x->built_here) ||
-               (members_count(a->members) > 1 && !a->join.told && has_unknown_link(a, actual))) {
+               (members_count(a->members) > 1 && !a->join.told &&
+                   (has_unknown_link(a, actual) || components_report(a, COND_BACK_END_NEWER)))) {
         x->waits = WAITS_RESTORED;
         agent_log(a, LOG_NOTE,
             "the database may be older than the running network, which is left unchanged until "
@@ -117,7 +118,7 @@ void recovery_enter(struct agent *a, struct store_batch *b)
 {
     const struct netstate *actual = converge_last_actual(a);
     a->opt.restored = false; /* the identity is new */
-    a->recovery->entering = actual && leftovers_exist(actual, true);
+    a->recovery->entering = actual && leftovers_exist(a, actual, true);
     a->recovery->waits = a->recovery->entering ? WAITS_CHECK : WAITS_NOT;
     if (a->recovery->entering)
         meta_put(b, META_ENTERING, "-", 1);

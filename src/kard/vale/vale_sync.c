@@ -72,19 +72,37 @@ static struct value *record_owner(const struct vale_sync *s)
     return value_printf("%s %s", ID_TEXT(&s->order.cluster), s->opt.boot);
 }
 
+/* NULL: the file is missing or unreadable. */
+static struct value *record_read(const struct vale_sync *s)
+{
+    struct buf text = BUF_INIT;
+    struct value *v = NULL;
+    bool valid = file_read(s->opt.record, RECORD_BYTES_MAX, &text, NULL) == 0 &&
+                 value_from_json(buf_cstr(&text), text.n, &v, NULL) == 0;
+    buf_done(&text);
+    return valid ? v : NULL;
+}
+
 /* Before the first order the cluster is not known. */
 static void record_load(struct vale_sync *s)
 {
-    struct buf text = BUF_INIT;
-    struct value *v = NULL, *owner = record_owner(s);
+    struct value *v = record_read(s), *owner = record_owner(s);
     vale_layout_done(&s->recorded);
-    if (file_read(s->opt.record, RECORD_BYTES_MAX, &text, NULL) == 0 &&
-        value_from_json(buf_cstr(&text), text.n, &v, NULL) == 0 &&
-        (s->order.number == 0 || value_equal(value_get(v, "owner"), owner)))
+    if (v && (s->order.number == 0 || value_equal(value_get(v, "owner"), owner)))
         vale_layout_from_value(value_get(v, "items"), &s->recorded);
     value_free(owner);
     value_free(v);
-    buf_done(&text);
+}
+
+void vale_sync_inherited(const struct vale_sync *s, struct vale_order *ret)
+{
+    struct value *v = record_read(s);
+    const char *owner = value_get_text(v, "owner"), *space = owner ? strchr(owner, ' ') : NULL;
+    *ret = (struct vale_order){0};
+    if (space && strcmp(space + 1, s->opt.boot) == 0 &&
+        hex_decode(what("%.*s", (int)(space - owner), owner), ret->cluster.b, ID_BYTES) >= 0)
+        vale_layout_from_value(value_get(v, "items"), &ret->layout);
+    value_free(v);
 }
 
 /* A full disk does not keep guests from their network: the write is retried. Nor does a hung one:

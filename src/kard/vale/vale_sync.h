@@ -16,6 +16,8 @@ struct vale_sync;
 struct vale_sync *vale_sync_new(const struct vale_sync_options *opt, struct vale_meter *meter);
 /* The back ends stay as they are. */
 void vale_sync_free(struct vale_sync *s);
+/* Reads the recorded items and their cluster, if they are of this boot. ret is the caller's. */
+void vale_sync_inherited(const struct vale_sync *s, struct vale_order *ret);
 /* Takes the order's layout over. */
 void vale_sync_order(struct vale_sync *s, struct vale_order *order);
 /* Looks, removes, makes. true: something is new, and ret is the caller's. */

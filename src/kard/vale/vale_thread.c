@@ -21,6 +21,7 @@ enum { EVENT_GAP_MS = 20 }; /* a guest that reconnects without end must not keep
 
 struct vale_thread {
     struct vale_driver driver;
+    struct vale_order inherited;
     struct vale_sync *sync; /* the thread's */
     struct vale_meter *meter;
     pthread_t thread;
@@ -134,6 +135,7 @@ static void thread_free(struct vale_thread *t)
 {
     vale_sync_free(t->sync);
     vale_meter_free(t->meter);
+    vale_layout_done(&t->inherited.layout);
     vale_layout_done(&t->report.layout);
     vale_layout_done(&t->report.leftover);
     fds_close(&(struct fds){.v = {t->ordered, t->reported}, .n = 2});
@@ -145,9 +147,11 @@ int vale_thread_open(const struct vale_sync_options *opt, struct vale_thread **r
 {
     struct vale_thread *t = MEM_NEW(struct vale_thread);
     sigset_t all, before;
-    t->driver = (struct vale_driver){t, opt->dir, give_order, take_report, check, traffic, macs};
+    t->driver = (struct vale_driver){
+        t, opt->dir, give_order, take_report, check, traffic, macs, &t->inherited};
     t->meter = vale_meter_new();
     t->sync = vale_sync_new(opt, t->meter);
+    vale_sync_inherited(t->sync, &t->inherited);
     pthread_mutex_init(&t->lock, NULL);
     t->ordered = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     t->reported = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

@@ -149,24 +149,25 @@ static void fast_traffic(void *ctx, const char *port, struct value *to)
     (void)ctx, (void)port, (void)to;
 }
 
-static void a_vhost_user_guest_that_nobody_knows_holds_the_node(void **state)
+/* `docs` create the port vm1 on n3, where kar configures nothing else. */
+static void expect_unknown_guest_to_hold_the_node(const char *docs, bool restored)
 {
+    static struct vale_order inherited;
     static const struct vale_driver driver = {
-        NULL, "/run/kar-vale", fast_order, fast_report, fast_check, fast_traffic};
+        NULL, "/run/kar-vale", fast_order, fast_report, fast_check, fast_traffic, NULL, &inherited};
     struct node *n3 = &c.node[RESTORED];
-    (void)state;
-    make_switch(RESTORED, "lan");
+    inherited = (struct vale_order){0};
     n3->t.vale = &driver;
     struct store *backup = backup_make(n3);
     pass(5000);
     n3->cut = fast.guest_runs = true;
     pass(15000);
-    does(RESTORED, "change.apply",
-        "{'yes':true,'wait':false,'docs':[{'kind':'vale','name':'fast','nodes':'n3'},{'kind':"
-        "'port','name':'vm1','nodes':'n3','spec':{'vale':'fast','type':'vhost-user'}}]}");
+    does(RESTORED, "change.apply", docs);
     pass(5000);
     assert_non_null(vale_layout_port(&fast.has, "vm1"));
-    n3->t.restored = true;
+    inherited.cluster = n3->t.agent->identity.cluster;
+    vale_layout_copy(&inherited.layout, &fast.has);
+    n3->t.restored = restored;
     backup_put_back(n3, backup);
     n3->cut = false;
     pass(30000);
@@ -179,6 +180,30 @@ static void a_vhost_user_guest_that_nobody_knows_holds_the_node(void **state)
     assert_int_equal(fast.has.n, 0);
     vale_layout_done(&fast.has);
     vale_layout_done(&fast.order.layout);
+    vale_layout_done(&inherited.layout);
+}
+
+#define FAST_PORT(backend, type)                                                                \
+    "{'yes':true,'wait':false,'docs':[{'kind':'vale','name':'fast','nodes':'n3','spec':{"       \
+    "'backend':'" backend "'}},{'kind':'port','name':'vm1','nodes':'n3','spec':{'vale':'fast'," \
+    "'type':'" type "'}}]}"
+
+static void a_vhost_user_guest_that_nobody_knows_holds_the_node(void **state)
+{
+    (void)state;
+    expect_unknown_guest_to_hold_the_node(FAST_PORT("embedded", "vhost-user"), true);
+}
+
+static void an_unknown_fast_port_shows_that_the_database_is_old(void **state)
+{
+    (void)state;
+    expect_unknown_guest_to_hold_the_node(FAST_PORT("embedded", "vhost-user"), false);
+}
+
+static void an_unknown_netmap_port_holds_the_node(void **state)
+{
+    (void)state;
+    expect_unknown_guest_to_hold_the_node(FAST_PORT("netmap", "netmap"), true);
 }
 
 /* Nobody could tell it yet what it lacks. */
@@ -369,6 +394,8 @@ int main(void)
         THREE(what_came_after_the_backup_comes_back),
         THREE(a_peer_that_is_behind_does_not_end_the_wait),
         THREE(a_vhost_user_guest_that_nobody_knows_holds_the_node),
+        THREE(an_unknown_fast_port_shows_that_the_database_is_old),
+        THREE(an_unknown_netmap_port_holds_the_node),
         THREE(a_change_made_before_others_were_heard_counts),
         THREE(a_restart_opens_no_stream),
         THREE(who_agreed_before_a_removal_is_asked_again),
