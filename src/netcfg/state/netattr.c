@@ -52,10 +52,10 @@ const struct netattr_info netattrs[NA_COUNT] = {
         NA_BR_VLAN_DEFAULT_PVID, "bridge.vlan_default_pvid", W_U16, IFLA_BR_VLAN_DEFAULT_PVID, 0),
     BRIDGE(NA_BR_MCAST_SNOOPING, "bridge.mcast_snooping", W_U8, IFLA_BR_MCAST_SNOOPING,
         NETATTR_OPTIONAL),
-    BRIDGE(
-        NA_BR_MCAST_QUERIER, "bridge.mcast_querier", W_U8, IFLA_BR_MCAST_QUERIER, NETATTR_OPTIONAL),
+    BRIDGE(NA_BR_MCAST_QUERIER, "bridge.mcast_querier", W_U8, IFLA_BR_MCAST_QUERIER,
+        NETATTR_OPTIONAL | NETATTR_SINCE_0_5),
     BRIDGE(NA_BR_MCAST_QUERIER_TIMEOUT, "bridge.mcast_querier_interval", W_U64,
-        IFLA_BR_MCAST_QUERIER_INTVL, NETATTR_OPTIONAL),
+        IFLA_BR_MCAST_QUERIER_INTVL, NETATTR_OPTIONAL | NETATTR_SINCE_0_5),
     BRIDGE(NA_BR_MCAST_IGMP_VERSION, "bridge.mcast_igmp_version", W_U8, IFLA_BR_MCAST_IGMP_VERSION,
         NETATTR_OPTIONAL | NETATTR_SINCE_0_5),
     BRIDGE(NA_BR_MCAST_MLD_VERSION, "bridge.mcast_mld_version", W_U8, IFLA_BR_MCAST_MLD_VERSION,
@@ -119,7 +119,7 @@ const struct netattr_info netattrs[NA_COUNT] = {
     PORT(NA_PORT_ISOLATED, "port.isolated", IFLA_BRPORT_ISOLATED),
     PORT(NA_PORT_HAIRPIN, "port.hairpin", IFLA_BRPORT_MODE),
     ROW(NA_PORT_MCAST_ROUTER, "port.mcast_router", LINK_OTHER, AT_PORT, W_U8,
-        IFLA_BRPORT_MULTICAST_ROUTER, 0, NETATTR_OPTIONAL),
+        IFLA_BRPORT_MULTICAST_ROUTER, 0, NETATTR_OPTIONAL | NETATTR_SINCE_0_5),
 };
 
 #define SHARED(a, k, w, n, n6)                                                                   \

@@ -70,9 +70,34 @@ static void a_newer_attribute_is_stored_apart(void **state)
     value_free(stored);
 }
 
+static const char attributes_of_0_4[] =
+    " up mtu mac master parent addrgenmode vlan.id vlan.protocol bridge.stp bridge.priority "
+    "bridge.forward_delay bridge.hello bridge.max_age bridge.ageing bridge.vlan_filtering "
+    "bridge.vlan_default_pvid bridge.mcast_snooping bridge.fdb_max_learned vxlan.id "
+    "vxlan.local vxlan.port vxlan.ttl vxlan.tos vxlan.learning vxlan.ageing vxlan.limit "
+    "vxlan.udp_csum vxlan.remote vxlan.source_ports gre.ttl gre.tos tun.owner tun.multi_queue "
+    "tun.vnet_hdr veth.peer veth.peer_mac bond.mode bond.hash_policy bond.lacp_active "
+    "bond.lacp_rate bond.min_links bond.miimon bond.updelay bond.downdelay bond.arp_interval "
+    "bond.arp_ip_target bond.arp_validate bond.primary vrf.table port.learning port.flood "
+    "port.neigh_suppress port.isolated port.hairpin ";
+
+static void every_attribute_that_0_4_lacks_is_marked(void **state)
+{
+    (void)state;
+    for (enum netattr a = 0; a < NA_COUNT; a++) {
+        char word[64];
+        snprintf(word, sizeof(word), " %s ", netattrs[a].name);
+        bool is_known = strstr(attributes_of_0_4, word) != NULL;
+        bool is_marked = netattrs[a].flags & NETATTR_SINCE_0_5;
+        if (is_known == is_marked)
+            fail_msg("%s must %shave NETATTR_SINCE_0_5", netattrs[a].name, is_known ? "not " : "");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(an_old_journal_is_replayed),
-        cmocka_unit_test(a_newer_attribute_is_stored_apart)};
+        cmocka_unit_test(a_newer_attribute_is_stored_apart),
+        cmocka_unit_test(every_attribute_that_0_4_lacks_is_marked)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
