@@ -35,6 +35,17 @@ static bool is_used(const struct agent *a, const struct object *o, const struct 
     return false;
 }
 
+/* The kernel deletes an interface with its parent, and kard cannot see one that was created in a
+ * container. */
+static const char *advice_for(const struct object *o, const struct kop *op)
+{
+    if (op->type == KOP_LINK_DELETE && (o->kind == KIND_BOND || o->kind == KIND_VLAN))
+        return "continue if a short interruption of its traffic is acceptable, and then restart "
+               "the "
+               "containers that have a VLAN, ipvlan or macvlan on it, which the kernel deletes";
+    return "continue if a short interruption of its traffic is acceptable";
+}
+
 /* One warning per interrupted object of the change, however many operations that takes. Drift
  * repairs of other objects in the same plan need no consent. */
 void interruptions_warn(struct agent *a, struct draft *d, struct draft_plan *p)
@@ -62,8 +73,7 @@ void interruptions_warn(struct agent *a, struct draft *d, struct draft_plan *p)
         err_set(w, ERR_CONFIRM_NEEDED, what("%s is interrupted", object_title(o, title)),
             op->type == KOP_LINK_SET ? op->reason
                                      : why("%s: %s", KOP_DESCRIBE(op, actual), op->reason),
-            offer(fix("continue if a short interruption of its traffic is acceptable"),
-                action_repeat("yes")));
+            offer(fix("%s", advice_for(o, op)), action_repeat("yes")));
         err_at(w, "/docs/%zu", (size_t)doc - 1);
     }
     map_done(&docs);
