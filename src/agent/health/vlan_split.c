@@ -110,8 +110,7 @@ void vlan_split_explain(const struct agent *a, const struct vlan_split *s, unsig
         what("VLAN %u is split: %s reaches some nodes on it, but not %s and %s", tag, a->node,
             members_name(a->members, &s->called[0]), members_name(a->members, &s->called[1])),
         why("they are alive and report no other fault, so a trunk between two switches probably "
-            "lacks "
-            "the VLAN; more nodes may be affected"),
+            "lacks the VLAN; more nodes may be affected"),
         offer(fix("allow VLAN %u on the trunks between these nodes; if the networks are separate "
                   "on purpose, create a VLAN object for each",
                   tag),

@@ -41,8 +41,7 @@ static const char *advice_for(const struct object *o, const struct kop *op)
 {
     if (op->type == KOP_LINK_DELETE && (o->kind == KIND_BOND || o->kind == KIND_VLAN))
         return "continue if a short interruption of its traffic is acceptable, and then restart "
-               "the "
-               "containers that have a VLAN, ipvlan or macvlan on it, which the kernel deletes";
+               "the containers that have a VLAN, ipvlan or macvlan on it, which the kernel deletes";
     return "continue if a short interruption of its traffic is acceptable";
 }
 
