@@ -372,6 +372,22 @@ scenario_unreplicated() {
     refilled "when it has stopped" 3
 }
 
+# As after a disk snapshot was rolled back: kard is not told.
+scenario_old_database_alone() {
+    nodes_make 1
+    nodes_join
+    must 1 switch create lan --address 10.1.0.1/24
+    stop 1 && cp "$(dir 1)/kard.mdb" "$LAB_DIR/old.mdb" && start 1
+    guest_make 1 late lan 10.1.0.2/24
+    stop 1 && cp "$LAB_DIR/old.mdb" "$(dir 1)/kard.mdb" && start 1
+    until_is "a guest that the database lacks holds the only node" unknown-guests waits_for 1
+    check_has "which names it" "$(node 1 status)" "unchanged to keep: late"
+    check "the guest works" "$(reaches late 10.1.0.1)" yes
+    ip -n late link set eth0 down
+    until_is "the wait ends when it has stopped" true converged 1
+    check_none "then its interface is removed" ip -n n1 link show master lan
+}
+
 scenario_removed() {
     cluster 3
     damage 3

@@ -4,6 +4,8 @@
  *     join ───► JOINING ──┼──► CHECK ◄──► HELD        leftovers_harmed
  *     init ───────────────┘      └──► NOT ◄──┘        or the operator accepts
  *
+ * The only node of a cluster starts in CHECK if its database turns out to be old.
+ *
  * META "restored" stays until the node has caught up. It holds the id of the boot in which the
  * kernel was built from the restored database, or "-". META "entering" stays from a join or init on
  * a host with leftovers until the check has passed. */
@@ -85,6 +87,11 @@ static bool has_unknown_link(const struct agent *a, const struct netstate *s)
     return false;
 }
 
+static bool database_is_old(const struct agent *a, const struct netstate *s)
+{
+    return !a->join.told && (has_unknown_link(a, s) || components_report(a, COND_BACK_END_NEWER));
+}
+
 static void recovery_start(struct agent *a, struct startup *s)
 {
     const struct netstate *actual = s->actual;
@@ -104,12 +111,13 @@ static void recovery_start(struct agent *a, struct startup *s)
     } else if (x->entering) {
         x->waits = WAITS_CHECK;
     } else if ((a->opt.restored && !x->built_here) ||
-               (members_count(a->members) > 1 && !a->join.told &&
-                   (has_unknown_link(a, actual) || components_report(a, COND_BACK_END_NEWER)))) {
+               (members_count(a->members) > 1 && database_is_old(a, actual))) {
         x->waits = WAITS_RESTORED;
         agent_log(a, LOG_NOTE,
             "the database may be older than the running network, which is left unchanged until "
             "this node has caught up");
+    } else if (database_is_old(a, actual)) {
+        x->waits = WAITS_CHECK; /* there is no node to catch up with */
     }
     s->skip_undo |= recovery_is_waiting(a);
 }
@@ -204,7 +212,7 @@ static void finish_or_hold(struct agent *a)
     struct words harmed = {0};
     if (x->entering)
         leftovers_harmed(a, &harmed);
-    else if (x->waits == WAITS_RESTORED || x->waits == WAITS_HELD)
+    else if (x->waits != WAITS_NOT)
         leftovers_unknown_guests(a, &harmed);
     if (harmed.n + harmed.hidden == 0) {
         recovery_finish(a);
@@ -352,7 +360,7 @@ static struct value *recovery_value(const struct agent *a)
     if (!recovery_is_waiting(a) || a->recovery->waits != WAITS_CHECK)
         return NULL;
     err_set(&e, ERR_BUSY, what("%s is checking what its configuration would remove", a->node),
-        why("kar set up interfaces before this node entered the cluster"),
+        why("kar has set up interfaces here that the configuration may lack"),
         fix("try again in a moment"));
     err_detail(&e, "checking");
     return err_to_value(&e);
