@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "netcfg/foreign/read.h"
 #include "netcfg/kernel/driver.h"
+#include "netcfg/kernel/subnet_order.h"
 #include "netcfg/rows/row.h"
 
 static int (*const driver_open[ROW_DRIVERS])(struct kernel **, struct err *) = {
@@ -135,16 +136,24 @@ static enum row_driver driver_of(const struct kop *op)
     return kop_is_row(op) ? row_infos[kop_row_kind(op)].driver : ROW_DRIVER_RTNL;
 }
 
+/* Operations of another driver may come between the deletion of a link and its recreation, so the
+ * order of connected routes is saved for the whole plan. */
 static int apply(struct kernel *k, const struct kop *ops, size_t n, struct kop_result *ret_results,
     struct err *e)
 {
+    struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
+    struct connected_routes connected;
     int r = 0;
+    subnets_save(rtnl, ops, n, &connected);
     for (size_t from = 0, to = 0; from < n && r == 0; from = to) {
         struct kernel *d = driver(k, driver_of(&ops[from]));
         while (to < n && driver_of(&ops[to]) == driver_of(&ops[from]))
             to++;
         r = d->ops->apply(d, ops + from, to - from, ret_results + from, e);
     }
+    if (r == 0)
+        r = subnets_restore(rtnl, &connected, e);
+    free(connected.v);
     return r;
 }
 

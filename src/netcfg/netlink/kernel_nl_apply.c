@@ -12,7 +12,6 @@
 #include "base/mem.h"
 #include "base/point.h"
 #include "netcfg/netlink/kernel_nl_row.h"
-#include "netcfg/netlink/kernel_nl_subnets.h"
 
 /* --- results ---------------------------------------------------------------------------------- */
 
@@ -227,9 +226,7 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
 {
     struct kernel_nl *k = (struct kernel_nl *)base;
     struct taken taken = {0};
-    struct connected_routes connected;
     int r = 0;
-    subnets_save(k, ops, n, &connected);
     memset(ret_results, 0, n * sizeof(*ret_results));
     for (size_t from = 0; from < n;) {
         if (taken_has(&taken, &ops[from])) {
@@ -252,9 +249,6 @@ int kernel_nl_apply(struct kernel *base, const struct kop *ops, size_t n,
         from += run;
     }
     taken_done(&taken);
-    if (r == 0)
-        r = subnets_restore(k, &connected, e);
-    free(connected.v);
     if (r == 0) {
         ports_restore(k);
         macs_announce(k, ops, n, ret_results);

@@ -1,5 +1,5 @@
-/* kernel_nl_subnets.c: see netlink/kernel_nl_subnets.h. */
-#include "netcfg/netlink/kernel_nl_subnets.h"
+/* kernel_nl_subnets.c: see kernel/subnet_order.h. */
+#include "netcfg/kernel/subnet_order.h"
 
 #include <stdlib.h>
 
@@ -60,12 +60,14 @@ static bool shares_subnet(const struct kernel_nl *k, const struct netaddr *a)
 }
 
 void subnets_save(
-    struct kernel_nl *k, const struct kop *ops, size_t n, struct connected_routes *ret)
+    struct kernel *rtnl, const struct kop *ops, size_t n, struct connected_routes *ret)
 {
+    struct kernel_nl *k = (struct kernel_nl *)rtnl;
     *ret = (struct connected_routes){0};
     for (const struct kop *op = ops; op < ARRAY_END(ops, n); op++)
-        if (op->type == KOP_ADDR_ADD && op->addr.prefix.ip.family == 4 &&
-            shares_subnet(k, &op->addr)) {
+        if (op->type == KOP_LINK_RENAME ||
+            (op->type == KOP_ADDR_ADD && op->addr.prefix.ip.family == 4 &&
+                shares_subnet(k, &op->addr))) {
             routes_read(k, ret);
             return;
         }
@@ -84,6 +86,24 @@ static bool inherits_first_place(
         rank++;
     }
     return rank > 1;
+}
+
+static const struct connected_route *first_route(
+    const struct connected_routes *l, const struct prefix *subnet)
+{
+    for (const struct connected_route *r = l->v; r < VEC_END(l); r++)
+        if (prefix_cmp(&r->subnet, subnet) == 0)
+            return r;
+    return NULL;
+}
+
+/* Whether the route was the first and no longer is, as after its link was down. */
+static bool lost_first_place(const struct connected_routes *before,
+    const struct connected_routes *now, const struct connected_route *r)
+{
+    const struct connected_route *old = first_route(before, &r->subnet);
+    return old != NULL && old->index == r->index && ip_cmp(&old->source, &r->source) == 0 &&
+           first_route(now, &r->subnet) != r;
 }
 
 /* Equal to the kernel's own route, so that it is deleted with its address. */
@@ -119,14 +139,15 @@ static int prepend(struct kernel_nl *k, const struct connected_route *route, str
     return r;
 }
 
-int subnets_restore(struct kernel_nl *k, const struct connected_routes *before, struct err *e)
+int subnets_restore(struct kernel *rtnl, const struct connected_routes *before, struct err *e)
 {
+    struct kernel_nl *k = (struct kernel_nl *)rtnl;
     struct connected_routes now = {0};
     int r = 0;
     if (before->n > 0)
         routes_read(k, &now);
     for (size_t i = 0; r == 0 && i < now.n; i++)
-        if (inherits_first_place(before, &now.v[i]))
+        if (inherits_first_place(before, &now.v[i]) || lost_first_place(before, &now, &now.v[i]))
             r = prepend(k, &now.v[i], e);
     free(now.v);
     return r;

@@ -122,12 +122,21 @@ static void effects_of(const struct draft *d, const struct plan *plan, const str
     }
 }
 
-/* An address that the host has already only moves, as it does with an uplink. The route of an
- * IPv6 address then goes behind the others of its subnet, like that of a new one. */
+static bool host_has(const struct netstate *host, const struct netaddr *a)
+{
+    for (size_t i = 0; i < host->addrs.n; i++)
+        if (prefix_cmp(&host->addrs.v[i].prefix, &a->prefix) == 0)
+            return true;
+    return false;
+}
+
+/* An address that the host has already only moves, as it does with an uplink, or is restored on a
+ * link that was down or is recreated. The route of an IPv6 address then goes behind the others of
+ * its subnet, like that of a new one. */
 static bool is_new(const struct netaddr *a, const struct netstate *host, const struct effects *x)
 {
     if (!map_get(&x->changed, a->owner.b, ID_BYTES))
-        return a->prefix.ip.family == 6 && a->home[0];
+        return a->prefix.ip.family == 6 && (a->home[0] || (!a->replaces && host_has(host, a)));
     for (size_t i = 0; a->prefix.ip.family == 4 && i < host->addrs.n; i++)
         if (prefix_cmp(&host->addrs.v[i].prefix, &a->prefix) == 0 &&
             (map_get(&x->removed, &i, sizeof(i)) || map_get_str(&x->left, host->addrs.v[i].link)))
