@@ -105,6 +105,35 @@ check "a switch is renamed" "$? $(grep error "$LAB_DIR/said")" "0 "
 until_is "it keeps what others configured on it" "$had" configuration new
 check_none "no rule names the old one" eval 'ip rule | sed -n /old/p'
 
+# --- policy rules of one priority ---------------------------------------------------------------------
+tables() { ip -j rule show pref "$1" | gojq -r 'map(.table) | join(" ")'; }
+reordered() { sed -n 's/^warning: the order of the policy rules with priority \([0-9]*\) .*/\1/p' "$LAB_DIR/said" | xargs; }
+add_nic eth9
+ip -batch - <<'BATCH' || exit 1
+rule add pref 91 iif eth9 table 1
+rule add pref 91 from 10.9.0.0/24 table 2
+rule add pref 92 from 10.9.0.0/24 table 1
+rule add pref 92 iif eth9 table 2
+rule add pref 93 iif eth9 table 1
+rule add pref 93 iif lo table 2
+rule add pref 94 iif eth9 table 1
+rule add pref 94 from 10.9.0.0/24 table 1
+rule add pref 95 iif eth9 table 2
+rule add pref 95 iif eth9 table 3
+rule add pref 95 iif eth9 table 1
+address add 10.9.0.2/24 dev eth9
+BATCH
+karctl switch create sw9 --uplink eth9 --yes >"$LAB_DIR/said" 2>&1
+check "a rule that moves goes behind the others" "$(tables 91)" "2 1"
+check "the change warns only where that matters" "$(reordered)" 91
+check "rules that move together keep their order" "$(tables 95)" "2 3 1"
+ip rule add pref 92 to 10.90.0.0/24 table 3
+karctl switch rename sw9 sw10 --yes >"$LAB_DIR/said" 2>&1
+check "a rename does the same" "$(reordered), $(tables 92), $(tables 95)" "92, 1 3 2, 2 3 1"
+ip rule add pref 93 to 10.90.0.0/24 table 3
+karctl switch delete sw10 --yes >"$LAB_DIR/said" 2>&1
+check "and so does the return to the NIC" "$(reordered), $(tables 93), $(tables 95)" "93, 2 3 1, 2 3 1"
+
 add_nic eth8
 ip address add 10.8.0.2/24 dev eth8
 ip neighbour add 10.8.0.77 lladdr 02:00:00:00:00:77 dev eth8 nud permanent

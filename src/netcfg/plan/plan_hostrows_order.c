@@ -26,6 +26,7 @@ static struct position position_of(const struct kop *op, size_t i)
         break;
     case ROW_ENTRY:
         at.stage = ENTRIES + (int)op->entry.type;
+        at.rank = op->entry.order;
         break;
     case ROW_ROUTE:
         at.stage = r->via.family == 0 && r->more_n == 0 && r->nexthop == 0 ? ON_LINK_ROUTES

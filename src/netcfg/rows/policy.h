@@ -10,6 +10,10 @@ const char *discard_type_text(unsigned type);
 /* The reverse; 0: the word is none of them. */
 uint8_t discard_type_of(const char *text);
 
+/* Whether only the order of their creation decides between two rules: they have the same priority
+ * and different results, and a packet may match both. */
+bool netrules_compete(const struct netrule *a, const struct netrule *b);
+
 /* Each appends to the text, and returns it. */
 char *netdiscard_format(const struct netdiscard *x, char text[KOP_TEXT]);
 char *netrule_format(const struct netrule *x, char text[KOP_TEXT]);

@@ -144,8 +144,11 @@ static void entry_listed(const struct kernel_cache *c, struct nlmsghdr *h, struc
 {
     struct cached_entry row = {0};
     (void)c;
-    if (entry_decode(h, &row))
-        row_list_push(ret, &row, sizeof(row));
+    if (!entry_decode(h, &row))
+        return;
+    if (row.row.entry.type == ENTRY_RULE)
+        row.row.entry.order = (uint32_t)ret->n;
+    row_list_push(ret, &row, sizeof(row));
 }
 
 static struct nl_msg *dump_message(uint16_t type, size_t header_bytes, bool proxies)

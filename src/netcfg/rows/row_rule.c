@@ -31,6 +31,28 @@ char *netrule_format(const struct netrule *x, char text[KOP_TEXT])
     return text;
 }
 
+static bool prefixes_overlap(const struct prefix *a, const struct prefix *b)
+{
+    return a->len == 0 || b->len == 0 || prefix_contains(a, &b->ip) || prefix_contains(b, &a->ip);
+}
+
+static bool names_overlap(const char *a, const char *b)
+{
+    return !a[0] || !b[0] || strcmp(a, b) == 0;
+}
+
+bool netrules_compete(const struct netrule *a, const struct netrule *b)
+{
+    bool same_result = a->action == b->action && a->action != FR_ACT_GOTO && a->table == b->table &&
+                       a->suppress == b->suppress;
+    if (a->family != b->family || a->priority != b->priority || same_result)
+        return false;
+    return a->invert || b->invert ||
+           (prefixes_overlap(&a->from, &b->from) && prefixes_overlap(&a->to, &b->to) &&
+               ((a->mark ^ b->mark) & a->mask & b->mask) == 0 && names_overlap(a->iif, b->iif) &&
+               names_overlap(a->oif, b->oif));
+}
+
 static int rule_cmp(const void *x, const void *y)
 {
     const struct netrule *a = x, *b = y;

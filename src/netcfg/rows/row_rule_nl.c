@@ -65,6 +65,17 @@ static bool rule_decode(struct nlmsghdr *h, void *cached)
     return x->proto != RTPROT_KERNEL;
 }
 
+/* The kernel lists the rules in the order in which it tries them. */
+static void rule_listed(const struct kernel_cache *c, struct nlmsghdr *h, struct row_list *ret)
+{
+    struct rule_row row = {0};
+    (void)c;
+    if (h->nlmsg_type != RTM_NEWRULE || !rule_decode(h, &row))
+        return;
+    row.rule.order = (uint32_t)ret->n;
+    row_list_push(ret, &row, sizeof(row));
+}
+
 /* A kernel without policy routing refuses the list. */
 static int rule_list(struct kernel_nl *k, uint32_t of, struct err *e)
 {
@@ -135,6 +146,7 @@ const struct row_nl row_rule_nl = {
     .bytes = sizeof(struct rule_row),
     .list = rule_list,
     .decode = rule_decode,
+    .decode_many = rule_listed,
     .in_doubt = rows_never_in_doubt,
     .name = rule_name,
     .groups = {RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE},

@@ -121,7 +121,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         uint8_t proto; \
         bool supersedes; /* desired: as of a route */ \
         bool replaces;   /* of an operation: in place of the row with this key */) \
-    /* A policy rule, except the kernel's own and those of VRFs. Key: all but `supersedes`. */ \
+    /* A policy rule, except the kernel's own and those of VRFs. Key: all but the last two. */ \
     X(RULE, rule, rules, RTNL, \
         uint8_t family; \
         uint32_t priority; \
@@ -134,7 +134,8 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         uint8_t suppress; /* 1 + the longest prefix that is ignored; 0: none */ \
         bool has_more;    /* actual: has selectors or options beyond these */ \
         uint8_t proto; \
-        bool supersedes;  /* desired: as of a route */) \
+        bool supersedes;  /* desired: as of a route */ \
+        uint32_t order;   /* actual: its position in the kernel's list. Never compared */) \
     /* A VLAN of a bridge port, or of the bridge itself. Key: link, vid. */ \
     X(VLAN, vlan, vlans, RTNL, uint16_t vid; bool pvid, untagged, self;) \
     /* Only in operations: an addition copies the sysctls of `from`; a deletion saves those of a \
@@ -202,6 +203,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         char other[IFNAME_BYTES]; /* the second interface of a rule that names two */ \
         char home[IFNAME_BYTES], other_home[IFNAME_BYTES]; /* desired: as of an address */ \
         char text[ENTRY_TEXT];    /* "nexthop 7", for messages */ \
+        uint32_t order;           /* of a rule: its position in the kernel's list. Never compared */ \
         struct netmessage message;) \
     /* A route: ours (NET_PROTO), or one that the host's administrator, its DHCP client or a \
      * router advertisement set. Those of routing daemons are not read. \

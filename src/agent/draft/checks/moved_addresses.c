@@ -12,6 +12,7 @@
 #include "intent/kinds/uplinks.h"
 #include "intent/words.h"
 #include "netcfg/foreign/crossing.h"
+#include "netcfg/rows/policy.h"
 #include "netcfg/state/vrf.h"
 
 static void advise(struct draft *d, const char *what_, const char *why_, const struct fix *fix_)
@@ -159,9 +160,68 @@ static void warn_of_firewall(struct agent *a, struct draft *d, const struct draf
     map_done(&m.seen);
 }
 
+/* --- policy rules ----------------------------------------------------------------------------- */
+
+/* `links` has the first and second interface of each rule that the plan moves. */
+static bool rule_moves(const struct map *links, const struct netrule *x)
+{
+    char pair[2][IFNAME_BYTES] = {"", ""};
+    ifname_copy(pair[0], x->iif[0] ? x->iif : x->oif);
+    ifname_copy(pair[1], x->iif[0] ? x->oif : "");
+    return x->proto != NET_PROTO && map_get(links, pair, sizeof(pair));
+}
+
+/* A rule that stays, and that comes after x only until x has moved; NULL: there is none. The rules
+ * are sorted by family and priority. */
+static const struct netrule *overtaking_rule(
+    const struct netstate *host, const struct map *links, const struct netrule *x)
+{
+    const struct netrule *y = x;
+    while (y > host->rules.v && y[-1].priority == x->priority)
+        y--;
+    for (; y < VEC_END(&host->rules) && y->priority == x->priority; y++)
+        if (y->order > x->order && netrules_compete(x, y) && !rule_moves(links, y))
+            return y;
+    return NULL;
+}
+
+/* A rule moves by being added again, and the kernel appends it to those of its priority. The rules
+ * that move keep their order among themselves. */
+static void warn_of_rule_order(struct agent *a, struct draft *d, const struct draft_plan *p)
+{
+    enum { WARNINGS_MAX = 5 };
+    struct map links = MAP_INIT;
+    size_t warnings = 0;
+    for (const struct kop *op = p->plan->v; op < VEC_END(p->plan); op++) {
+        char pair[2][IFNAME_BYTES] = {"", ""};
+        if (op->type != KOP_ENTRY_DELETE || op->entry.type != ENTRY_RULE)
+            continue;
+        ifname_copy(pair[0], op->entry.link);
+        ifname_copy(pair[1], op->entry.other);
+        map_set(&links, pair, sizeof(pair), &links);
+    }
+    for (size_t i = 0; links.n > 0 && i < p->host->rules.n && warnings < WARNINGS_MAX; i++) {
+        const struct netrule *x = &p->host->rules.v[i];
+        const struct netrule *y = rule_moves(&links, x) ? overtaking_rule(p->host, &links, x)
+                                                        : NULL;
+        char moved[KOP_TEXT] = "", other[KOP_TEXT] = "";
+        if (!y)
+            continue;
+        advise(d,
+            what("the order of the policy rules with priority %u changes on %s", x->priority,
+                a->node),
+            why("\"%s\" is added again for the new interface, so Linux will try \"%s\" first",
+                netrule_format(x, moved), netrule_format(y, other)),
+            fix("give the two rules different priorities"));
+        warnings++;
+    }
+    map_done(&links);
+}
+
 void moved_addresses_warn(struct agent *a, struct draft *d, struct draft_plan *p)
 {
     warn_of_firewall(a, d, p);
+    warn_of_rule_order(a, d, p);
     for (const struct kop *op = p->plan->v; op < VEC_END(p->plan); op++) {
         const struct netif *nic = op->type == KOP_LINK_SET && netif_has(op->link, NA_MASTER)
                                       ? netstate_link(p->host, op->link->name)
