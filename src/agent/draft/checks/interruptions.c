@@ -37,9 +37,9 @@ static bool is_used(const struct agent *a, const struct object *o, const struct 
 
 /* The kernel deletes an interface with its parent, and kard cannot see one that was created in a
  * container. */
-static const char *advice_for(const struct object *o, const struct kop *op)
+static const char *advice_for(const struct kop *op)
 {
-    if (op->type == KOP_LINK_DELETE && (o->kind == KIND_BOND || o->kind == KIND_VLAN))
+    if (op->type == KOP_LINK_DELETE && (op->link->kind == LINK_BOND || op->link->kind == LINK_VLAN))
         return "continue if a short interruption of its traffic is acceptable, and then restart "
                "the containers that have a VLAN, ipvlan or macvlan on it, which the kernel deletes";
     return "continue if a short interruption of its traffic is acceptable";
@@ -72,7 +72,7 @@ void interruptions_warn(struct agent *a, struct draft *d, struct draft_plan *p)
         err_set(w, ERR_CONFIRM_NEEDED, what("%s is interrupted", object_title(o, title)),
             op->type == KOP_LINK_SET ? op->reason
                                      : why("%s: %s", KOP_DESCRIBE(op, actual), op->reason),
-            offer(fix("%s", advice_for(o, op)), action_repeat("yes")));
+            offer(fix("%s", advice_for(op)), action_repeat("yes")));
         err_at(w, "/docs/%zu", (size_t)doc - 1);
     }
     map_done(&docs);
