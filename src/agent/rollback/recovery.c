@@ -4,7 +4,8 @@
  *     join ───► JOINING ──┼──► CHECK ◄──► HELD        leftovers_harmed
  *     init ───────────────┘      └──► NOT ◄──┘        or the operator accepts
  *
- * The only node of a cluster starts in CHECK if its database turns out to be old.
+ * The only node of a cluster has none to catch up with, so an undeclared old database leads to
+ * CHECK.
  *
  * META "restored" stays until the node has caught up. It holds the id of the boot in which the
  * kernel was built from the restored database, or "-". META "entering" stays from a join or init on
@@ -99,6 +100,7 @@ static void recovery_start(struct agent *a, struct startup *s)
     struct store_batch b = {0};
     if (!a->founded)
         return;
+    bool is_old = database_is_old(a, actual), is_restored = a->opt.restored && !x->built_here;
     if (!leftovers_exist(a, actual, x->entering)) {
         if (x->marked && agent_boot(a)[0])
             meta_put(&b, META_RESTORED, agent_boot(a), strlen(agent_boot(a)));
@@ -108,16 +110,13 @@ static void recovery_start(struct agent *a, struct startup *s)
         converge_store_note(a, &b);
     } else if (a->join.told && !agent_is_refilling(a)) {
         x->waits = WAITS_JOINING;
-    } else if (x->entering) {
+    } else if (x->entering || (is_old && !is_restored && members_count(a->members) <= 1)) {
         x->waits = WAITS_CHECK;
-    } else if ((a->opt.restored && !x->built_here) ||
-               (members_count(a->members) > 1 && database_is_old(a, actual))) {
+    } else if (is_restored || is_old) {
         x->waits = WAITS_RESTORED;
         agent_log(a, LOG_NOTE,
             "the database may be older than the running network, which is left unchanged until "
             "this node has caught up");
-    } else if (database_is_old(a, actual)) {
-        x->waits = WAITS_CHECK; /* there is no node to catch up with */
     }
     s->skip_undo |= recovery_is_waiting(a);
 }
