@@ -45,4 +45,22 @@ check_has "IPv6 routes cannot be reordered, so a move warns" \
 karctl switch create e >/dev/null && ip addr add fd00:2::3/64 dev e nodad && ip addr add fd00:2::4/64 dev eth2 nodad
 until_none "so does a rename, after which another program's address is restored" \
     lacks "subnet fd00:2::/64 is on both" eval 'karctl switch rename e f --dry-run 2>&1'
+
+# An IPv6 route can only be appended to those of its destination and metric.
+ip -6 -batch - <<'BATCH' || exit 1
+route add fd00:7::/64 dev eth1
+route append fd00:7::/64 dev eth2
+route add fd00:8::/64 dev eth2
+route append fd00:8::/64 dev eth1
+route add fd00:9::/64 via fe80::1 dev eth1
+route append fd00:9::/64 via fe80::2 dev eth2
+route add fd00:a::/64 dev eth1 metric 5
+route add fd00:a::/64 dev eth2 metric 6
+route add fd00:b::/64 dev e
+route append fd00:b::/64 dev eth2
+BATCH
+overtaken() { karctl "$@" </dev/null 2>&1 | sed -n 's/^warning: n1 will route \([^ ]*\) through \([^ ]*\) .*/\1 \2/p'; }
+check "a move warns only of the route that loses its first place" "$(overtaken switch create a --uplink eth1)" "fd00:7::/64 eth2"
+check "it needs no consent, and the warning is true" "$(ip -6 -j route show fd00:7::/64 | gojq -r 'map(.dev) | join(" ")')" "eth2 a"
+check "so does a rename" "$(overtaken switch rename e f --yes)" "fd00:b::/64 eth2"
 lab_end

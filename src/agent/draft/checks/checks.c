@@ -43,6 +43,15 @@ static void switch_mtu(struct agent *a, struct draft *d, struct draft_plan *p)
     switch_mtu_warn(d->after, draft_self(a, d), p->plan, p->host, &d->warnings);
 }
 
+void draft_advise(struct draft *d, const char *what_, const char *why_, const struct fix *fix_)
+{
+    if (d->warnings.n >= ERRS_MAX)
+        return;
+    struct err *w = errs_add(&d->warnings);
+    err_set(w, ERR_CONFIRM_NEEDED, what_, why_, fix_);
+    err_detail(w, DETAIL_ADVISORY);
+}
+
 static void filter_gaps(struct agent *a, struct draft *d)
 {
     filter_gaps_warn(a->intent, d->after, d->change, &d->warnings);
@@ -75,6 +84,7 @@ static const struct {
     {CHECK_PLAN, .with_plan = stacked_warn},
     {CHECK_PLAN, .with_plan = inherited_guests_warn},
     {CHECK_PLAN, .with_plan = moved_addresses_warn},
+    {CHECK_PLAN, .with_plan = route_order_warn},
     {CHECK_PLAN, .with_plan = stp_warn},
     {CHECK_PLAN, .with_plan = forwarding_left_warn},
     {CHECK_PLAN, taken_links_warn},

@@ -12,17 +12,7 @@
 #include "intent/kinds/uplinks.h"
 #include "intent/words.h"
 #include "netcfg/foreign/crossing.h"
-#include "netcfg/rows/policy.h"
 #include "netcfg/state/vrf.h"
-
-static void advise(struct draft *d, const char *what_, const char *why_, const struct fix *fix_)
-{
-    if (d->warnings.n >= ERRS_MAX)
-        return;
-    struct err *w = errs_add(&d->warnings);
-    err_set(w, ERR_CONFIRM_NEEDED, what_, why_, fix_);
-    err_detail(w, DETAIL_ADVISORY);
-}
 
 /* One of the host's addresses that moved from this interface; NULL: none did. */
 static const struct netaddr *address_from(const struct agent *a, const char *home)
@@ -46,13 +36,15 @@ static void warn_of_leaving(
         return;
     prefix_format(&x->prefix, text);
     if (from->kind == LINK_BOND && !x->joined_later)
-        advise(d, what("the next boot of %s may put %s on %s again", a->node, text, nic->name),
+        draft_advise(d,
+            what("the next boot of %s may put %s on %s again", a->node, text, nic->name),
             why("the address came from %s, which leaves %s, and kar does not edit the host's own "
                 "configuration",
                 nic->name, TITLE_OF(o)),
             fix("before a reboot, configure the address on a remaining member, or in kar"));
     else if (uplinks_each(o, draft_self(a, d), &(size_t){0}))
-        advise(d, what("%s on %s returns from %s to %s", text, a->node, TITLE_OF(o), nic->name),
+        draft_advise(d,
+            what("%s on %s returns from %s to %s", text, a->node, TITLE_OF(o), nic->name),
             why("the host's addresses and routes follow the uplink that they came from, and then "
                 "depend on the cable of %s",
                 nic->name),
@@ -160,68 +152,9 @@ static void warn_of_firewall(struct agent *a, struct draft *d, const struct draf
     map_done(&m.seen);
 }
 
-/* --- policy rules ----------------------------------------------------------------------------- */
-
-/* `links` has the first and second interface of each rule that the plan moves. */
-static bool rule_moves(const struct map *links, const struct netrule *x)
-{
-    char pair[2][IFNAME_BYTES] = {"", ""};
-    ifname_copy(pair[0], x->iif[0] ? x->iif : x->oif);
-    ifname_copy(pair[1], x->iif[0] ? x->oif : "");
-    return x->proto != NET_PROTO && map_get(links, pair, sizeof(pair));
-}
-
-/* A rule that stays, and that comes after x only until x has moved; NULL: there is none. The rules
- * are sorted by family and priority. */
-static const struct netrule *overtaking_rule(
-    const struct netstate *host, const struct map *links, const struct netrule *x)
-{
-    const struct netrule *y = x;
-    while (y > host->rules.v && y[-1].priority == x->priority)
-        y--;
-    for (; y < VEC_END(&host->rules) && y->priority == x->priority; y++)
-        if (y->order > x->order && netrules_compete(x, y) && !rule_moves(links, y))
-            return y;
-    return NULL;
-}
-
-/* A rule moves by being added again, and the kernel appends it to those of its priority. The rules
- * that move keep their order among themselves. */
-static void warn_of_rule_order(struct agent *a, struct draft *d, const struct draft_plan *p)
-{
-    enum { WARNINGS_MAX = 5 };
-    struct map links = MAP_INIT;
-    size_t warnings = 0;
-    for (const struct kop *op = p->plan->v; op < VEC_END(p->plan); op++) {
-        char pair[2][IFNAME_BYTES] = {"", ""};
-        if (op->type != KOP_ENTRY_DELETE || op->entry.type != ENTRY_RULE)
-            continue;
-        ifname_copy(pair[0], op->entry.link);
-        ifname_copy(pair[1], op->entry.other);
-        map_set(&links, pair, sizeof(pair), &links);
-    }
-    for (size_t i = 0; links.n > 0 && i < p->host->rules.n && warnings < WARNINGS_MAX; i++) {
-        const struct netrule *x = &p->host->rules.v[i];
-        const struct netrule *y = rule_moves(&links, x) ? overtaking_rule(p->host, &links, x)
-                                                        : NULL;
-        char moved[KOP_TEXT] = "", other[KOP_TEXT] = "";
-        if (!y)
-            continue;
-        advise(d,
-            what("the order of the policy rules with priority %u changes on %s", x->priority,
-                a->node),
-            why("\"%s\" is added again for the new interface, so Linux will try \"%s\" first",
-                netrule_format(x, moved), netrule_format(y, other)),
-            fix("give the two rules different priorities"));
-        warnings++;
-    }
-    map_done(&links);
-}
-
 void moved_addresses_warn(struct agent *a, struct draft *d, struct draft_plan *p)
 {
     warn_of_firewall(a, d, p);
-    warn_of_rule_order(a, d, p);
     for (const struct kop *op = p->plan->v; op < VEC_END(p->plan); op++) {
         const struct netif *nic = op->type == KOP_LINK_SET && netif_has(op->link, NA_MASTER)
                                       ? netstate_link(p->host, op->link->name)
