@@ -223,6 +223,9 @@ int run_restore(struct cli *c, const struct invocation *in)
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0)
         return fail_file(c, "read", path);
+    screen_style(&c->err, STYLE_WARN, "warning:");
+    screen_printf(&c->err, " a restore undoes the later changes that no other node has, so running "
+                           "guests can lose their filters, networks or gateways\n");
     code = is_declined(c, in, "replace this node's database?")
                ? EXIT_REJECTED
                : run_kard(c, given(in, O_FORCE) ? "store-restore-forced" : "store-restore", fd);

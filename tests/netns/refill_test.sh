@@ -431,7 +431,9 @@ scenario_backup() {
     settled "the others have the switch"
     running=$(links 3) rules=$(filters 3)
     damage 3
-    check_has "a backup is restored" "$(on_files 3 restore "$LAB_DIR/backup")" "is restored"
+    out=$(on_files 3 restore "$LAB_DIR/backup")
+    check_has "a backup is restored" "$out" "is restored"
+    check_has "with a warning of what it undoes" "$out" "running guests can lose their filters"
     start 3
     refilled "from a backup" 3
 }

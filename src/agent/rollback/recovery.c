@@ -281,8 +281,8 @@ static void explain_hold(const struct agent *a, struct err *ret)
         what("%s leaves its kernel unchanged to keep: %s", a->node, x->harmed.text),
         x->entering ? "kar set these up before this node entered the cluster, whose configuration "
                       "would remove them or their packet filters"
-                    : "no other node has received the ports or networks of these guests, so the "
-                      "database would remove them",
+                    : "the database is older than the ports or networks of these guests, and no "
+                      "other node has them, so they would be removed",
         x->entering
             ? fix("if this host was a node of the cluster, replace that node; otherwise stop "
                   "these guests and configure these addresses, or accept the loss on %s",
