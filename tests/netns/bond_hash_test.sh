@@ -49,6 +49,7 @@ nodes_make 2
 for m in m1 m2; do ip link add $m netns n1 type veth peer name $m netns n2 || exit 1; done
 nodes_join
 must 1 apply -f "$LAB_DIR/net.yaml" --timeout 5m
+until_is "LACP has brought the bond up" yes reaches n1 10.66.0.2
 must 1 overlay create gn --node n1,n2 --underlay up0 --encapsulation geneve --timeout 5m
 must 1 port create vm --switch web
 ip -n n1 link set vm txqueuelen 5000
