@@ -124,7 +124,8 @@ pids=($!)
 plug 1 late lan
 check_has "another guest is served meanwhile" "$(lease late)" 10.20.0.1
 wait "${pids[@]}"
-check "one interface gets 16 leases at most" "$(($(lease_count 1) <= 203 + 16 && $(wc -l <"$LAB_DIR/greedy") > 0))" 1
+granted=$(($(lease_count 1) - 203))
+check "one interface gets 1 to 16 leases ($granted; its clients saw $(wc -l <"$LAB_DIR/greedy"))" $((granted > 0 && granted <= 16)) 1
 check_has "which doctor mentions" "$(node 1 doctor)" "a MAC address behind v-greedy got no lease"
 must 1 switch set lan --leases-per-port 18
 check "unless the limit is raised" "$(($(PATIENCE_S=4 dhcp_guests greedy invent eth0 5 | wc -l) > 0))" 1
