@@ -6,9 +6,12 @@
 # shellcheck shell=bash
 . "$(dirname "${BASH_SOURCE[0]}")/tenant_lib.sh"
 
+# Like libvirt, gives the port a high MAC address: a bridge without its own takes the lowest.
 plug() { # node, name, bridge
+    local mac
+    printf -v mac 'fe:ff:ff:%02x:%02x:%02x' $((RANDOM % 256)) $((RANDOM % 256)) $((RANDOM % 256))
     ip netns add "$2" && on "$2" sh -c 'echo 0 >/proc/sys/net/ipv6/conf/default/accept_dad' &&
-        ip -n "n$1" link add "v-$2" up master "$3" type veth peer name eth0 netns "$2" &&
+        ip -n "n$1" link add "v-$2" up address "$mac" master "$3" type veth peer name eth0 netns "$2" &&
         ip -n "$2" -batch - <<<$'link set lo up\nlink set eth0 up' || exit 1
 }
 
