@@ -27,6 +27,7 @@ LOAD = "busy"  # an edit can race with a dump of the kernel, but few do
 BUSY_SHARE_MAX = 1 / 4
 INCREMENTAL_SHARE_MIN = 1 / 3
 RIVAL = "tenants"  # the edit can give an object the address or port of another tenant's
+OWN_OBJECT = "kind"  # a node updates its own object some seconds after its addresses have changed
 # A full render is repeated if it depends on live state, or if the dump after it shows more of the host: the first exit
 # by the host saves the forwarding setting of each link, also of those that were added since the last dump.
 REPEATS = ("live_state", "host")
@@ -58,6 +59,7 @@ class Renders:
         self.docs: list[Json] = []
         self.excused: set[str] = set()
         self.baseline: set[str] = set()
+        self.nodes: list[Any] = []  # their objects at the baseline
         self.checked = self.incremental = 0
         self.reasons: Counter[str] = Counter()  # the number of edits that had each
 
@@ -72,6 +74,7 @@ class Renders:
                              for kind in KINDS for item in config.roles[kind]]
             self.excused = self._reasons_of_any_edit().union(*(
                 EXCUSES.get(f"{doc['kind']}.{field}", ()) for doc in docs for field in doc["spec"]))
+            self.nodes = self._node_objects()
             self.baseline = self.cluster.renders()
 
     def check(self, step: Any) -> None:
@@ -84,6 +87,8 @@ class Renders:
         self.reasons.update({reason_of(line) for line in lines})
         if any(reason_of(line) == RIVAL for line in lines):
             self.excused |= {RIVAL} & self._reasons_of_any_edit()
+        if lines and self._node_objects() != self.nodes:
+            self.excused.add(OWN_OBJECT)
         deferred = self.excused | {LOAD}  # to check_shares
         repeats = {series_of(line) for line in lines if reason_of(line) in deferred}
         for line in sorted(lines):
@@ -100,6 +105,9 @@ class Renders:
 
     def summary(self) -> str:
         return ", ".join([f"{self.incremental} incremental", *(f"{n} {why}" for why, n in self.reasons.most_common())])
+
+    def _node_objects(self) -> list[Any]:
+        return [o["spec"] for o in self.cluster.call(NODES[0], "object.list", kind="node")["objects"]]
 
     def _edits_only_new_fields(self, config: Config, doc: Json) -> bool:
         return doc.get("op") == "set" and doc.keys() == {"op", "kind", "name", "spec"} and all(
