@@ -73,6 +73,30 @@ node_ready 1
 must 1 switch set vmbr0 --no-isolate
 check "until isolation ends" "$(ask c 198.51.100.11 80)" "a 198.51.100.13"
 
+# --- one filter replaces another, and each forbids this stream ---
+replaces() { # what, the switch's fields, the port's guard
+    counter_start b "icmp type echo-request"
+    tenant_apply <<<"{op: set, kind: switch, name: vmbr0, spec: {$2}}
+        {op: set, kind: port, name: v-c, spec: {guard: $3}}"
+    check "no packet passes while $1" "$(counted b)" none
+}
+must 1 port create v-c --switch vmbr0 --type existing --guest-mac "$(mac_of c)" --address 198.51.100.77 --no-guard
+must 1 switch set vmbr0 --firewall web
+ip -n c neighbour replace 198.51.100.12 lladdr "$(mac_of b)" dev eth0
+nsenter --net=/run/netns/c -- ping -q -i 0.01 198.51.100.12 >/dev/null 2>&1 &
+stream=$!
+replaces "isolation replaces a firewall" "firewall: null, isolate: true" false
+replaces "a firewall replaces isolation" "firewall: web, isolate: false" false
+replaces "a guard replaces a firewall" "firewall: null" true
+replaces "isolation replaces a guard" "isolate: true" false
+replaces "a guard replaces isolation" "isolate: false" true
+replaces "a firewall replaces a guard" "firewall: web" false
+must 1 switch set vmbr0 --unset firewall --yes
+until_is "the stream arrives without a filter" some counted b
+kill "$stream"
+must 1 port delete v-c --force
+ip -n n1 link set v-c master vmbr0
+
 # --- DHCP in one VLAN ---
 on n1 bridge -batch - <<<$'vlan add dev v-c vid 20 pvid untagged\nvlan del dev v-c vid 1'
 must 1 switch set vmbr0 --dhcp-range 10.20.0.10-10.20.0.99/24 --dhcp-vlan 20 --dhcp-dns 10.20.0.1 --isolate \

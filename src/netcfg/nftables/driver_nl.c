@@ -20,6 +20,7 @@
 #include "netcfg/kernel/driver.h"
 #include "netcfg/nftables/driver_inner.h"
 #include "netcfg/nftables/element_order.h"
+#include "netcfg/nftables/filter_order.h"
 #include "netcfg/rows/row.h"
 
 enum { LIST_TRIES = 20, PREPARATIONS_MAX = 4, REPLACE_AGAIN_MS = 5000 };
@@ -496,15 +497,10 @@ static bool driver_advance(struct kernel *base, const struct kop *ops, size_t n)
     return slices_step(d);
 }
 
-static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
-    struct kop_result *ret_results, struct err *e)
+static struct kop_result apply_change(struct nft_driver *d, const struct kop *ops, size_t n)
 {
-    struct nft_driver *d = (struct nft_driver *)base;
     struct kop_result result = {0};
     struct change c = {0};
-    int r = refresh(d, e);
-    if (r < 0)
-        return r;
     collect(&d->cache, ops, n, &c);
     if (d->last_prepared != 0 && d->last_prepared == digest_of(ops, n)) {
         c.is_prepared = d->slices.digest == d->last_prepared;
@@ -524,11 +520,32 @@ static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
         cache_update(&d->cache, &c);
     else
         d->stale = d->socket != NULL;
-    for (size_t i = 0; i < n; i++)
-        ret_results[i] = result;
     netstate_done(&c.deleted);
     netstate_done(&c.added);
-    return 0;
+    return result;
+}
+
+static int driver_apply(struct kernel *base, const struct kop *ops, size_t n,
+    struct kop_result *ret_results, struct err *e)
+{
+    struct nft_driver *d = (struct nft_driver *)base;
+    struct kop_result result = {0};
+    int r = refresh(d, e);
+    for (enum filter_step s = 0; r == 0 && result.code == 0 && s < FILTER_STEPS; s++) {
+        struct plan step = {0};
+        filter_step_ops(s, &d->cache, ops, n, &step);
+        if (step.n > 0) {
+            slices_end(d); /* they were prepared for the whole change */
+            result = apply_change(d, step.v, step.n);
+            r = refresh(d, e);
+        }
+        free(step.v);
+    }
+    if (r == 0 && result.code == 0)
+        result = apply_change(d, ops, n);
+    for (size_t i = 0; r == 0 && i < n; i++)
+        ret_results[i] = result;
+    return r;
 }
 
 /* --- ownership -------------------------------------------------------------------------------- */
