@@ -97,6 +97,12 @@ spare() { echo "{op: set, kind: switch, name: spare, spec: {isolate: $1}}"; }
 replaces "isolation comes from another switch, and replaces a firewall" "firewall: null, isolate: true" false "$(spare false)"
 replaces "it returns there, and a firewall replaces it" "firewall: web, isolate: false" false "$(spare true)"
 must 1 switch delete spare --yes
+must 1 port create v-a --switch vmbr0 --type existing --guest-mac "$(mac_of a)" --address 198.51.100.11
+other_port() { echo "{op: set, kind: port, name: v-a, spec: {guard: $1}}"; }
+replaces "a guard comes from another port, and replaces a firewall" "firewall: null" true "$(other_port false)"
+replaces "it returns to that port, and a firewall replaces it" "firewall: web" false "$(other_port true)"
+must 1 port delete v-a --force
+ip -n n1 link set v-a master vmbr0
 must 1 switch set vmbr0 --unset firewall --yes
 until_is "the stream arrives without a filter" some counted b
 kill "$stream"
