@@ -8,6 +8,7 @@
 
 #include <fcntl.h>
 
+#include "store/store_aside.h"
 #include "test_dir.h"
 #include "words.h"
 
@@ -195,6 +196,51 @@ static void test_overwritten_file_is_not_used(void **state)
     overwrite_in_place(0);
 }
 
+/* Opens the store, and commits once. */
+static bool counts_as_older(const char *last_commit)
+{
+    struct store *s = opened();
+    bool is_older = store_lmdb_track_commits(s, test_dir_file(&dir, last_commit, path));
+    assert_int_equal(commit_text(s, "newer", NULL), 0);
+    s->ops->close(s);
+    return is_older;
+}
+
+static void test_older_copy_is_noticed_once(void **state)
+{
+    (void)state;
+    for (int i = 0; i < 5; i++)
+        assert_false(counts_as_older("last-commit"));
+    assert_int_equal(restore(0), 0);
+    assert_true(counts_as_older("last-commit"));
+    assert_false(counts_as_older("last-commit"));
+}
+
+static void test_commits_need_no_tracking_file(void **state)
+{
+    (void)state;
+    assert_false(counts_as_older("none/last-commit"));
+    assert_stored("newer");
+}
+
+static void test_set_aside_replaces_no_earlier_file(void **state)
+{
+    (void)state;
+    char aside[512];
+    assert_int_equal(store_lmdb_set_aside(dir.path, &(struct err){0}), 0);
+    put("second");
+    struct store *s = opened();
+    assert_int_equal(store_lmdb_set_aside(dir.path, &(struct err){0}), -ERR_STORE_LOCKED);
+    s->ops->close(s);
+    assert_int_equal(store_lmdb_set_aside(dir.path, &(struct err){0}), 0);
+    test_dir_file(&dir, "kard.mdb", path);
+    assert_int_equal(rename(test_dir_file(&dir, STORE_DAMAGED ".2", aside), path), 0);
+    assert_stored("second");
+    test_dir_file(&dir, "kard.mdb", path);
+    assert_int_equal(rename(test_dir_file(&dir, STORE_DAMAGED, aside), path), 0);
+    assert_stored("new");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -206,6 +252,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_wiped_directory_stays_empty, setup, teardown),
         cmocka_unit_test_setup_teardown(test_replaced_file_takes_no_commit, setup, teardown),
         cmocka_unit_test_setup_teardown(test_overwritten_file_is_not_used, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_older_copy_is_noticed_once, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_commits_need_no_tracking_file, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_set_aside_replaces_no_earlier_file, setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
