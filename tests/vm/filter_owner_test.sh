@@ -10,6 +10,8 @@ release_build 3d4af2d
 
 host=/run/kar-vm/host release=${release_kard%/out/*}
 flock "$release/lock" cmake --build "$release/out" -j 2 >>"$release/log" || exit 1
+# The rules of 0.3 take these files from the source tree.
+mkdir -p "$vm_work/old/kar" && cp "$release"/{README,CHANGELOG}.md "$vm_work/old/kar" || exit 1
 old=$(lab_source=$release package_from_build "$release/out" "$vm_work/old") || exit 1
 deb=$(package_from_build "$KAR_BUILD" "$vm_work/deb") || exit 1
 package_boot "$deb" iputils-ping
