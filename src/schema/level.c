@@ -10,7 +10,8 @@ const char *level_text(enum feature_level level)
         [LEVEL_0_2] = "0.2",
         [LEVEL_0_3] = "0.3",
         [LEVEL_0_4] = "0.4",
-        [LEVEL_0_5] = "0.5"};
+        [LEVEL_0_5] = "0.5",
+        [LEVEL_0_6] = "0.6"};
     return texts[level];
 }
 

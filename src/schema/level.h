@@ -12,7 +12,8 @@ enum feature_level {
     LEVEL_0_3,
     LEVEL_0_4,
     LEVEL_0_5,
-    LEVEL_CURRENT = LEVEL_0_5,
+    LEVEL_0_6,
+    LEVEL_CURRENT = LEVEL_0_6,
 };
 
 /* The nodes that need the level before the setting may be used. */
