@@ -8,6 +8,7 @@
 #include "agent/status/health.h"
 #include "intent/words.h"
 #include "netcfg/kinds/switch_guests.h"
+#include "netcfg/kinds/switch_subnet.h"
 #include "netcfg/nftables/part_switch.h"
 #include "schema/action.h"
 

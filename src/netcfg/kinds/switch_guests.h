@@ -28,10 +28,6 @@ void render_each_outside_port(
 const struct netif *netstate_server_link(const struct netstate *s, const struct object *o);
 /* Refuses what would cut this host off. */
 void switch_guests_validate(struct here *h);
-/* Whether a subnet of the switch overlaps the network of another interface. `only_new`: a subnet
- * that the switch does not have in the kernel yet. */
-bool switch_subnet_overlaps(const struct netstate *s, const struct object *o, const char *node,
-    bool only_new, struct err *e);
 /* The bridge of a switch or an overlay; NULL: it is missing. */
 const struct netif *netstate_guest_bridge(const struct netstate *s, const struct object *o);
 /* Whether it is a default route of the host, or one of the halves with which VPNs replace it. */
