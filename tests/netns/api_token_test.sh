@@ -2,12 +2,13 @@
 # API tokens with curl over HTTPS on two nodes. n2 begins as a released version, and is upgraded after
 # the first tokens were created and revoked.
 #
-# test: netns 20s 30% RELEASE=d363fe49
+# test: netns 20s 30% RELEASE=7df7290e
+# test.0_4: netnslong 20s 30% RELEASE=d363fe49
 # test.0_2: netnslong 20s 30% RELEASE=abe17c4
 # kernel: any
 here=$(dirname "$0")
 . "$here/release.sh"
-release_build "${RELEASE:=d363fe49}"
+release_build "${RELEASE:=7df7290e}"
 . "$here/lib.sh"
 . "$here/nodes.sh"
 

@@ -5,7 +5,7 @@
 #      guest g1 ── web ── up0 ═╦═ m1 ═╦═ up0 ── web ── guest g2
 #                         n1   ╚═ m2 ═╝   n2
 #
-# test: netns 1s 30% RELEASE=d363fe49
+# test: netnslong 1s 30% RELEASE=d363fe49
 # test.vm: kernel 120s 100% RELEASE=d363fe49
 # needs: bond geneve
 here=$(dirname "$0")

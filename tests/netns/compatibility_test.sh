@@ -4,14 +4,15 @@
 #
 #     n1: kard and karctl of the release     n2: this kard, called by that karctl     n3: this version
 #
-# test: netns 30s 45% RELEASE=d363fe49
+# test: netns 30s 45% RELEASE=7df7290e
+# test.0_4: netnslong 30s 45% RELEASE=d363fe49
 # test.0_3: netnslong 30s 45% RELEASE=3d4af2d
 # test.0_2: netnslong 30s 45% RELEASE=abe17c4
 # kernel: any
 here=$(dirname "$0")
 . "$here/release.sh"
-release_build "${RELEASE:=d363fe49}"
-declare -A versions=([abe17c4]=0.2 [3d4af2d]=0.3 [d363fe49]=0.4)
+release_build "${RELEASE:=7df7290e}"
+declare -A versions=([abe17c4]=0.2 [3d4af2d]=0.3 [d363fe49]=0.4 [7df7290e]=0.5)
 . "$here/lib.sh"
 . "$here/nodes.sh"
 old_source=${release_kard%/out/*}/src

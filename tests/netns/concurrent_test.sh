@@ -4,13 +4,15 @@
 #
 # The cluster begins on a released version, and is upgraded node by node. On 0.3 that check has to fail.
 #
-# test: netns 70s 90% RELEASE=d363fe49
+# test: netns 70s 90% RELEASE=7df7290e
+# test.0_4: netnslong 70s 90% RELEASE=d363fe49
 # test.0_3: netnslong 70s 90% RELEASE=3d4af2d
 # kernel: any
 # packages: python3
 here=$(dirname "$0")
 . "$here/release.sh"
-release_build "${RELEASE:=d363fe49}"
+release_build "${RELEASE:=7df7290e}"
+declare -A versions=([d363fe49]=0.4 [7df7290e]=0.5)
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"
@@ -58,7 +60,7 @@ fi
 upgrade 2
 upgrade 3
 if [ "$RELEASE" = 3d4af2d ]; then
-    until_is "the new nodes know each level" "0.3 0.5 0.5" levels 3
+    until_is "the new nodes know each level" "0.3 0.6 0.6" levels 3
     objects_make mixed
     clients mixed 6 "${sockets[@]:1}"
     in_sync "with two versions"
@@ -68,7 +70,7 @@ if [ "$RELEASE" = 3d4af2d ]; then
     check_has "a new node answers a current read about an old one, and warns" \
         "$(node 2 port list --node n1 --where switch=lan --current 2>&1)" "latest changes of n1 may be missing"
 else
-    until_is "the new nodes know each level" "0.4 0.5 0.5" levels 3
+    until_is "the new nodes know each level" "${versions[$RELEASE]} 0.6 0.6" levels 3
     objects_make mixed
     clients mixed 6 "${sockets[@]}"
     in_sync "with two versions"
@@ -82,7 +84,7 @@ upgrade 1
 check "the upgrade keeps the configuration" "$(node 1 export firewall switch overlay nic port)" "$before"
 check "an old node has stored the idempotency key" \
     "$(node 1 firewall remove-rule mixed-list --in udp=1 --idempotency-key before-upgrade -o json | gojq .repeated)" true
-for i in 1 2 3; do until_is "n$i sees only the new level" "0.5 0.5 0.5" levels $i; done
+for i in 1 2 3; do until_is "n$i sees only the new level" "0.6 0.6 0.6" levels $i; done
 
 # --- a connected cluster ----------------------------------------------------------------------------
 objects_make whole

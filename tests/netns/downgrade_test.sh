@@ -2,7 +2,7 @@
 # Version 0.4 ignores the fields of later versions. While one is in use, a downgrade of the package
 # keeps kard.service from starting, and the other nodes report an older kard that runs anyway.
 #
-# test: netns 5s 30%
+# test: netnslong 5s 30%
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build d363fe49

@@ -31,6 +31,7 @@ release_build() { # commit
             cmake -S "$dir" -B "$dir/out" -G Ninja -DCMAKE_BUILD_TYPE=None -DKAR_TESTS=OFF -DKAR_BENCH=OFF \
                 -DKAR_WEB=OFF && cmake --build "$dir/out" -j 2 --target kard karctl || exit
         [ ! -d "$dir/src/guest" ] || cmake --build "$dir/out" -j 2 --target kard-guest || exit
+        [ ! -d "$dir/src/filter" ] || cmake --build "$dir/out" -j 2 --target kard-filter || exit
         touch "$dir/complete"
     ) 9>"$dir/lock" >>"$dir/log" 2>&1 || { tail -n 30 "$dir/log" && exit 1; }
 }

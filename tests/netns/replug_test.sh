@@ -10,7 +10,7 @@
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 . "$here/release.sh"
-release_build d363fe49
+release_build 7df7290e
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"
@@ -53,13 +53,13 @@ without_kard() { # what, guest, command…
 }
 port() { must 1 port create "$1" --type existing --switch lan --guest-mac "$mac" --address 10.1.0.20 "${@:2}"; }
 
-# Version 0.4 has attached the interface, and saved its former settings.
+# Version 0.5 has attached the interface, and saved its former settings.
 upgrade() {
     start veth100i0 "$mac"
     port veth100i0
     node_kill 2 && node_start 2 && node_ready 2
     restart true
-    guarded "a port of 0.4 keeps its guard" veth100i0
+    guarded "a port of 0.5 keeps its guard" veth100i0
     plug lan firewall
     uses veth100i0 fwpr100p0
     guarded "and follows its guest" veth100i0

@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# Totals of real packets: through an upgrade from 0.4, a restart of a guest, a reboot, a
+# Totals of real packets: through an upgrade from a release, a restart of a guest, a reboot, a
 # power cut, a wrong clock, and a disk that hangs or is nearly full. Guests send to an address
 # that never answers, so their bytes are exact.
 #
-#      n1: a (a port), vnet0 (another program's) ── lan;  c ── fast (vale)      n2: version 0.4
+#      n1: a (a port), vnet0 (another program's) ── lan;  c ── fast (vale)      n2: that release
 #
-# test: netns 45s 15% RELEASE=d363fe49
+# test: netns 45s 15% RELEASE=7df7290e
+# test.0_4: netnslong 45s 15% RELEASE=d363fe49
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/release.sh"
-release_build "${RELEASE:=d363fe49}"
+release_build "${RELEASE:=7df7290e}"
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/../faults/inject.sh"
@@ -40,15 +41,21 @@ guest ga
 past_peak() { ask '.rows[0].history.tx_bps | max > 0' traffic port a --node n1; }
 node 1 top >/dev/null
 send ga 50
-until_is "0.4 has a history" true past_peak
+until_is "the release has a history" true past_peak
+kept=0 # bytes; version 0.4 has no totals
+[ "$RELEASE" = d363fe49 ] || { kept=50000 && until_is "and totals" $kept sent web; }
 stop
 start
 check "its file is read" "$(past_peak)" true
-check "the older node is named" "$(ask '[.complete, .silent[].node]' traffic)" '[false,"n2"]'
-check_has "and why" "$(node 1 traffic 2>&1)" "no data from n2: that node runs an older version"
-check "its last hour is still shown" "$(ask '.rows[].node' traffic nic eth0 --node n2 | wc -l)" 1
 node 1 project create acme --underlay eth0 --force >/dev/null || exit 1
-check "it tells a project nothing" "$(ask '[.total, .silent[].node]' --project acme top)" '[0,"n2"]'
+if [ "$RELEASE" = d363fe49 ]; then
+    check "the older node is named" "$(ask '[.complete, .silent[].node]' traffic)" '[false,"n2"]'
+    check_has "and why" "$(node 1 traffic 2>&1)" "no data from n2: that node runs an older version"
+    check "its last hour is still shown" "$(ask '.rows[].node' traffic nic eth0 --node n2 | wc -l)" 1
+    check "it tells a project nothing" "$(ask '[.total, .silent[].node]' --project acme top)" '[0,"n2"]'
+else
+    until_is "the older node answers" true ask .complete traffic
+fi
 
 KARD_ROOT=$LAB_DIR/n1 vale_start nsenter --net=/run/netns/n1 --
 node 1 apply --yes -f - >/dev/null <<Y || exit 1
@@ -59,7 +66,7 @@ guest gc
 until_is "the fast switch counts" true ask '.rows[0].tx_bps != null' top port c
 send ga 100
 send gc 30
-until_is "a port" 100000 sent web
+until_is "a port" $((kept + 100000)) sent web
 until_is "a port of a fast switch" 30000 sent c
 plug g1
 send g1 7
@@ -82,19 +89,19 @@ lose_run
 fault_clock 1 0
 start
 fault_sync 1 hang
-check "two reboots, one with a wrong clock" "$(sent web)" 100000
+check "two reboots, one with a wrong clock" "$(sent web)" $((kept + 100000))
 
 files() { (cd "$state" && echo traffic*); }
 send ga 10
 until_is "a write hangs" "traffic-totals traffic-totals.new" files
 send ga 10
-until_is "kard keeps counting" 120000 sent web
+until_is "kard keeps counting" $((kept + 120000)) sent web
 fault_sync 1 0
 until_is "the write ends" traffic-totals files
 node_kill 1
 lose_run
 start
-check "a power cut loses only what came after the write" "$(sent web)" 110000
+check "a power cut loses only what came after the write" "$(sent web)" $((kept + 110000))
 
 stop
 lose_run

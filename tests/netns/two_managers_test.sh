@@ -2,13 +2,14 @@
 # An adopted bridge under Debian's ifupdown2, on the network of rollback.sh: edits that cut the host off,
 # and objects that version 0.4 has stored. twins_test.sh has random edits by both programs.
 #
-# test: netns 60s 20%
+# test: netns 50s 20%
+# test.0_4: netnslong 20s 20% RELEASE=d363fe49 objects_of_0_4 union_of_0_4
 # packages: ifupdown2
 # shellcheck disable=SC2317 # scenarios are called by name
 here=$(dirname "$0")
 ifupdown2=$("$here/../../scripts/fetch-package" ifupdown2) || exit 1
 . "$here/release.sh"
-release_build d363fe49
+[ -z "${RELEASE:-}" ] || release_build "$RELEASE"
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/rollback.sh"
@@ -132,5 +133,5 @@ scenario_union_of_0_4() {
     until_none "which converges" status_lacks 1 converged
 }
 
-[ $# != 0 ] || mapfile -t scenarios < <(all_scenarios)
+[ $# != 0 ] || mapfile -t scenarios < <(all_scenarios | grep -v '_of_0_4$')
 scenarios_run "$@" "${scenarios[@]}"

@@ -9,12 +9,13 @@
 # n1 and n2 have br_netfilter.
 #
 # test: netnslong 1s 15%
-# test.vm: kernel 200s 100% RELEASE=d363fe49
+# test.vm: kernel 200s 100% RELEASE=7df7290e
+# test.vm_0_4: kernel 200s 100% RELEASE=d363fe49
 # test.vm_0_3: kernel 200s 100% RELEASE=3d4af2d
 # needs: vrf bridge_conntrack br_netfilter wireguard
 here=$(dirname "$0")
 . "$here/release.sh"
-release_build "${RELEASE:=d363fe49}"
+release_build "${RELEASE:=7df7290e}"
 . "$here/exit_lib.sh"
 . "$here/open_flows.sh"
 new_kard=$KARD new_karctl=$KARCTL

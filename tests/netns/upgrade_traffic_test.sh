@@ -8,11 +8,12 @@
 #
 #   mesh is on all nodes; pair joins n1 (guest pair1) and n3 over IPv6.
 #
-# test: netns 30s 30% RELEASE=d363fe49
+# test: netns 30s 30% RELEASE=7df7290e
+# test.0_4: netnslong 30s 30% RELEASE=d363fe49
 # test.0_2: netnslong 30s 30% RELEASE=abe17c4
 here=$(dirname "$0")
 . "$here/release.sh"
-release_build "${RELEASE:=d363fe49}"
+release_build "${RELEASE:=7df7290e}"
 . "$here/lib.sh"
 . "$here/nodes.sh"
 . "$here/guests.sh"

@@ -2,7 +2,7 @@
 # In a cluster with a node of version 0.4, the newer node can have several uplinks and a querier, and
 # the older one keeps its single uplink.
 #
-# test: netns 10s 30%
+# test: netnslong 10s 30%
 here=$(dirname "$0")
 . "$here/release.sh"
 release_build d363fe49

@@ -81,6 +81,12 @@ static int read_written_0_4(void **state)
     return read_file("written_0_4.txt");
 }
 
+static int read_written_0_5(void **state)
+{
+    (void)state;
+    return read_file("written_0_5.txt");
+}
+
 static int free_written(void **state)
 {
     (void)state;
@@ -330,6 +336,17 @@ static void a_store_of_format_4_opens_and_verifies(void **state)
     test_agent_close(&t);
 }
 
+static void changes_again(const struct test_agent *t)
+{
+    for (const struct written *w = all; w < all + all_n; w++) {
+        node_id origin;
+        if (w->table_or_type != STORE_CHANGES)
+            continue;
+        memcpy(origin.b, w->key, sizeof(origin.b));
+        change_again(w, &members_find(t->agent->members, &origin)->is.key);
+    }
+}
+
 static void a_store_of_version_0_4_opens_and_verifies(void **state)
 {
     (void)state;
@@ -352,13 +369,22 @@ static void a_store_of_version_0_4_opens_and_verifies(void **state)
         assert_string_equal(
             text_at(must(&t, rows[i].method, rows[i].params), rows[i].path), rows[i].text);
     assert_non_null(ledger_claim_owner(t.agent->ledger, CLAIM_VNI, "5000"));
-    for (const struct written *w = all; w < all + all_n; w++) {
-        node_id origin;
-        if (w->table_or_type != STORE_CHANGES)
-            continue;
-        memcpy(origin.b, w->key, sizeof(origin.b));
-        change_again(w, &members_find(t.agent->members, &origin)->is.key);
-    }
+    changes_again(&t);
+    test_agent_close(&t);
+}
+
+static void a_store_of_version_0_5_opens_and_verifies(void **state)
+{
+    (void)state;
+    static const char NAT[] = "{'kind':'switch','name':'guests'}";
+    struct test_agent t;
+    open_written(&t);
+    expect_names(&t, "node", "n1 n2");
+    assert_string_equal(text_at(must(&t, "object.show", NAT), "spec/subnet/0"), "10.20.0.0/24");
+    assert_string_equal(text_at(must(&t, "object.show", NAT), "spec/nat_interfaces/0"), "eth0");
+    assert_string_equal(
+        text_at(must(&t, "api_token.list", NULL), "tokens/0/name"), "ann@example.org");
+    changes_again(&t);
     test_agent_close(&t);
 }
 
@@ -373,9 +399,12 @@ int main(void)
     const struct CMUnitTest fourth[] = {cmocka_unit_test(a_store_of_format_4_opens_and_verifies)};
     const struct CMUnitTest of_0_4[] = {
         cmocka_unit_test(a_store_of_version_0_4_opens_and_verifies)};
+    const struct CMUnitTest of_0_5[] = {
+        cmocka_unit_test(a_store_of_version_0_5_opens_and_verifies)};
     return cmocka_run_group_tests(tests, read_written, free_written) +
            cmocka_run_group_tests(second, read_written_2, free_written) +
            cmocka_run_group_tests(third, read_written_3, free_written) +
            cmocka_run_group_tests(fourth, read_written_4, free_written) +
-           cmocka_run_group_tests(of_0_4, read_written_0_4, free_written);
+           cmocka_run_group_tests(of_0_4, read_written_0_4, free_written) +
+           cmocka_run_group_tests(of_0_5, read_written_0_5, free_written);
 }

@@ -38,7 +38,7 @@ static void test_the_published_level_decides(void **state)
 {
     const char *firewall = "{'docs':[{'kind':'firewall','name':'www'}]}";
     (void)state;
-    expect_text(does(0, "status", NULL), "nodes/1/feature_level", "0.5");
+    expect_text(does(0, "status", NULL), "nodes/1/feature_level", "0.6");
     n2_says("{\"level\":2}");
     does(0, "change.plan", BOND);
     expect_error(refuses(0, "change.plan", firewall), "kind-unknown", "/docs/0",
