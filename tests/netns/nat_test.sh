@@ -179,10 +179,6 @@ must 1 switch create auto --nat
 plug 1 d auto
 check_has "--nat alone chooses a subnet" "$(lease d)" "10.2"
 check "with a way out" "$(ask d 203.0.113.254 80)" "far 203.0.113.1"
-ending_warnings() { node 1 switch delete auto --yes --dry-run 2>&1 | grep -c "IPv4 forwarding stays on"; }
-check "its end would turn forwarding off" "$(ending_warnings)" 0
-ip -n n1 -batch - <<<$'link add virbr0 up type bridge\naddress add 192.168.122.1/24 dev virbr0'
-until_is "unless another program has come to need it, which is a warning" 1 ending_warnings
 check_none "the log" nodes_log_faults
 nodes_stop
 lab_end

@@ -30,7 +30,6 @@
 #include "base/point.h"
 #include "base/yield.h"
 #include "intent/kinds/vale.h"
-#include "netcfg/host/forwarding.h"
 #include "netcfg/nftables/part.h"
 #include "netcfg/state/link_title.h"
 #include "rules/admission.h"
@@ -103,20 +102,6 @@ void converge_inputs(struct agent *a, const struct netstate *actual, struct buf 
     render_inputs(&host, reconcile_desired(a->converge->reconcile), ret);
 }
 
-/* A render that turns IP forwarding on is the same before and after its plan has saved the host's
- * setting, so that counts as saved already. */
-static void whole_inputs(struct agent *a, const struct netstate *actual, struct buf *ret)
-{
-    const struct netstate *desired = reconcile_desired(a->converge->reconcile);
-    struct render_host host = converge_host(a, actual);
-    struct borrowed loans = {0};
-    borrowed_copy(&loans, converge_loans(a));
-    forwarding_loans_missing(&(struct forwarding_view){desired, actual, converge_loans(a)}, &loans);
-    host.loans = &loans;
-    render_inputs(&host, desired, ret);
-    borrowed_done(&loans);
-}
-
 /* FULL_NONE: the last render is still valid. Then only kar's own links have changed, and a repair
  * need not render 2,000 objects twice. */
 static enum render_reason reason_to_render(struct agent *a, const struct netstate *actual)
@@ -125,7 +110,7 @@ static enum render_reason reason_to_render(struct agent *a, const struct netstat
     struct buf now = BUF_INIT;
     if (g->stale || g->rendered_live || incremental_is_live(a))
         return g->stale ? g->stale : FULL_LIVE_STATE;
-    whole_inputs(a, actual, &now);
+    converge_inputs(a, actual, &now);
     bool same = now.n > 0 && g->inputs.n == now.n && memcmp(g->inputs.p, now.p, now.n) == 0;
     buf_done(&now);
     return same ? FULL_NONE : FULL_HOST;
@@ -157,7 +142,7 @@ static void render_again(struct agent *a, const struct netstate *actual)
     converge_feed(
         a, &(struct reconcile_event){.type = RE_DESIRED, .state = &desired, .notes = &notes});
     buf_clear(&a->converge->inputs);
-    whole_inputs(a, actual, &a->converge->inputs);
+    converge_inputs(a, actual, &a->converge->inputs);
     netstate_done(&desired);
     render_notes_done(&notes);
 }
@@ -379,6 +364,7 @@ int converge_start(struct agent *a, struct err *e)
     if (r < 0)
         return r;
     struct borrowed loans = {0};
+    forwarding_upgrade(a, &actual);
     borrowed_copy(&loans, &g->loans);
     if (a->founded) {
         admission_judge(a->intent, a->ledger, a->node, a->verdicts);

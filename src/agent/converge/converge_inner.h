@@ -103,6 +103,10 @@ bool failover_work(struct agent *a);
 /* The kernel has everything that was noted. */
 void failover_forget(struct agent *a);
 
+/* --- forwarding_upgrade.c --- */
+
+void forwarding_upgrade(struct agent *a, const struct netstate *actual);
+
 /* --- journal.c --- */
 
 /* Errors: ERR_STORE_*. */

@@ -7,8 +7,10 @@
 #include "agent/converge/management.h"
 #include "agent/converge/used_prefixes.h"
 #include "base/mem.h"
+#include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/kinds/conntrack_zones.h"
+#include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
 
@@ -97,9 +99,7 @@ static bool is_unrelated(struct agent *a, const struct netstate *s, const struct
 {
     const char *master = netif_name(l, NA_MASTER);
     if (l->ours || netmark_alias(l->alias) || netif_is_stand_in(l) || !is_plain(l) ||
-        netstate_link(converge_desired(a), l->name) ||
-        borrowed_find(converge_loans(a), l->name, LOAN_ACCEPT_RA) ||
-        is_named(a, l, peer_owner(a, s, l)))
+        netstate_link(converge_desired(a), l->name) || is_named(a, l, peer_owner(a, s, l)))
         return false;
     const struct netif *bridge = master[0] && l->kind != LINK_BRIDGE ? find(a, s, master) : NULL;
     return !master[0] || (bridge && bridge->kind == LINK_BRIDGE && is_unrelated(a, s, bridge));
@@ -148,13 +148,10 @@ static bool has_tenants(const struct agent *a)
     return converge_desired(a)->vrf_rules.n > 0 || conntrack_is_used(converge_desired(a));
 }
 
-/* Forwarding that kar has enabled would make it ignore router advertisements. */
-static bool needs_accept_ra(const struct agent *a, const struct netif *l)
+static bool follows_addresses(const struct agent *a)
 {
-    bool is_idle_veth = l && l->kind == LINK_VETH &&
-                        (netif_name(l, NA_MASTER)[0] || !netif_uint(l, NA_UP));
-    return l && l->kind != LINK_TAP && !is_idle_veth &&
-           borrowed_find(converge_loans(a), "all", LOAN_FORWARDING6);
+    return has_tenants(a) || host_forwarding_follows_addresses(
+                                 converge_desired(a), converge_last_actual(a), converge_loans(a));
 }
 
 bool link_is_private(
@@ -163,7 +160,7 @@ bool link_is_private(
     if (!leads_to_guest(l) || carries_ip(s, l->name))
         return false;
     if (!port)
-        return !needs_accept_ra(a, l) && is_unrelated(a, s, l);
+        return is_unrelated(a, s, l);
     return !guest_bridge(l, s, converge_desired(a)) && !is_named(a, l, port);
 }
 
@@ -260,8 +257,6 @@ static enum link_effect effect_of_link(
     bool of_guests = (!was || leads_to_guest(was)) && (!is || leads_to_guest(is));
     if (!keeps_its_place(was, is) && !of_guests && has_tenants(a))
         return EFFECT_RELEVANT;
-    if (needs_accept_ra(a, is) && !(keeps_its_place(was, is) && needs_accept_ra(a, was)))
-        return EFFECT_RELEVANT;
     return is_unused(a, before, was) && is_unused(a, after, is) ? EFFECT_NONE : EFFECT_RELEVANT;
 }
 
@@ -274,11 +269,12 @@ static bool row_is_relevant(
     if (!l)
         return true;
     if (k == ROW_ADDR && is_link_local((const struct netaddr *)row))
-        return !is_unrelated(a, s, l) && (l->ours || !is_guests(a, s, l));
+        return is_unrelated(a, s, l) ? adopt_may_be_uplink(l) && follows_addresses(a)
+                                     : l->ours || !is_guests(a, s, l);
     if (!is_unrelated(a, s, l))
         return true;
     if (k == ROW_ADDR || k == ROW_ROUTE)
-        return (k == ROW_ADDR && has_tenants(a)) || row_is_used(a, k, row);
+        return (k == ROW_ADDR && follows_addresses(a)) || row_is_used(a, k, row);
     return k == ROW_ENTRY ? ((const struct netentry *)row)->type != ENTRY_NEIGHBOUR : k != ROW_VLAN;
 }
 

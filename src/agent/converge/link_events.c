@@ -151,7 +151,7 @@ static void read_shared_inputs(struct agent *a, const struct netstate *part, str
     link_names_sort(&names);
     link_scope_cut(part, &names, &shared);
     for (const struct loan *l = all->v; l < VEC_END(all); l++)
-        if (l->attr >= LOAN_FORWARDING4 || link_names_have(&names, l->link))
+        if (link_names_have(&names, l->link))
             VEC_PUSH(&loans, *l);
     struct render_host host = converge_host(a, &shared);
     host.loans = &loans;

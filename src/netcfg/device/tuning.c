@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "netcfg/host/forwarding.h"
 #include "schema/action.h"
 
 struct tuner {
@@ -84,9 +85,13 @@ static bool has_prerequisites(struct tuner *t)
 static bool may_forward(const struct tuner *t)
 {
     const struct netif *l = t->l;
-    for (int depth = 0; l != NULL && l->kind != LINK_BRIDGE && depth < 4; depth++)
+    bool may = forwarding_find(t->actual, FORWARDING_HOST, 4, "") != NULL ||
+               forwarding_find(t->actual, FORWARDING_HOST, 6, "") != NULL;
+    for (int depth = 0; l != NULL && depth <= 4; depth++) {
+        may |= l->kind == LINK_BRIDGE || forwarding_find(t->actual, FORWARDING_LINK, 4, l->name);
         l = netstate_link(t->actual, netif_name(l, NA_MASTER));
-    return l != NULL || t->actual->forwardings.n > 0;
+    }
+    return may;
 }
 
 static void tune_offload(struct tuner *t, bool on)

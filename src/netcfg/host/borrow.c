@@ -161,7 +161,6 @@ void borrowed_missing(const struct borrowed *b, const struct netstate *desired,
         }
     }
     settings_missing(b, desired, actual, &new);
-    forwarding_loans_missing(&(struct forwarding_view){desired, actual, b}, &new);
     *ret_new = new;
 }
 
@@ -209,9 +208,8 @@ void borrowed_settled(const struct borrowed *b, const struct netstate *desired,
     for (size_t i = 0; i < b->n; i++) {
         const struct loan *loan = &b->v[i];
         if (loan->attr >= NA_COUNT) {
-            const struct forwarding_view view = {desired, actual, b};
             if (loan_is_setting(loan) ? setting_is_settled(loan, desired, actual)
-                                      : forwarding_loan_is_settled(&view, loan))
+                                      : old_forwarding_is_settled(actual, loan))
                 borrowed_add(&over, loan);
             continue;
         }

@@ -16,7 +16,7 @@ static inline unsigned loan_attr_of(const struct netsetting *x)
 {
     return NA_COUNT + ((unsigned)x->id << 16 | x->index);
 }
-/* Host-wide values are numbered after those (host/forwarding.h). */
+/* The sysctls that version 0.5 saved are numbered after those (host/forwarding_upgrade.c). */
 enum { LOAN_FORWARDING4 = 1 << 30, LOAN_FORWARDING6, LOAN_ACCEPT_RA };
 static inline bool loan_is_setting(const struct loan *l)
 {

@@ -1,29 +1,38 @@
-/* forwarding.h: IP forwarding that is on only for routers, and is turned off after the last one.
- * The saved values (borrow.h) record that it was off, and which interfaces had accept_ra=1. Pure.
- */
+/* forwarding.h: IP forwarding on the host's own interfaces (docs/reference/sharing.md). Pure.
+ *
+ * Linux forwards by the setting of the interface on which a packet arrives. Where the host has left
+ * that off and guests need it, kar *borrows* it: it writes a tagged value, and a fence drops all
+ * that is not for guests (nftables/part_fence.c). The tag is the only record, so a value that
+ * another program writes is that program's from then on.
+ *
+ * Before Linux 6.17, IPv6 has only the setting of the whole host, which kar borrows likewise. */
 #ifndef KAR_NETCFG_FORWARDING_H
 #define KAR_NETCFG_FORWARDING_H
 
 #include "netcfg/host/borrow.h"
 
-struct forwarding_view {
-    const struct netstate *desired, *actual;
-    const struct borrowed *loans; /* may be NULL */
+/* `interface` is "" unless the role is FORWARDING_LINK. */
+struct netforwarding forwarding_row(
+    enum forwarding_role role, uint8_t family, const char *interface);
+/* NULL: the state has no such row. The state need not be sorted unless the role is FORWARDING_LINK.
+ */
+const struct netforwarding *forwarding_find(
+    const struct netstate *s, enum forwarding_role role, uint8_t family, const char *interface);
+
+/* --- forwarding_upgrade.c: version 0.5 turned forwarding on for the whole host --- */
+
+enum old_forwarding {
+    OLD_FORWARDING_NONE,
+    OLD_FORWARDING_ENDS, /* only kar needs it */
+    OLD_FORWARDING_KEPT, /* others may rely on it, so it stays with its fence until a reboot */
 };
 
-/* Whether only routers need it, and it would be off without them. `desired` may be unsorted. */
-bool forwarding_is_borrowed(const struct forwarding_view *v, unsigned family);
-/* Whether kar has turned it on, and no longer needs it. */
-bool forwarding_is_unused(const struct forwarding_view *v, unsigned family);
-bool forwarding_is_due_off(const struct forwarding_view *v, unsigned family);
-/* Whether the interface is to get accept_ra=1 back. */
-bool accept_ra_is_due_back(const struct forwarding_view *v, const struct netaccept_ra *have);
-
-void forwarding_loans_missing(const struct forwarding_view *v, struct borrowed *ret);
-bool forwarding_loan_is_settled(const struct forwarding_view *v, const struct loan *l);
-
-/* Whether it is another program's bridge with an address and without an uplink, such as docker0 or
- * virbr0. Its guests depend on forwarding. */
-bool netstate_is_nat_bridge(const struct netstate *s, const struct netif *l);
+/* `loans` may be NULL. */
+enum old_forwarding old_forwarding_of(
+    const struct netstate *actual, const struct borrowed *loans, uint8_t family);
+/* Whether 0.5 let the host route from and to this interface. */
+bool old_forwarding_exempts(const struct netstate *actual, const struct netif *l);
+/* Whether a saved value of 0.5 is of no further use. */
+bool old_forwarding_is_settled(const struct netstate *actual, const struct loan *l);
 
 #endif

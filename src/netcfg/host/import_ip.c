@@ -350,7 +350,8 @@ void import_forwarding(struct importer *im)
     for (size_t i = 0; i < im->s->forwardings.n; i++) {
         unsigned version = im->s->forwardings.v[i].family;
         const char *family = version == 6 ? "ipv6" : "ipv4";
-        if (is_forwarded_by_object(im->host, family))
+        if (im->s->forwardings.v[i].role != FORWARDING_HOST || im->s->forwardings.v[i].borrowed ||
+            is_forwarded_by_object(im->host, family))
             continue;
         if (spec != NULL)
             insert(spec, "forwarding", family, false);

@@ -20,6 +20,7 @@ enum kernel_feature {
     KF_BR_VLAN_FILTERING,
     KF_BR_FDB_MAX,
     KF_IPV6,
+    KF_FORCE_FORWARDING,
     KF_FQ_CODEL,
     KF_FQ,
     KF_NFTABLES, /* nft(8) is installed, and it and the kernel accept the ruleset */

@@ -11,6 +11,7 @@ const char *kernel_feature_text(enum kernel_feature f)
         [KF_BR_VLAN_FILTERING] = "VLAN filtering on bridges",
         [KF_BR_FDB_MAX] = "a limit for a bridge's MAC table (6.7)",
         [KF_IPV6] = "IPv6",
+        [KF_FORCE_FORWARDING] = "IPv6 forwarding per interface (6.17)",
         [KF_FQ_CODEL] = "the qdisc fq_codel (sch_fq_codel)",
         [KF_FQ] = "the qdisc fq (sch_fq)",
         [KF_NFTABLES] = "nftables",

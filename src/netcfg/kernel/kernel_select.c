@@ -41,9 +41,8 @@ void kernel_select(
     for (size_t i = 0; i < s->links.n; i++)
         if (is_named(&sorted, s->links.v[i].name) != others)
             VEC_PUSH(&ret->links, s->links.v[i]);
-    /* Only a dump reads accept_ra, so a look cannot tell whether it changed. */
     for (enum row_kind k = 0; k < ROW_KINDS; k++)
-        for (size_t i = 0; k != ROW_ACCEPT_RA && i < s->rows[k].n; i++)
+        for (size_t i = 0; i < s->rows[k].n; i++)
             if (row_is_named(&sorted, k, row_at(s, k, i)) != others)
                 rows_push(ret, k, row_at(s, k, i));
     netstate_sort(ret);

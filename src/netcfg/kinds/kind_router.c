@@ -7,8 +7,8 @@
 
 #include "base/mem.h"
 #include "intent/kinds/router_balancer.h"
-#include "netcfg/host/forwarding.h"
 #include "netcfg/kinds/guest_limits.h"
+#include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/state/vrf.h"
 #include "rules/site.h"
@@ -94,29 +94,10 @@ void render_tunable(struct renderer *r, const struct object *o, const char *link
 
 void render_routed_link(struct renderer *r, const struct object *o, const char *link)
 {
-    render_tunable(r, o, link, TUNABLE_FORWARDING4, 1);
+    render_link_forwarding(r, o, link, overlay_subnet(o, 6, &(struct prefix){0}));
     render_tunable(r, o, link, TUNABLE_RP_FILTER, 2);
     render_tunable(r, o, link, TUNABLE_DISABLE_IPV6, 0);
     render_tunable(r, o, link, TUNABLE_ACCEPT_RA, 0);
-}
-
-/* An object with the field `forwarding` comes first, and makes it permanent. */
-void render_router_forwarding(struct renderer *r, const struct object *router, uint8_t family)
-{
-    for (size_t i = 0; i < r->out->forwardings.n; i++)
-        if (r->out->forwardings.v[i].family == family)
-            return;
-    if (family == 4 || r->host->features->has[KF_IPV6])
-        VEC_PUSH(&r->out->forwardings,
-            ((struct netforwarding){.owner = router->id, .family = family, .temporary = true}));
-    /* Once the host's setting is saved, the oldest router owns the row (render_routers). No render
-     * follows that, so it owns the row from the start. */
-    const struct render_host *h = r->host;
-    const struct forwarding_view view = {
-        r->out, h->scope != NULL ? h->scope->actual : h->actual, h->loans};
-    if (family == 4 && forwarding_is_borrowed(&view, 4))
-        r->out->forwardings.v[r->out->forwardings.n - 1]
-            .owner = intent_each_on(r->in, h->node, KIND_ROUTER, &(size_t){0})->id;
 }
 
 /* --- the gateway ------------------------------------------------------------------------------ */
@@ -241,13 +222,8 @@ void render_routers(struct renderer *r)
     for (size_t i = 0; (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &i)) != NULL;)
         if (render_router_ids(r, o, &ids))
             render_guest_routes(r, o, &ids);
-    /* Turning it off for the host would also do so for the interfaces of all routers. */
-    if (r->host->loans != NULL && borrowed_find(r->host->loans, "all", LOAN_FORWARDING4) != NULL &&
-        (o = intent_each_on(r->in, r->host->node, KIND_ROUTER, &(size_t){0})) != NULL)
-        render_router_forwarding(r, o, 4);
-    /* IPv4 forwarding is decided by the input interface, that of IPv6 only for the whole host. */
     if ((o = oldest_with_ipv6(r)) != NULL)
-        render_router_forwarding(r, o, 6);
+        render_forwarding_need(r, o, FORWARDING_WITHIN, 6);
 }
 
 /* Without the packet filter, guests would reach the host's services at their gateway. */

@@ -33,8 +33,6 @@ void render_tunable(struct renderer *r, const struct object *o, const char *link
     enum tunable_id id, unsigned value);
 /* Makes a link of the VRF forward both IP families, whatever the host's defaults are. */
 void render_routed_link(struct renderer *r, const struct object *o, const char *link);
-/* Turns on the host's forwarding of an IP family until its last user is gone. After all kinds. */
-void render_router_forwarding(struct renderer *r, const struct object *router, uint8_t family);
 
 /* Whether the overlay's router, if it has one, is there; a note otherwise. */
 bool render_router_is_ready(struct renderer *r, const struct object *overlay);

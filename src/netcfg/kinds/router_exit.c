@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
+#include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
 #include "netcfg/state/veth.h"
@@ -346,8 +347,9 @@ static void render_host_wide(struct renderer *r, const struct object *router, bo
     if (!*has_shared_sets)
         exit_render_blocked(r, &router->id);
     *has_shared_sets = true;
-    if (x.type == EXIT_HOST)
-        render_router_forwarding(r, router, 4);
+    for (uint8_t family = 4; x.type == EXIT_HOST && family <= 6; family += 2)
+        if (family == 4 || exit_has_family(r->in, router, 6))
+            render_forwarding_need(r, router, FORWARDING_ANYWHERE, family);
 }
 
 void render_exits(struct renderer *r)

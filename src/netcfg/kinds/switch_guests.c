@@ -15,6 +15,7 @@
 #include "intent/kinds/addresses.h"
 #include "intent/kinds/guest_network.h"
 #include "netcfg/host/hostrows.h"
+#include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/switch_subnet.h"
@@ -92,16 +93,17 @@ static void render_gateway_addresses(struct renderer *r, const struct object *o,
     }
 }
 
-/* The first switch owns the row, also where routers need it. */
-static void render_forwarding(struct renderer *r, const struct object *o, uint8_t family)
+/* The clients of a forward may be behind any interface. */
+static void render_nat_forwarding(struct renderer *r, const struct object *o, bool is_preserved)
 {
-    for (size_t i = 0; i < r->out->forwardings.n; i++)
-        if (r->out->forwardings.v[i].family == family)
-            return;
-    if (overlay_subnet(o, family, &(struct prefix){0}) &&
-        (family == 4 || r->host->features->has[KF_IPV6]))
-        VEC_PUSH(&r->out->forwardings,
-            ((struct netforwarding){.owner = o->id, .family = family, .temporary = true}));
+    bool is_wide = value_get(o->spec, "forwards") != NULL ||
+                   object_value(o, "nat_interfaces", r->host->node) != NULL;
+    if (!is_preserved)
+        render_link_forwarding(r, o, IFNAME_OF(o->name), overlay_subnet(o, 6, &(struct prefix){0}));
+    for (uint8_t family = 4; family <= 6; family += 2)
+        if (overlay_subnet(o, family, &(struct prefix){0}))
+            render_forwarding_need(
+                r, o, is_wide ? FORWARDING_ANYWHERE : FORWARDING_OUTSIDE, family);
 }
 
 /* --- the link of the DHCP server -------------------------------------------------------------- */
@@ -249,7 +251,7 @@ void render_switch_networks(struct renderer *r)
             render_gateway_addresses(r, o, l);
         if (!is_preserved && switch_has_service_link(o))
             render_service_link(r, o);
-        for (uint8_t family = 4; switch_has_nat(o) && family <= 6; family += 2)
-            render_forwarding(r, o, family);
+        if (switch_has_nat(o))
+            render_nat_forwarding(r, o, is_preserved);
     }
 }

@@ -1,4 +1,4 @@
-/* conf_linux.h: the one-digit sysctls in /proc/sys/net/ipv4/conf and ipv6/conf. `link` may also be
+/* conf_linux.h: the numeric sysctls in /proc/sys/net/ipv4/conf and ipv6/conf. `link` may also be
  * "all" or "default". */
 #ifndef KAR_NETCFG_CONF_LINUX_H
 #define KAR_NETCFG_CONF_LINUX_H

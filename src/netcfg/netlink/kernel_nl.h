@@ -11,6 +11,7 @@
  *   kernel_nl_apply.c   operations → requests, in runs: kernel_nl_link.c, and
  *   kernel_nl_remove.c  deletes links in batches
  *   kernel_nl_fill.c    attributes of a message, by the table
+ *   kernel_nl_forwarding.c  helpers of the rows that write forwarding sysctls
  *   kernel_nl_message.c messages about other programs' rows, kept and sent again
  *   kernel_nl_probe.c   probes kernel features
  *   kernel_nl_nic.c     driver information of an interface

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "netcfg/kernel/driver.h"
+#include "netcfg/netlink/conf_linux.h"
 #include "netcfg/netlink/kernel_nl.h"
 
 enum { NO_SUCH_INDEX = 0x7ffffff0 }; /* the kernel counts up from 1 */
@@ -152,6 +153,7 @@ void kernel_nl_probe(struct kernel_nl *k)
                                 k, netattrs[NA_BR_FDB_MAX_LEARNED].number, NULL, 0);
     int fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     f->has[KF_IPV6] = fd >= 0;
+    f->has[KF_FORCE_FORWARDING] = conf_read(6, "default", "force_forwarding") >= 0;
     if (fd >= 0)
         close(fd);
 }

@@ -16,6 +16,7 @@
 #include "netcfg/nftables/host_links.h"
 #include "netcfg/nftables/part_balancer.h"
 #include "netcfg/nftables/part_exit.h"
+#include "netcfg/nftables/part_fence.h"
 #include "netcfg/nftables/part_guard.h"
 #include "netcfg/nftables/ruleset.h"
 #include "netcfg/state/tunnels.h"
@@ -124,7 +125,7 @@ static const struct nft_chain chains[] = {
         {"iifname @isolated goto isolated_forward", "from a switch without an address"},
         {FROM_CONFINED "goto confined_forward", "from an overlay with a subnet", USE_CONFINED},
         {"jump router_forward", "outside a VRF", USE_ROUTER},
-        {"jump router_forward", "between the host's own networks", USE_NAT, USE_ROUTER},
+        {"jump fence_forward", "between the host's own networks", USE_FENCE},
         {"goto forward_routed", "routed by the host"})},
     {TABLE_INET, "forward_routed", NULL, NFT_RULES(
         {"oifname . oifname @confined counter drop", "routed into an overlay", USE_CONFINED},
@@ -155,8 +156,9 @@ static const struct nft_chain chains[] = {
         {"goto exit_snat", "exits", USE_EXIT}),
         .uses = USE_BALANCER | USE_EXIT | USE_NAT},
     {TABLE_INET, "postrouting", FILTER("postrouting", 111), NFT_RULES(
-        {"oifname " ROUTER_LINK " oifname @exit_inner_ends goto exit_gate", "to an exit"}),
-        .uses = USE_EXIT},
+        {MAY_BE_BRIDGED "jump fence", "between the host's own networks", USE_FENCE},
+        {"oifname " ROUTER_LINK " oifname @exit_inner_ends goto exit_gate", "to an exit", USE_EXIT}),
+        .uses = USE_EXIT | USE_FENCE},
 
     /* --- arp ---------------------------------------------------------------------------------- */
 

@@ -30,6 +30,7 @@ enum nft_part_id {
     PART_PENDING,
     PART_NAT,
     PART_SWITCH,
+    PART_FENCE,
     PARTS
 };
 

@@ -62,5 +62,4 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_nat = {"nat", NFT_LIST(sets), NFT_LIST(chains),
-    .needs = 1 << PART_ROUTER, .is_always_rendered = true, .purpose = "the NAT rules and forwards",
-    .uses = USE_NAT};
+    .is_always_rendered = true, .purpose = "the NAT rules and forwards", .uses = USE_NAT};

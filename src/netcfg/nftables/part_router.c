@@ -1,4 +1,4 @@
-/* part_router.c: what guests may send to their gateway, and what the host does not forward.
+/* part_router.c: what guests may send to their gateway.
  *
  * A packet that arrives in a VRF has the VRF as its input interface, and its switch as `sdif`. Only
  * neighbour discovery keeps the switch, and so does everything on a switch that has lost its VRF.
@@ -14,7 +14,6 @@ static const struct nft_set sets[] = {
     [ROUTER_GATEWAYS4] = {TABLE_INET, "router_gateways4", "gateway", .key = {NFT_IFNAME, NFT_IPV4}, .uses = USE_ROUTER},
     [ROUTER_GATEWAYS6] = {TABLE_INET, "router_gateways6", "gateway", .key = {NFT_IFNAME, NFT_IPV6}, .uses = USE_ROUTER},
     [ROUTER_TUNNELS] = {TABLE_BRIDGE, "router_tunnels", "routed tunnel", .key = {NFT_IFNAME}, .uses = USE_ROUTER},
-    [ROUTER_UPLINKS] = {TABLE_INET, "router_uplinks", "interface without forwarding", .key = {NFT_NFPROTO, NFT_IFNAME}},
     [ROUTER_BRIDGED] = {TABLE_INET, "router_bridged", "bridge", .key = {NFT_IFNAME, NFT_IFNAME}},
     [ROUTER_LINKS] = {TABLE_INET, "router_links", "link of a router", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS, .uses = USE_ROUTER},
 };
@@ -45,9 +44,7 @@ static const struct nft_chain chains[] = {
         {"iifname @router_switches counter drop", "from a switch outside its VRF"},
         {"oifname @router_switches counter drop", "to a switch outside its VRF"},
         {"iifname @router_links counter drop", "from a link outside its VRF"},
-        {"oifname @router_links counter drop", "to a link outside its VRF"},
-        {"meta nfproto . iifname @router_uplinks meta nfproto . oifname @router_uplinks counter drop",
-            "forwarding is on only for guests"})},
+        {"oifname @router_links counter drop", "to a link outside its VRF"})},
     /* A guest that followed a redirect would keep a next hop after its route has changed. With
      * br_netfilter, one would also claim that the target of a forward is on the link. IPv6 has no
      * sysctl for this, and that of IPv4 has no effect while it is on for the host. */

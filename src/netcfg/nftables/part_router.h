@@ -10,7 +10,6 @@ enum router_set {
     ROUTER_GATEWAYS4, /* switch . address */
     ROUTER_GATEWAYS6,
     ROUTER_TUNNELS, /* VXLAN device of a routed overlay */
-    ROUTER_UPLINKS, /* IP family . interface of the host */
     ROUTER_BRIDGED, /* bridge . the same bridge */
     ROUTER_LINKS, /* any other member of a VRF: a transit tunnel, or an end of an exit or peering */
 };

@@ -43,8 +43,9 @@ enum nft_use {
     USE_SWITCH_FIREWALL = 1 << 28,
     USE_ISOLATED_GUESTS = 1 << 29,
     USE_DHCP_LIMITS = 1 << 30,
+    USE_FENCE = 1U << 31,
 
-    USE_ALL = INT32_MAX,
+    USE_ALL = UINT32_MAX,
     /* Their rules do not look at their sets. The rules of any other use only cost time when its
      * sets are empty. */
     USES_WITHOUT_LOOKUP = USE_UNTRACKED_FRAMES | USE_UNTRACKED_TUNNELS,

@@ -320,7 +320,6 @@ void steps_of_row(struct narrator *n, const struct kop *op)
         say_operation(n, op);
         break;
     case ROW_ELEMENT:
-    case ROW_ACCEPT_RA:
     case ROW_VRF_RULE:
         say_once(n, op);
         break;

@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/assign.h"
+#include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/port_existing.h"
 #include "netcfg/kinds/port_guard.h"
@@ -184,6 +185,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     rows_drop_duplicates(&out, ROW_WIREGUARD);
     rows_drop_duplicates(&out, ROW_FDB); /* nodes at two sites may have the same address */
     address_order_apply(&out, host->ranked);
+    render_host_forwarding(&r);
     render_router_filter(&r);
     render_switch_filters(&r);
     render_filter(&r);

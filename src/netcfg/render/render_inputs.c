@@ -9,9 +9,9 @@
 
 #include "base/yield.h"
 #include "netcfg/host/guest.h"
+#include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/kinds/switch_guests.h"
 #include "netcfg/nftables/part.h"
-#include "netcfg/state/vrf.h"
 
 static void add_text(struct buf *b, const char *s)
 {
@@ -98,19 +98,9 @@ static void add_hostrow(struct buf *b, enum row_kind k, const void *row)
     buf_add(b, facts, sizeof(facts));
 }
 
-/* A link in a router's VRF, or the outer end of its exit. */
-static bool is_of_router(const struct netstate *s, const struct netif *l)
-{
-    const struct netif *peer = netstate_link(s, netif_name(l, NA_VETH_PEER));
-    return netstate_in_vrf(s, l->name) || (peer != NULL && strcmp(peer->role, "exit") == 0);
-}
-
 void render_inputs(const struct render_host *host, const struct netstate *desired, struct buf *ret)
 {
     const struct netstate *s = host->actual;
-    /* The packet filter then follows the host's addresses (kinds/router_filter.c). */
-    bool fenced = host->loans != NULL && (borrowed_find(host->loans, "all", LOAN_FORWARDING4) ||
-                                             borrowed_find(host->loans, "all", LOAN_FORWARDING6));
     bool has_nat = netstate_parts(desired) & 1U << PART_NAT;
     buf_add(ret, host->features->has, sizeof(host->features->has));
     render_cable_inputs(s, ret);
@@ -125,14 +115,14 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
         buf_add(ret, &s->forwardings.n, sizeof(s->forwardings.n));
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netif *l = netstate_link(s, s->addrs.v[i].link);
-        if ((l != NULL && (!l->ours || (fenced && !is_of_router(s, l)))) ||
-            render_address_is_given(host->features, &s->addrs.v[i]))
+        if ((l != NULL && !l->ours) || render_address_is_given(host->features, &s->addrs.v[i]))
             add_address(ret, &s->addrs.v[i]);
     }
     for (size_t i = 0; i < s->routes.n; i++)
         if (netroute_is_hosts(&s->routes.v[i]) ||
             (has_nat && route_leads_outside(s, &s->routes.v[i])))
             add_hostrow(ret, ROW_ROUTE, &s->routes.v[i]);
+    host_forwarding_inputs(host, desired, ret);
     for (size_t i = 0; i < s->entries.n; i++)
         add_hostrow(ret, ROW_ENTRY, &s->entries.v[i]);
     for (size_t i = 0; host->loans != NULL && i < host->loans->n; i++) {

@@ -1,10 +1,9 @@
 /* row_tunable.c: sysctls of the interfaces that are in one of kar's VRFs, or belong to a router or
- * to a switch with a DHCP server.
+ * to a switch with a gateway or a DHCP server.
  *
  * An interface always has its sysctls, so a deletion writes the value that a new one would have. */
 #include <string.h>
 
-#include "netcfg/host/forwarding.h"
 #include "netcfg/plan/plan_parts.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/rows/tunables.h"
@@ -16,6 +15,8 @@ const struct tunable_info tunable_infos[TUNABLES] = {
     [TUNABLE_DISABLE_IPV6] = {6, "disable_ipv6"},
     [TUNABLE_ACCEPT_RA] = {6, "accept_ra"},
     [TUNABLE_ARP_IGNORE] = {4, "arp_ignore"},
+    [TUNABLE_FORWARDING6] = {6, "force_forwarding"},
+    [TUNABLE_ROUTER6] = {6, "forwarding"},
 };
 
 static int tunable_cmp(const void *x, const void *y)
@@ -31,14 +32,24 @@ static bool tunable_same(const void *x, const void *y)
     return a->value == b->value;
 }
 
-/* Only from a link that leaves its VRF: an actual state has all sysctls, wanted or not. */
+static bool is_forwarding(const struct nettunable *x)
+{
+    return x->id == TUNABLE_FORWARDING4 || x->id == TUNABLE_FORWARDING6 || x->id == TUNABLE_ROUTER6;
+}
+
+/* Only from a link that leaves its VRF, or a switch that loses its NAT: an actual state has all
+ * sysctls, wanted or not. */
 static void tunable_plan_delete(struct planner *p, const void *want, const void *have)
 {
     const struct nettunable *x = have;
     char title[NETMARK_TITLE];
     uint32_t h;
-    if (want != NULL || x->value == x->initial || plan_kept_link(p, x->link, &h) == NULL ||
-        !(p->lost[h] & LOST_CYCLED))
+    if (want != NULL || x->value == x->initial || plan_kept_link(p, x->link, &h) == NULL)
+        return;
+    const struct netif *l = &p->have->links.v[h];
+    bool loses_nat = is_forwarding(x) && x->value != 0 && l->kind == LINK_BRIDGE &&
+                     !netif_name(l, NA_MASTER)[0];
+    if (!loses_nat && !(p->lost[h] & LOST_CYCLED))
         return;
     plan_add(p->out, KOP_TUNABLE_DELETE, &plan_row_owner(p, h)->owner, "%s: %s not configured",
         plan_owner_title(p, h, title), tunable_infos[x->id].name)
@@ -48,12 +59,9 @@ static void tunable_plan_delete(struct planner *p, const void *want, const void 
 static bool is_due(const struct planner *p, const struct nettunable *want,
     const struct nettunable *have, uint32_t link)
 {
-    if (have == NULL) /* its sysctls are read once it is in the VRF */
-        return (p->lost[p->have_of[link]] & LOST_CYCLED) != 0;
-    /* Turning forwarding off for the host turns it off on every interface. */
-    return have->value != want->value ||
-           (want->id == TUNABLE_FORWARDING4 &&
-               forwarding_is_due_off(&(struct forwarding_view){p->want, p->have, p->loans}, 4));
+    if (have == NULL) /* its sysctls are read once it is in the VRF, or has a gateway's MAC */
+        return (p->lost[p->have_of[link]] & LOST_CYCLED) != 0 || (p->diff[link] >> NA_MAC & 1);
+    return have->value != want->value;
 }
 
 static void tunable_plan_add(struct planner *p, const void *want, const void *have)
@@ -82,7 +90,7 @@ static int tunable_from_value(const struct value *v, void *row, struct err *e)
     uint64_t id = 0, value = 0;
     int code = netvalue_uint(v, "id", TUNABLES - 1, &id, e);
     if (code == 0)
-        code = netvalue_uint(v, "value", 9, &value, e);
+        code = netvalue_uint(v, "value", UINT8_MAX, &value, e);
     x->id = (uint8_t)id;
     x->value = (uint8_t)value;
     return code;

@@ -64,6 +64,15 @@ enum traffic_role {
     TRAFFIC_ROLES
 };
 
+enum forwarding_role {
+    FORWARDING_HOST, /* the setting of the whole host */
+    FORWARDING_LINK, /* that of one of its interfaces */
+    /* Only desired: the needs from which those follow, the narrowest first. */
+    FORWARDING_WITHIN,   /* between kar's own links */
+    FORWARDING_OUTSIDE,  /* from the interfaces with a default route */
+    FORWARDING_ANYWHERE, /* from all with an address */
+};
+
 /* A setting of a NIC: a number in w[0], a MAC address in the first bytes, or a mask of CPUs. */
 enum { SETTING_CPUS_MAX = 864 }; /* the mask's text is one argument of a request to kard-helper */
 struct setting_value {
@@ -100,14 +109,12 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         uint32_t mark; \
         enum qdisc qdisc; \
         char target[IFNAME_BYTES]; /* of a mirror or redirect; actual: empty if that link is gone */) \
-    /* Only actual: an interface of the host that accepts router advertisements. Key: interface. */ \
-    X(ACCEPT_RA, accept_ra, accept_ras, RTNL, \
-        char interface[IFNAME_BYTES]; \
-        bool always; /* also while the host forwards: accept_ra=2 */) \
-    /* The host routes this IP family. Key: family. */ \
+    /* Forwarding of an IP family is on (host/forwarding.h). Key: family, role, interface. */ \
     X(FORWARDING, forwarding, forwardings, RTNL, \
         uint8_t family; \
-        bool temporary; /* desired: if it was off, it is turned off again after its last user */) \
+        enum forwarding_role role; \
+        char interface[IFNAME_BYTES]; \
+        bool borrowed; /* kar has turned it on for guests only, and turns it off again */) \
     /* The policy rule that looks up a VRF's table before the host's own addresses. Key: family. */ \
     X(VRF_RULE, vrf_rule, vrf_rules, RTNL, uint8_t family; bool misplaced; /* actual */) \
     /* The unreachable default route that ends the lookup in a VRF's table. Key: link (which \
@@ -145,7 +152,7 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         bool advertised; /* the link must accept router advertisements */ \
         uint32_t metric; /* of its advertised default route; 0: none */ \
         struct ip token; /* interface identifier for SLAAC; family 0: from the MAC address */) \
-    /* A sysctl of an interface that belongs to a router (rows/tunables.h). Key: link, id. */ \
+    /* A sysctl of an interface that serves guests (rows/tunables.h). Key: link, id. */ \
     X(TUNABLE, tunable, tunables, RTNL, \
         uint8_t id, value; \
         uint8_t initial; /* actual: what a new interface has */) \

@@ -1,4 +1,4 @@
-/* tunables.h: the sysctls that kar sets on the interfaces of routers (row_tunable.c). */
+/* tunables.h: the sysctls that kar sets on its own interfaces for guests (row_tunable.c). */
 #ifndef KAR_NETCFG_ROWS_TUNABLES_H
 #define KAR_NETCFG_ROWS_TUNABLES_H
 
@@ -9,6 +9,8 @@ enum tunable_id {
     TUNABLE_DISABLE_IPV6,
     TUNABLE_ACCEPT_RA,
     TUNABLE_ARP_IGNORE,
+    TUNABLE_FORWARDING6,
+    TUNABLE_ROUTER6, /* guests drop a gateway that does not answer as a router (RFC 4861 §7.2.5) */
     TUNABLES
 };
 

@@ -126,8 +126,6 @@ static void fill_row(struct kop *op)
         op->filter.peer = prefix.ip;
     else if (k == ROW_ENTRY)
         snprintf(op->entry.text, ENTRY_TEXT, "nexthop 7");
-    else if (k == ROW_ACCEPT_RA)
-        snprintf(op->accept_ra.interface, IFNAME_BYTES, "eth0");
     else if (k == ROW_SYSCTL)
         snprintf(op->sysctl.from, IFNAME_BYTES, "eth0");
     else if (k == ROW_DISCARD)

@@ -35,8 +35,7 @@ static void expect_undone(const struct world *w, const struct plan *p)
         for (size_t i = 0; i < stored.n; i++)
             (void)netstate_apply(&s, &stored.v[i], &e);
         assert_int_equal(s.links.n, w->actual.links.n);
-        assert_int_equal(s.forwardings.n, w->actual.forwardings.n);
-        assert_true(rows_equal(&s, &w->actual, ROW_ACCEPT_RA));
+        assert_true(rows_equal(&s, &w->actual, ROW_FORWARDING));
         assert_true(rows_equal(&s, &w->actual, ROW_VRF_RULE));
         assert_true(rows_equal(&s, &w->actual, ROW_UNREACHABLE));
         assert_true(rows_equal(&s, &w->actual, ROW_ADDR));
@@ -81,7 +80,7 @@ static void converge(struct world *w)
 static void tenant_open(struct world *w, bool forwards)
 {
     world_open(w, HOST);
-    VEC_PUSH(&w->actual.accept_ras, ((struct netaccept_ra){.interface = "eth0"}));
+    w->features.has[KF_FORCE_FORWARDING] = false;
     if (forwards)
         VEC_PUSH(&w->actual.forwardings, ((struct netforwarding){.family = 6}));
     world_add(w, KIND_ROUTER, "red", "all", "{}");
@@ -97,8 +96,6 @@ static void tenant_delete(struct world *w)
     world_delete(w, KIND_ROUTER, "red");
     converge(w);
     assert_int_equal(w->actual.vrf_rules.n + w->actual.unreachables.n + w->actual.elements.n, 0);
-    assert_null(borrowed_find(&w->loans, "all", LOAN_FORWARDING6));
-    assert_null(borrowed_find(&w->loans, "eth0", LOAN_ACCEPT_RA));
 }
 
 static void forwarding_goes_with_the_last_router(void **state)
@@ -106,10 +103,9 @@ static void forwarding_goes_with_the_last_router(void **state)
     (void)state;
     struct world w;
     tenant_open(&w, false);
-    assert_true(w.actual.accept_ras.v[0].always);
+    assert_true(w.actual.forwardings.v[0].borrowed);
     tenant_delete(&w);
     assert_int_equal(w.actual.forwardings.n, 0);
-    assert_false(w.actual.accept_ras.v[0].always);
     world_close(&w);
 }
 
@@ -140,24 +136,35 @@ static void forwarding_that_was_on_is_left_alone(void **state)
     (void)state;
     struct world w;
     tenant_open(&w, true);
-    assert_false(w.actual.accept_ras.v[0].always);
     tenant_delete(&w);
     assert_int_equal(w.actual.forwardings.n, 1);
     world_close(&w);
 }
 
-static void forwarding_stays_for_a_nat_bridge_that_came_later(void **state)
+static void forwarding_that_another_program_turns_on_stays(void **state)
 {
     (void)state;
     struct world w;
-    struct netaddr address = {.link = "virbr0", .prefix = {{4, {192, 168, 122, 1}}, 24}};
     tenant_open(&w, false);
-    netif_set_name(netstate_add_link(&w.actual, "virbr0", LINK_BRIDGE), NA_MASTER, "");
-    VEC_PUSH(&w.actual.addrs, address);
-    netstate_sort(&w.actual);
+    assert_true(netstate_parts(&w.actual) & 1U << PART_FENCE);
+    w.actual.forwardings.v[0].borrowed = false;
+    converge(&w);
+    assert_false(netstate_parts(&w.actual) & 1U << PART_FENCE);
     tenant_delete(&w);
     assert_int_equal(w.actual.forwardings.n, 1);
-    assert_true(w.actual.accept_ras.v[0].always);
+    world_close(&w);
+}
+
+static void a_router_without_an_exit_needs_no_setting_of_the_host(void **state)
+{
+    (void)state;
+    struct world w;
+    world_open(&w, HOST);
+    world_add(&w, KIND_ROUTER, "red", "all", "{}");
+    world_add(&w, KIND_OVERLAY, "web", "all", OVERLAY(RED));
+    converge(&w);
+    assert_int_equal(w.actual.forwardings.n, 0);
+    assert_false(netstate_parts(&w.actual) & 1U << PART_FENCE);
     world_close(&w);
 }
 
@@ -260,7 +267,8 @@ int main(void)
         cmocka_unit_test(forwarding_goes_with_the_last_router),
         cmocka_unit_test(deleting_the_last_router_is_no_drift),
         cmocka_unit_test(forwarding_that_was_on_is_left_alone),
-        cmocka_unit_test(forwarding_stays_for_a_nat_bridge_that_came_later),
+        cmocka_unit_test(forwarding_that_another_program_turns_on_stays),
+        cmocka_unit_test(a_router_without_an_exit_needs_no_setting_of_the_host),
         cmocka_unit_test(a_router_keeps_its_number_and_shares_none),
         cmocka_unit_test(an_overlay_moves_to_another_router_in_one_plan),
         cmocka_unit_test(a_blocked_router_keeps_what_isolates_it),

@@ -86,7 +86,6 @@ static const struct {
     {CHECK_PLAN, .with_plan = moved_addresses_warn},
     {CHECK_PLAN, .with_plan = route_order_warn},
     {CHECK_PLAN, .with_plan = stp_warn},
-    {CHECK_PLAN, .with_plan = forwarding_left_warn},
     {CHECK_PLAN, taken_links_warn},
     {CHECK_PLAN, .with_plan = host_ports},
     {CHECK_PLAN, .with_plan = member_speeds_warn},

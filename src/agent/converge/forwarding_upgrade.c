@@ -1,0 +1,53 @@
+/* forwarding_upgrade.c: at start, completes the saved values from which the forwarding of version
+ * 0.5 is ended (netcfg/host/forwarding_upgrade.c). */
+#include "agent/converge/converge_inner.h"
+#include "base/mem.h"
+#include "base/name.h"
+#include "netcfg/host/forwarding.h"
+#include "netcfg/host/maker.h"
+
+static bool is_new_boot(const struct netstate *actual)
+{
+    for (const struct netif *l = actual->links.v; l < VEC_END(&actual->links); l++)
+        if (l->ours)
+            return false;
+    return !netstate_has_ruleset(actual);
+}
+
+/* They describe the kernel of an earlier boot. */
+static void forget_saved(struct converge *g)
+{
+    for (size_t i = g->loans.n; i-- > 0;) {
+        const struct loan l = g->loans.v[i];
+        if (l.attr < LOAN_FORWARDING4)
+            continue;
+        borrowed_add(&g->loans_over, &l);
+        borrowed_remove(&g->loans, l.link, l.attr);
+    }
+}
+
+/* Proxmox VE turns forwarding on for each of its bridges that has an address. */
+static void note_proxmox_bridges(struct agent *a, const struct netstate *actual)
+{
+    struct host_files files = {0};
+    struct made made;
+    a->opt.host->files(a->opt.host->ctx, &files);
+    for (const struct netif *l = actual->links.v; l < VEC_END(&actual->links); l++) {
+        struct loan on = {.attr = LOAN_FORWARDING4};
+        if (l->kind != LINK_BRIDGE || netstate_address(actual, l->name).family == 0)
+            continue;
+        maker_find(&files, l, &made);
+        ifname_copy(on.link, l->name);
+        if (made.by == MAKER_PROXMOX)
+            borrowed_add(&a->converge->loans, &on);
+    }
+    host_files_done(&files);
+}
+
+void forwarding_upgrade(struct agent *a, const struct netstate *actual)
+{
+    if (is_new_boot(actual))
+        forget_saved(a->converge);
+    if (a->opt.host->files && old_forwarding_of(actual, &a->converge->loans, 4))
+        note_proxmox_bridges(a, actual);
+}

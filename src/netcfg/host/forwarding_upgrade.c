@@ -1,0 +1,51 @@
+/* forwarding_upgrade.c: the host-wide forwarding that version 0.5 has left in a running kernel.
+ *
+ * Its saved value says that the setting was off. A program that started later found it on, and has
+ * left no trace if it needs it too. So the setting ends only on a host without any interface for
+ * which 0.5 let others forward. */
+#include <string.h>
+
+#include "base/mem.h"
+#include "netcfg/host/forwarding.h"
+
+static bool has_uplink(const struct netstate *s, const struct netif *bridge)
+{
+    for (const struct netif *port = s->links.v; port < VEC_END(&s->links); port++)
+        if (port->kind != LINK_TAP && port->kind != LINK_VETH &&
+            strcmp(netif_name(port, NA_MASTER), bridge->name) == 0)
+            return true;
+    return false;
+}
+
+bool old_forwarding_exempts(const struct netstate *actual, const struct netif *l)
+{
+    if (l->ours || netstate_address(actual, l->name).family == 0)
+        return false;
+    return l->kind == LINK_BRIDGE
+               ? !has_uplink(actual, l)
+               : strcmp(l->kind_text, "tun") == 0 || strcmp(l->kind_text, "wireguard") == 0;
+}
+
+static bool is_on(const struct netstate *actual, uint8_t family)
+{
+    const struct netforwarding *f = forwarding_find(actual, FORWARDING_HOST, family, "");
+    return f != NULL && !f->borrowed;
+}
+
+enum old_forwarding old_forwarding_of(
+    const struct netstate *actual, const struct borrowed *loans, uint8_t family)
+{
+    if (loans == NULL || !is_on(actual, family) ||
+        !borrowed_find(loans, "all", family == 4 ? LOAN_FORWARDING4 : LOAN_FORWARDING6))
+        return OLD_FORWARDING_NONE;
+    for (const struct netif *l = actual->links.v; l < VEC_END(&actual->links); l++)
+        if (old_forwarding_exempts(actual, l))
+            return OLD_FORWARDING_KEPT;
+    return OLD_FORWARDING_ENDS;
+}
+
+/* accept_ra=2 stays: it differs from 1 only while the interface forwards. */
+bool old_forwarding_is_settled(const struct netstate *actual, const struct loan *l)
+{
+    return l->attr == LOAN_ACCEPT_RA || !is_on(actual, l->attr == LOAN_FORWARDING4 ? 4 : 6);
+}
