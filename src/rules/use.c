@@ -118,7 +118,7 @@ static bool is_unnoticed(const struct field *f)
         "address", "address_pool", "subnet", "assigned", "assigned_subnet", "assigned_gateway",
         "assigned_public", "peer", "gateway", "gateway6", "onlink", "forwarding", "dhcp", "cpu",
         "batch", "ring", "spin_us", "flood_pps", "forwards", "static_leases", "lease_s",
-        "leases_per_port", "nat_interfaces"};
+        "leases_per_port", "nat_interfaces", "reach_nodes"};
     for (size_t i = 0; i < ARRAY_LEN(names); i++)
         if (strcmp(f->name, names[i]) == 0)
             return true;

@@ -55,8 +55,8 @@ const struct field node_fields[] = {
      .help = "addresses at which other nodes reach this node, with the port if it is not 8747"},
     {"host_addresses", F_TEXT, READ_ONLY | LIST, {0, 50},
      SINCE(0_3), .label = "host addresses",
-     .help = "the host's addresses and underlay subnets, which no guest may reach through an exit; published while "
-             "a router exists"},
+     .help = "the host's addresses and underlay subnets, which guests may not reach with another node's address; "
+             "published while a router exists, or a switch with NAT in a cluster of several nodes"},
     {"host_subnets", F_TEXT, READ_ONLY | LIST, {0, 50},
      SINCE_OPTIONAL(0_4), .label = "host subnets",
      .help = "the host's connected subnets, for routers with `host_networks: block`; published while a router exists"},

@@ -115,6 +115,10 @@ const struct field switch_fields[] = {
      SINCE(0_5), .label = "outside interfaces", .group = GROUP_NAT,
      .help = "interfaces of the host through which guests may open connections, in addition to those that have a "
              "default route"},
+    {"reach_nodes", F_BOOL, 0, DEFAULT_BOOL(false), .acts = "nftables table inet kar",
+     SINCE_OPTIONAL(0_6), .label = "guests reach the other nodes", .group = GROUP_NAT,
+     .help = "let guests connect to the cluster's other nodes, which then see the address of the guests' host; needs "
+             "nat"},
     {"forwards", F_STRUCT, LIST, .fields = switch_forward_fields, .acts = "nftables table inet kar",
      SINCE(0_5), .label = "port forwards", .group = GROUP_NAT,
      .help = "ports of the host that lead to guests; needs nat"},

@@ -530,7 +530,7 @@ for f in port.{connections,addresses,macs}_max router.{connections_max,resolve_p
 # These are in netboot_test.
 for f in overlay.ntp {overlay,port}.boot_{server,file,file_{uefi,http,ipxe}}; do tested[$f]=1; done
 # These are in nat_test, leases_test and switch_policy_test.
-for f in switch.{subnet,assigned_subnet,nat,nat_interfaces,forwards,dhcp_gateway,dhcp_dns,dhcp_vlan,firewall,isolate} \
+for f in switch.{subnet,assigned_subnet,nat,nat_interfaces,reach_nodes,forwards,dhcp_gateway,dhcp_dns,dhcp_vlan,firewall,isolate} \
     {switch,overlay}.{dhcp_range,lease_s,leases_per_port,static_leases}; do tested[$f]=1; done
 # These are in link_fields_test.
 for f in bond.{updelay,downdelay,arp_interval,arp_ip_target,arp_validate,primary,mac} switch.{mac,uplink_vlans}; do tested[$f]=1; done

@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "intent/kinds/ends.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/router_exit.h"
 
 enum {
@@ -33,11 +34,23 @@ static bool has_router(const struct intent *in)
     return in && intent_each(in, KIND_ROUTER, &(size_t){0});
 }
 
+static bool has_nat_beside_other_nodes(const struct intent *in)
+{
+    const struct object *o;
+    size_t nodes = 0;
+    if (!in || !intent_each(in, KIND_NODE, &nodes) || !intent_each(in, KIND_NODE, &nodes))
+        return false;
+    for (size_t i = 0; (o = intent_each(in, KIND_SWITCH, &i));)
+        if (switch_has_nat(o))
+            return true;
+    return false;
+}
+
 /* Before a router gets an exit, or its guests would reach the nodes until these have published. The
  * router may be one that only this node still has. */
 static bool is_needed(const struct agent *a)
 {
-    return has_router(a->intent) || has_router(a->amended);
+    return has_router(a->intent) || has_router(a->amended) || has_nat_beside_other_nodes(a->intent);
 }
 
 bool host_addresses_are_used(const struct agent *a)
@@ -48,6 +61,14 @@ bool host_addresses_are_used(const struct agent *a)
 bool host_addresses_are_missing(const struct agent *a)
 {
     return !published(a, HOST_ADDRESSES_FIELD) && is_needed(a);
+}
+
+bool host_addresses_become_missing(const struct agent *a, const struct delta *d)
+{
+    bool may = d->all;
+    for (size_t i = 0; i < d->objects_n; i++)
+        may |= d->objects[i].kind == KIND_ROUTER || d->objects[i].kind == KIND_SWITCH;
+    return may && host_addresses_are_missing(a);
 }
 
 static void underlay_add(
@@ -258,6 +279,9 @@ static void note_faults(struct agent *a)
         return;
     for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));)
         if (router_exit_of(o).type != EXIT_NONE && !exit_closes_host_networks(o))
+            health_note(a, &o->id, OBJ_DEGRADED, &e);
+    for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_SWITCH, &i));)
+        if (switch_has_nat(o) && !object_bool(o, "reach_nodes", NULL))
             health_note(a, &o->id, OBJ_DEGRADED, &e);
 }
 

@@ -252,7 +252,7 @@ static void on_change(struct agent *a, const struct delta *d)
     if (d->input == INPUT_NODE_FIELD || (d->member && peer_status_changed(d, "rolled_back")) ||
         (d->object && a->gossip && underlay_is_missing(a, d->object)))
         a->self_edit->at = agent_now(a);
-    else if (d->input == INPUT_CONFIG ? host_addresses_are_missing(a)
+    else if (d->input == INPUT_CONFIG ? host_addresses_become_missing(a, d)
                                       : d->all || d->input == INPUT_NODES || changes_addresses(d))
         agent_self_touch(a);
 }

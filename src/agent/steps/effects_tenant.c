@@ -406,6 +406,11 @@ static void add_nat(struct features *l, const struct object *o)
         what("Connect the guests of %s to the outside through the host's default route, with NAT",
             o->name),
         what("Disconnect the guests of %s from the outside", o->name));
+    if (object_bool(o, "reach_nodes", NULL))
+        feature_add(l, "reach_nodes", "",
+            what("Let the guests of %s connect to the other nodes, with the host's address",
+                o->name),
+            what("Stop letting the guests of %s connect to the other nodes", o->name));
     for (size_t i = 0; value_is(listed, VALUE_LIST) && i < listed->n; i++)
         feature_add(l, what("through %s", listed->v[i]->s), "",
             what("Let the guests of %s also connect through %s", o->name, listed->v[i]->s),

@@ -154,6 +154,16 @@ static void walk_nat(struct walk *w)
             fix("use another address of the service"));
         return;
     }
+    const struct object *node = trace_node_with(w->in, &w->dst, NULL);
+    if (node && !object_bool(o, "reach_nodes", NULL)) {
+        step_drop(step,
+            what("switch %s blocks %s, an address of %s", o->name, IP_OF(&w->dst), node->name),
+            why("that node would take the guest for %s itself, whose address it trusts",
+                from->node),
+            offer(fix("let the guests reach the other nodes, if they may"),
+                action_set("reach-nodes", o, "reach_nodes", value_bool(true))));
+        return;
+    }
     value_set_text(value_get(step, "check"), "address", IP_OF(&w->dst));
     if (trace_switch_with(w->in, from->node, &w->dst)) {
         step_doubt(step, "the other switch of this host, which nat_interfaces lists");

@@ -182,6 +182,20 @@ void exit_blocked_prefixes(const struct intent *in, struct blocked_prefixes *ret
     drop_contained(ret);
 }
 
+void other_node_addresses(const struct intent *in, const char *self, struct blocked_prefixes *ret)
+{
+    const struct object *node;
+    size_t kept = 0;
+    *ret = (struct blocked_prefixes){0};
+    for (size_t i = 0; (node = intent_each(in, KIND_NODE, &i));)
+        if (strcmp(node->name, self) != 0)
+            block_node(ret, node);
+    for (size_t i = 0; i < ret->n; i++)
+        if (ret->v[i].reason == BLOCKED_NODE)
+            ret->v[kept++] = ret->v[i];
+    ret->n = kept;
+}
+
 static bool find_and_free(
     struct blocked_prefixes l, const struct ip *ip, struct blocked_prefix *ret)
 {

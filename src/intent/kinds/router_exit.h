@@ -52,6 +52,8 @@ struct blocked_prefixes {
 void exit_blocked_prefixes(const struct intent *in, struct blocked_prefixes *ret);
 /* `ret` may be NULL. */
 bool exit_blocks(const struct intent *in, const struct ip *ip, struct blocked_prefix *ret);
+/* The addresses that the switches with NAT on one node block, as host prefixes in any order. */
+void other_node_addresses(const struct intent *in, const char *self, struct blocked_prefixes *ret);
 
 /* --- the connected subnets of all nodes --- */
 

@@ -33,7 +33,7 @@ struct subnet_list {
 
 /* --- the maps --------------------------------------------------------------------------------- */
 
-static bool is_in(const struct netelement *e, enum exit_set set)
+static bool is_in(const struct netelement *e, unsigned set)
 {
     return e->set == set || e->set == set + 1;
 }
@@ -75,6 +75,8 @@ static bool switch_forward_of(const struct netelement *e, struct range_translati
 void sweep_nat_note_switch(struct sweep *s, const struct kop *op)
 {
     struct range_translation f;
+    if (kop_adds(op) && op->element.set >= NAT_CLOSED && op->element.set < NAT_PORTS)
+        sweep_flag(s, 0, NULL, SWEEP_NAT);
     if (!switch_forward_of(&op->element, &f))
         return;
     sweep_flag(s, 0, NULL, SWEEP_NAT);
@@ -178,6 +180,19 @@ static void add_inside(struct sweep *s, uint16_t zone, const struct prefix *p)
     VEC_PUSH(list, *p);
 }
 
+/* In zone 0, the inside is the subnets whose guests may not connect to the other nodes. */
+static void read_switch_block(
+    struct sweep *s, const struct netstate *actual, const struct netelement *e)
+{
+    if (e->part == PART_NAT && is_in(e, NAT_NODES))
+        put(s, (struct lookup){0, EXIT_BLOCKED, .ip = element_field(e, 0).ip},
+            (struct connection_end){0});
+    if (e->part != PART_NAT || e->set != NAT_CLOSED)
+        return;
+    ROWS_OF_LINK(actual->addrs, i, e->link)
+    add_inside(s, 0, &actual->addrs.v[i].prefix);
+}
+
 /* The routes of kar over a router's switch lead to the networks behind its guests, and those over a
  * peering to its peer's. Neither is translated. */
 static void read_route(struct sweep *s, const struct netstate *actual, const struct netroute *r)
@@ -215,6 +230,7 @@ void sweep_nat_prepare(struct sweep *s, const struct netstate *actual)
     for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++) {
         sweep_balancer_read(s, e);
         read_switch_forward(s, e);
+        read_switch_block(s, actual, e);
         if (e->part != PART_EXIT)
             continue;
         if (strcmp(link, e->link) != 0)
@@ -342,6 +358,12 @@ static bool used_withdrawn_forward(const struct sweep *s, const struct connectio
     return false;
 }
 
+static bool leads_to_blocked_node(const struct sweep *s, const struct connection *c)
+{
+    return get(s, (struct lookup){0, EXIT_BLOCKED, .ip = c->server.ip}) != NULL &&
+           ip_cmp(&c->source.ip, &c->client.ip) != 0 && sweep_nat_is_inside(s, 0, &c->client.ip);
+}
+
 /* The host keeps its TCP connections when a forward takes their port, and other programs keep their
  * translations. The entry of a switch's forward is replaced for the reason given above. */
 static void visit_on_host(
@@ -363,7 +385,7 @@ static void visit_on_host(
             return;
         }
     }
-    if (is_stale)
+    if (is_stale || leads_to_blocked_node(s, c))
         edit->action = CONNECTION_DELETE;
 }
 

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/guest_network.h"
+#include "intent/kinds/router_exit.h"
 #include "intent/kinds/router_forward.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/kinds/kind.h"
@@ -135,12 +136,25 @@ static void render_nat(
     struct router_forward f;
     element_add(
         r->out, &(struct element){PART_NAT, NAT_SWITCHES, l->name, &o->id, {datum_name(l->name)}});
+    if (!object_bool(o, "reach_nodes", NULL))
+        element_add(r->out,
+            &(struct element){PART_NAT, NAT_CLOSED, l->name, &o->id, {datum_name(l->name)}});
     if (!object_bool(o, "isolate", NULL))
         add_pair(r, l, NAT_NEIGHBOURS, l->name);
     add_exits(r, o, l);
     for (size_t i = 0; router_each_forward(o, &i, &f);)
         if (f.type != FORWARD_ADDRESS && switch_forward_resolve(o, &f))
             add_forward(r, l, &f, all);
+}
+
+static void render_other_nodes(struct renderer *r)
+{
+    struct blocked_prefixes all;
+    other_node_addresses(r->in, r->host->node, &all);
+    for (const struct blocked_prefix *p = all.v; p < VEC_END(&all); p++)
+        element_add(r->out, &(struct element){PART_NAT, NAT_NODES + (p->prefix.ip.family == 6U),
+                                ELEMENTS_OF_HOST, .key = {datum_ip(&p->prefix.ip)}});
+    free(all.v);
 }
 
 bool netstate_nat_has_exit(const struct netstate *s, const char *bridge)
@@ -209,5 +223,7 @@ void render_switch_filters(struct renderer *r)
         else
             render_service(r, o, l);
     }
+    if (r->host->scope == NULL && nft_parts_of(r->out) & 1U << PART_NAT)
+        render_other_nodes(r);
     free(all.v);
 }

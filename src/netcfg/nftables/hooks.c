@@ -60,6 +60,8 @@
     {NOT_TUNNEL(group) "goto " chain, "the firewalls of ports", USE_FIREWALL, USE_OVERLAY_FIREWALL}, \
     {"goto " chain, "the firewalls of ports and overlays", USE_FIREWALL | USE_OVERLAY_FIREWALL}
 #define PASSED_GATE {"meta mark " NFT_TEXT(EXIT_MARK) " meta mark set 0", "has passed the gate of an exit", USE_EXIT}
+/* A server that ignores "fragmentation needed" would stall. The kernel only lowers the option. */
+#define CLAMP_MSS(from) "tcp flags & syn == syn iifname @" from " tcp option maxseg size set rt mtu"
 #define PENDING(hook) {"jump pending_" hook, "guests that wait for their filter", USE_PENDING}
 
 static const struct nft_chain chains[] = {
@@ -118,6 +120,8 @@ static const struct nft_chain chains[] = {
      * The counters of bridged_nl.c follow this chain, so that its drops are not the host's. */
     {TABLE_INET, "forward", FILTER("forward", -9), NFT_RULES(
         {"iifname @router_vrfs goto forward_routed", "routed within a tenant", USE_ROUTER},
+        {CLAMP_MSS("nat_switches"), "the way out may have a smaller MTU", USE_NAT},
+        {CLAMP_MSS("exit_host_ends"), "the way out may have a smaller MTU", USE_EXIT},
         /* The source is translated only after a first packet has passed nat_leaving. */
         {"ct status snat ct direction original iifname . oifname @nat_exits goto tunnel_forward", "an open connection through NAT", USE_NAT},
         {"iifname @nat_switches goto nat_from_guest", "from a switch with NAT", USE_NAT},

@@ -7,7 +7,8 @@
 #include "netcfg/nftables/part_exit.h"
 
 /* clang-format off */
-#define FORWARDS(i, IP, v) \
+#define SETS_OF(i, IP, v) \
+    [NAT_NODES + (i)] = {TABLE_INET, "nat_nodes" v, "address of another node", .key = {IP}}, \
     [NAT_PORTS + (i)] = {TABLE_INET, "nat_ports" v, "port forward", \
         .key = {NFT_PROTO, NFT_PORT}, .data = {IP, NFT_PORT}}, \
     [NAT_RANGES + (i)] = {TABLE_INET, "nat_ranges" v, "port range forward", \
@@ -17,12 +18,14 @@ static const struct nft_set sets[NAT_SETS] = {
     [NAT_SWITCHES] = {TABLE_INET, "nat_switches", "source NAT", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS},
     [NAT_EXITS] = {TABLE_INET, "nat_exits", "outside interface", .key = {NFT_IFNAME, NFT_IFNAME}},
     [NAT_NEIGHBOURS] = {TABLE_INET, "nat_neighbours", "traffic between guests", .key = {NFT_IFNAME, NFT_IFNAME}},
-    FORWARDS(0, NFT_IPV4, "4"),
-    FORWARDS(1, NFT_IPV6, "6"),
+    [NAT_CLOSED] = {TABLE_INET, "nat_closed", "block of the other nodes", .key = {NFT_IFNAME}},
+    SETS_OF(0, NFT_IPV4, "4"),
+    SETS_OF(1, NFT_IPV6, "6"),
 };
 
 #define BOTH(RULE, set) RULE("ip", "4", set), RULE("ip6", "6", set)
 #define DNAT(ip, v, set) {"meta nfproto ipv" v " meta l4proto { tcp, udp } dnat " ip " to " NFT_PORT_RANGE " map @nat_" set v, "a forward"}
+#define TO_NODE(ip, v, set) {"ct direction original " ip " daddr @nat_" set v " iifname @nat_closed counter drop", "a node trusts the host's address"}
 #define KNOWN "ct state established,related "
 
 static const struct nft_chain chains[] = {
@@ -31,6 +34,7 @@ static const struct nft_chain chains[] = {
         {"ct state { invalid, untracked } counter drop", "would not be translated"},
         {"ct state new fib saddr . iif oif missing counter drop", "the replies would go to another network"},
         {"ct state new ip daddr 169.254.0.0/16 counter drop", "a link-local service of the host, such as a cloud's metadata"},
+        BOTH(TO_NODE, "nodes"),
         {"meta l4proto != 6 goto tunnel_forward", "may be a tunnel"})},
     {TABLE_INET, "nat_from_guest", NULL, NFT_RULES(
         {"iifname . oifname @nat_exits goto nat_leaving", "to the outside"},

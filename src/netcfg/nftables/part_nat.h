@@ -4,12 +4,14 @@
 
 #include "netcfg/nftables/part.h"
 
-/* Each set from NAT_PORTS on is for IPv4, and the next one is the same for IPv6. */
+/* Each set from NAT_NODES on is for IPv4, and the next one is the same for IPv6. */
 enum nat_set {
     NAT_SWITCHES,
     NAT_EXITS,                  /* switch . interface through which its guests may connect */
     NAT_NEIGHBOURS,             /* switch . the same switch, unless it isolates its guests */
-    NAT_PORTS,                  /* protocol . port of the host → guest . port */
+    NAT_CLOSED,                 /* switch whose guests may not connect to NAT_NODES */
+    NAT_NODES,                  /* address of another node */
+    NAT_PORTS = NAT_NODES + 2,  /* protocol . port of the host → guest . port */
     NAT_RANGES = NAT_PORTS + 2, /* protocol . ports of the host → guest */
     NAT_SETS = NAT_RANGES + 2
 };

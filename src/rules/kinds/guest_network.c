@@ -72,6 +72,7 @@ void rule_guest_network(struct rules *r)
     if (switch_has_subnet(o))
         refuse_beside_subnet(r);
     require(r, "nat_interfaces", switch_has_nat(o), "nat");
+    require(r, "reach_nodes", switch_has_nat(o), "nat");
     require(r, "forwards", switch_has_nat(o), "nat");
     require(r, "dhcp_dns", has_range || switch_has_subnet(o), "a subnet or dhcp_range");
     require(r, "dhcp_gateway", has_range || switch_has_subnet(o), "dhcp_range");

@@ -208,7 +208,7 @@ static const struct {
         "gateway_metric, onlink, forwarding, "
         "multicast_snooping, multicast_querier, mtu, adopt, dns, dns_search, subnet, "
         "assigned_subnet, "
-        "nat, nat_interfaces, forwards, dhcp_range, dhcp_gateway, and 9 more",
+        "nat, nat_interfaces, reach_nodes, forwards, dhcp_range, and 10 more",
         "did you mean uplink?"},
     {"switch", "{'a/b': 1}", ERR_FIELD_UNKNOWN, "/spec/a~1b", NULL, NULL,
         "remove a/b; see: karctl explain switch"},
