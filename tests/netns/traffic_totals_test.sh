@@ -54,7 +54,7 @@ if [ "$RELEASE" = d363fe49 ]; then
     check "its last hour is still shown" "$(ask '.rows[].node' traffic nic eth0 --node n2 | wc -l)" 1
     check "it tells a project nothing" "$(ask '[.total, .silent[].node]' --project acme top)" '[0,"n2"]'
 else
-    until_is "the older node answers" true ask .complete traffic
+    until_is "the older node answers" 'n1 n2' ask '[.gaps[].node] | sort | join(" ")' traffic
 fi
 
 KARD_ROOT=$LAB_DIR/n1 vale_start nsenter --net=/run/netns/n1 --
