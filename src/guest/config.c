@@ -45,9 +45,16 @@ void guest_servers_add(struct guest_servers *l, const struct ip *server)
         l->v[l->n++] = *server;
 }
 
+unsigned guest_segment_sockets(const struct guest_segment *s)
+{
+    const unsigned v4 = 1U << GUEST_SOCKET_DHCP | 1U << GUEST_SOCKET_UDP4 | 1U << GUEST_SOCKET_TCP4;
+    const unsigned v6 = 1U << GUEST_SOCKET_RA | 1U << GUEST_SOCKET_UDP6 | 1U << GUEST_SOCKET_TCP6;
+    return (s->gateway4.ip.family ? v4 : 0) | (s->gateway6.ip.family ? v6 : 0);
+}
+
 bool guest_segment_same_sockets(const struct guest_segment *a, const struct guest_segment *b)
 {
-    return a->link == b->link && ID_EQ(&a->router, &b->router) &&
+    return a->link == b->link && a->is_steered == b->is_steered && ID_EQ(&a->router, &b->router) &&
            ip_cmp(&a->gateway4.ip, &b->gateway4.ip) == 0 &&
            ip_cmp(&a->gateway6.ip, &b->gateway6.ip) == 0;
 }
@@ -135,6 +142,7 @@ struct value *guest_segment_to_value(const struct guest_segment *s)
         value_set_text(v, "router4", ip_format(&s->router4, text));
     value_set_bool(v, "is_not_router", s->is_not_router);
     value_set_bool(v, "has_leases", s->has_leases);
+    value_set_bool(v, "is_steered", s->is_steered);
     set_servers(v, "announced", &s->announced);
     set_servers(v, "upstream", &s->upstream);
     value_set_bool(v, "upstream_is_hosts", s->upstream_is_hosts);
@@ -153,6 +161,7 @@ bool guest_segment_from_value(const struct value *v, struct guest_segment *ret)
         .mtu = (uint32_t)value_get_int(v, "mtu", 0),
         .is_not_router = value_get_bool(v, "is_not_router", false),
         .has_leases = value_get_bool(v, "has_leases", false),
+        .is_steered = value_get_bool(v, "is_steered", false),
         .upstream_is_hosts = value_get_bool(v, "upstream_is_hosts", true)};
     ret->retry = guest_retry_of(value_get_int(v, "timeout_s", GUEST_RETRY_DEFAULT.timeout_s),
         value_get_int(v, "attempts", GUEST_RETRY_DEFAULT.attempts),

@@ -5,9 +5,10 @@
  *   commit                               whatever was not sent since `begin` is deleted
  *   segment   a guest_segment, or {id}   creates or replaces it, or deletes it
  *   ports     {ports: [...]}             the same for each guest_port, with its own `boot`, if any
- *   sockets   {id, link} and descriptors those of guest/sockets_linux.h for a segment
+ *   sockets   {id, link, which}          with descriptors; `which` is their set (enum guest_socket)
  *   poll                                 the only request that is answered:
- *             {protocol, revision, version, needs: [ids of segments without sockets],
+ *             {protocol, revision, version, needs: [ids of segments that lack a socket],
+ *              held: [for each of those, the set of sockets that it has],
  *              dead_upstreams: [ids of routers whose upstream servers ignore kard-guest's probe],
  *              counters: {router id: [enum guest_counter]}, of routers whose counters changed}
  *
@@ -28,8 +29,9 @@
 
 enum {
     GUEST_PROTOCOL = 1,
-    GUEST_REVISION = 2, /* 1: `ntp` and `boot`; 2: leases and `router4` */
+    GUEST_REVISION = 3, /* 1: `ntp` and `boot`; 2: leases and `router4`; 3: `is_steered` */
     GUEST_REVISION_LEASES = 2,
+    GUEST_REVISION_STEERING = 3,
     GUEST_NAME_BYTES = 64,
     GUEST_BOOT_FILE_BYTES = 255, /* a DHCP option */
     GUEST_SERVERS_MAX = 8,
@@ -68,13 +70,24 @@ struct guest_segment {
     struct ip router4;                /* the site's router; family 0: the gateway, if it routes */
     bool is_not_router;               /* the gateway only serves addresses and names */
     bool has_leases;                  /* kard gives addresses to guests without a port */
-    uint8_t unused;
-    struct guest_servers announced; /* name servers for guests; none: the gateway */
-    struct guest_servers upstream;  /* none: other names are refused */
-    bool upstream_is_hosts;         /* they know the names of the host's own network */
+    bool is_steered;                  /* its sockets have the ports of base/guest_ports.h */
+    struct guest_servers announced;   /* name servers for guests; none: the gateway */
+    struct guest_servers upstream;    /* none: other names are refused */
+    bool upstream_is_hosts;           /* they know the names of the host's own network */
     struct guest_retry retry;
     struct guest_servers ntp;
     struct guest_boot boot; /* for ports without their own */
+};
+
+/* A set of them is 1 << enum guest_socket. */
+enum guest_socket {
+    GUEST_SOCKET_DHCP,
+    GUEST_SOCKET_UDP4,
+    GUEST_SOCKET_TCP4,
+    GUEST_SOCKET_RA,
+    GUEST_SOCKET_UDP6,
+    GUEST_SOCKET_TCP6,
+    GUEST_SOCKET_COUNT
 };
 
 /* A port, or a lease. */
@@ -155,6 +168,8 @@ struct guest_retry guest_retry_of(int64_t timeout_s, int64_t attempts, bool rota
 void guest_boot_set_file(struct guest_boot *boot, size_t which, const char *file);
 /* Ignores it if the list is full or has it. */
 void guest_servers_add(struct guest_servers *l, const struct ip *server);
+/* The set of sockets that serve its subnets. */
+unsigned guest_segment_sockets(const struct guest_segment *s);
 /* Whether the sockets of one serve the other. */
 bool guest_segment_same_sockets(const struct guest_segment *a, const struct guest_segment *b);
 

@@ -1,8 +1,8 @@
 /* sockets_linux.c: see guest/sockets_linux.h.
  *
  * Sockets that are bound to different interfaces never collide, so tenants may have the same
- * gateway address. DNS is bound to that address: a wildcard would collide with any name server of
- * the host. Binding is free, so it does not depend on when the bridge gets its addresses. */
+ * gateway address. Binding is free, so it does not depend on when the bridge gets its addresses.
+ * The standard ports are used only where the packet filter does not steer guests to kar's own. */
 #include "guest/sockets_linux.h"
 
 #include <errno.h>
@@ -11,19 +11,23 @@
 #include <netinet/tcp.h>
 #include <unistd.h>
 
+#include "base/guest_ports.h"
+
 enum { BACKLOG = 128, STREAM_BUFFER_BYTES = 16384 };
 
 static const struct {
     int family, type;
-    uint16_t port;
+    uint16_t port, own_port;
     const char *purpose;
 } sockets[GUEST_SOCKET_COUNT] = {
-    [GUEST_SOCKET_DHCP] = {AF_INET, SOCK_DGRAM, DHCP_SERVER_PORT, "DHCP"},
-    [GUEST_SOCKET_UDP4] = {AF_INET, SOCK_DGRAM, DNS_PORT, "DNS"},
-    [GUEST_SOCKET_TCP4] = {AF_INET, SOCK_STREAM, DNS_PORT, "DNS"},
-    [GUEST_SOCKET_RA] = {AF_INET6, SOCK_RAW, 0, "router advertisements"},
-    [GUEST_SOCKET_UDP6] = {AF_INET6, SOCK_DGRAM, DNS_PORT, "DNS"},
-    [GUEST_SOCKET_TCP6] = {AF_INET6, SOCK_STREAM, DNS_PORT, "DNS"},
+    [GUEST_SOCKET_DHCP] = {AF_INET, SOCK_DGRAM, DHCP_SERVER_PORT, GUEST_DHCP_OWN_PORT, "DHCP"},
+    [GUEST_SOCKET_UDP4] = {AF_INET, SOCK_DGRAM, DNS_PORT, GUEST_DNS_OWN_PORT, "DNS over UDP"},
+    [GUEST_SOCKET_TCP4] = {AF_INET, SOCK_STREAM, DNS_PORT, GUEST_DNS_OWN_PORT, "DNS over TCP"},
+    [GUEST_SOCKET_RA] = {AF_INET6, SOCK_RAW, 0, 0, "router advertisements"},
+    [GUEST_SOCKET_UDP6] = {AF_INET6, SOCK_DGRAM, DNS_PORT, GUEST_DNS_OWN_PORT,
+        "DNS over UDP and IPv6"},
+    [GUEST_SOCKET_TCP6] = {AF_INET6, SOCK_STREAM, DNS_PORT, GUEST_DNS_OWN_PORT,
+        "DNS over TCP and IPv6"},
 };
 
 socklen_t guest_sockaddr(
@@ -52,14 +56,21 @@ struct ip guest_sockaddr_ip(const struct sockaddr_storage *a)
     return ip;
 }
 
-bool guest_socket_is_needed(const struct guest_segment *s, enum guest_socket which)
+static uint16_t port_of(const struct guest_segment *s, enum guest_socket which)
 {
-    return (sockets[which].family == AF_INET ? s->gateway4 : s->gateway6).ip.family != 0;
+    return s->is_steered ? sockets[which].own_port : sockets[which].port;
 }
 
 static bool set(int fd, int level, int option, int value)
 {
     return setsockopt(fd, level, option, &value, sizeof(value)) == 0;
+}
+
+/* Replies have no checksum. Linux would leave it for the device to complete, which a virtio guest
+ * with offloading never does, and DHCP clients that read raw frames verify it themselves. */
+static bool listen_to_dhcp(int fd)
+{
+    return set(fd, SOL_SOCKET, SO_BROADCAST, 1) && set(fd, SOL_SOCKET, SO_NO_CHECK, 1);
 }
 
 static bool listen_to_solicitations(int fd, uint32_t link)
@@ -94,48 +105,54 @@ static bool set_up(int fd, const struct guest_segment *s, enum guest_socket whic
         local = (struct ip){.family = 4};
     if (which == GUEST_SOCKET_RA)
         local = (struct ip){6, {0xfe, 0x80, [15] = 1}};
-    socklen_t at_n = guest_sockaddr(&local, sockets[which].port, s->link, &at);
+    socklen_t at_n = guest_sockaddr(&local, port_of(s, which), s->link, &at);
     return set(fd, SOL_SOCKET, SO_BINDTOIFINDEX, (int)s->link) &&
            set(fd, SOL_SOCKET, SO_REUSEADDR, 1) &&
            set(fd, v4 ? IPPROTO_IP : IPPROTO_IPV6, v4 ? IP_FREEBIND : IPV6_FREEBIND, 1) &&
-           (which != GUEST_SOCKET_DHCP || set(fd, SOL_SOCKET, SO_BROADCAST, 1)) &&
+           (which != GUEST_SOCKET_DHCP || listen_to_dhcp(fd)) &&
            (which != GUEST_SOCKET_RA || listen_to_solicitations(fd, s->link)) &&
            bind(fd, (struct sockaddr *)&at, at_n) == 0 &&
            (sockets[which].type != SOCK_STREAM || listen_to_connections(fd));
 }
 
-static int failed(enum guest_socket which, const char *name, int error, struct err *e)
+static void failed(
+    const struct guest_segment *s, enum guest_socket which, const char *name, struct err *e)
 {
+    const int error = errno;
+    const bool is_tcp = sockets[which].type == SOCK_STREAM;
     const char *what_ = what("cannot serve %s on %s", sockets[which].purpose, name);
     if (error != EADDRINUSE)
-        return err_set(e, ERR_IO, what_, why("opening its socket failed: %s", strerror(error)),
+        err_set(e, ERR_IO, what_, why("opening its socket failed: %s", strerror(error)),
             fix("check that kard has CAP_NET_RAW and CAP_NET_BIND_SERVICE, and that IPv6 is "
                 "enabled if the network has an IPv6 subnet"));
-    return err_set(e, ERR_IN_USE, what_,
-        why("another program listens on port %u of all interfaces, so guests get neither addresses "
-            "nor names",
-            sockets[which].port),
-        fix("make that program listen on its own addresses only (dnsmasq: bind-interfaces); to "
-            "find it: ss -tulpn sport = :%u",
-            sockets[which].port));
+    else
+        err_set(e, ERR_IN_USE, what_,
+            why("another program listens on %s port %u", is_tcp ? "TCP" : "UDP", port_of(s, which)),
+            fix("make that program listen on its own addresses only, or on another port; to find "
+                "it: ss -%clpn sport = :%u",
+                is_tcp ? 't' : 'u', port_of(s, which)));
 }
 
-int guest_sockets_open(
-    const struct guest_segment *s, const char *name, struct fds *ret, struct err *e)
+unsigned guest_sockets_open(
+    const struct guest_segment *s, unsigned held, const char *name, struct fds *ret, struct err *e)
 {
-    struct fds fds = {0};
+    const unsigned wanted = guest_segment_sockets(s) & ~held;
+    unsigned opened = 0, failures = 0;
+    *ret = (struct fds){0};
     for (enum guest_socket i = 0; i < GUEST_SOCKET_COUNT; i++) {
-        if (!guest_socket_is_needed(s, i))
+        if (!(wanted & 1U << i))
             continue;
         int fd = socket(sockets[i].family, sockets[i].type | SOCK_NONBLOCK | SOCK_CLOEXEC,
             i == GUEST_SOCKET_RA ? IPPROTO_ICMPV6 : 0);
-        fds.v[fds.n++] = fd;
-        if (fd < 0 || !set_up(fd, s, i)) {
-            int r = failed(i, name, errno, e);
-            fds_close(&fds);
-            return r;
+        if (fd >= 0 && set_up(fd, s, i)) {
+            ret->v[ret->n++] = fd;
+            opened |= 1U << i;
+            continue;
         }
+        if (failures++ == 0)
+            failed(s, i, name, e);
+        if (fd >= 0)
+            close(fd);
     }
-    *ret = fds;
-    return 0;
+    return opened;
 }

@@ -9,25 +9,14 @@
 #include "guest/config.h"
 #include "service/fds_unix.h"
 
-enum guest_socket {
-    GUEST_SOCKET_DHCP,
-    GUEST_SOCKET_UDP4,
-    GUEST_SOCKET_TCP4,
-    GUEST_SOCKET_RA,
-    GUEST_SOCKET_UDP6,
-    GUEST_SOCKET_TCP6,
-    GUEST_SOCKET_COUNT
-};
-
 enum { DNS_PORT = 53, DHCP_SERVER_PORT = 67, DHCP_CLIENT_PORT = 68, ND_HOP_LIMIT = 255 };
 enum { DNS_STALLED_MS = 15000 }; /* for a guest to send a query over TCP, or to read the reply */
 
-/* Whether the segment has the subnet that this socket serves. */
-bool guest_socket_is_needed(const struct guest_segment *s, enum guest_socket which);
-/* Those that are needed, in the order of the enum. `name` is the network's, for errors.
- * Errors: ERR_IN_USE, ERR_IO. */
-int guest_sockets_open(
-    const struct guest_segment *s, const char *name, struct fds *ret, struct err *e);
+/* Opens those that the segment needs and that are not in the set `held`, in the order of the enum,
+ * and returns their set. `e` gets the first failure, ERR_IN_USE or ERR_IO, and otherwise stays as
+ * it is. `name` is the network's, for that message. */
+unsigned guest_sockets_open(
+    const struct guest_segment *s, unsigned held, const char *name, struct fds *ret, struct err *e);
 
 /* `link` is the scope of a link-local or multicast address. Returns the length. */
 socklen_t guest_sockaddr(

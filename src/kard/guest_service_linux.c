@@ -64,15 +64,18 @@ static int send_message(void *ctx, const struct value *message)
     return control_send(g->fd, message, NULL);
 }
 
-static int send_sockets(void *ctx, const struct guest_segment *s, const char *name, struct err *e)
+static int send_sockets(
+    void *ctx, const struct guest_segment *s, unsigned held, const char *name, struct err *e)
 {
     const struct guest_service_linux *g = ctx;
     struct fds fds;
-    if (guest_sockets_open(s, name, &fds, e) < 0)
+    const unsigned opened = guest_sockets_open(s, held, name, &fds, e);
+    if (opened == 0)
         return 0;
     struct value *message = guest_id_to_value(&s->id);
     value_set_text(message, "op", "sockets");
     value_set_int(message, "link", s->link);
+    value_set_int(message, "which", opened);
     int r = control_send(g->fd, message, &fds);
     value_free(message);
     fds_close(&fds);

@@ -27,6 +27,13 @@ def checksum(header):
     return struct.pack("!H", ~(total + (total >> 16)) & 0xFFFF)
 
 
+def is_intact(frame):
+    """Verifies the UDP checksum, like the clients that ignore what the kernel says about offloading."""
+    length = frame[38:40]
+    data = frame[26:34] + b"\0\x11" + length + frame[34:][: int.from_bytes(length, "big")]
+    return frame[40:42] == b"\0\0" or int.from_bytes(data + bytes(len(data) % 2), "big") % 0xFFFF == 0
+
+
 def options_of(message):
     found, at = {}, 240
     while at + 1 < len(message) and message[at] != 255:
@@ -82,7 +89,7 @@ def run(clients, gap_s=0):
         for descriptor, _ in poll.poll(0.05):
             frame = links[descriptor].recv(2048)
             client = waiting.get(frame[70:76])
-            is_reply = frame[23] == 17 and frame[34:38] == b"\0\x43\0\x44"
+            is_reply = frame[23] == 17 and frame[34:38] == b"\0\x43\0\x44" and is_intact(frame)
             if is_reply and client and client.link is links[descriptor] and client.receive(frame[42:]):
                 del waiting[client.mac]
 

@@ -85,7 +85,8 @@ int main(int argc, char **argv)
     for (size_t i = 0; i < needs->n; i++) {
         const struct guest_segment *x = map_get_str(&segments, needs->v[i]->s);
         struct err e = {0};
-        if (x && (wire->send_sockets(wire->ctx, x, x->router_name, &e) < 0 || e.code))
+        const unsigned held = (unsigned)value_get(answer, "held")->v[i]->i;
+        if (x && (wire->send_sockets(wire->ctx, x, held, x->router_name, &e) < 0 || e.code))
             fprintf(stderr, "%s: %s\n", e.what, e.why);
     }
     value_free(ask()); /* it has the sockets */

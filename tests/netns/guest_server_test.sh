@@ -232,7 +232,8 @@ until_none "a deleted segment withdraws its default route" ip -n a -6 route show
 check_none "and closes its sockets" ss -Hlntuw
 socat -u UDP4-RECV:67 /dev/null &
 until_none "another DHCP server runs" lacks :67 ss -Hlnu
-check_has "is named as the obstacle" "$(red | control 2>&1)" "cannot serve DHCP on red: another program listens on port 67"
+check_has "is named as the obstacle" "$(red | control 2>&1)" "cannot serve DHCP on red: another program listens on UDP port 67"
+check "which keeps only that socket from opening" "$(ss -Hlntu 'sport = :53' | wc -l)" 4
 
 kill "$guest_service_pid"
 wait "$guest_service_pid"

@@ -101,6 +101,6 @@ until_none "the last prefix is withdrawn too" lacks fd00:2::ff:fe00:11/64 ip -n 
 
 must 1 port delete a x
 must 1 overlay delete shop web
-until_none "the sockets go with the last overlay" on n1 ss -Hlntu 'sport = :53 or sport = :67'
+until_none "the sockets go with the last overlay" on n1 ss -Hlntu 'sport = :8753 or sport = :8754'
 check_none "and so does the saved table" ls "$LAB_DIR/n1/run/kard-guest"
 lab_end

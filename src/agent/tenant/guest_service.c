@@ -130,13 +130,22 @@ static void mark_sent(struct map *unsent, size_t n)
     }
 }
 
+/* The kard-guest of 0.5 would keep its sockets on the standard ports. It closes them for a segment
+ * without a link, and then asks for new ones. */
 static int send_segment(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
     const void *id = NULL;
     map_each(&g->unsent_segments, &(size_t){0}, &id, NULL, NULL);
-    int r = send_message(a, "segment", guest_table_segment_value(g, id));
-    mark_sent(&g->unsent_segments, r == 0);
+    struct served_segment *s = map_get(&g->segments, id, sizeof(object_id));
+    struct value *message = guest_table_segment_value(g, id);
+    bool closes = s && !s->was_closed && g->answered && g->revision < GUEST_REVISION_STEERING;
+    if (closes)
+        value_set_int(message, "link", 0);
+    int r = send_message(a, "segment", message);
+    if (s && r == 0)
+        s->was_closed = closes;
+    mark_sent(&g->unsent_segments, r == 0 && !closes);
     g->poll_at = 0;
     return r;
 }
@@ -216,19 +225,32 @@ static void *find_by_text(const struct map *m, const char *id_text)
     return guest_id_from_text(id_text, &id) ? map_get(m, &id, sizeof(id)) : NULL;
 }
 
-static int send_sockets(struct agent *a, struct served_segment *s)
+static int send_sockets(struct agent *a, struct served_segment *s, const struct value *held)
 {
     struct err e = {0};
-    int r = a->opt.guest_service->send_sockets(a->opt.guest_service->ctx, &s->is, s->name, &e);
+    int r = a->opt.guest_service->send_sockets(a->opt.guest_service->ctx, &s->is,
+        value_is(held, VALUE_INT) ? (unsigned)held->i : 0, s->name, &e);
     health_changed_if(a, strcmp(s->error ? s->error->why : "", e.why) != 0);
     free(s->error);
     s->error = e.code ? mem_dup(&e, sizeof(e)) : NULL;
     return r;
 }
 
-static int meet_needs(struct agent *a, const struct value *needs)
+/* A kard-guest that starts opens its sockets itself. */
+static void clear_socket_errors(struct agent *a)
+{
+    struct served_segment *s;
+    for (size_t i = 0; map_each(&a->guest_service->segments, &i, NULL, NULL, (void **)&s);) {
+        health_changed_if(a, s->error != NULL);
+        free(s->error);
+        s->error = NULL;
+    }
+}
+
+static int meet_needs(struct agent *a, const struct value *answer)
 {
     struct guest_service *g = a->guest_service;
+    const struct value *needs = value_get(answer, "needs"), *held = value_get(answer, "held");
     int r = 0;
     for (size_t i = 0; r == 0 && value_is(needs, VALUE_LIST) && i < needs->n && i < GUEST_NEEDS_MAX;
          i++) {
@@ -236,10 +258,12 @@ static int meet_needs(struct agent *a, const struct value *needs)
                                        ? find_by_text(&g->segments, needs->v[i]->s)
                                        : NULL;
         if (s && s->is.link != 0 && !map_get(&g->unsent_segments, &s->is.id, sizeof(s->is.id)))
-            r = send_sockets(a, s);
+            r = send_sockets(a, s, value_is(held, VALUE_LIST) && i < held->n ? held->v[i] : NULL);
     }
     if (r < 0)
         g->poll_at = 0;
+    if (value_is(needs, VALUE_LIST) && needs->n == 0)
+        clear_socket_errors(a);
     return r;
 }
 
@@ -279,7 +303,8 @@ static void recheck(struct agent *a)
     struct guest_service *g = a->guest_service;
     const struct resolv_conf c = a->opt.guest_service->host_resolver(a->opt.guest_service->ctx);
     g->segments_stale |= memcmp(&c, &g->host_resolver, sizeof(c)) != 0 ||
-                         g->has_older_nodes == members_have_level(a->members, LEVEL_0_4);
+                         g->has_older_nodes == members_have_level(a->members, LEVEL_0_4) ||
+                         guest_table_steering_differs(a);
     g->host_resolver = c;
     saved_retry(a);
 }
@@ -289,6 +314,8 @@ static int read_answer(struct agent *a, const struct value *answer)
     struct guest_service *g = a->guest_service;
     if (!g->polling)
         return -EPROTO;
+    if (!g->answered && value_get_int(answer, "revision", 0) < GUEST_REVISION_STEERING)
+        mark_unsent(&g->segments, &g->unsent_segments);
     g->polling = false;
     g->answered = true;
     g->answer_by = TIME_NEVER;
@@ -307,7 +334,7 @@ static int read_answer(struct agent *a, const struct value *answer)
     g->revision = value_get_int(answer, "revision", 0);
     read_counters(g, value_get(answer, "counters"));
     read_dead_upstreams(a, value_get(answer, "dead_upstreams"));
-    return meet_needs(a, value_get(answer, "needs"));
+    return meet_needs(a, answer);
 }
 
 static int read_message(struct agent *a, const struct value *message)

@@ -23,8 +23,9 @@ struct served_router {
 
 struct served_segment {
     struct guest_segment is;
-    char name[OBJECT_NAME_MAX + 1];
+    char name[OBJECT_NAME_MAX + 1], link_name[IFNAME_BYTES];
     struct err *error; /* of opening its sockets; NULL: none */
+    bool was_closed;   /* by the last message about it */
     uint64_t scan;
 };
 
@@ -67,6 +68,8 @@ struct guest_service {
 
 /* Brings the table up to date. Converge must be idle. */
 void guest_table_refresh(struct agent *a);
+/* Whether the packet filter has begun or ceased to steer a segment since it was read. */
+bool guest_table_steering_differs(const struct agent *a);
 void guest_table_refresh_port(struct agent *a, const object_id *id);
 /* Only the IPv6 address that its guest uses. */
 void guest_table_refresh_address(struct agent *a, const object_id *port);

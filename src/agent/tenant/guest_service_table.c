@@ -18,6 +18,7 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/guest_settings.h"
 #include "intent/kinds/router_exit.h"
+#include "netcfg/kinds/guest_steering.h"
 #include "netcfg/kinds/switch_guests.h"
 #include "netcfg/state/vrf.h"
 #include "rules/admission.h"
@@ -185,6 +186,7 @@ static bool segment_read(struct agent *a, const struct object *overlay, const st
         .link = bridge ? bridge->index : 0,
         .mtu = bridge ? (uint32_t)netif_uint(bridge, NA_MTU) : 0,
         .has_leases = lease_range_of(overlay, &(struct address_pool){0}),
+        .is_steered = bridge && netstate_is_steered(converge_last_actual(a), bridge->name),
         .announced = r->announced,
         .upstream = r->upstream,
         .upstream_is_hosts = r->upstream_is_hosts,
@@ -210,7 +212,17 @@ static bool segment_read(struct agent *a, const struct object *overlay, const st
         segment_changed(g, &is.id);
     s->scan = g->scan;
     snprintf(s->name, sizeof(s->name), "%s", overlay->name);
+    snprintf(s->link_name, sizeof(s->link_name), "%s", bridge ? bridge->name : "");
     return ports_differ;
+}
+
+bool guest_table_steering_differs(const struct agent *a)
+{
+    const struct served_segment *s;
+    for (size_t i = 0; map_each(&a->guest_service->segments, &i, NULL, NULL, (void **)&s);)
+        if (s->is.is_steered != netstate_is_steered(converge_last_actual(a), s->link_name))
+            return true;
+    return false;
 }
 
 static void segment_free(void *p)

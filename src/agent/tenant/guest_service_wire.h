@@ -13,9 +13,10 @@ struct guest_service_wire {
     /* unused: kard-guest serves nothing, or does not run. */
     void (*disconnect)(void *ctx, bool unused);
     int (*send)(void *ctx, const struct value *message);
-    /* Opens a segment's sockets and sends them. If they cannot be opened it returns 0, and fills
-     * `e`, whose code is ERR_OK otherwise. */
-    int (*send_sockets)(void *ctx, const struct guest_segment *s, const char *name, struct err *e);
+    /* Opens a segment's sockets, except the set `held`, and sends them. If one cannot be opened it
+     * still sends the others, and fills `e`, whose code is ERR_OK otherwise. */
+    int (*send_sockets)(
+        void *ctx, const struct guest_segment *s, unsigned held, const char *name, struct err *e);
     /* 1: the message is the caller's, and untrusted; 0: there is none. */
     int (*receive)(void *ctx, struct value **ret);
     /* The host's name servers; for the stub of systemd-resolved, the servers behind it. */

@@ -8,13 +8,17 @@
 #include "guest/server/server.h"
 #include "service/control_unix.h"
 
-static void add_needs(const struct table *t, struct value *list)
+static void add_needs(const struct table *t, struct value *answer)
 {
+    struct value *list = value_set(answer, "needs", value_list());
+    struct value *held = value_set(answer, "held", value_list());
     const struct segment *x;
     for (size_t i = 0;
          list->n < GUEST_NEEDS_MAX && map_each(&t->segments, &i, NULL, NULL, (void **)&x);)
-        if (x->is.link != 0 && !x->listener)
+        if (x->is.link != 0 && guest_segment_sockets(&x->is) & ~listener_sockets(x->listener)) {
             value_add(list, value_text(ID_TEXT(&x->is.id)));
+            value_add(held, value_int(listener_sockets(x->listener)));
+        }
 }
 
 static void add_dead_upstreams(const struct table *t, struct value *list)
@@ -52,7 +56,7 @@ static void answer_poll(struct server *s)
     value_set_int(answer, "protocol", GUEST_PROTOCOL);
     value_set_int(answer, "revision", GUEST_REVISION);
     value_set_text(answer, "version", kar_version);
-    add_needs(&s->table, value_set(answer, "needs", value_list()));
+    add_needs(&s->table, answer);
     add_dead_upstreams(&s->table, value_set(answer, "dead_upstreams", value_list()));
     add_counters(&s->table, value_set(answer, "counters", value_map()));
     if (control_send(s->control.fd, answer, NULL) < 0)
@@ -82,8 +86,9 @@ static void take_sockets(struct server *s, const struct value *message, struct f
     struct segment *x = guest_id_from_text(value_get_text(message, "id"), &id)
                             ? table_segment(&s->table, &id)
                             : NULL;
-    if (x && !x->listener && x->is.link == value_get_int(message, "link", -1))
-        listener_open(s, x, fds);
+    if (x && x->is.link == value_get_int(message, "link", -1))
+        listener_add(
+            s, x, (unsigned)value_get_int(message, "which", guest_segment_sockets(&x->is)), fds);
 }
 
 static void carry_out(

@@ -111,21 +111,39 @@ static void on_ready(struct server *s, struct watch *w)
             serve(s, which, &packet);
 }
 
-/* If one is missing the segment has none, and kard passes them again after its next poll. */
-void listener_open(struct server *s, struct segment *segment, struct fds *fds)
+unsigned listener_sockets(const struct listener *l)
 {
-    struct listener *l = segment->listener = MEM_NEW(struct listener);
-    bool complete = true;
-    size_t taken = 0;
+    unsigned held = 0;
+    for (enum guest_socket i = 0; l && i < GUEST_SOCKET_COUNT; i++)
+        held |= l->sockets[i].fd >= 0 ? 1U << i : 0;
+    return held;
+}
+
+static struct listener *listener_new(struct segment *segment)
+{
+    struct listener *l = MEM_NEW(struct listener);
     l->segment = segment;
+    for (size_t i = 0; i < GUEST_SOCKET_COUNT; i++)
+        l->sockets[i] = (struct watch){-1, on_ready, l};
+    return l;
+}
+
+/* If one cannot be watched, kard passes it again after its next poll. */
+void listener_add(struct server *s, struct segment *segment, unsigned which, struct fds *fds)
+{
+    size_t next = 0;
+    if (!segment->listener)
+        segment->listener = listener_new(segment);
     for (enum guest_socket i = 0; i < GUEST_SOCKET_COUNT; i++) {
-        bool needed = guest_socket_is_needed(&segment->is, i);
-        l->sockets[i] = (struct watch){needed ? fds_take(fds, taken++) : -1, on_ready, l};
-        complete &= !needed || watch_start(s, &l->sockets[i], EPOLLIN);
+        struct watch *w = &segment->listener->sockets[i];
+        if (!(which & 1U << i))
+            continue;
+        if (w->fd < 0 && (w->fd = fds_take(fds, next)) >= 0)
+            watch_start(s, w, EPOLLIN);
+        next++;
     }
-    segment->advertise_at = segment->advertisements = 0;
-    if (!complete)
-        listener_close(s, segment, &segment->is);
+    if (which & 1U << GUEST_SOCKET_RA)
+        segment->advertise_at = segment->advertisements = 0;
 }
 
 void listener_close(void *server, struct segment *segment, const struct guest_segment *next)

@@ -10,19 +10,17 @@ static void apply(void *table, const struct value *message)
     table_apply(table, message);
 }
 
-/* A segment that is left without sockets gets them from kard. */
+/* A segment that lacks a socket gets it from kard. */
 static void open_sockets(struct server *s, struct segment *x)
 {
     char name[IF_NAMESIZE];
     struct fds fds;
-    struct err e;
+    struct err e = {0};
     if (!if_indextoname(x->is.link, name))
         return;
-    if (guest_sockets_open(&x->is, name, &fds, &e) < 0) {
+    listener_add(s, x, guest_sockets_open(&x->is, 0, name, &fds, &e), &fds);
+    if (e.code)
         log_line(LOG_WARN, "%s until kard runs: %s", e.what, e.why);
-        return;
-    }
-    listener_open(s, x, &fds);
     fds_close(&fds);
 }
 

@@ -81,7 +81,10 @@ void waiting_answer(struct server *s);
 
 /* listener.c */
 void listener_serve_dhcp(struct server *s, const struct listener *l, const uint8_t *p, size_t n);
-void listener_open(struct server *s, struct segment *segment, struct fds *fds);
+/* The set of sockets that it has; `l` may be NULL. */
+unsigned listener_sockets(const struct listener *l);
+/* Takes those of the set `which` that the segment lacks. */
+void listener_add(struct server *s, struct segment *segment, unsigned which, struct fds *fds);
 /* The table's close_sockets. */
 void listener_close(void *server, struct segment *segment, const struct guest_segment *next);
 /* Sends the advertisements that are due. */

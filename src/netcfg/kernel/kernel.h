@@ -31,6 +31,7 @@ enum kernel_feature {
     KF_NFT_CONNLIMIT,
     KF_NFT_DROP_LOG,
     KF_NFT_BALANCER,
+    KF_NFT_PAYLOAD, /* newer kernels deny it in a user namespace */
     KF_COUNT
 };
 struct kernel_features {
@@ -46,7 +47,8 @@ static inline bool kernel_feature_is_probed_late(enum kernel_feature f)
 {
     return f == KF_GRETAP || f == KF_IFB || f == KF_FQ_CODEL || f == KF_FQ || f == KF_NFT_BRIDGE ||
            f == KF_NFT_CONNTRACK || f == KF_NFT_NAT || f == KF_NFT_REJECT ||
-           f == KF_NFT_CONNLIMIT || f == KF_NFT_DROP_LOG || f == KF_NFT_BALANCER;
+           f == KF_NFT_CONNLIMIT || f == KF_NFT_DROP_LOG || f == KF_NFT_BALANCER ||
+           f == KF_NFT_PAYLOAD;
 }
 /* For a feature that an object requires. */
 bool kernel_feature_require(const struct kernel_features *features, enum kernel_feature f);

@@ -397,7 +397,7 @@ static void change_in_place(
     struct ruleset_shape shape = {netstate_parts(&d->cache), nft_socket_tables(d->socket).uses};
     struct uses_change after = nft_uses_after(parts, &d->cache, &c->deleted, &c->added);
     const uint32_t kept = shape.parts & parts;
-    const uint32_t both = shape.uses | (after.uses & ~(uint32_t)USES_WITHOUT_LOOKUP);
+    const uint64_t both = shape.uses | (after.uses & ~(uint64_t)USES_WITHOUT_LOOKUP);
     reshape(d, &shape, (struct ruleset_shape){kept, both & nft_uses_possible(kept)},
         &(struct netstate){0}, ret);
     edit_parts(d, kept, c, &after.unused_links, ret);

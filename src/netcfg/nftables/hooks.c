@@ -18,6 +18,7 @@
 #include "netcfg/nftables/part_exit.h"
 #include "netcfg/nftables/part_fence.h"
 #include "netcfg/nftables/part_guard.h"
+#include "netcfg/nftables/part_steering.h"
 #include "netcfg/nftables/ruleset.h"
 #include "netcfg/state/tunnels.h"
 
@@ -82,6 +83,11 @@ static const struct nft_chain chains[] = {
         {IS_HEALTH_CHECK "ct direction reply jump balancer_check_reply", "a health check", USE_BALANCER},
         {"jump router_input", "from a router's networks", USE_ROUTER},
         {"iifname @exit_host_ends goto exit_input", "from an exit", USE_EXIT})},
+    /* After every firewall. Only the confirmation of a connection follows. */
+    {TABLE_INET, "input_late", FILTER("input", 2147483646), NFT_RULES(
+        {"th dport " STEERED_PORTS " goto steering_input", "may be for kard-guest"},
+        {"th dport " OWN_PORTS " goto steering_bypass", "the ports of kard-guest"}),
+        .uses = USE_STEERING},
 
     /* Reassembly has priority -400, and skips untracked packets. */
     {TABLE_INET, "prerouting", FILTER("prerouting", -410), NFT_RULES(
@@ -142,6 +148,7 @@ static const struct nft_chain chains[] = {
 
     /* Connection tracking has priority -200. */
     {TABLE_INET, "output", FILTER("output", -300), NFT_RULES(
+        {"th sport " OWN_PORTS " jump steering_output", "may be from kard-guest", USE_STEERING},
         BOTH(ACCEPT_OUT),
         {HOST_LINK("oif", " !=") "ct zone set oifname map @zones_of_host", "a tenant has its own addresses", USE_ZONES},
         {"meta l4proto 6 accept", "not a tunnel"},

@@ -14,7 +14,7 @@ struct listing {                             /* zero at first */
     uint32_t parts;                          /* of which a set exists */
     uint32_t port;                           /* of the socket that lists; set by the caller */
     unsigned owned, foreign;                 /* as in struct kernel_tables */
-    uint32_t uses;                           /* that the rules name */
+    uint64_t uses;                           /* that the rules name */
     struct map guest_links;                  /* the names in that set */
     struct host_links host_links;            /* unsorted */
     uint64_t digest;

@@ -185,6 +185,7 @@ bool nftables_probe(enum kernel_feature f)
             .objects = "ct timeout t { protocol tcp; l3proto ip; policy = { close : 1 }; };"},
         [KF_NFT_BALANCER] = {"inet", "nat hook prerouting",
             "jhash ip saddr mod 2 0 dnat ip to 192.0.2.1"},
+        [KF_NFT_PAYLOAD] = {"inet", "filter hook input", "udp dport set 1"},
         [KF_NFT_DROP_LOG] = {"bridge", "filter hook prerouting",
             "update @b { iifname . meta mark timeout 1m limit rate 1/minute } "
             "update @e { iifname . meta mark . meta l4proto . th dport & 0 . ip6 saddr "

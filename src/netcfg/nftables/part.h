@@ -31,6 +31,7 @@ enum nft_part_id {
     PART_NAT,
     PART_SWITCH,
     PART_FENCE,
+    PART_STEERING,
     PARTS
 };
 
@@ -69,12 +70,12 @@ struct nft_set {
     enum nft_field key[ELEMENT_KEY_FIELDS], data[ELEMENT_DATA_FIELDS];
     unsigned flags;
     const char *type; /* the declaration, "typeof …"; NULL: it follows from the fields */
-    uint32_t uses;    /* that a node has while the set has an element */
+    uint64_t uses;    /* that a node has while the set has an element */
 };
 
 struct nft_rule {
     const char *text, *comment;
-    uint32_t uses, unless; /* it is installed for all of these uses, and none of those */
+    uint64_t uses, unless; /* it is installed for all of these uses, and none of those */
 };
 
 struct nft_chain {
@@ -83,7 +84,7 @@ struct nft_chain {
     const char *hook; /* "type filter hook input priority 0"; NULL: a regular chain */
     const struct nft_rule *rules;
     bool is_filling; /* a part that this one needs has the chain, without rules */
-    uint32_t uses;   /* a base chain exists for any of these; 0: always */
+    uint64_t uses;   /* a base chain exists for any of these; 0: always */
 };
 
 struct nft_object { /* a stateful object */
@@ -102,7 +103,7 @@ struct nft_part {
     bool is_always_rendered; /* also for objects that are left out, so nothing is preserved */
     struct nft_object object;
     const char *purpose; /* for users, as in "Update the filter rules of web1" */
-    uint32_t uses;       /* that a node has while the part is installed */
+    uint64_t uses;       /* that a node has while the part is installed */
 };
 
 #define NFT_TEXT_OF(x) #x

@@ -1,6 +1,7 @@
 /* ruleset.c: the text of kar's nftables tables, and the layout of filter entries. */
 #include "netcfg/nftables/ruleset.h"
 
+#include <inttypes.h>
 #include <linux/netfilter.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -36,12 +37,12 @@ const struct ruleset_set ruleset_sets[RULESET_SETS] = {
 
 #define USES_LABEL ", uses "
 
-static bool has_rule(const struct nft_rule *r, uint32_t uses)
+static bool has_rule(const struct nft_rule *r, uint64_t uses)
 {
     return (r->uses & ~uses) == 0 && (r->unless & uses) == 0;
 }
 
-static bool has_chain(const struct nft_chain *c, uint32_t uses)
+static bool has_chain(const struct nft_chain *c, uint64_t uses)
 {
     return c->uses == 0 || (c->uses & uses) != 0;
 }
@@ -91,17 +92,17 @@ static uint32_t checksum(const struct nft_part *part)
     for (size_t c = 0; c < part->chains_n; c++) {
         hash = nft_checksum(hash, part->chains[c].hook);
         for (const struct nft_rule *r = part->chains[c].rules; r->text != NULL; r++)
-            hash = nft_checksum(hash, r->text) + r->uses - r->unless;
+            hash = nft_checksum(hash, r->text) + (uint32_t)((r->uses - r->unless) % UINT32_MAX);
     }
     return hash;
 }
 
 static char *comment_of(
-    const struct nft_part *part, const struct nft_rule *r, uint32_t uses, char ret[NFT_COMMENT])
+    const struct nft_part *part, const struct nft_rule *r, uint64_t uses, char ret[NFT_COMMENT])
 {
     if (r == nft_hooks.chains[0].rules)
-        snprintf(ret, NFT_COMMENT, "%s (ruleset %08x" USES_LABEL "%x)", r->comment, checksum(part),
-            uses);
+        snprintf(ret, NFT_COMMENT, "%s (ruleset %08x" USES_LABEL "%" PRIx64 ")", r->comment,
+            checksum(part), uses);
     else if (r == part->chains[0].rules)
         snprintf(ret, NFT_COMMENT, "%s (ruleset %08x)", r->comment, checksum(part));
     else
@@ -109,10 +110,10 @@ static char *comment_of(
     return ret;
 }
 
-uint32_t ruleset_uses_in(const char *comment)
+uint64_t ruleset_uses_in(const char *comment)
 {
     const char *label = strstr(comment, USES_LABEL);
-    return label != NULL ? (uint32_t)strtoul(label + strlen(USES_LABEL), NULL, 16) & USE_ALL : 0;
+    return label != NULL ? strtoull(label + strlen(USES_LABEL), NULL, 16) & USE_ALL : 0;
 }
 
 uint64_t ruleset_digest_one(
@@ -123,7 +124,7 @@ uint64_t ruleset_digest_one(
     return 1ULL << 44 | nft_checksum(NFT_CHECKSUM_START, text); /* the high bits count them */
 }
 
-static uint64_t digest_of(const struct nft_part *part, uint32_t uses)
+static uint64_t digest_of(const struct nft_part *part, uint64_t uses)
 {
     char comment[NFT_COMMENT];
     uint64_t sum = 0;
@@ -333,7 +334,7 @@ static void add_guest_links(struct buf *b, const struct netstate *s)
 }
 
 void ruleset_add_chain(
-    struct buf *b, const struct nft_part *part, const struct nft_chain *c, uint32_t uses)
+    struct buf *b, const struct nft_part *part, const struct nft_chain *c, uint64_t uses)
 {
     char comment[NFT_COMMENT];
     buf_printf(b, "chain %s {\n%s\n", c->name, c->hook != NULL ? c->hook : "");

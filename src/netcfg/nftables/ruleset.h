@@ -41,7 +41,8 @@ bool ruleset_key_read(const struct ruleset_set *s, const uint8_t *key, size_t n,
 unsigned ruleset_tables(uint32_t parts);
 
 struct ruleset_shape { /* decides which sets, chains and rules the tables have */
-    uint32_t parts, uses;
+    uint32_t parts;
+    uint64_t uses;
 };
 
 /* The kernel lists a rule as bytecode that depends on the version of nft, so rules are recognised
@@ -53,13 +54,13 @@ uint64_t ruleset_digest_one(
     enum ruleset_table t, const char *chain, size_t position, const char *comment);
 uint64_t ruleset_digest(struct ruleset_shape shape);
 /* Hostile text. The uses that a comment names; 0 for any other comment. */
-uint32_t ruleset_uses_in(const char *comment);
+uint64_t ruleset_uses_in(const char *comment);
 
 struct kernel_tables { /* the first three are sets of 1 << enum ruleset_table */
     unsigned existing;
     unsigned owned;   /* by the socket that listed them */
     unsigned foreign; /* owned by another socket */
-    uint32_t uses;    /* of their rules, if they are intact */
+    uint64_t uses;    /* of their rules, if they are intact */
 };
 
 /* Appends a script that replaces the `old` tables with those of this shape, which have the
@@ -80,7 +81,7 @@ void ruleset_reshape(struct ruleset_shape from, struct ruleset_shape to,
 void ruleset_begin_table(struct buf *b, enum ruleset_table t, bool own);
 void ruleset_add_declaration(struct buf *b, const struct nft_set *s);
 void ruleset_add_chain(
-    struct buf *b, const struct nft_part *part, const struct nft_chain *c, uint32_t uses);
+    struct buf *b, const struct nft_part *part, const struct nft_chain *c, uint64_t uses);
 void ruleset_add_command(struct buf *b, const char *verb, enum ruleset_table t, const char *name);
 
 #endif

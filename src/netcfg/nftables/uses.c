@@ -9,7 +9,7 @@ enum {
     USES_OF_FILTERS = USE_TUNNELS4 | USE_TUNNELS6 | USE_ROUTED_TUNNELS | USE_GRE | USE_CONFINED,
 };
 
-static uint32_t uses_of_filter(const struct netfilter *f)
+static uint64_t uses_of_filter(const struct netfilter *f)
 {
     const bool has_underlay = f->underlay[0] != '\0';
     if (f->role == FILTER_ISOLATE)
@@ -19,17 +19,17 @@ static uint32_t uses_of_filter(const struct netfilter *f)
            (f->port == FILTER_PORT_GRETAP ? USE_GRE : 0);
 }
 
-static uint32_t uses_of_parts(uint32_t parts)
+static uint64_t uses_of_parts(uint32_t parts)
 {
-    uint32_t uses = 0;
+    uint64_t uses = 0;
     for (enum nft_part_id p = 0; p < PARTS; p++)
         uses |= parts & 1U << p ? nft_part(p)->uses : 0;
     return uses;
 }
 
-uint32_t nft_uses_of(uint32_t parts, const struct netstate *rows)
+uint64_t nft_uses_of(uint32_t parts, const struct netstate *rows)
 {
-    uint32_t uses = uses_of_parts(parts);
+    uint64_t uses = uses_of_parts(parts);
     for (size_t i = 0; i < rows->filters.n; i++)
         uses |= uses_of_filter(&rows->filters.v[i]);
     for (size_t i = 0; i < rows->elements.n; i++)
@@ -38,16 +38,16 @@ uint32_t nft_uses_of(uint32_t parts, const struct netstate *rows)
     return uses;
 }
 
-uint32_t nft_uses_possible(uint32_t parts)
+uint64_t nft_uses_possible(uint32_t parts)
 {
-    uint32_t uses = USES_OF_FILTERS | uses_of_parts(parts);
+    uint64_t uses = USES_OF_FILTERS | uses_of_parts(parts);
     for (enum nft_part_id p = 0; p < PARTS; p++)
         for (size_t s = 0; parts & 1U << p && s < nft_part(p)->sets_n; s++)
             uses |= nft_part(p)->sets[s].uses;
     return uses;
 }
 
-bool nft_uses_cover(uint32_t installed, uint32_t needed)
+bool nft_uses_cover(uint64_t installed, uint64_t needed)
 {
     return (needed & ~installed) == 0 && ((installed ^ needed) & USES_WITHOUT_LOOKUP) == 0;
 }
@@ -80,7 +80,7 @@ void guest_links_collect(const struct netstate *rows, struct map *ret)
 
 /* --- a change --------------------------------------------------------------------------------- */
 
-static void keep(struct uses_change *c, uint32_t uses, const char *guest_link)
+static void keep(struct uses_change *c, uint64_t uses, const char *guest_link)
 {
     c->uses |= uses;
     if (guest_link != NULL && c->unused_links.n > 0)
@@ -88,7 +88,7 @@ static void keep(struct uses_change *c, uint32_t uses, const char *guest_link)
 }
 
 /* Most rows add nothing to the result, and are not searched for among the deleted ones. */
-static bool matters(const struct uses_change *c, uint32_t uses, const char *guest_link)
+static bool matters(const struct uses_change *c, uint64_t uses, const char *guest_link)
 {
     return (uses & ~c->uses) != 0 || (guest_link != NULL && c->unused_links.n > 0);
 }

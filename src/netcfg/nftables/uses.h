@@ -43,20 +43,21 @@ enum nft_use {
     USE_SWITCH_FIREWALL = 1 << 28,
     USE_ISOLATED_GUESTS = 1 << 29,
     USE_DHCP_LIMITS = 1 << 30,
-    USE_FENCE = 1U << 31,
+    USE_FENCE = 1ULL << 31,
+    USE_STEERING = 1ULL << 32,
 
-    USE_ALL = UINT32_MAX,
+    USE_ALL = (1ULL << 33) - 1,
     /* Their rules do not look at their sets. The rules of any other use only cost time when its
      * sets are empty. */
     USES_WITHOUT_LOOKUP = USE_UNTRACKED_FRAMES | USE_UNTRACKED_TUNNELS,
 };
 
 /* The uses of these parts (part.h) with these rows. Elements of other parts do not count. */
-uint32_t nft_uses_of(uint32_t parts, const struct netstate *rows);
+uint64_t nft_uses_of(uint32_t parts, const struct netstate *rows);
 /* The uses whose rules need no other parts than these. */
-uint32_t nft_uses_possible(uint32_t parts);
+uint64_t nft_uses_possible(uint32_t parts);
 /* Whether the rules for `installed` filter correctly where `needed` are the uses. */
-bool nft_uses_cover(uint32_t installed, uint32_t needed);
+bool nft_uses_cover(uint64_t installed, uint64_t needed);
 
 /* The set of all interfaces on which the host restricts its input. One lookup in it lets the host's
  * own traffic skip those rules. A surplus name only costs time. */
@@ -69,7 +70,7 @@ const char *guest_link_of_element(const struct netelement *e);
 void guest_links_collect(const struct netstate *rows, struct map *ret);
 
 struct uses_change {
-    uint32_t uses;           /* afterwards */
+    uint64_t uses;           /* afterwards */
     struct map unused_links; /* names that leave GUEST_LINKS; the caller frees it */
 };
 

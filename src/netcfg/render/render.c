@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/assign.h"
+#include "netcfg/kinds/guest_steering.h"
 #include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/port_existing.h"
@@ -188,6 +189,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_host_forwarding(&r);
     render_router_filter(&r);
     render_switch_filters(&r);
+    render_guest_steering(&r);
     render_filter(&r);
     netstate_sort(&out);
     rows_drop_duplicates(&out, ROW_FILTER);

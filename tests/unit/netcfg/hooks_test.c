@@ -57,9 +57,10 @@ static void test_rules_need_only_the_parts_of_their_uses(void **state)
 {
     (void)state;
     for (enum nft_part_id p = 0; p < PARTS; p++) {
-        const uint32_t parts = nft_parts_complete(1U << p), possible = nft_uses_possible(parts);
+        const uint32_t parts = nft_parts_complete(1U << p);
+        const uint64_t possible = nft_uses_possible(parts);
         check_shape((struct ruleset_shape){parts, possible});
-        for (uint32_t use = 1; use != 0; use <<= 1)
+        for (uint64_t use = 1; use <= USE_ALL; use <<= 1)
             check_shape((struct ruleset_shape){parts, possible & use});
     }
     assert_int_equal(nft_uses_possible(ALL_PARTS), USE_ALL);

@@ -63,9 +63,10 @@ static int send_to(void *ctx, const struct value *message)
     return 0;
 }
 
-static int send_sockets(void *ctx, const struct guest_segment *s, const char *name, struct err *e)
+static int send_sockets(
+    void *ctx, const struct guest_segment *s, unsigned held, const char *name, struct err *e)
 {
-    (void)ctx;
+    (void)ctx, (void)held;
     if (service.port_is_taken)
         err_set(e, ERR_IN_USE, what("cannot serve %s", name), why("the port is taken"), NULL);
     else
