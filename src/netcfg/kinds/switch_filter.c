@@ -139,6 +139,11 @@ static void render_nat(
     if (!object_bool(o, "reach_nodes", NULL))
         element_add(r->out,
             &(struct element){PART_NAT, NAT_CLOSED, l->name, &o->id, {datum_name(l->name)}});
+    const struct mac gateway = gateway_mac_of(&o->id);
+    element_add(
+        r->out, &(struct element){PART_NAT, NAT_GATEWAYS, l->name, &o->id, {datum_mac(&gateway)}});
+    element_add(r->out, &(struct element){PART_NAT, NAT_GATEWAY_OF, l->name, &o->id,
+                            {datum_name(l->name)}, {datum_mac(&gateway)}});
     if (!object_bool(o, "isolate", NULL))
         add_pair(r, l, NAT_NEIGHBOURS, l->name);
     add_exits(r, o, l);

@@ -100,12 +100,15 @@ static const struct nft_chain chains[] = {
         {"ct zone set iifname map @zones_of_host accept", "a tenant has its own addresses"},
         UNTRACK_ROUTED_IN(WHOLE_4, "ip", "4", USE_TUNNELS4),
         UNTRACK_ROUTED_IN(WHOLE_6, "ip6", "6", USE_TUNNELS6),
+        {"meta iifkind \"bridge\" jump nat_passing", "may be between a guest and a switch with NAT", USE_NAT},
         {"ct state untracked meta iifkind { \"bridge\", \"vlan\", \"macvlan\", \"ipvlan\" } goto zone_from_bridge",
             "exempted in its bridge"}),
         .uses = USE_ZONES},
+    /* Also after the host's own rules for zones, which have priority -300. */
     {TABLE_INET, "prerouting_reassembled", FILTER("prerouting", -279), NFT_RULES(
-        {"iifname " ROUTER_LINK " goto peering_prerouting", "from a peer or an exit"}),
-        .uses = USE_PEERING},
+        {"iifname " ROUTER_LINK " goto peering_prerouting", "from a peer or an exit", USE_PEERING},
+        {"meta iifkind \"bridge\" ct state != untracked goto nat_passing", "may be between a guest and a switch with NAT", USE_NAT, USE_ZONES}),
+        .uses = USE_PEERING | USE_NAT},
     /* Balancers come before exits, whose floating addresses take all ports. */
     {TABLE_INET, "prerouting_nat", NAT("prerouting", -101), NFT_RULES(
         {"jump balancer_dnat", "load balancers", USE_BALANCER},

@@ -80,7 +80,7 @@ static const struct nft_set sets[EXIT_SETS] = {
 #define RANGE_IN(ip, v) \
     {PORTS "dnat " ip " to iifname . " ip " daddr . " NFT_PORT_RANGE " map @exit_ranges" v, "a port range"}
 #define FLOAT_IN(ip, v) {"dnat " ip " to iifname . " ip " daddr map @exit_floating_in" v, "a floating address"}
-static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX == 32767, "ON_HOST");
+static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX == 32767, "ROUTER_ZONES");
 #define PUBLISHED(ip, v) \
     {"meta nfproto ipv" v " dnat " ip " to meta l4proto . th dport map @exit_published" v, "a port of the host"}
 #define PUBLISHED_RANGE(ip, v) \

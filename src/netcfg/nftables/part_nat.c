@@ -5,6 +5,7 @@
 #include "netcfg/nftables/part_nat.h"
 
 #include "netcfg/nftables/part_exit.h"
+#include "netcfg/nftables/part_zones.h"
 
 /* clang-format off */
 #define SETS_OF(i, IP, v) \
@@ -18,6 +19,8 @@ static const struct nft_set sets[NAT_SETS] = {
     [NAT_SWITCHES] = {TABLE_INET, "nat_switches", "source NAT", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS},
     [NAT_EXITS] = {TABLE_INET, "nat_exits", "outside interface", .key = {NFT_IFNAME, NFT_IFNAME}},
     [NAT_NEIGHBOURS] = {TABLE_INET, "nat_neighbours", "traffic between guests", .key = {NFT_IFNAME, NFT_IFNAME}},
+    [NAT_GATEWAYS] = {TABLE_INET, "nat_gateways", "source NAT", .key = {NFT_MAC}},
+    [NAT_GATEWAY_OF] = {TABLE_INET, "nat_gateway_of", "source NAT", .key = {NFT_IFNAME}, .data = {NFT_MAC}},
     [NAT_CLOSED] = {TABLE_INET, "nat_closed", "block of the other nodes", .key = {NFT_IFNAME}},
     SETS_OF(0, NFT_IPV4, "4"),
     SETS_OF(1, NFT_IPV6, "6"),
@@ -28,7 +31,15 @@ static const struct nft_set sets[NAT_SETS] = {
 #define TO_NODE(ip, v, set) {"ct direction original " ip " daddr @nat_" set v " iifname @nat_closed counter drop", "a node trusts the host's address"}
 #define KNOWN "ct state established,related "
 
+/* Linux sets up NAT only where it first tracks a connection. With br_netfilter that would be a bridge
+ * between the guest and its switch, such as a firewall bridge of Proxmox VE. There the frames to and
+ * from the gateway get their own zone. They are recognised by its MAC address, which begins with 02. */
+#define PASSING(field, first_byte) \
+    {"@ll," first_byte ",8 2 ether " field " @nat_gateways iifname != @nat_switches " \
+        "ct zone set " NFT_TEXT(ZONE_BRIDGED) " accept", "in a bridge in front of the switch"}
+
 static const struct nft_chain chains[] = {
+    {TABLE_INET, "nat_passing", NULL, NFT_RULES(PASSING("daddr", "0"), PASSING("saddr", "48"))},
     {TABLE_INET, "nat_leaving", NULL, NFT_RULES(
         {"ct state established meta l4proto 6 accept", "an open connection"},
         {"ct state { invalid, untracked } counter drop", "would not be translated"},
@@ -38,6 +49,8 @@ static const struct nft_chain chains[] = {
         {"meta l4proto != 6 goto tunnel_forward", "may be a tunnel"})},
     {TABLE_INET, "nat_from_guest", NULL, NFT_RULES(
         {"iifname . oifname @nat_exits goto nat_leaving", "to the outside"},
+        {"ct status dnat ct direction reply iifname . oifname @nat_neighbours ether saddr set iifname map @nat_gateway_of",
+            "the client has sent its request to the gateway"},
         {"iifname . oifname @nat_neighbours accept", "to another guest"},
         {KNOWN "ct direction reply accept", "a reply"},
         {"ct status dnat goto nat_leaving", "to a forwarded port"},

@@ -9,6 +9,8 @@ enum nat_set {
     NAT_SWITCHES,
     NAT_EXITS,                  /* switch . interface through which its guests may connect */
     NAT_NEIGHBOURS,             /* switch . the same switch, unless it isolates its guests */
+    NAT_GATEWAYS,               /* the MAC address of a switch */
+    NAT_GATEWAY_OF,             /* switch → that address */
     NAT_CLOSED,                 /* switch whose guests may not connect to NAT_NODES */
     NAT_NODES,                  /* address of another node */
     NAT_PORTS = NAT_NODES + 2,  /* protocol . port of the host → guest . port */
