@@ -12,7 +12,7 @@ static void try_scope(const struct transfer_scope *s, const uint8_t *p, size_t n
     struct connection c;
     if (!connection_decode(s, p, n, &c))
         return;
-    FUZZ_CHECK(c.zone == s->zone && (c.mark & ~(uint32_t)BALANCED_MARK) == 0);
+    FUZZ_CHECK(c.zone == s->zone && (c.labels & ~(uint32_t)BALANCED_BIT) == 0);
     FUZZ_CHECK(c.timeout_s <= CONNECTION_TIMEOUT_MAX_S);
     FUZZ_CHECK(
         prefix_contains(s->inside.v, &c.client.ip) || prefix_contains(s->inside.v, &c.server.ip));

@@ -188,8 +188,10 @@ opens flooded udp a mover 10.1.0.40 95
 # As when the bridge has already forgotten the guest that moves.
 ip -n a neighbour replace 10.1.0.40 dev eth0 lladdr 02:00:00:00:00:99 || exit 1
 # shellcheck disable=SC2317 # called by until_none
-flood() { flows send flooded a mover 1 >/dev/null && tracked 'dport=95 '; }
-until_none "a neighbour's firewall marks a flooded flow" lacks "mark=$((0x0a000000)) " flood
+flood() { flows send flooded a mover 1 >/dev/null && on n1 nft list chain bridge seen c; }
+on n1 nft 'table bridge seen { chain c { type filter hook postrouting priority 10; udp dport 95 ct label 120 counter; }; }' || exit 1
+until_none "a neighbour's firewall labels a flooded flow" eval 'flood | found "packets 0 "'
+on n1 nft delete table bridge seen
 ip -n a neighbour replace 10.1.0.40 dev eth0 lladdr 02:00:00:00:00:28 || exit 1
 must 1 port set mover --nodes n1 --firewall friends
 tenant_guest 1 mover:moved 10.1.0.40/24

@@ -205,7 +205,7 @@ node_start 2
 node_ready 2
 until_none "n2 is back" nodes_lacking
 check "a restart of kard keeps the end of the arrival" \
-    "$(on n2 nft list map bridge kar fw_arrived | grep -o ': 0x.*')" "$(grep -o ': 0x.*' <<<"$arrived" || echo missing)"
+    "$(on n2 nft list map bridge kar fw_arrived | grep -o ': [0-9a-f]*:.*')" "$(grep -o ': [0-9a-f]*:.*' <<<"$arrived" || echo missing)"
 
 # The conntrack entries of n1 are out of date by now.
 migrate 2 1

@@ -36,7 +36,8 @@ tenant_apply <<END
 {kind: switch, name: lan, nodes: [n3]}
 {kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n1, n2], address: [203.0.113.100/24, "2001:db8::100/64"], \
     gateway: [203.0.113.254, "2001:db8::254"], \
-    forwards: [{tcp: 2221, to: "10.1.0.11:81"}, {tcp: 2222, to: "10.1.0.13:81"}, {address: 203.0.113.101, to: 10.1.0.12}]}}
+    forwards: [{tcp: 2221, to: "10.1.0.11:81"}, {tcp: 2222, to: "10.1.0.13:81"}, {address: 203.0.113.101, to: 10.1.0.12}, \
+    {address: 10.1.0.50, tcp: 86, targets: [c], check: none}]}}
 {kind: router, name: blue, nodes: all, spec: {exit: host, forwards: [{tcp: 3000, to: 10.1.0.12}]}}
 {kind: overlay, name: red1, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: overlay, name: red2, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.2.0.0/24, firewall: web}}
@@ -63,13 +64,17 @@ paths=("switched tcp a b 10.1.0.12 90" "ipv6 tcp a b fd00:1::b 82" "datagrams ud
     "routed tcp a d 10.2.0.11 84" "local tcp c d 10.2.0.11 85" "out tcp c far 198.18.0.9 1000"
     "out6 tcp a far 2001:db8:9::9 1001" "floating tcp far b 203.0.113.101 86" "hairpin tcp c b 203.0.113.101 87"
     "host tcp f far 198.18.0.9 1002" "host-forward tcp far g 203.0.113.2 3000" "encrypted tcp f g 10.1.0.12 1003"
-    "plain tcp k l 10.3.0.12 88")
+    "plain tcp k l 10.3.0.12 88" "balanced tcp a c 10.1.0.50 86")
 for path in "${paths[@]}"; do
     read -r name protocol client server address number <<<"$path"
     opens "$name" "$protocol" "$client" "$server" "$address" "$number"
     check "$name is busy" "$(flows keep "$name" "$client" "$server")" yes
     [ "$protocol" = udp ] || opens "idle-$name" "$protocol" "$client" "$server" "$address" "$number"
 done
+# A connection whose first tracked packet is the server's.
+opens reversed tcp d c 10.1.0.13 88
+quietly on n3 conntrack -D -p tcp -d 10.1.0.13 --dport 88
+check "only the client can resume a forgotten connection" "$(flows send reversed c d 1) $(flows send reversed d c 60)" "no yes"
 for name in b d l; do serve $name 70 && serve $name 89; done
 serve c 81
 
@@ -132,6 +137,7 @@ for path in "${paths[@]}"; do
     read -r name protocol client server _ <<<"$path"
     [ "$protocol" = udp ] || goes_on "$name has survived while idle" "idle-$name" "$client" "$server"
 done
+goes_on "so has a connection whose entry is reversed" reversed d c
 check "no port keeps hairpin mode without the rules for it" "$(hairpin_ports)" 0
 until_is "every object is active" '["active"]' eval "node 3 status -o json | gojq -c '.objects | keys'"
 

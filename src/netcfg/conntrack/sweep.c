@@ -84,6 +84,7 @@ void sweep_note_start(struct sweep *s, const struct netstate *actual)
 {
     if (conntrack_is_used(actual))
         s->due = s->everything = true;
+    s->after_upgrade = actual->rulesets.n > 0 && !actual->rulesets.v[0].intact;
     for (const struct netelement *e = actual->elements.v; e < VEC_END(&actual->elements); e++)
         if (e->part == PART_FIREWALL && e->set == FW_ARRIVED)
             sweep_firewall_added(s, e, actual, actual);
@@ -92,6 +93,7 @@ void sweep_note_start(struct sweep *s, const struct netstate *actual)
 void sweep_note_plan(struct sweep *s, const struct plan *plan, const struct netstate *actual,
     const struct netstate *desired)
 {
+    s->after_upgrade &= conntrack_is_used(desired);
     for (const struct kop *op = plan->v; op < VEC_END(plan); op++) {
         if (op->type != KOP_ELEMENT_ADD && op->type != KOP_ELEMENT_DELETE)
             continue;
@@ -155,7 +157,7 @@ static bool is_released(const struct sweep *s, const struct connection *c)
 {
     unsigned flags = sweep_flags(s, c->zone, &c->client.ip) |
                      sweep_flags(s, c->zone, &c->server.ip);
-    return flags & SWEEP_RELEASED && (c->zone != 0 || c->mark & FW_MARK_BITS);
+    return flags & SWEEP_RELEASED && (c->zone != 0 || c->labels & FW_BITS);
 }
 
 static bool has_moved(const struct rerouted_prefixes *l, const struct ip *ip)

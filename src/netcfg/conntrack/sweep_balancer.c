@@ -10,7 +10,6 @@
 #include "intent/kinds/router_balancer.h"
 #include "netcfg/conntrack/sweep_parts.h"
 #include "netcfg/nftables/part_balancer.h"
-#include "netcfg/nftables/part_firewall.h"
 
 struct endpoint_key { /* has no padding */
     uint16_t zone, port;
@@ -139,7 +138,7 @@ static bool has_migrated(const struct sweep *s, const struct connection *c)
 {
     unsigned flags = sweep_flags(s, c->zone, &c->client.ip);
     if (!connection_end_equal(&c->destination, &c->server))
-        return flags & SWEEP_DEPARTED && c->mark & BALANCED_MARK &&
+        return flags & SWEEP_DEPARTED && c->labels & BALANCED_BIT &&
                find(&s->balancers, c, &c->destination) != NULL;
     return (flags & SWEEP_MOVED_IN && find(&s->targets, c, &c->server) != NULL) ||
            (sweep_flags(s, c->zone, &c->server.ip) & SWEEP_MOVED_IN &&
@@ -160,9 +159,8 @@ bool sweep_balancer_visit(
         return l != NULL;
     const struct swept_target *other = may_wait_for_data(c) ? refuser(l, c) : NULL;
     if (other != NULL) { /* its firewall has yet to admit the connection */
-        const uint32_t admitted = FW_SERVER_ADMITTED | FW_SERVER_INBOUND | FW_SERVER_OUTBOUND;
-        *edit = (struct connection_edit){CONNECTION_REPLACE, (c->mark & ~admitted) | BALANCED_MARK,
-            .server = other->end, .resets_in = l->vrf};
+        *edit = (struct connection_edit){CONNECTION_REPLACE,
+            (c->labels & FW_CLIENT_BITS) | BALANCED_BIT, .server = other->end, .resets_in = l->vrf};
         return true;
     }
     /* As for a forward, the old target could otherwise reopen the flow through source NAT. */

@@ -166,7 +166,7 @@ void sweep_firewall_prepare(struct sweep *s, const struct netstate *actual)
 /* --- connections ------------------------------------------------------------------------------ */
 
 struct end_bits {
-    uint32_t admitted, inbound, outbound;
+    uint32_t admitted, inbound, outbound, undecided;
 };
 
 static bool lost_a_rule(const struct sweep *s, uint16_t port)
@@ -186,7 +186,7 @@ static bool is_in_doubt(const struct sweep *s, const struct connection *c)
 static unsigned flags_of(const struct sweep *s, const struct connection *c, const struct ip *ip)
 {
     unsigned flags = sweep_flags(s, c->zone, ip);
-    if (flags & SWEEP_LISTED || (c->zone == 0 && !(c->mark & FW_MARK_BITS)))
+    if (flags & SWEEP_LISTED || (c->zone == 0 && !(c->labels & FW_BITS)))
         return flags;
     return sweep_flags(s, c->zone, &(struct ip){ip->family});
 }
@@ -209,18 +209,19 @@ static void visit_end(
     static const struct end_bits client = {
         FW_CLIENT_ADMITTED, FW_CLIENT_INBOUND, FW_CLIENT_OUTBOUND};
     static const struct end_bits server = {
-        FW_SERVER_ADMITTED, FW_SERVER_INBOUND, FW_SERVER_OUTBOUND};
+        FW_SERVER_ADMITTED, FW_SERVER_INBOUND, FW_SERVER_OUTBOUND, FW_SERVER_UNDECIDED};
     const struct end_bits *bit = is_client ? &client : &server;
     unsigned flags = flags_of(s, c, is_client ? &c->client.ip : &c->server.ip);
-    uint32_t rules = c->mark & (bit->inbound | bit->outbound);
-    bool admitted = (c->mark & bit->admitted) != 0;
+    uint32_t rules = c->labels & (bit->inbound | bit->outbound);
+    if (rules == 0)
+        rules = c->labels & bit->undecided;
+    bool admitted = (c->labels & bit->admitted) != 0;
     bool adopted = c->answered && flags & (SWEEP_FILTERED | SWEEP_ARRIVED);
-    /* Version 0.3 did not record the rules, and an upgrade must end no connection. */
-    bool in_doubt = is_in_doubt(s, c) || (s->everything && rules != 0);
+    bool in_doubt = is_in_doubt(s, c) || s->everything;
     /* The connection may have run untracked, or on another node. */
-    if (adopted || (s->after_gap && (c->zone != 0 || c->mark & FW_MARK_BITS)))
+    if (adopted || (s->after_gap && (c->zone != 0 || c->labels & FW_BITS)))
         edit->skip_window_check = c->protocol == IPPROTO_TCP && !c->mid_stream;
-    /* Until an address is listed, any port's firewall can mark a flooded copy of its packets. */
+    /* Until an address is listed, any port's firewall can label a flooded copy of its packets. */
     bool inherited = rules != 0 && flags & SWEEP_NEW;
     if (!adopted && !inherited && !(admitted && in_doubt))
         return;
@@ -228,11 +229,26 @@ static void visit_end(
     if (rules == 0 || inherited || (flags & SWEEP_FILTERED && flags & SWEEP_LISTED))
         rules = is_client != is_reversed(c) ? bit->outbound : bit->inbound;
     if (is_symmetric(c))
-        rules &= ~bit->inbound;
-    edit->mark = (edit->mark & ~(bit->admitted | bit->inbound | bit->outbound)) | rules;
+        rules = rules == bit->undecided ? bit->outbound : rules & ~bit->inbound;
+    edit->labels &= ~(bit->admitted | bit->inbound | bit->outbound | bit->undecided);
+    edit->labels |= rules;
+    if (adopted && rules != (is_client ? bit->outbound : bit->inbound))
+        edit->labels |= HAS_ROOM_BIT;
 }
 
-/* In the zones of other programs, the mark is theirs. */
+/* Takes over the rules by which version 0.5 admitted a connection. They are searched again. */
+static void convert_mark(const struct connection *c, struct connection_edit *edit)
+{
+    const uint32_t old = labels_in_old_mark(c->mark);
+    if (old & FW_CLIENT_ADMITTED && !(c->labels & FW_CLIENT_BITS))
+        edit->labels |= old & (FW_CLIENT_INBOUND | FW_CLIENT_OUTBOUND);
+    if (old & FW_SERVER_ADMITTED && !(c->labels & FW_SERVER_BITS))
+        edit->labels |= old & (FW_SERVER_INBOUND | FW_SERVER_OUTBOUND);
+    if ((edit->labels ^ c->labels) & (FW_CLIENT_INBOUND | FW_SERVER_OUTBOUND))
+        edit->labels |= HAS_ROOM_BIT;
+}
+
+/* The zones of other programs are left alone. */
 void sweep_firewall_visit(
     const struct sweep *s, const struct connection *c, struct connection_edit *edit)
 {
@@ -240,4 +256,6 @@ void sweep_firewall_visit(
         return;
     visit_end(s, c, true, edit);
     visit_end(s, c, false, edit);
+    if (s->after_upgrade)
+        convert_mark(c, edit);
 }

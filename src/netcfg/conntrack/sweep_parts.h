@@ -23,6 +23,7 @@ struct sweep {
     bool due;
     bool everything;    /* the former rules are unknown */
     bool after_gap;     /* packets may have passed untracked */
+    bool after_upgrade; /* the agent has found tables of another version */
     bool all_in_doubt;  /* any connection may have lost its rule */
     unsigned any_flags; /* the union of `flags` */
     bool lost_rules;    /* `services` is not empty */

@@ -6,6 +6,7 @@
  * created before its replacement. */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <limits.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nfnetlink.h>
@@ -15,10 +16,14 @@
 #include "netcfg/conntrack/tickle.h"
 #include "netcfg/conntrack/transfer.h"
 #include "netcfg/kernel/driver.h"
+#include "netcfg/kinds/router.h"
+#include "netcfg/nftables/labels.h"
 #include "netlink/client.h"
 
 /* Longer than TCP waits between retransmissions. The client's packets extend it. */
 enum { REPLACEMENT_TIMEOUT_S = 180 };
+/* Of creating an entry whose tuple packets keep taking. */
+enum { TRIES = 8 };
 
 struct table_walk {
     const struct connection_visitor *visitor;
@@ -26,6 +31,10 @@ struct table_walk {
     struct err *e;
     int result; /* of the first failure */
 };
+
+/* The kernel's bitmap. kar's labels are the highest bits of its last word. */
+enum { LABEL_WORD_BITS = sizeof(unsigned long) * CHAR_BIT, LABEL_WORDS = 128 / LABEL_WORD_BITS };
+_Static_assert(LABEL_FIRST + LABELS == 128, "see above");
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
@@ -45,6 +54,14 @@ static uint32_t read32(const struct nlattr *a)
 {
     uint32_t n;
     return nl_attr_read(a, &n, sizeof(n)) ? ntohl(n) : 0;
+}
+
+static uint32_t labels_read(const struct nlattr *a)
+{
+    unsigned long words[LABEL_WORDS];
+    return nl_attr_read(a, words, sizeof(words))
+               ? (uint32_t)(words[LABEL_WORDS - 1] >> (LABEL_WORD_BITS - LABELS))
+               : 0;
 }
 
 static bool address_read(const struct nlattr *v4, const struct nlattr *v6, struct ip *ret)
@@ -72,12 +89,16 @@ static bool connection_read(struct nlattr **tb, struct connection *ret)
     uint32_t status = read32(tb[CTA_STATUS]);
     (void)nl_attr_read(member(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL), &flags, sizeof(flags));
     *ret = (struct connection){.zone = read16(tb[CTA_ZONE]),
+        .labels = labels_read(tb[CTA_LABELS]),
         .mark = read32(tb[CTA_MARK]),
         .answered = (status & IPS_SEEN_REPLY) != 0,
         .mid_stream = (flags.flags & IP_CT_TCP_FLAG_BE_LIBERAL) != 0,
         .expected = (status & IPS_EXPECTED) != 0,
         .timeout_s = read32(tb[CTA_TIMEOUT])};
     (void)nl_attr_read(member(tcp, CTA_PROTOINFO_TCP_STATE), &ret->tcp_state, 1);
+    /* An entry of version 0.5 has no room for this label, and recreating it could reset it. */
+    if (status & IPS_DST_NAT && ret->zone >= ROUTER_ZONE_BASE && tb[CTA_LABELS] == NULL)
+        ret->labels = labels_in_old_mark(ret->mark) & BALANCED_BIT;
     return member(tb[CTA_TUPLE_ORIG], CTA_TUPLE_ZONE) == NULL &&
            member(tb[CTA_TUPLE_REPLY], CTA_TUPLE_ZONE) == NULL &&
            tuple_read(tb[CTA_TUPLE_ORIG], &ret->protocol, &ret->client, &ret->destination) &&
@@ -154,16 +175,26 @@ static void put_no_window_check(struct nl_msg *m, uint8_t state)
     nla_nest_end(m, info);
 }
 
-/* Only the bits that differ are written, because packets set others meanwhile. */
+/* `type`: CTA_LABELS or CTA_LABELS_MASK. */
+static void put_labels(struct nl_msg *m, int type, uint32_t labels)
+{
+    unsigned long words[LABEL_WORDS] = {0};
+    words[LABEL_WORDS - 1] = (unsigned long)labels << (LABEL_WORD_BITS - LABELS);
+    nla_put(m, type, sizeof(words), words);
+}
+
+/* Only the labels that differ are written, because packets set others meanwhile. */
 static struct nl_msg *update(
     const struct nlattr *tuple, const struct connection *c, const struct connection_edit *edit)
 {
     struct nl_msg *m = request_for(IPCTNL_MSG_CT_NEW, 0, tuple, c);
-    uint32_t changed = c->mark ^ edit->mark;
+    uint32_t changed = c->labels ^ edit->labels;
     if (m == NULL)
         return NULL;
-    nla_put_u32(m, CTA_MARK, htonl(edit->mark & changed));
-    nla_put_u32(m, CTA_MARK_MASK, htonl(changed));
+    if (changed != 0) {
+        put_labels(m, CTA_LABELS, edit->labels & changed);
+        put_labels(m, CTA_LABELS_MASK, changed);
+    }
     if (edit->skip_window_check)
         put_no_window_check(m, 0);
     return m;
@@ -198,88 +229,16 @@ static struct nl_msg *direct_deletion(
 
 /* A new entry would take a segment of the server for invalid. */
 static struct nl_msg *establishment(
-    const struct nlattr *tuple, const struct connection *c, uint32_t mark)
+    const struct nlattr *tuple, const struct connection *c, uint32_t labels)
 {
     struct nl_msg *m = request_for(IPCTNL_MSG_CT_NEW, 0, tuple, c);
     if (m == NULL)
         return NULL;
-    nla_put_u32(m, CTA_MARK, htonl(mark));
+    put_labels(m, CTA_LABELS, labels);
+    put_labels(m, CTA_LABELS_MASK, labels);
     put_no_window_check(m, TCP_CONNTRACK_ESTABLISHED);
     return m;
 }
-
-/* --- the walk --------------------------------------------------------------------------------- */
-
-static void note_error(struct table_walk *w, const struct nl_client *c, int error)
-{
-    if (error != 0 && w->result == 0)
-        w->result = err_set(w->e, ERR_KERNEL, what("cannot update the tracked connections"),
-            why("%s", nl_client_strerror(c, error)),
-            fix("load the kernel module nf_conntrack_netlink"));
-}
-
-/* Returns false if the entry to be created exists. */
-static bool send_edit(struct table_walk *w, struct nl_msg *m)
-{
-    int r = m != NULL ? nl_client_request(w->edit, m, NULL, NULL) : EMSGSIZE;
-    if (r != ENOENT && r != EEXIST)
-        note_error(w, w->edit, r);
-    return r != EEXIST;
-}
-
-/* A packet of the old server may take the tuple between the two requests. A deletion finds an entry
- * by either of its directions. */
-static void replace(struct table_walk *w, const struct nlattr *tuple, const struct connection *c,
-    const struct connection_end *server)
-{
-    enum { TRIES = 8 };
-    for (int i = 0; i < TRIES; i++) {
-        (void)send_edit(w, request_for(IPCTNL_MSG_CT_DELETE, 0, tuple, c));
-        if (send_edit(w, replacement(tuple, c, server)))
-            return;
-    }
-}
-
-static void entry_listed(void *walk, struct nlmsghdr *h)
-{
-    struct table_walk *w = walk;
-    struct nlattr *tb[CTA_MAX + 1];
-    struct connection c;
-    if (nlmsg_parse(h, sizeof(struct nfgenmsg), tb, CTA_MAX, NULL) < 0 || !connection_read(tb, &c))
-        return;
-    struct connection_edit edit = {.mark = c.mark};
-    w->visitor->visit(w->visitor->ctx, &c, &edit);
-    if (edit.action == CONNECTION_DELETE && edit.server.ip.family != 0)
-        (void)send_edit(w, direct_deletion(&c, &edit.server));
-    if (edit.action == CONNECTION_DELETE)
-        (void)send_edit(w, request_for(IPCTNL_MSG_CT_DELETE, 0, tb[CTA_TUPLE_ORIG], &c));
-    else if (edit.action == CONNECTION_REPLACE)
-        replace(w, tb[CTA_TUPLE_ORIG], &c, &edit.server);
-    else if (edit.mark != c.mark || edit.skip_window_check)
-        (void)send_edit(w, update(tb[CTA_TUPLE_ORIG], &c, &edit));
-    if (edit.action == CONNECTION_REPLACE && edit.resets_in != NULL) {
-        (void)send_edit(w, establishment(tb[CTA_TUPLE_ORIG], &c, edit.mark));
-        tickle_send(edit.resets_in, &edit.server, &c.client);
-    }
-}
-
-int conntrack_edit(struct kernel *k, const struct connection_visitor *f, struct err *e)
-{
-    struct table_walk w = {.visitor = f, .e = e};
-    (void)k;
-    w.list = nl_client_open(NETLINK_NETFILTER, NL_CLIENT_PARTIAL_DUMPS);
-    w.edit = w.list != NULL ? nl_client_open(NETLINK_NETFILTER, 0) : NULL;
-    int r = errno;
-    if (w.edit != NULL)
-        r = nl_client_dump(
-            w.list, request(IPCTNL_MSG_CT_GET, 0, AF_UNSPEC), entry_listed, NULL, &w);
-    note_error(&w, w.list, r);
-    nl_client_close(w.list);
-    nl_client_close(w.edit);
-    return w.result;
-}
-
-/* --- imports ---------------------------------------------------------------------------------- */
 
 /* The kernel finds an entry by either of its directions. */
 static struct nl_msg *request_by(int type, int flags, const struct connection *c, bool by_reply)
@@ -310,9 +269,98 @@ static struct nl_msg *creation(const struct connection *c)
     nla_put_u32(
         m, CTA_STATUS, htonl(IPS_CONFIRMED | (c->answered ? IPS_SEEN_REPLY | IPS_ASSURED : 0)));
     nla_put_u32(m, CTA_MARK, htonl(c->mark));
+    put_labels(m, CTA_LABELS, c->labels);
     put_progress(m, c);
     return m;
 }
+
+/* --- the walk --------------------------------------------------------------------------------- */
+
+static void note_error(struct table_walk *w, const struct nl_client *c, int error)
+{
+    if (error != 0 && w->result == 0)
+        w->result = err_set(w->e, ERR_KERNEL, what("cannot update the tracked connections"),
+            why("%s", nl_client_strerror(c, error)),
+            fix("load the kernel module nf_conntrack_netlink"));
+}
+
+/* Returns an errno. ENOSPC: the entry has no room for labels, but has taken the rest of the edit.
+ */
+static int send_edit(struct table_walk *w, struct nl_msg *m)
+{
+    int r = m != NULL ? nl_client_request(w->edit, m, NULL, NULL) : EMSGSIZE;
+    if (r != ENOENT && r != EEXIST && r != ENOSPC)
+        note_error(w, w->edit, r);
+    return r;
+}
+
+/* A packet of the old server may take the tuple between the two requests. A deletion finds an entry
+ * by either of its directions. */
+static void replace(struct table_walk *w, const struct nlattr *tuple, const struct connection *c,
+    const struct connection_end *server)
+{
+    for (int i = 0; i < TRIES; i++) {
+        (void)send_edit(w, request_for(IPCTNL_MSG_CT_DELETE, 0, tuple, c));
+        if (send_edit(w, replacement(tuple, c, server)) != EEXIST)
+            return;
+    }
+}
+
+static void apply_edit(struct table_walk *w, const struct nlattr *tuple, struct connection c,
+    const struct connection_edit *edit)
+{
+    if (send_edit(w, update(tuple, &c, edit)) != ENOSPC || !(edit->labels & HAS_ROOM_BIT) ||
+        (c.protocol != IPPROTO_TCP && c.protocol != IPPROTO_UDP))
+        return;
+    c.labels = edit->labels;
+    for (int i = 0; i < TRIES; i++) {
+        for (int by_reply = 0; by_reply <= 1; by_reply++)
+            (void)send_edit(w, request_by(IPCTNL_MSG_CT_DELETE, 0, &c, by_reply));
+        if (send_edit(w, creation(&c)) != EEXIST)
+            return;
+    }
+}
+
+static void entry_listed(void *walk, struct nlmsghdr *h)
+{
+    struct table_walk *w = walk;
+    struct nlattr *tb[CTA_MAX + 1];
+    struct connection c;
+    if (nlmsg_parse(h, sizeof(struct nfgenmsg), tb, CTA_MAX, NULL) < 0 || !connection_read(tb, &c))
+        return;
+    struct connection_edit edit = {.labels = c.labels};
+    w->visitor->visit(w->visitor->ctx, &c, &edit);
+    if (edit.action == CONNECTION_DELETE && edit.server.ip.family != 0)
+        (void)send_edit(w, direct_deletion(&c, &edit.server));
+    if (edit.action == CONNECTION_DELETE)
+        (void)send_edit(w, request_for(IPCTNL_MSG_CT_DELETE, 0, tb[CTA_TUPLE_ORIG], &c));
+    else if (edit.action == CONNECTION_REPLACE)
+        replace(w, tb[CTA_TUPLE_ORIG], &c, &edit.server);
+    else if (edit.labels != c.labels || edit.skip_window_check)
+        apply_edit(w, tb[CTA_TUPLE_ORIG], c, &edit);
+    if (edit.action == CONNECTION_REPLACE && edit.resets_in != NULL) {
+        (void)send_edit(w, establishment(tb[CTA_TUPLE_ORIG], &c, edit.labels));
+        tickle_send(edit.resets_in, &edit.server, &c.client);
+    }
+}
+
+int conntrack_edit(struct kernel *k, const struct connection_visitor *f, struct err *e)
+{
+    struct table_walk w = {.visitor = f, .e = e};
+    (void)k;
+    w.list = nl_client_open(NETLINK_NETFILTER, NL_CLIENT_PARTIAL_DUMPS);
+    w.edit = w.list != NULL ? nl_client_open(NETLINK_NETFILTER, 0) : NULL;
+    int r = errno;
+    if (w.edit != NULL)
+        r = nl_client_dump(
+            w.list, request(IPCTNL_MSG_CT_GET, 0, AF_UNSPEC), entry_listed, NULL, &w);
+    note_error(&w, w.list, r);
+    nl_client_close(w.list);
+    nl_client_close(w.edit);
+    return w.result;
+}
+
+/* --- imports ---------------------------------------------------------------------------------- */
 
 static void entry_found(void *ret, struct nlmsghdr *h)
 {
@@ -332,7 +380,6 @@ static struct connection entry_at(struct nl_client *nl, const struct connection 
 /* Returns an errno. A packet may take a tuple between a deletion and the next attempt. */
 static int import_one(struct nl_client *nl, struct connection c, const struct connection_import *x)
 {
-    enum { TRIES = 8 };
     int r = nl_client_request(nl, creation(&c), NULL, NULL);
     for (int i = 0; r == EEXIST && i < TRIES; i++) {
         const struct connection local[] = {entry_at(nl, &c, false), entry_at(nl, &c, true)};
@@ -345,7 +392,7 @@ static int import_one(struct nl_client *nl, struct connection c, const struct co
             VEC_PUSH(x->clashes, c);
             return 0;
         }
-        c.mark |= connection_inherited_mark(&c, &local[0], &local[1]);
+        c.labels |= connection_inherited_labels(&c, &local[0], &local[1]);
         for (size_t k = 0; k < ARRAY_LEN(local); k++)
             (void)nl_client_request(nl, request_by(IPCTNL_MSG_CT_DELETE, 0, &c, k), NULL, NULL);
         r = nl_client_request(nl, creation(&c), NULL, NULL);

@@ -16,13 +16,10 @@
 #include "intent/kinds/guest_port.h"
 #include "intent/kinds/router_exit.h"
 #include "netcfg/kinds/router.h"
-#include "netcfg/nftables/part_balancer.h"
-#include "netcfg/nftables/part_firewall.h"
+#include "netcfg/nftables/labels.h"
 
 enum { IS_ANSWERED = 1 << 0, IS_BALANCED_CONNECTION = 1 << 1 };
 
-enum { CLIENT_BITS = FW_CLIENT_ADMITTED | FW_CLIENT_INBOUND | FW_CLIENT_OUTBOUND };
-enum { SERVER_BITS = FW_SERVER_ADMITTED | FW_SERVER_INBOUND | FW_SERVER_OUTBOUND };
 _Static_assert(FW_SERVER_ADMITTED == FW_CLIENT_ADMITTED << 1 &&
                    FW_SERVER_INBOUND == FW_CLIENT_INBOUND << 1 &&
                    FW_SERVER_OUTBOUND == FW_CLIENT_OUTBOUND << 1,
@@ -132,7 +129,7 @@ static bool passes_exit(const struct transfer_scope *s, const struct connection 
     bool to_inside = set_has(&s->inside, &c->server.ip);
     bool keeps_source = ip_cmp(&c->source.ip, &c->client.ip) == 0;
     bool has_own_source = from_inside && set_has(&s->addresses, &c->source.ip);
-    if (from_inside && c->mark & BALANCED_MARK)
+    if (from_inside && c->labels & BALANCED_BIT)
         return false;
     if (!connection_end_equal(&c->destination, &c->server))
         return to_inside && set_has(&s->addresses, &c->destination.ip) &&
@@ -152,7 +149,7 @@ static bool is_of_client(const struct transfer_scope *s, const struct connection
         return false;
     if (connection_end_equal(&c->destination, &c->server))
         return keeps_source && c->source.port != c->client.port;
-    return c->mark & BALANCED_MARK &&
+    return c->labels & BALANCED_BIT &&
            (keeps_source || ip_cmp(&c->source.ip, &c->destination.ip) == 0);
 }
 
@@ -176,7 +173,7 @@ size_t connection_encode(const struct connection *c, uint8_t ret[CONNECTION_BYTE
     const struct connection_end *ends[] = {&c->client, &c->destination, &c->server, &c->source};
     const size_t bytes = c->client.ip.family == 4 ? 4 : 16;
     uint64_t flags = (c->answered ? IS_ANSWERED : 0) |
-                     (c->mark & BALANCED_MARK ? IS_BALANCED_CONNECTION : 0);
+                     (c->labels & BALANCED_BIT ? IS_BALANCED_CONNECTION : 0);
     uint8_t *p = put_be64(ret,
         (uint64_t)c->timeout_s << 32 | flags << 16 | (uint64_t)c->tcp_state << 8 | c->protocol);
     for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
@@ -198,7 +195,7 @@ bool connection_decode(
     const uint64_t head = get_be64(p), flags = head >> 16, timeout_s = head >> 32;
     *ret = (struct connection){.zone = s->zone,
         .protocol = (uint8_t)head,
-        .mark = flags & IS_BALANCED_CONNECTION ? BALANCED_MARK : 0,
+        .labels = flags & IS_BALANCED_CONNECTION ? BALANCED_BIT : 0,
         .answered = (flags & IS_ANSWERED) != 0,
         .tcp_state = (uint8_t)(head >> 8),
         .timeout_s = timeout_s < CONNECTION_TIMEOUT_MAX_S ? (uint32_t)timeout_s
@@ -234,11 +231,11 @@ bool connection_is_same(const struct connection *a, const struct connection *b)
 static uint32_t admission_of(const struct connection *c, const struct connection_end *end)
 {
     if (connection_end_equal(&c->client, end))
-        return c->mark & CLIENT_BITS;
-    return connection_end_equal(&c->server, end) ? (c->mark & SERVER_BITS) >> 1 : 0;
+        return c->labels & FW_CLIENT_BITS;
+    return connection_end_equal(&c->server, end) ? (c->labels & FW_SERVER_BITS) >> 1 : 0;
 }
 
-uint32_t connection_inherited_mark(const struct connection *c, const struct connection *of_client,
+uint32_t connection_inherited_labels(const struct connection *c, const struct connection *of_client,
     const struct connection *of_server)
 {
     return admission_of(of_client, &c->client) | admission_of(of_server, &c->server) << 1;
@@ -250,12 +247,12 @@ void connection_add_admitted_ends(
     struct connection client = *c, server = *c;
     client.server = c->destination;
     client.source = c->client;
-    client.mark = c->mark & CLIENT_BITS;
+    client.labels = c->labels & FW_CLIENT_BITS;
     server.client = c->source;
     server.destination = c->server;
-    server.mark = c->mark & SERVER_BITS;
-    if (client.mark != 0 && s->type == TRANSFER_EXIT)
+    server.labels = c->labels & FW_SERVER_BITS;
+    if (client.labels != 0 && s->type == TRANSFER_EXIT)
         VEC_PUSH(to, client);
-    if (server.mark != 0)
+    if (server.labels != 0)
         VEC_PUSH(to, server);
 }

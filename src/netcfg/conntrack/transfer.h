@@ -47,7 +47,7 @@ bool connection_is_closed(const struct connection *c);
 bool connection_is_same(const struct connection *a, const struct connection *b);
 /* The admissions that `c` takes over from the entries that tracked its client's packets and its
  * server's until now. Either may be zeroed. */
-uint32_t connection_inherited_mark(const struct connection *c, const struct connection *of_client,
+uint32_t connection_inherited_labels(const struct connection *c, const struct connection *of_client,
     const struct connection *of_server);
 /* For a node that no longer translates a connection: adds an untranslated entry for each end that
  * a firewall here has admitted, except a client that has left. */

@@ -16,12 +16,13 @@ struct connection {
     struct connection_end client, server;
     struct connection_end destination; /* the server as the client sees it */
     struct connection_end source;      /* the client as the server sees it */
-    uint32_t mark;
+    uint32_t labels;                   /* kar's, as the bits of nftables/labels.h */
     bool answered;
     bool mid_stream;    /* TCP: the handshake was not seen, or windows are not checked */
     bool expected;      /* by a conntrack helper */
     uint8_t tcp_state;  /* TCP_CONNTRACK_*; 0 for other protocols */
     uint32_t timeout_s; /* what is left of it */
+    uint32_t mark;      /* of other programs */
 };
 
 struct connections_list {
@@ -43,13 +44,13 @@ struct connection_import {
 struct connection_edit {
     enum { CONNECTION_KEEP, CONNECTION_DELETE, CONNECTION_REPLACE } action;
     /* CONNECTION_KEEP */
-    uint32_t mark;
+    uint32_t labels;
     bool skip_window_check;
     /* CONNECTION_REPLACE: a new entry leads from the same client and destination to this server.
      * CONNECTION_DELETE, optional: the entry from the same client directly to it is deleted too. */
     struct connection_end server;
     /* CONNECTION_REPLACE, optional: the VRF in which a TCP client is made to send a segment, which
-     * the new server answers with a reset. The new entry then gets `mark`. */
+     * the new server answers with a reset. The new entry then gets `labels`. */
     const char *resets_in;
 };
 

@@ -23,7 +23,7 @@ const char *kernel_feature_text(enum kernel_feature f)
         [KF_NFT_CONNLIMIT] =
             "connection limits on bridges (nft_connlimit, nft_numgen, NF_CONNTRACK_TIMEOUT)",
         [KF_NFT_DROP_LOG] = "dynamic nftables sets on bridges (nft_limit)",
-        [KF_NFT_BALANCER] = "load balancing with nftables (nft_hash, nft_nat)",
+        [KF_NFT_BALANCER] = "load balancing with nftables (nft_hash, nft_nat, nft_socket)",
         [KF_NFT_PAYLOAD] = "header rewriting with nftables",
     };
     for (size_t k = 0; k < LINK_KINDS; k++)

@@ -23,6 +23,7 @@ static const struct field {
     [NFT_PROTO]     = {NUMBER,      1,  "inet_proto",   "meta l4proto"},
     [NFT_NFPROTO]   = {NUMBER,      1,  "nf_proto",     "meta nfproto"},
     [NFT_MARK]      = {HOST_NUMBER, 4,  "mark",         "meta mark"},
+    [NFT_PRIORITY]  = {HOST_NUMBER, 4,  "classid",      "meta priority"},
     [NFT_ZONE]      = {HOST_NUMBER, 2,  NULL,           "ct zone"},
     [NFT_RAW48]     = {MAC,         6,  NULL,           "@th,208,48"},
     [NFT_RAW64]     = {ADDRESS,     8,  NULL,           "@th,64,64"},

@@ -17,7 +17,8 @@ enum nft_field {
     NFT_PORT,
     NFT_PROTO,
     NFT_NFPROTO,
-    NFT_MARK, /* any number of 32 bits */
+    NFT_MARK,     /* any number of 32 bits */
+    NFT_PRIORITY, /* the same, for rules that keep it in the packet's priority */
     NFT_ZONE,
     NFT_RAW48,  /* a MAC address that is matched as @th,N,48 */
     NFT_RAW64,  /* the first half of an IPv6 address, matched as @th,N,64 */

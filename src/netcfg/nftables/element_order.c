@@ -23,7 +23,7 @@ static void find_numbers(const struct netstate *s, uint32_t parts, struct map *r
 {
     for (size_t i = 0; parts != 0 && i < s->elements.n; i++) {
         const struct netelement *e = &s->elements.v[i];
-        if (!(parts & 1U << e->part) || (!is_early(e) && nft_set_of(e)->data[0] != NFT_MARK))
+        if (!(parts & 1U << e->part) || (!is_early(e) && nft_set_of(e)->data[0] != NFT_PRIORITY))
             continue;
         const uint32_t number = (is_early(e) ? element_field(e, 0) : element_data(e, 0)).number;
         map_set(ret, &number, sizeof(number), ret);

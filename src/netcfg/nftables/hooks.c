@@ -80,7 +80,7 @@ static const struct nft_chain chains[] = {
         {"iifname " SERVICE_LINK " iifname @service_links goto service_input", "to the DHCP server of a switch", USE_SERVICE_LINKS},
         {"ct direction reply iifname @nat_switches goto nat_reply_input", "a guest answers the host", USE_NAT},
         {FROM_CONFINED "jump confined_input", "from an overlay with a subnet", USE_CONFINED},
-        {IS_HEALTH_CHECK "ct direction reply jump balancer_check_reply", "a health check", USE_BALANCER},
+        {IS_HEALTH_CHECK "ct direction reply iifname @router_vrfs goto balancer_check_reply", "a health check", USE_BALANCER},
         {"jump router_input", "from a router's networks", USE_ROUTER},
         {"iifname @exit_host_ends goto exit_input", "from an exit", USE_EXIT})},
     /* After every firewall. Only the confirmation of a connection follows. */
@@ -159,7 +159,8 @@ static const struct nft_chain chains[] = {
         {"meta l4proto != 17 jump router_output", "may be a redirect", USE_ROUTER},
         {"goto tunnel_output", "may be a tunnel"})},
     {TABLE_INET, "output_nat", NAT("output", -101), NFT_RULES(
-        {"meta mark " NFT_TEXT(CHECK_REQUEST_MARK) " ct mark set ct mark | " CHECK_CONNECTION, "a health check", USE_BALANCER},
+        /* The host's rules may have changed the packet's copy of the mark. */
+        {"socket mark " NFT_TEXT(CHECK_REQUEST_MARK) " " SET_LABEL(HEALTH_CHECK), "a health check", USE_BALANCER},
         {"jump nat_destination", "forwards of switches", USE_NAT},
         {"goto exit_dnat_local", "forwards", USE_EXIT}),
         .uses = USE_BALANCER | USE_EXIT | USE_NAT},
@@ -205,7 +206,7 @@ static const struct nft_chain chains[] = {
         {"ct state established accept", "counted before", 0, USE_BALANCER},
         {"ct state untracked meta l4proto <= 17 accept", "no router and no firewall"},
         {"ct state != established jump limit_prerouting", "not counted yet", USE_LIMITS},
-        {IS_BALANCED "ct direction reply " TO_GATEWAY, "a reply passes the gateway", USE_BALANCER},
+        {"ct status dnat ct direction reply meta pkttype other " TO_GATEWAY, "a reply passes the gateway", USE_BALANCER},
         {"meta pkttype other ct status & (confirmed | snat) != confirmed goto balancer_direct", "may clash with a balanced connection", USE_BALANCER}),
         .uses = USE_LIMITS | USE_BALANCER},
 
@@ -226,9 +227,9 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "output", FILTER("output", 1), NFT_RULES(
         {"ether type " NFT_TEXT(GUARD_CLAIM_TYPE) " jump guard_claim", "from the agent to the guard", USE_PRIVATE_ADDRESSES},
         PENDING("output"),
-        {"meta mark " NFT_TEXT(CHECK_REQUEST_MARK) " oifname @router_tunnels drop", "the guest would answer its own node", USE_BALANCER},
+        {IS_HEALTH_CHECK "oifname @router_tunnels drop", "the guest would answer its own node", USE_BALANCER},
         {"ct state != established meta obrname @limit_routed jump limit_from_gateway", "from a router", USE_LIMITS},
-        {"meta mark " DETOUR_MARK " goto balancer_detour_end", "a direct connection to a target", USE_BALANCER},
+        {HAS_LABEL(DETOUR) "ct direction original goto balancer_detour_end", "a direct connection to a target", USE_BALANCER},
         {"ether type ip6 ether saddr @reject_gateways goto reject_answer", "from a gateway", USE_REJECT_AT_GATEWAY}),
         .uses = USE_PRIVATE_ADDRESSES | USE_PENDING | USE_BALANCER | USE_LIMITS | USE_REJECT_AT_GATEWAY},
     {TABLE_BRIDGE, "postrouting", FILTER("postrouting", 1), NFT_RULES(

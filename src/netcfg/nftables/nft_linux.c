@@ -176,7 +176,7 @@ bool nftables_probe(enum kernel_feature f)
     } probes[KF_COUNT] = {
         [KF_NFT_BRIDGE] = {"bridge", "filter hook prerouting", "limit rate 1/second counter"},
         [KF_NFT_CONNTRACK] = {"bridge", "filter hook prerouting",
-            "meta ibrname \"x\" ct state new ct zone set 1"},
+            "meta ibrname \"x\" ct state new ct zone set 1 ct label set 1"},
         [KF_NFT_NAT] = {"inet", "nat hook postrouting", "snat ip to 192.0.2.1; masquerade"},
         [KF_NFT_REJECT] = {"bridge", "filter hook input", "ether type ip6 reject",
             "fib daddr type local reject"},
@@ -184,7 +184,7 @@ bool nftables_probe(enum kernel_feature f)
             "numgen random mod 2 0 ct count over 1 ct timeout set \"t\"",
             .objects = "ct timeout t { protocol tcp; l3proto ip; policy = { close : 1 }; };"},
         [KF_NFT_BALANCER] = {"inet", "nat hook prerouting",
-            "jhash ip saddr mod 2 0 dnat ip to 192.0.2.1"},
+            "socket mark 1 jhash ip saddr mod 2 0 dnat ip to 192.0.2.1"},
         [KF_NFT_PAYLOAD] = {"inet", "filter hook input", "udp dport set 1"},
         [KF_NFT_DROP_LOG] = {"bridge", "filter hook prerouting",
             "update @b { iifname . meta mark timeout 1m limit rate 1/minute } "

@@ -52,7 +52,7 @@ static const struct nft_set sets[BALANCER_SETS] = {
     SIZES(ip, v, protocol, "0", ip " saddr . th sport"), SIZES(ip, v, protocol, "1", ip " saddr")
 #define SELECT(ip, v) \
     {TABLE_INET, "balancer_select" v, NULL, NFT_RULES( \
-        {"ct mark set ct mark | " NFT_TEXT(BALANCED_MARK), "a balanced connection"}, \
+        {SET_LABEL(BALANCED), "a balanced connection"}, \
         AFFINITIES(ip, v, "6"), \
         AFFINITIES(ip, v, "17"), \
         {"counter drop", "no target"})}
@@ -99,16 +99,17 @@ static const struct nft_chain chains[] = {
         ROUTABLE("ip6", "6", "hoplimit"))},
     /* The target's firewall may recognise the client only by its MAC address. */
     {TABLE_BRIDGE, "balancer_detour", NULL, NFT_RULES(
-        {"meta mark set " DETOUR_MARK " update @balancer_senders { ct zone . ct id timeout 3s : ether saddr }", "save the sender"})},
+        {SET_LABEL(DETOUR) "update @balancer_senders { ct zone . ct id timeout 3s : ether saddr }", "save the sender"})},
     {TABLE_BRIDGE, "balancer_detour_end", NULL, NFT_RULES(
-        {"meta mark set 0 ether saddr set ct zone . ct id map @balancer_senders", "restore the sender"},
+        {"ether saddr set ct zone . ct id map @balancer_senders", "restore the sender"},
         ON_LINK("ip", "ttl"),
         ON_LINK("ip6", "hoplimit"))},
     /* Nothing that could reach a service of the host which later has the check's source port. */
     {TABLE_INET, "balancer_check_reply", NULL, NFT_RULES(
-        {"tcp flags & (ack | rst) != 0 meta mark set " CHECK_REPLY_MARK, "an answer"},
-        {"icmp type destination-unreachable icmp code != 4 meta mark set " CHECK_REPLY_MARK, "a refusal"},
-        {"icmpv6 type destination-unreachable meta mark set " CHECK_REPLY_MARK, "a refusal"})},
+        {"tcp flags & (ack | rst) != 0 return", "an answer"},
+        {"icmp type destination-unreachable icmp code != 4 return", "a refusal"},
+        {"icmpv6 type destination-unreachable return", "a refusal"},
+        {"goto router_gateway", "like any other packet"})},
 };
 /* clang-format on */
 

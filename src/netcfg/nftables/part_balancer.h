@@ -2,19 +2,13 @@
 #ifndef KAR_NETCFG_NFTABLES_PART_BALANCER_H
 #define KAR_NETCFG_NFTABLES_PART_BALANCER_H
 
-#include "netcfg/nftables/part.h"
+#include "netcfg/nftables/labels.h"
 
-/* The bit of the conntrack mark that a balanced connection has on the node that translates it. */
-#define BALANCED_MARK 0x40000000
-#define IS_BALANCED "ct mark & " NFT_TEXT(BALANCED_MARK) " != 0 "
-/* A health check: the packet mark of its socket, the bit of its conntrack mark, and the packet mark
- * by which its replies pass the gateway's filter. */
-#define CHECK_REQUEST_MARK 0x6b617263
-#define CHECK_CONNECTION "0x80000000"
-#define CHECK_REPLY_MARK "0x6b617264"
-#define IS_HEALTH_CHECK "ct mark & " CHECK_CONNECTION " != 0 "
-/* The packet mark of a direct connection to a target while it passes the gateway. */
-#define DETOUR_MARK "0x6b617265"
+#define IS_BALANCED HAS_LABEL(BALANCED)
+/* The mark of a health check's socket. It avoids the bits that other programs test, such as 0x4000
+ * (kube-proxy), 0x3f00 (mwan3) and 0xff0000 (Tailscale). */
+#define CHECK_REQUEST_MARK 0x6b000063
+#define IS_HEALTH_CHECK HAS_LABEL(HEALTH_CHECK)
 /* Readdresses a frame in a routed switch, so that the IP layer gets it. */
 #define TO_GATEWAY "ether daddr set meta ibrname map @balancer_gateways meta pkttype set host "
 

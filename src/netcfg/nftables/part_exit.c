@@ -89,7 +89,7 @@ static_assert(ROUTER_ZONE_BASE == 24576 && ROUTER_ZONE_BASE + ROUTER_NUMBER_MAX 
 #define SNAT(ip, v) {"meta nfproto ipv" v " snat " ip " to oifname map @exit_snat" v, "the router's address"}
 /* Else the target would answer the client directly, with its own address. */
 #define HAIRPIN(ip, v) \
-    {"ct status dnat ct mark & " NFT_TEXT(BALANCED_MARK) " == 0 snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, \
+    {"ct status dnat " LACKS_LABEL(BALANCED) "snat " ip " to oifname . " ip " saddr map @exit_hairpin" v, \
         "from a guest to a forward"}
 /* The host's ends have no address, so masquerading would take any, even one in a guest's subnet. */
 #define HOST_HAIRPIN(ip, v) \

@@ -9,8 +9,8 @@
 #define EXIT_MARK 0x6b617278
 
 #define ROUTER_ZONES "24576-32767"
-/* Not inside a router, where an address of the host may be a guest's, nor in a bridge that the packet
- * only passes. */
+/* Not inside a router, where an address of the host may be a guest's, nor in a bridge that the
+ * packet only passes. */
 #define ON_HOST "ct zone 0 "
 
 /* Each set from EXIT_BLOCKED on is for IPv4, and the next one is the same for IPv6. */

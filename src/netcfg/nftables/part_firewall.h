@@ -6,7 +6,7 @@
 #ifndef KAR_NETCFG_NFTABLES_PART_FIREWALL_H
 #define KAR_NETCFG_NFTABLES_PART_FIREWALL_H
 
-#include "netcfg/nftables/part.h"
+#include "netcfg/nftables/labels.h"
 
 enum firewall_set {
     FW_IN_LINKS,  /* ports and bridges that have a firewall */
@@ -44,17 +44,6 @@ enum firewall_set {
 enum { FW_SLOT_IN = 1, FW_SLOT_OUT = 17 };
 
 enum { FW_ARRIVAL_S = 600 };
-
-/* Bits of the conntrack mark, for the end that sent a connection's first tracked packet (CLIENT)
- * and for the other one (SERVER). ADMITTED: its packets skip the rules. INBOUND and OUTBOUND: the
- * rules that admitted the connection, and that are searched again when ADMITTED is cleared. */
-#define FW_CLIENT_INBOUND 0x01000000
-#define FW_SERVER_INBOUND 0x02000000
-#define FW_CLIENT_OUTBOUND 0x04000000
-#define FW_SERVER_OUTBOUND 0x08000000
-#define FW_CLIENT_ADMITTED 0x10000000
-#define FW_SERVER_ADMITTED 0x20000000
-#define FW_MARK_BITS 0x3f000000
 
 /* If the beginning of a connection was not seen, a port from this one on is taken for a client's.
  */

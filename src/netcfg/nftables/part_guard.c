@@ -31,8 +31,8 @@ static const struct nft_set sets[GUARD_SETS] = {
     [GUARD_IPV4]        = {TABLE_BRIDGE, "guard_ipv4", "guest address", {NFT_IFNAME, NFT_IPV4}},
     [GUARD_IPV6]        = {TABLE_BRIDGE, "guard_ipv6", "guest address", {NFT_IFNAME, NFT_RAW128}},
     [GUARD_ANY_ADDRESS] = {TABLE_BRIDGE, "guard_any_address", "guest without known addresses", {NFT_IFNAME}},
-    [GUARD_PREFIXES]    = {TABLE_BRIDGE, "guard_prefixes", "prefix for private addresses", {NFT_IFNAME, NFT_RAW64}, {NFT_MARK}},
-    [GUARD_RESERVED]    = {TABLE_BRIDGE, "guard_reserved", "reserved address", {NFT_MARK, NFT_RAW128}, .uses = USE_PRIVATE_ADDRESSES},
+    [GUARD_PREFIXES]    = {TABLE_BRIDGE, "guard_prefixes", "prefix for private addresses", {NFT_IFNAME, NFT_RAW64}, {NFT_PRIORITY}},
+    [GUARD_RESERVED]    = {TABLE_BRIDGE, "guard_reserved", "reserved address", {NFT_PRIORITY, NFT_RAW128}, .uses = USE_PRIVATE_ADDRESSES},
     [GUARD_GATEWAYS]    = {TABLE_BRIDGE, "guard_gateways", "gateway of the guest", {NFT_IFNAME, NFT_IPV4}},
     [GUARD_ROUTES4]     = {TABLE_BRIDGE, "guard_routes4", "addresses behind the guest", {NFT_IFNAME, NFT_IPV4}, .flags = NFT_INTERVALS},
     [GUARD_ROUTES6]     = {TABLE_BRIDGE, "guard_routes6", "addresses behind the guest", {NFT_IFNAME, NFT_IPV6}, .flags = NFT_INTERVALS},
@@ -56,12 +56,12 @@ static const struct nft_set sets[GUARD_SETS] = {
 
 #define OWN_IPV6(field) {"iifname . " field " @guard_ipv6 return", "the port's address"}
 /* Another port's address in the same prefix has the form of EUI-64, or is listed as shared. The
- * mark only carries the overlay's number from one lookup to the next. */
+ * priority only carries the overlay's number from one lookup to the next. */
 #define CHOSEN_IPV6(field, prefix, middle, drop) \
     ANY_ADDRESS, \
     {middle " 0xfffe" DROP(drop), "derived from another MAC address"}, \
-    {"meta mark set iifname . " prefix " map @guard_prefixes " \
-        "meta mark . " field " != @guard_reserved meta mark set 0 goto guard_private_" drop, "a private address"}, \
+    {"meta priority set iifname . " prefix " map @guard_prefixes " \
+        "meta priority . " field " != @guard_reserved meta priority set 0 goto guard_private_" drop, "a private address"}, \
     OTHER_ADDRESS(drop)
 /* A kernel without nft_meta_bridge can guard ports. It has no zones, which need that module too. */
 #define HAS_BRIDGE_NAMES USE_ZONES

@@ -16,10 +16,10 @@ static const struct nft_set sets[] = {
 };
 
 #define BOTH(RULE) RULE("ip", "4"), RULE("ip6", "6")
-/* The mark replaces source NAT: it brings the replies to the gateway. */
+/* The label prevents source NAT. The bridge brings the replies to the gateway instead. */
 #define NEIGHBOUR(ip, v) \
     {"ct status & confirmed == 0 iifname . " ip " daddr . " ip " daddr @hairpin_targets" v \
-        " iifname . " ip " saddr . " ip " daddr != @hairpin_targets" v " ct mark set ct mark | " NFT_TEXT(BALANCED_MARK), \
+        " iifname . " ip " saddr . " ip " daddr != @hairpin_targets" v " " SET_LABEL(BALANCED), \
         "a client in the target's switch keeps its address"}
 #define RESTORE(ip, direction) \
     {"ct direction " direction " " ip " daddr set ct " direction " " ip " daddr", "translate it in the VRF"}

@@ -1,5 +1,5 @@
 /* part_limits.c: the rules that limit connections, neighbour entries and MAC addresses
- * (docs/adr/0070). They use neither the packet mark nor the conntrack mark. */
+ * (docs/adr/0070). */
 #include "netcfg/nftables/part_limits.h"
 
 /* clang-format off */

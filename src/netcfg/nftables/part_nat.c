@@ -36,7 +36,7 @@ static const struct nft_set sets[NAT_SETS] = {
  * from the gateway get their own zone. They are recognised by its MAC address, which begins with 02. */
 #define PASSING(field, first_byte) \
     {"@ll," first_byte ",8 2 ether " field " @nat_gateways iifname != @nat_switches " \
-        "ct zone set " NFT_TEXT(ZONE_BRIDGED) " accept", "in a bridge in front of the switch"}
+        "ct zone set " NFT_TEXT(ZONE_BRIDGED), "in a bridge in front of the switch"}
 
 static const struct nft_chain chains[] = {
     {TABLE_INET, "nat_passing", NULL, NFT_RULES(PASSING("daddr", "0"), PASSING("saddr", "48"))},

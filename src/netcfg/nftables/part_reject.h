@@ -5,7 +5,7 @@
 #include "netcfg/nftables/part.h"
 
 /* The packet mark of a refusal, which belongs to no tracked connection. Firewalls admit it. */
-#define REJECT_MARK "0x6b617272"
+#define REJECT_MARK "0x6b000072"
 
 enum reject_set {
     REJECT_GATEWAYS,  /* gateway MAC address of a router without an IPv6 default route */

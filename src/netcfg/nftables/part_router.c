@@ -5,8 +5,6 @@
  * The same holds for the other links of a router. No rule needs connection tracking. */
 #include "netcfg/nftables/part_router.h"
 
-#include "netcfg/nftables/part_balancer.h"
-
 /* clang-format off */
 static const struct nft_set sets[] = {
     [ROUTER_VRFS] = {TABLE_INET, "router_vrfs", "router", .key = {NFT_IFNAME}, .flags = NFT_GUEST_LINKS, .uses = USE_ROUTER},
@@ -30,7 +28,6 @@ static const struct nft_chain chains[] = {
         {"meta nfproto ipv4 udp dport 67 meta sdifname @router_switches return", "DHCP"},
         {DNS "meta sdifname . ip daddr @router_gateways4 return", "DNS"},
         {DNS "meta sdifname . ip6 daddr @router_gateways6 return", "DNS"},
-        {"meta mark " CHECK_REPLY_MARK " return", "the reply to a health check"},
         {"counter drop", "not a service of the gateway"})},
     {TABLE_INET, "router_switch", NULL, NFT_RULES(
         DISCOVERY,

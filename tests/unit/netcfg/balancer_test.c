@@ -203,14 +203,14 @@ static struct connection connection_to(const struct world *w, uint8_t protocol, 
     struct router_ids ids;
     assert_true(netstate_router_ids(&w->actual, world_find(w, KIND_ROUTER, "red"), &ids));
     return (struct connection){ids.zone, protocol, client, {ip_of(server), 80},
-        {ip_of("10.1.0.50"), 80}, client, BALANCED_MARK, .answered = true,
+        {ip_of("10.1.0.50"), 80}, client, BALANCED_BIT, .answered = true,
         .tcp_state = protocol == IPPROTO_TCP ? TCP_CONNTRACK_ESTABLISHED : 0};
 }
 
 static struct connection_edit edit_of(const struct world *w, struct sweep *s, struct connection c)
 {
     const struct connection_visitor v = sweep_prepare(s, &w->actual);
-    struct connection_edit edit = {.mark = c.mark};
+    struct connection_edit edit = {.labels = c.labels};
     assert_true(sweep_is_due(s));
     v.visit(v.ctx, &c, &edit);
     return edit;

@@ -92,18 +92,18 @@ static struct connection_edit edit_of(struct sweep *s, struct connection c)
 {
     struct netstate actual = host();
     const struct connection_visitor v = sweep_prepare(s, &actual);
-    struct connection_edit edit = {.mark = c.mark};
+    struct connection_edit edit = {.labels = c.labels};
     netstate_done(&actual);
     v.visit(v.ctx, &c, &edit);
     return edit;
 }
 
-static struct connection inbound(uint16_t zone, uint16_t port, uint32_t mark)
+static struct connection inbound(uint16_t zone, uint16_t port, uint32_t labels)
 {
     const struct connection_end client = {ip_of("10.1.0.11"), 40000},
                                 server = {ip_of("10.1.0.12"), port};
     return (struct connection){
-        zone, IPPROTO_TCP, client, server, server, client, mark, .answered = true};
+        zone, IPPROTO_TCP, client, server, server, client, labels, .answered = true};
 }
 
 static struct sweep *after_a_start(void)
@@ -201,15 +201,35 @@ static void a_narrowed_range_keeps_the_connections_of_its_ports(void **state)
     sweep_free(s);
 }
 
-static void a_start_checks_all_connections_but_those_of_version_0_3(void **state)
+static void a_start_checks_all_connections(void **state)
 {
     struct sweep *s = after_a_start();
     (void)state;
-    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED | 5)).mark, FW_SERVER_INBOUND | 5);
-    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, FW_SERVER_ADMITTED)).mark, FW_SERVER_ADMITTED);
-    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, 0)).mark, 0);
-    assert_int_equal(edit_of(s, inbound(FOREIGN, 22, ADMITTED)).mark, ADMITTED);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED | BALANCED_BIT)).labels,
+        FW_SERVER_INBOUND | BALANCED_BIT);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, 0)).labels, 0);
+    assert_int_equal(edit_of(s, inbound(FOREIGN, 22, ADMITTED)).labels, ADMITTED);
     sweep_free(s);
+}
+
+static void only_an_upgrade_reads_the_mark(void **state)
+{
+    struct netstate old = {0}, desired = host();
+    struct kop op = {.type = KOP_ELEMENT_ADD, .element = desired.elements.v[0]};
+    struct connection reversed = inbound(ACTIVE, 22, 0), foreign = inbound(FOREIGN, 22, 0);
+    struct sweep *restart = after_a_start(), *upgrade = sweep_new();
+    (void)state;
+    VEC_PUSH(&old.rulesets, ((struct netruleset){.intact = false}));
+    sweep_note_start(upgrade, &old);
+    sweep_note_plan(upgrade, &(struct plan){.v = &op, .n = 1}, &old, &desired);
+    reversed.mark = foreign.mark = 0x28000000;
+    assert_int_equal(edit_of(upgrade, reversed).labels, FW_SERVER_OUTBOUND | HAS_ROOM_BIT);
+    assert_int_equal(edit_of(upgrade, foreign).labels, 0);
+    assert_int_equal(edit_of(restart, reversed).labels, 0);
+    sweep_free(restart);
+    sweep_free(upgrade);
+    netstate_done(&old);
+    netstate_done(&desired);
 }
 
 static void a_removed_rule_concerns_only_its_ports(void **state)
@@ -220,9 +240,9 @@ static void a_removed_rule_concerns_only_its_ports(void **state)
     note_removal(s, &(struct element){PART_FIREWALL, FW_RULES_ANY, "_rule",
                         .key = {datum_number(1), datum_range(6, 6), datum_range(20, 22)}});
     assert_true(sweep_is_due(s));
-    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).mark, FW_SERVER_INBOUND);
-    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, FW_SERVER_ADMITTED)).mark, FW_SERVER_INBOUND);
-    assert_int_equal(edit_of(s, inbound(ACTIVE, 23, ADMITTED)).mark, ADMITTED);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).labels, FW_SERVER_INBOUND);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, FW_SERVER_ADMITTED)).labels, FW_SERVER_INBOUND);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 23, ADMITTED)).labels, ADMITTED);
     sweep_free(s);
 }
 
@@ -234,10 +254,10 @@ static void a_deleted_member_concerns_no_other_connection(void **state)
     (void)state;
     sweep_note_deletion(s, &(struct sweep_port){.ips = {ip_of("10.1.0.13")}});
     note_removal(s, &member);
-    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).mark, ADMITTED);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).labels, ADMITTED);
     member.key[1] = address("10.1.0.11");
     note_removal(s, &member);
-    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).mark, FW_SERVER_INBOUND);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, ADMITTED)).labels, FW_SERVER_INBOUND);
     sweep_free(s);
 }
 
@@ -252,9 +272,9 @@ static void a_new_address_inherits_no_admission(void **state)
     (void)state;
     sweep_note_plan(s, &(struct plan){.v = &op, .n = 1}, &actual, &actual);
     netstate_done(&actual);
-    assert_int_equal(
-        edit_of(s, inbound(ACTIVE, 22, AS_INBOUND | ADMITTED)).mark, FW_CLIENT_OUTBOUND | ADMITTED);
-    assert_int_equal(edit_of(s, inbound(STANDBY, 22, AS_INBOUND)).mark, AS_INBOUND);
+    assert_int_equal(edit_of(s, inbound(ACTIVE, 22, AS_INBOUND | ADMITTED)).labels,
+        FW_CLIENT_OUTBOUND | ADMITTED);
+    assert_int_equal(edit_of(s, inbound(STANDBY, 22, AS_INBOUND)).labels, AS_INBOUND);
     sweep_free(s);
 }
 
@@ -295,7 +315,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_wrong_translations_are_changed),
         cmocka_unit_test(a_narrowed_range_keeps_the_connections_of_its_ports),
-        cmocka_unit_test(a_start_checks_all_connections_but_those_of_version_0_3),
+        cmocka_unit_test(a_start_checks_all_connections),
+        cmocka_unit_test(only_an_upgrade_reads_the_mark),
         cmocka_unit_test(a_removed_rule_concerns_only_its_ports),
         cmocka_unit_test(a_deleted_member_concerns_no_other_connection),
         cmocka_unit_test(a_new_address_inherits_no_admission),

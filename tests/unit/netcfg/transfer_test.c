@@ -25,9 +25,9 @@ static const struct connection_end guest = {{4, {10, 1, 0, 11}}, 40000},
                                    host = {{4, {192, 0, 2, 1}}, 22};
 
 static struct connection flow(struct connection_end from, struct connection_end destination,
-    struct connection_end server, struct connection_end source, uint32_t mark)
+    struct connection_end server, struct connection_end source, uint32_t labels)
 {
-    return (struct connection){99, IPPROTO_TCP, from, server, destination, source, mark,
+    return (struct connection){99, IPPROTO_TCP, from, server, destination, source, labels,
         .answered = true, .tcp_state = 3, .timeout_s = UINT32_MAX};
 }
 
@@ -41,7 +41,7 @@ static bool accepts(const struct transfer_scope *s, struct connection c)
         return false;
     assert_true(connection_is_same(&c, &got));
     assert_int_equal(got.zone, s->zone);
-    assert_int_equal(got.mark, c.mark & BALANCED_MARK);
+    assert_int_equal(got.labels, c.labels & BALANCED_BIT);
     assert_int_equal(got.timeout_s, CONNECTION_TIMEOUT_MAX_S);
     return true;
 }
@@ -51,8 +51,8 @@ static void an_exit_accepts_only_its_own_translations(void **state)
     struct transfer_scope routed = of_exit;
     (void)state;
     routed.nat = false;
-    assert_true(accepts(&of_exit, flow(guest, far, far, router, FW_MARK_BITS)));
-    assert_true(accepts(&of_exit, flow(far, router, target, far, BALANCED_MARK)));
+    assert_true(accepts(&of_exit, flow(guest, far, far, router, FW_BITS)));
+    assert_true(accepts(&of_exit, flow(far, router, target, far, BALANCED_BIT)));
     assert_true(accepts(&of_exit, flow(guest, router, target, router, 0)));
     assert_true(accepts(&routed, flow(far, target, target, far, 0)));
     assert_false(accepts(&of_exit, flow(far, target, target, far, 0)));
@@ -60,16 +60,16 @@ static void an_exit_accepts_only_its_own_translations(void **state)
     assert_false(accepts(&of_exit, flow(guest, far, far, host, 0)));
     assert_false(accepts(&of_exit, flow(far, router, host, far, 0)));
     assert_false(accepts(&of_exit, flow(far, router, target, guest, 0)));
-    assert_false(accepts(&of_exit, flow(guest, router, target, guest, BALANCED_MARK)));
+    assert_false(accepts(&of_exit, flow(guest, router, target, guest, BALANCED_BIT)));
 }
 
 static void a_guest_brings_only_its_own_connections(void **state)
 {
     (void)state;
-    assert_true(accepts(&of_client, flow(guest, balancer, target, guest, BALANCED_MARK)));
-    assert_false(accepts(&of_client, flow(target, balancer, guest, target, BALANCED_MARK)));
-    assert_false(accepts(&of_client, flow(guest, balancer, host, guest, BALANCED_MARK)));
-    assert_false(accepts(&of_client, flow(guest, balancer, target, far, BALANCED_MARK)));
+    assert_true(accepts(&of_client, flow(guest, balancer, target, guest, BALANCED_BIT)));
+    assert_false(accepts(&of_client, flow(target, balancer, guest, target, BALANCED_BIT)));
+    assert_false(accepts(&of_client, flow(guest, balancer, host, guest, BALANCED_BIT)));
+    assert_false(accepts(&of_client, flow(guest, balancer, target, far, BALANCED_BIT)));
     assert_false(accepts(&of_client, flow(guest, far, far, router, 0)));
 }
 
@@ -80,12 +80,13 @@ static void admissions_stay_with_their_guests(void **state)
     const struct connection direct = flow(guest, far, far, guest, FW_CLIENT_ADMITTED);
     struct connections_list ends = {0};
     (void)state;
-    assert_int_equal(connection_inherited_mark(&translated, &direct, &none), FW_CLIENT_ADMITTED);
-    assert_int_equal(connection_inherited_mark(&translated, &reversed, &none), FW_CLIENT_ADMITTED);
-    assert_int_equal(connection_inherited_mark(&translated, &none, &direct), 0);
+    assert_int_equal(connection_inherited_labels(&translated, &direct, &none), FW_CLIENT_ADMITTED);
+    assert_int_equal(
+        connection_inherited_labels(&translated, &reversed, &none), FW_CLIENT_ADMITTED);
+    assert_int_equal(connection_inherited_labels(&translated, &none, &direct), 0);
     connection_add_admitted_ends(&of_exit, &translated, &ends);
     assert_int_equal(ends.n, 1);
-    assert_true(connection_is_same(&ends.v[0], &direct) && ends.v[0].mark == direct.mark);
+    assert_true(connection_is_same(&ends.v[0], &direct) && ends.v[0].labels == direct.labels);
     free(ends.v);
 }
 
