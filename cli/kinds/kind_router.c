@@ -41,7 +41,7 @@ static const struct command commands[] = {
     {"create",
         .about = "Without --node, the router is on all nodes. To give it a network: karctl overlay "
                  "create web --node all --vlan fabric --router acme",
-        .example = "karctl router create acme --node all --exit host --host-networks block\n"
+        .example = "karctl router create acme --node all --exit host\n"
                    "karctl router create acme --exit public --exit-nodes n1,n2 --address "
                    "198.51.100.100/24 --gateway 198.51.100.254"},
     {"set",

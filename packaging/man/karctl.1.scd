@@ -1036,7 +1036,7 @@ A change that touches the management interface, an SSH session, the default rout
 	Common options: *\-\-current*, *\-\-dry\-run*, *\-\-verbose*, *\-\-details*, *\-\-message*, *\-\-yes*, *\-\-force*, *\-\-provisional*, *\-\-confirm*, *\-\-idempotency\-key*, *\-\-no\-wait*, *\-\-timeout*, *\-\-output*.
 
 	```
-	karctl router create acme --node all --exit host --host-networks block
+	karctl router create acme --node all --exit host
 	karctl router create acme --exit public --exit-nodes n1,n2 --address 198.51.100.100/24 --gateway 198.51.100.254
 	```
 

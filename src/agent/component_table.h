@@ -96,6 +96,7 @@
     X(duplicates, struct duplicates) \
     X(gateways, struct gateways) \
     X(host_ports, struct host_ports) \
+    X(routed_subnets, struct routed_subnets) \
     X(host_addresses, struct host_addresses) \
     X(lacp, struct lacp_watch) \
     X(tunnels, struct tunnels) \

@@ -14,7 +14,7 @@ const struct field cluster_fields[] = {
     {"subnet_pool", F_NET, LIST,
      SINCE(0_3), .label = "subnet pools",
      .help = "networks from which overlays and switches with `subnet: auto` get a /24 and a /64; unset: "
-             "10.208.0.0/12, and a unique local /48 that is derived from the cluster"},
+             "10.208.0.0/12, then 192.168.208.0/20, and a unique local /48 that is derived from the cluster"},
     {"switches_per_node_max", F_UINT, 0, {1, 4096}, DEFAULT_INT(100),
      .label = "maximum switches per node",
      .help = "maximum number of virtual switches on a node, including those of overlays without a router"},

@@ -81,7 +81,7 @@ const struct field router_fields[] = {
     {"host_networks", F_ENUM, SCOPED | PROJECT_SEES, .of = accesses, .acts = "nftables table inet kar",
      SINCE(0_4), .label = "access to host networks",
      .help = "whether guests may connect to the subnets in which any node has an address, such as the management "
-             "network; unset: allow"},
+             "network; a new router gets block, and a document without the field keeps the value; unset: allow"},
     {"exit_nodes", F_NODE, LIST | SCOPED | PROJECT_SEES, .acts = "the default route of the VRF",
      .label = "exit nodes", .group = GROUP_EXIT,
      .help = "nodes that can be the exit, in order of preference; one is active at a time; unset with `exit: host`: "

@@ -24,7 +24,7 @@ buckets() { on n1 nft list map inet kar balancer_buckets4 | grep -o '[0-9]* : [0
 exit_cluster 3
 targets='targets: [b1, b2, b3]'
 tenant_apply <<END
-{kind: router, name: red, nodes: all, spec: {exit: host, exit_nodes: [n1]}}
+{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow, exit_nodes: [n1]}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: firewall, name: http, spec: {in: [{tcp: 80, udp: 80, from: [10.1.0.9, 203.0.113.254]}], out: [{to: none}]}}
 {kind: port, name: a, nodes: [n1], spec: {type: veth, switch: web, address: 10.1.0.9}}
@@ -55,7 +55,7 @@ check_none "the checks open the firewall for nobody else" answering a 10.1.0.12 
 check_none "nft can load its own listing" eval "on n1 nft list ruleset | unshare -n nft -c -f -"
 
 # --- a dead service ---
-tenant_apply <<<"{kind: router, name: red, nodes: all, spec: {exit: host, exit_nodes: [n1], forwards: [\
+tenant_apply <<<"{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow, exit_nodes: [n1], forwards: [\
     {address: 10.1.0.50, tcp: 80, $targets}, {address: 10.1.0.51, udp: 80, $targets}, {tcp: 80, $targets}]}}"
 until_is "all are up" "up, up, up" states 10.1.0.50:80/tcp
 uses "at first" "b1 b2 b3"

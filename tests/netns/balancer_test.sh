@@ -189,8 +189,8 @@ exit_cluster 3
 br_netfilter 0
 tenant_apply <<END
 {kind: switch, name: public, nodes: [n1], spec: {uplink: eth3}}
-{kind: router, name: red, nodes: all, spec: {exit: none}}
-{kind: router, name: blue, nodes: all}
+{kind: router, name: red, nodes: all, spec: {exit: none, host_networks: allow}}
+{kind: router, name: blue, nodes: all, spec: {host_networks: allow}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: overlay, name: db, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.2.0.0/24}}
 {kind: overlay, name: shop, nodes: all, spec: {underlay: eth1, router: blue, subnet: 10.1.0.0/24}}

@@ -85,8 +85,8 @@ step_stays() {
     moved "the end of the pause"
     must 3 node undrain n"$(other)"
 
-    tenant_apply <<<'{kind: router, name: solo, nodes: [n3], spec: {exit: host}}
-        {kind: router, name: host, nodes: all, spec: {exit: host, exit_nodes: [n3]}}'
+    tenant_apply <<<'{kind: router, name: solo, nodes: [n3], spec: {exit: host, host_networks: allow}}
+        {kind: router, name: host, nodes: all, spec: {exit: host, host_networks: allow, exit_nodes: [n3]}}'
     until_is "exits that cannot move are named" "host stays, solo local" exit_states n3
     drain n3
     check_has "with the reason" "$said" "n3 is its only exit node"
@@ -123,7 +123,7 @@ br_netfilter 0
 forwards='{tcp: 2001, to: "a:80"}, {tcp: 2002, to: "b:80"}, {tcp: 2003, to: "c:80"}, {tcp: 81, check: none, targets: ["a:80", "b:80", "c:80"]}'
 tenant_apply <<END
 {kind: switch, name: public, nodes: all, spec: {uplink: eth3}}
-{kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n1, n2], address: [203.0.113.100/24, "2001:db8::100/64"], gateway: [203.0.113.254, "2001:db8::254"], forwards: [$forwards]}}
+{kind: router, name: red, nodes: all, spec: {exit: public, host_networks: allow, exit_nodes: [n1, n2], address: [203.0.113.100/24, "2001:db8::100/64"], gateway: [203.0.113.254, "2001:db8::254"], forwards: [$forwards]}}
 {kind: firewall, name: http, spec: {in: [{tcp: 80}]}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: port, name: a, nodes: [n1], spec: {switch: web, type: veth, address: 10.1.0.11, firewall: [http]}}

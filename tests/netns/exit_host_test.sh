@@ -147,8 +147,8 @@ stream_end() { # namespace, socat address
 }
 closes() { # name, spec, UDP port, address and port of b's forward
     local streams=()
-    red "$2"
-    check_has "$1: host networks are open by default" "$(ask b 203.0.113.254 80)" far
+    red "$2, host_networks: allow"
+    check_has "$1: host networks can be opened" "$(ask b 203.0.113.254 80)" far
     stream_end far "UDP4-LISTEN:$3"
     wait_until eval "on far ss -Hlun | grep -q :$3"
     stream_end b "UDP4:203.0.113.254:$3"
@@ -165,10 +165,11 @@ closes() { # name, spec, UDP port, address and port of b's forward
     check_none "$1: although both ends send" kill "${streams[@]}"
 }
 step_networks() {
-    red "$by_host"
+    red "$by_host, host_networks: allow"
     check "the subnets answer" "$(pings b 172.16.0.9) $(pings b 2001:db8::254)" "yes yes"
     closes host "$by_host" 7001 203.0.113.1 8080
     closes switch "$by_switch" 7002 203.0.113.101 80
+    must 1 router set red --host-networks allow --yes
 }
 
 # How many attempts in a row fail before the first retransmission would be sent.
@@ -214,7 +215,7 @@ ip -n n2 address add 172.16.0.2/24 dev eth0
 strict n2
 tenant_apply <<END
 {kind: switch, name: public, nodes: all, spec: {uplink: eth3}}
-{kind: router, name: red, nodes: all, spec: {$by_host}}
+{kind: router, name: red, nodes: all, spec: {$by_host, host_networks: allow}}
 {kind: router, name: blue, nodes: [n2], spec: {exit: public, address: 203.0.113.110/24}}
 {kind: firewall, name: http, spec: {in: [{tcp: 80}]}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}

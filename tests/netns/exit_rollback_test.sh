@@ -13,7 +13,7 @@ ip -n n2 route del default || exit 1
 tenant_apply <<'END'
 {kind: nic, name: eth2, nodes: [n2], spec: {address: [203.0.113.2/24], gateway: 203.0.113.254}}
 {kind: switch, name: public, nodes: [n1, n2], spec: {uplink: eth3}}
-{kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n2], address: [203.0.113.100/24], gateway: [203.0.113.254]}}
+{kind: router, name: red, nodes: all, spec: {exit: public, host_networks: allow, exit_nodes: [n2], address: [203.0.113.100/24], gateway: [203.0.113.254]}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24]}}
 {kind: port, name: b, nodes: [n2], spec: {switch: web, type: existing, guest_mac: "02:00:00:00:00:12", address: [10.1.0.12]}}
 END

@@ -203,8 +203,8 @@ machine_make switch eth1 198.51.100.77/24
 ip -n far address add 169.254.169.254/32 dev lo
 tenant_apply <<END
 {kind: switch, name: public, nodes: [n1, n2], spec: {uplink: eth3}}
-{kind: router, name: red, nodes: all, spec: {exit: host}}
-{kind: router, name: blue, nodes: all}
+{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow}}
+{kind: router, name: blue, nodes: all, spec: {host_networks: allow}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: overlay, name: db, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.2.0.0/24]}}
 {kind: overlay, name: shop, nodes: all, spec: {underlay: eth1, router: blue, subnet: [10.1.0.0/24], encrypt: $encrypt}}

@@ -81,7 +81,7 @@ tenant_apply <<END
 {kind: firewall, name: esp, spec: {in: [{protocol: esp, except: 10.2.0.15}]}}
 {kind: firewall, name: many, spec: {in: [$(for ((i = 1; i <= many; i++)); do printf '{tcp: %d, from: 10.2.0.14}, ' $((2000 + i)); done)]}}
 {kind: firewall, name: mobile, spec: {in: [{tcp: 90}], out: [{tcp: 91}]}}
-{kind: router, name: red, nodes: all, spec: {exit: host, forwards: [{tcp: 8080, to: "10.1.0.12:80"}, {tcp: 80, to: "10.1.0.12:81"}]}}
+{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow, forwards: [{tcp: 8080, to: "10.1.0.12:80"}, {tcp: 80, to: "10.1.0.12:81"}]}}
 $(overlay red1 red 1; overlay red2 red 2; overlay blue1 blue 1 "firewall: web")
 $(port a 1 red1 11 "address: 10.1.0.11, firewall: closed"; port b 1 red1 12 "address: 10.1.0.12, firewall: [web, many, esp]")
 $(port c 2 red1 13 "address: 10.1.0.13, firewall: web"; port d 1 red2 14 "address: 10.2.0.14"; port e 2 red2 15 "address: 10.2.0.15")

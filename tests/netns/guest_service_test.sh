@@ -19,7 +19,7 @@ guest_service_pid=$(on n1 ss -Hxlp | sed -n 's/.*kard-guest\.sock.*pid=\([0-9]*\
 nsenter --net=/run/netns/far -- dnsmasq -d -C /dev/null -z -a 203.0.113.254 --no-resolv --no-hosts \
     --host-record=example.org,192.0.2.99 2>/dev/null &
 tenant_apply <<'END'
-{kind: router, name: red, nodes: all, spec: {exit: host}}
+{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow}}
 {kind: router, name: blue, nodes: all}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: overlay, name: shop, nodes: all, spec: {underlay: eth1, router: blue, subnet: 10.1.0.0/24}}

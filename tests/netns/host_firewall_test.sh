@@ -19,8 +19,8 @@ tenant_cluster 2
 ip link add eth3-1 up master eth2 type veth peer name eth3 netns n1
 tenant_apply <<'END'
 {kind: switch, name: pub, nodes: [n1], spec: {uplink: eth3}}
-{kind: router, name: red, spec: {exit: host, exit_nodes: [n1], forwards: [{tcp: 8080, to: "10.1.0.11:80"}]}}
-{kind: router, name: blue, spec: {exit: pub, exit_nodes: [n1], address: 203.0.113.100/24}}
+{kind: router, name: red, spec: {exit: host, host_networks: allow, exit_nodes: [n1], forwards: [{tcp: 8080, to: "10.1.0.11:80"}]}}
+{kind: router, name: blue, spec: {exit: pub, host_networks: allow, exit_nodes: [n1], address: 203.0.113.100/24}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 {kind: overlay, name: db, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.2.0.0/24, "fd00:2::/64"]}}
 {kind: overlay, name: app, nodes: all, spec: {underlay: eth1, router: blue, subnet: 10.3.0.0/24}}

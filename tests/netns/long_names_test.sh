@@ -120,7 +120,7 @@ scenario_tenant() {
     router=$(long router) net=$(long net) wall=$(long wall) a=$(long a) vm=$(long vm)
     tenant_apply <<END
 {kind: firewall, name: $wall, spec: {in: [{tcp: 80}]}}
-{kind: router, name: $router, spec: {exit: host, forwards: [{tcp: 8080, to: "$a:80"}]}}
+{kind: router, name: $router, spec: {exit: host, host_networks: allow, forwards: [{tcp: 8080, to: "$a:80"}]}}
 {kind: overlay, name: $net, nodes: all, spec: {underlay: eth1, router: $router, subnet: 10.1.0.0/24}}
 {kind: port, name: $a, spec: {switch: $net, type: veth, address: 10.1.0.11, firewall: $wall, rate_mbit: 100}}
 {kind: port, name: $vm, nodes: n2, spec: {switch: $net, guest_mac: "$mac"}}

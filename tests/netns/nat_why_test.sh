@@ -176,7 +176,7 @@ fi
 
 if section "leases of a router" vrf bridge_conntrack; then
     tenant_apply <<'END'
-{kind: router, name: red, nodes: [n1], spec: {exit: host}}
+{kind: router, name: red, nodes: [n1], spec: {exit: host, host_networks: allow}}
 {kind: overlay, name: blue, nodes: [n1], spec: {underlay: eth0, router: red, subnet: 10.1.0.0/24, dhcp_range: 10.1.0.100-10.1.0.150/24, firewall: [web]}}
 END
     plug 1 r blue

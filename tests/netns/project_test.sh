@@ -192,7 +192,7 @@ END
     has_ended "$1: and an IPv6 flow" "v6$3" "b$3" far
     goes_on "$1: but none to the outside" "outside$3" "b$3" far
     check "$1: the guests keep their names" "$(resolve "a$3" 10.1.0.1 "b$3.$old.internal")" 10.1.0.12
-    must 1 router set "$old" --unset={project,host_networks}
+    must 1 router set "$old" --unset project --host-networks allow
     check "$1: a released router can be opened again" "$(pings "b$3" 203.0.113.254)" yes
     goes_on "$1: the connection survives the release" "outside$3" "b$3" far
     kill "${pids[@]}" 2>/dev/null

@@ -300,7 +300,7 @@ scenario_only_voter() {
 scenario_tenant() {
     section "a router's guests" vrf || lab_end_skipped
     tenant_cluster 2
-    tenant_apply <<<'{kind: router, name: red, nodes: all, spec: {exit: host}}
+    tenant_apply <<<'{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow}}
         {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.1.0.0/24}}
         {kind: port, name: a, nodes: [n2], spec: {switch: web, type: veth, address: [10.1.0.11]}}
         {kind: port, name: b, nodes: [n2], spec: {switch: web, type: veth, address: [10.1.0.12]}}'

@@ -54,7 +54,7 @@ exit_cluster 3
 balanced='check: none, targets: ["target:80"]'
 tenant_apply <<END
 {kind: switch, name: public, nodes: all, spec: {uplink: eth3}}
-{kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n1], address: 203.0.113.100/24, gateway: 203.0.113.254, forwards: [{tcp: 81, $balanced}, {address: 10.1.0.50, tcp: 81, $balanced}]}}
+{kind: router, name: red, nodes: all, spec: {exit: public, host_networks: allow, exit_nodes: [n1], address: 203.0.113.100/24, gateway: 203.0.113.254, forwards: [{tcp: 81, $balanced}, {address: 10.1.0.50, tcp: 81, $balanced}]}}
 {kind: firewall, name: http, spec: {in: [{tcp: 80}]}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.1.0.0/24}}
 {kind: port, name: client, nodes: [n1, n2, n3], spec: {switch: web, type: veth, address: 10.1.0.11, firewall: [http]}}

@@ -16,7 +16,7 @@ overlay() { node 1 overlay show web -o json | gojq -r ".status.n1$1"; }
 
 tenant_cluster 1
 tenant_apply <<'END'
-{kind: router, name: red, nodes: all, spec: {exit: host}}
+{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: 10.3.1.0/24}}
 {kind: port, name: a, spec: {switch: web, type: veth, address: 10.3.1.11}}
 END

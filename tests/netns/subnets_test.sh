@@ -176,16 +176,14 @@ ip -n n2 route add default via 192.0.2.3
 for i in 0 1 2 3; do ip -n n3 address add 10.80.$i.77/32 dev lo; done
 must 1 route create storage --node n2 --to 10.80.0.0/23 --via 192.0.2.3
 for name in one two; do
-    check_none "overlay $name hides no route" found 'hides a route\|^error' <<<"$(automatic $name)"
+    check_none "overlay $name hides no route" found '^error' <<<"$(automatic $name)"
 done
 check "the host still reaches the routed network" "$(reaches n2 10.80.0.77) $(reaches n2 10.80.1.77)" "yes yes"
-check_has "the rest of the pool is used with a warning" "$(automatic three)" "overlay three hides a route of n2"
+check_has "the rest of the pool is refused" "$(automatic three)" "overlaps a route of n2"
 must 1 cluster set --subnet-pool 10.81.0.0/16
 ip -n n2 route add 10.0.0.0/8 via 192.0.2.3
-until_none "another program's route has a warning too" lacks "n2 routes 10.0.0.0/8 through eth0" automatic four --dry-run
-plan=$(node 1 overlay create four --node n1,n2 --underlay fabric --subnet 10.81.0.0/24 --dry-run 2>&1)
-check_has "a subnet that the operator chose is planned on n2" "$plan" 10.81.0.2/24
-check_none "without that warning" found 'hides a route' <<<"$plan"
+check_has "another program's route is respected too" "$(automatic four --dry-run)" "n2 has the route 10.0.0.0/8 via 192.0.2.3"
+check_has "unless the change is forced" "$(automatic four --subnet 10.81.0.0/24 --force --dry-run)" 10.81.0.2/24
 
 check_none "no conflict is left" nodes_undecided
 nodes_stop

@@ -130,7 +130,7 @@ must 1 switch set vmbr0 --unset dhcp_range --unset dhcp_dns --unset firewall --n
 tenant_apply <<'END'
 {kind: nic, name: eth0, nodes: n1, spec: {address: [192.0.2.1/24]}}
 {kind: nic, name: eth0, nodes: n2, spec: {address: [192.0.2.2/24]}}
-{kind: router, name: red, nodes: all, spec: {exit: host}}
+{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow}}
 {kind: overlay, name: net, nodes: all, spec: {underlay: eth0, router: red, subnet: 10.1.0.0/24, dhcp_range: 10.1.0.100-10.1.0.200/24}}
 {kind: port, name: db, spec: {switch: net, type: veth}}
 END

@@ -35,9 +35,9 @@ configure() {
     {
         echo "{kind: switch, name: pub, nodes: [n2], spec: {uplink: eth2}}"
         echo "{kind: firewall, name: one, spec: {in: [{udp: 7000}]}}"
-        echo "{kind: router, name: red, nodes: all, spec: {exit: host}}"
-        echo "{kind: router, name: green, nodes: all, spec: {exit: host}}"
-        echo "{kind: router, name: blue, nodes: all, spec: {exit: pub, exit_nodes: [n2]," \
+        echo "{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow}}"
+        echo "{kind: router, name: green, nodes: all, spec: {exit: host, host_networks: allow}}"
+        echo "{kind: router, name: blue, nodes: all, spec: {exit: pub, host_networks: allow, exit_nodes: [n2]," \
             "address: [203.0.113.100/24, '2001:db8::100/64'], gateway: [203.0.113.254, '2001:db8::254']}}"
         for overlay in rweb:red:1 rdb:red:2 bweb:blue:1 bdb:blue:3 gweb:green:4; do
             IFS=: read -r name on more <<<"$overlay"

@@ -15,8 +15,8 @@ tenant_cluster 2
 ip -batch - <<<'link add eth3-2 up master eth2 type veth peer name eth3 netns n2'
 tenant_apply <<'END'
 {kind: switch, name: pub, nodes: [n2], spec: {uplink: eth3}}
-{kind: router, name: red, spec: {exit: host, forwards: [{tcp: 8080, to: "10.2.0.12:80"}]}}
-{kind: router, name: blue, spec: {exit: pub, exit_nodes: [n2], address: 203.0.113.100/24, forwards: [{address: 203.0.113.101, to: 10.1.0.11}]}}
+{kind: router, name: red, spec: {exit: host, host_networks: allow, forwards: [{tcp: 8080, to: "10.2.0.12:80"}]}}
+{kind: router, name: blue, spec: {exit: pub, host_networks: allow, exit_nodes: [n2], address: 203.0.113.100/24, forwards: [{address: 203.0.113.101, to: 10.1.0.11}]}}
 {kind: firewall, name: client, spec: {out: [{tcp: [80, 81]}, {icmp: true, to: db}]}}
 {kind: firewall, name: server, spec: {in: [{icmp: true}, {tcp: 80, from: [web, 203.0.113.0/24]}]}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
@@ -62,8 +62,8 @@ fix_opens far 203.0.113.100,80 203.0.113.254 y 80
 # Both routers forward one port, each on its own host. Both hosts have 172.17.0.1, as with Docker.
 for host in n1 n2; do ip -n $host address add 172.17.0.1/16 dev eth0; done
 tenant_apply <<'END'
-{kind: router, name: red, spec: {exit: host, exit_nodes: [n1], forwards: [{tcp: 8080, to: "b:80"}]}}
-{kind: router, name: blue, spec: {exit: host, exit_nodes: [n2], forwards: [{tcp: 8080, to: "y:80"}]}}
+{kind: router, name: red, spec: {exit: host, host_networks: allow, exit_nodes: [n1], forwards: [{tcp: 8080, to: "b:80"}]}}
+{kind: router, name: blue, spec: {exit: host, host_networks: allow, exit_nodes: [n2], forwards: [{tcp: 8080, to: "y:80"}]}}
 {op: set, kind: port, name: a, spec: {firewall: null}}
 {op: set, kind: port, name: b, spec: {firewall: null}}
 END

@@ -13,11 +13,10 @@ def check_host_services(step):
 
 
 def check_host_networks(step):
-    old, new = step.before.config, step.after.config
+    new = step.after.config
     for router in new.roles["router"]:
-        if (old.exit(router), new.exit(router)) == ("none", "host") and not new.get(router, "host_networks"):
-            if not step.announced.warns_of(router):
-                step.violation("warning", f"the guests of {router} reach the management network", "a warning", "none")
+        if new.exit(router) != "none" and not new.get(router, "host_networks"):
+            step.violation("memory", f"router {router}", "stores its access to the hosts' networks", "does not")
 
 
 def check_forward_targets(step):

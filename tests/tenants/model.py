@@ -257,7 +257,7 @@ class Model:
             forward = NODE_OF[path.address] == node and self._forward_for(path)
             return self._hairpin(path, forward, via) if forward else DROPPED
         if path.address == BMC:
-            blocked = self.config.get(router, "host_networks") == "block" or self.config.get(router, "project")
+            blocked = self.config.get(router, "host_networks") == "block"
             return DROPPED if blocked else Fate("bmc", path.port, MANAGEMENT[node], via)
         return self._outside(path, UPLINK[node][family_of(path.address)], via)
 

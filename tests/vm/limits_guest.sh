@@ -45,8 +45,8 @@ exit_cluster 2
 ip -n n1 address add 198.19.0.1/16 dev eth2
 tenant_apply <<END
 {kind: switch, name: public, nodes: [n1], spec: {uplink: eth3}}
-{kind: router, name: red, nodes: all, spec: {exit: host, forwards: [{tcp: 81, to: 10.1.0.12}]}}
-{kind: router, name: blue, nodes: all, spec: {exit: public, exit_nodes: [n1], address: [203.0.113.100/24, "2001:db8::100/64"], gateway: [203.0.113.254, "2001:db8::254"]}}
+{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow, forwards: [{tcp: 81, to: 10.1.0.12}]}}
+{kind: router, name: blue, nodes: all, spec: {exit: public, host_networks: allow, exit_nodes: [n1], address: [203.0.113.100/24, "2001:db8::100/64"], gateway: [203.0.113.254, "2001:db8::254"]}}
 {kind: overlay, name: web, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.1.0.0/20, "fd00:1::/64"]}}
 {kind: overlay, name: db, nodes: all, spec: {underlay: eth1, router: red, subnet: [10.2.0.0/20, "fd00:2::/64"]}}
 {kind: overlay, name: shop, nodes: all, spec: {underlay: eth1, router: blue, subnet: [10.1.0.0/24, "fd00:1::/64"]}}

@@ -36,8 +36,8 @@ for i in 1 2 3; do before[i]=$(tenant_snapshot $i); done
 
 tenant_apply <<END
 {kind: switch, name: public, nodes: [n2], spec: {uplink: eth3}}
-{kind: router, name: red, nodes: all, spec: {exit: host, forwards: [{tcp: 8080, to: "10.1.0.12:80"}]}}
-{kind: router, name: blue, nodes: all, spec: {exit: public, exit_nodes: [n2], address: [203.0.113.100/24], gateway: [203.0.113.254], forwards: [{address: 203.0.113.101, to: 10.1.0.12}]}}
+{kind: router, name: red, nodes: all, spec: {exit: host, host_networks: allow, forwards: [{tcp: 8080, to: "10.1.0.12:80"}]}}
+{kind: router, name: blue, nodes: all, spec: {exit: public, host_networks: allow, exit_nodes: [n2], address: [203.0.113.100/24], gateway: [203.0.113.254], forwards: [{address: 203.0.113.101, to: 10.1.0.12}]}}
 $(overlay web red)
 $(overlay www blue)
 {kind: port, name: vm1, nodes: [n1], spec: {switch: web, type: existing, address: [10.1.0.11], guest_mac: "52:54:00:00:00:21"}}

@@ -104,6 +104,28 @@ static void spec_store_hash_policy(const struct document_edit *doc, struct value
         value_set_text(spec, "hash_policy", BOND_NEW_HASH_POLICY);
 }
 
+static bool has_exit(const struct value *spec)
+{
+    const char *exit = value_get_text(spec, "exit");
+    return exit && strcmp(exit, "none") != 0;
+}
+
+/* A router's default is stored, so that routers whose exit is older than that default stay open.
+ * A whole document without the field keeps what the router has; only unsetting it resets it. */
+static void spec_store_host_networks(const struct document_edit *doc, struct value *spec)
+{
+    const struct value *live = doc->live ? doc->live->spec : NULL;
+    const struct value *asked = value_get(spec, "host_networks");
+    const char *had = value_get_text(live, "host_networks");
+    if (doc->kind->kind != KIND_ROUTER || doc->undoes || (asked && !value_is(asked, VALUE_NULL)))
+        return;
+    if (had)
+        value_set_text(spec, "host_networks", doc->is_put ? had : "block");
+    else if ((!live || (has_exit(spec) && !has_exit(live))) &&
+             members_have_level(doc->a->members, LEVEL_0_4))
+        value_set_text(spec, "host_networks", "block");
+}
+
 void document_spec_prepare(const struct document_edit *doc, struct value *spec)
 {
     spec_hide_read_only(doc, spec);
@@ -111,6 +133,7 @@ void document_spec_prepare(const struct document_edit *doc, struct value *spec)
     spec_keep_pool(doc, spec);
     spec_store_bond_mtu(doc, spec);
     spec_store_hash_policy(doc, spec);
+    spec_store_host_networks(doc, spec);
 }
 
 void document_spec_keep_read_only(const struct document_edit *doc, struct value *spec)

@@ -4,8 +4,10 @@
 #include <string.h>
 
 #include "agent/cluster/quorum.h"
+#include "agent/converge/converge.h"
 #include "agent/draft/draft_docs.h"
 #include "agent/draft/draft_keys.h"
+#include "agent/health/routed_subnets.h"
 #include "base/mem.h"
 #include "intent/ifname.h"
 #include "intent/kinds/assign.h"
@@ -53,9 +55,27 @@ void draft_answer_again(
     value_free(v);
 }
 
+struct pool_routes { /* this host's, within the pool that was last asked for */
+    const struct agent *a;
+    struct prefix pool;
+    struct routing routing;
+};
+
+static bool subnet_is_routed(void *ctx, const struct prefix *pool, const struct prefix *subnet)
+{
+    struct pool_routes *x = ctx;
+    if (prefix_cmp(pool, &x->pool) != 0) {
+        x->pool = *pool;
+        routing_done(&x->routing);
+        (void)routing_read(x->a, converge_last_actual(x->a), pool, 1, &x->routing);
+    }
+    return route_conflict_find(&x->routing, subnet, "").type != ROUTE_CONFLICT_NONE;
+}
+
 void draft_pools_assign(const struct agent *a, struct draft *d)
 {
     struct assigner *x = NULL;
+    struct pool_routes routes = {.a = a};
     size_t cursor = 0;
     for (size_t i = 0; i < d->change->ops_n; i++) {
         const struct object *o = d->change->ops[i].object;
@@ -66,12 +86,14 @@ void draft_pools_assign(const struct agent *a, struct draft *d)
         /* An unrelated edit does not wait for the quorum because some node lacks an address. */
         bool draws = !runs || !has_same_pools(live, o) || quorum_is_reached(a);
         x = x ? x : assigner_new(a->intent, a->ledger, d->change);
+        assigner_avoid(x, subnet_is_routed, &routes);
         if (!assigner_fill(x, i, runs ? live : NULL, draws))
             continue;
         draft_answer_again(d, live, o, &cursor);
         draft_keys_draw(d, "");
     }
     assigner_free(x);
+    routing_done(&routes.routing);
 }
 
 /* --- subnets that are announced --------------------------------------------------------------- */

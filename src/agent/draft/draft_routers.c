@@ -186,7 +186,7 @@ void draft_routers_follow(const struct agent *a, struct draft *d)
 
 struct findings {
     struct words closed, per_node; /* load balancers */
-    struct words inherited, orphaned, reserved, dropped, open_routers, absent_peers;
+    struct words inherited, orphaned, reserved, dropped, absent_peers;
     const struct object *firewall; /* one that drops the first of `dropped` */
 };
 
@@ -373,24 +373,6 @@ static bool is_on_several_nodes(const struct intent *in, const struct object *o)
     return n == 2;
 }
 
-static bool opens_host_networks(const struct intent *before, const struct object *router)
-{
-    const struct object *old = intent_get(before, &router->id);
-    return router_exit_of(router).type != EXIT_NONE && !value_get(router->spec, "host_networks") &&
-           (!old || router_exit_of(old).type == EXIT_NONE || exit_closes_host_networks(old));
-}
-
-static void warn_of_host_networks(struct draft *d, struct words *routers)
-{
-    struct err *w = errs_add(&d->warnings);
-    err_set(w, ERR_FIELD_MISSING,
-        what("guests of %s can reach the hosts' networks", words_text(routers)),
-        why("an exit blocks the nodes themselves, but not other machines in their subnets, such as "
-            "BMCs and switches on the management network"),
-        fix("set the router's host_networks to block, or to allow if this is intended"));
-    err_detail(w, "host-networks");
-}
-
 static void warn_of_inherited(struct draft *d, struct words *forwards)
 {
     struct err *w = errs_add(&d->warnings);
@@ -484,8 +466,6 @@ void draft_routers_warn(const struct agent *a, struct draft *d)
         find_new_balancers(before, router, drains_all, &found.closed);
         if (is_on_several_nodes(d->after, router))
             find_new_balancers(before, router, balancer_is_per_node, &found.per_node);
-        if (opens_host_networks(before, router))
-            words_add(&found.open_routers, router->name);
     }
     compare_filters_elsewhere(a, d, &found);
     if (found.dropped.n)
@@ -500,8 +480,6 @@ void draft_routers_warn(const struct agent *a, struct draft *d)
         warn_of_orphaned(d, &found.orphaned);
     if (found.reserved.n)
         warn_of_reserved(d, &found.reserved);
-    if (found.open_routers.n)
-        warn_of_host_networks(d, &found.open_routers);
     if (found.absent_peers.n)
         warn_of_absent_peers(d, &found.absent_peers);
 }

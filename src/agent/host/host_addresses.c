@@ -13,6 +13,8 @@
 #include "intent/kinds/ends.h"
 #include "intent/kinds/guest_network.h"
 #include "intent/kinds/router_exit.h"
+#include "intent/words.h"
+#include "schema/action.h"
 
 enum {
     HOST_ADDRESSES_MAX = 256,
@@ -285,10 +287,27 @@ static void note_faults(struct agent *a)
             health_note(a, &o->id, OBJ_DEGRADED, &e);
 }
 
+/* Routers that got their exit before `block` became the default. */
+static void check_open_routers(const struct agent *a, struct checks *l)
+{
+    const struct intent *in = intent_in_effect(a);
+    const struct object *o;
+    for (size_t i = 0; in && (o = intent_each(in, KIND_ROUTER, &i));)
+        if (router_exit_of(o).type != EXIT_NONE && !value_get(o->spec, "host_networks"))
+            checks_add(l, "host networks", CHECK_WARN,
+                what("guests of %s can reach the hosts' networks", TITLE_OF(o)),
+                why("its exit blocks the nodes, but not other machines in their subnets, such as "
+                    "BMCs and switches on the management network"),
+                offer(fix("block those subnets, or allow them if the guests need them"),
+                    action_set("block-host-networks", o, "host_networks", value_text("block")),
+                    action_set("allow-host-networks", o, "host_networks", value_text("allow"))));
+}
+
 /* The node may have no router that could show the fault. */
 static void checks(const struct agent *a, struct checks *l)
 {
     struct err e;
+    check_open_routers(a, l);
     if (is_cut(a, &e))
         checks_add_err(l, "host addresses", CHECK_WARN, &e);
     if (a->host_addresses->excess[LIST_SUBNETS] == 0)

@@ -25,6 +25,7 @@ enum {
     ULA_LEN = 48,
 };
 static const char DEFAULT_POOL4[] = "10.208.0.0/12";
+static const char SPARE_POOL4[] = "192.168.208.0/20"; /* for a host that routes 10.0.0.0/8 */
 
 struct prefixes {
     struct prefix *v;
@@ -41,6 +42,8 @@ struct assigner {
     struct map host_nets;                /* struct prefix: a host reaches it, so it is used last */
     struct prefixes nets;                /* that an automatic subnet must not overlap */
     struct router_networks *tenant_nets; /* the same within routers; NULL without a change */
+    subnet_is_routed_fn *is_routed;      /* or NULL */
+    void *is_routed_ctx;
     struct {
         const struct object **v;
         size_t n, cap;
@@ -214,6 +217,12 @@ void assigner_free(struct assigner *x)
     free(x);
 }
 
+void assigner_avoid(struct assigner *x, subnet_is_routed_fn *is_routed, void *ctx)
+{
+    x->is_routed = is_routed;
+    x->is_routed_ctx = ctx;
+}
+
 /* The object as the change leaves it. */
 static const struct object *after(const struct assigner *x, const struct object *o)
 {
@@ -258,7 +267,8 @@ static bool subnet_is_free(
 /* The search begins at a place that follows from the name, so that overlays which are created
  * concurrently seldom choose the same subnet, and a plan shows what will be applied. */
 static bool subnet_search(const struct assigner *x, const struct object *o,
-    const struct prefix *pool, const struct prefixes *avoided, struct prefix *ret)
+    const struct prefix *pool, const struct prefixes *avoided, bool avoids_routes,
+    struct prefix *ret)
 {
     unsigned len = pool->ip.family == 4 ? AUTO4_LEN : SUBNET6_LEN;
     uint8_t hash[16];
@@ -273,15 +283,16 @@ static bool subnet_search(const struct assigner *x, const struct object *o,
         ret->len = (uint8_t)len;
         ret->ip.b[len / 8 - 1] |= (uint8_t)number;
         ret->ip.b[len / 8 - 2] |= (uint8_t)(number >> 8);
-        if (!overlaps_any(avoided, ret) && subnet_is_free(x, o, ret, true))
+        if (!overlaps_any(avoided, ret) && subnet_is_free(x, o, ret, true) &&
+            !(avoids_routes && x->is_routed(x->is_routed_ctx, pool, ret)))
             return true;
     }
     return false;
 }
 
 /* A network that covers the whole pool, such as a route to 10.0.0.0/8, cannot be avoided. */
-static bool subnet_from(
-    const struct assigner *x, const struct object *o, const struct prefix *pool, struct prefix *ret)
+static bool subnet_from(const struct assigner *x, const struct object *o, const struct prefix *pool,
+    bool avoids_routes, struct prefix *ret)
 {
     struct prefixes avoided = {0};
     const void *key;
@@ -290,13 +301,14 @@ static bool subnet_from(
         if (net->len > pool->len && prefix_contains(pool, &net->ip))
             VEC_PUSH(&avoided, *net);
     }
-    bool found = subnet_search(x, o, pool, &avoided, ret) ||
-                 (avoided.n > 0 && subnet_search(x, o, pool, &(struct prefixes){0}, ret));
+    bool found = subnet_search(x, o, pool, &avoided, avoids_routes, ret) ||
+                 (avoided.n > 0 &&
+                     subnet_search(x, o, pool, &(struct prefixes){0}, avoids_routes, ret));
     free(avoided.v);
     return found;
 }
 
-/* The cluster's `subnet_pool`, or its default: a private IPv4 network and a unique local /48 (RFC
+/* The cluster's `subnet_pool`, or its default: private IPv4 networks and a unique local /48 (RFC
  * 4193). The caller's. */
 static struct value *subnet_pools(const struct assigner *x)
 {
@@ -311,6 +323,7 @@ static struct value *subnet_pools(const struct assigner *x)
         memcpy(ula.ip.b + 1, cluster->id.b, ULA_LEN / 8 - 1);
     struct value *list = value_list();
     value_add(list, value_text(DEFAULT_POOL4));
+    value_add(list, value_text(SPARE_POOL4));
     value_add(list, value_text(prefix_format(&ula, text)));
     return list;
 }
@@ -330,9 +343,11 @@ static int subnet_draw(
     struct value *pools = subnet_pools(x);
     struct prefix pool;
     int found = 0;
-    for (size_t i = 0; found < 1 && i < pools->n; i++)
-        if (prefix_parse(pools->v[i]->s, &pool) == 0 && pool.ip.family == family)
-            found = subnet_from(x, o, &pool, ret) ? 1 : -1;
+    for (int avoids_routes = x->is_routed && !overlay_is_routed(o); avoids_routes >= 0;
+         avoids_routes--)
+        for (size_t i = 0; found < 1 && i < pools->n; i++)
+            if (prefix_parse(pools->v[i]->s, &pool) == 0 && pool.ip.family == family)
+                found = subnet_from(x, o, &pool, avoids_routes, ret) ? 1 : -1;
     value_free(pools);
     return found;
 }

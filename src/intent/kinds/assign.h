@@ -13,6 +13,9 @@ struct assigner;
 /* Indexes the configuration as the unsealed change leaves it. The parameters must outlive it. */
 struct assigner *assigner_new(const struct intent *in, const struct ledger *l, struct change *c);
 void assigner_free(struct assigner *x);
+/* Automatic subnets outside routers avoid, if they can, those of a pool that a host routes. */
+typedef bool subnet_is_routed_fn(void *ctx, const struct prefix *pool, const struct prefix *subnet);
+void assigner_avoid(struct assigner *x, subnet_is_routed_fn *is_routed, void *ctx);
 /* Rewrites the assigned values of the object that this operation puts. It keeps those of `previous`
  * (may be NULL) that still fit, then takes those in the object itself if they are free, and then,
  * if `draws`, chooses the rest. For a pool that `previous` lacks, the object's own come first. What

@@ -78,6 +78,9 @@ struct device_report;      /* device/report.h */
 struct connection_visitor; /* connection.h */
 struct connection_import;
 
+struct listed_route; /* host/routing.h */
+typedef void route_visitor(void *ctx, const struct listed_route *route);
+
 struct filter_owner_options; /* filter_owner.h */
 struct filter_ownership;
 
@@ -188,11 +191,11 @@ struct kernel_ops {
      * kernel_fake.c. Errors: ERR_KERNEL. */
     int (*dependents)(
         struct kernel *k, const struct netif *l, struct link_dependents *ret, struct err *e);
-    /* Sets `proto` of each place (destination, table and metric) to that of a route there which no
-     * state has, such as a routing daemon's. They are sorted by netroute_place_cmp. The same. */
-    int (*unread_routes)(struct kernel *k, struct netroute *places, size_t n, struct err *e);
-    /* The counters of the link with index `of`, or with 0 of all; much cheaper than a dump. The
-     * same. */
+    /* Visits every route, also those that no state has, such as a routing daemon's. `visit` may run
+     * on another thread. NULL in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
+    int (*routes)(struct kernel *k, route_visitor *visit, void *ctx, struct err *e);
+    /* The counters of the link with index `of`, or with 0 of all; much cheaper than a dump. NULL in
+     * kernel_fake.c. Errors: ERR_KERNEL. */
     int (*counters)(struct kernel *k, uint32_t of, struct link_counters *ret, struct err *e);
     /* The packet filters of other programs, the caller's; NULL while their digest is `known`. NULL
      * in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */

@@ -191,10 +191,10 @@ static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
     return rtnl->ops->neighbours(rtnl, ret, e);
 }
 
-static int unread_routes(struct kernel *k, struct netroute *places, size_t n, struct err *e)
+static int routes(struct kernel *k, route_visitor *visit, void *ctx, struct err *e)
 {
     struct kernel *rtnl = driver(k, ROW_DRIVER_RTNL);
-    return rtnl->ops->unread_routes(rtnl, places, n, e);
+    return rtnl->ops->routes(rtnl, visit, ctx, e);
 }
 
 static int dependents(
@@ -329,7 +329,7 @@ int kernel_linux_open_owning(
         .macs = macs,
         .neighbours = neighbours,
         .dependents = dependents,
-        .unread_routes = unread_routes,
+        .routes = routes,
         .counters = counters,
         .foreign_rules = foreign_rules_read,
         .firewall = firewall,

@@ -38,7 +38,8 @@ struct call { /* what one of the operations was called with */
     struct learned_macs *macs;
     struct neighbours *neighbours;
     struct link_dependents *dependents;
-    struct netroute *places;
+    route_visitor *visit_route;
+    void *visit_ctx;
     uint32_t index;
     struct link_counters *counters;
     struct foreign_rules **rules;
@@ -209,14 +210,15 @@ static int neighbours(struct kernel *k, struct neighbours *ret, struct err *e)
     return call(k, &(struct call){.run = run_neighbours, .neighbours = ret, .e = e});
 }
 
-static void run_unread_routes(struct kernel *real, struct call *c)
+static void run_routes(struct kernel *real, struct call *c)
 {
-    c->result = real->ops->unread_routes(real, c->places, c->n, c->e);
+    c->result = real->ops->routes(real, c->visit_route, c->visit_ctx, c->e);
 }
 
-static int unread_routes(struct kernel *k, struct netroute *places, size_t n, struct err *e)
+static int routes(struct kernel *k, route_visitor *visit, void *ctx, struct err *e)
 {
-    return call(k, &(struct call){.run = run_unread_routes, .places = places, .n = n, .e = e});
+    return call(
+        k, &(struct call){.run = run_routes, .visit_route = visit, .visit_ctx = ctx, .e = e});
 }
 
 static void run_dependents(struct kernel *real, struct call *c)
@@ -409,7 +411,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .macs = real->ops->macs != NULL ? macs : NULL,
         .neighbours = real->ops->neighbours != NULL ? neighbours : NULL,
         .dependents = real->ops->dependents != NULL ? dependents : NULL,
-        .unread_routes = real->ops->unread_routes != NULL ? unread_routes : NULL,
+        .routes = real->ops->routes != NULL ? routes : NULL,
         .counters = real->ops->counters != NULL ? counters : NULL,
         .foreign_rules = real->ops->foreign_rules != NULL ? foreign_rules : NULL,
         .firewall = real->ops->firewall != NULL ? firewall : NULL,

@@ -16,13 +16,18 @@
 
 /* --- numbers ---------------------------------------------------------------------------------- */
 
-/* 0: it is no router's VRF. */
-static uint16_t number_of(const struct netif *l)
+/* 0: it is outside the routers' range. */
+static uint16_t number_of_table(uint64_t table)
 {
-    uint64_t table = l != NULL && l->kind == LINK_VRF ? netif_uint(l, NA_VRF_TABLE) : 0;
     return table > ROUTER_TABLE_BASE && table <= ROUTER_TABLE_BASE + ROUTER_NUMBER_MAX
                ? (uint16_t)(table - ROUTER_TABLE_BASE)
                : 0;
+}
+
+/* 0: it is no router's VRF. */
+static uint16_t number_of(const struct netif *l)
+{
+    return l != NULL && l->kind == LINK_VRF ? number_of_table(netif_uint(l, NA_VRF_TABLE)) : 0;
 }
 
 static bool ids_of(const struct netif *vrf, struct router_ids *ret)
@@ -60,6 +65,12 @@ static void mark_taken(const struct netstate *s, bool taken[ROUTER_NUMBER_MAX + 
 {
     for (size_t i = 0; i < s->links.n; i++)
         taken[number_of(&s->links.v[i])] = true;
+    for (size_t i = 0; i < s->rules.n; i++)
+        taken[number_of_table(s->rules.v[i].table)] = true;
+    for (const struct netroute *x = s->routes.v; x < VEC_END(&s->routes); x++)
+        taken[number_of_table(x->table)] |= x->proto != NET_PROTO;
+    for (const struct netdiscard *x = s->discards.v; x < VEC_END(&s->discards); x++)
+        taken[number_of_table(x->table)] |= x->proto != NET_PROTO;
 }
 
 /* The search starts at a place that follows from the id: so a router nearly always has one number

@@ -54,12 +54,18 @@ static struct prefix address_on_host(const struct exit_site *s, uint8_t family)
     return p;
 }
 
-bool exit_is_address_on_host(const struct ip *ip)
+struct prefix exit_addresses_on_host(uint8_t family)
 {
     struct prefix all = address_on_host(
-        &(struct exit_site){.ids = &(struct router_ids){.number = 0}}, ip->family);
+        &(struct exit_site){.ids = &(struct router_ids){.number = 0}}, family);
     all.len -= 13;
     _Static_assert(ROUTER_NUMBER_MAX == (1 << 13) - 1, "the bits of a router's number");
+    return all;
+}
+
+bool exit_is_address_on_host(const struct ip *ip)
+{
+    const struct prefix all = exit_addresses_on_host(ip->family);
     return prefix_contains(&all, ip);
 }
 

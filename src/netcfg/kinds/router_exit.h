@@ -27,6 +27,7 @@ struct mac exit_link_mac(
 struct ip exit_probe_address(void);
 /* Whether a router with `exit: host` may have this address towards its host. */
 bool exit_is_address_on_host(const struct ip *ip);
+struct prefix exit_addresses_on_host(uint8_t family); /* all of them */
 /* Whether this node's kernel has the addresses of the router's exit. */
 bool netstate_exit_is_active(const struct netstate *s, const object_id *router);
 /* Which of the exit nodes is active according to this node's kernel; -1: none. */

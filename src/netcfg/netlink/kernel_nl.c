@@ -183,7 +183,7 @@ int kernel_nl_open(struct kernel **ret_kernel, struct err *e)
         .macs = kernel_nl_macs,
         .neighbours = kernel_nl_neighbours,
         .dependents = kernel_nl_dependents,
-        .unread_routes = kernel_nl_unread_routes,
+        .routes = kernel_nl_routes,
         .counters = kernel_nl_counters,
     };
     static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "take_uint reads little-endian");

@@ -426,7 +426,7 @@ void kernel_nl_probe(struct kernel_nl *k);
 int kernel_nl_counters(struct kernel *base, uint32_t of, struct link_counters *ret, struct err *e);
 int kernel_nl_dependents(
     struct kernel *base, const struct netif *l, struct link_dependents *ret, struct err *e);
-int kernel_nl_unread_routes(struct kernel *base, struct netroute *places, size_t n, struct err *e);
+int kernel_nl_routes(struct kernel *base, route_visitor *visit, void *ctx, struct err *e);
 int kernel_nl_hardware(
     struct kernel *base, const struct netif *l, struct nic_hardware *ret, struct err *e);
 /* Fills a result from an errno (positive) and the kernel's own text (may be empty). */

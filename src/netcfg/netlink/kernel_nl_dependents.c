@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "netcfg/host/hostrows.h"
+#include "netcfg/host/routing.h"
 #include "netcfg/netlink/kernel_nl_row.h"
 
 struct search {
@@ -132,44 +133,47 @@ int kernel_nl_dependents(
     return r;
 }
 
-struct places {
-    struct netroute *v;
-    size_t n;
+struct route_visit {
+    const struct kernel_cache *cache;
+    route_visitor *visit;
+    void *ctx;
 };
 
-static void note_place(void *ctx, struct nlmsghdr *h)
+static void visit_route(void *ctx, struct nlmsghdr *h)
 {
-    const struct places *l = ctx;
+    const struct route_visit *v = ctx;
+    const struct rtmsg *rt = nlmsg_data(h);
     struct nlattr *tb[RTA_MAX + 1];
     uint64_t u;
-    if (h->nlmsg_type != RTM_NEWROUTE ||
-        nlmsg_parse(h, sizeof(struct rtmsg), tb, RTA_MAX, NULL) < 0)
+    if (h->nlmsg_type != RTM_NEWROUTE || nlmsg_parse(h, sizeof(*rt), tb, RTA_MAX, NULL) < 0 ||
+        rt->rtm_flags & RTM_F_CLONED)
         return;
-    const struct rtmsg *rt = nlmsg_data(h);
-    if (route_protocol_is_read(rt->rtm_protocol) || rt->rtm_flags & RTM_F_CLONED || rt->rtm_tos ||
-        rt->rtm_src_len)
-        return;
-    struct netroute key = {.dst = {{.family = rt->rtm_family == AF_INET ? 4 : 6}, rt->rtm_dst_len}};
-    (void)take_ip(tb[RTA_DST], &key.dst.ip);
-    key.table = take_uint(tb[RTA_TABLE], 4, &u) ? (uint32_t)u : rt->rtm_table;
-    key.metric = take_uint(tb[RTA_PRIORITY], 4, &u) ? (uint32_t)u : 0;
-    struct netroute *found = bsearch(&key, l->v, l->n, sizeof(key), netroute_place_cmp);
-    if (found != NULL)
-        found->proto = rt->rtm_protocol;
+    struct listed_route r = {
+        .dst = {{.family = rt->rtm_family == AF_INET ? 4 : 6}, rt->rtm_dst_len},
+        .table = take_uint(tb[RTA_TABLE], 4, &u) ? (uint32_t)u : rt->rtm_table,
+        .proto = rt->rtm_protocol,
+        .type = rt->rtm_type,
+        .is_selective = rt->rtm_tos != 0 || rt->rtm_src_len != 0,
+        .is_unread = !route_protocol_is_read(rt->rtm_protocol)};
+    (void)take_ip(tb[RTA_DST], &r.dst.ip);
+    (void)take_ip(tb[RTA_GATEWAY], &r.via);
+    r.metric = take_uint(tb[RTA_PRIORITY], 4, &u) ? (uint32_t)u : 0;
+    if (take_uint(tb[RTA_OIF], 4, &u))
+        (void)kernel_cache_name(v->cache, (uint32_t)u, r.link);
+    v->visit(v->ctx, &r);
 }
 
-int kernel_nl_unread_routes(struct kernel *base, struct netroute *places, size_t n, struct err *e)
+int kernel_nl_routes(struct kernel *base, route_visitor *visit, void *ctx, struct err *e)
 {
-    for (size_t i = 0; i < n; i++) {
-        uint8_t family = places[i].dst.ip.family;
-        if (i > 0 && places[i - 1].dst.ip.family == family)
-            continue;
+    struct kernel_nl *k = (struct kernel_nl *)base;
+    const uint8_t families[] = {AF_INET, AF_INET6};
+    int r = 0;
+    for (size_t i = 0; i < (k->features.has[KF_IPV6] ? 2 : 1) && (r == 0 || r == -ERR_BUSY); i++) {
         struct nl_msg *m = message_new(RTM_GETROUTE, 0);
-        struct rtmsg rt = {.rtm_family = family == 4 ? AF_INET : AF_INET6};
+        struct rtmsg rt = {.rtm_family = families[i]};
         nlmsg_append(m, &rt, sizeof(rt), NLMSG_ALIGNTO);
-        int r = dump_ask((struct kernel_nl *)base, m, note_place, &(struct places){places, n}, e);
-        if (r < 0 && r != -ERR_BUSY)
-            return r;
+        int its = dump_ask(k, m, visit_route, &(struct route_visit){&k->cache, visit, ctx}, e);
+        r = its < 0 ? its : r;
     }
-    return 0;
+    return r;
 }

@@ -23,7 +23,9 @@ static void vrf_rule_plan_add(struct planner *p, const void *want, const void *h
     const struct netvrf_rule *x = want;
     if (x != NULL && (have == NULL || !vrf_rule_same(want, have)))
         plan_add(p->out, KOP_VRF_RULE_ADD, &x->owner,
-            "the host's IPv%u addresses would shadow those of tenants", x->family)
+            have != NULL ? "the IPv%u policy rules with priority 0 are out of order"
+                         : "the host's IPv%u addresses would shadow those of tenants",
+            x->family)
             ->vrf_rule = *x;
 }
 

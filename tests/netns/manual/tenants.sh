@@ -53,7 +53,7 @@ tenants_underlay() {
 tenants_first() { # what tenants.md builds, without its forward
     [ ! -e /run/netns/pg ] || return 0
     tenants_underlay && must apply --yes --timeout 5m -f - <<'END' && tenants_guests
-- {kind: router, name: acme, nodes: all, spec: {exit: host, host_networks: block}}
+- {kind: router, name: acme, nodes: all, spec: {exit: host}}
 - {kind: overlay, name: web, nodes: all, spec: {vlan: fabric, router: acme, subnet: [10.1.0.0/24, "fd00:1::/64"]}}
 - {kind: overlay, name: db, nodes: all, spec: {vlan: fabric, router: acme, subnet: 10.1.2.0/24}}
 - {kind: firewall, name: postgres, spec: {in: [{tcp: 5432, from: web}]}}

@@ -109,6 +109,28 @@ static void forwarding_goes_with_the_last_router(void **state)
     world_close(&w);
 }
 
+static uint64_t table_of_red(struct world *w)
+{
+    world_render(w);
+    return netif_uint(netstate_link(&w->desired, "red"), NA_VRF_TABLE);
+}
+
+static void a_table_of_another_program_is_not_taken(void **state)
+{
+    (void)state;
+    struct world w;
+    world_open(&w, HOST);
+    world_add(&w, KIND_ROUTER, "red", "all", "{}");
+    const uint32_t first = (uint32_t)table_of_red(&w);
+    VEC_PUSH(&w.actual.rules, ((struct netrule){.family = 4, .priority = 9, .table = first}));
+    VEC_PUSH(&w.actual.routes,
+        ((struct netroute){.link = "eth0", .dst.ip.family = 4, .table = first + 1, .proto = 3}));
+    VEC_PUSH(&w.actual.discards,
+        ((struct netdiscard){.dst.ip.family = 4, .table = first + 2, .proto = 3}));
+    assert_int_equal(table_of_red(&w), first + 3);
+    world_close(&w);
+}
+
 static void deleting_the_last_router_is_no_drift(void **state)
 {
     (void)state;
@@ -265,6 +287,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(forwarding_goes_with_the_last_router),
+        cmocka_unit_test(a_table_of_another_program_is_not_taken),
         cmocka_unit_test(deleting_the_last_router_is_no_drift),
         cmocka_unit_test(forwarding_that_was_on_is_left_alone),
         cmocka_unit_test(forwarding_that_another_program_turns_on_stays),

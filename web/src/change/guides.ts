@@ -39,7 +39,7 @@ export const TENANT_GUIDE: Guide = {
     {
       kind: "router",
       name: "tenant1",
-      spec: () => ({ exit: "host", host_networks: "block" }),
+      spec: () => ({ exit: "host" }),
       explanation:
         "Name the tenant. With the exit “host”, its guests reach the outside through their own node, with NAT.",
     },

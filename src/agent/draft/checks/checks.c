@@ -95,6 +95,7 @@ static const struct {
     {CHECK_PLAN, .with_plan = fit_check},
     {CHECK_PLAN, .with_plan = kernel_limits_check},
     {CHECK_PLAN, .with_plan = next_hops_check},
+    {CHECK_PLAN, .with_plan = routed_subnets_check},
     {CHECK_PLAN, underlay_vlans_check},
     {CHECK_PREVIEW, .with_plan = subnets_warn},
 };

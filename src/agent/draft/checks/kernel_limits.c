@@ -6,6 +6,7 @@
 #include "agent/converge/converge.h"
 #include "agent/draft/checks/checks.h"
 #include "base/mem.h"
+#include "netcfg/host/routing.h"
 #include "netcfg/validate/validate_plan.h"
 
 enum { REFUSALS_MAX = 8 };
@@ -43,20 +44,33 @@ static void refuse(void *ctx, const object_id *cause, const struct err *e)
         err_at(added, "/docs/%zu", r->d->doc_of_op[op < c->ops_n ? op : 0]);
 }
 
+struct places {
+    struct netroute *v; /* sorted by netroute_place_cmp */
+    size_t n, cap;
+};
+
+static void note_daemon_route(void *ctx, const struct listed_route *r)
+{
+    const struct places *l = ctx;
+    if (!r->is_unread || r->is_selective)
+        return;
+    const struct netroute key = {.dst = r->dst, .table = r->table, .metric = r->metric};
+    struct netroute *found = bsearch(&key, l->v, l->n, sizeof(key), netroute_place_cmp);
+    if (found)
+        found->proto = r->proto;
+}
+
 static void check_daemon_routes(struct kernel *k, const struct plan_check *c)
 {
-    struct {
-        struct netroute *v;
-        size_t n, cap;
-    } places = {0};
+    struct places places = {0};
     struct netroute place;
-    for (size_t i = 0; k->ops->unread_routes && i < c->plan->n; i++)
+    for (size_t i = 0; k->ops->routes && i < c->plan->n; i++)
         if (added_route_place(&c->plan->v[i], &place))
             VEC_PUSH(&places, place);
     if (places.n == 0)
         return;
     qsort(places.v, places.n, sizeof(place), netroute_place_cmp);
-    (void)k->ops->unread_routes(k, places.v, places.n, NULL);
+    (void)k->ops->routes(k, note_daemon_route, &places, NULL);
     for (size_t i = 0; i < places.n; i++)
         if (places.v[i].proto != NET_PROTO)
             refuse_taken_place(

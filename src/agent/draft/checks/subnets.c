@@ -5,12 +5,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/health/routed_subnets.h"
 #include "api/method.h"
 #include "base/mem.h"
-#include "intent/kinds/pools.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/router.h"
 #include "intent/words.h"
-#include "schema/hop.h"
+#include "schema/action.h"
 
 enum { OVERLAPS_MAX = 5 }; /* reported at once */
 
@@ -151,41 +152,83 @@ static bool is_tenants(const struct draft *d, const struct netaddr *a)
     return o && (o->kind == KIND_ROUTER || overlay_is_routed(o));
 }
 
-/* The most specific route that loses destinations to this subnet, except for default routes. */
-static const struct netroute *shadowed_route(const struct netstate *host, const struct subnet *s)
+/* The routes and rules that the plan leaves. Those that it adds to the subnet are reported later.
+ */
+static void routing_apply(struct routing *r, const struct plan *plan)
 {
-    enum { LENGTH_MIN = 7 }; /* VPNs split the default route into shorter ones */
-    const struct netroute *best = NULL;
-    for (const struct netroute *r = host->routes.v; r < VEC_END(&host->routes); r++)
-        if (r->table == TABLE_MAIN && r->dst.len >= (best ? best->dst.len + 1 : LENGTH_MIN) &&
-            r->dst.len <= s->net.len && prefix_contains(&r->dst, &s->net.ip) &&
-            strcmp(r->link, s->address->link) != 0)
-            best = r;
-    return best;
-}
-
-/* An operator who chooses a part of a routed network knows whether it is in use; kar does not. */
-static void shadowed_routes_find(const char *node, const struct draft *d,
-    const struct netstate *host, const struct subnets *l, struct errs *ret)
-{
-    char net[PREFIX_TEXT], dst[PREFIX_TEXT];
-    for (const struct subnet *s = l->v; s < VEC_END(l) && ret->n < OVERLAPS_MAX; s++) {
-        const struct object *o = s->relevant ? intent_get(d->after, &s->address->owner) : NULL;
-        const struct netroute *r = o && subnet_is_auto(o) ? shadowed_route(host, s) : NULL;
-        if (r)
-            err_set(errs_add(ret), ERR_ADDRESS_TAKEN,
-                what("subnet %s of %s hides a route of %s", prefix_format(&s->net, net),
-                    TITLE_OF(o), node),
-                why("%s routes %s through %s, and will no longer reach hosts of this subnet there",
-                    node, prefix_format(&r->dst, dst), r->link),
-                fix("if such hosts exist, give the %s another subnet, and set the cluster's "
-                    "subnet_pool to an unused network",
-                    schema_kinds[o->kind].name));
+    for (const struct kop *op = plan->v; op < VEC_END(plan); op++) {
+        size_t n = 0;
+        if (op->type == KOP_RULE_ADD)
+            routing_add_rule(r, &op->rule);
+        if (op->type != KOP_ROUTE_DELETE)
+            continue;
+        for (const struct listed_route *x = r->routes.v; x < VEC_END(&r->routes); x++)
+            if (prefix_cmp(&x->dst, &op->route.dst) != 0 || x->table != op->route.table ||
+                x->metric != op->route.metric)
+                r->routes.v[n++] = *x;
+        r->routes.n = n;
     }
 }
 
-/* Adds a warning to the notes of d->node for each overlap that the plan creates, also of an
- * automatic subnet with a route. It needs no consent. `host` is the state of all links, also where
+/* Whether the operation gives the host its first address in the subnet of a switch or overlay. */
+static bool adds_subnet(const struct draft *d, const struct netstate *host, const struct kop *op)
+{
+    const struct object *o = op->type == KOP_ADDR_ADD ? intent_get(d->after, &op->addr.owner)
+                                                      : NULL;
+    struct prefix subnet;
+    if (!o || !(o->kind == KIND_OVERLAY ? !overlay_is_routed(o) : switch_has_subnet(o)) ||
+        !overlay_subnet(o, op->addr.prefix.ip.family, &subnet) ||
+        !prefix_same_subnet(&subnet, &op->addr.prefix))
+        return false;
+    for (const struct netaddr *x = host->addrs.v; x < VEC_END(&host->addrs); x++)
+        if (prefix_same_subnet(&x->prefix, &subnet) && routes_in_main_table(host, x->link))
+            return false;
+    return true;
+}
+
+static void refuse_routed(
+    const struct agent *a, struct draft *d, const struct routing *r, const struct netaddr *address)
+{
+    const struct route_conflict c = route_conflict_find(r, &address->prefix, address->link);
+    for (size_t i = 0; c.type >= ROUTE_CONFLICT_COVERED && i < d->change->ops_n; i++) {
+        const struct object *o = d->change->ops[i].object;
+        if (!ID_EQ(&o->id, &address->owner))
+            continue;
+        struct err *e = errs_add(&d->errs);
+        route_conflict_explain(&c, &address->prefix, TITLE_OF(o), o->name, a->node, e);
+        if (c.type == ROUTE_CONFLICT_COVERED)
+            e->fix = *offer(fix("use another subnet, or force the change if no machine behind that "
+                                "route has an address in this one"),
+                action_repeat("force"));
+        if (d->doc_of_op)
+            err_at(e, "/docs/%zu/spec/subnet", d->doc_of_op[i]);
+    }
+}
+
+/* Refuses a new subnet that the host routes elsewhere, unless the change is forced. */
+void routed_subnets_check(struct agent *a, struct draft *d, struct draft_plan *p)
+{
+    struct {
+        struct prefix *v;
+        size_t n, cap;
+    } subnets = {0};
+    struct routing r;
+    for (size_t i = 0; !d->forced && i < p->plan->n; i++)
+        if (adds_subnet(d, p->host, &p->plan->v[i]))
+            VEC_PUSH(&subnets, prefix_network(&p->plan->v[i].addr.prefix));
+    if (subnets.n == 0)
+        return;
+    (void)routing_read(a, p->host, subnets.v, subnets.n, &r); /* a part of them is of use too */
+    routing_apply(&r, p->plan);
+    for (size_t i = 0; i < p->plan->n && d->errs.n < OVERLAPS_MAX; i++)
+        if (adds_subnet(d, p->host, &p->plan->v[i]))
+            refuse_routed(a, d, &r, &p->plan->v[i].addr);
+    routing_done(&r);
+    free(subnets.v);
+}
+
+/* Adds a warning to the notes of d->node for each overlap that the plan creates. It needs no
+ * consent. `host` is the state of all links, also where
  * the plan covers only some. */
 void subnets_warn(struct agent *a, struct draft *d, struct draft_plan *p)
 {
@@ -196,7 +239,6 @@ void subnets_warn(struct agent *a, struct draft *d, struct draft_plan *p)
     for (size_t i = 0; i < p->plan->n; i++)
         if (p->plan->v[i].type == KOP_ADDR_ADD && !is_tenants(d, &p->plan->v[i].addr))
             subnet_add(&l, p->host, &p->plan->v[i].addr, is_new(&p->plan->v[i].addr, p->host, &x));
-    shadowed_routes_find(a->node, d, p->host, &l, &found);
     for (size_t i = 0; l.n > 0 && i < p->host->addrs.n; i++) {
         const struct netaddr *kept = &p->host->addrs.v[i];
         if (!map_get(&x.removed, &i, sizeof(i)) && !map_get_str(&x.left, kept->link) &&

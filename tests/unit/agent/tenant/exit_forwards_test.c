@@ -3,6 +3,7 @@
 
 #include "agent/converge/converge.h"
 #include "agent/state.h"
+#include "agent/status/peer_status.h"
 #include "agent_cluster.h"
 #include "intent/kinds/guest_port.h"
 #include "netcfg/nftables/part_exit.h"
@@ -338,17 +339,69 @@ static void test_a_later_overlay_warns_of_a_target_that_it_reserves(void **state
     expect_warning("TCP port 81 of acme (to 10.2.0.255)");
 }
 
-static void test_a_new_exit_warns_of_the_host_networks(void **state)
+#define ROUTER(name, spec) "{'kind':'router','name':'" name "','spec':{" spec "}}"
+
+static const char *access_of(const char *router)
+{
+    const char *text = value_get_text(object(KIND_ROUTER, router)->spec, "host_networks");
+    return text ? text : "unset";
+}
+
+static void test_a_new_router_blocks_the_host_networks(void **state)
 {
     (void)state;
-    apply("{'kind':'router','name':'a','spec':{'exit':'host','host_networks':'allow'}},"
-          "{'kind':'router','name':'b','spec':{'exit':'host','host_networks':'block'}},"
-          "{'kind':'router','name':'c'}," SET("router", "acme", "'spec':{'dns':'203.0.113.9'}"));
-    assert_null(strstr(warnings, "host-networks"));
-    apply("{'kind':'router','name':'d','spec':{'exit':'host'}}");
-    expect_warning("guests of d can");
-    apply(SET("router", "c", "'spec':{'exit':'host'}"));
-    expect_warning("guests of c can");
+    assert_string_equal(access_of("acme"), "block");
+    apply(ROUTER("acme", "'exit':'host'"));
+    assert_string_equal(access_of("acme"), "block");
+    apply(SET("router", "acme", "'spec':{'host_networks':'allow'}"));
+    apply(ROUTER("acme", "'exit':'host'"));
+    assert_string_equal(access_of("acme"), "allow");
+    apply(SET("router", "acme", "'spec':{'host_networks':null}"));
+    assert_string_equal(access_of("acme"), "block");
+}
+
+static void hear_level(int level)
+{
+    struct value *v = value_map();
+    struct buf b = BUF_INIT;
+    value_set_int(v, "level", level);
+    value_to_msgpack(v, &b);
+    agent_fact_heard(c.node[0].t.agent,
+        &(struct gossip_action){.member = c.node[1].t.agent->identity.self, .bytes = b});
+    value_free(v);
+    buf_done(&b);
+}
+
+static bool doctor_says(const char *text)
+{
+    struct buf json = BUF_INIT;
+    value_to_json(does(0, "doctor", "{}"), 0, &json);
+    bool says = strstr(buf_cstr(&json), text) != NULL;
+    buf_done(&json);
+    return says;
+}
+
+static void test_a_router_without_the_field_stays_open(void **state)
+{
+    (void)state;
+    hear_level(LEVEL_0_3);
+    apply(ROUTER("old", "'exit':'host'") "," ROUTER("inner", ""));
+    hear_level(LEVEL_0_6);
+    apply(ROUTER("old", "'exit':'host','dns':'203.0.113.9'"));
+    apply(SET("router", "old", "'spec':{'dns':null}"));
+    assert_string_equal(access_of("old"), "unset");
+    assert_true(doctor_says("karctl router set old --host-networks block"));
+    assert_false(doctor_says("router set inner"));
+
+    apply(SET("router", "old", "'spec':{'host_networks':'block'}"));
+    assert_false(doctor_says("router set old"));
+    const struct value *last = does(0, "history.list", "{'limit':1,'kind':'router'}");
+    does(0, "change.undo", what("{'yes':true,'change':'%s'}", text_at(last, "changes/0/change")));
+    assert_string_equal(access_of("old"), "unset");
+
+    assert_string_equal(access_of("inner"), "unset");
+    apply(SET("router", "inner", "'spec':{'exit':'host'}"));
+    assert_string_equal(access_of("inner"), "block");
 }
 
 /* --- load balancers --- */
@@ -545,7 +598,8 @@ int main(void)
         TENANT(test_of_two_concurrent_ranges_one_is_rendered),
         TENANT(test_a_plan_names_only_the_ports_that_change),
         TENANT(test_a_later_overlay_warns_of_a_target_that_it_reserves),
-        TENANT(test_a_new_exit_warns_of_the_host_networks),
+        TENANT(test_a_new_router_blocks_the_host_networks),
+        TENANT(test_a_router_without_the_field_stays_open),
         TENANT(test_no_port_gets_the_address_of_a_balancer),
         TENANT(test_one_change_creates_a_balancer_and_its_network),
         TENANT(test_a_balancer_takes_no_address_of_an_unreachable_node),
