@@ -87,13 +87,13 @@ const char *err_text_format(struct err_text *t, const char *fmt, ...)
 
 struct fix *fix_format(struct fix *f, const char *fmt, ...)
 {
-    struct err_text t;
+    char text[ERR_FIX_MAX];
     va_list ap;
     va_start(ap, fmt);
-    vsnprintf(t.s, sizeof(t.s), fmt, ap);
+    vsnprintf(text, sizeof(text), fmt, ap);
     va_end(ap);
-    err_trim(t.s, sizeof(t.s));
-    err_copy(f->text, sizeof(f->text), t.s);
+    err_trim(text, sizeof(text));
+    err_copy(f->text, sizeof(f->text), text);
     f->advice_n = (unsigned)strlen(f->text);
     f->actions[0] = 0;
     return f;

@@ -96,6 +96,7 @@ enum err_code {
 
 enum {
     ERR_TEXT_MAX = 384,
+    ERR_FIX_MAX = 1536, /* a fix may be a script, such as the rules for two firewalls */
     ERR_AT_MAX = 160,
     ERR_ACTIONS_MAX = 640,
     ERR_NODE_MAX = 64,
@@ -104,7 +105,7 @@ enum {
 
 /* What to do: advice in words, and the actions that carry it out (schema/action.h). */
 struct fix {
-    char text[ERR_TEXT_MAX];       /* the advice, then the actions as commands; may be empty */
+    char text[ERR_FIX_MAX];        /* the advice, then the actions as commands; may be empty */
     unsigned advice_n;             /* the bytes of `text` that are advice */
     char actions[ERR_ACTIONS_MAX]; /* a JSON list; empty: none */
 };

@@ -220,7 +220,7 @@ static void write_commands(struct fix *f, const struct value *list)
         struct buf part = BUF_INIT;
         buf_printf(&part, "%s%s %s", n ? "; " : "",
             writes ? verb : "see:", value_get_text(described, "command"));
-        if (n + part.n < sizeof(f->text) && utf8_printable(buf_cstr(&part), part.n)) {
+        if (n + part.n < ERR_TEXT_MAX && utf8_printable(buf_cstr(&part), part.n)) {
             memcpy(f->text + n, part.p, part.n);
             n += part.n;
             alternative |= writes;
