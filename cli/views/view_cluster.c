@@ -22,6 +22,7 @@ static void remark_token(struct screen *s, const struct value *result)
 
     screen_printf(s, "%s, valid until %s\non the new node: karctl join TOKEN\n",
         uses > 1 ? what("%lld uses", uses) : "single-use", until ? until : "?");
+    warnings_print(s, value_get(result, "warnings"));
 }
 
 const struct view view_token = {.print = print_token, .remark = remark_token};

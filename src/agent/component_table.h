@@ -44,6 +44,7 @@
     X(nic_watch, struct map) \
     X(object_states, void) \
     X(frontier, struct frontier) \
+    X(blocked_ports, struct blocked_ports) \
     X(host_rules, struct host_rules) \
     X(host_firewall, struct host_firewall) \
     X(boot, struct boot) \

@@ -8,6 +8,9 @@
  * lacking (the error is the answer). Whatever else arrives, of whatever length, is not an answer:
  * it has not got the body.
  *
+ * With `asks_hop`, each repeated request is accompanied by one for the next hop's link-layer
+ * address. All questions share the sockets for that.
+ *
  * A health check has the same life cycle, with the socket of service_check_linux.h. */
 #include "kard/echo_uv.h"
 
@@ -22,6 +25,8 @@
 
 #include "base/crypto.h"
 #include "base/mem.h"
+#include "base/name.h"
+#include "kard/probe_linux.h"
 #include "kard/service_check_linux.h"
 #include "kard/transport_stream_uv.h"
 
@@ -36,6 +41,7 @@ struct question {
     int fd;
     unsigned sent, requests;
     struct service_exchange service;
+    struct probe_route route; /* to the next hop, which is `via`; once that has been asked */
     time_ms began;
     int64_t sent_ns[ECHO_REQUESTS];
     uint8_t body[BODY_BYTES];
@@ -51,7 +57,48 @@ struct echo_uv {
     echo_answer_fn answer;
     void *answer_ctx;
     struct question *questions;
+    struct probe_linux neighbours;
 };
+
+/* --- the next hop ----------------------------------------------------------------------------- */
+
+static void solicit_hop(struct question *q)
+{
+    const struct probe_wire *wire = &q->owner->neighbours.wire;
+    const struct echo_ask *ask = &q->ask;
+    struct probe_route *r = &q->route;
+    if (!wire->route(wire->ctx, ask->from.family ? &ask->from : NULL, &ask->to, r))
+        return;
+    if (ask->link[0] && strcmp(ask->link, r->link) != 0) { /* the request is bound to its link */
+        ifname_copy(r->link, ask->link);
+        r->via.family = 0;
+    }
+    if (!r->via.family)
+        r->via = ask->to;
+    if (wire->solicit(wire->ctx, r->link, &r->source, &r->via))
+        q->answer.hop = HOP_SILENT;
+}
+
+static void receive_hops(struct echo_uv *e)
+{
+    enum { REPLIES_MAX = 4 * ECHO_ASKED_MAX };
+    const struct probe_wire *wire = &e->neighbours.wire;
+    char link[IFNAME_BYTES];
+    struct ip ip;
+    for (int i = 0; i < REPLIES_MAX && wire->receive(wire->ctx, link, &ip); i++)
+        for (struct question *q = e->questions; q; q = q->next)
+            if (q->answer.hop == HOP_SILENT && ip_cmp(&q->route.via, &ip) == 0 &&
+                strcmp(q->route.link, link) == 0)
+                q->answer.hop = ip_cmp(&ip, &q->ask.to) == 0 ? HOP_TARGET : HOP_GATEWAY;
+}
+
+static void close_hops_if_idle(struct echo_uv *e)
+{
+    for (const struct question *q = e->questions; q; q = q->next)
+        if (q->ask.asks_hop)
+            return;
+    e->neighbours.wire.close(e->neighbours.wire.ctx);
+}
 
 /* --- the end of a question -------------------------------------------------------------------- */
 
@@ -62,6 +109,8 @@ static void question_free(struct question *q)
             *at = q->next;
             break;
         }
+    if (q->ask.asks_hop)
+        close_hops_if_idle(q->owner);
     buf_done(&q->service.request);
     free(q);
 }
@@ -171,10 +220,15 @@ static void on_timer(uv_timer_t *t)
     struct question *q = t->data;
     if (q->fd >= 0) /* after a pause of the process timers run before sockets are read */
         on_readable(&q->poll, 0, UV_READABLE);
-    if (q->fd < 0 || q->over || q->ask.once || q->sent >= q->requests)
+    if (q->answer.hop == HOP_SILENT)
+        receive_hops(q->owner);
+    if (q->fd < 0 || q->over || q->ask.once || q->sent >= q->requests) {
         question_answer(q);
-    else
-        send_request(q);
+        return;
+    }
+    send_request(q);
+    if (q->ask.asks_hop && q->answer.hop <= HOP_SILENT)
+        solicit_hop(q);
 }
 
 /* --- a question ------------------------------------------------------------------------------- */
@@ -317,6 +371,7 @@ struct echo_uv *echo_uv_new(void)
 {
     struct echo_uv *e = MEM_NEW(struct echo_uv);
     e->echo = (struct echo){.ctx = e, .start = start, .check = check};
+    probe_linux_init(&e->neighbours);
     return e;
 }
 

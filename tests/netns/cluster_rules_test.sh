@@ -375,7 +375,7 @@ rules_presence() {
     ip link set eth1-3 nomaster
     refused host 1 "error: n3 (198.51.100.3) does not answer n2 (198.51.100.2) through eth1
 why: overlay third would carry no traffic between these nodes
-fix: check the cable, trunk and VLAN tag between eth1 on n2 and eth1 on n3; override this check if a firewall drops pings
+fix: check the cable, trunk and VLAN tag between eth1 on n2 and eth1 on n3
      repeat with --force" \
         overlay create third --endpoint node=n2 --endpoint node=n3 --underlay eth1 --yes
     ip link set eth1-3 master eth1
@@ -580,7 +580,7 @@ see: karctl vlan show storage" \
     ip link set eth1-3 nomaster
     refused host 2 "error: n3 (10.0.110.3) does not answer n1 (10.0.110.1) through storage
 why: overlay third would carry no traffic between these nodes
-fix: check the cable, trunk and VLAN tag between storage on n1 and storage on n3; override this check if a firewall drops pings
+fix: check the cable, trunk and VLAN tag between storage on n1 and storage on n3
      repeat with --force" \
         overlay create third --endpoint node=n1,vlan=storage --endpoint node=n3,vlan=storage
     ip link set eth1-3 master eth1

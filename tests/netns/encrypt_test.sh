@@ -117,8 +117,8 @@ ip -n n1 -batch - <<<"route delete $a2/128 dev eth1"$'\n'"neighbour delete $a2 d
 check_none "the tunnels go with the interface" ip -n n1 -o link show type vxlan
 
 step "a restart before any peer answers, with the port blocked"
-on n2 nft 'table inet fault { chain i { type filter hook input priority 0; udp dport 8749 drop; }
-    chain o { type filter hook output priority 0; udp dport 8749 drop; }; }'
+nft 'table bridge fault { chain c { type filter hook forward priority 0;
+    iifname "eth1-2" udp dport 8749 drop; oifname "eth1-2" udp dport 8749 drop; }; }'
 node_start 1
 node_ready 1
 check "the keys are known without any peer" "$(reaches_patiently red1 10.1.0.3)" yes
@@ -128,7 +128,7 @@ until_none "status names the port" lacks "UDP port 8749 is blocked" node 1 statu
 until_none "why names it" lacks "UDP port 8749 is blocked" node 1 why red1
 until_none "doctor names it" lacks "UDP port 8749 is blocked" node 1 doctor
 until_none "a metric counts it" eval "node 1 metrics | grep -q '^kar_tunnel_ends_without_handshake{name=\"red\".* 1$'"
-on n2 nft delete table inet fault
+nft delete table bridge fault
 carries "after the restart"
 until_none "show has the handshake" lacks "encrypted (handshake" node 1 overlay show red
 

@@ -144,8 +144,8 @@ static struct foreign_rules *read_rules(struct lab *l, uint64_t known)
     return r;
 }
 
-static enum truth passes(struct lab *l, const struct foreign_rules *r, const char *to, int port,
-    struct err_text *ret_remedy)
+static enum truth passes(
+    struct lab *l, const struct foreign_rules *r, const char *to, int port, struct fix *ret_remedy)
 {
     struct crossing c = {CROSS_TO_HOST, &l->s, {"lo"}, .protocol = IPPROTO_UDP,
         .dst.port = (uint16_t)port, .is_tunnel = true};
@@ -167,7 +167,7 @@ static void compare_packets(
     for (int i = 0; i < ADDRESSES * PORTS; i++) {
         const char *to = address(s->family, i / PORTS);
         int port = FIRST_PORT + i % PORTS;
-        enum truth t = passes(l, r, to, port, &(struct err_text){0});
+        enum truth t = passes(l, r, to, port, &(struct fix){.advice_n = 0});
         counts[t]++;
         if (t != TRUTH_MAYBE &&
             arrives(to, port, t == TRUTH_YES ? ARRIVES_MS : 0) != (t == TRUTH_YES))
@@ -213,7 +213,7 @@ static void iptables_legacy_agrees(void **state)
     compare(*state, "iptables-legacy-restore", "ip6tables-legacy-restore", write_iptables);
 }
 
-static enum truth passes_now(struct lab *l, struct err_text *ret_remedy)
+static enum truth passes_now(struct lab *l, struct fix *ret_remedy)
 {
     struct foreign_rules *r = read_rules(l, 0);
     enum truth t = passes(l, r, "127.0.0.1", FIRST_PORT, ret_remedy);
@@ -223,32 +223,33 @@ static enum truth passes_now(struct lab *l, struct err_text *ret_remedy)
 
 static void one_remedy_opens_every_firewall(void **state)
 {
-    struct err_text remedy;
+    struct fix remedy;
     sh("nft 'table inet t { chain c { type filter hook prerouting priority 0; drop; }; }'");
     sh("iptables-nft -t mangle -P INPUT DROP && iptables-legacy -A INPUT -j REJECT");
     assert_int_equal(passes_now(*state, &remedy), TRUTH_NO);
-    sh("%s", remedy.s);
+    sh("%s", remedy.text);
     assert_int_equal(passes_now(*state, &remedy), TRUTH_YES);
     assert_true(arrives("127.0.0.1", FIRST_PORT, ARRIVES_MS));
 }
 
 static void the_remedy_for_proxmox_is_a_host_rule(void **state)
 {
-    struct err_text remedy;
+    struct fix remedy;
     sh("for rule in '-N PVEFW-INPUT' '-N PVEFW-HOST-IN' '-A INPUT -j PVEFW-INPUT' "
        "'-A PVEFW-INPUT -j PVEFW-HOST-IN' '-A PVEFW-HOST-IN -j DROP'; do iptables-legacy $rule; "
        "done");
     assert_int_equal(passes_now(*state, &remedy), TRUTH_NO);
-    assert_string_equal(remedy.s, what("pvesh create /nodes/$(hostname -s)/firewall/rules --enable "
-                                       "1 --action ACCEPT --type in --proto udp --dport %d",
-                                      FIRST_PORT));
+    assert_string_equal(
+        remedy.text, what("pvesh create /nodes/$(hostname -s)/firewall/rules --enable "
+                          "1 --action ACCEPT --type in --proto udp --dport %d",
+                         FIRST_PORT));
     sh("iptables-legacy -I PVEFW-HOST-IN -p udp --dport %d -j RETURN", FIRST_PORT); /* its result */
     assert_int_equal(passes_now(*state, &remedy), TRUTH_YES);
 }
 
 static void a_large_set_is_opaque_and_a_dormant_table_ignored(void **state)
 {
-    struct err_text remedy;
+    struct fix remedy;
     sh("nft \"table ip t { chain c { type filter hook input priority 0; udp dport { $(seq -s, 2000 "
        "%d) } drop; }; }\"",
         2000 + FOREIGN_SET_MAX);

@@ -44,8 +44,8 @@ code=$?
 check "a gateway ($(cat "$LAB_DIR/out"))" "$code" 0
 stays 6 "a tunnel that works is active" "active" seen overlay blue n2
 
-# --- a firewall: pings pass, the tunnel's port does not --------------------------------------------
-drop() { nsenter --net=/run/netns/n3 nft -f - <<<"table inet t { chain c { type filter hook input priority 0; udp dport 4789 drop; }; }"; }
+# --- a firewall between the hosts: pings pass, the tunnel's port does not --------------------------
+drop() { nft 'table bridge t { chain c { type filter hook forward priority 0; oifname "eth1-3" udp dport 4789 drop; }; }'; }
 drop || exit 1
 until_is "a firewall that drops the tunnel's port is noticed where nothing comes" \
     "no-connectivity: n2 (198.51.100.2): no tunnel packets arrive" seen overlay blue n3
@@ -57,7 +57,7 @@ until_is "a mesh that has lost one of two ends is degraded" \
 node 3 status >"$LAB_DIR/out"
 check "status ends with 1" $? 1
 check_has "doctor names it, too" "$(node 3 doctor)" "no tunnel packets arrive"
-nsenter --net=/run/netns/n3 nft delete table inet t
+nft delete table bridge t
 until_is "it works again without the firewall" "active" seen overlay blue n3
 until_is "for both" "active" seen overlay blue n2
 

@@ -56,7 +56,9 @@ ufw_start() {
 ufw_reload() { on n1 ufw reload >/dev/null; }
 ufw_stop() { on n1 nft 'delete table ip filter; delete table ip6 filter'; }
 
+# The fix for these rules writes to /etc.
 docker_rules() { # variant of iptables
+    firewalls_unpack
     on n1 "iptables-$1-restore" <<'END'
 *filter
 :FORWARD DROP [0:0]
@@ -75,6 +77,12 @@ COMMIT
 END
 }
 
+# After a reboot: Docker's rules are new, and systemd runs the commands of its drop-in files.
+docker_reboots() { # variant of iptables
+    docker_rules "$1"
+    sed -n 's/^ExecStartPost=-//p' /etc/systemd/system/docker.service.d/*.conf | on n1 sh -e
+}
+
 # --- kar's fixes ---
 
 # The fixes of doctor for the findings that match a pattern.
@@ -85,19 +93,13 @@ fixes() { # pattern
 # While firewalld reloads, a temporary table drops everything.
 read_fix() { fix=$(fixes "$1") && fix=${fix%%$'\n'*} && [[ $fix != *firewalld_policy_drop* ]]; } # pattern
 offers() { wait_until read_fix "$1" && [ -n "$fix" ]; }                                          # pattern
-is_withdrawn() { ! offers "$1" || [ "$fix" != "$2" ]; }                                          # pattern, fix
 
-# A fix has a limited length, so a second one may follow it.
+# One round must be enough.
 run_fixes() { # pattern, the program that they must use
-    local fix round
+    local fix
     wait_until offers "$1"
     check_has "doctor has a fix for '$1'" "$fix" "$2"
-    for ((round = 0; round < ${fix_rounds:-2}; round++)); do
-        [ -n "$fix" ] || break
-        on n1 sh -c "$fix" >/dev/null
-        check "$fix" $? 0
-        sleep 2 # kard may have seen half of it
-        wait_until is_withdrawn "$1" "$fix"
-    done
+    on n1 sh -c "$fix" >/dev/null
+    check "$fix" $? 0
     until_none "'$1' is fixed" fixes "$1"
 }

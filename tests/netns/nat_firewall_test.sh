@@ -79,7 +79,7 @@ closed_by_default() { # the program of its fixes, a command that reloads it, the
     is_reported lan "DHCP, DNS"
     check "$scenario: no lease" "$(lease_tries=2 lease a || echo "status $?")" "status 1"
     check_none "$scenario: no way out" answering a 203.0.113.254,80
-    fix_rounds=4 run_fixes "blocks switch guests" "$1"
+    run_fixes "blocks switch guests" "$1"
     run_fixes "blocks switch lan" "$1"
     $2
     is_open
@@ -115,16 +115,30 @@ scenario_docker() {
     is_reported guests "NAT, forwards"
     check_none "docker: no way out" answering a 203.0.113.254,80
     check_none "docker: no forward" answering far 203.0.113.1,8080
-    run_fixes "blocks switch guests" "iptables-nft -I FORWARD"
+    run_fixes "blocks switch guests" "iptables-nft -I DOCKER-USER"
+    docker_reboots nft
     is_open
     check_has "a port that Docker publishes needs consent" \
         "$(node 1 switch add-forward guests --forward tcp=81,to=10.20.0.3 2>&1 </dev/null)" "a forward takes a port on which n1 listens"
-    with_bridged_calls "iptables-nft -I FORWARD"
+    with_bridged_calls "iptables-nft -I DOCKER-USER"
     iptables_reset
 }
 
-# The rules of libvirt's network "default" concern only its own bridge.
-scenario_libvirt() {
+# Each program has a table of its own, and both must accept the packets.
+scenario_two_programs() {
+    ufw_start
+    on n1 sh -c 'ufw --force reset && ufw allow in on eth0 && ufw --force enable' >/dev/null
+    docker_rules legacy
+    on n1 ip6tables-legacy-restore <<<$'*filter\n:FORWARD DROP [0:0]\n-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\nCOMMIT'
+    until_none "$scenario: one fix has both" lacks "ip6tables-legacy -I DOCKER-USER" fixes "blocks switch guests"
+    run_fixes "blocks switch guests" "ufw route allow"
+    run_fixes "blocks switch lan" "ufw allow"
+    is_open
+    ufw_stop
+    on n1 sh -c 'iptables-legacy -P FORWARD ACCEPT && ip6tables-legacy -P FORWARD ACCEPT && iptables-legacy -t nat -F'
+}
+
+libvirt_rules() {
     on n1 iptables-nft-restore <<'END'
 *filter
 -N LIBVIRT_FWI
@@ -150,8 +164,24 @@ COMMIT
 -A LIBVIRT_PRT -s 192.168.122.0/24 ! -d 192.168.122.0/24 -j MASQUERADE
 COMMIT
 END
+}
+
+# The rules of libvirt's network "default" concern only its own bridge.
+scenario_libvirt() {
+    libvirt_rules
     until_none "libvirt: doctor has read the rules" lacks "its rules block no router" node 1 doctor -o json
     is_open
+    firewalls_unpack
+    ip -n n1 -batch - <<<$'link add virbr0 up type bridge\naddress add 192.168.122.1/24 dev virbr0'
+    plug 1 domain virbr0
+    ip -n domain address add 192.168.122.2/24 dev eth0
+    serve domain 80
+    must 1 switch set guests --nat-interfaces virbr0 --no-wait
+    run_fixes "blocks switch guests: NAT" /etc/libvirt/hooks/network.d
+    libvirt_rules
+    on n1 /etc/libvirt/hooks/network.d/kar default started begin -
+    check "libvirt: its hook repeats the rule" "$(ask a 192.168.122.2 80)" "domain 192.168.122.1"
+    must 1 switch set guests --unset nat_interfaces
     iptables_reset
 }
 
@@ -167,7 +197,7 @@ scenario_ufw() {
     ufw_stop
 }
 
-[ $# -gt 0 ] || set -- libvirt docker nftables second_interface ufw firewalld
+[ $# -gt 0 ] || set -- libvirt docker nftables second_interface ufw two_programs firewalld
 for scenario; do "scenario_$scenario"; done
 check_none "the log" nodes_log_faults
 lab_end

@@ -77,7 +77,9 @@ static void on_answer(void *ctx, const struct echo_answer *answer)
     h->measured = h->told;
     h->rtt_us = answer->rtt_us;
     h->answers = answer->heard;
+    h->hop = answer->hop;
     h->ever_answered |= answer->heard;
+    h->mute_at = answer->heard ? 0 : h->mute_at;
 }
 
 const struct netif *far_host_route_link(const struct far_host *h)
@@ -113,7 +115,9 @@ void far_host_ping(struct far_host *h)
     if (h->ping || h->ping_at > now || all->pings >= PINGS_MAX)
         return;
     far_host_route(h);
-    h->ping = echo_begin(h->agent, &h->ask, on_answer, h);
+    struct echo_ask ask = h->ask;
+    ask.asks_hop = true;
+    h->ping = echo_begin(h->agent, &ask, on_answer, h);
     if (!h->ping)
         return;
     all->pings++;
@@ -128,6 +132,7 @@ static void on_measured(void *ctx, const struct echo_answer *answer)
     h->agent->tunnels->measurements--;
     h->rtt_us = answer->rtt_us;
     h->ever_answered |= answer->heard; /* the first ping may precede WireGuard's handshake */
+    h->mute_at = answer->heard ? 0 : agent_now(h->agent);
 }
 
 static time_ms measure_interval(const struct far_host *h)

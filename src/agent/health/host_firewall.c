@@ -8,7 +8,9 @@
 #include "agent/health/host_rules.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "intent/kinds/guest_network.h"
 #include "netcfg/foreign/remedy.h"
+#include "netcfg/foreign/router_services.h"
 #include "netcfg/state/link_title.h"
 #include "netcfg/state/vrf.h"
 
@@ -214,33 +216,44 @@ static bool host_firewall_work(struct agent *a)
 /* --- reporting -------------------------------------------------------------------------------- */
 
 /* The rules that may drop some TCP packet of the switch. */
-static void find_objections(const struct agent *a, const struct flow_key *k, struct objections *ret)
+static void find_objections(
+    const struct flow_site *site, const char *bridge, uint8_t family, struct objections *ret)
 {
-    const struct flow_site site = host_rules_site(a, converge_last_actual(a));
     const struct crossing_link link = {
-        k->bridge, true, .is_tenants = netstate_in_vrf(site.actual, k->bridge)};
-    crossing_check(site.rules,
-        &(struct crossing){CROSS_BRIDGED, site.actual, link, link, .family = k->family,
+        bridge, true, .is_tenants = netstate_in_vrf(site->actual, bridge)};
+    crossing_check(site->rules,
+        &(struct crossing){CROSS_BRIDGED, site->actual, link, link, .family = family,
             .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES},
         ret);
 }
 
-static const char *accept_rules(
-    const struct agent *a, const struct flow_key *k, struct err_text *ret)
+/* This fault hides the switch's others, so its fix also has their rules. */
+static struct fix *accept_rules(const struct agent *a, const struct flow *f, struct fix *ret)
 {
-    struct objections l = {0};
-    find_objections(a, k, &l);
+    const struct flow_site site = host_rules_site(a, converge_last_actual(a));
+    const struct object *o = intent_get(site.in, &f->owner);
+    struct objections l = {0}, others = {0};
+    find_objections(&site, f->key.bridge, f->key.family, &l);
+    bool was_certain = l.n > 0 && objections_worst(&l)->is_certain;
+    find_objections(&site, f->key.bridge, f->key.family == 4 ? 6 : 4, &others);
+    if (switch_has_subnet(o) || switch_has_service_link(o))
+        router_services_check(&site, o, &others, &(struct err_text){{0}});
+    for (size_t i = 0; i < l.n && !was_certain; i++)
+        l.v[i].is_certain = true; /* the counters have shown that one of them drops */
+    for (size_t i = 0; l.n > 0 && i < others.n; i++)
+        VEC_PUSH(&l, others.v[i]);
     if (!objections_remedy(&l, ret))
-        err_text_format(ret, "sysctl net.bridge.bridge-nf-call-%s=0, if no other program needs it",
-            k->family == 6 ? "ip6tables" : "iptables");
+        fix_format(ret, "sysctl net.bridge.bridge-nf-call-%s=0, if no other program needs it",
+            f->key.family == 6 ? "ip6tables" : "iptables");
     free(l.v);
-    return ret->s;
+    free(others.v);
+    return ret;
 }
 
 static void host_firewall_judge(struct agent *a)
 {
     const struct host_firewall *w = a->host_firewall;
-    struct err_text rules;
+    struct fix rules;
     struct err e;
     void *p;
     for (uint8_t family = 4; family <= 6; family += 2) { /* the first note of a switch counts */
@@ -254,7 +267,7 @@ static void host_firewall_judge(struct agent *a)
                     f->key.bridge),
                 why("br_netfilter sends bridged packets through the host's forward chains, which "
                     "drop all of them; Docker sets this up when it starts"),
-                fix("%s", accept_rules(a, &f->key, &rules)));
+                accept_rules(a, f, &rules));
             health_note(a, &f->owner, OBJ_NO_CONNECTIVITY, &e);
         }
     }
@@ -265,7 +278,7 @@ static void host_firewall_checks(const struct agent *a, struct checks *ret)
     static const char name[] = "bridge-netfilter";
     const struct host_firewall *w = a->host_firewall;
     const struct flow *partial = NULL;
-    struct err_text rules;
+    struct fix rules;
     bool blocked = false;
     void *p;
     if (!w->measured || !w->has_switches)
@@ -281,7 +294,7 @@ static void host_firewall_checks(const struct agent *a, struct checks *ret)
             what("the host's firewall dropped some IPv%u packets bridged by %s",
                 partial->key.family, LINK_TITLE(converge_desired(a), partial->key.bridge)),
             why("br_netfilter sends bridged packets through the host's forward chains"),
-            fix("unless the drops are intended: %s", accept_rules(a, &partial->key, &rules)));
+            fix("unless the drops are intended: %s", accept_rules(a, partial, &rules)->text));
     else if (applies && !w->last.counting)
         checks_add(ret, name, CHECK_WARN, what("bridged packets pass through the host's firewall"),
             why("without nftables, kar cannot detect whether the firewall drops bridged packets"),

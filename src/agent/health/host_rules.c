@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "agent/converge/converge.h"
+#include "agent/health/node_ports.h"
 #include "agent/probe/probe.h"
+#include "agent/status/blocked_ports.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
 #include "base/yield.h"
@@ -16,6 +18,7 @@
 #include "netcfg/foreign/router_services.h"
 #include "netcfg/kinds/conntrack_zones.h"
 #include "netcfg/state/tunnels.h"
+#include "schema/err_value.h"
 
 #define CHECK_NAME "host firewall"
 
@@ -39,10 +42,11 @@ struct host_rules {
         struct finding *v;
         size_t n, cap;
     } routers;
-    struct err unreadable, blocked_tunnels, tracked_tunnels; /* each: code 0 if it does not apply */
-    time_ms read_at, evaluate_at;                            /* at the earliest */
-    bool is_stale;                                           /* the findings are */
-    bool needs_tracking;                                     /* of tunnels */
+    /* Each has code 0 if it does not apply. */
+    struct err unreadable, blocked_cluster, blocked_tunnels, tracked_tunnels;
+    time_ms read_at, evaluate_at; /* at the earliest */
+    bool is_stale;                /* the findings are */
+    bool needs_tracking;          /* of tunnels */
     struct host_tracking rendered;
 };
 
@@ -103,12 +107,14 @@ void host_rules_explain(
     const struct agent *a, const struct objections *l, const char *subject, struct err *ret)
 {
     const struct objection *o = objections_worst(l);
-    struct err_text cause, remedy;
+    struct err_text cause;
+    struct fix remedy;
     objections_remedy(l, &remedy);
     err_set(ret, ERR_BLOCKED,
-        what("the firewall of %s %s %s", a->node, o->is_certain ? "blocks" : "may block", subject),
+        what("the firewall of %s %s %s", a->node[0] ? a->node : "this host",
+            o->is_certain ? "blocks" : "may block", subject),
         objection_cause(o, &cause),
-        fix("%s%s", o->is_certain ? "" : "unless that is intended: ", remedy.s));
+        fix("%s%s", o->is_certain ? "" : "unless that is intended: ", remedy.text));
     err_detail(ret, DETAIL_HOST_FIREWALL);
 }
 
@@ -192,25 +198,42 @@ static bool may_need_tracking(const struct flow_site *site)
     return is_stateful;
 }
 
-static void evaluate_tunnels(struct agent *a, const struct flow_site *site)
+static struct value *ports_of(const struct objections *l)
+{
+    struct value *ports = value_list();
+    struct map seen = MAP_INIT;
+    for (const struct objection *o = l->v; o < VEC_END(l); o++)
+        if (o->is_certain && !map_set(&seen, &o->crossing.dst.port, sizeof(uint16_t), ports))
+            value_add(ports, value_int(o->crossing.dst.port));
+    map_done(&seen);
+    return ports;
+}
+
+/* Adds to `blocked`, as status/blocked_ports.h describes it. */
+static void evaluate_tunnels(struct agent *a, const struct flow_site *site, struct value *blocked)
 {
     struct host_rules *h = a->host_rules;
     struct tunnel_survey t = {site};
-    struct err_text text, remedy;
-    if (h->rules->hooks.n > 0)
+    struct err_text text;
+    struct fix remedy;
+    if (h->rules->hooks.n > 0) {
+        wireguard_port_check(site, &t.blocked);
         check_tunnels(&t, site->actual);
+    }
     h->needs_tracking = t.seen.n > 0 ? t.untracked.n > 0 : may_need_tracking(site);
     h->blocked_tunnels.code = h->tracked_tunnels.code = ERR_OK;
     if (t.blocked.n > 0) {
         host_rules_explain(
             a, &t.blocked, host_rules_tunnel_subject(&t.blocked, &text), &h->blocked_tunnels);
+        value_set(blocked, "tunnels", err_to_short_value(&h->blocked_tunnels));
+        value_set(blocked, "tunnel_ports", ports_of(&t.blocked));
     } else if (t.untracked.n > 0) {
         objections_remedy(&t.untracked, &remedy);
         err_set(&h->tracked_tunnels, ERR_BLOCKED,
             what("tunnel packets are tracked, so guests can fill the conntrack table with them"),
             why("if they are untracked, %s",
                 objection_cause(objections_worst(&t.untracked), &text)),
-            fix("%s", remedy.s));
+            &remedy);
     }
     map_done(&t.seen);
     free(t.blocked.v);
@@ -218,6 +241,44 @@ static void evaluate_tunnels(struct agent *a, const struct flow_site *site)
 }
 
 /* --- evaluation ------------------------------------------------------------------------------- */
+
+static void evaluate_cluster(struct agent *a, const struct flow_site *site)
+{
+    struct objections l = {0};
+    bool has_udp = false, has_tcp = false;
+    if (site->rules->hooks.n > 0)
+        cluster_port_check(a, site, &l);
+    for (size_t i = 0; i < l.n; i++)
+        *(l.v[i].crossing.protocol == IPPROTO_UDP ? &has_udp : &has_tcp) = true;
+    a->host_rules->blocked_cluster.code = ERR_OK;
+    if (l.n > 0)
+        host_rules_explain(a, &l,
+            what("the cluster's %s port %u",
+                has_udp && has_tcp ? "UDP and TCP"
+                : has_udp          ? "UDP"
+                                   : "TCP",
+                l.v->crossing.dst.port),
+            &a->host_rules->blocked_cluster);
+    free(l.v);
+}
+
+static void evaluate_ports(struct agent *a, const struct flow_site *site)
+{
+    const struct err *cluster = &a->host_rules->blocked_cluster;
+    struct value *blocked = value_map();
+    evaluate_tunnels(a, site, blocked);
+    evaluate_cluster(a, site);
+    value_set(blocked, "cluster", cluster->code ? err_to_short_value(cluster) : NULL);
+    blocked_ports_set(a, blocked);
+}
+
+const struct err *host_rules_blocked_cluster(struct agent *a)
+{
+    (void)host_rules_refresh(a, NULL);
+    const struct flow_site site = host_rules_site(a, converge_last_actual(a));
+    evaluate_cluster(a, &site);
+    return a->host_rules->blocked_cluster.code ? &a->host_rules->blocked_cluster : NULL;
+}
 
 static void evaluate_router(
     struct agent *a, const struct flow_site *site, const struct object *router)
@@ -251,7 +312,7 @@ static void evaluate(struct agent *a)
     health_changed_if(a, h->routers.n > 0);
     h->is_stale = false;
     h->routers.n = 0;
-    evaluate_tunnels(a, &site);
+    evaluate_ports(a, &site);
     for (const struct netif *l = s->links.v; h->rules->hooks.n > 0 && l < VEC_END(&s->links); l++) {
         const struct object *o = l->ours && (l->kind == LINK_VRF || l->kind == LINK_BRIDGE)
                                      ? intent_get(site.in, &l->owner)
@@ -314,6 +375,10 @@ static bool host_rules_work(struct agent *a)
 static void on_links(struct agent *a, const struct delta *d)
 {
     bool matters = d->all;
+    if (d->input == INPUT_NODES) {
+        a->host_rules->is_stale = true;
+        return;
+    }
     for (size_t i = 0; i < d->objects_n; i++)
         matters |= ((K_TUNNELS | K(ROUTER)) & 1U << d->objects[i].kind) != 0 ||
                    switch_has_guest_settings(intent_get(intent_in_effect(a), &d->objects[i].id));
@@ -326,7 +391,9 @@ static void host_rules_start(struct agent *a, struct startup *s)
 {
     poll_rules(a);
     const struct flow_site site = host_rules_site(a, s->actual);
-    evaluate_tunnels(a, &site);
+    struct value *blocked = value_map();
+    evaluate_tunnels(a, &site, blocked); /* the first poll publishes it */
+    value_free(blocked);
     a->host_rules->rendered = expected(a->host_rules);
 }
 
@@ -348,6 +415,8 @@ static void host_rules_checks(const struct agent *a, struct checks *ret)
 {
     const struct host_rules *h = a->host_rules;
     size_t before = ret->n;
+    if (h->blocked_cluster.code && !a->removed)
+        checks_add_err(ret, CHECK_NAME, CHECK_WARN, &h->blocked_cluster);
     if (!a->founded || a->removed)
         return;
     if (h->unreadable.code)
@@ -394,10 +463,10 @@ const struct component host_rules_component = {
     .start = host_rules_start,
     .done = host_rules_done,
     .survives_leave = true,
-    .runs = RUNS_AS_MEMBER,
+    .runs = RUNS_AS_MEMBER | RUNS_WITHOUT_CLUSTER,
     .work = host_rules_work,
     .deadline = host_rules_deadline,
-    .inputs = INPUT_LINKS,
+    .inputs = INPUT_LINKS | INPUT_NODES,
     .changed = on_links,
     .render_inputs = host_rules_render_inputs,
     .faults = host_rules_faults,

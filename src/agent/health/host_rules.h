@@ -1,5 +1,5 @@
-/* host_rules.h: follows the rules of the host's firewall, and reports the routers, switches and
- * tunnels that they block (docs/adr/0071). */
+/* host_rules.h: follows the rules of the host's firewall, and reports the routers, switches,
+ * tunnels and ports that they block (docs/adr/0071). */
 #ifndef KAR_AGENT_HEALTH_HOST_RULES_H
 #define KAR_AGENT_HEALTH_HOST_RULES_H
 
@@ -19,6 +19,8 @@ enum tracked_state host_rules_tunnel_state(const struct agent *a, const struct n
 /* "the firewall of NODE blocks SUBJECT", with cause and remedy. `l` is not empty. */
 void host_rules_explain(
     const struct agent *a, const struct objections *l, const char *subject, struct err *ret);
+/* Reads the rules. The finding if they block the cluster's port, or NULL. */
+const struct err *host_rules_blocked_cluster(struct agent *a);
 /* "tunnel packets (UDP port 4789)". */
 const char *host_rules_tunnel_subject(const struct objections *l, struct err_text *ret);
 

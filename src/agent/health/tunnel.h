@@ -13,6 +13,7 @@
  *   ping succeeds, agent is down        WELL
  *   a keepalive arrives, in any state   WELL
  *
+ * An answer to ARP or neighbour discovery counts as one to the ping, since many hosts drop pings.
  * A host across NAT is pinged through WireGuard, because its underlay address is not reachable.
  */
 #ifndef KAR_AGENT_HEALTH_TUNNEL_H

@@ -39,7 +39,9 @@ struct far_host {
     time_ms ping_at;     /* not again before */
     time_ms told;        /* when the last one was answered, or not */
     bool answers;        /* the last one */
-    bool ever_answered;  /* any: silence means something */
+    bool ever_answered;  /* any, since it last ignored one: silence means something */
+    enum echo_hop hop;   /* what ARP or ND added to the last one */
+    time_ms mute_at;     /* when a measurement went unanswered; 0: a ping was answered since */
     bool no_route;       /* the last one could not be sent for that reason */
     unsigned paths;      /* that lead to it */
     uint32_t route_link; /* index of the interface that the route to it leaves by; 0: unknown */

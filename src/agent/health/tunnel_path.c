@@ -193,23 +193,35 @@ static bool is_blocked(struct agent *a, struct tunnel_path *p, time_ms now)
     return hears_nobody || requests_expired(&p->requests, now);
 }
 
+/* A host that answers ARP is lost only if its pings, keepalives and gossip have all stopped. */
+static bool host_is_lost(const struct far_host *h, const struct cluster_member *m)
+{
+    bool is_dead = m && m->state == MEMBER_DEAD;
+    if (h->answers)
+        return false;
+    if (h->hop == HOP_TARGET)
+        return h->ever_answered && is_dead;
+    return h->ever_answered || is_dead || (m && h->hop == HOP_SILENT);
+}
+
 /* For a path whose keepalives have stopped, and whose host has been pinged since. */
 static enum end_class class_of_silent(struct agent *a, struct tunnel_path *p, time_ms now)
 {
     const struct cluster_member *m = member_of(a, p);
+    bool is_present = p->host->answers || p->host->hop == HOP_TARGET;
     if (path_is_misrouted(p))
         return END_UNCARRIED;
-    if (!p->host->answers && (p->host->ever_answered || (m && m->state == MEMBER_DEAD))) {
+    if (host_is_lost(p->host, m)) {
         p->witnessed = 0;
         p->host_down_at = now;
         return END_SILENT;
     }
     /* The silence proves nothing while this node loses keepalives itself. */
     if (overload_since(a, now - (silent_at(a, p) - p->heard)))
-        return p->class == END_SILENT && p->host->answers ? END_WELL : p->class;
+        return p->class == END_SILENT && is_present ? END_WELL : p->class;
     if (!is_blocked(a, p, now))
         return END_WELL; /* a host may drop pings */
-    return p->host->answers ? END_UNCARRIED : END_SILENT;
+    return is_present ? END_UNCARRIED : END_SILENT;
 }
 
 /* The failure detector shares the probing of hosts among all nodes, so in a large cluster it finds
@@ -231,6 +243,8 @@ static enum end_class class_of_heard(struct agent *a, struct tunnel_path *p, tim
         return END_SILENT;
     if (p->host->ping_at == 0)
         far_host_ping(p->host); /* once, to learn whether it answers pings at all */
+    if (p->host->mute_at && p->heard > p->host->mute_at)
+        p->host->ever_answered = false; /* its firewall has begun to drop pings */
     far_host_measure(p->host, now);
     if (!p->deaf_since || p->heard - p->deaf_since < deaf_ms)
         return END_WELL;

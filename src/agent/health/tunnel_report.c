@@ -8,7 +8,9 @@
 #include "agent/health/tunnel_inner.h"
 #include "agent/overlay/encryption.h"
 #include "agent/requests/remedies.h"
+#include "agent/status/blocked_ports.h"
 #include "agent/status/health.h"
+#include "base/mem.h"
 #include "base/name.h"
 #include "intent/kinds/advice.h"
 #include "intent/kinds/encapsulation.h"
@@ -222,11 +224,18 @@ static void tell_no_handshake(
             WIREGUARD_PORT, routed ? ", and route the subnets of the uplinks" : ""));
 }
 
+/* 0: GRE. */
+static uint16_t transport_port(const struct transport *t)
+{
+    return t->encrypted ? WIREGUARD_PORT : t->kind == LINK_GRETAP ? 0 : t->port;
+}
+
+#define PACKETS_OF(port) ((port) ? what("UDP port %u", port) : "GRE (IP protocol 47)")
+
 static void tell_blocked(const struct transport *t, const char *what_, struct err *ret)
 {
     char group[IP_TEXT];
-    const char *packets = t->kind == LINK_GRETAP ? "GRE (IP protocol 47)"
-                                                 : what("UDP port %u", t->port);
+    const char *packets = PACKETS_OF(transport_port(t));
     const char *besides = t->group.family
                               ? what(", or the underlay does not deliver the multicast group %s",
                                     ip_format(&t->group, group))
@@ -239,6 +248,21 @@ static void tell_blocked(const struct transport *t, const char *what_, struct er
         fix("allow %s in the firewalls of both hosts%s; to list their rules: nft list ruleset",
             packets,
             t->group.family ? ", and check multicast snooping and the TTL on the underlay" : ""));
+}
+
+/* The link works, since the remote host or a gateway answers ARP or neighbour discovery. */
+static void tell_unanswered(
+    const struct transport *t, const struct view *e, const char *what_, struct err *ret)
+{
+    bool is_routed = e->path->host->hop == HOP_GATEWAY;
+    err_set(ret, ERR_UNREACHABLE, what_,
+        why("%s answers on the link, but the endpoint responds neither through the tunnel nor to "
+            "pings",
+            is_routed ? "the gateway" : "the remote host"),
+        fix("%sallow %s in the firewalls of both hosts",
+            is_routed ? "check that the remote host is up, and the routes in both directions; "
+                      : "",
+            PACKETS_OF(transport_port(t))));
 }
 
 static void tell_vni_blocked(const char *what_, struct err *ret)
@@ -266,6 +290,22 @@ static bool tell_nat(const struct agent *a, const struct tunnel *t, const struct
     return p->crosses_nat;
 }
 
+/* false: neither node has found a rule that drops the packets, or the link itself is broken. */
+static bool tell_firewall(
+    const struct agent *a, const struct transport *t, const struct view *e, struct err *ret)
+{
+    const struct tunnel_path *p = e->path;
+    if (p->class == END_WELL || path_is_misrouted(p) ||
+        (p->class == END_SILENT && (p->host->hop == HOP_SILENT || p->host->no_route)))
+        return false;
+    const node_id *const ends[] = {&a->identity.self, &p->key.node};
+    for (size_t i = 0; i < ARRAY_LEN(ends); i++)
+        if (node_blocks_tunnel(a, ends[i], transport_port(t), ret) ||
+            (t->encrypted && node_blocks_tunnel(a, ends[i], t->port, ret)))
+            return true;
+    return false;
+}
+
 static void tell(const struct agent *a, const struct tunnel *tunnel, const struct view *e,
     size_t others, struct err *ret)
 {
@@ -280,7 +320,8 @@ static void tell(const struct agent *a, const struct tunnel *tunnel, const struc
     ip_format(&e->path->address, at);
     if (others)
         snprintf(more, sizeof(more), " and %zu other endpoint%s", others, others == 1 ? "" : "s");
-    if (tell_nat(a, tunnel, e, what("%s (%s)%s", name, at, more), ret))
+    if (tell_firewall(a, t, e, ret) ||
+        tell_nat(a, tunnel, e, what("%s (%s)%s", name, at, more), ret))
         return;
     if (path_is_misrouted(e->path))
         err_set(ret, ERR_UNREACHABLE,
@@ -295,6 +336,8 @@ static void tell(const struct agent *a, const struct tunnel *tunnel, const struc
             fix("check the links and the routes between the hosts; to see the route: ip route "
                 "get %s",
                 at));
+    else if (e->class == END_SILENT && e->path->host->hop > HOP_SILENT)
+        tell_unanswered(t, e, what("%s (%s)%s: no answer through %s", name, at, more, link), ret);
     else if (e->class == END_SILENT)
         err_set(ret, ERR_UNREACHABLE, what("%s (%s)%s: no answer through %s", name, at, more, link),
             why("the endpoint responds neither through the tunnel nor to pings"),
@@ -441,7 +484,7 @@ static void tunnel_judge(struct agent *a, const struct tunnel *t)
             what("%s (%s)", name_of(a, reported), ip_format(&reported->path->address, at)), &e);
     else
         tell(a, t, reported, s.mesh->dead_n - 1, &e);
-    if (reported->path->is_member)
+    if (reported->path->is_member && !e.peer[0])
         err_peer(&e, name_of(a, reported));
     bool all_lost = s.lost_n > 0 && s.lost_n + s.mesh->drained_n == t->mesh->ends.n;
     health_note(a, &t->overlay, all_lost ? OBJ_NO_CONNECTIVITY : OBJ_DEGRADED, &e);

@@ -136,7 +136,8 @@ static struct value *unreachable_warning(
             fix("repeat it with a longer timeout"));
     else
         err_set(&e, ERR_UNREACHABLE, what("no answer from %s", words_text(names)),
-            why("the node is down, has another address, or a firewall blocks kard's UDP port"),
+            why("the node is down, has another address, or a firewall blocks kard's UDP and TCP "
+                "port"),
             fix("check the status on that host, and listen in its kard.yaml"));
     return err_to_value(&e);
 }

@@ -19,6 +19,7 @@
 #include "agent/cluster/token_table.h"
 #include "agent/converge/address.h"
 #include "agent/draft/version_gate.h"
+#include "agent/health/host_rules.h"
 #include "agent/membership/join_offer.h"
 #include "agent/membership/node.h"
 #include "agent/peers/protocol.h"
@@ -26,6 +27,7 @@
 #include "base/mem.h"
 #include "gossip/session/join.h"
 #include "schema/action.h"
+#include "schema/err_value.h"
 
 static const char PREFIX[] = "token/";
 enum { KEY_TEXT = sizeof(PREFIX) + 2 * TOKEN_ID_BYTES };
@@ -261,6 +263,7 @@ struct agent_task *agent_token_create(
     struct address_list at = {0};
     struct store_batch b = {0};
     struct token_row t = {.created = clock_latest(a), .uses = (size_t)ask->uses};
+    const struct err *blocked = host_rules_blocked_cluster(a);
     agent_addresses(a, &at);
     if (may_create(a, &at, &e) < 0 || labels_check(ask->labels, &t.labels, &e) < 0)
         return sink_fail(sink, &e);
@@ -276,7 +279,10 @@ struct agent_task *agent_token_create(
     VEC_PUSH(a->tokens, t); /* safe: the secret is revealed only after the commit */
     agent_self_touch(a);    /* a joiner learns our addresses from our node object */
     struct deferred_reply *x = deferred_reply_new(a, sink);
-    deferred_reply_commit(x, &b, token_result(a, &t, &at), NULL, NULL);
+    struct value *result = token_result(a, &t, &at);
+    if (blocked)
+        value_add(value_set(result, "warnings", value_list()), err_to_value(blocked));
+    deferred_reply_commit(x, &b, result, NULL, NULL);
     crypto_wipe(&t, sizeof(t));
     return deferred_reply_task(x);
 }

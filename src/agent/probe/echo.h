@@ -22,6 +22,15 @@ struct echo_ask {
     bool once;               /* a single request, waited for as long as several */
     bool may_fragment; /* of a request with a size; otherwise it is sent whole or not at all */
     uint16_t size;     /* of the IP packet; 0, or below ECHO_SIZE_MIN: small */
+    bool asks_hop;     /* while no answer comes, also ask the next hop by ARP or ND */
+};
+
+/* Many hosts answer no ping, but their firewalls pass ARP and neighbour discovery. */
+enum echo_hop {
+    HOP_UNASKED,
+    HOP_SILENT,
+    HOP_GATEWAY, /* a gateway has answered; what is behind it is not known */
+    HOP_TARGET,  /* the address itself has answered */
 };
 
 struct echo_answer {
@@ -30,6 +39,7 @@ struct echo_answer {
     time_ms after_ms;     /* how long it took */
     int64_t rtt_us;       /* of the request that was answered */
     unsigned http_status; /* of an HTTP check; 0: none */
+    enum echo_hop hop;    /* unless `heard` */
 };
 
 struct service_check;

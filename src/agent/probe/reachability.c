@@ -104,6 +104,7 @@ struct far_question {
     struct nat_overlay overlay;
     struct agent_task *nat; /* the request that follows an unanswered ping */
     bool is_reported;
+    bool is_routed; /* its gateway answers, so the silence may be that of a firewall */
 };
 
 struct far_check {
@@ -155,18 +156,20 @@ static void report_silence(struct far_question *q, const struct nat_evidence *se
 {
     struct far_check *c = q->check;
     const struct far_end *f = &q->end;
-    struct err *e = errs_add(c->force ? c->warnings : c->errs);
+    struct errs *errs = c->force ? c->warnings : c->errs;
     char to[IP_TEXT];
+    struct err e;
     q->nat = NULL;
     q->is_reported = true;
     if (nat_explain(c->agent, &q->overlay, f->node, seen,
             what("%s (%s) does not answer %s", f->node, ip_format(&f->to, to), c->agent->node),
-            ERR_OVERLAY_ENDS, e)) {
-        err_at(e, "/docs/%zu", f->op);
-        err_node(e, c->agent->node);
-        err_peer(e, f->node);
-    } else {
-        far_end_silent(f, c->agent->node, e);
+            ERR_OVERLAY_ENDS, &e)) {
+        err_at(&e, "/docs/%zu", f->op);
+        err_node(&e, c->agent->node);
+        err_peer(&e, f->node);
+        *errs_add(errs) = e;
+    } else if (!q->is_routed) {
+        far_end_silent(f, c->agent->node, errs_add(errs));
     }
     question_done(c);
 }
@@ -208,7 +211,8 @@ static void far_heard(void *ctx, const struct echo_answer *answer)
     if (is_denied)
         agent_log(a, LOG_WARN, "cannot ping %s: %s", q->end.node,
             strerror(answer->error)); /* a local lack of permission does not reject the change */
-    if (answer->heard || is_denied)
+    q->is_routed = answer->hop == HOP_GATEWAY;
+    if (answer->heard || is_denied || answer->hop == HOP_TARGET)
         question_done(c);
     else
         explain_silence(q);
@@ -239,7 +243,7 @@ struct far_check *far_check_start(struct agent *a, const struct intent *after, c
         struct far_question *q = &c->v[i];
         question_init(c, q, &ends.v[i]);
         q->overlay = nat_overlay_of(intent_get(after, &q->end.overlay_id));
-        struct echo_ask ask = {.from = q->end.from, .to = q->end.to};
+        struct echo_ask ask = {.from = q->end.from, .to = q->end.to, .asks_hop = true};
         if (!q->end.in_mesh)
             echo_through(actual, q->end.link, &ask);
         q->number = echo_begin(a, &ask, far_heard, q);

@@ -29,9 +29,11 @@ void echo_forget(struct agent *a, uint64_t number);
 /* Concurrent pings to all remote endpoints of one change. */
 struct far_check;
 
-/* Adds each endpoint that does not reply to `errs`, or with `force` to `warnings`; both must
- * outlive the check. `done` is called once, later. NULL: there is nothing to ping, and `done` is
- * not called. at = "/docs/N", where N is the index of the operation. */
+/* Adds each endpoint that is certainly unreachable to `errs`, or with `force` to `warnings`; both
+ * must outlive the check. An unanswered ping counts only if the next hop is silent too, or if NAT
+ * explains it. Otherwise the tunnel's keepalives decide later. `done` is called once, later. NULL:
+ * there is nothing to ping, and `done` is not called. at = "/docs/N", where N is the index of the
+ * operation. */
 struct far_check *far_check_start(struct agent *a, const struct intent *after, const struct op *ops,
     size_t ops_n, const struct netstate *actual, bool force, struct errs *errs,
     struct errs *warnings, void (*done)(void *ctx), void *ctx);

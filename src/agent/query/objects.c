@@ -23,6 +23,7 @@
 #include "agent/requests/named.h"
 #include "agent/requests/named_nic.h"
 #include "agent/rollback/rollback.h"
+#include "agent/status/blocked_ports.h"
 #include "agent/status/object_state.h"
 #include "agent/status/peer_objects.h"
 #include "agent/status/peer_status.h"
@@ -70,7 +71,11 @@ struct value *member_absence(
                      "the host %s and its agent: systemctl status kard",
             a->node, m->name);
     bool is_deaf = member_is_deaf(a, m) && reaches_any(a);
-    if (is_deaf)
+    struct err found;
+    if (is_deaf && node_blocks_cluster(a, &m->is.id, &found))
+        err_set(&e, ERR_UNREACHABLE, what("%s is unreachable: %s", m->name, found.what), found.why,
+            &found.fix);
+    else if (is_deaf)
         err_set(&e, ERR_UNREACHABLE, what("%s is unreachable", m->name),
             why("its packets arrive, but it does not answer those of the other nodes"),
             fix("check that the firewall of %s admits UDP and TCP port %d, and the routes to it",

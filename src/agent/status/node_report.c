@@ -8,6 +8,7 @@
 #include "agent/cluster/store_watch.h"
 #include "agent/converge/address.h"
 #include "agent/host.h"
+#include "agent/status/blocked_ports.h"
 #include "agent/status/node_diagnosis.h"
 #include "agent/status/older_nodes.h"
 #include "intent/words.h"
@@ -105,6 +106,17 @@ static void explain_paths(const struct node_fault *f, struct err *ret)
             fix("check that the firewall %s admits TCP port %d", where, GOSSIP_PORT));
 }
 
+/* The fault keeps its symptom, and gets the cause that one of its nodes has found. */
+static void blame_firewall(const struct agent *a, const struct node_fault *f, struct err *ret)
+{
+    struct err found;
+    bool is_blocked = node_blocks_cluster(a, &f->node->is.id, &found);
+    for (size_t i = 0; !is_blocked && i < f->peers_n; i++)
+        is_blocked = node_blocks_cluster(a, &f->peers[i]->is.id, &found);
+    if (is_blocked)
+        err_set(ret, ret->code, what("%s: %s", ret->what, found.what), found.why, &found.fix);
+}
+
 void node_fault_explain(const struct agent *a, const struct node_fault *f, struct err *ret)
 {
     const char *node = f->node->name;
@@ -129,6 +141,9 @@ void node_fault_explain(const struct agent *a, const struct node_fault *f, struc
         explain_paths(f, ret);
     else if (!clock_is_wrong(a, &f->node->is.id, ret))
         err_set(ret, ERR_CLOCK, what("the clock of %s was wrong a moment ago", node), NULL, NULL);
+    if (f->code == FAULT_ISOLATED || f->code == FAULT_INDIRECT || f->code == FAULT_BEHIND ||
+        (f->code == FAULT_TRANSPORT && f->which != CASE_LARGE))
+        blame_firewall(a, f, ret);
     err_detail(ret, node_fault_text(f->code));
 }
 

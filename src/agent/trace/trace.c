@@ -27,6 +27,7 @@
 #include "agent/trace/trace_probes.h"
 #include "api/method.h"
 #include "base/mem.h"
+#include "intent/kinds/guest_network.h"
 #include "intent/kinds/router_exit.h"
 #include "schema/action.h"
 #include "schema/respell.h"
@@ -162,16 +163,18 @@ static void take_addresses(struct trace *t, const char *node, struct value *list
     value_free(list);
 }
 
-/* A drop by the configuration stands, unless the node may not have that configuration. */
+/* A drop by the configuration stands, unless the node may not have that configuration, or the
+ * packet never reaches that rule. */
 static void take_finding(struct trace *t, struct value *step, const struct value *finding)
 {
     const char *unchecked = value_get_text(finding, "unchecked");
     const char *used = value_get_text(finding, "exit_node"), *name = value_get_text(step, "name");
     const struct value *reason = value_get(finding, "reason");
-    bool is_filter = has_text(value_get(step, "check"), "type", "filter");
+    bool may_pass = has_text(value_get(step, "check"), "type", "filter") ||
+                    value_get_bool(finding, "diverted", false);
     bool replaces = has_text(finding, "state", "dropped") ||
                     (has_text(finding, "state", "unknown") &&
-                        (is_filter || !has_text(step, "state", "dropped"))) ||
+                        (may_pass || !has_text(step, "state", "dropped"))) ||
                     (has_text(finding, "state", "degraded") && has_text(step, "state", "passes"));
     if (used && strlen(used) <= NODE_NAME_MAX && value_get(t->exit_nodes, name) &&
         !has_text(t->exit_nodes, name, used)) {
@@ -398,10 +401,10 @@ static bool is_unknown(const struct trace_end *end)
     return end->ip.family && !end->port && !end->network && !end->router;
 }
 
-/* Without a router, nothing lists the static addresses in an overlay. */
-static bool is_in_plain_overlay(const struct trace_end *end)
+/* Without a router or a subnet, nothing lists the static addresses in a network. */
+static bool is_in_plain_network(const struct trace_end *end)
 {
-    return end->network && end->network->kind == KIND_OVERLAY && !end->router;
+    return end->network && !end->router && !switch_has_subnet(end->network);
 }
 
 /* Starts the search, if an endpoint may be a guest with a static address. A project must not probe
@@ -414,7 +417,7 @@ static bool search_guests(struct trace *t, struct survey *s, const struct trace_
         return false;
     for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
         const char *address = value_get_text(t->params, members[i]);
-        if (!is_unknown(ends[i]) || !(r < 0 ? is_unknown(ends[!i]) : is_in_plain_overlay(ends[!i])))
+        if (!is_unknown(ends[i]) || !(r < 0 ? is_unknown(ends[!i]) : is_in_plain_network(ends[!i])))
             continue;
         if (!t->located) {
             t->located = value_map();

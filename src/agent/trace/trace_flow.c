@@ -87,6 +87,19 @@ static void attach_router_ping(const struct walk *w)
                 end_value(w->is_outside ? NULL : &gateway, &w->dst, 0)));
 }
 
+/* Lets the first node that routes the packet look for another program's NAT. */
+static void attach_destination(const struct walk *w, const struct trace_end *asked)
+{
+    for (size_t i = 0; w->q->port && asked->ip.family && i < w->steps->n; i++) {
+        struct value *check = value_get(w->steps->v[i], "check");
+        if (!check || !NAME_IS(value_get_text(check, "type"), "gateway", "exit"))
+            continue;
+        struct value *v = value_set(check, "destination", end_value(NULL, &asked->ip, w->q->port));
+        value_set_int(v, "protocol", w->q->protocol);
+        return;
+    }
+}
+
 void walk_flows(struct walk *w, const struct trace_end *asked)
 {
     const struct trace_end *from = &w->q->from, *to = &w->q->to;
@@ -96,8 +109,10 @@ void walk_flows(struct walk *w, const struct trace_end *asked)
         attach(w, 0, w->outside_at,
             flow_value(w, from->router, end_value(from, &from->ip, 0),
                 end_value(NULL, &asked->ip, w->q->port)));
-    if (!w->has_arrived)
+    if (!w->has_arrived) {
+        attach_destination(w, asked);
         attach_router_ping(w);
+    }
     if (!w->has_arrived || !to->network)
         return;
     struct value *flow = flow_value(w, to->router,

@@ -20,6 +20,7 @@
 #include "agent/tenant/exits.h"
 #include "agent/trace/trace_flow.h"
 #include "agent/trace/trace_guests.h"
+#include "agent/trace/trace_host.h"
 #include "agent/trace/trace_path.h"
 #include "base/mem.h"
 #include "base/name.h"
@@ -134,7 +135,7 @@ static bool is_healthy(struct step_check *c, const struct object *o, bool shows_
     struct object_status s;
     object_status(c->a, o, &s);
     bool is_health = s.state == OBJ_DEGRADED || s.state == OBJ_NO_CONNECTIVITY;
-    if (s.state == OBJ_NO_CONNECTIVITY && s.reason.code == ERR_BLOCKED &&
+    if (s.state == OBJ_NO_CONNECTIVITY && s.reason.code == ERR_BLOCKED && !s.reason.peer[0] &&
         K_SWITCHES & 1u << o->kind)
         return report(c, "unknown", &s.reason);
     if (s.state == OBJ_DEGRADED && s.reason.code == ERR_LIMIT) /* it drops some packets */
@@ -166,11 +167,22 @@ static const struct netif *own_link_up(struct step_check *c, const struct object
 
 /* --- the host's firewall ---------------------------------------------------------------------- */
 
-static bool report_objections(struct step_check *c, const struct objections *l, const char *subject)
+static bool report_finding(struct step_check *c, const char *state, const struct err *e)
 {
+    return !state || report(c, state, e);
+}
+
+/* Another program's NAT comes before the rules by which kar drops packets for the host. */
+static void check_diversion(struct step_check *c)
+{
+    const struct value *destination = value_get(c->params, "destination");
+    const char *state = value_get_text(c->finding, "state");
     struct err e;
-    host_rules_explain(c->a, l, subject, &e);
-    return report(c, objections_worst(l)->is_certain ? "dropped" : "unknown", &e);
+    if (!destination || (state && !value_get(c->finding, "own_address")) ||
+        !trace_host_diverts(c->way, c->objects.v[0]->name, destination, &e))
+        return;
+    value_set_bool(c->finding, "diverted", true);
+    report(c, "unknown", &e);
 }
 
 static void check_flow(struct step_check *c)
@@ -178,42 +190,30 @@ static void check_flow(struct step_check *c)
     const struct flow_site site = host_rules_site(c->a, c->way->s);
     const struct value *v = value_get(c->params, "flow");
     const char *state = value_get_text(c->finding, "state");
-    struct objections l = {0};
     struct guest_flow flow;
-    if (!v || (state && strcmp(state, "dropped") == 0))
+    struct err e;
+    if (!v || (state && strcmp(state, "dropped") == 0) || value_get(c->finding, "diverted"))
         return;
     value_set_bool(c->finding, "flow_checked", true);
     if (c->unreadable)
         report(c, "unknown", c->unreadable);
-    else if (site.rules->hooks.n > 0 && !trace_flow_read(&site, v, &flow))
-        report_other_version(c);
+    else if (trace_flow_read(&site, v, &flow))
+        report_finding(c, trace_host_flow(c->way, &flow, &e), &e);
     else if (site.rules->hooks.n > 0)
-        flow_check(&site, &flow, &l);
-    if (l.n > 0)
-        report_objections(c, &l,
-            objections_worst(&l)->crossing.state == TRACKED_REPLY ? "the replies"
-                                                                  : "this connection");
-    free(l.v);
+        report_other_version(c);
 }
 
-/* Keepalives take seconds to show a new rule, but they decide what the rules leave open. */
 static bool host_admits_tunnel(struct step_check *c, const struct object *overlay,
     const struct netif *tunnel, const char *peer, bool has_keepalives)
 {
-    const struct flow_site site = host_rules_site(c->a, c->way->s);
-    struct objections l = {0};
-    struct err_text subject;
     struct ends ends;
+    struct err e;
     ends_of(c->a->intent, overlay, &ends);
     const struct end *far = ends_on_node(&ends, peer);
     struct ip address = far ? ends_tunnel_address(c->a->intent, overlay, far) : (struct ip){0};
     ends_done(&ends);
-    if (address.family)
-        flow_check_tunnel(&site, tunnel, &address, host_rules_tunnel_state(c->a, tunnel), &l);
-    bool admits = l.n == 0 || (has_keepalives && !objections_worst(&l)->is_certain) ||
-                  report_objections(c, &l, host_rules_tunnel_subject(&l, &subject));
-    free(l.v);
-    return admits;
+    return !address.family ||
+           report_finding(c, trace_host_tunnel(c->way, tunnel, &address, has_keepalives, &e), &e);
 }
 
 /* --- the types -------------------------------------------------------------------------------- */
@@ -270,16 +270,11 @@ static bool check_port(struct step_check *c, const struct object *port)
     return report(c, "dropped", &e);
 }
 
-static bool report_switch_finding(struct step_check *c, const char *state, const struct err *e)
-{
-    return !state || report(c, state, e);
-}
-
 static bool check_guest(struct step_check *c, const struct object *network)
 {
     const struct netif *bridge = own_link_up(c, network);
     struct err e;
-    return bridge && report_switch_finding(
+    return bridge && report_finding(
                          c, trace_guest_fault(c->a, c->way->s, network, bridge, c->params, &e), &e);
 }
 
@@ -288,7 +283,7 @@ static bool check_gateway(struct step_check *c, const struct object *network)
     const struct netif *bridge = own_link_up(c, network);
     struct err e;
     return bridge && is_applied(c, true) &&
-           report_switch_finding(
+           report_finding(
                c, trace_gateway_fault(c->a, c->way->s, network, c->params, c->finding, &e), &e) &&
            is_healthy(c, network, false);
 }
@@ -313,7 +308,7 @@ static bool check_uplink(struct step_check *c, const struct object *network)
     const struct netif *bridge = own_link_up(c, network);
     struct err local;
     if (!bridge ||
-        !report_switch_finding(
+        !report_finding(
             c, trace_unlisted_guest(c->a, c->way->s, network, bridge, c->params, &local), &local))
         return false;
     struct value *params = value_map();
@@ -408,7 +403,8 @@ static bool tunnel_reaches(struct step_check *c, const struct object *overlay,
             what("the tunnel to %.64s, from which no keepalive was received", peer));
     object_status(c->a, overlay, &s);
     bool is_explained = s.state != OBJ_ACTIVE &&
-                        (!s.reason.peer[0] || !strcmp(s.reason.peer, peer));
+                        (!s.reason.peer[0] || !strcmp(s.reason.peer, peer) ||
+                            s.reason.code == ERR_BLOCKED);
     if (!works && !is_explained)
         err_set(&s.reason, ERR_UNREACHABLE, what("the tunnel to %.64s is %s", peer, state),
             why("its keepalives do not arrive in both directions"),
@@ -525,6 +521,7 @@ static void check_one(struct step_check *c)
     for (size_t i = 0; type && i < ARRAY_LEN(types); i++) {
         if (strcmp(type, types[i].name) == 0 && types[i].kinds & 1u << c->objects.v[0]->kind) {
             types[i].run(c, c->objects.v[0]);
+            check_diversion(c);
             check_flow(c);
             check_announcement(c);
             return;

@@ -2,9 +2,9 @@
  *
  * A step is a map as in the result of `trace`, with the state "passes", "dropped" or "unknown". If
  * its node has something to verify, it also has `check`: {type, objects: [{id, rev}], peer?, mac?,
- * address?, guest_address?, shared?, flow?}, whose first object is the step's, or the network of a
- * guest without a port (trace/trace_here.h).
- * The steps continue behind a filter that drops the packet, so that all missing rules show at once.
+ * address?, guest_address?, shared?, flow?, destination?}, whose first object is the step's, or the
+ * network of a guest without a port (trace/trace_here.h). The steps continue behind a filter that
+ * drops the packet, so that all missing rules show at once.
  */
 #ifndef KAR_AGENT_QUERY_TRACE_PATH_H
 #define KAR_AGENT_QUERY_TRACE_PATH_H

@@ -167,7 +167,8 @@ static void fail_silent(struct join *j)
         j->heard
             ? why("the node that created the token stopped responding")
             : why("the node that created the token is unreachable, or no longer has the token"),
-        fix("check that UDP port %u is open and that kard is running there, or create a new token",
+        fix("open UDP and TCP port %u in the firewalls of both hosts, for which doctor prints the "
+            "rules; check that kard is running there, or create a new token",
             seed->port));
 }
 

@@ -22,6 +22,8 @@ struct passage {
     const struct crossing *c;
     struct packet_view view;
     bool is_tracked, has_dnat, has_snat; /* it has passed these stages */
+    bool is_as_sent;                     /* it still has the Ethernet header that it came with */
+    bool may_be_diverted; /* by foreign NAT, so the later hooks may see another packet */
     struct objections *objections;
 };
 
@@ -89,6 +91,8 @@ static void write_view(struct passage *w)
     memset(p->headers, 0, sizeof(p->headers));
     bits_put(&p->headers[NFT_PAYLOAD_LL_HEADER], ETHERTYPE_AT,
         c->family == 4 ? "\x08\x00" : "\x86\xdd", 2);
+    if (mac_is_unicast(&c->sender) && w->is_as_sent)
+        bits_put(&p->headers[NFT_PAYLOAD_LL_HEADER], SENDER_AT, c->sender.b, sizeof(c->sender.b));
     write_network(c, &src->ip, &dst->ip, &p->headers[NFT_PAYLOAD_NETWORK_HEADER]);
     write_transport(c, src->port, dst->port, &p->headers[NFT_PAYLOAD_TRANSPORT_HEADER]);
     p->src_type = type_of(&src->ip, c->type == CROSS_FROM_HOST || src == &c->outer);
@@ -139,6 +143,8 @@ static void run_hook(struct passage *w, const struct foreign_hook *h)
     write_view(w);
     enum truth drops = hook_drops(h, &w->view, &o);
     o.is_certain = drops == TRUTH_YES && (h->device[0] == '\0' || (o.in != NULL && o.out != NULL));
+    o.is_certain &= !w->may_be_diverted;
+    w->may_be_diverted |= h->is_nat && drops == TRUTH_MAYBE;
     o.reads_state = w->view.reads_state;
     l->n -= o.is_certain && l->n == OBJECTIONS_MAX;
     if (drops != TRUTH_NO && l->n < OBJECTIONS_MAX)
@@ -216,6 +222,7 @@ static void originate(struct passage *w, const char *vrf)
 static void transmit(struct passage *w, const char *in)
 {
     const struct crossing_link *out = &w->c->out;
+    w->is_as_sent = false;
     visit(w, LAYER_IP, NF_INET_POST_ROUTING, in, out->name);
     visit(w, LAYER_DEVICE, NF_NETDEV_EGRESS, "", out->name);
     if (out->is_bridge) {
@@ -226,7 +233,7 @@ static void transmit(struct passage *w, const char *in)
 
 void crossing_check(const struct foreign_rules *r, const struct crossing *c, struct objections *ret)
 {
-    struct passage w = {r, c, {c, .mark_known = UINT32_MAX}, .objections = ret};
+    struct passage w = {r, c, {c, .mark_known = UINT32_MAX}, .is_as_sent = true, .objections = ret};
     const char *vrf = is_discovery(c) ? NULL : c->vrf;
     if (c->type == CROSS_BRIDGED) {
         bridge(&w);

@@ -32,7 +32,9 @@ struct crossing {
     struct endpoint_address src, dst;
     enum tracked_state state;
     enum truth has_reverse_path;
-    bool is_tunnel;
+    struct mac sender;     /* of the frame on the guest's side; zero: not known */
+    bool is_tunnel;        /* to a port that trusts its senders */
+    bool is_authenticated; /* to a port of kar that any sender may reach */
 
     bool is_forwarded;             /* its connection has destination NAT */
     bool changes_dst, changes_src; /* kar translates it from or to `outer` */

@@ -1,6 +1,7 @@
 /* evaluate.c: see foreign/evaluate.h. */
 #include "netcfg/foreign/evaluate.h"
 
+#include <linux/if_packet.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_tables.h>
@@ -112,6 +113,19 @@ static enum truth load_index(
     return load_u32(regs, at, l != NULL ? l->index : 0, is_known ? UINT32_MAX : 0);
 }
 
+/* A unicast frame that is only bridged may be for this host or for another. */
+static enum truth load_packet_type(
+    const struct packet_view *p, const struct foreign_expr *x, struct bits *regs)
+{
+    uint8_t type = p->dst_type == RTN_BROADCAST   ? PACKET_BROADCAST
+                   : p->dst_type == RTN_MULTICAST ? PACKET_MULTICAST
+                                                  : PACKET_HOST;
+    if (p->crossing->type == CROSS_FROM_HOST ||
+        (p->crossing->type == CROSS_BRIDGED && type == PACKET_HOST))
+        return load_unknown(regs, x->target);
+    return load(regs, x->target, &type, NULL, 1);
+}
+
 static enum truth load_meta(const struct run *r, const struct foreign_expr *x, struct bits *regs)
 {
     const struct packet_view *p = r->p;
@@ -133,6 +147,8 @@ static enum truth load_meta(const struct run *r, const struct foreign_expr *x, s
     case NFT_META_PROTOCOL:
         return load(
             regs, x->target, p->headers[NFT_PAYLOAD_LL_HEADER].value + ETHERTYPE_AT, NULL, 2);
+    case NFT_META_PKTTYPE:
+        return load_packet_type(p, x, regs);
     case NFT_META_MARK:
         return load_u32(regs, x->target, p->mark, p->mark_known);
     }

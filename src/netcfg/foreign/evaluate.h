@@ -6,6 +6,7 @@
 #include "netcfg/foreign/crossing.h"
 
 enum { /* offsets in their headers */
+    SENDER_AT = 6,
     ETHERTYPE_AT = 12,
     FRAGMENT_AT = 6,
     PROTOCOL_AT = 9,

@@ -9,9 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "base/name.h"
 #include "intent/ifname.h"
 #include "intent/kinds/guest_network.h"
+#include "intent/kinds/hypervisor.h"
 #include "netcfg/foreign/xtables.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
@@ -29,6 +31,21 @@ struct direction {
 
 /* --- interfaces and addresses ----------------------------------------------------------------- */
 
+/* The only port of another program's bridge that is not a guest's; NULL: none, or several. */
+static const struct netif *sole_uplink(const struct netstate *host, const struct netif *bridge)
+{
+    const struct netif *found = NULL;
+    for (const struct netif *l = host->links.v; l < VEC_END(&host->links); l++) {
+        if (l->kind == LINK_TAP || strcmp(netif_name(l, NA_MASTER), bridge->name) != 0 ||
+            proxmox_nic_parse(l->name, NULL) || ifname_is_libvirts(l->name))
+            continue;
+        if (found != NULL)
+            return NULL;
+        found = l;
+    }
+    return found;
+}
+
 /* A switch of the host reaches the outside through its uplink. */
 static struct crossing_link link_of(const struct flow_site *s, const struct netif *l)
 {
@@ -40,8 +57,21 @@ static struct crossing_link link_of(const struct flow_site *s, const struct neti
         port = netstate_tunnel(s->actual, o);
     else if (o != NULL && object_text(o, "uplink", s->node) != NULL)
         port = netstate_link(s->actual, object_text(o, "uplink", s->node));
+    else if (o == NULL)
+        port = sole_uplink(s->actual, l);
     return (struct crossing_link){
         l->name, true, port != NULL && !netif_is_mesh_device(port) ? port->name : NULL};
+}
+
+/* An address outside kar may still be behind a known port of a bridge of this host. */
+static struct crossing_link link_to(
+    const struct flow_site *s, const struct netif *l, const struct flow_end *end)
+{
+    struct crossing_link link = link_of(s, l);
+    const struct netif *port = end->port != NULL ? netstate_link(s->actual, end->port) : NULL;
+    if (link.is_bridge && port != NULL && strcmp(netif_name(port, NA_MASTER), l->name) == 0)
+        link.port = port->name;
+    return link;
 }
 
 static struct crossing_link exit_end(const struct direction *d, enum exit_link end)
@@ -98,13 +128,63 @@ static struct endpoint_address translated(const struct direction *d, const struc
 
 /* --- crossings -------------------------------------------------------------------------------- */
 
+static void note_link(const struct flow_site *s, const struct crossing_link *l)
+{
+    if (s->crossed != NULL && l->name != NULL)
+        map_set_str(s->crossed, l->name, s->crossed);
+    if (s->crossed != NULL && l->port != NULL)
+        map_set_str(s->crossed, l->port, s->crossed);
+}
+
+/* Proxmox VE filters a guest in a bridge of its own, between the guest and `port`. */
+static void cross_firewall_bridge(
+    const struct direction *d, struct crossing c, const char *port, bool is_from_guest)
+{
+    const struct netstate *host = d->site->actual;
+    struct proxmox_nic nic;
+    if (port == NULL || !proxmox_nic_parse(port, &nic) ||
+        strcmp(port, nic.ports[PROXMOX_FIREWALL_PORT]) != 0)
+        return;
+    const struct netif *guest = netstate_link(host, nic.ports[PROXMOX_TAP]);
+    const struct netif *bridge = netstate_link(host, nic.firewall_bridge);
+    const struct netif *inner = netstate_link(
+        host, what("fwln%s", nic.firewall_bridge + strlen("fwbr")));
+    guest = guest != NULL ? guest : netstate_link(host, nic.ports[PROXMOX_VETH]);
+    if (guest == NULL || bridge == NULL || inner == NULL)
+        return;
+    if (is_from_guest && c.changes_dst)
+        c.dst = c.outer;
+    if (!is_from_guest && c.changes_src)
+        c.src = c.outer;
+    if (!is_from_guest && c.type != CROSS_BRIDGED)
+        c.sender = (struct mac){{0}};
+    c.type = CROSS_BRIDGED;
+    c.in = (struct crossing_link){bridge->name, true, (is_from_guest ? guest : inner)->name};
+    c.out = (struct crossing_link){bridge->name, true, (is_from_guest ? inner : guest)->name};
+    c.vrf = NULL;
+    c.has_reverse_path = TRUTH_MAYBE;
+    c.changes_src = c.changes_dst = false;
+    note_link(d->site, &c.in);
+    note_link(d->site, &c.out);
+    crossing_check(d->site->rules, &c, d->objections);
+}
+
 static void cross(const struct direction *d, struct crossing c, enum crossing_type type,
     struct crossing_link in, struct crossing_link out)
 {
     c.type = type;
     c.in = in;
     c.out = out;
+    if (d->from != NULL && d->from->port != NULL && in.port != NULL &&
+        ifname_is_of(in.port, d->from->port))
+        c.sender = d->from->mac;
+    note_link(d->site, &in);
+    note_link(d->site, &out);
+    if (type != CROSS_FROM_HOST)
+        cross_firewall_bridge(d, c, in.port, true);
     crossing_check(d->site->rules, &c, d->objections);
+    if (type != CROSS_TO_HOST)
+        cross_firewall_bridge(d, c, out.port, false);
 }
 
 static enum truth host_routes_via(const struct flow_site *s, const struct ip *ip, const char *link)
@@ -139,8 +219,8 @@ static void cross_edge(const struct direction *d, bool leaves)
         outside = link_of(d->site, netstate_link(d->site->actual, x.switch_name));
         c.has_reverse_path = host_routes_via(d->site, &c.src.ip, x.switch_name);
     } else {
-        const struct ip *far = &(leaves ? d->to : d->from)->address.ip;
-        outside = link_of(d->site, d->site->route(d->site, far, &c.outer.ip));
+        const struct flow_end *far = leaves ? d->to : d->from;
+        outside = link_to(d->site, d->site->route(d->site, &far->address.ip, &c.outer.ip), far);
         c.outer = f->published.ip.family != 0 ? f->published : c.outer;
         c.is_forwarded = f->is_forwarded;
         c.changes_src = leaves;
@@ -219,7 +299,7 @@ static struct crossing_link host_link_to(
 {
     return end->place == FLOW_HERE
                ? switch_to(d, end->network, end)
-               : link_of(d->site, d->site->route(d->site, &end->address.ip, ret_source));
+               : link_to(d->site, d->site->route(d->site, &end->address.ip, ret_source), end);
 }
 
 /* A forward translates the server's address, and otherwise NAT translates the client's. */
@@ -327,8 +407,14 @@ void flow_check(const struct flow_site *s, const struct guest_flow *f, struct ob
         (f->server.place == FLOW_GATEWAY || (f->server.place == FLOW_OUTSIDE && f->router == NULL)))
         return;
     const struct crossing first = first_packet(s, f);
+    size_t i = ret->n;
+    bool may_be_diverted = false;
     check_direction(&(struct direction){s, f, &f->client, &f->server, first, ret});
     check_direction(&(struct direction){s, f, &f->server, &f->client, reply_to(&first, f), ret});
+    for (; i < ret->n; i++) { /* foreign NAT may send the connection along another way */
+        ret->v[i].is_certain &= !may_be_diverted;
+        may_be_diverted |= ret->v[i].hook->is_nat && !ret->v[i].is_certain;
+    }
 }
 
 static bool is_diverted(
@@ -423,4 +509,22 @@ void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, co
     c.src.ip = c.dst.ip;
     c.dst.ip = *peer;
     cross(&d, c, CROSS_FROM_HOST, underlay, underlay);
+}
+
+void flow_check_port(const struct flow_site *s, const struct netif *link, const struct ip *peer,
+    uint8_t protocol, struct endpoint_address own, struct objections *ret)
+{
+    const struct direction d = {s, .objections = ret};
+    const struct crossing_link way = link_of(s, link);
+    struct crossing c = {.host = s->actual,
+        .family = own.ip.family,
+        .protocol = protocol,
+        .src = {*peer},
+        .dst = own,
+        .has_reverse_path = TRUTH_YES,
+        .is_authenticated = true};
+    cross(&d, c, CROSS_TO_HOST, way, way);
+    c.src.ip = own.ip;
+    c.dst.ip = *peer;
+    cross(&d, c, CROSS_FROM_HOST, way, way);
 }

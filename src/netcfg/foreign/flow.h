@@ -10,8 +10,9 @@ enum flow_place { FLOW_OUTSIDE, FLOW_GATEWAY, FLOW_HERE, FLOW_ELSEWHERE };
 struct flow_end {
     enum flow_place place;
     const struct object *network; /* of a guest */
-    const char *port;             /* of a guest; NULL: not known */
+    const char *port;             /* of the bridge that leads to it; NULL: not known */
     struct endpoint_address address;
+    struct mac mac; /* of a guest; zero: not known */
 };
 
 struct guest_flow {
@@ -35,6 +36,7 @@ struct flow_site {
     const struct netif *(*route)(
         const struct flow_site *s, const struct ip *to, struct ip *ret_source);
     const void *ctx;
+    struct map *crossed; /* a set that gets the names of the interfaces on the way; may be NULL */
 };
 
 /* The first packet and its reply, as far as they cross this node. */
@@ -42,6 +44,10 @@ void flow_check(const struct flow_site *s, const struct guest_flow *f, struct ob
 /* The packets of a tunnel device from and to a remote endpoint. */
 void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, const struct ip *peer,
     enum tracked_state state, struct objections *ret);
+/* New connections to a port of kar that authenticates its senders, from and to a peer. An address
+ * of family 0 stands for any that is reached through `link`. */
+void flow_check_port(const struct flow_site *s, const struct netif *link, const struct ip *peer,
+    uint8_t protocol, struct endpoint_address own, struct objections *ret);
 /* Whether another program's destination NAT takes this port of an address of the host. */
 bool flow_is_published(
     const struct flow_site *s, const struct netaddr *a, uint8_t protocol, uint16_t port);

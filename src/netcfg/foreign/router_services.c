@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/yield.h"
 #include "intent/kinds/guest_network.h"
 #include "netcfg/kinds/router_exit.h"
@@ -72,11 +73,14 @@ static void check_discovery(const struct sample *s)
     check(s, &f);
 }
 
+/* A fix may open single ports of the host, so TCP needs its own sample. */
 static void check_dns(const struct sample *s)
 {
     struct guest_flow f = s->flow;
-    f.protocol = IPPROTO_UDP;
     f.server.address.port = DNS;
+    f.protocol = IPPROTO_UDP;
+    check(s, &f);
+    f.protocol = IPPROTO_TCP;
     check(s, &f);
 }
 
@@ -182,15 +186,22 @@ static void check_forwards(const struct sample *s)
 
 /* --- switches --------------------------------------------------------------------------------- */
 
-/* A fix opens single ports of the host, so TCP needs its own sample. */
+/* Name servers that the leases name are reached through NAT, unless they are guests. */
 static void check_switch_dns(const struct sample *s)
 {
+    const struct object *o = s->flow.client.network;
+    struct ip servers[GUEST_DNS_SERVERS_MAX], source;
     struct guest_flow f = s->flow;
-    f.server.address.port = DNS;
-    if (guest_dns_servers(f.client.network, (struct ip[GUEST_DNS_SERVERS_MAX]){0}) > 0)
+    if (guest_dns_servers(o, servers) == 0) {
+        check_dns(s);
         return;
-    check_dns(s);
-    check(s, &f);
+    }
+    const struct netif *way = s->site->route(s->site, servers, &source);
+    f.protocol = IPPROTO_UDP;
+    f.server = (struct flow_end){.address = {servers[0], DNS}};
+    if (switch_has_nat(o) && servers[0].family == f.family && way != NULL &&
+        !ifname_is_of(way->name, o->name))
+        check(s, &f);
 }
 
 static void check_neighbours(const struct sample *s)

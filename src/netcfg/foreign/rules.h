@@ -6,7 +6,9 @@
  *   flow              a connection as the packets that cross this host
  *   crossing          the netfilter hooks that such a packet visits
  *   evaluate          the verdict of one chain; xtables has the matches of iptables
- *   remedy            the commands that let the packets pass */
+ *   opening           the packets that a new rule must accept
+ *   remedy            the commands that add such rules
+ *   programs_nl       tc filters and XDP programs, which are only detected */
 #ifndef KAR_NETCFG_FOREIGN_RULES_H
 #define KAR_NETCFG_FOREIGN_RULES_H
 

@@ -3,11 +3,13 @@
 
 #include <netinet/in.h>
 
+#include <linux/if_ether.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/xt_CT.h>
 #include <linux/netfilter/xt_addrtype.h>
 #include <linux/netfilter/xt_conntrack.h>
+#include <linux/netfilter/xt_mac.h>
 #include <linux/netfilter/xt_mark.h>
 #include <linux/netfilter/xt_multiport.h>
 #include <linux/netfilter/xt_physdev.h>
@@ -176,6 +178,13 @@ static enum truth match_mark(const void *info, struct packet_view *p)
     return truth_unless(m->invert, truth_of((p->mark & m->mask) == m->mark));
 }
 
+static enum truth match_mac(const void *info, struct packet_view *p)
+{
+    const struct xt_mac_info *m = info;
+    return truth_unless(m->invert,
+        bits_equal(&p->headers[NFT_PAYLOAD_LL_HEADER], SENDER_AT, m->srcaddr, NULL, ETH_ALEN));
+}
+
 static enum truth match_physdev(const void *info, struct packet_view *p)
 {
     const struct xt_physdev_info *m = info;
@@ -228,6 +237,7 @@ static const struct {
     {"conntrack", 3, sizeof(struct xt_conntrack_mtinfo2), match_conntrack},
     {"addrtype", 1, sizeof(struct xt_addrtype_info_v1), match_addrtype},
     {"mark", 1, sizeof(struct xt_mark_mtinfo1), match_mark},
+    {"mac", 0, sizeof(struct xt_mac_info), match_mac},
     {"physdev", 0, sizeof(struct xt_physdev_info), match_physdev},
     {"rpfilter", 0, sizeof(struct xt_rpfilter_info), match_rpfilter},
     {"hl", 0, sizeof(struct ip6t_hl_info), match_hop_limit},

@@ -201,6 +201,9 @@ struct kernel_ops {
      * in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
     int (*foreign_rules)(
         struct kernel *k, uint64_t known, struct foreign_rules **ret, struct err *e);
+    /* 1: the link has an XDP program, or another program's tc filter; 0: neither. NULL in
+     * kernel_fake.c. Errors: ERR_KERNEL. */
+    int (*foreign_program)(struct kernel *k, uint32_t index, struct err *e);
     /* Measures the host's firewall. Its counters are installed only while `count` is true and they
      * can show something. NULL in kernel_fake.c. Errors: ERR_KERNEL, ERR_BUSY. */
     int (*firewall)(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e);

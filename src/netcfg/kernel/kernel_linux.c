@@ -332,6 +332,7 @@ int kernel_linux_open_owning(
         .routes = routes,
         .counters = counters,
         .foreign_rules = foreign_rules_read,
+        .foreign_program = foreign_program_read,
         .firewall = firewall,
         .elements = elements,
         .edit_connections = conntrack_edit,

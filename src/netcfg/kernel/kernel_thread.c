@@ -253,6 +253,16 @@ static int foreign_rules(
     return call(k, &(struct call){.run = run_foreign_rules, .digest = known, .rules = ret, .e = e});
 }
 
+static void run_foreign_program(struct kernel *real, struct call *c)
+{
+    c->result = real->ops->foreign_program(real, c->index, c->e);
+}
+
+static int foreign_program(struct kernel *k, uint32_t index, struct err *e)
+{
+    return call(k, &(struct call){.run = run_foreign_program, .index = index, .e = e});
+}
+
 static void run_firewall(struct kernel *real, struct call *c)
 {
     c->result = real->ops->firewall(real, c->count, c->firewall, c->e);
@@ -414,6 +424,7 @@ int kernel_thread_open(struct kernel *real, struct kernel **ret_kernel, struct e
         .routes = real->ops->routes != NULL ? routes : NULL,
         .counters = real->ops->counters != NULL ? counters : NULL,
         .foreign_rules = real->ops->foreign_rules != NULL ? foreign_rules : NULL,
+        .foreign_program = real->ops->foreign_program != NULL ? foreign_program : NULL,
         .firewall = real->ops->firewall != NULL ? firewall : NULL,
         .elements = real->ops->elements != NULL ? elements : NULL,
         .edit_connections = real->ops->edit_connections != NULL ? edit_connections : NULL,

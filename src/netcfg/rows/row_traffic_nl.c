@@ -21,7 +21,6 @@
 #define EGRESS TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_EGRESS)
 
 enum {
-    FIRST_PRIORITY = 8600, /* plus the role */
     /* The bucket covers a timer that is late by 20 ms, and holds a frame of any MTU. */
     BURSTS_PER_S = 50,
     BURST_BYTES_MIN = 72 << 10,
@@ -145,7 +144,7 @@ static bool traffic_decode(struct nlmsghdr *h, void *cached)
         return false;
     const struct tcmsg *tc = nlmsg_data(h);
     const struct nlattr *options = nlmsg_find_attr(h, sizeof(*tc), TCA_OPTIONS);
-    uint32_t role = (tc->tcm_info >> 16) - FIRST_PRIORITY;
+    uint32_t role = (tc->tcm_info >> 16) - TRAFFIC_FIRST_PRIORITY;
     ret->row.index = (uint32_t)tc->tcm_ifindex;
     if (h->nlmsg_type == RTM_NEWQDISC || h->nlmsg_type == RTM_DELQDISC)
         return tc->tcm_handle == HANDLE
@@ -317,7 +316,7 @@ static struct nl_msg *clsact_message(uint16_t type, uint32_t index)
 static struct nl_msg *filter_message(uint16_t type, uint32_t index, enum traffic_role role)
 {
     return tc_message(type, type == RTM_NEWTFILTER ? NLM_F_CREATE | NLM_F_EXCL : 0, index,
-        parent_of(role), 0, (FIRST_PRIORITY + role) << 16 | htons(ETH_P_ALL));
+        parent_of(role), 0, (TRAFFIC_FIRST_PRIORITY + role) << 16 | htons(ETH_P_ALL));
 }
 
 /* A u32 selector without keys matches every frame; matchall is a kernel option. After a mirror the

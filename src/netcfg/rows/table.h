@@ -63,6 +63,7 @@ enum traffic_role {
     TRAFFIC_QDISC,      /* the root qdisc of a link without a limit is `qdisc` */
     TRAFFIC_ROLES
 };
+enum { TRAFFIC_FIRST_PRIORITY = 8600 }; /* of kar's tc filters, plus the role */
 
 enum forwarding_role {
     FORWARDING_HOST, /* the setting of the whole host */

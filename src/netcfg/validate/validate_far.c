@@ -115,9 +115,8 @@ int far_end_silent(const struct far_end *f, const char *node, struct err *e)
         what("%s (%s) does not answer %s (%s) through %s", f->node, ip_format(&f->to, to), node,
             ip_format(&f->from, from), f->link),
         why("overlay %s would carry no traffic between these nodes", f->overlay),
-        offer(fix("check the cable, trunk and VLAN tag between %s on %s and %s on %s; override "
-                  "this check if a firewall drops pings",
-                  f->link, node, f->under, f->node),
+        offer(fix("check the cable, trunk and VLAN tag between %s on %s and %s on %s", f->link,
+                  node, f->under, f->node),
             action_repeat("force")));
     err_at(e, "/docs/%zu", f->op);
     err_node(e, node);

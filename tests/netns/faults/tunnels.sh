@@ -3,13 +3,15 @@
 faults_lab
 tunnel=("packets=r1 10.1.0.2" why=r2 metric=^kar_tunnel_ends_unreached alert=KarObjectDown)
 
+blocks="the firewall of n2 blocks tunnel packets (UDP port 4789)"
+
 fault port_dropped_inbound "${tunnel[@]}" \
-    inject="firewall n2 input udp dport 4789 drop" cause="no tunnel packets arrive" \
-    offer="allow UDP port 4789" fix="on n2 nft insert rule inet fault input udp dport 4789 accept" teardown="firewall_off n2"
+    inject="firewall n2 input udp dport 4789 drop" cause="$blocks" teardown="firewall_off n2" \
+    offer="nft insert rule inet fault input 'ip saddr 198.51.100.0/24 udp dport 4789 accept'"
 
 fault port_dropped_outbound "${tunnel[@]}" \
-    inject="firewall n2 output udp dport 4789 drop" cause="does not receive this node's tunnel packets" \
-    offer="allow UDP port 4789" fix="on n2 nft insert rule inet fault output udp dport 4789 accept" teardown="firewall_off n2"
+    inject="firewall n2 output udp dport 4789 drop" cause="$blocks" teardown="firewall_off n2" \
+    offer="nft insert rule inet fault output 'ip daddr 198.51.100.0/24 udp dport 4789 accept'"
 
 fault switch_port_misconfigured "${tunnel[@]}" \
     inject="ip link set eth1-2 nomaster" cause="no answer through eth1" \

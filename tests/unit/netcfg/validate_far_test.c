@@ -97,7 +97,7 @@ static void silence_is_said_with_its_fix(void **state)
     assert_string_equal(e.why, "overlay blue would carry no traffic between these nodes");
     assert_string_equal(e.fix.text,
         "check the cable, trunk and VLAN tag between storage on n1 and storage on n2; "
-        "override this check if a firewall drops pings; repeat with --force");
+        "repeat with --force");
     assert_string_equal(e.at, "/docs/2");
 }
 
