@@ -12,28 +12,43 @@ shift 2
 lab_home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$lab_home/lib/say.sh"
 . "$lab_home/lib/lab_topology.sh"
+. "$lab_home/lib/lab_profile.sh"
 lab_tool=lab/lab
 # shellcheck source=/dev/null
 . "$lab_dir/settings"
-topology_read "$lab_dir/topology" "${lab_count:-}"
+topology_read "$lab_dir/topology" "${lab_count:-}" "${lab_profile:-}"
 
-# place_keep NAME NODE|node: a process that keeps the namespace NAME, and one of mounts whose /sys is its.
+# place_keep NAME NODE|node|site [PROFILE]: a process that keeps the namespace NAME, and one of mounts whose
+# /sys is its.
 place_keep() {
     local on=(ip netns exec "$1") is=""
-    [ -e "$lab_dir/sysfs" ] || on=(nsenter "--net=/run/netns/$1" --)
-    setsid "${on[@]}" sleep 1000000000 </dev/null >/dev/null 2>&1 & # outlives the terminal
+    [ -e "$lab_dir/sysfs" ] || on=(nsenter "--net=/run/netns/$1" -- unshare --mount --propagation slave)
+    on+=(unshare --uts)
+    [ -z "${3:-}" ] || on+=(bash "${BASH_SOURCE[0]}" "$lab_dir" mount "$1" "$3")
+    setsid "${on[@]}" sleep 1000000000 </dev/null >"$lab_dir/keeper.log" 2>&1 & # outlives the terminal
     until [ "$is" = sleep ]; do # until then it is still here
-        read -r is 2>/dev/null <"/proc/$!/comm" || die "cannot enter the namespace $1"
+        read -r is 2>/dev/null <"/proc/$!/comm" || die "cannot enter the namespace $1: $(<"$lab_dir/keeper.log")"
         sleep 0.01
     done
     echo "$1 $! $2" >>"$lab_dir/places"
+}
+
+# Ends its processes, and leaves its namespace.
+place_end() { # name
+    local pids
+    while pids=$(ip netns pids "$1") && [ -n "$pids" ]; do
+        # shellcheck disable=SC2086
+        kill -KILL $pids 2>/dev/null
+        sleep 0.01
+    done
+    sed -i "/^$1 /d" "$lab_dir/places"
 }
 
 # The words before a command at a place.
 place_entering() { # name
     local name keeper
     while read -r name keeper _; do
-        [ "$name" != "$1" ] || at=(nsenter "--mount=/proc/$keeper/ns/mnt" "--net=/proc/$keeper/ns/net" "--root=/proc/$keeper/root" "--wdns=/" --)
+        [ "$name" != "$1" ] || at=(nsenter --target "$keeper" --mount --net --uts --root --wdns=/ --)
     done <"$lab_dir/places"
 }
 
@@ -67,7 +82,10 @@ wires_make() {
     local i node segment
     for node in "${topo_nodes[@]}"; do
         ip netns add "$node" || die "cannot make the namespace $node"
-        place_keep "$node" node
+        mkdir -p "$lab_dir/$node/etc/kard"
+        topo_nth "$topo_management" "${topo_number[$node]}"
+        printf 'node: %s\nlisten: ["%s"]\n' "$node" "${topo_address%/*}" >"$lab_dir/$node/etc/kard/kard.yaml"
+        place_keep "$node" node "${topo_profile[$node]:-}"
     done
     macs_plan
     {
@@ -95,7 +113,7 @@ node_addresses() { # node
     echo "link set dev lo up"
     [ -z "${topo_loopback[$1]}" ] || echo "addr add ${topo_loopback[$1]} dev lo"
     for i in "${!end_node[@]}"; do
-        [ "${end_node[i]}" = "$1" ] || continue
+        [[ ${end_node[i]} = "$1" && (${end_link[i]} != eth0 || -z ${topo_profile[$1]:-}) ]] || continue
         [ -z "${end_address[i]}" ] || echo "addr add ${end_address[i]} dev ${end_link[i]}"
         echo "link set dev ${end_link[i]} up"
     done
@@ -112,14 +130,13 @@ node_routes() { # node
     done
 }
 
-nodes_address() {
-    local node
-    for node in "${topo_nodes[@]}"; do node_addresses "$node" | batch ip -n "$node" || exit; done
-    for node in "${topo_nodes[@]}"; do node_routes "$node" | batch ip -n "$node" || exit; done
-    for node in ${topo_forwarding[@]+"${topo_forwarding[@]}"}; do
-        nsenter --net="/run/netns/$node" -- sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward
+network_start() { # node
+    node_addresses "$1" | batch ip -n "$1" || exit
+    [ -z "${topo_profile[$1]:-}" ] || on_host "$1" boot || die "a program of $1 did not start"
+    node_routes "$1" | batch ip -n "$1" || exit
+    [[ " ${topo_forwarding[*]-} " != *" $1 "* ]] ||
+        nsenter --net="/run/netns/$1" -- sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward
             [ ! -e /proc/sys/net/ipv6 ] || echo 1 >/proc/sys/net/ipv6/conf/all/forwarding' || exit
-    done
 }
 
 # --- kards ---------------------------------------------------------------------------------------
@@ -188,22 +205,55 @@ kard_wait() { # node
     done
 }
 
-kards_start() {
+kar_start() { # node
+    filter_holder_start "$1"
+    vale_start "$1"
+    guest_service_start "$1"
+    kard_start "$1"
+}
+
+cmd_boot() {
     local node
-    for node in "${topo_nodes[@]}"; do
-        mkdir -p "$lab_dir/$node/etc/kard"
-        topo_nth "$topo_management" "${topo_number[$node]}"
-        printf 'node: %s\nlisten: ["%s"]\n' "$node" "${topo_address%/*}" >"$lab_dir/$node/etc/kard/kard.yaml"
-        filter_holder_start "$node"
-        vale_start "$node"
-        guest_service_start "$node"
-        kard_start "$node"
-    done
+    for node in "${topo_nodes[@]}"; do network_start "$node"; done
+    for node in "${topo_nodes[@]}"; do kar_start "$node"; done
     for node in "${topo_nodes[@]}"; do kard_wait "$node"; done
 }
 
+# The NICs move to a new namespace, which resets them. The node's guests end.
+cmd_reboot() { # node, --kar-first or nothing
+    local i guest
+    want_node "$1"
+    [[ ${2:---kar-first} = --kar-first ]] || die "reboot has no option $2" "lab/lab reboot $1 --kar-first"
+    while read -r guest; do place_end "$guest" && ip netns delete "$guest"; done < <(awk -v node="$1" '$3 == node { print $1 }' "$lab_dir/places")
+    place_end "$1"
+    ip netns add "$1.new" || exit
+    macs_plan
+    for i in "${!end_node[@]}"; do
+        [ "${end_node[i]}" != "$1" ] || echo "link set dev ${end_link[i]} netns $1.new mtu 1500 address ${end_mac[i]}"
+    done | batch ip -n "$1" || exit
+    ip netns delete "$1" && touch "/run/netns/$1" && mount --bind "/run/netns/$1"{.new,} && ip netns delete "$1.new" || exit
+    rm -rf "${lab_dir:?}/$1/run"
+    place_keep "$1" node "${topo_profile[$1]:-}"
+    [ -n "${2:-}" ] || network_start "$1"
+    kar_start "$1"
+    kard_wait "$1"
+    [ -z "${2:-}" ] || network_start "$1"
+}
+
+want_profile() { want_node "$1" && [ -n "${topo_profile[$1]:-}" ] || die "$1 has no profile" "lab/lab up --profile proxmox"; }
+
+# For tests that are a lab's namespaces themselves (tests/netns/hosts.sh).
+cmd_exec() { # place, command…
+    local at=()
+    place_entering "$1"
+    KARD_ROOT=$lab_dir/$1 PATH=${karctl_bin%/*}:$PATH exec "${at[@]}" "${@:2}"
+}
+
+cmd_reload() { want_profile "$1" && on_host "$1" reload "${@:2}"; } # node, services
+
 cluster_make() {
     local node token first=${topo_nodes[0]}
+    for node in "${!topo_profile[@]}"; do on_host "$node" admit || exit; done
     karctl_of "$first" init --cluster lab --node "$first" >/dev/null || exit
     for node in "${topo_nodes[@]:1}"; do
         read -r token < <(karctl_of "$first" token create -o name)
@@ -334,7 +384,7 @@ far_find() { # node, port
 }
 
 cmd_guest() { # node, port, addresses
-    local node=$1 port=$2 far i address
+    local node=$1 port=$2 far i
     shift 2
     want_node "$node"
     ! topo_is_node "$port" || die "$port is a node" "name the guest's port: lab/lab guest $node PORT ADDRESS/LENGTH"
@@ -354,6 +404,30 @@ cmd_guest() { # node, port, addresses
         die "$node has no veth port $port with an unused peer" \
             "lab/lab exec $node karctl port create $port --switch SWITCH --type veth"
     fi
+    guest_configure "$node" "$port" "$@"
+}
+
+# A guest that is attached again gets a new interface.
+cmd_plug() { # node, ID, bridge, addresses
+    local guest=ct$2 mtu
+    want_profile "$1"
+    [[ $2 =~ ^[1-9][0-9]{2,5}$ ]] || die "$2 is no ID of a guest" "choose a number from 100"
+    mtu=$(ip -n "$1" -o link show dev "$3") || die "$1 has no bridge $3"
+    mtu=${mtu#* mtu } mtu=${mtu%% *}
+    if [ -e "/run/netns/$guest" ]; then
+        ip -n "$guest" link delete eth0 2>/dev/null
+    else
+        ip netns add "$guest" && place_keep "$guest" "$1" || exit
+    fi
+    ip -n "$1" link add "veth$2i0" type veth peer name eth0 mtu "$mtu" netns "$guest" \
+        address "bc:24:11$(printf :%02x $(($2 >> 16)) $(($2 >> 8 & 255)) $(($2 & 255)))" &&
+        on_host "$1" plug "veth$2i0" "$3" || exit
+    guest_configure "$1" "$guest" "${@:4}"
+}
+
+guest_configure() { # node, guest, addresses
+    local node=$1 port=$2 address
+    shift 2
     {
         echo "link set dev lo up"
         echo "addr flush dev eth0 scope global"
@@ -367,12 +441,12 @@ cmd_guest() { # node, port, addresses
 }
 
 case $verb in
-build)
+wire)
     mkdir "$lab_dir/faults"
     wires_make
-    nodes_address
-    kards_start
+    [ ${#topo_profile[@]} = 0 ] || site_make
     ;;
+mount) profile_mount "$1" "$2" && exec "${@:3}" ;;
 join) cluster_make ;;
-start | kill | cut | heal | loss | guest) "cmd_$verb" "$@" ;;
+boot | reboot | reload | exec | start | kill | cut | heal | loss | guest | plug) "cmd_$verb" "$@" ;;
 esac

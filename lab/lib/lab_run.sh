@@ -6,7 +6,7 @@
 #       maker       who makes it, until it is made: PID and start time
 #       holder      process 1 of its namespaces, seen from outside of them: PID and start time
 #       places      a line for each node and guest: name, process that keeps its namespaces (seen from
-#                   inside of the lab), "node" or the node of a guest
+#                   inside of the lab), "node", "site", or the node of a guest
 #       sysfs       when /sys can be a node's own
 #       n1/ …       KARD_ROOT of a node, its kard's log and pid
 #       faults/     a file for each fault in force
@@ -143,7 +143,7 @@ lab_entering() {
         while read -r name keeper _; do [ "$name" != "$1" ] || at=$keeper; done <"$lab_dir/places"
         [ -n "$at" ] || die "there is no node or guest $1 in this lab" "it has $(lab_places)"
         at=/proc/$holder/root/proc/$at
-        lab_enter+=("--mount=$at/ns/mnt" "--net=$at/ns/net" "--root=$at/root")
+        lab_enter+=("--mount=$at/ns/mnt" "--net=$at/ns/net" "--uts=$at/ns/uts" "--root=$at/root")
     else
         lab_enter+=(--mount --net "--root=/proc/$holder/root") # where the lab was made, a chroot too
     fi

@@ -14,6 +14,7 @@
 #   link NODE:LINK[=ADDRESS/LENGTH] NODE:LINK[=ADDRESS/LENGTH]    a cable between two
 #   forwarding NODE…                     these route packets that are not for them
 #   route NODE PREFIX via ADDRESS…       a static route; several addresses share the packets
+#   profile NAME NODE…                   these run the programs of lab/profiles/NAME; needs a gateway
 #
 # Owns the topo_* arrays. Makes nothing. Sourced.
 # shellcheck shell=bash
@@ -26,6 +27,7 @@ topo_nodes_max=128
 topo_about="" topo_macs=02:4b:00 topo_management="" topo_gateway=""
 topo_needs=() topo_nodes=() topo_forwarding=() topo_routes=() topo_segments=()
 declare -A topo_loopback=() # node → address
+declare -A topo_profile=()  # node → its profile, if it has one
 declare -A topo_number=()   # node → its place, from 1
 declare -A topo_connected=() # NODE:LINK
 # The ends of wires, all with one index: node, link, the name of the wire's far end, address or "", the
@@ -151,11 +153,15 @@ topo_statement() { # words
         [ "$3" = via ] || topo_fail "a route needs via" "route NODE PREFIX via ADDRESS…"
         topo_routes+=("$*")
         ;;
+    profile:[2-9] | profile:[1-9][0-9]*)
+        profile_is "$1" || topo_fail "there is no profile $1" "choose proxmox or libvirt"
+        for i in "${@:2}"; do topo_want_node "$i" && topo_profile[$i]=$1; done
+        ;;
     *) topo_fail "this is no statement: $word $*" ;;
     esac
 }
 
-# topology_read FILE [COUNT]: dies with the line of what is wrong.
+# topology_read FILE [COUNT [PROFILE]]: dies with the line of what is wrong.
 topology_read() {
     local words
     topo_file=$1 topo_line=0 topo_count=${2:-} topo_counted=""
@@ -165,8 +171,10 @@ topology_read() {
         [ ${#words[@]} = 0 ] || [[ ${words[0]} == \#* ]] || topo_statement "${words[@]}"
     done <"$1"
     [ ${#topo_nodes[@]} -gt 0 ] || topo_fail "there are no nodes"
+    [ -z "${3:-}" ] || topo_statement profile "$3" "${topo_nodes[@]}"
     [ -n "$topo_management" ] || topo_fail "there is no management network" "management 10.10.0.0/24"
     [ -z "$topo_count" ] || [ -n "$topo_counted" ] || die "the nodes of this topology are named one by one" "leave --nodes out"
+    [[ ${#topo_profile[@]} = 0 || -n $topo_gateway ]] || topo_fail "a profile needs a gateway" "gateway 10.10.0.254/24"
     topo_add_segment management eth0 "$topo_management"
 }
 

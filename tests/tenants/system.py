@@ -1,7 +1,6 @@
 """Network namespaces, which this process enters instead of starting a program in them; and waiting."""
 import contextlib
 import ctypes
-import functools
 import json
 import os
 import socket
@@ -12,6 +11,7 @@ CLONE_NEWNET = 0x40000000
 TIMEOUT_S = 180  # for the rig and the API; it only ends a run that has failed
 LIBC = ctypes.CDLL(None, use_errno=True)
 HOME = os.open("/proc/self/ns/net", os.O_RDONLY)
+OPENED = {}  # descriptors by machine
 
 
 class Stuck(Exception):
@@ -28,9 +28,16 @@ def wait_for(what, condition):
     return result
 
 
-@functools.cache
 def descriptor(machine):
-    return os.open(f"/run/netns/{machine}", os.O_RDONLY) if machine else HOME
+    if machine and machine not in OPENED:
+        OPENED[machine] = os.open(f"/run/netns/{machine}", os.O_RDONLY)
+    return OPENED[machine] if machine else HOME
+
+
+def forget_namespaces():
+    """Before a namespace is replaced by one of the same name."""
+    while OPENED:
+        os.close(OPENED.popitem()[1])
 
 
 def setns(machine):

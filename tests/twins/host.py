@@ -63,7 +63,7 @@ class Host:
         for end in list(self.wires.ends.values()):
             self.wires.remove(end)
         self.guests.clear()
-        os.close(system.descriptor(self.namespace))
+        system.forget_namespaces()
         os.unlink(f"/run/netns/{self.namespace}")
         self.init.communicate()
         shutil.rmtree(self.root / "run")
