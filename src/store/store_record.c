@@ -17,7 +17,7 @@
 #include "store/store_check.h"
 
 const uint8_t record_header_key = 0;
-static const char header_magic[8] = "karstore";
+static const char header_magic[] = {'k', 'a', 'r', 's', 't', 'o', 'r', 'e'};
 
 static uint64_t get_be(const uint8_t *p, size_t n)
 {

@@ -11,7 +11,7 @@
 
 enum { CALL_TIMEOUT_MS = 10000 };
 
-static int unreachable(struct err *e, const char *reason)
+static int no_answer(struct err *e, const char *reason)
 {
     return err_set(e, ERR_UNREACHABLE, what("the service kard-vale does not answer"), reason,
         fix("systemctl start kard-vale"));
@@ -21,7 +21,7 @@ int vale_control_connect(const char *dir, int *ret_fd, struct err *e)
 {
     char *path = mem_printf(VALE_CONTROL_FORMAT, dir);
     int fd = fds_connect(path, SOCK_SEQPACKET);
-    int r = fd < 0 ? unreachable(e, why("%s: %s", path, strerror(-fd))) : 0;
+    int r = fd < 0 ? no_answer(e, why("%s: %s", path, strerror(-fd))) : 0;
     free(path);
     if (r == 0)
         *ret_fd = fd;
@@ -31,7 +31,7 @@ int vale_control_connect(const char *dir, int *ret_fd, struct err *e)
 int vale_control_send(int fd, const struct value *message, const struct fds *fds, struct err *e)
 {
     int r = control_send(fd, message, fds);
-    return r < 0 ? unreachable(e, strerror(-r)) : 0;
+    return r < 0 ? no_answer(e, strerror(-r)) : 0;
 }
 
 int vale_control_receive(int fd, struct value **ret, struct fds *ret_fds, struct err *e)
@@ -40,8 +40,7 @@ int vale_control_receive(int fd, struct value **ret, struct fds *ret_fds, struct
     if (r == -EBADMSG)
         return err_set(
             e, ERR_SYNTAX, what("a control message of kard-vale is not JSON"), NULL, NULL);
-    return r < 0 ? unreachable(e, r == -EPIPE ? "kard-vale closed the connection" : strerror(-r))
-                 : r;
+    return r < 0 ? no_answer(e, r == -EPIPE ? "kard-vale closed the connection" : strerror(-r)) : r;
 }
 
 int vale_control_refusal(const struct value *answer, struct err *e)
@@ -67,7 +66,7 @@ int vale_control_call(int fd, const char *op, struct value *request, const struc
         value_free(answer);
         answer = NULL;
         if (poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, CALL_TIMEOUT_MS) == 0)
-            return unreachable(e, why("no answer to %s in %d s", op, CALL_TIMEOUT_MS / 1000));
+            return no_answer(e, why("no answer to %s in %d s", op, CALL_TIMEOUT_MS / 1000));
         r = vale_control_receive(fd, &answer, ret_fds, e);
     }
     if (r >= 0)

@@ -22,7 +22,7 @@ locate() { # program, package, least version
     echo "$cache/$2/bin/$1"
 }
 
-go=$(locate go go-nocgo 1.25)
+go=$(locate go go-nocgo 1.27)
 tofu=$(locate tofu opentofu 1.8)
 ln -sf "$go" "$("$go" env GOROOT)/bin/gofmt" "$tofu" "$into/bin"
 rm -rf "$into/mirror"
