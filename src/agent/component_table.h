@@ -40,6 +40,8 @@
     X(converge, struct converge) \
     X(incoming_preflights, struct incoming_preflights) \
     X(attachments, struct attachments) \
+    X(foreign_qdiscs, struct foreign_qdiscs) \
+    X(first_guest, struct first_guest) \
     X(repair_log, struct repair_log) \
     X(nic_watch, struct map) \
     X(object_states, void) \

@@ -103,6 +103,11 @@ bool failover_work(struct agent *a);
 /* The kernel has everything that was noted. */
 void failover_forget(struct agent *a);
 
+/* --- first_guest.c --- */
+
+/* Whether the kernel has nothing of kar. */
+bool converge_is_new_boot(const struct netstate *actual);
+
 /* --- forwarding_upgrade.c --- */
 
 void forwarding_upgrade(struct agent *a, const struct netstate *actual);

@@ -6,14 +6,6 @@
 #include "netcfg/host/forwarding.h"
 #include "netcfg/host/maker.h"
 
-static bool is_new_boot(const struct netstate *actual)
-{
-    for (const struct netif *l = actual->links.v; l < VEC_END(&actual->links); l++)
-        if (l->ours)
-            return false;
-    return !netstate_has_ruleset(actual);
-}
-
 /* They describe the kernel of an earlier boot. */
 static void forget_saved(struct converge *g)
 {
@@ -46,7 +38,7 @@ static void note_proxmox_bridges(struct agent *a, const struct netstate *actual)
 
 void forwarding_upgrade(struct agent *a, const struct netstate *actual)
 {
-    if (is_new_boot(actual))
+    if (converge_is_new_boot(actual))
         forget_saved(a->converge);
     if (a->opt.host->files && old_forwarding_of(actual, &a->converge->loans, 4))
         note_proxmox_bridges(a, actual);

@@ -26,7 +26,7 @@ static void take_filter(void *found, struct nlmsghdr *h)
 {
     const struct tcmsg *m = nlmsg_data(h);
     if (h->nlmsg_type == RTM_NEWTFILTER && nlmsg_valid_hdr(h, sizeof(*m)))
-        *(bool *)found |= (m->tcm_info >> 16) - TRAFFIC_FIRST_PRIORITY >= TRAFFIC_ROLES;
+        *(bool *)found |= (m->tcm_info >> 16) - TRAFFIC_FIRST_PRIORITY >= TRAFFIC_QDISC;
 }
 
 int foreign_program_read(struct kernel *k, uint32_t index, struct err *e)

@@ -55,6 +55,8 @@ static struct demand demand_of(
     const struct netforwarding *field = forwarding_find(desired, FORWARDING_HOST, family, "");
     struct demand d = {host, family, .outside = MAP_INIT};
     const char *link;
+    if (host->awaits_first_guest)
+        return d;
     if (field == NULL || field->borrowed)
         d.old = old_forwarding_of(s, host->loans, family);
     for (const struct netforwarding *f = desired->forwardings.v; f < VEC_END(&desired->forwardings);

@@ -10,6 +10,7 @@
 #include "intent/kinds/router_balancer.h"
 #include "intent/kinds/vale.h"
 #include "netcfg/kinds/port_existing.h"
+#include "netcfg/kinds/port_queue.h"
 #include "netcfg/nftables/part_guard.h"
 #include "netcfg/rows/row.h"
 
@@ -65,7 +66,7 @@ void render_port_rate(struct renderer *r, const struct object *port)
 {
     uint64_t rate = rate_of(port, r->host->node);
     char queue[IFNAME_BYTES];
-    if (rate == 0)
+    if (rate == 0 || port_qdisc_is_taken(r, port, TRAFFIC_FOREIGN_ROLES))
         return;
     struct netif *l = render_link(r, port, ifname_of_queue(&port->id, queue), LINK_IFB, "rate");
     if (r->host->features->has[KF_IPV6])
@@ -87,7 +88,8 @@ static void render_mirror(struct renderer *r, const struct object *port)
     const char *to = object_text(port, "mirror", r->host->node);
     const struct object *target = to ? intent_find(r->in, KIND_PORT, to, r->host->node, NULL)
                                      : NULL;
-    if (!is_rendered(r, target) || !is_rendered(r, port))
+    if (!is_rendered(r, target) || !is_rendered(r, port) ||
+        port_qdisc_is_taken(r, port, 1U << TRAFFIC_FOREIGN_INGRESS))
         return;
     to = render_port_ifname(r, target);
     add_traffic(r, port, render_port_ifname(r, port), TRAFFIC_MIRROR_IN, 0, to);

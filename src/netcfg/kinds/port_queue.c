@@ -35,6 +35,13 @@ void port_queue_needs(struct here *h)
         here_need(h, feature_of(h->o), "/spec/qdisc");
 }
 
+bool port_qdisc_is_taken(const struct renderer *r, const struct object *port, unsigned roles)
+{
+    const struct render_host *h = r->host;
+    return h->qdiscs_taken != NULL &&
+           h->qdiscs_taken(h->qdiscs_ctx, IFNAME_OF(render_port_ifname(r, port))) & roles;
+}
+
 /* Without the fields kar leaves both alone: hosts set them with udev rules and hooks. */
 void render_port_queue(struct renderer *r, const struct object *port)
 {
@@ -47,6 +54,6 @@ void render_port_queue(struct renderer *r, const struct object *port)
     if (length != 0)
         netif_set_uint(l, NA_TUN_QUEUE_LENGTH, length);
     ifname_copy(t.link, l->name);
-    if (t.qdisc != QDISCS)
+    if (t.qdisc != QDISCS && !port_qdisc_is_taken(r, port, 1U << TRAFFIC_FOREIGN_ROOT))
         VEC_PUSH(&r->out->traffics, t);
 }

@@ -94,12 +94,10 @@ static void render_gateway_addresses(struct renderer *r, const struct object *o,
 }
 
 /* The clients of a forward may be behind any interface. */
-static void render_nat_forwarding(struct renderer *r, const struct object *o, bool is_preserved)
+static void render_nat_forwarding(struct renderer *r, const struct object *o)
 {
     bool is_wide = value_get(o->spec, "forwards") != NULL ||
                    object_value(o, "nat_interfaces", r->host->node) != NULL;
-    if (!is_preserved)
-        render_link_forwarding(r, o, IFNAME_OF(o->name), overlay_subnet(o, 6, &(struct prefix){0}));
     for (uint8_t family = 4; family <= 6; family += 2)
         if (overlay_subnet(o, family, &(struct prefix){0}))
             render_forwarding_need(
@@ -247,11 +245,15 @@ void render_switch_networks(struct renderer *r)
         if (l == NULL || !ID_EQ(&l->owner, &o->id))
             continue;
         bool is_preserved = l->set == 0;
-        if (!is_preserved && switch_has_subnet(o))
+        if (!is_preserved && switch_has_subnet(o)) {
             render_gateway_addresses(r, o, l);
+            /* Without NAT, too, its guests may use the forwards of other switches. */
+            render_link_forwarding(r, o, IFNAME_OF(o->name),
+                switch_has_nat(o) && overlay_subnet(o, 6, &(struct prefix){0}));
+        }
         if (!is_preserved && switch_has_service_link(o))
             render_service_link(r, o);
         if (switch_has_nat(o))
-            render_nat_forwarding(r, o, is_preserved);
+            render_nat_forwarding(r, o);
     }
 }

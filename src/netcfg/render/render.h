@@ -134,7 +134,11 @@ struct render_host {
     unsigned (*target_health)(void *ctx, const struct object *router,
         const struct router_balancer *b, const struct router_forward *target);
     void *target_ctx;
+    /* Which of TRAFFIC_FOREIGN_ROLES another program has, or is about to add; NULL: none. */
+    unsigned (*qdiscs_taken)(void *ctx, const char *link);
+    void *qdiscs_ctx;
     struct host_tracking tracking;
+    bool awaits_first_guest; /* since a boot, so the host's forwarding is not needed yet */
 };
 
 /* Objects whose verdict is not admitted are left out with a note, so are those whose need the

@@ -18,6 +18,8 @@ static const char *const purposes[TRAFFIC_ROLES] = {
     [TRAFFIC_REDIRECT] = "queue for received frames",
     [TRAFFIC_GATE] = "gate",
     [TRAFFIC_QDISC] = "qdisc",
+    [TRAFFIC_FOREIGN_ROOT] = "root qdisc of another program",
+    [TRAFFIC_FOREIGN_INGRESS] = "ingress qdisc of another program",
 };
 
 static int traffic_cmp(const void *x, const void *y)
@@ -41,7 +43,9 @@ static void traffic_plan_delete(struct planner *p, const void *want, const void 
     const struct nettraffic *t = have;
     char title[NETMARK_TITLE];
     uint32_t link;
-    const struct netif *l = want == NULL ? plan_kept_link(p, t->link, &link) : NULL;
+    const struct netif *l = want == NULL && !(TRAFFIC_FOREIGN_ROLES >> t->role & 1)
+                                ? plan_kept_link(p, t->link, &link)
+                                : NULL;
     if (l == NULL || (!l->ours && p->want_of[link] == LINK_NONE && netmark_alias(l->alias)))
         return; /* links that were created for another cluster are left alone */
     plan_add(p->out, KOP_TRAFFIC_DELETE, &plan_row_owner(p, link)->owner, "%s: %s not configured",

@@ -16,7 +16,7 @@
 #include "netcfg/netlink/kernel_nl_row.h"
 
 #define HANDLE 0x6b610000U /* "ka" */
-#define FILTER_ROLES (~(1U << TRAFFIC_LIMIT | 1U << TRAFFIC_QDISC))
+#define FILTER_ROLES (~(1U << TRAFFIC_LIMIT | 1U << TRAFFIC_QDISC | TRAFFIC_FOREIGN_ROLES))
 #define INGRESS TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_INGRESS)
 #define EGRESS TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_EGRESS)
 
@@ -106,13 +106,17 @@ static bool decode_limit(const struct nlattr *options, struct nettraffic *ret)
     return ret->rate <= INT64_MAX;
 }
 
-static bool decode_qdisc(struct nlmsghdr *h, uint32_t handle, struct nettraffic *ret)
+/* kar replaces another program's root qdisc only if that merely queues. */
+static bool decode_qdisc(struct nlmsghdr *h, const struct tcmsg *tc, struct nettraffic *ret)
 {
     ret->role = TRAFFIC_QDISC;
     for (ret->qdisc = 0; ret->qdisc < QDISCS; ret->qdisc++)
-        if (handle == handle_of(ret) && is_of_kind(h, qdisc_name(ret->qdisc)))
-            return true;
-    return false;
+        if (is_of_kind(h, qdisc_name(ret->qdisc)))
+            return tc->tcm_handle == handle_of(ret);
+    ret->qdisc = 0;
+    ret->role = is_of_kind(h, "ingress") ? TRAFFIC_FOREIGN_INGRESS : TRAFFIC_FOREIGN_ROOT;
+    return ret->role == TRAFFIC_FOREIGN_INGRESS ||
+           (tc->tcm_parent == TC_H_ROOT && tc->tcm_handle != 0 && !is_of_kind(h, "mq"));
 }
 
 /* A u32 filter is listed as several messages, of which one has the action. */
@@ -149,7 +153,7 @@ static bool traffic_decode(struct nlmsghdr *h, void *cached)
     if (h->nlmsg_type == RTM_NEWQDISC || h->nlmsg_type == RTM_DELQDISC)
         return tc->tcm_handle == HANDLE
                    ? is_of_kind(h, "tbf") && decode_limit(options, &ret->row.traffic)
-                   : decode_qdisc(h, tc->tcm_handle, &ret->row.traffic);
+                   : decode_qdisc(h, tc, &ret->row.traffic);
     if ((h->nlmsg_type != RTM_NEWTFILTER && h->nlmsg_type != RTM_DELTFILTER) ||
         role >= TRAFFIC_ROLES || !is_filter(role) || tc->tcm_parent != parent_of(role))
         return false;

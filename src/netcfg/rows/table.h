@@ -61,8 +61,12 @@ enum traffic_role {
     TRAFFIC_REDIRECT,   /* what the link receives passes the queue of `target`, an IFB device */
     TRAFFIC_GATE,       /* the link sends IP packets only if they have `mark` */
     TRAFFIC_QDISC,      /* the root qdisc of a link without a limit is `qdisc` */
+    /* Only actual: qdiscs of other programs, which kar leaves alone. */
+    TRAFFIC_FOREIGN_ROOT, /* of a kind that may limit the rate */
+    TRAFFIC_FOREIGN_INGRESS,
     TRAFFIC_ROLES
 };
+enum { TRAFFIC_FOREIGN_ROLES = 1U << TRAFFIC_FOREIGN_ROOT | 1U << TRAFFIC_FOREIGN_INGRESS };
 enum { TRAFFIC_FIRST_PRIORITY = 8600 }; /* of kar's tc filters, plus the role */
 
 enum forwarding_role {
