@@ -1,6 +1,5 @@
 /* host_firewall.c: detects a host firewall that drops the packets of kar's switches, as it does
  * after Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h). */
-#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,7 +11,6 @@
 #include "netcfg/foreign/remedy.h"
 #include "netcfg/foreign/router_services.h"
 #include "netcfg/state/link_title.h"
-#include "netcfg/state/vrf.h"
 
 enum {
     /* A switch is blocked when this many packets were dropped and none has passed for this long.
@@ -215,27 +213,15 @@ static bool host_firewall_work(struct agent *a)
 
 /* --- reporting -------------------------------------------------------------------------------- */
 
-/* The rules that may drop some TCP packet of the switch. */
-static void find_objections(
-    const struct flow_site *site, const char *bridge, uint8_t family, struct objections *ret)
-{
-    const struct crossing_link link = {
-        bridge, true, .is_tenants = netstate_in_vrf(site->actual, bridge)};
-    crossing_check(site->rules,
-        &(struct crossing){CROSS_BRIDGED, site->actual, link, link, .family = family,
-            .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES},
-        ret);
-}
-
 /* This fault hides the switch's others, so its fix also has their rules. */
 static struct fix *accept_rules(const struct agent *a, const struct flow *f, struct fix *ret)
 {
     const struct flow_site site = host_rules_site(a, converge_last_actual(a));
     const struct object *o = intent_get(site.in, &f->owner);
     struct objections l = {0}, others = {0};
-    find_objections(&site, f->key.bridge, f->key.family, &l);
+    flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
     bool was_certain = l.n > 0 && objections_worst(&l)->is_certain;
-    find_objections(&site, f->key.bridge, f->key.family == 4 ? 6 : 4, &others);
+    flow_check_bridge(&site, f->key.bridge, f->key.family == 4 ? 6 : 4, &others);
     if (switch_has_subnet(o) || switch_has_service_link(o))
         router_services_check(&site, o, &others, &(struct err_text){{0}});
     for (size_t i = 0; i < l.n && !was_certain; i++)

@@ -209,6 +209,17 @@ static struct value *ports_of(const struct objections *l)
     return ports;
 }
 
+/* Blocked tunnels hide that their packets would not cross the overlays' bridges either. */
+static void add_bridged(const struct flow_site *site, struct objections *ret)
+{
+    const struct netstate *s = site->actual;
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
+        for (uint8_t family = 4;
+             l->ours && netif_is_tunnel(l) && netif_name(l, NA_MASTER)[0] && family <= 6;
+             family += 2)
+            flow_check_bridge(site, netif_name(l, NA_MASTER), family, ret);
+}
+
 /* Adds to `blocked`, as status/blocked_ports.h describes it. */
 static void evaluate_tunnels(struct agent *a, const struct flow_site *site, struct value *blocked)
 {
@@ -223,10 +234,11 @@ static void evaluate_tunnels(struct agent *a, const struct flow_site *site, stru
     h->needs_tracking = t.seen.n > 0 ? t.untracked.n > 0 : may_need_tracking(site);
     h->blocked_tunnels.code = h->tracked_tunnels.code = ERR_OK;
     if (t.blocked.n > 0) {
+        value_set(blocked, "tunnel_ports", ports_of(&t.blocked));
+        add_bridged(site, &t.blocked);
         host_rules_explain(
             a, &t.blocked, host_rules_tunnel_subject(&t.blocked, &text), &h->blocked_tunnels);
         value_set(blocked, "tunnels", err_to_short_value(&h->blocked_tunnels));
-        value_set(blocked, "tunnel_ports", ports_of(&t.blocked));
     } else if (t.untracked.n > 0) {
         objections_remedy(&t.untracked, &remedy);
         err_set(&h->tracked_tunnels, ERR_BLOCKED,
@@ -305,7 +317,7 @@ static void evaluate(struct agent *a)
 {
     struct host_rules *h = a->host_rules;
     const struct netstate *s = converge_last_actual(a);
-    const struct flow_site site = host_rules_site(a, s);
+    struct flow_site site = host_rules_site(a, s);
     time_ms began = agent_now(a);
     if (!h->is_stale || began < h->evaluate_at)
         return;
@@ -313,6 +325,8 @@ static void evaluate(struct agent *a)
     h->is_stale = false;
     h->routers.n = 0;
     evaluate_ports(a, &site);
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
+        site.has_firewall_bridges |= strncmp(l->name, "fwbr", strlen("fwbr")) == 0;
     for (const struct netif *l = s->links.v; h->rules->hooks.n > 0 && l < VEC_END(&s->links); l++) {
         const struct object *o = l->ours && (l->kind == LINK_VRF || l->kind == LINK_BRIDGE)
                                      ? intent_get(site.in, &l->owner)

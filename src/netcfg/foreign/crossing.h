@@ -32,9 +32,10 @@ struct crossing {
     struct endpoint_address src, dst;
     enum tracked_state state;
     enum truth has_reverse_path;
-    struct mac sender;     /* of the frame on the guest's side; zero: not known */
-    bool is_tunnel;        /* to a port that trusts its senders */
-    bool is_authenticated; /* to a port of kar that any sender may reach */
+    struct mac sender;          /* of the frame on the guest's side; zero: not known */
+    bool is_tunnel;             /* to a port that trusts its senders */
+    bool is_authenticated;      /* to a port of kar that any sender may reach */
+    bool is_in_firewall_bridge; /* of Proxmox VE */
 
     bool is_forwarded;             /* its connection has destination NAT */
     bool changes_dst, changes_src; /* kar translates it from or to `outer` */

@@ -18,6 +18,7 @@
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
+#include "netcfg/state/vrf.h"
 
 enum { ICMP_ECHOREPLY = 0, ICMP_ECHO = 8 }; /* their header has another struct ip */
 
@@ -145,13 +146,18 @@ static void cross_firewall_bridge(
     if (port == NULL || !proxmox_nic_parse(port, &nic) ||
         strcmp(port, nic.ports[PROXMOX_FIREWALL_PORT]) != 0)
         return;
+    bool is_sample = strcmp(port, FLOW_FIREWALLED_GUEST) == 0;
     const struct netif *guest = netstate_link(host, nic.ports[PROXMOX_TAP]);
     const struct netif *bridge = netstate_link(host, nic.firewall_bridge);
     const struct netif *inner = netstate_link(
         host, what("fwln%s", nic.firewall_bridge + strlen("fwbr")));
     guest = guest != NULL ? guest : netstate_link(host, nic.ports[PROXMOX_VETH]);
-    if (guest == NULL || bridge == NULL || inner == NULL)
+    if (!is_sample && (guest == NULL || bridge == NULL || inner == NULL))
         return;
+    const struct crossing_link to_guest = {
+        is_sample ? "fwbr0i0" : bridge->name, true, is_sample ? "tap0i0" : guest->name};
+    const struct crossing_link to_switch = {
+        to_guest.name, true, is_sample ? "fwln0i0" : inner->name};
     if (is_from_guest && c.changes_dst)
         c.dst = c.outer;
     if (!is_from_guest && c.changes_src)
@@ -159,8 +165,9 @@ static void cross_firewall_bridge(
     if (!is_from_guest && c.type != CROSS_BRIDGED)
         c.sender = (struct mac){{0}};
     c.type = CROSS_BRIDGED;
-    c.in = (struct crossing_link){bridge->name, true, (is_from_guest ? guest : inner)->name};
-    c.out = (struct crossing_link){bridge->name, true, (is_from_guest ? inner : guest)->name};
+    c.in = is_from_guest ? to_guest : to_switch;
+    c.out = is_from_guest ? to_switch : to_guest;
+    c.is_in_firewall_bridge = true;
     c.vrf = NULL;
     c.has_reverse_path = TRUTH_MAYBE;
     c.changes_src = c.changes_dst = false;
@@ -509,6 +516,17 @@ void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, co
     c.src.ip = c.dst.ip;
     c.dst.ip = *peer;
     cross(&d, c, CROSS_FROM_HOST, underlay, underlay);
+}
+
+void flow_check_bridge(
+    const struct flow_site *s, const char *bridge, uint8_t family, struct objections *ret)
+{
+    const struct crossing_link link = {
+        bridge, true, .is_tenants = netstate_in_vrf(s->actual, bridge)};
+    crossing_check(s->rules,
+        &(struct crossing){CROSS_BRIDGED, s->actual, link, link, .family = family,
+            .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES},
+        ret);
 }
 
 void flow_check_port(const struct flow_site *s, const struct netif *link, const struct ip *peer,

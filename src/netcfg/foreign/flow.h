@@ -5,6 +5,9 @@
 #include "intent/intent.h"
 #include "netcfg/foreign/crossing.h"
 
+/* The port of a guest of Proxmox VE that has a firewall bridge, and no rules of its own. */
+#define FLOW_FIREWALLED_GUEST "fwpr0p0"
+
 enum flow_place { FLOW_OUTSIDE, FLOW_GATEWAY, FLOW_HERE, FLOW_ELSEWHERE };
 
 struct flow_end {
@@ -36,6 +39,7 @@ struct flow_site {
     const struct netif *(*route)(
         const struct flow_site *s, const struct ip *to, struct ip *ret_source);
     const void *ctx;
+    bool has_firewall_bridges;
     struct map *crossed; /* a set that gets the names of the interfaces on the way; may be NULL */
 };
 
@@ -44,6 +48,9 @@ void flow_check(const struct flow_site *s, const struct guest_flow *f, struct ob
 /* The packets of a tunnel device from and to a remote endpoint. */
 void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, const struct ip *peer,
     enum tracked_state state, struct objections *ret);
+/* Any TCP packet between two ports of a bridge. */
+void flow_check_bridge(
+    const struct flow_site *s, const char *bridge, uint8_t family, struct objections *ret);
 /* New connections to a port of kar that authenticates its senders, from and to a peer. An address
  * of family 0 stands for any that is reached through `link`. */
 void flow_check_port(const struct flow_site *s, const struct netif *link, const struct ip *peer,

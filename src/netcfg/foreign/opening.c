@@ -70,6 +70,19 @@ static bool is_kars(const struct crossing_link *l)
     return l->is_tenants || l->is_gateway;
 }
 
+/* All guests of the host have such bridges, so the rule selects kar's by their addresses. A guest
+ * that has none yet needs DHCP and neighbour discovery. */
+static bool take_firewall_bridge(const struct crossing *c, struct opening *ret)
+{
+    const struct ip *guest = strncmp(c->in.port, "fwln", 4) == 0 ? &c->dst.ip : &c->src.ip;
+    strcpy(ret->in, "fwbr+");
+    if (!ip_is_link_local(guest) &&
+        take_subnet(c->host, guest, guest == &c->src.ip ? ret->src : ret->dst))
+        return true;
+    *ret = (struct opening){.in = "fwbr+", .protocol = c->protocol, .port = c->dst.port};
+    return c->protocol == IPPROTO_ICMPV6 || (c->protocol == IPPROTO_UDP && c->dst.port != 0);
+}
+
 bool opening_of(const struct objection *o, struct opening *ret)
 {
     const struct crossing *c = &o->crossing;
@@ -80,6 +93,8 @@ bool opening_of(const struct objection *o, struct opening *ret)
             take_underlay(c, ret);
         return true;
     }
+    if (c->is_in_firewall_bridge)
+        return take_firewall_bridge(c, ret);
     if (c->type == CROSS_BRIDGED && o->hook->number == NF_INET_FORWARD)
         return take_name(o->in, ret->in) && take_name(o->out, ret->out);
     if (c->in.is_gateway && is_local(c))

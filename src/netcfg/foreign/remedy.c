@@ -410,6 +410,9 @@ static void open_for(struct script *s, const struct objection *o)
             return;
         m = manager_of_policy(o->hook);
     }
+    /* In iptables, a rule could come before those of Proxmox VE, and bypass the guests' own. */
+    if (o->crossing.is_in_firewall_bridge && (m != BY_HAND || is_iptables(o->hook->chain)))
+        return;
     if (m == BY_FIREWALLD)
         open_firewalld(s, o, can_open ? &x : NULL);
     else if (can_open && m == BY_UFW)
@@ -436,7 +439,8 @@ static void write_script(struct script *s, struct fix *ret)
             r->destinations.s);
     buf_add_str(&b, buf_cstr(&s->commands));
     if (s->docker.n > 0)
-        write_startup(&b, &s->docker, DOCKER_UNIT, "kar.conf", "[Service]\\nExecStartPost=-%s\\n");
+        write_startup(
+            &b, &s->docker, DOCKER_UNIT, "kar-rules.conf", "[Service]\\nExecStartPost=-%s\\n");
     if (s->libvirt.n > 0) { /* a hook that fails keeps the network from starting */
         write_startup(
             &b, &s->libvirt, LIBVIRT_HOOKS, "kar", "#!/bin/sh\\n[ $2 != started ] || %s || :\\n");
@@ -489,6 +493,9 @@ bool objections_remedy(const struct objections *l, struct fix *ret)
         *ret = *fix("%s" MORE, ret->text);
     if (ret->text[0] != '\0')
         return true;
-    fix_format(ret, "accept these packets in the configuration of the host's firewall");
+    fix_format(ret, "accept these packets in the configuration of the host's firewall%s",
+        worst != NULL && worst->crossing.is_in_firewall_bridge
+            ? ": those that the bridges fwbr* forward, after the rules of Proxmox VE"
+            : "");
     return false;
 }

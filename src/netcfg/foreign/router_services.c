@@ -22,13 +22,15 @@ struct sample { /* a guest of this node */
     struct objections *objections;
 };
 
-static bool guest_of(const struct object *overlay, uint8_t family, struct flow_end *ret)
+static bool guest_of(
+    const struct flow_site *s, const struct object *overlay, uint8_t family, struct flow_end *ret)
 {
     struct prefix p;
     if (!guest_server_address(overlay, family, &p))
         return false;
     p.ip.b[ip_bits(&p.ip) / 8 - 1]++;
-    *ret = (struct flow_end){FLOW_HERE, overlay, "(guest)", {p.ip}};
+    *ret = (struct flow_end){
+        FLOW_HERE, overlay, s->has_firewall_bridges ? FLOW_FIREWALLED_GUEST : "(guest)", {p.ip}};
     return true;
 }
 
@@ -98,7 +100,7 @@ static void check_routing(const struct sample *s)
     struct guest_flow f = s->flow;
     const struct object *o;
     for (size_t i = 0; (o = router_each_overlay(s->site->in, f.router, &i)) != NULL;) {
-        if (o == f.client.network || !guest_of(o, f.family, &f.server))
+        if (o == f.client.network || !guest_of(s->site, o, f.family, &f.server))
             continue;
         f.server.place = s->remote;
         f.server.address.port = HTTPS;
@@ -273,7 +275,7 @@ static void check_network(struct sample s, const struct object *network, service
     s.flow.protocol = IPPROTO_TCP;
     for (s.flow.family = 4; s.flow.family <= 6; s.flow.family += 2) {
         if (!guest_server_address(network, s.flow.family, &server) ||
-            !guest_of(network, s.flow.family, &s.flow.client))
+            !guest_of(s.site, network, s.flow.family, &s.flow.client))
             continue;
         s.flow.server = (struct flow_end){FLOW_GATEWAY, .address.ip = server.ip};
         run(&s);
