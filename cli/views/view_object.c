@@ -101,6 +101,8 @@ static bool default_applies(
         return has_leases || value_get(spec, "static_leases");
     if (is_switch && strcmp(f->name, "nat") == 0)
         return has_subnet;
+    if (strcmp(f->name, "reach_nodes") == 0)
+        return value_get_bool(spec, "nat", false);
     if (is_switch && strcmp(f->name, "isolate") == 0)
         return has_leases || value_get(spec, "firewall");
     return true;

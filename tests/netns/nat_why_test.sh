@@ -36,7 +36,7 @@ says "the plan of a DHCP server" "$plan" "Serve DHCP and DNS on x at 198.51.100.
 omits "names no internal interface" "$plan" "g[sp]-|the DHCP server of"
 
 tenant_apply <<'END'
-{kind: switch, name: guests, nodes: all, spec: {subnet: [10.20.0.0/24, "fd00:20::/64"], nat: true}}
+{kind: switch, name: guests, nodes: all, spec: {subnet: [10.20.0.0/24, "fd00:20::/64"], nat: true, reach_nodes: true}}
 {kind: switch, name: private, nodes: [n1], spec: {subnet: 10.20.1.0/24}}
 {kind: switch, name: lan, nodes: [n1], spec: {uplink: eth1, dhcp_range: 198.51.100.100-198.51.100.150/24}}
 {kind: switch, name: plain, nodes: [n1]}

@@ -183,7 +183,8 @@ check_has "the rest of the pool is refused" "$(automatic three)" "overlaps a rou
 must 1 cluster set --subnet-pool 10.81.0.0/16
 ip -n n2 route add 10.0.0.0/8 via 192.0.2.3
 check_has "another program's route is respected too" "$(automatic four --dry-run)" "n2 has the route 10.0.0.0/8 via 192.0.2.3"
-check_has "unless the change is forced" "$(automatic four --subnet 10.81.0.0/24 --force --dry-run)" 10.81.0.2/24
+check_has "unless the change is forced" \
+    "$(node 1 overlay create four --node n1,n2 --underlay fabric --subnet 10.81.0.0/24 --force --dry-run 2>&1)" 10.81.0.2/24
 
 check_none "no conflict is left" nodes_undecided
 nodes_stop

@@ -111,13 +111,15 @@ static bool has_exit(const struct value *spec)
 }
 
 /* A router's default is stored, so that routers whose exit is older than that default stay open.
- * A whole document without the field keeps what the router has; only unsetting it resets it. */
+ * A whole document without the field keeps what the router has; only unsetting it resets it. A
+ * project cannot set the field, so project_router_complete does that. */
 static void spec_store_host_networks(const struct document_edit *doc, struct value *spec)
 {
     const struct value *live = doc->live ? doc->live->spec : NULL;
     const struct value *asked = value_get(spec, "host_networks");
     const char *had = value_get_text(live, "host_networks");
-    if (doc->kind->kind != KIND_ROUTER || doc->undoes || (asked && !value_is(asked, VALUE_NULL)))
+    if (doc->kind->kind != KIND_ROUTER || doc->undoes || doc->is_in_project ||
+        (asked && !value_is(asked, VALUE_NULL)))
         return;
     if (had)
         value_set_text(spec, "host_networks", doc->is_put ? had : "block");

@@ -9,7 +9,7 @@ struct document_edit {
     const struct agent *a;
     const struct kind_info *kind;
     const struct object *live; /* NULL: there is none yet */
-    bool is_put, undoes;
+    bool is_put, undoes, is_in_project;
 };
 
 /* An edit that gives every node its own value replaces the one that they share. Removes those

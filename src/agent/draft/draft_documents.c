@@ -339,7 +339,8 @@ static bool doc_to_ok(struct doc *doc)
 
 static struct document_edit edit_of(const struct doc *doc)
 {
-    return (struct document_edit){doc->a, doc->kind, doc->live, doc->op == DOC_PUT, doc->d->undoes};
+    return (struct document_edit){doc->a, doc->kind, doc->live, doc->op == DOC_PUT, doc->d->undoes,
+        !ID_IS_ZERO(&doc->d->project)};
 }
 
 /* The router that the spec refers to, as the earlier documents leave it; NULL: none. */

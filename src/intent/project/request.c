@@ -309,7 +309,7 @@ static bool put_member(
     else if (!doc->patches && object_is_in(doc->live, project->name))
         project_settings_keep(project, doc->live, o);
     if (o->kind == KIND_ROUTER && doc->live && !object_is_in(doc->live, project->name))
-        value_set_text(o->spec, "host_networks", "block");
+        value_set(o->spec, "host_networks", NULL);
     return project_request_complete(q, project, doc, o);
 }
 

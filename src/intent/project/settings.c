@@ -214,6 +214,8 @@ void project_router_complete(
     static const char *const of_exit[] = {"exit_nodes", "gateway", "address", "nat", "announce"};
     if (router->kind != KIND_ROUTER)
         return;
+    if (!value_get(router->spec, "host_networks"))
+        value_set_text(router->spec, "host_networks", "block");
     if (live && same(value_get(live->spec, "exit"), value_get(router->spec, "exit")))
         return;
     for (size_t i = 0; live && i < ARRAY_LEN(of_exit); i++) {

@@ -37,9 +37,8 @@ void draft_advise(struct draft *d, const char *what_, const char *why_, const st
 
 draft_check draft_access_warn, draft_bgp_warn, draft_boot_warn, draft_firewalls_warn,
     draft_leases_warn, encrypt_check, hook_ports_warn, taken_links_warn, underlay_vlans_check;
-draft_plan_check fit_check, inherited_guests_warn, inherited_objects_warn,
-    interruptions_warn, kernel_limits_check, member_speeds_warn, next_hops_check,
-    moved_addresses_warn, route_order_warn, routed_subnets_check, stacked_warn, stp_warn,
-    stranded_check, subnets_warn;
+draft_plan_check fit_check, inherited_guests_warn, inherited_objects_warn, interruptions_warn,
+    kernel_limits_check, member_speeds_warn, next_hops_check, moved_addresses_warn,
+    route_order_warn, routed_subnets_check, stacked_warn, stp_warn, stranded_check, subnets_warn;
 
 #endif

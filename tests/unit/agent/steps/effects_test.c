@@ -73,13 +73,14 @@ static int open_tenant(void **state)
     return 0;
 }
 
-#define NETWORK_STEPS                                                         \
-    "Create router red\n"                                                     \
-    "Connect router red to the outside through each guest's host, with NAT\n" \
-    "Create overlay net with subnet 10.1.0.0/24\n"                            \
-    "Connect net to router red, with gateway 10.1.0.1\n"                      \
-    "Serve DHCP and DNS on net\n"                                             \
-    "Turn on IPv4 forwarding\n"
+#define NETWORK_STEPS                                                          \
+    "Create router red\n"                                                      \
+    "Connect router red to the outside through each guest's host, with NAT\n"  \
+    "Block connections from the guests of router red to the hosts' networks\n" \
+    "Create overlay net with subnet 10.1.0.0/24\n"                             \
+    "Connect net to router red, with gateway 10.1.0.1\n"                       \
+    "Serve DHCP and DNS on net\n"                                              \
+    "Turn on IPv4 forwarding for guests on eth1\n"
 
 static void a_new_tenant(void **state)
 {
@@ -144,7 +145,7 @@ static void edits_of_a_tenant(void **state)
          "},"
          "{'op':'delete','kind':'firewall','name':'www'}",
             "Delete port web1\n"
-            "Turn off IPv4 forwarding\n"
+            "Turn off IPv4 forwarding for guests on eth1\n"
             "Delete overlay net with its gateway\n"
             "Delete router red with its exit and forwards\n"},
     };

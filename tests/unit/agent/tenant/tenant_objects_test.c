@@ -67,6 +67,9 @@ static void test_subnets_are_unique_within_a_router(void **state)
     assert_non_null(
         ledger_claim_owner(l, CLAIM_SUBNET, what("cluster %s", prefix_format(&drawn, text))));
     assert_null(value_get(object(KIND_OVERLAY, "auto")->spec, "assigned"));
+    apply(1,
+        PARAMS(
+            "{'op':'set','kind':'cluster','name':'lab','spec':{'subnet_pool':'10.208.0.0/12'}}"));
     expect_text(refuses(1, "change.apply", PARAMS(WEB("full", "globex") "}}")), "code", "limit");
 }
 
