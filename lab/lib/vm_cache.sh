@@ -1,12 +1,13 @@
 # vm_cache.sh: what a VM boots from, fetched and made once, kept outside the repository.
 #   $KAR_CACHE/vm/kernel-VERSION/  vmlinux, busybox, lib/modules/VERSION
-#   $KAR_CACHE/vm/kernel           link to the one in use
+#   $KAR_CACHE/vm/kernel           link to the one in use; kernel.SUITE for that of KAR_VM_SUITE
 #   $KAR_CACHE/vm/vmlink-HASH      both ends of the channel
 #   $KAR_CACHE/vm/initramfs-HASH
 # Sourced by lab/vm. Everything appears by rename, under a lock: parallel runs share it.
 # shellcheck shell=bash
 
 vm_cache=${KAR_CACHE:-${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/kar}/vm
+vm_kernel_link=$vm_cache/kernel${KAR_VM_SUITE:+.$KAR_VM_SUITE}
 
 # Needed before the root is there, in this order of need; modprobe adds what each depends on.
 vm_modules_host=(virtio_pci virtio_console 9p 9pnet_virtio overlay)
@@ -34,6 +35,24 @@ apt_private() {
 kernel_package() {
     "$@" depends linux-image-amd64 2>/dev/null |
         sed -n 's/^ *Depends: \(linux-image-[0-9][^ ]*-amd64\)$/\1/p' | head -n 1
+}
+
+# kernel_download_suite DIR: the same from another suite of this machine's Debian mirror. Newer ones have the
+# image and the modules in packages of their own.
+kernel_download_suite() {
+    local apt=(-o "Dir::Etc::sourcelist=$1/sources.list" -o Dir::Etc::sourceparts=- -o "Dir::State::lists=$1/lists"
+        -o "Dir::Cache=$1" -o Dir::State::status=/dev/null -o Debug::NoLocking=true -o APT::Sandbox::User=)
+    local mirror package parts
+    mkdir -p "$1/lists/partial"
+    apt_private apt-get -q update >/dev/null 2>&1
+    mirror=$(apt_private apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $KAR_VM_SUITE main" >"$1/sources.list"
+    (
+        cd "$1" && apt-get "${apt[@]}" -q update && package=$(kernel_package apt-cache "${apt[@]}") &&
+            mapfile -t parts < <(apt-cache "${apt[@]}" depends "$package" | awk '/Depends: linux-(base|binary|modules)-[0-9]/ { print $2 }') &&
+            apt-get "${apt[@]}" -q download "$package" "${parts[@]}" && apt_private apt-get -q download busybox-static
+    ) >"$1/apt.log" 2>&1 || die "cannot download the kernel of $KAR_VM_SUITE: $(tail -n 3 "$1/apt.log")" \
+        "set KAR_VM_SUITE to a suite of Debian, such as trixie-backports"
 }
 
 # kernel_download DIR: the packages of the kernel and of busybox, into DIR.
@@ -76,26 +95,27 @@ package_file_move() {
 }
 
 kernel_make() {
-    local work version deb
+    local work version deb image
     need dpkg-deb depmod xz cpio
     say "vm: fetching Debian's kernel (about 70 MB, once)"
     work=$(mktemp -d "$vm_cache/make.XXXXXX")
-    kernel_download "$work"
+    "kernel_download${KAR_VM_SUITE:+_suite}" "$work"
     for deb in "$work"/*.deb; do
         dpkg-deb -x "$deb" "$work/x" || die "cannot unpack $deb" "free some disk space, then try again"
     done
-    version=$(basename "$work"/x/boot/vmlinuz-*)
-    version=${version#vmlinuz-}
     mkdir -p "$work/k/lib"
     ln -s . "$work/k/usr" # kmod looks in lib/modules or in usr/lib/modules, as it was built
     package_file_move "$work/x" lib/modules "$work/k/lib/modules"
     package_file_move "$work/x" bin/busybox "$work/k/busybox"
+    version=$(basename "$work"/k/lib/modules/*)
+    image=$work/x/boot/vmlinuz-$version
+    [ -e "$image" ] || image=$work/k/lib/modules/$version/vmlinuz
     depmod -b "$work/k" "$version" || die "depmod failed for $version"
-    kernel_extract "$work/x/boot/vmlinuz-$version" "$work/k/vmlinux"
+    kernel_extract "$image" "$work/k/vmlinux"
     echo "$version" >"$work/k/version"
     rm -rf "$vm_cache/kernel-$version"
     mv "$work/k" "$vm_cache/kernel-$version"
-    ln -sfn "kernel-$version" "$vm_cache/kernel"
+    ln -sfn "kernel-$version" "$vm_kernel_link"
     rm -rf "$work"
 }
 
@@ -169,8 +189,8 @@ initramfs_make() {
 # Makes what is missing; sets vm_kernel, vm_version, vm_vmlink, vm_initramfs.
 cache_prepare() {
     cache_lock
-    [ -f "$vm_cache/kernel/version" ] || kernel_make
-    vm_kernel=$(readlink -f "$vm_cache/kernel")
+    [ -f "$vm_kernel_link/version" ] || kernel_make
+    vm_kernel=$(readlink -f "$vm_kernel_link")
     vm_version=$(cat "$vm_kernel/version")
     vmlink_make
     initramfs_make

@@ -88,6 +88,8 @@ class Host:
 
     def draw_libvirt(self, _):
         self.services = ["resolved", *["ufw"] * self.has("ufw", 0.6), "network", "local"]
+        if "ufw" not in self.services:
+            self.lab.shell("n1", "sed -i s/^ENABLED=.*/ENABLED=no/ /etc/ufw/ufw.conf")
         if self.has("docker", 0.5):
             self.services.append("docker")
             self.guests[104] = Guest("docker0", ("172.17.0.2",), ("172.17.0.1",))
@@ -139,12 +141,18 @@ class Host:
             chains.append("chain marks { type filter hook prerouting priority -150; iifname eth1 ct state new"
                           " ct mark set 0xffffffff; iifname eth1 meta l4proto { tcp, udp } ct direction original"
                           " ct mark != 0xffffffff drop; }")
-        if self.has("own-forward-chain", 0.3):
+        if self.has("own-forward-chain", 0.3):  # it admits the overlays' addresses, which kar does not know
             chains.append("chain forward { type filter hook forward priority 0; policy drop;"
                           " ct state established,related accept; meta l4proto ipv6-icmp accept;"
-                          " ip saddr { 10.40.0.0/24, 10.90.1.0/24, 10.10.0.101 } accept; }")
+                          " ip saddr { 10.40.0.0/24, 10.90.1.0/24, 10.10.0.101, 10.24.0.0/16 } accept; }")
         if chains:
             self.commands.append(f"nft 'table inet own; delete table inet own; table inet own {{ {'; '.join(chains)}; }}'")
+
+    def prepare_other_node(self):
+        """An overlay's underlay has the same name everywhere."""
+        system.ip("n2", f"link add {self.uplink} up type bridge", "address flush dev eth0",
+                  f"link set eth0 master {self.uplink} mtu {1400 if 'small-mtu' in self.traits else 1500}",
+                  f"address add 10.10.0.2/24 dev {self.uplink}")
 
     def start_guests(self):
         for number, guest in self.guests.items():

@@ -40,7 +40,7 @@ class Network:
         return None
 
     def has_names(self):
-        return resolves(self.guest, self.name_server, SLOWNESS)
+        return not self.has_exit or resolves(self.guest, self.name_server, SLOWNESS)
 
     def reaches(self, machine):
         """True, False, or None where the host's own routing decides."""
@@ -67,10 +67,12 @@ class NatSwitch(Network):
 
     def create(self):
         subnet = self.rng.choice(["10.20.0.0/24", "10.21.5.0/24", "172.30.0.0/24", f"10.22.{self.number}.0/24",
-                                  f"10.23.{self.number}.0/24", None, None])
-        self.has_ipv6 |= subnet is None
-        option = f" --subnet {subnet}" + f",fd00:22:{self.number}::/64" * self.has_ipv6 if subnet else ""
-        script = f"karctl switch create {self.name} --nat{option} --yes"
+                                  f"10.23.{self.number}.0/24", "auto", "auto"])
+        if subnet == "auto":
+            self.has_ipv6 = True
+        elif self.has_ipv6:
+            subnet += f",fd00:22:{self.number}::/64"
+        script = f"karctl switch create {self.name} --nat --subnet {subnet} --yes"
         if self.host.guests_can_filter and self.rng.random() < 0.4:
             path = f"/nodes/n1/lxc/{self.number}/firewall"
             self.lab.shell("n1", f"pvesh set {path}/options --enable 1\npvesh create {path}/rules --enable 1"
@@ -103,9 +105,10 @@ class NatSwitch(Network):
                                   "storage": self.reaches_storage}.get(machine, False)
 
     def expectations(self):
-        forward = {Probe(sender, address, "tcp", 9000 + self.number): self.forward
-                   for sender, address in (("lan", "10.10.0.1"), ("storage", "10.40.0.1"))}
-        return {**super().expectations(), **forward}
+        admits_only_storage = self.forward and "own-forward-chain" in self.host.traits
+        return {**super().expectations(),
+                Probe("lan", "10.10.0.1", "tcp", 9000 + self.number): None if admits_only_storage else self.forward,
+                Probe("storage", "10.40.0.1", "tcp", 9000 + self.number): self.forward}
 
 
 class Overlay(Network):
@@ -149,9 +152,6 @@ class Router(Network):
 
     def delete(self):
         return f"karctl overlay delete {self.name} --yes --force\nkarctl router delete r{self.number} --yes --force"
-
-    def has_names(self):
-        return not self.has_exit or super().has_names()
 
     def reaches(self, machine):
         return self.has_exit and machine == "outside"

@@ -5,6 +5,7 @@ After every step:
   guests       kar's guests have a lease, names and what they may reach, or status fails and its fix works
   isolation    they reach nothing else, and nobody reaches them
   fixes        one round is enough, and it outlasts reloads and reboots
+  refusal      kar refuses only subnets that the host uses
   why          no verdict contradicts the packet
 """
 import random
@@ -75,14 +76,16 @@ class Run:
             self.check_bystanders()
         output = process.communicate()[0]
         if is_refused := process.returncode and not re.search(r"degraded|failed|pending|applying", output):
-            print("    refused: " + output.strip().split("\n")[0])
+            print("    " + output.strip().split("\n")[0])
+            if not re.search(r"error: .*subnet", output):
+                self.violation("refusal", output)
         return not is_refused
 
     # --- kar's guests ---
 
     def contradiction(self, probe, arrival):
-        source = next((a for n in self.networks if n.guest == probe.sender for a in n.addresses
-                       if (":" in a) == (":" in probe.address)), None)
+        addresses = {**self.host.machines, **{network.guest: network.addresses for network in self.networks}}
+        source = next((a for a in addresses.get(probe.sender, []) if (":" in a) == (":" in probe.address)), None)
         if source is None:
             return None
         trace = self.lab.ask("why", source, probe.address, f"{probe.protocol}/{probe.port}")[1]
@@ -112,7 +115,7 @@ class Run:
         arrivals = self.wire.measure(expected, 1.5 * WAIT_S, lambda arrivals: not lost(arrivals))
         if opened := [p for p, must in expected.items() if must is False and p in arrivals]:
             self.violation("isolation", "; ".join(f"{p} {arrivals[p]}" for p in opened[:4]))
-        self.check_why([p for p in expected if p.sender == network.guest], arrivals)
+        self.check_why([probe for probe in expected if probe.sender != "n1"], arrivals)
         return [f"{p} {arrivals.get(p, 'is lost')}" for p in lost(arrivals)] + (
             [] if network.has_names() else [f"{network.guest} resolves no name"])
 
@@ -129,7 +132,7 @@ class Run:
             earlier |= commands
             self.lab.shell("n1", found[1])
             if "# to outlast a reboot" in found[1]:
-                self.lab.append("/etc/rc.local", [found[1]])
+                self.lab.append("/etc/rc.local", [command for command in commands if command.startswith("nft ")])
             return True
         return False
 
@@ -213,6 +216,7 @@ class Run:
         self.host.install()
         print(f"{self.host.profile}: {' '.join(self.host.traits)}")
         self.lab("boot")
+        self.host.prepare_other_node()
         self.start_bystanders()
         self.record_baseline()
         if with_kar := "--without-kar" not in options:
