@@ -80,7 +80,9 @@ class NatSwitch(Network):
         return script
 
     def edit(self):
-        choices = [(f"set {self.name} --isolate={self.rng.choice(['true', 'false'])}", {})]
+        choices = [(f"set {self.name} --lease-s {self.rng.randrange(600, 900)}", {})]
+        if "bridge_conntrack" in self.host.features:
+            choices.append((f"set {self.name} --isolate={self.rng.choice(['true', 'false'])}", {}))
         if not (self.forward or self.reaches_nodes or self.reaches_storage):
             choices.append((f"set {self.name} --nat={str(not self.has_exit).lower()}", {"has_exit": not self.has_exit}))
         if self.has_exit:

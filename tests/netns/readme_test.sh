@@ -58,13 +58,13 @@ lab exec n1 sh -c "$(readme switch)" >"$LAB_DIR/out" 2>&1
 check_has "the switch names the firewall" "$(<"$LAB_DIR/out")" "the firewall of n1 blocks switch guests"
 run_fixes n1
 run_fixes n2
-token=$(lab exec n1 sh -c "$(readme token)" | grep -o 'KARD1-[^ ]*' | head -n 1)
+token=$(lab exec n1 sh -c "$(readme token)" 2>&1 | grep -o 'KARD1-[^ ]*' | head -n 1)
 lab exec n2 karctl join "$token" >/dev/null
 check "join" $? 0
 lab exec n1 sh -c "$(readme overlay)" >"$LAB_DIR/out" 2>&1
 check_none "the overlay is not refused" found -A 4 '^error' "$LAB_DIR/out"
 for node in n1 n2; do run_fixes $node; done
-check_has "web" "$(lab exec n1 sh -c "$(readme web)")" http
+check_has "web" "$(lab exec n1 sh -c "$(readme web)" 2>&1)" http
 guests_work "at first"
 
 lab reload n1 && lab reload n2 || exit 1
