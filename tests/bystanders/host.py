@@ -146,7 +146,8 @@ class Host:
                           " ct state established,related accept; meta l4proto ipv6-icmp accept;"
                           " ip saddr { 10.40.0.0/24, 10.90.1.0/24, 10.10.0.101, 10.24.0.0/16 } accept; }")
         if chains:
-            self.commands.append(f"nft 'table inet own; delete table inet own; table inet own {{ {'; '.join(chains)}; }}'")
+            table = "table inet own"
+            self.commands.append(f"nft '{table}; delete {table}; {table} {{ {'; '.join(chains)}; }}'")
 
     def prepare_other_node(self):
         """An overlay's underlay has the same name everywhere."""
@@ -168,5 +169,5 @@ class Host:
 
 def configure(machine, addresses, gateways):
     system.ip(machine, "link set lo up", "link set eth0 up",
-              *(f"address add {a}/64 dev eth0 nodad" if ":" in a else f"address add {a}/24 dev eth0" for a in addresses),
+              *(f"address add dev eth0 {a}/" + ("64 nodad" if ":" in a else "24") for a in addresses),
               *(f"route add default via {gateway}" for gateway in gateways))

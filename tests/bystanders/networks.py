@@ -55,7 +55,8 @@ class Network:
         for machine, addresses in {**self.host.machines, "n2": [OTHER_NODE]}.items():
             for address in (a for a in addresses[:2] if self.has_ipv6 or ":" not in a):
                 result[Probe(self.guest, address, "udp", 7000)] = self.reaches(machine)
-                result[Probe(self.guest, address, "tcp", 22, LARGE if machine == "outside" else 1)] = self.reaches(machine)
+                size = LARGE if machine == "outside" else 1
+                result[Probe(self.guest, address, "tcp", 22, size)] = self.reaches(machine)
         for machine in self.host.machines:
             for address in self.addresses:
                 result[Probe(machine, address, "udp", 7000)] = None if self.is_open_to(machine) else False

@@ -188,11 +188,10 @@ step_none() {
     router blue "exit: none"
     traces() { { ip -n n1 link && ip -n n1 route && on n1 nft list table inet kar; } | found -E 'x[rht]-[0-9a-f]|exit_'; }
     until_none "without exits their interfaces and rules go" traces
-    check "forwarding stays on, or the routers would lose packets" "$(on n1 cat /proc/sys/net/ipv4/ip_forward)" 1
+    until_is "the host's interfaces forward no longer" $'0\n0' on n1 cat /proc/sys/net/ipv4/conf/{all,eth2}/forwarding
     check_none "no guest gets out" answering a 198.18.0.9 2001:db8:9::9
     check_has "the nodes still list their addresses, for the next exit" "$(node 1 node list -o json)" host_addresses
     tenant_delete_all
-    until_is "forwarding is off after the last router" 0 on n1 cat /proc/sys/net/ipv4/ip_forward
     until_none "and no node lists its addresses" eval 'node 1 node list -o json | found host_addresses'
 }
 

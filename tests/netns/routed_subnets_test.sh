@@ -15,12 +15,12 @@ reported() { # what, text
     switch_says "$1" "$2" guests
     until_is "$1: status" 1 status
 }
-# Runs the command at the end of the printed fix.
-repaired() { # what
+# Runs the command at the end of the printed fix, or that of its action.
+repaired() { # what, action=ID if it has one
     local fix
     fix=$(node 1 switch show guests -o json | gojq -r '.status.n1.reason.fix | sub("^[^:]*: "; "")')
-    # shellcheck disable=SC2086
-    case $fix in karctl*) must 1 ${fix#karctl} --yes ;; *) on n1 $fix ;; esac
+    # shellcheck disable=SC2046,SC2086
+    if [ $# = 1 ]; then on n1 $fix; else must 1 $(node 1 status | sed -n 's/.*run: karctl //p') --yes; fi
     until_is "$1: the fix clears it" 0 status
     check "$1: and works" "$(pings a 203.0.113.254) $(pings a 2001:db8::254)" "yes yes"
 }
@@ -95,7 +95,7 @@ reported "a daemon's route in a VPN's table" "10.20.0.0/24 via 192.0.2.50 dev et
 repaired "that route"
 host <<<'route add ::/0 via 2001:db8::254 table 52'
 reported "a default route before the main table" "finds the route ::/0"
-repaired "that default route"
+repaired "that default route" action=subnet-first
 host <<<$'route replace 10.20.0.0/24 via 192.0.2.50\nroute delete 10.20.0.0/24'
 reported "a route that was replaced" "has no route to subnet 10.20.0.0/24"
 repaired "the replaced route"

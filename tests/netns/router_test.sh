@@ -27,7 +27,6 @@ port() { # name, node, overlay, address
 advertised() { ip -n n1 -6 route show default proto ra | cut -d ' ' -f 1,5; }
 repairs() { node 1 metrics | grep '^kar_drift_repairs_total'; }
 rules() { ip -n n1 "-$1" rule show pref 0 | cut -f 2 | cut -d ' ' -f 4 | paste -sd ' '; }
-sysctl_of() { on n1 cat "/proc/sys/net/$1"; }
 
 tenant_wires 2
 # The host has the address of guest c, and a default route from a router advertisement.
@@ -95,7 +94,8 @@ must 1 nic set eth1 --forwarding ipv6
 check "unless an object asks for forwarding" "$(pings near 2001:db8::254)" yes
 must 1 nic set eth1 --unset forwarding
 on n1 sh -c 'cd /proc/sys/net/ipv6/conf; for link in eth0 eth1 eth2; do echo 1 >$link/accept_ra; done; echo 0 >all/forwarding'
-until_is "forwarding that is turned off is repaired" 1 sysctl_of ipv6/conf/all/forwarding
+check "forwarding that is turned off is repaired" "$(pings a fd00:2::ff:fe00:13)" yes
+check_none "but only for guests" answering near 2001:db8::254
 
 # --- restart and drift ---
 nodes_settle "$patience"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the rows of actions.h, and demands a row for every action that writes: here, or in the table of
-# faults, sites_test.sh or nat_why_test.sh if the complaint needs real packets.
+# faults, sites_test.sh, nat_why_test.sh or routed_subnets_test.sh if the complaint needs real packets.
 #
 #     actions_test.sh PATH-OF-actions_run
 here=$(dirname "$0")
@@ -14,7 +14,7 @@ in_source() {
 }
 with_a_row() {
     sed -n 's/^row //p' <<<"$out"
-    grep -ohE '\baction=[a-z0-9,-]+' "$here"/../netns/{faults/*,sites_test,nat_why_test}.sh | cut -d = -f 2 | tr , '\n'
+    grep -ohE '\baction=[a-z0-9,-]+' "$here"/../netns/{faults/*,sites_test,nat_why_test,routed_subnets_test}.sh | cut -d = -f 2 | tr , '\n'
 }
 missing=$(comm -23 <({ in_source && sed -n 's/^offered //p' <<<"$out"; } | sort -u) <(with_a_row | sort -u))
 for id in $missing; do

@@ -96,12 +96,16 @@ class GuestValues(ProjectValues):
 
     def switch_nat(self) -> bool:
         if self.get("nat"):
-            self.patch.update(forwards=None, nat_interfaces=None)
+            self.patch.update(forwards=None, nat_interfaces=None, reach_nodes=None)
         return not self.get("nat")
 
     def switch_nat_interfaces(self) -> list[str] | None:
         self.patch["nat"] = True
         return None if self.get("nat_interfaces") else ["eth0"]
+
+    def switch_reach_nodes(self) -> bool:
+        self.patch["nat"] = True
+        return not self.get("reach_nodes")
 
     def switch_forwards(self) -> list[Spec]:
         self.patch["nat"] = True

@@ -226,6 +226,8 @@ class Model:
             return self._deliver_in_switch(path, guest, path.port, source, via)
         if not config.get(GUEST_SWITCH, "nat"):
             return DROPPED
+        if NODE_OF.get(path.address, node) != node and not config.get(GUEST_SWITCH, "reach_nodes"):
+            return DROPPED
         if path.address == BMC:
             is_open = "eth0" in listed(config.get(GUEST_SWITCH, "nat_interfaces"))
             return Fate("bmc", path.port, MANAGEMENT[node], via) if is_open else DROPPED

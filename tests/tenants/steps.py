@@ -24,6 +24,7 @@ WEIGHTS = {
     "port.address": 2, "firewall.in": 5, "firewall.out": 2, "port.firewall": 3, "overlay.firewall": 1,
     "overlay.dhcp_range": 2, "overlay.static_leases": 2, "overlay.lease_s": 1, "overlay.leases_per_port": 1,
     "switch.forwards": 3, "switch.subnet": 1, "switch.nat": 1, "switch.nat_interfaces": 1, "switch.isolate": 1,
+    "switch.reach_nodes": 1,
     "switch.firewall": 2, "toggle_switch": 2,
     "delete": 2, "reuse": 2, "rename": 3, "rename_node": 0.5, "migrate": 2, "move": 1, "undo": 2,
     "toggle_firewalls": 1, "restart_agent": 2, "restart_service": 1, "stop_agent": 1, "reload_host_firewall": 1,

@@ -20,7 +20,7 @@ EXCLUDED = {
     "the switch of an overlay has no VLANs": ("port.vlan", "port.trunk"),
 }
 # The other fields of switches concern neither routers nor guests without a port.
-SWITCH_FIELDS = ("subnet", "nat", "nat_interfaces", "forwards", "isolate", "firewall", *LEASE_FIELDS)
+SWITCH_FIELDS = ("subnet", "nat", "nat_interfaces", "reach_nodes", "forwards", "isolate", "firewall", *LEASE_FIELDS)
 TAP_FIELDS = ("port.user", "port.multi_queue", "port.queues", "port.queue_length", "port.qdisc")
 ANNOTATIONS = ("description", "labels")
 DEPENDENT_MEMBERS = ("protocol", "except")  # of a rule; their values depend on the layout and on its peers

@@ -158,7 +158,7 @@ first_boot() {
     finish
 }
 
-# This time kard enables forwarding before libvirt does.
+# This time kard starts before libvirt turns forwarding on.
 second_boot() {
     systemctl is-system-running --wait >/dev/null
     check_guests "after the reboot"

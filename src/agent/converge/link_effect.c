@@ -10,7 +10,7 @@
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/kinds/conntrack_zones.h"
-#include "netcfg/kinds/host_forwarding.h"
+#include "netcfg/render/host_forwarding.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
 

@@ -255,6 +255,11 @@ static void on_change(struct agent *a, const struct delta *d)
     else if (d->input == INPUT_CONFIG ? host_addresses_become_missing(a, d)
                                       : d->all || d->input == INPUT_NODES || changes_addresses(d))
         agent_self_touch(a);
+    /* Guests reach a new address and its subnet until it is published. */
+    const time_ms soon = agent_now(a) + AGENT_SELF_SOON_MS;
+    if (d->input == INPUT_KERNEL && a->self_edit->at > soon && a->self_edit->at != TIME_NEVER &&
+        host_addresses_are_used(a) && has_new_address(d->before, d->actual))
+        a->self_edit->at = soon;
 }
 
 static bool agent_self_work(struct agent *a)

@@ -75,7 +75,7 @@ static bool is_kars(const struct crossing_link *l)
 static bool take_firewall_bridge(const struct crossing *c, struct opening *ret)
 {
     const struct ip *guest = strncmp(c->in.port, "fwln", 4) == 0 ? &c->dst.ip : &c->src.ip;
-    strcpy(ret->in, "fwbr+");
+    *ret = (struct opening){.in = "fwbr+"};
     if (!ip_is_link_local(guest) &&
         take_subnet(c->host, guest, guest == &c->src.ip ? ret->src : ret->dst))
         return true;

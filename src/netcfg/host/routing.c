@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "netcfg/rows/policy.h"
 #include "netcfg/rows/row.h"
+#include "schema/action.h"
 #include "schema/hop.h"
 
 enum {
@@ -228,6 +229,15 @@ static const char *route_text(const struct listed_route *x, char text[KOP_TEXT])
     return text;
 }
 
+static struct value *add_rule(
+    const char *name, const char *node, const struct prefix *to, uint32_t priority)
+{
+    struct value *action = action_document(
+        "subnet-first", "create", KIND_RULE, what("%s-ipv%u", name, to->ip.family), node);
+    action_field(action, "to", value_text(prefix_format(to, (char[PREFIX_TEXT]){0})));
+    return action_field(action, "priority", value_int(priority));
+}
+
 void route_conflict_explain(const struct route_conflict *c, const struct prefix *subnet,
     const char *owner, const char *name, const char *node, struct err *ret)
 {
@@ -251,8 +261,7 @@ void route_conflict_explain(const struct route_conflict *c, const struct prefix 
             why("%s comes before the main table%s%s", rule,
                 c->route != NULL ? ", and finds the route " : "", c->route != NULL ? route : ""),
             c->rule->priority > 1
-                ? fix("look the subnet up in the main table first: karctl rule create %s-ipv%u "
-                      "--node %s --to %s --priority %u",
-                      name, subnet->ip.family, node, net, c->rule->priority - 1)
+                ? offer(fix("add a policy rule that looks the subnet up in the main table first"),
+                      add_rule(name, node, &network, c->rule->priority - 1))
                 : fix("give that rule a priority above 1"));
 }

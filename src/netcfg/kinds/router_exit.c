@@ -5,9 +5,9 @@
 
 #include "base/mem.h"
 #include "intent/kinds/guest_port.h"
-#include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/kinds/router_exit_parts.h"
 #include "netcfg/nftables/part_exit.h"
+#include "netcfg/render/host_forwarding.h"
 #include "netcfg/state/veth.h"
 #include "schema/action.h"
 #include "schema/hop.h"

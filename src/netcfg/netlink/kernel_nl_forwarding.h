@@ -11,8 +11,8 @@ extern const struct sock_filter netconf_wakes[NETCONF_WAKES];
 /* The link of such a change, or a negative NETCONFA_IFINDEX_…; 0: it is none. */
 uint32_t netconf_changed_link(struct nlmsghdr *h);
 
-/* Adds the links on which the host itself may take part in IP: all that kinds/host_forwarding.c can
- * choose. Errors: those of class_current. */
+/* Adds the links on which the host itself may take part in IP: all that render/host_forwarding.c
+ * can choose. Errors: those of class_current. */
 int links_with_ip_find(struct kernel_nl *k, struct link_set *ret, struct err *e);
 
 /* Turning IPv6 forwarding on for any link deletes the advertised routes of all links, except those

@@ -9,9 +9,9 @@
 
 #include "base/yield.h"
 #include "netcfg/host/guest.h"
-#include "netcfg/kinds/host_forwarding.h"
 #include "netcfg/kinds/switch_guests.h"
 #include "netcfg/nftables/part.h"
+#include "netcfg/render/host_forwarding.h"
 
 static void add_text(struct buf *b, const char *s)
 {

@@ -347,6 +347,21 @@ static const char *access_of(const char *router)
     return text ? text : "unset";
 }
 
+/* As at a boot, where they appear one after the other. */
+static void test_each_new_address_is_published_at_once(void **state)
+{
+    (void)state;
+    for (unsigned i = 1; i <= 3; i++) {
+        struct buf json = BUF_INIT;
+        change("'yes':true,",
+            what(SET("nic", "eth2", "'node':'n1','spec':{'address':'10.7%u.0.1/24'}"), i));
+        pass(1700);
+        value_to_json(value_get(object(KIND_NODE, "n1")->spec, "host_subnets"), 0, &json);
+        assert_non_null(strstr(buf_cstr(&json), what("10.7%u.0.0/24", i)));
+        buf_done(&json);
+    }
+}
+
 static void test_a_new_router_blocks_the_host_networks(void **state)
 {
     (void)state;
@@ -598,6 +613,7 @@ int main(void)
         TENANT(test_of_two_concurrent_ranges_one_is_rendered),
         TENANT(test_a_plan_names_only_the_ports_that_change),
         TENANT(test_a_later_overlay_warns_of_a_target_that_it_reserves),
+        TENANT(test_each_new_address_is_published_at_once),
         TENANT(test_a_new_router_blocks_the_host_networks),
         TENANT(test_a_router_without_the_field_stays_open),
         TENANT(test_no_port_gets_the_address_of_a_balancer),

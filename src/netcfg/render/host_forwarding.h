@@ -1,7 +1,7 @@
 /* host_forwarding.h: the forwarding that NAT switches and routers need on the host's own interfaces
  * (host/forwarding.h). */
-#ifndef KAR_NETCFG_KINDS_HOST_FORWARDING_H
-#define KAR_NETCFG_KINDS_HOST_FORWARDING_H
+#ifndef KAR_NETCFG_RENDER_HOST_FORWARDING_H
+#define KAR_NETCFG_RENDER_HOST_FORWARDING_H
 
 #include "base/buf.h"
 #include "intent/intent.h"

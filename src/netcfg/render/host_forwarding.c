@@ -1,5 +1,5 @@
-/* host_forwarding.c: see netcfg/kinds/host_forwarding.h. */
-#include "netcfg/kinds/host_forwarding.h"
+/* host_forwarding.c: see netcfg/render/host_forwarding.h. */
+#include "netcfg/render/host_forwarding.h"
 
 #include <linux/netfilter.h>
 #include <string.h>
