@@ -41,6 +41,7 @@
     X(incoming_preflights, struct incoming_preflights) \
     X(attachments, struct attachments) \
     X(foreign_qdiscs, struct foreign_qdiscs) \
+    X(forwarding_reload, struct forwarding_reload) \
     X(first_guest, struct first_guest) \
     X(repair_log, struct repair_log) \
     X(nic_watch, struct map) \

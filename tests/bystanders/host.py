@@ -14,6 +14,8 @@ from typing import NamedTuple
 import system
 from packets import Probe
 
+CLOSE = "\tpost-up echo 0 >/proc/sys/net/ipv4/conf/$IFACE/forwarding"  # ifupdown2 turns it on for a bridge
+
 
 class Guest(NamedTuple):
     bridge: str
@@ -70,10 +72,10 @@ class Host:
             self.lab.shell("n1", "pvesh set /nodes/n1/firewall/options --nftables 1")
             self.guests_can_filter = "bridge_conntrack" in self.features
         self.guests[102] = Guest("vnet0", ("10.90.1.2",), ("10.90.1.1",))
-        if forwarding != "host" and self.has("uplink-does-not-forward", 0.25):  # as with `inet dhcp`
-            self.lab.shell("n1", r"sed -i 's/^\tbridge-ports eth0/&\n\tip-forward off/' /etc/network/interfaces")
+        if forwarding != "host" and self.has("uplink-does-not-forward", 0.25):
+            self.lab.shell("n1", rf"sed -i 's|^\tbridge-ports eth0|&\n{CLOSE}|' /etc/network/interfaces")
         if self.has("private-bridge", 0.8):
-            closed = ["\tip-forward off"] if forwarding == "default" and self.has("closed", 0.6) else []
+            closed = [CLOSE] if forwarding == "default" and self.has("closed", 0.6) else []
             self.lab.append("/etc/network/interfaces.d/private", [
                 "auto vmbr1", "iface vmbr1", "\taddress 10.50.0.1/24", "\taddress fd00:50::1/64", "\tbridge-ports none",
                 "\tbridge-fd 0", "\tbridge-ports-condone-regex ^(tap|veth|fwpr)", *closed])

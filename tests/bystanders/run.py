@@ -23,7 +23,7 @@ from packets import Wire
 WAIT_S = SLOWNESS  # for a packet that may be dropped
 PATIENCE_S = 20 * SLOWNESS  # it only ends a step that has failed
 KAR_STEPS = ["create", "create", "edit", "edit", "edit", "edit", "delete", "restart"]
-HOST_STEPS = ["reload", "reload", "reboot", "reboot_kar_first"]
+HOST_STEPS = ["reload", "reset_and_reload", "reboot", "reboot_kar_first"]
 COMMAND = re.compile(r"(?:^|: )((?:ufw|pvesh|nft insert|ip6?tables-\w+|mkdir|sed) .*)")
 
 
@@ -188,6 +188,13 @@ class Run:
         services = self.rng.sample(self.host.services, len(self.host.services) // 2 + 1)
         print("  " + " ".join(services))
         self.lab("reload", "n1", *services, "local")
+
+    def reset_and_reload(self):
+        """A script has turned forwarding off everywhere. Docker's next start would then change its rules."""
+        if "docker" not in self.host.services and "libvirt" not in self.host.services:
+            self.lab.shell("n1", "sysctl -qw net.ipv4.ip_forward=1 net.ipv4.ip_forward=0")
+            time.sleep(WAIT_S)
+        self.lab("reload", "n1")
 
     def reboot(self, *options):
         for machine in list(self.wire.servers):

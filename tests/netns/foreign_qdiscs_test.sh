@@ -51,12 +51,13 @@ hypervisor_limit veth101i0 no
 until_is "kar's limit takes the place of a removed one" "clsact tbf" qdiscs veth101i0
 until_is "and the port recovers" active state veth101i0
 
-karctl port create vm --switch lan --yes >/dev/null || exit 1
-tc qdisc add dev vm root handle 1: htb
+karctl port create vm --switch lan --rate-mbit 50 --yes >/dev/null || exit 1
+hypervisor_limit vm yes
+check "libvirt can limit a TAP that kar limits" $? 0
 for field in "--rate-mbit 100" "--unset rate_mbit --qdisc noqueue"; do
     # shellcheck disable=SC2086
     quietly karctl port set vm $field --yes
     until_is "$field on a TAP that libvirt limits" degraded state vm
-    check "leaves that limit" "$(qdiscs vm)" htb
+    check "leaves that limit" "$(qdiscs vm)" "htb ingress"
 done
 lab_end

@@ -8,7 +8,7 @@
 #
 # test: netns 30s 30%
 # test.vm: vm 90s 100%
-# needs: br_netfilter
+# needs: br_netfilter ipvlan
 . "$(dirname "$0")/lease_lib.sh"
 . "$lab_source/tests/netns/open_flows.sh"
 
@@ -74,7 +74,18 @@ guest_gets_out "at first"
 check "the host still routes nothing" "$(routed)" "$BRIDGED"
 check "and keeps its advertised route" "$(advertised)" "default vmbr0"
 check "the gateway answers as a router" "$(ip -n vm -6 neighbor show fe80::1 | grep -c router)" 1
+if section "a sender that needs no forwarding" ipvlan; then
+    ip netns add container && ip -n n1 link add link vmbr0 name eth0 netns container type ipvlan mode l3 &&
+        ip -n container -batch - <<<$'link set eth0 up\naddress add 10.88.0.2/32 dev eth0\nroute add default dev eth0' || exit 1
+    check "passes the fence" "$(/usr/bin/python3 -BS "$lab_source/tests/netns/one_way.py" container,far,203.0.113.254)" container-far/4
+    ip -n container link delete eth0
+fi
 serve vm 80
+for server in 192.0.2.1 192.0.2.2; do
+    quietly node 1 switch set guests --dhcp-dns $server --yes
+    until_none "a name server on a node is reported" lacks "$server is an address of a node" node 1 status
+done
+must 1 switch set guests --dhcp-dns 203.0.113.254 --yes
 must 1 switch add-forward guests --forward tcp=8080,to=10.20.0.2:80
 check "a forward works on another interface" "$(ask store 192.0.2.1 8080)" "vm 192.0.2.50"
 check "which routes nothing else" "$(routed)" "$BRIDGED"
@@ -147,6 +158,8 @@ nodes_stop
 on n1 unshare --mount sh -c 'mount -t tmpfs none /var/lib && exec sh "$0" purge' "$lab_source/packaging/debian/kar.postrm"
 check_none "a purge removes the rules" on n1 nft list tables inet
 check "and the forwarding" "$(routed)" "$BRIDGED"
+check_none "so a guest's packets do not leave untranslated" /usr/bin/python3 -BS "$lab_source/tests/netns/one_way.py" \
+    vm,far,203.0.113.254 vm,far,2001:db8::254
 check "but not the advertised route" "$(advertised)" "default vmbr0"
 check_none "the settings are as they were" diff <(echo "$before") <(settings)
 lab_end

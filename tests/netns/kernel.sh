@@ -12,7 +12,7 @@ link_can_be_added() { # arguments of `ip link add`; the link may have kt-p as it
 kernel_probe() { # a need of tests/needs
     case $1 in
     vlan) link_can_be_added link kt-p type vlan id 1 ;;
-    macvlan) link_can_be_added link kt-p type macvlan ;;
+    macvlan | ipvlan) link_can_be_added link kt-p type "$1" ;;
     vlan_filtering) link_can_be_added type bridge vlan_filtering 1 ;;
     vrf) link_can_be_added type vrf table 1 ;;
     geneve) link_can_be_added type geneve id 1 remote 192.0.2.1 ;;

@@ -93,6 +93,9 @@ host <<<'route delete 10.20.0.0/16
     route add 10.20.0.0/24 via 192.0.2.50 table 52 proto bgp'
 reported "a daemon's route in a VPN's table" "10.20.0.0/24 via 192.0.2.50 dev eth0 table 52"
 repaired "that route"
+host <<<$'route add default via 203.0.113.254 table 78\nrule add priority 6000 from 10.20.0.0/24 lookup 78'
+reported "a rule that also takes the gateway's answers" "rule 6000"
+repaired "that rule" action=subnet-first
 host <<<'route add ::/0 via 2001:db8::254 table 52'
 reported "a default route before the main table" "finds the route ::/0"
 repaired "that default route" action=subnet-first

@@ -91,6 +91,11 @@ done
 check "only kar needed it on n1" "$(forwarding 1 eth2)" "0 $ipv6 86"
 check "n2 keeps it" "$(forwarding 2 eth2)" "1 1 1"
 check "for the other program, and not between its NICs" "$(routed far,c,192.168.122.5 far,store,192.0.2.50)" far-c/4
+ip -n n2 address flush dev virbr0
+kill -TERM "${node_pid[2]}" && wait "${node_pid[2]}"
+node_start 2 && node_ready 2 && nodes_settle "$patience"
+check "also while that program restarts" "$(forwarding 2 eth2)" "1 1 1"
+ip -n n2 address add 192.168.122.1/24 dev virbr0
 check "the bridge of Proxmox VE has its own setting again" "$(forwarding 3 vmbr0)" "0 $ipv6 1"
 
 # A reboot, at which the other program is first.

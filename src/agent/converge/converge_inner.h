@@ -108,6 +108,13 @@ void failover_forget(struct agent *a);
 /* Whether the kernel has nothing of kar. */
 bool converge_is_new_boot(const struct netstate *actual);
 
+/* --- forwarding_reload.c --- */
+
+struct host_files;
+/* Whether Proxmox VE turns its forwarding on. */
+bool converge_is_proxmox_bridge(
+    const struct host_files *files, const struct netstate *s, const struct netif *l);
+
 /* --- forwarding_upgrade.c --- */
 
 void forwarding_upgrade(struct agent *a, const struct netstate *actual);
@@ -119,6 +126,8 @@ int journal_load(struct agent *a, struct err *e);
 /* Stores the inverse of a plan and the values that it overrides, then feeds RE_JOURNAL_DONE. */
 void journal_write(struct agent *a, const struct plan *undo, const struct borrowed *loans);
 /* Deletes the journal, and these saved values, which have been restored. */
+/* Stores one that no plan has made. */
+void journal_note_loan(struct agent *a, const struct loan *l);
 void journal_clear(struct agent *a, const struct borrowed *loans);
 /* Repeats a deletion that has failed. false: none was due. */
 bool journal_work(struct agent *a);

@@ -7,7 +7,6 @@
 #include "agent/converge/converge_inner.h"
 #include "base/mem.h"
 #include "intent/kinds/router.h"
-#include "intent/kinds/router_balancer.h"
 #include "netcfg/kinds/switch_guests.h"
 #include "netcfg/state/tunnels.h"
 
@@ -39,7 +38,7 @@ static bool routes_for_other_nodes(const struct agent *a)
     const struct object *o;
     for (size_t i = 0; (o = intent_each_on(intent_in_effect(a), a->node, KIND_ROUTER, &i));) {
         const struct router_exit x = router_exit_of(o);
-        if (router_exit_has_node(&x, a->node) || router_has_balancers(o))
+        if (router_exit_has_node(&x, a->node) || value_get(o->spec, "forwards"))
             return true;
     }
     return false;

@@ -22,24 +22,33 @@ static void forget_saved(struct converge *g)
 static void note_proxmox_bridges(struct agent *a, const struct netstate *actual)
 {
     struct host_files files = {0};
-    struct made made;
     a->opt.host->files(a->opt.host->ctx, &files);
     for (const struct netif *l = actual->links.v; l < VEC_END(&actual->links); l++) {
         struct loan on = {.attr = LOAN_FORWARDING4};
-        if (l->kind != LINK_BRIDGE || netstate_address(actual, l->name).family == 0)
-            continue;
-        maker_find(&files, l, &made);
         ifname_copy(on.link, l->name);
-        if (made.by == MAKER_PROXMOX)
+        if (converge_is_proxmox_bridge(&files, actual, l))
             borrowed_add(&a->converge->loans, &on);
     }
     host_files_done(&files);
+}
+
+/* It is stored, since a VPN's interface is gone while the VPN restarts. */
+static void keep_if_used(struct agent *a, const struct netstate *actual, uint8_t family)
+{
+    const struct loan kept = {
+        OLD_FORWARDING_KEPT_LINK, family == 4 ? LOAN_FORWARDING4 : LOAN_FORWARDING6};
+    if (old_forwarding_of(actual, &a->converge->loans, family) != OLD_FORWARDING_ENDS ||
+        !old_forwarding_may_be_used(actual))
+        return;
+    journal_note_loan(a, &kept);
 }
 
 void forwarding_upgrade(struct agent *a, const struct netstate *actual)
 {
     if (converge_is_new_boot(actual))
         forget_saved(a->converge);
+    for (uint8_t family = 4; family <= 6; family += 2)
+        keep_if_used(a, actual, family);
     if (a->opt.host->files && old_forwarding_of(actual, &a->converge->loans, 4))
         note_proxmox_bridges(a, actual);
 }

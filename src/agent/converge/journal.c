@@ -179,6 +179,16 @@ static void clear_commit(struct agent *a)
     a->store->ops->commit(a->store, &b, on_cleared, a);
 }
 
+void journal_note_loan(struct agent *a, const struct loan *l)
+{
+    struct store_batch b = {0};
+    char name[LOAN_KEY];
+    borrowed_add(&a->converge->loans, l);
+    loan_key(l, name);
+    store_value(&b, STORE_BORROWED, name, strlen(name), loan_to_value(l));
+    converge_store_note(a, &b);
+}
+
 void journal_clear(struct agent *a, const struct borrowed *loans)
 {
     struct converge *g = a->converge;

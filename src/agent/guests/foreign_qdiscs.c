@@ -3,8 +3,9 @@
  * An interface has one root qdisc and one for its ingress, so two rate limits cannot be combined.
  * The port keeps its other settings, and is degraded.
  *
- * Proxmox VE deletes both qdiscs whenever it attaches an interface or edits its limit, and then
- * adds its own. A guest does not start if kar's are back by then, so kar waits for that to end. */
+ * A hypervisor deletes both qdiscs when it sets a limit, Proxmox VE also whenever it attaches an
+ * interface, and then adds its own. A guest does not start if kar's are back by then, so kar waits
+ * for that to end. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,21 +21,20 @@
 
 enum {
     SETTLE_MS = 2000,
-    ROOTS = 1U << TRAFFIC_LIMIT | 1U << TRAFFIC_FOREIGN_ROOT,
+    OWN_ROOTS = 1U << TRAFFIC_LIMIT | 1U << TRAFFIC_QDISC,
 };
 
 struct record {
     uint32_t index;
     char link[IFNAME_BYTES], bridge[IFNAME_BYTES];
     unsigned roles;     /* of its rows, a bit each */
+    unsigned taken;     /* as renders see it; it changes only together with a full render */
     time_ms settles_at; /* 0: it has */
 };
 
 struct foreign_qdiscs {
-    struct map
-        links;   /* name → struct record, for those of Proxmox VE and those with such a qdisc */
-    time_ms due; /* 0: never */
-    bool must_render;
+    struct map links; /* name → struct record, for those of Proxmox VE and those with a qdisc */
+    time_ms due;      /* 0: never */
 };
 
 static bool is_plugged_by_proxmox(const char *link)
@@ -45,9 +45,20 @@ static bool is_plugged_by_proxmox(const char *link)
 static unsigned taken_on(void *ctx, const char *link)
 {
     const struct record *x = map_get_str(&((struct foreign_qdiscs *)ctx)->links, link);
-    if (x ? x->settles_at != 0 : is_plugged_by_proxmox(link))
-        return TRAFFIC_FOREIGN_ROLES;
-    return x ? x->roles & TRAFFIC_FOREIGN_ROLES : 0;
+    return x ? x->taken : is_plugged_by_proxmox(link) ? TRAFFIC_FOREIGN_ROLES : 0;
+}
+
+static unsigned taken_now(const struct record *x)
+{
+    return x->settles_at ? TRAFFIC_FOREIGN_ROLES : x->roles & TRAFFIC_FOREIGN_ROLES;
+}
+
+static unsigned roles_of(const struct netstate *s, const char *link)
+{
+    unsigned roles = 0;
+    ROWS_OF_LINK(s->traffics, i, link)
+    roles |= 1U << s->traffics.v[i].role;
+    return roles;
 }
 
 /* The field of the link's port that needs one of these qdiscs; NULL: none does. */
@@ -62,40 +73,52 @@ static const char *field_needing(const struct object *port, unsigned taken)
     return taken & 1U << TRAFFIC_FOREIGN_ROOT && value_get(port->spec, "qdisc") ? "qdisc" : NULL;
 }
 
-static void note_change(struct agent *a, const char *link)
+static void take_effect(struct agent *a, struct record *x)
 {
-    a->foreign_qdiscs->must_render |= field_needing(
-                                          attached_port(a, link), TRAFFIC_FOREIGN_ROLES) != NULL;
+    if (x->taken != taken_now(x) && field_needing(attached_port(a, x->link), TRAFFIC_FOREIGN_ROLES))
+        converge_invalidate(a, FULL_HOST);
+    x->taken = taken_now(x);
 }
 
-static void note_link(
+/* `was` is NULL for a new link. */
+static bool is_being_changed(struct agent *a, const struct record *was, const struct record *is)
+{
+    const unsigned lost = was ? was->roles & ~is->roles : 0;
+    if (lost & 1U << TRAFFIC_FOREIGN_ROOT ||
+        lost & OWN_ROOTS & roles_of(converge_desired(a), is->link))
+        return true;
+    return is_plugged_by_proxmox(is->link) &&
+           (!was || was->index != is->index || strcmp(was->bridge, is->bridge) != 0);
+}
+
+/* NULL: the link needs no record. */
+static struct record *note_link(
     struct agent *a, const struct netstate *s, const struct netif *l, bool settles)
 {
     struct foreign_qdiscs *q = a->foreign_qdiscs;
-    struct record *x = map_get_str(&q->links, l->name), now = {l->index};
-    const unsigned was_taken = taken_on(q, l->name);
-    ROWS_OF_LINK(s->traffics, i, l->name)
-    now.roles |= 1U << s->traffics.v[i].role;
-    if (!x && !was_taken && !(now.roles & TRAFFIC_FOREIGN_ROLES))
-        return;
-    ifname_copy(now.link, l->name);
-    ifname_copy(now.bridge, netif_name(l, NA_MASTER));
-    now.settles_at = x ? x->settles_at : 0;
-    if (settles && is_plugged_by_proxmox(l->name) &&
-        (!x || x->index != now.index || strcmp(x->bridge, now.bridge) != 0 ||
-            x->roles & ~now.roles & ROOTS)) {
-        now.settles_at = agent_now(a) + SETTLE_MS;
-        q->due = q->due ? q->due : now.settles_at;
-    }
-    free(map_set_str(&q->links, l->name, mem_dup(&now, sizeof(now))));
-    if (taken_on(q, l->name) != was_taken)
-        note_change(a, l->name);
+    const struct record *was = map_get_str(&q->links, l->name);
+    struct record is = {l->index, .roles = roles_of(s, l->name), .taken = taken_on(q, l->name)};
+    if (!was && !is.taken && !is.roles)
+        return NULL;
+    ifname_copy(is.link, l->name);
+    ifname_copy(is.bridge, netif_name(l, NA_MASTER));
+    health_changed_if(a, ((was ? was->roles : 0) ^ is.roles) & TRAFFIC_FOREIGN_ROLES);
+    is.settles_at = was ? was->settles_at : 0;
+    if (settles && is_being_changed(a, was, &is))
+        is.settles_at = agent_now(a) + SETTLE_MS;
+    const time_ms due = is.taken != taken_now(&is) ? agent_now(a) : is.settles_at;
+    if (due && (!q->due || due < q->due))
+        q->due = due;
+    free(map_set_str(&q->links, l->name, mem_dup(&is, sizeof(is))));
+    return map_get_str(&q->links, l->name);
 }
 
 static void start(struct agent *a, struct startup *s)
 {
+    struct record *x;
     for (const struct netif *l = s->actual->links.v; l < VEC_END(&s->actual->links); l++)
-        note_link(a, s->actual, l, false);
+        if ((x = note_link(a, s->actual, l, false)))
+            x->taken = taken_now(x);
 }
 
 static void on_kernel(struct agent *a, const struct delta *d)
@@ -105,16 +128,16 @@ static void on_kernel(struct agent *a, const struct delta *d)
         if (a->foreign_qdiscs->links.n > 0 && !netstate_link(d->actual, name))
             free(map_remove(&a->foreign_qdiscs->links, name, strlen(name)));
     }
-    for (const struct netif *l = d->actual->links.v; l < VEC_END(&d->actual->links); l++)
-        note_link(a, d->actual, l, true);
-    if (d->all && a->foreign_qdiscs->must_render) /* the render of this dump follows */
-        converge_invalidate(a, FULL_HOST);
+    for (const struct netif *l = d->actual->links.v; l < VEC_END(&d->actual->links); l++) {
+        struct record *x = note_link(a, d->actual, l, true);
+        if (x && d->all) /* the render of this dump follows */
+            take_effect(a, x);
+    }
 }
 
 static time_ms deadline(const struct agent *a)
 {
-    const struct foreign_qdiscs *q = a->foreign_qdiscs;
-    return q->must_render ? 0 : q->due ? q->due : TIME_NEVER;
+    return a->foreign_qdiscs->due ? a->foreign_qdiscs->due : TIME_NEVER;
 }
 
 static bool work(struct agent *a)
@@ -125,17 +148,12 @@ static bool work(struct agent *a)
         return false;
     q->due = 0;
     for (size_t i = 0; map_each(&q->links, &i, NULL, NULL, (void **)&x);) {
-        if (x->settles_at > agent_now(a)) {
-            q->due = q->due && q->due < x->settles_at ? q->due : x->settles_at;
-        } else if (x->settles_at) {
+        if (x->settles_at <= agent_now(a))
             x->settles_at = 0;
-            note_change(a, x->link);
-        }
+        else if (!q->due || x->settles_at < q->due)
+            q->due = x->settles_at;
+        take_effect(a, x);
     }
-    if (q->must_render)
-        converge_invalidate(a, FULL_HOST);
-    health_changed_if(a, q->must_render);
-    q->must_render = false;
     return true;
 }
 

@@ -114,7 +114,8 @@ void host_rules_explain(
         what("the firewall of %s %s %s", a->node[0] ? a->node : "this host",
             o->is_certain ? "blocks" : "may block", subject),
         objection_cause(o, &cause),
-        fix("%s%s", o->is_certain ? "" : "unless that is intended: ", remedy.text));
+        fix("%s%s",
+            o->is_certain || o->hook->is_nat ? "" : "unless that is intended: ", remedy.text));
     err_detail(ret, DETAIL_HOST_FIREWALL);
 }
 

@@ -53,6 +53,15 @@ struct reading {
     int visited;
 };
 
+/* The tables of VRFs can have a route for each guest. */
+static bool is_consulted(const struct routing *r, uint32_t table)
+{
+    for (const struct netrule *x = r->rules.v; x < VEC_END(&r->rules); x++)
+        if (x->table == table)
+            return true;
+    return false;
+}
+
 static void keep_overlapping(void *ctx, const struct listed_route *route)
 {
     struct reading *x = ctx;
@@ -60,7 +69,8 @@ static void keep_overlapping(void *ctx, const struct listed_route *route)
     x->visited++;
     while (i < x->n && !prefixes_overlap(&x->prefixes[i], &route->dst))
         i++;
-    if (i < x->n && !(route->proto == NET_PROTO && exit_is_address_on_host(&route->dst.ip)))
+    if (i < x->n && is_consulted(x->routing, route->table) &&
+        !(route->proto == NET_PROTO && exit_is_address_on_host(&route->dst.ip)))
         VEC_PUSH(&x->routing->routes, *route);
 }
 

@@ -1,8 +1,15 @@
 /* guest_service_report.c: the state of kard-guest, for routers' states, doctor and metrics. */
 #include "agent/tenant/guest_service_inner.h"
 
+#include <stdlib.h>
+
+#include "agent/converge/converge.h"
 #include "agent/status/health.h"
+#include "base/mem.h"
+#include "intent/kinds/guest_network.h"
+#include "intent/kinds/router_exit.h"
 #include "intent/words.h"
+#include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
 static void note_refused(struct agent *a, const struct object *o, const struct ip *server)
@@ -28,18 +35,54 @@ static void note_outdated(struct agent *a, const struct served_segment *s)
     health_note(a, &s->is.id, OBJ_DEGRADED, &e);
 }
 
+/* Whether kar's filter keeps the switch's guests from this address of a node. */
+static bool is_closed_to(struct agent *a, const struct object *o, const struct ip *ip)
+{
+    struct blocked_prefixes nodes = {0};
+    bool is_closed = switch_has_subnet(o) && netstate_host_addr(converge_last_actual(a), ip);
+    if (switch_has_nat(o) && !object_bool(o, "reach_nodes", NULL))
+        other_node_addresses(intent_in_effect(a), a->node, &nodes);
+    for (size_t i = 0; i < nodes.n; i++)
+        is_closed |= prefix_contains(&nodes.v[i].prefix, ip);
+    free(nodes.v);
+    return is_closed;
+}
+
+/* false: the guests of the switch have no name server except perhaps kard-guest. */
+static bool check_announced(struct agent *a, const struct object *o, const struct guest_servers *l)
+{
+    bool has_own = l->n == 0;
+    struct prefix own;
+    struct err e;
+    for (const struct ip *ip = l->v; ip < VEC_END(l); ip++)
+        if (guest_server_address(o, ip->family, &own) && ip_cmp(&own.ip, ip) == 0)
+            has_own = true;
+        else if (!is_closed_to(a, o, ip))
+            return true;
+    if (has_own)
+        return false;
+    err_set(&e, ERR_DENIED,
+        what("guests of switch %s on %s cannot reach their name server", o->name, a->node),
+        why("%s is an address of a node. Guests reach their host only at the gateway, and other "
+            "nodes only with reach_nodes",
+            ip_format(l->v, (char[IP_TEXT]){0})),
+        offer(fix("set the switch's dhcp_dns to another server, or unset it"), action_show(o)));
+    health_note(a, &o->id, OBJ_DEGRADED, &e);
+    return true;
+}
+
 static void note_no_upstream(struct agent *a, const struct served_router *r)
 {
     const struct object *o = intent_get(intent_in_effect(a), &r->id);
     struct err e;
-    if (!o || o->kind != KIND_SWITCH || !r->upstream_is_hosts || r->upstream.n || r->announced.n)
+    if (!o || o->kind != KIND_SWITCH || check_announced(a, o, &r->announced) ||
+        !r->upstream_is_hosts || r->upstream.n)
         return;
     err_set(&e, ERR_UNREACHABLE,
         what("guests of switch %s on %s cannot resolve outside names", o->name, a->node),
         why("/etc/resolv.conf names no server, or only one on this host, which kard-guest may not "
             "ask"),
-        offer(fix("set the switch's dhcp_dns to a name server that guests can reach"),
-            action_show(o)));
+        offer(fix("set the switch's dhcp_dns to a name server outside this host"), action_show(o)));
     health_note(a, &o->id, OBJ_DEGRADED, &e);
 }
 

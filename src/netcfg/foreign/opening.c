@@ -109,6 +109,8 @@ bool opening_by_address(const struct objection *o, struct opening *ret)
 {
     const struct crossing *c = &o->crossing;
     *ret = (struct opening){0};
+    if (c->type == CROSS_TO_HOST) /* a DHCP client without an address has none */
+        take_subnet(c->host, &c->src.ip, ret->src);
     if (is_local(c))
         return is_kars(&c->in) && take_service(c, ret) &&
                (c->type == CROSS_TO_HOST ? take_address(&c->dst.ip, ret->dst)

@@ -310,7 +310,6 @@ static bool is_ufw_keyword(const char *name)
  * parser also misreads some names of interfaces, and lacks most protocols. */
 static void open_ufw(struct script *s, const struct objection *o, const struct opening *x)
 {
-    const char *verb = strstr(o->chain->name, "-user-") != NULL ? "prepend allow" : "allow";
     const char *six = o->crossing.family == 6 ? "6" : "";
     const char *hook = o->hook->number == NF_INET_FORWARD    ? "forward"
                        : o->hook->number == NF_INET_LOCAL_IN ? "input"
@@ -322,17 +321,25 @@ static void open_ufw(struct script *s, const struct objection *o, const struct o
             TEXT("sed -i '/^# End required lines/a -A ufw%s-before-%s%s' /etc/ufw/before%s.rules",
                 six, hook, iptables_rule(x, &rule), six));
         s->reloads_ufw = true;
-    } else if (is_for_nodes(&o->crossing)) {
-        add_command(s, TEXT("ufw %s%s%s to %s%s proto %s", verb,
-                           o->hook->number == NF_INET_LOCAL_OUT ? " out" : "",
-                           OPTION(" from ", x->src), x->dst[0] ? x->dst : "any",
-                           x->port ? TEXT(" port %u", x->port) : "", PROTOCOL_OF(x)));
+        return;
+    }
+    const bool is_route = !is_for_nodes(&o->crossing) && o->hook->number == NF_INET_FORWARD;
+    const char *ufw = is_route ? "ufw route" : "ufw";
+    if (is_for_nodes(&o->crossing))
+        err_text_format(&rule, "allow%s%s to %s%s proto %s",
+            o->hook->number == NF_INET_LOCAL_OUT ? " out" : "", OPTION(" from ", x->src),
+            x->dst[0] ? x->dst : "any", x->port ? TEXT(" port %u", x->port) : "", PROTOCOL_OF(x));
+    else
+        err_text_format(&rule, "allow%s%s%s", OPTION(" in on ", x->in), OPTION(" out on ", x->out),
+            x->port ? TEXT(" %s any port %u proto %s", x->is_source_port ? "from" : "to", x->port,
+                          PROTOCOL_OF(x))
+                    : "");
+    /* To overtake the operator's rules. ufw skips a rule that it has at any position. */
+    if (strstr(o->chain->name, "-user-") != NULL) {
+        add_command(s, TEXT("%s delete %s", ufw, rule.s));
+        add_command(s, TEXT("%s prepend %s", ufw, rule.s));
     } else {
-        add_command(s, TEXT("ufw %s%s%s%s%s", o->hook->number == NF_INET_FORWARD ? "route " : "",
-                           verb, OPTION(" in on ", x->in), OPTION(" out on ", x->out),
-                           x->port ? TEXT(" %s any port %u proto %s",
-                                         x->is_source_port ? "from" : "to", x->port, PROTOCOL_OF(x))
-                                   : ""));
+        add_command(s, TEXT("%s %s", ufw, rule.s));
     }
 }
 
@@ -403,6 +410,8 @@ static void open_for(struct script *s, const struct objection *o)
     enum manager m = manager_of(o);
     struct opening x;
     bool can_open = opening_of(o, &x);
+    if (o->hook->is_nat && !o->is_certain) /* a rule would break the other program's forward */
+        return;
     if (m == BY_PROXMOX) {
         open_proxmox(s, o);
         /* In iptables its rules for the host only return, so the policy still applies. */
@@ -493,9 +502,12 @@ bool objections_remedy(const struct objections *l, struct fix *ret)
         *ret = *fix("%s" MORE, ret->text);
     if (ret->text[0] != '\0')
         return true;
-    fix_format(ret, "accept these packets in the configuration of the host's firewall%s",
-        worst != NULL && worst->crossing.is_in_firewall_bridge
-            ? ": those that the bridges fwbr* forward, after the rules of Proxmox VE"
-            : "");
+    if (worst != NULL && worst->hook->is_nat && !worst->is_certain)
+        fix_format(ret, "try the connection, which another program may forward");
+    else
+        fix_format(ret, "accept these packets in the configuration of the host's firewall%s",
+            worst != NULL && worst->crossing.is_in_firewall_bridge
+                ? ": those that the bridges fwbr* forward, after the rules of Proxmox VE"
+                : "");
     return false;
 }

@@ -27,10 +27,15 @@ enum old_forwarding {
     OLD_FORWARDING_KEPT, /* others may rely on it, so it stays with its fence until a reboot */
 };
 
+/* A saved value for this name, which no interface can have, records OLD_FORWARDING_KEPT. */
+#define OLD_FORWARDING_KEPT_LINK "default"
+
+/* Whether the host has an interface for which 0.5 let others forward. */
+bool old_forwarding_may_be_used(const struct netstate *actual);
 /* `loans` may be NULL. */
 enum old_forwarding old_forwarding_of(
     const struct netstate *actual, const struct borrowed *loans, uint8_t family);
-/* Whether 0.5 let the host route from and to this interface. */
+/* Whether 0.5 let the host route from and to this interface despite its address. */
 bool old_forwarding_exempts(const struct netstate *actual, const struct netif *l);
 /* Whether a saved value of 0.5 is of no further use. */
 bool old_forwarding_is_settled(const struct netstate *actual, const struct loan *l);

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "netcfg/host/forwarding.h"
+#include "netcfg/rows/row.h"
 
 static bool has_uplink(const struct netstate *s, const struct netif *bridge)
 {
@@ -35,13 +36,35 @@ static bool is_on(const struct netstate *actual, uint8_t family)
 enum old_forwarding old_forwarding_of(
     const struct netstate *actual, const struct borrowed *loans, uint8_t family)
 {
-    if (loans == NULL || !is_on(actual, family) ||
-        !borrowed_find(loans, "all", family == 4 ? LOAN_FORWARDING4 : LOAN_FORWARDING6))
+    const unsigned attr = family == 4 ? LOAN_FORWARDING4 : LOAN_FORWARDING6;
+    if (loans == NULL || !is_on(actual, family) || !borrowed_find(loans, "all", attr))
         return OLD_FORWARDING_NONE;
+    return borrowed_find(loans, OLD_FORWARDING_KEPT_LINK, attr) ? OLD_FORWARDING_KEPT
+                                                                : OLD_FORWARDING_ENDS;
+}
+
+/* Such as a container's veth pair, or a point-to-point tunnel. */
+static bool leads_through_unnumbered(const struct netstate *s, const struct netroute *x)
+{
+    const struct netif *l = netstate_link(s, x->link);
+    if (l == NULL || l->ours || l->loopback || ip_is_link_local(&x->dst.ip) ||
+        ip_is_multicast(&x->dst.ip))
+        return false;
+    ROWS_OF_LINK(s->addrs, i, l->name)
+    if (!ip_is_link_local(&s->addrs.v[i].prefix.ip))
+        return false;
+    return true;
+}
+
+bool old_forwarding_may_be_used(const struct netstate *actual)
+{
     for (const struct netif *l = actual->links.v; l < VEC_END(&actual->links); l++)
         if (old_forwarding_exempts(actual, l))
-            return OLD_FORWARDING_KEPT;
-    return OLD_FORWARDING_ENDS;
+            return true;
+    for (const struct netroute *x = actual->routes.v; x < VEC_END(&actual->routes); x++)
+        if (leads_through_unnumbered(actual, x))
+            return true;
+    return false;
 }
 
 /* accept_ra=2 stays: it differs from 1 only while the interface forwards. */

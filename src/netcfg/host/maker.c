@@ -129,10 +129,15 @@ static bool found(struct made *ret, enum maker by, bool only_sets, const char *w
 
 static const char INTERFACES[] = "/etc/network/interfaces";
 
+bool maker_host_is_proxmox(const struct host_files *f)
+{
+    return text_of(f, "/etc/pve") != NULL;
+}
+
 /* Proxmox VE writes ifupdown's main file itself, and its virtual networks into a second one. */
 static bool is_proxmox(const struct host_files *f, const char *path)
 {
-    return text_of(f, "/etc/pve") &&
+    return maker_host_is_proxmox(f) &&
            (strcmp(path, INTERFACES) == 0 || strcmp(path, "/etc/network/interfaces.d/sdn") == 0);
 }
 

@@ -70,11 +70,14 @@ static bool has_default_route(const struct routing *r, const char *link)
     return false;
 }
 
-static enum match match_of(const struct routing *r, const struct netrule *x, const struct ip *to)
+static enum match match_of(
+    const struct routing *r, const struct netrule *x, const struct ip *gateway, const struct ip *to)
 {
     const bool has_destination = x->to.len == 0 || prefix_contains(&x->to, to);
     const bool needs_mark = (x->mark & x->mask) != 0;
     const bool is_narrow = x->from.len > 0 || x->oif[0] || x->has_more;
+    const bool is_from_gateway = x->from.len > 0 && prefix_contains(&x->from, gateway) &&
+                                 !x->oif[0] && !x->iif[0] && !x->has_more;
     if (x->family != to->family)
         return MATCH_NONE;
     if (x->invert && (!has_destination || needs_mark))
@@ -84,7 +87,7 @@ static enum match match_of(const struct routing *r, const struct netrule *x, con
     if (!has_destination)
         return MATCH_NONE;
     if (needs_mark || is_narrow)
-        return MATCH_SOME;
+        return is_from_gateway && !needs_mark ? MATCH_REPLIES : MATCH_SOME;
     if (x->iif[0])
         return strcmp(x->iif, "lo") == 0 || has_default_route(r, x->iif) ? MATCH_REPLIES
                                                                          : MATCH_SOME;
@@ -96,6 +99,7 @@ static enum match match_of(const struct routing *r, const struct netrule *x, con
 struct search {
     const struct routing *routing;
     struct listed_route subnet;
+    struct ip gateway; /* the source of the host's answers */
     struct route_conflict worst;
 };
 
@@ -146,7 +150,7 @@ static void follow(struct search *s, const struct ip *to)
     const struct routing *r = s->routing;
     bool is_delivered = false, has_ended = !prefix_contains(&s->subnet.dst, to);
     for (const struct netrule *x = r->rules.v; x < VEC_END(&r->rules) && !has_ended; x++) {
-        const enum match m = match_of(r, x, to);
+        const enum match m = match_of(r, x, &s->gateway, to);
         if (m >= MATCH_REPLIES && discard_type_text(x->action) != NULL) {
             if (!is_delivered)
                 note(s, (struct route_conflict){ROUTE_CONFLICT_DIVERTED, x, NULL});
@@ -191,6 +195,8 @@ struct route_conflict route_conflict_find(
 {
     struct search s = {r,
         {.dst = prefix_network(subnet), .metric = subnet->ip.family == 6 ? CONNECTED_METRIC6 : 0}};
+    s.gateway = s.subnet.dst.ip;
+    s.gateway.b[ip_bits(&s.gateway) / 8 - 1] |= 1;
     memcpy(s.subnet.link, link, strnlen(link, IFNAME_BYTES - 1));
     follow(&s, &s.subnet.dst.ip);
     for (size_t i = 0; i < r->routes.n && s.worst.type != ROUTE_CONFLICT_OVERLAP; i++)

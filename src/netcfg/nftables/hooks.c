@@ -165,15 +165,21 @@ static const struct nft_chain chains[] = {
         {"goto exit_dnat_local", "forwards", USE_EXIT}),
         .uses = USE_BALANCER | USE_EXIT | USE_NAT},
 
+    /* No other rule comes between these two, so none can change the priority. */
+    {TABLE_INET, "forward_late", FILTER("forward", 2147483646), NFT_RULES(
+        {MAY_BE_BRIDGED "goto fence", "between the host's own networks"}),
+        .uses = USE_FENCE},
+    {TABLE_INET, "postrouting_early", FILTER("postrouting", -2147483647), NFT_RULES(
+        {"meta priority & " FENCED_BIT " != 0 goto fence_postrouting", "the fence has set this"}),
+        .uses = USE_FENCE},
     {TABLE_INET, "postrouting_nat", NAT("postrouting", 99), NFT_RULES(
         {IS_BALANCED "ct status dnat oifname @zones_routed jump balancer_source", "a balanced connection", USE_BALANCER},
         {"iifname @nat_switches goto nat_source", "from a switch with NAT", USE_NAT},
         {"goto exit_snat", "exits", USE_EXIT}),
         .uses = USE_BALANCER | USE_EXIT | USE_NAT},
     {TABLE_INET, "postrouting", FILTER("postrouting", 111), NFT_RULES(
-        {MAY_BE_BRIDGED "jump fence", "between the host's own networks", USE_FENCE},
-        {"oifname " ROUTER_LINK " oifname @exit_inner_ends goto exit_gate", "to an exit", USE_EXIT}),
-        .uses = USE_EXIT | USE_FENCE},
+        {"oifname " ROUTER_LINK " oifname @exit_inner_ends goto exit_gate", "to an exit"}),
+        .uses = USE_EXIT},
 
     /* --- arp ---------------------------------------------------------------------------------- */
 

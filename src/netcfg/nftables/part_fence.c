@@ -7,22 +7,27 @@
 static const struct nft_set sets[] = {
     [FENCE_LINKS] = {TABLE_INET, "fence_links", PURPOSE, .key = {NFT_NFPROTO, NFT_IFNAME}},
     [FENCE_FAMILIES] = {TABLE_INET, "fence_families", PURPOSE, .key = {NFT_NFPROTO}},
-    [FENCE_EXEMPT] = {TABLE_INET, "fence_exempt", "forwarding for other programs", .key = {NFT_IFNAME}},
+    [FENCE_OLD] = {TABLE_INET, "fence_old", PURPOSE, .key = {NFT_NFPROTO, NFT_IFNAME}},
+    [FENCE_OLD_BRIDGES] = {TABLE_INET, "fence_old_bridges", PURPOSE, .key = {NFT_IFNAME, NFT_IFNAME}},
 };
 
 static const struct nft_chain chains[] = {
     {TABLE_INET, "fence", NULL, NFT_RULES(
-        {"oifname @" GUEST_LINKS " return", "to a guest, whose network has its own filter"},
         {"meta nfproto . iifname != @fence_links meta nfproto != @fence_families return", "the host forwards it anyway"},
+        {"oifname @" GUEST_LINKS " return", "to a guest, whose network has its own filter"},
         {"iifname @" GUEST_LINKS " return", "from a guest"},
-        {"oifname @fence_exempt return", "to another program's network"},
         {"ip daddr 224.0.0.0/4 return", "multicast routing has its own setting"},
         {"ip6 daddr ff00::/8 return", "multicast routing has its own setting"},
-        {"ip6 hoplimit 255 return", "the host's neighbour discovery, which has an input interface"},
+        {MAY_BE_BRIDGED "meta priority set meta priority | " FENCED_BIT " return", "left to postrouting"},
         {"counter drop", "forwarding is on only for guests"})},
     {TABLE_INET, "fence_forward", NULL, NFT_RULES(
-        {MAY_BE_BRIDGED "return", "left to postrouting"},
+        {"meta nfproto . iifname @fence_old meta nfproto . oifname @fence_old iifname . oifname != @fence_old_bridges counter drop",
+            "forwarding is on only for guests"},
+        {MAY_BE_BRIDGED "return", "left to the last chain of the hook"},
         {"goto fence", "routed"})},
+    {TABLE_INET, "fence_postrouting", NULL, NFT_RULES(
+        {MAY_BE_BRIDGED "counter drop", "forwarding is on only for guests"},
+        {"meta priority set meta priority ^ " FENCED_BIT, "bridged"})},
 };
 /* clang-format on */
 

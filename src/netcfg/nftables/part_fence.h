@@ -7,11 +7,16 @@
 enum fence_set {
     FENCE_LINKS,    /* IP family . interface of the host */
     FENCE_FAMILIES, /* IP family that is fenced on all interfaces */
-    FENCE_EXEMPT,   /* interface to which fenced ones may forward (old_forwarding_exempts) */
+    /* With OLD_FORWARDING_KEPT, the host routes everything but packets between these: */
+    FENCE_OLD,         /* IP family . interface */
+    FENCE_OLD_BRIDGES, /* except within one: bridge . the same bridge */
 };
 
 /* With br_netfilter, bridged frames pass the hook `forward` from these interfaces as if they were
- * routed. In `postrouting` only routed packets have an input interface. */
+ * routed. In `postrouting` they have no input interface, but packets of IPVS and ipvlan have one
+ * although they were not forwarded. So a bit of the priority leads from the one hook to the other.
+ */
 #define MAY_BE_BRIDGED "meta iifkind { \"bridge\", \"vlan\" } "
+#define FENCED_BIT "0x8000"
 
 #endif

@@ -121,10 +121,8 @@ static bool host_forwards(const struct demand *d, const char *link)
 enum link_share {
     SHARE_NONE,
     SHARE_BORROWED,
-    /* With the old forwarding of the whole host: */
-    SHARE_RESTORED, /* it ends, and the interface's manager had turned on its own */
-    SHARE_FENCED,
-    SHARE_EXEMPT,
+    SHARE_RESTORED, /* its manager wants it on, and has left it since it was on for kar */
+    SHARE_FENCED,   /* the old forwarding stays, but not between two such interfaces */
 };
 
 static enum link_share share_of(const struct demand *d, const struct netif *l)
@@ -133,12 +131,15 @@ static enum link_share share_of(const struct demand *d, const struct netif *l)
     if (d->old == OLD_FORWARDING_ENDS && d->family == 4 &&
         borrowed_find(d->host->loans, l->name, LOAN_FORWARDING4) != NULL)
         return SHARE_RESTORED;
+    if (d->family == 4 && d->host->restored_forwarding != NULL &&
+        map_get_str(d->host->restored_forwarding, l->name))
+        return SHARE_RESTORED;
     if (is_entry(d, l) && !host_forwards(d, l->name) && (d->family == 4 || !host_forwards(d, "")))
         return SHARE_BORROWED;
     if (d->old != OLD_FORWARDING_KEPT || !has_address(s, l->name, d->family, true) ||
-        !is_of_host(s, l))
+        !is_of_host(s, l) || old_forwarding_exempts(s, l))
         return SHARE_NONE;
-    return old_forwarding_exempts(s, l) ? SHARE_EXEMPT : SHARE_FENCED;
+    return SHARE_FENCED;
 }
 
 static bool borrows_whole_host(const struct demand *d)
@@ -164,7 +165,7 @@ static void add_setting(
     VEC_PUSH(&r->out->forwardings, row);
 }
 
-static void render_family(struct renderer *r, const struct demand *d)
+static void render_family(struct renderer *r, const struct demand *d, struct map *bridges)
 {
     const struct netstate *s = r->host->actual;
     const struct datum family = datum_number(d->family == 4 ? NFPROTO_IPV4 : NFPROTO_IPV6);
@@ -173,9 +174,11 @@ static void render_family(struct renderer *r, const struct demand *d)
         if (share == SHARE_BORROWED || share == SHARE_RESTORED)
             add_setting(r, &d->need.owner, d->family, l->name, share == SHARE_BORROWED);
         if (share == SHARE_BORROWED || share == SHARE_FENCED)
-            add_element(r, FENCE_LINKS, family, datum_name(l->name));
-        if (share == SHARE_EXEMPT)
-            add_element(r, FENCE_EXEMPT, datum_name(l->name), (struct datum){0});
+            add_element(
+                r, share == SHARE_FENCED ? FENCE_OLD : FENCE_LINKS, family, datum_name(l->name));
+        if (share == SHARE_FENCED && l->kind == LINK_BRIDGE &&
+            !map_set_str(bridges, l->name, bridges))
+            add_element(r, FENCE_OLD_BRIDGES, datum_name(l->name), datum_name(l->name));
     }
     if (borrows_whole_host(d)) {
         add_setting(r, &d->need.owner, d->family, "", true);
@@ -185,15 +188,17 @@ static void render_family(struct renderer *r, const struct demand *d)
 
 void render_host_forwarding(struct renderer *r)
 {
+    struct map bridges = MAP_INIT; /* those in FENCE_OLD_BRIDGES, which both families share */
     for (uint8_t family = 4; r->host->scope == NULL && family <= 6; family += 2) {
         struct demand d = demand_of(r->host, r->out, family);
         /* The field `forwarding` is about to turn it on everywhere. */
         bool is_coming = forwarding_find(r->out, FORWARDING_HOST, family, "") != NULL &&
                          !host_forwards(&d, "");
         if (!is_coming && (d.is_needed || d.old != OLD_FORWARDING_NONE))
-            render_family(r, &d);
+            render_family(r, &d, &bridges);
         map_done(&d.outside);
     }
+    map_done(&bridges);
 }
 
 void host_forwarding_inputs(

@@ -138,6 +138,7 @@ struct render_host {
     unsigned (*qdiscs_taken)(void *ctx, const char *link);
     void *qdiscs_ctx;
     struct host_tracking tracking;
+    const struct map *restored_forwarding; /* names of links whose manager wants it on; or NULL */
     bool awaits_first_guest; /* since a boot, so the host's forwarding is not needed yet */
 };
 

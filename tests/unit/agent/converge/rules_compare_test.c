@@ -54,7 +54,7 @@ static int open_tenants(void **state)
     open_cluster(state);
     for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
         does(0, "change.apply", changes[i]);
-        pass(1000);
+        pass(i + 1 < ARRAY_LEN(changes) ? 3000 : 500); /* before the last underlay is published */
     }
     return 0;
 }

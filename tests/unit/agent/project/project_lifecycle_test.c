@@ -421,8 +421,9 @@ static void test_changes_of_projects_need_no_full_render(void **state)
     };
     unsigned full = 0;
     (void)state;
-    apply(BY_OPERATOR(SET("port", "acme.www", "'rate_mbit':5") "," DOC(
-        "router", "first", "'exit':'host','host_networks':'block'")));
+    /* The oldest router with an exit by the host has the forwarding for all of them. */
+    apply(BY_OPERATOR(SET("port", "acme.www", "'rate_mbit':5") "," SET("project", "acme",
+        "'exit':'host','gateway':null") "," DOC("router", "first", "'exit':'host'")));
     seconds(20);
     for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
         uint64_t before = full_renders();

@@ -139,6 +139,7 @@ static void edits_of_a_tenant(void **state)
             "Set the NTP servers of overlay net to 10.1.0.5, 10.1.0.6\n"
             "Set the boot file of port web1 to http://h/a\n"},
         {ROUTER(""), "Disconnect router red from the outside\n"
+                     "Turn off IPv4 forwarding for guests on eth1\n"
                      "Stop forwarding TCP 2222 of the host\n"},
         {"{'op':'delete','kind':'port','name':'web1','nodes':'n1'},"
          "{'op':'delete','kind':'overlay','name':'net'},{'op':'delete','kind':'router','name':'red'"

@@ -306,6 +306,7 @@ static void test_host_addresses_without_room_are_reported(void **state)
 {
     (void)state;
     const char *show = "{'kind':'router','name':'acme'}";
+    apply(0, PARAMS("{'op':'set','kind':'router','name':'acme','spec':{'host_networks':'allow'}}"));
     host_addresses_add("eth1", 172, 300);
     expect_text(does(0, "object.show", show), "status/n2/state", "active");
     host_addresses_add("eth2", 11, 300);

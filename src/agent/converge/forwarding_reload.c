@@ -1,0 +1,140 @@
+/* forwarding_reload.c: completes a reload of Proxmox VE's network on a bridge whose forwarding is
+ * kar's.
+ *
+ * ifupdown2 turns forwarding on for each bridge with an address, but writes nothing if it finds it
+ * on. So kar writes that value once a reload has ended, unless the reload itself has turned it off.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/converge/converge_inner.h"
+#include "base/mem.h"
+#include "netcfg/host/forwarding.h"
+#include "netcfg/host/maker.h"
+#include "netcfg/rows/row.h"
+
+enum {
+    POLL_MS = 200,
+    QUIET_POLLS = 3, /* by then kar has seen the last writes of the reload */
+};
+
+struct bridge {
+    bool is_proxmox, is_borrowed, was_reset;
+};
+
+struct forwarding_reload {
+    struct map bridges;  /* name → struct bridge, for those that have been borrowed */
+    struct map restored; /* a set of names */
+    unsigned polls_left; /* 0: no reload has been seen */
+    time_ms poll_at;     /* 0: no bridge is watched */
+};
+
+bool converge_is_proxmox_bridge(
+    const struct host_files *files, const struct netstate *s, const struct netif *l)
+{
+    struct made made = {0};
+    if (l->kind == LINK_BRIDGE && netstate_address(s, l->name).family != 0)
+        maker_find(files, l, &made);
+    return made.by == MAKER_PROXMOX || (made.by == MAKER_IFUPDOWN && maker_host_is_proxmox(files));
+}
+
+static bool has_static_address(const struct netstate *s, const char *link)
+{
+    ROWS_OF_LINK(s->addrs, i, link)
+    if (s->addrs.v[i].prefix.ip.family == 4 && !s->addrs.v[i].dynamic)
+        return true;
+    return false;
+}
+
+static struct bridge *bridge_of(struct agent *a, const struct netstate *s, const struct netif *l)
+{
+    struct bridge *b = map_get_str(&a->forwarding_reload->bridges, l->name);
+    struct host_files files = {0};
+    if (b)
+        return b;
+    a->opt.host->files(a->opt.host->ctx, &files);
+    b = MEM_NEW(struct bridge);
+    b->is_proxmox = converge_is_proxmox_bridge(&files, s, l);
+    map_set_str(&a->forwarding_reload->bridges, l->name, b);
+    host_files_done(&files);
+    return b;
+}
+
+static bool is_reloading(const struct agent *a)
+{
+    return a->opt.host->manager_is_running(a->opt.host->ctx);
+}
+
+static void on_kernel(struct agent *a, const struct delta *d)
+{
+    struct forwarding_reload *r = a->forwarding_reload;
+    bool is_watching = false;
+    if (!d->all || !a->opt.host->files || !a->opt.host->manager_is_running)
+        return;
+    for (const struct netif *l = d->actual->links.v; l < VEC_END(&d->actual->links); l++) {
+        if (l->kind != LINK_BRIDGE || l->ours)
+            continue;
+        const struct netforwarding *f = forwarding_find(d->actual, FORWARDING_LINK, 4, l->name);
+        const bool is_borrowed = f && f->borrowed && has_static_address(d->actual, l->name);
+        struct bridge *b = is_borrowed ? bridge_of(a, d->actual, l)
+                                       : map_get_str(&r->bridges, l->name);
+        if (!b || !b->is_proxmox)
+            continue;
+        b->was_reset |= !f && (r->polls_left > 0 || is_reloading(a));
+        b->is_borrowed = is_borrowed;
+        is_watching |= is_borrowed || b->was_reset;
+        if (!is_borrowed && map_remove(&r->restored, l->name, strlen(l->name)))
+            converge_invalidate(a, FULL_HOST);
+    }
+    r->poll_at = !is_watching ? 0 : r->poll_at ? r->poll_at : agent_now(a);
+}
+
+static time_ms deadline(const struct agent *a)
+{
+    return a->forwarding_reload->poll_at ? a->forwarding_reload->poll_at : TIME_NEVER;
+}
+
+static bool work(struct agent *a)
+{
+    struct forwarding_reload *r = a->forwarding_reload;
+    const void *name;
+    size_t length;
+    struct bridge *b;
+    if (deadline(a) > agent_now(a))
+        return false;
+    r->poll_at = agent_now(a) + POLL_MS;
+    if (is_reloading(a))
+        r->polls_left = QUIET_POLLS + 1;
+    if (r->polls_left == 0 || --r->polls_left > 0)
+        return false;
+    for (size_t i = 0; map_each(&r->bridges, &i, &name, &length, (void **)&b);) {
+        if (b->is_borrowed && !b->was_reset) {
+            map_set(&r->restored, name, length, b);
+            converge_invalidate(a, FULL_HOST);
+        }
+        b->was_reset = false;
+    }
+    return true;
+}
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->restored_forwarding = &a->forwarding_reload->restored;
+}
+
+static void done(struct agent *a)
+{
+    map_done_with(&a->forwarding_reload->bridges, free);
+    map_done(&a->forwarding_reload->restored);
+}
+
+const struct component forwarding_reload_component = {
+    .state_bytes = sizeof(struct forwarding_reload),
+    .done = done,
+    .runs = RUNS_AS_MEMBER,
+    .work = work,
+    .deadline = deadline,
+    .inputs = INPUT_KERNEL,
+    .changed = on_kernel,
+    .render_inputs = add_render_inputs,
+};
