@@ -106,7 +106,16 @@ static bool decode_limit(const struct nlattr *options, struct nettraffic *ret)
     return ret->rate <= INT64_MAX;
 }
 
-/* kar replaces another program's root qdisc only if that merely queues. */
+/* kar replaces another program's root qdisc only if that is one of these, or of its own kinds. */
+static bool merely_queues(struct nlmsghdr *h)
+{
+    static const char *const kinds[] = {"mq", "pfifo", "bfifo", "sfq", "codel", "fq_pie"};
+    for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
+        if (is_of_kind(h, kinds[i]))
+            return true;
+    return false;
+}
+
 static bool decode_qdisc(struct nlmsghdr *h, const struct tcmsg *tc, struct nettraffic *ret)
 {
     ret->role = TRAFFIC_QDISC;
@@ -116,7 +125,7 @@ static bool decode_qdisc(struct nlmsghdr *h, const struct tcmsg *tc, struct nett
     ret->qdisc = 0;
     ret->role = is_of_kind(h, "ingress") ? TRAFFIC_FOREIGN_INGRESS : TRAFFIC_FOREIGN_ROOT;
     return ret->role == TRAFFIC_FOREIGN_INGRESS ||
-           (tc->tcm_parent == TC_H_ROOT && tc->tcm_handle != 0 && !is_of_kind(h, "mq"));
+           (tc->tcm_parent == TC_H_ROOT && tc->tcm_handle != 0 && !merely_queues(h));
 }
 
 /* A u32 filter is listed as several messages, of which one has the action. */
