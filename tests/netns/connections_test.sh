@@ -170,7 +170,7 @@ goes_on "a flow resumes with its rule" ruled-udp a b
 
 must 1 port set n2/b --unset firewall
 check "the first and the last firewall replace no table" "$(on n2 nft -a -t list ruleset | grep ^table)" "$handles"
-opens former udp b far 203.0.113.254 4000
+opens former udp b far 198.18.0.9 4000
 check_has "the exit node tracks a flow of another node's guest" "$(tracked 'dport=4000 ')" 10.1.0.12
 must 1 port set n2/b --address 10.1.0.32
 until_none "and forgets it with the port's address" tracked 'dport=4000 '

@@ -75,10 +75,10 @@ check "the host still routes nothing" "$(routed)" "$BRIDGED"
 check "and keeps its advertised route" "$(advertised)" "default vmbr0"
 check "the gateway answers as a router" "$(ip -n vm -6 neighbor show fe80::1 | grep -c router)" 1
 if section "a sender that needs no forwarding" ipvlan; then
-    ip netns add container && ip -n n1 link add link vmbr0 name eth0 netns container type ipvlan mode l3 &&
-        ip -n container -batch - <<<$'link set eth0 up\naddress add 10.88.0.2/32 dev eth0\nroute add default dev eth0' || exit 1
+    ip netns add container && ip -n n1 link add link vmbr0 name inner netns container type ipvlan mode l3 &&
+        ip -n container -batch - <<<$'link set inner up\naddress add 10.88.0.2/32 dev inner\nroute add default dev inner' || exit 1
     check "passes the fence" "$(/usr/bin/python3 -BS "$lab_source/tests/netns/one_way.py" container,far,203.0.113.254)" container-far/4
-    ip -n container link delete eth0
+    ip -n container link delete inner
 fi
 serve vm 80
 for server in 192.0.2.1 192.0.2.2; do

@@ -37,7 +37,7 @@ static const struct action_row rows[] = {
     {"add-forward", .nodes = 2, .setup = {TENANT(" --exit host")}, .ask = "why 203.0.113.9 b 443",
         .code = "blocked"},
     {"add-nat", .setup = {GUESTS("")}, .ask = "why 10.30.0.5 203.0.113.9 443", .code = "blocked"},
-    {"reach-nodes", .nodes = 2, .setup = {GUESTS(" --nat")}, .ask = "why 10.30.0.5 192.0.2.2 22",
+    {"reach-nodes", .nodes = 2, .setup = {GUESTS(" --nat")}, .ask = "why 10.30.0.5 10.50.0.2 22",
         .code = "blocked"},
     {"end-isolation", .setup = {GUESTS(" --isolate")}, .ask = "why 10.30.0.5 10.30.0.6",
         .code = "blocked"},

@@ -45,6 +45,7 @@ void render_guest_steering(struct renderer *r)
         if (l->kind == LINK_VRF && can_steer(r)) {
             add_dhcp(r, l);
         } else if (o != NULL && netstate_in_vrf(r->out, l->name) && can_steer(r)) {
+            add_dhcp(r, l); /* a broadcast leaves without passing the VRF */
             add_dns(r, o, l, netif_name(l, NA_MASTER));
         } else if (serves_switch(r, o, l) && can_steer(r)) {
             add_dhcp(r, l);
