@@ -57,10 +57,12 @@ plug 1 g1 guests
 ip -n g1 address add 10.20.0.11/24 dev eth0 && ip -n g1 route add default via 10.20.0.1 || exit 1
 check "NAT works" "$(pings g1 203.0.113.254) $(pings g1 2001:db8::254)" "yes yes"
 costs "with a NAT switch on n1" <<END
-$plain_costs
-nat 3/3 3/4
-nat6 3/3 3/3
-forward 3/4 3/6
+host 7/2 7/10
+plain 7/6 7/6
+site 0/0 0/0
+nat 9/9 9/10
+nat6 9/11 9/11
+forward 9/10 9/12
 END
 
 ip -n n1 link delete v-g1
@@ -68,8 +70,8 @@ tenant_apply <<<'{op: delete, kind: switch, name: guests}
     {op: set, kind: switch, name: site, spec: {dhcp_range: 10.8.0.100-10.8.0.199/24}}'
 check_has "the DHCP server works" "$(plug 1 s3 site && lease s3)" 10.8.0.1
 costs "with a DHCP range" <<END
-host 4/2 4/10
-plain 12/6 12/6
+host 6/2 6/10
+plain 14/6 14/6
 site 8/0 8/0
 END
 tenant_apply <<<'{op: set, kind: switch, name: site, spec: {dhcp_range: null}}'
@@ -88,21 +90,21 @@ tenant_guest 1 t1 10.1.0.11/24 $address1/64
 tenant_guest 2 t2 10.2.0.12/24 $address2/64
 check "the router works" "$(pings t1 10.2.0.12) $(pings t1 $address2)" "yes yes"
 until_none "the host's interfaces are listed" shortcuts_lack
-tenant_costs="host 6/6 6/16
-plain 22/16 22/16
-routed 34/24 34/28
-routed6 34/32 34/34"
+tenant_costs="host 10/6 10/16
+plain 26/16 26/16
+routed 42/26 42/30
+routed6 42/34 42/36"
 costs "with a tenant" <<<"$tenant_costs"
 check_none "a saved ruleset loads where none of its interfaces exists" eval "on n1 nft list ruleset | unshare -n nft -c -f -"
 
 tenant_apply <<<'{op: set, kind: router, name: acme, spec: {exit: host, host_networks: allow, forwards: [{address: 10.2.0.50, tcp: 5201, udp: 5201, targets: [t2], check: none}]}}'
 check "the exit works" "$(pings t1 203.0.113.254)" yes
 costs "with an exit and a load balancer" <<END
-host 10/6 10/16
-plain 26/16 26/16
-routed 46/24 46/28
-exit 34/53 34/65
-balanced 56/26 56/31
+host 14/6 14/16
+plain 30/16 30/16
+routed 54/26 54/30
+exit 42/62 42/74
+balanced 66/29 66/34
 END
 tenant_apply <<<'{op: set, kind: router, name: acme, spec: {exit: null, host_networks: null, forwards: null}}'
 costs "without them again" <<<"$tenant_costs"
