@@ -125,9 +125,9 @@ void forwarding_upgrade(struct agent *a, const struct netstate *actual);
 int journal_load(struct agent *a, struct err *e);
 /* Stores the inverse of a plan and the values that it overrides, then feeds RE_JOURNAL_DONE. */
 void journal_write(struct agent *a, const struct plan *undo, const struct borrowed *loans);
-/* Deletes the journal, and these saved values, which have been restored. */
-/* Stores one that no plan has made. */
+/* Stores a saved value that no plan has made. */
 void journal_note_loan(struct agent *a, const struct loan *l);
+/* Deletes the journal, and these saved values, which have been restored. */
 void journal_clear(struct agent *a, const struct borrowed *loans);
 /* Repeats a deletion that has failed. false: none was due. */
 bool journal_work(struct agent *a);

@@ -8,9 +8,9 @@
 bool port_queue_is_possible(struct renderer *r, const struct object *port);
 /* The same for a change. */
 void port_queue_needs(struct here *h);
-/* After the port's interface is rendered. */
 /* Whether its interface has one of these TRAFFIC_FOREIGN_ROLES. */
 bool port_qdisc_is_taken(const struct renderer *r, const struct object *port, unsigned roles);
+/* After the port's interface is rendered. */
 void render_port_queue(struct renderer *r, const struct object *port);
 
 #endif

@@ -6,7 +6,8 @@
 #include "base/guest_ports.h"
 #include "netcfg/nftables/part.h"
 
-/* The interface is the one that the hooks see: for a routed overlay, its VRF. */
+/* The interface is the one that the hooks see: for a routed overlay, its VRF, and for a DHCP
+ * broadcast its bridge. */
 enum steering_set {
     STEERING_DHCP, /* interface */
     STEERING_DNS4, /* interface . the server's address */

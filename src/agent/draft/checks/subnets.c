@@ -228,8 +228,7 @@ void routed_subnets_check(struct agent *a, struct draft *d, struct draft_plan *p
 }
 
 /* Adds a warning to the notes of d->node for each overlap that the plan creates. It needs no
- * consent. `host` is the state of all links, also where
- * the plan covers only some. */
+ * consent. `host` is the state of all links, also where the plan covers only some. */
 void subnets_warn(struct agent *a, struct draft *d, struct draft_plan *p)
 {
     struct effects x = {MAP_INIT, MAP_INIT, MAP_INIT};
