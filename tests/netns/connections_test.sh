@@ -45,7 +45,7 @@ opens foreign tcp old far 198.18.0.9 1000
 tenant_apply <<END
 {kind: switch, name: public, nodes: all, spec: {uplink: eth3}}
 {kind: switch, name: lan, nodes: [n1]}
-{kind: router, name: red, nodes: all, spec: {exit: public, exit_nodes: [n1], address: 203.0.113.100/24, gateway: 203.0.113.254, \
+{kind: router, name: red, nodes: all, spec: {exit: public, host_networks: allow, exit_nodes: [n1], address: 203.0.113.100/24, gateway: 203.0.113.254, \
     forwards: [{udp: 2000, to: 10.1.0.11}, {tcp: 2001, to: 10.1.0.11}, {tcp: 2002, to: 10.1.0.11}, {tcp: 2003, to: 10.1.0.11}, \
     {address: 203.0.113.101, to: 10.1.0.12}, {tcp: 10000-20000, to: 10.1.0.11}]}}
 {kind: router, name: blue, nodes: all, spec: {exit: host, forwards: [{udp: 3000, to: 10.1.0.11}, {udp: 3001, to: 10.1.0.11}, \
@@ -170,7 +170,7 @@ goes_on "a flow resumes with its rule" ruled-udp a b
 
 must 1 port set n2/b --unset firewall
 check "the first and the last firewall replace no table" "$(on n2 nft -a -t list ruleset | grep ^table)" "$handles"
-opens former udp b far 198.18.0.9 4000
+opens former udp b far 203.0.113.254 4000
 check_has "the exit node tracks a flow of another node's guest" "$(tracked 'dport=4000 ')" 10.1.0.12
 must 1 port set n2/b --address 10.1.0.32
 until_none "and forgets it with the port's address" tracked 'dport=4000 '

@@ -82,7 +82,7 @@ mesh add
 ip -n n1 route add 10.2.0.0/24 via 198.51.100.50 table 52
 tenant_stays "a VPN's route to the tenant's subnet"
 ip -n n1 route add default via 198.51.100.50 table 52
-until_none "a table that takes the exit's replies is reported" lacks "--to 169.254.64.0/19 --priority 5269" node 1 router show red
+until_none "a table that takes the exit's replies is reported" lacks "--priority 5269 --to 169.254.64.0/19" node 1 router show red
 must 1 rule create exits-ipv4 --node n1 --to 169.254.64.0/19 --priority 5269 --yes
 check "the fix works" "$(ask a 198.18.0.9 80)" "vpn 198.51.100.1"
 until_is "and clears it" active router_state
