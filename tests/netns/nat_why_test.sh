@@ -170,7 +170,7 @@ a 203.0.113.254 80|a 203.0.113.254,80|passes|translates the source
 a b 80|a $b,80|dropped|switch guests*isolates its guests
 p b 80|p $b,80|dropped|switch guests*isolates its guests
 c d 80|c $d,80|dropped|switch lan*isolates its guests
-c 198.51.100.7 80|c 198.51.100.7,80|dropped|switch lan*the guest on v-d has
+c 198.51.100.7 80|c 198.51.100.7,80|dropped|switch lan*isolates its guests
 END
 fi
 

@@ -25,9 +25,10 @@ bridge=vmbr0
 readme() { # the first words of a command
     sed -n "s/^sudo \(karctl $1[^#]*\)#.*/\1/p" "$lab_source/README.md" | sed "s/vmbr0/$bridge/" | grep .
 }
+# A node also reports the firewalls of the others.
 fixes() { # node
-    { lab exec "$1" karctl doctor -o json || true; } |
-        gojq -r '[.checks[] | select(.result != "ok" and (.what | startswith("the firewall of"))).fix] | unique[]'
+    { lab exec "$1" karctl doctor -o json || true; } | gojq -r --arg own "^the firewall of ($1|this host) " \
+        '[.checks[] | select(.result != "ok" and (.what | test($own))).fix] | unique[]'
 }
 has_fixes() { [ -n "$(fixes "$1")" ]; }
 run_fixes() { # node
