@@ -28,7 +28,7 @@ check "the path to a guest works" "$(exits why www)" 0
 check_has "the switch itself has the fault" "$(exits why lan)" "cannot resolve outside names"
 
 if section "a router" vrf; then
-    tenant_apply <<<'{kind: router, name: red, spec: {exit: host}}
+    tenant_apply <<<'{kind: router, name: red, spec: {exit: host, host_networks: allow}}
 {kind: overlay, name: web, spec: {underlay: eth1, router: red, subnet: 10.1.0.0/24}}
 {kind: port, name: a, spec: {switch: web, type: veth, address: 10.1.0.11}}'
     tenant_guest 1 a 10.1.0.11/24
