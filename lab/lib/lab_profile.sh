@@ -42,7 +42,7 @@ profile_mount() { # place, profile
     local disk=/run/disks/$1 root=$lab_dir/$1 layers folder lower
     lower=$(profile_layers "$2") && mapfile -t layers <<<"$lower" || return
     rm -rf "$root/run" "$disk/work"
-    mkdir -p "$disk"/{etc,work,lib,log,cache} "$root"/{etc,run/{netns,lock}}
+    mkdir -p "$disk"/{etc,work,lib,log,cache} "$root"/{etc,run/{netns,lock,network}}
     for folder in bin sbin lib libexec share; do
         lower=$(layers_with "usr/$folder" "$folder")
         [ -z "$lower" ] || mount -t overlay -o "lowerdir=$lower/usr/$folder" none "/usr/$folder" || return
@@ -52,7 +52,8 @@ profile_mount() { # place, profile
         mount -t overlay -o "lowerdir=$root/etc:$(layers_with etc)/etc,upperdir=$disk/etc,workdir=$disk/work" none /etc &&
         mount --bind /etc "$root/etc" || return
     for folder in lib log cache; do mount --bind "$disk/$folder" "/var/$folder" || return; done
-    mount --rbind /run/netns "$root/run/netns" && mount --rbind "$root/run" /run
+    mount --rbind /run/netns "$root/run/netns" && mount --rbind "$root/run" /run || return
+    mount -t tmpfs none /run/network # as on a real host: kard finds the lock of ifupdown2 by its device
 }
 
 on_host() { # place, verb of lab_host.sh, its words

@@ -56,7 +56,7 @@ sysctl_start() {
 }
 sysctl_reload() { sysctl -qw net.ipv4.conf.all.rp_filter=2; }
 
-network_start() { mkdir -p /run/network && /usr/bin/python3 /usr/sbin/ifup -a; }
+network_start() { /usr/bin/python3 /usr/sbin/ifup -a; }
 network_reload() { /usr/bin/python3 /usr/sbin/ifreload -a; }
 
 firewall_start() { pve-firewall; }
