@@ -22,6 +22,7 @@
 #include "netcfg/nftables/element_order.h"
 #include "netcfg/nftables/filter_order.h"
 #include "netcfg/rows/row.h"
+#include "netlink/client.h"
 
 enum { LIST_TRIES = 20, PREPARATIONS_MAX = 4, REPLACE_AGAIN_MS = 5000 };
 
@@ -84,13 +85,17 @@ static void tidy(struct netstate *s)
         rows_drop_duplicates(s, in_sets[t]);
 }
 
+static bool has_zones(uint32_t parts)
+{
+    return parts & 1U << PART_ZONES;
+}
+
 static void send_host_links(struct nft_driver *d)
 {
-    const bool has_zones = netstate_parts(&d->cache) & 1U << PART_ZONES;
     if (!netstate_has_ruleset(&d->cache) || d->stale)
         return;
     int r = nft_socket_set_host_links(
-        d->socket, has_zones ? &d->host_links : &(struct host_links){0});
+        d->socket, has_zones(netstate_parts(&d->cache)) ? &d->host_links : &(struct host_links){0});
     if (r != 0)
         log_line(LOG_WARN,
             "cannot fill the nftables set " HOST_LINKS ", so the host's packets take longer: %s",
@@ -388,21 +393,67 @@ static void add_parts(struct nft_driver *d, struct ruleset_shape *shape, struct 
     netstate_done(&rows);
 }
 
+/* The step between these parts alone and connection tracking in bridges (part_zones.c). */
+static struct ruleset_shape exempting(uint32_t parts, uint64_t uses)
+{
+    parts |= 1U << PART_ZONES;
+    return (struct ruleset_shape){
+        parts, uses & nft_uses_possible(parts) & ~(uint64_t)USE_BRIDGE_TRACKING};
+}
+
+/* The kernel frees deleted rules in the background, and waits for that when a socket is closed. The
+ * rules that end an exemption go last, since an exempted frame may still be on its way to them. */
+static void end_tracking(
+    struct nft_driver *d, struct ruleset_shape *shape, uint32_t kept, struct kop_result *ret)
+{
+    if (!has_zones(shape->parts & ~kept))
+        return;
+    reshape(d, shape, exempting(kept, shape->uses), &(struct netstate){0}, ret);
+    nl_client_close(nl_client_open(NETLINK_NETFILTER, 0));
+    reshape(d, shape, exempting(kept, shape->uses & ~(uint64_t)USE_UNTRACKED_FRAMES),
+        &(struct netstate){0}, ret);
+}
+
+static struct ruleset_shape shape_of(const struct nft_driver *d)
+{
+    return (struct ruleset_shape){netstate_parts(&d->cache), nft_socket_tables(d->socket).uses};
+}
+
 /* Changes intact tables. The rules for a use come before its first row and leave after its last,
  * so each step leaves tables that filter correctly. They are also listed as intact, unless the
  * change is of one of USES_WITHOUT_LOOKUP. */
 static void change_in_place(
     struct nft_driver *d, uint32_t parts, const struct change *c, struct kop_result *ret)
 {
-    struct ruleset_shape shape = {netstate_parts(&d->cache), nft_socket_tables(d->socket).uses};
+    struct ruleset_shape shape = shape_of(d);
     struct uses_change after = nft_uses_after(parts, &d->cache, &c->deleted, &c->added);
     const uint32_t kept = shape.parts & parts;
     const uint64_t both = shape.uses | (after.uses & ~(uint64_t)USES_WITHOUT_LOOKUP);
+    end_tracking(d, &shape, kept, ret);
     reshape(d, &shape, (struct ruleset_shape){kept, both & nft_uses_possible(kept)},
         &(struct netstate){0}, ret);
     edit_parts(d, kept, c, &after.unused_links, ret);
+    if (has_zones(parts & ~kept))
+        add_parts(d, &shape, exempting(kept, after.uses), c, ret);
     add_parts(d, &shape, (struct ruleset_shape){parts, after.uses}, c, ret);
     map_done(&after.unused_links);
+}
+
+/* Lets the parts be added in steps. */
+static void install_empty(struct nft_driver *d, bool own)
+{
+    const struct kop empty = {.type = KOP_RULESET_ADD};
+    install(d, &(struct change){.ruleset = &empty}, own, &(struct kop_result){0});
+    d->stale = true;
+    (void)refresh(d, NULL);
+}
+
+static int delete_tables(struct nft_driver *d)
+{
+    struct ruleset_shape shape = shape_of(d);
+    if (netstate_has_ruleset(&d->cache) && !d->stale)
+        end_tracking(d, &shape, 0, &(struct kop_result){0});
+    return nft_socket_delete_tables(d->socket);
 }
 
 /* A replacement of the tables resets their counters and dynamic sets, and a packet can slip through
@@ -411,6 +462,8 @@ static void change_parts(struct nft_driver *d, const struct change *c, struct ko
 {
     struct kop_result result = {0};
     bool own = nft_owner_decide(d->owner, d->socket).cause == UNOWNED_NONE;
+    if (has_zones(c->ruleset->ruleset.parts) && nft_socket_tables(d->socket).existing == 0)
+        install_empty(d, own);
     bool intact = netstate_has_ruleset(&d->cache) && !d->stale && ownership_is(d, own);
     if (intact) {
         change_in_place(d, c->ruleset->ruleset.parts, c, &result);
@@ -450,7 +503,7 @@ static void add_firewall_part(struct nft_driver *d, uint32_t wanted)
 {
     struct kop_result result = {0};
     const uint32_t parts = netstate_parts(&d->cache), firewall = 1U << PART_FIREWALL;
-    if (!(wanted & ~parts & firewall) || !(parts & 1U << PART_ZONES))
+    if (!(wanted & ~parts & firewall) || !has_zones(parts))
         return;
     struct change none = {0};
     collect(&d->cache, NULL, 0, &none);
@@ -513,7 +566,7 @@ static struct kop_result apply_change(struct nft_driver *d, const struct kop *op
     else if (kop_adds(c.ruleset))
         change_parts(d, &c, &result);
     else
-        result_set(d, &result, nft_socket_delete_tables(d->socket), &c);
+        result_set(d, &result, delete_tables(d), &c);
     if (c.is_prepared && d->slices.phase <= SLICES_READY)
         slices_end(d);
     if (c.ruleset == NULL && result.code == 0)

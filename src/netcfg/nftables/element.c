@@ -221,7 +221,7 @@ static bool is_plain(enum nft_field f, struct datum d)
 bool element_is_plain(const struct netelement *e)
 {
     const struct nft_set *set = nft_set_of(e);
-    bool plain = nft_name_is_plain(e->link);
+    bool plain = nft_name_is_plain(e->link) || strcmp(e->link, ELEMENTS_OF_HOST) == 0;
     for (size_t i = 0; i < count_of(set->key, ELEMENT_KEY_FIELDS); i++)
         plain &= is_plain(set->key[i], element_field(e, i));
     for (size_t i = 0; i < count_of(set->data, ELEMENT_DATA_FIELDS); i++)

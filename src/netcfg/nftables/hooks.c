@@ -71,6 +71,8 @@ static const struct nft_chain chains[] = {
     /* After NAT, and before the host's firewall, whose verdict still applies. */
     {TABLE_INET, "input", FILTER("input", -3), NFT_RULES(
         RESERVED,
+        /* With br_netfilter, a bridge that tracks connections takes a broadcast's new entry away. */
+        {"meta pkttype != host ct state invalid notrack", "the host's firewall would drop it", USE_ZONES},
         {"iifname @" GUEST_LINKS " jump input_from_guests", "from a switch or a router"},
         {"meta l4proto 6 accept", "not a tunnel"},
         BOTH(ACCEPT_IN),
@@ -201,7 +203,7 @@ static const struct nft_chain chains[] = {
         PASSED_GATE,
         {"meta ibrname != @zones_tracked notrack accept", "no router and no firewall", USE_UNTRACKED_FRAMES},
         {"jump zone_of_vlan", "a VLAN has its own addresses", USE_VLAN_ZONES},
-        {"ct zone set meta ibrname map @zones_of_bridges", "a tenant has its own addresses", USE_ZONES}),
+        {"ct zone set meta ibrname map @zones_of_bridges", "a tenant has its own addresses", USE_BRIDGE_TRACKING}),
         .uses = USE_PENDING | USE_GUARD | USE_STORM_CONTROL | USE_MAC_LIMITS | USE_SERVICE_LINKS | USE_ZONES},
     {TABLE_BRIDGE, "prerouting_tracked", FILTER("prerouting", -149), NFT_RULES(
         FIREWALLS("iifgroup", "fw_from_guest")),

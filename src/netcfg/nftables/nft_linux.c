@@ -175,12 +175,13 @@ bool nftables_probe(enum kernel_feature f)
         const char *family, *hook, *rules, *inet_rules, *objects;
     } probes[KF_COUNT] = {
         [KF_NFT_BRIDGE] = {"bridge", "filter hook prerouting", "limit rate 1/second counter"},
-        [KF_NFT_CONNTRACK] = {"bridge", "filter hook prerouting",
-            "meta ibrname \"x\" ct state new ct zone set 1 ct label set 1"},
+        /* Even a discarded rule with `ct` would track all bridges for a moment (part_zones.c). */
+        [KF_NFT_CONNTRACK] = {"bridge", "filter hook prerouting", "meta ibrname \"x\"",
+            "ct state new ct zone set 1 ct label set 1"},
         [KF_NFT_NAT] = {"inet", "nat hook postrouting", "snat ip to 192.0.2.1; masquerade"},
         [KF_NFT_REJECT] = {"bridge", "filter hook input", "ether type ip6 reject",
             "fib daddr type local reject"},
-        [KF_NFT_CONNLIMIT] = {"bridge", "filter hook prerouting",
+        [KF_NFT_CONNLIMIT] = {"inet", "filter hook prerouting",
             "numgen random mod 2 0 ct count over 1 ct timeout set \"t\"",
             .objects = "ct timeout t { protocol tcp; l3proto ip; policy = { close : 1 }; };"},
         [KF_NFT_BALANCER] = {"inet", "nat hook prerouting",

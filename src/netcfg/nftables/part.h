@@ -8,6 +8,8 @@
 #include "netcfg/nftables/element.h"
 #include "netcfg/nftables/uses.h"
 
+/* Tables and base chains are deleted in the reverse order. Each runs its old rules until the kernel
+ * has unhooked it, and a frame that a bridge exempts from tracking needs those of inet. */
 enum ruleset_table { TABLE_INET, TABLE_ARP, TABLE_BRIDGE, RULESET_TABLES };
 
 /* The journal has their names. PART_FILTER is installed whenever the tables are. */

@@ -3,7 +3,10 @@
  * The IP layer of a node sees only one direction of a routed connection, and would find it invalid.
  * The bridges see both. Linux turns tracking on for all bridges at once, and sets up no NAT for a
  * connection that a bridge has confirmed. So the frames of other bridges are exempted until they
- * reach the IP layer, where setting a zone ends the exemption. */
+ * reach the IP layer, where setting a zone ends the exemption.
+ *
+ * Tracking begins before the first rule that needs it is committed, and outlasts the last one. So
+ * the exemption has its own transaction, without USE_BRIDGE_TRACKING (driver_nl.c). */
 #include "netcfg/nftables/part_zones.h"
 
 /* clang-format off */
@@ -27,8 +30,8 @@ static const struct nft_set sets[] = {
 
 static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "zone_of_vlan", NULL, NFT_RULES(
-        {"ether type vlan ct zone set vlan id . meta ibrname map @zones_of_tags", "a tagged frame"},
-        {"ether type != vlan ct zone set meta ibrpvid . meta ibrname map @zones_of_pvids", "an untagged frame"})},
+        {"ether type vlan ct zone set vlan id . meta ibrname map @zones_of_tags", "a tagged frame", USE_BRIDGE_TRACKING},
+        {"ether type != vlan ct zone set meta ibrpvid . meta ibrname map @zones_of_pvids", "an untagged frame", USE_BRIDGE_TRACKING})},
     {TABLE_INET, "zone_from_bridge", NULL, NFT_RULES(
         PASSING_BY("saddr"),
         PASSING_BY("daddr"),
@@ -42,4 +45,5 @@ static const struct nft_chain chains[] = {
 /* clang-format on */
 
 const struct nft_part part_zones = {"zones", NFT_LIST(sets), NFT_LIST(chains),
-    .is_always_rendered = true, .purpose = "the connection tracking", .uses = USE_ZONES};
+    .is_always_rendered = true, .purpose = "the connection tracking",
+    .uses = USE_ZONES | USE_BRIDGE_TRACKING};

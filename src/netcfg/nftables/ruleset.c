@@ -442,6 +442,16 @@ static void delete_declarations(struct buf *b, const struct nft_part *part)
     }
 }
 
+static void delete_chains(struct buf *b, enum ruleset_table t, const struct reshaping *x)
+{
+    EACH_CHAIN(i, c)
+    {
+        if (c->table == t && chain_is_in(x->from, i, c) && !chain_is_in(&x->to, i, c) &&
+            !c->is_filling)
+            ruleset_add_command(b, "delete chain", t, c->name);
+    }
+}
+
 /* All rules go first, because they refer to chains and sets, also of other parts. */
 static void add_deletions(struct buf *b, const struct reshaping *x)
 {
@@ -450,11 +460,8 @@ static void add_deletions(struct buf *b, const struct reshaping *x)
         if (chain_is_in(x->from, i, c) && !chain_stays(x, i, c))
             ruleset_add_command(b, "flush chain", c->table, c->name);
     }
-    EACH_CHAIN(i, c)
-    {
-        if (chain_is_in(x->from, i, c) && !chain_is_in(&x->to, i, c) && !c->is_filling)
-            ruleset_add_command(b, "delete chain", c->table, c->name);
-    }
+    for (enum ruleset_table t = RULESET_TABLES; t-- > 0;)
+        delete_chains(b, t, x);
     for (unsigned i = 0; i < PIECES; i++)
         if (has_piece(x->from, i) && !has_piece(&x->to, i))
             delete_declarations(b, piece(i));

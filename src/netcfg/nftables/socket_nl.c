@@ -469,7 +469,7 @@ int nft_socket_set_host_links(struct nft_socket *s, const struct host_links *l)
 int nft_socket_delete_tables(struct nft_socket *s)
 {
     struct transaction t = {.s = s};
-    for (enum ruleset_table table = 0; table < RULESET_TABLES; table++) {
+    for (enum ruleset_table table = RULESET_TABLES; table-- > 0;) {
         if (!(s->tables.existing & 1U << table))
             continue;
         add(&t, table_message(NFT_MSG_NEWTABLE, 0, table)); /* so that the deletion finds one */

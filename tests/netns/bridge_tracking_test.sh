@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# The first tenant turns on connection tracking for all bridges of its host, and the last one turns it off. Another
+# program's NAT and firewall must not notice, not even for a moment.
+#
+#     plain ─────────┬─ natbr ── n1 ── eth2 ── far
+#     behind ── fwbr ┘             └── lonebr ── lone
+#
+# test: netnslong 1s 15%
+# test.vm: kernel 90s 100%
+# needs: vrf bridge_conntrack br_netfilter
+. "$(dirname "$0")/exit_lib.sh"
+
+guest_on() { # name, bridge, network, host
+    ip netns add "$1" && ip -n n1 link add "v-$1" up master "$2" type veth peer name eth0 netns "$1" &&
+        ip -n "$1" -batch - <<<"address add $3.$4/24 dev eth0
+            link set eth0 up
+            route add default via $3.1" || exit 1
+}
+opens_flows() { # guest
+    nsenter --net="/run/netns/$1" /usr/bin/python3 -BS -c 'import socket, time
+while True:
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as s:
+        s.sendto(b"x", ("203.0.113.254", 7000))
+    time.sleep(0.003)' &
+    senders+=($!)
+}
+packets() { on far nft -j list counter ip seen "$1" | gojq '.nftables[].counter.packets // empty'; }
+all_translated() { # when
+    check "$1: all flows are translated" "$(($(packets total) > 0)) $(packets untranslated)" "1 0"
+    on far nft reset counters >/dev/null
+}
+broadcast_arrives() {
+    on lone socat -u - UDP4-DATAGRAM:255.255.255.255:7001,broadcast <<<x
+    on n1 nft list chain ip own in | found 'packets 0 '
+}
+
+tenant_cluster 1
+ip -n n1 -batch - <<<"link add natbr address 02:00:00:00:01:01 up type bridge
+    address add 172.30.0.1/24 dev natbr
+    link add lonebr up type bridge
+    address add 172.31.0.1/24 dev lonebr
+    link add fwbr up type bridge
+    link add fwln up master fwbr type veth peer name fwpr
+    link set fwpr master natbr up" || exit 1
+guest_on plain natbr 172.30.0 2
+guest_on behind fwbr 172.30.0 3
+guest_on lone lonebr 172.31.0 2
+br_netfilter 0 1
+on n1 sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward; exec nft -f -' <<<'table ip own {
+    chain out { type nat hook postrouting priority 100; ip saddr 172.30.0.0/24 oifname eth2 masquerade; }
+    chain in { type filter hook input priority 0; ct state invalid drop; udp dport 7001 counter; }; }' || exit 1
+on far nft 'table ip seen { counter total {}; counter untranslated {}; chain c { type filter hook prerouting priority 0;
+    ip saddr 172.30.0.0/24 counter name untranslated; udp dport 7000 counter name total drop; }; }' || exit 1
+senders=()
+opens_flows plain
+opens_flows behind
+
+must 1 router create red --exit host --yes
+all_translated "the first tables"
+must 1 router delete red --yes
+all_translated "without tables"
+
+# As on Proxmox VE. A switch keeps kar's tables.
+on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1
+br_netfilter 1 1
+must 1 switch create lan
+sleep 3 # kard reads the host's rules each second
+must 1 router create red --exit host --yes
+all_translated "the first tenant, with br_netfilter"
+until_none "the broadcast of a bridge's only guest is not invalid" broadcast_arrives
+must 1 router delete red --yes
+all_translated "without a tenant"
+
+kill "${senders[@]}"
+check_none "no fault in a log" nodes_log_faults
+lab_end
