@@ -1,4 +1,4 @@
-/* driver_inner.h: the state of the nftables driver, shared by driver_nl.c and slices_nl.c. */
+/* driver_inner.h: the state of the nftables driver, shared by its files. */
 #ifndef KAR_NETCFG_NFTABLES_DRIVER_INNER_H
 #define KAR_NETCFG_NFTABLES_DRIVER_INNER_H
 
@@ -41,8 +41,26 @@ struct nft_driver {
     struct firewall_counters firewall;
 };
 
+/* The net effect of a run of operations; deletions precede additions. */
+struct table_change {
+    const struct kop *ruleset;      /* NULL: the tables stay */
+    struct netstate deleted, added; /* sorted, without rows that need no change */
+    bool is_prepared;               /* by driver_advance */
+};
+
+static inline bool has_zones(uint32_t parts)
+{
+    return parts & 1U << PART_ZONES;
+}
+
 /* --- driver_nl.c --- */
 
+/* Leaves `ret` as it is if `errno_` is 0. */
+void nft_driver_fail(
+    const struct nft_driver *d, struct kop_result *ret, int errno_, const struct table_change *c);
+/* The rows that a script omits. */
+void nft_driver_find_omitted(const struct netstate *rows, struct netstate *ret);
+void nft_driver_keep_parts(struct netstate *s, uint32_t parts);
 /* Frees the script. */
 void nft_driver_run_script(
     struct nft_driver *d, struct buf *script, bool own, bool check_only, struct kop_result *ret);
@@ -51,6 +69,16 @@ int nft_driver_list_counts(
     struct nft_driver *d, const struct nft_set *set, const char *link, struct element_counts *ret);
 /* Adds sorted rows that the kernel has accepted. */
 void nft_driver_cache_add(struct nft_driver *d, const struct netstate *added);
+
+/* --- in_place_nl.c --- */
+
+/* Changes intact tables. The rules for a use come before its first row and leave after its last,
+ * so each step leaves tables that filter correctly. They are also listed as intact, unless the
+ * change is of one of USES_WITHOUT_LOOKUP. */
+void in_place_change(
+    struct nft_driver *d, uint32_t parts, const struct table_change *c, struct kop_result *ret);
+/* Before intact tables are deleted: ends connection tracking in bridges. */
+void in_place_end_tracking(struct nft_driver *d);
 
 /* --- slices_nl.c --- */
 

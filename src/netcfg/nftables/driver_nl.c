@@ -15,14 +15,12 @@
 
 #include "base/log.h"
 #include "base/mem.h"
-#include "base/point.h"
 #include "base/time.h"
 #include "netcfg/kernel/driver.h"
 #include "netcfg/nftables/driver_inner.h"
 #include "netcfg/nftables/element_order.h"
 #include "netcfg/nftables/filter_order.h"
 #include "netcfg/rows/row.h"
-#include "netlink/client.h"
 
 enum { LIST_TRIES = 20, PREPARATIONS_MAX = 4, REPLACE_AGAIN_MS = 5000 };
 
@@ -83,11 +81,6 @@ static void tidy(struct netstate *s)
     netstate_sort(s);
     for (size_t t = 0; t < ARRAY_LEN(in_sets); t++)
         rows_drop_duplicates(s, in_sets[t]);
-}
-
-static bool has_zones(uint32_t parts)
-{
-    return parts & 1U << PART_ZONES;
 }
 
 static void send_host_links(struct nft_driver *d)
@@ -188,14 +181,8 @@ static int driver_elements(struct kernel *base, unsigned part, unsigned set, con
 
 /* --- changing --------------------------------------------------------------------------------- */
 
-/* The net effect of a run of operations; deletions precede additions. */
-struct change {
-    const struct kop *ruleset;      /* NULL: the tables stay */
-    struct netstate deleted, added; /* sorted, without rows that need no change */
-    bool is_prepared;               /* by driver_advance */
-};
-
-static void collect(const struct netstate *cache, const struct kop *ops, size_t n, struct change *c)
+static void collect(
+    const struct netstate *cache, const struct kop *ops, size_t n, struct table_change *c)
 {
     for (size_t i = 0; i < n; i++) {
         enum row_kind k = kop_row_kind(&ops[i]);
@@ -251,7 +238,7 @@ static void cache_add(struct netstate *cache, enum row_kind k, const struct nets
     }
 }
 
-static void cache_update(struct netstate *cache, const struct change *c)
+static void cache_update(struct netstate *cache, const struct table_change *c)
 {
     for (size_t t = 0; t < ARRAY_LEN(in_sets); t++) {
         cache_delete(cache, in_sets[t], &c->deleted);
@@ -264,8 +251,8 @@ void nft_driver_cache_add(struct nft_driver *d, const struct netstate *added)
     cache_add(&d->cache, ROW_ELEMENT, added);
 }
 
-static void result_set(
-    const struct nft_driver *d, struct kop_result *ret, int errno_, const struct change *c)
+void nft_driver_fail(
+    const struct nft_driver *d, struct kop_result *ret, int errno_, const struct table_change *c)
 {
     if (errno_ == 0)
         return;
@@ -279,8 +266,7 @@ static void result_set(
                                    : "an nftables set has a conflicting element");
 }
 
-/* The rows that a script omits. */
-static void find_omitted(const struct netstate *rows, struct netstate *ret)
+void nft_driver_find_omitted(const struct netstate *rows, struct netstate *ret)
 {
     for (size_t i = 0; i < rows->filters.n; i++)
         if (!ruleset_script_has(&rows->filters.v[i]))
@@ -308,7 +294,7 @@ static void load(struct nft_driver *d, struct ruleset_shape shape, const struct 
     nft_driver_run_script(d, &script, own, check_only, ret);
 }
 
-static void keep_parts(struct netstate *s, uint32_t parts)
+void nft_driver_keep_parts(struct netstate *s, uint32_t parts)
 {
     size_t kept = 0;
     for (size_t i = 0; i < s->elements.n; i++)
@@ -317,23 +303,24 @@ static void keep_parts(struct netstate *s, uint32_t parts)
     s->elements.n = kept;
 }
 
-static void install(struct nft_driver *d, const struct change *c, bool own, struct kop_result *ret)
+static void install(
+    struct nft_driver *d, const struct table_change *c, bool own, struct kop_result *ret)
 {
     struct netstate all, omitted = {0};
     uint32_t parts = c->ruleset->ruleset.parts;
     slices_end(d);
     netstate_copy(&all, &d->cache);
     cache_update(&all, c);
-    keep_parts(&all, parts);
+    nft_driver_keep_parts(&all, parts);
     const struct ruleset_shape shape = {parts, nft_uses_of(parts, &all)};
     if (nft_socket_tables(d->socket).existing == 0) /* a replacement must leave no gap */
         elements_take_late(&all, &omitted);
     load(d, shape, &all, own, false, ret);
-    find_omitted(&all, &omitted);
+    nft_driver_find_omitted(&all, &omitted);
     if (ret->code == 0)
-        result_set(d, ret, nft_socket_change(d->socket, &(struct nft_change){&omitted}), c);
+        nft_driver_fail(d, ret, nft_socket_change(d->socket, &(struct nft_change){&omitted}), c);
     else if (is_foreign(d))
-        result_set(d, ret, ENOENT, c);
+        nft_driver_fail(d, ret, ENOENT, c);
     (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
     netstate_done(&omitted);
     netstate_done(&all);
@@ -345,120 +332,25 @@ static bool ownership_is(const struct nft_driver *d, bool own)
     return t.owned == (own ? t.existing : 0);
 }
 
-/* `rows` has the elements of new parts. Their late ones are the caller's to send. */
-static void reshape(struct nft_driver *d, struct ruleset_shape *shape, struct ruleset_shape to,
-    const struct netstate *rows, struct kop_result *ret)
-{
-    struct buf script = BUF_INIT;
-    const bool own = nft_socket_tables(d->socket).owned != 0;
-    if (ret->code != 0 || (shape->parts == to.parts && shape->uses == to.uses))
-        return;
-    ruleset_reshape(*shape, to, rows, own, &script);
-    nft_driver_run_script(d, &script, own, false, ret);
-    (void)nft_socket_changed(d->socket); /* as in install */
-    d->stale = true;
-    *shape = to;
-    POINT("ruleset-reshaped");
-}
-
-static void edit_parts(struct nft_driver *d, uint32_t parts, const struct change *c,
-    const struct map *unused_links, struct kop_result *ret)
-{
-    struct netstate deleted, added;
-    if (ret->code != 0)
-        return;
-    netstate_copy(&deleted, &c->deleted);
-    netstate_copy(&added, &c->added);
-    keep_parts(&deleted, parts);
-    keep_parts(&added, parts);
-    const struct nft_change elements = {&added, &deleted, unused_links};
-    result_set(d, ret, slices_change(d, &elements, c->is_prepared), c);
-    netstate_done(&deleted);
-    netstate_done(&added);
-}
-
-static void add_parts(struct nft_driver *d, struct ruleset_shape *shape, struct ruleset_shape to,
-    const struct change *c, struct kop_result *ret)
-{
-    struct netstate rows = {0}, omitted = {0};
-    for (size_t i = 0; i < c->added.elements.n; i++)
-        if (to.parts & ~shape->parts & 1U << c->added.elements.v[i].part)
-            VEC_PUSH(&rows.elements, c->added.elements.v[i]);
-    elements_take_late(&rows, &omitted);
-    find_omitted(&rows, &omitted);
-    reshape(d, shape, to, &rows, ret);
-    if (ret->code == 0)
-        result_set(d, ret, nft_socket_change(d->socket, &(struct nft_change){&omitted}), c);
-    netstate_done(&omitted);
-    netstate_done(&rows);
-}
-
-/* The step between these parts alone and connection tracking in bridges (part_zones.c). */
-static struct ruleset_shape exempting(uint32_t parts, uint64_t uses)
-{
-    parts |= 1U << PART_ZONES;
-    return (struct ruleset_shape){
-        parts, uses & nft_uses_possible(parts) & ~(uint64_t)USE_BRIDGE_TRACKING};
-}
-
-/* The kernel frees deleted rules in the background, and waits for that when a socket is closed. The
- * rules that end an exemption go last, since an exempted frame may still be on its way to them. */
-static void end_tracking(
-    struct nft_driver *d, struct ruleset_shape *shape, uint32_t kept, struct kop_result *ret)
-{
-    if (!has_zones(shape->parts & ~kept))
-        return;
-    reshape(d, shape, exempting(kept, shape->uses), &(struct netstate){0}, ret);
-    nl_client_close(nl_client_open(NETLINK_NETFILTER, 0));
-    reshape(d, shape, exempting(kept, shape->uses & ~(uint64_t)USE_UNTRACKED_FRAMES),
-        &(struct netstate){0}, ret);
-}
-
-static struct ruleset_shape shape_of(const struct nft_driver *d)
-{
-    return (struct ruleset_shape){netstate_parts(&d->cache), nft_socket_tables(d->socket).uses};
-}
-
-/* Changes intact tables. The rules for a use come before its first row and leave after its last,
- * so each step leaves tables that filter correctly. They are also listed as intact, unless the
- * change is of one of USES_WITHOUT_LOOKUP. */
-static void change_in_place(
-    struct nft_driver *d, uint32_t parts, const struct change *c, struct kop_result *ret)
-{
-    struct ruleset_shape shape = shape_of(d);
-    struct uses_change after = nft_uses_after(parts, &d->cache, &c->deleted, &c->added);
-    const uint32_t kept = shape.parts & parts;
-    const uint64_t both = shape.uses | (after.uses & ~(uint64_t)USES_WITHOUT_LOOKUP);
-    end_tracking(d, &shape, kept, ret);
-    reshape(d, &shape, (struct ruleset_shape){kept, both & nft_uses_possible(kept)},
-        &(struct netstate){0}, ret);
-    edit_parts(d, kept, c, &after.unused_links, ret);
-    if (has_zones(parts & ~kept))
-        add_parts(d, &shape, exempting(kept, after.uses), c, ret);
-    add_parts(d, &shape, (struct ruleset_shape){parts, after.uses}, c, ret);
-    map_done(&after.unused_links);
-}
-
 /* Lets the parts be added in steps. */
 static void install_empty(struct nft_driver *d, bool own)
 {
     const struct kop empty = {.type = KOP_RULESET_ADD};
-    install(d, &(struct change){.ruleset = &empty}, own, &(struct kop_result){0});
+    install(d, &(struct table_change){.ruleset = &empty}, own, &(struct kop_result){0});
     d->stale = true;
     (void)refresh(d, NULL);
 }
 
 static int delete_tables(struct nft_driver *d)
 {
-    struct ruleset_shape shape = shape_of(d);
     if (netstate_has_ruleset(&d->cache) && !d->stale)
-        end_tracking(d, &shape, 0, &(struct kop_result){0});
+        in_place_end_tracking(d);
     return nft_socket_delete_tables(d->socket);
 }
 
 /* A replacement of the tables resets their counters and dynamic sets, and a packet can slip through
  * it. So the parts that stay are not touched, unless a step fails. */
-static void change_parts(struct nft_driver *d, const struct change *c, struct kop_result *ret)
+static void change_parts(struct nft_driver *d, const struct table_change *c, struct kop_result *ret)
 {
     struct kop_result result = {0};
     bool own = nft_owner_decide(d->owner, d->socket).cause == UNOWNED_NONE;
@@ -466,7 +358,7 @@ static void change_parts(struct nft_driver *d, const struct change *c, struct ko
         install_empty(d, own);
     bool intact = netstate_has_ruleset(&d->cache) && !d->stale && ownership_is(d, own);
     if (intact) {
-        change_in_place(d, c->ruleset->ruleset.parts, c, &result);
+        in_place_change(d, c->ruleset->ruleset.parts, c, &result);
         if (result.code == 0)
             return;
     }
@@ -478,14 +370,14 @@ static void change_parts(struct nft_driver *d, const struct change *c, struct ko
 }
 
 /* Tables that were flushed or damaged since the plan was made are left to the next one. */
-static void change_rows(struct nft_driver *d, const struct change *c, struct kop_result *ret)
+static void change_rows(struct nft_driver *d, const struct table_change *c, struct kop_result *ret)
 {
     const uint32_t parts = netstate_parts(&d->cache);
     const bool is_empty = c->added.filters.n + c->added.elements.n == 0;
     if (netstate_has_ruleset(&d->cache) && (nft_parts_of(&c->added) & ~parts) == 0)
-        change_in_place(d, parts, c, ret);
+        in_place_change(d, parts, c, ret);
     else if (!is_empty || c->deleted.filters.n + c->deleted.elements.n > 0)
-        result_set(d, ret, ENOENT, c);
+        nft_driver_fail(d, ret, ENOENT, c);
 }
 
 /* Never 0. */
@@ -505,9 +397,9 @@ static void add_firewall_part(struct nft_driver *d, uint32_t wanted)
     const uint32_t parts = netstate_parts(&d->cache), firewall = 1U << PART_FIREWALL;
     if (!(wanted & ~parts & firewall) || !has_zones(parts))
         return;
-    struct change none = {0};
+    struct table_change none = {0};
     collect(&d->cache, NULL, 0, &none);
-    change_in_place(d, nft_parts_complete(parts | firewall), &none, &result);
+    in_place_change(d, nft_parts_complete(parts | firewall), &none, &result);
     netstate_done(&none.deleted);
     netstate_done(&none.added);
     (void)refresh(d, NULL);
@@ -516,7 +408,7 @@ static void add_firewall_part(struct nft_driver *d, uint32_t wanted)
 static void prepare(struct nft_driver *d, const struct kop *ops, size_t n, uint64_t digest)
 {
     enum { ADDITIONS_FEW = 1024 };
-    struct change c = {0};
+    struct table_change c = {0};
     collect(&d->cache, ops, n, &c);
     const uint32_t wanted = c.ruleset == NULL     ? UINT32_MAX
                             : kop_adds(c.ruleset) ? c.ruleset->ruleset.parts
@@ -524,8 +416,8 @@ static void prepare(struct nft_driver *d, const struct kop *ops, size_t n, uint6
     if (c.ruleset != NULL && c.added.elements.n > ADDITIONS_FEW)
         add_firewall_part(d, wanted);
     const uint32_t kept = d->stale ? 0 : wanted & netstate_parts(&d->cache);
-    keep_parts(&c.deleted, kept);
-    keep_parts(&c.added, kept);
+    nft_driver_keep_parts(&c.deleted, kept);
+    nft_driver_keep_parts(&c.added, kept);
     slices_begin(d, &(struct nft_change){&c.added, &c.deleted}, digest);
     netstate_done(&c.deleted);
     netstate_done(&c.added);
@@ -553,20 +445,20 @@ static bool driver_advance(struct kernel *base, const struct kop *ops, size_t n)
 static struct kop_result apply_change(struct nft_driver *d, const struct kop *ops, size_t n)
 {
     struct kop_result result = {0};
-    struct change c = {0};
+    struct table_change c = {0};
     collect(&d->cache, ops, n, &c);
     if (d->last_prepared != 0 && d->last_prepared == digest_of(ops, n)) {
         c.is_prepared = d->slices.digest == d->last_prepared;
         d->last_prepared = 0;
     }
     if (d->socket == NULL)
-        result_set(d, &result, EOPNOTSUPP, &c);
+        nft_driver_fail(d, &result, EOPNOTSUPP, &c);
     else if (c.ruleset == NULL)
         change_rows(d, &c, &result);
     else if (kop_adds(c.ruleset))
         change_parts(d, &c, &result);
     else
-        result_set(d, &result, delete_tables(d), &c);
+        nft_driver_fail(d, &result, delete_tables(d), &c);
     if (c.is_prepared && d->slices.phase <= SLICES_READY)
         slices_end(d);
     if (c.ruleset == NULL && result.code == 0)
@@ -612,7 +504,7 @@ static int change_ownership(struct nft_driver *d, bool own, struct err *e)
         return 0;
     }
     const struct kop copy = {.type = KOP_RULESET_ADD, .ruleset = d->cache.rulesets.v[0]};
-    install(d, &(struct change){.ruleset = &copy}, own, &d->replaced);
+    install(d, &(struct table_change){.ruleset = &copy}, own, &d->replaced);
     d->replace_at = d->replaced.code != 0 ? clock_monotonic() + REPLACE_AGAIN_MS : 0;
     d->stale = true;
     return refresh(d, e);

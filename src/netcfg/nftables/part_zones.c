@@ -6,7 +6,7 @@
  * reach the IP layer, where setting a zone ends the exemption.
  *
  * Tracking begins before the first rule that needs it is committed, and outlasts the last one. So
- * the exemption has its own transaction, without USE_BRIDGE_TRACKING (driver_nl.c). */
+ * the exemption has its own transaction, without USE_BRIDGE_TRACKING (in_place_nl.c). */
 #include "netcfg/nftables/part_zones.h"
 
 /* clang-format off */
