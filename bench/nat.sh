@@ -8,7 +8,7 @@
 # lab/vm; --native takes the time on this machine's kernel instead. It exits with 1 if the instructions miss the
 # target, and with 2 if a measurement failed.
 #
-#   scripts/build release programs bench_packets
+#   scripts/build release
 #   KARD=$PWD/build/release/src/kard KARCTL=$PWD/build/release/cli/karctl bench/nat.sh
 here=$(dirname "$(readlink -f "$0")")
 case $* in

@@ -18,6 +18,12 @@ target_compile_options(kar_flags INTERFACE
     -Wformat=2 -Wno-missing-field-initializers
     -fstack-protector-strong -fno-strict-aliasing -fno-common -fvisibility=hidden
     -ffunction-sections -fdata-sections)
+# The code relies on an initializer clearing a whole union. From version 15 on, GCC does that only on request.
+include(CheckCCompilerFlag)
+check_c_compiler_flag(-fzero-init-padding-bits=all KAR_HAS_ZERO_INIT)
+if(KAR_HAS_ZERO_INIT)
+    target_compile_options(kar_flags INTERFACE -fzero-init-padding-bits=all)
+endif()
 target_link_options(kar_flags INTERFACE -Wl,--gc-sections -Wl,-z,relro,-z,now -Wl,--as-needed)
 if(KAR_WERROR)
     target_compile_options(kar_flags INTERFACE -Werror)

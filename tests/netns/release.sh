@@ -27,6 +27,9 @@ release_build() { # commit
             printf 'Name: msgpack\nDescription: msgpack-c\nVersion: 0\nLibs: -lmsgpack-c\n' >"$dir/msgpack.pc"
             export PKG_CONFIG_PATH=$dir
         fi
+        # They also need this flag of cmake/kar_flags.cmake.
+        export CFLAGS=-fzero-init-padding-bits=all
+        cc "$CFLAGS" -E - </dev/null || CFLAGS=""
         git -C "$source" archive "$1" | tar -x -C "$dir" &&
             cmake -S "$dir" -B "$dir/out" -G Ninja -DCMAKE_BUILD_TYPE=None -DKAR_TESTS=OFF -DKAR_BENCH=OFF \
                 -DKAR_WEB=OFF && cmake --build "$dir/out" -j 2 --target kard karctl || exit

@@ -35,9 +35,10 @@ for_each() { # function; calls it with each line of the input, on all processors
 clang_tidy_one() { # "FILE COMPILER-COMMAND"
     local file=${1%% *} compile=${1#* } hash
     compile=${compile% -o *}
+    compile=${compile/ -fzero-init-padding-bits=all/} # only GCC has it
     # Macros stay unexpanded and comments stay, since checks read both.
     hash=$({ echo "$settings $compile" && eval "$compile -E -fdirectives-only $file"; } | sed "s|$PWD||g" | sha256sum) &&
-        unless_passed "$hash" clang-tidy -p "$KAR_BUILD" --quiet "--checks=$checks" "$file"
+        eval 'unless_passed "$hash" clang-tidy --quiet "--checks=$checks" "$file" --' "${compile#* }"
 }
 
 clang_tidy() { # changes to the checks of .clang-tidy

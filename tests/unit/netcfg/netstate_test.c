@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -208,6 +209,17 @@ static void titles_come_out_of_the_alias(void **state)
     }
 }
 
+/* The code relies on an initializer clearing a whole union (cmake/kar_flags.cmake). */
+static void a_short_value_leaves_nothing_of_a_longer_one(void **state)
+{
+    (void)state;
+    static struct netif used, fresh;
+    memset(&used.attr[NA_MTU], 0xff, sizeof(used.attr[NA_MTU]));
+    netif_set_uint(&used, NA_MTU, 1500);
+    netif_set_uint(&fresh, NA_MTU, 1500);
+    assert_memory_equal(&used.attr[NA_MTU], &fresh.attr[NA_MTU], sizeof(union netval));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -219,6 +231,7 @@ int main(void)
         cmocka_unit_test(marks_are_read_as_they_were_written),
         cmocka_unit_test(what_is_no_mark_is_nobody_s),
         cmocka_unit_test(titles_come_out_of_the_alias),
+        cmocka_unit_test(a_short_value_leaves_nothing_of_a_longer_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
