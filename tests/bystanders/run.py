@@ -24,7 +24,7 @@ WAIT_S = SLOWNESS  # for a packet that may be dropped
 PATIENCE_S = 20 * SLOWNESS  # it only ends a step that has failed
 KAR_STEPS = ["create", "create", "edit", "edit", "edit", "edit", "delete", "restart"]
 HOST_STEPS = ["reload", "reset_and_reload", "reboot", "reboot_kar_first"]
-COMMAND = re.compile(r"(?:^|: )((?:ufw|pvesh|nft insert|ip6?tables-\w+|mkdir|sed) .*)")
+COMMAND = re.compile(r"(?:^|: )((?:ufw|pvesh|nft add|nft insert|ip6?tables-\w+|mkdir|sed) .*)")
 
 
 class Run:

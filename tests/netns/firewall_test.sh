@@ -161,8 +161,8 @@ until_none "a port that gets a firewall matches its name on other nodes" eval 'd
 must 1 port set d --unset firewall
 until_none "and no longer without it" eval 'counter_start c "udp sport 7007"; datagram d 10.1.0.13 7 7007; differs none counted c'
 on n1 nft 'table ip other { chain f { type filter hook forward priority 0; policy drop; }; }' || exit 1
-until_none "doctor has the rule for another program's table" lacks "nft insert rule ip other f 'iifname \"red\" accept'" node 1 doctor
-on n1 nft "insert rule ip other f iifname red accept" || exit 1
+until_none "doctor has the rule for another program's table" lacks "nft add rule ip other f 'iifname \"red\" accept'" node 1 doctor
+on n1 nft "add rule ip other f iifname red accept" || exit 1
 check "that rule cures it" "$(ask d 10.1.0.12 80)" "b 10.2.0.14"
 on n1 nft delete table ip other
 

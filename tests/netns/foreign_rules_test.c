@@ -232,6 +232,38 @@ static void one_remedy_opens_every_firewall(void **state)
     assert_true(arrives("127.0.0.1", FIRST_PORT, ARRIVES_MS));
 }
 
+static void a_remedy_for_a_policy_bypasses_no_rule(void **state)
+{
+    struct fix remedy;
+    sh("nft 'table inet t { chain c { type filter hook input priority 0; policy drop; "
+       "ip daddr 127.0.0.2 drop; }; }'");
+    sh("iptables-legacy -P INPUT DROP && iptables-legacy -A INPUT -d 127.0.0.3 -j DROP");
+    sh("iptables-nft -P INPUT DROP && iptables-nft -A INPUT -j RETURN"); /* skips a last rule */
+    assert_int_equal(passes_now(*state, &remedy), TRUTH_NO);
+    sh("%s", remedy.text);
+    assert_true(arrives("127.0.0.1", FIRST_PORT, ARRIVES_MS));
+    assert_false(arrives("127.0.0.2", FIRST_PORT, 0));
+    assert_false(arrives("127.0.0.3", FIRST_PORT, 0));
+}
+
+static void no_remedy_precedes_the_filters_of_libvirts_guests(void **state)
+{
+    struct lab *l = *state;
+    struct objections found = {0};
+    struct fix remedy;
+    sh("for rule in '-N libvirt-in' '-A FORWARD -j libvirt-in' '-A FORWARD -j REJECT'; do "
+       "iptables-legacy $rule; done");
+    struct foreign_rules *r = read_rules(l, 0);
+    crossing_check(r,
+        &(struct crossing){CROSS_ROUTED, &l->s, {"guests", .is_gateway = true}, {"eth0"},
+            .family = 4, .protocol = IPPROTO_TCP},
+        &found);
+    assert_int_equal(found.n, 1);
+    assert_false(objections_remedy(&found, &remedy));
+    free(found.v);
+    foreign_rules_free(r);
+}
+
 static void the_remedy_for_proxmox_is_a_host_rule(void **state)
 {
     struct fix remedy;
@@ -270,6 +302,10 @@ int main(int argc, char **argv)
         cmocka_unit_test_setup_teardown(iptables_nft_agrees, lab_setup, lab_teardown),
         cmocka_unit_test_setup_teardown(iptables_legacy_agrees, lab_setup, lab_teardown),
         cmocka_unit_test_setup_teardown(one_remedy_opens_every_firewall, lab_setup, lab_teardown),
+        cmocka_unit_test_setup_teardown(
+            a_remedy_for_a_policy_bypasses_no_rule, lab_setup, lab_teardown),
+        cmocka_unit_test_setup_teardown(
+            no_remedy_precedes_the_filters_of_libvirts_guests, lab_setup, lab_teardown),
         cmocka_unit_test_setup_teardown(
             the_remedy_for_proxmox_is_a_host_rule, lab_setup, lab_teardown),
         cmocka_unit_test_setup_teardown(

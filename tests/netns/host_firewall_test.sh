@@ -122,8 +122,8 @@ docker_policy() { # variant of iptables
     bridge_netfilter 1
     docker_rules "$1"
     is_reported "switching, routing, exit, forwards"
-    run_fixes "blocks router red" "iptables-$1 -I DOCKER-USER"
-    run_fixes "blocks router blue" "iptables-$1 -I DOCKER-USER"
+    run_fixes "blocks router red" "iptables-$1 -A FORWARD"
+    run_fixes "blocks router blue" "iptables-$1 -A FORWARD"
     is_open
     on n1 "iptables-$1-restore" <<<$'*filter\n:FORWARD ACCEPT [0:0]\nCOMMIT\n*nat\nCOMMIT'
 }

@@ -94,7 +94,7 @@ scenario_nftables() {
         chain common { ct state established,related accept; iifname { lo, eth0 } accept; iifname eth2 meta l4proto 58 accept; }
         chain in { type filter hook input priority 10; policy drop; jump common; }
         chain pass { type filter hook forward priority 10; policy drop; jump common; }; }'
-    closed_by_default "nft insert rule inet host" true "DHCP, DNS, neighbour discovery, NAT, forwards"
+    closed_by_default "nft add rule inet host" true "DHCP, DNS, neighbour discovery, NAT, forwards"
     on n1 nft delete table inet host
 }
 
@@ -115,12 +115,12 @@ scenario_docker() {
     is_reported guests "NAT, forwards"
     check_none "docker: no way out" answering a 203.0.113.254,80
     check_none "docker: no forward" answering far 203.0.113.1,8080
-    run_fixes "blocks switch guests" "iptables-nft -I DOCKER-USER"
+    run_fixes "blocks switch guests" "iptables-nft -A FORWARD"
     docker_reboots nft
     is_open
     check_has "a port that Docker publishes needs consent" \
         "$(node 1 switch add-forward guests --forward tcp=81,to=10.20.0.3 2>&1 </dev/null)" "a forward takes a port on which n1 listens"
-    with_bridged_calls "iptables-nft -I DOCKER-USER"
+    with_bridged_calls "iptables-nft -A FORWARD"
     iptables_reset
 }
 
@@ -130,7 +130,7 @@ scenario_two_programs() {
     on n1 sh -c 'ufw --force reset && ufw allow in on eth0 && ufw --force enable' >/dev/null
     docker_rules legacy
     on n1 ip6tables-legacy-restore <<<$'*filter\n:FORWARD DROP [0:0]\n-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\nCOMMIT'
-    until_none "$scenario: one fix has both" lacks "ip6tables-legacy -I DOCKER-USER" fixes "blocks switch guests"
+    until_none "$scenario: one fix has both" lacks "ip6tables-legacy -A FORWARD" fixes "blocks switch guests"
     run_fixes "blocks switch guests" "ufw route allow"
     run_fixes "blocks switch lan" "ufw allow"
     is_open

@@ -256,3 +256,8 @@ const struct objection *objections_worst(const struct objections *l)
             return &l->v[i];
     return l->n > 0 ? l->v : NULL;
 }
+
+enum truth objections_drop(const struct objections *l)
+{
+    return l->n == 0 ? TRUTH_NO : objections_worst(l)->is_certain ? TRUTH_YES : TRUTH_MAYBE;
+}

@@ -48,6 +48,7 @@ struct objection { /* a base chain that does not certainly accept a packet */
     size_t rule; /* in `chain`, from 1; 0: the policy */
     bool is_certain;
     bool reads_state; /* a rule on its way tests the tracked state */
+    bool reaches_end; /* of the base chain, and never returns from it earlier */
     struct crossing crossing;
     const char *in, *out; /* as the chain sees them; "": none; NULL: not known */
 };
@@ -64,6 +65,7 @@ void crossing_check(
     const struct foreign_rules *r, const struct crossing *c, struct objections *ret);
 /* The first certain one, or else the first; NULL: the packets pass. */
 const struct objection *objections_worst(const struct objections *l);
+enum truth objections_drop(const struct objections *l);
 
 /* A base chain of the IP layer that may treat the packets of the two interfaces differently; or
  * NULL. Counting and logging make no difference. An index of 0 is that of a new interface. */

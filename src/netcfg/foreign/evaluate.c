@@ -377,6 +377,8 @@ static unsigned run_chain(struct run *r, struct place at)
         results ^= CONTINUES;
         at.is_certain &= !(results & (ACCEPTS | RETURNS));
     }
+    if (at.depth == 0)
+        r->cause->reaches_end = !(results & RETURNS);
     return results | RETURNS;
 }
 

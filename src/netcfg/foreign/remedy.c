@@ -152,14 +152,21 @@ static bool is_for_nodes(const struct crossing *c)
     return c->is_tunnel || c->is_authenticated;
 }
 
+/* Where only the policy drops, the new rule comes last, and so bypasses no other. */
+static bool is_appended(const struct objection *o)
+{
+    return o->rule == 0 && o->reaches_end;
+}
+
 /* NULL: the chain cannot be changed or named. */
 static const char *nft_command(
     const struct objection *o, const struct opening *x, struct err_text *ret)
 {
     const struct foreign_chain *base = o->hook->chain;
     const char *ip = o->crossing.family == 6 ? "ip6" : "ip";
-    err_text_format(ret, "nft insert rule %s %s %s '%s%s%s%s%saccept'", family_of(base->table),
-        base->table->name, base->name, x->in[0] ? TEXT("iifname \"%s\" ", x->in) : "",
+    err_text_format(ret, "nft %s rule %s %s %s '%s%s%s%s%saccept'",
+        is_appended(o) ? "add" : "insert", family_of(base->table), base->table->name, base->name,
+        x->in[0] ? TEXT("iifname \"%s\" ", x->in) : "",
         x->out[0] ? TEXT("oifname \"%s\" ", x->out) : "",
         x->src[0] ? TEXT("%s saddr %s ", ip, x->src) : "",
         x->dst[0] ? TEXT("%s daddr %s ", ip, x->dst) : "",
@@ -180,12 +187,20 @@ static const char *iptables_rule(const struct opening *x, struct err_text *ret)
                       : "");
 }
 
+/* Docker keeps the chain DOCKER-USER for the operator's rules, and runs it first. NULL: the rule
+ * would come before libvirt's filters of guests (nwfilter). */
 static const char *iptables_command(
-    const struct foreign_table *t, const char *chain, const struct opening *x, struct err_text *ret)
+    const struct objection *o, const struct opening *x, enum manager m, struct err_text *ret)
 {
-    return err_text_format(ret, "%stables-%s%s -I %s%s", family_of(t),
-        t->is_legacy ? "legacy" : "nft",
-        strcmp(t->name, "filter") != 0 ? TEXT(" -t %s", t->name) : "", chain,
+    const struct foreign_chain *base = o->hook->chain;
+    const struct foreign_table *t = base->table;
+    const bool is_dockers = m == BY_DOCKER && o->hook->number == NF_INET_FORWARD;
+    if (!is_appended(o) && !is_for_nodes(&o->crossing) && has_chain(t, "libvirt-in"))
+        return NULL;
+    return err_text_format(ret, "%stables-%s%s %s%s", family_of(t), t->is_legacy ? "legacy" : "nft",
+        strcmp(t->name, "filter") != 0 ? TEXT(" -t %s", t->name) : "",
+        is_appended(o) ? TEXT("-A %s", base->name)
+                       : TEXT("-I %s", is_dockers ? "DOCKER-USER" : base->name),
         iptables_rule(x, &(struct err_text){{0}}));
 }
 
@@ -200,17 +215,13 @@ static void add_word_once(struct buf *b, const char *text)
     buf_done(&word);
 }
 
-/* Docker keeps the chain DOCKER-USER for the operator's rules, and runs it first. */
 static void open_chain(
     struct script *s, const struct objection *o, const struct opening *x, enum manager m)
 {
     const struct foreign_chain *base = o->hook->chain;
-    bool is_dockers = m == BY_DOCKER && o->hook->number == NF_INET_FORWARD;
     struct err_text text;
-    const char *command = !is_iptables(base)
-                              ? nft_command(o, x, &text)
-                              : iptables_command(
-                                    base->table, is_dockers ? "DOCKER-USER" : base->name, x, &text);
+    const char *command = is_iptables(base) ? iptables_command(o, x, m, &text)
+                                            : nft_command(o, x, &text);
     if (command == NULL)
         return;
     if (m == BY_DOCKER || m == BY_LIBVIRT) {

@@ -21,7 +21,7 @@ firewall_rows() {
     fault docker packets="l1 10.2.0.2" why=l2 \
         inject="on n2 iptables-nft -P FORWARD DROP" cause="$dropped lan" \
         metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
-        offer="iptables-nft -I FORWARD -i lan -o lan -j ACCEPT"
+        offer="iptables-nft -A FORWARD -i lan -o lan -j ACCEPT"
     stays_healthy "a firewall that accepts the switch's packets is no fault" l1 10.2.0.2
     check_has "nor a warning" "$(doctor_says 2 bridge-netfilter)" "ok: "
     on n2 nft delete table ip filter
@@ -29,7 +29,7 @@ firewall_rows() {
     fault firewall_legacy packets="r1 10.1.0.2" why=r2 \
         inject="on n2 iptables-legacy -P FORWARD DROP" cause="$dropped red" \
         metric='^kar_object_not_active.*"red"' alert=KarObjectDown \
-        offer="iptables-legacy -I FORWARD -i red -o red -j ACCEPT" \
+        offer="iptables-legacy -A FORWARD -i red -o red -j ACCEPT" \
         teardown="on n2 iptables-legacy -P FORWARD ACCEPT"
 
     # A rule drops, not the policy, and only IPv6. kard is restarted meanwhile.

@@ -20,9 +20,6 @@ describe_operations_pages() {
     [[ $page != docs/tasks/remote.md ]] || { tested_by=tests/netns/remote_test.sh && return; }
     case $command in
     'karctl status') setup=healthy ;;
-    'nft insert rule inet filter'*)
-        setup='on n1 "nft add table inet filter; nft add chain inet filter forward { type filter hook forward priority 0\; }"'
-        ;;
     'karctl why db1') setup=two_ports expect=1 ;; # no guest runs
     'karctl top port'*) setup=two_ports ;;
     'karctl https anchor'*) setup=serve_https ;;
