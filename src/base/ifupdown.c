@@ -133,6 +133,21 @@ bool ifupdown_stanza_has(const char *stanza, const char *value)
     return false;
 }
 
+bool ifupdown_stanza_stops_forwarding(const char *stanza)
+{
+    char word[WORD_BYTES];
+    struct line l;
+    for (bool first = true; line_next(&stanza, &l) && (first || !ends_stanza(l.keyword));
+         first = false) {
+        if (memmem(l.words, (size_t)(stanza - l.words), "forwarding", strlen("forwarding")))
+            return true;
+        if (is(l.keyword, "ip-forward") && word_next(&l.words, word) && !is(word, "on") &&
+            !is(word, "yes") && !is(word, "1"))
+            return true;
+    }
+    return false;
+}
+
 /* --- what starts an interface ----------------------------------------------------------------- */
 
 /* "br0", its VLAN "br0.10" or its alias "br0:1". */

@@ -19,6 +19,9 @@ const char *ifupdown_next_stanza(const char **text, const char *name);
 /* Whether the stanza has this value in any line, also followed by a prefix length. */
 bool ifupdown_stanza_has(const char *stanza, const char *value);
 
+/* Whether the stanza turns IPv4 forwarding off, or has a command that may. */
+bool ifupdown_stanza_stops_forwarding(const char *stanza);
+
 enum { IFUPDOWN_STARTER_BYTES = 64 };
 
 /* Whether a line starts the interface, or one that depends on it. `ret_starter` is that line's

@@ -111,7 +111,7 @@ bool converge_is_new_boot(const struct netstate *actual);
 /* --- forwarding_reload.c --- */
 
 struct host_files;
-/* Whether Proxmox VE turns its forwarding on. */
+/* Whether Proxmox VE turns its forwarding on by default. */
 bool converge_is_proxmox_bridge(
     const struct host_files *files, const struct netstate *s, const struct netif *l);
 

@@ -2,13 +2,15 @@
  * kar's.
  *
  * ifupdown2 turns forwarding on for each bridge with an address, but writes nothing if it finds it
- * on. So kar writes that value once a reload has ended, unless the reload itself has turned it off.
+ * on. So kar writes that value once a reload has ended, unless the bridge's stanza or the reload
+ * itself turns it off. A run of ifupdown2 for another interface looks like a reload.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/converge/converge_inner.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "netcfg/host/forwarding.h"
 #include "netcfg/host/maker.h"
 #include "netcfg/rows/row.h"
@@ -19,6 +21,7 @@ enum {
 };
 
 struct bridge {
+    char name[IFNAME_BYTES];
     bool is_proxmox, is_borrowed, was_reset;
 };
 
@@ -54,6 +57,7 @@ static struct bridge *bridge_of(struct agent *a, const struct netstate *s, const
         return b;
     a->opt.host->files(a->opt.host->ctx, &files);
     b = MEM_NEW(struct bridge);
+    ifname_copy(b->name, l->name);
     b->is_proxmox = converge_is_proxmox_bridge(&files, s, l);
     map_set_str(&a->forwarding_reload->bridges, l->name, b);
     host_files_done(&files);
@@ -63,6 +67,15 @@ static struct bridge *bridge_of(struct agent *a, const struct netstate *s, const
 static bool is_reloading(const struct agent *a)
 {
     return a->opt.host->manager_is_running(a->opt.host->ctx);
+}
+
+static bool stanza_stops_forwarding(const struct agent *a, const struct bridge *b)
+{
+    struct host_files files = {0};
+    a->opt.host->files(a->opt.host->ctx, &files);
+    const bool stops = maker_stops_forwarding(&files, b->name);
+    host_files_done(&files);
+    return stops;
 }
 
 static void on_kernel(struct agent *a, const struct delta *d)
@@ -97,8 +110,6 @@ static time_ms deadline(const struct agent *a)
 static bool work(struct agent *a)
 {
     struct forwarding_reload *r = a->forwarding_reload;
-    const void *name;
-    size_t length;
     struct bridge *b;
     if (deadline(a) > agent_now(a))
         return false;
@@ -107,9 +118,9 @@ static bool work(struct agent *a)
         r->polls_left = QUIET_POLLS + 1;
     if (r->polls_left == 0 || --r->polls_left > 0)
         return false;
-    for (size_t i = 0; map_each(&r->bridges, &i, &name, &length, (void **)&b);) {
-        if (b->is_borrowed && !b->was_reset) {
-            map_set(&r->restored, name, length, b);
+    for (size_t i = 0; map_each(&r->bridges, &i, NULL, NULL, (void **)&b);) {
+        if (b->is_borrowed && !b->was_reset && !stanza_stops_forwarding(a, b)) {
+            map_set_str(&r->restored, b->name, b);
             converge_invalidate(a, FULL_HOST);
         }
         b->was_reset = false;

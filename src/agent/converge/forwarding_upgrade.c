@@ -26,7 +26,8 @@ static void note_proxmox_bridges(struct agent *a, const struct netstate *actual)
     for (const struct netif *l = actual->links.v; l < VEC_END(&actual->links); l++) {
         struct loan on = {.attr = LOAN_FORWARDING4};
         ifname_copy(on.link, l->name);
-        if (converge_is_proxmox_bridge(&files, actual, l))
+        if (converge_is_proxmox_bridge(&files, actual, l) &&
+            !maker_stops_forwarding(&files, l->name))
             borrowed_add(&a->converge->loans, &on);
     }
     host_files_done(&files);

@@ -158,6 +158,17 @@ static const char *file_with_stanza(const struct host_files *f, const char *name
     return NULL;
 }
 
+bool maker_stops_forwarding(const struct host_files *f, const char *name)
+{
+    for (size_t i = 0; i < f->n; i++) {
+        const char *text = starts(f->v[i].path, INTERFACES) ? f->v[i].text : "", *stanza;
+        while ((stanza = ifupdown_next_stanza(&text, name)))
+            if (ifupdown_stanza_stops_forwarding(stanza))
+                return true;
+    }
+    return false;
+}
+
 static bool by_started_placeholder(const struct host_files *f, const char *name, struct made *ret)
 {
     char starter[IFUPDOWN_STARTER_BYTES];

@@ -47,6 +47,8 @@ struct made {
 
 void maker_find(const struct host_files *f, const struct netif *l, struct made *ret);
 bool maker_host_is_proxmox(const struct host_files *f);
+/* Whether a stanza of ifupdown turns the interface's IPv4 forwarding off, or may. */
+bool maker_stops_forwarding(const struct host_files *f, const char *name);
 /* Whether systemd-networkd reports that it is still configuring the interface. */
 bool maker_is_configuring(const struct host_files *f, const struct netif *l);
 /* Whether ifupdown's files have a placeholder stanza for it, started or not. */
