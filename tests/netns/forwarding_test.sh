@@ -49,6 +49,7 @@ machine_make lan eth2 198.18.0.5/24
 plug 1 db private
 plug 1 a2 private
 ip -n db -batch - <<<$'address add 10.77.0.5/24 dev eth0\naddress add fd00:77::5/64 dev eth0'
+ip -n db route add 192.0.2.0/24 via 10.77.0.1
 ip -n a2 address add fd00:77::6/64 dev eth0
 ip -n lan address add 2001:db8::5/64 dev eth0 nodad
 ip -n store -batch - <<<$'address add fd00:a::50/64 dev eth0 nodad\nroute add default via 192.0.2.1\nroute add ::/0 via fd00:a::1'
@@ -104,6 +105,13 @@ check_has "which is drift" "$(node 1 drift)" "turn off IPv4 forwarding for guest
 check "the host routes nothing after the repair" "$(routed)" "$BRIDGED"
 set_on 'echo 1 >ipv4/conf/eth0/forwarding'
 until_is "an interface that another program turns on routes" "store-db/4 $BRIDGED" routed
+set_on 'echo 1 >ipv4/conf/private/forwarding'
+for class in 1:8010 4000:1; do
+    on n1 nft "table ip classes { chain c { type filter hook forward priority mangle; meta priority set $class; }; }"
+    check "its packets may have the tc class $class" "$(/usr/bin/python3 -BS "$lab_source/tests/netns/one_way.py" db,store,192.0.2.50)" db-store/4
+    on n1 nft delete table ip classes
+done
+set_on 'echo 0 >ipv4/conf/private/forwarding'
 must 1 switch delete guests
 check "also after the switch is gone" "$(routed)" "store-db/4 $BRIDGED"
 set_on 'echo 0 >ipv4/conf/eth0/forwarding'

@@ -1,6 +1,6 @@
 /* kernel_taken.c: somebody makes an interface just before ours of that name is made. What was to be
- * done to ours next is not done to theirs. Nor is a link created or attached without its elements.
- */
+ * done to ours next is not done to theirs. Nor is a link created or attached without its elements,
+ * or forwarding borrowed without its fence. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,11 +8,13 @@
 
 #include "base/mem.h"
 #include "netcfg/kernel/kernel.h"
+#include "netcfg/nftables/element.h"
 
 static const struct taken_link *find(const struct taken *t, const struct kop *op)
 {
+    const bool needs_fence = op->type == KOP_FORWARDING_ADD && op->forwarding.borrowed;
     for (size_t i = t->n; i-- > 0;)
-        if (strcmp(t->v[i].name, kop_link(op)) == 0)
+        if (strcmp(t->v[i].name, needs_fence ? ELEMENTS_OF_HOST : kop_link(op)) == 0)
             return &t->v[i];
     return NULL;
 }

@@ -3,6 +3,7 @@
 
 /* clang-format off */
 #define PURPOSE "forwarding only for guests"
+#define UNFENCED "meta nfproto . iifname != @fence_links meta nfproto != @fence_families "
 
 static const struct nft_set sets[] = {
     [FENCE_LINKS] = {TABLE_INET, "fence_links", PURPOSE, .key = {NFT_NFPROTO, NFT_IFNAME}},
@@ -13,7 +14,7 @@ static const struct nft_set sets[] = {
 
 static const struct nft_chain chains[] = {
     {TABLE_INET, "fence", NULL, NFT_RULES(
-        {"meta nfproto . iifname != @fence_links meta nfproto != @fence_families return", "the host forwards it anyway"},
+        {UNFENCED "return", "the host forwards it anyway"},
         {"oifname @" GUEST_LINKS " return", "to a guest, whose network has its own filter"},
         {"iifname @" GUEST_LINKS " return", "from a guest"},
         {"ip daddr 224.0.0.0/4 return", "multicast routing has its own setting"},
@@ -26,6 +27,7 @@ static const struct nft_chain chains[] = {
         {MAY_BE_BRIDGED "return", "left to the last chain of the hook"},
         {"goto fence", "routed"})},
     {TABLE_INET, "fence_postrouting", NULL, NFT_RULES(
+        {"iif != 0 " UNFENCED "return", "another program has set it"},
         {MAY_BE_BRIDGED "counter drop", "forwarding is on only for guests"},
         {"meta priority set meta priority ^ " FENCED_BIT, "bridged"})},
 };

@@ -15,8 +15,9 @@ enum fence_set {
 /* With br_netfilter, bridged frames pass the hook `forward` from these interfaces as if they were
  * routed. In `postrouting` they have no input interface, but packets of IPVS and ipvlan have one
  * although they were not forwarded. So a bit of the priority leads from the one hook to the other.
+ * Of tc's classes, only those of qdiscs with a handle from 4000: to 7fff: or from c000: on have it.
  */
 #define MAY_BE_BRIDGED "meta iifkind { \"bridge\", \"vlan\" } "
-#define FENCED_BIT "0x8000"
+#define FENCED_BIT "0x40000000"
 
 #endif

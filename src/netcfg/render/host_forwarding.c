@@ -94,9 +94,11 @@ static bool is_addressed(const struct netstate *s, const struct netif *l, uint8_
                has_address(s, l->name, 6, false));
 }
 
+/* A fence on another program's VRF would drop what its members forward by their own settings. */
 static bool is_of_host(const struct netstate *s, const struct netif *l)
 {
-    return !l->loopback && !netif_is_internal(l) && !netstate_faces_guests(s, l->name);
+    return !l->loopback && l->kind != LINK_VRF && !netif_is_internal(l) &&
+           !netstate_faces_guests(s, l->name);
 }
 
 /* Whether guests' packets can arrive on it. */

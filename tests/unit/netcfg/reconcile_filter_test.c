@@ -115,6 +115,19 @@ static void a_port_is_not_created_until_its_elements_are_added(void **state)
     rig_close(&g);
 }
 
+static void forwarding_is_not_borrowed_until_its_fence_is_added(void **state)
+{
+    (void)state;
+    const struct kop fence = {.type = KOP_ELEMENT_ADD, .element = {.link = ELEMENTS_OF_HOST}};
+    struct kop on = {.type = KOP_FORWARDING_ADD, .forwarding = {.family = 4, .borrowed = true}};
+    struct taken taken = {0};
+    taken_note(&taken, &fence, 1, &(struct kop_result){.code = -ERR_KERNEL});
+    assert_true(taken_has(&taken, &on));
+    on.forwarding.borrowed = false; /* by the field `forwarding` */
+    assert_false(taken_has(&taken, &on));
+    taken_done(&taken);
+}
+
 static void a_failed_update_leaves_the_old_elements(void **state)
 {
     (void)state;
@@ -138,6 +151,7 @@ int main(void)
         cmocka_unit_test(a_flush_is_repaired_in_one_call_however_often),
         cmocka_unit_test(a_tunnel_whose_change_fails_stays_filtered),
         cmocka_unit_test(a_port_is_not_created_until_its_elements_are_added),
+        cmocka_unit_test(forwarding_is_not_borrowed_until_its_fence_is_added),
         cmocka_unit_test(a_failed_update_leaves_the_old_elements),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,6 @@
 /* Routers on the fake kernel: numbers, host-wide settings, and the way back from any point of a
  * plan. tests/netns/router_test.sh sends the packets. */
+#include "netcfg/host/forwarding.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/nftables/part_guard.h"
 #include "netcfg/reconcile/reconcile_parts.h"
@@ -190,6 +191,18 @@ static void a_router_without_an_exit_needs_no_setting_of_the_host(void **state)
     world_close(&w);
 }
 
+static void the_vrf_of_another_program_is_not_fenced(void **state)
+{
+    (void)state;
+    struct world w;
+    world_open(&w, HOST "link theirs vrf up=1\naddr theirs 10.9.9.9/32\n");
+    world_add(&w, KIND_ROUTER, "red", "all", "{\"exit\":\"host\"}");
+    world_render(&w);
+    assert_non_null(forwarding_find(&w.desired, FORWARDING_LINK, 4, "eth0"));
+    assert_null(forwarding_find(&w.desired, FORWARDING_LINK, 4, "theirs"));
+    world_close(&w);
+}
+
 static struct router_ids ids_of(const struct world *w, const char *name)
 {
     struct router_ids ids;
@@ -292,6 +305,7 @@ int main(void)
         cmocka_unit_test(forwarding_that_was_on_is_left_alone),
         cmocka_unit_test(forwarding_that_another_program_turns_on_stays),
         cmocka_unit_test(a_router_without_an_exit_needs_no_setting_of_the_host),
+        cmocka_unit_test(the_vrf_of_another_program_is_not_fenced),
         cmocka_unit_test(a_router_keeps_its_number_and_shares_none),
         cmocka_unit_test(an_overlay_moves_to_another_router_in_one_plan),
         cmocka_unit_test(a_blocked_router_keeps_what_isolates_it),
