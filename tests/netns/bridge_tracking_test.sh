@@ -33,6 +33,7 @@ broadcast_arrives() {
     on lone socat -u - UDP4-DATAGRAM:255.255.255.255:7001,broadcast <<<x
     on n1 nft list chain ip own in | found 'packets 0 '
 }
+untracks_broadcasts() { on n1 nft list chain inet kar zone_lost | grep -c zones_untracked_broadcasts; }
 
 tenant_cluster 1
 ip -n n1 -batch - <<<"link add natbr address 02:00:00:00:01:01 up type bridge
@@ -68,9 +69,26 @@ sleep 3 # kard reads the host's rules each second
 must 1 router create red --exit host --yes
 all_translated "the first tenant, with br_netfilter"
 until_none "the broadcast of a bridge's only guest is not invalid" broadcast_arrives
+on n1 nft 'flush chain ip own in; add rule ip own in iifname lonebr ct state { invalid, new } drop; add rule ip own in udp dport 7001 counter'
+until_is "a firewall that would admit it only as untracked" 0 untracks_broadcasts
+check_has "still drops it" "$(broadcast_arrives)" "packets 0 "
+on n1 nft 'flush chain ip own in; add rule ip own in ct state new accept; add rule ip own in udp dport 67 drop'
+quietly node 1 switch create guests --subnet 10.20.0.0/24
+until_none "a rule for DHCP that needs a new connection is reported" lacks "blocks switch guests: DHCP" node 1 status
+must 1 switch delete guests --yes
+on n1 nft flush chain ip own in
 must 1 router delete red --yes
 all_translated "without a tenant"
 
 kill "${senders[@]}"
 check_none "no fault in a log" nodes_log_faults
+
+if [ -n "${KAR_MAY_UNLOAD:-}" ]; then
+    mkdir -p /etc/modprobe.d && echo 'install nf_conntrack_bridge /bin/false' >/etc/modprobe.d/missing.conf
+    wait_until quietly rmmod nf_conntrack_bridge
+    must 1 router create red
+    quietly node 1 overlay create web --node n1 --underlay eth1 --router red --subnet 10.1.0.0/24 --yes
+    until_none "without nf_conntrack_bridge a router works" lacks converged node 1 status
+    check_has "and an exit names that module" "$(node 1 router set red --exit host --yes 2>&1)" nf_conntrack_bridge
+fi
 lab_end

@@ -30,6 +30,7 @@ fi
 
 # lab/vm passes on the variables whose names begin with KAR.
 export KAR_MAY_LOAD_GRE=1 KAR_MAY_TRACE=1 KAR_LABS=2 KAR_CACHE=${KAR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kar}
+[ -n "$pooled" ] || export KAR_MAY_UNLOAD=1 # kernel modules
 : >"$busy"
 vm env "LAB_VERBOSE=${LAB_VERBOSE:-}" "$@" || exit
 rm "$busy"

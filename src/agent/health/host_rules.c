@@ -47,6 +47,7 @@ struct host_rules {
     time_ms read_at, evaluate_at; /* at the earliest */
     bool is_stale;                /* the findings are */
     bool needs_tracking;          /* of tunnels */
+    bool admits_untracked;        /* broadcasts */
     struct host_tracking rendered;
 };
 
@@ -72,11 +73,15 @@ int host_rules_refresh(struct agent *a, struct err *e)
     return r;
 }
 
+static bool sees_bridged(const struct foreign_rules *r)
+{
+    return r->sees_bridged[0] || r->sees_bridged[1];
+}
+
 bool host_rules_ignore_bridged(const struct agent *a)
 {
     const struct foreign_rules *r = a->host_rules->rules;
-    return r->digest && !a->host_rules->unreadable.code &&
-           (r->hooks.n == 0 || !(r->sees_bridged[0] || r->sees_bridged[1]));
+    return r->digest && !a->host_rules->unreadable.code && (r->hooks.n == 0 || !sees_bridged(r));
 }
 
 static const struct netif *route_to(
@@ -144,9 +149,7 @@ static enum truth drops(const struct tunnel_survey *t, const struct netif *l, co
 {
     struct objections found = {0};
     flow_check_tunnel(t->site, l, peer, state, &found);
-    enum truth r = !found.n                               ? TRUTH_NO
-                   : objections_worst(&found)->is_certain ? TRUTH_YES
-                                                          : TRUTH_MAYBE;
+    enum truth r = objections_drop(&found);
     for (size_t i = 0; reads_state && i < found.n; i++)
         *reads_state |= found.v[i].reads_state;
     free(found.v);
@@ -275,6 +278,11 @@ static void evaluate_cluster(struct agent *a, const struct flow_site *site)
     free(l.v);
 }
 
+static void evaluate_broadcasts(struct host_rules *h, const struct flow_site *site)
+{
+    h->admits_untracked = sees_bridged(h->rules) && flow_admits_untracked(site);
+}
+
 static void evaluate_ports(struct agent *a, const struct flow_site *site)
 {
     const struct err *cluster = &a->host_rules->blocked_cluster;
@@ -326,6 +334,7 @@ static void evaluate(struct agent *a)
     h->is_stale = false;
     h->routers.n = 0;
     evaluate_ports(a, &site);
+    evaluate_broadcasts(h, &site);
     for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
         site.has_firewall_bridges |= strncmp(l->name, "fwbr", strlen("fwbr")) == 0;
     for (const struct netif *l = s->links.v; h->rules->hooks.n > 0 && l < VEC_END(&s->links); l++) {
@@ -355,7 +364,7 @@ static struct host_tracking expected(const struct host_rules *h)
 {
     bool unknown = h->unreadable.code == ERR_KERNEL || (h->unreadable.code && !h->rules->digest);
     return (struct host_tracking){h->needs_tracking || unknown, h->rules->tracks_frames || unknown,
-        h->rules->sets_zones, h->rules->sees_bridged[0] || h->rules->sees_bridged[1]};
+        h->rules->sets_zones, sees_bridged(h->rules), h->admits_untracked || unknown};
 }
 
 static bool is_rendered(const struct host_rules *h)
@@ -409,6 +418,7 @@ static void host_rules_start(struct agent *a, struct startup *s)
     struct value *blocked = value_map();
     evaluate_tunnels(a, &site, blocked); /* the first poll publishes it */
     value_free(blocked);
+    evaluate_broadcasts(a->host_rules, &site);
     a->host_rules->rendered = expected(a->host_rules);
 }
 

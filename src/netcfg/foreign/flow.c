@@ -381,10 +381,10 @@ static struct crossing first_packet(const struct flow_site *s, const struct gues
         c.src.ip = (struct ip){0};
     if (f->hides_server)
         c.dst.ip = (struct ip){0};
-    if (f->discovery != 0) {
+    if (f->discovery != 0)
         c.icmp_type = f->discovery;
+    if (f->discovery != 0 || f->is_untracked)
         c.state = TRACKED_NOT;
-    }
     return c;
 }
 
@@ -401,6 +401,7 @@ static struct crossing reply_to(const struct crossing *first, const struct guest
                guest_server_address(f->client.network, 4, &gateway)) {
         c.dst.ip = c.src.ip; /* the answer to a broadcast is a connection of its own */
         c.src.ip = gateway.ip;
+        c.state = TRACKED_NEW;
     } else {
         c.state = TRACKED_REPLY;
     }
@@ -527,6 +528,35 @@ void flow_check_bridge(
         &(struct crossing){CROSS_BRIDGED, s->actual, link, link, .family = family,
             .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES},
         ret);
+}
+
+static enum truth drops_broadcast(
+    const struct flow_site *s, const struct netaddr *a, enum tracked_state state)
+{
+    static const struct ip all4 = {4, {255, 255, 255, 255}}, all6 = {6, {0xff, 2, [15] = 1}};
+    const uint8_t family = a->prefix.ip.family;
+    struct objections l = {0};
+    crossing_check(s->rules,
+        &(struct crossing){CROSS_TO_HOST, s->actual, {a->link, true}, .family = family,
+            .protocol = IPPROTO_UDP, .src = {a->prefix.ip}, .dst = {family == 4 ? all4 : all6},
+            .state = state, .has_reverse_path = TRUTH_YES},
+        &l);
+    const enum truth drops = objections_drop(&l);
+    free(l.v);
+    return drops;
+}
+
+bool flow_admits_untracked(const struct flow_site *s)
+{
+    const struct netstate *host = s->actual;
+    for (const struct netaddr *a = host->addrs.v; a < VEC_END(&host->addrs); a++) {
+        const struct netif *l = netstate_link(host, a->link);
+        if (l != NULL && l->kind == LINK_BRIDGE && !ip_is_link_local(&a->prefix.ip) &&
+            !netstate_in_vrf(host, l->name) &&
+            drops_broadcast(s, a, TRACKED_NOT) < drops_broadcast(s, a, TRACKED_NEW))
+            return true;
+    }
+    return false;
 }
 
 void flow_check_port(const struct flow_site *s, const struct netif *link, const struct ip *peer,

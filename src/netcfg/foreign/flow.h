@@ -28,6 +28,7 @@ struct guest_flow {
     bool exits_here;   /* this node is the active exit */
     bool hides_client; /* its address only selects the route, and stands for any */
     bool hides_server; /* the same */
+    bool is_untracked; /* its first packet */
 };
 
 struct flow_site {
@@ -51,6 +52,9 @@ void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, co
 /* Any TCP packet between two ports of a bridge. */
 void flow_check_bridge(
     const struct flow_site *s, const char *bridge, uint8_t family, struct objections *ret);
+/* Whether the host accepts an untracked broadcast or multicast on some bridge, where it would drop
+ * a new one. */
+bool flow_admits_untracked(const struct flow_site *s);
 /* New connections to a port of kar that authenticates its senders, from and to a peer. An address
  * of family 0 stands for any that is reached through `link`. */
 void flow_check_port(const struct flow_site *s, const struct netif *link, const struct ip *peer,

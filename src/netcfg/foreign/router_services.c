@@ -10,6 +10,7 @@
 #include "base/name.h"
 #include "base/yield.h"
 #include "intent/kinds/guest_network.h"
+#include "netcfg/kinds/conntrack_zones.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/state/tunnels.h"
 
@@ -58,6 +59,10 @@ static void check_dhcp(const struct sample *s)
     f.client.address.ip = (struct ip){4};
     f.server.address.ip = (struct ip){4, {255, 255, 255, 255}};
     check(s, &f);
+    /* The broadcast of a bridge's only guest (nftables/part_zones.c). */
+    f.is_untracked = s->site->rules->sees_bridged[0] && conntrack_is_used(s->site->actual);
+    if (f.is_untracked)
+        check(s, &f);
 }
 
 static void check_discovery(const struct sample *s)

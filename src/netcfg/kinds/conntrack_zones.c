@@ -282,6 +282,10 @@ void render_untracked(struct renderer *r)
         add_host_wide(r->out, ZONES_UNTRACKED_FRAMES, datum_number(ETH_P_IP));
         add_host_wide(r->out, ZONES_UNTRACKED_FRAMES, datum_number(ETH_P_IPV6));
     }
+    if (expected->bridged && !expected->admits_untracked) {
+        add_host_wide(r->out, ZONES_UNTRACKED_BROADCASTS, datum_number(NFPROTO_IPV4));
+        add_host_wide(r->out, ZONES_UNTRACKED_BROADCASTS, datum_number(NFPROTO_IPV6));
+    }
     if (!expected->tunnels) {
         add_host_wide(r->out, ZONES_UNTRACKED_TUNNELS, datum_number(NFPROTO_IPV4));
         add_host_wide(r->out, ZONES_UNTRACKED_TUNNELS, datum_number(NFPROTO_IPV6));

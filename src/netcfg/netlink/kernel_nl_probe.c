@@ -111,9 +111,8 @@ static bool probe_late(enum kernel_feature f)
 {
     static bool found[KF_COUNT];
     struct kernel_nl k = {.ioctl_fd = -1};
-    if (found[f])
+    if (found[f] || nftables_probe(f))
         return true;
-    found[f] = nftables_probe(f);
     if (kernel_nl_sockets_open(&k, NULL) == 0) {
         for (int kind = LINK_OTHER + 1; kind < LINK_KINDS; kind++)
             found[f] |= linkkinds[kind].needs == f && kind_is_known(&k, linkkinds[kind].kernel);

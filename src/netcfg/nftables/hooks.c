@@ -71,8 +71,7 @@ static const struct nft_chain chains[] = {
     /* After NAT, and before the host's firewall, whose verdict still applies. */
     {TABLE_INET, "input", FILTER("input", -3), NFT_RULES(
         RESERVED,
-        /* With br_netfilter, a bridge that tracks connections takes a broadcast's new entry away. */
-        {"meta pkttype != host ct state invalid notrack", "the host's firewall would drop it", USE_ZONES},
+        {"meta pkttype != host ct state invalid jump zone_lost", "a bridge may have taken its entry", USE_ZONES},
         {"iifname @" GUEST_LINKS " jump input_from_guests", "from a switch or a router"},
         {"meta l4proto 6 accept", "not a tunnel"},
         BOTH(ACCEPT_IN),

@@ -8,6 +8,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -154,18 +155,30 @@ bool nft_has_json_bug(void)
     return strstr(version, " v0.") != NULL || strstr(version, " v1.0.") != NULL;
 }
 
+/* Only a rule with `ct` in a bridge shows that nf_conntrack_bridge is missing. Where it is not,
+ * even a discarded one would track all bridges for a moment (part_zones.c). So the probe has such a
+ * rule only after the kernel has refused one. */
+static atomic_bool lacks_bridge_tracking;
+
+static void run_script(const struct program *p, const struct buf *script, struct kop_result *ret)
+{
+    run(p, script, ret);
+    if (ret->code != 0 && strstr(ret->text, strerror(EPROTO)) != NULL)
+        lacks_bridge_tracking = true;
+}
+
 void nft_run(const struct buf *script, bool check_only, struct kop_result *ret)
 {
     const struct program p = {
         nft_path(), {"nft", "--file", "-", check_only ? "--check" : NULL}, -1};
-    run(&p, script, ret);
+    run_script(&p, script, ret);
 }
 
 void nft_load(const char *loader, int netlink, const struct buf *script, bool check_only,
     struct kop_result *ret)
 {
     const struct program p = {loader, {"kard-filter", check_only ? "--check" : "--load"}, netlink};
-    run(&p, script, ret);
+    run_script(&p, script, ret);
 }
 
 /* Every rendering asks for a feature that is missing, so that answer is kept for a moment. */
@@ -175,7 +188,6 @@ bool nftables_probe(enum kernel_feature f)
         const char *family, *hook, *rules, *inet_rules, *objects;
     } probes[KF_COUNT] = {
         [KF_NFT_BRIDGE] = {"bridge", "filter hook prerouting", "limit rate 1/second counter"},
-        /* Even a discarded rule with `ct` would track all bridges for a moment (part_zones.c). */
         [KF_NFT_CONNTRACK] = {"bridge", "filter hook prerouting", "meta ibrname \"x\"",
             "ct state new ct zone set 1 ct label set 1"},
         [KF_NFT_NAT] = {"inet", "nat hook postrouting", "snat ip to 192.0.2.1; masquerade"},
@@ -196,9 +208,13 @@ bool nftables_probe(enum kernel_feature f)
                        "flags dynamic, timeout; };"},
     };
     static time_t again_at[KF_COUNT];
+    static bool found[KF_COUNT];
+    const bool is_doubted = f == KF_NFT_CONNTRACK && lacks_bridge_tracking;
     struct buf script = BUF_INIT;
     struct kop_result result;
     struct timespec now;
+    if (found[f] && !is_doubted)
+        return true;
     clock_gettime(CLOCK_MONOTONIC, &now);
     if (probes[f].family == NULL || now.tv_sec < again_at[f])
         return false;
@@ -206,9 +222,11 @@ bool nftables_probe(enum kernel_feature f)
         buf_printf(&script, "table inet kar_probe { chain c { %s; }; }\n", probes[f].inet_rules);
     buf_printf(&script, "table %s kar_probe { %s chain c { type %s priority 0; %s; }; }\n",
         probes[f].family, probes[f].objects != NULL ? probes[f].objects : "", probes[f].hook,
-        probes[f].rules);
+        is_doubted ? "meta ibrname \"x\" ct state new" : probes[f].rules);
     nft_run(&script, true, &result);
     buf_done(&script);
     again_at[f] = result.code != 0 ? now.tv_sec + PROBE_AGAIN_S : 0;
-    return result.code == 0;
+    if (is_doubted && result.code == 0)
+        lacks_bridge_tracking = false;
+    return found[f] = result.code == 0;
 }

@@ -22,6 +22,7 @@ static const struct nft_set sets[] = {
     [ZONES_TRACKED] = {TABLE_BRIDGE, "zones_tracked", "connection tracking", {NFT_IFNAME}},
     [ZONES_UNTRACKED_FRAMES] = {TABLE_BRIDGE, "zones_untracked_frames", "untracked bridging", {NFT_PORT}, .type = "typeof meta protocol", .uses = USE_UNTRACKED_FRAMES},
     [ZONES_UNTRACKED_TUNNELS] = {TABLE_INET, "zones_untracked_tunnels", "untracked tunnel", {NFT_NFPROTO}, .uses = USE_UNTRACKED_TUNNELS},
+    [ZONES_UNTRACKED_BROADCASTS] = {TABLE_INET, "zones_untracked_broadcasts", "untracked broadcast", {NFT_NFPROTO}, .uses = USE_UNTRACKED_BROADCASTS},
 };
 
 /* A masqueraded packet that an outside router sends back would clash with its own entry. */
@@ -36,6 +37,12 @@ static const struct nft_chain chains[] = {
         PASSING_BY("saddr"),
         PASSING_BY("daddr"),
         {"ct zone set 0", "the host tracks it as usual"})},
+    /* With br_netfilter, a bridge that tracks connections takes the new entry from a broadcast or
+     * multicast that no other port gets. Hosts drop it as invalid, but may accept too much as untracked. */
+    {TABLE_INET, "zone_lost", NULL, NFT_RULES(
+        {"meta nfproto ipv4 udp dport 67 notrack", "a bridge's only guest needs its lease"},
+        {"meta nfproto @zones_untracked_broadcasts fib daddr type != local notrack", "the host's firewall judges it like a new one",
+            USE_UNTRACKED_BROADCASTS})},
     /* A guest that migrates back finds entries whose TCP windows are out of date, and hosts often
      * drop invalid packets. */
     {TABLE_INET, "zone_forward", NULL, NFT_RULES(

@@ -5,14 +5,15 @@
 #include "netcfg/nftables/part.h"
 
 enum zones_set {
-    ZONES_OF_BRIDGES,        /* bridge: conntrack zone */
-    ZONES_OF_TAGS,           /* VLAN, bridge: the same for tagged frames */
-    ZONES_OF_PVIDS,          /* and for untagged ones */
-    ZONES_OF_HOST,           /* bridge, VRF or link of an exit: the same in the IP layer */
-    ZONES_ROUTED,            /* the bridges and VRFs of routers */
-    ZONES_TRACKED,           /* bridges that have a router or a firewall */
-    ZONES_UNTRACKED_FRAMES,  /* EtherTypes that are not tracked in other bridges */
-    ZONES_UNTRACKED_TUNNELS, /* IP families in which the packets of overlays are not tracked */
+    ZONES_OF_BRIDGES,           /* bridge: conntrack zone */
+    ZONES_OF_TAGS,              /* VLAN, bridge: the same for tagged frames */
+    ZONES_OF_PVIDS,             /* and for untagged ones */
+    ZONES_OF_HOST,              /* bridge, VRF or link of an exit: the same in the IP layer */
+    ZONES_ROUTED,               /* the bridges and VRFs of routers */
+    ZONES_TRACKED,              /* bridges that have a router or a firewall */
+    ZONES_UNTRACKED_FRAMES,     /* EtherTypes that are not tracked in other bridges */
+    ZONES_UNTRACKED_TUNNELS,    /* IP families in which the packets of overlays are not tracked */
+    ZONES_UNTRACKED_BROADCASTS, /* and those of broadcasts that have lost their entry */
 };
 
 /* For frames that br_netfilter shows to the IP layer, and that must not meet the host's NAT. */

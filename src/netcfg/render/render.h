@@ -81,6 +81,7 @@ struct host_tracking { /* what the host's firewall expects of connection trackin
     bool frames;  /* it filters bridged frames by their connection */
     bool zones;   /* it assigns zones */
     bool bridged; /* br_netfilter shows it bridged packets */
+    bool admits_untracked; /* it may accept untracked broadcasts that it drops when they are new */
 };
 
 /* The rest of the node, when only the scope of a change is rendered. */

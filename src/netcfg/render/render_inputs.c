@@ -9,6 +9,7 @@
 
 #include "base/yield.h"
 #include "netcfg/host/guest.h"
+#include "netcfg/kinds/conntrack_zones.h"
 #include "netcfg/kinds/switch_guests.h"
 #include "netcfg/nftables/part.h"
 #include "netcfg/render/host_forwarding.h"
@@ -103,6 +104,8 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
     const struct netstate *s = host->actual;
     bool has_nat = netstate_parts(desired) & 1U << PART_NAT;
     buf_add(ret, host->features->has, sizeof(host->features->has));
+    if (conntrack_is_used(desired)) /* only its use shows that a module is missing */
+        buf_add_byte(ret, kernel_feature_require(host->features, KF_NFT_CONNTRACK));
     render_cable_inputs(s, ret);
     for (size_t i = 0; i < s->links.n; i++) {
         yield();
