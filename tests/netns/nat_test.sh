@@ -144,8 +144,9 @@ check "and reaches the outside" "$(ask c 203.0.113.254 80)" "far 203.0.113.1"
 check "leases add nothing to the history" "$(node 1 history -o json | gojq length)" "$changes"
 
 # --- faults ---
-ip -n n1 -batch - <<<$'route delete default\nroute delete ::/0'
-switch_says "a host without a default route is reported" "cannot reach the outside" guests
+ip -n n1 route delete default
+switch_says "a host without an IPv4 default route is reported" "cannot reach the outside" guests
+ip -n n1 route delete ::/0
 ip -n n1 route add default via 192.0.2.50
 until_is "the guests follow the default route" "store 192.0.2.1" ask a 192.0.2.50 80
 ip -n n1 -batch - <<<$'route replace default via 203.0.113.254\nroute add ::/0 via 2001:db8::254'

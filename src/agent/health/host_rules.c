@@ -364,7 +364,8 @@ static struct host_tracking expected(const struct host_rules *h)
 {
     bool unknown = h->unreadable.code == ERR_KERNEL || (h->unreadable.code && !h->rules->digest);
     return (struct host_tracking){h->needs_tracking || unknown, h->rules->tracks_frames || unknown,
-        h->rules->sets_zones, sees_bridged(h->rules), h->admits_untracked || unknown};
+        h->rules->sets_zones, sees_bridged(h->rules), h->rules->has_nat || unknown,
+        h->admits_untracked || unknown};
 }
 
 static bool is_rendered(const struct host_rules *h)

@@ -193,8 +193,8 @@ void maker_checks(const struct agent *a, const struct netstate *s, struct checks
     check_shared(a, &f, s, l);
     check_taken(a, l);
     if (l->n == before)
-        checks_add(l, "managers", CHECK_OK,
-            what("no other program manages interfaces on this host"), NULL, NULL);
+        checks_add(
+            l, "managers", CHECK_OK, what("no other program manages kar's interfaces"), NULL, NULL);
     check_foreign(a, &f, s, l);
     free(ours.v);
     host_files_done(&f);

@@ -4,11 +4,14 @@
 #include <stdlib.h>
 
 #include "agent/converge/converge.h"
+#include "agent/probe/probe.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/guest_network.h"
 #include "intent/kinds/router_exit.h"
 #include "intent/words.h"
+#include "netcfg/kinds/switch_guests.h"
 #include "netcfg/state/vrf.h"
 #include "schema/action.h"
 
@@ -48,24 +51,43 @@ static bool is_closed_to(struct agent *a, const struct object *o, const struct i
     return is_closed;
 }
 
+/* The host's interface to this address, if the switch's guests may not connect through it; or "".
+ */
+static const char *closed_way_to(
+    struct agent *a, const struct object *o, const struct ip *ip, struct probe_route *ret)
+{
+    const struct probe_wire *kernel = a->opt.gateway_probe;
+    return switch_has_subnet(o) && kernel && kernel->route(kernel->ctx, NULL, ip, ret) &&
+                   !ifname_is_of(ret->link, o->name) &&
+                   !netstate_nat_has_exit(converge_desired(a), IFNAME_OF(o->name), ret->link)
+               ? ret->link
+               : "";
+}
+
 /* false: the guests of the switch have no name server except perhaps kard-guest. */
 static bool check_announced(struct agent *a, const struct object *o, const struct guest_servers *l)
 {
     bool has_own = l->n == 0;
+    struct probe_route route;
     struct prefix own;
     struct err e;
     for (const struct ip *ip = l->v; ip < VEC_END(l); ip++)
         if (guest_server_address(o, ip->family, &own) && ip_cmp(&own.ip, ip) == 0)
             has_own = true;
-        else if (!is_closed_to(a, o, ip))
+        else if (!is_closed_to(a, o, ip) && !closed_way_to(a, o, ip, &route)[0])
             return true;
     if (has_own)
         return false;
+    const char *server = ip_format(l->v, (char[IP_TEXT]){0});
     err_set(&e, ERR_DENIED,
         what("guests of switch %s on %s cannot reach their name server", o->name, a->node),
-        why("%s is an address of a node. Guests reach their host only at the gateway, and other "
-            "nodes only with reach_nodes",
-            ip_format(l->v, (char[IP_TEXT]){0})),
+        is_closed_to(a, o, l->v)
+            ? why("%s is an address of a node. Guests reach their host only at the gateway, and "
+                  "other nodes only with reach_nodes",
+                  server)
+            : why("%s is behind %s. Guests connect only with nat, through an interface that has a "
+                  "default route or is in nat_interfaces",
+                  server, closed_way_to(a, o, l->v, &route)),
         offer(fix("set the switch's dhcp_dns to another server, or unset it"), action_show(o)));
     health_note(a, &o->id, OBJ_DEGRADED, &e);
     return true;

@@ -154,15 +154,18 @@ static bool find_fault(
     return true;
 }
 
+/* Many hosts have no IPv6, so only a switch without IPv4 needs it. */
 static void note_missing_exit(struct agent *a, const struct object *o)
 {
     const struct netif *l = netstate_link_of(converge_desired(a), &o->id, o->name);
     struct err e;
-    if (!l || netstate_nat_has_exit(converge_desired(a), l->name))
+    const uint8_t family = overlay_subnet(o, 4, &(struct prefix){0}) ? 4 : 6;
+    if (!l || object_value(o, "nat_interfaces", a->node) ||
+        netstate_leads_outside(converge_last_actual(a), family))
         return;
     err_set(&e, ERR_UNREACHABLE,
         what("guests of %s cannot reach the outside on %s", TITLE_OF(o), a->node),
-        why("the host has no default route, or only one from a routing daemon"),
+        why("the host has no IPv%u default route, or only one from a routing daemon", family),
         offer(
             fix("give the host a default route, or list its outside interfaces in nat_interfaces"),
             action_show(o)));

@@ -99,13 +99,6 @@ bool trace_host_has(const struct netstate *s, const struct ip *ip)
     return own && !ip_is_loopback(ip) && !netstate_faces_guests(s, own->link);
 }
 
-static bool is_exit(const struct netstate *s, const char *bridge, const char *link)
-{
-    const struct netelement e = element_row(&(struct element){
-        PART_NAT, NAT_EXITS, bridge, .key = {datum_name(bridge), datum_name(link)}});
-    return rows_find(s, ROW_ELEMENT, &e) != NULL;
-}
-
 static struct value *action_open(const struct agent *a, const struct object *o, const char *link)
 {
     const struct value *old = object_value(o, "nat_interfaces", a->node);
@@ -135,7 +128,7 @@ static const char *nat_fault(const struct agent *a, const struct netstate *s,
             offer(fix("give the host a gateway or a route"), action_nics(a->node)));
         return kernel ? DROPPED : UNKNOWN;
     }
-    if (is_exit(s, IFNAME_OF(o->name), route.link))
+    if (netstate_nat_has_exit(s, IFNAME_OF(o->name), route.link))
         return NULL;
     err_set(ret, ERR_BLOCKED,
         what("the guests of switch %s may not connect through %s", o->name, route.link),

@@ -114,6 +114,27 @@ static const char *conclude(const struct way *w, struct objections *l, const cha
     return state;
 }
 
+/* A VPN that takes all traffic also takes the replies to the clients of a forward. */
+static const char *state_of_replies(
+    const struct way *w, const struct flow_site *site, const struct guest_flow *f, struct err *ret)
+{
+    const struct netaddr *at = f->is_forwarded && f->client.place == FLOW_OUTSIDE &&
+                                       f->server.place == FLOW_HERE
+                                   ? netstate_host_addr(w->s, &f->published.ip)
+                                   : NULL;
+    const struct netif *back = at ? site->route(site, &f->client.address.ip, &(struct ip){0})
+                                  : NULL;
+    if (!back || strcmp(back->name, at->link) == 0)
+        return NULL;
+    err_set(ret, ERR_UNREACHABLE,
+        what("the replies leave %s through another interface", w->a->node),
+        why("the client connects to an address of %s, but the route back to it uses %s", at->link,
+            back->name),
+        fix("try the connection, and check the host's routes and policy rules"));
+    err_detail(ret, DETAIL_HOST_FIREWALL);
+    return UNKNOWN;
+}
+
 const char *trace_host_flow(struct way *w, struct guest_flow *f, struct err *ret)
 {
     struct flow_site site = host_rules_site(w->a, w->s);
@@ -133,7 +154,9 @@ const char *trace_host_flow(struct way *w, struct guest_flow *f, struct err *ret
         if (bridges[i] && l.n == 0)
             check_each_port(&site, f, ends[i], bridges[i], &l);
     bool is_reply = l.n > 0 && objections_worst(&l)->crossing.state == TRACKED_REPLY;
-    return conclude(w, &l, is_reply ? "the replies" : "this connection", &crossed, ret);
+    const char *state = conclude(
+        w, &l, is_reply ? "the replies" : "this connection", &crossed, ret);
+    return state ? state : state_of_replies(w, &site, f, ret);
 }
 
 const char *trace_host_tunnel(struct way *w, const struct netif *tunnel, const struct ip *peer,

@@ -128,10 +128,14 @@ static void advance(struct passage *w, unsigned number, int32_t priority)
     w->has_snat |= number == NF_INET_POST_ROUTING && priority > SNAT_PRIORITY;
 }
 
-/* NAT chains see only the first packet, and only if kar's have not translated it. */
-static bool skips_nat(const struct passage *w, unsigned number)
+/* NAT chains see only the first packet, and only if kar's have not translated or exempted it. */
+static bool skips_nat(const struct passage *w, const struct foreign_hook *h)
 {
+    const unsigned number = h->number;
     if (w->c->state != TRACKED_NEW || w->view.is_untracked == TRUTH_YES)
+        return true;
+    if (number == NF_INET_PRE_ROUTING && h->priority >= DNAT_PRIORITY &&
+        (w->c->vrf != NULL || (w->c->is_served && w->c->type == CROSS_TO_HOST)))
         return true;
     return number == NF_INET_POST_ROUTING ? w->c->changes_src : w->c->changes_dst;
 }
@@ -158,7 +162,7 @@ static void visit(
     w->view.in = in;
     w->view.out = out;
     for (const struct foreign_hook *h = w->rules->hooks.v; h < VEC_END(&w->rules->hooks); h++) {
-        if (!is_at(w, h, layer, number) || (h->is_nat && skips_nat(w, number)))
+        if (!is_at(w, h, layer, number) || (h->is_nat && skips_nat(w, h)))
             continue;
         if (layer == LAYER_IP)
             advance(w, number, h->priority);

@@ -35,6 +35,7 @@ struct crossing {
     struct mac sender;          /* of the frame on the guest's side; zero: not known */
     bool is_tunnel;             /* to a port that trusts its senders */
     bool is_authenticated;      /* to a port of kar that any sender may reach */
+    bool is_served;             /* by kard-guest */
     bool is_in_firewall_bridge; /* of Proxmox VE */
 
     bool is_forwarded;             /* its connection has destination NAT */
@@ -48,6 +49,7 @@ struct objection { /* a base chain that does not certainly accept a packet */
     size_t rule; /* in `chain`, from 1; 0: the policy */
     bool is_certain;
     bool reads_state; /* a rule on its way tests the tracked state */
+    bool is_diverted; /* certainly, such as by destination NAT */
     bool reaches_end; /* of the base chain, and never returns from it earlier */
     struct crossing crossing;
     const char *in, *out; /* as the chain sees them; "": none; NULL: not known */

@@ -322,6 +322,7 @@ static unsigned run_verdict(struct run *r, const struct foreign_verdict *v, stru
     case ACT_DROP:
         return blame(r, at, DROPS);
     case ACT_DIVERT:
+        r->cause->is_diverted |= at.is_certain;
         return blame(r, at, ACCEPTS | DROPS);
     default:
         break;

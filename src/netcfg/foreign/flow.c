@@ -20,6 +20,7 @@
 #include "netcfg/state/tunnels.h"
 #include "netcfg/state/vrf.h"
 
+enum { DNS_PORT = 53, DHCP_PORT = 67 };
 enum { ICMP_ECHOREPLY = 0, ICMP_ECHO = 8 }; /* their header has another struct ip */
 
 struct direction {
@@ -373,7 +374,9 @@ static struct crossing first_packet(const struct flow_site *s, const struct gues
         .icmp_type = f->family == 4 ? ICMP_ECHO : ICMP6_ECHO_REQUEST,
         .src = f->client.address,
         .dst = f->server.address,
-        .has_reverse_path = TRUTH_YES};
+        .has_reverse_path = TRUTH_YES,
+        .is_served = f->server.place == FLOW_GATEWAY &&
+                     (f->server.address.port == DNS_PORT || f->server.address.port == DHCP_PORT)};
     struct router_ids ids;
     if (f->router != NULL && netstate_router_ids(s->actual, f->router, &ids))
         c.vrf = netstate_link(s->actual, ids.vrf)->name;
@@ -425,16 +428,17 @@ void flow_check(const struct flow_site *s, const struct guest_flow *f, struct ob
     }
 }
 
-static bool is_diverted(
+static enum truth diverts(
     const struct flow_site *s, const struct netaddr *a, uint8_t protocol, uint16_t port)
 {
     const struct crossing c = {CROSS_TO_HOST, s->actual, {a->link}, .family = a->prefix.ip.family,
         .protocol = protocol, .dst = {a->prefix.ip, port}, .has_reverse_path = TRUTH_YES};
     struct objections l = {0};
-    bool diverted = false;
+    enum truth diverted = TRUTH_NO;
     crossing_check(s->rules, &c, &l);
     for (size_t i = 0; i < l.n; i++)
-        diverted |= l.v[i].hook->is_nat;
+        if (l.v[i].hook->is_nat && diverted != TRUTH_YES)
+            diverted = l.v[i].is_diverted ? TRUTH_YES : TRUTH_MAYBE;
     free(l.v);
     return diverted;
 }
@@ -444,7 +448,9 @@ bool flow_is_published(
     const struct flow_site *s, const struct netaddr *a, uint8_t protocol, uint16_t port)
 {
     enum { RESERVED_PORT = 1023 };
-    return is_diverted(s, a, protocol, port) && !is_diverted(s, a, protocol, RESERVED_PORT);
+    const enum truth t = diverts(s, a, protocol, port);
+    return t == TRUTH_YES ||
+           (t == TRUTH_MAYBE && diverts(s, a, protocol, RESERVED_PORT) == TRUTH_NO);
 }
 
 struct port_visitor {

@@ -102,6 +102,7 @@ void foreign_hook_add(struct foreign_rules *r, const struct foreign_hook *h)
 {
     size_t i = r->hooks.n;
     VEC_PUSH(&r->hooks, *h);
+    r->has_nat |= h->is_nat;
     for (; i > 0 && r->hooks.v[i - 1].priority >= h->priority; i--)
         r->hooks.v[i] = r->hooks.v[i - 1];
     r->hooks.v[i] = *h;

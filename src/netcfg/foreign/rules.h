@@ -125,6 +125,7 @@ struct foreign_rules {
     } hooks;
     bool sees_bridged[2]; /* IPv4, IPv6: br_netfilter is on */
     bool tracks_frames;   /* a table of the bridge family reads the state of connections */
+    bool has_nat;         /* a base chain translates addresses */
     bool sets_zones;      /* a table of the IP layer assigns conntrack zones */
     size_t items;
     uint64_t digest; /* changes with the rules */

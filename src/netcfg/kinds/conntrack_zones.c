@@ -14,6 +14,7 @@
 #include "intent/kinds/router.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
+#include "netcfg/nftables/part_foreign_nat.h"
 #include "netcfg/nftables/part_zones.h"
 #include "netcfg/rows/row.h"
 
@@ -290,4 +291,16 @@ void render_untracked(struct renderer *r)
         add_host_wide(r->out, ZONES_UNTRACKED_TUNNELS, datum_number(NFPROTO_IPV4));
         add_host_wide(r->out, ZONES_UNTRACKED_TUNNELS, datum_number(NFPROTO_IPV6));
     }
+}
+
+void render_foreign_nat(struct renderer *r)
+{
+    static const uint8_t families[] = {NFPROTO_IPV4, NFPROTO_IPV6};
+    if (r->host->scope != NULL || !r->host->tracking.translates ||
+        !(nft_parts_of(r->out) & (1U << PART_ZONES | 1U << PART_STEERING)) ||
+        !kernel_feature_require(r->host->features, KF_NFT_NAT))
+        return;
+    for (size_t i = 0; i < ARRAY_LEN(families); i++)
+        element_add(r->out, &(struct element){PART_FOREIGN_NAT, FOREIGN_NAT_FAMILIES,
+                                ELEMENTS_OF_HOST, .key = {datum_number(families[i])}});
 }

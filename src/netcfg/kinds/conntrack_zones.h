@@ -22,6 +22,8 @@ void render_switch_zones(struct renderer *r, const struct zone_vlans *vlans);
 void render_tracked_bridge(struct renderer *r, const char *bridge);
 /* Last: exempts all that needs no tracking, if anything is tracked. */
 void render_untracked(struct renderer *r);
+/* After all other elements: exempts routers and kard-guest from the host's NAT, if it has any. */
+void render_foreign_nat(struct renderer *r);
 /* Whether a sorted state tracks connections at all, and in this bridge. */
 bool conntrack_is_used(const struct netstate *s);
 bool conntrack_is_on(const struct netstate *s, const char *bridge);

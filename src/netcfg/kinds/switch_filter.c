@@ -97,6 +97,21 @@ static void add_pair(struct renderer *r, const struct netif *l, enum nat_set set
                             {datum_name(l->name), datum_name(other)}});
 }
 
+static void add_public(struct renderer *r, const struct netif *l, const struct ip *ip)
+{
+    element_add(r->out, &(struct element){PART_NAT, NAT_PUBLIC + (ip->family == 6U), l->name,
+                            &l->owner, {datum_name(l->name), datum_ip(ip)}});
+}
+
+static void add_exit(struct renderer *r, const struct netif *l, const char *link)
+{
+    const struct netstate *s = r->host->scope != NULL ? r->host->scope->actual : r->host->actual;
+    add_pair(r, l, NAT_EXITS, link);
+    ROWS_OF_LINK(s->addrs, i, link)
+    if (!ip_is_link_local(&s->addrs.v[i].prefix.ip))
+        add_public(r, l, &s->addrs.v[i].prefix.ip);
+}
+
 /* A route of the desired state counts once the kernel has it (render_inputs). */
 static void add_exits(struct renderer *r, const struct object *o, const struct netif *l)
 {
@@ -107,10 +122,10 @@ static void add_exits(struct renderer *r, const struct object *o, const struct n
     for (const struct netroute *x = s->routes.v; x < VEC_END(&s->routes); x++)
         for (size_t i = 0; route_leads_outside(s, x) && (link = row_link(ROW_ROUTE, x, i)); i++)
             if (link[0] != '\0' && strcmp(link, l->name) != 0)
-                add_pair(r, l, NAT_EXITS, link);
+                add_exit(r, l, link);
     for (size_t i = 0; listed != NULL && i < listed->n; i++) {
         render_ref(r, listed->v[i]->s, name);
-        add_pair(r, l, NAT_EXITS, render_ip_link(r, name));
+        add_exit(r, l, render_ip_link(r, name));
     }
 }
 
@@ -134,6 +149,7 @@ static void render_nat(
     struct renderer *r, const struct object *o, const struct netif *l, struct forwards *all)
 {
     struct router_forward f;
+    struct prefix address;
     element_add(
         r->out, &(struct element){PART_NAT, NAT_SWITCHES, l->name, &o->id, {datum_name(l->name)}});
     if (!object_bool(o, "reach_nodes", NULL))
@@ -147,6 +163,9 @@ static void render_nat(
     if (!object_bool(o, "isolate", NULL))
         add_pair(r, l, NAT_NEIGHBOURS, l->name);
     add_exits(r, o, l);
+    for (uint8_t family = 4; family <= 6; family += 2)
+        if (overlay_gateway(o, family, &address))
+            add_public(r, l, &address.ip);
     for (size_t i = 0; router_each_forward(o, &i, &f);)
         if (f.type != FORWARD_ADDRESS && switch_forward_resolve(o, &f))
             add_forward(r, l, &f, all);
@@ -162,9 +181,19 @@ static void render_other_nodes(struct renderer *r)
     free(all.v);
 }
 
-bool netstate_nat_has_exit(const struct netstate *s, const char *bridge)
+bool netstate_nat_has_exit(const struct netstate *s, const char *bridge, const char *link)
 {
-    return has_element(s, bridge, PART_NAT, NAT_EXITS);
+    const struct netelement e = element_row(&(struct element){
+        PART_NAT, NAT_EXITS, bridge, .key = {datum_name(bridge), datum_name(link)}});
+    return rows_find(s, ROW_ELEMENT, &e) != NULL;
+}
+
+bool netstate_leads_outside(const struct netstate *s, uint8_t family)
+{
+    for (const struct netroute *x = s->routes.v; x < VEC_END(&s->routes); x++)
+        if (x->dst.ip.family == family && route_leads_outside(s, x))
+            return true;
+    return false;
 }
 
 bool netstate_faces_guests(const struct netstate *s, const char *link)

@@ -32,8 +32,10 @@ void switch_guests_validate(struct here *h);
 const struct netif *netstate_guest_bridge(const struct netstate *s, const struct object *o);
 /* Whether it is a default route of the host, or one of the halves with which VPNs replace it. */
 bool route_leads_outside(const struct netstate *s, const struct netroute *route);
-/* Whether the state lets the guests of a switch with NAT connect through any interface. */
-bool netstate_nat_has_exit(const struct netstate *s, const char *bridge);
+/* Whether the state has such a route in this IP family. */
+bool netstate_leads_outside(const struct netstate *s, uint8_t family);
+/* Whether a sorted state lets the guests of a switch with NAT connect through this interface. */
+bool netstate_nat_has_exit(const struct netstate *s, const char *bridge, const char *link);
 /* Whether a port of a bridge may lead to a guest. One that is newer than the states does. */
 bool netstate_port_may_be_guest(
     const struct netstate *actual, const struct netstate *desired, const char *port);

@@ -114,8 +114,9 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "prerouting_nat", NAT("prerouting", -101), NFT_RULES(
         {"jump balancer_dnat", "load balancers", USE_BALANCER},
         {"iifname != @isolated jump nat_destination", "forwards of switches", USE_NAT},
-        {"goto exit_dnat", "forwards", USE_EXIT}),
-        .uses = USE_BALANCER | USE_EXIT | USE_NAT},
+        {"jump exit_dnat", "forwards", USE_EXIT},
+        {"meta nfproto @foreign_nat_families goto foreign_dnat", "before the host's NAT", USE_FOREIGN_NAT}),
+        .uses = USE_BALANCER | USE_EXIT | USE_NAT | USE_FOREIGN_NAT},
     /* After destination NAT, and after the marks of the host's policy routing. */
     {TABLE_INET, "prerouting_translated", FILTER("prerouting", 10), NFT_RULES(
         {"ct status snat,dnat iifname . ether daddr @hairpin_switches goto hairpin_prerouting", "br_netfilter would bridge it", USE_HAIRPIN},
@@ -176,8 +177,9 @@ static const struct nft_chain chains[] = {
     {TABLE_INET, "postrouting_nat", NAT("postrouting", 99), NFT_RULES(
         {IS_BALANCED "ct status dnat oifname @zones_routed jump balancer_source", "a balanced connection", USE_BALANCER},
         {"iifname @nat_switches goto nat_source", "from a switch with NAT", USE_NAT},
-        {"goto exit_snat", "exits", USE_EXIT}),
-        .uses = USE_BALANCER | USE_EXIT | USE_NAT},
+        {"jump exit_snat", "exits", USE_EXIT},
+        {"ct zone " ROUTER_ZONES " goto keep_source", "before the host's NAT", USE_FOREIGN_NAT | USE_ZONES}),
+        .uses = USE_BALANCER | USE_EXIT | USE_NAT | USE_FOREIGN_NAT},
     {TABLE_INET, "postrouting", FILTER("postrouting", 111), NFT_RULES(
         {"oifname " ROUTER_LINK " oifname @exit_inner_ends goto exit_gate", "to an exit"}),
         .uses = USE_EXIT},

@@ -9,7 +9,7 @@ extern const struct nft_part part_guard, part_exit, part_zones, part_firewall;
 extern const struct nft_part part_limits, part_exit_limits, part_mac_limits;
 extern const struct nft_part part_drop_hook, part_drop_log;
 extern const struct nft_part part_hairpin, part_balancer, part_peering, part_pending;
-extern const struct nft_part part_nat, part_switch, part_fence, part_steering;
+extern const struct nft_part part_nat, part_switch, part_fence, part_steering, part_foreign_nat;
 
 static const struct nft_part *const nft_parts[PARTS] = {
     [PART_FILTER] = &part_filter,
@@ -32,6 +32,7 @@ static const struct nft_part *const nft_parts[PARTS] = {
     [PART_SWITCH] = &part_switch,
     [PART_FENCE] = &part_fence,
     [PART_STEERING] = &part_steering,
+    [PART_FOREIGN_NAT] = &part_foreign_nat,
 };
 
 const struct nft_part *nft_part(enum nft_part_id id)

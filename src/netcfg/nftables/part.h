@@ -34,6 +34,7 @@ enum nft_part_id {
     PART_SWITCH,
     PART_FENCE,
     PART_STEERING,
+    PART_FOREIGN_NAT,
     PARTS
 };
 

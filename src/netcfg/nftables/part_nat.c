@@ -9,6 +9,7 @@
 
 /* clang-format off */
 #define SETS_OF(i, IP, v) \
+    [NAT_PUBLIC + (i)] = {TABLE_INET, "nat_public" v, "outside address", .key = {NFT_IFNAME, IP}}, \
     [NAT_NODES + (i)] = {TABLE_INET, "nat_nodes" v, "address of another node", .key = {IP}}, \
     [NAT_PORTS + (i)] = {TABLE_INET, "nat_ports" v, "port forward", \
         .key = {NFT_PROTO, NFT_PORT}, .data = {IP, NFT_PORT}}, \
@@ -29,6 +30,8 @@ static const struct nft_set sets[NAT_SETS] = {
 #define BOTH(RULE, set) RULE("ip", "4", set), RULE("ip6", "6", set)
 #define DNAT(ip, v, set) {"meta nfproto ipv" v " meta l4proto { tcp, udp } dnat " ip " to " NFT_PORT_RANGE " map @nat_" set v, "a forward"}
 #define TO_NODE(ip, v, set) {"ct direction original " ip " daddr @nat_" set v " iifname @nat_closed counter drop", "a node trusts the host's address"}
+#define PUBLISHED(ip, v, set) \
+    {"ct status dnat iifname . ct original " ip " daddr @nat_" set v " goto nat_leaving", "to a port that another program publishes"}
 #define KNOWN "ct state established,related "
 
 /* Linux sets up NAT only where it first tracks a connection. With br_netfilter that would be a bridge
@@ -53,7 +56,9 @@ static const struct nft_chain chains[] = {
             "the client has sent its request to the gateway"},
         {"iifname . oifname @nat_neighbours accept", "to another guest"},
         {KNOWN "ct direction reply accept", "a reply"},
-        {"ct status dnat goto nat_leaving", "to a forwarded port"},
+        {"ct status dnat oifname @nat_switches goto nat_leaving", "to a forward of a switch"},
+        {"ct status dnat oifname @exit_host_ends goto nat_leaving", "to a forward of a router", USE_EXIT},
+        BOTH(PUBLISHED, "public"),
         {"counter drop", "to another network of the host"})},
     {TABLE_INET, "nat_to_guest", NULL, NFT_RULES(
         {KNOWN "accept", "an open connection"},

@@ -81,6 +81,7 @@ struct host_tracking { /* what the host's firewall expects of connection trackin
     bool frames;  /* it filters bridged frames by their connection */
     bool zones;   /* it assigns zones */
     bool bridged; /* br_netfilter shows it bridged packets */
+    bool translates;       /* it has NAT chains */
     bool admits_untracked; /* it may accept untracked broadcasts that it drops when they are new */
 };
 

@@ -15,6 +15,7 @@
 #include "intent/kinds/static_entries.h"
 #include "netcfg/host/advertised.h"
 #include "netcfg/host/mesh_links.h"
+#include "netcfg/kinds/conntrack_zones.h"
 #include "netcfg/kinds/guest_limits.h"
 #include "netcfg/kinds/port_drop_log.h"
 #include "netcfg/kinds/port_firewall.h"
@@ -279,6 +280,7 @@ void render_filter(struct renderer *r)
     render_firewalls(r);
     render_guest_limits(r);
     keep_foreign_elements(r);
+    render_foreign_nat(r);
     map_done(&host_links);
     map_done(&confined);
     map_done(&meshes);

@@ -118,7 +118,8 @@ void render_inputs(const struct render_host *host, const struct netstate *desire
         buf_add(ret, &s->forwardings.n, sizeof(s->forwardings.n));
     for (size_t i = 0; i < s->addrs.n; i++) {
         const struct netif *l = netstate_link(s, s->addrs.v[i].link);
-        if ((l != NULL && !l->ours) || render_address_is_given(host->features, &s->addrs.v[i]))
+        if ((l != NULL && (!l->ours || (has_nat && !netstate_faces_guests(s, l->name)))) ||
+            render_address_is_given(host->features, &s->addrs.v[i]))
             add_address(ret, &s->addrs.v[i]);
     }
     for (size_t i = 0; i < s->routes.n; i++)
