@@ -194,6 +194,12 @@ scenario_firewalld() {
 scenario_ufw() {
     ufw_start
     closed_by_default "ufw " ufw_reload "DHCP, DNS, NAT, forwards"
+    serve far 81
+    on n1 sh -c 'ufw route prepend deny to 203.0.113.254 port 80,81 proto tcp' >/dev/null
+    on n1 sh -c "$(node 1 why a 203.0.113.254 80 -o json | gojq -r '.steps[.broken].reason.fix')" >/dev/null
+    check "ufw: the fix of a trace overtakes a deny rule" "$(ask a 203.0.113.254 80)" "far 203.0.113.1"
+    check_none "ufw: only for that service" answering a 203.0.113.254,81
+    on n1 sh -c 'ufw route delete deny to 203.0.113.254 port 80,81 proto tcp' >/dev/null
     ufw_stop
 }
 

@@ -143,6 +143,7 @@ const char *trace_host_flow(struct way *w, struct guest_flow *f, struct err *ret
     struct map crossed = MAP_INIT;
     struct objections l = {0};
     site.crossed = &crossed;
+    f->is_traced = true;
     for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
         if (ends[i]->place == FLOW_HERE)
             locate_guest(w, ends[i]);

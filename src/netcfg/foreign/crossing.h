@@ -35,6 +35,7 @@ struct crossing {
     struct mac sender;          /* of the frame on the guest's side; zero: not known */
     bool is_tunnel;             /* to a port that trusts its senders */
     bool is_authenticated;      /* to a port of kar that any sender may reach */
+    bool is_traced;             /* as in struct guest_flow */
     bool is_served;             /* by kard-guest */
     bool is_in_firewall_bridge; /* of Proxmox VE */
 

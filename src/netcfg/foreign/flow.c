@@ -375,6 +375,7 @@ static struct crossing first_packet(const struct flow_site *s, const struct gues
         .src = f->client.address,
         .dst = f->server.address,
         .has_reverse_path = TRUTH_YES,
+        .is_traced = f->is_traced,
         .is_served = f->server.place == FLOW_GATEWAY &&
                      (f->server.address.port == DNS_PORT || f->server.address.port == DHCP_PORT)};
     struct router_ids ids;

@@ -95,6 +95,11 @@ bool opening_of(const struct objection *o, struct opening *ret)
     }
     if (c->is_in_firewall_bridge)
         return take_firewall_bridge(c, ret);
+    /* The new rule overtakes the operator's own, which may deny other connections on purpose. */
+    if (c->is_traced && c->state == TRACKED_NEW && o->rule != 0 &&
+        o->hook->number == NF_INET_FORWARD && c->dst.port != 0 &&
+        take_address(&c->dst.ip, ret->dst))
+        take_service(c, ret);
     if (c->type == CROSS_BRIDGED && o->hook->number == NF_INET_FORWARD)
         return take_name(o->in, ret->in) && take_name(o->out, ret->out);
     if (c->in.is_gateway && is_local(c))

@@ -342,8 +342,8 @@ static void open_ufw(struct script *s, const struct objection *o, const struct o
             x->dst[0] ? x->dst : "any", x->port ? TEXT(" port %u", x->port) : "", PROTOCOL_OF(x));
     else
         err_text_format(&rule, "allow%s%s%s", OPTION(" in on ", x->in), OPTION(" out on ", x->out),
-            x->port ? TEXT(" %s any port %u proto %s", x->is_source_port ? "from" : "to", x->port,
-                          PROTOCOL_OF(x))
+            x->port ? TEXT(" %s %s port %u proto %s", x->is_source_port ? "from" : "to",
+                          x->dst[0] ? x->dst : "any", x->port, PROTOCOL_OF(x))
                     : "");
     /* To overtake the operator's rules. ufw skips a rule that it has at any position. */
     if (strstr(o->chain->name, "-user-") != NULL) {
@@ -369,8 +369,9 @@ static void change_zone_of(struct script *s, const char *link, const char *optio
  * for the host. The services of a shared zone would be open to the outside, too. */
 static void open_guest_zone(struct script *s, const struct objection *o, const struct opening *x)
 {
-    bool is_included = x->protocol == 0 || x->protocol == IPPROTO_ICMP ||
-                       x->protocol == IPPROTO_ICMPV6 || x->port == DNS_PORT ||
+    bool is_included = o->hook->number == NF_INET_FORWARD || x->protocol == 0 ||
+                       x->protocol == IPPROTO_ICMP || x->protocol == IPPROTO_ICMPV6 ||
+                       x->port == DNS_PORT ||
                        (x->port == DHCP_SERVER_PORT && x->protocol == IPPROTO_UDP);
     if (is_included || strstr(o->chain->name, "IN_" GUEST_ZONE "_") == NULL) {
         s->creates_zone = true;

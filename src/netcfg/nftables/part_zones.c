@@ -41,7 +41,7 @@ static const struct nft_chain chains[] = {
      * multicast that no other port gets. Hosts drop it as invalid, but may accept too much as untracked. */
     {TABLE_INET, "zone_lost", NULL, NFT_RULES(
         {"meta nfproto ipv4 udp dport 67 notrack", "a bridge's only guest needs its lease"},
-        {"meta nfproto @zones_untracked_broadcasts fib daddr type != local notrack", "the host's firewall judges it like a new one",
+        {"meta nfproto @zones_untracked_broadcasts fib daddr type != local notrack", "the host's firewall treats it like a new one",
             USE_UNTRACKED_BROADCASTS})},
     /* A guest that migrates back finds entries whose TCP windows are out of date, and hosts often
      * drop invalid packets. */
