@@ -51,6 +51,9 @@ switch_says "a name server in a closed network is reported" "172.17.0.2 is behin
 must 1 switch set guests --nat-interfaces docker0 --forward tcp=8081,to=10.20.0.2:80 --yes
 until_is "until that is opened" active switch_state 1 guests
 
+must 1 switch create private --subnet 10.21.0.0/24 --dhcp-dns 172.17.0.2
+check "without NAT, its guests may have another way" "$(switch_state 1 private)" active
+
 ip -n n1 -batch - <<<$'route add 203.0.113.254 dev eth1 table 51820\nrule add lookup 51820'
 check_none "a VPN takes the replies of a forward" answering far 203.0.113.1,8081
 traces 1 "not certain*the route back to it uses eth1" 203.0.113.254 203.0.113.1 8081

@@ -51,14 +51,14 @@ static bool is_closed_to(struct agent *a, const struct object *o, const struct i
     return is_closed;
 }
 
-/* The host's interface to this address, if the switch's guests may not connect through it; or "".
- */
+/* The host's interface to this address, if the switch's NAT does not lead through it; or "". Where
+ * the host is not their router, guests may have another way. */
 static const char *closed_way_to(
     struct agent *a, const struct object *o, const struct ip *ip, struct probe_route *ret)
 {
     const struct probe_wire *kernel = a->opt.gateway_probe;
-    return switch_has_subnet(o) && kernel && kernel->route(kernel->ctx, NULL, ip, ret) &&
-                   !ifname_is_of(ret->link, o->name) &&
+    return switch_has_nat(o) && !value_get(o->spec, "dhcp_gateway") && kernel &&
+                   kernel->route(kernel->ctx, NULL, ip, ret) && !ifname_is_of(ret->link, o->name) &&
                    !netstate_nat_has_exit(converge_desired(a), IFNAME_OF(o->name), ret->link)
                ? ret->link
                : "";
@@ -85,7 +85,7 @@ static bool check_announced(struct agent *a, const struct object *o, const struc
             ? why("%s is an address of a node. Guests reach their host only at the gateway, and "
                   "other nodes only with reach_nodes",
                   server)
-            : why("%s is behind %s. Guests connect only with nat, through an interface that has a "
+            : why("%s is behind %s. Guests connect only through an interface that has a "
                   "default route or is in nat_interfaces",
                   server, closed_way_to(a, o, l->v, &route)),
         offer(fix("set the switch's dhcp_dns to another server, or unset it"), action_show(o)));
