@@ -86,13 +86,15 @@ docker_reboots() { # variant of iptables
 # --- kar's fixes ---
 
 # The fixes of doctor for the findings that match a pattern.
-fixes() { # pattern
-    { node 1 doctor -o json || true; } |
-        gojq -r --arg p "$1" '.checks[] | select(.result != "ok" and (.what | test($p))).fix'
-}
+fixes_in() { gojq -r --arg p "$1" '.checks[] | select(.result != "ok" and (.what | test($p))).fix'; } # pattern
+fixes() { { node 1 doctor -o json || true; } | fixes_in "$1"; }                                       # pattern
 # While firewalld reloads, a temporary table drops everything.
-read_fix() { fix=$(fixes "$1") && fix=${fix%%$'\n'*} && [[ $fix != *firewalld_policy_drop* ]]; } # pattern
-offers() { wait_until read_fix "$1" && [ -n "$fix" ]; }                                          # pattern
+read_fix() { # pattern
+    local report
+    report=$(node 1 doctor -o json) || true
+    fix=$(fixes_in "$1" <<<"$report") && fix=${fix%%$'\n'*} && [[ $report != *firewalld_policy_drop* ]]
+}
+offers() { wait_until read_fix "$1" && [ -n "$fix" ]; } # pattern
 
 # One round must be enough.
 run_fixes() { # pattern, the program that they must use
