@@ -85,14 +85,17 @@ docker_reboots() { # variant of iptables
 
 # --- kar's fixes ---
 
-# The fixes of doctor for the findings that match a pattern.
-fixes_in() { gojq -r --arg p "$1" '.checks[] | select(.result != "ok" and (.what | test($p))).fix'; } # pattern
-fixes() { { node 1 doctor -o json || true; } | fixes_in "$1"; }                                       # pattern
+doctor_report() { node 1 doctor -o json || [ $? = 1 ]; } # 1: a check has failed
+
+# The fixes of doctor for the findings that match a pattern. Both fail without a report.
+fixes_in() { gojq -nr --arg p "$1" 'input | .checks[] | select(.result != "ok" and (.what | test($p))).fix'; } # pattern
+fixes() { doctor_report | fixes_in "$1"; }                                                                  # pattern
+
 # While firewalld reloads, a temporary table drops everything.
 read_fix() { # pattern
     local report
-    report=$(node 1 doctor -o json) || true
-    fix=$(fixes_in "$1" <<<"$report") && fix=${fix%%$'\n'*} && [[ $report != *firewalld_policy_drop* ]]
+    report=$(doctor_report) && fix=$(fixes_in "$1" <<<"$report") && fix=${fix%%$'\n'*} &&
+        [[ $report != *firewalld_policy_drop* ]]
 }
 offers() { wait_until read_fix "$1" && [ -n "$fix" ]; } # pattern
 
