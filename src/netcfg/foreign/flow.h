@@ -29,7 +29,7 @@ struct guest_flow {
     bool hides_client; /* its address only selects the route, and stands for any */
     bool hides_server; /* the same */
     bool is_untracked; /* its first packet */
-    bool is_traced;    /* it stands only for itself, not for a network's other connections */
+    bool is_traced;    /* one connection of a trace, not a sample of a network's traffic */
 };
 
 struct flow_site {
