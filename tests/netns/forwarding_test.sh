@@ -103,11 +103,25 @@ set_on 'echo 0 >ipv4/conf/vmbr0/forwarding; echo 0 >ipv6/conf/all/forwarding'
 guest_gets_out "after a reset"
 check_has "which is drift" "$(node 1 drift)" "turn off IPv4 forwarding for guests on vmbr0"
 check "the host routes nothing after the repair" "$(routed)" "$BRIDGED"
+node_kill 1
+ip -n n1 -batch - <<<$'link set eth0 down\nlink set eth0 name renamed up\naddress replace fd00:a::1/64 dev renamed nodad'
+until_is "nor on an interface that is renamed while kard is stopped" "$BRIDGED" routed
+ip -n n1 -batch - <<<$'link set renamed down\nlink set renamed name eth0 up\naddress replace fd00:a::1/64 dev eth0 nodad'
+nft=$(command -v nft)
+cp "$nft" "$LAB_DIR/nft" && on n1 nft flush ruleset || exit 1
+printf '#!/bin/sh\ncase "$*" in "--file -") exit 1 ;; esac\nexec %s "$@"\n' "$LAB_DIR/nft" >"$LAB_DIR/refusing"
+chmod +x "$LAB_DIR/refusing" && mount --bind "$LAB_DIR/refusing" "$nft" || exit 1
+node_start 1
+until_is "nor while lost rules cannot be loaded again" "$BRIDGED" routed
+node_kill 1
+umount "$nft" && : >"$LAB_DIR/n1.log"
+node_start 1
+until_is "with the rules, the guest gets out again" yes pings vm 203.0.113.254
 set_on 'echo 1 >ipv4/conf/eth0/forwarding'
 until_is "an interface that another program turns on routes" "store-db/4 $BRIDGED" routed
 set_on 'echo 1 >ipv4/conf/private/forwarding'
 for class in 1:8010 4000:1; do
-    on n1 nft "table ip classes { chain c { type filter hook forward priority mangle; meta priority set $class; }; }"
+    on n1 nft "table ip classes { chain c { type filter hook forward priority mangle; meta priority set \"$class\"; }; }" || exit 1
     check "its packets may have the tc class $class" "$(/usr/bin/python3 -BS "$lab_source/tests/netns/one_way.py" db,store,192.0.2.50)" db-store/4
     on n1 nft delete table ip classes
 done

@@ -1,12 +1,14 @@
 /* part_fence.c: where kar has borrowed forwarding, the host routes nothing but guests' packets. */
 #include "netcfg/nftables/part_fence.h"
 
+#include "netcfg/nftables/host_links.h"
+
 /* clang-format off */
 #define PURPOSE "forwarding only for guests"
-#define UNFENCED "meta nfproto . iifname != @fence_links meta nfproto != @fence_families "
+#define UNFENCED "meta nfproto . iif | " NFT_TEXT(HOST_LINK_BIT) " != @fence_links meta nfproto != @fence_families "
 
 static const struct nft_set sets[] = {
-    [FENCE_LINKS] = {TABLE_INET, "fence_links", PURPOSE, .key = {NFT_NFPROTO, NFT_IFNAME}},
+    [FENCE_LINKS] = {TABLE_INET, "fence_links", PURPOSE, .key = {NFT_NFPROTO, NFT_MARK}, .type = "type nf_proto . iface_index"},
     [FENCE_FAMILIES] = {TABLE_INET, "fence_families", PURPOSE, .key = {NFT_NFPROTO}},
     [FENCE_OLD] = {TABLE_INET, "fence_old", PURPOSE, .key = {NFT_NFPROTO, NFT_IFNAME}},
     [FENCE_OLD_BRIDGES] = {TABLE_INET, "fence_old_bridges", PURPOSE, .key = {NFT_IFNAME, NFT_IFNAME}},

@@ -5,7 +5,9 @@
 #include "netcfg/nftables/part.h"
 
 enum fence_set {
-    FENCE_LINKS,    /* IP family . interface of the host */
+    /* IP family . index of an interface of the host, with HOST_LINK_BIT. Like the borrowed setting,
+     * the index stays when the interface is renamed. */
+    FENCE_LINKS,
     FENCE_FAMILIES, /* IP family that is fenced on all interfaces */
     /* With OLD_FORWARDING_KEPT, the host routes everything but packets between these: */
     FENCE_OLD,         /* IP family . interface */

@@ -10,6 +10,7 @@
 #include "netcfg/kinds/kind.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/switch_guests.h"
+#include "netcfg/nftables/host_links.h"
 #include "netcfg/nftables/part_fence.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/link_title.h"
@@ -175,9 +176,10 @@ static void render_family(struct renderer *r, const struct demand *d, struct map
         enum link_share share = share_of(d, l);
         if (share == SHARE_BORROWED || share == SHARE_RESTORED)
             add_setting(r, &d->need.owner, d->family, l->name, share == SHARE_BORROWED);
-        if (share == SHARE_BORROWED || share == SHARE_FENCED)
-            add_element(
-                r, share == SHARE_FENCED ? FENCE_OLD : FENCE_LINKS, family, datum_name(l->name));
+        if (share == SHARE_BORROWED)
+            add_element(r, FENCE_LINKS, family, datum_number(l->index | HOST_LINK_BIT));
+        if (share == SHARE_FENCED)
+            add_element(r, FENCE_OLD, family, datum_name(l->name));
         if (share == SHARE_FENCED && l->kind == LINK_BRIDGE &&
             !map_set_str(bridges, l->name, bridges))
             add_element(r, FENCE_OLD_BRIDGES, datum_name(l->name), datum_name(l->name));

@@ -35,7 +35,8 @@ static bool old_forwarding_ends(const struct planner *p, uint8_t family)
            old_forwarding_of(p->have, p->loans, family) == OLD_FORWARDING_ENDS;
 }
 
-/* The old setting ends among the additions, so that the interfaces are off only for an instant. */
+/* The old setting ends among the additions, so that the interfaces are off only for an instant. So
+ * does one that has lost its fence, which then stays off if the tables cannot be loaded again. */
 static void forwarding_plan_add(struct planner *p, const void *want_row, const void *have_row)
 {
     const struct netforwarding *want = want_row, *have = have_row;
@@ -45,8 +46,13 @@ static void forwarding_plan_add(struct planner *p, const void *want_row, const v
         plan_add(p->out, KOP_FORWARDING_DELETE, &nobody,
             "IPv%u forwarding is not needed for the whole host", have->family)
             ->forwarding = *have;
+    const bool is_unfenced = want != NULL && want->borrowed && have != NULL && have->borrowed &&
+                             !netstate_has_ruleset(p->have);
+    if (is_unfenced)
+        plan_add(p->out, KOP_FORWARDING_DELETE, &nobody, "its nftables rules are missing")
+            ->forwarding = *have;
     if (want != NULL && want->role <= FORWARDING_LINK &&
-        (have == NULL || ends || (have->borrowed && !want->borrowed)))
+        (have == NULL || ends || is_unfenced || (have->borrowed && !want->borrowed)))
         plan_add(p->out, KOP_FORWARDING_ADD, &want->owner, "IPv%u forwarding is off", want->family)
             ->forwarding = *want;
 }
