@@ -50,6 +50,9 @@ Operators use *karctl*(1). If kard is not running, root can give a request on th
 	Report how many sessions FRR's *bgpd*(8) has established, and the prefixes that it advertises. It
 	sends only show commands to _/run/frr/bgpd.vty_.
 
+*frr-forwarding*
+	Report whether FRR's *zebra*(8) runs, and its configuration file turns IPv6 forwarding on.
+
 *dhcpcd-duid*
 	Report the DUID of *dhcpcd*(8), with which kar continues its lease on a switch or bond.
 

@@ -42,6 +42,7 @@
     X(attachments, struct attachments) \
     X(foreign_qdiscs, struct foreign_qdiscs) \
     X(forwarding_reload, struct forwarding_reload) \
+    X(forwarding_frr, struct forwarding_frr) \
     X(first_guest, struct first_guest) \
     X(repair_log, struct repair_log) \
     X(nic_watch, struct map) \

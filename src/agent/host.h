@@ -111,6 +111,8 @@ struct host {
     void (*dhcp_files)(void *ctx, const char *link, uint32_t index, struct host_files *ret);
     /* Whether the network manager is known to be applying its configuration. May be NULL. */
     bool (*manager_is_running)(void *ctx);
+    /* Changes when FRR starts or its configuration is saved; 0: it has not run. May be NULL. */
+    uint64_t (*frr_stamp)(void *ctx);
     /* Over the last interval of some seconds; false: not known yet. May be NULL. */
     bool (*interrupt_load)(void *ctx, struct interrupt_load *ret);
     /* The entries of the conntrack table, and its size; false: it has none. May be NULL. */

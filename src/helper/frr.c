@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -79,5 +80,19 @@ int verb_bgp(const struct request *q, struct value *result, struct err *e)
     if (read_state(fd, result, &failure) < 0)
         value_set_text(result, "unreadable", failure.what);
     close(fd);
+    return 0;
+}
+
+/* zebra shows the kernel's setting as its own, so only its file tells what it wants. */
+int verb_frr_forwarding(const struct request *q, struct value *result, struct err *e)
+{
+    const int zebra = system_connect("/run/frr/zebra.vty");
+    char *text = system_text(
+        system_exists("/etc/frr/frr.conf") ? "/etc/frr/frr.conf" : "/etc/frr/zebra.conf");
+    (void)q, (void)e;
+    value_set_bool(result, "ipv6", zebra >= 0 && text != NULL && frr_parse_forwards_ipv6(text));
+    free(text);
+    if (zebra >= 0)
+        close(zebra);
     return 0;
 }

@@ -67,3 +67,18 @@ int frr_parse_advertised(const char *json, size_t n, struct map *prefixes, struc
     value_free(v);
     return r;
 }
+
+bool frr_parse_forwards_ipv6(const char *text)
+{
+    bool is_on = false;
+    for (; *text != '\0'; text += text_line_bytes(text)) {
+        struct strings words = {0};
+        strings_split(&words, text);
+        const size_t first = words.n > 0 && strcmp(words.v[0], "no") == 0;
+        if (words.n == first + 2 && strcmp(words.v[first], "ipv6") == 0 &&
+            strcmp(words.v[first + 1], "forwarding") == 0)
+            is_on = first == 0;
+        strings_done(&words);
+    }
+    return is_on;
+}

@@ -19,5 +19,6 @@ const struct verb helper_verbs[] = {
     {"tune", KEY(LINK) | KEY(RPS) | KEY(XPS) | KEY(IRQ) | KEY(VFS), verb_tune, false},
     {"guests", KEY(PID), verb_guests, true},
     {"bgp", 0, verb_bgp, true},
+    {"frr-forwarding", 0, verb_frr_forwarding, false},
     {NULL, 0, NULL, false},
 };

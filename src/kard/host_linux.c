@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/timex.h>
 #include <unistd.h>
@@ -359,6 +360,22 @@ static bool manager_is_running(void *ctx)
     return host_files_ifupdown2_is_running();
 }
 
+static uint64_t changed_ns(const char *root, const char *folder)
+{
+    struct stat st;
+    char *path = mem_printf("%s%s", root, folder);
+    const bool exists = stat(path, &st) == 0;
+    free(path);
+    return exists ? (uint64_t)st.st_mtim.tv_sec * 1000000000 + (uint64_t)st.st_mtim.tv_nsec : 0;
+}
+
+static uint64_t frr_stamp(void *ctx)
+{
+    const char *root = ((const struct linux_host *)ctx)->guests.root;
+    const uint64_t started = changed_ns(root, "/run/frr");
+    return started != 0 ? started + changed_ns(root, "/etc/frr") : 0;
+}
+
 static void dhcp_files(void *ctx, const char *link, uint32_t index, struct host_files *ret)
 {
     (void)ctx;
@@ -400,6 +417,7 @@ struct host *host_linux_new(const char *store_dir, const char *root)
         .files = files,
         .dhcp_files = dhcp_files,
         .manager_is_running = manager_is_running,
+        .frr_stamp = frr_stamp,
         .interrupt_load = interrupt_load,
         .conntrack = conntrack,
         .doctor = doctor,

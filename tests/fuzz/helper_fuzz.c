@@ -112,6 +112,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *p, size_t n)
     char *text = mem_strndup((const char *)p, n);
     check_request(p, n);
     check_frr(p, n);
+    (void)frr_parse_forwards_ipv6(text);
     check_guest(p, n);
     check_interfaces(text);
     check_network_file(text);

@@ -2,7 +2,10 @@
  *
  * A gateway may just filter pings, so after a lost ping ARP or neighbour discovery decides. On a
  * link without them, only a gateway that answered before is reported. If the route covers any of
- * the cluster's external probe targets, those decide instead. */
+ * the cluster's external probe targets, those decide instead.
+ *
+ * The routers of the host's own routes are checked only for render/router_failover.h. They have no
+ * object, and so no fault. */
 #include "agent/health/gateway.h"
 
 #include <errno.h>
@@ -20,6 +23,8 @@
 #include "base/mem.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_announce.h"
+#include "netcfg/host/hostrows.h"
+#include "netcfg/render/router_failover.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/link_title.h"
 #include "schema/action.h"
@@ -53,6 +58,8 @@ struct gateway {
     unsigned solicits;         /* sent so far in this check */
     time_ms solicit_at;        /* of the next one, or of the verdict */
     const char *neighbor;      /* the last verdict: "answers" or "silent"; NULL: not asked */
+    bool may_fail_over;        /* kar leaves this default router while it `is_gone` */
+    bool is_gone;              /* it answers neither pings nor ARP or neighbour discovery */
     bool shares;               /* an ECMP next hop: the route survives its failure */
     struct prefix dst, subnet; /* of its route; of our source address */
     struct echo_answer last;
@@ -119,7 +126,7 @@ static void gateway_add(
     struct agent *a, const struct netroute *r, const struct nethop *h, struct gateways *was)
 {
     struct gateways *l = a->gateways;
-    const struct netstate *actual = converge_last_actual(a);
+    const struct netstate *actual = converge_last_actual(a), *desired = converge_desired(a);
     struct gateway g = {
         .agent = a, .object = r->owner, .ask = {.to = h->via}, .shares = r->more_n > 0};
     /* A guest answers the gateway of its own node, and its stop is no fault of the overlay. */
@@ -128,8 +135,11 @@ static void gateway_add(
     memcpy(g.ask.link, h->link, sizeof(g.ask.link));
     g.subnet = address_beside(actual, h);
     g.ask.from = g.subnet.ip;
-    if (ID_IS_ZERO(&r->owner) || h->via.family == 0 || is_virtual(a, h) || g.ask.from.family == 0 ||
-        converge_state(a, &r->owner, NULL, NULL) != OBJ_ACTIVE)
+    g.may_fail_over = route_may_fail_over(desired, r);
+    const bool is_checked = ID_IS_ZERO(&r->owner)
+                                ? g.may_fail_over
+                                : converge_state(a, &r->owner, NULL, NULL) == OBJ_ACTIVE;
+    if (!is_checked || h->via.family == 0 || is_virtual(a, h) || g.ask.from.family == 0)
         return;
     struct gateway *x = gateway_known(was, &g);
     if (!x) {
@@ -137,10 +147,25 @@ static void gateway_add(
         x->at = agent_now(a) + (time_ms)(l->n % 16) * GATEWAY_EACH_MS / 16;
         x->is_unchecked = health_is_forgotten(a, &r->owner);
     }
+    x->may_fail_over = g.may_fail_over;
     x->shares = g.shares;
     x->subnet = g.subnet;
     x->dst = r->table == TABLE_MAIN ? r->dst : (struct prefix){0}; /* pings use only this table */
     VEC_PUSH(l, x);
+}
+
+/* With a single router there is nothing to fail over to. */
+static void add_routers_of_host(struct agent *a, struct gateways *was)
+{
+    const struct netstate *actual = converge_last_actual(a), *desired = converge_desired(a);
+    size_t n = 0;
+    for (const struct netroute *r = actual->routes.v; r < VEC_END(&actual->routes); r++)
+        n += route_may_fail_over(desired, r);
+    for (const struct netroute *r = actual->routes.v; n > 1 && r < VEC_END(&actual->routes); r++) {
+        const struct nethop h = netroute_hop(r, 0);
+        if (netroute_is_hosts(r))
+            gateway_add(a, r, &h, was);
+    }
 }
 
 static void on_change(struct agent *a, const struct delta *d)
@@ -163,6 +188,8 @@ static void on_change(struct agent *a, const struct delta *d)
             gateway_add(a, r, &h, &was);
         }
     }
+    if (a->opt.echo)
+        add_routers_of_host(a, &was);
     for (size_t i = 0; i < was.n; i++)
         if (was.v[i])
             gateway_free(was.v[i]);
@@ -181,6 +208,13 @@ static void set_silent(struct gateway *g, bool silent)
     if (g->is_unchecked)
         status_publish(g->agent);
     g->is_unchecked = false;
+}
+
+static void set_gone(struct gateway *g, bool is_gone)
+{
+    if (g->may_fail_over && is_gone != g->is_gone)
+        converge_invalidate(g->agent, FULL_HOST);
+    g->is_gone = is_gone;
 }
 
 static void target_answered(void *ctx, const struct echo_answer *answer)
@@ -236,6 +270,7 @@ static void resolved(struct gateway *g, bool answers)
 {
     g->resolving = false;
     g->neighbor = answers ? "answers" : "silent";
+    set_gone(g, !answers);
     if (g->targets_n == 0)
         set_silent(g, !answers);
 }
@@ -294,6 +329,8 @@ static void ping_answered(void *ctx, const struct echo_answer *answer)
     } else {
         targets_forget(g);
     }
+    if (answer->heard)
+        set_gone(g, false);
     if (!g->resolving)
         g->neighbor = NULL;
     if (g->targets_n == 0 && !g->resolving)
@@ -358,7 +395,7 @@ static void gateways_judge(struct agent *a)
     struct err e;
     for (size_t i = 0; i < a->gateways->n; i++) {
         const struct gateway *g = a->gateways->v[i];
-        if (!g->silent)
+        if (!g->silent || ID_IS_ZERO(&g->object))
             continue;
         err_set(&e, ERR_UNREACHABLE,
             what("gateway %s does not answer through %s", ip_format(&g->ask.to, via), g->ask.link),
@@ -416,6 +453,22 @@ bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *
     return false;
 }
 
+static bool router_is_gone(void *ctx, const char *link, const struct ip *via)
+{
+    const struct gateways *l = ctx;
+    for (size_t i = 0; i < l->n; i++)
+        if (l->v[i]->is_gone && ip_cmp(&l->v[i]->ask.to, via) == 0 &&
+            strcmp(l->v[i]->ask.link, link) == 0)
+            return true;
+    return false;
+}
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->router_is_gone = router_is_gone;
+    host->router_ctx = a->gateways;
+}
+
 static void gateways_done(struct agent *a)
 {
     struct gateways *l = a->gateways;
@@ -470,6 +523,7 @@ const struct component gateways_component = {
     .deadline = gateways_deadline,
     .inputs = INPUT_TARGETS,
     .changed = on_change,
+    .render_inputs = add_render_inputs,
     .reports = reports,
     .faults = gateways_judge,
     .fault_rank = RANK_PATH,

@@ -184,10 +184,11 @@ static void render_family(struct renderer *r, const struct demand *d, struct map
             !map_set_str(bridges, l->name, bridges))
             add_element(r, FENCE_OLD_BRIDGES, datum_name(l->name), datum_name(l->name));
     }
-    if (borrows_whole_host(d)) {
-        add_setting(r, &d->need.owner, d->family, "", true);
+    if (!borrows_whole_host(d))
+        return;
+    add_setting(r, &d->need.owner, d->family, "", !r->host->restores_ipv6_forwarding);
+    if (!r->host->restores_ipv6_forwarding)
         add_element(r, FENCE_FAMILIES, family, (struct datum){0});
-    }
 }
 
 void render_host_forwarding(struct renderer *r)
@@ -219,6 +220,7 @@ void host_forwarding_inputs(
             if (share == SHARE_NONE)
                 continue;
             buf_add(ret, l->name, strlen(l->name) + 1);
+            buf_add(ret, &l->index, sizeof(l->index));
             buf_add(ret, &share, sizeof(share));
         }
         map_done(&d.outside);

@@ -20,6 +20,7 @@
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/kinds/switch_guests.h"
 #include "netcfg/render/host_forwarding.h"
+#include "netcfg/render/router_failover.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/shared/shared.h"
 
@@ -169,6 +170,7 @@ void render_on(const struct intent *in, const struct ledger *l, const struct ver
     render_hostrows(&r);
     render_replaced_rows(&r);
     render_leases(&r);
+    render_router_failover(&r);
     render_mtus(&r);
     render_bridges(&r);
     render_adopted(&r);

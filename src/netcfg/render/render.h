@@ -141,6 +141,10 @@ struct render_host {
     void *qdiscs_ctx;
     struct host_tracking tracking;
     const struct map *restored_forwarding; /* names of links whose manager wants it on; or NULL */
+    bool restores_ipv6_forwarding;         /* the same for the whole host */
+    /* Whether a router has stopped answering neighbour discovery; NULL: none has. */
+    bool (*router_is_gone)(void *ctx, const char *link, const struct ip *via);
+    void *router_ctx;
     bool awaits_first_guest; /* since a boot, so the host's forwarding is not needed yet */
 };
 

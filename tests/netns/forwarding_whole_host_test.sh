@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# Before Linux 6.17, IPv6 guests need the forwarding of the whole host. The host must still fail over between its
+# default routers, and FRR must still get the forwarding that it asks for.
+#
+#     first, second (routers) ── eth2 ── n1 ─┬─ guests ── vm
+#                                            └─ private ── db
+#
+# test: netns 40s 15%
+# test.vm: kernel 120s 100%
+# packages: frr
+. "$(dirname "$0")/frr.sh"
+. "$(dirname "$0")/lease_lib.sh"
+
+ANYCAST=2001:db8:ffff::1
+router_start() { # name, host number, preference of its advertisements
+    machine_make "$1" eth2 "203.0.113.$2/24"
+    ip -n "$1" -batch - <<<"address add 2001:db8::$2/64 dev eth0 nodad
+        address add $ANYCAST/128 dev lo
+        link set lo up" || exit 1
+    on "$1" sh -c 'echo 1 >/proc/sys/net/ipv6/conf/eth0/forwarding'
+    serve "$1" 80
+    nsenter --net="/run/netns/$1" dnsmasq --no-daemon --conf-file=/dev/null --port=0 --enable-ra --ra-param="eth0,$3,4,1800" \
+        --dhcp-range=2001:db8::,ra-only --dhcp-leasefile=/dev/null 2>/dev/null &
+}
+routers() { ip -n n1 -6 route show default proto ra | wc -l; }
+router_of() { ask "$1" $ANYCAST 80 | cut -d ' ' -f 1; } # namespace
+routed() { /usr/bin/python3 -BS "$lab_source/tests/netns/one_way.py" far,db,fd00:77::5; }
+frr_configured() { # text
+    mkdir -p "$LAB_DIR/n1/etc/frr" && printf '%s\r\n' "$1" >"$LAB_DIR/n1/etc/frr/new" &&
+        mv "$LAB_DIR/n1/etc/frr/"{new,frr.conf} && frr_load n1 <<<"$1"
+}
+
+tenant_wires 1
+ip -n n1 -batch - <<<'route delete ::/0
+    link add private up type bridge mcast_snooping 0
+    address add fd00:77::1/64 dev private nodad' || exit 1
+plug 1 db private
+ip -n db address add fd00:77::5/64 dev eth0 nodad
+ip -n far route add fd00::/8 via 2001:db8::1
+router_start first 201 high
+router_start second 202 low
+until_is "the host has two default routers" 2 routers
+force=/proc/sys/net/ipv6/conf/default/force_forwarding
+on n1 sh -c "[ ! -e $force ] || mount --bind /dev/null $force" || exit 1 # kard then does without it
+tenant_guest_service 1
+nodes_join
+must 1 switch create guests --subnet 10.20.0.0/24,fd00:20::/64 --nat --dhcp-dns 203.0.113.254
+plug 1 vm guests
+until_is "kar has borrowed the setting" 86 on n1 cat /proc/sys/net/ipv6/conf/all/forwarding
+until_is "a guest uses the preferred router" first router_of vm
+
+# --- the default routers ---
+on first nft 'table inet dead { chain in { type filter hook input priority 0; policy drop; }
+    chain out { type filter hook output priority 0; policy drop; }; }' || exit 1
+until_is "the host leaves a router that stops answering" second router_of n1
+until_is "and so does a guest" second router_of vm
+must 1 switch create other
+check "also after another change" "$(router_of n1)" second
+until_none "which is no fault" quietly node 1 status
+node_kill 1 && node_start 1 && node_ready 1
+until_is "it does so after a restart of kard, too" second router_of n1
+on first nft delete table inet dead
+until_is "the host returns to it" first router_of n1
+check_none "without a route of kar" ip -n n1 -6 route show default proto 86
+
+# --- FRR ---
+frr_start_on_node 1
+frr_configured "hostname n1"
+sleep 3 # kard looks at FRR each second
+check_none "FRR alone does not make the host route" routed
+frr_configured " ipv6  forwarding"
+until_is "its setting does" far-db/6 routed
+must 1 switch delete guests --yes
+check "also without kar's guests" "$(routed)" far-db/6
+check_none "the log" nodes_log_faults
+lab_end
