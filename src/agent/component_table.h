@@ -100,6 +100,7 @@
     X(arp, struct arp_watch) \
     X(duplicates, struct duplicates) \
     X(gateways, struct gateways) \
+    X(lost_broadcasts, struct lost_broadcasts) \
     X(host_ports, struct host_ports) \
     X(routed_subnets, struct routed_subnets) \
     X(host_addresses, struct host_addresses) \

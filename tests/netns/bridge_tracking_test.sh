@@ -29,10 +29,9 @@ all_translated() { # when
     check "$1: all flows are translated" "$(($(packets total) > 0)) $(packets untranslated)" "1 0"
     on far nft reset counters >/dev/null
 }
-broadcast_arrives() {
-    on lone socat -u - UDP4-DATAGRAM:255.255.255.255:7001,broadcast <<<x
-    on n1 nft list chain ip own in | found 'packets 0 '
-}
+broadcast() { on lone socat -u - UDP4-DATAGRAM:255.255.255.255:7001,broadcast <<<x; }
+broadcast_arrives() { broadcast && on n1 nft list chain ip own "${1:-in}" | found 'packets 0 '; } # chain
+status_after_broadcast() { broadcast && node 1 status; }
 untracks_broadcasts() { on n1 nft list chain inet kar zone_lost | grep -c zones_untracked_broadcasts; }
 
 tenant_cluster 1
@@ -72,6 +71,15 @@ until_none "the broadcast of a bridge's only guest is not invalid" broadcast_arr
 on n1 nft 'flush chain ip own in; add rule ip own in iifname lonebr ct state { invalid, new } drop; add rule ip own in udp dport 7001 counter'
 until_is "a firewall that would admit it only as untracked" 0 untracks_broadcasts
 check_has "still drops it" "$(broadcast_arrives)" "packets 0 "
+for start in "" "ct state invalid drop; ct state untracked udp dport != 7001 accept; udp dport != 7001 drop;"; do
+    on n1 nft "flush chain ip own in; table ip own { chain in { iifname != lonebr accept; $start
+        udp dport 7001 ct state != new drop; }; chain later { type filter hook input priority 1; }; }"
+    on n1 nft 'flush chain ip own later; add rule ip own later udp dport 7001 counter'
+    until_none "a rule that needs a new broadcast is reported" lacks "blocks broadcasts or multicasts on lonebr" status_after_broadcast
+    on n1 sh -c "$(node 1 doctor -o json | gojq -r 'first(.checks[] | select(.what | test("broadcasts"))).fix')"
+    until_none "its fix works" broadcast_arrives later
+    until_none "and ends the fault" quietly node 1 status
+done
 on n1 nft 'flush chain ip own in; add rule ip own in ct state new accept; add rule ip own in udp dport 67 drop'
 quietly node 1 switch create guests --subnet 10.20.0.0/24
 until_none "a rule for DHCP that needs a new connection is reported" lacks "blocks switch guests: DHCP" node 1 status

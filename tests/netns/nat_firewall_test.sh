@@ -200,6 +200,17 @@ scenario_ufw() {
     check "ufw: the fix of a trace overtakes a deny rule" "$(ask a 203.0.113.254 80)" "far 203.0.113.1"
     check_none "ufw: only for that service" answering a 203.0.113.254,81
     on n1 sh -c 'ufw route delete deny to 203.0.113.254 port 80,81 proto tcp' >/dev/null
+
+    nsenter --net=/run/netns/far dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts \
+        --address=/example.org/203.0.113.80 2>/dev/null &
+    local server=$! resolv=$LAB_DIR/n1/etc/resolv.conf
+    mkdir -p "${resolv%/*}" && echo "nameserver 203.0.113.254" >"$resolv"
+    on n1 sh -c 'ufw allow out on eth0 && ufw default deny outgoing' >/dev/null
+    until_none "ufw: the host's own queries are reported" lacks "ufw allow out to 203.0.113.254 port 53" fixes "blocks switch guests"
+    run_fixes "blocks switch guests" "ufw allow out"
+    check_has "ufw: and a guest resolves outside names" "$(on a timeout 5 busybox nslookup -type=a example.org 10.20.0.1)" 203.0.113.80
+    on n1 ufw default allow outgoing >/dev/null
+    rm "$resolv" && kill $server
     ufw_stop
 }
 

@@ -10,6 +10,7 @@
 #include "agent/probe/probe.h"
 #include "agent/status/blocked_ports.h"
 #include "agent/status/health.h"
+#include "agent/tenant/guest_service.h"
 #include "base/mem.h"
 #include "base/yield.h"
 #include "intent/kinds/guest_network.h"
@@ -87,17 +88,38 @@ bool host_rules_ignore_bridged(const struct agent *a)
 static const struct netif *route_to(
     const struct flow_site *s, const struct ip *to, struct ip *ret_source)
 {
-    const struct probe_wire *kernel = s->ctx;
+    const struct probe_wire *kernel = ((const struct agent *)s->ctx)->opt.gateway_probe;
     struct probe_route route;
     bool found = kernel && to->family && kernel->route(kernel->ctx, NULL, to, &route);
     *ret_source = found ? route.source : (struct ip){0};
     return found ? netstate_link(s->actual, route.link) : NULL;
 }
 
+static bool upstream(const struct flow_site *s, const struct object *o, size_t i, struct ip *ret)
+{
+    const struct guest_servers l = guest_service_upstream(s->ctx, o);
+    if (i < l.n)
+        *ret = l.v[i];
+    return i < l.n;
+}
+
 struct flow_site host_rules_site(const struct agent *a, const struct netstate *actual)
 {
     return (struct flow_site){
-        a->host_rules->rules, actual, intent_in_effect(a), a->node, route_to, a->opt.gateway_probe};
+        a->host_rules->rules, actual, intent_in_effect(a), a->node, route_to, upstream, a};
+}
+
+void host_rules_recheck(struct agent *a)
+{
+    a->host_rules->is_stale = true;
+}
+
+enum tracked_state host_rules_broadcast_state(const struct agent *a)
+{
+    const struct host_tracking *t = &a->host_rules->rendered;
+    if (!t->bridged || !conntrack_is_used(converge_desired(a)))
+        return TRACKED_NEW;
+    return t->admits_untracked ? TRACKED_INVALID : TRACKED_NOT;
 }
 
 enum tracked_state host_rules_tunnel_state(const struct agent *a, const struct netif *tunnel)

@@ -11,6 +11,9 @@
 void guest_service_set_lease(struct agent *a, const struct guest_port *lease);
 void guest_service_drop_lease(struct agent *a, const object_id *id);
 
+/* The servers to which this node relays the DNS queries of a router's or switch's guests. */
+struct guest_servers guest_service_upstream(const struct agent *a, const struct object *o);
+
 void guest_service_judge(struct agent *a);
 void guest_service_checks(const struct agent *a, struct checks *ret);
 

@@ -46,10 +46,9 @@ static bool is_blocked(const struct intent *in, struct blocked_prefixes *l, cons
  * exit would let the guests reach. A server inside the tenant cannot be asked from there, nor from
  * the gateway, whose replies would stay on the server's node: guests are told to ask it. */
 static void choose_servers(const struct agent *a, const struct object *o,
-    struct blocked_prefixes *blocked, struct served_router *r)
+    const struct guest_servers *hosts, struct blocked_prefixes *blocked, struct served_router *r)
 {
     const struct intent *in = intent_in_effect(a);
-    const struct guest_servers *hosts = &a->guest_service->host_resolver.servers;
     struct ip dns[ROUTER_DNS_MAX];
     size_t n = router_dns(o, dns);
     r->announced = r->upstream = (struct guest_servers){0};
@@ -69,10 +68,9 @@ static void choose_servers(const struct agent *a, const struct object *o,
 }
 
 /* The guests of a switch belong to the site, so they may resolve whatever the host resolves. */
-static void choose_servers_of_switch(
-    const struct agent *a, const struct object *o, struct served_router *r)
+static void choose_servers_of_switch(const struct agent *a, const struct object *o,
+    const struct guest_servers *hosts, struct served_router *r)
 {
-    const struct guest_servers *hosts = &a->guest_service->host_resolver.servers;
     struct ip dns[GUEST_DNS_SERVERS_MAX];
     r->announced = r->upstream = (struct guest_servers){0};
     for (size_t i = 0, n = guest_dns_servers(o, dns); i < n; i++)
@@ -81,6 +79,23 @@ static void choose_servers_of_switch(
     for (size_t i = 0; r->upstream_is_hosts && i < hosts->n; i++)
         if (!is_on_host(a, &hosts->v[i]))
             guest_servers_add(&r->upstream, &hosts->v[i]);
+}
+
+/* The table may not have the network yet, and without one the resolver has not been read. */
+struct guest_servers guest_service_upstream(const struct agent *a, const struct object *o)
+{
+    const struct guest_service_wire *wire = a->opt.guest_service;
+    struct resolv_conf c = a->guest_service->host_resolver;
+    struct blocked_prefixes blocked = {0};
+    struct served_router r = {0};
+    if (wire && a->guest_service->segments.n == 0)
+        c = wire->host_resolver(wire->ctx);
+    if (o->kind == KIND_SWITCH)
+        choose_servers_of_switch(a, o, &c.servers, &r);
+    else
+        choose_servers(a, o, &c.servers, &blocked, &r);
+    free(blocked.v);
+    return r.upstream_is_hosts && r.announced.n > 0 ? (struct guest_servers){0} : r.upstream;
 }
 
 /* --- DHCP options ----------------------------------------------------------------------------- */
@@ -141,9 +156,9 @@ static const struct served_router *router_read(
     r->scan = g->scan;
     const size_t upstreams = r->upstream.n;
     if (o->kind == KIND_SWITCH)
-        choose_servers_of_switch(a, o, r);
+        choose_servers_of_switch(a, o, &g->host_resolver.servers, r);
     else
-        choose_servers(a, o, blocked, r);
+        choose_servers(a, o, &g->host_resolver.servers, blocked, r);
     health_changed_if(a, ip_cmp(&refused, &r->refused) != 0 || upstreams != r->upstream.n);
     return r;
 }

@@ -8,7 +8,7 @@
 enum truth { TRUTH_NO, TRUTH_MAYBE, TRUTH_YES };
 
 enum crossing_type { CROSS_TO_HOST, CROSS_FROM_HOST, CROSS_ROUTED, CROSS_BRIDGED };
-enum tracked_state { TRACKED_NEW, TRACKED_REPLY, TRACKED_NOT, TRACKED_UNKNOWN };
+enum tracked_state { TRACKED_NEW, TRACKED_REPLY, TRACKED_NOT, TRACKED_INVALID, TRACKED_UNKNOWN };
 
 struct endpoint_address {
     struct ip ip;  /* family 0: not known */
@@ -35,6 +35,7 @@ struct crossing {
     struct mac sender;          /* of the frame on the guest's side; zero: not known */
     bool is_tunnel;             /* to a port that trusts its senders */
     bool is_authenticated;      /* to a port of kar that any sender may reach */
+    bool is_hosts_own;          /* a rule for it names its addresses and service */
     bool is_traced;             /* as in struct guest_flow */
     bool is_served;             /* by kard-guest */
     bool is_in_firewall_bridge; /* of Proxmox VE */

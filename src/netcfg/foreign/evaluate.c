@@ -160,6 +160,7 @@ uint32_t view_state_bit(struct packet_view *p)
     static const uint32_t bits[] = {[TRACKED_NEW] = NF_CT_STATE_BIT(IP_CT_NEW),
         [TRACKED_REPLY] = NF_CT_STATE_BIT(IP_CT_ESTABLISHED),
         [TRACKED_NOT] = NF_CT_STATE_UNTRACKED_BIT,
+        [TRACKED_INVALID] = NF_CT_STATE_INVALID_BIT,
         [TRACKED_UNKNOWN] = 0};
     p->reads_state = true;
     return bits[p->state];
@@ -170,7 +171,7 @@ static enum truth load_ct(struct packet_view *p, const struct foreign_expr *x, s
     uint32_t state = view_state_bit(p);
     if (state != 0 && x->key == NFT_CT_STATE)
         return load_u32(regs, x->target, state, UINT32_MAX);
-    if (p->state == TRACKED_NOT)
+    if (p->state == TRACKED_NOT || p->state == TRACKED_INVALID)
         return TRUTH_NO;
     if (state != 0 && x->key == NFT_CT_STATUS)
         return load_u32(regs, x->target, p->is_forwarded ? IPS_DST_NAT : 0, IPS_DST_NAT);

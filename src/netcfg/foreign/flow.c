@@ -6,6 +6,8 @@
 #include "netcfg/foreign/flow.h"
 
 #include <netinet/icmp6.h>
+
+#include <linux/netfilter.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -535,6 +537,35 @@ void flow_check_bridge(
         &(struct crossing){CROSS_BRIDGED, s->actual, link, link, .family = family,
             .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES},
         ret);
+}
+
+void flow_check_query(const struct flow_site *s, const struct ip *server, struct objections *ret)
+{
+    const struct direction d = {s, .objections = ret};
+    const struct netif *l = s->route(s, server, &(struct ip){0});
+    const struct crossing c = {.host = s->actual,
+        .family = server->family,
+        .protocol = IPPROTO_UDP,
+        .dst = {*server, DNS_PORT},
+        .is_hosts_own = true};
+    if (l != NULL)
+        cross(&d, c, CROSS_FROM_HOST, link_of(s, l), link_of(s, l));
+}
+
+/* The packet still has its entry in the earlier hooks. */
+void flow_check_lost(const struct flow_site *s, const struct crossing *c, struct objections *ret)
+{
+    struct crossing as_new = *c;
+    struct objections l = {0};
+    as_new.state = TRACKED_NEW;
+    crossing_check(s->rules, &as_new, &l);
+    if (l.n == 0)
+        crossing_check(s->rules, c, &l);
+    for (const struct objection *o = l.v; o < VEC_END(&l); o++)
+        if (o->is_certain && o->crossing.state != TRACKED_NEW &&
+            o->hook->number == NF_INET_LOCAL_IN)
+            VEC_PUSH(ret, *o);
+    free(l.v);
 }
 
 static enum truth drops_broadcast(

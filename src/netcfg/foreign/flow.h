@@ -40,6 +40,8 @@ struct flow_site {
     /* The host's interface and source address towards an address; NULL: it has no route. */
     const struct netif *(*route)(
         const struct flow_site *s, const struct ip *to, struct ip *ret_source);
+    /* Server number i of those to which the host relays the DNS queries of a router or switch. */
+    bool (*upstream)(const struct flow_site *s, const struct object *o, size_t i, struct ip *ret);
     const void *ctx;
     bool has_firewall_bridges;
     struct map *crossed; /* a set that gets the names of the interfaces on the way; may be NULL */
@@ -53,6 +55,10 @@ void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, co
 /* Any TCP packet between two ports of a bridge. */
 void flow_check_bridge(
     const struct flow_site *s, const char *bridge, uint8_t family, struct objections *ret);
+/* A DNS query of the host. */
+void flow_check_query(const struct flow_site *s, const struct ip *server, struct objections *ret);
+/* The certain objections to a packet for the host that it would accept as new. */
+void flow_check_lost(const struct flow_site *s, const struct crossing *c, struct objections *ret);
 /* Whether the host accepts an untracked broadcast or multicast on some bridge, where it would drop
  * a new one. */
 bool flow_admits_untracked(const struct flow_site *s);

@@ -93,6 +93,11 @@ bool opening_of(const struct objection *o, struct opening *ret)
             take_underlay(c, ret);
         return true;
     }
+    if (c->is_hosts_own) {
+        take_address(&c->src.ip, ret->src);
+        return take_address(&c->dst.ip, ret->dst) && take_service(c, ret) &&
+               (c->type == CROSS_FROM_HOST || take_name(o->in, ret->in));
+    }
     if (c->is_in_firewall_bridge)
         return take_firewall_bridge(c, ret);
     /* The new rule overtakes the operator's own, which may deny other connections on purpose. */

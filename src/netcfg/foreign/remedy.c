@@ -149,7 +149,7 @@ static void add_command(struct script *s, const char *command)
 
 static bool is_for_nodes(const struct crossing *c)
 {
-    return c->is_tunnel || c->is_authenticated;
+    return c->is_tunnel || c->is_authenticated || c->is_hosts_own;
 }
 
 /* Where only the policy drops, the new rule comes last, and so bypasses no other. */
@@ -401,11 +401,12 @@ static void open_firewalld(struct script *s, const struct objection *o, const st
         open_guest_zone(s, o, x);
     } else if (c->is_authenticated) {
         change_zone_of(s, o->in, TEXT("--add-port=%u/%s", x->port, PROTOCOL_OF(x)));
-    } else if (c->is_tunnel) {
+    } else if (is_for_nodes(c)) {
         change_zone_of(s, o->in,
             TEXT("--add-rich-rule='rule family=ipv%u%s%s %s accept'", c->family,
                 OPTION(" source address=", x->src), OPTION(" destination address=", x->dst),
-                x->port ? TEXT("port port=%u protocol=udp", x->port) : "protocol value=gre"));
+                x->port ? TEXT("port port=%u protocol=udp", x->port)
+                        : TEXT("protocol value=%s", PROTOCOL_OF(x))));
     } else if (c->in.is_tenants) {
         add_once(&s->trusted, TEXT("--change-interface=%s ", x->in));
     } else {

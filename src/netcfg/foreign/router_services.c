@@ -80,6 +80,26 @@ static void check_discovery(const struct sample *s)
     check(s, &f);
 }
 
+/* One name server that the host may ask is enough. */
+static void check_upstream(const struct sample *s)
+{
+    const struct object *o = s->flow.router != NULL ? s->flow.router : s->flow.client.network;
+    struct objections all = {0};
+    struct ip server;
+    bool is_blocked = true;
+    for (size_t i = 0; is_blocked && s->site->upstream(s->site, o, i, &server); i++) {
+        struct objections l = {0};
+        flow_check_query(s->site, &server, &l);
+        is_blocked = objections_drop(&l) == TRUTH_YES;
+        for (size_t k = 0; k < l.n; k++)
+            VEC_PUSH(&all, l.v[k]);
+        free(l.v);
+    }
+    for (size_t k = 0; is_blocked && k < all.n; k++)
+        VEC_PUSH(s->objections, all.v[k]);
+    free(all.v);
+}
+
 /* A fix may open single ports of the host, so TCP needs its own sample. */
 static void check_dns(const struct sample *s)
 {
@@ -89,6 +109,7 @@ static void check_dns(const struct sample *s)
     check(s, &f);
     f.protocol = IPPROTO_TCP;
     check(s, &f);
+    check_upstream(s);
 }
 
 static void check_switching(const struct sample *s)

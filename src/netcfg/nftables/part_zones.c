@@ -23,7 +23,15 @@ static const struct nft_set sets[] = {
     [ZONES_UNTRACKED_FRAMES] = {TABLE_BRIDGE, "zones_untracked_frames", "untracked bridging", {NFT_PORT}, .type = "typeof meta protocol", .uses = USE_UNTRACKED_FRAMES},
     [ZONES_UNTRACKED_TUNNELS] = {TABLE_INET, "zones_untracked_tunnels", "untracked tunnel", {NFT_NFPROTO}, .uses = USE_UNTRACKED_TUNNELS},
     [ZONES_UNTRACKED_BROADCASTS] = {TABLE_INET, "zones_untracked_broadcasts", "untracked broadcast", {NFT_NFPROTO}, .uses = USE_UNTRACKED_BROADCASTS},
+    [ZONES_LOST4] = {TABLE_INET, "zones_lost4", "untracked broadcast", {NFT_IFNAME, NFT_IPV4, NFT_IPV4, NFT_PROTO, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
+    [ZONES_LOST6] = {TABLE_INET, "zones_lost6", "untracked broadcast", {NFT_IFNAME, NFT_IPV6, NFT_IPV6, NFT_PROTO, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
 };
+
+/* ICMP and TCP may be invalid for other reasons. The rate bounds the size of the set. */
+#define NOTE_LOST(ip, v) \
+    {"meta nfproto ipv" v " meta l4proto != { 1, 6, 58 } iifname != @" GUEST_LINKS " limit rate 10/second " \
+     "update @zones_lost" v " { iifname . " ip " saddr . " ip " daddr . meta l4proto . th dport timeout 1m }", \
+        "kard checks whether the host's firewall still accepts it"}
 
 /* A masqueraded packet that an outside router sends back would clash with its own entry. */
 #define PASSING_BY(address) \
@@ -40,6 +48,8 @@ static const struct nft_chain chains[] = {
     /* With br_netfilter, a bridge that tracks connections takes the new entry from a broadcast or
      * multicast that no other port gets. Hosts drop it as invalid, but may accept too much as untracked. */
     {TABLE_INET, "zone_lost", NULL, NFT_RULES(
+        NOTE_LOST("ip", "4"),
+        NOTE_LOST("ip6", "6"),
         {"meta nfproto ipv4 udp dport 67 notrack", "a bridge's only guest needs its lease"},
         {"meta nfproto @zones_untracked_broadcasts fib daddr type != local notrack", "the host's firewall treats it like a new one",
             USE_UNTRACKED_BROADCASTS})},

@@ -14,6 +14,9 @@ enum zones_set {
     ZONES_UNTRACKED_FRAMES,     /* EtherTypes that are not tracked in other bridges */
     ZONES_UNTRACKED_TUNNELS,    /* IP families in which the packets of overlays are not tracked */
     ZONES_UNTRACKED_BROADCASTS, /* and those of broadcasts that have lost their entry */
+    /* Dynamic, of such broadcasts: bridge, source, destination, protocol, port. */
+    ZONES_LOST4,
+    ZONES_LOST6,
 };
 
 /* For frames that br_netfilter shows to the IP layer, and that must not meet the host's NAT. */
