@@ -2,13 +2,15 @@
  *
  * Sockets that are bound to different interfaces never collide, so tenants may have the same
  * gateway address. Binding is free, so it does not depend on when the bridge gets its addresses.
- * The standard ports are used only where the packet filter does not steer guests to kar's own. */
+ * The standard ports are used only where the packet filter does not steer guests to kar's own.
+ * Steering removes the checksum of a UDP request. */
 #include "guest/sockets_linux.h"
 
 #include <errno.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <netinet/udp.h>
 #include <unistd.h>
 
 #include "base/guest_ports.h"
@@ -110,6 +112,7 @@ static bool set_up(int fd, const struct guest_segment *s, enum guest_socket whic
            set(fd, SOL_SOCKET, SO_REUSEADDR, 1) &&
            set(fd, v4 ? IPPROTO_IP : IPPROTO_IPV6, v4 ? IP_FREEBIND : IPV6_FREEBIND, 1) &&
            (which != GUEST_SOCKET_DHCP || listen_to_dhcp(fd)) &&
+           (which != GUEST_SOCKET_UDP6 || set(fd, IPPROTO_UDP, UDP_NO_CHECK6_RX, 1)) &&
            (which != GUEST_SOCKET_RA || listen_to_solicitations(fd, s->link)) &&
            bind(fd, (struct sockaddr *)&at, at_n) == 0 &&
            (sockets[which].type != SOCK_STREAM || listen_to_connections(fd));

@@ -7,6 +7,7 @@
 #     r ── web (router) ─┘       └── virbr0 ── v, a guest of dnsmasq
 #
 # test: netns 15s 30%
+# test.nft13: netns 15s 30% NFT_OF=13
 # test.vm: kernel 120s 100%
 # needs: vrf
 here=$(dirname "$0")

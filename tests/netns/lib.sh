@@ -11,7 +11,7 @@
 #
 # Needs: KARD and KARCTL (paths of the binaries; ctest sets them, else the dev build is taken). KAR_KARCTL
 # takes the place of the latter, except in tests of karctl itself: an instrumented one takes long to start,
-# and longer still if it looks for leaks at its end.
+# and longer still if it looks for leaks at its end. With NFT_OF=13, nft is that of Debian 13.
 
 # shellcheck shell=bash
 set -u
@@ -24,6 +24,8 @@ KARCTL=${KAR_KARCTL:-${KARCTL:-$lab_source/build/dev/cli/karctl}}
 export KARD KARCTL
 
 if [ -z "${LAB_INSIDE:-}" ]; then
+    [ -z "${NFT_OF:-}" ] || nft_program=$("$lab_source/tests/netns/nft_of.sh" "$NFT_OF") || exit 1
+    export nft_program
     map=""
     if [ "$(id -u)" != 0 ]; then
         map="--map-root-user --map-auto"
@@ -37,6 +39,7 @@ fi
 mount -t sysfs none /sys 2>/dev/null # this namespace's interfaces
 mount -t tmpfs none /run             # ip netns keeps its names here
 ip link set lo up
+[ -z "${nft_program:-}" ] || mount --bind "$nft_program" /usr/sbin/nft || exit 1
 
 LAB_DIR=$(mktemp -d "${TMPDIR:-/tmp}/kar-lab.XXXXXX")
 export KARD_ROOT=$LAB_DIR/root

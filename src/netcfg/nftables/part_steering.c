@@ -16,9 +16,12 @@ static const struct nft_set sets[] = {
 #define DNS NFT_TEXT(GUEST_DNS_OWN_PORT)
 #define DHCP NFT_TEXT(GUEST_DHCP_OWN_PORT)
 /* With nft 1.0.6, a new port also changes a checksum of 0, which stands for none. */
-#define SET_UDP(field, from, to) \
-    {"udp " field " " from " udp checksum 0 udp " field " set " to " udp checksum set 0", "without a checksum"}, \
-    {"udp " field " " from " udp " field " set " to, "with a checksum"}
+#define SET_SENT_UDP(from, to) \
+    {"udp sport " from " udp checksum 0 udp sport set " to " udp checksum set 0", "without a checksum"}, \
+    {"udp sport " from " udp sport set " to, "with a checksum"}
+/* With nft 1.1, a new port spoils the sum that the kernel keeps of a received packet, which would
+ * then be discarded. So it loses its checksum, also in IPv6 (guest/sockets_linux.c). */
+#define SET_RECEIVED_UDP(from, to) {"udp dport " from " udp dport set " to " udp checksum set 0", "over UDP"}
 #define SET_TCP(field, from, to) {"tcp " field " " from " tcp " field " set " to, "over TCP"}
 
 static const struct nft_chain chains[] = {
@@ -27,9 +30,9 @@ static const struct nft_chain chains[] = {
         {"th dport 53 iifname . ip daddr @steering_dns4 goto steering_dns_query", "DNS"},
         {"th dport 53 iifname . ip6 daddr @steering_dns6 goto steering_dns_query", "DNS"})},
     {TABLE_INET, "steering_dhcp_request", NULL, NFT_RULES(
-        SET_UDP("dport", "67", DHCP))},
+        SET_RECEIVED_UDP("67", DHCP))},
     {TABLE_INET, "steering_dns_query", NULL, NFT_RULES(
-        SET_UDP("dport", "53", DNS),
+        SET_RECEIVED_UDP("53", DNS),
         SET_TCP("dport", "53", DNS))},
     {TABLE_INET, "steering_bypass", NULL, NFT_RULES(
         {"udp dport " OWN_PORTS " iifname @steering_dhcp counter drop", "would evade the filters for ports 53 and 67"},
@@ -40,9 +43,9 @@ static const struct nft_chain chains[] = {
         {"th sport " DNS " oifname . ip saddr @steering_dns4 goto steering_dns_reply", "DNS"},
         {"th sport " DNS " oifname . ip6 saddr @steering_dns6 goto steering_dns_reply", "DNS"})},
     {TABLE_INET, "steering_dhcp_reply", NULL, NFT_RULES(
-        SET_UDP("sport", DHCP, "67"))},
+        SET_SENT_UDP(DHCP, "67"))},
     {TABLE_INET, "steering_dns_reply", NULL, NFT_RULES(
-        SET_UDP("sport", DNS, "53"),
+        SET_SENT_UDP(DNS, "53"),
         SET_TCP("sport", DNS, "53"))},
 };
 /* clang-format on */
