@@ -42,6 +42,14 @@ check_none "so doctor has no doubt" found "may block" <(node 1 doctor)
 for address in 10.20.0.1 203.0.113.1; do
     check_has "a guest uses a published port at $address" "$(ask a $address 8080)" container
 done
+ip -n n1 -batch - <<<'link add spare up type bridge
+    address add 198.18.0.1/24 dev spare
+    route add default via 198.18.0.254 metric 900' || exit 1
+until_none "and at another way out" lacks container ask a 198.18.0.1 8080
+sleep 2 # until kard has published that address
+ip -n n1 address add 198.18.0.2/24 dev spare
+until_none "also at its second address" lacks container ask a 198.18.0.2 8080
+ip -n n1 link delete spare
 check_none "but not at an address of the host's private networks" answering a 192.0.2.1,8080 172.17.0.1,8080
 check_has "a forward needs consent if all ports of an address are translated" \
     "$(node 1 switch add-forward guests --forward tcp=443,to=10.20.0.2 2>&1 </dev/null)" "TCP 203.0.113.50:443"

@@ -10,6 +10,8 @@
 #include "netcfg/host/adopt.h"
 #include "netcfg/host/guest.h"
 #include "netcfg/kinds/conntrack_zones.h"
+#include "netcfg/kinds/switch_guests.h"
+#include "netcfg/nftables/part.h"
 #include "netcfg/render/host_forwarding.h"
 #include "netcfg/rows/row.h"
 #include "netcfg/state/altname.h"
@@ -154,6 +156,19 @@ static bool follows_addresses(const struct agent *a)
                                  converge_desired(a), converge_last_actual(a), converge_loans(a));
 }
 
+/* NAT guests may use the published ports at its addresses. */
+static bool is_nat_exit(const struct agent *a, const struct netstate *s, const char *link)
+{
+    const char *its;
+    if (!(netstate_parts(converge_desired(a)) & 1U << PART_NAT))
+        return false;
+    for (const struct netroute *r = s->routes.v; r < VEC_END(&s->routes); r++)
+        for (size_t k = 0; route_leads_outside(s, r) && (its = row_link(ROW_ROUTE, r, k)); k++)
+            if (strcmp(its, link) == 0)
+                return true;
+    return false;
+}
+
 bool link_is_private(
     struct agent *a, const struct netstate *s, const struct netif *l, const object_id *port)
 {
@@ -274,7 +289,8 @@ static bool row_is_relevant(
     if (!is_unrelated(a, s, l))
         return true;
     if (k == ROW_ADDR || k == ROW_ROUTE)
-        return (k == ROW_ADDR && follows_addresses(a)) || row_is_used(a, k, row);
+        return (k == ROW_ADDR && (follows_addresses(a) || is_nat_exit(a, s, l->name))) ||
+               row_is_used(a, k, row);
     return k == ROW_ENTRY ? ((const struct netentry *)row)->type != ENTRY_NEIGHBOUR : k != ROW_VLAN;
 }
 
