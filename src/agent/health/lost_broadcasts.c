@@ -20,16 +20,23 @@ struct lost_broadcasts {
     time_ms poll_at;
 };
 
+/* Elsewhere a packet is invalid by its own fault. */
+static bool is_on_bridge(const struct netstate *s, const struct netif *l)
+{
+    const struct netif *parent = l ? netstate_link(s, netif_name(l, NA_PARENT)) : NULL;
+    return l && (l->kind == LINK_BRIDGE || (parent && parent->kind == LINK_BRIDGE));
+}
+
 static void check(const struct flow_site *site, const struct netelement *e,
     enum tracked_state state, struct objections *ret)
 {
-    const struct netif *bridge = netstate_link(site->actual, element_field(e, 0).text);
+    const struct netif *link = netstate_link(site->actual, element_field(e, 0).text);
     const struct ip to = element_field(e, 2).ip;
     const uint8_t protocol = (uint8_t)element_field(e, 3).number;
     const uint16_t port = protocol == IPPROTO_UDP ? (uint16_t)element_field(e, 4).number : 0;
-    if (!bridge)
+    if (!is_on_bridge(site->actual, link))
         return;
-    const struct crossing c = {CROSS_TO_HOST, site->actual, {bridge->name, true},
+    const struct crossing c = {CROSS_TO_HOST, site->actual, {link->name, link->kind == LINK_BRIDGE},
         .family = to.family, .protocol = protocol, .src = {element_field(e, 1).ip},
         .dst = {to, port}, .state = to.family == 4 && port == DHCP_PORT ? TRACKED_NOT : state,
         .has_reverse_path = TRUTH_YES, .is_hosts_own = true};

@@ -543,13 +543,17 @@ void flow_check_query(const struct flow_site *s, const struct ip *server, struct
 {
     const struct direction d = {s, .objections = ret};
     const struct netif *l = s->route(s, server, &(struct ip){0});
-    const struct crossing c = {.host = s->actual,
+    struct crossing c = {.host = s->actual,
         .family = server->family,
         .protocol = IPPROTO_UDP,
         .dst = {*server, DNS_PORT},
         .is_hosts_own = true};
-    if (l != NULL)
-        cross(&d, c, CROSS_FROM_HOST, link_of(s, l), link_of(s, l));
+    if (l == NULL)
+        return;
+    const struct crossing_link way = link_of(s, l);
+    cross(&d, c, CROSS_FROM_HOST, way, way);
+    c.protocol = IPPROTO_TCP;
+    cross(&d, c, CROSS_FROM_HOST, way, way);
 }
 
 /* The packet still has its entry in the earlier hooks. */

@@ -55,7 +55,7 @@ void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, co
 /* Any TCP packet between two ports of a bridge. */
 void flow_check_bridge(
     const struct flow_site *s, const char *bridge, uint8_t family, struct objections *ret);
-/* A DNS query of the host. */
+/* The DNS queries of the host, over UDP and TCP. */
 void flow_check_query(const struct flow_site *s, const struct ip *server, struct objections *ret);
 /* The certain objections to a packet for the host that it would accept as new. */
 void flow_check_lost(const struct flow_site *s, const struct crossing *c, struct objections *ret);

@@ -338,8 +338,9 @@ static void open_ufw(struct script *s, const struct objection *o, const struct o
     const char *ufw = is_route ? "ufw route" : "ufw";
     if (is_for_nodes(&o->crossing))
         err_text_format(&rule, "allow%s%s to %s%s proto %s",
-            o->hook->number == NF_INET_LOCAL_OUT ? " out" : "", OPTION(" from ", x->src),
-            x->dst[0] ? x->dst : "any", x->port ? TEXT(" port %u", x->port) : "", PROTOCOL_OF(x));
+            o->hook->number == NF_INET_LOCAL_OUT ? " out" : OPTION(" in on ", x->in),
+            OPTION(" from ", x->src), x->dst[0] ? x->dst : "any",
+            x->port ? TEXT(" port %u", x->port) : "", PROTOCOL_OF(x));
     else
         err_text_format(&rule, "allow%s%s%s", OPTION(" in on ", x->in), OPTION(" out on ", x->out),
             x->port ? TEXT(" %s %s port %u proto %s", x->is_source_port ? "from" : "to",
@@ -405,7 +406,7 @@ static void open_firewalld(struct script *s, const struct objection *o, const st
         change_zone_of(s, o->in,
             TEXT("--add-rich-rule='rule family=ipv%u%s%s %s accept'", c->family,
                 OPTION(" source address=", x->src), OPTION(" destination address=", x->dst),
-                x->port ? TEXT("port port=%u protocol=udp", x->port)
+                x->port ? TEXT("port port=%u protocol=%s", x->port, PROTOCOL_OF(x))
                         : TEXT("protocol value=%s", PROTOCOL_OF(x))));
     } else if (c->in.is_tenants) {
         add_once(&s->trusted, TEXT("--change-interface=%s ", x->in));
